@@ -59,9 +59,8 @@ static const struct command_option browse_options[] = {
 	  .group = GROUP_OUTPUT,
 	  .argument = "KEYS",
 	  .help = "press these keys on startup, such as G<Enter>; <C-d> is Ctrl-D, and <lt> is <",
-	  .manual =
-	          "Press these keys on startup. Each key waits for the index and for the previous key to finish; Escape or ^C cancels the rest. "
-	          "See [KEY NAMES].",
+	  .manual = "Press these keys on startup. Each key waits for indexing and the previous key "
+	            "to finish; Escape or ^C cancels the rest. See [KEY NAMES].",
 	  TO_TEXT(struct browse_command, wishes.keys),
 	  .value = "keys (G<Enter>, /orders<Enter>s)" },
 	{ .name = "keys",
@@ -107,7 +106,8 @@ static const struct command_option browse_options[] = {
 };
 
 static const struct option_text browse_texts[] = {
-	{ "color", NULL, "`auto` (the default: if the terminal has them), `always` or `never`." },
+	{ "color", NULL,
+	  "`auto` (the default: if the terminal supports colour), `always` or `never`." },
 	{ "progress", NULL, "Accepted and ignored: the screen always shows progress." },
 	{ "utc", NULL, "Show and parse times in UTC instead of local time." },
 	{ "show-secrets", "start with credentials and sensitive configs visible",

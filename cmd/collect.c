@@ -11,17 +11,17 @@
 static const struct command_option collect_options[] = {
 	{ .name = "out",
 	  .argument = "FILE.tar",
-	  .help = "the new archive, or - for standard output",
+	  .help = "output archive, or - for standard output",
 	  .manual =
 	          "The new archive, which must not exist yet, or `-` for standard output. Required.",
 	  TO_TEXT(struct collect, out),
 	  .value = "new file" },
 	{ .name = "skip-checksums",
 	  .group = GROUP_READING,
-	  .help = "do not verify the last segments of partitions",
-	  .manual = "Skip each partition's last segment, and the others that a broker checks after "
-	            "a crash. The partitions then count as not checked, and a recovery may elect a "
-	            "corrupt replica.",
+	  .help = "do not verify each partition's last segment",
+	  .manual = "Skip each partition's last segment, and any other segments that a broker "
+	            "checks after a crash. The partitions are reported as not checked, and a "
+	            "recovery may elect a corrupt replica.",
 	  TO_FLAG(struct collect, skips_checksums) },
 	{ .name = "mode",
 	  .argument = "MODE",
@@ -119,8 +119,8 @@ static void warn_of_limits(struct collect *c)
 	}
 	if (files > limits.files || bytes > limits.bytes - limits.bytes / 16)
 		common_note(&c->common,
-		            "kmeta cannot read an archive with more than %lld files or %lld MiB of "
-		            "metadata: unpack this one with tar, and name the directory",
+		            "kmeta cannot read an archive with more than %lld files or %lld MiB "
+		            "of metadata: extract it with tar and pass the directory",
 		            (long long)limits.files, (long long)(limits.bytes >> 20));
 }
 
@@ -147,13 +147,13 @@ static void say_collected(struct collect *c)
 	}
 	buffer_format(&line, "wrote %s: ", writes_stream(c) ? "standard output" : c->out);
 	output_count(&line, logs, "metadata log", "metadata logs");
-	buffer_text(&line, ", and the ends of ");
+	buffer_text(&line, ", and end offsets for ");
 	output_count(&line, partitions, "partition", "partitions");
 	buffer_text(&line, " in ");
 	output_count(&line, c->bytes, "byte", "bytes");
 	buffer_text(&line,
 	            logs ? "\n"
-	                 : "\nwarning: if metadata.log.dir is another directory, pass that too\n");
+	                 : "\nwarning: if metadata.log.dir is a separate directory, pass it too\n");
 	if (writes_stream(c))
 		output_message(&c->common.out, kmeta_buffer_bytes(&line));
 	else
@@ -190,16 +190,16 @@ static enum kmeta_status collect_run(struct common *common, struct kmeta_finding
 static const struct command collect_command = {
 	.name = "kmeta-collect",
 	.synopsis = "[options] --out=FILE.tar DIR...",
-	.about =
-		"Packs what a recovery needs from the log directories of one node.\n\n"
-		"The archive contains the metadata log, files such as meta.properties, and the end offset of each partition, but no messages. "
-		"The other commands accept it in place of the directories.",
+	.about = "Archives the files needed for recovery from one node's log directories.\n\n"
+		 "The archive contains the metadata log, files such as meta.properties, and the "
+		 "end offset of each partition, but no messages. The other commands accept it in "
+		 "place of the directories.",
 	.examples = "  kmeta collect --out=node.tar DIR\n"
 		    "  kmeta collect --skip-checksums --out=quick.tar DIR\n"
 		    "  kmeta collect --out=- DIR | gzip >node.tar.gz\n",
 	.common_options = " out skip-checksums mode ",
-	.notes =
-		"The exit status is 0 on success, 1 if the archive lacks a file that could not be read, and 2 if nothing was written.",
+	.notes = "The exit status is 0 on success, 1 if an unreadable file was omitted, and 2 if "
+		 "nothing was written.",
 	.own_group = "What to write",
 	.options = collect_options,
 	.options_count = sizeof(collect_options) / sizeof(collect_options[0]),
@@ -207,7 +207,7 @@ static const struct command collect_command = {
 	.operands = collect_operands,
 	.takes = TAKES_DISKS,
 	.least = 1,
-	.missing = "specify the log directories of the node",
+	.missing = "specify the node's log directories",
 	.check = collect_check,
 	.run = collect_run,
 };

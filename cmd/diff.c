@@ -87,8 +87,8 @@ static const struct command_option diff_options[] = {
 	{ .name = "only",
 	  .argument = "KIND,...",
 	  .help = "only these kinds",
-	  .manual =
-	          "Compare only these kinds of entities: {words}. Plurals (`topics`) and record names (`TOPIC_RECORD`) work too, and case is ignored.",
+	  .manual = "Compare only these entity kinds: {words}. Plurals (`topics`) and record names "
+	            "(`TOPIC_RECORD`) work too, and case is ignored.",
 	  TO_SET(struct diff, kinds),
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
@@ -131,24 +131,24 @@ static const struct command_option diff_options[] = {
 	          "With --by-name, treat a config with this value as unset, such as `cleanup.policy=delete`. "
 	          "The log does not record the brokers' defaults. May be repeated.",
 	  TO_FUNCTION(take_defaults),
-	  .value = "config with its value" },
+	  .value = "config name and value" },
 	{ .name = "log",
 	  .group = GROUP_READING,
 	  .help = "find the batch at which two logs diverge",
-	  .manual = "Compare the logs batch by batch and not the states; see [LOGS].",
+	  .manual = "Compare the logs batch by batch instead of comparing states; see [LOGS].",
 	  TO_FLAG(struct diff, log) },
 	{ .name = "from-log",
 	  .group = GROUP_READING,
 	  .help = "ignore snapshots, and replay the log segments",
-	  .manual = "Replay only the segments of directories. If they do not begin at offset 0, "
-	            "begin with the oldest snapshot at or after their beginning.",
+	  .manual = "Replay only the log segments. If the log does not start at offset 0, start "
+	            "from the oldest snapshot at or after the log start offset.",
 	  TO_FLAG(struct diff, load.from_log),
 	  .excludes = "log" },
 	{ .name = "partial",
 	  .group = GROUP_READING,
 	  .help = "accept states with unknown values",
-	  .manual =
-	          "Accept a point before the oldest snapshot, or a log that starts late and has no snapshot. Unknown values are marked.",
+	  .manual = "Accept a point before the oldest snapshot, or a log that starts after offset "
+	            "0 and has no snapshot. Unknown values are marked.",
 	  TO_FLAG(struct diff, load.partial),
 	  .excludes = "log" },
 	OUTPUT_OPTION(struct diff, format, diff_formats, "OUTPUT"),
@@ -157,8 +157,8 @@ static const struct command_option diff_options[] = {
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,
 	  .help = "print at most N changes",
-	  .manual = "Print at most *N* changes; standard error says how many were left out. The "
-	            "exit status and `--stat` cover all changes.",
+	  .manual = "Print at most *N* changes; the number omitted is reported on standard "
+	            "error. The exit status and `--stat` cover all changes.",
 	  TO_NUMBER(struct diff, limit, 0, 0),
 	  .value = "number of changes",
 	  .excludes = "log" },
@@ -171,33 +171,33 @@ static const struct command_option diff_options[] = {
 	  .yields = true },
 	{ .name = "name-only",
 	  .group = GROUP_OUTPUT,
-	  .help = "print only the paths of what changed",
-	  .manual = "Print only the paths of what changed.",
+	  .help = "print only the changed paths",
+	  .manual = "Print only the changed paths.",
 	  TO_FLAG(struct diff, name_only),
 	  .excludes = "log",
 	  .yields = true },
 	{ .name = "stat",
 	  .group = GROUP_OUTPUT,
 	  .help = "print only the number of changes of each kind",
-	  .manual =
-	          "Print only how many of each kind were added, removed and changed, and how many partitions differ only in epochs or order.",
+	  .manual = "Print only how many entities of each kind were added, removed and changed, "
+	            "and how many partitions differ only in epochs or order.",
 	  TO_FLAG(struct diff, stat),
 	  .excludes = "log" },
 	{ .letter = 'v',
 	  .name = "verbose",
 	  .group = GROUP_OUTPUT,
 	  .help = "list every change",
-	  .manual =
-	          "List every change. With `--summary`, they appear under their lines, and `--limit` applies to each line.",
+	  .manual = "List every change. With `--summary`, changes are listed under each summary "
+	            "line, and `--limit` applies to each line.",
 	  TO_FLAG(struct diff, verbose),
 	  .yields = true },
 	ACCEPT_UNKNOWN_OPTION,
 };
 
 static const struct option_text diff_texts[] = {
-	{ "quiet", "print nothing, and only set the exit status",
-	  "Print only errors, and set the exit status. `--stat` and the script of `-o sh` are "
-	  "still printed." },
+	{ "quiet", "print nothing; only set the exit status",
+	  "Print only errors, and set the exit status. `--stat` and the `-o sh` script are still "
+	  "printed." },
 	{ NULL, NULL, NULL }
 };
 
@@ -252,7 +252,7 @@ static void diff_check(struct common *c)
 	if (d->name_only && (d->stat || d->format != DIFF_TEXT))
 		common_usage(c, "--name-only cannot be combined with --stat, --json or -o sh");
 	if (c->inputs->origin == ORIGIN_PIPE && !strcmp(c->paths[0], c->paths[c->inputs_count - 1]))
-		common_usage(c, "%s can be read only once: one of the two has to be a file",
+		common_usage(c, "%s can be read only once: one of the inputs must be a file",
 		             path_pipe_name(c->paths[0]));
 	if (d->format == DIFF_SH && (d->log || d->stat || d->ignored || d->prefix || d->limit >= 0))
 		common_usage(c,
@@ -268,7 +268,7 @@ static void diff_check(struct common *c)
 		absent_check_word(c, d->excluded.at[i].text);
 	for (size_t i = 0; i < d->defaults.count; i++)
 		if (!strchr(d->defaults.at[i].text, '='))
-			common_usage(c, "--default takes NAME=VALUE, not '%s'",
+			common_usage(c, "--default: expected NAME=VALUE, got '%s'",
 			             d->defaults.at[i].text);
 	c->no_pager |= c->quiet && !d->stat;
 	d->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);
@@ -315,8 +315,8 @@ static const struct command diff_command = {
 		    "  kmeta diff DIR                          # changes since the last snapshot\n"
 		    "  kmeta diff -o sh DIR@726 DIR@725        # a script that undoes offset 725\n",
 	.common_options = " since topic only by-name output summary verbose ",
-	.notes =
-		"The exit status is 0 if the states are equal, 1 if they differ, and 2 if one could not be read or determined.",
+	.notes = "The exit status is 0 if the states are equal, 1 if they differ, and 2 if a "
+		 "state could not be read or determined.",
 	.own_group = "Which changes",
 	.options = diff_options,
 	.options_count = sizeof(diff_options) / sizeof(diff_options[0]),

@@ -19,12 +19,13 @@ static const struct command_option dump_options[] = {
 	{ .name = "type",
 	  .argument = "TYPE,...",
 	  .help = "only these record types; --type=list shows them all",
-	  .manual =
-	          "Print only records of these types. "
-	          "*TYPE* is a name with or without _RECORD (`PARTITION_CHANGE`), a glob (`'TOPIC*'`), or the number of a metadata record (`5`). "
-	          "Control records must be given by name. Case is ignored, and plurals and the short names of kmeta-browse(1) work. "
-	          "A kind of entity, such as `acl` or `brokers`, selects every type that affects it. See [RECORD TYPES].\n\n"
-	          "`--type=list` describes all types, and needs no input.",
+	  .manual = "Print only records of these types. *TYPE* is a name with or without _RECORD "
+	            "(`PARTITION_CHANGE`), a glob (`'TOPIC*'`), or the number of a metadata record "
+	            "(`5`). Control records must be specified by name. Case is ignored, and "
+	            "plurals and the short names of kmeta-browse(1) work. An entity kind, such as "
+	            "`acl` or `brokers`, selects every type that affects it. See [RECORD "
+	            "TYPES].\n\n"
+	            "`--type=list` describes all types, and needs no input.",
 	  TO_LIST(struct common, terms),
 	  .vocabulary = words_types,
 	  .value = "record type",
@@ -41,16 +42,15 @@ static const struct command_option dump_options[] = {
 	  .any_case = true },
 	{ .name = "epoch",
 	  .argument = "RANGE,...",
-	  .help = "only records of these leader epochs",
-	  .manual = "Only records that the active controllers of these epochs wrote.",
+	  .help = "only records in these leader epochs",
+	  .manual = "Only records written in these leader epochs.",
 	  TO_LIST(struct common, terms),
 	  .value = "epochs (A..B)" },
 	{ .name = "partition",
 	  .argument = "RANGE,...",
-	  .help = "only records about these partition numbers",
-	  .manual =
-	          "Only PARTITION and PARTITION_CHANGE records of partitions with these numbers, of "
-	          "all topics unless `--topic` is given too.",
+	  .help = "only records for these partition numbers",
+	  .manual = "Only PARTITION and PARTITION_CHANGE records for these partition numbers, in "
+	            "any topic unless `--topic` is specified.",
 	  TO_LIST(struct common, terms),
 	  .value = "partitions (number or range)" },
 	{ .name = "grep",
@@ -63,29 +63,30 @@ static const struct command_option dump_options[] = {
 	  .value = "text" },
 	{ .name = "control",
 	  .help = "only control records",
-	  .manual = "Only control records: leader changes, voters, headers and footers of "
-	            "snapshots.",
+	  .manual = "Only control records: leader changes, voters, and snapshot headers and "
+	            "footers.",
 	  TO_LIST(struct common, terms) },
 	{ .letter = 'n',
 	  .name = "limit",
 	  .argument = "N",
 	  .help = "print at most N records",
-	  .manual = "At most *N* records, of all inputs together. Folded records do not count.",
+	  .manual = "Print at most *N* records across all inputs. Folded records do not count.",
 	  TO_NUMBER(struct dump, limit, 0, 0),
 	  .value = "number of records" },
 	{ .name = "tail",
 	  .argument = "N",
 	  .help = "print only the last N matching records",
-	  .manual =
-	          "Only the last *N* matching records of each input, the oldest first. With `--follow`, new ones come after them. Not for pipes and compressed files.",
+	  .manual = "Print only the last *N* matching records of each input, oldest first. With "
+	            "`--follow`, continue with new records. Not supported for pipes or compressed "
+	            "files.",
 	  TO_NUMBER(struct dump, tail, 0, 0),
 	  .value = "number of records",
 	  .excludes = "reverse" },
 	{ .name = "checkpoint",
 	  .group = GROUP_READING,
 	  .help = "print the newest snapshot instead of the log",
-	  .manual =
-	          "Print the records of the newest snapshot in a directory, or of the one that `@snapshot-1` names.",
+	  .manual = "Print the records of the newest snapshot in a directory, or of an older one "
+	            "such as `@snapshot-1`.",
 	  TO_FLAG(struct dump, checkpoint),
 	  .excludes = "follow since",
 	  .yields = true },
@@ -98,7 +99,7 @@ static const struct command_option dump_options[] = {
 	  .name = "follow",
 	  .group = GROUP_READING,
 	  .help = "keep waiting for new records, like tail -f",
-	  .manual = "At the end, wait for new records; see [FOLLOW].",
+	  .manual = "Wait for new records at the end of the log; see [FOLLOW].",
 	  TO_FLAG(struct dump, follow),
 	  .excludes = "reverse" },
 	{ .name = "salvage",
@@ -119,16 +120,15 @@ static const struct command_option dump_options[] = {
 	OUTPUT_OPTION(struct dump, format, dump_formats, "OUTPUT FORMATS"),
 	{ .name = "batch",
 	  .group = GROUP_OUTPUT,
-	  .help = "also print the header of each batch",
+	  .help = "also print batch headers",
 	  .manual =
 	          "Also print the header fields of each batch. The `kafka` format always includes them.",
 	  TO_BITS(struct dump, common.flags, KMETA_SHOW_BATCH) },
 	{ .name = "names",
 	  .group = GROUP_OUTPUT,
-	  .help = "add topic names to JSON, which otherwise has IDs",
-	  .manual =
-	          "With `-o json`: add the key `topic` to each record that is about one, so that jq can "
-	          "select by its name.",
+	  .help = "add topic names to JSON output",
+	  .manual = "With `-o json`, add a `topic` key to each record that refers to a topic, so "
+	            "that jq can filter by name.",
 	  TO_BITS(struct dump, common.flags, KMETA_SHOW_NAMES) },
 	{ .name = "fold",
 	  .group = GROUP_OUTPUT,
@@ -140,8 +140,8 @@ static const struct command_option dump_options[] = {
 	  TO_FLAG(struct dump, fold_noops) },
 	{ .name = "no-fold",
 	  .group = GROUP_OUTPUT,
-	  .help = "print each no-op record on a terminal too",
-	  .manual = "Print each no-op on a terminal too.",
+	  .help = "print all no-ops, even on a terminal",
+	  .manual = "Print all no-op records, even on a terminal.",
 	  TO_FLAG(struct dump, no_fold),
 	  .excludes = "fold",
 	  .yields = true },
@@ -149,7 +149,7 @@ static const struct command_option dump_options[] = {
 	{ .name = "files",
 	  .argument = "FILE,...",
 	  .group = GROUP_KAFKA,
-	  .help = "read these files, with kafka-dump-log's output",
+	  .help = "print these files in kafka-dump-log format",
 	  .manual =
 	          "Read these files. Unless `-o` is given, this option and the following ones produce the same output as in `kafka-dump-log`. "
 	          "On its own, it prints one line per batch.",
@@ -158,12 +158,12 @@ static const struct command_option dump_options[] = {
 	{ .name = "cluster-metadata-decoder",
 	  .group = GROUP_KAFKA,
 	  .help = "decode the records, like -o kafka",
-	  .manual =
-	          "Print records with their content, as `-o kafka` does. Secrets stay hidden without `--show-secrets`.",
+	  .manual = "Print records with their payloads, as `-o kafka` does. Secrets stay hidden "
+	            "without `--show-secrets`.",
 	  TO_FLAG(struct dump, decodes) },
 	{ .name = "print-data-log",
 	  .group = GROUP_KAFKA,
-	  .help = "the same as --cluster-metadata-decoder",
+	  .help = "same as --cluster-metadata-decoder",
 	  .manual = "The same as `--cluster-metadata-decoder`. Kafka's tool would print raw bytes.",
 	  TO_FLAG(struct dump, prints_data) },
 	{ .name = "deep-iteration",
@@ -174,13 +174,13 @@ static const struct command_option dump_options[] = {
 	{ .name = "skip-record-metadata",
 	  .group = GROUP_KAFKA,
 	  .help = "print only the payload of each record",
-	  .manual = "Print only the content of records, and an empty line for a control record.",
+	  .manual = "Print only record payloads. Control records are printed as empty lines.",
 	  TO_FLAG(struct dump, skips_metadata) },
 	{ .name = "max-bytes",
 	  .argument = "N",
 	  .group = GROUP_KAFKA,
 	  .help = "read only the first N bytes of each input",
-	  .manual = "Only the batches in the first *N* bytes of each input.",
+	  .manual = "Read only the batches in the first *N* bytes of each input.",
 	  TO_NUMBER(struct dump, max_bytes, 0, 0),
 	  .value = "number of bytes",
 	  .excludes = "reverse tail" },
@@ -195,15 +195,15 @@ static const struct command_option dump_options[] = {
 };
 
 static const struct option_text dump_texts[] = {
-	{ "topic", "only records about these topics (name, glob or ID)",
-	  "Print only records about these topics, which are names, globs (`'bulk-*'`) or IDs." },
-	{ "broker", "only records about these brokers (IDs or ranges)",
+	{ "topic", "only records for these topics (name, glob or ID)",
+	  "Print only records for these topics, by name, glob (`'bulk-*'`) or ID." },
+	{ "broker", "only records for these brokers (IDs or ranges)",
 	  "Print only records about these brokers: their registration, fencing, producer IDs and configs, and partitions that list them as leader or as any kind of replica. "
 	  "A PARTITION_CHANGE record contains only the changed fields, so it matches only if one of those mentions the broker." },
 	{ "dialect", NULL, "Use the record layouts of this Kafka release; see [DIALECTS]." },
 	{ "show-secrets", NULL,
-	  "Print credentials and the values of sensitive configurations; see [SECRETS]." },
-	{ "quiet", NULL, "Print only errors on standard error, no warnings and no notes." },
+	  "Print credentials and the values of sensitive configs; see [SECRETS]." },
+	{ "quiet", NULL, "Print only errors on standard error; suppress warnings and notes." },
 	{ NULL, NULL, NULL }
 };
 
@@ -241,10 +241,10 @@ static void choose_format(struct dump *d)
 	d->format = format_of_options(d);
 	d->fold_noops = folds_no_ops(d);
 	if (d->format != DUMP_KAFKA && d->skips_metadata)
-		common_usage(&d->common, "--skip-record-metadata works only with -o kafka");
+		common_usage(&d->common, "--skip-record-metadata requires -o kafka");
 	if (d->format == DUMP_ARROW && d->tail >= 0)
 		common_usage(&d->common,
-		             "--tail does not work with -o arrow: use --reverse --limit=N");
+		             "--tail cannot be used with -o arrow: use --reverse --limit=N");
 	if (d->prints_data && !d->decodes && d->format == DUMP_KAFKA)
 		common_note(
 			&d->common,
@@ -274,9 +274,9 @@ static void dump_check(struct common *c)
 	if (!c->inputs_count)
 		common_usage(c, "%s", c->command->missing);
 	if (d->follow && c->inputs_count > 1)
-		common_usage(c, "--follow takes one input");
+		common_usage(c, "--follow accepts only one input");
 	if (c->flags & KMETA_SHOW_NAMES && d->format != DUMP_JSON)
-		common_usage(c, "--names works only with -o json");
+		common_usage(c, "--names requires -o json");
 	c->prints_harmless = !(c->flags & KMETA_SHOW_BATCH);
 	d->text = kmeta_text_new();
 	d->jobs = common_jobs(d->jobs);

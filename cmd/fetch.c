@@ -49,9 +49,7 @@ static int64_t fetch_time(struct common *c, const struct command_option *option,
 	const int64_t time = amount_time(value);
 
 	if (time < least || time > INT32_MAX)
-		common_usage(c,
-		             "--%s takes a time such as 500ms, 30s or 5m, not "
-		             "'%s'",
+		common_usage(c, "--%s: expected a duration such as 500ms, 30s or 5m, got '%s'",
 		             option->name, value);
 	return time;
 }
@@ -71,7 +69,7 @@ static void take_max_rate(struct common *c, const struct command_option *option,
 {
 	fetch_of(c)->most_per_second = amount_bytes(value);
 	if (fetch_of(c)->most_per_second < 1)
-		common_usage(c, "--%s takes bytes per second such as 500K or 10MiB, not '%s'",
+		common_usage(c, "--%s: expected bytes per second, such as 500K or 10MiB, got '%s'",
 		             option->name, value);
 }
 
@@ -81,7 +79,9 @@ static void take_segment_bytes(struct common *c, const struct command_option *op
 	const int64_t size = amount_bytes(value);
 
 	if (size < 1 || size > largest_segment)
-		common_usage(c, "--%s takes a size up to 2147483647 bytes such as 100MiB, not '%s'",
+		common_usage(c,
+		             "--%s: expected a size such as 100MiB (maximum 2147483647 bytes), got "
+		             "'%s'",
 		             option->name, value);
 	fetch_of(c)->segment_bytes = size;
 }
@@ -92,8 +92,10 @@ static void take_retain(struct common *c, const struct command_option *option, c
 	const int64_t time = amount_time(value), size = amount_bytes(value);
 
 	if (time < 1 && size < 1)
-		common_usage(c, "--%s takes a time such as 30d or a size such as 10GiB, not '%s'",
-		             option->name, value);
+		common_usage(
+			c,
+			"--%s: expected a duration such as 30d or a size such as 10GiB, got '%s'",
+			option->name, value);
 	/* "5m" means minutes, "5M" a size. */
 	if (time > 0)
 		f->retain_time = time;
@@ -106,10 +108,11 @@ static const struct command_option fetch_options[] = {
 	{ .name = "out",
 	  .argument = "DIR",
 	  .help = "the backup directory, or - for standard output",
-	  .manual = "The directory of the copy, which is created or continued. `-` writes "
-	            "snapshot and batches to standard output, as does `-o -`.",
+	  .manual = "The backup directory. It is created if needed; an existing backup is "
+	            "resumed. `-` writes the snapshot and batches to standard output, as does "
+	            "`-o -`.",
 	  TO_TEXT(struct fetch, out),
-	  .value = "directory of the copy" },
+	  .value = "backup directory" },
 	{ .letter = 'f',
 	  .name = "follow",
 	  .help = "keep copying new records until ^C",
@@ -118,63 +121,62 @@ static const struct command_option fetch_options[] = {
 	  TO_FLAG(struct fetch, follow) },
 	{ .name = "latest",
 	  .help = "start at the newest snapshot instead of the oldest",
-	  .manual = "Start a new copy, or its part after a gap, at the newest snapshot. By "
-	            "default, everything that the leader serves is copied.",
+	  .manual = "Start from the newest snapshot when creating a backup or resuming after a "
+	            "gap. By default, everything that the leader serves is copied.",
 	  TO_FLAG(struct fetch, latest) },
 	{ .name = "over-gap",
-	  .help = "continue even if the quorum has deleted records that the backup lacks",
-	  .manual =
-	          "If the quorum has deleted the records after the copy, continue in a new segment, as a "
-	          "new copy would begin, and record the gap in `fetch.json`.",
+	  .help = "continue even if the quorum has deleted records not yet backed up",
+	  .manual = "If the quorum has deleted records that are not yet backed up, resume in a new "
+	            "segment at the point where a new backup would start, and record the gap in "
+	            "`fetch.json`.",
 	  TO_FLAG(struct fetch, over_gap) },
 	{ .name = "checkpoints",
 	  .help = "also fetch each new snapshot from the leader",
-	  .manual = "Also fetch the newest snapshot at the end, and with `--follow` each new one, "
-	            "so that kmeta-verify(1) can compare it with the log. Before release 3.6, a "
-	            "leader does not announce snapshots as long as its log begins at offset 0.",
+	  .manual = "Also fetch the newest snapshot at the end, and with `--follow` each new "
+	            "one, so that kmeta-verify(1) can compare it with the log. Before release "
+	            "3.6, a leader does not announce snapshots while its log start offset is 0.",
 	  TO_FLAG(struct fetch, checkpoints) },
 	{ .name = "retain",
 	  .argument = "AMOUNT",
-	  .help = "keep this much of the log, such as 30d or 10GiB; default all",
-	  .manual =
-	          "Keep this much of the log: at least a time such as `30d`, or at most a size such as "
-	          "`10GiB`. Give it twice for both; the size wins. This implies `--checkpoints`. By default nothing is "
-	          "deleted. See [RETENTION].",
+	  .help = "retention time or size, such as 30d or 10GiB (default: all)",
+	  .manual = "Set a minimum retention time, such as `30d`, or a maximum size, such as "
+	            "`10GiB`. Repeat the option to set both; the size takes precedence. This "
+	            "implies `--checkpoints`. By default nothing is deleted. See [RETENTION].",
 	  TO_FUNCTION(take_retain),
 	  .value = "time or size" },
 	{ .name = "segment-bytes",
 	  .argument = "SIZE",
-	  .help = "size of a segment; default 1GiB",
-	  .manual = "Roll a new segment before one exceeds this size, by default `1GiB`, or "
-	            "`64MiB` with `--retain`. A segment has at most a sixteenth of a size in "
-	            "`--retain`.",
+	  .help = "segment size (default: 1GiB)",
+	  .manual = "The maximum segment size. The default is `1GiB`, or `64MiB` with "
+	            "`--retain`. It is capped at one sixteenth of the `--retain` size.",
 	  TO_FUNCTION(take_segment_bytes),
 	  .value = "segment size" },
 	{ .name = "sync-every",
 	  .argument = "TIME",
-	  .help = "how often to sync the copy with --follow; default 1s",
-	  .manual = "How often to sync the copy to the disk with `--follow`, by default `1s`. At "
-	            "the end it is always synced.",
+	  .help = "fsync interval with --follow (default: 1s)",
+	  .manual = "How often to sync the backup to disk with `--follow`. The default is `1s`. "
+	            "The backup is always synced on exit.",
 	  TO_FUNCTION(take_sync_every),
 	  .value = "time" },
 	{ .name = "status",
-	  .help = "show the status of the quorum instead of copying",
-	  .manual = "Print the state of the quorum, as its leader sees it. See [STATUS].",
+	  .help = "show the quorum status instead of copying",
+	  .manual = "Print the quorum status as reported by the leader. See [STATUS].",
 	  TO_FLAG(struct fetch, show_status),
 	  .excludes = "out follow" },
 	{ .name = "command-config",
 	  .argument = "FILE",
 	  .group = GROUP_READING,
 	  .help = "client properties (TLS, SASL), as in Kafka's tools",
-	  .manual = "The properties file of a client, as for Kafka's own tools. See [SECURITY].",
+	  .manual = "A client properties file, as used by Kafka's tools. See [SECURITY].",
 	  TO_TEXT(struct fetch, properties),
 	  .value = "properties file" },
 	{ .name = "cluster-id",
 	  .argument = "ID",
 	  .group = GROUP_READING,
 	  .help = "fetch from this cluster only",
-	  .manual = "Fetch only from the cluster with this id. An existing copy remembers the id "
-	            "of its cluster. Pass it if the controllers do not report it: see [SECURITY].",
+	  .manual = "Fetch only from the cluster with this ID. An existing backup stores its "
+	            "cluster ID. Use this option if the controllers do not report the ID; see "
+	            "[SECURITY].",
 	  TO_TEXT(struct fetch, cluster_id),
 	  .value = "cluster ID" },
 	{ .name = "timeout",
@@ -182,14 +184,14 @@ static const struct command_option fetch_options[] = {
 	  .group = GROUP_READING,
 	  .help = "how long to wait for a connection, a response or a leader (default: 30s)",
 	  .manual = "How long to wait for a connection, a response or a leader; the default is "
-	            "`30s`. With `--follow`, it retries indefinitely once a leader has been "
+	            "`30s`. With `--follow`, kmeta retries indefinitely once a leader has been "
 	            "found.",
 	  TO_FUNCTION(take_timeout),
 	  .value = "time" },
 	{ .name = "max-rate",
 	  .argument = "SIZE",
 	  .group = GROUP_READING,
-	  .help = "fetch at most this many bytes a second",
+	  .help = "rate limit in bytes per second",
 	  .manual = "Fetch at most this many bytes per second, such as `10MiB`.",
 	  TO_FUNCTION(take_max_rate),
 	  .value = "bytes per second" },
@@ -197,8 +199,8 @@ static const struct command_option fetch_options[] = {
 	  .name = "output",
 	  .argument = "FORMAT",
 	  .group = GROUP_OUTPUT,
-	  .help = "the format of --status",
-	  .manual = "The format of `--status`: {words}. `-` means `--out=-`.",
+	  .help = "--status output format",
+	  .manual = "The output format for `--status`: {words}. `-` means `--out=-`.",
 	  TO_FUNCTION(take_output),
 	  .at = offsetof(struct fetch, format),
 	  .words = fetch_formats,
@@ -208,7 +210,7 @@ static const struct command_option fetch_options[] = {
 static const struct option_text fetch_texts[] = {
 	{ "dialect", "accepted and ignored", "Ignored: nothing is decoded." },
 	{ "show-secrets", "accepted and ignored",
-	  "Ignored: the copy always contains secrets, and messages never do." },
+	  "Ignored: the backup always contains secrets, and messages never do." },
 	{ NULL, NULL, NULL }
 };
 
@@ -220,10 +222,9 @@ static void fetch_check(struct common *c)
 	struct fetch *f = fetch_of(c);
 
 	if (!f->show_status && (!f->out || !*f->out))
-		common_usage(
-			c,
-			"--out is required: specify the directory of the copy, or - for standard "
-			"output");
+		common_usage(c,
+		             "--out is required: specify the backup directory, or - for standard "
+		             "output");
 	if (f->show_status && f->out)
 		common_usage(c, "--status and --out cannot be combined");
 	if (!f->segment_bytes)
@@ -237,7 +238,8 @@ static void fetch_check(struct common *c)
 			c, "refusing to write a binary log to a terminal: redirect it to a file or "
 			   "a pipe");
 	if (f->to_stdout && (f->checkpoints || f->over_gap))
-		common_usage(c, "--checkpoints, --retain and --over-gap take a directory");
+		common_usage(c,
+		             "--checkpoints, --retain and --over-gap require an output directory");
 }
 
 /* ---- the work ---- */
@@ -297,7 +299,7 @@ static enum kmeta_status open_copy(struct fetch *f, struct kmeta_finding *why)
 		return status;
 	if (f->cluster_id && *f->cluster && strcmp(f->cluster_id, f->cluster) != 0)
 		return common_fault(why, KMETA_OTHER_CLUSTER, f->out,
-		                    "the copy belongs to cluster %s", f->cluster);
+		                    "the backup belongs to cluster %s", f->cluster);
 	status = copy_settle(&f->copy, why);
 	if (status != KMETA_OK)
 		return status;
@@ -321,7 +323,8 @@ static enum kmeta_status fetch_run(struct common *c, struct kmeta_finding *why)
 	else
 		f->stop = stop_on_signals();
 	if (f->stop < 0)
-		return common_fault(why, KMETA_CANNOT_READ, NULL, "no pipe: %s", strerror(errno));
+		return common_fault(why, KMETA_CANNOT_READ, NULL, "cannot create a pipe: %s",
+		                    strerror(errno));
 	status = open_copy(f, why);
 	if (status == KMETA_OK)
 		status = open_quorum(f, why);
@@ -339,8 +342,8 @@ static const struct command fetch_command = {
 		    "  kmeta fetch --out=backup controller-1:9093\n"
 		    "  kmeta fetch --follow --retain=30d --out=backup controller-1:9093\n",
 	.common_options = " out follow retain status command-config ",
-	.notes =
-		"The exit status is 0 on success, 1 if --status finds that no majority of the voters is caught up, and 2 on failure.",
+	.notes = "The exit status is 0 on success, 1 if --status finds that fewer than a majority "
+		 "of voters are caught up, and 2 on failure.",
 	.own_group = "What to fetch",
 	.options = fetch_options,
 	.options_count = sizeof(fetch_options) / sizeof(fetch_options[0]),

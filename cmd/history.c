@@ -18,8 +18,8 @@ static const struct command_option history_options[] = {
 	{ .name = "ignore",
 	  .argument = "FIELD,...",
 	  .help = "ignore these fields, such as partitionEpoch",
-	  .manual = "Ignore these fields of records, such as `partitionEpoch` or `directories`. "
-	            "If only they change, nothing is printed.",
+	  .manual = "Ignore these record fields, such as `partitionEpoch` or `directories`. "
+	            "Changes that affect only these fields are not printed.",
 	  TO_TEXT(struct history, ignored),
 	  .value = "record fields (partitionEpoch,directories)" },
 	{ .name = "leaders",
@@ -29,60 +29,57 @@ static const struct command_option history_options[] = {
 	  .excludes = "brokers" },
 	{ .name = "elections",
 	  .help = "list partition leader changes",
-	  .manual =
-	          "Only changes of a partition's leader. `unclean` marks those that may have lost records. "
-	          "Without an *ENTITY*: of all partitions.",
+	  .manual = "List only partition leader changes. Those that may have lost records are "
+	            "marked `unclean`. Without an *ENTITY*, all partitions are included.",
 	  TO_FLAG(struct history, elections),
 	  .excludes = "leaders brokers" },
 	{ .name = "unclean",
 	  .help = "list unclean elections, which may have lost records",
-	  .manual = "Only elections of a leader that was neither in the ISR nor among the eligible "
-	            "leader replicas, or that the controller marked as unclean by the state "
-	            "`recovering`. Completing a reassignment does not count. The last leader's "
-	            "return after a crash does, but loses only unflushed records. Without an "
-	            "*ENTITY*: of all partitions.",
+	  .manual = "List only elections where the new leader was in neither the ISR nor the "
+	            "ELR, or that the controller marked as unclean (state `recovering`). "
+	            "Completed reassignments are excluded. Re-election of the last leader after "
+	            "a crash is included, but loses only unflushed records. Without an *ENTITY*, "
+	            "all partitions are included.",
 	  TO_FLAG(struct history, unclean),
 	  .excludes = "leaders brokers" },
 	{ .letter = 'n',
 	  .name = "limit",
 	  .argument = "N",
 	  .help = "print at most N lines",
-	  .manual = "At most *N* lines of each *INPUT*; with --reverse, the newest ones.",
+	  .manual = "Print at most *N* lines per *INPUT*; with --reverse, the newest *N*.",
 	  TO_NUMBER(struct history, limit, 0, 0),
 	  .value = "number of lines" },
 	{ .name = "tail",
 	  .argument = "N",
 	  .help = "print only the last N lines",
-	  .manual = "Only the last *N* lines of each *INPUT*, the oldest first.",
+	  .manual = "Print only the last *N* lines of each *INPUT*, oldest first.",
 	  TO_NUMBER(struct history, tail, 0, 0),
 	  .value = "number of lines",
 	  .excludes = "limit follow" },
 	{ .name = "partial",
 	  .group = GROUP_READING,
 	  .help = "accept a log whose beginning is missing",
-	  .manual =
-	          "Accept a log that begins late without a snapshot, such as a single segment. Values that "
-	          "only the missing part has are `(unknown)`; see kmeta-image(1).",
+	  .manual = "Accept a log that starts after offset 0 and has no snapshot, such as a single "
+	            "segment. Values that depend on the missing records are shown as `(unknown)`; "
+	            "see kmeta-image(1).",
 	  TO_FLAG(struct history, partial) },
 	{ .name = "reverse",
 	  .group = GROUP_READING,
 	  .help = "print the newest change first",
-	  .manual =
-	          "The newest change first. This still reads the log from its beginning, and keeps the lines in "
-	          "memory until its end; `--reverse --limit=1` keeps only one.",
+	  .manual = "Print the newest change first. The log is still read from the start, and all "
+	            "output is buffered in memory; `--reverse --limit=1` buffers only one line.",
 	  TO_FLAG(struct history, reverse) },
 	{ .name = "brokers",
 	  .help = "list broker registrations, fencing and restarts",
-	  .manual =
-	          "Registrations, fencing, shutdowns and restarts of all brokers. The same as the "
-	          "*ENTITY* `brokers`; takes no other.",
+	  .manual = "List registrations, fencing, shutdowns and restarts for all brokers. "
+	            "Equivalent to the *ENTITY* `brokers`; no other entity can be specified.",
 	  TO_FLAG(struct history, brokers) },
 	{ .letter = 'f',
 	  .name = "follow",
 	  .group = GROUP_READING,
 	  .help = "wait for new records",
-	  .manual = "At the end, wait for new records until the command is interrupted or its "
-	            "reader goes away; see kmeta-dump(1).",
+	  .manual = "Wait for new records at the end of the log, until interrupted or the output "
+	            "pipe is closed; see kmeta-dump(1).",
 	  TO_FLAG(struct history, follow),
 	  .excludes = "reverse" },
 	OUTPUT_OPTION(struct history, format, history_formats, "OUTPUT"),
@@ -90,7 +87,9 @@ static const struct command_option history_options[] = {
 };
 
 static const struct option_text history_texts[] = {
-	{ "quiet", NULL, "Print only errors on standard error, and not where the history begins." },
+	{ "quiet", NULL,
+	  "Print only errors on standard error; omit the note about where the history "
+	  "starts." },
 	{ NULL, NULL, NULL }
 };
 
@@ -137,14 +136,15 @@ static void history_check(struct common *c)
 	h->limit = h->tail >= 0 ? h->tail : h->limit;
 	filters_prepare(c);
 	if (h->leaders && kmeta_filter_needs_fields(c->filter))
-		common_usage(c, "--leaders lists controllers, so it takes no topics or brokers");
+		common_usage(c,
+		             "--leaders lists controllers and does not accept topics or brokers");
 	if (!c->words_count && !named && !h->elections && !c->terms.count && !c->since && !c->until)
 		refuse_inputs_alone(c);
 	if (c->words_count && named)
-		common_usage(c, "--%s takes no ENTITY, but '%s' is given",
+		common_usage(c, "--%s does not accept an ENTITY, but got '%s'",
 		             h->leaders ? "leaders" : "brokers", c->words[0]);
 	if (c->inputs_count > 1 && h->follow)
-		common_usage(c, "--follow takes one INPUT, but '%s' is another",
+		common_usage(c, "--follow accepts only one INPUT (extra argument '%s')",
 		             c->inputs[1].address);
 	h->text = kmeta_text_new();
 	h->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);

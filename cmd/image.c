@@ -25,7 +25,7 @@ static const struct option_word image_formats[] = {
 static const struct option_word image_severities[] = {
 	[KMETA_NOTE] = { "note", "worth knowing" },
 	[KMETA_WARNING] = { "warning", "unusual, or may soon be a problem" },
-	[KMETA_ERROR] = { "error", "something does not work" },
+	[KMETA_ERROR] = { "error", "something is broken" },
 	{ "", NULL }
 };
 
@@ -43,7 +43,7 @@ static void take_directory(struct common *c, const struct command_option *option
 
 	i->query.on_directory = true;
 	if (!kmeta_uuid_parse(value, i->query.directory))
-		common_usage(c, "--%s takes an id of 22 characters, not '%s'", option->name, value);
+		common_usage(c, "--%s: expected a 22-character ID, got '%s'", option->name, value);
 }
 
 static void take_restart(struct common *c, const struct command_option *option, const char *value)
@@ -74,67 +74,70 @@ static const struct command_option image_options[] = {
 	{ .name = "kind",
 	  .argument = "KIND,...",
 	  .help = "only entities of these kinds",
-	  .manual = "Only entities of these kinds: {words}. Topics are without their partitions.",
+	  .manual =
+	          "Only entities of these kinds: {words}. Topics do not include their partitions.",
 	  TO_SET(struct image, kinds),
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
 	  .value = "entity kind" },
 	{ .name = "names",
 	  .help = "with one --kind, treat arguments as names, not paths",
-	  .manual = "With one `--kind`: the arguments are entity names, as in `kmeta brokers DIR "
-	            "11`. The formats `table` and `csv` imply it. See [TABLES].",
+	  .manual = "With one `--kind`, treat the arguments as entity names, as in `kmeta "
+	            "brokers DIR 11`. The formats `table` and `csv` imply it. See [TABLES].",
 	  TO_FLAG(struct image, takes_names) },
 	{ .name = "checkpoints",
 	  .help = "list the snapshots, like kmeta snapshots",
-	  .manual = "List the snapshots of a directory, in place of a state. See [TABLES].",
+	  .manual =
+	          "List the snapshots in a directory instead of printing the state. See [TABLES].",
 	  TO_FLAG(struct image, checkpoints),
 	  .excludes = "problems restart" },
 	{ .name = "all",
-	  .help = "show every config in effect, with its source",
-	  .manual = "List every config that is in effect for the named topics or brokers, as "
-	            "`kmeta configs --all`. See [EFFECTIVE CONFIGS].",
+	  .help = "show all effective configs and their sources",
+	  .manual = "List all effective configs for the specified topics or brokers, like `kmeta "
+	            "configs --all`. See [EFFECTIVE CONFIGS].",
 	  TO_FLAG(struct image, all),
 	  .excludes = "checkpoints access",
 	  .yields = true },
 	{ .name = "access",
 	  .help = "show what the ACLs allow, like kmeta access",
-	  .manual = "Say who may do what, as `kmeta access`. See [ACCESS].",
+	  .manual = "Show the operations allowed for each principal, like `kmeta access`. See "
+	            "[ACCESS].",
 	  TO_FLAG(struct image, access),
 	  .excludes = "checkpoints kind",
 	  .yields = true },
 	{ .name = "host",
 	  .argument = "IP",
 	  .help = "check access for a client at this address",
-	  .manual = "With --access: the address of the client.",
+	  .manual = "The client address to check with --access.",
 	  TO_TEXT(struct image, host),
 	  .value = "IP address",
 	  .yields = true },
 	{ .name = "leaderless",
-	  .help = "only offline partitions, which have no leader",
+	  .help = "only offline (leaderless) partitions",
 	  .manual = "Only partitions without a leader.",
 	  TO_FLAG(struct image, query.leaderless) },
 	{ .name = "under-replicated",
-	  .help = "only partitions with replicas out of sync",
+	  .help = "only partitions with out-of-sync replicas",
 	  .manual = "Only partitions with fewer in-sync replicas than replicas. "
 	            "Replicas that a reassignment is adding do not count, as in Kafka.",
 	  TO_FLAG(struct image, query.under_replicated) },
 	{ .name = "under-min-isr",
 	  .help = "only partitions below min.insync.replicas",
-	  .manual =
-	          "Only partitions with fewer in-sync replicas than `min.insync.replicas`. The "
-	          "minimum is that of [EFFECTIVE CONFIGS]; if the replicas' brokers or the files differ, the highest. "
-	          "The minimum is never above the number of "
-	          "replicas: brokers of 4.3 take records with acks=all there, although "
-	          "`kafka-topics.sh` lists such a partition. All other commands use this rule.",
+	  .manual = "Only partitions with fewer in-sync replicas than `min.insync.replicas`. The "
+	            "effective value is used (see [EFFECTIVE CONFIGS]), or the highest one if the "
+	            "replicas' brokers or the config files disagree. It is capped at the "
+	            "replication factor: Kafka 4.3 brokers accept acks=all writes in that case, "
+	            "although `kafka-topics.sh` lists the partition. All other commands use the "
+	            "same rule.",
 	  TO_FLAG(struct image, query.under_min_isr) },
 	{ .name = "reassigning",
 	  .help = "only partitions that are being reassigned",
 	  .manual = "Only partitions that are adding or removing a replica.",
 	  TO_FLAG(struct image, query.reassigning) },
 	{ .name = "not-preferred",
-	  .help = "only partitions that their first replica does not lead",
-	  .manual =
-	          "Only partitions whose leader is not their first replica, also those without a leader.",
+	  .help = "only partitions not led by their preferred replica",
+	  .manual = "Only partitions not led by their preferred (first) replica, including "
+	            "leaderless partitions.",
 	  TO_FLAG(struct image, not_preferred),
 	  .yields = true },
 	{ .name = "on-broker",
@@ -147,16 +150,17 @@ static const struct command_option image_options[] = {
 	{ .name = "on-directory",
 	  .argument = "ID",
 	  .help = "only partitions with a replica in this log directory",
-	  .manual = "Only partitions with a replica in the log directory with this id of 22 "
-	            "characters, one of a broker's `logDirs`.",
+	  .manual = "Only partitions with a replica in this log directory. Specify a "
+	            "22-character ID from a broker's `logDirs`.",
 	  TO_FUNCTION(take_directory),
 	  .value = "log directory ID" },
 	{ .name = "problems",
 	  .argument = "CODE,...",
 	  .is_optional = true,
 	  .help = "list the cluster's problems by cause, or the entities that have the given problems",
-	  .manual =
-	          "Print what is wrong with the state, by cause and worst first. With codes: list all entities that have these problems. See [PROBLEMS]. In `text` and `json`.",
+	  .manual = "List the cluster's problems by cause, most severe first. If codes are "
+	            "specified, list all entities with those problems. See [PROBLEMS]. Supports "
+	            "`text` and `json` output.",
 	  TO_FUNCTION(take_problems),
 	  .words = problem_words,
 	  .is_list = true,
@@ -164,23 +168,24 @@ static const struct command_option image_options[] = {
 	{ .letter = 'v',
 	  .name = "verbose",
 	  .help = "with --problems, list the affected entities",
-	  .manual = "With --problems: list the entities by their problems, in place of the causes.",
+	  .manual = "With --problems, list the affected entities for each problem instead of the "
+	            "causes.",
 	  TO_FLAG(struct image, verbose) },
 	{ .name = "severity",
 	  .argument = "SEVERITY",
 	  .help = "only problems of at least this severity",
-	  .manual = "With --problems: only problems of at least this severity: {words}. By default "
-	            "all.",
+	  .manual = "With --problems, show only problems of at least this severity: {words}. By "
+	            "default, all are shown.",
 	  TO_WORD(struct image, severity),
 	  .words = image_severities,
 	  .value = "severity" },
 	{ .name = "restart",
 	  .argument = "WHO",
 	  .is_optional = true,
-	  .help = "check whether it is safe to restart each broker and rack, or the given ones together",
+	  .help = "check if each broker and rack, or the specified set, can be restarted safely",
 	  .manual = "Report whether each broker and rack can be restarted safely now. With *WHO* "
-	            "as for --without, check those together, and exit with status 1 if it is "
-	            "unsafe. See [WHAT IF].",
+	            "(same syntax as --without), check restarting them together, and exit with "
+	            "status 1 if it is unsafe. See [WHAT IF].",
 	  TO_FUNCTION(take_restart),
 	  .value = "brokers or racks",
 	  .excludes = "problems limit" },
@@ -189,30 +194,29 @@ static const struct command_option image_options[] = {
 	  .argument = "N",
 	  .group = GROUP_READING,
 	  .help = "the brokers' static min.insync.replicas (default: 1)",
-	  .manual =
-	          "The `min.insync.replicas` in the brokers' own files, which is not in the log. It "
-	          "applies where the log sets none; by default that of `--config`, or 1.",
+	  .manual = "The brokers' static `min.insync.replicas`, which the log does not record. "
+	            "Used when no dynamic config applies. Defaults to the value from `--config`, "
+	            "or 1.",
 	  TO_NUMBER(struct image, min_isr, 1, UINT16_MAX),
 	  .value = "number of replicas" },
 	CONFIG_OPTION,
 	{ .name = "from-log",
 	  .group = GROUP_READING,
 	  .help = "ignore snapshots, and replay the log segments",
-	  .manual = "Replay only the segments. If they do not begin at offset 0, begin with the "
-	            "oldest snapshot at or after their beginning.",
+	  .manual = "Replay only the log segments. If the log does not start at offset 0, start "
+	            "from the oldest snapshot at or after the log start offset.",
 	  TO_FLAG(struct image, load.from_log) },
 	{ .name = "partial",
 	  .group = GROUP_READING,
 	  .help = "accept a state with unknown values",
-	  .manual =
-	          "Accept a point before the oldest snapshot, or a log that starts late and has no snapshot; see [PARTIAL LOGS].",
+	  .manual = "Accept a point before the oldest snapshot, or a log that starts after offset "
+	            "0 and has no snapshot; see [PARTIAL LOGS].",
 	  TO_FLAG(struct image, load.partial) },
 	{ .name = "strict",
 	  .group = GROUP_READING,
 	  .help = "stop at the first record that Kafka rejects",
-	  .manual =
-	          "Stop at the first record that Kafka itself rejects. With --problems: exit with "
-	          "status 1 if there is a problem of at least --severity.",
+	  .manual = "Stop at the first record that Kafka itself rejects. With --problems, exit "
+	            "with status 1 if any problem is at or above --severity.",
 	  TO_FLAG(struct image, strict) },
 	OUTPUT_OPTION(struct image, format, image_formats, "OUTPUT FORMATS"),
 	{ .letter = 'n',
@@ -220,58 +224,57 @@ static const struct command_option image_options[] = {
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,
 	  .help = "print at most N entities",
-	  .manual =
-	          "Except in `hash` and the `json` of a state: print at most *N* entities; standard error "
-	          "says how many were left out. With --problems: at most *N* of each kind, by "
-	          "default 20 in `text` and all in `json`.",
+	  .manual = "Print at most *N* entities, and report the number omitted on standard error. "
+	            "Does not apply to `hash` output or to a state in `json`. With --problems, the "
+	            "limit is per kind, and defaults to 20 in `text` and unlimited in `json`.",
 	  TO_NUMBER(struct image, limit, 0, 0),
 	  .value = "number of entities" },
 	{ .name = "sort",
 	  .argument = "[-]COLUMN",
 	  .group = GROUP_OUTPUT,
 	  .help = "sort by this column; -COLUMN sorts descending",
-	  .manual =
-	          "Sort the rows of a table by this column, and with `-` in descending order. `--limit` applies afterwards.",
+	  .manual = "Sort the table by this column; prefix it with `-` for descending order. "
+	            "`--limit` applies afterwards.",
 	  TO_TEXT(struct image, sort),
 	  .value = "column",
 	  .yields = true },
 	{ .name = "columns",
 	  .argument = "COLUMN,...",
 	  .group = GROUP_OUTPUT,
-	  .help = "print only these columns of a table",
-	  .manual =
-	          "Print only these columns of a table, in this order. With this or `--limit`, its JSON has only `rows`.",
+	  .help = "print only these table columns",
+	  .manual = "Print only these table columns, in this order. With this option or `--limit`, "
+	            "JSON output contains only `rows`.",
 	  TO_TEXT(struct image, columns),
 	  .value = "columns",
 	  .yields = true },
 	{ .name = "no-headers",
 	  .group = GROUP_OUTPUT,
-	  .help = "omit the header row of a table",
+	  .help = "omit the table header",
 	  .manual = "Omit the header row of a table or CSV.",
 	  TO_FLAG(struct image, no_headers),
 	  .yields = true },
 	{ .name = "newest",
 	  .group = GROUP_OUTPUT,
 	  .help = "print each record in its newest version",
-	  .manual = "In `text`, `records` and `arrow`: print the newest version of each record, "
-	            "whatever the metadata.version is; see [KAFKA COMPATIBILITY].",
+	  .manual = "In `text`, `records` and `arrow` output, print the newest version of each "
+	            "record, regardless of metadata.version; see [KAFKA COMPATIBILITY].",
 	  TO_BITS(struct image, walk_flags, KMETA_WALK_NEWEST) },
 	ACCEPT_UNKNOWN_OPTION,
 	{ .name = "unavailable-partitions",
 	  .group = GROUP_KAFKA,
-	  .help = "the same as --leaderless",
+	  .help = "same as --leaderless",
 	  .manual = "The same as `--leaderless`.",
 	  TO_FLAG(struct image, query.leaderless) },
 	{ .name = "under-replicated-partitions",
 	  .group = GROUP_KAFKA,
-	  .help = "the same as --under-replicated",
+	  .help = "same as --under-replicated",
 	  .manual = "The same as `--under-replicated`.",
 	  TO_FLAG(struct image, query.under_replicated) },
 	{ .name = "under-min-isr-partitions",
 	  .group = GROUP_KAFKA,
 	  .help = "only partitions below min.insync.replicas, or without a leader",
-	  .manual = "Unlike `--under-min-isr`, also partitions without a leader, and those with "
-	            "fewer replicas than the minimum.",
+	  .manual = "Like `--under-min-isr`, but also includes leaderless partitions and those "
+	            "with fewer replicas than the minimum.",
 	  TO_FLAG(struct image, under_min_isr) },
 	{ .name = "at-min-isr-partitions",
 	  .group = GROUP_KAFKA,
@@ -288,8 +291,8 @@ static const struct command_option image_options[] = {
 	{ .name = "exclude-internal",
 	  .group = GROUP_KAFKA,
 	  .help = "exclude Kafka's internal topics",
-	  .manual =
-	          "Not `__consumer_offsets`, `__transaction_state` and `__share_group_state`, nor their partitions.",
+	  .manual = "Exclude `__consumer_offsets`, `__transaction_state` and "
+	            "`__share_group_state`, and their partitions.",
 	  TO_FLAG(struct image, excludes_internal),
 	  .excludes = "problems restart" },
 };
@@ -325,13 +328,14 @@ static void prepare_names(struct image *i)
 	if (i->takes_names && i->kinds == 1u << KMETA_TOPIC && image_asks_for_partitions(i)) {
 		i->kinds = 1u << KMETA_PARTITION;
 		if (i->common.filter->brokers.count)
-			common_note(
-				&i->common,
-				"with --broker, the rows are partitions, so a topic may have several");
+			common_note(&i->common,
+			            "--broker lists one row per partition, so a topic may appear "
+			            "more than once");
 	}
 	if (i->takes_names && i->kinds && i->kinds != 1u << KMETA_PARTITION &&
 	    image_chooses_partitions(i))
-		common_usage(&i->common, "this filter is for partitions: use kmeta partitions");
+		common_usage(&i->common,
+		             "this filter applies only to partitions: use kmeta partitions");
 }
 
 static bool prints_rows(const struct image *i)
@@ -345,12 +349,12 @@ static void check_checkpoints(struct image *i)
 	if (i->common.inputs_count > 1 || i->common.words_count || i->common.terms.count ||
 	    i->kinds || i->without || image_chooses_partitions(i))
 		common_usage(&i->common,
-		             "the list of snapshots takes one directory, and no names or filters");
+		             "kmeta snapshots expects one directory, with no names or filters");
 	if (i->format == IMAGE_TEXT)
 		i->format = IMAGE_TABLE;
 	if (i->format != IMAGE_TABLE && i->format != IMAGE_CSV && i->format != IMAGE_JSON)
 		common_usage(&i->common,
-		             "the list of snapshots supports only table, csv and json output");
+		             "kmeta snapshots supports only table, csv and json output");
 }
 
 static void check_effect(struct image *i)
@@ -358,10 +362,10 @@ static void check_effect(struct image *i)
 	struct common *c = &i->common;
 
 	if (i->kinds && i->kinds != 1u << KMETA_CONFIG)
-		common_usage(c, "--all lists configs: use kmeta configs --all");
+		common_usage(c, "--all applies only to configs: use kmeta configs --all");
 	if (image_chooses_partitions(i) || i->with_overrides ||
 	    (i->access && c->filter->brokers.count))
-		common_usage(c, "this filter is for partitions: use kmeta partitions");
+		common_usage(c, "this filter applies only to partitions: use kmeta partitions");
 	if (i->load.partial)
 		common_usage(c, "--partial is not supported here: the result depends on the "
 		                "complete state");
@@ -405,21 +409,21 @@ static void image_check(struct common *c)
 	first = shell_path_follows_command(c->words, c->words_count);
 	image_take_words(i, c->words + first, c->words_count - first);
 	if (i->format == IMAGE_HASH && image_chooses_entities(i))
-		common_usage(c, "--output=hash covers the whole state: it cannot be combined with "
-		                "PATH-GLOBs or options that choose entities");
+		common_usage(c, "--output=hash covers the whole state: it cannot be combined "
+		                "with PATH-GLOBs or entity filters");
 	if (i->problems && (image_chooses_entities(i) || i->walk_flags))
 		common_usage(c, "--problems covers the whole state: it cannot be combined with "
-		                "PATH-GLOBs or options that choose entities or versions");
+		                "PATH-GLOBs, entity filters or version options");
 	if (i->problems && i->format != IMAGE_TEXT && i->format != IMAGE_JSON)
-		common_usage(c, "--problems works only with --output=text and --output=json");
+		common_usage(c, "--problems requires --output=text or --output=json");
 	if (i->restart && (image_chooses_entities(i) || i->format > IMAGE_JSON))
-		common_usage(
-			c,
-			"--restart covers the whole state, in text or json; for one broker write --restart=3");
+		common_usage(c,
+		             "--restart checks the whole state and supports only text or json; for "
+		             "one broker, use --restart=3");
 	if (!i->problems && i->verbose)
-		common_usage(c, "--verbose works only with --problems");
+		common_usage(c, "--verbose requires --problems");
 	if (!i->problems && i->severity != KMETA_NOTE)
-		common_usage(c, "--severity works only with --problems");
+		common_usage(c, "--severity requires --problems");
 	if (image_arranges_table(i) && !prints_rows(i))
 		common_usage(
 			c,
@@ -427,11 +431,11 @@ static void image_check(struct common *c)
 	if (i->problems)
 		return;
 	if (i->format == IMAGE_JSON && i->walk_flags)
-		common_usage(c, "--newest works only with --output=text, --output=records and "
+		common_usage(c, "--newest requires --output=text, --output=records or "
 		                "--output=arrow");
 	if ((i->format == IMAGE_JSON || i->format == IMAGE_HASH) && i->limit >= 0 &&
 	    !prints_rows(i))
-		common_usage(c, "--limit works only with --output=text, --output=records and "
+		common_usage(c, "--limit requires --output=text, --output=records or "
 		                "--output=arrow");
 	if (i->format == IMAGE_ARROW)
 		image_begin_arrow(i);

@@ -27,13 +27,15 @@ static const struct command_option info_options[] = {
 	  TO_FLAG(struct info, partitions) },
 	STATIC_VOTERS_OPTION(
 		info_take_static_voters,
-		"The ids of the voters in `controller.quorum.voters`, which is not on the disks. Without it, each given controller counts as a possible voter; see [ELECTIONS]."),
+		"The voter IDs in `controller.quorum.voters`, which is not stored in the log "
+		"directories. By default, every controller passed is treated as a possible "
+		"voter; see [ELECTIONS]."),
 	CONFIG_OPTION,
 	{ .letter = 'v',
 	  .name = "verbose",
-	  .help = "show everything, even beyond one screen",
-	  .manual =
-	          "Print all facts of a healthy node too, and all causes and notes, also beyond 24 lines.",
+	  .help = "do not limit the output to one screen",
+	  .manual = "Print full details even for a healthy node, and all causes and notes, without "
+	            "the 24-line limit.",
 	  TO_FLAG(struct info, verbose) },
 	OUTPUT_OPTION(struct info, format, info_formats, "JSON"),
 	ACCEPT_UNKNOWN_OPTION,
@@ -137,7 +139,7 @@ static void check_partition_disks(const struct info *i)
 	for (size_t n = 0; n < i->q.count; n++) {
 		has_log |= i->q.at[n]->kind == KMETA_INFO_METADATA;
 		if (!i->q.at[n]->log_directory)
-			common_usage(&i->common, "--partitions takes log directories, not %s",
+			common_usage(&i->common, "--partitions expects log directories, got %s",
 			             i->q.at[n]->address);
 	}
 	if (!has_log)

@@ -28,11 +28,11 @@ static const struct {
 	const char *task; /* the heading of this command and the next ones; may be NULL */
 	const char *name, *about;
 } commands[] = {
-	{ "The main jobs", "dump", "print the records as text, as JSON, or like kafka-dump-log" },
+	{ "Main commands", "dump", "print the records as text, as JSON, or like kafka-dump-log" },
 	{ NULL, "diff", "compare two snapshots, points in time, nodes or clusters" },
 	{ NULL, "browse", "explore the log and the cluster state in a terminal UI" },
 	{ NULL, "verify", "check for corruption, and whether Kafka will start" },
-	{ "Find out what is wrong", "info",
+	{ "Diagnose problems", "info",
 	  "diagnose a node or a quorum, and print the steps to fix it" },
 	{ NULL, "report", "build a timeline of an incident, as text or HTML" },
 	{ "Query the cluster", "image",
@@ -45,8 +45,8 @@ static const struct {
 	{ "Repair and recover", "salvage",
 	  "rebuild a valid log from the corrupt copies of several nodes" },
 	{ NULL, "recover", "rebuild a lost quorum, or restore a backup or an earlier state" },
-	{ NULL, "snapshot", "another name for recover; to list snapshots, use kmeta snapshots" },
-	{ NULL, "collect", "pack what a recovery needs from one node into a tar file" },
+	{ NULL, "snapshot", "alias for recover; to list snapshots, use kmeta snapshots" },
+	{ NULL, "collect", "archive one node's recovery data as a tar file" },
 };
 
 /* What people type first. These run nothing: a command that writes must be asked for by its name. */
@@ -55,7 +55,7 @@ static const struct {
 } usual_words[] = {
 	{ "restore", "kmeta recover restores a backup or an earlier state" },
 	{ "repair",
-	  "kmeta salvage repairs a corrupt log, and kmeta DIR... says whether you need it" },
+	  "kmeta salvage repairs a corrupt log; run kmeta DIR... to see if that is needed" },
 	{ "backup", "kmeta fetch backs up the log of a live quorum" },
 	{ "checkpoints", "kmeta snapshots lists the snapshots in a directory" },
 	{ "check", "kmeta verify checks a log" },
@@ -149,9 +149,9 @@ static int list_commands(FILE *to)
 	for (const struct help_page *page = help_pages; page->name; page++)
 		fprintf(to, " %s", page->name);
 	fputs("\n\n"
-	      "kmeta DIR... | HOST:PORT   says what is wrong, and what to do\n"
-	      "kmeta server.log           says why Kafka stopped\n"
-	      "kmeta --explain 'ERROR'    explains an error message of Kafka\n"
+	      "kmeta DIR... | HOST:PORT   finds problems and suggests fixes\n"
+	      "kmeta server.log           shows why Kafka stopped\n"
+	      "kmeta --explain 'ERROR'    explains a Kafka error message\n"
 	      "kmeta COMMAND -h           shows common options and examples; --help shows all\n"
 	      "kmeta help COMMAND         opens the manual\n",
 	      to);
@@ -174,8 +174,8 @@ static int refuse_command(const char *name)
 		if (!strcmp(name, commands[i].name)) {
 			sibling_require(name);
 			fprintf(stderr,
-			        "kmeta: kmeta-%s is not installed: the build omits a command "
-			        "whose libraries are missing\n",
+			        "kmeta: kmeta-%s is not installed: commands are not built if "
+			        "their libraries are missing\n",
 			        name);
 			return EXIT_TROUBLE;
 		}

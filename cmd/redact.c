@@ -24,14 +24,14 @@ static const struct command_option redact_options[] = {
 	{ .name = "out",
 	  .argument = "PATH",
 	  .help = "the directory or file to create",
-	  .manual = "The copy: a directory for a directory, a file for a file. It must not exist "
-	            "yet. Required, except with `--dry-run`.",
+	  .manual = "The output directory, or the output file if the input is a file. It must "
+	            "not exist yet. Required, except with `--dry-run`.",
 	  TO_TEXT(struct redact, out),
 	  .value = "new directory or file" },
 	{ .name = "keep",
 	  .argument = "CLASS,...",
 	  .help = "do not replace these kinds of names",
-	  .manual = "Leave names of these classes as they are: {words}.",
+	  .manual = "Do not replace these classes of names: {words}.",
 	  TO_SET(struct redact, kept),
 	  .vocabulary = redact_words,
 	  .value = "class of names" },
@@ -43,16 +43,16 @@ static const struct command_option redact_options[] = {
 	{ .name = "key-file",
 	  .argument = "FILE",
 	  .help = "compute pseudonyms from the key in this file",
-	  .manual = "Compute pseudonyms from the key in this file, 16 bytes or more, so that "
-	            "copies of several nodes fit together. Keep it secret. By default each run has "
-	            "a random key.",
+	  .manual = "Derive pseudonyms from the key in this file (at least 16 bytes), so that "
+	            "they are consistent across nodes. Keep the key secret. By default, each run "
+	            "uses a random key.",
 	  TO_TEXT(struct redact, key_file),
 	  .value = "key file" },
 	{ .name = "map",
 	  .argument = "FILE",
-	  .help = "write pseudonyms and names to this new file; keep it secret",
-	  .manual = "Write a new file with a line of JSON for each name and its pseudonym. Only "
-	            "its owner can read it; keep it secret.",
+	  .help = "write the pseudonym map to this new file; keep it secret",
+	  .manual = "Write each name and its pseudonym to this new file, as JSON Lines. Only its "
+	            "owner can read it; keep it secret.",
 	  TO_TEXT(struct redact, map),
 	  .value = "new file" },
 	WRITING_OPTIONS(struct redact),
@@ -61,7 +61,7 @@ static const struct command_option redact_options[] = {
 static const struct option_text redact_texts[] = {
 	{ "show-secrets", "accepted and ignored: secrets are always replaced",
 	  "Ignored: secrets are always replaced." },
-	{ "quiet", "print no report, and only errors", "Print only errors, without the report." },
+	{ "quiet", "print only errors", "Print only errors, without the report." },
 	{ NULL, NULL, NULL }
 };
 
@@ -105,7 +105,7 @@ static enum kmeta_status read_key(struct redact *r, struct kmeta_finding *why)
 		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
 	if (r->names.key_size < LEAST)
 		return common_fault(why, KMETA_BAD_ARGUMENT, r->key_file,
-		                    "a key needs at least %d bytes", LEAST);
+		                    "the key must be at least %d bytes", LEAST);
 	return KMETA_OK;
 }
 
@@ -220,8 +220,8 @@ static const struct command redact_command = {
 		    "  kmeta redact --map=names.json --out=mapped DIR  # record the pseudonyms\n"
 		    "  kmeta redact --out=C.checkpoint A.checkpoint    # one snapshot\n",
 	.common_options = " out keep hide-ids key-file map ",
-	.notes =
-		"The exit status is 0 on success, 1 if unrecognized bytes or an auxiliary file had to be left out, and 2 if nothing was written.",
+	.notes = "The exit status is 0 on success, 1 if unrecognized bytes or an auxiliary file "
+		 "had to be omitted, and 2 if nothing was written.",
 	.own_group = "What to replace",
 	.options = redact_options,
 	.options_count = sizeof(redact_options) / sizeof(redact_options[0]),

@@ -30,20 +30,19 @@ static struct option_word words_causes(size_t number)
 static const struct command_option report_options[] = {
 	{ .name = "time",
 	  .argument = "A..B",
-	  .help = "only between these times: 14:00..15:00, -1h..",
-	  .manual = "Only between these times, by the controller's clock: "
+	  .help = "only this time range: 14:00..15:00, -1h..",
+	  .manual = "Only this time range, according to the controller's clock: "
 	            "`2026-11-24T14:05Z..2026-11-24T15:00Z`, `14:00..15:00`, `-1h..`. The report "
-	            "begins with the state at *A*. One time alone means all of that day or minute, "
-	            "and `-1h` the time since then.",
+	            "starts from the state at *A*. A single time selects that whole day or "
+	            "minute, and `-1h` selects the last hour.",
 	  TO_TEXT(struct report, time_text),
 	  .value = "times (A..B, as in 14:00..15:00, -1h..)",
 	  .excludes = "offset" },
 	{ .name = "offset",
 	  .argument = "A..B",
-	  .help = "only these offsets, both ends included",
-	  .manual =
-	          "Only records with these offsets, both ends included: `A..B`, `A..`, `..B`, or one "
-	          "alone.",
+	  .help = "only these offsets (inclusive)",
+	  .manual = "Only records with these offsets (inclusive): `A..B`, `A..`, `..B`, or a "
+	            "single offset.",
 	  TO_TEXT(struct report, offset_text),
 	  .value = "offsets (A..B)" },
 	{ .name = "only",
@@ -57,7 +56,7 @@ static const struct command_option report_options[] = {
 	{ .name = "ignore",
 	  .argument = "EVENT,...",
 	  .help = "exclude these kinds of events",
-	  .manual = "All but events of these kinds.",
+	  .manual = "Exclude these kinds of events.",
 	  TO_TEXT(struct report, ignore_text),
 	  .vocabulary = words_causes,
 	  .is_list = true,
@@ -65,8 +64,8 @@ static const struct command_option report_options[] = {
 	{ .name = "gap",
 	  .argument = "SECONDS",
 	  .group = GROUP_OUTPUT,
-	  .help = "merge similar events this close in time (default: 5)",
-	  .manual = "Merge events of one kind into one line if they are at most this many "
+	  .help = "seconds within which events are merged (default: 5)",
+	  .manual = "Merge events of the same kind into one line if they are at most this many "
 	            "seconds apart; the default is 5. JSON always lists each event.",
 	  TO_NUMBER(struct report, gap_seconds, 0, 86400000),
 	  .value = "seconds" },
@@ -74,15 +73,15 @@ static const struct command_option report_options[] = {
 	  .name = "verbose",
 	  .group = GROUP_OUTPUT,
 	  .help = "print every event separately, including no-ops",
-	  .manual = "Print every event on its own line, and runs of no-ops too.",
+	  .manual = "Print every event on its own line, including runs of no-ops.",
 	  TO_FLAG(struct report, verbose) },
 	{ .name = "out",
 	  .argument = "FILE",
 	  .group = GROUP_OUTPUT,
-	  .help = "write to this new file; .html, .md or .json chooses the format",
-	  .manual = "Write the report to this file, which must not exist yet and appears only when "
-	            "it is complete. Without `--output`, a name that ends in `.html`, `.md` or "
-	            "`.json` chooses the format.",
+	  .help = "write to this new file; .html, .md or .json selects the format",
+	  .manual = "Write the report to this file, which must not exist yet and appears only "
+	            "when it is complete. Without `--output`, the extension `.html`, `.md` or "
+	            "`.json` selects the format.",
 	  TO_TEXT(struct report, out),
 	  .value = "file" },
 	OUTPUT_OPTION(struct report, format, report_formats, "OUTPUT"),
@@ -92,11 +91,11 @@ static const struct command_option report_options[] = {
 
 static const struct option_text report_texts[] = {
 	{ "topic", "only events about these topics (name, glob or ID)",
-	  "Only events with a record of these topics: names, ids, or patterns (`'bulk-*'`). The "
-	  "numbers of such an event still cover all its records." },
+	  "Only events that involve these topics, by name, ID or glob (`'bulk-*'`). Each event's "
+	  "counts still include all of its records." },
 	{ "broker", "only events about these brokers or controllers",
-	  "Only events that are about these brokers or controllers, or in which leaders moved "
-	  "to them." },
+	  "Only events that involve these brokers or controllers, or that moved leadership to "
+	  "them." },
 	{ NULL, NULL, NULL }
 };
 
@@ -301,14 +300,12 @@ static enum kmeta_status find_clusters(struct report *r, struct kmeta_finding *w
 		             &(struct story_log){ .nodes = &r->nodes[i], .nodes_count = next - i });
 		if (i && r->format == REPORT_HTML)
 			common_usage(c,
-			             "a page can show only one cluster, but %s has a different "
-			             "log than %s",
+			             "an HTML report can show only one cluster, but %s has a "
+			             "different log than %s",
 			             r->nodes[i].input->address, r->nodes[0].input->address);
 	}
 	if (r->clusters > 1)
-		common_note(c,
-		            "these are logs of %zu clusters, which are reported one after "
-		            "another",
+		common_note(c, "found logs from %zu clusters; reporting each separately",
 		            r->clusters);
 	return KMETA_OK;
 }

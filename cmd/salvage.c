@@ -19,21 +19,22 @@ static const struct command_option salvage_options[] = {
 	{ .name = "out",
 	  .argument = "DIR",
 	  .help = "the new directory",
-	  .manual = "The new log directory, which must not exist yet. Only `--dry-run` works "
-	            "without it.",
+	  .manual = "The new log directory, which must not exist yet. Required, except with "
+	            "`--dry-run`.",
 	  TO_TEXT(struct salvage, out),
 	  .value = "new directory" },
 	{ .name = "past-holes",
-	  .help = "build a snapshot from all valid records, including those after a range that no node has",
-	  .manual = "Also replay the records after a hole, and write a snapshot at the end "
-	            "offset instead of the log, since Kafka does not accept a log with a hole. "
-	            "See [HOLES].",
+	  .help = "build a snapshot from all valid records, even after a gap that no node can "
+	          "fill",
+	  .manual = "Also replay the records after a gap, and write a snapshot at the end offset "
+	            "instead of the log, since Kafka does not accept a log with a gap. See "
+	            "[HOLES].",
 	  TO_FLAG(struct salvage, past_holes) },
 	OUTPUT_OPTION(struct salvage, format, salvage_formats, "REPORT"),
 	WRITING_OPTIONS(struct salvage),
 };
 
-static const struct option_text salvage_texts[] = { { "quiet", "print no report, and only errors",
+static const struct option_text salvage_texts[] = { { "quiet", "print only errors",
 	                                              "Print only errors, without the report." },
 	                                            { NULL, NULL, NULL } };
 
@@ -99,8 +100,8 @@ static enum kmeta_status check_begin(int64_t begin, int64_t newest, struct kmeta
 	if (begin <= newest)
 		return KMETA_OK;
 	return common_fault(why, KMETA_MISSING_RECORDS, NULL,
-	                    "the log begins at offset %lld, and no valid snapshot has the state "
-	                    "there: Kafka would refuse the log",
+	                    "the log starts at offset %lld, and no valid snapshot covers the "
+	                    "earlier records: Kafka would reject it",
 	                    (long long)begin);
 }
 
@@ -129,7 +130,7 @@ static void warn_of_edited_snapshots(struct common *c)
 			continue;
 		common_fault(&risk, KMETA_BAD_ARGUMENT, in->path,
 		             "this snapshot has no checksums; if it was edited, Kafka may delete "
-		             "records on startup: use kmeta recover instead, which protects them");
+		             "records on startup: use kmeta recover instead to prevent that");
 		common_say(c, &risk);
 		c->different = true;
 	}

@@ -9,7 +9,7 @@
 
 /* ---- options ---- */
 
-static const struct option_word snapshot_formats[] = PLAN_FORMATS("one line with report and steps");
+static const struct option_word snapshot_formats[] = PLAN_FORMATS("report and steps on one line");
 
 static const struct command_option snapshot_options[] = {
 	{ .name = "out",
@@ -23,45 +23,43 @@ static const struct command_option snapshot_options[] = {
 	{ .name = "voters",
 	  .argument = "VOTERS",
 	  .help = "the new voters: keep (default), static, ID,... or ID@DIRECTORYID@HOST:PORT,...",
-	  .manual =
-	          "The voters: `keep` (the default) uses those of the state; `static` writes "
-	          "none, so that `controller.quorum.voters` in the configuration decides; or "
-	          "other voters: their node ids, or each as *ID*@*DIRECTORYID*@*HOST*:*PORT*. See [VOTERS].",
+	  .manual = "The new voter set. `keep` (the default) keeps the current voters. `static` "
+	            "writes no voters, so `controller.quorum.voters` applies. Otherwise, list the "
+	            "voters by node ID or as *ID*@*DIRECTORYID*@*HOST*:*PORT*. See [VOTERS].",
 	  TO_TEXT(struct snapshot, voters_text),
 	  .value = "keep, static, or voters" },
 	{ .name = "epoch",
 	  .argument = "N",
-	  .help = "the epoch to write; default: the last one, or 100 more for a recovery",
-	  .manual =
-	          "Write this epoch, at least that of the last batch. The next leader has a higher "
-	          "one. See [EPOCHS] for the default.",
+	  .help = "the epoch to write (default: last epoch, plus 100 for a recovery)",
+	  .manual = "The epoch to write. It must not be lower than the last batch's epoch. The "
+	            "next leader will use a higher epoch. See [EPOCHS] for the default.",
 	  TO_NUMBER(struct snapshot, r.epoch, 0, INT32_MAX - 1),
 	  .value = "epoch" },
 	{ .name = "node-id",
 	  .argument = "N",
 	  .help = "the node.id to write (default: the input's)",
-	  .manual = "`node.id` of the new `meta.properties`. By default it is that of the source.",
+	  .manual = "The `node.id` for the new `meta.properties`. Defaults to the input's value.",
 	  TO_NUMBER(struct snapshot, r.node_id, 0, INT32_MAX),
 	  .value = "node ID" },
 	{ .name = "cluster-id",
 	  .argument = "ID",
 	  .help = "the cluster.id to write (default: the input's)",
 	  .manual =
-	          "`cluster.id` of the new `meta.properties`. By default it is that of the source.",
+	          "The `cluster.id` for the new `meta.properties`. Defaults to the input's value.",
 	  TO_TEXT(struct snapshot, r.cluster_id),
 	  .value = "cluster ID" },
 	{ .name = "directory-id",
 	  .argument = "ID",
 	  .help = "the directory.id to write (default: the input's)",
-	  .manual = "`directory.id` of the new `meta.properties`, of 22 characters. By default it "
-	            "is that of the source, or of the node's own voter if the source has none.",
+	  .manual = "The 22-character `directory.id` for the new `meta.properties`. Defaults to "
+	            "the input's value or, if that is missing, the ID in the node's voter entry.",
 	  TO_TEXT(struct snapshot, r.directory_id),
 	  .value = "log directory ID" },
 	{ .name = "only",
 	  .argument = "KIND,...",
 	  .help = "write only these kinds of entities",
-	  .manual = "Write only these kinds of entities: {words}. Plurals and names of records are "
-	            "understood as well. See [LEAVING THINGS OUT].",
+	  .manual = "Write only these entity kinds: {words}. Plurals and record names are also "
+	            "accepted. See [LEAVING THINGS OUT].",
 	  TO_SET(struct snapshot, only),
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
@@ -69,9 +67,9 @@ static const struct command_option snapshot_options[] = {
 	  .excludes = "ignore" },
 	{ .name = "ignore",
 	  .argument = "WHAT,...",
-	  .help = "leave out these kinds, or single entities such as controllers/8",
-	  .manual =
-	          "Leave out these kinds of entities, or single ones by their paths. See [LEAVING THINGS OUT].",
+	  .help = "omit these kinds, or single entities such as controllers/8",
+	  .manual = "Omit these entity kinds, or individual entities by path. See [LEAVING THINGS "
+	            "OUT].",
 	  TO_FUNCTION(snapshot_take_ignored),
 	  .is_list = true,
 	  .vocabulary = words_kinds,
@@ -88,102 +86,107 @@ static const struct command_option snapshot_options[] = {
 	{ .name = "keep-brokers",
 	  .argument = "ID,...",
 	  .help = "remove all other brokers from the partitions",
-	  .manual = "Continue with only these brokers. See [FEWER BROKERS].",
+	  .manual = "Keep only these brokers. See [FEWER BROKERS].",
 	  TO_TEXT(struct snapshot, kept_text),
 	  .value = "broker IDs" },
 	{ .name = "bootstrap",
 	  .argument = "DIR",
-	  .help = "write the bootstrap.checkpoint of this new node, with the old users, ACLs and quotas",
-	  .manual =
-	          "Write the `bootstrap.checkpoint` for this newly formatted controller, with the "
-	          "users, ACLs and quotas of the state. See [A NEW CLUSTER].",
+	  .help = "write a new node's bootstrap.checkpoint with the old users, ACLs and quotas",
+	  .manual = "Write the `bootstrap.checkpoint` for this newly formatted controller, with "
+	            "the users, ACLs and quotas from the input. See [A NEW CLUSTER].",
 	  TO_TEXT(struct snapshot, r.bootstrap),
 	  .value = "formatted directory" },
 	{ .name = "keep-log",
-	  .help = "copy the log as it is, and append the new voters",
-	  .manual =
-	          "Copy log and snapshots byte for byte, and append an election with the new voters at a higher epoch. This keeps the history, and all that a newer release or another distribution wrote. Without it, such a log needs --force, and loses what kmeta does not know.",
+	  .help = "copy the log as is and append the new voters",
+	  .manual = "Copy the log and snapshots byte for byte, and append a leader change with the "
+	            "new voters at a higher epoch. This preserves the history and any data written "
+	            "by a newer release or another distribution. Without this option, such a log "
+	            "requires --force, and unrecognized data is lost.",
 	  TO_FLAG(struct snapshot, r.keep_log) },
 	{ .name = "topics",
 	  .argument = "TOPIC,...",
 	  .help = "restore these topics from their partition directories; orders:12 also sets the partition count",
-	  .manual =
-	          "Bring these topics back from the directories on the disks, also if the log shows that somebody deleted them. The id of a topic chooses among several that have had one name. `orders:12` also gives the number of partitions, if the disks lack the last ones. See [FOLLOWING THE DISKS].",
+	  .manual = "Restore these topics from their partition directories, even if the log shows "
+	            "that they were deleted. If several topics have had the same name, specify the "
+	            "topic ID. `orders:12` also sets the partition count, in case the last "
+	            "partitions are missing from the disks. See [FOLLOWING THE DISKS].",
 	  TO_TEXT(struct snapshot, r.topics),
 	  .value = "topic names" },
 	{ .name = "exact",
-	  .help = "write the state as it was, even if the disks are newer",
-	  .manual =
-	          "Write the state as it was, and say what that risks. Without it, a recovery brings leaders, epochs and topics up to the partitions on the disks. See [FOLLOWING THE DISKS].",
+	  .help = "write the state unchanged, even if the disks are newer",
+	  .manual = "Write the state unchanged, and report the risks. By default, a recovery "
+	            "updates leaders, epochs and topics to match the partitions on disk. See "
+	            "[FOLLOWING THE DISKS].",
 	  TO_FLAG(struct snapshot, r.exact),
 	  .excludes = "topics" },
 	{ .name = "no-hold",
 	  .help = "do not suspend retention and compaction for topics whose configs may be outdated",
-	  .manual =
-	          "Write the configs of topics as the state has them, also if they are old or "
-	          "guessed, and may delete records at the first start. See `kmeta help recovery`.",
+	  .manual = "Write topic configs unchanged, even if they are outdated or guessed and may "
+	            "cause records to be deleted on first startup. See `kmeta help recovery`.",
 	  TO_FLAG(struct snapshot, r.no_hold) },
 	{ .name = "tiered",
 	  .argument = "TOPIC,...",
 	  .help = "treat these topics as using tiered storage",
-	  .manual =
-	          "Write `remote.storage.enable=true` for these topics, whatever the disks show. See `kmeta help recovery`.",
+	  .manual = "Write `remote.storage.enable=true` for these topics, regardless of what is on "
+	            "disk. See `kmeta help recovery`.",
 	  TO_TEXT(struct snapshot, r.tiered),
 	  .value = "topic names" },
 	{ .name = "not-tiered",
 	  .argument = "TOPIC,...",
 	  .help = "treat these topics as not using tiered storage",
-	  .manual = "Do not treat these topics as tiered, although they lack old segments.",
+	  .manual = "Do not treat these topics as tiered, even if their old segments are missing.",
 	  TO_TEXT(struct snapshot, r.not_tiered),
 	  .value = "topic names" },
 	{ .name = "users-of",
 	  .argument = "DIR",
-	  .help = "add the SCRAM users that this spare directory was formatted with",
-	  .manual =
-	          "Add the SCRAM users that `kafka-storage.sh format --add-scram` wrote to this spare directory, or to this `bootstrap.checkpoint`. Brokers that log in by SCRAM need theirs at the first start.",
+	  .help = "add the SCRAM users from this formatted spare directory",
+	  .manual = "Add the SCRAM users that `kafka-storage.sh format --add-scram` wrote to this "
+	            "spare directory, or to this `bootstrap.checkpoint`. Brokers that authenticate "
+	            "with SCRAM need their credentials on first startup.",
 	  TO_TEXT(struct snapshot, r.users_of),
 	  .value = "formatted directory" },
 	{ .name = "force",
 	  .help = "write even if no node can lead or records are lost",
-	  .manual =
-	          "Write the result even if no node could ever become leader from it, `--epoch` is not above all that the disks have seen, "
-	          "a start can lose acknowledged records, no log tells which topic has a name, "
-	          "records that kmeta does not know are lost, or an older release would ignore an ACL that denies.",
+	  .manual = "Write the result even if no node could be elected leader, `--epoch` is not "
+	            "above every epoch found on disk, startup could lose acknowledged records, a "
+	            "topic name is ambiguous, unrecognized records would be lost, or an older "
+	            "release would ignore a DENY ACL.",
 	  TO_FLAG(struct snapshot, r.force) },
 	CONFIG_OPTION,
 	{ .name = "from-log",
 	  .group = GROUP_READING,
 	  .help = "ignore snapshots, and replay the log segments",
-	  .manual = "Replay only the segments, no snapshots.",
+	  .manual = "Replay only the log segments; ignore snapshots.",
 	  TO_FLAG(struct snapshot, r.load.from_log) },
 	{ .name = "log-of",
 	  .argument = "INPUT",
 	  .group = GROUP_READING,
-	  .help = "if the metadata logs have diverged, use this input's",
-	  .manual =
-	          "If the disks have logs with no history in common, or two branches: take the log of this one of the inputs. The other disks still count with their partitions.",
+	  .help = "use this input's log if the logs have diverged",
+	  .manual = "Use this input's metadata log if the logs have diverged or share no history. "
+	            "The partitions on the other disks are still used.",
 	  TO_TEXT(struct snapshot, r.log_of),
 	  .value = "directory" },
 	{ .name = "past-holes",
 	  .group = GROUP_READING,
 	  .help = "also replay the valid records after a corrupt range",
-	  .manual =
-	          "If no disk has some records of the log, replay all valid ones before and after them, and take the rest from the partitions. See [FOLLOWING THE DISKS].",
+	  .manual = "If some records are missing from every disk, replay all valid records before "
+	            "and after the gap, and reconstruct the rest from the partitions. See "
+	            "[FOLLOWING THE DISKS].",
 	  TO_FLAG(struct snapshot, r.past_holes),
 	  .excludes = "keep-log" },
 	{ .name = "skip-checksums",
 	  .group = GROUP_READING,
-	  .help = "do not verify the last segments of partitions",
-	  .manual = "Skip each partition's last segment, and the others that a broker checks after "
-	            "a crash. The partitions then count as not checked, and a corrupt replica may "
-	            "be elected. See [FOLLOWING THE DISKS].",
+	  .help = "do not verify each partition's last segment",
+	  .manual = "Skip each partition's last segment, and any other segments that a broker "
+	            "checks after a crash. The partitions are reported as not checked, and a "
+	            "corrupt replica may be elected. See [FOLLOWING THE DISKS].",
 	  TO_FLAG(struct snapshot, r.skips_checksums) },
 	OUTPUT_OPTION(struct snapshot, format, snapshot_formats, "STEPS"),
 	{ .letter = 'v',
 	  .name = "verbose",
 	  .group = GROUP_OUTPUT,
 	  .help = "do not shorten lists of names and commands",
-	  .manual = "Print all names of a list, and all commands of a step. JSON always has all.",
+	  .manual = "Print lists of names and commands in full. JSON output is never truncated.",
 	  TO_FLAG(struct snapshot, r.verbose) },
 	WRITING_OPTIONS(struct snapshot),
 };
@@ -191,7 +194,7 @@ static const struct command_option snapshot_options[] = {
 static const struct option_text snapshot_texts[] = {
 	{ "show-secrets", "accepted and ignored",
 	  "Ignored: the output always contains credentials, and messages never do." },
-	{ "quiet", NULL, "Print only errors and, if data may be lost, the report that says so." },
+	{ "quiet", NULL, "Print only errors, plus the report if data may be lost." },
 	{ NULL, NULL, NULL }
 };
 
@@ -210,8 +213,8 @@ static enum out_kind out_kind_of(struct snapshot *s)
 		return OUT_DIRECTORY;
 	if (strcmp(strrchr(s->r.out, '.'), ".checkpoint") != 0)
 		common_usage(&s->common,
-		             "--out: '%s' names a compressed file, but the file is "
-		             "written uncompressed",
+		             "--out: '%s' has a compression suffix, but the output is not "
+		             "compressed",
 		             s->r.out);
 	return OUT_FILE;
 }
@@ -222,31 +225,32 @@ static void snapshot_check_properties(const struct snapshot *s)
 
 	if (s->r.out_kind != OUT_DIRECTORY &&
 	    (s->r.node_id >= 0 || s->r.cluster_id || s->r.directory_id))
-		common_usage(&s->common, "--node-id, --cluster-id and --directory-id are for "
-		                         "meta.properties, which only a directory has");
+		common_usage(&s->common, "--node-id, --cluster-id and --directory-id apply to "
+		                         "meta.properties and require an output directory");
 	if (s->r.directory_id && !kmeta_uuid_parse(s->r.directory_id, id))
-		common_usage(&s->common, "--directory-id takes an id of 22 characters, not '%s'",
+		common_usage(&s->common, "--directory-id: expected a 22-character ID, got '%s'",
 		             s->r.directory_id);
 	if (s->r.cluster_id && (!*s->r.cluster_id || strpbrk(s->r.cluster_id, "\r\n") ||
 	                        strlen(s->r.cluster_id) >= sizeof(s->r.node.cluster_id)))
-		common_usage(&s->common, "--cluster-id takes a cluster ID, not '%s'",
-		             s->r.cluster_id);
+		common_usage(&s->common, "--cluster-id: invalid cluster ID '%s'", s->r.cluster_id);
 }
 
 static void snapshot_check_rewrites(struct snapshot *s)
 {
 	s->r.level = s->level_text ? kmeta_metadata_version_find(s->level_text) : 0;
 	if (s->level_text && !s->r.level)
-		common_usage(
-			&s->common,
-			"--metadata-version takes a release (3.3 or later) or its level, such as "
-			"3.9, 3.9-IV0 or 21, not '%s'",
-			s->level_text);
+		common_usage(&s->common,
+		             "--metadata-version: expected a release (3.3 or later) or a feature "
+		             "level, such as 3.9, 3.9-IV0 or 21, got '%s'",
+		             s->level_text);
 	if (s->r.topics && !recovery_are_topics(s->r.topics))
-		common_usage(&s->common, "--topics takes names as orders,payments:12, not '%s'",
+		common_usage(&s->common,
+		             "--topics: expected names such as orders,payments:12, got '%s'",
 		             s->r.topics);
 	if (s->kept_text && !node_set_parse(&s->r.kept, s->kept_text))
-		common_usage(&s->common, "--keep-brokers takes ids as 1,4, not '%s'", s->kept_text);
+		common_usage(&s->common,
+		             "--keep-brokers: expected broker IDs such as 1,4, got '%s'",
+		             s->kept_text);
 	if (s->r.bootstrap && (s->voters_text || s->r.epoch >= 0 || s->r.level || s->kept_text))
 		common_usage(
 			&s->common,
@@ -255,7 +259,8 @@ static void snapshot_check_rewrites(struct snapshot *s)
 	                      s->r.left_out_paths.size || s->r.level || s->kept_text))
 		common_usage(
 			&s->common,
-			"--keep-log writes a directory, and changes only its voters and epoch");
+			"--keep-log requires an output directory, and can change only the voters "
+			"and epoch");
 	if (s->r.bootstrap && s->r.out_kind == OUT_DIRECTORY)
 		common_usage(&s->common,
 		             "--bootstrap writes one file: use --out=bootstrap.checkpoint");
@@ -270,10 +275,10 @@ static void snapshot_check(struct common *c)
 	s->r.verbose |= s->format == PLAN_AS_JSON;
 	c->address = c->inputs_count == 1 ? c->inputs->address : NULL;
 	if (!s->r.out && !s->dry_run)
-		common_usage(
-			c, "--out is required: specify the new directory, FILE.checkpoint or -; "
-			   "this command writes a state. To read a snapshot, use kmeta image FILE "
-			   "or kmeta dump FILE; kmeta snapshots DIR lists them");
+		common_usage(c,
+		             "--out is required: specify the new directory, FILE.checkpoint or -; "
+		             "this command writes a new snapshot. To read a snapshot, use kmeta "
+		             "image FILE or kmeta dump FILE; kmeta snapshots DIR lists them");
 	if (s->r.out && !*s->r.out)
 		common_usage(c,
 		             "--out is required: specify the new directory, FILE.checkpoint or -");
@@ -286,7 +291,7 @@ static void snapshot_check(struct common *c)
 		common_usage(c, "-o cannot be combined with --out=-, which writes the snapshot to "
 		                "standard output");
 	if (s->format == PLAN_AS_SCRIPT && s->r.out_kind == OUT_FILE && !s->r.bootstrap)
-		common_usage(c, "-o sh installs a directory: use --out=DIR");
+		common_usage(c, "-o sh requires an output directory: use --out=DIR");
 	s->mode = place_parse_mode(c, s->mode_text);
 	snapshot_check_properties(s);
 	snapshot_check_rewrites(s);
@@ -340,11 +345,12 @@ static enum kmeta_status snapshot_run(struct common *c, struct kmeta_finding *wh
 static const struct command snapshot_command = {
 	.name = "kmeta-snapshot",
 	.synopsis = "[options] --out=PATH INPUT[@POINT]...",
-	.about =
-		"Rebuilds a lost quorum, or restores a backup or an earlier state. "
-		"It writes a new log directory and prints the steps to install it; no input is changed.\n\n"
-		"Pass the log directories of all surviving controllers and brokers. kmeta takes the most advanced metadata log, writes its state as a snapshot, and reports what is kept and lost. "
-		"It uses the partition directories to choose leaders, and to restore topics that the log lacks. Read kmeta help recovery first.",
+	.about = "Rebuilds a lost quorum, or restores a backup or an earlier state. It writes a "
+		 "new log directory and prints the steps to install it; no input is changed.\n\n"
+		 "Pass the log directories of all surviving controllers and brokers. kmeta picks "
+		 "the most up-to-date metadata log, writes its state as a snapshot, and reports "
+		 "what is kept and lost. It uses the partition directories to choose leaders, and "
+		 "to restore topics missing from the log. Read kmeta help recovery first.",
 	.examples =
 		"  kmeta recover --dry-run --voters=1 node-1 node-11  # preview, with one voter\n"
 		"  kmeta recover --voters=1,2,3 --out=new node-*      # rebuild the quorum\n"

@@ -20,8 +20,8 @@ static const struct command_option sql_options[] = {
 	{ .name = "salvage",
 	  .group = GROUP_READING,
 	  .help = "skip corrupt batches instead of failing",
-	  .manual = "Continue after corruption. By default, a statement fails at corruption; see "
-	            "[CORRUPTION].",
+	  .manual = "Continue after corruption. By default, a statement fails on corrupt data; "
+	            "see [CORRUPTION].",
 	  TO_FLAG(struct asked, salvage) },
 	CONFIG_OPTION,
 	WITHOUT_OPTION(struct asked, without),
@@ -39,8 +39,8 @@ static const struct command_option sql_options[] = {
 
 static const struct option_text sql_texts[] = {
 	{ "show-secrets", NULL,
-	  "Show credentials and the values of sensitive configurations, which otherwise are "
-	  "\"[hidden]\". Nothing in a query can show them." },
+	  "Show credentials and sensitive config values instead of \"[hidden]\". Queries cannot "
+	  "reveal them without this option." },
 	{ NULL, NULL, NULL }
 };
 
@@ -82,8 +82,8 @@ static void sql_check(struct common *c)
 	for (size_t i = 0; i < c->inputs_count; i++)
 		uses_stdin |= !strcmp(c->paths[i], "-");
 	if (uses_stdin && !a->query)
-		common_usage(c, "standard input is either the log or the query: pass the query "
-		                "as the last argument");
+		common_usage(c, "cannot read both the log and the query from standard input: "
+		                "pass the query as the last argument");
 }
 
 static enum kmeta_status read_query(struct asked *a, struct kmeta_finding *why)
@@ -159,7 +159,7 @@ static enum kmeta_status run_query(struct asked *a, struct kmeta_finding *why)
 		sqlite3_finalize(statement);
 	}
 	if (!any)
-		return common_fault(why, KMETA_BAD_ARGUMENT, NULL, "there is no query");
+		return common_fault(why, KMETA_BAD_ARGUMENT, NULL, "no query specified");
 	if (status == KMETA_OK && asks && !rows && !a->common.out.closed)
 		absent_nothing(&a->common, "no row matches");
 	return status;
@@ -203,11 +203,12 @@ static struct host_needs sql_needs(const struct common *c)
 static const struct command sql_command = {
 	.name = "kmeta-sql",
 	.synopsis = "[options] INPUT... [QUERY]",
-	.about =
-		"Runs SQLite queries on the records, the cluster state and its history.\n\n"
-		"Without QUERY, it reads queries from standard input. "
-		"The tables are records, topics, partitions, brokers, controllers, voters, configs, all_configs, acls, access, quotas, scram, tokens, features, state, history and findings. "
-		"With two inputs there is also changes. Use .tables and .schema [TABLE] to list tables and columns.",
+	.about = "Runs SQLite queries on the records, the cluster state and its history.\n\n"
+		 "Without QUERY, it reads queries from standard input. The tables are records, "
+		 "topics, partitions, brokers, controllers, voters, configs, all_configs, acls, "
+		 "access, quotas, scram, tokens, features, state, history and findings. With two "
+		 "inputs there is also a changes table. Use .tables and .schema [TABLE] to list "
+		 "tables and columns.",
 	.examples = "  kmeta sql DIR '.schema partitions'\n"
 		    "  kmeta sql DIR 'SELECT type, count(*) FROM records GROUP BY type'\n"
 		    "  kmeta sql -o csv DIR 'SELECT * FROM partitions WHERE leaderless'\n",

@@ -42,7 +42,7 @@ static const struct command_option stat_options[] = {
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,
 	  .help = "list the top N topics and brokers (default: 10)",
-	  .manual = "Print the first *N* topics and brokers; by default 10.",
+	  .manual = "Print the top *N* topics and brokers. The default is 10.",
 	  TO_NUMBER(struct stat_command, top, 0, 0),
 	  .value = "number of topics and brokers" },
 	SCHEMAS_OPTION,

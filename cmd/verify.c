@@ -18,8 +18,8 @@ static const struct option_word verify_formats[] = {
 };
 
 static const struct option_word verify_roles[] = {
-	[KMETA_AS_CONTROLLER] = { "controller", "it also replays the log into its managers" },
-	[KMETA_AS_BROKER] = { "broker", "it replays the log into its image" },
+	[KMETA_AS_CONTROLLER] = { "controller", "also replays the log into its managers" },
+	[KMETA_AS_BROKER] = { "broker", "replays the log into its image" },
 	{ "", NULL }
 };
 
@@ -31,18 +31,18 @@ static struct option_word check_classes(size_t number)
 {
 	static const char *const abouts[KMETA_CHECK_COUNT] = {
 		[KMETA_CHECK_BIT_BYTES] = "framing, checksums, compression, lengths",
-		[KMETA_CHECK_BIT_RECORDS] = "every record decodes, and is written as Kafka would",
-		[KMETA_CHECK_BIT_ORDER] = "offsets and epochs follow each other",
-		[KMETA_CHECK_BIT_CHECKPOINT] = "header, footer, name and content of snapshots",
+		[KMETA_CHECK_BIT_RECORDS] = "every record decodes and matches Kafka's encoding",
+		[KMETA_CHECK_BIT_ORDER] = "offsets and epochs are in sequence",
+		[KMETA_CHECK_BIT_CHECKPOINT] = "snapshot header, footer, name and content",
 		[KMETA_CHECK_BIT_DIRECTORY] =
 			"indexes, leader-epoch-checkpoint, quorum-state, properties",
-		[KMETA_CHECK_BIT_MEANING] = "every record fits the state before it",
-		[KMETA_CHECK_BIT_REPLAY_MATCH] = "snapshots have the same state as the log",
+		[KMETA_CHECK_BIT_MEANING] = "every record applies to the prior state",
+		[KMETA_CHECK_BIT_REPLAY_MATCH] = "snapshots match the replayed log",
 		[KMETA_CHECK_BIT_NODES] = "the logs of several inputs agree",
 	};
 
 	if (number == KMETA_CHECK_COUNT)
-		return words_word("partitions", "partition directories, a part of start");
+		return words_word("partitions", "partition directories (part of start)");
 	return words_word(kmeta_check_name(number),
 	                  number < KMETA_CHECK_COUNT ? abouts[number] : NULL);
 }
@@ -97,8 +97,8 @@ static const struct command_option verify_options[] = {
 	{ .name = "only",
 	  .argument = "CLASS,...",
 	  .help = "run only these classes of checks",
-	  .manual =
-	          "Run only these checks: {words}. If the option is repeated, the last one counts. See [CHECKS].",
+	  .manual = "Run only these checks: {words}. If the option is repeated, the last one wins. "
+	            "See [CHECKS].",
 	  TO_SET(struct verify, library.checks),
 	  .vocabulary = check_classes,
 	  .value = "class of checks" },
@@ -112,12 +112,11 @@ static const struct command_option verify_options[] = {
 	  .is_list = true },
 	{ .name = "checksum-only",
 	  .help = "check only batch checksums, which is fast",
-	  .manual =
-	          "Check only the length, magic byte, checksum and attributes of each batch, and "
-	          "decompress it, but do not read its records. This is about as fast as reading "
-	          "the files. Of the other classes, only `nodes` remains, within each cluster, and the check that each "
-	          "segment begins where the one before it ends. `--only` and `--skip` cannot be "
-	          "combined with it.",
+	  .manual = "Check only the length, magic byte, checksum and attributes of each batch, and "
+	            "decompress it, but do not read its records. This is about as fast as reading "
+	            "the files. Of the other classes, only `nodes` runs (within each cluster), "
+	            "along with the check that segments are contiguous. `--only` and `--skip` "
+	            "cannot be combined with it.",
 	  TO_FLAG(struct verify, library.checksum_only),
 	  .excludes = "only skip" },
 	{ .letter = 'j',
@@ -134,8 +133,9 @@ static const struct command_option verify_options[] = {
 	{ .name = "list",
 	  .group = GROUP_OUTPUT,
 	  .help = "print OK or FAILED for each file",
-	  .manual =
-	          "Print OK or FAILED for each segment and snapshot, and FAILED for any other path with a finding that counts. The findings go to standard error.",
+	  .manual = "Print OK or FAILED for each segment and snapshot, and FAILED for any other "
+	            "path with a finding that affects the exit status. The findings go to standard "
+	            "error.",
 	  TO_FLAG(struct verify, lists),
 	  .excludes = "explain" },
 	{ .name = "explain",
@@ -151,31 +151,31 @@ static const struct command_option verify_options[] = {
 	{ .name = "release",
 	  .argument = "RELEASE",
 	  .help = "check whether this Kafka release would start",
-	  .manual = "Check whether this release of Kafka, such as `4.3`, starts on a directory. By "
-	            "default it is an error only if no known release does. See [START].",
+	  .manual = "Check whether this Kafka release, such as `4.3`, can start from the "
+	            "directory. By default, an error is reported only if no known release can "
+	            "start. See [START].",
 	  TO_FUNCTION(take_release),
 	  .vocabulary = start_releases,
 	  .value = "release" },
 	{ .name = "role",
 	  .argument = "ROLE,...",
 	  .help = "check startup only in this role",
-	  .manual =
-	          "Check the start only for this role: {words}. By default both must start. See [START].",
+	  .manual = "Check startup only for this role: {words}. By default, both roles are "
+	            "checked. See [START].",
 	  TO_SET(struct verify, library.roles),
 	  .words = verify_roles,
 	  .value = "role" },
 	{ .name = "unstable",
 	  .help = "assume unstable.feature.versions.enable=true",
-	  .manual = "Check for servers that have `unstable.feature.versions.enable=true`.",
+	  .manual = "Assume that the servers have `unstable.feature.versions.enable=true`.",
 	  TO_FLAG(struct verify, library.unstable) },
-	STATIC_VOTERS_OPTION(
-		take_static_voters,
-		"Check for servers with these voter IDs in `controller.quorum.voters`."),
+	STATIC_VOTERS_OPTION(take_static_voters,
+	                     "Assume these voter IDs in `controller.quorum.voters`."),
 	CONFIG_OPTION,
 	{ .name = "fail-on",
 	  .argument = "SEVERITY",
 	  .group = GROUP_OUTPUT,
-	  .help = "the lowest severity that gives exit status 1",
+	  .help = "minimum severity for exit status 1",
 	  .manual = "Exit with status 1 if there is a finding of at least this severity: {words}.",
 	  TO_WORD(struct verify, fail_on),
 	  .words = verify_severities,
@@ -184,9 +184,9 @@ static const struct command_option verify_options[] = {
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,
 	  .help = "print at most N findings per file (default: 10000)",
-	  .manual = "Print at most *N* findings for each file, 10000 by default. The others still "
-	            "count for the totals and the exit status; with `text`, standard error gives "
-	            "their number.",
+	  .manual = "Print at most *N* findings for each file, 10000 by default. The rest still "
+	            "count toward the totals and the exit status; with `text`, the number "
+	            "omitted is reported on standard error.",
 	  TO_NUMBER(struct verify, library.findings_limit, 1, FINDINGS_LIMIT),
 	  .value = "number of findings" },
 	SCHEMAS_OPTION,
@@ -194,7 +194,7 @@ static const struct command_option verify_options[] = {
 };
 
 static const struct option_text verify_texts[] = {
-	{ "utc", NULL, "Print times in UTC and not in local time." },
+	{ "utc", NULL, "Print times in UTC instead of local time." },
 	{ "show-secrets", NULL, "Accepted and ignored: findings never contain secrets." },
 	{ "quiet", "print only findings that affect the exit status",
 	  "Print only the findings that affect the exit status. With `text`, a clean log prints nothing." },
@@ -219,7 +219,7 @@ static void verify_check(struct common *c)
 	    !verdict_is_about_start(&(struct verdict){ .options = &v->library }))
 		v->library.checks &= ~(unsigned)KMETA_CHECK_START;
 	if (!v->library.checks)
-		common_usage(c, "nothing is left to check");
+		common_usage(c, "no checks selected");
 	if (c->configs.count && v->format == VERIFY_PROMETHEUS)
 		common_usage(c, "-o prometheus requires directories, not a server.properties");
 	if (v->lists && v->format != VERIFY_TEXT)

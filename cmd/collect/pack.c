@@ -59,7 +59,7 @@ static void say_not_packed(const struct packer *p, const char *folder, const cha
 	struct kmeta_finding what;
 
 	common_fault(&what, KMETA_CANNOT_READ, p->disk->info.address,
-	             "%s%s%s was not packed completely: %s", folder, *folder && *name ? "/" : "",
+	             "%s%s%s was only partially archived: %s", folder, *folder && *name ? "/" : "",
 	             name, strerror(error));
 	common_say(&p->c->common, &what);
 	p->c->common.different = true;

@@ -15,7 +15,7 @@ mode_t place_parse_mode(const struct common *c, const char *text)
 	const unsigned long mode = text ? strtoul(text, &end, 8) : OWN;
 
 	if (text && (end == text || *end || mode > MOST || *text == '-'))
-		common_usage(c, "--mode takes octal digits such as 640, not '%s'", text);
+		common_usage(c, "--mode: expected an octal mode such as 640, got '%s'", text);
 	return (mode_t)mode | OWN;
 }
 

@@ -19,11 +19,11 @@ void place_close(struct place *p);
 #define WRITING_OPTIONS(type) \
 	{ .letter = 'n', .name = "dry-run", .group = GROUP_OUTPUT, \
 	  .help = "show what would be done, without writing anything", \
-	  .manual = "Print what would be written, and write nothing.", \
+	  .manual = "Print what would be written, without writing anything.", \
 	  TO_FLAG(type, dry_run) }, \
 	{ .name = "no-verify", .group = GROUP_OUTPUT, \
-	  .help = "do not read back what was written", \
-	  .manual = "Do not read back and verify what was written.", \
+	  .help = "skip verification after writing", \
+	  .manual = "Do not read the output back to verify it.", \
 	  TO_FLAG(type, no_verify) }, \
 	{ .name = "mode", .argument = "MODE", .group = GROUP_OUTPUT, \
 	  .help = "file permissions, such as 640 (default: 600)", \

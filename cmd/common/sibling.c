@@ -80,7 +80,7 @@ _Noreturn static void run_as_sibling(const char *const words[SIBLING_WORDS], int
 	dup2(output, STDOUT_FILENO);
 	become_own_command(words);
 	sibling_become(words[0], arguments);
-	dprintf(STDERR_FILENO, "kmeta: this needs kmeta-%s, which is not installed\n", words[0]);
+	dprintf(STDERR_FILENO, "kmeta: kmeta-%s is required but not installed\n", words[0]);
 	_exit(NOT_FOUND);
 }
 

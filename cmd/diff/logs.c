@@ -39,9 +39,9 @@ static void put_logs_text(struct diff *d, const struct kmeta_logs *logs)
 	struct kmeta_buffer *out = &d->common.out.buffer;
 
 	if (logs->last_common < 0)
-		kmeta_buffer_format(out, "no batch in common\n");
+		kmeta_buffer_format(out, "no batches in common\n");
 	else
-		kmeta_buffer_format(out, "in common: offsets %lld to %lld, the last in epoch %d\n",
+		kmeta_buffer_format(out, "in common: offsets %lld to %lld, ending in epoch %d\n",
 		                    (long long)logs->first_common, (long long)logs->last_common,
 		                    logs->last_epoch);
 	for (size_t i = 0; i < 2 && logs->differ; i++) {

@@ -62,7 +62,8 @@ enum kmeta_status diff_check_partial(struct diff *d, struct kmeta_finding *why)
 		               ? partial_refuse(state, why)
 		               : finding_refuse(
 					 why, KMETA_MISSING_RECORDS, NULL,
-					 "--by-name and -o sh need complete states, but the log starts late");
+					 "--by-name and -o sh require complete states, but the "
+					 "start of the log is missing");
 	if (partial_lacks_base(state))
 		common_note(
 			&d->common,
@@ -130,11 +131,11 @@ void diff_note_named_time(struct common *c, struct input *in)
 		offset = first_change_within(in->path,
 		                             (struct kmeta_range){ first.value, last.value });
 	if (offset >= 0)
-		common_note(
-			c,
-			"@%s is the end of that %s, after the changes inside it; the point before them is %s@%lld",
-			in->point, name_of_span(last.value - first.value + 1),
-			quote_path(in->path).at, (long long)offset);
+		common_note(c,
+		            "@%s is the end of that %s and includes its changes; to exclude them, "
+		            "use %s@%lld",
+		            in->point, name_of_span(last.value - first.value + 1),
+		            quote_path(in->path).at, (long long)offset);
 }
 
 /* ---- one copy is behind the other ---- */
@@ -165,13 +166,14 @@ void diff_note_lag(struct diff *d)
 	    logs.differ || logs.last_common < 0 || logs.last_common + 1 != end.value)
 		return;
 	if (are_hosts)
-		common_note(
-			&d->common,
-			"both addresses belong to one quorum, so both sides are the leader's log; to compare nodes, pass their log directories");
+		common_note(&d->common,
+		            "both addresses belong to the same quorum, so both sides are the "
+		            "leader's log; to compare nodes, pass their log directories");
 	else
 		common_note(
 			&d->common,
-			"the log of %s is only behind: it ends at @%lld and the other at @%lld, and they agree up to there; --until=%lld compares the states at that offset",
+			"%s is behind but has not diverged: its log ends at @%lld, the other at "
+			"@%lld; use --until=%lld to compare the states at that offset",
 			paths[behind], (long long)end.value, (long long)ends[!behind],
 			(long long)end.value);
 }

@@ -19,7 +19,7 @@ static void say_script_limits(struct common *c, const struct alter_script *scrip
 	note_each_line(c, &script->widening);
 	if (script->risks)
 		common_note(c,
-		            "config changes that may need consent through ALLOW or MAY_DELETE: %zu",
+		            "config changes that may need approval with ALLOW or MAY_DELETE: %zu",
 		            script->risks);
 }
 
@@ -40,7 +40,7 @@ static bool is_before_cluster(const struct kmeta_image *state)
 
 static void put_script_title(struct kmeta_buffer *title, const struct diff *d)
 {
-	buffer_text(title, "Takes a running cluster");
+	buffer_text(title, "Changes a running cluster");
 	for (size_t i = 0; i < 2; i++)
 		buffer_format(title, " %s %s (offset %lld)", i ? "to" : "from",
 		              d->sides[i]->address,
@@ -71,7 +71,8 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 		if (is_before_cluster(d->images[i]))
 			return finding_refuse(
 				why, KMETA_BAD_ARGUMENT, d->sides[i]->address,
-				"no script: this point is before the first record of the cluster");
+				"no script was written: this point is before the cluster's first "
+				"record");
 	put_script_title(&title, d);
 	options.title = title.at;
 	status = title.failed ? finding_memory(why)

@@ -99,11 +99,12 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 		if (d->format == DIFF_SH)
 			status = finding_set(
 				why, KMETA_BAD_ARGUMENT,
-				"these are two clusters: to make the first like the second, add --by-name");
+				"the inputs are different clusters: add --by-name to make the "
+				"first match the second");
 		else
-			common_note(
-				&d->common,
-				"these are two clusters, whose ids all differ: --by-name compares their content");
+			common_note(&d->common,
+			            "the inputs are different clusters, so all IDs differ: use "
+			            "--by-name to compare them");
 	}
 	if (status == KMETA_OK)
 		status = diff_check_partial(d, why);

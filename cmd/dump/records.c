@@ -109,7 +109,7 @@ static void dump_record(struct dump *d, struct printed_batch *printed,
 void dump_hint(struct dump *d)
 {
 	if (!d->follow && !d->is_ahead)
-		common_note(&d->common, "stopped at the corruption; --salvage continues after it");
+		common_note(&d->common, "stopped at corrupt data; use --salvage to skip it");
 }
 
 /*

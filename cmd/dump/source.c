@@ -233,7 +233,7 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	backwards.follow = false;
 	backwards.opened = NULL;
 	if (d->input->origin == ORIGIN_PIPE)
-		common_usage(&d->common, "--tail does not work on a pipe: use | tail");
+		common_usage(&d->common, "--tail cannot be used on a pipe: use | tail");
 	/* A compressed file cannot be read backwards. */
 	status = kmeta_source_open(&source, d->common.address, &backwards, why);
 	if (status == KMETA_OK)
@@ -260,12 +260,12 @@ static enum kmeta_status choose_snapshot(struct dump *d, char **path, struct kme
 	int64_t end;
 
 	if (!d->input->extent.is_directory || (!has_offset && d->until.kind != KMETA_POINT_END))
-		common_usage(&d->common, "--checkpoint takes DIR, DIR@snapshot-N or DIR@OFFSET");
+		common_usage(&d->common, "--checkpoint expects DIR, DIR@snapshot-N or DIR@OFFSET");
 	status = kmeta_newest_checkpoint(d->input->path, has_offset ? d->until.value : INT64_MAX,
 	                                 path, &end, why);
 	if (status == KMETA_END)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-		                    "there is no snapshot up to this point");
+		                    "no snapshot at or before this point");
 	d->until = (struct kmeta_point){ .kind = KMETA_POINT_END };
 	return status;
 }
@@ -281,10 +281,10 @@ static enum kmeta_status resolve_input(struct dump *d, char **snapshot, struct k
 	if (d->checkpoint)
 		return choose_snapshot(d, snapshot, why);
 	if (!c->until && address_names_snapshot(in->point))
-		common_note(
-			c,
-			"this is the log before the snapshot; for the snapshot itself: kmeta dump --checkpoint %s%s",
-			d->format == DUMP_JSON ? "--json " : "", quote_path(in->address).at);
+		common_note(c,
+		            "showing the log before the snapshot; to dump the snapshot itself, run "
+		            "kmeta dump --checkpoint %s%s",
+		            d->format == DUMP_JSON ? "--json " : "", quote_path(in->address).at);
 	return KMETA_OK;
 }
 

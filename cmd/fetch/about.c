@@ -16,8 +16,8 @@ static const char about_name[] = "fetch.json";
 static enum kmeta_status refuse_log(const struct fetch *f, struct kmeta_finding *why)
 {
 	return common_fault(why, KMETA_CANNOT_WRITE, f->out,
-	                    "it has a metadata log but no fetch.json, so kmeta-fetch did not "
-	                    "create it; nothing was changed");
+	                    "not a kmeta-fetch backup: found a metadata log but no fetch.json; "
+	                    "nothing was changed");
 }
 
 enum kmeta_status about_read(struct fetch *f, struct kmeta_finding *why)
@@ -35,7 +35,7 @@ enum kmeta_status about_read(struct fetch *f, struct kmeta_finding *why)
 		status = refuse_log(f, why);
 	else if (exists && !json_is_object(about))
 		status = common_fault(why, KMETA_CANNOT_READ, f->out,
-		                      "fetch.json cannot be read, so the cluster of the copy is "
+		                      "cannot read fetch.json, so the backup's cluster ID is "
 		                      "unknown");
 	else if (id && strlen(id) < sizeof(f->cluster))
 		memcpy(f->cluster, id, strlen(id) + 1);

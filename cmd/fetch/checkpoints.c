@@ -54,7 +54,7 @@ static enum kmeta_status fetch_whole(void *context, struct copy_part *part,
 			return copy_fault(why, part->path, "cannot write", part->error);
 		if (status != KMETA_OK || verify_arrived(a, why) == KMETA_OK)
 			return status;
-		common_note(&a->fetch->common, "%s: %s; asking again", name, why->message);
+		common_note(&a->fetch->common, "%s: %s; retrying", name, why->message);
 	}
 	why->file = NULL;
 	return KMETA_FAILED;
@@ -173,7 +173,7 @@ static enum kmeta_status write_own(void *context, struct copy_part *part, struct
 
 	kmeta_buffer_release(&out);
 	common_note_unknown_tags(&a->fetch->common, a->state,
-	                         "the copy's initial snapshot omits them");
+	                         "the backup's initial snapshot omits them");
 	a->part = part;
 	return status == KMETA_OK && verify_arrived(a, why) == KMETA_OK ? KMETA_OK : KMETA_DAMAGED;
 }

@@ -22,8 +22,8 @@ static enum kmeta_status take_cluster(struct fetch *f, struct kmeta_finding *why
 
 	if (*id && *f->cluster && strcmp(id, f->cluster) != 0)
 		return common_fault(why, KMETA_OTHER_CLUSTER, f->out,
-		                    "the copy belongs to cluster %s, but this is %s: nothing was "
-		                    "changed",
+		                    "cluster ID mismatch: the backup has %s, the quorum has %s; "
+		                    "nothing was changed",
 		                    f->cluster, id);
 	if (*id)
 		snprintf(f->cluster, sizeof(f->cluster), "%s", id);
@@ -114,7 +114,8 @@ static void say_first_state(struct fetch *f, int64_t offset)
 	if (f->copy.offset && before < checkpoints->count &&
 	    checkpoints->at[before].offset > offset)
 		common_note(&f->common,
-		            "the states before offset %lld are not known, only the records",
+		            "records before offset %lld are available, but the state there is "
+		            "unknown",
 		            (long long)checkpoints->at[before].offset);
 }
 
@@ -130,9 +131,9 @@ static void say_beginning(struct fetch *f, const struct kmeta_batch *first)
 		kmeta_buffer_format(&time, ", ");
 		kmeta_print_time(&time, first->base_timestamp, f->common.flags);
 	}
-	common_note(&f->common, "the copy begins at offset %lld%.*s: %s", (long long)offset,
+	common_note(&f->common, "the backup starts at offset %lld%.*s: %s", (long long)offset,
 	            (int)time.size, time.at ? time.at : "",
-	            !f->copy.offset ? "the leader withholds only offset 0"
+	            !f->copy.offset ? "the leader serves everything except offset 0"
 	            : f->latest
 	                    ? "--latest skips the earlier history"
 	                    : "the leader serves only a snapshot of the earlier records, not their "
@@ -149,9 +150,10 @@ static void ask_for_cluster(struct fetch *f)
 	if (*f->cluster || f->to_stdout || f->has_reader || (f->common.quiet && !f->is_new))
 		return;
 	common_fault(&missing, KMETA_BAD_ARGUMENT, f->out,
-	             "the copy lacks the id of the cluster, which a restore needs: run again with "
-	             "--cluster-id=ID, the cluster.id in meta.properties of any node (controllers "
-	             "report it only in 3.7 or later, and only with the ALTER permission)");
+	             "the backup has no cluster ID, and a restore requires one: rerun with "
+	             "--cluster-id=ID, using cluster.id from any node's meta.properties "
+	             "(controllers report it only in 3.7 or later, and only with the ALTER "
+	             "permission)");
 	common_say(&f->common, &missing);
 }
 
@@ -175,8 +177,8 @@ static enum kmeta_status prove_copy(struct fetch *f, struct kmeta_finding *why)
 	    batch.crc == c->last_crc)
 		return KMETA_OK;
 	return common_fault(why, KMETA_DIVERGING, NULL,
-	                    "the batch at offset %lld is different in this quorum: it is another "
-	                    "cluster, or has lost committed records",
+	                    "batch mismatch at offset %lld: the quorum belongs to a different "
+	                    "cluster or has lost committed records",
 	                    (long long)c->last_offset);
 }
 
@@ -190,10 +192,10 @@ static enum kmeta_status explain(struct fetch *f, enum kmeta_status status,
 	    (why->code != KMETA_LOG_GONE && why->code != KMETA_DIVERGING))
 		return status;
 	memcpy(message, why->message, sizeof(message));
-	snprintf(why->message, sizeof(why->message), "%.300s; the copy in %.80s did not change: %s",
-	         message, f->out,
+	snprintf(why->message, sizeof(why->message),
+	         "%.300s; the backup in %.80s was not changed: %s", message, f->out,
 	         why->code == KMETA_LOG_GONE
-	                 ? "--over-gap continues with what the leader still has"
+	                 ? "use --over-gap to fetch the remaining records"
 	                 : "fetch into another directory, and see kmeta diff --log");
 	return KMETA_FAILED;
 }
@@ -301,8 +303,7 @@ static enum kmeta_status step_over_gap(struct fetch *f, struct kmeta_finding *wh
 	if (f->gap_from < 0)
 		f->gap_from = end;
 	if (f->copy.offset > end)
-		common_note(&f->common,
-		            "offsets %lld to %lld are lost: the copy continues after them",
+		common_note(&f->common, "offsets %lld to %lld are lost: resuming after the gap",
 		            (long long)end, (long long)f->copy.offset - 1);
 	say_first_state(f, f->copy.offset);
 	return KMETA_OK;
@@ -363,8 +364,8 @@ static void report_copy(struct fetch *f)
 
 	output_count(&count, f->batches, "batch", "batches");
 	common_note(&f->common,
-	            "fetched %.*s, %lld bytes: %s ends at offset %lld, epoch %d, the high "
-	            "watermark is %lld",
+	            "fetched %.*s, %lld bytes: %s ends at offset %lld, epoch %d, high watermark "
+	            "%lld",
 	            (int)count.size, count.at, (long long)f->bytes,
 	            f->to_stdout ? "the output" : f->out, (long long)f->copy.offset, f->copy.epoch,
 	            (long long)about.high_watermark);
@@ -380,7 +381,7 @@ static enum kmeta_status judge_stop(struct fetch *f, enum kmeta_status status,
 	if (f->follow || f->has_reader)
 		return KMETA_OK;
 	return common_fault(why, KMETA_CANNOT_CONNECT, NULL,
-	                    "stopped before the end: run it again to continue");
+	                    "the backup is incomplete: rerun the command to resume");
 }
 
 static enum kmeta_status fetch_all(struct fetch *f, struct kmeta_finding *why)

@@ -55,7 +55,7 @@ static void say_too_large(struct fetch *f, const char *reason)
 	if (f->has_exceeded)
 		return;
 	f->has_exceeded = true;
-	common_fault(&warning, KMETA_BAD_ARGUMENT, f->out, "the copy exceeds --retain=%lld: %s",
+	common_fault(&warning, KMETA_BAD_ARGUMENT, f->out, "the backup exceeds --retain=%lld: %s",
 	             (long long)f->retain_bytes, reason);
 	common_say(&f->common, &warning);
 }
@@ -65,8 +65,8 @@ static void say_too_small(struct fetch *f)
 	char reason[160];
 
 	snprintf(reason, sizeof(reason),
-	         "one snapshot has %lld bytes, so the copy needs twice that; allow four times as "
-	         "much",
+	         "a snapshot takes %lld bytes and the backup needs twice that; allow four times "
+	         "the snapshot size",
 	         (long long)newest_size(&f->copy));
 	say_too_large(f, reason);
 }
@@ -156,9 +156,9 @@ static enum kmeta_status find_base(struct fetch *f, int64_t from, int64_t *base,
 	/* History without a state needs no checkpoint: the log has not reached its first one yet. */
 	if (next_offset >= 0 || copy_newest_checkpoint(c) > c->offset)
 		return KMETA_OK;
-	say_too_large(
-		f, "the state after its newest snapshot is not fully known, so the log stays until "
-		   "the leader's next one");
+	say_too_large(f,
+	              "the state after the newest snapshot is incomplete, so the log will be kept "
+	              "until the leader's next snapshot");
 	return KMETA_END;
 }
 

@@ -94,7 +94,7 @@ static void print_status(struct fetch *f, const struct kmeta_quorum_status *s)
 {
 	SAY(f, "cluster         %s\n", *s->cluster_id ? s->cluster_id : "(unknown)");
 	SAY(f, "leader          %d, epoch %d\n", s->leader, s->epoch);
-	SAY(f, "high watermark  %lld, end of the leader's log %lld\n", (long long)s->high_watermark,
+	SAY(f, "high watermark  %lld, leader's log end offset %lld\n", (long long)s->high_watermark,
 	    (long long)leader_end(s));
 	SAY(f, "voters          %zu of %zu caught up\n\n", count_voters(s, true),
 	    count_voters(s, false));
@@ -155,7 +155,7 @@ static void put_tried_addresses(struct fetch *f)
 		if (f->format != FETCH_JSON) {
 			SAY(f, "  %s  %s\n", address,
 			    answers && !quorum_endpoints(f->quorum)->at[n].denies
-			            ? "responds, but is not the leader"
+			            ? "reachable, but not the leader"
 			            : reason);
 			continue;
 		}
@@ -167,8 +167,8 @@ static void put_tried_addresses(struct fetch *f)
 }
 
 static const char logins_need_leader[] =
-	"logins may fail because there is no leader: a restarted controller loads SCRAM users "
-	"and ACLs only after an election";
+	"authentication may fail because there is no leader: a restarted controller loads SCRAM "
+	"users and ACLs only after an election";
 
 /* A follower may name a leader that has died, so this is no all-clear. */
 static void print_unreached_leader(struct fetch *f, int32_t leader, const char *message)
@@ -195,7 +195,8 @@ static void print_no_leader(struct fetch *f, struct endpoints_tally t)
 	SAY(f, "no leader: %zu of %zu controllers respond%s; %s", t.answering, t.count,
 	    t.answering == 1 ? "s" : "",
 	    t.answering * 2 > t.count ? "an election is in progress, or some voters were not listed"
-	                              : "a majority is missing, or cannot be reached from here");
+	                              : "a majority of voters is down or unreachable from this "
+	                                "host");
 	if (t.denying)
 		SAY(f, "%s%s", f->format == FETCH_JSON ? "; " : "\n", logins_need_leader);
 	SAY(f, f->format == FETCH_JSON ? "\",\"addresses\":[" : "\n");

@@ -151,7 +151,7 @@ static void note_begin(struct history *h)
 	kmeta_print_time(&time, h->span.first_time, h->common.flags);
 	kmeta_buffer_add(&time, "", 1);
 	common_note(&h->common,
-	            "the history begins at offset %lld%s%s: earlier changes are unknown",
+	            "the history starts at offset %lld%s%s: earlier changes are unknown",
 	            (long long)h->span.first_offset,
 	            h->span.first_time >= 0 && !time.failed ? ", " : "",
 	            h->span.first_time >= 0 && !time.failed ? time.at : "");
@@ -183,10 +183,10 @@ static void say_absent(struct history *h)
 	for (size_t i = 0; i < h->targets_count; i++)
 		if (!h->found[i] && state && absent_is_in_state(state, h->targets[i]))
 			common_note(&h->common,
-			            "'%s' exists, but no record that was read changes it",
+			            "'%s' exists, but has no changes in the records read",
 			            h->targets[i]);
 		else if (!h->found[i] && h->common.trouble)
-			common_note(&h->common, "the readable records do not mention '%s'",
+			common_note(&h->common, "'%s' not found in the readable records",
 			            h->targets[i]);
 		else if (!h->found[i])
 			absent_say(&h->common, state, h->targets[i]);

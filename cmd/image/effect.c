@@ -249,10 +249,10 @@ static void take_resource_word(struct effect_sheet *s, const char *word)
 	if (resource.type == ON_TOPIC && add_asked_topics(s, (const char *)resource.name.data))
 		return;
 	if (resource.type == ON_TOPIC)
-		common_note(
-			c,
-			"there is no topic '%s', so its rows are for a future one; a principal is written as User:NAME",
-			(const char *)resource.name.data);
+		common_note(c,
+		            "topic '%s' does not exist; showing the access that would apply to it. "
+		            "For a principal, use User:NAME",
+		            (const char *)resource.name.data);
 	add_asked(s, resource);
 }
 
@@ -307,7 +307,7 @@ static void note_old_settings(const struct effect_sheet *s)
 	     n++)
 		if (image_resource(old, RESOURCE_TOPIC, topics[n].name))
 			common_note(&s->sheet.i->common,
-			            "a broker may have configs of a deleted topic for %.*s: see "
+			            "a broker may apply a deleted topic's configs to %.*s: see "
 			            "kmeta image --problems",
 			            (int)topics[n].name.size, (const char *)topics[n].name.data);
 }
@@ -356,11 +356,10 @@ enum kmeta_status image_print_effect(struct image *i, struct kmeta_finding *why)
 		status = sheet_print(&s.sheet, why);
 		output_flush(&c->out);
 		if (!i->matches && !c->different)
-			absent_nothing(c,
-			               s.access.principal.data
-			                       ? "it has no access to any topic, and no ACL covers "
-			                         "another resource for it"
-			                       : "nothing matches");
+			absent_nothing(c, s.access.principal.data
+			                          ? "the principal has no access to any topic, and "
+			                            "no ACLs on other resources"
+			                          : "nothing matches");
 		if (assumption)
 			common_note(c, "%s", assumption);
 		note_old_settings(&s);
@@ -412,7 +411,8 @@ void image_note_inherited(struct image *i)
 
 		if (inherits)
 			common_note(&i->common,
-			            "'%s' inherits configs, which --all lists with their sources",
+			            "'%s' inherits configs; use --all to list them with their "
+			            "sources",
 			            w->text);
 	}
 	release_effect_sheet(&s);

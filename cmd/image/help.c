@@ -96,7 +96,8 @@ static void print_table_help(const struct image *i, const struct named_table *ta
 			table->names
 				? "The exit status is 0 on success, 1 if nothing matches, and 2 if the state could not be determined reliably. "
 				  "See also kmeta help image."
-				: "The exit status is 0 if all are intact, 1 if one is corrupt or incomplete, and 2 if something could not be read.",
+				: "The exit status is 0 if all snapshots are intact, 1 if any is "
+				  "corrupt or incomplete, and 2 if something could not be read.",
 		.examples = examples,
 		.common_options =
 			" all host leaderless under-replicated config output limit sort columns ",

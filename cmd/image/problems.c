@@ -122,7 +122,7 @@ static void put_causes(struct image *i, const struct kmeta_causes *causes)
 
 static void put_codes(struct image *i)
 {
-	const char *before = "\n-v lists the entities, and so does --problems=";
+	const char *before = "\nto list the entities, use -v or --problems=";
 
 	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++) {
 		if (!i->counts[code] ||

@@ -51,10 +51,10 @@ enum kmeta_status image_load_for_problems(struct image *i, struct kmeta_finding 
 		common_note(
 			c,
 			"unclean elections and stalls before the newest snapshot are not listed; "
-			"--from-log finds them");
+			"use --from-log to include them");
 		return KMETA_OK;
 	}
-	common_note(c, "a problem is older than the newest snapshot: replaying the log before it");
+	common_note(c, "a problem predates the newest snapshot: replaying the earlier log");
 	kmeta_image_free(i->state);
 	i->state = NULL;
 	load.since_checkpoint = false;

@@ -275,7 +275,8 @@ static void choose_named_columns(struct sheet *s, const struct table_kind *kind)
 	while (s->count < TABLE_COLUMNS && typed_item(&list, &name))
 		s->columns[s->count++] = named_column(s, kind, name);
 	if (!s->count || typed_item(&list, &name))
-		common_usage(&s->i->common, "--columns takes 1 to %d column names", TABLE_COLUMNS);
+		common_usage(&s->i->common, "--columns expects 1 to %d column names",
+		             TABLE_COLUMNS);
 }
 
 static void choose_usual_columns(struct sheet *s, const struct table_kind *kind, const char *names)

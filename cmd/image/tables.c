@@ -71,8 +71,8 @@ static enum kmeta_status print_sheet(struct image *i, enum kmeta_entity_kind kin
 	table_release_tallies(&s.table);
 	if (is_the_only && kind == KMETA_VOTER && !s.table.count)
 		common_note(&i->common,
-		            "the voters of a static quorum are not in the state: "
-		            "kmeta history --leaders shows those that each leader named");
+		            "static quorum voters are not stored in the state: use kmeta history "
+		            "--leaders to see the voters at each election");
 	return status;
 }
 

@@ -15,12 +15,12 @@ static const struct effect {
 	const char *head, *key, *sentence; /* "sentence" NULL: its partitions are not named */
 } effects[KMETA_RESTART_EFFECTS] = {
 	{ KMETA_RESTART_MOVES_LEADER, "LEADERS MOVE", "leadersMove", NULL },
-	{ KMETA_RESTART_LOSES_LEADER, "LOSE LEADER", "loseLeader", "would have no leader in sync" },
+	{ KMETA_RESTART_LOSES_LEADER, "LOSE LEADER", "loseLeader", "would have no in-sync leader" },
 	{ KMETA_RESTART_BELOW_MINIMUM, "BELOW MIN", "belowMinimum",
 	  "would be below min.insync.replicas" },
 	{ KMETA_RESTART_AT_MINIMUM, "AT MIN", "atMinimum", NULL },
 	{ KMETA_RESTART_CANNOT_SPARE, "CANNOT SPARE", "cannotSpare",
-	  "would reject writes during any restart, because of too few replicas" }
+	  "would reject writes during any restart (too few replicas)" }
 };
 
 struct restart_output {

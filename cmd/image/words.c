@@ -166,7 +166,7 @@ static void add_image_word(struct image *i, const char *text)
 void image_take_words(struct image *i, const char *const *texts, size_t count)
 {
 	if (i->takes_names && image_the_kind(i) == KMETA_ENTITY_KINDS)
-		common_usage(&i->common, "--names needs one kind, as in --kind=broker");
+		common_usage(&i->common, "--names requires one entity kind, as in --kind=broker");
 	for (size_t n = 0; n < count; n++)
 		add_image_word(i, texts[n]);
 	i->common.filter->takes_applying = i->takes_names && i->kinds == 1u << KMETA_ACL;
@@ -280,10 +280,10 @@ void image_say_absent(struct image *i)
 	said = image_say_absent_topics(i);
 	for (size_t w = 0; w < i->words.count; w++) {
 		if (i->words.at[w].found && i->applying && i->applying[w].is_unknown)
-			common_note(
-				&i->common,
-				"no topic or ACL has the name '%s', so these are the ACLs for any resource; a principal is written as User:NAME",
-				i->words.at[w].text);
+			common_note(&i->common,
+			            "no topic or ACL matches '%s'; showing wildcard ACLs. For a "
+			            "principal, use User:NAME",
+			            i->words.at[w].text);
 		if (i->words.at[w].found)
 			continue;
 		say_absent_word(i, &i->words.at[w]);

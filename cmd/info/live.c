@@ -63,7 +63,7 @@ static void advise_leaderless(struct info *i, const json_t *quorum)
 	if (json_object_get(quorum, "namedLeader")) {
 		plan_add(&i->plan, DO_NOTE, -1, "%s", live_text(quorum, "message"));
 		plan_add(&i->plan, DO_CHECK, -1,
-		         "if that controller is down, run kmeta on the disks of all controllers");
+		         "if that controller is down, run kmeta on every controller's disk");
 		return;
 	}
 	for (size_t n = 0; n < json_array_size(addresses); n++) {
@@ -79,7 +79,7 @@ static void advise_leaderless(struct info *i, const json_t *quorum)
 		kmeta_string_json(plan_detail(&i->plan, "address"), live_text(each, "address"));
 	}
 	plan_add(&i->plan, DO_CHECK, -1,
-	         "if there is still no leader, run kmeta on the disks of all controllers");
+	         "if there is still no leader, run kmeta on every controller's disk");
 }
 
 static void advise_live_voters(struct info *i, const json_t *quorum)
@@ -101,7 +101,7 @@ static void advise_live_voters(struct info *i, const json_t *quorum)
 		i->common.different = true;
 	}
 	buffer_format(&i->q.headline,
-	              "%s: controller %lld leads, and %lld of %lld voters are caught up",
+	              "%s: controller %lld is the leader, and %lld of %lld voters are caught up",
 	              i->common.different ? "at risk" : "running", live_number(quorum, "leader"),
 	              live_number(quorum, "votersInStep"), live_number(quorum, "voters"));
 }
@@ -112,7 +112,7 @@ static void say_what_is_left(struct info *i)
 		plan_add(&i->plan, DO_MAKE_READABLE, -1,
 		         "the log could not be read: fix the reported error, and run kmeta again");
 	else if (!i->plan.count && !i->q.bad_causes)
-		plan_add(&i->plan, DO_ALL_WELL, -1, "all is well: there is nothing to do");
+		plan_add(&i->plan, DO_ALL_WELL, -1, "all is well: no action is needed");
 }
 
 static void print_live(struct info *i, const char *address, const json_t *quorum)

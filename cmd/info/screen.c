@@ -32,7 +32,7 @@ static void put_kind(struct info *i, const struct kmeta_info *info)
 {
 	static const char *const kinds[] = {
 		[KMETA_INFO_METADATA] = "a metadata log",
-		[KMETA_INFO_FORMATTED] = "formatted, but without any records yet",
+		[KMETA_INFO_FORMATTED] = "formatted, with no records yet",
 		[KMETA_INFO_PARTITIONS] = "a log directory without metadata",
 		[KMETA_INFO_NOTHING] = "not a Kafka directory",
 		[KMETA_INFO_FILE] = "a single file",
@@ -47,7 +47,7 @@ static void put_kind(struct info *i, const struct kmeta_info *info)
 	SAY(i, "%s: %s\n", info->address,
 	    i->q.disks.at[0]->text.files ? "a text dump"
 	    : is_file                    ? "neither a segment nor a snapshot"
-	    : is_emptied                 ? "its segments are gone"
+	    : is_emptied                 ? "segments are missing"
 	                                 : kinds[info->kind]);
 }
 
@@ -304,7 +304,7 @@ static void put_some_advice(struct info *i, size_t most)
 	more += put_first_lines(i, &i->q.asides, most);
 	more += put_first_causes(i, most);
 	if (more)
-		SAY(i, "and %zu more, which -v shows\n", more);
+		SAY(i, "and %zu more (use -v)\n", more);
 	SAY(i, "\n");
 	output_wrap(&i->common.out, start, SENTENCE_INDENT);
 	for (size_t n = 0; n < i->plan.count && (n < i->disk_steps || n - i->disk_steps < most);
@@ -459,8 +459,8 @@ static void put_voters_source(struct info *i)
 	    i->q.majority == 1 ? "vote wins" : "votes win", i->q.given,
 	    i->q.given == 1 ? "is" : "are");
 	if (i->q.is_assumed)
-		SAY(i,
-		    "controller.quorum.voters is not on the disks: without --static-voters, each given controller counts as a possible voter\n");
+		SAY(i, "controller.quorum.voters is unknown: without --static-voters, every "
+		       "controller passed is treated as a possible voter\n");
 }
 
 /* An empty node of a dynamic quorum asks for votes only if it is configured to. */

@@ -31,20 +31,21 @@ static void write_settings_verdict(struct settings_answer *a)
 	if (a->unmounted) {
 		buffer_format(
 			&a->verdict,
-			"not checked: the log directory %s is not here, and the directory above it is empty",
+			"not checked: log directory %s was not found, and its parent directory "
+			"is empty",
 			quote_path(a->unmounted).at);
 		return;
 	}
 	if (!(a->taking & CONFIG_USUAL)) {
-		buffer_text(
-			&a->verdict,
-			"not checked: Kafka reads these variables only if the image adds what is missing");
+		buffer_text(&a->verdict,
+		            "not checked: the variables are incomplete; the image must supply the "
+		            "rest");
 		return;
 	}
 	buffer_text(&a->verdict, a->findings.count ? "settings accepted, with remarks: "
 	                                           : "settings accepted: ");
 	verdict_put_releases(&a->verdict, release_series(range.first), release_series(range.last));
-	buffer_text(&a->verdict, " can read them; disks, keys and logins were not checked");
+	buffer_text(&a->verdict, " can read them; disks, keys and credentials not checked");
 }
 
 static void advise_on_settings(struct plan *p, const struct settings_answer *a)
@@ -53,8 +54,7 @@ static void advise_on_settings(struct plan *p, const struct settings_answer *a)
 	const bool is_pipe = path_is_read_once(a->config->name);
 
 	if (a->obstacle) {
-		plan_add(p, DO_CORRECT_CONFIG, -1,
-		         "fix the configuration, and do not change the disk");
+		plan_add(p, DO_CORRECT_CONFIG, -1, "fix the configuration; do not modify the disk");
 		return;
 	}
 	if (a->unmounted) {
@@ -65,7 +65,7 @@ static void advise_on_settings(struct plan *p, const struct settings_answer *a)
 	}
 	plan_add(p, DO_CHECK, -1, "to check the disk too, pass its volume or a copy as DIR");
 	if (directory && !is_pipe)
-		buffer_format(&plan_last(p)->text, "; %s is not here", quote_path(directory).at);
+		buffer_format(&plan_last(p)->text, "; %s not found", quote_path(directory).at);
 	buffer_format(plan_command(p), "kmeta --config=%s \"$DIR\"",
 	              is_pipe ? "-" : quote_path(a->config->name).at);
 }

@@ -60,7 +60,7 @@ static enum kmeta_status pass_bytes(struct copying *c, int64_t end, struct kmeta
 
 		if (!n)
 			return common_fault(why, KMETA_CANNOT_READ, c->info.name,
-			                    "the file changed while it was read");
+			                    "the file changed while being read");
 		if (!bytes_are_zero(bytes, n))
 			redact_fill(c->r, bytes, n);
 		kmeta_buffer_add(&c->r->buffer, bytes, n);

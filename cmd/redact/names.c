@@ -211,7 +211,7 @@ static bool make_pseudonym(struct names *n, struct name *name)
 			continue;
 		return true;
 	}
-	n->fault = "there are more names of this length than pseudonyms";
+	n->fault = "ran out of pseudonyms for names of this length";
 	return false;
 }
 

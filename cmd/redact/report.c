@@ -78,16 +78,15 @@ void redact_report(struct redact *r)
 	put_kept(r, out);
 	if (r->bytes_raw)
 		kmeta_buffer_format(out,
-		                    "lost: %lld unrecognized bytes, which were replaced by a "
-		                    "placeholder\n",
+		                    "lost: %lld unrecognized bytes, replaced with a placeholder\n",
 		                    (long long)r->bytes_raw);
 	kmeta_buffer_format(
 		out,
-		"warning: it cannot hide the number of entities, which names are the same, their "
-		"lengths, times, offsets, sizes, %snode IDs, numeric config values, and which "
-		"configs are set\n",
-		r->hide_ids ? "" : "random ids, the cluster's id, ");
-	kmeta_buffer_format(out, "next: check it with kmeta dump before you send it\n");
+		"warning: redaction does not hide the number of entities, which names are the "
+		"same, their lengths, times, offsets, sizes, %snode IDs, numeric config values, "
+		"and which configs are set\n",
+		r->hide_ids ? "" : "random IDs, the cluster ID, ");
+	kmeta_buffer_format(out, "next: review the copy with kmeta dump before sharing it\n");
 }
 
 /* ---- the map ---- */

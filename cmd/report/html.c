@@ -192,7 +192,7 @@ static enum kmeta_status page_frame(struct report *r, struct kmeta_finding *why)
 	page_row(r, "brokers fenced", TOTAL_FENCED, r->before.fenced, r->after.fenced);
 	page_row(r, "topics", TOTAL_TOPICS, r->before.topics, r->after.topics);
 	page_row(r, "partitions", TOTAL_PARTITIONS, r->before.partitions, r->after.partitions);
-	page_row(r, "partitions without leader", TOTAL_LEADERLESS, r->before.leaderless,
+	page_row(r, "partitions without a leader", TOTAL_LEADERLESS, r->before.leaderless,
 	         r->after.leaderless);
 	page_row(r, "partitions whose leader is offline", TOTAL_OFFLINE, r->offline_before,
 	         r->offline_after);
@@ -357,7 +357,7 @@ static void page_counts(struct report *r)
 		most = bin->under_replicated > most ? bin->under_replicated : most;
 		most = bin->leaderless > most ? bin->leaderless : most;
 	}
-	begin_chart(r, "Partitions under-replicated, and without leader, over time", partition_key,
+	begin_chart(r, "Under-replicated and leaderless partitions over time", partition_key,
 	            CHART + AXIS);
 	PUT(r, "<text x=\"0\" y=\"12\">%lld partitions</text>", (long long)most);
 	for (size_t i = 0; i < BINS; i++) {

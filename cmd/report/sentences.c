@@ -50,7 +50,7 @@ static void report_effects(struct kmeta_buffer *out, const struct kmeta_effects 
 	if (e->moved && !e->found)
 		word_receivers(out, e);
 	word_part(out, start, e->lost, "partition lost its leader", "partitions lost their leader");
-	word_part(out, start, e->found, "partition got a leader", "partitions got a leader");
+	word_part(out, start, e->found, "partition gained a leader", "partitions gained a leader");
 	if (e->found)
 		word_receivers(out, e);
 	word_part(out, start, e->unclean, "unclean election", "unclean elections");
@@ -103,12 +103,12 @@ static void word_end(struct kmeta_buffer *out, const struct line *line)
 				kmeta_buffer_format(out, " at most");
 		}
 		if (line->away == line->absences && line->absences > 1)
-			kmeta_buffer_format(out, "; none back by the end");
+			kmeta_buffer_format(out, "; none had returned by the end");
 		else if (line->away > 0 && line->absences > 1)
-			kmeta_buffer_format(out, "; %lld of %lld times not back by the end",
+			kmeta_buffer_format(out, "; %lld of %lld had not returned by the end",
 			                    (long long)line->away, (long long)line->absences);
 		else if (line->away > 0)
-			kmeta_buffer_format(out, "; not back by the end");
+			kmeta_buffer_format(out, "; had not returned by the end");
 	} else if (line->event.cause == KMETA_CAUSE_CONTROLLER_ELECTED && line->event.after >= 0) {
 		kmeta_buffer_format(out, "; nothing was written for ");
 		report_duration(out, line->event.after);
@@ -126,7 +126,7 @@ static void word_worst(struct kmeta_buffer *out, const struct line *line)
 	const bool is_leaderless = line->most_leaderless > 0 && line->event.severity == KMETA_ERROR;
 
 	if (is_leaderless && line->most_leaderless != line->event.effects.lost)
-		kmeta_buffer_format(out, "; %lld without leader at the peak",
+		kmeta_buffer_format(out, "; %lld leaderless at the peak",
 		                    (long long)line->most_leaderless);
 	else if (!is_leaderless && line->most_under_replicated > 0 && line->absences > 1)
 		kmeta_buffer_format(out, "; %lld under-replicated at the peak",
@@ -179,7 +179,7 @@ void report_sentence(struct kmeta_buffer *out, const struct line *line)
 		kmeta_buffer_format(out, ": ");
 		report_effects(out, &e->effects);
 		if (is_of_broker && is_minor(&e->effects))
-			kmeta_buffer_format(out, " changed, but not in leader or ISR");
+			kmeta_buffer_format(out, " changed (same leader and ISR)");
 	}
 	word_end(out, line);
 	word_worst(out, line);
@@ -192,7 +192,7 @@ void report_amount(struct kmeta_buffer *out, const struct report *r)
 	output_count(out, r->events, "event", "events");
 	if (r->chosen_events == r->events)
 		return;
-	kmeta_buffer_format(out, "; the filters select ");
+	kmeta_buffer_format(out, "; the filters match ");
 	output_count(out, r->chosen_records, "record", "records");
 	kmeta_buffer_format(out, " in ");
 	output_count(out, r->chosen_events, "event", "events");
@@ -226,7 +226,7 @@ void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row)
 		kmeta_buffer_format(out, ", until the end");
 		return;
 	}
-	kmeta_buffer_format(out, " in all, and again at the end");
+	kmeta_buffer_format(out, " in total, and again at the end");
 	if (row->lasting) {
 		kmeta_buffer_format(out, " for ");
 		report_duration(out, row->lasting);
@@ -250,12 +250,12 @@ static void word_damage(struct kmeta_buffer *out, const struct report *r)
 {
 	if (r->common.inputs->text.excerpt_line && r->damage.code != KMETA_CRC_MISMATCH) {
 		kmeta_buffer_format(
-			out, "The text is only an excerpt, so the report may be incomplete. ");
+			out, "The dump is only an excerpt, so the report may be incomplete. ");
 		return;
 	}
 	kmeta_buffer_format(out, kmeta_code_severity(r->damage.code) == KMETA_ERROR
 	                                 ? "The log is damaged "
-	                                 : "A record was not understood ");
+	                                 : "A record could not be decoded ");
 	report_damage(out, &r->damage);
 	kmeta_buffer_format(out, ", and the report may be incomplete. ");
 }
@@ -278,8 +278,8 @@ static void word_weakness(struct kmeta_buffer *out, const struct report *r)
 	if (!under_minimum.still)
 		return;
 	kmeta_buffer_format(out, out->size ? ", and " : "");
-	output_count(out, under_minimum.still, "partition is under its minimum ISR",
-	             "partitions are under their minimum ISR");
+	output_count(out, under_minimum.still, "partition is below its minimum ISR",
+	             "partitions are below their minimum ISR");
 }
 
 /* Appends how many partitions have no leader at the end, and what else is still wrong. */
@@ -296,11 +296,11 @@ static void word_last_state(struct kmeta_buffer *out, const struct report *r,
 	if (r->offline_after) {
 		kmeta_buffer_format(out, r->after.leaderless ? ", and " : "");
 		output_count(out, r->offline_after, "partition has", "partitions have");
-		kmeta_buffer_format(out, " a leader that is not in service");
+		kmeta_buffer_format(out, " an offline leader");
 	}
 	if (has_leaders)
 		kmeta_buffer_format(out, r->unknown_after >> TOTAL_LEADERLESS & 1
-		                                 ? "no partition is known to lack a leader"
+		                                 ? "no partition is known to be leaderless"
 		                                 : "every partition has a leader");
 	if (weakness.size)
 		kmeta_buffer_format(out, has_leaders ? ", but " : "; ");
@@ -314,7 +314,7 @@ static void word_events(struct kmeta_buffer *out, const struct report *r)
 	size_t start;
 
 	if (r->common.terms.count && r->format != REPORT_JSON)
-		kmeta_buffer_format(out, "In the whole cluster: ");
+		kmeta_buffer_format(out, "Cluster-wide: ");
 	start = out->size;
 	word_times(out, start, harm.losses, "partition may have lost records",
 	           "partitions may have lost records");
@@ -333,9 +333,9 @@ static void word_events(struct kmeta_buffer *out, const struct report *r)
 	          "events are of an unknown kind");
 	if (out->size == start)
 		kmeta_buffer_format(out, "%s: no broker was fenced, no partition lost its leader",
-		                    r->is_broken || r->gaps ? "The part that was read is well"
+		                    r->is_broken || r->gaps ? "No problems in the readable part"
 		                    : r->after.leaderless || r->offline_after
-		                            ? "Nothing more went wrong"
+		                            ? "No new problems"
 		                            : "Nothing went wrong");
 }
 
@@ -351,7 +351,7 @@ void report_verdict(struct kmeta_buffer *out, const struct report *r)
 	if (r->events)
 		word_events(out, r);
 	else
-		kmeta_buffer_format(out, "There is no event to report");
+		kmeta_buffer_format(out, "No events to report");
 	if (r->events || is_wrong)
 		word_last_state(out, r, kmeta_buffer_bytes(&weakness));
 	kmeta_buffer_format(out, ".");

@@ -114,7 +114,8 @@ static enum kmeta_status say_frame(struct report *r, struct kmeta_finding *why)
 	say_change(r, ", topics", TOTAL_TOPICS, a->topics, b->topics);
 	say_change(r, ", partitions", TOTAL_PARTITIONS, a->partitions, b->partitions);
 	kmeta_buffer_format(out, "%s", end);
-	say_change(r, "partitions without leader", TOTAL_LEADERLESS, a->leaderless, b->leaderless);
+	say_change(r, "partitions without a leader", TOTAL_LEADERLESS, a->leaderless,
+	           b->leaderless);
 	if (r->worst_leaderless > b->leaderless)
 		kmeta_buffer_format(out, " (%lld at the peak)", (long long)r->worst_leaderless);
 	if (r->offline_before || r->offline_after)
@@ -221,7 +222,7 @@ static void say_story(struct report *r, size_t most)
 	}
 	if (!r->lines.count) {
 		begin_item(r);
-		kmeta_buffer_format(say_out(r), r->events ? "no event to show\n" : "no event\n");
+		kmeta_buffer_format(say_out(r), r->events ? "no events to show\n" : "no event\n");
 	}
 	if (left_out)
 		say_events_left_out(r, left_out);
@@ -341,7 +342,7 @@ static enum kmeta_status say_problems(struct report *r, struct kmeta_finding *wh
 	if (status == KMETA_OK && !count) {
 		begin_item(r);
 		kmeta_buffer_format(say_out(r), "none%s\n",
-		                    is_markdown(r) ? " worse than a note" : "");
+		                    is_markdown(r) ? " at warning level or above" : "");
 	}
 	return status;
 }
@@ -362,7 +363,7 @@ static void say_commands(struct report *r)
 
 	if (!r->records)
 		return;
-	begin_part(r, "To see more");
+	begin_part(r, "More details");
 	if (r->has_bad) {
 		const int64_t stop = r->bad_offset + AROUND < end ? r->bad_offset + AROUND : end;
 

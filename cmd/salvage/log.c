@@ -51,7 +51,7 @@ enum kmeta_status log_write(struct salvage *s, struct kmeta_finding *why)
 			s->checkpoints_count++;
 			s->newest_copied = c->end_offset;
 		} else if (why->file == c->path && why->system_error == ENOENT) {
-			common_note(&s->common, "%s: skipped: the file was deleted in the meantime",
+			common_note(&s->common, "%s: skipped: the file was deleted during the run",
 			            c->path);
 		} else {
 			return KMETA_FAILED;

@@ -79,7 +79,7 @@ static const char *meaning_of_hole(const struct salvage *s, struct kmeta_range h
 	if (s->past_holes)
 		return "the records after them are replayed";
 	return hole.first == s->merged->usable.last + 1 ? "the log ends there"
-	                                                : "this is another hole";
+	                                                : "this is another gap";
 }
 
 static void put_batch_time(struct kmeta_buffer *out, const struct salvage *s, const char *word,
@@ -101,11 +101,11 @@ static void report_hole(struct salvage *s, struct kmeta_range hole)
 	}
 	if (hole.last == INT64_MAX)
 		report_line(s, "lost",
-		            "offsets from %lld on: an input shows that the log continued, but none "
-		            "has a valid batch there",
+		            "offsets from %lld on: an input shows that the log continued, but no "
+		            "input has a valid batch there",
 		            (long long)hole.first);
 	else
-		report_line(s, "lost", "offsets %lld..%lld, which no input has%.*s; %s",
+		report_line(s, "lost", "offsets %lld..%lld, missing from all inputs%.*s; %s",
 		            (long long)hole.first, (long long)hole.last, (int)between.size,
 		            between.at ? between.at : "", meaning_of_hole(s, hole));
 	kmeta_buffer_release(&between);
@@ -146,8 +146,8 @@ static void report_input(struct salvage *s, size_t number)
 	s->is_lost |= in->differs_from >= 0;
 	if (in->differs_from >= 0)
 		report_line(s, "dropped",
-		            "%s from offset %lld (epoch %d) up to %lld: it is on another branch "
-		            "than %s, which ends in epoch %d",
+		            "%s from offset %lld (epoch %d) up to %lld: diverges from %s, which "
+		            "ends in epoch %d",
 		            addresses[number], (long long)in->differs_from, in->differs_epoch,
 		            (long long)in->last, addresses[in->winner], winner->last_epoch);
 	else if (in->is_being_written && in->last == s->merged->usable.last)
@@ -162,8 +162,8 @@ void report_losses(struct salvage *s)
 
 	if (!s->past_holes && m->usable.last < m->last)
 		report_line(s, "lost",
-		            "offsets %lld..%lld, which exist but are after the hole: --past-holes "
-		            "creates a snapshot with them",
+		            "offsets %lld..%lld, after the gap: use --past-holes to include them "
+		            "in a snapshot",
 		            (long long)s->step.batch.base_offset, (long long)m->last);
 	report_holes_before(s, INT64_MAX);
 	if (m->first >= 0 && m->last < m->usable.first)
@@ -176,7 +176,8 @@ void report_losses(struct salvage *s)
 			continue;
 		s->is_lost = true;
 		report_line(s, "dropped",
-		            "%s contradicts the log: no batch of its epoch ends there",
+		            "%s is inconsistent with the log: no batch in its epoch ends at that "
+		            "offset",
 		            port_basename(m->checkpoints[i].path));
 	}
 	s->is_lost |= m->doubts_count > 0;
@@ -194,8 +195,9 @@ static void say_next_steps(struct salvage *s)
 	/* JSON keeps the released value of "what". */
 	report_line(
 		s, is_json(s) ? "beware" : "warning",
-		"a node that lost records may help to elect a leader that lacks committed ones: "
-		"if other controllers still have a majority, let it copy their log");
+		"a node that lost records may help elect a leader that is missing committed "
+		"records: if the other controllers still have a majority, let the node replicate "
+		"from them");
 	if (s->format == PLAN_AS_SCRIPT) {
 		common_print_script(&s->common, &s->plan, kmeta_buffer_bytes(&s->report));
 	} else if (is_json(s)) {

@@ -11,8 +11,8 @@ static enum kmeta_status check_keeping(const struct snapshot *s, struct kmeta_fi
 	if (s->r.voters_choice == VOTERS_STATIC && kmeta_image_quorum(s->r.state).kraft_version > 0)
 		return common_fault(
 			why, KMETA_BAD_ARGUMENT, NULL,
-			"this log stores its voters, so it cannot become static: with --keep-log "
-			"use --voters=ID");
+			"--keep-log cannot convert a dynamic quorum to a static one: use "
+			"--voters=ID");
 	return KMETA_OK;
 }
 
@@ -26,14 +26,13 @@ enum kmeta_status snapshot_check_understood(struct snapshot *s, struct kmeta_fin
 	if (!has_records && kmeta_image_is_understood(s->r.state))
 		return KMETA_OK;
 	s->r.lost = true;
-	return s->r.force
-	               ? KMETA_OK
-	               : common_fault(
-				 why, KMETA_BAD_ARGUMENT, NULL,
-				 "%s: --keep-log copies the log as it is, and --force writes what kmeta knows",
-				 has_records ? "a snapshot would lack these records"
-					     : UNKNOWN_WRITER
-					 ", with a level that kmeta does not know");
+	return s->r.force ? KMETA_OK
+	                  : common_fault(
+				    why, KMETA_BAD_ARGUMENT, NULL,
+				    "%s: use --keep-log to copy the log as is, or --force to write "
+				    "only the recognized data",
+				    has_records ? "a snapshot would omit these records"
+						: UNKNOWN_WRITER ", with an unknown feature level");
 }
 
 /* ---- the copy ---- */

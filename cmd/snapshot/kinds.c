@@ -38,10 +38,10 @@ void snapshot_take_ignored(struct common *c, const struct command_option *option
 		const bool is_path = strcspn(item, "/") < size_of_item(item);
 
 		if (is_path && !recovery_takes_paths_of(kind_of_item(item)))
-			common_usage(
-				c,
-				"--ignore takes the paths of configs, acls, quotas, scram, tokens and controllers, not '%.*s'",
-				(int)size_of_item(item), item);
+			common_usage(c,
+			             "--ignore expects a path under configs, acls, quotas, scram, "
+			             "tokens or controllers, got '%.*s'",
+			             (int)size_of_item(item), item);
 		buffer_add(is_path ? &s->r.left_out_paths : &kinds, item, size_of_item(item));
 		buffer_char(is_path ? &s->r.left_out_paths : &kinds, is_path ? '\0' : ',');
 	}
@@ -49,7 +49,8 @@ void snapshot_take_ignored(struct common *c, const struct command_option *option
 	if (kinds.failed || s->r.left_out_paths.failed)
 		common_usage(c, "out of memory");
 	if (*kinds.at && s->ignored)
-		common_note(c, "only the last --ignore is used: write --ignore=A,B for several");
+		common_note(c,
+		            "only the last --ignore is used; use --ignore=A,B for multiple values");
 	if (*kinds.at || s->r.left_out_paths.size == paths_before)
 		s->ignored = option_set(c, option, kinds.at);
 	kmeta_buffer_release(&kinds);

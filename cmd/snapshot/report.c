@@ -43,7 +43,7 @@ static void say_made(const struct snapshot *s, struct kmeta_buffer *out)
 	if (s->r.out_kind == OUT_DIRECTORY)
 		kmeta_buffer_format(out, " with __cluster_metadata-0/%s", s->r.name);
 	if (s->r.bootstrap)
-		buffer_text(out, ": the first records of a new cluster, as ");
+		buffer_text(out, ": bootstrap metadata for a new cluster, as ");
 	else
 		kmeta_buffer_format(out, ": the state @%lld, epoch %d, as ",
 		                    (long long)s->r.moment.end_offset, s->r.epoch_written);
@@ -68,17 +68,16 @@ static void say_left_out(const struct snapshot *s, struct kmeta_buffer *out)
 	names_put_counts(out, s->left_out);
 	kmeta_buffer_add(out, "\n", 1);
 	if (s->topics_without_partitions)
-		kmeta_buffer_format(out, "warning: %lld of the topics have no partitions\n",
+		kmeta_buffer_format(out, "warning: %lld topics have no partitions\n",
 		                    (long long)s->topics_without_partitions);
 	if (s->partitions_without_brokers)
 		kmeta_buffer_format(
 			out,
-			"warning: the replicas of %lld partitions are on brokers that were left "
-			"out; they return when these brokers register\n",
+			"warning: %lld partitions have replicas on omitted brokers; the replicas "
+			"will return when those brokers register\n",
 			(long long)s->partitions_without_brokers);
 	if (s->configs_without_brokers)
-		kmeta_buffer_format(out,
-		                    "warning: %lld configs belong to brokers that were left out\n",
+		kmeta_buffer_format(out, "warning: %lld configs belong to omitted brokers\n",
 		                    (long long)s->configs_without_brokers);
 }
 
@@ -100,7 +99,7 @@ static void say_voters(const struct snapshot *s, struct kmeta_buffer *out)
 		buffer_format(
 			out,
 			"warning: other voters may have elected a leader since epoch %d; to stay "
-			"above it, use --epoch %lld\n",
+			"above their epoch, use --epoch %lld\n",
 			s->r.highest_epoch, (long long)s->r.highest_epoch + EPOCH_MARGIN);
 }
 
@@ -122,8 +121,8 @@ static void say_release(const struct snapshot *s, struct kmeta_buffer *out)
 	if (s->r.level)
 		buffer_text(
 			out,
-			"warning: only the metadata is rewritten, not the records of groups and "
-			"transactions on the brokers: the older release may not read "
+			"warning: only the metadata is rewritten, not the group and transaction "
+			"records on the brokers: the older release may be unable to read "
 			"__consumer_offsets and __transaction_state\n");
 }
 
@@ -138,8 +137,8 @@ static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
 	say_release(s, out);
 	if (open >= 0)
 		buffer_format(out,
-		              "warning: a transaction is open since offset %lld; its records are "
-		              "not in the state\n",
+		              "warning: a transaction has been open since offset %lld; its "
+		              "records are not in the state\n",
 		              (long long)open);
 	if (entities[KMETA_TOKEN] && s->r.is_other_cluster)
 		buffer_text(out, "warning: delegation tokens need the old cluster's "

@@ -155,7 +155,8 @@ enum kmeta_status snapshot_write(struct snapshot *s, struct kmeta_finding *why)
 
 	if (!s->r.keep_log)
 		common_note_unknown_tags(&s->common, s->r.state,
-		                         "the new snapshot drops them, and --keep-log keeps them");
+		                         "the new snapshot will omit them; use --keep-log to "
+		                         "preserve them");
 	if (s->dry_run || s->r.out_kind == OUT_STREAM)
 		return write_records(s, NULL, why);
 	status = place_open(&place, why);

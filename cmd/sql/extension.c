@@ -13,7 +13,7 @@ int sqlite3_kmeta_init(sqlite3 *db, char **error, const sqlite3_api_routines *ap
 
 	/* The table of an older SQLite does not have all functions. */
 	if (api->libversion_number() < 3038000) {
-		*error = api->mprintf("kmeta needs SQLite 3.38 or later, and this is %s",
+		*error = api->mprintf("kmeta requires SQLite 3.38 or later, found %s",
 		                      api->libversion());
 		return SQLITE_ERROR;
 	}

@@ -51,8 +51,8 @@ static int scan_open_source(struct records_cursor *c)
 		return c->wish.is_reverse ? check_end_of_log(c) : SQLITE_OK;
 	if (c->wish.is_reverse && why.code == KMETA_BAD_ARGUMENT)
 		return sql_fail_text(c->common.base.pVtab,
-		                     "%s: %s; ORDER BY +offset DESC sorts the rows instead",
-		                     c->path, why.message);
+		                     "%s: %s; use ORDER BY +offset DESC to force a sort", c->path,
+		                     why.message);
 	return sql_fail(c->common.base.pVtab, &why, c->path);
 }
 
@@ -289,8 +289,8 @@ static int check_row_order(struct records_cursor *c)
 	if (c->wish.is_ordered && c->has_row_before && goes_back)
 		return sql_fail_text(
 			c->common.base.pVtab,
-			"%s: byte %lld: offset %lld is %s offset %lld; ORDER BY +offset sorts the "
-			"rows",
+			"%s: byte %lld: offset %lld is %s offset %lld; use ORDER BY +offset to "
+			"force a sort",
 			c->batch.file, (long long)c->record->position, (long long)c->record->offset,
 			c->wish.is_reverse ? "before" : "after", (long long)c->last_offset);
 	c->has_row_before = true;

@@ -99,8 +99,7 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 
 	if (!address)
 		return sql_fail_text(
-			cursor->base.pVtab,
-			"the path of a log is missing, as in kmeta_records('INPUT')%s",
+			cursor->base.pVtab, "missing log path; use kmeta_records('INPUT')%s",
 			sqlite3_libversion_number() < 3042000
 				? "; this SQLite may drop it after RIGHT JOIN: write RIGHT JOIN (SELECT * FROM ...)"
 				: "");

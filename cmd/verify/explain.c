@@ -60,7 +60,7 @@ static _Noreturn void refuse_code(const struct common *c, const struct command_o
 	for (size_t n = 0; n < CODES; n++)
 		near_add(&near, explanation_at(n).name, strlen(explanation_at(n).name));
 	near_put(&near, &nearest);
-	common_usage(c, "--%s: '%s' is not a finding, see --explain=all%s", option->name, name,
+	common_usage(c, "--%s: unknown finding code '%s'; see --explain=all%s", option->name, name,
 	             buffer_string(&nearest));
 }
 
@@ -206,7 +206,7 @@ static void explain_line(struct verify *v)
 		                            : NULL;
 
 		common_note(&v->common,
-		            "this line is unknown or ambiguous%s%s; include the exception that "
+		            "unrecognized or ambiguous message%s%s; include the exception that "
 		            "follows it, or pass the whole log: kmeta server.log",
 		            place ? "; it seems to be about " : "", place ? place : "");
 		v->common.different = true;

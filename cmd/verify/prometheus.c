@@ -151,25 +151,22 @@ static const struct metric {
 	const char *label;             /* a label in addition to "log"; NULL: none */
 	const char *(*word)(size_t n); /* the values of the label; NULL after the last */
 } metrics[] = {
-	{ "kmeta_verify_status", "0: clean, 1: findings, 2: it could not be checked completely.",
-	  give_status, NULL, NULL },
+	{ "kmeta_verify_status", "0: clean, 1: findings, 2: check incomplete.", give_status, NULL,
+	  NULL },
 	{ "kmeta_verify_findings", "Findings by severity.", give_findings, "severity",
 	  severity_label },
 	{ "kmeta_verify_findings_by_code", "Findings by code.", give_code, "code", code_label },
-	{ "kmeta_verify_lost_bytes", "Bytes that belong to no valid batch.", give_lost, NULL,
-	  NULL },
+	{ "kmeta_verify_lost_bytes", "Bytes outside valid batches.", give_lost, NULL, NULL },
 	{ "kmeta_verify_timestamp_seconds", "When the check ended.", give_now, NULL, NULL },
 	{ "kmeta_verify_duration_seconds", "How long the check took.", give_duration, NULL, NULL },
-	{ "kmeta_log_bytes", "Bytes of the segments and snapshots that were read.", give_bytes,
-	  NULL, NULL },
-	{ "kmeta_log_end_offset", "The offset after the last record in the segments.",
-	  give_end_offset, NULL, NULL },
+	{ "kmeta_log_bytes", "Segment and snapshot bytes read.", give_bytes, NULL, NULL },
+	{ "kmeta_log_end_offset", "The log end offset.", give_end_offset, NULL, NULL },
 	{ "kmeta_log_epoch", "The leader epoch of the last batch.", give_epoch, NULL, NULL },
-	{ "kmeta_log_last_timestamp_seconds", "The latest time of a batch.", give_last_time, NULL,
+	{ "kmeta_log_last_timestamp_seconds", "The latest batch timestamp.", give_last_time, NULL,
 	  NULL },
-	{ "kmeta_checkpoint_end_offset", "The end offset in the name of the newest snapshot.",
+	{ "kmeta_checkpoint_end_offset", "The newest snapshot's end offset, from its file name.",
 	  give_checkpoint_end, NULL, NULL },
-	{ "kmeta_checkpoint_timestamp_seconds", "The time in the header of the newest snapshot.",
+	{ "kmeta_checkpoint_timestamp_seconds", "The newest snapshot's header timestamp.",
 	  give_checkpoint_time, NULL, NULL },
 };
 

@@ -112,14 +112,14 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	/* ---- outside of the log: files, memory, arguments ---- */ \
 	X(CANNOT_READ, ERROR, "cannot-read", \
 	  "a file or directory cannot be opened or read", \
-	  "The path does not exist, the permissions forbid it, or the disk reports an error. " \
-	  "\"system_error\" is the errno. What was read before is still valid.", \
-	  "Check the path, its permissions and the disk (dmesg); copy what can be read with " \
+	  "The path does not exist, permission was denied, or the disk reports an error. " \
+"\"system_error\" is the errno. Data read before the error is still valid.", \
+	  "Check the path, its permissions and the disk (dmesg); copy the readable data with " \
 "ddrescue before anything else.") \
 	X(CANNOT_WRITE, ERROR, "cannot-write", \
 	  "a file or directory cannot be created or written", \
-	  "The disk is full, the permissions forbid it, or the file exists already. \"system_error\" " \
-	  "is the errno. Nothing is left under the name that was asked for.", \
+	  "The disk is full, permission was denied, or the file already exists. " \
+"\"system_error\" is the errno. No partial output is left at that path.", \
 	  "Free up space, or choose a new name in a writable directory.") \
 	X(NOT_A_LOG, ERROR, "not-a-log", \
 	  "the path is not a metadata log", \
@@ -129,528 +129,555 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 "file in it.") \
 	X(OUT_OF_MEMORY, ERROR, "out-of-memory", \
 	  "there is not enough memory", \
-	  "The call gave up and freed what it could. Memory depends on the size of the state and of " \
-	  "single batches, never on lengths in the input.", \
+	  "The call failed and freed what it could. Memory use depends on the size of the " \
+"state and of individual batches, never on length fields in the input.", \
 	  "Give the process more memory, or pass fewer files at once.") \
 	X(BAD_ARGUMENT, ERROR, "bad-argument", \
 	  "an option or input is invalid", \
 	  "The message names the option or the part of an input, and usually the accepted values.", \
-	  "Correct the option or the input; the message says how.") \
+	  "Correct the option or input as described in the message.") \
 	X(STOPPED, NOTE, "stopped", \
 	  "the operation was interrupted", \
-	  "A callback asked to stop. The function's documentation says whether earlier results " \
-"are valid.", \
+	  "A callback cancelled the operation. The function's documentation says whether " \
+"earlier results are valid.", \
 	  "Run it again if you need the rest.") \
 	X(FILE_CHANGED, WARNING, "file-changed", \
 	  "a followed file was truncated, replaced or removed", \
-	  "Kafka truncated the log, or deleted an old segment. Only sources that follow a log, and " \
-	  "refreshed pages, report it.", \
-	  "Nothing, if Kafka runs. Otherwise find out who else writes to the directory.") \
+	  "Kafka truncated the log, or deleted an old segment. This is reported only when " \
+"following a log or refreshing pages.", \
+	  "No action is needed if Kafka is running. Otherwise, find out what else is writing " \
+"to the directory.") \
 	/* ---- a live quorum ---- */ \
 	X(CANNOT_CONNECT, ERROR, "cannot-connect", \
-	  "no controller of a quorum could be reached, or none answers as its leader", \
-	  "The port is closed, the network is broken, TLS is enabled on one side only, or no " \
-"leader is elected. Releases before 3.7 do not report where the other controllers " \
-"are.", \
-	  "List all controllers with the ports of their controller listener; the message has " \
-"the cause for each.") \
+	  "no controller is reachable, or none is the quorum leader", \
+	  "The port is closed, the network is down, TLS is enabled on one side only, or no " \
+"leader is elected. Releases before 3.7 do not report the other controllers' " \
+"addresses.", \
+	  "List all controllers with their controller listener ports; the message shows the " \
+"cause for each.") \
 	X(NOT_A_CONTROLLER, ERROR, "not-a-controller", \
 	  "the port is not a controller listener", \
-	  "Brokers do not serve the metadata log. controller.listener.names has the name of the right " \
-	  "listener.", \
-	  "Use the port of the controller listener.") \
+	  "Brokers do not serve the metadata log. See controller.listener.names for the " \
+"correct listener.", \
+	  "Use the controller listener port.") \
 	X(ACCESS_REFUSED, ERROR, "access-refused", \
-	  "a login, a certificate or a permission was refused", \
-	  "Reading the metadata log needs the permission CLUSTER_ACTION on the cluster. There is a " \
-	  "second attempt only if it has worked before: each one is an error in the server's log.", \
+	  "authentication, certificate validation or authorization failed", \
+	  "Reading the metadata log requires CLUSTER_ACTION permission on the cluster. kmeta " \
+"retries only if an earlier attempt succeeded, because each failure logs an error on " \
+"the server.", \
 	  "Provide the correct password, certificate or permission; the message says which.") \
 	X(BAD_RESPONSE, ERROR, "bad-response", \
 	  "invalid response from a server", \
-	  "Another program listens there, a proxy alters the data, or the release is newer " \
-"than kmeta. The response was discarded.", \
+	  "Another program is listening on that port, a proxy is altering the data, or the " \
+"release is newer than kmeta. The response was discarded.", \
 	  "Check host and port; use a newer kmeta for a newer Kafka.") \
 	X(DIVERGING, ERROR, "diverging", \
-	  "the quorum's log does not have the end of the copy", \
-	  "It is another cluster, or the quorum lost committed records and wrote others instead.", \
-	  "Keep the copy, and fetch into a new directory; kmeta diff --log says where the two logs " \
-	  "diverge.") \
+	  "the backup has diverged from the quorum's log", \
+	  "The quorum belongs to a different cluster, or it lost committed records and wrote " \
+"new ones at those offsets.", \
+	  "Keep the backup, and fetch into a new directory; kmeta diff --log shows where the " \
+"two logs diverge.") \
 	X(LOG_GONE, ERROR, "log-gone", \
 	  "the quorum has deleted the requested part of the log", \
-	  "Kafka deletes segments below its snapshots. Too much time has passed since the last " \
-"fetch.", \
-	  "Continue with what is left (kmeta fetch --over-gap), or fetch into a new " \
-	  "directory.") \
+	  "Kafka deletes segments covered by its snapshots. Too much time has passed since the " \
+"last fetch.", \
+	  "Fetch the remaining records (kmeta fetch --over-gap), or fetch into a new directory.") \
 	/* ---- bytes of a file: what follows cannot be trusted up to the next sound batch ---- */ \
 	X(TRUNCATED, ERROR, "truncated", \
 	  "the file ends inside a batch", \
-	  "Common after a crash: the last batch was not written completely. Kafka truncates it " \
-"when it starts. Anywhere else, records are lost.", \
-	  "At the end of the newest segment: nothing. Elsewhere: copy the directory first, and compare " \
-	  "it with another node of the quorum.") \
+	  "Common after a crash: the last batch was not written completely. Kafka will " \
+"truncate it on startup. Anywhere else, records are lost.", \
+	  "No action is needed at the end of the newest segment. Anywhere else, back up the " \
+"directory first, and compare it with another quorum node.") \
 	X(ZERO_TAIL, WARNING, "zero-tail", \
-	  "the file ends in zeros, as after a power cut or preallocation", \
-	  "File systems leave zeros after a power cut, and Kafka preallocates files. No record is lost " \
-	  "unless a batch was there before.", \
-	  "In the newest segment: nothing, Kafka truncates the zeros on startup. In an older " \
-"one, copy the directory first: Kafka deletes all later segments.") \
+	  "the file ends in zeros, typical of a power failure or preallocation", \
+	  "File systems leave zeros after a power failure, and Kafka preallocates files. No " \
+"record is lost unless the zeros replaced a batch.", \
+	  "In the newest segment, no action is needed: Kafka will truncate the zeros on " \
+"startup. In an older segment, back up the directory first: Kafka will delete all " \
+"later segments.") \
 	X(BAD_LENGTH, ERROR, "bad-length", \
-	  "a batch length is below the header's size or above the limit", \
+	  "a batch length is below the header size or above the limit", \
 	  "The length field is corrupt, or these bytes are not a batch at all. The reader " \
 "looks for the next batch with a valid checksum.", \
-	  "Copy the directory before Kafka starts: it truncates a segment here, and exits at a " \
-"snapshot. Compare with another node, and check the disk.") \
+	  "Back up the directory before Kafka starts: Kafka will truncate a segment here, or " \
+"exit if the file is a snapshot. Compare with another node, and check the disk.") \
 	X(BAD_MAGIC, ERROR, "bad-magic", \
 	  "the magic byte is not 2", \
-	  "Metadata logs have magic 2 only. Another value is corruption, or the file belongs " \
-"to an old topic.", \
-	  "Copy the directory before Kafka starts: it truncates a segment here, and exits at a " \
-"snapshot. Compare with another node, and check the disk.") \
+	  "Metadata logs always use magic 2. Any other value means corruption, or that the " \
+"file belongs to an old topic.", \
+	  "Back up the directory before Kafka starts: Kafka will truncate a segment here, or " \
+"exit if the file is a snapshot. Compare with another node, and check the disk.") \
 	X(CRC_MISMATCH, ERROR, "crc-mismatch", \
 	  "stored and computed CRC-32C differ", \
 	  "The batch is corrupt: at least one bit changed after it was written. Its records can be " \
 	  "read but not trusted.", \
-	  "Copy the directory before Kafka starts: it truncates a segment here, and exits at a " \
-"snapshot. Compare with another node, and check the disk.") \
+	  "Back up the directory before Kafka starts: Kafka will truncate a segment here, or " \
+"exit if the file is a snapshot. Compare with another node, and check the disk.") \
 	X(BAD_CODEC, ERROR, "bad-codec", \
-	  "the compression codec is unknown or was left out of this build", \
-	  "The number of the codec is corrupt, or the library was built without that codec.", \
-	  "Use a build of kmeta that has the codec. If the number is corrupt, proceed as after " \
-"crc-mismatch.") \
+	  "the compression codec is unknown or not included in this build", \
+	  "The codec ID is corrupt, or the library was built without that codec.", \
+	  "Use a kmeta build that includes the codec. If the codec ID is corrupt, follow the " \
+"steps for crc-mismatch.") \
 	X(BAD_PAYLOAD, ERROR, "bad-payload", \
 	  "compressed records cannot be decompressed", \
 	  "The checksum may be valid, in which case the writer was faulty. Kafka writes its " \
 "metadata uncompressed.", \
-	  "Copy the directory before Kafka starts, and take these records from another node.") \
+	  "Back up the directory before Kafka starts, and recover these records from another " \
+"node.") \
 	X(TOO_LARGE, ERROR, "too-large", \
 	  "decompressed records exceed the limit", \
 	  "The records decompress to more than KMETA_BATCH_LIMIT. Kafka writes 8 MiB at most.", \
-	  "Treat the file as hostile or corrupt; Kafka does not write such a batch.") \
+	  "Treat the file as malicious or corrupt; Kafka does not write such a batch.") \
 	/* ---- the records of a batch ---- */ \
 	X(BAD_COUNT, ERROR, "bad-count", \
-	  "the record count does not fit the batch's content", \
-	  "The header declares more or fewer records than the batch has. All existing ones are " \
-"read.", \
-	  "Copy the directory before Kafka starts, and compare with another node.") \
+	  "the record count does not match the batch's content", \
+	  "The header declares more or fewer records than the batch has. All records present " \
+"are read.", \
+	  "Back up the directory before Kafka starts, and compare with another node.") \
 	X(BAD_RECORD, ERROR, "bad-record", \
-	  "a record's own lengths contradict each other", \
-	  "The length of a key, value or header reaches beyond the record. The rest of the batch cannot " \
-	  "be read.", \
-	  "Copy the directory before Kafka starts, and take these records from another node.") \
+	  "a record's length fields are inconsistent", \
+	  "The length of a key, value or header extends past the end of the record. The rest " \
+"of the batch cannot be read.", \
+	  "Back up the directory before Kafka starts, and recover these records from another " \
+"node.") \
 	X(BAD_OFFSET, ERROR, "bad-offset", \
-	  "a record's offset does not fit its position in the batch", \
-	  "Kafka numbers the records of a batch without gaps. The record can still be read.", \
+	  "a record's offset does not match its position in the batch", \
+	  "Kafka numbers the records in a batch consecutively. The record can still be read.", \
 	  "Compare with another node; another program may have written the batch.") \
 	X(SLACK, ERROR, "slack", \
-	  "bytes are left after a batch's last record", \
+	  "trailing bytes after a batch's last record", \
 	  "The last record ends before the batch does. Kafka would not write such a batch.", \
 	  "Compare with another node; another program may have written the batch.") \
 	/* ---- the value of one record ---- */ \
 	X(BAD_CONTROL_KEY, ERROR, "bad-control-key", \
 	  "a control record has no usable key", \
-	  "The key of a control record is its type. Without it, the record cannot be " \
-"identified.", \
+	  "A control record's key holds its type. Without it, the record cannot be identified.", \
 	  "Compare with another node; another program may have written the record.") \
 	X(NO_VALUE, ERROR, "no-value", \
 	  "a metadata record has no value", \
 	  "Every metadata record has a value, even NO_OP. Kafka fails on such a record.", \
-	  "Do not start Kafka on it: it fails on this record. Take the log of another node.") \
+	  "Do not start Kafka from this log: it will fail on this record. Use another node's " \
+"log.") \
 	X(BAD_FRAME, ERROR, "bad-frame", \
-	  "frame version, type or version of a record cannot be read", \
-	  "The value is too short, or the numbers at its beginning are corrupt.", \
-	  "Do not start Kafka on it: it fails on this record. Take the log of another node.") \
+	  "a record's frame version, type or version cannot be read", \
+	  "The value is too short, or its header fields are corrupt.", \
+	  "Do not start Kafka from this log: it will fail on this record. Use another node's " \
+"log.") \
 	X(UNKNOWN_FRAME, ERROR, "unknown-frame", \
-	  "the frame version is not one that Kafka has used", \
-	  "Release 2.8 wrote frame version 0, all later ones write 1.", \
-	  "Do not start Kafka on it: it fails on this record. Take the log of another node.") \
+	  "the frame version is unknown", \
+	  "Release 2.8 wrote frame version 0; all later releases write 1.", \
+	  "Do not start Kafka from this log: it will fail on this record. Use another node's " \
+"log.") \
 	X(UNKNOWN_RECORD, WARNING, "unknown-record", \
 	  "the record type is unknown", \
-	  "A newer release wrote the record. Its bytes are shown as they are; its effect on the state " \
-	  "is unknown.", \
+	  "A newer release wrote the record. Its raw bytes are shown; its effect on the state " \
+"is unknown.", \
 	  "Use a newer kmeta, and do not start an older Kafka on this directory.") \
 	X(UNKNOWN_VERSION, WARNING, "unknown-version", \
 	  "the record version is unknown", \
 	  "A newer release wrote the record, perhaps with unknown fields.", \
 	  "Use a newer kmeta, and do not start an older Kafka on this directory.") \
 	X(LATER_VERSION, WARNING, "later-version", \
-	  "no release writes this version of the record, but its newest layout fits", \
+	  "the record version is unknown, but matches the newest known layout", \
 	  "A newer release wrote the record, or its version is corrupt. Kafka reads it as the " \
 "newest version that it knows.", \
 	  "Use a newer kmeta, and compare with another node.") \
 	X(BAD_FIELD, ERROR, "bad-field", \
-	  "a field of a record cannot be read", \
-	  "A length, a count or a boolean contradicts the bytes that are left. The fields before it are " \
-	  "valid.", \
-	  "Do not start Kafka on it: it fails on this record. Take the log of another node.") \
+	  "a record field cannot be read", \
+	  "A length, a count or a boolean is inconsistent with the remaining bytes. The fields " \
+"before it are valid.", \
+	  "Do not start Kafka from this log: it will fail on this record. Use another node's " \
+"log.") \
 	X(TRAILING_BYTES, ERROR, "trailing-bytes", \
-	  "bytes are left after a record's last field", \
+	  "trailing bytes after a record's last field", \
 	  "The record is longer than its layout. Either it is corrupt, or another release " \
 "wrote it with a different layout.", \
-	  "Try --dialect with the release that wrote the log; otherwise take the log of another node.") \
+	  "Try --dialect with the release that wrote the log; otherwise use another node's log.") \
 	/* ---- meaning of records: Kafka's image throws on errors, only its controller objects to warnings ---- */ \
 	X(UNKNOWN_TOPIC, ERROR, "unknown-topic", \
-	  "a record names a topic that does not exist", \
-	  "The topic's record is missing, or it was removed before. A controller exits with an exception.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
-"snapshot from before.") \
+	  "a record refers to a topic that does not exist", \
+	  "The topic's record is missing, or the topic was already deleted. A controller will " \
+"exit with an exception.", \
+	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
+"an earlier snapshot.") \
 	X(UNKNOWN_PARTITION, ERROR, "unknown-partition", \
 	  "a record changes a partition that does not exist", \
-	  "A PARTITION_CHANGE_RECORD without an earlier PARTITION_RECORD. A controller exits with an " \
-	  "exception.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
-"snapshot from before.") \
+	  "A PARTITION_CHANGE_RECORD without an earlier PARTITION_RECORD. A controller will " \
+"exit with an exception.", \
+	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
+"an earlier snapshot.") \
 	X(UNKNOWN_BROKER, ERROR, "unknown-broker", \
 	  "a record changes a broker that is not registered", \
-	  "The broker's registration is missing, or it was unregistered before. A controller exits with an " \
-	  "exception.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
-"snapshot from before.") \
+	  "The broker's registration is missing, or it was already unregistered. A controller " \
+"will exit with an exception.", \
+	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
+"an earlier snapshot.") \
 	X(STALE_EPOCH, ERROR, "stale-broker-epoch", \
 	  "a record's broker epoch does not match the registration", \
-	  "The change was meant for an earlier registration of the broker. A controller exits with an " \
-	  "exception.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
-"snapshot from before.") \
+	  "The change was meant for an earlier registration of the broker. A controller will " \
+"exit with an exception.", \
+	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
+"an earlier snapshot.") \
 	X(UNKNOWN_ACL, ERROR, "unknown-acl", \
 	  "a record removes an ACL that does not exist", \
-	  "The ACL was removed before, or its record is missing. A controller exits with an exception.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
-"snapshot from before.") \
+	  "The ACL was already removed, or its record is missing. A controller will exit with " \
+"an exception.", \
+	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
+"an earlier snapshot.") \
 	X(BAD_VALUE, ERROR, "bad-value", \
 	  "a field has a value that Kafka does not accept", \
 	  "For example a leaderRecoveryState of 2, or more or fewer directories than replicas.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
-"snapshot from before.") \
+	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
+"an earlier snapshot.") \
 	X(NO_TRANSACTION, ERROR, "no-transaction", \
-	  "a transaction ends without a beginning", \
+	  "a transaction ends without a begin record", \
 	  "END_TRANSACTION or ABORT_TRANSACTION without a BEGIN_TRANSACTION before it (KIP-868).", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node.") \
+	  "Do not start Kafka from this log: loading will fail here. Use another node's log.") \
 	X(NESTED_TRANSACTION, ERROR, "nested-transaction", \
-	  "a transaction begins inside another", \
+	  "transactions are nested", \
 	  "BEGIN_TRANSACTION while a transaction is open (KIP-868).", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node.") \
+	  "Do not start Kafka from this log: loading will fail here. Use another node's log.") \
 	X(UNSUPPORTED, ERROR, "unsupported-record", \
 	  "a record type that no Kafka release implements", \
-	  "ACCESS_CONTROL_RECORD is in the definitions of all releases, and no release replays it.", \
-	  "Do not start Kafka on it: loading fails here. Another program wrote the record.") \
+	  "ACCESS_CONTROL_RECORD is defined in every release, but no release replays it.", \
+	  "Do not start Kafka from this log: loading will fail here. Another program wrote the " \
+"record.") \
 	X(DUPLICATE_TOPIC, WARNING, "duplicate-topic", \
-	  "a topic is created whose name or id is in use", \
-	  "A broker accepts the new topic. From release 3.6 on, a controller exits if the name is in use.", \
-	  "Compare with another node: records before it may be missing.") \
+	  "a new topic's name or ID is already in use", \
+	  "A broker accepts the new topic. Since Kafka 3.6, a controller exits if the name is " \
+"in use.", \
+	  "Compare with another node: earlier records may be missing.") \
 	X(NOTHING_THERE, WARNING, "nothing-there", \
 	  "a record removes something that does not exist", \
-	  "The record has no effect on a broker. A controller that replays it exits.", \
-	  "Compare with another node: records before it may be missing.") \
+	  "The record has no effect on a broker. A controller that replays it will exit.", \
+	  "Compare with another node: earlier records may be missing.") \
 	X(OTHER_EPOCH, WARNING, "other-broker-epoch", \
 	  "a broker is unregistered with the wrong epoch", \
-	  "A broker's image unregisters it anyway. A controller that replays the record exits.", \
-	  "Compare with another node: records before it may be missing.") \
+	  "A broker's image unregisters it anyway. A controller that replays the record will " \
+"exit.", \
+	  "Compare with another node: earlier records may be missing.") \
 	X(MISSING_RECORDS, ERROR, "missing-records", \
 	  "the state is unknown, because records are missing", \
-	  "The log begins late, or a segment or snapshot is missing. The message says which " \
+	  "The start of the log, a segment or a snapshot is missing. The message says which " \
 "state is known instead.", \
 	  "Pass a directory that has the missing segment or a later snapshot, or use --partial.") \
 	X(UNUSABLE_CHECKPOINT, ERROR, "unusable-checkpoint", \
 	  "a snapshot is corrupt or incomplete, and an older one is used", \
-	  "Kafka takes the newest snapshot by its name, complete or not. Move a corrupt one " \
-"away before Kafka starts.", \
-	  "Move the corrupt snapshot away before Kafka starts, if an older one and the log " \
+	  "Kafka picks the newest snapshot by file name, even if it is incomplete. Move a " \
+"corrupt snapshot aside before starting Kafka.", \
+	  "Move the corrupt snapshot aside before Kafka starts, if an older one and the log " \
 "after it are valid.") \
 	X(PRODUCER_IDS_BACK, WARNING, "producer-ids-back", \
 	  "the next producer id decreases", \
-	  "Two producers may get the same id. A controller that replays the record exits.", \
-	  "Compare with another node. Idempotent producers may collide: restart those that began since.") \
+	  "Two producers may get the same id. A controller that replays the record will exit.", \
+	  "Compare with another node. Idempotent producers may collide: restart any that " \
+"started after this record.") \
 	X(ODD_VALUE, WARNING, "odd-value", \
-	  "a field has a value that no Kafka writes", \
-	  "Kafka would accept the value, but never writes it: somebody else wrote the record, " \
-"or a bit changed before its checksum was computed.", \
+	  "a field has a value that Kafka never writes", \
+	  "Kafka would accept the value, but never writes it: another program wrote the " \
+"record, or a bit flipped before its checksum was computed.", \
 	  "Compare with another node using kmeta diff. If they agree, another program wrote " \
 "it: find out which.") \
 	/* ---- form of a record: Kafka reads it, but would not write it so ---- */ \
 	X(TAGS_UNSORTED, WARNING, "tags-unsorted", \
-	  "the tags of a record are not in ascending order", \
+	  "a record's tags are not in ascending order", \
 	  "Kafka writes tagged fields in ascending order. Another program wrote the record.", \
-	  "Nothing, unless the record is wrong: find out which program wrote it.") \
+	  "No action is needed unless the record is wrong; if so, find out which program wrote " \
+"it.") \
 	X(TAG_REPEATED, WARNING, "tag-repeated", \
-	  "a tag is written twice; Kafka takes the last", \
+	  "a tag is duplicated; Kafka uses the last value", \
 	  "Kafka never writes a tag twice. Another program wrote the record.", \
-	  "Nothing, unless the record is wrong: find out which program wrote it.") \
+	  "No action is needed unless the record is wrong; if so, find out which program wrote " \
+"it.") \
 	X(TAG_DEFAULT, WARNING, "tag-default", \
-	  "a tagged field is written although it holds its default", \
+	  "a tagged field is written with its default value", \
 	  "Kafka omits such a field. Another program wrote the record.", \
-	  "Nothing, unless the record is wrong: find out which program wrote it.") \
+	  "No action is needed unless the record is wrong; if so, find out which program wrote " \
+"it.") \
 	X(BAD_BOOLEAN, WARNING, "bad-boolean", \
 	  "a boolean is neither 0 nor 1", \
-	  "Kafka reads every byte but 0 as true, and writes 0 or 1 only.", \
+	  "Kafka reads any nonzero byte as true, but writes only 0 or 1.", \
 	  "Compare with another node: a bit may have flipped.") \
 	X(BAD_UTF8, WARNING, "bad-utf8", \
 	  "a string is not UTF-8", \
 	  "Java replaces such bytes with U+FFFD, so Kafka sees a different name.", \
 	  "Compare with another node: a bit may have flipped.") \
 	X(BAD_ATTRIBUTES, WARNING, "bad-attributes", \
-	  "a batch has attributes that metadata never has", \
+	  "a batch has attributes that metadata logs never use", \
 	  "For example a transactional batch, or unused bits. Kafka ignores them.", \
 	  "Compare with another node: a bit may have flipped.") \
 	X(BAD_TIME, WARNING, "bad-time", \
-	  "a time is negative, or does not fit its batch or snapshot", \
-	  "The clock of a controller was wrong, or the field is corrupt in a batch with a " \
-"valid checksum.", \
-	  "Check the clocks of the controllers, and compare with another node.") \
+	  "a timestamp is negative, or inconsistent with its batch or snapshot", \
+	  "A controller's clock was wrong, or the field is corrupt in a batch with a valid " \
+"checksum.", \
+	  "Check the controllers' clocks, and compare with another node.") \
 	/* ---- checkpoints ---- */ \
 	X(NO_HEADER, ERROR, "no-header", \
 	  "a snapshot does not begin with a header", \
 	  "The beginning of the snapshot is missing, or the file is not a snapshot.", \
-	  "Move the file away before Kafka starts, if an older snapshot and the log after it " \
+	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
 "are complete.") \
 	X(NO_FOOTER, ERROR, "no-footer", \
-	  "a snapshot does not end with a footer: it is incomplete", \
-	  "The snapshot was not written completely. Kafka loads it anyway, with missing " \
+	  "a snapshot is incomplete: its footer is missing", \
+	  "The snapshot was not written completely. Kafka will load it anyway, with missing " \
 "entities.", \
-	  "Move the file away before Kafka starts, if an older snapshot and the log after it " \
+	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
 "are complete.") \
 	X(SECOND_HEADER, ERROR, "second-header", \
-	  "a snapshot has another header inside", \
-	  "Two snapshots were joined, or the file was overwritten in part.", \
-	  "Move the file away before Kafka starts, if an older snapshot and the log after it " \
+	  "a snapshot has a second header", \
+	  "Two snapshots were concatenated, or the file was partially overwritten.", \
+	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
 "are complete.") \
 	X(BEHIND_FOOTER, ERROR, "behind-footer", \
-	  "a snapshot continues after its footer", \
-	  "Two snapshots were joined, or the file was overwritten in part.", \
-	  "Move the file away before Kafka starts, if an older snapshot and the log after it " \
+	  "a snapshot has data after its footer", \
+	  "Two snapshots were concatenated, or the file was partially overwritten.", \
+	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
 "are complete.") \
 	X(OTHER_NAME, ERROR, "other-name", \
-	  "a file's name contradicts its content", \
-	  "Kafka trusts the name: the end offset and epoch of a snapshot, the first offset of " \
-"a segment.", \
-	  "Rename the file to fit its content, if it belongs here; kmeta dump shows the content.") \
+	  "a file's name does not match its content", \
+	  "Kafka relies on the file name for a snapshot's end offset and epoch, and for a " \
+"segment's base offset.", \
+	  "Rename the file to match its content, if it belongs here; kmeta dump shows the " \
+"content.") \
 	X(ODD_NAME, NOTE, "odd-name", \
 	  "a file name does not follow Kafka's format", \
-	  "Kafka does not see the file. Restore the name if the file belongs here.", \
-	  "Nothing for a copy. In a metadata directory, restore the file's name.") \
+	  "Kafka ignores the file. Restore the name if the file belongs here.", \
+	  "No action is needed for a copy. In a metadata directory, restore the file's name.") \
 	X(NOT_FOR_SNAPSHOT, WARNING, "not-for-snapshot", \
-	  "a snapshot has a record that Kafka does not write there", \
+	  "a snapshot contains an unexpected record type", \
 	  "Kafka applies the record anyway when it loads the snapshot.", \
-	  "Take the snapshot of another node.") \
+	  "Use another node's snapshot.") \
 	X(PAST_LOG, ERROR, "past-log", \
 	  "a file name has an offset after the end of the log", \
 	  "The end of the log is missing: no segment reaches the offset of a snapshot or an " \
 "index.", \
-	  "Look for the missing segment. Do not start this node as the only one of its quorum: records " \
-	  "are lost.") \
+	  "Look for the missing segment. Do not start this node as the quorum's only node: " \
+"records are lost.") \
 	X(LOG_BEHIND, NOTE, "log-behind", \
-	  "a snapshot is newer than the log: Kafka deletes the log on the next startup", \
-	  "The node stopped after it had fetched the snapshot, and before it deleted its log. " \
-"Kafka continues from the snapshot.", \
-	  "Nothing: a follower catches up like this. If there are no other nodes, copy the log first.") \
+	  "a snapshot is newer than the log: Kafka will delete the log on the next startup", \
+	  "The node stopped after fetching the snapshot but before deleting its log. Kafka " \
+"will continue from the snapshot.", \
+	  "No action is needed: this is normal when a follower catches up. If there are no " \
+"other nodes, back up the log first.") \
 	X(CHECKPOINT_DIFFERS, ERROR, "checkpoint-differs", \
-	  "the state in a snapshot differs from that of the log", \
-	  "A node that starts from the snapshot has a different state than one that replays " \
-"the log.", \
+	  "a snapshot does not match the replayed log", \
+	  "A node that starts from the snapshot will have a different state than one that " \
+"replays the log.", \
 	  "Compare with another node to find out which is right; kmeta diff shows all " \
-"entities. Move a wrong snapshot away before Kafka starts.") \
+"entities. Move an incorrect snapshot aside before Kafka starts.") \
 	X(LEFT_BEHIND, NOTE, "left-behind", \
-	  "Kafka kept a config of a topic that was deleted", \
-	  "A topic was created, configured and deleted, and the node replayed these records at " \
-"once, as it does on startup. Kafka's image then keeps the configs (MetadataDelta), " \
-"also for a later topic of the same name.", \
-	  "To get rid of the config on all nodes, set it with kafka-configs and remove it " \
-"again.") \
+	  "Kafka kept a deleted topic's config", \
+	  "A topic was created, configured and deleted, and the node replayed these records in " \
+"one step, as it does on startup. Kafka's image then keeps the configs " \
+"(MetadataDelta), even for a new topic with the same name.", \
+	  "To clear the config on all nodes, set it with kafka-configs and then delete it.") \
 	/* ---- other files of a directory ---- */ \
 	X(BAD_INDEX, WARNING, "bad-index", \
-	  "an index does not fit its segment; Kafka rebuilds it when it starts", \
-	  "Harmless: Kafka rebuilds it. Until then, lookups in the segment may be wrong.", \
-	  "Nothing: Kafka rebuilds it. If there are other signs of a bad disk, check the disk.") \
+	  "an index does not match its segment; Kafka will rebuild it on startup", \
+	  "Harmless: Kafka will rebuild the index. Until then, lookups in the segment may be " \
+"wrong.", \
+	  "No action is needed: Kafka will rebuild the index. Check the disk if there are " \
+"other signs of failure.") \
 	X(OTHER_EPOCHS, ERROR, "other-epochs", \
-	  "leader-epoch-checkpoint or quorum-state does not fit the batches", \
-	  "Kafka trusts leader-epoch-checkpoint when followers ask where an epoch ends. It corrects an " \
-	  "old epoch in quorum-state.", \
-	  "Move leader-epoch-checkpoint away while the node is stopped: Kafka rebuilds it from " \
-"the log.") \
+	  "leader-epoch-checkpoint or quorum-state does not match the batches", \
+	  "Kafka trusts leader-epoch-checkpoint when followers ask where an epoch ends. It " \
+"corrects a stale epoch in quorum-state.", \
+	  "Move leader-epoch-checkpoint aside while the node is stopped: Kafka will rebuild it " \
+"from the log.") \
 	X(BAD_EPOCHS, ERROR, "bad-epochs", \
 	  "leader-epoch-checkpoint is malformed", \
 	  "Kafka reads the file when it starts, and fails if a line is malformed.", \
-	  "Move the file away: Kafka rebuilds it from the log.") \
+	  "Move the file aside: Kafka will rebuild it from the log.") \
 	X(BAD_QUORUM_STATE, ERROR, "bad-quorum-state", \
 	  "quorum-state is malformed", \
-	  "The file holds the vote and the epoch of the node. Kafka fails to start if it cannot be " \
-	  "parsed.", \
-	  "Move the file away on this node only, if the other voters are healthy: the node forgets its " \
-	  "vote.") \
+	  "The file holds the node's vote and epoch. Kafka fails to start if it cannot be " \
+"parsed.", \
+	  "Move the file aside on this node only, if the other voters are healthy: the node " \
+"will forget its vote.") \
 	X(BAD_PROPERTIES, ERROR, "bad-properties", \
-	  "meta.properties or partition.metadata is malformed or contradicts the log", \
+	  "meta.properties or partition.metadata is malformed or inconsistent with the log", \
 	  "Kafka compares the ids in these files with its configuration and with each other when it " \
 	  "starts.", \
-	  "Copy the file from another node. In meta.properties, put in this node's own node.id and " \
-	  "directory.id.") \
+	  "Copy the file from another node. In meta.properties, set this node's own node.id " \
+"and directory.id.") \
 	X(WAS_LONGER, NOTE, "log-was-longer", \
-	  "the name of a producer snapshot has an offset after the end of the log", \
-	  "Kafka writes a producer snapshot where a segment ends and when it stops. One with a later " \
-	  "offset shows that the last segment is missing, or that the log was truncated.", \
-	  "Check whether a segment is missing. If the node rejoined or truncated its log: " \
-"nothing.") \
+	  "a producer snapshot's offset is past the end of the log", \
+	  "Kafka writes a producer snapshot when it rolls a segment and on shutdown. An offset " \
+"past the log end means that the last segment is missing, or that the log was " \
+"truncated.", \
+	  "Check whether a segment is missing. If the node rejoined or truncated its log, no " \
+"action is needed.") \
 	X(BAD_PRODUCERS, WARNING, "bad-producer-state", \
 	  "a producer snapshot next to a segment is corrupt", \
-	  "A producer snapshot, NNN.snapshot, is not a snapshot of metadata. Kafka deletes it " \
+	  "A producer snapshot, NNN.snapshot, is not a metadata snapshot. Kafka will delete it " \
 "on the next startup; the corruption shows that the disk or a copy lost bytes.", \
-	  "Nothing: Kafka deletes it. Check the disk.") \
+	  "Kafka will delete the file, so no repair is needed. Check the disk.") \
 	X(LEFTOVER, NOTE, "leftover", \
-	  "a file that Kafka deletes when it starts", \
-	  "A write or a deletion was interrupted. The file only takes space.", \
-	  "Nothing: Kafka deletes it on the next startup.") \
+	  "a leftover file that Kafka will delete on startup", \
+	  "A write or a deletion was interrupted. The file only takes up space.", \
+	  "No action is needed: Kafka will delete it on the next startup.") \
 	/* ---- checks that were not made ---- */ \
 	X(NOT_CHECKED, NOTE, "not-checked", \
 	  "a check could not be run", \
-	  "The message says why: another problem prevents it, or there is nothing to compare with. So " \
-	  "the log may not be clean.", \
+	  "The message says why: another problem prevents it, or there is nothing to compare " \
+"with. The log may have undetected problems.", \
 	  "Fix the reported problem, and verify again.") \
 	X(OPEN_TRANSACTION, NOTE, "open-transaction", \
 	  "the log ends inside a transaction", \
-	  "The controller had begun to write related records. A new leader aborts the transaction.", \
-	  "Nothing, if the controller runs. Otherwise the next leader aborts it.") \
+	  "The controller was writing a group of related records. A new leader will abort the " \
+"transaction.", \
+	  "No action is needed if the controller is running. Otherwise, the next leader will " \
+"abort the transaction.") \
 	/* ---- what Kafka says when it starts ---- */ \
 	X(NO_CHECKPOINT, ERROR, "no-checkpoint", \
-	  "the log begins late, and no snapshot reaches its beginning", \
-	  "Kafka keeps a snapshot at or after the beginning of its log, and refuses to start " \
+	  "the start of the log is missing, and no snapshot covers it", \
+	  "Kafka keeps a snapshot at or after its log start offset, and refuses to start " \
 "without one. A snapshot was deleted or not copied, or a segment is missing.", \
-	  "Take the snapshot from a backup or from another node; or, if the other voters are " \
-"healthy, move away the segments of this node and let it fetch a snapshot.") \
+	  "Restore the snapshot from a backup or from another node; or, if the other voters " \
+"are healthy, move this node's segments aside and let it fetch a snapshot.") \
 	X(INSIDE_BATCH, ERROR, "inside-batch", \
-	  "a snapshot ends inside a batch of the log", \
-	  "Kafka writes snapshots only at batch boundaries. After this one it reads the whole " \
-"batch again, and fails if the records cannot be applied twice.", \
-	  "Move the snapshot away if an older one and the log after it are valid.") \
+	  "a snapshot ends inside a log batch", \
+	  "Kafka writes snapshots only at batch boundaries. After loading this snapshot, it " \
+"will replay the whole batch, and fail if the records cannot be applied twice.", \
+	  "Move the snapshot aside if an older one and the log after it are valid.") \
 	X(WRONG_RELEASE, ERROR, "wrong-release", \
-	  "no Kafka release, or not the specified one, starts with these feature levels", \
-	  "Each release knows a range of metadata.version and of each other feature, and stops when it " \
-	  "loads a level outside of it. Release 4.0 and later need 3.3-IV3 at least.", \
-	  "Start the release that ran before. If a level is too old, raise it with release " \
-"3.9; if no release has it, it is corruption.") \
+	  "the feature levels are not supported by the specified Kafka release, or by any " \
+"release", \
+	  "Each release supports a range of levels for metadata.version and every other " \
+"feature, and exits on a level outside that range. Release 4.0 and later require at " \
+"least 3.3-IV3.", \
+	  "Go back to the previous Kafka release. If a level is too old, upgrade it with Kafka " \
+"3.9; if no release supports it, the log is corrupt.") \
 	X(NO_VOTERS, ERROR, "no-voters", \
-	  "the voters of the quorum should be in the log, but there are none", \
-	  "With kraft.version 1 the log itself names the voters (KIP-853). Without voters, no node can " \
-	  "ever become leader.", \
-	  "Take a directory or snapshot that names the voters.") \
+	  "the voter set is missing from the log", \
+	  "With kraft.version 1 the log itself stores the voters (KIP-853). Without voters, no " \
+"node can ever become leader.", \
+	  "Use a directory or snapshot that contains the voter set.") \
 	X(NEVER_LEADS, ERROR, "never-leads", \
-	  "the only voter of the quorum is this node with another directory, or another node with this one", \
-	  "A voter in the log has a node.id and a directory.id. If only one of them fits, the node " \
-	  "starts, and waits forever for a leader.", \
+	  "the only voter matches this node's node.id or directory.id, but not both", \
+	  "A voter in the log has a node.id and a directory.id. If only one of them matches, " \
+"the node will start but wait forever for a leader.", \
 	  "Set the voter's directory.id in meta.properties, if this is its data; otherwise " \
 "start from the voter's own directory.") \
 	X(OTHER_VOTERS, ERROR, "other-voters", \
 	  "the voters in quorum-state differ from the configuration", \
-	  "Up to release 3.8 Kafka refuses to start when the voters of controller.quorum.voters are not those " \
-	  "of its state file.", \
-	  "Configure the same voters; or move quorum-state away, if no other node can have been leader " \
-	  "since.") \
+	  "Kafka 3.8 and earlier refuse to start if controller.quorum.voters does not match " \
+"the quorum-state file.", \
+	  "Configure the same voters; or move quorum-state aside if no other node can have " \
+"been leader since.") \
 	X(NO_PROPERTIES, ERROR, "no-properties", \
 	  "a log directory has no meta.properties", \
-	  "Kafka does not start on a log directory that was not formatted.", \
+	  "Kafka will not start with an unformatted log directory.", \
 	  "Write meta.properties with the node's own node.id, the cluster.id and the " \
-"directory.id that the quorum's voters name; kafka-storage format would start a new " \
-"log.") \
+"directory.id from the voter set; kafka-storage format would start a new log.") \
 	X(STRAY_FOLDER, NOTE, "stray-folder", \
-	  "a directory in a log directory is not a partition", \
-	  "A broker does not start if it finds one, such as lost+found; a node that is only a " \
-	  "controller ignores it.", \
-	  "Move the directory away, or use a directory below the mount point.") \
+	  "a log directory contains a non-partition subdirectory", \
+	  "A broker will not start with such a directory (for example, lost+found); a " \
+"controller-only node ignores it.", \
+	  "Move the directory elsewhere, or use a subdirectory of the mount point.") \
 	/* ---- nodes ---- */ \
 	X(NODES_DIFFER, ERROR, "nodes-differ", \
 	  "two nodes have different batches at the same offset", \
-	  "One of the nodes was changed by hand, or had another leader. Committed records are the same " \
-	  "on all nodes.", \
+	  "One of the nodes was changed by hand, or followed a different leader. Committed " \
+"records are the same on all nodes.", \
 	  "Keep copies of both. At a committed offset, the majority is right; kmeta diff --log shows " \
 	  "where they diverge.") \
 	X(STATES_DIFFER, WARNING, "states-differ", \
 	  "two nodes have different states at the same offset", \
-	  "The logs are the same, but a snapshot of one node differs: that node has different " \
+	  "The logs are the same, but one node's snapshot differs: that node has different " \
 "configs or registrations than the rest.", \
-	  "Verify each node by itself, to compare its snapshots with its log. Then let the " \
-"wrong node fetch the state again: stop it, and empty its metadata directory while " \
-"the others are healthy.") \
+	  "Verify each node separately to compare its snapshots with its log. Then let the " \
+"affected node fetch the state again: stop it, and empty its metadata directory " \
+"while the others are healthy.") \
 	X(OTHER_CLUSTER, ERROR, "other-cluster", \
 	  "a node has a different cluster.id than the others", \
-	  "The node was formatted again, or the directory belongs to another cluster. The other nodes " \
-	  "refuse it with INCONSISTENT_CLUSTER_ID.", \
+	  "The node was reformatted, or the directory belongs to another cluster. The other " \
+"nodes will reject it with INCONSISTENT_CLUSTER_ID.", \
 	  "Do not start this node with the others. Find out which directory belongs here.") \
 	X(SAME_NODE, WARNING, "same-node-id", \
 	  "two directories have the same node.id", \
-	  "Two nodes of a quorum with the same id replace each other.", \
+	  "Quorum nodes with the same ID will displace each other.", \
 	  "Assign each node a unique id before starting any of them.") \
 	X(SAME_DIRECTORY, NOTE, "same-directory", \
 	  "two directories have the same node.id and directory.id", \
 	  "Reading them is harmless, but they must not both run.", \
 	  "Start only one of them.") \
 	X(OTHER_DIRECTORY, WARNING, "other-directory-id", \
-	  "a directory is not the one that the quorum's voters name", \
-	  "The disk was replaced or formatted again. The node is an observer until the voter is removed " \
-	  "and added again (kafka-metadata-quorum, KIP-853).", \
+	  "a directory ID does not match the voter set", \
+	  "The disk was replaced or reformatted. The node is an observer until the voter is " \
+"removed and added again (kafka-metadata-quorum, KIP-853).", \
 	  "Remove the old voter and add this one: kafka-metadata-quorum remove-controller and " \
 	  "add-controller.") \
 	/* ---- order of the log ---- */ \
 	X(EPOCH_BACK, ERROR, "epoch-back", \
 	  "a leader epoch decreases", \
 	  "Epochs only increase in a log. Batches were reordered, or come from another log.", \
-	  "Copy the directory first. Batches of two logs may be mixed: compare with another node.") \
+	  "Back up the directory first. Batches from two logs may be mixed: compare with " \
+"another node.") \
 	X(BAD_BASE, ERROR, "bad-base-offset", \
 	  "a base offset is negative, or a last offset too large", \
 	  "No checksum covers the base offset, so a single flipped bit may be the cause.", \
-	  "Copy the directory before Kafka starts, and compare with another node.") \
+	  "Back up the directory before Kafka starts, and compare with another node.") \
 	X(BAD_DELTA, ERROR, "bad-offset-delta", \
-	  "a batch's last offset does not fit its record count", \
+	  "a batch's last offset does not match its record count", \
 	  "The last offset is the base offset plus the number of records minus one.", \
-	  "Copy the directory before Kafka starts, and compare with another node.") \
+	  "Back up the directory before Kafka starts, and compare with another node.") \
 	X(OFFSET_GAP, ERROR, "offset-gap", \
 	  "offsets jump forward", \
-	  "Records are missing. Kafka's metadata log has no gaps, and its state may be incomplete.", \
-	  "Look for the missing segment. Kafka may delete the records after the gap: copy the " \
-	  "directory first.") \
+	  "Records are missing. A valid metadata log has no gaps, so the state may be " \
+"incomplete.", \
+	  "Look for the missing segment. Kafka may delete the records after the gap: back up " \
+"the directory first.") \
 	X(GAP_AT_END, ERROR, "gap-at-end", \
-	  "a segment without records begins after a gap", \
-	  "Kafka reads the end of the log from the segment's name. From 3.8 on the quorum then has no " \
-	  "leader: the reader of the log waits for the missing records.", \
-	  "Look for the missing segment. If there is none, move the empty segment with its indexes away.") \
+	  "an empty segment follows a gap", \
+	  "Kafka derives the log end offset from the segment's file name. In 3.8 and later, " \
+"the quorum will have no leader, because the log reader waits for the missing " \
+"records.", \
+	  "Look for the missing segment. If it cannot be found, move the empty segment and its " \
+"indexes aside.") \
 	X(OFFSET_OVERLAP, ERROR, "offset-overlap", \
 	  "offsets decrease", \
 	  "Batches were written twice, or segments overlap. Kafka may crash, or delete the segment.", \
-	  "Copy the directory first, and compare with another node.") \
+	  "Back up the directory first, and compare with another node.") \
 	/* ---- later ones: programs have the numbers of those above compiled in ---- */ \
 	X(INSIDE_TRANSACTION, ERROR, "inside-transaction", \
-	  "a snapshot ends inside a transaction of the log", \
-	  "Kafka never writes a snapshot inside a transaction. After this one it reads the end " \
-"of a transaction without its beginning, and stops.", \
-	  "Move the snapshot away if an older one and the log after it are valid.") \
+	  "a snapshot ends inside a metadata transaction", \
+	  "Kafka never writes a snapshot inside a transaction. After loading this snapshot, it " \
+"will read an end record with no matching begin record, and exit.", \
+	  "Move the snapshot aside if an older one and the log after it are valid.") \
 	X(UNREADABLE, ERROR, "unreadable", \
-	  "some bytes of a file are unreadable", \
-	  "A bad sector, or a file system checksum error: \"system_error\" is the errno. The " \
-"bytes before and after them are read. Kafka fails when it reads them.", \
-	  "Check dmesg, and first copy what can be read with ddrescue. kmeta salvage takes the missing " \
-	  "batches from other nodes.") \
+	  "part of a file is unreadable", \
+	  "A bad sector, or a file system checksum error: \"system_error\" is the errno. kmeta " \
+"reads the rest of the file. Kafka will fail on the unreadable range.", \
+	  "Check dmesg, and first copy the readable data with ddrescue. kmeta salvage recovers " \
+"the missing batches from other nodes.") \
 	X(CONTROLLER_ENDS, WARNING, "controller-ends", \
-	  "a controller exits at a record that a broker accepts", \
-	  "A controller also replays the log into managers of its own, which are stricter than " \
-	  "the image. Such a fault crashes it.", \
-	  "Do not start a controller on it. Take the log of another node, or write the state " \
-"as a snapshot with kmeta recover and verify that.") \
+	  "a controller exits on a record that a broker accepts", \
+	  "A controller also replays the log into its control managers, which are stricter " \
+"than the metadata image. An error there crashes the controller.", \
+	  "Do not start a controller from this log. Use another node's log, or write the state " \
+"as a snapshot with kmeta recover and verify the result.") \
 	X(NEEDS_UNSTABLE, NOTE, "needs-unstable", \
-	  "a feature has a level that the release supports only for tests", \
-	  "With its default configs, a controller exits at such a level, and a broker cannot " \
-"register.", \
+	  "a feature level is unstable in this release (for testing only)", \
+	  "By default, a controller exits on such a level, and a broker cannot register.", \
 	  "Use a later release, or set unstable.feature.versions.enable=true; kmeta verify " \
-	  "--unstable checks for such servers.") \
+"--unstable assumes that config is set.") \
 	X(LOG_MISSING, ERROR, "log-missing", \
-	  "the segments are gone or empty, but other files show that there was a log", \
-	  "Somebody deleted *.log, or did not copy it. Kafka starts from the newest snapshot, " \
-"or empty, without the records after it.", \
-	  "Look for the segments, also on brokers. Start this node only when other voters have " \
-	  "elected a leader.") \
+	  "the segments are missing or empty, but other files show that a log existed", \
+	  "The *.log files were deleted or not copied. Kafka will start from the newest " \
+"snapshot (or an empty state), without any later records.", \
+	  "Look for the segments, including on brokers. Start this node only after other " \
+"voters have elected a leader.") \
 	X(STRAY_FILE, WARNING, "stray-file", \
-	  "a file has the suffix of a segment, index or snapshot, but no offset in its name", \
+	  "a segment, index or snapshot file has no offset in its name", \
 	  "Kafka reads an offset from the name of every such file in the metadata directory, " \
 	  "and exits if there is none.", \
 	  "Move the file out of the directory.") \
 	X(DISK_FULL, WARNING, "disk-full", \
 	  "the file system has no space or no inodes left", \
-	  "Kafka writes files on every startup. It maps its index files, so it may crash with " \
-"an InternalError that does not name the disk.", \
+	  "Kafka writes files on every startup. It memory-maps its index files, so it may " \
+"crash with an InternalError that does not mention the disk.", \
 	  "Free up space, but do not delete anything in the metadata directory. No action is " \
 "needed if Kafka does not run on this copy.") \
 	X(DISK_NEARLY_FULL, NOTE, "disk-nearly-full", \
@@ -661,122 +688,136 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(READ_ONLY, NOTE, "read-only", \
 	  "the file system is mounted read-only, or the owner cannot access a file", \
 	  "Kafka opens all segments and indexes for writing, and exits if it cannot. The " \
-"kernel makes a file system read-only after disk errors.", \
-	  "Nothing for a copy, or if Kafka has another mount. Otherwise check dmesg, or the " \
-"file permissions.") \
+"kernel remounts a file system read-only after disk errors.", \
+	  "No action is needed for a copy, or if Kafka uses a different mount. Otherwise check " \
+"dmesg, or the file permissions.") \
 	X(OTHER_OWNER, WARNING, "other-owner", \
 	  "a file has a different owner, and the owner of the other files cannot access it", \
-	  "Common after a copy by root. Kafka exits if it runs as the owner of the other " \
+	  "Common after copying as root. Kafka will exit if it runs as the owner of the other " \
 "files, unless an ACL or another group grants it access.", \
 	  "Run chown -R to give the Kafka user ownership of the files.") \
 	X(SETTING_DROPPED, NOTE, "setting-dropped", \
-	  "a snapshot lacks a config that a release does not define", \
-	  "Since release 4.2.1, Kafka drops such configs of topics, groups and client metrics " \
+	  "a snapshot omits a config that a Kafka release does not support", \
+	  "Since release 4.2.1, Kafka drops unknown topic, group and client metrics configs " \
 "when it replays the log.", \
-	  "Nothing: the config has no effect in that release.") \
+	  "No action is needed: the config has no effect in that release.") \
 	X(VOTERS_REPLACED, NOTE, "voters-replaced", \
-	  "a log still names the voters from before a restore", \
-	  "A restore puts other voters into a snapshot, not into the log. Nodes that kept " \
-"their log follow the new leader, and learn the voters at their next change.", \
-	  "Nothing on a broker after a restore. Otherwise compare with the log of a voter.") \
+	  "a log still lists the voters from before a restore", \
+	  "A restore writes the new voters to a snapshot, not to the log. Nodes that kept " \
+"their log follow the new leader, and learn the voter set when it next changes.", \
+	  "No action is needed on a broker after a restore. Otherwise compare with a voter's " \
+"log.") \
 	X(UNKNOWN_FEATURE, WARNING, "unknown-feature", \
-	  "no known release has this feature, or this level of it", \
-	  "A newer release or another distribution wrote it. Known releases do not start on it.", \
-	  "Start the software that ran before. If that was a known release, take the log of " \
-	  "another node.") \
+	  "unknown feature or feature level", \
+	  "A newer release or another distribution wrote it. Known releases will not start " \
+"from this log.", \
+	  "Go back to the software that ran previously. If that was a known release, use " \
+"another node's log.") \
 	X(UNKNOWN_TAG, NOTE, "unknown-tag", \
-	  "a record has a tagged field that no known release has", \
+	  "a record has an unknown tagged field", \
 	  "A newer release or another distribution wrote it. Kafka skips such fields.", \
-	  "Nothing. kmeta recover keeps them only with --keep-log.") \
+	  "No action is needed. kmeta recover preserves these fields only with --keep-log.") \
 	X(DEFINED_RECORD, NOTE, "defined-record", \
-	  "a record fits a definition from --schemas", \
-	  "kmeta can print it, but does not know what it does to the state.", \
-	  "Nothing, if the cluster runs the software that the definitions are from.") \
+	  "a record matches a definition from --schemas", \
+	  "kmeta can print the record, but does not know its effect on the state.", \
+	  "No action is needed if the cluster runs the software that the definitions are from.") \
 	X(RECORDED_GAP, NOTE, "recorded-gap", \
-	  "a copy lacks records that the quorum had deleted", \
-	  "kmeta fetch --over-gap continued after them, and wrote the gap into fetch.json. The " \
-"states inside the gap are unknown, up to the next snapshot.", \
-	  "Nothing. To avoid gaps, fetch more often than the quorum deletes its log.") \
+	  "a backup is missing records that the quorum had already deleted", \
+	  "kmeta fetch --over-gap skipped them and recorded the gap in fetch.json. The states " \
+"inside the gap are unknown, up to the next snapshot.", \
+	  "No action is needed. To avoid gaps, fetch more often than the quorum deletes old " \
+"segments.") \
 	X(BAD_OFFSETS_FILE, ERROR, "bad-offset-checkpoint", \
 	  "an offset checkpoint in a log directory is corrupt", \
-	  "A broker reads recovery-point-offset-checkpoint and three such files when it starts. If one " \
-	  "is malformed, the log directory goes offline; with only one, the broker exits.", \
-	  "Move the file away while Kafka is stopped: the broker writes it again.") \
+	  "A broker reads recovery-point-offset-checkpoint and three similar files on startup. " \
+"If one is malformed, the log directory goes offline; if it is the only log " \
+"directory, the broker exits.", \
+	  "Move the file aside while Kafka is stopped: the broker will recreate it.") \
 	X(BAD_PARTITION_FILE, ERROR, "bad-partition-file", \
-	  "partition.metadata or leader-epoch-checkpoint of a partition is corrupt", \
-	  "The log directory goes offline; with only one, the broker exits.", \
-	  "Move leader-epoch-checkpoint away. Write partition.metadata again with the topic's id: " \
-	  "without it the broker puts the partition aside. kmeta DIR prints the commands.") \
+	  "a partition's partition.metadata or leader-epoch-checkpoint is corrupt", \
+	  "The log directory will go offline. If it is the only log directory, the broker will " \
+"exit.", \
+	  "Move leader-epoch-checkpoint aside. Recreate partition.metadata with the topic ID: " \
+"without it, the broker will treat the partition as stray. kmeta DIR prints the " \
+"commands.") \
 	X(STRAY_PARTITION, ERROR, "stray-partition", \
-	  "a partition with records will be set aside or deleted on the next startup", \
-	  "The metadata log lacks the partition, or the directory lacks the id of its topic. A " \
-"broker renames such a directory to NAME-stray; release 3.6 deletes it.", \
-	  "Start nothing yet. kmeta DIR prints the steps that keep the records.") \
+	  "a partition with records will be marked as stray or deleted on the next startup", \
+	  "The partition is not in the metadata log, or its directory does not have the " \
+"topic's ID. A broker renames such a directory to NAME-stray; release 3.6 deletes it.", \
+	  "Do not start any node yet. Run kmeta DIR for the steps to preserve the records.") \
 	X(PUT_ASIDE, ERROR, "partition-put-aside", \
-	  "the records of a partition are in a directory that a broker has set aside", \
-	  "A broker has started with metadata that lacked the topic. It never reads a " \
-"directory NAME-stray again, and deletes a directory NAME-delete.", \
-	  "Stop Kafka. kmeta DIR prints the steps that bring the records back.") \
+	  "a partition's records are in a directory marked as stray or for deletion", \
+	  "A broker started with metadata that did not include the topic. It ignores " \
+"NAME-stray directories, and deletes NAME-delete directories.", \
+	  "Stop Kafka. Run kmeta DIR for the steps to restore the records.") \
 	X(UNUSED_PARTITION, NOTE, "unused-partition", \
 	  "a directory has a partition that was deleted, or moved to another broker", \
-	  "The broker was down at that time. It puts the directory aside when it starts, and " \
-"keeps it.", \
-	  "Nothing. If you need the space and not the records, delete the directory.") \
+	  "The broker was down at that time. It will mark the directory as stray on startup, " \
+"but not delete it.", \
+	  "No action is needed. If you do not need the records, you can delete the directory " \
+"to free space.") \
 	X(OTHER_NODE_ID, ERROR, "other-node-id", \
 	  "the node id in meta.properties does not match the log or the configuration", \
-	  "Kafka exits if node.id in its configs differs. If both were changed, the broker " \
-"puts all partitions aside, since they belong to the earlier id.", \
+	  "Kafka exits if the configured node.id differs. If both were changed, the broker " \
+"will treat all partitions as stray, since they belong to the old ID.", \
 	  "Restore the node's previous id in meta.properties and in the configuration.") \
 	X(REFUSED_SETTING, NOTE, "refused-setting", \
-	  "a topic has a value that some releases refuse", \
-	  "A broker checks the configs of all topics when it starts, and exits at such a value.", \
+	  "a topic has a config value that some releases reject", \
+	  "A broker validates all topic configs on startup, and exits if a value is invalid.", \
 	  "Change the value with kafka-configs.sh before you start such a release.") \
 	X(NOT_WRITABLE, NOTE, "not-writable", \
 	  "you do not have write permission for a file that Kafka writes", \
-	  "If Kafka runs as the same user as kmeta, it exits with \"Permission denied\".", \
-	  "Nothing, if Kafka runs as the owner. Otherwise change the owner with chown -R.") \
+	  "If Kafka runs as the same user as kmeta, it will exit with \"Permission denied\".", \
+	  "No action is needed if Kafka runs as the owner. Otherwise change the owner with " \
+"chown -R.") \
 	X(BAD_SETTINGS, ERROR, "bad-settings", \
-	  "the server configuration is invalid, or contradicts the disk", \
-	  "Kafka checks server.properties when it starts. A controller of a static quorum also needs " \
-	  "controller.quorum.voters, with itself among them.", \
-	  "Fix the configuration, and do not change the disk.") \
+	  "the server configuration is invalid, or does not match the disk", \
+	  "Kafka checks server.properties when it starts. A controller in a static quorum must " \
+"also be listed in controller.quorum.voters.", \
+	  "Fix the configuration; do not modify the disk.") \
 	X(ODD_SETTINGS, WARNING, "odd-settings", \
-	  "the server configuration does not match its log, or that of other nodes", \
-	  "Kafka starts, but the voters may not reach each other, or count their votes differently.", \
+	  "the server configuration does not match its log or the other nodes' configuration", \
+	  "Kafka will start, but the voters may be unable to reach each other, or may count " \
+"votes differently.", \
 	  "Fix the configuration, unless a proxy maps the port or the voters are being changed.") \
 	X(IN_USE, ERROR, "in-use", \
 	  "another process is using the server's log directory or port", \
-	  "Usually the same server is still running or shutting down. Only the output of Kafka " \
-"shows this.", \
-	  "Stop the other process, or wait for it. Do not delete .lock: two servers corrupt a directory.") \
+	  "Usually the same server is still running or shutting down. This shows up only in " \
+"the server log.", \
+	  "Stop the other process, or wait for it to exit. Do not delete .lock: two servers " \
+"sharing a directory will corrupt it.") \
 	X(MISSING_PARTITION, ERROR, "missing-partition", \
-	  "a replica that may lead lacks acknowledged records, or its whole directory", \
+	  "a replica that may become leader is missing acknowledged records or its entire " \
+"directory", \
 	  "A broker silently creates an empty directory. If it then leads the partition, the " \
-"other replicas drop their records to match it.", \
-	  "Start nothing yet, and run kmeta on the disks of all nodes. If another replica has the records, a recovery lets that one lead.") \
+"other replicas will truncate their logs to match it.", \
+	  "Do not start any node yet. Run kmeta on the disks of all nodes. If another replica " \
+"has the records, a recovery will make it the leader.") \
 	X(ODD_PARTITION_FILE, ERROR, "odd-partition-file", \
-	  "a file in the directory of a partition has the suffix of a segment or index, but no " \
-"offset in its name", \
+	  "a partition's segment or index file has no offset in its name", \
 	  "A broker reads an offset from the name of every such file, and exits if there is none.", \
 	  "Move the file out of the directory.") \
 	X(PARTITION_TWICE, ERROR, "partition-twice", \
 	  "the same partition exists in two log directories of a node", \
-	  "Somebody has copied the directory, or a disk came back after it had failed. The " \
-"broker exits.", \
+	  "The directory was copied, or a failed disk came back. The broker will exit.", \
 	  "Move the copy with fewer records out of its log directory. kmeta DIR... prints the " \
 "commands.") \
 	X(QUORUM_AT_RISK, WARNING, "quorum-at-risk", \
-	  "no file has a fault, but the voters may elect a log that lacks records, or none", \
+	  "all files are valid, but the voters may elect a leader with an incomplete log, or " \
+"no leader at all", \
 	  "A voter is empty or behind, or the others cannot reach it. Only kmeta-verify reports it.", \
 	  "Start the nodes in the order that kmeta DIR... prints.") \
 	X(TOO_FEW_REPLICAS, WARNING, "too-few-replicas", \
-	  "a server rejects its clients, because a config requires more replicas than exist", \
-	  "The defaults of Kafka's internal topics need three brokers. Only the output of Kafka shows this.", \
-	  "Start the missing brokers, or lower the config that the message names.") \
+	  "a server rejects client requests because a config requires more replicas than exist", \
+	  "By default, Kafka's internal topics require three brokers. This shows up only in " \
+"the server log.", \
+	  "Start the missing brokers, or lower the config named in the message.") \
 	X(NO_CHECKSUM, WARNING, "no-checksum", \
-	  "a text does not prove that its records are those of the log", \
-	  "It has no checksums, only a part of a batch, or lacks something that a checksum covers.", \
-	  "Verify the files, or a text from kmeta dump --json --batch --show-secrets.")
+	  "a text dump cannot be verified to match the original log", \
+	  "The dump has no checksums, contains a partial batch, or omits data covered by a " \
+"checksum.", \
+	  "Verify the original files, or the output of kmeta dump --json --batch " \
+"--show-secrets.")
 /* clang-format on */
 
 /*

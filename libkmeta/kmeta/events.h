@@ -47,23 +47,23 @@ extern "C" {
 	X(CONTROLLER_ELECTED, WARNING, "controller-elected", "a new active controller") \
 	X(CONTROLLER_REGISTERED, NOTE, "controller-registered", "a controller started") \
 	X(CONTROLLER_UNREGISTERED, NOTE, "controller-unregistered", "a controller was removed") \
-	X(VOTERS_CHANGED, WARNING, "voters-changed", "the voters of the quorum changed") \
-	X(KRAFT_VERSION, NOTE, "kraft-version", "the version of the quorum's protocol was set") \
+	X(VOTERS_CHANGED, WARNING, "voters-changed", "the voter set changed") \
+	X(KRAFT_VERSION, NOTE, "kraft-version", "the KRaft protocol version was set") \
 	X(BROKER_REGISTERED, NOTE, "broker-registered", "a broker registered for the first time") \
 	X(BROKER_RESTARTED, NOTE, "broker-restarted", "a broker registered again after a restart") \
 	X(BROKER_REGISTERED_AGAIN, NOTE, "broker-registered-again", "the same broker process registered again") \
-	X(BROKER_UNFENCED, NOTE, "broker-unfenced", "a broker is in service") \
+	X(BROKER_UNFENCED, NOTE, "broker-unfenced", "a broker was unfenced") \
 	X(BROKER_SHUTTING_DOWN, NOTE, "broker-shutting-down", "a broker began a controlled shutdown") \
 	X(BROKER_STOPPED, NOTE, "broker-stopped", "a controlled shutdown completed") \
-	X(BROKER_FENCED, ERROR, "broker-fenced", "a broker sent no heartbeat for too long") \
+	X(BROKER_FENCED, ERROR, "broker-fenced", "a broker's heartbeats timed out") \
 	X(BROKER_UNREGISTERED, WARNING, "broker-unregistered", "an operator removed a broker") \
 	X(DIRECTORY_LOST, ERROR, "directory-lost", "a broker lost a log directory") \
 	X(DIRECTORIES_CHANGED, NOTE, "directories-changed", "a broker reported its log directories") \
-	X(BROKER_CHANGED, NOTE, "broker-changed", "the registration of a broker changed in another way") \
-	X(UNCLEAN_ELECTION, ERROR, "unclean-election", "a leader was elected that was not in sync: records may be lost") \
+	X(BROKER_CHANGED, NOTE, "broker-changed", "other broker registration change") \
+	X(UNCLEAN_ELECTION, ERROR, "unclean-election", "an out-of-sync replica was elected leader: records may be lost") \
 	X(LEADERS_LOST, ERROR, "leaders-lost", "partitions lost their leader") \
 	X(LEADERS_MOVED, NOTE, "leaders-moved", "partitions changed leader") \
-	X(LEADERS_PREFERRED, NOTE, "leaders-preferred", "partitions got their preferred leader back") \
+	X(LEADERS_PREFERRED, NOTE, "leaders-preferred", "leadership returned to the preferred replicas") \
 	X(ISR_SHRUNK, WARNING, "isr-shrunk", "replicas fell out of sync") \
 	X(ISR_GROWN, NOTE, "isr-grown", "replicas are in sync again") \
 	X(RECOVERED, NOTE, "recovered", "leaders recovered from an unclean election") \
@@ -71,32 +71,32 @@ extern "C" {
 	X(REASSIGNMENT_CHANGED, NOTE, "reassignment-changed", "a reassignment made progress") \
 	X(REASSIGNMENT_DONE, NOTE, "reassignment-done", "partitions moved to other brokers") \
 	X(REASSIGNMENT_CANCELLED, WARNING, "reassignment-cancelled", "a reassignment was cancelled") \
-	X(DIRECTORIES_ASSIGNED, NOTE, "directories-assigned", "brokers reported the log directories of replicas") \
+	X(DIRECTORIES_ASSIGNED, NOTE, "directories-assigned", "brokers reported replica directory assignments") \
 	X(EPOCHS_RAISED, NOTE, "epochs-raised", "the leader epoch was bumped without a leader change") \
 	X(ELR_CHANGED, NOTE, "elr-changed", "the eligible leader replicas changed") \
 	X(ELR_CLEARED, NOTE, "elr-cleared", "the eligible leader replicas were dropped") \
 	X(TOPIC_MADE, NOTE, "topic-made", "a topic was created") \
-	X(TOPIC_MADE_AGAIN, WARNING, "topic-made-again", "a topic was created under the name of a deleted one") \
-	X(TOPIC_GROWN, NOTE, "topic-grown", "a topic got more partitions") \
+	X(TOPIC_MADE_AGAIN, WARNING, "topic-made-again", "a deleted topic was recreated") \
+	X(TOPIC_GROWN, NOTE, "topic-grown", "partitions were added to a topic") \
 	X(TOPIC_DELETED, WARNING, "topic-deleted", "a topic was deleted") \
 	X(SETTING, NOTE, "setting", "a config changed") \
 	X(QUOTA, NOTE, "quota", "a quota changed") \
 	X(ACL_ADDED, NOTE, "acl-added", "an ACL was added") \
 	X(ACL_REMOVED, WARNING, "acl-removed", "an ACL was removed") \
-	X(SCRAM_SET, NOTE, "scram-set", "the SCRAM credential of a user was set") \
-	X(SCRAM_REMOVED, NOTE, "scram-removed", "the SCRAM credential of a user was removed") \
+	X(SCRAM_SET, NOTE, "scram-set", "a user's SCRAM credential was set") \
+	X(SCRAM_REMOVED, NOTE, "scram-removed", "a user's SCRAM credential was removed") \
 	X(TOKEN_SET, NOTE, "token-set", "a delegation token was issued or renewed") \
 	X(TOKEN_REMOVED, NOTE, "token-removed", "a delegation token was removed") \
-	X(FEATURE, WARNING, "feature", "the level of a feature changed") \
-	X(MIGRATION, WARNING, "migration", "the migration from ZooKeeper advanced") \
+	X(FEATURE, WARNING, "feature", "a feature level changed") \
+	X(MIGRATION, WARNING, "migration", "the ZooKeeper migration advanced") \
 	X(TRANSACTION, NOTE, "transaction", "records that took effect together") \
 	X(TRANSACTION_ABORTED, WARNING, "transaction-aborted", "records that never took effect") \
-	X(PRODUCER_IDS, NOTE, "producer-ids", "a broker took a block of producer ids") \
+	X(PRODUCER_IDS, NOTE, "producer-ids", "a broker was allocated a producer ID block") \
 	X(NO_OP, NOTE, "no-op", "the active controller was idle") \
-	X(OTHER, NOTE, "other", "records that no rule explains") \
+	X(OTHER, NOTE, "other", "unclassified records") \
 	X(ISR_CHANGED, NOTE, "isr-changed", "the ISR changed, and its previous value is unknown") \
-	X(BROKER_SILENT, NOTE, "broker-silent", "the heartbeats of an already stopped broker timed out") \
-	X(REPLICAS_REORDERED, NOTE, "replicas-reordered", "partitions have the same replicas in another order")
+	X(BROKER_SILENT, NOTE, "broker-silent", "a stopped broker's session expired") \
+	X(REPLICAS_REORDERED, NOTE, "replicas-reordered", "partition replicas were reordered")
 /* clang-format on */
 
 #define KMETA_CAUSE_ENUM(identifier, severity, name, meaning) KMETA_CAUSE_##identifier,

@@ -21,29 +21,29 @@ extern "C" {
 /* clang-format off */
 #define KMETA_PROBLEMS(X) \
 	X(NO_LEADER, ERROR, "no-leader", \
-	  "a partition has no leader: nobody can read or write it") \
+	  "a partition has no leader: it is unavailable for reads and writes") \
 	X(LEADER_OFFLINE, ERROR, "leader-offline", \
-	  "the leader of a partition is a broker that is fenced or not registered") \
+	  "a partition's leader is fenced or not registered") \
 	X(UNDER_MIN_ISR, ERROR, "under-min-isr", \
 	  "fewer replicas are in sync than min.insync.replicas: producers with acks=all fail") \
 	X(LEVEL_UNSUPPORTED, ERROR, "level-unsupported", \
-	  "a registered node does not support the level of a feature") \
+	  "a registered node does not support a feature level") \
 	X(OPEN_TRANSACTION, WARNING, "open-transaction", \
 	  "a transaction is open, so its records have not taken effect") \
 	X(BROKER_FENCED, WARNING, "broker-fenced", \
-	  "a broker is registered, but fenced: it leads no partition") \
+	  "a broker is registered, but fenced: it cannot lead partitions") \
 	X(REPLICA_WITHOUT_BROKER, WARNING, "replica-without-broker", \
 	  "a partition has a replica on a broker that is not registered") \
 	X(REPLICA_WITHOUT_DIRECTORY, WARNING, "replica-without-directory", \
 	  "a partition has a replica in a log directory that its broker does not have") \
 	X(UNDER_REPLICATED, WARNING, "under-replicated", \
-	  "fewer replicas are in sync than the partition has") \
+	  "a partition has out-of-sync replicas") \
 	X(REASSIGNMENT_STUCK, WARNING, "reassignment-stuck", \
 	  "a reassignment is stalled, or is waiting for an offline broker") \
 	X(UNCLEAN_ELECTION, WARNING, "unclean-election", \
-	  "a leader was elected that was not in sync: records may be lost") \
+	  "an out-of-sync replica was elected leader: records may be lost") \
 	X(VOTER_NOT_REGISTERED, WARNING, "voter-not-registered", \
-	  "a voter has no registration as a controller") \
+	  "a voter is not registered as a controller") \
 	X(LEVEL_HELD_BACK, WARNING, "level-held-back", \
 	  "some nodes block a feature upgrade that the others support") \
 	X(MIGRATION_UNFINISHED, WARNING, "migration-unfinished", \
@@ -55,9 +55,9 @@ extern "C" {
 	X(CONFIG_WITHOUT_TOPIC, WARNING, "config-without-topic", \
 	  "a config belongs to a topic that does not exist") \
 	X(SETTING_UNKNOWN, WARNING, "setting-unknown", \
-	  "no release that runs this metadata.version knows a config") \
+	  "a config is unknown to every release that supports this metadata.version") \
 	X(PRODUCER_IDS_END, WARNING, "producer-ids-end", \
-	  "hardly any producer ids are left") \
+	  "producer IDs are nearly exhausted") \
 	X(CHECKPOINTS_STOPPED, WARNING, "checkpoints-stopped", \
 	  "no snapshot has been written for a long time") \
 	X(REASSIGNING, NOTE, "reassigning", \
@@ -69,11 +69,11 @@ extern "C" {
 	X(CONFIG_WITHOUT_BROKER, NOTE, "config-without-broker", \
 	  "a config belongs to a broker that is not registered") \
 	X(SETTING_REMOVED, NOTE, "setting-removed", \
-	  "later releases do not know a config") \
+	  "a config was removed in a later release") \
 	X(NO_OP_RATE, NOTE, "no-op-rate", \
 	  "an idle controller writes NO_OP records far too often, or hardly ever") \
 	X(OLD_METADATA_VERSION, NOTE, "old-metadata-version", \
-	  "release 4.0 and later do not start with this metadata.version") \
+	  "Kafka 4.0 and later will not start with this metadata.version") \
 	X(LEVEL_CAN_RISE, NOTE, "level-can-rise", \
 	  "all nodes support a higher metadata.version")
 
@@ -83,14 +83,15 @@ extern "C" {
  */
 #define KMETA_LATER_PROBLEMS(X) \
 	X(VOTER_UNREACHABLE, WARNING, "voter-unreachable", \
-	  "a voter has the address localhost, and other voters are on other hosts") \
+	  "a voter advertises localhost, but other voters are on other hosts") \
 	X(NO_MIGRATION, NOTE, "no-migration", \
-	  "controllers without brokers began as a new cluster, so no migration from ZooKeeper can begin") \
+	  "controllers with no brokers were initialized as a new cluster, so a ZooKeeper " \
+"migration cannot start") \
 	X(TOPICS_HELD, NOTE, "topics-held", \
-	  "a recovery has suspended retention and compaction, so disk usage grows until the " \
-"hold is released") \
+	  "a recovery has suspended retention and compaction, so disk usage will grow until " \
+"the hold is released") \
 	X(RECORDS_LOST, WARNING, "records-lost", \
-	  "only replicas that were behind or empty were left in sync: records may be lost") \
+	  "only lagging or empty replicas were left in the ISR: records may be lost") \
 	X(ELECTION_STORM, WARNING, "election-storm", \
 	  "the active controller changed repeatedly in the last hour") \
 	X(OLD_SETTING_DELETES, WARNING, "old-setting-deletes", \
@@ -100,7 +101,8 @@ extern "C" {
 	X(MIN_ISR_ABOVE_REPLICAS, ERROR, "min-isr-above-replicas", \
 	  "a topic has fewer replicas than min.insync.replicas: before Kafka 3.7, producers with acks=all fail") \
 	X(GROUPS_LACK_BROKERS, WARNING, "groups-lack-brokers", \
-	  "there are too few brokers to create __consumer_offsets, so no consumer group works") \
+	  "there are too few brokers to create __consumer_offsets, so consumer groups are " \
+"unavailable") \
 	X(TRANSACTIONS_LACK_BROKERS, NOTE, "transactions-lack-brokers", \
 	  "there are too few brokers to create __transaction_state, so no transaction can begin") \
 	X(INTERNAL_ONE_REPLICA, NOTE, "internal-one-replica", \
@@ -108,25 +110,28 @@ extern "C" {
 	X(THROTTLE_LEFT, NOTE, "throttle-left", \
 	  "replication is throttled, although no partition is being reassigned") \
 	X(SETTING_OVERRIDDEN, NOTE, "setting-overridden", \
-	  "the log overrides a config of server.properties with another value") \
+	  "a dynamic config overrides a different value in server.properties") \
 	X(START_DROPS_DEFAULTS, WARNING, "start-drops-defaults", \
-	  "a broker rejects a dynamic thread count on startup, and then applies no cluster " \
+	  "a broker will reject a dynamic thread count on startup, and then ignore all cluster " \
 "defaults") \
 	X(THREAD_COUNT_UNCHECKED, NOTE, "thread-count-unchecked", \
-	  "a broker rejects a dynamic thread count on startup, unless its server.properties " \
-"has a similar value") \
+	  "a broker will reject a dynamic thread count on startup, unless its " \
+"server.properties has a similar value") \
 	X(KEPT_ONLY_BY_LOG, NOTE, "kept-only-by-log", \
-	  "only a dynamic broker config retains records that server.properties would delete") \
+	  "records are retained only by a dynamic broker config; server.properties alone would " \
+"let them be deleted") \
 	X(SETTING_IGNORED, NOTE, "setting-ignored", \
 	  "brokers ignore a dynamic config, since it is invalid or read-only") \
 	X(SETTING_IN_SNAPSHOT, NOTE, "setting-in-snapshot", \
-	  "a class or a file was deleted from the configs of a broker, but its snapshot still names it") \
+	  "a broker's snapshot still refers to a class or file that was removed from its " \
+"configs") \
 	X(OLD_SETTING_WAITS, NOTE, "old-setting-waits", \
 	  "a recreated topic can inherit a deleted topic's config, which deletes records") \
 	X(START_LOSES_USERS, WARNING, "start-loses-users", \
 	  "a node can lose SCRAM users on startup, because one was deleted after its snapshot") \
 	X(USERS_DEPEND_ON_ORDER, NOTE, "users-depend-on-order", \
-	  "only the order of their names prevents a node from losing SCRAM users on startup")
+	  "a node avoids losing SCRAM users on startup only because of how their names are " \
+"ordered")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,

@@ -20,7 +20,7 @@
 #include <unistd.h>
 
 /* Follows the name of what is lacking. */
-#define PORT_FULL_BUILD " for WebAssembly, but in the container and in kmeta for Linux"
+#define PORT_FULL_BUILD " for WebAssembly; use the container image or the Linux build"
 
 /* ---- what the page does in its own way ---- */
 

@@ -38,12 +38,12 @@ struct plan {
 static const struct plan plans[] = {
 	{ SOUND, .said = "" },
 	{ SOUND, .leader = -1, .said = "" },
-	{ SOUND, .leader = 3, .said = "leader 3 is not in the isr" },
+	{ SOUND, .leader = 3, .said = "leader 3 is not in the ISR" },
 	{ SOUND, .leader = -2, .said = "invalid leader -2: expected a node ID or -1" },
-	{ SOUND, .leader_epoch = -1, .said = "an epoch is negative: leaderEpoch -1, partitionEpoch 0" },
+	{ SOUND, .leader_epoch = -1, .said = "negative epoch: leaderEpoch -1, partitionEpoch 0" },
 	{ SOUND, .partition_epoch = 7, .said = "" },
 	{ SOUND, .partition_epoch = 7, .is_new = true,
-	  .said = "a new partition begins with leaderEpoch 0 and partitionEpoch 7, not 0" },
+	  .said = "a new partition has leaderEpoch 0 and partitionEpoch 7, expected 0" },
 	{ SOUND, .arrays[PARTITION_REPLICAS] = { 1, 2, 1, END }, .said = "replicas contains broker 1 twice" },
 	{ SOUND, .arrays[PARTITION_REPLICAS] = { 1, 2, 9, END },
 	  .said = "replica 9 is on a broker that was never registered" },
@@ -61,7 +61,7 @@ static const struct plan plans[] = {
 	{ SOUND, .arrays[PARTITION_DIRECTORIES] = { 101, 103, 103, END },
 	  .said = "replica 2 is in a directory that broker 2 never registered" },
 	{ SOUND, .arrays[PARTITION_DIRECTORIES] = { 101, 102, 42, END },
-	  .said = "the directory of replica 3 is a reserved id" },
+	  .said = "replica 3 has a reserved directory ID" },
 	/* The wrong value was there before, so the record is not to blame. */
 	{ SOUND, .arrays[PARTITION_DIRECTORIES] = { 101, 102, 111, END }, .said = "" },
 };
@@ -207,7 +207,7 @@ Test(check_partition, many_replicas)
 	cr_assert(image_add_topic(image, id, (struct kmeta_bytes){ (const uint8_t *)"t", 1 }));
 	cr_assert(image_put_partition(image, image_topic(image, id), 0, &state));
 	partition_check_after(&check, image_partition(image, image_topic(image, id), 0), false);
-	cr_expect_str_eq(said, "replicas name 60000 nodes");
+	cr_expect_str_eq(said, "replicas contains 60000 nodes");
 	kmeta_buffer_release(&replicas);
 	kmeta_image_free(image);
 }

@@ -41,7 +41,7 @@ Test(convert, one_file_too_many_is_refused)
 	struct kmeta_finding why;
 
 	cr_assert_eq(convert_two_segments(1, 144, &why), KMETA_FAILED);
-	cr_assert(strstr(why.message, "the limit for a text dump is 1 files"), "%s", why.message);
+	cr_assert(strstr(why.message, "text dumps are limited to 1 files"), "%s", why.message);
 	cr_assert_neq(access("out/" SECOND, F_OK), 0);
 }
 

@@ -200,7 +200,7 @@ static const struct {
 	{ "asked for 3.2", "3.2", { LEVEL_3_9 }, EITHER, "3.0.2" },
 	{ "asked for 3.4", "3.4", { { 0 } }, EITHER, "3.0.2" },
 	{ "asked for 3.5", "3.5", { OLD_FEATURE }, EITHER, "3.5.2" },
-	{ "asked for 4.3, and it does not fit", "4.3", { { 0 } }, OLD_SCRAM, NULL },
+	{ "asked for 4.3, and it does not match", "4.3", { { 0 } }, OLD_SCRAM, NULL },
 	{ "asked for a release that has one layout only", "2.8", { { 0 } }, TOPIC, "3.0.2" },
 };
 /* clang-format on */

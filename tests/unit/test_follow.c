@@ -491,7 +491,8 @@ Test(follow, only_plain_files)
 	           BYTES("\x1f\x8b\x08\0\0\0\0\0\0\x03\x63\0\0\x8d\xef\x02\xd2\x01\0\0\0"));
 	cr_expect_eq(kmeta_source_open(&source, "packed", &options, &why), KMETA_FAILED);
 	cr_expect_eq(why.code, KMETA_BAD_ARGUMENT);
-	cr_expect(strstr(why.message, "only a plain file can be followed"), "%s", why.message);
+	cr_expect(strstr(why.message, "only an uncompressed regular file can be followed"), "%s",
+	          why.message);
 	cr_expect_eq(kmeta_source_open(&source, "absent", &options, &why), KMETA_FAILED);
 	cr_expect_eq(why.code, KMETA_CANNOT_READ);
 }

@@ -202,7 +202,7 @@ static const struct {
 	{ TOPIC_WITH("\"name\":\"a\",\"topicId\":\"6Iw0\""), "'topicId'" },
 	{ "{\"type\":\"FENCE_BROKER_RECORD\",\"version\":0,\"data\":{\"id\":2147483648,\"epoch\":0}}",
 	  "to 2147483647" },
-	{ "{\"type\":\"TOPIC_RECORD\",\"version\":9,\"data\":{}}", "in version 9" },
+	{ "{\"type\":\"TOPIC_RECORD\",\"version\":9,\"data\":{}}", "'TOPIC_RECORD' version 9" },
 	{ "{\"type\":\"REMOVE_DELEGATION_TOKEN_RECORD\",\"version\":0,\"data\":{\"tokenId\":\"[hidden]\"}}",
 	  "--show-secrets" },
 	{ "{\"type\":", "JSON" },

@@ -85,7 +85,7 @@ static void expect_no_state(int64_t offset, const char *told)
 	cr_assert_eq(o.status, KMETA_FAILED);
 	cr_expect_eq(o.why.code, KMETA_MISSING_RECORDS);
 	cr_expect(
-		strstr(o.why.message, "the log begins at offset 9, and no usable snapshot covers"),
+		strstr(o.why.message, "the log starts at offset 9, and no usable snapshot covers"),
 		"%s", o.why.message);
 	cr_expect_str_eq(o.told.text, told);
 }
@@ -138,7 +138,7 @@ ParameterizedTest(const size_t *row, load, log_that_begins_late)
 	o = load(unknown[*row], false);
 	cr_assert_eq(o.status, KMETA_FAILED);
 	cr_expect_eq(o.why.code, KMETA_MISSING_RECORDS);
-	cr_expect(strstr(o.why.message, "the log begins at offset 9"), "%s", o.why.message);
+	cr_expect(strstr(o.why.message, "the log starts at offset 9"), "%s", o.why.message);
 }
 
 /* The state is unknown after the gap, but known up to the gap. */

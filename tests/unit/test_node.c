@@ -57,8 +57,8 @@ Test(node, missing_and_wrong_files)
 	} rows[] = {
 		{ "version=0\nbroker.id=11\ncluster.id=x\n", KMETA_OK, NULL },
 		{ "version=1\nnode.id=1\ncluster.id=\n", KMETA_OK, NULL },
-		{ "version=1\ncluster.id=x\n", KMETA_FAILED, "no node.id" },
-		{ "node.id=1\n", KMETA_FAILED, "no cluster.id" },
+		{ "version=1\ncluster.id=x\n", KMETA_FAILED, "node.id is missing" },
+		{ "node.id=1\n", KMETA_FAILED, "cluster.id is missing" },
 		{ "node.id=-5\ncluster.id=x\n", KMETA_FAILED, "not a number" },
 		{ "node.id=1\ncluster.id=x\ndirectory.id=short\n", KMETA_FAILED, "not a UUID" },
 	};

@@ -200,7 +200,7 @@ Test(pages_refresh, segment_that_cannot_be_opened)
 	kmeta_pages_close(pages);
 	cr_expect_eq(kmeta_pages_open(&again, "d", &why), KMETA_FAILED);
 	cr_expect_eq(why.code, KMETA_CANNOT_READ);
-	cr_expect(strstr(why.message, "a link to a file that does not exist"));
+	cr_expect(strstr(why.message, "dangling symbolic link"));
 }
 
 /* A single file is refreshed too. */

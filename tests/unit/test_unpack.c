@@ -89,7 +89,7 @@ Test(unpack, limits)
 
 	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
 		cr_expect_eq(unpack_broker("true", limits[i], &why), KMETA_FAILED);
-		cr_expect(strstr(why.message, "the limit for an archive"), "%s", why.message);
+		cr_expect(strstr(why.message, "archives are limited to"), "%s", why.message);
 	}
 }
 

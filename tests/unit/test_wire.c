@@ -75,17 +75,17 @@ static const struct {
 	struct kmeta_bytes bytes;
 	const char *fault;
 } faults[] = {
-	{ INT8, BYTES(""), "it ends inside a field" },
-	{ INT16, BYTES("\x01"), "it ends inside a field" },
-	{ INT32, BYTES("\x01\x02\x03"), "it ends inside a field" },
-	{ INT64, BYTES("\x01\x02\x03\x04\x05\x06\x07"), "it ends inside a field" },
-	{ UVARINT, BYTES(""), "it ends inside a field" },
-	{ UVARINT, BYTES("\x80"), "it ends inside a field" },
-	{ UVARINT, BYTES("\xff\xff\xff\xff"), "it ends inside a field" },
+	{ INT8, BYTES(""), "truncated field" },
+	{ INT16, BYTES("\x01"), "truncated field" },
+	{ INT32, BYTES("\x01\x02\x03"), "truncated field" },
+	{ INT64, BYTES("\x01\x02\x03\x04\x05\x06\x07"), "truncated field" },
+	{ UVARINT, BYTES(""), "truncated field" },
+	{ UVARINT, BYTES("\x80"), "truncated field" },
+	{ UVARINT, BYTES("\xff\xff\xff\xff"), "truncated field" },
 	{ UVARINT, BYTES("\x80\x80\x80\x80\x80\x00"), "unterminated varint" },
 	{ UVARINT, BYTES("\xff\xff\xff\xff\xff\xff\xff"), "unterminated varint" },
 	{ VARINT, BYTES("\xff\xff\xff\xff\xff\x01"), "unterminated varint" },
-	{ VARLONG, BYTES("\x80\x80\x80\x80\x80\x80\x80\x80\x80"), "it ends inside a field" },
+	{ VARLONG, BYTES("\x80\x80\x80\x80\x80\x80\x80\x80\x80"), "truncated field" },
 	{ VARLONG, BYTES("\x80\x80\x80\x80\x80\x80\x80\x80\x80\x80\x00"),
 	  "unterminated varint" },
 };
@@ -166,7 +166,7 @@ Test(wire, first_fault_stays, .timeout = 10)
 
 	cr_expect_eq(wire_int16(&w), 0x0102);
 	cr_expect_null(wire_take(&w, 7));
-	cr_expect_str_eq(w.fault, "it ends inside a field");
+	cr_expect_str_eq(w.fault, "truncated field");
 	cr_expect_eq(w.fault_at, bytes + 2);
 
 	wire_fail(&w, "another");
@@ -174,7 +174,7 @@ Test(wire, first_fault_stays, .timeout = 10)
 	cr_expect_eq(wire_varlong(&w), 0);
 	cr_expect_eq(wire_int8(&w), 0);
 	cr_expect_eq(wire_int64(&w), 0);
-	cr_expect_str_eq(w.fault, "it ends inside a field");
+	cr_expect_str_eq(w.fault, "truncated field");
 	cr_expect_eq(w.fault_at, bytes + 2);
 	cr_expect_eq(w.at, bytes + 2);
 }

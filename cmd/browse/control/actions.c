@@ -108,7 +108,7 @@ static void step_by(struct screen *s, bool backwards)
 	if (screen_view(s)->step)
 		screen_view(s)->step(s, backwards);
 	else
-		model_say(s->model, "open the state (s) and select an entity to see its changes");
+		model_say(s->model, "select an entity in the state view (s) to see its changes");
 }
 
 static void step_backwards(struct screen *s)
@@ -172,7 +172,7 @@ static void next_part(struct screen *s)
 		s->focus = FOCUS_LOG;
 	if (s->kind == VIEW_LOG)
 		model_say(s->model,
-		          "no other pane is open: press Enter for the record, or s for the state");
+		          "only one pane is open: press Enter for the record, or s for the state");
 }
 
 static void previous_part(struct screen *s)
@@ -323,31 +323,30 @@ static const struct binding browser_keys[] = {
 	{ 'A', NULL, NULL, show_acls, "acls" },
 	{ 'U', NULL, NULL, show_quotas, "quotas" },
 	{ 'L', NULL, NULL, show_features, "features" },
-	{ 's', "s", "the state at the log's cursor", show_state, "state" },
+	{ 's', "s", "state at the cursor", show_state, "state" },
 	{ 'd', "d", "changes since the mark or the snapshot", show_diff, "diff" },
-	{ 'O', "O", "the snapshots of the directory", show_snapshots, "snapshots" },
-	{ '!', "!", "what kmeta verify finds", show_findings, "findings" },
+	{ 'O', "O", "list snapshots", show_snapshots, "snapshots" },
+	{ '!', "!", "kmeta verify findings", show_findings, "findings" },
 	{ 't', "t", "records by type and time", show_statistics, "statistics" },
 	{ '=', "=", "compare nodes", show_nodes, "nodes" },
 	{ PRESS_NONE, NULL, NULL, NULL, NULL },
-	{ 'j', "j k, arrows", "down and up; type a number first for more lines", move_down,
-	  "down" },
+	{ 'j', "j k, arrows", "move down or up; accepts a count prefix", move_down, "down" },
 	{ PRESS_DOWN, NULL, NULL, move_down, NULL },
 	{ 'k', NULL, NULL, move_up, "up" },
 	{ PRESS_UP, NULL, NULL, move_up, NULL },
-	{ CONTROL('d'), "^D ^U", "down and up by half a screen", move_half_down, "half-down" },
+	{ CONTROL('d'), "^D ^U", "half a page down or up", move_half_down, "half-down" },
 	{ CONTROL('u'), NULL, NULL, move_half_up, "half-up" },
-	{ ' ', "Space b, PageDown PageUp", "down and up by a screen", move_page_down, "page-down" },
+	{ ' ', "Space b, PageDown PageUp", "page down or up", move_page_down, "page-down" },
 	{ PRESS_PAGE_DOWN, NULL, NULL, move_page_down, NULL },
 	{ CONTROL('f'), NULL, NULL, move_page_down, NULL },
 	{ 'b', NULL, NULL, move_page_up, "page-up" },
 	{ PRESS_PAGE_UP, NULL, NULL, move_page_up, NULL },
 	{ CONTROL('b'), NULL, NULL, move_page_up, NULL },
-	{ 'g', "g G, Home End", "to the start and the end", move_to_start, "start" },
+	{ 'g', "g G, Home End", "go to the start or end", move_to_start, "start" },
 	{ PRESS_HOME, NULL, NULL, move_to_start, NULL },
 	{ 'G', NULL, NULL, move_to_end, "end" },
 	{ PRESS_END, NULL, NULL, move_to_end, NULL },
-	{ 'h', "h l, Left Right", "to the left and right", move_left, "left" },
+	{ 'h', "h l, Left Right", "scroll left or right", move_left, "left" },
 	{ PRESS_LEFT, NULL, NULL, move_left, NULL },
 	{ 'l', NULL, NULL, move_right, "right" },
 	{ PRESS_RIGHT, NULL, NULL, move_right, NULL },
@@ -356,13 +355,12 @@ static const struct binding browser_keys[] = {
 	{ 'z', "z", "maximize or restore this pane", toggle_zoom, "zoom" },
 	{ '.', ". ,", "next or previous problem", events_next_trouble, "next-trouble" },
 	{ ',', NULL, NULL, events_previous_trouble, "previous-trouble" },
-	{ PRESS_BACKSPACE, "Backspace", "back to the position before the last jump or view",
-	  go_back, "back" },
+	{ PRESS_BACKSPACE, "Backspace", "go back to the previous position or view", go_back,
+	  "back" },
 	{ '[', "[ ]", "previous or next change of the selected entity", step_backwards,
 	  "previous-change" },
 	{ ']', NULL, NULL, step_forwards, "next-change" },
-	{ '/', "/ \\", "search forwards, backwards, for a regular expression", ask_search,
-	  "search" },
+	{ '/', "/ \\", "search forwards or backwards (regular expression)", ask_search, "search" },
 	{ '\\', NULL, NULL, ask_search_backwards, "search-backwards" },
 	{ 'n', "n N", "next or previous match", search_again, "next-match" },
 	{ 'N', NULL, NULL, search_back, "previous-match" },
@@ -370,15 +368,14 @@ static const struct binding browser_keys[] = {
 	  ask_filter, "filter" },
 	{ ':', ":", ":OFFSET, :@POINT, :PERCENT%, :topics and other tables, :session, :w FILE, :q",
 	  ask_command, "command" },
-	{ 'F', "F", "toggle following new records; moving pauses, G resumes", toggle_following,
-	  "follow" },
-	{ 'v', "v", "start selecting lines, as dragging does; Esc cancels", select_lines,
-	  "select" },
-	{ 'y', "y", "copy the selection, or the record as JSON, to the clipboard",
-	  copy_record, "copy-record" },
-	{ 'Y', "Y", "write the selection, or the record as JSON, to a file", ask_file_of_record, "write-record" },
+	{ 'F', "F", "toggle follow mode; moving pauses, G resumes", toggle_following, "follow" },
+	{ 'v', "v", "select lines (or drag the mouse); Esc cancels", select_lines, "select" },
+	{ 'y', "y", "copy the selection, or the record as JSON, to the clipboard", copy_record,
+	  "copy-record" },
+	{ 'Y', "Y", "write the selection, or the record as JSON, to a file", ask_file_of_record,
+	  "write-record" },
 	{ 'w', "w", "toggle line wrapping", toggle_wrap, "wrap" },
-	{ 'W', "W", "write what is shown to a file", ask_file_of_screen, "write-screen" },
+	{ 'W', "W", "save the screen to a file", ask_file_of_screen, "write-screen" },
 	{ 'X', "X", "show or hide secrets", toggle_secrets, "secrets" },
 	{ '?', "?, F1", "this help", show_help, "help" },
 	{ PRESS_F1, NULL, NULL, show_help, NULL },
@@ -390,7 +387,7 @@ static const struct binding browser_keys[] = {
 	  "stop-or-close" },
 	{ CONTROL('c'), "^C", "cancel the current task", interrupt, "stop" },
 	{ CONTROL('l'), "^L", "redraw the screen", redraw_screen, "redraw" },
-	{ CONTROL('z'), "^Z", "suspend; fg continues", suspend_browser, "suspend" },
+	{ CONTROL('z'), "^Z", "suspend; fg resumes", suspend_browser, "suspend" },
 	{ PRESS_CLICK, NULL, NULL, mouse_click, NULL },
 	{ PRESS_DRAG, NULL, NULL, mouse_drag, NULL },
 	{ PRESS_WHEEL_UP, NULL, NULL, mouse_wheel_up, NULL },
@@ -447,7 +444,7 @@ static void act(struct browser *b, int key)
 	if (action)
 		action(s);
 	else
-		model_say(&b->model, "%s is not bound here: press ? for the keys",
+		model_say(&b->model, "%s is not bound here: press ? for help",
 		          press_name(key, name, sizeof(name)));
 	s->count = -1;
 }

@@ -114,9 +114,8 @@ void ask_filter(struct screen *s)
 {
 	ask(s, '&', "", enter_filter);
 	if (!s->model->filter.text)
-		model_say(s->model,
-		          "terms, as in kmeta-dump's options: type= topic= partition= broker= "
-		          "offset=A..B time= epoch= or words");
+		model_say(s->model, "filters (as in kmeta-dump): type= topic= partition= broker= "
+		                    "offset=A..B time= epoch= or text");
 }
 
 /* ---- going ---- */
@@ -278,10 +277,10 @@ void ask_for_view(struct screen *s)
 
 void ask_file_of_screen(struct screen *s)
 {
-	ask(s, ' ', "write the screen to the file:", take_screen);
+	ask(s, ' ', "save screen to file:", take_screen);
 }
 
 void ask_file_of_record(struct screen *s)
 {
-	ask(s, ' ', "write the record as JSON to the file:", take_record);
+	ask(s, ' ', "save record as JSON to file:", take_record);
 }

@@ -155,8 +155,7 @@ static bool put_cursor_offset(const struct screen *s, struct kmeta_buffer *out)
 	const struct nodes_state *nodes = nodes_of(s);
 
 	if (s->kind == VIEW_NODES && nodes->nodes && nodes->at > cursor->end_offset) {
-		kmeta_buffer_format(out, " offset %lld, which this log does not have",
-		                    (long long)nodes->at);
+		kmeta_buffer_format(out, " offset %lld is not in this log", (long long)nodes->at);
 		return false;
 	}
 	if (cursor->there && cursor->offset >= 0)

@@ -42,7 +42,7 @@ void select_lines(struct screen *s)
 		lines = lines_of_view(s, &cursor);
 		*lines = (struct selected){ true, cursor };
 	}
-	model_say(s->model, "selecting up to the cursor: y copies it, Y writes it, Esc cancels");
+	model_say(s->model, "move to extend the selection: y copies, Y saves, Esc cancels");
 }
 
 bool selection_end(struct screen *s)

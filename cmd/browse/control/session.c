@@ -216,12 +216,12 @@ static bool find_points(struct model *m, struct session *session, char *why, siz
 		snprintf(why, why_size, "the log is still being indexed: try again later");
 	else if (i == session->points_count)
 		snprintf(why, why_size,
-		         "the log begins at offset %" PRId64 " now, after every position in the "
+		         "the log starts at offset %" PRId64 " now, after every position in the "
 		         "session",
 		         begin);
 	else
 		snprintf(why, why_size,
-		         "it belongs to another log: there is no record at offset %" PRId64
+		         "session is for another log: no record at offset %" PRId64
 		         " with the saved timestamp",
 		         session->points[i].offset);
 	return false;
@@ -284,7 +284,7 @@ static void load_session(struct browser *b, const char *name, char *path)
 		use_session(b, &session);
 		if (!b->model.is_error && session.points_lost)
 			model_say(&b->model,
-			          "session loaded; %zu of its positions are no longer in the log",
+			          "session loaded; %zu saved positions are no longer in the log",
 			          session.points_lost);
 		else if (!b->model.is_error)
 			model_say(&b->model, "session loaded");
@@ -311,7 +311,7 @@ void session_command(struct browser *b, const char *text)
 		if (*name && session_path(&path, name))
 			commands[i].run(b, name, path.at);
 		else
-			model_complain(&b->model, "a session needs a name, or a path");
+			model_complain(&b->model, "specify a session name or path");
 		kmeta_buffer_release(&path);
 		return;
 	}

@@ -219,7 +219,7 @@ static bool read_lines(struct session *session, FILE *file, char *why, size_t wh
 		if (!strcmp(line, session_last_line))
 			return true;
 		if (number > 1 && !take_session_line(session, line)) {
-			snprintf(why, why_size, "line %d is corrupt, or from a later release",
+			snprintf(why, why_size, "line %d is corrupt, or from a newer release",
 			         number);
 			return false;
 		}

@@ -42,7 +42,7 @@ void take_screen(void *browser, const char *path)
 	if (text.size)
 		save(b, path, &text);
 	else
-		model_complain(&b->model, "the screen is too small: there is nothing to write");
+		model_complain(&b->model, "nothing to save: the screen is too small");
 	kmeta_buffer_release(&text);
 }
 
@@ -63,7 +63,7 @@ static bool put_chosen(struct browser *b, struct kmeta_buffer *out)
 		return false;
 	}
 	if (!cursor_line(&b->model, &line)) {
-		model_say(&b->model, "there is no record");
+		model_say(&b->model, "no record selected");
 		return false;
 	}
 	selection_print_line(&b->model, &line, out);

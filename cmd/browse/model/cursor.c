@@ -147,10 +147,9 @@ static void say_other_offset(struct model *m, int64_t offset)
 		model_say(m, "record %lld does not match the filter: showing the nearest match",
 		          (long long)offset);
 	else if (offset >= cursor->end_offset)
-		model_say(m, "there is no record %lld: showing the previous one",
-		          (long long)offset);
+		model_say(m, "record %lld not found: showing the previous one", (long long)offset);
 	else if (offset < cursor->offset)
-		model_say(m, "there is no record %lld: showing the next one", (long long)offset);
+		model_say(m, "record %lld not found: showing the next one", (long long)offset);
 	else if (offset > cursor->offset && !cursor->is_damage)
 		model_say(m, "record %lld is a folded no-op: press f to unfold", (long long)offset);
 }
@@ -163,7 +162,7 @@ static enum found reach_record(struct model *m, const struct aim *aim)
 	if (found == ROW_FOUND)
 		cursor_take(m, &line);
 	else if (found == ROW_NONE)
-		model_say(m, "there is no record");
+		model_say(m, "no record selected");
 	if (found == ROW_FOUND && aim->tells)
 		say_other_offset(m, aim->value);
 	return found;
@@ -198,7 +197,7 @@ static void say_outside(struct model *m, int64_t time)
 		model_say(m, "the log ends before %s: showing its last record",
 		          asked.failed ? "that time" : asked.at);
 	else if (found > time && rows_previous(m->rows, m->cursor.place, &before) == ROW_NONE)
-		model_say(m, "the log begins after %s: showing its first record",
+		model_say(m, "the log starts after %s: showing its first record",
 		          asked.failed ? "that time" : asked.at);
 	kmeta_buffer_release(&asked);
 }
@@ -216,7 +215,7 @@ static enum found reach_time(struct model *m, const struct aim *aim)
 	else if (coming)
 		return ROW_UNKNOWN;
 	if (found == ROW_NONE)
-		model_say(m, "there is no record");
+		model_say(m, "no record selected");
 	found = land(m, found, &line);
 	if (found == ROW_FOUND)
 		say_outside(m, aim->value);
@@ -231,7 +230,7 @@ void cursor_go(struct model *m, struct kmeta_place place)
 void cursor_go_offset(struct model *m, int64_t offset)
 {
 	cursor_jump(m, (struct aim){ .reach = reach_record,
-	                             .what = "going to the offset",
+	                             .what = "seeking to offset",
 	                             .value = offset });
 }
 
@@ -277,7 +276,7 @@ enum found cursor_find_spot(const struct model *m, const struct spot *spot, stru
 void cursor_ask_offset(struct model *m, int64_t offset)
 {
 	cursor_jump(m, (struct aim){ .reach = reach_record,
-	                             .what = "going to the offset",
+	                             .what = "seeking to offset",
 	                             .value = offset,
 	                             .tells = true });
 }
@@ -285,15 +284,15 @@ void cursor_ask_offset(struct model *m, int64_t offset)
 void cursor_go_snapshot(struct model *m, int64_t end_offset)
 {
 	cursor_jump(m, (struct aim){ .reach = reach_record,
-	                             .what = "going to the snapshot",
+	                             .what = "seeking to snapshot",
 	                             .value = end_offset - 1,
 	                             .is_snapshot = true });
 }
 
 void cursor_go_time(struct model *m, int64_t time)
 {
-	cursor_jump(
-		m, (struct aim){ .reach = reach_time, .what = "going to the time", .value = time });
+	cursor_jump(m,
+	            (struct aim){ .reach = reach_time, .what = "seeking to time", .value = time });
 }
 
 void cursor_go_percent(struct model *m, int64_t percent)

@@ -146,7 +146,7 @@ static bool is_name(const char *name, struct kmeta_finding *why)
 	/* The user may have meant a text in the line. */
 	if (at < sizeof(why->message))
 		snprintf(why->message + at, sizeof(why->message) - at,
-		         "; grep=%s=... finds it as text", name);
+		         "; for text, use grep=%s=...", name);
 	return false;
 }
 
@@ -243,8 +243,8 @@ static void say_if_names_lack(struct model *m, const struct kmeta_filter *filter
 	if (start)
 		model_complain(
 			m,
-			"topics created before offset %lld have no names here, so the filter may "
-			"miss records: use the topic id, or open the directory with its snapshot",
+			"names are unknown for topics created before offset %lld, so the filter "
+			"may miss records: use the topic ID, or open a directory with a snapshot",
 			(long long)start);
 }
 
@@ -257,7 +257,7 @@ void filter_enter(struct model *m, const char *text)
 
 	if (!text[strspn(text, " ")]) {
 		filter_clear(m);
-		model_say(m, "no filter: everything is shown");
+		model_say(m, "no filter: showing all records");
 		cursor_refresh(m);
 		return;
 	}

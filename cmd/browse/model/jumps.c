@@ -94,7 +94,7 @@ static enum found go_and_say(struct model *m, bool down, unsigned flag, row_test
 	else if (found == ROW_NONE)
 		model_say(m, "no %s %s here%s", what, down ? "after" : "before",
 		          flag == KMETA_STRETCH_DAMAGE && judge_severity(m) == KMETA_ERROR
-		                  ? ": the findings (!) list all faults"
+		                  ? ": press ! to list all findings"
 		                  : "");
 	return found;
 }

@@ -16,7 +16,7 @@ void marks_set(struct model *m, int letter)
 	struct mark *mark = mark_of(m, letter);
 
 	if (!mark || !m->cursor.there) {
-		model_say(m, "a mark is a letter from a to z");
+		model_say(m, "invalid mark: expected a-z");
 		return;
 	}
 	*mark = (struct mark){ true, cursor_spot(m), m->cursor.end_offset };

@@ -46,11 +46,11 @@ static void model_start_over(struct model *m, const struct kmeta_finding *why)
 
 	/* The name in the finding is freed with the files: print it first. */
 	if (kmeta_pages_open(&pages, m->address, &now) != KMETA_OK) {
-		model_complain(m, "%s: %s; the part that was read is still shown", name_of(m, why),
+		model_complain(m, "%s: %s; showing the records read so far", name_of(m, why),
 		               why->message);
 		return;
 	}
-	model_complain(m, "%s: %s; read again", name_of(m, why), why->message);
+	model_complain(m, "%s: %s; reloaded", name_of(m, why), why->message);
 	task_stop(m);
 	search_stop(m);
 	search_count_stop(m);

@@ -275,15 +275,14 @@ struct terminal *terminal_open(enum ground ground, char *why, size_t why_size)
 		              "--print%.0s");
 	t->file = fopen("/dev/tty", "r+e");
 	if (!t->file)
-		return refuse(t, why, why_size, "there is no terminal: use --print%.0s");
+		return refuse(t, why, why_size, "no terminal found: use --print%.0s");
 	/* newterm() ends the process if it does not know the terminal: test it first. */
 	name = known_name(getenv("TERM"), fileno(t->file));
 	if (!name)
-		return refuse(t, why, why_size,
-		              "the terminal '%s' is unknown: set TERM, or use --print");
+		return refuse(t, why, why_size, "unknown terminal '%s': set TERM, or use --print");
 	if (!can_move())
 		return refuse(t, why, why_size,
-		              "the terminal '%s' cannot move its cursor: set TERM, or use --print");
+		              "terminal '%s' has no cursor addressing: set TERM, or use --print");
 	if (ground == GROUND_AUTO && tigetnum("colors") >= 8)
 		ground = ask_ground(fileno(t->file), typed);
 	restore.size = 0;
@@ -296,7 +295,7 @@ struct terminal *terminal_open(enum ground ground, char *why, size_t why_size)
 	forget_terminfo();
 	t->screen = newterm(name, t->file, t->file);
 	if (!t->screen)
-		return refuse(t, why, why_size, "the terminal '%s' cannot be used: use --print");
+		return refuse(t, why, why_size, "unsupported terminal '%s': use --print");
 	restore.fd = fileno(t->file);
 	inputs_begin(&t->inputs);
 	set_colors(t, ground);

@@ -326,8 +326,7 @@ static bool find_other_side(struct screen *s, struct moment *side)
 		*side = (struct moment){ m->others[m->others_count - 1].path,
 			                 m->others[m->others_count - 1].point };
 	} else if (m->is_checkpoint) {
-		diff_explain(s,
-		             "A snapshot has only one state: kmeta browse OLD NEW compares two.");
+		diff_explain(s, "A snapshot has one state; to compare two: kmeta browse OLD NEW");
 		return false;
 	} else if (kmeta_newest_checkpoint(m->index->address, INT64_MAX, &path, &end, &ignored) ==
 	           KMETA_OK) {
@@ -440,13 +439,13 @@ static struct outline *diff_outline(struct screen *s)
 }
 
 static const struct binding diff_keys[] = {
-	{ '\n', "Enter", "expand or fold a line; from a change, to the entity in the state",
+	{ '\n', "Enter", "fold or unfold; on a change, go to the entity in the state view",
 	  diff_open, "open" },
 };
 
 const struct view diff_view = {
 	.title = "changes",
-	.hint = "Enter details  Tab to the log, to move its cursor  / search  q close",
+	.hint = "Enter details  Tab switch to the log  / search  q close",
 	.state_size = sizeof(struct diff_state),
 	.bindings = { diff_keys, sizeof(diff_keys) / sizeof(diff_keys[0]) },
 	.is_beside = true,

@@ -218,12 +218,12 @@ static void list_events(struct screen *s)
 			put_opened(s, &content);
 	}
 	if (!content.count)
-		content_line(&content, 0, "", "nothing happened %s",
+		content_line(&content, 0, "", "no events %s",
 		             events_count(e->events) ? "in this period: press - to zoom out"
 		                                     : "here");
 	if (events_left_out(e->events))
 		content_line(&content, 0, "left-out",
-		             "%lld of the least severe events are not shown: there were too many",
+		             "too many events: the %lld least severe are not shown",
 		             (long long)events_left_out(e->events));
 	if (e->is_broken)
 		content_line(&content, 0, "corrupt",
@@ -409,7 +409,7 @@ static void toggle_line(struct screen *s, const struct outline_line *line)
 	events_free(e->coming);
 	e->coming = events_new_of_line(e->events, strtoul(key, NULL, 10));
 	if (e->coming)
-		task_begin(s->model, "loading its events", events_work, opening_done, s);
+		task_begin(s->model, "loading events", events_work, opening_done, s);
 }
 
 static void go_to_event(struct screen *s)
@@ -663,17 +663,16 @@ static void events_search(struct screen *s, bool backwards)
 }
 
 static const struct binding events_keys[] = {
-	{ '\n', "Enter", "to its first record; opens or closes a line with +", go_to_event,
-	  "open" },
+	{ '\n', "Enter", "go to the first record, or expand/fold a + line", go_to_event, "open" },
 	{ '>', "< >", "jump to the events in the previous or next column", later_event, "later" },
 	{ '<', NULL, NULL, earlier_event, "earlier" },
-	{ '+', "+ -", "zoom in on the event, zoom out", zoom_in, "zoom-in" },
+	{ '+', "+ -", "zoom in or out on the event", zoom_in, "zoom-in" },
 	{ '-', NULL, NULL, zoom_out, "zoom-out" },
 };
 
 const struct view events_view = {
 	.title = "events",
-	.hint = "Enter go there, open  + - zoom  < > through the chart  z full  q close",
+	.hint = "Enter jump/expand  + - zoom  < > move in chart  z full  q close",
 	.state_size = sizeof(struct events_state),
 	.log_share = 25,
 	.bindings = { events_keys, sizeof(events_keys) / sizeof(events_keys[0]) },

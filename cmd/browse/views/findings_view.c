@@ -70,8 +70,7 @@ static void list_findings(struct screen *s, const struct judgement *j)
 	for (int severity = KMETA_ERROR; severity >= KMETA_NOTE; severity--)
 		list_severity(s->model, &content, (enum kmeta_severity)severity);
 	if (more)
-		content_line(&content, 0, "", "and %lld more, which kmeta verify lists",
-		             (long long)more);
+		content_line(&content, 0, "", "and %lld more; see kmeta verify", (long long)more);
 	if (!findings_of(s)->listed && content.count > 1)
 		findings_of(s)->outline.cursor = 1;
 	outline_take(&findings_of(s)->outline, &content);
@@ -98,7 +97,7 @@ static void findings_draw(struct screen *s, struct area area)
 		grid_format(&s->grid, area, 0, STYLE_DIM, "  %s",
 		            judge_has_work(s->model)
 		                    ? "verifying ..."
-		                    : "there is no disk to verify: the input is a running cluster");
+		                    : "cannot verify a running cluster: open a log directory");
 }
 
 static void findings_close(struct screen *s)
@@ -202,12 +201,12 @@ void findings_show_first(struct screen *s)
 }
 
 static const struct binding findings_keys[] = {
-	{ '\n', "Enter", "jump to its log position or snapshot", open_finding, "open" },
+	{ '\n', "Enter", "go to the record or snapshot", open_finding, "open" },
 };
 
 const struct view findings_view = {
 	.title = "findings",
-	.hint = "Enter go there, and Backspace back  / search  q close",
+	.hint = "Enter jump  Backspace back  / search  q close",
 	.state_size = sizeof(struct findings_state),
 	.bindings = { findings_keys, sizeof(findings_keys) / sizeof(findings_keys[0]) },
 	.log_share = 25,

@@ -93,7 +93,7 @@ static void help_close(struct screen *s)
 
 const struct view help_view = {
 	.title = "keys",
-	.hint = "j k Space  down and up  / search  q back",
+	.hint = "j k Space  scroll  / search  q back",
 	.state_size = sizeof(struct outline),
 	.open = open_help,
 	.draw = help_draw,

@@ -157,9 +157,9 @@ static void history_done(void *context)
 		if (line)
 			line->style = STYLE_BOLD | (unsigned)RED;
 	} else if (!changes) {
-		content_line(&h->made, 0, "", "no record in the log changed it");
+		content_line(&h->made, 0, "", "no changes found in the log");
 	} else if (h->left_out) {
-		model_say(s->model, "the last %zu of %zu changes: kmeta history shows all", changes,
+		model_say(s->model, "last %zu of %zu changes; run kmeta history for all", changes,
 		          changes + h->left_out);
 	} else {
 		model_say(s->model, changes == 1 ? "%zu change" : "%zu changes", changes);
@@ -173,7 +173,7 @@ static void history_start(struct screen *s)
 	task_stop(s->model);
 	shown_history(s)->is_cramped = s->grid.width < CRAMPED;
 	if (shown_history(s)->path)
-		task_begin(s->model, "looking for its changes", history_work, history_done, s);
+		task_begin(s->model, "searching for changes", history_work, history_done, s);
 }
 
 static void history_open(struct screen *s)
@@ -207,7 +207,7 @@ static void go_to_change(struct screen *s)
 }
 
 static const struct binding history_keys[] = {
-	{ '\n', "Enter", "the record that made the change", go_to_change, "open" },
+	{ '\n', "Enter", "go to this change's record", go_to_change, "open" },
 	WAY_KEYS,
 };
 
@@ -254,7 +254,7 @@ static void history_close(struct screen *s)
 
 const struct view history_view = {
 	.title = "history",
-	.hint = "Enter its record  b broker  p partitions  / search  Backspace back",
+	.hint = "Enter record  b broker  p partitions  / search  Backspace back",
 	.state_size = sizeof(struct history_state),
 	.bindings = { history_keys, sizeof(history_keys) / sizeof(history_keys[0]) },
 	.is_beside = true,

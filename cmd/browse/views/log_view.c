@@ -73,14 +73,14 @@ static void toggle_fold(struct screen *s)
 }
 
 static const struct binding log_keys[] = {
-	{ '\n', "Enter", "the record, its fields and bytes", show_record, "record" },
+	{ '\n', "Enter", "show record fields and bytes", show_record, "record" },
 	{ '}', "} {", "next or previous leader change", next_leader, "next-leader" },
 	{ '{', NULL, NULL, previous_leader, "previous-leader" },
 	{ ')', ") (", "next or previous corruption", next_damage, "next-damage" },
 	{ '(', NULL, NULL, previous_damage, "previous-damage" },
-	{ '%', "N %", "to this percentage of the log", go_to_percent, "percent" },
+	{ '%', "N %", "go to a percentage of the log", go_to_percent, "percent" },
 	{ 'm', "m LETTER", "set a mark", ask_mark, "mark" },
-	{ '\'', "' LETTER", "back to a mark", ask_where, "go-to-mark" },
+	{ '\'', "' LETTER", "go to a mark", ask_where, "go-to-mark" },
 	{ 'f', "f", "fold or unfold no-ops", toggle_fold, "fold" },
 };
 
@@ -341,9 +341,9 @@ bool log_draw_nothing(struct screen *s, struct area area)
 	if (s->model->cursor.there)
 		return false;
 	grid_format(&s->grid, area, 0, STYLE_DIM, "%s",
-	            s->model->cursor.waiting ? "  looking for records that match ..."
+	            s->model->cursor.waiting ? "  looking for matching records ..."
 	            : s->model->filter.terms ? "  no record matches"
-	                                     : "  there is no record");
+	                                     : "  no records");
 	return true;
 }
 

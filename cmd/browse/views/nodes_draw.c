@@ -202,7 +202,7 @@ static unsigned put_damaged(struct kmeta_buffer *out, const struct nodes_state *
 	if (differs >= 0)
 		kmeta_buffer_format(out, ", and they differ at %lld", (long long)differs);
 	else if (other->logs.last_common >= 0)
-		kmeta_buffer_format(out, "; equal where both can be read");
+		kmeta_buffer_format(out, "; the readable parts match");
 	return STYLE_BOLD | (unsigned)RED;
 }
 
@@ -233,7 +233,7 @@ static unsigned put_node_standing(struct kmeta_buffer *out, const struct nodes_s
 		return STYLE_BOLD | (unsigned)RED;
 	}
 	if (logs->last_common < 0) {
-		kmeta_buffer_format(out, ": they have no batch in common");
+		kmeta_buffer_format(out, ": no batches in common");
 		return YELLOW;
 	}
 	kmeta_buffer_format(out, ": offsets %lld to %lld match", (long long)logs->first_common,

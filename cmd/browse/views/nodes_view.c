@@ -270,8 +270,8 @@ static void difference_done(void *context)
 	if (v->was_found)
 		go_to_offset(s, v->found);
 	else
-		model_say(s->model, v->finds_down ? "there is no later difference"
-		                                  : "there is no earlier difference");
+		model_say(s->model,
+		          v->finds_down ? "no more differences" : "no earlier differences");
 }
 
 static void look_for_difference(struct screen *s, bool down)
@@ -303,7 +303,7 @@ static void show_record_here(struct screen *s)
 	if (s->model->cursor.there && s->model->cursor.offset == nodes_of(s)->at)
 		way_open(s, VIEW_RECORD);
 	else if (nodes_of(s)->nodes)
-		model_say(s->model, "this log has no record there");
+		model_say(s->model, "no such record in this log");
 }
 
 static void turn_nodes(struct screen *s, size_t by)
@@ -330,7 +330,7 @@ static void previous_node(struct screen *s)
 static const struct binding nodes_keys[] = {
 	{ 'n', "n N", "next or previous difference", next_difference, "next-difference" },
 	{ 'N', NULL, NULL, previous_difference, "previous-difference" },
-	{ '\n', "Enter", "the record, its fields and bytes", show_record_here, "open" },
+	{ '\n', "Enter", "show record fields and bytes", show_record_here, "open" },
 	{ '>', "< >", "compare with another log", next_node, "next-node" },
 	{ '<', NULL, NULL, previous_node, "previous-node" },
 };
@@ -389,7 +389,7 @@ static void print_nodes(struct screen *s, size_t from, size_t last, struct kmeta
 
 const struct view nodes_view = {
 	.title = "logs side by side",
-	.hint = "n N next difference  < > another log  Enter record  / search  q close",
+	.hint = "n N next difference  < > switch log  Enter record  / search  q close",
 	.state_size = sizeof(struct nodes_state),
 	.bindings = { nodes_keys, sizeof(nodes_keys) / sizeof(nodes_keys[0]) },
 	.open = open_nodes,

@@ -70,7 +70,7 @@ static void put_batch_fields(struct screen *s, struct content *content,
 	content_line(content, 1, "", "codec=%s", codec ? codec : "unknown");
 	content_line(content, 1, "", "attributes=0x%04x", batch->attributes);
 	content_line(content, 1, "", "crc=%08x%s", batch->crc,
-	             batch->valid ? "" : ", which is wrong: do not trust its content");
+	             batch->valid ? "" : ", mismatch: the content may be corrupt");
 	content_line(content, 1, "", "producerId=%lld producerEpoch=%d baseSequence=%d",
 	             (long long)batch->producer_id, batch->producer_epoch, batch->base_sequence);
 }
@@ -549,13 +549,12 @@ static struct outline *record_outline(struct screen *s)
 
 static const struct binding record_keys[] = {
 	{ '\n', "Enter", "fold or unfold a field", record_toggle, "open" },
-	{ 'e', "e", "the state of the entity in the field, or else of the record", show_named,
-	  "named" },
+	{ 'e', "e", "show the state of the field's entity, or the record's", show_named, "named" },
 };
 
 const struct view record_view = {
 	.title = "record",
-	.hint = "Enter fold  e its entity  Tab bytes, log  y copy JSON  / search  q close",
+	.hint = "Enter fold  e entity  Tab bytes, log  y copy JSON  / search  q close",
 	.state_size = sizeof(struct record_state),
 	.bindings = { record_keys, sizeof(record_keys) / sizeof(record_keys[0]) },
 	.is_beside = true,

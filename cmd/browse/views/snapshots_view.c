@@ -118,7 +118,7 @@ static void snapshots_done(void *context)
 	if (s->model->task.failed)
 		model_complain(s->model, "%s", s->model->task.why.message);
 	else if (!snapshots_of(s)->made.count)
-		model_say(s->model, "there is no snapshot yet");
+		model_say(s->model, "no snapshots yet");
 	outline_take(&snapshots_of(s)->outline, &snapshots_of(s)->made);
 	if (snapshots_of(s)->aim)
 		outline_go(&snapshots_of(s)->outline, bytes_of(snapshots_of(s)->aim));
@@ -144,7 +144,7 @@ static const struct outline_line *valid_snapshot(struct screen *s)
 
 	if (line && line->size)
 		return line;
-	model_say(s->model, line ? "this snapshot cannot be loaded" : "there is no snapshot");
+	model_say(s->model, line ? "this snapshot cannot be loaded" : "no snapshots found");
 	return NULL;
 }
 
@@ -174,7 +174,7 @@ static void compare_with_earlier(struct screen *s)
 		s->wish.to = line->from;
 		return;
 	}
-	model_say(s->model, "there is no valid snapshot before this one");
+	model_say(s->model, "no earlier valid snapshot");
 }
 
 static struct outline *snapshots_outline(struct screen *s)
@@ -197,13 +197,13 @@ static void snapshots_close(struct screen *s)
 }
 
 static const struct binding snapshots_keys[] = {
-	{ '\n', "Enter", "the state at this snapshot", go_to_snapshot, "open" },
-	{ 'd', "d", "what changed since the snapshot before it", compare_with_earlier, "diff" },
+	{ '\n', "Enter", "show the snapshot's state", go_to_snapshot, "open" },
+	{ 'd', "d", "show changes since the previous snapshot", compare_with_earlier, "diff" },
 };
 
 const struct view snapshots_view = {
 	.title = "snapshots",
-	.hint = "Enter its state  d changes since the one before (* differs)  Esc back",
+	.hint = "Enter state  d diff with previous (* differs)  Esc back",
 	.state_size = sizeof(struct snapshots_state),
 	.bindings = { snapshots_keys, sizeof(snapshots_keys) / sizeof(snapshots_keys[0]) },
 	.open = snapshots_open,

@@ -118,5 +118,5 @@ void state_step(struct screen *s, bool backwards)
 	}
 	free(steps->target);
 	*steps = (struct steps){ .target = target, .backwards = backwards };
-	task_begin(s->model, "looking for its changes", steps_work, steps_done, s);
+	task_begin(s->model, "searching for changes", steps_work, steps_done, s);
 }

@@ -152,8 +152,7 @@ static void put_head(struct tree *t)
 		kmeta_buffer_format(&t->content->bytes, "  active controller %d, epoch %d",
 		                    quorum.leader, moment.epoch);
 	if (transaction >= 0)
-		kmeta_buffer_format(&t->content->bytes,
-		                    "  inside the transaction that began at offset %lld",
+		kmeta_buffer_format(&t->content->bytes, "  in a transaction started at offset %lld",
 		                    (long long)transaction);
 	tree_end_line(t);
 }
@@ -167,7 +166,7 @@ static void put_changes(struct tree *t)
 	if (!text.size) {
 		struct outline_line *line = content_line(
 			t->content, 0, "", "%s",
-			t->is_checkpoint ? "as in the snapshot" : "this record changed nothing");
+			t->is_checkpoint ? "from the snapshot" : "this record changed nothing");
 
 		if (line)
 			line->style = STYLE_DIM;

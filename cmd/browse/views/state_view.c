@@ -352,7 +352,7 @@ static void state_search(struct screen *s, bool backwards)
 }
 
 static const struct binding state_keys[] = {
-	{ '\n', "Enter", "fold or unfold; from a change or a problem, to its entity", state_toggle,
+	{ '\n', "Enter", "fold or unfold; on a change or problem, go to its entity", state_toggle,
 	  "open" },
 	{ 'J', "J K", "next or previous record, updating the state", log_down, "next-record" },
 	{ 'K', NULL, NULL, log_up, "previous-record" },

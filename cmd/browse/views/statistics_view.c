@@ -206,7 +206,7 @@ static const struct binding statistics_keys[] = {
 
 const struct view statistics_view = {
 	.title = "statistics",
-	.hint = "< > go to another time  Enter to this time  z full  q close",
+	.hint = "< > select interval  Enter jump  z full  q close",
 	.state_size = sizeof(struct statistics_state),
 	.bindings = { statistics_keys, sizeof(statistics_keys) / sizeof(statistics_keys[0]) },
 	.open = open_statistics,

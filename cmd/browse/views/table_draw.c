@@ -415,12 +415,12 @@ static void say_why_empty(struct screen *s, struct area area)
 	if (!kmeta_list_count(v->table.list) && !s->model->is_checkpoint &&
 	    !cursor_is_last(s->model))
 		grid_format(&s->grid, area, 0, STYLE_BOLD,
-		            "none exist yet at offset %lld; type :100%% to go to the end",
+		            "no rows yet at offset %lld; type :100%% to go to the end",
 		            (long long)s->model->cursor.offset);
 	else
 		grid_format(&s->grid, area, 0, STYLE_DIM, "%s",
 		            v->terms.count ? "no row matches the filter"
-		                           : "none exist at this offset");
+		                           : "no rows at this offset");
 }
 
 /* If there is little room, leave out the line of counts. */

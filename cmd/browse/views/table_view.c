@@ -331,7 +331,7 @@ static void hide_column(struct screen *s)
 		return;
 	}
 	column = &table_kind(table_of(s)->kind)->columns[look->columns[look->chosen]];
-	model_say(s->model, "%s is hidden: + shows it again", column->name);
+	model_say(s->model, "%s hidden: press + to show it", column->name);
 	look->count--;
 	memmove(look->columns + look->chosen, look->columns + look->chosen + 1,
 	        (look->count - look->chosen) * sizeof(look->columns[0]));
@@ -402,8 +402,7 @@ static const struct binding table_keys[] = {
 	{ 'H', "H", "hide the selected column", hide_column, "hide-column" },
 	{ '+', "+", "show a column by name; empty restores the default columns", ask_column,
 	  "add-column" },
-	{ '&', "&", "only rows that match: leader=none rf<3 topic~svc isr<replicas", ask_terms,
-	  "filter" },
+	{ '&', "&", "filter rows: leader=none rf<3 topic~svc isr<replicas", ask_terms, "filter" },
 	{ 'J', "J K", "next or previous record, updating the table", log_down, "next-record" },
 	{ 'K', NULL, NULL, log_up, "previous-record" },
 };

@@ -177,7 +177,7 @@ void jump_to_leader(struct screen *s)
 	if (!chosen(s, &choice))
 		return;
 	if (choice.kind != KMETA_PARTITION) {
-		model_say(s->model, "b goes from a partition to its leader's broker");
+		model_say(s->model, "select a partition to go to its leader");
 	} else if (choice.leader < 0) {
 		model_say(s->model, "%s has no leader", choice.path);
 	} else {
@@ -215,7 +215,7 @@ void jump_to_partitions(struct screen *s)
 		kmeta_buffer_format(&terms, "replicas=%lld", (long long)choice.node);
 		show_partitions(s, &terms);
 	} else {
-		model_say(s->model, "p goes from a broker or a topic to its partitions");
+		model_say(s->model, "select a broker or topic to list its partitions");
 	}
 	kmeta_buffer_release(&terms);
 	choice_release(&choice);
@@ -280,7 +280,7 @@ static void change_done(void *context)
 	if (s->sought.found == KMETA_FAILED) {
 		model_complain(m, "%s: %s", s->sought.path, m->task.why.message);
 	} else if (s->sought.found == KMETA_END) {
-		model_say(m, "%s: no record in the log changed it up to here", s->sought.path);
+		model_say(m, "%s: no changes in the log up to this offset", s->sought.path);
 	} else {
 		way_push(s);
 		cursor_go_offset(m, s->sought.step.offset);
@@ -301,5 +301,5 @@ void jump_to_change(struct screen *s)
 	s->sought.path = choice.path;
 	choice.path = NULL;
 	choice_release(&choice);
-	task_begin(s->model, "looking for its last change", change_work, change_done, s);
+	task_begin(s->model, "finding the last change", change_work, change_done, s);
 }

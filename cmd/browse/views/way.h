@@ -64,12 +64,12 @@ void jump_to_access(struct screen *s);
 
 /* clang-format off */
 #define WAY_KEYS \
-	{ 'b', "b", "from a partition to its leader's broker", jump_to_leader, "go-to-leader" }, \
-	{ 'p', "p", "the partitions of a broker or a topic, as a table", jump_to_partitions, "go-to-partitions" }, \
-	{ 'l', "l", "the record that changed it last", jump_to_change, "last-change" }, \
-	{ 'o', "o", "its history: all its changes as a list", jump_to_history, "history" }, \
-	{ 'c', "c", "a topic's configs in effect, with their sources", jump_to_settings, "all-configs" }, \
-	{ 'a', "a", "who may do what with a topic", jump_to_access, "access" }
+	{ 'b', "b", "go to the partition's leader", jump_to_leader, "go-to-leader" }, \
+	{ 'p', "p", "list the broker's or topic's partitions", jump_to_partitions, "go-to-partitions" }, \
+	{ 'l', "l", "go to the last change", jump_to_change, "last-change" }, \
+	{ 'o', "o", "show the change history", jump_to_history, "history" }, \
+	{ 'c', "c", "show effective topic configs and their sources", jump_to_settings, "all-configs" }, \
+	{ 'a', "a", "show who can access a topic", jump_to_access, "access" }
 /* clang-format on */
 
 #endif

@@ -150,7 +150,8 @@ void common_note_part_of_log(struct common *c, struct input *in)
 	if (logdir_open(&dir, folder, false, &ignored) == KMETA_OK &&
 	    log_goes_on(&dir, in, &directory))
 		common_note(c,
-		            "the log goes on after %s: for the newest state, name the directory %s",
+		            "the log continues after %s; for the latest state, pass the "
+		            "directory %s",
 		            name, quote_path(folder).at);
 	logdir_release(&dir);
 	input_release(&directory);

@@ -50,13 +50,12 @@ static const char *settings_of_host(const struct common *c, const char *name)
 		return files->count ? files->at[files->count - 1].value : NULL;
 	if (files->count != hosts)
 		common_usage(c,
-		             "got %zu --command-config options for %zu hosts: pass one for all, or "
-		             "one for each",
+		             "got %zu --command-config options for %zu hosts: pass either one in "
+		             "total or one per host",
 		             files->count, hosts);
 	if (c->named_addresses && c->named_addresses < hosts)
-		common_usage(c,
-		             "the order of the hosts is ambiguous: pass all of them as options, or "
-		             "none");
+		common_usage(c, "ambiguous host order: pass the hosts either all as options or all "
+		                "as arguments");
 	return files->at[number_of_host(&c->hosts, name)].value;
 }
 
@@ -144,11 +143,10 @@ static void fetch_host(struct common *c, struct host *host, bool is_latest, bool
 		spool_remove(host->path);
 		free(host->path);
 	}
-	common_fault(
-		&gone, KMETA_LOG_GONE, host->name,
-		"the leader deleted records before they were copied (%d attempts): kmeta fetch "
-		"--over-gap copies the rest",
-		TRIES);
+	common_fault(&gone, KMETA_LOG_GONE, host->name,
+	             "the leader deleted records before they were copied (%d attempts): use kmeta "
+	             "fetch --over-gap to copy the rest",
+	             TRIES);
 	common_say(c, &gone);
 	exit(EXIT_TROUBLE);
 }

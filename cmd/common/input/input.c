@@ -90,13 +90,13 @@ static void note_past_end(struct common *c, const struct input *in)
 	if (!strcmp(in->point, "now"))
 		return;
 	if (end.offset < 0)
-		common_note(c, "%s: this is the state of the snapshot, at %s", in->until_address,
+		common_note(c, "%s: using the snapshot's state, at %s", in->until_address,
 		            local_time(c, end.time).at);
 	else
 		common_note(c, "%s is after the end of the log, @%lld at %s: using the end%s%s%s",
 		            in->until_address, (long long)end.offset, local_time(c, end.time).at,
 		            span ? "; @end" : "", span ? span : "",
-		            span ? " counts from there" : "");
+		            span ? " is relative to the end" : "");
 }
 
 static void settle_until(struct common *c, struct input *in)
@@ -105,12 +105,11 @@ static void settle_until(struct common *c, struct input *in)
 	const struct log_mark *start = until.kind == KMETA_POINT_TIME ? input_start(in) : NULL;
 
 	if (until.is_of_day && !time_is_same_day(until.value, clock_now()))
-		common_note(c, "%s is on another day: %s", in->until_address,
+		common_note(c, "%s is on a different day: %s", in->until_address,
 		            local_time(c, until.value).at);
 	if (start && !start->offset && until.value < start->time)
-		common_note(
-			c, "%s is before the beginning of the log, at %s: the state is still empty",
-			in->until_address, local_time(c, start->time).at);
+		common_note(c, "%s is before the start of the log, at %s: the state is still empty",
+		            in->until_address, local_time(c, start->time).at);
 	window_settle(&in->window, &in->extent);
 	if (in->window.is_past_end)
 		note_past_end(c, in);
@@ -121,23 +120,23 @@ void input_note_start(struct common *c, const struct input *in, struct log_mark 
 	const struct kmeta_point since = in->window.since;
 
 	if (since.kind == KMETA_POINT_TIME && start.offset >= 0 && since.value < start.time)
-		common_note(c, "--since=%s is %s, and the log begins later, at %s", c->since,
+		common_note(c, "--since=%s is %s, but the log starts later, at %s", c->since,
 		            time_text(since.value).at, time_text(start.time).at);
 	else if (!in->window.is_about_state && window_precedes(&in->window, start))
-		common_note(
-			c,
-			"%s: the log begins at offset %lld: earlier records of this range are not in it",
-			in->address, (long long)start.offset);
+		common_note(c,
+		            "%s: the log starts at offset %lld; earlier records in this range are "
+		            "unavailable",
+		            in->address, (long long)start.offset);
 }
 
 void input_note_skipped(struct common *c, struct input *in, int64_t offset)
 {
 	if (in->extent.is_directory && in->window.until.kind != KMETA_POINT_START &&
 	    input_end(in) && input_start(in) && in->extent.start.offset < offset)
-		common_note(
-			c,
-			"%s: offsets %lld to %lld are not covered, because they cannot be replayed up to a snapshot; kmeta dump --salvage shows them",
-			in->name, (long long)in->extent.start.offset, (long long)offset - 1);
+		common_note(c,
+		            "%s: skipping offsets %lld to %lld: they cannot be replayed up to a "
+		            "snapshot; use kmeta dump --salvage to see them",
+		            in->name, (long long)in->extent.start.offset, (long long)offset - 1);
 }
 
 void input_note_state(struct common *c, const struct input *in, const struct kmeta_image *state)
@@ -149,7 +148,7 @@ void input_note_state(struct common *c, const struct input *in, const struct kme
 		return;
 	if (state->has_base && state->base.end_offset == end && until.kind >= KMETA_POINT_OFFSET &&
 	    until.value != end)
-		common_note(c, "%s: this is the state of the snapshot, at %s", in->until_address,
+		common_note(c, "%s: using the snapshot's state, at %s", in->until_address,
 		            local_time(c, kmeta_image_moment(state).timestamp).at);
 	else if (until.kind == KMETA_POINT_OFFSET && until.value > end)
 		common_note(c, "%s is after the end of the log, @%lld: using the end",
@@ -161,10 +160,10 @@ static void note_no_segments(struct common *c, struct input *in)
 {
 	if (in->extent.is_directory && !input_end(in) && in->extent.is_snapshot &&
 	    in->extent.end.offset > 0)
-		common_note(
-			c,
-			"%s has no segment, only snapshots: what follows is not the log, and its offsets and times are those of a snapshot",
-			in->path);
+		common_note(c,
+		            "%s has no log segments; showing snapshot records instead, with the "
+		            "snapshot's offsets and times",
+		            in->path);
 }
 
 /* ---- the range ---- */
@@ -188,7 +187,8 @@ static void refuse_reversed(const struct common *c, struct input *in)
 	const bool is_option = strcmp(in->address, in->until_address) != 0;
 
 	if (in->point && c->until && !is_option)
-		common_usage(c, "%s already has a point: remove it or --until", in->address);
+		common_usage(c, "%s already specifies @POINT, so --until cannot be used",
+		             in->address);
 	if (window_is_reversed(&in->window, &in->extent))
 		common_usage(c, "--since=%s is after %s%s", c->since, is_option ? "--until=" : "@",
 		             in->point);
@@ -310,7 +310,7 @@ static bool lacks_end_of_batch(const struct input *in, struct kmeta_finding *why
 	     (until.kind != KMETA_POINT_OFFSET || until.value <= in->text.cut_offset)))
 		return false;
 	common_fault(why, KMETA_OFFSET_GAP, NULL,
-	             "records from %lld on are missing: the text ends inside a batch",
+	             "records from offset %lld are missing: the dump ends mid-batch",
 	             (long long)in->text.cut_offset);
 	return true;
 }

@@ -15,7 +15,7 @@
 #include "hosts.h"
 #include "peek.h"
 
-#define JOIN_TEXTS "to read several texts as one log, concatenate them: cat TEXT... >all"
+#define JOIN_TEXTS "to read several dumps as one log, concatenate them: cat TEXT... >all"
 
 struct opener {
 	struct common *c;
@@ -149,8 +149,8 @@ static enum kmeta_status open_config(struct opener *o, const char *path)
 	else
 		status = common_fault(
 			&o->why, KMETA_NOT_A_LOG, NULL,
-			"its log directory %.150s is not here: pass the volume or a copy, as in: "
-			"kmeta --config=%s DIR",
+			"log directory %.150s not found: pass the volume or a copy, as in: kmeta "
+			"--config=%s DIR",
 			first ? first : "(unknown)", quote_path(path).at);
 	search_result_release(&found);
 	return status;
@@ -203,7 +203,8 @@ static enum kmeta_status open_below(struct opener *o, const char *path, bool mus
 	else if (status == KMETA_OK)
 		status = common_fault(
 			&o->why, KMETA_NOT_A_LOG, NULL,
-			"this archive has no log directory: pack the one with meta.properties and __cluster_metadata-0");
+			"no log directory in this archive: it must include the directory with "
+			"meta.properties and __cluster_metadata-0");
 	search_result_release(&found);
 	return status;
 }

@@ -9,11 +9,10 @@
 #include "diagnose/node/unpack.h"
 
 #define WITHOUT_CHECKSUMS "remove the checksums with jq 'del(.batch.crc)'"
-#define CHANGED_TEXT \
-	"line %lld: the text was changed after the dump, by an edit or a charset other than UTF-8"
+#define CHANGED_TEXT      "line %lld: the dump was edited, or converted to a charset other than UTF-8"
 #define HIDDEN_IN_TEXT                            \
 	"line %lld: a secret is \"" SECRET_HIDDEN \
-	"\", so %s can be created from this text: dump it with --show-secrets"
+	"\", so %s can be created from this dump: create it again with --show-secrets"
 
 void texts_refuse_hidden(const struct common *c, const char *what)
 {
@@ -23,7 +22,7 @@ void texts_refuse_hidden(const struct common *c, const char *what)
 			             (long long)in->text.hidden_line, what);
 		else if (in->text.changed_line || in->text.gap_line)
 			common_usage(c,
-			             "%s: the text is modified or incomplete, so %s can be "
+			             "%s: the dump is modified or incomplete, so %s can be "
 			             "created from it",
 			             in->path, what);
 }
@@ -37,7 +36,8 @@ static enum kmeta_status check_text_to_write(const struct text_facts *facts,
 	if (facts->gap_line && strstr(facts->last_file, ".checkpoint"))
 		return common_fault(
 			why, KMETA_BAD_ARGUMENT, NULL,
-			"line %lld: records of the snapshot are missing; if you have removed them on purpose, dump it with --batch, and " WITHOUT_CHECKSUMS,
+			"line %lld: snapshot records are missing; if you removed them on "
+			"purpose, dump the snapshot with --batch, and " WITHOUT_CHECKSUMS,
 			(long long)facts->gap_line);
 	if (facts->changed_line)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
@@ -46,9 +46,9 @@ static enum kmeta_status check_text_to_write(const struct text_facts *facts,
 	if (facts->bare_line || !strcmp(facts->last_file, TEXT_NAMELESS))
 		return common_fault(
 			why, KMETA_BAD_ARGUMENT, NULL,
-			"this text does not include the end offset of its snapshot: print the "
+			"the dump does not include the snapshot's end offset: print the "
 			".checkpoint file with kmeta dump --json --batch --show-secrets, and if "
-			"you edit that, " WITHOUT_CHECKSUMS);
+			"you edit the output, " WITHOUT_CHECKSUMS);
 	return KMETA_OK;
 }
 
@@ -59,13 +59,14 @@ static void say_what_text_lacks(struct common *c, const char *name, const struct
 	if (facts->gap_line)
 		common_note(
 			c,
-			"%s: line %lld: records are missing from here on, so this is only an excerpt of a log",
+			"%s: line %lld: records are missing from this point; the dump is only an "
+			"excerpt",
 			name, (long long)facts->gap_line);
 	if (facts->hidden_line && (c->flags & KMETA_SHOW_SECRETS || c->command->compares_states))
-		common_note(
-			c,
-			"%s: line %lld: the text hides its secrets, so they cannot be shown or compared",
-			name, (long long)facts->hidden_line);
+		common_note(c,
+		            "%s: line %lld: secrets are hidden in this dump and cannot be shown or "
+		            "compared",
+		            name, (long long)facts->hidden_line);
 	if (facts->bare_line && c->command->lists_records)
 		common_note(
 			c,

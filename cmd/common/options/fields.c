@@ -43,7 +43,7 @@ void absent_check_fields(const struct common *c, const char *option, const char 
 		if (is_field(name, &near))
 			continue;
 		near_put(&near, &text);
-		common_usage(c, "--%s: no record has a field '%s'%.*s", option, name,
-		             (int)text.size, text.at ? text.at : "");
+		common_usage(c, "--%s: unknown record field '%s'%.*s", option, name, (int)text.size,
+		             text.at ? text.at : "");
 	}
 }

@@ -18,7 +18,7 @@ static const struct command_option filter_options[] = {
 	{ .name = "until",
 	  .argument = "POINT",
 	  .help = "stop at this point, like INPUT@POINT",
-	  .manual = "End at this point, as `@` after an input does.",
+	  .manual = "Stop at this point; equivalent to `@` after an input.",
 	  TO_TEXT(struct common, until),
 	  .value = "point (1500, 14:05, -1h, snapshot)",
 	  .yields = true },
@@ -39,7 +39,7 @@ static const struct command_option filter_options[] = {
 	  .yields = true },
 	{ .name = "broker",
 	  .argument = "RANGE,...",
-	  .help = "only what involves these brokers (IDs or ranges)",
+	  .help = "only these brokers (IDs or ranges)",
 	  .manual = "Only these brokers, their configs and their partitions.",
 	  TO_LIST(struct common, terms),
 	  .value = "brokers (number or range)",
@@ -54,7 +54,7 @@ static const struct command_option filter_options[] = {
 	{ .name = "time",
 	  .argument = "RANGE,...",
 	  .help = "only these times: 14:00..15:00, -10m.., 2026-11-24",
-	  .manual = "Only records with these times, by the controller's clock.",
+	  .manual = "Only records in this time range, according to the controller's clock.",
 	  TO_LIST(struct common, terms),
 	  .value = "times (A..B, as in 2026-11-24T14:05Z, 14:05, -10m, now)",
 	  .yields = true },
@@ -130,7 +130,8 @@ void filters_add(struct common *c, const char *name, const char *value, bool is_
 	    KMETA_OK)
 		common_usage(c, "%s%s", why.code == KMETA_BAD_ARGUMENT ? "--" : "", why.message);
 	if (is_list && !strcmp(name, "offset") && may_have_thousands(value))
-		common_note(c, "--offset=%s is read as a list: write a number without commas",
+		common_note(c,
+		            "--offset=%s is parsed as a list; omit the commas for a single offset",
 		            value);
 }
 

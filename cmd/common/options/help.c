@@ -129,7 +129,7 @@ static void print_short_help(const struct command *command)
 static void print_inputs(const struct command *command)
 {
 	puts("\n"
-	     "INPUT is a log directory or a directory above it, __cluster_metadata-0, a\n"
+	     "INPUT is a log directory or one of its parents, __cluster_metadata-0, a\n"
 	     "segment (.log), a snapshot (.checkpoint), a tar or zip archive of these, or a\n"
 	     "text dump from kafka-dump-log or kmeta dump --json.");
 	if (command->needs)

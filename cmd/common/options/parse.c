@@ -101,7 +101,7 @@ static int option_choice(const struct common *c, const struct command_option *op
 	if (number >= 0)
 		return number;
 	join_words(option, all, sizeof(all));
-	common_usage(c, "--%s takes %s, not '%s'", option->name, all, value);
+	common_usage(c, "--%s: expected %s, got '%s'", option->name, all, value);
 }
 
 static _Noreturn void refuse_item(const struct common *c, const struct command_option *option,
@@ -153,9 +153,9 @@ int64_t option_number(const struct common *c, const struct command_option *optio
 	if (!is_list && typed_number(text, &number) && number >= option->least && number <= most)
 		return number;
 	if (option->most)
-		common_usage(c, "--%s takes a number from %lld to %lld, not '%s'", option->name,
+		common_usage(c, "--%s: expected a number from %lld to %lld, got '%s'", option->name,
 		             (long long)option->least, (long long)most, value);
-	common_usage(c, "--%s takes a %s, not '%s'", option->name, option->value, value);
+	common_usage(c, "--%s: expected a %s, got '%s'", option->name, option->value, value);
 }
 
 /* ---- targets ---- */
@@ -245,7 +245,7 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 		  ": kmeta verify DIR checks the indexes" },
 		{ " offsets-decoder transaction-log-decoder share-group-state-decoder remote-log-metadata-decoder key-decoder-class value-decoder-class ",
 		  "files",
-		  ": it is for other topics, and kmeta reads only the metadata log; use kafka-dump-log" },
+		  ": kmeta reads only the metadata log; use kafka-dump-log for other topics" },
 	};
 	char name[40];
 
@@ -282,16 +282,16 @@ static const struct {
 	{ "--exclude", "exclude-internal", "--not-topic=TOPIC excludes topics" },
 	{ "--topics", "topics-with-overrides", "--topic=TOPIC,... selects topics" },
 	{ "--leader", "leaderless",
-	  "--broker=ID selects the partitions of a broker, and --sort=leader orders them" },
+	  "--broker=ID selects a broker's partitions, and --sort=leader sorts them" },
 	{ "--time", "timeout",
-	  "for an earlier moment, use kmeta image --problems --until=TIME INPUT, or INPUT@TIME there" },
+	  "for an earlier time, use kmeta image --problems with --until=TIME or INPUT@TIME" },
 	{ "--broker", "brokers", "--broker=ID selects one broker" },
-	{ "--to", "topic", "--until=POINT ends at an offset or a time" },
-	{ "--to", "top", "--until=POINT ends at an offset or a time" },
+	{ "--to", "topic", "--until=POINT stops at an offset or a time" },
+	{ "--to", "top", "--until=POINT stops at an offset or a time" },
 	{ "--top", "topic",
 	  "kmeta dump --limit=N prints the first records, and kmeta stat --top=N the largest topics" },
 	{ "--skip", "skip-record-metadata", "--not-type=TYPE excludes records" },
-	{ "--from", "from-log", "--since=POINT of kmeta diff begins at an offset or a time" },
+	{ "--from", "from-log", "kmeta diff --since=POINT starts at an offset or a time" },
 };
 
 /* Returns an option as it was typed, without its value. */
@@ -306,7 +306,7 @@ static void note_misleading_word(struct common *c, const struct command_option *
 	for (size_t i = 0; i < sizeof(misleading_words) / sizeof(misleading_words[0]); i++)
 		if (!strcmp(option->name, misleading_words[i].option) &&
 		    bytes_are(typed_name(word), misleading_words[i].word))
-			common_note(c, "%s is read as --%s; %s", misleading_words[i].word,
+			common_note(c, "%s is interpreted as --%s; %s", misleading_words[i].word,
 			            option->name, misleading_words[i].hint);
 }
 
@@ -317,7 +317,7 @@ static _Noreturn void refuse_option(struct common *c, const struct parse *p, con
 	if (optopt >= FIRST_NUMBER)
 		note_misleading_word(c, p->options[optopt - FIRST_NUMBER], word);
 	if (optopt)
-		common_usage(c, "'%s' takes no value", word);
+		common_usage(c, "'%s' does not take a value", word);
 	refuse_name(c, p, word);
 }
 
@@ -351,7 +351,7 @@ static void check_excluded(const struct common *c, const struct parse *p,
 
 	if (second &&
 	    (option_is_given(p, first, size) || option_is_given(p, second, strlen(second))))
-		common_usage(c, "--%s: it cannot be combined with --%.*s or --%s", option->name,
+		common_usage(c, "--%s cannot be combined with --%.*s or --%s", option->name,
 		             (int)size, first, second);
 	if (option_is_given(p, first, size))
 		common_usage(c, "--%s and --%s cannot be combined", option->name, first);
@@ -365,7 +365,8 @@ static void note_replaced_lists(struct common *c, const struct parse *p)
 
 		if (p->repeated[i] && (o->target == OPTION_SET || o->target == OPTION_TEXT) &&
 		    strchr(o->argument, ','))
-			common_note(c, "only the last --%s is used: write --%s=A,B for several",
+			common_note(c,
+			            "only the last --%s is used; use --%s=A,B for multiple values",
 			            o->name, o->name);
 	}
 }
@@ -476,7 +477,7 @@ static void offer_abbreviation(struct parse *p, const struct command *command, c
 static void insert_operand(struct common *c, size_t at, char *word)
 {
 	if (!*word)
-		common_usage(c, "an argument is empty: is a variable not set?");
+		common_usage(c, "empty argument; check for an unset shell variable");
 	memmove(c->typed + at + 1, c->typed + at, (c->typed_count++ - at) * sizeof(*c->typed));
 	c->typed[at] = word;
 }
@@ -502,7 +503,7 @@ static void insert_addresses(struct common *c, char *list)
 
 	c->has_address_list = true;
 	if (!has_item)
-		common_usage(c, "a list of files is empty: is a variable not set?");
+		common_usage(c, "empty file list; check for an unset shell variable");
 	for (; has_item; item = next) {
 		char *word = list + ((const char *)item.data - list);
 

@@ -20,7 +20,9 @@ void static_voters_take(const struct common *c, const char *value, struct kmeta_
 
 		if (*digits < '0' || *digits > '9' || (end < digits + item.size && *end != '@') ||
 		    memchr(digits, ' ', item.size) || number > INT32_MAX)
-			common_usage(c, "--static-voters takes ids as 1,2,3, not '%s'", value);
+			common_usage(c,
+			             "--static-voters: expected node IDs such as 1,2,3, got '%s'",
+			             value);
 		for (size_t i = 0; i < options->static_voters_count; i++)
 			is_new &= options->static_voters[i] != id;
 		if (is_new)
@@ -31,5 +33,6 @@ void static_voters_take(const struct common *c, const char *value, struct kmeta_
 		options->static_voters_count = ids->size / sizeof(id);
 	}
 	if (!ids->size)
-		common_usage(c, "--static-voters takes ids as 1,2,3, not '%s'", value);
+		common_usage(c, "--static-voters: expected node IDs such as 1,2,3, got '%s'",
+		             value);
 }

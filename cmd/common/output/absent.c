@@ -253,13 +253,11 @@ void absent_note_lost_names(struct common *c)
 
 		c->has_noted_lost_names = lost.count > 0;
 		if (lost.count == 1)
-			common_note(c, "1 topic whose name is no longer known was deleted at %s",
-			            first.at);
+			common_note(c, "1 topic with an unknown name was deleted at %s", first.at);
 		else if (lost.count)
-			common_note(
-				c,
-				"%lld topics whose names are no longer known were deleted between %s and %s",
-				(long long)lost.count, first.at, last.at);
+			common_note(c,
+			            "%lld topics with unknown names were deleted between %s and %s",
+			            (long long)lost.count, first.at, last.at);
 	}
 	c->has_noted_lost_names = true;
 }

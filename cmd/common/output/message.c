@@ -124,8 +124,7 @@ void common_note_unknown_tags(struct common *c, const struct kmeta_image *state,
                               const char *consequence)
 {
 	if (state->has_unknown_tags)
-		common_note(c,
-		            "some records have unknown tagged fields, which kmeta dump shows: %s",
+		common_note(c, "some records have unknown tagged fields (see kmeta dump): %s",
 		            consequence);
 }
 

@@ -12,7 +12,7 @@ enum plan_format { PLAN_AS_TEXT, PLAN_AS_JSON, PLAN_AS_SCRIPT };
 #define PLAN_FORMATS(json)                                                                 \
 	{                                                                                  \
 		[PLAN_AS_TEXT] = { "text", "default" }, [PLAN_AS_JSON] = { "json", json }, \
-		[PLAN_AS_SCRIPT] = { "sh", "a script that carries out the steps" },        \
+		[PLAN_AS_SCRIPT] = { "sh", "a script that runs the steps" },               \
 		{                                                                          \
 			"", NULL                                                           \
 		}                                                                          \

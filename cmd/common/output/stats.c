@@ -148,8 +148,8 @@ static void put_checkpoints(const struct stats_text *c)
 
 	if (!s->checkpoints_count)
 		return;
-	put_title(c, "snapshots         end offset   epoch         bytes   offsets since the one "
-	             "before");
+	put_title(c, "snapshots         end offset   epoch         bytes   offsets since last "
+	             "snapshot");
 	for (size_t i = 0; i < s->checkpoints_count; i++) {
 		PUT(c, "  %26lld %7d %13lld", (long long)s->checkpoints[i].end_offset,
 		    s->checkpoints[i].epoch, (long long)s->checkpoints[i].bytes);
@@ -205,7 +205,7 @@ static void put_migration(const struct stats_text *c)
 		}
 		PUT(c, "\n");
 	} else {
-		PUT(c, ": never migrated, and no migration can begin on this log\n");
+		PUT(c, ": never migrated; this log cannot be used for a migration\n");
 	}
 }
 
@@ -216,11 +216,11 @@ static void put_releases(const struct stats_text *c)
 	const char *lowest = kmeta_release_name(s->lowest_release);
 
 	if (s->lowest_release > s->highest_release)
-		PUT(c, "no release that kmeta knows");
+		PUT(c, "no known release");
 	else if (!kmeta_release_name(s->highest_release + 1))
 		PUT(c, "release %s or later", lowest);
 	else if (s->lowest_release == s->highest_release)
-		PUT(c, "release %s alone", lowest);
+		PUT(c, "release %s only", lowest);
 	else
 		PUT(c, "releases %s to %s", lowest, kmeta_release_name(s->highest_release));
 }
@@ -265,7 +265,7 @@ void stats_print(const struct stats_text *c)
 		level_put_metadata(c->out, s->metadata_version);
 	else
 		PUT(c, "not set in this log");
-	PUT(c, "\nto read it         ");
+	PUT(c, "\nreadable by        ");
 	put_releases(c);
 	if (s->needs_unstable)
 		PUT(c, " with unstable.feature.versions.enable=true");

@@ -222,8 +222,8 @@ static bool can_be_named(const struct acl *acl)
 
 static bool is_possible(struct alter *a, const struct acl *acl)
 {
-	const char *obstacle = !has_meaning(a, acl) ? "it, and it has no effect"
-	                       : !can_be_named(acl) ? "such a name"
+	const char *obstacle = !has_meaning(a, acl) ? "this ACL, which has no effect"
+	                       : !can_be_named(acl) ? "this name"
 	                                            : NULL;
 
 	if (obstacle)

@@ -55,17 +55,17 @@ static void put_script_preface(const struct alter *a)
 		"#   BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] "
 		"[MAY_DELETE=yes] sh SCRIPT\n"
 		"#\n"
-		"# CLIENT has the login of a super user, as for --command-config. Kafka's tools "
-		"are on the PATH,\n"
-		"# or in $KAFKA_HOME/bin. The script reads the cluster, changes only what still "
-		"has its first value,\n"
-		"# and lists what still differs. It is safe to rerun. CHECK=yes only lists.\n"
-		"# A config that is not known to be harmless, or an ACL that covers a later "
-		"topic, needs consent:\n"
-		"# its path in ALLOW, or MAY_DELETE=yes for all. On a terminal the script asks "
-		"once before it adds\n"
-		"# an ALLOW, removes a DENY or adds partitions; without a terminal it does not "
-		"ask.\n");
+		"# CLIENT holds super user credentials, as for --command-config. Kafka's tools "
+		"must be on the PATH,\n"
+		"# or in $KAFKA_HOME/bin. The script changes only values that still match the "
+		"first state,\n"
+		"# and lists what still differs. It is safe to rerun. CHECK=yes is a dry run.\n"
+		"# A config that is not known to be harmless, or an ACL that covers a newer "
+		"topic, needs approval:\n"
+		"# add its path to ALLOW, or set MAY_DELETE=yes for all. The script prompts once "
+		"before it\n"
+		"# adds an ALLOW, removes a DENY or adds partitions, but only when run on a "
+		"terminal.\n");
 	if (a->summary.size)
 		buffer_text(out, "#\n# What it changes:\n");
 	buffer_add(out, a->summary.at, a->summary.size);
@@ -150,7 +150,8 @@ enum kmeta_status alter_write(struct alter_script *script, const struct kmeta_im
 
 	if (from->is_partial || to->is_partial)
 		return finding_refuse(why, KMETA_MISSING_RECORDS, NULL,
-		                      "a script needs two complete states, but a log starts late");
+		                      "a script requires two complete states, but the start of a "
+		                      "log is missing");
 	alter_find_times(&a);
 	alter_topics(&a);
 	alter_settings(&a);

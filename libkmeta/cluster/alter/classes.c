@@ -10,10 +10,10 @@
 
 /* clang-format off */
 const struct alter_class alter_classes[] = {
-	{ "retention.ms", ORDER_LARGER, "retention may get shorter", true },
-	{ "retention.bytes", ORDER_LARGER, "retention may get smaller", true },
-	{ "local.retention.ms", ORDER_LARGER, "local retention may get shorter", true },
-	{ "local.retention.bytes", ORDER_LARGER, "local retention may get smaller", true },
+	{ "retention.ms", ORDER_LARGER, "retention time may decrease", true },
+	{ "retention.bytes", ORDER_LARGER, "retention size may decrease", true },
+	{ "local.retention.ms", ORDER_LARGER, "local retention time may decrease", true },
+	{ "local.retention.bytes", ORDER_LARGER, "local retention size may decrease", true },
 	{ "delete.retention.ms", ORDER_LARGER, "tombstones may be deleted sooner", true },
 	{ "min.compaction.lag.ms", ORDER_LARGER, "compaction may begin sooner", true },
 	{ "max.compaction.lag.ms", ORDER_LARGER, "compaction may be forced sooner", true },
@@ -21,9 +21,9 @@ const struct alter_class alter_classes[] = {
 	{ "cleanup.policy", ORDER_SAME, "the cleanup policy changes", true },
 	{ "message.timestamp.type", ORDER_SAME, "retention may use different timestamps", true },
 	{ "unclean.leader.election.enable", ORDER_FALSE, "an unclean election may lose records", true },
-	{ "remote.storage.enable", ORDER_SAME, "switching tiered storage may delete remote segments", true },
+	{ "remote.storage.enable", ORDER_SAME, "toggling tiered storage may delete remote segments", true },
 	{ "remote.log.delete.on.disable", ORDER_FALSE, "remote segments may be deleted", true },
-	{ "remote.log.copy.disable", ORDER_SAME, "another retention may apply to local segments", true },
+	{ "remote.log.copy.disable", ORDER_SAME, "a different retention may apply to local segments", true },
 
 	/* Retention and the cleaner spare the newest segment. */
 	{ "segment.ms", ORDER_LARGER, ROLLS_SOONER, true },
@@ -35,8 +35,8 @@ const struct alter_class alter_classes[] = {
 
 	{ "min.insync.replicas", ORDER_LARGER, "acknowledged records may have fewer copies", false },
 	{ "file.delete.delay.ms", ORDER_LARGER, "deleted files may be removed sooner", false },
-	{ "flush.messages", ORDER_SMALLER, "records may reach the disk later", false },
-	{ "flush.ms", ORDER_SMALLER, "records may reach the disk later", false },
+	{ "flush.messages", ORDER_SMALLER, "records may be flushed later", false },
+	{ "flush.ms", ORDER_SMALLER, "records may be flushed later", false },
 	{ "remote.copy.lag.ms", ORDER_SAME, "segments may be copied later", false },
 	{ "remote.copy.lag.bytes", ORDER_SAME, "segments may be copied later", false },
 	{ "message.timestamp.before.max.ms", ORDER_SMALLER, "new records may expire immediately", false },
@@ -93,9 +93,9 @@ static const struct {
 	  " transaction.partition.verification.enable " },
 	{ { .order = ORDER_NONE, .risk = "new replicas may get different records or disks" },
 	  " cordoned.log.dirs follower.fetch.last.tiered.offset.enable " },
-	{ { .order = ORDER_NONE, .risk = "it may admit hosts or code that were blocked" },
+	{ { .order = ORDER_NONE, .risk = "it may allow previously blocked hosts or code" },
 	  " max.connections.per.ip max.connections.per.ip.overrides metric.reporters " },
-	{ { .order = ORDER_TOGETHER, .risk = "it changes who can log in" },
+	{ { .order = ORDER_TOGETHER, .risk = "it affects authentication" },
 	  " advertised.listeners config.providers listener.security.protocol.map listeners"
 	  " principal.builder.class sasl.enabled.mechanisms sasl.jaas.config sasl.kerberos.kinit.cmd"
 	  " sasl.kerberos.min.time.before.relogin sasl.kerberos.principal.to.local.rules"
@@ -132,8 +132,7 @@ const char *alter_synonym(const struct alter_class *class)
 
 const struct alter_class *alter_class_of(int64_t type, struct kmeta_bytes name)
 {
-	static const struct alter_class unknown = { .order = ORDER_NONE,
-		                                    .risk = "kmeta does not know this config" };
+	static const struct alter_class unknown = { .order = ORDER_NONE, .risk = "unknown config" };
 	static const char of_listener[] = "listener.name.";
 
 	/* The last list has the logins, and nearly all that a listener can have is one. */

@@ -160,11 +160,12 @@ static const char *setting_obstacle(struct alter *a, const struct alter_setting 
 	    (!alter_is_word(s->resource) && (s->resource.size || s->type != RESOURCE_BROKER)))
 		return "kafka-configs does not accept it";
 	if (s->type == RESOURCE_BROKER && s->resource.size && !is_running_broker(a, s->resource))
-		return "no such broker is running";
+		return "the broker is not running";
 	if (is_fixed_min_isr(a, s))
 		return "Kafka rejects this while eligible leader replicas are enabled";
 	if (ends_tiered_storage(a, s))
-		return "Kafka disables tiered storage only if it may delete the remote segments";
+		return "Kafka disables tiered storage only if allowed to delete the remote "
+		       "segments";
 	if (after && alter_is_obsolete(a, after))
 		return "Kafka 4 has no such config";
 	if (after && secret_is_config(after->fields) && !a->options->shows_secrets)
@@ -416,7 +417,7 @@ static void put_configs_call(struct alter *a, const struct edit *first, const st
 
 	for (const struct edit *e = first; e < end; e++)
 		if (e->part == PART_LOGIN && e->obstacle)
-			shared = "it works only together with a config that cannot be changed";
+			shared = "it depends on a config that cannot be changed";
 	for (const struct edit *e = first; e < end; e++) {
 		if (e->obstacle || shared) {
 			alter_limit(a, e->comment, "%s", e->obstacle ? e->obstacle : shared);

@@ -78,9 +78,9 @@ void alter_summarize(struct alter *a, struct kmeta_bytes path, struct kmeta_byte
 	struct kmeta_buffer *out = &a->summary;
 
 	if (last) {
-		buffer_text(out, "#   takes back ");
+		buffer_text(out, "#   reverts ");
 		if (last->count > 1)
-			buffer_format(out, "%lld changes, the last of ", (long long)last->count);
+			buffer_format(out, "%lld changes, the last at ", (long long)last->count);
 		kmeta_print_time(out, last->time, 0);
 		buffer_format(out, " (offset %lld)%s", (long long)last->offset,
 		              widening ? ", and " : ":\n");

@@ -124,10 +124,11 @@ static void create_topic(struct alter *a, const struct topic *topic, struct kmet
 	const size_t factor = brokers && brokers < wanted ? brokers : wanted;
 	struct kmeta_buffer call = { 0 };
 
-	alter_limit(a, path, "is created empty: its records are not restored");
+	alter_limit(a, path, "will be created empty: its records will not be restored");
 	if (factor < wanted)
-		alter_limit(a, path, "gets replication factor %zu, not %zu: not enough brokers",
-		            factor, wanted);
+		alter_limit(a, path,
+		            "will have replication factor %zu, not %zu: not enough brokers", factor,
+		            wanted);
 	buffer_format(&a->calls, "\t# + %.*s  (empty)\n", (int)path.size, (const char *)path.data);
 	put_topic_change(a, topic, 0, path);
 	alter_join(a, &call, "kafka-topics --create --topic=", topic_name(topic));
@@ -148,7 +149,8 @@ static void grow_topic(struct alter *a, const struct topic *now, const struct to
 {
 	byte_set_add(&a->touched, topic_name(now));
 	buffer_format(&a->calls,
-	              "\t# ~ %.*s  partitions %zu -> %zu  (keys then go to other partitions)\n",
+	              "\t# ~ %.*s  partitions %zu -> %zu  (keys will map to different "
+	              "partitions)\n",
 	              (int)path.size, (const char *)path.data, now->partitions, then->partitions);
 	put_topic_change(a, then, now->partitions, path);
 	alter_call(a, ALTER_TOPICS, "--alter");
@@ -180,8 +182,8 @@ static void compare_placement(struct alter *a, const struct topic *now, const st
 		            "replication factor %zu -> %zu requires kafka-reassign-partitions", has,
 		            wants);
 	else if (moved)
-		alter_limit(a, path, "the placement of %zu %s requires kafka-reassign-partitions",
-		            moved, kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)moved));
+		alter_limit(a, path, "moving %zu %s requires kafka-reassign-partitions", moved,
+		            kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)moved));
 }
 
 static void change_topic(struct alter *a, const struct topic *now, const struct topic *then,
@@ -202,13 +204,13 @@ static const char *why_topic_is_left(const struct alter *a, const struct topic *
                                      const struct topic *then)
 {
 	if (!then)
-		return "is kept with its configs, and its ACLs change only with consent: the "
+		return "is kept with its configs, and its ACLs change only with approval: the "
 		       "script never deletes topics";
 	if (now && !a->options->by_name)
-		return "is kept with its configs, and its ACLs change only with consent: it is a "
-		       "different topic with the same name";
+		return "is kept with its configs, and its ACLs change only with approval: it is "
+		       "a different topic with the same name";
 	return is_kafkas_own(topic_name(then)) ? "Kafka creates it on demand"
-	                                       : "Kafka does not accept such a topic";
+	                                       : "Kafka would reject this topic";
 }
 
 static void see_topic(struct alter *a, const struct kmeta_change *pair, void *context)

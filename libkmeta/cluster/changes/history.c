@@ -134,7 +134,7 @@ static bool report_late_begin(struct history *h, const struct kmeta_batch *batch
                               struct kmeta_finding *why)
 {
 	finding_set(why, KMETA_NO_CHECKPOINT,
-	            "the log begins at offset %lld, and no usable snapshot covers the earlier "
+	            "the log starts at offset %lld, and no usable snapshot covers the earlier "
 	            "records",
 	            (long long)batch->base_offset);
 	return history_report(h, why);

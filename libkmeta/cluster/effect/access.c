@@ -34,11 +34,13 @@ static enum kmeta_status check_authorizer_setting(const struct config *file,
 	if (entry && entry->is_template)
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, file->name,
-			"a provider or a template fills in %s: write its value into a copy of the file",
+			"%s comes from a config provider or template: set its actual value in a "
+			"copy of the file",
 			name);
 	if (kmeta_bytes_compare(config_value(&file->text, name), config_value(&first->text, name)))
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, file->name,
-		                      "%s differs from that in %.100s: pass only one of the files",
+		                      "%s differs from the value in %.100s: pass only one of the "
+		                      "files",
 		                      name, first->name);
 	return KMETA_OK;
 }
@@ -68,7 +70,8 @@ static enum kmeta_status configure_authorizer(struct authorizer *to, const struc
 	if (authorizer.size && !bytes_are(authorizer, STANDARD_AUTHORIZER))
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, first->name,
-			"the authorizer is %.100s, and kmeta knows only the rules of StandardAuthorizer; kmeta acls lists the ACLs",
+			"unsupported authorizer %.100s: only StandardAuthorizer can be "
+			"evaluated; use kmeta acls to list the ACLs",
 			(const char *)authorizer.data);
 	to->is_off = !authorizer.size;
 	to->super_users = config_value(&first->text, SUPER_USERS);
@@ -125,8 +128,9 @@ const char *access_assumption(const struct access *a)
 	if (a->of_brokers.is_off != a->of_controllers.is_off ||
 	    a->of_brokers.allows_everyone != a->of_controllers.allows_everyone ||
 	    kmeta_bytes_compare(a->of_brokers.super_users, a->of_controllers.super_users))
-		return "the files of brokers and controllers differ: the controller's decides who may create, delete and alter";
-	return a->of_brokers.is_off ? "the file sets no " AUTHORIZER
+		return "broker and controller configs differ: the controller's config governs "
+		       "create, delete and alter operations";
+	return a->of_brokers.is_off ? "the file does not set " AUTHORIZER
 	                              ", so everything is allowed, regardless of the ACLs"
 	                            : NULL;
 }
@@ -199,7 +203,8 @@ enum kmeta_status access_open(struct access *a, const struct kmeta_image *image,
 		              .operations = text_words(ACL_RECORD, "operation") };
 	if (principal && !strchr(principal, ':'))
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, NULL,
-		                      "a principal needs a type, as in User:%.100s", principal);
+		                      "a principal must include a type, as in User:%.100s",
+		                      principal);
 	if (principal)
 		a->principal = bytes_of(principal);
 	if (host && !acl_parse_address(host, &a->client))

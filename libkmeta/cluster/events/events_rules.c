@@ -426,17 +426,17 @@ static void put_clause(struct kmeta_buffer *out, const char *text)
 void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t partitions)
 {
 	if (record_loss_is_return(loss)) {
-		put_clause(out, "the last leader is back after what Kafka treats as a crash");
-	} else if (loss == RECORDS_OF_DOUBTED_LEADER) {
 		put_clause(
 			out,
-			"the last leader is back, but has lost a log directory: it may be empty, and records lost");
+			"the last leader returned after what Kafka considers an unclean shutdown");
+	} else if (loss == RECORDS_OF_DOUBTED_LEADER) {
+		put_clause(out, "the last leader returned without one of its log directories: its "
+		                "replica may be empty, and records may be lost");
 	} else if (loss == RECORDS_OF_STALE_ISR) {
-		put_clause(out,
-		           "a replica that was not in sync became the ISR: records may be lost");
+		put_clause(out, "an out-of-sync replica became the ISR: records may be lost");
 	} else if (loss == RECORDS_OF_EMPTY_BROKER) {
 		put_clause(out,
-		           "it was the last in-sync replica, and a log directory is gone: records "
+		           "it was the last in-sync replica, and lost a log directory: records "
 		           "are lost in ");
 		buffer_format(out, "%lld partition%s", (long long)partitions,
 		              partitions == 1 ? "" : "s");
@@ -461,12 +461,12 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 	case KMETA_CAUSE_BROKER_REGISTERED_AGAIN:
 		put_registration(out, r);
 		if (event_is_crash(r))
-			put_clause(out, "it had crashed, and was not fenced yet");
+			put_clause(out, "it crashed and had not been fenced yet");
 		break;
 	case KMETA_CAUSE_BROKER_FENCED:
 		if (r->led_nothing)
 			buffer_format(out, "it %s, and may have been stopped",
-			              r->has_no_replica ? "had no replica" : "led no partition");
+			              r->has_no_replica ? "had no replicas" : "led no partitions");
 		break;
 	case KMETA_CAUSE_BROKER_CHANGED:
 		if (is_fenced_at_start(r))

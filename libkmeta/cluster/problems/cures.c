@@ -80,10 +80,9 @@ static void cure_changed_role(struct problems *p, struct cause *c,
 {
 	c->shown.since_time = broker->fenced_time;
 	problem_say(p, "broker %d is down", broker->id);
-	problem_next(
-		p,
-		"if node %d runs only as a controller now, %sunregister its broker; if not, start it",
-		broker->id, broker->has_replicas ? "reassign its partitions and then " : "");
+	problem_next(p,
+	             "if node %d is now controller-only, %sunregister its broker; if not, start it",
+	             broker->id, broker->has_replicas ? "reassign its partitions and then " : "");
 	problem_put_tool(p, "kafka-cluster.sh unregister");
 	problem_command(p, " --id %d", broker->id);
 }
@@ -104,7 +103,7 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 	c->is_recent = is_down_recently(p, broker);
 	if (!broker->fenced) {
 		problem_say(p, "broker %d is shutting down", broker->id);
-		problem_next(p, "start broker %d when it has stopped", broker->id);
+		problem_next(p, "start broker %d once it has stopped", broker->id);
 		return;
 	}
 	if (has_changed_role(p, broker)) {
@@ -121,9 +120,8 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 	if (broker->next_down || broker->has_replicas || p->image->is_partial)
 		return;
 	problem_next(p, "; or unregister it, if it is %s",
-	             image_has_node(p->image, KMETA_CONTROLLER, broker->id)
-	                     ? "only a controller now"
-	                     : "permanently gone");
+	             image_has_node(p->image, KMETA_CONTROLLER, broker->id) ? "now controller-only"
+	                                                                    : "permanently gone");
 	problem_put_tool(p, "kafka-cluster.sh unregister");
 	problem_command(p, " --id %d", broker->id);
 }
@@ -134,15 +132,15 @@ static void cure_broker(struct problems *p, struct cause *c)
 
 	if (p->has_doubtful_candidate && c->blame.kind != BLAME_LAG)
 		problem_next(
-			p,
-			"an empty replica may lead, and the others then drop their records, so run kmeta on the disks of all nodes, and see " EMPTY_LEADER_HELP
-			"; if there is no risk, ");
+			p, "an empty replica may become leader and make the others truncate their "
+			   "logs; run kmeta on every node's disk, and see " EMPTY_LEADER_HELP
+			   "; if there is no risk, ");
 	if (c->blame.kind == BLAME_LAG) {
 		problem_say(p, "broker %d is behind", id);
-		problem_next(
-			p,
-			"wait until broker %d has caught up; if it does not, look at its disk, network and throttles",
-			id);
+		problem_next(p,
+		             "wait until broker %d has caught up; if it does not, check its disk, "
+		             "network and throttles",
+		             id);
 	} else if (c->blame.kind == BLAME_UNREGISTERED) {
 		problem_say(p, "broker %d is not registered", id);
 		problem_next(p, "start broker %d with its old disk, or reassign its partitions",
@@ -197,7 +195,7 @@ void problems_describe_causes(struct problems *p)
 			put_partition_effects(p, effects, c);
 			problem_keep_texts(p, c);
 		} else if (c->counts[c->first_code] > 1) {
-			buffer_format(effects, "%zu more like it", c->counts[c->first_code] - 1);
+			buffer_format(effects, "%zu more similar", c->counts[c->first_code] - 1);
 		}
 		c->shown.effects = causes_keep(p->causes, kmeta_buffer_bytes(effects));
 	}

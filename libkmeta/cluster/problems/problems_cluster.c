@@ -43,7 +43,7 @@ static bool find_broker(struct problems *p, const struct kmeta_entity *entity, v
 	entity_path(p, entity);
 	if (fenced)
 		problem_say(p,
-		            "broker %d is fenced%s: it leads no partition until it sends "
+		            "broker %d is fenced%s: it cannot lead partitions until it sends "
 		            "heartbeats and has caught up",
 		            id, broker->shutting_down ? " after its shutdown" : "");
 	else if (zookeeper)
@@ -178,7 +178,7 @@ static bool find_controller(struct problems *p, const struct kmeta_entity *entit
 	if (ready) {
 		problem_say(p,
 		            "controller %d is not ready for the migration from ZooKeeper: set "
-		            "zookeeper.metadata.migration.enable and zookeeper.connect there",
+		            "zookeeper.metadata.migration.enable and zookeeper.connect on it",
 		            id);
 		problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 	} else {
@@ -225,7 +225,7 @@ static bool put_unready(struct problems *p, const struct kmeta_entity *entity, v
 	if (broker ? !fields_integer(entity->fields, "isMigratingZkBroker", 0)
 	           : fields_integer(entity->fields, "zkMigrationReady", 1) != 0)
 		return true;
-	problem_say(p, "%s%s %lld", (*count)++ ? ", " : "; waits for ",
+	problem_say(p, "%s%s %lld", (*count)++ ? ", " : "; waiting for ",
 	            broker ? "broker" : "controller",
 	            (long long)fields_integer(entity->fields, broker ? "brokerId" : "controllerId",
 	                                      -1));
@@ -241,21 +241,22 @@ static bool find_migration(struct problems *p, const struct kmeta_entity *entity
 	if ((state != MIGRATION && state != PRE_MIGRATION) || !problem_begin(p))
 		return true;
 	entity_path(p, entity);
-	problem_say(p, "the migration from ZooKeeper is in state %s",
+	problem_say(p, "the ZooKeeper migration is in state %s",
 	            state == MIGRATION ? "migration" : "pre-migration");
 	*status = problem_each(p, KMETA_BROKER, put_unready, &waits);
 	if (*status == KMETA_OK)
 		*status = problem_each(p, KMETA_CONTROLLER, put_unready, &waits);
 	if (!waits)
 		problem_say(
-			p, "; no node blocks it: %s",
+			p, "; no node is blocking it: %s",
 			state == MIGRATION
-				? "it can be finished by restarting the controllers "
-				  "without zookeeper.metadata.migration.enable; that is final, with no way back to ZooKeeper"
+				? "to finalize it, restart the controllers without "
+				  "zookeeper.metadata.migration.enable; you cannot roll back to "
+				  "ZooKeeper afterwards"
 				: "the controller is still copying from ZooKeeper");
 	if (state == MIGRATION && !p->image->counts[KMETA_TOPIC] && !p->image->is_partial)
-		problem_say(p, "; no topic was copied: if ZooKeeper has topics, do not finish, and "
-		               "check for a /migration znode left by a rollback");
+		problem_say(p, "; no topics were copied: if ZooKeeper has topics, do not "
+		               "finalize, and check for a /migration znode left by a rollback");
 	problem_put_own(p, "kmeta stat", bytes_of("--utc"));
 	problem_end(p, problem_since_item(p, KMETA_ZK_MIGRATION, entity->key));
 	return true;
@@ -361,7 +362,7 @@ static bool put_node(struct problems *p, const struct kmeta_entity *node, void *
 		problem_say(p, "%s%s %d (%lld to %lld%s)", feature->listed > 1 ? ", " : "",
 		            broker ? "broker" : "controller", id, (long long)support.lowest,
 		            (long long)support.highest,
-		            !broker && voters(p).size && !is_voter(p, id) ? ", no voter" : "");
+		            !broker && voters(p).size && !is_voter(p, id) ? ", not a voter" : "");
 	return true;
 }
 
@@ -438,7 +439,7 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 		level_put(&p->message, feature->name, feature->all);
 		problem_say(p, " at most, though others support ");
 		level_put(&p->message, feature->name, feature->some);
-		problem_say(p, "; held back by ");
+		problem_say(p, "; blocked by ");
 		status = each_node(p, put_node, feature);
 		cure_held_back(p, feature);
 		break;
@@ -525,7 +526,8 @@ static enum kmeta_status problems_old_level(struct problems *p)
 	problem_say(p, " or later");
 	problem_put_tool(p, "kafka-features.sh");
 	problem_command(p, " upgrade --metadata 3.9");
-	problem_next(p, "run Kafka 3.9 on all nodes, and raise it with the tools of 3.9");
+	problem_next(p,
+	             "run Kafka 3.9 on all nodes, and upgrade metadata.version with the 3.9 tools");
 	problem_end(p, problem_always());
 	return KMETA_OK;
 }
@@ -543,23 +545,23 @@ const struct problem_rule problem_BROKER_FENCED = {
 
 const struct problem_rule problem_BROKER_OF_ZOOKEEPER = {
 	.find = problems_brokers,
-	.cause = "The broker is part of a migration, and still runs in ZooKeeper mode. The "
-		 "migration cannot be finished until it has left that mode.",
+	.cause = "The broker is being migrated and still runs in ZooKeeper mode. The migration "
+		 "cannot be finalized until it runs in KRaft mode.",
 	.advice = "Restart it in KRaft mode, with process.roles=broker and without the ZooKeeper "
 		  "configs.",
 };
 
 const struct problem_rule problem_BROKER_SHUTTING_DOWN = {
 	.find = problems_brokers,
-	.cause = "The broker has requested a controlled shutdown. The controller moves its "
-		 "leaders away, and then fences it.",
+	.cause = "The broker has requested a controlled shutdown. The controller will move "
+		 "leadership to other brokers and then fence it.",
 	.advice = "Wait until it has stopped, and start it again.",
 };
 
 const struct problem_rule problem_VOTER_NOT_REGISTERED = {
 	.find = problems_voters,
-	.cause = "Controllers register from metadata.version 3.7-IV0 on. This voter has not "
-		 "run since then, or has an older release.",
+	.cause = "Controllers register with metadata.version 3.7-IV0 or later. This voter has "
+		 "not run since that upgrade, or runs an older release.",
 	.advice = "Start the controller, and check that it is fetching with "
 		  "kafka-metadata-quorum.sh describe --replication.",
 };
@@ -567,22 +569,23 @@ const struct problem_rule problem_VOTER_NOT_REGISTERED = {
 const struct problem_rule problem_VOTER_UNREACHABLE = {
 	.find = problems_local_voters,
 	.cause = "The voter has advertised localhost, and the quorum has stored that address. "
-		 "Voters on other hosts reach themselves there, so the next election may fail.",
+		 "Voters on other hosts will connect to themselves instead, so the next election "
+		 "may fail.",
 	.advice = "Correct its advertised.listeners, and restart it while there is a leader.",
 };
 
 const struct problem_rule problem_CONTROLLER_NOT_READY = {
 	.find = problems_controllers,
 	.cause = "The controller is running without the migration configs, and the migration "
-		 "waits for all controllers.",
-	.advice = "Set zookeeper.metadata.migration.enable and zookeeper.connect there, and "
-		  "restart it.",
+		 "cannot start until all controllers have them.",
+	.advice = "Set zookeeper.metadata.migration.enable and zookeeper.connect on that "
+		  "controller, and restart it.",
 };
 
 const struct problem_rule problem_CONTROLLER_NO_VOTER = {
 	.find = problems_controllers,
 	.cause = "The controller has not been added to the quorum yet, or was removed from it. "
-		 "Its registration stays, and may block a feature upgrade.",
+		 "Its registration remains, and may block a feature upgrade.",
 	.advice = "If it is new, add it with kafka-metadata-quorum.sh add-controller. If it is "
 		  "permanently gone, run kafka-cluster.sh unregister-controller, which needs "
 		  "metadata.version 4.4-IV2.",
@@ -590,25 +593,25 @@ const struct problem_rule problem_CONTROLLER_NO_VOTER = {
 
 const struct problem_rule problem_NO_MIGRATION = {
 	.find = problems_no_migration,
-	.cause =
-		"The first active controller decides whether the cluster is new or comes from ZooKeeper, and writes that into the log.",
-	.advice =
-		"Nothing, if the cluster is new. To migrate, empty all controllers, format them again, and start them with zookeeper.metadata.migration.enable=true.",
+	.cause = "The first active controller decides whether the cluster is new or migrating "
+		 "from ZooKeeper, and records this in the log.",
+	.advice = "No action is needed if the cluster is new. To migrate, wipe and reformat all "
+		  "controllers, and start them with zookeeper.metadata.migration.enable=true.",
 };
 
 const struct problem_rule problem_MIGRATION_UNFINISHED = {
 	.find = problems_migration,
-	.cause = "The controller is still copying from ZooKeeper, or writes every change there "
-		 "too. Kafka 4.0 and later cannot do that.",
+	.cause = "The controller is still copying from ZooKeeper, or is in dual-write mode. "
+		 "Kafka 4.0 and later support neither.",
 	.advice = "Restart all brokers in KRaft mode, and check that all topics were copied. "
 		  "Then restart the controllers without zookeeper.metadata.migration.enable; "
-		  "that is final.",
+		  "this cannot be undone.",
 };
 
 const struct problem_rule problem_LEVEL_UNSUPPORTED = {
 	.find = problems_levels,
 	.cause = "The node has registered with a release that is too old or too new for the "
-		 "cluster's level. It cannot run with this log.",
+		 "cluster's feature level. It cannot run with this log.",
 	.advice = "Start the node with a release that supports the level, or unregister it if it "
 		  "is permanently gone.",
 };
@@ -622,7 +625,7 @@ const struct problem_rule problem_LEVEL_HELD_BACK = {
 
 const struct problem_rule problem_LEVEL_CAN_RISE = {
 	.find = problems_levels,
-	.cause = "The nodes were upgraded. Kafka does not raise metadata.version by itself.",
+	.cause = "The nodes were upgraded. Kafka does not raise metadata.version automatically.",
 	.advice = "Raise it with kafka-features.sh upgrade once you no longer need to downgrade.",
 };
 

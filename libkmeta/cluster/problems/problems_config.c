@@ -44,9 +44,9 @@ static bool find_config(struct problems *p, const struct kmeta_entity *entity, v
 	    !problem_begin(p))
 		return true;
 	kmeta_entity_path(&p->path, entity, 0);
-	problem_say(p, topic ? "there is no such topic; Kafka itself keeps such configs if a "
-	                       "topic was deleted right after it was created"
-	                     : "no such broker is registered");
+	problem_say(p, topic ? "the topic does not exist; Kafka can leave configs behind if a "
+	                       "topic is deleted right after creation"
+	                     : "the broker is not registered");
 	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
 	return true;
@@ -100,8 +100,9 @@ static bool find_setting(struct problems *p, const struct kmeta_entity *entity, 
 	else
 		say_unknown(p, name);
 	if (last >= 0 && resource == RESOURCE_TOPIC && wants_unknown) {
-		problem_next(p, "nothing from Kafka 4.2.1 on, which drops the config%s",
-		             *oldest > release_find("4.2") ? "" : "; before that, delete it");
+		problem_next(
+			p, "no action is needed on Kafka 4.2.1 or later, which drops the config%s",
+			*oldest > release_find("4.2") ? "" : "; on earlier releases, delete it");
 	}
 	if (!p->next.size || *oldest <= release_find("4.2"))
 		problem_put_alter(p,
@@ -152,8 +153,8 @@ static enum kmeta_status problems_held(struct problems *p)
 	if (status == KMETA_OK && held.count && problem_begin(p)) {
 		problem_say(p, "a recovery has suspended retention for ");
 		names_put_count(&p->message, held.count, "topic", "topics");
-		problem_say(p, ", so disk usage grows: " RELEASE_FILE
-		               ", which kmeta recover wrote, releases the hold");
+		problem_say(p, ", so disk usage will grow: " RELEASE_FILE
+		               ", written by kmeta recover, releases the hold");
 		problem_put_own(p, "kmeta image", bytes_of("configs/topic/*/" MOST_LAG_SETTING));
 		problem_end(p, problem_since_item(p, KMETA_CONFIG, kmeta_buffer_bytes(&held.key)));
 	}
@@ -165,38 +166,38 @@ static enum kmeta_status problems_held(struct problems *p)
 
 const struct problem_rule problem_TOPICS_HELD = {
 	.find = problems_held,
-	.cause = "kmeta recover did not know the configs of these topics, and set values that "
-		 "keep all records.",
-	.advice =
-		"Read " RELEASE_FILE
-		" in the directory that it wrote, and run it. Without that file, set retention.ms, retention.bytes and " UNCLEAN_SETTING
-		" of each topic, and delete " LEAST_LAG_SETTING " and " MOST_LAG_SETTING ".",
+	.cause = "kmeta recover could not determine these topics' configs, so it set values that "
+		 "retain all records.",
+	.advice = "Read " RELEASE_FILE
+		  " in the recovery output directory, and run it. Without that file, set "
+		  "retention.ms, retention.bytes and " UNCLEAN_SETTING
+		  " on each topic, and delete " LEAST_LAG_SETTING " and " MOST_LAG_SETTING ".",
 };
 
 const struct problem_rule problem_CONFIG_WITHOUT_TOPIC = {
 	.find = problems_configs,
 	.cause = "Kafka keeps such configs if a topic is created, configured and deleted while a "
 		 "node catches up.",
-	.advice = "Nothing, unless a topic of that name is created again: then check its configs.",
+	.advice = "No action is needed. If you recreate the topic, check its configs.",
 };
 
 const struct problem_rule problem_CONFIG_WITHOUT_BROKER = {
 	.find = problems_configs,
 	.cause = "The broker was unregistered, or has not registered yet. Kafka keeps its "
-		 "configs, and a new broker with that id gets them.",
-	.advice = "Check them before you use the id again.",
+		 "configs, and a new broker with that ID will inherit them.",
+	.advice = "Check these configs before reusing the broker ID.",
 };
 
 const struct problem_rule problem_SETTING_UNKNOWN = {
 	.find = problems_settings,
-	.cause = "The name is misspelled, or an earlier release has stored the config. It has no "
-		 "effect.",
+	.cause = "The name is misspelled, or the config is left over from an earlier release. It "
+		 "has no effect.",
 	.advice = "Delete it with kafka-configs.sh --alter --delete-config.",
 };
 
 const struct problem_rule problem_SETTING_REMOVED = {
 	.find = problems_settings,
-	.cause = "A later release has removed the config, and ignores it.",
+	.cause = "The config was removed in a later release, which ignores it.",
 	.advice = "Check that nothing relies on it, and delete it with kafka-configs.sh --alter "
 		  "--delete-config before the upgrade.",
 };

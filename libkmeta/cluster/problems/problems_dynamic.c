@@ -235,9 +235,9 @@ static void judge_count_with(struct problems *p, const struct dynamic *d, int64_
 	if (is_known)
 		text_string(&p->message, bytes_of(file->name));
 	problem_say(p,
-	            " rejects %lld, which is %s that. It %s no cluster default, so retention can "
-	            "delete records",
-	            (long long)count, count > first ? "above twice" : "less than half of",
+	            " rejects %lld, which is %s that. It %s none of the cluster defaults, so "
+	            "retention can delete records",
+	            (long long)count, count > first ? "more than twice" : "less than half of",
 	            d->broker < 0 ? "then applies" : "may then apply");
 	problem_next(p, "before startup, put ");
 	text_string(&p->next, d->stored.name);
@@ -248,7 +248,8 @@ static void judge_count_with(struct problems *p, const struct dynamic *d, int64_
 		problem_next(p, "broker %d", d->broker);
 	problem_next(p, "%s",
 	             file ? ""
-	                  : "; with --config=FILE, kmeta checks whether it has a similar value");
+	                  : "; pass --config=FILE to check whether the static value is close "
+	                    "enough");
 	end_dynamic_problem(p, d);
 }
 
@@ -278,8 +279,8 @@ static enum kmeta_status problems_counts(struct problems *p)
 
 #define COUNT_CAUSE                                                                              \
 	"A broker rejects a thread count that is more than twice or less than half its current " \
-	"one. On startup, the current one comes from server.properties."
-#define COUNT_ADVICE "Put the dynamic value into server.properties before the broker starts."
+	"value. On startup, the current value comes from server.properties."
+#define COUNT_ADVICE "Set the same value in server.properties before the broker starts."
 
 const struct problem_rule problem_START_DROPS_DEFAULTS = {
 	.find = problems_counts,
@@ -302,7 +303,7 @@ const struct problem_rule problem_KEPT_ONLY_BY_LOG = {
 	.is_prominent = true,
 	.cause = "A broker that rejects one dynamic config on startup, such as a missing "
 		 "keystore, applies none of the others.",
-	.advice = "Put the value into server.properties too.",
+	.advice = "Also set the value in server.properties.",
 };
 
 const struct problem_rule problem_SETTING_IGNORED = {
@@ -311,6 +312,6 @@ const struct problem_rule problem_SETTING_IGNORED = {
 	.is_prominent = true,
 	.cause = "A controller stores broker configs without validation, for example after "
 		 "kafka-configs.sh --bootstrap-controller.",
-	.advice =
-		"Delete it, and set a valid value, or put a read-only one into server.properties.",
+	.advice = "Delete the config and set a valid value. Set read-only configs in "
+		  "server.properties.",
 };

@@ -93,7 +93,7 @@ static enum kmeta_status problems_lacking_brokers(struct problems *p)
 	} while (++s < p->scopes.at + p->scopes.count);
 	if (!problem_begin(p))
 		return KMETA_OK;
-	problem_say(p, "%s cannot be created, so no %s works: %s is %d, and the cluster has ",
+	problem_say(p, "%s cannot be created, so no %s can work: %s is %d, and the cluster has ",
 	            topic, of_groups ? "consumer group" : "transaction", name,
 	            setting_replicas(factor.text));
 	names_put_count(&p->message, (int64_t)p->brokers.count, "broker", "brokers");
@@ -112,11 +112,11 @@ static enum kmeta_status problems_one_replica(struct problems *p)
 		    !problem_begin_topic(p, topic))
 			continue;
 		problem_say(
-			p,
-			"it has one replica, so clients fail when their coordinator broker stops");
-		problem_next(
-			p, "add replicas with kafka-reassign-partitions.sh; this lists the current "
-			   "ones");
+			p, "it has one replica, so clients will fail when their coordinator broker "
+			   "stops");
+		problem_next(p,
+		             "add replicas with kafka-reassign-partitions.sh; to list the current "
+		             "replicas");
 		problem_put_own(p, "kmeta partitions", topic_name(topic));
 		problem_end(p, problem_always());
 	}
@@ -142,7 +142,7 @@ static bool judge_throttle(struct problems *p, const struct kmeta_entity *entity
 	kmeta_entity_path(&p->path, entity, 0);
 	problem_say(
 		p,
-		"nothing is being reassigned, and the throttle may slow a replica that falls behind");
+		"no reassignment is in progress, and the throttle may slow down lagging replicas");
 	problem_next(
 		p,
 		"run kafka-reassign-partitions.sh --verify with the reassignment file, or delete "
@@ -213,21 +213,21 @@ static enum kmeta_status problems_overridden(struct problems *p)
 
 const struct problem_rule problem_MIN_ISR_ABOVE_REPLICAS = {
 	.find = problems_high_minimum,
-	.cause =
-		"The topic was created with fewer replicas than its minimum. Later releases lower the minimum to the number of replicas.",
+	.cause = "The topic was created with fewer replicas than min.insync.replicas. Later "
+		 "releases cap the minimum at the replication factor.",
 	.advice = "Add replicas with kafka-reassign-partitions.sh, or lower " MIN_ISR_SETTING ".",
 };
 
 const struct problem_rule problem_GROUPS_LACK_BROKERS = {
 	.find = problems_lacking_brokers,
-	.cause = "offsets.topic.replication.factor is 3 unless server.properties sets it.",
+	.cause = "offsets.topic.replication.factor defaults to 3.",
 	.advice = "Add brokers, or lower that config and restart.",
 };
 
 const struct problem_rule problem_TRANSACTIONS_LACK_BROKERS = {
 	.find = problems_lacking_brokers,
 	.is_prominent = true,
-	.cause = "transaction.state.log.replication.factor is 3 unless server.properties sets it.",
+	.cause = "transaction.state.log.replication.factor defaults to 3.",
 	.advice = "If clients use transactions, add brokers, or lower that config and "
 		  "transaction.state.log.min.isr, and restart.",
 };
@@ -243,7 +243,7 @@ const struct problem_rule problem_THROTTLE_LEFT = {
 	.find = problems_throttles,
 	.cause =
 		"kafka-reassign-partitions.sh sets throttles with --throttle, and removes them only with --verify.",
-	.advice = "Unless the throttle is meant to stay, run --verify, or delete the configs.",
+	.advice = "Unless the throttle is intentional, run --verify, or delete the configs.",
 };
 
 const struct problem_rule problem_SETTING_OVERRIDDEN = {

@@ -31,7 +31,7 @@ static bool find_producer_ids(struct problems *p, const struct kmeta_entity *ent
 	if (next <= INT64_MAX - (int64_t)BLOCK * BLOCKS || !problem_begin(p))
 		return true;
 	kmeta_entity_path(&p->path, entity, 0);
-	problem_say(p, "the next producer id is %lld: %lld are left", (long long)next,
+	problem_say(p, "the next producer ID is %lld: only %lld remain", (long long)next,
 	            (long long)(INT64_MAX - next));
 	problem_put_own(p, "kmeta history", bytes_of("producer-ids"));
 	problem_end(p, problem_always());
@@ -77,7 +77,7 @@ static enum kmeta_status problems_checkpoints(struct problems *p)
 	if (base->timestamp >= 0)
 		problem_say(p, ", %lld hours",
 		            (long long)((now->timestamp - base->timestamp) / HOUR_MILLISECONDS));
-	problem_say(p, "; by default, Kafka writes one after 20 MiB, and each hour from 3.5 on");
+	problem_say(p, "; by default, Kafka writes one every 20 MiB and, since 3.5, every hour");
 	problem_put_own(p, "kmeta verify", bytes_of("--utc"));
 	problem_end(p, (struct since_mark){ .offset = base->end_offset, .time = base->timestamp });
 	return KMETA_OK;
@@ -99,17 +99,16 @@ static enum kmeta_status problems_no_ops(struct problems *p)
 		return KMETA_OK;
 	if (often)
 		problem_say(p,
-		            "%lld NO_OP records per second, where %d are usual: "
+		            "%lld NO_OP records per second (normally %d): "
 		            "metadata.max.idle.interval.ms is far below 500",
 		            (long long)(seen->count / (span / SECOND)), USUAL_NO_OPS);
 	else
-		problem_say(
-			p,
-			"there was no record for %lld s after offset %lld, instead of a NO_OP "
-			"every half second: metadata.max.idle.interval.ms is 0 or large, or the "
-			"active controller was blocked",
-			(long long)(seen->silence / SECOND),
-			(long long)seen->before_silence.offset);
+		problem_say(p,
+		            "no records for %lld s after offset %lld (expected a NO_OP every 500 "
+		            "ms): metadata.max.idle.interval.ms is 0 or large, or the active "
+		            "controller was blocked",
+		            (long long)(seen->silence / SECOND),
+		            (long long)seen->before_silence.offset);
 	problem_put_own(p, "kmeta stat", (struct kmeta_bytes){ 0 });
 	problem_end(p, often ? seen->first : seen->before_silence);
 	return KMETA_OK;
@@ -135,14 +134,14 @@ const struct problem_rule problem_OPEN_TRANSACTION = {
 	.find = problems_transaction,
 	.cause = "The state ends inside a transaction that spans several batches. The controller "
 		 "was still writing it, or has lost its leadership; the next active controller "
-		 "aborts it.",
+		 "will abort it.",
 	.advice = "Look at a later state. If the quorum has no leader, start its voters.",
 };
 
 const struct problem_rule problem_PRODUCER_IDS_END = {
 	.find = problems_producer_ids,
-	.cause = "Brokers allocate producer ids in blocks of 1000, which cannot exhaust them. A "
-		 "record has set the next id far too high.",
+	.cause = "Brokers allocate producer ids in blocks of 1000, so normal use cannot exhaust "
+		 "them. A record set the next ID far too high.",
 	.advice = "Find that record with kmeta history INPUT producer-ids.",
 };
 
@@ -153,7 +152,7 @@ const struct problem_rule problem_CHECKPOINTS_STOPPED = {
 		 "metadata.log.max.snapshot.interval.ms are far above their defaults. The log "
 		 "grows, and startup takes longer.",
 	.advice = "Check these configs, the free disk space, and the server log. kmeta verify "
-		  "shows whether a record stops the node's loader.",
+		  "shows whether a record is blocking the metadata loader.",
 };
 
 const struct problem_rule problem_NO_OP_RATE = {
@@ -165,8 +164,8 @@ const struct problem_rule problem_NO_OP_RATE = {
 
 const struct problem_rule problem_ELECTION_STORM = {
 	.find = problems_storm,
-	.cause = "The voters do not reach each other in time, or the active controller fails on "
-		 "a request, such as the registration of a broker, and resigns each time.",
+	.cause = "The voters cannot reach each other in time, or the active controller fails on "
+		 "a request, such as a broker registration, and resigns each time.",
 	.advice = "Look for \"Renouncing leadership\" and the exception before it in the "
 		  "controllers' output. If starting a broker triggers it, keep that broker down.",
 };

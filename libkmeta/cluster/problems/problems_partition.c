@@ -410,7 +410,7 @@ static void say_replica_without_directory(struct problems *p, const struct suspe
 		directory = s->state.arrays[PARTITION_DIRECTORIES].data + i * IMAGE_ID;
 		*uuid_print(uuid, directory) = '\0';
 		if (!wire_get64(directory) && wire_get64(directory + 8) == DIRECTORY_LOST)
-			problem_say(p, "%sthe directory of the replica on broker %d is lost",
+			problem_say(p, "%sbroker %d has lost the replica's log directory",
 			            count++ ? "; " : "", id);
 		else
 			problem_say(p, "%sbroker %d has no directory %s", count++ ? "; " : "", id,
@@ -445,21 +445,19 @@ static void put_lost_records(struct problems *p, const struct since_loss *loss,
 {
 	problem_say(p, "broker %d ", loss->broker);
 	if (kind == RECORDS_OF_EMPTY_BROKER) {
-		problem_say(p,
-		            "was the last in-sync replica, and came back without the log directory "
-		            "of this replica: its records are lost");
+		problem_say(p, "was the last in-sync replica, and came back without this replica's "
+		               "log directory: its records are lost");
 	} else if (record_loss_is_return(kind)) {
-		problem_say(
-			p,
-			"was the %s, and is back after what Kafka considers an unclean shutdown: "
-			"it may lack records that it had not flushed",
-			kind == RECORDS_OF_ONLY_REPLICA ? "only replica" : "last leader");
+		problem_say(p,
+		            "was the %s, and returned after what Kafka considers an unclean "
+		            "shutdown: unflushed records may be lost",
+		            kind == RECORDS_OF_ONLY_REPLICA ? "only replica" : "last leader");
 	} else {
 		problem_say(p, "%s although it was not in sync; the ISR was [",
 		            kind == RECORDS_OF_STALE_ISR ? "became the ISR" : "was elected");
 		for (size_t i = 0; i < loss->isr_count; i++)
 			problem_say(p, "%s%d", i ? "," : "", loss->isr[i]);
-		problem_say(p, "]: records of other replicas may be lost");
+		problem_say(p, "]: records on other replicas may be lost");
 	}
 }
 
@@ -474,8 +472,8 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 		if (s->state.recovery_state == RECOVERING)
 			problem_say(p, "; it is still recovering");
 	} else {
-		problem_say(p, "it is still recovering from the election of a leader that was not "
-		               "in sync: records may be lost");
+		problem_say(p, "it is still recovering from an unclean leader election: records "
+		               "may be lost");
 	}
 	problem_next(p, "find out when it happened, and check the topic for lost records");
 	problem_put_own(p, "kmeta history --unclean", problem_path(p));
@@ -486,10 +484,10 @@ static void say_records_lost(struct problems *p, const struct suspect *s)
 	const struct since_loss *loss = loss_of_suspect(p, s);
 
 	if (loss == s->known->candidate) {
-		problem_say(
-			p,
-			"broker %d came back without the log directory of this replica, so it is empty: if Kafka elects it, the records are lost",
-			loss->broker);
+		problem_say(p,
+		            "broker %d came back without this replica's log directory: if Kafka "
+		            "elects the empty replica, the records will be lost",
+		            loss->broker);
 		problem_next(
 			p,
 			"stop broker %d before another replica starts, and follow " EMPTY_LEADER_HELP,
@@ -497,9 +495,8 @@ static void say_records_lost(struct problems *p, const struct suspect *s)
 		return;
 	}
 	put_lost_records(p, loss, loss->kind);
-	problem_next(
-		p, "keep the partition's directories of all replicas, and check the topic for lost "
-		   "records");
+	problem_next(p, "keep every replica's partition directory, and check the topic for lost "
+	                "records");
 	problem_put_own(p, "kmeta history", problem_path(p));
 }
 
@@ -662,10 +659,10 @@ const struct problem_rule problem_NO_LEADER = {
 	.is_of_only_replica = has_one_replica,
 	.cause = "All replicas that are guaranteed to have every record are on brokers that are "
 		 "down, or in log directories that are lost. Kafka waits for one of them.",
-	.advice =
-		"Start one of the brokers that may lead, with its old disk; if one has a new disk, first read kmeta help recovery. Only if none "
-		"comes back, elect another replica with kafka-leader-election.sh "
-		"--election-type unclean: that loses the records it lacks.",
+	.advice = "Start a broker that is eligible to lead, with its original disk; if any has a "
+		  "new disk, read kmeta help recovery first. Only if none can be brought back, "
+		  "elect another replica with kafka-leader-election.sh --election-type unclean. "
+		  "Any records missing from that replica will be lost.",
 };
 
 const struct problem_rule problem_LEADER_OFFLINE = {
@@ -676,10 +673,10 @@ const struct problem_rule problem_LEADER_OFFLINE = {
 	.one = "has an offline leader",
 	.many = "have an offline leader",
 	.is_of_isr = true,
-	.cause = "The controller moves leaders away when it fences or unregisters a broker. "
-		 "The state is from the middle of that change, or the change did not reach "
-		 "this partition.",
-	.advice = "Look at a later state. If the leader stays, start its broker.",
+	.cause = "The controller moves leadership away when it fences or unregisters a broker. "
+		 "The state was captured in the middle of that change, or the change did not "
+		 "reach this partition.",
+	.advice = "Look at a later state. If the leader is unchanged, start its broker.",
 };
 
 const struct problem_rule problem_UNDER_MIN_ISR = {
@@ -691,11 +688,10 @@ const struct problem_rule problem_UNDER_MIN_ISR = {
 	.many = "are below min.insync.replicas",
 	.is_of_isr = true,
 	.cause = "Replicas have left the ISR because their brokers are down or behind, or the "
-		 "minimum was raised. The leader rejects writes with acks=all until enough are "
-		 "back.",
+		 "minimum was raised. The leader rejects writes with acks=all until enough "
+		 "replicas rejoin.",
 	.advice = "Start the brokers that are out of sync, and wait until they have caught up. A "
-		  "lower min.insync.replicas lets producers continue, with fewer copies of what "
-		  "they write.",
+		  "lower min.insync.replicas lets producers continue, at reduced durability.",
 };
 
 const struct problem_rule problem_UNDER_REPLICATED = {
@@ -707,7 +703,7 @@ const struct problem_rule problem_UNDER_REPLICATED = {
 	.many = "are under-replicated",
 	.is_of_isr = true,
 	.cause = "A replica has left the ISR because its broker is down, or has not fetched in "
-		 "time. The partition works, with fewer copies.",
+		 "time. The partition is available, with reduced redundancy.",
 	.advice = "Start the broker. If it is running but does not catch up, check its disk, "
 		  "network and throttles. Do not restart any other broker until then.",
 };
@@ -718,8 +714,8 @@ const struct problem_rule problem_REPLICA_WITHOUT_BROKER = {
 	.awaits = awaits_broker,
 	.one = "has a replica on an unregistered broker",
 	.many = "have a replica on an unregistered broker",
-	.cause = "The broker was unregistered before its partitions were moved, or it has "
-		 "never registered. Kafka does not replace the replica by itself.",
+	.cause = "The broker was unregistered before its partitions were moved, or it has never "
+		 "registered. Kafka does not replace the replica automatically.",
 	.advice = "Start the broker with its old disk, or move the replica with "
 		  "kafka-reassign-partitions.sh.",
 };
@@ -745,18 +741,18 @@ const struct problem_rule problem_REASSIGNMENT_STUCK = {
 	.many = "cannot finish their reassignment",
 	.cause = "A target broker is offline, or the partition has not changed for ten minutes. "
 		 "A large partition may simply take that long.",
-	.advice = "Start the broker, or raise the throttle. kafka-reassign-partitions.sh "
-		  "--cancel cancels the reassignment.",
+	.advice = "Start the broker, or raise the throttle. To cancel the reassignment, run "
+		  "kafka-reassign-partitions.sh --cancel.",
 };
 
 const struct problem_rule problem_REASSIGNING = {
 	.has = has_moving_reassignment,
 	.say = say_reassignment,
 	.since = since_reassigning,
-	.cause = "New replicas are copying the partition. Kafka removes the old ones when the "
-		 "new ones are in sync.",
-	.advice = "Wait. Afterwards, kafka-reassign-partitions.sh --verify removes the "
-		  "throttles.",
+	.cause = "New replicas are copying the partition. Kafka will remove the old ones when "
+		 "the new ones are in sync.",
+	.advice = "Wait for it to finish, then run kafka-reassign-partitions.sh --verify to "
+		  "remove the throttles.",
 };
 
 const struct problem_rule problem_UNCLEAN_ELECTION = {
@@ -765,8 +761,8 @@ const struct problem_rule problem_UNCLEAN_ELECTION = {
 	.since = since_unclean,
 	.is_of_only_replica = is_only_replica_back,
 	.cause = "No in-sync replica was available, and unclean.leader.election.enable or an "
-		 "operator let another one lead, or Kafka elected the last leader after its "
-		 "crash. The other replicas truncate their logs to match it.",
+		 "operator allowed an out-of-sync replica to lead, or Kafka elected the last "
+		 "leader after its crash. The other replicas truncate their logs to match it.",
 	.advice = "Run kmeta history --unclean to see when it happened, and check the topic for "
 		  "lost records. Copy the partition's directory from the former leader before "
 		  "its broker starts again.",
@@ -776,9 +772,9 @@ const struct problem_rule problem_RECORDS_LOST = {
 	.has = has_lost_records,
 	.say = say_records_lost,
 	.since = since_lost,
-	.cause = "A replica that may lead came back without its log directory, or a cancelled "
-		 "reassignment left a lagging replica as the ISR. Kafka elects it as if it had "
-		 "all records, and the other replicas truncate their logs to match it.",
+	.cause = "A replica eligible for leadership came back without its log directory, or a "
+		 "cancelled reassignment left a lagging replica as the ISR. Kafka elects it as "
+		 "if it had all records, and the other replicas truncate their logs to match it.",
 	.advice = "Copy the partition's directory from the other replicas and from the old disk "
 		  "before another broker starts. Check the topic for lost records.",
 };

@@ -17,8 +17,8 @@
 #define KEEP_RECORDS "log.initial.task.delay.ms=604800000 and log.cleaner.enable=false"
 
 /* A node that has lost the users gets them back only by replaying its log again. */
-#define USERS_CURE                                                                         \
-	"on the running cluster, add each deleted user again with a random password, and " \
+#define USERS_CURE                                                                        \
+	"on the running cluster, recreate each deleted user with a random password, and " \
 	"immediately restart "
 #define USERS_AFTER ", before it writes a snapshot; delete the user once all nodes have written one"
 
@@ -89,11 +89,11 @@ static void cure_old_settings(struct problems *p, const struct item *const *item
 	p->next.size = p->command.size = 0;
 	for (size_t i = 0; i < count; i++)
 		has_guess |= put_set_and_remove(p, item_setting(items[i]));
-	problem_next(p, "on the running cluster, set each such config and remove it again%s%s",
+	problem_next(p, "on the running cluster, set and then delete each affected config%s%s",
 	             has_guess ? " (use the value from server.properties, if that differs)" : "",
 	             p->code == KMETA_PROBLEM_OLD_SETTING_DELETES
-	                     ? "; when kmeta reports no more, restart without the two temporary "
-	                       "configs"
+	                     ? "; once kmeta no longer reports any, restart without the two "
+	                       "temporary configs"
 	                     : "");
 }
 
@@ -138,16 +138,15 @@ static void say_deleted_setting(struct problems *p, struct stored_setting s)
 		text_string(&p->message, s.resource);
 		problem_say(p, " can get ");
 		problem_say_setting(p, s.name, s.value);
-		problem_say(p, " of the deleted one");
+		problem_say(p, " from the deleted topic");
 		problem_next(p, "if you recreate it, set that config explicitly");
 	} else {
 		problem_say_setting(p, s.name, s.value);
-		problem_say(p,
-		            " is deleted, but a broker reads it from its own snapshot on startup, "
-		            "and stops if what it refers to is gone");
-		problem_next(
-			p,
-			"if so, move the metadata log of that broker aside while the quorum has a leader");
+		problem_say(p, " was deleted, but a broker reads it from its own snapshot on "
+		               "startup, and will exit if the class or file is missing");
+		problem_next(p,
+		             "if so, move that broker's metadata log aside while the quorum has a "
+		             "leader");
 	}
 	problem_end(p, problem_always());
 }
@@ -244,14 +243,14 @@ static enum kmeta_status judge_mechanism(struct problems *p, uint8_t mechanism,
 		}
 	problem_say(p, " can make a node lose the other SCRAM-SHA-%d users on startup, %s",
 	            256 * mechanism,
-	            is_warning ? "who then cannot log in" : "though not with their current names");
-	problem_next(p, USERS_CURE "the node of ");
+	            is_warning ? "locking them out" : "though not with their current names");
+	problem_next(p, USERS_CURE "the node that owns ");
 	text_string(&p->next, bytes_of(p->options.address ? path_for_people(p->options.address)
 	                                                  : "this log"));
-	problem_next(
-		p, " and any other that has started since the deletion" USERS_AFTER
-		   "; if no node runs, write a snapshot that has the users, and pass the disks of "
-		   "all nodes");
+	problem_next(p,
+	             " and any other node that has started since the deletion" USERS_AFTER
+	             "; if no node is running, write a snapshot containing the users, and pass the "
+	             "disks of all nodes");
 	problem_put_own(p, "kmeta recover --out=new", bytes_of(""));
 	problem_end(p, problem_always());
 	return KMETA_OK;
@@ -281,8 +280,8 @@ static enum kmeta_status problems_users(struct problems *p)
 
 /* ---- the rows ---- */
 
-#define OLD_CAUSE                                                                               \
-	"From Kafka 3.8 on, a node that replays a config and the deletion of its topic in one " \
+#define OLD_CAUSE                                                                             \
+	"Since Kafka 3.8, a node that replays a config and the deletion of its topic in one " \
 	"step, as on startup, keeps the config."
 #define OLD_ADVICE                                                                         \
 	"Set the config with kafka-configs.sh, and then delete it: deleting alone may do " \
@@ -294,7 +293,7 @@ const struct problem_rule problem_OLD_SETTING_DELETES = {
 	.is_of_node = true,
 	.cause = OLD_CAUSE,
 	.advice = OLD_ADVICE " Until then, start a broker only with " KEEP_RECORDS
-			     ", which keep the records on its disks.",
+			     ", which prevent records from being deleted.",
 };
 
 const struct problem_rule problem_OLD_SETTING = {
@@ -316,18 +315,19 @@ const struct problem_rule problem_SETTING_IN_SNAPSHOT = {
 	.is_of_start = true,
 	.is_of_node = true,
 	.is_prominent = true,
-	.cause = "From Kafka 4.0 on, a starting broker reads the dynamic configs in its own "
+	.cause = "Since Kafka 4.0, a starting broker reads the dynamic configs in its own "
 		 "snapshot before it fetches the log.",
-	.advice =
-		"If the class or the file is gone, move the metadata log of the stopped broker aside while the quorum has a leader.",
+	.advice = "If the class or file is missing, move the stopped broker's metadata log aside "
+		  "while the quorum has a leader.",
 };
 
-#define USERS_CAUSE \
-	"A node that replays the deletion of a user in one step with the creation of all others can drop them, and its next snapshot lacks them."
+#define USERS_CAUSE                                                                          \
+	"If a node replays a user's deletion in the same step as the creation of all other " \
+	"users, it can drop those users and omit them from its next snapshot."
 #define USERS_ADVICE                                                \
 	"Do not restart any node yet: " USERS_CURE                  \
 	"each node that has started since the deletion" USERS_AFTER \
-	". If no node runs, kmeta recover writes a snapshot that has the users."
+	". If no node is running, use kmeta recover to write a snapshot containing the users."
 
 const struct problem_rule problem_START_LOSES_USERS = {
 	.find = problems_users,

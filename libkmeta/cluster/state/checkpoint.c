@@ -238,7 +238,7 @@ static enum kmeta_status check_checkpoint_options(const struct checkpoint *c)
 		                   c->options.epoch);
 	if (c->options.static_voters && c->options.voters)
 		return finding_set(c->why, KMETA_BAD_ARGUMENT,
-		                   "static voters are only in the configuration");
+		                   "static voters are stored only in the configuration");
 	if (c->image->is_partial)
 		return finding_set(c->why, KMETA_MISSING_RECORDS,
 		                   "only part of the state is known, from @%lld on",
@@ -337,7 +337,7 @@ enum kmeta_status kmeta_write_election(const struct kmeta_image *image,
 		return status;
 	if (!c.options.voters || !c.options.voters_count || c.options.epoch <= image->moment.epoch)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "an election needs voters, and an epoch above %d",
+		                   "an election requires voters and an epoch above %d",
 		                   image->moment.epoch);
 	c.writer.batch.epoch = c.options.epoch;
 	c.writer.batch.base_offset = image->moment.end_offset;

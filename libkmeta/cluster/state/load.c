@@ -87,7 +87,7 @@ static enum kmeta_status load_record(struct loader *l)
 
 static enum kmeta_status check_whole(const struct loader *l)
 {
-	const char *fault = l->seam.is_whole ? "continues after its footer"
+	const char *fault = l->seam.is_whole ? "has data after its footer"
 	                    : l->seam.side == KMETA_SIDE_CHECKPOINT
 	                            ? "has no footer: it is incomplete"
 	                            : "has no header";
@@ -104,10 +104,9 @@ static enum kmeta_status apply_checkpoint_batch(struct loader *l)
 	enum log_step step;
 
 	if (batch->base_offset != l->next && !l->is_excerpt)
-		return finding_set(
-			l->why, KMETA_UNUSABLE_CHECKPOINT,
-			"the snapshot is incomplete: its offset %lld is followed by %lld",
-			(long long)l->next - 1, (long long)batch->base_offset);
+		return finding_set(l->why, KMETA_UNUSABLE_CHECKPOINT,
+		                   "the snapshot is incomplete: offset %lld is followed by %lld",
+		                   (long long)l->next - 1, (long long)batch->base_offset);
 	l->next = offset_after(batch->last_offset);
 	while ((step = steps_next(l->steps, l->why)) == STEP_RECORD) {
 		const struct kmeta_record *record = l->steps->record.record;
@@ -298,7 +297,7 @@ static enum kmeta_status missing(struct loader *l, int64_t offset)
 		            (long long)have, (long long)offset - 1, (long long)have);
 	else
 		finding_set(l->why, KMETA_MISSING_RECORDS,
-		            "the log begins at offset %lld, and no usable snapshot covers the "
+		            "the log starts at offset %lld, and no usable snapshot covers the "
 		            "earlier records",
 		            (long long)offset);
 	l->why->offset = offset;

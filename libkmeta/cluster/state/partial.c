@@ -72,7 +72,7 @@ enum kmeta_status partial_describe(const struct kmeta_image *image, const char *
 enum kmeta_status partial_refuse(const struct kmeta_image *image, struct kmeta_finding *why)
 {
 	return partial_is_rewound(image)
-	               ? partial_describe(image, "; this needs a complete state", why)
+	               ? partial_describe(image, "; a complete state is required", why)
 	               : KMETA_OK;
 }
 

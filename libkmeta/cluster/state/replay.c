@@ -134,7 +134,7 @@ static enum kmeta_status begin_transaction(struct replay *r)
 {
 	if (r->image->in_transaction)
 		return rule_object(r, KMETA_NESTED_TRANSACTION,
-		                   "the one that started at offset %lld is still open",
+		                   "the transaction started at offset %lld is still open",
 		                   (long long)r->image->transaction_offset);
 	r->image->in_transaction = true;
 	r->image->transaction_offset = r->record->offset;

@@ -98,7 +98,7 @@ enum kmeta_status rule_drop(struct replay *r)
 	if (item)
 		image_drop_item(r->image, item);
 	else if (r->rule->missing != KMETA_SOUND)
-		return rule_object(r, r->rule->missing, "there is no such %s",
+		return rule_object(r, r->rule->missing, "no such %s",
 		                   kmeta_entity_kind_name(r->kind));
 	return KMETA_OK;
 }
@@ -271,7 +271,7 @@ enum kmeta_status rule_put_producer_ids(struct replay *r)
 
 enum kmeta_status rule_unsupported(struct replay *r)
 {
-	return rule_object(r, KMETA_UNSUPPORTED, "no release replays this record");
+	return rule_object(r, KMETA_UNSUPPORTED, "no Kafka release can replay this record");
 }
 
 enum kmeta_status rule_nothing(struct replay *r)

@@ -133,7 +133,8 @@ enum kmeta_status rule_drop_broker(struct replay *r)
 	image_drop_item(r->image, item);
 	if (epoch == own)
 		return KMETA_OK;
-	return rule_object(r, KMETA_OTHER_EPOCH, "broker epoch %lld, but the registration has %lld",
+	return rule_object(r, KMETA_OTHER_EPOCH,
+	                   "broker epoch %lld does not match the registered epoch %lld",
 	                   (long long)epoch, (long long)own);
 }
 

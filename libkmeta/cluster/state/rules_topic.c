@@ -22,9 +22,9 @@ enum kmeta_status rule_put_topic(struct replay *r)
 	enum kmeta_status status = KMETA_OK;
 
 	if (same_id || image_topic_named(r->image, name))
-		status = rule_object(r, KMETA_DUPLICATE_TOPIC,
-		                     "there is already a topic with this %s",
-		                     same_id ? "id" : "name");
+		status =
+			rule_object(r, KMETA_DUPLICATE_TOPIC, "a topic with this %s already exists",
+		                    same_id ? "id" : "name");
 	if (status != KMETA_OK)
 		return status;
 	if (same_id)
@@ -36,7 +36,7 @@ enum kmeta_status rule_put_topic(struct replay *r)
 
 static enum kmeta_status no_topic(struct replay *r)
 {
-	return rule_object(r, KMETA_UNKNOWN_TOPIC, "no topic has this id");
+	return rule_object(r, KMETA_UNKNOWN_TOPIC, "unknown topic ID");
 }
 
 enum kmeta_status rule_drop_topic(struct replay *r)
@@ -82,7 +82,7 @@ __attribute__((always_inline)) static inline enum kmeta_status check_change(stru
 
 	*sound = false;
 	if (too_long(r))
-		return rule_object(r, KMETA_BAD_VALUE, "more replicas than a partition can have");
+		return rule_object(r, KMETA_BAD_VALUE, "too many replicas");
 	if (recovery_state != 0 && recovery_state != 1 &&
 	    !(recovery_state == NO_STATE_CHANGE &&
 	      r->record->type == KMETA_PARTITION_CHANGE_RECORD))
@@ -253,7 +253,7 @@ enum kmeta_status rule_change_partition(struct replay *r)
 		return status;
 	if (!directories_fit(partition, &change))
 		return rule_object(r, KMETA_BAD_VALUE,
-		                   "%zu replicas and %zu directories would be left",
+		                   "the change would leave %zu replicas and %zu directories",
 		                   count_after(partition, &change, PARTITION_REPLICAS),
 		                   count_after(partition, &change, PARTITION_DIRECTORIES));
 	if (partition->unknown)
@@ -312,7 +312,7 @@ enum kmeta_status rule_clear_elr(struct replay *r)
 		if (!topic && partial_is_rewound(r->image))
 			return forget_unnamed_elrs(r);
 		if (!topic)
-			return rule_object(r, KMETA_UNKNOWN_TOPIC, "no topic has this name");
+			return rule_object(r, KMETA_UNKNOWN_TOPIC, "unknown topic name");
 		return clear_elr_of(r, topic);
 	}
 	for (size_t i = 0; i < r->image->topics.capacity; i++) {

@@ -114,7 +114,7 @@ bool config_has_gap(struct kmeta_bytes list, bool also_at_end, struct config_fau
 		has_gap |= is_after_gap && !is_empty;
 		is_after_gap |= is_empty;
 	}
-	return has_gap && REFUSE(fault, "has an empty item: remove a comma");
+	return has_gap && REFUSE(fault, "has an empty item: remove the extra comma");
 }
 
 static bool is_bad_list(const struct server_setting *s, struct kmeta_bytes list,
@@ -177,7 +177,7 @@ bool config_is_ignored(int release, struct kmeta_bytes name, struct kmeta_bytes 
 	if (!s)
 		return false;
 	if (!(s->flags & SETTING_DYNAMIC))
-		return REFUSE(fault, "is read-only: only server.properties can set it");
+		return REFUSE(fault, "is read-only: it can be set only in server.properties");
 	value = chars_trim(value);
 	if (value.size >= sizeof(text))
 		return false;

@@ -80,7 +80,7 @@ static enum kmeta_status take_leaver(struct departure *d, const char *word,
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
 			"invalid broker '%s': expected a broker id, rack:NAME, or directory:ID "
-			"with 22 characters",
+			"(22 characters)",
 			word);
 	for (struct departure_broker *b = d->brokers; b < d->brokers + d->count; b++)
 		if (directory)
@@ -88,10 +88,9 @@ static enum kmeta_status take_leaver(struct departure *d, const char *word,
 		else if (rack ? b->rack && !strcmp(b->rack, rack) : b->id == id)
 			found = b->leaves = true;
 	return found ? KMETA_OK
-	             : finding_set(
-			       why, KMETA_BAD_ARGUMENT,
-			       "no registered broker has %s'%s'; kmeta image INPUT brokers lists them",
-			       rack || directory ? "" : "the id ", word);
+	             : finding_set(why, KMETA_BAD_ARGUMENT,
+	                           "no registered broker has %s'%s'; see kmeta image INPUT brokers",
+	                           rack || directory ? "" : "the id ", word);
 }
 
 static enum kmeta_status take_leavers(struct departure *d, const char *who,
@@ -125,7 +124,7 @@ enum kmeta_status departure_begin(struct departure *d, const struct kmeta_image 
 		return finding_memory(why);
 	if (image->is_partial)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "a prediction needs the complete state, but the start of the "
+		                   "simulation requires the complete state, but the start of the "
 		                   "log is missing");
 	status = kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, KMETA_WALK_NEWEST, why);
 	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &broker, why)) == KMETA_OK)
@@ -184,11 +183,9 @@ enum kmeta_status departure_replicas(const struct departure *d, const struct par
 	r->count = partition->counts[PARTITION_REPLICAS];
 	r->leader = r->isr = r->elr = r->usable = r->leaving = 0;
 	if (r->count > MOST_REPLICAS || partition->counts[PARTITION_ISR] > MOST_REPLICAS)
-		return finding_refuse(
-			why, KMETA_BAD_ARGUMENT, NULL,
-			"a partition has more than %d replicas, which a prediction does not "
-			"support",
-			MOST_REPLICAS);
+		return finding_refuse(why, KMETA_BAD_ARGUMENT, NULL,
+		                      "cannot simulate a partition with more than %d replicas",
+		                      MOST_REPLICAS);
 	partition_unpack(&s, partition, &room);
 	for (size_t i = 0; i < r->count; i++) {
 		const struct kmeta_bytes directories = s.arrays[PARTITION_DIRECTORIES];

@@ -21,12 +21,11 @@ enum kmeta_status options_take(void *own, size_t size, size_t first_size, const 
 	if (!given_size)
 		given_size = first_size;
 	if (given_size < sizeof(given_size))
-		return finding_set(
-			why, KMETA_BAD_ARGUMENT,
-			"the options have a wrong size: set \"size\" to sizeof the struct");
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "invalid options size: set \"size\" to the size of the struct");
 	if (given_size > size && !bytes_are_zero((const uint8_t *)given + size, given_size - size))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "the options need a newer release of the library than %s",
+		                   "these options require a library version newer than %s",
 		                   kmeta_version());
 	memcpy(own, given, given_size < size ? given_size : size);
 	return KMETA_OK;

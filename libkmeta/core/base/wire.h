@@ -51,7 +51,7 @@ static inline const uint8_t *wire_take(struct wire *w, size_t size)
 	const uint8_t *at = w->at;
 
 	if (size > wire_left(w)) {
-		wire_fail(w, "it ends inside a field");
+		wire_fail(w, "truncated field");
 		return NULL;
 	}
 	w->at += size;

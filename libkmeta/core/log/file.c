@@ -253,19 +253,19 @@ static enum kmeta_status zeros(struct log_file *f, struct kmeta_finding *why)
 	enum kmeta_status status;
 
 	if (end == ZEROS_END_AT_DATA)
-		finding_set(why, KMETA_BAD_LENGTH, "zeros where a batch should begin");
+		finding_set(why, KMETA_BAD_LENGTH, "expected a batch, found zeros");
 	else if (end == ZEROS_WITHOUT_END)
-		finding_set(
-			why, KMETA_BAD_LENGTH,
-			"%lld zero bytes where a batch should begin: the rest of the file was not "
-			"read",
-			(long long)size);
+		finding_set(why, KMETA_BAD_LENGTH,
+		            "expected a batch, found %lld zero bytes: the rest of the file was not "
+		            "read",
+		            (long long)size);
 	else if (!start)
-		finding_set(why, KMETA_BAD_LENGTH, "the file is %lld zero bytes and nothing else",
+		finding_set(why, KMETA_BAD_LENGTH, "the file contains only zeros (%lld bytes)",
 		            (long long)size);
 	else
 		finding_set(why, KMETA_ZERO_TAIL,
-		            "%lld zero bytes up to the end, as after a power cut or preallocation",
+		            "%lld trailing zero bytes, typical of a power failure or "
+		            "preallocation",
 		            (long long)size);
 	status = file_damaged(f, NULL, size, why);
 	why->position = start;
@@ -326,8 +326,9 @@ static enum kmeta_status ends_early(struct log_file *f, const struct kmeta_batch
 	if (!have || f->growing)
 		return KMETA_END;
 	if (batch)
-		finding_set(why, KMETA_TRUNCATED, "the file ends %zu byte%s into a batch of %lld",
-		            have, have == 1 ? "" : "s", (long long)batch->size);
+		finding_set(why, KMETA_TRUNCATED,
+		            "the file ends %zu byte%s into a batch of size %lld", have,
+		            have == 1 ? "" : "s", (long long)batch->size);
 	else
 		finding_set(why, KMETA_TRUNCATED, "the file ends %zu byte%s into a batch header%s",
 		            have, have == 1 ? "" : "s",
@@ -417,7 +418,7 @@ static enum kmeta_status trust(struct log_file *f, struct kmeta_batch *batch,
 		batch->records = (struct kmeta_bytes){ 0 };
 		batch->count = 0;
 	}
-	finding_set(why, KMETA_CRC_MISMATCH, "CRC-32C is %08x, but the batch says %08x",
+	finding_set(why, KMETA_CRC_MISMATCH, "CRC-32C mismatch: computed %08x, stored %08x",
 	            batch->computed_crc, batch->crc);
 	status = file_damaged(f, batch, batch->size, why);
 	f->lost_size = batch->size;

@@ -30,13 +30,13 @@ static enum kmeta_status tell_side_file(const char *name, const char *directory,
 		{ "*[0-9].timeindex*", "a time index" },
 		{ "*[0-9].txnindex*", "a transaction index" },
 		{ "0*[0-9].snapshot*", "producer state (metadata snapshots end in .checkpoint)" },
-		{ "quorum-state", "the vote of a node" },
-		{ "leader-epoch-checkpoint", "a list of epochs" },
-		{ "*-offset-checkpoint", "a list of offsets" },
-		{ "partition.metadata", "the id of a topic" },
-		{ "meta.properties", "the ids of a node" },
-		{ "fetch.json", "the description of a copy" },
-		{ "collect.json", "the ends of partitions" },
+		{ "quorum-state", "quorum state" },
+		{ "leader-epoch-checkpoint", "leader epochs" },
+		{ "*-offset-checkpoint", "checkpointed offsets" },
+		{ "partition.metadata", "a topic ID" },
+		{ "meta.properties", "node and cluster IDs" },
+		{ "fetch.json", "backup metadata" },
+		{ "collect.json", "partition end offsets" },
 	};
 
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
@@ -59,8 +59,8 @@ static const struct archive_kind {
 	{ 512 + 257, "ustar", "a tar archive", "tar -xf", true },
 	{ 0, "PK\3\4", "a zip archive", "unzip", true },
 	{ 0, "7z\274\257", "a 7z archive", "7z x", false },
-	{ 0, "\3757zXZ", "compressed by xz", "xz -dk", true },
-	{ 4, "1AY&SY", "compressed by bzip2", "bzip2 -dk", true },
+	{ 0, "\3757zXZ", "compressed with xz", "xz -dk", true },
+	{ 4, "1AY&SY", "compressed with bzip2", "bzip2 -dk", true },
 };
 
 /* A damaged log may have such letters in a name, but begins with a zero. */
@@ -122,11 +122,10 @@ static const char *kind_of_text(struct kmeta_bytes start)
 	static const struct {
 		const char *pattern, *what;
 	} kinds[] = {
-		{ "Dumping *", "the text that kafka-dump-log prints" },
-		{ "*baseOffset: *", "the text that kafka-dump-log prints" },
-		{ "{\"offset\":*", "the text that kmeta dump prints" },
-		{ "*\\[2*-*-?? ??:??:??,???]*",
-		  "a server log, such as server.log, which kmeta info reads" },
+		{ "Dumping *", "kafka-dump-log output" },
+		{ "*baseOffset: *", "kafka-dump-log output" },
+		{ "{\"offset\":*", "kmeta dump output" },
+		{ "*\\[2*-*-?? ??:??:??,???]*", "a server log (read it with kmeta info)" },
 	};
 	char first[256];
 
@@ -265,10 +264,7 @@ static enum kmeta_status tell_foreign(struct stream *s, struct kmeta_finding *wh
 	}
 	start.size = stream_need(s, FOREIGN_SAMPLE);
 	if (!start.size && !stream_failure(s) && !logdir_is_named(name))
-		return FOREIGN(
-			why,
-			"the input is empty, so it is not a metadata log: check whether the copy "
-			"or the backup failed");
+		return FOREIGN(why, "the input is empty: check whether the copy or backup failed");
 	start = (struct kmeta_bytes){ stream_at(s),
 		                      start.size < FOREIGN_SAMPLE ? start.size : FOREIGN_SAMPLE };
 	if (tell_side_file(name, directory, why) != KMETA_OK ||
@@ -318,9 +314,10 @@ bool foreign_blame_terminal(struct stream *s, struct kmeta_finding *why)
 	if (!is_cause)
 		return false;
 	why->offset = batch.base_offset;
-	snprintf(
-		why->message, sizeof(why->message),
-		"a terminal wrote CR LF for every LF, as kubectl exec -t and ssh -t do: copy the file again without -t, or undo it: perl -pe 's/\\r\\n/\\n/' <%.300s >undone",
-		strcmp(s->name, "-") != 0 ? quote_path(s->name).at : "FILE");
+	snprintf(why->message, sizeof(why->message),
+	         "a terminal (such as kubectl exec -t or ssh -t) converted every LF to CR LF: "
+	         "copy the file again without -t, or convert it back: perl -pe 's/\\r\\n/\\n/' "
+	         "<%.300s >undone",
+	         strcmp(s->name, "-") != 0 ? quote_path(s->name).at : "FILE");
 	return true;
 }

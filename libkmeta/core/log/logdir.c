@@ -221,7 +221,7 @@ static enum kmeta_status list_inside(struct logdir *dir, const char *path,
 			logdir_release(dir);
 			status = list_files(dir, inside, why);
 		} else if (errno != ENOENT && errno != ENOTDIR && lstat(inside, &st) < 0) {
-			status = finding_system(why, NULL, errno, "cannot look inside");
+			status = finding_system(why, NULL, errno, "cannot access directory");
 		}
 		free(inside);
 		if (status != KMETA_END)
@@ -251,13 +251,12 @@ enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
 	if (status == KMETA_END && has_files(dir) && logdir_is_of_topic(path))
 		status = finding_set(
 			why, KMETA_NOT_A_LOG,
-			"a topic partition's log, according to its partition.metadata, not the "
-			"metadata log, which is in __cluster_metadata-0");
+			"partition.metadata identifies this as a topic partition's log; the "
+			"metadata log is in __cluster_metadata-0");
 	else if (status != KMETA_FAILED && !has_files(dir) && !empty)
 		status = finding_set(why, KMETA_NOT_A_LOG,
-		                     "neither a metadata directory nor a log directory: it has "
-		                     "no segment, no snapshot and no __cluster_metadata-0; kmeta "
-		                     "info says what it is");
+		                     "not a metadata or log directory: no segments, snapshots or "
+		                     "__cluster_metadata-0 found; run kmeta info to identify it");
 	if (status != KMETA_FAILED)
 		return KMETA_OK;
 	logdir_release(dir);

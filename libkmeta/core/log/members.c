@@ -154,7 +154,7 @@ static enum kmeta_status check_end_of_archive(struct members *m, struct kmeta_fi
 		if (finds_next_archive(&m->stream))
 			return finding_set(
 				why, KMETA_CANNOT_READ,
-				"these are several concatenated archives: pass each separately");
+				"concatenated archives are not supported: pass each separately");
 	}
 	for (size_t have; !m->stream.seekable && (have = stream_need(&m->stream, 1));)
 		stream_skip(&m->stream, (int64_t)have);

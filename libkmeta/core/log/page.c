@@ -173,8 +173,7 @@ static bool add_rest_row(struct kmeta_page *page, size_t number)
 	const struct kmeta_batch *batch = &page->batches[number];
 	struct kmeta_finding why;
 
-	finding_set(&why, KMETA_TOO_LARGE,
-	            "the batch has %d records, of which only the first %d are read here",
+	finding_set(&why, KMETA_TOO_LARGE, "the batch has %d records; reading only the first %d",
 	            batch->count, BATCH_ROWS);
 	why.file = batch->file;
 	why.position = batch->position;

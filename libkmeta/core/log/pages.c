@@ -249,7 +249,8 @@ static enum kmeta_status look_at_directory(struct kmeta_pages *p, bool *grown,
 	int64_t have = -1, offset;
 
 	if (status != KMETA_OK)
-		return finding_set(why, KMETA_FILE_CHANGED, "the directory cannot be read now");
+		return finding_set(why, KMETA_FILE_CHANGED,
+		                   "the directory is currently unreadable");
 	if (last && !logdir_segment_name(last, &have))
 		have = INT64_MAX;
 	for (size_t i = 0; i < dir.segments.count && status == KMETA_OK; i++) {

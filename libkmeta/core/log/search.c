@@ -77,8 +77,7 @@ static enum kmeta_status add_search_place(struct searcher *s, const char *path, 
 		return finding_memory(s->why);
 	if (found->count == SEARCH_FOUND)
 		return finding_set(s->why, KMETA_CANNOT_READ,
-		                   "more than %d log directories are below it: specify some of "
-		                   "them",
+		                   "found more than %d log directories: specify which to read",
 		                   SEARCH_FOUND);
 	found->at[found->count] = (struct search_place){ strdup(path), has_log };
 	return found->at[found->count++].path ? KMETA_OK : finding_memory(s->why);
@@ -185,7 +184,7 @@ static enum kmeta_status search_directory(struct searcher *s, const char *path, 
 	DIR *directory;
 
 	if (depth > SEARCH_DEPTH)
-		return note_unsearched(s, path, "it is too deep");
+		return note_unsearched(s, path, "nested too deeply");
 	if (search_ends_at(path))
 		return take_unless_partition(s, path);
 	directory = opendir(path);
@@ -196,8 +195,8 @@ static enum kmeta_status search_directory(struct searcher *s, const char *path, 
 		if (++s->entries > SEARCH_ENTRIES)
 			status = finding_set(
 				s->why, KMETA_CANNOT_READ,
-				"gave up searching for logs after %d entries: specify a "
-				"directory closer to them",
+				"gave up searching for logs after %d entries: pass a more "
+				"specific directory",
 				SEARCH_ENTRIES);
 		else if (is_worth_search(entry))
 			status = take_search_entry(s, path, entry, depth + 1);

@@ -183,7 +183,8 @@ static enum kmeta_status source_open_file(struct kmeta_source *s, const char *pa
 	if ((s->backwards || s->follow) && !s->file.stream.seekable)
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, name,
-			"only a plain file can be %s: decompress it first, or save it to one",
+			"only an uncompressed regular file can be %s: decompress the input or "
+			"save it to a file first",
 			s->backwards ? "read backwards" : "followed");
 	if (s->opened)
 		s->opened(s->context, name);
@@ -271,7 +272,7 @@ static enum kmeta_status open_checkpoint(struct kmeta_source *s, struct kmeta_fi
 		return source_open_file(s, checkpoints->at[i].path, false, why);
 	}
 	return finding_set(why, KMETA_NOT_A_LOG,
-	                   "the directory has no segment, and no snapshot up to @%lld",
+	                   "the directory has no segments and no snapshot up to @%lld",
 	                   (long long)s->until.value);
 }
 
@@ -629,7 +630,7 @@ static enum kmeta_status source_start_over(struct kmeta_source *s, struct kmeta_
 		status = source_open_file(s, name, true, why);
 	if (status != KMETA_OK)
 		return status;
-	finding_set(why, KMETA_FILE_CHANGED, "was replaced: starting again with the new one");
+	finding_set(why, KMETA_FILE_CHANGED, "was replaced: reading the new file from the start");
 	why->file = name;
 	return KMETA_DAMAGED;
 }
@@ -668,7 +669,7 @@ static enum kmeta_status look(struct kmeta_source *s, struct kmeta_finding *why)
 	if (s->told_removed)
 		return KMETA_END;
 	s->told_removed = true;
-	return source_changed(s, why, "was removed: waiting for another");
+	return source_changed(s, why, "was removed: waiting for a new file");
 }
 
 /* The directory where new segments will appear. NULL: a single file is followed. */

@@ -30,11 +30,12 @@ void splice_close(struct splice_reader *r)
 static enum kmeta_status describe_gap(struct kmeta_range gap, struct kmeta_finding *why)
 {
 	if (gap.last == INT64_MAX)
-		finding_set(why, KMETA_MISSING_RECORDS, "the end of the log is lost in every copy");
+		finding_set(why, KMETA_MISSING_RECORDS,
+		            "the end of the log is missing from every copy");
 	else
 		finding_set(why, KMETA_MISSING_RECORDS,
-		            "records %lld to %lld are lost in every copy", (long long)gap.first,
-		            (long long)gap.last);
+		            "records %lld to %lld are missing from every copy",
+		            (long long)gap.first, (long long)gap.last);
 	why->offset = gap.first;
 	return KMETA_DAMAGED;
 }
@@ -68,7 +69,7 @@ static enum kmeta_status read_extent(struct splice_reader *r, const struct splic
 	if (status == KMETA_FAILED || (status == KMETA_OK && batch->epoch == e->stored_epoch &&
 	                               batch->count > 0 && batch->count <= e->end - r->offset))
 		return status;
-	finding_set(why, KMETA_CANNOT_READ, "the file changed while it was read");
+	finding_set(why, KMETA_CANNOT_READ, "the file changed while being read");
 	why->file = e->name;
 	why->position = e->position + r->done;
 	return KMETA_FAILED;

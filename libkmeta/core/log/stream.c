@@ -303,7 +303,7 @@ static enum kmeta_status not_regular(struct kmeta_finding *why, const char *name
 {
 	if (S_ISDIR(mode))
 		return finding_system(why, name, EISDIR, "cannot read");
-	return finding_refuse(why, KMETA_CANNOT_READ, name, "not a regular file but a %s",
+	return finding_refuse(why, KMETA_CANNOT_READ, name, "expected a regular file, got a %s",
 	                      S_ISFIFO(mode)   ? "FIFO"
 	                      : S_ISSOCK(mode) ? "socket"
 	                                       : "device");
@@ -315,7 +315,7 @@ static void cannot_open(struct kmeta_finding *why, const char *path, int error)
 	struct stat st;
 
 	if (lstat(path, &st) == 0 && error == ENOENT) {
-		finding_set(why, KMETA_CANNOT_READ, "a link to a file that does not exist");
+		finding_set(why, KMETA_CANNOT_READ, "dangling symbolic link");
 		why->file = path;
 	} else if (error == ENXIO && stat(path, &st) == 0) {
 		not_regular(why, path, st.st_mode);

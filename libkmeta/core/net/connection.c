@@ -166,7 +166,7 @@ static enum kmeta_status transfer_failed(const struct connection *c, ssize_t n,
 		return finding_set(why, KMETA_CANNOT_CONNECT, "the server closed the connection");
 	return finding_set(why, KMETA_CANNOT_CONNECT,
 	                   "the server closed the connection without a response (the listener "
-	                   "may require TLS or a login: security.protocol)");
+	                   "may require TLS or SASL: check security.protocol)");
 }
 
 /* Waits for "events" if a read or write would block; otherwise reports its failure. */
@@ -234,9 +234,9 @@ struct kmeta_buffer *connection_begin(struct connection *c, enum request_kind ki
 enum kmeta_status connection_bad_response(const struct connection *c, const struct wire *answer,
                                           struct kmeta_finding *why)
 {
-	return finding_set(why, KMETA_BAD_RESPONSE, "the response to %s cannot be read: %s",
+	return finding_set(why, KMETA_BAD_RESPONSE, "cannot parse the %s response: %s",
 	                   request_forms[c->kind].name,
-	                   answer->fault ? answer->fault : "it does not fit the request");
+	                   answer->fault ? answer->fault : "it does not match the request");
 }
 
 /* Explains an impossible response size. A TLS alert or a response of HTTP looks like one. */
@@ -341,9 +341,7 @@ enum kmeta_status connection_ask_versions(struct connection *c, struct kmeta_fin
 	if (answer.fault)
 		return connection_bad_response(c, &answer, why);
 	if (error)
-		return finding_set(why, KMETA_BAD_RESPONSE,
-		                   "the server does not list the requests that it supports: error "
-		                   "%d",
+		return finding_set(why, KMETA_BAD_RESPONSE, "ApiVersions request failed: error %d",
 		                   error);
 	/* If the server closes the connection on the next request, it may want a login. */
 	c->has_answered = false;

@@ -18,7 +18,7 @@ static enum kmeta_status refuse_address(struct kmeta_finding *why, const char *t
 
 	packet_text(shown, sizeof(shown), (struct kmeta_bytes){ (const uint8_t *)text, size });
 	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "'%s' is not the address of a controller: use HOST:PORT", shown);
+	                   "invalid controller address '%s': expected HOST:PORT", shown);
 }
 
 static bool is_host(const uint8_t *at, size_t size)
@@ -265,10 +265,10 @@ bool endpoints_are_unresolved(const struct endpoints *e)
 static const char *way_to_leader(const struct endpoint *witness, const struct endpoint *leader)
 {
 	if (!leader)
-		return "list all controllers, or forward the port of that one";
+		return "list all controllers, or forward that controller's port";
 	if (leader->is_unresolved || !witness->is_broker)
-		return "forward that port, or run kmeta where that address works";
-	return "forward that port, or pass the controller listener's TLS and login properties "
+		return "forward that port, or run kmeta on a host that can reach that address";
+	return "forward that port, or pass the controller listener's TLS and SASL properties "
 	       "with --command-config";
 }
 
@@ -277,12 +277,12 @@ void endpoints_put_unreached(const struct endpoints *e, const struct endpoint *w
 {
 	const struct endpoint *leader = endpoint_of_node(e, witness->named_leader);
 
-	snprintf(
-		text, size,
-		"%.80s is a %s, and names controller %d as the leader, which was not reached (%.130s: %.130s): %s",
-		witness->text, witness->is_broker ? "broker" : "follower", witness->named_leader,
-		leader ? leader->text : "its address", leader ? leader->reason : "not known",
-		way_to_leader(witness, leader));
+	snprintf(text, size,
+	         "%.80s is a %s and reports controller %d as the leader, but the leader is "
+	         "unreachable (%.130s: %.130s): %s",
+	         witness->text, witness->is_broker ? "broker" : "follower", witness->named_leader,
+	         leader ? leader->text : "its address", leader ? leader->reason : "not known",
+	         way_to_leader(witness, leader));
 }
 
 void endpoints_put_reasons(const struct endpoints *e, char *text, size_t size)

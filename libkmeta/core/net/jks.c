@@ -19,7 +19,7 @@ bool jks_begin(struct jks *j, struct kmeta_bytes file)
 	j->version = wire_int32(&j->wire);
 	j->entries = (uint32_t)wire_int32(&j->wire);
 	if (j->version != 1 && j->version != 2)
-		wire_fail(&j->wire, "its version is unknown");
+		wire_fail(&j->wire, "unknown version");
 	return magic == jks_magic || magic == jceks_magic;
 }
 

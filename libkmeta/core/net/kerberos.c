@@ -185,7 +185,7 @@ enum kmeta_status kerberos_begin(struct kerberos **kerberos, const struct client
 	if (!library_load(PORT_LIBGSSAPI, symbols, &k->use)) {
 		free(k);
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "GSSAPI needs MIT Kerberos, and " PORT_LIBGSSAPI
+		                   "GSSAPI requires MIT Kerberos, and " PORT_LIBGSSAPI
 		                   " (Debian's libgssapi-krb5-2) is not installed");
 	}
 	*kerberos = k;
@@ -195,7 +195,7 @@ enum kmeta_status kerberos_begin(struct kerberos **kerberos, const struct client
 	major = k->use.gss_import_name(&minor, &text, *k->use.GSS_C_NT_HOSTBASED_SERVICE,
 	                               &k->service);
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "there is no service", k->target);
+		return refuse_ticket(k, why, major, minor, "invalid service name", k->target);
 	if (settings->principal) {
 		text = gss_text(settings->principal);
 		major = k->use.gss_import_name(&minor, &text, *k->use.GSS_KRB5_NT_PRINCIPAL_NAME,
@@ -242,7 +242,7 @@ static enum kmeta_status prove(struct kerberos *k, gss_buffer_desc *challenge,
 	kmeta_buffer_add(out, token.value, token.length);
 	k->use.gss_release_buffer(&ignored, &token);
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "cannot log in to", k->target);
+		return refuse_ticket(k, why, major, minor, "cannot authenticate to", k->target);
 	k->proved = major == GSS_S_COMPLETE;
 	return KMETA_OK;
 }
@@ -259,7 +259,8 @@ static enum kmeta_status choose_layer(struct kerberos *k, gss_buffer_desc *chall
 
 	major = k->use.gss_unwrap(&minor, k->context, challenge, &offer, NULL, NULL);
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "cannot read the offer of", k->target);
+		return refuse_ticket(k, why, major, minor,
+		                     "cannot read the security layer offer from", k->target);
 	can_do_without = offer.length == LAYER_MESSAGE &&
 	                 (((const uint8_t *)offer.value)[0] & NO_SECURITY_LAYER);
 	k->use.gss_release_buffer(&ignored, &offer);
@@ -272,7 +273,7 @@ static enum kmeta_status choose_layer(struct kerberos *k, gss_buffer_desc *chall
 	kmeta_buffer_add(out, token.value, token.length);
 	k->use.gss_release_buffer(&ignored, &token);
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "cannot log in to", k->target);
+		return refuse_ticket(k, why, major, minor, "cannot authenticate to", k->target);
 	return KMETA_OK;
 }
 
@@ -296,7 +297,7 @@ enum kmeta_status kerberos_begin(struct kerberos **kerberos, const struct client
 	(void)settings, (void)host;
 	*kerberos = NULL;
 	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "GSSAPI needs MIT Kerberos, which is not in this build");
+	                   "GSSAPI requires MIT Kerberos, which is not in this build");
 }
 
 void kerberos_end(struct kerberos *k)

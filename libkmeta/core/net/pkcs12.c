@@ -129,8 +129,9 @@ static enum kmeta_status check_cipher(const struct store *s, const X509_ALGOR *a
 	OBJ_obj2txt(name, sizeof(name), algorithm->algorithm, 0);
 	return finding_refuse(
 		why, KMETA_BAD_ARGUMENT, s->name,
-		"the cipher %s is not supported: convert a store with keytool -importkeystore -deststoretype PKCS12, a key with openssl pkcs8 -topk8",
-		strcmp(name, "1.3.6.1.4.1.42.2.19.1") != 0 ? name : "of keys in JCEKS");
+		"the cipher %s is not supported: convert a keystore with keytool -importkeystore "
+		"-deststoretype PKCS12, or a key with openssl pkcs8 -topk8",
+		strcmp(name, "1.3.6.1.4.1.42.2.19.1") != 0 ? name : "used for JCEKS keys");
 }
 
 enum kmeta_status pkcs12_add_key(struct store *s, const X509_SIG *sealed, struct kmeta_bytes alias,
@@ -204,9 +205,10 @@ static enum kmeta_status read_safe(struct store *s, PKCS7 *safe, struct kmeta_fi
 		return KMETA_FAILED;
 	if (!bags)
 		return store_refuse(s, why,
-		                    !sealed       ? "a part of it cannot be read"
-		                    : s->password ? "cannot open it with its password"
-		                                  : "it is encrypted, and its password is not set");
+		                    !sealed       ? "part of the store is unreadable"
+		                    : s->password ? "cannot decrypt with the configured password"
+		                                  : "the store is encrypted, but no password is "
+		                                    "set");
 	for (int i = 0; status == KMETA_OK && i < sk_PKCS12_SAFEBAG_num(bags); i++)
 		status = read_bag(s, sk_PKCS12_SAFEBAG_value(bags, i), why);
 	sk_PKCS12_SAFEBAG_pop_free(bags, PKCS12_SAFEBAG_free);
@@ -236,9 +238,10 @@ enum kmeta_status pkcs12_read(struct store *s, struct kmeta_bytes file, struct k
 	if (!safes)
 		status = store_refuse(
 			s, why,
-			"it is not PEM, PKCS12 or JKS; other types, such as BCFKS, are not supported");
+			"expected PEM, PKCS12 or JKS; other types, such as BCFKS, are not "
+			"supported");
 	else if (!check_mac(s, store))
-		status = store_refuse(s, why, "cannot open it with its password");
+		status = store_refuse(s, why, "cannot decrypt with the configured password");
 	for (int i = 0; status == KMETA_OK && i < sk_PKCS7_num(safes); i++)
 		status = read_safe(s, sk_PKCS7_value(safes, i), why);
 	sk_PKCS7_pop_free(safes, PKCS7_free);

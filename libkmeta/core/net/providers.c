@@ -70,14 +70,14 @@ static enum kmeta_status provide_variable(struct kmeta_buffer *out, const struct
 	const char *value = getenv(r->key);
 
 	if (*r->path)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "the provider %s takes no path",
+		return finding_set(why, KMETA_BAD_ARGUMENT, "provider %s does not accept a path",
 		                   r->provider);
 	if (!is_allowed_variable(r))
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"allowlist.pattern, read as a POSIX expression, does not allow %s", r->key);
+			"allowlist.pattern (evaluated as a POSIX regex) does not allow %s", r->key);
 	if (!value)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "the environment has no variable %s",
+		return finding_set(why, KMETA_BAD_ARGUMENT, "environment variable %s is not set",
 		                   r->key);
 	secret_add(out, value, strlen(value));
 	return KMETA_OK;
@@ -177,10 +177,10 @@ static enum kmeta_status provide(struct kmeta_buffer *out, const struct referenc
 		return provide_property(out, r, why);
 	if (bytes_are(class, KAFKA_PROVIDER("Directory")))
 		return provide_file(out, r, why);
-	return finding_set(
-		why, KMETA_BAD_ARGUMENT,
-		"the provider %s is not supported, only Kafka's FileConfigProvider, DirectoryConfigProvider and EnvVarConfigProvider",
-		room);
+	return finding_set(why, KMETA_BAD_ARGUMENT,
+	                   "unsupported provider %s; expected Kafka's FileConfigProvider, "
+	                   "DirectoryConfigProvider or EnvVarConfigProvider",
+	                   room);
 }
 
 /* ---- values ---- */

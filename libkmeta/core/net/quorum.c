@@ -194,8 +194,8 @@ static enum kmeta_status check_cluster(struct quorum *q, struct kmeta_bytes id,
 		return KMETA_OK;
 	packet_text(text, sizeof(text), id);
 	if (*q->cluster_id && strcmp(q->cluster_id, text) != 0)
-		return finding_set(why, KMETA_OTHER_CLUSTER, "this is the cluster %s, not %s", text,
-		                   q->cluster_id);
+		return finding_set(why, KMETA_OTHER_CLUSTER,
+		                   "cluster ID mismatch: got %s, expected %s", text, q->cluster_id);
 	memcpy(q->cluster_id, text, sizeof(text));
 	return KMETA_OK;
 }
@@ -404,7 +404,7 @@ static enum kmeta_status end_round(struct quorum *q, struct kmeta_finding *why)
 	if (q->ever_led || (witness && !witness->is_broker) ||
 	    clock_steady() - q->failing_since >= SILENCE)
 		quorum_note(q, "looking for the leader%s: %s",
-		            is_denied ? ", without which logins may fail" : "", reasons);
+		            is_denied ? ", without which authentication may fail" : "", reasons);
 	endpoints_retry(&q->endpoints);
 	return waiting_pause(q->options.stop, pause, why);
 }
@@ -465,8 +465,8 @@ static void quorum_succeeds(struct quorum *q)
 	q->failing_since = 0;
 	q->rounds = 0;
 	if (q->at->led_as >= 0)
-		quorum_note(q, "%s leads: controller %d, epoch %d", q->at->text, q->known.leader,
-		            q->known.leader_epoch);
+		quorum_note(q, "%s is the leader: controller %d, epoch %d", q->at->text,
+		            q->known.leader, q->known.leader_epoch);
 }
 
 static bool has_expired(const struct quorum *q)
@@ -556,7 +556,7 @@ static enum outcome not_permitted(const struct quorum *q, struct kmeta_finding *
 
 	quote_shell(&word, bytes_of(principal));
 	finding_set(why, KMETA_ACCESS_REFUSED,
-	            "%s lacks the permission %s on the cluster: kafka-acls.sh "
+	            "%s does not have %s permission on the cluster: kafka-acls.sh "
 	            "--bootstrap-server HOST:PORT --add --cluster --operation %s "
 	            "--allow-principal %.*s",
 	            word.size > LONG_PRINCIPAL ? "the client" : principal,
@@ -576,10 +576,11 @@ static enum outcome not_leading(const struct quorum *q, int16_t error, struct km
 	for (size_t i = 0; i < q->endpoints.count; i++)
 		is_known |= q->endpoints.at[i].node == q->known.leader;
 	if (q->known.leader < 0)
-		finding_set(why, KMETA_CANNOT_CONNECT, "it does not know a leader");
+		finding_set(why, KMETA_CANNOT_CONNECT, "no known leader");
 	else
-		finding_set(why, KMETA_CANNOT_CONNECT, "controller %d leads, not this one (%s)%s",
-		            q->known.leader, server_error_name(error),
+		finding_set(why, KMETA_CANNOT_CONNECT,
+		            "the leader is controller %d, not this node (%s)%s", q->known.leader,
+		            server_error_name(error),
 		            is_known ? "" : ", and its address is not known: list all controllers");
 	return OUTCOME_ELSEWHERE;
 }
@@ -607,8 +608,8 @@ enum outcome quorum_judge(struct quorum *q, int16_t error, int32_t leader, int32
 		}
 		if (error == SERVER_UNKNOWN_EPOCH && epoch >= 0) {
 			finding_set(why, KMETA_CANNOT_CONNECT,
-			            "its epoch is %d, but %d was seen before: it is behind, or the "
-			            "quorum has lost committed records, or it is another quorum",
+			            "got epoch %d after epoch %d: the node is behind, belongs to "
+			            "a different quorum, or the quorum has lost committed records",
 			            epoch, q->known.leader_epoch);
 			q->at->is_behind = true;
 			return OUTCOME_ELSEWHERE;
@@ -623,22 +624,21 @@ enum outcome quorum_judge(struct quorum *q, int16_t error, int32_t leader, int32
 		return not_permitted(q, why);
 	case SERVER_OTHER_CLUSTER:
 		finding_set(why, KMETA_OTHER_CLUSTER,
-		            "INCONSISTENT_CLUSTER_ID: this is a different cluster than %s",
-		            q->cluster_id);
+		            "INCONSISTENT_CLUSTER_ID: expected cluster %s", q->cluster_id);
 		return OUTCOME_FINAL;
 	case SERVER_UNKNOWN_TOPIC:
 	case SERVER_NO_PARTITION:
 		return final(why, KMETA_NOT_A_CONTROLLER,
-		             "it does not know the metadata log: use the port of the controller "
-		             "listener");
+		             "the server does not host the metadata log: use the controller "
+		             "listener port");
 	case SERVER_BAD_VERSION:
 	case SERVER_INVALID_REQUEST:
-		finding_set(why, KMETA_BAD_RESPONSE, "it does not understand the request: %s",
+		finding_set(why, KMETA_BAD_RESPONSE, "unsupported request: %s",
 		            server_error_name(error));
 		return OUTCOME_FINAL;
 	}
-	finding_set(why, KMETA_CANNOT_CONNECT, "it cannot answer: %s (%d)",
-	            server_error_name(error), error);
+	finding_set(why, KMETA_CANNOT_CONNECT, "request failed: %s (%d)", server_error_name(error),
+	            error);
 	return OUTCOME_ELSEWHERE;
 }
 
@@ -651,7 +651,8 @@ enum outcome quorum_ask_description(struct quorum *q, struct quorum_response *r,
 	struct wire answer;
 
 	if (version < 0) {
-		finding_set(why, KMETA_NOT_A_CONTROLLER, "it cannot describe a quorum");
+		finding_set(why, KMETA_NOT_A_CONTROLLER,
+		            "the server does not support DescribeQuorum");
 		return OUTCOME_FINAL;
 	}
 	request_put_quorum(connection_begin(q->connection, REQUEST_QUORUM, version));
@@ -664,7 +665,7 @@ enum outcome quorum_ask_description(struct quorum *q, struct quorum_response *r,
 	}
 	if (r->error == SERVER_NOT_AUTHORIZED) {
 		finding_set(why, KMETA_ACCESS_REFUSED,
-		            "%s lacks the permission DESCRIBE on the cluster",
+		            "%s does not have DESCRIBE permission on the cluster",
 		            connection_principal(q->connection));
 		return OUTCOME_FINAL;
 	}
@@ -702,12 +703,12 @@ static enum outcome leave_broker(struct quorum *q, struct kmeta_finding *why)
 		learn_listeners(q, r);
 		q->known.leader = q->at->named_leader = r->leader;
 		finding_set(why, KMETA_NOT_A_CONTROLLER,
-		            "this listener is a broker's, not a controller's");
+		            "this is a broker listener, not a controller listener");
 	} else {
 		finding_set(
 			why, KMETA_NOT_A_CONTROLLER,
-			"this listener is a broker's, not a controller's, and did not report the "
-			"controllers (%.250s): use the port of controller.listener.names",
+			"this is a broker listener, and it did not report the controllers "
+			"(%.250s): use the controller listener port (controller.listener.names)",
 			failure.message);
 	}
 	free(r);
@@ -741,8 +742,8 @@ static enum outcome fetch_attempt(struct quorum *q, void *context, struct kmeta_
 		return leave_broker(q, why);
 	if (version < 0)
 		return final(why, KMETA_NOT_A_CONTROLLER,
-		             "this listener does not serve the metadata log, so it is not a "
-		             "controller's: use the port of controller.listener.names");
+		             "this listener does not serve the metadata log: use the controller "
+		             "listener port (controller.listener.names)");
 	/* The server refuses a leader epoch below that of the last record. */
 	if (q->known.leader_epoch < f->last_epoch)
 		q->known.leader_epoch = f->last_epoch;

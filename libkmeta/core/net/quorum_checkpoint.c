@@ -90,7 +90,7 @@ enum kmeta_status kmeta_quorum_checkpoint(struct kmeta_quorum *quorum,
 			return KMETA_END;
 		if (!piece_fits(&s, total))
 			return finding_refuse(why, KMETA_BAD_RESPONSE, NULL,
-			                      "the parts of the snapshot do not fit together");
+			                      "inconsistent snapshot chunks");
 		total = s.response.size;
 		if (!write(context, s.position, s.response.bytes, total))
 			return finding_stopped(why);

@@ -36,14 +36,14 @@ static enum kmeta_status check_fetched(const struct quorum *q, struct kmeta_batc
 	batch->valid = batch->computed_crc == batch->crc;
 	if (!batch->valid)
 		return wrong_batch(why, KMETA_CRC_MISMATCH, batch->base_offset,
-		                   "the server sent a batch with a wrong CRC");
+		                   "the server sent a batch with an invalid CRC");
 	/* The batch may begin before the wanted offset if a checkpoint ends inside it. */
 	if (batch->base_offset > q->offset)
 		return wrong_batch(why, KMETA_BAD_RESPONSE, q->offset,
 		                   "the server skipped records");
 	if (batch->epoch < q->last_epoch)
 		return wrong_batch(why, KMETA_BAD_RESPONSE, batch->base_offset,
-		                   "the epoch of a batch decreases");
+		                   "the batch epoch went backwards");
 	return KMETA_OK;
 }
 
@@ -56,7 +56,7 @@ static enum kmeta_status next_in_response(struct quorum *q, struct kmeta_batch *
 		if (!batch_may_be_sound(batch, q->records.data) ||
 		    batch->last_offset < batch->base_offset || batch->last_offset == INT64_MAX)
 			return wrong_batch(why, KMETA_BAD_RESPONSE, q->offset,
-			                   "the server sent bytes that are not a batch");
+			                   "the server sent an invalid batch");
 		if ((uint64_t)batch->size > q->records.size ||
 		    batch->last_offset >= q->high_watermark)
 			return KMETA_END;
@@ -91,8 +91,8 @@ static enum kmeta_status log_is_other(const struct quorum *q, const struct fetch
                                       struct kmeta_finding *why)
 {
 	finding_set(why, KMETA_DIVERGING,
-	            "offset %lld after epoch %d is not in the log of this quorum, where epoch %d "
-	            "ends at %lld: it is another cluster, or has lost committed records",
+	            "offset %lld after epoch %d is not in this quorum's log, where epoch %d ends "
+	            "at %lld: the quorum belongs to another cluster or has lost committed records",
 	            (long long)q->offset, q->last_epoch, response->diverging_epoch,
 	            (long long)response->diverging_end);
 	why->offset = -1;
@@ -105,8 +105,8 @@ static enum kmeta_status log_is_gone(const struct quorum *q, const struct fetch_
 {
 	return finding_refuse(
 		why, KMETA_LOG_GONE, q->at ? q->at->text : NULL,
-		"the leader has deleted the records after offset %lld: its log begins at "
-		"%lld, and its newest snapshot ends at %lld",
+		"the leader has deleted the records after offset %lld: its log starts at %lld, "
+		"and its newest snapshot ends at %lld",
 		(long long)q->offset, (long long)response->log_start,
 		(long long)response->snapshot_end);
 }
@@ -133,8 +133,8 @@ static enum kmeta_status check_last_epoch_fetched(struct quorum *q, struct kmeta
 		return KMETA_END;
 	return finding_refuse(
 		why, KMETA_DIVERGING, q->at ? q->at->text : NULL,
-		"offset %lld has epoch %d in the log of this quorum, not %d: it is another cluster, "
-		"or has lost committed records",
+		"offset %lld has epoch %d in this quorum's log, expected %d: the quorum belongs "
+		"to another cluster or has lost committed records",
 		(long long)f.offset, batch.epoch, q->last_epoch);
 }
 
@@ -234,7 +234,7 @@ static enum kmeta_status judge_response(struct quorum *q, struct look *look,
 		return KMETA_END;
 	if (now >= end)
 		return finding_refuse(why, KMETA_CANNOT_CONNECT, NULL,
-		                      "the leader does not send the committed records");
+		                      "the leader is not sending committed records");
 	look->pause = look->pause * 2 < LONGEST_LOOK ? look->pause * 2 : LONGEST_LOOK;
 	return waiting_pause(q->options.stop, pause, why);
 }

@@ -180,7 +180,7 @@ void response_fetch(struct wire *w, struct fetch_response *r)
 		if (tag == NODES)
 			take_nodes(&value, &r->nodes);
 	if (!w->fault && !r->error && topics != 1)
-		wire_fail(w, "it does not have exactly one partition");
+		wire_fail(w, "expected exactly one partition");
 }
 
 static void take_snapshot_partition(struct wire *w, struct snapshot_response *r)
@@ -223,7 +223,7 @@ void response_snapshot(struct wire *w, struct snapshot_response *r)
 	}
 	packet_skip_tags(w);
 	if (!w->fault && !r->error && (topics != 1 || r->size < 0))
-		wire_fail(w, "it does not have exactly one snapshot");
+		wire_fail(w, "expected exactly one snapshot");
 }
 
 /* ---- the cluster ---- */
@@ -324,5 +324,5 @@ void response_quorum(struct wire *w, int16_t version, struct quorum_response *r)
 		take_listeners(w, r);
 	packet_skip_tags(w);
 	if (!w->fault && !r->error && topics != 1)
-		wire_fail(w, "it does not have exactly one partition");
+		wire_fail(w, "expected exactly one partition");
 }

@@ -188,7 +188,7 @@ enum kmeta_status scram_answer(struct scram *s, struct kmeta_bytes challenge,
 	if (c.nonce.size <= own || memcmp(c.nonce.data, s->nonce, own) != 0)
 		return scram_refuse(why, "the server's nonce does not match");
 	if (c.iterations < LEAST_ITERATIONS || c.iterations > MOST_ITERATIONS)
-		return scram_refuse(why, "the server asks for too few or too many iterations");
+		return scram_refuse(why, "the server's iteration count is out of range");
 	return put_answer(s, &c, challenge, out) ? KMETA_OK : finding_memory(why);
 }
 
@@ -202,10 +202,10 @@ enum kmeta_status scram_check(struct scram *s, struct kmeta_bytes final, struct 
 	if (!take_attribute(&final, &name, &value))
 		return scram_refuse(why, "invalid final message from the server");
 	if (name == 'e')
-		return scram_refuse(why, "the server refuses it");
+		return scram_refuse(why, "rejected by the server");
 	if (name != 'v' || !take_base64(value, signature, sizeof(signature), &size) ||
 	    size != s->hash_size || CRYPTO_memcmp(signature, s->signature, size) != 0)
-		return scram_refuse(why, "the server cannot prove that it knows the password");
+		return scram_refuse(why, "invalid server signature");
 	return KMETA_OK;
 }
 
@@ -221,8 +221,8 @@ void scram_clear(struct scram *s)
 
 enum kmeta_status scram_begin(struct scram *s, struct kmeta_finding *why)
 {
-	return finding_set(why, KMETA_BAD_ARGUMENT, "%s needs OpenSSL, which is not in this build",
-	                   s->mechanism);
+	return finding_set(why, KMETA_BAD_ARGUMENT,
+	                   "%s requires OpenSSL, which is not in this build", s->mechanism);
 }
 
 void scram_put_first(struct scram *s, struct kmeta_buffer *out)

@@ -124,13 +124,13 @@ static enum kmeta_status check_properties_text(struct kmeta_bytes all, const cha
 	char name[80];
 
 	if (memchr(all.data, '\0', all.size))
-		return refuse_property(why, file, "it is binary or UTF-16",
+		return refuse_property(why, file, "the file is binary or UTF-16",
 		                       "Kafka's tools expect ISO-8859-1 text");
 	if (!property_is_malformed(all, &raw))
 		return KMETA_OK;
 	property_decode(raw, PROPERTY_LATIN1, name, sizeof(name));
 	return refuse_property(why, file, name,
-	                       "\\u lacks its four digits: write a backslash as \\\\");
+	                       "malformed \\uXXXX escape: write a backslash as \\\\");
 }
 
 /* ---- properties ---- */
@@ -162,10 +162,11 @@ static const char *surprise_in(struct client_settings *settings, const char *nam
 		if (!value || strcmp(understood[i].name, name) != 0)
 			continue;
 		if (strstr(value, "${file:") || strstr(value, "${dir"))
-			return "names a provider that config.providers does not declare: it is taken as text";
-		return has_utf8(raw)
-		               ? "looks like UTF-8, but Kafka's clients read ISO-8859-1: write characters as \\u00e4"
-		               : NULL;
+			return "refers to a provider not listed in config.providers; using the "
+			       "literal value";
+		return has_utf8(raw) ? "looks like UTF-8, but Kafka's clients read ISO-8859-1: use "
+		                       "escapes such as \\u00e4"
+		                     : NULL;
 	}
 	return may_matter(name) ? "is ignored" : NULL;
 }
@@ -272,7 +273,7 @@ static enum kmeta_status take_jaas(struct client_settings *settings, const char 
 	size = strlen(settings->jaas);
 	if (!jaas_begin(&jaas, settings->jaas))
 		return refuse_property(why, file, "sasl.jaas.config",
-		                       "it is not of the form: MODULE required username=\"...\" "
+		                       "expected MODULE required username=\"...\" "
 		                       "password=\"...\";");
 	while (has_room && jaas_next(&jaas, &name, &value))
 		has_room = take_jaas_option(settings, name, value);
@@ -287,7 +288,7 @@ static enum kmeta_status check_password(struct client_settings *settings, const 
 	return settings->username && settings->password
 	               ? KMETA_OK
 	               : refuse_property(why, file, "sasl.jaas.config",
-	                                 "it must contain a username and a password");
+	                                 "a username and password are required");
 }
 
 static enum kmeta_status check_token_file(struct client_settings *settings, const char *file,
@@ -301,8 +302,7 @@ static enum kmeta_status check_token_file(struct client_settings *settings, cons
 	if (!path || *path != '/')
 		return refuse_property(
 			why, file, "sasl.oauthbearer.token.endpoint.url",
-			"it has to be file:///PATH of a file that holds the token; a token "
-			"endpoint is not supported");
+			"expected file:///PATH to a token file; token endpoints are not supported");
 	memmove(url, path, strlen(path) + 1);
 	return KMETA_OK;
 }

@@ -49,10 +49,11 @@ enum kmeta_status store_add_key(struct store *s, EVP_PKEY *key, struct kmeta_byt
 			s, why,
 			s->key_password
 				? "cannot read the private key with ssl.key.password"
-				: "cannot read the private key (ssl.key.password opens an encrypted one)");
+				: "cannot read the private key (set ssl.key.password if it is "
+				  "encrypted)");
 	if (s->keys_count == STORE_KEYS) {
 		EVP_PKEY_free(key);
-		return store_refuse(s, why, "it has too many keys");
+		return store_refuse(s, why, "too many keys");
 	}
 	for (size_t i = 0; i < alias.size; i++)
 		hash = hash * 31 + (uint32_t)tolower(alias.data[i]);

@@ -145,7 +145,7 @@ static enum kmeta_status check_jks(const struct store *s, struct jks j, struct k
 	}
 	/* Like Java, checks nothing without a password. */
 	if (s->password && !jks_is_sealed(&j, s->password))
-		return store_refuse(s, why, "cannot open it with its password, or it was changed");
+		return store_refuse(s, why, "the password is incorrect, or the store was modified");
 	return KMETA_OK;
 }
 
@@ -231,10 +231,10 @@ enum kmeta_status stores_load_trust(SSL_CTX *context, const struct client_settin
 	X509_STORE_set_flags(trusted, X509_V_FLAG_PARTIAL_CHAIN);
 	status = pem ? read_pem_texts(&s, "", pem, why) : read_store(&s, why);
 	if (status == KMETA_OK && !s.certificates)
-		status = store_refuse(&s, why, "it has no certificate");
+		status = store_refuse(&s, why, "no certificate found");
 	for (int i = 0; status == KMETA_OK && i < sk_X509_num(s.certificates); i++)
 		if (X509_STORE_add_cert(trusted, sk_X509_value(s.certificates, i)) != 1)
-			status = store_refuse(&s, why, "cannot trust a certificate");
+			status = store_refuse(&s, why, "cannot add a trusted certificate");
 	store_release(&s);
 	return status;
 }
@@ -255,7 +255,7 @@ enum kmeta_status stores_load_keys(struct store *s, const struct client_settings
 	                   : read_store(s, why);
 	/* With a login the client may need no key, and Java accepts a store without one. */
 	if (status == KMETA_OK && !settings->uses_login && !store_has_identity(s))
-		status = store_refuse(s, why, "it has no private key with its certificate");
+		status = store_refuse(s, why, "no private key with a matching certificate found");
 	return status;
 }
 

@@ -103,7 +103,7 @@ static bool is_certificate_alert(unsigned long error)
 static enum kmeta_status certificate_refused(struct kmeta_finding *why, const char *reason)
 {
 	return finding_set(why, KMETA_ACCESS_REFUSED,
-	                   "the server does not accept the client's certificate: %s",
+	                   "the server rejected the client certificate: %s",
 	                   reason ? reason : "no reason");
 }
 
@@ -123,10 +123,10 @@ enum kmeta_status tls_failure(const struct tls *fresh, struct kmeta_finding *why
 		return finding_set(
 			why, KMETA_CANNOT_CONNECT,
 			"TLS: the connection was closed after the handshake (the server may "
-			"require %sa login: security.protocol)",
+			"require %sSASL: security.protocol)",
 			SSL_get_certificate(fresh->ssl)
 				? ""
-				: "a client's certificate: ssl.keystore.location; or ");
+				: "a client certificate: ssl.keystore.location; or ");
 	return finding_set(why, KMETA_CANNOT_CONNECT, "TLS: %s",
 	                   reason ? reason : "the connection was closed");
 }
@@ -141,21 +141,21 @@ static enum kmeta_status handshake_failure(const struct tls *tls, const char *ho
 
 	ERR_clear_error();
 	if (ERR_GET_LIB(error) == ERR_LIB_SSL && ERR_GET_REASON(error) == SSL_R_CALLBACK_FAILED)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "OpenSSL refuses the client's key: %s",
+		return finding_set(why, KMETA_BAD_ARGUMENT, "OpenSSL rejected the client key: %s",
 		                   first ? first : "no reason");
 	if (verified != X509_V_OK)
 		return finding_set(why, KMETA_ACCESS_REFUSED,
-		                   "the server's certificate is not accepted for %.100s: %s%s",
-		                   host, X509_verify_cert_error_string(verified),
+		                   "cannot verify the server certificate for %.100s: %s%s", host,
+		                   X509_verify_cert_error_string(verified),
 		                   verified == X509_V_ERR_HOSTNAME_MISMATCH ||
 		                                   verified == X509_V_ERR_IP_ADDRESS_MISMATCH
 		                           ? " (set ssl.endpoint.identification.algorithm to an "
-		                             "empty value to ignore that)"
+		                             "empty value to skip hostname verification)"
 		                           : "");
 	if (error && is_certificate_alert(error))
 		return certificate_refused(why, reason);
 	return finding_set(why, KMETA_CANNOT_CONNECT,
-	                   "no TLS handshake: %s (the listener may be without TLS: "
+	                   "TLS handshake failed: %s (the listener may not use TLS: try "
 	                   "security.protocol=PLAINTEXT or SASL_PLAINTEXT)",
 	                   reason ? reason : "the connection was closed");
 }
@@ -337,7 +337,7 @@ enum kmeta_status tls_open(struct tls **tls, int fd, const char *host,
 {
 	(void)tls, (void)fd, (void)host, (void)settings, (void)w;
 	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "TLS needs OpenSSL, which is not in this build");
+	                   "TLS requires OpenSSL, which is not in this build");
 }
 
 ssize_t tls_read(struct tls *tls, void *at, size_t size, short *events)

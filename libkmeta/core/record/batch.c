@@ -50,19 +50,19 @@ enum kmeta_status batch_check_header(const struct kmeta_batch *batch, struct kme
 {
 	if (batch->magic == 0 || batch->magic == 1)
 		return finding_set(why, KMETA_BAD_MAGIC,
-		                   "magic %d: not a v2 record batch but an older message format, "
-		                   "which KRaft never wrote",
+		                   "magic %d: legacy message format; KRaft writes only v2 record "
+		                   "batches",
 		                   batch->magic);
 	if (batch->magic != 2)
 		return finding_set(why, KMETA_BAD_MAGIC, "magic %d: not a v2 record batch",
 		                   batch->magic);
 	if (batch->size < BATCH_HEADER)
 		return finding_set(
-			why, KMETA_BAD_LENGTH, "batch length %lld, but its header alone needs %d",
+			why, KMETA_BAD_LENGTH, "batch length %lld is less than the header size %d",
 			(long long)batch->size - BATCH_OVERHEAD, BATCH_HEADER - BATCH_OVERHEAD);
 	if ((uint64_t)batch->size > KMETA_BATCH_LIMIT)
 		return finding_set(
-			why, KMETA_BAD_LENGTH, "batch length %lld is above the limit of %zu MiB",
+			why, KMETA_BAD_LENGTH, "batch length %lld exceeds the limit of %zu MiB",
 			(long long)batch->size - BATCH_OVERHEAD, KMETA_BATCH_LIMIT >> 20);
 	return KMETA_OK;
 }
@@ -183,7 +183,7 @@ static void take_headers(struct wire *w, struct kmeta_record *record)
 	if (record->header_count < 0)
 		wire_fail(w, "a negative header count");
 	if (record->header_count > 0 && (size_t)record->header_count > wire_left(w))
-		wire_fail(w, "more headers than bytes");
+		wire_fail(w, "header count exceeds the remaining bytes");
 	for (int32_t i = 0; i < record->header_count && !w->fault; i++) {
 		if (!take_nullable(w).data)
 			wire_fail(w, "a header without a key");
@@ -397,7 +397,7 @@ static enum kmeta_status look_behind_last(const struct kmeta_batch *batch,
 		return end_walk(batch, cursor);
 	cursor->uncounted = true;
 	if (batch->count < 0) {
-		finding_set(why, KMETA_BAD_COUNT, "record count %d", batch->count);
+		finding_set(why, KMETA_BAD_COUNT, "invalid record count %d", batch->count);
 		return header_damaged(batch, &start, batch->base_offset, why);
 	}
 	if (!read_record(batch, &next, &record) &&

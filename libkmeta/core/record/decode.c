@@ -369,7 +369,7 @@ static void take_tags(struct decoder *d, const struct kmeta_schema_field *field,
 	size_t index;
 
 	if (count > wire_left(w) || count > TAGS_LIMIT)
-		wire_fail(w, "more tagged fields than the record has room for");
+		wire_fail(w, "tagged field count exceeds the record size");
 	for (uint32_t i = 0; i < count && !w->fault; i++) {
 		const uint32_t tag = wire_uvarint(w), size = wire_uvarint(w);
 
@@ -506,7 +506,7 @@ static enum kmeta_status check_head(const struct kmeta_record *record, struct km
 			                    : "unknown type");
 		else
 			finding_set(why, KMETA_BAD_CONTROL_KEY,
-			            "the control record's key has %zu bytes, not 4",
+			            "control record key is %zu bytes, expected 4",
 			            record->key.size);
 		return decode_damaged(record, 0, why);
 	}
@@ -571,8 +571,8 @@ static enum kmeta_status unknown(const struct kmeta_record *record, struct kmeta
 	fields->count = fields->unknown_count = 0;
 	if (fits)
 		finding_set(why, KMETA_LATER_VERSION,
-		            "unknown version %d of %s; its newest layout fits", record->version,
-		            name);
+		            "unknown version %d of %s; decoded with the newest known layout",
+		            record->version, name);
 	else if (!name)
 		finding_set(why, KMETA_UNKNOWN_RECORD, "unknown %s type %d",
 		            record->control ? "control" : "record", record->type);
@@ -646,8 +646,8 @@ enum kmeta_status decode_defined(const struct kmeta_record *record, struct kmeta
 		return KMETA_DAMAGED;
 	if (decode_as(d->versions[record->version], record, fields, &misfit) == KMETA_OK)
 		return KMETA_OK;
-	snprintf(why->message, sizeof(why->message), "it does not match its definition: %.400s",
-	         misfit.message);
+	snprintf(why->message, sizeof(why->message),
+	         "the record does not match its definition: %.400s", misfit.message);
 	fields->schema = NULL;
 	fields->count = fields->unknown_count = 0;
 	return KMETA_DAMAGED;

@@ -67,8 +67,8 @@ static enum kmeta_status add_definition(struct definitions *all, char *text,
 	if (status != KMETA_OK)
 		return status == KMETA_END ? KMETA_OK : status;
 	if (all->by_type[d->type])
-		return finding_set(why, KMETA_BAD_ARGUMENT, "another file defines apiKey %d too",
-		                   d->type);
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "apiKey %d is already defined in another file", d->type);
 	all->by_type[d->type] = d;
 	if (d->type >= all->end)
 		all->end = d->type + 1;

@@ -207,7 +207,7 @@ static void define_field(struct definer *d, const json_t *json, uint8_t depth)
 	if (field->flags == KMETA_FIELD_NULLABLE && field->kind != KMETA_STRING &&
 	    field->kind != KMETA_BYTES)
 		refuse_definition(d, json, "nullableVersions",
-		                  "works only for strings, bytes and arrays");
+		                  "is valid only for strings, bytes and arrays");
 	if (json_object_get(json, "flexibleVersions") &&
 	    has_defined_version(d, json, "flexibleVersions") != d->schema.flexible)
 		refuse_definition(d, json, "flexibleVersions", "must match the record's");
@@ -232,7 +232,7 @@ static void define_fields(struct definer *d, const json_t *parent, uint8_t depth
 		if (d->schema.count == DEFINED_FIELDS || i == DEFINED_FIELDS ||
 		    depth == DEFINED_DEPTH)
 			refuse_definition(d, parent, "fields",
-			                  "exceed 256 in number or 8 in depth");
+			                  "exceed the limit of 256 fields or 8 levels");
 		else if (!json_object_get(json, range))
 			refuse_definition(d, json, "versions", "is missing");
 		else if (has_defined_version(d, json, range))
@@ -268,7 +268,7 @@ static const char *define_type_name(struct definer *d)
 	}
 	if (!is_defined_name(name, DEFINED_NAME) || is_built_in_name(name))
 		refuse_definition(d, d->root, "name",
-		                  "must be a new name of up to 60 letters or digits");
+		                  "must be a unique name of up to 60 letters or digits");
 	return keep_defined(d, name, strlen(name) + 1);
 }
 

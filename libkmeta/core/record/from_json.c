@@ -112,7 +112,7 @@ static enum kmeta_status add_json_string(const struct json_encoder *e,
 	e->record->has_hidden |= is_hidden;
 	if (field->kind == KMETA_BYTES && !is_hidden) {
 		if (size_of_base64(value) < 0)
-			return refuse_json_value(e, field->name, "a string in base64");
+			return refuse_json_value(e, field->name, "a base64 string");
 		add_json_length(e, size_of_base64(value), false);
 		add_from_base64(e->out, value);
 		return KMETA_OK;
@@ -144,7 +144,7 @@ static enum kmeta_status add_json_element(const struct json_encoder *e,
 	case KMETA_UUID:
 		if (!json_is_string(value) ||
 		    !uuid_parse(json_string_value(value), json_string_length(value), uuid))
-			return refuse_json_value(e, field->name, "an id of 22 characters");
+			return refuse_json_value(e, field->name, "a 22-character ID");
 		buffer_add(e->out, uuid, sizeof(uuid));
 		return KMETA_OK;
 	case KMETA_STRING:
@@ -235,9 +235,8 @@ static enum kmeta_status add_unknown_json_tags(const struct json_encoder *e, con
 
 		if (!json_is_integer(tag) || (uint64_t)json_integer_value(tag) > UINT32_MAX ||
 		    size_of_base64(value) < 0)
-			return refuse_json_value(
-				e, "unknownTags",
-				"a list of objects with a tag, and a value in base64");
+			return refuse_json_value(e, "unknownTags",
+			                         "a list of objects with a tag and a base64 value");
 		buffer_varint(e->out, (uint64_t)json_integer_value(tag));
 		buffer_varint(e->out, (uint64_t)size_of_base64(value));
 		add_from_base64(e->out, value);
@@ -363,14 +362,13 @@ static enum kmeta_status encode_json_data(struct json_record *r, const json_t *o
 	size_t count;
 
 	if (!name || !json_is_integer(version) || (uint64_t)json_integer_value(version) > INT16_MAX)
-		return WRONG_FIELD(
-			why,
-			"a record needs a name as its 'type', and a small number as its 'version'");
+		return WRONG_FIELD(why,
+		                   "a record requires a 'type' name and a small integer 'version'");
 	count = list_json_layouts(r, name, (int32_t)json_integer_value(version), layouts);
 	r->is_unknown = !count;
 	if (!count)
-		return WRONG_FIELD(why, "no known release has the type '%.100s' in version %d",
-		                   name, (int)json_integer_value(version));
+		return WRONG_FIELD(why, "unknown record type or version: '%.100s' version %d", name,
+		                   (int)json_integer_value(version));
 	for (size_t i = 0; i < count; i++)
 		if (encode_json_as(r, layouts[i], object, i ? &later : why) == KMETA_OK)
 			return KMETA_OK;
@@ -384,8 +382,7 @@ static enum kmeta_status encode_json_bytes(struct json_record *r, const json_t *
 
 	if (size_of_base64(value) < 0)
 		return WRONG_FIELD(
-			why,
-			"a record needs its fields as 'data', or its bytes in base64 as 'value'");
+			why, "a record requires either 'data' (fields) or 'value' (base64 bytes)");
 	r->value.size = 0;
 	r->type = -1;
 	for (size_t n = 0; n < schema_control_count; n++)
@@ -454,7 +451,7 @@ enum kmeta_status json_record_parse(json_t **object, struct kmeta_bytes text,
 {
 	static const char *const causes[json_error_index_out_of_range + 1] = {
 		[json_error_premature_end_of_input] =
-			"unexpected end; is the line truncated or wrapped?",
+			"unexpected end of input; is the line truncated or wrapped?",
 		[json_error_invalid_utf8] = "not UTF-8",
 		[json_error_duplicate_key] = "duplicate key",
 	};

@@ -71,11 +71,10 @@ enum kmeta_status seam_check(const struct kmeta_seam *seam, const struct kmeta_b
 {
 	if (!seam->is_whole || seam->side != KMETA_SIDE_LOG || seam->end_offset >= 0)
 		return KMETA_OK;
-	finding_set(
-		why, KMETA_MISSING_RECORDS,
-		"no batch after the snapshot has the epoch %d and time %lld of its end: records "
-		"may be missing",
-		seam->epoch, (long long)seam->time);
+	finding_set(why, KMETA_MISSING_RECORDS,
+	            "no batch after the snapshot matches its last epoch %d and timestamp %lld: "
+	            "records may be missing",
+	            seam->epoch, (long long)seam->time);
 	why->file = batch->file;
 	why->position = batch->position;
 	why->offset = batch->base_offset;

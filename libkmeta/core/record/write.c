@@ -109,8 +109,8 @@ enum kmeta_status kmeta_rewrite_batch(struct kmeta_buffer *out, const struct kme
 
 	if (records.size > KMETA_BATCH_LIMIT - BATCH_HEADER)
 		status = finding_set(why, KMETA_TOO_LARGE,
-		                     "%d records exceed a batch's limit of %zu MiB", batch->count,
-		                     KMETA_BATCH_LIMIT >> 20);
+		                     "%d records exceed the batch size limit of %zu MiB",
+		                     batch->count, KMETA_BATCH_LIMIT >> 20);
 	if (status == KMETA_OK) {
 		write_header(batch, out);
 		status = codec_pack(batch->attributes & KMETA_BATCH_CODEC, records, out, why);

@@ -59,8 +59,8 @@ enum kmeta_status address_clock(struct extent *extent, int64_t now, struct kmeta
 	if (extent->is_read_once)
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, NULL,
-			"the end of %s is not known in advance, so a time needs a date: specify "
-			"both, as in %.16sZ, or save the input to a file",
+			"the end of %s is not known in advance, so the time must include a date, "
+			"as in %.16sZ, or save the input to a file",
 			path_pipe_name(extent->path), time_text(now).at);
 	if (has_end || !finding_is_fatal(extent->fault.code))
 		return KMETA_OK;
@@ -88,8 +88,8 @@ enum kmeta_status kmeta_point_check(const char *path, struct kmeta_point point, 
 		return KMETA_OK;
 	return finding_set(
 		why, KMETA_BAD_ARGUMENT,
-		"%lld is an offset here, but looks like a time: use %s, or put one more @ before "
-		"it",
+		"%lld is treated as an offset, but looks like a timestamp: use %s, or prefix it "
+		"with another @",
 		(long long)point.value, time_text(time).at);
 }
 
@@ -131,7 +131,7 @@ static enum kmeta_status find_snapshot(const struct extent *extent, int64_t back
 			"kmeta on its disk, or specify an offset or a time");
 	else if (status == KMETA_OK && count)
 		status = finding_set(why, KMETA_BAD_ARGUMENT,
-		                     "there %s only %zu snapshot%s: kmeta snapshots DIR lists them",
+		                     "there %s only %zu snapshot%s: see kmeta snapshots DIR",
 		                     count > 1 ? "are" : "is", count, count > 1 ? "s" : "");
 	else if (status == KMETA_OK)
 		status = finding_set(why, KMETA_BAD_ARGUMENT,
@@ -188,8 +188,8 @@ enum kmeta_status address_check_path(const char *address, struct kmeta_finding *
 	if (!first || stat(address, &st) == 0)
 		return KMETA_OK;
 	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "there is no file '%s', and the text after its @ is not an end "
-	                   "offset, a time, snapshot, snapshot-N, start or end%s",
+	                   "file '%s' not found, and the text after its @ is not an end offset, "
+	                   "a time, snapshot, snapshot-N, start or end%s",
 	                   address, time_hint(first + 1, strlen(first + 1)).at);
 }
 

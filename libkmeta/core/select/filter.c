@@ -341,7 +341,7 @@ enum kmeta_status filter_add(struct kmeta_filter *filter, const char *term, cons
 		if (before.size && !strstr(term, "topic") && is_inside_number(before, item))
 			return finding_set(
 				why, KMETA_BAD_ARGUMENT,
-				"%s '%s': a comma separates values here, so write numbers without one",
+				"%s '%s': commas separate values; do not use them inside numbers",
 				term, value);
 		status = filter_add_value(filter, term, item, clock, why);
 	}

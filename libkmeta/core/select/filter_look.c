@@ -272,8 +272,8 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 				       "topic's id");
 	else if (only_name && ids)
 		buffer_format(out,
-		              "%lld record%s of configs and ACLs could not be evaluated, since the "
-		              "name for the id is not known: pass %sthe topic's name",
+		              "%lld record%s for configs and ACLs could not be evaluated because "
+		              "the topic ID has no known name: pass %sthe topic's name",
 		              only_name, only_name == 1 ? "" : "s",
 		              has_snapshot ? ""
 		                           : "the whole log directory with a valid snapshot, or ");

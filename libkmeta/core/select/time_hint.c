@@ -107,6 +107,7 @@ struct time_text time_hint(const char *text, size_t size)
 	if (count > 1)
 		snprintf(second, sizeof(second), " or %s%s%s", dates[1], between, clock);
 	snprintf(hint.at, sizeof(hint.at), "; did you mean %s%s%s%s%s?", count ? dates[0] : "",
-	         between, clock, second, rest && *rest ? ", with its zone as Z or +01:00" : "");
+	         between, clock, second,
+	         rest && *rest ? ", with a time zone such as Z or +01:00" : "");
 	return hint;
 }

@@ -108,7 +108,7 @@ static enum kmeta_status refuse_range(const char *term, struct kmeta_bytes text,
 		                   "%s '%.*s' is not a number or range: use A, A..B, A.. or ..B",
 		                   term, (int)text.size, text.data);
 	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "time '%.*s' is not a time or range of times: use "
+	                   "time '%.*s' is not a time or time range: use "
 	                   "2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B%s",
 	                   (int)text.size, text.data,
 	                   size && strspn(wrong, "0123456789") == size
@@ -339,18 +339,18 @@ static void say_lost_end(const struct extent *extent, int64_t end, struct kmeta_
 		            last);
 	else if (extent->lost_segment >= extent->named_end)
 		finding_set(why, KMETA_OFFSET_GAP,
-		            "records from %lld on are missing: other files show that a segment is "
-		            "gone",
+		            "records from %lld on are missing: other files show that a segment "
+		            "used to exist",
 		            first);
 	else if (extent->is_snapshot)
 		finding_set(why, KMETA_OFFSET_GAP,
-		            "records %lld to %lld are missing: there is no segment, so only the "
-		            "states of the snapshots are known",
+		            "records %lld to %lld are missing: there are no segments, so only "
+		            "snapshot states are known",
 		            first, last);
 	else
 		finding_set(why, KMETA_OFFSET_GAP,
-		            "records %lld to %lld are missing: other files show that the log was "
-		            "that long",
+		            "records %lld to %lld are missing: other files show that the log "
+		            "reached that offset",
 		            first, last);
 }
 
@@ -392,7 +392,7 @@ enum window_loss window_hold(const struct window *w, struct extent *extent,
 	extent_read_end(extent, false);
 	if (extent->is_snapshot && extent->is_directory && !w->is_about_state && has_range(w)) {
 		finding_set(why, KMETA_OFFSET_GAP,
-		            "the records of this range are missing: there is no segment");
+		            "the records in this range are missing: there are no segments");
 		return WINDOW_LACKS_END;
 	}
 	end = known_end(w, extent);

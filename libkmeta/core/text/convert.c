@@ -76,8 +76,7 @@ static void note_text_gap(struct converter *c)
 static enum kmeta_status refuse_large_text(struct converter *c, int64_t limit, const char *what)
 {
 	return finding_refuse(c->why, KMETA_CANNOT_READ, NULL,
-	                      "the limit for a text dump is %lld %s: pass the files that were "
-	                      "dumped",
+	                      "text dumps are limited to %lld %s: pass the original files",
 	                      (long long)limit, what);
 }
 
@@ -90,8 +89,8 @@ static enum kmeta_status create_made_file(struct converter *c)
 	    (!strcmp(f->name, TEXT_NAMELESS) || !strcmp(c->facts->last_file, TEXT_NAMELESS)))
 		return finding_refuse(
 			c->why, KMETA_NOT_A_LOG, NULL,
-			"a snapshot without a name cannot be combined with other files: dump it "
-			"with --batch");
+			"an unnamed snapshot cannot be combined with other files: dump it with "
+			"--batch");
 	if ((int64_t)c->facts->files >= c->conversion->most_files)
 		return refuse_large_text(c, c->conversion->most_files, "files");
 	snprintf(path, sizeof(path), "%s/%s", c->conversion->directory, f->name);
@@ -99,8 +98,7 @@ static enum kmeta_status create_made_file(struct converter *c)
 	if (f->fd < 0 && errno == EEXIST)
 		return finding_refuse(
 			c->why, KMETA_NOT_A_LOG, NULL,
-			"the text has %s twice: save the files of each node in a separate dump",
-			f->name);
+			"%s appears twice in the dump: dump each node's files separately", f->name);
 	if (f->fd < 0)
 		return finding_system(c->why, NULL, errno, "cannot create a temporary file");
 	c->facts->files++;
@@ -172,7 +170,7 @@ struct kmeta_finding text_locate(const struct kmeta_finding *finding, char name[
 		snprintf(located.message, sizeof(located.message), "line %lld: %.450s",
 		         (long long)line,
 		         finding->code == KMETA_CRC_MISMATCH
-		                 ? "the text reports this batch as corrupt"
+		                 ? "the dump reports this batch as corrupt"
 		                 : finding->message);
 	return located;
 }
@@ -466,7 +464,8 @@ static enum kmeta_status take_text_record(struct converter *c, struct text_item 
 	    !c->is_told_later)
 		return finding_refuse(
 			c->why, KMETA_NOT_A_LOG, NULL,
-			"offset %lld follows %lld: the records must be in ascending order, as without --reverse",
+			"offset %lld follows %lld: the records must be in ascending order (do "
+			"not dump with --reverse)",
 			(long long)item->offset, (long long)c->file.next_offset - 1);
 	if (begin_bare_records(c, item) != KMETA_OK || keep_topic_name(c, record) != KMETA_OK)
 		return KMETA_FAILED;
@@ -569,9 +568,9 @@ enum kmeta_status text_convert(struct text_conversion *conversion, struct kmeta_
 		status = refuse_at_line(why, c.pieces.line);
 	if (status == KMETA_OK && (!c.facts->batches || !c.has_record) &&
 	    !(c.facts->failure_line && c.facts->files))
-		status = finding_refuse(
-			why, KMETA_NOT_A_LOG, NULL,
-			"this text has no decoded record: run kafka-dump-log with --cluster-metadata-decoder");
+		status = finding_refuse(why, KMETA_NOT_A_LOG, NULL,
+		                        "the dump has no decoded records: run kafka-dump-log with "
+		                        "--cluster-metadata-decoder");
 	if (c.file.fd >= 0)
 		close(c.file.fd);
 	kmeta_buffer_release(&c.file.bytes);

@@ -168,7 +168,7 @@ enum kmeta_status pieces_next(struct pieces *p, struct kmeta_bytes *piece,
 			"the text mixes encodings, or is UTF-16 without a byte order mark: convert each part with iconv -t UTF-8");
 	if (size > PIECE_LIMIT)
 		return finding_refuse(why, KMETA_TOO_LARGE, NULL,
-		                      "a line or a record may have at most %d MiB",
+		                      "a line or record exceeds the limit of %d MiB",
 		                      PIECE_LIMIT >> 20);
 	if (p->stream.unreadable.count)
 		return finding_system(why, NULL, p->stream.unreadable.error, "cannot read");

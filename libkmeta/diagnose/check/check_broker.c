@@ -120,7 +120,7 @@ static void check_twin(const struct broker_check *b, const struct folder *folder
 	if (!other)
 		return;
 	finding_set(&finding, KMETA_PARTITION_TWICE,
-	            "%.150s is in %.150s too: \"Duplicate log directories\"", folder->name,
+	            "%.150s also exists in %.150s: \"Duplicate log directories\"", folder->name,
 	            other->info.address);
 	keep_about(b->findings, b->stops, b->disk, folder->name, &finding);
 }
@@ -163,9 +163,10 @@ static void check_foreign_folders(const struct broker_check *b, bool is_log_dir)
 
 		finding_set(
 			&finding, KMETA_STRAY_FOLDER,
-			is_cluster
-				? "'%.100s' is a log directory itself, which stops a broker: perhaps log.dirs has changed"
-				: "'%.100s' \"is not in the form of topic-partition\", which stops a broker if this is one of its log.dirs",
+			is_cluster ? "'%.100s' is a nested log directory, so a broker will not "
+				     "start: check whether log.dirs has changed"
+				   : "'%.100s' \"is not in the form of topic-partition\": a broker "
+				     "will not start with this directory in log.dirs",
 			names->at + at);
 		keep_about(b->findings, is_log_dir || is_cluster ? b->stops : NULL, b->disk, "",
 		           &finding);

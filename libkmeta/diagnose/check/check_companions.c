@@ -21,13 +21,13 @@ enum {
 static const char *fault_of(struct kmeta_bytes bytes)
 {
 	if (bytes.size < WHOLE)
-		return "it is incomplete";
+		return "the file is incomplete";
 	if (wire_get16(bytes.data) != LATEST_VERSION)
-		return "its version is not 1";
+		return "unsupported version (expected 1)";
 	if (crc32c(bytes.data + BODY, bytes.size - BODY) != wire_get32(bytes.data + 2))
-		return "its checksum is wrong";
+		return "checksum mismatch";
 	if (bytes.size != WHOLE || wire_get32(bytes.data + BODY))
-		return "it has producers, which metadata never has";
+		return "unexpected producer state for a metadata log";
 	return NULL;
 }
 

@@ -81,7 +81,7 @@ static void check_configured_id(struct config_check *c, const char *directory, i
 {
 	if (id >= 0 && c->config->node >= 0 && id != c->config->node)
 		CONTRADICT(c, KMETA_OTHER_NODE_ID,
-		           "the configuration has node.id=%d, but %.300s is the disk of node %d",
+		           "the configuration has node.id=%d, but %.300s belongs to node %d",
 		           c->config->node, directory, id);
 }
 
@@ -191,11 +191,12 @@ static void check_recorded_voter(struct config_check *c, const struct kmeta_info
 {
 	if (c->config->roles == 1u << KMETA_AS_BROKER)
 		CONTRADICT(c, KMETA_ODD_SETTINGS,
-		           "the log has node %d as a voter, but process.roles lacks controller",
+		           "node %d is a voter in the log, but process.roles does not include "
+		           "controller",
 		           voter->id);
 	if (config_has_moved(c->config, voter))
 		CONTRADICT(c, KMETA_ODD_SETTINGS,
-		           "its controller listener is at %.*s, but the log has %s for it",
+		           "its controller listener is at %.*s, but the log records %s",
 		           (int)c->config->controller.size,
 		           (const char *)c->config->controller.data, voter->endpoints);
 }
@@ -214,10 +215,10 @@ static void check_configured_voters(struct config_check *c, const struct configs
 	/* For the only voter, the rules of the settings make it an error. */
 	if (own.size > sizeof(int32_t) && c->config->voter_port >= 0 &&
 	    c->config->controller_port >= 0 && c->config->voter_port != c->config->controller_port)
-		CONTRADICT(
-			c, KMETA_ODD_SETTINGS,
-			"its controller listener has port %d, but controller.quorum.voters has port %d for it",
-			c->config->controller_port, c->config->voter_port);
+		CONTRADICT(c, KMETA_ODD_SETTINGS,
+		           "its controller listener has port %d, but controller.quorum.voters "
+		           "specifies port %d",
+		           c->config->controller_port, c->config->voter_port);
 	for (const struct config *other = configs->at; own.size && other < c->config; other++)
 		if (other->voters.size &&
 		    kmeta_bytes_compare(own, kmeta_buffer_bytes(&other->voters))) {

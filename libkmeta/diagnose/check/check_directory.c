@@ -436,7 +436,7 @@ static void check_bootstrap_level(struct check_file *f, const struct kmeta_image
 		             "bootstrap.checkpoint has no metadata.version");
 	else if (!level)
 		findings_add(&f->meaning, KMETA_BAD_VALUE, f->path, -1, -1,
-		             "it has no metadata.version, so Kafka does not start on it");
+		             "metadata.version is missing, so Kafka will not start");
 	else if (!kmeta_metadata_version_name(level))
 		findings_add(&f->meaning, level > 0 ? KMETA_UNKNOWN_FEATURE : KMETA_BAD_VALUE,
 		             f->path, -1, -1, "no known release supports metadata.version %lld",
@@ -593,8 +593,9 @@ static void check_succession(struct check_directory *d, int64_t expected,
 		begin < expected      ? KMETA_OFFSET_OVERLAP
 		: is_end_of_log(d, f) ? KMETA_GAP_AT_END
 				      : KMETA_OFFSET_GAP,
-		expected ? "the segment begins at offset %lld, but the one before it ends at %lld"
-			 : "the segment begins at offset %lld, but the one before it is empty",
+		expected
+			? "the segment starts at offset %lld, but the previous segment ends at %lld"
+			: "the segment starts at offset %lld, but the previous segment is empty",
 		(long long)begin, (long long)expected - 1);
 	why.file = f->path;
 	why.position = 0;
@@ -733,8 +734,8 @@ static void judge_checkpoint_name(struct check_directory *d, size_t number, int6
 	             checkpoint->path, 0, checkpoint->offset,
 	             "the snapshot's file name has end offset %lld, but the log ends at %lld%s%s",
 	             (long long)checkpoint->offset, (long long)end,
-	             dropped && reached ? " and has all of it" : "",
-	             dropped ? ": Kafka deletes the log on the next startup" : "");
+	             dropped && reached ? " and covers that offset" : "",
+	             dropped ? ": Kafka will delete the log on the next startup" : "");
 }
 
 static void check_checkpoint_names(struct check_directory *d, int64_t end)
@@ -755,7 +756,7 @@ static void check_identity(struct check_directory *d)
 	if (voter[0] && identity->says.directory_id[0] &&
 	    strcmp(voter, identity->says.directory_id) != 0)
 		findings_add(&d->findings, KMETA_OTHER_DIRECTORY, identity->path, -1, -1,
-		             "voter %s of the quorum has directory %s, but directory.id is %s",
+		             "voter %s has directory ID %s, but directory.id is %s",
 		             identity->says.node_id, voter, identity->says.directory_id);
 }
 

@@ -149,7 +149,7 @@ static void report_stray_file(struct disk_use *d, const struct used_file *file)
 	struct kmeta_finding finding;
 
 	finding_set(&finding, KMETA_STRAY_FILE,
-	            "Kafka expects an offset in the name of '%.100s': move the file away",
+	            "Kafka expects an offset in the name of '%.100s': move the file elsewhere",
 	            file->name);
 	finding.file = path ? path : file->directory;
 	findings_keep_copy(d->findings, &finding);
@@ -192,12 +192,12 @@ static void check_access(struct disk_use *d, const struct used_file *file)
 	d->is_denied = true;
 	if (is_own)
 		findings_add(d->findings, KMETA_READ_ONLY, file->directory, -1, -1,
-		             "the owner of %.100s has no permission to %s it", name, verb);
+		             "the owner of %.100s does not have permission to %s it", name, verb);
 	else
 		findings_add(
 			d->findings, KMETA_OTHER_OWNER, file->directory, -1, -1,
-			"%.100s belongs to user %u, and user %u, the owner of other files, has "
-			"no permission to %s it: if Kafka runs as %u, chown the files",
+			"%.100s is owned by user %u; user %u, who owns other files here, cannot "
+			"%s it: if Kafka runs as %u, chown the files",
 			name, (unsigned)file->st.st_uid, (unsigned)d->user, verb,
 			(unsigned)d->user);
 }
@@ -213,7 +213,7 @@ static void check_own_access(struct disk_use *d, const struct used_file *file)
 	snprintf(path, sizeof(path), "%s/%s", file->directory, file->name);
 	if (access(path, W_OK) == 0 || errno != EACCES || d->unwritable++)
 		return;
-	finding_set(&d->first_unwritable, KMETA_NOT_WRITABLE, "%.100s, which belongs to user %u",
+	finding_set(&d->first_unwritable, KMETA_NOT_WRITABLE, "%.100s, owned by user %u",
 	            name_for_people(file), (unsigned)file->st.st_uid);
 	d->first_unwritable.file = file->directory;
 }
@@ -226,8 +226,8 @@ static void check_rights(struct disk_use *d)
 		visit_used_files(d, check_own_access);
 	if (d->unwritable)
 		findings_add(d->findings, KMETA_NOT_WRITABLE, d->first_unwritable.file, -1, -1,
-		             "you (user %u) have no permission to write %.130s%s: Kafka must not "
-		             "run as you",
+		             "you (user %u) do not have permission to write %.130s%s: Kafka "
+		             "cannot run as this user",
 		             (unsigned)port_user(), d->first_unwritable.message,
 		             d->unwritable > 1 ? ", and other files" : "");
 }

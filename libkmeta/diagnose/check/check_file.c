@@ -60,21 +60,21 @@ static void check_offsets(struct checker *c, const struct kmeta_batch *batch)
 	const int64_t expected = offset_after(f->last_offset);
 
 	if (batch->base_offset < 0 || batch->last_offset < batch->base_offset - 1)
-		ADD(c, BAD_BASE, batch, "base offset %lld with %d more",
+		ADD(c, BAD_BASE, batch, "invalid base offset %lld (last offset delta %d)",
 		    (long long)batch->base_offset, batch->last_offset_delta);
 	if (batch->last_offset_delta != (int64_t)batch->count - 1)
-		ADD(c, BAD_DELTA, batch, "the last offset is %d above the first, for %d record%s",
+		ADD(c, BAD_DELTA, batch, "last offset delta %d does not match %d record%s",
 		    batch->last_offset_delta, batch->count, batch->count == 1 ? "" : "s");
 	/* A gap after damage is due to the damage. */
 	if (f->first_offset < 0 || (c->lost && batch->base_offset > expected))
 		return;
 	if (batch->base_offset > expected)
 		ADD(c, OFFSET_GAP, batch,
-		    "begins at offset %lld, but the batch before it ends at %lld",
+		    "starts at offset %lld, but the previous batch ends at %lld",
 		    (long long)batch->base_offset, (long long)f->last_offset);
 	else if (batch->base_offset < expected)
 		ADD(c, OFFSET_OVERLAP, batch,
-		    "begins at offset %lld, but the batch before it ends at %lld",
+		    "starts at offset %lld, but the previous batch ends at %lld",
 		    (long long)batch->base_offset, (long long)f->last_offset);
 }
 
@@ -127,7 +127,7 @@ static void keep_undecoded(struct checker *c, const struct kmeta_record *record,
 {
 	if (decode_defined(record, &c->defined, &fault) == KMETA_OK) {
 		fault.code = KMETA_DEFINED_RECORD;
-		snprintf(fault.message, sizeof(fault.message), "%s fits its definition",
+		snprintf(fault.message, sizeof(fault.message), "%s matches its definition",
 		         c->defined.schema->name);
 	}
 	if (!unknown_count(&c->f->unknown, &fault, 1))
@@ -206,10 +206,10 @@ static void check_frame(struct checker *c, const struct kmeta_batch *batch,
 	const bool header = time, first = !c->f->records;
 
 	if (first && !header)
-		ADD(c, NO_HEADER, batch, "the snapshot begins with %s, not with its header",
+		ADD(c, NO_HEADER, batch, "the snapshot starts with %s instead of a header",
 		    c->schema->name);
 	if (header && !first)
-		ADD(c, SECOND_HEADER, batch, "another header at record %lld",
+		ADD(c, SECOND_HEADER, batch, "duplicate header at record %lld",
 		    (long long)record->offset);
 	if (c->has_footer)
 		ADD(c, BEHIND_FOOTER, batch, "%s after the footer", c->schema->name);
@@ -221,12 +221,12 @@ static void check_frame(struct checker *c, const struct kmeta_batch *batch,
 		if (is_of_nothing(c->f) && c->header_time &&
 		    record->timestamp - c->header_time > FORMATTING)
 			ADD(c, BAD_TIME, batch,
-			    "its header has time %s, long before its own records, so it cannot "
-			    "cover a log",
+			    "the header timestamp %s is far earlier than the snapshot's records, "
+			    "so the snapshot cannot cover a log",
 			    time_text(c->header_time).at);
 	}
 	if (record->timestamp < c->header_time)
-		ADD(c, BAD_TIME, batch, "time %s is before the snapshot's own, %s",
+		ADD(c, BAD_TIME, batch, "timestamp %s is earlier than the snapshot timestamp %s",
 		    time_text(record->timestamp).at, time_text(c->header_time).at);
 	c->has_footer = record->control && record->type == KMETA_CONTROL_SNAPSHOT_FOOTER;
 }
@@ -286,7 +286,7 @@ static enum kmeta_status check_record(struct checker *c, const struct kmeta_batc
 		if (c->fields)
 			check_strings(c, record);
 		if (record->timestamp < 0)
-			ADD(c, BAD_TIME, batch, "record %lld has time %lld",
+			ADD(c, BAD_TIME, batch, "record %lld has timestamp %lld",
 			    (long long)record->offset, (long long)record->timestamp);
 	}
 	if (c->f->is_checkpoint && wants(c, KMETA_CHECK_CHECKPOINT))
@@ -344,7 +344,7 @@ static void check_times(struct checker *c, const struct kmeta_batch *batch)
 {
 	if (c->latest > INT64_MIN && c->latest != batch->max_timestamp)
 		ADD(c, BAD_TIME, batch,
-		    "the latest time of its records is %s, but its header says %s",
+		    "the max record timestamp is %s, but the batch header has %s",
 		    time_text(c->latest).at, time_text(batch->max_timestamp).at);
 }
 
@@ -369,7 +369,7 @@ static void note_batch(struct checker *c, const struct kmeta_batch *batch)
 static void check_name_epoch(struct checker *c, const struct kmeta_batch *batch)
 {
 	if (c->name_epoch >= 0 && batch->epoch != c->name_epoch)
-		ADD(c, OTHER_NAME, batch, "the batch has epoch %d, the file's name says %d",
+		ADD(c, OTHER_NAME, batch, "batch epoch %d does not match epoch %d in the file name",
 		    batch->epoch, c->name_epoch);
 	/* Report it once. */
 	if (batch->epoch != c->name_epoch)
@@ -459,7 +459,7 @@ static void check_segment_name(struct checker *c)
 	}
 	if (f->batches && f->first_offset != named && !f->damaged)
 		findings_add(&f->findings, KMETA_OTHER_NAME, f->path, 0, f->first_offset,
-		             "the file name has offset %lld, but it begins at %lld",
+		             "the file name has offset %lld, but the segment starts at %lld",
 		             (long long)named, (long long)f->first_offset);
 }
 
@@ -472,10 +472,10 @@ static void check_end_of_checkpoint(struct checker *c)
 		             "the snapshot is empty");
 	else if (!c->has_footer)
 		findings_add(&f->findings, KMETA_NO_FOOTER, f->path, f->bytes, f->last_offset,
-		             "the snapshot ends without its footer: it is incomplete");
+		             "the snapshot is incomplete: the footer is missing");
 	if (f->batches && f->first_offset > 0 && !f->damaged)
 		findings_add(&f->findings, KMETA_OFFSET_GAP, f->path, 0, f->first_offset,
-		             "the snapshot begins at record %lld, not at 0",
+		             "the snapshot starts at record %lld, expected 0",
 		             (long long)f->first_offset);
 }
 

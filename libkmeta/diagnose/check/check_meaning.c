@@ -46,7 +46,7 @@ static void odd_field(void *context, const struct kmeta_field *field, const char
 	const bool is_number = field->schema->kind < KMETA_STRING;
 
 	if (is_number && field->schema->kind != KMETA_FLOAT64)
-		odd(m, "%s is %lld, and should be %s", field->schema->name,
+		odd(m, "%s is %lld, expected %s", field->schema->name,
 		    (long long)field->value.integer, wanted);
 	else
 		odd(m, "%s should be %s", field->schema->name, wanted);
@@ -73,7 +73,7 @@ static void check_version(struct meaning_check *m)
 		odd(m, "record version %d requires metadata.version %lld, not %lld",
 		    m->now->record->version, (long long)needed, (long long)level);
 	if (m->now->fields && m->now->fields->irregular & KMETA_IRREGULAR_UNKNOWN)
-		odd(m, "it has a tagged field that no release writes");
+		odd(m, "unknown tagged field");
 }
 
 /* ---- the state before the record ---- */
@@ -123,17 +123,17 @@ static void check_config(struct meaning_check *m)
 	const char *near = setting_near(setting);
 
 	if (near)
-		odd(m, "Kafka has no config %.*s, but it has %s", (int)setting.size,
+		odd(m, "unknown config %.*s; did you mean %s?", (int)setting.size,
 		    (const char *)setting.data, near);
 	if (!kind_known_value(KMETA_CONFIG, "resourceType", type) || type == RESOURCE_BROKER_LOGGER)
-		odd(m, "the metadata has no configs for resourceType %lld", (long long)type);
+		odd(m, "invalid config resourceType %lld", (long long)type);
 	/* Checkpoints may have settings of deleted topics: see left_behind.h. */
 	if (m->is_checkpoint || !value || value->flags & KMETA_VALUE_NULL || m->in_migration)
 		return;
 	/* Up to release 3.3 the configs of a new topic came before it. */
 	if (type == RESOURCE_TOPIC && m->image->moment.level > LAST_CONFIGS_FIRST &&
 	    !image_topic_named(m->image, name))
-		odd(m, "there is no topic with this name");
+		odd(m, "the topic does not exist");
 	if (type == RESOURCE_BROKER && !is_node_name(m, name))
 		odd(m, "there is no broker or controller with this ID");
 }
@@ -168,7 +168,7 @@ static void check_broker_change(struct meaning_check *m)
 
 	if (!has_dirs && !has_cordoned && (!fenced || !fenced->value.integer) &&
 	    (!shutdown || !shutdown->value.integer))
-		odd(m, "it changes nothing");
+		odd(m, "the record has no effect");
 }
 
 static void check_feature(struct meaning_check *m)
@@ -180,7 +180,7 @@ static void check_feature(struct meaning_check *m)
 	if (level < 0 ||
 	    (releases_of_feature(name, 1).unstable && releases_of_feature(name, level).unstable))
 		return;
-	finding_set(&finding, KMETA_UNKNOWN_FEATURE, "no known release has %.*s %lld",
+	finding_set(&finding, KMETA_UNKNOWN_FEATURE, "no known release supports %.*s %lld",
 	            name.size < 100 ? (int)name.size : 100, (const char *)name.data,
 	            (long long)level);
 	report_at_record(m, &finding);
@@ -227,7 +227,7 @@ static void check_quota_entity(struct meaning_check *m)
 
 		if (bytes_are(kind, "ip") && !(name->flags & KMETA_VALUE_NULL) &&
 		    !is_ip_address(name->value.bytes))
-			odd(m, "%.*s is not an address", (int)name->value.bytes.size,
+			odd(m, "%.*s is not a valid address", (int)name->value.bytes.size,
 			    (const char *)name->value.bytes.data);
 	}
 }
@@ -238,7 +238,7 @@ static void check_quota(struct meaning_check *m)
 
 	check_quota_entity(m);
 	if (!fields_integer(m->now->fields, "remove", -1) && !(value > 0 && value < 1e18))
-		odd(m, "%g is not a quota", value);
+		odd(m, "%g is not a valid quota", value);
 }
 
 static void check_token(struct meaning_check *m)
@@ -369,7 +369,7 @@ void meaning_check_end(struct meaning_check *m, const char *file)
 		if (!topic || !topic->partitions || topic_is_gapless(topic))
 			continue;
 		finding_set(&finding, KMETA_ODD_VALUE,
-		            "topic %.*s has %zu partitions, but not those from 0 to %zu",
+		            "topic %.*s has %zu partitions, but they are not numbered 0 to %zu",
 		            (int)topic->name_size, (const char *)topic->name, topic->partitions,
 		            topic->partitions - 1);
 		finding.file = file;

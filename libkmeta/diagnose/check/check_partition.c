@@ -96,7 +96,7 @@ static bool has_long_array(const struct partition_check *c, const struct partiti
 		if (s->arrays[i].size <= (size_t)FEW * ID)
 			continue;
 		if (has_changed(c, i))
-			ODD(c, "%s name %zu nodes", names[i], s->arrays[i].size / ID);
+			ODD(c, "%s contains %zu nodes", names[i], s->arrays[i].size / ID);
 		return true;
 	}
 	return false;
@@ -132,7 +132,7 @@ static void check_nodes(const struct partition_check *c, const struct partition_
 	const struct kmeta_bytes before = kmeta_buffer_bytes(&c->replicas);
 
 	if (!replicas.size)
-		ODD(c, "it has no replica");
+		ODD(c, "the partition has no replicas");
 	for (size_t at = 0; at < replicas.size; at += ID) {
 		const int32_t id = (int32_t)wire_get32(replicas.data + at);
 
@@ -153,17 +153,17 @@ static void check_partition_leader(const struct partition_check *c, const struct
 	if (s->leader < -1)
 		ODD(c, "invalid leader %d: expected a node ID or -1", s->leader);
 	else if (s->leader >= 0 && !wire_has32(s->arrays[PARTITION_ISR], s->leader))
-		ODD(c, "leader %d is not in the isr", s->leader);
+		ODD(c, "leader %d is not in the ISR", s->leader);
 }
 
 static void check_partition_epochs(const struct partition_check *c, const struct partition_state *s,
                                    bool is_new)
 {
 	if (s->leader_epoch < 0 || s->partition_epoch < 0)
-		ODD(c, "an epoch is negative: leaderEpoch %d, partitionEpoch %d", s->leader_epoch,
+		ODD(c, "negative epoch: leaderEpoch %d, partitionEpoch %d", s->leader_epoch,
 		    s->partition_epoch);
 	else if (is_new && (s->leader_epoch || s->partition_epoch))
-		ODD(c, "a new partition begins with leaderEpoch %d and partitionEpoch %d, not 0",
+		ODD(c, "a new partition has leaderEpoch %d and partitionEpoch %d, expected 0",
 		    s->leader_epoch, s->partition_epoch);
 }
 
@@ -203,7 +203,7 @@ static void check_directories(const struct partition_check *c, const struct part
 
 		if (is_reserved(directory)) {
 			if (directory[IMAGE_ID - 1] > MEANINGFUL)
-				ODD(c, "the directory of replica %d is a reserved id", broker);
+				ODD(c, "replica %d has a reserved directory ID", broker);
 		} else if (c->known && !had_directory(c, id, directory) &&
 		           !known_nodes_has(c->known, broker, directory)) {
 			if (has_changed(c, PARTITION_REPLICAS))

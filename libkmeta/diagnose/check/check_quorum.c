@@ -94,8 +94,8 @@ static void check_named(const struct quorum_record *r)
 		OBJECT(r, ODD_VALUE, "LEADER_CHANGE: %d is not a voter in the log", stranger);
 	else
 		OBJECT(r, VOTERS_REPLACED,
-		       "LEADER_CHANGE: its voters differ from those in the log, as after a "
-		       "restore");
+		       "LEADER_CHANGE: its voters differ from those in the log, for example "
+		       "after a restore");
 }
 
 /*
@@ -130,7 +130,7 @@ static void check_kraft_version(const struct quorum_record *r)
 	const int64_t version = fields_integer(r->fields, "kRaftVersion", 0);
 
 	if (!releases_of_feature(bytes_of("kraft.version"), version).unstable)
-		OBJECT(r, BAD_VALUE, "KRAFT_VERSION: no release knows kraft.version %lld",
+		OBJECT(r, BAD_VALUE, "KRAFT_VERSION: unknown kraft.version %lld",
 		       (long long)version);
 	else if (version < r->image->quorum.kraft_version)
 		OBJECT(r, ODD_VALUE, "KRAFT_VERSION: kraft.version decreases from %d to %lld",
@@ -178,7 +178,7 @@ static void check_voter(const struct quorum_record *r, const struct kmeta_fields
 
 	buffer_add(ids, &id, sizeof(id));
 	if (id < 0)
-		OBJECT(r, ODD_VALUE, "KRAFT_VOTERS: a voter has the id %d", id);
+		OBJECT(r, ODD_VALUE, "KRAFT_VOTERS: invalid voter ID %d", id);
 	if (copied)
 		status = voter_directory_of(r->image, id, own);
 	r->findings->failed |= status == KMETA_FAILED;
@@ -220,7 +220,7 @@ static void check_voter_set(const struct quorum_record *r)
 		OBJECT(r, ODD_VALUE, "KRAFT_VOTERS: the list of voters is empty");
 	check_voter_twins(r, &ids);
 	if (r->image->quorum.kraft_version < 1)
-		OBJECT(r, ODD_VALUE, "KRAFT_VOTERS: kraft.version 0 does not have this record");
+		OBJECT(r, ODD_VALUE, "KRAFT_VOTERS: kraft.version 0 does not support this record");
 	r->q->has_voters = r->q->has_voters_record = true;
 	kmeta_buffer_release(&ids);
 }
@@ -239,7 +239,7 @@ void quorum_check_record(struct quorum_check *q, const struct kmeta_image *image
 	else if (record->type == KMETA_CONTROL_KRAFT_VOTERS)
 		check_voter_set(&r);
 	else if (record->type == KMETA_CONTROL_ABORT || record->type == KMETA_CONTROL_COMMIT)
-		OBJECT(&r, BAD_VALUE, "%s: the metadata log has no transaction markers",
+		OBJECT(&r, BAD_VALUE, "%s: unexpected transaction marker in the metadata log",
 		       fields->schema->name);
 }
 

@@ -59,7 +59,7 @@ static void stop_at_gap(struct replay_check *m, const struct kmeta_batch *batch)
 void replay_check_give_up(struct replay_check *m, const char *file, int64_t start)
 {
 	stop(m, file, -1, start,
-	     "replay: the log begins at offset %lld, and no snapshot covers the earlier records",
+	     "replay: the log starts at offset %lld, and no snapshot covers the earlier records",
 	     (long long)start);
 }
 
@@ -116,8 +116,7 @@ static void replay_check_go_on(struct replay_check *m, const struct kmeta_batch 
 		m->findings->failed |= status == KMETA_FAILED;
 		if (status == KMETA_OK)
 			findings_add(m->findings, KMETA_NOT_CHECKED, batch->file, batch->position,
-			             checkpoint->offset,
-			             "replay continues here, with the state of the snapshot @%lld",
+			             checkpoint->offset, "replay resumes here from snapshot @%lld",
 			             (long long)checkpoint->offset);
 	}
 }
@@ -340,7 +339,7 @@ void replay_check_end(struct replay_check *m, const char *file)
 	open = kmeta_image_open_transaction(m->image);
 	if (open >= 0 && m->violations) {
 		findings_add(m->findings, KMETA_OPEN_TRANSACTION, file, -1, open,
-		             "the transaction that began here has not ended");
+		             "the transaction started here is still open");
 		if (image_try_pending(m->image, keep_comparison, m, &why) != KMETA_OK)
 			findings_keep_copy(m->findings, &why);
 	}

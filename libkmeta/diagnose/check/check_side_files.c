@@ -59,7 +59,7 @@ static bool open_text(struct side_file *file, struct side_files *d, char *path,
 		findings_keep(d->findings, &why);
 	}
 	if (status == KMETA_OK && file->text.is_cut)
-		OBJECT(file, "it is larger than %zu bytes, and only these were checked",
+		OBJECT(file, "file too large: only the first %zu bytes were checked",
 		       file->text.size);
 	return status == KMETA_OK;
 }
@@ -97,7 +97,7 @@ static void check_epoch_line(const struct side_file *file, size_t *next, int64_t
 	if (e->epoch == epoch && e->offset != start &&
 	    !(start < d->first_offset && e->offset == d->first_offset) &&
 	    !(first && start > e->offset && is_cut(d, start)))
-		MISFIT(file, "epoch %lld begins at offset %lld, but its first batch is at %lld",
+		MISFIT(file, "epoch %lld starts at offset %lld, but its first batch is at %lld",
 		       (long long)epoch, (long long)start, (long long)e->offset);
 }
 
@@ -114,10 +114,10 @@ static void check_last_epoch(const struct side_file *file, int64_t last_epoch)
 	if (!last || last_epoch >= last->epoch || d->damaged)
 		return;
 	if (last_epoch < 0)
-		MISFIT(file, "it is empty, but a batch at offset %lld has epoch %d",
+		MISFIT(file, "the file is empty, but a batch at offset %lld has epoch %d",
 		       (long long)last->offset, last->epoch);
 	else
-		MISFIT(file, "it ends with epoch %lld, but a batch at offset %lld has %d",
+		MISFIT(file, "the last epoch listed is %lld, but a batch at offset %lld has %d",
 		       (long long)last_epoch, (long long)last->offset, last->epoch);
 }
 
@@ -131,7 +131,9 @@ static bool check_epoch_lines(const struct side_file *file, struct kmeta_bytes l
 
 	while (side_text_line(&left, &line)) {
 		if (!epoch_line_parse(line, &epoch, &start)) {
-			OBJECT(file, "line %lld of %lld is not an epoch with its start offset",
+			OBJECT(file,
+			       "line %lld of %lld is malformed: expected an epoch and a start "
+			       "offset",
 			       (long long)lines + 1, (long long)count);
 			return false;
 		}
@@ -149,7 +151,7 @@ static bool check_epoch_lines(const struct side_file *file, struct kmeta_bytes l
 	}
 	if (lines == count)
 		return true;
-	OBJECT(file, "it declares %lld line%s, but has %lld", (long long)count,
+	OBJECT(file, "the file declares %lld line%s, but has %lld", (long long)count,
 	       count == 1 ? "" : "s", (long long)lines);
 	return false;
 }
@@ -164,9 +166,9 @@ static void check_epoch_file(struct side_files *d)
 	              KMETA_BAD_EPOCHS)) {
 		left = side_text_bytes(&file.text);
 		if (!side_text_is_utf8(&file.text))
-			OBJECT(&file, "it is not UTF-8");
+			OBJECT(&file, "invalid UTF-8");
 		else if (!checkpoint_file_begin(&left, &count))
-			OBJECT(&file, "it does not begin with the version 0 and a count");
+			OBJECT(&file, "invalid header: expected version 0 and an entry count");
 		else if (check_epoch_lines(&file, left, count, &last_epoch))
 			check_last_epoch(&file, last_epoch);
 	}
@@ -247,7 +249,7 @@ static void check_partition_metadata(struct side_files *d)
 		if (fault)
 			OBJECT(&file, "%s", fault);
 		else if (memcmp(id, wanted, sizeof(id)) != 0)
-			OBJECT(&file, "its topic_id is not that of the metadata topic, "
+			OBJECT(&file, "topic_id is not the metadata topic ID, "
 			              "AAAAAAAAAAAAAAAAAAAAAQ");
 	}
 	side_text_release(&file.text);
@@ -281,19 +283,19 @@ static void check_properties(const struct side_file *file)
 		return;
 	}
 	if (says.version < 0) {
-		OBJECT(file, "its version is neither 0 nor 1");
+		OBJECT(file, "unsupported version (expected 0 or 1)");
 		return;
 	}
 	node = says.version == 0 ? "broker.id" : "node.id";
 	if (!side_text_property(text, node, value, sizeof(value)))
-		OBJECT(file, "it has no %s", node);
+		OBJECT(file, "%s is missing", node);
 	else if (!is_node_id(value))
-		OBJECT(file, "its %s is not a number: '%s'", node, value);
+		OBJECT(file, "%s is not a number: '%s'", node, value);
 	if (!side_text_property(text, "cluster.id", value, sizeof(value)))
-		OBJECT(file, "it has no cluster.id");
+		OBJECT(file, "cluster.id is missing");
 	if (side_text_property(text, "directory.id", value, sizeof(value)) &&
 	    !uuid_parse_as_java(value, strlen(value), uuid))
-		OBJECT(file, "its directory.id is not a UUID: '%s'", value);
+		OBJECT(file, "directory.id is not a UUID: '%s'", value);
 }
 
 static void check_meta_properties(struct side_files *d)
@@ -334,7 +336,7 @@ static void note_leftovers(struct side_files *d)
 		closedir(directory);
 	if (count)
 		findings_add(d->findings, KMETA_LEFTOVER, d->directory, -1, -1,
-		             "%zu %s left by an interrupted write, which Kafka removes on the "
+		             "%zu %s left by an interrupted write; Kafka will clean up on the "
 		             "next startup",
 		             count, count == 1 ? "file" : "files");
 }

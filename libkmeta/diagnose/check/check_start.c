@@ -234,7 +234,7 @@ static void check_properties_exist(struct check_directory *d)
 		return;
 	if (d->parent && identity_has(d->parent, "fetch.json"))
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->parent, -1, -1,
-		             "start: a copy by kmeta-fetch has no meta.properties: use kmeta "
+		             "start: a kmeta-fetch backup has no meta.properties: use kmeta "
 		             "recover to write a directory that Kafka can start from");
 	else if (d->parent)
 		findings_add(&d->findings, KMETA_NO_PROPERTIES, d->parent, -1, -1,
@@ -270,7 +270,7 @@ static void check_only_voter(struct check_directory *d)
 	if (d->state.kraft_version < 1 || !voter[0] || is_node == is_directory)
 		return;
 	findings_add(&d->findings, KMETA_NEVER_LEADS, d->dir.path, -1, -1,
-	             "the only voter is node %d with directory %s, and this is node %s with "
+	             "the only voter is node %d with directory %s, but this is node %s with "
 	             "directory %s",
 	             d->quorum.only_voter, voter,
 	             d->identity.says.node_id[0] ? d->identity.says.node_id : "none",
@@ -286,18 +286,15 @@ static void check_any_voter(struct check_directory *d)
 	/* From 4.4 on, --no-initial-controllers writes a snapshot with kraft.version 1. */
 	if (expects && d->start.is_new && !d->quorum.has_voters)
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->dir.path, -1, -1,
-		             "start: the log is empty and names no voter, so this node can only "
+		             "start: the log is empty and lists no voters, so this node can only "
 		             "join a quorum that has a leader");
 	else if (expects)
-		findings_add(
-			&d->findings, KMETA_NO_VOTERS, d->dir.path, -1, -1,
-			"the voters should be in the log, but there are none: no node can become "
-			"leader");
+		findings_add(&d->findings, KMETA_NO_VOTERS, d->dir.path, -1, -1,
+		             "the voter set is missing from the log: no node can become leader");
 	else if (d->start.is_new && !d->wishes->static_voters.size)
-		findings_add(
-			&d->findings, KMETA_NOT_CHECKED, d->dir.path, -1, -1,
-			"start: the log is empty and names no voter, so controller.quorum.voters "
-			"must name them");
+		findings_add(&d->findings, KMETA_NOT_CHECKED, d->dir.path, -1, -1,
+		             "start: the log is empty and lists no voters, so "
+		             "controller.quorum.voters must be set");
 }
 
 static void check_quorum_state_version(struct check_directory *d)
@@ -356,7 +353,8 @@ static void doubt_compressed(struct check_directory *d)
 	for (size_t i = 0; i < d->count; i++)
 		if (fnmatch(i < d->segments ? "*.log" : "*.checkpoint", d->files[i].path, 0) != 0)
 			start_stops_doubt(&d->stops, d->files[i].path, -1,
-			                  "it cannot read compressed files: decompress them first");
+			                  "Kafka cannot read compressed files: decompress them "
+			                  "first");
 }
 
 /* ---- the replay ---- */

@@ -64,12 +64,12 @@ static bool see_checkpoint_difference(void *context, const struct kmeta_change *
 		w->failed |= !left_behind_add(&w->left_behind, w->image, change->after);
 	else if (!change->after && setting_may_be_dropped(w->image, change->before))
 		add_compared_entity(w, KMETA_SETTING_DROPPED, w->dropped++, change->before,
-		                    "Kafka dropped it, since its release has no such config");
+		                    "dropped by Kafka: that release does not support this config");
 	else
 		add_difference(w, change->after ? change->after : change->before,
 		               !change->before  ? "only in the snapshot"
 		               : !change->after ? "only in the log"
-		                                : "different in the snapshot and in the log");
+		                                : "differs between the snapshot and the log");
 	return !w->failed;
 }
 
@@ -129,11 +129,12 @@ static void compare_moments(struct comparison *w)
 	if (checkpoint.timestamp < log.timestamp ||
 	    checkpoint.timestamp - log.timestamp > APPENDED_LATER)
 		findings_add(w->c->findings, KMETA_BAD_TIME, w->c->checkpoint->path, 0, 0,
-		             "the header has time %s for the last batch, but the batch has %s",
+		             "the header has timestamp %s for the last batch, but the batch has "
+		             "%s",
 		             time_text(checkpoint.timestamp).at, time_text(log.timestamp).at);
 	if (log.epoch != checkpoint.epoch)
 		findings_add(w->c->findings, KMETA_OTHER_NAME, w->c->checkpoint->path, 0, 0,
-		             "the name says epoch %d, but the last batch before has %d",
+		             "the file name has epoch %d, but the last batch it covers has %d",
 		             checkpoint.epoch, log.epoch);
 }
 
@@ -144,15 +145,15 @@ static void add_counts(struct comparison *w)
 	if (w->differences)
 		findings_add(w->c->findings, KMETA_CHECKPOINT_DIFFERS, checkpoint->path, 0,
 		             checkpoint->offset,
-		             "%lld %s from the state of the log at @%lld, shown by: kmeta diff "
-		             "--from-log %s@%lld %s",
+		             "%lld %s from the log's state at @%lld; see: kmeta diff --from-log "
+		             "%s@%lld %s",
 		             (long long)w->differences,
 		             w->differences == 1 ? "entity differs" : "entities differ",
 		             (long long)checkpoint->offset, quote_path(w->c->dir->path).at,
 		             (long long)checkpoint->offset, quote_path(checkpoint->path).at);
 	if (w->left > NAMED)
 		findings_add(w->c->findings, KMETA_LEFT_BEHIND, checkpoint->path, 0,
-		             checkpoint->offset, "%lld more configs of topics that were deleted",
+		             checkpoint->offset, "%lld more configs for deleted topics",
 		             (long long)w->left - NAMED);
 }
 

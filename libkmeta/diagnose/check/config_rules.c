@@ -329,8 +329,8 @@ static bool has_bad_item(const struct items *list, const char *form, struct conf
 {
 	FOR_EACH_ITEM (item, list)
 		if (!item->is_address)
-			return REFUSE(f, "has %s: use %s, with commas between several",
-			              SHOWN(item->all), form);
+			return REFUSE(f, "has %s: use %s, separated by commas", SHOWN(item->all),
+			              form);
 	return false;
 }
 
@@ -388,7 +388,8 @@ RULE(is_no_voter)
 {
 	return list->count && !own_voter(s) &&
 	       REFUSE(f,
-	              "lacks this controller, node.id %lld: add it, or correct node.id or process.roles",
+	              "does not include this controller, node.id %lld: add it, or correct "
+	              "node.id or process.roles",
 	              (long long)s->node);
 }
 
@@ -396,7 +397,8 @@ RULE(is_voter_without_role)
 {
 	return own_voter(s) &&
 	       REFUSE(f,
-	              "has node.id %lld, which is only a broker: correct node.id, or add controller to process.roles",
+	              "has node.id %lld, which is broker-only: correct node.id, or add "
+	              "controller to process.roles",
 	              (long long)s->node);
 }
 
@@ -414,8 +416,9 @@ RULE(shares_port)
 			if (a->port && a->port == b->port &&
 			    (s->release < KAFKA_3_6 ||
 			     ip_version(a->host) + ip_version(b->host) != 4 + 6))
-				return REFUSE(f, "has port %lld twice: give each listener its own",
-				              (long long)a->port);
+				return REFUSE(
+					f, "has port %lld twice: each listener needs a unique port",
+					(long long)a->port);
 	return false;
 }
 
@@ -423,10 +426,10 @@ static bool lacks_protocol_of(const struct server *s, enum subject subject, stru
 {
 	FOR_EACH_ITEM (item, &s->of[subject])
 		if (!protocol_of(s, item).size)
-			return REFUSE(
-				f,
-				"has no protocol for %s of %s: add NAME:PROTOCOL, or correct that name",
-				SHOWN(item->name), subjects[subject].name);
+			return REFUSE(f,
+			              "has no protocol for %s in %s: add NAME:PROTOCOL, or correct "
+			              "that name",
+			              SHOWN(item->name), subjects[subject].name);
 	return false;
 }
 
@@ -446,8 +449,7 @@ RULE(lacks_inter_protocol)
 
 	return list->is_set && !protocol_of(s, &inter).size &&
 	       REFUSE(f,
-	              "is %s, which listener.security.protocol.map lacks: use the name of a "
-	              "listener",
+	              "is %s, which is not in listener.security.protocol.map: use a listener name",
 	              SHOWN(inter.name));
 }
 
@@ -457,14 +459,14 @@ RULE(lacks_controller_listener)
 		const struct item *listener = item_named(list, name->all);
 
 		if (!listener)
-			return REFUSE(
-				f,
-				"lacks %s of controller.listener.names: add it as NAME://HOST:PORT, or correct that name or process.roles",
-				SHOWN(name->all));
+			return REFUSE(f,
+			              "is missing %s from controller.listener.names: add it as "
+			              "NAME://HOST:PORT, or correct that name or process.roles",
+			              SHOWN(name->all));
 		if (!is_for_controllers(s, listener))
 			return REFUSE(
 				f,
-				"does not match %s of controller.listener.names: use that name "
+				"does not match %s in controller.listener.names: use that name "
 				"in upper case",
 				SHOWN(name->all));
 	}
@@ -476,7 +478,7 @@ RULE(has_controller_listener)
 	FOR_EACH_ITEM (listener, list)
 		if (is_for_controllers(s, listener))
 			return REFUSE(
-				f, "has %s of controller.listener.names: remove that listener%s",
+				f, "has %s from controller.listener.names: remove that listener%s",
 				SHOWN(listener->name),
 				list == &s->of[LISTENERS] ? ", or add controller to process.roles"
 							  : "");
@@ -489,7 +491,8 @@ RULE(has_broker_listener)
 		if (!is_for_controllers(s, listener))
 			return REFUSE(
 				f,
-				"has %s, which controller.listener.names lacks: remove it, or add broker to process.roles",
+				"has %s, which is not in controller.listener.names: remove it, "
+				"or add broker to process.roles",
 				SHOWN(listener->name));
 	return false;
 }
@@ -506,7 +509,7 @@ RULE(maps_name_twice)
 
 RULE(advertises_as_controller)
 {
-	return list->count && REFUSE(f, "is set on a node that is only a controller: remove it");
+	return list->count && REFUSE(f, "is set on a controller-only node: remove it");
 }
 
 RULE(advertises_no_broker)
@@ -516,8 +519,8 @@ RULE(advertises_no_broker)
 			return false;
 	f->setting = subjects[advertised_of(s) - s->of].name;
 	return REFUSE(
-		f,
-		"has no listener for a broker: add one that is not in controller.listener.names, or correct process.roles");
+		f, "has no broker listener: add one that is not in controller.listener.names, or "
+		   "correct process.roles");
 }
 
 RULE(advertises_unknown_listener)
@@ -530,9 +533,9 @@ RULE(advertises_unknown_listener)
 			return REFUSE(f,
 			              "%s %s%s: use the same names in listeners and "
 			              "advertised.listeners",
-			              s->of[LISTENERS].is_set ? "has" : "lacks",
+			              s->of[LISTENERS].is_set ? "has" : "is missing",
 			              SHOWN(listener->name),
-			              s->of[LISTENERS].is_set ? ", which listeners lacks" : "");
+			              s->of[LISTENERS].is_set ? ", which is not in listeners" : "");
 		}
 	return false;
 }
@@ -542,7 +545,7 @@ RULE(advertises_any_address)
 	FOR_EACH_ITEM (listener, advertised_of(s))
 		if (bytes_are(listener->host, "0.0.0.0") &&
 		    (list->is_set || !is_for_controllers(s, listener)))
-			return REFUSE(f, "%s 0.0.0.0 for %s: use a host that others can reach",
+			return REFUSE(f, "%s 0.0.0.0 for %s: use a routable address",
 			              list->is_set ? "has" : "is missing, and listeners has",
 			              SHOWN(listener->name));
 	return false;
@@ -560,9 +563,9 @@ RULE(hides_inter_listener)
 	const struct item *listener = item_named(advertised_of(s), inter.name);
 
 	return (!listener || is_for_controllers(s, listener)) &&
-	       REFUSE(f, "%s %s, which is not a broker listener in %s: use one that is",
+	       REFUSE(f, "%s %s, which is not a broker listener in %s: specify a broker listener",
 	              list->is_set ? "is"
-	                           : "is missing, so security.inter.broker.protocol makes it",
+	                           : "is missing, so security.inter.broker.protocol sets it to",
 	              SHOWN(inter.name), subjects[advertised_of(s) - s->of].name);
 }
 
@@ -572,7 +575,7 @@ RULE(has_controller_as_inter)
 
 	return list->is_set && is_for_controllers(s, &inter) &&
 	       REFUSE(f,
-	              "is in controller.listener.names: remove it, or name the brokers' listener");
+	              "is in controller.listener.names: remove it, or specify a broker listener");
 }
 
 RULE(starts_unknown_listener)
@@ -609,8 +612,8 @@ RULE(lacks_inter_mechanism)
 		if (bytes_equal(config_part(&enabled, ','), list->all))
 			return false;
 	return !(own && own->is_template) &&
-	       REFUSE(f, "%s %s, which sasl.enabled.mechanisms lacks: use one that it has",
-	              list->is_set ? "is" : "is missing, so it is", SHOWN(list->all));
+	       REFUSE(f, "%s %s, which is not in sasl.enabled.mechanisms: use an enabled mechanism",
+	              list->is_set ? "is" : "is not set, and defaults to", SHOWN(list->all));
 }
 
 /* Kafka takes this, and then waits for itself. */
@@ -623,8 +626,8 @@ RULE(is_only_voter_elsewhere)
 	return list->count == 1 && voter && listener && listener->port != voter->port &&
 	       !(advertised && advertised->port == voter->port) &&
 	       REFUSE(f,
-	              "has port %lld for the only voter, but its listener has port %lld: use "
-	              "that, unless a proxy maps the port",
+	              "has port %lld for the only voter, but its listener has port %lld: use the "
+	              "listener's port, unless a proxy maps the port",
 	              (long long)voter->port, (long long)listener->port);
 }
 
@@ -632,13 +635,14 @@ RULE(joins_without_role)
 {
 	f->setting = "controller.quorum.auto.join.enable";
 	return config_is_word(config_value(s->text, f->setting), bytes_of("true")) &&
-	       REFUSE(f, "is only for controllers: remove it");
+	       REFUSE(f, "applies only to controllers: remove it");
 }
 
 RULE(has_control_plane)
 {
 	f->setting = "control.plane.listener.name";
-	return config_entry(s->text, f->setting) && REFUSE(f, "is only for ZooKeeper: remove it");
+	return config_entry(s->text, f->setting) &&
+	       REFUSE(f, "applies only to ZooKeeper mode: remove it");
 }
 
 RULE(lacks_directory)

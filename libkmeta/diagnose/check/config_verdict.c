@@ -137,7 +137,7 @@ static void say_unchecked_values(struct config_speaker *s)
 		buffer_format(&s->text, " and %zu more", count - NAMES_SAID);
 	if (!count)
 		return;
-	buffer_format(&s->text, " (filled in later, or over %d items)", CONFIG_ITEMS);
+	buffer_format(&s->text, " (resolved at runtime, or over %d items)", CONFIG_ITEMS);
 	say_of_config(s, KMETA_NOT_CHECKED);
 }
 

@@ -59,7 +59,8 @@ static void require_feature(struct start_replay *s, struct site site, struct fea
 		            is_current ? "later" : "earlier");
 	else
 		finding_set(&why, feature.level > 0 ? KMETA_UNKNOWN_FEATURE : KMETA_WRONG_RELEASE,
-		            "no known release has %.*s %lld", size, name, (long long)feature.level);
+		            "no known release supports %.*s %lld", size, name,
+		            (long long)feature.level);
 	stop_at(s, site, servers_common(servers, lacking), &why);
 	finding_set(&why, KMETA_NEEDS_UNSTABLE,
 	            "%.*s %lld needs unstable.feature.versions.enable=true", size, name,
@@ -123,7 +124,7 @@ static enum kmeta_status try_transaction(struct start_replay *s, struct site sit
 		s->copy_budget -= (int64_t)s->image->counts[kind] + 1;
 	if (s->copy_budget < 0) {
 		start_stops_doubt(s->stops, site.file, site.offset,
-		                  "there are too many aborted transactions to try their records");
+		                  "too many aborted transactions to check their records");
 		return KMETA_OK;
 	}
 	frozen = image_freeze(s->image);
@@ -147,12 +148,12 @@ static enum kmeta_status judge_marker(struct start_replay *s, struct site site,
 	if (r->record->control) {
 		if (type == KMETA_CONTROL_ABORT || type == KMETA_CONTROL_COMMIT) {
 			finding_set(why, KMETA_BAD_VALUE,
-			            "%s: the metadata log has no transaction markers",
+			            "%s: unexpected transaction marker in the metadata log",
 			            r->schema->name);
 			stop_at(s, site, every_server, why);
 		}
 	} else if (type == KMETA_BEGIN_TRANSACTION_RECORD && s->in_checkpoint) {
-		finding_set(why, KMETA_BAD_VALUE, "%s: a snapshot has no transactions",
+		finding_set(why, KMETA_BAD_VALUE, "%s: transactions are not allowed in a snapshot",
 		            r->schema->name);
 		stop_at(s, site, every_server, why);
 	} else if (type == KMETA_BEGIN_TRANSACTION_RECORD && s->checkpoint_end &&
@@ -239,7 +240,7 @@ static bool judge_layout(struct start_replay *s, struct site site, const struct 
 		site.position = why.position;
 	} else if (!record_sure_readers(r)) {
 		finding_set(&why, KMETA_BAD_FIELD,
-		            "%s version %d: it has a field of another version", r->schema->name,
+		            "%s version %d: contains a field from another version", r->schema->name,
 		            r->record->version);
 	} else {
 		finding_set(&why, KMETA_WRONG_RELEASE,
@@ -397,7 +398,8 @@ static void judge_activation(struct start_replay *s, struct site site)
 	if (s->image->in_transaction && (level || !start_replay_is_new(s)) &&
 	    level < record_level(KMETA_BEGIN_TRANSACTION_RECORD, 0)) {
 		finding_set(&why, KMETA_CONTROLLER_ENDS,
-		            "a transaction is open, but metadata.version %lld has none",
+		            "a transaction is open, but metadata.version %lld does not support "
+		            "transactions",
 		            (long long)level);
 		stop_at(s, site, every_controller, &why);
 	}
@@ -422,7 +424,7 @@ enum kmeta_status start_replay_end(struct start_replay *s, const char *directory
 	judge_activation(s, site);
 	if (!s->image->moment.level && !start_replay_is_new(s)) {
 		finding_set(&why, KMETA_WRONG_RELEASE,
-		            "no metadata.version is set, which Kafka 4.0 and later need");
+		            "metadata.version is not set; Kafka 4.0 and later require it");
 		stop_at(s, site, (struct servers)BOTH_ROLES(~releases_of_level(0).unstable), &why);
 	}
 	return judge_registration(s, site);

@@ -53,7 +53,7 @@ static const char *topic_name_is_free(struct start_rules *s, const struct replay
 {
 	(void)s;
 	return image_topic_named(r->image, rule_bytes(r, "name"))
-	               ? "there is already a topic with this name"
+	               ? "a topic with this name already exists"
 	               : NULL;
 }
 
@@ -116,7 +116,7 @@ static const char *broker_is_number(struct start_rules *s, const struct replay *
 	(void)s;
 	return rule_integer(r, "resourceType", 0) == RESOURCE_BROKER && name.size &&
 	                       !side_text_number(name, INT32_MIN, INT32_MAX, &id)
-	               ? "the name of the broker is not a number"
+	               ? "the broker name is not numeric"
 	               : NULL;
 }
 
@@ -132,7 +132,7 @@ static const char *directories_are_own(struct start_rules *s, const struct repla
 		if (!byte_set_remove(
 			    &s->directories,
 			    (struct kmeta_bytes){ before->value.bytes.data + at, IMAGE_ID }))
-			return "the broker had one log directory twice";
+			return "the broker had a duplicate log directory";
 	for (size_t at = 0; at < after.size; at += IMAGE_ID)
 		if (byte_set_has(&s->directories,
 		                 (struct kmeta_bytes){ after.data + at, IMAGE_ID }))

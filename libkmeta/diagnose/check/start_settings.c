@@ -78,7 +78,7 @@ bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
 	type = type_of_topic_config(known->name);
 	value = chars_trim(value);
 	if (strstr(known->name, ".throttled.replicas") && !is_replica_list(value))
-		return REFUSE(fault, "is %s: write PARTITION:BROKER,... or *",
+		return REFUSE(fault, "is %s: use PARTITION:BROKER,... or *",
 		              config_shown(value).at);
 	snprintf(text, sizeof(text), "%.*s", (int)value.size, (const char *)value.data);
 	return config_refuses_value(&type, bytes_of(text), fault);

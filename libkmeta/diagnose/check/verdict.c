@@ -44,8 +44,8 @@ static bool is_named_as(const struct kmeta_finding *finding, enum kmeta_named na
 #define LOG_DIRECTORY_OFFLINE "a corrupt file takes a log directory offline"
 static const char *const verdict_risks[KMETA_CODE_COUNT] = {
 	[KMETA_OTHER_NODE_ID] =
-		"meta.properties has the wrong node id, so the broker will set its partitions "
-		"aside on startup",
+		"meta.properties has the wrong node id, so the broker will treat its partitions "
+		"as stray on startup",
 	[KMETA_STRAY_PARTITION] = "partitions with records will be set aside or deleted on startup",
 	[KMETA_PUT_ASIDE] = "a broker has put partitions with records aside",
 	[KMETA_MISSING_PARTITION] = "replicas that may lead lack acknowledged records",
@@ -329,9 +329,9 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 	if (is_damaged && offset >= 0)
 		kmeta_buffer_format(out, " at offset %lld", (long long)offset);
 	if (v->has_bad_disk) {
-		kmeta_buffer_format(
-			out, ": part of it is unreadable: copy the readable part before you start "
-			     "Kafka");
+		kmeta_buffer_format(out,
+		                    ": some data is unreadable; back up the readable part before "
+		                    "starting Kafka");
 		return;
 	}
 	if (t->unreadable && v->outlook < OUTLOOK_CUT) {
@@ -342,8 +342,7 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 	}
 	if (v->lacks_checksums && !is_damaged) {
 		kmeta_buffer_format(
-			out, ": no corruption was found, but the text cannot prove that there is "
-			     "none");
+			out, ": no corruption was found, but a text dump cannot rule it out");
 		return;
 	}
 	if (names_writer) {
@@ -364,7 +363,8 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 	if (is_damaged && v->outlook <= OUTLOOK_NEW)
 		kmeta_buffer_format(
 			out, v->is_only_in_old_snapshots
-				     ? "; only an old snapshot is corrupt, which it does not read"
+				     ? "; only an old snapshot is corrupt, and Kafka will not "
+				       "read it"
 				     : ", but possibly with an incorrect state: back it up first");
 	if (v->has_lost_end && v->outlook == OUTLOOK_REFUSED)
 		kmeta_buffer_format(out, "; records are corrupt or missing too: back it up first");

@@ -231,9 +231,8 @@ static enum kmeta_status read_config(struct config *config, struct stream *s,
 	if (!config_text_take(&config->text, text))
 		return finding_memory(why);
 	if (config->text.form == CONFIG_PROPERTIES && property_is_malformed(text, &name))
-		return finding_refuse(
-			why, KMETA_BAD_SETTINGS, s->name,
-			"Kafka cannot read this file: a \\u in it lacks its four digits");
+		return finding_refuse(why, KMETA_BAD_SETTINGS, s->name,
+		                      "Kafka cannot read this file: malformed \\uXXXX escape");
 	if (config->text.form == CONFIG_PROPERTIES && !path_is_read_once(s->name))
 		config->path = realpath(s->name, NULL);
 	take_config(config);

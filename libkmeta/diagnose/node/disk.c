@@ -154,16 +154,16 @@ static int64_t measure_segments(const struct logdir_files *segments)
 static const char *take_node_properties(struct kmeta_node *node, const struct properties *says)
 {
 	if (!says->has_node_id)
-		return "it has no node.id";
+		return "node.id is missing";
 	if (says->node < 0)
-		return "its node.id is not a number";
+		return "node.id is not a number";
 	if (!says->has_cluster_id)
-		return "it has no cluster.id";
+		return "cluster.id is missing";
 	memcpy(node->cluster_id, says->cluster_id, sizeof(node->cluster_id));
 	node->has_directory_id = uuid_parse_as_java(says->directory_id, strlen(says->directory_id),
 	                                            node->directory_id);
 	if (says->has_directory_id && !node->has_directory_id)
-		return "its directory.id is not a UUID";
+		return "directory.id is not a UUID";
 	node->id = says->node;
 	return NULL;
 }

@@ -18,32 +18,39 @@
 #define REFUSES(code, area) KMETA_##code, FAILURE_REFUSES, AREA_##area
 
 /* clang-format off */
-#define KEEP_THE_ID         "mount the right volume, or set node.id to the stored id; do not edit meta.properties, or the broker puts its partitions aside"
+#define KEEP_THE_ID         "mount the right volume, or set node.id to the stored id; do not edit meta.properties, " \
+"or the broker will treat its partitions as stray"
 #define MAKE_ROOM           "enlarge the volume or free up space, but do not delete anything in " \
 "__cluster_metadata-0"
-#define LEAVE_WINDOWS       "copy the log directory, and run Kafka on a Linux file system, as in WSL 2; on Windows " \
-"it fails again whenever it deletes a topic or a segment"
-#define FIND_THE_DISK       "check whether the volume is still mounted, and whether something cleans up there, as " \
-"in /tmp; do not start a voter on an empty directory"
+#define LEAVE_WINDOWS       "back up the log directory, and run Kafka on a Linux file system, " \
+"for example in WSL 2; on Windows it will fail again whenever it " \
+"deletes a topic or a segment"
+#define FIND_THE_DISK       "check whether the volume is still mounted, and whether a cleanup " \
+"job is deleting files (common in /tmp); do not start a voter on " \
+"an empty directory"
 #define BIND_TO_ANY         "omit the host in listeners, and put the external address in advertised.listeners"
 #define GIVE_THE_FILES      "chown the log directory and its files to the Kafka user"
 #define WRITE_THE_IDS       "recreate the file with this node's own ids; do not format the directory"
 #define FORMAT_IF_NEW       "check log.dirs and the mount; format only a new directory, and otherwise write " \
 "meta.properties with this node's own ids"
-#define FORGET_THE_VOTE     "move the file away on this node only, if the other voters are healthy: the node forgets its vote"
-#define MOVE_IT             "move the file away while Kafka is stopped: it recreates the file"
+#define FORGET_THE_VOTE     "move the file aside on this node only, if the other voters are healthy: the node will " \
+"forget its vote"
+#define MOVE_IT             "move the file aside while Kafka is stopped; Kafka will recreate it"
 #define MOVE_IT_OUT         "move the file out of the log directory"
-#define WRITE_THE_TOPIC_ID  "recreate the file with the topic id: without it, the broker puts the partition aside"
-#define OTHER_LOG           "take the log of another node; if there is none, kmeta DIR says what is left"
-#define OLDER_CHECKPOINT    "move the file away, if an older snapshot and the log after it are complete"
+#define WRITE_THE_TOPIC_ID  "recreate the file with the topic id: without it, the broker will treat the partition " \
+"as stray"
+#define OTHER_LOG           "use another node's log; if there is no other copy, run kmeta DIR to see what can be " \
+"recovered"
+#define OLDER_CHECKPOINT    "move the file aside if an older snapshot and the log after it are complete"
 #define LET_OTHERS_LEAD     "stop this node, and start it only when other voters have elected a leader"
-#define RELEASE_BEFORE      "start the release that ran before"
-#define ONE_SERVER          "stop every Kafka that uses this directory, and copy it before the next start"
+#define RELEASE_BEFORE      "go back to the previous Kafka release"
+#define ONE_SERVER          "stop every Kafka process using this directory, and back it up before restarting"
 #define RELIEVE_IT          "check CPU, memory, GC pauses and disk latency on this controller; do not change any " \
 "files"
 #define LEAVE_OUT_REPORTERS "kmeta recover --ignore='configs/broker/*/metric.reporters'"
-#define WITHOUT_CONFIGS     "it runs without dynamic configs that the metadata log has, so retention can delete records"
-#define DELETE_THE_CONFIG   "correct or delete the dynamic config that the error names with kafka-configs.sh, or restore its file or class"
+#define WITHOUT_CONFIGS     "the broker is running without its dynamic configs, so retention can delete records"
+#define DELETE_THE_CONFIG   "use kafka-configs.sh to fix or delete the dynamic config named in the error, or " \
+"restore its file or class"
 #define NEW_CONFIGS         "Updating cluster configuration|Updating broker |Updating node "
 #define ASK_THE_CONTROLLERS "check that a majority of the controllers is running, read their logs, and query them: " \
 "kmeta HOST:PORT"
@@ -51,42 +58,46 @@
 static const struct failure failures[] = {
 	/* ---- keys and logins: first, since their files are not in the log directory ---- */
 	{ STOPS(BAD_SETTINGS, SECURITY), "password was incorrect", NULL, "3.9 4.3",
-	  "the password of a key store or trust store is wrong",
-	  .cure = "correct ssl.keystore.password or ssl.truststore.password; try it with keytool -list" },
+	  "the keystore or truststore password is incorrect",
+	  .cure = "correct ssl.keystore.password or ssl.truststore.password; test it with "
+"keytool -list" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "Failed to load SSL keystore", NULL, "3.9 4.3",
-	  "a key store or trust store cannot be read",
+	  "a keystore or truststore cannot be read",
 	  .cure = "check that the file exists, that the Kafka user can read it, and that it has "
 "the configured type" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "can't connect to a server SSLEngine", NULL, "3.9 4.3",
 	  "the broker's TLS configs do not accept its own certificate",
-	  .cure = "add the CA of its certificate to the trust store, and check dates and key "
-"usage" },
+	  .cure = "add the certificate's CA to the truststore, and check the validity dates and "
+"key usage" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "Could not find a *KafkaServer* entry in the JAAS configuration", NULL, "3.9 4.3",
-	  "a listener uses SASL, and has no JAAS entry",
+	  "a SASL listener has no JAAS entry",
 	  .cure = "set listener.name.NAME.MECHANISM.sasl.jaas.config, with the listener and the "
 "mechanism in lower case" },
 	{ STOPS(ACCESS_REFUSED, SECURITY), "Received cluster authorization error", NULL, "3.9 4.3",
-	  "the controller's authorizer refuses this node",
-	  .cure = "add the principal of this node to super.users on the controllers; without a login it is User:ANONYMOUS" },
+	  "the controller's authorizer rejects this node",
+	  .cure = "add this node's principal to super.users on the controllers; without "
+"authentication, it is User:ANONYMOUS" },
 
 	/* ---- the system: early, since Kafka wraps these in errors about a file ---- */
 	{ STOPS(OUT_OF_MEMORY, MEMORY), "OutOfMemoryError: Java heap space", NULL, "3.9 4.3",
 	  "the Java heap is full",
-	  .cure = "raise -Xmx in KAFKA_HEAP_OPTS; if the stack has NetworkReceive, look for a client that speaks TLS to a port without it" },
+	  .cure = "raise -Xmx in KAFKA_HEAP_OPTS; if the stack trace shows NetworkReceive, look "
+"for a client using TLS on a plaintext port" },
 	{ STOPS(CANNOT_READ, MEMORY), "Too many open files", NULL, "3.9 4.3",
-	  "the process has reached its limit of open files",
+	  "the process has reached its open file limit",
 	  .cure = "raise the limit: ulimit -n, or LimitNOFILE for systemd" },
 	{ STOPS(READ_ONLY, SYSTEM), "Read-only file system", NULL, "3.9 4.3",
 	  "the volume is mounted read-only",
-	  .cure = "mount it writable; if the kernel has made it read-only, read dmesg and copy the disk first" },
+	  .cure = "remount it read-write; if the kernel made it read-only, check dmesg and back "
+"up the disk first" },
 	{ STOPS(DISK_FULL, SYSTEM), "No space left on device", NULL, "3.9 4.3",
 	  "the disk is full", .cure = MAKE_ROOM },
 	{ STOPS(DISK_FULL, SYSTEM), "a fault occurred in a*unsafe memory access", NULL, "3.9 4.3",
 	  "an index file cannot be mapped, usually because the disk is full", .cure = MAKE_ROOM },
 	{ STOPS(IN_USE, SYSTEM), "AccessDeniedException: *\\* -> ", NULL, "reports",
-	  "Windows does not let Kafka rename what it has open", .cure = LEAVE_WINDOWS },
+	  "Windows does not let Kafka rename open files", .cure = LEAVE_WINDOWS },
 	{ STOPS(IN_USE, SYSTEM), "cannot access the file because it is being used by another process", NULL, "reports",
-	  "Windows does not let Kafka rename or delete what it has open", .cure = LEAVE_WINDOWS },
+	  "Windows does not let Kafka rename or delete open files", .cure = LEAVE_WINDOWS },
 	{ STOPS(OTHER_OWNER, DIRECTORY), ".tmp (Permission denied)", NULL, "3.9 4.3",
 	  "the Kafka user cannot write to the log directory", .cure = GIVE_THE_FILES },
 	{ STOPS(CANNOT_READ, SYSTEM), "-checkpoint.tmp (No such file or directory)", NULL, "3.9 4.3",
@@ -101,11 +112,11 @@ static const struct failure failures[] = {
 	  "another Kafka process is using this log directory",
 	  .cure = "stop the other process, or wait until it has shut down; do not delete .lock" },
 	{ STOPS(IN_USE, NETWORK), "Socket server failed to bind to *Address already in use", NULL, "3.6 3.9 4.3",
-	  "another process listens on the port", .cure = "stop the other process, or change listeners" },
+	  "another process is listening on the port", .cure = "stop the other process, or change listeners" },
 	{ STOPS(BAD_SETTINGS, NETWORK), "Socket server failed to bind to *Cannot assign requested address", NULL, "3.9 4.3",
-	  "a listener has an address that this host does not have", .cure = BIND_TO_ANY },
+	  "a listener's address is not assigned to this host", .cure = BIND_TO_ANY },
 	{ STOPS(BAD_SETTINGS, NETWORK), "Socket server failed to bind to *Unresolved address", NULL, "3.9 4.3",
-	  "the host name of a listener does not resolve", .cure = BIND_TO_ANY },
+	  "a listener's host name does not resolve", .cure = BIND_TO_ANY },
 
 	/* ---- ids ---- */
 	{ STOPS(OTHER_NODE_ID, IDS), "Stored node id * doesn't match previous node id", NULL, "3.9 4.3",
@@ -113,13 +124,14 @@ static const struct failure failures[] = {
 	{ STOPS(OTHER_NODE_ID, IDS), "Configured node.id * doesn't match stored node.id", NULL, "3.6",
 	  "the configured node.id does not match the disk", .cure = KEEP_THE_ID },
 	{ STOPS(OTHER_CLUSTER, DIRECTORY), "BrokerMetadata is not consistent across log.dirs", NULL, "3.6",
-	  "the log directories of the node have different ids",
-	  .cure = "find out which directory belongs to this node, and take the others out of log.dirs" },
+	  "the node's log directories have inconsistent IDs",
+	  .cure = "find out which directory belongs to this node, and remove the others from "
+"log.dirs" },
 	{ STOPS(OTHER_CLUSTER, IDS), "Invalid cluster.id in: *Expected *, but read", NULL, "3.9 4.3",
 	  "a log directory has a different cluster id than the start script, or than the node's "
 "other directories",
-	  .cure = "set the id that was read in the start script, if that is your cluster; "
-"otherwise mount the right volume. Do not format it" },
+	  .cure = "if the ID on disk is your cluster's, set it in the start script; otherwise "
+"mount the right volume. Do not format it" },
 	{ STOPS(UNKNOWN_VERSION, DIRECTORY), "Unknown meta.properties version number", NULL, "3.9 4.3",
 	  "meta.properties is newer than this release", .cure = RELEASE_BEFORE },
 	{ STOPS(BAD_PROPERTIES, DIRECTORY), "Error while reading meta.properties file", NULL, "3.9 4.3",
@@ -127,7 +139,7 @@ static const struct failure failures[] = {
 	{ STOPS(BAD_PROPERTIES, DIRECTORY), "node ID not found in", NULL, "3.9 4.3",
 	  "meta.properties is empty, or has no node id", .cure = WRITE_THE_IDS },
 	{ STOPS(BAD_PROPERTIES, DIRECTORY), "Failed to find required property", "MetaProperties", "3.6",
-	  "meta.properties lacks an id", .cure = WRITE_THE_IDS, .is_common = true },
+	  "meta.properties is missing a required ID", .cure = WRITE_THE_IDS, .is_common = true },
 	{ STOPS(NO_PROPERTIES, DIRECTORY), "No readable meta.properties files found", NULL, "3.9 4.3",
 	  "the log directory is not formatted, or has lost meta.properties", .cure = FORMAT_IF_NEW },
 	{ STOPS(NO_PROPERTIES, DIRECTORY), "No `meta.properties` found in", NULL, "3.6 3.9 4.3",
@@ -137,31 +149,33 @@ static const struct failure failures[] = {
 	{ STOPS(BAD_QUORUM_STATE, METADATA), "Error while reading the Quorum status from the file", NULL, "3.9 4.3",
 	  "quorum-state is corrupt", .cure = FORGET_THE_VOTE },
 	{ STOPS(BAD_QUORUM_STATE, METADATA), "QuorumStateData", "FileQuorumStateStore", "4.3",
-	  "a field of quorum-state is missing or corrupt", .cure = FORGET_THE_VOTE, .is_common = true },
+	  "a quorum-state field is missing or corrupt", .cure = FORGET_THE_VOTE, .is_common = true },
 	{ STOPS(LOG_MISSING, METADATA), "which is inconsistent with current leader OptionalInt.empty", NULL, "4.2",
-	  "other voters name this node as their leader, and it has lost its state, as on an emptied volume",
+	  "other voters consider this node their leader, but it has lost its state, for example "
+"because its volume was wiped",
 	  .cure = "check whether its volume is mounted; if the disk is lost, run kmeta on the "
 "disks of the other voters" },
 	{ STOPS(NO_HEADER, METADATA), "No FeatureLevelRecord for metadata.version was found", NULL, "4.3",
 	  "bootstrap.checkpoint is empty or truncated",
-	  .cure = "move the file away if the node has a log; otherwise take it from another controller" },
+	  .cure = "move the file aside if the node has a log; otherwise copy it from another "
+"controller" },
 	{ STOPS(BAD_EPOCHS, METADATA), "checkpoint file *__cluster_metadata-0/leader-epoch-checkpoint", NULL, "3.6 3.9 4.3",
-	  "leader-epoch-checkpoint of the metadata log is corrupt", .cure = MOVE_IT },
+	  "the metadata log's leader-epoch-checkpoint is corrupt", .cure = MOVE_IT },
 	{ STOPS(BAD_PROPERTIES, METADATA), "metadata file *__cluster_metadata-0/partition.metadata", NULL, "3.9 4.3",
-	  "partition.metadata of the metadata log is corrupt", .cure = MOVE_IT },
+	  "the metadata log's partition.metadata is corrupt", .cure = MOVE_IT },
 	{ STOPS(BAD_PARTITION_FILE, PARTITION), "Error while reading checkpoint file *leader-epoch-checkpoint", NULL, "3.9 4.3",
-	  "leader-epoch-checkpoint of a partition is corrupt", .cure = MOVE_IT },
+	  "a partition's leader-epoch-checkpoint is corrupt", .cure = MOVE_IT },
 	{ STOPS(BAD_PARTITION_FILE, PARTITION), "Error while reading partition metadata file", NULL, "3.9 4.3",
-	  "partition.metadata of a partition is corrupt", .cure = WRITE_THE_TOPIC_ID },
+	  "a partition's partition.metadata is corrupt", .cure = WRITE_THE_TOPIC_ID },
 	{ STOPS(BAD_PARTITION_FILE, PARTITION), "Error starting LogManager", "PartitionMetadataReadBuffer", "4.3",
-	  "partition.metadata of a partition is truncated or corrupt", .cure = WRITE_THE_TOPIC_ID, .is_common = true },
+	  "a partition's partition.metadata is truncated or corrupt", .cure = WRITE_THE_TOPIC_ID, .is_common = true },
 	{ STOPS(BAD_PROPERTIES, METADATA), "Got exception while starting SharedServer", "PartitionMetadataReadBuffer", "4.3",
-	  "partition.metadata of the metadata log is truncated or corrupt", .cure = MOVE_IT, .is_common = true },
+	  "the metadata log's partition.metadata is truncated or corrupt", .cure = MOVE_IT, .is_common = true },
 	{ STOPS(BAD_OFFSETS_FILE, DIRECTORY), "Error while reading checkpoint file *-offset-checkpoint", NULL, "3.6 3.9 4.3",
-	  "an offset checkpoint of the log directory is corrupt", .cure = MOVE_IT },
+	  "an offset checkpoint file in the log directory is corrupt", .cure = MOVE_IT },
 	{ STOPS(STRAY_FOLDER, DIRECTORY), "Found directory *is not in the form of topic-partition", NULL, "3.6 3.9 4.3",
 	  "a subdirectory of the log directory is not a partition",
-	  .cure = "move the directory out; for lost+found, use a directory below the mount point" },
+	  .cure = "move the directory out; for lost+found, use a subdirectory of the mount point" },
 	{ STOPS(STRAY_FILE, DIRECTORY), "For input string: ", "offsetFromFile", "3.9 4.3",
 	  "a segment or index has no offset in its name", .cure = MOVE_IT_OUT, .is_common = true },
 	{ STOPS(STRAY_FILE, METADATA), "StringIndexOutOfBoundsException", "Snapshots", "3.9 4.3",
@@ -175,56 +189,58 @@ static const struct failure failures[] = {
 	{ STOPS(TRUNCATED, METADATA), "Unexpected EOF while attempting to read the next batch", "raft", "3.9 4.3",
 	  "the metadata log was truncated while in use, for example by a second Kafka process", .cure = ONE_SERVER, .is_common = true },
 	{ STOPS(CRC_MISMATCH, METADATA), "Record is corrupt (stored crc = ", "fatal fault", "3.6 3.9 4.3",
-	  "a batch of a snapshot or of the metadata log is corrupt", .cure = OTHER_LOG },
+	  "a batch in a snapshot or the metadata log is corrupt", .cure = OTHER_LOG },
 	{ STOPS(BAD_MAGIC, METADATA), "Invalid magic found in record", "fatal fault", "4.3",
-	  "a batch of a snapshot or of the metadata log has an invalid magic byte", .cure = OTHER_LOG },
+	  "a batch in a snapshot or the metadata log has an invalid magic byte", .cure = OTHER_LOG },
 	{ STOPS(BAD_MAGIC, METADATA), "Invalid magic found in record: ", "starting SharedServer", "4.3",
 	  "a batch that Kafka reads on startup has an invalid magic byte", .cure = OTHER_LOG, .is_common = true },
 	{ STOPS(BAD_LENGTH, METADATA), "Record size * is less than the minimum record overhead", "fatal fault", "3.9 4.3",
-	  "a snapshot or a segment is corrupt, often with zeros", .cure = OTHER_LOG },
+	  "a snapshot or a segment is corrupt, often zero-filled", .cure = OTHER_LOG },
 	{ STOPS(NO_HEADER, METADATA), "No value present", "RecordsSnapshotReader", "3.9 4.3",
 	  "the newest snapshot is empty", .cure = OLDER_CHECKPOINT, .is_common = true },
 	{ STOPS(NO_FOOTER, METADATA), "Unknown metadata version for FeaturesImage", NULL, "4.3",
 	  "the state has no metadata.version, usually because the newest snapshot is truncated", .cure = OLDER_CHECKPOINT },
 	{ STOPS(NO_CHECKPOINT, METADATA), "Inconsistent snapshot state: there must be a snapshot", NULL, "3.6 3.9 4.3",
 	  "the snapshot before the first segment is missing",
-	  .cure = "take the snapshot from a backup, or the log of another node" },
+	  .cure = "restore the snapshot from a backup, or use another node's log" },
 	{ STOPS(CONTROLLER_ENDS, METADATA), "Unable to apply BeginTransactionRecord", "Can't create a new in-memory snapshot", "3.9",
-	  "a transaction begins directly after the newest snapshot, which a controller cannot "
-"replay",
-	  .cure = "move that snapshot away, if the log is complete from its start or from an "
+	  "the controller cannot replay a transaction that starts immediately after the newest "
+"snapshot",
+	  .cure = "move that snapshot aside if the log is complete from its start or from an "
 "older snapshot", .is_common = true },
 	{ STOPS(LOG_BEHIND, METADATA), "Can't create a new in-memory snapshot at epoch * because there is", NULL, "4.3",
-	  "the controller cannot write, since its log ends before its state, as with a snapshot "
-"that does not fit the log",
-	  .cure = "stop the node, and copy its disk; kmeta DIR says which file does not fit" },
+	  "the controller cannot write because its state is ahead of its log, for example due to "
+"a mismatched snapshot",
+	  .cure = "stop the node and back up its disk; run kmeta DIR to find the inconsistent "
+"file" },
 	{ STOPS(OFFSET_GAP, METADATA), "Split operation is only permitted for segments with overflow", NULL, "3.9 4.3",
-	  "the offset of a batch is corrupt", .cure = OTHER_LOG },
+	  "a batch offset is corrupt", .cure = OTHER_LOG },
 	{ HARMS(CRC_MISMATCH, METADATA), "Found invalid messages in log segment *__cluster_metadata-0", "stored crc", "3.6 3.9 4.3",
 	  "the metadata log was corrupt, and Kafka has deleted everything after that point", .cure = LET_OTHERS_LEAD },
 	{ HARMS(TRUNCATED, METADATA), "__cluster_metadata-0*Corruption found in segment *truncating to offset", NULL, "3.6 3.9 4.3",
 	  "Kafka has truncated the metadata log at a corrupt or incomplete batch", .cure = LET_OTHERS_LEAD },
 	{ HARMS(LOG_MISSING, METADATA), "Found an orphaned index file *__cluster_metadata-0", NULL, "3.9 4.3",
-	  "a segment of the metadata log is gone", .cure = LET_OTHERS_LEAD },
+	  "a metadata log segment is missing", .cure = LET_OTHERS_LEAD },
 	{ HARMS(PUT_ASIDE, PARTITION), "marked stray and renamed to", NULL, "3.9 4.3",
-	  "the metadata lacks a partition of this broker, which has put its records aside",
-	  .cure = "stop the broker, and keep the directories that end in -stray: they have the "
-"records" },
+	  "a partition is missing from the metadata, so the broker marked it as stray",
+	  .cure = "stop the broker, and keep the directories that end in -stray: they contain "
+"the records" },
 	{ HARMS(STRAY_PARTITION, PARTITION), "Found stray log dir", NULL, "3.6",
-	  "the metadata lacks a partition of this broker, which deletes its records (3.6) or puts them aside",
-	  .cure = "stop the broker immediately, and copy its disk" },
+	  "a partition is missing from the metadata, so the broker deletes it (3.6) or marks it "
+"as stray",
+	  .cure = "stop the broker immediately, and back up its disk" },
 
 	/* ---- records ---- */
 	{ STOPS(WRONG_RELEASE, RECORDS), "No MetadataVersion with", NULL, "3.6 3.9 4.3",
-	  "this release does not know the cluster's metadata.version", .cure = RELEASE_BEFORE },
+	  "this release does not support the cluster's metadata.version", .cure = RELEASE_BEFORE },
 	{ STOPS(WRONG_RELEASE, RECORDS), "Tried to apply FeatureLevelRecord *only supports versions", NULL, "4.2",
-	  "this release does not know the cluster's level of a feature", .cure = RELEASE_BEFORE },
+	  "this release does not support one of the cluster's feature levels", .cure = RELEASE_BEFORE },
 	{ STOPS(WRONG_RELEASE, RECORDS), "Metadata has been lost because the following could not be represented", NULL, "3.9",
-	  "metadata.version is below what the state needs: it was lowered, or lost with a part "
-"of a snapshot",
+	  "metadata.version is too low for the metadata: it was downgraded, or part of a "
+"snapshot was lost",
 	  .cure = RELEASE_BEFORE ", unless kmeta DIR finds corruption" },
 	{ STOPS(UNKNOWN_RECORD, RECORDS), "Unknown metadata id", NULL, "3.9 4.3",
-	  "this release does not know a record type", .cure = RELEASE_BEFORE },
+	  "this release does not recognize a record type", .cure = RELEASE_BEFORE },
 	{ STOPS(UNKNOWN_FRAME, RECORDS), "due to unknown frame version", NULL, "3.9 4.3",
 	  "a record has an invalid frame version", .cure = OTHER_LOG },
 	{ STOPS(TRAILING_BYTES, RECORDS), "byte(s) of garbage after", NULL, "3.9 4.3",
@@ -246,80 +262,85 @@ static const struct failure failures[] = {
 	{ STOPS(UNKNOWN_BROKER, RECORDS), "Unable to replay *no broker registration found", NULL, "3.9",
 	  "the log changes a broker that is not registered", .cure = OTHER_LOG },
 	{ STOPS(STALE_EPOCH, RECORDS), "did not match the current broker epoch", NULL, "3.9 4.3",
-	  "the log changes an earlier registration of a broker", .cure = OTHER_LOG },
+	  "the log refers to a stale broker registration", .cure = OTHER_LOG },
 	{ STOPS(STALE_EPOCH, RECORDS), "Unable to replay *no broker registration with that epoch found", NULL, "3.9",
-	  "the log changes an earlier registration of a broker", .cure = OTHER_LOG },
+	  "the log refers to a stale broker registration", .cure = OTHER_LOG },
 	{ STOPS(UNKNOWN_ACL, RECORDS), "Failed to find existing ACL with ID", NULL, "3.9 4.3",
 	  "the log removes an ACL that does not exist", .cure = OTHER_LOG },
 	{ STOPS(PRODUCER_IDS_BACK, RECORDS), "Next Producer ID from replayed record", NULL, "3.9 4.3",
 	  "the log allocates producer ids twice", .cure = OTHER_LOG },
 	{ STOPS(NESTED_TRANSACTION, RECORDS), "Encountered BeginTransactionRecord while already in a transaction", NULL, "3.9 4.3",
-	  "a transaction of the log begins inside another", .cure = OTHER_LOG },
+	  "the log contains a nested transaction", .cure = OTHER_LOG },
 	{ STOPS(NO_TRANSACTION, RECORDS), "without having seen a BeginTransactionRecord", NULL, "3.9 4.3",
-	  "a transaction of the log lacks its beginning", .cure = OTHER_LOG },
+	  "a transaction in the log has no begin record", .cure = OTHER_LOG },
 	{ STOPS(CONTROLLER_ENDS, RECORDS), "Unable to apply * record at offset * on standby controller", NULL, "3.6 3.9 4.3",
-	  "the controller cannot apply a record of the log", .cure = OTHER_LOG },
+	  "the controller cannot apply a metadata record", .cure = OTHER_LOG },
 	{ STOPS(REFUSED_SETTING, PARTITION), "newPosition > limit: (12 > 0)", "TimeIndex", "4.3",
 	  "a topic has a segment.index.bytes below 12, the size of one time index entry",
 	  .cure = "raise it with kafka-configs.sh, or remove it with kmeta recover --ignore", .is_common = true },
 	{ STOPS(REFUSED_SETTING, PARTITION), "Invalid value * for configuration", "Error starting LogManager", "3.9 4.3",
-	  "a topic has a config that this release refuses",
-	  .cure = "start the release that ran before, and change the value with kafka-configs.sh", .is_common = true },
+	  "a topic has a config that this release rejects",
+	  .cure = "go back to the previous Kafka release, and change the value with "
+"kafka-configs.sh", .is_common = true },
 
 	/* ---- the format step ---- */
 	{ ENDS(BAD_SETTINGS, FORMAT), "is already formatted. Use --ignore-formatted", NULL, "3.9 4.3",
-	  "the format step found a formatted directory",
+	  "the format step found an already formatted directory",
 	  .cure = "add --ignore-formatted, or skip the step; do not empty the directory" },
 	{ ENDS(BAD_SETTINGS, FORMAT), "you must specify one of the following: --standalone", NULL, "3.9 4.3",
-	  "the format step does not know the initial voters",
+	  "no initial voters were specified for the format step",
 	  .cure = "for a static quorum set controller.quorum.voters; to join a dynamic one add "
 "--no-initial-controllers; --standalone creates a new cluster" },
 	{ STOPS(BAD_SETTINGS, FORMAT), " is required.", "FAILED !", "reports",
-	  "the start script of the image lacks a variable",
-	  .cure = "set the variable that this line names; for a disk with data, CLUSTER_ID is the cluster.id in its meta.properties", .is_common = true },
+	  "a variable required by the image's start script is not set",
+	  .cure = "set the variable named in the error; for a disk with data, CLUSTER_ID is the "
+"cluster.id in its meta.properties", .is_common = true },
 	{ ENDS(BAD_SETTINGS, FORMAT), " is deprecated. Please use KAFKA_ADVERTISED_LISTENERS", NULL, "reports",
-	  "the start script of the image rejects a variable, such as KAFKA_PORT",
-	  .cure = "unset the variable that this line names; a Kubernetes Service called kafka "
-"sets KAFKA_PORT, so rename it, or set enableServiceLinks: false in the pod" },
+	  "the image's start script rejects a variable, such as KAFKA_PORT",
+	  .cure = "unset the variable named in the error; a Kubernetes Service called kafka sets "
+"KAFKA_PORT, so rename it, or set enableServiceLinks: false in the pod" },
 
 	/* ---- settings ---- */
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Found unexpected metadata location in data directory", NULL, "3.6 3.9 4.3",
 	  "the metadata log is not in the configured directory",
-	  .cure = "set metadata.log.dir to the directory that has __cluster_metadata-0, or put that one first in log.dirs" },
+	  .cure = "set metadata.log.dir to the directory containing __cluster_metadata-0, or "
+"list that directory first in log.dirs" },
 	{ STOPS(OTHER_VOTERS, SETTINGS), "Configured voter set: *is different from the voter set read from the state file", NULL, "3.6",
 	  "controller.quorum.voters has changed",
 	  .cure = "restore the previous voters: a static quorum cannot change them" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "must be included in the set of voters", NULL, "3.9 4.3",
 	  "this controller is not in controller.quorum.voters",
-	  .cure = "give it the same controller.quorum.voters as the other nodes, and check node.id" },
+	  .cure = "use the same controller.quorum.voters as the other nodes, and check node.id" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "controller.quorum.voters must contain a parseable set of", NULL, "3.9 4.3",
 	  "no controllers are configured",
 	  .cure = "set controller.quorum.voters, or for a dynamic quorum controller.quorum.bootstrap.servers" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Missing required configuration *zookeeper.connect", NULL, "3.9",
-	  "process.roles is not set, so Kafka 3 asks for ZooKeeper",
+	  "process.roles is not set, so Kafka 3 expects ZooKeeper",
 	  .cure = "for KRaft set process.roles, and do not add zookeeper.connect" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "No security protocol defined for listener", NULL, "3.9 4.3",
 	  "a listener has no security protocol", .cure = "add NAME:PROTOCOL for it to listener.security.protocol.map" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "advertised.listeners cannot use the nonroutable meta-address", NULL, "3.9 4.3",
 	  "the configuration advertises 0.0.0.0",
-	  .cure = "use a host that others can reach in advertised.listeners; 3.9.0 also refuses "
-"0.0.0.0 for the controller listener in listeners, so omit the host there" },
+	  .cure = "use a routable address in advertised.listeners; 3.9.0 also rejects 0.0.0.0 "
+"for the controller listener in listeners, so omit the host there" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "requirement failed: *listener", NULL, "3.9 4.3",
-	  "the listener configs contradict each other or process.roles",
-	  .cure = "correct the configs that this line names" },
+	  "the listener configs conflict with each other or with process.roles",
+	  .cure = "fix the configs named in the error" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "ClassNotFoundException: *Authorizer", NULL, "3.9 4.3",
 	  "the configured authorizer class was not found",
 	  .cure = "for KRaft set authorizer.class.name to "
 "org.apache.kafka.metadata.authorizer.StandardAuthorizer, or put your own "
 "authorizer's jar on the class path" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Class * cannot be found", "DynamicMetricReporterState", "4.4",
-	  "metric.reporters names a class that was not found, in the file or as a dynamic config "
-"in the broker's snapshot",
-	  .cure = "put the jar back, or correct the file. Delete a dynamic config with kafka-configs.sh --bootstrap-controller, and move this broker's metadata log aside; if no controller runs, use " LEAVE_OUT_REPORTERS, .is_common = true },
+	  "a class in metric.reporters was not found; it is set in the config file or as a "
+"dynamic config in the broker's snapshot",
+	  .cure = "restore the jar, or correct the file. Delete a dynamic config with "
+"kafka-configs.sh --bootstrap-controller, and move this broker's metadata log "
+"aside; if no controller is running, use " LEAVE_OUT_REPORTERS, .is_common = true },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Missing required configuration", "KafkaConfig", "3.9 4.3",
-	  "a config is missing", .cure = "add the config that this line names" },
+	  "a config is missing", .cure = "add the config named in the error" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Invalid value * for configuration", "KafkaConfig", "3.9 4.3",
-	  "a config has an invalid value", .cure = "correct the config that this line names", .is_common = true },
+	  "a config has an invalid value", .cure = "fix the config named in the error", .is_common = true },
 
 	/* ---- a slow controller ---- */
 	{ SLOWS(QUORUM_AT_RISK, SYSTEM), "controller event queue overloaded", NULL, "4.3",
@@ -333,60 +354,64 @@ static const struct failure failures[] = {
 	  .cure = "set controller.quorum.voters on every node, in place of controller.quorum.bootstrap.servers" },
 	{ WAITS(OTHER_CLUSTER, IDS), "Unexpected error INCONSISTENT_CLUSTER_ID", NULL, "3.9 4.3",
 	  "the controllers have a different cluster id than this node",
-	  .cure = "check the addresses of the controllers; if they are right, run kmeta on the "
-"disks of this node and of a controller" },
+	  .cure = "check the controller addresses; if they are right, run kmeta on the disks of "
+"this node and of a controller" },
 	{ WAITS(OTHER_DIRECTORY, IDS), "sent a voter key *doesn't match the local key", NULL, "3.9 4.3",
-	  "it refuses every vote, since the voters have it under another directory id: its disk is new, or was formatted again",
-	  .cure = "mount its old volume if that exists; otherwise run kmeta on the disks of all "
-"controllers" },
+	  "the node rejects all vote requests because its directory ID does not match the voter "
+"set: its disk was replaced or reformatted",
+	  .cure = "mount its old volume if it still exists; otherwise run kmeta on the disks of "
+"all controllers" },
 	{ WAITS(IN_USE, IDS), "DUPLICATE_BROKER_REGISTRATION", NULL, "3.9 4.3",
-	  "another running broker has the same node.id, or the last run of this one has not timed out yet",
+	  "another running broker has the same node.id, or this broker's previous session has "
+"not expired yet",
 	  .cure = "wait for broker.session.timeout.ms; if it persists, stop the other broker, or "
-"give a new one an id and a disk of its own" },
+"give the new broker its own ID and disk" },
 	{ WAITS(ACCESS_REFUSED, NETWORK), "Unable to register broker * because the controller returned error", NULL, "3.9 4.3",
-	  "the controller refuses this broker with the error in this line",
-	  .cure = "read the log of the active controller; for CLUSTER_AUTHORIZATION_FAILED, add "
-"the principal of the broker to super.users there" },
+	  "the controller rejected this broker's registration with the error shown",
+	  .cure = "check the active controller's server log; for CLUSTER_AUTHORIZATION_FAILED, "
+"add the broker's principal to super.users there" },
 	{ WAITS(ACCESS_REFUSED, SECURITY), "AuthorizerNotReadyException", NULL, "3.9 4.3",
-	  "the authorizer waits for the metadata log, and until then refuses all but super users",
-	  .cure = "add the principals of all controllers and brokers to super.users; without a login it is User:ANONYMOUS" },
+	  "the authorizer allows only super users until it has loaded the metadata log",
+	  .cure = "add the principals of all controllers and brokers to super.users; without "
+"authentication, the principal is User:ANONYMOUS" },
 	{ WAITS(ACCESS_REFUSED, SECURITY), "RaftManager*failed authentication due to: SSL handshake failed", NULL, "3.9 4.3",
-	  "the TLS handshake with a controller fails",
-	  .cure = "check on both sides that the trust store has the other side's CA, and that "
-"the certificate has the host name and is valid" },
+	  "the TLS handshake with a controller failed",
+	  .cure = "check on both sides that the truststore contains the peer's CA, and that the "
+"certificate matches the host name and is valid" },
 	{ WAITS(ACCESS_REFUSED, SECURITY), "RaftManager*failed authentication due to", NULL, "3.9 4.3",
-	  "a controller refuses the SASL login of this node",
-	  .cure = "compare user, password and sasl.mechanism.controller.protocol with the JAAS entry of the controller listener" },
+	  "SASL authentication with a controller failed",
+	  .cure = "compare the username, password and sasl.mechanism.controller.protocol with "
+"the controller listener's JAAS entry" },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "UnknownHostException", "RaftManager", "3.9 4.3",
-	  "the name of a controller does not resolve",
+	  "a controller's host name does not resolve",
 	  .cure = "check DNS, and the addresses in controller.quorum.voters or "
 "controller.quorum.bootstrap.servers; in Kubernetes, check whether that pod "
 "exists", .is_common = true },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "RaftManager*Connection to node * could not be established", NULL, "3.9 4.3",
 	  "a controller cannot be reached",
-	  .cure = "check the log of that controller; if it is running, check its port and the "
+	  .cure = "check that controller's server log; if it is running, check its port and the "
 "network" },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "ToControllerChannelManager*Connection to node * could not be established", NULL, "3.9 4.3",
 	  "the broker cannot reach the active controller",
-	  .cure = "compare host and port in this line with the controller listener of that node" },
+	  .cure = "check the host and port in the error against that node's controller listener" },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "we were unable to register with the controller quorum", NULL, "3.9 4.3",
 	  "the broker could not register with a controller in time", .cure = ASK_THE_CONTROLLERS },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "fatal error while waiting for the controller to acknowledge", NULL, "3.9 4.3",
 	  "the broker gave up waiting for a controller; the reason is earlier in its output", .cure = ASK_THE_CONTROLLERS },
 	{ SEEKS(CANNOT_CONNECT, NETWORK), "Election *timed out", NULL, "3.9 4.3",
-	  "it cannot win a majority in elections", .cure = ASK_THE_CONTROLLERS },
+	  "the node cannot get a majority of votes", .cure = ASK_THE_CONTROLLERS },
 	{ SEEKS(CANNOT_CONNECT, NETWORK), "the RPC got timed out before it could be sent", NULL, "3.9 4.3",
 	  "the broker cannot find the active controller", .cure = ASK_THE_CONTROLLERS },
 	{ SEEKS(CANNOT_CONNECT, NETWORK), "name=heartbeat] Client requested disconnect", NULL, "reports",
 	  "the broker keeps disconnecting from the controller, which may not be the active one", .cure = ASK_THE_CONTROLLERS },
 	{ SEEKS(CANNOT_CONNECT, NETWORK), "we still don't know the high water mark", NULL, "3.9 4.3",
-	  "it has not found a quorum leader", .cure = ASK_THE_CONTROLLERS },
+	  "the node has not found a quorum leader", .cure = ASK_THE_CONTROLLERS },
 
 	/* ---- a server that runs ---- */
 	{ REFUSES(ODD_SETTINGS, SETTINGS), "Dynamic thread count update validation failed", "could not be applied", "3.9 4.4",
-	  "it rejected a thread count and is running without dynamic configs, so retention can "
-"delete records",
-	  .cure = "stop the broker, set the thread count from this line in server.properties, "
+	  "the broker rejected a thread count and is running without dynamic configs, so "
+"retention can delete records",
+	  .cure = "stop the broker, set the thread count from the error in server.properties, "
 "and restart it",
 	  .until = NEW_CONFIGS, .is_common = true },
 	{ REFUSES(ODD_SETTINGS, SETTINGS), "configs *could not be applied", NULL, "3.9 4.4",
@@ -394,7 +419,8 @@ static const struct failure failures[] = {
 	{ REFUSES(ODD_SETTINGS, SETTINGS), "Failed to update broker configuration", NULL, "3.9",
 	  WITHOUT_CONFIGS, .cure = DELETE_THE_CONFIG, .until = NEW_CONFIGS },
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__consumer_offsets*INVALID_REPLICATION_FACTOR", NULL, "3.9 4.3",
-	  "there are too few brokers to create __consumer_offsets, so no consumer group works",
+	  "there are too few brokers to create __consumer_offsets, so consumer groups are "
+"unavailable",
 	  .cure = "start the other brokers; if there are none, lower offsets.topic.replication.factor to the number of brokers, and restart",
 	  .until = "initial RegisterBrokerRecord|TopicRecord for topic __consumer_offsets|__consumer_offsets-" },
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__transaction_state*INVALID_REPLICATION_FACTOR", NULL, "3.9 4.3",
@@ -408,9 +434,10 @@ static const struct failure failures[] = {
 	  .cure = "start the other brokers; if there are none, lower share.coordinator.state.topic.replication.factor and share.coordinator.state.topic.min.isr to the number of brokers, and restart",
 	  .until = "initial RegisterBrokerRecord|TopicRecord for topic __share_group_state|__share_group_state-" },
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "is insufficient to satisfy the min.isr requirement", NULL, "3.6",
-	  "it rejects writes with acks=all, since fewer replicas are in sync than "
+	  "the broker rejects writes with acks=all, since fewer replicas are in sync than "
 "min.insync.replicas",
-	  .cure = "start the brokers that are down; if the topic has fewer replicas than min.insync.replicas, add some or lower it",
+	  .cure = "start the brokers that are down; if the topic has fewer replicas than "
+"min.insync.replicas, add replicas or lower that config",
 	  .until = "ISR updated to|with new configuration|Updating cluster configuration" },
 };
 /* clang-format on */
@@ -441,15 +468,15 @@ bool failure_is_in(const struct failure *failure, struct kmeta_bytes line)
 static const struct area_facts areas[AREA_COUNT] = {
 	[AREA_UNKNOWN] = { "unknown", NULL,
 	  "read the lines above, and the errors before them" },
-	[AREA_SETTINGS] = { "settings", "its configuration", "correct the configs that this line names" },
+	[AREA_SETTINGS] = { "settings", "its configuration", "fix the configs named in the error" },
 	[AREA_FORMAT] = { "format", "the start script or the format step",
 	  "correct the variables and options passed to the script; do not empty the log directory" },
 	[AREA_SECURITY] = { "security", "TLS or authentication",
-	  "check the keys, passwords and permissions mentioned in this line" },
+	  "check the keys, passwords and permissions mentioned in the error" },
 	[AREA_MEMORY] = { "memory", "JVM memory or startup",
 	  "check KAFKA_HEAP_OPTS, the other JVM options, and the process limits" },
 	[AREA_NETWORK] = { "network", "the network",
-	  "check the address in this line, listeners, and whether the other side is running" },
+	  "check the address in the error, listeners, and whether the peer is running" },
 	[AREA_SYSTEM] = { "system", NULL, NULL },
 	[AREA_IDS] = { "ids", NULL, NULL },
 	[AREA_DIRECTORY] = { "directory", "the log directory", NULL },

@@ -9,7 +9,7 @@
 #include "diagnose/node/guard.h"
 #include "diagnose/node/small_files.h"
 
-#define PUTS_ASIDE "Kafka will set it aside or delete it on startup"
+#define PUTS_ASIDE "Kafka will mark it as stray or delete it on startup"
 
 /* A verdict without a code is no fault, or one that check_broker_disk() finds without any state. */
 static const struct verdict_row {
@@ -20,22 +20,22 @@ static const struct verdict_row {
 } verdict_rows[] = {
 	[FOLDER_UNREADABLE] = { KMETA_SOUND, KMETA_STRAY_UNKNOWN, NULL, "it cannot be read" },
 	[FOLDER_PUT_ASIDE] = { KMETA_PUT_ASIDE, KMETA_STRAY_MARKED, NULL,
-	                       "a broker has set it aside, and does not serve its records" },
+	                       "a broker has marked it as stray, and does not serve its records" },
 	[FOLDER_BEING_DELETED] = { KMETA_SOUND, KMETA_STRAY_DELETED, NULL,
 	                           "the broker was removing it" },
 	[FOLDER_BEING_MOVED] = { KMETA_SOUND, KMETA_STRAY_FUTURE, NULL,
 	                         "a copy that was being moved here" },
 	[FOLDER_LEFT_ASIDE] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_MARKED, NULL,
-	                        "a broker has set it aside, and the metadata does not assign it "
-	                        "here" },
+	                        "a broker has marked it as stray, and the metadata does not "
+	                        "assign it here" },
 	[FOLDER_WITHOUT_LOG] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
 	                         "none of these disks has a metadata log: without one, " PUTS_ASIDE },
 	[FOLDER_COPY] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
 	                  "its topic id belongs to a different topic: it was copied or renamed" },
 	[FOLDER_TOPIC_LOST] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
-	                        "the metadata log lacks this partition: " PUTS_ASIDE },
+	                        "this partition is not in the metadata log: " PUTS_ASIDE },
 	[FOLDER_PARTITION_LOST] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_PARTITION, NULL,
-	                            "the metadata log lacks this partition: " PUTS_ASIDE },
+	                            "this partition is not in the metadata log: " PUTS_ASIDE },
 	[FOLDER_TOPIC_DELETED] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
 	                           "its topic was deleted: " PUTS_ASIDE },
 	[FOLDER_MOVED_AWAY] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_REPLICA, NULL, PUTS_ASIDE },
@@ -46,8 +46,8 @@ static const struct verdict_row {
 	[FOLDER_WRONG_ID] = { KMETA_STRAY_PARTITION, KMETA_STRAY_OTHER_ID, NULL,
 	                      "its " TOPIC_ID_FILE " has the wrong topic id: " PUTS_ASIDE },
 	[FOLDER_TWICE] = { KMETA_SOUND, KMETA_STRAY_OTHER_DIRECTORY, "twice",
-	                   "it also exists in another log directory of this node, which stops "
-	                   "the broker" },
+	                   "it also exists in another log directory of this node, so the broker "
+	                   "will not start" },
 	[FOLDER_NEWER_EPOCH] = { KMETA_MISSING_RECORDS, KMETA_STRAY_NONE, "newer",
 	                         "the end of that log is missing" },
 	[FOLDER_NEWER_PRODUCER] = { KMETA_MISSING_RECORDS, KMETA_STRAY_NONE, "newer",
@@ -59,8 +59,8 @@ static const struct verdict_row {
 	[FOLDER_CHANGING] = { KMETA_SOUND, KMETA_STRAY_NONE, NULL, "it changed while being read" },
 	[FOLDER_GONE] = { KMETA_MISSING_PARTITION, KMETA_STRAY_MISSING, NULL, NULL },
 	[FOLDER_ABSENT] = { KMETA_SOUND, KMETA_STRAY_MISSING, NULL,
-	                    "this replica is assigned here: the broker creates it empty, and "
-	                    "catches up if another replica is the leader" },
+	                    "this replica is assigned here: the broker will create it empty, and "
+	                    "catch up if another replica is the leader" },
 };
 
 /* ---- what the state says ---- */
@@ -352,31 +352,32 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 	const long long last = replica->watermark - 1;
 
 	if (replica->witness)
-		buffer_format(out, "node %d has acknowledged records up to offset %lld, and here ",
-		              replica->witness->disk->node.id, last);
+		buffer_format(
+			out,
+			"node %d has acknowledged records up to offset %lld, but on this node ",
+			replica->witness->disk->node.id, last);
 	else
-		buffer_format(out, "it had records up to offset %lld, and ", last);
+		buffer_format(out, "it had records up to offset %lld, but ", last);
 	if (!replica->folder)
-		buffer_text(out, "its directory is gone");
+		buffer_text(out, "its directory is missing");
 	else if (!range_is_empty(replica->lack))
-		buffer_format(out, "segments with offsets from %lld to %lld are gone",
+		buffer_format(out, "the segments for offsets %lld to %lld are missing",
 		              (long long)replica->lack.start, (long long)replica->lack.end - 1);
 	else if (!replica->folder->tail.offset)
-		buffer_text(out, "all of them are gone");
+		buffer_text(out, "all of them are missing");
 	else
-		buffer_format(out, "those from %lld on are gone",
+		buffer_format(out, "records from offset %lld onward are missing",
 		              (long long)replica->folder->tail.offset);
-	buffer_text(
-		out,
-		replica->is_only_replica ? ": it has no other replica"
-		: replica->folder && replica->lack.start >= replica->folder->end.start &&
-				replica->lack.end
-			? ": while it is the leader, consumers cannot read them"
-		: replica_has_led(replica)
-			? ": the partition has continued without them, so that node truncates "
-			  "them on startup"
-			: ": if it becomes the leader without them, the other replicas truncate "
-			  "theirs");
+	buffer_text(out,
+	            replica->is_only_replica ? ": it has no other replica"
+	            : replica->folder && replica->lack.start >= replica->folder->end.start &&
+	                            replica->lack.end
+	                    ? ": while it is the leader, consumers cannot read them"
+	            : replica_has_led(replica)
+	                    ? ": the partition has continued without them, so that node will "
+	                      "truncate them on startup"
+	                    : ": if it becomes the leader without them, the other replicas will "
+	                      "truncate them too");
 }
 
 void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica)
@@ -388,7 +389,7 @@ void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica
 		buffer_format(out, "it is at leader epoch %d, but the metadata log is only at %d: ",
 		              folder_last_epoch(replica->folder), replica->state_epoch);
 	else if (replica->verdict == FOLDER_NEWER_PRODUCER)
-		buffer_format(out, "its producer id %lld would be allocated again, and ",
+		buffer_format(out, "its producer id %lld would be reused, and ",
 		              (long long)replica->folder->end.producer_id);
 	else if (replica->verdict == FOLDER_MOVED_AWAY)
 		buffer_format(out, "the partition no longer has a replica on broker %d: ",

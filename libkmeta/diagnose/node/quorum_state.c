@@ -22,7 +22,7 @@ static const struct {
 
 static const char *type_name(json_type type)
 {
-	return type == JSON_INTEGER ? "number" : type == JSON_ARRAY ? "list" : "text";
+	return type == JSON_INTEGER ? "number" : type == JSON_ARRAY ? "array" : "string";
 }
 
 static bool is_type(const json_t *value, json_type type)
@@ -47,7 +47,7 @@ static void find_field_fault(struct quorum_state *state, const json_t *object)
 		if (state->version >= quorum_fields[i].first &&
 		    state->version <= quorum_fields[i].last &&
 		    !is_type(json_object_get(object, quorum_fields[i].name), quorum_fields[i].type))
-			snprintf(state->fault, sizeof(state->fault), "%s is no %s",
+			snprintf(state->fault, sizeof(state->fault), "%s is not a valid %s",
 			         quorum_fields[i].name, type_name(quorum_fields[i].type));
 }
 
@@ -84,7 +84,7 @@ bool quorum_state_parse(struct quorum_state *state, const struct side_text *text
 		find_field_fault(state, object);
 	else
 		snprintf(state->fault, sizeof(state->fault),
-		         text->size ? "it is not a JSON object" : "it is empty");
+		         text->size ? "not a JSON object" : "the file is empty");
 	json_decref(object);
 	return !state->voters.failed && json_error_code(&error) != json_error_out_of_memory;
 }

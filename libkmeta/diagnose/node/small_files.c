@@ -35,13 +35,13 @@ const char *topic_id_parse(const struct side_text *text, uint8_t id[16])
 	int64_t version;
 
 	if (!side_text_is_utf8(text))
-		return "it is not UTF-8";
+		return "invalid UTF-8";
 	if (!take_line_value(&left, &value) || !side_text_number(value, 0, INT32_MAX, &version))
-		return "its version is not 0";
+		return "unsupported version (expected 0)";
 	if (!take_line_value(&left, &value) ||
 	    !uuid_parse_as_java((const char *)value.data, value.size, id) ||
 	    !memcmp(id, none, sizeof(none)))
-		return "it has no topic id";
+		return "the topic ID is missing";
 	return NULL;
 }
 
@@ -81,9 +81,9 @@ static const char *parse_checkpoint_file(const struct side_text *text, bool has_
 
 	*listed = (struct listed_epochs){ -1, -1 };
 	if (!side_text_is_utf8(text))
-		return "it is not UTF-8";
+		return "invalid UTF-8";
 	if (!checkpoint_file_begin(&left, &count))
-		return "it does not begin with the version 0 and a count";
+		return "invalid header: expected version 0 and an entry count";
 	for (; side_text_line(&left, &line); count--) {
 		if ((has_topics && !side_text_word(&line, &topic)) ||
 		    !epoch_line_parse(line, &number, &offset))
@@ -91,7 +91,7 @@ static const char *parse_checkpoint_file(const struct side_text *text, bool has_
 		listed->highest = number > listed->highest ? (int32_t)number : listed->highest;
 		listed->start = listed->start < 0 ? offset : listed->start;
 	}
-	return count ? "the number of lines does not match its header" : NULL;
+	return count ? "the line count does not match the header" : NULL;
 }
 
 const char *epochs_file_parse(const struct side_text *text, struct listed_epochs *listed)

@@ -144,7 +144,7 @@ static enum kmeta_status beyond_limit(struct unpacker *u, int64_t limit, const c
 {
 	return finding_set(
 		u->why, KMETA_CANNOT_READ,
-		"%.200s: the limit for an archive is %lld %s: unpack it, and pass the directory",
+		"%.200s: archives are limited to %lld %s: unpack it, and pass the directory",
 		without_dot(u->name.path), (long long)limit, what);
 }
 

@@ -191,7 +191,7 @@ static void compare_logs(struct comparing *c, struct node *a, struct node *b)
 		c->known.at[c->known.count++][1] = logs.second;
 		tell_difference(c, b->address, &logs);
 	} else if (!logs.differ && logs.last_common < 0) {
-		tell_not_compared(c, b->address, a->address, "they have no offset in common");
+		tell_not_compared(c, b->address, a->address, "the logs do not overlap");
 	}
 }
 
@@ -291,7 +291,7 @@ static void compare_states(struct states *s, const struct kmeta_image *first)
 		tell_not_compared(s->c, s->second->address, s->first->address, why.message);
 	else if (s->differences)
 		TELL(s->c, s->second->address, STATES_DIFFER, s->second->address, -1, s->end,
-		     "%lld %s, shown by: kmeta diff %s@%lld %s@%lld", (long long)s->differences,
+		     "%lld %s; see: kmeta diff %s@%lld %s@%lld", (long long)s->differences,
 		     s->differences == 1 ? "entity differs" : "entities differ",
 		     quote_path(s->first->address).at, (long long)s->end,
 		     quote_path(s->second->address).at, (long long)s->end);

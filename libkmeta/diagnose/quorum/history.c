@@ -420,7 +420,7 @@ static void put_history(struct kmeta_buffer *out, const struct histories *h, str
 			quote_shell(out, bytes_of(disks.at[n]->info.address));
 			between = ", ";
 		}
-	buffer_text(out, is_known_whole(newest) ? ": " : ": as far as it can be read, ");
+	buffer_text(out, is_known_whole(newest) ? ": " : ": in the readable part, ");
 	names_put_count(out, (int64_t)newest->info.topics, "topic", "topics");
 	buffer_text(out, ", ");
 	names_put_count(out, (int64_t)newest->users, "user or ACL", "users and ACLs");
@@ -457,6 +457,7 @@ enum kmeta_status history_refuse(const struct histories *h, struct disk_list dis
 			return history_refuse_id(disks.at[disk], disks.at[n], why);
 	return finding_refuse(
 		why, KMETA_OTHER_CLUSTER, disks.at[disk]->info.address,
-		"its log has nothing in common with that of %s: the node was formatted again, or belongs to another cluster",
+		"its log shares no history with %s: the node was reformatted, or belongs to "
+		"another cluster",
 		disks.at[h->at[0].newest]->info.address);
 }

@@ -132,11 +132,11 @@ void quorum_put_loss_json(const struct quorum *q, size_t winner, struct kmeta_bu
 
 void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer *out)
 {
-	static const char *const words[] = { [LOSS_UNCOMMITTED] = "which no majority has",
+	static const char *const words[] = { [LOSS_UNCOMMITTED] = "not replicated to a majority",
 		                             [LOSS_MAYBE_COMMITTED] =
-		                                     "which a majority may have had",
-		                             [LOSS_ON_MAJORITY] = "which a majority has",
-		                             [LOSS_COMMITTED] = "with committed records" };
+		                                     "possibly replicated to a majority",
+		                             [LOSS_ON_MAJORITY] = "replicated to a majority",
+		                             [LOSS_COMMITTED] = "including committed records" };
 	size_t count = 0;
 
 	for (size_t n = 0; n < q->count; n++) {
@@ -162,8 +162,8 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 		kmeta_buffer_format(
 			out,
 			quorum_may_lack_records(q)
-				? "these disks lose nothing, but the empty, corrupt or missing "
-				  "voters may have had more"
+				? "no records on these disks are lost, but the empty, corrupt or "
+				  "missing voters may have had more"
 				: "nothing is lost");
 }
 

@@ -99,8 +99,8 @@ struct proof {
 	bool may_be_copies; /* of running nodes, from different moments: that would explain the trouble */
 };
 
-#define IF_COPIES                                                                              \
-	"copies taken from running nodes also differ like this: if that is the case, and all " \
+#define IF_COPIES                                                                               \
+	"such differences are normal in copies taken from running nodes: in that case, if all " \
 	"nodes are still running, no action is needed"
 
 /* Begin with { 0 }, and set what is asked. */

@@ -104,7 +104,7 @@ static void remark_properties(struct quorum *q, const struct kmeta_info *info)
 		return;
 	if (!info->has_properties) {
 		info_put_name(&q->remarks, info);
-		REMARK(q, ": there is no meta.properties, so its node is unknown\n");
+		REMARK(q, ": meta.properties is missing, so the node ID is unknown\n");
 		return;
 	}
 	if (info->node_id < 0)
@@ -125,13 +125,15 @@ static void remark_election(struct quorum *q, const struct kmeta_info *info,
 		       info->damage[0] ? "once Kafka has truncated it"
 		       : info->kind == KMETA_INFO_PARTITIONS
 		               ? "unless it is in a directory that was not passed"
-		               : "as after formatting",
+		               : "as if newly formatted",
 		       standing->is_voter
-		               ? ": it votes for any candidate, even one that lacks records"
+		               ? ": it will vote for any candidate, even one that is missing "
+		                 "records"
 		               : "");
 	}
 	if (standing->leads_alone)
-		REMARK(q, "node %d: %s it as the only voter, so it elects itself\n", info->node_id,
+		REMARK(q, "node %d: %s it as the only voter, so it will elect itself\n",
+		       info->node_id,
 		       info->log_voters.known ? "its own log lists"
 		                              : "controller.quorum.voters may list");
 	if (standing->apart_at < 0)
@@ -226,12 +228,12 @@ static void remark_findings(struct quorum *q, size_t n)
 	remark_files(q, n, KMETA_BAD_OFFSETS_FILE, "corrupt");
 	remark_files(q, n, KMETA_BAD_PARTITION_FILE, "corrupt");
 	remark_files(q, n, KMETA_STRAY_PARTITION,
-	             "the next startup renames to NAME-stray, or deletes");
-	remark_files(q, n, KMETA_PUT_ASIDE, "set aside on an earlier startup");
+	             "will be renamed to NAME-stray or deleted on the next startup");
+	remark_files(q, n, KMETA_PUT_ASIDE, "marked as stray on an earlier startup");
 	remark_files(q, n, KMETA_MISSING_PARTITION,
-	             "acknowledged records are missing, or the partition directory is gone");
+	             "acknowledged records or the partition directory are missing");
 	remark_files(q, n, KMETA_ODD_PARTITION_FILE, "Kafka expects an offset in the name of");
-	remark_files(q, n, KMETA_PARTITION_TWICE, "in another log directory too");
+	remark_files(q, n, KMETA_PARTITION_TWICE, "duplicated in another log directory");
 	remark_files(q, n, KMETA_UNUSED_PARTITION,
 	             "not served, since they are not assigned to this node");
 	remark_message(q, n, faults, KMETA_READ_ONLY);
@@ -260,19 +262,19 @@ static void remark_one(struct quorum *q, size_t n)
 	    history_has_other_id(q->disks.at[n], q->disks.at[q->histories.at->newest])) {
 		info_put_name(&q->remarks, info);
 		REMARK(q,
-		       ": its cluster.id is %s, unlike that of the others: it was formatted "
-		       "again, or belongs to another cluster\n",
+		       ": its cluster.id %s differs from the other nodes: it was reformatted, or "
+		       "belongs to another cluster\n",
 		       info->cluster_id);
 	}
 	if (standing->is_twin)
-		REMARK(q, "%s: another directory has node id %d as well\n", info->address,
+		REMARK(q, "%s: another directory also has node ID %d\n", info->address,
 		       info->node_id);
 	if (standing->is_other)
 		remark_voter_directory(q, info);
 	remark_election(q, info, standing);
 	if (standing->has_other_state) {
 		info_put_name(&q->remarks, info);
-		REMARK(q, ": its snapshot gives it a different state from ");
+		REMARK(q, ": its snapshot state differs from ");
 		info_put_name(&q->remarks, q->at[standing->apart_from]);
 		REMARK(q, " has\n");
 	}
@@ -280,13 +282,13 @@ static void remark_one(struct quorum *q, size_t n)
 	if (info->damage[0]) {
 		info_put_name(&q->remarks, info);
 		if (info->damage_offset < 0)
-			REMARK(q, ": the log is corrupt from its first batch on: %s\n",
+			REMARK(q, ": the log is corrupt starting at its first batch: %s\n",
 			       info->damage);
 		else
 			REMARK(q, ": the log is corrupt at offset %lld, %s: %s\n",
 			       (long long)info->damage_offset,
-			       info->is_cut ? "where Kafka truncates it"
-			                    : "where Kafka does not truncate it",
+			       info->is_cut ? "where Kafka will truncate it"
+			                    : "where Kafka will not truncate it",
 			       info->damage);
 	}
 	if (info->state_fault[0]) {
@@ -321,7 +323,7 @@ static void remark_leaders(struct quorum *q)
 			REMARK(q, ": it records node %d as the leader of epoch %d, but ",
 			       x->leader_id, x->leader_epoch);
 			info_put_name(&q->remarks, y);
-			REMARK(q, " names node %d\n", y->leader_id);
+			REMARK(q, " records node %d\n", y->leader_id);
 		}
 }
 
@@ -372,7 +374,7 @@ static void remark_brokers(struct quorum *q)
 			&q->asides,
 			"not checked, since not all log directories were passed: the replicas on ");
 		node_set_put(&q->asides, "broker", &q->unseen);
-		buffer_text(&q->asides, ", which may lead or have more\n");
+		buffer_text(&q->asides, ", which may be leaders or have more records\n");
 	}
 	if (is_unchecked)
 		kmeta_buffer_format(&q->asides, CHECKSUMS_UNSEEN "\n");

@@ -200,7 +200,7 @@ static void say_damage(struct quorum *q)
 		         (long long)info->damage_offset);
 		if (q->nodes > 1)
 			HEADLINE(q, "of node %d ", info->node_id);
-		HEADLINE(q, "is torn, as after a crash");
+		HEADLINE(q, "is torn, typical of a crash");
 	} else if (is_damaged(&q->standings[n])) {
 		put_own_verdict(q, n);
 	} else if (info->damage[0] && q->count > 1) {
@@ -248,13 +248,14 @@ static void say_partitions(struct quorum *q)
 static void say_election(struct quorum *q)
 {
 	if (q->trouble == TROUBLE_RIVAL)
-		HEADLINE(q, "at risk: the log has two branches, which can each elect a leader");
+		HEADLINE(q, "at risk: the logs have diverged, and each branch can elect a leader");
 	else if (q->trouble == TROUBLE_MOVED)
-		HEADLINE(
-			q,
-			"at risk: most voters have moved, and look for each other at the old addresses");
+		HEADLINE(q, "at risk: most voters have new addresses, but still contact each other "
+		            "at the old ones");
 	else if (quorum_has_voters_to_compare(q) && q->loss > LOSS_UNCOMMITTED)
-		HEADLINE(q, "at risk: node %d can be elected %s, and the others then lose records",
+		HEADLINE(q,
+		         "at risk: node %d can be elected %s, and the others would then lose "
+		         "records",
 		         q->at[q->worst]->node_id,
 		         q->standings[q->worst].is_blank ? "with an empty log"
 		                                         : "with an incomplete log");
@@ -267,12 +268,12 @@ static void say_misfit(struct quorum *q)
 	if (q->standings[main_directory(q)].totals.judged && q->trouble != TROUBLE_NONE)
 		HEADLINE(q, "at risk: %s",
 		         q->trouble == TROUBLE_APART
-		                 ? "two logs differ within one epoch, which Kafka does not notice"
+		                 ? "two logs differ within one epoch, which Kafka will not detect"
 		         : q->trouble == TROUBLE_OTHER_STATE
 		                 ? "two nodes have different states at the same offset"
 		         : has_blank_voter(q)
 		                 ? "a voter has an empty log"
-		                 : "no log is damaged, but a node does not fit into the quorum");
+		                 : "no log is damaged, but a node is inconsistent with the quorum");
 	if (q->headline.size && quorum_is_odd_one_out(q, q->troubled)) {
 		HEADLINE(q, "; ");
 		info_put_name(&q->headline, q->at[q->troubled]);
@@ -285,19 +286,20 @@ static void say_soundness(struct quorum *q)
 	const struct standing *s = &q->standings[q->troubled];
 
 	if (q->awaits_log)
-		HEADLINE(
-			q,
-			"waiting: its metadata log was moved aside, and it has to fetch the leader's");
+		HEADLINE(q,
+		         "waiting: its metadata log was moved aside, and must be fetched from the "
+		         "leader");
 	else if ((s->totals.judged && q->nodes < 2) || q->disks.at[q->troubled]->text.files)
 		put_own_verdict(q, q->troubled);
 	else if (s->totals.judged)
-		HEADLINE(
-			q, "%s: %s",
-			s->totals.warnings || q->has_branch || q->has_doubts ? VERDICT_WITH_WARNINGS
-									     : "clean",
-			quorum_has_voters_to_compare(q)
-				? "these voters can elect a leader, and keep what was committed to the metadata log"
-				: "no log is damaged");
+		HEADLINE(q, "%s: %s",
+		         s->totals.warnings || q->has_branch || q->has_doubts
+		                 ? VERDICT_WITH_WARNINGS
+		                 : "clean",
+		         quorum_has_voters_to_compare(q)
+		                 ? "these voters can elect a leader, and keep all committed "
+		                   "metadata"
+		                 : "no log is damaged");
 }
 
 /* What was found outranks what may follow from it. */
@@ -333,7 +335,7 @@ static void say_ends_of_texts(const struct quorum *q, struct kmeta_buffer *line)
 			buffer_format(line, "ends at offset %lld, and the log may continue",
 			              (long long)disk->text.end_offset - 1);
 		else
-			buffer_text(line, "does not show its end offset");
+			buffer_text(line, "has an unknown end offset");
 	}
 }
 
@@ -356,8 +358,8 @@ void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line)
 		node_set_put(line, "node", &q->held_back);
 		buffer_text(line,
 		            q->is_loss_past
-		                    ? ": a node that is ahead of its leader truncates its log on "
-		                      "startup"
+		                    ? ": a node that is ahead of its leader will truncate its "
+		                      "log on startup"
 		                    : "");
 	}
 }

@@ -71,11 +71,11 @@ static enum kmeta_status copy_lock(struct copy *c, struct kmeta_finding *why)
 {
 	c->lock = open(c->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (c->lock < 0)
-		return copy_fault(why, c->directory, "cannot open it", errno);
+		return copy_fault(why, c->directory, "cannot open", errno);
 	if (flock(c->lock, LOCK_EX | LOCK_NB) == 0 || errno == ENOLCK || errno == EOPNOTSUPP)
 		return KMETA_OK;
 	return finding_refuse(why, KMETA_CANNOT_WRITE, c->root,
-	                      "another kmeta-fetch is writing there");
+	                      "another kmeta-fetch is writing to this directory");
 }
 
 enum kmeta_status copy_make(struct copy *c, struct kmeta_finding *why)
@@ -93,7 +93,7 @@ enum kmeta_status copy_remove(struct copy *c, const char *name, struct kmeta_fin
 {
 	if (unlinkat(c->lock, name, 0) == 0 || errno == ENOENT)
 		return KMETA_OK;
-	return copy_fault(why, name, "cannot remove it", errno);
+	return copy_fault(why, name, "cannot remove", errno);
 }
 
 /* ---- lists ---- */
@@ -144,7 +144,7 @@ static enum kmeta_status fill_part(struct copy_part *part, copy_fill *fill, void
 
 	part->fd = open(part->path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	if (part->fd < 0)
-		return copy_fault(why, part->path, "cannot create it", errno);
+		return copy_fault(why, part->path, "cannot create", errno);
 	status = fill(context, part, why);
 	if (part->error)
 		status = copy_fault(why, part->path, "cannot write", part->error);
@@ -172,8 +172,7 @@ enum kmeta_status copy_write_whole(const char *directory, const char *name, copy
 			rename(temporary, path) < 0 ? errno : place_sync_directory(directory);
 
 		if (error)
-			status = copy_fault(why, path, "cannot rename it from its temporary name",
-			                    error);
+			status = copy_fault(why, path, "cannot rename the temporary file", error);
 	}
 	if (status != KMETA_OK)
 		unlink(temporary);
@@ -209,12 +208,12 @@ static enum kmeta_status open_copy_segment(struct copy *c, int64_t offset,
 	copy_segment_name(name, offset);
 	c->fd = openat(c->lock, name, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
 	if (c->fd < 0)
-		return copy_fault(why, name, "cannot open it", errno);
+		return copy_fault(why, name, "cannot open", errno);
 	if (c->segments.count && c->segments.at[c->segments.count - 1].offset == offset)
 		return KMETA_OK;
 	status = note_copy_file(c, &c->segments, (struct copy_file){ .offset = offset }, why);
 	error = status == KMETA_OK ? place_sync_directory(c->directory) : 0;
-	return error ? copy_fault(why, c->directory, "cannot sync it", error) : status;
+	return error ? copy_fault(why, c->directory, "cannot sync", error) : status;
 }
 
 enum kmeta_status copy_flush(struct copy *c, struct kmeta_finding *why)
@@ -286,8 +285,8 @@ enum kmeta_status copy_append(struct copy *c, const struct kmeta_batch *batch,
 
 	if (!is_next)
 		return finding_refuse(why, KMETA_DIVERGING, NULL,
-		                      "the batches of this quorum are different: one begins at "
-		                      "offset %lld, before the copy's end at %lld",
+		                      "batch boundary mismatch: the quorum has a batch starting "
+		                      "at offset %lld, but the backup ends at %lld",
 		                      (long long)batch->base_offset, (long long)c->offset);
 	if (c->fd >= 0 && (is_full || new_segment))
 		status = copy_end_segment(c, why);
@@ -375,7 +374,7 @@ static enum kmeta_status visit_files(struct copy *c, file_visit *visit, struct k
 	const struct dirent *entry;
 
 	if (!directory)
-		return copy_fault(why, c->directory, "cannot read it", errno);
+		return copy_fault(why, c->directory, "cannot read", errno);
 	while (status == KMETA_OK && (entry = readdir(directory)))
 		status = visit(c, entry->d_name, why);
 	closedir(directory);
@@ -417,8 +416,8 @@ static enum kmeta_status scan_segment(const char *path, int64_t first, struct se
 			break;
 		if (is_damaged || batch.base_offset != (end->offset < 0 ? first : end->offset)) {
 			status = finding_refuse(why, KMETA_CANNOT_WRITE, NULL,
-			                        "%s: byte %lld: the copy is corrupt before its "
-			                        "end, and was not changed: see kmeta verify, and "
+			                        "%s: byte %lld: the backup is corrupt mid-log "
+			                        "and was left unchanged; run kmeta verify, and "
 			                        "fetch into another directory",
 			                        path, (long long)end->position);
 			break;
@@ -446,12 +445,12 @@ static enum kmeta_status cut_segment(struct copy *c, const char *path, int64_t p
 	struct stat st;
 
 	if (stat(path, &st) < 0)
-		return copy_fault(why, path, "cannot stat it", errno);
+		return copy_fault(why, path, "cannot stat", errno);
 	c->cut = st.st_size - position;
 	if (!c->cut)
 		return KMETA_OK;
 	grow_last_segment(c, -c->cut);
-	return truncate(path, position) < 0 ? copy_fault(why, path, "cannot truncate it", errno)
+	return truncate(path, position) < 0 ? copy_fault(why, path, "cannot truncate", errno)
 	                                    : KMETA_OK;
 }
 
@@ -475,7 +474,7 @@ static enum kmeta_status find_segment_end(struct copy *c, size_t number, bool ma
 	copy_segment_name(name, c->segments.at[number].offset);
 	path = logdir_join(c->directory, name);
 	if (!path)
-		return copy_fault(why, name, "cannot read it", ENOMEM);
+		return copy_fault(why, name, "cannot read", ENOMEM);
 	status = scan_segment(path, c->segments.at[number].offset, end, why);
 	if (status == KMETA_OK && may_cut)
 		status = cut_segment(c, path, end->position, why);
@@ -536,10 +535,10 @@ enum kmeta_status copy_open(struct copy *c, struct kmeta_finding *why)
 	c->offset = -1;
 	c->directory = logdir_join(c->root, "__cluster_metadata-0");
 	if (!c->directory)
-		return copy_fault(why, c->root, "cannot access it", ENOMEM);
+		return copy_fault(why, c->root, "cannot access", ENOMEM);
 	if (stat(c->directory, &st) < 0) {
 		if (errno != ENOENT)
-			return copy_fault(why, c->directory, "cannot access it", errno);
+			return copy_fault(why, c->directory, "cannot access", errno);
 		return KMETA_OK;
 	}
 	status = copy_lock(c, why);

@@ -25,7 +25,7 @@ static enum kmeta_status find_batch(const struct copy *c, const char *name, int6
 	struct kmeta_source *source = NULL;
 	char *path = logdir_join(c->directory, name);
 	enum kmeta_status status = path ? kmeta_source_open(&source, path, &options, why)
-	                                : copy_fault(why, name, "cannot read it", ENOMEM);
+	                                : copy_fault(why, name, "cannot read", ENOMEM);
 
 	/* Damage in what is about to be deleted must not keep the disk full. */
 	while (status == KMETA_OK || status == KMETA_DAMAGED) {
@@ -157,7 +157,7 @@ static enum kmeta_status write_tail(void *context, struct copy_part *part,
 	error = errno;
 	if (fd >= 0)
 		close(fd);
-	return n < 0 ? copy_fault(why, tail->name, "cannot read it", error) : KMETA_OK;
+	return n < 0 ? copy_fault(why, tail->name, "cannot read", error) : KMETA_OK;
 }
 
 /* Gives the batches of the first segment from an offset on a file of their own. END: these are all. */

@@ -86,12 +86,12 @@ static void drop_branch(struct kmeta_merge *m, const struct piece *p, const stru
 
 	if (!is_proven || !p->is_confirmed || !winner || winner == p->copy) {
 		doubt(m, p, KMETA_NODES_DIFFER,
-		      "the batch is left out: its header is corrupt, or it is on another branch");
+		      "batch skipped: its header is corrupt, or it belongs to a divergent log");
 		return;
 	}
 	if (rival && !order_of_choice(p, rival, 0))
 		doubt(m, p, KMETA_NODES_DIFFER,
-		      "cannot decide between this branch and the chosen one");
+		      "cannot tell whether this branch or the selected one is correct");
 	p->copy->facts->differs_from = rival ? first_difference(p, rival) : p->base.value;
 	p->copy->facts->differs_epoch = (int32_t)p->epoch.value;
 	p->copy->facts->winner = winner->number;
@@ -110,7 +110,7 @@ static void lay_piece(struct kmeta_merge *m, struct piece *before, struct piece 
 		p->next = before->next;
 		before->next = p;
 		if (!p->epoch.lead)
-			doubt(m, p, KMETA_OTHER_EPOCHS, "cannot determine the epoch of the batch");
+			doubt(m, p, KMETA_OTHER_EPOCHS, "cannot determine the batch's epoch");
 	}
 }
 

@@ -63,7 +63,7 @@ static void doubt_open_transaction(struct hole_replay *r)
 	if (open < 0)
 		return;
 	buffer_format(&r->line,
-	              "the transaction that began at offset %lld: some of its records are lost",
+	              "incomplete transaction starting at offset %lld: some records are lost",
 	              (long long)open);
 	end_doubt(r);
 }

@@ -215,7 +215,7 @@ static void blame_piece(const struct kmeta_merge *m, const struct piece *p, cons
 	copy_report(m, p->copy, p->file->name, &finding);
 }
 
-#define MISFIT " of the batch does not fit the batches around it or its other copies"
+#define MISFIT " of the batch is inconsistent with adjacent batches or other copies"
 
 /* Reports the faults of a copy's next piece by offset, and notes how far the copy reaches. */
 static void sum_up_piece(const struct kmeta_merge *m, const struct piece *p)
@@ -230,8 +230,8 @@ static void sum_up_piece(const struct kmeta_merge *m, const struct piece *p)
 	if (c->last && p->file != c->blamed && (overlaps || p < c->last)) {
 		c->blamed = p->file;
 		blame_piece(m, p,
-		            overlaps ? "the batch repeats another one's offset"
-		                     : "the batch is in the wrong place for its offset");
+		            overlaps ? "duplicate batch offset"
+		                     : "the batch is out of offset order");
 	}
 	/* Not every writer marks a new epoch. */
 	if (c->last && piece_end(c->last) == p->base.value && c->last->epoch.value < p->epoch.value)
@@ -257,9 +257,7 @@ enum kmeta_status vote_on_pieces(struct kmeta_merge *m, struct kmeta_finding *wh
 		p->first_twin = p;
 		if (!p->base.lead) {
 			p->base.value = -1;
-			blame_piece(
-				m, p,
-				"cannot determine the base offset of the batch, so it is skipped");
+			blame_piece(m, p, "batch skipped: cannot determine its base offset");
 		} else {
 			p->copy->tail = p;
 		}

@@ -56,7 +56,7 @@ static void advise_histories(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
 	plan_add(p, DO_INVESTIGATE, -1,
-	         "start nothing yet, and find out which log belongs to your cluster");
+	         "do not start any node yet; find out which log belongs to your cluster");
 	plan_choose_history(p, &q->histories, q->disks,
 	                    (struct history_choice){ "kmeta snapshot --out=new", true, q->flags });
 }
@@ -66,12 +66,12 @@ static void advise_voters(struct plan *p, const struct quorum *q, size_t n)
 {
 	if (!q->recorded) {
 		plan_add(p, DO_ALIGN_VOTERS, -1,
-		         "change nothing on the disk, and set the same controller.quorum.voters "
-		         "on all nodes");
+		         "do not modify the disk; set the same controller.quorum.voters on all "
+		         "nodes");
 		return;
 	}
 	plan_add(p, DO_RESTORE_VOTERS, q->at[n]->node_id,
-	         "change nothing on the disk, and restore the previous controller.quorum.voters: ");
+	         "do not modify the disk; restore the previous controller.quorum.voters: ");
 	info_put_voter_ids(&plan_last(p)->text, q->recorded);
 	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
 	advise_recovery(
@@ -106,7 +106,7 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 
 static void advise_twin(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(p, DO_COMPARE, -1, "find out which of the directories of node %d is the right one",
+	plan_add(p, DO_COMPARE, -1, "find out which directory is the correct one for node %d",
 	         q->at[n]->node_id);
 }
 
@@ -114,7 +114,7 @@ static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
 {
 	plan_add(p, DO_KEEP_STOPPED, q->at[n]->node_id,
 	         "do not start node %d, which would lead a separate quorum%s", q->at[n]->node_id,
-	         q->standings[n].has_log ? ": move its metadata directory away"
+	         q->standings[n].has_log ? ": move its metadata directory aside"
 	                                 : " while controller.quorum.voters lists only this node");
 	if (!cure_move_log_aside(p, q->disks.at[n]))
 		return;
@@ -123,8 +123,8 @@ static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
 		return;
 	plan_clear(p);
 	advise_recovery(p, q, DO_RECOVER,
-	                "start nothing yet: to keep all records, install the same log on every "
-	                "node");
+	                "do not start any node yet: to keep all records, install the same log on "
+	                "every node");
 }
 
 /* A node without its log votes for anybody, so an old voter that cannot win now may win afterwards. */
@@ -143,7 +143,7 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 	const size_t newest = (size_t)q->newest;
 	struct plan_step *step =
 		plan_add(p, DO_CHANGE_FILES, -1,
-	                 "node %d has different voters, for example after a restore: move away "
+	                 "node %d has different voters, for example after a restore: move aside "
 	                 "the old logs of ",
 	                 q->at[newest]->node_id);
 
@@ -157,12 +157,12 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 	if (p->changes_count && trial_passes(p, q, NULL))
 		return;
 	plan_clear(p);
-	plan_add(
-		p, DO_CHOOSE_LOG, -1,
-		"start nothing yet: the log of node %d lacks records of node %d. To keep these, recover again from all disks",
-		q->at[newest]->node_id, q->at[best]->node_id);
+	plan_add(p, DO_CHOOSE_LOG, -1,
+	         "do not start any node yet: node %d is missing records that node %d has. To keep "
+	         "them, rerun the recovery with all disks",
+	         q->at[newest]->node_id, q->at[best]->node_id);
 	cure_put_recovery(p, q, best);
-	plan_add(p, DO_CHOOSE_LOG, -1, "or, to keep the log of node %d and lose them",
+	plan_add(p, DO_CHOOSE_LOG, -1, "or, to keep node %d's log and discard those records",
 	         q->at[newest]->node_id);
 	cure_put_recovery(p, q, newest);
 	cure_run_script(p);
@@ -190,11 +190,11 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 	if (quorum_is_odd_one_out(q, n))
 		plan_add(p, DO_BY_HAND, -1,
 		         "if the majority is right, stop the node that owns %s, and move its "
-		         "metadata directory away",
+		         "metadata directory aside",
 		         quote_path(q->at[n]->address).at);
 	else
 		plan_add(p, DO_BY_HAND, -1,
-		         "move the other metadata directory away so that its node is empty");
+		         "move the other metadata directory aside so that its node starts empty");
 	p->asks_again = true;
 }
 
@@ -205,7 +205,7 @@ static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
 	say_order(p, q, "");
 	if (q->nodes < 2)
 		SAY(p, "make sure that the other voters have a leader");
-	SAY(p, ". To add it to the voters again, see kmeta help recovery");
+	SAY(p, ". To re-add it as a voter, see kmeta help recovery");
 }
 
 /* For what is no node's directory, and for doubts: kmeta-verify has the details. */
@@ -220,25 +220,27 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 	}
 	if (q->standings[n].contradictions.severities[KMETA_ERROR]) {
 		plan_add(p, DO_CORRECT_CONFIG, disk->node.id,
-		         "fix its configuration, and do not change the disk");
+		         "fix its configuration; do not modify the disk");
 		return;
 	}
 	if (cure_is_needed(&q->standings[n], CURE_RELEASE)) {
 		plan_add(p, DO_CHANGE_RELEASE, -1,
-		         "start the release that ran before; raise outdated feature levels there");
+		         "go back to the previous Kafka release, and upgrade outdated feature "
+		         "levels with it");
 		return;
 	}
 	for (size_t i = 0;
 	     !is_damaged && !q->standings[n].totals.errors && i < q->standings[n].faults.count; i++)
 		if (q->standings[n].faults.at[i].code == KMETA_REFUSED_SETTING) {
-			plan_add(
-				p, DO_BY_HAND, -1,
-				"correct the value with kafka-configs.sh; if no broker runs, remove it with kmeta recover --ignore=configs/topic/TOPIC/NAME");
+			plan_add(p, DO_BY_HAND, -1,
+			         "correct the value with kafka-configs.sh; if no broker is "
+			         "running, remove it with kmeta recover "
+			         "--ignore=configs/topic/TOPIC/NAME");
 			return;
 		}
 	plan_add(p, DO_INVESTIGATE, -1,
 	         is_damaged ? "pass the log directory that contains it, or copy the valid part"
-	                    : "do not start it yet, and find out what is wrong");
+	                    : "find out what is wrong before starting the node");
 	buffer_text(plan_command(p), is_damaged ? "kmeta salvage --out=new " : "kmeta verify ");
 	plan_put_address(&plan_last(p)->command, disk);
 }
@@ -272,8 +274,8 @@ static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 static void advise_torn(struct plan *p, const struct quorum *q, size_t n)
 {
 	plan_add(p, DO_START, q->at[n]->node_id,
-	         "Kafka drops that batch, which was never acknowledged unless the file was "
-	         "truncated later: start it");
+	         "start the node: Kafka will drop that batch, which was never acknowledged "
+	         "unless the file was truncated later");
 }
 
 /* ---- risks of the quorum ---- */
@@ -308,19 +310,20 @@ static void advise_moved(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
 	plan_add(p, DO_CORRECT_CONFIG, -1,
-	         "change nothing on the disks, and restore the voters' old addresses");
+	         "do not modify the disks; restore the voters' old addresses");
 	advise_recovery(p, q, DO_RECOVER,
-	                "if the new ones are intended, stop all nodes, and write them into the "
-	                "log");
+	                "if the new addresses are intended, stop all nodes, and write them into "
+	                "the log");
 }
 
 static void advise_no_order(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
 	plan_add(p, DO_KEEP_STOPPED, -1,
-	         "start nothing yet: no start order elects the newest log, which is on ");
+	         "do not start any node yet: no startup order will elect the newest log, which "
+	         "is on ");
 	say_path(p, quorum_newest_log(q)->address,
-	         q->is_assumed ? "; --static-voters may show one" : "");
+	         q->is_assumed ? "; --static-voters may reveal a safe order" : "");
 	advise_recovery(p, q, DO_RECOVER, "to install that log on every voter");
 }
 
@@ -363,7 +366,7 @@ static void say_all_well(struct plan *p, const struct quorum *q, enum plan_kind 
 	plan_last(p)->kind = kind;
 	plan_last(p)->is_verdict = true;
 	if (causes_endanger_start(q->causes)) {
-		SAY(p, "start a broker only as the warning says; ");
+		SAY(p, "start a broker only as described in the warning; ");
 		return;
 	}
 	SAY(p, "%s%s%s: ", q->has_doubts ? "no repair is needed" : "all is well",
@@ -371,7 +374,7 @@ static void say_all_well(struct plan *p, const struct quorum *q, enum plan_kind 
 	    : q->has_doubts ? " on the disks"
 	    : q->count > 1  ? " with the disks"
 	                    : " with the disk",
-	    is_unknown ? " if the cluster runs such software (if not, use the log of another node)"
+	    is_unknown      ? " if the cluster runs such software (if not, use another node's log)"
 	    : needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
 	    : needs_mount   ? " once Kafka can write there"
 	                    : "");
@@ -382,9 +385,8 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	const struct standing *s = &q->standings[n];
 
 	if (q->disks.at[n]->is_backup) {
-		SAY(p,
-		    "it is a kmeta-fetch copy; to turn it into a log directory, add the brokers' "
-		    "disks to this command");
+		SAY(p, "this is a kmeta-fetch backup; to turn it into a log directory, add the "
+		       "brokers' disks to this command");
 		plan_last(p)->kind = DO_RECOVER_IF_LOST;
 		cure_put_recovery(p, q, n);
 		return;
@@ -395,20 +397,23 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	}
 	say_all_well(p, q, q->nodes < 2 && s->is_voter && s->can_win ? DO_ALL_WELL : DO_DISK_WELL);
 	if (q->nodes > 1)
-		SAY(p, "these are disks of brokers or observers, which follow the quorum");
+		SAY(p, "these disks belong to brokers or observers, which replicate from the "
+		       "quorum");
 	else if (s->verdict.outlook == OUTLOOK_UNKNOWN)
 		SAY(p, "use only the software that wrote it");
 	else if (!q->voters)
 		SAY(p, "only controller.quorum.voters determines whether it is a voter");
 	else if (s->is_broker)
-		SAY(p, "it is the disk of a broker, which follows the quorum");
+		SAY(p, "this disk belongs to a broker, which replicates from the quorum");
 	else if (!s->is_voter)
-		SAY(p, "it follows the quorum as an observer, until it is added to the voters");
+		SAY(p, "the node is an observer until it is added as a voter");
 	else if (!s->can_win)
-		SAY(p, "it is one of %zu voters; run kmeta on all their disks to see who can lead",
+		SAY(p,
+		    "this node is one of %zu voters; run kmeta on all their disks to see "
+		    "which can be elected",
 		    q->voters->count);
 	else
-		SAY(p, "it is the only voter and can start alone%s",
+		SAY(p, "this node is the only voter and can start alone%s",
 		    q->is_assumed ? ", if controller.quorum.voters still lists only this node"
 		                  : "");
 }
@@ -432,13 +437,14 @@ static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
 static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 {
 	if (q->awaits_log) {
-		plan_add(
-			p, DO_START_IF_LED, q->at[n]->node_id,
-			"start node %d once the other voters have a leader that lists your topics%s. If they have none, run kmeta on the disks of all nodes",
-			q->at[n]->node_id,
-			q->voters && !q->is_assumed
-				? ""
-				: "; its configuration must still list those voters");
+		plan_add(p, DO_START_IF_LED, q->at[n]->node_id,
+		         "start node %d once the other voters have a leader that lists your "
+		         "topics%s. If there is no such leader, run kmeta on the disks of all "
+		         "nodes",
+		         q->at[n]->node_id,
+		         q->voters && !q->is_assumed
+		                 ? ""
+		                 : "; its configuration must still list those voters");
 		return;
 	}
 	plan_add(p, DO_NAME_MORE, -1, "%s", "");
@@ -471,15 +477,16 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 		SAY(p, q->at[n]->properties_version == 0
 		               ? CURE_MIGRATE
 		               : "the metadata log is in another directory of this node "
-		                 "(metadata.log.dir, or the first of log.dirs): pass that one");
+		                 "(metadata.log.dir, or the first entry in log.dirs): pass that "
+		                 "directory");
 		break;
 	case KMETA_INFO_FORMATTED:
 		say_all_well(p, q, DO_DISK_WELL);
-		SAY(p, "it was only formatted; if the cluster is not new, pass the other "
-		       "controllers' disks too before you start it");
+		SAY(p, "the node is formatted but empty; if the cluster is not new, pass the "
+		       "other controllers' disks too before you start it");
 		break;
 	case KMETA_INFO_FILE:
-		SAY(p, "pass the directory that contains it to identify the node");
+		SAY(p, "pass its parent directory to identify the node");
 		break;
 	case KMETA_INFO_METADATA:
 		say_sound_log(p, q, n);
@@ -507,9 +514,9 @@ static void ask_for_leaders_first(struct plan *p, const struct quorum *q)
 		return;
 	buffer_text(&p->steps->before, "otherwise");
 	plan_add(p, DO_START_IF_LED, -1,
-	         "if other brokers lead all of these partitions now, just start the node: a "
-	         "follower fetches the records again. To see the leaders, with HOST:PORT of a "
-	         "running broker as SERVER");
+	         "if other brokers lead all of these partitions now, just start the node: it "
+	         "will fetch the records again as a follower. To see the leaders, set SERVER to "
+	         "a running broker's HOST:PORT and run");
 	buffer_text(plan_command(p), "kafka-topics.sh --bootstrap-server \"$SERVER\" --describe");
 	first = p->steps[p->count - 1];
 	memmove(p->steps + 1, p->steps, (p->count - 1) * sizeof(first));
@@ -569,9 +576,9 @@ void plan_advise(struct plan *p, struct quorum *q)
 
 	plan_choose_aside(p, q->disks, 1);
 	if (q->disks.at[q->troubled]->text.files)
-		plan_add(
-			p, DO_NAME_MORE, -1,
-			"to check the node, run kmeta on the log directory that this text was dumped from");
+		plan_add(p, DO_NAME_MORE, -1,
+		         "to check the node, run kmeta on the log directory that this dump came "
+		         "from");
 	else
 		advisers[q->trouble](p, q, q->troubled);
 	if (q->nodes > 1 && q->given < q->majority && !p->recovers &&
@@ -579,7 +586,8 @@ void plan_advise(struct plan *p, struct quorum *q)
 		advise_recovery(p, q, DO_RECOVER_IF_LOST, IF_LOST);
 	if (!p->count)
 		plan_add(p, DO_INVESTIGATE, -1,
-		         "change nothing, since no safe fix is known; pass the disks of all nodes");
+		         "do not change anything: no safe fix is known; pass the disks of all "
+		         "nodes");
 	ask_for_leaders_first(p, q);
 	spare_running_nodes(p, q);
 	p->asks_again |= p->changes_count > 0;

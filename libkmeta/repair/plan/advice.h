@@ -14,7 +14,7 @@
 
 #define CURE_MIGRATE                                                                            \
 	"this is the disk of a ZooKeeper-mode broker: migrate its cluster before it starts in " \
-	"KRaft mode, which would set its partitions aside"
+	"KRaft mode, which would treat its partitions as stray"
 
 /* ---- cures.c: the steps that cure disk "n" ---- */
 

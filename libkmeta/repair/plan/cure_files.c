@@ -129,10 +129,11 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 		return false;
 	}
 	if (may_be_clone(q, disk, node.id)) {
-		plan_add(
-			p, DO_CORRECT_NODE_ID, disk->node.id,
-			"change nothing yet: this is the disk of node %d, or a copy of it. A new node needs a new volume; if it is the only disk of node %d, correct node.id in " PROPERTIES_FILE,
-			node.id, node.id);
+		plan_add(p, DO_CORRECT_NODE_ID, disk->node.id,
+		         "do not change anything yet: this is the disk of node %d, or a copy of "
+		         "it. A new node needs a new volume; if it is the only disk of node %d, "
+		         "correct node.id in " PROPERTIES_FILE,
+		         node.id, node.id);
 		buffer_format(plan_detail(p, "nodeId"), "%d", node.id);
 		plan_join_last(p);
 		return false;
@@ -141,7 +142,7 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 		plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
 	if (!has_id && q->voters && log && !is_only_node(q, log, node.id)) {
 		plan_add(p, DO_NAME_MORE, -1,
-		         "%salso pass the disk of another node, which has the cluster id",
+		         "%salso pass another node's disk to supply the cluster ID",
 		         is_copy ? "if it is lost, " : "");
 		plan_join_last(p);
 		return false;
@@ -196,8 +197,8 @@ void cure_foreign_folders(struct plan *p, const struct disk *disk)
 	if (!names->size)
 		return;
 	plan_add(p, DO_CHANGE_FILES, -1,
-	         "move away the directories that are not partitions; at a mount point, set "
-	         "log.dirs to a subdirectory");
+	         "move non-partition directories elsewhere; at a mount point, set log.dirs to a "
+	         "subdirectory");
 	for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1)
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, names->at + at, NULL);
 	plan_join_last(p);
@@ -277,10 +278,10 @@ static void cure_needless_files(struct plan *p, const struct quorum *q, const st
 	if (moved.table.count)
 		buffer_format(&plan_last(p)->text, "%s%s",
 		              p->changes_count > before + 1
-		                      ? "move these files away: Kafka does not need them"
-		                      : "move this file away: Kafka does not need it",
+		                      ? "move these files aside: Kafka does not need them"
+		                      : "move this file aside: Kafka does not need it",
 		              has_starts ? "; without " LOG_STARTS_FILE
-		                           ", records that were deleted may come back"
+		                           ", deleted records may reappear"
 		                         : "");
 	p->failed |= moved.failed;
 	byte_set_release(&moved);
@@ -292,7 +293,7 @@ static void cure_vote(struct plan *p, const struct quorum *q, size_t n)
 	const struct disk *disk = q->disks.at[n];
 	char *name = disk->metadata_name ? logdir_join(disk->metadata_name, "quorum-state") : NULL;
 
-	plan_add(p, DO_CHANGE_FILES, -1, "move quorum-state away: Kafka recreates it");
+	plan_add(p, DO_CHANGE_FILES, -1, "move quorum-state aside: Kafka will recreate it");
 	cure_say_static_voters(p, q, n);
 	if (q->standings[n].is_voter && q->voters->count > 1)
 		plan_await_leader(p, disk->node.id);
@@ -310,9 +311,9 @@ static bool ask_about_twins(struct plan *p, const struct quorum *q)
 	for (size_t n = 0; n < q->count; n++)
 		if (is_curable(q, n) && cure_is_needed(&q->standings[n], CURE_TWIN)) {
 			plan_add(p, DO_COMPARE, q->at[n]->node_id,
-			         "change nothing yet, and omit any directory that is not in "
-			         "log.dirs of node %d; if both are, move the directory with fewer "
-			         "records out of its log directory",
+			         "do not change anything yet; omit any directory that is not in "
+			         "log.dirs on node %d; if both are, move the directory with "
+			         "fewer records out of its log directory",
 			         q->at[n]->node_id);
 			return false;
 		}
@@ -354,7 +355,8 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 		plan_add(p, DO_RESTORE_SEGMENTS, -1,
 		         "no replica has all records: restore the deleted segments if you still "
 		         "have them. If not, move the other replicas of these partitions out of "
-		         "their log directories, and keep them: only they have the older records");
+		         "their log directories, and keep them: they hold the only copy of the "
+		         "older records");
 	for (size_t n = 0; !node_set_count(&q->held_back) && n < q->count; n++) {
 		if (!is_curable(q, n) || !cure_is_needed(&q->standings[n], CURE_REPLICA))
 			continue;

@@ -213,13 +213,13 @@ static void ask_for_other_logs(struct plan *p, const struct quorum *q, size_t n,
 	if (q->at[n]->properties_version == 0 && !q->standings[n].has_log)
 		plan_add(p, DO_NOTE, -1, CURE_MIGRATE);
 	plan_add(p, DO_NAME_MORE, -1,
-	         "start nothing yet: if metadata.log.dir, another log directory or another node "
-	         "has %s, pass that too",
+	         "do not start any node yet: if metadata.log.dir, another log directory or "
+	         "another node has %s, pass that too",
 	         is_bad ? "this log" : "a log with these topics");
 	if (!is_bad && may_have_quorum_elsewhere(q))
 		plan_add(p, DO_START_IF_LED, -1,
-		         "if a quorum with a leader has them, just start the node: it fetches its "
-		         "log again");
+		         "if a quorum with a leader has them, just start the node: it will fetch "
+		         "its log again");
 }
 
 static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
@@ -232,12 +232,13 @@ static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
 	if (may_be_elsewhere)
 		ask_for_other_logs(p, q, n, is_bad);
 	plan_add(p, DO_RECOVER, -1, "%sstop all nodes, and %s; pass the disks of all brokers",
-	         may_be_elsewhere ? "if none has, " : "",
+	         may_be_elsewhere ? "otherwise, " : "",
 	         has_only_wrong_snapshots(q)
 	                 ? "rebuild the state from the log, since a snapshot differs from it"
-	         : is_bad       ? "salvage what can be read, with the partitions found on the disks"
-	         : lacks_topics ? "write a log that has the partitions"
-	                        : "write a log in which only the replicas with the records lead");
+	         : is_bad ? "salvage the readable records, using the partitions found on the disks"
+	         : lacks_topics ? "write a log that includes the partitions"
+	                        : "write a log that assigns leadership only to replicas that "
+	                          "have the records");
 	if (!knows_voters(q) && q->nodes > 1)
 		buffer_text(&plan_last(p)->text, ", and the controllers with --voters");
 	cure_put_recovery(p, q, quorum_newest_log(q) ? q->histories.at->newest : n);
@@ -266,8 +267,8 @@ static bool cure_from_leader(struct plan *p, const struct quorum *q, size_t n)
 		return false;
 	if (!q->voters && !has_followed)
 		plan_add(p, DO_NOTE, -1,
-		         "the log no longer lists the voters: if this is the only one, specify it "
-		         "with --static-voters");
+		         "the log no longer lists the voters: if this is the only voter, specify "
+		         "it with --static-voters");
 	plan_add(p, DO_CHANGE_FILES, id, "move that node's metadata log aside");
 	plan_await_leader(p, id);
 	cure_say_static_voters(p, q, n);
@@ -317,7 +318,7 @@ static bool cure_by_salvage(struct plan *p, const struct quorum *q, size_t n)
 
 	kmeta_image_free(salvaged);
 	plan_add(p, DO_SALVAGE, -1,
-	         "salvage the log: its valid parts have all records that are needed");
+	         "salvage the log: its valid parts contain all required records");
 	command = plan_command(p);
 	put_output_name(command, p, "kmeta salvage --out=", " -o sh");
 	put_disk(command, q->disks.at[n]);

@@ -7,13 +7,13 @@
 #include "repair/plan/cure_faults.h"
 
 /* clang-format off */
-#define OF_THE_CALL  { CURE_NONE, "it concerns how kmeta was invoked, not a disk" }
-#define OF_A_SERVER  { CURE_NONE, "it concerns a running server, not a disk" }
+#define OF_THE_CALL  { CURE_NONE, "this is a usage problem, not a disk problem" }
+#define OF_A_SERVER  { CURE_NONE, "this is a runtime server problem, not a disk problem" }
 #define OF_SETTINGS  { CURE_NONE, "the data is fine; the configuration must be fixed by hand" }
-#define HARMLESS     { CURE_NONE, "Kafka starts without data loss" }
+#define HARMLESS     { CURE_NONE, "Kafka will start without data loss" }
 #define UNKNOWN      { CURE_NONE, "other software wrote it, so it is not an error" }
-#define BY_HAND      { CURE_NONE, "nothing can be planned for a disk that cannot be read" }
-#define IF_KAFKA_DID { CURE_NONE, "it depends on how Kafka is run, which the disks do not show" }
+#define BY_HAND      { CURE_NONE, "cannot plan a repair for an unreadable disk" }
+#define IF_KAFKA_DID { CURE_NONE, "this depends on how Kafka is run, and cannot be determined from the disks" }
 /* clang-format on */
 
 static const struct cure_row cure_rows[KMETA_CODE_COUNT] = {

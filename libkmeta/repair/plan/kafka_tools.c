@@ -16,10 +16,10 @@ void plan_format_node(struct plan *p, const char *cluster_id, bool is_dynamic)
 
 void plan_name_listener(struct plan *p, struct kmeta_bytes listener)
 {
-	buffer_text(&plan_last(p)->text, "; the addresses are those of the listener ");
+	buffer_text(&plan_last(p)->text, "; these addresses are from listener ");
 	quote_terminal(&plan_last(p)->text, listener);
 	buffer_text(&plan_last(p)->text,
-	            ", and must be those of the first in controller.listener.names");
+	            ", and must match the first listener in controller.listener.names");
 }
 
 /* The tool takes the settings of the node and those of a client from one file. */
@@ -39,10 +39,10 @@ void plan_change_voters(struct plan *p, struct kmeta_bytes controllers, int prot
 	struct kmeta_buffer *out = plan_command(p);
 
 	if (need)
-		buffer_format(
-			&plan_last(p)->text,
-			"; CLIENT is a copy of CONFIG with security.protocol=%s of an administrator",
-			need);
+		buffer_format(&plan_last(p)->text,
+		              "; CLIENT is a copy of CONFIG with security.protocol=%s for an "
+		              "administrator",
+		              need);
 	buffer_format(out,
 	              "kafka-metadata-quorum.sh --command-config \"$%s\" --bootstrap-controller ",
 	              need ? "CLIENT" : "CONFIG");

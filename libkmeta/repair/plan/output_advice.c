@@ -81,7 +81,7 @@ static void put_directories_command(struct plan *p, const struct server_output *
 	if (has_one)
 		return;
 	buffer_text(command, " \"$DIR\"");
-	buffer_text(&plan_last(p)->text, "; DIR is its volume or log directory");
+	buffer_text(&plan_last(p)->text, "; DIR is the node's volume or log directory");
 }
 
 void plan_advise_on_output(struct plan *p, const struct server_output *o)
@@ -93,8 +93,8 @@ void plan_advise_on_output(struct plan *p, const struct server_output *o)
 	if (o->fate == SERVER_SILENT || o->fate == SERVER_UNFINISHED)
 		plan_add(p, DO_NOTE, o->node,
 		         "if it was killed, for example by the OOM killer, only the system log "
-		         "shows it; if it was restarted, read the previous output (kubectl logs "
-		         "--previous)");
+		         "will show that; if it was restarted, read the previous output (kubectl "
+		         "logs --previous)");
 	if (o->decisive && area < AREA_DIRECTORY)
 		plan_add(p, DO_BY_HAND, o->node, "%s",
 		         failure ? failure->cure : area_facts(area)->step);

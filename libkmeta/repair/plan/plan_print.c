@@ -27,7 +27,7 @@ static void put_indented(struct kmeta_buffer *out, const struct kmeta_buffer *li
 			buffer_char(out, '\n');
 		}
 	if (count > most)
-		buffer_format(out, "    # and %zu more, which -v shows\n", count - most);
+		buffer_format(out, "    # and %zu more (use -v to show all)\n", count - most);
 	out->failed |= lines->failed;
 }
 
@@ -80,12 +80,12 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 	if (is_whole || !step->changes || !needs_script(p)) {
 		if (number == first_step_that_moves_aside(p))
 			buffer_format(out,
-			              ". Old files go to " ASIDE_PREFIX
-			              "%d, since Kafka ignores that name",
+			              ". Old files will be moved to " ASIDE_PREFIX
+			              "%d, which Kafka ignores",
 			              p->aside);
 		put_step_commands(&lines, p, number, !is_whole);
 	} else if (number == last_changing_step(p)) {
-		buffer_text(out, "; a script makes all file changes, so read it first");
+		buffer_text(out, "; the script makes all the file changes, so review it first");
 		buffer_add(&lines, p->script_call.at, p->script_call.size);
 		buffer_text(&lines, " >plan.sh\nsh plan.sh");
 	}

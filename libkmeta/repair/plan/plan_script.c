@@ -281,8 +281,8 @@ static void put_script_head(struct kmeta_buffer *out, const struct plan *p,
 		"those named below\n"
 		"#     sh SCRIPT undo [DIR...]     reverts everything, unless Kafka has accepted "
 		"writes\n"
-		"# It refuses a directory that it was not generated for, or where it detects "
-		"Kafka. It deletes\n"
+		"# It refuses a directory that it was not generated for, or that Kafka is using. "
+		"It deletes\n"
 		"# nothing: old files go to DIR/" ASIDE_PREFIX
 		"NUMBER, on the same volume, which Kafka\n"
 		"# ignores. After an interruption, run it again.\n#\n");

@@ -22,15 +22,15 @@ static enum kmeta_status find_bootstrap_file(struct recovery *s, struct kmeta_fi
 	if (s->bootstrap_disk->is_directory && disk_has_records(s->bootstrap_disk))
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, s->bootstrap,
-			"it already has a log, and Kafka reads the bootstrap records only for a "
+			"the node already has a log; Kafka reads bootstrap metadata only for a "
 			"new cluster");
 	s->bootstrap_name = recovery_find_first_records(s->bootstrap_disk->home);
 	if (s->bootstrap_name)
 		return KMETA_OK;
 	return finding_refuse(
 		why, KMETA_BAD_ARGUMENT, s->bootstrap,
-		"bootstrap.checkpoint not found: --bootstrap expects a controller's directory "
-		"after kafka-storage.sh format");
+		"bootstrap.checkpoint not found: --bootstrap expects a controller directory "
+		"created by kafka-storage.sh format");
 }
 
 static enum kmeta_status load_bootstrap(const struct recovery *s, struct kmeta_image **image,
@@ -48,7 +48,7 @@ static enum kmeta_status load_bootstrap(const struct recovery *s, struct kmeta_i
 	if (status == KMETA_OK && !kmeta_image_moment(*image).level)
 		status = finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"%s sets no metadata.version, so it does not have the bootstrap records",
+			"%s is not valid bootstrap metadata: metadata.version is missing",
 			s->bootstrap_name);
 	if (status != KMETA_OK)
 		why->file = s->bootstrap;

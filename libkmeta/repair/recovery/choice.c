@@ -55,7 +55,7 @@ static void end_with_differences(struct kmeta_buffer *out, struct differences *d
 		}
 		roll_release(&d->of[kind]);
 	}
-	buffer_text(out, d->all ? "\n" : "nothing that changes the state\n");
+	buffer_text(out, d->all ? "\n" : "no state changes\n");
 	kmeta_buffer_release(&d->topic);
 }
 
@@ -113,8 +113,7 @@ static enum kmeta_status explain_branch(struct recovery *s, size_t n, struct kme
 	s->lost |= !own || d.all;
 	s->has_lost_records |= !own || d.all;
 	begin_disk_line(s, !own || d.all ? "lost" : "dropped", n);
-	buffer_format(&s->text, " is on another branch from offset %lld on, with ",
-	              (long long)copy->differs_from);
+	buffer_format(&s->text, " diverges at offset %lld, with ", (long long)copy->differs_from);
 	if (own)
 		end_with_differences(&s->text, &d);
 	else
@@ -148,7 +147,7 @@ static void list_disks(struct recovery *s)
 			buffer_text(&s->text, " has no metadata records");
 		buffer_format(&s->text, "%s%s\n",
 		              copy->damage.code == KMETA_SOUND ? "" : ", and is corrupt",
-		              is_most_advanced(s, copy) ? ": the most advanced log" : "");
+		              is_most_advanced(s, copy) ? ": the most up-to-date log" : "");
 	}
 }
 
@@ -188,7 +187,7 @@ static void explain_doubts(struct recovery *s)
 		if (m->checkpoints[i].contradicts) {
 			buffer_text(&s->text, "dropped: ");
 			names_put_word(&s->text, m->checkpoints[i].path);
-			buffer_text(&s->text, " contradicts the log\n");
+			buffer_text(&s->text, " is inconsistent with the log\n");
 		}
 	for (size_t i = 0; i < m->doubts_count; i++) {
 		buffer_format(&s->text, "doubtful: offset %lld in ",
@@ -212,12 +211,12 @@ static enum kmeta_status explain_going_back(struct recovery *s, struct kmeta_fin
 	}
 	d.only_undone = recovery_follows_disks(s);
 	status = kmeta_diff(s->state, s->latest, roll_change, &d, why);
-	buffer_format(&s->text, "undone: going back from @%lld to @%lld loses ", end,
+	buffer_format(&s->text, "undone: rolling back from @%lld to @%lld discards ", end,
 	              (long long)s->moment.end_offset);
 	end_with_differences(&s->text, &d);
 	buffer_format(
 		&s->text,
-		"if the quorum is still running, this undoes configs, ACLs and quotas without "
+		"if the quorum is still running, you can revert configs, ACLs and quotas without "
 		"downtime: kmeta diff -o sh DIR@AFTER DIR@%lld, where AFTER is the point after "
 		"the mistake\n",
 		(long long)s->moment.end_offset);
@@ -263,9 +262,10 @@ static enum kmeta_status explain_edit(struct recovery *s, struct kmeta_finding *
 	struct differences d = { .s = s };
 
 	if (!s->edit.on_disks) {
-		buffer_text(
-			&s->text,
-			"not checked: no metadata log was passed to compare the text with. Topics and configs that it lacks may be lost; pass the log directories of all nodes too\n");
+		buffer_text(&s->text,
+		            "not checked: no metadata log was passed to compare the dump with. "
+		            "Topics and configs missing from the dump may be lost; pass the log "
+		            "directories of all nodes too\n");
 		s->warns_of_loss = true;
 		return KMETA_OK;
 	}
@@ -274,7 +274,7 @@ static enum kmeta_status explain_edit(struct recovery *s, struct kmeta_finding *
 	if (!d.all)
 		buffer_text(&s->text, "differs from the disks: nothing\n");
 	if (d.all > recovery_names_shown(s))
-		buffer_format(&s->text, "differs from the disks: %lld more, which -v shows\n",
+		buffer_format(&s->text, "differs from the disks: %lld more (use -v to show all)\n",
 		              (long long)(d.all - recovery_names_shown(s)));
 	return KMETA_OK;
 }
@@ -293,6 +293,7 @@ enum kmeta_status recovery_explain_choice(struct recovery *s, struct kmeta_findi
 	if (s->point.kind != KMETA_POINT_END && s->out_kind == OUT_DIRECTORY)
 		buffer_text(
 			&s->text,
-			"undone: all records after the point; they cannot be replayed to say what they changed\n");
+			"undone: all records after that point; they cannot be replayed, so their "
+			"changes are unknown\n");
 	return KMETA_OK;
 }

@@ -146,7 +146,7 @@ enum kmeta_status recovery_find_edit(struct recovery *s, struct kmeta_finding *w
 		    kmeta_merge_outcome(s->merge)->copies[n].end_offset <= 0)
 			status = finding_refuse(
 				why, KMETA_BAD_ARGUMENT, log->info.address,
-				"nothing in this text can be used, so the result would lack its edits");
+				"this dump has no usable records, so its edits cannot be applied");
 		else if (log->text.files)
 			status = take_text_input(s, log, why);
 		else if (disk_has_records(log) && !path_is_read_once(log->info.address))
@@ -177,20 +177,20 @@ static void explain_dropped_edit(const struct recovery *s, const struct edit_wal
 	const char *newer = find_newer_snapshot(s);
 
 	if (w->has_new_leaders)
-		finding_set(
-			why, KMETA_BAD_ARGUMENT,
-			"the partitions on the disks override the edit of %.*s; make this change on the running cluster, or pass --exact",
-			(int)w->dropped.size, w->dropped.at);
+		finding_set(why, KMETA_BAD_ARGUMENT,
+		            "the partitions on disk would override your edit to %.*s; make this "
+		            "change on the running cluster, or pass --exact",
+		            (int)w->dropped.size, w->dropped.at);
 	else if (newer)
 		finding_set(why, KMETA_BAD_ARGUMENT,
-		            "a newer snapshot would replace the edit; edit this one instead: %s",
+		            "a newer snapshot would override your edit; edit this one instead: %s",
 		            quote_path(path_for_people(newer)).at);
 	else
-		finding_set(
-			why, KMETA_BAD_ARGUMENT,
-			"the log overrides the edit of %.*s; edit the snapshot that this command writes: kmeta recover --out=latest %s",
-			(int)w->dropped.size, w->dropped.at,
-			quote_path(path_for_people(s->edit.newest_disk)).at);
+		finding_set(why, KMETA_BAD_ARGUMENT,
+		            "the log would override your edit to %.*s; edit the snapshot that this "
+		            "command writes: kmeta recover --out=latest %s",
+		            (int)w->dropped.size, w->dropped.at,
+		            quote_path(path_for_people(s->edit.newest_disk)).at);
 }
 
 enum kmeta_status recovery_check_edit(struct recovery *s, bool has_new_leaders,

@@ -154,8 +154,8 @@ static enum kmeta_status write_release(const struct holding *h, struct kmeta_fin
 {
 	struct recovery *s = h->s;
 	const struct alter_options options = {
-		.title =
-			"Releases the hold of a recovery. ALLOW=configs/topic/NAME releases one topic.",
+		.title = "Releases the retention hold set by a recovery. ALLOW=configs/topic/NAME "
+			 "releases one topic.",
 		.cluster_id = *s->node.cluster_id ? s->node.cluster_id : NULL,
 		.guards_all = true,
 		.kinds = 1u << KMETA_CONFIG
@@ -183,7 +183,7 @@ static void say_age(struct recovery *s)
 		names_put_span(&s->text, newest - s->settings_time);
 		buffer_text(&s->text, " before the newest record on the disks");
 	}
-	buffer_text(&s->text, "; configs, ACLs, users and quotas revert to that time\n");
+	buffer_text(&s->text, "; configs, ACLs, users and quotas will revert to that time\n");
 }
 
 static void say_hold(struct holding *h)
@@ -193,8 +193,8 @@ static void say_hold(struct holding *h)
 	s->lost |= (s->no_hold && h->held.count) || h->untiered.count;
 	name_list_say(s,
 	              "at risk: without " TIERED_SETTING
-	              ", which the hold does not replace, Kafka drops the remote segments of "
-	              "topics ",
+	              ", which the hold does not replace, Kafka will delete the remote segments "
+	              "of topics ",
 	              &h->untiered, "");
 	if (s->no_hold)
 		name_list_say(
@@ -205,7 +205,7 @@ static void say_hold(struct holding *h)
 		name_list_say(
 			s, "held, so that the first startup deletes nothing: topics ", &h->held,
 			"; they have unlimited retention, no compaction and no unclean election. "
-			"Disk usage grows until the last step releases them");
+			"Disk usage will grow until the last step releases them");
 }
 
 /* ---- all of it ---- */

@@ -588,25 +588,27 @@ static void say_leaders(struct electing *e)
 	s->warns_of_loss |= e->at_risk.count || e->unclean.count || e->without_copy.count;
 	name_list_say(
 		s,
-		"lost: Kafka truncates the longest replica at a corrupt batch, and no other has "
-		"what follows; back it up before startup: ",
+		"lost: Kafka will truncate the longest replica at a corrupt batch, and no other "
+		"replica has the later records; back it up before startup: ",
 		&e->cut, "");
 	name_list_say(
 		s,
-		"lost: the replica that must lead lacks old segments or has a corrupt batch, and "
-		"the others then delete theirs; back them up before startup: ",
+		"lost: the replica that must lead is missing old segments or has a corrupt "
+		"batch, and the followers will delete their copies; back them up before startup: ",
 		&e->trimmed, "");
 	name_list_say(s, "changed: only the replicas with the most records are in the ISR of ",
 	              &e->changed, "");
 	name_list_say(s, "restored, since they exist only on the disks: partitions ", &e->grown,
 	              "");
 	name_list_say(s,
-	              "warning: a replica that was not in sync will lead, and may lack records: ",
+	              "warning: an out-of-sync replica will become leader, and may be missing "
+	              "records: ",
 	              &e->unclean, "");
 	name_list_say(s, "warning: none of these disks has ", &e->without_copy,
-	              ": they start empty, and may have been deleted since");
+	              ": they will start empty, and may have been deleted since");
 	buffer_text(&disks,
-	            ": a replica that lacks records may lead. To resolve this, add the disks of ");
+	            ": an incomplete replica may become leader. To resolve this, add the disks "
+	            "of ");
 	node_set_put(&disks, "broker", &e->unseen);
 	buffer_text(&disks, " with their partitions, or their kmeta collect archives");
 	name_list_say(s, s->is_old ? "at risk: " : "at risk if the state is not the newest: ",
@@ -622,10 +624,11 @@ static void say_unchecked(struct recovery *s)
 		if (folders_are_unchecked(&s->disks.at[n]->folders))
 			name_list_add(s, &disks,
 			              bytes_of(path_for_people(s->disks.at[n]->info.address)), -1);
-	name_list_say(s, "not checked: the checksums of the partitions of ", &disks,
+	name_list_say(s, "not checked: partition checksums on ", &disks,
 	              s->skips_checksums
-	                      ? ", so a corrupt replica may lead"
-	                      : ", so a corrupt replica may lead; kmeta collect checks them");
+	                      ? ", so a corrupt replica may become leader"
+	                      : ", so a corrupt replica may become leader; kmeta collect checks "
+	                        "them");
 }
 
 bool recovery_choose_leaders(struct recovery *s)

@@ -63,12 +63,13 @@ static enum kmeta_status pass_paths(struct leaving *l, struct kmeta_finding *why
 		if (l->gone.count == before)
 			return finding_set(
 				why, KMETA_BAD_ARGUMENT,
-				"--ignore: the state has no %.200s; kmeta image lists the paths",
+				"--ignore: %.200s not found; use kmeta image to list the paths",
 				quote_path(l->wanted).at);
 		if (l->gone.count > before + 1 && !strcmp(l->wanted, "tokens/" SECRET_HIDDEN))
 			return finding_set(
 				why, KMETA_BAD_ARGUMENT,
-				"--ignore: the state has several tokens; kmeta image --show-secrets lists their paths");
+				"--ignore: the state has several tokens; use kmeta image "
+				"--show-secrets to list their paths");
 	}
 	return KMETA_OK;
 }

@@ -25,14 +25,15 @@ static void say_features(struct recovery *s)
 		&s->text, "rebuilt from the partitions alone, with metadata.version %s and %s\n",
 		level ? level : "unknown",
 		s->has_first_records
-			? "the features of bootstrap.checkpoint; kafka-features.sh upgrade repeats later upgrades"
-			: "no other feature, such as group.version or transaction.version; kafka-features.sh upgrade raises them");
+			? "the features from bootstrap.checkpoint; reapply later upgrades with "
+			  "kafka-features.sh upgrade"
+			: "no other features, such as group.version or transaction.version; "
+			  "enable them with kafka-features.sh upgrade");
 	if (s->had_elr)
-		buffer_text(
-			&s->text,
-			"left out: the feature " ELR_FEATURE
-			", with which no replica could lead on first startup; enable it once all "
-			"brokers are running\n");
+		buffer_text(&s->text,
+		            "left out: the feature " ELR_FEATURE
+		            ", which would prevent partition leader election on first startup; "
+		            "enable it once all brokers are running\n");
 }
 
 static void say_rights(struct recovery *s)
@@ -42,20 +43,20 @@ static void say_rights(struct recovery *s)
 		recovery_configured_switch(s, "allow.everyone.if.no.acl.found");
 
 	buffer_format(&s->text, "lost: configs, ACLs, quotas and %susers. ",
-	              s->state->counts[KMETA_SCRAM] ? "all but the first " : "");
+	              s->state->counts[KMETA_SCRAM] ? "all but the bootstrap " : "");
 	if (authorizer.data && !authorizer.size)
 		buffer_text(&s->text, "The brokers have no authorizer, so they need no ACLs\n");
 	else if (allows == CONFIGURED_UNKNOWN)
 		buffer_text(&s->text,
-		            "With an authorizer, only super.users have access until you add ACLs; "
-		            "with allow.everyone.if.no.acl.found=true, everyone has full access\n");
+		            "With an authorizer, only super.users will have access until you add "
+		            "ACLs; with allow.everyone.if.no.acl.found=true, everyone will have "
+		            "full access\n");
 	else if (allows == CONFIGURED_OFF)
-		buffer_text(&s->text, "Only super.users have access until you add ACLs\n");
+		buffer_text(&s->text, "Only super.users will have access until you add ACLs\n");
 	else
-		buffer_text(
-			&s->text,
-			"Everyone has full access until you add ACLs, since "
-			"allow.everyone.if.no.acl.found is true: keep clients out until then\n");
+		buffer_text(&s->text,
+		            "Everyone will have full access until you add ACLs, since "
+		            "allow.everyone.if.no.acl.found is true: block clients until then\n");
 }
 
 /* No broker serves before it can log in, so no tool can add its user afterwards. */
@@ -72,17 +73,18 @@ static void say_users(struct recovery *s)
 	if (s->users_of || (value.data && !bytes_are(value, mechanism)))
 		return;
 	buffer_format(&s->text,
-	              "warning: %s with SCRAM, %sthey need their user on first startup. %s a spare "
-	              "directory with it, and run this again with --users-of=spare:\n"
+	              "warning: %s with SCRAM, %sthey need their SCRAM user on first startup. %s "
+	              "a spare directory with that user, and run this again with "
+	              "--users-of=spare:\n"
 	              "     printf '%%s\\n"
-	              "' process.roles=controller node.id=1 controller.quorum.voters=1@localhost:1 "
-	              "controller.listener.names=C listeners=C://localhost:1 log.dirs=spare "
-	              ">spare.properties\n"
-	              "     kafka-storage.sh format -t SpareSpareSpareSpareAA -c spare.properties "
-	              "--add-scram \"%s=[name=$NAME,password=$PASSWORD]\"\n",
-	              value.data ? "the brokers log in" : "if the brokers log in",
+	              "' process.roles=controller node.id=1 "
+	              "controller.quorum.voters=1@localhost:1 controller.listener.names=C "
+	              "listeners=C://localhost:1 log.dirs=spare >spare.properties\n"
+	              "     kafka-storage.sh format -t SpareSpareSpareSpareAA -c "
+	              "spare.properties --add-scram \"%s=[name=$NAME,password=$PASSWORD]\"\n",
+	              value.data ? "the brokers authenticate" : "if the brokers authenticate",
 	              value.data ? "so " : "",
-	              s->state->counts[KMETA_SCRAM] ? "Unless the first users include it, format"
+	              s->state->counts[KMETA_SCRAM] ? "Unless it is a bootstrap user, format"
 	                                            : "Format",
 	              mechanism);
 }
@@ -94,6 +96,6 @@ void recovery_explain_rebuilt(struct recovery *s)
 	say_rights(s);
 	say_users(s);
 	buffer_text(&s->text,
-	            "warning: pass every log directory of every broker: one that is left out may "
-	            "have newer records, and sets its partitions aside\n");
+	            "warning: pass every log directory of every broker: an omitted directory may "
+	            "have newer records, and its partitions will be treated as stray\n");
 }

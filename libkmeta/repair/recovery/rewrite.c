@@ -14,17 +14,18 @@ static const struct {
 	[KMETA_REWRITE_UNSTABLE] = { "left out, since the older release considers the level unstable: ",
 	                             "" },
 	[KMETA_REWRITE_LOWERED] = { "lowered to the highest level of the older release: ", "" },
-	[KMETA_REWRITE_UNCORDONED] = { "changed: no directory of ", " is cordoned any more" },
-	[KMETA_REWRITE_DIRECTORIES] = { "warning: several log directories need metadata.version 3.7-IV2: ",
+	[KMETA_REWRITE_UNCORDONED] = { "changed: the log directories of ",
+	                               " are no longer cordoned" },
+	[KMETA_REWRITE_DIRECTORIES] = { "warning: multiple log directories require metadata.version 3.7-IV2: ",
 	                                "" },
 	[KMETA_REWRITE_GONE] = { "left out: ", "" },
 	[KMETA_REWRITE_CUT] = { "changed: replicas, ISR and leader of ",
-	                        " are reduced to the kept brokers; kafka-reassign-partitions.sh "
-	                        "adds replicas again" },
-	[KMETA_REWRITE_ELIGIBLE] = { "changed: the members of the ELR become the ISR of ", "" },
-	[KMETA_REWRITE_UNCLEAN] = { "warning: a replica that was not in sync will lead, and may lack records: ",
+	                        " are limited to the remaining brokers; add replicas with "
+	                        "kafka-reassign-partitions.sh" },
+	[KMETA_REWRITE_ELIGIBLE] = { "changed: the ELR members become the ISR of ", "" },
+	[KMETA_REWRITE_UNCLEAN] = { "warning: an out-of-sync replica will become leader, and may be missing records: ",
 	                            "" },
-	[KMETA_REWRITE_NO_COPY] = { "lost: no kept broker has a copy, so there is no leader for ",
+	[KMETA_REWRITE_NO_COPY] = { "lost: no remaining broker has a replica, so there is no leader for ",
 	                            "" },
 };
 
@@ -80,18 +81,18 @@ enum kmeta_status recovery_check_acls(struct recovery *s, int64_t level, struct 
 	else if (m.denying.count && !s->force)
 		status = finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"a release before 4.4 treats a network (CIDR) as a host name, so these "
-			"ACLs would stop denying, and denied users would gain access (--force "
+			"releases before 4.4 treat a CIDR range as a host name, so these ACLs "
+			"would no longer apply, and denied users would gain access (--force "
 			"writes it anyway): %.*s",
 			(int)m.denying.names.size, m.denying.names.at);
 	s->lost |= m.denying.count || m.allowing.count;
 	name_list_say(s,
-	              "lost: a release before 4.4 treats a network as a host name, so these stop "
-	              "denying: ",
+	              "lost: releases before 4.4 treat a CIDR range as a host name, so these "
+	              "DENY ACLs will no longer apply: ",
 	              &m.denying, "");
 	name_list_say(s,
-	              "lost: a release before 4.4 treats a network as a host name, so these stop "
-	              "allowing: ",
+	              "lost: releases before 4.4 treat a CIDR range as a host name, so these "
+	              "ALLOW ACLs will no longer apply: ",
 	              &m.allowing, "");
 	return status;
 }
@@ -111,9 +112,9 @@ static enum kmeta_status lower_state(struct recovery *s, struct rewrites *rolls,
 		              kmeta_metadata_version_name(s->moment.level),
 		              kmeta_metadata_version_name(s->level), (long long)s->level);
 	if (had_voters && !kmeta_image_quorum(s->state).kraft_version)
-		buffer_text(
-			&s->text,
-			"changed: the voters become static, since kraft.version 1 needs release 3.9\n");
+		buffer_text(&s->text,
+		            "changed: the quorum becomes static, since kraft.version 1 requires "
+		            "Kafka 3.9\n");
 	s->moment.level = s->level;
 	return KMETA_OK;
 }

@@ -41,10 +41,10 @@ static bool explain_strays_of(struct recovery *s, const struct disk *disk)
 	say_of_disk(s, "strays", disk,
 	            " has partitions that the new state does not assign to it: ", &unknown);
 	say_of_disk(s, "not checked", disk, " has partitions that cannot be read: ", &unread);
-	say_of_disk(
-		s, "warning", disk,
-		" stops its broker if it is in log.dirs, until you move out the partitions that another directory has too: ",
-		&twice);
+	say_of_disk(s, "warning", disk,
+	            " will prevent broker startup if it is in log.dirs, until you move out these "
+	            "duplicate partitions: ",
+	            &twice);
 	return has_strays;
 }
 
@@ -60,11 +60,11 @@ static void explain_strays(struct recovery *s)
 	s->warns_of_loss = true;
 	buffer_text(&s->text,
 	            s->moment.level > kmeta_metadata_version_find("3.6")
-	                    ? "warning: on startup, a broker of 3.7 or later renames these "
-	                      "directories to NAME-stray and no longer serves their records\n"
-	                    : "warning: on startup, a broker of 3.6 or older deletes these "
-	                      "directories, so copy them first; a later one renames them to "
-	                      "NAME-stray\n");
+	                    ? "warning: on startup, a broker running 3.7 or later will rename "
+	                      "these directories to NAME-stray and stop serving their records\n"
+	                    : "warning: on startup, a broker running 3.6 or earlier will delete "
+	                      "these directories, so back them up first; later releases rename "
+	                      "them to NAME-stray\n");
 }
 
 /* ---- other disks ---- */
@@ -92,8 +92,8 @@ static void say_missing_nodes(struct recovery *s, const struct node_set *control
 		out,
 		", which may be ahead. On each remaining host, run this with its log directory:\n"
 		"     kmeta info -v \"$DIR\"\n"
-		"  If the log there ends after epoch %d, or in it after offset %lld, copy the "
-		"directory and pass it too.\n",
+		"  If the log there ends after epoch %d, or in that epoch after offset %lld, "
+		"copy the directory and pass it too.\n",
 		end.epoch, (long long)end.end_offset - 1);
 }
 
@@ -118,8 +118,8 @@ static void explain_missing(struct recovery *s)
 		buffer_text(
 			&s->text,
 			"warning: if a broker has lost its disk, list the others with "
-			"--keep-brokers; otherwise its partitions may stay without a leader, or "
-			"follow its empty copy\n");
+			"--keep-brokers; otherwise its partitions may stay leaderless, or follow "
+			"its empty replica\n");
 	s->text.failed |= controllers.ids.failed || brokers.ids.failed;
 	node_set_release(&controllers);
 	node_set_release(&brokers);
@@ -155,11 +155,11 @@ static void explain_old_state(struct recovery *s)
 	s->warns_of_loss = true;
 	buffer_format(
 		&s->text,
-		"warning: %s, a replica that is behind may lead, leader epochs may be too low "
-		"for any write, and producer ids are reused: acknowledged records are then lost. "
-		"Retention and the cleaner act on the old configs.",
+		"warning: %s, a lagging replica may become leader, leader epochs may be too low "
+		"for any write, and producer IDs will be reused: acknowledged records will then "
+		"be lost. Retention and the cleaner will use the old configs.",
 		is_earlier ? "do not use this state with existing broker data. If you do"
-			   : "the state is written as it was. If the brokers have moved on since");
+			   : "the state is written unchanged. If the brokers have newer data");
 	if (recovery_restarts_cluster(s))
 		buffer_char(&s->text, '\n');
 	else
@@ -173,8 +173,9 @@ static void explain_unheld_backup(struct recovery *s)
 		return;
 	s->warns_of_loss = true;
 	buffer_text(&s->text,
-	            "warning: if the backup is not current, its leaders and its retention delete "
-	            "records; with --voters=IDS and the brokers' disks, they do not\n");
+	            "warning: if the backup is stale, its partition leaders and retention "
+	            "configs will cause data loss; to prevent this, pass --voters=IDS and the "
+	            "brokers' disks\n");
 }
 
 void recovery_explain_risks(struct recovery *s)
@@ -191,7 +192,7 @@ void recovery_explain_risks(struct recovery *s)
 			&s->text,
 			"warning: the disks do not show which nodes are controllers, so node %d "
 			"is the only voter. Kafka rejects a controller that is not a voter, and "
-			"a voter that is only a broker: list all controllers with --voters=IDS, "
+			"a voter that is broker-only: list all controllers with --voters=IDS, "
 			"including those that have lost their disks, or pass their configuration "
 			"with --config\n",
 			s->node.id);
@@ -241,14 +242,13 @@ enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
 		return KMETA_OK;
 	after = trial_apply(&s->plan, s->disks);
 	guard_check(&s->replicas, after, s->state, take_risk_of_start, &all);
-	name_list_say(s, "at risk: starting can lose acknowledged records of ", &all.partitions,
-	              "");
+	name_list_say(s, "at risk: startup can lose acknowledged records in ", &all.partitions, "");
 	trial_release(after);
 	if (!all.last || s->force)
 		name_list_say(
 			s,
-			"at risk: a broker that may lead has lost records, and a disk that was "
-			"not passed may have those of ",
+			"at risk: a broker that may become leader has lost records, and a disk "
+			"that was not passed may have the records for ",
 			&s->unsettled, "");
 	s->lost |= s->text.size > start && (s->force || s->edit.text);
 	s->warns_of_loss |= s->text.size > start;

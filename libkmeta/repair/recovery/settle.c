@@ -15,14 +15,14 @@ static enum kmeta_status settle_higher_epoch(struct recovery *s, struct kmeta_fi
 	if (s->epoch >= 0 && s->epoch <= s->highest_epoch && !s->force)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"--epoch %d is not above %d, which a disk has seen (--force writes it "
-			"anyway)",
+			"--epoch %d must be greater than epoch %d found on disk (--force writes "
+			"it anyway)",
 			s->epoch, s->highest_epoch);
 	if (s->epoch < 0 && s->highest_epoch >= INT32_MAX - EPOCH_MARGIN)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"a disk has seen epoch %d, which is close to the maximum: specify one "
-			"with --epoch",
+			"epoch %d found on disk is close to the maximum: specify the epoch with "
+			"--epoch",
 			s->highest_epoch);
 	s->epoch_written = s->epoch >= 0 ? s->epoch : s->highest_epoch + EPOCH_MARGIN;
 	return KMETA_OK;
@@ -32,12 +32,12 @@ static enum kmeta_status settle_epoch(struct recovery *s, struct kmeta_finding *
 {
 	if (s->epoch >= 0 && s->epoch < s->moment.epoch)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "--epoch %d is below the last batch's, %d: a leader would "
-		                   "write below its own log",
+		                   "--epoch %d is below the last batch's epoch %d: epochs in the "
+		                   "log would go backwards",
 		                   s->epoch, s->moment.epoch);
 	if (s->epoch < 0 && s->moment.epoch < 0 && s->moment.end_offset > 0)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "the epoch of the state is unknown: specify it with --epoch");
+		                   "the state's epoch is unknown: specify it with --epoch");
 	if (s->merge || s->is_rebuilt || s->level || node_set_count(&s->kept) ||
 	    s->left_out_paths.size || (s->edit.state && s->out_kind == OUT_DIRECTORY))
 		return settle_higher_epoch(s, why);
@@ -59,8 +59,8 @@ static enum kmeta_status settle_name(struct recovery *s, struct kmeta_finding *w
 {
 	if (s->moment.end_offset <= 0)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "it is the state @0, or a snapshot whose name has no end "
-		                   "offset: Kafka cannot start from a snapshot at offset 0");
+		                   "the state is at offset 0, or the snapshot's file name has no "
+		                   "end offset: Kafka cannot start from a snapshot at offset 0");
 	snprintf(s->name, sizeof(s->name), CHECKPOINT_NAME, (long long)s->moment.end_offset,
 	         s->epoch_written);
 	if (s->out_kind == OUT_FILE && names_another_state(s))
@@ -133,7 +133,7 @@ enum kmeta_status recovery_check_node(const struct recovery *s, struct kmeta_fin
 		*why = s->disks.at[0]->fault;
 		return KMETA_FAILED;
 	}
-	return finding_set(why, KMETA_BAD_ARGUMENT, "there is no meta.properties: specify %s%s%s",
+	return finding_set(why, KMETA_BAD_ARGUMENT, "meta.properties not found: specify %s%s%s",
 	                   lacks_node ? "the node with --node-id" : "",
 	                   lacks_node && lacks_cluster ? " and " : "",
 	                   lacks_cluster ? "the cluster with --cluster-id" : "");

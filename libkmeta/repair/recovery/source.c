@@ -107,7 +107,7 @@ static enum kmeta_status take_chosen_logs(struct recovery *s, struct kmeta_findi
 		chosen++;
 	if (chosen == s->disks.count || !disk_has_records(s->disks.at[chosen]))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "--log-of expects one of the inputs that have a log, got '%s'",
+		                   "--log-of expects an input with a metadata log, got '%s'",
 		                   s->log_of);
 	for (size_t n = 0; n < s->disks.count; n++)
 		if (disk_read(s->disks.at[n], DISK_LOG, NULL, NULL, why) != KMETA_OK)
@@ -182,8 +182,8 @@ static void disown_copy(struct recovery *s, struct disk *a, struct disk *b)
 	buffer_text(&s->text, "copy: ");
 	quote_terminal(&s->text, bytes_of(copy->info.address));
 	buffer_format(&s->text,
-	              " has the directory id of another disk of node %d; only its metadata log is "
-	              "used\n",
+	              " has the same directory ID as another disk of node %d; only its metadata "
+	              "log is used\n",
 	              copy->node.id);
 	copy->node.id = -1;
 }
@@ -292,7 +292,7 @@ static enum kmeta_status load_all_that_is_sound(struct recovery *s, struct kmeta
 	const enum kmeta_status status = merge_load_past_holes(&s->state, s->merge, &options, why);
 
 	if (doubts.count > recovery_names_shown(s))
-		buffer_format(&s->text, "doubtful: %lld more, which -v shows\n",
+		buffer_format(&s->text, "doubtful: %lld more (use -v to show all)\n",
 		              (long long)(doubts.count - recovery_names_shown(s)));
 	buffer_text(&s->text,
 	            "lost: the records in the corrupt parts of the log; all valid records are "
@@ -315,8 +315,8 @@ static enum kmeta_status load_merged_state(struct recovery *s, struct kmeta_find
 	size = strlen(why->message);
 	if (why->code == KMETA_MISSING_RECORDS && kmeta_merge_outcome(s->merge)->gaps_count)
 		snprintf(why->message + size, sizeof(why->message) - size,
-		         ": pass more disks or an earlier point, or keep what is valid with "
-		         "--past-holes");
+		         ": pass more disks or an earlier point, or use --past-holes to keep the "
+		         "valid records");
 	return KMETA_FAILED;
 }
 
@@ -401,7 +401,8 @@ static enum kmeta_status load_any_state(struct recovery *s, struct kmeta_finding
 	if (!s->logs.count && (s->point.kind != KMETA_POINT_END || !recovery_follows_disks(s)))
 		return finding_set(
 			why, KMETA_NOT_A_LOG,
-			"no disk has a metadata log: without @POINT, --exact, --keep-log, --bootstrap and --cluster-id, the state is built from the partitions");
+			"no metadata log found: to rebuild the state from the partitions, omit "
+			"@POINT, --exact, --keep-log, --bootstrap and --cluster-id");
 	if (s->logs.count && !is_merged(s))
 		return kmeta_image_load(&s->state, s->logs.at[0]->info.address, s->point, &s->load,
 		                        why);
@@ -446,10 +447,9 @@ enum kmeta_status recovery_lend_users(struct recovery *s, struct kmeta_finding *
 	if (status != KMETA_OK)
 		why->file = s->users_of;
 	else if (!lent->counts[KMETA_SCRAM])
-		status =
-			finding_refuse(why, KMETA_BAD_ARGUMENT, s->users_of,
-		                       "it has no SCRAM user: --users-of expects a directory after "
-		                       "kafka-storage.sh format --add-scram");
+		status = finding_refuse(why, KMETA_BAD_ARGUMENT, s->users_of,
+		                        "no SCRAM users found: --users-of expects a directory "
+		                        "created by kafka-storage.sh format --add-scram");
 	else if (!entities_copy(s->state, lent, KMETA_SCRAM))
 		status = finding_memory(why);
 	kmeta_image_free(lent);

@@ -117,8 +117,9 @@ static void step_set_aside(struct planning *t)
 		            ", and do not let systemd, Kubernetes or anything else start ");
 		node_set_put(&plan_last(t->p)->text, "node", &t->others);
 		buffer_text(&plan_last(t->p)->text,
-		            " again: once empty, they elect each other and set their partitions "
-		            "aside. With all voters in --voters, that cannot happen");
+		            " again: with empty logs, they would form their own quorum and treat "
+		            "their partitions as stray. Listing all voters in --voters prevents "
+		            "this");
 	}
 	for (size_t n = 0; n < s->disks.count; n++) {
 		const struct disk *disk = s->disks.at[n];
@@ -126,16 +127,16 @@ static void step_set_aside(struct planning *t)
 		if (!has_old_log(disk) || disk != disk_list_find(s->disks, disk->node.id))
 			continue;
 		if (!has_one)
-			plan_add(
-				t->p, DO_CHANGE_FILES, -1,
-				"move the old metadata logs aside, on the same volume, and leave the partitions");
+			plan_add(t->p, DO_CHANGE_FILES, -1,
+			         "move the old metadata logs aside, on the same volume, and leave "
+			         "the partitions in place");
 		has_one = true;
 		move_old_files(t, plan_on_disk(disk));
 	}
-	plan_add(
-		t->p, DO_CHANGE_FILES, -1,
-		"on every %snode that has a metadata log, move it aside. A lost controller that comes back needs this before it starts, or it may elect a second leader",
-		has_one ? "other " : "");
+	plan_add(t->p, DO_CHANGE_FILES, -1,
+	         "on every %snode that has a metadata log, move it aside. If a lost controller "
+	         "comes back, do the same before starting it, or it may elect a second leader",
+	         has_one ? "other " : "");
 	move_old_files(t, (struct plan_place){ .node = -1 });
 	if (s->level)
 		plan_add(t->p, DO_CHANGE_RELEASE, -1, "on every node, install the older release");
@@ -153,7 +154,7 @@ static void step_leave_out(const struct planning *t)
 		if (t->p->count == before)
 			plan_add(t->p, DO_CHANGE_FILES, -1,
 			         "move aside the directories of deleted topics, and corrupt or "
-			         "incomplete ones that a valid replica replaces");
+			         "incomplete directories that a valid replica will replace");
 		plan_change(t->p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);
 	}
 }
@@ -187,7 +188,7 @@ static void step_new_log(struct planning *t, const struct kmeta_voter *voter)
 	const struct plan_place place = place_of_node(s, voter->id);
 
 	if (place.disk) {
-		plan_add(t->p, DO_CHANGE_FILES, voter->id, "on node %d, put the new log in place",
+		plan_add(t->p, DO_CHANGE_FILES, voter->id, "on node %d, install the new log",
 		         voter->id);
 		/* An earlier plan or a start may have left one since. */
 		if (!has_old_log(place.disk))
@@ -197,8 +198,8 @@ static void step_new_log(struct planning *t, const struct kmeta_voter *voter)
 			put_properties_of(t, place, voter, PLAN_WRITE);
 	} else {
 		plan_add(t->p, DO_CHANGE_FILES, voter->id,
-		         "on node %d, put the new log in place. DIR may be empty, and must belong "
-		         "to the Kafka user",
+		         "on node %d, install the new log. DIR may be empty, and must be owned "
+		         "by the Kafka user",
 		         voter->id);
 		move_old_files(t, place);
 		put_properties_of(t, place, voter, s->is_dynamic ? PLAN_WRITE : PLAN_SUPPLY);
@@ -310,10 +311,11 @@ static void steps_add_static(struct planning *t)
 	const struct recovery *s = t->s;
 
 	buffer_format(&add_step_for(t, DO_WIDEN_VOTERS, "to restore the other voters, stop ",
-	                            &s->voter_ids, ", and there ")
+	                            &s->voter_ids, ", and on each stopped node ")
 	                       ->text,
-	              "set controller.quorum.voters %s, and rename the file that lists the voters",
-	              keeps_static_setting(s) ? "as it was before" : "as on the other nodes");
+	              "set controller.quorum.voters %s, and rename the quorum-state file",
+	              keeps_static_setting(s) ? "to its previous value"
+	                                      : "to match the other nodes");
 	buffer_text(plan_command(t->p),
 	            "(cd \"$DIR\"/" METADATA_DIRECTORY " && mv quorum-state quorum-state.before)");
 	plan_add(t->p, DO_COPY_LOG, -1,
@@ -340,17 +342,19 @@ static void step_release(struct recovery *s, struct plan *p)
 		return;
 	if (s->out_kind != OUT_DIRECTORY) {
 		plan_add(p, DO_BY_HAND, -1,
-		         "before startup, write the state again with --no-hold. kmeta diff -o sh "
-		         "from the first to the second prints the script that releases the hold");
+		         "before startup, write the state again with --no-hold. To generate the "
+		         "script that releases the hold, run kmeta diff -o sh from the first "
+		         "output to the second");
 		return;
 	}
 	step = plan_add(
 		p, DO_RELEASE_HOLD, -1,
-		"once the cluster is serving clients, release the hold. This lists the values "
-		"that each topic gets back. If a value is wrong, set the right one on the "
-		"cluster. Then run it again with MAY_DELETE=yes, or for individual topics with "
-		"ALLOW=configs/topic/NAME: Kafka then deletes what the values do not retain");
-	name_list_put(s, &step->text, ". It does not restore these former values: ", &s->former);
+		"once the cluster is serving clients, release the hold. This command lists the "
+		"values to be restored for each topic. If a value is wrong, set the right one on "
+		"the cluster. Then rerun it with MAY_DELETE=yes, or for individual topics with "
+		"ALLOW=configs/topic/NAME: Kafka will then delete any records that those configs "
+		"do not retain");
+	name_list_put(s, &step->text, ". It will not restore these previous values: ", &s->former);
 	command = plan_command(p);
 	buffer_text(command, "BOOTSTRAP=\"${BROKER:?}\" sh ");
 	plan_put_source(command, p);
@@ -368,8 +372,8 @@ static void steps_for_directory(struct planning *t)
 			node_set_add(&t->others, s->old_voters->at[i].id);
 	node_set_sort(&t->others);
 	t->p->preface =
-		"do each step on the node's own host. DIR is its metadata.log.dir, or else the "
-		"first of its log.dirs;\n"
+		"run each step on the node's own host. DIR is its metadata.log.dir, or else the "
+		"first entry in log.dirs;\n"
 		"  CONFIG is its configuration file. Where you passed a copy of a disk, use the "
 		"node's DIR instead.\n"
 		"  With -o sh, a script makes the file changes: it checks first, and can undo "
@@ -402,15 +406,15 @@ static void steps_for_bootstrap(const struct recovery *s, struct plan *p)
 	p->cluster_id = s->bootstrap_disk->node.cluster_id;
 	plan_choose_aside(p, (struct disk_list){ (struct disk **)&s->bootstrap_disk, 1 }, 1);
 	for (size_t n = 0; n < 2; n++) {
-		plan_add(
-			p, DO_REPLACE_BOOTSTRAP, -1, "%s",
-			n ? "do the same on every other controller, since any of them may lead first"
-			  : "put the new records in place of those from kafka-storage.sh format");
+		plan_add(p, DO_REPLACE_BOOTSTRAP, -1, "%s",
+		         n ? "do the same on every other controller, since any of them may be the "
+		             "first leader"
+		           : "replace the bootstrap metadata written by kafka-storage.sh format");
 		plan_change(p, places[n], PLAN_ASIDE, s->bootstrap_name, NULL);
 		plan_change(p, places[n], PLAN_INSTALL, s->bootstrap_name, NULL);
 	}
 	plan_add(p, DO_START, -1,
-	         "start every node. ACLs take effect only with authorizer.class.name");
+	         "start every node. ACLs take effect only if authorizer.class.name is set");
 }
 
 void recovery_make_plan(struct recovery *s)

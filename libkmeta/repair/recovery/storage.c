@@ -180,11 +180,12 @@ static enum kmeta_status take_storage_names(struct storage *t, const char *optio
 	     typed_item(&list, &name);) {
 		const bool is_tiered = topic_is_tiered(t->s->state, name);
 		const char *fault = !image_topic_named(t->s->state, name)
-		                            ? "neither the state nor any of these disks has"
-		                    : recovery_is_kafkas_own(name)         ? "Kafka never tiers"
+		                            ? "neither the metadata nor the disks contain"
+		                    : recovery_is_kafkas_own(name)
+		                            ? "Kafka does not support tiered storage for"
 		                    : names != &t->named_local             ? NULL
 		                    : byte_set_has(&t->named_tiered, name) ? "--tiered also lists"
-		                    : is_tiered ? "the state has tiered storage for"
+		                    : is_tiered ? "tiered storage is already enabled for"
 		                                : NULL;
 
 		if (fault)
@@ -245,23 +246,26 @@ static void say_storage(struct storage *t)
 	s->warns_of_loss |= t->cleaned.count || t->compacted.count;
 	name_list_say(s, "tiered: " TIERED_SETTING "=true is written for topics ", &t->tiered,
 	              "; a broker without " TIERED_SYSTEM
-	              "=true rejects them, and --not-tiered=NAME leaves it out");
+	              "=true will reject them; use --not-tiered=NAME to omit the config");
 	name_list_say(
 		s,
-		"at risk: the disks do not show whether tiered storage has old records of topics ",
+		"at risk: cannot tell from the disks whether tiered storage has old records for "
+		"topics ",
 		&t->doubted,
 		". Specify this before startup, with --tiered=NAME,... or --not-tiered=NAME,...: "
-		"if you set " TIERED_SETTING " afterwards, Kafka deletes the remote segments");
+		"if you set " TIERED_SETTING " afterwards, Kafka will delete the remote segments");
 	if (is_refused)
-		buffer_text(&s->text, "warning: a broker's configuration lacks " TIERED_SYSTEM
-		                      "=true, so it rejects tiered topics\n");
+		buffer_text(&s->text, "warning: a broker's configuration is missing " TIERED_SYSTEM
+		                      "=true, so it will reject tiered topics\n");
 	name_list_say(s, "compacted, by their names or by cleaner-offset-checkpoint: topics ",
-	              &t->compacted, "; both can be wrong, so check them before the cleaner runs");
+	              &t->compacted,
+	              "; this may be wrong, so check these topics before the cleaner runs");
 	name_list_say(s,
-	              "warning: cleaner-offset-checkpoint lists topics that the state does not "
-	              "compact: ",
+	              "warning: cleaner-offset-checkpoint lists topics that are not configured "
+	              "as compacted: ",
 	              &t->cleaned,
-	              "; if they became compacted since, set cleanup.policy before retention");
+	              "; if compaction was enabled later, set cleanup.policy before setting "
+	              "retention");
 }
 
 enum kmeta_status recovery_follow_storage(struct recovery *s, struct kmeta_finding *why)

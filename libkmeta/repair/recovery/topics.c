@@ -166,9 +166,9 @@ static enum kmeta_status check_decided(const struct recovery *s, size_t first, s
 	*uuid_print(ids[1], other ? other->topic_id : known ? known->id : chosen->topic_id) = '\0';
 	return finding_set(
 		why, KMETA_BAD_ARGUMENT,
-		"no log shows which topic had the name %.*s last: add the disks of the other "
+		"cannot determine which topic was last named %.*s: add the disks of the other "
 		"nodes, or choose with --topics=%s or --topics=%s; kmeta info --partitions shows "
-		"the ids of the directories",
+		"each directory's topic ID",
 		(int)s->replicas.at[first].topic.size,
 		(const char *)s->replicas.at[first].topic.data, ids[0], ids[1]);
 }
@@ -201,8 +201,8 @@ static enum kmeta_status check_named_topics(const struct recovery *s, struct kme
 		      image_topic(s->state, id)))
 			return finding_set(
 				why, KMETA_BAD_ARGUMENT,
-				"--topics: neither the state nor any of these disks has a topic "
-				"'%.*s'",
+				"--topics: topic '%.*s' not found in the metadata or on these "
+				"disks",
 				(int)name.size, (const char *)name.data);
 	return KMETA_OK;
 }
@@ -220,8 +220,8 @@ static void say_doubtful_names(struct recovery *s)
 	s->lost |= cut.count > 0;
 	name_list_say(
 		s,
-		"warning: Kafka has truncated the names of these topics, and no file shows which "
-		"is which: ",
+		"warning: Kafka has truncated the names of these topics, and they cannot be told "
+		"apart: ",
 		&cut,
 		"; rename each directory to TOPIC-PARTITION, and run this again. "
 		"replication-offset-checkpoint may have the names");
@@ -256,13 +256,14 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 	}
 	s->lost |= hidden.count > 0;
 	name_list_say(s, "restored, since they exist only on the disks: topics ", &added,
-	              "; their configs are unknown, so they keep all records until you set "
-	              "retention.ms, retention.bytes and cleanup.policy");
+	              "; their configs are unknown, so they will retain all records until you "
+	              "set retention.ms, retention.bytes and cleanup.policy");
 	name_list_say(s, "restored with Kafka's default configs: topics ", &internal, "");
 	name_list_say(s, "left as deleted, although the disks have records: topics ", &deleted,
-	              "; --topics=NAME restores one");
-	name_list_say(s, "lost: another topic has records under the same name, and stays aside: ",
-	              &hidden, "");
+	              "; use --topics=NAME to restore a topic");
+	name_list_say(
+		s, "lost: a different topic with the same name has records, and is not restored: ",
+		&hidden, "");
 	say_doubtful_names(s);
 	return room ? check_named_topics(s, why) : finding_memory(why);
 }
@@ -324,14 +325,15 @@ static enum kmeta_status check_coordinators(struct recovery *s, const struct top
 	if (topic->partitions < (size_t)count)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"the disks have only %zu %s of %s, and a wrong number misplaces its "
-			"records: add the other disks, or specify %s with --topics=%s:NUMBER",
+			"the disks have only %zu %s of %s, and a wrong partition count would map "
+			"its records to the wrong partitions: add the other disks, or specify %s "
+			"with --topics=%s:NUMBER",
 			topic->partitions,
 			kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)topic->partitions),
 			kind->name, kind->partitions, kind->name);
 	buffer_format(
 		&s->text,
-		"warning: %s gets the %d partitions that the disks have; if %s (by default %d) "
+		"warning: %s will have the %d partitions found on disk; if %s (by default %d) "
 		"was higher, use --topics=%s:NUMBER\n",
 		kind->name, count, kind->partitions, USUAL, kind->name);
 	return KMETA_OK;
@@ -351,7 +353,8 @@ static enum kmeta_status fill_topic(struct recovery *s, const struct replica *us
 	}
 	if (last->id >= MOST_PARTITIONS || (named && named <= last->id))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "the topic %.*s has a partition %d, so it cannot have %d",
+		                   "topic %.*s has partition %d, so its partition count cannot "
+		                   "be %d",
 		                   (int)topic->name_size, (const char *)topic->name, last->id,
 		                   named ? named : MOST_PARTITIONS);
 	if (!named && used->fate != TOPIC_KNOWN &&
@@ -377,9 +380,8 @@ enum kmeta_status recovery_fill_topics(struct recovery *s, struct kmeta_finding 
 			status = fill_topic(s, used, &missing, why);
 	}
 	s->lost |= missing.count > 0;
-	name_list_say(
-		s, "missing: none of these disks has ", &missing,
-		", so they start empty; add the disks of the other brokers, which would set them "
-		"aside");
+	name_list_say(s, "missing: none of these disks has ", &missing,
+	              ", so they will start empty; pass the other brokers' disks, or those brokers "
+	              "will treat them as stray");
 	return status;
 }

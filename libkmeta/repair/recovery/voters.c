@@ -404,11 +404,10 @@ static enum kmeta_status add_voter_by_id(struct recovery *s, int32_t id, struct 
 		                   voters_has_address(voter) ? "directory id" : "address", id, id);
 	if (!known && s->controllers.count && !voters_find(s->old_voters, id) &&
 	    s->voters_choice == VOTERS_BY_ID)
-		return finding_set(
-			why, KMETA_BAD_ARGUMENT,
-			"controller %d is not in the log: for a new one, use --voters=static "
-			"--node-id=%d",
-			id, id);
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "controller %d is not in the log: for a new controller, use "
+		                   "--voters=static --node-id=%d",
+		                   id, id);
 	return KMETA_OK;
 }
 
@@ -518,13 +517,13 @@ void recovery_put_obstacle(const struct recovery *s, struct kmeta_buffer *out)
 	} else if (!own) {
 		kmeta_buffer_format(out, "node %d is not among the voters (", s->node.id);
 		node_set_put(out, NULL, &s->voter_ids);
-		kmeta_buffer_format(out, "): specify other --voters, or another --node-id");
+		kmeta_buffer_format(out, "): change --voters or --node-id");
 	} else if (s->is_dynamic && memcmp(own->directory, s->node.directory_id, 16) != 0) {
-		kmeta_buffer_format(out, "voter %d has the directory id ", own->id);
+		kmeta_buffer_format(out, "voter %d has directory ID ", own->id);
 		properties_put_uuid(out, own->directory);
-		kmeta_buffer_format(out, ", but directory.id of meta.properties is ");
+		kmeta_buffer_format(out, ", but directory.id in meta.properties is ");
 		properties_put_uuid(out, s->node.directory_id);
-		kmeta_buffer_format(out, ": Kafka treats them as two nodes; use the same id for "
-		                         "--voters and --directory-id");
+		kmeta_buffer_format(out, ": Kafka will treat them as different nodes; use the "
+		                         "same id for --voters and --directory-id");
 	}
 }

@@ -165,7 +165,7 @@ enum kmeta_status kmeta_image_keep_brokers(struct kmeta_image *image, const int3
 	for (size_t i = 0; i < count; i++)
 		if (!image_has_node(image, KMETA_BROKER, brokers[i]))
 			return finding_set(why, KMETA_BAD_ARGUMENT,
-			                   "broker %d cannot be kept: it is not registered",
+			                   "cannot keep broker %d: it is not registered",
 			                   brokers[i]);
 	buffer_add(&c.kept, brokers, count * ID);
 	numbers_sort(c.kept.at, c.kept.size / ID);

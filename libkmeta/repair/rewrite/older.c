@@ -213,11 +213,11 @@ static enum kmeta_status check_lowering(int64_t from, int64_t to, struct kmeta_f
 			"the state has metadata.version %lld, which this kmeta does not support",
 			(long long)from);
 	if (to > from)
-		return finding_set(
-			why, KMETA_BAD_ARGUMENT,
-			"metadata.version %s is above that of the state, %s: kafka-features.sh upgrade raises it",
-			kmeta_metadata_version_name(to),
-			from ? kmeta_metadata_version_name(from) : "which is not set");
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "metadata.version %s is higher than the current %s: use "
+		                   "kafka-features.sh upgrade instead",
+		                   kmeta_metadata_version_name(to),
+		                   from ? kmeta_metadata_version_name(from) : "which is not set");
 	return KMETA_OK;
 }
 

@@ -29,7 +29,7 @@ static enum kmeta_status next_wanted(struct comparison *c, struct kmeta_entity *
 static enum kmeta_status differs(const struct kmeta_record *record, struct kmeta_finding *why)
 {
 	finding_refuse(why, KMETA_CHECKPOINT_DIFFERS, NULL,
-	               "the state that was read back differs from the one that was written");
+	               "verification failed: the state read back differs from the state written");
 	why->offset = record->offset;
 	return KMETA_FAILED;
 }

@@ -85,15 +85,15 @@ enum kmeta_status place_check(struct place *p, struct kmeta_finding *why)
 	if (!p->target && !split_path(p))
 		return place_fault(p, why, ENOMEM, "");
 	if (lstat(p->target, &st) == 0)
-		return place_fault(p, why, EEXIST, "it was not changed");
+		return place_fault(p, why, EEXIST, "refusing to overwrite");
 	if (errno != ENOENT)
-		return place_fault(p, why, errno, "cannot access it");
+		return place_fault(p, why, errno, "cannot access");
 	if (stat(p->parent, &st) < 0)
-		return place_fault(p, why, errno, "its parent directory does not exist");
+		return place_fault(p, why, errno, "the parent directory does not exist");
 	if (!S_ISDIR(st.st_mode))
-		return place_fault(p, why, ENOTDIR, "its parent directory does not exist");
+		return place_fault(p, why, ENOTDIR, "the parent directory does not exist");
 	if (access(p->parent, W_OK | X_OK) < 0)
-		return place_fault(p, why, errno, "cannot write there");
+		return place_fault(p, why, errno, "cannot write to the directory");
 	return KMETA_OK;
 }
 
@@ -126,7 +126,7 @@ static void put_outside(struct kmeta_finding *why, const struct place *p, char *
 	while (((directory && lies_in(parent, directory)) || is_log_directory(parent)) &&
 	       (slash = strrchr(parent, '/')) != NULL)
 		*slash = '\0';
-	snprintf(why->message + used, sizeof(why->message) - used, "; %s/%s is outside", parent,
+	snprintf(why->message + used, sizeof(why->message) - used, "; try %s/%s", parent,
 	         port_basename(p->target));
 }
 
@@ -140,13 +140,13 @@ enum kmeta_status place_check_outside(const struct place *p, const char *directo
 
 	if (parent && outer && lies_in(parent, outer))
 		status = finding_refuse(why, KMETA_CANNOT_WRITE, p->path,
-		                        "it would be inside %s, the input, which is never changed",
+		                        "the output must be outside the input directory %s",
 		                        directory);
 	else if (parent && is_log_directory(parent))
 		status = finding_refuse(
 			why, KMETA_CANNOT_WRITE, p->path,
-			"it would be inside a log directory, and a broker does not start with an "
-			"unknown directory there");
+			"the output must be outside any log directory: an unknown subdirectory "
+			"prevents broker startup");
 	if (status != KMETA_OK)
 		put_outside(why, p, parent, outer);
 	free(parent);
@@ -195,7 +195,7 @@ enum kmeta_status place_begin(struct place *p, struct kmeta_finding *why)
 	if (place_check(p, why) != KMETA_OK)
 		return KMETA_FAILED;
 	error = make_work(p);
-	return error ? place_fault(p, why, error, "cannot write there") : KMETA_OK;
+	return error ? place_fault(p, why, error, "cannot write to the directory") : KMETA_OK;
 }
 
 char *place_inside(const struct place *p, const char *name)
@@ -350,10 +350,7 @@ enum kmeta_status place_finish(struct place *p, const char *member, struct kmeta
 	free(from);
 	if (!error)
 		error = place_sync_directory(p->parent);
-	return error ? place_fault(p, why, error,
-	                           "cannot rename it from its temporary "
-	                           "name")
-	             : KMETA_OK;
+	return error ? place_fault(p, why, error, "cannot rename the temporary file") : KMETA_OK;
 }
 
 void place_end(struct place *p)

@@ -90,7 +90,7 @@ load ../browse
 @test "logs without events: an empty one, and one with only no-ops" {
 	: >00000000000000000000.log
 	press E 80x24 00000000000000000000.log
-	shows 'nothing happened here'
+	shows 'no events here'
 }
 
 @test "a small screen shows no chart" {

@@ -184,7 +184,7 @@ rows_of() {
 	browse --size=100x30 "$node" "$quorum/node-2" bad
 	shows '^ offset 843 '
 	shows '^corrupt +843$'
-	shows 'the right log is corrupt at offset 843; equal where both can be read$'
+	shows 'the right log is corrupt at offset 843; the readable parts match$'
 	browse --size=100x30 bad "$node"
 	shows 'the left log is corrupt at offset 843'
 	copy "$quorum/node-3" gap
@@ -211,7 +211,7 @@ rows_of() {
 	press Od 100x24
 	[[ ${lines[-1]} == *' differences between @0 and @580' ]]
 	press Okd
-	answers 'there is no valid snapshot before this one'
+	answers 'no earlier valid snapshot'
 }
 
 @test "the list marks the snapshots that differ from the one before" {
@@ -293,7 +293,7 @@ rows_of() {
 	press '&until=soon<Enter>'
 	shows_no ' & until'
 	browse --topic=orders "$node/$middle"
-	shows '^topics created before offset 730 have no names here'
+	shows '^names are unknown for topics created before offset 730'
 	browse --topic=orders "$quorum/node-11"
 	shows_no 'no names'
 }

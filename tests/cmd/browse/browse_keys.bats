@@ -59,7 +59,7 @@ names() {
 	# An action that this view does not have does nothing.
 	echo 'x open' >keys
 	press 'x' 80x24 --keys=keys "$node"
-	answers 'x is not bound here: press ? for the keys'
+	answers 'x is not bound here: press ? for help'
 	press 'sx' 80x24 --keys=keys "$node"
 	shows '^── .*state'
 	press '?' 80x24 --keys=keys "$node"

@@ -34,7 +34,7 @@ ends() {
 		testdata/cases/nodes-compared-with-first-only/node-2
 	shows "ends @22, 6 ahead: offsets"
 	shows '^ +17  is missing +\+ 5 no-ops up to offset 21$'
-	shows '^ offset 17, which this log does not have '
+	shows '^ offset 17 is not in this log '
 }
 
 @test "topics that only the other log has are shown by name" {
@@ -72,16 +72,16 @@ ends() {
 	shows '^ offset 2 '
 	shows '^ +2  .*user:a,client-id.* ! .*client-id:b,user:a'
 	press nn 120x24 "$apart/1" "$apart/2"
-	answers 'there is no later difference'
+	answers 'no more differences'
 	# Consecutive missing records are one difference.
 	press n 120x24 "$quorum/node-1" "$quorum/node-2@572"
 	shows '^ offset 572 '
 	press nn 120x24 "$quorum/node-1" "$quorum/node-2@572"
-	answers 'there is no later difference'
+	answers 'no more differences'
 	press GN 120x24 "$quorum/node-1" "$quorum/node-2@572"
 	shows '^ offset 572 '
 	press GNN 120x24 "$quorum/node-1" "$quorum/node-2@572"
-	answers 'there is no earlier difference'
+	answers 'no earlier differences'
 }
 
 # altered FROM OFFSET: prints a copy of a log in which one record has another time, with a correct checksum
@@ -188,7 +188,7 @@ PYTHON
 
 @test "topics of other clusters, and checkpoints, cause no errors" {
 	press '3j' 100x24 "$quorum/node-1" testdata/real/kraft-3.0/node-1
-	shows ': diverges at offset|they have no batch in common'
+	shows ': diverges at offset|no batches in common'
 	checkpoint=$(echo testdata/real/kraft-4.3-full/node-1/*/*580*.checkpoint)
 	press '=3j' 100x24 "$quorum/node-1" "$checkpoint"
 	shows '^── .* > logs side by side'

@@ -36,7 +36,7 @@ refused() {
 		refused "--size: invalid size '$size'; expected COLUMNSxLINES, such as 80x24"
 	done
 	browse --theme=blue "$node"
-	refused "--theme takes auto, dark, light or none, not 'blue'"
+	refused "--theme: expected auto, dark, light or none, got 'blue'"
 	browse --command 'j<NoSuchKey>' "$node"
 	refused "--command: unknown key '<NoSuchKey>'"
 	browse "$node@soon"
@@ -52,7 +52,7 @@ refused() {
 }
 
 @test "a file that is not a log is damage from start to end; an empty file has no records" {
-	printf '\1 no text, and no log at all, however long it goes on; kmeta cannot read it' >text
+	printf '\1 no text, and no log at all, however long it goes on; kmeta cannot read' >text
 	press '' 80x24 text
 	shows 'DAMAGE at byte 0: .*magic'
 	run --separate-stderr "$KMETA_BIN/kmeta-browse" --print --utc - <text
@@ -61,7 +61,7 @@ refused() {
 	: >00000000000000000000.log
 	for keys in '' G j '<Enter>' s mad t '/x<Enter>' '&type=TOPIC<Enter>' 'y' '5%' ':7<Enter>'; do
 		press "$keys" 80x24 00000000000000000000.log
-		shows '^  (there is no record|no record matches)'
+		shows '^  (no records|no record matches)'
 	done
 }
 
@@ -184,7 +184,7 @@ refused() {
 	shows '^ offset 5  '
 	shows_no 'unknown command|invalid offset'
 	press 'Z'
-	answers 'Z is not bound here: press ? for the keys'
+	answers 'Z is not bound here: press ? for help'
 	press '5j:1017<Esc>'
 	shows '^ offset 5  '
 	press ':10<Left><Left>9<Right>7<Home><Delete>8<End><Backspace><Enter>'
@@ -234,7 +234,7 @@ refused() {
 	press "'c"
 	answers 'mark not set'
 	press 'm5'
-	answers 'a mark is a letter from a to z'
+	answers 'invalid mark: expected a-z'
 	press 'ma'
 	answers "mark a set: 'a returns to it, d shows the changes since"
 }
@@ -264,11 +264,11 @@ refused() {
 	shows '  DAMAGE at byte 3690: crc-mismatch: '
 	shows '^ offset 38  '
 	press '))' 80x24 00000000000000000000.log
-	answers 'no corruption after here: the findings (!) list all faults'
+	answers 'no corruption after here: press ! to list all findings'
 	press 'G(' 80x24 00000000000000000000.log
 	shows '^ offset 38  '
 	press '(' 80x24 00000000000000000000.log
-	answers 'no corruption before here: the findings (!) list all faults'
+	answers 'no corruption before here: press ! to list all findings'
 	press ')'
 	answers 'no corruption after here'
 	screen damage ')<Enter>' 100x30 00000000000000000000.log
@@ -291,7 +291,7 @@ refused() {
 	shows '^  state @310 '
 	press ':400<Enter>' 80x24 "$faults/garbage-at-end/00000000000000000000.log"
 	shows '^ offset 307 '
-	answers 'there is no record 400: showing the previous one'
+	answers 'record 400 not found: showing the previous one'
 	press ':@2030-01-01<Enter>' 80x24 "$faults/garbage-at-end/00000000000000000000.log"
 	shows '^ offset 307 '
 	answers 'the log ends before 2030-01-01T00:00:00.000Z: showing its last record'
@@ -429,7 +429,7 @@ refused() {
 	press '5<Esc>j'
 	shows '^ offset 1  '
 	press 'm<Esc>a'
-	answers 'a is not bound here: press ? for the keys'
+	answers 'a is not bound here: press ? for help'
 	press 's?<Esc>'
 	shows '^── state'
 	press 's<Tab><Esc><Esc>j'
@@ -458,12 +458,12 @@ refused() {
 	[ "$(awk '$1 ~ /^[0-9]+$/ { print $1 }' <<<"$output" | head -n 30)" = "$(offsets --control "$node" | head -n 30)" ]
 	press '&leader=none orders/3<Enter>'
 	shows "^unknown term 'leader'; expected type not-type topic "
-	shows 'grep=leader=[.]{3} finds it as text$'
+	shows 'for text, use grep=leader=[.]{3}$'
 	press '&type=NO_SUCH_TYPE<Enter>'
 	shows NO_SUCH_TYPE
 	shows '^ +4 .* FEATURE_LEVEL '
 	press '&type=TOPIC<Enter>&<Enter>'
-	answers 'no filter: everything is shown'
+	answers 'no filter: showing all records'
 	shows '^ +21 .* CONFIG '
 	press '&'
 	shows '^&'
@@ -607,7 +607,7 @@ bytes_shown() {
 	press "${keys}]"
 	answers "topics/orders/3: change 2 of $count"
 	press '['
-	answers 'open the state (s) and select an entity to see its changes'
+	answers 'select an entity in the state view (s) to see its changes'
 }
 
 @test "the changes between a mark and the cursor are those of kmeta-diff" {
@@ -756,7 +756,7 @@ table_view  G:partitions<Enter>2<Right>     h<lt>       ^topic +partition<
 table_view  G:partitions<Enter><Right>      <lt>        ^topic +partition<
 table_view  G:partitions<Enter><Right>      >           ^topic +partition>
 table_view  G:partitions<Enter><Right><lt>  r           ^topic +partition>
-table_view  G:partitions<Enter><Right>      H           ^partition.is.hidden
+table_view  G:partitions<Enter><Right>      H           ^partition.hidden
 table_view  G:topics<Enter>                 +id<Enter>  ^topic.*overrides +id$
 table_view  G:topics<Enter>                 &topic=end<Enter> ^1.of.44.rows
 table_view  :900<Enter>:topics<Enter>       J           offset 901\b
@@ -780,8 +780,8 @@ snapshots_view :snapshots<Enter>j <Enter>            state @580
 snapshots_view Oj           d                       ^── snapshots > changes between two snapshots
 findings_view !             <Enter>                 ^ offset 38\b
 nodes_view  -               <Enter>                 ^── logs side by side > record
-nodes_view  -               n                       ^there is no later difference
-nodes_view  -               N                       ^there is no earlier difference
+nodes_view  -               n                       ^no more differences
+nodes_view  -               N                       ^no earlier differences
 nodes_view  -               >                       ^no other log
 nodes_view  -               <lt>                    ^no other log
 events_view E               >                       offset [1-9]
@@ -1031,10 +1031,10 @@ tame() {
 	[ "$(awk '$1 ~ /^[0-9]+$/' <<<"$output" | wc -l)" -ge 18 ]
 	press 's' 200x24 "$checkpoint"
 	shows '^  state @580$'
-	shows '^  as in the snapshot$'
+	shows '^  from the snapshot$'
 	[ "$(sed -nE 's/^\+ topics \((.*)\)$/\1/p' <<<"$output")" = "$("$KMETA_BIN/kmeta-image" "$checkpoint" | sed -nE 's/^topics +([0-9]+),.*/\1/p')" ]
 	press 'majd' 200x24 "$checkpoint"
-	shows 'A snapshot has only one state: '
+	shows 'A snapshot has one state; to compare two: '
 	# After damage the state is unknown, not empty.
 	press s 120x24 "$faults/checkpoint-cut"
 	shows '^  the state here is unknown: .* the file ends 9747 bytes'
@@ -1080,7 +1080,7 @@ tame() {
 	done
 	: >00000000000000000000.log
 	press s 80x24 00000000000000000000.log
-	[ "$(grep -c '^  there is no record$' <<<"$output")" -eq 2 ]
+	[ "$(grep -c '^  no records$' <<<"$output")" -eq 2 ]
 }
 
 @test "a message says if the wanted offset is in a folded line" {
@@ -1089,10 +1089,10 @@ tame() {
 	press ':600<Enter>'
 	answers 'record 600 is a folded no-op: press f to unfold'
 	press ':597<Enter>'
-	shows_no 'folds: f'
+	shows_no 'folded no-op'
 	press 'f:600<Enter>'
 	shows '^ offset 600 '
-	shows_no 'folds: f'
+	shows_no 'folded no-op'
 }
 
 @test "a message says if the log does not have the wanted time" {
@@ -1100,11 +1100,11 @@ tame() {
 	answers 'the log ends before 2030-01-01T00:00:00.000Z: showing its last record'
 	shows '^ offset 1173 '
 	press 'G:@2020-01-01<Enter>'
-	answers 'the log begins after 2020-01-01T00:00:00.000Z: showing its first record'
+	answers 'the log starts after 2020-01-01T00:00:00.000Z: showing its first record'
 	shows '^ offset 0 '
 	# The last day of the log with this time is the previous one.
 	press 'G:@23:59<Enter>'
-	answers 'the log begins after 2026-11-23T23:59:00.000Z: showing its first record'
+	answers 'the log starts after 2026-11-23T23:59:00.000Z: showing its first record'
 	press ':@14:15:55.049<Enter>'
 	shows_no 'the log (begins|ends)'
 }

@@ -163,7 +163,7 @@ kibibytes() {
 		[ "$used" -lt 204800 ]
 	done
 	press G 120x24 00000000000000000000.log
-	shows 'DAMAGE at byte 0: too-large: the batch has 1000000 records, of which only the first 200000 are read'
+	shows 'DAMAGE at byte 0: too-large: the batch has 1000000 records; reading only the first 200000'
 	press f 120x24 00000000000000000000.log
 	shows '^ +3  .*NO_OP$'
 }
@@ -172,7 +172,7 @@ kibibytes() {
 	local keys='ma:150<Enter>d'
 	press "$keys/orders/3 <Enter>" 120x24
 	shows '^      [+] topics/orders/3  replicas='
-	answers 'Enter details  Tab to the log, to move its cursor  / search  q close'
+	answers 'Enter details  Tab switch to the log  / search  q close'
 	press "$keys/orders/3 <Enter><Enter>" 120x24
 	shows '^        partitionId=3$'
 	press "$keys/orders/3 <Enter>n" 120x24

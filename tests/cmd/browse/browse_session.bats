@@ -85,7 +85,7 @@ without_message() {
 	press ':session save<Enter>' 140x24
 	answers ':session save NAME saves marks, filter, position and tables; :session load NAME loads them'
 	press ':session save  <Enter>'
-	answers 'a session needs a name, or a path'
+	answers 'specify a session name or path'
 }
 
 @test "Tab completes commands, names and paths of sessions" {
@@ -119,10 +119,10 @@ refused() {
 	head -c 60 good >part
 	refused part 'line [0-9]+ is corrupt'
 	sed 's/^view.*/view nonsense/' good >odd
-	refused odd 'line [0-9]+ is corrupt, or from a later release'
+	refused odd 'line [0-9]+ is corrupt, or from a newer release'
 	while read -r line; do
 		sed "2i $line" good >odd
-		refused odd 'line 2 is corrupt, or from a later release'
+		refused odd 'line 2 is corrupt, or from a newer release'
 	done <<-'END'
 		mark a -1 0 0
 		mark A 1 2 3
@@ -146,9 +146,9 @@ refused() {
 	python3 -c 'print("kmeta-browse session 1\nfilter a\0b\nend")' >nul
 	refused nul 'line 2 is corrupt'
 	sed -E 's/^(mark a .*) [0-9]+$/\1 5/' good >other
-	refused other 'it belongs to another log: there is no record at offset 21 with the saved timestamp'
+	refused other 'session is for another log: no record at offset 21 with the saved timestamp'
 	press ':session load ./good<Enter>' 120x24 testdata/real/kraft-3.0/node-1
-	shows 'it belongs to another log'
+	shows 'session is for another log'
 }
 
 @test "a session still works after the oldest segments were deleted" {
@@ -158,14 +158,14 @@ refused() {
 	rm log/00000000000000000000.log
 	press ':session load ./it<Enter>' 100x24 log
 	shows '^ offset 500 '
-	answers 'session loaded; 1 of its positions are no longer in the log'
+	answers 'session loaded; 1 saved positions are no longer in the log'
 	press ":session load ./it<Enter>'b" 100x24 log
 	shows '^ offset 400 '
 	press ":session load ./it<Enter>'a" 100x24 log
 	answers 'mark not set'
 	rm log/00000000000000000310.log
 	press ':session load ./it<Enter>' 100x24 log
-	answers './it: the log begins at offset 730 now, after every position in the session'
+	answers './it: the log starts at offset 730 now, after every position in the session'
 }
 
 @test "the content of a session cannot harm a terminal or a file" {

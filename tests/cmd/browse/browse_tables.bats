@@ -25,7 +25,7 @@ rows() {
 			count=$(jq ".$kind | length" image)
 			press ":$offset<Enter>:$kind<Enter>z" 200x80
 			if [ "$count" = 0 ]; then
-				shows "^none exist yet at offset $offset; type :100% to go to the end$"
+				shows "^no rows yet at offset $offset; type :100% to go to the end$"
 			else
 				[ "$(rows)" = "$count" ]
 			fi
@@ -206,7 +206,7 @@ column() {
 	after=$(sed -nE 's/^([0-9]+) of.*/\1/p' <<<"$output")
 	[ "$after" -gt "$before" ]
 	press ':partitions leader=none<Enter>'
-	shows '^none exist yet at offset 0; type :100% to go to the end$'
+	shows '^no rows yet at offset 0; type :100% to go to the end$'
 	press ':partitions leader=none<Enter>:100%<Enter>'
 	shows '^143 of 143 rows '
 	press 'G:scram mechanism=x<Enter>'
@@ -251,9 +251,9 @@ column() {
 	press ':900<Enter>s/^topics<Enter><Enter>/^orders<Enter>p' 100x24
 	shows '^── state > partitions topic=orders ─'
 	press ':900<Enter>:configs<Enter>b'
-	answers "b goes from a partition to its leader's broker"
+	answers "select a partition to go to its leader"
 	press ':900<Enter>:configs<Enter>p'
-	answers 'p goes from a broker or a topic to its partitions'
+	answers 'select a broker or topic to list its partitions'
 	press ':900<Enter>:partitions leader=none<Enter>b'
 	answers "$(column 1 | head -n 1 | sed 's/^/topics\//')/$(column 2 | head -n 1) has no leader"
 }
@@ -325,7 +325,7 @@ changes() {
 	: >00000000000000000000.log
 	press ':topics<Enter>' 100x24 00000000000000000000.log
 	shows '^── topics ─'
-	[ "$(grep -c '^  there is no record$' <<<"$output")" -eq 2 ]
+	[ "$(grep -c '^  no records$' <<<"$output")" -eq 2 ]
 	press ':topics<Enter><Enter>jkblpo<lt>>rH' 100x24 00000000000000000000.log
 }
 
@@ -336,7 +336,7 @@ changes() {
 	shows '^  state @580'
 	shows '^[+] topics [(]32[)]'
 	press ':partitions<Enter>l' 100x24 alone
-	shows ' no record in the log changed it up to here$'
+	shows ' no changes in the log up to this offset$'
 }
 
 @test "a file and standard input may be a checkpoint with its log after it" {
@@ -463,7 +463,7 @@ completes() {
 	HOME=$PWD/home completes ':w ~/n<Tab>' ':w ~/notes'
 	HOME=$PWD/home press ':w ~/notes<Enter>'
 	shows '^~/notes: File exists$'
-	completes 'Wa dir/[<Tab>' 'write the screen to the file: a dir/[x]*y'
+	completes 'Wa dir/[<Tab>' 'save screen to file: a dir/[x]*y'
 	# The text after the cursor remains.
 	press ':par leader=none<Home><Right><Right><Right><Tab><Enter>'
 	shows '^── partitions leader=none ─'

@@ -58,7 +58,7 @@ same_everywhere() {
 		sees '^status 2$'
 		[ "$(captured)" = 'status 2' ]
 		[ "$(wc -l <err)" -eq 1 ]
-		grep -qF "the terminal '$term' " err
+		grep -qF " terminal '$term'" err
 		grep -qF -- 'use --print' err
 	done
 }
@@ -217,7 +217,7 @@ row_of() {
 	sees '^too small$'
 	send ':w file<Enter>'
 	mux resize-window -t browse -x 80 -y 24
-	sees '^the screen is too small: there is nothing to write$'
+	sees '^nothing to save: the screen is too small$'
 	[ ! -e file ]
 	mux resize-window -t browse -x 1 -y 1
 	mux resize-window -t browse -x 80 -y 24
@@ -724,12 +724,12 @@ click() {
 	sees '  state @1174 '
 	# The log is truncated.
 	truncate -s 200 live/00000000000000001148.log
-	sees '; read again$'
+	sees '; reloaded$'
 	send qg
 	sees '^ offset 0  '
 	# The log disappears.
 	mv live gone
-	sees '; the part that was read is still shown$'
+	sees '; showing the records read so far$'
 	send '7j'
 	sees '^ offset 7  '
 	send 's'
@@ -738,7 +738,7 @@ click() {
 	# The log returns, and then another one.
 	mkdir live
 	cp "$whole/00000000000000000000.log" live/
-	sees ': was replaced; read again$'
+	sees ': was replaced; reloaded$'
 	send G
 	sees ' up to offset 309$'
 	cp "$whole/00000000000000000310.log" live/
@@ -755,7 +755,7 @@ click() {
 	send ':1017<Enter>ma:900<Enter>:950<Enter>&type=PARTITION_CHANGE<Enter>'
 	sees '^ offset 950  .*& type=PARTITION_CHANGE  mark a'
 	rm live/00000000000000000000.log
-	sees '^00000000000000000000.log: was removed; read again$'
+	sees '^00000000000000000000.log: was removed; reloaded$'
 	sees '^ offset 950  .*& type=PARTITION_CHANGE  mark a'
 	send '<Backspace>'
 	sees '^ offset 900  '

@@ -175,12 +175,12 @@ diff_states() {
 		# shellcheck disable=SC2086 # two words
 		diff_states --log $pair
 		[ "$status" -eq 2 ]
-		said "damaged/00000000000000000310.log: byte 710 (offset 321): CRC-32C is"
+		said "damaged/00000000000000000310.log: byte 710 (offset 321): CRC-32C mismatch: computed"
 		[ "$(wc -l <<<"$stderr")" -eq 1 ]
 	done
 	diff_states --log "$log" - < <(cat damaged/*.log)
 	[ "$status" -eq 2 ]
-	said "(offset 321): CRC-32C is"
+	said "(offset 321): CRC-32C mismatch: computed"
 }
 
 @test "--log: addresses that cannot be compared are reported" {
@@ -235,7 +235,7 @@ changed/00000000000000000310.log" ]
 	[ "$status" -eq 1 ]
 	[ "$(jq -c '[.firstCommonOffset, .lastCommonOffset, .endOffsets, .differ]' <<<"$output")" = "[-1,-1,[310,730],false]" ]
 	diff_states --log "$segment" "$log/00000000000000000310.log"
-	[ "${lines[0]}" = "no batch in common" ]
+	[ "${lines[0]}" = "no batches in common" ]
 }
 
 # ---- what matters ----
@@ -269,7 +269,7 @@ changed/00000000000000000310.log" ]
 	mkdir behind
 	cp "$segment" behind
 	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" "$log" behind
-	said 'the log of behind is only behind: it ends at @'
+	said 'behind is behind but has not diverged: its log ends at @'
 	run -0 "$KMETA_BIN/kmeta-diff" "$(grep -o -- '--until=[0-9]*' <<<"$stderr")" "$log" behind
 	python3 -B "$scripts/reseal.py" behind/*.log payments paymentz
 	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" "$log" behind
@@ -291,7 +291,7 @@ changed/00000000000000000310.log" ]
 	run -0 --separate-stderr "$KMETA_BIN/kmeta-image" -o hash "$node"
 	said 'the hash does not cover them'
 	run -0 --separate-stderr "$KMETA_BIN/kmeta-snapshot" --voters=1 --out=new "$node"
-	said 'the new snapshot drops them'
+	said 'the new snapshot will omit them'
 	"$KMETA_BIN/kmeta-snapshot" -q --voters=1 --keep-log --out=kept "$node"
 	"$KMETA_BIN/kmeta-dump" kept | grep -q tag100
 }

@@ -89,7 +89,7 @@ lists() {
 	between t/retention.ms=7200000 ""
 	meanwhile '.files["2"] = {"log.retention.hours": "168", "log.retention.minutes": "1"}'
 	run_script 1
-	lists '7200000 -> unset (so 604800000 or 60000): retention may get shorter'
+	lists '7200000 -> unset (so 604800000 or 60000): retention time may decrease'
 	meanwhile '.files["2"] = {"log.retention.hours": "168"}'
 	sed -i 's/^brokers=1$/brokers=3/' undo.sh
 	run_script 1
@@ -128,7 +128,7 @@ lists() {
 @test "a key store and its password change together, or not at all" {
 	store=1/listener.name.tls.ssl.keystore
 	between "$store.location=new $store.password=new" "$store.location=old $store.password=old 1/num.io.threads=3"
-	said 'location  value new -> old: it works only together'
+	said 'location  value new -> old: it depends on'
 	run_script 0 MAY_DELETE=yes
 	[ "$(grep -c keystore calls)" = 0 ]
 	between "$store.location=new $store.password=new" "$store.location=old $store.password=old" --show-secrets
@@ -175,7 +175,7 @@ lists() {
 		script -q "$log" "$log@$point"
 		[ "$status" -eq 2 ]
 		[ -z "$output" ]
-		said 'before the first record'
+		said "before the cluster's first record"
 	done
 	script "$log@580" "$log"
 	said 'This is not an undo'
@@ -193,8 +193,8 @@ lists() {
 	[ "$status" -eq 1 ]
 	sh -n undo.sh
 	[[ $output == *"--create --topic=tiny "* && $output != *"--delete "* ]]
-	for line in "topics/tiny: is created empty" "topics/end: is kept with its configs" "scram/carol/SCRAM-SHA-256" \
-		"features/metadata.version" "topics/orders: keeps its 9 partitions instead of 6" "bulk-0: the placement"; do
+	for line in "topics/tiny: will be created empty" "topics/end: is kept with its configs" "scram/carol/SCRAM-SHA-256" \
+		"features/metadata.version" "topics/orders: keeps its 9 partitions instead of 6" "bulk-0: moving"; do
 		said "$line"
 		grep -q "^#  .*$line" undo.sh
 	done
@@ -266,8 +266,8 @@ lists() {
 	done
 }
 
-@test "the first screen has each change as a call, with the time of what it takes back" {
+@test "the first screen has each change as a call, with the time of what it reverts" {
 	script "$log@726" "$log@600"
-	head -n 24 undo.sh | grep -A1 '^#   takes back 2026-11-24T14:15:46.*(offset 725)' >listed
+	head -n 24 undo.sh | grep -A1 '^#   reverts 2026-11-24T14:15:46.*(offset 725)' >listed
 	[ "$(tail -n 1 listed)" = '#     kafka-configs --alter --entity-type=topics --entity-name=payments --add-config=min.insync.replicas=2' ]
 }

@@ -249,7 +249,7 @@ followed() {
 	[ "$first" = "$("$KMETA_BIN/kmeta-history" -o json "$log" orders/3)" ]
 	history_of --follow "$log" "$second" orders
 	[ "$status" -eq 2 ]
-	said "--follow takes one INPUT"
+	said "--follow accepts only one INPUT"
 	# An existing file with this name is not an address.
 	echo text >orders
 	mkdir topics
@@ -315,7 +315,7 @@ followed() {
 	said "use --partial to accept this log and mark unknown values"
 	history_of --partial "$segment" brokers topics
 	[ "$status" -eq 0 ]
-	said "the history begins at offset 310"
+	said "the history starts at offset 310"
 	[[ $output == *" ~ brokers/12  brokerEpoch (unknown) -> "*" inControlledShutdown (unknown) -> true"* ]]
 	history_of --partial -o json "$segment" brokers
 	[ "$(jq -c 'select(.key.broker == 12).fields.inControlledShutdown' <<<"$output" | head -n 1)" = '[{"unknown":true},true]' ]
@@ -339,7 +339,7 @@ kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?"
 		[ "$status" -eq 2 ]
 		[ -z "$output" ]
 	done
-	said "--ignore: no record has a field 'leaderepoch'; did you mean leaderEpoch"
+	said "--ignore: unknown record field 'leaderepoch'; did you mean leaderEpoch"
 }
 
 @test "one record that changes many topics: they are in the order of their names" {
@@ -375,7 +375,7 @@ kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?"
 		# shellcheck disable=SC2086 # words
 		history_of -o json $stream <stream
 		[ "$status" -eq 0 ]
-		said "the history begins at offset 730"
+		said "the history starts at offset 730"
 		jq -c 'select(.by)' <<<"$output" | diff wanted -
 	done
 	# A stream cannot be read again, so its first state is printed at once.
@@ -418,5 +418,5 @@ kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?"
 	[ "$status" -eq 2 ]
 	[ -z "$output" ]
 	[ "$(wc -l <<<"$stderr")" -eq 1 ]
-	said "the log begins at offset 730, and no usable snapshot covers the earlier records; use --partial to accept"
+	said "the log starts at offset 730, and no usable snapshot covers the earlier records; use --partial to accept this log"
 }

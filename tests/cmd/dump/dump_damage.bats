@@ -22,14 +22,14 @@ unreadable() {
 @test "a missing file" {
 	unreadable "kmeta-dump: nowhere.log: cannot open: No such file or directory" nowhere.log
 	unreadable "kmeta-dump: $segment/below: cannot open: Not a directory" "$segment/below"
-	unreadable "an argument is empty: is a variable not set?" ''
+	unreadable "empty argument; check for an unset shell variable" ''
 }
 
 @test "a directory without a log" {
 	mkdir empty
-	unreadable "kmeta-dump: empty: neither a metadata directory nor a log directory" empty
+	unreadable "kmeta-dump: empty: not a metadata or log directory" empty
 	mkdir other other/orders-0
-	unreadable "kmeta-dump: other: neither a metadata directory nor a log directory" other
+	unreadable "kmeta-dump: other: not a metadata or log directory" other
 	cp "$segment" other/orders-0
 	dump other
 	said "found other/orders-0"
@@ -100,17 +100,17 @@ unreadable() {
 	dump "$faults"/bitflip-payload-0/*.log
 	[ "$status" -eq 2 ]
 	[ "${#stderr_lines[@]}" -eq 2 ]
-	[[ ${stderr_lines[0]} =~ ^"kmeta-dump: $faults/bitflip-payload-0/00000000000000000000.log: byte 11726 (offset 138): CRC-32C is "[0-9a-f]{8}", but the batch says "[0-9a-f]{8}$ ]]
-	[ "${stderr_lines[1]}" = "kmeta-dump: stopped at the corruption; --salvage continues after it" ]
+	[[ ${stderr_lines[0]} =~ ^"kmeta-dump: $faults/bitflip-payload-0/00000000000000000000.log: byte 11726 (offset 138): CRC-32C mismatch: computed "[0-9a-f]{8}", stored "[0-9a-f]{8}$ ]]
+	[ "${stderr_lines[1]}" = "kmeta-dump: stopped at corrupt data; use --salvage to skip it" ]
 	[ "${#lines[@]}" -eq 138 ]
 }
 
 @test "--salvage continues, marks doubtful records, and still ends with 2" {
 	dump --salvage "$faults"/bitflip-payload-0/*.log
 	[ "$status" -eq 2 ]
-	said "byte 11726 (offset 138): CRC-32C is"
+	said "byte 11726 (offset 138): CRC-32C mismatch: computed"
 	[ "${#lines[@]}" -ge 307 ]
-	[ "$(grep -c '!! CRC-32C is' <<<"$output")" -ge 1 ]
+	[ "$(grep -c '!! CRC-32C mismatch: computed' <<<"$output")" -ge 1 ]
 	[ "$("$KMETA_BIN/kmeta-dump" -o json --salvage "$faults"/bitflip-payload-0/*.log 2>/dev/null |
 		jq -c 'select(.error) | .offset' | head -n 1)" = 138 ]
 }
@@ -119,7 +119,7 @@ unreadable() {
 	dump -o json "$faults"/count-too-high/*.log
 	[ "$status" -eq 2 ]
 	said "byte 258 (offset 4): record count 9, but the batch has 3"
-	said "stopped at the corruption; --salvage continues after it"
+	said "stopped at corrupt data; use --salvage to skip it"
 	dump -o json --salvage "$faults"/count-too-high/*.log
 	[ "$status" -eq 2 ]
 	[ "$(jq -s 'map(.offset) | last' <<<"$output")" -eq 10 ] || [ "${#lines[@]}" -ge 5 ]
@@ -144,7 +144,7 @@ unreadable() {
 @test "zeros at the end are a warning" {
 	dump "$faults"/zeros-at-end/*.log
 	[ "$status" -eq 0 ]
-	[ "$stderr" = "kmeta-dump: $faults/zeros-at-end/00000000000000000000.log: byte 24565 (offset 310): 4096 zero bytes up to the end, as after a power cut or preallocation" ]
+	[ "$stderr" = "kmeta-dump: $faults/zeros-at-end/00000000000000000000.log: byte 24565 (offset 310): 4096 trailing zero bytes, typical of a power failure or preallocation" ]
 	[ "${#lines[@]}" -eq 310 ]
 }
 

@@ -114,7 +114,7 @@ grow_to() {
 	cp "$log"/00000000000000000310.log new
 	mv new growing.log
 	followed 730
-	has_said "was replaced: starting again with the new one"
+	has_said "was replaced: reading the new file from the start"
 }
 
 @test "a file that is removed, and returns" {
@@ -122,7 +122,7 @@ grow_to() {
 	follow growing.log
 	followed 310
 	rm growing.log
-	eventually has_said "was removed: waiting for another"
+	eventually has_said "was removed: waiting for a new file"
 	kill -0 $follower
 	cp "$log"/00000000000000000310.log growing.log
 	followed 730
@@ -134,7 +134,7 @@ grow_to() {
 	followed "$count"
 	cat "$faults"/count-too-high/*.log "$faults"/bitflip-crc/*.log >>growing.log
 	eventually has_said "record count 9, but the batch has 3"
-	eventually has_said "CRC-32C is"
+	eventually has_said "CRC-32C mismatch: computed"
 	eventually grep -q '"offset":309,' out
 	kill -0 $follower
 }

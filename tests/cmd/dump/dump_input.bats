@@ -96,9 +96,9 @@ records() {
 		records - <$file | cmp - wanted
 		records --offset=100..120 $file | cmp - <(records --offset=100..120 "$segment")
 		run --separate-stderr -2 "$KMETA_BIN/kmeta-dump" --reverse $file
-		said "only a plain file can be read backwards"
+		said "only an uncompressed regular file can be read backwards"
 		run --separate-stderr -2 "$KMETA_BIN/kmeta-dump" --follow $file
-		said "only a plain file can be followed"
+		said "only an uncompressed regular file can be followed"
 	done
 }
 
@@ -123,7 +123,7 @@ records() {
 @test "--follow accepts only plain files" {
 	for option in --reverse --follow; do
 		run --separate-stderr -2 "$KMETA_BIN/kmeta-dump" $option - <"$segment"
-		said "only a plain file can be"
+		said "only an uncompressed regular file can be"
 	done
 }
 

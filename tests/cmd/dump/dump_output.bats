@@ -247,14 +247,14 @@ load ../support
 
 @test "--quiet prints only errors as messages" {
 	dump "$faults"/zeros-at-end/*.log
-	said "zero bytes up to the end"
+	said "trailing zero bytes"
 	dump --quiet "$faults"/zeros-at-end/*.log
 	[ "$status" -eq 0 ]
 	silent
 	dump -q "$faults"/bitflip-crc/*.log
 	[ "$status" -eq 2 ]
 	[ "${#stderr_lines[@]}" -eq 1 ]
-	said "CRC-32C is"
+	said "CRC-32C mismatch: computed"
 	# A record of a later release is not an error, but the reason for status 2.
 	dump -q "$faults/unknown-record-type"
 	[ "$status" -eq 2 ]

@@ -65,21 +65,21 @@ refused() {
 @test "missing values, and unexpected ones" {
 	refused "-o needs a value" -o
 	refused "--limit needs a value" "$segment" --limit
-	refused "'--batch=1' takes no value" --batch=1 "$segment"
-	refused "'--quiet=1' takes no value" "$segment" --quiet=1
+	refused "'--batch=1' does not take a value" --batch=1 "$segment"
+	refused "'--quiet=1' does not take a value" "$segment" --quiet=1
 }
 
 @test "unknown values" {
-	refused "--output takes text, json, kafka or arrow, not 'xml'" -o xml "$segment"
-	refused "--color takes auto, always or never, not 'yes'" --color=yes "$segment"
-	refused "--progress takes auto, always or never, not ''" --progress= "$segment"
+	refused "--output: expected text, json, kafka or arrow, got 'xml'" -o xml "$segment"
+	refused "--color: expected auto, always or never, got 'yes'" --color=yes "$segment"
+	refused "--progress: expected auto, always or never, got ''" --progress= "$segment"
 	refused "unknown release '5.7': use 2.8 to" --dialect=5.7 "$segment"
 	refused "unknown release 'new'" --dialect=new "$segment"
 }
 
 @test "limits that are not numbers" {
 	for limit in x 1x -1 '' 1.5 0x10; do
-		refused "--limit takes a number of records, not '$limit'" --limit="$limit" "$segment"
+		refused "--limit: expected a number of records, got '$limit'" --limit="$limit" "$segment"
 	done
 }
 
@@ -94,7 +94,7 @@ refused() {
 
 @test "wrong times" {
 	for time in Monday 25:00 2026-02-30 -10 12..; do
-		refused "--time '$time' is not a time or range of times: use 2026-11-24T14:05[:00][Z]" \
+		refused "--time '$time' is not a time or time range: use 2026-11-24T14:05[:00][Z]" \
 			--time=$time "$segment"
 	done
 	refused "--time 'now..-1h' starts after it ends" --time=now..-1h "$segment"
@@ -137,7 +137,7 @@ refused() {
 
 @test "options that exclude each other" {
 	refused "--follow and --reverse cannot be combined" --follow --reverse "$segment"
-	refused "--follow takes one input" -f "$segment" "$segment"
+	refused "--follow accepts only one input" -f "$segment" "$segment"
 }
 
 @test "options anywhere, and shortened if unambiguous" {

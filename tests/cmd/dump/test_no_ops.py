@@ -43,7 +43,7 @@ def write_log(home, body, pauses, fault, place, bit):
 def answer(home, question):
     done = kmeta(*question.split(), cwd=home, statuses=(0, 1, 2))
     text = (done.stdout + done.stderr).replace(str(home), '')
-    return done.returncode, re.sub(r'(?<=is |ys )[0-9a-f]{8}\b', 'CRC', text).split('\n')
+    return done.returncode, re.sub(r'(?<=ed )[0-9a-f]{8}\b', 'CRC', text).split('\n')
 
 
 def test_runs_give_the_same_answers(tmp_path):

@@ -13,14 +13,14 @@ load ../fetch
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
 	[ -z "$output" ]
-	said "$at leads: controller 1, epoch 3"
-	said "copy ends at offset 1174, epoch 3, the high watermark is 1174"
+	said "$at is the leader: controller 1, epoch 3"
+	said "copy ends at offset 1174, epoch 3, high watermark 1174"
 	same_log
 	[ "$(ls copy/$name)" = 00000000000000000000.log ]
 	[ "$(jq -c '[.clusterId, .leader, .leaderEpoch, .highWatermark, .startOffset, .endOffset, .lastEpoch]' copy/fetch.json)" = \
 		'["a1B2c3D4e5F6g7H8i9J0kQ",1,3,1174,0,1174,3]' ]
 	[ "$(stat -c %a copy copy/fetch.json copy/$name/*.log | tr '\n' ' ')" = "700 600 600 " ]
-	"$KMETA_BIN/kmeta-verify" copy | grep -q "note .*a copy by kmeta-fetch has no meta.properties"
+	"$KMETA_BIN/kmeta-verify" copy | grep -q "note .*a kmeta-fetch backup has no meta.properties"
 }
 
 @test "releases before 3.7, which name neither the cluster nor the leader's address" {
@@ -79,7 +79,7 @@ load ../fetch
 	echo -1 >hw
 	fetch "$at" --out other --timeout 500ms
 	[ "$status" -eq 2 ]
-	said "does not send the committed records"
+	said "is not sending committed records"
 }
 
 @test "the incomplete end left by a killed run is removed, and other bytes are never changed" {
@@ -101,7 +101,7 @@ load ../fetch
 	cp copy/$name/*.log before
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "the copy is corrupt before its end, and was not changed"
+	said "the backup is corrupt mid-log and was left unchanged; run"
 	cmp before copy/$name/*.log
 }
 
@@ -155,13 +155,13 @@ load ../fetch
 @test "another cluster, found by its id or by its log: the copy does not change" {
 	serve
 	fetch "$at" --out copy --cluster-id zzzzzzzzzzzzzzzzzzzzzz
-	refused "this is the cluster a1B2c3D4e5F6g7H8i9J0kQ, not zzzzzzzzzzzzzzzzzzzzzz"
+	refused "cluster ID mismatch: got a1B2c3D4e5F6g7H8i9J0kQ, expected zzzzzzzzzzzzzzzzzzzzzz"
 	fetch "$at" --out copy
 	find copy -type f -exec sha256sum {} + >before
 	serve --cluster other-cluster
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "this is the cluster other-cluster"
+	said "cluster ID mismatch: got other-cluster"
 	serve --cluster other-cluster --release 3.3
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
@@ -172,14 +172,15 @@ load ../fetch
 	serve --epoch 9
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "is not in the log of this quorum"
-	said "the copy in copy did not change"
+	said "is not in this quorum"
+	said "the backup in copy was not changed"
 	rm -r served && mkdir served
 	head -c 300 "$log"/00000000000000000000.log >served/00000000000000000000.log
 	serve
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "the quorum has lost the log: $at: its epoch is 1, but"
+	said "$at: got epoch 1 after epoch"
+	said "the quorum has lost"
 	find copy -type f -exec sha256sum {} + | diff before -
 }
 
@@ -199,7 +200,7 @@ load ../fetch
 	serve --release 3.3
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "the batch at offset 1173 is different in this quorum"
+	said "batch mismatch at offset 1173: the quorum belongs to a different"
 }
 
 @test "a quorum that deleted the next records: reported, or skipped with --over-gap" {
@@ -213,8 +214,8 @@ load ../fetch
 	cp -r copy before
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "the leader has deleted the records after offset 295: its log begins at 580"
-	said "--over-gap continues with what the leader still has"
+	said "the leader has deleted the records after offset 295: its log starts at 580"
+	said "use --over-gap to fetch the remaining records"
 	diff -r before copy
 	fetch "$at" --out copy --over-gap
 	[ "$status" -eq 0 ]
@@ -241,7 +242,7 @@ restarted() {
 	serve --log-start 100
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
-	said "the states before offset 130 are not known"
+	said "records before offset 130 are available, but the state there is unknown"
 	same_log "$served"
 	"$KMETA_BIN/kmeta-verify" -q copy
 	"$KMETA_BIN/kmeta-fetch" -q "$at" --out - | "$KMETA_BIN/kmeta-image" - configs | grep 1000139
@@ -267,7 +268,7 @@ restarted() {
 	printf '\1' | dd of=other/$name/00000000000000000000.log bs=1 seek=$((position + 15)) conv=notrunc status=none
 	fetch "$at" --out other --over-gap
 	[ "$status" -eq 2 ]
-	said "offset 599 has epoch 2 in the log of this quorum, not 1"
+	said "offset 599 has epoch 2 in this quorum's log, expected 1"
 }
 
 @test "--over-gap gets all that a restarted leader has, also after a kill" {
@@ -290,19 +291,19 @@ restarted() {
 	find node -type f -exec sha256sum {} + >before
 	fetch "$at" --out node
 	[ "$status" -eq 2 ]
-	said "no fetch.json, so kmeta-fetch did not create it"
+	said "not a kmeta-fetch backup: found a metadata log but no fetch.json"
 	find node -type f -exec sha256sum {} + | diff before -
 	fetch "$at" --out copy
 	exec 9<copy/$name
 	flock 9
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "another kmeta-fetch is writing there"
+	said "another kmeta-fetch is writing to this directory"
 	exec 9<&-
 	echo '{' >copy/fetch.json
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "fetch.json cannot be read"
+	said "cannot read fetch.json"
 	touch file
 	fetch "$at" --out file
 	[ "$status" -eq 2 ]
@@ -319,7 +320,7 @@ restarted() {
 	serve --node 1 --leader 2 --leader-port "$leader"
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
-	said "localhost:$leader leads: controller 2"
+	said "localhost:$leader is the leader: controller 2"
 	same_log
 }
 
@@ -328,7 +329,7 @@ restarted() {
 	leader=$port
 	serve --node 1 --leader 2 --release 3.3
 	fetch "$at" --out copy --timeout 500ms
-	refused "names controller 2 as the leader" "(its address: not known): list all controllers"
+	refused "reports controller 2 as the leader" "(its address: not known): list all controllers"
 	fetch "$at,localhost:$leader" --out copy
 	[ "$status" -eq 0 ]
 	same_log
@@ -337,7 +338,7 @@ restarted() {
 @test "without a leader, the search ends" {
 	serve --leader -1
 	fetch "$at" --out copy --timeout 500ms
-	refused "no active controller" "does not know a leader"
+	refused "no active controller" "no known leader"
 }
 
 @test "a follower without a leader waits for the next one" {
@@ -349,7 +350,7 @@ restarted() {
 	kill "${servers[1]}"
 	"$KMETA_BIN/kmeta-fetch" "localhost:$first,localhost:$second" --out copy --follow --timeout 1s 2>notes 3>&- &
 	follower=$!
-	eventually grep -q "leads: controller 1" notes
+	eventually grep -q "is the leader: controller 1" notes
 	eventually test -s copy/$name/00000000000000000000.log
 	kill "${servers[0]}"
 	eventually grep -q "looking for the leader" notes
@@ -434,7 +435,7 @@ restarted() {
 	same_log
 	[ -e copy/$name/00000000000000000580-0000000002.checkpoint ]
 	fetch "$at" --out latest --latest
-	said "the copy begins at offset 580, 2026-11-24T"
+	said "the backup starts at offset 580, 2026-11-24T"
 }
 
 @test "wrong addresses before a good one are skipped" {
@@ -460,14 +461,14 @@ restarted() {
 	served=$TESTDATA/real/kraft-3.3/node-1/$name
 	serve --faults withholds
 	fetch "$at" --out late
-	said "the copy begins at offset 1, "
+	said "the backup starts at offset 1, "
 	run -0 "$KMETA_BIN/kmeta-verify" late
 	run -2 "$KMETA_BIN/kmeta-image" late@30
 	"$KMETA_BIN/kmeta-fetch" "$at" --out - | "$KMETA_BIN/kmeta-image" - features
 	served=$TESTDATA/real/upgrade-chain/final/node-1/$name
 	serve --faults withholds
 	fetch "$at" --out copy
-	said "the copy begins at offset 1, "
+	said "the backup starts at offset 1, "
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
 	run -0 "$KMETA_BIN/kmeta-verify" copy

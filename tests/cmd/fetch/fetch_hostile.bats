@@ -9,7 +9,7 @@ load ../fetch
 @test "no server, a broker, and other programs: fails quickly, with one line" {
 	serve --faults broker --release 3.3
 	fetch "$at" --out copy
-	refused "is a broker's, not a controller's"
+	refused "this is a broker listener"
 	[ "$(wc -l <<<"$stderr")" -eq 1 ]
 	kill "${servers[@]}"
 	wait "${servers[@]}" || true
@@ -17,7 +17,7 @@ load ../fetch
 	refused "$at: cannot connect: Connection refused"
 	serve --faults close
 	fetch "$at" --out copy --timeout 300ms
-	refused "closed the connection without a response (the listener may require TLS or a login"
+	refused "closed the connection without a response (the listener may require TLS or SASL"
 	serve --faults alert
 	fetch "$at" --out copy --timeout 300ms
 	refused "the listener uses TLS: set security.protocol=SSL"
@@ -45,7 +45,7 @@ load ../fetch
 			rm -rf copy
 		fi
 	done
-	said "the server sent a batch with a wrong CRC"
+	said "the server sent a batch with an invalid CRC"
 }
 
 @test "flipped bits and broken connections: the batch is fetched again" {

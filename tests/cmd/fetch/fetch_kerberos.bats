@@ -169,7 +169,7 @@ krb5() {
 	sed -i s/name=other/name=nobody/ client.properties
 	rm -r copy
 	fetch "$at" --out copy --command-config client.properties
-	refused "Kerberos: cannot log in to nobody@localhost" "not found in Kerberos database"
+	refused "Kerberos: cannot authenticate to nobody@localhost" "not found in Kerberos database"
 }
 
 @test "no tickets, unknown principal, no key table: reported, without a retry" {
@@ -222,5 +222,5 @@ krb5() {
 	serve --login "GSSAPI:alice@$realm:" --faults unauthorized
 	krb5 useKeyTab=true "keyTab=\"$PWD/alice.keytab\""
 	fetch "$at" --out copy --command-config client.properties
-	refused "User:alice lacks the permission CLUSTER_ACTION" "--allow-principal User:alice"
+	refused "User:alice does not have CLUSTER_ACTION" "--allow-principal User:alice"
 }

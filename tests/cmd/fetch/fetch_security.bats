@@ -40,7 +40,7 @@ pki=$TESTDATA/pki
 	unset KMETA_TEST_PASSWORD
 	rm -r copy
 	fetch "$at" --out copy --command-config client.properties
-	refused 'sasl.jaas.config: the environment has no variable KMETA_TEST_PASSWORD'
+	refused 'sasl.jaas.config: environment variable KMETA_TEST_PASSWORD'
 }
 
 @test "a refused login: one message with the principal, without the password" {
@@ -58,7 +58,7 @@ pki=$TESTDATA/pki
 	fetch "$at" --out copy --command-config client.properties
 	refused "does not accept sasl.mechanism=PLAIN, only SCRAM-SHA-512"
 	fetch "$at" --out copy --timeout 300ms
-	refused "or a login"
+	refused "or SASL"
 }
 
 @test "a server that does not know the password, or asks for endless computation" {
@@ -76,7 +76,7 @@ pki=$TESTDATA/pki
 	serve --login PLAIN:alice:secret-word --faults unauthorized
 	properties security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN "$(jaas plain.PlainLoginModule alice secret-word)"
 	fetch "$at" --out copy --command-config client.properties
-	refused "User:alice lacks the permission CLUSTER_ACTION on the cluster"
+	refused "User:alice does not have CLUSTER_ACTION permission on the cluster"
 	[ "$(grep -c connection "$errors")" -eq 1 ]
 }
 
@@ -109,11 +109,11 @@ pki=$TESTDATA/pki
 	serve --tls "$pki/server.pem"
 	properties security.protocol=SSL "ssl.truststore.location=$pki/other.pem"
 	fetch "$at" --out copy --command-config client.properties
-	refused "the server's certificate is not accepted for localhost"
+	refused "cannot verify the server certificate for localhost"
 	[ "$(grep -c connection "$errors")" -eq 1 ]
 	properties security.protocol=SSL "ssl.truststore.location=$pki/ca.p12" ssl.truststore.password=wrong
 	fetch "$at" --out copy --command-config client.properties
-	refused "cannot open it with its password"
+	refused "cannot decrypt with the configured password"
 	properties security.protocol=SSL "ssl.truststore.location=$pki/nowhere.pem"
 	fetch "$at" --out copy --command-config client.properties
 	refused "No such file"
@@ -123,11 +123,11 @@ pki=$TESTDATA/pki
 	refused "store.jks: cannot read this JKS store"
 	properties security.protocol=SSL "ssl.truststore.location=$pki/ca.pem" "ssl.keystore.location=$pki/client-encrypted.pem"
 	fetch "$at" --out copy --command-config client.properties
-	refused "ssl.key.password opens an encrypted one"
+	refused "ssl.key.password if it is encrypted"
 	serve
 	properties security.protocol=SSL "ssl.truststore.location=$pki/ca.pem"
 	fetch "$at" --out copy --timeout 500ms --command-config client.properties
-	refused "no TLS handshake"
+	refused "TLS handshake failed:"
 	serve --tls "$pki/server.pem"
 	fetch "$at" --out copy --timeout 500ms
 	refused TLS
@@ -160,7 +160,7 @@ pki=$TESTDATA/pki
 	refused "sasl.mechanism: expected PLAIN"
 	properties security.protocol=SASL_SSL sasl.mechanism=PLAIN 'sasl.jaas.config=nonsense'
 	fetch "$at" --out copy --command-config client.properties
-	refused "sasl.jaas.config: it is not of the form"
+	refused "sasl.jaas.config: expected MODULE required"
 	fetch "$at" --out copy --command-config nowhere
 	refused "nowhere: cannot read: No such file"
 }
@@ -179,7 +179,7 @@ pki=$TESTDATA/pki
 	refused "client.jks: cannot read the private key with ssl.key.password"
 	echo ssl.truststore.password=wrong >>client.properties
 	fetch "$at" --out copy --command-config client.properties
-	refused "ca.jks: cannot open it with its password"
+	refused "ca.jks: cannot decrypt with the configured password"
 }
 
 @test "config providers" {
@@ -194,7 +194,7 @@ pki=$TESTDATA/pki
 	rm -r copy
 	echo config.providers.f.class=com.example.Vault >>client.properties
 	fetch "$at" --out copy --command-config client.properties
-	refused "the provider com.example.Vault is not supported"
+	refused "unsupported provider com.example.Vault"
 }
 
 @test "properties are read like java.util.Properties" {

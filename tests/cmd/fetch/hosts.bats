@@ -98,7 +98,7 @@ count_fetches() {
 	behind=$at
 	serve
 	run -1 kmeta diff "$behind" "$at"
-	[[ $output == *"both sides are the leader's log"* && $output != *"only behind"* ]]
+	[[ $output == *"both sides are the leader's log"* && $output != *"behind but has not diverged"* ]]
 	run -0 kmeta diff "$at" "$at@end"
 }
 
@@ -297,7 +297,7 @@ count_fetches() {
 		for command in 1:info '1:fetch --status' 2:topics; do
 			# shellcheck disable=SC2086 # several words
 			run "-${command%:*}" kmeta ${command#*:} --timeout=1h "$at"
-			[[ $output == *'names controller 3 as the leader'*'pod..invalid:9093'*'forward that port'* ]]
+			[[ $output == *'reports controller 3 as the leader'*'pod..invalid:9093'*'forward that port'* ]]
 			[[ $output != *'no leader'* && $output != *'start '* ]]
 		done
 	done

@@ -181,13 +181,13 @@ refused() {
 	gzip -c whole.tar | head -c -4 >cut.tgz
 	refused "the compressed file is truncated" cut.tgz
 	refused "omitting -t" - < <(perl -pe 's/\n/\r\n/' whole.tar)
-	refused "several concatenated archives" - < <(cat whole.tar whole.tar)
+	refused "concatenated archives are not supported" - < <(cat whole.tar whole.tar)
 	run -0 kmeta verify - < <(cat whole.tar && echo 'pod "look" deleted')
 }
 
 @test "what cannot be done with an archive is said" {
 	tar cf other.tar -C "$project" LICENSE
-	refused "other.tar: this archive has no log directory" other.tar
+	refused "other.tar: no log directory" other.tar
 	refused "--follow waits for new records, but other.tar is an archive" dump -f other.tar
 	TMPDIR=nowhere refused "cannot create a temporary directory in TMPDIR" other.tar
 }
@@ -213,13 +213,13 @@ made() {
 
 @test "archives beyond the limits are refused" {
 	made large-log
-	refused "the limit for an archive is 8192 MiB of metadata" large-log.tgz
+	refused "archives are limited to 8192 MiB of metadata" large-log.tgz
 	made large-file
-	refused "the limit for an archive is 16384 MiB in one file" large-file.tgz
+	refused "archives are limited to 16384 MiB in one file" large-file.tgz
 	made large-other
-	refused "the limit for an archive is 4096 MiB of other files" large-other.tgz
+	refused "archives are limited to 4096 MiB of other files" large-other.tgz
 	made many
-	refused "the limit for an archive is 4000000 members" many.tgz
+	refused "archives are limited to 4000000 members" many.tgz
 }
 
 has_unpacked() {

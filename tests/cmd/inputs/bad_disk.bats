@@ -70,10 +70,10 @@ dump_offsets() {
 	on_bad_disk "$page" verify node
 	[ "$status" -eq 1 ]
 	[[ $output == *"error    unreadable  "*"I/O error reading bytes 4096 to 8191"* ]]
-	[[ ${lines[0]} == damaged*": part of it is unreadable: copy the readable part before you start Kafka" ]]
+	[[ ${lines[0]} == damaged*": some data is unreadable; back up the readable part before starting Kafka" ]]
 	on_bad_disk "$page" info node
 	[[ $output == *"node: 00000000000000000000.log: byte "*"I/O error reading bytes 4096 to 8191"* ]]
-	[[ $output != *"Kafka truncates it"* ]]
+	[[ $output != *"Kafka will truncate it"* ]]
 }
 
 @test "another node has the records in the bad sectors" {

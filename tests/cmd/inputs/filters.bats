@@ -79,7 +79,7 @@ same() {
 	for command in dump history report stat diff; do
 		same "$command --json --since=2020-01-01 late" "$command --json --since=start late"
 		run --separate-stderr kmeta $command --since=2020-01-01 late
-		said 'the log begins later'
+		said 'the log starts later'
 	done
 	run -1 kmeta dump --since=end late
 }
@@ -95,7 +95,7 @@ same() {
 		whole=$status$output
 		run --separate-stderr kmeta ${line/WORD/$word}
 		[ "$status$output" = "$whole" ]
-		said "$word is read as $read_as; "
+		said "$word is interpreted as $read_as; "
 		said "$meant="
 	done <<-END
 		--exclude --exclude-internal --not-topic topics LOG WORD bulk*
@@ -126,7 +126,7 @@ same() {
 @test "a state from one file of a log that goes on gets a line, and one from the whole log none" {
 	for file in "$segment" "$checkpoint"; do
 		run -0 --separate-stderr kmeta topics "$file"
-		said "the log goes on after ${file##*/}"
+		said "the log continues after ${file##*/}"
 		mkdir "alone-${file##*.}"
 		cp "$file" "alone-${file##*.}"
 		run -0 --separate-stderr kmeta topics "alone-${file##*.}/${file##*/}"
@@ -138,7 +138,7 @@ same() {
 	tar -chf node.tar LOG
 	for input in LOG node.tar; do
 		run -0 --separate-stderr kmeta dump --json $input@snapshot
-		diff <(eval "${stderr##*itself: }") <(kmeta dump --json "$checkpoint")
+		diff <(eval "${stderr##*itself, run }") <(kmeta dump --json "$checkpoint")
 	done
 }
 

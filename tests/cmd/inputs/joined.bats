@@ -61,7 +61,7 @@ tool() {
 	[[ $status -eq 1 && $output == *behind-footer* ]]
 	tool image 00000000000000000730-0000000002.checkpoint
 	[ "$status" -eq 2 ]
-	said "the snapshot continues after its footer"
+	said "the snapshot has data after its footer"
 }
 
 @test "its log can be compared and reported with other nodes" {
@@ -96,7 +96,7 @@ tool() {
 	python3 "$scripts/spoil.py" both 3 flip
 	tool image both
 	[ "$status" -eq 2 ]
-	said "CRC-32C is"
+	said "CRC-32C mismatch: computed"
 	said "the state is known up to @start"
 	"$KMETA_BIN/kmeta-image" -o records state.checkpoint >state
 	"$KMETA_BIN/kmeta-image" -o records both@start | diff state -
@@ -111,7 +111,7 @@ tool() {
 		[[ $status -eq 1 && $output == *"1 error, "* && $output == *"offsets below 770"* ]]
 	done
 	tool info both
-	[[ $status -eq 1 && $output == *"33 topics"* && $output == *"corrupt from its first batch on"* ]]
+	[[ $status -eq 1 && $output == *"33 topics"* && $output == *"corrupt starting at its first batch"* ]]
 }
 
 @test "missing records between checkpoint and log are reported" {

@@ -110,13 +110,13 @@ put() {
 	run -0 kmeta deep
 	mv deep deeper && mkdir deep && mv deeper deep
 	run -2 --separate-stderr kmeta deep
-	said "15/16 was not searched: it is too deep"
+	said "15/16 was not searched: nested too deeply"
 }
 
 @test "too many log directories are refused" {
 	mkdir -p many/{0..1000}/__cluster_metadata-0
 	run -2 --separate-stderr kmeta many
-	said "many: more than 1000 log directories"
+	said "many: found more than 1000 log directories"
 }
 
 @test "a directory that cannot be read is said, with status 2" {

@@ -165,7 +165,7 @@ def test_a_range_that_begins_before_the_log_gets_a_note_and_keeps_its_status():
     segment(0).unlink()
     segment(0).with_suffix('.index').unlink()
     done = kmeta('dump', '--json', '--since=5', 'node')
-    assert offsets_in(done) == list(range(20, END)) and 'begins at offset 20' in done.stderr
+    assert offsets_in(done) == list(range(20, END)) and 'starts at offset 20' in done.stderr
 
 
 def test_an_empty_first_segment_before_the_range_gets_a_note():

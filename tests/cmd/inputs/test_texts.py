@@ -108,7 +108,7 @@ def test_a_changed_letter_fails_its_checksum():
     for text in (text_of(SEGMENT), printed('dump', '--json', '--batch', SECRETS, SEGMENT)):
         changed = saved(text.replace('"name":"orders"', '"name":"Orders"'))
         done = kmeta('verify', changed, statuses=(1,))
-        assert done.stdout.startswith('not checked') and re.search(r'text: line \d+: the text was changed', done.stderr)
+        assert done.stdout.startswith('not checked') and re.search(r'text: line \d+: the dump was edited', done.stderr)
         assert 'Orders' in printed('topics', changed)
         for words in (['salvage', '--out=out'], ['diff', '-o', 'sh', SEGMENT]):
             assert not printed(*words, changed, statuses=(2,))
@@ -300,12 +300,12 @@ def test_a_wrong_field_is_reported_with_its_line_and_name(edit):
 
 
 @pytest.mark.parametrize(('change', 'message'), [
-    (lambda text: text + 'x' * (17 << 20), 'at most 16 MiB'),
+    (lambda text: text + 'x' * (17 << 20), 'limit of 16 MiB'),
     (lambda text: text[:-30], 'JSON'),
     (lambda text: text.replace('payload: {', 'payload:\n{', 1), 'line 8'),
     (lambda text: text + text, 'twice'),
     (lambda text: ''.join(line for line in text.splitlines(True) if not line.startswith('|')), '--cluster-metadata-decoder'),
-    (lambda text: text + 'Found 20 invalid bytes at the end of 00000000000000000000.log\n', 'could not read all'),
+    (lambda text: text + 'Found 20 invalid bytes at the end of 00000000000000000000.log\n', 'could not read'),
     (lambda text: ''.join(reversed(text.splitlines(True))), 'ascending order'),
     (lambda text: text.encode('utf-16-be'), 'byte order mark'),
     (lambda text: text.encode('utf-16') + text.encode(), 'mixes encodings'),

@@ -46,7 +46,7 @@ state_has() {
 	for command in salvage 'snapshot --voters=1'; do
 		# shellcheck disable=SC2086 # words
 		run -2 kmeta-$command --out=new node-2 node-1
-		[[ $output == *"nothing in common"* && $output == *"--out=new"*" node-1"* && $output == *"--out=new"*" node-2"* ]]
+		[[ $output == *"shares no history"* && $output == *"--out=new"*" node-1"* && $output == *"--out=new"*" node-2"* ]]
 		[ ! -e new ]
 	done
 }
@@ -57,7 +57,7 @@ state_has() {
 	take_case restored-node-and-old-majority
 	kmeta-snapshot -q --voters=1 --out=new behind
 	run -1 kmeta-info new old-2 old-3
-	[[ $output == *"can each elect a leader"*"lacks records of node 2"*"--log-of=old-2"* ]]
+	[[ $output == *"can elect a leader"*"is missing records that node 2"*"--log-of=old-2"* ]]
 }
 
 @test "two logs with other bytes at one offset are not well" {
@@ -78,14 +78,14 @@ state_has() {
 @test "a copy by kmeta-fetch leads to kmeta-snapshot" {
 	take_case backup-older-than-partitions
 	run -0 kmeta-info backup
-	[[ $output == *"kmeta-fetch copy"*"kmeta snapshot --out=new"* && $output != *"not belong"* ]]
+	[[ $output == *"kmeta-fetch backup"*"kmeta snapshot --out=new"* && $output != *"not belong"* ]]
 }
 
 @test "records in strays come back in place of empty folders" {
 	take_case data-in-strays
 	cat node-11/early-?.*-stray/*.log >records
 	run -1 kmeta-info node-11
-	[[ $output == *"set aside on an earlier startup: early-0."* ]]
+	[[ $output == *"marked as stray on an earlier startup: early-0."* ]]
 	kmeta-snapshot -q -o sh --voters=1 --out=new node-11 >plan.sh
 	sh plan.sh </dev/null
 	cat node-11/early-?/*.log | cmp records -
@@ -133,7 +133,7 @@ state_has() {
 	run -1 kmeta-snapshot -nv --force --voters=1 backup node-1 node-3
 	[[ $output == *"at risk: "*"pay-1"*"broker 2"* ]]
 	run -0 kmeta-snapshot --exact --voters=1 --out=exact backup node-1 node-2 node-3
-	[[ $output == *"acknowledged records are then lost"* ]]
+	[[ $output == *"acknowledged records will then be lost"* ]]
 	state_has exact '.topics.pay.partitions["1"].isr | index(3)'
 }
 

@@ -51,12 +51,12 @@ hold_lock() {
 	in_each_form 0 "checksums were not checked" data more
 	kmeta collect -q --skip-checksums --out=skipped.tar data more
 	run kmeta snapshot -n --voters=1 skipped.tar
-	[[ $output == *"not checked: the checksums of the partitions of skipped.tar/node-1.disk1, so"* ]]
+	[[ $output == *"not checked: partition checksums on skipped.tar/node-1.disk1, so"* ]]
 	run -0 kmeta snapshot -n --voters=1 packed.tar
 	[[ $output != *"not checked"* ]]
 	printf x | dd of=data/orders-0/$first bs=1 seek=100 conv=notrunc status=none
 	run -1 kmeta snapshot -n --voters=1 data more
-	[[ $output == *"lost: Kafka truncates the longest replica at a corrupt batch"*": orders-0"* ]]
+	[[ $output == *"lost: Kafka will truncate the longest replica at a corrupt batch"*": orders-0"* ]]
 }
 
 @test "no verdict follows the time of a file" {
@@ -67,7 +67,7 @@ hold_lock() {
 		in_each_form 1 "^at risk: the partitions are newer" lost
 	done
 	run -1 kmeta info --partitions lost
-	[[ $output == "newer "*"its producer id 0 would be allocated again"*"kmeta snapshot"* ]]
+	[[ $output == "newer "*"its producer id 0 would be reused"*"kmeta snapshot"* ]]
 }
 
 @test "a producer that only the snapshot of a partition knows counts too" {
@@ -87,7 +87,7 @@ hold_lock() {
 	cp -r more/orders-1 more/late-0
 	sed -i 's/topic_id: .*/topic_id: q9ykOvgQyJV0UudgwZStPw/' more/late-0/partition.metadata
 	run -1 kmeta info --partitions data more
-	[[ $output == "no-topic          more/late-0 "*"the metadata log lacks this partition"*"kmeta snapshot"* && $output != *deleted* ]]
+	[[ $output == "no-topic          more/late-0 "*"this partition is not in the metadata log"*"kmeta snapshot"* && $output != *deleted* ]]
 	kmeta info --partitions -o json data more | jq -es 'map(select(.is != "sound").logDirectory) == ["more"]'
 	run -2 kmeta info --partitions more
 }
@@ -156,7 +156,7 @@ hold_lock() {
 @test "a folder whose segments are gone, or shorter than what was acknowledged" {
 	truncate -s 0 more/orders-1/$first
 	rm data/orders-0/*.log
-	in_each_form 1 "records are missing, or the partition directory is gone: orders-0.*orders-1" data more
+	in_each_form 1 "records or the partition directory are missing: orders-0.*orders-1" data more
 	rm data/*-[012]/*.log more/*-[012]/*.log || true
 	cp -r "$TESTDATA"/nodes/two-disks/data/__cluster_metadata-0 data
 	in_each_form 1 "orders-0" data more
@@ -168,10 +168,10 @@ hold_lock() {
 @test "of a partition in two log directories, the person chooses" {
 	cp -r more/orders-1 data
 	truncate -s 0 more/orders-1/$first
-	in_each_form 1 "^cannot start: .*orders-1 is in .*Duplicate log directories" data more
-	[[ $output == *"first: change nothing yet"* && $output != *"mv "* ]]
+	in_each_form 1 "^cannot start: .*orders-1 also exists in .*Duplicate log directories" data more
+	[[ $output == *"first: do not change anything yet"* && $output != *"mv "* ]]
 	run -0 kmeta snapshot -n --voters=1 data more
-	[[ $output == *"warning: more stops its broker"*": orders-1"* && $output != *stray* ]]
+	[[ $output == *"warning: more will prevent broker"*": orders-1"* && $output != *stray* ]]
 }
 
 @test "a folder of another topic with that name, in another log directory, stops no broker" {
@@ -216,16 +216,16 @@ hold_lock() {
 	[ "$(id -u)" = 0 ] || skip "needs root"
 	chown -R 1000:1000 data more && chown 0:0 more/orders-1/$first && chmod 644 more/orders-1/$first
 	run -1 kmeta data more
-	[[ $output == *"orders-1/$first belongs to user 0"* ]]
+	[[ $output == *"orders-1/$first is owned by user 0"* ]]
 }
 
 @test "the disk of a broker of ZooKeeper is at risk under the settings of KRaft" {
 	printf 'version=0\nbroker.id=1\ncluster.id=dHdpbi1vZi10aGUtY2FzZQ\n' >more/meta.properties
 	run -0 kmeta more
-	[[ $output == *"broker: migrate"* ]]
+	[[ $output == *"ZooKeeper-mode broker: migrate"* ]]
 	sed "s|^log.dirs=.*|log.dirs=$PWD/more|" "$cases/one-voter-becomes-three/server.properties" >server.properties
 	run -1 kmeta --config=server.properties more
-	[[ $output == "at risk: "*"broker: migrate"*"kmeta snapshot"* ]]
+	[[ $output == "at risk: "*"ZooKeeper-mode broker: migrate"*"kmeta snapshot"* ]]
 }
 
 @test "on a running node, no step changes a file" {
@@ -288,7 +288,7 @@ hold_lock() {
 
 @test "a fault of a file comes before what an older release would need" {
 	run -1 kmeta "$cases/quorum-state-zeroed/in"
-	[[ ${lines[0]} == "damaged: "*"quorum-state: it is not a JSON object" && $output != *unstable* ]]
+	[[ ${lines[0]} == "damaged: "*"quorum-state: not a JSON object" && $output != *unstable* ]]
 }
 
 @test "a migration that can no longer begin is a note" {

@@ -38,7 +38,7 @@ is_restored() {
 	for name in salvage-one-bit-outvotes-two-nodes salvage-wrong-epoch-status-0; do
 		take_case $name
 		gives 0 salvage --out=out a b c
-		said "the epoch of the batch does not fit"
+		said "the epoch of the batch is inconsistent with adjacent"
 		is_restored
 	done
 }
@@ -68,7 +68,7 @@ is_restored() {
 		spoil $name 0 0 flip
 	done
 	gives 2 report a b
-	said "records 0 to 0 are lost in every copy"
+	said "records 0 to 0 are missing from every copy"
 }
 
 @test "a lost end is a loss, also if the damage begins before the end of another copy" {
@@ -103,14 +103,14 @@ is_restored() {
 	[[ $output == *"dropped: a from offset 988 "* && $output != *doubtful* ]]
 	is_restored
 	gives 1 salvage -n a b
-	[[ $output == *"cannot decide between this branch and the chosen one"* ]]
+	[[ $output == *"cannot tell whether this branch or the selected one is correct"* ]]
 }
 
 @test "a late log without its checkpoint has no complete report" {
 	take_case report-ignores-sound-checkpoint
 	rm {b,c}/$metadata/*.checkpoint
 	gives 2 report a b c
-	said "its first state is lost in every copy"
+	said "no copy has the initial state"
 }
 
 @test "a damaged checkpoint is named, also if a copy before it has a sound one" {
@@ -143,12 +143,12 @@ remove_meanwhile() {
 	need_strace
 	copies a
 	run -0 --separate-stderr remove_meanwhile out
-	said "the file was deleted in the meantime"
+	said "the file was deleted during the run"
 	is_restored
 	cp "$log"/*0580-*.checkpoint a/$metadata
 	rm a/$metadata/*0000.log
 	run -2 --separate-stderr remove_meanwhile late
-	said "Kafka would refuse the log"
+	said "Kafka would reject it"
 	[ ! -e late ]
 }
 
@@ -163,7 +163,7 @@ remove_meanwhile() {
 		sys.stdout.buffer.write(b''.join(log))
 	END
 	gives 1 salvage -n --past-holes 00000000000000000000.log
-	[[ $output == *"doubtful: the transaction that began at offset 5: some of its records are lost"* ]]
+	[[ $output == *"doubtful: incomplete transaction starting at offset 5: some records are lost"* ]]
 }
 
 @test "--past-holes begins with a checkpoint that ends inside the hole" {
@@ -190,13 +190,13 @@ remove_meanwhile() {
 	copies a b
 	spoil a 1148 -1 base
 	gives 1 salvage -n a
-	said "cannot determine the base offset of the batch"
+	said "batch skipped: cannot determine its base offset"
 	rm b/$metadata/leader-epoch-checkpoint
 	spoil b 1148 -1 epoch
 	spoil b 1148 -2 flip
 	spoil a 1148 -1 end
 	gives 1 salvage --out=out a b
-	[[ $output == *"doubtful: offset 1173 in b/"*"cannot determine the epoch of the batch"* ]]
+	[[ $output == *"doubtful: offset 1173 in b/"*"cannot determine the batch's epoch"* ]]
 	is_restored
 	gives 2 report a b
 }
@@ -219,7 +219,7 @@ remove_meanwhile() {
 	spoil a 1148 -1 repeat
 	spoil b 1148 -1 end
 	gives 0 salvage --out=out a b
-	said "the batch repeats another one"
+	said "duplicate batch offset"
 	is_restored
 }
 
@@ -239,13 +239,13 @@ remove_meanwhile() {
 	copies a b
 	sed -i 's/^cluster.id=.*/cluster.id=other/' b/meta.properties
 	gives 0 report a b
-	said "logs of 2 clusters"
+	said "logs from 2 clusters"
 	rm b/meta.properties
 	spoil b 0 0 epoch
 	gives 0 report b a
 	[ "$(grep -c '^Story' <<<"$output")" = 1 ]
 	gives 0 report b "$TESTDATA/real/kraft-3.0/node-1"
-	said "logs of 2 clusters"
+	said "logs from 2 clusters"
 }
 
 @test "the checkpoint in a stream can be the first state" {

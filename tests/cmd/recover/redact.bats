@@ -163,7 +163,7 @@ names() {
 	printf 'a secret behind the end' >>damaged.log
 	redact --out=copy.log damaged.log
 	[ "$status" -eq 1 ]
-	[[ $output == *"unrecognized bytes, which were replaced by a placeholder"* ]]
+	[[ $output == *"unrecognized bytes, replaced with a placeholder"* ]]
 	[ "$(stat -c %s damaged.log)" = "$(stat -c %s copy.log)" ]
 	run -1 grep -a 'a secret' copy.log
 	grep -aq 'kmeta-redact: not understood, and not copied' copy.log

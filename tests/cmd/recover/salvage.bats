@@ -71,8 +71,8 @@ meta.properties" ]
 	salvage --out=out n1
 	[ "$status" -eq 1 ]
 	said "00000000000000000730.log: byte 15101 (offset 988): CRC-32C"
-	reported 'lost: offsets 988\.\.988, which no input has: .*; the log ends there'
-	reported 'lost: offsets 989\.\.1173, which exist but are after the hole'
+	reported 'lost: offsets 988\.\.988, missing from all inputs: .*; the log ends there'
+	reported 'lost: offsets 989\.\.1173, after the gap'
 	"$KMETA_BIN/kmeta-verify" -q out
 	[ "$(hash_of out)" = "$(hash_of "$log@988")" ]
 }
@@ -114,7 +114,7 @@ meta.properties" ]
 			spoil n1 730 "$number" "$how"
 			salvage --out=out n1 "$quorum/node-2"
 			[ "$status" -eq 0 ]
-			said "fit the batches around it"
+			said "is inconsistent with adjacent batches"
 			whole out
 			rm -r n1 out
 		done
@@ -130,8 +130,8 @@ meta.properties" ]
 		salvage --out=out n1
 		echo "$spoilt: $output"
 		[ "$status" -eq 0 ]
-		[[ $spoilt == *repeat ]] || said "the batch is in the wrong place for its offset"
-		[[ $spoilt != *repeat ]] || said "the batch repeats another one"
+		[[ $spoilt == *repeat ]] || said "the batch is out of offset order"
+		[[ $spoilt != *repeat ]] || said "duplicate batch offset"
 		[ "$(wc -l <<<"$stderr")" -eq 1 ]
 		whole out
 		rm -r n1 out
@@ -170,7 +170,7 @@ meta.properties" ]
 	END
 	salvage --out=out n1
 	[ "$status" -eq 0 ]
-	said "byte 1654 (offset 71172): the batch is in the wrong place for its offset"
+	said "byte 1654 (offset 71172): the batch is out of offset order"
 	reported '0\.\.71173 from n1, 70150 batches'
 }
 
@@ -180,7 +180,7 @@ meta.properties" ]
 	printf '\x96' | dd of="n1/$metadata/00000000000000001148.log" bs=1 seek=$((777 + 7)) conv=notrunc status=none
 	salvage --out=out n1 "$quorum/node-2"
 	[ "$status" -eq 0 ]
-	said "byte 777 (offset 1174): the base offset of the batch does not fit the batches around it"
+	said "byte 777 (offset 1174): the base offset of the batch is inconsistent with adjacent batches"
 	whole out
 }
 
@@ -189,7 +189,7 @@ meta.properties" ]
 	spoil n1 310 3 flip
 	salvage --out=out n1
 	[ "$status" -eq 1 ]
-	reported 'lost: offsets 3[0-9]*\.\.3[0-9]*, which no input has: .*a later snapshot covers'
+	reported 'lost: offsets 3[0-9]*\.\.3[0-9]*, missing from all inputs: .*a later snapshot covers'
 	whole out
 	[ ! -e out/$metadata/00000000000000000000.log ]
 	[ "$("$KMETA_BIN/kmeta-dump" -o json out/$metadata | jq -s '.[0].offset <= 580 and .[-1].offset == 1173')" = true ]
@@ -201,7 +201,7 @@ meta.properties" ]
 	salvage --out=out n1
 	# The checkpoint is of 580, and the log begins at 730.
 	[ "$status" -eq 2 ]
-	said "the log begins at offset 730, and no valid snapshot has the state there"
+	said "the log starts at offset 730, and no valid snapshot covers the earlier records"
 	[ ! -e out ]
 	cp "$log"/*0310.log n1/$metadata
 	salvage --out=out n1
@@ -247,7 +247,7 @@ meta.properties" ]
 	rm "n2/$metadata/00000000000000001148.log"
 	salvage --out=out n1 n2
 	[ "$status" -eq 1 ]
-	reported 'dropped: n1 from offset 833 \(epoch 3\) up to 1173: it is on another branch than n2'
+	reported 'dropped: n1 from offset 833 \(epoch 3\) up to 1173: diverges from n2'
 	[ "$("$KMETA_BIN/kmeta-dump" -o json out/$metadata | tail -n 1 | jq -c '[.offset, .epoch]')" = '[833,11]' ]
 	# A higher epoch without a leader change is damage, not a branch.
 	rm -r n2 out
@@ -281,7 +281,7 @@ meta.properties" ]
 	"$KMETA_BIN/kmeta-snapshot" -q --epoch=9 --out="n4/$metadata/00000000000000000700-0000000009.checkpoint" "$log@700"
 	salvage --out=odd n4
 	[ "$status" -eq 1 ]
-	reported 'dropped: 00000000000000000700-0000000009.checkpoint contradicts the log'
+	reported 'dropped: 00000000000000000700-0000000009.checkpoint is inconsistent with the log'
 	whole odd
 }
 
@@ -352,14 +352,14 @@ meta.properties" ]
 		for place in n1/new n1/../n1/$metadata/new; do
 			run --separate-stderr "$KMETA_BIN/kmeta-$command" --out=$place n1
 			[ "$status" -eq 2 ]
-			said "$place: it would be inside n1, the input, which is never changed; $(pwd -P)/new is outside"
+			said "$place: the output must be outside the input directory n1; try $(pwd -P)/new"
 		done
 	done
 	for command in salvage snapshot redact; do
 		run --separate-stderr "$KMETA_BIN/kmeta-$command" --out=n1/new n1/$metadata
 		[ "$status" -eq 2 ]
-		said "n1/new: it would be inside a log directory"
-		said "; $(pwd -P)/new is outside"
+		said "n1/new: the output must be outside any log directory"
+		said "; try $(pwd -P)/new"
 	done
 	salvage --out=n1/new n1/$metadata/*.log
 	[ "$status" -eq 2 ]
@@ -391,7 +391,7 @@ meta.properties" ]
 	salvage --out=alone 00000000000000000000.log
 	[ "$status" -eq 0 ]
 	[ ! -e alone/meta.properties ]
-	reported 'first: add a meta.properties to it'
+	reported 'first: add a meta.properties file: it'
 	cmp alone/$metadata/00000000000000000000.log "$log/00000000000000000000.log"
 }
 

@@ -107,7 +107,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 	[ "$status" -eq 0 ]
 	[ "$("$KMETA_BIN/kmeta-dump" -o json new/*/*-0000000050.checkpoint | jq .epoch | sort -u)" = 50 ]
 	rm -r new
-	refused "--epoch 2 is below the last batch's, 3" --epoch=2 --out=new "$TESTDATA/real/kraft-4.3-full/node-2"
+	refused "--epoch 2 is below the last batch's epoch 3" --epoch=2 --out=new "$TESTDATA/real/kraft-4.3-full/node-2"
 }
 
 @test "voters without a directory: the message says where to find its id" {
@@ -127,9 +127,9 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 
 @test "a directory from which no node can lead is refused, unless --force is given" {
 	refused "node 1 is not among the voters (2 and 3)" --out=new "$node"
-	refused "directory.id of meta.properties is Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" \
+	refused "directory.id in meta.properties is Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" \
 		--voters=1@Bb1Aa1Aa1Aa1Aa1Aa1Aa1A@localhost:1 --out=new "$node"
-	refused "voter 2 has the directory id" --directory-id=Bb1Aa1Aa1Aa1Aa1Aa1Aa1A --out=new \
+	refused "voter 2 has directory ID" --directory-id=Bb1Aa1Aa1Aa1Aa1Aa1Aa1A --out=new \
 		"$TESTDATA/real/kraft-4.3-full/node-2"
 	snapshot --force --out=new "$node"
 	[ "$status" -eq 0 ]
@@ -141,10 +141,10 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 	cp -r "$log" copy
 	snapshot --voters=static --out=new copy
 	[ "$status" -eq 2 ]
-	said "there is no meta.properties: specify the node with --node-id and the cluster with --cluster-id"
+	said "meta.properties not found: specify the node with --node-id and the cluster with --cluster-id"
 	# The message comes before the log is read, which may take long, or find damage.
 	snapshot --out=new "$faults/bitflip-payload-1/00000000000000000000.log"
-	said "there is no meta.properties"
+	said "meta.properties not found"
 	snapshot -q --voters="$own" --node-id=1 --cluster-id=x:y --out=new copy
 	[ "$status" -eq 0 ]
 	[ "$(tail -n 3 new/meta.properties)" = 'node.id=1
@@ -163,13 +163,13 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	for name in there there/ there.checkpoint dangling; do
 		snapshot --voters=static --out="$name" "$node"
 		[ "$status" -eq 2 ]
-		said "it was not changed: File exists"
+		said "refusing to overwrite: File exists"
 	done
 	[ "$(cat there.checkpoint)" = precious ]
 	[ -z "$(ls -A there)" ]
 	snapshot --out=no/where "$node"
 	[ "$status" -eq 2 ]
-	said "its parent directory does not exist"
+	said "the parent directory does not exist"
 }
 
 @test "the input is read only" {
@@ -188,7 +188,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	rm any.checkpoint
 	refused "the file name does not match the state: expected 00000000000000001174-0000000003" \
 		--out=00000000000000001174-0000000004.checkpoint "$node"
-	refused "which only a directory has" --node-id=1 --out=any.checkpoint "$node"
+	refused "and require an output directory" --node-id=1 --out=any.checkpoint "$node"
 }
 
 @test "standard output has the checkpoint, standard error the messages" {
@@ -203,7 +203,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 @test "standard input: a checkpoint there has no name, so its end offset is unknown" {
 	snapshot --out=x.checkpoint - <"$checkpoint"
 	[ "$status" -eq 2 ]
-	said "a snapshot whose name has no end offset"
+	said "the snapshot's file name has no end offset"
 	cat "$log"/*.log | "$KMETA_BIN/kmeta-snapshot" -q --out=x.checkpoint -
 	same_state "$log" x.checkpoint
 }
@@ -231,7 +231,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	[ "$status" -eq 0 ]
 	diff <(records "$node" | grep -vE '"(REGISTER_[A-Z]*|ACCESS_CONTROL_ENTRY)_RECORD"') <(records some)
 	[[ $output == *"left out: 2 brokers, 3 controllers, 5 ACLs"* ]]
-	[[ $output == *"the replicas of 143 partitions are on brokers that were left out"* ]]
+	[[ $output == *"warning: 143 partitions have replicas on omitted brokers"* ]]
 	# metadata.version remains, and settings of topics are left out with the topics
 	snapshot --voters=static --ignore=topic,feature --out=none "$node"
 	[ "$status" -eq 0 ]
@@ -240,7 +240,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	records none | grep -q '"name":"metadata.version"'
 	"$KMETA_BIN/kmeta-verify" none
 	snapshot --voters=static --only=topic --out=topics "$node"
-	[[ $output == *"44 of the topics have no partitions"* ]]
+	[[ $output == *"44 topics have no partitions"* ]]
 	rm -r some none topics
 	refused "use --voters" --ignore=voter --out=new "$node"
 	refused "cannot be combined" --ignore=acl --only=topic --out=new "$node"
@@ -252,14 +252,14 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	snapshot -q --mode=44 --out=x.checkpoint "$node"
 	[ "$(stat -c %a x.checkpoint)" = 644 ]
 	rm -r new x.checkpoint
-	refused "--mode takes octal digits" --mode=rw --out=new "$node"
-	refused "--mode takes octal digits" --mode=7777 --out=new "$node"
+	refused "--mode: expected an octal mode" --mode=rw --out=new "$node"
+	refused "--mode: expected an octal mode" --mode=7777 --out=new "$node"
 }
 
 @test "mistakes on the command line" {
 	refused "--out is required" "$node"
 	refused "--out is required" --out= "$node"
-	refused "names a compressed file" --out=state.checkpoint.gz "$node"
+	refused "has a compression suffix" --out=state.checkpoint.gz "$node"
 	refused "specify one or more directories" --out=new
 	refused "--voters expects" --voters=1@short@h:1 --out=new "$node"
 	refused "--voters expects" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h" --out=new "$node"
@@ -268,8 +268,8 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	refused "--voters expects" --voters=, --out=new "$node"
 	refused "--voters expects" --voters=keep,static --out=new "$node"
 	refused "lists node 1 twice" --voters="$own,$own" --out=new "$node"
-	refused "--directory-id takes" --directory-id=x --out=new "$node"
-	refused "--cluster-id takes" --cluster-id= --out=new "$node"
+	refused "--directory-id: expected a" --directory-id=x --out=new "$node"
+	refused "--cluster-id: invalid" --cluster-id= --out=new "$node"
 	refused "No such file" --out=new nowhere
 	refused "Kafka cannot start from a snapshot at offset 0" --voters=static --out=new "$node@0"
 }

@@ -34,7 +34,7 @@ settings() {
 	take backup-deletes-records
 	writes 0 --voters=1,2,3 backup node-?
 	says 'old: the configs date from 2026-'
-	says 'configs, ACLs, users and quotas revert to that time'
+	says 'configs, ACLs, users and quotas will revert to that time'
 	[[ ${lines[-1]} == '    BOOTSTRAP="${BROKER:?}" sh '*/new/release.sh ]]
 	has audit retention.ms -1
 	has __consumer_offsets retention.ms null
@@ -90,7 +90,7 @@ settings() {
 	writes 0 --voters=1,2,3 node-?
 	has audit retention.ms 30000
 	writes 0 --voters=1,2,3 node-? backup
-	says "copy: backup has the directory id of another disk of node 1"
+	says "copy: backup has the same directory ID as another disk of node 1"
 	has audit retention.ms -1
 	rm -r node-?/audit-0
 	run kmeta-snapshot --out=copies --voters=1,2,3 node-?
@@ -104,7 +104,7 @@ settings() {
 	has audit retention.ms 86400000
 	[ ! -e new/release.sh ]
 	writes 0 --exact --voters=1,2,3 backup node-?
-	says 'Retention and the cleaner act on the old configs'
+	says 'Retention and the cleaner will use the old configs'
 	has audit retention.ms 86400000
 	run kmeta-image --problems new
 	[[ $output != *topics-held* ]]
@@ -133,12 +133,12 @@ settings() {
 	take tiered-topic-rebuilt
 	settings 1 broker,controller
 	writes 1 --config=1.properties node-1
-	says "a broker's configuration lacks remote.log.storage.system.enable=true"
+	says "a broker's configuration is missing remote.log.storage.system.enable=true"
 	has early remote.storage.enable null
 	rm -r node-1/__remote_log_metadata-*
 	writes 1 node-1
-	says 'at risk: the disks do not show whether tiered storage has old records of topics early'
-	says 'if you set remote.storage.enable afterwards, Kafka deletes the remote segments'
+	says 'at risk: cannot tell from the disks whether tiered storage has old records for topics early'
+	says 'if you set remote.storage.enable afterwards, Kafka will delete the remote segments'
 	has early remote.storage.enable null
 	writes 1 --tiered=early node-1
 	has early remote.storage.enable true
@@ -146,7 +146,7 @@ settings() {
 	[[ $output != *tiered\ storage* ]]
 	writes 2 --tiered=early --not-tiered=early node-1
 	writes 2 --tiered=earlx node-1
-	said "neither the state nor any of these disks has the topic 'earlx'"
+	said "neither the metadata nor the disks contain the topic 'earlx'"
 }
 
 @test "one trimmed replica is no sign of tiered storage, and is not the preferred one" {
@@ -184,7 +184,7 @@ settings() {
 	says 'left out: the feature eligible.leader.replicas.version'
 	rm node-?/bootstrap.checkpoint
 	writes 1 --voters=1,2,3 node-?
-	says 'no other feature, such as group.version'
+	says 'no other features, such as group.version'
 }
 
 @test "--config names the voters, their addresses, and who has rights without ACLs" {
@@ -193,7 +193,7 @@ settings() {
 		transaction.state.log.min.isr=3
 	writes 1 --config=1.properties node-?
 	says 'controller.quorum.voters=7@a:1,8@[::1]:2'
-	says 'Everyone has full access until you add ACLs'
+	says 'Everyone will have full access until you add ACLs'
 	[[ $output != *'only voter'* && $output != *--add-scram* ]]
 	has __transaction_state min.insync.replicas 3
 	for node in 1 2; do
@@ -224,7 +224,7 @@ settings() {
 	writes 2 --users-of=nowhere --voters=1 node-?
 	said 'nowhere: cannot open'
 	writes 2 --users-of="$TESTDATA"/cases/tiered-topic-rebuilt/node-1 --voters=1 node-?
-	said 'it has no SCRAM user'
+	said 'no SCRAM users found'
 }
 
 @test "--ignore takes the path of each config, ACL, quota, user, token and controller" {
@@ -243,9 +243,9 @@ settings() {
 @test "--ignore refuses a path of another kind, and one that matches nothing" {
 	local state=$TESTDATA/real/kraft-4.3-full/node-3
 	writes 2 --ignore=topics/payments "$state"
-	[[ $stderr == *"takes the paths of configs"* ]]
+	[[ $stderr == *"expects a path under configs"* ]]
 	writes 2 --ignore=controllers/1,controllers/77 "$state"
-	[[ $stderr == *"the state has no controllers/77"* && ! -e new ]]
+	[[ $stderr == *"controllers/77 not found"* && ! -e new ]]
 	writes 2 --keep-log --ignore=controllers/1 "$state"
 }
 

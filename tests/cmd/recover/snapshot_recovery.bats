@@ -47,7 +47,7 @@ step() {
 
 @test "the broker's newer log makes the controller's directory, in any order" {
 	writes 0 --voters=1 controller-1 broker-11
-	says "broker-11 (node 11) ends in epoch 1 at offset 91: the most advanced log"
+	says "broker-11 (node 11) ends in epoch 1 at offset 91: the most up-to-date log"
 	says $'behind: controller-1 lacks topic late\nnot given: the logs of controllers 2 and 3, which'
 	[[ $output != *warning* && $output != *strays* ]]
 	same_state new broker-11
@@ -81,9 +81,9 @@ step() {
 	sed -i 's/"leaderEpoch":1/"leaderEpoch":500/' controller-1/*/quorum-state
 	writes 0 --voters=1 controller-1 broker-11
 	says 00000000000000000092-0000000600.checkpoint
-	refused "--epoch 500 is not above 500" --epoch=500 --voters=1 controller-1 broker-11
+	refused "--epoch 500 must be greater than epoch 500" --epoch=500 --voters=1 controller-1 broker-11
 	sed -i 's/:500/:2147483647/' controller-1/*/quorum-state
-	refused "which is close to the maximum" --voters=1 controller-1 broker-11
+	refused "found on disk is close to the maximum" --voters=1 controller-1 broker-11
 }
 
 @test "a recovered directory wins over the old disks" {
@@ -93,7 +93,7 @@ step() {
 	kmeta-image new topics | grep -q late
 	writes 1 --exact --voters=1 recovered broker-11
 	same_state new recovered
-	says "lost: broker-11 is on another branch from offset 46 on, with topic late"
+	says "lost: broker-11 diverges at offset 46, with topic late"
 }
 
 @test "others fill damage; a torn end is a loss, and a hole is refused" {
@@ -131,7 +131,7 @@ step() {
 	writes 0 --voters=3 static
 	says "controller.quorum.voters=3@localhost:20307"
 	[ -z "$(fields KRAFT_VOTERS .)" ]
-	refused "controller 4" --voters=4 static
+	refused "controller 4 is not in the log" --voters=4 static
 	writes 0 --voters=static --node-id=4 static
 	says "set this config on every other node"
 }
@@ -145,14 +145,14 @@ step() {
 	says "kept as at the end of the log"
 	[[ $output != *strays:* ]]
 	run kmeta-snapshot -n --exact --voters=1 controller-1@50 broker-11 second
-	says "undone: going back from @92 to @50 loses topic late"
+	says "undone: rolling back from @92 to @50 discards topic late"
 	says $'strays: broker-11 has partitions that the new state does not assign to it: late-0\n'
 	says $'strays: second has partitions that the new state does not assign to it: late-1\n'
 	says "not checked: broker-11 has partitions that cannot be read: early-0"
-	says "renames these directories"
+	says "will rename these directories"
 	writes 1 --voters=static --metadata-version=3.6 broker-11@50
-	says "loses topic late"
-	says "deletes these directories"
+	says "discards topic late"
+	says "earlier will delete these directories"
 	refused "append @POINT to only one" controller-1@40 broker-11@50
 }
 
@@ -165,8 +165,8 @@ step() {
 	find . -type f -exec md5sum {} + | cut -c-32 | sort >../before
 	writes 0 --voters=1 "$node/__cluster_metadata-0" broker-11/
 	step "move the old"
-	step "put the new log"
-	if step "put the new log"; then false; fi
+	step "install the new log"
+	if step "install the new log"; then false; fi
 	step "move the old" || true
 	diff -r new/__cluster_metadata-0 "$node/__cluster_metadata-0"
 	[[ -d $node/early-0 && ! -e broker-11/__cluster_metadata-0 ]]
@@ -200,8 +200,8 @@ step() {
 	says "considers the level unstable: feature transaction.version"
 	says "config group/g1/consumer.session.timeout.ms"
 	writes 1 --metadata-version=3.3 "$full/node-2"
-	says "the voters become static"
-	says "several log directories need metadata.version 3.7-IV2: brokers 11, 12"
+	says "the quorum becomes static"
+	says "multiple log directories require metadata.version 3.7-IV2: brokers 11, 12"
 	says "lost: 3 SCRAM credentials, 1 delegation token"
 	kmeta-verify --release=3.3 new
 	writes 0 --metadata-version=4.3 "$TESTDATA/real/kraft-4.4/node-1"
@@ -212,9 +212,9 @@ step() {
 @test "levels that cannot be written" {
 	local level
 	for level in 3.2 6 99 3.9-IV7 '' x; do
-		refused "--metadata-version takes" --metadata-version="$level" controller-1
+		refused "--metadata-version: expected" --metadata-version="$level" controller-1
 	done
-	refused "is above that of the state" --metadata-version=4.4 controller-1
+	refused "is higher than the current" --metadata-version=4.4 controller-1
 	refused "needs Kafka 3.9" --metadata-version=3.8 --voters=1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:1 controller-1
 }
 
@@ -228,9 +228,9 @@ step() {
 	same_state new "$full/node-2"
 	writes 1 --keep-brokers=11 "$full/node-2"
 	says $'no leader for partition __transaction_state/0\n'
-	says "may lack records: partitions after-change-0/0, "
-	refused "broker 4 cannot be kept" --keep-brokers=11,4 controller-1
-	refused "--keep-brokers takes" --keep-brokers=11,x controller-1
+	says "may be missing records: partitions after-change-0/0, "
+	refused "cannot keep broker 4" --keep-brokers=11,4 controller-1
+	refused "--keep-brokers: expected broker IDs such" --keep-brokers=11,x controller-1
 }
 
 @test "a controller's own setting is no problem, and stays with fewer brokers" {
@@ -260,12 +260,12 @@ step() {
 
 @test "users, ACLs and quotas for a new cluster, whose own records stay" {
 	run --separate-stderr kmeta-snapshot -n --bootstrap=controller-1 "$full/node-1"
-	said "it already has a log"
+	said "the node already has a log"
 	rm controller-1/*/*.log
 	refused "--bootstrap writes one file" --bootstrap=controller-1 "$full/node-1"
 	refused "cannot be combined" --bootstrap=controller-1 --voters=1 "$full/node-1"
 	run -0 kmeta-snapshot --bootstrap=controller-1 --out=bootstrap.checkpoint "$full/node-1"
-	step "put the new records"
+	step "replace the bootstrap metadata written by"
 	diff <(kmeta-image -o records --show-secrets controller-1/bootstrap.checkpoint) \
 		<(kmeta-image -o records controller-1/__cluster_metadata-1/bootstrap.checkpoint && kmeta-image -o records --show-secrets "$full/node-1" quotas acls scram)
 	run -0 kmeta-snapshot -n --only=acl --bootstrap=controller-1 "$TESTDATA/real/kraft-3.3/node-1"

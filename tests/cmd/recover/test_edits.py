@@ -46,7 +46,7 @@ def test_removed_configs_are_held_and_listed():
     said = recover(NODE)
     assert held() == {'ledger', 'prices', '__consumer_offsets'}
     assert 'differs from the disks: - configs/topic/ledger/retention.ms' in said
-    former = said.split('former values: ')[1]
+    former = said.split('previous values: ')[1]
     assert 'ledger retention.ms=-1' in former and 'prices cleanup.policy=compact' in former
 
 
@@ -112,7 +112,7 @@ def test_a_removed_topic_does_not_come_back_silently():
 
 
 def test_a_wildcard_of_ignore_stays_within_one_part_of_the_path():
-    assert 'the state has no' in kmeta('recover', '-n', '--ignore=configs/*/cleanup.policy', NODE, statuses=(2,)).stderr
+    assert "cleanup.policy' not found" in kmeta('recover', '-n', '--ignore=configs/*/cleanup.policy', NODE, statuses=(2,)).stderr
     assert 'left out: configs/topic/prices/cleanup.policy\n' in kmeta('recover', '-n', '--ignore=configs/topic/p*', NODE).stdout
 
 

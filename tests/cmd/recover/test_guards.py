@@ -181,13 +181,13 @@ def with_checkpoint(number, log, end, name=None):
 def test_only_a_checkpoint_proves_a_lone_record():
     log = log_of([*state(), made.NO_OP])
     others = node(2, log[:-1]), node(3, log[:-1])
-    assert 'which no majority has' in kmeta(node(1, log, 'plain'), *others)
-    assert 'with committed records' in kmeta(with_checkpoint(1, log, len(log)), *others)
+    assert 'not replicated to a majority' in kmeta(node(1, log, 'plain'), *others)
+    assert 'including committed records' in kmeta(with_checkpoint(1, log, len(log)), *others)
 
 
 def test_a_damaged_voter_may_have_had_more():
     log = log_of([*state(), made.NO_OP, made.NO_OP])
-    assert 'which a majority may have had' in kmeta(node(1, log), node(2, log[:-2]), node(3, corrupt(log, -2)))
+    assert 'possibly replicated to a majority' in kmeta(node(1, log), node(2, log[:-2]), node(3, corrupt(log, -2)))
 
 
 def test_one_voter_of_three_is_not_final():
@@ -244,11 +244,11 @@ def test_a_new_volume_lacks_what_another_broker_has_acknowledged():
     log = log_of(state(), [1])
     disks = node(1, log), node(11), replica(node(12, log), [5, 5])
     made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 0})
-    assert 'directory is gone' not in kmeta(*disks)
+    assert 'directory is missing' not in kmeta(*disks)
     made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 2})
-    assert 'directory is gone: orders-0' in kmeta(*disks)
+    assert 'directory are missing: orders-0' in kmeta(*disks)
     replica(disks[1], [5])
-    assert 'acknowledged records are missing' in kmeta(*disks)
+    assert 'acknowledged records or the partition directory are missing' in kmeta(*disks)
 
 
 def test_a_voter_forgets_its_vote_only_under_a_leader():
@@ -328,11 +328,11 @@ def test_a_directory_that_is_not_given_is_not_checked():
 def test_a_loss_in_the_past_names_the_node_with_the_records():
     log = log_of([*state(isr=[11]), made.partition_leader(UUID, 0, 11)], [1])
     disks = node(1, log), acknowledging(node(11), [6]), acknowledging(node(12), [5, 5, 5])
-    assert 'do not start node 12: a node that is ahead of its leader truncates its log on startup' in first_line(*disks)
+    assert 'do not start node 12: a node that is ahead of its leader will truncate its log on startup' in first_line(*disks)
     assert 'nothing was written' in kmeta('snapshot', '--voters=1', '--out=new', *disks) and not Path('new').exists()
     for option in '--force', '--exact', '--keep-brokers=11':
         said = kmeta('snapshot', '--voters=1', f'--out=new{option}', option, *disks)
-        assert 'can lose acknowledged records of orders-0' in said
+        assert 'can lose acknowledged records in orders-0' in said
         assert Path(f'new{option}').exists()
     assert partition('--keep-brokers=12', *disks)['isr'] == [12]
 
@@ -474,13 +474,13 @@ def test_the_records_of_a_backup_are_committed():
     log = log_of([*state(), made.NO_OP])
     copy = Path(backup([*state(), made.NO_OP]))
     (copy / 'fetch.json').write_text(json.dumps({'version': 1, 'clusterId': made.CLUSTER}))
-    assert 'with committed records' in kmeta(copy, *(node(number, log[:-1]) for number in (1, 2, 3)))
+    assert 'including committed records' in kmeta(copy, *(node(number, log[:-1]) for number in (1, 2, 3)))
 
 
 def test_a_record_that_only_a_broker_has_may_be_committed():
     log = log_of([*state(), made.NO_OP])
     said = kmeta(node(11, log), *(node(number, log[:-1]) for number in (1, 2, 3)))
-    assert said.startswith('at risk') and 'which a majority may have had' in said
+    assert said.startswith('at risk') and 'possibly replicated to a majority' in said
 
 
 def test_settings_that_drop_a_voter_are_a_risk():
@@ -503,7 +503,7 @@ def test_a_voter_at_its_address_of_ipv6_has_not_moved():
             Path(f'{number}.properties').write_text(
                 f'process.roles=controller\nnode.id={number}\nlog.dirs=node-{number}\ncontroller.listener.names=CONTROLLER\n'
                 f'listeners=CONTROLLER://[{network}::{number}]:9093\ncontroller.quorum.bootstrap.servers=[{network}::1]:9093\n')
-        assert ('have moved' in first_line(*(f'{number}.properties' for number in directories))) == (network == 'fd01')
+        assert ('have new addresses' in first_line(*(f'{number}.properties' for number in directories))) == (network == 'fd01')
 
 
 def test_an_empty_folder_lacks_what_was_acknowledged():
@@ -534,10 +534,10 @@ def test_nothing_is_clean_while_a_broker_that_may_lead_is_not_given():
 
 def test_keeping_some_brokers_warns_of_the_records_of_the_others():
     disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5]), acknowledging(node(12), [5, 5])
-    assert 'can lose acknowledged records of orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', *disks)
+    assert 'can lose acknowledged records in orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', *disks)
     assert 'can lose acknowledged' not in kmeta('snapshot', '-n', '--keep-brokers=12', *disks)
     behind = acknowledging(node(11, log_of(state()[:-2], [1]), 'behind'), [5])
-    assert 'can lose acknowledged records of orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', behind)
+    assert 'can lose acknowledged records in orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', behind)
 
 
 def test_a_folder_that_cannot_be_measured_is_neither_sound_nor_short():
@@ -627,7 +627,7 @@ def test_a_refusal_names_each_partition_at_risk_once():
         replica(disk, [5] * (1 + (disk == disks[3])), name)
     made.write_offsets(disks[3] / 'replication-offset-checkpoint', {('orders', 0): 2, ('orders', 1): 2})
     said = kmeta('snapshot', '-n', '--voters=1', '--exact', *disks)
-    assert re.findall(r'orders-\d', re.search('can lose acknowledged records of .*', said)[0]) == ['orders-0', 'orders-1']
+    assert re.findall(r'orders-\d', re.search('can lose acknowledged records in .*', said)[0]) == ['orders-0', 'orders-1']
 
 
 def test_a_voter_on_another_branch_proves_no_state():
@@ -667,7 +667,7 @@ def test_a_running_voter_that_is_behind_raises_no_doubt():
 def test_a_partition_twice_gets_no_command():
     log = log_of(state(), [1])
     disks = node(1, log), replica(node(11, log), [5]), replica(node(11, name='second'), [5, 5]), replica(node(12), [5])
-    assert not commands_for(*disks) and 'change nothing yet' in kmeta(*disks)
+    assert not commands_for(*disks) and 'do not change anything yet' in kmeta(*disks)
 
 
 def test_a_cure_of_another_node_changes_no_running_one():
@@ -784,7 +784,7 @@ def test_only_records_that_another_replica_serves_are_missed():
     assert status_of(voter, gapped, segmented(node(12, name='alike'), [0, 2, 3])) == 0
     whole = segmented(node(12), range(4))
     (gapped / f'orders-0/{1:020}.log').touch()
-    assert 'segments with offsets from 1 to 1 are gone' in kmeta('verify', voter, gapped, whole)
+    assert 'the segments for offsets 1 to 1 are missing' in kmeta('verify', voter, gapped, whole)
     for home, name in itertools.product((gapped, whole), ('log-start-offset-checkpoint', 'cleaner-offset-checkpoint')):
         made.write_offsets(home / name, {('orders', 0): 2})
         assert status_of(voter, gapped, whole) == 0

@@ -80,7 +80,7 @@ class Cluster:
         done = kmeta('snapshot', '-v', '--voters=1', f'--out={name}', *arguments, cwd=self.home, statuses=(0, 1))
         kmeta('verify', self.home / name)
         state, = kmeta_json('image', self.home / name)
-        risks = re.search(r'^at risk: (.*): a replica that lacks', done.stdout, re.MULTILINE)
+        risks = re.search(r'^at risk: (.*): an incomplete replica', done.stdout, re.MULTILINE)
         return state, set(re.findall(r'([a-z]+)-(\d+)', risks[1] if risks else '')), done.returncode
 
 

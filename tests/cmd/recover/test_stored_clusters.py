@@ -123,7 +123,7 @@ class Cluster(Hosts):
             for (name, number), offsets in wanted.items():
                 is_there = topics.get(name, {}).get('topicId') == self.topics[name]['topicId']
                 if not (partition := is_there and topics[name]['partitions'].get(str(number))):
-                    lost.append(f'the log of node {node} lacks {name}-{number}')
+                    lost.append(f'or, to keep node {node} lacks {name}-{number}')
                     continue
                 leaders = {each for key in ('isr', 'eligibleLeaderReplicas', 'lastKnownElr') for each in partition.get(key) or ()}
                 lost += [f'node {each} may lead {name}-{number}' for each in leaders

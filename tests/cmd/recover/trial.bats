@@ -22,10 +22,10 @@ make_script() {
 @test "settings that differ from the disk are suspected first" {
 	take "$cases/one-voter-becomes-three"
 	run -1 kmeta --config=server.properties node-1
-	[[ $output == *"first: change nothing on the disk"*"[1]"*"if you intend to change the voters"*"--voters=1,2,3"* ]]
+	[[ $output == *"first: do not modify the disk"*"[1]"*"if you intend to change the voters"*"--voters=1,2,3"* ]]
 	take "$cases/settings-name-one-voter"
 	run -1 kmeta --config=server.properties node
-	[[ $output == *"first: change nothing on the disk"*"[1,2,3]"* && $output != *"mv "* ]]
+	[[ $output == *"first: do not modify the disk"*"[1,2,3]"* && $output != *"mv "* ]]
 }
 
 @test "no order elects an empty log beside a backup" {
@@ -46,9 +46,9 @@ make_script() {
 @test "a recovery that leaves a majority of empty voters says so" {
 	take "$cases/old-logs-told-to-salvage"
 	run kmeta snapshot -n --voters=1 node-1 node-2 node-3
-	[[ $output == *"start nodes 2 and 3 again: once empty, they elect each other"* ]]
+	[[ $output == *"start nodes 2 and 3 again: with empty logs, they would form their own quorum"* ]]
 	run kmeta snapshot -n --voters=1,2,3 node-1 node-2 node-3
-	[[ $output != *"elect each other"* ]]
+	[[ $output != *"would form their own quorum"* ]]
 }
 
 # ---- the script ----
@@ -114,7 +114,7 @@ make_script() {
 	run -1 kmeta -v data more
 	[ "$(grep -c ' mv ' <<<"$output")" = 4 ]
 	run -1 kmeta data more
-	[[ $output != *" mv "* && $(grep -c 'that are not partitions' <<<"$output") = 1 ]]
+	[[ $output != *" mv "* && $(grep -c 'non-partition directories' <<<"$output") = 1 ]]
 	grep '^    ' <<<"$output" | sh || true
 	kmeta data more
 }
@@ -126,6 +126,6 @@ make_script() {
 	tar cf disks.tar data more
 	for format in text json sh; do
 		TMPDIR=$PWD/scratch run -1 kmeta -v -o $format disks.tar
-		[[ $output == *"records that were deleted may come back"* && $output != */scratch/* && $output != */real/* ]]
+		[[ $output == *"deleted records may reappear"* && $output != */scratch/* && $output != */real/* ]]
 	done
 }

@@ -226,7 +226,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	image --from-log late
 	[ "$status" -eq 2 ]
 	[ -z "$output" ]
-	said "the log begins at offset 730"
+	said "the log starts at offset 730"
 }
 
 @test "--strict names the checkpoint at which it stops" {
@@ -262,7 +262,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	done <<-END
 		checkpoint-empty the snapshot has no header
 		checkpoint-no-header the snapshot has no header
-		checkpoint-batch-missing its offset 2 is followed by 181
+		checkpoint-batch-missing offset 2 is followed by 181
 	END
 }
 
@@ -293,7 +293,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	run --separate-stderr "$KMETA_BIN/kmeta-image" "$segment"
 	[ "$status" -eq 2 ]
 	[ -z "$output" ]
-	said "the log begins at offset 310, and no usable snapshot covers the earlier records"
+	said "the log starts at offset 310, and no usable snapshot covers the earlier records"
 	# First the cause, then the advice.
 	[[ $stderr == *"no usable snapshot covers"*"use --partial to show the state from the available records" ]]
 	run --separate-stderr "$KMETA_BIN/kmeta-image" --partial "$segment"
@@ -349,14 +349,14 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	for format in json hash; do
 		image --limit=2 -o $format "$log"
 		[ "$status" -eq 2 ]
-		said "--limit works only with --output=text, --output=records and --output=arrow"
+		said "--limit requires --output=text, --output=records or --output=arrow"
 	done
 }
 
 @test "a time before the log: a message says so" {
 	run --separate-stderr "$KMETA_BIN/kmeta-image" "$log@14:05"
 	[ "$status" -eq 0 ]
-	said "$log@14:05 is before the beginning of the log, at 2026-11-24T14:15:21.357+00:00: the state is still empty"
+	said "$log@14:05 is before the start of the log, at 2026-11-24T14:15:21.357+00:00: the state is still empty"
 	run --separate-stderr "$KMETA_BIN/kmeta-image" "$log@14:15:30"
 	[[ $stderr != *"before the log"* ]]
 	# The log ends at 14:16, and 14:20 does not mean the day before.

@@ -33,7 +33,7 @@ has() {
 
 @test "which nodes prevent a higher metadata.version, and which controllers are not voters" {
 	problems "$cases/controllers-that-are-gone/in"
-	has "metadata.version is 19 (3.7-IV4) and can be 19 (3.7-IV4) at most, though others support 21 (3.9-IV0); held back by controller 3 (1 to 19, no voter), controller 4 (1 to 19, no voter), controller 5 (1 to 19, no voter)"
+	has "metadata.version is 19 (3.7-IV4) and can be 19 (3.7-IV4) at most, though others support 21 (3.9-IV0); blocked by controller 3 (1 to 19, not a voter), controller 4 (1 to 19, not a voter), controller 5 (1 to 19, not a voter)"
 	has "controllers/5  controller 5 is registered, but not among the voters [90,91,92]"
 	problems "$cases/old-metadata-version-in-4x/in"
 	has "metadata.version is 5 (3.3-IV1): Kafka 4.0 and later will not start; they require 7 (3.3-IV3)"
@@ -53,7 +53,7 @@ has() {
 
 @test "an unfinished migration from ZooKeeper: what it waits for" {
 	problems "$cases/which-broker-is-not-migrated/in"
-	has "in state migration; waits for broker 5, controller 3; no topic was copied"
+	has "in state migration; waiting for broker 5, controller 3; no topics were copied"
 	has "/migration znode left by a rollback  since offset 9"
 	has "brokers/5  broker 5 is still registered in ZooKeeper"
 }
@@ -82,7 +82,7 @@ has() {
 	problems late@590
 	has "since before @580"
 	problems late/*.checkpoint
-	has "brokers/12  broker 12 is fenced after its shutdown: it leads no partition until it sends heartbeats and has caught up  since before @580"
+	has "brokers/12  broker 12 is fenced after its shutdown: it cannot lead partitions until it sends heartbeats and has caught up  since before @580"
 }
 
 @test "JSON: one line per problem, and a summary" {
@@ -145,10 +145,10 @@ has() {
 	[[ $output != *no-op-rate* ]]
 	"$scripts/no_op_log.py" $log '100*700'
 	problems $log
-	has "10 NO_OP records per second, where 2 are usual"
+	has "10 NO_OP records per second (normally 2)"
 	"$scripts/no_op_log.py" $log 500 500 90000 500
 	problems $log
-	has "there was no record for 90 s after offset 2"
+	has "no records for 90 s after offset 2"
 	has "next: kmeta stat $log"$'\n'
 }
 
@@ -177,6 +177,6 @@ has() {
 		'\x03\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\x01\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\x02'
 	problems log@101
 	has "warning replica-without-directory"
-	has "topics/bulk-0/0  the directory of the replica on broker 12 is lost"
+	has "topics/bulk-0/0  broker 12 has lost the replica's log directory"
 	run -1 grep -F "on broker 11 is lost; the" <<<"$output"
 }

@@ -129,10 +129,10 @@ events() {
 	[ "$status" -eq 0 ]
 	silent
 	[[ "${lines[0]}" == "1 election was unclean, partitions lost their leader 149 times, brokers shut down 4 times;"* ]]
-	for part in "without leader 0 -> 143, under-replicated 0 -> 143" \
+	for part in "without a leader 0 -> 143, under-replicated 0 -> 143" \
 		"! 2026-11-24T14:15:33.348Z  @378       broker-shutting-down  broker 12: 51 leaders moved (11: 51)" \
 		"back after 10 s" "Configs changed before the first error" "compression.type=zstd" \
-		"Without leader" "__transaction_state/0  21 s in all, and again at the end for 11 s" "after-change-0/0  11 s, until the end" "Problems at the end" \
+		"Without leader" "__transaction_state/0  21 s in total, and again at the end for 11 s" "after-change-0/0  11 s, until the end" "Problems at the end" \
 		"kmeta dump --offset=378..477 $log"; do
 		grep -qF -- "$part" <<<"$output" || { echo "$part" && false; }
 	done
@@ -143,10 +143,10 @@ events() {
 	verdict=${lines[0]}
 	for filter in --only=topic-deleted --topic=payments --broker=11 --ignore=broker-shutting-down; do
 		report_of "$filter" "$log"
-		[ "${lines[0]#In the whole cluster: }" = "$verdict" ]
+		[ "${lines[0]#Cluster-wide: }" = "$verdict" ]
 	done
 	report_of --offset=1132..1140 "$log"
-	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 142 partitions have no leader; brokers 11 and 12 are down, "* ]]
+	[[ "${lines[0]}" == "No new problems: "*"; at the end 142 partitions have no leader; brokers 11 and 12 are down, "* ]]
 }
 
 @test "sentences have no repetitions and no ambiguous words" {
@@ -158,7 +158,7 @@ events() {
 	grep -qE 'broker 11: 2 leaders moved .*, 5 partitions lost their leader, 17 ISRs shrunk; back after 14 s$' <<<"$output"
 	report_of "$TESTDATA/real/kraft-3.0/node-1"
 	grep -qE 'broker 12: 30 leaders moved \(11: 30\), 1 partition lost its leader, 52 ISRs shrunk; back after 15 s$' <<<"$output"
-	grep -qE 'brokers 11, 12 \(2 events\): 86 partitions changed, but not in leader or ISR$' <<<"$output"
+	grep -qE 'brokers 11, 12 \(2 events\): 86 partitions changed \(same leader and ISR\)$' <<<"$output"
 	report_of "$TESTDATA/real/kraft-2.8-early-access/node-1"
 	grep -qE '^  bulk-0/0  [0-9]+ ms, until the end$' <<<"$output"
 	run ! grep -qE '[^0-9]0\.0 s' <<<"$output"
@@ -185,15 +185,15 @@ events() {
 
 @test "a fenced leader is not reported as a recovery" {
 	report_of "$TESTDATA/cases/who-can-be-elected/node-1"
-	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 1 partition has a leader that is not in service; "*" down"* ]]
-	[[ $output == *"partitions without leader 0, with an offline leader 0 -> 1, under-replicated"* ]]
+	[[ "${lines[0]}" == "No new problems: "*"; at the end 1 partition has an offline leader; "*" down"* ]]
+	[[ $output == *"partitions without a leader 0, with an offline leader 0 -> 1, under-replicated"* ]]
 	end=$(report_of -o json --offset=0.. "$TESTDATA/cases/who-can-be-elected/node-1" && jq -c 'select(.summary) | .summary | [.before.offline, .after.offline]' <<<"$output")
 	[ "$end" = '[0,1]' ]
 	# Without events, the verdict still mentions problems.
 	report_of -q --offset=1174.. "$log"
-	[[ "${lines[0]}" == "There is no event to report; at the end 143 partitions have no leader; brokers 11 and 12 are down, "* ]]
+	[[ "${lines[0]}" == "No events to report; at the end 143 partitions have no leader; brokers 11 and 12 are down, "* ]]
 	report_of "$TESTDATA/cases/replicas-on-brokers-that-are-gone/in"
-	[[ "${lines[0]}" == *"; at the end 1 partition has no leader, and 4 partitions have a leader that is not in service"* ]]
+	[[ "${lines[0]}" == *"; at the end 1 partition has no leader, and 4 partitions have an offline leader"* ]]
 }
 
 @test "range, numbers and downtimes cover all records read, also events that are not printed" {
@@ -204,9 +204,9 @@ events() {
 		report_of -q "$filter" "$log"
 		[ "$(grep '^offsets 0 to ' <<<"$output")" = "$range" ]
 		[ "$(grep -E '^  [0-9]+ partitions, .* in total for all partitions$' <<<"$output")" = "$down" ]
-		grep -qE '^1174 records in 153 events; the filters select [0-9]+ records? in [0-9]+ events?$' <<<"$output"
+		grep -qE '^1174 records in 153 events; the filters match [0-9]+ records? in [0-9]+ events?$' <<<"$output"
 	done
-	[[ $output == *$'Story\n  no event to show\n'* ]]
+	[[ $output == *$'Story\n  no events to show\n'* ]]
 	all=$("$KMETA_BIN/kmeta-report" -o json "$log" | jq -c 'select(.summary) | .summary | [.firstOffset, .lastOffset, .firstTimestamp, .lastTimestamp]')
 	report_of -o json --only=topic-deleted "$log"
 	[ "$(jq -c 'select(.summary) | .summary | [.firstOffset, .lastOffset, .firstTimestamp, .lastTimestamp]' <<<"$output")" = "$all" ]
@@ -271,7 +271,7 @@ acts() {
 
 @test "a broker without leaders can be away too, and return in another rack" {
 	report_of "$TESTDATA/incidents/moved-broker"/*.log
-	[[ "${lines[0]}" == "1 broker shut down; at the end no partition is known to lack a leader." ]]
+	[[ "${lines[0]}" == "1 broker shut down; at the end no partition is known to be leaderless." ]]
 	# A fenced broker was in no ISR.
 	[[ $output == *"@843       isr-grown  broker 14 (6 events): 16 ISRs grown"* ]]
 	[[ $output == *"@895       broker-stopped  broker 14: 16 ISRs shrunk; back after 47 s"* ]]
@@ -285,12 +285,12 @@ acts() {
 	report_of x.log
 	[ "$status" -eq 1 ]
 	said "no event is in the log"
-	[[ "${lines[0]}" == "There is no event to report"* ]]
+	[[ "${lines[0]}" == "No events to report"* ]]
 	[[ $output == *"0 records in 0 events"* ]]
 	# The same for a node that was formatted but never started.
 	report_of "$TESTDATA/cases/directory-with-checkpoints-only/fresh"
 	[ "$status" -eq 1 ]
-	[[ "${lines[0]}" == "There is no event to report"* ]]
+	[[ "${lines[0]}" == "No events to report"* ]]
 }
 
 @test "a stream or file may be a checkpoint with its log after it" {
@@ -316,7 +316,7 @@ acts() {
 	report_of -o markdown "$log"
 	grep -qE '^- \.\.\. and [0-9]+ more events, none more severe; -o json lists all$' <<<"$output"
 	report_of -o markdown --offset=..20 "$log"
-	grep -qxF -- '- none worse than a note' <<<"$output"
+	grep -qxF -- '- none at warning level or above' <<<"$output"
 }
 
 @test "the suggested commands use the same range" {
@@ -379,7 +379,7 @@ acts() {
 	# The report knows that a broker is back even if that event is after the range.
 	for filter in --only=broker-shutting-down --broker=13 --ignore=broker-unfenced; do
 		report_of "$filter" "$incident"
-		[[ $output == *"back after 14 s at most"* && $output != *"not back"* ]] || { echo "$filter" && false; }
+		[[ $output == *"back after 14 s at most"* && $output != *"had not returned"* ]] || { echo "$filter" && false; }
 	done
 	# Other shutdowns before and after it have their own lines. With --gap=0, each broker has one.
 	stops() {
@@ -395,7 +395,7 @@ acts() {
 @test "the report makes no claims about the time after its range" {
 	incident=$TESTDATA/incidents/kraft-4.3-long
 	report_of --offset=293..320 "$incident"
-	[[ $output == *"broker-shutting-down  broker 13:"*"14 ISRs shrunk; not back by the end"* ]]
+	[[ $output == *"broker-shutting-down  broker 13:"*"14 ISRs shrunk; had not returned by the end"* ]]
 	report_of --offset=293..370 "$incident"
 	[[ $output == *"broker-shutting-down  broker 13:"*"14 ISRs shrunk; back after 25 s"* ]]
 }
@@ -490,13 +490,13 @@ acts() {
 	for kind in type version; do
 		report_of "$TESTDATA/faults/unknown-record-$kind"
 		[ "$status" -eq 2 ]
-		[[ $output == "A record was not understood ("*" offset 1), and the report may be incomplete. "* ]]
+		[[ $output == "A record could not be decoded ("*" offset 1), and the report may be incomplete. "* ]]
 		report_of -o json "$TESTDATA/faults/unknown-record-$kind"
 		[ "$status" -eq 2 ]
 		[ "$(tail -n 1 <<<"$output" | jq -c '[.summary.complete, .summary.damage.offset]')" = '[false,1]' ]
 	done
 	report_of --topic=no-such-topic "$log"
-	[[ $output == "In the whole cluster: 1 election was unclean, "* ]]
+	[[ $output == "Cluster-wide: 1 election was unclean, "* ]]
 }
 
 @test "the summary of an empty log has no range" {
@@ -644,9 +644,9 @@ acts() {
 @test "several threads make the same report as one" {
 	cd "$BATS_TEST_TMPDIR"
 	"$KMETA_BIN/tests/churn" 36 .
-	"$KMETA_BIN/kmeta-report" --verbose 00000000000000000000.log | sed -n '/^Story$/,/^To see more$/p' >several
+	"$KMETA_BIN/kmeta-report" --verbose 00000000000000000000.log | sed -n '/^Story$/,/^More details$/p' >several
 	# A pipe is read by one thread.
-	cat 00000000000000000000.log | "$KMETA_BIN/kmeta-report" --verbose - | sed -n '/^Story$/,/^To see more$/p' >one
+	cat 00000000000000000000.log | "$KMETA_BIN/kmeta-report" --verbose - | sed -n '/^Story$/,/^More details$/p' >one
 	[ "$(wc -l <one)" -gt 1000 ]
 	diff one several
 }
@@ -656,7 +656,7 @@ acts() {
 		report_of --time=$range "$log"
 		[ "$status" -eq 2 ]
 		[ -z "$output" ]
-		said "is not a time or range of times: use 2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B"
+		said "is not a time or time range: use 2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B"
 		case $range in
 		*pm) said "; did you mean 14:00?" ;;
 		*) said "; use --offset for offsets" ;;

@@ -172,8 +172,8 @@ needs_loading() {
 	[ "${lines[2]}" = "$log,44" ]
 	sql -o csv "$log" "select count(*) from kmeta_history('$log', 'orders/3') where \"by\" is not null"
 	[ "${lines[1]}" = "$("$KMETA_BIN/kmeta-history" -q -o json "$log" orders/3 | jq -c 'select(.by)' | wc -l)" ]
-	fails "the path of a log is missing" "$log" 'select * from kmeta_records'
-	fails "the path of a log is missing" "$log" "select * from kmeta_diff('$log')"
+	fails "missing log path; use" "$log" 'select * from kmeta_records'
+	fails "missing log path; use" "$log" "select * from kmeta_diff('$log')"
 	fails "no-such-file" "$log" "select * from kmeta_topics('no-such-file')"
 }
 
@@ -187,7 +187,7 @@ needs_loading() {
 	[ "$output" = $'count(*)\n44\nseven\n7' ]
 	run --separate-stderr "$KMETA_BIN/kmeta-sql" "$log" </dev/null
 	[ "$status" -eq 2 ]
-	said "there is no query"
+	said "no query specified"
 	sql -
 	[ "$status" -eq 2 ]
 	said "(kmeta-sql --help)"

@@ -28,16 +28,16 @@ events() {
 	"$KMETA_BIN/kmeta-image" -q --problems 172.checkpoint >unwatched || true
 	for answer in watched unwatched; do
 		grep -q "its replica may be empty" $answer
-		grep -q "an empty replica may lead.*; if there is no risk, start broker 13" $answer
+		grep -q "an empty replica may become leader.*; if there is no risk, start broker 13" $answer
 		run -1 grep kafka-leader-election $answer
 	done
 }
 
 @test "the last leader that is back after a crash is named as that, unless it is empty" {
-	[ "$(events "$new" 450..451)" = "unclean-election error the last leader is back after what Kafka treats as a crash" ]
-	[ "$(events "$new" 181..182)" = "unclean-election error the last leader is back, but has lost a log directory: it may be empty, and records lost" ]
+	[ "$(events "$new" 450..451)" = "unclean-election error the last leader returned after what Kafka considers an unclean shutdown" ]
+	[ "$(events "$new" 181..182)" = "unclean-election error the last leader returned without one of its log directories: its replica may be empty, and records may be lost" ]
 	run -0 "$KMETA_BIN/kmeta-image" --problems "$TESTDATA/cases/last-leader-called-unclean/in"
-	[[ $output == *"broker 2 was the last leader, and is back"* && $output != *records-lost* ]]
+	[[ $output == *"broker 2 was the last leader, and returned"* && $output != *records-lost* ]]
 }
 
 @test "only the replicas of a replaced disk are lost" {
@@ -70,7 +70,7 @@ events() {
 }
 
 @test "a broker without replicas that stops is a note" {
-	[ "$(events "$new" 661)" = "broker-fenced note it had no replica, and may have been stopped" ]
+	[ "$(events "$new" 661)" = "broker-fenced note it had no replicas, and may have been stopped" ]
 }
 
 @test "another order of the replicas is no move" {
@@ -80,7 +80,7 @@ events() {
 @test "a crash has its own line among restarts" {
 	run -0 "$KMETA_BIN/kmeta-report" --gap=600 --offset=343..390 --only=broker-restarted "$TESTDATA/cases/crash-and-restart"
 	[[ ${lines[0]} == "1 broker crashed, "* ]]
-	grep -q '^!.*broker-restarted .*it had crashed' <<<"$output"
+	grep -q '^!.*broker-restarted .*it crashed and had' <<<"$output"
 	grep -q '^ .*broker-restarted' <<<"$output"
 }
 

@@ -107,7 +107,7 @@ def test_a_deleted_class_is_named_while_the_snapshot_has_it():
     write([*early, config(BROKER, '1', 'metric.reporters', None)])
     assert 'setting-in-snapshot' not in codes()
     snapshot_after(early, early)
-    assert 'metric.reporters=gone.Reporter is deleted' in kmeta('node')
+    assert 'metric.reporters=gone.Reporter was deleted' in kmeta('node')
 
 
 def test_a_super_user_needs_its_type():

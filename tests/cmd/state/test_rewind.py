@@ -213,7 +213,7 @@ def test_names_come_from_the_snapshot_and_lost_ones_are_counted(node):
     assert '20 (3.8-IV0)' in kmeta('stat', 'aged').stdout
     for words in ('dump --topic=other aged', 'history aged other', 'topics aged other'):
         said = kmeta(*words.split(), statuses=(1,)).stderr
-        assert '1 topic whose name is no longer known was deleted at 20' in said
+        assert '1 topic with an unknown name was deleted at 20' in said
         assert 'whole log directory' not in said
 
 
@@ -254,7 +254,7 @@ def test_the_rewind_crosses_nothing_that_could_hide_a_write(obstacle):
     assert kmeta_json('image', 'aged@101', statuses=(2,))[0]['endOffset'] == 200
     assert state(103)['configs']['topic']['kept']['retention.ms'] == '8'
     assert [each['offset'] for each in kmeta_json('history', 'aged', 'kept')] == [104]
-    assert 'offsets 100 to 102 are not covered' in kmeta('report', 'aged').stderr
+    assert 'skipping offsets 100 to 102' in kmeta('report', 'aged').stderr
 
 
 # ---- three real nodes after Kafka's own retention ----

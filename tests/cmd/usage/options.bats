@@ -112,19 +112,19 @@ lacks_none() {
 # ---- values ----
 
 @test "numbers: not a number, below and above the limits" {
-	refused kmeta-stat "--top takes a number of topics and brokers, not 'many'" --top=many "$log"
-	refused kmeta-stat "--top takes a number of topics and brokers, not '-1'" --top -1 "$log"
-	refused kmeta-dump "--limit takes a number of records, not '3 4'" -n '3 4' "$segment"
-	refused kmeta-verify "--jobs takes a number from 1 to 64, not '0'" -j0 "$log"
-	refused kmeta-verify "--jobs takes a number from 1 to 64, not '65'" --jobs=65 "$log"
-	refused kmeta-image "--on-broker takes a number from 0 to 2147483647, not '2147483648'" \
+	refused kmeta-stat "--top: expected a number of topics and brokers, got 'many'" --top=many "$log"
+	refused kmeta-stat "--top: expected a number of topics and brokers, got '-1'" --top -1 "$log"
+	refused kmeta-dump "--limit: expected a number of records, got '3 4'" -n '3 4' "$segment"
+	refused kmeta-verify "--jobs: expected a number from 1 to 64, got '0'" -j0 "$log"
+	refused kmeta-verify "--jobs: expected a number from 1 to 64, got '65'" --jobs=65 "$log"
+	refused kmeta-image "--on-broker: expected a number from 0 to 2147483647, got '2147483648'" \
 		--on-broker=2147483648 "$log"
 }
 
 @test "words: an unknown one, and one that only begins like a known one" {
-	refused kmeta-image "--output takes text, json, records, hash, arrow, table or csv, not 'js'" -o js "$log"
-	refused kmeta-verify "--fail-on takes note, warning or error, not ''" --fail-on= "$log"
-	refused kmeta-diff "--color takes auto, always or never, not 'alway'" --color=alway "$log" "$log"
+	refused kmeta-image "--output: expected text, json, records, hash, arrow, table or csv, got 'js'" -o js "$log"
+	refused kmeta-verify "--fail-on: expected note, warning or error, got ''" --fail-on= "$log"
+	refused kmeta-diff "--color: expected auto, always or never, got 'alway'" --color=alway "$log" "$log"
 }
 
 @test "sets of words: the message names the first unknown word" {
@@ -147,16 +147,16 @@ lacks_none() {
 }
 
 @test "values that functions parse" {
-	refused kmeta-image "--on-directory takes an id of 22 characters, not 'short'" --on-directory=short "$log"
+	refused kmeta-image "--on-directory: expected a 22-character ID, got 'short'" --on-directory=short "$log"
 	refused kmeta-dump "unknown release '5.7': use 2.8 to 4.4.0, or auto" --dialect=5.7 "$segment"
-	refused kmeta-history "--leaders takes no ENTITY, but 'orders' is given" --leaders "$log" orders
+	refused kmeta-history "--leaders does not accept an ENTITY, but got 'orders'" --leaders "$log" orders
 }
 
 @test "options that exclude each other, in either order" {
 	refused kmeta-dump "--follow and --reverse cannot be combined" --follow --reverse "$segment"
 	refused kmeta-dump "--follow and --reverse cannot be combined" --reverse -f "$segment"
 	refused kmeta-history "--leaders and --brokers cannot be combined" --brokers --leaders "$log"
-	refused kmeta-verify "--checksum-only: it cannot be combined with --only or --skip" --skip=bytes --checksum-only "$log"
+	refused kmeta-verify "--checksum-only cannot be combined with --only or --skip" --skip=bytes --checksum-only "$log"
 }
 
 @test "long options may be shortened if unambiguous" {

@@ -175,8 +175,8 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		Nov 24, 2026 @ 14:15:30.123|mean 2026-11-24T14:15:30?
 		24.11.2026 14:15|mean 2026-11-24T14:15?
 		11/12/2026, 2:15:30 PM|mean 2026-11-12T14:15:30 or 2026-12-11T14:15:30?
-		Tue Nov 24 14:15:30 UTC 2026|mean 2026-11-24T14:15:30, with its zone
-		2026-11-24 15:15 CET|mean 2026-11-24T15:15, with its zone
+		Tue Nov 24 14:15:30 UTC 2026|mean 2026-11-24T14:15:30, with a time zone
+		2026-11-24 15:15 CET|mean 2026-11-24T15:15, with a time zone
 		yesterday 9:05|mean YYYY-MM-DDT09:05?
 		last 10 minutes|mean -10m?
 		2026-11-24-09|mean 2026-11-24?
@@ -195,8 +195,8 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		ends 2 1.050 "$line" 1.050
 	done
 	same 'dump LOG --offset={}..' 1050 1_050 "1'050" '1 050'
-	ends 2 'write numbers without' 'dump LOG --offset=1,050'
-	ends 0 'is read as a list' 'dump LOG --offset=1,150..'
+	ends 2 '; do not use them inside numbers' 'dump LOG --offset=1,050'
+	ends 0 'is parsed as a list' 'dump LOG --offset=1,150..'
 	ends 2 101,102 'image LOG --on-broker=101,102'
 }
 
@@ -229,7 +229,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 	done <<-'END'
 		node.7z 7z x node.7z
 		segment.xz xz -dk segment.xz
-		00000000000000000001.log kafka-dump-log prints
+		00000000000000000001.log kafka-dump-log output
 		server.log a server log
 		quorum-state pass its directory
 		00000000000000000000.index an offset index
@@ -252,7 +252,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		[[ $output != *damaged* ]]
 		ends 2 'CR LF' 'info {}' 'my copy'
 		ends 2 'CR LF' 'dump {}' 'my copy'
-		sh -c "${stderr##*undo it: }"
+		sh -c "${stderr##*convert it back: }"
 		cmp undone "$file"
 	done
 	ends 1 'CR LF' 'verify copy'
@@ -313,14 +313,14 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		salvage|-n --out=new LOG|-n --out=new BAD
 		redact|-n LOG/__cluster_metadata-0/00000000000000000000.log|-n BAD
 	END
-	ends 2 'not the address' 'fetch --status nowhere'
+	ends 2 'invalid controller address' 'fetch --status nowhere'
 }
 
 @test "printed commands can be pasted, whatever a directory is called" {
 	for name in 'my disk$(touch run)' "it's"$'\e[31m\xe2\x80\xae'; do
 		cp -r "$cases/paths-not-quoted" "$name"
 		ask 'verify {}' "$name"
-		run -1 sh -c "$(sed -n 's/.*shown by: //p' <<<"$output" | head -n 1)"
+		run -1 sh -c "$(sed -n 's/.*; see: //p' <<<"$output" | head -n 1)"
 		ask 'report {}' "$name"
 		run -0 sh -c "$(grep -m 1 '^  kmeta-image' <<<"$output")"
 		[ ! -e run ]

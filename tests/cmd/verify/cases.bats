@@ -69,12 +69,12 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 
 @test "a checkpoint that is newer than the log: Kafka deletes the log at the next start" {
 	answers 0 verify "$cases/checkpoint-newer-than-log/in"
-	[[ $output == *"  note     log-behind  "*": Kafka deletes the log on the next startup"* ]]
+	[[ $output == *"  note     log-behind  "*": Kafka will delete the log on the next startup"* ]]
 }
 
 @test "leader-epoch-checkpoint with NUL bytes after its last line" {
 	answers 1 verify "$cases/leader-epoch-nul-tail/node-1"
-	[[ $output == *"  error    bad-epochs  "*"line 4 of 3 is not an epoch with its start offset"* ]]
+	[[ $output == *"  error    bad-epochs  "*"line 4 of 3 is malformed: expected an epoch and a start offset"* ]]
 }
 
 @test "text files are read like Kafka reads them" {
@@ -175,7 +175,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 	for command in dump stat "image -o hash" verify; do
 		# shellcheck disable=SC2086 # words
 		answers 0 $command "$log@14:15:30"
-		said "$log@14:15:30 is on another day: 2026-11-24T14:15:30.999+00:00"
+		said "$log@14:15:30 is on a different day: 2026-11-24T14:15:30.999+00:00"
 	done
 	answers 0 image -o hash "$log@14:15:30"
 	[[ $output == *"  @317  "* ]]
@@ -243,7 +243,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 	in=$cases/directory-with-checkpoints-only
 	answers 0 history "$in/in" topics features
 	[ "$(grep -c "       300 .*(there at the start) " <<<"$output")" -eq 2 ]
-	said "the history begins at offset 300: earlier changes are unknown"
+	said "the history starts at offset 300: earlier changes are unknown"
 	answers 0 history "$in/fresh" features
 	[ "$(grep -c "(there at the start)" <<<"$output")" -eq 6 ]
 }
@@ -304,7 +304,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 @test "different numbers of replicas and directories: an error, and replay ignores the record" {
 	in=$cases/replicas-without-directories
 	answers 1 verify "$in"
-	[[ $output == *"bad-value           byte 744 (offset 7): PARTITION_CHANGE_RECORD: 3 replicas and 2 directories would be left"* ]]
+	[[ $output == *"bad-value           byte 744 (offset 7): PARTITION_CHANGE_RECORD: the change would leave 3 replicas and 2 directories"* ]]
 	answers 2 image -o records "$in"
 	[ "$(jq -c 'select(.type == "PARTITION_RECORD").data.replicas | length' <<<"$output")" = 2 ]
 }
@@ -360,7 +360,7 @@ unknown-broker 509" ]
 	mkdir late
 	cp "$in"/*.log late
 	answers 2 image --from-log late
-	[[ $stderr == *"the log begins at offset 1008, and no usable snapshot covers the earlier records"* ]]
+	[[ $stderr == *"the log starts at offset 1008, and no usable snapshot covers the earlier records"* ]]
 	# A damaged checkpoint is skipped, and the next one is used.
 	cp "$in"/*.checkpoint late
 	printf '\245' | dd of=late/00000000000000001008-0000000001.checkpoint bs=1 seek=400 conv=notrunc status=none

@@ -63,7 +63,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a running quorum" {
 	serve
 	run -0 kmeta "$at"
-	[[ $output == "running: controller 1 leads, and 3 of 3 voters are caught up; but the cluster has a problem: all brokers are down"*"first: start brokers 11, 12"* ]]
+	[[ $output == "running: controller 1 is the leader, and 3 of 3 voters are caught up; but the cluster has a problem: all brokers are down"*"first: start brokers 11, 12"* ]]
 	kmeta -o json "$at" | jq -e '.summary | .quorum.leader == 1 and .causes[0].cause == "brokers"'
 	serve --lag 20000
 	run -1 kmeta "$at"

@@ -39,10 +39,10 @@ first() {
 	has "@580, 2026-11-24T14:15:36.220Z; after it 594 records, "
 	has "metadata.version 29 (4.2-IV1), kraft.version 1, 2 brokers, 44 topics, 143 partitions"
 	has "3  Cc3Cc3Cc3Cc3Cc3Cc3Cc3A  CONTROLLER://localhost:19107  (this node)"
-	has "all is well: it is one of 2 voters"
+	has "all is well: this node is one of 2 voters"
 	has "it was stopped"
 	info "$quorum/node-1"
-	has ": it follows the quorum as an observer"
+	has ": the node is an observer"
 	# The metadata directory has the same result.
 	info -o json "$quorum/node-3"
 	jq -s '.[0] | del(.address)' <<<"$output" >whole
@@ -57,10 +57,10 @@ first() {
 	[[ ${lines[3]} =~ ^' '+2' '+4' '+22' '+11' '+-' '+-' '+yes' '+yes,\ 3\ of\ 3 ]]
 	[[ ${lines[4]} =~ ^' '+3' '+1' '+26' '+12' '+-' '+3' '+yes' '+yes,\ 2\ of\ 3 ]]
 	has "voters [1,2,3] (from quorum-state): 2 votes win, and 3 of the voters are given"
-	has "node 1 cannot win; if it could: node 2 loses offsets 16..21, which no majority has; node 3 loses offsets 16..25"
+	has "node 1 cannot win; if it could: node 2 loses offsets 16..21, not replicated to a majority; node 3 loses offsets 16..25"
 	[[ $("$KMETA_BIN/kmeta-info" "$cases"/who-can-be-elected/node-{1,2,3}) != *"cannot win"* ]]
-	has "if node 2 wins: node 3 loses offsets 16..25, which no majority has"
-	has "if node 3 wins: node 2 loses offsets 16..21, which no majority has"
+	has "if node 2 wins: node 3 loses offsets 16..25, not replicated to a majority"
+	has "if node 3 wins: node 2 loses offsets 16..21, not replicated to a majority"
 	has "To elect the newest, start nodes 2 and 3; start node 1 only when node 3 has caught up"
 	[[ $output != clean* && $output != *"all is well"* && $output != *"any order"* ]]
 	# kmeta-diff finds the same offset where the logs differ.
@@ -90,23 +90,23 @@ first() {
 	cp -r "$cases"/who-can-be-elected/node-3 two
 	sed -i 's/node.id=3/node.id=2/' two/meta.properties
 	info "$cases"/who-can-be-elected/node-{1,3} two
-	has "node 1 cannot win; if it could: node 3 loses offsets 16..25, which a majority has; node 2 loses offsets 16..25, which a majority has"
+	has "node 1 cannot win; if it could: node 3 loses offsets 16..25, replicated to a majority; node 2 loses offsets 16..25, replicated to a majority"
 	info "$cases"/who-can-be-elected/node-{1,3}
-	has "node 1 cannot win; if it could: node 3 loses offsets 16..25, which a majority may have"
+	has "node 1 cannot win; if it could: node 3 loses offsets 16..25, possibly replicated to a majority"
 }
 
 @test "a node of another cluster, two nodes with one id, another directory than the voter's" {
 	cases=$(nearby "$cases")
 	info "$cases"/cluster-id-differs/node-{1,2,3}
 	[ "$status" -eq 1 ]
-	has "node 3: its cluster.id is CoWQoAeRnmhr0zQd2mS3Yw, unlike that of the others"
+	has "node 3: its cluster.id CoWQoAeRnmhr0zQd2mS3Yw differs from the other nodes"
 	first "do not start $cases/cluster-id-differs/node-3 together with the others"
 	cp -r "$cases/cluster-id-differs/node-1" twin
 	info "$cases"/cluster-id-differs/node-{1,2} twin
 	[ "$status" -eq 1 ]
-	has "twin: another directory has node id 1 as well"
+	has "twin: another directory also has node ID 1"
 	has "2 of the voters are given"
-	first "find out which of the directories of node 1"
+	first "find out which directory is the correct one for node 1"
 	info "$cases"/voter-directory-id-differs/node-{1,2,3}
 	[ "$status" -eq 1 ]
 	has "node 3: its directory.id is rqAkySPAYg03iDcoxoks5g, but the log has voter 3 with ewwhYcKViWZSgbttemTGPw"
@@ -123,7 +123,7 @@ first() {
 		cp "$quorum/node-1/bootstrap.checkpoint" "blank-$node"
 	done
 	info blank-1 blank-2 "$cases/who-can-be-elected/node-3"
-	has "node 1: its log is empty, as after formatting: it votes for any candidate, even one that lacks records"
+	has "node 1: its log is empty, as if newly formatted: it will vote for any candidate, even one that is missing records"
 	has "if node 1 wins: node 3 loses offsets 0..25"
 	first "start nodes 1 and 3; start node 2 only when node 1 has caught up"
 	info "$cases"/who-can-be-elected/node-{2,3} blank-1
@@ -141,23 +141,23 @@ first() {
 	info "$cases/directory-with-checkpoints-only/in"
 	[ "$status" -eq 1 ]
 	has "ends @300, last epoch 2, no records after the snapshot"
-	has "there is no meta.properties, so its node is unknown"
+	has "meta.properties is missing, so the node ID is unknown"
 	info "$cases/directory-with-checkpoints-only/fresh"
-	has "formatted, but without any records yet"
+	has "formatted, with no records yet"
 	has "metadata.version 33 (4.4-IV2), kraft.version 1"
-	first "all is well: it was only formatted"
+	first "all is well: the node is formatted"
 	mkdir boot empty empty/__cluster_metadata-0
 	cp "$quorum"/node-1/{meta.properties,bootstrap.checkpoint} boot
 	cp "$quorum"/node-1/meta.properties empty
 	for directory in boot empty; do
 		info $directory
 		[ "$status" -eq 0 ]
-		has "formatted, but without any records"
+		has "formatted, with no records"
 	done
 	info "$cases/empty-cluster-id/in"
 	[ "$status" -eq 0 ]
 	has "node 1: the cluster.id in meta.properties is empty"
-	has ": it is the only voter"
+	has ": this node is the only voter"
 }
 
 @test "an empty volume, one mounted a level higher, and a log directory without metadata" {
@@ -171,7 +171,7 @@ first() {
 	has "volume/data/kafka-log0"
 	info jbod jbod
 	[ "$status" -eq 1 ]
-	has "first: start nothing yet: if metadata.log.dir, another log directory or another node has a log"
+	has "first: do not start any node yet: if metadata.log.dir, another log directory or another node has a log"
 	info jbod
 	has "a log directory without metadata"
 	has "partitions    1 directory"
@@ -201,7 +201,7 @@ first() {
 	printf '\377' | dd of=node-1/__cluster_metadata-0/00000000000000000730.log bs=1 seek=23950 conv=notrunc status=none
 	info node-1
 	[ "$status" -eq 1 ]
-	has "the log is corrupt at offset 1143, where Kafka truncates it"
+	has "the log is corrupt at offset 1143, where Kafka will truncate it"
 	has "offsets 0 to 1142"
 	first "keep node 1 stopped. Once the quorum has a leader, move that node's metadata log aside"
 	info node-1 "$quorum/node-2"
@@ -213,18 +213,18 @@ first() {
 	cat "$log"/*0730.log >>twice/__cluster_metadata-0/00000000000000000310.log
 	info twice
 	[ "$status" -eq 1 ]
-	has "the log is corrupt at offset 1148, where Kafka does not truncate it: the next batch repeats earlier offsets"
+	has "the log is corrupt at offset 1148, where Kafka will not truncate it: the next batch repeats earlier offsets"
 	has "offsets 0 to 1173"
 	cp -r "$quorum/node-1" hole
 	rm hole/__cluster_metadata-0/00000000000000000310.log
 	info hole
 	[ "$status" -eq 1 ]
-	has "the log is corrupt at offset 310, where Kafka does not truncate it: records are missing before the next batch"
+	has "the log is corrupt at offset 310, where Kafka will not truncate it: records are missing before the next batch"
 	has "offsets 0 to 1173"
 	# Damage at which Kafka truncates the log comes first.
 	printf '\377' | dd of=hole/__cluster_metadata-0/00000000000000000730.log bs=1 seek=23950 conv=notrunc status=none
 	info hole
-	has "the log is corrupt at offset 1143, where Kafka truncates it"
+	has "the log is corrupt at offset 1143, where Kafka will truncate it"
 }
 
 @test "a point after the input" {
@@ -278,7 +278,7 @@ first() {
 	ln -s gone a/00000000000000001148.log
 	info a
 	[ "$status" -eq 2 ]
-	[[ $output == *": 00000000000000001148.log: a link to a file that does not exist"* ]]
+	[[ $output == *": 00000000000000001148.log: dangling symbolic link"* ]]
 }
 
 @test "--partitions: directories that do not match the state" {
@@ -363,7 +363,7 @@ of_topic() {
 		# shellcheck disable=SC2086 # a command with its option
 		run --separate-stderr "$KMETA_BIN"/kmeta-$command orders-0
 		[ "$status" -eq 2 ]
-		said "orders-0: a topic partition's log, according to its partition.metadata"
+		said "orders-0: partition.metadata identifies this as a topic partition's log;"
 		[ ! -e new ]
 	done
 	run "$KMETA_BIN/kmeta-verify" orders-0
@@ -380,7 +380,7 @@ of_topic() {
 	info "$quorum/node-1/meta.properties"
 	[ "$status" -eq 2 ]
 	has "meta.properties: neither a segment nor a snapshot"
-	first "an auxiliary file with the ids of a node"
+	first "an auxiliary file with node and cluster IDs"
 }
 
 @test "standard input is refused" {
@@ -393,7 +393,7 @@ of_topic() {
 	info "$faults/text-file"
 	[ "$status" -eq 1 ]
 	has "text-file: a metadata log"
-	has "the log is corrupt from its first batch on: "
+	has "the log is corrupt starting at its first batch: "
 }
 
 @test "a directory with nothing of Kafka below it is no log" {
@@ -401,7 +401,7 @@ of_topic() {
 	for command in image verify; do
 		run "$KMETA_BIN/kmeta-$command" top
 		[ "$status" -eq 2 ]
-		has "no __cluster_metadata-0; kmeta info says what it is"
+		has "snapshots or __cluster_metadata-0 found; run kmeta info to identify it"
 	done
 }
 
@@ -414,5 +414,5 @@ of_topic() {
 	run as_nobody "$KMETA_BIN/kmeta-info" "$public/node"
 	[ "$status" -eq 2 ]
 	has "meta.properties: cannot open: Permission denied"
-	[[ $output != *"there is no meta.properties"* ]]
+	[[ $output != *"meta.properties "@(is missing|not found)* ]]
 }

@@ -55,7 +55,7 @@ setup_file() {
 
 @test "--problems replays the past for a problem that began there" {
 	kmeta image --problems -o json "$long" 2>note | grep '"under-replicated",' >found
-	grep "older than the newest snapshot" note
+	grep "predates the newest snapshot" note
 	kmeta image --problems -o json --from-log "$long" | grep '"under-replicated",' | diff found -
 }
 

@@ -166,9 +166,9 @@ as_layout() {
 	[[ ${lines[0]} = "quorum-state is corrupt (bad-quorum-state)" && ${lines[-1]} = "    kmeta /d" ]]
 	[ "$(kmeta verify -o json --explain 'No readable meta.properties files found.' | jq -r .code)" = no-properties ]
 	run -1 kmeta --explain 'the moon is full'
-	[[ $output == *"this line is unknown"* ]]
+	[[ $output == *"unrecognized or ambiguous message"* ]]
 	run -1 kmeta --explain 'ERROR [SharedServer id=1] Got exception while starting SharedServer'
-	[[ $output == *"this line is unknown or ambiguous"* ]]
+	[[ $output == *"unrecognized or ambiguous message"* ]]
 	run -0 kmeta verify --explain stray-folder
 	[[ $output == *"Kafka says:"*"is not in the form of topic-partition" ]]
 }
@@ -272,7 +272,7 @@ as_layout() {
 	boot 'stalled controller' | grep -E 'Server started|Exceptionally' >slow
 	[ "$(told slow)" = 'reports quorum-at-risk' ]
 	run -0 kmeta - < <(head -2 slow)
-	[[ $output == started:*"also: the controller was slow"* && $output != *"change nothing"* ]]
+	[[ $output == started:*"also: the controller was slow"* && $output != *"do not change anything"* ]]
 	run -1 kmeta - < <(boot 'stalled controller' && echo '[main] ERROR No space left on device')
 	[[ ${lines[0]} == *"(disk-full)" && $output == *"also: the controller is so slow"* ]]
 }

@@ -45,7 +45,7 @@ codes() {
 @test "directories that are not here, and files that are no settings" {
 	configure server.properties process.roles=broker log.dirs=/no/such/place
 	run -2 kmeta verify server.properties
-	[[ $output == *"/no/such/place is not here"*"kmeta --config=server.properties DIR" ]]
+	[[ $output == *"/no/such/place not found"*"kmeta --config=server.properties DIR" ]]
 	run -2 kmeta --config="$quorum/node-1/meta.properties" "$quorum/node-1"
 	[[ $output == *"this is not a server.properties"* ]]
 	configure server.properties process.roles=broker 'x=\u12'
@@ -56,7 +56,7 @@ codes() {
 @test "another node id stops the node, and is no damage" {
 	configure server.properties process.roles=controller node.id=2 listeners=CONTROLLER://:22094
 	run -1 kmeta --config=server.properties "$quorum/node-1"
-	[[ ${lines[0]} == "cannot start: "*"node.id=2, but $quorum/node-1 is the disk of node 1" ]]
+	[[ ${lines[0]} == "cannot start: "*"node.id=2, but $quorum/node-1 belongs to node 1" ]]
 	[ "$(codes --config=<(cat server.properties) "$quorum/node-1")" = other-node-id ]
 	run -0 kmeta --config=server.properties "$quorum"/node-*
 }
@@ -75,7 +75,7 @@ codes() {
 	configure server.properties process.roles=controller "node.id=$id" controller.quorum.voters=77@a:9093
 	[[ $(codes --config=server.properties "$static") == *bad-settings ]]
 	run -1 kmeta --config=server.properties "$TESTDATA/real/kraft-3.3/node-1"
-	[ "${lines[-1]}" = "first: fix its configuration, and do not change the disk" ]
+	[ "${lines[-1]}" = "first: fix its configuration; do not modify the disk" ]
 	configure server.properties process.roles=controller "node.id=$id" "controller.quorum.voters=$id@a:22093, 77@b:9093,78@c:9093"
 	diff <(kmeta -o json --config=server.properties "$static" | tail -n 1 | sed 's/ --config=server.properties//') \
 		<(kmeta -o json --static-voters="$id,77,78" "$static" | tail -n 1 | sed 's/: Kafka/: a controller of Kafka/')
@@ -102,7 +102,7 @@ codes() {
 	configure server.properties process.roles=controller node.id=1 controller.listener.names=CONTROLLER,MORE \
 		listeners=MORE://:1,controller://:7
 	run -0 kmeta --config=server.properties "$quorum/node-1"
-	[[ $output == *"node 1: its controller listener is at :7, but the log has CONTROLLER://"* ]]
+	[[ $output == *"node 1: its controller listener is at :7, but the log records CONTROLLER://"* ]]
 }
 
 @test "voters that have moved get their new addresses from a recovery" {
@@ -115,9 +115,9 @@ codes() {
 	run -0 kmeta 1.properties node-2 node-3
 	[[ $output != clean* && $output != *"all is well"* && $output != *"any order"* ]]
 	run -1 --separate-stderr kmeta 1.properties 2.properties node-3
-	[[ $output == "at risk: most voters have moved"* ]]
+	[[ $output == "at risk: most voters have new addresses"* ]]
 	run -1 --separate-stderr kmeta ./?.properties
-	[[ $output == "at risk: most voters have moved"* ]]
+	[[ $output == "at risk: most voters have new addresses"* ]]
 	grep -E '^ +(kmeta snapshot|sh new)' <<<"$output" | sh
 	kmeta ./?.properties | grep '^no repair is needed'
 	kmeta image node-2 voters | grep moved-3
@@ -131,7 +131,7 @@ codes() {
 @test "a lost mount is trouble, and other settings say that no disk was looked at" {
 	sed "s|^log.dirs=.*|log.dirs=mount/kafka/|" "$TESTDATA/advice/one-voter-becomes-three/server.properties" >server.properties
 	run -0 kmeta server.properties
-	[[ ${lines[0]} == *"can read them; disks, keys and logins were not checked"* ]]
+	[[ ${lines[0]} == *"can read them; disks, keys and credentials not checked"* ]]
 	mkdir mount
 	run -2 kmeta server.properties
 	[[ $output == "not checked: "*mounted* ]]
@@ -159,7 +159,7 @@ codes() {
 	configure server.properties process.roles=controller node.id=1 metadata.log.dir=/meta log.dirs=/data
 	tar cf disk.tar -C "$quorum/node-1" .
 	run kmeta snapshot -n --voters=1 --out=new --config=server.properties disk.tar
-	[[ $output == *$'on node 1, put the new log in place:\n    DIR=/meta\n'* ]]
+	[[ $output == *$'on node 1, install the new log:\n    DIR=/meta\n'* ]]
 }
 
 @test "the releases that take settings are those that Kafka's own classes named, in a file and as variables" {
@@ -211,7 +211,7 @@ codes() {
 @test "settings without their disk get a verdict alone" {
 	changed single >server.properties
 	run -0 kmeta server.properties
-	[[ $output == "settings accepted: Kafka 3.3 to "*"/no/data is not here"*'kmeta --config=server.properties "$DIR"' ]]
+	[[ $output == "settings accepted: Kafka 3.3 to "*"/no/data not found"*'kmeta --config=server.properties "$DIR"' ]]
 	echo node.id=x >>server.properties
 	mkdir empty
 	for operands in server.properties --config=server.properties '--config=server.properties empty'; do
@@ -237,7 +237,7 @@ codes() {
 	run -0 kmeta - < <(changed controller | grep -v listener.names | as_variables KAFKA_CFG_)
 	[[ $output == *"(unless the image sets it)"* ]]
 	run -1 kmeta - < <(changed controller node.id=9 | as_variables KAFKA_CFG_ && echo KAFKA_NODE_ID=2)
-	[[ ${lines[0]} == *"lacks this controller, node.id 9"* ]]
+	[[ ${lines[0]} == *"does not include this controller, node.id 9"* ]]
 }
 
 @test "a Compose file or a manifest leads to the command that prints the variables" {

@@ -168,7 +168,7 @@ def hold_losses(quorum, winner, election, is_restored):
     assert set(named) == set(election['losingRecords']) & lost.keys(), 'the key contradicts the words'
     for node, (first, last, words) in named.items():
         assert (first, last) == (lost[node][0].offset, lost[node][-1].offset), f'node {node} loses other offsets'
-        assert words != 'which no majority has' or lost[node][0] not in quorum.committed, f'node {node} loses commits'
+        assert words != 'not replicated to a majority' or lost[node][0] not in quorum.committed, f'node {node} loses commits'
         seen['branched'] += bool(lacks(next(each for each in quorum.nodes if each.id == node), winner.log))
     # No disk shows what a restore has left behind on voters that are not given.
     assert said != 'nothing is lost' or is_restored or not lacks(winner, quorum.committed), f'node {winner.id} lacks commits'

@@ -103,7 +103,7 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 	run -0 kmeta dump --type=next_id "$records"
 	[[ ${#lines[@]} = 9 && $output == *" NEXT_ID "*nextId=* ]]
 	run -0 kmeta verify "$records"
-	[[ $output == *"NEXT_ID_RECORD fits its definition (9 records)"* ]]
+	[[ $output == *"NEXT_ID_RECORD matches its definition (9 records)"* ]]
 	run -0 kmeta stat "$records"
 	[[ $output == *NEXT_ID* ]]
 	run -2 kmeta snapshot --voters=1 --out=new "$records"
@@ -134,7 +134,7 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 		[[ $output == *"bad: a.json: line $message"* ]]
 	done <<-'END'
 		s/"int32"/"int33"/|6: Owner: "type" is not a known
-		s/"int16"/"Part"/|12: Part: "fields" exceed 256 in number or
+		s/"int16"/"Part"/|12: Part: "fields" exceed the limit of 256
 		s/"0-1"/"1-0"/|4: S3BucketRecord: "validVersions" is not a version range
 		s/600/-1/|3: S3BucketRecord: "apiKey"
 		s/"Owner"/"a b"/|6: a b: "name"

@@ -12,7 +12,7 @@ PATH=$KMETA_BIN:$PATH
 @test "empty disks vote, and an order of starting keeps the log" {
 	run -1 kmeta info "$cases"/empty-voters-outvote-the-log/node-{2,0,1}
 	[[ ${lines[0]} == "at risk: node "[12]" can be elected with an empty log"* ]]
-	[[ $output == *"each given controller counts as a possible voter"* && $output != *"nothing is lost"* ]]
+	[[ $output == *"every controller passed is treated as a possible voter"* && $output != *"nothing is lost"* ]]
 	[ "${lines[-1]}" = "first: start nodes 0 and 1; start node 2 only when node 1 has caught up" ]
 }
 
@@ -49,7 +49,7 @@ PATH=$KMETA_BIN:$PATH
 
 @test "brokers and further log directories are no broken quorum" {
 	run -0 kmeta info "$cases/broker-disk-has-no-fault"
-	[[ $output == *"all is well"*": it is the disk of a broker"* ]]
+	[[ $output == *"all is well"*": this disk belongs to a broker"* ]]
 	run -0 kmeta info "$quorum"/node-1[12]
 	[[ $output == *"all is well"* ]]
 	mkdir second
@@ -132,7 +132,7 @@ PATH=$KMETA_BIN:$PATH
 	cp -r "$quorum/node-3" node
 	touch node/$metadata/backup.log
 	run -1 kmeta verify node
-	[[ ${lines[0]} == "cannot start: "*"'backup.log': move the file away" ]]
+	[[ ${lines[0]} == "cannot start: "*"'backup.log': move the file elsewhere" ]]
 	[[ ${lines[-1]} == "0 errors in the log, but startup fails; 1 warning in "* ]]
 }
 
@@ -142,7 +142,7 @@ PATH=$KMETA_BIN:$PATH
 	run -0 kmeta verify node
 	chown 0:0 node/$metadata/*1148.log
 	run -1 kmeta verify node
-	[[ ${lines[0]} == "cannot start: "*"1148.log belongs to user 0"* ]]
+	[[ ${lines[0]} == "cannot start: "*"1148.log is owned by user 0"* ]]
 }
 
 # on_small_disk COMMAND: judges the start of a sound node on a file system of its own, after the command

@@ -66,7 +66,7 @@ summary() {
 @test "names in a log reach the terminal without control characters" {
 	"$scripts/hostile_log.py" 00000000000000000000.log 'compression.typ\x1b=x'
 	verify 00000000000000000000.log
-	[[ $output == *"Kafka has no config compression.typ?, but it has compression.type"* ]]
+	[[ $output == *"unknown config compression.typ?; did you mean compression.type"* ]]
 	[[ $output != *$'\033'* ]]
 }
 
@@ -134,15 +134,15 @@ spoilt_node() {
 @test "missing values, and unexpected ones" {
 	refused "-j needs a value" -j
 	refused "--only needs a value" "$segment" --only
-	refused "'--quiet=1' takes no value" --quiet=1 "$segment"
-	refused "'--checksum-only=1' takes no value" --checksum-only=1 "$segment"
+	refused "'--quiet=1' does not take a value" --quiet=1 "$segment"
+	refused "'--checksum-only=1' does not take a value" --checksum-only=1 "$segment"
 }
 
 @test "unknown values" {
-	refused "--output takes text, json or prometheus, not 'kafka'" -o kafka "$segment"
-	refused "--fail-on takes note, warning or error, not 'errors'" --fail-on=errors "$segment"
-	refused "--color takes auto, always or never, not 'yes'" --color=yes "$segment"
-	refused "--progress takes auto, always or never, not ''" --progress= "$segment"
+	refused "--output: expected text, json or prometheus, got 'kafka'" -o kafka "$segment"
+	refused "--fail-on: expected note, warning or error, got 'errors'" --fail-on=errors "$segment"
+	refused "--color: expected auto, always or never, got 'yes'" --color=yes "$segment"
+	refused "--progress: expected auto, always or never, got ''" --progress= "$segment"
 	refused "unknown release '5.7': use 2.8 to" --dialect=5.7 "$segment"
 }
 
@@ -157,20 +157,20 @@ spoilt_node() {
 }
 
 @test "options that leave nothing to check" {
-	refused "nothing is left to check" "$segment" \
+	refused "no checks selected" "$segment" \
 		--skip=bytes,records,order,checkpoint,directory,meaning,replay-match,nodes
-	refused "nothing is left to check" --only=bytes --skip=bytes "$segment"
-	refused "nothing is left to check" --only=replay-match --skip=meaning "$segment"
+	refused "no checks selected" --only=bytes --skip=bytes "$segment"
+	refused "no checks selected" --only=replay-match --skip=meaning "$segment"
 }
 
 @test "values that are not numbers, or out of range" {
 	for number in 0 -1 x 1x '' 1.5 0x10; do
-		refused "--jobs takes a number from 1 to 64, not '$number'" --jobs="$number" "$segment"
-		refused "--max-findings takes a number from 1 to 1000000, not '$number'" \
+		refused "--jobs: expected a number from 1 to 64, got '$number'" --jobs="$number" "$segment"
+		refused "--max-findings: expected a number from 1 to 1000000, got '$number'" \
 			--max-findings="$number" "$segment"
 	done
-	refused "--jobs takes a number from 1 to 64, not '65'" -j65 "$segment"
-	refused "not '99999999999999999999'" --max-findings=99999999999999999999 "$segment"
+	refused "--jobs: expected a number from 1 to 64, got '65'" -j65 "$segment"
+	refused "got '99999999999999999999'" --max-findings=99999999999999999999 "$segment"
 	ends 0 -j64 --max-findings=1000000 "$segment"
 }
 
@@ -191,25 +191,25 @@ spoilt_node() {
 @test "--explain prints what a finding means and what to do" {
 	ends 0 --explain=crc-mismatch
 	[ "${lines[0]}" = "crc-mismatch (error): stored and computed CRC-32C differ" ]
-	[[ $output == *"What to do now:"*"Copy the directory"* ]]
+	[[ $output == *"What to do now:"*"Back up the directory"* ]]
 	ends 0 --explain all
 	# It lists every finding of kmeta(7) with its severity.
 	[ "$(sed -nE 's/^([a-z-]+) \(([a-z]+)\): .*/\1 \2/p' <<<"$output" | sort)" = \
 		"$(sed -nE 's/^\.It Sy ([a-z-]+) Ta (error|warning|note) Ta .*/\1 \2/p' "$project/man/kmeta.7" | sort)" ]
 	run -1 grep -E '^  .{82}' <<<"$output"
-	refused "'crc-mismach' is not a finding, see --explain=all; did you mean crc-mismatch?" --explain=crc-mismach
+	refused "'crc-mismach'; see --explain=all; did you mean crc-mismatch?" --explain=crc-mismach
 	refused "--explain does not accept an input, but got '$segment'" --explain=slack "$segment"
 }
 
 @test "--explain takes the code of a problem" {
 	ends 0 --explain=no-leader
-	[ "${lines[0]}" = "no-leader (error): a partition has no leader: nobody can read or write it" ]
-	[[ $output == *"What to do now:"*"Start one of the brokers"* ]]
+	[ "${lines[0]}" = "no-leader (error): a partition has no leader: it is unavailable for reads and writes" ]
+	[[ $output == *"What to do now:"*"Start a broker"* ]]
 	ends 0 --explain=problems
 	# It lists every problem of kmeta-image(1) with its severity.
 	[ "$(sed -nE 's/^([a-z-]+) \(([a-z]+)\): .*/\1 \2/p' <<<"$output" | sort)" = \
 		"$(sed -nE 's/^\.It Cm ([a-z-]+) Pq (error|warning|note)$/\1 \2/p' "$project/man/kmeta-image.1" | sort)" ]
-	refused "'reasigning' is not a finding, see --explain=all; did you mean reassigning?" --explain=reasigning
+	refused "'reasigning'; see --explain=all; did you mean reassigning?" --explain=reasigning
 }
 
 @test "status 0 for a clean log: a directory, the one above, a segment, a checkpoint" {
@@ -250,7 +250,7 @@ spoilt_node() {
 			[ "$status" -eq 2 ] || { echo "$arguments: $status" && false; }
 			# The report mentions it once.
 			[ -z "$stderr" ]
-			[ "$(grep -c -e 'cannot open' -e 'neither a metadata' -e 'Not a directory' <<<"$output")" -eq 1 ]
+			[ "$(grep -c -e 'cannot open' -e 'not a metadata' -e 'Not a directory' <<<"$output")" -eq 1 ]
 		done
 	done
 	verify nowhere.log
@@ -360,7 +360,7 @@ is_unread() {
 		set -- $command
 		run --separate-stderr timeout 20 "$KMETA_BIN/kmeta-$1" node ${2:+"$2"}
 		[ "$status" -eq 2 ]
-		[[ $stderr == *"not a regular file but a FIFO"* ]]
+		[[ $stderr == *"expected a regular file, got a FIFO"* ]]
 	done
 	run --separate-stderr timeout 20 "$KMETA_BIN/kmeta-diff" node@start node
 	[ "$status" -eq 2 ]
@@ -705,7 +705,7 @@ is_unread() {
 	jq -es 'map(select(.code == "not-checked")) | length == 3 and (.[0] |
 		.message == "replay ends here (crc-mismatch): later records may depend on lost ones" and
 		(.file | endswith("310.log")) and .position == 316 and .offset == 316) and (.[1] |
-		.message == "replay continues here, with the state of the snapshot @580" and
+		.message == "replay resumes here from snapshot @580" and
 		(.file | endswith("310.log")) and .offset == 580) and (.[2] |
 		.message == "replay ends here (crc-mismatch): later records may depend on lost ones" and
 		(.file | endswith("730.log")))' <<<"$output"
@@ -741,12 +741,12 @@ is_unread() {
 	[[ $output == *"): the file ends 1 byte into a batch header, all zeros; 1 byte lost, "* ]]
 	head -c 60 /dev/zero >>00000000000000000315.log
 	ends 1 00000000000000000315.log
-	[[ $output == "no damage"*"): 61 zero bytes up to the end"*"0 errors, 1 warning in"* ]]
+	[[ $output == "no damage"*"): 61 trailing zero bytes"*"0 errors, 1 warning in"* ]]
 	printf '\0' >0.log
 	ends 1 0.log
 	head -c 300 /dev/zero >0.log
 	ends 1 0.log
-	[[ $output == *"byte 0: the file is 300 zero bytes and nothing else"* ]]
+	[[ $output == *"byte 0: the file contains only zeros (300 bytes)"* ]]
 	node a
 	touch a/__cluster_metadata-0/00000000000000000000.log.swap
 	ends 0 a
@@ -781,11 +781,11 @@ is_unread() {
 	node a
 	cp "$TESTDATA/faults-dir/checkpoint-differs/__cluster_metadata-0/"*.checkpoint a/__cluster_metadata-0
 	verify a
-	[[ $output == *": 10 entities differ from the state of the log at @580, shown by: kmeta diff "* ]]
+	[[ $output == *": 10 entities differ from the log's state at @580; see: kmeta diff "* ]]
 	[[ $output == *": topics/after-change-0/3: only in the log"* ]]
 	[[ $output == *": topics/aqter-change-0: only in the snapshot"* ]]
 	# The message has a command to copy.
-	command=${output#*shown by: kmeta diff }
+	command=${output#*; see: kmeta diff }
 	# shellcheck disable=SC2086 # words
 	[ "$("$KMETA_BIN/kmeta-diff" ${command%%$'\n'*} | wc -l)" -eq 10 ]
 	# After ten of them, the others are only counted.
@@ -804,7 +804,7 @@ is_unread() {
 	cp "$checkpoint" a/__cluster_metadata-0/00000000000000000740-0000000002.checkpoint
 	verify -o json a
 	jq -es 'map(select(.code == "not-checked").message) == ["replay ends here: records are missing, and later ones may depend on them",
-		"replay continues here, with the state of the snapshot @740"]' <<<"$output"
+		"replay resumes here from snapshot @740"]' <<<"$output"
 }
 
 @test "leader-epoch-checkpoint has every epoch up to that of the last batch" {
@@ -814,13 +814,13 @@ is_unread() {
 	{ echo 0; echo 2; sed -n '3,4p' $in; } >new
 	cp new $in
 	ends 1 a
-	[[ $output == *"  other-epochs        byte 0: it ends with epoch 2, but a batch at offset ${last#* } has 3"* ]]
+	[[ $output == *"  other-epochs        byte 0: the last epoch listed is 2, but a batch at offset ${last#* } has 3"* ]]
 	# Kafka creates an empty file before the first batch.
 	for content in '' '0\n0\n'; do
 		# shellcheck disable=SC2059 # is the format
 		printf "$content" >$in
 		ends 1 a
-		[[ $output == *"  other-epochs        byte 0: it is empty, but a batch at offset ${last#* } has epoch 3"* ]]
+		[[ $output == *"  other-epochs        byte 0: the file is empty, but a batch at offset ${last#* } has epoch 3"* ]]
 	done
 	mkdir new-node
 	touch new-node/00000000000000000000.log new-node/leader-epoch-checkpoint
@@ -839,7 +839,7 @@ is_unread() {
 	ends 0 --fail-on=note a
 	printf '0\n2\n2 581\n3 833\n' >$in/leader-epoch-checkpoint
 	ends 1 a
-	[[ $output == *"epoch 2 begins at offset 581, but its first batch is at 317"* ]]
+	[[ $output == *"epoch 2 starts at offset 581, but its first batch is at 317"* ]]
 	# A newer checkpoint, if the node deletes the oldest one meanwhile.
 	cp $in/*580-*.checkpoint $in/00000000000000000570-0000000002.checkpoint
 	printf '0\n2\n2 580\n3 833\n' >$in/leader-epoch-checkpoint
@@ -889,7 +889,7 @@ is_unread() {
 	[[ $output == *"  warning  same-node-id  "*"duplicate node.id 2, also used by a/"* ]]
 	# A single directory is only reported as another one than the voter's.
 	ends 1 b
-	[[ $output == *"  warning  other-directory-id  voter 2 of the quorum has directory Bb2Bb2Bb2Bb2Bb2Bb2Bb2A, but directory.id is Aa1Aa1Aa1Aa1Aa1Aa1Aa1A"* ]]
+	[[ $output == *"  warning  other-directory-id  voter 2 has directory ID Bb2Bb2Bb2Bb2Bb2Bb2Bb2A, but directory.id is Aa1Aa1Aa1Aa1Aa1Aa1Aa1A"* ]]
 	sed -i '/^directory.id=/d' b/meta.properties
 	ends 0 b
 	[ "$(found a b)" = same-node-id ]
@@ -913,7 +913,7 @@ is_unread() {
 		'retention.ms\x081234567' 'retention.ms\x081234568'
 	ends 1 --only=nodes a b
 	[[ $output == *"  warning  states-differ  "*"(offset 1174): configs/broker/(default)/log.retention.ms: different from a"* ]]
-	[[ $output == *" shown by: kmeta diff a@1174 b@1174"* ]]
+	[[ $output == *"; see: kmeta diff a@1174 b@1174"* ]]
 	run -1 "$KMETA_BIN/kmeta-diff" a@1174 b@1174
 	[ -n "$output" ]
 	# The last common offset is before the end of the checkpoint.
@@ -939,7 +939,7 @@ is_unread() {
 	cp "$log/00000000000000000730.log" late
 	ends 0 --only=nodes early late
 	[ "${lines[1]}" = late ]
-	[[ ${lines[2]} == "  note     not-checked         not compared with early: they have no offset in common" ]]
+	[[ ${lines[2]} == "  note     not-checked         not compared with early: the logs do not overlap" ]]
 	ends 1 --only=nodes --fail-on=note early late
 	# Logs of other clusters differ in their first batch.
 	ends 1 --only=nodes "$log" "$TESTDATA/real/kraft-3.0/node-1"
@@ -1082,7 +1082,7 @@ verify_slowly() {
 	"$KMETA_BIN/kmeta-snapshot" -q --force --out=state.checkpoint .
 	mv state.checkpoint __cluster_metadata-0/00000000000000101174-0000000003.checkpoint
 	[ "$(found .)" = other-name ]
-	"$KMETA_BIN/kmeta-verify" . | grep -qF "the log ends at 1174 and has all of it: Kafka deletes the log on the next startup"
+	"$KMETA_BIN/kmeta-verify" . | grep -qF "the log ends at 1174 and covers that offset: Kafka will delete the log on the next startup"
 }
 
 @test "an incomplete batch that does not grow is damage" {
@@ -1214,7 +1214,7 @@ unfound() {
 	for option in --only=meaning --skip=bytes; do
 		verify --checksum-only $option "$segment"
 		[ "$status" -eq 2 ]
-		said "it cannot be combined with --only or --skip"
+		said "cannot be combined with --only or --skip"
 	done
 }
 
@@ -1229,7 +1229,7 @@ nowhere.log
 	mkdir empty
 	verify empty
 	[ "$status" -eq 2 ]
-	[ "$(grep -c "neither a metadata directory nor a log directory" <<<"$output")" -eq 1 ]
+	[ "$(grep -c "not a metadata or log directory" <<<"$output")" -eq 1 ]
 	[ -z "$stderr" ]
 	[ "${lines[-1]}" = "1 error, 0 warnings in 0 files, 0 bytes, 0 batches" ]
 }
@@ -1258,7 +1258,7 @@ nowhere.log
 	"$scripts/reseal.py" "$bootstrap" metadata.version metadata.versiom
 	verify node
 	[ "$status" -eq 1 ]
-	[[ $output == *"it has no metadata.version"* ]]
+	[[ $output == *"metadata.version"* ]]
 	# A directory that cannot be read is not clean. With a point, only the log is checked.
 	rm "$bootstrap"
 	mkfifo "$bootstrap"
@@ -1288,8 +1288,8 @@ nowhere.log
 	in=a/__cluster_metadata-0
 	: >$in/00000000000000000310.snapshot
 	ends 1 a
-	[[ $output == *"00000000000000000310.snapshot"*"  warning  bad-producer-state  byte 0: it is incomplete"* ]]
-	for fault in '\0\2 its version is not 1' '\0\1\0 its checksum is wrong'; do
+	[[ $output == *"00000000000000000310.snapshot"*"  warning  bad-producer-state  byte 0: the file is incomplete"* ]]
+	for fault in '\0\2 unsupported version (expected 1)' '\0\1\0 checksum mismatch'; do
 		cp "$log/00000000000000000310.snapshot" $in
 		printf '%b' "${fault%% *}" | dd of=$in/00000000000000000310.snapshot conv=notrunc status=none
 		ends 1 a
@@ -1354,17 +1354,17 @@ altered() {
 	[[ $output == *"(offset 2): KRAFT_VOTERS: a voter is listed twice"* ]]
 	altered $first '\0\0\0\5\x0a\0\0\0\1' '\0\0\0\5\x0a\0\0\0\2'
 	ends 1 a
-	[[ $output == *"  error    bad-value           "*"(offset 1): KRAFT_VERSION: no release knows kraft.version 2"* ]]
+	[[ $output == *"  error    bad-value           "*"(offset 1): KRAFT_VERSION: unknown kraft.version 2"* ]]
 	altered $first '\0\0\0\5\x0a\0\0\0\1' '\0\0\0\5\x0a\0\0\0\0'
 	ends 1 a
 	[[ $output == *"(offset 1): KRAFT_VERSION: kraft.version decreases from 1 to 0"* ]]
-	[[ $output == *"(offset 2): KRAFT_VOTERS: kraft.version 0 does not have this record"* ]]
+	[[ $output == *"(offset 2): KRAFT_VOTERS: kraft.version 0 does not support this record"* ]]
 	# The time in a header, and the epoch in a name.
 	time=$("$KMETA_BIN/kmeta-dump" -o json --limit=1 "$checkpoint" | jq .data.lastContainedLogTimestamp)
 	bytes=$(printf '%016x' "$time" | sed 's/../\\x&/g')
 	altered 00000000000000000580-0000000002.checkpoint "\\0\\0$bytes" "\\0\\0${bytes%??}01"
 	ends 1 a
-	[[ $output == *"  warning  bad-time  "*"the header has time "*" for the last batch, but the batch has 2026-11-24T14:15:36.220Z"* ]]
+	[[ $output == *"  warning  bad-time  "*"the header has timestamp "*" for the last batch, but the batch has 2026-11-24T14:15:36.220Z"* ]]
 	rm -r a
 	node a
 	cp "$log/00000000000000000580-0000000002.checkpoint" a/__cluster_metadata-0/00000000000000000580-0000000001.checkpoint
@@ -1379,13 +1379,13 @@ altered() {
 		[ "$status" -eq 1 ]
 		[[ $output == *"  warning  "@(odd-value|unknown-feature)*"$said"* ]] || { echo "$old: $output" && false; }
 	done <<-'EOF'
-		metadata.version\x00|metadata.versiom\x00|no known release has metadata.versiom
-		group.version\x00\x01|group.version\x00\x03|no known release has group.version 3
+		metadata.version\x00|metadata.versiom\x00|no known release supports metadata.versiom
+		group.version\x00\x01|group.version\x00\x03|no known release supports group.version 3
 		\x07orders|\x07or ers|TOPIC_RECORD: name should be a name that Kafka accepts
 		User:|Usur:|principal should be TYPE:NAME
-		10.1.2.3|10.1,2.3|CLIENT_QUOTA_RECORD: 10.1,2.3 is not an address
+		10.1.2.3|10.1,2.3|CLIENT_QUOTA_RECORD: 10.1,2.3 is not a valid address
 		request_percentage|request_percentege|CLIENT_QUOTA_RECORD: key should be a quota that Kafka supports
-		retention.ms|retention.mr|CONFIG_RECORD: Kafka has no config retention.mr, but it has retention.ms
+		retention.ms|retention.mr|CONFIG_RECORD: unknown config retention.mr; did you mean retention.ms
 	EOF
 	# Generated logs have random values, and are skipped.
 	ends 0 --fail-on=error "$TESTDATA/generated/image-4.3.1/__cluster_metadata-0"
@@ -1519,14 +1519,14 @@ altered() {
 	[[ ${lines[0]} == "cannot start: Kafka 3.6 does not start from it"* ]]
 	ends 0 --only=start --release=4.3 --static-voters=1 b
 	ends 0 --only=start --release=3.6 --static-voters=3,1 b
-	refused "--static-voters takes ids as 1,2,3, not '1,x'" --static-voters=1,x b
+	refused "--static-voters: expected node IDs such as 1,2,3, got '1,x'" --static-voters=1,x b
 	# In the log, the only voter has another directory, so the node waits forever.
 	cp -r "$TESTDATA/real/kraft-4.4/node-1" c
 	chmod -R u+w c
 	ends 0 --only=start --unstable c
 	sed -i 's/^directory.id=.*/directory.id=Zz1Zz1Zz1Zz1Zz1Zz1Zz1A/' c/meta.properties
 	ends 1 --only=start c
-	[[ $output == *"  error    never-leads "*"the only voter is node 1 with directory AA1AA1AA1AA1AA1AA1AA1A, and this is node 1 with directory Zz1Zz1Zz1Zz1Zz1Zz1Zz1A"* ]]
+	[[ $output == *"  error    never-leads "*"the only voter is node 1 with directory AA1AA1AA1AA1AA1AA1AA1A, but this is node 1 with directory Zz1Zz1Zz1Zz1Zz1Zz1Zz1A"* ]]
 }
 
 @test "whether Kafka starts on a directory without records" {
@@ -1534,12 +1534,12 @@ altered() {
 	cp "$TESTDATA/boots/dynamic-4.3"/{meta.properties,bootstrap.checkpoint} new
 	ends 0 new
 	ends 0 --only=start new
-	[[ $output == *"the log is empty and names no voter, so controller.quorum.voters must name them"* ]]
+	[[ $output == *"the log is empty and lists no voters, so controller.quorum.voters must be set"* ]]
 	[[ ${lines[0]} == "clean: formatted, and still empty; Kafka 4.3 to 4.4 can start from "* ]]
 	mkdir new/__cluster_metadata-0
 	for address in new new/__cluster_metadata-0; do
 		ends 0 --only=start --static-voters=1 "$address"
-		[[ $output != *"names no voter"* ]]
+		[[ $output != *"lists no voters"* ]]
 		ends 1 --only=start --release=4.0 "$address"
 	done
 	sed -i /node.id/d new/meta.properties
@@ -1553,5 +1553,5 @@ altered() {
 	(ulimit -t 10 && "$KMETA_BIN/kmeta-verify" node)
 	sed -i 's/^99999 /&1/; /^10000[01] /d; 2s/.*/99999/' node/*/leader-epoch-checkpoint
 	run -1 "$KMETA_BIN/kmeta-verify" node
-	[[ $output == *"epoch 99999 begins at offset 1"* ]]
+	[[ $output == *"epoch 99999 starts at offset 1"* ]]
 }

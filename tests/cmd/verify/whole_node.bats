@@ -47,7 +47,7 @@ cured() {
 @test "a partition without its topic id is named before a start puts it aside" {
 	rm data/orders-2/partition.metadata
 	run -1 kmeta data
-	[[ ${lines[0]} == "at risk: "* && $output == *"NAME-stray, or deletes: orders-2"* ]]
+	[[ ${lines[0]} == "at risk: "* && $output == *"NAME-stray or deleted on the next startup: orders-2"* ]]
 	run -1 kmeta verify data
 	[[ $output == *stray-partition* ]]
 	run -1 kmeta info --partitions data
@@ -66,7 +66,7 @@ cured() {
 @test "a partition whose folder is gone is named before it begins empty" {
 	mv data/orders-1 elsewhere
 	run -1 kmeta data
-	[[ ${lines[0]} == "at risk: "* && $output == *"the partition directory is gone: orders-1"*"first: none of these disks has these records"* ]]
+	[[ ${lines[0]} == "at risk: "* && $output == *"the partition directory are missing: orders-1"*"first: none of these disks has these records"* ]]
 	run -1 kmeta verify data
 	[[ $output == *"missing-partition"*"up to offset 9"*"no other replica"* ]]
 	tar cf data.tar data
@@ -97,11 +97,11 @@ cured() {
 	kmeta node*
 	rm -r 'node 1'/a-0
 	run -1 kmeta 'node 1'
-	[[ $output == *"directory is gone: a-0"$'\n'* ]]
+	[[ $output == *"directory are missing: a-0"$'\n'* ]]
 	kmeta collect -q --out=3.tar 'node 3' && mkdir packed && tar xf 3.tar -C packed
 	for third in 3.tar packed; do
 		run -1 kmeta 'node 1' 'node 2' $third
-		[[ $output == *"directory is gone: a-0"* ]]
+		[[ $output == *"directory are missing: a-0"* ]]
 	done
 	sh -ec "$(kmeta -o json node* | jq -rs 'last.summary.steps[].command // empty')"
 	kmeta image -o json 'node 1' | jq -e '.topics.a.partitions["0"].isr == [3]'
@@ -210,7 +210,7 @@ cured() {
 	rm $own/*.snapshot
 	truncate -s -9 $own/*.log
 	run -1 kmeta data
-	[[ ${lines[0]} == *"the last batch is torn"* && ${lines[-1]} == *": start it" ]]
+	[[ ${lines[0]} == *"the last batch is torn"* && ${lines[-1]} == *"start the node: Kafka will drop that batch"* ]]
 }
 
 @test "a log that has lost the producer ids of its partitions is not just torn, and not well" {
@@ -278,7 +278,7 @@ with open(sys.argv[-2], 'ab') as file:
     file.write(batch([NO_OP], offset=offset, time=time + 3 * 86400000, epoch=epoch))
 PYTHON
 	run -0 kmeta late
-	[[ $output == *"only as a controller now, unregister its broker"*"kafka-cluster.sh unregister"*"--id 3"* ]]
+	[[ $output == *"is now controller-only, unregister its broker"*"kafka-cluster.sh unregister"*"--id 3"* ]]
 }
 
 @test "after a recovery, the controllers that only observe are named" {
@@ -294,12 +294,12 @@ PYTHON
 	cp -r data "$public"
 	chmod -R a+rX "$public"
 	run -0 as_nobody "$KMETA_BIN/kmeta-info" "$public/data"
-	[[ $output == *"you (user 65534) have no permission to write"*"belongs to user 0"* ]]
+	[[ $output == *"you (user 65534) do not have permission to write"*"owned by user 0"* ]]
 }
 
 @test "a partition of root among the files of Kafka's user" {
 	chown -R 4321:4321 data || skip "needs root"
 	chown 0:0 data/orders-1
 	run -1 kmeta data
-	[[ $output == *"orders-1 belongs to user 0"*"chown -R -H 4321:4321 $PWD/data"$'\n'* ]]
+	[[ $output == *"orders-1 is owned by user 0"*"chown -R -H 4321:4321 $PWD/data"$'\n'* ]]
 }
