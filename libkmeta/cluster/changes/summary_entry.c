@@ -159,6 +159,7 @@ void summary_entry_text(struct kmeta_buffer *out, const struct summary *s,
 void summary_entry_json(struct kmeta_buffer *out, const struct summary_entry *entry)
 {
 	struct kmeta_buffer text = { 0 };
+	const char *separator = "";
 
 	buffer_format(
 		out, "{\"change\":\"%s\",\"entity\":\"%s\",\"name\":", signs[entry->sign].name,
@@ -168,8 +169,12 @@ void summary_entry_json(struct kmeta_buffer *out, const struct summary_entry *en
 	put_summary_clauses(&text, entry);
 	scalar_string(out, text.size ? kmeta_buffer_bytes(&text) : bytes_of(""));
 	buffer_text(out, ",\"fields\":{");
-	for (const struct summary_item *c = entry->clauses.first; c; c = c->next)
-		buffer_format(out, "%s%s", c->data, c->next && *c->data ? "," : "");
+	for (const struct summary_item *c = entry->clauses.first; c; c = c->next) {
+		if (!*c->data)
+			continue;
+		buffer_format(out, "%s%s", separator, c->data);
+		separator = ",";
+	}
 	buffer_format(out, "},\"changes\":%zu}", entry->changes);
 	out->failed |= text.failed;
 	kmeta_buffer_release(&text);

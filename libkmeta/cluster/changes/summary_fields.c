@@ -57,7 +57,8 @@ static bool name_has_part(struct kmeta_bytes name, const char *part)
 /* Appends " (7d)" or " (1 GiB)" to the value of a config or quota, whose name tells the unit. */
 static void add_readable_form(struct kmeta_buffer *value, struct kmeta_bytes name)
 {
-	const bool is_time = name_has_part(name, ".ms");
+	const bool is_time = name_has_part(name, ".ms.") ||
+	                     (name.size > 3 && !memcmp(name.data + name.size - 3, ".ms", 3));
 	const bool is_rate = name_has_part(name, "byte_rate") ||
 	                     name_has_part(name, "throttled.rate") ||
 	                     name_has_part(name, "bytes.per.second");

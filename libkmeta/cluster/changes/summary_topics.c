@@ -44,8 +44,7 @@ static void flush_move(struct summary *s, struct summary_brokers *from, struct s
 
 	node_set_sort(&from->set);
 	node_set_sort(&to->set);
-	is_same = !kmeta_bytes_compare(kmeta_buffer_bytes(&from->set.ids),
-	                               kmeta_buffer_bytes(&to->set.ids));
+	is_same = bytes_equal(kmeta_buffer_bytes(&from->set.ids), kmeta_buffer_bytes(&to->set.ids));
 	flush_brokers(s, is_same ? " among broker" : " from broker", "from", from);
 	flush_brokers(s, is_same ? NULL : " to broker", "to", to);
 }

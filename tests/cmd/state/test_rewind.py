@@ -169,6 +169,12 @@ def test_a_summary_lists_what_was_set_although_its_previous_value_is_unknown(nod
     assert 'name unknown' in summary and 'leader change' not in summary
 
 
+def test_a_summary_is_valid_json_if_its_last_clause_has_no_known_value():
+    write_node(made.config(2, 'kept', 'flush.ms', '2'), made.config(2, 'kept', 'retention.ms', None))
+    entry = kmeta_json('diff', '--summary', '--partial', 'aged@100', 'aged', statuses=(1,))[0]
+    assert list(entry['fields']) == ['flush.ms'] and 'retention.ms removed' in entry['text']
+
+
 def test_unknown_is_neither_healthy_nor_a_problem_nor_inherited(node):
     rows = kmeta_json('partitions', '--partial', 'aged@100', '--columns=leaderless,under-min-isr')[0]['rows']
     assert rows == [{'leaderless': UNKNOWN, 'underMinIsr': False}, {'leaderless': False, 'underMinIsr': UNKNOWN}]
