@@ -187,7 +187,7 @@ static void put_own_verdict(struct quorum *q, size_t n)
 	}
 	verdict.has_warnings |= q->has_doubts;
 	verdict_put(&q->headline, &verdict, &q->standings[n].totals);
-	q->tops_verdicts = verdict.is_only_in_old_snapshots;
+	q->tops_verdicts = verdict.is_only_in_old_snapshots && q->nodes < 2;
 }
 
 static void say_damage(struct quorum *q)
