@@ -107,6 +107,9 @@ static bool word_is_name(const void *word, const void *name)
 
 struct topic_word *topic_words_find(const struct topic_words *words, struct kmeta_bytes name)
 {
+	/* One comparison is cheaper than hashing the name. */
+	if (words->count == 1 && words->names.count)
+		return is_word_for_name(words->at[0], name) ? words->at[0] : NULL;
 	return name.data && words->names.count
 	               ? table_find(&words->names, table_hash(0, name.data, name.size),
 	                            word_is_name, &name)
