@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* series.c: compares each of many snapshots with the next, holding two states at a time. */
+#include <errno.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "../common/output/absent.h"
 #include "core/base/search.h"
@@ -77,12 +79,23 @@ static enum kmeta_status advance_series(struct diff *d, struct input *next,
 	return status;
 }
 
+/* A third operand that does not exist is more likely a topic than a snapshot. */
+static void require_series_inputs(const struct common *c)
+{
+	for (const struct input *in = c->inputs; in < c->inputs + c->inputs_count; in++)
+		if (strcmp(in->path, "-") != 0 && access(in->path, F_OK) != 0 && errno == ENOENT)
+			common_usage(c, "%s: no such input; use --topic to select a topic",
+			             in->path);
+}
+
 enum kmeta_status diff_series(struct diff *d, struct kmeta_finding *why)
 {
 	struct common *c = &d->common;
-	struct series_member *members = array_new(c->inputs_count, sizeof(*members));
+	struct series_member *members;
 	enum kmeta_status status = KMETA_OK;
 
+	require_series_inputs(c);
+	members = array_new(c->inputs_count, sizeof(*members));
 	if (!members)
 		return finding_memory(why);
 	sort_series(c, members);

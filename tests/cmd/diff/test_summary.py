@@ -121,6 +121,11 @@ def test_a_series_is_sorted_and_skips_equal_and_corrupt_snapshots(tmp_path):
     assert [(each['from']['offset'], each['to']['offset']) for each in found if 'from' in each] == [(10, 30), (30, 40)]
 
 
+def test_a_name_after_two_states_is_not_a_series():
+    done = kmeta('diff', f'{NODE}@snapshot', NODE, 'payments', statuses=(2,))
+    assert not done.stdout and 'use --topic' in done.stderr
+
+
 def test_a_directory_alone_starts_at_its_snapshot(tmp_path):
     assert lines(NODE) == lines(f'{NODE}@snapshot', NODE) != []
     (tmp_path / f'{0:020}.log').write_bytes(batch(ORDERS))
