@@ -109,6 +109,17 @@ static void list_summary_entry(struct content *content, const struct summary *su
 	}
 }
 
+static void put_entry_count(struct kmeta_buffer *out, const struct summary *summary,
+                            enum summary_sign sign, const char *verb)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < summary->count; i++)
+		count += summary->entries[i]->sign == sign;
+	if (count)
+		buffer_format(out, "; %zu %s", count, verb);
+}
+
 /* A renamed snapshot has no offset, so its file name stands for it. */
 static void put_diff_title(struct screen *s, const struct summary *summary)
 {
@@ -129,6 +140,8 @@ static void put_diff_title(struct screen *s, const struct summary *summary)
 			            port_basename(diff->sides[i].path ? diff->sides[i].path
 			                                              : s->model->address));
 	}
+	put_entry_count(&diff->title, summary, SIGN_ADDED, "added");
+	put_entry_count(&diff->title, summary, SIGN_REMOVED, "removed");
 }
 
 static enum kmeta_status list_changes(struct screen *s, const struct kmeta_image *from,

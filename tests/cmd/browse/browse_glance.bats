@@ -207,9 +207,9 @@ rows_of() {
 
 @test "d compares with the newest snapshot, and in their list with the one before" {
 	press Gd 100x24
-	[[ ${lines[-1]} == *" differences between @580 and @1174" ]]
+	[[ ${lines[-1]} == *" differences between @580 and @1174; 12 added; 1 removed" ]]
 	press Od 100x24
-	[[ ${lines[-1]} == *' differences between @0 and @580' ]]
+	[[ ${lines[-1]} == *' differences between @0 and @580; 55 added' ]]
 	press Okd
 	answers 'no earlier valid snapshot'
 }

@@ -52,7 +52,7 @@ without_message() {
 	press ':900<Enter>maGd:session save it<Enter>' 100x30
 	press ':session load it<Enter>' 100x30
 	shows '^── changes between the mark and the cursor '
-	answers '146 differences between @901 and @1174'
+	answers '146 differences between @901 and @1174; 1 added'
 	# It also says so after an error.
 	press ':session save<Enter>:session save it<Enter>' 100x30
 	answers "session saved to $PWD/state/kmeta/sessions/it"
