@@ -168,7 +168,9 @@ Test(topics, wants, .timeout = 10)
 		const struct kmeta_record control = { .type = type, .control = true };
 
 		cr_expect_eq(kmeta_topics_wants(&metadata),
-		             type == 2 || type == 9 || type == 18 || type == 19 || (type >= 23 && type <= 25), "type %d", type);
+		             type == 2 || type == 9 || type == 18 || type == 19 ||
+		                     (type >= 23 && type <= 25),
+		             "type %d", type);
 		cr_expect(!kmeta_topics_wants(&control), "control type %d", type);
 	}
 }

@@ -70,8 +70,9 @@ static void advise_voters(struct plan *p, const struct quorum *q, size_t n)
 		         "nodes");
 		return;
 	}
-	plan_add(p, DO_RESTORE_VOTERS, q->at[n]->node_id,
-	         "do not modify the disk; restore the previous controller.quorum.voters: ");
+	plan_add(
+		p, DO_RESTORE_VOTERS, q->at[n]->node_id,
+		"do not modify the disk; restore the earlier voters in controller.quorum.voters: ");
 	info_put_voter_ids(&plan_last(p)->text, q->recorded);
 	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
 	advise_recovery(
