@@ -41,9 +41,7 @@ static void put_change(struct diff *d, const struct kmeta_change *change)
 	}
 	kmeta_change_text(out, d->printer, change, d->ignored, d->common.flags);
 	if (recreated)
-		kmeta_buffer_format(out, kmeta_change_kind(change) == KMETA_REMOVED
-		                                 ? "  (recreated)"
-		                                 : "  (recreated)");
+		buffer_text(out, "  (recreated)");
 	kmeta_buffer_format(out, "\n");
 }
 

@@ -113,24 +113,24 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(CANNOT_READ, ERROR, "cannot-read", \
 	  "a file or directory cannot be opened or read", \
 	  "The path does not exist, permission was denied, or the disk reports an error. " \
-"\"system_error\" is the errno. Data read before the error is still valid.", \
+	  "\"system_error\" is the errno. Data read before the error is still valid.", \
 	  "Check the path, its permissions and the disk (dmesg); copy the readable data with " \
-"ddrescue before anything else.") \
+	  "ddrescue before anything else.") \
 	X(CANNOT_WRITE, ERROR, "cannot-write", \
 	  "a file or directory cannot be created or written", \
 	  "The disk is full, permission was denied, or the file already exists. " \
-"\"system_error\" is the errno. No partial output is left at that path.", \
+	  "\"system_error\" is the errno. No partial output is left at that path.", \
 	  "Free up space, or choose a new name in a writable directory.") \
 	X(NOT_A_LOG, ERROR, "not-a-log", \
 	  "the path is not a metadata log", \
 	  "The directory has neither segments nor snapshots, and no metadata directory inside. " \
-"Pass the directory that holds __cluster_metadata-0, or a file.", \
+	  "Pass the directory that holds __cluster_metadata-0, or a file.", \
 	  "Pass the directory that holds __cluster_metadata-0, that directory itself, or a " \
-"file in it.") \
+	  "file in it.") \
 	X(OUT_OF_MEMORY, ERROR, "out-of-memory", \
 	  "there is not enough memory", \
 	  "The call failed and freed what it could. Memory use depends on the size of the " \
-"state and of individual batches, never on length fields in the input.", \
+	  "state and of individual batches, never on length fields in the input.", \
 	  "Give the process more memory, or pass fewer files at once.") \
 	X(BAD_ARGUMENT, ERROR, "bad-argument", \
 	  "an option or input is invalid", \
@@ -139,92 +139,92 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(STOPPED, NOTE, "stopped", \
 	  "the operation was interrupted", \
 	  "A callback cancelled the operation. The function's documentation says whether " \
-"earlier results are valid.", \
+	  "earlier results are valid.", \
 	  "Run it again if you need the rest.") \
 	X(FILE_CHANGED, WARNING, "file-changed", \
 	  "a followed file was truncated, replaced or removed", \
 	  "Kafka truncated the log, or deleted an old segment. This is reported only when " \
-"following a log or refreshing pages.", \
+	  "following a log or refreshing pages.", \
 	  "No action is needed if Kafka is running. Otherwise, find out what else is writing " \
-"to the directory.") \
+	  "to the directory.") \
 	/* ---- a live quorum ---- */ \
 	X(CANNOT_CONNECT, ERROR, "cannot-connect", \
 	  "no controller is reachable, or none is the quorum leader", \
 	  "The port is closed, the network is down, TLS is enabled on one side only, or no " \
-"leader is elected. Releases before 3.7 do not report the other controllers' " \
-"addresses.", \
+	  "leader is elected. Releases before 3.7 do not report the other controllers' " \
+	  "addresses.", \
 	  "List all controllers with their controller listener ports; the message shows the " \
-"cause for each.") \
+	  "cause for each.") \
 	X(NOT_A_CONTROLLER, ERROR, "not-a-controller", \
 	  "the port is not a controller listener", \
 	  "Brokers do not serve the metadata log. See controller.listener.names for the " \
-"correct listener.", \
+	  "correct listener.", \
 	  "Use the controller listener port.") \
 	X(ACCESS_REFUSED, ERROR, "access-refused", \
 	  "authentication, certificate validation or authorization failed", \
 	  "Reading the metadata log requires CLUSTER_ACTION permission on the cluster. kmeta " \
-"retries only if an earlier attempt succeeded, because each failure logs an error on " \
-"the server.", \
+	  "retries only if an earlier attempt succeeded, because each failure logs an error on " \
+	  "the server.", \
 	  "Provide the correct password, certificate or permission; the message says which.") \
 	X(BAD_RESPONSE, ERROR, "bad-response", \
 	  "invalid response from a server", \
 	  "Another program is listening on that port, a proxy is altering the data, or the " \
-"release is newer than kmeta. The response was discarded.", \
+	  "release is newer than kmeta. The response was discarded.", \
 	  "Check host and port; use a newer kmeta for a newer Kafka.") \
 	X(DIVERGING, ERROR, "diverging", \
 	  "the backup has diverged from the quorum's log", \
 	  "The quorum belongs to a different cluster, or it lost committed records and wrote " \
-"new ones at those offsets.", \
+	  "new ones at those offsets.", \
 	  "Keep the backup, and fetch into a new directory; kmeta diff --log shows where the " \
-"two logs diverge.") \
+	  "two logs diverge.") \
 	X(LOG_GONE, ERROR, "log-gone", \
 	  "the quorum has deleted the requested part of the log", \
 	  "Kafka deletes segments covered by its snapshots. Too much time has passed since the " \
-"last fetch.", \
+	  "last fetch.", \
 	  "Fetch the remaining records (kmeta fetch --over-gap), or fetch into a new directory.") \
 	/* ---- bytes of a file: what follows cannot be trusted up to the next sound batch ---- */ \
 	X(TRUNCATED, ERROR, "truncated", \
 	  "the file ends inside a batch", \
 	  "Common after a crash: the last batch was not written completely. Kafka will " \
-"truncate it on startup. Anywhere else, records are lost.", \
+	  "truncate it on startup. Anywhere else, records are lost.", \
 	  "No action is needed at the end of the newest segment. Anywhere else, back up the " \
-"directory first, and compare it with another quorum node.") \
+	  "directory first, and compare it with another quorum node.") \
 	X(ZERO_TAIL, WARNING, "zero-tail", \
 	  "the file ends in zeros, typical of a power failure or preallocation", \
 	  "File systems leave zeros after a power failure, and Kafka preallocates files. No " \
-"record is lost unless the zeros replaced a batch.", \
+	  "record is lost unless the zeros replaced a batch.", \
 	  "In the newest segment, no action is needed: Kafka will truncate the zeros on " \
-"startup. In an older segment, back up the directory first: Kafka will delete all " \
-"later segments.") \
+	  "startup. In an older segment, back up the directory first: Kafka will delete all " \
+	  "later segments.") \
 	X(BAD_LENGTH, ERROR, "bad-length", \
 	  "a batch length is below the header size or above the limit", \
 	  "The length field is corrupt, or these bytes are not a batch at all. The reader " \
-"looks for the next batch with a valid checksum.", \
+	  "looks for the next batch with a valid checksum.", \
 	  "Back up the directory before Kafka starts: Kafka will truncate a segment here, or " \
-"exit if the file is a snapshot. Compare with another node, and check the disk.") \
+	  "exit if the file is a snapshot. Compare with another node, and check the disk.") \
 	X(BAD_MAGIC, ERROR, "bad-magic", \
 	  "the magic byte is not 2", \
 	  "Metadata logs always use magic 2. Any other value means corruption, or that the " \
-"file belongs to an old topic.", \
+	  "file belongs to an old topic.", \
 	  "Back up the directory before Kafka starts: Kafka will truncate a segment here, or " \
-"exit if the file is a snapshot. Compare with another node, and check the disk.") \
+	  "exit if the file is a snapshot. Compare with another node, and check the disk.") \
 	X(CRC_MISMATCH, ERROR, "crc-mismatch", \
 	  "stored and computed CRC-32C differ", \
 	  "The batch is corrupt: at least one bit changed after it was written. Its records can be " \
 	  "read but not trusted.", \
 	  "Back up the directory before Kafka starts: Kafka will truncate a segment here, or " \
-"exit if the file is a snapshot. Compare with another node, and check the disk.") \
+	  "exit if the file is a snapshot. Compare with another node, and check the disk.") \
 	X(BAD_CODEC, ERROR, "bad-codec", \
 	  "the compression codec is unknown or not included in this build", \
 	  "The codec ID is corrupt, or the library was built without that codec.", \
 	  "Use a kmeta build that includes the codec. If the codec ID is corrupt, follow the " \
-"steps for crc-mismatch.") \
+	  "steps for crc-mismatch.") \
 	X(BAD_PAYLOAD, ERROR, "bad-payload", \
 	  "compressed records cannot be decompressed", \
 	  "The checksum may be valid, in which case the writer was faulty. Kafka writes its " \
-"metadata uncompressed.", \
+	  "metadata uncompressed.", \
 	  "Back up the directory before Kafka starts, and recover these records from another " \
-"node.") \
+	  "node.") \
 	X(TOO_LARGE, ERROR, "too-large", \
 	  "decompressed records exceed the limit", \
 	  "The records decompress to more than KMETA_BATCH_LIMIT. Kafka writes 8 MiB at most.", \
@@ -233,14 +233,14 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(BAD_COUNT, ERROR, "bad-count", \
 	  "the record count does not match the batch's content", \
 	  "The header declares more or fewer records than the batch has. All records present " \
-"are read.", \
+	  "are read.", \
 	  "Back up the directory before Kafka starts, and compare with another node.") \
 	X(BAD_RECORD, ERROR, "bad-record", \
 	  "a record's length fields are inconsistent", \
 	  "The length of a key, value or header extends past the end of the record. The rest " \
-"of the batch cannot be read.", \
+	  "of the batch cannot be read.", \
 	  "Back up the directory before Kafka starts, and recover these records from another " \
-"node.") \
+	  "node.") \
 	X(BAD_OFFSET, ERROR, "bad-offset", \
 	  "a record's offset does not match its position in the batch", \
 	  "Kafka numbers the records in a batch consecutively. The record can still be read.", \
@@ -258,21 +258,21 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a metadata record has no value", \
 	  "Every metadata record has a value, even NO_OP. Kafka fails on such a record.", \
 	  "Do not start Kafka from this log: it will fail on this record. Use another node's " \
-"log.") \
+	  "log.") \
 	X(BAD_FRAME, ERROR, "bad-frame", \
 	  "a record's frame version, type or version cannot be read", \
 	  "The value is too short, or its header fields are corrupt.", \
 	  "Do not start Kafka from this log: it will fail on this record. Use another node's " \
-"log.") \
+	  "log.") \
 	X(UNKNOWN_FRAME, ERROR, "unknown-frame", \
 	  "the frame version is unknown", \
 	  "Release 2.8 wrote frame version 0; all later releases write 1.", \
 	  "Do not start Kafka from this log: it will fail on this record. Use another node's " \
-"log.") \
+	  "log.") \
 	X(UNKNOWN_RECORD, WARNING, "unknown-record", \
 	  "the record type is unknown", \
 	  "A newer release wrote the record. Its raw bytes are shown; its effect on the state " \
-"is unknown.", \
+	  "is unknown.", \
 	  "Use a newer kmeta, and do not start an older Kafka on this directory.") \
 	X(UNKNOWN_VERSION, WARNING, "unknown-version", \
 	  "the record version is unknown", \
@@ -281,55 +281,55 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(LATER_VERSION, WARNING, "later-version", \
 	  "the record version is unknown, but matches the newest known layout", \
 	  "A newer release wrote the record, or its version is corrupt. Kafka reads it as the " \
-"newest version that it knows.", \
+	  "newest version that it knows.", \
 	  "Use a newer kmeta, and compare with another node.") \
 	X(BAD_FIELD, ERROR, "bad-field", \
 	  "a record field cannot be read", \
 	  "A length, a count or a boolean is inconsistent with the remaining bytes. The fields " \
-"before it are valid.", \
+	  "before it are valid.", \
 	  "Do not start Kafka from this log: it will fail on this record. Use another node's " \
-"log.") \
+	  "log.") \
 	X(TRAILING_BYTES, ERROR, "trailing-bytes", \
 	  "trailing bytes after a record's last field", \
 	  "The record is longer than its layout. Either it is corrupt, or another release " \
-"wrote it with a different layout.", \
+	  "wrote it with a different layout.", \
 	  "Try --dialect with the release that wrote the log; otherwise use another node's log.") \
 	/* ---- meaning of records: Kafka's image throws on errors, only its controller objects to warnings ---- */ \
 	X(UNKNOWN_TOPIC, ERROR, "unknown-topic", \
 	  "a record refers to a topic that does not exist", \
 	  "The topic's record is missing, or the topic was already deleted. A controller will " \
-"exit with an exception.", \
+	  "exit with an exception.", \
 	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
-"an earlier snapshot.") \
+	  "an earlier snapshot.") \
 	X(UNKNOWN_PARTITION, ERROR, "unknown-partition", \
 	  "a record changes a partition that does not exist", \
 	  "A PARTITION_CHANGE_RECORD without an earlier PARTITION_RECORD. A controller will " \
-"exit with an exception.", \
+	  "exit with an exception.", \
 	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
-"an earlier snapshot.") \
+	  "an earlier snapshot.") \
 	X(UNKNOWN_BROKER, ERROR, "unknown-broker", \
 	  "a record changes a broker that is not registered", \
 	  "The broker's registration is missing, or it was already unregistered. A controller " \
-"will exit with an exception.", \
+	  "will exit with an exception.", \
 	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
-"an earlier snapshot.") \
+	  "an earlier snapshot.") \
 	X(STALE_EPOCH, ERROR, "stale-broker-epoch", \
 	  "a record's broker epoch does not match the registration", \
 	  "The change was meant for an earlier registration of the broker. A controller will " \
-"exit with an exception.", \
+	  "exit with an exception.", \
 	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
-"an earlier snapshot.") \
+	  "an earlier snapshot.") \
 	X(UNKNOWN_ACL, ERROR, "unknown-acl", \
 	  "a record removes an ACL that does not exist", \
 	  "The ACL was already removed, or its record is missing. A controller will exit with " \
-"an exception.", \
+	  "an exception.", \
 	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
-"an earlier snapshot.") \
+	  "an earlier snapshot.") \
 	X(BAD_VALUE, ERROR, "bad-value", \
 	  "a field has a value that Kafka does not accept", \
 	  "For example a leaderRecoveryState of 2, or more or fewer directories than replicas.", \
 	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
-"an earlier snapshot.") \
+	  "an earlier snapshot.") \
 	X(NO_TRANSACTION, ERROR, "no-transaction", \
 	  "a transaction ends without a begin record", \
 	  "END_TRANSACTION or ABORT_TRANSACTION without a BEGIN_TRANSACTION before it (KIP-868).", \
@@ -342,11 +342,11 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a record type that no Kafka release implements", \
 	  "ACCESS_CONTROL_RECORD is defined in every release, but no release replays it.", \
 	  "Do not start Kafka from this log: loading will fail here. Another program wrote the " \
-"record.") \
+	  "record.") \
 	X(DUPLICATE_TOPIC, WARNING, "duplicate-topic", \
 	  "a new topic's name or ID is already in use", \
 	  "A broker accepts the new topic. Since Kafka 3.6, a controller exits if the name is " \
-"in use.", \
+	  "in use.", \
 	  "Compare with another node: earlier records may be missing.") \
 	X(NOTHING_THERE, WARNING, "nothing-there", \
 	  "a record removes something that does not exist", \
@@ -355,46 +355,46 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(OTHER_EPOCH, WARNING, "other-broker-epoch", \
 	  "a broker is unregistered with the wrong epoch", \
 	  "A broker's image unregisters it anyway. A controller that replays the record will " \
-"exit.", \
+	  "exit.", \
 	  "Compare with another node: earlier records may be missing.") \
 	X(MISSING_RECORDS, ERROR, "missing-records", \
 	  "the state is unknown, because records are missing", \
 	  "The start of the log, a segment or a snapshot is missing. The message says which " \
-"state is known instead.", \
+	  "state is known instead.", \
 	  "Pass a directory that has the missing segment or a later snapshot, or use --partial.") \
 	X(UNUSABLE_CHECKPOINT, ERROR, "unusable-checkpoint", \
 	  "a snapshot is corrupt or incomplete, and an older one is used", \
 	  "Kafka picks the newest snapshot by file name, even if it is incomplete. Move a " \
-"corrupt snapshot aside before starting Kafka.", \
+	  "corrupt snapshot aside before starting Kafka.", \
 	  "Move the corrupt snapshot aside before Kafka starts, if an older one and the log " \
-"after it are valid.") \
+	  "after it are valid.") \
 	X(PRODUCER_IDS_BACK, WARNING, "producer-ids-back", \
 	  "the next producer id decreases", \
 	  "Two producers may get the same id. A controller that replays the record will exit.", \
 	  "Compare with another node. Idempotent producers may collide: restart any that " \
-"started after this record.") \
+	  "started after this record.") \
 	X(ODD_VALUE, WARNING, "odd-value", \
 	  "a field has a value that Kafka never writes", \
 	  "Kafka would accept the value, but never writes it: another program wrote the " \
-"record, or a bit flipped before its checksum was computed.", \
+	  "record, or a bit flipped before its checksum was computed.", \
 	  "Compare with another node using kmeta diff. If they agree, another program wrote " \
-"it: find out which.") \
+	  "it: find out which.") \
 	/* ---- form of a record: Kafka reads it, but would not write it so ---- */ \
 	X(TAGS_UNSORTED, WARNING, "tags-unsorted", \
 	  "a record's tags are not in ascending order", \
 	  "Kafka writes tagged fields in ascending order. Another program wrote the record.", \
 	  "No action is needed unless the record is wrong; if so, find out which program wrote " \
-"it.") \
+	  "it.") \
 	X(TAG_REPEATED, WARNING, "tag-repeated", \
 	  "a tag is duplicated; Kafka uses the last value", \
 	  "Kafka never writes a tag twice. Another program wrote the record.", \
 	  "No action is needed unless the record is wrong; if so, find out which program wrote " \
-"it.") \
+	  "it.") \
 	X(TAG_DEFAULT, WARNING, "tag-default", \
 	  "a tagged field is written with its default value", \
 	  "Kafka omits such a field. Another program wrote the record.", \
 	  "No action is needed unless the record is wrong; if so, find out which program wrote " \
-"it.") \
+	  "it.") \
 	X(BAD_BOOLEAN, WARNING, "bad-boolean", \
 	  "a boolean is neither 0 nor 1", \
 	  "Kafka reads any nonzero byte as true, but writes only 0 or 1.", \
@@ -410,36 +410,36 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(BAD_TIME, WARNING, "bad-time", \
 	  "a timestamp is negative, or inconsistent with its batch or snapshot", \
 	  "A controller's clock was wrong, or the field is corrupt in a batch with a valid " \
-"checksum.", \
+	  "checksum.", \
 	  "Check the controllers' clocks, and compare with another node.") \
 	/* ---- checkpoints ---- */ \
 	X(NO_HEADER, ERROR, "no-header", \
 	  "a snapshot does not begin with a header", \
 	  "The beginning of the snapshot is missing, or the file is not a snapshot.", \
 	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
-"are complete.") \
+	  "are complete.") \
 	X(NO_FOOTER, ERROR, "no-footer", \
 	  "a snapshot is incomplete: its footer is missing", \
 	  "The snapshot was not written completely. Kafka will load it anyway, with missing " \
-"entities.", \
+	  "entities.", \
 	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
-"are complete.") \
+	  "are complete.") \
 	X(SECOND_HEADER, ERROR, "second-header", \
 	  "a snapshot has a second header", \
 	  "Two snapshots were concatenated, or the file was partially overwritten.", \
 	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
-"are complete.") \
+	  "are complete.") \
 	X(BEHIND_FOOTER, ERROR, "behind-footer", \
 	  "a snapshot has data after its footer", \
 	  "Two snapshots were concatenated, or the file was partially overwritten.", \
 	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
-"are complete.") \
+	  "are complete.") \
 	X(OTHER_NAME, ERROR, "other-name", \
 	  "a file's name does not match its content", \
 	  "Kafka relies on the file name for a snapshot's end offset and epoch, and for a " \
-"segment's base offset.", \
+	  "segment's base offset.", \
 	  "Rename the file to match its content, if it belongs here; kmeta dump shows the " \
-"content.") \
+	  "content.") \
 	X(ODD_NAME, NOTE, "odd-name", \
 	  "a file name does not follow Kafka's format", \
 	  "Kafka ignores the file. Restore the name if the file belongs here.", \
@@ -451,40 +451,40 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(PAST_LOG, ERROR, "past-log", \
 	  "a file name has an offset after the end of the log", \
 	  "The end of the log is missing: no segment reaches the offset of a snapshot or an " \
-"index.", \
+	  "index.", \
 	  "Look for the missing segment. Do not start this node as the quorum's only node: " \
-"records are lost.") \
+	  "records are lost.") \
 	X(LOG_BEHIND, NOTE, "log-behind", \
 	  "a snapshot is newer than the log: Kafka will delete the log on the next startup", \
 	  "The node stopped after fetching the snapshot but before deleting its log. Kafka " \
-"will continue from the snapshot.", \
+	  "will continue from the snapshot.", \
 	  "No action is needed: this is normal when a follower catches up. If there are no " \
-"other nodes, back up the log first.") \
+	  "other nodes, back up the log first.") \
 	X(CHECKPOINT_DIFFERS, ERROR, "checkpoint-differs", \
 	  "a snapshot does not match the replayed log", \
 	  "A node that starts from the snapshot will have a different state than one that " \
-"replays the log.", \
+	  "replays the log.", \
 	  "Compare with another node to find out which is right; kmeta diff shows all " \
-"entities. Move an incorrect snapshot aside before Kafka starts.") \
+	  "entities. Move an incorrect snapshot aside before Kafka starts.") \
 	X(LEFT_BEHIND, NOTE, "left-behind", \
 	  "Kafka kept a deleted topic's config", \
 	  "A topic was created, configured and deleted, and the node replayed these records in " \
-"one step, as it does on startup. Kafka's image then keeps the configs " \
-"(MetadataDelta), even for a new topic with the same name.", \
+	  "one step, as it does on startup. Kafka's image then keeps the configs " \
+	  "(MetadataDelta), even for a new topic with the same name.", \
 	  "To clear the config on all nodes, set it with kafka-configs and then delete it.") \
 	/* ---- other files of a directory ---- */ \
 	X(BAD_INDEX, WARNING, "bad-index", \
 	  "an index does not match its segment; Kafka will rebuild it on startup", \
 	  "Harmless: Kafka will rebuild the index. Until then, lookups in the segment may be " \
-"wrong.", \
+	  "wrong.", \
 	  "No action is needed: Kafka will rebuild the index. Check the disk if there are " \
-"other signs of failure.") \
+	  "other signs of failure.") \
 	X(OTHER_EPOCHS, ERROR, "other-epochs", \
 	  "leader-epoch-checkpoint or quorum-state does not match the batches", \
 	  "Kafka trusts leader-epoch-checkpoint when followers ask where an epoch ends. It " \
-"corrects a stale epoch in quorum-state.", \
+	  "corrects a stale epoch in quorum-state.", \
 	  "Move leader-epoch-checkpoint aside while the node is stopped: Kafka will rebuild it " \
-"from the log.") \
+	  "from the log.") \
 	X(BAD_EPOCHS, ERROR, "bad-epochs", \
 	  "leader-epoch-checkpoint is malformed", \
 	  "Kafka reads the file when it starts, and fails if a line is malformed.", \
@@ -492,26 +492,26 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(BAD_QUORUM_STATE, ERROR, "bad-quorum-state", \
 	  "quorum-state is malformed", \
 	  "The file holds the node's vote and epoch. Kafka fails to start if it cannot be " \
-"parsed.", \
+	  "parsed.", \
 	  "Move the file aside on this node only, if the other voters are healthy: the node " \
-"will forget its vote.") \
+	  "will forget its vote.") \
 	X(BAD_PROPERTIES, ERROR, "bad-properties", \
 	  "meta.properties or partition.metadata is malformed or inconsistent with the log", \
 	  "Kafka compares the ids in these files with its configuration and with each other when it " \
 	  "starts.", \
 	  "Copy the file from another node. In meta.properties, set this node's own node.id " \
-"and directory.id.") \
+	  "and directory.id.") \
 	X(WAS_LONGER, NOTE, "log-was-longer", \
 	  "a producer snapshot's offset is past the end of the log", \
 	  "Kafka writes a producer snapshot when it rolls a segment and on shutdown. An offset " \
-"past the log end means that the last segment is missing, or that the log was " \
-"truncated.", \
+	  "past the log end means that the last segment is missing, or that the log was " \
+	  "truncated.", \
 	  "Check whether a segment is missing. If the node rejoined or truncated its log, no " \
-"action is needed.") \
+	  "action is needed.") \
 	X(BAD_PRODUCERS, WARNING, "bad-producer-state", \
 	  "a producer snapshot next to a segment is corrupt", \
 	  "A producer snapshot, NNN.snapshot, is not a metadata snapshot. Kafka will delete it " \
-"on the next startup; the corruption shows that the disk or a copy lost bytes.", \
+	  "on the next startup; the corruption shows that the disk or a copy lost bytes.", \
 	  "Kafka will delete the file, so no repair is needed. Check the disk.") \
 	X(LEFTOVER, NOTE, "leftover", \
 	  "a leftover file that Kafka will delete on startup", \
@@ -521,79 +521,79 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(NOT_CHECKED, NOTE, "not-checked", \
 	  "a check could not be run", \
 	  "The message says why: another problem prevents it, or there is nothing to compare " \
-"with. The log may have undetected problems.", \
+	  "with. The log may have undetected problems.", \
 	  "Fix the reported problem, and verify again.") \
 	X(OPEN_TRANSACTION, NOTE, "open-transaction", \
 	  "the log ends inside a transaction", \
 	  "The controller was writing a group of related records. A new leader will abort the " \
-"transaction.", \
+	  "transaction.", \
 	  "No action is needed if the controller is running. Otherwise, the next leader will " \
-"abort the transaction.") \
+	  "abort the transaction.") \
 	/* ---- what Kafka says when it starts ---- */ \
 	X(NO_CHECKPOINT, ERROR, "no-checkpoint", \
 	  "the start of the log is missing, and no snapshot covers it", \
 	  "Kafka keeps a snapshot at or after its log start offset, and refuses to start " \
-"without one. A snapshot was deleted or not copied, or a segment is missing.", \
+	  "without one. A snapshot was deleted or not copied, or a segment is missing.", \
 	  "Restore the snapshot from a backup or from another node; or, if the other voters " \
-"are healthy, move this node's segments aside and let it fetch a snapshot.") \
+	  "are healthy, move this node's segments aside and let it fetch a snapshot.") \
 	X(INSIDE_BATCH, ERROR, "inside-batch", \
 	  "a snapshot ends inside a log batch", \
 	  "Kafka writes snapshots only at batch boundaries. After loading this snapshot, it " \
-"will replay the whole batch, and fail if the records cannot be applied twice.", \
+	  "will replay the whole batch, and fail if the records cannot be applied twice.", \
 	  "Move the snapshot aside if an older one and the log after it are valid.") \
 	X(WRONG_RELEASE, ERROR, "wrong-release", \
 	  "the feature levels are not supported by the specified Kafka release, or by any " \
-"release", \
+	  "release", \
 	  "Each release supports a range of levels for metadata.version and every other " \
-"feature, and exits on a level outside that range. Release 4.0 and later require at " \
-"least 3.3-IV3.", \
+	  "feature, and exits on a level outside that range. Release 4.0 and later require at " \
+	  "least 3.3-IV3.", \
 	  "Go back to the previous Kafka release. If a level is too old, upgrade it with Kafka " \
-"3.9; if no release supports it, the log is corrupt.") \
+	  "3.9; if no release supports it, the log is corrupt.") \
 	X(NO_VOTERS, ERROR, "no-voters", \
 	  "the voter set is missing from the log", \
 	  "With kraft.version 1 the log itself stores the voters (KIP-853). Without voters, no " \
-"node can ever become leader.", \
+	  "node can ever become leader.", \
 	  "Use a directory or snapshot that contains the voter set.") \
 	X(NEVER_LEADS, ERROR, "never-leads", \
 	  "the only voter matches this node's node.id or directory.id, but not both", \
 	  "A voter in the log has a node.id and a directory.id. If only one of them matches, " \
-"the node will start but wait forever for a leader.", \
+	  "the node will start but wait forever for a leader.", \
 	  "Set the voter's directory.id in meta.properties, if this is its data; otherwise " \
-"start from the voter's own directory.") \
+	  "start from the voter's own directory.") \
 	X(OTHER_VOTERS, ERROR, "other-voters", \
 	  "the voters in quorum-state differ from the configuration", \
 	  "Kafka 3.8 and earlier refuse to start if controller.quorum.voters does not match " \
-"the quorum-state file.", \
+	  "the quorum-state file.", \
 	  "Configure the same voters; or move quorum-state aside if no other node can have " \
-"been leader since.") \
+	  "been leader since.") \
 	X(NO_PROPERTIES, ERROR, "no-properties", \
 	  "a log directory has no meta.properties", \
 	  "Kafka will not start with an unformatted log directory.", \
 	  "Write meta.properties with the node's own node.id, the cluster.id and the " \
-"directory.id from the voter set; kafka-storage format would start a new log.") \
+	  "directory.id from the voter set; kafka-storage format would start a new log.") \
 	X(STRAY_FOLDER, NOTE, "stray-folder", \
 	  "a log directory contains a non-partition subdirectory", \
 	  "A broker will not start with such a directory (for example, lost+found); a " \
-"controller-only node ignores it.", \
+	  "controller-only node ignores it.", \
 	  "Move the directory elsewhere, or use a subdirectory of the mount point.") \
 	/* ---- nodes ---- */ \
 	X(NODES_DIFFER, ERROR, "nodes-differ", \
 	  "two nodes have different batches at the same offset", \
 	  "One of the nodes was changed by hand, or followed a different leader. Committed " \
-"records are the same on all nodes.", \
+	  "records are the same on all nodes.", \
 	  "Keep copies of both. At a committed offset, the majority is right; kmeta diff --log shows " \
 	  "where they diverge.") \
 	X(STATES_DIFFER, WARNING, "states-differ", \
 	  "two nodes have different states at the same offset", \
 	  "The logs are the same, but one node's snapshot differs: that node has different " \
-"configs or registrations than the rest.", \
+	  "configs or registrations than the rest.", \
 	  "Verify each node separately to compare its snapshots with its log. Then let the " \
-"affected node fetch the state again: stop it, and empty its metadata directory " \
-"while the others are healthy.") \
+	  "affected node fetch the state again: stop it, and empty its metadata directory " \
+	  "while the others are healthy.") \
 	X(OTHER_CLUSTER, ERROR, "other-cluster", \
 	  "a node has a different cluster.id than the others", \
 	  "The node was reformatted, or the directory belongs to another cluster. The other " \
-"nodes will reject it with INCONSISTENT_CLUSTER_ID.", \
+	  "nodes will reject it with INCONSISTENT_CLUSTER_ID.", \
 	  "Do not start this node with the others. Find out which directory belongs here.") \
 	X(SAME_NODE, WARNING, "same-node-id", \
 	  "two directories have the same node.id", \
@@ -606,7 +606,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(OTHER_DIRECTORY, WARNING, "other-directory-id", \
 	  "a directory ID does not match the voter set", \
 	  "The disk was replaced or reformatted. The node is an observer until the voter is " \
-"removed and added again (kafka-metadata-quorum, KIP-853).", \
+	  "removed and added again (kafka-metadata-quorum, KIP-853).", \
 	  "Remove the old voter and add this one: kafka-metadata-quorum remove-controller and " \
 	  "add-controller.") \
 	/* ---- order of the log ---- */ \
@@ -614,7 +614,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a leader epoch decreases", \
 	  "Epochs only increase in a log. Batches were reordered, or come from another log.", \
 	  "Back up the directory first. Batches from two logs may be mixed: compare with " \
-"another node.") \
+	  "another node.") \
 	X(BAD_BASE, ERROR, "bad-base-offset", \
 	  "a base offset is negative, or a last offset too large", \
 	  "No checksum covers the base offset, so a single flipped bit may be the cause.", \
@@ -626,16 +626,16 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(OFFSET_GAP, ERROR, "offset-gap", \
 	  "offsets jump forward", \
 	  "Records are missing. A valid metadata log has no gaps, so the state may be " \
-"incomplete.", \
+	  "incomplete.", \
 	  "Look for the missing segment. Kafka may delete the records after the gap: back up " \
-"the directory first.") \
+	  "the directory first.") \
 	X(GAP_AT_END, ERROR, "gap-at-end", \
 	  "an empty segment follows a gap", \
 	  "Kafka derives the log end offset from the segment's file name. In 3.8 and later, " \
-"the quorum will have no leader, because the log reader waits for the missing " \
-"records.", \
+	  "the quorum will have no leader, because the log reader waits for the missing " \
+	  "records.", \
 	  "Look for the missing segment. If it cannot be found, move the empty segment and its " \
-"indexes aside.") \
+	  "indexes aside.") \
 	X(OFFSET_OVERLAP, ERROR, "offset-overlap", \
 	  "offsets decrease", \
 	  "Batches were written twice, or segments overlap. Kafka may crash, or delete the segment.", \
@@ -644,31 +644,31 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(INSIDE_TRANSACTION, ERROR, "inside-transaction", \
 	  "a snapshot ends inside a metadata transaction", \
 	  "Kafka never writes a snapshot inside a transaction. After loading this snapshot, it " \
-"will read an end record with no matching begin record, and exit.", \
+	  "will read an end record with no matching begin record, and exit.", \
 	  "Move the snapshot aside if an older one and the log after it are valid.") \
 	X(UNREADABLE, ERROR, "unreadable", \
 	  "part of a file is unreadable", \
 	  "A bad sector, or a file system checksum error: \"system_error\" is the errno. kmeta " \
-"reads the rest of the file. Kafka will fail on the unreadable range.", \
+	  "reads the rest of the file. Kafka will fail on the unreadable range.", \
 	  "Check dmesg, and first copy the readable data with ddrescue. kmeta salvage recovers " \
-"the missing batches from other nodes.") \
+	  "the missing batches from other nodes.") \
 	X(CONTROLLER_ENDS, WARNING, "controller-ends", \
 	  "a controller exits on a record that a broker accepts", \
 	  "A controller also replays the log into its control managers, which are stricter " \
-"than the metadata image. An error there crashes the controller.", \
+	  "than the metadata image. An error there crashes the controller.", \
 	  "Do not start a controller from this log. Use another node's log, or write the state " \
-"as a snapshot with kmeta recover and verify the result.") \
+	  "as a snapshot with kmeta recover and verify the result.") \
 	X(NEEDS_UNSTABLE, NOTE, "needs-unstable", \
 	  "a feature level is unstable in this release (for testing only)", \
 	  "By default, a controller exits on such a level, and a broker cannot register.", \
 	  "Use a later release, or set unstable.feature.versions.enable=true; kmeta verify " \
-"--unstable assumes that config is set.") \
+	  "--unstable assumes that config is set.") \
 	X(LOG_MISSING, ERROR, "log-missing", \
 	  "the segments are missing or empty, but other files show that a log existed", \
 	  "The *.log files were deleted or not copied. Kafka will start from the newest " \
-"snapshot (or an empty state), without any later records.", \
+	  "snapshot (or an empty state), without any later records.", \
 	  "Look for the segments, including on brokers. Start this node only after other " \
-"voters have elected a leader.") \
+	  "voters have elected a leader.") \
 	X(STRAY_FILE, WARNING, "stray-file", \
 	  "a segment, index or snapshot file has no offset in its name", \
 	  "Kafka reads an offset from the name of every such file in the metadata directory, " \
@@ -677,42 +677,42 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(DISK_FULL, WARNING, "disk-full", \
 	  "the file system has no space or no inodes left", \
 	  "Kafka writes files on every startup. It memory-maps its index files, so it may " \
-"crash with an InternalError that does not mention the disk.", \
+	  "crash with an InternalError that does not mention the disk.", \
 	  "Free up space, but do not delete anything in the metadata directory. No action is " \
-"needed if Kafka does not run on this copy.") \
+	  "needed if Kafka does not run on this copy.") \
 	X(DISK_NEARLY_FULL, NOTE, "disk-nearly-full", \
 	  "the file system has enough space to start, but not for the index files and a " \
-"snapshot", \
+	  "snapshot", \
 	  "Kafka exits when it cannot write its metadata log.", \
 	  "Free up space, but do not delete anything in the metadata directory.") \
 	X(READ_ONLY, NOTE, "read-only", \
 	  "the file system is mounted read-only, or the owner cannot access a file", \
 	  "Kafka opens all segments and indexes for writing, and exits if it cannot. The " \
-"kernel remounts a file system read-only after disk errors.", \
+	  "kernel remounts a file system read-only after disk errors.", \
 	  "No action is needed for a copy, or if Kafka uses a different mount. Otherwise check " \
-"dmesg, or the file permissions.") \
+	  "dmesg, or the file permissions.") \
 	X(OTHER_OWNER, WARNING, "other-owner", \
 	  "a file has a different owner, and the owner of the other files cannot access it", \
 	  "Common after copying as root. Kafka will exit if it runs as the owner of the other " \
-"files, unless an ACL or another group grants it access.", \
+	  "files, unless an ACL or another group grants it access.", \
 	  "Run chown -R to give the Kafka user ownership of the files.") \
 	X(SETTING_DROPPED, NOTE, "setting-dropped", \
 	  "a snapshot omits a config that a Kafka release does not support", \
 	  "Since release 4.2.1, Kafka drops unknown topic, group and client metrics configs " \
-"when it replays the log.", \
+	  "when it replays the log.", \
 	  "No action is needed: the config has no effect in that release.") \
 	X(VOTERS_REPLACED, NOTE, "voters-replaced", \
 	  "a log still lists the voters from before a restore", \
 	  "A restore writes the new voters to a snapshot, not to the log. Nodes that kept " \
-"their log follow the new leader, and learn the voter set when it next changes.", \
+	  "their log follow the new leader, and learn the voter set when it next changes.", \
 	  "No action is needed on a broker after a restore. Otherwise compare with a voter's " \
-"log.") \
+	  "log.") \
 	X(UNKNOWN_FEATURE, WARNING, "unknown-feature", \
 	  "unknown feature or feature level", \
 	  "A newer release or another distribution wrote it. Known releases will not start " \
-"from this log.", \
+	  "from this log.", \
 	  "Go back to the software that ran previously. If that was a known release, use " \
-"another node's log.") \
+	  "another node's log.") \
 	X(UNKNOWN_TAG, NOTE, "unknown-tag", \
 	  "a record has an unknown tagged field", \
 	  "A newer release or another distribution wrote it. Kafka skips such fields.", \
@@ -724,42 +724,42 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(RECORDED_GAP, NOTE, "recorded-gap", \
 	  "a backup is missing records that the quorum had already deleted", \
 	  "kmeta fetch --over-gap skipped them and recorded the gap in fetch.json. The states " \
-"inside the gap are unknown, up to the next snapshot.", \
+	  "inside the gap are unknown, up to the next snapshot.", \
 	  "No action is needed. To avoid gaps, fetch more often than the quorum deletes old " \
-"segments.") \
+	  "segments.") \
 	X(BAD_OFFSETS_FILE, ERROR, "bad-offset-checkpoint", \
 	  "an offset checkpoint in a log directory is corrupt", \
 	  "A broker reads recovery-point-offset-checkpoint and three similar files on startup. " \
-"If one is malformed, the log directory goes offline; if it is the only log " \
-"directory, the broker exits.", \
+	  "If one is malformed, the log directory goes offline; if it is the only log " \
+	  "directory, the broker exits.", \
 	  "Move the file aside while Kafka is stopped: the broker will recreate it.") \
 	X(BAD_PARTITION_FILE, ERROR, "bad-partition-file", \
 	  "a partition's partition.metadata or leader-epoch-checkpoint is corrupt", \
 	  "The log directory will go offline. If it is the only log directory, the broker will " \
-"exit.", \
+	  "exit.", \
 	  "Move leader-epoch-checkpoint aside. Recreate partition.metadata with the topic ID: " \
-"without it, the broker will treat the partition as stray. kmeta DIR prints the " \
-"commands.") \
+	  "without it, the broker will treat the partition as stray. kmeta DIR prints the " \
+	  "commands.") \
 	X(STRAY_PARTITION, ERROR, "stray-partition", \
 	  "a partition with records will be marked as stray or deleted on the next startup", \
 	  "The partition is not in the metadata log, or its directory does not have the " \
-"topic's ID. A broker renames such a directory to NAME-stray; release 3.6 deletes it.", \
+	  "topic's ID. A broker renames such a directory to NAME-stray; release 3.6 deletes it.", \
 	  "Do not start any node yet. Run kmeta DIR for the steps to preserve the records.") \
 	X(PUT_ASIDE, ERROR, "partition-put-aside", \
 	  "a partition's records are in a directory marked as stray or for deletion", \
 	  "A broker started with metadata that did not include the topic. It ignores " \
-"NAME-stray directories, and deletes NAME-delete directories.", \
+	  "NAME-stray directories, and deletes NAME-delete directories.", \
 	  "Stop Kafka. Run kmeta DIR for the steps to restore the records.") \
 	X(UNUSED_PARTITION, NOTE, "unused-partition", \
 	  "a directory has a partition that was deleted, or moved to another broker", \
 	  "The broker was down at that time. It will mark the directory as stray on startup, " \
-"but not delete it.", \
+	  "but not delete it.", \
 	  "No action is needed. If you do not need the records, you can delete the directory " \
-"to free space.") \
+	  "to free space.") \
 	X(OTHER_NODE_ID, ERROR, "other-node-id", \
 	  "the node id in meta.properties does not match the log or the configuration", \
 	  "Kafka exits if the configured node.id differs. If both were changed, the broker " \
-"will treat all partitions as stray, since they belong to the old ID.", \
+	  "will treat all partitions as stray, since they belong to the old ID.", \
 	  "Restore the node's previous id in meta.properties and in the configuration.") \
 	X(REFUSED_SETTING, NOTE, "refused-setting", \
 	  "a topic has a config value that some releases reject", \
@@ -769,30 +769,30 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "you do not have write permission for a file that Kafka writes", \
 	  "If Kafka runs as the same user as kmeta, it will exit with \"Permission denied\".", \
 	  "No action is needed if Kafka runs as the owner. Otherwise change the owner with " \
-"chown -R.") \
+	  "chown -R.") \
 	X(BAD_SETTINGS, ERROR, "bad-settings", \
 	  "the server configuration is invalid, or does not match the disk", \
 	  "Kafka checks server.properties when it starts. A controller in a static quorum must " \
-"also be listed in controller.quorum.voters.", \
+	  "also be listed in controller.quorum.voters.", \
 	  "Fix the configuration; do not modify the disk.") \
 	X(ODD_SETTINGS, WARNING, "odd-settings", \
 	  "the server configuration does not match its log or the other nodes' configuration", \
 	  "Kafka will start, but the voters may be unable to reach each other, or may count " \
-"votes differently.", \
+	  "votes differently.", \
 	  "Fix the configuration, unless a proxy maps the port or the voters are being changed.") \
 	X(IN_USE, ERROR, "in-use", \
 	  "another process is using the server's log directory or port", \
 	  "Usually the same server is still running or shutting down. This shows up only in " \
-"the server log.", \
+	  "the server log.", \
 	  "Stop the other process, or wait for it to exit. Do not delete .lock: two servers " \
-"sharing a directory will corrupt it.") \
+	  "sharing a directory will corrupt it.") \
 	X(MISSING_PARTITION, ERROR, "missing-partition", \
 	  "a replica that may become leader is missing acknowledged records or its entire " \
-"directory", \
+	  "directory", \
 	  "A broker silently creates an empty directory. If it then leads the partition, the " \
-"other replicas will truncate their logs to match it.", \
+	  "other replicas will truncate their logs to match it.", \
 	  "Do not start any node yet. Run kmeta on the disks of all nodes. If another replica " \
-"has the records, a recovery will make it the leader.") \
+	  "has the records, a recovery will make it the leader.") \
 	X(ODD_PARTITION_FILE, ERROR, "odd-partition-file", \
 	  "a partition's segment or index file has no offset in its name", \
 	  "A broker reads an offset from the name of every such file, and exits if there is none.", \
@@ -801,23 +801,23 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "the same partition exists in two log directories of a node", \
 	  "The directory was copied, or a failed disk came back. The broker will exit.", \
 	  "Move the copy with fewer records out of its log directory. kmeta DIR... prints the " \
-"commands.") \
+	  "commands.") \
 	X(QUORUM_AT_RISK, WARNING, "quorum-at-risk", \
 	  "all files are valid, but the voters may elect a leader with an incomplete log, or " \
-"no leader at all", \
+	  "no leader at all", \
 	  "A voter is empty or behind, or the others cannot reach it. Only kmeta-verify reports it.", \
 	  "Start the nodes in the order that kmeta DIR... prints.") \
 	X(TOO_FEW_REPLICAS, WARNING, "too-few-replicas", \
 	  "a server rejects client requests because a config requires more replicas than exist", \
 	  "By default, Kafka's internal topics require three brokers. This shows up only in " \
-"the server log.", \
+	  "the server log.", \
 	  "Start the missing brokers, or lower the config named in the message.") \
 	X(NO_CHECKSUM, WARNING, "no-checksum", \
 	  "a text dump cannot be verified to match the original log", \
 	  "The dump has no checksums, contains a partial batch, or omits data covered by a " \
-"checksum.", \
+	  "checksum.", \
 	  "Verify the original files, or the output of kmeta dump --json --batch " \
-"--show-secrets.")
+	  "--show-secrets.")
 /* clang-format on */
 
 /*

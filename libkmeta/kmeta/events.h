@@ -95,7 +95,7 @@ extern "C" {
 	X(NO_OP, NOTE, "no-op", "the active controller was idle") \
 	X(OTHER, NOTE, "other", "unclassified records") \
 	X(ISR_CHANGED, NOTE, "isr-changed", "the ISR changed, and its previous value is unknown") \
-	X(BROKER_SILENT, NOTE, "broker-silent", "a stopped broker's session expired") \
+	X(BROKER_SILENT, NOTE, "broker-silent", "a stopped broker's heartbeats timed out") \
 	X(REPLICAS_REORDERED, NOTE, "replicas-reordered", "partition replicas were reordered")
 /* clang-format on */
 

@@ -86,10 +86,10 @@ extern "C" {
 	  "a voter advertises localhost, but other voters are on other hosts") \
 	X(NO_MIGRATION, NOTE, "no-migration", \
 	  "controllers with no brokers were initialized as a new cluster, so a ZooKeeper " \
-"migration cannot start") \
+	  "migration cannot start") \
 	X(TOPICS_HELD, NOTE, "topics-held", \
 	  "a recovery has suspended retention and compaction, so disk usage will grow until " \
-"the hold is released") \
+	  "the hold is released") \
 	X(RECORDS_LOST, WARNING, "records-lost", \
 	  "only lagging or empty replicas were left in the ISR: records may be lost") \
 	X(ELECTION_STORM, WARNING, "election-storm", \
@@ -102,7 +102,7 @@ extern "C" {
 	  "a topic has fewer replicas than min.insync.replicas: before Kafka 3.7, producers with acks=all fail") \
 	X(GROUPS_LACK_BROKERS, WARNING, "groups-lack-brokers", \
 	  "there are too few brokers to create __consumer_offsets, so consumer groups are " \
-"unavailable") \
+	  "unavailable") \
 	X(TRANSACTIONS_LACK_BROKERS, NOTE, "transactions-lack-brokers", \
 	  "there are too few brokers to create __transaction_state, so no transaction can begin") \
 	X(INTERNAL_ONE_REPLICA, NOTE, "internal-one-replica", \
@@ -113,25 +113,25 @@ extern "C" {
 	  "a dynamic config overrides a different value in server.properties") \
 	X(START_DROPS_DEFAULTS, WARNING, "start-drops-defaults", \
 	  "a broker will reject a dynamic thread count on startup, and then ignore all cluster " \
-"defaults") \
+	  "defaults") \
 	X(THREAD_COUNT_UNCHECKED, NOTE, "thread-count-unchecked", \
 	  "a broker will reject a dynamic thread count on startup, unless its " \
-"server.properties has a similar value") \
+	  "server.properties has a similar value") \
 	X(KEPT_ONLY_BY_LOG, NOTE, "kept-only-by-log", \
 	  "records are retained only by a dynamic broker config; server.properties alone would " \
-"let them be deleted") \
+	  "let them be deleted") \
 	X(SETTING_IGNORED, NOTE, "setting-ignored", \
 	  "brokers ignore a dynamic config, since it is invalid or read-only") \
 	X(SETTING_IN_SNAPSHOT, NOTE, "setting-in-snapshot", \
 	  "a broker's snapshot still refers to a class or file that was removed from its " \
-"configs") \
+	  "configs") \
 	X(OLD_SETTING_WAITS, NOTE, "old-setting-waits", \
 	  "a recreated topic can inherit a deleted topic's config, which deletes records") \
 	X(START_LOSES_USERS, WARNING, "start-loses-users", \
 	  "a node can lose SCRAM users on startup, because one was deleted after its snapshot") \
 	X(USERS_DEPEND_ON_ORDER, NOTE, "users-depend-on-order", \
 	  "a node avoids losing SCRAM users on startup only because of how their names are " \
-"ordered")
+	  "ordered")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,

@@ -63,7 +63,7 @@ class Opener {
     });
 
     if (earlierFault || fault)
-      this.notes.push(`${archive}: ${earlierFault || fault}. Files reported as missing or corrupt below may be intact on the disk.`);
+      this.notes.push(`${archive}: ${earlierFault || fault}. Files reported below as missing or corrupt may be intact on disk.`);
     if (skipped.count)
       this.notes.push(`${archive}: left out ${skipped.count} of its members, such as ${skipped.first}: ` +
         'links, special files, and paths that are too long or have "..".');

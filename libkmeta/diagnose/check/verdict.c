@@ -44,8 +44,7 @@ static bool is_named_as(const struct kmeta_finding *finding, enum kmeta_named na
 #define LOG_DIRECTORY_OFFLINE "a corrupt file takes a log directory offline"
 static const char *const verdict_risks[KMETA_CODE_COUNT] = {
 	[KMETA_OTHER_NODE_ID] =
-		"meta.properties has the wrong node id, so the broker will treat its partitions "
-		"as stray on startup",
+		"meta.properties has the wrong node id, so its partitions become stray on startup",
 	[KMETA_STRAY_PARTITION] = "partitions with records will be set aside or deleted on startup",
 	[KMETA_PUT_ASIDE] = "a broker has put partitions with records aside",
 	[KMETA_MISSING_PARTITION] = "replicas that may lead lack acknowledged records",

@@ -19,77 +19,77 @@
 
 /* clang-format off */
 #define KEEP_THE_ID         "mount the right volume, or set node.id to the stored id; do not edit meta.properties, " \
-"or the broker will treat its partitions as stray"
+	"or the broker will treat its partitions as stray"
 #define MAKE_ROOM           "enlarge the volume or free up space, but do not delete anything in " \
-"__cluster_metadata-0"
+	"__cluster_metadata-0"
 #define LEAVE_WINDOWS       "back up the log directory, and run Kafka on a Linux file system, " \
-"for example in WSL 2; on Windows it will fail again whenever it " \
-"deletes a topic or a segment"
+	"for example in WSL 2; on Windows it will fail again whenever it " \
+	"deletes a topic or a segment"
 #define FIND_THE_DISK       "check whether the volume is still mounted, and whether a cleanup " \
-"job is deleting files (common in /tmp); do not start a voter on " \
-"an empty directory"
+	"job is deleting files (common in /tmp); do not start a voter on " \
+	"an empty directory"
 #define BIND_TO_ANY         "omit the host in listeners, and put the external address in advertised.listeners"
 #define GIVE_THE_FILES      "chown the log directory and its files to the Kafka user"
 #define WRITE_THE_IDS       "recreate the file with this node's own ids; do not format the directory"
 #define FORMAT_IF_NEW       "check log.dirs and the mount; format only a new directory, and otherwise write " \
-"meta.properties with this node's own ids"
+	"meta.properties with this node's own ids"
 #define FORGET_THE_VOTE     "move the file aside on this node only, if the other voters are healthy: the node will " \
-"forget its vote"
+	"forget its vote"
 #define MOVE_IT             "move the file aside while Kafka is stopped; Kafka will recreate it"
 #define MOVE_IT_OUT         "move the file out of the log directory"
 #define WRITE_THE_TOPIC_ID  "recreate the file with the topic id: without it, the broker will treat the partition " \
-"as stray"
+	"as stray"
 #define OTHER_LOG           "use another node's log; if there is no other copy, run kmeta DIR to see what can be " \
-"recovered"
+	"recovered"
 #define OLDER_CHECKPOINT    "move the file aside if an older snapshot and the log after it are complete"
 #define LET_OTHERS_LEAD     "stop this node, and start it only when other voters have elected a leader"
 #define RELEASE_BEFORE      "go back to the previous Kafka release"
 #define ONE_SERVER          "stop every Kafka process using this directory, and back it up before restarting"
 #define RELIEVE_IT          "check CPU, memory, GC pauses and disk latency on this controller; do not change any " \
-"files"
+	"files"
 #define LEAVE_OUT_REPORTERS "kmeta recover --ignore='configs/broker/*/metric.reporters'"
 #define WITHOUT_CONFIGS     "the broker is running without its dynamic configs, so retention can delete records"
 #define DELETE_THE_CONFIG   "use kafka-configs.sh to fix or delete the dynamic config named in the error, or " \
-"restore its file or class"
+	"restore its file or class"
 #define NEW_CONFIGS         "Updating cluster configuration|Updating broker |Updating node "
 #define ASK_THE_CONTROLLERS "check that a majority of the controllers is running, read their logs, and query them: " \
-"kmeta HOST:PORT"
+	"kmeta HOST:PORT"
 
 static const struct failure failures[] = {
 	/* ---- keys and logins: first, since their files are not in the log directory ---- */
 	{ STOPS(BAD_SETTINGS, SECURITY), "password was incorrect", NULL, "3.9 4.3",
 	  "the keystore or truststore password is incorrect",
 	  .cure = "correct ssl.keystore.password or ssl.truststore.password; test it with "
-"keytool -list" },
+	  "keytool -list" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "Failed to load SSL keystore", NULL, "3.9 4.3",
 	  "a keystore or truststore cannot be read",
 	  .cure = "check that the file exists, that the Kafka user can read it, and that it has "
-"the configured type" },
+	  "the configured type" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "can't connect to a server SSLEngine", NULL, "3.9 4.3",
 	  "the broker's TLS configs do not accept its own certificate",
 	  .cure = "add the certificate's CA to the truststore, and check the validity dates and "
-"key usage" },
+	  "key usage" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "Could not find a *KafkaServer* entry in the JAAS configuration", NULL, "3.9 4.3",
 	  "a SASL listener has no JAAS entry",
 	  .cure = "set listener.name.NAME.MECHANISM.sasl.jaas.config, with the listener and the "
-"mechanism in lower case" },
+	  "mechanism in lower case" },
 	{ STOPS(ACCESS_REFUSED, SECURITY), "Received cluster authorization error", NULL, "3.9 4.3",
 	  "the controller's authorizer rejects this node",
 	  .cure = "add this node's principal to super.users on the controllers; without "
-"authentication, it is User:ANONYMOUS" },
+	  "authentication, it is User:ANONYMOUS" },
 
 	/* ---- the system: early, since Kafka wraps these in errors about a file ---- */
 	{ STOPS(OUT_OF_MEMORY, MEMORY), "OutOfMemoryError: Java heap space", NULL, "3.9 4.3",
 	  "the Java heap is full",
 	  .cure = "raise -Xmx in KAFKA_HEAP_OPTS; if the stack trace shows NetworkReceive, look "
-"for a client using TLS on a plaintext port" },
+	  "for a client using TLS on a plaintext port" },
 	{ STOPS(CANNOT_READ, MEMORY), "Too many open files", NULL, "3.9 4.3",
 	  "the process has reached its open file limit",
 	  .cure = "raise the limit: ulimit -n, or LimitNOFILE for systemd" },
 	{ STOPS(READ_ONLY, SYSTEM), "Read-only file system", NULL, "3.9 4.3",
 	  "the volume is mounted read-only",
 	  .cure = "remount it read-write; if the kernel made it read-only, check dmesg and back "
-"up the disk first" },
+	  "up the disk first" },
 	{ STOPS(DISK_FULL, SYSTEM), "No space left on device", NULL, "3.9 4.3",
 	  "the disk is full", .cure = MAKE_ROOM },
 	{ STOPS(DISK_FULL, SYSTEM), "a fault occurred in a*unsafe memory access", NULL, "3.9 4.3",
@@ -126,12 +126,12 @@ static const struct failure failures[] = {
 	{ STOPS(OTHER_CLUSTER, DIRECTORY), "BrokerMetadata is not consistent across log.dirs", NULL, "3.6",
 	  "the node's log directories have inconsistent IDs",
 	  .cure = "find out which directory belongs to this node, and remove the others from "
-"log.dirs" },
+	  "log.dirs" },
 	{ STOPS(OTHER_CLUSTER, IDS), "Invalid cluster.id in: *Expected *, but read", NULL, "3.9 4.3",
 	  "a log directory has a different cluster id than the start script, or than the node's "
-"other directories",
+	  "other directories",
 	  .cure = "if the ID on disk is your cluster's, set it in the start script; otherwise "
-"mount the right volume. Do not format it" },
+	  "mount the right volume. Do not format it" },
 	{ STOPS(UNKNOWN_VERSION, DIRECTORY), "Unknown meta.properties version number", NULL, "3.9 4.3",
 	  "meta.properties is newer than this release", .cure = RELEASE_BEFORE },
 	{ STOPS(BAD_PROPERTIES, DIRECTORY), "Error while reading meta.properties file", NULL, "3.9 4.3",
@@ -152,13 +152,13 @@ static const struct failure failures[] = {
 	  "a quorum-state field is missing or corrupt", .cure = FORGET_THE_VOTE, .is_common = true },
 	{ STOPS(LOG_MISSING, METADATA), "which is inconsistent with current leader OptionalInt.empty", NULL, "4.2",
 	  "other voters consider this node their leader, but it has lost its state, for example "
-"because its volume was wiped",
+	  "because its volume was wiped",
 	  .cure = "check whether its volume is mounted; if the disk is lost, run kmeta on the "
-"disks of the other voters" },
+	  "disks of the other voters" },
 	{ STOPS(NO_HEADER, METADATA), "No FeatureLevelRecord for metadata.version was found", NULL, "4.3",
 	  "bootstrap.checkpoint is empty or truncated",
 	  .cure = "move the file aside if the node has a log; otherwise copy it from another "
-"controller" },
+	  "controller" },
 	{ STOPS(BAD_EPOCHS, METADATA), "checkpoint file *__cluster_metadata-0/leader-epoch-checkpoint", NULL, "3.6 3.9 4.3",
 	  "the metadata log's leader-epoch-checkpoint is corrupt", .cure = MOVE_IT },
 	{ STOPS(BAD_PROPERTIES, METADATA), "metadata file *__cluster_metadata-0/partition.metadata", NULL, "3.9 4.3",
@@ -184,7 +184,7 @@ static const struct failure failures[] = {
 	/* ---- checkpoints and segments ---- */
 	{ STOPS(TRUNCATED, METADATA), "Found record size * smaller than minimum record overhead*__cluster_metadata-0", NULL, "3.9 4.3",
 	  "the metadata log is corrupt, or was truncated while in use, for example by a second "
-"Kafka process",
+	  "Kafka process",
 	  .cure = ONE_SERVER },
 	{ STOPS(TRUNCATED, METADATA), "Unexpected EOF while attempting to read the next batch", "raft", "3.9 4.3",
 	  "the metadata log was truncated while in use, for example by a second Kafka process", .cure = ONE_SERVER, .is_common = true },
@@ -205,14 +205,14 @@ static const struct failure failures[] = {
 	  .cure = "restore the snapshot from a backup, or use another node's log" },
 	{ STOPS(CONTROLLER_ENDS, METADATA), "Unable to apply BeginTransactionRecord", "Can't create a new in-memory snapshot", "3.9",
 	  "the controller cannot replay a transaction that starts immediately after the newest "
-"snapshot",
+	  "snapshot",
 	  .cure = "move that snapshot aside if the log is complete from its start or from an "
-"older snapshot", .is_common = true },
+	  "older snapshot", .is_common = true },
 	{ STOPS(LOG_BEHIND, METADATA), "Can't create a new in-memory snapshot at epoch * because there is", NULL, "4.3",
 	  "the controller cannot write because its state is ahead of its log, for example due to "
-"a mismatched snapshot",
+	  "a mismatched snapshot",
 	  .cure = "stop the node and back up its disk; run kmeta DIR to find the inconsistent "
-"file" },
+	  "file" },
 	{ STOPS(OFFSET_GAP, METADATA), "Split operation is only permitted for segments with overflow", NULL, "3.9 4.3",
 	  "a batch offset is corrupt", .cure = OTHER_LOG },
 	{ HARMS(CRC_MISMATCH, METADATA), "Found invalid messages in log segment *__cluster_metadata-0", "stored crc", "3.6 3.9 4.3",
@@ -224,10 +224,10 @@ static const struct failure failures[] = {
 	{ HARMS(PUT_ASIDE, PARTITION), "marked stray and renamed to", NULL, "3.9 4.3",
 	  "a partition is missing from the metadata, so the broker marked it as stray",
 	  .cure = "stop the broker, and keep the directories that end in -stray: they contain "
-"the records" },
+	  "the records" },
 	{ HARMS(STRAY_PARTITION, PARTITION), "Found stray log dir", NULL, "3.6",
 	  "a partition is missing from the metadata, so the broker deletes it (3.6) or marks it "
-"as stray",
+	  "as stray",
 	  .cure = "stop the broker immediately, and back up its disk" },
 
 	/* ---- records ---- */
@@ -237,7 +237,7 @@ static const struct failure failures[] = {
 	  "this release does not support one of the cluster's feature levels", .cure = RELEASE_BEFORE },
 	{ STOPS(WRONG_RELEASE, RECORDS), "Metadata has been lost because the following could not be represented", NULL, "3.9",
 	  "metadata.version is too low for the metadata: it was downgraded, or part of a "
-"snapshot was lost",
+	  "snapshot was lost",
 	  .cure = RELEASE_BEFORE ", unless kmeta DIR finds corruption" },
 	{ STOPS(UNKNOWN_RECORD, RECORDS), "Unknown metadata id", NULL, "3.9 4.3",
 	  "this release does not recognize a record type", .cure = RELEASE_BEFORE },
@@ -281,7 +281,7 @@ static const struct failure failures[] = {
 	{ STOPS(REFUSED_SETTING, PARTITION), "Invalid value * for configuration", "Error starting LogManager", "3.9 4.3",
 	  "a topic has a config that this release rejects",
 	  .cure = "go back to the previous Kafka release, and change the value with "
-"kafka-configs.sh", .is_common = true },
+	  "kafka-configs.sh", .is_common = true },
 
 	/* ---- the format step ---- */
 	{ ENDS(BAD_SETTINGS, FORMAT), "is already formatted. Use --ignore-formatted", NULL, "3.9 4.3",
@@ -290,21 +290,21 @@ static const struct failure failures[] = {
 	{ ENDS(BAD_SETTINGS, FORMAT), "you must specify one of the following: --standalone", NULL, "3.9 4.3",
 	  "no initial voters were specified for the format step",
 	  .cure = "for a static quorum set controller.quorum.voters; to join a dynamic one add "
-"--no-initial-controllers; --standalone creates a new cluster" },
+	  "--no-initial-controllers; --standalone creates a new cluster" },
 	{ STOPS(BAD_SETTINGS, FORMAT), " is required.", "FAILED !", "reports",
 	  "a variable required by the image's start script is not set",
 	  .cure = "set the variable named in the error; for a disk with data, CLUSTER_ID is the "
-"cluster.id in its meta.properties", .is_common = true },
+	  "cluster.id in its meta.properties", .is_common = true },
 	{ ENDS(BAD_SETTINGS, FORMAT), " is deprecated. Please use KAFKA_ADVERTISED_LISTENERS", NULL, "reports",
 	  "the image's start script rejects a variable, such as KAFKA_PORT",
 	  .cure = "unset the variable named in the error; a Kubernetes Service called kafka sets "
-"KAFKA_PORT, so rename it, or set enableServiceLinks: false in the pod" },
+	  "KAFKA_PORT, so rename it, or set enableServiceLinks: false in the pod" },
 
 	/* ---- settings ---- */
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Found unexpected metadata location in data directory", NULL, "3.6 3.9 4.3",
 	  "the metadata log is not in the configured directory",
 	  .cure = "set metadata.log.dir to the directory containing __cluster_metadata-0, or "
-"list that directory first in log.dirs" },
+	  "list that directory first in log.dirs" },
 	{ STOPS(OTHER_VOTERS, SETTINGS), "Configured voter set: *is different from the voter set read from the state file", NULL, "3.6",
 	  "controller.quorum.voters has changed",
 	  .cure = "restore the previous voters: a static quorum cannot change them" },
@@ -322,21 +322,21 @@ static const struct failure failures[] = {
 	{ STOPS(BAD_SETTINGS, SETTINGS), "advertised.listeners cannot use the nonroutable meta-address", NULL, "3.9 4.3",
 	  "the configuration advertises 0.0.0.0",
 	  .cure = "use a routable address in advertised.listeners; 3.9.0 also rejects 0.0.0.0 "
-"for the controller listener in listeners, so omit the host there" },
+	  "for the controller listener in listeners, so omit the host there" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "requirement failed: *listener", NULL, "3.9 4.3",
 	  "the listener configs conflict with each other or with process.roles",
 	  .cure = "fix the configs named in the error" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "ClassNotFoundException: *Authorizer", NULL, "3.9 4.3",
 	  "the configured authorizer class was not found",
 	  .cure = "for KRaft set authorizer.class.name to "
-"org.apache.kafka.metadata.authorizer.StandardAuthorizer, or put your own "
-"authorizer's jar on the class path" },
+	  "org.apache.kafka.metadata.authorizer.StandardAuthorizer, or put your own "
+	  "authorizer's jar on the class path" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Class * cannot be found", "DynamicMetricReporterState", "4.4",
 	  "a class in metric.reporters was not found; it is set in the config file or as a "
-"dynamic config in the broker's snapshot",
+	  "dynamic config in the broker's snapshot",
 	  .cure = "restore the jar, or correct the file. Delete a dynamic config with "
-"kafka-configs.sh --bootstrap-controller, and move this broker's metadata log "
-"aside; if no controller is running, use " LEAVE_OUT_REPORTERS, .is_common = true },
+	  "kafka-configs.sh --bootstrap-controller, and move this broker's metadata log "
+	  "aside; if no controller is running, use " LEAVE_OUT_REPORTERS, .is_common = true },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Missing required configuration", "KafkaConfig", "3.9 4.3",
 	  "a config is missing", .cure = "add the config named in the error" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Invalid value * for configuration", "KafkaConfig", "3.9 4.3",
@@ -355,42 +355,42 @@ static const struct failure failures[] = {
 	{ WAITS(OTHER_CLUSTER, IDS), "Unexpected error INCONSISTENT_CLUSTER_ID", NULL, "3.9 4.3",
 	  "the controllers have a different cluster id than this node",
 	  .cure = "check the controller addresses; if they are right, run kmeta on the disks of "
-"this node and of a controller" },
+	  "this node and of a controller" },
 	{ WAITS(OTHER_DIRECTORY, IDS), "sent a voter key *doesn't match the local key", NULL, "3.9 4.3",
 	  "the node rejects all vote requests because its directory ID does not match the voter "
-"set: its disk was replaced or reformatted",
+	  "set: its disk was replaced or reformatted",
 	  .cure = "mount its old volume if it still exists; otherwise run kmeta on the disks of "
-"all controllers" },
+	  "all controllers" },
 	{ WAITS(IN_USE, IDS), "DUPLICATE_BROKER_REGISTRATION", NULL, "3.9 4.3",
-	  "another running broker has the same node.id, or this broker's previous session has "
-"not expired yet",
+	  "another running broker has the same node.id, or this broker's previous lease has "
+	  "not expired yet",
 	  .cure = "wait for broker.session.timeout.ms; if it persists, stop the other broker, or "
-"give the new broker its own ID and disk" },
+	  "give the new broker its own ID and disk" },
 	{ WAITS(ACCESS_REFUSED, NETWORK), "Unable to register broker * because the controller returned error", NULL, "3.9 4.3",
 	  "the controller rejected this broker's registration with the error shown",
 	  .cure = "check the active controller's server log; for CLUSTER_AUTHORIZATION_FAILED, "
-"add the broker's principal to super.users there" },
+	  "add the broker's principal to super.users there" },
 	{ WAITS(ACCESS_REFUSED, SECURITY), "AuthorizerNotReadyException", NULL, "3.9 4.3",
 	  "the authorizer allows only super users until it has loaded the metadata log",
 	  .cure = "add the principals of all controllers and brokers to super.users; without "
-"authentication, the principal is User:ANONYMOUS" },
+	  "authentication, the principal is User:ANONYMOUS" },
 	{ WAITS(ACCESS_REFUSED, SECURITY), "RaftManager*failed authentication due to: SSL handshake failed", NULL, "3.9 4.3",
 	  "the TLS handshake with a controller failed",
 	  .cure = "check on both sides that the truststore contains the peer's CA, and that the "
-"certificate matches the host name and is valid" },
+	  "certificate matches the host name and is valid" },
 	{ WAITS(ACCESS_REFUSED, SECURITY), "RaftManager*failed authentication due to", NULL, "3.9 4.3",
 	  "SASL authentication with a controller failed",
 	  .cure = "compare the username, password and sasl.mechanism.controller.protocol with "
-"the controller listener's JAAS entry" },
+	  "the controller listener's JAAS entry" },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "UnknownHostException", "RaftManager", "3.9 4.3",
 	  "a controller's host name does not resolve",
 	  .cure = "check DNS, and the addresses in controller.quorum.voters or "
-"controller.quorum.bootstrap.servers; in Kubernetes, check whether that pod "
-"exists", .is_common = true },
+	  "controller.quorum.bootstrap.servers; in Kubernetes, check whether that pod "
+	  "exists", .is_common = true },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "RaftManager*Connection to node * could not be established", NULL, "3.9 4.3",
 	  "a controller cannot be reached",
 	  .cure = "check that controller's server log; if it is running, check its port and the "
-"network" },
+	  "network" },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "ToControllerChannelManager*Connection to node * could not be established", NULL, "3.9 4.3",
 	  "the broker cannot reach the active controller",
 	  .cure = "check the host and port in the error against that node's controller listener" },
@@ -410,9 +410,9 @@ static const struct failure failures[] = {
 	/* ---- a server that runs ---- */
 	{ REFUSES(ODD_SETTINGS, SETTINGS), "Dynamic thread count update validation failed", "could not be applied", "3.9 4.4",
 	  "the broker rejected a thread count and is running without dynamic configs, so "
-"retention can delete records",
+	  "retention can delete records",
 	  .cure = "stop the broker, set the thread count from the error in server.properties, "
-"and restart it",
+	  "and restart it",
 	  .until = NEW_CONFIGS, .is_common = true },
 	{ REFUSES(ODD_SETTINGS, SETTINGS), "configs *could not be applied", NULL, "3.9 4.4",
 	  WITHOUT_CONFIGS, .cure = DELETE_THE_CONFIG, .until = NEW_CONFIGS },
@@ -420,24 +420,24 @@ static const struct failure failures[] = {
 	  WITHOUT_CONFIGS, .cure = DELETE_THE_CONFIG, .until = NEW_CONFIGS },
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__consumer_offsets*INVALID_REPLICATION_FACTOR", NULL, "3.9 4.3",
 	  "there are too few brokers to create __consumer_offsets, so consumer groups are "
-"unavailable",
+	  "unavailable",
 	  .cure = "start the other brokers; if there are none, lower offsets.topic.replication.factor to the number of brokers, and restart",
 	  .until = "initial RegisterBrokerRecord|TopicRecord for topic __consumer_offsets|__consumer_offsets-" },
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__transaction_state*INVALID_REPLICATION_FACTOR", NULL, "3.9 4.3",
 	  "there are too few brokers to create __transaction_state, so transactions are "
-"unavailable",
+	  "unavailable",
 	  .cure = "start the other brokers; if there are none, lower transaction.state.log.replication.factor and transaction.state.log.min.isr to the number of brokers, and restart",
 	  .until = "initial RegisterBrokerRecord|TopicRecord for topic __transaction_state|__transaction_state-" },
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__share_group_state*INVALID_REPLICATION_FACTOR", NULL, "4.3",
 	  "there are too few brokers to create __share_group_state, so share groups are "
-"unavailable",
+	  "unavailable",
 	  .cure = "start the other brokers; if there are none, lower share.coordinator.state.topic.replication.factor and share.coordinator.state.topic.min.isr to the number of brokers, and restart",
 	  .until = "initial RegisterBrokerRecord|TopicRecord for topic __share_group_state|__share_group_state-" },
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "is insufficient to satisfy the min.isr requirement", NULL, "3.6",
 	  "the broker rejects writes with acks=all, since fewer replicas are in sync than "
-"min.insync.replicas",
+	  "min.insync.replicas",
 	  .cure = "start the brokers that are down; if the topic has fewer replicas than "
-"min.insync.replicas, add replicas or lower that config",
+	  "min.insync.replicas, add replicas or lower that config",
 	  .until = "ISR updated to|with new configuration|Updating cluster configuration" },
 };
 /* clang-format on */

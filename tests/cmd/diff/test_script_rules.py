@@ -266,7 +266,8 @@ def test_a_namesake_gets_no_partitions():
     script(topic('u'), topic('u', 2))
     ran = run(topics=('t', 'u'))
     assert is_done(ran)
-    assert is_left(run({}, YES, ids={**ran.cluster['ids'], 'u': {'id': 'other', 'partitions': 1}}), 'a different topic with this name')
+    assert is_left(run({}, YES, ids={**ran.cluster['ids'], 'u': {'id': 'other', 'partitions': 1}}),
+                   'a different topic with this name')
 
 
 def test_a_dot_in_the_name_of_a_topic_is_no_pattern():

@@ -189,6 +189,6 @@ def test_no_start_loses_records_that_a_disk_has(tmp_path, without_sync):
     for number, lot in lots(100, lambda: set(seen) >= situations):
         cluster = Cluster(lot, sources[number % len(sources)], tmp_path / f'trial-{number}')
         with told(number, cluster.story):
-            seen += hold(cluster)
+            seen.update(+hold(cluster))
         shutil.rmtree(cluster.home)
     assert set(seen) >= situations

@@ -104,12 +104,14 @@ def test_every_view_copes_with_unknown_values_of_every_kind(log):
     offsets = outside_transactions(log)
     start = offsets[len(offsets) // 2]
     age(log, start, offsets[-1])
-    for words in ('/image', '--json', '-o records', '-o csv tokens', '-o table /image', '--problems', '--problems --json', '--broker=1 *'):
+    for words in ('/image', '--json', '-o records', '-o csv tokens', '-o table /image', '--problems',
+                  '--problems --json', '--broker=1 *'):
         kmeta('image', '--partial', f'aged@{start}', *words.split(), statuses=(0, 1))
     for table in ('topics', 'partitions', 'brokers', 'configs', 'acls', 'quotas', 'users', 'features'):
         kmeta(table, '--partial', '--json', f'aged@{start}', statuses=(0, 1))
         kmeta(table, '--partial', f'aged@{start}', 'alice', statuses=(0, 1))
-    for words in ('history aged /image', 'history -o csv aged /image', 'history aged User:alice', 'report aged', 'report -o html aged',
+    for words in ('history aged /image', 'history -o csv aged /image', 'history aged User:alice',
+                  'report aged', 'report -o html aged',
                   f'diff --partial aged@{start} aged', f'diff --partial aged aged@{start}',
                   f'diff --summary --partial aged@{start} aged', f'diff --summary --json --partial aged aged@{start}'):
         kmeta(*words.split(), statuses=(0, 1))
