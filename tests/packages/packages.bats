@@ -71,7 +71,7 @@ add_python() {
 	cp "$tree/build/$packed/bin/kmeta" root/kmeta-1.0
 	run -0 inside /kmeta-1.0 verify node-1
 	run -2 inside /kmeta-1.0 vreify node-1
-	[[ $output == *"no command 'vreify'"*verify* ]]
+	[[ $output == *"unknown command 'vreify'"*verify* ]]
 
 	mkfifo port
 	PYTHONPATH=$tree/tests python3 -B "$tree/tests/kit/scripts/fake_controller.py" root/node-1/__cluster_metadata-0 >port 2>/dev/null 3>&- &

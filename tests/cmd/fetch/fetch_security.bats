@@ -179,7 +179,7 @@ pki=$TESTDATA/pki
 	refused "client.jks: cannot read the private key with ssl.key.password"
 	echo ssl.truststore.password=wrong >>client.properties
 	fetch "$at" --out copy --command-config client.properties
-	refused "ca.jks: cannot decrypt with the configured password"
+	refused "ca.jks: the password is incorrect, or the store was modified"
 }
 
 @test "config providers" {

@@ -211,7 +211,7 @@ prototypes() {
 		rm "$(ls lost/*/*.log | sed -n "${segment}p")"
 		run -0 ./without lost
 		run -2 ./with lost
-		[[ $output == *'the records '*' are missing'* ]]
+		[[ $output == *'records '*' are missing'* ]]
 	done
 }
 
