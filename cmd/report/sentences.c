@@ -351,7 +351,7 @@ void report_verdict(struct kmeta_buffer *out, const struct report *r)
 	if (r->events)
 		word_events(out, r);
 	else
-		kmeta_buffer_format(out, "No events to report");
+		kmeta_buffer_format(out, "There is no event to report");
 	if (r->events || is_wrong)
 		word_last_state(out, r, kmeta_buffer_bytes(&weakness));
 	kmeta_buffer_format(out, ".");

@@ -31,8 +31,8 @@ TESTDATA = HERE.parents[1] / 'testdata'
 LOG = '__cluster_metadata-0'
 
 # The keys of JSON whose values are sentences for people.
-SENTENCES = {'before', 'cause', 'damage', 'detail', 'effects', 'first', 'loss', 'message', 'next', 'order', 'remarks', 'report',
-             'stateUnknown', 'text'}
+SENTENCES = {'before', 'cause', 'damage', 'detail', 'effects', 'error', 'first', 'loss', 'message', 'next', 'order', 'remarks',
+             'report', 'stateUnknown', 'text'}
 ABSENT = '(absent)'
 
 # IN stands for the inputs, which otherwise come last. OUT is a new path.

@@ -191,7 +191,7 @@ events() {
 	[ "$end" = '[0,1]' ]
 	# Without events, the verdict still mentions problems.
 	report_of -q --offset=1174.. "$log"
-	[[ "${lines[0]}" == "No events to report; at the end 143 partitions have no leader; brokers 11 and 12 are down, "* ]]
+	[[ "${lines[0]}" == "There is no event to report; at the end 143 partitions have no leader; brokers 11 and 12 are down, "* ]]
 	report_of "$TESTDATA/cases/replicas-on-brokers-that-are-gone/in"
 	[[ "${lines[0]}" == *"; at the end 1 partition has no leader, and 4 partitions have an offline leader"* ]]
 }
@@ -285,12 +285,12 @@ acts() {
 	report_of x.log
 	[ "$status" -eq 1 ]
 	said "no event is in the log"
-	[[ "${lines[0]}" == "No events to report"* ]]
+	[[ "${lines[0]}" == "There is no event to report"* ]]
 	[[ $output == *"0 records in 0 events"* ]]
 	# The same for a node that was formatted but never started.
 	report_of "$TESTDATA/cases/directory-with-checkpoints-only/fresh"
 	[ "$status" -eq 1 ]
-	[[ "${lines[0]}" == "No events to report"* ]]
+	[[ "${lines[0]}" == "There is no event to report"* ]]
 }
 
 @test "a stream or file may be a checkpoint with its log after it" {
