@@ -315,7 +315,7 @@ RULE(lacks_node)
 	const struct config_entry *other = config_entry(s->text, "broker.id");
 
 	return s->node < 0 && (list->is_set || !other || !other->is_template) &&
-	       REFUSE(f, "is %s: use this node's ID, 0 or more",
+	       REFUSE(f, "is %s: set it to this node's ID (a non-negative integer)",
 	              list->is_set ? "negative" : "missing");
 }
 

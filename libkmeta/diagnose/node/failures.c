@@ -66,7 +66,7 @@ static const struct failure failures[] = {
 	  .cure = "check that the file exists, that the Kafka user can read it, and that it has "
 	  "the configured type" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "can't connect to a server SSLEngine", NULL, "3.9 4.3",
-	  "the broker's TLS configs do not accept its own certificate",
+	  "the broker's certificate fails validation against its own TLS configuration",
 	  .cure = "add the certificate's CA to the truststore, and check the validity dates and "
 	  "key usage" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "Could not find a *KafkaServer* entry in the JAAS configuration", NULL, "3.9 4.3",

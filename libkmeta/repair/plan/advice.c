@@ -195,7 +195,8 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 		         quote_path(q->at[n]->address).at);
 	else
 		plan_add(p, DO_BY_HAND, -1,
-		         "move the other metadata directory aside so that its node starts empty");
+		         "on the node with the incorrect log, move the metadata directory aside "
+		         "so that the node starts empty");
 	p->asks_again = true;
 }
 

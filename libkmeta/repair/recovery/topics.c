@@ -166,7 +166,7 @@ static enum kmeta_status check_decided(const struct recovery *s, size_t first, s
 	*uuid_print(ids[1], other ? other->topic_id : known ? known->id : chosen->topic_id) = '\0';
 	return finding_set(
 		why, KMETA_BAD_ARGUMENT,
-		"cannot determine which topic was last named %.*s: add the disks of the other "
+		"cannot determine the current topic ID of %.*s: add the disks of the other "
 		"nodes, or choose with --topics=%s or --topics=%s; kmeta info --partitions shows "
 		"each directory's topic ID",
 		(int)s->replicas.at[first].topic.size,
