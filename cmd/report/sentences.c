@@ -250,12 +250,12 @@ static void word_damage(struct kmeta_buffer *out, const struct report *r)
 {
 	if (r->common.inputs->text.excerpt_line && r->damage.code != KMETA_CRC_MISMATCH) {
 		kmeta_buffer_format(
-			out, "The dump is only an excerpt, so the report may be incomplete. ");
+			out, "The text is only an excerpt, so the report may be incomplete. ");
 		return;
 	}
 	kmeta_buffer_format(out, kmeta_code_severity(r->damage.code) == KMETA_ERROR
 	                                 ? "The log is damaged "
-	                                 : "A record could not be decoded ");
+	                                 : "A record was not understood ");
 	report_damage(out, &r->damage);
 	kmeta_buffer_format(out, ", and the report may be incomplete. ");
 }
@@ -335,7 +335,7 @@ static void word_events(struct kmeta_buffer *out, const struct report *r)
 		kmeta_buffer_format(out, "%s: no broker was fenced, no partition lost its leader",
 		                    r->is_broken || r->gaps ? "No problems in the readable part"
 		                    : r->after.leaderless || r->offline_after
-		                            ? "No new problems"
+		                            ? "Nothing more went wrong"
 		                            : "Nothing went wrong");
 }
 

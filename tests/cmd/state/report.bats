@@ -146,7 +146,7 @@ events() {
 		[ "${lines[0]#Cluster-wide: }" = "$verdict" ]
 	done
 	report_of --offset=1132..1140 "$log"
-	[[ "${lines[0]}" == "No new problems: "*"; at the end 142 partitions have no leader; brokers 11 and 12 are down, "* ]]
+	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 142 partitions have no leader; brokers 11 and 12 are down, "* ]]
 }
 
 @test "sentences have no repetitions and no ambiguous words" {
@@ -185,7 +185,7 @@ events() {
 
 @test "a fenced leader is not reported as a recovery" {
 	report_of "$TESTDATA/cases/who-can-be-elected/node-1"
-	[[ "${lines[0]}" == "No new problems: "*"; at the end 1 partition has an offline leader; "*" down"* ]]
+	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 1 partition has an offline leader; "*" down"* ]]
 	[[ $output == *"partitions without a leader 0, with an offline leader 0 -> 1, under-replicated"* ]]
 	end=$(report_of -o json --offset=0.. "$TESTDATA/cases/who-can-be-elected/node-1" && jq -c 'select(.summary) | .summary | [.before.offline, .after.offline]' <<<"$output")
 	[ "$end" = '[0,1]' ]
@@ -490,7 +490,7 @@ acts() {
 	for kind in type version; do
 		report_of "$TESTDATA/faults/unknown-record-$kind"
 		[ "$status" -eq 2 ]
-		[[ $output == "A record could not be decoded ("*" offset 1), and the report may be incomplete. "* ]]
+		[[ $output == "A record was not understood ("*" offset 1), and the report may be incomplete. "* ]]
 		report_of -o json "$TESTDATA/faults/unknown-record-$kind"
 		[ "$status" -eq 2 ]
 		[ "$(tail -n 1 <<<"$output" | jq -c '[.summary.complete, .summary.damage.offset]')" = '[false,1]' ]
