@@ -83,13 +83,13 @@ HOSTILE = {
     'link': (member('loop', type=tarfile.SYMTYPE, linkname='loop'), 'left out 1 '),
     'hard link': (member('loop', type=tarfile.LNKTYPE, linkname='loop'), 'left out 1 '),
     'deep': (member('a/' * 50000 + 'a'), 'left out 1 '),
-    'negative size': (member('a', pax_headers={'size': '-1536'}), 'is damaged'),
+    'negative size': (member('a', pax_headers={'size': '-1536'}), 'is corrupt'),
     'huge size': (member('a', size=1 << 50), 'is truncated'),
-    'huge name': (member('a', type=tarfile.GNUTYPE_LONGNAME, size=1 << 32), 'is damaged'),
-    'empty record': (member('a', b'0 a=b\n', type=tarfile.XHDTYPE), 'is damaged'),
-    'lost header': (member('a') + bytes(512), 'is damaged'),
-    'many parts': (sparse('1', b'9999999999\n'), 'is damaged'),
-    'part outside': (sparse('9000', b'1\n0\n9000\n'), 'is damaged'),
+    'huge name': (member('a', type=tarfile.GNUTYPE_LONGNAME, size=1 << 32), 'is corrupt'),
+    'empty record': (member('a', b'0 a=b\n', type=tarfile.XHDTYPE), 'is corrupt'),
+    'lost header': (member('a') + bytes(512), 'is corrupt'),
+    'many parts': (sparse('1', b'9999999999\n'), 'is corrupt'),
+    'part outside': (sparse('9000', b'1\n0\n9000\n'), 'is corrupt'),
 }
 
 
