@@ -3,6 +3,8 @@
 import { element, showText } from './text.js';
 
 const EXPANDS = /^( {2}|not listed)/;
+// An element for each line of a huge summary would block the page for seconds, so later lines are plain text.
+const EXPANDING_LINES = 1000;
 const LINE_WITH_DETAILS = /^.*\n((?: {6}.*\n)*)/gm;
 
 // Returns the details of each line of the summary.
@@ -28,7 +30,7 @@ export function showSummary(place, text, load) {
   }
 
   place.replaceChildren();
-  lines.forEach((line, index) => {
+  lines.slice(0, EXPANDING_LINES).forEach((line, index) => {
     const head = element(EXPANDS.test(line) ? 'summary' : 'section');
 
     showText(head, line);
@@ -40,4 +42,5 @@ export function showSummary(place, text, load) {
       place.append(head);
     }
   });
+  if (lines.length > EXPANDING_LINES) showText(place.appendChild(element('section')), lines.slice(EXPANDING_LINES).join(''));
 }
