@@ -297,7 +297,7 @@ static void say_soundness(struct quorum *q)
 		                 ? VERDICT_WITH_WARNINGS
 		                 : "clean",
 		         quorum_has_voters_to_compare(q)
-		                 ? "these voters can elect a leader, and keep all committed "
+		                 ? "these voters can elect a leader, and preserve the committed "
 		                   "metadata"
 		                 : "no log is damaged");
 }
