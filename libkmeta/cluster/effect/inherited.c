@@ -150,15 +150,19 @@ static void join_equal_rows(struct inherited *all)
 static bool open_inherited(struct inherited *all, const struct kmeta_image *image, int32_t broker,
                            unsigned flags)
 {
+	const int resource = broker < 0 ? RESOURCE_TOPIC : RESOURCE_BROKER;
+
 	*all = (struct inherited){ .image = image, .broker = broker, .flags = flags };
 	if (!scopes_list(&all->scopes, image, broker) ||
 	    (broker < 0 && !scopes_of_controllers(&all->controllers, image, all->scopes.releases)))
 		return false;
+	for (const struct setting *s = settings; s < settings + settings_count; s++)
+		if (s->resource == resource && s->has_constant_default)
+			ask_scopes(all, bytes_of(s->name), releases_named(s->first, s->last));
 	for (const struct setting_default *d = setting_defaults;
 	     d < setting_defaults + setting_defaults_count; d++)
-		if (d->resource == (broker < 0 ? RESOURCE_TOPIC : RESOURCE_BROKER))
-			ask_scopes(all, bytes_of(d->name),
-			           RELEASES_BETWEEN(release_find(d->first), release_find(d->last)));
+		if (d->resource == resource)
+			ask_scopes(all, bytes_of(d->name), releases_named(d->first, d->last));
 	if (broker >= 0)
 		ask_for_set_names(all);
 	if (!all->failed)

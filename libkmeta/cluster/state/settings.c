@@ -93,7 +93,7 @@ struct kmeta_bytes setting_in_effect(struct setting_scope scope, struct kmeta_by
                                      const char *name, struct setting_value *value)
 {
 	const struct setting_synonym *synonym;
-	const struct setting_default *usual;
+	const char *usual;
 
 	if (topic.size && take_if_set(value, name, SOURCE_TOPIC,
 	                              image_setting(scope.image, RESOURCE_TOPIC, topic, name)))
@@ -105,8 +105,8 @@ struct kmeta_bytes setting_in_effect(struct setting_scope scope, struct kmeta_by
 		return value->text;
 	usual = release_default(scope.release, topic.data ? RESOURCE_TOPIC : RESOURCE_BROKER, name);
 	*value = (struct setting_value){ .source = SOURCE_DEFAULT, .key = name };
-	if (usual && usual->value)
-		value->text = bytes_of(usual->value);
+	if (usual)
+		value->text = bytes_of(usual);
 	return value->text;
 }
 

@@ -107,13 +107,23 @@ release_set releases_of_registration(int64_t highest)
 	return RELEASE_ONLY(release);
 }
 
-const struct setting_default *release_default(int release, int64_t resource, const char *name)
+release_set releases_named(const char *first, const char *last)
 {
+	return RELEASES_BETWEEN(release_find(first), release_find(last));
+}
+
+const char *release_default(int release, int64_t resource, const char *name)
+{
+	const struct setting *s = setting_find(resource, bytes_of(name));
+
+	if (s && s->has_constant_default && release >= release_find(s->first) &&
+	    release <= release_find(s->last))
+		return s->default_value;
 	for (const struct setting_default *d = setting_defaults;
 	     d < setting_defaults + setting_defaults_count; d++)
 		if (d->resource == resource && *d->name == *name && !strcmp(d->name, name) &&
 		    release >= release_find(d->first) && release <= release_find(d->last))
-			return d;
+			return d->value;
 	return NULL;
 }
 
@@ -166,7 +176,7 @@ release_set releases_refusing(struct kmeta_bytes name, struct kmeta_bytes value,
 	for (const struct setting_limit *l = setting_limits;
 	     l < setting_limits + setting_limits_count; l++)
 		if ((number < l->least || number > l->most) && bytes_are(name, l->name)) {
-			refusing |= RELEASES_BETWEEN(release_find(l->first), release_find(l->last));
+			refusing |= releases_named(l->first, l->last);
 			*nearest = number < l->least ? l->least : l->most;
 		}
 	return refusing;

@@ -65,8 +65,11 @@ struct release_support releases_of_level(int64_t level);
 /* The releases that register with this highest metadata.version: the newest, if kmeta knows none. */
 release_set releases_of_registration(int64_t highest);
 
-/* NULL: the release has no such setting. */
-const struct setting_default *release_default(int release, int64_t resource, const char *name);
+/* The releases from one series to another, such as "3.3" and "4.0". */
+release_set releases_named(const char *first, const char *last);
+
+/* What a topic or a broker has if nothing is set. NULL: nothing, or there is no such setting. */
+const char *release_default(int release, int64_t resource, const char *name);
 
 /* NULL: the server.properties of the release has no such setting. */
 const struct server_setting *release_server_setting(int release, struct kmeta_bytes name);

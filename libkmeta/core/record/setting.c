@@ -1,44 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* setting.c: finds Kafka's settings by name, and corrects misspelled names. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/search.h"
 #include "core/record/settings.h"
+
+/* The rows of every table begin with their name. */
+static int order_by_setting_name(const void *row, const void *name)
+{
+	return kmeta_bytes_compare(bytes_of(*(const char *const *)row),
+	                           *(const struct kmeta_bytes *)name);
+}
 
 const struct setting *setting_find(int64_t resource, struct kmeta_bytes name)
 {
-	size_t low = 0, high = settings_count;
+	size_t i = count_before(&name, settings, settings_count, sizeof(*settings),
+	                        order_by_setting_name);
 
-	while (low < high) {
-		const size_t middle = low + (high - low) / 2;
-
-		if (kmeta_bytes_compare(bytes_of(settings[middle].name), name) < 0)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	for (; low < settings_count && !kmeta_bytes_compare(bytes_of(settings[low].name), name);
-	     low++)
-		if (resource == SETTING_ANY || settings[low].resource == resource)
-			return &settings[low];
+	for (; i < settings_count && bytes_are(name, settings[i].name); i++)
+		if (resource == SETTING_ANY || settings[i].resource == resource)
+			return &settings[i];
 	return NULL;
-}
-
-static int compare_with_server_setting(const void *name, const void *row)
-{
-	return -kmeta_bytes_compare(bytes_of(((const struct server_setting *)row)->name),
-	                            *(const struct kmeta_bytes *)name);
 }
 
 const struct server_setting *server_setting_find(struct kmeta_bytes name)
 {
-	const struct server_setting *s = bsearch(&name, server_settings, server_settings_count,
-	                                         sizeof(*s), compare_with_server_setting);
+	const size_t i = count_before(&name, server_settings, server_settings_count,
+	                              sizeof(*server_settings), order_by_setting_name);
 
-	while (s && s > server_settings && !strcmp(s[-1].name, s->name))
-		s--;
-	return s;
+	return i < server_settings_count && bytes_are(name, server_settings[i].name)
+	               ? &server_settings[i]
+	               : NULL;
 }
 
 const struct setting_synonym *setting_synonym(const char *name, int rank)

@@ -15,6 +15,8 @@ struct setting {
 	const char *name;
 	uint8_t resource; /* RESOURCE_TOPIC and so on */
 	const char *first, *last;
+	bool has_constant_default; /* false: see setting_defaults */
+	const char *default_value; /* may be NULL */
 };
 
 /* Sorted by name. Settings of plugins and settings with the prefix of a listener are missing. */
@@ -68,7 +70,7 @@ extern const size_t server_settings_count;
 /* Returns the first row with a name. NULL: there is none. */
 const struct server_setting *server_setting_find(struct kmeta_bytes name);
 
-/* What a topic or a broker has if nothing is set. Kafka's internal settings are missing. */
+/* A default that holds only in some releases of its setting. Internal settings have no default. */
 struct setting_default {
 	const char *name;
 	uint8_t resource;

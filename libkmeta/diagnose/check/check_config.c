@@ -236,10 +236,8 @@ static void check_configured_values(struct config_check *c, const struct config_
 {
 	struct kmeta_verify_totals *t = judge->totals;
 	const char *asked = judge->verdict->options->release;
-	const release_set starting = t->first_release
-	                                     ? RELEASES_BETWEEN(release_find(t->first_release),
-	                                                        release_find(t->last_release))
-	                                     : CONFIG_USUAL;
+	const release_set starting =
+		t->first_release ? releases_named(t->first_release, t->last_release) : CONFIG_USUAL;
 	const release_set taking =
 		config_verdict(c->config, asked ? RELEASE_ONLY(release_find(asked)) : starting,
 	                       true, &c->findings);

@@ -37,7 +37,7 @@ void config_check_values(const struct config_text *text, struct config_faults *f
 		if (!entry || config_is_unchecked(entry) ||
 		    !config_refuses_value(s, entry->value, &fault))
 			continue;
-		fault.refusing = RELEASES_BETWEEN(release_find(s->first), release_find(s->last));
+		fault.refusing = releases_named(s->first, s->last);
 		config_faults_add(faults, &fault);
 	}
 }

@@ -26,8 +26,10 @@ static release_set releases_exiting_at(struct kmeta_bytes name, struct kmeta_byt
 }
 
 /* A topic config has the type of the broker config that it overrides, but its own range. */
-static struct server_setting type_of_topic_config(const char *name)
+static struct server_setting type_of_topic_config(const struct setting *known)
 {
+	const char *name = known->name;
+	const char *usual = release_default(release_find(known->last), RESOURCE_TOPIC, name);
 	const struct setting_synonym *synonym = setting_synonym(name, 0);
 	const struct server_setting *of_broker =
 		synonym ? release_server_setting(KAFKA_NEWEST, bytes_of(synonym->of_broker)) : NULL;
@@ -36,12 +38,9 @@ static struct server_setting type_of_topic_config(const char *name)
 	if (of_broker) {
 		type.type = of_broker->type;
 		type.words = of_broker->words;
+	} else if (usual && (!strcmp(usual, "false") || !strcmp(usual, "true"))) {
+		type.type = SETTING_BOOLEAN;
 	}
-	for (const struct setting_default *d = setting_defaults;
-	     !of_broker && d < setting_defaults + setting_defaults_count; d++)
-		if (!strcmp(d->name, name) && d->value &&
-		    (!strcmp(d->value, "false") || !strcmp(d->value, "true")))
-			type.type = SETTING_BOOLEAN;
 	return type;
 }
 
@@ -75,7 +74,7 @@ bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
 		return false;
 	if (refusing && !(releases & ~refusing))
 		return REFUSE(fault, "is %s: the limit is %.15g", config_shown(value).at, nearest);
-	type = type_of_topic_config(known->name);
+	type = type_of_topic_config(known);
 	value = chars_trim(value);
 	if (strstr(known->name, ".throttled.replicas") && !is_replica_list(value))
 		return REFUSE(fault, "is %s: use PARTITION:BROKER,... or *",
