@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "cluster/alter/parts.h"
+#include "cluster/state/walk.h"
 #include "core/base/chars.h"
 #include "core/base/quote.h"
 
@@ -49,12 +50,9 @@ static bool next_of_walk(struct alter *a, struct kmeta_walk *walk, struct kmeta_
 static struct kmeta_walk *walk_of(const struct kmeta_image *image, enum kmeta_entity_kind kind)
 {
 	struct kmeta_finding ignored; /* out of memory */
-	struct kmeta_walk *walk = NULL;
+	enum kmeta_status status;
 
-	return kmeta_walk_open_kind(&walk, image, kind, NULL, KMETA_WALK_NEWEST, &ignored) ==
-	                       KMETA_OK
-	               ? walk
-	               : NULL;
+	return walk_newest(image, kind, &status, &ignored);
 }
 
 /* The key of a topic has its id too. */

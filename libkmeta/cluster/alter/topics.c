@@ -242,9 +242,7 @@ void alter_topics(struct alter *a)
 
 static bool topic_has_elr(const struct topic *topic)
 {
-	size_t slot = 0;
-
-	for (const struct partition *p; (p = topic_next(topic, &slot));)
+	FOR_EACH_PARTITION (p, topic)
 		if (partition_has_elr(p))
 			return true;
 	return false;

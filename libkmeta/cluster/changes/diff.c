@@ -109,23 +109,17 @@ static bool same_item(const struct item *a, const struct item *b)
 
 static bool find_items(struct diff *d)
 {
-	const struct table *before = &d->before.image->items, *after = &d->after.image->items;
-
-	for (size_t i = 0; i < before->capacity; i++) {
-		const struct item *item = before->slots[i].value;
+	FOR_EACH_VALUE (const struct item, item, &d->before.image->items) {
 		const struct item *was = if_written(&d->before, item);
-		const struct item *is =
-			item ? if_written(&d->after, same_key(&d->after, item)) : NULL;
+		const struct item *is = if_written(&d->after, same_key(&d->after, item));
 
 		if (!same_item(was, is) && !add_pair(&d->items, was, is))
 			return false;
 	}
-	for (size_t i = 0; i < after->capacity; i++) {
-		const struct item *is = if_written(&d->after, after->slots[i].value);
-
-		if (is && !same_key(&d->before, is) && !add_pair(&d->items, NULL, is))
+	FOR_EACH_VALUE (const struct item, is, &d->after.image->items)
+		if (if_written(&d->after, is) && !same_key(&d->before, is) &&
+		    !add_pair(&d->items, NULL, is))
 			return false;
-	}
 	return true;
 }
 
@@ -142,12 +136,9 @@ static const struct topic *same_topic(const struct snapshot *v, const struct top
 
 static bool same_partitions(const struct diff *d, const struct topic *a, const struct topic *b)
 {
-	const struct partition *p;
-	size_t at = 0;
-
 	if (a->partitions != b->partitions)
 		return false;
-	while ((p = topic_next(a, &at)) != NULL) {
+	FOR_EACH_PARTITION (p, a) {
 		const struct partition *other = image_partition(d->after.image, b, p->id);
 
 		if (!other || !partition_same(p, other))
@@ -158,21 +149,16 @@ static bool same_partitions(const struct diff *d, const struct topic *a, const s
 
 static bool find_topics(struct diff *d)
 {
-	const struct table *before = &d->before.image->topics, *after = &d->after.image->topics;
+	FOR_EACH_VALUE (const struct topic, was, &d->before.image->topics) {
+		const struct topic *is = same_topic(&d->after, was);
 
-	for (size_t i = 0; i < before->capacity; i++) {
-		const struct topic *was = before->slots[i].value;
-		const struct topic *is = was ? same_topic(&d->after, was) : NULL;
-
-		if (was && !is && was->is_unnamed)
+		if (!is && was->is_unnamed)
 			d->with_unnamed = d->before.image;
-		if (was && !(is && same_partitions(d, was, is)) && !add_pair(&d->topics, was, is))
+		if (!(is && same_partitions(d, was, is)) && !add_pair(&d->topics, was, is))
 			return false;
 	}
-	for (size_t i = 0; i < after->capacity; i++) {
-		const struct topic *is = after->slots[i].value;
-
-		if (!is || same_topic(&d->before, is))
+	FOR_EACH_VALUE (const struct topic, is, &d->after.image->topics) {
+		if (same_topic(&d->before, is))
 			continue;
 		if (is->is_unnamed)
 			d->with_unnamed = d->after.image;

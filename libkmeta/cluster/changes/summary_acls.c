@@ -35,10 +35,9 @@ static struct acl_copies *copies_of_acl(struct summary *s, const struct item *ac
 static void count_acl_copies(struct summary *s)
 {
 	for (size_t side = 0; side < 2; side++)
-		for (size_t i = 0; i < s->images[side]->items.capacity; i++) {
-			const struct item *item = s->images[side]->items.slots[i].value;
+		FOR_EACH_VALUE (const struct item, item, &s->images[side]->items) {
 			struct acl_copies *copies =
-				item && item->kind == KMETA_ACL ? copies_of_acl(s, item) : NULL;
+				item->kind == KMETA_ACL ? copies_of_acl(s, item) : NULL;
 
 			if (copies)
 				copies->counts[side]++;

@@ -218,11 +218,8 @@ enum kmeta_status access_open(struct access *a, const struct kmeta_image *image,
 	a->entries = array_new(image->counts[KMETA_ACL], sizeof(*a->entries));
 	a->matched = array_new(image->counts[KMETA_ACL], sizeof(struct access_entry *));
 	room = room && a->entries && a->matched;
-	for (size_t i = 0; room && i < image->items.capacity; i++) {
-		const struct item *item = image->items.slots[i].value;
-
-		room = !item || item->kind != KMETA_ACL || index_acl(a, item);
-	}
+	FOR_EACH_VALUE (const struct item, item, &image->items)
+		room = room && (item->kind != KMETA_ACL || index_acl(a, item));
 	return room ? KMETA_OK : finding_memory(why);
 }
 

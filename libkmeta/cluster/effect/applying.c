@@ -3,6 +3,7 @@
 #include <strings.h>
 
 #include "cluster/effect/effect.h"
+#include "cluster/state/walk.h"
 #include "core/print/text_words.h"
 #include "core/record/decode.h"
 
@@ -129,15 +130,11 @@ static enum kmeta_status learn_from_each(struct applying *a, enum kmeta_entity_k
                                                        const struct kmeta_entity *entity),
                                          struct kmeta_finding *why)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
-	enum kmeta_status status =
-		kmeta_walk_open_kind(&walk, a->image, kind, NULL, KMETA_WALK_NEWEST, why);
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
+	FOR_EACH_ENTITY (entity, a->image, kind, &status, why)
 		learn(a, &entity);
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 enum kmeta_status applying_find(struct applying *a, const struct kmeta_image *image,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* scopes.c: lists the brokers of a state, with the files and releases that each may have. */
 #include "cluster/effect/effect.h"
+#include "cluster/state/walk.h"
 #include "core/base/levels.h"
 #include "core/record/decode.h"
 
@@ -55,22 +56,17 @@ bool scopes_list(struct scopes *scopes, const struct kmeta_image *image, int32_t
 {
 	struct setting_scope scope = { .image = image };
 	struct kmeta_finding ignored; /* out of memory */
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity broker;
-	enum kmeta_status status =
-		kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, KMETA_WALK_NEWEST, &ignored);
+	enum kmeta_status status;
 
 	*scopes = (struct scopes){ 0 };
-	while (status == KMETA_OK &&
-	       (status = kmeta_walk_next(walk, &broker, &ignored)) == KMETA_OK) {
+	FOR_EACH_ENTITY (broker, image, KMETA_BROKER, &status, &ignored) {
 		scope.broker = (int32_t)fields_integer(broker.fields, "brokerId", -1);
 		if ((only < 0 || scope.broker == only) &&
 		    !add_scopes(scopes, scope, releases_of_broker(image, broker.fields), only >= 0))
-			break;
+			status = KMETA_FAILED;
 	}
-	kmeta_walk_close(walk);
 	scope.broker = only;
-	return status == KMETA_END &&
+	return status == KMETA_OK &&
 	       (scopes->count || add_scopes(scopes, scope, releases_of_state(image), only >= 0));
 }
 

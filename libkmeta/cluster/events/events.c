@@ -108,10 +108,7 @@ static bool drops_topic(const struct replay *r)
 /* Ends the downtimes of a topic's partitions before the topic is deleted. */
 static bool note_deleted(struct kmeta_story *s, const struct topic *topic, int64_t time)
 {
-	const struct partition *p;
-	size_t slot = 0;
-
-	while (topic && (p = topic_next(topic, &slot)) != NULL)
+	FOR_EACH_PARTITION (p, topic)
 		if (!downtimes_note(&s->downtimes, s->image, event_partition(s->image, p),
 		                    (struct event_partition){ 0 }, time))
 			return false;

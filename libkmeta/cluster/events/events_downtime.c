@@ -125,10 +125,7 @@ bool downtimes_note(struct downtimes *d, const struct kmeta_image *image,
 static bool scan_topic_downtimes(struct downtimes *d, const struct kmeta_image *image,
                                  const struct topic *topic, int64_t time)
 {
-	const struct partition *p;
-	size_t slot = 0;
-
-	while (topic && (p = topic_next(topic, &slot)) != NULL)
+	FOR_EACH_PARTITION (p, topic)
 		if (!set_partition(d, image, p, health_of_partition(image, p), time))
 			return false;
 	return true;
@@ -140,8 +137,8 @@ bool downtimes_scan(struct downtimes *d, const struct kmeta_image *image, int64_
 
 	d->leaderless = (int64_t)counts.leaderless;
 	d->under_replicated = (int64_t)counts.under_replicated;
-	for (size_t i = 0; i < image->topics.capacity; i++)
-		if (!scan_topic_downtimes(d, image, image->topics.slots[i].value, time))
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		if (!scan_topic_downtimes(d, image, topic, time))
 			return false;
 	return true;
 }
@@ -160,22 +157,16 @@ bool downtimes_note_setting(struct downtimes *d, const struct kmeta_image *image
 
 void downtimes_begin(struct downtimes *d, int64_t time)
 {
-	for (size_t i = 0; i < d->table.capacity; i++) {
-		struct down *down = d->table.slots[i].value;
-
-		for (size_t kind = 0; down && kind < KMETA_DOWNTIMES; kind++)
+	FOR_EACH_VALUE (struct down, down, &d->table)
+		for (size_t kind = 0; kind < KMETA_DOWNTIMES; kind++)
 			down->since[kind] = time;
-	}
 }
 
 void downtimes_end(struct downtimes *d, int64_t time)
 {
-	for (size_t i = 0; i < d->table.capacity; i++) {
-		struct down *down = d->table.slots[i].value;
-
-		for (size_t kind = 0; down && kind < KMETA_DOWNTIMES; kind++)
+	FOR_EACH_VALUE (struct down, down, &d->table)
+		for (size_t kind = 0; kind < KMETA_DOWNTIMES; kind++)
 			set_down(down, (enum kmeta_downtime_kind)kind, false, time);
-	}
 }
 
 /* Sorts by duration, longest first, and then by name and number. */
@@ -208,11 +199,10 @@ void downtimes_sum(const struct downtimes *d, enum kmeta_downtime_kind kind, int
                    struct kmeta_downtime *sum)
 {
 	*sum = (struct kmeta_downtime){ 0 };
-	for (size_t i = 0; i < d->table.capacity; i++) {
-		const struct down *down = d->table.slots[i].value;
+	FOR_EACH_VALUE (const struct down, down, &d->table) {
 		struct kmeta_downtime_row row;
 
-		if (!down || !down->was[kind])
+		if (!down->was[kind])
 			continue;
 		row = (struct kmeta_downtime_row){ { down->name, down->name_size },
 			                           down->partition,

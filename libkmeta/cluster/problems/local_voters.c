@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 #include <stdio.h>
 
+#include "cluster/state/walk.h"
 #include "core/record/decode.h"
 
 struct voter_search {
@@ -34,12 +35,9 @@ static bool is_local_host(struct kmeta_bytes host)
 static enum kmeta_status each_address(const struct kmeta_image *image, local_voter_seen *seen,
                                       void *context, struct kmeta_finding *why)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity voter;
-	enum kmeta_status status =
-		kmeta_walk_open_kind(&walk, image, KMETA_VOTER, NULL, KMETA_WALK_NEWEST, why);
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &voter, why)) == KMETA_OK) {
+	FOR_EACH_ENTITY (voter, image, KMETA_VOTER, &status, why) {
 		const struct kmeta_field *array = fields_must_have(voter.fields, "endpoints");
 		const int64_t id = fields_must_have(voter.fields, "voterId")->value.integer;
 
@@ -48,8 +46,7 @@ static enum kmeta_status each_address(const struct kmeta_image *image, local_vot
 			seen(context, &(struct voter_address){ (int32_t)id, array[3].value.bytes,
 			                                       (uint16_t)array[4].value.integer });
 	}
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 static void count_hosts(void *context, const struct voter_address *voter)

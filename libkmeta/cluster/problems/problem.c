@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/quote.h"
 #include "core/record/kind.h"
@@ -239,14 +240,10 @@ bool problems_have_storm(const struct problems *p)
 enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,
                                problem_entity *function, void *context)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
-	enum kmeta_status status =
-		kmeta_walk_open_kind(&walk, p->image, kind, NULL, KMETA_WALK_NEWEST, p->why);
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, p->why)) == KMETA_OK)
+	FOR_EACH_ENTITY (entity, p->image, kind, &status, p->why)
 		if (!function(p, &entity, context))
 			break;
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }

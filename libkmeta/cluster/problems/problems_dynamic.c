@@ -44,14 +44,11 @@ static enum kmeta_status each_dynamic(struct problems *p,
 	struct kmeta_buffer all = { 0 };
 	struct dynamic d;
 
-	for (size_t i = 0; i < p->image->resources.capacity; i++) {
-		const struct resource *own = p->image->resources.slots[i].value;
-
-		for (const struct item *item = own ? own->first : NULL;
+	FOR_EACH_VALUE (const struct resource, own, &p->image->resources)
+		for (const struct item *item = own->first;
 		     item && item_setting(item).type == RESOURCE_BROKER; item = item->next)
 			if (take_dynamic(item, &d))
 				buffer_add(&all, &d, sizeof(d));
-	}
 	if (all.size)
 		qsort(all.at, all.size / sizeof(d), sizeof(d), compare_dynamic);
 	for (size_t i = 0; i < all.size / sizeof(d); i++)
@@ -150,13 +147,10 @@ static bool keeps_records(const struct config *file, struct stored_setting s)
 
 static bool is_inherited(const struct problems *p, const char *name)
 {
-	for (size_t i = 0; i < p->image->topics.capacity; i++) {
-		const struct topic *topic = p->image->topics.slots[i].value;
-
-		if (topic && !topic_is_internal(topic_name(topic)) &&
+	FOR_EACH_VALUE (const struct topic, topic, &p->image->topics)
+		if (!topic_is_internal(topic_name(topic)) &&
 		    !image_setting(p->image, RESOURCE_TOPIC, topic_name(topic), name).data)
 			return true;
-	}
 	return false;
 }
 

@@ -116,10 +116,7 @@ static struct since_partition *add_partition(struct since *since, const struct p
 
 static bool forget_topic(struct since *since, const struct topic *topic)
 {
-	const struct partition *partition;
-	size_t at = 0;
-
-	while (topic && (partition = topic_next(topic, &at)) != NULL)
+	FOR_EACH_PARTITION (partition, topic)
 		if (!drop_partition(since, partition))
 			return false;
 	return true;
@@ -485,11 +482,11 @@ struct since_mark since_begin(const struct since *since)
 static bool move_notes(const struct kmeta_image *from, const struct topic *topic,
                        struct kmeta_image *to)
 {
-	const struct topic *same = topic ? image_topic(to, topic->id) : NULL;
-	const struct partition *partition;
-	size_t at = 0;
+	const struct topic *same = image_topic(to, topic->id);
 
-	while (same && (partition = topic_next(topic, &at)) != NULL) {
+	if (!same)
+		return true;
+	FOR_EACH_PARTITION (partition, topic) {
 		struct partition_note *note = image_note_of(from, partition);
 		const struct partition *other = note ? image_partition(to, same, note->id) : NULL;
 
@@ -507,8 +504,8 @@ bool since_move(struct kmeta_image *from, struct kmeta_image *to)
 	to->watcher = from->watcher;
 	from->watcher = (struct image_watcher){ 0 };
 	since->image = to;
-	for (size_t i = 0; i < from->topics.capacity; i++)
-		if (!move_notes(from, from->topics.slots[i].value, to))
+	FOR_EACH_VALUE (const struct topic, topic, &from->topics)
+		if (!move_notes(from, topic, to))
 			return false;
 	return true;
 }

@@ -611,11 +611,10 @@ static bool list_topics(struct counter *c, const struct kmeta_topics *names)
 	stats->topics = calloc(c->topics.count + 1, sizeof(*stats->topics));
 	if (!stats->topics)
 		return false;
-	for (size_t i = 0; i < c->topics.capacity; i++) {
-		struct topic_counter *topic = c->topics.slots[i].value;
+	FOR_EACH_VALUE (struct topic_counter, topic, &c->topics) {
 		struct kmeta_bytes name = { 0 };
 
-		if (!topic || !topic->count.count.records)
+		if (!topic->count.count.records)
 			continue;
 		if (!topic->count.name.data)
 			name = kmeta_topics_name(names, topic->count.id);
@@ -657,20 +656,14 @@ static bool list_migration(struct counter *c)
 	stats->unready_controllers = calloc(c->controllers.count + 1, sizeof(int32_t));
 	if (!stats->migrating_brokers || !stats->unready_controllers)
 		return false;
-	for (size_t i = 0; i < c->brokers.capacity; i++) {
-		const struct broker *broker = c->brokers.slots[i].value;
-
-		if (broker && broker->is_migrating)
+	FOR_EACH_VALUE (const struct broker, broker, &c->brokers)
+		if (broker->is_migrating)
 			stats->migrating_brokers[stats->migrating_brokers_count++] =
 				broker->count.broker;
-	}
-	for (size_t i = 0; i < c->controllers.capacity; i++) {
-		const struct controller *controller = c->controllers.slots[i].value;
-
-		if (controller && controller->is_unready)
+	FOR_EACH_VALUE (const struct controller, controller, &c->controllers)
+		if (controller->is_unready)
 			stats->unready_controllers[stats->unready_controllers_count++] =
 				controller->id;
-	}
 	numbers_sort(stats->migrating_brokers, stats->migrating_brokers_count);
 	numbers_sort(stats->unready_controllers, stats->unready_controllers_count);
 	return true;
@@ -683,10 +676,8 @@ static bool list_brokers(struct counter *c)
 	stats->brokers = calloc(c->brokers.count + 1, sizeof(*stats->brokers));
 	if (!stats->brokers)
 		return false;
-	for (size_t i = 0; i < c->brokers.capacity; i++) {
-		const struct broker *broker = c->brokers.slots[i].value;
-
-		if (!broker || !broker_records(&broker->count))
+	FOR_EACH_VALUE (const struct broker, broker, &c->brokers) {
+		if (!broker_records(&broker->count))
 			continue;
 		stats->brokers[stats->brokers_count++] = broker->count;
 	}
@@ -808,9 +799,7 @@ void kmeta_topic_json(struct kmeta_buffer *out, const struct kmeta_topic_count *
 
 static void release_counter(struct counter *c)
 {
-	struct topic_counter *topic;
-
-	for (size_t slot = 0; (topic = table_next(&c->topics, &slot));) {
+	FOR_EACH_VALUE (struct topic_counter, topic, &c->topics) {
 		free((void *)(uintptr_t)topic->count.name.data);
 		free(topic->leaders);
 	}

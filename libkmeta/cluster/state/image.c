@@ -73,9 +73,7 @@ void image_swap(struct kmeta_image *a, struct kmeta_image *b)
 /* Frees the memory of partitions that is not in the pool. */
 static void release_partitions(struct kmeta_image *image)
 {
-	struct topic *topic;
-
-	for (size_t slot = 0; (topic = table_next(&image->topics, &slot));) {
+	FOR_EACH_VALUE (struct topic, topic, &image->topics) {
 		table_release(&topic->far);
 		table_release(&topic->far_notes);
 	}
@@ -658,15 +656,10 @@ void image_drop_topic(struct kmeta_image *image, struct topic *topic)
 
 bool image_has_replica(const struct kmeta_image *image, int32_t broker)
 {
-	const struct partition *partition;
-
-	for (size_t i = 0; i < image->topics.capacity; i++) {
-		const struct topic *topic = image->topics.slots[i].value;
-
-		for (size_t slot = 0; topic && (partition = topic_next(topic, &slot)) != NULL;)
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		FOR_EACH_PARTITION (partition, topic)
 			if (wire_has32(partition_numbers(partition, PARTITION_REPLICAS), broker))
 				return true;
-	}
 	return false;
 }
 

@@ -285,9 +285,11 @@ static inline struct partition *image_partition(const struct kmeta_image *image,
 
 /*
  * Returns the next partition. Begin with "slot" 0. NULL: there are no more. They are in order if
- * "far" is empty.
+ * "far" is empty. "topic" may be NULL.
  */
 struct partition *topic_next(const struct topic *topic, size_t *slot);
+
+#define FOR_EACH_PARTITION(name, topic) FOR_EACH_BY(topic_next, struct partition, name, topic)
 
 /* As Kafka's Topic.isInternal(). */
 bool topic_is_internal(struct kmeta_bytes name);

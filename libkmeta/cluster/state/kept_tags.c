@@ -93,14 +93,10 @@ enum kmeta_status kept_tags_take(struct kmeta_image *image, const struct kmeta_s
 
 bool kept_tags_copy(struct kmeta_image *to, const struct kmeta_image *from)
 {
-	for (size_t i = 0; i < from->kept_tags.capacity; i++) {
-		struct kept_tags *kept = from->kept_tags.slots[i].value;
-		struct kmeta_fields fields = { 0 };
+	FOR_EACH_VALUE (struct kept_tags, kept, &from->kept_tags) {
+		const struct kmeta_fields fields = { .unknown = kept->at,
+			                             .unknown_count = kept->count };
 
-		if (!kept)
-			continue;
-		fields.unknown = kept->at;
-		fields.unknown_count = kept->count;
 		if (!add_kept_tags(to, table_hash(to->seed, kept->key.data, kept->key.size),
 		                   kept->key, &fields))
 			return false;

@@ -303,13 +303,10 @@ static bool look_back_at_batch(struct look_back *k, const struct kmeta_batch *ba
 
 static bool has_topic_settings(const struct kmeta_image *image)
 {
-	for (size_t i = 0; i < image->resources.capacity; i++) {
-		const struct resource *all = image->resources.slots[i].value;
-
-		if (all && all->delta < image->first_delta &&
+	FOR_EACH_VALUE (const struct resource, all, &image->resources)
+		if (all->delta < image->first_delta &&
 		    item_setting(all->first).type == RESOURCE_TOPIC)
 			return true;
-	}
 	return false;
 }
 
@@ -318,16 +315,15 @@ static bool has_fenced_broker(struct kmeta_image *image)
 {
 	struct kmeta_finding ignored; /* out of memory */
 
-	for (size_t i = 0; image->counts[KMETA_BROKER] > 1 && i < image->items.capacity; i++) {
-		const struct item *item = image->items.slots[i].value;
-
-		if (item && item->kind == KMETA_BROKER &&
+	if (image->counts[KMETA_BROKER] <= 1)
+		return false;
+	FOR_EACH_VALUE (const struct item, item, &image->items)
+		if (item->kind == KMETA_BROKER &&
 		    (encode_reread(kind_newest_schema(KMETA_BROKER),
 		                   (struct kmeta_bytes){ item->value, item->value_size },
 		                   &image->fields, &ignored) != KMETA_OK ||
 		     fields_integer(&image->fields, "fenced", 0)))
 			return true;
-	}
 	return false;
 }
 

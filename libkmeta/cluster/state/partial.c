@@ -29,11 +29,9 @@ bool partial_excuses(const struct kmeta_image *image, enum kmeta_code code)
 
 static unsigned unknown_kinds_of_topic(const struct topic *topic)
 {
-	const struct partition *partition;
-
 	if (topic->is_unnamed)
 		return PARTIAL_KINDS_OF_TOPIC;
-	for (size_t slot = 0; (partition = topic_next(topic, &slot));)
+	FOR_EACH_PARTITION (partition, topic)
 		if (partition->unknown)
 			return 1u << KMETA_PARTITION;
 	return 0;
@@ -41,15 +39,13 @@ static unsigned unknown_kinds_of_topic(const struct topic *topic)
 
 unsigned partial_kinds(const struct kmeta_image *image)
 {
-	const struct topic *topic;
-	const struct item *item;
 	unsigned found = 0;
 
 	if (!partial_is_rewound(image))
 		return image->is_partial ? ~0u : 0;
-	for (size_t i = 0; (topic = table_next(&image->topics, &i));)
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
 		found |= unknown_kinds_of_topic(topic);
-	for (size_t i = 0; (item = table_next(&image->items, &i));)
+	FOR_EACH_VALUE (const struct item, item, &image->items)
 		if (item->unknown)
 			found |= 1u << item->kind;
 	for (enum kmeta_entity_kind kind = 0; kind < KMETA_ENTITY_KINDS; kind++)

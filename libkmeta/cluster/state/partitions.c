@@ -29,13 +29,14 @@ static bool is_near(const struct topic *topic, int32_t id)
 struct partition *image_far_partition(const struct kmeta_image *image, const struct topic *topic,
                                       int32_t id)
 {
-
 	return topic->far.count ? table_find(&topic->far, hash_of(image, id), has_number, &id)
 	                        : NULL;
 }
 
 struct partition *topic_next(const struct topic *topic, size_t *slot)
 {
+	if (!topic)
+		return NULL;
 	while (*slot < topic->room) {
 		struct partition *partition = topic->near[(*slot)++];
 
@@ -517,10 +518,7 @@ bool image_put_partition(struct kmeta_image *image, struct topic *topic, int32_t
 
 void image_drop_partitions(struct kmeta_image *image, struct topic *topic)
 {
-	struct partition *partition;
-	size_t at = 0;
-
-	while ((partition = topic_next(topic, &at)) != NULL)
+	FOR_EACH_PARTITION (partition, topic)
 		pool_put(&image->pool, partition, partition_size(partition));
 	pool_put(&image->pool, topic->near, topic->room * sizeof(*topic->near));
 	table_release(&topic->far);
@@ -534,11 +532,8 @@ void image_drop_partitions(struct kmeta_image *image, struct topic *topic)
 
 bool topic_is_gapless(const struct topic *topic)
 {
-	const struct partition *p;
-	size_t at = 0;
-
 	/* All numbers are different: if none reaches the count, none is missing. */
-	while ((p = topic_next(topic, &at)) != NULL)
+	FOR_EACH_PARTITION (p, topic)
 		if (p->id < 0 || (size_t)p->id >= topic->partitions)
 			return false;
 	return true;
@@ -546,9 +541,9 @@ bool topic_is_gapless(const struct topic *topic)
 
 size_t topic_replication_factor(const struct topic *topic)
 {
-	size_t factor = 0, slot = 0;
+	size_t factor = 0;
 
-	for (const struct partition *p; (p = topic_next(topic, &slot)) != NULL;) {
+	FOR_EACH_PARTITION (p, topic) {
 		const size_t all = p->counts[PARTITION_REPLICAS],
 			     adding = p->counts[PARTITION_ADDING];
 		const size_t own = all > adding ? all - adding : all;

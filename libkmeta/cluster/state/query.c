@@ -4,6 +4,7 @@
 
 #include "cluster/state/health.h"
 #include "cluster/state/query.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/wire.h"
@@ -42,13 +43,11 @@ const struct topic *image_topic_of_word(const struct kmeta_image *image, struct 
 
 	if (!topic && word->is_id)
 		return image_topic(image, word->id);
-	for (size_t i = 0; !topic && word->is_glob && i < image->topics.capacity; i++) {
-		const struct topic *each = image->topics.slots[i].value;
-
-		if (each && topic_word_has_topic(word, topic_name(each), each->id,
-		                                 (struct topic_names){ 0 }))
-			topic = each;
-	}
+	if (!topic && word->is_glob)
+		FOR_EACH_VALUE (const struct topic, each, &image->topics)
+			if (topic_word_has_topic(word, topic_name(each), each->id,
+			                         (struct topic_names){ 0 }))
+				return each;
 	return topic;
 }
 
@@ -82,14 +81,9 @@ struct kmeta_partition_counts kmeta_image_partitions(const struct kmeta_image *i
 {
 	struct kmeta_partition_counts counts = { 0 };
 
-	for (size_t i = 0; i < image->topics.capacity; i++) {
-		const struct topic *topic = image->topics.slots[i].value;
-		const struct partition *p;
-		size_t slot = 0;
-
-		while (topic && (p = topic_next(topic, &slot)) != NULL)
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		FOR_EACH_PARTITION (p, topic)
 			tally_partition(&counts, health_of_partition(image, p));
-	}
 	return counts;
 }
 
@@ -99,23 +93,19 @@ struct kmeta_partition_counts kmeta_image_partitions(const struct kmeta_image *i
 static enum kmeta_status list_in_service(const struct kmeta_image *image, struct kmeta_buffer *ids,
                                          struct kmeta_finding *why)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
-	enum kmeta_status status =
-		kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, KMETA_WALK_NEWEST, why);
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK) {
+	FOR_EACH_ENTITY (entity, image, KMETA_BROKER, &status, why) {
 		const int32_t number =
 			(int32_t)fields_integer(entity.fields, "brokerId", NO_LEADER);
 
 		if (!fields_integer(entity.fields, "fenced", 0))
 			kmeta_buffer_add(ids, &number, sizeof(number));
 	}
-	kmeta_walk_close(walk);
 	if (ids->failed)
 		return finding_memory(why);
 	numbers_sort(ids->at, ids->size / sizeof(int32_t));
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 enum kmeta_status kmeta_image_offline(const struct kmeta_image *image, int64_t *count,
@@ -125,15 +115,12 @@ enum kmeta_status kmeta_image_offline(const struct kmeta_image *image, int64_t *
 	const enum kmeta_status status = list_in_service(image, &ids, why);
 
 	*count = 0;
-	for (size_t i = 0; i < image->topics.capacity && !image->is_partial; i++) {
-		const struct topic *topic = image->topics.slots[i].value;
-		const struct partition *p;
-		size_t slot = 0;
-
-		while (topic && (p = topic_next(topic, &slot)) != NULL)
-			*count += p->leader != NO_LEADER &&
-			          !numbers_have(ids.at, ids.size / sizeof(int32_t), p->leader);
-	}
+	if (!image->is_partial)
+		FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+			FOR_EACH_PARTITION (p, topic)
+				*count += p->leader != NO_LEADER &&
+				          !numbers_have(ids.at, ids.size / sizeof(int32_t),
+				                        p->leader);
 	kmeta_buffer_release(&ids);
 	return status;
 }

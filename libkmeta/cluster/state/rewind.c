@@ -270,11 +270,9 @@ static bool undo_item(struct kmeta_image *image, const struct item *written)
 static bool undo_clearing(struct kmeta_image *image, const struct topic *topic,
                           const struct byte_set *cleared)
 {
-	struct partition *p;
-
 	if (!byte_set_has(cleared, bytes_of("")) && !byte_set_has(cleared, topic_name(topic)))
 		return true;
-	for (size_t slot = 0; (p = topic_next(topic, &slot));)
+	FOR_EACH_PARTITION (p, topic)
 		if (!partial_forget_partition(image, p, UNKNOWN_ELRS | UNKNOWN_EPOCH))
 			return false;
 	return true;

@@ -266,10 +266,7 @@ enum kmeta_status rule_change_partition(struct replay *r)
 
 static enum kmeta_status clear_elr_of(struct replay *r, struct topic *topic)
 {
-	struct partition *p;
-	size_t at = 0;
-
-	while ((p = topic_next(topic, &at)) != NULL) {
+	FOR_EACH_PARTITION (p, topic) {
 		struct partition_state state;
 
 		if (partial_is_rewound(r->image))
@@ -289,11 +286,10 @@ static enum kmeta_status clear_elr_of(struct replay *r, struct topic *topic)
 /* The record names a topic that is not known by its name, so it may be any unnamed one. */
 static enum kmeta_status forget_unnamed_elrs(struct replay *r)
 {
-	for (size_t i = 0; i < r->image->topics.capacity; i++) {
-		const struct topic *topic = r->image->topics.slots[i].value;
+	FOR_EACH_VALUE (const struct topic, topic, &r->image->topics) {
 		struct partition *p;
 
-		for (size_t at = 0; topic && topic->is_unnamed && (p = topic_next(topic, &at));)
+		for (size_t at = 0; topic->is_unnamed && (p = topic_next(topic, &at));)
 			if (partition_has_elr(p) &&
 			    !partial_forget_partition(r->image, p, UNKNOWN_ELRS | UNKNOWN_EPOCH))
 				return finding_memory(r->why);
@@ -315,10 +311,8 @@ enum kmeta_status rule_clear_elr(struct replay *r)
 			return rule_object(r, KMETA_UNKNOWN_TOPIC, "unknown topic name");
 		return clear_elr_of(r, topic);
 	}
-	for (size_t i = 0; i < r->image->topics.capacity; i++) {
-		topic = r->image->topics.slots[i].value;
-		if (topic && clear_elr_of(r, topic) != KMETA_OK)
+	FOR_EACH_VALUE (struct topic, each, &r->image->topics)
+		if (clear_elr_of(r, each) != KMETA_OK)
 			return KMETA_FAILED;
-	}
 	return KMETA_OK;
 }

@@ -10,9 +10,8 @@
 unsigned totals_unknown_of_topic(const struct kmeta_image *image, const struct topic *topic)
 {
 	unsigned health = topic->is_unnamed ? ~0U : 0;
-	const struct partition *p;
 
-	for (size_t slot = 0; (p = topic_next(topic, &slot));)
+	FOR_EACH_PARTITION (p, topic)
 		health |= health_unknown(image, p);
 	return (topic->is_unnamed ? 1U << TOTAL_PARTITIONS : 0) |
 	       (health & HEALTH_LEADERLESS ? 1U << TOTAL_LEADERLESS : 0) |
@@ -22,15 +21,13 @@ unsigned totals_unknown_of_topic(const struct kmeta_image *image, const struct t
 
 unsigned totals_unknown(const struct kmeta_image *image)
 {
-	const struct topic *topic;
-	const struct item *item;
 	unsigned unknown = 1U << TOTAL_OFFLINE;
 
 	if (!partial_is_rewound(image))
 		return image->is_partial ? (1U << STATE_TOTALS) - 1 : 0;
-	for (size_t i = 0; (topic = table_next(&image->topics, &i));)
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
 		unknown |= totals_unknown_of_topic(image, topic);
-	for (size_t i = 0; (item = table_next(&image->items, &i));)
+	FOR_EACH_VALUE (const struct item, item, &image->items)
 		if (item->kind == KMETA_BROKER &&
 		    item->unknown & kind_field_bit(KMETA_BROKER, "fenced"))
 			unknown |= 1U << TOTAL_FENCED;

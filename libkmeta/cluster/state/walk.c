@@ -39,9 +39,8 @@ static size_t gather(const struct table *table, const void **values)
 {
 	size_t count = 0;
 
-	for (size_t i = 0; i < table->capacity; i++)
-		if (table->slots[i].value)
-			values[count++] = table->slots[i].value;
+	FOR_EACH_VALUE (void, value, table)
+		values[count++] = value;
 	return count;
 }
 
@@ -62,14 +61,12 @@ const struct item **walk_items(const struct kmeta_image *image, enum kmeta_entit
 	const struct item **sorted = calloc(image->counts[kind] + 1, sizeof(*sorted));
 
 	*count = 0;
-	for (size_t i = 0; sorted && i < image->items.capacity; i++) {
-		const struct item *item = image->items.slots[i].value;
-
-		if (item && item->kind == kind && *count < image->counts[kind])
+	if (!sorted)
+		return NULL;
+	FOR_EACH_VALUE (const struct item, item, &image->items)
+		if (item->kind == kind && *count < image->counts[kind])
 			sorted[(*count)++] = item;
-	}
-	if (sorted)
-		qsort(sorted, *count, sizeof(*sorted), items_by_key);
+	qsort(sorted, *count, sizeof(*sorted), items_by_key);
 	return sorted;
 }
 
@@ -223,4 +220,23 @@ enum kmeta_status kmeta_walk_next(struct kmeta_walk *walk, struct kmeta_entity *
 	if (status == KMETA_OK && walk->snapshot.image->kept_tags.count)
 		kept_tags_show(walk->snapshot.image, entity, &walk->with_tags, &walk->tags_key);
 	return status;
+}
+
+struct kmeta_walk *walk_newest(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                               enum kmeta_status *status, struct kmeta_finding *why)
+{
+	struct kmeta_walk *walk = NULL;
+
+	*status = kmeta_walk_open_kind(&walk, image, kind, NULL, KMETA_WALK_NEWEST, why);
+	return walk;
+}
+
+bool walk_step(struct kmeta_walk *walk, struct kmeta_entity *entity, enum kmeta_status *status,
+               struct kmeta_finding *why)
+{
+	const enum kmeta_status next =
+		*status == KMETA_OK ? kmeta_walk_next(walk, entity, why) : *status;
+
+	*status = next == KMETA_END ? KMETA_OK : next;
+	return next == KMETA_OK;
 }

@@ -22,4 +22,19 @@ KMETA_CHECKED enum kmeta_status walk_open_share(struct kmeta_walk **walk,
                                                 size_t count, unsigned flags,
                                                 struct kmeta_finding *why);
 
+/* The parts of FOR_EACH_ENTITY(). */
+struct kmeta_walk *walk_newest(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                               enum kmeta_status *status, struct kmeta_finding *why);
+bool walk_step(struct kmeta_walk *walk, struct kmeta_entity *entity, enum kmeta_status *status,
+               struct kmeta_finding *why);
+
+/*
+ * Loops over the entities of a kind, in their newest layout. Sets "status" to OK or to the failure.
+ * The body may break, or set another status to end the loop; a return would leak the walk.
+ */
+#define FOR_EACH_ENTITY(name, image, kind, status, why)                             \
+	for (struct kmeta_walk *walk = walk_newest(image, kind, status, why); walk; \
+	     kmeta_walk_close(walk), walk = NULL)                                   \
+		for (struct kmeta_entity name; walk_step(walk, &(name), status, why);)
+
 #endif

@@ -62,11 +62,8 @@ size_t kmeta_image_memory(const struct kmeta_image *image)
 
 	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++)
 		bytes += tables[i]->capacity * sizeof(struct table_slot);
-	for (size_t i = 0; i < image->topics.capacity; i++) {
-		const struct topic *topic = image->topics.slots[i].value;
-
-		bytes += topic ? topic->far.capacity * sizeof(struct table_slot) : 0;
-	}
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		bytes += topic->far.capacity * sizeof(struct table_slot);
 	return bytes;
 }
 
@@ -134,8 +131,6 @@ static void put_topic(struct writer *w, const struct kmeta_image *image, const s
 {
 	const struct kmeta_bytes name = { topic->name, topic->name_size };
 	const bool named = image_topic_named(image, name) == topic;
-	const struct partition *p;
-	size_t at = 0;
 
 	write_bytes(w, topic->id, sizeof(topic->id));
 	write_bytes(w, &named, sizeof(named));
@@ -143,7 +138,7 @@ static void put_topic(struct writer *w, const struct kmeta_image *image, const s
 	write_size(w, name.size);
 	write_bytes(w, name.data, name.size);
 	write_size(w, topic->partitions);
-	while ((p = topic_next(topic, &at)) != NULL) {
+	FOR_EACH_PARTITION (p, topic) {
 		const size_t size = partition_size(p);
 
 		write_size(w, size);
@@ -178,19 +173,14 @@ static void put_configs(struct writer *w, const struct resource *resource)
 static void put_all(struct writer *w, const struct kmeta_image *image)
 {
 	write_size(w, image->topics.count);
-	for (size_t i = 0; i < image->topics.capacity; i++)
-		if (image->topics.slots[i].value)
-			put_topic(w, image, image->topics.slots[i].value);
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		put_topic(w, image, topic);
 	write_size(w, image->items.count);
-	for (size_t i = 0; i < image->items.capacity; i++) {
-		const struct item *item = image->items.slots[i].value;
-
-		if (item && !item->resource)
+	FOR_EACH_VALUE (const struct item, item, &image->items)
+		if (!item->resource)
 			put_item(w, item);
-	}
-	for (size_t i = 0; i < image->resources.capacity; i++)
-		if (image->resources.slots[i].value)
-			put_configs(w, image->resources.slots[i].value);
+	FOR_EACH_VALUE (const struct resource, resource, &image->resources)
+		put_configs(w, resource);
 }
 
 struct kmeta_frozen *image_freeze(const struct kmeta_image *image)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "cluster/state/health.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/levels.h"
@@ -113,8 +114,6 @@ static enum kmeta_status take_leavers(struct departure *d, const char *who,
 enum kmeta_status departure_begin(struct departure *d, const struct kmeta_image *image,
                                   const char *who, struct kmeta_finding *why)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity broker;
 	enum kmeta_status status;
 
 	*d = (struct departure){ .brokers = calloc(image->counts[KMETA_BROKER] + 1,
@@ -126,12 +125,10 @@ enum kmeta_status departure_begin(struct departure *d, const struct kmeta_image 
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "simulation requires the complete state, but the start of the "
 		                   "log is missing");
-	status = kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, KMETA_WALK_NEWEST, why);
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &broker, why)) == KMETA_OK)
+	FOR_EACH_ENTITY (broker, image, KMETA_BROKER, &status, why)
 		if (!add_departure_broker(d, broker.fields))
 			status = finding_memory(why);
-	kmeta_walk_close(walk);
-	if (status != KMETA_END)
+	if (status != KMETA_OK)
 		return status;
 	return who ? take_leavers(d, who, why) : KMETA_OK;
 }

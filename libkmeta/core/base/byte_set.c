@@ -43,9 +43,8 @@ void byte_set_add(struct byte_set *set, struct kmeta_bytes bytes)
 
 void byte_set_add_all(struct byte_set *set, const struct byte_set *other)
 {
-	for (size_t i = 0; i < other->table.capacity; i++)
-		if (other->table.slots[i].value)
-			byte_set_add(set, member_bytes(other->table.slots[i].value));
+	FOR_EACH_VALUE (const struct member, member, &other->table)
+		byte_set_add(set, member_bytes(member));
 }
 
 bool byte_set_remove(struct byte_set *set, struct kmeta_bytes bytes)

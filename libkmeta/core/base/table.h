@@ -82,6 +82,15 @@ static inline void *table_next(const struct table *t, size_t *slot)
 	return *slot < t->capacity ? t->slots[(*slot)++].value : NULL;
 }
 
+/* Loops over the pointers that a function like table_next() returns. The outer loop runs once. */
+/* NOLINTBEGIN(bugprone-macro-parentheses): it declares the name */
+#define FOR_EACH_BY(next, type, name, from)                                         \
+	for (size_t name##_slot = 0, name##_once = 1; name##_once; name##_once = 0) \
+		for (type * name; (name = next(from, &name##_slot));)
+/* NOLINTEND(bugprone-macro-parentheses) */
+
+#define FOR_EACH_VALUE(type, name, table) FOR_EACH_BY(table_next, type, name, table)
+
 /* Adds a value whose key the table does not have yet. False: out of memory. */
 KMETA_CHECKED bool table_add(struct table *t, uint64_t hash, void *value);
 

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
@@ -68,17 +69,12 @@ void early_directories_see(struct early_directories *e, const struct known_nodes
 static bool is_unfenced_at_end(const struct kmeta_image *image, int32_t broker)
 {
 	struct kmeta_finding ignored; /* then it is not known to run */
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
+	enum kmeta_status status;
 	bool is = false;
 
-	if (kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, KMETA_WALK_NEWEST, &ignored) !=
-	    KMETA_OK)
-		return false;
-	while (!is && kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK)
-		is = fields_integer(entity.fields, "brokerId", -1) == broker &&
-		     !fields_integer(entity.fields, "fenced", 1);
-	kmeta_walk_close(walk);
+	FOR_EACH_ENTITY (entity, image, KMETA_BROKER, &status, &ignored)
+		is |= fields_integer(entity.fields, "brokerId", -1) == broker &&
+		      !fields_integer(entity.fields, "fenced", 1);
 	return is;
 }
 

@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "cluster/state/walk.h"
+
 enum { DIRECTORY = 16 };
 
 struct known {
@@ -73,23 +75,15 @@ bool known_nodes_begin(struct known_nodes *k, const struct kmeta_image *image)
 	static const enum kmeta_entity_kind nodes[] = { KMETA_BROKER, KMETA_CONTROLLER,
 		                                        KMETA_VOTER };
 	struct kmeta_finding why;
-	bool added = true;
+	enum kmeta_status status = KMETA_OK;
 
 	known_nodes_release(k);
 	k->seed = (uint64_t)(uintptr_t)k;
-	for (size_t i = 0; added && i < sizeof(nodes) / sizeof(nodes[0]); i++) {
-		struct kmeta_walk *walk = NULL;
-		struct kmeta_entity entity;
-		enum kmeta_status status =
-			kmeta_walk_open_kind(&walk, image, nodes[i], NULL, KMETA_WALK_NEWEST, &why);
-
-		while (added && status == KMETA_OK &&
-		       (status = kmeta_walk_next(walk, &entity, &why)) == KMETA_OK)
-			added = known_nodes_learn(k, entity.fields);
-		added = added && status == KMETA_END;
-		kmeta_walk_close(walk);
-	}
-	return added;
+	for (size_t i = 0; status == KMETA_OK && i < COUNT(nodes); i++)
+		FOR_EACH_ENTITY (node, image, nodes[i], &status, &why)
+			if (!known_nodes_learn(k, node.fields))
+				status = KMETA_FAILED;
+	return status == KMETA_OK;
 }
 
 void known_nodes_release(struct known_nodes *k)

@@ -4,6 +4,7 @@
 
 #include "cluster/state/record_needs.h"
 #include "cluster/state/steps.h"
+#include "cluster/state/walk.h"
 #include "cluster/timeline/freeze.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
@@ -88,19 +89,15 @@ static void judge_feature_record(struct start_replay *s, struct site site,
  */
 static enum kmeta_status judge_registration(struct start_replay *s, struct site site)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
 	struct feature_level feature;
 	struct kmeta_finding why;
-	enum kmeta_status status =
-		kmeta_walk_open_kind(&walk, s->image, KMETA_FEATURE, NULL, KMETA_WALK_NEWEST, &why);
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, &why)) == KMETA_OK)
+	FOR_EACH_ENTITY (entity, s->image, KMETA_FEATURE, &status, &why)
 		if (record_sets_feature(entity.fields, &feature) &&
 		    releases_of_feature(feature.name, feature.level).unstable)
 			require_feature(s, site, feature, every_server, every_server);
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : KMETA_FAILED;
+	return status == KMETA_OK ? KMETA_OK : KMETA_FAILED;
 }
 
 /* ---- transactions ---- */

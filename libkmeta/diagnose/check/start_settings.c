@@ -5,6 +5,7 @@
 #include <math.h>
 
 #include "cluster/state/server_files.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
 #include "core/base/finding.h"
@@ -112,15 +113,11 @@ static void judge_topic_setting(struct check_directory *d, const struct kmeta_fi
 bool start_check_settings(struct check_directory *d)
 {
 	struct kmeta_finding why;
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity config;
-	enum kmeta_status status = kmeta_walk_open_kind(&walk, d->server.image, KMETA_CONFIG, NULL,
-	                                                KMETA_WALK_NEWEST, &why);
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &config, &why)) == KMETA_OK)
+	FOR_EACH_ENTITY (config, d->server.image, KMETA_CONFIG, &status, &why)
 		if (fields_must_have(config.fields, "resourceType")->value.integer ==
 		    RESOURCE_TOPIC)
 			judge_topic_setting(d, config.fields);
-	kmeta_walk_close(walk);
-	return status == KMETA_END || why.code != KMETA_OUT_OF_MEMORY;
+	return status == KMETA_OK || why.code != KMETA_OUT_OF_MEMORY;
 }

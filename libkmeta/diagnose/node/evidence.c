@@ -2,6 +2,7 @@
 /* evidence.c: finds out from a state whose a log directory is. */
 #include "diagnose/node/evidence.h"
 
+#include "cluster/state/walk.h"
 #include "core/base/wire.h"
 #include "core/record/decode.h"
 #include "diagnose/node/replicas.h"
@@ -119,15 +120,11 @@ static bool take_registrations(struct disk *disk, const struct kmeta_image *imag
                                struct disk_in_state *found)
 {
 	struct kmeta_finding why;
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity broker;
-	enum kmeta_status status =
-		kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, KMETA_WALK_NEWEST, &why);
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &broker, &why)) == KMETA_OK)
+	FOR_EACH_ENTITY (broker, image, KMETA_BROKER, &status, &why)
 		take_registration(disk, broker.fields, found);
-	kmeta_walk_close(walk);
-	return status == KMETA_END || why.code != KMETA_OUT_OF_MEMORY;
+	return status == KMETA_OK || why.code != KMETA_OUT_OF_MEMORY;
 }
 
 bool evidence_take(struct disk *disk, const struct kmeta_image *image, bool is_own,

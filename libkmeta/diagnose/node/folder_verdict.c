@@ -68,17 +68,11 @@ static const struct verdict_row {
 static int64_t find_next_producer_id(const struct kmeta_image *state)
 {
 	struct kmeta_finding why;
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity ids;
-	enum kmeta_status status = kmeta_walk_open_kind(&walk, state, KMETA_PRODUCER_IDS, NULL,
-	                                                KMETA_WALK_NEWEST, &why);
+	enum kmeta_status status;
 	int64_t next = -1;
 
-	if (status == KMETA_OK)
-		status = kmeta_walk_next(walk, &ids, &why);
-	if (status == KMETA_OK)
+	FOR_EACH_ENTITY (ids, state, KMETA_PRODUCER_IDS, &status, &why)
 		next = fields_must_have(ids.fields, "nextProducerId")->value.integer;
-	kmeta_walk_close(walk);
 	return status == KMETA_FAILED ? -1 : next < 0 ? 0 : next;
 }
 

@@ -11,6 +11,7 @@
 #include "cluster/problems/local_voters.h"
 #include "cluster/state/old_settings.h"
 #include "cluster/state/settings.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/options.h"
@@ -269,20 +270,15 @@ static void info_take_voter(struct kmeta_info_voter *voter, const struct kmeta_f
 static enum kmeta_status take_log_voters(struct reader *r, const struct kmeta_image *image)
 {
 	struct kmeta_info_voters *voters = &r->info->log_voters;
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
 	enum kmeta_status status;
 
 	voters->at = array_new(image->counts[KMETA_VOTER], sizeof(*voters->at));
 	if (!voters->at)
 		return finding_memory(r->why);
 	voters->known = image->counts[KMETA_VOTER] > 0;
-	status = kmeta_walk_open_kind(&walk, image, KMETA_VOTER, NULL, KMETA_WALK_NEWEST, r->why);
-	while (status == KMETA_OK && voters->count < image->counts[KMETA_VOTER] &&
-	       (status = kmeta_walk_next(walk, &entity, r->why)) == KMETA_OK)
+	FOR_EACH_ENTITY (entity, image, KMETA_VOTER, &status, r->why)
 		info_take_voter(&voters->at[voters->count++], entity.fields);
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 static enum kmeta_status take_elected_voters(struct reader *r, const struct kmeta_image *image)
@@ -303,18 +299,11 @@ static enum kmeta_status take_elected_voters(struct reader *r, const struct kmet
 
 static enum kmeta_status take_migration_state(struct reader *r, const struct kmeta_image *image)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
-	enum kmeta_status status = kmeta_walk_open_kind(&walk, image, KMETA_ZK_MIGRATION, NULL,
-	                                                KMETA_WALK_NEWEST, r->why);
-	const struct kmeta_field *state;
+	enum kmeta_status status;
 
-	if (status == KMETA_OK)
-		status = kmeta_walk_next(walk, &entity, r->why);
-	state = status == KMETA_OK ? kmeta_fields_find(entity.fields, "zkMigrationState") : NULL;
-	if (state)
-		r->info->migration = (int32_t)state->value.integer;
-	kmeta_walk_close(walk);
+	FOR_EACH_ENTITY (entity, image, KMETA_ZK_MIGRATION, &status, r->why)
+		r->info->migration = (int32_t)fields_integer(entity.fields, "zkMigrationState",
+		                                             r->info->migration);
 	return status == KMETA_FAILED ? status : KMETA_OK;
 }
 
@@ -322,18 +311,14 @@ static enum kmeta_status take_node_ids(struct reader *r, const struct kmeta_imag
                                        enum kmeta_entity_kind kind, const char *field,
                                        struct kmeta_buffer *ids)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity node;
-	enum kmeta_status status =
-		kmeta_walk_open_kind(&walk, image, kind, NULL, KMETA_WALK_NEWEST, r->why);
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &node, r->why)) == KMETA_OK) {
+	FOR_EACH_ENTITY (node, image, kind, &status, r->why) {
 		const int32_t id = (int32_t)fields_must_have(node.fields, field)->value.integer;
 
 		buffer_add(ids, &id, sizeof(id));
 	}
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 static void take_local_voter(void *ids, const struct voter_address *voter)
@@ -417,12 +402,9 @@ static enum kmeta_status take_topic_ids(struct reader *r, const struct kmeta_ima
 {
 	struct kmeta_buffer *ids = &r->disk->topic_ids;
 
-	for (size_t i = 0; i < image->topics.capacity; i++)
-		if (image->topics.slots[i].value)
-			buffer_add(ids, ((const struct topic *)image->topics.slots[i].value)->id,
-			           IMAGE_ID);
-	if (ids->size)
-		qsort(ids->at, ids->size / IMAGE_ID, IMAGE_ID, by_topic_id);
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		buffer_add(ids, topic->id, IMAGE_ID);
+	array_sort(ids->at, ids->size / IMAGE_ID, IMAGE_ID, by_topic_id);
 	return ids->failed ? finding_memory(r->why) : KMETA_OK;
 }
 

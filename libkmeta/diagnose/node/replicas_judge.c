@@ -183,9 +183,7 @@ static void make_up_namesake(struct judging *j)
 
 static bool are_all_replicas_shown(const struct judging *j)
 {
-	const struct partition *partition;
-
-	for (size_t slot = 0; (partition = topic_next(j->topic, &slot)) != NULL;) {
+	FOR_EACH_PARTITION (partition, j->topic) {
 		const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
 
 		for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++)

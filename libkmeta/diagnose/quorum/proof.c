@@ -18,18 +18,15 @@ static void note_absent_brokers(struct quorum *q, const struct partition *partit
 void proof_find_absent(struct quorum *q)
 {
 	struct node_set given = { 0 };
-	const struct partition *partition;
 
 	for (size_t n = 0; n < q->count; n++)
 		if (!disk_is_log_alone(q->disks.at[n]))
 			node_set_add(&given, q->disks.at[n]->node.id);
 	node_set_sort(&given);
-	for (size_t t = 0; q->state && t < q->state->topics.capacity; t++) {
-		const struct topic *topic = q->state->topics.slots[t].value;
-
-		for (size_t slot = 0; topic && (partition = topic_next(topic, &slot)) != NULL;)
-			note_absent_brokers(q, partition, &given);
-	}
+	if (q->state)
+		FOR_EACH_VALUE (const struct topic, topic, &q->state->topics)
+			FOR_EACH_PARTITION (partition, topic)
+				note_absent_brokers(q, partition, &given);
 	q->unseen.ids.failed |= given.ids.failed;
 	node_set_release(&given);
 }
