@@ -32,7 +32,7 @@ Test(packet, round_trip_of_numbers_and_text)
 	packet_int16(&out, -300);
 	packet_int32(&out, -70000);
 	packet_int64(&out, INT64_MIN + 1);
-	packet_uvarint(&out, 300);
+	buffer_varint(&out, 300);
 	packet_string(&out, "kmeta");
 	packet_string(&out, NULL);
 	packet_count(&out, 2);
@@ -106,9 +106,9 @@ Test(responses, fetch)
 	packet_int32(&tag, 3);
 	packet_int32(&tag, 17);
 	packet_no_tags(&tag);
-	packet_uvarint(&out, 1);
-	packet_uvarint(&out, 1);
-	packet_uvarint(&out, (uint32_t)tag.size);
+	buffer_varint(&out, 1);
+	buffer_varint(&out, 1);
+	buffer_varint(&out, (uint32_t)tag.size);
 	kmeta_buffer_add(&out, tag.at, tag.size);
 	packet_no_tags(&out);
 	packet_no_tags(&out);

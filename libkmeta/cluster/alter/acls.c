@@ -62,17 +62,14 @@ static enum acl_phase phase_of(const struct acl *acl)
 
 static int resource_order(const struct acl *x, const struct acl *y)
 {
-	return x->type != y->type ? order_by(x->type, y->type, 0)
-	                          : kmeta_bytes_compare(x->name, y->name);
+	return order_by(x->type, y->type, kmeta_bytes_compare(x->name, y->name));
 }
 
 /* By what all ACLs of a call share. */
 static int shared_order(const struct acl *x, const struct acl *y)
 {
-	if (x->permission != y->permission)
-		return order_by(x->permission, y->permission, 0);
-	return x->pattern != y->pattern ? order_by(x->pattern, y->pattern, 0)
-	                                : kmeta_bytes_compare(x->host, y->host);
+	return order_by(x->permission, y->permission,
+	                order_by(x->pattern, y->pattern, kmeta_bytes_compare(x->host, y->host)));
 }
 
 /* By all but the resource. */

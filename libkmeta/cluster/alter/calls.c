@@ -36,25 +36,6 @@ struct kmeta_bytes alter_path(struct alter *a, const struct kmeta_entity *entity
 	return alter_keep(a, kmeta_buffer_bytes(&a->scratch));
 }
 
-/* False: there are no more. */
-static bool next_of_walk(struct alter *a, struct kmeta_walk *walk, struct kmeta_entity *entity)
-{
-	struct kmeta_finding ignored; /* out of memory */
-	const enum kmeta_status status =
-		walk ? kmeta_walk_next(walk, entity, &ignored) : KMETA_FAILED;
-
-	a->failed |= status == KMETA_FAILED;
-	return status == KMETA_OK;
-}
-
-static struct kmeta_walk *walk_of(const struct kmeta_image *image, enum kmeta_entity_kind kind)
-{
-	struct kmeta_finding ignored; /* out of memory */
-	enum kmeta_status status;
-
-	return walk_newest(image, kind, &status, &ignored);
-}
-
 /* The key of a topic has its id too. */
 static int pair_order(const struct kmeta_entity *x, const struct kmeta_entity *y)
 {
@@ -64,21 +45,27 @@ static int pair_order(const struct kmeta_entity *x, const struct kmeta_entity *y
 
 void alter_pairs(struct alter *a, enum kmeta_entity_kind kind, alter_seen *seen, void *context)
 {
-	struct kmeta_walk *from = walk_of(a->from, kind), *to = walk_of(a->to, kind);
+	enum kmeta_status of_from, of_to;
+	struct kmeta_finding ignored;
+	struct kmeta_walk *from = walk_newest(a->from, kind, &of_from, &ignored);
+	struct kmeta_walk *to = walk_newest(a->to, kind, &of_to, &ignored);
 	struct kmeta_entity before, after;
-	bool has_before = next_of_walk(a, from, &before), has_after = next_of_walk(a, to, &after);
+	bool has_before = walk_step(from, &before, &of_from, &ignored);
+	bool has_after = walk_step(to, &after, &of_to, &ignored);
 
-	while (!a->failed && (has_before || has_after)) {
+	while (!a->failed && of_from == KMETA_OK && of_to == KMETA_OK &&
+	       (has_before || has_after)) {
 		const int order = !has_before ? 1 : !has_after ? -1 : pair_order(&before, &after);
 		const struct kmeta_change pair = { order <= 0 ? &before : NULL,
 			                           order >= 0 ? &after : NULL };
 
 		seen(a, &pair, context);
 		if (order <= 0)
-			has_before = next_of_walk(a, from, &before);
+			has_before = walk_step(from, &before, &of_from, &ignored);
 		if (order >= 0)
-			has_after = next_of_walk(a, to, &after);
+			has_after = walk_step(to, &after, &of_to, &ignored);
 	}
+	a->failed |= of_from != KMETA_OK || of_to != KMETA_OK;
 	kmeta_walk_close(from);
 	kmeta_walk_close(to);
 }

@@ -14,6 +14,7 @@
 #include "cluster/state/snapshot.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/print/names.h"
 #include "core/record/decode.h"
 #include "core/record/encode.h"
 #include "core/record/kind.h"
@@ -108,19 +109,13 @@ static enum kmeta_status keep_look(struct look *look, const struct kmeta_entity 
 
 static struct look *new_look(struct changes *c, enum kmeta_entity_kind kind)
 {
+	const size_t had = c->looks_capacity;
 	struct look *look;
 
-	if (c->looks_count == c->looks_capacity) {
-		const size_t capacity = c->looks_capacity ? c->looks_capacity * 2 : 8;
-		struct look *looks = realloc(c->looks, capacity * sizeof(*looks));
-
-		if (!looks)
-			return NULL;
-		memset(looks + c->looks_capacity, 0,
-		       (capacity - c->looks_capacity) * sizeof(*looks));
-		c->looks = looks;
-		c->looks_capacity = capacity;
-	}
+	if (!ARRAY_RESERVE(c->looks, c->looks_capacity, c->looks_count + 1))
+		return NULL;
+	if (c->looks_capacity > had)
+		memset(c->looks + had, 0, (c->looks_capacity - had) * sizeof(*look));
 	look = &c->looks[c->looks_count++];
 	look->kind = kind;
 	look->existed = look->is_uncertain = false;
@@ -204,8 +199,7 @@ static enum kmeta_status look_at_belongings(struct changes *c, const struct topi
 
 	for (const struct item *item = resource ? resource->first : NULL;
 	     item && status == KMETA_OK; item = item->next)
-		status = look_at_item(c, KMETA_CONFIG,
-		                      (struct kmeta_bytes){ item->key, item->key_size }, why);
+		status = look_at_item(c, KMETA_CONFIG, key_of_item(item), why);
 	return status;
 }
 
@@ -337,31 +331,18 @@ static enum kmeta_status look_at_voter(struct changes *c, int32_t id, struct kme
 static enum kmeta_status look_at_voters(struct changes *c, const struct kmeta_fields *fields,
                                         struct kmeta_finding *why)
 {
-	struct kmeta_buffer ids = { 0 };
-	enum kmeta_status status = KMETA_OK;
+	struct node_set all = { 0 };
+	enum kmeta_status status;
 	struct kmeta_fields voter;
-	size_t at = 0, count;
 
-	buffer_add(&ids, c->image->voters.at, c->image->voters.size);
-	while (decode_next_voter(fields, &at, &voter)) {
-		const int32_t id = (int32_t)fields_must_have(&voter, "voterId")->value.integer;
-
-		buffer_add(&ids, &id, sizeof(id));
-	}
-	count = ids.size / sizeof(int32_t);
-	if (ids.failed)
-		status = finding_memory(why);
-	else
-		numbers_sort(ids.at, count);
-	for (size_t i = 0; i < count && status == KMETA_OK; i++) {
-		int32_t id, before;
-
-		memcpy(&id, ids.at + i * sizeof(id), sizeof(id));
-		memcpy(&before, ids.at + (i ? i - 1 : 0) * sizeof(id), sizeof(id));
-		if (!i || id != before)
-			status = look_at_voter(c, id, why);
-	}
-	kmeta_buffer_release(&ids);
+	buffer_add(&all.ids, c->image->voters.at, c->image->voters.size);
+	for (size_t at = 0; decode_next_voter(fields, &at, &voter);)
+		node_set_add(&all, (int32_t)fields_must_have(&voter, "voterId")->value.integer);
+	node_set_sort(&all);
+	status = all.ids.failed ? finding_memory(why) : KMETA_OK;
+	for (size_t i = 0; i < node_set_count(&all) && status == KMETA_OK; i++)
+		status = look_at_voter(c, node_set_ids(&all)[i], why);
+	node_set_release(&all);
 	return status;
 }
 

@@ -26,9 +26,7 @@ static bool same_field(const struct kmeta_field *a, const struct kmeta_field *b)
 	if (kind == KMETA_STRUCT || (array && kind >= KMETA_STRING))
 		return true;
 	if (array || kind == KMETA_UUID || kind == KMETA_STRING || kind == KMETA_BYTES)
-		return a->value.bytes.size == b->value.bytes.size &&
-		       (!a->value.bytes.size ||
-		        !memcmp(a->value.bytes.data, b->value.bytes.data, a->value.bytes.size));
+		return bytes_equal(a->value.bytes, b->value.bytes);
 	/* This also compares the bits of a floating-point number. */
 	return a->value.integer == b->value.integer;
 }
@@ -93,7 +91,7 @@ static bool add_pair(struct pairs *pairs, const void *before, const void *after)
 
 static const struct item *same_key(const struct snapshot *v, const struct item *item)
 {
-	return image_item(v->image, item->kind, (struct kmeta_bytes){ item->key, item->key_size });
+	return image_item(v->image, item->kind, key_of_item(item));
 }
 
 static const struct item *if_written(const struct snapshot *v, const struct item *item)
@@ -128,10 +126,7 @@ static const struct topic *same_topic(const struct snapshot *v, const struct top
 {
 	const struct topic *other = image_topic(v->image, topic->id);
 
-	return other && other->name_size == topic->name_size &&
-	                       !memcmp(other->name, topic->name, topic->name_size)
-	               ? other
-	               : NULL;
+	return other && bytes_equal(topic_name(other), topic_name(topic)) ? other : NULL;
 }
 
 static bool same_partitions(const struct diff *d, const struct topic *a, const struct topic *b)
@@ -183,11 +178,6 @@ static int pair_by_key(const void *a, const void *b)
 static int pair_by_name(const void *a, const void *b)
 {
 	return topic_order(either(a), either(b));
-}
-
-static void sort_pairs(struct pairs *pairs, int (*order)(const void *, const void *))
-{
-	array_sort(pairs->at, pairs->count, sizeof(*pairs->at), order);
 }
 
 /* ---- reporting ---- */
@@ -341,8 +331,8 @@ enum kmeta_status kmeta_diff(const struct kmeta_image *before, const struct kmet
 
 	if (!find_items(&d) || !find_topics(&d))
 		status = finding_memory(why);
-	sort_pairs(&d.items, pair_by_key);
-	sort_pairs(&d.topics, pair_by_name);
+	array_sort(d.items.at, d.items.count, sizeof(struct pair), pair_by_key);
+	array_sort(d.topics.at, d.topics.count, sizeof(struct pair), pair_by_name);
 	if (status == KMETA_OK)
 		status = tell_all(&d, why);
 	free(d.items.at);

@@ -3,7 +3,6 @@
 #include "cluster/changes/history.h"
 
 #include <string.h>
-#include <sys/stat.h>
 
 #include "cluster/changes/changes.h"
 #include "cluster/changes/difference.h"

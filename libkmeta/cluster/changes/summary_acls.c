@@ -70,7 +70,7 @@ static struct summary_entry *add_acl_side(struct summary *s, size_t side,
 	entry = summary_entry(s, KMETA_ACL, side ? SIGN_ADDED : SIGN_REMOVED);
 	if (entry && !entry->acl &&
 	    (kept = summary_allocate(s, sizeof(*kept) + acl.resource.name.size))) {
-		*kept = acl_read((struct kmeta_bytes){ item->value, item->value_size });
+		*kept = acl_read(value_of_item(item));
 		/* The caller may have stripped a prefix from the name. */
 		kept->resource.name.size = acl.resource.name.size;
 		kept->resource.name.data =

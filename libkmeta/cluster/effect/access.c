@@ -167,9 +167,7 @@ static bool index_acl(struct access *a, const struct item *item)
 	uint64_t hash;
 	bool applies;
 
-	*e = (struct access_entry){
-		.acl = acl_read((struct kmeta_bytes){ item->value, item->value_size }), .item = item
-	};
+	*e = (struct access_entry){ .acl = acl_read(value_of_item(item)), .item = item };
 	applies = is_for_principal(a, &e->acl);
 	if (!applies && !may_allow_everyone(a))
 		return true;

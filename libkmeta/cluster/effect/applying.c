@@ -34,14 +34,13 @@ static struct acl_entry acl_of_entity(const struct kmeta_image *image,
 {
 	const struct item *item = image_item(image, KMETA_ACL, entity->key);
 
-	return acl_read((struct kmeta_bytes){ item->value, item->value_size });
+	return acl_read(value_of_item(item));
 }
 
 static struct kmeta_bytes without_user(struct kmeta_bytes name)
 {
-	const size_t cut = bytes_begin_with(name, bytes_of(ACL_USER)) ? strlen(ACL_USER) : 0;
-
-	return (struct kmeta_bytes){ name.data + cut, name.size - cut };
+	bytes_skip(&name, ACL_USER);
+	return name;
 }
 
 /* A bare name stands for all that the state has by that name. */

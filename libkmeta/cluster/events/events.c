@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "cluster/events/events_run.h"
 #include "cluster/events/events_stop.h"
@@ -22,7 +21,6 @@
 #include "core/base/typed.h"
 #include "core/log/logdir.h"
 #include "core/record/decode.h"
-#include "core/record/encode.h"
 #include "core/record/kind.h"
 #include "kmeta/types.h"
 
@@ -85,9 +83,7 @@ static enum kmeta_status look_at_known(struct kmeta_story *s, struct event_recor
 	if (key.failed)
 		status = finding_memory(why);
 	if (item) {
-		status = encode_reread(kind_newest_schema(kind),
-		                       (struct kmeta_bytes){ item->value, item->value_size },
-		                       &s->known, why);
+		status = item_decode(item, &s->known, why);
 		partial_strip(&s->known, kind, item->unknown);
 		r->known = &s->known;
 	}
@@ -704,8 +700,6 @@ static enum kmeta_status pass_checkpoint(struct kmeta_story *s, struct kmeta_fin
 static enum kmeta_status open_behind(struct kmeta_story *s, struct kmeta_finding *why)
 {
 	struct logdir dir;
-	int64_t end_offset;
-	int32_t epoch;
 
 	if (s->steps.source && !s->options.parts_count)
 		return KMETA_OK;
@@ -718,7 +712,7 @@ static enum kmeta_status open_behind(struct kmeta_story *s, struct kmeta_finding
 	}
 	if (why->code == KMETA_OUT_OF_MEMORY)
 		return KMETA_FAILED;
-	s->is_over = logdir_checkpoint_name(s->path, &end_offset, &epoch);
+	s->is_over = logdir_checkpoint_name(s->path, NULL, NULL);
 	return s->is_over ? KMETA_OK : pass_checkpoint(s, why);
 }
 

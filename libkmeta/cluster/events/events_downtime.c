@@ -99,13 +99,10 @@ static bool set_partition(struct downtimes *d, const struct kmeta_image *image,
 		return true;
 	hash = down_hash(image, p);
 	down = table_find(&d->table, hash, matches, p);
-	if (!down && (leaderless || under)) {
-		down = new_down(d, p, hash);
-		if (!down)
-			return false;
-	}
-	if (!down)
+	if (!down && !leaderless && !under)
 		return true;
+	if (!down && !(down = new_down(d, p, hash)))
+		return false;
 	set_down(down, KMETA_DOWNTIME_LEADERLESS, leaderless, time);
 	set_down(down, KMETA_DOWNTIME_UNDER_MIN_ISR, under, time);
 	return true;

@@ -10,11 +10,6 @@ enum { NONE = -1, SEVERAL = -2 };
 
 /* ---- sets of brokers ---- */
 
-static int32_t broker_at(struct kmeta_bytes set, size_t at)
-{
-	return (int32_t)wire_get32(set.data + at);
-}
-
 /*
  * Returns the broker that is in "more" but not in "less". NONE: there is none; SEVERAL: more than
  * one.
@@ -23,9 +18,9 @@ static int32_t missing_of(struct kmeta_bytes more, struct kmeta_bytes less)
 {
 	int32_t missing = NONE;
 
-	for (size_t at = 0; at + 4 <= more.size; at += 4)
-		if (!wire_has32(less, broker_at(more, at)))
-			missing = missing == NONE ? broker_at(more, at) : SEVERAL;
+	for (size_t i = 0; i < more.size / sizeof(int32_t); i++)
+		if (!wire_has32(less, wire_at32(more, i)))
+			missing = missing == NONE ? wire_at32(more, i) : SEVERAL;
 	return missing;
 }
 
@@ -116,7 +111,7 @@ static bool is_preferred(const struct step *s)
 	const struct kmeta_bytes replicas = is(s, PARTITION_REPLICAS);
 
 	return s->before->leader != NO_LEADER && replicas.size &&
-	       broker_at(replicas, 0) == s->after->leader && !array_differs(s, PARTITION_ISR);
+	       wire_at32(replicas, 0) == s->after->leader && !array_differs(s, PARTITION_ISR);
 }
 
 /* Returns the broker that left the ISR, or else the one that joined it. */
@@ -294,7 +289,7 @@ void event_change_of(struct event_change *change, struct event_partition was_the
 	 */
 	if (change->cause == KMETA_CAUSE_EPOCHS_RAISED && after->leader == NO_LEADER &&
 	    after->counts[PARTITION_ISR] == 1)
-		change->broker = broker_at(is(&s, PARTITION_ISR), 0);
+		change->broker = wire_at32(is(&s, PARTITION_ISR), 0);
 }
 
 static void count_leader(struct kmeta_effects *effects, int32_t leader)

@@ -69,19 +69,23 @@ static bool is_unfencing(const struct event_record *r)
 	return fields_integer(r->fields, "fenced", 0) < 0;
 }
 
+static bool is_fencing(const struct event_record *r)
+{
+	return fields_integer(r->fields, "fenced", 0) > 0;
+}
+
 /*
  * True if a stopped broker is fenced again: the controller does so some seconds later, when the
  * heartbeats end.
  */
 static bool is_stopped_already(const struct event_record *r)
 {
-	return fields_integer(r->fields, "fenced", 0) > 0 &&
-	       fields_integer(r->known, "fenced", 0) && !r->is_starting;
+	return is_fencing(r) && fields_integer(r->known, "fenced", 0) && !r->is_starting;
 }
 
 static bool is_end_of_shutdown(const struct event_record *r)
 {
-	return fields_integer(r->fields, "fenced", 0) > 0 &&
+	return is_fencing(r) &&
 	       (r->was_stopped || fields_integer(r->known, "inControlledShutdown", 0));
 }
 
@@ -91,18 +95,12 @@ static bool is_end_of_shutdown(const struct event_record *r)
  */
 static bool is_fenced_at_start(const struct event_record *r)
 {
-	return r->is_starting && fields_integer(r->fields, "fenced", 0) > 0 &&
-	       fields_integer(r->known, "fenced", 0);
+	return r->is_starting && is_fencing(r) && fields_integer(r->known, "fenced", 0);
 }
 
 static bool was_stopped(const struct event_record *r)
 {
 	return r->was_stopped;
-}
-
-static bool is_fencing(const struct event_record *r)
-{
-	return fields_integer(r->fields, "fenced", 0) > 0;
 }
 
 static bool is_shutting_down(const struct event_record *r)
@@ -152,6 +150,7 @@ static bool is_leader_change(const struct event_record *r)
 
 #define METADATA(name) .type = KMETA_##name##_RECORD
 #define CONTROL(name)  .control = true, .type = KMETA_CONTROL_##name
+#define BROKER_CHANGE  METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER
 #define CAUSE(name)    .cause = KMETA_CAUSE_##name
 
 /*
@@ -178,23 +177,17 @@ static const struct event_rule rules[] = {
 	  .before = EFFECT_LOSS },
 	{ CAUSE(BROKER_UNREGISTERED), METADATA(UNREGISTER_BROKER), .about = ABOUT_BROKER,
 	  .before = EFFECT_LOSS },
-	{ CAUSE(BROKER_SILENT), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
-	  .when = is_stopped_already, .before = EFFECT_LOSS },
-	{ CAUSE(BROKER_STOPPED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
-	  .when = is_end_of_shutdown, .before = EFFECT_LOSS },
-	{ CAUSE(BROKER_CHANGED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
-	  .when = is_fenced_at_start },
-	{ CAUSE(BROKER_FENCED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
-	  .when = is_fencing, .before = EFFECT_LOSS },
-	{ CAUSE(BROKER_UNFENCED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
-	  .when = is_unfencing, .after = EFFECT_FOUND },
-	{ CAUSE(BROKER_SHUTTING_DOWN), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
-	  .when = is_shutting_down, .after = EFFECT_LOSS },
-	{ CAUSE(DIRECTORY_LOST), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
-	  .when = is_directory_lost, .before = EFFECT_LOSS, .after = EFFECT_LOSS },
-	{ CAUSE(DIRECTORIES_CHANGED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
-	  .when = has_directories },
-	{ CAUSE(BROKER_CHANGED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER },
+	{ CAUSE(BROKER_SILENT), BROKER_CHANGE, .when = is_stopped_already, .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_STOPPED), BROKER_CHANGE, .when = is_end_of_shutdown, .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_CHANGED), BROKER_CHANGE, .when = is_fenced_at_start },
+	{ CAUSE(BROKER_FENCED), BROKER_CHANGE, .when = is_fencing, .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_UNFENCED), BROKER_CHANGE, .when = is_unfencing, .after = EFFECT_FOUND },
+	{ CAUSE(BROKER_SHUTTING_DOWN), BROKER_CHANGE, .when = is_shutting_down,
+	  .after = EFFECT_LOSS },
+	{ CAUSE(DIRECTORY_LOST), BROKER_CHANGE, .when = is_directory_lost, .before = EFFECT_LOSS,
+	  .after = EFFECT_LOSS },
+	{ CAUSE(DIRECTORIES_CHANGED), BROKER_CHANGE, .when = has_directories },
+	{ CAUSE(BROKER_CHANGED), BROKER_CHANGE },
 	{ CAUSE(BROKER_STOPPED), METADATA(FENCE_BROKER), .about = ABOUT_BROKER, .when = was_stopped,
 	  .before = EFFECT_LOSS },
 	{ CAUSE(BROKER_FENCED), METADATA(FENCE_BROKER), .about = ABOUT_BROKER,
@@ -450,11 +443,17 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 		                           "operation",    "resourceType",
 		                           "resourceName", "patternType",
 		                           "host",         NULL };
-	static const char *const voters[] = { "voters", "kRaftVersion", NULL };
 	static const char *const cordoned[] = { "cordonedLogDirs", NULL };
-	static const char *const mechanism[] = { "mechanism", NULL };
-	static const char *const state[] = { "zkMigrationState", "name", NULL };
-	static const char *const ids[] = { "nextProducerId", NULL };
+	/* The causes whose detail is a list of fields. */
+	static const char *const listed[KMETA_CAUSE_COUNT][2] = {
+		[KMETA_CAUSE_VOTERS_CHANGED] = { "voters" },
+		[KMETA_CAUSE_KRAFT_VERSION] = { "kRaftVersion" },
+		[KMETA_CAUSE_SCRAM_SET] = { "mechanism" },
+		[KMETA_CAUSE_SCRAM_REMOVED] = { "mechanism" },
+		[KMETA_CAUSE_MIGRATION] = { "zkMigrationState" },
+		[KMETA_CAUSE_TRANSACTION] = { "name" },
+		[KMETA_CAUSE_PRODUCER_IDS] = { "nextProducerId" },
+	};
 
 	switch (rule->cause) {
 	case KMETA_CAUSE_BROKER_RESTARTED:
@@ -492,25 +491,10 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 	case KMETA_CAUSE_ACL_REMOVED:
 		put_event_fields(out, r->known, acl, r->flags);
 		break;
-	case KMETA_CAUSE_VOTERS_CHANGED:
-	case KMETA_CAUSE_KRAFT_VERSION:
-		put_event_fields(out, r->fields, voters, r->flags);
-		break;
 	case KMETA_CAUSE_FEATURE:
 		put_levels(out, r);
 		break;
-	case KMETA_CAUSE_SCRAM_SET:
-	case KMETA_CAUSE_SCRAM_REMOVED:
-		put_event_fields(out, r->fields, mechanism, r->flags);
-		break;
-	case KMETA_CAUSE_MIGRATION:
-	case KMETA_CAUSE_TRANSACTION:
-		put_event_fields(out, r->fields, state, r->flags);
-		break;
-	case KMETA_CAUSE_PRODUCER_IDS:
-		put_event_fields(out, r->fields, ids, r->flags);
-		break;
 	default:
-		break;
+		put_event_fields(out, r->fields, listed[rule->cause], r->flags);
 	}
 }

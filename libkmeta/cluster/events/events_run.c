@@ -506,28 +506,22 @@ static bool is_of_topics(enum kmeta_cause cause)
  */
 static bool clears_elr(const struct open_event *o, const struct event_record *r)
 {
-	const struct kmeta_field *name;
-
 	if (r->record->type != KMETA_CLEAR_ELR_RECORD)
 		return false;
-	name = kmeta_fields_find(r->fields, "topicName");
 	return o->event.cause == KMETA_CAUSE_SETTING ||
-	       (is_of_topics(o->event.cause) && name &&
-	        !kmeta_bytes_compare(name->value.bytes, kmeta_buffer_bytes(&o->topic)));
+	       (is_of_topics(o->event.cause) &&
+	        bytes_equal(fields_bytes(r->fields, "topicName"), kmeta_buffer_bytes(&o->topic)));
 }
 
 /* True for PARTITION and CONFIG records of a topic that was just created. */
 static bool takes_of_topic(const struct open_event *o, const struct event_record *r)
 {
-	const struct kmeta_field *name;
-
 	if (r->record->type == KMETA_PARTITION_RECORD)
 		return r->topic_id && !memcmp(r->topic_id, o->topic_id, IMAGE_ID);
 	if (r->record->type != KMETA_CONFIG_RECORD || o->event.cause == KMETA_CAUSE_TOPIC_GROWN)
 		return false;
-	name = kmeta_fields_find(r->fields, "resourceName");
-	return fields_integer(r->fields, "resourceType", 0) == RESOURCE_TOPIC && name &&
-	       !kmeta_bytes_compare(name->value.bytes, kmeta_buffer_bytes(&o->topic));
+	return fields_integer(r->fields, "resourceType", 0) == RESOURCE_TOPIC &&
+	       bytes_equal(fields_bytes(r->fields, "resourceName"), kmeta_buffer_bytes(&o->topic));
 }
 
 /*

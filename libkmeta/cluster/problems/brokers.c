@@ -28,29 +28,23 @@ static void take_open_port(struct problems *p, const struct kmeta_fields *broker
 	}
 }
 
-static bool add_broker(struct problems *p, const struct kmeta_entity *entity, void *context)
+static void add_broker(struct problems *p, const struct kmeta_entity *entity)
 {
-	const struct kmeta_field *directories = kmeta_fields_find(entity->fields, "logDirs");
-	const struct kmeta_field *rack = kmeta_fields_find(entity->fields, "rack");
 	struct problem_broker *broker = &p->brokers.at[p->brokers.count];
 
-	(void)context;
 	broker->id = (int32_t)fields_integer(entity->fields, "brokerId", -1);
 	broker->fenced = fields_integer(entity->fields, "fenced", 0) != 0;
 	broker->shutting_down = fields_integer(entity->fields, "inControlledShutdown", 0) != 0;
 	broker->of_zookeeper = fields_integer(entity->fields, "isMigratingZkBroker", 0) != 0;
-	if (rack)
-		broker->rack = rack->value.bytes;
+	broker->rack = fields_bytes(entity->fields, "rack");
 	broker->fenced_time = image_item(p->image, KMETA_BROKER, entity->key)->fenced_time;
 	broker->if_down = (struct blame){ .kind = BLAME_BROKER, .id = broker->id };
 	if (!broker->fenced && !broker->shutting_down)
 		take_open_port(p, entity->fields);
-	if (directories)
-		broker->directories = directories->value.bytes;
+	broker->directories = fields_bytes(entity->fields, "logDirs");
 	if (broker->id >= 0 && broker->id < NEAR_BROKERS)
 		p->brokers.near[broker->id] = (int32_t)p->brokers.count;
 	p->brokers.count++;
-	return true;
 }
 
 static int by_rack_and_id(const void *a, const void *b)
@@ -109,7 +103,7 @@ enum kmeta_status problems_list_brokers(struct problems *p)
 	p->brokers.at = calloc(p->image->counts[KMETA_BROKER] + 1, sizeof(*p->brokers.at));
 	if (!p->brokers.at || !scopes_list(&p->scopes, p->image, -1))
 		return finding_memory(p->why);
-	if (problem_each(p, KMETA_BROKER, add_broker, NULL) != KMETA_OK)
+	if (problem_each(p, KMETA_BROKER, add_broker) != KMETA_OK)
 		return KMETA_FAILED;
 	return p->image->is_partial ? KMETA_OK : join_brokers(p);
 }

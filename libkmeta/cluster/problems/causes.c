@@ -70,11 +70,8 @@ static bool is_cause_of(const void *value, const void *key)
 static struct cause *add_cause(struct kmeta_causes *causes, struct blame blame, uint64_t hash)
 {
 	struct cause *cause = pool_get(&causes->pool, sizeof(*cause));
-	struct cause **more = array_grow(causes->at, &causes->capacity, causes->count + 1,
-	                                 sizeof(struct cause *));
 
-	causes->at = more ? more : causes->at;
-	if (!cause || !more)
+	if (!cause || !ARRAY_RESERVE(causes->at, causes->capacity, causes->count + 1))
 		return NULL;
 	*cause = (struct cause){ .shown = { .name = name_cause(causes, blame),
 		                            .counts = cause->counts },

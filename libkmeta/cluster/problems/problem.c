@@ -238,12 +238,11 @@ bool problems_have_storm(const struct problems *p)
 /* ---- entities ---- */
 
 enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,
-                               problem_entity *function, void *context)
+                               void (*see)(struct problems *p, const struct kmeta_entity *entity))
 {
 	enum kmeta_status status;
 
 	FOR_EACH_ENTITY (entity, p->image, kind, &status, p->why)
-		if (!function(p, &entity, context))
-			break;
+		see(p, &entity);
 	return status;
 }

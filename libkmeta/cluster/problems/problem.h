@@ -116,9 +116,8 @@ const char *problem_standing(const struct problems *p, int32_t id);
 /* True if there was a storm of elections in the last hour of the log. */
 bool problems_have_storm(const struct problems *p);
 
-/* Calls a function for each entity of a kind, in order, until it returns false. */
-typedef bool problem_entity(struct problems *p, const struct kmeta_entity *entity, void *context);
+/* Calls a function for each entity of a kind, in order. */
 enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,
-                               problem_entity *function, void *context);
+                               void (*see)(struct problems *p, const struct kmeta_entity *entity));
 
 #endif

@@ -4,8 +4,10 @@
 
 #include "cluster/problems/local_voters.h"
 #include "cluster/problems/problem.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/levels.h"
+#include "core/base/wire.h"
 #include "core/print/names.h"
 #include "core/record/decode.h"
 #include "core/record/releases.h"
@@ -19,28 +21,36 @@ enum { FIRST_UNREGISTERED_CONTROLLERS = 33 };
 /* The values of Kafka's ZkMigrationState during a migration. */
 enum { MIGRATION = 1, PRE_MIGRATION = 2 };
 
-static void entity_path(struct problems *p, const struct kmeta_entity *entity)
+typedef void node_seen(struct problems *p, const struct kmeta_entity *node, void *context);
+
+static enum kmeta_status each_node(struct problems *p, node_seen *see, void *context)
 {
-	kmeta_entity_path(&p->path, entity, 0);
+	enum kmeta_status status;
+
+	FOR_EACH_ENTITY (broker, p->image, KMETA_BROKER, &status, p->why)
+		see(p, &broker, context);
+	if (status == KMETA_OK)
+		FOR_EACH_ENTITY (controller, p->image, KMETA_CONTROLLER, &status, p->why)
+			see(p, &controller, context);
+	return status;
 }
 
 /* ---- brokers ---- */
 
-static bool find_broker(struct problems *p, const struct kmeta_entity *entity, void *context)
+static void find_broker(struct problems *p, const struct kmeta_entity *entity)
 {
 	const int32_t id = (int32_t)fields_integer(entity->fields, "brokerId", -1);
 	const struct problem_broker *broker = problem_broker(p, id);
 	const bool fenced = p->code == KMETA_PROBLEM_BROKER_FENCED,
 		   zookeeper = p->code == KMETA_PROBLEM_BROKER_OF_ZOOKEEPER;
 
-	(void)context;
 	if (!broker || kmeta_entity_is_unknown(entity, "fenced") ||
 	    !(fenced      ? broker->fenced
 	      : zookeeper ? broker->of_zookeeper
 	                  : broker->shutting_down && !broker->fenced) ||
 	    !(zookeeper ? problem_begin(p) : problem_begin_for(p, broker->if_down)))
-		return true;
-	entity_path(p, entity);
+		return;
+	kmeta_entity_path(&p->path, entity, 0);
 	if (fenced)
 		problem_say(p,
 		            "broker %d is fenced%s: it cannot lead partitions until it sends "
@@ -55,12 +65,11 @@ static bool find_broker(struct problems *p, const struct kmeta_entity *entity, v
 		problem_say(p, "broker %d is shutting down", id);
 	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 	problem_end(p, fenced ? problem_since_broker(p, id) : problem_always());
-	return true;
 }
 
 static enum kmeta_status problems_brokers(struct problems *p)
 {
-	return problem_each(p, KMETA_BROKER, find_broker, NULL);
+	return problem_each(p, KMETA_BROKER, find_broker);
 }
 
 /* ---- controllers and voters ---- */
@@ -86,12 +95,7 @@ static int32_t voter_at(struct kmeta_bytes ids, size_t at)
 
 static bool is_voter(const struct problems *p, int32_t id)
 {
-	const struct kmeta_bytes ids = voters(p);
-
-	for (size_t at = 0; at < ids.size; at += sizeof(id))
-		if (voter_at(ids, at) == id)
-			return true;
-	return false;
+	return wire_has(voters(p), (const uint8_t *)&id, sizeof(id));
 }
 
 static struct blame blame_controller(int32_t id)
@@ -164,17 +168,16 @@ static enum kmeta_status problems_local_voters(struct problems *p)
 	return local_voters_find(p->image, say_local_voter, p, p->why);
 }
 
-static bool find_controller(struct problems *p, const struct kmeta_entity *entity, void *context)
+static void find_controller(struct problems *p, const struct kmeta_entity *entity)
 {
 	const int32_t id = (int32_t)fields_integer(entity->fields, "controllerId", -1);
 	const bool ready = p->code == KMETA_PROBLEM_CONTROLLER_NOT_READY;
 
-	(void)context;
 	if ((ready ? fields_integer(entity->fields, "zkMigrationReady", 1) != 0
 	           : is_voter(p, id)) ||
 	    !(ready ? problem_begin(p) : problem_begin_for(p, blame_controller(id))))
-		return true;
-	entity_path(p, entity);
+		return;
+	kmeta_entity_path(&p->path, entity, 0);
 	if (ready) {
 		problem_say(p,
 		            "controller %d is not ready for the migration from ZooKeeper: set "
@@ -189,14 +192,15 @@ static bool find_controller(struct problems *p, const struct kmeta_entity *entit
 		cure_ghost(p, id);
 	}
 	problem_end(p, problem_since_item(p, KMETA_CONTROLLER, entity->key));
-	return true;
 }
 
-static bool take_migration(struct problems *p, const struct kmeta_entity *entity, void *context)
+static enum kmeta_status take_migration(struct problems *p, int64_t *state)
 {
-	(void)p;
-	*(int64_t *)context = fields_integer(entity->fields, "zkMigrationState", 0);
-	return false;
+	enum kmeta_status status;
+
+	FOR_EACH_ENTITY (migration, p->image, KMETA_ZK_MIGRATION, &status, p->why)
+		*state = fields_integer(migration.fields, "zkMigrationState", 0);
+	return status;
 }
 
 static enum kmeta_status problems_controllers(struct problems *p)
@@ -205,47 +209,44 @@ static enum kmeta_status problems_controllers(struct problems *p)
 	enum kmeta_status status = KMETA_OK;
 
 	if (p->code == KMETA_PROBLEM_CONTROLLER_NOT_READY) {
-		status = problem_each(p, KMETA_ZK_MIGRATION, take_migration, &state);
+		status = take_migration(p, &state);
 		if (status != KMETA_OK || (state != MIGRATION && state != PRE_MIGRATION))
 			return status;
 	} else if (!voters(p).size) {
 		return KMETA_OK;
 	}
-	return problem_each(p, KMETA_CONTROLLER, find_controller, NULL);
+	return problem_each(p, KMETA_CONTROLLER, find_controller);
 }
 
 /* ---- the migration from ZooKeeper ---- */
 
 /* Appends a node that the migration waits for, and counts it in "context". */
-static bool put_unready(struct problems *p, const struct kmeta_entity *entity, void *context)
+static void put_unready(struct problems *p, const struct kmeta_entity *entity, void *context)
 {
 	const bool broker = entity->kind == KMETA_BROKER;
 	size_t *count = context;
 
 	if (broker ? !fields_integer(entity->fields, "isMigratingZkBroker", 0)
 	           : fields_integer(entity->fields, "zkMigrationReady", 1) != 0)
-		return true;
+		return;
 	problem_say(p, "%s%s %lld", (*count)++ ? ", " : "; waiting for ",
 	            broker ? "broker" : "controller",
 	            (long long)fields_integer(entity->fields, broker ? "brokerId" : "controllerId",
 	                                      -1));
-	return true;
 }
 
-static bool find_migration(struct problems *p, const struct kmeta_entity *entity, void *context)
+static enum kmeta_status find_migration(struct problems *p, const struct kmeta_entity *entity)
 {
 	const int64_t state = fields_integer(entity->fields, "zkMigrationState", 0);
 	size_t waits = 0;
-	enum kmeta_status *status = context;
+	enum kmeta_status status;
 
 	if ((state != MIGRATION && state != PRE_MIGRATION) || !problem_begin(p))
-		return true;
-	entity_path(p, entity);
+		return KMETA_OK;
+	kmeta_entity_path(&p->path, entity, 0);
 	problem_say(p, "the ZooKeeper migration is in state %s",
 	            state == MIGRATION ? "migration" : "pre-migration");
-	*status = problem_each(p, KMETA_BROKER, put_unready, &waits);
-	if (*status == KMETA_OK)
-		*status = problem_each(p, KMETA_CONTROLLER, put_unready, &waits);
+	status = each_node(p, put_unready, &waits);
 	if (!waits)
 		problem_say(
 			p, "; no node is blocking it: %s",
@@ -259,16 +260,16 @@ static bool find_migration(struct problems *p, const struct kmeta_entity *entity
 		               "finalize, and check for a /migration znode left by a rollback");
 	problem_put_own(p, "kmeta stat", bytes_of("--utc"));
 	problem_end(p, problem_since_item(p, KMETA_ZK_MIGRATION, entity->key));
-	return true;
+	return status;
 }
 
 static enum kmeta_status problems_migration(struct problems *p)
 {
-	enum kmeta_status inner = KMETA_OK;
-	const enum kmeta_status status =
-		problem_each(p, KMETA_ZK_MIGRATION, find_migration, &inner);
+	enum kmeta_status status;
 
-	return status == KMETA_OK ? inner : status;
+	FOR_EACH_ENTITY (entity, p->image, KMETA_ZK_MIGRATION, &status, p->why)
+		status = find_migration(p, &entity);
+	return status;
 }
 
 /* A quorum without brokers may have been made for a migration, which releases 3.4 to 3.9 can do. */
@@ -278,7 +279,7 @@ static enum kmeta_status problems_no_migration(struct problems *p)
 	const struct kmeta_image *image = p->image;
 	int64_t state = 0;
 
-	if (problem_each(p, KMETA_ZK_MIGRATION, take_migration, &state) != KMETA_OK)
+	if (take_migration(p, &state) != KMETA_OK)
 		return KMETA_FAILED;
 	if (state || image->is_partial || image->moment.end_offset <= 0 ||
 	    image->counts[KMETA_BROKER] || image->counts[KMETA_TOPIC] ||
@@ -317,13 +318,13 @@ static bool counts_for(const struct kmeta_entity *node, struct support support)
 	return support.named && !fields_integer(node->fields, "isMigratingZkBroker", 0);
 }
 
-static bool sum_support(struct problems *p, const struct kmeta_entity *node, void *context)
+static void sum_support(struct problems *p, const struct kmeta_entity *node, void *context)
 {
 	struct feature *feature = context;
 	const struct support support = image_support(node->fields, feature->name);
 
 	if (!counts_for(node, support))
-		return true;
+		return;
 	if (!feature->nodes++ || support.highest < feature->all) {
 		const int32_t id = (int32_t)fields_integer(node->fields, "controllerId", -1);
 
@@ -332,7 +333,6 @@ static bool sum_support(struct problems *p, const struct kmeta_entity *node, voi
 	}
 	if (support.highest > feature->some)
 		feature->some = support.highest;
-	return true;
 }
 
 static bool is_unsupported(const struct feature *feature, struct support support)
@@ -341,7 +341,7 @@ static bool is_unsupported(const struct feature *feature, struct support support
 	       (feature->level < support.lowest || feature->level > support.highest);
 }
 
-static bool put_node(struct problems *p, const struct kmeta_entity *node, void *context)
+static void put_node(struct problems *p, const struct kmeta_entity *node, void *context)
 {
 	enum { SHOWN = 20 };
 	struct feature *feature = context;
@@ -353,7 +353,7 @@ static bool put_node(struct problems *p, const struct kmeta_entity *node, void *
 	if (feature->put_unsupported
 	            ? !is_unsupported(feature, support)
 	            : !counts_for(node, support) || support.highest == feature->some)
-		return true;
+		return;
 	node_set_add(broker            ? &feature->brokers
 	             : is_voter(p, id) ? &feature->voters
 	                               : &feature->others,
@@ -363,24 +363,14 @@ static bool put_node(struct problems *p, const struct kmeta_entity *node, void *
 		            broker ? "broker" : "controller", id, (long long)support.lowest,
 		            (long long)support.highest,
 		            !broker && voters(p).size && !is_voter(p, id) ? ", not a voter" : "");
-	return true;
 }
 
-static enum kmeta_status each_node(struct problems *p, problem_entity *function,
-                                   struct feature *feature)
-{
-	const enum kmeta_status status = problem_each(p, KMETA_BROKER, function, feature);
-
-	return status == KMETA_OK ? problem_each(p, KMETA_CONTROLLER, function, feature) : status;
-}
-
-static bool find_unsupporting(struct problems *p, const struct kmeta_entity *node, void *context)
+static void find_unsupporting(struct problems *p, const struct kmeta_entity *node, void *context)
 {
 	struct feature *feature = context;
 
 	(void)p;
 	feature->listed += is_unsupported(feature, image_support(node->fields, feature->name));
-	return true;
 }
 
 /* Where the voters are not known, any controller may be one that is gone. */
@@ -422,7 +412,7 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 
 	if (!(by_ghost ? problem_begin_for(p, blame_controller(feature->ghost)) : problem_begin(p)))
 		return KMETA_OK;
-	entity_path(p, entity);
+	kmeta_entity_path(&p->path, entity, 0);
 	problem_say(p, "%.*s is ", (int)feature->name.size, (const char *)feature->name.data);
 	level_put(&p->message, feature->name, feature->level);
 	feature->listed = 0;
@@ -457,16 +447,15 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 	return status;
 }
 
-static bool find_level(struct problems *p, const struct kmeta_entity *entity, void *context)
+static enum kmeta_status find_level(struct problems *p, const struct kmeta_entity *entity)
 {
-	enum kmeta_status *status = context;
 	struct feature feature = { .name = fields_bytes(entity->fields, "name"),
 		                   .level = fields_integer(entity->fields, "featureLevel", 0) };
+	enum kmeta_status status = each_node(p, sum_support, &feature);
 	bool is = false;
 
-	*status = each_node(p, sum_support, &feature);
-	if (*status == KMETA_OK && p->code == KMETA_PROBLEM_LEVEL_UNSUPPORTED) {
-		*status = each_node(p, find_unsupporting, &feature);
+	if (status == KMETA_OK && p->code == KMETA_PROBLEM_LEVEL_UNSUPPORTED) {
+		status = each_node(p, find_unsupporting, &feature);
 		is = feature.listed > 0;
 	} else if (p->code == KMETA_PROBLEM_LEVEL_HELD_BACK) {
 		is = feature.nodes && feature.all < feature.some && feature.level < feature.some;
@@ -474,22 +463,23 @@ static bool find_level(struct problems *p, const struct kmeta_entity *entity, vo
 		is = feature.nodes && feature.level < feature.all &&
 		     bytes_are(feature.name, "metadata.version");
 	}
-	if (*status == KMETA_OK && is)
-		*status = say_level(p, &feature, entity);
+	if (status == KMETA_OK && is)
+		status = say_level(p, &feature, entity);
 	p->key.failed |= feature.brokers.ids.failed || feature.voters.ids.failed ||
 	                 feature.others.ids.failed;
 	node_set_release(&feature.brokers);
 	node_set_release(&feature.voters);
 	node_set_release(&feature.others);
-	return *status == KMETA_OK;
+	return status;
 }
 
 static enum kmeta_status problems_levels(struct problems *p)
 {
-	enum kmeta_status inner = KMETA_OK;
-	const enum kmeta_status status = problem_each(p, KMETA_FEATURE, find_level, &inner);
+	enum kmeta_status status;
 
-	return status == KMETA_OK ? inner : status;
+	FOR_EACH_ENTITY (entity, p->image, KMETA_FEATURE, &status, p->why)
+		status = find_level(p, &entity);
+	return status;
 }
 
 static bool is_level_of_newest(int64_t level)

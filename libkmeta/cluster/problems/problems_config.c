@@ -8,6 +8,7 @@
 
 #include "cluster/problems/problem.h"
 #include "cluster/state/settings.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/print/names.h"
 #include "core/record/decode.h"
@@ -31,30 +32,28 @@ static bool has_node_named(const struct problems *p, struct kmeta_bytes resource
 	       (problem_broker(p, (int32_t)id) || image_has_controller(p->image, (int32_t)id));
 }
 
-static bool find_config(struct problems *p, const struct kmeta_entity *entity, void *context)
+static void find_config(struct problems *p, const struct kmeta_entity *entity)
 {
 	const bool topic = p->code == KMETA_PROBLEM_CONFIG_WITHOUT_TOPIC;
 	const struct kmeta_bytes name = fields_bytes(entity->fields, "resourceName");
 
-	(void)context;
 	if (fields_integer(entity->fields, "resourceType", 0) !=
 	            (topic ? RESOURCE_TOPIC : RESOURCE_BROKER) ||
 	    !name.size ||
 	    (topic ? image_topic_named(p->image, name) != NULL : has_node_named(p, name)) ||
 	    !problem_begin(p))
-		return true;
+		return;
 	kmeta_entity_path(&p->path, entity, 0);
 	problem_say(p, topic ? "the topic does not exist; Kafka can leave configs behind if a "
 	                       "topic is deleted right after creation"
 	                     : "the broker is not registered");
 	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
-	return true;
 }
 
 static enum kmeta_status problems_configs(struct problems *p)
 {
-	return p->image->is_partial ? KMETA_OK : problem_each(p, KMETA_CONFIG, find_config, NULL);
+	return p->image->is_partial ? KMETA_OK : problem_each(p, KMETA_CONFIG, find_config);
 }
 
 /* ---- unknown settings ---- */
@@ -82,18 +81,17 @@ static bool may_be_unknown(int64_t resource)
 	       resource != RESOURCE_CLIENT_METRICS;
 }
 
-static bool find_setting(struct problems *p, const struct kmeta_entity *entity, void *context)
+static void find_setting(struct problems *p, const struct kmeta_entity *entity, int oldest)
 {
-	const int *oldest = context;
 	const bool wants_unknown = p->code == KMETA_PROBLEM_SETTING_UNKNOWN;
 	const int64_t resource = fields_integer(entity->fields, "resourceType", 0);
 	const struct kmeta_bytes name = fields_bytes(entity->fields, "name");
 	const int last = releases_range(releases_of_setting(resource, name)).last;
 	const bool is = last < 0 ? wants_unknown && !may_be_unknown(resource)
-	                         : last < KAFKA_NEWEST && wants_unknown == (last < *oldest);
+	                         : last < KAFKA_NEWEST && wants_unknown == (last < oldest);
 
 	if (!is || !problem_begin_for(p, (struct blame){ .kind = BLAME_SETTING, .name = name }))
-		return true;
+		return;
 	kmeta_entity_path(&p->path, entity, 0);
 	if (last >= 0)
 		say_removed(p, name, last);
@@ -102,63 +100,56 @@ static bool find_setting(struct problems *p, const struct kmeta_entity *entity, 
 	if (last >= 0 && resource == RESOURCE_TOPIC && wants_unknown) {
 		problem_next(
 			p, "no action is needed on Kafka 4.2.1 or later, which drops the config%s",
-			*oldest > release_find("4.2") ? "" : "; on earlier releases, delete it");
+			oldest > release_find("4.2") ? "" : "; on earlier releases, delete it");
 	}
-	if (!p->next.size || *oldest <= release_find("4.2"))
+	if (!p->next.size || oldest <= release_find("4.2"))
 		problem_put_alter(p,
 		                  (struct stored_setting){
 					  .type = resource,
 					  .resource = fields_bytes(entity->fields, "resourceName"),
 					  .name = name });
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
-	return true;
 }
 
 static enum kmeta_status problems_settings(struct problems *p)
 {
 	const release_set running = releases_of_level(p->image->moment.level).unstable;
-	int oldest = running ? releases_range(running).first : KAFKA_NEWEST;
+	const int oldest = running ? releases_range(running).first : KAFKA_NEWEST;
+	enum kmeta_status status;
 
-	return problem_each(p, KMETA_CONFIG, find_setting, &oldest);
+	FOR_EACH_ENTITY (config, p->image, KMETA_CONFIG, &status, p->why)
+		find_setting(p, &config, oldest);
+	return status;
 }
 
 /* ---- the hold of a recovery ---- */
 
-struct held_topics {
-	int64_t count;
-	struct kmeta_buffer key; /* of a setting of the first */
-};
-
-static bool count_held_topic(struct problems *p, const struct kmeta_entity *entity, void *context)
+static bool is_config_of_hold(const struct problems *p, const struct kmeta_fields *config)
 {
-	struct held_topics *held = context;
-	const struct kmeta_bytes topic =
-		kmeta_fields_find(entity->fields, "resourceName")->value.bytes;
-
-	if (fields_integer(entity->fields, "resourceType", 0) != RESOURCE_TOPIC ||
-	    !bytes_are(kmeta_fields_find(entity->fields, "name")->value.bytes, MOST_LAG_SETTING) ||
-	    !topic_is_held(p->image, topic))
-		return true;
-	if (!held->count++)
-		buffer_add(&held->key, entity->key.data, entity->key.size);
-	return true;
+	return fields_integer(config, "resourceType", 0) == RESOURCE_TOPIC &&
+	       bytes_are(fields_bytes(config, "name"), MOST_LAG_SETTING) &&
+	       topic_is_held(p->image, fields_bytes(config, "resourceName"));
 }
 
 static enum kmeta_status problems_held(struct problems *p)
 {
-	struct held_topics held = { 0 };
-	const enum kmeta_status status = problem_each(p, KMETA_CONFIG, count_held_topic, &held);
+	struct kmeta_buffer key = { 0 }; /* of a setting of the first held topic */
+	enum kmeta_status status;
+	int64_t count = 0;
 
-	p->key.failed |= held.key.failed;
-	if (status == KMETA_OK && held.count && problem_begin(p)) {
+	FOR_EACH_ENTITY (config, p->image, KMETA_CONFIG, &status, p->why)
+		if (is_config_of_hold(p, config.fields) && !count++)
+			buffer_add(&key, config.key.data, config.key.size);
+	p->key.failed |= key.failed;
+	if (status == KMETA_OK && count && problem_begin(p)) {
 		problem_say(p, "a recovery has suspended retention for ");
-		names_put_count(&p->message, held.count, "topic", "topics");
+		names_put_count(&p->message, count, "topic", "topics");
 		problem_say(p, ", so disk usage will grow: " RELEASE_FILE
 		               ", written by kmeta recover, releases the hold");
 		problem_put_own(p, "kmeta image", bytes_of("configs/topic/*/" MOST_LAG_SETTING));
-		problem_end(p, problem_since_item(p, KMETA_CONFIG, kmeta_buffer_bytes(&held.key)));
+		problem_end(p, problem_since_item(p, KMETA_CONFIG, kmeta_buffer_bytes(&key)));
 	}
-	kmeta_buffer_release(&held.key);
+	kmeta_buffer_release(&key);
 	return status;
 }
 

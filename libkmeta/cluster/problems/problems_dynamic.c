@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* problems_dynamic.c: finds the dynamic configs of brokers that a start ignores, refuses or may drop. */
 #include <fnmatch.h>
-#include <stdlib.h>
 
 #include "cluster/alter/alter.h"
 #include "cluster/problems/problem.h"
@@ -49,8 +48,7 @@ static enum kmeta_status each_dynamic(struct problems *p,
 		     item && item_setting(item).type == RESOURCE_BROKER; item = item->next)
 			if (take_dynamic(item, &d))
 				buffer_add(&all, &d, sizeof(d));
-	if (all.size)
-		qsort(all.at, all.size / sizeof(d), sizeof(d), compare_dynamic);
+	array_sort(all.at, all.size / sizeof(d), sizeof(d), compare_dynamic);
 	for (size_t i = 0; i < all.size / sizeof(d); i++)
 		judge(p, (const struct dynamic *)(const void *)all.at + i);
 	p->key.failed |= all.failed;

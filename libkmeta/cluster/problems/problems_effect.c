@@ -125,7 +125,7 @@ static enum kmeta_status problems_one_replica(struct problems *p)
 
 /* ---- throttles ---- */
 
-static bool judge_throttle(struct problems *p, const struct kmeta_entity *entity, void *context)
+static void judge_throttle(struct problems *p, const struct kmeta_entity *entity)
 {
 	static const char *const names[] = { "leader.replication.throttled.rate",
 		                             "follower.replication.throttled.rate",
@@ -134,11 +134,10 @@ static bool judge_throttle(struct problems *p, const struct kmeta_entity *entity
 	struct stored_setting s = item_setting(image_item(p->image, KMETA_CONFIG, entity->key));
 	bool is_throttle = false;
 
-	(void)context;
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
 		is_throttle |= bytes_are(s.name, names[i]);
 	if (!is_throttle || !s.value.size || !problem_begin(p))
-		return true;
+		return;
 	kmeta_entity_path(&p->path, entity, 0);
 	problem_say(
 		p,
@@ -150,7 +149,6 @@ static bool judge_throttle(struct problems *p, const struct kmeta_entity *entity
 	s.value = (struct kmeta_bytes){ 0 };
 	problem_put_alter(p, s);
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
-	return true;
 }
 
 static enum kmeta_status problems_throttles(struct problems *p)
@@ -158,7 +156,7 @@ static enum kmeta_status problems_throttles(struct problems *p)
 	if (p->image->is_partial || p->partitions_have[KMETA_PROBLEM_REASSIGNING] ||
 	    p->partitions_have[KMETA_PROBLEM_REASSIGNMENT_STUCK])
 		return KMETA_OK;
-	return problem_each(p, KMETA_CONFIG, judge_throttle, NULL);
+	return problem_each(p, KMETA_CONFIG, judge_throttle);
 }
 
 /* ---- the log against the files ---- */

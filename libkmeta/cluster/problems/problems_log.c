@@ -22,25 +22,23 @@ static enum kmeta_status problems_transaction(struct problems *p)
 	return KMETA_OK;
 }
 
-static bool find_producer_ids(struct problems *p, const struct kmeta_entity *entity, void *context)
+static void find_producer_ids(struct problems *p, const struct kmeta_entity *entity)
 {
 	enum { BLOCK = 1000, BLOCKS = 1000000000 };
 	const int64_t next = fields_integer(entity->fields, "nextProducerId", 0);
 
-	(void)context;
 	if (next <= INT64_MAX - (int64_t)BLOCK * BLOCKS || !problem_begin(p))
-		return true;
+		return;
 	kmeta_entity_path(&p->path, entity, 0);
 	problem_say(p, "the next producer ID is %lld: only %lld remain", (long long)next,
 	            (long long)(INT64_MAX - next));
 	problem_put_own(p, "kmeta history", bytes_of("producer-ids"));
 	problem_end(p, problem_always());
-	return true;
 }
 
 static enum kmeta_status problems_producer_ids(struct problems *p)
 {
-	return problem_each(p, KMETA_PRODUCER_IDS, find_producer_ids, NULL);
+	return problem_each(p, KMETA_PRODUCER_IDS, find_producer_ids);
 }
 
 /*

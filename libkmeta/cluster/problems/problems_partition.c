@@ -57,28 +57,10 @@ static bool waits_for_offline(const struct problems *p, struct kmeta_bytes addin
 
 /* ---- tests ---- */
 
-static bool has_no_leader(const struct problems *p, const struct suspect *s)
-{
-	(void)p;
-	return s->health & HEALTH_LEADERLESS;
-}
-
 /* In a partial state, an unknown broker may be online. */
 static bool has_offline_leader(const struct problems *p, const struct suspect *s)
 {
 	return !p->image->is_partial && !problem_is_online(p, s->partition->leader);
-}
-
-static bool has_small_isr(const struct problems *p, const struct suspect *s)
-{
-	(void)p;
-	return s->health & HEALTH_UNDER_MIN_ISR;
-}
-
-static bool has_replica_out_of_sync(const struct problems *p, const struct suspect *s)
-{
-	(void)p;
-	return s->health & HEALTH_UNDER_REPLICATED;
 }
 
 static bool has_replica_without_broker(const struct problems *p, const struct suspect *s)
@@ -235,11 +217,6 @@ static void put_unclean_candidates(struct problems *p, const struct partition_st
 	}
 }
 
-static struct kmeta_bytes problem_path(struct problems *p)
-{
-	return kmeta_buffer_bytes(&p->path);
-}
-
 /*
  * Kafka elects a replica as soon as its broker is unfenced, unless its directory is missing. So one
  * that could lead but does not has come to another directory, and may be empty.
@@ -326,7 +303,7 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 	} else {
 		put_unclean_candidates(p, &s->state);
 	}
-	problem_put_own(p, "kmeta history", problem_path(p));
+	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
 static void say_leader_offline(struct problems *p, const struct suspect *s)
@@ -334,7 +311,7 @@ static void say_leader_offline(struct problems *p, const struct suspect *s)
 	problem_say(p, "its leader, broker %d, is %s; ", s->partition->leader,
 	            problem_standing(p, s->partition->leader));
 	put_ids(p, "ISR", s->state.arrays[PARTITION_ISR]);
-	problem_put_own(p, "kmeta history", problem_path(p));
+	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
 /* "ISR [11] of replicas [11,12]; out of sync: broker 12 (fenced)" */
@@ -358,13 +335,13 @@ static void say_under_min_isr(struct problems *p, const struct suspect *s)
 	problem_say(p, "min.insync.replicas is %lld; ",
 	            (long long)health_setting(p->image, s->partition));
 	say_isr(p, &s->state);
-	problem_put_own(p, "kmeta history", problem_path(p));
+	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
 static void say_under_replicated(struct problems *p, const struct suspect *s)
 {
 	say_isr(p, &s->state);
-	problem_put_own(p, "kmeta history", problem_path(p));
+	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
 /* Says since when the broker is missing: it was unregistered, or never registered in this log. */
@@ -393,7 +370,7 @@ static void say_replica_without_broker(struct problems *p, const struct suspect 
 		problem_say(p, count++ ? ", " : ": ");
 		say_missing_broker(p, wire_at32(replicas, i));
 	}
-	problem_put_own(p, "kmeta history", problem_path(p));
+	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
 static void say_replica_without_directory(struct problems *p, const struct suspect *s)
@@ -476,7 +453,7 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 		               "may be lost");
 	}
 	problem_next(p, "find out when it happened, and check the topic for lost records");
-	problem_put_own(p, "kmeta history --unclean", problem_path(p));
+	problem_put_own(p, "kmeta history --unclean", kmeta_buffer_bytes(&p->path));
 }
 
 static void say_records_lost(struct problems *p, const struct suspect *s)
@@ -497,7 +474,7 @@ static void say_records_lost(struct problems *p, const struct suspect *s)
 	put_lost_records(p, loss, loss->kind);
 	problem_next(p, "keep every replica's partition directory, and check the topic for lost "
 	                "records");
-	problem_put_own(p, "kmeta history", problem_path(p));
+	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
 /* ---- since when ---- */
@@ -649,7 +626,7 @@ static struct blame blame_partition(const struct problems *p, const struct suspe
 /* ---- the rows ---- */
 
 const struct problem_rule problem_NO_LEADER = {
-	.has = has_no_leader,
+	.health = HEALTH_LEADERLESS,
 	.say = say_no_leader,
 	.since = since_no_leader,
 	.awaits = awaits_candidate,
@@ -680,7 +657,7 @@ const struct problem_rule problem_LEADER_OFFLINE = {
 };
 
 const struct problem_rule problem_UNDER_MIN_ISR = {
-	.has = has_small_isr,
+	.health = HEALTH_UNDER_MIN_ISR,
 	.say = say_under_min_isr,
 	.since = since_under_min,
 	.awaits = awaits_sync,
@@ -695,7 +672,7 @@ const struct problem_rule problem_UNDER_MIN_ISR = {
 };
 
 const struct problem_rule problem_UNDER_REPLICATED = {
-	.has = has_replica_out_of_sync,
+	.health = HEALTH_UNDER_REPLICATED,
 	.say = say_under_replicated,
 	.since = since_under_replicated,
 	.awaits = awaits_sync,
@@ -807,14 +784,20 @@ static void examine_partition(struct problems *p, const struct partition *partit
 		examine_replicas(p, s);
 }
 
+static bool meets_rule(const struct problems *p, const struct suspect *s,
+                       const struct problem_rule *rule)
+{
+	return rule->has ? rule->has(p, s) : (s->health & rule->health) != 0;
+}
+
 static bool has_problem(const struct problems *p, const struct suspect *s, size_t code)
 {
 	const struct problem_rule *rule = p->rules[code];
 
-	if (!rule->has(p, s))
+	if (!meets_rule(p, s, rule))
 		return false;
 	for (size_t worse = 0; rule->is_of_isr && worse < code; worse++)
-		if (p->rules[worse]->is_of_isr && p->rules[worse]->has(p, s))
+		if (p->rules[worse]->is_of_isr && meets_rule(p, s, p->rules[worse]))
 			return false;
 	return true;
 }
@@ -828,7 +811,7 @@ static bool judge(struct problems *p, const struct partition *partition)
 	examine_partition(p, partition, &s);
 	p->has_doubtful_candidate |= may_follow_empty_replica(p, &s);
 	for (size_t code = 0; code < p->codes; code++)
-		if (p->rules[code]->has && has_problem(p, &s, code))
+		if (p->rules[code]->say && has_problem(p, &s, code))
 			any = p->partitions_have[code] = true;
 	return any;
 }

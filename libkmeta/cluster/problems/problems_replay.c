@@ -174,11 +174,6 @@ static enum kmeta_status problems_old_settings(struct problems *p)
 
 /* ---- users ---- */
 
-struct mechanism_users {
-	uint8_t mechanism;
-	size_t old, added; /* those that exist, and that the checkpoint has or lacks */
-};
-
 static struct changed_user change_of_user(const struct item *item)
 {
 	struct changed_user changed;
@@ -196,16 +191,6 @@ static struct kmeta_bytes name_of_user(const struct item *item)
 static bool is_deleted_user(const struct problems *p, const struct item *item)
 {
 	return !image_item(p->image, KMETA_SCRAM, key_of_item(item));
-}
-
-static bool count_user(struct problems *p, const struct kmeta_entity *user, void *context)
-{
-	const struct item *item = image_item(p->image->changed_users, KMETA_SCRAM, user->key);
-	struct mechanism_users *users = context;
-
-	if (fields_integer(user->fields, "mechanism", 0) == users->mechanism)
-		++*(item && !change_of_user(item).is_in_checkpoint ? &users->added : &users->old);
-	return !users->old;
 }
 
 /* Kafka goes through the changes in the order of a hash map, and fails at a deletion before all additions. */
@@ -227,12 +212,25 @@ static enum kmeta_status judge_mechanism(struct problems *p, uint8_t mechanism,
                                          const struct item **changed, size_t count)
 {
 	const bool is_warning = p->code == KMETA_PROBLEM_START_LOSES_USERS;
-	struct mechanism_users users = { .mechanism = mechanism };
+	size_t added = 0; /* the users that exist, and that the checkpoint lacks */
+	bool has_old = false;
+	enum kmeta_status status;
 	const char *before = "the deletion of ";
 
-	if (problem_each(p, KMETA_SCRAM, count_user, &users) != KMETA_OK)
+	FOR_EACH_ENTITY (user, p->image, KMETA_SCRAM, &status, p->why) {
+		const struct item *item =
+			image_item(p->image->changed_users, KMETA_SCRAM, user.key);
+
+		if (fields_integer(user.fields, "mechanism", 0) != mechanism)
+			continue;
+		has_old = !item || change_of_user(item).is_in_checkpoint;
+		if (has_old)
+			break;
+		added++;
+	}
+	if (status != KMETA_OK)
 		return KMETA_FAILED;
-	if (users.old || !users.added || users.added == count ||
+	if (has_old || !added || added == count ||
 	    has_deletion_first(p, changed, count) != is_warning || !problem_begin(p))
 		return KMETA_OK;
 	for (size_t i = 0; i < count; i++)

@@ -15,6 +15,7 @@ struct problem_rule {
 
 	/* For a problem of partitions: the test, and what writes message and command. */
 	bool (*has)(const struct problems *p, const struct suspect *s);
+	unsigned health; /* if "has" is NULL, the test is for this HEALTH_ bit */
 	void (*say)(struct problems *p, const struct suspect *s);
 
 	/* When it began. NULL: no record begins it. */

@@ -10,7 +10,6 @@
 #include "core/base/finding.h"
 #include "core/base/wire.h"
 #include "core/record/decode.h"
-#include "core/record/encode.h"
 #include "core/record/kind.h"
 
 /* The partition of the current record, as it was before. */
@@ -65,16 +64,10 @@ static inline unsigned partition_troubles(const struct kmeta_image *image,
 
 /* ---- partitions: since when ---- */
 
-static struct since_partition *known_partition(const struct since *since,
-                                               const struct partition *partition)
+struct since_partition *since_partition(const struct since *since,
+                                        const struct partition *partition)
 {
 	return (struct since_partition *)image_note_of(since->image, partition);
-}
-
-const struct since_partition *since_partition(const struct since *since,
-                                              const struct partition *partition)
-{
-	return known_partition(since, partition);
 }
 
 static size_t loss_size(size_t isr_count)
@@ -91,7 +84,7 @@ static void replace_loss(struct since *since, struct since_loss **place, struct 
 
 static bool drop_partition(struct since *since, const struct partition *partition)
 {
-	struct since_partition *known = known_partition(since, partition);
+	struct since_partition *known = since_partition(since, partition);
 
 	if (!known || !image_set_note(since->image, partition, NULL))
 		return !known;
@@ -130,7 +123,7 @@ static bool note_loss_since(struct since *since, const struct partition *now,
                             bool is_candidate)
 {
 	const size_t count = isr.size / sizeof(int32_t);
-	struct since_partition *known = known_partition(since, now);
+	struct since_partition *known = since_partition(since, now);
 	struct since_loss *kept;
 
 	known = known ? known : add_partition(since, now);
@@ -174,7 +167,7 @@ static bool note_registration(struct since *since, const struct replay *r)
 {
 	struct since_loss loss = { .at = { r->record->offset, r->record->timestamp },
 		                   .kind = RECORDS_OF_EMPTY_BROKER,
-		                   .broker = (int32_t)rule_integer(r, "brokerId", -1) };
+		                   .broker = (int32_t)fields_integer(r->fields, "brokerId", -1) };
 	struct emptied_partitions emptied = { .image = since->image,
 		                              .former = since->fenced < 0 ? NULL : &since->fields,
 		                              .present = r->fields,
@@ -227,23 +220,12 @@ static int see_broker(struct since *since)
 {
 	const struct item *item =
 		image_item(since->image, KMETA_BROKER, kmeta_buffer_bytes(&since->key));
-	const struct kmeta_field *fenced;
 	struct kmeta_finding ignored; /* then the broker counts as not registered */
 
-	if (!item || encode_reread(kind_newest_schema(KMETA_BROKER),
-	                           (struct kmeta_bytes){ item->value, item->value_size },
-	                           &since->fields, &ignored) != KMETA_OK)
+	if (!item || item_decode(item, &since->fields, &ignored) != KMETA_OK)
 		return -1;
 	partial_strip(&since->fields, KMETA_BROKER, item->unknown);
-	fenced = kmeta_fields_find(&since->fields, "fenced");
-	return fenced && fenced->value.integer;
-}
-
-static const struct kmeta_field *broker_number(const struct kmeta_fields *fields)
-{
-	const struct kmeta_field *number = kmeta_fields_find(fields, "brokerId");
-
-	return number ? number : kmeta_fields_find(fields, "id");
+	return fields_integer(&since->fields, "fenced", 0) != 0;
 }
 
 /* Finds the item that a record changes. False: none that is watched. */
@@ -257,17 +239,11 @@ static bool item_key(struct since *since, const struct kmeta_record *record,
 	case KMETA_FENCE_BROKER_RECORD:
 	case KMETA_UNFENCE_BROKER_RECORD:
 	case KMETA_UNREGISTER_BROKER_RECORD:
-		*kind = KMETA_BROKER;
-		if (!broker_number(fields))
-			return false;
-		image_key_number(&since->key, broker_number(fields)->value.integer);
-		return true;
 	case KMETA_REGISTER_CONTROLLER_RECORD:
 	case KMETA_FEATURE_LEVEL_RECORD:
 	case KMETA_CONFIG_RECORD:
 	case KMETA_ZK_MIGRATION_STATE_RECORD:
-		*kind = record_kind(false, record->type)->entity;
-		return image_key(&since->key, *kind, fields);
+		return image_key_of_record(&since->key, record, fields, kind);
 	default:
 		return false;
 	}
@@ -316,7 +292,7 @@ static bool note_partition(struct since *since, struct since_mark here)
 		return false;
 	if (!now || (!is && !was->troubles))
 		return true;
-	partition = known_partition(since, now);
+	partition = since_partition(since, now);
 	if (!partition && is) {
 		partition = add_partition(since, now);
 		if (!partition)

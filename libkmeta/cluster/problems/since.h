@@ -78,8 +78,8 @@ const struct since *since_of(const struct kmeta_image *image);
 struct since_mark since_begin(const struct since *since);
 
 /* NULL: the partition did not change, or has no troubles. */
-const struct since_partition *since_partition(const struct since *since,
-                                              const struct partition *partition);
+struct since_partition *since_partition(const struct since *since,
+                                        const struct partition *partition);
 
 /*
  * Returns the last change of another entity. For a broker, only registration and fencing count.

@@ -14,6 +14,7 @@
 #include "core/base/finding.h"
 #include "core/base/options.h"
 #include "core/base/path.h"
+#include "core/base/search.h"
 #include "core/base/table.h"
 #include "core/log/extent.h"
 #include "core/log/logdir.h"
@@ -128,15 +129,9 @@ static bool count_type(struct counter *c, const struct kmeta_schema *schema, int
 		for (i = 0; i < stats->types_count && stats->types[i].schema != schema;)
 			i++;
 	c->last_type = i;
-	if (i == c->types_capacity) {
-		struct kmeta_type_count *types =
-			array_grow(stats->types, &c->types_capacity, i + 1, sizeof(*types));
-
-		if (!types)
-			return false;
-		stats->types = types;
-	}
 	if (i == stats->types_count) {
+		if (!ARRAY_RESERVE(stats->types, c->types_capacity, i + 1))
+			return false;
 		stats->types[i] = (struct kmeta_type_count){ .schema = schema };
 		stats->types_count++;
 		if (schema)
@@ -263,7 +258,7 @@ static struct broker *counter_of_broker(struct counter *c, int64_t id)
 
 static bool count_broker(struct counter *c, const struct kmeta_record *record)
 {
-	const struct kmeta_field *field = broker_field(c, record), *migrating;
+	const struct kmeta_field *field = broker_field(c, record);
 	struct broker *broker;
 
 	if (!field || field->value.integer < 0)
@@ -272,8 +267,7 @@ static bool count_broker(struct counter *c, const struct kmeta_record *record)
 	if (!broker)
 		return false;
 	if (record->type == KMETA_REGISTER_BROKER_RECORD) {
-		migrating = kmeta_fields_find(c->fields, "isMigratingZkBroker");
-		broker->is_migrating = migrating && migrating->value.integer;
+		broker->is_migrating = fields_integer(c->fields, "isMigratingZkBroker", 0);
 		broker->count.registrations += c->is_wanted;
 	} else {
 		broker->count.changes += c->is_wanted;
@@ -287,17 +281,16 @@ static bool count_broker(struct counter *c, const struct kmeta_record *record)
 /* False: out of memory. */
 static bool note_controller(struct counter *c, const struct kmeta_record *record)
 {
-	const struct kmeta_field *id, *ready;
 	struct controller *controller;
 
 	if (record->type != KMETA_REGISTER_CONTROLLER_RECORD &&
 	    record->type != KMETA_UNREGISTER_CONTROLLER_RECORD)
 		return true;
-	id = kmeta_fields_find(c->fields, "controllerId");
-	ready = kmeta_fields_find(c->fields, "zkMigrationReady");
-	controller = node_of(c, &c->controllers, (int32_t)id->value.integer, sizeof(*controller));
+	controller =
+		node_of(c, &c->controllers, (int32_t)fields_integer(c->fields, "controllerId", -1),
+	                sizeof(*controller));
 	if (controller)
-		controller->is_unready = ready && !ready->value.integer;
+		controller->is_unready = !fields_integer(c->fields, "zkMigrationReady", 1);
 	return controller;
 }
 
@@ -336,16 +329,13 @@ static bool make_leader_room(struct topic_counter *topic, size_t id)
 {
 	enum { FEW = 64 };
 	size_t known = topic->room;
-	int32_t *leaders;
 
 	if (id < known || id >= 2 * topic->elections + FEW)
 		return true;
-	leaders = array_grow(topic->leaders, &topic->room, id + 1, sizeof(*leaders));
-	if (!leaders)
+	if (!ARRAY_RESERVE(topic->leaders, topic->room, id + 1))
 		return false;
-	topic->leaders = leaders;
 	while (known < topic->room)
-		leaders[known++] = NO_LEADER;
+		topic->leaders[known++] = NO_LEADER;
 	return true;
 }
 
@@ -593,14 +583,9 @@ static int64_t broker_records(const struct kmeta_broker_count *b)
 
 static int by_broker_records(const void *a, const void *b)
 {
-	const int64_t x = broker_records(a), y = broker_records(b);
+	const struct kmeta_broker_count *x = a, *y = b;
 
-	if (x != y)
-		return x < y ? 1 : -1;
-	return ((const struct kmeta_broker_count *)a)->broker <
-	                       ((const struct kmeta_broker_count *)b)->broker
-	               ? -1
-	               : 1;
+	return order_by(broker_records(y), broker_records(x), order_by(x->broker, y->broker, 0));
 }
 
 /* Moves the topics with their names to the result. */
@@ -676,11 +661,9 @@ static bool list_brokers(struct counter *c)
 	stats->brokers = calloc(c->brokers.count + 1, sizeof(*stats->brokers));
 	if (!stats->brokers)
 		return false;
-	FOR_EACH_VALUE (const struct broker, broker, &c->brokers) {
-		if (!broker_records(&broker->count))
-			continue;
-		stats->brokers[stats->brokers_count++] = broker->count;
-	}
+	FOR_EACH_VALUE (const struct broker, broker, &c->brokers)
+		if (broker_records(&broker->count))
+			stats->brokers[stats->brokers_count++] = broker->count;
 	qsort(stats->brokers, stats->brokers_count, sizeof(*stats->brokers), by_broker_records);
 	return true;
 }

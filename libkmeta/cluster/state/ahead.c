@@ -113,16 +113,14 @@ struct ahead *ahead_open(struct kmeta_source *source, struct kmeta_dialect *dial
 
 void ahead_close(struct ahead *ahead)
 {
-	struct ahead *a = ahead;
-
-	if (!a)
+	if (!ahead)
 		return;
-	ring_end(&a->ring);
-	*a->dialect = a->reader.dialect;
+	ring_end(&ahead->ring);
+	*ahead->dialect = ahead->reader.dialect;
 	for (size_t i = 0; i < BLOCKS; i++)
-		block_free(a->blocks[i]);
-	block_reader_release(&a->reader);
-	free(a);
+		block_free(ahead->blocks[i]);
+	block_reader_release(&ahead->reader);
+	free(ahead);
 }
 
 /* ---- the caller ---- */

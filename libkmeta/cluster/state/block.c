@@ -232,23 +232,22 @@ static bool takes_more(const struct block *b, const struct block_reader *r)
 
 void block_fill(struct block *block, struct block_reader *reader)
 {
-	struct block *b = block;
-
-	b->stretches_count = b->records_count = b->fields_count = b->entries_count = 0;
-	b->faults_count = b->bytes_count = b->no_ops_count = 0;
-	b->no_memory = false;
+	block->stretches_count = block->records_count = block->fields_count = block->entries_count =
+		0;
+	block->faults_count = block->bytes_count = block->no_ops_count = 0;
+	block->no_memory = false;
 	do {
-		struct stretch *s = &b->stretches[b->stretches_count++];
+		struct stretch *s = &block->stretches[block->stretches_count++];
 
 		if (reader->in_batch)
 			s->status = KMETA_OK;
 		else
-			read_batch(b, reader, s);
+			read_batch(block, reader, s);
 		s->batch = reader->batch;
-		fill_records(b, reader, s);
-		add_no_op_run(b, reader, s);
-	} while (takes_more(b, reader));
-	kmeta_source_progress(reader->source, &b->done, &b->total);
+		fill_records(block, reader, s);
+		add_no_op_run(block, reader, s);
+	} while (takes_more(block, reader));
+	kmeta_source_progress(reader->source, &block->done, &block->total);
 }
 
 void block_reader_release(struct block_reader *reader)

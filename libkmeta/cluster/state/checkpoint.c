@@ -131,23 +131,16 @@ static void put_voter(struct kmeta_buffer *out, const struct kmeta_voter *voter,
 /* The image has each voter in this form, after a frame. */
 static enum kmeta_status put_voters_of_image(struct checkpoint *c)
 {
-	struct kmeta_buffer key = { 0 };
-
 	for (size_t at = 0; at < c->image->voters.size; at += sizeof(int32_t)) {
 		const struct item *item;
 		int32_t id;
 
 		memcpy(&id, c->image->voters.at + at, sizeof(id));
-		key.size = 0;
-		image_key_number(&key, id);
-		item = key.failed ? NULL
-		                  : image_item(c->image, KMETA_VOTER, kmeta_buffer_bytes(&key));
+		item = image_node(c->image, KMETA_VOTER, id);
 		if (item)
 			buffer_add(&c->value, item->value + IMAGE_FRAME,
 			           item->value_size - IMAGE_FRAME);
 	}
-	c->value.failed |= key.failed;
-	kmeta_buffer_release(&key);
 	return c->value.failed ? finding_memory(c->why) : KMETA_OK;
 }
 
@@ -211,12 +204,10 @@ static enum kmeta_status add_entity(struct checkpoint *c, const struct kmeta_ent
 static enum kmeta_status add_entities(struct checkpoint *c)
 {
 	const int64_t all = image_entities(c->image);
-	struct kmeta_walk *walk;
+	struct kmeta_walk *walk = NULL;
 	struct kmeta_entity entity;
 	enum kmeta_status status = kmeta_walk_open(&walk, c->image, 0, c->why);
 
-	if (status != KMETA_OK)
-		return status;
 	for (int64_t done = 1; status == KMETA_OK; done++) {
 		status = kmeta_walk_next(walk, &entity, c->why);
 		if (status == KMETA_OK)

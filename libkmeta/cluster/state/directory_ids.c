@@ -5,11 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct directory_ids *directory_ids_new(void)
-{
-	return calloc(1, sizeof(struct directory_ids));
-}
-
 void directory_ids_free(struct directory_ids *ids)
 {
 	if (!ids)

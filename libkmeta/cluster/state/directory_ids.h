@@ -20,7 +20,6 @@ struct directory_ids {
 };
 
 /* NULL: out of memory. */
-struct directory_ids *directory_ids_new(void);
 void directory_ids_free(struct directory_ids *ids);
 
 /* How many bytes of memory it takes. */

@@ -6,7 +6,6 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/print/entity.h"
-#include "core/print/json.h"
 #include "core/print/scalar.h"
 #include "core/print/secret.h"
 #include "core/print/text_words.h"
@@ -139,7 +138,7 @@ static void put_content(struct document *d, const struct kmeta_entity *entity)
 	const struct kind *kind = &kinds[entity->kind];
 
 	if (!kind->members[0]) {
-		json_fields(d->out, entity->fields, d->flags);
+		kmeta_fields_json(d->out, entity->fields, d->flags);
 		if (entity->unknown) {
 			d->out->size -= d->out->size > 0; /* remove the brace */
 			entity_unknown_json(d->out, entity);

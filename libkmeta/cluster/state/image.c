@@ -36,7 +36,7 @@ static struct kmeta_image *new_image(const uint64_t *seed)
 	image->quorum =
 		(struct kmeta_quorum){ .leader = -1, .leader_epoch = -1, .kraft_version = -1 };
 	image->transaction_offset = image->delta_base = -1;
-	image->directory_ids = directory_ids_new();
+	image->directory_ids = calloc(1, sizeof(*image->directory_ids));
 	if (image->directory_ids && put_no_migration(image))
 		return image;
 	kmeta_image_free(image);
@@ -165,10 +165,7 @@ static bool image_has_id(const void *value, const void *id)
 
 static bool has_name(const void *value, const void *key)
 {
-	const struct topic *topic = value;
-	const struct kmeta_bytes *name = key;
-
-	return topic->name_size == name->size && !memcmp(topic->name, name->data, name->size);
+	return bytes_equal(topic_name(value), *(const struct kmeta_bytes *)key);
 }
 
 struct topic *image_topic(const struct kmeta_image *image, const uint8_t *id)
@@ -233,8 +230,7 @@ int item_order(const struct item *a, const struct item *b)
 {
 	if (a->kind != b->kind)
 		return a->kind < b->kind ? -1 : 1;
-	return kmeta_bytes_compare((struct kmeta_bytes){ a->key, a->key_size },
-	                           (struct kmeta_bytes){ b->key, b->key_size });
+	return kmeta_bytes_compare(key_of_item(a), key_of_item(b));
 }
 
 struct item_key {
@@ -248,8 +244,7 @@ static bool is_item(const void *value, const void *wanted)
 	const struct item_key *key = wanted;
 
 	/* An empty key may be NULL. */
-	return item->kind == key->kind && item->key_size == key->key.size &&
-	       (!item->key_size || !memcmp(item->key, key->key.data, item->key_size));
+	return item->kind == key->kind && bytes_equal(key_of_item(item), key->key);
 }
 
 static uint64_t item_hash(const struct kmeta_image *image, enum kmeta_entity_kind kind,
@@ -264,6 +259,12 @@ struct item *image_item(const struct kmeta_image *image, enum kmeta_entity_kind 
 	const struct item_key wanted = { kind, key };
 
 	return table_find(&image->items, item_hash(image, kind, key), is_item, &wanted);
+}
+
+enum kmeta_status item_decode(const struct item *item, struct kmeta_fields *fields,
+                              struct kmeta_finding *why)
+{
+	return encode_reread(kind_newest_schema(item->kind), value_of_item(item), fields, why);
 }
 
 static bool is_resource(const void *value, const void *key)
@@ -466,8 +467,7 @@ void image_key_number(struct kmeta_buffer *out, int64_t number)
 	buffer_add(out, &key, sizeof(key));
 }
 
-const struct item *image_node(const struct kmeta_image *image, enum kmeta_entity_kind kind,
-                              int32_t id)
+struct item *image_node(const struct kmeta_image *image, enum kmeta_entity_kind kind, int32_t id)
 {
 	const uint64_t key = key_of_number(id);
 
@@ -590,8 +590,7 @@ struct resource *image_resource(const struct kmeta_image *image, int64_t type,
 	image_key_number(&key, type);
 	image_key_text(&key, name);
 	if (!key.failed)
-		resource =
-			find_resource(image, (struct kmeta_bytes){ (uint8_t *)key.at, key.size });
+		resource = find_resource(image, kmeta_buffer_bytes(&key));
 	if (!fits)
 		kmeta_buffer_release(&key);
 	return resource;

@@ -32,7 +32,6 @@ enum {
 	UNKNOWN_RECOVERY = 2 << PARTITION_ARRAYS,
 	UNKNOWN_LEADER_EPOCH = 4 << PARTITION_ARRAYS,
 	UNKNOWN_EPOCH = 8 << PARTITION_ARRAYS,
-	UNKNOWN_EPOCHS = UNKNOWN_LEADER_EPOCH | UNKNOWN_EPOCH,
 	UNKNOWN_ELRS = 1 << PARTITION_ELR | 1 << PARTITION_LAST_KNOWN_ELR,
 	UNKNOWN_BITS = PARTITION_ARRAYS + 4,
 	UNKNOWN_ALL = (1 << UNKNOWN_BITS) - 1
@@ -387,6 +386,10 @@ static inline struct kmeta_bytes value_of_item(const struct item *item)
 	return (struct kmeta_bytes){ item->value, item->value_size };
 }
 
+/* Decodes the value, in the newest layout of its kind. The fields borrow from the item. */
+KMETA_CHECKED enum kmeta_status item_decode(const struct item *item, struct kmeta_fields *fields,
+                                            struct kmeta_finding *why);
+
 /* The fields of a config, borrowed from its item. */
 struct stored_setting {
 	int64_t type;
@@ -411,8 +414,7 @@ struct item *image_item(const struct kmeta_image *image, enum kmeta_entity_kind 
                         struct kmeta_bytes key);
 
 /* Returns a KMETA_BROKER, a KMETA_CONTROLLER or a KMETA_VOTER. NULL: the state has none. */
-const struct item *image_node(const struct kmeta_image *image, enum kmeta_entity_kind kind,
-                              int32_t id);
+struct item *image_node(const struct kmeta_image *image, enum kmeta_entity_kind kind, int32_t id);
 
 static inline bool image_has_node(const struct kmeta_image *image, enum kmeta_entity_kind kind,
                                   int32_t id)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/search.h"
 #include "core/base/wire.h"
 #include "core/print/scalar.h"
 
@@ -17,25 +18,14 @@ struct element {
 	uint32_t bucket;
 };
 
-static uint32_t utf8_value(const uint8_t *at, size_t size)
-{
-	static const uint8_t masks[] = { 0, 0x7f, 0x1f, 0x0f, 0x07 };
-	uint32_t value = at[0] & masks[size];
-
-	for (size_t i = 1; i < size; i++)
-		value = value << 6 | (at[i] & 0x3f);
-	return value;
-}
-
 /* String.hashCode() after HashMap.hash(). */
 static uint32_t java_hash(struct kmeta_bytes text)
 {
 	uint32_t h = 0;
 
-	for (size_t i = 0; i < text.size;) {
-		bool valid;
-		const size_t size = utf8_step(text.data + i, text.size - i, &valid);
-		const uint32_t c = valid ? utf8_value(text.data + i, size) : 0xfffd;
+	while (text.size) {
+		const int32_t taken = utf8_take(&text);
+		const uint32_t c = taken < 0 ? 0xfffd : (uint32_t)taken;
 
 		if (c >= 0x10000) {
 			h = h * 31 + (0xd7c0 + (c >> 10));
@@ -43,7 +33,6 @@ static uint32_t java_hash(struct kmeta_bytes text)
 		} else {
 			h = h * 31 + c;
 		}
-		i += size;
 	}
 	return h ^ h >> 16;
 }
@@ -78,9 +67,7 @@ static int by_bucket(const void *a, const void *b)
 {
 	const struct element *x = a, *y = b;
 
-	if (x->bucket != y->bucket)
-		return x->bucket < y->bucket ? -1 : 1;
-	return x->inserted < y->inserted ? -1 : 1;
+	return order_by(x->bucket, y->bucket, x->inserted < y->inserted ? -1 : 1);
 }
 
 static void put_into_map(struct element *elements, size_t count, enum javamap_size size)
@@ -136,13 +123,8 @@ static int by_halves(const void *a, const void *b)
 {
 	const uint8_t *x = a, *y = b;
 
-	for (size_t half = 0; half < UUID; half += 8) {
-		const int64_t m = (int64_t)wire_get64(x + half), n = (int64_t)wire_get64(y + half);
-
-		if (m != n)
-			return m < n ? -1 : 1;
-	}
-	return 0;
+	return order_by((int64_t)wire_get64(x), (int64_t)wire_get64(y),
+	                order_by((int64_t)wire_get64(x + 8), (int64_t)wire_get64(y + 8), 0));
 }
 
 void javamap_sort_uuids(uint8_t *uuids, size_t count)

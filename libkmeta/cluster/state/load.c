@@ -2,7 +2,6 @@
 /* load.c: loads the state at a point: a checkpoint, and the records after it. */
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "cluster/state/image.h"
 #include "cluster/state/load.h"
@@ -241,34 +240,27 @@ static bool is_followed(const struct logdir *dir, int64_t end_offset)
  */
 static enum kmeta_status load_oldest_base(struct loader *l, const struct logdir *dir)
 {
-	for (size_t i = 0; i < dir->checkpoints.count && !is_followed(dir, 0); i++) {
-		enum kmeta_status status;
+	enum kmeta_status status = KMETA_END;
 
-		if (is_past(l, &dir->checkpoints.at[i]) ||
-		    !is_followed(dir, dir->checkpoints.at[i].offset))
-			continue;
-		status = try_checkpoint(l, &dir->checkpoints.at[i]);
-		if (status != KMETA_END)
-			return status;
-	}
-	return load_start_over(l);
+	for (size_t i = 0;
+	     status == KMETA_END && i < dir->checkpoints.count && !is_followed(dir, 0); i++)
+		if (!is_past(l, &dir->checkpoints.at[i]) &&
+		    is_followed(dir, dir->checkpoints.at[i].offset))
+			status = try_checkpoint(l, &dir->checkpoints.at[i]);
+	return status == KMETA_END ? load_start_over(l) : status;
 }
 
 /* Loads the newest usable checkpoint, or an empty image at offset 0 if there is none. */
 static enum kmeta_status load_base(struct loader *l, const struct logdir *dir)
 {
+	enum kmeta_status status = KMETA_END;
+
 	if (l->options.from_log)
 		return load_oldest_base(l, dir);
-	for (size_t i = dir->checkpoints.count; i-- > 0;) {
-		enum kmeta_status status;
-
-		if (is_past(l, &dir->checkpoints.at[i]))
-			continue;
-		status = try_checkpoint(l, &dir->checkpoints.at[i]);
-		if (status != KMETA_END)
-			return status;
-	}
-	return load_start_over(l);
+	for (size_t i = dir->checkpoints.count; status == KMETA_END && i-- > 0;)
+		if (!is_past(l, &dir->checkpoints.at[i]))
+			status = try_checkpoint(l, &dir->checkpoints.at[i]);
+	return status == KMETA_END ? load_start_over(l) : status;
 }
 
 /* ---- segments ---- */
@@ -690,10 +682,7 @@ static enum kmeta_status read_first_checkpoint(struct loader *l, const char *pat
  */
 static bool is_to_be_checkpoint(const struct loader *l, const char *path)
 {
-	int64_t end_offset;
-	int32_t epoch;
-
-	return !l->options.partial && logdir_checkpoint_name(path, &end_offset, &epoch);
+	return !l->options.partial && logdir_checkpoint_name(path, NULL, NULL);
 }
 
 static enum kmeta_status lacks_header(struct loader *l)

@@ -28,8 +28,7 @@ static bool keep_in(struct kmeta_image **set, enum kmeta_entity_kind kind, struc
 
 static bool keep_setting_in(struct kmeta_image **set, const struct item *item)
 {
-	return keep_in(set, KMETA_CONFIG, key_of_item(item),
-	               (struct kmeta_bytes){ item->value, item->value_size });
+	return keep_in(set, KMETA_CONFIG, key_of_item(item), value_of_item(item));
 }
 
 /* "all" may be NULL. */
@@ -319,9 +318,7 @@ static bool has_fenced_broker(struct kmeta_image *image)
 		return false;
 	FOR_EACH_VALUE (const struct item, item, &image->items)
 		if (item->kind == KMETA_BROKER &&
-		    (encode_reread(kind_newest_schema(KMETA_BROKER),
-		                   (struct kmeta_bytes){ item->value, item->value_size },
-		                   &image->fields, &ignored) != KMETA_OK ||
+		    (item_decode(item, &image->fields, &ignored) != KMETA_OK ||
 		     fields_integer(&image->fields, "fenced", 0)))
 			return true;
 	return false;

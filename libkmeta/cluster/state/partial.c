@@ -9,7 +9,6 @@
 #include "core/base/finding.h"
 #include "core/print/scalar.h"
 #include "core/record/decode.h"
-#include "core/record/encode.h"
 #include "core/record/kind.h"
 #include "core/select/timestamp.h"
 
@@ -169,8 +168,7 @@ bool partial_put_item(struct kmeta_image *image, const struct item *item, uint64
 {
 	struct kmeta_finding ignored; /* out of memory */
 
-	return encode_reread(kind_newest_schema(item->kind), value_of_item(item), &image->fields,
-	                     &ignored) == KMETA_OK &&
+	return item_decode(item, &image->fields, &ignored) == KMETA_OK &&
 	       partial_put(image, item->kind, &image->fields, unknown);
 }
 

@@ -65,14 +65,8 @@ bool partition_list_fill(struct partition_list *list, const struct topic *topic)
 	const size_t count = topic ? topic->partitions : 0;
 	size_t at = 0;
 
-	if (count > list->capacity) {
-		const struct partition **more = realloc(list->at, count * sizeof(*more));
-
-		if (!more)
-			return false;
-		list->at = more;
-		list->capacity = count;
-	}
+	if (count && !ARRAY_RESERVE(list->at, list->capacity, count))
+		return false;
 	list->count = count;
 	for (size_t i = 0; i < count; i++)
 		list->at[i] = topic_next(topic, &at);

@@ -118,9 +118,9 @@ static bool place_for_record(struct rewind *w, const struct replay *r)
 	if (r->partition || r->record->type == KMETA_TOPIC_RECORD)
 		return true;
 	if (r->record->type == KMETA_REMOVE_TOPIC_RECORD)
-		return place_deleted_topic(w, rule_bytes(r, "topicId").data);
+		return place_deleted_topic(w, fields_bytes(r->fields, "topicId").data);
 	if (r->record->type == KMETA_CLEAR_ELR_RECORD) {
-		byte_set_add(&w->cleared, rule_bytes(r, "topicName"));
+		byte_set_add(&w->cleared, fields_bytes(r->fields, "topicName"));
 		return !w->cleared.failed;
 	}
 	w->key.size = 0;
@@ -294,20 +294,18 @@ static bool rewind_removed_topic(struct kmeta_image *image, const struct topic *
 
 static bool undo_writes(struct kmeta_image *image, const struct rewind *w)
 {
-	const struct topic *topic;
-	const struct item *item;
 	bool room = partial_copy(image, w->placeholders);
 
-	for (size_t i = 0; room && (topic = table_next(&w->written->topics, &i));)
-		room = undo_topic(image, topic);
-	for (size_t i = 0; room && (topic = table_next(&image->topics, &i));)
-		room = undo_clearing(image, topic, &w->cleared);
-	for (size_t i = 0; room && (topic = table_next(&w->placeholders->topics, &i));)
-		room = rewind_removed_topic(image, topic);
-	for (size_t i = 0; room && (item = table_next(&w->written->items, &i));)
-		room = undo_item(image, item);
-	for (size_t i = 0; room && (item = table_next(&w->placeholders->items, &i));)
-		room = partial_put_item(image, item, item->unknown);
+	FOR_EACH_VALUE (const struct topic, topic, &w->written->topics)
+		room = room && undo_topic(image, topic);
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		room = room && undo_clearing(image, topic, &w->cleared);
+	FOR_EACH_VALUE (const struct topic, topic, &w->placeholders->topics)
+		room = room && rewind_removed_topic(image, topic);
+	FOR_EACH_VALUE (const struct item, item, &w->written->items)
+		room = room && undo_item(image, item);
+	FOR_EACH_VALUE (const struct item, item, &w->placeholders->items)
+		room = room && partial_put_item(image, item, item->unknown);
 	return room;
 }
 

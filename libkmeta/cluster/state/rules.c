@@ -12,7 +12,6 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
-#include "core/record/encode.h"
 #include "core/record/kind.h"
 
 /* ---- helpers ---- */
@@ -28,41 +27,12 @@ enum kmeta_status rule_object(struct replay *r, enum kmeta_code code, const char
 	vsnprintf(message, sizeof(message), format, arguments);
 	va_end(arguments);
 	finding_set(r->why, code, "%s: %s", r->schema->name, message);
-	r->why->file = r->batch ? r->batch->file : NULL;
-	r->why->position = r->record->position;
-	r->why->offset = r->record->offset;
+	finding_locate(r->why, r->batch ? r->batch->file : NULL, r->record->position,
+	               r->record->offset);
 	return !r->report || r->report(r->context, r->why) ? KMETA_OK : KMETA_FAILED;
 }
 
-const struct kmeta_field *rule_field(const struct replay *r, const char *name)
-{
-	return kmeta_fields_find(r->fields, name);
-}
-
-int64_t rule_integer(const struct replay *r, const char *name, int64_t absent)
-{
-	const struct kmeta_field *field = rule_field(r, name);
-
-	return field ? field->value.integer : absent;
-}
-
-struct kmeta_bytes rule_bytes(const struct replay *r, const char *name)
-{
-	return fields_bytes(r->fields, name);
-}
-
-bool rule_copy_fields(struct replay *r)
-{
-	return fields_copy(&r->image->fields, r->fields);
-}
-
 /* ---- adding and removing whole entities ---- */
-
-static bool rule_key(struct replay *r, enum kmeta_entity_kind kind)
-{
-	r->image->scratch.size = 0;
-	return image_key(&r->image->scratch, kind, r->fields);
-}
 
 enum kmeta_status rule_put_fields(struct replay *r, enum kmeta_entity_kind kind,
                                   const struct kmeta_fields *fields)
@@ -86,9 +56,11 @@ enum kmeta_status rule_put(struct replay *r)
 
 struct item *rule_named_item(struct replay *r, enum kmeta_entity_kind kind)
 {
-	return rule_key(r, kind)
-	               ? image_item(r->image, kind, kmeta_buffer_bytes(&r->image->scratch))
-	               : NULL;
+	struct kmeta_buffer *key = &r->image->scratch;
+
+	key->size = 0;
+	return image_key(key, kind, r->fields) ? image_item(r->image, kind, kmeta_buffer_bytes(key))
+	                                       : NULL;
 }
 
 enum kmeta_status rule_drop(struct replay *r)
@@ -107,7 +79,7 @@ bool rule_copy_known_values(struct replay *r)
 {
 	struct kmeta_fields *own = &r->image->fields;
 
-	if (!rule_copy_fields(r))
+	if (!fields_copy(&r->image->fields, r->fields))
 		return false;
 	for (size_t i = 0; i < own->count; i += own->at[i].span)
 		if (own->at[i].schema->kind == KMETA_INT8)
@@ -158,7 +130,7 @@ static void drop_config(struct replay *r, int64_t type)
  */
 enum kmeta_status rule_put_config(struct replay *r)
 {
-	const struct kmeta_field *value = rule_field(r, "value");
+	const struct kmeta_field *value = kmeta_fields_find(r->fields, "value");
 	const bool is_of_4 = r->image->past_zookeeper || r->image->moment.level > LAST_ZOOKEEPER;
 	int64_t type;
 
@@ -176,9 +148,10 @@ enum kmeta_status rule_put_config(struct replay *r)
 /* Kafka keeps the entity as a map, so the order of its parts does not depend on the record. */
 enum kmeta_status rule_put_quota(struct replay *r)
 {
-	if (rule_integer(r, "remove", 0))
+	if (fields_integer(r->fields, "remove", 0))
 		return rule_drop(r);
-	if (!rule_copy_fields(r) || !javamap_order(&r->image->fields, "entity", JAVAMAP_GROWN))
+	if (!fields_copy(&r->image->fields, r->fields) ||
+	    !javamap_order(&r->image->fields, "entity", JAVAMAP_GROWN))
 		return finding_memory(r->why);
 	return rule_put_fields(r, r->kind, &r->image->fields);
 }
@@ -194,14 +167,14 @@ static bool is_other_level(struct kmeta_bytes feature)
 
 enum kmeta_status rule_put_feature(struct replay *r)
 {
-	const int64_t level =
-		rule_integer(r, "featureLevel", rule_integer(r, "maxFeatureLevel", 0));
+	const int64_t level = fields_integer(r->fields, "featureLevel",
+	                                     fields_integer(r->fields, "maxFeatureLevel", 0));
 
-	r->image->has_other_level |= is_other_level(rule_bytes(r, "name"));
+	r->image->has_other_level |= is_other_level(fields_bytes(r->fields, "name"));
 	/* Release 4.0.0 writes this record, but only the quorum sets the level (KAFKA-18979). */
-	if (bytes_are(rule_bytes(r, "name"), "kraft.version"))
+	if (bytes_are(fields_bytes(r->fields, "name"), "kraft.version"))
 		return KMETA_OK;
-	if (bytes_are(rule_bytes(r, "name"), "metadata.version")) {
+	if (bytes_are(fields_bytes(r->fields, "name"), "metadata.version")) {
 		r->image->moment.level = level;
 		/* Only release 4.0 and later support this level. */
 		r->image->past_zookeeper |= level > LAST_ZOOKEEPER;
@@ -213,7 +186,7 @@ enum kmeta_status rule_put_feature(struct replay *r)
 
 enum kmeta_status rule_put_migration(struct replay *r)
 {
-	const int64_t state = rule_integer(r, "zkMigrationState", 0);
+	const int64_t state = fields_integer(r->fields, "zkMigrationState", 0);
 
 	if (state < 0 || state > 4)
 		return rule_object(r, KMETA_BAD_VALUE, "zkMigrationState %lld", (long long)state);
@@ -243,13 +216,12 @@ enum kmeta_status rule_put_producer_ids(struct replay *r)
 	struct kmeta_fields *kept = &r->image->fields;
 	const struct kmeta_schema *schema = kind_newest_schema(r->kind);
 	struct item *before = rule_named_item(r, r->kind);
-	int64_t next = rule_integer(r, "nextProducerId", rule_integer(r, "producerIdsEnd", 0));
+	int64_t next = fields_integer(r->fields, "nextProducerId",
+	                              fields_integer(r->fields, "producerIdsEnd", 0));
 	enum kmeta_status status = KMETA_OK;
 
 	if (before) {
-		status = encode_reread(schema,
-		                       (struct kmeta_bytes){ before->value, before->value_size },
-		                       kept, r->why);
+		status = item_decode(before, kept, r->why);
 		if (status == KMETA_OK &&
 		    fields_must_have(kept, "nextProducerId")->value.integer > next)
 			status = rule_object(

@@ -77,14 +77,6 @@ __attribute__((format(printf, 3, 4))) enum kmeta_status rule_object(struct repla
                                                                     enum kmeta_code code,
                                                                     const char *format, ...);
 
-/* Return a field of the record. If it is missing: NULL, "absent", or null bytes. */
-const struct kmeta_field *rule_field(const struct replay *r, const char *name);
-int64_t rule_integer(const struct replay *r, const char *name, int64_t absent);
-struct kmeta_bytes rule_bytes(const struct replay *r, const char *name);
-
-/* Copies the fields of the record to image->fields, to change them there. False: out of memory. */
-KMETA_CHECKED bool rule_copy_fields(struct replay *r);
-
 /* Does the same, but unknown values of enumerations become 0 (UNKNOWN), as in Kafka. */
 KMETA_CHECKED bool rule_copy_known_values(struct replay *r);
 

@@ -9,7 +9,6 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
-#include "core/record/encode.h"
 #include "core/record/kind.h"
 
 /* ---- brokers ---- */
@@ -78,13 +77,6 @@ static enum kmeta_status put_in_order(struct replay *r, enum kmeta_entity_kind k
 	return status == KMETA_OK ? rule_put_fields(r, kind, fields) : status;
 }
 
-static enum kmeta_status reread(struct replay *r, const struct item *item)
-{
-	return encode_reread(kind_newest_schema(item->kind),
-	                     (struct kmeta_bytes){ item->value, item->value_size },
-	                     &r->image->fields, r->why);
-}
-
 /* The registration before the record is in the fields of the image. */
 static void note_lost_directory(const struct replay *r, struct item *broker)
 {
@@ -97,7 +89,8 @@ static void note_lost_directory(const struct replay *r, struct item *broker)
 static enum kmeta_status compare_registrations(struct replay *r)
 {
 	struct item *broker = r->kind == KMETA_BROKER ? rule_named_item(r, KMETA_BROKER) : NULL;
-	const enum kmeta_status status = broker ? reread(r, broker) : KMETA_OK;
+	const enum kmeta_status status =
+		broker ? item_decode(broker, &r->image->fields, r->why) : KMETA_OK;
 
 	if (broker && status == KMETA_OK)
 		note_lost_directory(r, broker);
@@ -111,7 +104,7 @@ enum kmeta_status rule_put_registration(struct replay *r)
 	image_note_software(r->image, r->fields);
 	if (r->kind == KMETA_BROKER && !rule_named_item(r, KMETA_BROKER))
 		r->image->joined_time = r->record->timestamp;
-	if (!rule_copy_fields(r))
+	if (!fields_copy(&r->image->fields, r->fields))
 		return finding_memory(r->why);
 	return put_in_order(r, r->kind, &r->image->fields);
 }
@@ -124,11 +117,11 @@ enum kmeta_status rule_drop_broker(struct replay *r)
 
 	if (!item)
 		return rule_object(r, r->rule->missing, "broker %lld is not registered",
-		                   (long long)rule_integer(r, "brokerId", -1));
-	status = reread(r, item);
+		                   (long long)fields_integer(r->fields, "brokerId", -1));
+	status = item_decode(item, &r->image->fields, r->why);
 	if (status != KMETA_OK)
 		return status;
-	epoch = rule_integer(r, "brokerEpoch", -1);
+	epoch = fields_integer(r->fields, "brokerEpoch", -1);
 	own = fields_must_have(&r->image->fields, "brokerEpoch")->value.integer;
 	image_drop_item(r->image, item);
 	if (epoch == own)
@@ -200,23 +193,19 @@ static struct item *unknown_broker(struct replay *r, int64_t id, int64_t epoch,
 static struct item *registration(struct replay *r, const char *id, const char *epoch,
                                  enum kmeta_status *status)
 {
-	const int64_t number = rule_integer(r, id, -1), wanted = rule_integer(r, epoch, -1);
-	struct kmeta_buffer *scratch = &r->image->scratch;
-	struct item *item;
+	const int64_t number = fields_integer(r->fields, id, -1),
+		      wanted = fields_integer(r->fields, epoch, -1);
+	struct item *item = image_node(r->image, KMETA_BROKER, (int32_t)number);
 	int64_t own;
 
-	scratch->size = 0;
-	image_key_number(scratch, number);
-	item = scratch->failed ? NULL
-	                       : image_item(r->image, KMETA_BROKER, kmeta_buffer_bytes(scratch));
-	if (!item && r->image->is_partial && !scratch->failed)
+	if (!item && r->image->is_partial)
 		item = unknown_broker(r, number, wanted, status);
 	else if (!item)
 		*status = rule_object(r, KMETA_UNKNOWN_BROKER, "broker %lld is not registered",
 		                      (long long)number);
 	if (!item)
 		return NULL;
-	*status = reread(r, item);
+	*status = item_decode(item, &r->image->fields, r->why);
 	if (*status != KMETA_OK)
 		return NULL;
 	own = fields_must_have(&r->image->fields, "brokerEpoch")->value.integer;
@@ -258,10 +247,10 @@ enum kmeta_status rule_unfence(struct replay *r)
 /* Missing or empty arrays and zeros in the record change nothing. */
 enum kmeta_status rule_change_broker(struct replay *r)
 {
-	const int64_t fenced = rule_integer(r, "fenced", 0),
-		      shutdown = rule_integer(r, "inControlledShutdown", 0);
-	const struct kmeta_field *dirs = rule_field(r, "logDirs"),
-				 *cordoned = rule_field(r, "cordonedLogDirs");
+	const int64_t fenced = fields_integer(r->fields, "fenced", 0),
+		      shutdown = fields_integer(r->fields, "inControlledShutdown", 0);
+	const struct kmeta_field *dirs = kmeta_fields_find(r->fields, "logDirs"),
+				 *cordoned = kmeta_fields_find(r->fields, "cordonedLogDirs");
 	enum kmeta_status status;
 	struct item *broker;
 

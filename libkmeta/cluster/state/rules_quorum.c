@@ -17,11 +17,7 @@ static void drop_voters(struct kmeta_image *image)
 		int32_t id;
 
 		memcpy(&id, image->voters.at + at, sizeof(id));
-		image->scratch.size = 0;
-		image_key_number(&image->scratch, id);
-		item = image->scratch.failed ? NULL
-		                             : image_item(image, KMETA_VOTER,
-		                                          kmeta_buffer_bytes(&image->scratch));
+		item = image_node(image, KMETA_VOTER, id);
 		if (item)
 			image_drop_item(image, item);
 	}
@@ -88,12 +84,12 @@ enum kmeta_status rule_control(struct replay *r)
 
 	/* Compare the name, since release 2.8 wrote LEADER_CHANGE as another type. */
 	if (!strcmp(r->fields->schema->name, "LEADER_CHANGE")) {
-		quorum->leader = (int32_t)rule_integer(r, "leaderId", -1);
+		quorum->leader = (int32_t)fields_integer(r->fields, "leaderId", -1);
 		quorum->leader_epoch = r->batch ? r->batch->epoch : -1;
 		note_election(&r->image->elections, r->record);
 		return put_electors(r);
 	} else if (r->record->type == KMETA_CONTROL_KRAFT_VERSION) {
-		quorum->kraft_version = (int32_t)rule_integer(r, "kRaftVersion", -1);
+		quorum->kraft_version = (int32_t)fields_integer(r->fields, "kRaftVersion", -1);
 	} else if (r->record->type == KMETA_CONTROL_KRAFT_VOTERS) {
 		return put_voters(r);
 	}

@@ -4,7 +4,9 @@
 #include "cluster/state/old_settings.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/rules.h"
+#include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/record/decode.h"
 
 enum { ARRAY_LIMIT = UINT16_MAX };
 
@@ -16,8 +18,8 @@ enum { ARRAY_LIMIT = UINT16_MAX };
  */
 enum kmeta_status rule_put_topic(struct replay *r)
 {
-	const uint8_t *id = rule_bytes(r, "topicId").data;
-	const struct kmeta_bytes name = rule_bytes(r, "name");
+	const uint8_t *id = fields_bytes(r->fields, "topicId").data;
+	const struct kmeta_bytes name = fields_bytes(r->fields, "name");
 	struct topic *same_id = image_topic(r->image, id);
 	enum kmeta_status status = KMETA_OK;
 
@@ -41,7 +43,7 @@ static enum kmeta_status no_topic(struct replay *r)
 
 enum kmeta_status rule_drop_topic(struct replay *r)
 {
-	struct topic *topic = image_topic(r->image, rule_bytes(r, "topicId").data);
+	struct topic *topic = image_topic(r->image, fields_bytes(r->fields, "topicId").data);
 
 	if (!topic)
 		return no_topic(r);
@@ -99,10 +101,8 @@ static void drop_unknown_directories(struct partition_state *state)
 {
 	const struct kmeta_bytes directories = state->arrays[PARTITION_DIRECTORIES];
 
-	for (size_t i = 0; i < directories.size; i++)
-		if (directories.data[i])
-			return;
-	state->arrays[PARTITION_DIRECTORIES].size = 0;
+	if (bytes_are_zero(directories.data, directories.size))
+		state->arrays[PARTITION_DIRECTORIES].size = 0;
 }
 
 /* ---- partitions from the missing part of a log ---- */
@@ -299,7 +299,7 @@ static enum kmeta_status forget_unnamed_elrs(struct replay *r)
 
 enum kmeta_status rule_clear_elr(struct replay *r)
 {
-	const struct kmeta_bytes name = rule_bytes(r, "topicName");
+	const struct kmeta_bytes name = fields_bytes(r->fields, "topicName");
 	struct topic *topic;
 
 	r->image->rewound.clearings++;

@@ -3,7 +3,6 @@
 #include "cluster/state/settings.h"
 
 #include <stdlib.h>
-#include <strings.h>
 
 #include "cluster/state/setting_values.h"
 #include "core/base/buffer.h"
@@ -137,9 +136,7 @@ void image_take_files(struct kmeta_image *image, const struct configs *files)
 
 bool setting_is_true(struct kmeta_bytes value)
 {
-	value = chars_trim(value.data ? value : bytes_of(""));
-	return value.size == strlen("true") &&
-	       !strncasecmp((const char *)value.data, "true", value.size);
+	return value.data && config_is_word(chars_trim(value), bytes_of("true"));
 }
 
 bool topic_is_tiered(const struct kmeta_image *image, struct kmeta_bytes topic)

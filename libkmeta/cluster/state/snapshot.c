@@ -3,7 +3,6 @@
 #include "cluster/state/snapshot.h"
 
 #include <assert.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "cluster/state/partial.h"
@@ -70,20 +69,6 @@ static struct kmeta_field *snapshot_field(struct kmeta_fields *fields,
 	return field;
 }
 
-static bool reserve(struct kmeta_fields *fields, size_t count)
-{
-	struct kmeta_field *at;
-
-	if (fields->capacity >= count)
-		return true;
-	at = realloc(fields->at, count * sizeof(*at));
-	if (!at)
-		return false;
-	fields->at = at;
-	fields->capacity = count;
-	return true;
-}
-
 /* A partition without directories gets an unknown directory for each replica. */
 static bool pad_directories(struct snapshot *s, struct partition_state *state)
 {
@@ -113,8 +98,7 @@ static bool find_elr(struct snapshot *s, bool *is_written)
 	if (*is_written)
 		return true;
 	s->key.size = 0;
-	image_key_text(&s->key,
-	               (struct kmeta_bytes){ (const uint8_t *)feature, sizeof(feature) - 1 });
+	image_key_text(&s->key, bytes_of(feature));
 	*is_written =
 		!s->key.failed && image_item(s->image, KMETA_FEATURE, kmeta_buffer_bytes(&s->key));
 	return !s->key.failed;
@@ -262,16 +246,10 @@ static enum kmeta_status fill_item(struct snapshot *s, const struct item *item,
 	encode_fields(&s->value, schema, &s->newest);
 	if (s->value.failed)
 		return finding_memory(why);
-	return encode_reread(schema, (struct kmeta_bytes){ (uint8_t *)s->value.at, s->value.size },
-	                     &s->fields, why);
+	return encode_reread(schema, kmeta_buffer_bytes(&s->value), &s->fields, why);
 }
 
 /* ---- entities ---- */
-
-static struct kmeta_bytes snapshot_key(const struct snapshot *s)
-{
-	return kmeta_buffer_bytes(&s->key);
-}
 
 bool snapshot_topic(struct snapshot *s, const struct topic *topic, struct kmeta_entity *entity)
 {
@@ -279,7 +257,7 @@ bool snapshot_topic(struct snapshot *s, const struct topic *topic, struct kmeta_
 	const struct kmeta_bytes name = { topic->name, topic->name_size };
 	struct kmeta_fields *fields = &s->fields;
 
-	if (!reserve(fields, schema->count))
+	if (!ARRAY_RESERVE(fields->at, fields->capacity, schema->count))
 		return false;
 	fields->schema = schema;
 	fields->count = fields->unknown_count = 0;
@@ -289,7 +267,8 @@ bool snapshot_topic(struct snapshot *s, const struct topic *topic, struct kmeta_
 	s->key.size = 0;
 	image_key_text(&s->key, name);
 	buffer_add(&s->key, topic->id, IMAGE_ID);
-	*entity = (struct kmeta_entity){ KMETA_TOPIC, snapshot_key(s), name, fields, 0 };
+	*entity =
+		(struct kmeta_entity){ KMETA_TOPIC, kmeta_buffer_bytes(&s->key), name, fields, 0 };
 	if (topic->is_unnamed)
 		partial_hide(entity, fields, kind_field_bit(KMETA_TOPIC, "name"));
 	return !s->key.failed;
@@ -308,7 +287,7 @@ bool snapshot_partition(struct snapshot *s, const struct partition *p, struct km
 	image_key_text(&s->key, name);
 	buffer_add(&s->key, p->topic->id, IMAGE_ID);
 	image_key_number(&s->key, p->id);
-	*entity = (struct kmeta_entity){ KMETA_PARTITION, snapshot_key(s), name,
+	*entity = (struct kmeta_entity){ KMETA_PARTITION, kmeta_buffer_bytes(&s->key), name,
 		                         &s->partition_fields, 0 };
 	if (p->unknown) {
 		partial_hide(entity, &s->partition_fields, partial_fields_of(p));

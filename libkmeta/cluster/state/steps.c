@@ -147,9 +147,7 @@ void steps_describe_gap(const struct steps *s, bool has_state_after, struct kmet
 	finding_set(why, KMETA_MISSING_RECORDS, "records %lld to %lld are missing%s",
 	            (long long)s->end_offset, (long long)s->batch.base_offset - 1,
 	            has_state_after ? ": a later snapshot covers them" : "");
-	why->file = s->batch.file;
-	why->position = s->batch.position;
-	why->offset = s->end_offset;
+	finding_locate(why, s->batch.file, s->batch.position, s->end_offset);
 	if (has_state_after)
 		gaps_excuse(why, s->end_offset, s->batch.base_offset - 1);
 }

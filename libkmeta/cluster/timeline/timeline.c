@@ -56,10 +56,9 @@ static void timeline_tell_kind(struct kmeta_timeline *t)
 	const struct kmeta_pages_file first = kmeta_pages_file(t->pages, 0);
 	struct kmeta_page page = { 0 };
 	struct kmeta_finding ignored; /* reading the pages reports it */
-	int64_t offset;
 
 	if (pages_directory(t->pages))
-		t->is_checkpoint = first.path && !logdir_segment_name(first.path, &offset);
+		t->is_checkpoint = first.path && !logdir_segment_name(first.path, NULL);
 	else
 		t->is_checkpoint =
 			kmeta_pages_read(t->pages, 0, 0, 1, &page, &ignored) == KMETA_OK &&
@@ -142,23 +141,21 @@ enum kmeta_status kmeta_timeline_open(struct kmeta_timeline **timeline,
 
 void kmeta_timeline_close(struct kmeta_timeline *timeline)
 {
-	struct kmeta_timeline *t = timeline;
-
-	if (!t)
+	if (!timeline)
 		return;
-	kmeta_pages_close(t->pages);
-	kmeta_image_free(t->image);
-	frozen_free(t->frozen);
-	kmeta_fields_release(&t->fields);
-	kmeta_topics_free(t->topics);
-	kept_states_free(t->kept);
-	pthread_mutex_destroy(&t->lock);
-	free(t->address);
-	free(t->dialect);
-	free(t->stretches);
-	free(t->target);
-	free(t->changes);
-	free(t);
+	kmeta_pages_close(timeline->pages);
+	kmeta_image_free(timeline->image);
+	frozen_free(timeline->frozen);
+	kmeta_fields_release(&timeline->fields);
+	kmeta_topics_free(timeline->topics);
+	kept_states_free(timeline->kept);
+	pthread_mutex_destroy(&timeline->lock);
+	free(timeline->address);
+	free(timeline->dialect);
+	free(timeline->stretches);
+	free(timeline->target);
+	free(timeline->changes);
+	free(timeline);
 }
 
 bool kmeta_timeline_renew(struct kmeta_timeline *timeline, const struct kmeta_pages *pages,
@@ -480,14 +477,13 @@ static enum kmeta_status scan_files(struct kmeta_timeline *t, kmeta_progress *pr
 enum kmeta_status kmeta_timeline_scan(struct kmeta_timeline *timeline, kmeta_progress *progress,
                                       void *context, struct kmeta_finding *why)
 {
-	struct kmeta_timeline *t = timeline;
 	enum kmeta_status status;
 
-	thaw_state(t);
-	status = scan_files(t, progress, context, why);
-	freeze_state(t);
-	pthread_mutex_lock(&t->lock);
-	t->complete = status == KMETA_OK;
-	pthread_mutex_unlock(&t->lock);
+	thaw_state(timeline);
+	status = scan_files(timeline, progress, context, why);
+	freeze_state(timeline);
+	pthread_mutex_lock(&timeline->lock);
+	timeline->complete = status == KMETA_OK;
+	pthread_mutex_unlock(&timeline->lock);
 	return status;
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* timeline_state.c: returns the state at any point of a timeline. */
 #include <stdlib.h>
-#include <string.h>
 
 #include "cluster/state/expect.h"
 #include "cluster/state/load.h"
@@ -27,6 +26,12 @@ struct reach {
 static int64_t reached(const struct reach *r)
 {
 	return kmeta_image_moment(r->image).end_offset;
+}
+
+static void drop_image(struct kmeta_image **image)
+{
+	kmeta_image_free(*image);
+	*image = NULL;
 }
 
 static enum kmeta_status reach_progress(const struct reach *r)
@@ -174,8 +179,7 @@ static enum kmeta_status reach_load(struct reach *r, struct kmeta_point point,
 {
 	const struct kmeta_load_options options = load_options(r);
 
-	kmeta_image_free(*image);
-	*image = NULL;
+	drop_image(image);
 	return kmeta_image_load(image, r->timeline->address, point, &options, r->why);
 }
 
@@ -219,10 +223,8 @@ static void take_kept(struct reach *r, int64_t end_offset, struct kmeta_image **
 
 	kept_states_take(t->kept, end_offset, image);
 	if (*image && (!kmeta_timeline_count(t) || (*image)->rewound.snapshot) &&
-	    checkpoint_below(t, end_offset) > kmeta_image_moment(*image).end_offset) {
-		kmeta_image_free(*image);
-		*image = NULL;
-	}
+	    checkpoint_below(t, end_offset) > kmeta_image_moment(*image).end_offset)
+		drop_image(image);
 }
 
 /*
@@ -267,8 +269,7 @@ static enum kmeta_status reach_offset(struct reach *r, struct kmeta_image **imag
 		keep_if_dear(r);
 		return KMETA_OK;
 	}
-	kmeta_image_free(*image);
-	*image = NULL;
+	drop_image(image);
 	return is_final(r, status) ? status : reach_load(r, at_offset(r->end_offset), image);
 }
 
@@ -329,8 +330,7 @@ static enum kmeta_status reach_log_end(struct reach *r, struct kmeta_image **ima
 		status = reach_segments(r, *image, (struct kmeta_point){ .kind = KMETA_POINT_END });
 	if (status == KMETA_OK || is_final(r, status))
 		return status;
-	kmeta_image_free(*image);
-	*image = NULL;
+	drop_image(image);
 	return KMETA_END;
 }
 
@@ -367,17 +367,13 @@ enum kmeta_status kmeta_timeline_state(struct kmeta_timeline *timeline, struct k
 	};
 	enum kmeta_status status = OPTIONS_TAKE(r.options, keeps_nothing, options, why);
 
-	if (*image && (*image)->is_predicted) {
-		kmeta_image_free(*image);
-		*image = NULL;
-	}
+	if (*image && (*image)->is_predicted)
+		drop_image(image);
 	if (status == KMETA_OK)
 		status = timeline->is_checkpoint            ? reach_load(&r, point, image)
 		         : point.kind == KMETA_POINT_OFFSET ? reach_offset(&r, image)
 		                                            : reach_point(&r, point, image);
-	if (status != KMETA_OK) {
-		kmeta_image_free(*image);
-		*image = NULL;
-	}
+	if (status != KMETA_OK)
+		drop_image(image);
 	return status == KMETA_OK ? KMETA_OK : KMETA_FAILED;
 }

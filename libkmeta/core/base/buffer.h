@@ -70,6 +70,13 @@ static inline bool text_starts_with(const char *text, const char *prefix)
 	return !strncmp(text, prefix, strlen(prefix));
 }
 
+static inline bool text_ends_with(const char *text, const char *suffix)
+{
+	const size_t size = strlen(text), end = strlen(suffix);
+
+	return size >= end && !strcmp(text + size - end, suffix);
+}
+
 /* True if the bytes are this text. */
 static inline bool bytes_are(struct kmeta_bytes bytes, const char *text)
 {
@@ -80,6 +87,15 @@ static inline bool bytes_begin_with(struct kmeta_bytes bytes, struct kmeta_bytes
 {
 	return bytes.size >= start.size &&
 	       (!start.data || !start.size || !memcmp(bytes.data, start.data, start.size));
+}
+
+/* Removes a word from the start of a text. False: the text does not begin with it. */
+static inline bool bytes_skip(struct kmeta_bytes *text, const char *word)
+{
+	if (!bytes_begin_with(*text, bytes_of(word)))
+		return false;
+	*text = (struct kmeta_bytes){ text->data + strlen(word), text->size - strlen(word) };
+	return true;
 }
 
 static inline bool bytes_are_zero(const uint8_t *at, size_t size)
@@ -122,6 +138,16 @@ static inline void buffer_text(struct kmeta_buffer *b, const char *text)
 static inline void buffer_char(struct kmeta_buffer *b, char c)
 {
 	buffer_add(b, &c, 1);
+}
+
+static inline void buffer_fill(struct kmeta_buffer *b, char c, size_t count)
+{
+	char *at = buffer_room(b, count);
+
+	if (!at)
+		return;
+	memset(at, c, count);
+	b->size += count;
 }
 
 /* Appends a NUL and returns the text, or "" if memory ran out. */

@@ -70,6 +70,15 @@ int32_t utf8_take(struct kmeta_bytes *text)
 	return valid ? character : -1;
 }
 
+bool utf8_is_valid(struct kmeta_bytes text)
+{
+	bool valid = true;
+
+	for (size_t i = 0; i < text.size && valid;)
+		i += utf8_step(text.data + i, text.size - i, &valid);
+	return valid;
+}
+
 size_t utf8_put(char at[UTF8_MOST], int32_t character)
 {
 	const size_t size =

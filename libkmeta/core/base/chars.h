@@ -14,6 +14,9 @@ size_t utf8_step(const uint8_t *at, size_t left, bool *valid);
 /* Returns the first character of a text that is not empty, and removes it. -1: invalid bytes. */
 int32_t utf8_take(struct kmeta_bytes *text);
 
+/* True if the text is valid UTF-8. Java's readers fail on other bytes. */
+bool utf8_is_valid(struct kmeta_bytes text);
+
 /* Writes a character, and returns its size. */
 enum { UTF8_MOST = 4 };
 size_t utf8_put(char at[UTF8_MOST], int32_t character);

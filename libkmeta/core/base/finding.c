@@ -112,6 +112,13 @@ enum kmeta_status finding_set(struct kmeta_finding *why, enum kmeta_code code, c
 	return finding_is_fatal(code) ? KMETA_FAILED : KMETA_DAMAGED;
 }
 
+void finding_locate(struct kmeta_finding *why, const char *file, int64_t position, int64_t offset)
+{
+	why->file = file;
+	why->position = position;
+	why->offset = offset;
+}
+
 enum kmeta_status finding_system(struct kmeta_finding *why, const char *file, int error,
                                  const char *doing)
 {

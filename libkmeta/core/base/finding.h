@@ -26,6 +26,9 @@ __attribute__((format(printf, 4, 5))) enum kmeta_status finding_refuse(struct km
                                                                        const char *file,
                                                                        const char *format, ...);
 
+/* Says where a finding is. */
+void finding_locate(struct kmeta_finding *why, const char *file, int64_t position, int64_t offset);
+
 /* True for codes after which the call cannot go on, so that the rest of the input was not read. */
 bool finding_is_fatal(enum kmeta_code code);
 

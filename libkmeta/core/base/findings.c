@@ -8,6 +8,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/base/search.h"
 
 void findings_keep(struct findings *f, const struct kmeta_finding *finding)
 {
@@ -70,9 +71,7 @@ void findings_add(struct findings *f, enum kmeta_code code, const char *file, in
 	va_start(arguments, format);
 	finding_fill(&finding, code, format, arguments);
 	va_end(arguments);
-	finding.file = file;
-	finding.position = position;
-	finding.offset = offset;
+	finding_locate(&finding, file, position, offset);
 	findings_keep(f, &finding);
 }
 
@@ -120,11 +119,8 @@ static int by_position(const void *a, const void *b)
 	/* Report first what is wrong, and then what could not be checked because of it. */
 	if (unchecked)
 		return unchecked;
-	if (x->code != y->code)
-		return x->code < y->code ? -1 : 1;
-	if (x->offset != y->offset)
-		return x->offset < y->offset ? -1 : 1;
-	return strcmp(x->message, y->message);
+	return order_by(x->code, y->code,
+	                order_by(x->offset, y->offset, strcmp(x->message, y->message)));
 }
 
 void findings_select(struct findings *f,

@@ -70,7 +70,6 @@ static void read_first_batch(struct extent *e, struct kmeta_source *source)
 	struct kmeta_batch batch;
 	enum kmeta_status status;
 	int64_t offset;
-	int32_t epoch;
 
 	while ((status = kmeta_source_next(source, &batch, &ignored)) == KMETA_OK) {
 		if (kmeta_seam_take(&seam, &batch) != KMETA_SIDE_CHECKPOINT) {
@@ -81,7 +80,7 @@ static void read_first_batch(struct extent *e, struct kmeta_source *source)
 		}
 		e->has_snapshot_first = true;
 		/* Nothing follows it in a file with such a name. */
-		if (logdir_checkpoint_name(batch.file, &offset, &epoch))
+		if (logdir_checkpoint_name(batch.file, &offset, NULL))
 			break;
 	}
 	e->is_snapshot |= e->has_snapshot_first && (status == KMETA_OK || status == KMETA_END);
@@ -243,10 +242,7 @@ static void read_end_of_directory(struct extent *e, bool at_any_cost)
 
 static void read_end_of_one_file(struct extent *e, bool at_any_cost)
 {
-	int64_t offset;
-	int32_t epoch;
-
-	e->is_snapshot = logdir_checkpoint_name(e->path, &offset, &epoch);
+	e->is_snapshot = logdir_checkpoint_name(e->path, NULL, NULL);
 	if (!e->is_snapshot && !read_end_of_file(e, e->path, at_any_cost || e->next_segment >= 0))
 		logdir_segment_name(e->path, &e->end.offset);
 	if (e->is_snapshot)

@@ -3,6 +3,7 @@
 #include "core/log/file.h"
 
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <time.h>
 
@@ -211,10 +212,9 @@ static void find_sound(struct log_file *f)
 static enum kmeta_status file_damaged(struct log_file *f, const struct kmeta_batch *batch,
                                       int64_t size, struct kmeta_finding *why)
 {
-	why->file = f->stream.name;
-	why->position = f->stream.position;
+	finding_locate(why, f->stream.name, f->stream.position,
+	               batch ? batch->base_offset : f->next_offset);
 	why->size = size;
-	why->offset = batch ? batch->base_offset : f->next_offset;
 	f->lost = true;
 	f->lost_from = f->stream.position;
 	f->lost_size = 0;
@@ -338,11 +338,6 @@ static enum kmeta_status ends_early(struct log_file *f, const struct kmeta_batch
 
 /* ---- batches ---- */
 
-static int64_t higher_of(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 /* The last offset according to the number of records. */
 static int64_t last_counted(const struct kmeta_batch *batch)
 {
@@ -357,8 +352,8 @@ static int64_t last_counted(const struct kmeta_batch *batch)
 static bool is_outside(struct log_file *f, const struct kmeta_batch *batch)
 {
 	const struct file_window *w = f->wanted;
-	const int64_t last = higher_of(batch->last_offset, last_counted(batch));
-	const int64_t latest = higher_of(batch->base_timestamp, batch->max_timestamp);
+	const int64_t last = MAX(batch->last_offset, last_counted(batch));
+	const int64_t latest = MAX(batch->base_timestamp, batch->max_timestamp);
 
 	if (batch->base_offset > w->offsets.last) {
 		f->beyond++;
@@ -384,7 +379,7 @@ static enum kmeta_status unpack(struct log_file *f, struct kmeta_batch *batch,
 		kmeta_buffer_release(&f->unpacked);
 	f->unpacked.size = 0;
 	status = codec_unpack(codec, packed, &f->unpacked, KMETA_BATCH_LIMIT, why);
-	batch->records = (struct kmeta_bytes){ (uint8_t *)f->unpacked.at, f->unpacked.size };
+	batch->records = kmeta_buffer_bytes(&f->unpacked);
 	if (status == KMETA_OK)
 		return KMETA_OK;
 	/* Drop what was decompressed before the fault, since any of it may be wrong. */
@@ -458,10 +453,8 @@ static void blame_disk(struct log_file *f, const struct unreadable_place *place,
 
 	finding_set(why, KMETA_UNREADABLE, "I/O error reading bytes %lld to %lld: %s",
 	            (long long)rest_of_place(f, place), (long long)place->end - 1, strerror(error));
-	why->file = damage.file;
-	why->position = damage.position;
+	finding_locate(why, damage.file, damage.position, damage.offset);
 	why->size = damage.size;
-	why->offset = damage.offset;
 	why->system_error = error;
 	f->named_end = place->end;
 }
@@ -474,12 +467,12 @@ static bool report_skipped_place(struct log_file *f, struct kmeta_batch *batch,
                                  struct kmeta_finding *why)
 {
 	const struct unreadable_place *place =
-		stream_lacks(&f->stream, higher_of(f->lost_from, f->named_end), f->stream.position);
+		stream_lacks(&f->stream, MAX(f->lost_from, f->named_end), f->stream.position);
 
 	if (!place)
 		return false;
 	*why = (struct kmeta_finding){ .file = f->stream.name,
-		                       .position = higher_of(rest_of_place(f, place), f->lost_from),
+		                       .position = MAX(rest_of_place(f, place), f->lost_from),
 		                       .offset = f->next_offset };
 	why->size = place->end - why->position;
 	blame_disk(f, place, why);
@@ -719,7 +712,7 @@ enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
 	if (why->code == KMETA_UNREADABLE)
 		return status;
 	place = stream_lacks(&f->stream, why->position,
-	                     why->position + higher_of(why->size, BATCH_HEADER));
+	                     why->position + MAX(why->size, BATCH_HEADER));
 	if (!place)
 		return blame_terminal(f, batch, why);
 	read_place(&f->stream, place, batch);

@@ -27,16 +27,10 @@ enum { TIME_ENTRY = 12 };
 
 char *logdir_join(const char *directory, const char *name)
 {
-	const size_t size = strlen(directory);
-	const bool slash = size && !*port_basename(directory);
-	char *path = malloc(size + strlen(name) + 2);
+	const bool slash = *directory && !*port_basename(directory);
+	char *path;
 
-	if (path) {
-		strcpy(path, directory);
-		strcpy(path + size, slash ? "" : "/");
-		strcat(path, name);
-	}
-	return path;
+	return asprintf(&path, "%s%s%s", directory, slash ? "" : "/", name) < 0 ? NULL : path;
 }
 
 static bool append(struct logdir_files *files, struct logdir_file file, const char *directory,
@@ -289,10 +283,7 @@ bool logdir_last_time(const char *segment, int64_t *offset, int64_t *millisecond
 	if (size < 4 || strcmp(segment + size - 4, ".log") != 0 ||
 	    !logdir_segment_name(segment, offset))
 		return false;
-	path = malloc(size + sizeof("timeindex"));
-	if (path) {
-		memcpy(path, segment, size - 3);
-		strcpy(path + size - 3, "timeindex");
+	if (asprintf(&path, "%.*stimeindex", (int)size - 3, segment) >= 0) {
 		fd = stream_open_member(path, &ignored);
 		free(path);
 	}

@@ -69,41 +69,32 @@ static const char *find_suffix(const char *name, const char *suffix)
 	return NULL;
 }
 
-static bool is_segment(const char *name, struct logdir_file *file)
-{
-	return take_digits(&name, OFFSET_DIGITS, INT64_MAX, &file->offset) &&
-	       find_suffix(name, ".log") == name;
-}
-
-static bool is_checkpoint(const char *name, struct logdir_file *file)
-{
-	int64_t epoch;
-
-	if (!take_digits(&name, OFFSET_DIGITS, INT64_MAX, &file->offset) || *name++ != '-' ||
-	    !take_digits(&name, EPOCH_DIGITS, INT32_MAX, &epoch))
-		return false;
-	file->epoch = (int32_t)epoch;
-	return find_suffix(name, ".checkpoint") == name;
-}
-
 bool logdir_checkpoint_name(const char *path, int64_t *end_offset, int32_t *epoch)
 {
-	struct logdir_file file;
+	const char *name = port_basename(path);
+	int64_t offset, number;
 
-	if (!is_checkpoint(port_basename(path), &file))
+	if (!take_digits(&name, OFFSET_DIGITS, INT64_MAX, &offset) || *name++ != '-' ||
+	    !take_digits(&name, EPOCH_DIGITS, INT32_MAX, &number) ||
+	    find_suffix(name, ".checkpoint") != name)
 		return false;
-	*end_offset = file.offset;
-	*epoch = file.epoch;
+	if (end_offset)
+		*end_offset = offset;
+	if (epoch)
+		*epoch = (int32_t)number;
 	return true;
 }
 
 bool logdir_segment_name(const char *path, int64_t *first_offset)
 {
-	struct logdir_file file;
+	const char *name = port_basename(path);
+	int64_t offset;
 
-	if (!is_segment(port_basename(path), &file))
+	if (!take_digits(&name, OFFSET_DIGITS, INT64_MAX, &offset) ||
+	    find_suffix(name, ".log") != name)
 		return false;
-	*first_offset = file.offset;
+	if (first_offset)
+		*first_offset = offset;
 	return true;
 }
 
@@ -113,9 +104,9 @@ enum kmeta_named kmeta_file_named(const char *path, int64_t *offset)
 		[KMETA_NAMED_SEGMENT] = ".log", [KMETA_NAMED_CHECKPOINT] = ".checkpoint"
 	};
 	const char *name = port_basename(path);
-	struct logdir_file file;
 
-	*offset = is_segment(name, &file) || is_checkpoint(name, &file) ? file.offset : -1;
+	if (!logdir_segment_name(name, offset) && !logdir_checkpoint_name(name, offset, NULL))
+		*offset = -1;
 	for (enum kmeta_named i = KMETA_NAMED_SEGMENT; i <= KMETA_NAMED_CHECKPOINT; i++)
 		if (find_suffix(name, suffixes[i]) > name)
 			return i;
@@ -129,10 +120,8 @@ bool logdir_is_bootstrap(const char *path)
 
 bool logdir_is_named(const char *path)
 {
-	struct logdir_file file;
-	const char *name = port_basename(path);
-
-	return is_segment(name, &file) || is_checkpoint(name, &file) || logdir_is_bootstrap(path);
+	return logdir_segment_name(path, NULL) || logdir_checkpoint_name(path, NULL, NULL) ||
+	       logdir_is_bootstrap(path);
 }
 
 const char *logdir_unpacking_command(const char *path)

@@ -19,7 +19,7 @@ extern const char *const metadata_names[METADATA_NAMES];
 
 /*
  * Reads end offset and epoch from the name of a checkpoint. False: the name does not have Kafka's
- * form.
+ * form. Here and below, a result that is not wanted may be NULL.
  */
 bool logdir_checkpoint_name(const char *path, int64_t *end_offset, int32_t *epoch);
 

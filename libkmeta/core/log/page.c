@@ -75,17 +75,15 @@ static bool add_damage_to(struct kmeta_page *page, size_t batch,
                           const struct kmeta_finding *finding)
 {
 	struct kmeta_page_memory *m = page->memory;
-	struct kmeta_page_damage *damage =
-		array_room(m->damage, &m->damage_capacity, page->damage_count + 1, sizeof(*damage));
 
-	if (!damage)
+	if (!ARRAY_RESERVE(m->damage, m->damage_capacity, page->damage_count + 1))
 		return false;
-	damage[page->damage_count] = (struct kmeta_page_damage){ batch, *finding };
+	m->damage[page->damage_count] = (struct kmeta_page_damage){ batch, *finding };
 	/* These bytes are no batch, so what was read as its offset means nothing. */
 	if (finding->code == KMETA_BAD_MAGIC)
-		damage[page->damage_count].finding.offset = -1;
+		m->damage[page->damage_count].finding.offset = -1;
 	page->damage_count++;
-	page->damage = m->damage = damage;
+	page->damage = m->damage;
 	return true;
 }
 
@@ -115,14 +113,12 @@ bool page_add_batch(struct kmeta_page *page, const struct kmeta_batch *batch)
 {
 	const struct kmeta_bytes bytes = bytes_for_rows(batch);
 	struct kmeta_page_memory *m = page->memory;
-	struct kmeta_batch *batches = array_room(m->batches, &m->batches_capacity,
-	                                         page->batches_count + 1, sizeof(*batches));
 
-	if (!batches)
+	if (!ARRAY_RESERVE(m->batches, m->batches_capacity, page->batches_count + 1))
 		return false;
-	batches[page->batches_count++] = *batch;
-	page->batches = m->batches = batches;
-	batches[page->batches_count - 1].records = bytes;
+	m->batches[page->batches_count++] = *batch;
+	page->batches = m->batches;
+	m->batches[page->batches_count - 1].records = bytes;
 	kmeta_buffer_add(&m->bytes, bytes.data, bytes.size);
 	return !m->bytes.failed;
 }
@@ -143,14 +139,12 @@ bool kmeta_row_is_leader_change(const struct kmeta_row *row)
 static struct kmeta_row *add_row(struct kmeta_page *page, int64_t position, int32_t index)
 {
 	struct kmeta_page_memory *m = page->memory;
-	struct kmeta_row *rows = array_room(m->rows, &m->rows_capacity, page->rows_count + 1,
-	                                    sizeof(*rows)),
-			 *row;
+	struct kmeta_row *row;
 
-	if (!rows)
+	if (!ARRAY_RESERVE(m->rows, m->rows_capacity, page->rows_count + 1))
 		return NULL;
-	page->rows = m->rows = rows;
-	row = rows + page->rows_count++;
+	page->rows = m->rows;
+	row = m->rows + page->rows_count++;
 	*row = (struct kmeta_row){ .place = { page->file, position, index }, .damage = -1 };
 	return row;
 }

@@ -90,34 +90,31 @@ struct page_ahead *page_ahead_open(struct kmeta_pages *pages, size_t file, int64
 
 void page_ahead_close(struct page_ahead *ahead)
 {
-	struct page_ahead *a = ahead;
-
-	if (!a)
+	if (!ahead)
 		return;
-	ring_end(&a->ring);
+	ring_end(&ahead->ring);
 	for (size_t i = 0; i < PAGES; i++)
-		kmeta_page_release(&a->read[i].page);
-	free(a);
+		kmeta_page_release(&ahead->read[i].page);
+	free(ahead);
 }
 
 enum kmeta_status page_ahead_next(struct page_ahead *ahead, const struct kmeta_page **page,
                                   struct kmeta_finding *why)
 {
-	struct page_ahead *a = ahead;
 	const struct read_page *read;
 
-	if (!a->ring.threaded) {
-		read_page(a, &a->read[0]);
+	if (!ahead->ring.threaded) {
+		read_page(ahead, &ahead->read[0]);
 	} else {
-		if (a->lent)
-			ring_taken(&a->ring);
-		ring_wait_for_more(&a->ring);
+		if (ahead->lent)
+			ring_taken(&ahead->ring);
+		ring_wait_for_more(&ahead->ring);
 	}
-	read = &a->read[a->ring.taken % PAGES];
+	read = &ahead->read[ahead->ring.taken % PAGES];
 	/*
 	 * Do not free the page with the end: the thread has ended, so later calls return it again.
 	 */
-	a->lent = read->status != KMETA_END;
+	ahead->lent = read->status != KMETA_END;
 	*page = &read->page;
 	if (read->status == KMETA_FAILED)
 		*why = read->why;

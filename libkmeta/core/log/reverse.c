@@ -108,14 +108,12 @@ static enum kmeta_status search_or_divide(struct reverse *r, struct log_file *f,
 
 enum kmeta_status reverse_begin(struct reverse *r, struct log_file *f, struct kmeta_finding *why)
 {
-	int64_t offset;
-
 	r->stretches.count = r->batches.count = 0;
 	r->end = INT64_MAX;
 	r->is_divided = false;
 	/* A range may be anywhere in the file, and only its start tells whether it is a snapshot. */
 	if (memcmp(f->wanted, &file_whole, sizeof(file_whole)) != 0 ||
-	    !logdir_segment_name(f->stream.name, &offset))
+	    !logdir_segment_name(f->stream.name, NULL))
 		return divide_file(r, f, why);
 	return search_or_divide(r, f, why);
 }

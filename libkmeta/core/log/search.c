@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #include "core/base/buffer.h"
+#include "core/base/byte_set.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/base/table.h"
@@ -28,7 +29,7 @@ struct waiting_path {
 
 struct searcher {
 	struct search_result *found;
-	struct table seen; /* of struct directory_key */
+	struct byte_set seen; /* of struct directory_key */
 	struct pool pool;
 	/* Links wait until all else is searched, so that a directory is found under its own name. */
 	struct waiting_path *directories, *links;
@@ -98,25 +99,16 @@ static enum kmeta_status take_unless_partition(struct searcher *s, const char *p
 
 /* ---- circles ---- */
 
-static bool is_directory_key(const void *value, const void *key)
-{
-	return !memcmp(value, key, sizeof(struct directory_key));
-}
-
 /* END: it was seen before. */
 static enum kmeta_status mark_seen(struct searcher *s, const struct stat *st)
 {
 	const struct directory_key key = { (uint64_t)st->st_dev, (uint64_t)st->st_ino };
-	const uint64_t hash = table_hash((uintptr_t)s, &key, sizeof(key));
-	struct directory_key *kept;
+	const struct kmeta_bytes bytes = { (const uint8_t *)&key, sizeof(key) };
 
-	if (table_find(&s->seen, hash, is_directory_key, &key))
+	if (byte_set_has(&s->seen, bytes))
 		return KMETA_END;
-	kept = pool_get(&s->pool, sizeof(key));
-	if (!kept || !table_add(&s->seen, hash, kept))
-		return finding_memory(s->why);
-	*kept = key;
-	return KMETA_OK;
+	byte_set_add(&s->seen, bytes);
+	return s->seen.failed ? finding_memory(s->why) : KMETA_OK;
 }
 
 /* A link to a directory above the top would bring in its neighbours. */
@@ -246,7 +238,7 @@ static int by_name_and_number(const void *a, const void *b)
 enum kmeta_status search_below(struct search_result *found, const char *path,
                                struct kmeta_finding *why)
 {
-	struct searcher s = { .found = found, .why = why };
+	struct searcher s = { .found = found, .seen.seed = (uintptr_t)found, .why = why };
 	enum kmeta_status status = mark_upwards(&s, path);
 
 	*found = (struct search_result){ .unseen.code = KMETA_SOUND };
@@ -256,7 +248,7 @@ enum kmeta_status search_below(struct search_result *found, const char *path,
 		status = search_next_waiting(&s);
 	if (status == KMETA_OK && found->count)
 		qsort(found->at, found->count, sizeof(*found->at), by_name_and_number);
-	table_release(&s.seen);
+	byte_set_release(&s.seen);
 	pool_release(&s.pool);
 	return status;
 }

@@ -38,9 +38,7 @@ bool sequence_lacks(struct sequence *s, struct log_mark at, const char *file, in
 	s->gap = (struct kmeta_range){ from.offset, at.offset - 1 };
 	finding_set(why, KMETA_OFFSET_GAP, "records %lld to %lld are missing",
 	            (long long)s->gap.first, (long long)s->gap.last);
-	why->file = file;
-	why->position = position;
-	why->offset = at.offset;
+	finding_locate(why, file, position, at.offset);
 	gaps_excuse(why, s->gap.first, s->gap.last);
 	return true;
 }

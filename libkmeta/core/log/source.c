@@ -127,15 +127,12 @@ static void seek_wanted(struct kmeta_source *s)
 
 static void begin_sequence(struct kmeta_source *s)
 {
-	int64_t end_offset;
-	int32_t epoch;
-
 	s->file.sequence = &s->sequence;
 	if (s->backwards || file_position(&s->file))
 		sequence_lose(&s->sequence);
 	if (file_position(&s->file) && s->sequence.first.offset < 0)
 		s->sequence.first.offset = s->first_offset;
-	if (!logdir_checkpoint_name(s->file.stream.name, &end_offset, &epoch))
+	if (!logdir_checkpoint_name(s->file.stream.name, NULL, NULL))
 		return;
 	s->sequence.is_in_checkpoint = true;
 	s->sequence.next.offset = file_position(&s->file) ? -1 : 0;
@@ -313,13 +310,11 @@ static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
                                 const struct kmeta_source_options *asked, struct kmeta_finding *why)
 {
 	const bool standard_input = !strcmp(address, "-");
-	int64_t end_offset;
-	int32_t epoch;
 
 	s->address = strdup(address);
 	if (!s->address)
 		return finding_memory(why);
-	if (options->until && !logdir_checkpoint_name(address, &end_offset, &epoch))
+	if (options->until && !logdir_checkpoint_name(address, NULL, NULL))
 		s->until = *options->until;
 	s->wanted = window_of_options(options, s->until);
 	s->tells_gaps = asked != NULL;
@@ -420,12 +415,10 @@ bool source_is_past(const struct kmeta_point *point, const struct kmeta_batch *b
 /* Only the newest segment can grow: Kafka names a checkpoint after writing all of it. */
 static bool may_grow(const struct kmeta_source *s)
 {
-	int64_t offset;
-
 	if (s->backwards || !s->file.stream.seekable)
 		return false;
 	return s->directory ? s->next == s->dir.segments.count
-	                    : logdir_segment_name(s->file.stream.name, &offset);
+	                    : logdir_segment_name(s->file.stream.name, NULL);
 }
 
 /*

@@ -131,25 +131,19 @@ void connection_close(struct connection *c)
 
 /* ---- bytes ---- */
 
-static ssize_t plain_read(const struct connection *c, void *at, size_t size, short *events)
+static ssize_t transfer_some(const struct connection *c, short direction, void *at, size_t size,
+                             short *events)
 {
 	ssize_t n;
 
+	if (c->tls)
+		return direction == POLLIN ? tls_read(c->tls, at, size, events)
+		                           : tls_write(c->tls, at, size, events);
 	do
-		n = recv(c->fd, at, size, 0);
+		n = direction == POLLIN ? recv(c->fd, at, size, 0)
+		                        : send(c->fd, at, size, MSG_NOSIGNAL);
 	while (n < 0 && errno == EINTR);
-	*events = n < 0 && errno == EAGAIN ? POLLIN : 0;
-	return n;
-}
-
-static ssize_t plain_write(const struct connection *c, const void *at, size_t size, short *events)
-{
-	ssize_t n;
-
-	do
-		n = send(c->fd, at, size, MSG_NOSIGNAL);
-	while (n < 0 && errno == EINTR);
-	*events = n < 0 && errno == EAGAIN ? POLLOUT : 0;
+	*events = n < 0 && errno == EAGAIN ? direction : 0;
 	return n;
 }
 
@@ -169,56 +163,24 @@ static enum kmeta_status transfer_failed(const struct connection *c, ssize_t n,
 	                   "may require TLS or SASL: check security.protocol)");
 }
 
-/* Waits for "events" if a read or write would block; otherwise reports its failure. */
-static enum kmeta_status wait_or_fail(const struct connection *c, ssize_t n, short events,
+/* Receives (POLLIN) or sends (POLLOUT) all the bytes, and waits for the socket as needed. */
+static enum kmeta_status transfer_all(struct connection *c, short direction, void *at, size_t size,
                                       const struct waiting *w, struct kmeta_finding *why)
 {
-	return events ? waiting_for(w, c->fd, events, why) : transfer_failed(c, n, why);
-}
+	enum kmeta_status status = KMETA_OK;
 
-static enum kmeta_status send_all(struct connection *c, const struct waiting *w,
-                                  struct kmeta_finding *why)
-{
-	const char *at = c->request.at;
-	size_t left = c->request.size;
-
-	while (left) {
+	for (size_t done = 0; done < size && status == KMETA_OK;) {
 		short events = 0;
-		const ssize_t n = c->tls ? tls_write(c->tls, at, left, &events)
-		                         : plain_write(c, at, left, &events);
+		const ssize_t n =
+			transfer_some(c, direction, (char *)at + done, size - done, &events);
 
-		if (n > 0) {
-			at += n;
-			left -= (size_t)n;
-		} else {
-			const enum kmeta_status status = wait_or_fail(c, n, events, w, why);
-
-			if (status != KMETA_OK)
-				return status;
-		}
+		if (n > 0)
+			done += (size_t)n;
+		else
+			status = events ? waiting_for(w, c->fd, events, why)
+			                : transfer_failed(c, n, why);
 	}
-	return KMETA_OK;
-}
-
-static enum kmeta_status receive(struct connection *c, uint8_t *at, size_t size,
-                                 const struct waiting *w, struct kmeta_finding *why)
-{
-	while (size) {
-		short events = 0;
-		const ssize_t n = c->tls ? tls_read(c->tls, at, size, &events)
-		                         : plain_read(c, at, size, &events);
-
-		if (n > 0) {
-			at += n;
-			size -= (size_t)n;
-		} else {
-			const enum kmeta_status status = wait_or_fail(c, n, events, w, why);
-
-			if (status != KMETA_OK)
-				return status;
-		}
-	}
-	return KMETA_OK;
+	return status;
 }
 
 /* ---- requests and responses ---- */
@@ -272,7 +234,7 @@ static enum kmeta_status receive_body(struct connection *c, size_t size, const s
 			c->response = more;
 			c->response_room = done + step;
 		}
-		status = receive(c, c->response + done, step, w, why);
+		status = transfer_all(c, POLLIN, c->response + done, step, w, why);
 		if (status != KMETA_OK)
 			return status;
 		done += step;
@@ -288,7 +250,7 @@ static enum kmeta_status receive_response(struct connection *c, const struct wai
 	                             : (size_t)SMALL_RESPONSE_LIMIT;
 	enum { SMALLEST = 4 };
 	uint8_t first[4];
-	enum kmeta_status status = receive(c, first, sizeof(first), w, why);
+	enum kmeta_status status = transfer_all(c, POLLIN, first, sizeof(first), w, why);
 
 	if (status != KMETA_OK)
 		return status;
@@ -309,7 +271,7 @@ enum kmeta_status connection_call(struct connection *c, int64_t extra, struct wi
 	request_end(&c->request);
 	if (c->request.failed)
 		return finding_memory(why);
-	status = send_all(c, &w, why);
+	status = transfer_all(c, POLLOUT, c->request.at, c->request.size, &w, why);
 	if (status == KMETA_OK)
 		status = receive_response(c, &w, &size, why);
 	if (status != KMETA_OK)

@@ -9,42 +9,24 @@ void packet_int8(struct kmeta_buffer *out, int8_t value)
 	kmeta_buffer_add(out, &value, 1);
 }
 
-static void put_big_endian(struct kmeta_buffer *out, uint64_t value, unsigned bytes)
-{
-	uint8_t at[8];
-
-	for (unsigned i = 0; i < bytes; i++)
-		at[i] = (uint8_t)(value >> 8 * (bytes - 1 - i));
-	kmeta_buffer_add(out, at, bytes);
-}
-
 void packet_int16(struct kmeta_buffer *out, int16_t value)
 {
-	put_big_endian(out, (uint16_t)value, 2);
+	buffer_big_endian(out, (uint16_t)value, 2);
 }
 
 void packet_int32(struct kmeta_buffer *out, int32_t value)
 {
-	put_big_endian(out, (uint32_t)value, 4);
+	buffer_big_endian(out, (uint32_t)value, 4);
 }
 
 void packet_int64(struct kmeta_buffer *out, int64_t value)
 {
-	put_big_endian(out, (uint64_t)value, 8);
-}
-
-void packet_uvarint(struct kmeta_buffer *out, uint32_t value)
-{
-	while (value > 0x7f) {
-		packet_int8(out, (int8_t)(value | 0x80));
-		value >>= 7;
-	}
-	packet_int8(out, (int8_t)value);
+	buffer_big_endian(out, (uint64_t)value, 8);
 }
 
 void packet_bytes(struct kmeta_buffer *out, struct kmeta_bytes bytes)
 {
-	packet_uvarint(out, bytes.data ? (uint32_t)bytes.size + 1 : 0);
+	buffer_varint(out, bytes.data ? (uint32_t)bytes.size + 1 : 0);
 	kmeta_buffer_add(out, bytes.data, bytes.size);
 }
 
@@ -63,7 +45,7 @@ void packet_plain_string(struct kmeta_buffer *out, const char *text)
 
 void packet_count(struct kmeta_buffer *out, uint32_t count)
 {
-	packet_uvarint(out, count + 1);
+	buffer_varint(out, count + 1);
 }
 
 void packet_no_tags(struct kmeta_buffer *out)

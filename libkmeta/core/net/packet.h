@@ -3,6 +3,7 @@
 #ifndef KMETA_NET_PACKET_H
 #define KMETA_NET_PACKET_H
 
+#include "core/base/buffer.h"
 #include "core/base/wire.h"
 
 /* ---- writing ---- */
@@ -11,7 +12,6 @@ void packet_int8(struct kmeta_buffer *out, int8_t value);
 void packet_int16(struct kmeta_buffer *out, int16_t value);
 void packet_int32(struct kmeta_buffer *out, int32_t value);
 void packet_int64(struct kmeta_buffer *out, int64_t value);
-void packet_uvarint(struct kmeta_buffer *out, uint32_t value);
 
 /* Append a compact string (NULL means null), compact bytes, and a string in the older format. */
 void packet_string(struct kmeta_buffer *out, const char *text);

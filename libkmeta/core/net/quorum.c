@@ -650,11 +650,9 @@ enum outcome quorum_ask_description(struct quorum *q, struct quorum_response *r,
 	const int16_t version = connection_version(q->connection, REQUEST_QUORUM);
 	struct wire answer;
 
-	if (version < 0) {
-		finding_set(why, KMETA_NOT_A_CONTROLLER,
-		            "the server does not support DescribeQuorum");
-		return OUTCOME_FINAL;
-	}
+	if (version < 0)
+		return final(why, KMETA_NOT_A_CONTROLLER,
+		             "the server does not support DescribeQuorum");
 	request_put_quorum(connection_begin(q->connection, REQUEST_QUORUM, version));
 	if (quorum_call(q, 0, &answer, why) != KMETA_OK)
 		return quorum_judge_failure(why);

@@ -70,9 +70,9 @@ static void put_cluster_tag(struct kmeta_buffer *out, const char *cluster_id)
 		return;
 	}
 	packet_string(&value, cluster_id);
-	packet_uvarint(out, 1);
-	packet_uvarint(out, 0);
-	packet_uvarint(out, (uint32_t)value.size);
+	buffer_varint(out, 1);
+	buffer_varint(out, 0);
+	buffer_varint(out, (uint32_t)value.size);
 	kmeta_buffer_add(out, value.at, value.size);
 	out->failed |= value.failed;
 	kmeta_buffer_release(&value);

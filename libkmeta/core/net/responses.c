@@ -167,11 +167,8 @@ void response_fetch(struct wire *w, struct fetch_response *r)
 	wire_int32(w);
 	topics = packet_take_count(w, SMALLEST_TOPIC);
 	for (size_t i = 0; i < topics && !w->fault; i++) {
-		size_t partitions;
-
 		wire_take(w, 16);
-		partitions = packet_take_count(w, SMALLEST_PARTITION);
-		for (size_t k = 0; k < partitions && !w->fault; k++)
+		for (size_t n = packet_take_count(w, SMALLEST_PARTITION); n && !w->fault; n--)
 			take_fetch_partition(w, r);
 		packet_skip_tags(w);
 	}
@@ -213,11 +210,8 @@ void response_snapshot(struct wire *w, struct snapshot_response *r)
 	r->error = wire_int16(w);
 	topics = packet_take_count(w, SMALLEST_TOPIC);
 	for (size_t i = 0; i < topics && !w->fault; i++) {
-		size_t partitions;
-
 		wire_compact(w);
-		partitions = packet_take_count(w, SMALLEST_PARTITION);
-		for (size_t k = 0; k < partitions && !w->fault; k++)
+		for (size_t n = packet_take_count(w, SMALLEST_PARTITION); n && !w->fault; n--)
 			take_snapshot_partition(w, r);
 		packet_skip_tags(w);
 	}
@@ -312,11 +306,8 @@ void response_quorum(struct wire *w, int16_t version, struct quorum_response *r)
 		wire_compact(w);
 	topics = packet_take_count(w, SMALLEST_TOPIC);
 	for (size_t i = 0; i < topics && !w->fault; i++) {
-		size_t partitions;
-
 		wire_compact(w);
-		partitions = packet_take_count(w, SMALLEST_PARTITION);
-		for (size_t k = 0; k < partitions && !w->fault; k++)
+		for (size_t n = packet_take_count(w, SMALLEST_PARTITION); n && !w->fault; n--)
 			take_quorum_partition(w, version, r);
 		packet_skip_tags(w);
 	}

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "core/print/arrow_fields.h"
-#include "core/print/json.h"
 #include "core/print/secret.h"
 #include "core/record/kind.h"
 
@@ -18,24 +17,14 @@ struct head_column {
 	bool only_untyped;
 };
 
+#define SIGNED(bytes) .type = ARROW_INT, .size = (bytes), .is_signed = true
+
 static const struct head_column heads[] = {
-	[OFFSET] = { "offset",
-	             "record_offset",
-	             { .type = ARROW_INT, .size = 8, .is_signed = true },
-	             false },
-	[TIMESTAMP] = { "timestamp",
-	                "record_timestamp",
-	                { .type = ARROW_INT, .size = 8, .is_signed = true },
-	                false },
-	[EPOCH] = { "epoch",
-	            "record_epoch",
-	            { .type = ARROW_INT, .size = 4, .is_signed = true },
-	            false },
+	[OFFSET] = { "offset", "record_offset", { SIGNED(8) }, false },
+	[TIMESTAMP] = { "timestamp", "record_timestamp", { SIGNED(8) }, false },
+	[EPOCH] = { "epoch", "record_epoch", { SIGNED(4) }, false },
 	[TYPE] = { "type", NULL, { .type = ARROW_TEXT }, true },
-	[VERSION] = { "version",
-	              "record_version",
-	              { .type = ARROW_INT, .size = 4, .is_signed = true },
-	              false },
+	[VERSION] = { "version", "record_version", { SIGNED(4) }, false },
 	[DATA] = { "data", NULL, { .type = ARROW_TEXT }, true },
 	[ERROR] = { "error", "record_error", { .type = ARROW_TEXT }, false },
 	[CODE] = { "code", "record_code", { .type = ARROW_TEXT }, false },
@@ -179,7 +168,7 @@ static void put_raw_value(struct kmeta_arrow *a, const struct kmeta_line *line)
 	struct arrow_table *t = &a->table;
 	const size_t column = a->heads[VALUE];
 
-	if (!(a->flags & KMETA_SHOW_SECRETS) && secret_is_raw(line->batch, line->record)) {
+	if (!(a->flags & KMETA_SHOW_SECRETS) && kmeta_record_is_secret(line->batch, line->record)) {
 		put_c_string(t, column, SECRET_HIDDEN);
 	} else if (line->record->value.data) {
 		kmeta_base64(&t->at[column].values, line->record->value);
@@ -210,7 +199,7 @@ void kmeta_arrow_record(struct kmeta_arrow *arrow, struct kmeta_buffer *out,
 	} else if (arrow->is_typed) {
 		arrow_fields_put(&arrow->fields, line->fields, arrow->flags);
 	} else {
-		json_fields(&t->at[head[DATA]].values, line->fields, arrow->flags);
+		kmeta_fields_json(&t->at[head[DATA]].values, line->fields, arrow->flags);
 		arrow_end_text(t, head[DATA]);
 	}
 	end_table_row(arrow, out);

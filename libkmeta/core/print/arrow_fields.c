@@ -182,12 +182,6 @@ void arrow_put_text(struct arrow_table *t, size_t column, struct kmeta_bytes tex
 	arrow_end_text(t, column);
 }
 
-static void put_constant(struct arrow_table *t, size_t column, const char *text)
-{
-	buffer_text(&t->at[column].values, text);
-	arrow_end_text(t, column);
-}
-
 static void put_id(struct arrow_table *t, size_t column, const uint8_t *id)
 {
 	char *at = buffer_room(&t->at[column].values, UUID_TEXT);
@@ -273,7 +267,7 @@ static void put_value(const struct source *s, size_t i, const struct place *plac
 		arrow_null(t, column);
 	} else if (s->hide && secret_is_hidden(field, s->config)) {
 		if (t->at[column].type == ARROW_TEXT)
-			put_constant(t, column, SECRET_HIDDEN);
+			arrow_put_text(t, column, bytes_of(SECRET_HIDDEN));
 		else
 			arrow_null(t, column);
 	} else if (is_list && schema_size(field->schema->kind)) {

@@ -53,20 +53,10 @@ static inline void put(struct kmeta_buffer *b, uint64_t value, size_t size)
 	b->size += size;
 }
 
-static void put_zeros(struct kmeta_buffer *b, size_t count)
-{
-	char *at = buffer_room(b, count);
-
-	if (!at)
-		return;
-	memset(at, 0, count);
-	b->size += count;
-}
-
 /* "start" is the beginning of the message: alignment is relative to it. */
 static void align_to(struct kmeta_buffer *b, size_t start, size_t alignment)
 {
-	put_zeros(b, (alignment - (b->size - start) % alignment) % alignment);
+	buffer_fill(b, 0, (alignment - (b->size - start) % alignment) % alignment);
 }
 
 static size_t padded(size_t size)
@@ -107,7 +97,7 @@ static struct placed put_table(struct kmeta_buffer *b, size_t start, size_t from
 	align_to(b, start, ALIGNMENT);
 	table.at = b->size;
 	lead_here(b, from);
-	put_zeros(b, size);
+	buffer_fill(b, 0, size);
 	for (size_t i = 0; i < count; i++) {
 		table.slots[i] += table.at;
 		if (slots[i].size && !b->failed)
@@ -124,7 +114,7 @@ static void begin_vector(struct kmeta_buffer *b, size_t start, size_t from, size
 {
 	align_to(b, start, 4);
 	while ((b->size + 4 - start) % alignment && !b->failed)
-		put_zeros(b, 4);
+		buffer_fill(b, 0, 4);
 	lead_here(b, from);
 	put(b, count, 4);
 }
@@ -191,7 +181,7 @@ static void put_fields(struct kmeta_buffer *out, size_t start, size_t from,
 
 	begin_vector(out, start, from, count, 4);
 	at = out->size;
-	put_zeros(out, 4 * count);
+	buffer_fill(out, 0, 4 * count);
 	/* Recursion is at most three levels deep, as in the tables of records. */
 	for (size_t c = t->at[parent].child; c; c = t->at[c].next, at += 4) {
 		const struct slot slots[] = { { 4, 0 }, { 1, 1 }, { 1, types[t->at[c].type] },
@@ -282,7 +272,7 @@ void arrow_put_batch(struct kmeta_buffer *out, struct arrow_table *t)
 
 		for (size_t i = 0; i < of_column; i++) {
 			buffer_add(out, buffers[i]->at, buffers[i]->size);
-			put_zeros(out, padded(buffers[i]->size) - buffers[i]->size);
+			buffer_fill(out, 0, padded(buffers[i]->size) - buffers[i]->size);
 		}
 	}
 	for (size_t c = 0; c < t->count; c++)

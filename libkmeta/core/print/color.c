@@ -17,18 +17,11 @@ void color_put(struct kmeta_buffer *out, unsigned flags, enum color color)
 
 enum color color_of_type(bool control, int type)
 {
-	static const struct {
-		int type;
-		enum color color;
-	} colors[] = {
-		{ KMETA_NO_OP_RECORD, COLOR_DIM },
-		{ KMETA_FENCE_BROKER_RECORD, COLOR_RED },
-	};
-
-	for (size_t i = 0; i < COUNT(colors) && !control; i++)
-		if (colors[i].type == type)
-			return colors[i].color;
-	return control ? COLOR_YELLOW : COLOR_BOLD;
+	if (control)
+		return COLOR_YELLOW;
+	if (type == KMETA_NO_OP_RECORD)
+		return COLOR_DIM;
+	return type == KMETA_FENCE_BROKER_RECORD ? COLOR_RED : COLOR_BOLD;
 }
 
 /*

@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "core/base/port.h"
-#include "core/print/json.h"
 #include "core/print/scalar.h"
 #include "core/record/batch.h"
+#include "core/record/decode.h"
 
 /* ---- the head of a file ---- */
 
@@ -24,13 +24,6 @@ static void put_path(struct kmeta_buffer *out, const char *path)
 	}
 }
 
-static bool has_suffix(const char *name, const char *suffix)
-{
-	const size_t size = strlen(name), end = strlen(suffix);
-
-	return size >= end && !strcmp(name + size - end, suffix);
-}
-
 void kmeta_dumplog_file(struct kmeta_buffer *out, const char *file)
 {
 	const char *name = port_basename(file);
@@ -39,14 +32,14 @@ void kmeta_dumplog_file(struct kmeta_buffer *out, const char *file)
 	buffer_text(out, "Dumping ");
 	put_path(out, file);
 	buffer_char(out, '\n');
-	if (has_suffix(name, ".log")) {
+	if (text_ends_with(name, ".log")) {
 		const long long offset = strtoll(name, &end, 10);
 
 		if (end > name && *end == '.')
 			buffer_format(out, "Log starting offset: %lld\n", offset);
 	} else if (!strcmp(name, "bootstrap.checkpoint")) {
 		buffer_text(out, "KRaft bootstrap snapshot\n");
-	} else if (has_suffix(name, ".checkpoint") && strlen(name) >= 31 && name[20] == '-') {
+	} else if (text_ends_with(name, ".checkpoint") && strlen(name) >= 31 && name[20] == '-') {
 		buffer_format(out, "Snapshot end offset: %lld, epoch: %d\n",
 		              strtoll(name, NULL, 10), atoi(name + 21));
 	}
@@ -148,19 +141,17 @@ static const char *const bodies[] = {
 static void put_control(struct kmeta_buffer *out, const struct kmeta_line *line, unsigned flags)
 {
 	const int32_t type = line->record->type;
-	const struct kmeta_field *epoch;
 
 	if (!line->fields || type < 0 || (size_t)type >= sizeof(bodies) / sizeof(bodies[0])) {
 		buffer_format(out, " controlType: UNKNOWN(%d)", type);
 	} else if (type <= 1) {
-		epoch = kmeta_fields_find(line->fields, "coordinatorEpoch");
 		buffer_format(out, " endTxnMarker: %s coordinatorEpoch: %lld",
 		              type ? "COMMIT" : "ABORT",
-		              epoch ? (long long)epoch->value.integer : 0);
+		              (long long)fields_integer(line->fields, "coordinatorEpoch", 0));
 	} else {
 		buffer_text(out, strcmp(line->fields->schema->name, "LEADER_CHANGE") ? bodies[type]
 		                                                                     : bodies[2]);
-		json_fields(out, line->fields, flags);
+		kmeta_fields_json(out, line->fields, flags);
 	}
 }
 
@@ -221,7 +212,7 @@ static void put_payload(struct kmeta_buffer *out, const struct kmeta_line *line,
 		return;
 	}
 	dumplog_payload(out, line->fields->schema, line->record->version);
-	json_fields(out, line->fields, flags);
+	kmeta_fields_json(out, line->fields, flags);
 	buffer_char(out, '}');
 }
 

@@ -130,11 +130,6 @@ void entity_member_json(struct kmeta_buffer *out, const struct kmeta_entity *ent
 
 /* ---- paths ---- */
 
-static bool is_default_name(struct kmeta_bytes name)
-{
-	return bytes_are(name, DEFAULT_NAME);
-}
-
 /*
  * Prints a name as it is, since users type paths. Quotes it only if it would break the line, has
  * one of the separators, or looks like a quoted name or "(default)", so that different names always
@@ -149,7 +144,8 @@ static void put_name(struct kmeta_buffer *out, struct kmeta_bytes name, const ch
 		buffer_add(out, name.data, name.size);
 		return;
 	}
-	quoted = !name.size || name.data[0] == '"' || !text_is_tame(name) || is_default_name(name);
+	quoted = !name.size || name.data[0] == '"' || !text_is_tame(name) ||
+	         bytes_are(name, DEFAULT_NAME);
 	for (const char *c = separators; !quoted && *c; c++)
 		quoted = memchr(name.data, *c, name.size);
 	if (!text_is_tame(name))
@@ -301,7 +297,7 @@ void kmeta_entity_json(struct kmeta_buffer *out, const struct kmeta_entity *enti
 	buffer_text(out, "\",\"version\":");
 	buffer_integer(out, schema->version);
 	buffer_text(out, ",\"data\":");
-	json_fields(out, entity->fields, flags);
+	kmeta_fields_json(out, entity->fields, flags);
 	if (entity->fields->unknown_count)
 		json_unknown_tags(out, entity->fields);
 	if (entity->unknown)

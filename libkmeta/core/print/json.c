@@ -100,11 +100,11 @@ static void put_double(struct printer *p, double value)
 		buffer_char(p->out, '"');
 }
 
-static void put_bytes(struct printer *p, struct kmeta_bytes bytes)
+static void put_bytes(struct kmeta_buffer *out, struct kmeta_bytes bytes)
 {
-	buffer_char(p->out, '"');
-	kmeta_base64(p->out, bytes);
-	buffer_char(p->out, '"');
+	buffer_char(out, '"');
+	kmeta_base64(out, bytes);
+	buffer_char(out, '"');
 }
 
 static void json_scalar(struct printer *p, const struct kmeta_field *field)
@@ -116,7 +116,7 @@ static void json_scalar(struct printer *p, const struct kmeta_field *field)
 		scalar_string(p->out, field->value.bytes);
 		return;
 	case KMETA_BYTES:
-		put_bytes(p, field->value.bytes);
+		put_bytes(p->out, field->value.bytes);
 		return;
 	case KMETA_FLOAT64:
 		put_double(p, field->value.real);
@@ -230,17 +230,12 @@ static void json_struct(struct printer *p, size_t from, size_t end)
 	buffer_char(p->out, '}');
 }
 
-void json_fields(struct kmeta_buffer *out, const struct kmeta_fields *fields, unsigned flags)
+void kmeta_fields_json(struct kmeta_buffer *out, const struct kmeta_fields *fields, unsigned flags)
 {
 	struct printer p = { .out = out, .at = fields->at, .hide = !(flags & KMETA_SHOW_SECRETS) };
 
 	p.config = p.hide && secret_is_config(fields);
 	json_struct(&p, 0, fields->count);
-}
-
-void kmeta_fields_json(struct kmeta_buffer *out, const struct kmeta_fields *fields, unsigned flags)
-{
-	json_fields(out, fields, flags);
 }
 
 void kmeta_field_json(struct kmeta_buffer *out, const struct kmeta_fields *fields,
@@ -286,13 +281,10 @@ static void key_bool(struct kmeta_buffer *out, const char *key, bool value)
 static void key_bytes(struct kmeta_buffer *out, const char *key, struct kmeta_bytes value)
 {
 	buffer_text(out, key);
-	if (!value.data) {
+	if (value.data)
+		put_bytes(out, value);
+	else
 		buffer_text(out, "null");
-		return;
-	}
-	buffer_char(out, '"');
-	kmeta_base64(out, value);
-	buffer_char(out, '"');
 }
 
 static void json_batch(struct kmeta_buffer *out, const struct kmeta_batch *batch)
@@ -364,11 +356,9 @@ static void json_unknown_type(struct kmeta_buffer *out, const struct kmeta_recor
 	const char *name = kmeta_type_name(record->control, record->type);
 
 	buffer_text(out, ",\"type\":");
-	if (name) {
-		buffer_char(out, '"');
-		buffer_text(out, name);
-		buffer_char(out, '"');
-	} else if (record->type < 0 && !record->control)
+	if (name)
+		scalar_string(out, bytes_of(name));
+	else if (record->type < 0 && !record->control)
 		buffer_text(out, "null");
 	else
 		buffer_format(out, "\"UNKNOWN(%d)\"", record->type);
@@ -380,7 +370,7 @@ static void json_unknown_type(struct kmeta_buffer *out, const struct kmeta_recor
 
 static void put_raw(struct kmeta_buffer *out, const struct kmeta_line *line, unsigned flags)
 {
-	if (flags & KMETA_SHOW_SECRETS || !secret_is_raw(line->batch, line->record))
+	if (flags & KMETA_SHOW_SECRETS || !kmeta_record_is_secret(line->batch, line->record))
 		key_bytes(out, ",\"value\":", line->record->value);
 	else
 		buffer_text(out, ",\"value\":\"" SECRET_HIDDEN "\"");
@@ -438,7 +428,7 @@ void kmeta_json(struct kmeta_buffer *out, const struct kmeta_line *line, unsigne
 	}
 	if (line->fields) {
 		buffer_text(out, JSON_DATA);
-		json_fields(out, line->fields, flags);
+		kmeta_fields_json(out, line->fields, flags);
 		if (line->fields->unknown_count)
 			json_unknown_tags(out, line->fields);
 		if (flags & KMETA_SHOW_NAMES)

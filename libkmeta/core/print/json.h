@@ -6,9 +6,6 @@
 #include "core/base/buffer.h"
 #include "kmeta/print.h"
 
-/* Prints the object of a record's fields: {"name":"orders",...}. */
-void json_fields(struct kmeta_buffer *out, const struct kmeta_fields *fields, unsigned flags);
-
 /* The start of a line, in three parts: {"offset":5  ,"timestamp":1730000000000  ,"epoch":1 */
 void json_offset(struct kmeta_buffer *out, int64_t offset);
 void json_timestamp(struct kmeta_buffer *out, int64_t timestamp);

@@ -76,7 +76,6 @@ void node_set_put(struct kmeta_buffer *out, const char *noun, const struct node_
 		              : i + 1 < count ? ", "
 		                              : " and ",
 		              node_set_ids(set)[i]);
-	out->failed |= set->ids.failed;
 }
 
 /* ---- entities ---- */

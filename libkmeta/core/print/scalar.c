@@ -5,6 +5,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "core/base/quote.h"
 #include "core/select/timestamp.h"
@@ -251,11 +252,6 @@ static void add_digits(struct kmeta_buffer *out, const struct decimal *d, int fr
 		buffer_char(out, i < 0 || i >= d->count ? '0' : d->digits[i]);
 }
 
-static int larger(int a, int b)
-{
-	return a > b ? a : b;
-}
-
 void scalar_double(struct kmeta_buffer *out, double value)
 {
 	const double size = fabs(value);
@@ -280,12 +276,12 @@ void scalar_double(struct kmeta_buffer *out, double value)
 
 		add_digits(out, &d, point < 1 ? point - 1 : 0, point);
 		buffer_char(out, '.');
-		add_digits(out, &d, point, larger(d.count, point + 1));
+		add_digits(out, &d, point, MAX(d.count, point + 1));
 		return;
 	}
 	add_digits(out, &d, 0, 1);
 	buffer_char(out, '.');
-	add_digits(out, &d, 1, larger(d.count, 2));
+	add_digits(out, &d, 1, MAX(d.count, 2));
 	buffer_char(out, 'E');
 	buffer_integer(out, d.exponent);
 }

@@ -11,6 +11,7 @@
 #include "core/record/defined.h"
 #include "core/record/kind.h"
 #include "core/record/settings.h"
+#include "kmeta/print_extra.h"
 
 /*
  * A config with one of these words in its name is sensitive. They cover all of Kafka's configs of
@@ -138,7 +139,8 @@ bool secret_is_config(const struct kmeta_fields *fields)
 	return !name || secret_is_setting(name->value.bytes);
 }
 
-bool secret_is_raw(const struct kmeta_batch *batch, const struct kmeta_record *record)
+/* Undecoded bytes may hold a secret by their type, or because a damaged batch has a wrong type. */
+bool kmeta_record_is_secret(const struct kmeta_batch *batch, const struct kmeta_record *record)
 {
 	const struct record_kind *kind = record_kind(record->control, record->type);
 

@@ -20,10 +20,4 @@ static inline bool secret_is_hidden(const struct kmeta_field *field, bool config
 	       (config && !strcmp(field->schema->name, "value"));
 }
 
-/*
- * True if the undecoded bytes of a record may hold a secret: by its type, or because the type may
- * be wrong in a damaged batch.
- */
-bool secret_is_raw(const struct kmeta_batch *batch, const struct kmeta_record *record);
-
 #endif

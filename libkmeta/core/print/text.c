@@ -70,20 +70,10 @@ static size_t type_width(unsigned flags)
 	return flags & KMETA_SHOW_NARROW ? 16 : 26;
 }
 
-static void put_blanks(struct kmeta_buffer *out, size_t count)
-{
-	char *at = buffer_room(out, count);
-
-	if (!at)
-		return;
-	memset(at, ' ', count);
-	buffer_wrote(out, at + count);
-}
-
 static void put_padded(struct kmeta_buffer *out, const char *text, size_t size, size_t width)
 {
 	buffer_add(out, text, size);
-	put_blanks(out, size < width ? width - size : 0);
+	buffer_fill(out, ' ', size < width ? width - size : 0);
 }
 
 static void put_type(struct kmeta_buffer *out, bool control, int type, const char *name,
@@ -118,7 +108,8 @@ static void put_fault(struct kmeta_buffer *out, const struct kmeta_line *line, u
 	buffer_format(out, "!! %s", line->error->message);
 	if (!line->fields) {
 		buffer_format(out, " (%zu bytes: ", line->record->value.size);
-		if (secret_is_raw(line->batch, line->record) && !(flags & KMETA_SHOW_SECRETS))
+		if (kmeta_record_is_secret(line->batch, line->record) &&
+		    !(flags & KMETA_SHOW_SECRETS))
 			buffer_text(out, SECRET_HIDDEN);
 		else
 			kmeta_base64(out, line->record->value);
@@ -148,13 +139,13 @@ static void text_epoch(struct kmeta_buffer *out, int32_t epoch, unsigned flags)
 	char digits[DIGITS_ROOM];
 	const size_t size = (size_t)(digits_signed(digits, epoch) - digits);
 
-	put_blanks(out, around);
+	buffer_fill(out, ' ', around);
 	buffer_char(out, 'e');
 	if (epoch == -1)
 		put_padded(out, "?", 1, 3);
 	else
 		put_padded(out, digits, size, 3);
-	put_blanks(out, around);
+	buffer_fill(out, ' ', around);
 }
 
 void text_moment(struct kmeta_buffer *out, struct kmeta_text *text, int64_t timestamp,
@@ -269,9 +260,4 @@ void kmeta_text_batch(struct kmeta_buffer *out, const struct kmeta_batch *batch,
 		buffer_text(out, ", control");
 	color_put(out, flags, COLOR_PLAIN);
 	buffer_char(out, '\n');
-}
-
-bool kmeta_record_is_secret(const struct kmeta_batch *batch, const struct kmeta_record *record)
-{
-	return secret_is_raw(batch, record);
 }

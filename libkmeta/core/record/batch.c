@@ -146,9 +146,7 @@ static enum kmeta_status header_damaged(const struct kmeta_batch *batch,
                                         const struct kmeta_cursor *start, int64_t offset,
                                         struct kmeta_finding *why)
 {
-	why->file = batch->file;
-	why->offset = offset;
-	why->position = batch->position;
+	finding_locate(why, batch->file, batch->position, offset);
 	why->size = batch->size;
 	if (!(batch->attributes & KMETA_BATCH_CODEC)) {
 		why->position += BATCH_HEADER + (int64_t)start->at;

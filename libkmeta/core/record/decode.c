@@ -43,16 +43,12 @@ static void decode_struct(struct decoder *d, const struct kmeta_schema_field *fi
 static bool grow_fields(struct decoder *d)
 {
 	struct kmeta_fields *fields = d->fields;
-	struct kmeta_field *at =
-		array_grow(fields->at, &fields->capacity, fields->capacity + 1, sizeof(*at));
 
-	if (!at) {
-		d->no_memory = true;
-		wire_fail(&d->wire, "out of memory");
-		return false;
-	}
-	fields->at = at;
-	return true;
+	if (ARRAY_RESERVE(fields->at, fields->capacity, fields->capacity + 1))
+		return true;
+	d->no_memory = true;
+	wire_fail(&d->wire, "out of memory");
+	return false;
 }
 
 /*

@@ -3,7 +3,6 @@
 #include "core/record/from_json.h"
 
 #include <math.h>
-#include <stdlib.h>
 
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"

@@ -6,31 +6,23 @@
 
 enum { PLAIN_DEPTH = 8, PLAIN_DIGITS = 18 };
 
-static inline bool skip_plain_word(struct kmeta_bytes *text, const char *word)
-{
-	if (!bytes_begin_with(*text, bytes_of(word)))
-		return false;
-	*text = (struct kmeta_bytes){ text->data + strlen(word), text->size - strlen(word) };
-	return true;
-}
-
 static bool take_plain_string(struct kmeta_bytes *text, struct kmeta_bytes *string)
 {
 	size_t size = 0;
 
-	if (!skip_plain_word(text, "\""))
+	if (!bytes_skip(text, "\""))
 		return false;
 	while (size < text->size && text->data[size] >= ' ' && text->data[size] <= '~' &&
 	       text->data[size] != '"' && text->data[size] != '\\')
 		size++;
 	*string = (struct kmeta_bytes){ text->data, size };
 	*text = (struct kmeta_bytes){ text->data + size, text->size - size };
-	return skip_plain_word(text, "\"");
+	return bytes_skip(text, "\"");
 }
 
 static json_t *take_plain_integer(struct kmeta_bytes *text)
 {
-	const bool is_negative = skip_plain_word(text, "-");
+	const bool is_negative = bytes_skip(text, "-");
 	json_int_t number = 0;
 	size_t size = 0;
 
@@ -53,7 +45,7 @@ static bool take_plain_member(struct kmeta_bytes *text, json_t *outer, int depth
 
 	if (json_is_array(outer))
 		return json_array_append_new(outer, take_plain_value(text, depth)) == 0;
-	return take_plain_string(text, &name) && skip_plain_word(text, ":") &&
+	return take_plain_string(text, &name) && bytes_skip(text, ":") &&
 	       json_object_setn_new_nocheck(outer, (const char *)name.data, name.size,
 	                                    take_plain_value(text, depth)) == 0 &&
 	       json_object_size(outer) > before;
@@ -64,12 +56,12 @@ static json_t *take_plain_members(struct kmeta_bytes *text, json_t *outer, const
 {
 	bool is_sound = outer && depth < PLAIN_DEPTH;
 
-	if (is_sound && skip_plain_word(text, end))
+	if (is_sound && bytes_skip(text, end))
 		return outer;
 	do
 		is_sound = is_sound && take_plain_member(text, outer, depth + 1);
-	while (is_sound && skip_plain_word(text, ","));
-	if (is_sound && skip_plain_word(text, end))
+	while (is_sound && bytes_skip(text, ","));
+	if (is_sound && bytes_skip(text, end))
 		return outer;
 	json_decref(outer);
 	return NULL;
@@ -83,22 +75,21 @@ static json_t *take_plain_value(struct kmeta_bytes *text, int depth)
 		return take_plain_string(text, &string)
 		               ? json_stringn_nocheck((const char *)string.data, string.size)
 		               : NULL;
-	if (skip_plain_word(text, "{"))
+	if (bytes_skip(text, "{"))
 		return take_plain_members(text, json_object(), "}", depth);
-	if (skip_plain_word(text, "["))
+	if (bytes_skip(text, "["))
 		return take_plain_members(text, json_array(), "]", depth);
-	if (skip_plain_word(text, "null"))
+	if (bytes_skip(text, "null"))
 		return json_null();
-	if (skip_plain_word(text, "true"))
+	if (bytes_skip(text, "true"))
 		return json_true();
-	return skip_plain_word(text, "false") ? json_false() : take_plain_integer(text);
+	return bytes_skip(text, "false") ? json_false() : take_plain_integer(text);
 }
 
 json_t *plain_json_parse(struct kmeta_bytes text)
 {
-	json_t *object = skip_plain_word(&text, "{")
-	                         ? take_plain_members(&text, json_object(), "}", 0)
-	                         : NULL;
+	json_t *object =
+		bytes_skip(&text, "{") ? take_plain_members(&text, json_object(), "}", 0) : NULL;
 
 	if (!text.size || bytes_are(text, "\r"))
 		return object;

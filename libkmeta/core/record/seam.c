@@ -75,8 +75,6 @@ enum kmeta_status seam_check(const struct kmeta_seam *seam, const struct kmeta_b
 	            "no batch after the snapshot matches its last epoch %d and timestamp %lld: "
 	            "records may be missing",
 	            seam->epoch, (long long)seam->time);
-	why->file = batch->file;
-	why->position = batch->position;
-	why->offset = batch->base_offset;
+	finding_locate(why, batch->file, batch->position, batch->base_offset);
 	return KMETA_DAMAGED;
 }

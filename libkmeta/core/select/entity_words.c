@@ -50,7 +50,6 @@ static bool is_quota_of(const struct kmeta_entity *quota, const char *type, cons
 /* "user" has no prefix. */
 static bool is_of_user(const struct kmeta_entity *entity, const char *user)
 {
-	const size_t cut = strlen(user_prefix);
 	struct kmeta_bytes principal;
 
 	if (entity->kind == KMETA_QUOTA)
@@ -60,9 +59,7 @@ static bool is_of_user(const struct kmeta_entity *entity, const char *user)
 	if (entity->kind != KMETA_ACL && entity->kind != KMETA_TOKEN)
 		return false;
 	principal = fields_bytes(entity->fields, entity->kind == KMETA_ACL ? "principal" : "owner");
-	return principal.size >= cut && !memcmp(principal.data, user_prefix, cut) &&
-	       is_name_matched(user,
-	                       (struct kmeta_bytes){ principal.data + cut, principal.size - cut });
+	return bytes_skip(&principal, user_prefix) && is_name_matched(user, principal);
 }
 
 bool entity_is_of_principal(const struct kmeta_entity *entity, const char *principal)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* filter.c: parses the conditions of a filter. */
 #include <fnmatch.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -29,13 +30,6 @@ struct kmeta_filter *kmeta_filter_new(void)
 	return &whole->filter;
 }
 
-static void free_words(struct words *words)
-{
-	for (size_t i = 0; i < words->count; i++)
-		free(words->at[i]);
-	free(words->at);
-}
-
 void kmeta_filter_free(struct kmeta_filter *filter)
 {
 	if (!filter)
@@ -49,7 +43,9 @@ void kmeta_filter_free(struct kmeta_filter *filter)
 	free(filter->brokers.at);
 	topic_words_release(&filter->topics);
 	topic_words_release(&filter->not_topics);
-	free_words(&filter->greps);
+	for (size_t i = 0; i < filter->greps.count; i++)
+		free(filter->greps.at[i]);
+	free(filter->greps.at);
 	free(filter);
 }
 
@@ -65,10 +61,6 @@ void filter_begin_at(struct kmeta_filter *filter, int64_t offset, int64_t time)
 /* ---- parsing conditions ---- */
 
 /* One of several values between commas. */
-struct value {
-	const char *at;
-	size_t size;
-};
 
 static enum kmeta_status add_range(struct ranges *ranges, int64_t first, int64_t last,
                                    struct kmeta_finding *why)
@@ -83,21 +75,6 @@ static enum kmeta_status add_range(struct ranges *ranges, int64_t first, int64_t
 		ranges->hull.first = first;
 	if (ranges->count == 1 || last > ranges->hull.last)
 		ranges->hull.last = last;
-	return KMETA_OK;
-}
-
-static enum kmeta_status add_word(struct words *words, struct value value,
-                                  struct kmeta_finding *why)
-{
-	char **at = realloc(words->at, (words->count + 1) * sizeof(*at));
-
-	if (!at)
-		return finding_memory(why);
-	words->at = at;
-	words->at[words->count] = strndup(value.at, value.size);
-	if (!words->at[words->count])
-		return finding_memory(why);
-	words->count++;
 	return KMETA_OK;
 }
 
@@ -121,17 +98,11 @@ bool filter_decimal(const char *text, size_t size, int64_t *number)
 /* True if a pattern matches a type with or without _RECORD, in any case. */
 static bool type_matches(const char *pattern, const char *name)
 {
-	static const char suffix[] = "_RECORD";
 	char shorter[64];
-	const size_t size = strlen(name), cut = sizeof(suffix) - 1;
 
-	if (fnmatch(pattern, name, FNM_CASEFOLD) == 0)
-		return true;
-	if (size <= cut || size - cut >= sizeof(shorter) || strcmp(name + size - cut, suffix) != 0)
-		return false;
-	memcpy(shorter, name, size - cut);
-	shorter[size - cut] = '\0';
-	return fnmatch(pattern, shorter, FNM_CASEFOLD) == 0;
+	snprintf(shorter, sizeof(shorter), "%.*s", (int)kind_type_size(name), name);
+	return fnmatch(pattern, name, FNM_CASEFOLD) == 0 ||
+	       fnmatch(pattern, shorter, FNM_CASEFOLD) == 0;
 }
 
 static uint64_t matching_types(bool control, const char *pattern)
@@ -166,24 +137,33 @@ static uint64_t types_of_word(bool control, const char *word)
 }
 
 static enum kmeta_status add_topic_word(struct kmeta_filter *f, struct topic_words *words,
-                                        struct value value, struct kmeta_finding *why)
+                                        struct kmeta_bytes value, struct kmeta_finding *why)
 {
-	if (!topic_words_add(words, (struct kmeta_bytes){ (const uint8_t *)value.at, value.size }))
+	if (!topic_words_add(words, value))
 		return finding_memory(why);
 	f->names_partitions |= words->at[words->count - 1]->partition != NULL;
 	return KMETA_OK;
 }
 
-static enum kmeta_status add_grep(struct kmeta_filter *f, struct value value,
+static enum kmeta_status add_grep(struct kmeta_filter *f, const char *word,
                                   struct kmeta_finding *why)
 {
+	char **at = realloc(f->greps.at, (f->greps.count + 1) * sizeof(*at));
+
+	if (!at)
+		return finding_memory(why);
+	f->greps.at = at;
+	at[f->greps.count] = strdup(word);
+	if (!at[f->greps.count])
+		return finding_memory(why);
 	if (f->greps.count == f->needles_count && f->needles_count < FILTER_NEEDLES &&
-	    needle_make(&f->needles[f->needles_count], value.at))
+	    needle_make(&f->needles[f->needles_count], word))
 		f->needles_count++;
-	return add_word(&f->greps, value, why);
+	f->greps.count++;
+	return KMETA_OK;
 }
 
-static enum kmeta_status parse_type(struct types *types, const char *term, struct value value,
+static enum kmeta_status parse_type(struct types *types, const char *term, struct kmeta_bytes value,
                                     struct kmeta_finding *why)
 {
 	char pattern[64];
@@ -193,7 +173,7 @@ static enum kmeta_status parse_type(struct types *types, const char *term, struc
 	bool is_defined = false;
 
 	types->any = true;
-	if (filter_decimal(value.at, value.size, &number)) {
+	if (filter_decimal((const char *)value.data, value.size, &number)) {
 		if (number >= 0 && number < FILTER_TYPES)
 			types->metadata |= (uint64_t)1 << number;
 		else
@@ -203,8 +183,8 @@ static enum kmeta_status parse_type(struct types *types, const char *term, struc
 	/* No type has such a long name. */
 	if (value.size >= sizeof(pattern))
 		return finding_set(why, KMETA_BAD_ARGUMENT, "%s '%.60s...' matches no record type",
-		                   term, value.at);
-	memcpy(pattern, value.at, value.size);
+		                   term, (const char *)value.data);
+	memcpy(pattern, value.data, value.size);
 	pattern[value.size] = '\0';
 	metadata = matching_types(false, pattern);
 	control = matching_types(true, pattern);
@@ -253,7 +233,6 @@ enum kmeta_status filter_add_value(struct kmeta_filter *f, const char *term,
                                    struct kmeta_bytes text, const struct window_clock *clock,
                                    struct kmeta_finding *why)
 {
-	const struct value value = { (const char *)text.data, text.size };
 	const struct {
 		const char *term;
 		struct ranges *ranges;
@@ -267,13 +246,13 @@ enum kmeta_status filter_add_value(struct kmeta_filter *f, const char *term,
 		if (!strcmp(term, ranges[i].term))
 			return parse_range(f, ranges[i].ranges, term, text, clock, why);
 	if (!strcmp(term, "type"))
-		return parse_type(&f->types, term, value, why);
+		return parse_type(&f->types, term, text, why);
 	if (!strcmp(term, "not-type"))
-		return parse_type(&f->not_types, term, value, why);
+		return parse_type(&f->not_types, term, text, why);
 	if (!strcmp(term, "topic"))
-		return add_topic_word(f, &f->topics, value, why);
+		return add_topic_word(f, &f->topics, text, why);
 	if (!strcmp(term, "not-topic"))
-		return add_topic_word(f, &f->not_topics, value, why);
+		return add_topic_word(f, &f->not_topics, text, why);
 	return finding_set(why, KMETA_BAD_ARGUMENT, "unknown filter '%s'", term);
 }
 
@@ -335,7 +314,7 @@ enum kmeta_status filter_add(struct kmeta_filter *filter, const char *term, cons
 	if (!value || !*value)
 		return finding_set(why, KMETA_BAD_ARGUMENT, "%s needs a value", term);
 	if (!strcmp(term, "grep"))
-		return add_grep(filter, (struct value){ value, strlen(value) }, why);
+		return add_grep(filter, value, why);
 	for (list = bytes_of(value); status == KMETA_OK && next_of_term(term, &list, &item);
 	     before = item) {
 		if (before.size && !strstr(term, "topic") && is_inside_number(before, item))

@@ -37,14 +37,12 @@ static bool part_is_telling(const char *at, size_t size)
 static unsigned rarity(uint8_t byte)
 {
 	static const char common[] = "etaoinsrhldcu";
-	const char *at;
 
 	if (byte < ' ' || byte == UINT8_MAX)
 		return 0;
 	if (byte >= 0x80)
 		return 4;
-	at = memchr(common, byte, sizeof(common) - 1);
-	if (at)
+	if (strchr(common, byte))
 		return 1;
 	return isdigit(byte) ? 1 : islower(byte) ? 2 : 3;
 }

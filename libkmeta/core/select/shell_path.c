@@ -22,12 +22,9 @@ static struct kmeta_bytes next_path_part(const char **rest)
 /* finalized_NAME */
 static void put_shell_feature(struct kmeta_buffer *out, struct kmeta_bytes name, const char **rest)
 {
-	static const char prefix[] = "finalized_";
-	const size_t cut =
-		strncmp((const char *)name.data, prefix, strlen(prefix)) ? 0 : strlen(prefix);
-
 	(void)rest;
-	buffer_add(out, name.data + cut, name.size - cut);
+	bytes_skip(&name, "finalized_");
+	buffer_add(out, name.data, name.size);
 }
 
 /* TOPIC:orders, or BROKER for the defaults. */

@@ -6,6 +6,7 @@
 
 #include "core/base/buffer.h"
 #include "core/record/acl.h"
+#include "core/record/decode.h"
 #include "core/record/kind.h"
 
 const struct kmeta_field *subject_field(const struct kmeta_fields *fields, enum kmeta_role role)
@@ -21,12 +22,9 @@ const struct kmeta_field *subject_field(const struct kmeta_fields *fields, enum 
 /* The name of the resource in a config or ACL, if the resource has this type. */
 static struct kmeta_bytes resource_of(const struct kmeta_fields *fields, int64_t type)
 {
-	const struct kmeta_field *of = kmeta_fields_find(fields, "resourceType");
-	const struct kmeta_field *name = kmeta_fields_find(fields, "resourceName");
-
-	if (!of || !name || of->value.integer != type)
-		return (struct kmeta_bytes){ 0 };
-	return name->value.bytes;
+	return fields_integer(fields, "resourceType", -1) == type
+	               ? fields_bytes(fields, "resourceName")
+	               : (struct kmeta_bytes){ 0 };
 }
 
 bool subject_topic(const struct kmeta_fields *fields, const struct kmeta_topics *topics,

@@ -14,13 +14,11 @@ static const char wildcards[] = "*?[\\";
 
 bool topic_word_parse(struct topic_word *word, struct kmeta_bytes text)
 {
-	const struct kmeta_bytes group = bytes_of("topics/");
-	const size_t cut = bytes_begin_with(text, group) ? group.size : 0;
 	char *slash;
 
-	*word = (struct topic_word){
-		.text = strndup((const char *)text.data + cut, text.size - cut), .number = -1
-	};
+	bytes_skip(&text, "topics/");
+	*word = (struct topic_word){ .text = strndup((const char *)text.data, text.size),
+		                     .number = -1 };
 	if (!word->text)
 		return false;
 	slash = strrchr(word->text, '/');

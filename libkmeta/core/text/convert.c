@@ -384,7 +384,6 @@ static void note_end_of_file(struct converter *c)
 {
 	const struct made_file *f = &c->file;
 	int64_t end = f->next_offset, first;
-	int32_t epoch;
 
 	if (f->is_in_snapshot)
 		note_text_gap(c);
@@ -392,7 +391,7 @@ static void note_end_of_file(struct converter *c)
 		if (c->log_end && first > c->log_end)
 			keep_first_line(&c->facts->excerpt_line, c->pieces.line);
 		c->log_end = end;
-	} else if (!logdir_checkpoint_name(f->name, &end, &epoch)) {
+	} else if (!logdir_checkpoint_name(f->name, &end, NULL)) {
 		end = f->is_in_snapshot ? 0 : f->next_offset;
 	}
 	if (end > c->facts->end_offset && !c->facts->bare_line)

@@ -4,7 +4,6 @@
 
 #include <stdlib.h>
 
-#include "core/base/finding.h"
 #include "core/base/wire.h"
 #include "core/record/batch.h"
 #include "diagnose/node/disk.h"

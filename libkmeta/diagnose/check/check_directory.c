@@ -597,9 +597,7 @@ static void check_succession(struct check_directory *d, int64_t expected,
 			? "the segment starts at offset %lld, but the previous segment ends at %lld"
 			: "the segment starts at offset %lld, but the previous segment is empty",
 		(long long)begin, (long long)expected - 1);
-	why.file = f->path;
-	why.position = 0;
-	why.offset = begin;
+	finding_locate(&why, f->path, 0, begin);
 	if (begin > expected)
 		gaps_excuse(&why, expected, begin - 1);
 	findings_keep(&d->findings, &why);

@@ -139,24 +139,8 @@ static void count_unknown_tag(struct checker *c, const struct kmeta_record *reco
 	struct kmeta_finding finding;
 
 	finding_set(&finding, KMETA_UNKNOWN_TAG, "%s has an unknown tagged field", c->schema->name);
-	finding.file = c->f->path;
-	finding.position = record->position;
-	finding.offset = record->offset;
+	finding_locate(&finding, c->f->path, record->position, record->offset);
 	unknown_count(&c->f->unknown, &finding, 1);
-}
-
-static bool is_utf8(struct kmeta_bytes text)
-{
-	size_t i = 0;
-
-	while (i < text.size) {
-		bool valid;
-
-		i += utf8_step(text.data + i, text.size - i, &valid);
-		if (!valid)
-			return false;
-	}
-	return true;
 }
 
 static void check_strings(struct checker *c, const struct kmeta_record *record)
@@ -166,7 +150,8 @@ static void check_strings(struct checker *c, const struct kmeta_record *record)
 		const bool array = field->schema->flags & KMETA_FIELD_ARRAY &&
 		                   !(field->flags & KMETA_VALUE_ELEMENT);
 
-		if (field->schema->kind == KMETA_STRING && !array && !is_utf8(field->value.bytes))
+		if (field->schema->kind == KMETA_STRING && !array &&
+		    !utf8_is_valid(field->value.bytes))
 			findings_add(&c->f->findings, KMETA_BAD_UTF8, c->f->path, record->position,
 			             record->offset, "%s: %s is not UTF-8", c->schema->name,
 			             field->schema->name);
@@ -189,9 +174,8 @@ static bool belongs_in_snapshot(const struct kmeta_record *record)
 static bool is_of_nothing(const struct check_file *f)
 {
 	int64_t end_offset;
-	int32_t epoch;
 
-	return (logdir_checkpoint_name(f->path, &end_offset, &epoch) && !end_offset) ||
+	return (logdir_checkpoint_name(f->path, &end_offset, NULL) && !end_offset) ||
 	       logdir_is_bootstrap(f->path);
 }
 
@@ -501,10 +485,9 @@ static void check_name(struct checker *c)
 static void begin_file(struct checker *c)
 {
 	struct check_file *f = c->f;
-	int64_t end_offset;
 
 	c->header_time = INT64_MIN;
-	if (!logdir_checkpoint_name(f->path, &end_offset, &c->name_epoch))
+	if (!logdir_checkpoint_name(f->path, NULL, &c->name_epoch))
 		c->name_epoch = -1;
 	if (!f->is_checkpoint && wants(c, KMETA_CHECK_DIRECTORY))
 		index_check_open(&c->index, f->path, &f->findings);

@@ -95,11 +95,8 @@ static void open_index(struct index_check *c, struct index_file *file, const cha
 
 void index_check_open(struct index_check *c, const char *segment, struct findings *findings)
 {
-	const size_t size = strlen(segment);
-
 	*c = (struct index_check){ .findings = findings, .latest = INT64_MIN };
-	if (size < 4 || strcmp(segment + size - 4, ".log") != 0 ||
-	    !logdir_segment_name(segment, &c->base))
+	if (!text_ends_with(segment, ".log") || !logdir_segment_name(segment, &c->base))
 		return;
 	open_index(c, &c->offsets, segment, "index", OFFSET_ENTRY);
 	open_index(c, &c->times, segment, "timeindex", TIME_ENTRY);
@@ -145,8 +142,7 @@ static void close_index(struct index_check *c, struct index_file *file, bool dam
 	if (file->waiting && !damaged)
 		object(c, file, message);
 	if (file->open)
-		stream_close(&file->stream);
-	file->open = false;
+		drop_index(file);
 }
 
 void index_check_close(struct index_check *c, bool damaged)

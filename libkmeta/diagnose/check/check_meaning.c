@@ -20,9 +20,8 @@
 
 static void report_at_record(const struct meaning_check *m, struct kmeta_finding *finding)
 {
-	finding->file = m->now->batch->file;
-	finding->position = m->now->record->position;
-	finding->offset = m->now->record->offset;
+	finding_locate(finding, m->now->batch->file, m->now->record->position,
+	               m->now->record->offset);
 	m->report(m->context, finding);
 }
 
@@ -84,9 +83,7 @@ enum { LAST_CONFIGS_FIRST = 7 };
 /* True in the state PRE_MIGRATION. */
 static bool in_migration(const struct kmeta_image *image)
 {
-	static const uint8_t none[1];
-	const struct item *item =
-		image_item(image, KMETA_ZK_MIGRATION, (struct kmeta_bytes){ none, 0 });
+	const struct item *item = image_item(image, KMETA_ZK_MIGRATION, bytes_of(""));
 
 	return item && item->value_size > IMAGE_FRAME && item->value[IMAGE_FRAME] == 2;
 }
@@ -158,16 +155,12 @@ static void check_registration(struct meaning_check *m)
 /* Reports a change of a broker that changes nothing. */
 static void check_broker_change(struct meaning_check *m)
 {
-	const struct kmeta_field *dirs = kmeta_fields_find(m->now->fields, "logDirs");
 	const struct kmeta_field *cordoned = kmeta_fields_find(m->now->fields, "cordonedLogDirs");
-	const bool has_dirs = dirs && dirs->value.bytes.size;
+	const bool has_dirs = fields_bytes(m->now->fields, "logDirs").size;
 	const bool has_cordoned = cordoned && !(cordoned->flags & KMETA_VALUE_NULL);
-	const struct kmeta_field *fenced = kmeta_fields_find(m->now->fields, "fenced");
-	const struct kmeta_field *shutdown =
-		kmeta_fields_find(m->now->fields, "inControlledShutdown");
 
-	if (!has_dirs && !has_cordoned && (!fenced || !fenced->value.integer) &&
-	    (!shutdown || !shutdown->value.integer))
+	if (!has_dirs && !has_cordoned && !fields_integer(m->now->fields, "fenced", 0) &&
+	    !fields_integer(m->now->fields, "inControlledShutdown", 0))
 		odd(m, "the record has no effect");
 }
 
@@ -276,7 +269,7 @@ static enum kmeta_status meaning_before(void *context, const struct replay *r)
 
 	m->now = r;
 	/* A log with partitions but no brokers is from a test program. */
-	m->is_made_up |= !m->is_checkpoint && !m->known.table.count && r->partition;
+	m->is_made_up |= !m->is_checkpoint && !m->known.keys.table.count && r->partition;
 	if (m->is_made_up)
 		return KMETA_OK;
 	check_version(m);

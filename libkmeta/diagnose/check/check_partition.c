@@ -171,10 +171,7 @@ static void check_partition_epochs(const struct partition_check *c, const struct
 
 static bool is_reserved(const uint8_t *directory)
 {
-	for (size_t i = 0; i < IMAGE_ID - 1; i++)
-		if (directory[i])
-			return false;
-	return directory[IMAGE_ID - 1] < RESERVED;
+	return bytes_are_zero(directory, IMAGE_ID - 1) && directory[IMAGE_ID - 1] < RESERVED;
 }
 
 /* True if the replica had this directory before. */
@@ -234,11 +231,6 @@ bool partition_check_before(struct partition_check *c, const struct partition *p
 	return !c->replicas.failed && !c->directories.failed;
 }
 
-static bool is_as_before(const struct kmeta_buffer *before, struct kmeta_bytes now)
-{
-	return before->size == now.size && (!now.size || !memcmp(before->at, now.data, now.size));
-}
-
 void partition_check_after(const struct partition_check *c, const struct partition *p, bool is_new)
 {
 	struct partition_room room;
@@ -254,8 +246,9 @@ void partition_check_after(const struct partition_check *c, const struct partiti
 	check_partition_leader(c, &state);
 	if (!has_moved(c))
 		return;
-	if (c->existed && is_as_before(&c->replicas, state.arrays[PARTITION_REPLICAS]) &&
-	    is_as_before(&c->directories, state.arrays[PARTITION_DIRECTORIES]))
+	if (c->existed &&
+	    bytes_equal(kmeta_buffer_bytes(&c->replicas), state.arrays[PARTITION_REPLICAS]) &&
+	    bytes_equal(kmeta_buffer_bytes(&c->directories), state.arrays[PARTITION_DIRECTORIES]))
 		return;
 	check_nodes(c, &state);
 	check_directories(c, &state);

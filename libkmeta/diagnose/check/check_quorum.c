@@ -9,9 +9,9 @@
 
 #include "cluster/state/image.h"
 #include "core/base/buffer.h"
+#include "core/base/wire.h"
 #include "core/print/scalar.h"
 #include "core/record/decode.h"
-#include "core/record/encode.h"
 #include "core/record/kind.h"
 #include "core/record/releases.h"
 
@@ -31,14 +31,9 @@ struct quorum_record {
 
 bool has_voter_id(const struct kmeta_buffer *numbers, int64_t number)
 {
-	for (size_t at = 0; at < numbers->size; at += sizeof(int32_t)) {
-		int32_t each;
+	const int32_t id = (int32_t)number;
 
-		memcpy(&each, numbers->at + at, sizeof(each));
-		if (each == number)
-			return true;
-	}
-	return false;
+	return id == number && wire_has(kmeta_buffer_bytes(numbers), &id, sizeof(id));
 }
 
 /* ---- LEADER_CHANGE: Kafka's LeaderState writes it as the first record of its epoch ---- */
@@ -141,26 +136,15 @@ static void check_kraft_version(const struct quorum_record *r)
 static enum kmeta_status voter_directory_of(const struct kmeta_image *image, int32_t id,
                                             uint8_t directory[IMAGE_ID])
 {
-	struct kmeta_buffer key = { 0 };
+	const struct item *item = image_node(image, KMETA_VOTER, id);
 	struct kmeta_fields fields = { 0 };
 	struct kmeta_finding why; /* memory ran out, as the status says */
-	enum kmeta_status status = KMETA_END;
-	const struct item *item = NULL;
+	const enum kmeta_status status = item ? item_decode(item, &fields, &why) : KMETA_END;
 
-	image_key_number(&key, id);
-	if (key.failed)
-		status = KMETA_FAILED;
-	else
-		item = image_item(image, KMETA_VOTER, kmeta_buffer_bytes(&key));
-	if (item)
-		status = encode_reread(kind_newest_schema(KMETA_VOTER),
-		                       (struct kmeta_bytes){ item->value, item->value_size },
-		                       &fields, &why);
 	if (status == KMETA_OK)
 		memcpy(directory, fields_must_have(&fields, "voterDirectoryId")->value.bytes.data,
 		       IMAGE_ID);
 	kmeta_fields_release(&fields);
-	kmeta_buffer_release(&key);
 	return status;
 }
 
@@ -251,11 +235,10 @@ void quorum_check_record(struct quorum_check *q, const struct kmeta_image *image
  */
 static enum kmeta_status print_directory(const struct kmeta_image *image, int32_t id, char text[32])
 {
-	static const uint8_t unknown[IMAGE_ID];
 	uint8_t directory[IMAGE_ID];
 	const enum kmeta_status status = voter_directory_of(image, id, directory);
 
-	if (status == KMETA_OK && memcmp(directory, unknown, IMAGE_ID) != 0)
+	if (status == KMETA_OK && !bytes_are_zero(directory, IMAGE_ID))
 		*uuid_print(text, directory) = '\0';
 	return status;
 }

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/chars.h"
 #include "core/base/finding.h"
 #include "core/print/scalar.h"
 #include "diagnose/node/identity.h"
@@ -165,7 +166,7 @@ static void check_epoch_file(struct side_files *d)
 	if (open_text(&file, d, logdir_join(d->directory, "leader-epoch-checkpoint"),
 	              KMETA_BAD_EPOCHS)) {
 		left = side_text_bytes(&file.text);
-		if (!side_text_is_utf8(&file.text))
+		if (!utf8_is_valid(left))
 			OBJECT(&file, "invalid UTF-8");
 		else if (!checkpoint_file_begin(&left, &count))
 			OBJECT(&file, "invalid header: expected version 0 and an entry count");
@@ -312,9 +313,7 @@ static void check_meta_properties(struct side_files *d)
 
 static bool ends_with(const char *name, const char *suffix)
 {
-	const size_t size = strlen(name), end = strlen(suffix);
-
-	return size > end && !strcmp(name + size - end, suffix);
+	return *name && text_ends_with(name + 1, suffix);
 }
 
 static void note_leftovers(struct side_files *d)

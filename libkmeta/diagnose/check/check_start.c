@@ -8,6 +8,7 @@
 #include <fnmatch.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "diagnose/check/check_broker.h"
@@ -136,9 +137,8 @@ static bool concerns_start(void *context, const struct kmeta_finding *finding)
 {
 	struct check_directory *d = context;
 	const enum kmeta_severity severity = kmeta_code_severity(finding->code);
-	int64_t ignored;
 	const bool goes_back = finding->code == KMETA_OFFSET_OVERLAP && finding->position > 0 &&
-	                       logdir_segment_name(finding->file, &ignored);
+	                       logdir_segment_name(finding->file, NULL);
 
 	if (servers_releases(servers_common(stopped_by(d, finding), d->wishes->servers)) ||
 	    finding_is_fatal(finding->code) || finding->code == KMETA_UNREADABLE || goes_back ||
@@ -253,7 +253,7 @@ static void check_static_voters(struct check_directory *d)
 				 wanted = d->wishes->static_voters;
 
 	if (!own.size || !wanted.size || !(d->wishes->releases & RELEASES_UNTIL(KAFKA_3_8)) ||
-	    (own.size == wanted.size && !memcmp(own.data, wanted.data, own.size)))
+	    bytes_equal(own, wanted))
 		return;
 	findings_add(&d->findings, KMETA_OTHER_VOTERS, d->dir.path, -1, -1,
 	             "quorum-state does not match the configured voters: \"Configured voter set is "

@@ -805,10 +805,8 @@ RULE(has_numbers_out_of_order)
 }
 
 /* The authorizer parses them at the start, not KafkaConfig. */
-static bool has_untyped_super_user(const struct server *s, const struct items *list,
-                                   struct config_fault *f)
+RULE(has_untyped_super_user)
 {
-	(void)list;
 	f->setting = SUPER_USERS;
 	for (struct kmeta_bytes users = config_value(s->text, SUPER_USERS);
 	     users.size && bytes_are(config_value(s->text, AUTHORIZER), STANDARD_AUTHORIZER);) {

@@ -91,9 +91,7 @@ void early_directories_report(const struct early_directories *e, const struct km
 			continue;
 		finding_set(&finding, KMETA_ODD_VALUE, "PARTITION_CHANGE_RECORD: " NEVER_REGISTERED,
 		            d->broker, d->broker);
-		finding.file = d->file;
-		finding.position = d->position;
-		finding.offset = d->offset;
+		finding_locate(&finding, d->file, d->position, d->offset);
 		report(context, &finding);
 	}
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cluster/state/walk.h"
+#include "core/base/buffer.h"
 
 enum { DIRECTORY = 16 };
 
@@ -22,31 +23,19 @@ static struct known known_of(int32_t id, const uint8_t *directory)
 	return k;
 }
 
-static bool is_same_node(const void *value, const void *key)
-{
-	return !memcmp(value, key, sizeof(struct known));
-}
-
 bool known_nodes_has(const struct known_nodes *k, int32_t id, const uint8_t *directory)
 {
 	const struct known key = known_of(id, directory);
 
-	return table_find(&k->table, table_hash(k->seed, &key, sizeof(key)), is_same_node, &key);
+	return byte_set_has(&k->keys, (struct kmeta_bytes){ (const uint8_t *)&key, sizeof(key) });
 }
 
 bool known_nodes_add(struct known_nodes *k, int32_t id, const uint8_t *directory)
 {
 	const struct known key = known_of(id, directory);
-	const uint64_t hash = table_hash(k->seed, &key, sizeof(key));
-	struct known *kept;
 
-	if (table_find(&k->table, hash, is_same_node, &key))
-		return true;
-	kept = pool_get(&k->pool, sizeof(*kept));
-	if (!kept)
-		return false;
-	memcpy(kept, &key, sizeof(key));
-	return table_add(&k->table, hash, kept);
+	byte_set_add(&k->keys, (struct kmeta_bytes){ (const uint8_t *)&key, sizeof(key) });
+	return !k->keys.failed;
 }
 
 bool known_nodes_learn(struct known_nodes *k, const struct kmeta_fields *fields)
@@ -78,7 +67,7 @@ bool known_nodes_begin(struct known_nodes *k, const struct kmeta_image *image)
 	enum kmeta_status status = KMETA_OK;
 
 	known_nodes_release(k);
-	k->seed = (uint64_t)(uintptr_t)k;
+	k->keys.seed = (uint64_t)(uintptr_t)k;
 	for (size_t i = 0; status == KMETA_OK && i < COUNT(nodes); i++)
 		FOR_EACH_ENTITY (node, image, nodes[i], &status, &why)
 			if (!known_nodes_learn(k, node.fields))
@@ -88,7 +77,6 @@ bool known_nodes_begin(struct known_nodes *k, const struct kmeta_image *image)
 
 void known_nodes_release(struct known_nodes *k)
 {
-	table_release(&k->table);
-	pool_release(&k->pool);
+	byte_set_release(&k->keys);
 	*k = (struct known_nodes){ 0 };
 }

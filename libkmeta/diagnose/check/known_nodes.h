@@ -3,16 +3,14 @@
 #ifndef KMETA_CHECK_KNOWN_NODES_H
 #define KMETA_CHECK_KNOWN_NODES_H
 
-#include "core/base/table.h"
+#include "core/base/byte_set.h"
 #include "kmeta/state.h"
 
 #define NEVER_REGISTERED "replica %d is in a directory that broker %d never registered"
 
 /* Set it to { 0 }. */
 struct known_nodes {
-	struct table table;
-	struct pool pool;
-	uint64_t seed;
+	struct byte_set keys;
 };
 
 /*

@@ -2,9 +2,8 @@
 /* left_behind.c: finds settings that Kafka kept although it deleted the topic. */
 #include "diagnose/check/left_behind.h"
 
-#include <string.h>
-
 #include "cluster/state/image.h"
+#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
@@ -23,8 +22,7 @@ bool left_behind_add(struct left_behind *l, const struct kmeta_image *checkpoint
 	if (!l->settings)
 		l->settings = kmeta_image_new();
 	return l->settings && item &&
-	       image_put_item(l->settings, KMETA_CONFIG, entity->key,
-	                      (struct kmeta_bytes){ item->value, item->value_size });
+	       image_put_item(l->settings, KMETA_CONFIG, entity->key, value_of_item(item));
 }
 
 static enum kmeta_status note_setting(struct left_behind *l, const struct kmeta_batch *batch,
@@ -99,8 +97,7 @@ bool left_behind_is(const struct left_behind *l, const struct kmeta_entity *enti
 	const struct item *is = image_item(l->settings, entity->kind, entity->key);
 	const struct item *was = l->set ? image_item(l->set, entity->kind, entity->key) : NULL;
 
-	return is && was && is->value_size == was->value_size &&
-	       !memcmp(is->value, was->value, is->value_size);
+	return is && was && bytes_equal(value_of_item(is), value_of_item(was));
 }
 
 void left_behind_release(struct left_behind *l)

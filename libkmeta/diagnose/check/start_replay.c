@@ -31,9 +31,7 @@ struct site {
 static void stop_at(struct start_replay *s, struct site site, struct servers servers,
                     struct kmeta_finding *why)
 {
-	why->file = site.file;
-	why->position = site.position;
-	why->offset = site.offset;
+	finding_locate(why, site.file, site.position, site.offset);
 	start_stops_add(s->stops, servers, why);
 }
 

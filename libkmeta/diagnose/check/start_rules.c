@@ -41,9 +41,7 @@ static const struct kmeta_field *field_before(struct start_rules *s, const struc
 
 	if (!item)
 		return NULL;
-	s->failed |= encode_reread(kind_newest_schema(kind),
-	                           (struct kmeta_bytes){ item->value, item->value_size },
-	                           &s->fields, r->why) == KMETA_FAILED;
+	s->failed |= item_decode(item, &s->fields, r->why) == KMETA_FAILED;
 	return s->failed ? NULL : kmeta_fields_find(&s->fields, name);
 }
 
@@ -52,7 +50,7 @@ static const struct kmeta_field *field_before(struct start_rules *s, const struc
 static const char *topic_name_is_free(struct start_rules *s, const struct replay *r)
 {
 	(void)s;
-	return image_topic_named(r->image, rule_bytes(r, "name"))
+	return image_topic_named(r->image, fields_bytes(r->fields, "name"))
 	               ? "a topic with this name already exists"
 	               : NULL;
 }
@@ -103,18 +101,18 @@ static const char *producer_ids_rise(struct start_rules *s, const struct replay 
 {
 	const struct kmeta_field *before = field_before(s, r, KMETA_PRODUCER_IDS, "nextProducerId");
 
-	return before && rule_integer(r, "nextProducerId", 0) <= before->value.integer
+	return before && fields_integer(r->fields, "nextProducerId", 0) <= before->value.integer
 	               ? "the next producer id does not increase"
 	               : NULL;
 }
 
 static const char *broker_is_number(struct start_rules *s, const struct replay *r)
 {
-	const struct kmeta_bytes name = rule_bytes(r, "resourceName");
+	const struct kmeta_bytes name = fields_bytes(r->fields, "resourceName");
 	int64_t id;
 
 	(void)s;
-	return rule_integer(r, "resourceType", 0) == RESOURCE_BROKER && name.size &&
+	return fields_integer(r->fields, "resourceType", 0) == RESOURCE_BROKER && name.size &&
 	                       !side_text_number(name, INT32_MIN, INT32_MAX, &id)
 	               ? "the broker name is not numeric"
 	               : NULL;
@@ -122,7 +120,7 @@ static const char *broker_is_number(struct start_rules *s, const struct replay *
 
 static const char *directories_are_own(struct start_rules *s, const struct replay *r)
 {
-	const struct kmeta_bytes after = rule_bytes(r, "logDirs");
+	const struct kmeta_bytes after = fields_bytes(r->fields, "logDirs");
 	const struct kmeta_field *before;
 
 	if (r->record->type == KMETA_BROKER_REGISTRATION_CHANGE_RECORD && !after.size)
@@ -277,9 +275,7 @@ static void apply_start_rule(struct start_rules *s, const struct start_rule *rul
 		return;
 	finding_set(&why, rule->stops.brokers ? KMETA_BAD_VALUE : KMETA_CONTROLLER_ENDS, "%s: %s",
 	            r->schema->name, fault);
-	why.file = r->batch->file;
-	why.position = r->record->position;
-	why.offset = r->record->offset;
+	finding_locate(&why, r->batch->file, r->record->position, r->record->offset);
 	start_stops_add(s->stops, rule->stops, &why);
 }
 

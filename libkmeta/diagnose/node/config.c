@@ -164,8 +164,7 @@ static const char *hint_for_yaml(struct kmeta_bytes text)
 
 	for (struct kmeta_bytes line; side_text_line(&text, &line);)
 		for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
-			if (line.size >= strlen(kinds[i].key) &&
-			    !memcmp(line.data, kinds[i].key, strlen(kinds[i].key)))
+			if (bytes_begin_with(line, bytes_of(kinds[i].key)))
 				return kinds[i].hint;
 	return NULL;
 }
@@ -242,13 +241,11 @@ static enum kmeta_status read_config(struct config *config, struct stream *s,
 enum kmeta_status configs_take(struct configs *configs, struct stream *s, bool is_operand,
                                struct kmeta_finding *why)
 {
-	struct config *config =
-		array_room(configs->at, &configs->capacity, configs->count + 1, sizeof(*config));
+	struct config *config;
 
-	if (!config)
+	if (!ARRAY_RESERVE(configs->at, configs->capacity, configs->count + 1))
 		return finding_memory(why);
-	configs->at = config;
-	config += configs->count++;
+	config = &configs->at[configs->count++];
 	*config = (struct config){ .name = strdup(s->name),
 		                   .is_operand = is_operand,
 		                   .voter_port = -1,
@@ -273,13 +270,12 @@ enum kmeta_status configs_read(struct configs *configs, const char *path, bool i
 
 bool configs_use(struct configs *configs, size_t config, const char *address)
 {
-	struct config_use *uses = array_room(configs->uses, &configs->uses_capacity,
-	                                     configs->uses_count + 1, sizeof(*uses));
-	char *copy = uses ? strdup(address) : NULL;
+	const bool room =
+		ARRAY_RESERVE(configs->uses, configs->uses_capacity, configs->uses_count + 1);
+	char *copy = room ? strdup(address) : NULL;
 
-	configs->uses = uses ? uses : configs->uses;
 	if (copy)
-		uses[configs->uses_count++] = (struct config_use){ copy, config };
+		configs->uses[configs->uses_count++] = (struct config_use){ copy, config };
 	return copy != NULL;
 }
 

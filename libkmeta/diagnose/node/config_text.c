@@ -4,7 +4,6 @@
 
 #include <ctype.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
@@ -13,16 +12,6 @@
 #include "core/record/kind.h"
 #include "core/record/settings.h"
 #include "diagnose/node/side_text.h"
-
-static bool drop_start(struct kmeta_bytes *text, const char *start)
-{
-	const size_t size = strlen(start);
-
-	if (text->size < size || memcmp(text->data, start, size) != 0)
-		return false;
-	*text = (struct kmeta_bytes){ text->data + size, text->size - size };
-	return true;
-}
 
 /* ---- variables ---- */
 
@@ -48,11 +37,11 @@ static struct kmeta_bytes variable_value(struct kmeta_bytes value)
 static bool variable_of_line(struct kmeta_bytes line, struct variable *v)
 {
 	line = chars_trim(line);
-	if (!drop_start(&line, "export "))
-		drop_start(&line, "declare -x ");
-	if (!drop_start(&line, "KAFKA_") || !memchr(line.data, '=', line.size))
+	if (!bytes_skip(&line, "export "))
+		bytes_skip(&line, "declare -x ");
+	if (!bytes_skip(&line, "KAFKA_") || !memchr(line.data, '=', line.size))
 		return false;
-	v->is_override = drop_start(&line, "CFG_");
+	v->is_override = bytes_skip(&line, "CFG_");
 	v->name = config_part(&line, '=');
 	v->value = variable_value(line);
 	return v->value.size || !v->is_override;
@@ -64,9 +53,9 @@ static size_t put_variable_name(struct kmeta_bytes name, char *to)
 	size_t size = 0;
 
 	while (name.size)
-		if (drop_start(&name, "___")) {
+		if (bytes_skip(&name, "___")) {
 			to[size++] = '-';
-		} else if (drop_start(&name, "__")) {
+		} else if (bytes_skip(&name, "__")) {
 			to[size++] = '_';
 		} else {
 			to[size++] = (char)(*name.data == '_' ? '.' : tolower(*name.data));

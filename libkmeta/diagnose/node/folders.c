@@ -420,17 +420,11 @@ enum kmeta_status folders_read(struct folders *f, const char *path, bool checks,
 
 size_t folders_find(const struct folders *f, struct kmeta_bytes topic, int32_t partition)
 {
-	size_t low = 0, high = f->count;
+	/* The empty name sorts before all folders of the partition. */
+	const struct folder wanted = { .name = "",
+		                       .parts = { .topic = topic, .partition = partition } };
 
-	while (low < high) {
-		const size_t middle = low + (high - low) / 2;
-
-		if (order_of_partitions(&f->at[middle].parts, topic, partition) < 0)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
+	return count_before(&wanted, f->at, f->count, sizeof(wanted), by_partition_and_name);
 }
 
 const struct folder *folders_named(const struct folders *f, const char *name)

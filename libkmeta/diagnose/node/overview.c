@@ -41,9 +41,17 @@ struct reader {
 
 /* ---- paths ---- */
 
-static bool is_directory_at(const char *path)
+static bool info_take_ids(struct kmeta_info_voters *voters, const struct kmeta_buffer *ids)
 {
-	return path && path_is_directory(path);
+	const size_t count = ids->size / sizeof(int32_t);
+
+	voters->at = array_new(count, sizeof(*voters->at));
+	if (!voters->at)
+		return false;
+	voters->count = count;
+	for (size_t i = 0; i < count; i++)
+		memcpy(&voters->at[i].id, ids->at + i * sizeof(int32_t), sizeof(int32_t));
+	return true;
 }
 
 /* ---- quorum-state ---- */
@@ -51,8 +59,6 @@ static bool is_directory_at(const char *path)
 /* False: out of memory. */
 static bool info_take_election(struct kmeta_info *info, const struct quorum_state *state)
 {
-	const size_t count = state->voters.size / sizeof(int32_t);
-
 	info->has_quorum_state = state->is_object;
 	info->quorum_version = state->version;
 	info->leader_id = state->leader;
@@ -60,17 +66,8 @@ static bool info_take_election(struct kmeta_info *info, const struct quorum_stat
 	info->voted_id = state->voted;
 	memcpy(info->voted_directory, state->voted_directory, sizeof(info->voted_directory));
 	info_tame(info->voted_directory);
-	if (!state->lists_voters)
-		return true;
-	info->file_voters.at = array_new(count, sizeof(*info->file_voters.at));
-	if (!info->file_voters.at)
-		return false;
-	info->file_voters.known = true;
-	info->file_voters.count = count;
-	for (size_t i = 0; i < count; i++)
-		memcpy(&info->file_voters.at[i].id, state->voters.at + i * sizeof(int32_t),
-		       sizeof(int32_t));
-	return true;
+	info->file_voters.known = state->lists_voters;
+	return !state->lists_voters || info_take_ids(&info->file_voters, &state->voters);
 }
 
 /* ---- the extent of the log ---- */
@@ -79,14 +76,8 @@ static bool add_epoch(struct kmeta_info *info, size_t *capacity, int32_t epoch, 
 {
 	if (info->epochs_count && info->epochs[info->epochs_count - 1].epoch >= epoch)
 		return true;
-	if (info->epochs_count == *capacity || !info->epochs) {
-		struct kmeta_info_epoch *more = array_grow(
-			info->epochs, capacity, info->epochs_count + 1, sizeof(*info->epochs));
-
-		if (!more)
-			return false;
-		info->epochs = more;
-	}
+	if (!ARRAY_RESERVE(info->epochs, *capacity, info->epochs_count + 1))
+		return false;
 	info->epochs[info->epochs_count++] = (struct kmeta_info_epoch){ epoch, offset };
 	return true;
 }
@@ -258,10 +249,9 @@ static void put_endpoints(struct kmeta_info_voter *voter, const struct kmeta_fie
 
 static void info_take_voter(struct kmeta_info_voter *voter, const struct kmeta_fields *fields)
 {
-	const struct kmeta_field *id = kmeta_fields_find(fields, "voterId"),
-				 *directory = kmeta_fields_find(fields, "voterDirectoryId");
+	const struct kmeta_field *directory = kmeta_fields_find(fields, "voterDirectoryId");
 
-	voter->id = id ? (int32_t)id->value.integer : -1;
+	voter->id = (int32_t)fields_integer(fields, "voterId", -1);
 	if (directory && directory->value.bytes.size == IMAGE_ID)
 		*uuid_print(voter->directory, directory->value.bytes.data) = '\0';
 	put_endpoints(voter, fields);
@@ -279,22 +269,6 @@ static enum kmeta_status take_log_voters(struct reader *r, const struct kmeta_im
 	FOR_EACH_ENTITY (entity, image, KMETA_VOTER, &status, r->why)
 		info_take_voter(&voters->at[voters->count++], entity.fields);
 	return status;
-}
-
-static enum kmeta_status take_elected_voters(struct reader *r, const struct kmeta_image *image)
-{
-	struct kmeta_info_voters *voters = &r->info->elected_voters;
-	const size_t count = image->electors.size / sizeof(int32_t);
-
-	voters->at = array_new(count, sizeof(*voters->at));
-	if (!voters->at)
-		return finding_memory(r->why);
-	voters->known = count > 0;
-	voters->count = count;
-	for (size_t i = 0; i < count; i++)
-		memcpy(&voters->at[i].id, image->electors.at + i * sizeof(int32_t),
-		       sizeof(int32_t));
-	return KMETA_OK;
 }
 
 static enum kmeta_status take_migration_state(struct reader *r, const struct kmeta_image *image)
@@ -440,9 +414,10 @@ static enum kmeta_status take_state(struct reader *r, struct kmeta_image *image)
 		info->records_behind = image->moment.end_offset - image->base.end_offset;
 		info->bytes_behind = image->base_bytes;
 	}
+	info->elected_voters.known = image->electors.size > 0;
+	if (!info_take_ids(&info->elected_voters, &image->electors))
+		return finding_memory(r->why);
 	status = take_log_voters(r, image);
-	if (status == KMETA_OK)
-		status = take_elected_voters(r, image);
 	if (status == KMETA_OK)
 		status = take_node_facts(r, image);
 	if (status == KMETA_OK)
@@ -531,15 +506,9 @@ static bool is_among(const char *name, const char *const *names, size_t count)
 
 static bool belongs_to_metadata(const char *name)
 {
-	const size_t size = strlen(name);
-
-	for (size_t i = 0; i < COUNT(metadata_suffixes); i++) {
-		const size_t suffix = strlen(metadata_suffixes[i]);
-
-		if (size > suffix && name[0] >= '0' && name[0] <= '9' &&
-		    !strcmp(name + size - suffix, metadata_suffixes[i]))
+	for (size_t i = 0; i < COUNT(metadata_suffixes); i++)
+		if (name[0] >= '0' && name[0] <= '9' && text_ends_with(name, metadata_suffixes[i]))
 			return true;
-	}
 	return is_among(name, metadata_files, COUNT(metadata_files));
 }
 
@@ -629,10 +598,10 @@ static char *find_below(const char *directory, int levels)
 		                     ? NULL
 		                     : logdir_join(directory, names[n]->d_name);
 
-		if (path && is_directory_at(path) && is_kafka(path)) {
+		if (path && path_is_directory(path) && is_kafka(path)) {
 			found = path;
 			path = NULL;
-		} else if (path && levels > 1 && is_directory_at(path)) {
+		} else if (path && levels > 1 && path_is_directory(path)) {
 			found = find_below(path, levels - 1);
 		}
 		free(path);

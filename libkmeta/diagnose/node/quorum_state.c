@@ -7,6 +7,7 @@
 #include <jansson.h>
 
 #include "core/base/buffer.h"
+#include "core/base/chars.h"
 
 /* The fields that each data_version must have. */
 static const struct {
@@ -73,7 +74,7 @@ bool quorum_state_parse(struct quorum_state *state, const struct side_text *text
 {
 	struct kmeta_bytes left = side_text_bytes(text), line;
 	json_error_t error = { 0 };
-	json_t *object = side_text_line(&left, &line) && side_text_is_utf8(text)
+	json_t *object = side_text_line(&left, &line) && utf8_is_valid(side_text_bytes(text))
 	                         ? json_loadb((const char *)line.data, line.size,
 	                                      JSON_DISABLE_EOF_CHECK, &error)
 	                         : NULL;

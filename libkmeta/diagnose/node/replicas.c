@@ -9,7 +9,7 @@
 #include "core/base/buffer.h"
 #include "core/base/search.h"
 #include "core/base/wire.h"
-#include "core/record/encode.h"
+#include "core/record/decode.h"
 #include "core/record/kind.h"
 
 /* ---- the list ---- */
@@ -168,15 +168,8 @@ bool partition_finds_replica(const struct partition *partition, int32_t id,
 	struct partition_state state;
 
 	partition_unpack(&state, partition, room);
-	*directory = NULL;
-	for (size_t i = 0; i < state.arrays[PARTITION_REPLICAS].size / 4; i++) {
-		if ((int32_t)wire_get32(state.arrays[PARTITION_REPLICAS].data + i * 4) != id)
-			continue;
-		if ((i + 1) * IMAGE_ID <= state.arrays[PARTITION_DIRECTORIES].size)
-			*directory = state.arrays[PARTITION_DIRECTORIES].data + i * IMAGE_ID;
-		return true;
-	}
-	return false;
+	*directory = directory_of_replica(&state, id).data;
+	return partition_lists(partition, PARTITION_REPLICAS, id);
 }
 
 bool partition_is_on(const struct partition *partition, const struct disk *disk, bool by_default)
@@ -200,19 +193,12 @@ bool directory_is_real(const uint8_t *id)
 static struct kmeta_bytes find_registered(const struct kmeta_image *image, int32_t id,
                                           struct kmeta_fields *fields)
 {
-	struct kmeta_buffer key = { 0 };
+	const struct item *item = image_node(image, KMETA_BROKER, id);
 	struct kmeta_finding ignored; /* then it counts as one directory */
-	const struct kmeta_field *directories = NULL;
-	const struct item *item;
 
-	image_key_number(&key, id);
-	item = key.failed ? NULL : image_item(image, KMETA_BROKER, kmeta_buffer_bytes(&key));
-	if (item && encode_reread(kind_newest_schema(KMETA_BROKER),
-	                          (struct kmeta_bytes){ item->value, item->value_size }, fields,
-	                          &ignored) == KMETA_OK)
-		directories = kmeta_fields_find(fields, "logDirs");
-	kmeta_buffer_release(&key);
-	return directories ? directories->value.bytes : (struct kmeta_bytes){ 0 };
+	if (!item || item_decode(item, fields, &ignored) != KMETA_OK)
+		return (struct kmeta_bytes){ 0 };
+	return fields_bytes(fields, "logDirs");
 }
 
 /* A log alone is a copy, or metadata.log.dir; but beside others, it may be a data directory in use. */

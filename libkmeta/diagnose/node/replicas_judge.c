@@ -3,6 +3,7 @@
 #include "core/base/wire.h"
 #include "core/print/scalar.h"
 #include "core/record/batch.h"
+#include "core/record/decode.h"
 #include "diagnose/node/replicas.h"
 
 /* ---- deletions that the logs show ---- */
@@ -13,13 +14,11 @@ static void take_removals(struct replicas *r, const struct kmeta_batch *batch,
 	struct kmeta_cursor cursor = { 0 };
 	struct kmeta_record record;
 	struct kmeta_finding ignored; /* the load of the state reports it */
-	const struct kmeta_field *id;
 
 	while (kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK)
 		if (!record.control && record.type == KMETA_REMOVE_TOPIC_RECORD &&
-		    kmeta_decode(dialect, &record, fields, &ignored) == KMETA_OK &&
-		    (id = kmeta_fields_find(fields, "topicId")) != NULL)
-			byte_set_add(&r->removed, id->value.bytes);
+		    kmeta_decode(dialect, &record, fields, &ignored) == KMETA_OK)
+			byte_set_add(&r->removed, fields_bytes(fields, "topicId"));
 }
 
 static void read_removals(struct replicas *r, const struct disk *log, int64_t state_end)

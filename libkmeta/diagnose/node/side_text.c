@@ -11,7 +11,6 @@
 #include "core/base/finding.h"
 #include "core/base/property.h"
 #include "core/log/stream.h"
-#include "core/print/scalar.h"
 
 /* Most have some hundred bytes, but some have a line for each epoch or partition. */
 enum { TEXT_PIECE = 1 << 12, TEXT_LIMIT = 1 << 26 };
@@ -79,15 +78,6 @@ void side_text_release(struct side_text *text)
 }
 
 /* ---- lines, words, numbers ---- */
-
-bool side_text_is_utf8(const struct side_text *text)
-{
-	bool valid = true;
-
-	for (size_t i = 0; i < text->size && valid;)
-		i += utf8_step((const uint8_t *)text->at + i, text->size - i, &valid);
-	return valid;
-}
 
 static struct kmeta_bytes skip(struct kmeta_bytes bytes, size_t size)
 {

@@ -29,9 +29,6 @@ static inline struct kmeta_bytes side_text_bytes(const struct side_text *text)
 	return (struct kmeta_bytes){ (const uint8_t *)text->at, text->size };
 }
 
-/* True if the text is valid UTF-8. Java's readers fail on other bytes. */
-bool side_text_is_utf8(const struct side_text *text);
-
 /*
  * Reads the next line and removes it from "left", like BufferedReader.readLine(): lines end in \n,
  * \r or both. False: there are no more.

@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "core/base/buffer.h"
+#include "core/base/chars.h"
 #include "core/print/scalar.h"
 
 /* ---- partition.metadata ---- */
@@ -30,17 +32,15 @@ static bool take_line_value(struct kmeta_bytes *left, struct kmeta_bytes *value)
 
 const char *topic_id_parse(const struct side_text *text, uint8_t id[16])
 {
-	static const uint8_t none[16];
 	struct kmeta_bytes left = side_text_bytes(text), value;
 	int64_t version;
 
-	if (!side_text_is_utf8(text))
+	if (!utf8_is_valid(left))
 		return "invalid UTF-8";
 	if (!take_line_value(&left, &value) || !side_text_number(value, 0, INT32_MAX, &version))
 		return "unsupported version (expected 0)";
 	if (!take_line_value(&left, &value) ||
-	    !uuid_parse_as_java((const char *)value.data, value.size, id) ||
-	    !memcmp(id, none, sizeof(none)))
+	    !uuid_parse_as_java((const char *)value.data, value.size, id) || bytes_are_zero(id, 16))
 		return "the topic ID is missing";
 	return NULL;
 }
@@ -80,7 +80,7 @@ static const char *parse_checkpoint_file(const struct side_text *text, bool has_
 	int64_t count, number, offset;
 
 	*listed = (struct listed_epochs){ -1, -1 };
-	if (!side_text_is_utf8(text))
+	if (!utf8_is_valid(left))
 		return "invalid UTF-8";
 	if (!checkpoint_file_begin(&left, &count))
 		return "invalid header: expected version 0 and an entry count";

@@ -127,9 +127,7 @@ static bool is_odd_in_partition(const struct inner_name *name)
 
 static enum member_use use_of_name(const struct inner_name *name)
 {
-	int64_t offset;
-
-	if (is_in_partition(name) && logdir_segment_name(name->base, &offset))
+	if (is_in_partition(name) && logdir_segment_name(name->base, NULL))
 		return USE_SCAN;
 	if (logdir_is_named(name->base) || is_small_file_of_kafka(name->base))
 		return USE_CONTENT;
@@ -389,12 +387,11 @@ static enum kmeta_status take_partition_link(struct unpacker *u)
 static void remove_kept_segments(const char *path)
 {
 	DIR *directory = opendir(path);
-	int64_t offset;
 
 	if (!directory)
 		return;
 	for (const struct dirent *entry; (entry = readdir(directory));)
-		if (logdir_segment_name(entry->d_name, &offset))
+		if (logdir_segment_name(entry->d_name, NULL))
 			unlinkat(dirfd(directory), entry->d_name, 0);
 	closedir(directory);
 }

@@ -170,8 +170,7 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 bool standing_is_in_old_snapshot(const struct standing *s, const struct kmeta_finding *finding)
 {
 	int64_t end;
-	int32_t epoch;
 
-	return logdir_checkpoint_name(finding->file, &end, &epoch) && end < s->valid_snapshot &&
+	return logdir_checkpoint_name(finding->file, &end, NULL) && end < s->valid_snapshot &&
 	       finding->code != KMETA_CHECKPOINT_DIFFERS;
 }
