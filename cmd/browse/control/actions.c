@@ -86,39 +86,17 @@ bool browser_is_busy(struct browser *b)
 
 /* ---- moving ---- */
 
-#define MOVE(name, motion)                 \
-	static void name(struct screen *s) \
-	{                                  \
-		browser_move(s, motion);   \
-	}
+static void move_focused(struct screen *s)
+{
+	browser_move(s, (enum motion)s->argument);
+}
 
-MOVE(move_down, LINE_DOWN)
-MOVE(move_up, LINE_UP)
-MOVE(move_half_down, HALF_DOWN)
-MOVE(move_half_up, HALF_UP)
-MOVE(move_page_down, PAGE_DOWN)
-MOVE(move_page_up, PAGE_UP)
-MOVE(move_to_start, TO_START)
-MOVE(move_to_end, TO_END)
-MOVE(move_left, TO_LEFT)
-MOVE(move_right, TO_RIGHT)
-
-static void step_by(struct screen *s, bool backwards)
+static void step_by(struct screen *s)
 {
 	if (screen_view(s)->step)
-		screen_view(s)->step(s, backwards);
+		screen_view(s)->step(s, s->argument == BACKWARD);
 	else
 		model_say(s->model, "select an entity in the state view (s) to see its changes");
-}
-
-static void step_backwards(struct screen *s)
-{
-	step_by(s, true);
-}
-
-static void step_forwards(struct screen *s)
-{
-	step_by(s, false);
 }
 
 /* ---- parts of the screen ---- */
@@ -198,34 +176,15 @@ static void show_log(struct screen *s)
 	way_leave_views(s);
 }
 
-#define SHOW_VIEW(name, kind)              \
-	static void name(struct screen *s) \
-	{                                  \
-		way_open(s, kind);         \
-	}
+static void show_view(struct screen *s)
+{
+	way_open(s, (enum view_kind)s->argument);
+}
 
-SHOW_VIEW(show_state, VIEW_STATE)
-SHOW_VIEW(show_diff, VIEW_DIFF)
-SHOW_VIEW(show_statistics, VIEW_STATISTICS)
-SHOW_VIEW(show_nodes, VIEW_NODES)
-SHOW_VIEW(show_events, VIEW_EVENTS)
-SHOW_VIEW(show_snapshots, VIEW_SNAPSHOTS)
-SHOW_VIEW(show_findings, VIEW_FINDINGS)
-
-#define SHOW_TABLE(name, kind)               \
-	static void name(struct screen *s)   \
-	{                                    \
-		way_open_table(s, kind, ""); \
-	}
-
-SHOW_TABLE(show_topics, KMETA_TOPIC)
-SHOW_TABLE(show_partition_table, KMETA_PARTITION)
-SHOW_TABLE(show_brokers, KMETA_BROKER)
-SHOW_TABLE(show_controllers, KMETA_CONTROLLER)
-SHOW_TABLE(show_configs, KMETA_CONFIG)
-SHOW_TABLE(show_acls, KMETA_ACL)
-SHOW_TABLE(show_quotas, KMETA_QUOTA)
-SHOW_TABLE(show_features, KMETA_FEATURE)
+static void show_table(struct screen *s)
+{
+	way_open_table(s, (enum kmeta_entity_kind)s->argument, "");
+}
 
 /* ---- the rest ---- */
 
@@ -291,7 +250,7 @@ static void suspend_browser(struct screen *s)
 static void redraw_screen(struct screen *s)
 {
 	if (browser_of(s)->terminal)
-		terminal_redraw(browser_of(s)->terminal);
+		terminal_redraw();
 }
 
 static void toggle_wrap(struct screen *s)
@@ -312,86 +271,90 @@ static void toggle_following(struct screen *s)
 }
 
 static const struct binding browser_keys[] = {
-	{ 'R', "R", "log records", show_log, "log" },
-	{ 'E', "E", "event timeline, with a chart", show_events, "events" },
-	{ 'T', "T P B C", "topics, partitions, brokers, controllers as tables", show_topics,
-	  "topics" },
-	{ 'P', NULL, NULL, show_partition_table, "partitions" },
-	{ 'B', NULL, NULL, show_brokers, "brokers" },
-	{ 'C', NULL, NULL, show_controllers, "controllers" },
-	{ 'S', "S A U L", "configs, ACLs, quotas, features as tables", show_configs, "configs" },
-	{ 'A', NULL, NULL, show_acls, "acls" },
-	{ 'U', NULL, NULL, show_quotas, "quotas" },
-	{ 'L', NULL, NULL, show_features, "features" },
-	{ 's', "s", "state at the cursor", show_state, "state" },
-	{ 'd', "d", "changes since the mark or the snapshot", show_diff, "diff" },
-	{ 'O', "O", "list snapshots", show_snapshots, "snapshots" },
-	{ '!', "!", "kmeta verify findings", show_findings, "findings" },
-	{ 't', "t", "records by type and time", show_statistics, "statistics" },
-	{ '=', "=", "compare nodes", show_nodes, "nodes" },
-	{ PRESS_NONE, NULL, NULL, NULL, NULL },
-	{ 'j', "j k, arrows", "move down or up; accepts a count prefix", move_down, "down" },
-	{ PRESS_DOWN, NULL, NULL, move_down, NULL },
-	{ 'k', NULL, NULL, move_up, "up" },
-	{ PRESS_UP, NULL, NULL, move_up, NULL },
-	{ CONTROL('d'), "^D ^U", "half a page down or up", move_half_down, "half-down" },
-	{ CONTROL('u'), NULL, NULL, move_half_up, "half-up" },
-	{ ' ', "Space b, PageDown PageUp", "page down or up", move_page_down, "page-down" },
-	{ PRESS_PAGE_DOWN, NULL, NULL, move_page_down, NULL },
-	{ CONTROL('f'), NULL, NULL, move_page_down, NULL },
-	{ 'b', NULL, NULL, move_page_up, "page-up" },
-	{ PRESS_PAGE_UP, NULL, NULL, move_page_up, NULL },
-	{ CONTROL('b'), NULL, NULL, move_page_up, NULL },
-	{ 'g', "g G, Home End", "go to the start or end", move_to_start, "start" },
-	{ PRESS_HOME, NULL, NULL, move_to_start, NULL },
-	{ 'G', NULL, NULL, move_to_end, "end" },
-	{ PRESS_END, NULL, NULL, move_to_end, NULL },
-	{ 'h', "h l, Left Right", "scroll left or right", move_left, "left" },
-	{ PRESS_LEFT, NULL, NULL, move_left, NULL },
-	{ 'l', NULL, NULL, move_right, "right" },
-	{ PRESS_RIGHT, NULL, NULL, move_right, NULL },
-	{ '\t', "Tab", "next pane: log, view, bytes", next_part, "next-part" },
-	{ PRESS_BACK_TAB, NULL, NULL, previous_part, "previous-part" },
-	{ 'z', "z", "maximize or restore this pane", toggle_zoom, "zoom" },
-	{ '.', ". ,", "next or previous problem", events_next_trouble, "next-trouble" },
-	{ ',', NULL, NULL, events_previous_trouble, "previous-trouble" },
-	{ PRESS_BACKSPACE, "Backspace", "go back to the previous position or view", go_back,
+	{ 'R', "R", "log records", show_log, 0, "log" },
+	{ 'E', "E", "event timeline, with a chart", show_view, VIEW_EVENTS, "events" },
+	{ 'T', "T P B C", "topics, partitions, brokers, controllers as tables", show_table,
+	  KMETA_TOPIC, "topics" },
+	{ 'P', NULL, NULL, show_table, KMETA_PARTITION, "partitions" },
+	{ 'B', NULL, NULL, show_table, KMETA_BROKER, "brokers" },
+	{ 'C', NULL, NULL, show_table, KMETA_CONTROLLER, "controllers" },
+	{ 'S', "S A U L", "configs, ACLs, quotas, features as tables", show_table, KMETA_CONFIG,
+	  "configs" },
+	{ 'A', NULL, NULL, show_table, KMETA_ACL, "acls" },
+	{ 'U', NULL, NULL, show_table, KMETA_QUOTA, "quotas" },
+	{ 'L', NULL, NULL, show_table, KMETA_FEATURE, "features" },
+	{ 's', "s", "state at the cursor", show_view, VIEW_STATE, "state" },
+	{ 'd', "d", "changes since the mark or the snapshot", show_view, VIEW_DIFF, "diff" },
+	{ 'O', "O", "list snapshots", show_view, VIEW_SNAPSHOTS, "snapshots" },
+	{ '!', "!", "kmeta verify findings", show_view, VIEW_FINDINGS, "findings" },
+	{ 't', "t", "records by type and time", show_view, VIEW_STATISTICS, "statistics" },
+	{ '=', "=", "compare nodes", show_view, VIEW_NODES, "nodes" },
+	{ PRESS_NONE, NULL, NULL, NULL, 0, NULL },
+	{ 'j', "j k, arrows", "move down or up; accepts a count prefix", move_focused, LINE_DOWN,
+	  "down" },
+	{ PRESS_DOWN, NULL, NULL, move_focused, LINE_DOWN, NULL },
+	{ 'k', NULL, NULL, move_focused, LINE_UP, "up" },
+	{ PRESS_UP, NULL, NULL, move_focused, LINE_UP, NULL },
+	{ CONTROL('d'), "^D ^U", "half a page down or up", move_focused, HALF_DOWN, "half-down" },
+	{ CONTROL('u'), NULL, NULL, move_focused, HALF_UP, "half-up" },
+	{ ' ', "Space b, PageDown PageUp", "page down or up", move_focused, PAGE_DOWN,
+	  "page-down" },
+	{ PRESS_PAGE_DOWN, NULL, NULL, move_focused, PAGE_DOWN, NULL },
+	{ CONTROL('f'), NULL, NULL, move_focused, PAGE_DOWN, NULL },
+	{ 'b', NULL, NULL, move_focused, PAGE_UP, "page-up" },
+	{ PRESS_PAGE_UP, NULL, NULL, move_focused, PAGE_UP, NULL },
+	{ CONTROL('b'), NULL, NULL, move_focused, PAGE_UP, NULL },
+	{ 'g', "g G, Home End", "go to the start or end", move_focused, TO_START, "start" },
+	{ PRESS_HOME, NULL, NULL, move_focused, TO_START, NULL },
+	{ 'G', NULL, NULL, move_focused, TO_END, "end" },
+	{ PRESS_END, NULL, NULL, move_focused, TO_END, NULL },
+	{ 'h', "h l, Left Right", "scroll left or right", move_focused, TO_LEFT, "left" },
+	{ PRESS_LEFT, NULL, NULL, move_focused, TO_LEFT, NULL },
+	{ 'l', NULL, NULL, move_focused, TO_RIGHT, "right" },
+	{ PRESS_RIGHT, NULL, NULL, move_focused, TO_RIGHT, NULL },
+	{ '\t', "Tab", "next pane: log, view, bytes", next_part, 0, "next-part" },
+	{ PRESS_BACK_TAB, NULL, NULL, previous_part, 0, "previous-part" },
+	{ 'z', "z", "maximize or restore this pane", toggle_zoom, 0, "zoom" },
+	{ '.', ". ,", "next or previous problem", events_seek_trouble, FORWARD, "next-trouble" },
+	{ ',', NULL, NULL, events_seek_trouble, BACKWARD, "previous-trouble" },
+	{ PRESS_BACKSPACE, "Backspace", "go back to the previous position or view", go_back, 0,
 	  "back" },
-	{ '[', "[ ]", "previous or next change of the selected entity", step_backwards,
+	{ '[', "[ ]", "previous or next change of the selected entity", step_by, BACKWARD,
 	  "previous-change" },
-	{ ']', NULL, NULL, step_forwards, "next-change" },
-	{ '/', "/ \\", "search forwards or backwards (regular expression)", ask_search, "search" },
-	{ '\\', NULL, NULL, ask_search_backwards, "search-backwards" },
-	{ 'n', "n N", "next or previous match", search_again, "next-match" },
-	{ 'N', NULL, NULL, search_back, "previous-match" },
+	{ ']', NULL, NULL, step_by, FORWARD, "next-change" },
+	{ '/', "/ \\", "search forwards or backwards (regular expression)", ask_search, FORWARD,
+	  "search" },
+	{ '\\', NULL, NULL, ask_search, BACKWARD, "search-backwards" },
+	{ 'n', "n N", "next or previous match", search_again, FORWARD, "next-match" },
+	{ 'N', NULL, NULL, search_again, BACKWARD, "previous-match" },
 	{ '&', "&", "filter lines: type=PARTITION_CHANGE topic=orders; empty clears the filter",
-	  ask_filter, "filter" },
+	  ask_filter, 0, "filter" },
 	{ ':', ":", ":OFFSET, :@POINT, :PERCENT%, :topics and other tables, :session, :w FILE, :q",
-	  ask_command, "command" },
-	{ 'F', "F", "toggle follow mode; moving pauses, G resumes", toggle_following, "follow" },
-	{ 'v', "v", "select lines (or drag the mouse); Esc cancels", select_lines, "select" },
-	{ 'y', "y", "copy the selection, or the record as JSON, to the clipboard", copy_record,
+	  ask_command, 0, "command" },
+	{ 'F', "F", "toggle follow mode; moving pauses, G resumes", toggle_following, 0, "follow" },
+	{ 'v', "v", "select lines (or drag the mouse); Esc cancels", select_lines, 0, "select" },
+	{ 'y', "y", "copy the selection, or the record as JSON, to the clipboard", copy_record, 0,
 	  "copy-record" },
-	{ 'Y', "Y", "write the selection, or the record as JSON, to a file", ask_file_of_record,
+	{ 'Y', "Y", "write the selection, or the record as JSON, to a file", ask_file_of_record, 0,
 	  "write-record" },
-	{ 'w', "w", "toggle line wrapping", toggle_wrap, "wrap" },
-	{ 'W', "W", "save the screen to a file", ask_file_of_screen, "write-screen" },
-	{ 'X', "X", "show or hide secrets", toggle_secrets, "secrets" },
-	{ '?', "?, F1", "this help", show_help, "help" },
-	{ PRESS_F1, NULL, NULL, show_help, NULL },
+	{ 'w', "w", "toggle line wrapping", toggle_wrap, 0, "wrap" },
+	{ 'W', "W", "save the screen to a file", ask_file_of_screen, 0, "write-screen" },
+	{ 'X', "X", "show or hide secrets", toggle_secrets, 0, "secrets" },
+	{ '?', "?, F1", "this help", show_help, 0, "help" },
+	{ PRESS_F1, NULL, NULL, show_help, 0, NULL },
 	{ 'q', "q", "close the view, or quit; asks if marks or work would be lost", close_or_quit,
-	  "close" },
-	{ 'Q', "Q", "quit immediately", quit_at_once, "quit-at-once" },
+	  0, "close" },
+	{ 'Q', "Q", "quit immediately", quit_at_once, 0, "quit-at-once" },
 	{ PRESS_ESCAPE, "Esc",
-	  "cancel the selection or task, go back one view, or clear the filter", take_back,
+	  "cancel the selection or task, go back one view, or clear the filter", take_back, 0,
 	  "stop-or-close" },
-	{ CONTROL('c'), "^C", "cancel the current task", interrupt, "stop" },
-	{ CONTROL('l'), "^L", "redraw the screen", redraw_screen, "redraw" },
-	{ CONTROL('z'), "^Z", "suspend; fg resumes", suspend_browser, "suspend" },
-	{ PRESS_CLICK, NULL, NULL, mouse_click, NULL },
-	{ PRESS_DRAG, NULL, NULL, mouse_drag, NULL },
-	{ PRESS_WHEEL_UP, NULL, NULL, mouse_wheel_up, NULL },
-	{ PRESS_WHEEL_DOWN, NULL, NULL, mouse_wheel_down, NULL },
+	{ CONTROL('c'), "^C", "cancel the current task", interrupt, 0, "stop" },
+	{ CONTROL('l'), "^L", "redraw the screen", redraw_screen, 0, "redraw" },
+	{ CONTROL('z'), "^Z", "suspend; fg resumes", suspend_browser, 0, "suspend" },
+	{ PRESS_CLICK, NULL, NULL, mouse_click, 0, NULL },
+	{ PRESS_DRAG, NULL, NULL, mouse_drag, 0, NULL },
+	{ PRESS_WHEEL_UP, NULL, NULL, mouse_wheel, LINE_UP, NULL },
+	{ PRESS_WHEEL_DOWN, NULL, NULL, mouse_wheel, LINE_DOWN, NULL },
 };
 
 const struct bindings browser_bindings = { browser_keys,
@@ -436,14 +399,11 @@ static void act(struct browser *b, int key)
 		s->count = -1;
 		return;
 	}
-	if (!action) {
-		if (take_count(s, key))
-			return;
-		action = browser_key(s, key);
-	}
 	if (action)
 		action(s);
-	else
+	else if (take_count(s, key))
+		return;
+	else if (!browser_act(s, browser_key(s, key)))
 		model_say(&b->model, "%s is not bound here: press ? for help",
 		          press_name(key, name, sizeof(name)));
 	s->count = -1;

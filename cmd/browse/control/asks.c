@@ -28,7 +28,7 @@ static void search_view(struct screen *s)
 	else
 		search_say(
 			s->model, s->model->search.pattern,
-			outline_search(view->outline(s), s->model->search.pattern, s->search_back),
+			outline_search(screen_outline(s), s->model->search.pattern, s->search_back),
 			false);
 }
 
@@ -63,41 +63,26 @@ static void search_on(struct browser *b, bool backwards)
 
 void search_again(struct screen *s)
 {
-	search_on(browser_of(s), false);
-}
-
-void search_back(struct screen *s)
-{
-	search_on(browser_of(s), true);
+	search_on(browser_of(s), s->argument == BACKWARD);
 }
 
 /* As in vi and less, an empty text repeats the last search. */
-static void enter_search(struct browser *b, const char *text, bool backwards)
+static void enter_search(void *browser, const char *text)
 {
+	struct browser *b = browser;
+
 	if ((*text || !b->model.search.pattern) && !search_set(&b->model, text))
 		return;
-	b->model.search.backwards = backwards;
+	b->model.search.backwards = b->prompt.lead == '?';
 	search_on(b, false);
-}
-
-static void enter_forwards(void *browser, const char *text)
-{
-	enter_search(browser, text, false);
-}
-
-static void enter_backwards(void *browser, const char *text)
-{
-	enter_search(browser, text, true);
 }
 
 void ask_search(struct screen *s)
 {
-	ask(s, '/', "", enter_forwards);
-}
-
-void ask_search_backwards(struct screen *s)
-{
-	ask(s, '?', "backwards ", enter_backwards);
+	if (s->argument == FORWARD)
+		ask(s, '/', "", enter_search);
+	else
+		ask(s, '?', "backwards ", enter_search);
 }
 
 /* ---- filtering ---- */
@@ -157,13 +142,7 @@ static bool open_path(struct browser *b, const char *text)
 	if (!text[size] || kmeta_entity_kind_find(text, size) == KMETA_ENTITY_KINDS ||
 	    kmeta_entity_word(&path, text, &why) != KMETA_OK)
 		return false;
-	kmeta_buffer_add(&path, "", 1);
-	way_push(s);
-	wish_release(&s->wish);
-	s->wish.path = path.failed ? NULL : strdup(path.at);
-	kmeta_buffer_release(&path);
-	s->wish.unfolded = true;
-	s->wanted = VIEW_STATE;
+	way_open_path(s, VIEW_STATE, buffer_detach(&path));
 	return true;
 }
 
@@ -193,16 +172,6 @@ static bool open_for_topic(struct screen *s, enum view_kind kind, const char *te
 	return true;
 }
 
-/* Returns false if no action has that name. */
-static bool run_action(struct browser *b, const char *text)
-{
-	screen_action *action = browser_action(&b->screen, text);
-
-	if (action)
-		action(&b->screen);
-	return action != NULL;
-}
-
 static void enter_command(void *browser, const char *text)
 {
 	struct browser *b = browser;
@@ -229,7 +198,8 @@ static void enter_command(void *browser, const char *text)
 		session_command(b, text + 7 + strspn(text + 7, " "));
 		return;
 	}
-	if (open_path(b, text) || open_table(b, text) || run_action(b, text) ||
+	if (open_path(b, text) || open_table(b, text) ||
+	    browser_act(&b->screen, browser_action(&b->screen, text)) ||
 	    open_for_topic(&b->screen, VIEW_ACCESS, text) ||
 	    open_for_topic(&b->screen, VIEW_SETTINGS, text))
 		return;

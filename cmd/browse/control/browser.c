@@ -5,6 +5,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "../term/user_files.h"
 #include "browser.h"
 #include "core/base/path.h"
 #include "diagnose/node/disk.h"
@@ -91,12 +92,17 @@ void browser_close(struct browser *b)
 	for (size_t i = 0; i < VIEWS; i++) {
 		if (b->screen.states[i] && browser_views[i]->close)
 			browser_views[i]->close(&b->screen);
+		if (b->screen.states[i] && browser_views[i]->has_outline)
+			outline_release((void *)((char *)b->screen.states[i] +
+			                         browser_views[i]->outline_offset));
 		free(b->screen.states[i]);
 	}
 	prompt_release(&b->prompt);
 	wish_release(&b->screen.wish);
 	way_clear(&b->screen.way);
 	free(b->screen.sought.path);
+	kmeta_buffer_release(&b->screen.log_texts[0]);
+	kmeta_buffer_release(&b->screen.log_texts[1]);
 	model_close(&b->model);
 	grid_release(&b->screen.grid);
 }
@@ -231,7 +237,7 @@ static void run_in_terminal(struct browser *b)
 	while (!b->quit && !terminal_ended()) {
 		int width, height;
 
-		terminal_size(b->terminal, &width, &height);
+		terminal_size(&width, &height);
 		if (!grid_resize(&b->screen.grid, width, height))
 			return;
 		if (changed) {
@@ -268,7 +274,7 @@ static bool open_terminal(struct browser *b, const struct browser_wishes *wishes
 		common_note(&b->common, "%s", why);
 		return false;
 	}
-	terminal_size(b->terminal, width, height);
+	terminal_size(width, height);
 	b->model.is_interactive = true;
 	b->model.gives_way = model_bytes(&b->model) > LONG_LOG;
 	return true;
@@ -277,13 +283,13 @@ static bool open_terminal(struct browser *b, const struct browser_wishes *wishes
 /* Open the log even if the file has a mistake. */
 static void take_own_keys(struct browser *b)
 {
-	struct kmeta_buffer path = { 0 };
+	char *path = user_file_path("XDG_CONFIG_HOME", ".config", "/browse");
 	struct kmeta_finding why;
 
-	if (own_keys_path(&path) && access(path.at, F_OK) == 0 &&
-	    own_keys_read(&b->own_keys, path.at, browser_has_action, &why) != KMETA_OK)
-		model_complain(&b->model, "%s: %s", path.at, why.message);
-	kmeta_buffer_release(&path);
+	if (path && access(path, F_OK) == 0 &&
+	    own_keys_read(&b->own_keys, path, browser_has_action, &why) != KMETA_OK)
+		model_complain(&b->model, "%s: %s", path, why.message);
+	free(path);
 }
 
 static bool kafka_runs_on(const char *path)

@@ -97,14 +97,16 @@ void browser_move(struct screen *s, enum motion motion);
 
 void mouse_click(struct screen *s);
 void mouse_drag(struct screen *s);
-void mouse_wheel_up(struct screen *s);
-void mouse_wheel_down(struct screen *s);
+void mouse_wheel(struct screen *s);
 
 /* ---- finds.c: by the focus ---- */
 
 /* Return the action of a key, or with a name, in the part that has the focus, or NULL. */
-screen_action *browser_key(const struct screen *s, int key);
-screen_action *browser_action(const struct screen *s, const char *name);
+const struct binding *browser_key(const struct screen *s, int key);
+const struct binding *browser_action(const struct screen *s, const char *name);
+
+/* Runs the action of a binding. False: it is NULL. */
+bool browser_act(struct screen *s, const struct binding *binding);
 
 /* Calls "offer" with the name of each action. */
 void browser_offer_actions(const struct screen *s, void (*offer)(void *context, const char *name),
@@ -119,7 +121,6 @@ void complete_prompt(void *browser, char lead, const char *text, struct kmeta_bu
 /* ---- asks.c: actions that ask for text on the last line ---- */
 
 void ask_search(struct screen *s);
-void ask_search_backwards(struct screen *s);
 void ask_filter(struct screen *s);
 void ask_command(struct screen *s);
 /* Opens the prompt that a view asked for. */
@@ -132,7 +133,6 @@ void search_when_ready(struct screen *s);
 
 /* Goes to the next or the previous match of the last search. */
 void search_again(struct screen *s);
-void search_back(struct screen *s);
 
 /* ---- actions.c ---- */
 

@@ -8,6 +8,7 @@
 #include "../views/table_view.h"
 #include "browser.h"
 #include "core/base/buffer.h"
+#include "core/record/kind.h"
 #include "session.h"
 
 /* Limits, since nobody reads longer lists. */
@@ -17,6 +18,7 @@ enum { WORDS_LIMIT = 200 };
 struct completion {
 	const char *typed;
 	size_t size, count;
+	size_t *start; /* receives the position of the typed word */
 	struct kmeta_buffer *words;
 	struct kmeta_buffer others; /* common beginning of the words that are not shown */
 };
@@ -60,11 +62,11 @@ static void offer_action(void *completion, const char *name)
 	offer(completion, name, strlen(name));
 }
 
-static void begin_word(struct completion *c, const char *text, size_t at, size_t *start)
+static void begin_word(struct completion *c, const char *text, size_t at)
 {
 	c->typed = text + at;
 	c->size = strlen(c->typed);
-	*start = at;
+	*c->start = at;
 }
 
 /* Returns the position after the last blank that separates terms. */
@@ -162,14 +164,14 @@ static size_t topics_cut(void)
 }
 
 /* "topics/orders/1": complete the kind, or the topic, or its partition. */
-static void offer_paths(struct browser *b, struct completion *c, const char *text, size_t *start)
+static void offer_paths(struct browser *b, struct completion *c, const char *text)
 {
 	const size_t size = strcspn(text, "/");
 	const enum kmeta_entity_kind kind = kmeta_entity_kind_find(text, size);
 	const char *name = text + size + 1, *slash = strrchr(name, '/');
 	uint8_t id[16];
 
-	begin_word(c, text, 0, start);
+	begin_word(c, text, 0);
 	if (kind == KMETA_ENTITY_KINDS)
 		return;
 	if (kind == KMETA_TOPIC && slash && state_of(&b->screen)->image &&
@@ -190,7 +192,7 @@ static void offer_columns(struct completion *c, const struct table_kind *about)
 }
 
 static void complete_table_term(struct browser *b, struct completion *c, const char *text,
-                                enum kmeta_entity_kind kind, size_t from, size_t *start)
+                                enum kmeta_entity_kind kind, size_t from)
 {
 	static const char *const values[] = { "none", "yes", "no", NULL };
 	const struct table_kind *about = table_kind(kind);
@@ -200,13 +202,13 @@ static void complete_table_term(struct browser *b, struct completion *c, const c
 	const char *comma = strrchr(text + value, ',');
 
 	if (!text[sign]) {
-		begin_word(c, text, word, start);
+		begin_word(c, text, word);
 		offer_columns(c, about);
 		return;
 	}
 	if (comma)
 		value = (size_t)(comma + 1 - text);
-	begin_word(c, text, value, start);
+	begin_word(c, text, value);
 	if (sign - word == 5 && !strncasecmp(text + word, "topic", 5)) {
 		offer_entities(b, c, KMETA_TOPIC, NULL, topics_cut());
 		return;
@@ -217,34 +219,27 @@ static void complete_table_term(struct browser *b, struct completion *c, const c
 
 static void offer_types(struct completion *c)
 {
-	static const char suffix[] = "_RECORD";
-
 	for (int32_t type = 0; type < 2 * kmeta_types_end(); type++) {
 		const char *name =
 			kmeta_type_name(type >= kmeta_types_end(), type % kmeta_types_end());
-		size_t size = name ? strlen(name) : 0;
 
-		if (size > sizeof(suffix) - 1 &&
-		    !strcmp(name + size - (sizeof(suffix) - 1), suffix))
-			size -= sizeof(suffix) - 1;
 		if (name)
-			offer(c, name, size);
+			offer(c, name, kind_type_size(name));
 	}
 }
 
-static void complete_log_term(struct browser *b, struct completion *c, const char *text,
-                              size_t *start)
+static void complete_log_term(struct browser *b, struct completion *c, const char *text)
 {
 	const size_t word = last_word(text);
 	const size_t sign = word + strcspn(text + word, "=");
 	const char *comma = strrchr(text + sign, ',');
 
 	if (!text[sign]) {
-		begin_word(c, text, word, start);
+		begin_word(c, text, word);
 		offer_all(c, filter_names);
 		return;
 	}
-	begin_word(c, text, comma ? (size_t)(comma + 1 - text) : sign + 1, start);
+	begin_word(c, text, comma ? (size_t)(comma + 1 - text) : sign + 1);
 	if (!strncmp(text + word, "type=", 5) || !strncmp(text + word, "not-type=", 9))
 		offer_types(c);
 	else if (!strncmp(text + word, "topic=", 6))
@@ -265,21 +260,20 @@ static void put_unglobbed(struct kmeta_buffer *pattern, const char *text)
 /* Keep the typed form of the home directory. */
 static void offer_file(struct completion *c, const char *path, size_t home_size)
 {
-	struct kmeta_buffer word = { 0 };
+	char *word = string_format("%s%s", home_size ? "~" : "", path + home_size);
 
-	kmeta_buffer_format(&word, "%s%s", home_size ? "~" : "", path + home_size);
-	if (!word.failed && !strchr(path, '\n'))
-		offer(c, word.at, word.size);
-	kmeta_buffer_release(&word);
+	if (word && !strchr(path, '\n'))
+		offer(c, word, strlen(word));
+	free(word);
 }
 
-static void complete_file(struct completion *c, const char *text, size_t from, size_t *start)
+static void complete_file(struct completion *c, const char *text, size_t from)
 {
 	const char *home = strncmp(text + from, "~/", 2) != 0 ? NULL : getenv("HOME");
 	struct kmeta_buffer pattern = { 0 };
 	glob_t found = { 0 };
 
-	begin_word(c, text, from, start);
+	begin_word(c, text, from);
 	put_unglobbed(&pattern, home ? home : "");
 	put_unglobbed(&pattern, home ? c->typed + 1 : c->typed);
 	kmeta_buffer_add(&pattern, "*", 2);
@@ -293,21 +287,21 @@ static void complete_file(struct completion *c, const char *text, size_t from, s
 /* ---- sessions ---- */
 
 /* Sessions in the user's own directory are offered by name, others by path. */
-static void complete_session(struct completion *c, const char *text, size_t from, size_t *start)
+static void complete_session(struct completion *c, const char *text, size_t from)
 {
 	static const char *const verbs[] = { "save ", "load ", NULL };
 	const size_t verb = strcspn(text + from, " ");
 	const char *name = text + from + verb + (text[from + verb] == ' ');
-	struct kmeta_buffer pattern = { 0 };
+	char *pattern = session_path("*");
 	glob_t found = { 0 };
 
-	begin_word(c, text, (size_t)(name - text), start);
+	begin_word(c, text, (size_t)(name - text));
 	if (!text[from + verb]) {
-		begin_word(c, text, from, start);
+		begin_word(c, text, from);
 		offer_all(c, verbs);
 	} else if (strchr(name, '/')) {
-		complete_file(c, text, (size_t)(name - text), start);
-	} else if (session_path(&pattern, "*") && !glob(pattern.at, 0, NULL, &found)) {
+		complete_file(c, text, (size_t)(name - text));
+	} else if (pattern && !glob(pattern, 0, NULL, &found)) {
 		for (size_t i = 0; i < found.gl_pathc; i++) {
 			const char *own = strrchr(found.gl_pathv[i], '/') + 1;
 
@@ -316,7 +310,7 @@ static void complete_session(struct completion *c, const char *text, size_t from
 		}
 	}
 	globfree(&found);
-	kmeta_buffer_release(&pattern);
+	free(pattern);
 }
 
 /* ---- prompts ---- */
@@ -332,26 +326,25 @@ static void offer_tables(struct browser *b, struct completion *c)
 	}
 }
 
-static void complete_command(struct browser *b, struct completion *c, const char *text,
-                             size_t *start)
+static void complete_command(struct browser *b, struct completion *c, const char *text)
 {
 	static const char *const commands[] = { "quit", "w ", "session ", "users", NULL };
 	const size_t size = strcspn(text, " ");
 	const enum kmeta_entity_kind kind = kmeta_entity_kind_find(text, size);
 
 	if (!text[size] && strchr(text, '/')) {
-		offer_paths(b, c, text, start);
+		offer_paths(b, c, text);
 	} else if (!text[size]) {
-		begin_word(c, text, 0, start);
+		begin_word(c, text, 0);
 		browser_offer_actions(&b->screen, offer_action, c);
 		offer_tables(b, c);
 		offer_all(c, commands);
 	} else if (!strncmp(text, "session ", 8)) {
-		complete_session(c, text, 8, start);
+		complete_session(c, text, 8);
 	} else if (size == 1 && *text == 'w') {
-		complete_file(c, text, 2, start);
+		complete_file(c, text, 2);
 	} else if (kind != KMETA_ENTITY_KINDS) {
-		complete_table_term(b, c, text, kind, size + 1, start);
+		complete_table_term(b, c, text, kind, size + 1);
 	}
 }
 
@@ -361,26 +354,24 @@ void complete_prompt(void *browser, char lead, const char *text, struct kmeta_bu
 	struct browser *b = browser;
 	const bool in_table = b->screen.kind == VIEW_TABLE && b->screen.focus == FOCUS_VIEW;
 	const enum kmeta_entity_kind kind = table_of(&b->screen)->kind;
-	struct completion c = { .words = words };
+	struct completion c = { .words = words, .start = start };
 
 	switch (lead) {
 	case ':':
-		complete_command(b, &c, text, start);
+		complete_command(b, &c, text);
 		break;
 	case '&':
 		if (in_table)
-			complete_table_term(b, &c, text, kind, 0, start);
+			complete_table_term(b, &c, text, kind, 0);
 		else
-			complete_log_term(b, &c, text, start);
+			complete_log_term(b, &c, text);
 		break;
 	case '+':
-		begin_word(&c, text, 0, start);
+		begin_word(&c, text, 0);
 		offer_columns(&c, table_kind(kind));
 		break;
 	case ' ':
-		complete_file(&c, text, 0, start);
-		break;
-	default:
+		complete_file(&c, text, 0);
 		break;
 	}
 	end_words(&c);

@@ -4,30 +4,39 @@
 
 #include "browser.h"
 
-static screen_action *find_action(struct bindings bindings, int key)
+static const struct binding *find_action(struct bindings bindings, int key)
 {
 	for (size_t i = 0; i < bindings.count; i++)
 		if (bindings.at[i].key == key)
-			return bindings.at[i].act;
+			return &bindings.at[i];
 	return NULL;
 }
 
-static screen_action *find_name(struct bindings bindings, const char *name)
+static const struct binding *find_name(struct bindings bindings, const char *name)
 {
 	for (size_t i = 0; i < bindings.count; i++)
 		if (bindings.at[i].name && !strcmp(bindings.at[i].name, name))
-			return bindings.at[i].act;
+			return &bindings.at[i];
 	return NULL;
 }
 
-screen_action *browser_action(const struct screen *s, const char *name)
+const struct binding *browser_action(const struct screen *s, const char *name)
 {
-	screen_action *action =
+	const struct binding *action =
 		s->focus == FOCUS_VIEW ? find_name(screen_view(s)->bindings, name) : NULL;
 
 	if (!action)
 		action = find_name(s->everywhere, name);
 	return action ? action : find_name(log_view.bindings, name);
+}
+
+bool browser_act(struct screen *s, const struct binding *binding)
+{
+	if (!binding || !binding->act)
+		return false;
+	s->argument = binding->argument;
+	binding->act(s);
+	return true;
 }
 
 static void offer_names(struct bindings bindings, void (*offer)(void *context, const char *name),
@@ -47,10 +56,10 @@ void browser_offer_actions(const struct screen *s, void (*offer)(void *context, 
 	offer_names(log_view.bindings, offer, context);
 }
 
-screen_action *browser_key(const struct screen *s, int key)
+const struct binding *browser_key(const struct screen *s, int key)
 {
 	const char *own = own_keys_find(s->own, key);
-	screen_action *action = NULL;
+	const struct binding *action = NULL;
 
 	if (own)
 		return browser_action(s, own);

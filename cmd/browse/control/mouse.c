@@ -14,7 +14,7 @@ static bool is_inside(const struct area *area, int y, int x)
 /* ---- the wheel ---- */
 
 /* Scrolls the part under the pointer, and keeps the focus. */
-static void turn_wheel(struct screen *s, enum motion motion)
+void mouse_wheel(struct screen *s)
 {
 	const struct browser *b = browser_of(s);
 	const enum focus before = s->focus;
@@ -29,18 +29,8 @@ static void turn_wheel(struct screen *s, enum motion motion)
 			s->focus = FOCUS_VIEW;
 	}
 	s->count = WHEEL_LINES;
-	browser_move(s, motion);
+	browser_move(s, (enum motion)s->argument);
 	s->focus = before;
-}
-
-void mouse_wheel_up(struct screen *s)
-{
-	turn_wheel(s, LINE_UP);
-}
-
-void mouse_wheel_down(struct screen *s)
-{
-	turn_wheel(s, LINE_DOWN);
 }
 
 /* ---- the button ---- */
@@ -52,7 +42,7 @@ static void go_to_line(struct screen *s, int y, int x)
 	else if (screen_view(s)->click)
 		screen_view(s)->click(s, y, x);
 	/* A step of 0 tells the view that its cursor has moved. */
-	else if (outline_click(screen_view(s)->outline(s), y) && screen_view(s)->move)
+	else if (outline_click(screen_outline(s), y) && screen_view(s)->move)
 		screen_view(s)->move(s, LINE_DOWN, 0);
 }
 

@@ -2,14 +2,6 @@
 /* moves.c: moves the part of the screen that has the focus. */
 #include "browser.h"
 
-static void move_view(struct screen *s, enum motion motion, int64_t count)
-{
-	if (screen_view(s)->move)
-		screen_view(s)->move(s, motion, count);
-	else
-		outline_move(screen_view(s)->outline(s), motion, count);
-}
-
 void browser_move(struct screen *s, enum motion motion)
 {
 	const int64_t count = s->count > 0 ? s->count : 1;
@@ -18,6 +10,8 @@ void browser_move(struct screen *s, enum motion motion)
 		s->kind != VIEW_HELP && motion != TO_LEFT && motion != TO_RIGHT;
 	if (s->focus == FOCUS_LOG)
 		log_view.move(s, motion, count);
+	else if (screen_view(s)->move)
+		screen_view(s)->move(s, motion, count);
 	else
-		move_view(s, motion, count);
+		outline_move(screen_outline(s), motion, count);
 }

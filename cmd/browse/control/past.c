@@ -4,6 +4,7 @@
 
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -15,9 +16,9 @@
  */
 enum { PAST_BYTES = 64 << 10, LINE_BYTES = 4 * PROMPT_LIMIT + 8 };
 
-static bool path_of(struct kmeta_buffer *out, const char *name)
+static char *path_of(const char *name)
 {
-	return user_file_path(out, "XDG_STATE_HOME", ".local/state", name);
+	return user_file_path("XDG_STATE_HOME", ".local/state", name);
 }
 
 static bool is_lead(char c)
@@ -28,12 +29,10 @@ static bool is_lead(char c)
 /* Replaces the file by a new one that has only the newest lines. */
 static void cut_file(const struct prompt *prompt, const char *path)
 {
-	struct kmeta_buffer part = { 0 };
-	FILE *file = NULL;
+	char *part = path_of("/browse-history.part");
+	FILE *file = part ? fopen(part, "we") : NULL;
 	bool written;
 
-	if (path_of(&part, "/browse-history.part"))
-		file = fopen(part.at, "we");
 	for (size_t i = prompt->past_count > PROMPT_PAST ? prompt->past_count - PROMPT_PAST : 0;
 	     file && i < prompt->past_count; i++) {
 		char lead;
@@ -45,16 +44,16 @@ static void cut_file(const struct prompt *prompt, const char *path)
 	}
 	written = file && !ferror(file);
 	written &= file && fclose(file) == 0;
-	if (written && (chmod(part.at, 0600) < 0 || rename(part.at, path) < 0))
-		remove(part.at);
-	kmeta_buffer_release(&part);
+	if (written && (chmod(part, 0600) < 0 || rename(part, path) < 0))
+		remove(part);
+	free(part);
 }
 
 void past_load(struct prompt *prompt)
 {
-	struct kmeta_buffer path = { 0 };
+	char *path = path_of("/browse-history");
 	struct stat info;
-	FILE *file = path_of(&path, "/browse-history") ? user_file_open(path.at, &info) : NULL;
+	FILE *file = path ? user_file_open(path, &info) : NULL;
 	char line[LINE_BYTES];
 
 	while (file && fgets(line, sizeof(line), file)) {
@@ -63,29 +62,28 @@ void past_load(struct prompt *prompt)
 			prompt_remember(prompt, line[0], line + 1);
 	}
 	if (file && fclose(file) == 0 && info.st_size > PAST_BYTES)
-		cut_file(prompt, path.at);
-	kmeta_buffer_release(&path);
+		cut_file(prompt, path);
+	free(path);
 }
 
 void past_keep(const struct prompt *prompt)
 {
-	struct kmeta_buffer path = { 0 }, text;
+	char *path = path_of("/browse-history");
+	struct kmeta_buffer text;
 	char lead;
 	int file;
 
-	if (!path_of(&path, "/browse-history")) {
-		kmeta_buffer_release(&path);
+	if (!path)
 		return;
-	}
 	text = prompt_past(prompt, prompt->past_count - 1, &lead);
-	user_file_directories(path.at);
+	user_file_directories(path);
 	file = is_lead(lead) && !text.failed
-	               ? open(path.at, O_WRONLY | O_APPEND | O_CREAT | O_NONBLOCK | O_CLOEXEC, 0600)
+	               ? open(path, O_WRONLY | O_APPEND | O_CREAT | O_NONBLOCK | O_CLOEXEC, 0600)
 	               : -1;
 	if (file >= 0) {
 		dprintf(file, "%c%s\n", lead, text.at);
 		close(file);
 	}
 	kmeta_buffer_release(&text);
-	kmeta_buffer_release(&path);
+	free(path);
 }

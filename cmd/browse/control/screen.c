@@ -112,8 +112,8 @@ static void draw_view(struct browser *b)
 	for (int y = 0; s->view_area.x > 0 && y <= s->view_area.height; y++)
 		grid_format(&s->grid, (struct area){ title.y + y, s->view_area.x - 1, 1, 1 }, 0,
 		            STYLE_DIM, "│");
-	if (view->outline)
-		view->outline(s)->wraps = s->wraps;
+	if (view->has_outline)
+		screen_outline(s)->wraps = s->wraps;
 	view->draw(s, s->view_area);
 }
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* selects.c: selects lines of the part that has the focus, up to its cursor. */
-#include <stdio.h>
 
 #include "browser.h"
 
@@ -10,13 +9,10 @@ enum { SELECTED_LIMIT = 100000 };
 /* Returns the selected lines of the view. */
 static struct selected *lines_of_view(struct screen *s, size_t *cursor)
 {
-	struct outline *outline;
-
 	if (screen_view(s)->selected)
 		return screen_view(s)->selected(s, cursor);
-	outline = screen_view(s)->outline(s);
-	*cursor = outline->cursor;
-	return &outline->selected;
+	*cursor = screen_outline(s)->cursor;
+	return &screen_outline(s)->selected;
 }
 
 bool selection_is_on(struct screen *s)
@@ -79,11 +75,10 @@ void selection_print_line(struct model *m, const struct line *line, struct kmeta
 
 static enum kmeta_status refuse_selection(struct kmeta_finding *why)
 {
-	*why = (struct kmeta_finding){ .code = KMETA_BAD_ARGUMENT, .position = -1, .offset = -1 };
-	snprintf(why->message, sizeof(why->message),
-	         "more than %d lines are selected: use kmeta dump --offset=A..B instead",
-	         SELECTED_LIMIT);
-	return KMETA_FAILED;
+	return finding_refuse(
+		why, KMETA_BAD_ARGUMENT, NULL,
+		"more than %d lines are selected: use kmeta dump --offset=A..B instead",
+		SELECTED_LIMIT);
 }
 
 /* Prints every record, including folded ones. */
@@ -135,6 +130,6 @@ enum kmeta_status selection_print(struct screen *s, struct kmeta_buffer *out,
 	if (view->print)
 		view->print(s, first, last, out);
 	else
-		outline_print(view->outline(s), first, last, out);
+		outline_print(screen_outline(s), first, last, out);
 	return KMETA_OK;
 }

@@ -8,24 +8,22 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "../term/user_files.h"
+#include "core/base/buffer.h"
 #include "session_file.h"
 
-bool session_path(struct kmeta_buffer *path, const char *name)
+char *session_path(const char *name)
 {
-	struct kmeta_buffer own = { 0 };
-	bool found = true;
+	char own[PATH_MAX];
 
 	if (strchr(name, '/'))
-		return user_file_typed(path, name);
-	kmeta_buffer_format(&own, "/sessions/%s", name);
-	kmeta_buffer_add(&own, "", 1);
-	found = !own.failed && user_file_path(path, "XDG_STATE_HOME", ".local/state", own.at);
-	kmeta_buffer_release(&own);
-	return found;
+		return user_file_typed(name);
+	snprintf(own, sizeof(own), "/sessions/%s", name);
+	return user_file_path("XDG_STATE_HOME", ".local/state", own);
 }
 
 /* ---- writing ---- */
@@ -273,12 +271,11 @@ static void use_session(struct browser *b, struct session *session)
 	s->wanted = session->view;
 }
 
-static void load_session(struct browser *b, const char *name, char *path)
+static void load_session(struct browser *b, const char *path)
 {
 	struct session session = { .wish = { .table = KMETA_ENTITY_KINDS } };
 	char why[200];
 
-	(void)name;
 	if (session_read(&session, path, why, sizeof(why)) &&
 	    find_points(&b->model, &session, why, sizeof(why))) {
 		use_session(b, &session);
@@ -296,25 +293,19 @@ static void load_session(struct browser *b, const char *name, char *path)
 
 void session_command(struct browser *b, const char *text)
 {
-	static const struct {
-		const char *name;
-		void (*run)(struct browser *b, const char *name, char *path);
-	} commands[] = { { "save ", save_session }, { "load ", load_session } };
-	struct kmeta_buffer path = { 0 };
+	const bool saves = text_starts_with(text, "save ");
+	const char *rest = text + strcspn(text, " "), *name = rest + strspn(rest, " ");
+	char *path = *name ? session_path(name) : NULL;
 
-	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
-		const char *name = text + strlen(commands[i].name);
-
-		if (strncmp(text, commands[i].name, strlen(commands[i].name)) != 0)
-			continue;
-		name += strspn(name, " ");
-		if (*name && session_path(&path, name))
-			commands[i].run(b, name, path.at);
-		else
-			model_complain(&b->model, "specify a session name or path");
-		kmeta_buffer_release(&path);
-		return;
-	}
-	model_complain(&b->model, ":session save NAME saves marks, filter, position and tables; "
-	                          ":session load NAME loads them");
+	if (!saves && !text_starts_with(text, "load "))
+		model_complain(&b->model,
+		               ":session save NAME saves marks, filter, position and tables; "
+		               ":session load NAME loads them");
+	else if (!path)
+		model_complain(&b->model, "specify a session name or path");
+	else if (saves)
+		save_session(b, name, path);
+	else
+		load_session(b, path);
+	free(path);
 }

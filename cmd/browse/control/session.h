@@ -8,10 +8,7 @@
 /* Runs "save NAME" or "load NAME", and shows the result as a message. */
 void session_command(struct browser *b, const char *text);
 
-/*
- * Appends the path of a session, NUL-terminated: a name without a slash is in the user's own
- * directory.
- */
-bool session_path(struct kmeta_buffer *path, const char *name);
+/* Returns a path that the caller frees, or NULL. A name without a slash is in the user's directory. */
+char *session_path(const char *name);
 
 #endif

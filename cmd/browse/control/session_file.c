@@ -10,6 +10,7 @@
 
 #include "../term/user_files.h"
 #include "../views/way.h"
+#include "core/base/buffer.h"
 
 enum { FILE_LIMIT = 1 << 20 };
 
@@ -39,14 +40,6 @@ const char *const session_view_names[VIEWS] = {
 	[VIEW_ACCESS] = "access",
 	[VIEW_HELP] = "help",
 };
-
-static enum view_kind view_of_name(const char *name)
-{
-	for (enum view_kind kind = 0; kind < VIEWS; kind++)
-		if (!strcmp(session_view_names[kind], name))
-			return kind;
-	return VIEWS;
-}
 
 /* ---- reading ---- */
 
@@ -104,8 +97,10 @@ static bool take_path(struct session *session, const char *text)
 
 static bool take_view(struct session *session, const char *text)
 {
-	session->view = view_of_name(text);
-	return session->view != VIEWS;
+	for (session->view = 0; session->view < VIEWS; session->view++)
+		if (!strcmp(session_view_names[session->view], text))
+			return true;
+	return false;
 }
 
 static bool take_kind(struct session *session, const char *text)
@@ -115,21 +110,19 @@ static bool take_kind(struct session *session, const char *text)
 }
 
 static bool take_column_names(const struct table_kind *about, struct table_look *look,
-                              const char *text, size_t size)
+                              struct kmeta_bytes list)
 {
-	while (size) {
-		const char *comma = memchr(text, ',', size);
-		const size_t name = comma ? (size_t)(comma - text) : size;
+	while (list.size) {
+		const struct kmeta_bytes name = bytes_take_until(&list, ',');
 
 		if (look->count == about->count ||
-		    !table_column(about, text, name, &look->columns[look->count]))
+		    !table_column(about, (const char *)name.data, name.size,
+		                  &look->columns[look->count]))
 			return false;
 		for (size_t i = 0; i < look->count; i++)
 			if (look->columns[i] == look->columns[look->count])
 				return false;
 		look->count++;
-		text += name + (comma != NULL);
-		size -= name + (comma != NULL);
 	}
 	return look->count > 0;
 }
@@ -146,7 +139,8 @@ static bool take_look(struct session *session, const char *text)
 	struct kept_look *kept = &session->looks[session->looks_count];
 
 	if (kind == KMETA_ENTITY_KINDS || session->looks_count == KMETA_ENTITY_KINDS ||
-	    !take_column_names(table_kind(kind), &kept->look, columns, size))
+	    !take_column_names(table_kind(kind), &kept->look,
+	                       (struct kmeta_bytes){ (const uint8_t *)columns, size }))
 		return false;
 	kept->kind = kind;
 	session->looks_count++;

@@ -2,6 +2,7 @@
 /* take.c: writes the screen, or the record under the cursor, to a file or the clipboard. */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../term/user_files.h"
@@ -10,12 +11,12 @@
 /* Never overwrite a file, so that a typing error cannot destroy one. */
 static void save(struct browser *b, const char *path, const struct kmeta_buffer *text)
 {
-	struct kmeta_buffer typed = { 0 };
-	FILE *file = *path && user_file_typed(&typed, path) ? fopen(typed.at, "wxe") : NULL;
+	char *typed = *path ? user_file_typed(path) : NULL;
+	FILE *file = typed ? fopen(typed, "wxe") : NULL;
 	const int reason = errno;
 	bool written;
 
-	kmeta_buffer_release(&typed);
+	free(typed);
 	if (!file) {
 		model_complain(&b->model, "%s: %s", *path ? path : "no file",
 		               *path ? strerror(reason) : "a file name is required");

@@ -5,12 +5,14 @@
 #include "apart.h"
 
 #include <fcntl.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "core/base/buffer.h"
+#include "core/base/file_names.h"
 #include "core/base/port.h"
+#include "core/log/spool.h"
 
 enum { COPY_CHUNK = 1 << 16 };
 
@@ -43,20 +45,6 @@ static bool find_begin(const char *path, struct kmeta_seam *seam, struct begin *
 	return seam->is_whole && seam->end_offset >= 0;
 }
 
-/* Opens a file that disappears with the process. Returns -1 on failure. */
-static int new_part(const char *directory)
-{
-	char path[4096];
-	int file;
-
-	if (snprintf(path, sizeof(path), "%s/part-XXXXXX", directory) >= (int)sizeof(path))
-		return -1;
-	file = mkostemp(path, O_CLOEXEC);
-	if (file >= 0)
-		unlink(path);
-	return file;
-}
-
 static bool copy_part(int to, int from, int64_t begin, int64_t end)
 {
 	char bytes[COPY_CHUNK];
@@ -75,23 +63,11 @@ static bool copy_part(int to, int from, int64_t begin, int64_t end)
 	return true;
 }
 
-static char *print_path(const char *directory, int64_t offset, const char *rest)
-{
-	struct kmeta_buffer path = { 0 };
-
-	kmeta_buffer_format(&path, "%s/%020" PRId64 "%s", directory, offset, rest);
-	kmeta_buffer_add(&path, "", 1);
-	if (!path.failed)
-		return path.at;
-	kmeta_buffer_release(&path);
-	return NULL;
-}
-
 static bool make_part(struct apart *apart, int number, int from, int64_t begin, int64_t end)
 {
 	char target[40];
 
-	apart->files[number] = new_part(apart->directory);
+	apart->files[number] = spool_new_file();
 	if (apart->files[number] < 0 || !apart->names[number] ||
 	    !copy_part(apart->files[number], from, begin, end))
 		return false;
@@ -101,22 +77,15 @@ static bool make_part(struct apart *apart, int number, int from, int64_t begin, 
 
 static char *new_directory(void)
 {
-	const char *parent = getenv("TMPDIR");
-	struct kmeta_buffer path = { 0 };
+	char path[PATH_MAX];
 
-	kmeta_buffer_format(&path, "%s/kmeta-XXXXXX", parent && *parent ? parent : "/tmp");
-	kmeta_buffer_add(&path, "", 1);
-	if (!path.failed && mkdtemp(path.at))
-		return path.at;
-	kmeta_buffer_release(&path);
-	return NULL;
+	return spool_template(path) && mkdtemp(path) ? strdup(path) : NULL;
 }
 
 bool apart_take(struct apart *apart, const char *path)
 {
 	struct kmeta_seam seam;
 	struct begin begin = { 0 };
-	char end[32];
 	int whole;
 	bool good;
 
@@ -127,9 +96,10 @@ bool apart_take(struct apart *apart, const char *path)
 	whole = open(path, O_RDONLY | O_CLOEXEC);
 	if (!apart->directory || whole < 0)
 		return false;
-	snprintf(end, sizeof(end), "-%010" PRId32 ".checkpoint", seam.epoch);
-	apart->names[0] = print_path(apart->directory, seam.end_offset, end);
-	apart->names[1] = print_path(apart->directory, begin.offset, ".log");
+	apart->names[0] = string_format("%s/" CHECKPOINT_NAME, apart->directory,
+	                                (long long)seam.end_offset, seam.epoch);
+	apart->names[1] =
+		string_format("%s/" SEGMENT_NAME, apart->directory, (long long)begin.offset);
 	good = make_part(apart, 0, whole, 0, begin.position) &&
 	       make_part(apart, 1, whole, begin.position, INT64_MAX);
 	close(whole);

@@ -2,6 +2,7 @@
 /* cursor.c: the place of the user in the log, and moves from there. */
 #include "cursor.h"
 
+#include "core/select/timestamp.h"
 #include "model.h"
 
 enum { SCREENS_LIMIT = 1000 };
@@ -185,21 +186,16 @@ static enum found find_time(struct model *m, enum found found, int64_t time, str
 static void say_outside(struct model *m, int64_t time)
 {
 	const int64_t found = m->cursor.timestamp;
-	struct kmeta_buffer asked = { 0 };
+	const struct time_text asked = time_text_in(time, m->flags & KMETA_SHOW_UTC);
 	struct line before;
 
 	if (found < 0)
 		return;
 	/* The user may have typed only a time of day: show which day was used. */
-	kmeta_print_time(&asked, time, m->flags);
-	kmeta_buffer_add(&asked, "", 1);
 	if (found < time)
-		model_say(m, "the log ends before %s: showing its last record",
-		          asked.failed ? "that time" : asked.at);
+		model_say(m, "the log ends before %s: showing its last record", asked.at);
 	else if (found > time && rows_previous(m->rows, m->cursor.place, &before) == ROW_NONE)
-		model_say(m, "the log starts after %s: showing its first record",
-		          asked.failed ? "that time" : asked.at);
-	kmeta_buffer_release(&asked);
+		model_say(m, "the log starts after %s: showing its first record", asked.at);
 }
 
 static enum found reach_time(struct model *m, const struct aim *aim)
@@ -369,7 +365,8 @@ static void move_screens(struct model *m, bool down, int64_t lines)
 
 void cursor_move(struct model *m, enum motion motion, int64_t count)
 {
-	const int64_t page = m->cursor.height > 1 ? m->cursor.height - 1 : 1;
+	const int64_t page = motion_lines(PAGE_DOWN, m->cursor.height);
+	const int64_t lines = motion_lines(motion, m->cursor.height);
 
 	/* Limit the count: to go further, jumping to an offset is faster. */
 	count = count < SCREENS_LIMIT * page ? count : SCREENS_LIMIT * page;
@@ -382,11 +379,9 @@ void cursor_move(struct model *m, enum motion motion, int64_t count)
 		break;
 	case HALF_DOWN:
 	case HALF_UP:
-		move_screens(m, motion == HALF_DOWN, count * (page / 2 + 1));
-		break;
 	case PAGE_DOWN:
 	case PAGE_UP:
-		move_screens(m, motion == PAGE_DOWN, count * page);
+		move_screens(m, lines > 0, count * (lines > 0 ? lines : -lines));
 		break;
 	case TO_START:
 		cursor_jump(m, (struct aim){ .reach = reach_start, .what = "going to the start" });

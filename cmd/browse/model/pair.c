@@ -165,10 +165,8 @@ struct kmeta_bytes pair_text(const struct pair_rows *rows, const struct pair_row
 {
 	const struct kmeta_bytes none = { 0 };
 
-	return row->sizes[log]
-	               ? (struct kmeta_bytes){ (const uint8_t *)rows->bytes.at + row->texts[log],
-		                               row->sizes[log] }
-	               : none;
+	return row->sizes[log] ? buffer_slice(&rows->bytes, row->texts[log], row->sizes[log])
+	                       : none;
 }
 
 static bool pair_add_row(struct pair_rows *rows, const struct pair_row *row)

@@ -316,18 +316,16 @@ enum found row_pages_at(struct rows *rows, struct kmeta_place place, struct slot
 }
 
 /* Decides by the index whether a page has lines to show, before reading it. */
-enum worth { WORTH_READING, WORTH_NOTHING, WORTH_UNKNOWN };
-
-static enum worth worth_of(struct rows *rows, size_t number, const struct kmeta_stretch *page)
+static enum found worth_of(struct rows *rows, size_t number, const struct kmeta_stretch *page)
 {
 	const int32_t matches = index_matches(rows->index, OF_FILTER, number);
 
 	if (rows->options.filter)
-		return matches > 0 ? WORTH_READING : matches ? WORTH_UNKNOWN : WORTH_NOTHING;
+		return matches > 0 ? ROW_FOUND : matches ? ROW_UNKNOWN : ROW_NONE;
 	if (rows->options.fold && page->flags & KMETA_STRETCH_ONLY_NO_OPS &&
 	    row_pages_run_goes_on(rows, number))
-		return WORTH_NOTHING;
-	return WORTH_READING;
+		return ROW_NONE;
+	return ROW_FOUND;
 }
 
 enum found row_pages_from(struct rows *rows, size_t file, int64_t position, struct slot **slot)
@@ -350,11 +348,11 @@ enum found row_pages_from(struct rows *rows, size_t file, int64_t position, stru
 			return ROW_UNKNOWN;
 		end = is_known ? known.end : position + PAGE_STEP;
 		if (is_known) {
-			const enum worth worth = worth_of(rows, number, &known);
+			const enum found worth = worth_of(rows, number, &known);
 
-			if (worth == WORTH_UNKNOWN)
+			if (worth == ROW_UNKNOWN)
 				return ROW_UNKNOWN;
-			if (worth == WORTH_NOTHING) {
+			if (worth == ROW_NONE) {
 				position = known.end;
 				continue;
 			}
@@ -385,12 +383,12 @@ enum found row_pages_before(struct rows *rows, size_t file, int64_t position, st
 		}
 		if (kmeta_timeline_find_place(rows->index->timeline, file, position - 1, &number,
 		                              &known)) {
-			const enum worth worth = worth_of(rows, number, &known);
+			const enum found worth = worth_of(rows, number, &known);
 
-			if (worth == WORTH_UNKNOWN)
+			if (worth == ROW_UNKNOWN)
 				return ROW_UNKNOWN;
 			begin = known.begin;
-			if (worth == WORTH_NOTHING) {
+			if (worth == ROW_NONE) {
 				position = begin;
 				continue;
 			}

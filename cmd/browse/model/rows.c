@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "core/base/finding.h"
+#include "core/base/search.h"
 #include "row_pages.h"
 
 struct rows *rows_new(const struct kmeta_pages *pages, struct index *index)
@@ -78,9 +79,7 @@ int place_compare(struct kmeta_place a, struct kmeta_place b)
 {
 	if (a.file != b.file)
 		return a.file < b.file ? -1 : 1;
-	if (a.position != b.position)
-		return a.position < b.position ? -1 : 1;
-	return (a.index > b.index) - (a.index < b.index);
+	return order_by(a.position, b.position, order_by(a.index, b.index, 0));
 }
 
 /* ---- lines ---- */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/base/port.h"
 #include "table_judge.h"
 
@@ -190,8 +191,7 @@ static struct kmeta_bytes text_of_slot(const struct texts *texts, uint32_t slot)
 {
 	const size_t start = slot ? texts->ends[slot - 1] : 0;
 
-	return (struct kmeta_bytes){ (const uint8_t *)texts->bytes.at + start,
-		                     texts->ends[slot] - start };
+	return buffer_slice(&texts->bytes, start, texts->ends[slot] - start);
 }
 
 static int slots_by_text(const void *a, const void *b, void *context)

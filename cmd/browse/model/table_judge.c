@@ -12,6 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/table.h"
+
 enum { SLOTS_OF_COLUMN = 4096, SOURCE_BYTES = 126 };
 
 /* The result for a cell, identified by the bytes of its fields. */
@@ -138,21 +140,6 @@ static bool take_sources(struct judge_column *column, const struct table_row *ro
 	return true;
 }
 
-static size_t slot_of(const struct judged *cell)
-{
-	uint64_t hash = cell->size;
-
-	for (size_t i = 0; i < cell->size; i += sizeof(uint64_t)) {
-		const size_t left = cell->size - i;
-		uint64_t word = 0;
-
-		memcpy(&word, cell->bytes + i, left < sizeof(word) ? left : sizeof(word));
-		hash = (hash ^ word) * UINT64_C(0x9e3779b97f4a7c15);
-		hash ^= hash >> 32;
-	}
-	return hash % SLOTS_OF_COLUMN;
-}
-
 /* ---- judging ---- */
 
 static bool print_and_match(struct table_judge *j, const struct table_row *row, size_t column)
@@ -182,7 +169,7 @@ bool table_judge_cell(struct table_judge *judge, const struct table_row *row, si
 		c->slots = calloc(SLOTS_OF_COLUMN, sizeof(*c->slots));
 	if (!c->slots)
 		return print_and_match(judge, row, column);
-	known = &c->slots[slot_of(&cell)];
+	known = &c->slots[table_hash(0, cell.bytes, cell.size) % SLOTS_OF_COLUMN];
 	if (known->size != cell.size || memcmp(known->bytes, cell.bytes, cell.size) != 0) {
 		known->size = cell.size;
 		memcpy(known->bytes, cell.bytes, cell.size);

@@ -5,9 +5,9 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "../../common/output/columns.h"
+#include "core/base/buffer.h"
 #include "core/base/chars.h"
 
 enum { LINE_LIMIT = 1024, CUT_MARK = 0x2026 };
@@ -224,8 +224,7 @@ void grid_format(struct grid *g, struct area area, int row, unsigned style, cons
 	va_end(arguments);
 	if (size < 0)
 		return;
-	grid_put(g, area, row, 0, (struct kmeta_bytes){ (const uint8_t *)text, strlen(text) },
-	         style);
+	grid_put(g, area, row, 0, bytes_of(text), style);
 }
 
 void grid_mark(struct grid *g, struct area area, int row, int from, int columns, unsigned style)

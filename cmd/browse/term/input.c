@@ -287,17 +287,11 @@ static int press_of_input(struct inputs *in, struct input input)
 		return press_of(input.key);
 	if (in->sequence.where >= INSIDE && clock_steady() - in->sequence.since > SEQUENCE_DELAY)
 		in->sequence.where = OUTSIDE;
-	if (in->sequence.where == IN_ANSWER) {
+	if (in->sequence.where >= INSIDE) {
 		in->ahead = input;
-		return pass_over_answer(in);
-	}
-	if (in->sequence.where == IN_MOUSE) {
-		in->ahead = input;
-		return read_mouse_sequence(in);
-	}
-	if (in->sequence.where == INSIDE) {
-		in->ahead = input;
-		return read_sequence(in);
+		if (in->sequence.where == IN_ANSWER)
+			return pass_over_answer(in);
+		return in->sequence.where == IN_MOUSE ? read_mouse_sequence(in) : read_sequence(in);
 	}
 	if (is_late(in, input))
 		return enter_sequence(in);

@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <wchar.h>
 
 #include "../../common/output/columns.h"
-#include "grid.h"
 
 static const struct {
 	int key;

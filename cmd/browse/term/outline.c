@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/search.h"
 
 enum { INDENT = 2, SHIFT = 16, LINE_LIMIT = 1024 };
 
@@ -26,29 +27,17 @@ void content_release(struct content *content)
 	*content = (struct content){ 0 };
 }
 
-/* Adds a line whose text and key the content's bytes have already. False: out of memory. */
-static bool content_add(struct content *content, const struct outline_line *line)
-{
-	if (!ARRAY_RESERVE(content->lines, content->capacity, content->count + 1))
-		return false;
-	content->lines[content->count++] = *line;
-	return true;
-}
-
 struct outline_line *content_begin(struct content *content, int depth, struct kmeta_bytes key)
 {
-	const struct outline_line next = { .depth = (int16_t)depth,
-		                           .key = content->bytes.size,
-		                           .key_size = (uint32_t)key.size,
-		                           .from = -1 };
-	struct outline_line *line;
-
-	if (!content_add(content, &next))
+	if (!ARRAY_RESERVE(content->lines, content->capacity, content->count + 1))
 		return NULL;
-	line = &content->lines[content->count - 1];
+	content->lines[content->count] = (struct outline_line){ .depth = (int16_t)depth,
+		                                                .key = content->bytes.size,
+		                                                .key_size = (uint32_t)key.size,
+		                                                .from = -1 };
 	kmeta_buffer_add(&content->bytes, key.data, key.size);
-	line->text = content->bytes.size;
-	return line;
+	content->lines[content->count].text = content->bytes.size;
+	return &content->lines[content->count++];
 }
 
 void content_end(struct content *content)
@@ -77,17 +66,18 @@ struct outline_line *content_line(struct content *content, int depth, const char
 
 void content_text(struct content *content, struct kmeta_bytes text)
 {
-	while (text.size) {
-		const uint8_t *end = memchr(text.data, '\n', text.size);
-		const size_t size = end ? (size_t)(end - text.data) : text.size;
+	while (text.size && content_begin(content, 0, (struct kmeta_bytes){ 0 })) {
+		const struct kmeta_bytes line = bytes_take_until(&text, '\n');
 
-		if (!content_begin(content, 0, (struct kmeta_bytes){ 0 }))
-			return;
-		kmeta_buffer_add(&content->bytes, text.data, size);
+		kmeta_buffer_add(&content->bytes, line.data, line.size);
 		content_end(content);
-		text.data += size + (end != NULL);
-		text.size -= size + (end != NULL);
 	}
+}
+
+void content_style(struct content *content, unsigned style)
+{
+	if (content->count)
+		content->lines[content->count - 1].style = style;
 }
 
 static struct kmeta_bytes part(const struct content *content, size_t at, size_t size)
@@ -95,7 +85,7 @@ static struct kmeta_bytes part(const struct content *content, size_t at, size_t 
 	/* If memory ran out, the bytes of a line may be missing. */
 	if (!content->bytes.at || at + size > content->bytes.size)
 		return (struct kmeta_bytes){ (const uint8_t *)"", 0 };
-	return (struct kmeta_bytes){ (const uint8_t *)content->bytes.at + at, size };
+	return buffer_slice(&content->bytes, at, size);
 }
 
 struct kmeta_bytes content_text_of(const struct content *content, const struct outline_line *line)
@@ -110,31 +100,22 @@ struct kmeta_bytes content_key_of(const struct content *content, const struct ou
 
 /* ---- keys ---- */
 
-static int compare(const char *have, struct kmeta_bytes key)
+static int by_key_text(const void *have, const void *key)
 {
-	return kmeta_bytes_compare(bytes_of(have), key);
+	return kmeta_bytes_compare(bytes_of(*(char *const *)have),
+	                           *(const struct kmeta_bytes *)key);
 }
 
 static size_t keys_before(const struct key_set *set, struct kmeta_bytes key)
 {
-	size_t low = 0, high = set->count;
-
-	while (low < high) {
-		const size_t middle = low + (high - low) / 2;
-
-		if (compare(set->keys[middle], key) < 0)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
+	return count_before(&key, set->keys, set->count, sizeof(*set->keys), by_key_text);
 }
 
 bool key_set_has(const struct key_set *set, struct kmeta_bytes key)
 {
 	const size_t at = keys_before(set, key);
 
-	return at < set->count && compare(set->keys[at], key) == 0;
+	return at < set->count && by_key_text(&set->keys[at], &key) == 0;
 }
 
 bool key_set_toggle(struct key_set *set, struct kmeta_bytes key)
@@ -180,12 +161,16 @@ const struct outline_line *outline_at(const struct outline *o)
 	return o->cursor < o->content.count ? &o->content.lines[o->cursor] : NULL;
 }
 
+struct kmeta_bytes outline_key(const struct outline *o)
+{
+	return outline_at(o) ? content_key_of(&o->content, outline_at(o))
+	                     : (struct kmeta_bytes){ 0 };
+}
+
 bool outline_go(struct outline *o, struct kmeta_bytes key)
 {
 	for (size_t i = 0; i < o->content.count; i++) {
-		const struct kmeta_bytes have = content_key_of(&o->content, &o->content.lines[i]);
-
-		if (have.size == key.size && !memcmp(have.data, key.data, key.size)) {
+		if (bytes_equal(content_key_of(&o->content, &o->content.lines[i]), key)) {
 			o->cursor = i;
 			return true;
 		}
@@ -195,19 +180,15 @@ bool outline_go(struct outline *o, struct kmeta_bytes key)
 
 void outline_take(struct outline *o, struct content *content)
 {
-	const struct outline_line *line = outline_at(o);
 	struct content before = o->content;
-	const struct kmeta_bytes key =
-		line ? content_key_of(&before, line) : (struct kmeta_bytes){ 0 };
+	const struct kmeta_bytes key = outline_key(o);
 	const size_t above = o->cursor > o->top ? o->cursor - o->top : 0;
 
 	o->selected.is_on = false;
 	o->content = *content;
 	*content = (struct content){ 0 };
 	if (!key.size || !outline_go(o, key))
-		o->cursor = o->cursor < o->content.count ? o->cursor
-		            : o->content.count           ? o->content.count - 1
-		                                         : 0;
+		o->cursor = line_after(o->cursor, 0, o->content.count);
 	/* Keep the line in its row of the screen. */
 	o->top = o->cursor > above ? o->cursor - above : 0;
 	content_release(&before);
@@ -226,22 +207,24 @@ void outline_fold(struct outline *o)
 	o->selected.is_on = false;
 }
 
-static void step(struct outline *o, int64_t lines)
+int64_t motion_lines(enum motion motion, int height)
 {
-	const int64_t last = (int64_t)o->content.count - 1;
-	int64_t to = (int64_t)o->cursor + lines;
+	const int page = height > 1 ? height - 1 : 1, half = page / 2 + 1;
+	const int lines[] = { [LINE_DOWN] = 1,         [LINE_UP] = -1,       [HALF_DOWN] = half,
+		              [HALF_UP] = -half,       [PAGE_DOWN] = page,   [PAGE_UP] = -page,
+		              [TO_START] = -INT32_MAX, [TO_END] = INT32_MAX, [TO_LEFT] = 0,
+		              [TO_RIGHT] = 0 };
 
-	to = to > last ? last : to;
-	o->cursor = to < 0 ? 0 : (size_t)to;
+	return lines[motion];
 }
 
-/* Scrolls with the cursor, so that it stays in its row of the screen. */
-static void step_screen(struct outline *o, int64_t lines)
+size_t line_after(size_t line, int64_t by, size_t count)
 {
-	const int64_t top = (int64_t)o->top + lines;
+	const int64_t to = (int64_t)line + by;
 
-	o->top = top < 0 ? 0 : (size_t)top;
-	step(o, lines);
+	if (to < 0 || !count)
+		return 0;
+	return (uint64_t)to < count ? (size_t)to : count - 1;
 }
 
 int shift_by(int shift, enum motion motion, int64_t count)
@@ -253,32 +236,15 @@ int shift_by(int shift, enum motion motion, int64_t count)
 
 void outline_move(struct outline *o, enum motion motion, int64_t count)
 {
-	const int64_t page = o->height > 1 ? o->height - 1 : 1;
+	const int64_t lines = count * motion_lines(motion, o->height);
 
-	switch (motion) {
-	case LINE_DOWN:
-	case LINE_UP:
-		step(o, motion == LINE_DOWN ? count : -count);
-		break;
-	case HALF_DOWN:
-	case HALF_UP:
-		step_screen(o, (motion == HALF_DOWN ? count : -count) * (page / 2 + 1));
-		break;
-	case PAGE_DOWN:
-	case PAGE_UP:
-		step_screen(o, (motion == PAGE_DOWN ? count : -count) * page);
-		break;
-	case TO_START:
-		o->cursor = 0;
-		break;
-	case TO_END:
-		step(o, INT32_MAX);
-		break;
-	case TO_LEFT:
-	case TO_RIGHT:
+	/* Scroll with the cursor, so that it stays in its row of the screen. */
+	if (motion_scrolls(motion))
+		o->top = line_after(o->top, lines, SIZE_MAX);
+	if (motion == TO_LEFT || motion == TO_RIGHT)
 		o->shift = shift_by(o->shift, motion, count);
-		break;
-	}
+	else
+		o->cursor = line_after(o->cursor, lines, o->content.count);
 }
 
 bool outline_search(struct outline *o, const struct pattern *pattern, bool backwards)

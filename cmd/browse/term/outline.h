@@ -40,6 +40,9 @@ __attribute__((format(printf, 4, 5))) struct outline_line *content_line(struct c
                                                                         int depth, const char *key,
                                                                         const char *format, ...);
 
+/* Sets the style of the line that was added last. */
+void content_style(struct content *content, unsigned style);
+
 /* Adds every line of a text that ends in a newline. */
 void content_text(struct content *content, struct kmeta_bytes text);
 
@@ -97,6 +100,8 @@ void outline_take(struct outline *o, struct content *content);
 
 /* Returns the line under the cursor. NULL: there is none. */
 const struct outline_line *outline_at(const struct outline *o);
+/* Returns its key, or no bytes. */
+struct kmeta_bytes outline_key(const struct outline *o);
 
 enum motion {
 	LINE_DOWN,
@@ -110,6 +115,17 @@ enum motion {
 	TO_LEFT,
 	TO_RIGHT
 };
+
+static inline bool motion_scrolls(enum motion motion)
+{
+	return motion >= HALF_DOWN && motion <= PAGE_UP;
+}
+
+/* Returns how many lines a motion goes down in a pane of this height. Negative: up. */
+int64_t motion_lines(enum motion motion, int height);
+
+/* Returns the line that is "by" further down, but at most the last of "count". */
+size_t line_after(size_t line, int64_t by, size_t count);
 
 void outline_move(struct outline *o, enum motion motion, int64_t count);
 

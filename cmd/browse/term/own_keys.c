@@ -3,34 +3,22 @@
 #include "own_keys.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "core/base/finding.h"
 #include "keys.h"
 #include "user_files.h"
 
 enum { LINE_LIMIT = 256, FILE_LIMIT = 4096 /* lines */ };
 
-__attribute__((format(printf, 3, 4))) static enum kmeta_status wrong_file(struct kmeta_finding *why,
-                                                                          const char *path,
-                                                                          const char *format, ...)
-{
-	va_list arguments;
-
-	*why = (struct kmeta_finding){
-		.code = KMETA_BAD_ARGUMENT, .file = path, .position = -1, .size = -1, .offset = -1
-	};
-	va_start(arguments, format);
-	vsnprintf(why->message, sizeof(why->message), format, arguments);
-	va_end(arguments);
-	return KMETA_FAILED;
-}
-
 static enum kmeta_status wrong_line(struct kmeta_finding *why, const char *path, int number,
                                     const char *what, const char *word)
 {
-	return wrong_file(why, path, "line %d: %s '%.60s'", number, what, word);
+	/* finding_refuse() would replace the tabs and other controls of the quoted line. */
+	finding_refuse(why, KMETA_BAD_ARGUMENT, path, "%s", what);
+	snprintf(why->message, sizeof(why->message), "line %d: %s '%.60s'", number, what, word);
+	return KMETA_FAILED;
 }
 
 static enum kmeta_status take_key_line(struct own_keys *keys, char *line, int number,
@@ -71,22 +59,17 @@ enum kmeta_status own_keys_read(struct own_keys *keys, const char *path,
 	enum kmeta_status status = KMETA_OK;
 
 	if (!file && info.st_mode && !S_ISREG(info.st_mode))
-		return wrong_file(why, path, "not a regular file");
+		return finding_refuse(why, KMETA_BAD_ARGUMENT, path, "not a regular file");
 	if (!file)
-		return wrong_file(why, path, "%s", strerror(errno));
+		return finding_refuse(why, KMETA_BAD_ARGUMENT, path, "%s", strerror(errno));
 	for (int number = 1;
 	     status == KMETA_OK && number <= FILE_LIMIT && fgets(line, sizeof(line), file) != NULL;
 	     number++)
 		status = take_key_line(keys, line, number, path, is_action, why);
 	if (status == KMETA_OK && ferror(file))
-		status = wrong_file(why, path, "%s", strerror(errno));
+		status = finding_refuse(why, KMETA_BAD_ARGUMENT, path, "%s", strerror(errno));
 	fclose(file);
 	return status;
-}
-
-bool own_keys_path(struct kmeta_buffer *path)
-{
-	return user_file_path(path, "XDG_CONFIG_HOME", ".config", "/browse");
 }
 
 const char *own_keys_find(const struct own_keys *keys, int key)

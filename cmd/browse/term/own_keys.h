@@ -22,9 +22,6 @@ struct own_keys {
 enum kmeta_status own_keys_read(struct own_keys *keys, const char *path,
                                 bool (*is_action)(const char *name), struct kmeta_finding *why);
 
-/* Appends the path of the default file. Returns false if there is no home directory. */
-bool own_keys_path(struct kmeta_buffer *path);
-
 /* Returns the name of the user's action for a key, or NULL. */
 const char *own_keys_find(const struct own_keys *keys, int key);
 

@@ -5,6 +5,7 @@
 #include <wctype.h>
 
 #include "../../common/output/columns.h"
+#include "core/base/buffer.h"
 #include "prompt.h"
 
 void prompt_ask(struct prompt *prompt, char lead, const char *title, prompt_enter *enter,
@@ -144,18 +145,11 @@ static void put_completed(struct prompt *prompt, struct kmeta_bytes word)
 
 static struct kmeta_bytes completed_word(const struct prompt *prompt, size_t number)
 {
-	const uint8_t *at = (const uint8_t *)prompt->words.at;
-	size_t left = prompt->words.size;
+	struct kmeta_bytes left = kmeta_buffer_bytes(&prompt->words);
 
-	for (;; number--) {
-		const uint8_t *end = memchr(at, '\n', left);
-		const size_t size = end ? (size_t)(end - at) : left;
-
-		if (!number || !end)
-			return (struct kmeta_bytes){ at, size };
-		at += size + 1;
-		left -= size + 1;
-	}
+	while (number--)
+		bytes_take_until(&left, '\n');
+	return bytes_take_until(&left, '\n');
 }
 
 /* Returns the common beginning of all words. */

@@ -78,22 +78,22 @@ static void catch_signals(void)
 		sigaction(crashes[i], &action, NULL);
 }
 
-static void add_restore_text(const char *text)
+/* Returns a terminfo string, or NULL if the terminal lacks it. */
+static const char *capability(const char *name)
 {
-	const size_t size = strlen(text);
+	const char *text = tigetstr(name);
 
-	if (restore.size + size > sizeof(restore.sequence))
+	return text == (const char *)-1 ? NULL : text;
+}
+
+static void add_restore(const char *text)
+{
+	const size_t size = text ? strlen(text) : 0;
+
+	if (!size || restore.size + size > sizeof(restore.sequence))
 		return;
 	memcpy(restore.sequence + restore.size, text, size);
 	restore.size += size;
-}
-
-static void add_restore(const char *capability)
-{
-	const char *text = tigetstr(capability);
-
-	if (text && text != (const char *)-1)
-		add_restore_text(text);
 }
 
 /*
@@ -102,37 +102,23 @@ static void add_restore(const char *capability)
  */
 static const char tell_moves[] = "\x1b[?1002h", tell_no_moves[] = "\x1b[?1002l";
 
-static bool knows_mouse(void)
-{
-	const char *text = tigetstr("kmous");
-
-	return text && text != (const char *)-1;
-}
-
 static void add_restore_mouse(void)
 {
-	if (!knows_mouse())
+	if (!capability("kmous"))
 		return;
-	add_restore_text(tell_no_moves);
-	add_restore_text("\x1b[?1006l\x1b[?1000l");
+	add_restore(tell_no_moves);
+	add_restore("\x1b[?1006l\x1b[?1000l");
 }
 
 static void ask_for_moves(struct terminal *t, bool wanted)
 {
-	if (!knows_mouse())
+	if (!capability("kmous"))
 		return;
 	fputs(wanted ? tell_moves : tell_no_moves, t->file);
 	fflush(t->file);
 }
 
 /* ---- opening and closing ---- */
-
-static bool can_move(void)
-{
-	const char *cup = tigetstr("cup");
-
-	return cup && cup != (const char *)-1;
-}
 
 /* Returns the colour pair for the background of the terminal, or of a selected line. */
 static short pair_of(const struct theme *theme, unsigned style)
@@ -280,17 +266,17 @@ struct terminal *terminal_open(enum ground ground, char *why, size_t why_size)
 	name = known_name(getenv("TERM"), fileno(t->file));
 	if (!name)
 		return refuse(t, why, why_size, "unknown terminal '%s': set TERM, or use --print");
-	if (!can_move())
+	if (!capability("cup"))
 		return refuse(t, why, why_size,
 		              "terminal '%s' has no cursor addressing: set TERM, or use --print");
 	if (ground == GROUND_AUTO && tigetnum("colors") >= 8)
 		ground = ask_ground(fileno(t->file), typed);
 	restore.size = 0;
-	add_restore("sgr0");
+	add_restore(capability("sgr0"));
 	add_restore_mouse();
-	add_restore("cnorm");
-	add_restore("rmkx");
-	add_restore("rmcup");
+	add_restore(capability("cnorm"));
+	add_restore(capability("rmkx"));
+	add_restore(capability("rmcup"));
 	tcgetattr(fileno(t->file), &restore.modes);
 	forget_terminfo();
 	t->screen = newterm(name, t->file, t->file);
@@ -324,9 +310,8 @@ void terminal_close(struct terminal *t)
 
 /* ---- the screen ---- */
 
-void terminal_size(const struct terminal *t, int *width, int *height)
+void terminal_size(int *width, int *height)
 {
-	(void)t;
 	getmaxyx(stdscr, *height, *width);
 }
 
@@ -357,7 +342,7 @@ void terminal_draw(struct terminal *t, const struct grid *grid)
 {
 	int width, height;
 
-	terminal_size(t, &width, &height);
+	terminal_size(&width, &height);
 	erase();
 	for (int y = 0; y < grid->height && y < height; y++)
 		for (int x = 0; x < grid->width && x < width; x++) {
@@ -376,9 +361,8 @@ void terminal_draw(struct terminal *t, const struct grid *grid)
 	refresh();
 }
 
-void terminal_redraw(struct terminal *t)
+void terminal_redraw(void)
 {
-	(void)t;
 	clearok(curscr, TRUE);
 }
 

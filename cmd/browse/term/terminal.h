@@ -15,11 +15,11 @@ struct terminal *terminal_open(enum ground ground, char *why, size_t why_size);
 /* Restores the terminal as it was. */
 void terminal_close(struct terminal *t);
 
-void terminal_size(const struct terminal *t, int *width, int *height);
+void terminal_size(int *width, int *height);
 void terminal_draw(struct terminal *t, const struct grid *grid);
 
 /* Makes the next draw send the whole screen again. */
-void terminal_redraw(struct terminal *t);
+void terminal_redraw(void);
 
 /* Returns the next key, or PRESS_NONE. */
 int terminal_key(struct terminal *t);

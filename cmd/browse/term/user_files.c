@@ -7,29 +7,24 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "core/base/buffer.h"
 #include "core/log/spool.h"
 
-bool user_file_path(struct kmeta_buffer *path, const char *variable, const char *below_home,
-                    const char *name)
+char *user_file_path(const char *variable, const char *below_home, const char *name)
 {
 	const char *directory = getenv(variable), *home = getenv("HOME");
 
 	/* The specification says to ignore a path that is not absolute. */
 	if (directory && *directory == '/')
-		kmeta_buffer_format(path, "%s/kmeta%s", directory, name);
-	else if (home && *home == '/')
-		kmeta_buffer_format(path, "%s/%s/kmeta%s", home, below_home, name);
-	kmeta_buffer_add(path, "", 1);
-	return !path->failed && path->size > 1;
+		return string_format("%s/kmeta%s", directory, name);
+	return home && *home == '/' ? string_format("%s/%s/kmeta%s", home, below_home, name) : NULL;
 }
 
-bool user_file_typed(struct kmeta_buffer *path, const char *typed)
+char *user_file_typed(const char *typed)
 {
 	const char *home = strncmp(typed, "~/", 2) != 0 ? NULL : getenv("HOME");
 
-	kmeta_buffer_format(path, "%s%s", home ? home : "", home ? typed + 1 : typed);
-	kmeta_buffer_add(path, "", 1);
-	return !path->failed;
+	return string_format("%s%s", home ? home : "", home ? typed + 1 : typed);
 }
 
 FILE *user_file_open(const char *path, struct stat *info)
@@ -60,21 +55,19 @@ void user_file_directories(char *path)
 
 bool user_file_write(const char *path, struct kmeta_bytes text)
 {
-	struct kmeta_buffer part = { 0 };
+	char *part = string_format("%s.part", path);
 	int file = -1;
 	bool written = false;
 
-	kmeta_buffer_format(&part, "%s.part", path);
-	kmeta_buffer_add(&part, "", 1);
-	if (!part.failed)
-		file = open(part.at, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
+	if (part)
+		file = open(part, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (file >= 0) {
 		written = spool_write(file, text.data, text.size, 0);
 		written &= close(file) == 0;
-		written = written && rename(part.at, path) == 0;
+		written = written && rename(part, path) == 0;
 		if (!written)
-			unlink(part.at);
+			unlink(part);
 	}
-	kmeta_buffer_release(&part);
+	free(part);
 	return written;
 }

@@ -8,17 +8,13 @@
 #include <sys/stat.h>
 
 /*
- * Appends the path of a file, NUL-terminated: below the directory that the variable names, or below
- * the home directory. Returns false if there is neither, or no memory.
+ * Returns a path that the caller frees: below the directory that the variable names, or below
+ * the home directory. NULL: there is neither, or no memory.
  */
-bool user_file_path(struct kmeta_buffer *path, const char *variable, const char *below_home,
-                    const char *name);
+char *user_file_path(const char *variable, const char *below_home, const char *name);
 
-/*
- * Appends the path that a user has typed, NUL-terminated: "~/" is the home directory. Returns false
- * if memory runs out.
- */
-bool user_file_typed(struct kmeta_buffer *path, const char *typed);
+/* Does the same for a path that a user has typed: "~/" is the home directory. */
+char *user_file_typed(const char *typed);
 
 /*
  * Opens a plain file for reading. Returns NULL on failure, with the reason in errno, or if "info"

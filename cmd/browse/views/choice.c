@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/record/decode.h"
 #include "way.h"
 
@@ -11,6 +12,12 @@ void choice_release(struct choice *choice)
 	free(choice->path);
 	free(choice->topic);
 	*choice = (struct choice){ .kind = KMETA_ENTITY_KINDS };
+}
+
+char *choice_into_path(struct choice *choice)
+{
+	free(choice->topic);
+	return choice->path;
 }
 
 /* Returns the topic in "topics/NAME" or "topics/NAME/NUMBER". */
@@ -31,13 +38,7 @@ bool choice_take(struct choice *choice, const struct kmeta_entity *entity, unsig
 
 	*choice = (struct choice){ .kind = entity->kind, .node = -1, .leader = -1 };
 	kmeta_entity_path(&path, entity, flags);
-	kmeta_buffer_add(&path, "", 1);
-	if (path.failed) {
-		kmeta_buffer_release(&path);
-		return false;
-	}
-	choice->path = strdup(path.at);
-	kmeta_buffer_release(&path);
+	choice->path = buffer_detach(&path);
 	if (choice->path && (entity->kind == KMETA_TOPIC || entity->kind == KMETA_PARTITION))
 		choice->topic = topic_of_path(choice->path, entity->kind == KMETA_PARTITION);
 	if (entity->kind == KMETA_BROKER)

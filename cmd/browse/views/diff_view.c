@@ -37,7 +37,6 @@ static struct diff_state *diff_of(const struct screen *s)
 
 static void diff_close(struct screen *s)
 {
-	outline_release(&diff_of(s)->outline);
 	content_release(&diff_of(s)->made);
 	kmeta_buffer_release(&diff_of(s)->title);
 	kmeta_buffer_release(&diff_of(s)->text);
@@ -212,7 +211,7 @@ static void toggle_diff_line(struct screen *s)
 {
 	struct outline *o = &diff_of(s)->outline;
 
-	if (!key_set_toggle(&o->toggled, content_key_of(&o->content, outline_at(o))))
+	if (!key_set_toggle(&o->toggled, outline_key(o)))
 		model_complain(s->model, "out of memory");
 	else if (outline_at(o)->open)
 		outline_fold(o);
@@ -288,13 +287,10 @@ static void diff_done(void *context)
 	/* Keys are not unique, so a search keeps its place by position. */
 	const size_t place =
 		o->cursor + (diff->expands_above ? diff->made.count - o->content.count : 0);
-	struct outline_line *head;
 
 	if (s->model->task.failed) {
-		head = content_line(&diff->made, 0, "", "cannot compare: %s",
-		                    s->model->task.why.message);
-		if (head)
-			head->style = STYLE_BOLD | (unsigned)RED;
+		content_line(&diff->made, 0, "", "cannot compare: %s", s->model->task.why.message);
+		content_style(&diff->made, STYLE_BOLD | (unsigned)RED);
 	} else if (!diff->changes) {
 		content_line(&diff->made, 0, "", "%.*s", (int)diff->title.size, diff->title.at);
 	} else if (!diff->pending) {
@@ -420,54 +416,36 @@ static void diff_name(const struct screen *s, struct kmeta_buffer *out)
 static void diff_open(struct screen *s)
 {
 	struct outline *o = &diff_of(s)->outline;
-	const struct outline_line *line = outline_at(o);
-	struct kmeta_bytes key;
+	const struct kmeta_bytes key = outline_key(o);
 
-	if (!line || !line->key_size || job_is_running(&s->model->task.job))
+	if (!key.size || job_is_running(&s->model->task.job))
 		return;
-	key = content_key_of(&o->content, line);
-	if (line->foldable) {
+	if (outline_at(o)->foldable) {
 		diff_of(s)->pending = SEARCH_IDLE;
 		toggle_diff_line(s);
 		return;
 	}
-	way_push(s);
-	wish_release(&s->wish);
-	s->wish.path = strndup((const char *)key.data, key.size);
-	s->wish.unfolded = true;
-	s->wanted = VIEW_STATE;
+	way_open_path(s, VIEW_STATE, strndup((const char *)key.data, key.size));
 }
 
 /* ---- the view ---- */
 
-static void diff_draw(struct screen *s, struct area area)
-{
-	outline_draw(&diff_of(s)->outline, &s->grid, area, s->focus == FOCUS_VIEW,
-	             s->model->search.pattern);
-}
-
-static struct outline *diff_outline(struct screen *s)
-{
-	return &diff_of(s)->outline;
-}
-
 static const struct binding diff_keys[] = {
 	{ '\n', "Enter", "fold or unfold; on a change, go to the entity in the state view",
-	  diff_open, "open" },
+	  diff_open, 0, "open" },
 };
 
 const struct view diff_view = {
 	.title = "changes",
 	.hint = "Enter details  Tab switch to the log  / search  q close",
-	.state_size = sizeof(struct diff_state),
+	STATE_WITH_OUTLINE(struct diff_state),
 	.bindings = { diff_keys, sizeof(diff_keys) / sizeof(diff_keys[0]) },
 	.is_beside = true,
 	.open = diff_begin,
 	.keep = diff_keep,
 	.name = diff_name,
 	.follow = diff_follow,
-	.draw = diff_draw,
+	.draw = screen_draw_outline,
 	.search = diff_search,
-	.outline = diff_outline,
 	.close = diff_close,
 };

@@ -160,21 +160,9 @@ static void effect_keep(struct screen *s, struct wish *wish)
 	wish->path = effect_of(s)->topic ? strdup(effect_of(s)->topic) : NULL;
 }
 
-static struct outline *effect_outline(struct screen *s)
-{
-	return &effect_of(s)->outline;
-}
-
-static void effect_draw(struct screen *s, struct area area)
-{
-	outline_draw(effect_outline(s), &s->grid, area, s->focus == FOCUS_VIEW,
-	             s->model->search.pattern);
-}
-
 static void release_effect(struct effect_state *e)
 {
 	free(e->topic);
-	outline_release(&e->outline);
 	content_release(&e->made);
 }
 
@@ -189,16 +177,17 @@ static void close_access_view(struct screen *s)
 }
 
 static const struct binding effect_keys[] = {
-	{ 'J', "J K", "next or previous record, updating this view", log_down, "next-record" },
-	{ 'K', NULL, NULL, log_up, "previous-record" },
+	{ 'J', "J K", "next or previous record, updating this view", log_step, FORWARD,
+	  "next-record" },
+	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },
 };
 
-#define EFFECT_VIEW                                                                         \
-	.hint = "J K next, previous record  / search  Esc back",                            \
-	.state_size = sizeof(struct effect_state),                                          \
-	.bindings = { effect_keys, sizeof(effect_keys) / sizeof(effect_keys[0]) },          \
-	.log_share = 20, .open = effect_open, .follow = effect_follow, .draw = effect_draw, \
-	.keep = effect_keep, .name = effect_name, .outline = effect_outline
+#define EFFECT_VIEW                                                                \
+	.hint = "J K next, previous record  / search  Esc back",                   \
+	STATE_WITH_OUTLINE(struct effect_state),                                   \
+	.bindings = { effect_keys, sizeof(effect_keys) / sizeof(effect_keys[0]) }, \
+	.log_share = 20, .open = effect_open, .follow = effect_follow,             \
+	.draw = screen_draw_outline, .keep = effect_keep, .name = effect_name
 
 const struct view settings_view = { EFFECT_VIEW, .title = "configs in effect",
 	                            .close = close_settings_view };

@@ -58,7 +58,6 @@ static void events_drop(struct screen *s)
 
 static void events_close(struct screen *s)
 {
-	outline_release(&events_of(s)->outline);
 	events_free(events_of(s)->opened);
 	events_free(events_of(s)->coming);
 	events_drop(s);
@@ -322,26 +321,16 @@ static void open_events(struct screen *s)
 	read_events(s, 0);
 }
 
-static void seek_trouble(struct screen *s, int direction)
+void events_seek_trouble(struct screen *s)
 {
 	const struct events_state *e = events_of(s);
 
 	if (task_says_busy(s->model))
 		return;
 	if (e->is_whole && e->bytes == model_bytes(s->model))
-		go_to_trouble(s, direction > 0);
+		go_to_trouble(s, s->argument == FORWARD);
 	else
-		read_events(s, direction);
-}
-
-void events_next_trouble(struct screen *s)
-{
-	seek_trouble(s, 1);
-}
-
-void events_previous_trouble(struct screen *s)
-{
-	seek_trouble(s, -1);
+		read_events(s, s->argument);
 }
 
 static bool has_events(const struct screen *s)
@@ -469,8 +458,9 @@ static void zoom_out(struct screen *s)
 }
 
 /* Goes to the next event in another column. */
-static void move_column(struct screen *s, bool later)
+static void move_column(struct screen *s)
 {
+	const bool later = s->argument == FORWARD;
 	struct outline *o = &events_of(s)->outline;
 	const struct chart *chart = &events_of(s)->chart;
 	const int64_t step = chart->columns > 0 ? (chart->end - chart->from) / chart->columns : 0;
@@ -488,16 +478,6 @@ static void move_column(struct screen *s, bool later)
 	at = event_at(s);
 	if (at)
 		cursor_go_offset(s->model, at->from);
-}
-
-static void later_event(struct screen *s)
-{
-	move_column(s, true);
-}
-
-static void earlier_event(struct screen *s)
-{
-	move_column(s, false);
 }
 
 /* ---- the chart ---- */
@@ -637,16 +617,10 @@ static void events_draw(struct screen *s, struct area area)
 	area.y += rows;
 	area.height -= rows;
 	events_of(s)->outline.unfurls = s->grid.width < CRAMPED;
-	outline_draw(&events_of(s)->outline, &s->grid, area, s->focus == FOCUS_VIEW,
-	             s->model->search.pattern);
+	screen_draw_outline(s, area);
 }
 
 /* ---- the view ---- */
-
-static struct outline *events_outline(struct screen *s)
-{
-	return &events_of(s)->outline;
-}
 
 /*
  * A line may combine many events and name only one. If no line matches, search the log, and the
@@ -663,17 +637,19 @@ static void events_search(struct screen *s, bool backwards)
 }
 
 static const struct binding events_keys[] = {
-	{ '\n', "Enter", "go to the first record, or expand/fold a + line", go_to_event, "open" },
-	{ '>', "< >", "jump to the events in the previous or next column", later_event, "later" },
-	{ '<', NULL, NULL, earlier_event, "earlier" },
-	{ '+', "+ -", "zoom in or out on the event", zoom_in, "zoom-in" },
-	{ '-', NULL, NULL, zoom_out, "zoom-out" },
+	{ '\n', "Enter", "go to the first record, or expand/fold a + line", go_to_event, 0,
+	  "open" },
+	{ '>', "< >", "jump to the events in the previous or next column", move_column, FORWARD,
+	  "later" },
+	{ '<', NULL, NULL, move_column, BACKWARD, "earlier" },
+	{ '+', "+ -", "zoom in or out on the event", zoom_in, 0, "zoom-in" },
+	{ '-', NULL, NULL, zoom_out, 0, "zoom-out" },
 };
 
 const struct view events_view = {
 	.title = "events",
 	.hint = "Enter jump/expand  + - zoom  < > move in chart  z full  q close",
-	.state_size = sizeof(struct events_state),
+	STATE_WITH_OUTLINE(struct events_state),
 	.log_share = 25,
 	.bindings = { events_keys, sizeof(events_keys) / sizeof(events_keys[0]) },
 	.open = open_events,
@@ -681,6 +657,5 @@ const struct view events_view = {
 	.draw = events_draw,
 	.click = events_click,
 	.search = events_search,
-	.outline = events_outline,
 	.close = events_close,
 };

@@ -77,32 +77,24 @@ static void list_findings(struct screen *s, const struct judgement *j)
 	findings_of(s)->listed = j->ended;
 }
 
-static struct outline *findings_outline(struct screen *s)
+static void findings_refresh(struct screen *s)
 {
 	const struct judgement *j = s->model->judge.known;
 
 	if (j && j->ended != findings_of(s)->listed)
 		list_findings(s, j);
-	return &findings_of(s)->outline;
 }
 
 static void findings_draw(struct screen *s, struct area area)
 {
-	struct outline *o = findings_outline(s);
-
-	o->unfurls = true;
+	findings_of(s)->outline.unfurls = true;
 	if (s->model->judge.known)
-		outline_draw(o, &s->grid, area, s->focus == FOCUS_VIEW, s->model->search.pattern);
+		screen_draw_outline(s, area);
 	else
 		grid_format(&s->grid, area, 0, STYLE_DIM, "  %s",
 		            judge_has_work(s->model)
 		                    ? "verifying ..."
 		                    : "cannot verify a running cluster: open a log directory");
-}
-
-static void findings_close(struct screen *s)
-{
-	outline_release(&findings_of(s)->outline);
 }
 
 /* ---- going to a finding ---- */
@@ -165,7 +157,7 @@ static bool go_to_finding(struct screen *s, const struct kmeta_finding *finding)
 
 static void open_finding(struct screen *s)
 {
-	const struct outline_line *line = outline_at(findings_outline(s));
+	const struct outline_line *line = outline_at(screen_outline(s));
 	const struct kmeta_finding *finding =
 		line && line->from >= 0 ? &s->model->judge.known->findings.at[line->from] : NULL;
 
@@ -201,16 +193,15 @@ void findings_show_first(struct screen *s)
 }
 
 static const struct binding findings_keys[] = {
-	{ '\n', "Enter", "go to the record or snapshot", open_finding, "open" },
+	{ '\n', "Enter", "go to the record or snapshot", open_finding, 0, "open" },
 };
 
 const struct view findings_view = {
 	.title = "findings",
 	.hint = "Enter jump  Backspace back  / search  q close",
-	.state_size = sizeof(struct findings_state),
+	STATE_WITH_OUTLINE(struct findings_state),
 	.bindings = { findings_keys, sizeof(findings_keys) / sizeof(findings_keys[0]) },
 	.log_share = 25,
 	.draw = findings_draw,
-	.outline = findings_outline,
-	.close = findings_close,
+	.refresh = findings_refresh,
 };

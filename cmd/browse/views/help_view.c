@@ -21,14 +21,12 @@ static void put_binding(struct content *content, struct bindings bindings, size_
 
 static void put_own_keys(struct content *content, const struct own_keys *own)
 {
-	struct outline_line *line;
 	char name[16];
 
 	if (!own->count)
 		return;
-	line = content_line(content, 0, "", "custom keys");
-	if (line)
-		line->style = STYLE_BOLD;
+	content_line(content, 0, "", "custom keys");
+	content_style(content, STYLE_BOLD);
 	for (size_t i = 0; i < own->count; i++)
 		content_line(content, 1, "", "%-*s  :%s", KEYS_COLUMN,
 		             press_name(own->at[i].key, name, sizeof(name)), own->at[i].name);
@@ -37,13 +35,10 @@ static void put_own_keys(struct content *content, const struct own_keys *own)
 
 static void put_bindings(struct content *content, const char *title, struct bindings bindings)
 {
-	struct outline_line *line;
-
 	if (!bindings.count)
 		return;
-	line = content_line(content, 0, "", "%s", title);
-	if (line)
-		line->style = STYLE_BOLD;
+	content_line(content, 0, "", "%s", title);
+	content_style(content, STYLE_BOLD);
 	for (size_t i = 0; i < bindings.count; i++)
 		if (bindings.at[i].keys)
 			put_binding(content, bindings, i);
@@ -81,22 +76,11 @@ static void help_draw(struct screen *s, struct area area)
 	outline_draw(outline, &s->grid, area, true, s->model->search.pattern);
 }
 
-static struct outline *help_outline(struct screen *s)
-{
-	return s->states[VIEW_HELP];
-}
-
-static void help_close(struct screen *s)
-{
-	outline_release(s->states[VIEW_HELP]);
-}
-
 const struct view help_view = {
 	.title = "keys",
 	.hint = "j k Space  scroll  / search  q back",
 	.state_size = sizeof(struct outline),
 	.open = open_help,
 	.draw = help_draw,
-	.outline = help_outline,
-	.close = help_close,
+	.has_outline = true,
 };

@@ -149,13 +149,10 @@ static void history_done(void *context)
 	const size_t changes = h->made.count;
 
 	if (s->model->task.failed) {
-		struct outline_line *line;
-
 		content_clear(&h->made);
-		line = content_line(&h->made, 0, "", "cannot load the history: %s",
-		                    s->model->task.why.message);
-		if (line)
-			line->style = STYLE_BOLD | (unsigned)RED;
+		content_line(&h->made, 0, "", "cannot load the history: %s",
+		             s->model->task.why.message);
+		content_style(&h->made, STYLE_BOLD | (unsigned)RED);
 	} else if (!changes) {
 		content_line(&h->made, 0, "", "no changes found in the log");
 	} else if (h->left_out) {
@@ -207,7 +204,7 @@ static void go_to_change(struct screen *s)
 }
 
 static const struct binding history_keys[] = {
-	{ '\n', "Enter", "go to this change's record", go_to_change, "open" },
+	{ '\n', "Enter", "go to this change's record", go_to_change, 0, "open" },
 	WAY_KEYS,
 };
 
@@ -234,35 +231,22 @@ static void history_keep(struct screen *s, struct wish *wish)
 	wish->path = shown_history(s)->path ? strdup(shown_history(s)->path) : NULL;
 }
 
-static struct outline *history_outline(struct screen *s)
-{
-	return &shown_history(s)->outline;
-}
-
-static void history_draw(struct screen *s, struct area area)
-{
-	outline_draw(&shown_history(s)->outline, &s->grid, area, s->focus == FOCUS_VIEW,
-	             s->model->search.pattern);
-}
-
 static void history_close(struct screen *s)
 {
 	free(shown_history(s)->path);
-	outline_release(&shown_history(s)->outline);
 	content_release(&shown_history(s)->made);
 }
 
 const struct view history_view = {
 	.title = "history",
 	.hint = "Enter record  b broker  p partitions  / search  Backspace back",
-	.state_size = sizeof(struct history_state),
+	STATE_WITH_OUTLINE(struct history_state),
 	.bindings = { history_keys, sizeof(history_keys) / sizeof(history_keys[0]) },
 	.is_beside = true,
 	.open = history_open,
-	.draw = history_draw,
+	.draw = screen_draw_outline,
 	.choose = history_choose,
 	.keep = history_keep,
 	.name = history_name,
-	.outline = history_outline,
 	.close = history_close,
 };

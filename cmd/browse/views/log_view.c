@@ -18,24 +18,14 @@ static void show_record(struct screen *s)
 	way_open(s, VIEW_RECORD);
 }
 
-static void next_leader(struct screen *s)
+static void seek_leader(struct screen *s)
 {
-	cursor_go_leader(s->model, true);
+	cursor_go_leader(s->model, s->argument == FORWARD);
 }
 
-static void previous_leader(struct screen *s)
+static void seek_damage(struct screen *s)
 {
-	cursor_go_leader(s->model, false);
-}
-
-static void next_damage(struct screen *s)
-{
-	cursor_go_damage(s->model, true);
-}
-
-static void previous_damage(struct screen *s)
-{
-	cursor_go_damage(s->model, false);
+	cursor_go_damage(s->model, s->argument == FORWARD);
 }
 
 static void go_to_percent(struct screen *s)
@@ -73,15 +63,15 @@ static void toggle_fold(struct screen *s)
 }
 
 static const struct binding log_keys[] = {
-	{ '\n', "Enter", "show record fields and bytes", show_record, "record" },
-	{ '}', "} {", "next or previous leader change", next_leader, "next-leader" },
-	{ '{', NULL, NULL, previous_leader, "previous-leader" },
-	{ ')', ") (", "next or previous corruption", next_damage, "next-damage" },
-	{ '(', NULL, NULL, previous_damage, "previous-damage" },
-	{ '%', "N %", "go to a percentage of the log", go_to_percent, "percent" },
-	{ 'm', "m LETTER", "set a mark", ask_mark, "mark" },
-	{ '\'', "' LETTER", "go to a mark", ask_where, "go-to-mark" },
-	{ 'f', "f", "fold or unfold no-ops", toggle_fold, "fold" },
+	{ '\n', "Enter", "show record fields and bytes", show_record, 0, "record" },
+	{ '}', "} {", "next or previous leader change", seek_leader, FORWARD, "next-leader" },
+	{ '{', NULL, NULL, seek_leader, BACKWARD, "previous-leader" },
+	{ ')', ") (", "next or previous corruption", seek_damage, FORWARD, "next-damage" },
+	{ '(', NULL, NULL, seek_damage, BACKWARD, "previous-damage" },
+	{ '%', "N %", "go to a percentage of the log", go_to_percent, 0, "percent" },
+	{ 'm', "m LETTER", "set a mark", ask_mark, 0, "mark" },
+	{ '\'', "' LETTER", "go to a mark", ask_where, 0, "go-to-mark" },
+	{ 'f', "f", "fold or unfold no-ops", toggle_fold, 0, "fold" },
 };
 
 /* ---- drawing ---- */
@@ -105,15 +95,16 @@ static bool log_wraps_line(const struct screen *s, const struct line *line)
 	        place_compare(line->place, cursor->place) == 0);
 }
 
-/* Prints a line with and without colours. Release both buffers. */
-static struct wrapped text_of_line(struct screen *s, const struct line *line,
-                                   struct kmeta_buffer texts[2])
+/* Prints a line with and without colours. The result is valid until the next call. */
+static struct wrapped text_of_line(struct screen *s, const struct line *line)
 {
+	struct kmeta_buffer *texts = s->log_texts;
 	const unsigned style = style_of_line(line);
 	const bool cuts = !line->damage && !log_wraps_line(s, line);
 	const bool narrow = rows_options(s->model->rows).flags & KMETA_SHOW_NARROW;
 	bool shortens;
 
+	texts[0].size = texts[1].size = 0;
 	rows_text(s->model->rows, line, !style, &texts[0]);
 	if (s->model->search.pattern)
 		rows_text(s->model->rows, line, false, &texts[1]);
@@ -158,16 +149,13 @@ static bool starts_day(struct screen *s, const struct line *line)
 
 static int height_of_line(struct screen *s, const struct line *line, int width)
 {
-	struct kmeta_buffer texts[2] = { 0 };
 	int height = 1;
 
 	if (log_wraps_line(s, line)) {
-		const struct wrapped wrapped = text_of_line(s, line, texts);
+		const struct wrapped wrapped = text_of_line(s, line);
 
 		height = wrap_height(&wrapped, width);
 	}
-	kmeta_buffer_release(&texts[0]);
-	kmeta_buffer_release(&texts[1]);
 	return height + starts_day(s, line);
 }
 
@@ -176,8 +164,7 @@ static int draw_log_line(struct screen *s, struct area area, int row, const stru
 {
 	const struct cursor *cursor = &s->model->cursor;
 	const bool here = place_compare(line->place, cursor->place) == 0;
-	struct kmeta_buffer texts[2] = { 0 };
-	const struct wrapped wrapped = text_of_line(s, line, texts);
+	const struct wrapped wrapped = text_of_line(s, line);
 	int rows = 1;
 
 	if (log_wraps_line(s, line)) {
@@ -193,8 +180,6 @@ static int draw_log_line(struct screen *s, struct area area, int row, const stru
 			grid_select_row(&s->grid, area, i, s->focus == FOCUS_LOG);
 		else if (cursor_selects(cursor, line->place))
 			grid_select_row(&s->grid, area, i, false);
-	kmeta_buffer_release(&texts[0]);
-	kmeta_buffer_release(&texts[1]);
 	return rows;
 }
 
@@ -250,12 +235,10 @@ static void log_scroll(struct screen *s, struct area rows)
 static void draw_log_head(struct screen *s, struct area area, bool narrow)
 {
 	/* The width of a time depends on the zone. */
-	struct kmeta_buffer time = { 0 }, head = { 0 };
-	int width;
+	const int64_t time = MAX(s->model->cursor.timestamp, 0);
+	const int width = (int)strlen(time_text_in(time, s->model->flags & KMETA_SHOW_UTC).at);
+	struct kmeta_buffer head = { 0 };
 
-	kmeta_print_time(&time, s->model->cursor.timestamp >= 0 ? s->model->cursor.timestamp : 0,
-	                 s->model->flags);
-	width = (int)time.size;
 	/* Align each heading with its column. EPOCH is wider than its column. */
 	if (has_short_heads(s))
 		put_short_heading(s, &head);
@@ -267,7 +250,6 @@ static void draw_log_head(struct screen *s, struct area area, bool narrow)
 		                    "EPOCH", WIDE_TYPE, "TYPE", "DETAILS");
 	grid_put(&s->grid, area, 0, s->model->cursor.shift, kmeta_buffer_bytes(&head), 0);
 	grid_mark_row(&s->grid, area, 0, STYLE_UNDERLINE);
-	kmeta_buffer_release(&time);
 	kmeta_buffer_release(&head);
 }
 
@@ -300,7 +282,6 @@ static void log_show_match(struct screen *s, struct area area)
 {
 	struct cursor *cursor = &s->model->cursor;
 	const int shift = cursor->shift;
-	struct kmeta_buffer texts[2] = { 0 };
 	struct wrapped wrapped;
 	struct line line;
 
@@ -308,19 +289,16 @@ static void log_show_match(struct screen *s, struct area area)
 	cursor->unfurled.is_on = false;
 	if (!cursor_line(s->model, &line))
 		return;
-	wrapped = text_of_line(s, &line, texts);
+	wrapped = text_of_line(s, &line);
 	cursor->unfurled.is_on = wrap_shows_match(&wrapped, area, &cursor->shift);
 	cursor->unfurled.is_shifted = cursor->shift != shift;
 	cursor->unfurled.at = cursor->place;
-	kmeta_buffer_release(&texts[0]);
-	kmeta_buffer_release(&texts[1]);
 }
 
 /* On a cramped screen, wraps the cursor's line if it would be cut. */
 static void log_show_whole_line(struct screen *s, struct area area)
 {
 	struct cursor *cursor = &s->model->cursor;
-	struct kmeta_buffer texts[2] = { 0 };
 	struct wrapped wrapped;
 	struct line line;
 
@@ -328,12 +306,10 @@ static void log_show_whole_line(struct screen *s, struct area area)
 	    !cursor_line(s->model, &line))
 		return;
 	cursor->unfurled.is_on = false;
-	wrapped = text_of_line(s, &line, texts);
+	wrapped = text_of_line(s, &line);
 	cursor->unfurled.is_on = !cursor->shift && wrap_height(&wrapped, area.width) > 1 &&
 	                         wrap_leaves_room(&wrapped, area);
 	cursor->unfurled.at = cursor->place;
-	kmeta_buffer_release(&texts[0]);
-	kmeta_buffer_release(&texts[1]);
 }
 
 bool log_draw_nothing(struct screen *s, struct area area)

@@ -4,30 +4,17 @@
 
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/base/wire.h"
-
-/* Returns the text as a string that the caller frees, or NULL. */
-static char *end_text(struct kmeta_buffer *text)
-{
-	char *copy;
-
-	kmeta_buffer_add(text, "", 1);
-	copy = text->failed ? NULL : strdup(text->at);
-	kmeta_buffer_release(text);
-	return copy;
-}
 
 /* ---- brokers ---- */
 
 static bool one_broker(int64_t id, struct wish *wish)
 {
-	struct kmeta_buffer path = { 0 };
-
 	/* "none" is no broker. */
 	if (id < 0)
 		return false;
-	kmeta_buffer_format(&path, "%s/%lld", kmeta_entity_kind_group(KMETA_BROKER), (long long)id);
-	wish->path = end_text(&path);
+	wish->path = string_format("%s/%lld", kmeta_entity_kind_group(KMETA_BROKER), (long long)id);
 	return wish->path != NULL;
 }
 
@@ -47,7 +34,7 @@ static bool named_brokers(const struct kmeta_field *field, struct wish *wish, en
 		kmeta_buffer_format(&terms, "%s%d",
 		                    i ? "," : "broker=", wire_at32(field->value.bytes, i));
 	wish->table = KMETA_BROKER;
-	wish->terms = end_text(&terms);
+	wish->terms = buffer_detach(&terms);
 	*view = VIEW_TABLE;
 	return wish->terms != NULL;
 }
@@ -82,11 +69,9 @@ static bool named_topic(const struct kmeta_fields *fields, bool with_partition,
 	if (entity.topic_name.data)
 		kmeta_entity_path(&path, &entity, flags);
 	kmeta_timeline_unlock_topics(timeline);
-	if (!path.size) {
-		kmeta_buffer_release(&path);
+	if (!path.size)
 		return false;
-	}
-	wish->path = end_text(&path);
+	wish->path = buffer_detach(&path);
 	return wish->path != NULL;
 }
 
@@ -113,7 +98,7 @@ static bool named_subject(const struct kmeta_fields *fields, struct kmeta_timeli
 		return false;
 	default:
 		kmeta_entity_path(&path, &entity, flags);
-		wish->path = end_text(&path);
+		wish->path = buffer_detach(&path);
 		return wish->path != NULL;
 	}
 }
@@ -122,23 +107,15 @@ bool named_find(const struct kmeta_fields *fields, const struct kmeta_field *fie
                 struct kmeta_timeline *timeline, unsigned flags, struct wish *wish,
                 enum view_kind *view)
 {
+	const enum kmeta_role role = field ? field->schema->role : KMETA_ROLE_NONE;
 	bool found = false;
 
 	*wish = (struct wish){ .table = KMETA_ENTITY_KINDS, .unfolded = true };
 	*view = VIEW_STATE;
-	switch (field ? field->schema->role : KMETA_ROLE_NONE) {
-	case KMETA_ROLE_BROKER:
+	if (role == KMETA_ROLE_BROKER)
 		found = named_brokers(field, wish, view);
-		break;
-	case KMETA_ROLE_TOPIC_ID:
-	case KMETA_ROLE_TOPIC_NAME:
-		found = named_topic(fields, false, timeline, flags, wish);
-		break;
-	case KMETA_ROLE_PARTITION:
-		found = named_topic(fields, true, timeline, flags, wish);
-		break;
-	default:
-		break;
-	}
+	else if (role == KMETA_ROLE_TOPIC_ID || role == KMETA_ROLE_TOPIC_NAME ||
+	         role == KMETA_ROLE_PARTITION)
+		found = named_topic(fields, role == KMETA_ROLE_PARTITION, timeline, flags, wish);
 	return found || named_subject(fields, timeline, flags, wish);
 }

@@ -204,9 +204,8 @@ static bool is_compared(const struct screen *s)
 static void nodes_move(struct screen *s, enum motion motion, int64_t count)
 {
 	struct nodes_state *v = nodes_of(s);
-	const int64_t page = v->area.height > 1 ? v->area.height - 1 : 1;
-	const bool down = motion == LINE_DOWN || motion == HALF_DOWN || motion == PAGE_DOWN;
-	int64_t rows = count;
+	const int64_t lines = count * motion_lines(motion, v->area.height), rows = llabs(lines);
+	const bool down = lines > 0;
 
 	if (!v->nodes || !count)
 		return;
@@ -225,10 +224,6 @@ static void nodes_move(struct screen *s, enum motion motion, int64_t count)
 			model_say(s->model, "the logs are still being compared");
 		return;
 	}
-	if (motion == HALF_DOWN || motion == HALF_UP)
-		rows *= page / 2 + 1;
-	else if (motion == PAGE_DOWN || motion == PAGE_UP)
-		rows *= page;
 	/* Scroll by the same number of rows, so that the cursor stays in its row. */
 	if (rows != count)
 		v->top = down ? pair_row_behind(s, v->top, rows) : pair_row_before(s, v->top, rows);
@@ -274,7 +269,7 @@ static void difference_done(void *context)
 		          v->finds_down ? "no more differences" : "no earlier differences");
 }
 
-static void look_for_difference(struct screen *s, bool down)
+static void look_for_difference(struct screen *s)
 {
 	if (!nodes_of(s)->nodes)
 		return;
@@ -282,18 +277,8 @@ static void look_for_difference(struct screen *s, bool down)
 		model_say(s->model, "the logs are still being compared");
 		return;
 	}
-	nodes_of(s)->finds_down = down;
+	nodes_of(s)->finds_down = s->argument == FORWARD;
 	task_begin(s->model, "looking for a difference", find_difference, difference_done, s);
-}
-
-static void next_difference(struct screen *s)
-{
-	look_for_difference(s, true);
-}
-
-static void previous_difference(struct screen *s)
-{
-	look_for_difference(s, false);
 }
 
 /* ---- other keys ---- */
@@ -306,10 +291,11 @@ static void show_record_here(struct screen *s)
 		model_say(s->model, "no such record in this log");
 }
 
-static void turn_nodes(struct screen *s, size_t by)
+static void turn_nodes(struct screen *s)
 {
 	struct nodes_state *v = nodes_of(s);
 	const size_t others = s->model->others_count;
+	const size_t by = s->argument == FORWARD ? 1 : others - 1;
 
 	if (others > 1)
 		v->beside = (v->beside - 1 + by) % others + 1;
@@ -317,22 +303,13 @@ static void turn_nodes(struct screen *s, size_t by)
 		model_say(s->model, "no other log to compare: run kmeta browse LOG OTHER...");
 }
 
-static void next_node(struct screen *s)
-{
-	turn_nodes(s, 1);
-}
-
-static void previous_node(struct screen *s)
-{
-	turn_nodes(s, s->model->others_count - 1);
-}
-
 static const struct binding nodes_keys[] = {
-	{ 'n', "n N", "next or previous difference", next_difference, "next-difference" },
-	{ 'N', NULL, NULL, previous_difference, "previous-difference" },
-	{ '\n', "Enter", "show record fields and bytes", show_record_here, "open" },
-	{ '>', "< >", "compare with another log", next_node, "next-node" },
-	{ '<', NULL, NULL, previous_node, "previous-node" },
+	{ 'n', "n N", "next or previous difference", look_for_difference, FORWARD,
+	  "next-difference" },
+	{ 'N', NULL, NULL, look_for_difference, BACKWARD, "previous-difference" },
+	{ '\n', "Enter", "show record fields and bytes", show_record_here, 0, "open" },
+	{ '>', "< >", "compare with another log", turn_nodes, FORWARD, "next-node" },
+	{ '<', NULL, NULL, turn_nodes, BACKWARD, "previous-node" },
 };
 
 /* ---- as text ---- */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/base/path.h"
 #include "named.h"
 #include "way.h"
@@ -38,7 +39,6 @@ static struct record_state *record_of(const struct screen *s)
 
 static void record_close(struct screen *s)
 {
-	outline_release(&record_of(s)->outline);
 	kmeta_buffer_release(&record_of(s)->value);
 	kmeta_buffer_release(&record_of(s)->hidden);
 	kmeta_fields_release(&record_of(s)->fields);
@@ -49,8 +49,7 @@ static void record_close(struct screen *s)
 static void put_batch_fields(struct screen *s, struct content *content,
                              const struct kmeta_batch *batch)
 {
-	const bool open = key_set_has(&record_of(s)->outline.toggled,
-	                              (struct kmeta_bytes){ (const uint8_t *)"batch", 5 });
+	const bool open = key_set_has(&record_of(s)->outline.toggled, bytes_of("batch"));
 	const char *codec = kmeta_codec_name(batch->attributes & KMETA_BATCH_CODEC);
 	struct outline_line *line =
 		content_line(content, 0, "batch", "batch of %d at byte %lld of %s", batch->count,
@@ -73,15 +72,6 @@ static void put_batch_fields(struct screen *s, struct content *content,
 	             batch->valid ? "" : ", mismatch: the content may be corrupt");
 	content_line(content, 1, "", "producerId=%lld producerEpoch=%d baseSequence=%d",
 	             (long long)batch->producer_id, batch->producer_epoch, batch->base_sequence);
-}
-
-static const char *label_of(const struct kmeta_fields *fields, size_t i, size_t parent, char *text,
-                            size_t size, size_t number)
-{
-	if (!(fields->at[i].flags & KMETA_VALUE_ELEMENT))
-		return fields->at[i].schema->name;
-	snprintf(text, size, "%s[%zu]", fields->at[parent].schema->name, number);
-	return text;
 }
 
 static bool has_children(const struct kmeta_field *field)
@@ -128,32 +118,32 @@ static void put_record_fields(struct screen *s, struct content *content, size_t 
 
 	for (size_t i = from; i < end; i += fields->at[i].span ? fields->at[i].span : 1) {
 		const struct kmeta_field *field = &fields->at[i];
-		char key[32], label[128];
+		char key[32];
 		struct outline_line *line;
 		bool open;
 
 		snprintf(key, sizeof(key), "field %zu", i);
-		open = !key_set_has(&r->outline.toggled,
-		                    (struct kmeta_bytes){ (const uint8_t *)key, strlen(key) });
-		line = content_begin(content, depth,
-		                     (struct kmeta_bytes){ (const uint8_t *)key, strlen(key) });
+		open = !key_set_has(&r->outline.toggled, bytes_of(key));
+		line = content_begin(content, depth, bytes_of(key));
 		if (!line)
 			return;
 		line->foldable = has_children(field);
 		line->open = open;
 		line->from = field->at;
 		line->size = field->size;
-		kmeta_buffer_format(&content->bytes, "%s",
-		                    label_of(fields, i, parent, label, sizeof(label), number++));
+		if (field->flags & KMETA_VALUE_ELEMENT)
+			buffer_format(&content->bytes, "%s[%zu]", fields->at[parent].schema->name,
+			              number++);
+		else
+			buffer_text(&content->bytes, field->schema->name);
 		if (!has_children(field) || !open) {
 			kmeta_buffer_format(&content->bytes, "=");
 			kmeta_field_text(&content->bytes, fields, field, s->model->flags);
 			r->unnamed |= !put_name_of_id(s, &content->bytes, field);
 		}
 		content_end(content);
-		if (has_children(field))
-			put_record_fields(s, content, i + 1, open ? i + field->span : i + 1, i,
-			                  depth + 1);
+		if (has_children(field) && open)
+			put_record_fields(s, content, i + 1, i + field->span, i, depth + 1);
 	}
 }
 
@@ -166,15 +156,14 @@ static void hide_all(struct record_state *r)
 /* If the value of a field is hidden, hide its bytes too. */
 static void hide_secrets(struct screen *s)
 {
-	static const char hidden[] = "[hidden]";
 	struct record_state *r = record_of(s);
 	struct kmeta_buffer text = { 0 };
 
 	for (size_t i = 0; i < r->fields.count; i++) {
 		text.size = 0;
 		kmeta_field_text(&text, &r->fields, &r->fields.at[i], s->model->flags);
-		if (!has_children(&r->fields.at[i]) && text.size == sizeof(hidden) - 1 &&
-		    !memcmp(text.at, hidden, text.size))
+		if (!has_children(&r->fields.at[i]) &&
+		    bytes_are(kmeta_buffer_bytes(&text), "[hidden]"))
 			hide_field(r, &r->fields.at[i]);
 	}
 	kmeta_buffer_release(&text);
@@ -189,10 +178,9 @@ static void put_whole_record(struct screen *s, struct content *content, const st
 	struct outline_line *head;
 	bool decoded;
 
-	head = content_line(content, 0, "", "offset %lld  %s v%d", (long long)record->offset,
-	                    name ? name : "unknown record", record->version);
-	if (head)
-		head->style = STYLE_BOLD;
+	content_line(content, 0, "", "offset %lld  %s v%d", (long long)record->offset,
+	             name ? name : "unknown record", record->version);
+	content_style(content, STYLE_BOLD);
 	decoded = rows_decode(line, &record_of(s)->fields, &why);
 	hide_secrets(s);
 	if (!decoded && !(s->model->flags & KMETA_SHOW_SECRETS) &&
@@ -215,11 +203,8 @@ static void put_whole_record(struct screen *s, struct content *content, const st
 
 static void put_damage_fields(struct content *content, const struct kmeta_finding *damage)
 {
-	struct outline_line *line =
-		content_line(content, 0, "", "DAMAGE: %s", kmeta_code_name(damage->code));
-
-	if (line)
-		line->style = STYLE_BOLD | (unsigned)RED;
+	content_line(content, 0, "", "DAMAGE: %s", kmeta_code_name(damage->code));
+	content_style(content, STYLE_BOLD | (unsigned)RED);
 	content_line(content, 0, "", "%s", damage->message);
 	content_line(content, 0, "", "%s", kmeta_code_meaning(damage->code));
 	content_line(content, 0, "", "file=%s", damage->file ? path_for_people(damage->file) : "");
@@ -330,36 +315,12 @@ static void bytes_move(struct screen *s, enum motion motion, int64_t count)
 	struct record_state *r = record_of(s);
 	/* The screen may be too small to show any bytes. */
 	const int64_t row = r->bytes.columns ? r->bytes.columns : 1;
-	const int64_t page = row * (r->bytes.height ? r->bytes.height : 1);
-	const int64_t last = (int64_t)r->value.size - 1;
-	int64_t to = r->bytes.cursor;
+	/* Pages of bytes do not overlap by a row. */
+	const int64_t rows = motion_lines(motion, r->bytes.height + 1);
+	const int64_t step = rows ? rows * row : motion == TO_RIGHT ? 1 : -1;
+	const int64_t by = motion == TO_START || motion == TO_END ? step : step * count;
 
-	switch (motion) {
-	case LINE_DOWN:
-	case LINE_UP:
-		to += (motion == LINE_DOWN ? row : -row) * count;
-		break;
-	case HALF_DOWN:
-	case HALF_UP:
-		to += (motion == HALF_DOWN ? 1 : -1) * count * (page / row / 2 + 1) * row;
-		break;
-	case PAGE_DOWN:
-	case PAGE_UP:
-		to += (motion == PAGE_DOWN ? page : -page) * count;
-		break;
-	case TO_START:
-		to = 0;
-		break;
-	case TO_END:
-		to = last;
-		break;
-	case TO_LEFT:
-	case TO_RIGHT:
-		to += motion == TO_RIGHT ? count : -count;
-		break;
-	}
-	to = to > last ? last : to;
-	r->bytes.cursor = to < 0 ? 0 : to;
+	r->bytes.cursor = (int64_t)line_after((size_t)r->bytes.cursor, by, r->value.size);
 	show_field_of_byte(r);
 }
 
@@ -409,9 +370,7 @@ static void record_toggle(struct screen *s)
 /* Returns the field under the cursor, or NULL on a line about the whole record. */
 static const struct kmeta_field *selected_field(const struct record_state *r)
 {
-	const struct outline_line *line = outline_at(&r->outline);
-	const struct kmeta_bytes key =
-		line ? content_key_of(&r->outline.content, line) : (struct kmeta_bytes){ 0 };
+	const struct kmeta_bytes key = outline_key(&r->outline);
 	static const char before[] = "field ";
 	char text[32] = "";
 	size_t number;
@@ -534,28 +493,23 @@ static void record_draw(struct screen *s, struct area area)
 	tree.width = area.width * TREE_SHARE / 100;
 	bytes.x += tree.width + 1;
 	bytes.width -= tree.width + 1;
-	outline_draw(&record_of(s)->outline, &s->grid, tree, s->focus == FOCUS_VIEW,
-	             s->model->search.pattern);
+	screen_draw_outline(s, tree);
 	for (int row = 0; row < area.height; row++)
 		grid_format(&s->grid, (struct area){ area.y + row, area.x + tree.width, 1, 1 }, 0,
 		            STYLE_DIM, "│");
 	draw_bytes(s, bytes);
 }
 
-static struct outline *record_outline(struct screen *s)
-{
-	return &record_of(s)->outline;
-}
-
 static const struct binding record_keys[] = {
-	{ '\n', "Enter", "fold or unfold a field", record_toggle, "open" },
-	{ 'e', "e", "show the state of the field's entity, or the record's", show_named, "named" },
+	{ '\n', "Enter", "fold or unfold a field", record_toggle, 0, "open" },
+	{ 'e', "e", "show the state of the field's entity, or the record's", show_named, 0,
+	  "named" },
 };
 
 const struct view record_view = {
 	.title = "record",
 	.hint = "Enter fold  e entity  Tab bytes, log  y copy JSON  / search  q close",
-	.state_size = sizeof(struct record_state),
+	STATE_WITH_OUTLINE(struct record_state),
 	.bindings = { record_keys, sizeof(record_keys) / sizeof(record_keys[0]) },
 	.is_beside = true,
 	.open = record_follow,
@@ -563,6 +517,5 @@ const struct view record_view = {
 	.draw = record_draw,
 	.move = record_move,
 	.search = record_search,
-	.outline = record_outline,
 	.close = record_close,
 };

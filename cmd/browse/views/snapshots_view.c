@@ -177,37 +177,24 @@ static void compare_with_earlier(struct screen *s)
 	model_say(s->model, "no earlier valid snapshot");
 }
 
-static struct outline *snapshots_outline(struct screen *s)
-{
-	return &snapshots_of(s)->outline;
-}
-
-static void snapshots_draw(struct screen *s, struct area area)
-{
-	outline_draw(snapshots_outline(s), &s->grid, area, s->focus == FOCUS_VIEW,
-	             s->model->search.pattern);
-}
-
 static void snapshots_close(struct screen *s)
 {
-	outline_release(snapshots_outline(s));
 	content_release(&snapshots_of(s)->made);
 	kmeta_buffer_release(&snapshots_of(s)->marks);
 	free(snapshots_of(s)->aim);
 }
 
 static const struct binding snapshots_keys[] = {
-	{ '\n', "Enter", "show the snapshot's state", go_to_snapshot, "open" },
-	{ 'd', "d", "show changes since the previous snapshot", compare_with_earlier, "diff" },
+	{ '\n', "Enter", "show the snapshot's state", go_to_snapshot, 0, "open" },
+	{ 'd', "d", "show changes since the previous snapshot", compare_with_earlier, 0, "diff" },
 };
 
 const struct view snapshots_view = {
 	.title = "snapshots",
 	.hint = "Enter state  d diff with previous (* differs)  Esc back",
-	.state_size = sizeof(struct snapshots_state),
+	STATE_WITH_OUTLINE(struct snapshots_state),
 	.bindings = { snapshots_keys, sizeof(snapshots_keys) / sizeof(snapshots_keys[0]) },
 	.open = snapshots_open,
-	.draw = snapshots_draw,
-	.outline = snapshots_outline,
+	.draw = screen_draw_outline,
 	.close = snapshots_close,
 };

@@ -66,19 +66,20 @@ struct kmeta_image **state_lend(struct screen *s);
 
 /* ---- for the parts of this view ---- */
 
-/* Builds the tree of an image, without folded branches. */
-void state_tree_build(struct state_state *state, const struct model *m, struct job *job);
+/* Builds the tree of an image, without folded branches. With "search", searches all of it instead. */
+void state_tree_build(struct state_state *state, const struct model *m, struct tree_search *search,
+                      struct job *job);
 
 /* Returns the path of the entity that has a problem, by the key of the problem's line, or NULL. */
 const char *state_problem_path(const char *key);
-
-/* Searches the tree of an image, including folded branches. */
-void state_tree_search(struct state_state *state, const struct model *m, struct job *job);
 
 /* Goes to the next or previous change of the selected entity. */
 void state_step(struct screen *s, bool backwards);
 
 /* Puts the cursor on the entity again after a step, if the state has it. */
 void state_steps_stay(struct state_state *state);
+
+/* Returns the path of the entity under the cursor, or NULL. The caller frees it. */
+char *state_path(struct screen *s);
 
 #endif

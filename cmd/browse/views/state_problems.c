@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "../../common/output/cause.h"
+#include "core/base/buffer.h"
 #include "tree.h"
 
 #define GROUP "problems"
@@ -28,11 +29,6 @@ struct walk {
 	int code;                /* of the last line; -1: none */
 	bool open;               /* that line is unfolded */
 };
-
-static struct kmeta_bytes group_key(void)
-{
-	return (struct kmeta_bytes){ (const uint8_t *)GROUP, sizeof(GROUP) - 1 };
-}
 
 const char *state_problem_path(const char *key)
 {
@@ -159,7 +155,7 @@ static void put_sum(struct tree *t, const size_t *counts)
 	const char *between = ": ";
 	unsigned color = 0;
 
-	tree_branch(t, 0, group_key(), GROUP, sizeof(GROUP) - 1, true);
+	tree_branch(t, 0, bytes_of(GROUP), GROUP, sizeof(GROUP) - 1, true);
 	for (int i = KMETA_ERROR; i >= KMETA_NOTE; i--) {
 		const size_t count = count_of(counts, (enum kmeta_severity)i);
 
@@ -186,8 +182,8 @@ void tree_problems(struct tree *t)
 	size_t all = 0;
 
 	if (kmeta_image_count(t->image, KMETA_PARTITION) > MANY_PARTITIONS &&
-	    !is_unfolded(t, group_key())) {
-		tree_branch(t, 0, group_key(), GROUP, sizeof(GROUP) - 1, true);
+	    !is_unfolded(t, bytes_of(GROUP))) {
+		tree_branch(t, 0, bytes_of(GROUP), GROUP, sizeof(GROUP) - 1, true);
 		kmeta_buffer_format(&t->content->bytes, ": press Enter to check");
 		tree_end_line(t);
 		return;
@@ -200,7 +196,7 @@ void tree_problems(struct tree *t)
 		all += counts[code];
 	if (all)
 		put_sum(t, counts);
-	if (all && is_unfolded(t, group_key()) && !tree_is_enough(t)) {
+	if (all && is_unfolded(t, bytes_of(GROUP)) && !tree_is_enough(t)) {
 		put_cause_lines(t, causes);
 		put_problems(t, counts);
 	}

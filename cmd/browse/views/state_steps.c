@@ -43,60 +43,42 @@ static void steps_done(void *context)
 
 /* ---- stepping ---- */
 
-/* Returns the path under the cursor of another view of entities. */
-static char *chosen_path(struct screen *s)
+char *state_path(struct screen *s)
 {
-	struct choice choice;
-	char *path;
+	const struct kmeta_bytes key = outline_key(&state_of(s)->outline);
+	char *path = key.size ? strndup((const char *)key.data, key.size) : NULL;
+	const char *of_problem = path ? state_problem_path(path) : NULL;
 
-	if (!s->views[s->kind]->choose(s, &choice))
-		return NULL;
-	path = choice.path;
-	choice.path = NULL;
-	choice_release(&choice);
+	if (of_problem)
+		memmove(path, of_problem, strlen(of_problem) + 1);
+	/* The key of a field is the path of its entity, a newline, and its name. */
+	if (path)
+		path[strcspn(path, "\n")] = '\0';
 	return path;
 }
 
 /* Returns the path under the cursor of the state, or the first path that the record changed. */
 static char *selected_path(struct screen *s)
 {
-	const struct outline *o = &state_of(s)->outline;
-	const struct outline_line *line = outline_at(o);
-	struct kmeta_bytes key = { 0 };
-	const char *path;
-	char *target, *of_problem;
+	const struct key_set *changed = &state_of(s)->changed;
+	struct choice choice;
 
 	if (s->kind != VIEW_STATE)
-		return chosen_path(s);
-	if (line)
-		key = content_key_of(&o->content, line);
-	if (!key.size)
-		return state_of(s)->changed.count ? strdup(state_of(s)->changed.keys[0]) : NULL;
-	target = strndup((const char *)key.data, key.size);
-	if (!target)
-		return NULL;
-	/* The key of a field is the path of its entity, a newline, and its name. */
-	target[strcspn(target, "\n")] = '\0';
-	path = state_problem_path(target);
-	if (!path)
-		return target;
-	of_problem = strdup(path);
-	free(target);
-	return of_problem;
+		return screen_view(s)->choose(s, &choice) ? choice_into_path(&choice) : NULL;
+	if (outline_key(&state_of(s)->outline).size)
+		return state_path(s);
+	return changed->count ? strdup(changed->keys[0]) : NULL;
 }
 
 void state_steps_stay(struct state_state *state)
 {
 	const struct steps *h = &state->steps;
 	struct outline *o = &state->outline;
-	const struct outline_line *line = outline_at(o);
-	struct kmeta_bytes key = { 0 };
+	const struct kmeta_bytes key = outline_key(o);
 	size_t size;
 
 	if (!h->target || h->left)
 		return;
-	if (line)
-		key = content_key_of(&o->content, line);
 	size = strlen(h->target);
 	/* The cursor may also be on one of its fields. */
 	if (key.size < size || memcmp(key.data, h->target, size) != 0 ||

@@ -164,12 +164,10 @@ static void put_changes(struct tree *t)
 	const size_t before = t->content->count;
 
 	if (!text.size) {
-		struct outline_line *line = content_line(
-			t->content, 0, "", "%s",
-			t->is_checkpoint ? "from the snapshot" : "this record changed nothing");
-
-		if (line)
-			line->style = STYLE_DIM;
+		content_line(t->content, 0, "", "%s",
+		             t->is_checkpoint ? "from the snapshot"
+		                              : "this record changed nothing");
+		content_style(t->content, STYLE_DIM);
 		return;
 	}
 	content_text(t->content, text);
@@ -193,19 +191,8 @@ static void put_tree(struct tree *t)
 	kmeta_buffer_release(&t->path);
 }
 
-void state_tree_build(struct state_state *state, const struct model *m, struct job *job)
-{
-	struct tree t = { .view = state,
-		          .content = &state->made,
-		          .image = state->image,
-		          .flags = m->flags,
-		          .job = job,
-		          .is_checkpoint = m->is_checkpoint || state->wanted.path };
-
-	put_tree(&t);
-}
-
-void state_tree_search(struct state_state *state, const struct model *m, struct job *job)
+void state_tree_build(struct state_state *state, const struct model *m, struct tree_search *search,
+                      struct job *job)
 {
 	struct tree t = { .view = state,
 		          .content = &state->made,
@@ -213,7 +200,7 @@ void state_tree_search(struct state_state *state, const struct model *m, struct 
 		          .flags = m->flags,
 		          .job = job,
 		          .is_checkpoint = m->is_checkpoint || state->wanted.path,
-		          .search = &state->search };
+		          .search = search };
 
 	t.total = (int64_t)kmeta_image_count(t.image, KMETA_PARTITION);
 	for (size_t i = 0; i < KMETA_ENTITY_KINDS; i++)

@@ -73,7 +73,7 @@ static void state_work(struct job *job, void *context)
 	struct screen *s = context;
 
 	if (state_have(s, job))
-		state_tree_build(state_of(s), s->model, job);
+		state_tree_build(state_of(s), s->model, NULL, job);
 }
 
 /* Goes to the target of a jump. Returns false if there is none. */
@@ -107,15 +107,13 @@ static bool take_aim(struct screen *s)
 static void state_done(void *context)
 {
 	struct screen *s = context;
-	struct outline_line *line;
 	bool first, aimed;
 
 	if (s->model->task.failed) {
 		content_clear(&state_of(s)->made);
-		line = content_line(&state_of(s)->made, 0, "", "the state here is unknown: %s",
-		                    s->model->task.why.message);
-		if (line)
-			line->style = STYLE_BOLD | (unsigned)RED;
+		content_line(&state_of(s)->made, 0, "", "the state here is unknown: %s",
+		             s->model->task.why.message);
+		content_style(&state_of(s)->made, STYLE_BOLD | (unsigned)RED);
 	}
 	first = !state_of(s)->outline.content.count;
 	outline_take(&state_of(s)->outline, &state_of(s)->made);
@@ -209,22 +207,6 @@ static void state_open(struct screen *s)
 	state_follow(s);
 }
 
-static char *state_path(struct screen *s)
-{
-	const struct outline *o = &state_of(s)->outline;
-	const struct outline_line *line = outline_at(o);
-	const struct kmeta_bytes key =
-		line ? content_key_of(&o->content, line) : (struct kmeta_bytes){ 0 };
-	char *path = key.size ? strndup((const char *)key.data, key.size) : NULL;
-	const char *of_problem = path ? state_problem_path(path) : NULL;
-
-	if (of_problem)
-		memmove(path, of_problem, strlen(of_problem) + 1);
-	if (path)
-		path[strcspn(path, "\n")] = '\0';
-	return path;
-}
-
 /* Finds the entity in the state by its path. No task may change the state meanwhile. */
 static bool state_choose(struct screen *s, struct choice *choice)
 {
@@ -300,7 +282,7 @@ static void search_state_work(struct job *job, void *context)
 	struct screen *s = context;
 
 	if (state_have(s, job))
-		state_tree_search(state_of(s), s->model, job);
+		state_tree_build(state_of(s), s->model, &state_of(s)->search, job);
 }
 
 static void search_state_done(void *context)
@@ -333,7 +315,7 @@ static void tree_search_release(struct tree_search *search)
 static void state_search(struct screen *s, bool backwards)
 {
 	const struct outline *o = &state_of(s)->outline;
-	const struct outline_line *line = outline_at(o);
+	const struct kmeta_bytes key = outline_key(o);
 	struct tree_search *search = &state_of(s)->search;
 	char why[64];
 
@@ -342,10 +324,9 @@ static void state_search(struct screen *s, bool backwards)
 	search->backwards = backwards;
 	search->pattern = pattern_new(pattern_text(s->model->search.pattern), why, sizeof(why));
 	search->from_number = o->cursor;
-	if (line && line->key_size)
-		search->from = strndup((const char *)content_key_of(&o->content, line).data,
-		                       line->key_size);
-	if (!search->pattern || (line && line->key_size && !search->from))
+	if (key.size)
+		search->from = strndup((const char *)key.data, key.size);
+	if (!search->pattern || (key.size && !search->from))
 		model_complain(s->model, "out of memory");
 	else
 		task_begin(s->model, "searching", search_state_work, search_state_done, s);
@@ -353,18 +334,14 @@ static void state_search(struct screen *s, bool backwards)
 
 static const struct binding state_keys[] = {
 	{ '\n', "Enter", "fold or unfold; on a change or problem, go to its entity", state_toggle,
-	  "open" },
-	{ 'J', "J K", "next or previous record, updating the state", log_down, "next-record" },
-	{ 'K', NULL, NULL, log_up, "previous-record" },
+	  0, "open" },
+	{ 'J', "J K", "next or previous record, updating the state", log_step, FORWARD,
+	  "next-record" },
+	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },
 	WAY_KEYS,
 };
 
 /* ---- the view ---- */
-
-static struct outline *state_outline(struct screen *s)
-{
-	return &state_of(s)->outline;
-}
 
 static void state_forget(struct screen *s)
 {
@@ -383,7 +360,6 @@ static void state_close(struct screen *s)
 
 	state_forget(s);
 	tree_search_release(&state->search);
-	outline_release(&state->outline);
 	content_release(&state->made);
 	key_set_release(&state->changed);
 	kmeta_buffer_release(&state->changes);
@@ -394,14 +370,13 @@ static void state_draw(struct screen *s, struct area area)
 {
 	state_of(s)->outline.unfurls = s->grid.width < CRAMPED;
 	if (!log_draw_nothing(s, area))
-		outline_draw(&state_of(s)->outline, &s->grid, area, s->focus == FOCUS_VIEW,
-		             s->model->search.pattern);
+		screen_draw_outline(s, area);
 }
 
 const struct view state_view = {
 	.title = "state",
 	.hint = "Enter open  [ ] changes  o history  J K record  / search  q close",
-	.state_size = sizeof(struct state_state),
+	STATE_WITH_OUTLINE(struct state_state),
 	.bindings = { state_keys, sizeof(state_keys) / sizeof(state_keys[0]) },
 	.is_beside = true,
 	.open = state_open,
@@ -412,7 +387,6 @@ const struct view state_view = {
 	.move = state_move,
 	.search = state_search,
 	.step = state_step,
-	.outline = state_outline,
 	.forget = state_forget,
 	.close = state_close,
 };

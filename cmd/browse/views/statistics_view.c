@@ -18,7 +18,6 @@ static struct statistics_state *statistics_of(const struct screen *s)
 
 static void statistics_close(struct screen *s)
 {
-	outline_release(&statistics_of(s)->outline);
 	kmeta_stats_free(statistics_of(s)->stats);
 	statistics_of(s)->stats = NULL;
 }
@@ -97,8 +96,7 @@ static void statistics_done(void *context)
 static void open_statistics(struct screen *s)
 {
 	task_stop(s->model);
-	kmeta_stats_free(statistics_of(s)->stats);
-	statistics_of(s)->stats = NULL;
+	statistics_close(s);
 	task_begin(s->model, "counting", statistics_work, statistics_done, s);
 }
 
@@ -120,28 +118,18 @@ static void go_to_selected(struct screen *s)
 }
 
 /* Goes to the next interval that has records. */
-static void select_by(struct screen *s, int64_t step)
+static void select_by(struct screen *s)
 {
 	const struct kmeta_stats *stats = statistics_of(s)->stats;
 	const int64_t count = stats ? (int64_t)times_count(stats) : 0;
-	int64_t at = (int64_t)statistics_of(s)->selected + step;
+	int64_t at = (int64_t)statistics_of(s)->selected + s->argument;
 
 	while (at >= 0 && at < count && !stats->times[at].records)
-		at += step;
+		at += s->argument;
 	if (at < 0 || at >= count)
 		return;
 	statistics_of(s)->selected = (size_t)at;
 	go_to_selected(s);
-}
-
-static void later(struct screen *s)
-{
-	select_by(s, 1);
-}
-
-static void earlier(struct screen *s)
-{
-	select_by(s, -1);
 }
 
 static void draw_strip(struct screen *s, struct area area)
@@ -187,31 +175,25 @@ static void statistics_draw(struct screen *s, struct area area)
 		area.y += STRIP_ROWS;
 		area.height -= STRIP_ROWS;
 	}
-	outline_draw(&statistics_of(s)->outline, &s->grid, area, s->focus == FOCUS_VIEW,
-	             s->model->search.pattern);
-}
-
-static struct outline *statistics_outline(struct screen *s)
-{
-	return &statistics_of(s)->outline;
+	screen_draw_outline(s, area);
 }
 
 static const struct binding statistics_keys[] = {
-	{ '>', "< >, Left Right", "jump to the previous or next interval", later, "later" },
-	{ '<', NULL, NULL, earlier, "earlier" },
-	{ PRESS_RIGHT, NULL, NULL, later, NULL },
-	{ PRESS_LEFT, NULL, NULL, earlier, NULL },
-	{ '\n', "Enter", "jump to the selected interval", go_to_selected, "open" },
+	{ '>', "< >, Left Right", "jump to the previous or next interval", select_by, FORWARD,
+	  "later" },
+	{ '<', NULL, NULL, select_by, BACKWARD, "earlier" },
+	{ PRESS_RIGHT, NULL, NULL, select_by, FORWARD, NULL },
+	{ PRESS_LEFT, NULL, NULL, select_by, BACKWARD, NULL },
+	{ '\n', "Enter", "jump to the selected interval", go_to_selected, 0, "open" },
 };
 
 const struct view statistics_view = {
 	.title = "statistics",
 	.hint = "< > select interval  Enter jump  z full  q close",
-	.state_size = sizeof(struct statistics_state),
+	STATE_WITH_OUTLINE(struct statistics_state),
 	.bindings = { statistics_keys, sizeof(statistics_keys) / sizeof(statistics_keys[0]) },
 	.open = open_statistics,
 	.follow = statistics_follow,
 	.draw = statistics_draw,
-	.outline = statistics_outline,
 	.close = statistics_close,
 };

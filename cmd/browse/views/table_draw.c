@@ -57,8 +57,7 @@ static void make_row(struct table_state *v, struct cells *cells, size_t number,
 		cell->style = wrong_of(column, &value);
 		if (cells->text.failed)
 			return;
-		cell->width = grid_text_width((struct kmeta_bytes){
-			(const uint8_t *)cells->text.at + cell->start, cell->size });
+		cell->width = grid_text_width(buffer_slice(&cells->text, cell->start, cell->size));
 		if (cell->width > look->widths[look->columns[i]])
 			look->widths[look->columns[i]] = cell->width;
 	}
@@ -250,12 +249,10 @@ static void draw_cells(struct screen *s, const struct cells *cells, struct area 
 			const struct cell_text *cell =
 				&cells->at[row * look_of(v)->count + slot->at];
 
-			draw_table_cell(
-				s, rows, (int)row, slot,
-				(struct kmeta_bytes){ (const uint8_t *)cells->text.at + cell->start,
-			                              cell->size },
-				cell->width, column_at(v, slot->at)->flags & COLUMN_RIGHT,
-				cell->style);
+			draw_table_cell(s, rows, (int)row, slot,
+			                buffer_slice(&cells->text, cell->start, cell->size),
+			                cell->width, column_at(v, slot->at)->flags & COLUMN_RIGHT,
+			                cell->style);
 		}
 		if (v->top + row == v->cursor)
 			grid_select_row(&s->grid, rows, (int)row, s->focus == FOCUS_VIEW);
@@ -369,8 +366,7 @@ static void scroll_rows(struct table_state *v, int height)
 {
 	const size_t rows = height > 0 ? (size_t)height : 1;
 
-	if (v->cursor >= v->table.count)
-		v->cursor = v->table.count ? v->table.count - 1 : 0;
+	v->cursor = line_after(v->cursor, 0, v->table.count);
 	if (v->to_match)
 		v->top = top_for_middle(v->cursor, height);
 	if (v->cursor < v->top)

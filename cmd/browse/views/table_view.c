@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/finding.h"
 #include "way.h"
 
 /* ---- columns ---- */
@@ -81,8 +82,7 @@ static void run_table(struct screen *s, struct job *job, int from)
 		go_to_entity_row(v);
 	if (!made && !s->model->task.failed && !job_should_stop(job)) {
 		s->model->task.failed = true;
-		s->model->task.why = (struct kmeta_finding){ .code = KMETA_OUT_OF_MEMORY,
-			                                     .message = "out of memory" };
+		finding_memory(&s->model->task.why);
 	}
 }
 
@@ -197,8 +197,6 @@ static void take_wish(struct screen *s)
 		v->cursor = v->top = 0;
 	}
 	v->kind = wish->table;
-	if (!look_of(v)->count)
-		look_reset(look_of(v), table_kind(v->kind));
 	if (!set_terms(s, wish->terms))
 		set_terms(s, NULL);
 	v->key.size = 0;
@@ -254,15 +252,8 @@ static void open_entity(struct screen *s)
 		jump_to_partitions(s);
 		return;
 	}
-	if (!have_table(s) || !table_choice(s, &choice))
-		return;
-	way_push(s);
-	wish_release(&s->wish);
-	s->wish.path = choice.path;
-	s->wish.unfolded = true;
-	s->wanted = VIEW_STATE;
-	choice.path = NULL;
-	choice_release(&choice);
+	if (have_table(s) && table_choice(s, &choice))
+		way_open_path(s, VIEW_STATE, choice_into_path(&choice));
 }
 
 static void choose_column(struct screen *s, bool right)
@@ -270,21 +261,12 @@ static void choose_column(struct screen *s, bool right)
 	struct table_look *look = look_of(table_of(s));
 	const int64_t by = s->count > 0 ? s->count : 1;
 
-	for (int64_t i = 0; i < by; i++)
-		if (right ? look->chosen + 1 < look->count : look->chosen > 0)
-			look->chosen += right ? 1 : (size_t)-1;
-		else
-			break;
+	look->chosen = line_after(look->chosen, right ? by : -by, look->count);
 }
 
-static void column_left(struct screen *s)
+static void step_column(struct screen *s)
 {
-	choose_column(s, false);
-}
-
-static void column_right(struct screen *s)
-{
-	choose_column(s, true);
+	choose_column(s, s->argument == FORWARD);
 }
 
 static void sort_by(struct screen *s, size_t column, bool down)
@@ -299,18 +281,11 @@ static void sort_by(struct screen *s, size_t column, bool down)
 	table_start(s, SORT_ROWS);
 }
 
-static void sort_up(struct screen *s)
+static void sort_chosen(struct screen *s)
 {
 	const struct table_look *look = look_of(table_of(s));
 
-	sort_by(s, look->columns[look->chosen], false);
-}
-
-static void sort_down(struct screen *s)
-{
-	const struct table_look *look = look_of(table_of(s));
-
-	sort_by(s, look->columns[look->chosen], true);
+	sort_by(s, look->columns[look->chosen], s->argument == BACKWARD);
 }
 
 /* Reverses the order. An unsorted table is in the order of its first column. */
@@ -371,14 +346,9 @@ static void add_column(struct screen *s, const char *name)
 	look->chosen = at;
 }
 
-static void ask_column(struct screen *s)
+static void ask_in_table(struct screen *s)
 {
-	s->asks = '+';
-}
-
-static void ask_terms(struct screen *s)
-{
-	s->asks = '&';
+	s->asks = (char)s->argument;
 }
 
 static void table_enter(struct screen *s, char lead, const char *text)
@@ -391,71 +361,42 @@ static void table_enter(struct screen *s, char lead, const char *text)
 
 static const struct binding table_keys[] = {
 	{ '\n', "Enter", "open a topic's partitions, or any other entity in the state tree",
-	  open_entity, "open" },
+	  open_entity, 0, "open" },
 	WAY_KEYS,
-	{ PRESS_LEFT, "Left Right, h", "choose a column", column_left, "column-left" },
-	{ PRESS_RIGHT, NULL, NULL, column_right, "column-right" },
-	{ 'h', NULL, NULL, column_left, NULL },
-	{ '<', "< >", "sort by the selected column, ascending or descending", sort_up, "sort" },
-	{ '>', NULL, NULL, sort_down, "sort-down" },
-	{ 'r', "r", "reverse the order", sort_other_way, "reverse" },
-	{ 'H', "H", "hide the selected column", hide_column, "hide-column" },
-	{ '+', "+", "show a column by name; empty restores the default columns", ask_column,
+	{ PRESS_LEFT, "Left Right, h", "choose a column", step_column, BACKWARD, "column-left" },
+	{ PRESS_RIGHT, NULL, NULL, step_column, FORWARD, "column-right" },
+	{ 'h', NULL, NULL, step_column, BACKWARD, NULL },
+	{ '<', "< >", "sort by the selected column, ascending or descending", sort_chosen, FORWARD,
+	  "sort" },
+	{ '>', NULL, NULL, sort_chosen, BACKWARD, "sort-down" },
+	{ 'r', "r", "reverse the order", sort_other_way, 0, "reverse" },
+	{ 'H', "H", "hide the selected column", hide_column, 0, "hide-column" },
+	{ '+', "+", "show a column by name; empty restores the default columns", ask_in_table, '+',
 	  "add-column" },
-	{ '&', "&", "filter rows: leader=none rf<3 topic~svc isr<replicas", ask_terms, "filter" },
-	{ 'J', "J K", "next or previous record, updating the table", log_down, "next-record" },
-	{ 'K', NULL, NULL, log_up, "previous-record" },
+	{ '&', "&", "filter rows: leader=none rf<3 topic~svc isr<replicas", ask_in_table, '&',
+	  "filter" },
+	{ 'J', "J K", "next or previous record, updating the table", log_step, FORWARD,
+	  "next-record" },
+	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },
 };
 
 /* ---- moving ---- */
 
-static void table_step(struct table_state *v, int64_t rows)
-{
-	const int64_t last = (int64_t)v->table.count - 1;
-	int64_t to = (int64_t)v->cursor + rows;
-
-	to = to > last ? last : to;
-	v->cursor = to < 0 ? 0 : (size_t)to;
-}
-
 static void table_move(struct screen *s, enum motion motion, int64_t count)
 {
 	struct table_state *v = table_of(s);
-	const int64_t page = v->rows.height > 1 ? v->rows.height - 1 : 1;
+	const int64_t rows = count * motion_lines(motion, v->rows.height);
 
 	if (!table_is_free(s))
 		return;
 	state_of(s)->steps.left |= motion != TO_LEFT && motion != TO_RIGHT;
 	/* Scroll with the cursor, so that it stays in its row of the screen. */
-	if (motion == PAGE_DOWN || motion == PAGE_UP) {
-		const int64_t top = (int64_t)v->top + (motion == PAGE_DOWN ? page : -page) * count;
-
-		v->top = top < 0 ? 0 : (size_t)top;
-	}
-	switch (motion) {
-	case LINE_DOWN:
-	case LINE_UP:
-		table_step(v, motion == LINE_DOWN ? count : -count);
-		break;
-	case HALF_DOWN:
-	case HALF_UP:
-		table_step(v, (motion == HALF_DOWN ? count : -count) * (page / 2 + 1));
-		break;
-	case PAGE_DOWN:
-	case PAGE_UP:
-		table_step(v, (motion == PAGE_DOWN ? count : -count) * page);
-		break;
-	case TO_START:
-		v->cursor = 0;
-		break;
-	case TO_END:
-		v->cursor = v->table.count ? v->table.count - 1 : 0;
-		break;
-	case TO_LEFT:
-	case TO_RIGHT:
+	if (motion == PAGE_DOWN || motion == PAGE_UP)
+		v->top = line_after(v->top, rows, SIZE_MAX);
+	if (motion == TO_LEFT || motion == TO_RIGHT)
 		choose_column(s, motion == TO_RIGHT);
-		break;
-	}
+	else
+		v->cursor = line_after(v->cursor, rows, v->table.count);
 }
 
 /* A click on a head sorts by its column; another one reverses the order. */
@@ -549,11 +490,8 @@ static void table_keep(struct screen *s, struct wish *wish)
 
 	wish->table = v->kind;
 	wish->terms = v->text ? strdup(v->text) : NULL;
-	if (!table_choice(s, &choice))
-		return;
-	wish->path = choice.path;
-	choice.path = NULL;
-	choice_release(&choice);
+	if (table_choice(s, &choice))
+		wish->path = choice_into_path(&choice);
 }
 
 static void table_forget(struct screen *s)

@@ -41,6 +41,9 @@ struct view;
 
 typedef void screen_action(struct screen *s);
 
+/* The arguments of actions that have a direction. */
+enum { BACKWARD = -1, FORWARD = 1 };
+
 /*
  * A key and its action. If several keys have the same action, only one has its name. PRESS_NONE
  * begins another part of the help.
@@ -50,6 +53,7 @@ struct binding {
 	const char *keys; /* for help; NULL: see the binding before */
 	const char *help;
 	screen_action *act;
+	int argument;     /* for an action that several keys share */
 	const char *name; /* of the action, for ":" and own keys */
 };
 
@@ -105,15 +109,17 @@ struct screen {
 	void *states[VIEWS];             /* the private data of each view */
 
 	enum view_kind kind, kind_before_help;
-	struct area log_area, view_area; /* where they are drawn */
-	int log_rows_lent;               /* to a message; jumps land as if there were none */
-	int log_rows_before;             /* its rows with those, at the last drawing */
+	struct area log_area, view_area;  /* where they are drawn */
+	int log_rows_lent;                /* to a message; jumps land as if there were none */
+	int log_rows_before;              /* its rows with those, at the last drawing */
+	struct kmeta_buffer log_texts[2]; /* the line being drawn, with and without colours */
 	enum focus focus;
 	bool zoomed; /* the part with the focus fills the screen */
 	bool wraps;  /* long lines continue in the next row */
 
 	int key;               /* the key that was pressed */
 	int64_t count;         /* the number before it; -1: none */
+	int argument;          /* of its binding */
 	screen_action *letter; /* an action that waits for a letter */
 	enum view_kind wanted; /* a view to open after the action; VIEWS: none */
 	char asks;             /* lead of a prompt to open after the action; 0: none */
@@ -181,8 +187,11 @@ struct view {
 	/* True if a wide screen shows the view next to the log, not below it. */
 	bool is_beside;
 
-	/* Returns the outline of the view. */
-	struct outline *(*outline)(struct screen *s);
+	/* Whether and where the state has an outline, which the browser releases. */
+	bool has_outline;
+	size_t outline_offset;
+	/* Updates the outline before each use. */
+	void (*refresh)(struct screen *s);
 
 	/* Drops the content of the view after the files were replaced. */
 	void (*forget)(struct screen *s);
@@ -191,10 +200,27 @@ struct view {
 	void (*close)(struct screen *s);
 };
 
+#define STATE_WITH_OUTLINE(type) \
+	.state_size = sizeof(type), .has_outline = true, .outline_offset = offsetof(type, outline)
+
 /* Returns the open view. */
 static inline const struct view *screen_view(const struct screen *s)
 {
 	return s->views[s->kind];
+}
+
+/* Returns the outline of the open view. */
+static inline struct outline *screen_outline(struct screen *s)
+{
+	if (screen_view(s)->refresh)
+		screen_view(s)->refresh(s);
+	return (void *)((char *)s->states[s->kind] + screen_view(s)->outline_offset);
+}
+
+static inline void screen_draw_outline(struct screen *s, struct area area)
+{
+	outline_draw(screen_outline(s), &s->grid, area, s->focus == FOCUS_VIEW,
+	             s->model->search.pattern);
 }
 
 static inline unsigned style_of_severity(enum kmeta_severity severity)
@@ -212,24 +238,19 @@ static inline bool screen_progress(void *context, int64_t done, int64_t total)
 	return job_goes_on(&s->model->task.job, done, total);
 }
 
-/* Move the cursor of the log while another view has the focus. */
-static inline void log_down(struct screen *s)
+/* Moves the cursor of the log while another view has the focus. */
+static inline void log_step(struct screen *s)
 {
-	cursor_move(s->model, LINE_DOWN, s->count > 0 ? s->count : 1);
-}
-
-static inline void log_up(struct screen *s)
-{
-	cursor_move(s->model, LINE_UP, s->count > 0 ? s->count : 1);
+	cursor_move(s->model, s->argument == FORWARD ? LINE_DOWN : LINE_UP,
+	            s->count > 0 ? s->count : 1);
 }
 
 extern const struct view log_view, record_view, state_view, table_view, history_view, diff_view,
 	statistics_view, events_view, nodes_view, snapshots_view, findings_view, settings_view,
 	access_view, help_view;
 
-/* Move the log to the next or the previous event at which something went wrong. */
-void events_next_trouble(struct screen *s);
-void events_previous_trouble(struct screen *s);
+/* Moves the log to the next or the previous event at which something went wrong. */
+void events_seek_trouble(struct screen *s);
 
 /* Goes to the first error that was found, and says the verdict. */
 void findings_show_first(struct screen *s);

@@ -36,15 +36,11 @@ static void put_view_name(const struct screen *s, struct kmeta_buffer *out)
 static char *name_of_place(const struct screen *s)
 {
 	struct kmeta_buffer name = { 0 };
-	char *copy;
 
 	put_view_name(s, &name);
 	if (s->kind <= VIEW_RECORD && s->model->cursor.there && s->model->cursor.offset >= 0)
 		kmeta_buffer_format(&name, " @%lld", (long long)s->model->cursor.offset);
-	kmeta_buffer_add(&name, "", 1);
-	copy = name.failed ? NULL : strdup(name.at);
-	kmeta_buffer_release(&name);
-	return copy;
+	return buffer_detach(&name);
 }
 
 void way_push(struct screen *s)
@@ -150,6 +146,15 @@ void way_open_table(struct screen *s, enum kmeta_entity_kind kind, const char *t
 	s->wanted = VIEW_TABLE;
 }
 
+void way_open_path(struct screen *s, enum view_kind kind, char *path)
+{
+	way_push(s);
+	wish_release(&s->wish);
+	s->wish.path = path;
+	s->wish.unfolded = true;
+	s->wanted = kind;
+}
+
 void way_open_topic(struct screen *s, enum view_kind kind, const char *topic)
 {
 	way_open(s, kind);
@@ -172,7 +177,6 @@ static bool chosen(struct screen *s, struct choice *choice)
 void jump_to_leader(struct screen *s)
 {
 	struct choice choice;
-	struct kmeta_buffer path = { 0 };
 
 	if (!chosen(s, &choice))
 		return;
@@ -181,23 +185,12 @@ void jump_to_leader(struct screen *s)
 	} else if (choice.leader < 0) {
 		model_say(s->model, "%s has no leader", choice.path);
 	} else {
-		kmeta_buffer_format(&path, "%s/%lld", kmeta_entity_kind_group(KMETA_BROKER),
-		                    (long long)choice.leader);
-		kmeta_buffer_add(&path, "", 1);
-		way_push(s);
-		wish_release(&s->wish);
-		s->wish.path = path.failed ? NULL : strdup(path.at);
-		s->wish.unfolded = true;
+		way_open_path(s, s->kind == VIEW_TABLE ? VIEW_TABLE : VIEW_STATE,
+		              string_format("%s/%lld", kmeta_entity_kind_group(KMETA_BROKER),
+		                            (long long)choice.leader));
 		s->wish.table = KMETA_BROKER;
-		s->wanted = s->kind == VIEW_TABLE ? VIEW_TABLE : VIEW_STATE;
 	}
-	kmeta_buffer_release(&path);
 	choice_release(&choice);
-}
-
-static void show_partitions(struct screen *s, struct kmeta_buffer *terms)
-{
-	way_open_table(s, KMETA_PARTITION, buffer_string(terms));
 }
 
 void jump_to_partitions(struct screen *s)
@@ -210,10 +203,10 @@ void jump_to_partitions(struct screen *s)
 	if (choice.topic) {
 		kmeta_buffer_format(&terms, "topic=");
 		table_terms_quote(&terms, bytes_of(choice.topic));
-		show_partitions(s, &terms);
+		way_open_table(s, KMETA_PARTITION, buffer_string(&terms));
 	} else if (choice.kind == KMETA_BROKER) {
 		kmeta_buffer_format(&terms, "replicas=%lld", (long long)choice.node);
-		show_partitions(s, &terms);
+		way_open_table(s, KMETA_PARTITION, buffer_string(&terms));
 	} else {
 		model_say(s->model, "select a broker or topic to list its partitions");
 	}
@@ -225,37 +218,21 @@ void jump_to_history(struct screen *s)
 {
 	struct choice choice;
 
-	if (!chosen(s, &choice))
-		return;
-	way_push(s);
-	wish_release(&s->wish);
-	s->wish.path = choice.path;
-	choice.path = NULL;
-	s->wanted = VIEW_HISTORY;
-	choice_release(&choice);
+	if (chosen(s, &choice))
+		way_open_path(s, VIEW_HISTORY, choice_into_path(&choice));
 }
 
-static void jump_from_topic(struct screen *s, enum view_kind kind)
+void jump_from_topic(struct screen *s)
 {
 	struct choice choice;
 
 	if (!chosen(s, &choice))
 		return;
 	if (choice.topic)
-		way_open_topic(s, kind, choice.topic);
+		way_open_topic(s, (enum view_kind)s->argument, choice.topic);
 	else
 		model_say(s->model, "select a topic or a partition first");
 	choice_release(&choice);
-}
-
-void jump_to_settings(struct screen *s)
-{
-	jump_from_topic(s, VIEW_SETTINGS);
-}
-
-void jump_to_access(struct screen *s)
-{
-	jump_from_topic(s, VIEW_ACCESS);
 }
 
 /* ---- the record that changed it last ---- */
@@ -298,8 +275,6 @@ void jump_to_change(struct screen *s)
 		return;
 	task_stop(s->model);
 	free(s->sought.path);
-	s->sought.path = choice.path;
-	choice.path = NULL;
-	choice_release(&choice);
+	s->sought.path = choice_into_path(&choice);
 	task_begin(s->model, "finding the last change", change_work, change_done, s);
 }

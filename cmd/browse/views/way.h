@@ -41,6 +41,9 @@ void way_open_table(struct screen *s, enum kmeta_entity_kind kind, const char *t
 /* Does the same for VIEW_SETTINGS and VIEW_ACCESS. */
 void way_open_topic(struct screen *s, enum view_kind kind, const char *topic);
 
+/* Opens a view at an entity, unfolded. Takes ownership of the path. */
+void way_open_path(struct screen *s, enum view_kind kind, char *path);
+
 /* ---- entities ---- */
 
 /* Copies the data of an entity that jumps need. Returns false if memory runs out. */
@@ -50,6 +53,8 @@ bool choice_take(struct choice *choice, const struct kmeta_entity *entity, unsig
 bool choice_find(struct choice *choice, const struct kmeta_image *image, const char *path,
                  unsigned flags);
 void choice_release(struct choice *choice);
+/* Releases all but the path, which the caller frees. */
+char *choice_into_path(struct choice *choice);
 
 /* Returns the word for entities of a kind, also "partitions", whose paths begin with "topics". */
 const char *choice_word(enum kmeta_entity_kind kind);
@@ -59,17 +64,16 @@ void jump_to_leader(struct screen *s);
 void jump_to_partitions(struct screen *s);
 void jump_to_change(struct screen *s);
 void jump_to_history(struct screen *s);
-void jump_to_settings(struct screen *s);
-void jump_to_access(struct screen *s);
+void jump_from_topic(struct screen *s);
 
 /* clang-format off */
 #define WAY_KEYS \
-	{ 'b', "b", "go to the partition's leader", jump_to_leader, "go-to-leader" }, \
-	{ 'p', "p", "list the broker's or topic's partitions", jump_to_partitions, "go-to-partitions" }, \
-	{ 'l', "l", "go to the last change", jump_to_change, "last-change" }, \
-	{ 'o', "o", "show the change history", jump_to_history, "history" }, \
-	{ 'c', "c", "show effective topic configs and their sources", jump_to_settings, "all-configs" }, \
-	{ 'a', "a", "show who can access a topic", jump_to_access, "access" }
+	{ 'b', "b", "go to the partition's leader", jump_to_leader, 0, "go-to-leader" }, \
+	{ 'p', "p", "list the broker's or topic's partitions", jump_to_partitions, 0, "go-to-partitions" }, \
+	{ 'l', "l", "go to the last change", jump_to_change, 0, "last-change" }, \
+	{ 'o', "o", "show the change history", jump_to_history, 0, "history" }, \
+	{ 'c', "c", "show effective topic configs and their sources", jump_from_topic, VIEW_SETTINGS, "all-configs" }, \
+	{ 'a', "a", "show who can access a topic", jump_from_topic, VIEW_ACCESS, "access" }
 /* clang-format on */
 
 #endif

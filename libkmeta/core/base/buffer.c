@@ -113,6 +113,26 @@ int bytes_order(const void *a, const void *b)
 	return kmeta_bytes_compare(*(const struct kmeta_bytes *)a, *(const struct kmeta_bytes *)b);
 }
 
+char *buffer_detach(struct kmeta_buffer *b)
+{
+	char *text = b->failed ? NULL : strndup(b->at ? b->at : "", b->size);
+
+	kmeta_buffer_release(b);
+	return text;
+}
+
+char *string_format(const char *format, ...)
+{
+	va_list arguments;
+	char *text;
+
+	va_start(arguments, format);
+	if (vasprintf(&text, format, arguments) < 0)
+		text = NULL;
+	va_end(arguments);
+	return text;
+}
+
 const char *buffer_string(struct kmeta_buffer *b)
 {
 	buffer_char(b, '\0');

@@ -98,6 +98,18 @@ static inline bool bytes_skip(struct kmeta_bytes *text, const char *word)
 	return true;
 }
 
+/* Removes the bytes up to and including a separator, or all. Returns those before it. */
+static inline struct kmeta_bytes bytes_take_until(struct kmeta_bytes *text, char separator)
+{
+	const uint8_t *end = memchr(text->data, separator, text->size);
+	const struct kmeta_bytes part = { text->data,
+		                          end ? (size_t)(end - text->data) : text->size };
+
+	text->data += part.size + (end != NULL);
+	text->size -= part.size + (end != NULL);
+	return part;
+}
+
 static inline bool bytes_are_zero(const uint8_t *at, size_t size)
 {
 	return !size || (!*at && !memcmp(at, at + 1, size - 1));
@@ -112,6 +124,12 @@ static inline char *buffer_room(struct kmeta_buffer *b, size_t room)
 	if ((room > b->capacity - b->size || !b->at) && !buffer_grow(b, room))
 		return NULL;
 	return b->at + b->size;
+}
+
+/* Borrows a part of a buffer that is not empty. */
+static inline struct kmeta_bytes buffer_slice(const struct kmeta_buffer *b, size_t at, size_t size)
+{
+	return (struct kmeta_bytes){ (const uint8_t *)b->at + at, size };
 }
 
 /* Call this after writing into the room from buffer_room(), with the end of the new text. */
@@ -152,6 +170,10 @@ static inline void buffer_fill(struct kmeta_buffer *b, char c, size_t count)
 
 /* Appends a NUL and returns the text, or "" if memory ran out. */
 const char *buffer_string(struct kmeta_buffer *b);
+
+/* Return a string that the caller frees, or NULL if out of memory. The buffer becomes empty. */
+char *buffer_detach(struct kmeta_buffer *b);
+__attribute__((format(printf, 1, 2))) char *string_format(const char *format, ...);
 
 /* Writes a decimal number at "at", which has room for DIGITS_ROOM bytes, and returns its end. */
 enum { DIGITS_ROOM = 20 };
