@@ -24,43 +24,38 @@ struct checkpoint_sheet {
 	size_t count;
 };
 
-static void cell_file(const struct table_row *row, const struct column *column,
-                      struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_file(const struct table_cell *c)
 {
-	(void)column;
-	value->kind = VALUE_TEXT;
-	buffer_text(text, ((const struct checkpoint_row *)row)->name);
+	buffer_text(c->text, ((const struct checkpoint_row *)c->row)->name);
+	return VALUE_TEXT;
 }
 
-static void cell_fact(const struct table_row *row, const struct column *column,
-                      struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_fact(const struct table_cell *c)
 {
-	const struct checkpoint_row *checkpoint = (const struct checkpoint_row *)row;
-	const int64_t fact = checkpoint->facts[column->number];
+	const struct checkpoint_row *checkpoint = (const struct checkpoint_row *)c->row;
+	const int64_t fact = checkpoint->facts[c->column->number];
 
-	value->kind = fact < 0 ? VALUE_UNKNOWN : VALUE_NUMBER;
-	value->number = (double)fact;
+	c->value->number = (double)fact;
 	if (fact < 0)
-		buffer_char(text, '?');
-	else if (column->number == FACT_TIME)
-		kmeta_print_time(text, fact, checkpoint->flags);
-	else if (column->number == FACT_WHOLE)
-		buffer_text(text, fact ? "yes" : "no");
+		return VALUE_UNKNOWN;
+	if (c->column->number == FACT_TIME)
+		kmeta_print_time(c->text, fact, checkpoint->flags);
+	else if (c->column->number == FACT_WHOLE)
+		buffer_text(c->text, fact ? "yes" : "no");
 	else
-		buffer_integer(text, fact);
+		buffer_integer(c->text, fact);
+	return VALUE_NUMBER;
 }
 
 /* Without its @, which would make it a formula in CSV. */
-static void cell_point(const struct table_row *row, const struct column *column,
-                       struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_point(const struct table_cell *c)
 {
-	const size_t newer = ((const struct checkpoint_row *)row)->newer;
+	const size_t newer = ((const struct checkpoint_row *)c->row)->newer;
 
-	(void)column;
-	value->kind = VALUE_TEXT;
-	buffer_text(text, "snapshot");
+	buffer_text(c->text, "snapshot");
 	if (newer)
-		buffer_format(text, "-%zu", newer);
+		buffer_format(c->text, "-%zu", newer);
+	return VALUE_TEXT;
 }
 
 static const struct column checkpoint_columns[] = {

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* effect.c: the tables of what is in effect: kmeta configs --all, and kmeta access. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -32,20 +31,19 @@ struct effect_row {
 	bool is_for_people;
 };
 
-static void cell_of_effect(const struct table_row *row, const struct column *column,
-                           struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_of_effect(const struct table_cell *c)
 {
-	const struct effect_row *r = (const struct effect_row *)row;
-	const struct kmeta_bytes cell = r->cells[column->number];
+	const struct effect_row *r = (const struct effect_row *)c->row;
+	const struct kmeta_bytes cell = r->cells[c->column->number];
 
-	value->kind = cell.data ? VALUE_TEXT : VALUE_NONE;
 	if (!cell.data)
-		buffer_char(text, '-');
-	else if (!r->is_for_people || (!(column->flags & COLUMN_KEY) && text_is_tame(cell)) ||
-	         bytes_are(cell, SECRET_HIDDEN))
-		buffer_add(text, cell.data, cell.size);
+		return VALUE_NONE;
+	if (!r->is_for_people || (!(c->column->flags & COLUMN_KEY) && text_is_tame(cell)) ||
+	    bytes_are(cell, SECRET_HIDDEN))
+		buffer_add(c->text, cell.data, cell.size);
 	else
-		text_string(text, cell);
+		text_string(c->text, cell);
+	return VALUE_TEXT;
 }
 
 /* What users have named is quoted unless it is one word. */

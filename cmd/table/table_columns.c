@@ -5,7 +5,6 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "cluster/state/health.h"
 #include "cluster/state/snapshot.h"
@@ -15,31 +14,26 @@
 #include "core/print/scalar.h"
 #include "core/record/kind.h"
 
-static void cell_word(struct kmeta_buffer *text, const char *word)
+static enum value_kind cell_word(const struct table_cell *c, const char *word)
 {
-	if (text)
-		buffer_text(text, word);
+	if (c->text)
+		buffer_text(c->text, word);
+	return VALUE_TEXT;
 }
 
-static void cell_nothing(struct table_value *value, struct kmeta_buffer *text, enum value_kind kind)
+static enum value_kind cell_number(const struct table_cell *c, int64_t number)
 {
-	value->kind = kind;
-	cell_word(text, kind == VALUE_UNKNOWN ? "?" : "-");
+	c->value->number = (double)number;
+	if (c->text)
+		buffer_integer(c->text, number);
+	return VALUE_NUMBER;
 }
 
-static void cell_number(struct table_value *value, struct kmeta_buffer *text, int64_t number)
+static enum value_kind cell_flag(const struct table_cell *c, bool flag)
 {
-	value->kind = VALUE_NUMBER;
-	value->number = (double)number;
-	if (text)
-		buffer_integer(text, number);
-}
-
-static void cell_flag(struct table_value *value, struct kmeta_buffer *text, bool flag)
-{
-	value->kind = VALUE_NUMBER;
-	value->number = flag;
-	cell_word(text, flag ? "yes" : "-");
+	c->value->number = flag;
+	cell_word(c, flag ? "yes" : "-");
+	return VALUE_NUMBER;
 }
 
 /* ---- fields ---- */
@@ -89,167 +83,144 @@ static void put_listed_number(struct kmeta_buffer *text, bool is_further, int32_
 }
 
 /* Prints "[1,2]" without the brackets. */
-static void cell_list(const struct table_row *row, const struct kmeta_field *field,
-                      struct table_value *value, struct kmeta_buffer *text)
+static void cell_list(const struct table_cell *c, const struct kmeta_field *field)
 {
 	const struct kmeta_bytes ids = field->value.bytes;
 	const enum kmeta_kind kind = field->schema->kind;
-	const size_t start = text ? text->size : 0;
+	const size_t start = c->text ? c->text->size : 0;
 
-	value->kind = VALUE_LIST;
 	if (kind == KMETA_INT32)
-		value->ids = ids;
-	value->number = kind == KMETA_INT32  ? (double)(ids.size / 4)
-	                : kind == KMETA_UUID ? (double)(ids.size / 16)
-	                                     : (double)field->value.integer;
-	if (!text)
+		c->value->ids = ids;
+	c->value->number = kind == KMETA_INT32  ? (double)(ids.size / 4)
+	                   : kind == KMETA_UUID ? (double)(ids.size / 16)
+	                                        : (double)field->value.integer;
+	if (!c->text)
 		return;
-	if (value->number < 1) {
-		cell_word(text, "-");
+	if (c->value->number < 1) {
+		cell_word(c, "-");
 		return;
 	}
 	for (size_t i = 0; kind == KMETA_INT32 && i < ids.size / 4; i++)
-		put_listed_number(text, i > 0, wire_at32(ids, i));
+		put_listed_number(c->text, i > 0, wire_at32(ids, i));
 	if (kind == KMETA_INT32)
 		return;
-	kmeta_field_text(text, row->entity->fields, field, row->table->flags);
-	if (!text->failed && text->size > start + 1 && text->at[start] == '[' &&
-	    text->at[text->size - 1] == ']') {
-		memmove(text->at + start, text->at + start + 1, text->size - start - 2);
-		text->size -= 2;
+	kmeta_field_text(c->text, c->row->entity->fields, field, c->row->table->flags);
+	if (!c->text->failed && c->text->size > start + 1 && c->text->at[start] == '[' &&
+	    c->text->at[c->text->size - 1] == ']') {
+		memmove(c->text->at + start, c->text->at + start + 1, c->text->size - start - 2);
+		c->text->size -= 2;
 	}
 }
 
-static void cell_field(const struct table_row *row, const struct column *column,
-                       struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_field(const struct table_cell *c)
 {
-	const struct kmeta_field *field = field_of_row(row, column->field);
+	const struct kmeta_field *field = field_of_row(c->row, c->column->field);
 
-	if (field_is_unknown(row, column->field)) {
-		cell_nothing(value, text, VALUE_UNKNOWN);
-		return;
-	}
-	if (!field || field->flags & KMETA_VALUE_NULL) {
-		cell_nothing(value, text, VALUE_NONE);
-		return;
-	}
+	if (field_is_unknown(c->row, c->column->field))
+		return VALUE_UNKNOWN;
+	if (!field || field->flags & KMETA_VALUE_NULL)
+		return VALUE_NONE;
 	if (field->schema->flags & KMETA_FIELD_ARRAY) {
-		cell_list(row, field, value, text);
-		return;
+		cell_list(c, field);
+		return VALUE_LIST;
 	}
-	if (field->schema->kind == KMETA_BOOL) {
-		cell_flag(value, text, field->value.integer != 0);
-		return;
-	}
-	value->kind = field->schema->kind <= KMETA_FLOAT64 ? VALUE_NUMBER : VALUE_TEXT;
-	value->number = field->schema->kind == KMETA_FLOAT64 ? field->value.real
-	                : value->kind == VALUE_NUMBER        ? (double)field->value.integer
-	                                                     : 0;
+	if (field->schema->kind == KMETA_BOOL)
+		return cell_flag(c, field->value.integer != 0);
 	/* No such number stands for a word, and a table may have millions. */
-	if (text && field->schema->kind == KMETA_INT32 && field->value.integer >= 0)
-		put_listed_number(text, false, (int32_t)field->value.integer);
-	else if (text)
-		kmeta_field_text(text, row->entity->fields, field, row->table->flags);
+	if (c->text && field->schema->kind == KMETA_INT32 && field->value.integer >= 0)
+		put_listed_number(c->text, false, (int32_t)field->value.integer);
+	else if (c->text)
+		kmeta_field_text(c->text, c->row->entity->fields, field, c->row->table->flags);
+	if (field->schema->kind > KMETA_FLOAT64)
+		return VALUE_TEXT;
+	c->value->number = field->schema->kind == KMETA_FLOAT64 ? field->value.real
+	                                                        : (double)field->value.integer;
+	return VALUE_NUMBER;
 }
 
-static void cell_all_fields(const struct table_row *row, const struct column *column,
-                            struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_all_fields(const struct table_cell *c)
 {
-	(void)column;
-	value->kind = VALUE_TEXT;
-	if (text)
-		kmeta_entity_text(text, row->entity, row->table->flags);
+	if (c->text)
+		kmeta_entity_text(c->text, c->row->entity, c->row->table->flags);
+	return VALUE_TEXT;
 }
 
 /* The settings of all brokers have no resource. */
-static void cell_resource(const struct table_row *row, const struct column *column,
-                          struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_resource(const struct table_cell *c)
 {
-	const struct kmeta_field *field = field_of_row(row, column->field);
+	const struct kmeta_field *field = field_of_row(c->row, c->column->field);
 
-	if (!field || field->value.bytes.size) {
-		cell_field(row, column, value, text);
-		return;
-	}
-	value->kind = VALUE_TEXT;
-	cell_word(text, "(default)");
+	if (!field || field->value.bytes.size)
+		return cell_field(c);
+	return cell_word(c, "(default)");
 }
 
-static void cell_time(const struct table_row *row, const struct column *column,
-                      struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_time(const struct table_cell *c)
 {
-	const struct kmeta_field *field = field_of_row(row, column->field);
+	const struct kmeta_field *field = field_of_row(c->row, c->column->field);
 
-	if (field_is_unknown(row, column->field) || !field) {
-		cell_nothing(value, text, row->entity->unknown ? VALUE_UNKNOWN : VALUE_NONE);
-		return;
-	}
-	value->kind = VALUE_NUMBER;
-	value->number = (double)field->value.integer;
-	if (text)
-		kmeta_print_time(text, field->value.integer,
-		                 row->table->flags & ~(unsigned)KMETA_SHOW_NARROW);
+	if (field_is_unknown(c->row, c->column->field) || !field)
+		return c->row->entity->unknown ? VALUE_UNKNOWN : VALUE_NONE;
+	c->value->number = (double)field->value.integer;
+	if (c->text)
+		kmeta_print_time(c->text, field->value.integer,
+		                 c->row->table->flags & ~(unsigned)KMETA_SHOW_NARROW);
+	return VALUE_NUMBER;
 }
 
-static void cell_level(const struct table_row *row, const struct column *column,
-                       struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_level(const struct table_cell *c)
 {
-	const struct kmeta_field *name = field_of_row(row, "name");
-	const struct kmeta_field *level = field_of_row(row, column->field);
+	const struct kmeta_field *name = field_of_row(c->row, "name");
+	const struct kmeta_field *level = field_of_row(c->row, c->column->field);
 	const char *word =
 		name && level ? level_name(name->value.bytes, level->value.integer) : NULL;
 
-	if (!word) {
-		cell_nothing(value, text, row->entity->unknown ? VALUE_UNKNOWN : VALUE_NONE);
-		return;
-	}
-	value->kind = VALUE_TEXT;
-	cell_word(text, word);
+	if (!word)
+		return c->row->entity->unknown ? VALUE_UNKNOWN : VALUE_NONE;
+	return cell_word(c, word);
 }
 
 /* "0-1": the levels that a voter supports, which are the two numbers of a struct. */
-static void cell_range(const struct table_row *row, const struct column *column,
-                       struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_range(const struct table_cell *c)
 {
-	const struct kmeta_field *field = field_of_row(row, column->field);
+	const struct kmeta_field *field = field_of_row(c->row, c->column->field);
 
-	if (!field || field->span < 3) {
-		cell_nothing(value, text, VALUE_NONE);
-		return;
-	}
-	value->kind = VALUE_TEXT;
-	if (text)
-		kmeta_buffer_format(text, "%lld-%lld", (long long)field[1].value.integer,
+	if (!field || field->span < 3)
+		return VALUE_NONE;
+	if (c->text)
+		kmeta_buffer_format(c->text, "%lld-%lld", (long long)field[1].value.integer,
 		                    (long long)field[2].value.integer);
+	return VALUE_TEXT;
 }
 
 /* ---- parts of the path, in which special characters of names are escaped ---- */
 
 /* The path without its first word and, with "number" set, without its last one. */
-static void cell_path(const struct table_row *row, const struct column *column,
-                      struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_path(const struct table_cell *c)
 {
 	size_t start, cut;
 
-	value->kind = VALUE_TEXT;
-	if (!text)
-		return;
-	if (row->entity->kind == KMETA_PARTITION && scalar_is_simple(row->entity->topic_name) &&
-	    row->entity->topic_name.size && *row->entity->topic_name.data != '(') {
-		buffer_add(text, row->entity->topic_name.data, row->entity->topic_name.size);
-		return;
+	if (!c->text)
+		return VALUE_TEXT;
+	if (c->row->entity->kind == KMETA_PARTITION &&
+	    scalar_is_simple(c->row->entity->topic_name) && c->row->entity->topic_name.size &&
+	    *c->row->entity->topic_name.data != '(') {
+		buffer_add(c->text, c->row->entity->topic_name.data,
+		           c->row->entity->topic_name.size);
+		return VALUE_TEXT;
 	}
-	start = text->size;
-	kmeta_entity_path(text, row->entity, row->table->flags);
-	if (text->failed)
-		return;
-	cut = strlen(kmeta_entity_kind_group(row->entity->kind)) + 1;
-	cut = cut < text->size - start ? cut : text->size - start;
-	memmove(text->at + start, text->at + start + cut, text->size - start - cut);
-	text->size -= cut;
-	while (column->number && text->size > start)
-		if (text->at[--text->size] == '/')
+	start = c->text->size;
+	kmeta_entity_path(c->text, c->row->entity, c->row->table->flags);
+	if (c->text->failed)
+		return VALUE_TEXT;
+	cut = strlen(kmeta_entity_kind_group(c->row->entity->kind)) + 1;
+	cut = cut < c->text->size - start ? cut : c->text->size - start;
+	memmove(c->text->at + start, c->text->at + start + cut, c->text->size - start - cut);
+	c->text->size -= cut;
+	while (c->column->number && c->text->size > start)
+		if (c->text->at[--c->text->size] == '/')
 			break;
+	return VALUE_TEXT;
 }
 
 /* ---- partitions ---- */
@@ -262,27 +233,22 @@ static struct kmeta_bytes ids_of(const struct table_row *row, const char *name)
 }
 
 /* The length of a list. */
-static void cell_size(const struct table_row *row, const struct column *column,
-                      struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_size(const struct table_cell *c)
 {
-	if (field_is_unknown(row, column->field))
-		cell_nothing(value, text, VALUE_UNKNOWN);
-	else
-		cell_number(value, text, (int64_t)(ids_of(row, column->field).size / 4));
+	if (field_is_unknown(c->row, c->column->field))
+		return VALUE_UNKNOWN;
+	return cell_number(c, (int64_t)(ids_of(c->row, c->column->field).size / 4));
 }
 
 /* The number of replicas that are not in sync. */
-static void cell_missing(const struct table_row *row, const struct column *column,
-                         struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_missing(const struct table_cell *c)
 {
-	const int64_t replicas = (int64_t)(ids_of(row, "replicas").size / 4);
-	const int64_t isr = (int64_t)(ids_of(row, "isr").size / 4);
+	const int64_t replicas = (int64_t)(ids_of(c->row, "replicas").size / 4);
+	const int64_t isr = (int64_t)(ids_of(c->row, "isr").size / 4);
 
-	(void)column;
-	if (field_is_unknown(row, "replicas") || field_is_unknown(row, "isr"))
-		cell_nothing(value, text, VALUE_UNKNOWN);
-	else
-		cell_number(value, text, replicas > isr ? replicas - isr : 0);
+	if (field_is_unknown(c->row, "replicas") || field_is_unknown(c->row, "isr"))
+		return VALUE_UNKNOWN;
+	return cell_number(c, replicas > isr ? replicas - isr : 0);
 }
 
 const struct table_node *table_node(const struct entity_table *t, int32_t id)
@@ -293,60 +259,52 @@ const struct table_node *table_node(const struct entity_table *t, int32_t id)
 }
 
 /* The replicas on brokers that are fenced or not registered. */
-static void cell_offline(const struct table_row *row, const struct column *column,
-                         struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_offline(const struct table_cell *c)
 {
-	const struct kmeta_bytes replicas = ids_of(row, "replicas");
+	const struct kmeta_bytes replicas = ids_of(c->row, "replicas");
 
-	(void)column;
 	/* In a partial state, some brokers are unknown. */
-	if (kmeta_image_partial_from(row->table->image) >= 0) {
-		cell_nothing(value, text, VALUE_UNKNOWN);
-		return;
-	}
-	value->kind = VALUE_LIST;
+	if (kmeta_image_partial_from(c->row->table->image) >= 0)
+		return VALUE_UNKNOWN;
 	for (size_t i = 0; i < replicas.size / 4; i++) {
 		const int32_t id = wire_at32(replicas, i);
 
-		const struct table_node *node = table_node(row->table, id);
+		const struct table_node *node = table_node(c->row->table, id);
 
 		if (node && node->online)
 			continue;
-		if (text)
-			put_listed_number(text, value->number > 0, id);
-		value->number++;
+		if (c->text)
+			put_listed_number(c->text, c->value->number > 0, id);
+		c->value->number++;
 	}
-	if (value->number < 1)
-		cell_word(text, "-");
+	if (c->value->number < 1)
+		cell_word(c, "-");
+	return VALUE_LIST;
 }
 
 /* "+4,5 -1": replicas that are added and removed. */
-static void cell_reassigning(const struct table_row *row, const struct column *column,
-                             struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_reassigning(const struct table_cell *c)
 {
 	static const struct {
 		const char *field, *sign;
 	} sides[] = { { "addingReplicas", "+" }, { "removingReplicas", "-" } };
 
-	(void)column;
-	if (health_unknown_of_entity(row->table->image, row->entity) & HEALTH_REASSIGNING) {
-		cell_nothing(value, text, VALUE_UNKNOWN);
-		return;
-	}
-	value->kind = VALUE_LIST;
+	if (health_unknown_of_entity(c->row->table->image, c->row->entity) & HEALTH_REASSIGNING)
+		return VALUE_UNKNOWN;
 	for (size_t side = 0; side < 2; side++) {
-		const struct kmeta_bytes ids = ids_of(row, sides[side].field);
+		const struct kmeta_bytes ids = ids_of(c->row, sides[side].field);
 
-		for (size_t i = 0; i < ids.size / 4; i++, value->number++)
-			if (text)
-				kmeta_buffer_format(text, "%s%s%d",
-				                    i                   ? ","
-				                    : value->number > 0 ? " "
-				                                        : "",
+		for (size_t i = 0; i < ids.size / 4; i++, c->value->number++)
+			if (c->text)
+				kmeta_buffer_format(c->text, "%s%s%d",
+				                    i                      ? ","
+				                    : c->value->number > 0 ? " "
+				                                           : "",
 				                    i ? "" : sides[side].sign, wire_at32(ids, i));
 	}
-	if (value->number < 1)
-		cell_word(text, "-");
+	if (c->value->number < 1)
+		cell_word(c, "-");
+	return VALUE_LIST;
 }
 
 /* False for nearly all partitions, so that the library need not be asked about them. */
@@ -360,42 +318,35 @@ static bool may_be_wrong(const struct table_row *row)
 }
 
 /* The same conditions as the options of kmeta-image. The column's number is a HEALTH_ bit. */
-static void cell_query(const struct table_row *row, const struct column *column,
-                       struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_query(const struct table_cell *c)
 {
-	const struct kmeta_image *image = row->table->image;
+	const struct kmeta_image *image = c->row->table->image;
 
-	if (health_unknown_of_entity(image, row->entity) & column->number)
-		cell_nothing(value, text, VALUE_UNKNOWN);
-	else
-		cell_flag(value, text,
-		          may_be_wrong(row) &&
-		                  health_of_entity(image, row->entity, (unsigned)column->number));
+	if (health_unknown_of_entity(image, c->row->entity) & c->column->number)
+		return VALUE_UNKNOWN;
+	return cell_flag(c, may_be_wrong(c->row) && health_of_entity(image, c->row->entity,
+	                                                             (unsigned)c->column->number));
 }
 
 /* The worst that is wrong, and whether it is being moved. */
-static void cell_partition_wrong(const struct table_row *row, const struct column *column,
-                                 struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_partition_wrong(const struct table_cell *c)
 {
 	const unsigned health =
-		may_be_wrong(row) ? health_of_entity(row->table->image, row->entity, ~0u) : 0;
+		may_be_wrong(c->row) ? health_of_entity(c->row->table->image, c->row->entity, ~0u)
+				     : 0;
 	const char *worst = health & HEALTH_LEADERLESS         ? "leaderless"
 	                    : health & HEALTH_UNDER_MIN_ISR    ? "under-min-isr"
 	                    : health & HEALTH_UNDER_REPLICATED ? "under-replicated"
 	                                                       : "";
 
-	(void)column;
-	if (!health) {
-		cell_nothing(value, text,
-		             health_unknown_of_entity(row->table->image, row->entity)
-		                     ? VALUE_UNKNOWN
-		                     : VALUE_NONE);
-		return;
-	}
-	value->kind = VALUE_TEXT;
-	cell_word(text, worst);
+	if (!health)
+		return health_unknown_of_entity(c->row->table->image, c->row->entity)
+		               ? VALUE_UNKNOWN
+		               : VALUE_NONE;
+	cell_word(c, worst);
 	if (health & HEALTH_REASSIGNING)
-		cell_word(text, *worst ? ",reassigning" : "reassigning");
+		cell_word(c, *worst ? ",reassigning" : "reassigning");
+	return VALUE_TEXT;
 }
 
 /* ---- what was counted ---- */
@@ -437,51 +388,46 @@ static bool tally_is_unknown(const struct table_row *row, size_t which)
 	               1;
 }
 
-static void cell_tally(const struct table_row *row, const struct column *column,
-                       struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_tally(const struct table_cell *c)
 {
-	if (tally_is_unknown(row, column->number))
-		cell_nothing(value, text, VALUE_UNKNOWN);
-	else
-		cell_number(value, text, tally_of(row, column->number));
+	if (tally_is_unknown(c->row, c->column->number))
+		return VALUE_UNKNOWN;
+	return cell_number(c, tally_of(c->row, c->column->number));
 }
 
 /* The replication factor of a topic: "3", or "1-3" if its partitions differ. */
-static void cell_factor(const struct table_row *row, const struct column *column,
-                        struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_factor(const struct table_cell *c)
 {
-	const uint32_t least = tally_of(row, TALLY_LEAST_REPLICAS);
-	const uint32_t most = tally_of(row, TALLY_MOST_REPLICAS);
+	const uint32_t least = tally_of(c->row, TALLY_LEAST_REPLICAS);
+	const uint32_t most = tally_of(c->row, TALLY_MOST_REPLICAS);
 
-	(void)column;
-	if (!least && row->table->image->is_partial) {
-		cell_nothing(value, text, VALUE_UNKNOWN);
-		return;
-	}
-	cell_number(value, text, least);
-	if (text && most > least)
-		kmeta_buffer_format(text, "-%u", most);
+	if (!least && c->row->table->image->is_partial)
+		return VALUE_UNKNOWN;
+	cell_number(c, least);
+	if (c->text && most > least)
+		kmeta_buffer_format(c->text, "-%u", most);
+	return VALUE_NUMBER;
 }
 
 /* "1 leaderless, 4 under-replicated" */
-static void cell_topic_wrong(const struct table_row *row, const struct column *column,
-                             struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_topic_wrong(const struct table_cell *c)
 {
 	static const char *const words[] = { [TALLY_LEADERLESS] = "leaderless",
 		                             [TALLY_UNDER_REPLICATED] = "under-replicated",
 		                             [TALLY_REASSIGNING] = "reassigning" };
+	bool has_any = false;
 
-	(void)column;
 	for (size_t t = TALLY_LEADERLESS; t <= TALLY_REASSIGNING; t++) {
-		if (!tally_of(row, t))
+		if (!tally_of(c->row, t))
 			continue;
-		if (text)
-			buffer_format(text, "%s%u %s", value->kind == VALUE_TEXT ? ", " : "",
-			              tally_of(row, t), words[t]);
-		value->kind = VALUE_TEXT;
+		if (c->text)
+			buffer_format(c->text, "%s%u %s", has_any ? ", " : "", tally_of(c->row, t),
+			              words[t]);
+		has_any = true;
 	}
-	if (value->kind != VALUE_TEXT)
-		cell_nothing(value, text, unknown_totals_of(row) ? VALUE_UNKNOWN : VALUE_NONE);
+	if (has_any)
+		return VALUE_TEXT;
+	return unknown_totals_of(c->row) ? VALUE_UNKNOWN : VALUE_NONE;
 }
 
 static int settings_by_key(const void *a, const void *b)
@@ -514,38 +460,32 @@ static void put_settings(const struct entity_table *t, const struct item **items
 }
 
 /* "cleanup.policy=compact retention.ms=5" */
-static void cell_settings(const struct table_row *row, const struct column *column,
-                          struct table_value *value, struct kmeta_buffer *text)
+static enum value_kind cell_settings(const struct table_cell *c)
 {
 	const struct resource *resource =
-		image_resource(row->table->image, RESOURCE_TOPIC, row->entity->topic_name);
-	const size_t room = tally_of(row, TALLY_OVERRIDES);
+		image_resource(c->row->table->image, RESOURCE_TOPIC, c->row->entity->topic_name);
+	const size_t room = tally_of(c->row, TALLY_OVERRIDES);
 	const struct item **items;
 	size_t count = 0;
 
-	(void)column;
-	if (!resource || !room) {
-		cell_nothing(value, text,
-		             tally_is_unknown(row, TALLY_OVERRIDES) ? VALUE_UNKNOWN : VALUE_NONE);
-		return;
-	}
-	value->kind = VALUE_TEXT;
-	if (!text)
-		return;
+	if (!resource || !room)
+		return tally_is_unknown(c->row, TALLY_OVERRIDES) ? VALUE_UNKNOWN : VALUE_NONE;
+	if (!c->text)
+		return VALUE_TEXT;
 	items = calloc(room, sizeof(*items));
-	text->failed |= !items;
+	c->text->failed |= !items;
 	if (!items)
-		return;
+		return VALUE_TEXT;
 	for (const struct item *item = resource->first; item && count < room; item = item->next)
 		items[count++] = item;
-	put_settings(row->table, items, count, text);
+	put_settings(c->row->table, items, count, c->text);
 	free(items);
+	return VALUE_TEXT;
 }
 
 /* ---- the columns, the most important first ---- */
 
 enum {
-	KEY = COLUMN_KEY,
 	RIGHT = COLUMN_RIGHT,
 	NUMBER_KEY = COLUMN_KEY | COLUMN_RIGHT,
 	TEXT = COLUMN_TEXT,
@@ -761,5 +701,7 @@ void table_cell(const struct table_row *row, const struct column *column, struct
                 struct kmeta_buffer *text)
 {
 	*value = (struct table_value){ .kind = VALUE_NONE };
-	column->put(row, column, value, text);
+	value->kind = column->put(&(struct table_cell){ row, column, value, text });
+	if (text && (value->kind == VALUE_NONE || value->kind == VALUE_UNKNOWN))
+		buffer_char(text, value->kind == VALUE_NONE ? '-' : '?');
 }

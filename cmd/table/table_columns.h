@@ -36,9 +36,16 @@ struct table_row {
 
 struct column;
 
-/* Sets the value, and appends its text unless "text" is NULL. */
-typedef void column_put(const struct table_row *row, const struct column *column,
-                        struct table_value *value, struct kmeta_buffer *text);
+/* A cell to fill in. */
+struct table_cell {
+	const struct table_row *row;
+	const struct column *column;
+	struct table_value *value;
+	struct kmeta_buffer *text; /* NULL: only the value is wanted */
+};
+
+/* Sets the value, appends its text, and returns its kind. table_cell() prints NONE and UNKNOWN. */
+typedef enum value_kind column_put(const struct table_cell *c);
 
 /* Bits of a column. */
 enum {
