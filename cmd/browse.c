@@ -115,10 +115,6 @@ static const struct option_text browse_texts[] = {
 	{ NULL, NULL, NULL }
 };
 
-static const struct command_operand browse_operands[] = {
-	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
-};
-
 /* ---- the command line ---- */
 
 /* common_usage() ends the process, so call it before the terminal is taken over. */
@@ -205,7 +201,7 @@ static enum kmeta_status find_others(struct browse_command *c, struct kmeta_find
 
 	c->others = calloc(count ? count : 1, sizeof(*c->others));
 	if (!c->others)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	m->others = c->others;
 	for (; m->others_count < count && status == KMETA_OK; m->others_count++) {
 		struct other *other = &c->others[m->others_count];
@@ -274,7 +270,7 @@ static const struct command browse_command = {
 	.options = browse_options,
 	.options_count = sizeof(browse_options) / sizeof(browse_options[0]),
 	.texts = browse_texts,
-	.operands = browse_operands,
+	.operands = common_operands,
 	.filters = FILTERS_OF_RECORDS,
 	.least = 1,
 	.missing = "specify a segment, snapshot or directory",

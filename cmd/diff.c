@@ -271,9 +271,7 @@ static void diff_check(struct common *c)
 			common_usage(c, "--default: expected NAME=VALUE, got '%s'",
 			             d->defaults.at[i].text);
 	c->no_pager |= c->quiet && !d->stat;
-	d->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);
-	if (!d->printer)
-		common_usage(c, "out of memory");
+	d->printer = common_allocated(c, kmeta_printer_new(KMETA_LINE_TEXT, c->flags));
 }
 
 static enum kmeta_status diff_run(struct common *c, struct kmeta_finding *why)

@@ -207,10 +207,6 @@ static const struct option_text dump_texts[] = {
 	{ NULL, NULL, NULL }
 };
 
-static const struct command_operand dump_operands[] = {
-	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
-};
-
 static enum dump_format format_of_options(const struct dump *d)
 {
 	if (d->format != DUMP_NOT_CHOSEN)
@@ -278,13 +274,12 @@ static void dump_check(struct common *c)
 	if (c->flags & KMETA_SHOW_NAMES && d->format != DUMP_JSON)
 		common_usage(c, "--names requires -o json");
 	c->prints_harmless = !(c->flags & KMETA_SHOW_BATCH);
-	d->text = kmeta_text_new();
+	d->text = common_allocated(c, kmeta_text_new());
 	d->jobs = common_jobs(d->jobs);
-	d->printer = kmeta_printer_new(d->format == DUMP_ARROW ? KMETA_LINE_JSON
-	                                                       : (enum kmeta_line_format)d->format,
-	                               c->flags);
-	if (!d->text || !d->printer)
-		common_usage(c, "out of memory");
+	d->printer = common_allocated(
+		c, kmeta_printer_new(d->format == DUMP_ARROW ? KMETA_LINE_JSON
+	                                                     : (enum kmeta_line_format)d->format,
+	                             c->flags));
 	for (size_t i = 0; i < c->terms.count; i++)
 		if (c->terms.at[i].option->vocabulary == words_types)
 			dump_refuse_type(d, &c->terms.at[i]);
@@ -344,7 +339,7 @@ static const struct command dump_command = {
 	.options = dump_options,
 	.options_count = sizeof(dump_options) / sizeof(dump_options[0]),
 	.texts = dump_texts,
-	.operands = dump_operands,
+	.operands = common_operands,
 	.filters = FILTERS_OF_RECORDS,
 	.takes = TAKES_ONE_LOG,
 	.missing = "specify a segment, a snapshot, a directory, or - for standard input",

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* history.c: kmeta-history prints every change of the named entities. */
 #include <stdlib.h>
-#include <string.h>
 
 #include "common/output/absent.h"
 #include "core/select/filter.h"
@@ -146,17 +145,13 @@ static void history_check(struct common *c)
 	if (c->inputs_count > 1 && h->follow)
 		common_usage(c, "--follow accepts only one INPUT (extra argument '%s')",
 		             c->inputs[1].address);
-	h->text = kmeta_text_new();
-	h->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);
-	if (!h->text || !h->printer)
-		common_usage(c, "out of memory");
+	h->text = common_allocated(c, kmeta_text_new());
+	h->printer = common_allocated(c, kmeta_printer_new(KMETA_LINE_TEXT, c->flags));
 	absent_check_fields(c, "ignore", h->ignored);
 	take_targets(h);
 	for (size_t i = 0; i < h->targets_count; i++)
 		absent_check_word(c, h->targets[i]);
-	h->found = calloc(h->targets_count + 1, sizeof(*h->found));
-	if (!h->found)
-		common_usage(c, "out of memory");
+	h->found = common_allocated(c, calloc(h->targets_count + 1, sizeof(*h->found)));
 	h->kept.most = h->limit > 0 ? h->limit : 0;
 }
 

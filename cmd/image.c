@@ -385,9 +385,7 @@ static void image_check(struct common *c)
 	size_t first;
 
 	c->address = c->inputs->address;
-	i->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);
-	if (!i->printer)
-		common_usage(c, "out of memory");
+	i->printer = common_allocated(c, kmeta_printer_new(KMETA_LINE_TEXT, c->flags));
 	if (i->checkpoints) {
 		filters_prepare(c);
 		check_checkpoints(i);

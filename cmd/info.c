@@ -63,11 +63,6 @@ static void info_check(struct common *c)
 			             c->inputs[n].address);
 }
 
-static void info_progress(void *context, int64_t done, int64_t total)
-{
-	common_progress(context, done, total);
-}
-
 static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *why)
 {
 	/* A node votes with its whole log. */
@@ -97,7 +92,7 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 	c->address = NULL;
 	i->q.verifying.dialect = c->dialect;
 	i->q.verifying.jobs = common_jobs(0);
-	i->q.verifying.progress = info_progress;
+	i->q.verifying.progress = common_verify_progress;
 	i->q.verifying.context = c;
 	i->q.report = common_report;
 	i->q.configs = &c->configs;

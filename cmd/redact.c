@@ -102,7 +102,7 @@ static enum kmeta_status read_key(struct redact *r, struct kmeta_finding *why)
 	if (fd < 0 || n < 0)
 		return KMETA_FAILED;
 	if (!r->names.key)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	if (r->names.key_size < LEAST)
 		return common_fault(why, KMETA_BAD_ARGUMENT, r->key_file,
 		                    "the key must be at least %d bytes", LEAST);
@@ -137,7 +137,7 @@ static enum kmeta_status verify_copy(struct redact *r, struct kmeta_finding *why
 	enum kmeta_status status;
 
 	if (!inside)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	status = reread_verify(&r->common, inside, r->out, CHECKS, why);
 	free(inside);
 	/* The copy has errors where a record could not be decoded and its bytes were replaced. */

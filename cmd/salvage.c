@@ -2,7 +2,6 @@
 /* salvage.c: kmeta-salvage combines damaged copies of a log to a complete one. */
 #include "salvage/salvage.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/merging.h"

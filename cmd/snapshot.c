@@ -3,7 +3,6 @@
 #include "snapshot/snapshot.h"
 #include "common/sibling.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -198,10 +197,6 @@ static const struct option_text snapshot_texts[] = {
 	{ NULL, NULL, NULL }
 };
 
-static const struct command_operand snapshot_operands[] = {
-	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
-};
-
 /* If --out has the name of a checkpoint, the output is this file and not a directory. */
 static enum out_kind out_kind_of(struct snapshot *s)
 {
@@ -362,7 +357,7 @@ static const struct command snapshot_command = {
 	.options = snapshot_options,
 	.options_count = sizeof(snapshot_options) / sizeof(snapshot_options[0]),
 	.texts = snapshot_texts,
-	.operands = snapshot_operands,
+	.operands = common_operands,
 	.takes = TAKES_DISKS,
 	.writes_records = true,
 	.least = 1,

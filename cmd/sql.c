@@ -44,10 +44,6 @@ static const struct option_text sql_texts[] = {
 	{ NULL, NULL, NULL }
 };
 
-static const struct command_operand sql_operands[] = {
-	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
-};
-
 /* True for an operand that is no address, and has blanks or brackets, or is like .tables. */
 static bool is_query(const char *operand)
 {
@@ -100,7 +96,7 @@ static enum kmeta_status read_query(struct asked *a, struct kmeta_finding *why)
 	}
 	kmeta_buffer_add(&a->typed, "", 1);
 	if (a->typed.failed)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	a->query = a->typed.at;
 	return KMETA_OK;
 }
@@ -219,7 +215,7 @@ static const struct command sql_command = {
 	.options = sql_options,
 	.options_count = sizeof(sql_options) / sizeof(sql_options[0]),
 	.texts = sql_texts,
-	.operands = sql_operands,
+	.operands = common_operands,
 	.takes = TAKES_ONE_LOG,
 	.takes_words = true,
 	.count_inputs = sql_count_inputs,

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* stat.c: kmeta-stat prints what fills a log. */
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "cluster/stat/stat.h"
 #include "common.h"
@@ -47,10 +46,6 @@ static const struct command_option stat_options[] = {
 	  .value = "number of topics and brokers" },
 	SCHEMAS_OPTION,
 	ACCEPT_UNKNOWN_OPTION,
-};
-
-static const struct command_operand stat_operands[] = {
-	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
 };
 
 #define PUT(c, ...) kmeta_buffer_format(&(c)->common.out.buffer, __VA_ARGS__)
@@ -287,7 +282,7 @@ static const struct command stat_command = {
 	.filters = FILTERS_OF_RECORDS,
 	.options = stat_options,
 	.options_count = sizeof(stat_options) / sizeof(stat_options[0]),
-	.operands = stat_operands,
+	.operands = common_operands,
 	.least = 1,
 	.missing = "specify a directory, segment or snapshot",
 	.is_about_state = true,

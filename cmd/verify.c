@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* verify.c: kmeta-verify checks whether logs are sound, and whether nodes agree. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -201,10 +200,6 @@ static const struct option_text verify_texts[] = {
 	{ NULL, NULL, NULL }
 };
 
-static const struct command_operand verify_operands[] = {
-	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
-};
-
 static void verify_check(struct common *c)
 {
 	struct verify *v = (struct verify *)c;
@@ -231,12 +226,6 @@ static void verify_check(struct common *c)
 		             c->inputs->address);
 }
 
-/* Called by any thread of the library, but never by two at once. */
-static void verify_progress(void *context, int64_t done, int64_t total)
-{
-	common_progress(context, done, total);
-}
-
 static void verify_judged(void *context, const struct kmeta_start *start)
 {
 	struct verify *v = context;
@@ -253,7 +242,7 @@ static void set_library(struct verify *v)
 	v->verdict = (struct verdict){ .options = &v->library,
 		                       .names_address = v->common.inputs_count > 1 };
 	v->library.context = &v->common;
-	v->library.progress = v->common.progress.wanted ? verify_progress : NULL;
+	v->library.progress = v->common.progress.wanted ? common_verify_progress : NULL;
 }
 
 /* A disk without a log is a failure, but all of it is known: the node may have lost its log. */
@@ -320,11 +309,9 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 		            .findings_context = v,
 		            .configs = &c->configs };
 	const struct kmeta_verify_totals *totals = &q.totals;
-	struct kmeta_point *points = calloc(c->inputs_count, sizeof(*points));
+	struct kmeta_point *points = common_allocated(c, calloc(c->inputs_count, sizeof(*points)));
 	enum kmeta_status status = KMETA_OK;
 
-	if (!points)
-		common_usage(c, "out of memory");
 	for (size_t i = 0; i < c->inputs_count && status == KMETA_OK; i++) {
 		status = input_resolve(c, &c->inputs[i], USE_FILES, why);
 		points[i] = c->inputs[i].window.until;
@@ -383,7 +370,7 @@ static const struct command verify_command = {
 	.options = verify_options,
 	.options_count = sizeof(verify_options) / sizeof(verify_options[0]),
 	.texts = verify_texts,
-	.operands = verify_operands,
+	.operands = common_operands,
 	.takes = TAKES_DISKS,
 	.check = verify_check,
 	.is_about_state = true,

@@ -240,6 +240,14 @@ void common_prepare_terminal(struct common *c);
 
 /* A kmeta_progress for struct common. */
 bool common_progress(void *context, int64_t done, int64_t total);
+/* The same for kmeta_verify(), which calls it from any thread, but never from two at once. */
+void common_verify_progress(void *context, int64_t done, int64_t total);
+
+/* Returns what was allocated. Ends the process if that is NULL. */
+void *common_allocated(const struct common *c, void *memory);
+
+/* The operands of a command that takes any number of inputs. */
+extern const struct command_operand common_operands[];
 
 /* Returns the number of threads to use: "asked", or that of the processors if it is 0. */
 enum { JOBS_LIMIT = 64 };

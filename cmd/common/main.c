@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* main.c: runs a command, from the command line to the exit status. */
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -17,6 +16,22 @@ bool common_progress(void *context, int64_t done, int64_t total)
 	progress_show(&c->progress, done, total);
 	return true;
 }
+
+void common_verify_progress(void *context, int64_t done, int64_t total)
+{
+	common_progress(context, done, total);
+}
+
+void *common_allocated(const struct common *c, void *memory)
+{
+	if (memory)
+		return memory;
+	common_usage(c, "out of memory");
+}
+
+const struct command_operand common_operands[] = {
+	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
+};
 
 static bool wants_color(const struct common *c)
 {

@@ -4,26 +4,14 @@
 
 #include "command.h"
 
-/* The first error that is found. */
-struct reread {
-	struct kmeta_finding first;
-	bool failed;
-};
-
+/* Keeps the first error that is found. */
 static bool reread_report(void *context, const struct kmeta_finding *finding)
 {
-	struct reread *r = context;
+	struct kmeta_finding *first = context;
 
-	if (!r->failed && kmeta_code_severity(finding->code) == KMETA_ERROR) {
-		r->first = *finding;
-		r->failed = true;
-	}
+	if (first->code == KMETA_SOUND && kmeta_code_severity(finding->code) == KMETA_ERROR)
+		*first = *finding;
 	return true;
-}
-
-static void reread_progress(void *context, int64_t done, int64_t total)
-{
-	common_progress(context, done, total);
 }
 
 enum kmeta_status reread_verify(struct common *c, const char *address, const char *shown,
@@ -32,17 +20,17 @@ enum kmeta_status reread_verify(struct common *c, const char *address, const cha
 	const struct kmeta_verify_options options = { .size = sizeof(options),
 		                                      .checks = checks,
 		                                      .dialect = c->dialect,
-		                                      .progress = reread_progress,
+		                                      .progress = common_verify_progress,
 		                                      .context = c };
-	struct reread reread = { .failed = false };
+	struct kmeta_finding first = { .code = KMETA_SOUND };
 	struct kmeta_verify_totals totals;
 	enum kmeta_status status =
-		kmeta_verify(&address, 1, &options, reread_report, &reread, &totals, why);
+		kmeta_verify(&address, 1, &options, reread_report, &first, &totals, why);
 
-	if (status == KMETA_OK && !reread.failed)
+	if (status == KMETA_OK && first.code == KMETA_SOUND)
 		return KMETA_OK;
 	if (status == KMETA_OK)
-		*why = reread.first;
+		*why = first;
 	why->file = shown;
 	return KMETA_FAILED;
 }

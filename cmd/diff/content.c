@@ -9,6 +9,7 @@
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
 #include "core/base/finding.h"
+#include "core/base/search.h"
 #include "core/record/acl.h"
 #include "core/select/filter.h"
 #include "core/select/subject.h"
@@ -95,19 +96,18 @@ static bool is_default_setting(const struct diff *d, const struct kmeta_fields *
 	return false;
 }
 
+static int by_name_of_topic(const void *topic, const void *name)
+{
+	return kmeta_bytes_compare(topic_name(*(const struct topic *const *)topic),
+	                           *(const struct kmeta_bytes *)name);
+}
+
 /* Returns the name of the first topic that is not before this name. Empty: there is none. */
 static struct kmeta_bytes first_topic_from(const struct lister *l, struct kmeta_bytes name)
 {
-	size_t low = 0, high = l->topics_count;
+	const size_t low = count_before(&name, l->topics, l->topics_count, sizeof(struct topic *),
+	                                by_name_of_topic);
 
-	while (low < high) {
-		const size_t middle = low + (high - low) / 2;
-
-		if (kmeta_bytes_compare(topic_name(l->topics[middle]), name) < 0)
-			low = middle + 1;
-		else
-			high = middle;
-	}
 	return low < l->topics_count ? topic_name(l->topics[low]) : (struct kmeta_bytes){ 0 };
 }
 
@@ -332,9 +332,11 @@ void content_release_rows(struct content *content)
 	pool_release(&content->texts);
 }
 
+/* Checks the path that was printed, and clears it for the next. */
 static bool is_excluded_entity(struct content_filter *f)
 {
 	buffer_char(&f->path, '\0');
+	f->path.size = 0;
 	return !f->path.failed && is_excluded_path(f->d, &f->pattern, f->path.at);
 }
 
@@ -355,7 +357,6 @@ bool content_is_included(struct content_filter *f, const struct kmeta_entity *en
 	if (!f->d->excluded.count)
 		return true;
 	type = kmeta_fields_find(entity->fields, "resourceType");
-	f->path.size = 0;
 	if (type && type->value.integer == OF_TOPIC) {
 		const struct kmeta_bytes topic =
 			kmeta_fields_find(entity->fields, "resourceName")->value.bytes;
@@ -364,13 +365,11 @@ bool content_is_included(struct content_filter *f, const struct kmeta_entity *en
 		buffer_add(&f->path, topic.data, topic.size);
 		if (is_excluded_entity(f))
 			return false;
-		f->path.size = 0;
 	}
 	if (entity->kind == KMETA_ACL) {
 		put_acl_path(&f->path, entity->fields);
 		if (is_excluded_entity(f))
 			return false;
-		f->path.size = 0;
 	}
 	kmeta_entity_path(&f->path, entity, 0);
 	return !is_excluded_entity(f);

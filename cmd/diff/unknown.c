@@ -10,7 +10,7 @@
 #include "diff.h"
 
 struct unknown_record {
-	struct kmeta_bytes value;
+	struct kmeta_bytes value; /* first, for bytes_order() */
 	int32_t type, version;
 	int balance; /* -1 in the first checkpoint, 1 in the second */
 };
@@ -56,12 +56,6 @@ static enum kmeta_status list_unknown_records(struct unknown_records *all, const
 	                             : KMETA_FAILED;
 }
 
-static int by_unknown_value(const void *a, const void *b)
-{
-	return kmeta_bytes_compare(((const struct unknown_record *)a)->value,
-	                           ((const struct unknown_record *)b)->value);
-}
-
 static void put_unknown_record(struct diff *d, const struct unknown_record *r, bool came)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
@@ -89,10 +83,10 @@ static void put_unknown_records(struct diff *d, struct unknown_record *at, size_
 {
 	int balance = 0;
 
-	qsort(at, count, sizeof(*at), by_unknown_value);
+	qsort(at, count, sizeof(*at), bytes_order);
 	for (size_t i = 0; i < count; i++) {
 		balance += at[i].balance;
-		if (i + 1 < count && !by_unknown_value(&at[i], &at[i + 1]))
+		if (i + 1 < count && !bytes_order(&at[i], &at[i + 1]))
 			continue;
 		for (; balance; balance += balance > 0 ? -1 : 1)
 			put_unknown_record(d, &at[i], balance > 0);

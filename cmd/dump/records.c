@@ -196,18 +196,10 @@ static bool dump_forwards(struct dump *d, struct printed_batch *printed)
 	return true;
 }
 
-static bool keep_cursor(struct dump *d, size_t count, struct kmeta_cursor cursor)
-{
-	if (!ARRAY_RESERVE(d->cursors, d->cursors_capacity, count + 1))
-		return false;
-	d->cursors[count] = cursor;
-	return true;
-}
-
 /* Finds the beginnings of all records, and prints from the last to the first. */
 static bool dump_backwards(struct dump *d, struct printed_batch *printed)
 {
-	struct kmeta_cursor cursor = { 0 }, here;
+	struct kmeta_cursor cursor = { 0 };
 	struct kmeta_record record;
 	struct kmeta_finding finding;
 	enum kmeta_status status = KMETA_OK;
@@ -215,15 +207,16 @@ static bool dump_backwards(struct dump *d, struct printed_batch *printed)
 	size_t count = 0;
 
 	while (sound && status != KMETA_END) {
-		here = cursor;
+		if (!ARRAY_RESERVE(d->cursors, d->cursors_capacity, count + 1)) {
+			d->common.out.buffer.failed = true;
+			return false;
+		}
+		d->cursors[count] = cursor;
 		status = kmeta_batch_next(printed->batch, &cursor, &record, &finding);
 		if (status == KMETA_DAMAGED)
 			sound = meet_record(d, printed, &record, &finding);
 		printed->records += status == KMETA_OK;
-		if (status == KMETA_OK && !keep_cursor(d, count++, here)) {
-			d->common.out.buffer.failed = true;
-			return false;
-		}
+		count += status == KMETA_OK;
 	}
 	while (count-- > 0 && !dump_is_done(d))
 		if (kmeta_batch_next(printed->batch, &d->cursors[count], &record, &finding) ==

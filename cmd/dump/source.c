@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* source.c: reads one input of kmeta-dump, and reports damage between batches. */
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "core/base/quote.h"

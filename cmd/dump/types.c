@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* types.c: lists the types of records, and suggests types for a misspelled one. */
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
@@ -36,17 +37,12 @@ static bool is_some_type(const char *text, size_t size)
 	struct kmeta_filter *filter = kmeta_filter_new();
 	struct kmeta_finding ignored; /* the caller suggests similar types */
 	char word[LISTED_NAME];
-	bool known;
+	bool known = !filter;
 
-	/* No type has so long a name. */
-	if (size >= sizeof(word) || !filter) {
-		kmeta_filter_free(filter);
-		return !filter;
-	}
-	memcpy(word, text, size);
-	word[size] = '\0';
-	known = kmeta_filter_add(filter, "type", word, (struct kmeta_clock){ 0 }, &ignored) ==
-	        KMETA_OK;
+	/* No type has a longer name. */
+	if (filter && snprintf(word, sizeof(word), "%.*s", (int)size, text) < LISTED_NAME)
+		known = kmeta_filter_add(filter, "type", word, (struct kmeta_clock){ 0 },
+		                         &ignored) == KMETA_OK;
 	kmeta_filter_free(filter);
 	return known;
 }

@@ -30,7 +30,7 @@ enum kmeta_status about_read(struct fetch *f, struct kmeta_finding *why)
 	enum kmeta_status status = exists ? KMETA_OK : KMETA_END;
 
 	if (!path || !gaps_read(&f->gaps, f->copy.directory))
-		status = common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		status = finding_memory(why);
 	else if (!exists && has_log)
 		status = refuse_log(f, why);
 	else if (exists && !json_is_object(about))

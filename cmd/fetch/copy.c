@@ -222,7 +222,7 @@ static enum kmeta_status record_gap(struct fetch *f, int64_t next, struct kmeta_
 	if (gap.last < gap.first)
 		return KMETA_OK;
 	if (!gaps_add(&f->gaps, gap))
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	return about_write(f, why);
 }
 

@@ -3,7 +3,6 @@
  * reader.c: a copy in the scratch directory of another command, which reads it; see common/hosts.c.
  * Standard output is a pipe to that command.
  */
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "../common/input/hosts.h"

@@ -21,10 +21,7 @@ static void end_csv_cell(struct history *h, size_t from)
 	struct kmeta_buffer *out = &h->common.out.buffer;
 
 	if (from < h->cell.size)
-		quote_csv(out,
-		          (struct kmeta_bytes){ (const uint8_t *)h->cell.at + from,
-		                                h->cell.size - from },
-		          CSV_BLANKS);
+		quote_csv(out, buffer_slice(&h->cell, from, h->cell.size - from), CSV_BLANKS);
 	buffer_char(out, ',');
 	out->failed |= h->cell.failed;
 	h->cell.size = 0;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* entities.c: prints every change of the named entities. */
-#include <string.h>
 
 #include "../common/output/absent.h"
 #include "cluster/changes/history.h"
 #include "core/record/kind.h"
 #include "core/select/filter.h"
+#include "core/select/timestamp.h"
 #include "history.h"
 
 void history_put_json_offset(struct history *h, int64_t offset)
@@ -144,18 +144,15 @@ static const char partial_hint[] = "use --partial to accept this log and mark un
 
 static void note_begin(struct history *h)
 {
-	struct kmeta_buffer time = { 0 };
+	const struct time_text time =
+		time_text_in(h->span.first_time, h->common.flags & KMETA_SHOW_UTC);
 
 	if (h->span.first_offset <= 0 || h->input->first_offset > h->span.first_offset)
 		return;
-	kmeta_print_time(&time, h->span.first_time, h->common.flags);
-	kmeta_buffer_add(&time, "", 1);
 	common_note(&h->common,
 	            "the history starts at offset %lld%s%s: earlier changes are unknown",
-	            (long long)h->span.first_offset,
-	            h->span.first_time >= 0 && !time.failed ? ", " : "",
-	            h->span.first_time >= 0 && !time.failed ? time.at : "");
-	kmeta_buffer_release(&time);
+	            (long long)h->span.first_offset, h->span.first_time >= 0 ? ", " : "",
+	            h->span.first_time >= 0 ? time.at : "");
 	input_note_skipped(&h->common, h->input, h->span.first_offset);
 	if (h->common.trouble && !h->at_start && !h->partial)
 		common_note(&h->common, "%s", partial_hint);

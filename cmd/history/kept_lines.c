@@ -2,21 +2,8 @@
 /* kept_lines.c: keeps the last lines of a history, to print the newest first. */
 #include <stdlib.h>
 
+#include "core/base/buffer.h"
 #include "history.h"
-
-static bool kept_room(struct kept_lines *kept)
-{
-	const size_t capacity = kept->capacity ? kept->capacity * 2 : 64;
-	struct kmeta_buffer *at = realloc(kept->at, capacity * sizeof(*at));
-
-	if (!at)
-		return false;
-	for (size_t i = kept->capacity; i < capacity; i++)
-		at[i] = (struct kmeta_buffer){ 0 };
-	kept->at = at;
-	kept->capacity = capacity;
-	return true;
-}
 
 bool kept_lines_take(struct kept_lines *kept, struct kmeta_buffer *line)
 {
@@ -24,16 +11,16 @@ bool kept_lines_take(struct kept_lines *kept, struct kmeta_buffer *line)
 	const size_t slot = is_full ? kept->oldest : kept->count;
 	struct kmeta_buffer *text;
 
-	if (slot == kept->capacity && !kept_room(kept))
+	if (!ARRAY_RESERVE(kept->at, kept->capacity, slot + 1))
 		return false;
+	if (is_full)
+		kept->oldest = (kept->oldest + 1) % kept->count;
+	else
+		kept->at[kept->count++] = (struct kmeta_buffer){ 0 };
 	text = &kept->at[slot];
 	text->size = 0;
 	kmeta_buffer_add(text, line->at, line->size);
 	line->size = 0;
-	if (is_full)
-		kept->oldest = (kept->oldest + 1) % kept->count;
-	else
-		kept->count++;
 	return !text->failed;
 }
 
@@ -51,7 +38,7 @@ void kept_lines_print(const struct kept_lines *kept, struct output *out)
 
 void kept_lines_release(struct kept_lines *kept)
 {
-	for (size_t i = 0; i < kept->capacity; i++)
+	for (size_t i = 0; i < kept->count; i++)
 		kmeta_buffer_release(&kept->at[i]);
 	free(kept->at);
 	*kept = (struct kept_lines){ .most = kept->most, .keeps_order = kept->keeps_order };

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "core/print/color.h"
 #include "image.h"
 
 /* ---- formats ---- */
@@ -17,9 +18,7 @@ void image_begin_arrow(struct image *i)
 	if (kind == KMETA_ENTITY_KINDS)
 		common_usage(&i->common,
 		             "--output=arrow requires one entity kind, as in --kind=partition");
-	i->arrow = kmeta_arrow_new_entities(kind, i->common.flags);
-	if (!i->arrow)
-		common_usage(&i->common, "out of memory");
+	i->arrow = common_allocated(&i->common, kmeta_arrow_new_entities(kind, i->common.flags));
 }
 
 /* By the time of the state, and not of today: the log may be old. */
@@ -44,11 +43,9 @@ static void image_put_entity(struct image *i, const struct kmeta_entity *entity)
 	if (i->format == IMAGE_RECORDS) {
 		kmeta_entity_json(out, entity, i->common.flags);
 	} else {
-		if (i->common.flags & KMETA_SHOW_COLOR)
-			kmeta_buffer_format(out, "\x1b[1m");
+		color_put(out, i->common.flags, COLOR_BOLD);
 		kmeta_entity_path(out, entity, i->common.flags);
-		if (i->common.flags & KMETA_SHOW_COLOR)
-			kmeta_buffer_format(out, "\x1b[0m");
+		color_put(out, i->common.flags, COLOR_PLAIN);
 		kmeta_buffer_add(out, "  ", 2);
 		kmeta_printer_entity(i->printer, out, entity, i->common.flags);
 		while (out->size && out->at[out->size - 1] == ' ')
@@ -135,24 +132,15 @@ bool image_is_overview(const struct image *i)
 
 static enum kmeta_status print_format(struct image *i, struct kmeta_finding *why)
 {
-	switch (i->format) {
-	case IMAGE_HASH:
+	if (i->format == IMAGE_HASH)
 		return put_hash(i, why);
-	case IMAGE_JSON:
+	if (i->format == IMAGE_JSON)
 		return put_document(i, why);
-	case IMAGE_TEXT:
-		if (image_is_overview(i)) {
-			image_print_overview(i);
-			return KMETA_OK;
-		}
-		return put_entities(i, why);
-	case IMAGE_TABLE:
-	case IMAGE_CSV:
+	if (i->format == IMAGE_TABLE || i->format == IMAGE_CSV)
 		return image_print_tables(i, why);
-	case IMAGE_RECORDS:
-	case IMAGE_ARROW:
+	if (!image_is_overview(i))
 		return put_entities(i, why);
-	}
+	image_print_overview(i);
 	return KMETA_OK;
 }
 

@@ -14,10 +14,7 @@ static void put_position(struct image *i)
 
 	kmeta_buffer_format(out, "%-17s @%lld, epoch %d", "state", (long long)moment.end_offset,
 	                    moment.epoch);
-	if (moment.timestamp >= 0) {
-		kmeta_buffer_format(out, ", ");
-		kmeta_print_time(out, moment.timestamp, i->common.flags);
-	}
+	output_known_time(out, moment.timestamp, i->common.flags);
 	kmeta_buffer_format(out, "\n");
 	if (partial_is_rewound(i->state))
 		kmeta_buffer_format(out, "%-17s until @%lld: counts include only known entities\n",

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* problems.c: kmeta-image --problems: prints the problems of a state, worst first. */
-#include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "../common/output/cause.h"
 #include "cluster/state/partial.h"
@@ -69,10 +67,7 @@ static void put_since(struct image *i, const struct kmeta_problem *problem)
 		return;
 	kmeta_buffer_format(out, "  since %s%lld", problem->since_before ? "before @" : "offset ",
 	                    (long long)problem->since_offset);
-	if (problem->since_time >= 0) {
-		kmeta_buffer_format(out, ", ");
-		kmeta_print_time(out, problem->since_time, i->common.flags);
-	}
+	output_known_time(out, problem->since_time, i->common.flags);
 }
 
 static void put_text(struct image *i, const struct kmeta_problem *problem)
@@ -159,10 +154,7 @@ static void put_moment(struct image *i)
 	const int64_t partial_from = kmeta_image_partial_from(i->state);
 
 	kmeta_buffer_format(out, "state @%lld", (long long)moment.end_offset);
-	if (moment.timestamp >= 0) {
-		kmeta_buffer_format(out, ", ");
-		kmeta_print_time(out, moment.timestamp, i->common.flags);
-	}
+	output_known_time(out, moment.timestamp, i->common.flags);
 	if (partial_is_rewound(i->state))
 		kmeta_buffer_format(out, ", partial");
 	else if (partial_from >= 0)

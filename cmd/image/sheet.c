@@ -156,14 +156,6 @@ static void fit_sheet(struct sheet *s)
 		s->gap = 1;
 }
 
-static void put_padding(struct kmeta_buffer *out, size_t count)
-{
-	char *at = buffer_room(out, count);
-
-	if (at)
-		buffer_wrote(out, (char *)memset(at, ' ', count) + count);
-}
-
 /* Prints a cell below its row, with its name. It may break after a blank or a comma. */
 static void put_cell_below(struct sheet *s, const struct column *column, struct kmeta_bytes text)
 {
@@ -215,7 +207,7 @@ static void put_table_row(struct sheet *s, const struct table_row *row)
 				buffer_char(out, '\n');
 				at = 0;
 			}
-			put_padding(out, start - at);
+			columns_put_blanks(out, start - at);
 			buffer_add(out, text.data, text.size);
 			at = start + width;
 		} else if (row && !bytes_are(text, "-")) {

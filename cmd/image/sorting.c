@@ -17,11 +17,10 @@ void sorting_keep(struct sheet *s, const struct table_row *row)
 	struct table_value value;
 
 	table_cell(row, s->sorted_by, &value, &s->kept);
-	key.number =
-		s->sorted_by->flags & COLUMN_TEXT
-			? table_sort_key_of_text((struct kmeta_bytes){
-				  (const uint8_t *)s->kept.at + key.text, s->kept.size - key.text })
-			: table_sort_key(&value);
+	key.number = s->sorted_by->flags & COLUMN_TEXT
+	                     ? table_sort_key_of_text(
+				       buffer_slice(&s->kept, key.text, s->kept.size - key.text))
+	                     : table_sort_key(&value);
 	key.row = s->kept.size;
 	s->seen(s, row);
 	if (!out->failed)
@@ -33,8 +32,7 @@ void sorting_keep(struct sheet *s, const struct table_row *row)
 
 static struct kmeta_bytes text_to_sort_by(const struct sheet *s, const struct sort_key *key)
 {
-	return (struct kmeta_bytes){ (const uint8_t *)s->kept.at + key->text,
-		                     key->row - key->text };
+	return buffer_slice(&s->kept, key->text, key->row - key->text);
 }
 
 static int by_sort_key(const void *a, const void *b, void *context)

@@ -18,14 +18,6 @@ static void put_label(struct info *i, const char *title)
 	SAY(i, "%s%-*s%s", color ? "\x1b[1m" : "", LABEL_WIDTH, title, color ? "\x1b[0m" : "");
 }
 
-static void put_moment_of(struct info *i, int64_t time)
-{
-	if (time < 0)
-		return;
-	SAY(i, ", ");
-	kmeta_print_time(&i->common.out.buffer, time, i->common.flags);
-}
-
 /* ---- one ---- */
 
 static void put_kind(struct info *i, const struct kmeta_info *info)
@@ -105,7 +97,7 @@ static void put_log(struct info *i, const struct kmeta_info *info)
 	else
 		SAY(i, "ends @%lld, last epoch %d, no records after the snapshot",
 		    (long long)info->end_offset, info->last_epoch);
-	put_moment_of(i, info->last_time);
+	output_known_time(&i->common.out.buffer, info->last_time, i->common.flags);
 	SAY(i, "\n");
 }
 
@@ -123,7 +115,7 @@ static void put_checkpoint(struct info *i, const struct kmeta_info *info)
 		return;
 	}
 	SAY(i, "@%lld", (long long)info->checkpoint_offset);
-	put_moment_of(i, info->checkpoint_time);
+	output_known_time(&i->common.out.buffer, info->checkpoint_time, i->common.flags);
 	SAY(i, "; after it ");
 	output_count(&i->common.out.buffer, info->records_behind, "record", "records");
 	SAY(i, ", ");

@@ -34,7 +34,7 @@ static enum kmeta_status write_out(struct copying *c, struct kmeta_finding *why)
 	struct redact *r = c->r;
 
 	if (r->buffer.failed)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	if (!r->dry_run && !place_write(&c->file, r->buffer.at, r->buffer.size))
 		return place_close_file(&c->file, why);
 	r->buffer.size = 0;
@@ -100,7 +100,7 @@ static enum kmeta_status copy_file(struct redact *r, struct kmeta_pages *pages, 
 {
 	const struct kmeta_source_options plain = { .size = sizeof(plain), .regular = true };
 	struct copying c = { .r = r, .pages = pages, .number = number, .file.fd = -1 };
-	struct kmeta_finding closing;
+	struct kmeta_finding later;
 	enum kmeta_status status;
 
 	c.info = kmeta_pages_file(pages, number);
@@ -113,11 +113,9 @@ static enum kmeta_status copy_file(struct redact *r, struct kmeta_pages *pages, 
 		status = write_out(&c, why);
 	if (status != KMETA_OK && why->code != KMETA_CANNOT_WRITE)
 		why->file = c.info.name;
-	if (c.file.fd >= 0 && place_close_file(&c.file, &closing) != KMETA_OK &&
-	    status == KMETA_OK) {
-		*why = closing;
+	if (c.file.fd >= 0 &&
+	    place_close_file(&c.file, status == KMETA_OK ? why : &later) != KMETA_OK)
 		status = KMETA_FAILED;
-	}
 	kmeta_source_close(c.source);
 	r->buffer.size = 0;
 	r->bytes += c.done;
@@ -306,13 +304,12 @@ static enum kmeta_status copy_small(struct redact *r, const char *from, const ch
 	/* leader-epoch-checkpoint has a line for each election. */
 	enum { ROOM = 64 << 20 };
 	char name[320], *text = malloc(ROOM), *path = NULL;
-	struct place_file file;
 	enum kmeta_status status = KMETA_OK;
 
 	snprintf(name, sizeof(name), "%s/%s", directory, small->name);
 	if (!text || asprintf(&path, "%s/%s", from, small->name) < 0) {
 		free(text);
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	}
 	if (access(path, F_OK) == 0) {
 		if ((small->has_ids && r->hide_ids) || !read_small(path, text, ROOM) ||
@@ -320,11 +317,7 @@ static enum kmeta_status copy_small(struct redact *r, const char *from, const ch
 			common_note(&r->common, "%s: not copied", path);
 			r->left_out++;
 		} else if (!r->dry_run) {
-			status = place_make_file(&r->place, &file, name, why);
-			if (status == KMETA_OK) {
-				place_write(&file, text, strlen(text));
-				status = place_close_file(&file, why);
-			}
+			status = place_write_file(&r->place, name, bytes_of(text), why);
 		}
 	}
 	free(path);
@@ -346,7 +339,7 @@ static enum kmeta_status copy_properties(struct redact *r, struct kmeta_finding 
 	}
 	if (r->hide_ids && node.has_directory_id &&
 	    !names_replace_bytes(&r->names, CLASS_ID, node.directory_id, 16))
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	return properties_write(&r->place, &node, why);
 }
 
@@ -378,7 +371,7 @@ static enum kmeta_status copy_beside(struct redact *r, const char *from, const c
 		if (copy_small(r, from, directory, &small_files[i], why) != KMETA_OK)
 			return KMETA_FAILED;
 	if (asprintf(&bootstrap, "%s/../bootstrap.checkpoint", from) < 0)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	if (access(bootstrap, F_OK) == 0)
 		status = copy_alone(r, bootstrap, "bootstrap.checkpoint", why);
 	free(bootstrap);
@@ -394,7 +387,7 @@ static enum kmeta_status copy_directory(struct redact *r, struct kmeta_finding *
 	enum kmeta_status status = KMETA_OK;
 
 	if (!from)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	if (!r->dry_run)
 		status = place_make_directory(&r->place, directory, why);
 	if (status == KMETA_OK)

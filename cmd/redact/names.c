@@ -215,17 +215,6 @@ static bool make_pseudonym(struct names *n, struct name *name)
 	return false;
 }
 
-static void free_name(void *at)
-{
-	struct name *name = at;
-
-	if (!name)
-		return;
-	free(name->name);
-	free(name->pseudonym);
-	free(name);
-}
-
 /* Adds an entry to the tree of pseudonyms. It borrows the texts. */
 static bool note_pseudonym(struct names *n, const struct name *name)
 {
@@ -243,25 +232,23 @@ static bool note_pseudonym(struct names *n, const struct name *name)
 
 static struct name *new_pseudonym(struct names *n, const struct name *wanted)
 {
-	struct name *name = malloc(sizeof(*name));
+	struct name *name = malloc(sizeof(*name) + 2 * wanted->size);
 
 	if (!name)
 		return NULL;
 	*name = *wanted;
-	name->name = malloc(wanted->size);
-	name->pseudonym = malloc(wanted->size);
-	if (name->name && name->pseudonym) {
-		memcpy(name->name, wanted->bytes, wanted->size);
-		name->bytes = name->name;
-		if (make_pseudonym(n, name) && note_pseudonym(n, name) &&
-		    tsearch(name, &n->by_name, compare_names)) {
-			name->before = n->last;
-			n->last = name;
-			return name;
-		}
+	name->name = (uint8_t *)(name + 1);
+	name->pseudonym = name->name + wanted->size;
+	memcpy(name->name, wanted->bytes, wanted->size);
+	name->bytes = name->name;
+	if (make_pseudonym(n, name) && note_pseudonym(n, name) &&
+	    tsearch(name, &n->by_name, compare_names)) {
+		name->before = n->last;
+		n->last = name;
+		return name;
 	}
 	n->fault = n->fault ? n->fault : "out of memory";
-	free_name(name);
+	free(name);
 	return NULL;
 }
 
@@ -311,7 +298,7 @@ void names_each(const struct names *n, name_seen *seen, void *context)
 void names_release(struct names *n)
 {
 	port_free_tree(n->by_pseudonym, compare_names, free);
-	port_free_tree(n->by_name, compare_names, free_name);
+	port_free_tree(n->by_name, compare_names, free);
 	if (n->key)
 		OPENSSL_cleanse(n->key, n->key_size);
 	free(n->key);

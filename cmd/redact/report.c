@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* report.c: prints what was replaced and what cannot be hidden, and writes the map of names. */
-#include <errno.h>
 
 #include "core/print/scalar.h"
 #include "redact.h"
@@ -96,35 +95,17 @@ struct map_writer {
 	struct kmeta_buffer line;
 };
 
-/* Writes a name as a JSON string, since it may have any bytes. */
-static void put_ended_name(struct kmeta_buffer *out, struct kmeta_bytes name)
-{
-	kmeta_buffer_add(out, name.data, name.size);
-	kmeta_buffer_add(out, "", 1);
-}
-
 static void write_pair(void *context, enum name_class class, struct kmeta_bytes name,
                        struct kmeta_bytes pseudonym)
 {
 	struct map_writer *w = context;
-	struct kmeta_buffer text = { 0 };
-	size_t second;
 
-	put_ended_name(&text, pseudonym);
-	second = text.size;
-	put_ended_name(&text, name);
-	w->line.size = 0;
-	if (!text.failed) {
-		kmeta_buffer_format(&w->line, "{\"class\":\"%s\",\"pseudonym\":", words[class].one);
-		kmeta_string_json(&w->line, text.at);
-		member_text(&w->line, "name", text.at + second);
-		kmeta_buffer_format(&w->line, "}\n");
-	}
-	if (text.failed || w->line.failed)
-		w->file->error = w->file->error ? w->file->error : ENOMEM;
-	else
-		place_write(w->file, w->line.at, w->line.size);
-	kmeta_buffer_release(&text);
+	kmeta_buffer_format(&w->line, "{\"class\":\"%s\",\"pseudonym\":", words[class].one);
+	scalar_string(&w->line, pseudonym);
+	buffer_text(&w->line, ",\"name\":");
+	scalar_string(&w->line, name);
+	buffer_text(&w->line, "}\n");
+	place_drain(w->file, &w->line);
 }
 
 enum kmeta_status redact_write_map(struct redact *r, struct place *place, struct kmeta_finding *why)

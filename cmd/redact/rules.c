@@ -420,20 +420,14 @@ static bool replace_ids(struct redact *r, uint8_t *at, size_t size)
 static bool redact_field(const struct treating *t, const char *parent, uint8_t *at)
 {
 	const struct kmeta_field *field = &t->fields->at[t->number];
-	const bool is_array =
-		field->schema->flags & KMETA_FIELD_ARRAY && !(field->flags & KMETA_VALUE_ELEMENT);
 	const size_t size = field->value.bytes.size;
 
 	if (field->flags & KMETA_VALUE_NULL)
 		return true;
 	if (field->schema->kind == KMETA_UUID)
 		return replace_ids(t->r, at, size);
-	if (is_array)
-		return true;
 	if (field->schema->kind == KMETA_BYTES)
 		return names_replace_bytes(&t->r->names, CLASS_SECRET, at, size);
-	if (field->schema->kind != KMETA_STRING)
-		return true;
 	return treat(t, treatment_of(t->fields->schema->name, parent, field->schema->name), at,
 	             size);
 }

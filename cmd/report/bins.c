@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* bins.c: collects the data for the charts, in a limited number of time intervals. */
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "core/base/buffer.h"
 #include "report.h"
@@ -31,13 +32,9 @@ static void bins_widen(struct bins *b)
 		for (size_t s = 0; s <= KMETA_ERROR; s++)
 			to->events[s] = first.events[s] + second.events[s];
 		for (size_t k = 0; k < EVENT_KINDS; k++)
-			to->worst[k] =
-				first.worst[k] > second.worst[k] ? first.worst[k] : second.worst[k];
-		to->leaderless =
-			first.leaderless > second.leaderless ? first.leaderless : second.leaderless;
-		to->under_replicated = first.under_replicated > second.under_replicated
-		                               ? first.under_replicated
-		                               : second.under_replicated;
+			to->worst[k] = MAX(first.worst[k], second.worst[k]);
+		to->leaderless = MAX(first.leaderless, second.leaderless);
+		to->under_replicated = MAX(first.under_replicated, second.under_replicated);
 		to->is_set = first.is_set || second.is_set;
 	}
 	b->shift++;
@@ -65,10 +62,8 @@ void bins_add(struct bins *b, const struct kmeta_story_event *e, bool is_chosen)
 	if (is_chosen && *worst <= (int)e->severity)
 		*worst = (int)e->severity + 1;
 	bin->is_set = true;
-	if (e->leaderless > bin->leaderless)
-		bin->leaderless = e->leaderless;
-	if (e->under_replicated > bin->under_replicated)
-		bin->under_replicated = e->under_replicated;
+	bin->leaderless = MAX(bin->leaderless, e->leaderless);
+	bin->under_replicated = MAX(bin->under_replicated, e->under_replicated);
 }
 
 static struct lane *lane_of(struct lanes *lanes, int32_t node)

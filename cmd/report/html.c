@@ -9,6 +9,7 @@
 
 #include "../common/output/cause.h"
 #include "core/base/chars.h"
+#include "core/select/timestamp.h"
 #include "report.h"
 
 /* Limits that keep a page below 2 MB. */
@@ -92,10 +93,7 @@ static void page_made(struct report *r, struct kmeta_buffer *text)
 
 static void page_time(struct report *r, int64_t time)
 {
-	struct kmeta_buffer text = { 0 };
-
-	kmeta_print_time(&text, time, r->common.flags);
-	page_made(r, &text);
+	page_text(r, time_text_in(time, r->common.flags & KMETA_SHOW_UTC).at);
 }
 
 /* Writes 'sha256-...' of a part of the page, for the Content-Security-Policy. */
@@ -252,13 +250,11 @@ static void page_tick(struct report *r, int64_t time, int x, int y, const char *
 {
 	enum { DAY = 86400000, DATE = 10, DAY_TIME = 11, SECONDS = 8 };
 	const bool is_short = kmeta_time_span(r->bins.start, page_end(r)) < DAY;
-	struct kmeta_buffer text = { 0 };
+	const struct time_text text = time_text_in(time, r->common.flags & KMETA_SHOW_UTC);
 
-	kmeta_print_time(&text, time, r->common.flags);
-	if (text.size >= DAY_TIME + SECONDS)
+	if (strlen(text.at) >= DAY_TIME + SECONDS)
 		PUT(r, "<text%s x=\"%d\" y=\"%d\">%.*s</text>", class, x, y,
 		    is_short ? SECONDS : DATE, text.at + (is_short ? DAY_TIME : 0));
-	kmeta_buffer_release(&text);
 }
 
 /* Draws the time axis below a chart of this height. */
@@ -291,6 +287,18 @@ static double bin_width(const struct report *r)
 	return width < 2 ? 2 : width;
 }
 
+/* Draws a bar that stands on "y", and returns its top. */
+static double page_bar(struct report *r, int severity, double x, double y, int64_t count,
+                       int64_t most)
+{
+	const double height = (double)count * (double)CHART / (double)most;
+
+	if (count)
+		PUT(r, "<rect class=\"f%d\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\"/>",
+		    severity, x, y - height, bin_width(r), height);
+	return y - height;
+}
+
 static void page_bars(struct report *r)
 {
 	int64_t most = 1;
@@ -303,17 +311,8 @@ static void page_bars(struct report *r)
 		const double x = x_of(r, bin_start(r, i));
 		double y = CHART;
 
-		for (int s = KMETA_ERROR; s >= KMETA_NOTE; s--) {
-			const double height =
-				(double)r->bins.at[i].events[s] * (double)CHART / (double)most;
-
-			if (!r->bins.at[i].events[s])
-				continue;
-			y -= height;
-			PUT(r,
-			    "<rect class=\"f%d\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\"/>",
-			    s, x, y, bin_width(r), height);
-		}
+		for (int s = KMETA_ERROR; s >= KMETA_NOTE; s--)
+			y = page_bar(r, s, x, y, r->bins.at[i].events[s], most);
 	}
 	page_axis(r, CHART);
 }
@@ -363,22 +362,13 @@ static void page_counts(struct report *r)
 	for (size_t i = 0; i < BINS; i++) {
 		const struct bin *bin = &r->bins.at[i];
 		const int64_t time = bin_start(r, i);
-		double height;
 
 		if (time > page_end(r))
 			break;
 		leaderless = bin->is_set ? bin->leaderless : leaderless;
 		under = bin->is_set ? bin->under_replicated : under;
-		height = (double)under * (double)CHART / (double)most;
-		if (under)
-			PUT(r,
-			    "<rect class=\"f1\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\"/>",
-			    x_of(r, time), (double)CHART - height, bin_width(r), height);
-		height = (double)leaderless * (double)CHART / (double)most;
-		if (leaderless)
-			PUT(r,
-			    "<rect class=\"f2\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\"/>",
-			    x_of(r, time), (double)CHART - height, bin_width(r), height);
+		page_bar(r, KMETA_WARNING, x_of(r, time), CHART, under, most);
+		page_bar(r, KMETA_ERROR, x_of(r, time), CHART, leaderless, most);
 	}
 	page_axis(r, CHART);
 }
@@ -520,13 +510,11 @@ static void page_cause(struct report *r, const struct kmeta_problem_cause *cause
 	struct kmeta_buffer text = { 0 };
 
 	cause_put(&text, cause, r->common.flags & ~(unsigned)KMETA_SHOW_COLOR);
-	kmeta_buffer_add(&text, "", 1);
 	PUT(r, "<tr><td>%s</td><td>", kmeta_severity_name(cause->severity));
 	page_text(r, cause->name);
 	PUT(r, "</td><td class=\"what\">");
-	page_text(r, text.failed ? cause->message : text.at);
+	page_made(r, &text);
 	PUT(r, "</td></tr>\n");
-	kmeta_buffer_release(&text);
 }
 
 static enum kmeta_status page_problems(struct report *r, struct kmeta_finding *why)

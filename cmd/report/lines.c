@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "core/base/buffer.h"
 #include "report.h"
@@ -173,21 +174,17 @@ static void fold_into(struct line *line, const struct kmeta_story_event *event)
 	struct kmeta_story_event *sum = &line->event;
 
 	sum->last_offset = event->last_offset;
-	sum->last_time = event->last_time > sum->last_time ? event->last_time : sum->last_time;
+	sum->last_time = MAX(event->last_time, sum->last_time);
 	sum->records += event->records;
-	if (event->severity > sum->severity)
-		sum->severity = event->severity;
-	if (event->after > sum->after)
-		sum->after = event->after;
+	sum->severity = MAX(sum->severity, event->severity);
+	sum->after = MAX(sum->after, event->after);
 	sum_effects(&sum->effects, &event->effects);
 	line->count++;
 	line->absences += report_is_absence(event);
 	line->away += report_is_absence(event);
 	note_broker(line, event->broker);
-	if (event->leaderless > line->most_leaderless)
-		line->most_leaderless = event->leaderless;
-	if (event->under_replicated > line->most_under_replicated)
-		line->most_under_replicated = event->under_replicated;
+	line->most_leaderless = MAX(line->most_leaderless, event->leaderless);
+	line->most_under_replicated = MAX(line->most_under_replicated, event->under_replicated);
 }
 
 /* ---- rolling restarts ---- */
@@ -269,8 +266,7 @@ static void line_note_back(struct lines *lines, const struct kmeta_story_event *
 		    !may_have_broker(line, event->broker) || !line->absences)
 			continue;
 		line->away--;
-		if (event->after > line->back)
-			line->back = event->after;
+		line->back = MAX(line->back, event->after);
 		return;
 	}
 }

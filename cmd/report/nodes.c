@@ -109,7 +109,7 @@ enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kme
 	enum kmeta_status status;
 
 	if (!paths)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	for (size_t i = 0; i < log->nodes_count; i++)
 		paths[i] = log->nodes[i].input->path;
 	status = kmeta_merge_open(&log->merge, paths, log->nodes_count, &options, why);

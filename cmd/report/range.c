@@ -4,7 +4,6 @@
 #include <strings.h>
 
 #include "core/base/typed.h"
-#include "core/select/filter.h"
 #include "report.h"
 
 /* Marks the causes in a list. */

@@ -188,7 +188,7 @@ enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 	}
 	progress_hide(&r->common.progress);
 	if (r->lines.failed)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	return status == KMETA_END
 	               ? count_state(r, &r->after, &r->offline_after, &r->unknown_after, why)
 	               : status;

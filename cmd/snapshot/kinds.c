@@ -71,8 +71,7 @@ static bool field_is(const struct kmeta_entity *entity, const char *name, const 
 {
 	const struct kmeta_field *field = kmeta_fields_find(entity->fields, name);
 
-	return field && field->value.bytes.size == strlen(text) &&
-	       !memcmp(field->value.bytes.data, text, strlen(text));
+	return field && bytes_are(field->value.bytes, text);
 }
 
 /* ConfigResource.Type. */

@@ -25,6 +25,7 @@ struct snapshot {
 
 	/* about entities that are left out */
 	bool is_counting;
+	struct place_file *file; /* being written; NULL: standard output, or a dry run */
 	int64_t left_out[KMETA_ENTITY_KINDS];
 	int64_t topics_without_partitions, partitions_without_brokers, configs_without_brokers;
 };

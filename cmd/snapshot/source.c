@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* source.c: turns the command line into the source of a recovery. */
-#include <stdlib.h>
 
 #include "../common/merging.h"
 #include "snapshot.h"

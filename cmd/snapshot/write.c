@@ -13,61 +13,45 @@ static const char directory_name[] = METADATA_DIRECTORY;
 
 /* ---- the checkpoint ---- */
 
-/* The destination of the checkpoint. */
-struct sink {
-	struct snapshot *snapshot;
-	struct place_file *file; /* NULL: standard output, or a dry run */
-};
-
-static bool drain_checkpoint(struct sink *sink, struct kmeta_buffer *out)
+static bool drain_checkpoint(void *context, struct kmeta_buffer *out)
 {
-	struct snapshot *s = sink->snapshot;
+	struct snapshot *s = context;
 
 	s->bytes_written += (int64_t)out->size;
 	common_progress(&s->common, s->bytes_written, 0);
 	if (out->failed)
 		return false;
-	if (sink->file && !place_write(sink->file, out->at, out->size))
+	if (s->file && !place_write(s->file, out->at, out->size))
 		return false;
-	if (!sink->file && s->r.out_kind == OUT_STREAM && !s->dry_run)
+	if (!s->file && s->r.out_kind == OUT_STREAM && !s->dry_run)
 		return output_flush(&s->common.out);
 	out->size = 0;
 	return true;
-}
-
-/* All functions of kmeta_write_checkpoint() get the same context. */
-static bool sink_wants(void *context, const struct kmeta_entity *entity)
-{
-	return snapshot_wants(((struct sink *)context)->snapshot, entity);
-}
-
-static bool sink_drain(void *context, struct kmeta_buffer *out)
-{
-	return drain_checkpoint(context, out);
 }
 
 static enum kmeta_status write_records(struct snapshot *s, struct place_file *file,
                                        struct kmeta_finding *why)
 {
 	const bool is_given = s->r.is_dynamic && s->r.voters_choice != VOTERS_KEEP;
-	struct sink sink = { s, file };
 	const struct kmeta_checkpoint_options options = {
 		.size = sizeof(options),
 		.epoch = s->r.epoch_written,
 		.voters = is_given ? s->r.endpoints.at : NULL,
 		.voters_count = is_given ? s->r.endpoints.count : 0,
 		.static_voters = !s->r.is_dynamic && !s->r.bootstrap,
-		.wanted = sink_wants,
-		.context = &sink,
+		.wanted = snapshot_wants,
+		.context = s,
 	};
 	struct kmeta_buffer own = { 0 };
 	enum kmeta_status status;
 
+	s->file = file;
 	s->is_counting = true;
-	status = kmeta_write_checkpoint(s->r.state, &options, sink_drain,
+	status = kmeta_write_checkpoint(s->r.state, &options, drain_checkpoint,
 	                                s->r.out_kind == OUT_STREAM ? &s->common.out.buffer : &own,
 	                                &s->totals, why);
 	s->is_counting = false;
+	s->file = NULL;
 	kmeta_buffer_release(&own);
 	return status;
 }
@@ -101,7 +85,7 @@ static enum kmeta_status read_back(struct snapshot *s, const struct place *place
 	enum kmeta_status status;
 
 	if (!file)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	status = reread_verify(&s->common, is_directory ? place->work : file, s->r.out,
 	                       s->r.keep_log ? FRAME | KMETA_CHECK_START : FRAME, why);
 	if (status == KMETA_OK && !s->r.keep_log &&
@@ -112,16 +96,6 @@ static enum kmeta_status read_back(struct snapshot *s, const struct place *place
 }
 
 /* ---- the result ---- */
-
-static enum kmeta_status write_release_file(const struct snapshot *s, struct place *place,
-                                            struct kmeta_finding *why)
-{
-	struct place_file file;
-	const enum kmeta_status status = place_make_file(place, &file, RELEASE_FILE, why);
-
-	place_write(&file, s->r.release.text.at, s->r.release.text.size);
-	return place_close_after(&file, status, why);
-}
 
 static enum kmeta_status fill_place(struct snapshot *s, struct place *place,
                                     struct kmeta_finding *why)
@@ -140,7 +114,8 @@ static enum kmeta_status fill_place(struct snapshot *s, struct place *place,
 	if (status == KMETA_OK && is_directory)
 		status = properties_write(place, &s->r.node, why);
 	if (status == KMETA_OK && is_directory && s->r.release.calls)
-		status = write_release_file(s, place, why);
+		status = place_write_file(place, RELEASE_FILE,
+		                          kmeta_buffer_bytes(&s->r.release.text), why);
 	if (status == KMETA_OK && !s->no_verify)
 		status = read_back(s, place, inside, why);
 	if (status == KMETA_OK)

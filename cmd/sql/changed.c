@@ -15,27 +15,6 @@
 
 enum { CHANGE_COLUMNS_COUNT = 7, HISTORY_COLUMNS = 7 + CHANGE_COLUMNS_COUNT };
 
-/* Adds a part of printed JSON as a value. */
-static void put_part(struct pull *p, enum pull_type type, const struct kmeta_buffer *text,
-                     size_t begin, size_t end)
-{
-	pull_put_bytes(p, type,
-	               (struct kmeta_bytes){ (const uint8_t *)text->at + begin, end - begin });
-}
-
-static void put_key_and_fields(struct pull *p, const struct kmeta_change *change,
-                               struct kmeta_buffer *scratch, unsigned flags)
-{
-	size_t key_size;
-
-	scratch->size = 0;
-	kmeta_entity_key_json(scratch, kmeta_change_entity(change), flags);
-	key_size = scratch->size;
-	kmeta_change_fields_json(scratch, change, NULL, flags);
-	put_part(p, PULL_JSON, scratch, 0, key_size);
-	put_part(p, PULL_JSON, scratch, key_size, scratch->size);
-}
-
 static void pull_put_topic(struct pull *p, const struct kmeta_entity *entity)
 {
 	const bool has_topic = entity->kind == KMETA_TOPIC || entity->kind == KMETA_PARTITION;
@@ -62,24 +41,24 @@ static void pull_put_change(struct pulled_cursor *c, const struct kmeta_change *
 {
 	const struct kmeta_entity *entity = kmeta_change_entity(change);
 	const unsigned flags = c->common.sql->options.flags;
-	struct kmeta_buffer *scratch = &c->scratch;
+	struct kmeta_buffer *scratch = &c->common.scratch;
 
 	pull_put_text(&c->pull, kmeta_change_kind_name(kmeta_change_kind(change)));
 	pull_put_text(&c->pull, kmeta_entity_kind_name(entity->kind));
 	scratch->size = 0;
 	kmeta_entity_path(scratch, entity, flags);
-	put_part(&c->pull, PULL_TEXT, scratch, 0, scratch->size);
+	pull_put_bytes(&c->pull, PULL_TEXT, kmeta_buffer_bytes(scratch));
 	pull_put_topic(&c->pull, entity);
-	put_key_and_fields(&c->pull, change, scratch, flags);
+	scratch->size = 0;
+	kmeta_entity_key_json(scratch, entity, flags);
+	pull_put_bytes(&c->pull, PULL_JSON, kmeta_buffer_bytes(scratch));
+	scratch->size = 0;
+	kmeta_change_fields_json(scratch, change, NULL, flags);
+	pull_put_bytes(&c->pull, PULL_JSON, kmeta_buffer_bytes(scratch));
 	c->pull.rows.failed |= scratch->failed;
 }
 
 /* ---- history ---- */
-
-static int prepare_history(struct pulled_cursor *c)
-{
-	return sql_address(&c->common, c->arguments[0], &c->path, &c->point);
-}
 
 /* Skips entities of the first state, unless the log is complete from offset 0 on. */
 static bool pull_event(void *context, const struct kmeta_event *event)
@@ -101,21 +80,14 @@ static bool pull_event(void *context, const struct kmeta_event *event)
 	return pull_end_row(p);
 }
 
-static bool meet_in_history(void *context, const struct kmeta_finding *finding)
-{
-	const struct pulled_cursor *c = context;
-
-	return !sql_stops(&c->common, finding);
-}
-
 static bool step_in_history(void *context, int64_t done, int64_t total)
 {
-	const struct pulled_cursor *c = context;
+	struct pulled_cursor *c = context;
 
 	return !c->pull.is_stopped && sql_goes_on(&c->common, done, total);
 }
 
-static bool run_history(struct pull *pull, void *context, struct kmeta_finding *why)
+static bool run_history(void *context, struct kmeta_finding *why)
 {
 	struct pulled_cursor *c = context;
 	struct window window = WINDOW_WHOLE;
@@ -127,12 +99,11 @@ static bool run_history(struct pull *pull, void *context, struct kmeta_finding *
 		                                 .dialect = c->common.sql->options.dialect,
 		                                 .until = c->point,
 		                                 .seen = pull_event,
-		                                 .report = meet_in_history,
+		                                 .report = sql_tolerates,
 		                                 .progress = step_in_history,
 		                                 .context = c,
 		                                 .load_flags = KMETA_LOAD_REWIND };
 
-	(void)pull;
 	if (!c->arguments[1]) {
 		for (size_t kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
 			all[kind] = kmeta_entity_kind_group((enum kmeta_entity_kind)kind);
@@ -142,7 +113,7 @@ static bool run_history(struct pull *pull, void *context, struct kmeta_finding *
 	window.until = c->point;
 	return kmeta_history(c->path, &options, &c->span, why) == KMETA_OK &&
 	       (c->pull.is_stopped || !window_lacks_end(&window, c->path, why) ||
-	        meet_in_history(c, why));
+	        sql_tolerates(c, why));
 }
 
 const struct pulled_kind pulled_history = {
@@ -150,10 +121,9 @@ const struct pulled_kind pulled_history = {
 		"CREATE TABLE history(\"offset\" INTEGER, timestamp INTEGER, time TEXT,"
 		" epoch INTEGER, \"by\" TEXT, election BOOLEAN, unclean BOOLEAN, " CHANGE_COLUMNS
 		", address HIDDEN, target HIDDEN)",
-	.columns = HISTORY_COLUMNS,
 	.time = 2,
-	.arguments = { .first = HISTORY_COLUMNS, .names = { "address", "target" }, .needed = 1 },
-	.prepare = prepare_history,
+	.arguments = { .first = HISTORY_COLUMNS, .needed = 1 },
+	.prepare = pulled_take_address,
 	.run = run_history,
 };
 
@@ -178,20 +148,18 @@ static bool pull_difference(void *context, const struct kmeta_change *change)
 	return pull_end_row(&c->pull);
 }
 
-static bool run_diff(struct pull *pull, void *context, struct kmeta_finding *why)
+static bool run_diff(void *context, struct kmeta_finding *why)
 {
 	struct pulled_cursor *c = context;
 
-	(void)pull;
 	return kmeta_diff(sql_state_image(c->states[0]), sql_state_image(c->states[1]),
 	                  pull_difference, c, why) == KMETA_OK;
 }
 
 const struct pulled_kind pulled_diff = {
 	.declaration = "CREATE TABLE changes(" CHANGE_COLUMNS ", before HIDDEN, after HIDDEN)",
-	.columns = CHANGE_COLUMNS_COUNT,
 	.time = -1,
-	.arguments = { .first = CHANGE_COLUMNS_COUNT, .names = { "before", "after" }, .needed = 2 },
+	.arguments = { .first = CHANGE_COLUMNS_COUNT, .needed = 2 },
 	.prepare = prepare_diff,
 	.run = run_diff,
 };

@@ -2,7 +2,6 @@
 /* database.c: opens a database in memory, with a view of each table for the addresses. */
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "command.h"

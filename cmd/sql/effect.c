@@ -46,11 +46,12 @@ static int take_complete_state(struct pulled_cursor *c)
 	return code;
 }
 
-static bool run_all_configs(struct pull *pull, void *context, struct kmeta_finding *why)
+static bool run_all_configs(void *context, struct kmeta_finding *why)
 {
-	const struct pulled_cursor *c = context;
+	struct pulled_cursor *c = context;
 	const struct kmeta_image *image = sql_state_image(c->states[0]);
-	const struct row_taker to = { pull_cells, &(struct pulled_cells){ pull, SETTINGS_CELLS } };
+	const struct row_taker to = { pull_cells,
+		                      &(struct pulled_cells){ &c->pull, SETTINGS_CELLS } };
 	size_t count;
 	const struct topic **topics = walk_topics(image, &count);
 	struct inherited all;
@@ -73,17 +74,17 @@ static bool run_all_configs(struct pull *pull, void *context, struct kmeta_findi
 const struct pulled_kind pulled_all_configs = {
 	.declaration = "CREATE TABLE all_configs(type TEXT, resource TEXT, name TEXT, value TEXT,"
 		       " source TEXT, address HIDDEN)",
-	.columns = SETTINGS_CELLS,
 	.time = -1,
-	.arguments = { .first = SETTINGS_CELLS, .names = { "address" }, .needed = 1 },
+	.arguments = { .first = SETTINGS_CELLS, .needed = 1 },
 	.prepare = take_complete_state,
 	.run = run_all_configs,
 };
 
-static bool run_access(struct pull *pull, void *context, struct kmeta_finding *why)
+static bool run_access(void *context, struct kmeta_finding *why)
 {
-	const struct pulled_cursor *c = context;
-	const struct row_taker to = { pull_cells, &(struct pulled_cells){ pull, ACCESS_CELLS } };
+	struct pulled_cursor *c = context;
+	const struct row_taker to = { pull_cells,
+		                      &(struct pulled_cells){ &c->pull, ACCESS_CELLS } };
 	struct access a;
 	enum kmeta_status status = access_open(&a, sql_state_image(c->states[0]), c->arguments[1],
 	                                       c->arguments[2], why);
@@ -101,9 +102,8 @@ const struct pulled_kind pulled_access = {
 	.declaration =
 		"CREATE TABLE access(principal TEXT, type TEXT, resource TEXT, operation TEXT,"
 		" decision TEXT, \"by\" TEXT, address HIDDEN, who HIDDEN, host HIDDEN)",
-	.columns = ACCESS_CELLS,
 	.time = -1,
-	.arguments = { .first = ACCESS_CELLS, .names = { "address", "who", "host" }, .needed = 1 },
+	.arguments = { .first = ACCESS_CELLS, .needed = 1 },
 	.prepare = take_complete_state,
 	.run = run_access,
 };

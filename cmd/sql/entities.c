@@ -152,9 +152,7 @@ static bool asks_for_leaders(const sqlite3_index_info *info, enum kmeta_entity_k
 static int entities_plan(sqlite3_vtab *table, sqlite3_index_info *info)
 {
 	const enum kmeta_entity_kind kind = kind_of_table(table);
-	const struct sql_arguments arguments = { .first = address_column(kind),
-		                                 .names = { "address" },
-		                                 .needed = 1 };
+	const struct sql_arguments arguments = { .first = address_column(kind), .needed = 1 };
 	char letters[ENTITY_LETTERS] = "";
 	int count = 0;
 	const int code = sql_take_arguments(info, &arguments, letters, &count);
@@ -190,7 +188,7 @@ static void entities_reset(struct entities_cursor *c)
 	c->leaders = NULL;
 	c->leaders_count = 0;
 	c->row = 0;
-	c->is_at_end = false;
+	c->common.is_at_end = false;
 }
 
 static int entities_close(sqlite3_vtab_cursor *cursor)
@@ -198,30 +196,27 @@ static int entities_close(sqlite3_vtab_cursor *cursor)
 	struct entities_cursor *c = (struct entities_cursor *)cursor;
 
 	entities_reset(c);
-	kmeta_buffer_release(&c->scratch);
-	sql_close(&c->common);
-	return SQLITE_OK;
+	return sql_close(&c->common);
 }
 
-static int entities_step(struct entities_cursor *c)
+static int entities_next(sqlite3_vtab_cursor *cursor)
 {
+	struct entities_cursor *c = (struct entities_cursor *)cursor;
 	struct kmeta_finding why;
 	enum kmeta_status status;
 
 	c->row++;
 	if (c->leaders) {
-		c->is_at_end = (size_t)c->row >= c->leaders_count;
+		c->common.is_at_end = (size_t)c->row >= c->leaders_count;
 		return SQLITE_OK;
 	}
+	/* Skip topics in a walk over all partitions. */
 	do
 		status = kmeta_walk_next(c->walk, &c->entity, &why);
 	while (status == KMETA_OK && c->entity.kind < c->kind);
-	/* Skip topics in a walk over all partitions. */
-	while (status == KMETA_OK && c->entity.kind == KMETA_TOPIC && c->kind == KMETA_PARTITION)
-		status = kmeta_walk_next(c->walk, &c->entity, &why);
 	if (status == KMETA_FAILED)
 		return sql_fail(c->common.base.pVtab, &why, NULL);
-	c->is_at_end = status == KMETA_END || c->entity.kind != c->kind;
+	c->common.is_at_end = status == KMETA_END || c->entity.kind != c->kind;
 	return SQLITE_OK;
 }
 
@@ -270,17 +265,7 @@ static int entities_filter(sqlite3_vtab_cursor *cursor, int number, const char *
 	if (code == SQLITE_OK && number & PLAN_LEADERS)
 		code = partitions_gather_leaders(c);
 	c->row = -1;
-	return code == SQLITE_OK ? entities_step(c) : code;
-}
-
-static int entities_next(sqlite3_vtab_cursor *cursor)
-{
-	return entities_step((struct entities_cursor *)cursor);
-}
-
-static int entities_eof(sqlite3_vtab_cursor *cursor)
-{
-	return ((struct entities_cursor *)cursor)->is_at_end;
+	return code == SQLITE_OK ? entities_next(cursor) : code;
 }
 
 /* Returns the entity of a quota as JSON: {"user":"alice"}. */
@@ -289,17 +274,17 @@ static void entity_put_quota(struct entities_cursor *c, sqlite3_context *result)
 	static const char before[] = "{\"entity\":", behind[] = ",\"key\":";
 	const char *end;
 
-	c->scratch.size = 0;
-	kmeta_entity_key_json(&c->scratch, &c->entity, c->common.sql->options.flags);
-	end = c->scratch.failed
-	              ? NULL
-	              : memmem(c->scratch.at, c->scratch.size, behind, sizeof(behind) - 1);
+	c->common.scratch.size = 0;
+	kmeta_entity_key_json(&c->common.scratch, &c->entity, c->common.sql->options.flags);
+	end = c->common.scratch.failed ? NULL
+	                               : memmem(c->common.scratch.at, c->common.scratch.size,
+	                                        behind, sizeof(behind) - 1);
 	if (!end) {
 		sqlite3_result_error_nomem(result);
 		return;
 	}
-	sql_result_json_text(result, c->scratch.at + sizeof(before) - 1,
-	                     (size_t)(end - c->scratch.at) - (sizeof(before) - 1));
+	sql_result_json_text(result, c->common.scratch.at + sizeof(before) - 1,
+	                     (size_t)(end - c->common.scratch.at) - (sizeof(before) - 1));
 }
 
 static int entities_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result, int column)
@@ -322,11 +307,9 @@ static int entities_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result,
 	if (c->kind == KMETA_QUOTA && !strcmp(wanted->name, "entity"))
 		entity_put_quota(c, result);
 	else if (field && as_text)
-		sql_result_time(result, &c->scratch, field->value.integer,
-		                c->common.sql->options.flags);
+		sql_result_time(result, &c->common, field->value.integer);
 	else if (field)
-		sql_result_field(result, &c->scratch, c->entity.fields, field,
-		                 c->common.sql->options.flags);
+		sql_result_field(result, &c->common, c->entity.fields, field);
 	else if (!as_text && !kmeta_entity_is_unknown(&c->entity, wanted->name))
 		sql_result_default(result, c->entity.fields->schema, wanted);
 	return SQLITE_OK;
@@ -349,6 +332,6 @@ const sqlite3_module sql_entities_module = { .xConnect = entities_connect,
 	                                     .xClose = entities_close,
 	                                     .xFilter = entities_filter,
 	                                     .xNext = entities_next,
-	                                     .xEof = entities_eof,
+	                                     .xEof = sql_eof,
 	                                     .xColumn = entities_column,
 	                                     .xRowid = entities_rowid };

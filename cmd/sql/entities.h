@@ -13,8 +13,6 @@ struct entities_cursor {
 	struct kmeta_walk *walk;
 	struct kmeta_entity entity;
 	int64_t row;
-	bool is_at_end;
-	struct kmeta_buffer scratch;
 
 	/* For PLAN_LEADERS: the leaders of all partitions, sorted. */
 	int32_t *leaders;

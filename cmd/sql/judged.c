@@ -3,7 +3,6 @@
  * judged.c: the tables kmeta_findings(), with the findings of kmeta-verify, and kmeta_state(), with
  * one row for a state.
  */
-#include <stdio.h>
 
 #include "core/base/path.h"
 #include "pulled.h"
@@ -32,13 +31,13 @@ static bool see_finding(void *context, const struct kmeta_finding *finding)
 	return pull_end_row(p);
 }
 
-static int prepare_findings(struct pulled_cursor *c)
+int pulled_take_address(struct pulled_cursor *c)
 {
 	return sql_address(&c->common, c->arguments[0], &c->path, &c->point);
 }
 
 /* An address or file that cannot be read is a finding too. */
-static bool run_findings(struct pull *pull, void *context, struct kmeta_finding *why)
+static bool run_findings(void *context, struct kmeta_finding *why)
 {
 	struct pulled_cursor *c = context;
 	const char *const paths[] = { c->path };
@@ -48,7 +47,6 @@ static bool run_findings(struct pull *pull, void *context, struct kmeta_finding 
 		                                      .points = &c->point };
 	struct kmeta_verify_totals totals = { 0 };
 
-	(void)pull;
 	return kmeta_verify(paths, 1, &options, see_finding, c, &totals, why) == KMETA_OK ||
 	       totals.unreadable;
 }
@@ -56,10 +54,9 @@ static bool run_findings(struct pull *pull, void *context, struct kmeta_finding 
 const struct pulled_kind pulled_findings = {
 	.declaration = "CREATE TABLE findings(severity TEXT, code TEXT, file TEXT,"
 		       " position INTEGER, \"offset\" INTEGER, message TEXT, address HIDDEN)",
-	.columns = 6,
 	.time = -1,
-	.arguments = { .first = 6, .names = { "address" }, .needed = 1 },
-	.prepare = prepare_findings,
+	.arguments = { .first = 6, .needed = 1 },
+	.prepare = pulled_take_address,
 	.run = run_findings,
 };
 
@@ -139,21 +136,21 @@ static void declare_counts(struct kmeta_buffer *out)
 	                    " next_producer_id INTEGER, zk_migration_state TEXT, address HIDDEN)");
 }
 
-static bool run_state(struct pull *pull, void *context, struct kmeta_finding *why)
+static bool run_state(void *context, struct kmeta_finding *why)
 {
 	struct pulled_cursor *c = context;
 	const struct kmeta_image *image = sql_state_image(c->states[0]);
 
 	(void)why;
-	pull_put_moment(pull, image);
-	pull_put_quorum(pull, image);
+	pull_put_moment(&c->pull, image);
+	pull_put_quorum(&c->pull, image);
 	for (size_t i = 0; i < KMETA_ENTITY_KINDS; i++)
 		if (is_counted_kind(kmeta_entity_kind_listed(i)))
-			pull_put_number(pull, (int64_t)kmeta_image_count(
-						      image, kmeta_entity_kind_listed(i)));
-	pull_put_single(pull, image, KMETA_PRODUCER_IDS, "nextProducerId");
-	pull_put_single(pull, image, KMETA_ZK_MIGRATION, "zkMigrationState");
-	pull_end_row(pull);
+			pull_put_number(&c->pull, (int64_t)kmeta_image_count(
+							  image, kmeta_entity_kind_listed(i)));
+	pull_put_single(&c->pull, image, KMETA_PRODUCER_IDS, "nextProducerId");
+	pull_put_single(&c->pull, image, KMETA_ZK_MIGRATION, "zkMigrationState");
+	pull_end_row(&c->pull);
 	return true;
 }
 
@@ -163,9 +160,8 @@ const struct pulled_kind pulled_state = {
 		       " leader INTEGER, leader_epoch INTEGER, kraft_version INTEGER,"
 		       " open_transaction INTEGER,",
 	.declare_rest = declare_counts,
-	.columns = STATE_COLUMNS,
 	.time = 2,
-	.arguments = { .first = STATE_COLUMNS, .names = { "address" }, .needed = 1 },
+	.arguments = { .first = STATE_COLUMNS, .needed = 1 },
 	.prepare = pulled_take_state,
 	.run = run_state,
 };

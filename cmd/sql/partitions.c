@@ -77,8 +77,7 @@ static void partition_put_field(struct entities_cursor *c, sqlite3_context *resu
 	if (kmeta_entity_is_unknown(&c->entity, name))
 		return;
 	if (field) {
-		sql_result_field(result, &c->scratch, c->entity.fields, field,
-		                 c->common.sql->options.flags);
+		sql_result_field(result, &c->common, c->entity.fields, field);
 		return;
 	}
 	for (size_t i = 0; i < schema->count; i += schema->fields[i].span)

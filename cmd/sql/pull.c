@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
 #include "core/base/threads.h"
 
 enum { BLOCK_BYTES = 256 << 10 };
@@ -43,7 +45,7 @@ static void *run_call(void *context)
 	while (!p->is_making)
 		pthread_cond_wait(&p->turned, &p->lock);
 	pthread_mutex_unlock(&p->lock);
-	done = p->is_stopped || p->run(p, p->context, &why);
+	done = p->is_stopped || p->run(p->context, &why);
 	pthread_mutex_lock(&p->lock);
 	if (!done && !p->is_stopped)
 		keep_reason(p, &why);
@@ -82,27 +84,20 @@ void pull_end(struct pull *pull)
 
 /* ---- rows ---- */
 
-static void pull_put_type(struct pull *pull, enum pull_type type)
-{
-	const char byte = (char)type;
-
-	kmeta_buffer_add(&pull->rows, &byte, 1);
-}
-
 void pull_put_null(struct pull *pull)
 {
-	pull_put_type(pull, PULL_NULL);
+	buffer_char(&pull->rows, PULL_NULL);
 }
 
 void pull_put_number(struct pull *pull, int64_t number)
 {
-	pull_put_type(pull, PULL_NUMBER);
+	buffer_char(&pull->rows, PULL_NUMBER);
 	kmeta_buffer_add(&pull->rows, &number, sizeof(number));
 }
 
 void pull_put_bytes(struct pull *pull, enum pull_type type, struct kmeta_bytes bytes)
 {
-	pull_put_type(pull, type);
+	buffer_char(&pull->rows, (char)type);
 	kmeta_buffer_add(&pull->rows, &bytes.size, sizeof(bytes.size));
 	kmeta_buffer_add(&pull->rows, bytes.data, bytes.size);
 }
@@ -110,8 +105,7 @@ void pull_put_bytes(struct pull *pull, enum pull_type type, struct kmeta_bytes b
 void pull_put_text(struct pull *pull, const char *text)
 {
 	if (text)
-		pull_put_bytes(pull, PULL_TEXT,
-		               (struct kmeta_bytes){ (const uint8_t *)text, strlen(text) });
+		pull_put_bytes(pull, PULL_TEXT, bytes_of(text));
 	else
 		pull_put_null(pull);
 }
@@ -149,27 +143,20 @@ static struct pull_value pull_take_value(struct pull *p)
 enum kmeta_status pull_next(struct pull *pull, struct pull_value *values, size_t count,
                             struct kmeta_finding *why)
 {
-	const struct kmeta_finding no_thread = { .code = KMETA_OUT_OF_MEMORY,
-		                                 .position = -1,
-		                                 .offset = -1,
-		                                 .message = "not enough threads or memory" };
+	static const char no_thread[] = "not enough threads or memory";
 
 	if (pull->at == pull->rows.size && !pull->is_done) {
 		pull->at = pull->rows.size = 0;
 		if (!pull->is_started)
 			pull->is_started = thread_start(&pull->thread, run_call, pull);
-		if (!pull->is_started) {
-			*why = no_thread;
-			return KMETA_FAILED;
-		}
+		if (!pull->is_started)
+			return finding_refuse(why, KMETA_OUT_OF_MEMORY, NULL, no_thread);
 		pthread_mutex_lock(&pull->lock);
 		take_turns(pull, true);
 		pthread_mutex_unlock(&pull->lock);
 	}
-	if (pull->rows.failed) {
-		*why = no_thread;
-		return KMETA_FAILED;
-	}
+	if (pull->rows.failed)
+		return finding_refuse(why, KMETA_OUT_OF_MEMORY, NULL, no_thread);
 	if (pull->at < pull->rows.size) {
 		for (size_t i = 0; i < count; i++)
 			values[i] = pull_take_value(pull);

@@ -10,10 +10,8 @@
 
 #include "sql.h"
 
-struct pull;
-
 /* Makes the call and adds its rows. Returns false if it failed. */
-typedef bool pull_run(struct pull *pull, void *context, struct kmeta_finding *why);
+typedef bool pull_run(void *context, struct kmeta_finding *why);
 
 struct pull {
 	pull_run *run;

@@ -54,7 +54,7 @@ static void pulled_reset(struct pulled_cursor *c)
 	}
 	free(c->path);
 	c->path = NULL;
-	c->is_at_end = false;
+	c->common.is_at_end = false;
 }
 
 static int pulled_close(sqlite3_vtab_cursor *cursor)
@@ -62,22 +62,21 @@ static int pulled_close(sqlite3_vtab_cursor *cursor)
 	struct pulled_cursor *c = (struct pulled_cursor *)cursor;
 
 	pulled_reset(c);
-	kmeta_buffer_release(&c->scratch);
-	sql_close(&c->common);
-	return SQLITE_OK;
+	return sql_close(&c->common);
 }
 
-static int pulled_step(struct pulled_cursor *c)
+static int pulled_next(sqlite3_vtab_cursor *cursor)
 {
+	struct pulled_cursor *c = (struct pulled_cursor *)cursor;
 	const struct pulled_kind *kind = kind_of(c->common.base.pVtab);
 	struct kmeta_finding why;
 	enum kmeta_status status;
 
 	c->row++;
-	status = pull_next(&c->pull, c->values, (size_t)kind->columns, &why);
+	status = pull_next(&c->pull, c->values, (size_t)kind->arguments.first, &why);
 	if (status == KMETA_FAILED)
 		return sql_fail(c->common.base.pVtab, &why, c->path);
-	c->is_at_end = status == KMETA_END;
+	c->common.is_at_end = status == KMETA_END;
 	return SQLITE_OK;
 }
 
@@ -99,27 +98,17 @@ static int pulled_filter(sqlite3_vtab_cursor *cursor, int number, const char *le
 	if (code != SQLITE_OK)
 		return code;
 	pull_begin(&c->pull, kind->run, c);
-	return pulled_step(c);
-}
-
-static int pulled_next(sqlite3_vtab_cursor *cursor)
-{
-	return pulled_step((struct pulled_cursor *)cursor);
-}
-
-static int pulled_eof(sqlite3_vtab_cursor *cursor)
-{
-	return ((struct pulled_cursor *)cursor)->is_at_end;
+	return pulled_next(cursor);
 }
 
 static int pulled_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result, int column)
 {
 	struct pulled_cursor *c = (struct pulled_cursor *)cursor;
 	const struct pulled_kind *kind = kind_of(cursor->pVtab);
-	const struct pull_value *value = &c->values[column < kind->columns ? column : 0];
+	const struct pull_value *value = &c->values[column < kind->arguments.first ? column : 0];
 
-	if (column >= kind->columns) {
-		sql_result_argument(result, &c->common, column - kind->columns);
+	if (column >= kind->arguments.first) {
+		sql_result_argument(result, &c->common, column - kind->arguments.first);
 		return SQLITE_OK;
 	}
 	switch (value->type) {
@@ -127,8 +116,7 @@ static int pulled_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result, i
 		break;
 	case PULL_NUMBER:
 		if (column == kind->time)
-			sql_result_time(result, &c->scratch, value->number,
-			                c->common.sql->options.flags);
+			sql_result_time(result, &c->common, value->number);
 		else
 			sqlite3_result_int64(result, value->number);
 		break;
@@ -157,7 +145,7 @@ static const sqlite3_module pulled_module = { .xConnect = pulled_connect,
 	                                      .xClose = pulled_close,
 	                                      .xFilter = pulled_filter,
 	                                      .xNext = pulled_next,
-	                                      .xEof = pulled_eof,
+	                                      .xEof = sql_eof,
 	                                      .xColumn = pulled_column,
 	                                      .xRowid = pulled_rowid };
 

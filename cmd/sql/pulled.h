@@ -12,8 +12,6 @@ struct pulled_cursor {
 	struct pull pull;
 	struct pull_value values[PULLED_COLUMNS];
 	int64_t row;
-	bool is_at_end;
-	struct kmeta_buffer scratch;
 
 	/* The arguments of the table function, for the thread, which must not call SQLite. */
 	const char *arguments[SQL_ARGUMENTS];
@@ -27,9 +25,8 @@ struct pulled_cursor {
 struct pulled_kind {
 	const char *declaration;
 	void (*declare_rest)(struct kmeta_buffer *out); /* appends to it; may be NULL */
-	int columns;                                    /* without the arguments */
 	int time; /* the column that has the number before it as a time; -1: none */
-	struct sql_arguments arguments;
+	struct sql_arguments arguments; /* they follow the columns */
 	/* Loads states, before the thread is started. */
 	int (*prepare)(struct pulled_cursor *c);
 	pull_run *run;
@@ -38,7 +35,8 @@ struct pulled_kind {
 extern const struct pulled_kind pulled_history, pulled_diff, pulled_findings, pulled_state,
 	pulled_all_configs, pulled_access;
 
-/* Prepares a table of one state. */
+/* Prepare a table of one log, or of one state. */
+int pulled_take_address(struct pulled_cursor *c);
 int pulled_take_state(struct pulled_cursor *c);
 
 #endif

@@ -37,12 +37,10 @@ static int records_close(sqlite3_vtab_cursor *cursor)
 
 	records_reset(c);
 	kmeta_fields_release(&c->fields);
-	kmeta_buffer_release(&c->scratch);
 	kmeta_printer_free(c->printer);
 	free(c->places);
 	records_nearby_release(&c->nearby);
-	sql_close(&c->common);
-	return SQLITE_OK;
+	return sql_close(&c->common);
 }
 
 static int records_filter(sqlite3_vtab_cursor *cursor, int number, const char *letters, int count,
@@ -59,8 +57,8 @@ static int records_filter(sqlite3_vtab_cursor *cursor, int number, const char *l
 		code = records_wish_take(c, number, letters, count, values);
 	if (code != SQLITE_OK)
 		return code;
-	c->is_at_end = c->wish.is_empty;
-	if (c->is_at_end)
+	c->common.is_at_end = c->wish.is_empty;
+	if (c->common.is_at_end)
 		return SQLITE_OK;
 	if (records_nearby_find(c, address))
 		return records_step(c);
@@ -75,11 +73,6 @@ static int records_filter(sqlite3_vtab_cursor *cursor, int number, const char *l
 static int records_next(sqlite3_vtab_cursor *cursor)
 {
 	return records_step((struct records_cursor *)cursor);
-}
-
-static int records_eof(sqlite3_vtab_cursor *cursor)
-{
-	return ((struct records_cursor *)cursor)->is_at_end;
 }
 
 static int records_column_of(sqlite3_vtab_cursor *cursor, sqlite3_context *result, int column)
@@ -106,7 +99,7 @@ static const sqlite3_module records_module = { .xConnect = records_connect,
 	                                       .xClose = records_close,
 	                                       .xFilter = records_filter,
 	                                       .xNext = records_next,
-	                                       .xEof = records_eof,
+	                                       .xEof = sql_eof,
 	                                       .xColumn = records_column_of,
 	                                       .xRowid = records_rowid };
 

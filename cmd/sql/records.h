@@ -85,7 +85,7 @@ struct records_cursor {
 	struct kmeta_topics *topics; /* NULL: no names are needed */
 
 	int64_t last_offset; /* of the last row, if rows are sorted */
-	bool has_begun, has_row_before, is_at_end;
+	bool has_begun, has_row_before;
 
 	/*
 	 * The thread that reads ahead, or NULL. After its end, the scan continues with the batch
@@ -117,7 +117,6 @@ struct records_cursor {
 	struct kmeta_fields fields;
 
 	struct kmeta_printer *printer;
-	struct kmeta_buffer scratch;
 	struct records_nearby nearby;
 };
 

@@ -250,7 +250,6 @@ bool records_ahead_next(struct records_cursor *c, bool *is_new_batch)
 	c->record = &made->record;
 	c->number = made->number;
 	if (made->size)
-		c->made = (struct kmeta_bytes){ (const uint8_t *)block->text.at + made->at,
-			                        made->size };
+		c->made = buffer_slice(&block->text, made->at, made->size);
 	return true;
 }

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* records_columns.c: makes the columns of the table of records when they are needed. */
-#include <string.h>
 
 #include "core/base/path.h"
 #include "records.h"
@@ -20,21 +19,12 @@ static bool put_printed_data(struct records_cursor *c, sqlite3_context *result)
 		sql_result_json_text(result, (const char *)c->made.data, c->made.size);
 		return true;
 	}
-	c->scratch.size = 0;
+	c->common.scratch.size = 0;
 	if (c->decoded != RECORDS_NOT_TRIED || c->has_error ||
-	    !kmeta_printer_fields(c->printer, &c->scratch, &c->dialect, c->record))
+	    !kmeta_printer_fields(c->printer, &c->common.scratch, &c->dialect, c->record))
 		return false;
-	sql_result_json(result, &c->scratch);
+	sql_result_json(result, &c->common.scratch);
 	return true;
-}
-
-static void put_data(struct records_cursor *c, sqlite3_context *result)
-{
-	if (c->decoded != RECORDS_DECODED)
-		return;
-	c->scratch.size = 0;
-	kmeta_fields_json(&c->scratch, &c->fields, c->common.sql->options.flags);
-	sql_result_json(result, &c->scratch);
 }
 
 static void column_put_about(struct records_cursor *c, sqlite3_context *result, int column)
@@ -43,10 +33,13 @@ static void column_put_about(struct records_cursor *c, sqlite3_context *result, 
 
 	if (c->decoded != RECORDS_DECODED)
 		return;
-	if (column == RECORDS_TOPIC) {
-		c->scratch.size = 0;
-		if (kmeta_fields_topic(&c->fields, c->topics, &c->scratch))
-			sql_result_buffer(result, &c->scratch);
+	c->common.scratch.size = 0;
+	if (column == RECORDS_DATA) {
+		kmeta_fields_json(&c->common.scratch, &c->fields, c->common.sql->options.flags);
+		sql_result_json(result, &c->common.scratch);
+	} else if (column == RECORDS_TOPIC) {
+		if (kmeta_fields_topic(&c->fields, c->topics, &c->common.scratch))
+			sql_result_buffer(result, &c->common.scratch);
 	} else if (column == RECORDS_PARTITION) {
 		if (kmeta_fields_partition(&c->fields, &number))
 			sqlite3_result_int64(result, number);
@@ -67,9 +60,7 @@ static int put_decoded(struct records_cursor *c, sqlite3_context *result, int co
 		sqlite3_result_error(result, table->zErrMsg, -1);
 	if (code != SQLITE_OK)
 		return code;
-	if (column == RECORDS_DATA)
-		put_data(c, result);
-	else if (column != RECORDS_ERROR)
+	if (column != RECORDS_ERROR)
 		column_put_about(c, result, column);
 	else if (c->has_error)
 		sqlite3_result_text(result, c->error.message, -1, SQLITE_TRANSIENT);
@@ -93,8 +84,7 @@ int records_put_column(struct records_cursor *c, sqlite3_context *result, int co
 		sqlite3_result_int64(result, c->record->timestamp);
 		break;
 	case RECORDS_TIME:
-		sql_result_time(result, &c->scratch, c->record->timestamp,
-		                c->common.sql->options.flags);
+		sql_result_time(result, &c->common, c->record->timestamp);
 		break;
 	case RECORDS_EPOCH:
 		sqlite3_result_int(result, c->batch.epoch);

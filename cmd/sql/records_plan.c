@@ -23,9 +23,7 @@ enum { PLAN_LETTERS = 24 };
 /* Makes a plan dearer than any other that has an address. */
 static const double last_resort = 1e30;
 
-static const struct sql_arguments records_arguments = { .first = RECORDS_ADDRESS,
-	                                                .names = { "address" },
-	                                                .needed = 1 };
+static const struct sql_arguments records_arguments = { .first = RECORDS_ADDRESS, .needed = 1 };
 
 /*
  * The supported conditions, each with its letter in a plan. A capital letter means a list of
@@ -244,42 +242,23 @@ static int plan_take_value(struct records_cursor *c, char letter, bool is_litera
                            sqlite3_value *value)
 {
 	struct records_wish *w = &c->wish;
+	const struct condition *condition = conditions;
+	struct kmeta_range *const ranges[] = { [RECORDS_OFFSET] = &w->offsets,
+		                               [RECORDS_TIMESTAMP] = &w->times,
+		                               [RECORDS_EPOCH] = &w->epochs };
 	struct value_list values = { .list = value, .is_list = letter < 'a' };
 
 	values.is_constant = is_literal || values.is_list || sqlite3_value_frombind(value);
-	switch (letter | 0x20) {
-	case 'o':
-		take_equal(w, &w->offsets, &values);
-		return SQLITE_OK;
-	case 't':
-		take_equal(w, &w->times, &values);
-		return SQLITE_OK;
-	case 'e':
-		take_equal(w, &w->epochs, &values);
-		return SQLITE_OK;
-	case 'p':
-	case 'q':
-		take_bound(w, &w->offsets, letter == 'p', value);
-		return SQLITE_OK;
-	case 'u':
-	case 'v':
-		take_bound(w, &w->times, letter == 'u', value);
-		return SQLITE_OK;
-	case 'f':
-	case 'g':
-		take_bound(w, &w->epochs, letter == 'f', value);
-		return SQLITE_OK;
-	case 'k':
-		return plan_take_term(c, RECORDS_TYPE, &values);
-	case 'n':
-		return plan_take_term(c, RECORDS_TOPIC, &values);
-	case 'i':
-		return plan_take_term(c, RECORDS_PARTITION, &values);
-	case 'b':
-		return plan_take_term(c, RECORDS_BROKER, &values);
-	default:
-		return SQLITE_OK;
-	}
+	while (condition->letter != (letter | 0x20))
+		condition++;
+	if (condition->is_term)
+		return plan_take_term(c, (enum records_column)condition->column, &values);
+	if (condition->op == SQLITE_INDEX_CONSTRAINT_EQ)
+		take_equal(w, ranges[condition->column], &values);
+	else
+		take_bound(w, ranges[condition->column],
+		           condition->op == SQLITE_INDEX_CONSTRAINT_GE, value);
+	return SQLITE_OK;
 }
 
 int records_wish_take(struct records_cursor *c, int number, const char *letters, int count,

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* records_scan.c: scans a log and returns its records as rows. */
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "core/base/buffer.h"
@@ -86,7 +85,8 @@ void records_close_log(struct records_cursor *c)
 	c->source = NULL;
 	c->topics = NULL;
 	c->path = NULL;
-	c->has_begun = c->has_row_before = c->is_at_end = c->is_in_batch = c->has_rest = false;
+	c->has_begun = c->has_row_before = c->common.is_at_end = c->is_in_batch = c->has_rest =
+		false;
 	c->is_lookup = false;
 	c->found = NULL;
 }
@@ -145,7 +145,7 @@ static int begin_batch(struct records_cursor *c)
 	return c->wish.is_reverse ? scan_find_places(c) : SQLITE_OK;
 }
 
-static void show_progress(const struct records_cursor *c)
+static void show_progress(struct records_cursor *c)
 {
 	int64_t done, total;
 
@@ -175,8 +175,8 @@ static void note_unjudged(const struct records_cursor *c)
 /* Moves to the next batch with readable records, or to the end. */
 static int next_batch(struct records_cursor *c)
 {
-	c->is_at_end |= c->is_lookup && !c->is_in_batch;
-	while (!c->is_at_end && !c->is_in_batch) {
+	c->common.is_at_end |= c->is_lookup && !c->is_in_batch;
+	while (!c->common.is_at_end && !c->is_in_batch) {
 		const enum kmeta_status status =
 			c->has_rest ? c->rest : kmeta_source_next(c->source, &c->batch, &c->damage);
 		int code = SQLITE_OK;
@@ -186,14 +186,14 @@ static int next_batch(struct records_cursor *c)
 		c->is_damaged = status == KMETA_DAMAGED;
 		if (status == KMETA_FAILED)
 			return sql_fail(c->common.base.pVtab, &c->damage, c->path);
-		c->is_at_end = status == KMETA_END;
-		if (c->is_at_end)
+		c->common.is_at_end = status == KMETA_END;
+		if (c->common.is_at_end)
 			note_unjudged(c);
-		if (c->is_at_end && !c->wish.is_reverse)
+		if (c->common.is_at_end && !c->wish.is_reverse)
 			code = check_end_of_log(c);
 		else if (c->is_damaged)
 			code = sql_meet(&c->common, &c->damage);
-		if (code == SQLITE_OK && !c->is_at_end && (!c->is_damaged || c->batch.size))
+		if (code == SQLITE_OK && !c->common.is_at_end && (!c->is_damaged || c->batch.size))
 			code = begin_batch(c);
 		if (code != SQLITE_OK)
 			return code;
@@ -298,13 +298,6 @@ static int check_row_order(struct records_cursor *c)
 	return SQLITE_OK;
 }
 
-/* Reports damage inside a batch with a right checksum. */
-static int scan_meet_record(struct records_cursor *c, struct kmeta_finding *why)
-{
-	why->file = why->file ? why->file : c->batch.file;
-	return sql_meet(&c->common, why);
-}
-
 /* Takes the next record from the thread, and checks whether it is wanted. */
 static int step_ahead(struct records_cursor *c, bool *wanted)
 {
@@ -335,14 +328,17 @@ int records_step(struct records_cursor *c)
 		enum kmeta_status status;
 		int code = next_batch(c);
 
-		if (code != SQLITE_OK || c->is_at_end)
+		if (code != SQLITE_OK || c->common.is_at_end)
 			return code;
 		status = scan_next_record(c, &why);
 		c->is_in_batch = status != KMETA_END;
 		if (status == KMETA_END)
 			continue;
-		if (status == KMETA_DAMAGED && !c->is_damaged)
-			code = scan_meet_record(c, &why);
+		/* Report damage inside a batch with a right checksum. */
+		if (status == KMETA_DAMAGED && !c->is_damaged) {
+			why.file = why.file ? why.file : c->batch.file;
+			code = sql_meet(&c->common, &why);
+		}
 		if (code != SQLITE_OK)
 			return code;
 		if (status == KMETA_DAMAGED && why.code != KMETA_BAD_OFFSET)

@@ -168,10 +168,10 @@ static bool term_matches_fields(struct records_cursor *c, const struct records_t
 		return true;
 	if (!term->values.size)
 		return false;
-	c->scratch.size = 0;
+	c->common.scratch.size = 0;
 	if (term->column == RECORDS_TOPIC)
-		return kmeta_fields_topic(&c->fields, c->topics, &c->scratch) &&
-		       term_has_value(term, c->scratch.at, c->scratch.size);
+		return kmeta_fields_topic(&c->fields, c->topics, &c->common.scratch) &&
+		       term_has_value(term, c->common.scratch.at, c->common.scratch.size);
 	return (term->column == RECORDS_BROKER ? kmeta_fields_broker(&c->fields, &number)
 	                                       : kmeta_fields_partition(&c->fields, &number)) &&
 	       term_has_value(term, &number, sizeof(number));

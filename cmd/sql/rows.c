@@ -7,6 +7,7 @@
 #include "../common/output/columns.h"
 #include "command.h"
 #include "core/base/quote.h"
+#include "core/print/scalar.h"
 
 /* The width of columns depends on the first ROWS_LOOKED_AT rows. */
 enum { ROWS_LOOKED_AT = 500, WIDEST = 60, JSON_SUBTYPE = 'J' };
@@ -53,30 +54,6 @@ static void put_plain(struct kmeta_buffer *out, sqlite3_stmt *s, int column)
 		                 (size_t)sqlite3_column_bytes(s, column));
 }
 
-/* Appends a JSON string. Handles NULs in the text, at which kmeta_string_json() would end. */
-static void put_json_text(struct kmeta_buffer *out, const char *text, size_t size)
-{
-	const char *const end = text + size;
-
-	kmeta_buffer_add(out, "\"", 1);
-	while (text < end) {
-		const size_t start = out->size, piece = strnlen(text, (size_t)(end - text));
-
-		/* SQLite's texts have a final NUL. */
-		kmeta_string_json(out, text);
-		if (out->failed)
-			return;
-		memmove(out->at + start, out->at + start + 1, out->size - start - 2);
-		out->size -= 2;
-		text += piece;
-		if (text < end) {
-			kmeta_buffer_format(out, "\\u0000");
-			text++;
-		}
-	}
-	kmeta_buffer_add(out, "\"", 1);
-}
-
 static bool is_boolean(sqlite3_stmt *s, int column)
 {
 	const char *type = sqlite3_column_decltype(s, column);
@@ -109,7 +86,9 @@ static void row_put_json_value(struct kmeta_buffer *out, sqlite3_stmt *s, int co
 	} else {
 		text = (const char *)sqlite3_value_text(value);
 		if (text)
-			put_json_text(out, text, (size_t)sqlite3_value_bytes(value));
+			scalar_string(out,
+			              (struct kmeta_bytes){ (const uint8_t *)text,
+			                                    (size_t)sqlite3_value_bytes(value) });
 		else
 			out->failed = true;
 	}
@@ -138,7 +117,6 @@ struct sheet {
 	struct json_column *json;
 	bool is_open;            /* the widths are settled */
 	struct columns terminal; /* for the width of characters */
-	bool has_terminal;
 };
 
 /* Returns the width of text without control characters. */
@@ -148,16 +126,8 @@ static size_t width_of(const struct sheet *sheet, struct kmeta_bytes text)
 
 	for (size_t i = 0; i < text.size; i++)
 		width += (text.data[i] & 0xc0) != 0x80;
-	return width < text.size && sheet->has_terminal ? columns_of_line(&sheet->terminal, text)
-	                                                : width;
-}
-
-static void put_cell_blanks(struct kmeta_buffer *out, size_t count)
-{
-	char blanks[WIDEST];
-
-	memset(blanks, ' ', sizeof(blanks));
-	kmeta_buffer_add(out, blanks, count);
+	return width < text.size && sheet->terminal.locale ? columns_of_line(&sheet->terminal, text)
+	                                                   : width;
 }
 
 static void sheet_put_cell(struct kmeta_buffer *out, const struct sheet *sheet,
@@ -168,10 +138,10 @@ static void sheet_put_cell(struct kmeta_buffer *out, const struct sheet *sheet,
 	const bool is_last = column == sheet->columns - 1;
 
 	if (cell->is_number)
-		put_cell_blanks(out, blanks);
+		columns_put_blanks(out, blanks);
 	kmeta_buffer_add(out, sheet->text.at ? sheet->text.at + cell->at : "", cell->size);
 	if (!cell->is_number && !is_last)
-		put_cell_blanks(out, blanks);
+		columns_put_blanks(out, blanks);
 	kmeta_buffer_add(out, is_last ? "\n" : "  ", is_last ? 1 : 2);
 }
 
@@ -202,9 +172,7 @@ static void hold_cell(struct sheet *sheet, int column, struct kmeta_bytes text, 
 	cell->size = sheet->text.size - cell->at;
 	cell->width = sheet->text.failed || !cell->size
 	                      ? 0
-	                      : width_of(sheet,
-	                                 (struct kmeta_bytes){ (uint8_t *)sheet->text.at + cell->at,
-	                                                       cell->size });
+	                      : width_of(sheet, buffer_slice(&sheet->text, cell->at, cell->size));
 	cell->is_number = is_number_;
 	if (!sheet->is_open && cell->width > sheet->widths[column])
 		sheet->widths[column] = cell->width < WIDEST ? cell->width : WIDEST;
@@ -265,7 +233,7 @@ static bool open_sheet(struct sheet *sheet, sqlite3_stmt *s)
 	const size_t columns = (size_t)sqlite3_column_count(s);
 
 	*sheet = (struct sheet){ .columns = (int)columns };
-	sheet->has_terminal = columns_open(&sheet->terminal, false);
+	columns_open(&sheet->terminal, false);
 	sheet->widths = calloc(columns, sizeof(*sheet->widths));
 	sheet->cells = calloc(columns * (ROWS_LOOKED_AT + 2), sizeof(*sheet->cells));
 	if (!sheet->widths || !sheet->cells)
@@ -286,8 +254,7 @@ static void close_sheet(struct sheet *sheet)
 	for (int column = 0; sheet->json && column < sheet->columns; column++)
 		kmeta_buffer_release(&sheet->json[column].key);
 	free(sheet->json);
-	if (sheet->has_terminal)
-		columns_close(&sheet->terminal);
+	columns_close(&sheet->terminal);
 	free(sheet->widths);
 	free(sheet->cells);
 	kmeta_buffer_release(&sheet->text);
@@ -350,7 +317,7 @@ enum kmeta_status sql_print_rows(struct asked *a, sqlite3_stmt *statement, int64
 	*count = 0;
 	if (sqlite3_column_count(statement) && !open_sheet(&sheet, statement)) {
 		close_sheet(&sheet);
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	}
 	if (a->format == SQL_CSV && sheet.columns)
 		put_csv_head(out, statement, a->raw_cells);

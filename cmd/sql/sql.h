@@ -48,6 +48,8 @@ struct sql_cursor {
 	bool salvage;                            /* damage does not end the statement */
 	sqlite3_value *arguments[SQL_ARGUMENTS]; /* of the scan; NULL: not given */
 	uint64_t arguments_hash;
+	bool is_at_end;
+	struct kmeta_buffer scratch;
 };
 
 /* The data of a registered module. */
@@ -63,7 +65,8 @@ int sql_disconnect(sqlite3_vtab *table);
 
 /* Make a cursor of "size" zero bytes for xOpen, and free it for xClose. */
 int sql_open(sqlite3_vtab *table, size_t size, sqlite3_vtab_cursor **cursor);
-void sql_close(struct sql_cursor *cursor);
+int sql_close(struct sql_cursor *cursor);
+int sql_eof(sqlite3_vtab_cursor *cursor);
 
 /* ---- modules: NULL after the last ---- */
 
@@ -85,21 +88,20 @@ int sql_fail(sqlite3_vtab *table, const struct kmeta_finding *why, const char *a
 
 int sql_fail_text(sqlite3_vtab *table, const char *format, ...);
 
-/* True if a finding ends the statement: an error, unless "salvage" is set. Otherwise reports it. */
-bool sql_stops(const struct sql_cursor *cursor, const struct kmeta_finding *finding);
+/* A kmeta_report for cursors. An error ends the statement unless "salvage" is set; the rest is reported. */
+bool sql_tolerates(void *context, const struct kmeta_finding *finding);
 
 /* Does the same, and also sets the error message of the statement. */
 int sql_meet(struct sql_cursor *cursor, const struct kmeta_finding *finding);
 
-/* Shows the progress. False: stop. */
-bool sql_goes_on(const struct sql_cursor *cursor, int64_t done, int64_t total);
+/* A kmeta_progress for cursors. */
+bool sql_goes_on(void *context, int64_t done, int64_t total);
 
 /* ---- arguments of table functions, which are hidden columns ---- */
 
 /* The arguments, which are the columns from "first" on. */
 struct sql_arguments {
 	int first;
-	const char *names[SQL_ARGUMENTS]; /* NULL after the last */
 	int needed;
 };
 
@@ -164,16 +166,14 @@ void sql_states_free(struct sql *sql);
 void sql_result_json_text(sqlite3_context *result, const char *text, size_t size);
 void sql_result_buffer(sqlite3_context *result, const struct kmeta_buffer *text);
 void sql_result_json(sqlite3_context *result, const struct kmeta_buffer *text);
-void sql_result_time(sqlite3_context *result, struct kmeta_buffer *scratch, int64_t milliseconds,
-                     unsigned flags);
+void sql_result_time(sqlite3_context *result, struct sql_cursor *c, int64_t milliseconds);
 
 /*
  * Returns a field as an SQL value: a number (booleans are 0 and 1), a word for enumerations, text,
  * or JSON.
  */
-void sql_result_field(sqlite3_context *result, struct kmeta_buffer *scratch,
-                      const struct kmeta_fields *fields, const struct kmeta_field *field,
-                      unsigned flags);
+void sql_result_field(sqlite3_context *result, struct sql_cursor *c,
+                      const struct kmeta_fields *fields, const struct kmeta_field *field);
 
 /* Returns the default of a missing field. */
 void sql_result_default(sqlite3_context *result, const struct kmeta_schema *schema,

@@ -11,6 +11,7 @@
 #include "cluster/state/settings.h"
 #include "core/base/path.h"
 #include "core/base/port.h"
+#include "core/log/logdir.h"
 #include "sql.h"
 
 /* The most bytes of memory for states that no cursor uses. */
@@ -55,7 +56,6 @@ static uint64_t mark_of_directory(const char *path)
 static uint64_t mark_of_address(const char *path)
 {
 	static const char *const below[] = { "__cluster_metadata-0", "@metadata-0" };
-	struct kmeta_buffer inside = { 0 };
 	uint64_t sum;
 	struct stat st;
 
@@ -65,13 +65,11 @@ static uint64_t mark_of_address(const char *path)
 		return mark_of_file("", &st);
 	sum = mark_of_directory(path);
 	for (size_t i = 0; i < sizeof(below) / sizeof(below[0]); i++) {
-		inside.size = 0;
-		kmeta_buffer_format(&inside, "%s/%s", path, below[i]);
-		kmeta_buffer_add(&inside, "", 1);
-		if (!inside.failed)
-			sum += mark_of_directory(inside.at);
+		char *inside = logdir_join(path, below[i]);
+
+		sum += inside ? mark_of_directory(inside) : 0;
+		free(inside);
 	}
-	kmeta_buffer_release(&inside);
 	return sum;
 }
 
@@ -163,14 +161,6 @@ static void forget_states(struct sql *sql)
 	}
 }
 
-static bool is_state_of(const struct sql_state *state, const char *path,
-                        const struct kmeta_point *point, bool salvage, uint64_t files)
-{
-	return !strcmp(state->path, path) && state->point.kind == point->kind &&
-	       state->point.value == point->value && state->salvage == salvage &&
-	       state->files == files;
-}
-
 /* Finds a state and moves it to the front. */
 static struct sql_state *find_kept_state(struct sql *sql, const char *path,
                                          const struct kmeta_point *point, bool salvage,
@@ -179,7 +169,9 @@ static struct sql_state *find_kept_state(struct sql *sql, const char *path,
 	for (struct sql_state **at = &sql->states; *at; at = &(*at)->next) {
 		struct sql_state *state = *at;
 
-		if (!is_state_of(state, path, point, salvage, files))
+		if (strcmp(state->path, path) != 0 || state->point.kind != point->kind ||
+		    state->point.value != point->value || state->salvage != salvage ||
+		    state->files != files)
 			continue;
 		*at = state->next;
 		state->next = sql->states;
@@ -189,16 +181,6 @@ static struct sql_state *find_kept_state(struct sql *sql, const char *path,
 	return NULL;
 }
 
-static bool meet_while_loading(void *context, const struct kmeta_finding *finding)
-{
-	return !sql_stops(context, finding);
-}
-
-static bool step_while_loading(void *context, int64_t done, int64_t total)
-{
-	return sql_goes_on(context, done, total);
-}
-
 /* Loads a state. Takes ownership of "path". */
 static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_point point,
                            uint64_t files, struct sql_state **loaded)
@@ -206,8 +188,8 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 	const struct kmeta_load_options options = { .size = sizeof(options),
 		                                    .nearest = cursor->salvage,
 		                                    .dialect = cursor->sql->options.dialect,
-		                                    .report = meet_while_loading,
-		                                    .progress = step_while_loading,
+		                                    .report = sql_tolerates,
+		                                    .progress = sql_goes_on,
 		                                    .context = cursor,
 		                                    .flags = KMETA_LOAD_REWIND |
 		                                             KMETA_LOAD_REPORT_MISSING };

@@ -53,12 +53,19 @@ int sql_open(sqlite3_vtab *table, size_t size, sqlite3_vtab_cursor **cursor)
 	return SQLITE_OK;
 }
 
-void sql_close(struct sql_cursor *cursor)
+int sql_close(struct sql_cursor *cursor)
 {
 	cursor->sql->cursors--;
 	for (int i = 0; i < SQL_ARGUMENTS; i++)
 		sqlite3_value_free(cursor->arguments[i]);
+	kmeta_buffer_release(&cursor->scratch);
 	free(cursor);
+	return SQLITE_OK;
+}
+
+int sql_eof(sqlite3_vtab_cursor *cursor)
+{
+	return ((struct sql_cursor *)cursor)->is_at_end;
 }
 
 /* ---- errors ---- */
@@ -93,24 +100,27 @@ int sql_fail(sqlite3_vtab *table, const struct kmeta_finding *why, const char *a
 	                     why->message);
 }
 
-bool sql_stops(const struct sql_cursor *cursor, const struct kmeta_finding *finding)
+bool sql_tolerates(void *context, const struct kmeta_finding *finding)
 {
+	const struct sql_cursor *cursor = context;
 	const struct sql_options *o = &cursor->sql->options;
 
 	if (!cursor->salvage && kmeta_code_severity(finding->code) == KMETA_ERROR)
-		return true;
+		return false;
 	if (o->report)
 		o->report(o->context, finding);
-	return false;
+	return true;
 }
 
 int sql_meet(struct sql_cursor *cursor, const struct kmeta_finding *finding)
 {
-	return sql_stops(cursor, finding) ? sql_fail(cursor->base.pVtab, finding, NULL) : SQLITE_OK;
+	return sql_tolerates(cursor, finding) ? SQLITE_OK
+	                                      : sql_fail(cursor->base.pVtab, finding, NULL);
 }
 
-bool sql_goes_on(const struct sql_cursor *cursor, int64_t done, int64_t total)
+bool sql_goes_on(void *context, int64_t done, int64_t total)
 {
+	const struct sql_cursor *cursor = context;
 	const struct sql_options *o = &cursor->sql->options;
 
 	return !o->progress || o->progress(o->context, done, total);

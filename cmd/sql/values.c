@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "sql.h"
 
 enum { JSON_SUBTYPE = 'J' };
@@ -30,12 +31,11 @@ void sql_result_json(sqlite3_context *result, const struct kmeta_buffer *text)
 		sql_result_json_text(result, text->at ? text->at : "", text->size);
 }
 
-void sql_result_time(sqlite3_context *result, struct kmeta_buffer *scratch, int64_t milliseconds,
-                     unsigned flags)
+void sql_result_time(sqlite3_context *result, struct sql_cursor *c, int64_t milliseconds)
 {
-	scratch->size = 0;
-	kmeta_print_time(scratch, milliseconds, flags);
-	sql_result_buffer(result, scratch);
+	c->scratch.size = 0;
+	kmeta_print_time(&c->scratch, milliseconds, c->sql->options.flags);
+	sql_result_buffer(result, &c->scratch);
 }
 
 /* ---- fields ---- */
@@ -100,9 +100,8 @@ static void result_number(sqlite3_context *result, const struct kmeta_schema *sc
 		sqlite3_result_int64(result, value);
 }
 
-void sql_result_field(sqlite3_context *result, struct kmeta_buffer *scratch,
-                      const struct kmeta_fields *fields, const struct kmeta_field *field,
-                      unsigned flags)
+void sql_result_field(sqlite3_context *result, struct sql_cursor *c,
+                      const struct kmeta_fields *fields, const struct kmeta_field *field)
 {
 	const struct kmeta_schema_field *schema = field->schema;
 
@@ -119,14 +118,14 @@ void sql_result_field(sqlite3_context *result, struct kmeta_buffer *scratch,
 		sqlite3_result_double(result, field->value.real);
 		return;
 	}
-	scratch->size = 0;
-	kmeta_field_json(scratch, fields, field, flags);
+	c->scratch.size = 0;
+	kmeta_field_json(&c->scratch, fields, field, c->sql->options.flags);
 	if (is_json_field(schema)) {
-		sql_result_json(result, scratch);
+		sql_result_json(result, &c->scratch);
 		return;
 	}
-	unquote(scratch);
-	sql_result_buffer(result, scratch);
+	unquote(&c->scratch);
+	sql_result_buffer(result, &c->scratch);
 }
 
 void sql_result_default(sqlite3_context *result, const struct kmeta_schema *schema,
@@ -138,19 +137,15 @@ void sql_result_default(sqlite3_context *result, const struct kmeta_schema *sche
 		sqlite3_result_text(result, "[]", 2, SQLITE_STATIC);
 	else if (field->kind < KMETA_FLOAT64)
 		result_number(result, schema, field, field->default_value);
-	else
-		sqlite3_result_null(result);
 }
 
 void sql_put_name(struct kmeta_buffer *out, const char *name)
 {
 	for (; *name; name++) {
-		const char small = (char)(*name | 0x20);
+		const bool is_upper = *name >= 'A' && *name <= 'Z';
 
-		if (*name >= 'A' && *name <= 'Z') {
-			kmeta_buffer_add(out, "_", 1);
-			kmeta_buffer_add(out, &small, 1);
-		} else
-			kmeta_buffer_add(out, name, 1);
+		if (is_upper)
+			buffer_char(out, '_');
+		buffer_char(out, (char)(is_upper ? *name | 0x20 : *name));
 	}
 }

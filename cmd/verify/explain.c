@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* explain.c: explains what a finding or a problem means, and what to do. */
-#include <stdio.h>
 #include <string.h>
 
 #include "../common/output/plan_output.h"
@@ -119,9 +118,9 @@ static void put_explanation(struct verify *v, size_t number)
 	const struct failure *failure;
 	struct kmeta_buffer *out = &v->common.out.buffer;
 
-	verify_put_color(v, "\x1b[1m");
+	color_put(&v->common.out.buffer, v->common.flags, COLOR_BOLD);
 	kmeta_buffer_format(out, "%s", e.name);
-	verify_put_color(v, "\x1b[0m");
+	color_put(&v->common.out.buffer, v->common.flags, COLOR_PLAIN);
 	kmeta_buffer_format(out, " (%s): %s\n", verify_severities[e.severity].word, e.meaning);
 	put_paragraph(out, e.cause);
 	kmeta_buffer_format(out, "What to do now:\n");
@@ -224,7 +223,7 @@ void verify_explain(struct verify *v)
 		if (v->format == VERIFY_JSON) {
 			put_explanation_json(&v->common.out.buffer, n, NULL);
 		} else {
-			verify_put(v, shown ? "\n" : "");
+			buffer_text(&v->common.out.buffer, shown ? "\n" : "");
 			put_explanation(v, n);
 		}
 		shown++;

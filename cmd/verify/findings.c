@@ -6,23 +6,12 @@
 #include "core/log/names.h"
 #include "verify.h"
 
-void verify_put_color(struct verify *v, const char *code)
-{
-	if (v->common.flags & KMETA_SHOW_COLOR)
-		kmeta_buffer_add(&v->common.out.buffer, code, strlen(code));
-}
-
 const struct option_word verify_severities[] = {
 	[KMETA_NOTE] = { "note", "any finding" },
 	[KMETA_WARNING] = { "warning", "warnings and errors, the default" },
 	[KMETA_ERROR] = { "error", "errors" },
 	{ "", NULL }
 };
-
-void verify_put(struct verify *v, const char *text)
-{
-	kmeta_buffer_add(&v->common.out.buffer, text, strlen(text));
-}
 
 /* Prints the name of a file above its findings, but only once. */
 static void put_file(struct verify *v, const char *file)
@@ -32,24 +21,24 @@ static void put_file(struct verify *v, const char *file)
 	free(v->grouped);
 	v->grouped = strdup(file);
 	output_keep_whole(&v->common.out);
-	verify_put_color(v, "\x1b[1m");
+	color_put(&v->common.out.buffer, v->common.flags, COLOR_BOLD);
 	kmeta_buffer_format(&v->common.out.buffer, "%s\n", file);
-	verify_put_color(v, "\x1b[0m");
+	color_put(&v->common.out.buffer, v->common.flags, COLOR_PLAIN);
 }
 
 static void put_finding_text(struct verify *v, const struct kmeta_finding *found)
 {
 	char text[PATH_MAX];
 	const struct kmeta_finding located = text_locate(found, text), *finding = &located;
-	static const char *const colors[] = { "\x1b[2m", "\x1b[33m", "\x1b[31m" };
+	static const enum color colors[] = { COLOR_DIM, COLOR_YELLOW, COLOR_RED };
 	const enum kmeta_severity severity = kmeta_code_severity(finding->code);
 	struct kmeta_buffer *out = &v->common.out.buffer;
 
 	put_file(v, finding->file);
-	verify_put_color(v, colors[severity]);
+	color_put(&v->common.out.buffer, v->common.flags, colors[severity]);
 	kmeta_buffer_format(out, "  %-7s  %-18s  ", verify_severities[severity].word,
 	                    kmeta_code_name(finding->code));
-	verify_put_color(v, "\x1b[0m");
+	color_put(&v->common.out.buffer, v->common.flags, COLOR_PLAIN);
 	if (finding->position >= 0)
 		kmeta_buffer_format(out, "byte %lld", (long long)finding->position);
 	if (finding->offset >= 0)

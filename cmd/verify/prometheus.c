@@ -10,6 +10,7 @@
 #include "core/log/search.h"
 #include "diagnose/node/disk.h"
 #include "verify.h"
+#include "core/record/decode.h"
 
 /* The result for one log. */
 struct metered {
@@ -41,98 +42,56 @@ static int64_t metered_status(const struct metered *m)
 	return verify_is_failed(m->verify, &m->verdict, &m->totals) ? EXIT_DIFFERENT : EXIT_CLEAN;
 }
 
-/* Returns a sample of a metric. "labelled" is the number of the label's word. False: unknown. */
-typedef bool metered_value(const struct metered *m, size_t labelled, double *value);
+enum gauge {
+	GAUGE_STATUS,
+	GAUGE_FINDINGS,
+	GAUGE_CODE,
+	GAUGE_LOST,
+	GAUGE_NOW,
+	GAUGE_DURATION,
+	GAUGE_BYTES,
+	GAUGE_END_OFFSET,
+	GAUGE_EPOCH,
+	GAUGE_LAST_TIME,
+	GAUGE_CHECKPOINT_END,
+	GAUGE_CHECKPOINT_TIME,
+};
 
-static bool give_known(int64_t number, double *value)
+/* Returns a sample of a metric. "labelled" is the number of the label's word. Negative: unknown. */
+static double metered_value(const struct metered *m, enum gauge gauge, size_t labelled)
 {
-	*value = (double)number;
-	return number >= 0;
-}
+	const struct kmeta_verify_totals *t = &m->totals;
+	const int64_t findings[] = {
+		[KMETA_NOTE] = t->notes, [KMETA_WARNING] = t->warnings, [KMETA_ERROR] = t->errors
+	};
 
-static bool give_status(const struct metered *m, size_t labelled, double *value)
-{
-	(void)labelled;
-	return give_known(metered_status(m), value);
-}
-
-static bool give_findings(const struct metered *m, size_t severity, double *value)
-{
-	const int64_t counts[] = { [KMETA_NOTE] = m->totals.notes,
-		                   [KMETA_WARNING] = m->totals.warnings,
-		                   [KMETA_ERROR] = m->totals.errors };
-
-	return give_known(counts[severity], value);
-}
-
-static bool give_code(const struct metered *m, size_t code, double *value)
-{
-	*value = (double)m->codes[code];
-	return m->codes[code] > 0;
-}
-
-static bool give_lost(const struct metered *m, size_t labelled, double *value)
-{
-	(void)labelled;
-	return give_known(m->totals.lost_bytes, value);
-}
-
-static bool give_now(const struct metered *m, size_t labelled, double *value)
-{
-	(void)m, (void)labelled;
-	*value = (double)clock_now() / 1000;
-	return true;
-}
-
-static bool give_duration(const struct metered *m, size_t labelled, double *value)
-{
-	(void)labelled;
-	*value = (double)m->milliseconds / 1000;
-	return true;
-}
-
-static bool give_bytes(const struct metered *m, size_t labelled, double *value)
-{
-	(void)labelled;
-	*value = (double)m->totals.bytes;
-	return m->totals.files > 0;
-}
-
-static bool give_end_offset(const struct metered *m, size_t labelled, double *value)
-{
-	(void)labelled;
-	*value = (double)m->totals.last_offset + 1;
-	return m->totals.last_offset >= 0;
-}
-
-static bool give_epoch(const struct metered *m, size_t labelled, double *value)
-{
-	(void)labelled;
-	return give_known(m->totals.last_epoch, value);
-}
-
-static bool give_seconds(int64_t milliseconds, double *value)
-{
-	*value = (double)milliseconds / 1000;
-	return milliseconds >= 0;
-}
-
-static bool give_last_time(const struct metered *m, size_t labelled, double *value)
-{
-	(void)labelled;
-	return give_seconds(m->totals.last_time, value);
-}
-
-static bool give_checkpoint_end(const struct metered *m, size_t labelled, double *value)
-{
-	(void)labelled;
-	return give_known(m->checkpoint_end, value);
-}
-
-static bool give_checkpoint_time(const struct metered *m, size_t labelled, double *value)
-{
-	(void)labelled;
-	return give_seconds(m->checkpoint_time, value);
+	switch (gauge) {
+	case GAUGE_STATUS:
+		return (double)metered_status(m);
+	case GAUGE_FINDINGS:
+		return (double)findings[labelled];
+	case GAUGE_CODE:
+		return m->codes[labelled] ? (double)m->codes[labelled] : -1;
+	case GAUGE_LOST:
+		return (double)t->lost_bytes;
+	case GAUGE_NOW:
+		return (double)clock_now() / 1000;
+	case GAUGE_DURATION:
+		return (double)m->milliseconds / 1000;
+	case GAUGE_BYTES:
+		return t->files > 0 ? (double)t->bytes : -1;
+	case GAUGE_END_OFFSET:
+		return t->last_offset >= 0 ? (double)t->last_offset + 1 : -1;
+	case GAUGE_EPOCH:
+		return (double)t->last_epoch;
+	case GAUGE_LAST_TIME:
+		return (double)t->last_time / 1000;
+	case GAUGE_CHECKPOINT_END:
+		return (double)m->checkpoint_end;
+	case GAUGE_CHECKPOINT_TIME:
+		return (double)m->checkpoint_time / 1000;
+	}
+	return -1;
 }
 
 static const char *severity_label(size_t number)
@@ -147,27 +106,27 @@ static const char *code_label(size_t number)
 
 static const struct metric {
 	const char *name, *help;
-	metered_value *value;
+	enum gauge gauge;
 	const char *label;             /* a label in addition to "log"; NULL: none */
 	const char *(*word)(size_t n); /* the values of the label; NULL after the last */
 } metrics[] = {
-	{ "kmeta_verify_status", "0: clean, 1: findings, 2: check incomplete.", give_status, NULL,
+	{ "kmeta_verify_status", "0: clean, 1: findings, 2: check incomplete.", GAUGE_STATUS, NULL,
 	  NULL },
-	{ "kmeta_verify_findings", "Findings by severity.", give_findings, "severity",
+	{ "kmeta_verify_findings", "Findings by severity.", GAUGE_FINDINGS, "severity",
 	  severity_label },
-	{ "kmeta_verify_findings_by_code", "Findings by code.", give_code, "code", code_label },
-	{ "kmeta_verify_lost_bytes", "Bytes outside valid batches.", give_lost, NULL, NULL },
-	{ "kmeta_verify_timestamp_seconds", "When the check ended.", give_now, NULL, NULL },
-	{ "kmeta_verify_duration_seconds", "How long the check took.", give_duration, NULL, NULL },
-	{ "kmeta_log_bytes", "Segment and snapshot bytes read.", give_bytes, NULL, NULL },
-	{ "kmeta_log_end_offset", "The log end offset.", give_end_offset, NULL, NULL },
-	{ "kmeta_log_epoch", "The leader epoch of the last batch.", give_epoch, NULL, NULL },
-	{ "kmeta_log_last_timestamp_seconds", "The latest batch timestamp.", give_last_time, NULL,
+	{ "kmeta_verify_findings_by_code", "Findings by code.", GAUGE_CODE, "code", code_label },
+	{ "kmeta_verify_lost_bytes", "Bytes outside valid batches.", GAUGE_LOST, NULL, NULL },
+	{ "kmeta_verify_timestamp_seconds", "When the check ended.", GAUGE_NOW, NULL, NULL },
+	{ "kmeta_verify_duration_seconds", "How long the check took.", GAUGE_DURATION, NULL, NULL },
+	{ "kmeta_log_bytes", "Segment and snapshot bytes read.", GAUGE_BYTES, NULL, NULL },
+	{ "kmeta_log_end_offset", "The log end offset.", GAUGE_END_OFFSET, NULL, NULL },
+	{ "kmeta_log_epoch", "The leader epoch of the last batch.", GAUGE_EPOCH, NULL, NULL },
+	{ "kmeta_log_last_timestamp_seconds", "The latest batch timestamp.", GAUGE_LAST_TIME, NULL,
 	  NULL },
 	{ "kmeta_checkpoint_end_offset", "The newest snapshot's end offset, from its file name.",
-	  give_checkpoint_end, NULL, NULL },
+	  GAUGE_CHECKPOINT_END, NULL, NULL },
 	{ "kmeta_checkpoint_timestamp_seconds", "The newest snapshot's header timestamp.",
-	  give_checkpoint_time, NULL, NULL },
+	  GAUGE_CHECKPOINT_TIME, NULL, NULL },
 };
 
 /* ---- printing ---- */
@@ -196,9 +155,9 @@ static void metric_put_label(struct kmeta_buffer *out, const char *text)
 static void put_sample(struct kmeta_buffer *out, const struct metric *metric,
                        const struct metered *m, size_t labelled)
 {
-	double value;
+	const double value = metered_value(m, metric->gauge, labelled);
 
-	if (!metric->value(m, labelled, &value))
+	if (value < 0)
 		return;
 	kmeta_buffer_format(out, "%s{log=\"", metric->name);
 	metric_put_label(out, m->address);
@@ -237,7 +196,6 @@ static int64_t checkpoint_time(const char *file)
 	struct kmeta_source *source = NULL;
 	struct kmeta_fields fields = { 0 };
 	struct kmeta_cursor cursor = { 0 };
-	const struct kmeta_field *field = NULL;
 	struct kmeta_dialect dialect;
 	struct kmeta_record record;
 	struct kmeta_batch batch;
@@ -249,9 +207,7 @@ static int64_t checkpoint_time(const char *file)
 	    kmeta_source_next(source, &batch, &ignored) == KMETA_OK &&
 	    kmeta_batch_next(&batch, &cursor, &record, &ignored) == KMETA_OK &&
 	    kmeta_decode(&dialect, &record, &fields, &ignored) == KMETA_OK)
-		field = kmeta_fields_find(&fields, "lastContainedLogTimestamp");
-	if (field)
-		time = field->value.integer;
+		time = fields_integer(&fields, "lastContainedLogTimestamp", -1);
 	kmeta_fields_release(&fields);
 	kmeta_source_close(source);
 	return time;

@@ -31,20 +31,20 @@ static void put_summary_json(struct verify *v, const struct kmeta_verify_totals 
 			(long long)t->first_offset, (long long)t->last_offset, t->first_epoch,
 			t->last_epoch, (long long)t->first_time, (long long)t->last_time);
 	verdict_put_json(&v->common.out.buffer, &v->verdict, t);
-	verify_put(v, v->steps.size ? ",\"steps\":" : "");
+	buffer_text(&v->common.out.buffer, v->steps.size ? ",\"steps\":" : "");
 	kmeta_buffer_add(&v->common.out.buffer, v->steps.at, v->steps.size);
-	verify_put(v, "}}\n");
+	buffer_text(&v->common.out.buffer, "}}\n");
 }
 
 static void put_contents(struct verify *v, const struct kmeta_verify_totals *t)
 {
 	output_count(&v->common.out.buffer, t->files, "file", "files");
-	verify_put(v, ", ");
+	buffer_text(&v->common.out.buffer, ", ");
 	output_count(&v->common.out.buffer, t->bytes, "byte", "bytes");
-	verify_put(v, ", ");
+	buffer_text(&v->common.out.buffer, ", ");
 	output_count(&v->common.out.buffer, t->batches, "batch", "batches");
 	if (t->records) {
-		verify_put(v, ", ");
+		buffer_text(&v->common.out.buffer, ", ");
 		output_count(&v->common.out.buffer, t->records, "record", "records");
 	}
 	if (t->first_offset >= 0)
@@ -54,9 +54,9 @@ static void put_contents(struct verify *v, const struct kmeta_verify_totals *t)
 		kmeta_buffer_format(&v->common.out.buffer, ", epochs %d..%d", t->first_epoch,
 		                    t->last_epoch);
 	if (t->first_time >= 0 && t->last_time) {
-		verify_put(v, ", ");
+		buffer_text(&v->common.out.buffer, ", ");
 		kmeta_print_time(&v->common.out.buffer, t->first_time, v->common.flags);
-		verify_put(v, " to ");
+		buffer_text(&v->common.out.buffer, " to ");
 		kmeta_print_time(&v->common.out.buffer, t->last_time, v->common.flags);
 	}
 }
@@ -66,9 +66,9 @@ static void put_loss(struct verify *v, const struct kmeta_verify_totals *t)
 	struct kmeta_buffer *out = &v->common.out.buffer;
 	const char *among = t->lost_gaps > 1 ? "among " : "";
 
-	verify_put(v, "; ");
+	buffer_text(&v->common.out.buffer, "; ");
 	output_count(&v->common.out.buffer, t->lost_bytes, "byte", "bytes");
-	verify_put(v, " lost");
+	buffer_text(&v->common.out.buffer, " lost");
 	if (t->lost_gaps > 1)
 		kmeta_buffer_format(out, " in %lld places", (long long)t->lost_gaps);
 	if (t->first_lost < 0)
@@ -88,10 +88,11 @@ static void put_verdict_line(struct verify *v, const struct kmeta_verify_totals 
 	const bool is_bad =
 		t->errors || verdict_is_damaged(&v->verdict, t) || v->verdict.outlook > OUTLOOK_NEW;
 
-	verify_put_color(v, is_bad ? "\x1b[1;31m" : "\x1b[1;32m");
+	if (v->common.flags & KMETA_SHOW_COLOR)
+		buffer_text(&v->common.out.buffer, is_bad ? "\x1b[1;31m" : "\x1b[1;32m");
 	verdict_put(&v->common.out.buffer, &v->verdict, t);
-	verify_put_color(v, "\x1b[0m");
-	verify_put(v, "\n");
+	color_put(&v->common.out.buffer, v->common.flags, COLOR_PLAIN);
+	buffer_text(&v->common.out.buffer, "\n");
 }
 
 static void put_counts_line(struct verify *v, const struct kmeta_verify_totals *t)
@@ -101,14 +102,15 @@ static void put_counts_line(struct verify *v, const struct kmeta_verify_totals *
 
 	if (t->errors || t->warnings) {
 		output_count(&v->common.out.buffer, t->errors, "error", "errors");
-		verify_put(v, stops ? " in the log, but startup fails; " : ", ");
+		buffer_text(&v->common.out.buffer,
+		            stops ? " in the log, but startup fails; " : ", ");
 		output_count(&v->common.out.buffer, t->warnings, "warning", "warnings");
-		verify_put(v, " in ");
+		buffer_text(&v->common.out.buffer, " in ");
 	}
 	put_contents(v, t);
 	if (t->lost_gaps)
 		put_loss(v, t);
-	verify_put(v, "\n");
+	buffer_text(&v->common.out.buffer, "\n");
 }
 
 /* The findings have waited in the buffer, since the verdict comes first. */
@@ -119,7 +121,7 @@ static void put_summary_text(struct verify *v, const struct kmeta_verify_totals 
 
 	*out = (struct kmeta_buffer){ .failed = findings.failed };
 	put_verdict_line(v, t);
-	verify_put(v, v->may_be_copies ? IF_COPIES "\n" : "");
+	buffer_text(&v->common.out.buffer, v->may_be_copies ? IF_COPIES "\n" : "");
 	kmeta_buffer_add(out, findings.at, findings.size);
 	kmeta_buffer_release(&findings);
 	output_steps(&v->common.out, &v->steps);

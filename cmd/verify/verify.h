@@ -4,6 +4,7 @@
 #define VERIFY_VERIFY_H
 
 #include "../common.h"
+#include "core/print/color.h"
 #include "diagnose/quorum/quorum.h"
 
 enum verify_format { VERIFY_TEXT, VERIFY_JSON, VERIFY_PROMETHEUS };
@@ -31,9 +32,6 @@ struct verify {
 
 /* By enum kmeta_severity. */
 extern const struct option_word verify_severities[];
-
-void verify_put(struct verify *v, const char *text);
-void verify_put_color(struct verify *v, const char *code);
 
 /* A kmeta_report for struct verify. */
 bool verify_report(void *context, const struct kmeta_finding *finding);

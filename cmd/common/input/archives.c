@@ -3,7 +3,6 @@
 #include "archives.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -125,11 +124,9 @@ static enum kmeta_status find_in_place(const struct unpacked *place, const char 
 	const bool is_one_file = !*rest && place->text.files == 1;
 
 	*now = *place;
-	if (asprintf(&now->path, "%s%s%s", place->path, is_one_file ? "/" : rest,
-	             is_one_file ? place->text.last_file : "") >= 0)
-		return KMETA_OK;
-	now->path = NULL;
-	return finding_memory(why);
+	now->path = string_format("%s%s%s", place->path, is_one_file ? "/" : rest,
+	                          is_one_file ? place->text.last_file : "");
+	return now->path ? KMETA_OK : finding_memory(why);
 }
 
 enum kmeta_status archives_open(struct archives *archives, struct common *c, const char *path,

@@ -38,7 +38,12 @@ static size_t count_siblings(char *const *operands, size_t count)
 	return n;
 }
 
-static size_t count_visible(const char *path)
+static bool is_visible_name(const char *name)
+{
+	return *name != '.';
+}
+
+static size_t count_entries(const char *path, bool (*counts)(const char *name))
 {
 	DIR *directory = opendir(path);
 	size_t count = 0;
@@ -46,7 +51,7 @@ static size_t count_visible(const char *path)
 	if (!directory)
 		return 0;
 	for (const struct dirent *entry; (entry = readdir(directory));)
-		count += entry->d_name[0] != '.';
+		count += counts(entry->d_name);
 	closedir(directory);
 	return count;
 }
@@ -57,7 +62,7 @@ static bool are_whole_directory(const char *path, char *const *files, size_t cou
 	struct kmeta_finding ignored; /* the command reports what it cannot read */
 	bool has_foreign = false;
 
-	if (count < 2 || count_visible(path) != count ||
+	if (count < 2 || count_entries(path, is_visible_name) != count ||
 	    kmeta_source_open(&source, path, NULL, &ignored) != KMETA_OK)
 		return false;
 	kmeta_source_close(source);
@@ -77,9 +82,6 @@ static bool is_segment_name(const char *path)
 static bool are_all_segments(const struct common *c, const char *path, char *const *files,
                              size_t count)
 {
-	DIR *directory;
-	size_t segments = 0;
-
 	if (count < 2 || !c->command->joins_segments || common_has_flag(c, "partial") ||
 	    common_has_flag(c, "leaders") || common_has_flag(c, "checkpoint") ||
 	    common_has_flag(c, "checksum-only"))
@@ -87,13 +89,7 @@ static bool are_all_segments(const struct common *c, const char *path, char *con
 	for (size_t i = 0; i < count; i++)
 		if (!is_segment_name(files[i]) || (i && !strcmp(files[i], files[i - 1])))
 			return false;
-	directory = opendir(path);
-	if (!directory)
-		return false;
-	for (const struct dirent *entry; (entry = readdir(directory));)
-		segments += is_segment_name(entry->d_name);
-	closedir(directory);
-	return segments == count;
+	return count_entries(path, is_segment_name) == count;
 }
 
 /* Says so, if it is true. */
@@ -209,10 +205,8 @@ static void join_in_directory(struct common *c, struct input *in, size_t count)
 		return;
 	if (!strcmp(dir.path, folder) && link_segments(c, in, count, &dir.segments) + 1 == count &&
 	    count == dir.segments.count) {
-		struct input *whole = malloc(sizeof(*whole));
+		struct input *whole = common_allocated(c, malloc(sizeof(*whole)));
 
-		if (!whole)
-			common_usage(c, "out of memory");
 		input_begin(whole, c, folder, "", in->origin);
 		for (size_t n = 0; n < count; n++)
 			in[n].whole = whole;

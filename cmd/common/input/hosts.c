@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -113,8 +112,7 @@ static bool try_host(struct common *c, struct host *host, bool is_latest, bool f
 
 	sibling_require("HOST:PORT");
 	host->path = new_place_of_host(c, host->name);
-	if (asprintf(&out, "--out=%s", host->path) < 0)
-		common_usage(c, "out of memory");
+	out = common_allocated(c, string_format("--out=%s", host->path));
 	fetcher = host_start_fetch(c, host->name,
 	                           (const char *[]){ out, is_latest ? "--latest" : "--checkpoints",
 	                                             follows ? "--follow" : NULL });
@@ -198,7 +196,6 @@ static void copy_what_is_needed(struct common *c, struct host *host)
 void hosts_add(struct common *c, const char *name)
 {
 	struct host_list *list = &c->hosts;
-	struct host *host;
 
 	if (!c->command->needs)
 		common_usage(c,
@@ -209,10 +206,7 @@ void hosts_add(struct common *c, const char *name)
 		return;
 	if (!ARRAY_RESERVE(list->at, list->capacity, list->count + 1))
 		common_usage(c, "out of memory");
-	host = &list->at[list->count++];
-	*host = (struct host){ .name = strdup(name) };
-	if (!host->name)
-		common_usage(c, "out of memory");
+	list->at[list->count++] = (struct host){ .name = common_allocated(c, strdup(name)) };
 }
 
 const char *hosts_open(struct common *c, const char *name)

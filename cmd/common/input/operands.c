@@ -242,11 +242,7 @@ static enum kmeta_status open_operand_path(struct opener *o, const char *path)
 
 static char *path_of_operand(const struct common *c, const char *operand)
 {
-	char *path = strndup(operand, input_path_size(operand));
-
-	if (!path)
-		common_usage(c, "out of memory");
-	return path;
+	return common_allocated(c, strndup(operand, input_path_size(operand)));
 }
 
 /* "/" is the root of kafka-metadata-shell, and a topic may have the name of its directory. */
@@ -338,11 +334,9 @@ static void join_names(struct common *c, const char *kept, const char *dropped)
 static void drop_second_names(struct common *c)
 {
 	struct input *at = c->inputs;
-	struct stat *seen = calloc(c->inputs_count + 1, sizeof(*seen));
+	struct stat *seen = common_allocated(c, calloc(c->inputs_count + 1, sizeof(*seen)));
 	size_t kept = 0;
 
-	if (!seen)
-		common_usage(c, "out of memory");
 	for (size_t i = 0; i < c->inputs_count; i++) {
 		size_t same = identify_directory(at[i].address, &seen[kept]) ? 0 : kept;
 
@@ -363,9 +357,7 @@ static void drop_second_names(struct common *c)
 
 static void list_paths(struct common *c)
 {
-	c->paths = calloc(c->inputs_count + 1, sizeof(*c->paths));
-	if (!c->paths)
-		common_usage(c, "out of memory");
+	c->paths = common_allocated(c, calloc(c->inputs_count + 1, sizeof(*c->paths)));
 	for (size_t i = 0; i < c->inputs_count; i++)
 		c->paths[i] = c->inputs[i].path;
 }

@@ -8,6 +8,8 @@
 #include <unistd.h>
 #include <wchar.h>
 
+#include "core/base/buffer.h"
+#include "core/base/chars.h"
 #include "core/base/port.h"
 
 enum {
@@ -47,45 +49,18 @@ size_t columns_of_terminal(void)
 
 /* ---- characters ---- */
 
-/*
- * Returns the length of a UTF-8 sequence by its first byte. "least": the lowest valid character of
- * that length.
- */
-static int sequence_size(uint8_t first, wchar_t *least)
-{
-	if (first < 0x80)
-		return 1;
-	if (first >= 0xc2 && first < 0xe0) {
-		*least = 0x80;
-		return 2;
-	}
-	if (first >= 0xe0 && first < 0xf0) {
-		*least = 0x800;
-		return 3;
-	}
-	*least = 0x10000;
-	return first >= 0xf0 && first < 0xf5 ? 4 : 0;
-}
-
 wchar_t columns_next_character(struct kmeta_bytes *text)
 {
-	const uint8_t *at = text->data;
-	wchar_t least = 0, c;
-	const int size = sequence_size(*at, &least);
-	int used = 1;
+	const uint8_t *first = text->data;
+	const int32_t character = utf8_take(text);
+	const int announced = *first < 0xe0 || *first > 0xf4 ? 0 : *first < 0xf0 ? 3 : 4;
 
-	if (size == 1) {
-		c = *at;
-	} else {
-		c = size ? (wchar_t)(*at & (0xff >> (size + 1))) : 0;
-		while (used < size && (size_t)used < text->size && (at[used] & 0xc0) == 0x80)
-			c = (wchar_t)(c << 6 | (at[used++] & 0x3f));
-		if (used != size || c < least || c > 0x10ffff || (c >= 0xd800 && c < 0xe000))
-			c = UNKNOWN;
+	/* An overlong or too large sequence is one unknown character, not one for each byte. */
+	while (text->size && text->data - first < announced && (*text->data & 0xc0) == 0x80) {
+		text->data++;
+		text->size--;
 	}
-	text->data += used;
-	text->size -= (size_t)used;
-	return c;
+	return character < 0 ? UNKNOWN : (wchar_t)character;
 }
 
 bool columns_skip_escape(struct kmeta_bytes *text)
@@ -207,4 +182,12 @@ void columns_wrap(const struct columns *c, size_t width, size_t indent, struct k
 			kmeta_buffer_format(out, "\n%*s", (int)indent, "");
 	}
 	uselocale(before);
+}
+
+void columns_put_blanks(struct kmeta_buffer *out, size_t count)
+{
+	char *at = buffer_room(out, count);
+
+	if (at)
+		buffer_wrote(out, (char *)memset(at, ' ', count) + count);
 }

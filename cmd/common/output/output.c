@@ -24,25 +24,13 @@ static void output_fail(struct output *out, const char *what, const char *why)
 /* Marks a line that is not wrapped. No line begins with this byte. */
 enum { WHOLE = '\0' };
 
-/* Reads a line without its end and removes it from "text". */
-static struct kmeta_bytes take_line(struct kmeta_bytes *text)
-{
-	const uint8_t *end = memchr(text->data, '\n', text->size);
-	const struct kmeta_bytes line = { text->data,
-		                          end ? (size_t)(end - text->data) : text->size };
-
-	text->data += line.size + (end != NULL);
-	text->size -= line.size + (end != NULL);
-	return line;
-}
-
 static bool fits_screen(const struct output *out, struct kmeta_bytes text)
 {
 	const size_t width = columns_of_terminal(), rows = columns_rows_of_terminal();
 
 	/* Begin with 1 for the shell's prompt. */
 	for (size_t used = 1; text.size && used < rows;) {
-		const struct kmeta_bytes line = take_line(&text);
+		const struct kmeta_bytes line = bytes_take_until(&text, '\n');
 		const size_t columns = width ? columns_of_line(&out->columns, line) : 0;
 
 		used += columns > width ? (columns + width - 1) / width : 1;
@@ -61,7 +49,7 @@ static void wrap_lines(struct output *out, size_t from, size_t indent, bool is_f
 	for (struct kmeta_bytes text = { (uint8_t *)out->buffer.at + from,
 	                                 out->buffer.size - from };
 	     text.size;) {
-		const struct kmeta_bytes line = take_line(&text);
+		const struct kmeta_bytes line = bytes_take_until(&text, '\n');
 
 		if (line.size && line.data[0] == WHOLE)
 			buffer_add(rows, line.data + is_final, line.size - is_final);
@@ -283,7 +271,7 @@ void output_steps(struct output *out, const struct kmeta_buffer *steps)
 	const size_t start = out->buffer.size;
 
 	for (struct kmeta_bytes text = kmeta_buffer_bytes(steps); text.size;) {
-		const struct kmeta_bytes line = take_line(&text);
+		const struct kmeta_bytes line = bytes_take_until(&text, '\n');
 
 		put_marked_line(out, line,
 		                line.size > strlen(command) &&
@@ -297,7 +285,7 @@ static void write_message(struct output *out, struct kmeta_bytes message)
 {
 	if (is_behind_held_lines(out)) {
 		while (message.size)
-			put_marked_line(out, take_line(&message), true);
+			put_marked_line(out, bytes_take_until(&message, '\n'), true);
 		return;
 	}
 	if (out->pager.running)
@@ -332,6 +320,14 @@ bool output_drain(struct output *out)
 	if (out->buffer.size < DRAIN_AT && !out->buffer.failed)
 		return !out->closed && !out->failed;
 	return output_flush(out);
+}
+
+void output_known_time(struct kmeta_buffer *out, int64_t time, unsigned flags)
+{
+	if (time < 0)
+		return;
+	buffer_text(out, ", ");
+	kmeta_print_time(out, time, flags);
 }
 
 size_t output_lines(const struct kmeta_buffer *text, size_t from)

@@ -67,4 +67,7 @@ void output_close(struct output *out);
 /* Counts the lines of a text, from a byte on. */
 size_t output_lines(const struct kmeta_buffer *text, size_t from);
 
+/* Appends a comma and a time, unless the time is unknown. */
+void output_known_time(struct kmeta_buffer *out, int64_t time, unsigned flags);
+
 #endif

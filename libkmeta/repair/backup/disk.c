@@ -17,6 +17,7 @@
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/log/logdir.h"
+#include "core/log/spool.h"
 #include "repair/store/place.h"
 
 enum { FLUSH_AT = 256 << 10 };
@@ -123,17 +124,9 @@ static void grow_last_segment(struct copy *c, int64_t bytes)
 
 bool copy_part_write(struct copy_part *part, struct kmeta_bytes bytes)
 {
-	for (size_t done = 0; done < bytes.size && !part->error;) {
-		const ssize_t n =
-			pwrite(part->fd, bytes.data + done, bytes.size - done, part->size);
-
-		if (n < 0 && errno != EINTR)
-			part->error = errno;
-		if (n > 0) {
-			done += (size_t)n;
-			part->size += n;
-		}
-	}
+	if (!part->error && !spool_write(part->fd, bytes.data, bytes.size, part->size))
+		part->error = errno;
+	part->size += part->error ? 0 : (int64_t)bytes.size;
 	return !part->error;
 }
 
@@ -422,9 +415,7 @@ static enum kmeta_status scan_segment(const char *path, int64_t first, struct se
 			                        path, (long long)end->position);
 			break;
 		}
-		end->before = end->epoch;
-		if (end->offset < 0)
-			end->before = -1;
+		end->before = end->offset < 0 ? -1 : end->epoch;
 		end->epoch = batch.epoch;
 		end->position = batch.position + batch.size;
 		end->last_offset = batch.base_offset;

@@ -76,11 +76,12 @@ enum kmeta_status properties_write(struct place *place, const struct kmeta_node 
                                    struct kmeta_finding *why)
 {
 	struct kmeta_buffer text = { 0 };
-	struct place_file file;
-	const enum kmeta_status status = place_make_file(place, &file, "meta.properties", why);
+	enum kmeta_status status;
 
 	properties_put(&text, node);
-	place_drain(&file, &text);
+	status = text.failed ? finding_memory(why)
+	                     : place_write_file(place, "meta.properties", kmeta_buffer_bytes(&text),
+	                                        why);
 	kmeta_buffer_release(&text);
-	return place_close_after(&file, status, why);
+	return status;
 }

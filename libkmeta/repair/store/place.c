@@ -292,6 +292,16 @@ enum kmeta_status place_close_after(struct place_file *file, enum kmeta_status s
 	return place_close_file(file, why) == KMETA_OK ? status : KMETA_FAILED;
 }
 
+enum kmeta_status place_write_file(struct place *p, const char *name, struct kmeta_bytes content,
+                                   struct kmeta_finding *why)
+{
+	struct place_file file;
+	const enum kmeta_status status = place_make_file(p, &file, name, why);
+
+	place_write(&file, content.data, content.size);
+	return place_close_after(&file, status, why);
+}
+
 /* ---- finishing ---- */
 
 int place_sync_directory(const char *path)

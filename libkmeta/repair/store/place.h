@@ -84,6 +84,10 @@ enum kmeta_status place_close_file(struct place_file *file, struct kmeta_finding
 enum kmeta_status place_close_after(struct place_file *file, enum kmeta_status status,
                                     struct kmeta_finding *why);
 
+/* Creates, writes and closes a file. */
+enum kmeta_status place_write_file(struct place *p, const char *name, struct kmeta_bytes content,
+                                   struct kmeta_finding *why);
+
 /*
  * Renames the temporary directory to the final path, or only the file "member" in it. FAILED: the
  * path exists meanwhile, or an error of the disk.
