@@ -169,8 +169,7 @@ static bool pack_folders(const struct packer *p)
 		              at->error);
 	collected_end(&ends, !disk_may_move_on(p->disk));
 	put_small_member(p, "", COLLECTED_FILE, p->home, kmeta_buffer_bytes(&ends));
-	p->c->archive->failed |= ends.failed;
-	kmeta_buffer_release(&ends);
+	p->c->archive->failed |= !buffer_close(&ends);
 	for (size_t at = 0; at < f->foreign.size; at += strlen(f->foreign.at + at) + 1)
 		put_member_header(p, f->foreign.at + at, "", &p->home);
 	for (const struct folder *at = f->at; goes_on && at && at < f->at + f->count; at++)

@@ -282,22 +282,16 @@ enum kmeta_status content_list(struct content *content, struct diff *d,
 	/* Partitions count with their topic. */
 	const unsigned kinds = d->kinds | (d->kinds >> KMETA_PARTITION & 1) << KMETA_TOPIC;
 	struct lister l = { .content = content, .d = d, .image = image };
-	enum kmeta_status status = KMETA_END;
+	enum kmeta_status status = KMETA_OK;
 
 	l.topics = walk_topics(image, &l.topics_count);
 	if (!l.topics)
 		return finding_memory(why);
-	for (size_t i = 0; status == KMETA_END && i < sizeof(compared) / sizeof(compared[0]); i++) {
-		struct kmeta_walk *walk = NULL;
-		struct kmeta_entity entity;
-
-		if (!kinds || kinds >> compared[i].kind & 1)
-			status = kmeta_walk_open_kind(&walk, image, compared[i].kind, NULL,
-			                              KMETA_WALK_NEWEST, why);
-		while (status == KMETA_OK &&
-		       (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
+	for (size_t i = 0; status == KMETA_OK && i < sizeof(compared) / sizeof(compared[0]); i++) {
+		if (kinds && !(kinds >> compared[i].kind & 1))
+			continue;
+		FOR_EACH_ENTITY (entity, image, compared[i].kind, &status, why)
 			list_entity(&l, entity, compared[i].field);
-		kmeta_walk_close(walk);
 	}
 	if (l.text.failed || l.pattern.failed)
 		status = finding_memory(why);
@@ -306,7 +300,7 @@ enum kmeta_status content_list(struct content *content, struct diff *d,
 	kmeta_buffer_release(&l.text);
 	kmeta_buffer_release(&l.pattern);
 	kmeta_buffer_release(&l.fields);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 bool content_entity(const struct content_row *row, struct snapshot *from,

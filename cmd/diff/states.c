@@ -4,6 +4,7 @@
 
 #include "../common/output/absent.h"
 #include "cluster/state/image.h"
+#include "cluster/state/walk.h"
 #include "core/base/table.h"
 #include "diff.h"
 
@@ -118,14 +119,10 @@ static uint64_t sum_applying_acls(const struct diff *d, const struct kmeta_image
 {
 	struct kmeta_finding ignored; /* out of memory, which the comparison has met too */
 	struct kmeta_buffer text = { 0 };
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity acl;
+	enum kmeta_status status;
 	uint64_t sum = 0;
 
-	if (kmeta_walk_open_kind(&walk, image, KMETA_ACL, NULL, KMETA_WALK_NEWEST, &ignored) !=
-	    KMETA_OK)
-		return 0;
-	while (kmeta_walk_next(walk, &acl, &ignored) == KMETA_OK) {
+	FOR_EACH_ENTITY (acl, image, KMETA_ACL, &status, &ignored) {
 		if (filter_judge_entity(d->common.filter, &acl, diff_topic_names(d)) !=
 		    FILTER_APPLIES)
 			continue;
@@ -133,7 +130,6 @@ static uint64_t sum_applying_acls(const struct diff *d, const struct kmeta_image
 		kmeta_entity_text(&text, &acl, 0);
 		sum += table_hash(0, text.at, text.size);
 	}
-	kmeta_walk_close(walk);
 	kmeta_buffer_release(&text);
 	return sum;
 }

@@ -418,12 +418,9 @@ void image_note_inherited(struct image *i)
 
 enum kmeta_status image_note_overridden(struct image *i, struct kmeta_finding *why)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity quota;
-	enum kmeta_status status =
-		kmeta_walk_open_kind(&walk, i->state, KMETA_QUOTA, NULL, KMETA_WALK_NEWEST, why);
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &quota, why)) == KMETA_OK)
+	FOR_EACH_ENTITY (quota, i->state, KMETA_QUOTA, &status, why)
 		for (size_t w = 0; i->applying && w < i->words.count; w++) {
 			if (!i->applying[w].image ||
 			    !applying_is_overridden(&i->applying[w], &quota))
@@ -435,6 +432,5 @@ enum kmeta_status image_note_overridden(struct image *i, struct kmeta_finding *w
 			            "quota, overrides it",
 			            (int)i->path.size, i->path.at);
 		}
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }

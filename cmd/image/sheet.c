@@ -207,7 +207,7 @@ static void put_table_row(struct sheet *s, const struct table_row *row)
 				buffer_char(out, '\n');
 				at = 0;
 			}
-			columns_put_blanks(out, start - at);
+			buffer_fill(out, ' ', start - at);
 			buffer_add(out, text.data, text.size);
 			at = start + width;
 		} else if (row && !bytes_are(text, "-")) {
@@ -324,7 +324,6 @@ enum kmeta_status sheet_print(struct sheet *s, struct kmeta_finding *why)
 		columns_close(&s->measure);
 	}
 	common_note_more(&s->i->common, s->more);
-	out->failed |= s->cell.failed;
-	kmeta_buffer_release(&s->cell);
+	out->failed |= !buffer_close(&s->cell);
 	return status;
 }

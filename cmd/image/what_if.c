@@ -221,8 +221,7 @@ enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *wh
 		put_assumptions(out, i);
 		buffer_char(out, '\n');
 	}
-	out->failed |= o.who.failed || o.reasons.failed;
-	kmeta_buffer_release(&o.who);
-	kmeta_buffer_release(&o.reasons);
+	out->failed |= !buffer_close(&o.who);
+	out->failed |= !buffer_close(&o.reasons);
 	return status;
 }

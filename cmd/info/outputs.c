@@ -68,8 +68,7 @@ static void print_server_text(struct info *i, const char *path, const struct ser
 	buffer_char(&i->common.out.buffer, '\n');
 	for (size_t n = 0; n < i->plan.count; n++)
 		output_step(&i->common.out, &i->plan, n, true);
-	i->common.out.buffer.failed |= facts.failed;
-	kmeta_buffer_release(&facts);
+	i->common.out.buffer.failed |= !buffer_close(&facts);
 }
 
 /* ---- JSON ---- */

@@ -5,6 +5,7 @@
 
 #include "../common/output/brokers_down.h"
 #include "cluster/events/events.h"
+#include "core/base/buffer.h"
 #include "report.h"
 
 static void word_part(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,
@@ -355,6 +356,5 @@ void report_verdict(struct kmeta_buffer *out, const struct report *r)
 	if (r->events || is_wrong)
 		word_last_state(out, r, kmeta_buffer_bytes(&weakness));
 	kmeta_buffer_format(out, ".");
-	out->failed |= weakness.failed;
-	kmeta_buffer_release(&weakness);
+	out->failed |= !buffer_close(&weakness);
 }

@@ -415,7 +415,6 @@ enum kmeta_status report_text(struct report *r, struct kmeta_finding *why)
 		most = room_for_story(output_lines(out, begin) + output_lines(&tail, 0));
 	say_story(r, most);
 	kmeta_buffer_add(out, tail.at, tail.size);
-	out->failed |= tail.failed;
-	kmeta_buffer_release(&tail);
+	out->failed |= !buffer_close(&tail);
 	return status;
 }

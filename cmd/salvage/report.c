@@ -210,8 +210,7 @@ static void say_next_steps(struct salvage *s)
 		plan_put_text(&text, &s->plan, false);
 		output_steps(&s->common.out, &text);
 	}
-	lines(s)->failed |= text.failed;
-	kmeta_buffer_release(&text);
+	lines(s)->failed |= !buffer_close(&text);
 }
 
 static void put_summary(struct salvage *s)

@@ -67,13 +67,6 @@ void snapshot_take_kinds(struct snapshot *s)
 	s->r.left_out_kinds = out & kind_bit(KMETA_TOPIC) ? out | kind_bit(KMETA_PARTITION) : out;
 }
 
-static bool field_is(const struct kmeta_entity *entity, const char *name, const char *text)
-{
-	const struct kmeta_field *field = kmeta_fields_find(entity->fields, name);
-
-	return field && bytes_are(field->value.bytes, text);
-}
-
 /* ConfigResource.Type. */
 enum { OF_TOPIC = 2, OF_BROKER = 4 };
 
@@ -86,7 +79,8 @@ static bool is_config_of(const struct kmeta_entity *entity, int64_t type)
 static bool is_chosen(const struct kmeta_entity *entity, unsigned out)
 {
 	/* Always keep metadata.version. */
-	if (entity->kind == KMETA_FEATURE && field_is(entity, "name", "metadata.version"))
+	if (entity->kind == KMETA_FEATURE &&
+	    bytes_are(fields_bytes(entity->fields, "name"), "metadata.version"))
 		return true;
 	/* Leave out settings of topics too, or they would apply to new topics of the same name. */
 	if (out & kind_bit(KMETA_TOPIC) && is_config_of(entity, OF_TOPIC))
@@ -102,8 +96,8 @@ static void count_references(struct snapshot *s, const struct kmeta_entity *enti
 		return;
 	s->partitions_without_brokers += entity->kind == KMETA_PARTITION;
 	/* Defaults for all brokers have no name. */
-	s->configs_without_brokers +=
-		is_config_of(entity, OF_BROKER) && !field_is(entity, "resourceName", "");
+	s->configs_without_brokers += is_config_of(entity, OF_BROKER) &&
+	                              fields_bytes(entity->fields, "resourceName").size;
 }
 
 bool snapshot_wants(void *context, const struct kmeta_entity *entity)

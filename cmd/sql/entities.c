@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* entities.c: the tables of entities in a state, such as kmeta_topics(). */
 #include "entities.h"
+#include "core/base/buffer.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -40,10 +41,7 @@ static const char *column_name(enum kmeta_entity_kind kind, const char *field)
 /* A time in milliseconds, which has a second column with the time as text. */
 static bool is_time(const struct kmeta_schema_field *field)
 {
-	const size_t size = strlen(field->name);
-
-	return field->kind == KMETA_INT64 && size > TIME_SUFFIX &&
-	       !strcmp(field->name + size - TIME_SUFFIX, "Timestamp");
+	return field->kind == KMETA_INT64 && text_ends_with(field->name, "Timestamp");
 }
 
 /*

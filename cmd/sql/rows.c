@@ -138,10 +138,10 @@ static void sheet_put_cell(struct kmeta_buffer *out, const struct sheet *sheet,
 	const bool is_last = column == sheet->columns - 1;
 
 	if (cell->is_number)
-		columns_put_blanks(out, blanks);
+		buffer_fill(out, ' ', blanks);
 	kmeta_buffer_add(out, sheet->text.at ? sheet->text.at + cell->at : "", cell->size);
 	if (!cell->is_number && !is_last)
-		columns_put_blanks(out, blanks);
+		buffer_fill(out, ' ', blanks);
 	kmeta_buffer_add(out, is_last ? "\n" : "  ", is_last ? 1 : 2);
 }
 

@@ -13,9 +13,7 @@ enum { PARTITIONS_KEPT = 250000 };
 static void count_health(struct counted *c, const struct kmeta_image *image,
                          const struct topic *topic)
 {
-	const struct partition *partition;
-
-	for (size_t slot = 0; (partition = topic_next(topic, &slot));) {
+	FOR_EACH_PARTITION (partition, topic) {
 		const unsigned health = health_of_partition(image, partition);
 
 		c->leaderless += (health & HEALTH_LEADERLESS) != 0;

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/base/table.h"
 
 enum { SLOTS_OF_COLUMN = 4096, SOURCE_BYTES = 126 };
@@ -149,10 +150,8 @@ static bool print_and_match(struct table_judge *j, const struct table_row *row, 
 
 	j->text.size = 0;
 	table_cell(row, &j->kind->columns[column], &value, &j->text);
-	if (j->word) {
-		kmeta_buffer_add(&j->text, "", 1);
-		return !j->text.failed && strcasestr(j->text.at, j->word);
-	}
+	if (j->word)
+		return strcasestr(buffer_string(&j->text), j->word);
 	return pattern_find(j->pattern, kmeta_buffer_bytes(&j->text), 0, &start, &end);
 }
 

@@ -484,6 +484,5 @@ void table_print(struct screen *s, size_t from, size_t last, struct kmeta_buffer
 			quote_terminal(out, kmeta_buffer_bytes(&cell));
 			kmeta_buffer_add(out, j + 1 < look->count ? "\t" : "\n", 1);
 		}
-	out->failed |= cell.failed;
-	kmeta_buffer_release(&cell);
+	out->failed |= !buffer_close(&cell);
 }

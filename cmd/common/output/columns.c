@@ -8,7 +8,6 @@
 #include <unistd.h>
 #include <wchar.h>
 
-#include "core/base/buffer.h"
 #include "core/base/chars.h"
 #include "core/base/port.h"
 
@@ -182,12 +181,4 @@ void columns_wrap(const struct columns *c, size_t width, size_t indent, struct k
 			kmeta_buffer_format(out, "\n%*s", (int)indent, "");
 	}
 	uselocale(before);
-}
-
-void columns_put_blanks(struct kmeta_buffer *out, size_t count)
-{
-	char *at = buffer_room(out, count);
-
-	if (at)
-		buffer_wrote(out, (char *)memset(at, ' ', count) + count);
 }

@@ -40,6 +40,4 @@ size_t columns_of_line(const struct columns *c, struct kmeta_bytes line);
  */
 wchar_t columns_next_character(struct kmeta_bytes *text);
 
-void columns_put_blanks(struct kmeta_buffer *out, size_t count);
-
 #endif

@@ -113,6 +113,14 @@ int bytes_order(const void *a, const void *b)
 	return kmeta_bytes_compare(*(const struct kmeta_bytes *)a, *(const struct kmeta_bytes *)b);
 }
 
+bool buffer_close(struct kmeta_buffer *b)
+{
+	const bool failed = b->failed;
+
+	kmeta_buffer_release(b);
+	return !failed;
+}
+
 char *buffer_detach(struct kmeta_buffer *b)
 {
 	char *text = b->failed ? NULL : strndup(b->at ? b->at : "", b->size);

@@ -171,6 +171,9 @@ static inline void buffer_fill(struct kmeta_buffer *b, char c, size_t count)
 /* Appends a NUL and returns the text, or "" if memory ran out. */
 const char *buffer_string(struct kmeta_buffer *b);
 
+/* Releases a buffer. Like fclose(), reports an earlier failure: false if memory had run out. */
+bool buffer_close(struct kmeta_buffer *b);
+
 /* Return a string that the caller frees, or NULL if out of memory. The buffer becomes empty. */
 char *buffer_detach(struct kmeta_buffer *b);
 __attribute__((format(printf, 1, 2))) char *string_format(const char *format, ...);

@@ -94,8 +94,7 @@ static void put_moved_voters(struct kmeta_buffer *out, const struct quorum *q)
 	}
 	buffer_text(out, " --voters=");
 	quote_shell(out, kmeta_buffer_bytes(&list));
-	out->failed |= list.failed;
-	kmeta_buffer_release(&list);
+	out->failed |= !buffer_close(&list);
 }
 
 /* Without any log or setting, an empty broker looks like a controller, and a combined node like a broker. */

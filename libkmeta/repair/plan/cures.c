@@ -96,12 +96,10 @@ void cure_write_properties(struct plan *p, const struct disk *disk, const struct
 	struct kmeta_buffer lines = { 0 };
 
 	properties_put(&lines, node);
-	buffer_char(&lines, '\0');
-	p->failed |= lines.failed;
 	if (identity_has(disk->home, PROPERTIES_FILE))
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, PROPERTIES_FILE, NULL);
-	plan_change(p, plan_on_disk(disk), PLAN_WRITE, PROPERTIES_FILE, lines.at);
-	kmeta_buffer_release(&lines);
+	plan_change(p, plan_on_disk(disk), PLAN_WRITE, PROPERTIES_FILE, buffer_string(&lines));
+	p->failed |= !buffer_close(&lines);
 }
 
 bool cure_has_own_partitions(const struct quorum *q, size_t n)

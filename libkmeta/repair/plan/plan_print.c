@@ -153,6 +153,5 @@ void plan_put_json(struct kmeta_buffer *out, const struct plan *p)
 		buffer_text(out, step->changes ? ",\"inScript\":true}" : "}");
 	}
 	buffer_char(out, ']');
-	out->failed |= sentence.failed || plan_has_failed(p);
-	kmeta_buffer_release(&sentence);
+	out->failed |= !buffer_close(&sentence) || plan_has_failed(p);
 }

@@ -218,8 +218,7 @@ static void put_what_is_left(struct kmeta_buffer *out, const struct plan *p)
 		quote_shell(out, line);
 	}
 	buffer_text(out, "\n}\n");
-	out->failed |= text.failed;
-	kmeta_buffer_release(&text);
+	out->failed |= !buffer_close(&text);
 }
 
 /* A dry run has no files, so the script then takes the sums of those that it is given. */
@@ -239,8 +238,7 @@ static void put_sums(struct kmeta_buffer *out, const struct plan *p)
 	if (path && plan_put_sums(&sums, path))
 		buffer_add(out, sums.at, sums.size - (sums.size > 0));
 	buffer_text(out, "'\n");
-	out->failed |= sums.failed;
-	kmeta_buffer_release(&sums);
+	out->failed |= !buffer_close(&sums);
 	free(path);
 }
 
@@ -263,8 +261,7 @@ static void put_variables(struct kmeta_buffer *out, const struct plan *p)
 		buffer_char(out, '\n');
 	}
 	put_sums(out, p);
-	out->failed |= words.failed;
-	kmeta_buffer_release(&words);
+	out->failed |= !buffer_close(&words);
 }
 
 static void put_script_head(struct kmeta_buffer *out, const struct plan *p,
@@ -294,8 +291,7 @@ static void put_script_head(struct kmeta_buffer *out, const struct plan *p,
 	}
 	put_comment(out, "", kmeta_buffer_bytes(&text));
 	buffer_text(out, "set -eu\n\n");
-	out->failed |= text.failed;
-	kmeta_buffer_release(&text);
+	out->failed |= !buffer_close(&text);
 }
 
 void plan_put_script(struct kmeta_buffer *out, const struct plan *p, struct kmeta_bytes report)

@@ -43,8 +43,7 @@ static void set_variables(struct plan *p, size_t number, const struct config *co
 		set_variable(step, "CONFIG", config->path);
 	if (has_words(&commands, "\"$DIR\""))
 		set_variable(step, "DIR", directory_of_step(&commands, config));
-	p->failed |= commands.failed;
-	kmeta_buffer_release(&commands);
+	p->failed |= !buffer_close(&commands);
 }
 
 void plan_set_variables(struct plan *p, const struct configs *configs)

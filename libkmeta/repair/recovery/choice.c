@@ -61,11 +61,6 @@ static void end_with_differences(struct kmeta_buffer *out, struct differences *d
 
 /* ---- disks ---- */
 
-static const struct kmeta_merge_copy *copy_of_disk(const struct recovery *s, size_t n)
-{
-	return &kmeta_merge_outcome(s->merge)->copies[n];
-}
-
 static void begin_disk_line(struct recovery *s, const char *what, size_t n)
 {
 	buffer_format(&s->text, "%s: ", what);
@@ -80,7 +75,7 @@ static struct kmeta_point point_at(int64_t offset)
 /* A damaged disk has no state of its own, and the merged log may have none that early. */
 static enum kmeta_status explain_behind(struct recovery *s, size_t n, struct kmeta_finding *why)
 {
-	const struct kmeta_point end = point_at(copy_of_disk(s, n)->end_offset);
+	const struct kmeta_point end = point_at(copy_of_log(s, n)->end_offset);
 	struct kmeta_image *own = source_other_state(s, NULL, end);
 	struct differences d = { .s = s };
 	enum kmeta_status status;
@@ -100,7 +95,7 @@ static enum kmeta_status explain_behind(struct recovery *s, size_t n, struct kme
 
 static enum kmeta_status explain_branch(struct recovery *s, size_t n, struct kmeta_finding *why)
 {
-	const struct kmeta_merge_copy *copy = copy_of_disk(s, n);
+	const struct kmeta_merge_copy *copy = copy_of_log(s, n);
 	struct kmeta_image *fork =
 		source_other_state(s, s->logs.at[n]->info.address, point_at(copy->differs_from));
 	struct kmeta_image *own = fork ? source_other_state(s, s->logs.at[n]->info.address,
@@ -125,7 +120,7 @@ static enum kmeta_status explain_branch(struct recovery *s, size_t n, struct kme
 
 static bool is_most_advanced(const struct recovery *s, const struct kmeta_merge_copy *copy)
 {
-	const struct kmeta_merge_copy *best = copy_of_disk(s, merge_newest_copy(s->merge));
+	const struct kmeta_merge_copy *best = copy_of_log(s, merge_newest_copy(s->merge));
 
 	return copy->differs_from < 0 &&
 	       !log_end_order((struct log_end){ copy->last_epoch, copy->end_offset },
@@ -135,7 +130,7 @@ static bool is_most_advanced(const struct recovery *s, const struct kmeta_merge_
 static void list_disks(struct recovery *s)
 {
 	for (size_t n = 0; n < s->logs.count; n++) {
-		const struct kmeta_merge_copy *copy = copy_of_disk(s, n);
+		const struct kmeta_merge_copy *copy = copy_of_log(s, n);
 
 		begin_disk_line(s, "disk", n);
 		if (copy->node.id >= 0)
@@ -157,7 +152,7 @@ static enum kmeta_status explain_disks(struct recovery *s, struct kmeta_finding 
 
 	list_disks(s);
 	for (size_t n = 0; n < s->logs.count && status == KMETA_OK; n++) {
-		const struct kmeta_merge_copy *copy = copy_of_disk(s, n);
+		const struct kmeta_merge_copy *copy = copy_of_log(s, n);
 
 		if (copy->differs_from >= 0)
 			status = explain_branch(s, n, why);

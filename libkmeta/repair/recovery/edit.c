@@ -142,8 +142,7 @@ enum kmeta_status recovery_find_edit(struct recovery *s, struct kmeta_finding *w
 	for (size_t n = 0; status == KMETA_OK && n < s->logs.count; n++) {
 		struct disk *log = s->logs.at[n];
 
-		if (log->text.unchecked && s->merge &&
-		    kmeta_merge_outcome(s->merge)->copies[n].end_offset <= 0)
+		if (log->text.unchecked && s->merge && copy_of_log(s, n)->end_offset <= 0)
 			status = finding_refuse(
 				why, KMETA_BAD_ARGUMENT, log->info.address,
 				"this dump has no usable records, so its edits cannot be applied");

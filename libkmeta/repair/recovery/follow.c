@@ -13,11 +13,6 @@
 
 /* ---- is the state current? ---- */
 
-static const struct kmeta_merge_copy *copy_of_log(const struct recovery *s, size_t n)
-{
-	return &kmeta_merge_outcome(s->merge)->copies[n];
-}
-
 /* Only whole logs count. False: out of memory. */
 static bool find_current(struct recovery *s)
 {

@@ -71,10 +71,9 @@ static bool may_stall_followers(const struct recovery *s, const struct partition
 static bool remove_unregistered_leaders(struct recovery *s, struct kmeta_bytes name)
 {
 	const struct topic *topic = image_topic_named(s->state, name);
-	struct partition *partition;
 	bool has_removed = false;
 
-	for (size_t slot = 0; topic && (partition = topic_next(topic, &slot)) != NULL;) {
+	FOR_EACH_PARTITION (partition, topic) {
 		if (!may_stall_followers(s, partition))
 			continue;
 		partition->leader = NO_LEADER;
@@ -108,8 +107,7 @@ static void list_former_values(const struct holding *h, struct kmeta_bytes topic
 	}
 	if (line.size)
 		name_list_add(s, &s->former, kmeta_buffer_bytes(&line), -1);
-	s->text.failed |= line.failed;
-	kmeta_buffer_release(&line);
+	s->text.failed |= !buffer_close(&line);
 }
 
 /* Kafka's own topics need their cleaner, as long as they have their settings. */

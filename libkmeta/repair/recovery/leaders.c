@@ -520,14 +520,13 @@ static bool follow_folders(struct electing *e, const struct kmeta_buffer *ids, s
 static bool follow_topic(struct electing *e, size_t *first, struct kmeta_buffer *ids)
 {
 	const struct replicas *all = &e->s->replicas;
-	const struct partition *partition;
 	int order = 1;
 
 	while (*first < all->count &&
 	       (order = kmeta_bytes_compare(all->at[*first].topic, topic_name(e->topic))) < 0)
 		*first = replicas_of_topic(all, *first);
 	ids->size = 0;
-	for (size_t slot = 0; (partition = topic_next(e->topic, &slot)) != NULL;)
+	FOR_EACH_PARTITION (partition, e->topic)
 		buffer_add(ids, &partition->id, ID);
 	numbers_sort(ids->at, ids->size / ID);
 	return !ids->failed &&

@@ -28,8 +28,7 @@ void name_list_put(const struct recovery *s, struct kmeta_buffer *out, const cha
 	buffer_add(out, list->names.at, list->names.size);
 	if (more > 0)
 		buffer_format(out, " and %lld more", (long long)more);
-	out->failed |= list->names.failed;
-	kmeta_buffer_release(&list->names);
+	out->failed |= !buffer_close(&list->names);
 	list->count = 0;
 }
 

@@ -30,8 +30,7 @@ enum voters_choice { VOTERS_KEEP, VOTERS_STATIC, VOTERS_BY_ID, VOTERS_GIVEN };
 struct voters {
 	struct kmeta_voter *at;
 	size_t count;
-	char **texts; /* texts that the voters borrow */
-	size_t texts_count;
+	struct pool texts; /* that the voters borrow */
 };
 
 static inline const struct kmeta_voter *voters_find(const struct voters *voters, int32_t id)
@@ -334,5 +333,10 @@ void recovery_make_plan(struct recovery *s);
 /* Makes "state" what is to be written, and the plan. */
 KMETA_CHECKED enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why);
 void recovery_release(struct recovery *s);
+
+static inline const struct kmeta_merge_copy *copy_of_log(const struct recovery *s, size_t n)
+{
+	return &kmeta_merge_outcome(s->merge)->copies[n];
+}
 
 #endif

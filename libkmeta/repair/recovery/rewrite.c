@@ -66,8 +66,7 @@ static bool note_misread(struct rewriter *r)
 	              rewriter_integer(r, "permissionType") == ACL_DENY ? &m->denying
 	                                                                : &m->allowing,
 	              kmeta_buffer_bytes(&name), -1);
-	m->s->text.failed |= name.failed;
-	kmeta_buffer_release(&name);
+	m->s->text.failed |= !buffer_close(&name);
 	return true;
 }
 

@@ -176,8 +176,7 @@ static enum kmeta_status check_leadership(struct recovery *s, struct kmeta_findi
 	else if (obstacle.size)
 		status = finding_set(why, KMETA_BAD_ARGUMENT, "%.*s (--force writes it anyway)",
 		                     (int)obstacle.size, obstacle.at);
-	s->text.failed |= obstacle.failed;
-	kmeta_buffer_release(&obstacle);
+	s->text.failed |= !buffer_close(&obstacle);
 	return status;
 }
 

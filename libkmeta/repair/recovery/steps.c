@@ -173,12 +173,10 @@ static void put_properties_of(const struct planning *t, struct plan_place place,
 		memcpy(node.directory_id, voter->directory, sizeof(node.directory_id));
 	}
 	properties_put(&text, &node);
-	buffer_char(&text, '\0');
 	if (verb == PLAN_WRITE)
 		plan_change(t->p, place, PLAN_ASIDE, PROPERTIES_FILE, NULL);
-	plan_change(t->p, place, verb, PROPERTIES_FILE, text.failed ? "" : text.at);
-	t->p->failed |= text.failed;
-	kmeta_buffer_release(&text);
+	plan_change(t->p, place, verb, PROPERTIES_FILE, buffer_string(&text));
+	t->p->failed |= !buffer_close(&text);
 }
 
 /* The script of a container may have formatted an empty volume, with another directory id. */
@@ -301,8 +299,7 @@ static void steps_add_dynamic(struct planning *t)
 	plan_change_voters(t->p, kmeta_buffer_bytes(&address),
 	                   disk_controller_protocol(t->s->state, bytes_of(leader->listener)),
 	                   "add-controller");
-	t->p->failed |= address.failed;
-	kmeta_buffer_release(&address);
+	t->p->failed |= !buffer_close(&address);
 }
 
 /* Each gets a copy of the log, since empty voters could elect one of their own. */

@@ -283,9 +283,9 @@ static int32_t named_partitions(const struct recovery *s, struct kmeta_bytes top
 
 static const struct partition *last_partition(const struct topic *topic)
 {
-	const struct partition *last = NULL, *partition;
+	const struct partition *last = NULL;
 
-	for (size_t slot = 0; (partition = topic_next(topic, &slot)) != NULL;)
+	FOR_EACH_PARTITION (partition, topic)
 		last = !last || partition->id > last->id ? partition : last;
 	return last;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* voters.c: decides on the voters of the result, and checks that one can become leader. */
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -16,13 +17,11 @@ enum { LEAST_VERSION = 0, MOST_VERSION = 1 };
 
 static char *keep_text(struct voters *v, const char *text, size_t size)
 {
-	char **texts = realloc(v->texts, (v->texts_count + 1) * sizeof(*texts));
+	char *copy = pool_get(&v->texts, size + 1);
 
-	if (!texts)
-		return NULL;
-	v->texts = texts;
-	texts[v->texts_count] = strndup(text, size);
-	return texts[v->texts_count] ? texts[v->texts_count++] : NULL;
+	if (copy)
+		snprintf(copy, size + 1, "%.*s", (int)size, text);
+	return copy;
 }
 
 static struct kmeta_voter *add_voter(struct voters *v)
@@ -39,9 +38,7 @@ static struct kmeta_voter *add_voter(struct voters *v)
 
 void voters_release(struct voters *voters)
 {
-	for (size_t i = 0; i < voters->texts_count; i++)
-		free(voters->texts[i]);
-	free(voters->texts);
+	pool_release(&voters->texts);
 	free(voters->at);
 	*voters = (struct voters){ 0 };
 }

@@ -118,13 +118,12 @@ bool earlier_take_settings(struct kmeta_image *latest, struct kmeta_image *earli
 
 bool earlier_take_topic(struct kmeta_image *latest, const struct topic *topic)
 {
-	const struct partition *partition;
 	struct partition_state state;
 	struct partition_room room;
 
 	if (!image_add_topic(latest, topic->id, topic_name(topic)))
 		return false;
-	for (size_t slot = 0; (partition = topic_next(topic, &slot)) != NULL;) {
+	FOR_EACH_PARTITION (partition, topic) {
 		partition_unpack(&state, partition, &room);
 		state.given = PARTITION_ALL_ARRAYS;
 		if (!image_put_partition(latest, image_topic(latest, topic->id), partition->id,

@@ -5,6 +5,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/record/decode.h"
 #include "core/record/encode.h"
 #include "core/record/kind.h"
 #include "core/record/releases.h"
@@ -149,19 +150,17 @@ static bool lower_config(struct rewriter *r)
 
 bool older_misreads(const struct kmeta_entity *entity, int64_t level)
 {
-	const struct kmeta_field *host = kmeta_fields_find(entity->fields, "host");
+	const struct kmeta_bytes host = fields_bytes(entity->fields, "host");
 
-	return entity->kind == KMETA_ACL && level > 0 && level < NETWORKS_IN_ACLS &&
-	       host->value.bytes.size &&
-	       memchr(host->value.bytes.data, '/', host->value.bytes.size);
+	return entity->kind == KMETA_ACL && level > 0 && level < NETWORKS_IN_ACLS && host.size &&
+	       memchr(host.data, '/', host.size);
 }
 
 bool older_lacks_operation(const struct kmeta_entity *entity, int64_t level)
 {
 	return entity->kind == KMETA_ACL && releases_of_level(level).unstable &&
 	       release_of_level(level) < KAFKA_4_1 &&
-	       kmeta_fields_find(entity->fields, "operation")->value.integer ==
-	               ACL_TWO_PHASE_COMMIT;
+	       fields_integer(entity->fields, "operation", 0) == ACL_TWO_PHASE_COMMIT;
 }
 
 static bool lower_acl(struct rewriter *r)

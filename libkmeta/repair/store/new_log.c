@@ -64,8 +64,7 @@ enum kmeta_status new_log_copy_checkpoint(struct new_log *log,
 	while (status == KMETA_OK && (n = kmeta_pages_bytes(pages, 0, at, bytes, sizeof(bytes))) &&
 	       place_write(&file, bytes, n))
 		at += (int64_t)n;
-	if (status == KMETA_OK)
-		status = place_close_file(&file, why);
+	status = place_close_after(&file, status, why);
 	if (status == KMETA_OK && at < kmeta_pages_file(pages, 0).size)
 		status = finding_system(why, checkpoint->path, EIO, "cannot read");
 	kmeta_pages_close(pages);

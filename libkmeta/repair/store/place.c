@@ -14,6 +14,7 @@
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/log/logdir.h"
+#include "diagnose/node/identity.h"
 
 /* ---- failures ---- */
 
@@ -97,15 +98,6 @@ enum kmeta_status place_check(struct place *p, struct kmeta_finding *why)
 	return KMETA_OK;
 }
 
-static bool is_log_directory(const char *directory)
-{
-	char *properties = logdir_join(directory, "meta.properties");
-	const bool has_properties = properties && access(properties, F_OK) == 0;
-
-	free(properties);
-	return has_properties;
-}
-
 static bool lies_in(const char *path, const char *directory)
 {
 	const size_t size = strlen(directory);
@@ -123,7 +115,8 @@ static void put_outside(struct kmeta_finding *why, const struct place *p, char *
 	const size_t used = strlen(why->message);
 	char *slash;
 
-	while (((directory && lies_in(parent, directory)) || is_log_directory(parent)) &&
+	while (((directory && lies_in(parent, directory)) ||
+	        identity_has(parent, "meta.properties")) &&
 	       (slash = strrchr(parent, '/')) != NULL)
 		*slash = '\0';
 	snprintf(why->message + used, sizeof(why->message) - used, "; try %s/%s", parent,
@@ -142,7 +135,7 @@ enum kmeta_status place_check_outside(const struct place *p, const char *directo
 		status = finding_refuse(why, KMETA_CANNOT_WRITE, p->path,
 		                        "the output must be outside the input directory %s",
 		                        directory);
-	else if (parent && is_log_directory(parent))
+	else if (parent && identity_has(parent, "meta.properties"))
 		status = finding_refuse(
 			why, KMETA_CANNOT_WRITE, p->path,
 			"the output must be outside any log directory: an unknown subdirectory "

@@ -21,13 +21,6 @@ static bool set_octal(char *field, size_t size, uint64_t number)
 	return !number;
 }
 
-static void put_tar_zeros(struct kmeta_buffer *out, size_t count)
-{
-	static const char zeros[TAR_BLOCK];
-
-	buffer_add(out, zeros, count);
-}
-
 static void put_block(struct kmeta_buffer *out, struct tar_header *h)
 {
 	unsigned sum = 0;
@@ -92,17 +85,15 @@ void tar_put_header(struct kmeta_buffer *out, const char *name, const struct sta
 	if (extended.size)
 		put_extended_header(out, h, &extended);
 	put_block(out, &h);
-	out->failed |= extended.failed;
-	kmeta_buffer_release(&extended);
+	out->failed |= !buffer_close(&extended);
 }
 
 void tar_put_padding(struct kmeta_buffer *out, int64_t size)
 {
-	put_tar_zeros(out, (size_t)(-size & (TAR_BLOCK - 1)));
+	buffer_fill(out, '\0', (size_t)(-size & (TAR_BLOCK - 1)));
 }
 
 void tar_put_end(struct kmeta_buffer *out)
 {
-	put_tar_zeros(out, TAR_BLOCK);
-	put_tar_zeros(out, TAR_BLOCK);
+	buffer_fill(out, '\0', (size_t)2 * TAR_BLOCK);
 }
