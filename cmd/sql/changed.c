@@ -60,6 +60,11 @@ static void pull_put_change(struct pulled_cursor *c, const struct kmeta_change *
 
 /* ---- history ---- */
 
+int pulled_take_address(struct pulled_cursor *c)
+{
+	return sql_address(&c->common, c->arguments[0], &c->path, &c->point);
+}
+
 /* Skips entities of the first state, unless the log is complete from offset 0 on. */
 static bool pull_event(void *context, const struct kmeta_event *event)
 {

@@ -31,11 +31,6 @@ static bool see_finding(void *context, const struct kmeta_finding *finding)
 	return pull_end_row(p);
 }
 
-int pulled_take_address(struct pulled_cursor *c)
-{
-	return sql_address(&c->common, c->arguments[0], &c->path, &c->point);
-}
-
 /* An address or file that cannot be read is a finding too. */
 static bool run_findings(void *context, struct kmeta_finding *why)
 {

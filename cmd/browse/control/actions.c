@@ -403,7 +403,7 @@ static void act(struct browser *b, int key)
 		action(s);
 	else if (take_count(s, key))
 		return;
-	else if (!browser_act(s, browser_key(s, key)))
+	else if (!screen_act(s, browser_key(s, key)))
 		model_say(&b->model, "%s is not bound here: press ? for help",
 		          press_name(key, name, sizeof(name)));
 	s->count = -1;

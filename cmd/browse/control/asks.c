@@ -199,7 +199,7 @@ static void enter_command(void *browser, const char *text)
 		return;
 	}
 	if (open_path(b, text) || open_table(b, text) ||
-	    browser_act(&b->screen, browser_action(&b->screen, text)) ||
+	    screen_act(&b->screen, browser_action(&b->screen, text)) ||
 	    open_for_topic(&b->screen, VIEW_ACCESS, text) ||
 	    open_for_topic(&b->screen, VIEW_SETTINGS, text))
 		return;

@@ -105,9 +105,6 @@ void mouse_wheel(struct screen *s);
 const struct binding *browser_key(const struct screen *s, int key);
 const struct binding *browser_action(const struct screen *s, const char *name);
 
-/* Runs the action of a binding. False: it is NULL. */
-bool browser_act(struct screen *s, const struct binding *binding);
-
 /* Calls "offer" with the name of each action. */
 void browser_offer_actions(const struct screen *s, void (*offer)(void *context, const char *name),
                            void *context);

@@ -30,15 +30,6 @@ const struct binding *browser_action(const struct screen *s, const char *name)
 	return action ? action : find_name(log_view.bindings, name);
 }
 
-bool browser_act(struct screen *s, const struct binding *binding)
-{
-	if (!binding || !binding->act)
-		return false;
-	s->argument = binding->argument;
-	binding->act(s);
-	return true;
-}
-
 static void offer_names(struct bindings bindings, void (*offer)(void *context, const char *name),
                         void *context)
 {

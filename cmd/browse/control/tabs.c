@@ -105,5 +105,5 @@ void tabs_click(struct screen *s, int x)
 		x = tabs[HELP_TAB].x;
 	for (size_t i = 0; i < TABS; i++)
 		if (x >= tabs[i].x && x < tabs[i].x + tabs[i].width)
-			browser_act(s, tabs[i].binding);
+			screen_act(s, tabs[i].binding);
 }

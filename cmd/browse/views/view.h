@@ -209,6 +209,16 @@ static inline const struct view *screen_view(const struct screen *s)
 	return s->views[s->kind];
 }
 
+/* Runs the action of a binding. False: there is none. */
+static inline bool screen_act(struct screen *s, const struct binding *binding)
+{
+	if (!binding || !binding->act)
+		return false;
+	s->argument = binding->argument;
+	binding->act(s);
+	return true;
+}
+
 /* Returns the outline of the open view. */
 static inline struct outline *screen_outline(struct screen *s)
 {
