@@ -153,6 +153,9 @@ bool common_hides(enum kmeta_code code);
 /* Says in one line which records were unknown, and forgets them. */
 void common_say_unknown(struct common *c);
 
+/* Appends the code to a message if KMETA_CODES is set. */
+void common_put_code(struct kmeta_buffer *line, enum kmeta_code code);
+
 /* A kmeta_report for struct common: prints the finding, and sets "trouble" if common_hides(). */
 bool common_report(void *context, const struct kmeta_finding *finding);
 

@@ -202,7 +202,7 @@ static void take_setting_word(struct effect_sheet *s, const char *word)
 	}
 	s->names_resources = true;
 	if (!is_found && !word[strspn(word, "0123456789")])
-		absent_nothing(&s->sheet.i->common, "no broker or topic named '%s'", word);
+		absent_name(&s->sheet.i->common, "broker or topic", word, "");
 	else if (!is_found)
 		absent_say(&s->sheet.i->common, s->sheet.i->state, word);
 }

@@ -241,8 +241,8 @@ static void say_absent_word(struct image *i, const struct target *word)
 	                         i->excludes_internal || !kmeta_filter_is_empty(i->common.filter);
 
 	if (word->use == TARGET_AS_NAME)
-		absent_nothing(&i->common, "no %s named '%s'",
-		               kmeta_entity_kind_noun(image_the_kind(i), 1), word->text);
+		absent_name(&i->common, kmeta_entity_kind_noun(image_the_kind(i), 1), word->text,
+		            "");
 	else if (is_narrowed && absent_is_in_state(i->state, word->path))
 		absent_nothing(&i->common, "nothing in '%s' matches", word->text);
 	else

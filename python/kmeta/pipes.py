@@ -7,14 +7,13 @@ import functools
 import importlib.metadata
 import json
 import os
-import re
 import shutil
 import subprocess
 import tempfile
 import warnings
 from typing import Any, Dict, Iterator, List, Optional, Sequence
 
-from kmeta.errors import CommandMissing, KmetaError
+from kmeta.errors import CommandMissing, Finding, KmetaError
 
 DIFFERENT = 1
 """The exit status of a command that found something or a difference, and did all of its work."""
@@ -61,9 +60,9 @@ def judge(command: str, status: int, messages: List[str]) -> None:
     """Raises if a command has failed, and warns of each name that its log never had."""
     if status not in (0, DIFFERENT):
         raise KmetaError(command, status, messages)
-    for message in messages:
-        if re.match(r"no \w+ named '|there is no '", message):
-            warnings.warn(message, stacklevel=2)
+    for finding in map(Finding.from_line, messages):
+        if finding.code == 'bad-argument':
+            warnings.warn(finding.message, stacklevel=2)
 
 
 def lines(command: str, options: Sequence[str], operands: Sequence[str]) -> Iterator[Dict[str, Any]]:

@@ -65,13 +65,11 @@ _WILD = re.compile(r'[*?\[{]')
 _PIECE = 1 << 20
 
 # Findings that say nothing about the health of a log.
-_TROUBLE = {'cannot-read', 'cannot-write', 'out-of-memory', 'bad-argument', 'stopped', 'unreadable'}
+_TROUBLE = {'cannot-read', 'cannot-write', 'out-of-memory', 'bad-argument', 'stopped', 'unreadable', 'bad-codec'}
 _NEWER = {'unknown-record', 'unknown-version', 'later-version'}
-_NO_CODEC = re.compile(r'compressed with \w+, .* is not (in this build|installed)')
 
-# What kmeta-image says about a point before the oldest snapshot, and about damage.
-_TOO_EARLY = re.compile(r'the state @\S+ is unknown|some values are unknown')
-_KNOWN = re.compile(r'the state is known up to (@\d+)')
+# After corruption or a gap, kmeta-image ends its message with the last point whose state is known.
+_LAST_POINT = re.compile(r'@\d+$')
 
 # Spark reads a binary file as one value, of at most 2 GiB. Larger files are read as lines, which Spark does not change, with
 # these two bytes as separator. A log has them about once in a kilobyte. They cannot overlap, so it does not matter where
@@ -176,14 +174,14 @@ def state(spark: SparkSession, path: Paths, *, kind: str = 'partition', at: Opti
             stream = ArrowStream('kmeta-image', options, [directory + until])
             for number, batch in enumerate(_rows(stream, schema, place)):
                 # The command prints a partial or later state instead. With a limit, Spark would not wait for its status.
-                if not number and any(map(_TOO_EARLY.search, stream.messages())):
+                if not number and any(_is_too_early(Finding.from_line(line)) for line in stream.messages()):
                     raise KmetaError('kmeta-image', pipes.TROUBLE, stream.messages())
                 yield batch
         except KmetaError as error:
             _pass_damage(error, place, cut_short)
-            known = _KNOWN.search(str(error))
-            if known and known[1] != until:
-                yield from load(directory, place, known[1])
+            known = _last_known_point(error)
+            if known and known != until:
+                yield from load(directory, place, known)
 
     return _by_node(spark, path, _OF_STATE, names, load, schema)
 
@@ -333,8 +331,18 @@ def _rows(stream: ArrowStream, schema: pyarrow.Schema, place: _Place) -> Iterato
         yield pyarrow.RecordBatch.from_arrays(where + values, schema=schema)
 
 
+def _is_too_early(finding: Finding) -> bool:
+    """True for a point before the oldest snapshot. Corruption and gaps have the same code, but also a location."""
+    return finding.code == 'missing-records' and finding.position is None and '(offset ' not in finding.message
+
+
+def _last_known_point(error: KmetaError) -> Optional[str]:
+    points = (_LAST_POINT.search(finding.message) for finding in error.findings if finding.code == 'missing-records')
+    return next((point[0] for point in points if point), None)
+
+
 def _is_trouble(finding: Finding) -> bool:
-    return finding.code in (None, *_TROUBLE) or any(words.search(finding.message) for words in (_NO_CODEC, _TOO_EARLY))
+    return finding.code in (None, *_TROUBLE) or _is_too_early(finding)
 
 
 def _pass_damage(error: KmetaError, place: _Place, cut: Optional[Accumulator[Dict[str, str]]], salvage: bool = False) -> None:

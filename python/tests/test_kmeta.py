@@ -242,3 +242,17 @@ def test_spark_raises_for_a_state_that_is_not_fully_known(offset, tmp_path):
     with pytest.raises(kmeta.KmetaError) as raised:
         kmeta.image(tmp_path / 'node-1', at=offset)
     assert any(map(spark._is_trouble, raised.value.findings))
+
+
+@pytest.mark.parametrize('byte', [16, 22, 70], ids=['magic', 'codec', 'record'])
+def test_spark_finds_the_last_known_state_before_corruption(byte, tmp_path):
+    data = bytearray(next(node.glob('**/00000000000000000000.log')).read_bytes())
+    position = 0
+    for _ in range(20):
+        position += 12 + int.from_bytes(data[position + 8:position + 12], 'big')
+    data[position + byte] ^= 7
+    (tmp_path / '00000000000000000000.log').write_bytes(data)
+    with pytest.raises(kmeta.KmetaError) as raised:
+        kmeta.image(tmp_path)
+    assert not any(map(spark._is_trouble, raised.value.findings))
+    assert spark._last_known_point(raised.value) == f'@{int.from_bytes(data[position:position + 8], "big")}'

@@ -36,6 +36,16 @@ void absent_nothing(struct common *c, const char *format, ...)
 	c->different = true;
 }
 
+void absent_name(struct common *c, const char *noun, const char *name, const char *hint)
+{
+	struct kmeta_buffer text = { 0 };
+
+	buffer_format(&text, "no %s named '%s'%s", noun, name, hint);
+	common_put_code(&text, KMETA_BAD_ARGUMENT);
+	absent_nothing(c, "%s", buffer_string(&text));
+	kmeta_buffer_release(&text);
+}
+
 /* ---- existing names ---- */
 
 static bool is_quick_enough(void *context, int64_t done, int64_t total)
@@ -273,7 +283,9 @@ void absent_say(struct common *c, const struct kmeta_image *state, const char *w
 		if (state && partial_lacks_base(state))
 			kmeta_buffer_format(&text, "; the log before @%lld is missing",
 			                    (long long)kmeta_image_partial_from(state));
-		absent_nothing(c, "%.*s", (int)text.size, text.at ? text.at : "");
+		if (!strpbrk(word, "*?["))
+			common_put_code(&text, KMETA_BAD_ARGUMENT);
+		absent_nothing(c, "%s", buffer_string(&text));
 		if (!path.failed && !strncmp(path.at, topics, sizeof(topics) - 1))
 			absent_note_lost_names(c);
 	}

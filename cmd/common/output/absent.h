@@ -45,6 +45,9 @@ void absent_put_span(struct kmeta_buffer *out, const struct common *c, struct in
 __attribute__((format(printf, 2, 3))) void absent_nothing(struct common *c, const char *format,
                                                           ...);
 
+/* The same for a name that does not exist, which programs recognize by the code bad-argument. */
+void absent_name(struct common *c, const char *noun, const char *name, const char *hint);
+
 /* After a topic was not found: notes once that it may be one of the deleted, unnamed ones. */
 void absent_note_lost_names(struct common *c);
 

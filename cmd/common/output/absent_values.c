@@ -133,8 +133,8 @@ static void say_sought(struct seeking *s, const struct sought *sought)
 	near_put(&sought->near, &s->name);
 	if (!s->name.size && strpbrk(sought->text, " ;|"))
 		buffer_text(&s->name, "; separate names with commas");
-	absent_nothing(s->common, "no %s named '%s'%.*s", s->of_topics ? "topic" : "broker",
-	               sought->text, (int)s->name.size, s->name.at ? s->name.at : "");
+	absent_name(s->common, s->of_topics ? "topic" : "broker", sought->text,
+	            buffer_string(&s->name));
 	if (s->of_topics)
 		absent_note_lost_names(s->common);
 }

@@ -40,12 +40,19 @@ static void say_line(struct common *c, struct kmeta_buffer *line)
 	kmeta_buffer_release(line);
 }
 
+void common_put_code(struct kmeta_buffer *line, enum kmeta_code code)
+{
+	const char *wanted = getenv("KMETA_CODES");
+
+	if (wanted && *wanted)
+		kmeta_buffer_format(line, " [%s]", kmeta_code_name(code));
+}
+
 void common_say(struct common *c, const struct kmeta_finding *found)
 {
 	char text[PATH_MAX];
 	const struct kmeta_finding located = text_locate(found, text), *finding = &located;
 	const char *file = finding->file ? finding->file : c->address;
-	const char *wants_codes = getenv("KMETA_CODES");
 	struct kmeta_buffer line = { 0 };
 
 	/* With --quiet, still print what changes the exit status. */
@@ -63,8 +70,7 @@ void common_say(struct common *c, const struct kmeta_finding *found)
 	kmeta_buffer_format(&line, "%s%s",
 	                    finding->position >= 0 || finding->offset >= 0 ? ": " : "",
 	                    finding->message);
-	if (wants_codes && *wants_codes)
-		kmeta_buffer_format(&line, " [%s]", kmeta_code_name(finding->code));
+	common_put_code(&line, finding->code);
 	say_line(c, &line);
 }
 
