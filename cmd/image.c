@@ -577,25 +577,9 @@ static const struct command image_command = {
 	.run = image_run,
 };
 
-/* Messages have the name that was typed. NULL: kmeta has not started this for a table. */
-static const char *name_as_table(char *name, size_t size, int argc, char **argv)
-{
-	for (size_t n = 0; n < NAMED_TABLES && argc > 3; n++)
-		if (!strcmp(argv[2], "--names") && !strcmp(argv[1], "--output=table") &&
-		    !strcmp(argv[3], named_tables[n].option)) {
-			snprintf(name, size, "kmeta %s", named_tables[n].name);
-			return name;
-		}
-	return NULL;
-}
-
 int main(int argc, char **argv)
 {
-	char name[40];
-	struct image i = { .common = { .command = &image_command,
-		                       .out.command =
-		                               name_as_table(name, sizeof(name), argc, argv) },
-		           .limit = -1 };
+	struct image i = { .common.command = &image_command, .limit = -1 };
 	const int status = common_main(&i.common, argc, argv);
 
 	kmeta_image_free(i.state);

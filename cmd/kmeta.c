@@ -85,22 +85,17 @@ static void become_built_in(const char *name, int argc, char **argv)
 			exit(built_in[i].main(argc, argv));
 }
 
-/* Returns only if there is no such command. */
-static void become_command(const char *name, int argc, char **argv)
+/* Runs a command under the name that the user typed. Returns only if there is no such command. */
+static void become_command(const char *name, const char *typed, int argc, char **argv)
 {
+	char *const first = argv[0];
+	char title[NAME_MAX];
+
+	snprintf(title, sizeof(title), SIBLING_TYPED "%s", typed);
+	argv[0] = title;
 	become_built_in(name, argc, argv);
 	sibling_become(name, argv);
-}
-
-/* Returns only if kmeta-snapshot is not installed. */
-static void become_recover(int argc, char **argv)
-{
-	char alias[] = SIBLING_RECOVER;
-	char *const typed = argv[0];
-
-	argv[0] = alias;
-	become_command("snapshot", argc, argv);
-	argv[0] = typed;
+	argv[0] = first;
 }
 
 /* NULL: no table has this name. */
@@ -123,7 +118,7 @@ static void become_table(const char *name, int argc, char **argv)
 		return;
 	memcpy(words, first, sizeof(first));
 	memcpy(words + FIRST, argv + 1, (size_t)(argc - 1) * sizeof(*words));
-	become_command("image", argc - 1 + FIRST, words);
+	become_command("image", name, argc - 1 + FIRST, words);
 	free(words);
 }
 
@@ -212,12 +207,12 @@ static int show_help_page(const struct help_page *page)
 }
 
 /* Shows the manual page installed or built with this program, or else the output of --help. */
-static int help_command(const char *name)
+static int help_command(const char *typed)
 {
 	static const char *const pages[] = { "../share/man/man1/kmeta-%s.1",
 		                             "../share/man/man1/kmeta-%s.1.gz",
 		                             "../../man/kmeta-%s.1" };
-	const bool is_recover = !strcmp(name, "recover");
+	const char *const name = !strcmp(typed, "recover") ? "snapshot" : typed;
 	char program[] = "kmeta", option[] = "--help";
 	char *with_help[] = { program, option, NULL };
 	char path[PATH_MAX];
@@ -225,15 +220,11 @@ static int help_command(const char *name)
 	for (const struct help_page *page = help_pages; page->name; page++)
 		if (!strcmp(name, page->name))
 			return show_help_page(page);
-	if (is_recover)
-		name = "snapshot";
 	become_table(name, 2, with_help);
 	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
 		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], name, R_OK))
 			execlp("man", "man", path, NULL);
-	if (is_recover)
-		become_recover(2, with_help);
-	become_command(name, 2, with_help);
+	become_command(name, typed, 2, with_help);
 	return refuse_command(name);
 }
 
@@ -302,14 +293,14 @@ int main(int argc, char **argv)
 		return fflush(stdout) == 0 ? EXIT_CLEAN : EXIT_TROUBLE;
 	}
 	become_table(name, argc - 1, argv + 1);
-	become_command(name, argc - 1, argv + 1);
+	become_command(name, name, argc - 1, argv + 1);
 	if (!strcmp(name, "recover") && is_for_snapshot(argv))
-		become_recover(argc - 1, argv + 1);
+		become_command("snapshot", name, argc - 1, argv + 1);
 	if (!strncmp(name, "--explain", strlen("--explain")))
-		become_command("verify", argc, argv);
+		become_command("verify", "verify", argc, argv);
 	if (is_for_shell(argc, argv))
-		become_command("image", argc, argv);
+		become_command("image", "image", argc, argv);
 	if (is_for_info(argv[1]))
-		become_command("info", argc, argv);
+		become_command("info", "info", argc, argv);
 	return refuse_command(name);
 }

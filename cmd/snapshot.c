@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* snapshot.c: kmeta-snapshot writes a state as a checkpoint with which Kafka starts. */
 #include "snapshot/snapshot.h"
-#include "common/sibling.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -372,7 +371,6 @@ int main(int argc, char **argv)
 {
 	struct snapshot s = {
 		.common.command = &snapshot_command,
-		.common.out.command = argc && !strcmp(argv[0], SIBLING_RECOVER) ? argv[0] : NULL,
 		.r = { .epoch = -1, .node_id = -1, .node = { .id = -1, .leader_epoch = -1 } }
 	};
 	const int status = common_main(&s.common, argc, argv);

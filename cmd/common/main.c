@@ -115,8 +115,9 @@ int common_main(struct common *c, int argc, char **argv)
 
 	/* Let writing to a closed pipe fail instead of killing the process. */
 	signal(SIGPIPE, SIG_IGN);
-	if (!c->out.command)
-		c->out.command = c->command->name;
+	c->out.command = argc && text_starts_with(argv[0], SIBLING_TYPED) && !strchr(argv[0], '/')
+	                         ? argv[0]
+	                         : c->command->name;
 	c->progress.command = c->out.command;
 	if (argc == 2 && !strcmp(argv[1], "--print-table-of-options")) {
 		command_print_table(c->command);

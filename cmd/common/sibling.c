@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "core/base/buffer.h"
 #include "core/base/port.h"
 
 bool sibling_find(char path[PATH_MAX], const char *format, const char *name, int mode)
@@ -46,7 +47,7 @@ void sibling_become(const char *name, char **argv)
 
 	if (!*name || name[strspn(name, "abcdefghijklmnopqrstuvwxyz")])
 		return;
-	if (strcmp(first, SIBLING_RECOVER) != 0)
+	if (!text_starts_with(first, SIBLING_TYPED))
 		argv[0] = path;
 	if (sibling_find(path, "kmeta-%s", name, X_OK))
 		execv(path, argv);

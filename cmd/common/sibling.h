@@ -7,8 +7,8 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* The argv[0] of kmeta-snapshot when it is invoked by this name, which its messages then use. */
-#define SIBLING_RECOVER "kmeta recover"
+/* The prefix of argv[0] for a subcommand, as in "kmeta recover". Messages then use that name. */
+#define SIBLING_TYPED "kmeta "
 
 /*
  * Makes the path of a file relative to the directory of this program. False: there is no such file.
