@@ -59,8 +59,9 @@ static const struct command_option browse_options[] = {
 	  .group = GROUP_OUTPUT,
 	  .argument = "KEYS",
 	  .help = "press these keys on startup, such as G<Enter>; <C-d> is Ctrl-D, and <lt> is <",
-	  .manual = "Press these keys on startup. Each key waits for indexing and the previous key "
-	            "to finish; Escape or ^C cancels the rest. See [KEY NAMES].",
+	  .manual = "Press these keys on startup. Each key is sent once indexing and the "
+	            "previous action have finished; Escape or ^C cancels the rest. See [KEY "
+	            "NAMES].",
 	  TO_TEXT(struct browse_command, wishes.keys),
 	  .value = "keys (G<Enter>, /orders<Enter>s)" },
 	{ .name = "keys",

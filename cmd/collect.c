@@ -19,9 +19,9 @@ static const struct command_option collect_options[] = {
 	{ .name = "skip-checksums",
 	  .group = GROUP_READING,
 	  .help = "do not verify each partition's last segment",
-	  .manual = "Skip each partition's last segment, and any other segments that a broker "
-	            "checks after a crash. The partitions are reported as not checked, and a "
-	            "recovery may elect a corrupt replica.",
+	  .manual = "Do not verify each partition's last segment, or the other segments that a "
+	            "broker checks after a crash. The partitions are reported as not checked, "
+	            "and a recovery may elect a corrupt replica.",
 	  TO_FLAG(struct collect, skips_checksums) },
 	{ .name = "mode",
 	  .argument = "MODE",
@@ -85,8 +85,8 @@ static enum kmeta_status read_disk_to_pack(struct collect *c, struct disk *disk,
 		                    "metadata.log.dir");
 	if (disk->is_running)
 		common_note(&c->common,
-		            "Kafka is running on %s, so its partitions are still changing: stop it "
-		            "and collect again before a recovery",
+		            "Kafka is running on %s, so its partitions are still changing. Stop "
+		            "Kafka and rerun kmeta collect before a recovery",
 		            address);
 	disk->folders.keeps_files = true;
 	return place_check_outside(&c->place, address, why) == KMETA_OK

@@ -140,8 +140,8 @@ static const struct command_option diff_options[] = {
 	{ .name = "from-log",
 	  .group = GROUP_READING,
 	  .help = "ignore snapshots, and replay the log segments",
-	  .manual = "Replay only the log segments. If the log does not start at offset 0, start "
-	            "from the oldest snapshot at or after the log start offset.",
+	  .manual = "Replay only the log segments. If the log does not start at offset 0, replay "
+	            "begins at the oldest snapshot at or after the log start offset.",
 	  TO_FLAG(struct diff, load.from_log),
 	  .excludes = "log" },
 	{ .name = "partial",
@@ -231,11 +231,10 @@ static void diff_check(struct common *c)
 
 	filters_prepare(c);
 	if (d->format == DIFF_SH)
-		texts_refuse_hidden(c, "no script");
+		texts_refuse_hidden(c, "script");
 	if (d->log && (c->since || c->terms.count))
-		common_usage(
-			c,
-			"--log compares whole batches, so the only filter it accepts is --until");
+		common_usage(c,
+		             "--log compares whole batches and supports no filter except --until");
 	if (d->by_name && c->filter->brokers.count)
 		common_usage(c,
 		             "--broker cannot be combined with --by-name, which does not compare "
@@ -304,11 +303,12 @@ static struct host_needs diff_needs(const struct common *c)
 static const struct command diff_command = {
 	.name = "kmeta-diff",
 	.synopsis = "[options] INPUT[@POINT] [INPUT[@POINT]...]",
-	.about =
-		"Compares two snapshots, points in time, nodes or clusters.\n\n"
-		"It lists what was added (+), removed (-) and changed (~) from the first state to the second. "
-		"With more than two snapshots, each is compared with the next. "
-		"To undo a change, use -o sh with the point after the change first: a record at offset 725 is undone by DIR@726 DIR@725. kmeta only prints the script; you review and run it.",
+	.about = "Compares two snapshots, points in time, nodes or clusters.\n\n"
+		 "It lists what was added (+), removed (-) and changed (~) from the first state "
+		 "to the second. With more than two snapshots, each is compared with the next. To "
+		 "undo a change, use -o sh and pass the later point first: DIR@726 DIR@725 "
+		 "reverts the record at offset 725. kmeta prints the script for you to review, "
+		 "and never runs it.",
 	.examples = "  kmeta diff A.checkpoint B.checkpoint    # two snapshot files\n"
 		    "  kmeta diff DIR                          # changes since the last snapshot\n"
 		    "  kmeta diff -o sh DIR@726 DIR@725        # a script that undoes offset 725\n",
@@ -323,8 +323,8 @@ static const struct command diff_command = {
 	.takes = TAKES_ONE_LOG,
 	.filters = FILTERS_OF_CHANGES,
 	.least = 1,
-	.missing = "specify two states, such as DIR@snapshot-1 DIR@snapshot, DIR@1500 DIR, or two "
-		   "snapshots, or one input with --since",
+	.missing = "specify two states (such as two snapshots, DIR@snapshot-1 DIR@snapshot or "
+		   "DIR@1500 DIR), or one input with --since",
 	.check = diff_check,
 	.is_about_state = true,
 	.needs = diff_needs,

@@ -112,9 +112,9 @@ static const struct command_option dump_options[] = {
 	  .argument = "N",
 	  .group = GROUP_READING,
 	  .help = "use N threads (default: one per CPU)",
-	  .manual =
-	          "Use *N* threads, up to 64. The default is one per CPU, and the output does not depend on it. "
-	          "Logs under 1 MiB, `--reverse` and `--fold` always use one thread.",
+	  .manual = "Use *N* threads, up to 64. The default is one per CPU; the output is the same "
+	            "for any number. Logs under 1 MiB, `--reverse` and `--fold` always use one "
+	            "thread.",
 	  TO_NUMBER(struct dump, jobs, 1, JOBS_LIMIT),
 	  .value = "number of jobs" },
 	OUTPUT_OPTION(struct dump, format, dump_formats, "OUTPUT FORMATS"),
@@ -150,9 +150,9 @@ static const struct command_option dump_options[] = {
 	  .argument = "FILE,...",
 	  .group = GROUP_KAFKA,
 	  .help = "print these files in kafka-dump-log format",
-	  .manual =
-	          "Read these files. Unless `-o` is given, this option and the following ones produce the same output as in `kafka-dump-log`. "
-	          "On its own, it prints one line per batch.",
+	  .manual = "Read these files. Unless `-o` is given, this option and the following ones "
+	            "reproduce the output of `kafka-dump-log`. With no other option, one line is "
+	            "printed per batch.",
 	  .target = OPTION_ADDRESS,
 	  .value = "file" },
 	{ .name = "cluster-metadata-decoder",
@@ -244,7 +244,8 @@ static void choose_format(struct dump *d)
 	if (d->prints_data && !d->decodes && d->format == DUMP_KAFKA)
 		common_note(
 			&d->common,
-			"--print-data-log decodes the records here; Kafka's tool prints their raw bytes");
+			"--print-data-log prints decoded records, whereas kafka-dump-log prints "
+			"raw bytes");
 	d->parts =
 		(d->skips_metadata ? 0u : DUMPLOG_METADATA) | (has_content ? DUMPLOG_CONTENT : 0u);
 	d->has_short_lines = d->format == DUMP_KAFKA && (d->skips_metadata || !has_content);

@@ -125,15 +125,15 @@ static const struct command_option fetch_options[] = {
 	  TO_FLAG(struct fetch, latest) },
 	{ .name = "over-gap",
 	  .help = "continue even if the quorum has deleted records not yet backed up",
-	  .manual = "If the quorum has deleted records that are not yet backed up, resume in a new "
-	            "segment at the point where a new backup would start, and record the gap in "
-	            "`fetch.json`.",
+	  .manual = "If the quorum has deleted records that are not yet backed up, skip them and "
+	            "record the gap in `fetch.json`. Fetching resumes in a new segment, at the "
+	            "offset where a new backup would start.",
 	  TO_FLAG(struct fetch, over_gap) },
 	{ .name = "checkpoints",
 	  .help = "also fetch each new snapshot from the leader",
-	  .manual = "Also fetch the newest snapshot at the end, and with `--follow` each new "
-	            "one, so that kmeta-verify(1) can compare it with the log. Before release "
-	            "3.6, a leader does not announce snapshots while its log start offset is 0.",
+	  .manual = "Also fetch the newest snapshot (with `--follow`, every new snapshot), so "
+	            "that kmeta-verify(1) can compare it with the log. Before release 3.6, a "
+	            "leader does not announce snapshots while its log start offset is 0.",
 	  TO_FLAG(struct fetch, checkpoints) },
 	{ .name = "retain",
 	  .argument = "AMOUNT",
@@ -209,7 +209,7 @@ static const struct command_option fetch_options[] = {
 static const struct option_text fetch_texts[] = {
 	{ "dialect", "accepted and ignored", "Ignored: nothing is decoded." },
 	{ "show-secrets", "accepted and ignored",
-	  "Ignored: the backup always contains secrets, and messages never do." },
+	  "Ignored: secrets are always included in the backup, and never printed." },
 	{ NULL, NULL, NULL }
 };
 

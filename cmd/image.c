@@ -16,9 +16,9 @@ static const struct option_word image_formats[] = {
 	[IMAGE_JSON] = { "json", "one document" },
 	[IMAGE_RECORDS] = { "records", "JSON Lines, one per record" },
 	[IMAGE_HASH] = { "hash", "a digest of each input's state" },
-	[IMAGE_ARROW] = { "arrow", "an Arrow stream of one kind" },
+	[IMAGE_ARROW] = { "arrow", "an Arrow stream of one entity kind" },
 	[IMAGE_TABLE] = { "table", "the main columns" },
-	[IMAGE_CSV] = { "csv", "all columns of one kind" },
+	[IMAGE_CSV] = { "csv", "all columns of one entity kind" },
 	{ "", NULL }
 };
 
@@ -124,11 +124,11 @@ static const struct command_option image_options[] = {
 	{ .name = "under-min-isr",
 	  .help = "only partitions below min.insync.replicas",
 	  .manual = "Only partitions with fewer in-sync replicas than `min.insync.replicas`. The "
-	            "effective value is used (see [EFFECTIVE CONFIGS]), or the highest one if the "
-	            "replicas' brokers or the config files disagree. It is capped at the "
-	            "replication factor: Kafka 4.3 brokers accept acks=all writes in that case, "
-	            "although `kafka-topics.sh` lists the partition. All other commands use the "
-	            "same rule.",
+	            "effective value is used (see [EFFECTIVE CONFIGS]), or the highest one if "
+	            "the replicas' brokers or the config files disagree. The minimum is capped "
+	            "at the replication factor, because Kafka 4.3 brokers then accept acks=all "
+	            "writes, even though `kafka-topics.sh` lists the partition. All other "
+	            "commands use the same rule.",
 	  TO_FLAG(struct image, query.under_min_isr) },
 	{ .name = "reassigning",
 	  .help = "only partitions that are being reassigned",
@@ -157,7 +157,8 @@ static const struct command_option image_options[] = {
 	{ .name = "problems",
 	  .argument = "CODE,...",
 	  .is_optional = true,
-	  .help = "list the cluster's problems by cause, or the entities that have the given problems",
+	  .help = "list cluster problems by cause, or the entities affected by the specified "
+	          "problems",
 	  .manual = "List the cluster's problems by cause, most severe first. If codes are "
 	            "specified, list all entities with those problems. See [PROBLEMS]. Supports "
 	            "`text` and `json` output.",
@@ -182,7 +183,7 @@ static const struct command_option image_options[] = {
 	{ .name = "restart",
 	  .argument = "WHO",
 	  .is_optional = true,
-	  .help = "check if each broker and rack, or the specified set, can be restarted safely",
+	  .help = "check whether each broker or rack can be restarted safely",
 	  .manual = "Report whether each broker and rack can be restarted safely now. With *WHO* "
 	            "(same syntax as --without), check restarting them together, and exit with "
 	            "status 1 if it is unsafe. See [WHAT IF].",
@@ -203,8 +204,8 @@ static const struct command_option image_options[] = {
 	{ .name = "from-log",
 	  .group = GROUP_READING,
 	  .help = "ignore snapshots, and replay the log segments",
-	  .manual = "Replay only the log segments. If the log does not start at offset 0, start "
-	            "from the oldest snapshot at or after the log start offset.",
+	  .manual = "Replay only the log segments. If the log does not start at offset 0, replay "
+	            "begins at the oldest snapshot at or after the log start offset.",
 	  TO_FLAG(struct image, load.from_log) },
 	{ .name = "partial",
 	  .group = GROUP_READING,

@@ -27,8 +27,8 @@ static const struct command_option info_options[] = {
 	  TO_FLAG(struct info, partitions) },
 	STATIC_VOTERS_OPTION(
 		info_take_static_voters,
-		"The voter IDs in `controller.quorum.voters`, which is not stored in the log "
-		"directories. By default, every controller passed is treated as a possible "
+		"The voter IDs from `controller.quorum.voters`, which is not stored in the log "
+		"directories. By default, every controller in the input is treated as a possible "
 		"voter; see [ELECTIONS]."),
 	CONFIG_OPTION,
 	{ .letter = 'v',
@@ -58,8 +58,9 @@ static void info_check(struct common *c)
 	for (size_t n = 0; n < c->inputs_count && (c->inputs_count > 1 || i->partitions); n++)
 		if (c->inputs[n].origin == ORIGIN_HOST)
 			common_usage(c,
-			             "%s is a running quorum: pass it as the only input, without "
-			             "--partitions, and separate its controllers with commas",
+			             "%s is a running quorum and cannot be combined with other "
+			             "inputs or --partitions; separate controller addresses with "
+			             "commas",
 			             c->inputs[n].address);
 }
 
@@ -139,8 +140,7 @@ static void check_partition_disks(const struct info *i)
 	}
 	if (!has_log)
 		common_usage(&i->common,
-		             "--partitions also needs the log directory that contains the metadata "
-		             "log, not only %s",
+		             "--partitions requires the metadata log directory in addition to %s",
 		             i->q.at[0]->address);
 }
 

@@ -37,7 +37,7 @@ static const struct command_option redact_options[] = {
 	  .value = "class of names" },
 	{ .name = "hide-ids",
 	  .help = "also replace topic, directory and incarnation IDs",
-	  .manual = "Also replace the random ids of topics, log directories, incarnations and "
+	  .manual = "Also replace the random IDs of topics, log directories, incarnations and "
 	            "ACLs.",
 	  TO_FLAG(struct redact, hide_ids) },
 	{ .name = "key-file",

@@ -63,7 +63,7 @@ static const struct command_option report_options[] = {
 	{ .name = "gap",
 	  .argument = "SECONDS",
 	  .group = GROUP_OUTPUT,
-	  .help = "seconds within which events are merged (default: 5)",
+	  .help = "merge events within this many seconds (default: 5)",
 	  .manual = "Merge events of the same kind into one line if they are at most this many "
 	            "seconds apart; the default is 5. JSON always lists each event.",
 	  TO_NUMBER(struct report, gap_seconds, 0, 86400000),
@@ -93,7 +93,7 @@ static const struct option_text report_texts[] = {
 	  "Only events that involve these topics, by name, ID or glob (`'bulk-*'`). Each event's "
 	  "counts still include all of its records." },
 	{ "broker", "only events about these brokers or controllers",
-	  "Only events that involve these brokers or controllers, or that moved leadership to "
+	  "Only events that involve these brokers or controllers, including leadership moves to "
 	  "them." },
 	{ NULL, NULL, NULL }
 };
@@ -256,8 +256,8 @@ static void check_points(const struct report *r, const struct story_log *log)
 	for (size_t i = 0; log->nodes_count > 1 && i < log->nodes_count; i++)
 		if (!r->common.until && log->nodes[i].input->window.until.kind != KMETA_POINT_END)
 			common_usage(&r->common,
-			             "%s: @POINT is not supported with several nodes of one "
-			             "cluster: use --offset or --time",
+			             "%s: @POINT is not supported with multiple nodes from the "
+			             "same cluster: use --offset or --time",
 			             log->nodes[i].input->address);
 }
 
@@ -299,8 +299,8 @@ static enum kmeta_status find_clusters(struct report *r, struct kmeta_finding *w
 		             &(struct story_log){ .nodes = &r->nodes[i], .nodes_count = next - i });
 		if (i && r->format == REPORT_HTML)
 			common_usage(c,
-			             "an HTML report can show only one cluster, but %s has a "
-			             "different log than %s",
+			             "an HTML report can show only one cluster, but %s and %s "
+			             "have unrelated logs",
 			             r->nodes[i].input->address, r->nodes[0].input->address);
 	}
 	if (r->clusters > 1)

@@ -23,8 +23,8 @@ static const struct command_option salvage_options[] = {
 	  TO_TEXT(struct salvage, out),
 	  .value = "new directory" },
 	{ .name = "past-holes",
-	  .help = "build a snapshot from all valid records, even after a gap that no node can "
-	          "fill",
+	  .help = "build a snapshot from all valid records, including those after an "
+	          "unrecoverable gap",
 	  .manual = "Also replay the records after a gap, and write a snapshot at the end offset "
 	            "instead of the log, since Kafka does not accept a log with a gap. See "
 	            "[HOLES].",
@@ -128,8 +128,8 @@ static void warn_of_edited_snapshots(struct common *c)
 		if (!in->text.unchecked || !strstr(in->text.last_file, ".checkpoint"))
 			continue;
 		common_fault(&risk, KMETA_BAD_ARGUMENT, in->path,
-		             "this snapshot has no checksums; if it was edited, Kafka may delete "
-		             "records on startup: use kmeta recover instead to prevent that");
+		             "this snapshot has no checksums. If it was edited, use kmeta "
+		             "recover instead, or Kafka may delete records on startup");
 		common_say(c, &risk);
 		c->different = true;
 	}
@@ -196,8 +196,8 @@ static enum kmeta_status salvage_run(struct common *c, struct kmeta_finding *why
 static const struct command salvage_command = {
 	.name = "kmeta-salvage",
 	.synopsis = "[options] --out=DIR INPUT...",
-	.about =
-		"Rebuilds a valid metadata log from the corrupt copies of one or more controllers or brokers, taking each batch from a node where it is intact.",
+	.about = "Rebuilds a valid metadata log from corrupt copies on one or more controllers or "
+		 "brokers, taking each batch from a node where it is intact.",
 	.examples = "  kmeta salvage --dry-run node-1 node-2       # what can be saved?\n"
 		    "  kmeta salvage --out=repaired node-1 node-2  # a new log for node-1\n"
 		    "  kmeta salvage --past-holes --out=rest DIR   # if no other copy exists\n",

@@ -7,7 +7,8 @@
 
 /* ---- options ---- */
 
-static const struct option_word snapshot_formats[] = PLAN_FORMATS("report and steps on one line");
+static const struct option_word snapshot_formats[] =
+	PLAN_FORMATS("the report and steps as one object");
 
 static const struct command_option snapshot_options[] = {
 	{ .name = "out",
@@ -83,13 +84,13 @@ static const struct command_option snapshot_options[] = {
 	  .value = "release or level" },
 	{ .name = "keep-brokers",
 	  .argument = "ID,...",
-	  .help = "remove all other brokers from the partitions",
+	  .help = "keep only these brokers in the replica assignments",
 	  .manual = "Keep only these brokers. See [FEWER BROKERS].",
 	  TO_TEXT(struct snapshot, kept_text),
 	  .value = "broker IDs" },
 	{ .name = "bootstrap",
 	  .argument = "DIR",
-	  .help = "write a new node's bootstrap.checkpoint with the old users, ACLs and quotas",
+	  .help = "write a bootstrap.checkpoint with the existing users, ACLs and quotas",
 	  .manual = "Write the `bootstrap.checkpoint` for this newly formatted controller, with "
 	            "the users, ACLs and quotas from the input. See [A NEW CLUSTER].",
 	  TO_TEXT(struct snapshot, r.bootstrap),
@@ -137,18 +138,19 @@ static const struct command_option snapshot_options[] = {
 	  .value = "topic names" },
 	{ .name = "users-of",
 	  .argument = "DIR",
-	  .help = "add the SCRAM users from this formatted spare directory",
-	  .manual = "Add the SCRAM users that `kafka-storage.sh format --add-scram` wrote to this "
-	            "spare directory, or to this `bootstrap.checkpoint`. Brokers that authenticate "
-	            "with SCRAM need their credentials on first startup.",
+	  .help = "add the SCRAM users from this freshly formatted directory",
+	  .manual = "Add the SCRAM users that `kafka-storage.sh format --add-scram` wrote to "
+	            "this scratch directory, or to this `bootstrap.checkpoint`. Brokers that "
+	            "authenticate with SCRAM need their credentials on first startup.",
 	  TO_TEXT(struct snapshot, r.users_of),
 	  .value = "formatted directory" },
 	{ .name = "force",
-	  .help = "write even if no node can lead or records are lost",
-	  .manual = "Write the result even if no node could be elected leader, `--epoch` is not "
-	            "above every epoch found on disk, startup could lose acknowledged records, a "
-	            "topic name is ambiguous, unrecognized records would be lost, or an older "
-	            "release would ignore a DENY ACL.",
+	  .help = "write even if no leader could be elected or records would be lost",
+	  .manual = "Override the safety checks. Without this option, nothing is written if no "
+	            "node could be elected leader, `--epoch` is not above every epoch found on "
+	            "disk, startup could lose acknowledged records, a topic name is ambiguous, "
+	            "unrecognized records would be lost, or an older release would ignore a DENY "
+	            "ACL.",
 	  TO_FLAG(struct snapshot, r.force) },
 	CONFIG_OPTION,
 	{ .name = "from-log",
@@ -175,9 +177,9 @@ static const struct command_option snapshot_options[] = {
 	{ .name = "skip-checksums",
 	  .group = GROUP_READING,
 	  .help = "do not verify each partition's last segment",
-	  .manual = "Skip each partition's last segment, and any other segments that a broker "
-	            "checks after a crash. The partitions are reported as not checked, and a "
-	            "corrupt replica may be elected. See [FOLLOWING THE DISKS].",
+	  .manual = "Do not verify each partition's last segment, or the other segments that a "
+	            "broker checks after a crash. The partitions are reported as not checked, "
+	            "and a corrupt replica may be elected. See [FOLLOWING THE DISKS].",
 	  TO_FLAG(struct snapshot, r.skips_checksums) },
 	OUTPUT_OPTION(struct snapshot, format, snapshot_formats, "STEPS"),
 	{ .letter = 'v',
@@ -191,7 +193,7 @@ static const struct command_option snapshot_options[] = {
 
 static const struct option_text snapshot_texts[] = {
 	{ "show-secrets", "accepted and ignored",
-	  "Ignored: the output always contains credentials, and messages never do." },
+	  "Ignored: credentials are always written to the output, and never printed." },
 	{ "quiet", NULL, "Print only errors, plus the report if data may be lost." },
 	{ NULL, NULL, NULL }
 };
@@ -270,9 +272,9 @@ static void snapshot_check(struct common *c)
 	c->address = c->inputs_count == 1 ? c->inputs->address : NULL;
 	if (!s->r.out && !s->dry_run)
 		common_usage(c,
-		             "--out is required: specify the new directory, FILE.checkpoint or -; "
-		             "this command writes a new snapshot. To read a snapshot, use kmeta "
-		             "image FILE or kmeta dump FILE; kmeta snapshots DIR lists them");
+		             "--out is required: specify the new directory, FILE.checkpoint or "
+		             "-. This command writes a snapshot; to read one, use kmeta image "
+		             "FILE or kmeta dump FILE, and to list them, use kmeta snapshots DIR");
 	if (s->r.out && !*s->r.out)
 		common_usage(c,
 		             "--out is required: specify the new directory, FILE.checkpoint or -");

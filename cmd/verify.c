@@ -17,8 +17,9 @@ static const struct option_word verify_formats[] = {
 };
 
 static const struct option_word verify_roles[] = {
-	[KMETA_AS_CONTROLLER] = { "controller", "also replays the log into its managers" },
-	[KMETA_AS_BROKER] = { "broker", "replays the log into its image" },
+	[KMETA_AS_CONTROLLER] = { "controller",
+	                          "also replays the log into the controller's state" },
+	[KMETA_AS_BROKER] = { "broker", "replays the log into the metadata image" },
 	{ "", NULL }
 };
 
@@ -35,13 +36,13 @@ static struct option_word check_classes(size_t number)
 		[KMETA_CHECK_BIT_CHECKPOINT] = "snapshot header, footer, name and content",
 		[KMETA_CHECK_BIT_DIRECTORY] =
 			"indexes, leader-epoch-checkpoint, quorum-state, properties",
-		[KMETA_CHECK_BIT_MEANING] = "every record applies to the prior state",
+		[KMETA_CHECK_BIT_MEANING] = "every record can be replayed",
 		[KMETA_CHECK_BIT_REPLAY_MATCH] = "snapshots match the replayed log",
 		[KMETA_CHECK_BIT_NODES] = "the logs of several inputs agree",
 	};
 
 	if (number == KMETA_CHECK_COUNT)
-		return words_word("partitions", "partition directories (part of start)");
+		return words_word("partitions", "partition directories (included in start)");
 	return words_word(kmeta_check_name(number),
 	                  number < KMETA_CHECK_COUNT ? abouts[number] : NULL);
 }
@@ -110,12 +111,12 @@ static const struct command_option verify_options[] = {
 	  .value = "class of checks",
 	  .is_list = true },
 	{ .name = "checksum-only",
-	  .help = "check only batch checksums, which is fast",
-	  .manual = "Check only the length, magic byte, checksum and attributes of each batch, and "
-	            "decompress it, but do not read its records. This is about as fast as reading "
-	            "the files. Of the other classes, only `nodes` runs (within each cluster), "
-	            "along with the check that segments are contiguous. `--only` and `--skip` "
-	            "cannot be combined with it.",
+	  .help = "quick mode: check only batch checksums",
+	  .manual = "Check only the length, magic byte, checksum and attributes of each batch, "
+	            "and decompress it, but do not read its records. This is about as fast as "
+	            "reading the files. The only other checks that run are `nodes` (within each "
+	            "cluster) and segment continuity. Cannot be combined with `--only` or "
+	            "`--skip`.",
 	  TO_FLAG(struct verify, library.checksum_only),
 	  .excludes = "only skip" },
 	{ .letter = 'j',
@@ -123,9 +124,10 @@ static const struct command_option verify_options[] = {
 	  .argument = "N",
 	  .group = GROUP_READING,
 	  .help = "check N files in parallel; replay uses one thread",
-	  .manual =
-	          "Check up to *N* files in parallel, at most 64. The default is one per CPU, and the output does not depend on it. "
-	          "Replay is sequential, with a second thread decoding ahead, so `--skip=meaning` and `--checksum-only` gain the most.",
+	  .manual = "Check up to *N* files in parallel, at most 64. The default is one per CPU; "
+	            "the output is the same for any number. Replay is sequential, with a second "
+	            "thread decoding ahead, so `--skip=meaning` and `--checksum-only` gain the "
+	            "most.",
 	  TO_NUMBER(struct verify, library.jobs, 1, JOBS_LIMIT),
 	  .value = "number of jobs" },
 	OUTPUT_OPTION(struct verify, format, verify_formats, "OUTPUT FORMATS"),
@@ -140,10 +142,10 @@ static const struct command_option verify_options[] = {
 	{ .name = "explain",
 	  .argument = "CODE",
 	  .help = "explain a finding's code or a Kafka error message",
-	  .manual =
-	          "Instead of checking, explain a finding or problem: what it means, how Kafka reacts, and what to do. "
-	          "`all` explains every finding, and `problems` every problem of kmeta-image(1). "
-	          "*CODE* may also be a line of Kafka's output; the exit status is 1 if kmeta does not recognize it.",
+	  .manual = "Instead of checking, explain a finding or problem: what it means, how Kafka "
+	            "reacts, and what to do. `all` explains every finding, and `problems` every "
+	            "problem that kmeta-image(1) reports. *CODE* may also be a line of Kafka's "
+	            "output; the exit status is 1 if kmeta does not recognize it.",
 	  TO_FUNCTION(verify_take_code),
 	  .vocabulary = verify_codes,
 	  .value = "finding" },
@@ -358,8 +360,8 @@ static enum kmeta_status verify_run(struct common *c, struct kmeta_finding *why)
 static const struct command verify_command = {
 	.name = "kmeta-verify",
 	.synopsis = "[options] INPUT...",
-	.about = "Checks a metadata log for corruption, and whether Kafka will start from it. "
-		 "Given several nodes of a quorum, it also checks that their logs agree.",
+	.about = "Checks a metadata log for corruption, and whether Kafka can start with it. "
+		 "Given several nodes, it also checks that their logs agree.",
 	.examples = "  kmeta verify DIR                   # is the log corrupt?\n"
 		    "  kmeta verify node-1 node-2 node-3  # do these nodes agree?\n"
 		    "  kmeta verify --release=3.9 DIR     # would Kafka 3.9 start?\n",

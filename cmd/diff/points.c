@@ -65,10 +65,10 @@ enum kmeta_status diff_check_partial(struct diff *d, struct kmeta_finding *why)
 					 "--by-name and -o sh require complete states, but the "
 					 "start of the log is missing");
 	if (partial_lacks_base(state))
-		common_note(
-			&d->common,
-			"the records before offset %lld are missing, so any entity may be missing too",
-			(long long)state->partial_from);
+		common_note(&d->common,
+		            "the records before offset %lld are missing, so the state may be "
+		            "incomplete",
+		            (long long)state->partial_from);
 	else if (!diff_is_certain(d->images[0], d->images[1], d->kinds ? d->kinds : ~0u))
 		common_say_rewound(&d->common, state, d->load.partial);
 	return KMETA_OK;
@@ -132,8 +132,8 @@ void diff_note_named_time(struct common *c, struct input *in)
 		                             (struct kmeta_range){ first.value, last.value });
 	if (offset >= 0)
 		common_note(c,
-		            "@%s is the end of that %s and includes its changes; to exclude them, "
-		            "use %s@%lld",
+		            "@%s means the end of that %s; to exclude the changes made during "
+		            "it, use %s@%lld",
 		            in->point, name_of_span(last.value - first.value + 1),
 		            quote_path(in->path).at, (long long)offset);
 }
@@ -167,13 +167,12 @@ void diff_note_lag(struct diff *d)
 		return;
 	if (are_hosts)
 		common_note(&d->common,
-		            "both addresses belong to the same quorum, so both sides are the "
-		            "leader's log; to compare nodes, pass their log directories");
+		            "both addresses belong to the same quorum, so the leader's log is "
+		            "compared with itself; to compare nodes, pass their log directories");
 	else
-		common_note(
-			&d->common,
-			"%s is behind but has not diverged: its log ends at @%lld, the other at "
-			"@%lld; use --until=%lld to compare the states at that offset",
-			paths[behind], (long long)end.value, (long long)ends[!behind],
-			(long long)end.value);
+		common_note(&d->common,
+		            "%s is behind but has not diverged (log end @%lld vs. @%lld); use "
+		            "--until=%lld to compare both at the same offset",
+		            paths[behind], (long long)end.value, (long long)ends[!behind],
+		            (long long)end.value);
 }

@@ -66,7 +66,8 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 	if (d->common.trouble)
 		return finding_refuse(
 			why, KMETA_MISSING_RECORDS, NULL,
-			"no script was written: it would treat unreadable data as deleted");
+			"no script was written, because unreadable data would be treated as "
+			"deleted");
 	for (size_t i = 0; i < 2; i++)
 		if (is_before_cluster(d->images[i]))
 			return finding_refuse(
@@ -90,8 +91,8 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 		if (script.calls && diff_one_log(d) &&
 		    d->sides[0]->window.until.kind == KMETA_POINT_END)
 			common_note(&d->common,
-			            "this undoes all changes since that point; use INPUT@AFTER "
-			            "INPUT@BEFORE to undo only those between two points");
+			            "this script reverts every change since that point; use "
+			            "INPUT@AFTER INPUT@BEFORE to revert a narrower range");
 		buffer_add(&d->common.out.buffer, script.text.at, script.text.size);
 		d->common.different = script.calls || script.limits.size;
 	}

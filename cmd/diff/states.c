@@ -80,7 +80,7 @@ static void note_about_sides(struct diff *d)
 	    d->sides[1]->window.until.kind == KMETA_POINT_END && !c->trouble)
 		diff_note_lag(d);
 	common_note_unknown_tags(c, d->images[d->images[1]->has_unknown_tags],
-	                         "they are not compared");
+	                         "these fields are not compared");
 }
 
 static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
@@ -100,12 +100,12 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 		if (d->format == DIFF_SH)
 			status = finding_set(
 				why, KMETA_BAD_ARGUMENT,
-				"the inputs are different clusters: add --by-name to make the "
-				"first match the second");
+				"the inputs are from different clusters: add --by-name to match "
+				"entities by name");
 		else
 			common_note(&d->common,
-			            "the inputs are different clusters, so all IDs differ: use "
-			            "--by-name to compare them");
+			            "the inputs are from different clusters, so all IDs differ: "
+			            "use --by-name to compare them");
 	}
 	if (status == KMETA_OK)
 		status = diff_check_partial(d, why);

@@ -43,7 +43,7 @@ static void check_order(struct dump *d, const struct kmeta_batch *batch)
 			batch->file, (long long)batch->position, (long long)batch->base_offset,
 			(long long)skipped, (long long)expected, (long long)batch->base_offset - 1);
 	else if (d->format != DUMP_KAFKA && batch->base_offset < expected)
-		common_note(&d->common, "%s: byte %lld (offset %lld): follows offset %lld",
+		common_note(&d->common, "%s: byte %lld (offset %lld): the previous offset was %lld",
 		            batch->file, (long long)batch->position, (long long)batch->base_offset,
 		            (long long)expected - 1);
 }

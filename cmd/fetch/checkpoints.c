@@ -173,7 +173,7 @@ static enum kmeta_status write_own(void *context, struct copy_part *part, struct
 
 	kmeta_buffer_release(&out);
 	common_note_unknown_tags(&a->fetch->common, a->state,
-	                         "the backup's initial snapshot omits them");
+	                         "these fields are omitted from the backup's initial snapshot");
 	a->part = part;
 	return status == KMETA_OK && verify_arrived(a, why) == KMETA_OK ? KMETA_OK : KMETA_DAMAGED;
 }

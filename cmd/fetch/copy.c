@@ -114,8 +114,8 @@ static void say_first_state(struct fetch *f, int64_t offset)
 	if (f->copy.offset && before < checkpoints->count &&
 	    checkpoints->at[before].offset > offset)
 		common_note(&f->common,
-		            "records before offset %lld are available, but the state there is "
-		            "unknown",
+		            "records before offset %lld were fetched, but no snapshot covers "
+		            "them, so their state is unknown",
 		            (long long)checkpoints->at[before].offset);
 }
 
@@ -133,11 +133,9 @@ static void say_beginning(struct fetch *f, const struct kmeta_batch *first)
 	}
 	common_note(&f->common, "the backup starts at offset %lld%.*s: %s", (long long)offset,
 	            (int)time.size, time.at ? time.at : "",
-	            !f->copy.offset ? "the leader serves everything except offset 0"
-	            : f->latest
-	                    ? "--latest skips the earlier history"
-	                    : "the leader serves only a snapshot of the earlier records, not their "
-	                      "history");
+	            !f->copy.offset ? "the leader does not serve the record at offset 0"
+	            : f->latest     ? "--latest skips the earlier history"
+	                            : "earlier records are available only as a snapshot");
 	kmeta_buffer_release(&time);
 	say_first_state(f, offset);
 }
@@ -150,9 +148,9 @@ static void ask_for_cluster(struct fetch *f)
 	if (*f->cluster || f->to_stdout || f->has_reader || (f->common.quiet && !f->is_new))
 		return;
 	common_fault(&missing, KMETA_BAD_ARGUMENT, f->out,
-	             "the backup has no cluster ID, and a restore requires one: rerun with "
+	             "the backup has no cluster ID, which a restore requires. Rerun with "
 	             "--cluster-id=ID, using cluster.id from any node's meta.properties "
-	             "(controllers report it only in 3.7 or later, and only with the ALTER "
+	             "(controllers report it only in 3.7 or later, and only with ALTER "
 	             "permission)");
 	common_say(&f->common, &missing);
 }
@@ -196,7 +194,7 @@ static enum kmeta_status explain(struct fetch *f, enum kmeta_status status,
 	         "%.300s; the backup in %.80s was not changed: %s", message, f->out,
 	         why->code == KMETA_LOG_GONE
 	                 ? "use --over-gap to fetch the remaining records"
-	                 : "fetch into another directory, and see kmeta diff --log");
+	                 : "fetch into a new directory, and compare with kmeta diff --log");
 	return KMETA_FAILED;
 }
 

@@ -65,8 +65,8 @@ static void say_too_small(struct fetch *f)
 	char reason[160];
 
 	snprintf(reason, sizeof(reason),
-	         "a snapshot takes %lld bytes and the backup needs twice that; allow four times "
-	         "the snapshot size",
+	         "the snapshot is %lld bytes, and a backup needs at least twice that; set "
+	         "--retain to four times the snapshot size",
 	         (long long)newest_size(&f->copy));
 	say_too_large(f, reason);
 }
@@ -156,9 +156,8 @@ static enum kmeta_status find_base(struct fetch *f, int64_t from, int64_t *base,
 	/* History without a state needs no checkpoint: the log has not reached its first one yet. */
 	if (next_offset >= 0 || copy_newest_checkpoint(c) > c->offset)
 		return KMETA_OK;
-	say_too_large(f,
-	              "the state after the newest snapshot is incomplete, so the log will be kept "
-	              "until the leader's next snapshot");
+	say_too_large(f, "cannot build a complete snapshot locally, so segments will be retained "
+	                 "until the leader's next snapshot");
 	return KMETA_END;
 }
 

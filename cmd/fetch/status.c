@@ -194,9 +194,10 @@ static void print_no_leader(struct fetch *f, struct endpoints_tally t)
 		SAY(f, "{\"leader\":null,\"verdict\":\"");
 	SAY(f, "no leader: %zu of %zu controllers respond%s; %s", t.answering, t.count,
 	    t.answering == 1 ? "s" : "",
-	    t.answering * 2 > t.count ? "an election is in progress, or some voters were not listed"
-	                              : "a majority of voters is down or unreachable from this "
-	                                "host");
+	    t.answering * 2 > t.count
+	            ? "an election is in progress, or the address list does not include all voters"
+	            : "a majority of voters is down or unreachable from this "
+	              "host");
 	if (t.denying)
 		SAY(f, "%s%s", f->format == FETCH_JSON ? "; " : "\n", logins_need_leader);
 	SAY(f, f->format == FETCH_JSON ? "\",\"addresses\":[" : "\n");

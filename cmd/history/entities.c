@@ -44,7 +44,7 @@ static void make_json_head(struct kmeta_buffer *out, const struct kmeta_event *e
 static void make_text_head(struct kmeta_buffer *out, const struct kmeta_event *event)
 {
 	static const char blanks[] = "                            ";
-	const char *type = event->by ? event->by : "(there at the start)";
+	const char *type = event->by ? event->by : "(initial state)";
 	const size_t size = kind_type_size(type), width = sizeof(blanks) - 1;
 
 	kmeta_buffer_add(out, type, size);
@@ -140,7 +140,7 @@ bool history_idle(void *context)
 
 /* ---- the whole history ---- */
 
-static const char partial_hint[] = "use --partial to accept this log and mark unknown values";
+static const char partial_hint[] = "use --partial to continue anyway, with unknown values marked";
 
 static void note_begin(struct history *h)
 {
@@ -180,7 +180,7 @@ static void say_absent(struct history *h)
 	for (size_t i = 0; i < h->targets_count; i++)
 		if (!h->found[i] && state && absent_is_in_state(state, h->targets[i]))
 			common_note(&h->common,
-			            "'%s' exists, but has no changes in the records read",
+			            "'%s' exists, but did not change in the selected records",
 			            h->targets[i]);
 		else if (!h->found[i] && h->common.trouble)
 			common_note(&h->common, "'%s' not found in the readable records",

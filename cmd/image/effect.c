@@ -428,8 +428,8 @@ enum kmeta_status image_note_overridden(struct image *i, struct kmeta_finding *w
 			i->path.size = 0;
 			kmeta_entity_path(&i->path, &quota, 0);
 			common_note(&i->common,
-			            "%.*s never applies: a user quota, or a user and client-id "
-			            "quota, overrides it",
+			            "%.*s never applies, because a user or (user, client-id) "
+			            "quota takes precedence",
 			            (int)i->path.size, i->path.at);
 		}
 	return status;

@@ -87,7 +87,7 @@ static enum kmeta_status put_hash(struct image *i, struct kmeta_finding *why)
 	uint8_t hash[32];
 	const enum kmeta_status status = kmeta_image_hash(i->state, hash, why);
 
-	common_note_unknown_tags(&i->common, i->state, "the hash does not cover them");
+	common_note_unknown_tags(&i->common, i->state, "these fields are not included in the hash");
 	for (size_t b = 0; status == KMETA_OK && b < sizeof(hash); b++)
 		kmeta_buffer_format(&i->common.out.buffer, "%02x", hash[b]);
 	if (status == KMETA_OK)

@@ -20,9 +20,8 @@ static void put_position(struct image *i)
 		kmeta_buffer_format(out, "%-17s until @%lld: counts include only known entities\n",
 		                    "partial", (long long)i->state->rewound.complete.end_offset);
 	else if (partial_from >= 0)
-		kmeta_buffer_format(
-			out, "%-17s from @%lld on: the content of earlier records is unknown\n",
-			"partial", (long long)partial_from);
+		kmeta_buffer_format(out, "%-17s from @%lld: earlier records are unavailable\n",
+		                    "partial", (long long)partial_from);
 	kmeta_buffer_format(out, "%-17s ", "metadata.version");
 	if (moment.level)
 		level_put_metadata(out, moment.level);
@@ -73,6 +72,6 @@ void image_print_overview(struct image *i)
 	}
 	if (kmeta_image_open_transaction(i->state) >= 0)
 		kmeta_buffer_format(
-			out, "%-17s open since offset %lld: its records have no effect yet\n",
+			out, "%-17s open since offset %lld: its records are not applied yet\n",
 			"transaction", (long long)kmeta_image_open_transaction(i->state));
 }

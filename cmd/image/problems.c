@@ -158,10 +158,7 @@ static void put_moment(struct image *i)
 	if (partial_is_rewound(i->state))
 		kmeta_buffer_format(out, ", partial");
 	else if (partial_from >= 0)
-		kmeta_buffer_format(out,
-		                    ", only partly known, from @%lld "
-		                    "on",
-		                    (long long)partial_from);
+		kmeta_buffer_format(out, ", partial (log starts @%lld)", (long long)partial_from);
 	kmeta_buffer_format(out, "\n");
 }
 

@@ -42,11 +42,11 @@ static void put_assumptions(struct kmeta_buffer *out, const struct image *i)
 	              (long long)kmeta_image_moment(i->state).end_offset);
 	if (age_of_state(i) >= 0)
 		names_put_span(out, age_of_state(i));
-	buffer_format(
-		out,
-		"%s; assumed for server.properties: min.insync.replicas=%d (--min-isr), %sunclean elections",
-		age_of_state(i) < 0 ? "of unknown age" : " old", i->min_isr,
-		topic_elects_unclean(NULL, i->state->files, ANY_TOPIC) ? "" : "no ");
+	buffer_format(out,
+	              "%s; assuming server.properties has min.insync.replicas=%d (--min-isr), "
+	              "%sunclean elections",
+	              age_of_state(i) < 0 ? "of unknown age" : " old", i->min_isr,
+	              topic_elects_unclean(NULL, i->state->files, ANY_TOPIC) ? "" : "no ");
 }
 
 enum kmeta_status image_suppose(struct image *i, struct kmeta_finding *why)

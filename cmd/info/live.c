@@ -74,7 +74,7 @@ static void advise_leaderless(struct info *i, const json_t *quorum)
 		buffer_format(&i->q.remarks, "%s: %s\n", live_text(each, "address"),
 		              live_text(each, "reason"));
 		plan_add(&i->plan, DO_START, -1,
-		         "start the controller at %s, if its disk is not corrupt",
+		         "start the controller at %s, unless its log is corrupt",
 		         live_text(each, "address"));
 		kmeta_string_json(plan_detail(&i->plan, "address"), live_text(each, "address"));
 	}

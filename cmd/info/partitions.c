@@ -46,9 +46,9 @@ static void put_partition_steps(struct info *i, bool has_strays)
 	}
 	buffer_char(out, '\n');
 	if (i->q.trouble == TROUBLE_NONE) {
-		buffer_text(out, "first: back up any data you need from the directories above; "
-		                 "brokers running 3.7 or later will rename stray partitions on "
-		                 "startup, and no broker will read them\n");
+		buffer_text(out, "first: back up any data you need from the directories above. "
+		                 "Brokers will not serve stray partitions, and Kafka 3.7 or "
+		                 "later will rename them on startup\n");
 		return;
 	}
 	for (size_t n = 0; n < i->disk_steps; n++)

@@ -111,7 +111,7 @@ static void put_checkpoint(struct info *i, const struct kmeta_info *info)
 		return;
 	}
 	if (info->checkpoint_offset < 0) {
-		SAY(i, "renamed, so its end offset is unknown\n");
+		SAY(i, "file was renamed, so its end offset is unknown\n");
 		return;
 	}
 	SAY(i, "@%lld", (long long)info->checkpoint_offset);
@@ -385,7 +385,7 @@ static bool print_long_disk(struct info *i, const struct kmeta_info *info)
 		output_count(&i->common.out.buffer, (int64_t)info->partition_directories,
 		             "directory", "directories");
 		SAY(i, "%s\n",
-		    info->directory ? "; --partitions compares them with the state" : "");
+		    info->directory ? "; use --partitions to check them against the metadata" : "");
 	}
 	output_wrap(&i->common.out, start, LABEL_WIDTH);
 	return put_advice(i);
@@ -447,12 +447,10 @@ static void put_voters_source(struct info *i)
 		    i->q.is_assumed || i->q.is_dynamic ? i->q.recorded_in
 		    : i->static_voters.size            ? "--static-voters"
 		                                       : "the configs");
-	SAY(i, ": %zu %s, and %zu of the voters %s given\n", i->q.majority,
-	    i->q.majority == 1 ? "vote wins" : "votes win", i->q.given,
-	    i->q.given == 1 ? "is" : "are");
+	SAY(i, ": a majority is %zu, and the input includes %zu\n", i->q.majority, i->q.given);
 	if (i->q.is_assumed)
-		SAY(i, "controller.quorum.voters is unknown: without --static-voters, every "
-		       "controller passed is treated as a possible voter\n");
+		SAY(i, "controller.quorum.voters is unknown, so every controller in the input is "
+		       "treated as a possible voter (see --static-voters)\n");
 }
 
 /* An empty node of a dynamic quorum asks for votes only if it is configured to. */
@@ -462,7 +460,7 @@ static void put_candidate(struct info *i, size_t n)
 	const bool needs_setting = i->q.is_dynamic && s->electors == &i->q.configured &&
 	                           !i->q.verifying.static_voters_count;
 
-	SAY(i, s->can_win ? "if node %d wins" : "node %d cannot win; if it could",
+	SAY(i, s->can_win ? "if node %d wins" : "node %d cannot be elected; if it were",
 	    i->q.at[n]->node_id);
 	SAY(i, "%s: ", s->can_win && needs_setting ? " (only with controller.quorum.voters)" : "");
 	quorum_put_loss(&i->q, n, &i->common.out.buffer);

@@ -38,8 +38,8 @@ static void write_settings_verdict(struct settings_answer *a)
 	}
 	if (!(a->taking & CONFIG_USUAL)) {
 		buffer_text(&a->verdict,
-		            "not checked: the variables are incomplete; the image must supply the "
-		            "rest");
+		            "not checked: required variables are missing, and must be set by the "
+		            "container image");
 		return;
 	}
 	buffer_text(&a->verdict, a->findings.count ? "settings accepted, with remarks: "
@@ -59,11 +59,11 @@ static void advise_on_settings(struct plan *p, const struct settings_answer *a)
 	}
 	if (a->unmounted) {
 		plan_add(p, DO_MAKE_READABLE, -1,
-		         "check that its volume is mounted, and do not format it unless the node "
-		         "is new");
+		         "check that the volume is mounted; do not format it unless the node is "
+		         "new");
 		return;
 	}
-	plan_add(p, DO_CHECK, -1, "to check the disk too, pass its volume or a copy as DIR");
+	plan_add(p, DO_CHECK, -1, "to check the data too, set DIR to the volume or a copy of it");
 	if (directory && !is_pipe)
 		buffer_format(&plan_last(p)->text, "; %s not found", quote_path(directory).at);
 	buffer_format(plan_command(p), "kmeta --config=%s \"$DIR\"",

@@ -81,9 +81,9 @@ void redact_report(struct redact *r)
 		                    (long long)r->bytes_raw);
 	kmeta_buffer_format(
 		out,
-		"warning: redaction does not hide the number of entities, which names are the "
-		"same, their lengths, times, offsets, sizes, %snode IDs, numeric config values, "
-		"and which configs are set\n",
+		"warning: redaction does not hide entity counts, name lengths, repeated names, "
+		"timestamps, offsets, sizes, %snode IDs, numeric config values, or which configs "
+		"are set\n",
 		r->hide_ids ? "" : "random IDs, the cluster ID, ");
 	kmeta_buffer_format(out, "next: review the copy with kmeta dump before sharing it\n");
 }

@@ -147,14 +147,15 @@ void nodes_say_losses(struct report *r, const struct kmeta_story_options *range)
 		return;
 	for (size_t i = 0; i < merged->gaps_count && merged->gaps[i].last < begin; i++) {
 		common_fault(&loss, KMETA_MISSING_RECORDS, NULL,
-		             "records %lld to %lld are missing from every copy",
+		             "records %lld to %lld are missing from all inputs",
 		             (long long)merged->gaps[i].first, (long long)merged->gaps[i].last);
 		loss.offset = merged->gaps[i].first;
 		report_finding(r, &loss);
 	}
 	if (merged->lacks_start) {
 		common_fault(&loss, KMETA_NO_CHECKPOINT, NULL,
-		             "the log starts at offset %lld, and no copy has the initial state",
+		             "the log starts at offset %lld, and no input has a snapshot "
+		             "covering the earlier records",
 		             (long long)merged->first);
 		report_finding(r, &loss);
 	}
@@ -173,7 +174,7 @@ void report_node(struct kmeta_buffer *out, const struct story_log *log, const st
 		kmeta_buffer_format(out, "offsets %lld to %lld", (long long)copy->first,
 		                    (long long)copy->last);
 	if (copy->differs_from >= 0)
-		kmeta_buffer_format(out, "; diverges at offset %lld and is ignored from there",
+		kmeta_buffer_format(out, "; diverges at offset %lld (later records are ignored)",
 		                    (long long)copy->differs_from);
 	else if (copy->first >= 0 && copy->last < last) {
 		kmeta_buffer_format(out, "; ");

@@ -104,12 +104,12 @@ static void word_end(struct kmeta_buffer *out, const struct line *line)
 				kmeta_buffer_format(out, " at most");
 		}
 		if (line->away == line->absences && line->absences > 1)
-			kmeta_buffer_format(out, "; none had returned by the end");
+			kmeta_buffer_format(out, "; all still down at the end");
 		else if (line->away > 0 && line->absences > 1)
-			kmeta_buffer_format(out, "; %lld of %lld had not returned by the end",
+			kmeta_buffer_format(out, "; %lld of %lld still down at the end",
 			                    (long long)line->away, (long long)line->absences);
 		else if (line->away > 0)
-			kmeta_buffer_format(out, "; had not returned by the end");
+			kmeta_buffer_format(out, "; still down at the end");
 	} else if (line->event.cause == KMETA_CAUSE_CONTROLLER_ELECTED && line->event.after >= 0) {
 		kmeta_buffer_format(out, "; nothing was written for ");
 		report_duration(out, line->event.after);
@@ -127,10 +127,10 @@ static void word_worst(struct kmeta_buffer *out, const struct line *line)
 	const bool is_leaderless = line->most_leaderless > 0 && line->event.severity == KMETA_ERROR;
 
 	if (is_leaderless && line->most_leaderless != line->event.effects.lost)
-		kmeta_buffer_format(out, "; %lld leaderless at the peak",
+		kmeta_buffer_format(out, "; peak: %lld leaderless",
 		                    (long long)line->most_leaderless);
 	else if (!is_leaderless && line->most_under_replicated > 0 && line->absences > 1)
-		kmeta_buffer_format(out, "; %lld under-replicated at the peak",
+		kmeta_buffer_format(out, "; peak: %lld under-replicated",
 		                    (long long)line->most_under_replicated);
 }
 
@@ -210,7 +210,7 @@ void report_gaps(struct kmeta_buffer *out, const struct report *r)
 		kmeta_buffer_format(out, "; the state before offset %lld is unknown",
 		                    (long long)from);
 	if (r->gaps)
-		kmeta_buffer_format(out, "; the copy has %s at offset %lld",
+		kmeta_buffer_format(out, "; the backup has %s at offset %lld",
 		                    r->gaps > 1 ? "gaps, the first" : "a gap",
 		                    (long long)r->gap_offset);
 	if (r->is_broken)

@@ -200,7 +200,7 @@ static void say_events_left_out(struct report *r, int64_t count)
 	begin_item(r);
 	kmeta_buffer_format(say_out(r), "... and ");
 	output_count(say_out(r), count, "more event", "more events");
-	kmeta_buffer_format(say_out(r), ", none more severe; -o json lists all\n");
+	kmeta_buffer_format(say_out(r), " of equal or lower severity; -o json lists all\n");
 }
 
 /* Prints at most "most" lines, in the order of time. */
@@ -294,7 +294,7 @@ static void say_downtime(struct report *r, const char *title, const struct kmeta
 	begin_part(r, title);
 	begin_item(r);
 	if (told && is_same_downtime(told, d)) {
-		kmeta_buffer_format(out, "the same partitions and durations\n");
+		kmeta_buffer_format(out, "same partitions and durations as above\n");
 		return;
 	}
 	output_count(out, d->partitions, "partition", "partitions");

@@ -32,7 +32,8 @@ static enum kmeta_status write_state(struct salvage *s, const struct kmeta_image
 	char name[80];
 	enum kmeta_status status;
 
-	common_note_unknown_tags(&s->common, image, "the new snapshot will omit them");
+	common_note_unknown_tags(&s->common, image,
+	                         "these fields will be omitted from the new snapshot");
 	snprintf(s->state_name, sizeof(s->state_name), CHECKPOINT_NAME,
 	         (long long)moment.end_offset, moment.epoch);
 	snprintf(name, sizeof(name), METADATA_DIRECTORY "/%s", s->state_name);

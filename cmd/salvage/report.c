@@ -75,10 +75,10 @@ static void end_stretch(struct salvage *s)
 static const char *meaning_of_hole(const struct salvage *s, struct kmeta_range hole)
 {
 	if (hole.last < s->merged->usable.first)
-		return "a later snapshot covers them, and the log now starts there";
+		return "the new log starts at a later snapshot that covers them";
 	if (s->past_holes)
-		return "the records after them are replayed";
-	return hole.first == s->merged->usable.last + 1 ? "the log ends there"
+		return "later records are still replayed";
+	return hole.first == s->merged->usable.last + 1 ? "the new log ends at this gap"
 	                                                : "this is another gap";
 }
 
@@ -101,8 +101,8 @@ static void report_hole(struct salvage *s, struct kmeta_range hole)
 	}
 	if (hole.last == INT64_MAX)
 		report_line(s, "lost",
-		            "offsets from %lld on: an input shows that the log continued, but no "
-		            "input has a valid batch there",
+		            "offsets %lld and later: these records once existed, but no input "
+		            "has a valid copy",
 		            (long long)hole.first);
 	else
 		report_line(s, "lost", "offsets %lld..%lld, missing from all inputs%.*s; %s",
@@ -146,13 +146,13 @@ static void report_input(struct salvage *s, size_t number)
 	s->is_lost |= in->differs_from >= 0;
 	if (in->differs_from >= 0)
 		report_line(s, "dropped",
-		            "%s from offset %lld (epoch %d) up to %lld: diverges from %s, which "
-		            "ends in epoch %d",
+		            "%s, offsets %lld (epoch %d) to %lld: diverges from %s, which ends "
+		            "in epoch %d",
 		            addresses[number], (long long)in->differs_from, in->differs_epoch,
 		            (long long)in->last, addresses[in->winner], winner->last_epoch);
 	else if (in->is_being_written && in->last == s->merged->usable.last)
 		report_line(s, "left out",
-		            "the batch at offset %lld of %s, which is still being written",
+		            "incomplete batch at offset %lld of %s (still being written)",
 		            (long long)in->last + 1, addresses[number]);
 }
 
@@ -176,8 +176,8 @@ void report_losses(struct salvage *s)
 			continue;
 		s->is_lost = true;
 		report_line(s, "dropped",
-		            "%s is inconsistent with the log: no batch in its epoch ends at that "
-		            "offset",
+		            "%s is inconsistent with the log: no batch matches its end offset "
+		            "and epoch",
 		            port_basename(m->checkpoints[i].path));
 	}
 	s->is_lost |= m->doubts_count > 0;
@@ -195,9 +195,9 @@ static void say_next_steps(struct salvage *s)
 	/* JSON keeps the released value of "what". */
 	report_line(
 		s, is_json(s) ? "beware" : "warning",
-		"a node that lost records may help elect a leader that is missing committed "
-		"records: if the other controllers still have a majority, let the node replicate "
-		"from them");
+		"a node that lost records may vote for a leader that is missing committed "
+		"records. If the other controllers still have a majority, let the node replicate "
+		"from them instead");
 	if (s->format == PLAN_AS_SCRIPT) {
 		common_print_script(&s->common, &s->plan, kmeta_buffer_bytes(&s->report));
 	} else if (is_json(s)) {
@@ -243,7 +243,7 @@ void report_made(struct salvage *s)
 		kmeta_buffer_format(&content, ", ");
 	}
 	if (s->past_holes)
-		kmeta_buffer_format(&content, "the state as %s", s->state_name);
+		kmeta_buffer_format(&content, "the state in snapshot %s", s->state_name);
 	else
 		output_count(&content, (int64_t)s->checkpoints_count, "snapshot", "snapshots");
 	report_line(s, s->dry_run ? "would write" : "wrote", "%s%s%s%s", s->out ? s->out : "",

@@ -96,11 +96,10 @@ static void say_voters(const struct snapshot *s, struct kmeta_buffer *out)
 	}
 	if (starts_quorum && !s->r.is_other_cluster && recovery_changes_voters(&s->r) &&
 	    s->r.epoch_written <= s->r.highest_epoch)
-		buffer_format(
-			out,
-			"warning: other voters may have elected a leader since epoch %d; to stay "
-			"above their epoch, use --epoch %lld\n",
-			s->r.highest_epoch, (long long)s->r.highest_epoch + EPOCH_MARGIN);
+		buffer_format(out,
+		              "warning: other voters may have elected a leader since epoch %d; use "
+		              "--epoch %lld to supersede it\n",
+		              s->r.highest_epoch, (long long)s->r.highest_epoch + EPOCH_MARGIN);
 }
 
 static void say_release(const struct snapshot *s, struct kmeta_buffer *out)
@@ -121,9 +120,8 @@ static void say_release(const struct snapshot *s, struct kmeta_buffer *out)
 	if (s->r.level)
 		buffer_text(
 			out,
-			"warning: only the metadata is rewritten, not the group and transaction "
-			"records on the brokers: the older release may be unable to read "
-			"__consumer_offsets and __transaction_state\n");
+			"warning: the older release may be unable to read __consumer_offsets and "
+			"__transaction_state, because only the metadata is downgraded\n");
 }
 
 static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
@@ -138,7 +136,7 @@ static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
 	if (open >= 0)
 		buffer_format(out,
 		              "warning: a transaction has been open since offset %lld; its "
-		              "records are not in the state\n",
+		              "records are not included\n",
 		              (long long)open);
 	if (entities[KMETA_TOKEN] && s->r.is_other_cluster)
 		buffer_text(out, "warning: delegation tokens need the old cluster's "
@@ -169,8 +167,8 @@ static void say_lost(struct snapshot *s, struct kmeta_buffer *out)
 	s->r.lost = true;
 	kmeta_buffer_format(out, "lost: ");
 	names_put_counts(out, lost);
-	kmeta_buffer_format(out, ": the metadata.version, %s, does not support them\n",
-	                    version ? version : "which is not set");
+	kmeta_buffer_format(out, ": not supported by metadata.version %s\n",
+	                    version ? version : "(unset)");
 }
 
 /* ---- printing ---- */

@@ -130,8 +130,8 @@ enum kmeta_status snapshot_write(struct snapshot *s, struct kmeta_finding *why)
 
 	if (!s->r.keep_log)
 		common_note_unknown_tags(&s->common, s->r.state,
-		                         "the new snapshot will omit them; use --keep-log to "
-		                         "preserve them");
+		                         "these fields will be omitted from the new snapshot; "
+		                         "use --keep-log to preserve them");
 	if (s->dry_run || s->r.out_kind == OUT_STREAM)
 		return write_records(s, NULL, why);
 	status = place_open(&place, why);

@@ -202,7 +202,8 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 		code = sql_fail(cursor->base.pVtab, &why, path);
 	if (code == SQLITE_OK && partial_is_rewound(state->image)) {
 		partial_describe(state->image,
-		                 cursor->salvage ? "" : "; with salvage, they are NULL", &why);
+		                 cursor->salvage ? "" : "; enable salvage to read them as NULL",
+		                 &why);
 		code = sql_meet(cursor, &why);
 	}
 	if (code == SQLITE_OK)

@@ -207,7 +207,7 @@ static void explain_line(struct verify *v)
 		common_note(&v->common,
 		            "unrecognized or ambiguous message%s%s; include the exception that "
 		            "follows it, or pass the whole log: kmeta server.log",
-		            place ? "; it seems to be about " : "", place ? place : "");
+		            place ? "; it may be related to " : "", place ? place : "");
 		v->common.different = true;
 	}
 	server_outputs_release(&all);

@@ -8,9 +8,9 @@
 #include <wchar.h>
 
 #include "core/log/search.h"
+#include "core/record/decode.h"
 #include "diagnose/node/disk.h"
 #include "verify.h"
-#include "core/record/decode.h"
 
 /* The result for one log. */
 struct metered {
@@ -115,7 +115,8 @@ static const struct metric {
 	{ "kmeta_verify_findings", "Findings by severity.", GAUGE_FINDINGS, "severity",
 	  severity_label },
 	{ "kmeta_verify_findings_by_code", "Findings by code.", GAUGE_CODE, "code", code_label },
-	{ "kmeta_verify_lost_bytes", "Bytes outside valid batches.", GAUGE_LOST, NULL, NULL },
+	{ "kmeta_verify_lost_bytes", "Bytes that are not part of a valid batch.", GAUGE_LOST, NULL,
+	  NULL },
 	{ "kmeta_verify_timestamp_seconds", "When the check ended.", GAUGE_NOW, NULL, NULL },
 	{ "kmeta_verify_duration_seconds", "How long the check took.", GAUGE_DURATION, NULL, NULL },
 	{ "kmeta_log_bytes", "Segment and snapshot bytes read.", GAUGE_BYTES, NULL, NULL },

@@ -76,7 +76,7 @@ static void put_loss(struct verify *v, const struct kmeta_verify_totals *t)
 	if (t->first_lost == t->last_lost)
 		kmeta_buffer_format(out, ", offset %lld", (long long)t->first_lost);
 	else if (t->last_lost < 0)
-		kmeta_buffer_format(out, ", %soffsets from %lld on", among,
+		kmeta_buffer_format(out, ", %soffsets %lld and later", among,
 		                    (long long)t->first_lost);
 	else
 		kmeta_buffer_format(out, ", %soffsets %lld..%lld", among, (long long)t->first_lost,

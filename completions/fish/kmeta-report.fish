@@ -32,7 +32,7 @@ complete -c kmeta-report -l accept-unknown -d 'Do not fail on records from a new
 complete -c kmeta-report -l command-config -x -d 'Client properties (TLS, SASL) for HOST:PORT'
 complete -c kmeta-report -l timeout -x -d 'How long to wait for HOST:PORT (default: 10s)'
 complete -c kmeta-report -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use this Kafka release\'s record layouts: 2.8, 3.2, ... (default: auto)'
-complete -c kmeta-report -l gap -x -d 'Seconds within which events are merged (default: 5)'
+complete -c kmeta-report -l gap -x -d 'Merge events within this many seconds (default: 5)'
 complete -c kmeta-report -s v -l verbose -d 'Print every event separately, including no-ops'
 complete -c kmeta-report -l out -x -d 'Write to this new file; .html, .md or .json selects the format'
 complete -c kmeta-report -s o -l output -x -a 'text\t"default" markdown\t"for tickets, 60 lines at most" html\t"a single page, 2 MB at most" json\t"one line per event, and a summary"' -d 'Output format'

@@ -9,7 +9,7 @@ end
 
 complete -c kmeta-salvage -f -a '(__kmeta_salvage_addresses)'
 complete -c kmeta-salvage -l out -x -d 'The new directory'
-complete -c kmeta-salvage -l past-holes -d 'Build a snapshot from all valid records, even after a gap that no node can fill'
+complete -c kmeta-salvage -l past-holes -d 'Build a snapshot from all valid records, including those after an unrecoverable gap'
 complete -c kmeta-salvage -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use this Kafka release\'s record layouts: 2.8, 3.2, ... (default: auto)'
 complete -c kmeta-salvage -s o -l output -x -a 'text\t"default" json\t"one line per offset range or loss, and a summary" sh\t"a script that runs the steps"' -d 'Output format'
 complete -c kmeta-salvage -s n -l dry-run -d 'Show what would be done, without writing anything'

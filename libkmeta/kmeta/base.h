@@ -123,28 +123,28 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Free up space, or choose a new name in a writable directory.") \
 	X(NOT_A_LOG, ERROR, "not-a-log", \
 	  "the path is not a metadata log", \
-	  "The directory has neither segments nor snapshots, and no metadata directory inside. " \
-	  "Pass the directory that holds __cluster_metadata-0, or a file.", \
-	  "Pass the directory that holds __cluster_metadata-0, that directory itself, or a " \
-	  "file in it.") \
+	  "The directory contains no segments, snapshots or metadata directory. Pass the " \
+	  "parent directory of __cluster_metadata-0, or a file.", \
+	  "Pass __cluster_metadata-0, its parent directory, or a file in it.") \
 	X(OUT_OF_MEMORY, ERROR, "out-of-memory", \
 	  "there is not enough memory", \
-	  "The call failed and freed what it could. Memory use depends on the size of the " \
-	  "state and of individual batches, never on length fields in the input.", \
+	  "An allocation failed. Memory use depends on the size of the state and of individual " \
+	  "batches, never on length fields in the input.", \
 	  "Give the process more memory, or pass fewer files at once.") \
 	X(BAD_ARGUMENT, ERROR, "bad-argument", \
 	  "an option or input is invalid", \
-	  "The message names the option or the part of an input, and usually the accepted values.", \
+	  "The message identifies the invalid option or input, and usually lists the accepted " \
+	  "values.", \
 	  "Correct the option or input as described in the message.") \
 	X(STOPPED, NOTE, "stopped", \
 	  "the operation was interrupted", \
 	  "A callback cancelled the operation. The function's documentation says whether " \
 	  "earlier results are valid.", \
-	  "Run it again if you need the rest.") \
+	  "Rerun the operation to get the remaining results.") \
 	X(FILE_CHANGED, WARNING, "file-changed", \
 	  "a followed file was truncated, replaced or removed", \
 	  "Kafka truncated the log, or deleted an old segment. This is reported only when " \
-	  "following a log or refreshing pages.", \
+	  "following a log or refreshing a paged view.", \
 	  "No action is needed if Kafka is running. Otherwise, find out what else is writing " \
 	  "to the directory.") \
 	/* ---- a live quorum ---- */ \
@@ -153,8 +153,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "The port is closed, the network is down, TLS is enabled on one side only, or no " \
 	  "leader is elected. Releases before 3.7 do not report the other controllers' " \
 	  "addresses.", \
-	  "List all controllers with their controller listener ports; the message shows the " \
-	  "cause for each.") \
+	  "Specify all controllers, using their controller listener ports. The message shows " \
+	  "the error for each address.") \
 	X(NOT_A_CONTROLLER, ERROR, "not-a-controller", \
 	  "the port is not a controller listener", \
 	  "Brokers do not serve the metadata log. See controller.listener.names for the " \
@@ -165,12 +165,12 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Reading the metadata log requires CLUSTER_ACTION permission on the cluster. kmeta " \
 	  "retries only if an earlier attempt succeeded, because each failure logs an error on " \
 	  "the server.", \
-	  "Provide the correct password, certificate or permission; the message says which.") \
+	  "Correct the password, certificate or permission named in the message.") \
 	X(BAD_RESPONSE, ERROR, "bad-response", \
 	  "invalid response from a server", \
 	  "Another program is listening on that port, a proxy is altering the data, or the " \
 	  "release is newer than kmeta. The response was discarded.", \
-	  "Check host and port; use a newer kmeta for a newer Kafka.") \
+	  "Check the host and port. If you run a newer Kafka release, upgrade kmeta.") \
 	X(DIVERGING, ERROR, "diverging", \
 	  "the backup has diverged from the quorum's log", \
 	  "The quorum belongs to a different cluster, or it lost committed records and wrote " \
@@ -186,9 +186,9 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(TRUNCATED, ERROR, "truncated", \
 	  "the file ends inside a batch", \
 	  "Common after a crash: the last batch was not written completely. Kafka will " \
-	  "truncate it on startup. Anywhere else, records are lost.", \
-	  "No action is needed at the end of the newest segment. Anywhere else, back up the " \
-	  "directory first, and compare it with another quorum node.") \
+	  "truncate it on startup. In any file but the newest segment, records are lost.", \
+	  "No action is needed if this is the newest segment. Otherwise, back up the " \
+	  "directory, and compare it with another node.") \
 	X(ZERO_TAIL, WARNING, "zero-tail", \
 	  "the file ends in zeros, typical of a power failure or preallocation", \
 	  "File systems leave zeros after a power failure, and Kafka preallocates files. No " \
@@ -204,8 +204,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "exit if the file is a snapshot. Compare with another node, and check the disk.") \
 	X(BAD_MAGIC, ERROR, "bad-magic", \
 	  "the magic byte is not 2", \
-	  "Metadata logs always use magic 2. Any other value means corruption, or that the " \
-	  "file belongs to an old topic.", \
+	  "Metadata logs always use magic 2. Any other value indicates corruption, or a " \
+	  "regular topic in a legacy message format.", \
 	  "Back up the directory before Kafka starts: Kafka will truncate a segment here, or " \
 	  "exit if the file is a snapshot. Compare with another node, and check the disk.") \
 	X(CRC_MISMATCH, ERROR, "crc-mismatch", \
@@ -221,19 +221,20 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "steps for crc-mismatch.") \
 	X(BAD_PAYLOAD, ERROR, "bad-payload", \
 	  "compressed records cannot be decompressed", \
-	  "The checksum may be valid, in which case the writer was faulty. Kafka writes its " \
-	  "metadata uncompressed.", \
+	  "If the checksum is valid, the batch was written incorrectly. Kafka does not " \
+	  "compress metadata.", \
 	  "Back up the directory before Kafka starts, and recover these records from another " \
 	  "node.") \
 	X(TOO_LARGE, ERROR, "too-large", \
 	  "decompressed records exceed the limit", \
-	  "The records decompress to more than KMETA_BATCH_LIMIT. Kafka writes 8 MiB at most.", \
+	  "The records decompress to more than KMETA_BATCH_LIMIT. Kafka's batches are at most " \
+	  "8 MiB.", \
 	  "Treat the file as malicious or corrupt; Kafka does not write such a batch.") \
 	/* ---- the records of a batch ---- */ \
 	X(BAD_COUNT, ERROR, "bad-count", \
 	  "the record count does not match the batch's content", \
-	  "The header declares more or fewer records than the batch has. All records present " \
-	  "are read.", \
+	  "The record count in the batch header is wrong. kmeta reads all records that are " \
+	  "present.", \
 	  "Back up the directory before Kafka starts, and compare with another node.") \
 	X(BAD_RECORD, ERROR, "bad-record", \
 	  "a record's length fields are inconsistent", \
@@ -271,8 +272,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "log.") \
 	X(UNKNOWN_RECORD, WARNING, "unknown-record", \
 	  "the record type is unknown", \
-	  "A newer release wrote the record. Its raw bytes are shown; its effect on the state " \
-	  "is unknown.", \
+	  "A newer release wrote the record. kmeta shows its raw bytes, but cannot apply it to " \
+	  "the state.", \
 	  "Use a newer kmeta, and do not start an older Kafka on this directory.") \
 	X(UNKNOWN_VERSION, WARNING, "unknown-version", \
 	  "the record version is unknown", \
@@ -345,8 +346,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "record.") \
 	X(DUPLICATE_TOPIC, WARNING, "duplicate-topic", \
 	  "a new topic's name or ID is already in use", \
-	  "A broker accepts the new topic. Since Kafka 3.6, a controller exits if the name is " \
-	  "in use.", \
+	  "Brokers accept the record. Since Kafka 3.6, controllers exit if the topic name is " \
+	  "already in use.", \
 	  "Compare with another node: earlier records may be missing.") \
 	X(NOTHING_THERE, WARNING, "nothing-there", \
 	  "a record removes something that does not exist", \
@@ -354,47 +355,46 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Compare with another node: earlier records may be missing.") \
 	X(OTHER_EPOCH, WARNING, "other-broker-epoch", \
 	  "a broker is unregistered with the wrong epoch", \
-	  "A broker's image unregisters it anyway. A controller that replays the record will " \
-	  "exit.", \
+	  "Brokers apply the record anyway, but a controller that replays it will exit.", \
 	  "Compare with another node: earlier records may be missing.") \
 	X(MISSING_RECORDS, ERROR, "missing-records", \
 	  "the state is unknown, because records are missing", \
-	  "The start of the log, a segment or a snapshot is missing. The message says which " \
-	  "state is known instead.", \
+	  "The start of the log, a segment or a snapshot is missing. The message shows the " \
+	  "nearest known state.", \
 	  "Pass a directory that has the missing segment or a later snapshot, or use --partial.") \
 	X(UNUSABLE_CHECKPOINT, ERROR, "unusable-checkpoint", \
 	  "a snapshot is corrupt or incomplete, and an older one is used", \
 	  "Kafka picks the newest snapshot by file name, even if it is incomplete. Move a " \
 	  "corrupt snapshot aside before starting Kafka.", \
-	  "Move the corrupt snapshot aside before Kafka starts, if an older one and the log " \
-	  "after it are valid.") \
+	  "Before starting Kafka, move the corrupt snapshot aside, provided that an older " \
+	  "snapshot and all later segments are valid.") \
 	X(PRODUCER_IDS_BACK, WARNING, "producer-ids-back", \
-	  "the next producer id decreases", \
-	  "Two producers may get the same id. A controller that replays the record will exit.", \
-	  "Compare with another node. Idempotent producers may collide: restart any that " \
-	  "started after this record.") \
+	  "the next producer ID decreases", \
+	  "Two producers may get the same ID. A controller that replays the record will exit.", \
+	  "Compare with another node. Producer IDs may have been reused: restart any " \
+	  "idempotent producers that started after this record.") \
 	X(ODD_VALUE, WARNING, "odd-value", \
 	  "a field has a value that Kafka never writes", \
 	  "Kafka would accept the value, but never writes it: another program wrote the " \
 	  "record, or a bit flipped before its checksum was computed.", \
-	  "Compare with another node using kmeta diff. If they agree, another program wrote " \
-	  "it: find out which.") \
+	  "Compare with another node using kmeta diff. If both have the same value, find out " \
+	  "which program wrote the record.") \
 	/* ---- form of a record: Kafka reads it, but would not write it so ---- */ \
 	X(TAGS_UNSORTED, WARNING, "tags-unsorted", \
 	  "a record's tags are not in ascending order", \
 	  "Kafka writes tagged fields in ascending order. Another program wrote the record.", \
-	  "No action is needed unless the record is wrong; if so, find out which program wrote " \
-	  "it.") \
+	  "No action is needed if the record's content is correct. Otherwise, find out which " \
+	  "program wrote it.") \
 	X(TAG_REPEATED, WARNING, "tag-repeated", \
 	  "a tag is duplicated; Kafka uses the last value", \
 	  "Kafka never writes a tag twice. Another program wrote the record.", \
-	  "No action is needed unless the record is wrong; if so, find out which program wrote " \
-	  "it.") \
+	  "No action is needed if the record's content is correct. Otherwise, find out which " \
+	  "program wrote it.") \
 	X(TAG_DEFAULT, WARNING, "tag-default", \
 	  "a tagged field is written with its default value", \
 	  "Kafka omits such a field. Another program wrote the record.", \
-	  "No action is needed unless the record is wrong; if so, find out which program wrote " \
-	  "it.") \
+	  "No action is needed if the record's content is correct. Otherwise, find out which " \
+	  "program wrote it.") \
 	X(BAD_BOOLEAN, WARNING, "bad-boolean", \
 	  "a boolean is neither 0 nor 1", \
 	  "Kafka reads any nonzero byte as true, but writes only 0 or 1.", \
@@ -409,51 +409,52 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Compare with another node: a bit may have flipped.") \
 	X(BAD_TIME, WARNING, "bad-time", \
 	  "a timestamp is negative, or inconsistent with its batch or snapshot", \
-	  "A controller's clock was wrong, or the field is corrupt in a batch with a valid " \
-	  "checksum.", \
+	  "A controller's clock was wrong, or the field was corrupted before the checksum was " \
+	  "computed.", \
 	  "Check the controllers' clocks, and compare with another node.") \
 	/* ---- checkpoints ---- */ \
 	X(NO_HEADER, ERROR, "no-header", \
 	  "a snapshot does not begin with a header", \
 	  "The beginning of the snapshot is missing, or the file is not a snapshot.", \
-	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
-	  "are complete.") \
+	  "Before starting Kafka, move the file aside, provided that an older snapshot and all " \
+	  "later segments are complete.") \
 	X(NO_FOOTER, ERROR, "no-footer", \
 	  "a snapshot is incomplete: its footer is missing", \
-	  "The snapshot was not written completely. Kafka will load it anyway, with missing " \
-	  "entities.", \
-	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
-	  "are complete.") \
+	  "The snapshot was not written completely. Kafka will still load it, and the metadata " \
+	  "will be incomplete.", \
+	  "Before starting Kafka, move the file aside, provided that an older snapshot and all " \
+	  "later segments are complete.") \
 	X(SECOND_HEADER, ERROR, "second-header", \
 	  "a snapshot has a second header", \
 	  "Two snapshots were concatenated, or the file was partially overwritten.", \
-	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
-	  "are complete.") \
+	  "Before starting Kafka, move the file aside, provided that an older snapshot and all " \
+	  "later segments are complete.") \
 	X(BEHIND_FOOTER, ERROR, "behind-footer", \
 	  "a snapshot has data after its footer", \
 	  "Two snapshots were concatenated, or the file was partially overwritten.", \
-	  "Move the file aside before Kafka starts, if an older snapshot and the log after it " \
-	  "are complete.") \
+	  "Before starting Kafka, move the file aside, provided that an older snapshot and all " \
+	  "later segments are complete.") \
 	X(OTHER_NAME, ERROR, "other-name", \
 	  "a file's name does not match its content", \
 	  "Kafka relies on the file name for a snapshot's end offset and epoch, and for a " \
 	  "segment's base offset.", \
-	  "Rename the file to match its content, if it belongs here; kmeta dump shows the " \
-	  "content.") \
+	  "If the file belongs in this directory, rename it to match its content (see kmeta " \
+	  "dump).") \
 	X(ODD_NAME, NOTE, "odd-name", \
 	  "a file name does not follow Kafka's format", \
-	  "Kafka ignores the file. Restore the name if the file belongs here.", \
-	  "No action is needed for a copy. In a metadata directory, restore the file's name.") \
+	  "Kafka ignores the file. If it belongs in this directory, restore its original name.", \
+	  "No action is needed if this is just a copy. In a metadata directory, restore the " \
+	  "original file name.") \
 	X(NOT_FOR_SNAPSHOT, WARNING, "not-for-snapshot", \
 	  "a snapshot contains an unexpected record type", \
 	  "Kafka applies the record anyway when it loads the snapshot.", \
 	  "Use another node's snapshot.") \
 	X(PAST_LOG, ERROR, "past-log", \
-	  "a file name has an offset after the end of the log", \
+	  "the offset in a file name is past the end of the log", \
 	  "The end of the log is missing: no segment reaches the offset of a snapshot or an " \
 	  "index.", \
-	  "Look for the missing segment. Do not start this node as the quorum's only node: " \
-	  "records are lost.") \
+	  "Look for the missing segment. Do not start this node as the only voter, or the " \
+	  "missing records will be lost.") \
 	X(LOG_BEHIND, NOTE, "log-behind", \
 	  "a snapshot is newer than the log: Kafka will delete the log on the next startup", \
 	  "The node stopped after fetching the snapshot but before deleting its log. Kafka " \
@@ -464,13 +465,13 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a snapshot does not match the replayed log", \
 	  "A node that starts from the snapshot will have a different state than one that " \
 	  "replays the log.", \
-	  "Compare with another node to find out which is right; kmeta diff shows all " \
-	  "entities. Move an incorrect snapshot aside before Kafka starts.") \
+	  "Use kmeta diff to compare with another node and determine which is correct. If the " \
+	  "snapshot is wrong, move it aside before starting Kafka.") \
 	X(LEFT_BEHIND, NOTE, "left-behind", \
 	  "Kafka kept a deleted topic's config", \
-	  "A topic was created, configured and deleted, and the node replayed these records in " \
-	  "one step, as it does on startup. Kafka's image then keeps the configs " \
-	  "(MetadataDelta), even for a new topic with the same name.", \
+	  "The node replayed a topic's creation, configs and deletion in a single " \
+	  "MetadataDelta, as happens on startup. Kafka then keeps the configs, and applies " \
+	  "them to a new topic with the same name.", \
 	  "To clear the config on all nodes, set it with kafka-configs and then delete it.") \
 	/* ---- other files of a directory ---- */ \
 	X(BAD_INDEX, WARNING, "bad-index", \
@@ -481,8 +482,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "other signs of failure.") \
 	X(OTHER_EPOCHS, ERROR, "other-epochs", \
 	  "leader-epoch-checkpoint or quorum-state does not match the batches", \
-	  "Kafka trusts leader-epoch-checkpoint when followers ask where an epoch ends. It " \
-	  "corrects a stale epoch in quorum-state.", \
+	  "Kafka uses leader-epoch-checkpoint to tell followers where each epoch ends. A stale " \
+	  "epoch in quorum-state is corrected automatically.", \
 	  "Move leader-epoch-checkpoint aside while the node is stopped: Kafka will rebuild it " \
 	  "from the log.") \
 	X(BAD_EPOCHS, ERROR, "bad-epochs", \
@@ -493,12 +494,12 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "quorum-state is malformed", \
 	  "The file holds the node's vote and epoch. Kafka fails to start if it cannot be " \
 	  "parsed.", \
-	  "Move the file aside on this node only, if the other voters are healthy: the node " \
-	  "will forget its vote.") \
+	  "If the other voters are healthy, move the file aside on this node only. This " \
+	  "discards the node's vote.") \
 	X(BAD_PROPERTIES, ERROR, "bad-properties", \
 	  "meta.properties or partition.metadata is malformed or inconsistent with the log", \
-	  "Kafka compares the ids in these files with its configuration and with each other when it " \
-	  "starts.", \
+	  "Kafka compares the IDs in these files with its configuration and with each other " \
+	  "when it starts.", \
 	  "Copy the file from another node. In meta.properties, set this node's own node.id " \
 	  "and directory.id.") \
 	X(WAS_LONGER, NOTE, "log-was-longer", \
@@ -509,9 +510,9 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Check whether a segment is missing. If the node rejoined or truncated its log, no " \
 	  "action is needed.") \
 	X(BAD_PRODUCERS, WARNING, "bad-producer-state", \
-	  "a producer snapshot next to a segment is corrupt", \
-	  "A producer snapshot, NNN.snapshot, is not a metadata snapshot. Kafka will delete it " \
-	  "on the next startup; the corruption shows that the disk or a copy lost bytes.", \
+	  "a producer state snapshot is corrupt", \
+	  "NNN.snapshot holds producer state, not metadata. Kafka will delete it on the next " \
+	  "startup, but the corruption points to a faulty disk or copy.", \
 	  "Kafka will delete the file, so no repair is needed. Check the disk.") \
 	X(LEFTOVER, NOTE, "leftover", \
 	  "a leftover file that Kafka will delete on startup", \
@@ -520,8 +521,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	/* ---- checks that were not made ---- */ \
 	X(NOT_CHECKED, NOTE, "not-checked", \
 	  "a check could not be run", \
-	  "The message says why: another problem prevents it, or there is nothing to compare " \
-	  "with. The log may have undetected problems.", \
+	  "Another problem prevented the check, or there was nothing to compare with; see the " \
+	  "message. The log may have undetected problems.", \
 	  "Fix the reported problem, and verify again.") \
 	X(OPEN_TRANSACTION, NOTE, "open-transaction", \
 	  "the log ends inside a transaction", \
@@ -540,15 +541,16 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a snapshot ends inside a log batch", \
 	  "Kafka writes snapshots only at batch boundaries. After loading this snapshot, it " \
 	  "will replay the whole batch, and fail if the records cannot be applied twice.", \
-	  "Move the snapshot aside if an older one and the log after it are valid.") \
+	  "Move the snapshot aside, provided that an older snapshot and all later segments are " \
+	  "valid.") \
 	X(WRONG_RELEASE, ERROR, "wrong-release", \
 	  "the feature levels are not supported by the specified Kafka release, or by any " \
 	  "release", \
 	  "Each release supports a range of levels for metadata.version and every other " \
 	  "feature, and exits on a level outside that range. Release 4.0 and later require at " \
 	  "least 3.3-IV3.", \
-	  "Go back to the previous Kafka release. If a level is too old, upgrade it with Kafka " \
-	  "3.9; if no release supports it, the log is corrupt.") \
+	  "Roll back to the previous Kafka release. If a feature level is too old, upgrade it " \
+	  "with Kafka 3.9. If no release supports the level, the log is corrupt.") \
 	X(NO_VOTERS, ERROR, "no-voters", \
 	  "the voter set is missing from the log", \
 	  "With kraft.version 1 the log itself stores the voters (KIP-853). Without voters, no " \
@@ -556,67 +558,70 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Use a directory or snapshot that contains the voter set.") \
 	X(NEVER_LEADS, ERROR, "never-leads", \
 	  "the only voter matches this node's node.id or directory.id, but not both", \
-	  "A voter in the log has a node.id and a directory.id. If only one of them matches, " \
-	  "the node will start but wait forever for a leader.", \
-	  "Set the voter's directory.id in meta.properties, if this is its data; otherwise " \
-	  "start from the voter's own directory.") \
+	  "Voters are identified by both node.id and directory.id. If only one matches, the " \
+	  "node will start but wait forever for a leader.", \
+	  "If this directory holds the voter's data, set the voter's directory.id in " \
+	  "meta.properties. Otherwise, use the voter's original directory.") \
 	X(OTHER_VOTERS, ERROR, "other-voters", \
 	  "the voters in quorum-state differ from the configuration", \
 	  "Kafka 3.8 and earlier refuse to start if controller.quorum.voters does not match " \
 	  "the quorum-state file.", \
-	  "Configure the same voters; or move quorum-state aside if no other node can have " \
-	  "been leader since.") \
+	  "Restore the previous controller.quorum.voters. Alternatively, move quorum-state " \
+	  "aside, but only if no other node could have become leader in the meantime.") \
 	X(NO_PROPERTIES, ERROR, "no-properties", \
 	  "a log directory has no meta.properties", \
 	  "Kafka will not start with an unformatted log directory.", \
-	  "Write meta.properties with the node's own node.id, the cluster.id and the " \
-	  "directory.id from the voter set; kafka-storage format would start a new log.") \
+	  "Recreate meta.properties with the original node.id and cluster.id, and the " \
+	  "directory.id from the voter set. Do not run kafka-storage format, which would start " \
+	  "a new log.") \
 	X(STRAY_FOLDER, NOTE, "stray-folder", \
 	  "a log directory contains a non-partition subdirectory", \
 	  "A broker will not start with such a directory (for example, lost+found); a " \
 	  "controller-only node ignores it.", \
-	  "Move the directory elsewhere, or use a subdirectory of the mount point.") \
+	  "Move the directory elsewhere, or point log.dirs at a subdirectory of the mount " \
+	  "point.") \
 	/* ---- nodes ---- */ \
 	X(NODES_DIFFER, ERROR, "nodes-differ", \
 	  "two nodes have different batches at the same offset", \
-	  "One of the nodes was changed by hand, or followed a different leader. Committed " \
-	  "records are the same on all nodes.", \
-	  "Keep copies of both. At a committed offset, the majority is right; kmeta diff --log shows " \
-	  "where they diverge.") \
+	  "One node's log was modified manually, or the node followed a different leader. " \
+	  "Committed records must be identical on all nodes.", \
+	  "Back up both logs, and run kmeta diff --log to see where they diverge. For " \
+	  "committed offsets, trust the majority.") \
 	X(STATES_DIFFER, WARNING, "states-differ", \
 	  "two nodes have different states at the same offset", \
 	  "The logs are the same, but one node's snapshot differs: that node has different " \
 	  "configs or registrations than the rest.", \
-	  "Verify each node separately to compare its snapshots with its log. Then let the " \
-	  "affected node fetch the state again: stop it, and empty its metadata directory " \
-	  "while the others are healthy.") \
+	  "Verify each node separately to compare its snapshots with its log. Then, while the " \
+	  "other nodes are healthy, stop the affected node and empty its metadata directory, " \
+	  "so that it fetches the state again.") \
 	X(OTHER_CLUSTER, ERROR, "other-cluster", \
 	  "a node has a different cluster.id than the others", \
 	  "The node was reformatted, or the directory belongs to another cluster. The other " \
 	  "nodes will reject it with INCONSISTENT_CLUSTER_ID.", \
-	  "Do not start this node with the others. Find out which directory belongs here.") \
+	  "Do not start this node until you have found its correct log directory.") \
 	X(SAME_NODE, WARNING, "same-node-id", \
 	  "two directories have the same node.id", \
-	  "Quorum nodes with the same ID will displace each other.", \
-	  "Assign each node a unique id before starting any of them.") \
+	  "Nodes with the same ID conflict with each other in the quorum.", \
+	  "Assign each node a unique ID before starting any of them.") \
 	X(SAME_DIRECTORY, NOTE, "same-directory", \
 	  "two directories have the same node.id and directory.id", \
-	  "Reading them is harmless, but they must not both run.", \
-	  "Start only one of them.") \
+	  "One directory is a copy of the other. Never run Kafka on both.", \
+	  "Start Kafka on only one of the directories.") \
 	X(OTHER_DIRECTORY, WARNING, "other-directory-id", \
 	  "a directory ID does not match the voter set", \
 	  "The disk was replaced or reformatted. The node is an observer until the voter is " \
 	  "removed and added again (kafka-metadata-quorum, KIP-853).", \
-	  "Remove the old voter and add this one: kafka-metadata-quorum remove-controller and " \
-	  "add-controller.") \
+	  "Replace the old voter with this node, using kafka-metadata-quorum remove-controller " \
+	  "and add-controller.") \
 	/* ---- order of the log ---- */ \
 	X(EPOCH_BACK, ERROR, "epoch-back", \
 	  "a leader epoch decreases", \
-	  "Epochs only increase in a log. Batches were reordered, or come from another log.", \
+	  "Leader epochs never decrease in a valid log. The batches were reordered, or come " \
+	  "from another log.", \
 	  "Back up the directory first. Batches from two logs may be mixed: compare with " \
 	  "another node.") \
 	X(BAD_BASE, ERROR, "bad-base-offset", \
-	  "a base offset is negative, or a last offset too large", \
+	  "a batch has a negative base offset, or its last offset overflows", \
 	  "No checksum covers the base offset, so a single flipped bit may be the cause.", \
 	  "Back up the directory before Kafka starts, and compare with another node.") \
 	X(BAD_DELTA, ERROR, "bad-offset-delta", \
@@ -624,7 +629,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "The last offset is the base offset plus the number of records minus one.", \
 	  "Back up the directory before Kafka starts, and compare with another node.") \
 	X(OFFSET_GAP, ERROR, "offset-gap", \
-	  "offsets jump forward", \
+	  "there is a gap in the offsets", \
 	  "Records are missing. A valid metadata log has no gaps, so the state may be " \
 	  "incomplete.", \
 	  "Look for the missing segment. Kafka may delete the records after the gap: back up " \
@@ -645,7 +650,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a snapshot ends inside a metadata transaction", \
 	  "Kafka never writes a snapshot inside a transaction. After loading this snapshot, it " \
 	  "will read an end record with no matching begin record, and exit.", \
-	  "Move the snapshot aside if an older one and the log after it are valid.") \
+	  "Move the snapshot aside, provided that an older snapshot and all later segments are " \
+	  "valid.") \
 	X(UNREADABLE, ERROR, "unreadable", \
 	  "part of a file is unreadable", \
 	  "A bad sector, or a file system checksum error: \"system_error\" is the errno. kmeta " \
@@ -653,33 +659,33 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Check dmesg, and first copy the readable data with ddrescue. kmeta salvage recovers " \
 	  "the missing batches from other nodes.") \
 	X(CONTROLLER_ENDS, WARNING, "controller-ends", \
-	  "a controller exits on a record that a broker accepts", \
-	  "A controller also replays the log into its control managers, which are stricter " \
-	  "than the metadata image. An error there crashes the controller.", \
+	  "a record is accepted by brokers, but crashes controllers", \
+	  "Controllers validate records more strictly than brokers do during replay, and exit " \
+	  "on any error.", \
 	  "Do not start a controller from this log. Use another node's log, or write the state " \
 	  "as a snapshot with kmeta recover and verify the result.") \
 	X(NEEDS_UNSTABLE, NOTE, "needs-unstable", \
 	  "a feature level is unstable in this release (for testing only)", \
 	  "By default, a controller exits on such a level, and a broker cannot register.", \
-	  "Use a later release, or set unstable.feature.versions.enable=true; kmeta verify " \
-	  "--unstable assumes that config is set.") \
+	  "Use a later release, or set unstable.feature.versions.enable=true; pass --unstable " \
+	  "to kmeta verify if it is already set.") \
 	X(LOG_MISSING, ERROR, "log-missing", \
-	  "the segments are missing or empty, but other files show that a log existed", \
+	  "the segments are missing or empty, although the node has had a log before", \
 	  "The *.log files were deleted or not copied. Kafka will start from the newest " \
 	  "snapshot (or an empty state), without any later records.", \
-	  "Look for the segments, including on brokers. Start this node only after other " \
-	  "voters have elected a leader.") \
+	  "Look for a copy of the segments, including on the brokers. Start this node only " \
+	  "after the other voters have elected a leader.") \
 	X(STRAY_FILE, WARNING, "stray-file", \
-	  "a segment, index or snapshot file has no offset in its name", \
-	  "Kafka reads an offset from the name of every such file in the metadata directory, " \
-	  "and exits if there is none.", \
+	  "a segment, index or snapshot file has an invalid name (no offset)", \
+	  "Kafka parses the offset from each of these file names on startup, and exits if a " \
+	  "name is invalid.", \
 	  "Move the file out of the directory.") \
 	X(DISK_FULL, WARNING, "disk-full", \
 	  "the file system has no space or no inodes left", \
 	  "Kafka writes files on every startup. It memory-maps its index files, so it may " \
 	  "crash with an InternalError that does not mention the disk.", \
 	  "Free up space, but do not delete anything in the metadata directory. No action is " \
-	  "needed if Kafka does not run on this copy.") \
+	  "needed if this is just a copy.") \
 	X(DISK_NEARLY_FULL, NOTE, "disk-nearly-full", \
 	  "the file system has enough space to start, but not for the index files and a " \
 	  "snapshot", \
@@ -689,15 +695,15 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "the file system is mounted read-only, or the owner cannot access a file", \
 	  "Kafka opens all segments and indexes for writing, and exits if it cannot. The " \
 	  "kernel remounts a file system read-only after disk errors.", \
-	  "No action is needed for a copy, or if Kafka uses a different mount. Otherwise check " \
-	  "dmesg, or the file permissions.") \
+	  "No action is needed if this is just a copy, or if Kafka uses a different mount. " \
+	  "Otherwise check dmesg, or the file permissions.") \
 	X(OTHER_OWNER, WARNING, "other-owner", \
-	  "a file has a different owner, and the owner of the other files cannot access it", \
-	  "Common after copying as root. Kafka will exit if it runs as the owner of the other " \
-	  "files, unless an ACL or another group grants it access.", \
+	  "file ownership is inconsistent, so Kafka may be unable to access a file", \
+	  "This is common after copying files as root. If Kafka runs as the user who owns the " \
+	  "other files, it will exit, unless an ACL or group membership grants access.", \
 	  "Run chown -R to give the Kafka user ownership of the files.") \
 	X(SETTING_DROPPED, NOTE, "setting-dropped", \
-	  "a snapshot omits a config that a Kafka release does not support", \
+	  "Kafka dropped an unsupported config from a snapshot", \
 	  "Since release 4.2.1, Kafka drops unknown topic, group and client metrics configs " \
 	  "when it replays the log.", \
 	  "No action is needed: the config has no effect in that release.") \
@@ -705,26 +711,27 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a log still lists the voters from before a restore", \
 	  "A restore writes the new voters to a snapshot, not to the log. Nodes that kept " \
 	  "their log follow the new leader, and learn the voter set when it next changes.", \
-	  "No action is needed on a broker after a restore. Otherwise compare with a voter's " \
-	  "log.") \
+	  "This is expected on a broker after a restore. Otherwise, compare with a voter's log.") \
 	X(UNKNOWN_FEATURE, WARNING, "unknown-feature", \
 	  "unknown feature or feature level", \
-	  "A newer release or another distribution wrote it. Known releases will not start " \
-	  "from this log.", \
-	  "Go back to the software that ran previously. If that was a known release, use " \
-	  "another node's log.") \
+	  "It was set by a newer Kafka release or another distribution. No known release can " \
+	  "start from this log.", \
+	  "Roll back to the Kafka version that last ran on this node. If kmeta supports that " \
+	  "version, restore the log from another node.") \
 	X(UNKNOWN_TAG, NOTE, "unknown-tag", \
 	  "a record has an unknown tagged field", \
-	  "A newer release or another distribution wrote it. Kafka skips such fields.", \
+	  "The field was written by a newer release or another distribution. Kafka ignores " \
+	  "unknown tagged fields.", \
 	  "No action is needed. kmeta recover preserves these fields only with --keep-log.") \
 	X(DEFINED_RECORD, NOTE, "defined-record", \
-	  "a record matches a definition from --schemas", \
+	  "a record was decoded with a definition from --schemas", \
 	  "kmeta can print the record, but does not know its effect on the state.", \
-	  "No action is needed if the cluster runs the software that the definitions are from.") \
+	  "No action is needed if the definitions match the Kafka version that the cluster " \
+	  "runs.") \
 	X(RECORDED_GAP, NOTE, "recorded-gap", \
 	  "a backup is missing records that the quorum had already deleted", \
-	  "kmeta fetch --over-gap skipped them and recorded the gap in fetch.json. The states " \
-	  "inside the gap are unknown, up to the next snapshot.", \
+	  "kmeta fetch --over-gap skipped these records and noted the gap in fetch.json. The " \
+	  "state is unknown from the gap up to the next snapshot.", \
 	  "No action is needed. To avoid gaps, fetch more often than the quorum deletes old " \
 	  "segments.") \
 	X(BAD_OFFSETS_FILE, ERROR, "bad-offset-checkpoint", \
@@ -741,32 +748,33 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "without it, the broker will treat the partition as stray. kmeta DIR prints the " \
 	  "commands.") \
 	X(STRAY_PARTITION, ERROR, "stray-partition", \
-	  "a partition with records will be marked as stray or deleted on the next startup", \
+	  "a non-empty partition will be marked as stray or deleted on the next startup", \
 	  "The partition is not in the metadata log, or its directory does not have the " \
 	  "topic's ID. A broker renames such a directory to NAME-stray; release 3.6 deletes it.", \
 	  "Do not start any node yet. Run kmeta DIR for the steps to preserve the records.") \
 	X(PUT_ASIDE, ERROR, "partition-put-aside", \
-	  "a partition's records are in a directory marked as stray or for deletion", \
+	  "a non-empty partition directory is marked as stray or for deletion", \
 	  "A broker started with metadata that did not include the topic. It ignores " \
 	  "NAME-stray directories, and deletes NAME-delete directories.", \
 	  "Stop Kafka. Run kmeta DIR for the steps to restore the records.") \
 	X(UNUSED_PARTITION, NOTE, "unused-partition", \
-	  "a directory has a partition that was deleted, or moved to another broker", \
-	  "The broker was down at that time. It will mark the directory as stray on startup, " \
-	  "but not delete it.", \
+	  "a partition is still on disk after being deleted or moved to another broker", \
+	  "The broker was down when the partition was removed. It will mark the directory as " \
+	  "stray on startup, but will not delete it.", \
 	  "No action is needed. If you do not need the records, you can delete the directory " \
 	  "to free space.") \
 	X(OTHER_NODE_ID, ERROR, "other-node-id", \
-	  "the node id in meta.properties does not match the log or the configuration", \
-	  "Kafka exits if the configured node.id differs. If both were changed, the broker " \
-	  "will treat all partitions as stray, since they belong to the old ID.", \
-	  "Restore the node's previous id in meta.properties and in the configuration.") \
+	  "the node ID in meta.properties does not match the log or the configuration", \
+	  "Kafka exits if node.id differs between meta.properties and the configuration. If it " \
+	  "was changed in both, the broker will treat all partitions as stray, because they " \
+	  "are assigned to the old ID.", \
+	  "Restore the node's previous ID in meta.properties and in the configuration.") \
 	X(REFUSED_SETTING, NOTE, "refused-setting", \
 	  "a topic has a config value that some releases reject", \
 	  "A broker validates all topic configs on startup, and exits if a value is invalid.", \
-	  "Change the value with kafka-configs.sh before you start such a release.") \
+	  "Change the value with kafka-configs.sh before starting an affected release.") \
 	X(NOT_WRITABLE, NOTE, "not-writable", \
-	  "you do not have write permission for a file that Kafka writes", \
+	  "the current user cannot write to a file that Kafka needs to modify", \
 	  "If Kafka runs as the same user as kmeta, it will exit with \"Permission denied\".", \
 	  "No action is needed if Kafka runs as the owner. Otherwise change the owner with " \
 	  "chown -R.") \
@@ -776,9 +784,9 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "also be listed in controller.quorum.voters.", \
 	  "Fix the configuration; do not modify the disk.") \
 	X(ODD_SETTINGS, WARNING, "odd-settings", \
-	  "the server configuration does not match its log or the other nodes' configuration", \
-	  "Kafka will start, but the voters may be unable to reach each other, or may count " \
-	  "votes differently.", \
+	  "the server configuration is inconsistent with the log or with the other nodes", \
+	  "Kafka will start, but the voters may be unable to reach each other, or may disagree " \
+	  "on what counts as a majority.", \
 	  "Fix the configuration, unless a proxy maps the port or the voters are being changed.") \
 	X(IN_USE, ERROR, "in-use", \
 	  "another process is using the server's log directory or port", \
@@ -789,13 +797,14 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(MISSING_PARTITION, ERROR, "missing-partition", \
 	  "a replica that may become leader is missing acknowledged records or its entire " \
 	  "directory", \
-	  "A broker silently creates an empty directory. If it then leads the partition, the " \
-	  "other replicas will truncate their logs to match it.", \
+	  "The broker silently recreates a missing partition directory. If it then becomes " \
+	  "leader, the followers will truncate their logs to match.", \
 	  "Do not start any node yet. Run kmeta on the disks of all nodes. If another replica " \
 	  "has the records, a recovery will make it the leader.") \
 	X(ODD_PARTITION_FILE, ERROR, "odd-partition-file", \
-	  "a partition's segment or index file has no offset in its name", \
-	  "A broker reads an offset from the name of every such file, and exits if there is none.", \
+	  "a partition's segment or index file has an invalid name (no offset)", \
+	  "The broker parses the offset from each of these file names on startup, and exits if " \
+	  "a name is invalid.", \
 	  "Move the file out of the directory.") \
 	X(PARTITION_TWICE, ERROR, "partition-twice", \
 	  "the same partition exists in two log directories of a node", \
@@ -805,15 +814,16 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(QUORUM_AT_RISK, WARNING, "quorum-at-risk", \
 	  "all files are valid, but the voters may elect a leader with an incomplete log, or " \
 	  "no leader at all", \
-	  "A voter is empty or behind, or the others cannot reach it. Only kmeta-verify reports it.", \
+	  "A voter has an empty or outdated log, or is unreachable. This finding is reported " \
+	  "only by kmeta verify.", \
 	  "Start the nodes in the order that kmeta DIR... prints.") \
 	X(TOO_FEW_REPLICAS, WARNING, "too-few-replicas", \
-	  "a server rejects client requests because a config requires more replicas than exist", \
+	  "a server is rejecting requests because there are not enough replicas", \
 	  "By default, Kafka's internal topics require three brokers. This shows up only in " \
 	  "the server log.", \
 	  "Start the missing brokers, or lower the config named in the message.") \
 	X(NO_CHECKSUM, WARNING, "no-checksum", \
-	  "a text dump cannot be verified to match the original log", \
+	  "a text dump cannot be verified against its checksums", \
 	  "The dump has no checksums, contains a partial batch, or omits data covered by a " \
 	  "checksum.", \
 	  "Verify the original files, or the output of kmeta dump --json --batch " \

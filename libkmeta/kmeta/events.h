@@ -89,8 +89,8 @@ extern "C" {
 	X(TOKEN_REMOVED, NOTE, "token-removed", "a delegation token was removed") \
 	X(FEATURE, WARNING, "feature", "a feature level changed") \
 	X(MIGRATION, WARNING, "migration", "the ZooKeeper migration advanced") \
-	X(TRANSACTION, NOTE, "transaction", "records that took effect together") \
-	X(TRANSACTION_ABORTED, WARNING, "transaction-aborted", "records that never took effect") \
+	X(TRANSACTION, NOTE, "transaction", "a metadata transaction") \
+	X(TRANSACTION_ABORTED, WARNING, "transaction-aborted", "a metadata transaction was aborted") \
 	X(PRODUCER_IDS, NOTE, "producer-ids", "a broker was allocated a producer ID block") \
 	X(NO_OP, NOTE, "no-op", "the active controller was idle") \
 	X(OTHER, NOTE, "other", "unclassified records") \

@@ -35,7 +35,7 @@ extern "C" {
 	X(REPLICA_WITHOUT_BROKER, WARNING, "replica-without-broker", \
 	  "a partition has a replica on a broker that is not registered") \
 	X(REPLICA_WITHOUT_DIRECTORY, WARNING, "replica-without-directory", \
-	  "a partition has a replica in a log directory that its broker does not have") \
+	  "a replica is assigned to a log directory that is missing from its broker") \
 	X(UNDER_REPLICATED, WARNING, "under-replicated", \
 	  "a partition has out-of-sync replicas") \
 	X(REASSIGNMENT_STUCK, WARNING, "reassignment-stuck", \
@@ -55,7 +55,7 @@ extern "C" {
 	X(CONFIG_WITHOUT_TOPIC, WARNING, "config-without-topic", \
 	  "a config belongs to a topic that does not exist") \
 	X(SETTING_UNKNOWN, WARNING, "setting-unknown", \
-	  "a config is unknown to every release that supports this metadata.version") \
+	  "a config is not recognized by any Kafka release that supports this metadata.version") \
 	X(PRODUCER_IDS_END, WARNING, "producer-ids-end", \
 	  "producer IDs are nearly exhausted") \
 	X(CHECKPOINTS_STOPPED, WARNING, "checkpoints-stopped", \
@@ -71,7 +71,7 @@ extern "C" {
 	X(SETTING_REMOVED, NOTE, "setting-removed", \
 	  "a config was removed in a later release") \
 	X(NO_OP_RATE, NOTE, "no-op-rate", \
-	  "an idle controller writes NO_OP records far too often, or hardly ever") \
+	  "NO_OP records are written at an abnormal rate") \
 	X(OLD_METADATA_VERSION, NOTE, "old-metadata-version", \
 	  "Kafka 4.0 and later will not start with this metadata.version") \
 	X(LEVEL_CAN_RISE, NOTE, "level-can-rise", \
@@ -85,19 +85,19 @@ extern "C" {
 	X(VOTER_UNREACHABLE, WARNING, "voter-unreachable", \
 	  "a voter advertises localhost, but other voters are on other hosts") \
 	X(NO_MIGRATION, NOTE, "no-migration", \
-	  "controllers with no brokers were initialized as a new cluster, so a ZooKeeper " \
-	  "migration cannot start") \
+	  "the controllers were initialized as a new cluster and have no brokers, so a " \
+	  "ZooKeeper migration cannot start") \
 	X(TOPICS_HELD, NOTE, "topics-held", \
-	  "a recovery has suspended retention and compaction, so disk usage will grow until " \
-	  "the hold is released") \
+	  "a recovery has suspended retention and compaction; disk usage will grow until they " \
+	  "are re-enabled") \
 	X(RECORDS_LOST, WARNING, "records-lost", \
 	  "only lagging or empty replicas were left in the ISR: records may be lost") \
 	X(ELECTION_STORM, WARNING, "election-storm", \
 	  "the active controller changed repeatedly in the last hour") \
 	X(OLD_SETTING_DELETES, WARNING, "old-setting-deletes", \
-	  "a deleted topic's config can reappear on the recreated topic, and delete records") \
+	  "a recreated topic can inherit the deleted topic's config, which can cause data loss") \
 	X(OLD_SETTING, NOTE, "old-setting", \
-	  "a deleted topic's config can reappear on the recreated topic") \
+	  "a recreated topic can inherit the deleted topic's config") \
 	X(MIN_ISR_ABOVE_REPLICAS, ERROR, "min-isr-above-replicas", \
 	  "a topic has fewer replicas than min.insync.replicas: before Kafka 3.7, producers with acks=all fail") \
 	X(GROUPS_LACK_BROKERS, WARNING, "groups-lack-brokers", \
@@ -110,28 +110,29 @@ extern "C" {
 	X(THROTTLE_LEFT, NOTE, "throttle-left", \
 	  "replication is throttled, although no partition is being reassigned") \
 	X(SETTING_OVERRIDDEN, NOTE, "setting-overridden", \
-	  "a dynamic config overrides a different value in server.properties") \
+	  "a value in server.properties is overridden by a dynamic config") \
 	X(START_DROPS_DEFAULTS, WARNING, "start-drops-defaults", \
 	  "a broker will reject a dynamic thread count on startup, and then ignore all cluster " \
 	  "defaults") \
 	X(THREAD_COUNT_UNCHECKED, NOTE, "thread-count-unchecked", \
-	  "a broker will reject a dynamic thread count on startup, unless its " \
-	  "server.properties has a similar value") \
+	  "a broker will reject a dynamic thread count on startup, unless it is within a " \
+	  "factor of two of the static value") \
 	X(KEPT_ONLY_BY_LOG, NOTE, "kept-only-by-log", \
-	  "records are retained only by a dynamic broker config; server.properties alone would " \
-	  "let them be deleted") \
+	  "retention depends on a dynamic broker config; if it is dropped, the static value " \
+	  "will delete records") \
 	X(SETTING_IGNORED, NOTE, "setting-ignored", \
 	  "brokers ignore a dynamic config, since it is invalid or read-only") \
 	X(SETTING_IN_SNAPSHOT, NOTE, "setting-in-snapshot", \
 	  "a broker's snapshot still refers to a class or file that was removed from its " \
 	  "configs") \
 	X(OLD_SETTING_WAITS, NOTE, "old-setting-waits", \
-	  "a recreated topic can inherit a deleted topic's config, which deletes records") \
+	  "if a deleted topic is recreated, it can inherit an old config that causes data loss") \
 	X(START_LOSES_USERS, WARNING, "start-loses-users", \
-	  "a node can lose SCRAM users on startup, because one was deleted after its snapshot") \
+	  "a node can lose SCRAM users on startup, because a user was deleted after the last " \
+	  "snapshot") \
 	X(USERS_DEPEND_ON_ORDER, NOTE, "users-depend-on-order", \
-	  "a node avoids losing SCRAM users on startup only because of how their names are " \
-	  "ordered")
+	  "a SCRAM user was deleted after the last snapshot; with other usernames, a node " \
+	  "could lose users on startup")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,

@@ -163,7 +163,7 @@ static const struct {
 	int64_t value;
 	bool plausible;
 } parts[] = {
-	{ "to its previous value", 0, 8, 7, true },
+	{ "as it was", 0, 8, 7, true },
 	{ "epoch unknown", 12, 4, -1, true },
 	{ "codec zstd", 21, 2, KMETA_ZSTD, true },
 	{ "offsets left out", 23, 4, 100, true },
@@ -411,15 +411,15 @@ static const struct {
 	size_t at; /* in the records */
 } damages[] = {
 	{ "count too high", 9, BYTES(GOOD("\x00") GOOD("\x02")), 2, KMETA_BAD_COUNT,
-	  "record count 9, but the batch has 2", 14 },
-	{ "count, no records", 1, BYTES(""), 0, KMETA_BAD_COUNT, "record count 1, but the batch has 0", 0 },
+	  "the batch declares 9 records, but contains 2", 14 },
+	{ "count, no records", 1, BYTES(""), 0, KMETA_BAD_COUNT, "the batch declares 1 records, but contains 0", 0 },
 	{ "count negative, no records", -1, BYTES(""), 0, KMETA_BAD_COUNT, "record count -1", 0 },
-	{ "slack", 1, BYTES(GOOD("\x00") "\0\0\0"), 1, KMETA_SLACK, "3 bytes after the last of 1 records", 7 },
+	{ "slack", 1, BYTES(GOOD("\x00") "\0\0\0"), 1, KMETA_SLACK, "3 trailing bytes after the last of 1 records", 7 },
 	{ "record of length 0", 1, BYTES("\x00"), 0, KMETA_BAD_RECORD, "record 1 of 1: truncated field", 0 },
 	{ "length negative", 2, BYTES(GOOD("\x00") "\x09\x00\x00\x02\x01\x01\x00"), 1, KMETA_BAD_RECORD,
 	  "record 2 of 2: a negative record length", 7 },
 	{ "length past the end", 1, BYTES("\x0e\x00\x00\x00\x01\x01\x00"), 0, KMETA_BAD_RECORD,
-	  "a record length past the end of the batch", 0 },
+	  "record length extends past the end of the batch", 0 },
 	{ "length never ends", 1, BYTES("\xff\xff\xff\xff\xff\xff\xff\xff"), 0, KMETA_BAD_RECORD,
 	  "unterminated varint", 0 },
 	{ "key past the end", 1, BYTES("\x0c\x00\x00\x00\x64\x01\x00"), 0, KMETA_BAD_RECORD,
@@ -536,7 +536,7 @@ Test(records, bad_offset, .timeout = 10)
 	cr_assert_eq(kmeta_batch_next(&batch, &cursor, &r, &why), KMETA_OK);
 	cr_assert_eq(kmeta_batch_next(&batch, &cursor, &r, &why), KMETA_DAMAGED);
 	cr_expect_eq(why.code, KMETA_BAD_OFFSET);
-	cr_expect_str_eq(why.message, "record 2 of 3 has offset 10");
+	cr_expect_str_eq(why.message, "record 2 of 3 has unexpected offset 10");
 	cr_expect_eq(why.offset, 11);
 	cr_expect_eq(r.offset, 10);
 	cr_assert_eq(kmeta_batch_next(&batch, &cursor, &r, &why), KMETA_OK);

@@ -385,9 +385,9 @@ Test(record_loss, only_an_only_replica_with_its_disk_is_a_note)
 		enum kmeta_severity severity;
 		const char *words;
 	} rows[] = {
-		{ A, false, KMETA_NOTE, "was the only replica, and returned" },
-		{ A | B, false, KMETA_WARNING, "was the last leader, and returned" },
-		{ A, true, KMETA_WARNING, "without this replica's log directory" },
+		{ A, false, KMETA_NOTE, "was the only replica, and restarted" },
+		{ A | B, false, KMETA_WARNING, "was the last leader, and restarted" },
+		{ A, true, KMETA_WARNING, "without this partition's log directory" },
 	};
 
 	for (size_t i = 0; i < COUNT(rows); i++) {
@@ -468,7 +468,7 @@ Test(record_loss, an_emptied_broker_loses_what_only_it_was_eligible_to_lead)
 
 		write_registration(&c, A, true);
 		expect_said(&c, KMETA_WARNING,
-		            others ? "if Kafka elects the empty replica" : "its records are lost");
+		            others ? "if Kafka elects the empty replica" : "the records are lost");
 		kmeta_image_free(c.image);
 	}
 }

@@ -22,7 +22,7 @@ static const struct {
 	int64_t end_offset;
 } cases[] = {
 	{ "nothing", 0, { { 0 } }, "c", -1 },
-	{ "wait for broker.session.timeout.ms; if it persists, stop the other broker, or give the new broker its own ID and disk", 580, { { 2, 5, 0 }, { 2, 9, 0 } }, "cll", 580 },
+	{ "it goes on", 580, { { 2, 5, 0 }, { 2, 9, 0 } }, "cll", 580 },
 	{ "within the same millisecond", 580, { { 2, 0, 0 }, { 2, 9, 0 } }, "cll", 580 },
 	{ "in another epoch, by a clock that is behind", 580, { { 3, -900, 0 } }, "cl", 580 },
 	{ "it begins earlier", 577, { { 1, -9, 0 }, { 2, -5, 0 }, { 2, 0, 0 }, { 2, 5, 0 } }, "coool", 580 },

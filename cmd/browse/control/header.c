@@ -158,7 +158,7 @@ static void header_counts(struct header *h, const struct counts *counts)
 	const unsigned plain = is_late ? STYLE_DIM : 0, loud = is_late ? STYLE_DIM : STYLE_BOLD;
 
 	if (c->state == STATE_UNKNOWN)
-		header_add(h, plain, "the state here is unknown");
+		header_add(h, plain, "state unknown at this offset");
 	if (c->state != STATE_KNOWN)
 		return;
 	if (c->complete_from)

@@ -214,12 +214,12 @@ static bool find_points(struct model *m, struct session *session, char *why, siz
 		snprintf(why, why_size, "the log is still being indexed: try again later");
 	else if (i == session->points_count)
 		snprintf(why, why_size,
-		         "the log starts at offset %" PRId64 " now, after every position in the "
-		         "session",
+		         "the log starts at offset %" PRId64 " now, so none of the saved positions "
+		         "exist",
 		         begin);
 	else
 		snprintf(why, why_size,
-		         "session is for another log: no record at offset %" PRId64
+		         "this session was saved for a different log: no record at offset %" PRId64
 		         " with the saved timestamp",
 		         session->points[i].offset);
 	return false;

@@ -92,10 +92,10 @@ void copy_record(struct screen *s)
 		return;
 	}
 	if (!b->terminal) {
-		model_say(&b->model, "no terminal clipboard: press Y to write a file");
+		model_say(&b->model, "the terminal has no clipboard: press Y to save to a file");
 	} else if (text.failed || !terminal_copy(b->terminal, kmeta_buffer_bytes(&text))) {
 		model_complain(&b->model,
-		               "%zu KiB is too large for the clipboard: press Y to write a file",
+		               "%zu KiB is too large for the clipboard: press Y to save to a file",
 		               text.size >> 10);
 	} else {
 		selection_end(s);

@@ -243,8 +243,8 @@ static void say_if_names_lack(struct model *m, const struct kmeta_filter *filter
 	if (start)
 		model_complain(
 			m,
-			"names are unknown for topics created before offset %lld, so the filter "
-			"may miss records: use the topic ID, or open a directory with a snapshot",
+			"the filter may miss topics created before offset %lld, whose names are "
+			"unknown: use the topic ID, or open a directory with a snapshot",
 			(long long)start);
 }
 

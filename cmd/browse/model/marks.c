@@ -22,7 +22,7 @@ void marks_set(struct model *m, int letter)
 	*mark = (struct mark){ true, cursor_spot(m), m->cursor.end_offset };
 	m->marks.last = letter - 'a';
 	m->marks.are_kept = false;
-	model_say(m, "mark %c set: '%c returns to it, d shows the changes since", letter, letter);
+	model_say(m, "mark %c set: press '%c to return, or d to diff against it", letter, letter);
 }
 
 void marks_go(struct model *m, int letter)

@@ -415,8 +415,9 @@ static void put_damage(const struct line *line, struct kmeta_buffer *out)
 	if (damage->code == KMETA_OFFSET_GAP && damage->position < 0)
 		kmeta_buffer_format(out, "MISSING: %s", damage->message);
 	else
-		kmeta_buffer_format(out, "DAMAGE at byte %lld: %s: %s", (long long)damage->position,
-		                    kmeta_code_name(damage->code), damage->message);
+		kmeta_buffer_format(out, "CORRUPT at byte %lld: %s: %s",
+		                    (long long)damage->position, kmeta_code_name(damage->code),
+		                    damage->message);
 }
 
 /* Prints a common type of line without decoding its record. Returns false if it is another type. */

@@ -252,7 +252,7 @@ void search_tick(struct model *m, bool wait)
 void search_say(struct model *m, const struct pattern *pattern, bool found, bool wrapped)
 {
 	if (!found && pattern_gave_up(pattern))
-		model_complain(m, "not found, but some lines are too long for this expression: %s",
+		model_complain(m, "not found (some lines were too long to search): %s",
 		               pattern_text(pattern));
 	else if (!found)
 		model_complain(m, "not found: %s", pattern_text(pattern));

@@ -33,7 +33,7 @@ static enum kmeta_status take_key_line(struct own_keys *keys, char *line, int nu
 	if (!*at || *at == '#')
 		return KMETA_OK;
 	if (keys->count == OWN_KEYS)
-		return wrong_line(why, path, number, "too many key bindings before", at);
+		return wrong_line(why, path, number, "too many key bindings at", at);
 	own->key = press_parse(&at);
 	if (own->key == PRESS_NONE || !*at || !strchr(blanks, *at))
 		return wrong_line(why, path, number, "unknown key in", at);
@@ -41,10 +41,10 @@ static enum kmeta_status take_key_line(struct own_keys *keys, char *line, int nu
 	size = strcspn(at, blanks);
 	line[(size_t)(at - line) + size] = '\0';
 	if (size >= OWN_NAME || !is_action(at))
-		return wrong_line(why, path, number,
-		                  "press : and Tab in kmeta-browse to list the actions; unknown "
-		                  "action",
-		                  at);
+		return wrong_file(
+			why, path,
+			"line %d: unknown action '%.60s'; press : and Tab in kmeta-browse to list the actions",
+			number, at);
 	memcpy(own->name, at, size + 1);
 	keys->count++;
 	return KMETA_OK;

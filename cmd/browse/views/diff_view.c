@@ -335,7 +335,9 @@ static bool find_other_side(struct screen *s, struct moment *side)
 		*side = (struct moment){ m->others[m->others_count - 1].path,
 			                 m->others[m->others_count - 1].point };
 	} else if (m->is_checkpoint) {
-		diff_explain(s, "A snapshot has one state; to compare two: kmeta browse OLD NEW");
+		diff_explain(s,
+		             "A snapshot contains only one state. To compare two, run kmeta browse "
+		             "OLD NEW");
 		return false;
 	} else if (kmeta_newest_checkpoint(m->index->address, INT64_MAX, &path, &end, &ignored) ==
 	           KMETA_OK) {
@@ -431,8 +433,8 @@ static void diff_open(struct screen *s)
 /* ---- the view ---- */
 
 static const struct binding diff_keys[] = {
-	{ '\n', "Enter", "fold or unfold; on a change, go to the entity in the state view",
-	  diff_open, 0, "open" },
+	{ '\n', "Enter", "fold or unfold, or open the changed entity in the state view", diff_open,
+	  0, "open" },
 };
 
 const struct view diff_view = {

@@ -111,7 +111,7 @@ static void effect_work(struct job *job, void *context)
 	if (image_topic_named(state_of(s)->image, bytes_of(e->topic)))
 		task->failed = add_effect_lines(e, state_of(s)->image, &task->why) != KMETA_OK;
 	else
-		content_line(&e->made, 0, "", "the topic does not exist here");
+		content_line(&e->made, 0, "", "the topic does not exist at this offset");
 }
 
 static void effect_done(void *context)

@@ -270,7 +270,7 @@ static void go_to_trouble(struct screen *s, bool down)
 		kmeta_buffer_release(&text);
 		return;
 	}
-	model_say(s->model, "no more problems %s here%s", down ? "after" : "before",
+	model_say(s->model, "no more problems %s this point%s", down ? "after" : "before",
 	          events_of(s)->is_broken ? "; press ( or ) to jump to the corruption" : "");
 }
 
@@ -639,8 +639,7 @@ static void events_search(struct screen *s, bool backwards)
 static const struct binding events_keys[] = {
 	{ '\n', "Enter", "go to the first record, or expand/fold a + line", go_to_event, 0,
 	  "open" },
-	{ '>', "< >", "jump to the events in the previous or next column", move_column, FORWARD,
-	  "later" },
+	{ '>', "< >", "jump to the previous or next chart column", move_column, FORWARD, "later" },
 	{ '<', NULL, NULL, move_column, BACKWARD, "earlier" },
 	{ '+', "+ -", "zoom in or out on the event", zoom_in, 0, "zoom-in" },
 	{ '-', NULL, NULL, zoom_out, 0, "zoom-out" },

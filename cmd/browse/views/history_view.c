@@ -76,7 +76,7 @@ static void put_history_line(struct history_state *h, const struct kmeta_event *
 		out->size = at + UP_TO_SECONDS;
 		cut_out(out, at, YEAR);
 	}
-	kmeta_buffer_format(out, "  %s", event->by ? "" : "(there at the start) ");
+	kmeta_buffer_format(out, "  %s", event->by ? "" : "(initial state) ");
 	at = out->size + SIGN;
 	kmeta_change_text(out, NULL, &event->change, NULL, flags);
 	if (h->is_cramped && out->size > at + size + 1 && !memcmp(out->at + at, h->path, size))
@@ -195,7 +195,7 @@ static void go_to_change(struct screen *s)
 	const struct outline_line *line = outline_at(&shown_history(s)->outline);
 
 	if (!line || line->from < 0) {
-		model_say(s->model, "this change has no record in the log");
+		model_say(s->model, "the record for this change is not in the log");
 		return;
 	}
 	way_push(s);

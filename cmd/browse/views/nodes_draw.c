@@ -200,7 +200,7 @@ static unsigned put_damaged(struct kmeta_buffer *out, const struct nodes_state *
 
 	kmeta_buffer_format(out, "%s corrupt at offset %lld", who, (long long)offset);
 	if (differs >= 0)
-		kmeta_buffer_format(out, ", and they differ at %lld", (long long)differs);
+		kmeta_buffer_format(out, "; the logs diverge at %lld", (long long)differs);
 	else if (other->logs.last_common >= 0)
 		kmeta_buffer_format(out, "; the readable parts match");
 	return STYLE_BOLD | (unsigned)RED;
@@ -274,7 +274,7 @@ static const struct {
 static const char *missing_text(enum relation relation, int log)
 {
 	if (relation == RELATION_HIDDEN)
-		return "cannot be read: this log is corrupt here";
+		return "unreadable: the log is corrupt at this offset";
 	return (relation == RELATION_ONLY_FIRST) == (log == 1) ? "is missing" : "";
 }
 

@@ -203,7 +203,7 @@ static void put_whole_record(struct screen *s, struct content *content, const st
 
 static void put_damage_fields(struct content *content, const struct kmeta_finding *damage)
 {
-	content_line(content, 0, "", "DAMAGE: %s", kmeta_code_name(damage->code));
+	content_line(content, 0, "", "CORRUPT: %s", kmeta_code_name(damage->code));
 	content_style(content, STYLE_BOLD | (unsigned)RED);
 	content_line(content, 0, "", "%s", damage->message);
 	content_line(content, 0, "", "%s", kmeta_code_meaning(damage->code));
@@ -502,8 +502,7 @@ static void record_draw(struct screen *s, struct area area)
 
 static const struct binding record_keys[] = {
 	{ '\n', "Enter", "fold or unfold a field", record_toggle, 0, "open" },
-	{ 'e', "e", "show the state of the field's entity, or the record's", show_named, 0,
-	  "named" },
+	{ 'e', "e", "show the state of the entity under the cursor", show_named, 0, "named" },
 };
 
 const struct view record_view = {

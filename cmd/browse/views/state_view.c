@@ -111,7 +111,7 @@ static void state_done(void *context)
 
 	if (s->model->task.failed) {
 		content_clear(&state_of(s)->made);
-		content_line(&state_of(s)->made, 0, "", "the state here is unknown: %s",
+		content_line(&state_of(s)->made, 0, "", "state unknown at this offset: %s",
 		             s->model->task.why.message);
 		content_style(&state_of(s)->made, STYLE_BOLD | (unsigned)RED);
 	}
@@ -291,7 +291,7 @@ static void search_state_done(void *context)
 	struct tree_search *search = &state_of(s)->search;
 
 	if (s->model->task.failed) {
-		model_complain(s->model, "the state here is unknown: %s",
+		model_complain(s->model, "state unknown at this offset: %s",
 		               s->model->task.why.message);
 		return;
 	}
@@ -333,8 +333,8 @@ static void state_search(struct screen *s, bool backwards)
 }
 
 static const struct binding state_keys[] = {
-	{ '\n', "Enter", "fold or unfold; on a change or problem, go to its entity", state_toggle,
-	  0, "open" },
+	{ '\n', "Enter", "fold or unfold, or jump to the affected entity", state_toggle, 0,
+	  "open" },
 	{ 'J', "J K", "next or previous record, updating the state", log_step, FORWARD,
 	  "next-record" },
 	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },

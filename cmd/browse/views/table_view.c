@@ -360,7 +360,7 @@ static void table_enter(struct screen *s, char lead, const char *text)
 }
 
 static const struct binding table_keys[] = {
-	{ '\n', "Enter", "open a topic's partitions, or any other entity in the state tree",
+	{ '\n', "Enter", "list a topic's partitions, or open the entity in the state view",
 	  open_entity, 0, "open" },
 	WAY_KEYS,
 	{ PRESS_LEFT, "Left Right, h", "choose a column", step_column, BACKWARD, "column-left" },

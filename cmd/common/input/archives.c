@@ -97,7 +97,7 @@ static enum kmeta_status add_place(struct archives *archives, struct common *c, 
 	enum kmeta_status status = KMETA_END;
 
 	if (common_is_following(c))
-		common_usage(c, "--follow waits for new records, but %s is %s", name,
+		common_usage(c, "--follow requires a live log, but %s is %s", name,
 		             guess == GUESS_TEXT ? "a text" : "an archive");
 	if (!ARRAY_RESERVE(archives->at, archives->capacity, archives->count + 1))
 		return finding_memory(why);

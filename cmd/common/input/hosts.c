@@ -49,12 +49,12 @@ static const char *settings_of_host(const struct common *c, const char *name)
 		return files->count ? files->at[files->count - 1].value : NULL;
 	if (files->count != hosts)
 		common_usage(c,
-		             "got %zu --command-config options for %zu hosts: pass either one in "
-		             "total or one per host",
+		             "got %zu --command-config options for %zu hosts: pass a single "
+		             "file, or one per host",
 		             files->count, hosts);
 	if (c->named_addresses && c->named_addresses < hosts)
-		common_usage(c, "ambiguous host order: pass the hosts either all as options or all "
-		                "as arguments");
+		common_usage(c, "ambiguous host order: do not mix hosts in options with hosts in "
+		                "arguments");
 	return files->at[number_of_host(&c->hosts, name)].value;
 }
 
@@ -142,8 +142,8 @@ static void fetch_host(struct common *c, struct host *host, bool is_latest, bool
 		free(host->path);
 	}
 	common_fault(&gone, KMETA_LOG_GONE, host->name,
-	             "the leader deleted records before they were copied (%d attempts): use kmeta "
-	             "fetch --over-gap to copy the rest",
+	             "the leader deleted records before they could be fetched (%d attempts): use "
+	             "kmeta fetch --over-gap to fetch the rest",
 	             TRIES);
 	common_say(c, &gone);
 	exit(EXIT_TROUBLE);
@@ -200,7 +200,7 @@ void hosts_add(struct common *c, const char *name)
 	if (!c->command->needs)
 		common_usage(c,
 		             "this command needs log directories: use kmeta fetch %s --out=DIR "
-		             "to copy a running quorum",
+		             "to back up a running quorum first",
 		             name);
 	if (number_of_host(list, name) < list->count)
 		return;

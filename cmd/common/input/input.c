@@ -90,8 +90,8 @@ static void note_past_end(struct common *c, const struct input *in)
 	if (!strcmp(in->point, "now"))
 		return;
 	if (end.offset < 0)
-		common_note(c, "%s: using the snapshot's state, at %s", in->until_address,
-		            local_time(c, end.time).at);
+		common_note(c, "%s: using the state from the snapshot taken at %s",
+		            in->until_address, local_time(c, end.time).at);
 	else
 		common_note(c, "%s is after the end of the log, @%lld at %s: using the end%s%s%s",
 		            in->until_address, (long long)end.offset, local_time(c, end.time).at,
@@ -105,7 +105,7 @@ static void settle_until(struct common *c, struct input *in)
 	const struct log_mark *start = until.kind == KMETA_POINT_TIME ? input_start(in) : NULL;
 
 	if (until.is_of_day && !time_is_same_day(until.value, clock_now()))
-		common_note(c, "%s is on a different day: %s", in->until_address,
+		common_note(c, "%s resolves to %s (not today)", in->until_address,
 		            local_time(c, until.value).at);
 	if (start && !start->offset && until.value < start->time)
 		common_note(c, "%s is before the start of the log, at %s: the state is still empty",
@@ -120,7 +120,7 @@ void input_note_start(struct common *c, const struct input *in, struct log_mark 
 	const struct kmeta_point since = in->window.since;
 
 	if (since.kind == KMETA_POINT_TIME && start.offset >= 0 && since.value < start.time)
-		common_note(c, "--since=%s is %s, but the log starts later, at %s", c->since,
+		common_note(c, "--since=%s resolves to %s, but the log starts at %s", c->since,
 		            time_text(since.value).at, time_text(start.time).at);
 	else if (!in->window.is_about_state && window_precedes(&in->window, start))
 		common_note(c,
@@ -134,8 +134,8 @@ void input_note_skipped(struct common *c, struct input *in, int64_t offset)
 	if (in->extent.is_directory && in->window.until.kind != KMETA_POINT_START &&
 	    input_end(in) && input_start(in) && in->extent.start.offset < offset)
 		common_note(c,
-		            "%s: skipping offsets %lld to %lld: they cannot be replayed up to a "
-		            "snapshot; use kmeta dump --salvage to see them",
+		            "%s: skipping offsets %lld to %lld, which cannot be replayed; use "
+		            "kmeta dump --salvage to see them",
 		            in->name, (long long)in->extent.start.offset, (long long)offset - 1);
 }
 
@@ -148,7 +148,8 @@ void input_note_state(struct common *c, const struct input *in, const struct kme
 		return;
 	if (state->has_base && state->base.end_offset == end && until.kind >= KMETA_POINT_OFFSET &&
 	    until.value != end)
-		common_note(c, "%s: using the snapshot's state, at %s", in->until_address,
+		common_note(c, "%s: using the state from the snapshot taken at %s",
+		            in->until_address,
 		            local_time(c, kmeta_image_moment(state).timestamp).at);
 	else if (until.kind == KMETA_POINT_OFFSET && until.value > end)
 		common_note(c, "%s is after the end of the log, @%lld: using the end",
@@ -193,8 +194,7 @@ static void refuse_reversed(const struct common *c, struct input *in)
 		common_usage(c, "--since=%s is after %s%s", c->since, is_option ? "--until=" : "@",
 		             in->point);
 	if (in->window.until.kind != KMETA_POINT_END && common_is_following(c))
-		common_usage(c, "--follow waits for new records, but %s has an end point",
-		             in->address);
+		common_usage(c, "--follow cannot be combined with an end point (%s)", in->address);
 }
 
 /* A time becomes a place in the log, so that a clock that goes back later loses no record. */
@@ -334,7 +334,7 @@ void input_hold(struct common *c, struct input *in, kmeta_report *report, void *
 	if (kind == WINDOW_WHOLLY_THERE && lacks_end_of_batch(in, &loss))
 		kind = WINDOW_MEETS_DAMAGE;
 	if (kind == WINDOW_FOLLOWS_LOSS && c->command->is_about_state)
-		common_note(c, "%s: before this range, %s", in->path, loss.message);
+		common_note(c, "%s: before the requested range, %s", in->path, loss.message);
 	if (kind <= WINDOW_FOLLOWS_LOSS || (kind == WINDOW_MEETS_DAMAGE && c->trouble))
 		return;
 	loss.file = in->path;

@@ -12,7 +12,7 @@
 #define CHANGED_TEXT      "line %lld: the dump was edited, or converted to a charset other than UTF-8"
 #define HIDDEN_IN_TEXT                            \
 	"line %lld: a secret is \"" SECRET_HIDDEN \
-	"\", so %s can be created from this dump: create it again with --show-secrets"
+	"\", so kmeta cannot create a %s from this dump: dump again with --show-secrets"
 
 void texts_refuse_hidden(const struct common *c, const char *what)
 {
@@ -21,9 +21,7 @@ void texts_refuse_hidden(const struct common *c, const char *what)
 			common_usage(c, "%s: " HIDDEN_IN_TEXT, in->path,
 			             (long long)in->text.hidden_line, what);
 		else if (in->text.changed_line || in->text.gap_line)
-			common_usage(c,
-			             "%s: the dump is modified or incomplete, so %s can be "
-			             "created from it",
+			common_usage(c, "%s: cannot create a %s from a modified or incomplete dump",
 			             in->path, what);
 }
 
@@ -32,12 +30,12 @@ static enum kmeta_status check_text_to_write(const struct text_facts *facts,
 {
 	if (facts->hidden_line)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL, HIDDEN_IN_TEXT,
-		                    (long long)facts->hidden_line, "no file");
+		                    (long long)facts->hidden_line, "file");
 	if (facts->gap_line && strstr(facts->last_file, ".checkpoint"))
 		return common_fault(
 			why, KMETA_BAD_ARGUMENT, NULL,
-			"line %lld: snapshot records are missing; if you removed them on "
-			"purpose, dump the snapshot with --batch, and " WITHOUT_CHECKSUMS,
+			"line %lld: snapshot records are missing. If you removed them on "
+			"purpose, dump the snapshot with --batch and " WITHOUT_CHECKSUMS,
 			(long long)facts->gap_line);
 	if (facts->changed_line)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
@@ -46,9 +44,9 @@ static enum kmeta_status check_text_to_write(const struct text_facts *facts,
 	if (facts->bare_line || !strcmp(facts->last_file, TEXT_NAMELESS))
 		return common_fault(
 			why, KMETA_BAD_ARGUMENT, NULL,
-			"the dump does not include the snapshot's end offset: print the "
-			".checkpoint file with kmeta dump --json --batch --show-secrets, and if "
-			"you edit the output, " WITHOUT_CHECKSUMS);
+			"the dump does not include the snapshot's end offset. Dump the "
+			".checkpoint file with kmeta dump --json --batch --show-secrets; if you "
+			"edit the output, " WITHOUT_CHECKSUMS);
 	return KMETA_OK;
 }
 

@@ -25,17 +25,17 @@ static const struct command_option filter_options[] = {
 	{ .name = "topic",
 	  .argument = "TOPIC,...",
 	  .help = "only these topics (name, glob or ID)",
-	  .manual =
-	          "Only these topics, by name, pattern or id, with their partitions, configs and ACLs.",
+	  .manual = "Only these topics, by name, pattern or ID, with their partitions, configs and "
+	            "ACLs.",
 	  TO_LIST(struct common, terms),
-	  .value = "topic (name, glob or id)",
+	  .value = "topic (name, glob or ID)",
 	  .yields = true },
 	{ .name = "not-topic",
 	  .argument = "TOPIC,...",
 	  .help = "exclude these topics",
 	  .manual = "Exclude these topics.",
 	  TO_LIST(struct common, terms),
-	  .value = "topic (name, glob or id)",
+	  .value = "topic (name, glob or ID)",
 	  .yields = true },
 	{ .name = "broker",
 	  .argument = "RANGE,...",
@@ -131,7 +131,8 @@ void filters_add(struct common *c, const char *name, const char *value, bool is_
 		common_usage(c, "%s%s", why.code == KMETA_BAD_ARGUMENT ? "--" : "", why.message);
 	if (is_list && !strcmp(name, "offset") && may_have_thousands(value))
 		common_note(c,
-		            "--offset=%s is parsed as a list; omit the commas for a single offset",
+		            "--offset=%s is parsed as a list; remove the commas if you meant a "
+		            "single offset",
 		            value);
 }
 

@@ -117,14 +117,15 @@ struct command_option {
 	}
 
 /* The row of --accept-unknown. */
-#define ACCEPT_UNKNOWN_OPTION                                                                                                             \
-	{                                                                                                                                 \
-		.name = "accept-unknown", .group = GROUP_READING,                                                                         \
-		.help = "do not fail on records from a newer Kafka release or another distribution",                                      \
-		.manual =                                                                                                                 \
-			"Do not let records from a newer release or another distribution affect the exit status. Corruption still does. " \
-			"`KMETA_ACCEPT_UNKNOWN=1` has the same effect. See OTHER SOFTWARE in kmeta(7).",                                  \
-		TO_FLAG(struct common, accepts_unknown)                                                                                   \
+#define ACCEPT_UNKNOWN_OPTION                                                                        \
+	{                                                                                            \
+		.name = "accept-unknown", .group = GROUP_READING,                                    \
+		.help = "do not fail on records from a newer Kafka release or another distribution", \
+		.manual = "Do not let records from a newer release or another distribution "         \
+			  "affect the exit status. Corruption is still an error. "                   \
+			  "`KMETA_ACCEPT_UNKNOWN=1` has the same effect. See OTHER SOFTWARE in "     \
+			  "kmeta(7).",                                                               \
+		TO_FLAG(struct common, accepts_unknown)                                              \
 	}
 
 /* The row of --schemas. */
@@ -139,25 +140,24 @@ struct command_option {
 	}
 
 /* The row of --config. */
-#define CONFIG_OPTION                                                                                                                                      \
-	{                                                                                                                                                  \
-		.name = "config", .argument = "FILE", .group = GROUP_READING,                                                                              \
-		.help = "also read this server.properties",                                                                                                \
-		.manual =                                                                                                                                  \
-			"Read a node's static configs, which the log does not record, from its `server.properties`. Repeat the option for several nodes. " \
-			"See SERVER CONFIGURATION in kmeta(7).",                                                                                           \
-		TO_FUNCTION(common_take_config), .value = "file"                                                                                           \
+#define CONFIG_OPTION                                                                              \
+	{                                                                                          \
+		.name = "config", .argument = "FILE", .group = GROUP_READING,                      \
+		.help = "also read this server.properties",                                        \
+		.manual = "Read a node's static configs from its `server.properties`, since they " \
+			  "are not stored in the log. Repeat the option for several nodes. See "   \
+			  "SERVER CONFIGURATION in kmeta(7).",                                     \
+		TO_FUNCTION(common_take_config), .value = "file"                                   \
 	}
 
 /* The row of --without. */
-#define WITHOUT_OPTION(type, member)                                                                                    \
-	{                                                                                                               \
-		.name = "without", .argument = "WHO,...", .group = GROUP_READING,                                       \
-		.help = "simulate the loss of these brokers, racks or log directories: 3, rack:NAME, directory:ID",     \
-		.manual =                                                                                               \
-			"Simulate the loss of these brokers, racks (`rack:NAME`) or log directories (`directory:ID`). " \
-			"See WHAT IF in the manual of kmeta-image.",                                                    \
-		TO_TEXT(type, member), .value = "brokers, racks or directories"                                         \
+#define WITHOUT_OPTION(type, member)                                                                                \
+	{                                                                                                           \
+		.name = "without", .argument = "WHO,...", .group = GROUP_READING,                                   \
+		.help = "simulate the loss of these brokers, racks or log directories: 3, rack:NAME, directory:ID", \
+		.manual = "Simulate the loss of these brokers, racks (`rack:NAME`) or log "                         \
+			  "directories (`directory:ID`). See WHAT IF in the kmeta-image manual.",                   \
+		TO_TEXT(type, member), .value = "brokers, racks or directories"                                     \
 	}
 
 /* Returns a possible word by its number. Empty after the last, or if the option takes any text. */

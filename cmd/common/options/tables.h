@@ -27,7 +27,7 @@ static const struct named_table named_tables[] = {
 	  "DIR metadata.version" },
 	{ "acls", "--kind=acl", "ACLs",
 	  "a principal or a resource; all ACLs that apply to it are listed", "DIR User:alice" },
-	{ "access", "--access", "operations allowed for each principal, with the deciding ACL",
+	{ "access", "--access", "operations allowed for each principal, and the matching ACL",
 	  "a topic, one principal (User:alice), or another resource (group/billing, cluster/kafka-cluster)",
 	  "DIR User:alice orders" },
 	{ "configs", "--kind=config", "dynamic configs or, with --all, all effective configs",

@@ -246,7 +246,7 @@ static void put_absence(struct kmeta_buffer *out, const struct kmeta_image *stat
 	} else {
 		if (state && kind < KMETA_ENTITY_KINDS)
 			offer_kind(&near, state, kind, path);
-		kmeta_buffer_format(out, "there is no '%s'", path);
+		kmeta_buffer_format(out, "'%s' not found", path);
 	}
 	near_put(&near, out);
 }

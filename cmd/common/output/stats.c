@@ -205,7 +205,7 @@ static void put_migration(const struct stats_text *c)
 		}
 		PUT(c, "\n");
 	} else {
-		PUT(c, ": never migrated; this log cannot be used for a migration\n");
+		PUT(c, ": never migrated; this log cannot be used to migrate from ZooKeeper\n");
 	}
 }
 

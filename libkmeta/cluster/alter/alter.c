@@ -11,9 +11,9 @@ static const struct other_kind {
 	const char *compared; /* the field that two clusters can share; NULL: none */
 	const char *limit;
 } other_kinds[] = {
-	{ KMETA_FEATURE, "featureLevel", "use kafka-features for features" },
+	{ KMETA_FEATURE, "featureLevel", "features must be changed with kafka-features" },
 	{ KMETA_SCRAM, "iterations", "SCRAM users are left unchanged: the log has no passwords" },
-	{ KMETA_TOKEN, NULL, "use kafka-delegation-tokens for delegation tokens" },
+	{ KMETA_TOKEN, NULL, "delegation tokens must be managed with kafka-delegation-tokens" },
 };
 
 static void see_other(struct alter *a, const struct kmeta_change *pair, void *context)
@@ -150,8 +150,8 @@ enum kmeta_status alter_write(struct alter_script *script, const struct kmeta_im
 
 	if (from->is_partial || to->is_partial)
 		return finding_refuse(why, KMETA_MISSING_RECORDS, NULL,
-		                      "a script requires two complete states, but the start of a "
-		                      "log is missing");
+		                      "cannot generate a script from a partial state: the start "
+		                      "of the log is missing");
 	alter_find_times(&a);
 	alter_topics(&a);
 	alter_settings(&a);

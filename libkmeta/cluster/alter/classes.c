@@ -33,12 +33,12 @@ const struct alter_class alter_classes[] = {
 	{ "segment.jitter.ms", ORDER_SMALLER, ROLLS_SOONER, true },
 	{ "internal.segment.bytes", ORDER_SAME, ROLLS_SOONER, true },
 
-	{ "min.insync.replicas", ORDER_LARGER, "acknowledged records may have fewer copies", false },
+	{ "min.insync.replicas", ORDER_LARGER, "acknowledged records may be stored on fewer replicas", false },
 	{ "file.delete.delay.ms", ORDER_LARGER, "deleted files may be removed sooner", false },
-	{ "flush.messages", ORDER_SMALLER, "records may be flushed later", false },
-	{ "flush.ms", ORDER_SMALLER, "records may be flushed later", false },
-	{ "remote.copy.lag.ms", ORDER_SAME, "segments may be copied later", false },
-	{ "remote.copy.lag.bytes", ORDER_SAME, "segments may be copied later", false },
+	{ "flush.messages", ORDER_SMALLER, "flushes to disk may be delayed", false },
+	{ "flush.ms", ORDER_SMALLER, "flushes to disk may be delayed", false },
+	{ "remote.copy.lag.ms", ORDER_SAME, "segments may be uploaded to remote storage later", false },
+	{ "remote.copy.lag.bytes", ORDER_SAME, "segments may be uploaded to remote storage later", false },
 	{ "message.timestamp.before.max.ms", ORDER_SMALLER, "new records may expire immediately", false },
 	{ "message.timestamp.difference.max.ms", ORDER_SMALLER, "new records may expire immediately", false },
 	{ "message.format.version", ORDER_SAME, "records may lose their headers", false },
@@ -80,22 +80,24 @@ static const struct {
 	  " streams.initial.rebalance.delay.ms streams.num.standby.replicas streams.num.warmup.replicas"
 	  " streams.rack.aware.assignment.tags streams.session.timeout.ms"
 	  " streams.task.offset.interval.ms interval.ms match metrics " },
-	{ { .order = ORDER_NONE, .risk = "it may restart a cleaner that was stopped on purpose" },
+	{ { .order = ORDER_NONE,
+	    .risk = "this may restart a log cleaner that was intentionally stopped" },
 	  " log.cleaner.backoff.ms log.cleaner.dedupe.buffer.size log.cleaner.io.buffer.load.factor"
 	  " log.cleaner.io.buffer.size log.cleaner.io.max.bytes.per.second log.cleaner.threads"
 	  " remote.log.manager.expiration.thread.pool.size " },
-	{ { .order = ORDER_NONE, .risk = "consumers may miss records, or see different ones" },
+	{ { .order = ORDER_NONE, .risk = "consumers may skip records or receive different ones" },
 	  " share.auto.offset.reset share.delivery.count.limit share.isolation.level"
 	  " share.record.lock.duration.ms share.renew.acknowledge.enable"
 	  " errors.deadletterqueue.auto.create.topics.enable errors.deadletterqueue.copy.record.enable"
 	  " errors.deadletterqueue.group.enable errors.deadletterqueue.topic.name"
 	  " errors.deadletterqueue.topic.name.prefix producer.id.expiration.ms"
 	  " transaction.partition.verification.enable " },
-	{ { .order = ORDER_NONE, .risk = "new replicas may get different records or disks" },
+	{ { .order = ORDER_NONE,
+	    .risk = "this may change which records new replicas fetch, or where they are placed" },
 	  " cordoned.log.dirs follower.fetch.last.tiered.offset.enable " },
-	{ { .order = ORDER_NONE, .risk = "it may allow previously blocked hosts or code" },
+	{ { .order = ORDER_NONE, .risk = "this may admit blocked hosts or load plugin code" },
 	  " max.connections.per.ip max.connections.per.ip.overrides metric.reporters " },
-	{ { .order = ORDER_TOGETHER, .risk = "it affects authentication" },
+	{ { .order = ORDER_TOGETHER, .risk = "this affects authentication" },
 	  " advertised.listeners config.providers listener.security.protocol.map listeners"
 	  " principal.builder.class sasl.enabled.mechanisms sasl.jaas.config sasl.kerberos.kinit.cmd"
 	  " sasl.kerberos.min.time.before.relogin sasl.kerberos.principal.to.local.rules"

@@ -158,18 +158,17 @@ static const char *setting_obstacle(struct alter *a, const struct alter_setting 
 {
 	if (!entity_type_of(s->type) || !alter_is_name(s->name) ||
 	    (!alter_is_word(s->resource) && (s->resource.size || s->type != RESOURCE_BROKER)))
-		return "kafka-configs does not accept it";
+		return "not supported by kafka-configs";
 	if (s->type == RESOURCE_BROKER && s->resource.size && !is_running_broker(a, s->resource))
 		return "the broker is not running";
 	if (is_fixed_min_isr(a, s))
 		return "Kafka rejects this while eligible leader replicas are enabled";
 	if (ends_tiered_storage(a, s))
-		return "Kafka disables tiered storage only if allowed to delete the remote "
-		       "segments";
+		return "disabling tiered storage would delete the remote segments";
 	if (after && alter_is_obsolete(a, after))
 		return "Kafka 4 has no such config";
 	if (after && secret_is_config(after->fields) && !a->options->shows_secrets)
-		return "its value is hidden without --show-secrets";
+		return "the value is hidden; use --show-secrets";
 	return NULL;
 }
 
@@ -283,7 +282,7 @@ static struct edit edit_of_setting(struct alter *a, const struct alter_setting *
 	if (!alter_is_harmless(s))
 		edit.risk = s->class->risk;
 	else if (a->options->guards_all)
-		edit.risk = "it depends on the topic's other configs";
+		edit.risk = "depends on the topic's other configs";
 	if (!entity_type_of(s->type))
 		return edit;
 	edit.words = setting_words(a, s, &edit, change);
@@ -389,7 +388,7 @@ static void see_quota(struct alter *a, const struct kmeta_change *pair, void *co
 		return;
 	edit.comment = alter_describe(a, &change);
 	if (!name_quota_entity(a, e, &edit) || !alter_is_name(alter_text(e, "key")))
-		edit.obstacle = "kafka-configs does not accept it";
+		edit.obstacle = "not supported by kafka-configs";
 	edit.path = alter_path(a, e);
 	before = quota_value(a, pair->before);
 	after = quota_value(a, change.after);
@@ -417,7 +416,7 @@ static void put_configs_call(struct alter *a, const struct edit *first, const st
 
 	for (const struct edit *e = first; e < end; e++)
 		if (e->part == PART_LOGIN && e->obstacle)
-			shared = "it depends on a config that cannot be changed";
+			shared = "depends on a config that cannot be changed";
 	for (const struct edit *e = first; e < end; e++) {
 		if (e->obstacle || shared) {
 			alter_limit(a, e->comment, "%s", e->obstacle ? e->obstacle : shared);

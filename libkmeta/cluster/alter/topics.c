@@ -192,11 +192,11 @@ static void change_topic(struct alter *a, const struct topic *now, const struct 
 	if (now->partitions < then->partitions && !is_kafkas_own(topic_name(now)))
 		grow_topic(a, now, then, path);
 	else if (now->partitions != then->partitions)
-		alter_limit(a, path, "keeps its %zu partitions instead of %zu: %s", now->partitions,
+		alter_limit(a, path, "will still have %zu partitions, not %zu: %s", now->partitions,
 		            then->partitions,
 		            now->partitions > then->partitions
 		                    ? "Kafka cannot remove partitions"
-		                    : "Kafka locates its data by partition");
+		                    : "the partition count of an internal topic must not change");
 	compare_placement(a, now, then, path);
 }
 
@@ -204,12 +204,12 @@ static const char *why_topic_is_left(const struct alter *a, const struct topic *
                                      const struct topic *then)
 {
 	if (!then)
-		return "is kept with its configs, and its ACLs change only with approval: the "
-		       "script never deletes topics";
+		return "is kept with its configs, because the script never deletes topics; ACL "
+		       "changes require approval";
 	if (now && !a->options->by_name)
-		return "is kept with its configs, and its ACLs change only with approval: it is "
-		       "a different topic with the same name";
-	return is_kafkas_own(topic_name(then)) ? "Kafka creates it on demand"
+		return "is kept with its configs, because it is a different topic with the same "
+		       "name; ACL changes require approval";
+	return is_kafkas_own(topic_name(then)) ? "Kafka creates this topic on demand"
 	                                       : "Kafka would reject this topic";
 }
 

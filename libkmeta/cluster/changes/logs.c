@@ -151,7 +151,8 @@ static enum kmeta_status check_is_log(const struct side *side, const char *path,
 	if (side->seam.side != KMETA_SIDE_CHECKPOINT)
 		return KMETA_OK;
 	return finding_refuse(why, KMETA_BAD_ARGUMENT, path,
-	                      "a snapshot is not a log: only its state can be compared");
+	                      "a snapshot cannot be compared batch by batch; compare its state "
+	                      "instead");
 }
 
 enum kmeta_status kmeta_compare_logs(const char *first, const char *second,

@@ -90,7 +90,7 @@ static void close_summary_topic(struct summary *s)
 		[MOVE_DONE] = { "reassigned", " reassigned" },
 		[MOVE_RUNNING] = { "reassigning", " being reassigned" },
 		[MOVE_ORDER] = { "reordered", " with reordered replicas" },
-		[MOVE_DIRECTORY] = { "directoryChanged", " in other log directories" },
+		[MOVE_DIRECTORY] = { "directoryChanged", " moved to other log directories" },
 	};
 	struct summary_topic *t = &s->topic;
 

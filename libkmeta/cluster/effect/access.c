@@ -34,8 +34,8 @@ static enum kmeta_status check_authorizer_setting(const struct config *file,
 	if (entry && entry->is_template)
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, file->name,
-			"%s comes from a config provider or template: set its actual value in a "
-			"copy of the file",
+			"%s comes from a config provider or template: pass a copy of the file "
+			"with the resolved value",
 			name);
 	if (kmeta_bytes_compare(config_value(&file->text, name), config_value(&first->text, name)))
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, file->name,
@@ -123,7 +123,7 @@ static bool may_allow_everyone(const struct access *a)
 const char *access_assumption(const struct access *a)
 {
 	if (!a->image->files)
-		return "assumed without --config=FILE: StandardAuthorizer, no " SUPER_USERS
+		return "without --config=FILE, assuming StandardAuthorizer and no " SUPER_USERS
 		       ", and " ALLOW_EVERYONE "=false";
 	if (a->of_brokers.is_off != a->of_controllers.is_off ||
 	    a->of_brokers.allows_everyone != a->of_controllers.allows_everyone ||

@@ -257,8 +257,8 @@ const char *inherited_assumption(const struct inherited *all)
 			return "the server.properties in the container image may override the "
 			       "defaults";
 		if (s->file->node != s->broker)
-			return "assumed: the other brokers have the same server.properties as "
-			       "those that were passed";
+			return "assuming that the remaining brokers use the same "
+			       "server.properties";
 	}
 	return NULL;
 }

@@ -419,18 +419,17 @@ static void put_clause(struct kmeta_buffer *out, const char *text)
 void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t partitions)
 {
 	if (record_loss_is_return(loss)) {
-		put_clause(
-			out,
-			"the last leader returned after what Kafka considers an unclean shutdown");
+		put_clause(out,
+		           "the last leader restarted after an unclean shutdown (as detected by "
+		           "Kafka)");
 	} else if (loss == RECORDS_OF_DOUBTED_LEADER) {
-		put_clause(out, "the last leader returned without one of its log directories: its "
+		put_clause(out, "the last leader restarted with a log directory missing: its "
 		                "replica may be empty, and records may be lost");
 	} else if (loss == RECORDS_OF_STALE_ISR) {
-		put_clause(out, "an out-of-sync replica became the ISR: records may be lost");
+		put_clause(out, "the ISR was reset to an out-of-sync replica: records may be lost");
 	} else if (loss == RECORDS_OF_EMPTY_BROKER) {
 		put_clause(out,
-		           "it was the last in-sync replica, and lost a log directory: records "
-		           "are lost in ");
+		           "the last in-sync replica lost a log directory: records are lost in ");
 		buffer_format(out, "%lld partition%s", (long long)partitions,
 		              partitions == 1 ? "" : "s");
 	}
@@ -460,7 +459,7 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 	case KMETA_CAUSE_BROKER_REGISTERED_AGAIN:
 		put_registration(out, r);
 		if (event_is_crash(r))
-			put_clause(out, "it crashed and had not been fenced yet");
+			put_clause(out, "crashed and restarted before it was fenced");
 		break;
 	case KMETA_CAUSE_BROKER_FENCED:
 		if (r->led_nothing)

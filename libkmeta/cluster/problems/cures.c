@@ -13,7 +13,7 @@ static void put_effect(struct kmeta_buffer *out, const struct problem_rule *rule
 	else
 		buffer_format(out, "%zu partition%s %s", count, count == 1 ? "" : "s", effect);
 	if (rule->is_of_only_replica && c->only_replicas == count)
-		buffer_format(out, " (%s only replica is there)", count == 1 ? "its" : "their");
+		buffer_format(out, " (%s only replica is offline)", count == 1 ? "its" : "their");
 }
 
 /* Problems of the ISR come first, since clients notice them. */
@@ -59,8 +59,8 @@ static int64_t advise_start(struct problems *p, const struct problem_broker *fir
 	problem_next(p, may_set_off_storm ? "keep " : "start ");
 	fenced_time = put_down_brokers(p, first);
 	if (may_set_off_storm)
-		problem_next(p, " down until you know why the controllers resign: a registration "
-		                "may trigger it");
+		problem_next(p, " stopped until you know why the controllers are resigning: "
+		                "broker registration may be the trigger");
 	return fenced_time;
 }
 
@@ -81,7 +81,8 @@ static void cure_changed_role(struct problems *p, struct cause *c,
 	c->shown.since_time = broker->fenced_time;
 	problem_say(p, "broker %d is down", broker->id);
 	problem_next(p,
-	             "if node %d is now controller-only, %sunregister its broker; if not, start it",
+	             "if node %d is now controller-only, %sunregister it as a broker; otherwise "
+	             "start it",
 	             broker->id, broker->has_replicas ? "reassign its partitions and then " : "");
 	problem_put_tool(p, "kafka-cluster.sh unregister");
 	problem_command(p, " --id %d", broker->id);
@@ -132,9 +133,10 @@ static void cure_broker(struct problems *p, struct cause *c)
 
 	if (p->has_doubtful_candidate && c->blame.kind != BLAME_LAG)
 		problem_next(
-			p, "an empty replica may become leader and make the others truncate their "
-			   "logs; run kmeta on every node's disk, and see " EMPTY_LEADER_HELP
-			   "; if there is no risk, ");
+			p,
+			"an empty replica may become leader and cause the followers to "
+			"truncate their logs. Run kmeta on every node's disk, and see " EMPTY_LEADER_HELP
+			"; if there is no risk, ");
 	if (c->blame.kind == BLAME_LAG) {
 		problem_say(p, "broker %d is behind", id);
 		problem_next(p,

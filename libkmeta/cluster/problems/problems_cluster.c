@@ -108,8 +108,9 @@ static void cure_ghost(struct problems *p, int32_t id)
 	problem_next(p, "if controller %d is permanently gone, ", id);
 	if (p->image->moment.level < FIRST_UNREGISTERED_CONTROLLERS) {
 		problem_next(p,
-		             "only kmeta recover --ignore=controllers/%d can remove it below "
-		             "metadata.version %d; check whether it is fetching",
+		             "remove it with kmeta recover --ignore=controllers/%d (Kafka cannot "
+		             "below metadata.version %d). First check whether it is still "
+		             "fetching",
 		             id, FIRST_UNREGISTERED_CONTROLLERS);
 		problem_put_tool(p, "kafka-metadata-quorum.sh");
 		problem_command(p, " describe --replication");
@@ -154,10 +155,11 @@ static void say_local_voter(void *context, const struct voter_address *voter)
 	if (!problem_begin(p))
 		return;
 	buffer_format(&p->path, "voters/%d", voter->id);
-	problem_say(
-		p,
-		"voters on other hosts cannot reach voter %d at %.*s:%u, so the next election may fail: correct its advertised.listeners and restart it while there is a leader",
-		voter->id, (int)voter->host.size, (const char *)voter->host.data, voter->port);
+	problem_say(p,
+	            "voter %d advertises %.*s:%u, which other hosts cannot reach, so the next "
+	            "election may fail. Fix its advertised.listeners, and restart it while the "
+	            "quorum has a leader",
+	            voter->id, (int)voter->host.size, (const char *)voter->host.data, voter->port);
 	problem_put_tool(p, "kafka-metadata-quorum.sh");
 	problem_command(p, " describe --status");
 	problem_end(p, problem_always());
@@ -188,7 +190,7 @@ static void find_controller(struct problems *p, const struct kmeta_entity *entit
 		problem_say(p, "controller %d is registered, but not among the voters [", id);
 		for (size_t at = 0; at < voters(p).size; at += sizeof(int32_t))
 			problem_say(p, "%s%d", at ? "," : "", voter_at(voters(p), at));
-		problem_say(p, "]: it may be waiting to be added, or may no longer exist");
+		problem_say(p, "]: it has not been added yet, or was decommissioned");
 		cure_ghost(p, id);
 	}
 	problem_end(p, problem_since_item(p, KMETA_CONTROLLER, entity->key));
@@ -287,8 +289,9 @@ static enum kmeta_status problems_no_migration(struct problems *p)
 	    !problem_begin(p))
 		return KMETA_OK;
 	buffer_text(&p->path, "features/metadata.version");
-	problem_say(p, "it first started without zookeeper.metadata.migration.enable, so it can no "
-	               "longer migrate from ZooKeeper");
+	problem_say(p, "the cluster was first started without "
+	               "zookeeper.metadata.migration.enable, so it can no longer migrate from "
+	               "ZooKeeper");
 	problem_end(p, problem_always());
 	return KMETA_OK;
 }
@@ -393,8 +396,9 @@ static void cure_held_back(struct problems *p, const struct feature *feature)
 	} else {
 		problem_next(
 			p,
-			". If a controller is permanently gone, Kafka cannot unregister it below "
-			"metadata.version %d: stop all nodes, and run this with all their disks",
+			". Kafka cannot unregister a decommissioned controller below "
+			"metadata.version %d. To remove one, stop all nodes, and run this with "
+			"all their log directories",
 			FIRST_UNREGISTERED_CONTROLLERS);
 		problem_command(p, "kmeta recover --out=new --ignore=");
 		for (size_t i = 0; i < node_set_count(&feature->others); i++)
@@ -425,9 +429,9 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 		problem_command(p, " controllers");
 		break;
 	case KMETA_PROBLEM_LEVEL_HELD_BACK:
-		problem_say(p, " and can be ");
+		problem_say(p, " and is limited to ");
 		level_put(&p->message, feature->name, feature->all);
-		problem_say(p, " at most, though others support ");
+		problem_say(p, ", although other nodes support ");
 		level_put(&p->message, feature->name, feature->some);
 		problem_say(p, "; blocked by ");
 		status = each_node(p, put_node, feature);
@@ -436,7 +440,7 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 	default:
 		problem_say(p, ", and all nodes support up to ");
 		level_put(&p->message, feature->name, feature->all);
-		problem_next(p, "raise it once you no longer need to downgrade");
+		problem_next(p, "upgrade metadata.version once you no longer need to roll back");
 		problem_put_tool(p, "kafka-features.sh");
 		problem_command(p, " upgrade --feature metadata.version=%lld",
 		                (long long)feature->all);
@@ -508,7 +512,7 @@ static enum kmeta_status problems_old_level(struct problems *p)
 		lowest++;
 	buffer_format(&p->path, "features/metadata.version");
 	problem_say(p, level ? "metadata.version is "
-	                     : "the log sets no metadata.version, as in releases before 3.3");
+	                     : "metadata.version is not set in the log (normal before Kafka 3.3)");
 	if (level)
 		level_put_metadata(&p->message, level);
 	problem_say(p, ": Kafka 4.0 and later will not start; they require ");
@@ -550,10 +554,10 @@ const struct problem_rule problem_BROKER_SHUTTING_DOWN = {
 
 const struct problem_rule problem_VOTER_NOT_REGISTERED = {
 	.find = problems_voters,
-	.cause = "Controllers register with metadata.version 3.7-IV0 or later. This voter has "
-		 "not run since that upgrade, or runs an older release.",
-	.advice = "Start the controller, and check that it is fetching with "
-		  "kafka-metadata-quorum.sh describe --replication.",
+	.cause = "Controllers register themselves from metadata.version 3.7-IV0 onward. This "
+		 "voter has not been started since that upgrade, or runs an older release.",
+	.advice = "Start the controller, then run kafka-metadata-quorum.sh describe "
+		  "--replication to check that it is fetching.",
 };
 
 const struct problem_rule problem_VOTER_UNREACHABLE = {
@@ -561,7 +565,8 @@ const struct problem_rule problem_VOTER_UNREACHABLE = {
 	.cause = "The voter has advertised localhost, and the quorum has stored that address. "
 		 "Voters on other hosts will connect to themselves instead, so the next election "
 		 "may fail.",
-	.advice = "Correct its advertised.listeners, and restart it while there is a leader.",
+	.advice = "Fix the voter's advertised.listeners, and restart it while the quorum has a "
+		  "leader.",
 };
 
 const struct problem_rule problem_CONTROLLER_NOT_READY = {
@@ -592,7 +597,7 @@ const struct problem_rule problem_NO_MIGRATION = {
 const struct problem_rule problem_MIGRATION_UNFINISHED = {
 	.find = problems_migration,
 	.cause = "The controller is still copying from ZooKeeper, or is in dual-write mode. "
-		 "Kafka 4.0 and later support neither.",
+		 "Kafka 4.0 and later do not support ZooKeeper migration.",
 	.advice = "Restart all brokers in KRaft mode, and check that all topics were copied. "
 		  "Then restart the controllers without zookeeper.metadata.migration.enable; "
 		  "this cannot be undone.",
@@ -600,29 +605,30 @@ const struct problem_rule problem_MIGRATION_UNFINISHED = {
 
 const struct problem_rule problem_LEVEL_UNSUPPORTED = {
 	.find = problems_levels,
-	.cause = "The node has registered with a release that is too old or too new for the "
-		 "cluster's feature level. It cannot run with this log.",
+	.cause = "The node's Kafka release is too old or too new for the cluster's feature "
+		 "level, so the node cannot run in this cluster.",
 	.advice = "Start the node with a release that supports the level, or unregister it if it "
 		  "is permanently gone.",
 };
 
 const struct problem_rule problem_LEVEL_HELD_BACK = {
 	.find = problems_levels,
-	.cause = "Some nodes have registered with an older release. Kafka raises a feature "
-		 "only to a level that all registered nodes support.",
+	.cause = "Some nodes run an older Kafka release. A feature can only be upgraded to a "
+		 "level that all registered nodes support.",
 	.advice = "Upgrade these nodes, and unregister those that are permanently gone.",
 };
 
 const struct problem_rule problem_LEVEL_CAN_RISE = {
 	.find = problems_levels,
-	.cause = "The nodes were upgraded. Kafka does not raise metadata.version automatically.",
-	.advice = "Raise it with kafka-features.sh upgrade once you no longer need to downgrade.",
+	.cause = "The nodes were upgraded, but Kafka does not upgrade metadata.version "
+		 "automatically.",
+	.advice = "Run kafka-features.sh upgrade once you no longer need to roll back.",
 };
 
 const struct problem_rule problem_OLD_METADATA_VERSION = {
 	.find = problems_old_level,
 	.cause = "The cluster was formatted by an early release, and its metadata.version was "
 		 "never raised.",
-	.advice = "Run Kafka 3.9 on all nodes, and raise it with kafka-features.sh upgrade "
-		  "--metadata 3.9 before you install 4.0 or later.",
+	.advice = "Before installing 4.0 or later, run Kafka 3.9 on all nodes, and run "
+		  "kafka-features.sh upgrade --metadata 3.9.",
 };

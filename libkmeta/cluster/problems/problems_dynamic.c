@@ -107,8 +107,10 @@ static void judge_value(struct problems *p, const struct dynamic *d)
 
 	if (!is_ignored(p, d, &fault) || !begin_dynamic_problem(p, d))
 		return;
-	problem_say(p, "Kafka ignores it, since it %s", fault.clause);
-	problem_next(p, "delete it, with --bootstrap-controller if a broker rejects that");
+	problem_say(p, "Kafka ignores this config, because it %s", fault.clause);
+	problem_next(
+		p,
+		"delete the config; use --bootstrap-controller if the broker rejects the request");
 	problem_put_alter(p, (struct stored_setting){ .type = RESOURCE_BROKER,
 	                                              .resource = d->stored.resource,
 	                                              .name = d->stored.name });
@@ -164,14 +166,13 @@ static void judge_keeper(struct problems *p, const struct dynamic *d)
 		    !begin_dynamic_problem(p, d))
 			continue;
 		problem_say(
-			p,
-			"it retains more than server.properties does, and dynamic configs can be "
-			"dropped on startup: put ");
+			p, "this dynamic config retains more data than server.properties does, and "
+			   "can be dropped on startup: put ");
 		problem_say_setting(p, d->stored.name, d->stored.value);
 		problem_say(p, " into ");
 		text_string(&p->message, bytes_of(file->name));
 		problem_say(p, " too");
-		problem_next(p, "set that value in the server.properties of every broker");
+		problem_next(p, "set the same value in every broker's server.properties");
 		end_dynamic_problem(p, d);
 	}
 }
@@ -227,10 +228,10 @@ static void judge_count_with(struct problems *p, const struct dynamic *d, int64_
 	if (is_known)
 		text_string(&p->message, bytes_of(file->name));
 	problem_say(p,
-	            " rejects %lld, which is %s that. It %s none of the cluster defaults, so "
+	            " rejects %lld, which is %s that value. It %s all cluster-wide defaults, so "
 	            "retention can delete records",
 	            (long long)count, count > first ? "more than twice" : "less than half of",
-	            d->broker < 0 ? "then applies" : "may then apply");
+	            d->broker < 0 ? "then ignores" : "may then ignore");
 	problem_next(p, "before startup, put ");
 	text_string(&p->next, d->stored.name);
 	problem_next(p, "=%lld into the server.properties of ", (long long)count);
@@ -238,10 +239,7 @@ static void judge_count_with(struct problems *p, const struct dynamic *d, int64_
 		problem_next(p, "every broker, including new ones");
 	else
 		problem_next(p, "broker %d", d->broker);
-	problem_next(p, "%s",
-	             file ? ""
-	                  : "; pass --config=FILE to check whether the static value is close "
-	                    "enough");
+	problem_next(p, "%s", file ? "" : "; pass --config=FILE to check against the static value");
 	end_dynamic_problem(p, d);
 }
 
@@ -293,8 +291,8 @@ const struct problem_rule problem_KEPT_ONLY_BY_LOG = {
 	.find = problems_kept_by_log,
 	.is_of_start = true,
 	.is_prominent = true,
-	.cause = "A broker that rejects one dynamic config on startup, such as a missing "
-		 "keystore, applies none of the others.",
+	.cause = "If a broker rejects one dynamic config on startup (for example, because a "
+		 "keystore is missing), it ignores all of them.",
 	.advice = "Also set the value in server.properties.",
 };
 
@@ -302,7 +300,7 @@ const struct problem_rule problem_SETTING_IGNORED = {
 	.find = problems_ignored,
 	.is_of_start = true,
 	.is_prominent = true,
-	.cause = "A controller stores broker configs without validation, for example after "
+	.cause = "Controllers do not validate broker configs, such as those set with "
 		 "kafka-configs.sh --bootstrap-controller.",
 	.advice = "Delete the config and set a valid value. Set read-only configs in "
 		  "server.properties.",

@@ -93,7 +93,8 @@ static enum kmeta_status problems_lacking_brokers(struct problems *p)
 	} while (++s < p->scopes.at + p->scopes.count);
 	if (!problem_begin(p))
 		return KMETA_OK;
-	problem_say(p, "%s cannot be created, so no %s can work: %s is %d, and the cluster has ",
+	problem_say(p,
+	            "%s cannot be created, so %ss are unavailable: %s is %d, but the cluster has ",
 	            topic, of_groups ? "consumer group" : "transaction", name,
 	            setting_replicas(factor.text));
 	names_put_count(&p->message, (int64_t)p->brokers.count, "broker", "brokers");
@@ -111,9 +112,8 @@ static enum kmeta_status problems_one_replica(struct problems *p)
 		if (!topic_is_internal(topic_name(topic)) || topic_replication_factor(topic) != 1 ||
 		    !problem_begin_topic(p, topic))
 			continue;
-		problem_say(
-			p, "it has one replica, so clients will fail when their coordinator broker "
-			   "stops");
+		problem_say(p, "this topic has only one replica, so clients will fail if their "
+		               "coordinator goes down");
 		problem_next(p,
 		             "add replicas with kafka-reassign-partitions.sh; to list the current "
 		             "replicas");
@@ -219,15 +219,16 @@ const struct problem_rule problem_MIN_ISR_ABOVE_REPLICAS = {
 const struct problem_rule problem_GROUPS_LACK_BROKERS = {
 	.find = problems_lacking_brokers,
 	.cause = "offsets.topic.replication.factor defaults to 3.",
-	.advice = "Add brokers, or lower that config and restart.",
+	.advice = "Add brokers, or lower offsets.topic.replication.factor and restart.",
 };
 
 const struct problem_rule problem_TRANSACTIONS_LACK_BROKERS = {
 	.find = problems_lacking_brokers,
 	.is_prominent = true,
 	.cause = "transaction.state.log.replication.factor defaults to 3.",
-	.advice = "If clients use transactions, add brokers, or lower that config and "
-		  "transaction.state.log.min.isr, and restart.",
+	.advice = "If clients use transactions, add brokers, or lower "
+		  "transaction.state.log.replication.factor and transaction.state.log.min.isr "
+		  "and restart.",
 };
 
 const struct problem_rule problem_INTERNAL_ONE_REPLICA = {

@@ -14,7 +14,8 @@ static enum kmeta_status problems_transaction(struct problems *p)
 	if (offset < 0 || !problem_begin(p))
 		return KMETA_OK;
 	problem_say(p,
-	            "a transaction has been open since offset %lld: its records have no effect yet",
+	            "a transaction has been open since offset %lld: its records are not applied "
+	            "yet",
 	            (long long)offset);
 	problem_put_own(p, "kmeta dump", bytes_of(""));
 	problem_command(p, " --offset=%lld..", (long long)offset);
@@ -69,13 +70,14 @@ static enum kmeta_status problems_checkpoints(struct problems *p)
 		problem_say(p, "the newest snapshot is @%lld: ", (long long)base->end_offset);
 	else
 		problem_say(p, "there is no snapshot: ");
-	problem_say(p, "%lld records and %lld MiB follow it",
+	problem_say(p, "%lld records (%lld MiB) have accumulated",
 	            (long long)(now->end_offset - base->end_offset),
 	            (long long)(p->image->base_bytes >> 20));
 	if (base->timestamp >= 0)
-		problem_say(p, ", %lld hours",
+		problem_say(p, " over %lld hours",
 		            (long long)((now->timestamp - base->timestamp) / HOUR_MILLISECONDS));
-	problem_say(p, "; by default, Kafka writes one every 20 MiB and, since 3.5, every hour");
+	problem_say(p,
+	            "; by default, Kafka takes a snapshot every 20 MiB and, since 3.5, every hour");
 	problem_put_own(p, "kmeta verify", bytes_of("--utc"));
 	problem_end(p, (struct since_mark){ .offset = base->end_offset, .time = base->timestamp });
 	return KMETA_OK;
@@ -120,7 +122,7 @@ static enum kmeta_status problems_storm(struct problems *p)
 		return KMETA_OK;
 	problem_say(p, "%lld controller elections in %lld s", (long long)run->count,
 	            (long long)((run->last_time - run->first_time) / SECOND));
-	problem_next(p, "check the controllers' logs to see why they resign");
+	problem_next(p, "check the controller logs for the reason they are resigning");
 	problem_put_own(p, "kmeta history --leaders", (struct kmeta_bytes){ 0 });
 	problem_end(p, (struct since_mark){ run->first_offset, run->first_time });
 	return KMETA_OK;
@@ -130,16 +132,17 @@ static enum kmeta_status problems_storm(struct problems *p)
 
 const struct problem_rule problem_OPEN_TRANSACTION = {
 	.find = problems_transaction,
-	.cause = "The state ends inside a transaction that spans several batches. The controller "
-		 "was still writing it, or has lost its leadership; the next active controller "
-		 "will abort it.",
-	.advice = "Look at a later state. If the quorum has no leader, start its voters.",
+	.cause = "The log ends in the middle of a multi-batch transaction. The controller was "
+		 "either still writing it or lost leadership, in which case the next active "
+		 "controller will abort it.",
+	.advice = "Check a later point in the log. If the quorum has no leader, start the "
+		  "controllers.",
 };
 
 const struct problem_rule problem_PRODUCER_IDS_END = {
 	.find = problems_producer_ids,
-	.cause = "Brokers allocate producer ids in blocks of 1000, so normal use cannot exhaust "
-		 "them. A record set the next ID far too high.",
+	.cause = "Brokers allocate producer IDs in blocks of 1000, so normal use cannot exhaust "
+		 "them. An invalid record has advanced the next ID almost to the limit.",
 	.advice = "Find that record with kmeta history INPUT producer-ids.",
 };
 
@@ -157,13 +160,14 @@ const struct problem_rule problem_NO_OP_RATE = {
 	.find = problems_no_ops,
 	.cause = "metadata.max.idle.interval.ms is far from its default of 500, or the active "
 		 "controller was blocked.",
-	.advice = "Check that config, and whether the active controller paused at that time.",
+	.advice = "Check metadata.max.idle.interval.ms, and look for pauses on the active "
+		  "controller at that time.",
 };
 
 const struct problem_rule problem_ELECTION_STORM = {
 	.find = problems_storm,
-	.cause = "The voters cannot reach each other in time, or the active controller fails on "
-		 "a request, such as a broker registration, and resigns each time.",
-	.advice = "Look for \"Renouncing leadership\" and the exception before it in the "
-		  "controllers' output. If starting a broker triggers it, keep that broker down.",
+	.cause = "Requests between the voters are timing out, or the active controller resigns "
+		 "whenever it fails to process a request, such as a broker registration.",
+	.advice = "Search the controller logs for \"Renouncing leadership\" and the preceding "
+		  "exception. If starting a broker triggers the error, keep that broker stopped.",
 };

@@ -175,7 +175,7 @@ static size_t put_candidates(struct problems *p, const struct partition_state *s
 		problem_say(p, "%sbroker %d (%s, %s%s)", count ? ", " : "", wire_at32(ids, i), from,
 		            problem_standing(p, wire_at32(ids, i)),
 		            has_directory(p, state, wire_at32(ids, i)) ? ""
-		                                                       : ", its directory is lost");
+		                                                       : ", log directory lost");
 	return count;
 }
 
@@ -213,7 +213,10 @@ static void put_unclean_candidates(struct problems *p, const struct partition_st
 		if (!is_usable(p, state, id) || wire_has32(state->arrays[PARTITION_ISR], id) ||
 		    wire_has32(state->arrays[PARTITION_ELR], id))
 			continue;
-		problem_say(p, "%s%d", count++ ? ", " : "; unclean, with data loss: broker ", id);
+		problem_say(p, "%s%d",
+		            count++ ? ", "
+		                    : "; unclean election (with data loss) possible on broker ",
+		            id);
 	}
 }
 
@@ -296,10 +299,9 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 		            "ISR and ELR are empty: no replica is guaranteed to have all records");
 	}
 	if (is_passed_over(p, s)) {
-		problem_say(p, "; Kafka has skipped it, so its replica may be empty");
-		problem_next(p,
-		             "do not elect a replica until you have checked that its directory has "
-		             "the records");
+		problem_say(p, "; Kafka did not elect that broker, so its replica may be empty");
+		problem_next(p, "before electing a replica, check that its partition directory "
+		                "still contains the records");
 	} else {
 		put_unclean_candidates(p, &s->state);
 	}
@@ -422,16 +424,16 @@ static void put_lost_records(struct problems *p, const struct since_loss *loss,
 {
 	problem_say(p, "broker %d ", loss->broker);
 	if (kind == RECORDS_OF_EMPTY_BROKER) {
-		problem_say(p, "was the last in-sync replica, and came back without this replica's "
-		               "log directory: its records are lost");
+		problem_say(p, "was the last in-sync replica, and restarted without this "
+		               "partition's log directory: the records are lost");
 	} else if (record_loss_is_return(kind)) {
 		problem_say(p,
-		            "was the %s, and returned after what Kafka considers an unclean "
-		            "shutdown: unflushed records may be lost",
+		            "was the %s, and restarted after an unclean shutdown (as detected by "
+		            "Kafka): unflushed records may be lost",
 		            kind == RECORDS_OF_ONLY_REPLICA ? "only replica" : "last leader");
 	} else {
 		problem_say(p, "%s although it was not in sync; the ISR was [",
-		            kind == RECORDS_OF_STALE_ISR ? "became the ISR" : "was elected");
+		            kind == RECORDS_OF_STALE_ISR ? "was put in the ISR" : "was elected");
 		for (size_t i = 0; i < loss->isr_count; i++)
 			problem_say(p, "%s%d", i ? "," : "", loss->isr[i]);
 		problem_say(p, "]: records on other replicas may be lost");
@@ -452,7 +454,7 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 		problem_say(p, "it is still recovering from an unclean leader election: records "
 		               "may be lost");
 	}
-	problem_next(p, "find out when it happened, and check the topic for lost records");
+	problem_next(p, "find the time of the election, and check the topic for lost records");
 	problem_put_own(p, "kmeta history --unclean", kmeta_buffer_bytes(&p->path));
 }
 
@@ -462,8 +464,8 @@ static void say_records_lost(struct problems *p, const struct suspect *s)
 
 	if (loss == s->known->candidate) {
 		problem_say(p,
-		            "broker %d came back without this replica's log directory: if Kafka "
-		            "elects the empty replica, the records will be lost",
+		            "broker %d restarted without this partition's log directory: if "
+		            "Kafka elects the empty replica, the records will be lost",
 		            loss->broker);
 		problem_next(
 			p,
@@ -472,8 +474,8 @@ static void say_records_lost(struct problems *p, const struct suspect *s)
 		return;
 	}
 	put_lost_records(p, loss, loss->kind);
-	problem_next(p, "keep every replica's partition directory, and check the topic for lost "
-	                "records");
+	problem_next(p, "preserve the partition directory on every replica, and check the topic "
+	                "for lost records");
 	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
@@ -634,12 +636,13 @@ const struct problem_rule problem_NO_LEADER = {
 	.many = "have no leader",
 	.is_of_isr = true,
 	.is_of_only_replica = has_one_replica,
-	.cause = "All replicas that are guaranteed to have every record are on brokers that are "
-		 "down, or in log directories that are lost. Kafka waits for one of them.",
-	.advice = "Start a broker that is eligible to lead, with its original disk; if any has a "
-		  "new disk, read kmeta help recovery first. Only if none can be brought back, "
-		  "elect another replica with kafka-leader-election.sh --election-type unclean. "
-		  "Any records missing from that replica will be lost.",
+	.cause = "Every replica that is guaranteed to have all records is offline, because its "
+		 "broker is down or its log directory was lost. Kafka is waiting for one to "
+		 "return.",
+	.advice = "Start an eligible broker with its original disk. If any of them has a new "
+		  "disk, read kmeta help recovery first. As a last resort, if none can be "
+		  "restored, run kafka-leader-election.sh --election-type unclean; any records "
+		  "missing from the new leader will be lost.",
 };
 
 const struct problem_rule problem_LEADER_OFFLINE = {
@@ -651,9 +654,10 @@ const struct problem_rule problem_LEADER_OFFLINE = {
 	.many = "have an offline leader",
 	.is_of_isr = true,
 	.cause = "The controller moves leadership away when it fences or unregisters a broker. "
-		 "The state was captured in the middle of that change, or the change did not "
-		 "reach this partition.",
-	.advice = "Look at a later state. If the leader is unchanged, start its broker.",
+		 "That change was still in progress at this point in the log, or missed this "
+		 "partition.",
+	.advice = "Check a later point in the log. If the leader has not changed, start that "
+		  "broker.",
 };
 
 const struct problem_rule problem_UNDER_MIN_ISR = {
@@ -682,7 +686,7 @@ const struct problem_rule problem_UNDER_REPLICATED = {
 	.cause = "A replica has left the ISR because its broker is down, or has not fetched in "
 		 "time. The partition is available, with reduced redundancy.",
 	.advice = "Start the broker. If it is running but does not catch up, check its disk, "
-		  "network and throttles. Do not restart any other broker until then.",
+		  "network and throttles. Do not restart any other broker until it has caught up.",
 };
 
 const struct problem_rule problem_REPLICA_WITHOUT_BROKER = {
@@ -714,8 +718,8 @@ const struct problem_rule problem_REASSIGNMENT_STUCK = {
 	.say = say_reassignment,
 	.since = since_reassigning,
 	.awaits = awaits_addition,
-	.one = "cannot finish its reassignment",
-	.many = "cannot finish their reassignment",
+	.one = "has a stalled reassignment",
+	.many = "have a stalled reassignment",
 	.cause = "A target broker is offline, or the partition has not changed for ten minutes. "
 		 "A large partition may simply take that long.",
 	.advice = "Start the broker, or raise the throttle. To cancel the reassignment, run "
@@ -737,9 +741,10 @@ const struct problem_rule problem_UNCLEAN_ELECTION = {
 	.say = say_unclean,
 	.since = since_unclean,
 	.is_of_only_replica = is_only_replica_back,
-	.cause = "No in-sync replica was available, and unclean.leader.election.enable or an "
-		 "operator allowed an out-of-sync replica to lead, or Kafka elected the last "
-		 "leader after its crash. The other replicas truncate their logs to match it.",
+	.cause = "No in-sync replica was available. An out-of-sync replica was elected (by an "
+		 "operator or through unclean.leader.election.enable), or the last leader was "
+		 "re-elected after a crash. The other replicas truncate their logs to match the "
+		 "new leader.",
 	.advice = "Run kmeta history --unclean to see when it happened, and check the topic for "
 		  "lost records. Copy the partition's directory from the former leader before "
 		  "its broker starts again.",
@@ -749,9 +754,9 @@ const struct problem_rule problem_RECORDS_LOST = {
 	.has = has_lost_records,
 	.say = say_records_lost,
 	.since = since_lost,
-	.cause = "A replica eligible for leadership came back without its log directory, or a "
-		 "cancelled reassignment left a lagging replica as the ISR. Kafka elects it as "
-		 "if it had all records, and the other replicas truncate their logs to match it.",
+	.cause = "An eligible replica restarted without its log directory, or a cancelled "
+		 "reassignment left only a lagging replica in the ISR. Kafka elects that replica "
+		 "as if it had all records, and the followers truncate their logs to match.",
 	.advice = "Copy the partition's directory from the other replicas and from the old disk "
 		  "before another broker starts. Check the topic for lost records.",
 };

@@ -17,10 +17,11 @@
 #define KEEP_RECORDS "log.initial.task.delay.ms=604800000 and log.cleaner.enable=false"
 
 /* A node that has lost the users gets them back only by replaying its log again. */
-#define USERS_CURE                                                                        \
-	"on the running cluster, recreate each deleted user with a random password, and " \
-	"immediately restart "
-#define USERS_AFTER ", before it writes a snapshot; delete the user once all nodes have written one"
+#define USERS_CURE                                                                      \
+	"while the cluster is running, recreate each deleted SCRAM user with a random " \
+	"password. Then immediately restart "
+#define USERS_AFTER \
+	", before its next snapshot. Delete the user again once every node has taken a snapshot"
 
 /* ---- settings of deleted topics ---- */
 
@@ -92,8 +93,8 @@ static void cure_old_settings(struct problems *p, const struct item *const *item
 	problem_next(p, "on the running cluster, set and then delete each affected config%s%s",
 	             has_guess ? " (use the value from server.properties, if that differs)" : "",
 	             p->code == KMETA_PROBLEM_OLD_SETTING_DELETES
-	                     ? "; once kmeta no longer reports any, restart without the two "
-	                       "temporary configs"
+	                     ? ". Once kmeta no longer reports the problem, remove the two "
+	                       "temporary configs and restart"
 	                     : "");
 }
 
@@ -104,14 +105,13 @@ static void say_old_setting(struct problems *p, const struct item *item)
 	if (!problem_begin_topic(p, image_topic_named(p->image, s.resource)))
 		return;
 	problem_say_setting(p, s.name, s.value);
-	problem_say(p, " of a deleted topic with this name %s",
+	problem_say(p, " from a deleted topic with the same name %s",
 	            image_item(p->image, KMETA_CONFIG, key_of_item(item))
 	                    ? "has reappeared"
 	                    : "can reappear when a broker starts");
 	if (p->code == KMETA_PROBLEM_OLD_SETTING_DELETES)
-		problem_say(
-			p,
-			", and can delete records: until that is fixed, start a broker only with " KEEP_RECORDS);
+		problem_say(p, ", and can cause records to be deleted. Until this is fixed, start "
+		               "brokers only with " KEEP_RECORDS);
 	cure_old_settings(p, &item, 1);
 	problem_end(p, problem_always());
 }
@@ -134,19 +134,19 @@ static void say_deleted_setting(struct problems *p, struct stored_setting s)
 	if (!problem_begin(p))
 		return;
 	if (s.type == RESOURCE_TOPIC) {
-		problem_say(p, "after a restart, the next topic called ");
+		problem_say(p, "after a restart, a new topic named ");
 		text_string(&p->message, s.resource);
 		problem_say(p, " can get ");
 		problem_say_setting(p, s.name, s.value);
 		problem_say(p, " from the deleted topic");
-		problem_next(p, "if you recreate it, set that config explicitly");
+		problem_next(p, "if you recreate the topic, set this config explicitly");
 	} else {
 		problem_say_setting(p, s.name, s.value);
-		problem_say(p, " was deleted, but a broker reads it from its own snapshot on "
-		               "startup, and will exit if the class or file is missing");
-		problem_next(p,
-		             "if so, move that broker's metadata log aside while the quorum has a "
-		             "leader");
+		problem_say(p, " was deleted, but brokers still load it from their local "
+		               "snapshot on startup, and will exit if the class or file is "
+		               "missing");
+		problem_next(p, "if a broker fails to start, move its metadata log aside while the "
+		                "quorum has a leader");
 	}
 	problem_end(p, problem_always());
 }
@@ -239,16 +239,16 @@ static enum kmeta_status judge_mechanism(struct problems *p, uint8_t mechanism,
 			text_string(&p->message, name_of_user(changed[i]));
 			before = ", ";
 		}
-	problem_say(p, " can make a node lose the other SCRAM-SHA-%d users on startup, %s",
+	problem_say(p, " can cause a node to drop the other SCRAM-SHA-%d users on startup, %s",
 	            256 * mechanism,
-	            is_warning ? "locking them out" : "though not with their current names");
+	            is_warning ? "locking them out"
+	                       : "although the current usernames do not trigger this");
 	problem_next(p, USERS_CURE "the node that owns ");
 	text_string(&p->next, bytes_of(p->options.address ? path_for_people(p->options.address)
 	                                                  : "this log"));
-	problem_next(p,
-	             " and any other node that has started since the deletion" USERS_AFTER
-	             "; if no node is running, write a snapshot containing the users, and pass the "
-	             "disks of all nodes");
+	problem_next(p, " and any other node that has started since the deletion" USERS_AFTER
+	                ". If no node is running, pass every node's disks to this command to write "
+	                "a snapshot that includes the users");
 	problem_put_own(p, "kmeta recover --out=new", bytes_of(""));
 	problem_end(p, problem_always());
 	return KMETA_OK;
@@ -278,12 +278,12 @@ static enum kmeta_status problems_users(struct problems *p)
 
 /* ---- the rows ---- */
 
-#define OLD_CAUSE                                                                             \
-	"Since Kafka 3.8, a node that replays a config and the deletion of its topic in one " \
-	"step, as on startup, keeps the config."
-#define OLD_ADVICE                                                                         \
-	"Set the config with kafka-configs.sh, and then delete it: deleting alone may do " \
-	"nothing."
+#define OLD_CAUSE                                                                              \
+	"Since Kafka 3.8, a deleted topic's config survives if a node replays the config and " \
+	"the deletion together, as happens on startup."
+#define OLD_ADVICE                                                                               \
+	"Set the config with kafka-configs.sh, and then delete it. Deleting it without setting " \
+	"it first may have no effect."
 
 const struct problem_rule problem_OLD_SETTING_DELETES = {
 	.find = problems_old_settings,
@@ -313,15 +313,15 @@ const struct problem_rule problem_SETTING_IN_SNAPSHOT = {
 	.is_of_start = true,
 	.is_of_node = true,
 	.is_prominent = true,
-	.cause = "Since Kafka 4.0, a starting broker reads the dynamic configs in its own "
-		 "snapshot before it fetches the log.",
+	.cause = "Since Kafka 4.0, a broker loads dynamic configs from its local snapshot on "
+		 "startup, before it fetches the log.",
 	.advice = "If the class or file is missing, move the stopped broker's metadata log aside "
 		  "while the quorum has a leader.",
 };
 
 #define USERS_CAUSE                                                                          \
-	"If a node replays a user's deletion in the same step as the creation of all other " \
-	"users, it can drop those users and omit them from its next snapshot."
+	"If a node replays a SCRAM user's deletion together with the creation of all other " \
+	"users, it can drop those users, and they will be missing from its next snapshot."
 #define USERS_ADVICE                                                \
 	"Do not restart any node yet: " USERS_CURE                  \
 	"each node that has started since the deletion" USERS_AFTER \

@@ -232,7 +232,7 @@ static enum kmeta_status check_checkpoint_options(const struct checkpoint *c)
 		                   "static voters are stored only in the configuration");
 	if (c->image->is_partial)
 		return finding_set(c->why, KMETA_MISSING_RECORDS,
-		                   "only part of the state is known, from @%lld on",
+		                   "the state is incomplete: the log starts @%lld",
 		                   (long long)c->image->partial_from);
 	return KMETA_OK;
 }
@@ -328,7 +328,8 @@ enum kmeta_status kmeta_write_election(const struct kmeta_image *image,
 		return status;
 	if (!c.options.voters || !c.options.voters_count || c.options.epoch <= image->moment.epoch)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "an election requires voters and an epoch above %d",
+		                   "a leader change record requires a voter set and an epoch "
+		                   "greater than %d",
 		                   image->moment.epoch);
 	c.writer.batch.epoch = c.options.epoch;
 	c.writer.batch.base_offset = image->moment.end_offset;

@@ -608,7 +608,7 @@ static enum kmeta_status check_not_before(struct loader *l)
 	if ((!is_time && l->point.kind != KMETA_POINT_OFFSET) || l->point.value >= own)
 		return KMETA_OK;
 	finding_set(l->why, KMETA_MISSING_RECORDS,
-	            "the state @%s is unknown: this snapshot has the state @%s",
+	            "the state @%s is unknown: this snapshot only contains the state @%s",
 	            point_text(l->point, l->point.value).at, point_text(l->point, own).at);
 	return KMETA_FAILED;
 }

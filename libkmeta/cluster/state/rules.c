@@ -225,7 +225,8 @@ enum kmeta_status rule_put_producer_ids(struct replay *r)
 		if (status == KMETA_OK &&
 		    fields_must_have(kept, "nextProducerId")->value.integer > next)
 			status = rule_object(
-				r, KMETA_PRODUCER_IDS_BACK, "next producer id %lld is below %lld",
+				r, KMETA_PRODUCER_IDS_BACK,
+				"next producer ID %lld is lower than the current %lld",
 				(long long)next,
 				(long long)fields_must_have(kept, "nextProducerId")->value.integer);
 		if (status != KMETA_OK)

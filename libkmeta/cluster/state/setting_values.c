@@ -74,8 +74,7 @@ static bool is_bad_integer(const struct server_setting *s, struct kmeta_bytes va
 	int64_t number;
 
 	if (!config_long(value, INT64_MIN, INT64_MAX, &number))
-		return REFUSE(fault, "is %s: use an integer, with digits only",
-		              config_shown(value).at);
+		return REFUSE(fault, "is %s: use an integer (digits only)", config_shown(value).at);
 	if (number > most || number < -most - 1)
 		return REFUSE(fault, "is %s: use a number up to %lld", config_shown(value).at,
 		              (long long)most);

@@ -80,7 +80,7 @@ static enum kmeta_status take_leaver(struct departure *d, const char *word,
 	              : !rack && !filter_decimal(number, strlen(number), &id))
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"invalid broker '%s': expected a broker id, rack:NAME, or directory:ID "
+			"invalid broker '%s': expected a broker ID, rack:NAME, or directory:ID "
 			"(22 characters)",
 			word);
 	for (struct departure_broker *b = d->brokers; b < d->brokers + d->count; b++)

@@ -295,7 +295,7 @@ static enum kmeta_status give_up(struct log_file *f, struct kmeta_finding *why)
 	enum kmeta_status status;
 
 	finding_set(why, KMETA_BAD_LENGTH,
-	            "too many zero bytes: the rest of the file was not read");
+	            "too many consecutive zero bytes: the rest of the file was not read");
 	status = file_damaged(f, NULL, BATCH_HEADER, why);
 	f->lost_from = from;
 	return status;

@@ -41,11 +41,10 @@ static enum kmeta_status tell_side_file(const char *name, const char *directory,
 
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
 		if (!fnmatch(files[i].pattern, name, 0))
-			return FOREIGN(
-				why,
-				"an auxiliary file with %s, not a log: pass its directory, as "
-				"in: kmeta verify %s",
-				files[i].what, quote_path(directory).at);
+			return FOREIGN(why,
+			               "not a log, but an auxiliary file containing %s: pass its "
+			               "directory, as in: kmeta verify %s",
+			               files[i].what, quote_path(directory).at);
 	return KMETA_OK;
 }
 
@@ -98,7 +97,7 @@ static enum kmeta_status tell_archive(const char *path, struct kmeta_bytes start
 
 	if (!kind)
 		return KMETA_OK;
-	return FOREIGN(why, "this is %s" WITHOUT_ARCHIVE ": unpack it, and pass the result: %s %s",
+	return FOREIGN(why, "this is %s" WITHOUT_ARCHIVE ": extract it, and pass the result: %s %s",
 	               kind->what, !fnmatch("*.tar.*", path, 0) ? "tar -xf" : kind->command,
 	               quote_path(path).at);
 }
@@ -160,8 +159,8 @@ static enum kmeta_status tell_text(const char *path, struct kmeta_bytes start,
 	if (!foreign_is_text(start) || (!kind_of_text(start) && logdir_is_named(path)))
 		return KMETA_OK;
 	return FOREIGN(why,
-	               "this is %s, not a metadata log: pass the directory __cluster_metadata-0 in "
-	               "metadata.log.dir or log.dirs, or a .log or .checkpoint from it",
+	               "this is %s, not a metadata log. Pass the __cluster_metadata-0 directory "
+	               "(under metadata.log.dir or log.dirs), or a .log or .checkpoint file in it",
 	               kind_of_text(start) ? kind_of_text(start) : "text");
 }
 
@@ -258,8 +257,8 @@ static enum kmeta_status tell_foreign(struct stream *s, struct kmeta_finding *wh
 		if ((logdir_is_named(name) && logdir_is_of_topic(directory)) ||
 		    (fnmatch("*[_@]metadata-0", directory, 0) != 0 && begins_with_messages(s)))
 			return FOREIGN(why,
-			               "a topic partition's log, not the metadata log, which is in "
-			               "__cluster_metadata-0");
+			               "this log belongs to a regular topic; the metadata log is "
+			               "in __cluster_metadata-0");
 		return KMETA_OK;
 	}
 	start.size = stream_need(s, FOREIGN_SAMPLE);

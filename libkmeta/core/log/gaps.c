@@ -78,8 +78,8 @@ void gaps_excuse(struct kmeta_finding *finding, int64_t first, int64_t last)
 	if (directory && gaps_read(&gaps, directory) && has_gap(&gaps, first, last)) {
 		finding->code = KMETA_RECORDED_GAP;
 		snprintf(finding->message, sizeof(finding->message),
-		         "records %lld to %lld are not in the copy: the quorum had already "
-		         "deleted them",
+		         "records %lld to %lld are missing from the backup: the quorum had "
+		         "already deleted them",
 		         (long long)first, (long long)last);
 	}
 	free(gaps.at);

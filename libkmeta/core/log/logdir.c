@@ -245,8 +245,8 @@ enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
 	if (status == KMETA_END && has_files(dir) && logdir_is_of_topic(path))
 		status = finding_set(
 			why, KMETA_NOT_A_LOG,
-			"partition.metadata identifies this as a topic partition's log; the "
-			"metadata log is in __cluster_metadata-0");
+			"this log belongs to a regular topic, according to partition.metadata; "
+			"the metadata log is in __cluster_metadata-0");
 	else if (status != KMETA_FAILED && !has_files(dir) && !empty)
 		status = finding_set(why, KMETA_NOT_A_LOG,
 		                     "not a metadata or log directory: no segments, snapshots or "

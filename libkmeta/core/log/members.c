@@ -115,8 +115,8 @@ static enum kmeta_status archive_is_broken(struct members *m, const char *what,
 		what = stream_failure(&m->stream)->message;
 	return finding_set(
 		why, KMETA_CANNOT_READ,
-		"the archive is truncated or corrupt %s%s (%.120s): copy it again, omitting -t "
-		"with kubectl exec or ssh; or unpack what is left",
+		"the archive is truncated or corrupt %s%s (%.120s). Copy it again (without -t "
+		"for kubectl exec or ssh), or extract the readable part",
 		*m->last ? "in or after " : "at its start", m->last,
 		what ? what : "no reason given");
 }
@@ -173,7 +173,7 @@ enum kmeta_status members_open(struct members **members, const char *path, kmeta
 	if (!find_libarchive(&m->call))
 		return finding_set(why, KMETA_CANNOT_READ,
 		                   "this is an archive, and " PORT_LIBARCHIVE
-		                   " (Debian's libarchive13) is not installed: unpack it");
+		                   " (Debian's libarchive13) is not installed: extract it");
 	if (stream_open(&m->stream, path, path, false, why) != KMETA_OK)
 		return KMETA_FAILED;
 	m->progress = progress;

@@ -269,7 +269,7 @@ static enum kmeta_status open_checkpoint(struct kmeta_source *s, struct kmeta_fi
 		return source_open_file(s, checkpoints->at[i].path, false, why);
 	}
 	return finding_set(why, KMETA_NOT_A_LOG,
-	                   "the directory has no segments and no snapshot up to @%lld",
+	                   "the directory has no segments and no snapshot at or before @%lld",
 	                   (long long)s->until.value);
 }
 

@@ -31,10 +31,10 @@ static enum kmeta_status describe_gap(struct kmeta_range gap, struct kmeta_findi
 {
 	if (gap.last == INT64_MAX)
 		finding_set(why, KMETA_MISSING_RECORDS,
-		            "the end of the log is missing from every copy");
+		            "the end of the log is missing from all inputs");
 	else
 		finding_set(why, KMETA_MISSING_RECORDS,
-		            "records %lld to %lld are missing from every copy",
+		            "records %lld to %lld are missing from all inputs",
 		            (long long)gap.first, (long long)gap.last);
 	why->offset = gap.first;
 	return KMETA_DAMAGED;

@@ -198,7 +198,7 @@ enum kmeta_status connection_bad_response(const struct connection *c, const stru
 {
 	return finding_set(why, KMETA_BAD_RESPONSE, "cannot parse the %s response: %s",
 	                   request_forms[c->kind].name,
-	                   answer->fault ? answer->fault : "it does not match the request");
+	                   answer->fault ? answer->fault : "response does not match the request");
 }
 
 /* Explains an impossible response size. A TLS alert or a response of HTTP looks like one. */
@@ -279,7 +279,8 @@ enum kmeta_status connection_call(struct connection *c, int64_t extra, struct wi
 	*answer = wire_over(c->response, size);
 	if (wire_int32(answer) != c->correlation)
 		return finding_set(why, KMETA_BAD_RESPONSE,
-		                   "the response belongs to a different request");
+		                   "correlation ID mismatch: the response is for a different "
+		                   "request");
 	if (request_forms[c->kind].flexible_answer)
 		packet_skip_tags(answer);
 	if (answer->fault)

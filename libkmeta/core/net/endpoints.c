@@ -265,11 +265,11 @@ bool endpoints_are_unresolved(const struct endpoints *e)
 static const char *way_to_leader(const struct endpoint *witness, const struct endpoint *leader)
 {
 	if (!leader)
-		return "list all controllers, or forward that controller's port";
+		return "specify all controller addresses, or forward the leader's port";
 	if (leader->is_unresolved || !witness->is_broker)
-		return "forward that port, or run kmeta on a host that can reach that address";
-	return "forward that port, or pass the controller listener's TLS and SASL properties "
-	       "with --command-config";
+		return "forward the port, or run kmeta on a host that can reach the leader";
+	return "forward the port, or pass the controller listener's TLS and SASL properties with "
+	       "--command-config";
 }
 
 void endpoints_put_unreached(const struct endpoints *e, const struct endpoint *witness, char *text,

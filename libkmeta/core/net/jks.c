@@ -42,7 +42,9 @@ bool jks_next(struct jks *j, struct jks_item *item)
 
 		j->entries--;
 		if (tag != JKS_KEY && tag != JKS_TRUSTED)
-			wire_fail(w, "an entry is neither a private key nor a certificate");
+			wire_fail(
+				w,
+				"unsupported entry type (expected a private key or a certificate)");
 		item->kind = tag == JKS_KEY ? JKS_KEY : JKS_TRUSTED;
 		item->alias = jks_bytes(w, (uint16_t)wire_int16(w));
 		wire_int64(w); /* when it was added */

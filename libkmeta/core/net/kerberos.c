@@ -259,8 +259,8 @@ static enum kmeta_status choose_layer(struct kerberos *k, gss_buffer_desc *chall
 
 	major = k->use.gss_unwrap(&minor, k->context, challenge, &offer, NULL, NULL);
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor,
-		                     "cannot read the security layer offer from", k->target);
+		return refuse_ticket(k, why, major, minor, "cannot negotiate a security layer with",
+		                     k->target);
 	can_do_without = offer.length == LAYER_MESSAGE &&
 	                 (((const uint8_t *)offer.value)[0] & NO_SECURITY_LAYER);
 	k->use.gss_release_buffer(&ignored, &offer);

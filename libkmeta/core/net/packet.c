@@ -68,7 +68,7 @@ size_t packet_take_count(struct wire *w, size_t smallest)
 	if (count <= 1)
 		return 0;
 	if (count - 1 > wire_left(w) / smallest) {
-		wire_fail(w, "a count exceeds the remaining bytes");
+		wire_fail(w, "an array length exceeds the remaining bytes");
 		return 0;
 	}
 	return count - 1;

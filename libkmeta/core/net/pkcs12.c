@@ -205,10 +205,10 @@ static enum kmeta_status read_safe(struct store *s, PKCS7 *safe, struct kmeta_fi
 		return KMETA_FAILED;
 	if (!bags)
 		return store_refuse(s, why,
-		                    !sealed       ? "part of the store is unreadable"
+		                    !sealed       ? "part of the keystore is unreadable"
 		                    : s->password ? "cannot decrypt with the configured password"
-		                                  : "the store is encrypted, but no password is "
-		                                    "set");
+		                                  : "the keystore or truststore is encrypted, "
+		                                    "but no password is set");
 	for (int i = 0; status == KMETA_OK && i < sk_PKCS12_SAFEBAG_num(bags); i++)
 		status = read_bag(s, sk_PKCS12_SAFEBAG_value(bags, i), why);
 	sk_PKCS12_SAFEBAG_pop_free(bags, PKCS12_SAFEBAG_free);

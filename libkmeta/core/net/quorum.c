@@ -394,8 +394,8 @@ static enum kmeta_status end_round(struct quorum *q, struct kmeta_finding *why)
 	if (q->rounds % REFUSED_ROUNDS == 0)
 		forget_refusals(q);
 	if (q->rounds >= BEHIND_ROUNDS && endpoints_are_behind(&q->endpoints))
-		return finding_set(why, KMETA_DIVERGING, "the quorum has lost the log: %s",
-		                   reasons);
+		return finding_set(why, KMETA_DIVERGING,
+		                   "the quorum has lost committed records: %s", reasons);
 	if (witness && (gives_up(q) || endpoints_are_unresolved(&q->endpoints)))
 		return finding_set(why, KMETA_CANNOT_CONNECT, "%s", reasons);
 	if (gives_up(q))
@@ -404,7 +404,8 @@ static enum kmeta_status end_round(struct quorum *q, struct kmeta_finding *why)
 	if (q->ever_led || (witness && !witness->is_broker) ||
 	    clock_steady() - q->failing_since >= SILENCE)
 		quorum_note(q, "looking for the leader%s: %s",
-		            is_denied ? ", without which authentication may fail" : "", reasons);
+		            is_denied ? " (authentication may fail until one is elected)" : "",
+		            reasons);
 	endpoints_retry(&q->endpoints);
 	return waiting_pause(q->options.stop, pause, why);
 }
@@ -581,7 +582,9 @@ static enum outcome not_leading(const struct quorum *q, int16_t error, struct km
 		finding_set(why, KMETA_CANNOT_CONNECT,
 		            "the leader is controller %d, not this node (%s)%s", q->known.leader,
 		            server_error_name(error),
-		            is_known ? "" : ", and its address is not known: list all controllers");
+		            is_known ? ""
+		                     : ", and its address is unknown: specify all controller "
+		                       "addresses");
 	return OUTCOME_ELSEWHERE;
 }
 
@@ -608,7 +611,7 @@ enum outcome quorum_judge(struct quorum *q, int16_t error, int32_t leader, int32
 		}
 		if (error == SERVER_UNKNOWN_EPOCH && epoch >= 0) {
 			finding_set(why, KMETA_CANNOT_CONNECT,
-			            "got epoch %d after epoch %d: the node is behind, belongs to "
+			            "the epoch went back to %d from %d: the node is behind or in "
 			            "a different quorum, or the quorum has lost committed records",
 			            epoch, q->known.leader_epoch);
 			q->at->is_behind = true;
@@ -690,8 +693,8 @@ static enum outcome leave_broker(struct quorum *q, struct kmeta_finding *why)
 {
 	struct quorum_response *r = calloc(1, sizeof(*r));
 	struct kmeta_finding failure = {
-		.message = "a broker reports them only in Kafka 3.9 or later, and only while there "
-			   "is a leader"
+		.message = "brokers report the controllers only in Kafka 3.9 or later, and only "
+			   "while the quorum has a leader"
 	};
 
 	if (!r)

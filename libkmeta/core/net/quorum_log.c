@@ -91,8 +91,8 @@ static enum kmeta_status log_is_other(const struct quorum *q, const struct fetch
                                       struct kmeta_finding *why)
 {
 	finding_set(why, KMETA_DIVERGING,
-	            "offset %lld after epoch %d is not in this quorum's log, where epoch %d ends "
-	            "at %lld: the quorum belongs to another cluster or has lost committed records",
+	            "log divergence at offset %lld (epoch %d): the quorum's epoch %d ends at "
+	            "%lld. It belongs to another cluster, or has lost committed records",
 	            (long long)q->offset, q->last_epoch, response->diverging_epoch,
 	            (long long)response->diverging_end);
 	why->offset = -1;

@@ -122,11 +122,11 @@ enum kmeta_status tls_failure(const struct tls *fresh, struct kmeta_finding *why
 	if (!reason && fresh)
 		return finding_set(
 			why, KMETA_CANNOT_CONNECT,
-			"TLS: the connection was closed after the handshake (the server may "
-			"require %sSASL: security.protocol)",
+			"TLS: the connection was closed after the handshake; the server may "
+			"require %sSASL (security.protocol)",
 			SSL_get_certificate(fresh->ssl)
 				? ""
-				: "a client certificate: ssl.keystore.location; or ");
+				: "a client certificate (ssl.keystore.location) or ");
 	return finding_set(why, KMETA_CANNOT_CONNECT, "TLS: %s",
 	                   reason ? reason : "the connection was closed");
 }

@@ -288,7 +288,7 @@ static const char *read_record(const struct kmeta_batch *batch, struct kmeta_cur
 	if (length < 0)
 		wire_fail(&w, "a negative record length");
 	else if ((size_t)length > wire_left(&w))
-		wire_fail(&w, "a record length past the end of the batch");
+		wire_fail(&w, "record length extends past the end of the batch");
 	else
 		w.end = w.at + length;
 	record->control = batch->attributes & KMETA_BATCH_CONTROL;
@@ -400,12 +400,14 @@ static enum kmeta_status look_behind_last(const struct kmeta_batch *batch,
 	}
 	if (!read_record(batch, &next, &record) &&
 	    record.offset == wrapping_add(batch->base_offset, start.index)) {
-		finding_set(why, KMETA_BAD_COUNT, "record count %d, but the batch has more",
+		finding_set(why, KMETA_BAD_COUNT,
+		            "the batch contains more records than its declared count of %d",
 		            batch->count);
 		return header_damaged(batch, &start, record.offset, why);
 	}
 	end_walk(batch, cursor);
-	finding_set(why, KMETA_SLACK, "%zu bytes after the last of %d records", left, batch->count);
+	finding_set(why, KMETA_SLACK, "%zu trailing bytes after the last of %d records", left,
+	            batch->count);
 	return header_damaged(batch, &start, batch->last_offset, why);
 }
 
@@ -424,7 +426,7 @@ __attribute__((noinline)) static enum kmeta_status read_any_record(const struct 
 		return KMETA_END;
 	if (here.at == batch->records.size) {
 		end_walk(batch, cursor);
-		finding_set(why, KMETA_BAD_COUNT, "record count %d, but the batch has %d",
+		finding_set(why, KMETA_BAD_COUNT, "the batch declares %d records, but contains %d",
 		            batch->count, here.index);
 		return header_damaged(batch, &here, wrapping_add(batch->base_offset, here.index),
 		                      why);
@@ -439,7 +441,7 @@ __attribute__((noinline)) static enum kmeta_status read_any_record(const struct 
 	}
 	/* Kafka numbers the records of a metadata batch without gaps. */
 	if (record->offset != wrapping_add(batch->base_offset, here.index)) {
-		finding_set(why, KMETA_BAD_OFFSET, "record %d of %d has offset %lld",
+		finding_set(why, KMETA_BAD_OFFSET, "record %d of %d has unexpected offset %lld",
 		            here.index + 1, batch->count, (long long)record->offset);
 		return header_damaged(batch, &here, wrapping_add(batch->base_offset, here.index),
 		                      why);

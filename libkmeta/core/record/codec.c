@@ -67,7 +67,7 @@ static const char *gzip_step(struct codec_stream *stream, struct codec_step *ste
 	int result;
 
 	if (stream->complete && inflateReset(z) != Z_OK)
-		return "gzip state cannot be reset";
+		return "cannot reset the gzip decompressor";
 	z->next_in = (Bytef *)(uintptr_t)step->in;
 	z->avail_in = in;
 	z->next_out = step->out;
@@ -270,7 +270,7 @@ enum kmeta_status codec_stream_step(struct codec_stream *stream, struct codec_st
 			continue;
 		if (!in_left)
 			return KMETA_OK;
-		return finding_set(why, KMETA_BAD_PAYLOAD, "corrupt %s data: no progress",
+		return finding_set(why, KMETA_BAD_PAYLOAD, "corrupt %s data: decompression stalled",
 		                   stream->type->name);
 	}
 	return KMETA_OK;
@@ -335,7 +335,7 @@ static enum kmeta_status unpack_snappy_block(const struct snappy *snappy, struct
 	char *room;
 
 	if (snappy->uncompressed_length(data, block.size, &size) != SNAPPY_OK)
-		return finding_set(why, KMETA_BAD_PAYLOAD, "corrupt snappy data: no length");
+		return finding_set(why, KMETA_BAD_PAYLOAD, "corrupt snappy data: missing length");
 	if (size > limit - out->size)
 		return too_large(KMETA_SNAPPY, limit, why);
 	if (snappy->validate_compressed_buffer(data, block.size) != SNAPPY_OK)

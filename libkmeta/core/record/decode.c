@@ -185,7 +185,7 @@ static void take_plain_array(struct decoder *d, struct kmeta_field *entry, size_
 	const size_t size = schema_size(entry->schema->kind);
 
 	if (count > wire_left(&d->wire) / size) {
-		wire_fail(&d->wire, "an array longer than the rest of the record");
+		wire_fail(&d->wire, "array length exceeds the remaining record size");
 		return;
 	}
 	entry->value.bytes = (struct kmeta_bytes){ d->wire.at, count * size };
@@ -196,7 +196,7 @@ static void take_array_elements(struct decoder *d, const struct kmeta_schema_fie
                                 size_t count)
 {
 	if (count > wire_left(&d->wire))
-		wire_fail(&d->wire, "an array longer than the rest of the record");
+		wire_fail(&d->wire, "array length exceeds the remaining record size");
 	for (size_t i = 0; i < count && !d->wire.fault; i++) {
 		const size_t index = d->fields->count;
 		struct kmeta_field *entry = push_field(d, field);
@@ -331,7 +331,7 @@ static void take_tagged(struct decoder *d, const struct kmeta_schema_field *fiel
 	if (w->fault)
 		return;
 	if (w->at != w->end && !d->ignores_tag_sizes) {
-		wire_fail(w, "a tagged field whose value is shorter than its size");
+		wire_fail(w, "tagged field is shorter than its declared size");
 		d->fault_field = field;
 		return;
 	}
@@ -371,7 +371,7 @@ static void take_tags(struct decoder *d, const struct kmeta_schema_field *field,
 
 		if (size > wire_left(w) &&
 		    (!d->ignores_tag_sizes || find_tag(field, end, tag) == end))
-			wire_fail(w, "a tagged field longer than the rest of the record");
+			wire_fail(w, "tagged field size exceeds the remaining record size");
 		if (w->fault)
 			return;
 		if (tag <= last_tag)
@@ -466,7 +466,7 @@ static enum kmeta_status decode_layout(const struct kmeta_schema *schema,
 	}
 	if (wire_left(&d.wire)) {
 		finding_set(why, KMETA_TRAILING_BYTES,
-		            "%s version %d: %zu bytes after its last field", schema->name,
+		            "%s version %d: %zu trailing bytes after the last field", schema->name,
 		            schema->version, wire_left(&d.wire));
 		why->size = (int64_t)wire_left(&d.wire);
 		return decode_damaged(record, (size_t)(d.wire.at - d.wire.start), why);

@@ -165,7 +165,7 @@ static void define_role(struct definer *d, const json_t *json, struct kmeta_sche
 			continue;
 		if (known->kind != field->kind || (known->flags ^ field->flags) & KMETA_FIELD_ARRAY)
 			refuse_definition(d, json, "type",
-			                  "differs from Apache Kafka's for this field");
+			                  "differs from Apache Kafka's definition of this field");
 		field->role = known->role;
 	}
 	if (field->kind == KMETA_STRING || field->kind == KMETA_BYTES)
@@ -210,7 +210,8 @@ static void define_field(struct definer *d, const json_t *json, uint8_t depth)
 		                  "is valid only for strings, bytes and arrays");
 	if (json_object_get(json, "flexibleVersions") &&
 	    has_defined_version(d, json, "flexibleVersions") != d->schema.flexible)
-		refuse_definition(d, json, "flexibleVersions", "must match the record's");
+		refuse_definition(d, json, "flexibleVersions",
+		                  "must match the value for the record");
 	if (has_defined_version(d, json, "taggedVersions"))
 		define_tag(d, json, field);
 	define_role(d, json, field);

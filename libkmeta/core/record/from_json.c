@@ -362,7 +362,8 @@ static enum kmeta_status encode_json_data(struct json_record *r, const json_t *o
 
 	if (!name || !json_is_integer(version) || (uint64_t)json_integer_value(version) > INT16_MAX)
 		return WRONG_FIELD(why,
-		                   "a record requires a 'type' name and a small integer 'version'");
+		                   "a record requires a 'type' (string) and a 'version' (small "
+		                   "integer)");
 	count = list_json_layouts(r, name, (int32_t)json_integer_value(version), layouts);
 	r->is_unknown = !count;
 	if (!count)

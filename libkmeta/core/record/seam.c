@@ -72,8 +72,8 @@ enum kmeta_status seam_check(const struct kmeta_seam *seam, const struct kmeta_b
 	if (!seam->is_whole || seam->side != KMETA_SIDE_LOG || seam->end_offset >= 0)
 		return KMETA_OK;
 	finding_set(why, KMETA_MISSING_RECORDS,
-	            "no batch after the snapshot matches its last epoch %d and timestamp %lld: "
-	            "records may be missing",
+	            "records may be missing: no batch in the log matches the snapshot's epoch %d "
+	            "and timestamp %lld",
 	            seam->epoch, (long long)seam->time);
 	finding_locate(why, batch->file, batch->position, batch->base_offset);
 	return KMETA_DAMAGED;

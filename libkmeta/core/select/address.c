@@ -59,8 +59,8 @@ enum kmeta_status address_clock(struct extent *extent, int64_t now, struct kmeta
 	if (extent->is_read_once)
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, NULL,
-			"the end of %s is not known in advance, so the time must include a date, "
-			"as in %.16sZ, or save the input to a file",
+			"cannot infer the date from %s: include one, as in %.16sZ, or save the "
+			"input to a file",
 			path_pipe_name(extent->path), time_text(now).at);
 	if (has_end || !finding_is_fatal(extent->fault.code))
 		return KMETA_OK;
@@ -127,15 +127,15 @@ static enum kmeta_status find_snapshot(const struct extent *extent, int64_t back
 	else if (status == KMETA_OK && extent->is_of_server)
 		status = finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"a server provides only its newest snapshot, if any: for older ones, run "
-			"kmeta on its disk, or specify an offset or a time");
+			"a server provides only its newest snapshot: specify an offset or a "
+			"time, or run kmeta on its log directory");
 	else if (status == KMETA_OK && count)
 		status = finding_set(why, KMETA_BAD_ARGUMENT,
 		                     "there %s only %zu snapshot%s: see kmeta snapshots DIR",
 		                     count > 1 ? "are" : "is", count, count > 1 ? "s" : "");
 	else if (status == KMETA_OK)
 		status = finding_set(why, KMETA_BAD_ARGUMENT,
-		                     "there is no snapshot yet: @start is the oldest state");
+		                     "no snapshot exists yet: use @start for the oldest state");
 	logdir_release(&dir);
 	return status;
 }
@@ -188,8 +188,8 @@ enum kmeta_status address_check_path(const char *address, struct kmeta_finding *
 	if (!first || stat(address, &st) == 0)
 		return KMETA_OK;
 	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "file '%s' not found, and the text after its @ is not an end offset, "
-	                   "a time, snapshot, snapshot-N, start or end%s",
+	                   "file '%s' not found, and the @ suffix is invalid: expected an end "
+	                   "offset, a time, snapshot, snapshot-N, start or end%s",
 	                   address, time_hint(first + 1, strlen(first + 1)).at);
 }
 

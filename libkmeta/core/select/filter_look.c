@@ -264,12 +264,12 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 	if (only_id && ids < filter->topics.count + filter->not_topics.count)
 		buffer_format(
 			out,
-			"%lld record%s could not be evaluated, since only the topic id is known: "
+			"%lld record%s could not be evaluated because the topic name is unknown: "
 			"%s",
 			only_id, only_id == 1 ? "" : "s",
-			has_snapshot ? "it was deleted before the oldest snapshot"
-				     : "pass the whole log directory with a valid snapshot, or the "
-				       "topic's id");
+			has_snapshot ? "the topic was deleted before the oldest snapshot"
+				     : "specify the topic ID, or pass the whole log directory "
+				       "with a valid snapshot");
 	else if (only_name && ids)
 		buffer_format(out,
 		              "%lld record%s for configs and ACLs could not be evaluated because "

@@ -177,8 +177,8 @@ enum kmeta_status shell_path_put(struct kmeta_buffer *out, const char *word,
 	if (next_path_part(&rest).size)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"'%s' is not an entity: kmeta image without a path shows offset, epoch, "
-			"time and kinds",
+			"'%s' is not an entity: run kmeta image without a path to see the "
+			"offset, epoch, time and entity counts",
 			word);
 	buffer_char(out, '*');
 	return KMETA_OK;

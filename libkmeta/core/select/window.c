@@ -339,18 +339,18 @@ static void say_lost_end(const struct extent *extent, int64_t end, struct kmeta_
 		            last);
 	else if (extent->lost_segment >= extent->named_end)
 		finding_set(why, KMETA_OFFSET_GAP,
-		            "records from %lld on are missing: other files show that a segment "
-		            "used to exist",
+		            "records from offset %lld onward are missing: leftover files refer "
+		            "to a segment that no longer exists",
 		            first);
 	else if (extent->is_snapshot)
 		finding_set(why, KMETA_OFFSET_GAP,
-		            "records %lld to %lld are missing: there are no segments, so only "
-		            "snapshot states are known",
+		            "records %lld to %lld are missing: the directory has snapshots but "
+		            "no segments",
 		            first, last);
 	else
 		finding_set(why, KMETA_OFFSET_GAP,
-		            "records %lld to %lld are missing: other files show that the log "
-		            "reached that offset",
+		            "records %lld to %lld are missing: other files in the directory "
+		            "refer to a later end offset",
 		            first, last);
 }
 

@@ -89,8 +89,8 @@ static enum kmeta_status create_made_file(struct converter *c)
 	    (!strcmp(f->name, TEXT_NAMELESS) || !strcmp(c->facts->last_file, TEXT_NAMELESS)))
 		return finding_refuse(
 			c->why, KMETA_NOT_A_LOG, NULL,
-			"an unnamed snapshot cannot be combined with other files: dump it with "
-			"--batch");
+			"a snapshot dump without a file name cannot be combined with other "
+			"files: dump it with --batch");
 	if ((int64_t)c->facts->files >= c->conversion->most_files)
 		return refuse_large_text(c, c->conversion->most_files, "files");
 	snprintf(path, sizeof(path), "%s/%s", c->conversion->directory, f->name);

@@ -8,7 +8,7 @@
 /* The file of a snapshot whose end offset the text does not tell. */
 #define TEXT_NAMELESS "snapshot"
 
-#define TEXT_FAILURE "line %lld: the dump tool could not read the entire log"
+#define TEXT_FAILURE "line %lld: the tool that produced this dump could not read the entire log"
 
 struct text_conversion {
 	const char *path;       /* or "-" */

@@ -68,12 +68,12 @@ static void check_offset(struct companions *c, const struct companion_file *file
 	if (file->is_snapshot)
 		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_WAS_LONGER,
 		             file->path, -1, file->offset,
-		             "the log once reached offset %lld, but now ends at %lld",
+		             "the log previously reached offset %lld, but now ends at %lld",
 		             (long long)file->offset, (long long)c->end_offset);
 	else
 		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_PAST_LOG,
 		             file->path, -1, file->offset,
-		             "its segment is missing, and so is the end of the log");
+		             "the segment for this file is missing, so the end of the log is lost");
 }
 
 static void check_any_segment(struct companions *c)
@@ -82,7 +82,8 @@ static void check_any_segment(struct companions *c)
 		return;
 	c->was_longer = true;
 	findings_add(c->findings, KMETA_LOG_MISSING, c->directory, -1, c->end_offset,
-	             "quorum-state shows that Kafka ran here, but every segment is missing");
+	             "all segments are missing, although quorum-state shows that this node has "
+	             "run before");
 }
 
 void companions_check(struct companions *c)

@@ -101,8 +101,7 @@ static void check_further_directory(struct config_check *c, const char *director
 
 	if (!identity_has(directory, "meta.properties")) {
 		CONTRADICT(c, KMETA_NO_PROPERTIES,
-		           "the configuration also lists %.300s, which has no meta.properties",
-		           directory);
+		           "configured log directory %.300s has no meta.properties", directory);
 		return;
 	}
 	if (kmeta_node_read(directory, &node, &ignored) != KMETA_OK)
@@ -110,8 +109,7 @@ static void check_further_directory(struct config_check *c, const char *director
 	check_configured_id(c, directory, node.id);
 	if (*c->disk->node.cluster_id && strcmp(node.cluster_id, c->disk->node.cluster_id) != 0)
 		CONTRADICT(c, KMETA_OTHER_CLUSTER,
-		           "the configuration also lists %.200s, which belongs to cluster %.64s, "
-		           "not %.64s",
+		           "configured log directory %.200s belongs to cluster %.64s, not %.64s",
 		           directory, node.cluster_id, c->disk->node.cluster_id);
 }
 
@@ -196,7 +194,7 @@ static void check_recorded_voter(struct config_check *c, const struct kmeta_info
 		           voter->id);
 	if (config_has_moved(c->config, voter))
 		CONTRADICT(c, KMETA_ODD_SETTINGS,
-		           "its controller listener is at %.*s, but the log records %s",
+		           "the controller listener is configured as %.*s, but the log has %s",
 		           (int)c->config->controller.size,
 		           (const char *)c->config->controller.data, voter->endpoints);
 }
@@ -216,7 +214,7 @@ static void check_configured_voters(struct config_check *c, const struct configs
 	if (own.size > sizeof(int32_t) && c->config->voter_port >= 0 &&
 	    c->config->controller_port >= 0 && c->config->voter_port != c->config->controller_port)
 		CONTRADICT(c, KMETA_ODD_SETTINGS,
-		           "its controller listener has port %d, but controller.quorum.voters "
+		           "the controller listener uses port %d, but controller.quorum.voters "
 		           "specifies port %d",
 		           c->config->controller_port, c->config->voter_port);
 	for (const struct config *other = configs->at; own.size && other < c->config; other++)

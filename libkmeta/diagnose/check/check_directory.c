@@ -623,7 +623,7 @@ static void check_epoch_order(struct check_directory *d, const struct check_file
 	    f->epochs.at[0].epoch < all->at[all->count - 1].epoch &&
 	    d->wishes->checks & KMETA_CHECK_ORDER)
 		findings_add(&d->findings, KMETA_EPOCH_BACK, f->path, 0, f->first_offset,
-		             "leader epoch %d follows %d in the previous segment",
+		             "leader epoch %d is lower than epoch %d in the previous segment",
 		             f->epochs.at[0].epoch, all->at[all->count - 1].epoch);
 }
 

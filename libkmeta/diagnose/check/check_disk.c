@@ -149,7 +149,8 @@ static void report_stray_file(struct disk_use *d, const struct used_file *file)
 	struct kmeta_finding finding;
 
 	finding_set(&finding, KMETA_STRAY_FILE,
-	            "Kafka expects an offset in the name of '%.100s': move the file elsewhere",
+	            "invalid file name '%.100s' (Kafka expects an offset): move the file "
+	            "elsewhere",
 	            file->name);
 	finding.file = path ? path : file->directory;
 	findings_keep_copy(d->findings, &finding);
@@ -196,8 +197,8 @@ static void check_access(struct disk_use *d, const struct used_file *file)
 	else
 		findings_add(
 			d->findings, KMETA_OTHER_OWNER, file->directory, -1, -1,
-			"%.100s is owned by user %u; user %u, who owns other files here, cannot "
-			"%s it: if Kafka runs as %u, chown the files",
+			"%.100s is owned by user %u, and user %u (the owner of the other files) "
+			"cannot %s it: if Kafka runs as %u, chown the files",
 			name, (unsigned)file->st.st_uid, (unsigned)d->user, verb,
 			(unsigned)d->user);
 }
@@ -252,7 +253,7 @@ static void check_space(const struct disk_use *d, const char *path, const struct
 			(unsigned long long)(to_run >> 20) + 1);
 	if (fs->f_files && fs->f_favail < INODES_TO_START)
 		findings_add(d->findings, KMETA_DISK_FULL, path, -1, -1,
-		             "the disk has %llu free inodes, and Kafka creates files on every "
+		             "only %llu inodes are free, and Kafka needs to create files on "
 		             "startup",
 		             (unsigned long long)fs->f_favail);
 }
@@ -279,10 +280,10 @@ void check_disk(struct disk *disk, const char *metadata, const char *log_directo
 		return;
 	if (statvfs(path, &fs) < 0)
 		findings_add(findings, KMETA_NOT_CHECKED, path, -1, -1,
-		             "start: the free space is unknown");
+		             "start: cannot determine the free disk space");
 	else if (fs.f_flag & ST_RDONLY)
 		findings_add(findings, KMETA_READ_ONLY, path, -1, -1,
-		             "the file system is mounted read-only here");
+		             "the file system is mounted read-only on this host");
 	else
 		check_space(&d, path, &fs);
 }

@@ -94,7 +94,9 @@ static void check_epoch(struct checker *c, const struct kmeta_batch *batch)
 
 	if (batch->epoch < 0 || (!first && batch->epoch < last)) {
 		if (wants(c, KMETA_CHECK_ORDER))
-			ADD(c, EPOCH_BACK, batch, "leader epoch %d follows %d", batch->epoch, last);
+			ADD(c, EPOCH_BACK, batch,
+			    "leader epoch %d is lower than the previous epoch %d", batch->epoch,
+			    last);
 		return;
 	}
 	if ((first || batch->epoch > last) && !keep_epoch(epochs, batch->epoch, batch->base_offset))
@@ -127,8 +129,8 @@ static void keep_undecoded(struct checker *c, const struct kmeta_record *record,
 {
 	if (decode_defined(record, &c->defined, &fault) == KMETA_OK) {
 		fault.code = KMETA_DEFINED_RECORD;
-		snprintf(fault.message, sizeof(fault.message), "%s matches its definition",
-		         c->defined.schema->name);
+		snprintf(fault.message, sizeof(fault.message),
+		         "%s was decoded with a user-supplied definition", c->defined.schema->name);
 	}
 	if (!unknown_count(&c->f->unknown, &fault, 1))
 		findings_keep(&c->f->findings, &fault);
@@ -205,8 +207,8 @@ static void check_frame(struct checker *c, const struct kmeta_batch *batch,
 		if (is_of_nothing(c->f) && c->header_time &&
 		    record->timestamp - c->header_time > FORMATTING)
 			ADD(c, BAD_TIME, batch,
-			    "the header timestamp %s is far earlier than the snapshot's records, "
-			    "so the snapshot cannot cover a log",
+			    "the header timestamp %s is far older than the snapshot's records, "
+			    "so it cannot be the timestamp of the last log record",
 			    time_text(c->header_time).at);
 	}
 	if (record->timestamp < c->header_time)
@@ -270,7 +272,7 @@ static enum kmeta_status check_record(struct checker *c, const struct kmeta_batc
 		if (c->fields)
 			check_strings(c, record);
 		if (record->timestamp < 0)
-			ADD(c, BAD_TIME, batch, "record %lld has timestamp %lld",
+			ADD(c, BAD_TIME, batch, "record %lld has invalid timestamp %lld",
 			    (long long)record->offset, (long long)record->timestamp);
 	}
 	if (c->f->is_checkpoint && wants(c, KMETA_CHECK_CHECKPOINT))
@@ -317,7 +319,8 @@ static void check_attributes(struct checker *c, const struct kmeta_batch *batch)
 		ADD(c, BAD_ATTRIBUTES, batch, "attributes %04x", batch->attributes);
 	if (batch->producer_id != -1 || batch->producer_epoch != -1 || batch->base_sequence != -1)
 		ADD(c, BAD_ATTRIBUTES, batch,
-		    "producer id %lld, producer epoch %d, base sequence %d: Kafka writes -1 here",
+		    "unexpected producer ID %lld, producer epoch %d, base sequence %d (expected "
+		    "-1)",
 		    (long long)batch->producer_id, batch->producer_epoch, batch->base_sequence);
 }
 

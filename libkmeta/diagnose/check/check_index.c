@@ -119,7 +119,7 @@ void index_check_batch(struct index_check *c, const struct kmeta_batch *batch)
 	while (c->times.waiting && c->times.second <= batch->last_offset) {
 		if (c->times.first > c->latest)
 			object(c, &c->times,
-			       "a time index entry's timestamp exceeds the max timestamp up to "
+			       "a time index entry has a timestamp later than any record up to "
 			       "its offset");
 		next_entry(c, &c->times, true);
 	}

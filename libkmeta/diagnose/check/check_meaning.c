@@ -149,7 +149,7 @@ static void check_registration(struct meaning_check *m)
 	m->is_real |= epoch <= m->now->record->offset;
 	m->is_made_up |= !m->is_real;
 	if (!m->is_made_up && epoch > m->now->record->offset)
-		odd(m, "brokerEpoch %lld is above the record's offset", (long long)epoch);
+		odd(m, "brokerEpoch %lld is greater than the record's offset", (long long)epoch);
 }
 
 /* Reports a change of a broker that changes nothing. */
@@ -188,7 +188,7 @@ static void check_producer_ids(struct meaning_check *m)
 		odd(m, "broker %lld was never registered", (long long)id);
 	if (!m->is_checkpoint &&
 	    fields_integer(m->now->fields, "brokerEpoch", -1) > m->now->record->offset)
-		odd(m, "brokerEpoch %lld is above the record's offset",
+		odd(m, "brokerEpoch %lld is greater than the record's offset",
 		    (long long)fields_integer(m->now->fields, "brokerEpoch", -1));
 }
 
@@ -241,7 +241,9 @@ static void check_token(struct meaning_check *m)
 	const int64_t most = fields_integer(m->now->fields, "maxTimestamp", -1);
 
 	if (issued > most || expires > most)
-		odd(m, "issued at %lld, expires at %lld, maximum lifetime ends at %lld",
+		odd(m,
+		    "inconsistent token timestamps: issued %lld, expires %lld, max lifetime "
+		    "%lld",
 		    (long long)issued, (long long)expires, (long long)most);
 }
 

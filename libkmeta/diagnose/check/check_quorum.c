@@ -58,9 +58,7 @@ static void take_named(const struct quorum_record *r, int32_t id)
 static void check_granting(const struct quorum_record *r, int32_t id)
 {
 	if (!has_voter_id(&r->q->named, id))
-		OBJECT(r, ODD_VALUE,
-		       "LEADER_CHANGE: %d granted its vote, but is not one of the "
-		       "voters",
+		OBJECT(r, ODD_VALUE, "LEADER_CHANGE: node %d granted a vote, but is not a voter",
 		       id);
 }
 
@@ -86,11 +84,11 @@ static void check_named(const struct quorum_record *r)
 	if (!voters->size || !named->size || (named->size == voters->size && !strangers))
 		return;
 	if (strangers == 1 && (named->size > sizeof(id) || !has_leader))
-		OBJECT(r, ODD_VALUE, "LEADER_CHANGE: %d is not a voter in the log", stranger);
+		OBJECT(r, ODD_VALUE, "LEADER_CHANGE: node %d is not in the voter set", stranger);
 	else
 		OBJECT(r, VOTERS_REPLACED,
-		       "LEADER_CHANGE: its voters differ from those in the log, for example "
-		       "after a restore");
+		       "LEADER_CHANGE: the voters do not match the current voter set (this can "
+		       "happen after a restore)");
 }
 
 /*
@@ -169,8 +167,8 @@ static void check_voter(const struct quorum_record *r, const struct kmeta_fields
 	if (status == KMETA_END ||
 	    (copied && status == KMETA_OK && memcmp(own, directory, IMAGE_ID)))
 		OBJECT(r, ODD_VALUE,
-		       "KRAFT_VOTERS: the snapshot at offset 0 has no voter %d with this "
-		       "directory",
+		       "KRAFT_VOTERS: the bootstrap snapshot has no voter %d with this directory "
+		       "ID",
 		       id);
 }
 

@@ -90,7 +90,7 @@ static enum kmeta_status begin_with(struct replay_check *m, const struct logdir_
 
 	if (rejoin_load(&image, checkpoint, m->dialect, &why) != KMETA_OK) {
 		findings_add(m->findings, KMETA_NOT_CHECKED, checkpoint->path, -1, -1,
-		             "replay: this snapshot has the state @%lld, but cannot be used: %s",
+		             "replay: the snapshot @%lld cannot be used: %s",
 		             (long long)checkpoint->offset, why.message);
 		return KMETA_DAMAGED;
 	}
@@ -197,7 +197,7 @@ static void lost(void *context, const struct kmeta_finding *why)
 	if (why->offset < m->from && (why->offset >= 0 || m->from > 0))
 		return;
 	stop(m, why->file, why->position, why->offset,
-	     "replay ends here (%s): later records may depend on lost ones",
+	     "replay ends here (%s): later records may depend on the missing ones",
 	     kmeta_code_name(why->code));
 }
 

@@ -118,7 +118,8 @@ static void check_last_epoch(const struct side_file *file, int64_t last_epoch)
 		MISFIT(file, "the file is empty, but a batch at offset %lld has epoch %d",
 		       (long long)last->offset, last->epoch);
 	else
-		MISFIT(file, "the last epoch listed is %lld, but a batch at offset %lld has %d",
+		MISFIT(file,
+		       "the last epoch listed is %lld, but the batch at offset %lld has epoch %d",
 		       (long long)last_epoch, (long long)last->offset, last->epoch);
 }
 
@@ -139,7 +140,9 @@ static bool check_epoch_lines(const struct side_file *file, struct kmeta_bytes l
 			return false;
 		}
 		if (epoch <= *last_epoch || start < last_start) {
-			OBJECT(file, "epoch %lld at %lld follows epoch %lld at %lld",
+			OBJECT(file,
+			       "entries out of order: epoch %lld at offset %lld follows epoch "
+			       "%lld at offset %lld",
 			       (long long)epoch, (long long)start, (long long)*last_epoch,
 			       (long long)last_start);
 			return false;
@@ -196,8 +199,8 @@ static void check_quorum_voters(const struct side_file *file, const struct quoru
 			             "%s %d is not a voter", names[i], ids[i]);
 	if (is_last && state->leader >= 0 && state->leader != quorum->leader)
 		findings_add(file->of->findings, KMETA_ODD_VALUE, file->path, 0, -1,
-		             "the leader of epoch %d is %d, but the log says %d", state->epoch,
-		             state->leader, quorum->leader);
+		             "the leader of epoch %d is %d in this file, but %d in the log",
+		             state->epoch, state->leader, quorum->leader);
 }
 
 static void check_quorum_fields(const struct side_file *file, const struct quorum_state *state)
@@ -216,7 +219,7 @@ static void check_quorum_fields(const struct side_file *file, const struct quoru
 	numbers_sort(voters->at, voters->size / sizeof(int32_t));
 	file->of->findings->failed |= voters->failed;
 	if (last && state->epoch < last->epoch)
-		MISFIT(file, "the leader epoch is %d, but a batch at offset %lld has %d",
+		MISFIT(file, "the leader epoch is %d, but the batch at offset %lld has epoch %d",
 		       state->epoch, (long long)last->offset, last->epoch);
 	check_quorum_voters(file, state);
 }

@@ -234,8 +234,8 @@ static void check_properties_exist(struct check_directory *d)
 		return;
 	if (d->parent && identity_has(d->parent, "fetch.json"))
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->parent, -1, -1,
-		             "start: a kmeta-fetch backup has no meta.properties: use kmeta "
-		             "recover to write a directory that Kafka can start from");
+		             "start: a kmeta-fetch backup has no meta.properties; use kmeta "
+		             "recover to turn it into a log directory");
 	else if (d->parent)
 		findings_add(&d->findings, KMETA_NO_PROPERTIES, d->parent, -1, -1,
 		             "\"No readable meta.properties files found.\"");
@@ -343,8 +343,8 @@ static void doubt_order(struct check_directory *d)
 		if (d->files[i].back_offset >= 0 && (cut < 0 || d->files[i].back_offset <= cut))
 			start_stops_doubt(
 				&d->stops, d->files[i].path, d->files[i].back_offset,
-				"offsets decrease in a segment, and Kafka may crash, refuse all "
-				"changes or delete the segment");
+				"offsets go backwards within a segment; Kafka may crash, reject "
+				"all changes or delete the segment");
 }
 
 /* kmeta reads files that were compressed as a whole, and Kafka does not see them. */

@@ -64,7 +64,7 @@ static bool see_checkpoint_difference(void *context, const struct kmeta_change *
 		w->failed |= !left_behind_add(&w->left_behind, w->image, change->after);
 	else if (!change->after && setting_may_be_dropped(w->image, change->before))
 		add_compared_entity(w, KMETA_SETTING_DROPPED, w->dropped++, change->before,
-		                    "dropped by Kafka: that release does not support this config");
+		                    "dropped by a Kafka release that does not support this config");
 	else
 		add_difference(w, change->after ? change->after : change->before,
 		               !change->before  ? "only in the snapshot"
@@ -91,8 +91,8 @@ static enum kmeta_status settle_settings(struct comparison *w, struct kmeta_find
 		if (left_behind_is(&w->left_behind, &entity))
 			add_compared_entity(
 				w, KMETA_LEFT_BEHIND, w->left++, &entity,
-				"Kafka kept it when the topic was deleted: it is still in effect "
-				"on this node, but perhaps not on others");
+				"left over from a deleted topic: this config is still in effect "
+				"on this node, but may not be on others");
 		else
 			add_difference(w, &entity, "only in the snapshot");
 	kmeta_walk_close(walk);
@@ -129,12 +129,13 @@ static void compare_moments(struct comparison *w)
 	if (checkpoint.timestamp < log.timestamp ||
 	    checkpoint.timestamp - log.timestamp > APPENDED_LATER)
 		findings_add(w->c->findings, KMETA_BAD_TIME, w->c->checkpoint->path, 0, 0,
-		             "the header has timestamp %s for the last batch, but the batch has "
-		             "%s",
+		             "the snapshot header has timestamp %s, but the last batch it covers "
+		             "has %s",
 		             time_text(checkpoint.timestamp).at, time_text(log.timestamp).at);
 	if (log.epoch != checkpoint.epoch)
 		findings_add(w->c->findings, KMETA_OTHER_NAME, w->c->checkpoint->path, 0, 0,
-		             "the file name has epoch %d, but the last batch it covers has %d",
+		             "the file name has epoch %d, but the last batch in the snapshot's "
+		             "range has epoch %d",
 		             checkpoint.epoch, log.epoch);
 }
 

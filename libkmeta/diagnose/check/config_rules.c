@@ -306,7 +306,7 @@ RULE(has_item_twice)
 {
 	FOR_EACH_ITEM (item, list)
 		if (item_named(list, item->name) != item)
-			return REFUSE(f, "has %s twice: remove the duplicate", SHOWN(item->name));
+			return REFUSE(f, "lists %s twice: remove the duplicate", SHOWN(item->name));
 	return false;
 }
 
@@ -329,8 +329,8 @@ static bool has_bad_item(const struct items *list, const char *form, struct conf
 {
 	FOR_EACH_ITEM (item, list)
 		if (!item->is_address)
-			return REFUSE(f, "has %s: use %s, separated by commas", SHOWN(item->all),
-			              form);
+			return REFUSE(f, "has an invalid entry %s: use %s, separated by commas",
+			              SHOWN(item->all), form);
 	return false;
 }
 
@@ -361,8 +361,8 @@ RULE(has_bad_pair)
 		if (counts && !is_secure(pair->host) &&
 		    !config_is_word(pair->host, bytes_of("PLAINTEXT")))
 			return REFUSE(f,
-			              "has the protocol %s: use PLAINTEXT, SSL, SASL_PLAINTEXT or "
-			              "SASL_SSL",
+			              "has an unknown protocol %s: use PLAINTEXT, SSL, "
+			              "SASL_PLAINTEXT or SASL_SSL",
 			              SHOWN(pair->host));
 	}
 	return false;
@@ -388,7 +388,7 @@ RULE(is_no_voter)
 {
 	return list->count && !own_voter(s) &&
 	       REFUSE(f,
-	              "does not include this controller, node.id %lld: add it, or correct "
+	              "does not include this controller (node.id=%lld): add it, or correct "
 	              "node.id or process.roles",
 	              (long long)s->node);
 }
@@ -397,7 +397,7 @@ RULE(is_voter_without_role)
 {
 	return own_voter(s) &&
 	       REFUSE(f,
-	              "has node.id %lld, which is broker-only: correct node.id, or add "
+	              "includes node %lld, which is not a controller: correct node.id, or add "
 	              "controller to process.roles",
 	              (long long)s->node);
 }
@@ -416,9 +416,10 @@ RULE(shares_port)
 			if (a->port && a->port == b->port &&
 			    (s->release < KAFKA_3_6 ||
 			     ip_version(a->host) + ip_version(b->host) != 4 + 6))
-				return REFUSE(
-					f, "has port %lld twice: each listener needs a unique port",
-					(long long)a->port);
+				return REFUSE(f,
+				              "uses port %lld twice: each listener needs a unique "
+				              "port",
+				              (long long)a->port);
 	return false;
 }
 
@@ -427,8 +428,8 @@ static bool lacks_protocol_of(const struct server *s, enum subject subject, stru
 	FOR_EACH_ITEM (item, &s->of[subject])
 		if (!protocol_of(s, item).size)
 			return REFUSE(f,
-			              "has no protocol for %s in %s: add NAME:PROTOCOL, or correct "
-			              "that name",
+			              "has no entry for %s (used in %s): add NAME:PROTOCOL, or "
+			              "correct the listener name",
 			              SHOWN(item->name), subjects[subject].name);
 	return false;
 }
@@ -460,14 +461,15 @@ RULE(lacks_controller_listener)
 
 		if (!listener)
 			return REFUSE(f,
-			              "is missing %s from controller.listener.names: add it as "
-			              "NAME://HOST:PORT, or correct that name or process.roles",
+			              "does not include %s from controller.listener.names: add "
+			              "it as NAME://HOST:PORT, or correct the listener name or "
+			              "process.roles",
 			              SHOWN(name->all));
 		if (!is_for_controllers(s, listener))
 			return REFUSE(
 				f,
-				"does not match %s in controller.listener.names: use that name "
-				"in upper case",
+				"does not match %s in controller.listener.names: the name must "
+				"be upper case",
 				SHOWN(name->all));
 	}
 	return false;
@@ -477,11 +479,13 @@ RULE(has_controller_listener)
 {
 	FOR_EACH_ITEM (listener, list)
 		if (is_for_controllers(s, listener))
-			return REFUSE(
-				f, "has %s from controller.listener.names: remove that listener%s",
-				SHOWN(listener->name),
-				list == &s->of[LISTENERS] ? ", or add controller to process.roles"
-							  : "");
+			return REFUSE(f,
+			              "includes the controller listener %s "
+			              "(controller.listener.names): remove it%s",
+			              SHOWN(listener->name),
+			              list == &s->of[LISTENERS]
+			                      ? ", or add controller to process.roles"
+			                      : "");
 	return false;
 }
 
@@ -491,8 +495,8 @@ RULE(has_broker_listener)
 		if (!is_for_controllers(s, listener))
 			return REFUSE(
 				f,
-				"has %s, which is not in controller.listener.names: remove it, "
-				"or add broker to process.roles",
+				"includes %s, which is not in controller.listener.names: remove "
+				"it, or add broker to process.roles",
 				SHOWN(listener->name));
 	return false;
 }
@@ -565,7 +569,8 @@ RULE(hides_inter_listener)
 	return (!listener || is_for_controllers(s, listener)) &&
 	       REFUSE(f, "%s %s, which is not a broker listener in %s: specify a broker listener",
 	              list->is_set ? "is"
-	                           : "is missing, so security.inter.broker.protocol sets it to",
+	                           : "is not set, and defaults (via "
+	                             "security.inter.broker.protocol) to",
 	              SHOWN(inter.name), subjects[advertised_of(s) - s->of].name);
 }
 
@@ -584,8 +589,10 @@ RULE(starts_unknown_listener)
 		const struct item *listener = item_named(&s->of[LISTENERS], name->all);
 
 		if (!listener || !is_listed(list, listener))
-			return REFUSE(f, "has %s: use names from listeners, in upper case",
-			              SHOWN(name->all));
+			return REFUSE(
+				f,
+				"has an unknown listener %s: use upper-case names from listeners",
+				SHOWN(name->all));
 	}
 	return false;
 }
@@ -626,8 +633,8 @@ RULE(is_only_voter_elsewhere)
 	return list->count == 1 && voter && listener && listener->port != voter->port &&
 	       !(advertised && advertised->port == voter->port) &&
 	       REFUSE(f,
-	              "has port %lld for the only voter, but its listener has port %lld: use the "
-	              "listener's port, unless a proxy maps the port",
+	              "specifies port %lld for the only voter, but its listener uses port %lld: "
+	              "make them match, unless a proxy maps the port",
 	              (long long)voter->port, (long long)listener->port);
 }
 
@@ -676,7 +683,8 @@ RULE(starves_cleaner)
 	f->setting = "log.cleaner.dedupe.buffer.size";
 	return threads > 0 &&
 	       number_set(s, f->setting, 128 << 20, INT64_MAX) / threads <= 1 << 20 &&
-	       REFUSE(f, "is too small: use more than 1048576 for each of log.cleaner.threads");
+	       REFUSE(f, "is too small: use more than 1048576 bytes per cleaner thread "
+	                 "(log.cleaner.threads)");
 }
 
 RULE(queues_no_request)
@@ -814,7 +822,7 @@ RULE(has_untyped_super_user)
 
 		if (user.size && !memchr(user.data, ':', user.size))
 			return REFUSE(f,
-			              "has %s: prefix each with its type, as in "
+			              "has an invalid principal %s: include the type, as in "
 			              "User:admin;User:ops",
 			              config_shown(user).at);
 	}

@@ -137,7 +137,7 @@ static void say_unchecked_values(struct config_speaker *s)
 		buffer_format(&s->text, " and %zu more", count - NAMES_SAID);
 	if (!count)
 		return;
-	buffer_format(&s->text, " (resolved at runtime, or over %d items)", CONFIG_ITEMS);
+	buffer_format(&s->text, " (resolved at runtime, or longer than %d items)", CONFIG_ITEMS);
 	say_of_config(s, KMETA_NOT_CHECKED);
 }
 
@@ -150,8 +150,8 @@ static void say_service_port(struct config_speaker *s)
 		return;
 	put_config_place(s, entry);
 	buffer_text(&s->text,
-	            "Confluent's image does not start with KAFKA_PORT; if a Service called kafka "
-	            "sets it, set enableServiceLinks: false in the pod");
+	            "Confluent's image fails to start if KAFKA_PORT is set; if it comes from a "
+	            "Service named kafka, set enableServiceLinks: false in the pod");
 	say_of_config(s, KMETA_NOT_CHECKED);
 }
 
@@ -164,8 +164,8 @@ static void say_address_of_3_9_0(struct config_speaker *s)
 		return;
 	put_config_place(s, config_entry(&s->config->text, "listeners"));
 	buffer_text(&s->text,
-	            "Kafka 3.9.0 rejects 0.0.0.0 for the controller listener: omit the host, which "
-	            "is equivalent");
+	            "Kafka 3.9.0 rejects 0.0.0.0 for the controller listener: leave the host "
+	            "empty instead");
 	say_of_config(s, KMETA_NOT_CHECKED);
 }
 

@@ -36,9 +36,9 @@ static void describe_loss(struct kmeta_finding *told, int64_t bytes, int64_t fir
 	if (first < 0 && next >= 0)
 		add(told, ", offsets below %lld", (long long)next);
 	else if (first >= 0 && next < 0)
-		add(told, ", offsets from %lld on", (long long)first);
+		add(told, ", offsets %lld and later", (long long)first);
 	else if (first >= 0 && next <= first)
-		add(told, ", no offset is missing");
+		add(told, ", no records are missing");
 	else if (first >= 0 && next - 1 == first)
 		add(told, ", offset %lld", (long long)first);
 	else if (first >= 0)

@@ -119,7 +119,7 @@ static enum kmeta_status try_transaction(struct start_replay *s, struct site sit
 		s->copy_budget -= (int64_t)s->image->counts[kind] + 1;
 	if (s->copy_budget < 0) {
 		start_stops_doubt(s->stops, site.file, site.offset,
-		                  "too many aborted transactions to check their records");
+		                  "too many aborted transactions; their records were not checked");
 		return KMETA_OK;
 	}
 	frozen = image_freeze(s->image);
@@ -239,8 +239,9 @@ static bool judge_layout(struct start_replay *s, struct site site, const struct 
 		            r->record->version);
 	} else {
 		finding_set(&why, KMETA_WRONG_RELEASE,
-		            "%s version %d has the layout of Kafka %s to %s", r->schema->name,
-		            r->record->version, release_series(r->schema->first_release),
+		            "%s version %d uses the record layout of Kafka %s to %s",
+		            r->schema->name, r->record->version,
+		            release_series(r->schema->first_release),
 		            release_series(r->schema->last_release));
 	}
 	stop_at(s, site, (struct servers)BOTH_ROLES(~readers), &why);

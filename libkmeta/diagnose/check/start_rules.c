@@ -102,7 +102,7 @@ static const char *producer_ids_rise(struct start_rules *s, const struct replay 
 	const struct kmeta_field *before = field_before(s, r, KMETA_PRODUCER_IDS, "nextProducerId");
 
 	return before && fields_integer(r->fields, "nextProducerId", 0) <= before->value.integer
-	               ? "the next producer id does not increase"
+	               ? "the next producer ID does not increase"
 	               : NULL;
 }
 
@@ -114,7 +114,7 @@ static const char *broker_is_number(struct start_rules *s, const struct replay *
 	(void)s;
 	return fields_integer(r->fields, "resourceType", 0) == RESOURCE_BROKER && name.size &&
 	                       !side_text_number(name, INT32_MIN, INT32_MAX, &id)
-	               ? "the broker name is not numeric"
+	               ? "the broker ID in the resource name is not a number"
 	               : NULL;
 }
 
@@ -134,7 +134,7 @@ static const char *directories_are_own(struct start_rules *s, const struct repla
 	for (size_t at = 0; at < after.size; at += IMAGE_ID)
 		if (byte_set_has(&s->directories,
 		                 (struct kmeta_bytes){ after.data + at, IMAGE_ID }))
-			return "another broker has a log directory with the same id";
+			return "another broker has a log directory with the same ID";
 	for (size_t at = 0; at < after.size; at += IMAGE_ID)
 		byte_set_add(&s->directories, (struct kmeta_bytes){ after.data + at, IMAGE_ID });
 	return NULL;
@@ -205,7 +205,7 @@ static const char *acl_is_left(struct start_rules *s, const struct replay *r)
 	const struct item *acl = entity_before(s, r, KMETA_ACL);
 
 	return acl && !byte_set_remove(&s->acls, acl_without_id(acl->value, acl->value_size))
-	               ? "an identical ACL with a different id was removed earlier"
+	               ? "an identical ACL with a different ID was removed earlier"
 	               : NULL;
 }
 

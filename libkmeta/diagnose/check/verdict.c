@@ -41,16 +41,20 @@ static bool is_named_as(const struct kmeta_finding *finding, enum kmeta_named na
 }
 
 /* The words of the first line for an error that is found beside the metadata log. */
-#define LOG_DIRECTORY_OFFLINE "a corrupt file takes a log directory offline"
+#define LOG_DIRECTORY_OFFLINE "a corrupt file will take a log directory offline"
 static const char *const verdict_risks[KMETA_CODE_COUNT] = {
 	[KMETA_OTHER_NODE_ID] =
-		"meta.properties has the wrong node id, so its partitions become stray on startup",
-	[KMETA_STRAY_PARTITION] = "partitions with records will be set aside or deleted on startup",
-	[KMETA_PUT_ASIDE] = "a broker has put partitions with records aside",
-	[KMETA_MISSING_PARTITION] = "replicas that may lead lack acknowledged records",
+		"meta.properties has the wrong node ID, so the partitions will be marked as "
+		"stray on startup",
+	[KMETA_STRAY_PARTITION] =
+		"non-empty partitions will be marked as stray or deleted on startup",
+	[KMETA_PUT_ASIDE] = "a broker has marked non-empty partitions as stray or for deletion",
+	[KMETA_MISSING_PARTITION] =
+		"replicas that may become leader are missing acknowledged records",
 	[KMETA_ODD_PARTITION_FILE] =
-		"a file with an invalid name in a partition directory stops the broker",
-	[KMETA_PARTITION_TWICE] = "a partition is in two log directories, which stops the broker",
+		"an invalid file name in a partition directory prevents broker startup",
+	[KMETA_PARTITION_TWICE] =
+		"a partition exists in two log directories, which prevents broker startup",
 	[KMETA_BAD_OFFSETS_FILE] = LOG_DIRECTORY_OFFLINE,
 	[KMETA_BAD_PARTITION_FILE] = LOG_DIRECTORY_OFFLINE,
 	[KMETA_MISSING_RECORDS] = "the partitions are newer than the metadata log",
@@ -156,7 +160,7 @@ static void say_both_roles(struct verdict *v, const struct kmeta_role_start *r)
 		verdict_put_releases(&v->consequence, r->first_release, r->last_release);
 		SAY(v, " can start from it: ");
 	} else if (v->options->release) {
-		SAY(v, "Kafka %s does not start from it", v->options->release);
+		SAY(v, "Kafka %s cannot start from it", v->options->release);
 		if (r->first_release) {
 			SAY(v, " (");
 			verdict_put_releases(&v->consequence, r->first_release, r->last_release);
@@ -164,7 +168,7 @@ static void say_both_roles(struct verdict *v, const struct kmeta_role_start *r)
 		}
 		SAY(v, ": ");
 	} else {
-		SAY(v, "no Kafka release starts from it: ");
+		SAY(v, "no Kafka release can start from it: ");
 	}
 	say_reason(v, r->stop);
 }
@@ -210,7 +214,7 @@ static const struct kmeta_finding *judge_obstacle(struct verdict *v,
 	if (!obstacle || (obstacle->code == KMETA_READ_ONLY && !verdict_is_about_start(v)))
 		return NULL;
 	if (is_worst_outlook(v, start, OUTLOOK_REFUSED))
-		SAY(v, "Kafka does not start from it as it is: %s", obstacle->message);
+		SAY(v, "Kafka cannot start until this is fixed: %s", obstacle->message);
 	return obstacle;
 }
 
@@ -223,7 +227,8 @@ static void judge_loss(struct verdict *v, const struct kmeta_start *start)
 	}
 	if (start->missing_offset >= 0 && is_worst_outlook(v, start, OUTLOOK_MISSING))
 		SAY(v,
-		    "records from offset %lld on are missing, and Kafka would start without them",
+		    "records from offset %lld onward are missing, and Kafka would start without "
+		    "them",
 		    (long long)start->missing_offset);
 	v->has_lost_end |= start->cut_offset >= 0 || start->missing_offset >= 0;
 }
@@ -243,9 +248,9 @@ void verdict_take_start(struct verdict *v, const struct kmeta_start *start)
 		v->refuses[KMETA_AS_CONTROLLER] = v->refuses[KMETA_AS_BROKER] = true;
 	if (start->doubt && unknown_is_code(start->doubt->code)) {
 		if (is_worst_outlook(v, start, OUTLOOK_UNKNOWN))
-			SAY(v, "kmeta cannot tell whether Kafka starts from it");
+			SAY(v, "kmeta cannot tell whether Kafka will start");
 	} else if (start->doubt && is_worst_outlook(v, start, OUTLOOK_DOUBT)) {
-		SAY(v, "assume that Kafka does not start from it: %s", start->doubt->message);
+		SAY(v, "assume that Kafka cannot start from it: %s", start->doubt->message);
 	}
 	judge_loss(v, start);
 	if (start->is_new && is_worst_outlook(v, start, OUTLOOK_NEW))
@@ -300,7 +305,7 @@ static void put_who_starts(struct kmeta_buffer *out, const struct verdict *v,
 	const char *release = v->options->release;
 
 	if (!t->first_release) {
-		kmeta_buffer_format(out, "no single Kafka release starts from all of them");
+		kmeta_buffer_format(out, "no single Kafka release supports all of these logs");
 		return;
 	}
 	for (int role = 0; role < KMETA_AS_COUNT; role++)
@@ -341,7 +346,7 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 	}
 	if (v->lacks_checksums && !is_damaged) {
 		kmeta_buffer_format(
-			out, ": no corruption was found, but a text dump cannot rule it out");
+			out, ": no corruption was found, but a text dump cannot be fully verified");
 		return;
 	}
 	if (names_writer) {
@@ -364,7 +369,7 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 			out, v->is_only_in_old_snapshots
 				     ? "; only an old snapshot is corrupt, and Kafka will not "
 				       "read it"
-				     : ", but possibly with an incorrect state: back it up first");
+				     : ", but may load an incorrect state: back it up first");
 	if (v->has_lost_end && v->outlook == OUTLOOK_REFUSED)
 		kmeta_buffer_format(out, "; records are corrupt or missing too: back it up first");
 }

@@ -153,13 +153,12 @@ static const char *hint_for_yaml(struct kmeta_bytes text)
 		const char *key, *hint;
 	} kinds[] = {
 		{ "services:",
-		  "this is a Compose file; pass the container's environment instead, which also "
-		  "works after it has exited: docker inspect -f '{{range .Config.Env}}{{println "
+		  "this is a Compose file; pass the container's environment instead (works for "
+		  "stopped containers too): docker inspect -f '{{range .Config.Env}}{{println "
 		  ".}}{{end}}' \"$CONTAINER\" | kmeta -" },
 		{ "apiVersion:",
-		  "this is a Kubernetes manifest; pass the pod's environment instead, which also "
-		  "works if it is crashing: kubectl set env \"pod/$POD\" --list --resolve | "
-		  "kmeta -" },
+		  "this is a Kubernetes manifest; pass the pod's environment instead (works for "
+		  "crashing pods too): kubectl set env \"pod/$POD\" --list --resolve | kmeta -" },
 	};
 
 	for (struct kmeta_bytes line; side_text_line(&text, &line);)
@@ -223,8 +222,8 @@ static enum kmeta_status read_config(struct config *config, struct stream *s,
 	if (!text.size)
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, s->name,
-			"this is not a server.properties: it sets neither process.roles nor "
-			"log.dirs, directly or as KAFKA_NAME=value");
+			"not a server.properties file: neither process.roles nor log.dirs is "
+			"set, as a property or a KAFKA_ variable");
 	if (hint_for_yaml(text))
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, s->name, "%s", hint_for_yaml(text));
 	if (!config_text_take(&config->text, text))

@@ -457,8 +457,8 @@ bool disk_list_measure(struct disk_list disks, struct kmeta_finding *notice)
 		gibibytes += (double)disks.at[n]->folders.bytes_to_check / gibibyte;
 	}
 	finding_set(notice, KMETA_SOUND,
-	            "reading %.0f GiB to verify partition checksums; --skip-checksums skips this, "
-	            "but a corrupt replica may then be elected",
+	            "reading %.0f GiB to verify partition checksums (--skip-checksums is faster, "
+	            "but risks electing a corrupt replica)",
 	            gibibytes);
 	return gibibytes > many;
 }

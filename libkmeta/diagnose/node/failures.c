@@ -18,8 +18,9 @@
 #define REFUSES(code, area) KMETA_##code, FAILURE_REFUSES, AREA_##area
 
 /* clang-format off */
-#define KEEP_THE_ID         "mount the right volume, or set node.id to the stored id; do not edit meta.properties, " \
-	"or the broker will treat its partitions as stray"
+#define KEEP_THE_ID         "mount the correct volume, or set node.id to the stored ID. Do not " \
+	"edit meta.properties, or the broker will treat its partitions as " \
+	"stray"
 #define MAKE_ROOM           "enlarge the volume or free up space, but do not delete anything in " \
 	"__cluster_metadata-0"
 #define LEAVE_WINDOWS       "back up the log directory, and run Kafka on a Linux file system, " \
@@ -30,20 +31,21 @@
 	"an empty directory"
 #define BIND_TO_ANY         "omit the host in listeners, and put the external address in advertised.listeners"
 #define GIVE_THE_FILES      "chown the log directory and its files to the Kafka user"
-#define WRITE_THE_IDS       "recreate the file with this node's own ids; do not format the directory"
-#define FORMAT_IF_NEW       "check log.dirs and the mount; format only a new directory, and otherwise write " \
-	"meta.properties with this node's own ids"
-#define FORGET_THE_VOTE     "move the file aside on this node only, if the other voters are healthy: the node will " \
-	"forget its vote"
+#define WRITE_THE_IDS       "recreate the file with this node's original IDs; do not format the directory"
+#define FORMAT_IF_NEW       "check log.dirs and the mount. Format the directory only if it is " \
+	"new; otherwise recreate meta.properties with this node's original " \
+	"IDs"
+#define FORGET_THE_VOTE     "if the other voters are healthy, move the file aside on this node " \
+	"only (this discards its vote)"
 #define MOVE_IT             "move the file aside while Kafka is stopped; Kafka will recreate it"
 #define MOVE_IT_OUT         "move the file out of the log directory"
-#define WRITE_THE_TOPIC_ID  "recreate the file with the topic id: without it, the broker will treat the partition " \
-	"as stray"
-#define OTHER_LOG           "use another node's log; if there is no other copy, run kmeta DIR to see what can be " \
-	"recovered"
-#define OLDER_CHECKPOINT    "move the file aside if an older snapshot and the log after it are complete"
+#define WRITE_THE_TOPIC_ID  "recreate the file with the topic ID: without it, the broker will " \
+	"treat the partition as stray"
+#define OTHER_LOG           "restore the log from another node; if there is no other copy, run " \
+	"kmeta DIR to see what can be recovered"
+#define OLDER_CHECKPOINT    "move the file aside, provided that an older snapshot and all later segments are intact"
 #define LET_OTHERS_LEAD     "stop this node, and start it only when other voters have elected a leader"
-#define RELEASE_BEFORE      "go back to the previous Kafka release"
+#define RELEASE_BEFORE      "roll back to the previous Kafka release"
 #define ONE_SERVER          "stop every Kafka process using this directory, and back it up before restarting"
 #define RELIEVE_IT          "check CPU, memory, GC pauses and disk latency on this controller; do not change any " \
 	"files"
@@ -52,8 +54,8 @@
 #define DELETE_THE_CONFIG   "use kafka-configs.sh to fix or delete the dynamic config named in the error, or " \
 	"restore its file or class"
 #define NEW_CONFIGS         "Updating cluster configuration|Updating broker |Updating node "
-#define ASK_THE_CONTROLLERS "check that a majority of the controllers is running, read their logs, and query them: " \
-	"kmeta HOST:PORT"
+#define ASK_THE_CONTROLLERS "check that a majority of the controllers is running, review their " \
+	"logs, and run kmeta HOST:PORT against them"
 
 static const struct failure failures[] = {
 	/* ---- keys and logins: first, since their files are not in the log directory ---- */
@@ -66,7 +68,7 @@ static const struct failure failures[] = {
 	  .cure = "check that the file exists, that the Kafka user can read it, and that it has "
 	  "the configured type" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "can't connect to a server SSLEngine", NULL, "3.9 4.3",
-	  "the broker's certificate fails validation against its own TLS configuration",
+	  "the broker's certificate is rejected by its own truststore",
 	  .cure = "add the certificate's CA to the truststore, and check the validity dates and "
 	  "key usage" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "Could not find a *KafkaServer* entry in the JAAS configuration", NULL, "3.9 4.3",
@@ -120,30 +122,30 @@ static const struct failure failures[] = {
 
 	/* ---- ids ---- */
 	{ STOPS(OTHER_NODE_ID, IDS), "Stored node id * doesn't match previous node id", NULL, "3.9 4.3",
-	  "the configured node.id does not match the disk", .cure = KEEP_THE_ID },
+	  "the configured node.id does not match meta.properties", .cure = KEEP_THE_ID },
 	{ STOPS(OTHER_NODE_ID, IDS), "Configured node.id * doesn't match stored node.id", NULL, "3.6",
-	  "the configured node.id does not match the disk", .cure = KEEP_THE_ID },
+	  "the configured node.id does not match meta.properties", .cure = KEEP_THE_ID },
 	{ STOPS(OTHER_CLUSTER, DIRECTORY), "BrokerMetadata is not consistent across log.dirs", NULL, "3.6",
 	  "the node's log directories have inconsistent IDs",
 	  .cure = "find out which directory belongs to this node, and remove the others from "
 	  "log.dirs" },
 	{ STOPS(OTHER_CLUSTER, IDS), "Invalid cluster.id in: *Expected *, but read", NULL, "3.9 4.3",
-	  "a log directory has a different cluster id than the start script, or than the node's "
-	  "other directories",
-	  .cure = "if the ID on disk is your cluster's, set it in the start script; otherwise "
-	  "mount the right volume. Do not format it" },
+	  "a log directory's cluster ID does not match the start script or the node's other log "
+	  "directories",
+	  .cure = "if the stored cluster ID is correct, set it in the start script; otherwise "
+	  "mount the correct volume. Do not format the directory" },
 	{ STOPS(UNKNOWN_VERSION, DIRECTORY), "Unknown meta.properties version number", NULL, "3.9 4.3",
-	  "meta.properties is newer than this release", .cure = RELEASE_BEFORE },
+	  "meta.properties was written by a newer Kafka release", .cure = RELEASE_BEFORE },
 	{ STOPS(BAD_PROPERTIES, DIRECTORY), "Error while reading meta.properties file", NULL, "3.9 4.3",
 	  "meta.properties is corrupt", .cure = WRITE_THE_IDS },
 	{ STOPS(BAD_PROPERTIES, DIRECTORY), "node ID not found in", NULL, "3.9 4.3",
-	  "meta.properties is empty, or has no node id", .cure = WRITE_THE_IDS },
+	  "meta.properties is empty, or has no node ID", .cure = WRITE_THE_IDS },
 	{ STOPS(BAD_PROPERTIES, DIRECTORY), "Failed to find required property", "MetaProperties", "3.6",
 	  "meta.properties is missing a required ID", .cure = WRITE_THE_IDS, .is_common = true },
 	{ STOPS(NO_PROPERTIES, DIRECTORY), "No readable meta.properties files found", NULL, "3.9 4.3",
-	  "the log directory is not formatted, or has lost meta.properties", .cure = FORMAT_IF_NEW },
+	  "the log directory is not formatted, or its meta.properties is missing", .cure = FORMAT_IF_NEW },
 	{ STOPS(NO_PROPERTIES, DIRECTORY), "No `meta.properties` found in", NULL, "3.6 3.9 4.3",
-	  "a log directory is not formatted, or has lost meta.properties", .cure = FORMAT_IF_NEW },
+	  "a log directory is not formatted, or its meta.properties is missing", .cure = FORMAT_IF_NEW },
 
 	/* ---- small files, and names ---- */
 	{ STOPS(BAD_QUORUM_STATE, METADATA), "Error while reading the Quorum status from the file", NULL, "3.9 4.3",
@@ -151,10 +153,10 @@ static const struct failure failures[] = {
 	{ STOPS(BAD_QUORUM_STATE, METADATA), "QuorumStateData", "FileQuorumStateStore", "4.3",
 	  "a quorum-state field is missing or corrupt", .cure = FORGET_THE_VOTE, .is_common = true },
 	{ STOPS(LOG_MISSING, METADATA), "which is inconsistent with current leader OptionalInt.empty", NULL, "4.2",
-	  "other voters consider this node their leader, but it has lost its state, for example "
-	  "because its volume was wiped",
-	  .cure = "check whether its volume is mounted; if the disk is lost, run kmeta on the "
-	  "disks of the other voters" },
+	  "this node has lost its quorum state (for example, its volume was wiped), but other "
+	  "voters still consider it the leader",
+	  .cure = "check that the volume is mounted; if the disk is lost, run kmeta on the other "
+	  "voters' disks" },
 	{ STOPS(NO_HEADER, METADATA), "No FeatureLevelRecord for metadata.version was found", NULL, "4.3",
 	  "bootstrap.checkpoint is empty or truncated",
 	  .cure = "move the file aside if the node has a log; otherwise copy it from another "
@@ -175,11 +177,12 @@ static const struct failure failures[] = {
 	  "an offset checkpoint file in the log directory is corrupt", .cure = MOVE_IT },
 	{ STOPS(STRAY_FOLDER, DIRECTORY), "Found directory *is not in the form of topic-partition", NULL, "3.6 3.9 4.3",
 	  "a subdirectory of the log directory is not a partition",
-	  .cure = "move the directory out; for lost+found, use a subdirectory of the mount point" },
+	  .cure = "move the subdirectory elsewhere; for lost+found, point log.dirs at a "
+	  "subdirectory of the mount point" },
 	{ STOPS(STRAY_FILE, DIRECTORY), "For input string: ", "offsetFromFile", "3.9 4.3",
-	  "a segment or index has no offset in its name", .cure = MOVE_IT_OUT, .is_common = true },
+	  "a segment or index file has an invalid name (no offset)", .cure = MOVE_IT_OUT, .is_common = true },
 	{ STOPS(STRAY_FILE, METADATA), "StringIndexOutOfBoundsException", "Snapshots", "3.9 4.3",
-	  "a snapshot has no offset in its name", .cure = MOVE_IT_OUT, .is_common = true },
+	  "a snapshot file has an invalid name (no offset)", .cure = MOVE_IT_OUT, .is_common = true },
 
 	/* ---- checkpoints and segments ---- */
 	{ STOPS(TRUNCATED, METADATA), "Found record size * smaller than minimum record overhead*__cluster_metadata-0", NULL, "3.9 4.3",
@@ -201,30 +204,30 @@ static const struct failure failures[] = {
 	{ STOPS(NO_FOOTER, METADATA), "Unknown metadata version for FeaturesImage", NULL, "4.3",
 	  "the state has no metadata.version, usually because the newest snapshot is truncated", .cure = OLDER_CHECKPOINT },
 	{ STOPS(NO_CHECKPOINT, METADATA), "Inconsistent snapshot state: there must be a snapshot", NULL, "3.6 3.9 4.3",
-	  "the snapshot before the first segment is missing",
+	  "no snapshot covers the records before the first segment",
 	  .cure = "restore the snapshot from a backup, or use another node's log" },
 	{ STOPS(CONTROLLER_ENDS, METADATA), "Unable to apply BeginTransactionRecord", "Can't create a new in-memory snapshot", "3.9",
 	  "the controller cannot replay a transaction that starts immediately after the newest "
 	  "snapshot",
-	  .cure = "move that snapshot aside if the log is complete from its start or from an "
-	  "older snapshot", .is_common = true },
+	  .cure = "move the newest snapshot aside, provided that the log is complete from offset "
+	  "0 or from an older snapshot", .is_common = true },
 	{ STOPS(LOG_BEHIND, METADATA), "Can't create a new in-memory snapshot at epoch * because there is", NULL, "4.3",
-	  "the controller cannot write because its state is ahead of its log, for example due to "
-	  "a mismatched snapshot",
+	  "the controller cannot write because its in-memory state is ahead of its log, possibly "
+	  "due to a mismatched snapshot",
 	  .cure = "stop the node and back up its disk; run kmeta DIR to find the inconsistent "
 	  "file" },
 	{ STOPS(OFFSET_GAP, METADATA), "Split operation is only permitted for segments with overflow", NULL, "3.9 4.3",
 	  "a batch offset is corrupt", .cure = OTHER_LOG },
 	{ HARMS(CRC_MISMATCH, METADATA), "Found invalid messages in log segment *__cluster_metadata-0", "stored crc", "3.6 3.9 4.3",
-	  "the metadata log was corrupt, and Kafka has deleted everything after that point", .cure = LET_OTHERS_LEAD },
+	  "Kafka found corruption in the metadata log and deleted all later records", .cure = LET_OTHERS_LEAD },
 	{ HARMS(TRUNCATED, METADATA), "__cluster_metadata-0*Corruption found in segment *truncating to offset", NULL, "3.6 3.9 4.3",
 	  "Kafka has truncated the metadata log at a corrupt or incomplete batch", .cure = LET_OTHERS_LEAD },
 	{ HARMS(LOG_MISSING, METADATA), "Found an orphaned index file *__cluster_metadata-0", NULL, "3.9 4.3",
 	  "a metadata log segment is missing", .cure = LET_OTHERS_LEAD },
 	{ HARMS(PUT_ASIDE, PARTITION), "marked stray and renamed to", NULL, "3.9 4.3",
 	  "a partition is missing from the metadata, so the broker marked it as stray",
-	  .cure = "stop the broker, and keep the directories that end in -stray: they contain "
-	  "the records" },
+	  .cure = "stop the broker, and do not delete the *-stray directories: they contain the "
+	  "records" },
 	{ HARMS(STRAY_PARTITION, PARTITION), "Found stray log dir", NULL, "3.6",
 	  "a partition is missing from the metadata, so the broker deletes it (3.6) or marks it "
 	  "as stray",
@@ -236,39 +239,39 @@ static const struct failure failures[] = {
 	{ STOPS(WRONG_RELEASE, RECORDS), "Tried to apply FeatureLevelRecord *only supports versions", NULL, "4.2",
 	  "this release does not support one of the cluster's feature levels", .cure = RELEASE_BEFORE },
 	{ STOPS(WRONG_RELEASE, RECORDS), "Metadata has been lost because the following could not be represented", NULL, "3.9",
-	  "metadata.version is too low for the metadata: it was downgraded, or part of a "
-	  "snapshot was lost",
+	  "metadata.version is too low to represent the metadata: it was downgraded, or part of "
+	  "a snapshot was lost",
 	  .cure = RELEASE_BEFORE ", unless kmeta DIR finds corruption" },
 	{ STOPS(UNKNOWN_RECORD, RECORDS), "Unknown metadata id", NULL, "3.9 4.3",
 	  "this release does not recognize a record type", .cure = RELEASE_BEFORE },
 	{ STOPS(UNKNOWN_FRAME, RECORDS), "due to unknown frame version", NULL, "3.9 4.3",
 	  "a record has an invalid frame version", .cure = OTHER_LOG },
 	{ STOPS(TRAILING_BYTES, RECORDS), "byte(s) of garbage after", NULL, "3.9 4.3",
-	  "a record is longer than its type allows", .cure = OTHER_LOG },
+	  "a record has unexpected trailing bytes", .cure = OTHER_LOG },
 	{ STOPS(BAD_FIELD, RECORDS), "Failed to deserialize record with type", NULL, "3.9 4.3",
 	  "a record cannot be decoded", .cure = OTHER_LOG },
 	{ STOPS(DUPLICATE_TOPIC, RECORDS), "Found duplicate TopicRecord for", NULL, "3.6 3.9 4.3",
-	  "the log creates a topic twice", .cure = OTHER_LOG },
+	  "the log has a duplicate TopicRecord", .cure = OTHER_LOG },
 	{ STOPS(UNKNOWN_TOPIC, RECORDS), "Unable to delete topic with id *no such topic found", NULL, "3.9 4.3",
-	  "the log deletes a topic that does not exist", .cure = OTHER_LOG },
+	  "a record deletes a topic that does not exist", .cure = OTHER_LOG },
 	{ STOPS(UNKNOWN_PARTITION, RECORDS), "Unable to find partition", "replay", "3.9 4.3",
-	  "the log changes a partition that does not exist", .cure = OTHER_LOG },
+	  "a record changes a partition that does not exist", .cure = OTHER_LOG },
 	{ STOPS(UNKNOWN_PARTITION, RECORDS), "but no partition with that id was found", NULL, "3.9",
-	  "the log changes a partition that does not exist", .cure = OTHER_LOG },
+	  "a record changes a partition that does not exist", .cure = OTHER_LOG },
 	{ STOPS(UNKNOWN_BROKER, RECORDS), "Tried to * broker *, but that broker was not registered", NULL, "3.9 4.3",
-	  "the log changes a broker that is not registered", .cure = OTHER_LOG },
+	  "a record changes a broker that is not registered", .cure = OTHER_LOG },
 	{ STOPS(NOTHING_THERE, RECORDS), "Unable to replay UnregisterBrokerRecord*no broker registration found", NULL, "3.9 4.3",
-	  "the log removes a broker that is not registered", .cure = OTHER_LOG },
+	  "a record unregisters a broker that is not registered", .cure = OTHER_LOG },
 	{ STOPS(UNKNOWN_BROKER, RECORDS), "Unable to replay *no broker registration found", NULL, "3.9",
-	  "the log changes a broker that is not registered", .cure = OTHER_LOG },
+	  "a record changes a broker that is not registered", .cure = OTHER_LOG },
 	{ STOPS(STALE_EPOCH, RECORDS), "did not match the current broker epoch", NULL, "3.9 4.3",
-	  "the log refers to a stale broker registration", .cure = OTHER_LOG },
+	  "a record has a stale broker epoch", .cure = OTHER_LOG },
 	{ STOPS(STALE_EPOCH, RECORDS), "Unable to replay *no broker registration with that epoch found", NULL, "3.9",
-	  "the log refers to a stale broker registration", .cure = OTHER_LOG },
+	  "a record has a stale broker epoch", .cure = OTHER_LOG },
 	{ STOPS(UNKNOWN_ACL, RECORDS), "Failed to find existing ACL with ID", NULL, "3.9 4.3",
-	  "the log removes an ACL that does not exist", .cure = OTHER_LOG },
+	  "a record removes an ACL that does not exist", .cure = OTHER_LOG },
 	{ STOPS(PRODUCER_IDS_BACK, RECORDS), "Next Producer ID from replayed record", NULL, "3.9 4.3",
-	  "the log allocates producer ids twice", .cure = OTHER_LOG },
+	  "the same producer IDs are allocated twice", .cure = OTHER_LOG },
 	{ STOPS(NESTED_TRANSACTION, RECORDS), "Encountered BeginTransactionRecord while already in a transaction", NULL, "3.9 4.3",
 	  "the log contains a nested transaction", .cure = OTHER_LOG },
 	{ STOPS(NO_TRANSACTION, RECORDS), "without having seen a BeginTransactionRecord", NULL, "3.9 4.3",
@@ -277,10 +280,11 @@ static const struct failure failures[] = {
 	  "the controller cannot apply a metadata record", .cure = OTHER_LOG },
 	{ STOPS(REFUSED_SETTING, PARTITION), "newPosition > limit: (12 > 0)", "TimeIndex", "4.3",
 	  "a topic has a segment.index.bytes below 12, the size of one time index entry",
-	  .cure = "raise it with kafka-configs.sh, or remove it with kmeta recover --ignore", .is_common = true },
+	  .cure = "increase the value with kafka-configs.sh, or remove the config with kmeta "
+	  "recover --ignore", .is_common = true },
 	{ STOPS(REFUSED_SETTING, PARTITION), "Invalid value * for configuration", "Error starting LogManager", "3.9 4.3",
 	  "a topic has a config that this release rejects",
-	  .cure = "go back to the previous Kafka release, and change the value with "
+	  .cure = "roll back to the previous Kafka release, and change the value with "
 	  "kafka-configs.sh", .is_common = true },
 
 	/* ---- the format step ---- */
@@ -289,16 +293,17 @@ static const struct failure failures[] = {
 	  .cure = "add --ignore-formatted, or skip the step; do not empty the directory" },
 	{ ENDS(BAD_SETTINGS, FORMAT), "you must specify one of the following: --standalone", NULL, "3.9 4.3",
 	  "no initial voters were specified for the format step",
-	  .cure = "for a static quorum set controller.quorum.voters; to join a dynamic one add "
-	  "--no-initial-controllers; --standalone creates a new cluster" },
+	  .cure = "for a static quorum, set controller.quorum.voters. To join a dynamic quorum, "
+	  "add --no-initial-controllers. Use --standalone only to create a new cluster" },
 	{ STOPS(BAD_SETTINGS, FORMAT), " is required.", "FAILED !", "reports",
 	  "a variable required by the image's start script is not set",
-	  .cure = "set the variable named in the error; for a disk with data, CLUSTER_ID is the "
-	  "cluster.id in its meta.properties", .is_common = true },
+	  .cure = "set the variable named in the error. If the volume already has data, "
+	  "CLUSTER_ID must match cluster.id in meta.properties", .is_common = true },
 	{ ENDS(BAD_SETTINGS, FORMAT), " is deprecated. Please use KAFKA_ADVERTISED_LISTENERS", NULL, "reports",
 	  "the image's start script rejects a variable, such as KAFKA_PORT",
-	  .cure = "unset the variable named in the error; a Kubernetes Service called kafka sets "
-	  "KAFKA_PORT, so rename it, or set enableServiceLinks: false in the pod" },
+	  .cure = "unset the variable named in the error. KAFKA_PORT comes from a Kubernetes "
+	  "Service named kafka: rename the Service, or set enableServiceLinks: false in "
+	  "the pod" },
 
 	/* ---- settings ---- */
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Found unexpected metadata location in data directory", NULL, "3.6 3.9 4.3",
@@ -307,36 +312,37 @@ static const struct failure failures[] = {
 	  "list that directory first in log.dirs" },
 	{ STOPS(OTHER_VOTERS, SETTINGS), "Configured voter set: *is different from the voter set read from the state file", NULL, "3.6",
 	  "controller.quorum.voters has changed",
-	  .cure = "restore the previous voters: a static quorum cannot change them" },
+	  .cure = "restore the previous value: the voters of a static quorum cannot be changed" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "must be included in the set of voters", NULL, "3.9 4.3",
 	  "this controller is not in controller.quorum.voters",
 	  .cure = "use the same controller.quorum.voters as the other nodes, and check node.id" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "controller.quorum.voters must contain a parseable set of", NULL, "3.9 4.3",
 	  "no controllers are configured",
-	  .cure = "set controller.quorum.voters, or for a dynamic quorum controller.quorum.bootstrap.servers" },
+	  .cure = "set controller.quorum.voters (static quorum) or "
+	  "controller.quorum.bootstrap.servers (dynamic quorum)" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Missing required configuration *zookeeper.connect", NULL, "3.9",
 	  "process.roles is not set, so Kafka 3 expects ZooKeeper",
-	  .cure = "for KRaft set process.roles, and do not add zookeeper.connect" },
+	  .cure = "set process.roles to run in KRaft mode; do not add zookeeper.connect" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "No security protocol defined for listener", NULL, "3.9 4.3",
-	  "a listener has no security protocol", .cure = "add NAME:PROTOCOL for it to listener.security.protocol.map" },
+	  "a listener has no security protocol", .cure = "add the listener to listener.security.protocol.map as NAME:PROTOCOL" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "advertised.listeners cannot use the nonroutable meta-address", NULL, "3.9 4.3",
 	  "the configuration advertises 0.0.0.0",
-	  .cure = "use a routable address in advertised.listeners; 3.9.0 also rejects 0.0.0.0 "
-	  "for the controller listener in listeners, so omit the host there" },
+	  .cure = "use a routable address in advertised.listeners. On Kafka 3.9.0, also replace "
+	  "0.0.0.0 with an empty host for the controller listener in listeners" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "requirement failed: *listener", NULL, "3.9 4.3",
 	  "the listener configs conflict with each other or with process.roles",
 	  .cure = "fix the configs named in the error" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "ClassNotFoundException: *Authorizer", NULL, "3.9 4.3",
 	  "the configured authorizer class was not found",
-	  .cure = "for KRaft set authorizer.class.name to "
+	  .cure = "for KRaft, set authorizer.class.name to "
 	  "org.apache.kafka.metadata.authorizer.StandardAuthorizer, or put your own "
 	  "authorizer's jar on the class path" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Class * cannot be found", "DynamicMetricReporterState", "4.4",
-	  "a class in metric.reporters was not found; it is set in the config file or as a "
-	  "dynamic config in the broker's snapshot",
-	  .cure = "restore the jar, or correct the file. Delete a dynamic config with "
-	  "kafka-configs.sh --bootstrap-controller, and move this broker's metadata log "
-	  "aside; if no controller is running, use " LEAVE_OUT_REPORTERS, .is_common = true },
+	  "a metric.reporters class was not found (set in the config file, or as a dynamic "
+	  "config in the broker's snapshot)",
+	  .cure = "restore the jar, or correct the config file. If it is a dynamic config, "
+	  "delete it with kafka-configs.sh --bootstrap-controller, and move this "
+	  "broker's metadata log aside. If no controller is running, use " LEAVE_OUT_REPORTERS, .is_common = true },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Missing required configuration", "KafkaConfig", "3.9 4.3",
 	  "a config is missing", .cure = "add the config named in the error" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Invalid value * for configuration", "KafkaConfig", "3.9 4.3",
@@ -344,7 +350,7 @@ static const struct failure failures[] = {
 
 	/* ---- a slow controller ---- */
 	{ SLOWS(QUORUM_AT_RISK, SYSTEM), "controller event queue overloaded", NULL, "4.3",
-	  "the controller is so slow or overloaded that broker heartbeats time out", .cure = RELIEVE_IT },
+	  "broker heartbeats are timing out because the controller is slow or overloaded", .cure = RELIEVE_IT },
 	{ PAUSES(QUORUM_AT_RISK, SYSTEM), "Exceptionally slow controller event", NULL, "4.3",
 	  "the controller was slow to handle an event", .cure = RELIEVE_IT },
 
@@ -353,23 +359,23 @@ static const struct failure failures[] = {
 	  "the quorum is static, but controller.quorum.voters is not set",
 	  .cure = "set controller.quorum.voters on every node, in place of controller.quorum.bootstrap.servers" },
 	{ WAITS(OTHER_CLUSTER, IDS), "Unexpected error INCONSISTENT_CLUSTER_ID", NULL, "3.9 4.3",
-	  "the controllers have a different cluster id than this node",
-	  .cure = "check the controller addresses; if they are right, run kmeta on the disks of "
-	  "this node and of a controller" },
+	  "the controllers have a different cluster ID than this node",
+	  .cure = "check the controller addresses; if they are correct, run kmeta on this node's "
+	  "disk together with a controller's disk" },
 	{ WAITS(OTHER_DIRECTORY, IDS), "sent a voter key *doesn't match the local key", NULL, "3.9 4.3",
 	  "the node rejects all vote requests because its directory ID does not match the voter "
 	  "set: its disk was replaced or reformatted",
-	  .cure = "mount its old volume if it still exists; otherwise run kmeta on the disks of "
-	  "all controllers" },
+	  .cure = "mount the original volume if it still exists; otherwise run kmeta on every "
+	  "controller's disk" },
 	{ WAITS(IN_USE, IDS), "DUPLICATE_BROKER_REGISTRATION", NULL, "3.9 4.3",
 	  "another running broker has the same node.id, or this broker's previous lease has "
 	  "not expired yet",
-	  .cure = "wait for broker.session.timeout.ms; if it persists, stop the other broker, or "
-	  "give the new broker its own ID and disk" },
+	  .cure = "wait for broker.session.timeout.ms to elapse. If the error persists, stop the "
+	  "other broker, or give the new broker its own ID and disk" },
 	{ WAITS(ACCESS_REFUSED, NETWORK), "Unable to register broker * because the controller returned error", NULL, "3.9 4.3",
-	  "the controller rejected this broker's registration with the error shown",
+	  "the controller rejected this broker's registration",
 	  .cure = "check the active controller's server log; for CLUSTER_AUTHORIZATION_FAILED, "
-	  "add the broker's principal to super.users there" },
+	  "add the broker's principal to the controller's super.users" },
 	{ WAITS(ACCESS_REFUSED, SECURITY), "AuthorizerNotReadyException", NULL, "3.9 4.3",
 	  "the authorizer allows only super users until it has loaded the metadata log",
 	  .cure = "add the principals of all controllers and brokers to super.users; without "
@@ -393,11 +399,11 @@ static const struct failure failures[] = {
 	  "network" },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "ToControllerChannelManager*Connection to node * could not be established", NULL, "3.9 4.3",
 	  "the broker cannot reach the active controller",
-	  .cure = "check the host and port in the error against that node's controller listener" },
+	  .cure = "check that the host and port in the error match the controller's listener" },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "we were unable to register with the controller quorum", NULL, "3.9 4.3",
 	  "the broker could not register with a controller in time", .cure = ASK_THE_CONTROLLERS },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "fatal error while waiting for the controller to acknowledge", NULL, "3.9 4.3",
-	  "the broker gave up waiting for a controller; the reason is earlier in its output", .cure = ASK_THE_CONTROLLERS },
+	  "the broker timed out waiting for a controller; see the earlier log lines for the cause", .cure = ASK_THE_CONTROLLERS },
 	{ SEEKS(CANNOT_CONNECT, NETWORK), "Election *timed out", NULL, "3.9 4.3",
 	  "the node cannot get a majority of votes", .cure = ASK_THE_CONTROLLERS },
 	{ SEEKS(CANNOT_CONNECT, NETWORK), "the RPC got timed out before it could be sent", NULL, "3.9 4.3",
@@ -409,10 +415,10 @@ static const struct failure failures[] = {
 
 	/* ---- a server that runs ---- */
 	{ REFUSES(ODD_SETTINGS, SETTINGS), "Dynamic thread count update validation failed", "could not be applied", "3.9 4.4",
-	  "the broker rejected a thread count and is running without dynamic configs, so "
+	  "the broker rejected a dynamic thread count and ignored all dynamic configs, so "
 	  "retention can delete records",
-	  .cure = "stop the broker, set the thread count from the error in server.properties, "
-	  "and restart it",
+	  .cure = "stop the broker, copy the thread count shown in the error into "
+	  "server.properties, and restart it",
 	  .until = NEW_CONFIGS, .is_common = true },
 	{ REFUSES(ODD_SETTINGS, SETTINGS), "configs *could not be applied", NULL, "3.9 4.4",
 	  WITHOUT_CONFIGS, .cure = DELETE_THE_CONFIG, .until = NEW_CONFIGS },
@@ -421,20 +427,25 @@ static const struct failure failures[] = {
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__consumer_offsets*INVALID_REPLICATION_FACTOR", NULL, "3.9 4.3",
 	  "there are too few brokers to create __consumer_offsets, so consumer groups are "
 	  "unavailable",
-	  .cure = "start the other brokers; if there are none, lower offsets.topic.replication.factor to the number of brokers, and restart",
+	  .cure = "start the remaining brokers. If all are running, lower "
+	  "offsets.topic.replication.factor to the broker count, and restart",
 	  .until = "initial RegisterBrokerRecord|TopicRecord for topic __consumer_offsets|__consumer_offsets-" },
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__transaction_state*INVALID_REPLICATION_FACTOR", NULL, "3.9 4.3",
 	  "there are too few brokers to create __transaction_state, so transactions are "
 	  "unavailable",
-	  .cure = "start the other brokers; if there are none, lower transaction.state.log.replication.factor and transaction.state.log.min.isr to the number of brokers, and restart",
+	  .cure = "start the remaining brokers. If all are running, lower "
+	  "transaction.state.log.replication.factor and transaction.state.log.min.isr to "
+	  "the broker count, and restart",
 	  .until = "initial RegisterBrokerRecord|TopicRecord for topic __transaction_state|__transaction_state-" },
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__share_group_state*INVALID_REPLICATION_FACTOR", NULL, "4.3",
 	  "there are too few brokers to create __share_group_state, so share groups are "
 	  "unavailable",
-	  .cure = "start the other brokers; if there are none, lower share.coordinator.state.topic.replication.factor and share.coordinator.state.topic.min.isr to the number of brokers, and restart",
+	  .cure = "start the remaining brokers. If all are running, lower "
+	  "share.coordinator.state.topic.replication.factor and "
+	  "share.coordinator.state.topic.min.isr to the broker count, and restart",
 	  .until = "initial RegisterBrokerRecord|TopicRecord for topic __share_group_state|__share_group_state-" },
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "is insufficient to satisfy the min.isr requirement", NULL, "3.6",
-	  "the broker rejects writes with acks=all, since fewer replicas are in sync than "
+	  "the broker is rejecting acks=all writes because the ISR is smaller than "
 	  "min.insync.replicas",
 	  .cure = "start the brokers that are down; if the topic has fewer replicas than "
 	  "min.insync.replicas, add replicas or lower that config",
@@ -467,7 +478,7 @@ bool failure_is_in(const struct failure *failure, struct kmeta_bytes line)
 /* clang-format off */
 static const struct area_facts areas[AREA_COUNT] = {
 	[AREA_UNKNOWN] = { "unknown", NULL,
-	  "read the lines above, and the errors before them" },
+	  "review the lines above and any earlier errors" },
 	[AREA_SETTINGS] = { "settings", "its configuration", "fix the configs named in the error" },
 	[AREA_FORMAT] = { "format", "the start script or the format step",
 	  "correct the variables and options passed to the script; do not empty the log directory" },
@@ -476,7 +487,8 @@ static const struct area_facts areas[AREA_COUNT] = {
 	[AREA_MEMORY] = { "memory", "JVM memory or startup",
 	  "check KAFKA_HEAP_OPTS, the other JVM options, and the process limits" },
 	[AREA_NETWORK] = { "network", "the network",
-	  "check the address in the error, listeners, and whether the peer is running" },
+	  "check the address in the error and the listeners config, and make sure that the peer "
+	  "is running" },
 	[AREA_SYSTEM] = { "system", NULL, NULL },
 	[AREA_IDS] = { "ids", NULL, NULL },
 	[AREA_DIRECTORY] = { "directory", "the log directory", NULL },

@@ -20,18 +20,18 @@ static const struct verdict_row {
 } verdict_rows[] = {
 	[FOLDER_UNREADABLE] = { KMETA_SOUND, KMETA_STRAY_UNKNOWN, NULL, "it cannot be read" },
 	[FOLDER_PUT_ASIDE] = { KMETA_PUT_ASIDE, KMETA_STRAY_MARKED, NULL,
-	                       "a broker has marked it as stray, and does not serve its records" },
+	                       "marked as stray, so the broker does not serve its records" },
 	[FOLDER_BEING_DELETED] = { KMETA_SOUND, KMETA_STRAY_DELETED, NULL,
-	                           "the broker was removing it" },
+	                           "marked for deletion by the broker" },
 	[FOLDER_BEING_MOVED] = { KMETA_SOUND, KMETA_STRAY_FUTURE, NULL,
-	                         "a copy that was being moved here" },
+	                         "a future replica, from an unfinished log directory move" },
 	[FOLDER_LEFT_ASIDE] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_MARKED, NULL,
-	                        "a broker has marked it as stray, and the metadata does not "
-	                        "assign it here" },
+	                        "marked as stray, and not assigned to this broker" },
 	[FOLDER_WITHOUT_LOG] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
-	                         "none of these disks has a metadata log: without one, " PUTS_ASIDE },
+	                         "no metadata log was found on these disks, so " PUTS_ASIDE },
 	[FOLDER_COPY] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
-	                  "its topic id belongs to a different topic: it was copied or renamed" },
+	                  "the topic ID belongs to a different topic: the directory was copied "
+	                  "or renamed" },
 	[FOLDER_TOPIC_LOST] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
 	                        "this partition is not in the metadata log: " PUTS_ASIDE },
 	[FOLDER_PARTITION_LOST] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_PARTITION, NULL,
@@ -44,23 +44,24 @@ static const struct verdict_row {
 	[FOLDER_WITHOUT_ID] = { KMETA_STRAY_PARTITION, KMETA_STRAY_UNKNOWN, NULL,
 	                        "its " TOPIC_ID_FILE " is missing: " PUTS_ASIDE },
 	[FOLDER_WRONG_ID] = { KMETA_STRAY_PARTITION, KMETA_STRAY_OTHER_ID, NULL,
-	                      "its " TOPIC_ID_FILE " has the wrong topic id: " PUTS_ASIDE },
+	                      "its " TOPIC_ID_FILE " has the wrong topic ID: " PUTS_ASIDE },
 	[FOLDER_TWICE] = { KMETA_SOUND, KMETA_STRAY_OTHER_DIRECTORY, "twice",
-	                   "it also exists in another log directory of this node, so the broker "
-	                   "will not start" },
+	                   "duplicated in another log directory on this node, so the broker will "
+	                   "not start" },
 	[FOLDER_NEWER_EPOCH] = { KMETA_MISSING_RECORDS, KMETA_STRAY_NONE, "newer",
-	                         "the end of that log is missing" },
+	                         "the end of the metadata log is missing" },
 	[FOLDER_NEWER_PRODUCER] = { KMETA_MISSING_RECORDS, KMETA_STRAY_NONE, "newer",
 	                            "new records would be dropped as duplicates" },
 	[FOLDER_SHORTENED] = { KMETA_MISSING_PARTITION, KMETA_STRAY_NONE, "shortened", NULL },
 	[FOLDER_OTHER_DIRECTORY] = { KMETA_SOUND, KMETA_STRAY_OTHER_DIRECTORY, NULL,
 	                             "the metadata assigns the replica to another directory" },
-	[FOLDER_FITS] = { KMETA_SOUND, KMETA_STRAY_NONE, NULL, "it belongs here" },
-	[FOLDER_CHANGING] = { KMETA_SOUND, KMETA_STRAY_NONE, NULL, "it changed while being read" },
+	[FOLDER_FITS] = { KMETA_SOUND, KMETA_STRAY_NONE, NULL, "matches the metadata" },
+	[FOLDER_CHANGING] = { KMETA_SOUND, KMETA_STRAY_NONE, NULL,
+	                      "the directory changed while being read" },
 	[FOLDER_GONE] = { KMETA_MISSING_PARTITION, KMETA_STRAY_MISSING, NULL, NULL },
 	[FOLDER_ABSENT] = { KMETA_SOUND, KMETA_STRAY_MISSING, NULL,
-	                    "this replica is assigned here: the broker will create it empty, and "
-	                    "catch up if another replica is the leader" },
+	                    "assigned to this broker, which will create an empty replica and "
+	                    "catch up if another broker is the leader" },
 };
 
 /* ---- what the state says ---- */
@@ -351,27 +352,28 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 			"node %d has acknowledged records up to offset %lld, but on this node ",
 			replica->witness->disk->node.id, last);
 	else
-		buffer_format(out, "it had records up to offset %lld, but ", last);
+		buffer_format(out, "this replica had records up to offset %lld, but ", last);
 	if (!replica->folder)
 		buffer_text(out, "its directory is missing");
 	else if (!range_is_empty(replica->lack))
 		buffer_format(out, "the segments for offsets %lld to %lld are missing",
 		              (long long)replica->lack.start, (long long)replica->lack.end - 1);
 	else if (!replica->folder->tail.offset)
-		buffer_text(out, "all of them are missing");
+		buffer_text(out, "all of those records are missing");
 	else
 		buffer_format(out, "records from offset %lld onward are missing",
 		              (long long)replica->folder->tail.offset);
 	buffer_text(out,
-	            replica->is_only_replica ? ": it has no other replica"
+	            replica->is_only_replica ? ": there is no other replica"
 	            : replica->folder && replica->lack.start >= replica->folder->end.start &&
 	                            replica->lack.end
-	                    ? ": while it is the leader, consumers cannot read them"
+	                    ? ": consumers cannot read these records while this replica is the "
+	                      "leader"
 	            : replica_has_led(replica)
-	                    ? ": the partition has continued without them, so that node will "
-	                      "truncate them on startup"
-	                    : ": if it becomes the leader without them, the other replicas will "
-	                      "truncate them too");
+	                    ? ": the partition has moved on without these records, so that node "
+	                      "will truncate them on startup"
+	                    : ": if this replica becomes leader, the followers will truncate "
+	                      "these records too");
 }
 
 void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica)
@@ -380,10 +382,13 @@ void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica
 	char id[UUID_TEXT + 1];
 
 	if (replica->verdict == FOLDER_NEWER_EPOCH)
-		buffer_format(out, "it is at leader epoch %d, but the metadata log is only at %d: ",
-		              folder_last_epoch(replica->folder), replica->state_epoch);
+		buffer_format(
+			out,
+			"the partition has leader epoch %d on disk, but only %d in the metadata "
+			"log: ",
+			folder_last_epoch(replica->folder), replica->state_epoch);
 	else if (replica->verdict == FOLDER_NEWER_PRODUCER)
-		buffer_format(out, "its producer id %lld would be reused, and ",
+		buffer_format(out, "producer ID %lld would be reused, and ",
 		              (long long)replica->folder->end.producer_id);
 	else if (replica->verdict == FOLDER_MOVED_AWAY)
 		buffer_format(out, "the partition no longer has a replica on broker %d: ",
@@ -398,8 +403,8 @@ void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica
 	buffer_format(out,
 	              replica->verdict == FOLDER_OTHER_DIRECTORY ? ", %s"
 	              : replica->verdict == FOLDER_TOPIC_DELETED
-	                      ? "; it was recreated with id %s"
-	                      : "; a topic with this name has id %s",
+	                      ? "; it was recreated with ID %s"
+	                      : "; a topic with this name has ID %s",
 	              id);
 }
 

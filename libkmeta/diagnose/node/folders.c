@@ -494,8 +494,8 @@ bool folders_are_unchecked(const struct folders *f)
 const char *folder_error_text(const struct folder *folder)
 {
 	return folder->error == ELOOP
-	               ? "it was a symbolic link or unreadable when archived (tar -h follows "
-	                 "links)"
+	               ? "not archived because it was unreadable or a symbolic link (use tar -h "
+	                 "to follow links)"
 	               : strerror(folder->error);
 }
 

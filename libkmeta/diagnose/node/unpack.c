@@ -142,7 +142,7 @@ static enum kmeta_status beyond_limit(struct unpacker *u, int64_t limit, const c
 {
 	return finding_set(
 		u->why, KMETA_CANNOT_READ,
-		"%.200s: archives are limited to %lld %s: unpack it, and pass the directory",
+		"%.200s: archives are limited to %lld %s: extract it, and pass the directory",
 		without_dot(u->name.path), (long long)limit, what);
 }
 
@@ -158,7 +158,7 @@ static enum kmeta_status member_too_large(struct unpacker *u)
 
 static enum kmeta_status cannot_unpack(struct unpacker *u, const char *path)
 {
-	return finding_set(u->why, KMETA_CANNOT_READ, "%.200s: cannot unpack it into TMPDIR: %s",
+	return finding_set(u->why, KMETA_CANNOT_READ, "%.200s: cannot extract it into TMPDIR: %s",
 	                   without_dot(path), strerror(errno));
 }
 
@@ -247,11 +247,11 @@ static enum kmeta_status keep_other_name(struct unpacker *u)
 		u->left.other_bytes -= u->member.size;
 	if (u->left.other_bytes < 0)
 		return beyond_limit(u, u->unpack->limits.other_bytes >> 20,
-		                    "MiB of other files, if it is compressed");
+		                    "MiB of unrelated files when compressed");
 	buffer_format(&u->others, "%s%s%c", u->name.path,
 	              u->member.kind == MEMBER_DIRECTORY ? "/" : "", '\0');
 	if (u->others.size > OTHER_NAMES_SIZE)
-		return beyond_limit(u, OTHER_NAMES_SIZE >> 20, "MiB of other names");
+		return beyond_limit(u, OTHER_NAMES_SIZE >> 20, "MiB of unrelated file names");
 	return u->others.failed ? finding_memory(u->why) : KMETA_OK;
 }
 
@@ -432,8 +432,8 @@ static enum kmeta_status settle_folder(struct unpacker *u, struct settling *s,
 	} else if (folder->lacks_segment) {
 		status = finding_set(
 			u->why, KMETA_CANNOT_READ,
-			"%.200s is named like a partition, but is not in a log directory: unpack "
-			"it, and pass the directory",
+			"%.200s looks like a partition, but is not in a log directory: extract "
+			"the archive, and pass the directory",
 			without_dot(folder->path));
 	}
 	free(path);
@@ -585,7 +585,8 @@ static enum kmeta_status take_archive_member(struct unpacker *u)
 	u->unpack->has_files |= u->member.kind != MEMBER_DIRECTORY;
 	if (!is_inside && u->unpack->left_out.code == KMETA_SOUND)
 		finding_set(&u->unpack->left_out, KMETA_CANNOT_READ,
-		            "skipped names that contain .. or are too long, such as %.200s",
+		            "skipped archive entries whose names contain .. or are too long, "
+		            "such as %.200s",
 		            u->member.name);
 	if (!is_inside || is_of_macos(&u->name))
 		return KMETA_OK;

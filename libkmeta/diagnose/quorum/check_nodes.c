@@ -285,7 +285,7 @@ static void compare_states(struct states *s, const struct kmeta_image *first)
 	s->second->has_other_state = status == KMETA_OK && s->differences;
 	if (s->has_other_voters)
 		TELL(s->c, s->second->address, VOTERS_REPLACED, s->second->address, -1, s->end,
-		     "its voters differ from those of %s, for example after a restore",
+		     "the voter set differs from %s (this can happen after a restore)",
 		     s->first->address);
 	if (status != KMETA_OK)
 		tell_not_compared(s->c, s->second->address, s->first->address, why.message);
@@ -322,7 +322,8 @@ static void compare_all_states(struct comparing *c)
 			first = s.second;
 			first->has_first_state = true;
 		} else {
-			tell_not_compared(c, s.second->address, "the others' states", why.message);
+			tell_not_compared(c, s.second->address, "the other nodes' states",
+			                  why.message);
 			image = NULL;
 		}
 		kmeta_buffer_release(&s.path);

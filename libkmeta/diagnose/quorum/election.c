@@ -322,7 +322,7 @@ void quorum_put_order(const struct quorum *q, struct kmeta_buffer *out)
 	if (count_nodes(q, must_forget_leader)) {
 		kmeta_buffer_format(out, "set leaderId to -1 in the quorum-state file of ");
 		put_node_list(q, must_forget_leader, out);
-		kmeta_buffer_format(out, ", or another node may crash; then ");
+		kmeta_buffer_format(out, " (otherwise another node may crash); then ");
 	}
 	kmeta_buffer_format(out, "start ");
 	put_node_list(q, starts_first, out);

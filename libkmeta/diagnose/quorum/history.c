@@ -445,7 +445,8 @@ enum kmeta_status history_refuse_id(const struct disk *own, const struct disk *o
                                     struct kmeta_finding *why)
 {
 	return finding_refuse(why, KMETA_OTHER_CLUSTER, own->info.address,
-	                      "it belongs to another cluster: cluster.id is %s, but %s in %s",
+	                      "this node belongs to another cluster: cluster.id is %s here, but "
+	                      "%s in %s",
 	                      own->node.cluster_id, other->node.cluster_id, other->info.address);
 }
 

@@ -155,16 +155,15 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 			                    words[quorum_loss_of(q, winner, n)]);
 		else
 			kmeta_buffer_format(out,
-			                    is_apart ? " cannot follow it"
+			                    is_apart ? " cannot replicate from it"
 			                             : " loses the records after the corruption");
 	}
 	if (!count)
 		kmeta_buffer_format(
-			out,
-			quorum_may_lack_records(q)
-				? "no records on these disks are lost, but the empty, corrupt or "
-				  "missing voters may have had more"
-				: "nothing is lost");
+			out, quorum_may_lack_records(q)
+				     ? "no records on these disks are lost, but voters with empty, "
+				       "corrupt or missing logs may have had newer ones"
+				     : "nothing is lost");
 }
 
 bool standing_is_in_old_snapshot(const struct standing *s, const struct kmeta_finding *finding)

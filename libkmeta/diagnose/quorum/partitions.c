@@ -307,7 +307,8 @@ void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findi
 		return;
 	if (disk->node.id >= 0 && rightful >= 0 && rightful != disk->node.id) {
 		check_broker_add(findings, KMETA_OTHER_NODE_ID, disk, PROPERTIES_FILE,
-		                 "it has node.id %d, but the log assigns this directory to node %d",
+		                 "meta.properties has node.id %d, but the log assigns this "
+		                 "directory to node %d",
 		                 disk->node.id, rightful);
 		return;
 	}

@@ -100,8 +100,8 @@ struct proof {
 };
 
 #define IF_COPIES                                                                               \
-	"such differences are normal in copies taken from running nodes: in that case, if all " \
-	"nodes are still running, no action is needed"
+	"if these copies were taken from running nodes and all nodes are still running, these " \
+	"differences are normal and no action is needed"
 
 /* Begin with { 0 }, and set what is asked. */
 struct quorum {

@@ -71,7 +71,7 @@ static void remark_voter_sets(struct quorum *q, const struct kmeta_info *info)
 	info_put_name(&q->remarks, info);
 	REMARK(q, ": quorum-state lists the voters ");
 	info_put_voter_ids(&q->remarks, &info->file_voters);
-	REMARK(q, ", the last election in the log ");
+	REMARK(q, ", but the last election in the log lists ");
 	info_put_voter_ids(&q->remarks, &info->elected_voters);
 	REMARK(q, "\n");
 }
@@ -85,8 +85,8 @@ static void remark_voter_directory(struct quorum *q, const struct kmeta_info *in
 			continue;
 		info_put_name(&q->remarks, info);
 		REMARK(q,
-		       ": its directory.id is %s, but the log has voter %d with %s: it is only "
-		       "an observer\n",
+		       ": its directory.id is %s, but voter %d is registered with %s, so the "
+		       "node is only an observer\n",
 		       info->directory_id, voter->id, voter->directory);
 	}
 }
@@ -122,9 +122,9 @@ static void remark_election(struct quorum *q, const struct kmeta_info *info,
 	if (standing->is_blank) {
 		info_put_name(&q->remarks, info);
 		REMARK(q, ": its log is empty, %s%s\n",
-		       info->damage[0] ? "once Kafka has truncated it"
+		       info->damage[0] ? "after Kafka truncates it"
 		       : info->kind == KMETA_INFO_PARTITIONS
-		               ? "unless it is in a directory that was not passed"
+		               ? "unless the log is in another directory"
 		               : "as if newly formatted",
 		       standing->is_voter
 		               ? ": it will vote for any candidate, even one that is missing "
@@ -231,11 +231,10 @@ static void remark_findings(struct quorum *q, size_t n)
 	             "will be renamed to NAME-stray or deleted on the next startup");
 	remark_files(q, n, KMETA_PUT_ASIDE, "marked as stray on an earlier startup");
 	remark_files(q, n, KMETA_MISSING_PARTITION,
-	             "acknowledged records or the partition directory are missing");
-	remark_files(q, n, KMETA_ODD_PARTITION_FILE, "Kafka expects an offset in the name of");
+	             "missing acknowledged records or the partition directory");
+	remark_files(q, n, KMETA_ODD_PARTITION_FILE, "invalid file name (no offset)");
 	remark_files(q, n, KMETA_PARTITION_TWICE, "duplicated in another log directory");
-	remark_files(q, n, KMETA_UNUSED_PARTITION,
-	             "not served, since they are not assigned to this node");
+	remark_files(q, n, KMETA_UNUSED_PARTITION, "not assigned to this node, so not served");
 	remark_message(q, n, faults, KMETA_READ_ONLY);
 	remark_message(q, n, faults, KMETA_NOT_WRITABLE);
 	if (q->histories.count < 2 && q->disks.at[n]->home)
@@ -288,7 +287,7 @@ static void remark_one(struct quorum *q, size_t n)
 			REMARK(q, ": the log is corrupt at offset %lld, %s: %s\n",
 			       (long long)info->damage_offset,
 			       info->is_cut ? "where Kafka will truncate it"
-			                    : "where Kafka will not truncate it",
+			                    : "which Kafka will not truncate",
 			       info->damage);
 	}
 	if (info->state_fault[0]) {
@@ -370,9 +369,9 @@ static void remark_brokers(struct quorum *q)
 		kmeta_buffer_format(&q->asides, "\n");
 	}
 	if (q->nodes > 1 && node_set_count(&q->unseen)) {
-		buffer_text(
-			&q->asides,
-			"not checked, since not all log directories were passed: the replicas on ");
+		buffer_text(&q->asides,
+		            "not checked, because some log directories are missing from the input: "
+		            "the replicas on ");
 		node_set_put(&q->asides, "broker", &q->unseen);
 		buffer_text(&q->asides, ", which may be leaders or have more records\n");
 	}
@@ -418,8 +417,8 @@ void quorum_remark(struct quorum *q)
 		info_put_name(&q->asides, q->at[n]);
 		kmeta_buffer_format(
 			&q->asides,
-			": only checksums were checked before the snapshot; kmeta verify checks "
-			"the records too\n");
+			": records before the snapshot were only checksummed; run kmeta verify "
+			"for a full check\n");
 	}
 	remark_brokers(q);
 	remark_cluster_notes(q, quorum_newest_log(q));

@@ -213,8 +213,7 @@ static void say_histories(struct quorum *q)
 	const size_t count = histories_with_logs(&q->histories);
 
 	if (count > 1)
-		HEADLINE(q,
-		         "at risk: these disks have %zu separate logs, with no history in common",
+		HEADLINE(q, "at risk: these disks have %zu metadata logs with no shared history",
 		         count);
 }
 
@@ -250,8 +249,8 @@ static void say_election(struct quorum *q)
 	if (q->trouble == TROUBLE_RIVAL)
 		HEADLINE(q, "at risk: the logs have diverged, and each branch can elect a leader");
 	else if (q->trouble == TROUBLE_MOVED)
-		HEADLINE(q, "at risk: most voters have new addresses, but still contact each other "
-		            "at the old ones");
+		HEADLINE(q, "at risk: most voters have changed address, but the log still has "
+		            "the old addresses");
 	else if (quorum_has_voters_to_compare(q) && q->loss > LOSS_UNCOMMITTED)
 		HEADLINE(q,
 		         "at risk: node %d can be elected %s, and the others would then lose "
@@ -260,7 +259,7 @@ static void say_election(struct quorum *q)
 		         q->standings[q->worst].is_blank ? "with an empty log"
 		                                         : "with an incomplete log");
 	else if (quorum_has_voters_to_compare(q) && q->worst < 0)
-		HEADLINE(q, "no majority: these disks alone cannot elect a leader");
+		HEADLINE(q, "no majority: these nodes alone cannot elect a leader");
 }
 
 static void say_misfit(struct quorum *q)
@@ -268,7 +267,8 @@ static void say_misfit(struct quorum *q)
 	if (q->standings[main_directory(q)].totals.judged && q->trouble != TROUBLE_NONE)
 		HEADLINE(q, "at risk: %s",
 		         q->trouble == TROUBLE_APART
-		                 ? "two logs differ within one epoch, which Kafka will not detect"
+		                 ? "two logs diverge within the same epoch, which Kafka cannot "
+		                   "detect"
 		         : q->trouble == TROUBLE_OTHER_STATE
 		                 ? "two nodes have different states at the same offset"
 		         : has_blank_voter(q)
@@ -297,7 +297,7 @@ static void say_soundness(struct quorum *q)
 		                 ? VERDICT_WITH_WARNINGS
 		                 : "clean",
 		         quorum_has_voters_to_compare(q)
-		                 ? "these voters can elect a leader, and preserve the committed "
+		                 ? "these voters can elect a leader without losing committed "
 		                   "metadata"
 		                 : "no log is damaged");
 }
@@ -332,7 +332,7 @@ static void say_ends_of_texts(const struct quorum *q, struct kmeta_buffer *line)
 		buffer_format(line, "%c %s ", memchr(line->at, ':', line->size) ? ';' : ':',
 		              q->opened > 1 ? quote_path(disk->info.address).at : "the text");
 		if (disk->text.end_offset)
-			buffer_format(line, "ends at offset %lld, and the log may continue",
+			buffer_format(line, "ends at offset %lld; later records may exist",
 			              (long long)disk->text.end_offset - 1);
 		else
 			buffer_text(line, "has an unknown end offset");

@@ -91,7 +91,7 @@ static void drop_branch(struct kmeta_merge *m, const struct piece *p, const stru
 	}
 	if (rival && !order_of_choice(p, rival, 0))
 		doubt(m, p, KMETA_NODES_DIFFER,
-		      "cannot tell whether this branch or the selected one is correct");
+		      "the logs diverge here, and kmeta cannot tell which branch is correct");
 	p->copy->facts->differs_from = rival ? first_difference(p, rival) : p->base.value;
 	p->copy->facts->differs_epoch = (int32_t)p->epoch.value;
 	p->copy->facts->winner = winner->number;

@@ -13,8 +13,9 @@
 
 #define SAY(p, ...) kmeta_buffer_format(&plan_last(p)->text, __VA_ARGS__)
 
-#define IF_LOST \
-	"if a majority of the voters is permanently lost, stop all nodes, and write a new log"
+#define IF_LOST                                                                             \
+	"if a majority of the voters is permanently lost, stop all nodes, and rebuild the " \
+	"metadata log"
 
 static void say_path(struct plan *p, const char *path, const char *after)
 {
@@ -77,8 +78,8 @@ static void advise_voters(struct plan *p, const struct quorum *q, size_t n)
 	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
 	advise_recovery(
 		p, q, DO_RECOVER,
-		"if you intend to change the voters, stop all nodes, and pass all their disks, "
-		"including the brokers'");
+		"if you intend to change the voters, stop all nodes, and pass every controller's "
+		"and broker's disk");
 }
 
 static void advise_stranger(struct plan *p, const struct quorum *q, size_t first)
@@ -93,7 +94,7 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 			say_path(p, q->at[n]->address, "");
 		}
 	SAY(p, " together with the others: %s",
-	    has_no_content                      ? "it has started a new log, which has no topics"
+	    has_no_content                      ? "it has a new log with no topics"
 	    : cure_has_own_partitions(q, first) ? "its cluster.id is wrong"
 	                                        : "it belongs to another cluster");
 	if (q->given < q->majority && !cure_has_own_partitions(q, first)) {
@@ -107,14 +108,14 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 
 static void advise_twin(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(p, DO_COMPARE, -1, "find out which directory is the correct one for node %d",
+	plan_add(p, DO_COMPARE, -1, "determine which directory is correct for node %d",
 	         q->at[n]->node_id);
 }
 
 static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
 {
 	plan_add(p, DO_KEEP_STOPPED, q->at[n]->node_id,
-	         "do not start node %d, which would lead a separate quorum%s", q->at[n]->node_id,
+	         "do not start node %d, which would form a separate quorum%s", q->at[n]->node_id,
 	         q->standings[n].has_log ? ": move its metadata directory aside"
 	                                 : " while controller.quorum.voters lists only this node");
 	if (!cure_move_log_aside(p, q->disks.at[n]))
@@ -144,8 +145,8 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 	const size_t newest = (size_t)q->newest;
 	struct plan_step *step =
 		plan_add(p, DO_CHANGE_FILES, -1,
-	                 "node %d has different voters, for example after a restore: move aside "
-	                 "the old logs of ",
+	                 "node %d has a different voter set (for example, after a restore): move "
+	                 "aside the old logs on ",
 	                 q->at[newest]->node_id);
 
 	for (size_t n = 0; n < q->count; n++) {
@@ -159,8 +160,8 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 		return;
 	plan_clear(p);
 	plan_add(p, DO_CHOOSE_LOG, -1,
-	         "do not start any node yet: node %d is missing records that node %d has. To keep "
-	         "them, rerun the recovery with all disks",
+	         "do not start any node yet: node %d is missing records that exist on node %d. "
+	         "To keep those records, rerun the recovery with all disks",
 	         q->at[newest]->node_id, q->at[best]->node_id);
 	cure_put_recovery(p, q, best);
 	plan_add(p, DO_CHOOSE_LOG, -1, "or, to keep node %d's log and discard those records",
@@ -190,13 +191,13 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 	plan_put_address(command, q->disks.at[n]);
 	if (quorum_is_odd_one_out(q, n))
 		plan_add(p, DO_BY_HAND, -1,
-		         "if the majority is right, stop the node that owns %s, and move its "
+		         "if the majority is correct, stop the node that uses %s, and move its "
 		         "metadata directory aside",
 		         quote_path(q->at[n]->address).at);
 	else
 		plan_add(p, DO_BY_HAND, -1,
 		         "on the node with the incorrect log, move the metadata directory aside "
-		         "so that the node starts empty");
+		         "so that it starts with an empty log");
 	p->asks_again = true;
 }
 
@@ -227,8 +228,8 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 	}
 	if (cure_is_needed(&q->standings[n], CURE_RELEASE)) {
 		plan_add(p, DO_CHANGE_RELEASE, -1,
-		         "go back to the previous Kafka release, and upgrade outdated feature "
-		         "levels with it");
+		         "roll back to the previous Kafka release, and use it to upgrade any "
+		         "outdated feature levels");
 		return;
 	}
 	for (size_t i = 0;
@@ -241,8 +242,10 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 			return;
 		}
 	plan_add(p, DO_INVESTIGATE, -1,
-	         is_damaged ? "pass the log directory that contains it, or copy the valid part"
-	                    : "find out what is wrong before starting the node");
+	         is_damaged
+	                 ? "pass the log directory that contains this file, or copy out the valid "
+	                   "part"
+	                 : "find out what is wrong before starting the node");
 	buffer_text(plan_command(p), is_damaged ? "kmeta salvage --out=new " : "kmeta verify ");
 	plan_put_address(&plan_last(p)->command, disk);
 }
@@ -266,18 +269,18 @@ static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 	    !cure_is_needed(&q->standings[n], CURE_REPLICA))
 		p->asks_again = true;
 	else if (q->has_order)
-		say_order(p, q, "; if they are permanently lost, ");
+		say_order(p, q, "; if those disks are permanently lost, ");
 	else if (q->is_decisive)
 		advise_recovery(p, q, DO_RECOVER,
-		                "if they are permanently lost, install the newest log on every "
-		                "voter");
+		                "if those disks are permanently lost, install the newest log on "
+		                "every voter");
 }
 
 static void advise_torn(struct plan *p, const struct quorum *q, size_t n)
 {
 	plan_add(p, DO_START, q->at[n]->node_id,
-	         "start the node: Kafka will drop that batch, which was never acknowledged "
-	         "unless the file was truncated later");
+	         "start the node: Kafka will discard the incomplete batch. It was never "
+	         "acknowledged, unless the file was truncated after it was written");
 }
 
 /* ---- risks of the quorum ---- */
@@ -302,10 +305,10 @@ static void advise_no_majority(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
 	plan_add(p, DO_NAME_MORE, -1,
-	         "no majority: %zu of %zu voters were passed, and %zu are needed; ", q->given,
-	         q->voters->count, q->majority);
+	         "no majority: the input includes %zu of %zu voters, and %zu are needed; ",
+	         q->given, q->voters->count, q->majority);
 	say_missing(p, q);
-	SAY(p, " before anything is formatted");
+	SAY(p, " before you format anything");
 }
 
 static void advise_moved(struct plan *p, const struct quorum *q, size_t n)
@@ -314,18 +317,18 @@ static void advise_moved(struct plan *p, const struct quorum *q, size_t n)
 	plan_add(p, DO_CORRECT_CONFIG, -1,
 	         "do not modify the disks; restore the voters' old addresses");
 	advise_recovery(p, q, DO_RECOVER,
-	                "if the new addresses are intended, stop all nodes, and write them into "
-	                "the log");
+	                "if the new addresses are intended, stop all nodes, and update the "
+	                "addresses in the log");
 }
 
 static void advise_no_order(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
 	plan_add(p, DO_KEEP_STOPPED, -1,
-	         "do not start any node yet: no startup order will elect the newest log, which "
-	         "is on ");
+	         "do not start any node yet: no startup order guarantees that the newest log "
+	         "wins. That log is on ");
 	say_path(p, quorum_newest_log(q)->address,
-	         q->is_assumed ? "; --static-voters may reveal a safe order" : "");
+	         q->is_assumed ? "; pass --static-voters to check for a safe order" : "");
 	advise_recovery(p, q, DO_RECOVER, "to install that log on every voter");
 }
 
@@ -337,7 +340,8 @@ static void advise_order(struct plan *p, const struct quorum *q, size_t n)
 	plan_add(p, may_lack ? DO_NAME_MORE : DO_START, -1, "%s", "");
 	if (may_lack)
 		say_missing(p, q);
-	say_order(p, q, may_lack ? ", which may have newer records; failing that, " : "");
+	say_order(p, q,
+	          may_lack ? ", which may have newer records. If that is not possible, " : "");
 }
 
 static void advise_unreachable(struct plan *p, const struct quorum *q, size_t n)
@@ -346,10 +350,10 @@ static void advise_unreachable(struct plan *p, const struct quorum *q, size_t n)
 	const int32_t id = quorum_next_unreachable(q, &at)->id;
 
 	(void)n;
-	plan_add(
-		p, DO_CORRECT_CONFIG, id,
-		"correct advertised.listeners of node %d and restart it while there is a leader: the next election may fail",
-		id);
+	plan_add(p, DO_CORRECT_CONFIG, id,
+	         "fix advertised.listeners on node %d and restart it while the quorum has a "
+	         "leader, or the next election may fail",
+	         id);
 }
 
 /* ---- nothing is wrong ---- */
@@ -368,7 +372,7 @@ static void say_all_well(struct plan *p, const struct quorum *q, enum plan_kind 
 	plan_last(p)->kind = kind;
 	plan_last(p)->is_verdict = true;
 	if (causes_endanger_start(q->causes)) {
-		SAY(p, "start a broker only as described in the warning; ");
+		SAY(p, "before starting any broker, follow the warning above; ");
 		return;
 	}
 	SAY(p, "%s%s%s: ", q->has_doubts ? "no repair is needed" : "all is well",
@@ -376,9 +380,10 @@ static void say_all_well(struct plan *p, const struct quorum *q, enum plan_kind 
 	    : q->has_doubts ? " on the disks"
 	    : q->count > 1  ? " with the disks"
 	                    : " with the disk",
-	    is_unknown      ? " if the cluster runs such software (if not, use another node's log)"
+	    is_unknown ? " if the cluster runs a newer release or another distribution (otherwise, "
+	                 "use another node's log)"
 	    : needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
-	    : needs_mount   ? " once Kafka can write there"
+	    : needs_mount   ? " once the directory is writable"
 	                    : "");
 }
 
@@ -387,8 +392,8 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	const struct standing *s = &q->standings[n];
 
 	if (q->disks.at[n]->is_backup) {
-		SAY(p, "this is a kmeta-fetch backup; to turn it into a log directory, add the "
-		       "brokers' disks to this command");
+		SAY(p, "this is a kmeta-fetch backup. To restore it, run this command with the "
+		       "brokers' disks added");
 		plan_last(p)->kind = DO_RECOVER_IF_LOST;
 		cure_put_recovery(p, q, n);
 		return;
@@ -402,17 +407,17 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 		SAY(p, "these disks belong to brokers or observers, which replicate from the "
 		       "quorum");
 	else if (s->verdict.outlook == OUTLOOK_UNKNOWN)
-		SAY(p, "use only the software that wrote it");
+		SAY(p, "start it only with the Kafka version that wrote the log");
 	else if (!q->voters)
-		SAY(p, "only controller.quorum.voters determines whether it is a voter");
+		SAY(p, "whether this node is a voter depends on controller.quorum.voters");
 	else if (s->is_broker)
 		SAY(p, "this disk belongs to a broker, which replicates from the quorum");
 	else if (!s->is_voter)
 		SAY(p, "the node is an observer until it is added as a voter");
 	else if (!s->can_win)
 		SAY(p,
-		    "this node is one of %zu voters; run kmeta on all their disks to see "
-		    "which can be elected",
+		    "this node is one of %zu voters; run kmeta on all voters' disks to see which "
+		    "can be elected",
 		    q->voters->count);
 	else
 		SAY(p, "this node is the only voter and can start alone%s",
@@ -432,7 +437,7 @@ static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
 	} else if (source_is_foreign(info->address, &what)) {
 		SAY(p, "%s", what.message);
 	} else {
-		SAY(p, "pass the log directory that contains it");
+		SAY(p, "pass the log directory that contains this file");
 	}
 }
 
@@ -440,9 +445,9 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 {
 	if (q->awaits_log) {
 		plan_add(p, DO_START_IF_LED, q->at[n]->node_id,
-		         "start node %d once the other voters have a leader that lists your "
-		         "topics%s. If there is no such leader, run kmeta on the disks of all "
-		         "nodes",
+		         "start node %d once the other voters have elected a leader and your "
+		         "topics are visible%s. If that does not happen, run kmeta on the disks "
+		         "of all nodes",
 		         q->at[n]->node_id,
 		         q->voters && !q->is_assumed
 		                 ? ""
@@ -455,10 +460,10 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 		if (quorum_may_drop_tail(q)) {
 			SAY(p, "a node with an older log may be elected. This is safe unless a "
 			       "voter's disk was restored from a backup");
-			say_order(p, q, ". To elect the newest, ");
+			say_order(p, q, ". To elect the node with the newest log, ");
 		} else if (quorum_runs(q)) {
-			SAY(p, "a majority of the voters is running; while it has a leader, any "
-			       "other node can start");
+			SAY(p, "a majority of the voters is running; other nodes can be started "
+			       "as long as the quorum has a leader");
 		} else {
 			SAY(p,
 			    q->has_doubts ? "check the notes above, then start the %scontrollers"
@@ -472,15 +477,14 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 		say_no_kafka(p, q->at[n]);
 		break;
 	case KMETA_INFO_TOPIC:
-		SAY(p, "pass its parent directory: the metadata log is in __cluster_metadata-0 "
-		       "there, or under metadata.log.dir");
+		SAY(p, "pass the parent directory; the metadata log is in its "
+		       "__cluster_metadata-0, or under metadata.log.dir");
 		break;
 	case KMETA_INFO_PARTITIONS:
 		SAY(p, q->at[n]->properties_version == 0
 		               ? CURE_MIGRATE
-		               : "the metadata log is in another directory of this node "
-		                 "(metadata.log.dir, or the first entry in log.dirs): pass that "
-		                 "directory");
+		               : "pass the directory that contains this node's metadata log "
+		                 "(metadata.log.dir, or the first entry in log.dirs)");
 		break;
 	case KMETA_INFO_FORMATTED:
 		say_all_well(p, q, DO_DISK_WELL);
@@ -488,7 +492,7 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 		       "other controllers' disks too before you start it");
 		break;
 	case KMETA_INFO_FILE:
-		SAY(p, "pass its parent directory to identify the node");
+		SAY(p, "pass the parent directory so that kmeta can identify the node");
 		break;
 	case KMETA_INFO_METADATA:
 		say_sound_log(p, q, n);
@@ -542,7 +546,7 @@ static void spare_running_nodes(struct plan *p, const struct quorum *q)
 		plan_clear(p);
 		node_set_put(&plan_add(p, DO_STOP, -1, "Kafka is running on ")->text, "node",
 		             &running);
-		SAY(p, ", so do not change any file there; if this persists, stop %s",
+		SAY(p, ", so do not modify its files; if the problem persists, stop %s",
 		    node_set_count(&q->held_back) ? "all nodes" : "it");
 		if (!node_set_count(&q->held_back))
 			buffer_add(&plan_last(p)->nodes.ids, running.ids.at, running.ids.size);
@@ -588,8 +592,8 @@ void plan_advise(struct plan *p, struct quorum *q)
 		advise_recovery(p, q, DO_RECOVER_IF_LOST, IF_LOST);
 	if (!p->count)
 		plan_add(p, DO_INVESTIGATE, -1,
-		         "do not change anything: no safe fix is known; pass the disks of all "
-		         "nodes");
+		         "no safe fix is known, so do not change anything; run kmeta on the "
+		         "disks of all nodes");
 	ask_for_leaders_first(p, q);
 	spare_running_nodes(p, q);
 	p->asks_again |= p->changes_count > 0;

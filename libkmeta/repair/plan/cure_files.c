@@ -130,9 +130,9 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 	}
 	if (may_be_clone(q, disk, node.id)) {
 		plan_add(p, DO_CORRECT_NODE_ID, disk->node.id,
-		         "do not change anything yet: this is the disk of node %d, or a copy of "
-		         "it. A new node needs a new volume; if it is the only disk of node %d, "
-		         "correct node.id in " PROPERTIES_FILE,
+		         "do not change anything yet: this is node %d's disk, or a copy of it. A "
+		         "new node needs a new volume. If this is node %d's only disk, correct "
+		         "node.id in " PROPERTIES_FILE,
 		         node.id, node.id);
 		buffer_format(plan_detail(p, "nodeId"), "%d", node.id);
 		plan_join_last(p);
@@ -142,27 +142,29 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 		plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
 	if (!has_id && q->voters && log && !is_only_node(q, log, node.id)) {
 		plan_add(p, DO_NAME_MORE, -1,
-		         "%salso pass another node's disk to supply the cluster ID",
-		         is_copy ? "if it is lost, " : "");
+		         "%salso pass another node's disk, so that kmeta can determine the "
+		         "cluster ID",
+		         is_copy ? "if the file is lost, " : "");
 		plan_join_last(p);
 		return false;
 	}
 	if (!has_id)
 		plan_add(p, DO_NOTE, -1,
-		         "the cluster id is lost, so the command below uses a new one: replace it "
-		         "with the old one if CLUSTER_ID, server.log or another node has it");
+		         "the cluster ID is unknown, so the command below uses a new one. "
+		         "Substitute the original ID if you can find it in CLUSTER_ID, "
+		         "server.log or on another node");
 	if (node.id < 0) {
 		plan_add(p, DO_CHANGE_FILES, -1, "move " PROPERTIES_FILE " away");
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, PROPERTIES_FILE, NULL);
 		plan_add(p, DO_FORMAT, -1,
-		         "as the Kafka user, with its server.properties as CONFIG, create a new "
-		         "one");
+		         "recreate meta.properties as the Kafka user (CONFIG is the node's "
+		         "server.properties)");
 		plan_format_node(p, node.cluster_id, q->is_dynamic);
 		return false;
 	}
 	plan_add(p, DO_CHANGE_FILES, -1,
 	         "%s" PROPERTIES_FILE " for node %d, which must match node.id in its configuration",
-	         is_copy ? "if it is lost, write " : "write ", node.id);
+	         is_copy ? "if the file is lost, write " : "write ", node.id);
 	cure_write_properties(p, disk, &node);
 	/* The other cures depend on which node it is. */
 	return node.id == disk->node.id;
@@ -179,8 +181,8 @@ static bool cure_inner_cluster(struct plan *p, const struct disk *disk, const ch
 	if (is_cluster) {
 		struct plan_step *step = plan_add(
 			p, DO_CHECK, disk->node.id,
-			"the cluster's data is one directory deeper, for example after an image "
-			"change: check that directory, and set log.dirs to it");
+			"the data is in a subdirectory, possibly because the container image "
+			"changed. Check that subdirectory, and point log.dirs at it");
 
 		buffer_text(&step->command, "kmeta ");
 		quote_shell(&step->command, bytes_of(path_for_people(inner)));
@@ -197,8 +199,8 @@ void cure_foreign_folders(struct plan *p, const struct disk *disk)
 	if (!names->size)
 		return;
 	plan_add(p, DO_CHANGE_FILES, -1,
-	         "move non-partition directories elsewhere; at a mount point, set log.dirs to a "
-	         "subdirectory");
+	         "move non-partition directories elsewhere; if this is a mount point, set "
+	         "log.dirs to a subdirectory");
 	for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1)
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, names->at + at, NULL);
 	plan_join_last(p);
@@ -311,8 +313,8 @@ static bool ask_about_twins(struct plan *p, const struct quorum *q)
 	for (size_t n = 0; n < q->count; n++)
 		if (is_curable(q, n) && cure_is_needed(&q->standings[n], CURE_TWIN)) {
 			plan_add(p, DO_COMPARE, q->at[n]->node_id,
-			         "do not change anything yet; omit any directory that is not in "
-			         "log.dirs on node %d; if both are, move the directory with "
+			         "do not change anything yet. Pass only the directories in node "
+			         "%d's log.dirs. If both are listed there, move the copy with "
 			         "fewer records out of its log directory",
 			         q->at[n]->node_id);
 			return false;
@@ -353,20 +355,20 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 			cure_vote(p, q, n);
 	if (q->has_no_whole_replica)
 		plan_add(p, DO_RESTORE_SEGMENTS, -1,
-		         "no replica has all records: restore the deleted segments if you still "
-		         "have them. If not, move the other replicas of these partitions out of "
-		         "their log directories, and keep them: they hold the only copy of the "
-		         "older records");
+		         "no replica has all records. Restore the deleted segments if you can. "
+		         "Otherwise, move the other replicas of these partitions out of their "
+		         "log directories to a safe place: they hold the only copy of the older "
+		         "records");
 	for (size_t n = 0; !node_set_count(&q->held_back) && n < q->count; n++) {
 		if (!is_curable(q, n) || !cure_is_needed(&q->standings[n], CURE_REPLICA))
 			continue;
 		plan_add(p, DO_RESTORE_PARTITIONS, q->at[n]->node_id,
 		         node_set_count(&q->unseen)
-		                 ? "restore these directories if you still have them, or pass the "
-		                   "disks of other brokers that have the records: otherwise the "
-		                   "broker may serve only what is left"
-		                 : "none of these disks has these records: they are lost, unless "
-		                   "you can restore their directories");
+		                 ? "restore these directories if you can, or pass the disks of "
+		                   "other brokers that have the records. Otherwise, the broker "
+		                   "may serve incomplete partitions"
+		                 : "these records are not on any of the disks, and are lost "
+		                   "unless you can restore the partition directories");
 		plan_join_last(p);
 	}
 }

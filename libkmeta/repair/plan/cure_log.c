@@ -217,8 +217,8 @@ static void ask_for_other_logs(struct plan *p, const struct quorum *q, size_t n,
 	         is_bad ? "this log" : "a log with these topics");
 	if (!is_bad && may_have_quorum_elsewhere(q))
 		plan_add(p, DO_START_IF_LED, -1,
-		         "if a quorum with a leader has them, just start the node: it will fetch "
-		         "its log again");
+		         "if the quorum has a leader and still has these topics, just start the "
+		         "node: it will fetch the log again");
 }
 
 static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
@@ -233,13 +233,14 @@ static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
 	plan_add(p, DO_RECOVER, -1, "%sstop all nodes, and %s; pass the disks of all brokers",
 	         may_be_elsewhere ? "otherwise, " : "",
 	         has_only_wrong_snapshots(q)
-	                 ? "rebuild the state from the log, since a snapshot differs from it"
+	                 ? "rebuild the state from the log, because a snapshot is inconsistent "
+	                   "with it"
 	         : is_bad ? "salvage the readable records, using the partitions found on the disks"
-	         : lacks_topics ? "write a log that includes the partitions"
-	                        : "write a log that assigns leadership only to replicas that "
-	                          "have the records");
+	         : lacks_topics ? "rebuild the metadata log to include these partitions"
+	                        : "rebuild the metadata log so that only replicas with the "
+	                          "records can become leader");
 	if (!knows_voters(q) && q->nodes > 1)
-		buffer_text(&plan_last(p)->text, ", and the controllers with --voters");
+		buffer_text(&plan_last(p)->text, ", and list the controllers with --voters");
 	cure_put_recovery(p, q, quorum_newest_log(q) ? q->histories.at->newest : n);
 	cure_run_script(p);
 }
@@ -266,8 +267,8 @@ static bool cure_from_leader(struct plan *p, const struct quorum *q, size_t n)
 		return false;
 	if (!q->voters && !has_followed)
 		plan_add(p, DO_NOTE, -1,
-		         "the log no longer lists the voters: if this is the only voter, specify "
-		         "it with --static-voters");
+		         "the voter set is missing from the log: if this node is the only voter, "
+		         "specify it with --static-voters");
 	plan_add(p, DO_CHANGE_FILES, id, "move that node's metadata log aside");
 	plan_await_leader(p, id);
 	cure_say_static_voters(p, q, n);
@@ -316,8 +317,7 @@ static bool cure_by_salvage(struct plan *p, const struct quorum *q, size_t n)
 	struct kmeta_buffer *command;
 
 	kmeta_image_free(salvaged);
-	plan_add(p, DO_SALVAGE, -1,
-	         "salvage the log: its valid parts contain all required records");
+	plan_add(p, DO_SALVAGE, -1, "salvage the log; all required records are still readable");
 	command = plan_command(p);
 	put_output_name(command, p, "kmeta salvage --out=", " -o sh");
 	put_disk(command, q->disks.at[n]);

@@ -11,7 +11,7 @@
 #define OF_A_SERVER  { CURE_NONE, "this is a runtime server problem, not a disk problem" }
 #define OF_SETTINGS  { CURE_NONE, "the data is fine; the configuration must be fixed by hand" }
 #define HARMLESS     { CURE_NONE, "Kafka will start without data loss" }
-#define UNKNOWN      { CURE_NONE, "other software wrote it, so it is not an error" }
+#define UNKNOWN      { CURE_NONE, "not an error: the log was written by a newer release or another distribution" }
 #define BY_HAND      { CURE_NONE, "cannot plan a repair for an unreadable disk" }
 #define IF_KAFKA_DID { CURE_NONE, "this depends on how Kafka is run, and cannot be determined from the disks" }
 /* clang-format on */

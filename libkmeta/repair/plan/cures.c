@@ -45,10 +45,10 @@ static bool recover_instead(struct plan *p, struct disk_list disks)
 	if (!has_partitions)
 		return false;
 	plan_add(p, DO_KEEP_STOPPED, -1,
-	         "do not start a broker with this log: it would drop the partitions created by "
-	         "the lost records");
+	         "do not start a broker with this log: it would drop any partitions whose "
+	         "metadata records were lost");
 	plan_add(p, DO_RECOVER_IF_LOST, -1,
-	         "if no leader has the whole log, write one that matches the partitions; pass the "
+	         "if no leader has the complete log, rebuild it from the partitions; pass the "
 	         "disks of all brokers");
 	p->recovers = true;
 	buffer_text(plan_command(p), "kmeta snapshot --out=recovered --past-holes");
@@ -71,11 +71,11 @@ void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *so
 		return;
 	if (id < 0) {
 		plan_add(p, DO_BY_HAND, -1,
-		         "add a meta.properties file: it is missing from the first input");
+		         "add a meta.properties file, because the first input has none");
 		return;
 	}
 	plan_add(p, DO_STOP, id, "stop node %d", id);
-	plan_add(p, DO_CHANGE_FILES, id, "move its log aside, and install the new log");
+	plan_add(p, DO_CHANGE_FILES, id, "move the old log aside, and install the new log");
 	plan_change(p, place, PLAN_ASIDE,
 	            disk->metadata_name ? disk->metadata_name : METADATA_DIRECTORY, NULL);
 	plan_change(p, place, PLAN_INSTALL, METADATA_DIRECTORY, METADATA_DIRECTORY);
@@ -133,22 +133,22 @@ void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
 		return;
 	if (!strcmp(cluster_id, node.cluster_id)) {
 		plan_add(p, DO_CHANGE_FILES, node.id,
-		         "if node %d should join the others, move its log aside", node.id);
+		         "to add node %d to this cluster, move its log aside", node.id);
 		cure_move_log_aside(p, disk);
 		return;
 	}
 	if (!is_ours && has_partition_records(disk)) {
 		plan_add(p, DO_BY_HAND, node.id,
-		         "do not modify this disk, since it contains partitions: to join the "
-		         "others, node %d needs a new volume",
+		         "do not modify this disk, because it contains partitions. To add node "
+		         "%d to this cluster, give it a new volume",
 		         node.id);
 		p->asks_again = true;
 		return;
 	}
 	plan_add(p, DO_CHANGE_FILES, node.id,
-	         is_ours ? "keep node %d stopped, and set cluster.id to the ID of the cluster "
-	                   "that its partitions belong to"
-	                 : "if node %d should join the others, keep it stopped, and set its "
+	         is_ours ? "keep node %d stopped, and restore its original cluster.id, which its "
+	                   "partitions belong to"
+	                 : "to add node %d to this cluster, keep it stopped, and set its "
 	                   "cluster.id to match",
 	         node.id);
 	snprintf(node.cluster_id, sizeof(node.cluster_id), "%s", cluster_id);
@@ -201,7 +201,7 @@ void cure_folders(struct plan *p, const struct replicas *replicas)
 		first++;
 	if (first == end)
 		return;
-	plan_add(p, DO_CHANGE_FILES, -1, "restore the names and topic ids of these partitions");
+	plan_add(p, DO_CHANGE_FILES, -1, "restore the names and topic IDs of these partitions");
 	for (const struct replica *at = replicas->at; at < end; at++)
 		if (at->is_displaced && !at->is_used)
 			plan_change(p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);

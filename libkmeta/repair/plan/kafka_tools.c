@@ -29,9 +29,10 @@ void plan_change_voters(struct plan *p, struct kmeta_bytes controllers, int prot
 	/* By Kafka's SecurityProtocol. */
 	static const char *const needs[] = {
 		NULL,
-		"SSL and the ssl. configs",
-		"SASL_PLAINTEXT, and the sasl.mechanism and sasl.jaas.config",
-		"SASL_SSL, and the ssl. configs, sasl.mechanism and sasl.jaas.config",
+		"SSL and an administrator's ssl.* configs",
+		"SASL_PLAINTEXT and an administrator's sasl.mechanism and sasl.jaas.config",
+		"SASL_SSL and an administrator's ssl.* configs, sasl.mechanism and "
+		"sasl.jaas.config",
 	};
 	const char *need = protocol >= 0 && (size_t)protocol < sizeof(needs) / sizeof(*needs)
 	                           ? needs[protocol]
@@ -40,9 +41,7 @@ void plan_change_voters(struct plan *p, struct kmeta_bytes controllers, int prot
 
 	if (need)
 		buffer_format(&plan_last(p)->text,
-		              "; CLIENT is a copy of CONFIG with security.protocol=%s for an "
-		              "administrator",
-		              need);
+		              "; CLIENT is a copy of CONFIG with security.protocol=%s", need);
 	buffer_format(out,
 	              "kafka-metadata-quorum.sh --command-config \"$%s\" --bootstrap-controller ",
 	              need ? "CLIENT" : "CONFIG");

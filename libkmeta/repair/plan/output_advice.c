@@ -8,14 +8,15 @@
 static const struct {
 	const char *name, *verdict, *unknown;
 } fates[] = {
-	[SERVER_WELL] = { "started", "started", "it reports no known errors" },
+	[SERVER_WELL] = { "started", "started", "the server log has no known errors" },
 	[SERVER_SILENT] = { "silent", "no error",
-	                    "these lines report no errors, but they are only part of the output" },
+	                    "no errors were found, but this is only part of the server log" },
 	[SERVER_UNFINISHED] = { "silent", "unfinished",
-	                        "no line shows that it has started and found a quorum leader" },
+	                        "the server log does not show a completed startup with a quorum "
+	                        "leader" },
 	[SERVER_WAITS] = { "waits", "waiting", NULL },
 	[SERVER_REPORTS] = { "reports", "at risk",
-	                     "it reports an error that kmeta does not recognize" },
+	                     "the server log has an error that kmeta does not recognize" },
 	[SERVER_CRASHED] = { "crashed", "crashed", "kmeta does not recognize this error" },
 };
 
@@ -44,12 +45,12 @@ void server_put_verdict(struct kmeta_buffer *out, const struct server_output *o)
 	if (failure)
 		buffer_format(out, "%s (%s)", failure->cause, kmeta_code_name(failure->code));
 	else if (area_of(o) == AREA_SETTINGS)
-		buffer_text(out, "Kafka refuses its settings");
+		buffer_text(out, "Kafka rejects the configuration");
 	else if (area_facts(area_of(o))->place)
-		buffer_format(out, "%s; it is in %s", fates[o->fate].unknown,
+		buffer_format(out, "%s; it relates to %s", fates[o->fate].unknown,
 		              area_facts(area_of(o))->place);
 	else if (!o->decisive && o->unknown->count && o->fate <= SERVER_SILENT)
-		buffer_format(out, "it reports %lld error%s that kmeta does not recognize",
+		buffer_format(out, "the server log has %lld error%s that kmeta does not recognize",
 		              (long long)o->unknown->count, o->unknown->count > 1 ? "s" : "");
 	else
 		buffer_text(out, fates[o->fate].unknown);
@@ -92,25 +93,25 @@ void plan_advise_on_output(struct plan *p, const struct server_output *o)
 
 	if (o->fate == SERVER_SILENT || o->fate == SERVER_UNFINISHED)
 		plan_add(p, DO_NOTE, o->node,
-		         "if it was killed, for example by the OOM killer, only the system log "
-		         "will show that; if it was restarted, read the previous output (kubectl "
-		         "logs --previous)");
+		         "if Kafka was killed (for example, by the OOM killer), check the system "
+		         "log. If it was restarted, read the previous output (kubectl logs "
+		         "--previous)");
 	if (o->decisive && area < AREA_DIRECTORY)
 		plan_add(p, DO_BY_HAND, o->node, "%s",
 		         failure ? failure->cure : area_facts(area)->step);
 	if (area == AREA_SETTINGS) {
 		plan_add(p, DO_CHECK, o->node,
-		         "to see the line and how to fix it, run this; CONFIG is the "
-		         "server.properties, or a file with the output of env");
+		         "run this to locate the invalid config and see how to fix it (CONFIG is "
+		         "server.properties, or a file with the output of env)");
 		buffer_text(plan_command(p), "kmeta \"$CONFIG\"");
 	}
 	if (o->decisive && area < AREA_DIRECTORY && !has_harm)
 		return;
-	plan_add(
-		p, DO_CHECK, o->node,
-		!o->decisive && !has_harm ? "to check its disk too, run this on the node"
-		: failure && failure->kind == FAILURE_HARMS
-			? "stop the node, copy its disk, and run this there"
-			: "change nothing yet, and run this on the node, or on a copy of its disk");
+	plan_add(p, DO_CHECK, o->node,
+	         !o->decisive && !has_harm ? "to check the log directory too, run this on the node"
+	         : failure && failure->kind == FAILURE_HARMS
+	                 ? "stop the node, back up its disk, and run this on the node"
+	                 : "do not change anything yet; run this on the node, or on a copy of its "
+	                   "disk");
 	put_directories_command(p, o);
 }

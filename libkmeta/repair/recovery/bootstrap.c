@@ -99,8 +99,8 @@ enum kmeta_status recovery_make_bootstrap(struct recovery *s, struct kmeta_findi
 	    load_bootstrap(s, &t.result, why) != KMETA_OK ||
 	    kmeta_diff(formatted, s->state, transfer_entity, &t, why) != KMETA_OK)
 		t.status = KMETA_FAILED;
-	say_passed_over(s, "has its own", &t.passed_over);
-	say_passed_over(s, "does not support their operation", &t.unknown);
+	say_passed_over(s, "already defines them", &t.passed_over);
+	say_passed_over(s, "does not support the ACL operation", &t.unknown);
 	kmeta_image_free(formatted);
 	kmeta_image_free(s->state);
 	s->state = t.result;

@@ -83,7 +83,7 @@ static enum kmeta_status explain_behind(struct recovery *s, size_t n, struct kme
 	own = own ? own : source_other_state(s, s->logs.at[n]->info.address, end);
 	begin_disk_line(s, "behind", n);
 	if (!own) {
-		buffer_text(&s->text, " has no state to compare with\n");
+		buffer_text(&s->text, " has no metadata to compare with\n");
 		return KMETA_OK;
 	}
 	status = kmeta_diff(own, s->state, roll_change, &d, why);
@@ -175,8 +175,8 @@ static void explain_doubts(struct recovery *s)
 	    m->gaps[m->gaps_count - 1].last == INT64_MAX)
 		buffer_format(
 			&s->text,
-			"lost: the log continued at offset %lld, but no disk has a valid batch "
-			"there\n",
+			"lost: records from offset %lld onward once existed, but no disk has a "
+			"valid copy\n",
 			(long long)m->gaps[m->gaps_count - 1].first);
 	for (size_t i = 0; i < m->checkpoints_count; i++)
 		if (m->checkpoints[i].contradicts) {
@@ -217,9 +217,9 @@ static enum kmeta_status explain_going_back(struct recovery *s, struct kmeta_fin
 		(long long)s->moment.end_offset);
 	if (d.only_undone)
 		buffer_text(&s->text,
-		            "kept as at the end of the log, since the brokers' data is not rolled "
-		            "back: topics, partitions, brokers, features and producer ids; "
-		            "--topics=NAME restores a deleted topic\n");
+		            "kept at their latest values, because broker data is not rolled "
+		            "back: topics, partitions, brokers, features and producer IDs. Use "
+		            "--topics=NAME to restore a deleted topic\n");
 	return status;
 }
 
@@ -231,7 +231,7 @@ static void explain_logs_left_out(struct recovery *s)
 		if (used < s->logs.count && s->logs.at[used] == disk) {
 			used++;
 		} else if (disk_has_records(disk)) {
-			buffer_text(&s->text, "left out, because of --log-of: the log of ");
+			buffer_text(&s->text, "left out because of --log-of: the log in ");
 			names_put_word(&s->text, disk->info.address);
 			buffer_text(&s->text, ", with ");
 			names_put_count(&s->text, (int64_t)disk->info.topics, "topic", "topics");
@@ -258,9 +258,9 @@ static enum kmeta_status explain_edit(struct recovery *s, struct kmeta_finding *
 
 	if (!s->edit.on_disks) {
 		buffer_text(&s->text,
-		            "not checked: no metadata log was passed to compare the dump with. "
-		            "Topics and configs missing from the dump may be lost; pass the log "
-		            "directories of all nodes too\n");
+		            "not checked: there is no metadata log to compare the dump with, so "
+		            "topics and configs missing from the dump may be lost. Also pass the "
+		            "log directories of all nodes\n");
 		s->warns_of_loss = true;
 		return KMETA_OK;
 	}

@@ -186,8 +186,9 @@ static void explain_dropped_edit(const struct recovery *s, const struct edit_wal
 		            quote_path(path_for_people(newer)).at);
 	else
 		finding_set(why, KMETA_BAD_ARGUMENT,
-		            "the log would override your edit to %.*s; edit the snapshot that this "
-		            "command writes: kmeta recover --out=latest %s",
+		            "later log records would override your edit to %.*s. Create an "
+		            "up-to-date snapshot and edit that instead: kmeta recover "
+		            "--out=latest %s",
 		            (int)w->dropped.size, w->dropped.at,
 		            quote_path(path_for_people(s->edit.newest_disk)).at);
 }

@@ -174,9 +174,10 @@ static bool raise_producer_ids(struct recovery *s)
 			next = s->replicas.at[i].folder->end.producer_id;
 	buffer_text(
 		&s->text,
-		s->is_old
-			? "raised, since the brokers have moved on: leader epochs, partition epochs and the next producer id\n"
-			: "raised, in case the brokers have moved on: leader epochs, partition epochs and the next producer id\n");
+		s->is_old ? "raised, to stay ahead of the brokers: leader epochs, partition epochs "
+			    "and the next producer ID\n"
+			  : "raised, in case the brokers are ahead: leader epochs, partition "
+			    "epochs and the next producer ID\n");
 	return next > INT64_MAX - 2 * PRODUCER_ID_MARGIN ||
 	       entities_set_next_producer_id(s->state,
 	                                     next - next % PRODUCER_IDS_BLOCK + PRODUCER_ID_MARGIN);

@@ -152,8 +152,8 @@ static enum kmeta_status write_release(const struct holding *h, struct kmeta_fin
 {
 	struct recovery *s = h->s;
 	const struct alter_options options = {
-		.title = "Releases the retention hold set by a recovery. ALLOW=configs/topic/NAME "
-			 "releases one topic.",
+		.title = "Re-enables retention after a recovery. Set ALLOW=configs/topic/NAME to "
+			 "do so for one topic.",
 		.cluster_id = *s->node.cluster_id ? s->node.cluster_id : NULL,
 		.guards_all = true,
 		.kinds = 1u << KMETA_CONFIG
@@ -191,19 +191,23 @@ static void say_hold(struct holding *h)
 	s->lost |= (s->no_hold && h->held.count) || h->untiered.count;
 	name_list_say(s,
 	              "at risk: without " TIERED_SETTING
-	              ", which the hold does not replace, Kafka will delete the remote segments "
+	              " (even with retention suspended), Kafka will delete the remote segments "
 	              "of topics ",
 	              &h->untiered, "");
 	if (s->no_hold)
 		name_list_say(
 			s,
-			"at risk: without the hold, retention and the cleaner may delete records of topics ",
+			"at risk: with --no-hold, retention and compaction may delete records "
+			"from topics ",
 			&h->held, " on first startup");
 	else
 		name_list_say(
-			s, "held, so that the first startup deletes nothing: topics ", &h->held,
-			"; they have unlimited retention, no compaction and no unclean election. "
-			"Disk usage will grow until the last step releases them");
+			s,
+			"held (retention suspended), so that nothing is deleted on first "
+			"startup: topics ",
+			&h->held,
+			". Retention, compaction and unclean elections are disabled for them, "
+			"and disk usage will grow until you run the last step");
 }
 
 /* ---- all of it ---- */

@@ -585,33 +585,33 @@ static void say_leaders(struct electing *e)
 
 	s->lost |= (s->is_old && e->at_risk.count) || e->cut.count || e->trimmed.count;
 	s->warns_of_loss |= e->at_risk.count || e->unclean.count || e->without_copy.count;
-	name_list_say(
-		s,
-		"lost: Kafka will truncate the longest replica at a corrupt batch, and no other "
-		"replica has the later records; back it up before startup: ",
-		&e->cut, "");
-	name_list_say(
-		s,
-		"lost: the replica that must lead is missing old segments or has a corrupt "
-		"batch, and the followers will delete their copies; back them up before startup: ",
-		&e->trimmed, "");
-	name_list_say(s, "changed: only the replicas with the most records are in the ISR of ",
+	name_list_say(s,
+	              "lost: the longest replica has a corrupt batch, and no other replica has the "
+	              "later records. Kafka will truncate it, so back it up before startup: ",
+	              &e->cut, "");
+	name_list_say(s,
+	              "lost: the new leader is missing old segments or has a corrupt batch. The "
+	              "followers will delete their copies, so back them up before startup: ",
+	              &e->trimmed, "");
+	name_list_say(s, "changed: the ISR is reduced to the most up-to-date replicas for ",
 	              &e->changed, "");
-	name_list_say(s, "restored, since they exist only on the disks: partitions ", &e->grown,
-	              "");
+	name_list_say(s, "restored from the disks (missing from the metadata): partitions ",
+	              &e->grown, "");
 	name_list_say(s,
 	              "warning: an out-of-sync replica will become leader, and may be missing "
 	              "records: ",
 	              &e->unclean, "");
 	name_list_say(s, "warning: none of these disks has ", &e->without_copy,
-	              ": they will start empty, and may have been deleted since");
+	              ": they will be created empty, although they may have been deleted in the "
+	              "meantime");
 	buffer_text(&disks,
 	            ": an incomplete replica may become leader. To resolve this, add the disks "
 	            "of ");
 	node_set_put(&disks, "broker", &e->unseen);
 	buffer_text(&disks, " with their partitions, or their kmeta collect archives");
-	name_list_say(s, s->is_old ? "at risk: " : "at risk if the state is not the newest: ",
-	              &e->at_risk, buffer_string(&disks));
+	name_list_say(s,
+	              s->is_old ? "at risk: " : "at risk if this state is outdated: ", &e->at_risk,
+	              buffer_string(&disks));
 	kmeta_buffer_release(&disks);
 }
 

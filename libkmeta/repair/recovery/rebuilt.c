@@ -21,14 +21,14 @@ static void say_features(struct recovery *s)
 {
 	const char *level = kmeta_metadata_version_name(s->moment.level);
 
-	buffer_format(
-		&s->text, "rebuilt from the partitions alone, with metadata.version %s and %s\n",
-		level ? level : "unknown",
-		s->has_first_records
-			? "the features from bootstrap.checkpoint; reapply later upgrades with "
-			  "kafka-features.sh upgrade"
-			: "no other features, such as group.version or transaction.version; "
-			  "enable them with kafka-features.sh upgrade");
+	buffer_format(&s->text,
+	              "rebuilt from the partitions alone, with metadata.version %s and %s\n",
+	              level ? level : "unknown",
+	              s->has_first_records
+	                      ? "the features from bootstrap.checkpoint; repeat any later feature "
+	                        "upgrades with kafka-features.sh upgrade"
+	                      : "no other features, such as group.version or transaction.version; "
+	                        "enable them with kafka-features.sh upgrade");
 	if (s->had_elr)
 		buffer_text(&s->text,
 		            "left out: the feature " ELR_FEATURE
@@ -45,7 +45,8 @@ static void say_rights(struct recovery *s)
 	buffer_format(&s->text, "lost: configs, ACLs, quotas and %susers. ",
 	              s->state->counts[KMETA_SCRAM] ? "all but the bootstrap " : "");
 	if (authorizer.data && !authorizer.size)
-		buffer_text(&s->text, "The brokers have no authorizer, so they need no ACLs\n");
+		buffer_text(&s->text,
+		            "No ACLs are needed, because the brokers have no authorizer\n");
 	else if (allows == CONFIGURED_UNKNOWN)
 		buffer_text(&s->text,
 		            "With an authorizer, only super.users will have access until you add "
@@ -84,8 +85,9 @@ static void say_users(struct recovery *s)
 	              "spare.properties --add-scram \"%s=[name=$NAME,password=$PASSWORD]\"\n",
 	              value.data ? "the brokers authenticate" : "if the brokers authenticate",
 	              value.data ? "so " : "",
-	              s->state->counts[KMETA_SCRAM] ? "Unless it is a bootstrap user, format"
-	                                            : "Format",
+	              s->state->counts[KMETA_SCRAM]
+	                      ? "Unless that user is in bootstrap.checkpoint, format"
+	                      : "Format",
 	              mechanism);
 }
 

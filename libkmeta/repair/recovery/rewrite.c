@@ -13,7 +13,8 @@ static const struct {
 	                            "" },
 	[KMETA_REWRITE_UNSTABLE] = { "left out, since the older release considers the level unstable: ",
 	                             "" },
-	[KMETA_REWRITE_LOWERED] = { "lowered to the highest level of the older release: ", "" },
+	[KMETA_REWRITE_LOWERED] = { "lowered to the highest level that the older release supports: ",
+	                            "" },
 	[KMETA_REWRITE_UNCORDONED] = { "changed: the log directories of ",
 	                               " are no longer cordoned" },
 	[KMETA_REWRITE_DIRECTORIES] = { "warning: multiple log directories require metadata.version 3.7-IV2: ",
@@ -22,7 +23,7 @@ static const struct {
 	[KMETA_REWRITE_CUT] = { "changed: replicas, ISR and leader of ",
 	                        " are limited to the remaining brokers; add replicas with "
 	                        "kafka-reassign-partitions.sh" },
-	[KMETA_REWRITE_ELIGIBLE] = { "changed: the ELR members become the ISR of ", "" },
+	[KMETA_REWRITE_ELIGIBLE] = { "changed: the ELR is promoted to the ISR for ", "" },
 	[KMETA_REWRITE_UNCLEAN] = { "warning: an out-of-sync replica will become leader, and may be missing records: ",
 	                            "" },
 	[KMETA_REWRITE_NO_COPY] = { "lost: no remaining broker has a replica, so there is no leader for ",
@@ -81,8 +82,8 @@ enum kmeta_status recovery_check_acls(struct recovery *s, int64_t level, struct 
 		status = finding_set(
 			why, KMETA_BAD_ARGUMENT,
 			"releases before 4.4 treat a CIDR range as a host name, so these ACLs "
-			"would no longer apply, and denied users would gain access (--force "
-			"writes it anyway): %.*s",
+			"would no longer apply, and denied users would gain access (use --force "
+			"to override): %.*s",
 			(int)m.denying.names.size, m.denying.names.at);
 	s->lost |= m.denying.count || m.allowing.count;
 	name_list_say(s,

@@ -81,19 +81,20 @@ static void say_missing_nodes(struct recovery *s, const struct node_set *control
 	const struct kmeta_moment end = kmeta_image_moment(s->latest ? s->latest : s->state);
 	struct kmeta_buffer *out = &s->text;
 
-	buffer_text(out, "not given: the logs of ");
+	buffer_text(out, "not given: the metadata logs from ");
 	if (node_set_count(controllers))
 		node_set_put(out, "controller", controllers);
 	if (node_set_count(controllers) && node_set_count(brokers))
-		buffer_text(out, " and of ");
+		buffer_text(out, " and from ");
 	if (node_set_count(brokers))
 		node_set_put(out, "broker", brokers);
 	buffer_format(
 		out,
-		", which may be ahead. On each remaining host, run this with its log directory:\n"
+		", which may have newer records. Run this on each of those hosts, with its log "
+		"directory as DIR:\n"
 		"     kmeta info -v \"$DIR\"\n"
-		"  If the log there ends after epoch %d, or in that epoch after offset %lld, "
-		"copy the directory and pass it too.\n",
+		"  If a log ends after epoch %d, or in that epoch after offset %lld, copy that "
+		"directory and pass it too.\n",
 		end.epoch, (long long)end.end_offset - 1);
 }
 
@@ -117,9 +118,9 @@ static void explain_missing(struct recovery *s)
 	    !(s->left_out_kinds & 1u << KMETA_PARTITION))
 		buffer_text(
 			&s->text,
-			"warning: if a broker has lost its disk, list the others with "
-			"--keep-brokers; otherwise its partitions may stay leaderless, or follow "
-			"its empty replica\n");
+			"warning: if a broker has lost its disk, list the remaining brokers with "
+			"--keep-brokers. Otherwise, its partitions may stay leaderless, or its "
+			"empty replicas may become leaders\n");
 	s->text.failed |= controllers.ids.failed || brokers.ids.failed;
 	node_set_release(&controllers);
 	node_set_release(&brokers);
@@ -131,7 +132,8 @@ static void say_right_call(struct recovery *s)
 {
 	const struct disk *disk = s->disks.at[0];
 
-	buffer_text(&s->text, " To undo configs, ACLs, users and quotas, and keep all records:\n"
+	buffer_text(&s->text, " To revert configs, ACLs, users and quotas without losing "
+	                      "records:\n"
 	                      "     kmeta recover --out=new --voters=");
 	for (size_t v = 0; v < s->old_voters->count; v++)
 		buffer_format(&s->text, "%s%d", v ? "," : "", s->old_voters->at[v].id);
@@ -155,9 +157,9 @@ static void explain_old_state(struct recovery *s)
 	s->warns_of_loss = true;
 	buffer_format(
 		&s->text,
-		"warning: %s, a lagging replica may become leader, leader epochs may be too low "
-		"for any write, and producer IDs will be reused: acknowledged records will then "
-		"be lost. Retention and the cleaner will use the old configs.",
+		"warning: %s, acknowledged records will be lost: a lagging replica may become "
+		"leader, writes may fail on stale leader epochs, and producer IDs will be "
+		"reused. Retention and compaction will use the old configs.",
 		is_earlier ? "do not use this state with existing broker data. If you do"
 			   : "the state is written unchanged. If the brokers have newer data");
 	if (recovery_restarts_cluster(s))
@@ -190,11 +192,11 @@ void recovery_explain_risks(struct recovery *s)
 	    !voters_find(s->old_voters, s->node.id))
 		buffer_format(
 			&s->text,
-			"warning: the disks do not show which nodes are controllers, so node %d "
-			"is the only voter. Kafka rejects a controller that is not a voter, and "
-			"a voter that is broker-only: list all controllers with --voters=IDS, "
-			"including those that have lost their disks, or pass their configuration "
-			"with --config\n",
+			"warning: cannot tell which nodes are controllers, so node %d will be "
+			"the only voter. Kafka requires every controller to be a voter, and "
+			"every voter to be a controller. List all controllers with --voters=IDS "
+			"(including any that lost their disks), or pass their configuration with "
+			"--config\n",
 			s->node.id);
 	explain_unheld_backup(s);
 	explain_missing(s);
@@ -247,8 +249,8 @@ enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
 	if (!all.last || s->force)
 		name_list_say(
 			s,
-			"at risk: a broker that may become leader has lost records, and a disk "
-			"that was not passed may have the records for ",
+			"at risk: a possible leader has lost records that may still exist on a "
+			"disk missing from the input. Affected: ",
 			&s->unsettled, "");
 	s->lost |= s->text.size > start && (s->force || s->edit.text);
 	s->warns_of_loss |= s->text.size > start;
@@ -257,7 +259,7 @@ enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
 		return KMETA_OK;
 	return finding_set(
 		why, KMETA_MISSING_PARTITION,
-		"nothing was written: pass all log directories of all brokers, or list those "
-		"whose records matter with --keep-brokers (--force writes it anyway); %.*s",
+		"nothing was written: pass every broker's log directories, or list the brokers "
+		"to keep with --keep-brokers (use --force to override); %.*s",
 		(int)(s->text.size - start - 1), s->text.at + start);
 }

@@ -15,13 +15,13 @@ static enum kmeta_status settle_higher_epoch(struct recovery *s, struct kmeta_fi
 	if (s->epoch >= 0 && s->epoch <= s->highest_epoch && !s->force)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"--epoch %d must be greater than epoch %d found on disk (--force writes "
-			"it anyway)",
+			"--epoch %d must be greater than epoch %d found on disk (use --force to "
+			"override)",
 			s->epoch, s->highest_epoch);
 	if (s->epoch < 0 && s->highest_epoch >= INT32_MAX - EPOCH_MARGIN)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"epoch %d found on disk is close to the maximum: specify the epoch with "
+			"epoch %d found on disk is close to overflowing: specify the epoch with "
 			"--epoch",
 			s->highest_epoch);
 	s->epoch_written = s->epoch >= 0 ? s->epoch : s->highest_epoch + EPOCH_MARGIN;
@@ -59,13 +59,14 @@ static enum kmeta_status settle_name(struct recovery *s, struct kmeta_finding *w
 {
 	if (s->moment.end_offset <= 0)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "the state is at offset 0, or the snapshot's file name has no "
-		                   "end offset: Kafka cannot start from a snapshot at offset 0");
+		                   "Kafka cannot start from a snapshot at offset 0: the state is "
+		                   "at offset 0, or the snapshot's file name has no end offset");
 	snprintf(s->name, sizeof(s->name), CHECKPOINT_NAME, (long long)s->moment.end_offset,
 	         s->epoch_written);
 	if (s->out_kind == OUT_FILE && names_another_state(s))
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, s->out,
-		                      "the file name does not match the state: expected %s",
+		                      "the file name does not match the snapshot's offset and "
+		                      "epoch: expected %s",
 		                      s->name);
 	return KMETA_OK;
 }
@@ -174,7 +175,7 @@ static enum kmeta_status check_leadership(struct recovery *s, struct kmeta_findi
 		              "warning: no node can be elected with this snapshot: %.*s\n",
 		              (int)obstacle.size, obstacle.at);
 	else if (obstacle.size)
-		status = finding_set(why, KMETA_BAD_ARGUMENT, "%.*s (--force writes it anyway)",
+		status = finding_set(why, KMETA_BAD_ARGUMENT, "%.*s (use --force to override)",
 		                     (int)obstacle.size, obstacle.at);
 	s->text.failed |= !buffer_close(&obstacle);
 	return status;

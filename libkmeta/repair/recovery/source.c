@@ -182,8 +182,8 @@ static void disown_copy(struct recovery *s, struct disk *a, struct disk *b)
 	buffer_text(&s->text, "copy: ");
 	quote_terminal(&s->text, bytes_of(copy->info.address));
 	buffer_format(&s->text,
-	              " has the same directory ID as another disk of node %d; only its metadata "
-	              "log is used\n",
+	              " has the same directory ID as another input for node %d; only its "
+	              "metadata log is used\n",
 	              copy->node.id);
 	copy->node.id = -1;
 }

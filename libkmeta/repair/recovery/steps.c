@@ -114,12 +114,12 @@ static void step_set_aside(struct planning *t)
 	plan_add(t->p, DO_STOP, -1, "stop every node, including the brokers");
 	if (leaves_empty_majority(t)) {
 		buffer_text(&plan_last(t->p)->text,
-		            ", and do not let systemd, Kubernetes or anything else start ");
+		            ", and prevent systemd, Kubernetes or any other supervisor from "
+		            "restarting ");
 		node_set_put(&plan_last(t->p)->text, "node", &t->others);
 		buffer_text(&plan_last(t->p)->text,
-		            " again: with empty logs, they would form their own quorum and treat "
-		            "their partitions as stray. Listing all voters in --voters prevents "
-		            "this");
+		            ". With empty logs, they would form their own quorum and treat their "
+		            "partitions as stray. To avoid this, list all voters in --voters");
 	}
 	for (size_t n = 0; n < s->disks.count; n++) {
 		const struct disk *disk = s->disks.at[n];
@@ -134,7 +134,7 @@ static void step_set_aside(struct planning *t)
 		move_old_files(t, plan_on_disk(disk));
 	}
 	plan_add(t->p, DO_CHANGE_FILES, -1,
-	         "on every %snode that has a metadata log, move it aside. If a lost controller "
+	         "move the metadata log aside on every %snode that has one. If a lost controller "
 	         "comes back, do the same before starting it, or it may elect a second leader",
 	         has_one ? "other " : "");
 	move_old_files(t, (struct plan_place){ .node = -1 });
@@ -153,8 +153,8 @@ static void step_leave_out(const struct planning *t)
 			continue;
 		if (t->p->count == before)
 			plan_add(t->p, DO_CHANGE_FILES, -1,
-			         "move aside the directories of deleted topics, and corrupt or "
-			         "incomplete directories that a valid replica will replace");
+			         "move aside the directories of deleted topics, and any corrupt "
+			         "or incomplete replicas that will be re-replicated");
 		plan_change(t->p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);
 	}
 }
@@ -229,7 +229,7 @@ static void step_configure(struct planning *t)
 
 	if (s->is_dynamic || has_lost_voters(s)) {
 		plan_add(t->p, DO_SET_QUORUM, -1,
-		         "make sure that every node has this config, and no controller.quorum.%s",
+		         "set this config on every node, and remove controller.quorum.%s",
 		         s->is_dynamic ? "voters" : "bootstrap.servers");
 		put_quorum_setting(t, true);
 		return;
@@ -316,8 +316,9 @@ static void steps_add_static(struct planning *t)
 	buffer_text(plan_command(t->p),
 	            "(cd \"$DIR\"/" METADATA_DIRECTORY " && mv quorum-state quorum-state.before)");
 	plan_add(t->p, DO_COPY_LOG, -1,
-	         "transfer a copy of the last leader's " METADATA_DIRECTORY
-	         ", COPY, to each other voter, and run this there as the Kafka user");
+	         "copy the last leader's " METADATA_DIRECTORY
+	         " to each of the other voters. There, set COPY to its path, and run this as the "
+	         "Kafka user");
 	plan_format_node(t->p, s->node.cluster_id, false);
 	/* A kept log may have the snapshot at offset 0, which 4.4 has just written read-only. */
 	buffer_format(plan_command(t->p),
@@ -339,18 +340,18 @@ static void step_release(struct recovery *s, struct plan *p)
 		return;
 	if (s->out_kind != OUT_DIRECTORY) {
 		plan_add(p, DO_BY_HAND, -1,
-		         "before startup, write the state again with --no-hold. To generate the "
-		         "script that releases the hold, run kmeta diff -o sh from the first "
-		         "output to the second");
+		         "before startup, run the recovery again with --no-hold. Then run kmeta "
+		         "diff -o sh on the two outputs (held first) to generate the script that "
+		         "re-enables retention");
 		return;
 	}
 	step = plan_add(
 		p, DO_RELEASE_HOLD, -1,
-		"once the cluster is serving clients, release the hold. This command lists the "
-		"values to be restored for each topic. If a value is wrong, set the right one on "
-		"the cluster. Then rerun it with MAY_DELETE=yes, or for individual topics with "
-		"ALLOW=configs/topic/NAME: Kafka will then delete any records that those configs "
-		"do not retain");
+		"once the cluster is serving clients, re-enable retention. This command lists "
+		"the configs that will be restored for each topic; correct any wrong value on "
+		"the cluster first. To apply them, rerun it with MAY_DELETE=yes, or with "
+		"ALLOW=configs/topic/NAME for individual topics. Kafka will then delete any "
+		"records that those configs do not retain");
 	name_list_put(s, &step->text, ". It will not restore these previous values: ", &s->former);
 	command = plan_command(p);
 	buffer_text(command, "BOOTSTRAP=\"${BROKER:?}\" sh ");
@@ -369,12 +370,12 @@ static void steps_for_directory(struct planning *t)
 			node_set_add(&t->others, s->old_voters->at[i].id);
 	node_set_sort(&t->others);
 	t->p->preface =
-		"run each step on the node's own host. DIR is its metadata.log.dir, or else the "
-		"first entry in log.dirs;\n"
-		"  CONFIG is its configuration file. Where you passed a copy of a disk, use the "
-		"node's DIR instead.\n"
-		"  With -o sh, a script makes the file changes: it checks first, and can undo "
-		"them.";
+		"run each step on the affected node. DIR is its metadata.log.dir (by default, "
+		"the first entry in log.dirs),\n"
+		"  and CONFIG is its configuration file. If you passed a copy of a disk, "
+		"substitute the node's real DIR.\n"
+		"  Use -o sh to generate a script that checks and applies the file changes, and "
+		"can undo them.";
 	if (!s->is_other_cluster)
 		step_set_aside(t);
 	step_leave_out(t);
@@ -399,7 +400,7 @@ static void steps_for_bootstrap(const struct recovery *s, struct plan *p)
 {
 	const struct plan_place places[] = { plan_on_disk(s->bootstrap_disk), { .node = -1 } };
 
-	p->preface = "do not start any node of the new cluster yet.";
+	p->preface = "do not start any node in the new cluster yet.";
 	p->cluster_id = s->bootstrap_disk->node.cluster_id;
 	plan_choose_aside(p, (struct disk_list){ (struct disk **)&s->bootstrap_disk, 1 }, 1);
 	for (size_t n = 0; n < 2; n++) {
@@ -428,9 +429,9 @@ void recovery_make_plan(struct recovery *s)
 	} else {
 		plan_add(t.p, DO_BY_HAND, -1,
 		         s->out_kind == OUT_FILE
-		                 ? "make it the only file in an empty " METADATA_DIRECTORY
-		                   ", as %s, in a log directory with meta.properties"
-		                 : "keep its name, %s: Kafka needs it",
+		                 ? "put the snapshot in an otherwise empty " METADATA_DIRECTORY
+		                   ", named %s, inside a log directory that has a meta.properties"
+		                 : "the file must be named %s for Kafka to load it",
 		         s->name);
 	}
 	step_release(s, t.p);

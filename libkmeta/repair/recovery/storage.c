@@ -179,18 +179,18 @@ static enum kmeta_status take_storage_names(struct storage *t, const char *optio
 	for (struct kmeta_bytes list = bytes_of(text ? text : ""), name;
 	     typed_item(&list, &name);) {
 		const bool is_tiered = topic_is_tiered(t->s->state, name);
-		const char *fault = !image_topic_named(t->s->state, name)
-		                            ? "neither the metadata nor the disks contain"
-		                    : recovery_is_kafkas_own(name)
-		                            ? "Kafka does not support tiered storage for"
-		                    : names != &t->named_local             ? NULL
-		                    : byte_set_has(&t->named_tiered, name) ? "--tiered also lists"
-		                    : is_tiered ? "tiered storage is already enabled for"
-		                                : NULL;
+		const char *fault =
+			!image_topic_named(t->s->state, name)
+				? "cannot find metadata or partitions for"
+			: recovery_is_kafkas_own(name) ? "Kafka does not support tiered storage for"
+			: names != &t->named_local     ? NULL
+			: byte_set_has(&t->named_tiered, name) ? "conflicts with --tiered for"
+			: is_tiered ? "tiered storage is already enabled for"
+				    : NULL;
 
 		if (fault)
-			return finding_set(why, KMETA_BAD_ARGUMENT, "%s: %s the topic '%.*s'",
-			                   option, fault, (int)name.size, (const char *)name.data);
+			return finding_set(why, KMETA_BAD_ARGUMENT, "%s: %s topic '%.*s'", option,
+			                   fault, (int)name.size, (const char *)name.data);
 		byte_set_add(names, name);
 	}
 	return names->failed ? finding_memory(why) : KMETA_OK;
@@ -244,22 +244,20 @@ static void say_storage(struct storage *t)
 
 	s->lost |= t->doubted.count || is_refused;
 	s->warns_of_loss |= t->cleaned.count || t->compacted.count;
-	name_list_say(s, "tiered: " TIERED_SETTING "=true is written for topics ", &t->tiered,
+	name_list_say(s, "tiered: " TIERED_SETTING "=true will be set for topics ", &t->tiered,
 	              "; a broker without " TIERED_SYSTEM
 	              "=true will reject them; use --not-tiered=NAME to omit the config");
 	name_list_say(
 		s,
-		"at risk: cannot tell from the disks whether tiered storage has old records for "
-		"topics ",
+		"at risk: cannot determine whether tiered storage holds older records for topics ",
 		&t->doubted,
-		". Specify this before startup, with --tiered=NAME,... or --not-tiered=NAME,...: "
-		"if you set " TIERED_SETTING " afterwards, Kafka will delete the remote segments");
+		". Pass --tiered=NAME,... or --not-tiered=NAME,... before startup. If you set " TIERED_SETTING
+		" afterwards, Kafka will delete the remote segments");
 	if (is_refused)
 		buffer_text(&s->text, "warning: a broker's configuration is missing " TIERED_SYSTEM
 		                      "=true, so it will reject tiered topics\n");
-	name_list_say(s, "compacted, by their names or by cleaner-offset-checkpoint: topics ",
-	              &t->compacted,
-	              "; this may be wrong, so check these topics before the cleaner runs");
+	name_list_say(s, "compacted (inferred from the name or cleaner-offset-checkpoint): topics ",
+	              &t->compacted, "; verify this before the log cleaner runs");
 	name_list_say(s,
 	              "warning: cleaner-offset-checkpoint lists topics that are not configured "
 	              "as compacted: ",

@@ -220,13 +220,13 @@ static void say_doubtful_names(struct recovery *s)
 	s->lost |= cut.count > 0;
 	name_list_say(
 		s,
-		"warning: Kafka has truncated the names of these topics, and they cannot be told "
-		"apart: ",
+		"warning: these topics cannot be told apart, because Kafka has shortened their "
+		"directory names: ",
 		&cut,
 		"; rename each directory to TOPIC-PARTITION, and run this again. "
 		"replication-offset-checkpoint may have the names");
-	name_list_say(s, "left out, since they have the id of a topic with a different name: ",
-	              &copies, "");
+	name_list_say(s, "left out, because their topic ID belongs to another topic: ", &copies,
+	              "");
 }
 
 enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *why)
@@ -255,15 +255,16 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 		room = restore_topic(s->state, used) && !s->brought_back.failed;
 	}
 	s->lost |= hidden.count > 0;
-	name_list_say(s, "restored, since they exist only on the disks: topics ", &added,
+	name_list_say(s, "restored from the disks (missing from the metadata): topics ", &added,
 	              "; their configs are unknown, so they will retain all records until you "
 	              "set retention.ms, retention.bytes and cleanup.policy");
 	name_list_say(s, "restored with Kafka's default configs: topics ", &internal, "");
-	name_list_say(s, "left as deleted, although the disks have records: topics ", &deleted,
-	              "; use --topics=NAME to restore a topic");
-	name_list_say(
-		s, "lost: a different topic with the same name has records, and is not restored: ",
-		&hidden, "");
+	name_list_say(s, "left as deleted, although their records are still on disk: topics ",
+	              &deleted, "; use --topics=NAME to restore a topic");
+	name_list_say(s,
+	              "lost: these topics have records on disk, but cannot be restored because "
+	              "their name is in use: ",
+	              &hidden, "");
 	say_doubtful_names(s);
 	return room ? check_named_topics(s, why) : finding_memory(why);
 }
@@ -325,9 +326,9 @@ static enum kmeta_status check_coordinators(struct recovery *s, const struct top
 	if (topic->partitions < (size_t)count)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"the disks have only %zu %s of %s, and a wrong partition count would map "
-			"its records to the wrong partitions: add the other disks, or specify %s "
-			"with --topics=%s:NUMBER",
+			"found only %zu %s of %s on disk, and a wrong partition count would map "
+			"keys to the wrong partitions. Add the other disks, or specify %s with "
+			"--topics=%s:NUMBER",
 			topic->partitions,
 			kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)topic->partitions),
 			kind->name, kind->partitions, kind->name);

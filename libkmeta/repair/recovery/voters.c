@@ -138,7 +138,7 @@ static enum kmeta_status take_given_voter(struct recovery *s, struct kmeta_bytes
 	free(one);
 	if (!is_valid)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "--voters expects keep, static, node ids such as 1,2, or "
+		                   "--voters expects keep, static, node IDs such as 1,2, or "
 		                   "ID@DIRECTORYID@HOST:PORT,..., not '%.*s': DIRECTORYID is the "
 		                   "directory.id in that node's meta.properties",
 		                   (int)item.size, (const char *)item.data);
@@ -415,7 +415,7 @@ static enum kmeta_status settle_kind_of_quorum(struct recovery *s, struct kmeta_
 	if (s->voters_choice == VOTERS_GIVEN && is_too_old)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"a dynamic quorum needs Kafka 3.9 or later: pass only node ids to "
+			"a dynamic quorum needs Kafka 3.9 or later: pass only node IDs to "
 			"--voters");
 	s->is_dynamic = s->voters_choice == VOTERS_GIVEN ||
 	                (s->voters_choice != VOTERS_STATIC &&
@@ -521,6 +521,6 @@ void recovery_put_obstacle(const struct recovery *s, struct kmeta_buffer *out)
 		kmeta_buffer_format(out, ", but directory.id in meta.properties is ");
 		properties_put_uuid(out, s->node.directory_id);
 		kmeta_buffer_format(out, ": Kafka will treat them as different nodes; use the "
-		                         "same id for --voters and --directory-id");
+		                         "same ID for --voters and --directory-id");
 	}
 }

@@ -216,7 +216,7 @@ static enum kmeta_status check_lowering(int64_t from, int64_t to, struct kmeta_f
 		                   "metadata.version %s is higher than the current %s: use "
 		                   "kafka-features.sh upgrade instead",
 		                   kmeta_metadata_version_name(to),
-		                   from ? kmeta_metadata_version_name(from) : "which is not set");
+		                   from ? kmeta_metadata_version_name(from) : "(unset)");
 	return KMETA_OK;
 }
 

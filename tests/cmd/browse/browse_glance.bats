@@ -112,14 +112,14 @@ rows_of() {
 		<("$KMETA_BIN/kmeta-verify" bad | awk '$1 ~ /^(error|warning|note)$/ { print $1, $2 }' | sort)
 	press '&type=TOPIC<Enter>!/crc-mismatch  <Enter><Enter>' 100x24 bad
 	shows '^ offset 843 '
-	shows 'DAMAGE at byte 8556'
+	shows 'CORRUPT at byte 8556'
 	press '!/580-0.*checkpoint<Enter><Enter><Enter>' 100x24 bad
 	answers 'this snapshot cannot be loaded'
 	press '!g<Enter>' 100x24 bad
 	shows '^── findings'
 	flipped "$quorum/node-3" other
 	press '!<Enter>' 100x24 "$node" "$quorum/node-2" other
-	shows '^ +843 .* [?] cannot be read'
+	shows '^ +843 .* [?] unreadable'
 }
 
 @test "the verdict and the findings never name kmeta's own copy of an input" {
@@ -293,7 +293,7 @@ rows_of() {
 	press '&until=soon<Enter>'
 	shows_no ' & until'
 	browse --topic=orders "$node/$middle"
-	shows '^names are unknown for topics created before offset 730'
+	shows '^the filter may miss topics created before offset 730'
 	browse --topic=orders "$quorum/node-11"
 	shows_no 'no names'
 }

@@ -165,7 +165,7 @@ load ../browse_terminal
 	send 'v:9000<Enter>'
 	sees '^ offset 9000 .*selecting'
 	send y
-	sees 'KiB is too large for the clipboard: press Y to write a file'
+	sees 'KiB is too large for the clipboard: press Y to save to a file'
 	send G
 	eventually says '100%.*selecting'
 	send y

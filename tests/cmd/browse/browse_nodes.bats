@@ -163,7 +163,7 @@ PYTHON
 	bad=$("$KMETA_BIN/kmeta-verify" -o json broken | jq -r 'select(.code == "crc-mismatch") | .offset' | head -1)
 	[ -n "$bad" ]
 	press ":$bad<Enter>" 120x24 "$quorum/node-1" broken
-	shows "^ +$bad  .* [?] cannot be read: this log is corrupt here"
+	shows "^ +$bad  .* [?] unreadable: the log is corrupt at this offset"
 	press 'n' 120x24 "$quorum/node-1" broken
 	shows "^ offset $bad "
 }

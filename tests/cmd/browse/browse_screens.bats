@@ -54,10 +54,10 @@ refused() {
 @test "a file that is not a log is damage from start to end; an empty file has no records" {
 	printf '\1 no text, and no log at all, however long it goes on; kmeta cannot read' >text
 	press '' 80x24 text
-	shows 'DAMAGE at byte 0: .*magic'
+	shows 'CORRUPT at byte 0: .*magic'
 	run --separate-stderr "$KMETA_BIN/kmeta-browse" --print --utc - <text
 	[ "$status" -eq 0 ]
-	shows 'DAMAGE at byte 0: .*magic'
+	shows 'CORRUPT at byte 0: .*magic'
 	: >00000000000000000000.log
 	for keys in '' G j '<Enter>' s mad t '/x<Enter>' '&type=TOPIC<Enter>' 'y' '5%' ':7<Enter>'; do
 		press "$keys" 80x24 00000000000000000000.log
@@ -236,7 +236,7 @@ refused() {
 	press 'm5'
 	answers 'invalid mark: expected a-z'
 	press 'ma'
-	answers "mark a set: 'a returns to it, d shows the changes since"
+	answers "mark a set: press 'a to return, or d to diff against it"
 }
 
 @test "jumps between leader changes find all that kmeta-dump prints" {
@@ -251,26 +251,26 @@ refused() {
 	done
 	[ ${#seen} -ge 2 ]
 	press "$seen}"
-	answers 'no leader change after here'
+	answers 'no leader change after this line'
 	press "$seen{"
 	shows_no "^ offset $offset  "
 	press '{'
-	answers 'no leader change before here'
+	answers 'no leader change before this line'
 }
 
 @test "jumps between damaged places" {
 	cp "$faults/bitflip-crc/00000000000000000000.log" .
 	press ')' 80x24 00000000000000000000.log
-	shows '  DAMAGE at byte 3690: crc-mismatch: '
+	shows '  CORRUPT at byte 3690: crc-mismatch: '
 	shows '^ offset 38  '
 	press '))' 80x24 00000000000000000000.log
-	answers 'no corruption after here: press ! to list all findings'
+	answers 'no corruption after this line: press ! to list all findings'
 	press 'G(' 80x24 00000000000000000000.log
 	shows '^ offset 38  '
 	press '(' 80x24 00000000000000000000.log
-	answers 'no corruption before here: press ! to list all findings'
+	answers 'no corruption before this line: press ! to list all findings'
 	press ')'
-	answers 'no corruption after here'
+	answers 'no corruption after this line'
 	screen damage ')<Enter>' 100x30 00000000000000000000.log
 }
 
@@ -278,14 +278,14 @@ refused() {
 	cp -r "$node" damaged
 	printf '%0100d' 0 >>damaged/__cluster_metadata-0/00000000000000001148.log
 	press ')' 120x24 damaged
-	shows '  DAMAGE at byte [0-9]+: '
+	shows '  CORRUPT at byte [0-9]+: '
 	press '&offset=0..3<Enter>)' 120x24 damaged
-	answers 'the filter shows no corruption after here: press & and Enter to clear it'
+	answers 'no corruption after this line matches the filter: press & and Enter to clear the filter'
 }
 
 @test "damaged bytes have no offset, and the state there is the one before them" {
 	press G 80x24 "$faults/garbage-at-end/00000000000000000000.log"
-	shows '^        DAMAGE at byte 24565: bad-magic: '
+	shows '^        CORRUPT at byte 24565: bad-magic: '
 	shows '^  100%  '
 	press Gs 80x24 "$faults/garbage-at-end/00000000000000000000.log"
 	shows '^  state @310 '
@@ -408,7 +408,7 @@ refused() {
 	# A message says if the state is unknown.
 	cp "$node"/__cluster_metadata-0/*310.log .
 	press 's/orders<Enter>' 120x24 00000000000000000310.log
-	shows '^the state here is unknown: '
+	shows '^state unknown at this offset: '
 }
 
 @test "search in the record: also in the fields of its batch, which then unfold" {
@@ -721,7 +721,7 @@ actions     /SCRAM<Enter>n  N                       offset 8\b
 actions     -               &type=TOPIC<Enter>      & type=T
 actions     -               :20<Enter>              offset 20\b
 actions     -               F                       following
-actions     -               y                       ^no terminal clipboard
+actions     -               y                       ^the terminal has no clipboard
 actions     -               Yrecord.json<Enter>     ^written to record.json
 actions     -               v                       selecting
 actions     -               w                       ^ +eligibleLeader|^long lines are wrapped
@@ -884,7 +884,7 @@ keys_bound() {
 	press 'W<Enter>'
 	answers 'no file: a file name is required'
 	press 'y'
-	answers 'no terminal clipboard: press Y to write a file'
+	answers 'the terminal has no clipboard: press Y to save to a file'
 }
 
 @test "secrets are hidden until X, on the screen, in bytes and in files" {
@@ -1034,10 +1034,10 @@ tame() {
 	shows '^  from the snapshot$'
 	[ "$(sed -nE 's/^\+ topics \((.*)\)$/\1/p' <<<"$output")" = "$("$KMETA_BIN/kmeta-image" "$checkpoint" | sed -nE 's/^topics +([0-9]+),.*/\1/p')" ]
 	press 'majd' 200x24 "$checkpoint"
-	shows 'A snapshot has one state; to compare two: '
+	shows 'A snapshot contains only one state. To compare two, run '
 	# After damage the state is unknown, not empty.
 	press s 120x24 "$faults/checkpoint-cut"
-	shows '^  the state here is unknown: .* the file ends 9747 bytes'
+	shows '^  state unknown at this offset: .* the file ends 9747$'
 	press ':topics<Enter>' 120x24 "$faults/checkpoint-no-footer"
 	answers 'cannot load the table: 00000000000000000580-0000000002.checkpoint: the snapshot has no footer: it is incomplete'
 }
@@ -1045,7 +1045,7 @@ tame() {
 @test "a single segment, whose state is unknown" {
 	cp "$node"/__cluster_metadata-0/*310.log .
 	screen late 's' 120x24 00000000000000000310.log
-	shows 'the state here is unknown: '
+	shows 'state unknown at this offset: '
 }
 
 @test "compressed logs, standard input, and a point" {

@@ -60,7 +60,7 @@ found() {
 	press '/^(.|x)*4446-32767.$<Enter>' 120x9 "$early"
 	shows '^ offset 71 '
 	press '/(.+)+(.+)+%zz<Enter>' 120x9 "$early"
-	answers 'not found, but some lines are too long for this expression: (.+)+(.+)+%zz'
+	answers 'not found (some lines were too long to search): (.+)+(.+)+%zz'
 }
 
 @test "a date is found, even if the lines are too narrow to show it" {
@@ -163,7 +163,7 @@ kibibytes() {
 		[ "$used" -lt 204800 ]
 	done
 	press G 120x24 00000000000000000000.log
-	shows 'DAMAGE at byte 0: too-large: the batch has 1000000 records; reading only the first 200000'
+	shows 'CORRUPT at byte 0: too-large: the batch has 1000000 records; reading only the first 200000'
 	press f 120x24 00000000000000000000.log
 	shows '^ +3  .*NO_OP$'
 }

@@ -146,9 +146,9 @@ refused() {
 	python3 -c 'print("kmeta-browse session 1\nfilter a\0b\nend")' >nul
 	refused nul 'line 2 is corrupt'
 	sed -E 's/^(mark a .*) [0-9]+$/\1 5/' good >other
-	refused other 'session is for another log: no record at offset 21 with the saved timestamp'
+	refused other 'this session was saved for a different log: no record at offset 21 with the saved timestamp'
 	press ':session load ./good<Enter>' 120x24 testdata/real/kraft-3.0/node-1
-	shows 'session is for another log'
+	shows 'this session was saved for a different log'
 }
 
 @test "a session still works after the oldest segments were deleted" {
@@ -165,7 +165,7 @@ refused() {
 	answers 'mark not set'
 	rm log/00000000000000000310.log
 	press ':session load ./it<Enter>' 100x24 log
-	answers './it: the log starts at offset 730 now, after every position in the session'
+	answers './it: the log starts at offset 730 now, so none of the saved positions exist'
 }
 
 @test "the content of a session cannot harm a terminal or a file" {

@@ -279,8 +279,8 @@ changes() {
 	press 's/^topics<Enter>o' 100x24 "$TESTDATA/real/kraft-4.3-full/node-1/__cluster_metadata-0/00000000000000000580-0000000002.checkpoint"
 	answers 'select a topic, partition, broker or other entity first'
 	press ':topics<Enter>o<Enter>' 100x24 "$TESTDATA/real/kraft-4.3-full/node-1/__cluster_metadata-0/00000000000000000580-0000000002.checkpoint"
-	shows '[(]there at the start[)]'
-	answers 'this change has no record in the log'
+	shows '[(]initial state[)]'
+	answers 'the record for this change is not in the log'
 }
 
 @test "on a narrow screen, the beginning of the path of views is cut" {

@@ -269,7 +269,7 @@ changed/00000000000000000310.log" ]
 	mkdir behind
 	cp "$segment" behind
 	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" "$log" behind
-	said 'behind is behind but has not diverged: its log ends at @'
+	said 'behind is behind but has not diverged (log end @'
 	run -0 "$KMETA_BIN/kmeta-diff" "$(grep -o -- '--until=[0-9]*' <<<"$stderr")" "$log" behind
 	python3 -B "$scripts/reseal.py" behind/*.log payments paymentz
 	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" "$log" behind
@@ -278,7 +278,7 @@ changed/00000000000000000310.log" ]
 
 @test "a named time with changes inside gives the point before them" {
 	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" "$log@2026-11-24T14:15:46" "$log"
-	said 'is the end of that second'
+	said 'means the end of that second'
 	run -0 "$KMETA_BIN/kmeta-diff" "$log@${stderr##*@}" "$log@2026-11-24T14:15:45"
 	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" --since=2026-11-24T14:15:46 "$log"
 	silent
@@ -287,11 +287,11 @@ changed/00000000000000000310.log" ]
 @test "diff, hash and a new snapshot say what they do with unknown tagged fields" {
 	node=$TESTDATA/cases/tagged-field-is-dropped
 	run -0 --separate-stderr "$KMETA_BIN/kmeta-diff" "$node" "$node"
-	said 'they are not compared'
+	said 'these fields are not compared'
 	run -0 --separate-stderr "$KMETA_BIN/kmeta-image" -o hash "$node"
-	said 'the hash does not cover them'
+	said 'these fields are not included in the hash'
 	run -0 --separate-stderr "$KMETA_BIN/kmeta-snapshot" --voters=1 --out=new "$node"
-	said 'the new snapshot will omit them'
+	said 'these fields will be omitted from the new snapshot'
 	"$KMETA_BIN/kmeta-snapshot" -q --voters=1 --keep-log --out=kept "$node"
 	"$KMETA_BIN/kmeta-dump" kept | grep -q tag100
 }

@@ -128,7 +128,7 @@ lists() {
 @test "a key store and its password change together, or not at all" {
 	store=1/listener.name.tls.ssl.keystore
 	between "$store.location=new $store.password=new" "$store.location=old $store.password=old 1/num.io.threads=3"
-	said 'location  value new -> old: it depends on'
+	said 'location  value new -> old: depends on'
 	run_script 0 MAY_DELETE=yes
 	[ "$(grep -c keystore calls)" = 0 ]
 	between "$store.location=new $store.password=new" "$store.location=old $store.password=old" --show-secrets
@@ -184,7 +184,7 @@ lists() {
 
 @test "the end of tiered storage is no call, since Kafka refuses it" {
 	between t/remote.storage.enable=true ""
-	said 'Kafka disables tiered storage only if'
+	said 'disabling tiered storage would delete'
 	[ "$(sh undo.sh)" = "There is nothing to change." ]
 }
 
@@ -194,7 +194,7 @@ lists() {
 	sh -n undo.sh
 	[[ $output == *"--create --topic=tiny "* && $output != *"--delete "* ]]
 	for line in "topics/tiny: will be created empty" "topics/end: is kept with its configs" "scram/carol/SCRAM-SHA-256" \
-		"features/metadata.version" "topics/orders: keeps its 9 partitions instead of 6" "bulk-0: moving"; do
+		"features/metadata.version" "topics/orders: will still have 9 partitions, not 6" "bulk-0: moving"; do
 		said "$line"
 		grep -q "^#  .*$line" undo.sh
 	done
@@ -214,7 +214,7 @@ lists() {
 
 @test "secrets need --show-secrets, and never are an argument of a tool" {
 	between "" '/ssl.key.password=[a]\é'
-	said "hidden without --show-secrets"
+	said "hidden; use --show-secrets"
 	[[ $output != *"[a]"* ]]
 	between "" '/ssl.key.password=[a]\é' --show-secrets
 	run_script 0 MAY_DELETE=yes

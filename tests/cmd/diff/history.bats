@@ -312,7 +312,7 @@ followed() {
 	segment=$TESTDATA/real/kraft-4.3-full/node-1/__cluster_metadata-0/00000000000000000310.log
 	history_of "$segment" brokers
 	[ "$status" -eq 2 ]
-	said "use --partial to accept this log and mark unknown values"
+	said "use --partial to continue anyway, with unknown values marked"
 	history_of --partial "$segment" brokers topics
 	[ "$status" -eq 0 ]
 	said "the history starts at offset 310"
@@ -327,7 +327,7 @@ followed() {
 	[ "$status" -eq 1 ]
 	[ -n "$output" ]
 	[ "$stderr" = "kmeta-history: no topic named 'ordres'; did you mean orders or orders2?
-kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?" ]
+kmeta-history: 'brokers/13' not found; did you mean brokers/11 or brokers/12?" ]
 	# Removed entities did exist.
 	history_of -q "$log" no-such-topic
 	[ "$status" -eq 1 ]
@@ -379,14 +379,14 @@ kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?"
 		jq -c 'select(.by)' <<<"$output" | diff wanted -
 	done
 	# A stream cannot be read again, so its first state is printed at once.
-	[ "$("$KMETA_BIN/kmeta-history" - orders <stream | grep -c "there at the start")" -gt 0 ]
+	[ "$("$KMETA_BIN/kmeta-history" - orders <stream | grep -c "(initial state)")" -gt 0 ]
 	diff <("$KMETA_BIN/kmeta-history" late@900 '*') <("$KMETA_BIN/kmeta-history" stream@900 '*')
 	# A checkpoint with another name has a state too.
 	cp "$checkpoint" state
 	history_of state orders
 	[ "$status" -eq 0 ]
 	silent
-	[[ $output == *"(there at the start)"* ]]
+	[[ $output == *"(initial state)"* ]]
 }
 
 @test "suggestions: the order of operands, the directory of a partition, a broker" {
@@ -418,5 +418,5 @@ kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?"
 	[ "$status" -eq 2 ]
 	[ -z "$output" ]
 	[ "$(wc -l <<<"$stderr")" -eq 1 ]
-	said "the log starts at offset 730, and no usable snapshot covers the earlier records; use --partial to accept this log"
+	said "the log starts at offset 730, and no usable snapshot covers the earlier records; use --partial to continue anyway, with"
 }

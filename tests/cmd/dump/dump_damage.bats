@@ -118,7 +118,7 @@ unreadable() {
 @test "reading stops at damage inside a batch, and a note names --salvage" {
 	dump -o json "$faults"/count-too-high/*.log
 	[ "$status" -eq 2 ]
-	said "byte 258 (offset 4): record count 9, but the batch has 3"
+	said "byte 258 (offset 4): the batch declares 9 records, but contains 3"
 	said "stopped at corrupt data; use --salvage to skip it"
 	dump -o json --salvage "$faults"/count-too-high/*.log
 	[ "$status" -eq 2 ]

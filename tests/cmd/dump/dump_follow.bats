@@ -133,7 +133,7 @@ grow_to() {
 	follow growing.log
 	followed "$count"
 	cat "$faults"/count-too-high/*.log "$faults"/bitflip-crc/*.log >>growing.log
-	eventually has_said "record count 9, but the batch has 3"
+	eventually has_said "the batch declares 9 records, but contains 3"
 	eventually has_said "CRC-32C mismatch: computed"
 	eventually grep -q '"offset":309,' out
 	kill -0 $follower

@@ -299,7 +299,7 @@ load ../support
 		cat "$faults"/bitflip-crc/*.log
 	} | "$KMETA_BIN/kmeta-dump" -o json --progress=always - >out 2>err || [ $? -eq 2 ]
 	# The line of progress is erased before the message.
-	tr '\r\033' '\n@' <err | grep -q '^@\[Kkmeta-dump: -: byte .*: follows offset 309$'
+	tr '\r\033' '\n@' <err | grep -q '^@\[Kkmeta-dump: -: byte .*: the previous offset was 309$'
 }
 
 @test "--progress=always prints nothing for short work" {

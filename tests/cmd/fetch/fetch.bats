@@ -101,7 +101,7 @@ load ../fetch
 	cp copy/$name/*.log before
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "the backup is corrupt mid-log and was left unchanged; run"
+	said "the backup is corrupt and was left unchanged; run"
 	cmp before copy/$name/*.log
 }
 
@@ -172,14 +172,14 @@ load ../fetch
 	serve --epoch 9
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "is not in this quorum"
+	said "log divergence at offset"
 	said "the backup in copy was not changed"
 	rm -r served && mkdir served
 	head -c 300 "$log"/00000000000000000000.log >served/00000000000000000000.log
 	serve
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "$at: got epoch 1 after epoch"
+	said "$at: the epoch went back to 1 from"
 	said "the quorum has lost"
 	find copy -type f -exec sha256sum {} + | diff before -
 }
@@ -242,7 +242,7 @@ restarted() {
 	serve --log-start 100
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
-	said "records before offset 130 are available, but the state there is unknown"
+	said "records before offset 130 were fetched, but no snapshot covers them, so their state is unknown"
 	same_log "$served"
 	"$KMETA_BIN/kmeta-verify" -q copy
 	"$KMETA_BIN/kmeta-fetch" -q "$at" --out - | "$KMETA_BIN/kmeta-image" - configs | grep 1000139
@@ -329,7 +329,7 @@ restarted() {
 	leader=$port
 	serve --node 1 --leader 2 --release 3.3
 	fetch "$at" --out copy --timeout 500ms
-	refused "reports controller 2 as the leader" "(its address: not known): list all controllers"
+	refused "reports controller 2 as the leader" "(its address: not known): specify all controller addresses"
 	fetch "$at,localhost:$leader" --out copy
 	[ "$status" -eq 0 ]
 	same_log

@@ -20,7 +20,7 @@ scram() {
 	follow "$at" --command-config client.properties
 	eventually copy_ends_at 600
 	echo restarted >state
-	eventually grep -q "without which authentication may fail: $at: authentication failed" notes
+	eventually grep -q "(authentication may fail until one is elected): $at: authentication failed" notes
 	sleep 2
 	[ "$(grep -c connection "$errors")" -le 4 ]
 	rm state

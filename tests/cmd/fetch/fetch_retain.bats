@@ -95,7 +95,7 @@ restorable() {
 	cp "$checkpoint" copy/$name
 	fetch "$at" -q --out copy --retain 4K
 	[[ $status = 0 && ${#stderr_lines[@]} = 1 ]]
-	said "the backup exceeds --retain=4096: a snapshot takes $(stat -c %s "$checkpoint") bytes"
+	said "the backup exceeds --retain=4096: the snapshot is $(stat -c %s "$checkpoint") bytes"
 	restorable
 }
 
@@ -103,7 +103,7 @@ restorable() {
 	serve_records '[empty(99), *settings(300)]'
 	fetch "$at" -q --out copy --retain 10K
 	[ "$status" -eq 0 ]
-	said "the log will be kept until the leader's next snapshot"
+	said "segments will be retained until the leader's next snapshot"
 	same_log served
 }
 

@@ -98,7 +98,7 @@ count_fetches() {
 	behind=$at
 	serve
 	run -1 kmeta diff "$behind" "$at"
-	[[ $output == *"both sides are the leader's log"* && $output != *"behind but has not diverged"* ]]
+	[[ $output == *"the leader's log is compared with itself"* && $output != *"behind but has not diverged"* ]]
 	run -0 kmeta diff "$at" "$at@end"
 }
 
@@ -142,7 +142,7 @@ count_fetches() {
 	run -1 kmeta topics "$log" localhost:2
 	for name in 'missing@localhost:3' 'missing/localhost:3' 'missing localhost:3'; do
 		run -2 kmeta dump "$name"
-		[[ $output == kmeta-dump:* ]]
+		[[ $output == "kmeta dump:"* ]]
 	done
 }
 
@@ -176,7 +176,7 @@ count_fetches() {
 	run -2 kmeta salvage localhost:1 --out=new
 	[[ $output == *"kmeta fetch localhost:1 --out=DIR"* ]]
 	run -2 kmeta info localhost:1 "$log"
-	[[ $output == *"pass it as the only input"* ]]
+	[[ $output == *"and cannot be combined with other inputs or"* ]]
 }
 
 @test "following keeps up, and leaves nothing after any signal" {
@@ -297,7 +297,7 @@ count_fetches() {
 		for command in 1:info '1:fetch --status' 2:topics; do
 			# shellcheck disable=SC2086 # several words
 			run "-${command%:*}" kmeta ${command#*:} --timeout=1h "$at"
-			[[ $output == *'reports controller 3 as the leader'*'pod..invalid:9093'*'forward that port'* ]]
+			[[ $output == *'reports controller 3 as the leader'*'pod..invalid:9093'*'forward the port'* ]]
 			[[ $output != *'no leader'* && $output != *'start '* ]]
 		done
 	done

@@ -137,7 +137,7 @@ same_screens() {
 	run -2 kmeta dump 'a "b".tar'
 	[[ ${lines[2]} = "  'a \"b\".tar/all/node-2'" ]]
 	run -2 --separate-stderr kmeta dump "$PWD/a \"b\".tar/all/node-2"
-	said "kmeta-dump: $PWD/a \"b\".tar/all/node-2/__cluster_metadata-0/00000000000000000000.log: byte"
+	said "kmeta dump: $PWD/a \"b\".tar/all/node-2/__cluster_metadata-0/00000000000000000000.log: byte"
 	kmeta verify -o json 'a "b".tar' | jq -es 'any(.file == "a \"b\".tar/all/node-2/__cluster_metadata-0/00000000000000000000.log")'
 	tar cf - all | kmeta image -/all/node-3@50 | diff - <(kmeta image all/node-3@50)
 }
@@ -180,7 +180,7 @@ refused() {
 	done
 	gzip -c whole.tar | head -c -4 >cut.tgz
 	refused "the compressed file is truncated" cut.tgz
-	refused "omitting -t" - < <(perl -pe 's/\n/\r\n/' whole.tar)
+	refused "without -t" - < <(perl -pe 's/\n/\r\n/' whole.tar)
 	refused "concatenated archives are not supported" - < <(cat whole.tar whole.tar)
 	run -0 kmeta verify - < <(cat whole.tar && echo 'pod "look" deleted')
 }
@@ -188,7 +188,7 @@ refused() {
 @test "what cannot be done with an archive is said" {
 	tar cf other.tar -C "$project" LICENSE
 	refused "other.tar: no log directory" other.tar
-	refused "--follow waits for new records, but other.tar is an archive" dump -f other.tar
+	refused "--follow requires a live log, but other.tar is an archive" dump -f other.tar
 	TMPDIR=nowhere refused "cannot create a temporary directory in TMPDIR" other.tar
 }
 
@@ -201,7 +201,7 @@ made() {
 	echo kept >out/kept
 	made outside
 	run -0 --separate-stderr kmeta outside.tgz
-	said "skipped names that contain .. or are too long, such as ../"
+	said "skipped archive entries whose names contain .. or are too long, such as ../"
 	made macos
 	run -0 kmeta verify --fail-on=warning macos.tgz
 	for kind in link hard-link directory-link; do
@@ -217,7 +217,7 @@ made() {
 	made large-file
 	refused "archives are limited to 16384 MiB in one file" large-file.tgz
 	made large-other
-	refused "archives are limited to 4096 MiB of other files" large-other.tgz
+	refused "archives are limited to 4096 MiB of unrelated files" large-other.tgz
 	made many
 	refused "archives are limited to 4000000 members" many.tgz
 }

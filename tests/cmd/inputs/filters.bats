@@ -79,7 +79,7 @@ same() {
 	for command in dump history report stat diff; do
 		same "$command --json --since=2020-01-01 late" "$command --json --since=start late"
 		run --separate-stderr kmeta $command --since=2020-01-01 late
-		said 'the log starts later'
+		said 'but the log starts at'
 	done
 	run -1 kmeta dump --since=end late
 }

@@ -43,7 +43,7 @@ record() {
 		# shellcheck disable=SC2086 # words
 		run -0 --separate-stderr kmeta $command
 		[[ $output == *num.io.threads* ]]
-		said "records 3 to 99 are not in the copy"
+		said "records 3 to 99 are missing from the backup"
 	done
 	run -0 kmeta report copy
 	[[ $output == *"a gap at offset 3"* && $output != *"Nothing went wrong"* ]]

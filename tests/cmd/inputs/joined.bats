@@ -84,7 +84,7 @@ tool() {
 	for point in 500 2026-11-24T14:15:30Z; do
 		tool image "early@$point"
 		[ "$status" -eq 2 ]
-		said "is unknown: this snapshot has the state"
+		said "is unknown: this snapshot only contains the state"
 	done
 	tool verify early@900
 	[[ $status -eq 0 && $output == *"offsets 310..9"* ]]

@@ -83,7 +83,7 @@ def test_a_range_that_ends_on_the_first_lost_record_is_incomplete():
     write_log([0, 30])
     segment(30).unlink()
     kmeta('dump', '--offset=..29', 'node')
-    assert 'from 30 on are missing' in kmeta('dump', '--offset=..30', 'node', statuses=(2,)).stderr
+    assert 'from offset 30 onward are missing' in kmeta('dump', '--offset=..30', 'node', statuses=(2,)).stderr
 
 
 def test_a_gap_of_one_record_is_reported():
@@ -187,7 +187,7 @@ def test_a_time_that_counts_from_a_lost_end_is_not_whole(question):
     kmeta(*question.split(), '--time=end-9s..end-5s', 'node')
     segment(40).unlink()
     kmeta(*question.split(), f'--time=@{time_of(30)}..@{time_of(34)}', 'node')
-    assert 'from 40 on' in kmeta(*question.split(), '--time=end-9s..end-5s', 'node', statuses=(2,)).stderr
+    assert 'from offset 40 onward' in kmeta(*question.split(), '--time=end-9s..end-5s', 'node', statuses=(2,)).stderr
 
 
 def test_both_ends_of_a_range_get_their_day_together():
@@ -198,7 +198,7 @@ def test_both_ends_of_a_range_get_their_day_together():
 
 def test_a_pipe_refuses_a_time_that_counts_from_its_end():
     done = kmeta('dump', '--since=end-1h', '-', input=(REAL / METADATA / segment(0).name).read_bytes(), text=False, statuses=(2,))
-    assert not done.stdout and b'not known in advance' in done.stderr
+    assert not done.stdout and b'cannot infer the date' in done.stderr
 
 
 def test_segments_in_an_unknown_compression_are_named():

@@ -21,7 +21,7 @@ state_has() {
 @test "a controller that was formatted again does not beat the log with the topics" {
 	take_case reformatted-controller-wins
 	run -1 kmeta-info formatted survivor
-	[[ $output == *"no history in common"*"on survivor: 12 topics"*"--log-of=survivor"* ]]
+	[[ $output == *"metadata logs with no shared history"*"on survivor: 12 topics"*"--log-of=survivor"* ]]
 	run -2 kmeta-snapshot --voters=1 --out=new formatted survivor
 	[ ! -e new ]
 	kmeta-snapshot -q --voters=1 --out=new --log-of=survivor formatted survivor
@@ -31,7 +31,7 @@ state_has() {
 @test "of nodes that were each formatted as the only voter, the one with topics stays" {
 	take_case standalone-on-every-node
 	run -1 kmeta-info node-1 node-2 node-3
-	[[ $output == *"3 separate logs"*"on node-1: 3 topics"* ]]
+	[[ $output == *"3 metadata logs with no shared history"*"on node-1: 3 topics"* ]]
 	kmeta-info -o sh node-1 node-2 node-3 >plan.sh || [ $? = 1 ]
 	sh plan.sh </dev/null
 	[ "$(echo node-?/__cluster_metadata-0)" = node-1/__cluster_metadata-0 ]
@@ -42,7 +42,7 @@ state_has() {
 	cp -r "$TESTDATA"/real/kraft-4.3-full/node-2 "$TESTDATA"/real/kraft-3.3/node-1 .
 	sed -i "s/^cluster.id=.*/$(grep ^cluster.id node-2/meta.properties)/" node-1/meta.properties
 	run -1 kmeta-info node-2 node-1
-	[[ $output == *"2 separate logs"* ]]
+	[[ $output == *"2 metadata logs with no shared history"* ]]
 	for command in salvage 'snapshot --voters=1'; do
 		# shellcheck disable=SC2086 # words
 		run -2 kmeta-$command --out=new node-2 node-1
@@ -57,7 +57,7 @@ state_has() {
 	take_case restored-node-and-old-majority
 	kmeta-snapshot -q --voters=1 --out=new behind
 	run -1 kmeta-info new old-2 old-3
-	[[ $output == *"can elect a leader"*"is missing records that node 2"*"--log-of=old-2"* ]]
+	[[ $output == *"can elect a leader"*"is missing records that exist on node 2"*"--log-of=old-2"* ]]
 }
 
 @test "two logs with other bytes at one offset are not well" {
@@ -65,7 +65,7 @@ state_has() {
 	python3 "$scripts/reseal.py" old-3/__cluster_metadata-0/00000000000000000000.log '\x03t8' '\x03u8'
 	run -1 kmeta-verify old-2 old-3
 	run -1 kmeta-info old-2 old-3
-	[[ $output == "at risk: two logs differ within one epoch"* ]]
+	[[ $output == "at risk: two logs diverge within the same epoch"* ]]
 }
 
 @test "a directory that cannot start has status 1" {
@@ -133,7 +133,7 @@ state_has() {
 	run -1 kmeta-snapshot -nv --force --voters=1 backup node-1 node-3
 	[[ $output == *"at risk: "*"pay-1"*"broker 2"* ]]
 	run -0 kmeta-snapshot --exact --voters=1 --out=exact backup node-1 node-2 node-3
-	[[ $output == *"acknowledged records will then be lost"* ]]
+	[[ $output == *"acknowledged records will be lost"* ]]
 	state_has exact '.topics.pay.partitions["1"].isr | index(3)'
 }
 

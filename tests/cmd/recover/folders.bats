@@ -56,7 +56,7 @@ hold_lock() {
 	[[ $output != *"not checked"* ]]
 	printf x | dd of=data/orders-0/$first bs=1 seek=100 conv=notrunc status=none
 	run -1 kmeta snapshot -n --voters=1 data more
-	[[ $output == *"lost: Kafka will truncate the longest replica at a corrupt batch"*": orders-0"* ]]
+	[[ $output == *"lost: the longest replica has a corrupt batch"*": orders-0"* ]]
 }
 
 @test "no verdict follows the time of a file" {
@@ -67,7 +67,7 @@ hold_lock() {
 		in_each_form 1 "^at risk: the partitions are newer" lost
 	done
 	run -1 kmeta info --partitions lost
-	[[ $output == "newer "*"its producer id 0 would be reused"*"kmeta snapshot"* ]]
+	[[ $output == "newer "*"producer ID 0 would be reused"*"kmeta snapshot"* ]]
 }
 
 @test "a producer that only the snapshot of a partition knows counts too" {
@@ -117,14 +117,14 @@ hold_lock() {
 	[[ $output == *"a-copy-0"*"was copied or renamed"* ]]
 	rm -r data/__cluster_metadata-0
 	run -1 kmeta snapshot --voters=1 --out=new data more
-	[[ $output == *"topics orders, state;"*"id of a topic with a different name: a-copy-0"* ]]
+	[[ $output == *"topics orders, state;"*"because their topic ID belongs to another topic: a-copy-0"* ]]
 	kmeta image --strict new >/dev/null
 }
 
 @test "a name that Kafka has cut comes back, or is said to be cut" {
 	cp -r "$cases/long-topic-stray/d1" .
 	run -1 kmeta snapshot --voters=1 --out=new d1
-	[[ $output =~ Kafka\ has\ truncated\ the\ names.*:\ app-x+-0.bda9.*,\ app-x+-0.be11 ]]
+	[[ $output =~ Kafka\ has\ shortened\ their\ directory\ names.*:\ app-x+-0.bda9.*,\ app-x+-0.be11 ]]
 	kmeta image new topics | grep -E '^topics/y{230} '
 	# Now the offsets tell the two apart.
 	truncate -s 170 d1/app-*be11*/$first
@@ -156,7 +156,7 @@ hold_lock() {
 @test "a folder whose segments are gone, or shorter than what was acknowledged" {
 	truncate -s 0 more/orders-1/$first
 	rm data/orders-0/*.log
-	in_each_form 1 "records or the partition directory are missing: orders-0.*orders-1" data more
+	in_each_form 1 "records or the partition directory: orders-0.*orders-1" data more
 	rm data/*-[012]/*.log more/*-[012]/*.log || true
 	cp -r "$TESTDATA"/nodes/two-disks/data/__cluster_metadata-0 data
 	in_each_form 1 "orders-0" data more
@@ -222,10 +222,10 @@ hold_lock() {
 @test "the disk of a broker of ZooKeeper is at risk under the settings of KRaft" {
 	printf 'version=0\nbroker.id=1\ncluster.id=dHdpbi1vZi10aGUtY2FzZQ\n' >more/meta.properties
 	run -0 kmeta more
-	[[ $output == *"ZooKeeper-mode broker: migrate"* ]]
+	[[ $output == *"ZooKeeper-mode broker. Migrate the"* ]]
 	sed "s|^log.dirs=.*|log.dirs=$PWD/more|" "$cases/one-voter-becomes-three/server.properties" >server.properties
 	run -1 kmeta --config=server.properties more
-	[[ $output == "at risk: "*"ZooKeeper-mode broker: migrate"*"kmeta snapshot"* ]]
+	[[ $output == "at risk: "*"ZooKeeper-mode broker. Migrate the"*"kmeta snapshot"* ]]
 }
 
 @test "on a running node, no step changes a file" {
@@ -235,7 +235,7 @@ hold_lock() {
 	[[ $output == *"Kafka is running on node 1"* ]]
 	rm data/orders-2/partition.metadata
 	run -1 kmeta data more
-	[[ $output == *"first: Kafka is running on node 1, so do not change any file there"* && $output != *"mv "* && $output != *printf* ]]
+	[[ $output == *"first: Kafka is running on node 1, so do not modify its files"* && $output != *"mv "* && $output != *printf* ]]
 }
 
 @test "an alarm needs a second look" {

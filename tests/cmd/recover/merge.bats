@@ -68,7 +68,7 @@ is_restored() {
 		spoil $name 0 0 flip
 	done
 	gives 2 report a b
-	said "records 0 to 0 are missing from every copy"
+	said "records 0 to 0 are missing from all inputs"
 }
 
 @test "a lost end is a loss, also if the damage begins before the end of another copy" {
@@ -77,13 +77,13 @@ is_restored() {
 	spoil a 1148 -2 flip
 	spoil b 1148 -1 end
 	gives 1 salvage --out=out a b
-	[[ $output == *"lost: offsets from 1173 on"* ]]
+	[[ $output == *"lost: offsets 1173 and later"* ]]
 	gives 2 report a b
 	gives 0 report --offset=..1172 a b
 	# Only leader-epoch-checkpoint shows this one.
 	rm {a,b}/$metadata/*{0730,1148}.log
 	gives 1 salvage -n a b
-	[[ $output == *"lost: offsets from 730 on"* ]]
+	[[ $output == *"lost: offsets 730 and later"* ]]
 }
 
 @test "a branch is not the whole log if leader-epoch-checkpoint knows a later leader" {
@@ -91,7 +91,7 @@ is_restored() {
 	spoil b 1148 -3 end
 	printf '0\n2\n3 833\n4 1170\n' >b/$metadata/leader-epoch-checkpoint
 	gives 1 salvage -n a b
-	[[ $output == *"lost: "*"an input shows that the log continued"* ]]
+	[[ $output == *"lost: "*"these records once existed"* ]]
 	gives 2 report a b
 }
 
@@ -100,17 +100,17 @@ is_restored() {
 	spoil a 730 20 branch
 	spoil a 730 20 epoch
 	gives 1 salvage --out=out a b c
-	[[ $output == *"dropped: a from offset 988 "* && $output != *doubtful* ]]
+	[[ $output == *"dropped: a, offsets 988 "* && $output != *doubtful* ]]
 	is_restored
 	gives 1 salvage -n a b
-	[[ $output == *"cannot tell whether this branch or the selected one is correct"* ]]
+	[[ $output == *"the logs diverge here, and kmeta cannot tell which branch is correct"* ]]
 }
 
 @test "a late log without its checkpoint has no complete report" {
 	take_case report-ignores-sound-checkpoint
 	rm {b,c}/$metadata/*.checkpoint
 	gives 2 report a b c
-	said "no copy has the initial state"
+	said "no input has a snapshot covering the earlier records"
 }
 
 @test "a damaged checkpoint is named, also if a copy before it has a sound one" {

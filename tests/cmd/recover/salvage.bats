@@ -71,7 +71,7 @@ meta.properties" ]
 	salvage --out=out n1
 	[ "$status" -eq 1 ]
 	said "00000000000000000730.log: byte 15101 (offset 988): CRC-32C"
-	reported 'lost: offsets 988\.\.988, missing from all inputs: .*; the log ends there'
+	reported 'lost: offsets 988\.\.988, missing from all inputs: .*; the new log ends at this gap'
 	reported 'lost: offsets 989\.\.1173, after the gap'
 	"$KMETA_BIN/kmeta-verify" -q out
 	[ "$(hash_of out)" = "$(hash_of "$log@988")" ]
@@ -189,7 +189,7 @@ meta.properties" ]
 	spoil n1 310 3 flip
 	salvage --out=out n1
 	[ "$status" -eq 1 ]
-	reported 'lost: offsets 3[0-9]*\.\.3[0-9]*, missing from all inputs: .*a later snapshot covers'
+	reported 'lost: offsets 3[0-9]*\.\.3[0-9]*, missing from all inputs: .*a later snapshot that covers'
 	whole out
 	[ ! -e out/$metadata/00000000000000000000.log ]
 	[ "$("$KMETA_BIN/kmeta-dump" -o json out/$metadata | jq -s '.[0].offset <= 580 and .[-1].offset == 1173')" = true ]
@@ -215,8 +215,8 @@ meta.properties" ]
 	salvage --past-holes --out=out n1
 	[ "$status" -eq 1 ]
 	[ "$(ls out/$metadata)" = 00000000000000001174-0000000003.checkpoint ]
-	reported 'lost: offsets 988\.\.988, .*the records after them are replayed'
-	reported 'wrote: out: the state as 00000000000000001174-0000000003.checkpoint'
+	reported 'lost: offsets 988\.\.988, .*later records are still replayed'
+	reported 'wrote: out: the state in snapshot 00000000000000001174-0000000003.checkpoint'
 	"$KMETA_BIN/kmeta-verify" out
 	# Without the record at offset 988, only its entity differs.
 	"$KMETA_BIN/kmeta-diff" --stat out "$log" >changes || true
@@ -247,7 +247,7 @@ meta.properties" ]
 	rm "n2/$metadata/00000000000000001148.log"
 	salvage --out=out n1 n2
 	[ "$status" -eq 1 ]
-	reported 'dropped: n1 from offset 833 \(epoch 3\) up to 1173: diverges from n2'
+	reported 'dropped: n1, offsets 833 \(epoch 3\) to 1173: diverges from n2'
 	[ "$("$KMETA_BIN/kmeta-dump" -o json out/$metadata | tail -n 1 | jq -c '[.offset, .epoch]')" = '[833,11]' ]
 	# A higher epoch without a leader change is damage, not a branch.
 	rm -r n2 out
@@ -310,7 +310,7 @@ meta.properties" ]
 	salvage --out=out n1
 	[ "$status" -eq 0 ]
 	silent
-	reported 'left out: the batch at offset 1173 of n1, which is still being written'
+	reported 'left out: incomplete batch at offset 1173 of n1 \(still being written\)'
 	"$KMETA_BIN/kmeta-verify" -q out
 	[ "$(hash_of out)" = "$(hash_of "$log@1173")" ]
 	# Another node has the whole batch.
@@ -379,7 +379,7 @@ meta.properties" ]
 	sed -i 's/^cluster.id=.*/cluster.id=other/' n2/meta.properties
 	salvage --out=out "$quorum/node-1" n2
 	[ "$status" -eq 2 ]
-	said "n2: it belongs to another cluster: cluster.id is other"
+	said "n2: this node belongs to another cluster: cluster.id is other"
 	[ ! -e out ]
 }
 
@@ -391,7 +391,7 @@ meta.properties" ]
 	salvage --out=alone 00000000000000000000.log
 	[ "$status" -eq 0 ]
 	[ ! -e alone/meta.properties ]
-	reported 'first: add a meta.properties file: it'
+	reported 'first: add a meta.properties file, because'
 	cmp alone/$metadata/00000000000000000000.log "$log/00000000000000000000.log"
 }
 

@@ -183,10 +183,10 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 @test "a single file: any name except that of another state" {
 	snapshot --out=any.checkpoint "$node"
 	[ "$status" -eq 0 ]
-	[[ $output == *"as 00000000000000001174-0000000003.checkpoint"* ]]
+	[[ $output == *"named 00000000000000001174-0000000003.checkpoint"* ]]
 	[ "$(stat -c %a any.checkpoint)" = 600 ]
 	rm any.checkpoint
-	refused "the file name does not match the state: expected 00000000000000001174-0000000003" \
+	refused "the file name does not match the snapshot's offset and epoch: expected 00000000000000001174-0000000003" \
 		--out=00000000000000001174-0000000004.checkpoint "$node"
 	refused "and require an output directory" --node-id=1 --out=any.checkpoint "$node"
 }

@@ -90,7 +90,7 @@ settings() {
 	writes 0 --voters=1,2,3 node-?
 	has audit retention.ms 30000
 	writes 0 --voters=1,2,3 node-? backup
-	says "copy: backup has the same directory ID as another disk of node 1"
+	says "copy: backup has the same directory ID as another input for node 1"
 	has audit retention.ms -1
 	rm -r node-?/audit-0
 	run kmeta-snapshot --out=copies --voters=1,2,3 node-?
@@ -100,16 +100,16 @@ settings() {
 @test "--no-hold and --exact write the old settings, and say what that risks" {
 	take backup-deletes-records
 	writes 1 --no-hold --voters=1,2,3 backup node-?
-	says 'at risk: without the hold, retention and the cleaner may delete records of topics audit'
+	says 'at risk: with --no-hold, retention and compaction may delete records from topics audit'
 	has audit retention.ms 86400000
 	[ ! -e new/release.sh ]
 	writes 0 --exact --voters=1,2,3 backup node-?
-	says 'Retention and the cleaner will use the old configs'
+	says 'Retention and compaction will use the old configs'
 	has audit retention.ms 86400000
 	run kmeta-image --problems new
 	[[ $output != *topics-held* ]]
 	run -0 kmeta-snapshot --out=one.checkpoint --voters=1,2,3 backup node-?
-	says 'write the state again with --no-hold'
+	says 'run the recovery again with --no-hold'
 }
 
 @test "a tiered topic is found in a directory, its tar, and what kmeta-collect packs" {
@@ -118,7 +118,7 @@ settings() {
 	kmeta-collect --out=collected.tar node-1
 	for disk in node-1 whole.tar collected.tar; do
 		writes 1 $disk
-		says 'tiered: remote.storage.enable=true is written for topics early'
+		says 'tiered: remote.storage.enable=true will be set for topics early'
 		has early remote.storage.enable true
 	done
 	has __remote_log_metadata min.insync.replicas 1
@@ -137,8 +137,8 @@ settings() {
 	has early remote.storage.enable null
 	rm -r node-1/__remote_log_metadata-*
 	writes 1 node-1
-	says 'at risk: cannot tell from the disks whether tiered storage has old records for topics early'
-	says 'if you set remote.storage.enable afterwards, Kafka will delete the remote segments'
+	says 'at risk: cannot determine whether tiered storage holds older records for topics early'
+	says 'before startup. If you set remote.storage.enable afterwards, Kafka will delete the remote segments'
 	has early remote.storage.enable null
 	writes 1 --tiered=early node-1
 	has early remote.storage.enable true
@@ -146,7 +146,7 @@ settings() {
 	[[ $output != *tiered\ storage* ]]
 	writes 2 --tiered=early --not-tiered=early node-1
 	writes 2 --tiered=earlx node-1
-	said "neither the metadata nor the disks contain the topic 'earlx'"
+	said "cannot find metadata or partitions for topic 'earlx'"
 }
 
 @test "one trimmed replica is no sign of tiered storage, and is not the preferred one" {
@@ -201,9 +201,9 @@ settings() {
 	done
 	writes 1 --config=1.properties --config=2.properties node-?
 	says 'controller.quorum.voters=1@h1:9,2@h2:9'
-	says 'The brokers have no authorizer'
+	says 'No ACLs are needed, because the brokers have no authorizer'
 	writes 1 --config=2.properties node-?
-	says 'is the only voter'
+	says 'will be the only voter'
 	writes 1 --config=2.properties --voters=1,2 node-?
 	says 'controller.quorum.voters=1@HOST:PORT,2@h2:9'
 }

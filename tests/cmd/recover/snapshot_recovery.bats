@@ -48,7 +48,7 @@ step() {
 @test "the broker's newer log makes the controller's directory, in any order" {
 	writes 0 --voters=1 controller-1 broker-11
 	says "broker-11 (node 11) ends in epoch 1 at offset 91: the most up-to-date log"
-	says $'behind: controller-1 lacks topic late\nnot given: the logs of controllers 2 and 3, which'
+	says $'behind: controller-1 lacks topic late\nnot given: the metadata logs from controllers 2 and 3, which'
 	[[ $output != *warning* && $output != *strays* ]]
 	same_state new broker-11
 	[ "$(fields KRAFT_VOTERS '.voters[] | [.voterId, .voterDirectoryId, .endpoints[0].port]')" = '[1,"Aa1Aa1Aa1Aa1Aa1Aa1Aa1A",20303]' ]
@@ -62,7 +62,7 @@ step() {
 
 @test "a controller alone: the brokers may be ahead" {
 	writes 0 --voters=1 controller-1
-	says "and of broker 11, which may be ahead"
+	says "and from broker 11, which may have newer records"
 	says 'kmeta info -v "$DIR"'
 	says "--keep-brokers"
 }
@@ -71,7 +71,7 @@ step() {
 	mv broker-11 "it's here"
 	cp -r controller-1 stranger
 	sed -i 's/^cluster.id=.*/cluster.id=other/' stranger/meta.properties
-	refused "it belongs to another cluster" --voters=1 controller-1 stranger
+	refused "this node belongs to another cluster" --voters=1 controller-1 stranger
 	said "kmeta snapshot --out=new --voters=1,2,3 stranger"
 	kmeta-info controller-1 "it's here" stranger | grep -m1 -o 'kmeta snapshot --.*' | sh -e
 	same_state new "it's here"
@@ -83,7 +83,7 @@ step() {
 	says 00000000000000000092-0000000600.checkpoint
 	refused "--epoch 500 must be greater than epoch 500" --epoch=500 --voters=1 controller-1 broker-11
 	sed -i 's/:500/:2147483647/' controller-1/*/quorum-state
-	refused "found on disk is close to the maximum" --voters=1 controller-1 broker-11
+	refused "found on disk is close to overflowing" --voters=1 controller-1 broker-11
 }
 
 @test "a recovered directory wins over the old disks" {
@@ -103,7 +103,7 @@ step() {
 	same_state new sound
 	truncate -s -3 "broker-11/$segment"
 	writes 1 --exact --voters=1 controller-1 broker-11
-	says "lost: the log continued at offset 91"
+	says "lost: records from offset 91"
 	same_state new sound@91
 	refused "--past-holes" --voters=1 broker-11
 	writes 1 --past-holes --voters=1 broker-11
@@ -118,7 +118,7 @@ step() {
 	writes 1 --voters=2 backup
 	says "epoch 107"
 	[ "$(paste -sd' ' new/meta.properties)" = "version=1 node.id=2 cluster.id=of-the-backup directory.id=Bb2Bb2Bb2Bb2Bb2Bb2Bb2A" ]
-	refused "it belongs to another cluster" --voters=1 controller-1 backup
+	refused "this node belongs to another cluster" --voters=1 controller-1 backup
 }
 
 @test "voters by id: a replaced disk, a static quorum, and nodes that are no controllers" {
@@ -142,7 +142,7 @@ step() {
 	mv broker-11/late-1 second
 	echo garbage >broker-11/early-0/partition.metadata
 	writes 0 -n --voters=1 controller-1@50 broker-11 second
-	says "kept as at the end of the log"
+	says "kept at their latest values"
 	[[ $output != *strays:* ]]
 	run kmeta-snapshot -n --exact --voters=1 controller-1@50 broker-11 second
 	says "undone: rolling back from @92 to @50 discards topic late"
@@ -183,7 +183,7 @@ step() {
 @test "an older release: older records, no unknown features, the ELR in the ISR" {
 	writes 0 --metadata-version=3.9 "$TESTDATA/cases/back-to-an-older-level/in"
 	says "does not support them: features eligible.leader.replicas.version, share.version"
-	says "only the metadata is rewritten"
+	says "only the metadata is downgraded"
 	[ "$(fields FEATURE_LEVEL '[.name, .featureLevel]')" = '["metadata.version",21]' ]
 	[ "$(fields PARTITION '[.isr, .leader, .eligibleLeaderReplicas, .partitionEpoch]')" = '[[1],-1,null,2]' ]
 	writes 0 --metadata-version=4.0-IV3 "$TESTDATA/cases/back-to-an-older-level/in"
@@ -205,7 +205,7 @@ step() {
 	says "lost: 3 SCRAM credentials, 1 delegation token"
 	kmeta-verify --release=3.3 new
 	writes 0 --metadata-version=4.3 "$TESTDATA/real/kraft-4.4/node-1"
-	says "lowered to the highest level of the older release: feature share.version"
+	says "lowered to the highest level that the older release supports: feature share.version"
 	kmeta-verify --release=4.3 new
 }
 
@@ -271,5 +271,5 @@ step() {
 	run -0 kmeta-snapshot -n --only=acl --bootstrap=controller-1 "$TESTDATA/real/kraft-3.3/node-1"
 	says "2 quotas"
 	run -0 kmeta-snapshot -n --bootstrap=controller-1 "$TESTDATA/real/kraft-4.4/node-1"
-	says "since the new cluster has its own: "
+	says "since the new cluster already defines them: "
 }

@@ -99,7 +99,7 @@ def test_an_edit_that_the_log_overrides_names_a_way_that_works():
         return kind == 'REGISTER_BROKER_RECORD' and data.update(rack='east')
 
     edit(NODE, set_rack)
-    kmeta(*shlex.split(recover(NODE, status=2).split('writes: kmeta ')[1]))
+    kmeta(*shlex.split(recover(NODE, status=2).split('instead: kmeta ')[1]))
     edit('latest', set_rack)
     recover(NODE)
     assert 'east' in kmeta('brokers', 'new').stdout

@@ -152,7 +152,7 @@ def test_log_of_leaves_a_newer_branch_out():
 
 def test_no_number_of_coordinators_is_guessed_over_holes():
     home = replica(replica(node(1), [0], '__consumer_offsets-0'), [0], '__consumer_offsets-2')
-    assert 'the disks have only 2 partitions' in kmeta('snapshot', '-n', home)
+    assert 'found only 2 partitions' in kmeta('snapshot', '-n', home)
 
 
 def test_one_of_two_directories_does_not_show_a_broker():
@@ -246,9 +246,9 @@ def test_a_new_volume_lacks_what_another_broker_has_acknowledged():
     made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 0})
     assert 'directory is missing' not in kmeta(*disks)
     made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 2})
-    assert 'directory are missing: orders-0' in kmeta(*disks)
+    assert 'the partition directory: orders-0' in kmeta(*disks)
     replica(disks[1], [5])
-    assert 'acknowledged records or the partition directory are missing' in kmeta(*disks)
+    assert 'missing acknowledged records or the partition directory' in kmeta(*disks)
 
 
 def test_a_voter_forgets_its_vote_only_under_a_leader():
@@ -395,7 +395,7 @@ def test_a_clone_gets_no_other_nodes_id():
     records = [made.feature('metadata.version', 25), made.broker(11, False, UUID), made.broker(12, False, OTHER)]
     made.write_node(Path('clone'), 13, UUID)
     said = kmeta(node(1, log_of(records, [1])), 'clone')
-    assert 'disk of node 11, or a copy' in said and 'node.id=11' not in said
+    assert 'node 11\'s disk, or a copy' in said and 'node.id=11' not in said
 
 
 def test_a_running_broker_is_a_witness_only_against_a_stopped_one():
@@ -503,7 +503,7 @@ def test_a_voter_at_its_address_of_ipv6_has_not_moved():
             Path(f'{number}.properties').write_text(
                 f'process.roles=controller\nnode.id={number}\nlog.dirs=node-{number}\ncontroller.listener.names=CONTROLLER\n'
                 f'listeners=CONTROLLER://[{network}::{number}]:9093\ncontroller.quorum.bootstrap.servers=[{network}::1]:9093\n')
-        assert ('have new addresses' in first_line(*(f'{number}.properties' for number in directories))) == (network == 'fd01')
+        assert ('have changed address' in first_line(*(f'{number}.properties' for number in directories))) == (network == 'fd01')
 
 
 def test_an_empty_folder_lacks_what_was_acknowledged():
@@ -820,7 +820,7 @@ def test_a_start_is_enough_only_if_a_broker_that_may_lead_is_not_given():
     home = shortened(node(11, log))
     assert summary_of(home)['first'].startswith('if other brokers lead all of these partitions now, just start the node')
     said = kmeta(node(1, log), home, shortened(node(12, log)))
-    assert 'just start the node' not in said and 'they are lost' in said and 'start node 1' in said
+    assert 'just start the node' not in said and 'are not on any of the disks, and are lost' in said and 'start node 1' in said
     wider = log_of([*state()[:-1], made.broker(13, False), made.partition(UUID, 0, [11, 12, 13], [11, 12, 13], 5)], [1])
     said = kmeta(segmented(node(11, wider, 'trimmed'), [3]), segmented(node(12, wider, 'whole'), range(4)))
     assert 'do not start node 11' in said and 'just start the node' not in said
@@ -837,7 +837,7 @@ def test_only_a_node_without_a_clean_stop_may_be_a_copy():
     log = log_of(state(), [1])
     behind, others = acknowledging(node(11, log), [5]), (node(1, log), segmented(node(12, log), range(4)))
     for command in 'info', 'verify':
-        assert 'copies taken from running nodes' in kmeta(command, behind, *others).splitlines()[1]
+        assert 'copies were taken from running nodes' in kmeta(command, behind, *others).splitlines()[1]
         assert status_of(command, behind, *others) == 1
     (behind / '.kafka_cleanshutdown').write_text('{"version":0,"brokerEpoch":1}')
     for home in behind, node(11, name='new'), segmented(node(11, log, 'trimmed'), [3]):
@@ -879,7 +879,7 @@ def test_a_recovery_ends_with_its_own_voters():
     disks = shortened(node(1)), shortened(node(2)), node(3), node(4), node(5), shortened(node(11))
     commands.shell('kmeta snapshot --voters=1,2,3,4,5 --out=new -o sh node-* >new.sh || [ $? = 1 ]; sh new.sh')
     summary = summary_of(*disks)
-    assert summary['startFirst'] == [1, 2, 3, 4, 5] and 'they are lost' in summary['first'] and not commands_for(*disks)
+    assert summary['startFirst'] == [1, 2, 3, 4, 5] and 'are not on any of the disks, and are lost' in summary['first'] and not commands_for(*disks)
 
 
 def test_a_broker_that_has_lost_records_does_not_lead_while_another_is_not_given():

@@ -126,7 +126,7 @@ def recover(home, name, *arguments):
     done = kmeta('snapshot', '-v', '--voters=1', f'--out={name}', *arguments, cwd=home, statuses=(1,))
     state = kmeta_json('image', home / name)[0]['topics']['orders']['partitions']
     named = [{int(number) for line in re.findall(f'^lost: .*{words}.*', done.stdout, re.MULTILINE)
-              for number in re.findall(r'orders-(\d+)', line)} for words in ('will truncate the longest', 'old segments')]
+              for number in re.findall(r'orders-(\d+)', line)} for words in ('the longest replica has a corrupt', 'old segments')]
     return [set(state[str(number)]['isr']) for number in range(PARTITIONS)], *named, 'not checked' not in done.stdout
 
 

@@ -71,7 +71,7 @@ chain=$TESTDATA/real/upgrade-chain/final/node-1/__cluster_metadata-0
 	mkdir young
 	cp "$segment" young
 	run -2 --separate-stderr kmeta image young@snapshot
-	said "no snapshot yet"
+	said "no snapshot exists yet"
 	[ "$(kmeta snapshots --json young)" = '{"rows":[]}' ]
 	for input in "$segment@snapshot" -@snapshot; do
 		run -2 --separate-stderr kmeta image "$input"

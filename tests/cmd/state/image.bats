@@ -115,7 +115,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	absent orders/99
 	[ "$stderr" = "kmeta-image: topic orders has no partition 99" ]
 	absent broker/13
-	[ "$stderr" = "kmeta-image: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?" ]
+	[ "$stderr" = "kmeta-image: 'brokers/13' not found; did you mean brokers/11 or brokers/12?" ]
 	absent 'x*'
 	[ "$stderr" = "kmeta-image: nothing matches 'x*'" ]
 	absent configs/topic/ordres
@@ -239,7 +239,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 @test "a checkpoint has one state, and none before it" {
 	image "$checkpoint@100"
 	[ "$status" -eq 2 ]
-	said "this snapshot has the state @580"
+	said "this snapshot only contains the state @580"
 }
 
 @test "a truncated checkpoint is ignored" {
@@ -298,7 +298,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	[[ $stderr == *"no usable snapshot covers"*"use --partial to show the state from the available records" ]]
 	run --separate-stderr "$KMETA_BIN/kmeta-image" --partial "$segment"
 	[ "$status" -eq 0 ]
-	[ "${lines[1]}" = "partial           from @310 on: the content of earlier records is unknown" ]
+	[ "${lines[1]}" = "partial           from @310: earlier records are unavailable" ]
 	run --separate-stderr "$KMETA_BIN/kmeta-image" --partial -o json "$segment"
 	[ "$(jq .partialFrom <<<"$output")" = 310 ]
 	# Known values are those of the whole state, and nothing else is there or marked.
@@ -374,5 +374,5 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	done
 	run --separate-stderr "$KMETA_BIN/kmeta-image" stream@500
 	[ "$status" -eq 2 ]
-	said "the state @500 is unknown: this snapshot has the state @730"
+	said "the state @500 is unknown: this snapshot only contains the state @730"
 }

@@ -75,7 +75,7 @@ with() {
 @test "a principal alone gets the topics that it may use" {
 	[ "$(cells resource,operation access "$shop" User:eve)" = "clicks,write clicks,describe" ]
 	run -1 --separate-stderr kmeta access "$shop" User:eve --not-topic=clicks
-	said "assumed without --config"
+	said "without --config=FILE, assuming"
 }
 
 @test "access needs Kafka's own authorizer, or none" {
@@ -109,7 +109,7 @@ with() {
 	screen 'G:topics topic=orders.eu<Enter>a' >access
 	grep -E 'User:eve +write +deny' access
 	grep -E 'User:admin +write +allow +super.users' access
-	screen 'G:access orders.eu<Enter>:5<Enter>' | grep 'does not exist here'
+	screen 'G:access orders.eu<Enter>:5<Enter>' | grep 'does not exist at this offset'
 }
 
 @test "problems that people often report" {

@@ -33,7 +33,7 @@ has() {
 
 @test "which nodes prevent a higher metadata.version, and which controllers are not voters" {
 	problems "$cases/controllers-that-are-gone/in"
-	has "metadata.version is 19 (3.7-IV4) and can be 19 (3.7-IV4) at most, though others support 21 (3.9-IV0); blocked by controller 3 (1 to 19, not a voter), controller 4 (1 to 19, not a voter), controller 5 (1 to 19, not a voter)"
+	has "metadata.version is 19 (3.7-IV4) and is limited to 19 (3.7-IV4), although other nodes support 21 (3.9-IV0); blocked by controller 3 (1 to 19, not a voter), controller 4 (1 to 19, not a voter), controller 5 (1 to 19, not a voter)"
 	has "controllers/5  controller 5 is registered, but not among the voters [90,91,92]"
 	problems "$cases/old-metadata-version-in-4x/in"
 	has "metadata.version is 5 (3.3-IV1): Kafka 4.0 and later will not start; they require 7 (3.3-IV3)"
@@ -122,7 +122,7 @@ has() {
 	cp "$log"/00000000000000000730.log .
 	problems --partial 00000000000000000730.log
 	[ "$status" -eq 0 ]
-	has "only partly known, from @730 on"
+	has "partial (log starts @730)"
 	[[ $output != *without-broker* && $output != *config-without* ]]
 }
 
@@ -160,7 +160,7 @@ has() {
 		problems $log
 		[[ $output != *"no known release"* ]]
 		has "$code"
-		has "3.9 was the last release with log.message.format.version: Kafka 4.0 and later ignore it"
+		has "3.9 was the last release to support log.message.format.version: Kafka 4.0 and later ignore it"
 		has "--entity-type brokers --entity-name 1 --alter --delete-config log.message.format.version"
 	done <<-'END'
 		20 note setting-removed

@@ -153,7 +153,7 @@ events() {
 	incident=$TESTDATA/incidents/kraft-4.3
 	report_of "$incident"
 	# A partition without a leader also has too few replicas in sync, which is not repeated.
-	[[ $output == *$'Below min.insync.replicas\n  the same partitions and durations\n'* ]]
+	[[ $output == *$'Below min.insync.replicas\n  same partitions and durations as above\n'* ]]
 	[[ $output == *"  5 partitions, 0 of them at the end; 56 s in total for all partitions"* ]]
 	grep -qE 'broker 11: 2 leaders moved .*, 5 partitions lost their leader, 17 ISRs shrunk; back after 14 s$' <<<"$output"
 	report_of "$TESTDATA/real/kraft-3.0/node-1"
@@ -314,7 +314,7 @@ acts() {
 
 @test "markdown says that there are more events, and leaves out notes" {
 	report_of -o markdown "$log"
-	grep -qE '^- \.\.\. and [0-9]+ more events, none more severe; -o json lists all$' <<<"$output"
+	grep -qE '^- \.\.\. and [0-9]+ more events of equal or lower severity; -o json lists all$' <<<"$output"
 	report_of -o markdown --offset=..20 "$log"
 	grep -qxF -- '- none at warning level or above' <<<"$output"
 }
@@ -374,12 +374,12 @@ acts() {
 	report_of --utc --only=broker-shutting-down,broker-restarted --offset=562..874 "$incident"
 	[ "$status" -eq 0 ]
 	[ "$(grep -E ' @[0-9]+ +broker-' <<<"$output")" = \
-		"  2026-12-18T16:54:35.032Z  @562       broker-shutting-down  brokers 11, 12, 13, 14 (4 events in 51 s): 39 leaders moved (12: 11, 11: 15, 13: 11, 14: 2), 70 ISRs shrunk; back after 14 s at most; 20 under-replicated at the peak
+		"  2026-12-18T16:54:35.032Z  @562       broker-shutting-down  brokers 11, 12, 13, 14 (4 events in 51 s): 39 leaders moved (12: 11, 11: 15, 13: 11, 14: 2), 70 ISRs shrunk; back after 14 s at most; peak: 20 under-replicated
   2026-12-18T16:54:45.563Z  @602       broker-restarted  brokers 11, 12, 13, 14 (4 events in 50 s)" ]
 	# The report knows that a broker is back even if that event is after the range.
 	for filter in --only=broker-shutting-down --broker=13 --ignore=broker-unfenced; do
 		report_of "$filter" "$incident"
-		[[ $output == *"back after 14 s at most"* && $output != *"had not returned"* ]] || { echo "$filter" && false; }
+		[[ $output == *"back after 14 s at most"* && $output != *"still down at"* ]] || { echo "$filter" && false; }
 	done
 	# Other shutdowns before and after it have their own lines. With --gap=0, each broker has one.
 	stops() {
@@ -395,7 +395,7 @@ acts() {
 @test "the report makes no claims about the time after its range" {
 	incident=$TESTDATA/incidents/kraft-4.3-long
 	report_of --offset=293..320 "$incident"
-	[[ $output == *"broker-shutting-down  broker 13:"*"14 ISRs shrunk; had not returned by the end"* ]]
+	[[ $output == *"broker-shutting-down  broker 13:"*"14 ISRs shrunk; still down at the end"* ]]
 	report_of --offset=293..370 "$incident"
 	[[ $output == *"broker-shutting-down  broker 13:"*"14 ISRs shrunk; back after 25 s"* ]]
 }

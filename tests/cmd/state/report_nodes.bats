@@ -95,7 +95,7 @@ summary() {
 	rm "n2/$metadata/00000000000000001148.log"
 	report_of n1 n2
 	[ "$status" -eq 0 ]
-	grep -qF 'n1  offsets 0 to 1173; diverges at offset 833 and is ignored from there' <<<"$output"
+	grep -qF 'n1  offsets 0 to 1173; diverges at offset 833 (later records are ignored)' <<<"$output"
 	same_events n1 n2 -- n2
 	[ "$(summary '.nodes[0].differsFrom' n1 n2)" = 833 ]
 }
@@ -115,7 +115,7 @@ summary() {
 		"[\"$quorum/node-1\",2] [\"$other\",1] " ]
 	report_of -o html "$quorum/node-1" "$other"
 	[ "$status" -eq 2 ]
-	said "an HTML report can show only one cluster, but $other has a different log than $quorum/node-1"
+	said "an HTML report can show only one cluster, but $other and $quorum/node-1"
 	report_of "$quorum/node-1@100" "$quorum/node-2"
 	[ "$status" -eq 2 ]
 	said "use --offset or --time"

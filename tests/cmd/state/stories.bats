@@ -34,10 +34,10 @@ events() {
 }
 
 @test "the last leader that is back after a crash is named as that, unless it is empty" {
-	[ "$(events "$new" 450..451)" = "unclean-election error the last leader returned after what Kafka considers an unclean shutdown" ]
-	[ "$(events "$new" 181..182)" = "unclean-election error the last leader returned without one of its log directories: its replica may be empty, and records may be lost" ]
+	[ "$(events "$new" 450..451)" = "unclean-election error the last leader restarted after an unclean shutdown (as detected by Kafka)" ]
+	[ "$(events "$new" 181..182)" = "unclean-election error the last leader restarted with a log directory missing: its replica may be empty, and records may be lost" ]
 	run -0 "$KMETA_BIN/kmeta-image" --problems "$TESTDATA/cases/last-leader-called-unclean/in"
-	[[ $output == *"broker 2 was the last leader, and returned"* && $output != *records-lost* ]]
+	[[ $output == *"broker 2 was the last leader, and restarted"* && $output != *records-lost* ]]
 }
 
 @test "only the replicas of a replaced disk are lost" {
@@ -62,7 +62,7 @@ events() {
 		[[ $output == *"kmeta help recovery"* && $output != *"next: start"* ]]
 	done
 	"$KMETA_BIN/kmeta-image" --problems "$log@260" | grep -q 'stop broker 2 before another replica starts'
-	"$KMETA_BIN/kmeta-image" --problems "$log" | grep -q 'its records are lost'
+	"$KMETA_BIN/kmeta-image" --problems "$log" | grep -q 'the records are lost'
 }
 
 @test "unclean elections in the batch of a fencing are its effects" {
@@ -80,7 +80,7 @@ events() {
 @test "a crash has its own line among restarts" {
 	run -0 "$KMETA_BIN/kmeta-report" --gap=600 --offset=343..390 --only=broker-restarted "$TESTDATA/cases/crash-and-restart"
 	[[ ${lines[0]} == "1 broker crashed, "* ]]
-	grep -q '^!.*broker-restarted .*it crashed and had' <<<"$output"
+	grep -q '^!.*broker-restarted .*crashed and restarted before it was' <<<"$output"
 	grep -q '^ .*broker-restarted' <<<"$output"
 }
 
@@ -89,7 +89,7 @@ events() {
 	[[ ${lines[0]} == "A controller was elected 143 times; "* ]]
 	grep -q '^!.*controller-elected .*134 events' <<<"$output"
 	run "$KMETA_BIN/kmeta-info" "$storm"
-	[[ $output == *"143 controller elections in 104 s"*"keep broker 31 down"* ]]
+	[[ $output == *"143 controller elections in 104 s"*"keep broker 31 stopped"* ]]
 	[[ $output != *"start broker"* ]]
 	run "$KMETA_BIN/kmeta-image" --problems "$storm@108"
 	[[ $output == *"start broker 31"* ]]

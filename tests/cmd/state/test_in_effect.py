@@ -315,7 +315,7 @@ def test_every_setting_that_a_start_brings_back_is_named():
             for p in problems()
             if p['code'] in ('old-setting', 'old-setting-deletes')
         }
-        waiting = {p['message'].split(' called ')[1][0] for p in problems() if p['code'] == 'old-setting-waits'}
+        waiting = {p['message'].split(' named ')[1][0] for p in problems() if p['code'] == 'old-setting-waits'}
         left = as_one_delta(stored, late).keys() - stored.keys()
         assert {name for name, key in left if name not in ids and key == 'retention.ms'} <= waiting and not waiting & ids.keys()
         # A delta may end earlier, so a name that had settings in the checkpoint may be named too.

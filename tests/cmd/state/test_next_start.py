@@ -121,7 +121,7 @@ def test_a_super_user_needs_its_type():
         ('super.users=admin', 0),
     ):
         Path('server.properties').write_text(node + lines)
-        assert ("super.users has 'admin'" in commands.kmeta('server.properties', statuses=(status,)).stdout) == bool(status)
+        assert ("super.users has an invalid principal 'admin'" in commands.kmeta('server.properties', statuses=(status,)).stdout) == bool(status)
 
 
 # ---- what is replayed in one step ----

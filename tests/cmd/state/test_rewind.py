@@ -212,7 +212,7 @@ def test_history_covers_the_segments_and_prints_a_state_only_for_a_name(node):
     assert kmeta('history', 'aged', '*').stderr.count('complete from @200') == 1
     assert not kmeta('history', 'aged', '--since=120', '--until=130').stdout
     assert not kmeta('history', 'aged', '--since=200').stdout
-    assert 'there at the start' in kmeta('history', 'aged', 'brokers/1').stdout
+    assert '(initial state)' in kmeta('history', 'aged', 'brokers/1').stdout
 
 
 def test_names_come_from_the_snapshot_and_lost_ones_are_counted(node):

@@ -42,7 +42,7 @@ filled() {
 
 @test "--restart ends with 1 while waiting can help" {
 	run -0 kmeta image --restart "$(filled "$new")"
-	[[ $output == *"rack:b "*"too few replicas): topics/single/0"*" old; assumed"* ]]
+	[[ $output == *"rack:b "*"too few replicas): topics/single/0"*" old; assuming"* ]]
 	run -0 kmeta image --restart=11 "$log@900"
 	run -1 kmeta image --restart=12 "$log@900"
 	[[ $output == *"no, wait"*"138 partitions would have no in-sync leader: topics/after-change-0/0"* ]]

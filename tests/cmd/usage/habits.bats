@@ -44,7 +44,7 @@ PATH=$KMETA_BIN:$PATH
 	said "using the end; @end-1d is relative to the end"
 	run -1 kmeta diff old@end-1d old
 	run -2 --separate-stderr kmeta image -- -@end-1h <"$segment"
-	said "is not known in advance"
+	said "cannot infer the date"
 }
 
 @test "the usual words name the command, and run nothing" {

@@ -23,7 +23,7 @@ kmeta() {
 	[ "$status" -eq 1 ]
 	kmeta dump nowhere
 	[ "$status" -eq 2 ]
-	said "kmeta-dump: nowhere:"
+	said "kmeta dump: nowhere:"
 }
 
 @test "help lists every command, and so does the manual" {
@@ -47,7 +47,17 @@ kmeta() {
 @test "help NAME prints the help of the command" {
 	kmeta help stat
 	[ "$status" -eq 0 ]
-	[ "$output" = "$("$KMETA_BIN/kmeta-stat" --help)" ]
+	[ "$output" = "$("$KMETA_BIN/kmeta-stat" --help | sed '1s/kmeta-stat/kmeta stat/')" ]
+}
+
+@test "a command calls itself by the name that was typed" {
+	for name in dump diff verify info image topics recover snapshot salvage; do
+		kmeta $name --no-such-option
+		[[ $stderr == "kmeta $name: unknown option"*"(kmeta $name --help)" ]]
+	done
+	ln -s "$KMETA_BIN" "kmeta 1.1"
+	run "kmeta 1.1/kmeta-dump" --no-such-option
+	[[ $output == "kmeta-dump: unknown option"* ]]
 }
 
 @test "help PAGE prints a page of the documents" {
@@ -62,12 +72,12 @@ kmeta() {
 	[[ $status = 0 && $output == '# Tutorial'? ]]
 }
 
-@test "the full name of a command works too, as in messages" {
+@test "the full name of a command works too, as in the manuals" {
 	kmeta kmeta-dump --limit=3 "$log"
 	[ "$status" -eq 0 ]
 	[ "$output" = "$("$KMETA_BIN/kmeta-dump" --limit=3 "$log")" ]
 	kmeta help kmeta-stat
-	[ "$output" = "$("$KMETA_BIN/kmeta-stat" --help)" ]
+	[ "$output" = "$("$KMETA_BIN/kmeta-stat" --help | sed '1s/kmeta-stat/kmeta stat/')" ]
 }
 
 @test "on a terminal, help NAME opens the manual, also before make install" {

@@ -184,7 +184,7 @@ said_by() {
 @test "messages are not wrapped" {
 	on_terminal 40 20 'kmeta-dump --no-pager "$TESTDATA"/faults/trailing-bytes/*.log'
 	[ "$status" -eq 2 ]
-	[[ $output == *"2 bytes after its last field"* ]]
+	[[ $output == *"2 trailing bytes after the last field"* ]]
 	[ "$(grep -cE '.{41}' <<<"$output")" -eq "$(grep -c ^kmeta-dump: <<<"$output")" ]
 }
 
@@ -276,11 +276,11 @@ said_by() {
 	on_terminal 999 10 'kmeta-dump --no-fold "$TESTDATA"/faults/trailing-bytes/*.log "$log"'
 	[ "$status" -eq 2 ]
 	[ -z "$output" ]
-	[[ $(sed -n 2p paged) == "kmeta-dump: "*"2 bytes after its last field" ]]
+	[[ $(sed -n 2p paged) == "kmeta-dump: "*"2 trailing bytes after the last field" ]]
 	on_terminal 999 10 'kmeta-dump --no-fold "$TESTDATA"/faults/trailing-bytes/*.log "$log" 2>messages'
 	[ "$status" -eq 2 ]
 	diff <(kmeta-dump --no-fold "$TESTDATA"/faults/trailing-bytes/*.log "$log" 2>/dev/null) paged
-	[[ $(cat messages) == "kmeta-dump: "*"2 bytes after its last field" ]]
+	[[ $(cat messages) == "kmeta-dump: "*"2 trailing bytes after the last field" ]]
 }
 
 @test "a command without output prints its messages on the terminal" {

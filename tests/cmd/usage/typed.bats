@@ -233,7 +233,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		server.log a server log
 		quorum-state pass its directory
 		00000000000000000000.index an offset index
-		00000000000000000000.log a topic partition's log
+		00000000000000000000.log this log belongs to a regular topic
 	END
 }
 

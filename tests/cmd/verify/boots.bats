@@ -69,5 +69,5 @@ starting() {
 	END
 	run "$KMETA_BIN/kmeta-verify" --only=start __cluster_metadata-0
 	[ "$status" -eq 1 ]
-	[[ ${lines[0]} == *"no Kafka release starts"* ]]
+	[[ ${lines[0]} == *"no Kafka release can start"* ]]
 }

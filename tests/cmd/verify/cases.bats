@@ -167,7 +167,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 		set -- $command
 		run --separate-stderr timeout 5 "$KMETA_BIN/kmeta-$1" --follow "$log@990" ${2:+"$2"}
 		[ "$status" -eq 2 ]
-		said "--follow waits for new records"
+		said "--follow cannot be combined with an end point"
 	done
 }
 
@@ -175,7 +175,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 	for command in dump stat "image -o hash" verify; do
 		# shellcheck disable=SC2086 # words
 		answers 0 $command "$log@14:15:30"
-		said "$log@14:15:30 is on a different day: 2026-11-24T14:15:30.999+00:00"
+		said "$log@14:15:30 resolves to 2026-11-24T14:15:30.999+00:00"
 	done
 	answers 0 image -o hash "$log@14:15:30"
 	[[ $output == *"  @317  "* ]]
@@ -217,7 +217,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 	answers 0 dump "$in/fresh"
 	[[ $output == *SNAPSHOT_HEADER* ]]
 	answers 2 dump "$in/in@5"
-	said "no snapshot up to @5"
+	said "no snapshot at or before @5"
 }
 
 @test "a CLEAR_ELR record without effect is no event, and does not read each partition" {
@@ -233,8 +233,8 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 @test "the entities of the first checkpoint are the first event" {
 	in=$cases/history-of-what-was-there-from-the-start/in
 	answers 0 history "$in" scram features
-	[[ $output == *"(there at the start)        + scram/alice/SCRAM-SHA-256"* ]]
-	[ "$(grep -c "(there at the start)" <<<"$output")" -eq 7 ]
+	[[ $output == *"(initial state)             + scram/alice/SCRAM-SHA-256"* ]]
+	[ "$(grep -c "(initial state)" <<<"$output")" -eq 7 ]
 	answers 0 history -o json "$in" scram
 	[ "$(jq -c '[.offset, .by, .change]' <<<"$output")" = '[0,null,"added"]' ]
 	answers 0 history --since=1 "$in" scram
@@ -242,10 +242,10 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 	# The entities of a later checkpoint are listed if nothing else has them.
 	in=$cases/directory-with-checkpoints-only
 	answers 0 history "$in/in" topics features
-	[ "$(grep -c "       300 .*(there at the start) " <<<"$output")" -eq 2 ]
+	[ "$(grep -c "       300 .*(initial state) " <<<"$output")" -eq 2 ]
 	said "the history starts at offset 300: earlier changes are unknown"
 	answers 0 history "$in/fresh" features
-	[ "$(grep -c "(there at the start)" <<<"$output")" -eq 6 ]
+	[ "$(grep -c "(initial state)" <<<"$output")" -eq 6 ]
 }
 
 @test "voters are entities: since when, with which directory and endpoints" {

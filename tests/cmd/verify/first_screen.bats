@@ -27,7 +27,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a command wins over a directory, and a misspelled one is no address" {
 	cp -r "$TESTDATA/situations/broker-down/node-1" dump
 	run -2 kmeta dump
-	[[ $output == kmeta-dump:* ]]
+	[[ $output == "kmeta dump:"* ]]
 	diff <(kmeta ./dump) <(kmeta-info ./dump)
 	[ "$(kmeta -o json ./dump | jq -c '.summary.steps // empty')" = '[{"text":"start broker 11","command":null,"kind":"cure-cause","cause":"brokers/11"}]' ]
 	run -2 kmeta verfy

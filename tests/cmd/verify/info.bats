@@ -56,12 +56,12 @@ first() {
 	[[ ${lines[2]} =~ ^' '+1' '+1' '+16' '+12' '+-' '+3' '+yes' '+no,\ 1\ of\ 3 ]]
 	[[ ${lines[3]} =~ ^' '+2' '+4' '+22' '+11' '+-' '+-' '+yes' '+yes,\ 3\ of\ 3 ]]
 	[[ ${lines[4]} =~ ^' '+3' '+1' '+26' '+12' '+-' '+3' '+yes' '+yes,\ 2\ of\ 3 ]]
-	has "voters [1,2,3] (from quorum-state): 2 votes win, and 3 of the voters are given"
-	has "node 1 cannot win; if it could: node 2 loses offsets 16..21, not replicated to a majority; node 3 loses offsets 16..25"
-	[[ $("$KMETA_BIN/kmeta-info" "$cases"/who-can-be-elected/node-{1,2,3}) != *"cannot win"* ]]
+	has "voters [1,2,3] (from quorum-state): a majority is 2, and the input includes 3"
+	has "node 1 cannot be elected; if it were: node 2 loses offsets 16..21, not replicated to a majority; node 3 loses offsets 16..25"
+	[[ $("$KMETA_BIN/kmeta-info" "$cases"/who-can-be-elected/node-{1,2,3}) != *"cannot be elected"* ]]
 	has "if node 2 wins: node 3 loses offsets 16..25, not replicated to a majority"
 	has "if node 3 wins: node 2 loses offsets 16..21, not replicated to a majority"
-	has "To elect the newest, start nodes 2 and 3; start node 1 only when node 3 has caught up"
+	has "To elect the node with the newest log, start nodes 2 and 3; start node 1 only when node 3 has caught up"
 	[[ $output != clean* && $output != *"all is well"* && $output != *"any order"* ]]
 	# kmeta-diff finds the same offset where the logs differ.
 	run "$KMETA_BIN/kmeta-diff" --log "$cases"/who-can-be-elected/node-{1,2}
@@ -83,16 +83,16 @@ first() {
 	info "$cases"/who-can-be-elected/node-3 one
 	[ "$status" -eq 1 ]
 	has "no, 1 of 3"
-	first "no majority: 1 of 3 voters were passed, and 2 are needed; look for node 1, node 2 before"
+	first "no majority: the input includes 1 of 3 voters, and 2 are needed; look for node 1, node 2 before"
 }
 
 @test "a record that a majority has is marked" {
 	cp -r "$cases"/who-can-be-elected/node-3 two
 	sed -i 's/node.id=3/node.id=2/' two/meta.properties
 	info "$cases"/who-can-be-elected/node-{1,3} two
-	has "node 1 cannot win; if it could: node 3 loses offsets 16..25, replicated to a majority; node 2 loses offsets 16..25, replicated to a majority"
+	has "node 1 cannot be elected; if it were: node 3 loses offsets 16..25, replicated to a majority; node 2 loses offsets 16..25, replicated to a majority"
 	info "$cases"/who-can-be-elected/node-{1,3}
-	has "node 1 cannot win; if it could: node 3 loses offsets 16..25, possibly replicated to a majority"
+	has "node 1 cannot be elected; if it were: node 3 loses offsets 16..25, possibly replicated to a majority"
 }
 
 @test "a node of another cluster, two nodes with one id, another directory than the voter's" {
@@ -105,15 +105,15 @@ first() {
 	info "$cases"/cluster-id-differs/node-{1,2} twin
 	[ "$status" -eq 1 ]
 	has "twin: another directory also has node ID 1"
-	has "2 of the voters are given"
-	first "find out which directory is the correct one for node 1"
+	has "the input includes 2"
+	first "determine which directory is correct for node 1"
 	info "$cases"/voter-directory-id-differs/node-{1,2,3}
 	[ "$status" -eq 1 ]
-	has "node 3: its directory.id is rqAkySPAYg03iDcoxoks5g, but the log has voter 3 with ewwhYcKViWZSgbttemTGPw"
+	has "node 3: its directory.id is rqAkySPAYg03iDcoxoks5g, but voter 3 is registered with ewwhYcKViWZSgbttemTGPw"
 	first "node 3 has a new directory.id, so it does not vote"
 	info "$cases"/voter-directory-id-differs/node-3
 	[ "$status" -eq 1 ]
-	has "it is only an observer"
+	has ", so the node is only an observer"
 }
 
 @test "voters that were formatted again can elect one another" {
@@ -134,7 +134,7 @@ first() {
 	cp -r "$cases"/who-can-be-elected/node-1 one
 	sed -i 's/{"voterId":3}/{"voterId":4}/' one/__cluster_metadata-0/quorum-state
 	info one
-	has "node 1: quorum-state lists the voters [1,2,4], the last election in the log [1,2,3]"
+	has "node 1: quorum-state lists the voters [1,2,4], but the last election in the log lists [1,2,3]"
 }
 
 @test "only checkpoints, only formatted, only bootstrap.checkpoint" {
@@ -213,13 +213,13 @@ first() {
 	cat "$log"/*0730.log >>twice/__cluster_metadata-0/00000000000000000310.log
 	info twice
 	[ "$status" -eq 1 ]
-	has "the log is corrupt at offset 1148, where Kafka will not truncate it: the next batch repeats earlier offsets"
+	has "the log is corrupt at offset 1148, which Kafka will not truncate: the next batch repeats earlier offsets"
 	has "offsets 0 to 1173"
 	cp -r "$quorum/node-1" hole
 	rm hole/__cluster_metadata-0/00000000000000000310.log
 	info hole
 	[ "$status" -eq 1 ]
-	has "the log is corrupt at offset 310, where Kafka will not truncate it: records are missing before the next batch"
+	has "the log is corrupt at offset 310, which Kafka will not truncate: records are missing before the next batch"
 	has "offsets 0 to 1173"
 	# Damage at which Kafka truncates the log comes first.
 	printf '\377' | dd of=hole/__cluster_metadata-0/00000000000000000730.log bs=1 seek=23950 conv=notrunc status=none
@@ -286,7 +286,7 @@ first() {
 	[ "$status" -eq 1 ]
 	has "no-topic          gone-3  id q9ykOvgQyJV0UudgwZStPw"
 	has "other-topic-id    orders-0  id q6useibvWd0iNr7eZ3T4Uw"
-	has "recreated with id uExfqA6ecJufAoppHWSDcg"
+	has "recreated with ID uExfqA6ecJufAoppHWSDcg"
 	info --partitions -o json "$cases/stray-partition-directories/in"
 	jq -se 'length == 2 and .[1].is == "other-topic-id"' <<<"$output" >/dev/null
 	info --partitions "$cases" 
@@ -343,7 +343,7 @@ first() {
 	chmod -R u+w a
 	echo nonsense >a/__cluster_metadata-0/leader-epoch-checkpoint
 	run --separate-stderr "$KMETA_BIN/kmeta-info" a
-	[[ ${lines[0]} == "damaged: no Kafka release starts from it: leader-epoch-checkpoint: "* ]]
+	[[ ${lines[0]} == "damaged: no Kafka release can start from it: leader-epoch-checkpoint: "* ]]
 }
 
 # of_topic DIRECTORY: writes the log of a topic's partition, like a broker
@@ -358,12 +358,12 @@ of_topic() {
 	info orders-0
 	[ "$status" -eq 0 ]
 	has "path          orders-0: a topic partition's log"
-	first "pass its parent directory"
+	first "pass the parent directory"
 	for command in dump image stat report "snapshot --out=new" "salvage --out=new"; do
 		# shellcheck disable=SC2086 # a command with its option
 		run --separate-stderr "$KMETA_BIN"/kmeta-$command orders-0
 		[ "$status" -eq 2 ]
-		said "orders-0: partition.metadata identifies this as a topic partition's log;"
+		said "orders-0: this log belongs to a regular topic, according to partition.metadata;"
 		[ ! -e new ]
 	done
 	run "$KMETA_BIN/kmeta-verify" orders-0
@@ -380,7 +380,7 @@ of_topic() {
 	info "$quorum/node-1/meta.properties"
 	[ "$status" -eq 2 ]
 	has "meta.properties: neither a segment nor a snapshot"
-	first "an auxiliary file with node and cluster IDs"
+	first "not a log, but an auxiliary file containing node and cluster IDs"
 }
 
 @test "standard input is refused" {

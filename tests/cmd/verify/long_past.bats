@@ -20,7 +20,7 @@ setup_file() {
 @test "kmeta-info reads each file once, and says what it left out" {
 	need_strace
 	run -0 strace -f -e trace=/^open -o opened kmeta-info "$long"
-	[[ $output == *"only checksums were checked before the snapshot"* ]]
+	[[ $output == *"records before the snapshot"* ]]
 	[ "$(grep -oE '[0-9]\.(log|checkpoint)"' opened | wc -l)" = "$(find "$long" -type f | wc -l)" ]
 	kmeta info -o json "$long" | head -n 1 | jq -c '[.endOffset, .lastEpoch, .topics, .partitions]' >said
 	kmeta image -o json --kind=topic,partition "$long" |

@@ -71,7 +71,7 @@ as_layout() {
 	[[ ${lines[0]} == started:* ]]
 	run -0 kmeta <(boot lost+found | sed 's/Encountered fatal fault\|Exiting Kafka due to fatal\|Fatal error during/An error/' && cat well)
 	run -0 kmeta <(boot 'flipped segment' && cat well well)
-	[[ $output == *"also: the metadata log was corrupt"* ]]
+	[[ $output == *"also: Kafka found corruption in the metadata log"* ]]
 	run -1 kmeta <(head -n 1 well)
 	[[ ${lines[0]} == "unfinished:"* && $output == *--previous* ]]
 }
@@ -274,7 +274,7 @@ as_layout() {
 	run -0 kmeta - < <(head -2 slow)
 	[[ $output == started:*"also: the controller was slow"* && $output != *"do not change anything"* ]]
 	run -1 kmeta - < <(boot 'stalled controller' && echo '[main] ERROR No space left on device')
-	[[ ${lines[0]} == *"(disk-full)" && $output == *"also: the controller is so slow"* ]]
+	[[ ${lines[0]} == *"(disk-full)" && $output == *"also: broker heartbeats are timing out because the controller is slow"* ]]
 }
 
 @test "unknown errors since the last start are counted, three kinds are quoted, and the status stays" {

@@ -47,7 +47,7 @@ codes() {
 	run -2 kmeta verify server.properties
 	[[ $output == *"/no/such/place not found"*"kmeta --config=server.properties DIR" ]]
 	run -2 kmeta --config="$quorum/node-1/meta.properties" "$quorum/node-1"
-	[[ $output == *"this is not a server.properties"* ]]
+	[[ $output == *"not a server.properties"* ]]
 	configure server.properties process.roles=broker 'x=\u12'
 	run -2 kmeta --config=server.properties "$quorum/node-1"
 	[[ $output == *"Kafka cannot read this file"* ]]
@@ -88,7 +88,7 @@ codes() {
 	[ "$(codes server.properties)" = no-properties ]
 	sed 's/^cluster.id=./cluster.id=_/; /^directory.id/d' first/meta.properties >second/meta.properties
 	run -1 kmeta verify server.properties
-	[[ $output == *"other-cluster       the configuration also lists second"* ]]
+	[[ $output == *"other-cluster       configured log directory second"* ]]
 	sed '/^directory.id/d' first/meta.properties >second/meta.properties
 	run -0 kmeta server.properties
 	echo metadata.log.dir=second >>server.properties
@@ -102,7 +102,7 @@ codes() {
 	configure server.properties process.roles=controller node.id=1 controller.listener.names=CONTROLLER,MORE \
 		listeners=MORE://:1,controller://:7
 	run -0 kmeta --config=server.properties "$quorum/node-1"
-	[[ $output == *"node 1: its controller listener is at :7, but the log records CONTROLLER://"* ]]
+	[[ $output == *"node 1: the controller listener is configured as :7, but the log has CONTROLLER://"* ]]
 }
 
 @test "voters that have moved get their new addresses from a recovery" {
@@ -115,9 +115,9 @@ codes() {
 	run -0 kmeta 1.properties node-2 node-3
 	[[ $output != clean* && $output != *"all is well"* && $output != *"any order"* ]]
 	run -1 --separate-stderr kmeta 1.properties 2.properties node-3
-	[[ $output == "at risk: most voters have new addresses"* ]]
+	[[ $output == "at risk: most voters have changed address"* ]]
 	run -1 --separate-stderr kmeta ./?.properties
-	[[ $output == "at risk: most voters have new addresses"* ]]
+	[[ $output == "at risk: most voters have changed address"* ]]
 	grep -E '^ +(kmeta snapshot|sh new)' <<<"$output" | sh
 	kmeta ./?.properties | grep '^no repair is needed'
 	kmeta image node-2 voters | grep moved-3
@@ -184,12 +184,12 @@ codes() {
 @test "a refusal names the line, the setting and what to write" {
 	changed controller node.id=1 num.io.threads=four process.roles=broker,controller | sed s/^controller.listener.names/controller_listener_name/ >server.properties
 	run -1 kmeta --config=server.properties "$quorum/node-1"
-	[[ ${lines[0]} == "cannot start: "*"server.properties, line 9: num.io.threads is 'four': use an integer, with digits only" ]]
+	[[ ${lines[0]} == "cannot start: "*"server.properties, line 9: num.io.threads is 'four': use an integer (digits only)" ]]
 	[[ $output == *"controller.listener.names is missing: set it to "*"; line 5 misspells it as 'controller_listener_name'"* ]]
 	run -0 kmeta - < <(changed single log.retention.hour=1)
 	[[ $output == *"line 8: Kafka ignores 'log.retention.hour'; did you mean log.retention.hours?"* ]]
 	run -1 kmeta - < <(changed single controller.quorum.voters=1@localhost:29093)
-	[[ ${lines[0]} == *"has port 29093 for the only voter, but its listener has port 9093"* ]]
+	[[ ${lines[0]} == *"specifies port 29093 for the only voter, but its listener uses port 9093"* ]]
 	run -1 kmeta - < <(changed single 'compression.type=a\u001b[2J')
 	[[ $output == *"is 'a?[2J'"* ]]
 }
@@ -237,7 +237,7 @@ codes() {
 	run -0 kmeta - < <(changed controller | grep -v listener.names | as_variables KAFKA_CFG_)
 	[[ $output == *"(unless the image sets it)"* ]]
 	run -1 kmeta - < <(changed controller node.id=9 | as_variables KAFKA_CFG_ && echo KAFKA_NODE_ID=2)
-	[[ ${lines[0]} == *"does not include this controller, node.id 9"* ]]
+	[[ ${lines[0]} == *"does not include this controller (node.id=9)"* ]]
 }
 
 @test "a Compose file or a manifest leads to the command that prints the variables" {

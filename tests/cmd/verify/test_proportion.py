@@ -91,7 +91,7 @@ def test_a_backup_beside_a_node_needs_no_majority():
 def test_a_log_that_was_moved_aside_is_fetched_again_unless_no_other_node_votes():
     unpack('own-cure-ends-in-alarm')
     for given in ('node-1.properties', 'node-1'):
-        assert 'first: start node 1 once the other voters have a leader' in said(given)
+        assert 'first: start node 1 once the other voters have elected a leader' in said(given)
     assert said('info', '--static-voters=1', 'node-1', status=1).startswith('at risk')
     shutil.rmtree('node-1/__cluster_metadata-1')
     assert said('node-1', status=1).startswith('at risk')

@@ -187,7 +187,7 @@ def hold_order(quorum, summary):
 def hold_verdict(quorum, summary, status, accidents):
     possible = ever_win(quorum.nodes)
     on_disks = [record for record in quorum.committed if any(not lacks(node, [record]) for node in quorum.nodes)]
-    if not status or 'keep all that was committed' in summary['verdict'] or summary['steps'][0]['kind'] == 'all-well':
+    if not status or 'without losing committed metadata' in summary['verdict'] or summary['steps'][0]['kind'] == 'all-well':
         assert not status, 'the status contradicts the words'
         assert possible, 'nobody can win'
         assert not can_have_two_leaders(quorum.nodes), 'there can be two leaders'
@@ -219,7 +219,7 @@ def hold(quorum, summary, status, accidents, knows_voters):
     assert not knows_voters or all(node in possible for node in quorum.nodes if node.id in said and node.voters), 'one cannot win'
     for node in possible:
         hold_losses(quorum, node, elections[node.id], 'restore' in accidents)
-    if quorum.is_dynamic and 'for example after a restore' in summary['first']:
+    if quorum.is_dynamic and 'for example, after a restore' in summary['first']:
         hold_cure(quorum, summary['steps'][0])
     if summary.get('startFirst'):
         hold_order(quorum, summary)

@@ -12,7 +12,7 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 @test "unknown is not damaged, and nothing is claimed about the start" {
 	for disk in "$level" "$records" "$newer"; do
 		run -1 kmeta verify "$disk"
-		[[ ${lines[0]} == "no damage: written by a newer release or another distribution: "*"cannot tell whether Kafka starts"* ]]
+		[[ ${lines[0]} == "no damage: written by a newer release or another distribution: "*"cannot tell whether Kafka will start"* ]]
 		kmeta verify -o json "$disk" | jq -es 'last.summary | .unknownWriter and (has("starts") | not)'
 		kmeta verify -q --accept-unknown "$disk"
 		run -1 kmeta verify --accept-unknown --release=4.3 "$disk"
@@ -26,7 +26,7 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 	cp -r "$records" disk
 	head -c 9 /dev/zero >disk/__cluster_metadata-0/leader-epoch-checkpoint
 	run -1 kmeta verify --accept-unknown disk
-	[[ ${lines[0]} == "damaged: no Kafka release starts"* ]]
+	[[ ${lines[0]} == "damaged: no Kafka release can start"* ]]
 	rm disk/__cluster_metadata-0/leader-epoch-checkpoint
 	printf xx | dd of=disk/__cluster_metadata-0/00000000000000000000.log bs=1 seek=3000 conv=notrunc
 	run -1 kmeta verify --accept-unknown disk
@@ -103,7 +103,7 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 	run -0 kmeta dump --type=next_id "$records"
 	[[ ${#lines[@]} = 9 && $output == *" NEXT_ID "*nextId=* ]]
 	run -0 kmeta verify "$records"
-	[[ $output == *"NEXT_ID_RECORD matches its definition (9 records)"* ]]
+	[[ $output == *"NEXT_ID_RECORD was decoded with a user-supplied definition (9 records)"* ]]
 	run -0 kmeta stat "$records"
 	[[ $output == *NEXT_ID* ]]
 	run -2 kmeta snapshot --voters=1 --out=new "$records"
@@ -138,7 +138,7 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 		s/"0-1"/"1-0"/|4: S3BucketRecord: "validVersions" is not a version range
 		s/600/-1/|3: S3BucketRecord: "apiKey"
 		s/"Owner"/"a b"/|6: a b: "name"
-		s/600/2/; s/Owner/Name/|6: Name: "type" differs from Apache Kafka's for this field
+		s/600/2/; s/Owner/Name/|6: Name: "type" differs from Apache Kafka's definition of this field
 		7s/},/}/|8: ']' expected
 	END
 }

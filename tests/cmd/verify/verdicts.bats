@@ -12,7 +12,7 @@ PATH=$KMETA_BIN:$PATH
 @test "empty disks vote, and an order of starting keeps the log" {
 	run -1 kmeta info "$cases"/empty-voters-outvote-the-log/node-{2,0,1}
 	[[ ${lines[0]} == "at risk: node "[12]" can be elected with an empty log"* ]]
-	[[ $output == *"every controller passed is treated as a possible voter"* && $output != *"nothing is lost"* ]]
+	[[ $output == *"every controller in the input is treated as a possible voter (see --static-voters)"* && $output != *"nothing is lost"* ]]
 	[ "${lines[-1]}" = "first: start nodes 0 and 1; start node 2 only when node 1 has caught up" ]
 }
 
@@ -28,7 +28,7 @@ PATH=$KMETA_BIN:$PATH
 	cp -r "$TESTDATA"/situations/healthy-quorum/node-[23] .
 	rm -r node-3/__cluster_metadata-0
 	run -1 kmeta info node-*
-	[[ $output == *"set leaderId to -1 in the quorum-state file of node 2, "*"then start nodes 2 and 3"* ]]
+	[[ $output == *"set leaderId to -1 in the quorum-state file of node 2 ("*"then start nodes 2 and 3"* ]]
 }
 
 @test "a former leader with an empty disk starts last, or the others must forget it" {
@@ -38,7 +38,7 @@ PATH=$KMETA_BIN:$PATH
 	run -1 kmeta info node-*
 	[[ ${lines[-1]} == "first: start nodes 0 and 2; start node 1 only when"* ]]
 	run -1 kmeta info node-[01]
-	[[ ${lines[-1]} == *"set leaderId to -1 in the quorum-state file of node 0, "*"then start nodes 0 and 1"* ]]
+	[[ ${lines[-1]} == *"set leaderId to -1 in the quorum-state file of node 0 ("*"then start nodes 0 and 1"* ]]
 }
 
 @test "a log that ends inside a batch of another cannot follow it" {
@@ -65,7 +65,7 @@ PATH=$KMETA_BIN:$PATH
 
 @test "a voter at localhost among other hosts" {
 	run -1 kmeta info "$cases/voters-say-localhost"
-	[[ $output == *"first: correct advertised.listeners of node 2"* ]]
+	[[ $output == *"first: fix advertised.listeners on node 2"* ]]
 	run kmeta image --problems "$cases/voters-say-localhost"
 	[[ $output == *"warning: voters/2 (voter-unreachable)"* ]]
 	run kmeta image --problems "$log"
@@ -114,7 +114,7 @@ PATH=$KMETA_BIN:$PATH
 	cp -r "$quorum/node-3" node
 	rm node/$metadata/*.log
 	run -1 kmeta verify node
-	[[ ${lines[0]} == *"records from offset 580 on are missing"* && $output == *log-missing* ]]
+	[[ ${lines[0]} == *"records from offset 580 onward are missing"* && $output == *log-missing* ]]
 	run -1 kmeta info node
 }
 
@@ -132,7 +132,7 @@ PATH=$KMETA_BIN:$PATH
 	cp -r "$quorum/node-3" node
 	touch node/$metadata/backup.log
 	run -1 kmeta verify node
-	[[ ${lines[0]} == "cannot start: "*"'backup.log': move the file elsewhere" ]]
+	[[ ${lines[0]} == "cannot start: "*"'backup.log' (Kafka expects an offset): move the file elsewhere" ]]
 	[[ ${lines[-1]} == "0 errors in the log, but startup fails; 1 warning in "* ]]
 }
 
@@ -158,7 +158,7 @@ on_small_disk() {
 	run -1 on_small_disk 'cat /dev/zero >filler'
 	[[ ${lines[0]} == "cannot start: "*"the disk is full"*"Kafka needs 21 MiB"* ]]
 	run -1 on_small_disk 'seq 99 | xargs touch'
-	[[ ${lines[0]} == "cannot start: "*"0 free inodes"* ]]
+	[[ ${lines[0]} == "cannot start: "*"0 inodes are free"* ]]
 	run -1 on_small_disk 'mount -o remount,ro .'
 	[[ ${lines[0]} == "cannot start: "*"mounted read-only"* ]]
 }

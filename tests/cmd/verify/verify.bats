@@ -204,7 +204,7 @@ spoilt_node() {
 @test "--explain takes the code of a problem" {
 	ends 0 --explain=no-leader
 	[ "${lines[0]}" = "no-leader (error): a partition has no leader: it is unavailable for reads and writes" ]
-	[[ $output == *"What to do now:"*"Start a broker"* ]]
+	[[ $output == *"What to do now:"*"Start an eligible broker"* ]]
 	ends 0 --explain=problems
 	# It lists every problem of kmeta-image(1) with its severity.
 	[ "$(sed -nE 's/^([a-z-]+) \(([a-z]+)\): .*/\1 \2/p' <<<"$output" | sort)" = \
@@ -682,18 +682,18 @@ is_unread() {
 	[[ ${lines[-1]} == *"; 112 bytes lost, offset 283" ]]
 	truncate -s -1 $in/00000000000000001148.log
 	ends 1 a
-	[[ ${lines[-1]} == *"; 71 bytes lost, offsets from 1173 on" ]]
+	[[ ${lines[-1]} == *"; 71 bytes lost, offsets 1173 and later" ]]
 	[ "$(summary '[.firstLostOffset, .lastLostOffset]' a)" = '[1173,null]' ]
 	truncate -s -1 $in/00000000000000000000.log
 	ends 1 a
-	[[ ${lines[-1]} =~ \;\ [0-9]+\ bytes\ lost\ in\ 2\ places,\ among\ offsets\ from\ 309\ on$ ]]
+	[[ ${lines[-1]} =~ \;\ [0-9]+\ bytes\ lost\ in\ 2\ places,\ among\ offsets\ 309\ and\ later$ ]]
 	cp "$log/00000000000000001148.log" $in
 	ends 1 a
 	[[ ${lines[-1]} == *" bytes lost, offset 309" ]]
 	[ "$(summary '[.firstLostOffset, .lastLostOffset]' a)" = '[309,309]' ]
 	{ head -c 292 "$segment"; printf 'between batches'; tail -c +293 "$segment"; } >00000000000000000000.log
 	ends 1 00000000000000000000.log
-	[[ ${lines[2]} == *"; 15 bytes lost, no offset is missing" ]]
+	[[ ${lines[2]} == *"; 15 bytes lost, no records are missing" ]]
 	[[ ${lines[-1]} == *"; 15 bytes lost" ]]
 }
 
@@ -703,11 +703,11 @@ is_unread() {
 	poke a/__cluster_metadata-0/00000000000000000730.log 400
 	verify -o json a
 	jq -es 'map(select(.code == "not-checked")) | length == 3 and (.[0] |
-		.message == "replay ends here (crc-mismatch): later records may depend on lost ones" and
+		.message == "replay ends here (crc-mismatch): later records may depend on the missing ones" and
 		(.file | endswith("310.log")) and .position == 316 and .offset == 316) and (.[1] |
 		.message == "replay resumes here from snapshot @580" and
 		(.file | endswith("310.log")) and .offset == 580) and (.[2] |
-		.message == "replay ends here (crc-mismatch): later records may depend on lost ones" and
+		.message == "replay ends here (crc-mismatch): later records may depend on the missing ones" and
 		(.file | endswith("730.log")))' <<<"$output"
 	# Without replay, there is no such finding.
 	[ "$(found --skip=meaning a)" = crc-mismatch ]
@@ -729,7 +729,7 @@ is_unread() {
 	ends 0 --fail-on=note --skip=start b
 	poke b/*.checkpoint 400
 	ends 1 b
-	[[ $output == *"  not-checked         replay: this snapshot has the state @580, but cannot be used: "* ]]
+	[[ $output == *"  not-checked         replay: the snapshot @580 cannot be used: "* ]]
 }
 
 @test "singular and plural match the numbers" {
@@ -814,7 +814,7 @@ is_unread() {
 	{ echo 0; echo 2; sed -n '3,4p' $in; } >new
 	cp new $in
 	ends 1 a
-	[[ $output == *"  other-epochs        byte 0: the last epoch listed is 2, but a batch at offset ${last#* } has 3"* ]]
+	[[ $output == *"  other-epochs        byte 0: the last epoch listed is 2, but the batch at offset ${last#* } has epoch 3"* ]]
 	# Kafka creates an empty file before the first batch.
 	for content in '' '0\n0\n'; do
 		# shellcheck disable=SC2059 # is the format
@@ -1276,7 +1276,7 @@ nowhere.log
 	# The producer id, epoch and sequence of all batches; then a leader that is not a voter.
 	reseal 00000000000000000000.log '\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff' '\xff\xff\xff\xff\xff\xff\xff\x05\xff\xff\xff\xff\xff\xff'
 	verify 00000000000000000000.log
-	[[ $output == *"bad-attributes"*"producer id -251, producer epoch -1, base sequence -1: Kafka writes -1 here"* ]]
+	[[ $output == *"bad-attributes"*"unexpected producer ID -251, producer epoch -1, base sequence -1 (expected -1)"* ]]
 	cp "$segment" 00000000000000000000.log
 	reseal 00000000000000000000.log '\x00\x00\x00\x00\x02\x04\x00\x00\x00\x01' '\x00\x00\x00\x00\x63\x04\x00\x00\x00\x01'
 	verify 00000000000000000000.log
@@ -1303,8 +1303,8 @@ nowhere.log
 	# The last segment was deleted, but not the files beside it.
 	rm $in/00000000000000001148.log
 	ends 1 a
-	[[ $output == *"1148.index"*"  error    past-log  "*"(offset 1148): its segment is missing"* ]]
-	[[ $output == *"1174.snapshot"*"  note     log-was-longer      (offset 1174): the log once reached offset 1174, but now ends at 1148"* ]]
+	[[ $output == *"1148.index"*"  error    past-log  "*"(offset 1148): the segment for this file is missing"* ]]
+	[[ $output == *"1174.snapshot"*"  note     log-was-longer      (offset 1174): the log previously reached offset 1174, but now ends at 1148"* ]]
 	# With a point, nothing after it is reported.
 	ends 0 a@1000
 	rm $in/00000000000000001148.*
@@ -1320,7 +1320,7 @@ nowhere.log
 		sed -E "s/\"${fault%:*}\":-?[0-9]+/\"${fault%:*}\":${fault#*:}/" "$quorum/node-2/$state" >a/$state
 		ends 1 a
 		[[ $output == *"  warning  odd-value  "*"${fault%:*} ${fault#*:} is not a voter"* ||
-			$output == *"  warning  odd-value  "*"the leader of epoch 3 is 2, but the log says 3"* ]] ||
+			$output == *"  warning  odd-value  "*"the leader of epoch 3 is 2 in this file, but 3"* ]] ||
 			{ echo "$fault: $output" && false; }
 	done
 	# The log does not have the voters of a later epoch.
@@ -1348,7 +1348,7 @@ altered() {
 	# A voter with another directory than in the checkpoint at offset 0, and a voter that is there twice.
 	altered $first '\0\0\0\1\1\xad\x40\x6b\x50' '\0\0\0\1\1\xad\x40\x6b\x51'
 	ends 1 a
-	[[ $output == *"(offset 2): KRAFT_VOTERS: the snapshot at offset 0 has no voter 1 with this directory"* ]]
+	[[ $output == *"(offset 2): KRAFT_VOTERS: the bootstrap snapshot has no voter 1 with this directory ID"* ]]
 	altered $first '\0\0\0\1\1\xad\x40\x6b' '\0\0\0\2\1\xad\x40\x6b'
 	ends 1 a
 	[[ $output == *"(offset 2): KRAFT_VOTERS: a voter is listed twice"* ]]
@@ -1364,7 +1364,7 @@ altered() {
 	bytes=$(printf '%016x' "$time" | sed 's/../\\x&/g')
 	altered 00000000000000000580-0000000002.checkpoint "\\0\\0$bytes" "\\0\\0${bytes%??}01"
 	ends 1 a
-	[[ $output == *"  warning  bad-time  "*"the header has timestamp "*" for the last batch, but the batch has 2026-11-24T14:15:36.220Z"* ]]
+	[[ $output == *"  warning  bad-time  "*"the snapshot header has timestamp "*", but the last batch it covers has 2026-11-24T14:15:36.220Z"* ]]
 	rm -r a
 	node a
 	cp "$log/00000000000000000580-0000000002.checkpoint" a/__cluster_metadata-0/00000000000000000580-0000000001.checkpoint
@@ -1381,7 +1381,7 @@ altered() {
 	done <<-'EOF'
 		metadata.version\x00|metadata.versiom\x00|no known release supports metadata.versiom
 		group.version\x00\x01|group.version\x00\x03|no known release supports group.version 3
-		\x07orders|\x07or ers|TOPIC_RECORD: name should be a name that Kafka accepts
+		\x07orders|\x07or ers|TOPIC_RECORD: name should be a valid name
 		User:|Usur:|principal should be TYPE:NAME
 		10.1.2.3|10.1,2.3|CLIENT_QUOTA_RECORD: 10.1,2.3 is not a valid address
 		request_percentage|request_percentege|CLIENT_QUOTA_RECORD: key should be a quota that Kafka supports
@@ -1400,7 +1400,7 @@ altered() {
 	[[ ${lines[0]} == "clean: Kafka 4.2.1 can start from "* ]]
 	ends 1 --release 3.9 a
 	[[ $output == *"  error    wrong-release       byte 384 (offset 4): metadata.version 27 needs Kafka 4.1 or later"* ]]
-	[[ ${lines[0]} == "cannot start: Kafka 3.9 does not start from it"* ]]
+	[[ ${lines[0]} == "cannot start: Kafka 3.9 cannot start from it"* ]]
 	refused "--release: unknown or unsupported release '9.9': use 3.3 to 4.4" --release 9.9 a
 	ends 0 "$TESTDATA/real/kraft-3.0/node-1"
 	[[ ${lines[0]} == "clean: Kafka 3.3 to 3.9 can start from "* ]]
@@ -1416,7 +1416,7 @@ altered() {
 	mv a/meta.properties kept
 	ends 1 a
 	[[ $output == *"  error    no-properties "*"No readable meta.properties files found."* ]]
-	[[ ${lines[0]} == "cannot start: no Kafka release starts from it: "* ]]
+	[[ ${lines[0]} == "cannot start: no Kafka release can start from it: "* ]]
 	ends 0 a/__cluster_metadata-0
 	[[ $output == *"  note     not-checked         start: meta.properties is missing"* ]]
 	mv kept a/meta.properties
@@ -1439,7 +1439,7 @@ altered() {
 	done
 	[ "$(found --only=order a)" = "gap-at-end offset-gap" ]
 	verify --only=start --release=3.9 a
-	[[ ${lines[0]} == "damaged: Kafka 3.9 does not start from it"* ]]
+	[[ ${lines[0]} == "damaged: Kafka 3.9 cannot start from it"* ]]
 }
 
 @test "a checkpoint inside a transaction, which stops Kafka 3.9.2" {
@@ -1453,7 +1453,7 @@ altered() {
 		verify a
 		if [ "$end" = 23 ] || [ "$end" = 84 ]; then
 			[[ $output == *"  error    inside-transaction  (offset $end): end offset $end is inside the transaction that begins at offset 20: "* ]]
-			[[ ${lines[0]} == "damaged: no Kafka release starts from it: "* ]]
+			[[ ${lines[0]} == "damaged: no Kafka release can start from it: "* ]]
 		elif [ "$end" = 20 ]; then
 			# 3.9.2 exits here too: "Unable to apply BeginTransactionRecord record at offset 20".
 			[[ $output != *"inside-transaction"* && ${lines[0]} == "damaged: a controller exits at offset 20: "* ]]
@@ -1476,14 +1476,14 @@ altered() {
 	# Kafka loads the newest checkpoint, complete or not.
 	poke $in/00000000000000000580-0000000002.checkpoint 2000
 	ends 1 a
-	[[ ${lines[0]} == "damaged: no Kafka release starts from it: "* ]]
+	[[ ${lines[0]} == "damaged: no Kafka release can start from it: "* ]]
 	rm $in/*580-*
 	ends 0 a
 	# A log that begins late needs a checkpoint at its beginning or after it.
 	rm $in/00000000000000000000.log $in/00000000000000000000.*index
 	ends 1 a
 	[[ $output == *"  error    no-checkpoint       (offset 310): the log starts at offset 310, and no snapshot covers the records before it: "* ]]
-	[[ ${lines[0]} == "damaged: no Kafka release starts from it: "* ]]
+	[[ ${lines[0]} == "damaged: no Kafka release can start from it: "* ]]
 	# If a checkpoint ends inside a batch, Kafka reads records twice.
 	rm -r a
 	node a
@@ -1500,7 +1500,7 @@ altered() {
 	printf nonsense >$in/leader-epoch-checkpoint
 	[ "$(found --only=start a)" = bad-epochs ]
 	ends 1 --only=start --release=4.3 a
-	[[ ${lines[0]} == "damaged: Kafka 4.3 does not start from it"* ]]
+	[[ ${lines[0]} == "damaged: Kafka 4.3 cannot start from it"* ]]
 }
 
 @test "the voters in the configuration of servers, and a single voter" {
@@ -1516,7 +1516,7 @@ altered() {
 	[[ $output == *"  error    other-voters "*"Configured voter set is different from the voter set read from the state file"* ]]
 	[[ ${lines[0]} == "no damage: only Kafka 3.9 to 4.4 can start from "* ]]
 	ends 1 --only=start --release=3.6 --static-voters=1 b
-	[[ ${lines[0]} == "cannot start: Kafka 3.6 does not start from it"* ]]
+	[[ ${lines[0]} == "cannot start: Kafka 3.6 cannot start from it"* ]]
 	ends 0 --only=start --release=4.3 --static-voters=1 b
 	ends 0 --only=start --release=3.6 --static-voters=3,1 b
 	refused "--static-voters: expected node IDs such as 1,2,3, got '1,x'" --static-voters=1,x b

@@ -66,7 +66,7 @@ cured() {
 @test "a partition whose folder is gone is named before it begins empty" {
 	mv data/orders-1 elsewhere
 	run -1 kmeta data
-	[[ ${lines[0]} == "at risk: "* && $output == *"the partition directory are missing: orders-1"*"first: none of these disks has these records"* ]]
+	[[ ${lines[0]} == "at risk: "* && $output == *"the partition directory: orders-1"*"first: these records are not on any of the disks"* ]]
 	run -1 kmeta verify data
 	[[ $output == *"missing-partition"*"up to offset 9"*"no other replica"* ]]
 	tar cf data.tar data
@@ -97,11 +97,11 @@ cured() {
 	kmeta node*
 	rm -r 'node 1'/a-0
 	run -1 kmeta 'node 1'
-	[[ $output == *"directory are missing: a-0"$'\n'* ]]
+	[[ $output == *"the partition directory: a-0"$'\n'* ]]
 	kmeta collect -q --out=3.tar 'node 3' && mkdir packed && tar xf 3.tar -C packed
 	for third in 3.tar packed; do
 		run -1 kmeta 'node 1' 'node 2' $third
-		[[ $output == *"directory are missing: a-0"* ]]
+		[[ $output == *"the partition directory: a-0"* ]]
 	done
 	sh -ec "$(kmeta -o json node* | jq -rs 'last.summary.steps[].command // empty')"
 	kmeta image -o json 'node 1' | jq -e '.topics.a.partitions["0"].isr == [3]'
@@ -161,7 +161,7 @@ cured() {
 	kmeta verify --fail-on=note .
 	echo x >more/recovery-point-offset-checkpoint
 	run -1 kmeta verify .
-	[[ $output == *"at risk: a corrupt file takes a log directory offline"* ]]
+	[[ $output == *"at risk: a corrupt file will take a log directory offline"* ]]
 	run -1 kmeta verify -o prometheus data more
 	[[ $output == *'code="bad-offset-checkpoint"} 1'* ]]
 	mkdir more/lost+found
@@ -180,7 +180,7 @@ cured() {
 @test "a cluster that lies one folder deeper stays where it is" {
 	mkdir volume && cp data/{meta.properties,bootstrap.checkpoint} volume && mv data volume
 	run -1 kmeta volume
-	[[ $output == *"one directory deeper"*"kmeta volume/data"* && $output != *"mv -n"* ]]
+	[[ $output == *"in a subdirectory"*"kmeta volume/data"* && $output != *"mv -n"* ]]
 }
 
 @test "Kafka may start from a bootstrap.checkpoint without its end, but not from one without its records" {
@@ -210,10 +210,10 @@ cured() {
 	rm $own/*.snapshot
 	truncate -s -9 $own/*.log
 	run -1 kmeta data
-	[[ ${lines[0]} == *"the last batch is torn"* && ${lines[-1]} == *"start the node: Kafka will drop that batch"* ]]
+	[[ ${lines[0]} == *"the last batch is torn"* && ${lines[-1]} == *"start the node: Kafka will discard the incomplete batch"* ]]
 }
 
-@test "a log that has lost the producer ids of its partitions is not just torn, and not well" {
+@test "a log that has lost the producer IDs of its partitions is not just torn, and not well" {
 	local size
 	rm $own/*.snapshot
 	size=$(kmeta dump -o json --batch --type=PRODUCER_IDS data | jq .batch.position)
@@ -223,7 +223,7 @@ cured() {
 	truncate -s "$size" $own/*.log
 	touch -d 2100-01-01 data/replication-offset-checkpoint
 	run -1 kmeta verify data
-	[[ $output == *"producer id"*"kmeta snapshot"* ]]
+	[[ $output == *"producer ID"*"kmeta snapshot"* ]]
 }
 
 @test "partitions that are newer than a sound log are an error" {
@@ -278,7 +278,7 @@ with open(sys.argv[-2], 'ab') as file:
     file.write(batch([NO_OP], offset=offset, time=time + 3 * 86400000, epoch=epoch))
 PYTHON
 	run -0 kmeta late
-	[[ $output == *"is now controller-only, unregister its broker"*"kafka-cluster.sh unregister"*"--id 3"* ]]
+	[[ $output == *"is now controller-only, unregister it as a broker"*"kafka-cluster.sh unregister"*"--id 3"* ]]
 }
 
 @test "after a recovery, the controllers that only observe are named" {

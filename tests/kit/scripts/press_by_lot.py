@@ -27,7 +27,7 @@ LETTERS = [*"ROTP!jkbgGhlzsdtEFvywWYXqnN&:/\\=[]{}()%mf'JKpoecrH>+-?0159", *KEYS
 PHRASES = ('G Gs Gt GE ma mb \'a Gd so sl sp sb <Enter>e <Enter><Tab><Tab>l G:partitions<Enter> G:topics<Enter> '
            ':brokers<Enter> :configs<Enter> :acls<Enter> :quotas<Enter> :features<Enter> :scram<Enter> :50%<Enter> '
            ':9<Enter> :@14:05<Enter> :topics/orders/3<Enter> :par<Tab><Tab><Enter> /none<Enter> \\e<Enter> '
-           '/DAMAGE<Enter> /<Up><Enter> &type=PARTITION*<Enter> &topic=o*<Enter> &zz<Enter> &<Enter> +rf<Enter> '
+           '/CORRUPT<Enter> /<Up><Enter> &type=PARTITION*<Enter> &topic=o*<Enter> &zz<Enter> &<Enter> +rf<Enter> '
            ':w&file<Enter> :session&save&./it<Enter> :session&load&./it<Enter> vjjj 999j !<Enter> Oj<Enter> Ojd').split()
 SIZES = [(80, 24), (140, 40), (250, 60), (20, 4), (300, 9), (40, 100), (1, 1)]
 

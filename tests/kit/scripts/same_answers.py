@@ -144,7 +144,7 @@ def paths(directory, _state):
     events = {each['about'] for each in objects('report', directory)[:-1]
               if each['about'] and not re.search('controllers/|features/kraft|removed|producer-ids', json.dumps(each))}
     complaints = run('history', directory, *events, *now).stderr if now else ''
-    yield 'paths in history', re.findall('.*(?:there is no|nothing matches|no topic named|invalid path).*', complaints), []
+    yield 'paths in history', re.findall('.*(?:not found|nothing matches|no topic named|invalid path).*', complaints), []
 
 
 def with_other_records(directories):
