@@ -72,7 +72,7 @@ needs_loading() {
 }
 
 @test "random queries have the same rows as on plain copies of the tables" {
-	python3 "$scripts/sql_random.py" "$log" "$log@200" "${SQL_QUERIES:-400}" 1
+	python3 "$scripts/sql_random.py" "$log" "$log@200" "${SQL_QUERIES:-$(rounds 400)}" 1
 }
 
 @test "random queries on another SQLite" {
@@ -81,7 +81,7 @@ needs_loading() {
 	own=$("$KMETA_BIN/kmeta-sql" "$log" 'SELECT sqlite_version()')
 	export LD_LIBRARY_PATH=$other
 	[ "$("$KMETA_BIN/kmeta-sql" "$log" 'SELECT sqlite_version()')" != "$own" ]
-	python3 "$scripts/sql_random.py" "$log" "$log@200" "${SQL_QUERIES:-400}" 1
+	python3 "$scripts/sql_random.py" "$log" "$log@200" "${SQL_QUERIES:-$(rounds 400)}" 1
 }
 
 @test "rows keep their rowid and their address in every plan" {
