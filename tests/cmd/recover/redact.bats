@@ -250,3 +250,9 @@ names() {
 	[ "$status" -eq 130 ]
 	[ -z "$(ls -A)" ]
 }
+
+@test "the map keeps a name that contains a NUL byte" {
+	python3 "$scripts/hostile_log.py" nul.log 'one\x00two'
+	redact --no-verify --map=map --out=copy.log nul.log
+	jq -se 'any(.[]; .name == "one\u0000two")' map
+}
