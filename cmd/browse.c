@@ -36,7 +36,7 @@ static const struct option_word themes[] = {
 	[GROUND_AUTO] = { "auto", "detect from COLORFGBG or the terminal, otherwise dark" },
 	[GROUND_DARK] = { "dark", "for a dark background" },
 	[GROUND_LIGHT] = { "light", "for a light background" },
-	[GROUND_NONE] = { "none", "no colours" },
+	[GROUND_NONE] = { "none", "no colors" },
 	{ "", NULL }
 };
 
@@ -58,8 +58,8 @@ static const struct command_option browse_options[] = {
 	{ .name = "command",
 	  .group = GROUP_OUTPUT,
 	  .argument = "KEYS",
-	  .help = "press these keys on startup, such as G<Enter>; <C-d> is Ctrl-D, and <lt> is <",
-	  .manual = "Press these keys on startup. Each key is sent once indexing and the "
+	  .help = "keys to send on startup, such as G<Enter> (<C-d> is Ctrl-D; <lt> is <)",
+	  .manual = "Send these keystrokes on startup. Each key is sent once indexing and the "
 	            "previous action have finished; Escape or ^C cancels the rest. See [KEY "
 	            "NAMES].",
 	  TO_TEXT(struct browse_command, wishes.keys),
@@ -67,7 +67,7 @@ static const struct command_option browse_options[] = {
 	{ .name = "keys",
 	  .group = GROUP_OUTPUT,
 	  .argument = "FILE",
-	  .help = "read key bindings, such as <C-n> down, from FILE",
+	  .help = "read key bindings from FILE (e.g. <C-n> down)",
 	  .manual =
 	          "Read key bindings from this file instead of `~/.config/kmeta/browse`; see [KEY BINDINGS].",
 	  TO_TEXT(struct browse_command, wishes.keys_file),
@@ -75,8 +75,8 @@ static const struct command_option browse_options[] = {
 	{ .name = "print",
 	  .group = GROUP_OUTPUT,
 	  .help = "print the screen after --command, and exit",
-	  .manual =
-	          "Print the screen after `--command` as plain text, and exit. No terminal is needed.",
+	  .manual = "Run `--command`, print the screen as plain text, and exit. No terminal is "
+	            "needed.",
 	  TO_FLAG(struct browse_command, wishes.print) },
 	{ .name = "size",
 	  .group = GROUP_OUTPUT,
@@ -89,8 +89,8 @@ static const struct command_option browse_options[] = {
 	{ .name = "theme",
 	  .group = GROUP_OUTPUT,
 	  .argument = "THEME",
-	  .help = "colour theme",
-	  .manual = "Choose the colour theme: {words}.",
+	  .help = "color theme",
+	  .manual = "Choose the color theme: {words}.",
 	  TO_WORD(struct browse_command, wishes.ground),
 	  .words = themes,
 	  .value = "theme" },
@@ -108,7 +108,7 @@ static const struct command_option browse_options[] = {
 
 static const struct option_text browse_texts[] = {
 	{ "color", NULL,
-	  "`auto` (the default: if the terminal supports colour), `always` or `never`." },
+	  "`auto` (the default: if the terminal supports color), `always` or `never`." },
 	{ "progress", NULL, "Accepted and ignored: the screen always shows progress." },
 	{ "utc", NULL, "Show and parse times in UTC instead of local time." },
 	{ "show-secrets", "start with credentials and sensitive configs visible",
@@ -185,7 +185,7 @@ static enum kmeta_status check_other(const struct other *other, struct kmeta_fin
 
 	if (path_is_read_once(other->path))
 		return common_fault(why, KMETA_BAD_ARGUMENT, other->address,
-		                    "%s can be read only once: save it to a file",
+		                    "%s can be read only once; save it to a file first",
 		                    path_pipe_name(other->path));
 	status = kmeta_source_open(&source, other->path, NULL, why);
 	kmeta_source_close(source);

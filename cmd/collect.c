@@ -12,8 +12,8 @@ static const struct command_option collect_options[] = {
 	{ .name = "out",
 	  .argument = "FILE.tar",
 	  .help = "output archive, or - for standard output",
-	  .manual =
-	          "The new archive, which must not exist yet, or `-` for standard output. Required.",
+	  .manual = "The archive to create, or `-` for standard output. The file must not already "
+	            "exist. Required.",
 	  TO_TEXT(struct collect, out),
 	  .value = "new file" },
 	{ .name = "skip-checksums",
@@ -21,7 +21,7 @@ static const struct command_option collect_options[] = {
 	  .help = "do not verify each partition's last segment",
 	  .manual = "Do not verify each partition's last segment, or the other segments that a "
 	            "broker checks after a crash. The partitions are reported as not checked, "
-	            "and a recovery may elect a corrupt replica.",
+	            "and a corrupt replica may become leader after a recovery.",
 	  TO_FLAG(struct collect, skips_checksums) },
 	{ .name = "mode",
 	  .argument = "MODE",
@@ -55,14 +55,14 @@ static void collect_check(struct common *common)
 	struct collect *c = (struct collect *)common;
 
 	if (!c->out || !*c->out)
-		common_usage(
-			common,
-			"--out is required: specify the new archive, or - for standard output");
+		common_usage(common,
+		             "--out is required: specify the archive to create, or - for standard "
+		             "output");
 	if (writes_stream(c) && isatty(STDOUT_FILENO))
 		common_usage(
 			common,
-			"refusing to write a binary archive to a terminal: redirect it, and omit "
-			"-t with kubectl exec or ssh");
+			"refusing to write a binary archive to a terminal. Redirect the output, "
+			"and do not pass -t to kubectl exec or ssh");
 	c->place = (struct place){ .path = writes_stream(c) ? NULL : c->out,
 		                   .mode = place_parse_mode(common, c->mode_text) };
 	c->archive = writes_stream(c) ? &common->out.buffer : &c->own;
@@ -81,12 +81,12 @@ static enum kmeta_status read_disk_to_pack(struct collect *c, struct disk *disk,
 	if (!disk->is_directory || !disk->home ||
 	    (!disk->info.has_properties && !disk->metadata && !info_has_partitions(disk->home)))
 		return common_fault(why, KMETA_NOT_A_LOG, address,
-		                    "not a log directory: pass the directories in log.dirs and "
-		                    "metadata.log.dir");
+		                    "not a log directory; specify the directories listed in "
+		                    "log.dirs and metadata.log.dir");
 	if (disk->is_running)
 		common_note(&c->common,
-		            "Kafka is running on %s, so its partitions are still changing. Stop "
-		            "Kafka and rerun kmeta collect before a recovery",
+		            "Kafka is running on %s, so the partitions are still changing. "
+		            "Before starting a recovery, stop Kafka and rerun kmeta collect",
 		            address);
 	disk->folders.keeps_files = true;
 	return place_check_outside(&c->place, address, why) == KMETA_OK
@@ -119,8 +119,9 @@ static void warn_of_limits(struct collect *c)
 	}
 	if (files > limits.files || bytes > limits.bytes - limits.bytes / 16)
 		common_note(&c->common,
-		            "kmeta cannot read an archive with more than %lld files or %lld MiB "
-		            "of metadata: extract it with tar and pass the directory",
+		            "this archive exceeds kmeta's limit of %lld files or %lld MiB of "
+		            "metadata. To read it, extract it with tar and run kmeta on the "
+		            "extracted directory",
 		            (long long)limits.files, (long long)(limits.bytes >> 20));
 }
 
@@ -153,7 +154,8 @@ static void say_collected(struct collect *c)
 	output_count(&line, c->bytes, "byte", "bytes");
 	buffer_text(&line,
 	            logs ? "\n"
-	                 : "\nwarning: if metadata.log.dir is a separate directory, pass it too\n");
+	                 : "\nwarning: if metadata.log.dir is a separate directory, include it "
+	                   "too\n");
 	if (writes_stream(c))
 		output_message(&c->common.out, kmeta_buffer_bytes(&line));
 	else
@@ -192,8 +194,8 @@ static const struct command collect_command = {
 	.synopsis = "[options] --out=FILE.tar DIR...",
 	.about = "Archives the files needed for recovery from one node's log directories.\n\n"
 		 "The archive contains the metadata log, files such as meta.properties, and the "
-		 "end offset of each partition, but no messages. The other commands accept it in "
-		 "place of the directories.",
+		 "end offset of each partition, but no messages. Other kmeta commands accept the "
+		 "archive in place of the directories.",
 	.examples = "  kmeta collect --out=node.tar DIR\n"
 		    "  kmeta collect --skip-checksums --out=quick.tar DIR\n"
 		    "  kmeta collect --out=- DIR | gzip >node.tar.gz\n",

@@ -97,9 +97,8 @@ static const struct command_option diff_options[] = {
 	{ .name = "ignore",
 	  .argument = "FIELD,...",
 	  .help = "ignore these fields, such as brokerEpoch or directories",
-	  .manual =
-	          "Ignore differences in these fields, such as `brokerEpoch`, `partitionEpoch` or `directories`. "
-	          "Added and removed entities still show them.",
+	  .manual = "Ignore differences in these fields, such as `brokerEpoch`, `partitionEpoch` "
+	            "or `directories`. The fields are still shown for added and removed entities.",
 	  TO_TEXT(struct diff, ignored),
 	  .value = "record fields (brokerEpoch,directories)",
 	  .excludes = "log" },
@@ -119,17 +118,17 @@ static const struct command_option diff_options[] = {
 	{ .name = "prefix",
 	  .argument = "TEXT",
 	  .help = "with --by-name, strip this prefix from topic names",
-	  .manual =
-	          "With --by-name, strip this prefix from topic names on both sides, including those in configs and ACLs. "
-	          "Use it for MirrorMaker's copies, such as `prod.orders`.",
+	  .manual = "With --by-name, strip this prefix from topic names on both sides, including "
+	            "those in configs and ACLs. Useful for topics replicated by MirrorMaker, such "
+	            "as `prod.orders`.",
 	  TO_TEXT(struct diff, prefix),
 	  .value = "prefix" },
 	{ .name = "default",
 	  .argument = "SETTING,...",
 	  .help = "with --by-name, treat NAME=VALUE as unset",
-	  .manual =
-	          "With --by-name, treat a config with this value as unset, such as `cleanup.policy=delete`. "
-	          "The log does not record the brokers' defaults. May be repeated.",
+	  .manual = "With --by-name, treat a config as unset if it has this value (for example, "
+	            "`cleanup.policy=delete`). The log does not record the brokers' defaults. May "
+	            "be repeated.",
 	  TO_FUNCTION(take_defaults),
 	  .value = "config name and value" },
 	{ .name = "log",
@@ -217,10 +216,10 @@ static void start_at_snapshot(struct diff *d)
 	    !input_end(c->inputs))
 		common_usage(c, "%s", c->command->missing);
 	if (extent_checkpoint(&c->inputs->extent, end).offset < 0)
-		common_usage(
-			c,
-			"%s has no snapshot to compare with; pass --since=start or a second input",
-			c->inputs->name);
+		common_usage(c,
+		             "%s has no snapshot to compare with; use --since=start, or specify a "
+		             "second input",
+		             c->inputs->name);
 	c->since = "snapshot";
 }
 
@@ -240,7 +239,8 @@ static void diff_check(struct common *c)
 		             "--broker cannot be combined with --by-name, which does not compare "
 		             "brokers");
 	if (c->inputs_count > 1 && c->since)
-		common_usage(c, "--since compares two states of one log: pass only one input");
+		common_usage(c, "--since compares two points in the same log, so it requires "
+		                "exactly one input");
 	if (c->inputs_count == 1 && !c->since && !c->until)
 		start_at_snapshot(d);
 	if (c->inputs_count > 2 && (d->log || d->format == DIFF_SH))
@@ -256,13 +256,13 @@ static void diff_check(struct common *c)
 	if (d->format == DIFF_SH && (d->log || d->stat || d->ignored || d->prefix || d->limit >= 0))
 		common_usage(c,
 		             "-o sh cannot be combined with --log, --stat, --ignore, --prefix or "
-		             "--limit: use --only or --exclude");
+		             "--limit. To narrow the script, use --only or --exclude");
 	if (!d->by_name && ((d->excluded.count && d->format != DIFF_SH && !d->wants_summary) ||
 	                    d->prefix || d->defaults.count))
 		common_usage(
 			c,
 			"--prefix and --default require --by-name; --exclude requires --by-name, "
-			"--summary or -o sh; use --not-topic to exclude topics");
+			"--summary or -o sh. To exclude topics in other modes, use --not-topic");
 	for (size_t i = 0; i < d->excluded.count; i++)
 		absent_check_word(c, d->excluded.at[i].text);
 	for (size_t i = 0; i < d->defaults.count; i++)
@@ -305,10 +305,10 @@ static const struct command diff_command = {
 	.synopsis = "[options] INPUT[@POINT] [INPUT[@POINT]...]",
 	.about = "Compares two snapshots, points in time, nodes or clusters.\n\n"
 		 "It lists what was added (+), removed (-) and changed (~) from the first state "
-		 "to the second. With more than two snapshots, each is compared with the next. To "
-		 "undo a change, use -o sh and pass the later point first: DIR@726 DIR@725 "
-		 "reverts the record at offset 725. kmeta prints the script for you to review, "
-		 "and never runs it.",
+		 "to the second. With more than two snapshots, each is compared with the next. "
+		 "To undo a change, use -o sh and put the later point first. For example, "
+		 "DIR@726 DIR@725 reverts the record at offset 725. kmeta prints the script for "
+		 "you to review, and never runs it.",
 	.examples = "  kmeta diff A.checkpoint B.checkpoint    # two snapshot files\n"
 		    "  kmeta diff DIR                          # changes since the last snapshot\n"
 		    "  kmeta diff -o sh DIR@726 DIR@725        # a script that undoes offset 725\n",
@@ -323,8 +323,8 @@ static const struct command diff_command = {
 	.takes = TAKES_ONE_LOG,
 	.filters = FILTERS_OF_CHANGES,
 	.least = 1,
-	.missing = "specify two states (such as two snapshots, DIR@snapshot-1 DIR@snapshot or "
-		   "DIR@1500 DIR), or one input with --since",
+	.missing = "specify two states (such as two snapshot files, 'DIR@snapshot-1 "
+		   "DIR@snapshot' or 'DIR@1500 DIR'), or one input with --since",
 	.check = diff_check,
 	.is_about_state = true,
 	.needs = diff_needs,

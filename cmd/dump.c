@@ -20,11 +20,11 @@ static const struct command_option dump_options[] = {
 	  .argument = "TYPE,...",
 	  .help = "only these record types; --type=list shows them all",
 	  .manual = "Print only records of these types. *TYPE* is a name with or without _RECORD "
-	            "(`PARTITION_CHANGE`), a glob (`'TOPIC*'`), or the number of a metadata record "
-	            "(`5`). Control records must be specified by name. Case is ignored, and "
-	            "plurals and the short names of kmeta-browse(1) work. An entity kind, such as "
-	            "`acl` or `brokers`, selects every type that affects it. See [RECORD "
-	            "TYPES].\n\n"
+	            "(`PARTITION_CHANGE`), a glob (`'TOPIC*'`), or a metadata record's numeric "
+	            "type ID (`5`). Control records must be specified by name. Case is ignored, "
+	            "and plurals and the short names used by kmeta-browse(1) are accepted. An "
+	            "entity kind, such as `acl` or `brokers`, selects every record type that "
+	            "affects that kind. See [RECORD TYPES].\n\n"
 	            "`--type=list` describes all types, and needs no input.",
 	  TO_LIST(struct common, terms),
 	  .vocabulary = words_types,
@@ -49,8 +49,8 @@ static const struct command_option dump_options[] = {
 	{ .name = "partition",
 	  .argument = "RANGE,...",
 	  .help = "only records for these partition numbers",
-	  .manual = "Only PARTITION and PARTITION_CHANGE records for these partition numbers, in "
-	            "any topic unless `--topic` is specified.",
+	  .manual = "Only PARTITION and PARTITION_CHANGE records for these partition numbers. "
+	            "Applies to all topics unless `--topic` is specified.",
 	  TO_LIST(struct common, terms),
 	  .value = "partitions (number or range)" },
 	{ .name = "grep",
@@ -112,9 +112,9 @@ static const struct command_option dump_options[] = {
 	  .argument = "N",
 	  .group = GROUP_READING,
 	  .help = "use N threads (default: one per CPU)",
-	  .manual = "Use *N* threads, up to 64. The default is one per CPU; the output is the same "
-	            "for any number. Logs under 1 MiB, `--reverse` and `--fold` always use one "
-	            "thread.",
+	  .manual = "Use *N* threads, up to 64. The default is one per CPU; the thread count "
+	            "does not affect the output. A single thread is used for logs under 1 MiB, "
+	            "and with `--reverse` or `--fold`.",
 	  TO_NUMBER(struct dump, jobs, 1, JOBS_LIMIT),
 	  .value = "number of jobs" },
 	OUTPUT_OPTION(struct dump, format, dump_formats, "OUTPUT FORMATS"),
@@ -133,10 +133,10 @@ static const struct command_option dump_options[] = {
 	{ .name = "fold",
 	  .group = GROUP_OUTPUT,
 	  .help = "hide no-op records, and print their count",
-	  .manual =
-	          "Hide the no-op records that an idle controller writes about twice a second. "
-	          "The `text` format replaces each run with its count; other formats report the total at the end. "
-	          "This is the default for text on a terminal, unless `--type` or `--grep` is given.",
+	  .manual = "Hide the no-op records that an idle controller writes about twice a second. "
+	            "The `text` format replaces consecutive no-ops with a count; other formats "
+	            "report the total at the end. Folding is the default for text on a terminal, "
+	            "unless `--type` or `--grep` is specified.",
 	  TO_FLAG(struct dump, fold_noops) },
 	{ .name = "no-fold",
 	  .group = GROUP_OUTPUT,
@@ -164,7 +164,8 @@ static const struct command_option dump_options[] = {
 	{ .name = "print-data-log",
 	  .group = GROUP_KAFKA,
 	  .help = "same as --cluster-metadata-decoder",
-	  .manual = "The same as `--cluster-metadata-decoder`. Kafka's tool would print raw bytes.",
+	  .manual = "The same as `--cluster-metadata-decoder`. In `kafka-dump-log`, this option "
+	            "prints raw bytes instead.",
 	  TO_FLAG(struct dump, prints_data) },
 	{ .name = "deep-iteration",
 	  .group = GROUP_KAFKA,
@@ -188,8 +189,8 @@ static const struct command_option dump_options[] = {
 	  .argument = "N",
 	  .group = GROUP_KAFKA,
 	  .help = "accepted and ignored",
-	  .manual =
-	          "Accepted and ignored. Kafka's tool uses it only for indexes, which kmeta-verify(1) checks.",
+	  .manual = "Accepted and ignored. `kafka-dump-log` uses this option only for indexes; to "
+	            "check indexes, use kmeta-verify(1).",
 	  TO_NUMBER(struct dump, max_message_size, 0, 0),
 	  .value = "number of bytes" },
 };
@@ -198,8 +199,10 @@ static const struct option_text dump_texts[] = {
 	{ "topic", "only records for these topics (name, glob or ID)",
 	  "Print only records for these topics, by name, glob (`'bulk-*'`) or ID." },
 	{ "broker", "only records for these brokers (IDs or ranges)",
-	  "Print only records about these brokers: their registration, fencing, producer IDs and configs, and partitions that list them as leader or as any kind of replica. "
-	  "A PARTITION_CHANGE record contains only the changed fields, so it matches only if one of those mentions the broker." },
+	  "Print only records about these brokers: their registration, fencing, producer IDs and "
+	  "configs, and partitions that list them as leader or as any kind of replica. A "
+	  "PARTITION_CHANGE record contains only the changed fields, so it matches only if a "
+	  "changed field refers to the broker." },
 	{ "dialect", NULL, "Use the record layouts of this Kafka release; see [DIALECTS]." },
 	{ "show-secrets", NULL,
 	  "Print credentials and the values of sensitive configs; see [SECRETS]." },
@@ -309,7 +312,8 @@ static enum kmeta_status dump_run(struct common *c, struct kmeta_finding *why)
 		output_flush(&c->out);
 	}
 	if (d->folded && d->format != DUMP_TEXT)
-		common_note(c, "%lld no-op records folded", (long long)d->folded);
+		common_note(c, "%lld no-op record%s folded", (long long)d->folded,
+		            d->folded == 1 ? "" : "s");
 	dump_say_nothing(d);
 	return KMETA_OK;
 }

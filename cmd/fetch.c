@@ -115,8 +115,9 @@ static const struct command_option fetch_options[] = {
 	{ .letter = 'f',
 	  .name = "follow",
 	  .help = "keep copying new records until ^C",
-	  .manual = "Keep copying new committed records across leader changes, restarts and "
-	            "network failures. SIGINT and SIGTERM stop it after flushing to disk.",
+	  .manual = "Keep copying newly committed records across leader changes, restarts and "
+	            "network failures. On SIGINT or SIGTERM, kmeta flushes the backup to disk "
+	            "and exits.",
 	  TO_FLAG(struct fetch, follow) },
 	{ .name = "latest",
 	  .help = "start at the newest snapshot instead of the oldest",
@@ -124,7 +125,7 @@ static const struct command_option fetch_options[] = {
 	            "gap. By default, everything that the leader serves is copied.",
 	  TO_FLAG(struct fetch, latest) },
 	{ .name = "over-gap",
-	  .help = "continue even if the quorum has deleted records not yet backed up",
+	  .help = "continue even if records were deleted before being backed up",
 	  .manual = "If the quorum has deleted records that are not yet backed up, skip them and "
 	            "record the gap in `fetch.json`. Fetching resumes in a new segment, at the "
 	            "offset where a new backup would start.",
@@ -140,14 +141,15 @@ static const struct command_option fetch_options[] = {
 	  .help = "retention time or size, such as 30d or 10GiB (default: all)",
 	  .manual = "Set a minimum retention time, such as `30d`, or a maximum size, such as "
 	            "`10GiB`. Repeat the option to set both; the size takes precedence. This "
-	            "implies `--checkpoints`. By default nothing is deleted. See [RETENTION].",
+	            "option implies `--checkpoints`. By default nothing is deleted. See "
+	            "[RETENTION].",
 	  TO_FUNCTION(take_retain),
 	  .value = "time or size" },
 	{ .name = "segment-bytes",
 	  .argument = "SIZE",
 	  .help = "segment size (default: 1GiB)",
 	  .manual = "The maximum segment size. The default is `1GiB`, or `64MiB` with "
-	            "`--retain`. It is capped at one sixteenth of the `--retain` size.",
+	            "`--retain`. Segments are capped at one sixteenth of the `--retain` size.",
 	  TO_FUNCTION(take_segment_bytes),
 	  .value = "segment size" },
 	{ .name = "sync-every",
@@ -173,9 +175,9 @@ static const struct command_option fetch_options[] = {
 	  .argument = "ID",
 	  .group = GROUP_READING,
 	  .help = "fetch from this cluster only",
-	  .manual = "Fetch only from the cluster with this ID. An existing backup stores its "
-	            "cluster ID. Use this option if the controllers do not report the ID; see "
-	            "[SECURITY].",
+	  .manual = "Fetch only from the cluster with this ID. An existing backup already "
+	            "records its cluster ID. Use this option if the controllers do not report "
+	            "the ID; see [SECURITY].",
 	  TO_TEXT(struct fetch, cluster_id),
 	  .value = "cluster ID" },
 	{ .name = "timeout",
@@ -233,9 +235,9 @@ static void fetch_check(struct common *c)
 	f->has_reader = f->out && spool_has_mark(f->out, SPOOL_TEMPORARY) &&
 	                path_for_people(f->out) != f->out;
 	if (f->to_stdout && isatty(STDOUT_FILENO))
-		common_usage(
-			c, "refusing to write a binary log to a terminal: redirect it to a file or "
-			   "a pipe");
+		common_usage(c,
+		             "refusing to write a binary log to a terminal: redirect the output to "
+		             "a file or a pipe");
 	if (f->to_stdout && (f->checkpoints || f->over_gap))
 		common_usage(c,
 		             "--checkpoints, --retain and --over-gap require an output directory");

@@ -28,17 +28,17 @@ static const struct command_option history_options[] = {
 	  .excludes = "brokers" },
 	{ .name = "elections",
 	  .help = "list partition leader changes",
-	  .manual = "List only partition leader changes. Those that may have lost records are "
-	            "marked `unclean`. Without an *ENTITY*, all partitions are included.",
+	  .manual = "List only partition leader changes. Elections that may have caused data "
+	            "loss are marked `unclean`. Without an *ENTITY*, all partitions are included.",
 	  TO_FLAG(struct history, elections),
 	  .excludes = "leaders brokers" },
 	{ .name = "unclean",
-	  .help = "list unclean elections, which may have lost records",
+	  .help = "list unclean elections (possible data loss)",
 	  .manual = "List only elections where the new leader was in neither the ISR nor the "
 	            "ELR, or that the controller marked as unclean (state `recovering`). "
 	            "Completed reassignments are excluded. Re-election of the last leader after "
-	            "a crash is included, but loses only unflushed records. Without an *ENTITY*, "
-	            "all partitions are included.",
+	            "a crash is included, although only unflushed records can be lost in that "
+	            "case. Without an *ENTITY*, all partitions are included.",
 	  TO_FLAG(struct history, unclean),
 	  .excludes = "leaders brokers" },
 	{ .letter = 'n',
@@ -77,8 +77,8 @@ static const struct command_option history_options[] = {
 	  .name = "follow",
 	  .group = GROUP_READING,
 	  .help = "wait for new records",
-	  .manual = "Wait for new records at the end of the log, until interrupted or the output "
-	            "pipe is closed; see kmeta-dump(1).",
+	  .manual = "Wait for new records at the end of the log, until kmeta is interrupted or "
+	            "the output pipe is closed; see kmeta-dump(1).",
 	  TO_FLAG(struct history, follow),
 	  .excludes = "reverse" },
 	OUTPUT_OPTION(struct history, format, history_formats, "OUTPUT"),
@@ -117,8 +117,7 @@ static _Noreturn void refuse_inputs_alone(const struct common *c)
 {
 	if (c->inputs_count > 1 && !input_end(c->inputs) &&
 	    finding_is_fatal(c->inputs->extent.fault.code))
-		common_usage(c,
-		             "'%s' cannot be read as a log: the INPUT comes first, then the ENTITY",
+		common_usage(c, "cannot read '%s' as a log; INPUT must come before ENTITY",
 		             c->inputs->address);
 	common_usage(c, "specify an ENTITY: orders, orders/3, brokers/11, '*', ...");
 }
@@ -140,7 +139,7 @@ static void history_check(struct common *c)
 	if (!c->words_count && !named && !h->elections && !c->terms.count && !c->since && !c->until)
 		refuse_inputs_alone(c);
 	if (c->words_count && named)
-		common_usage(c, "--%s does not accept an ENTITY, but got '%s'",
+		common_usage(c, "--%s takes no ENTITY (unexpected argument '%s')",
 		             h->leaders ? "leaders" : "brokers", c->words[0]);
 	if (c->inputs_count > 1 && h->follow)
 		common_usage(c, "--follow accepts only one INPUT (extra argument '%s')",

@@ -24,7 +24,7 @@ static const struct option_word image_formats[] = {
 
 static const struct option_word image_severities[] = {
 	[KMETA_NOTE] = { "note", "worth knowing" },
-	[KMETA_WARNING] = { "warning", "unusual, or may soon be a problem" },
+	[KMETA_WARNING] = { "warning", "unusual, or likely to become a problem" },
 	[KMETA_ERROR] = { "error", "something is broken" },
 	{ "", NULL }
 };
@@ -81,9 +81,10 @@ static const struct command_option image_options[] = {
 	  .find = words_find_kind,
 	  .value = "entity kind" },
 	{ .name = "names",
-	  .help = "with one --kind, treat arguments as names, not paths",
-	  .manual = "With one `--kind`, treat the arguments as entity names, as in `kmeta "
-	            "brokers DIR 11`. The formats `table` and `csv` imply it. See [TABLES].",
+	  .help = "treat arguments as names, not paths (requires a single --kind)",
+	  .manual = "Treat the arguments as entity names, as in `kmeta brokers DIR 11`. Requires "
+	            "a single `--kind`, and is implied by the `table` and `csv` formats. See "
+	            "[TABLES].",
 	  TO_FLAG(struct image, takes_names) },
 	{ .name = "checkpoints",
 	  .help = "list the snapshots, like kmeta snapshots",
@@ -118,21 +119,22 @@ static const struct command_option image_options[] = {
 	  TO_FLAG(struct image, query.leaderless) },
 	{ .name = "under-replicated",
 	  .help = "only partitions with out-of-sync replicas",
-	  .manual = "Only partitions with fewer in-sync replicas than replicas. "
-	            "Replicas that a reassignment is adding do not count, as in Kafka.",
+	  .manual = "Only partitions whose ISR is smaller than the replica set. As in Kafka, "
+	            "replicas being added by a reassignment are not counted.",
 	  TO_FLAG(struct image, query.under_replicated) },
 	{ .name = "under-min-isr",
 	  .help = "only partitions below min.insync.replicas",
 	  .manual = "Only partitions with fewer in-sync replicas than `min.insync.replicas`. The "
-	            "effective value is used (see [EFFECTIVE CONFIGS]), or the highest one if "
-	            "the replicas' brokers or the config files disagree. The minimum is capped "
-	            "at the replication factor, because Kafka 4.3 brokers then accept acks=all "
-	            "writes, even though `kafka-topics.sh` lists the partition. All other "
+	            "effective value is used (see [EFFECTIVE CONFIGS]); if it differs between "
+	            "the replicas' brokers or between config files, the highest value applies. "
+	            "The minimum is capped at the replication factor, because Kafka 4.3 brokers "
+	            "accept acks=all writes when all replicas are in sync, even if "
+	            "`kafka-topics.sh` lists the partition as under the minimum. All other kmeta "
 	            "commands use the same rule.",
 	  TO_FLAG(struct image, query.under_min_isr) },
 	{ .name = "reassigning",
 	  .help = "only partitions that are being reassigned",
-	  .manual = "Only partitions that are adding or removing a replica.",
+	  .manual = "Only partitions with a replica being added or removed.",
 	  TO_FLAG(struct image, query.reassigning) },
 	{ .name = "not-preferred",
 	  .help = "only partitions not led by their preferred replica",
@@ -185,8 +187,8 @@ static const struct command_option image_options[] = {
 	  .is_optional = true,
 	  .help = "check whether each broker or rack can be restarted safely",
 	  .manual = "Report whether each broker and rack can be restarted safely now. With *WHO* "
-	            "(same syntax as --without), check restarting them together, and exit with "
-	            "status 1 if it is unsafe. See [WHAT IF].",
+	            "(same syntax as --without), check whether those brokers can safely be "
+	            "restarted together, and exit with status 1 if not. See [WHAT IF].",
 	  TO_FUNCTION(take_restart),
 	  .value = "brokers or racks",
 	  .excludes = "problems limit" },
@@ -225,17 +227,18 @@ static const struct command_option image_options[] = {
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,
 	  .help = "print at most N entities",
-	  .manual = "Print at most *N* entities, and report the number omitted on standard error. "
-	            "Does not apply to `hash` output or to a state in `json`. With --problems, the "
-	            "limit is per kind, and defaults to 20 in `text` and unlimited in `json`.",
+	  .manual = "Print at most *N* entities, and report on standard error how many were "
+	            "omitted. Does not apply to `hash` output, or when the state is printed as "
+	            "`json`. With --problems, the limit is per kind, and defaults to 20 in "
+	            "`text` and unlimited in `json`.",
 	  TO_NUMBER(struct image, limit, 0, 0),
 	  .value = "number of entities" },
 	{ .name = "sort",
 	  .argument = "[-]COLUMN",
 	  .group = GROUP_OUTPUT,
 	  .help = "sort by this column; -COLUMN sorts descending",
-	  .manual = "Sort the table by this column; prefix it with `-` for descending order. "
-	            "`--limit` applies afterwards.",
+	  .manual = "Sort the table by this column; prefix the name with `-` for descending "
+	            "order. `--limit` is applied after sorting.",
 	  TO_TEXT(struct image, sort),
 	  .value = "column",
 	  .yields = true },
@@ -256,9 +259,9 @@ static const struct command_option image_options[] = {
 	  .yields = true },
 	{ .name = "newest",
 	  .group = GROUP_OUTPUT,
-	  .help = "print each record in its newest version",
-	  .manual = "In `text`, `records` and `arrow` output, print the newest version of each "
-	            "record, regardless of metadata.version; see [KAFKA COMPATIBILITY].",
+	  .help = "use the newest record schema versions",
+	  .manual = "In `text`, `records` and `arrow` output, use the newest schema version for "
+	            "each record, regardless of metadata.version; see [KAFKA COMPATIBILITY].",
 	  TO_BITS(struct image, walk_flags, KMETA_WALK_NEWEST) },
 	ACCEPT_UNKNOWN_OPTION,
 	{ .name = "unavailable-partitions",
@@ -280,8 +283,7 @@ static const struct command_option image_options[] = {
 	{ .name = "at-min-isr-partitions",
 	  .group = GROUP_KAFKA,
 	  .help = "only partitions exactly at min.insync.replicas",
-	  .manual =
-	          "Only partitions with exactly as many in-sync replicas as `min.insync.replicas`.",
+	  .manual = "Only partitions whose ISR size equals `min.insync.replicas`.",
 	  TO_FLAG(struct image, at_min_isr) },
 	{ .name = "topics-with-overrides",
 	  .group = GROUP_KAFKA,
@@ -368,7 +370,7 @@ static void check_effect(struct image *i)
 	    (i->access && c->filter->brokers.count))
 		common_usage(c, "this filter applies only to partitions: use kmeta partitions");
 	if (i->load.partial)
-		common_usage(c, "--partial is not supported here: the result depends on the "
+		common_usage(c, "--partial is not supported for this table, which requires the "
 		                "complete state");
 	/* So the words stay as they were typed. */
 	i->takes_names = true;
@@ -395,9 +397,9 @@ static void image_check(struct common *c)
 	if (c->inputs_count > 1 && i->format != IMAGE_HASH)
 		common_usage(
 			c,
-			"unexpected second input '%s': only --output=hash accepts several; use "
-			"kmeta diff to compare two, or pass the directory that contains the "
-			"segments",
+			"unexpected second input '%s' (only --output=hash accepts several). To "
+			"compare two inputs, use kmeta diff. To read several segments, specify "
+			"their directory",
 			c->inputs[1].address);
 	filters_prepare(c);
 	if (i->host && !i->access)
@@ -408,25 +410,24 @@ static void image_check(struct common *c)
 	first = shell_path_follows_command(c->words, c->words_count);
 	image_take_words(i, c->words + first, c->words_count - first);
 	if (i->format == IMAGE_HASH && image_chooses_entities(i))
-		common_usage(c, "--output=hash covers the whole state: it cannot be combined "
+		common_usage(c, "--output=hash covers the whole state, so it cannot be combined "
 		                "with PATH-GLOBs or entity filters");
 	if (i->problems && (image_chooses_entities(i) || i->walk_flags))
-		common_usage(c, "--problems covers the whole state: it cannot be combined with "
-		                "PATH-GLOBs, entity filters or version options");
+		common_usage(c, "--problems covers the whole state, so it cannot be combined "
+		                "with PATH-GLOBs, entity filters or version options");
 	if (i->problems && i->format != IMAGE_TEXT && i->format != IMAGE_JSON)
 		common_usage(c, "--problems requires --output=text or --output=json");
 	if (i->restart && (image_chooses_entities(i) || i->format > IMAGE_JSON))
-		common_usage(c,
-		             "--restart checks the whole state and supports only text or json; for "
-		             "one broker, use --restart=3");
+		common_usage(c, "--restart accepts no filters and supports only text or json "
+		                "output; to check one broker, use --restart=3");
 	if (!i->problems && i->verbose)
 		common_usage(c, "--verbose requires --problems");
 	if (!i->problems && i->severity != KMETA_NOTE)
 		common_usage(c, "--severity requires --problems");
 	if (image_arranges_table(i) && !prints_rows(i))
 		common_usage(
-			c,
-			"--sort, --columns and --no-headers work only with a table, such as kmeta topics");
+			c, "--sort, --columns and --no-headers work only with table output, as in "
+			   "kmeta topics");
 	if (i->problems)
 		return;
 	if (i->format == IMAGE_JSON && i->walk_flags)
@@ -459,7 +460,7 @@ static void say_no_state(struct image *i, const struct kmeta_finding *why)
 	quiet.progress = NULL;
 	if (common_load(&i->common, &i->state, i->input, &quiet, &ignored) == KMETA_OK)
 		common_note(&i->common,
-		            "use --partial to show the state from the available records");
+		            "use --partial to build the state from the available records");
 }
 
 /*
@@ -550,9 +551,9 @@ static struct host_needs image_needs(const struct common *c)
 static const struct command image_command = {
 	.name = "kmeta-image",
 	.synopsis = "[options] INPUT[@POINT] [PATH-GLOB...]",
-	.about =
-		"Prints the cluster state (Kafka's metadata image) at any point of the log.\n\n"
-		"A PATH-GLOB selects parts of it, such as topics, 'topics/orders/*', brokers/11, 'configs/topic/*/retention.ms', quotas or acls.",
+	.about = "Prints the cluster state (Kafka's metadata image) at any point in the log.\n\n"
+		 "A PATH-GLOB selects part of the state, such as topics, 'topics/orders/*', "
+		 "brokers/11, 'configs/topic/*/retention.ms', quotas or acls.",
 	.examples = "  kmeta image DIR@14:16 topics/orders  # one topic at a time of day\n"
 		    "  kmeta image --problems DIR           # what is wrong with the cluster?\n"
 		    "  kmeta image --restart=12 DIR         # is it safe to restart broker 12?\n",

@@ -34,8 +34,8 @@ static const struct command_option info_options[] = {
 	{ .letter = 'v',
 	  .name = "verbose",
 	  .help = "do not limit the output to one screen",
-	  .manual = "Print full details even for a healthy node, and all causes and notes, without "
-	            "the 24-line limit.",
+	  .manual = "Print full details, including all causes and notes, even for a healthy "
+	            "node. Disables the 24-line limit.",
 	  TO_FLAG(struct info, verbose) },
 	OUTPUT_OPTION(struct info, format, info_formats, "JSON"),
 	ACCEPT_UNKNOWN_OPTION,
@@ -59,8 +59,8 @@ static void info_check(struct common *c)
 		if (c->inputs[n].origin == ORIGIN_HOST)
 			common_usage(c,
 			             "%s is a running quorum and cannot be combined with other "
-			             "inputs or --partitions; separate controller addresses with "
-			             "commas",
+			             "inputs or --partitions. To specify several controllers, "
+			             "separate their addresses with commas",
 			             c->inputs[n].address);
 }
 
@@ -68,7 +68,8 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 {
 	/* A node votes with its whole log. */
 	static const char whole_log[] =
-		"kmeta info does not accept @POINT; use kmeta image for the state at a point";
+		"kmeta info does not accept @POINT; use kmeta image to see the state at an "
+		"offset or time";
 	struct common *c = &i->common;
 	size_t count = 0;
 
@@ -80,10 +81,9 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 			info_print_output(i, c->address = c->inputs[n].address, why);
 
 		if (status == KMETA_END && !strcmp(c->address, "-"))
-			common_usage(c,
-			             "standard input is not an archive, a server log or a "
-			             "server.properties; to read a metadata log from it, use kmeta "
-			             "verify or kmeta stat");
+			common_usage(c, "standard input is not an archive, a server log or a "
+			                "server.properties file; to pipe in a metadata log, use "
+			                "kmeta verify or kmeta stat");
 		if (status == KMETA_END &&
 		    (status = input_refuse_point(&c->inputs[n], whole_log, why)) == KMETA_OK)
 			i->paths[count++] = c->paths[n];
@@ -198,17 +198,18 @@ static enum kmeta_status info_run(struct common *c, struct kmeta_finding *why)
 static const struct command info_command = {
 	.name = "kmeta-info",
 	.synopsis = "[options] INPUT... | HOST:PORT",
-	.about =
-		"Diagnoses a node or a cluster, and prints what to do. kmeta INPUT is short for this command.\n\n"
-		"For one log directory, it shows the node, its log and the cluster's problems. "
-		"For several, it also shows which controllers can be elected, and which records would be lost. "
-		"Given a server.log, it explains why Kafka stopped. Given a server.properties, it checks that Kafka accepts it.",
+	.about = "Diagnoses a node or a cluster, and prints what to do. kmeta INPUT is short for "
+		 "this command.\n\n"
+		 "For one log directory, it shows the node, its log and the cluster's problems. "
+		 "For several, it also shows which controllers can be elected, and which records "
+		 "would be lost. Given a server.log, it explains why Kafka stopped. Given a "
+		 "server.properties, it checks whether Kafka would accept the file.",
 	.examples = "  kmeta info DIR                   # what is wrong, and what to do\n"
 		    "  kmeta info node-1 node-2 node-3  # who can be elected?\n"
 		    "  kmeta info server.log            # why did Kafka stop?\n",
 	.common_options = " partitions static-voters config verbose output ",
-	.notes =
-		"The exit status is 0 if the disks are healthy, 1 for corruption, a risk of data loss or a missing majority, and 2 if something could not be read.",
+	.notes = "The exit status is 0 if all nodes are healthy, 1 for corruption, a risk of data "
+		 "loss or a missing majority, and 2 if something could not be read.",
 	.own_group = "Diagnosis",
 	.options = info_options,
 	.options_count = sizeof(info_options) / sizeof(info_options[0]),

@@ -31,7 +31,7 @@ static const struct {
 	{ "Main commands", "dump", "print the records as text, as JSON, or like kafka-dump-log" },
 	{ NULL, "diff", "compare two snapshots, points in time, nodes or clusters" },
 	{ NULL, "browse", "explore the log and the cluster state in a terminal UI" },
-	{ NULL, "verify", "check for corruption, and whether Kafka will start" },
+	{ NULL, "verify", "check that the log is valid and that Kafka can start" },
 	{ "Diagnose problems", "info",
 	  "diagnose a node or a quorum, and print the steps to fix it" },
 	{ NULL, "report", "build a timeline of an incident, as text or HTML" },
@@ -53,13 +53,14 @@ static const struct {
 static const struct {
 	const char *word, *hint;
 } usual_words[] = {
-	{ "restore", "kmeta recover restores a backup or an earlier state" },
+	{ "restore", "use kmeta recover to restore a backup or an earlier state" },
 	{ "repair",
-	  "kmeta salvage repairs a corrupt log; run kmeta DIR... to see if that is needed" },
-	{ "backup", "kmeta fetch backs up the log of a live quorum" },
-	{ "checkpoints", "kmeta snapshots lists the snapshots in a directory" },
-	{ "check", "kmeta verify checks a log" },
-	{ "fsck", "kmeta verify checks a log, and kmeta salvage repairs it" },
+	  "use kmeta salvage to repair a corrupt log; run 'kmeta DIR...' first to see if that is "
+	  "needed" },
+	{ "backup", "use kmeta fetch to back up the log of a running quorum" },
+	{ "checkpoints", "use kmeta snapshots to list the snapshots in a directory" },
+	{ "check", "use kmeta verify to check a log" },
+	{ "fsck", "use kmeta verify to check a log, or kmeta salvage to repair one" },
 };
 
 /* The build lists the commands that are inside, and renames the main() of each. */
@@ -131,14 +132,14 @@ static int list_commands(FILE *to)
 		fprintf(to, "  %-10s%s\n", commands[i].name, commands[i].about);
 	}
 	fputs("\n"
-	      "List as a table, CSV or JSON, with kmeta TABLE DIR[@POINT] [NAME...]:\n"
+	      "Tables (kmeta TABLE DIR[@POINT] [NAME...]):\n"
 	      " ",
 	      to);
 	for (size_t i = 0; i < NAMED_TABLES; i++)
 		fprintf(to, "%s %s", i == (NAMED_TABLES + 1) / 2 ? "\n " : "",
 		        named_tables[i].name);
 	fputs("\n\n"
-	      "Read a guide, with kmeta help GUIDE:\n"
+	      "Guides (kmeta help GUIDE):\n"
 	      " ",
 	      to);
 	for (const struct help_page *page = help_pages; page->name; page++)
@@ -169,8 +170,8 @@ static int refuse_command(const char *name)
 		if (!strcmp(name, commands[i].name)) {
 			sibling_require(name);
 			fprintf(stderr,
-			        "kmeta: kmeta-%s is not installed: commands are not built if "
-			        "their libraries are missing\n",
+			        "kmeta: kmeta-%s is not installed; a required library may have "
+			        "been missing at build time\n",
 			        name);
 			return EXIT_TROUBLE;
 		}
@@ -181,7 +182,7 @@ static int refuse_command(const char *name)
 	quote_terminal(&hint, bytes_of(name));
 	buffer_char(&hint, '\'');
 	near_put(&near, &hint);
-	fprintf(stderr, "kmeta: unknown command '%.*s (kmeta help)\n", (int)hint.size,
+	fprintf(stderr, "kmeta: unknown command '%.*s (see kmeta help)\n", (int)hint.size,
 	        hint.at ? hint.at : "");
 	kmeta_buffer_release(&hint);
 	return EXIT_TROUBLE;

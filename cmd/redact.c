@@ -24,14 +24,14 @@ static const struct command_option redact_options[] = {
 	{ .name = "out",
 	  .argument = "PATH",
 	  .help = "the directory or file to create",
-	  .manual = "The output directory, or the output file if the input is a file. It must "
-	            "not exist yet. Required, except with `--dry-run`.",
+	  .manual = "The directory to create or, if the input is a file, the file to create. The "
+	            "path must not already exist. Required, except with `--dry-run`.",
 	  TO_TEXT(struct redact, out),
 	  .value = "new directory or file" },
 	{ .name = "keep",
 	  .argument = "CLASS,...",
 	  .help = "do not replace these kinds of names",
-	  .manual = "Do not replace these classes of names: {words}.",
+	  .manual = "Do not replace these kinds of names: {words}.",
 	  TO_SET(struct redact, kept),
 	  .vocabulary = redact_words,
 	  .value = "class of names" },
@@ -43,16 +43,16 @@ static const struct command_option redact_options[] = {
 	{ .name = "key-file",
 	  .argument = "FILE",
 	  .help = "compute pseudonyms from the key in this file",
-	  .manual = "Derive pseudonyms from the key in this file (at least 16 bytes), so that "
-	            "they are consistent across nodes. Keep the key secret. By default, each run "
-	            "uses a random key.",
+	  .manual = "Derive pseudonyms from the key in this file (at least 16 bytes), so that a "
+	            "name gets the same pseudonym on every node. Keep the key secret. By "
+	            "default, each run uses a random key.",
 	  TO_TEXT(struct redact, key_file),
 	  .value = "key file" },
 	{ .name = "map",
 	  .argument = "FILE",
 	  .help = "write the pseudonym map to this new file; keep it secret",
-	  .manual = "Write each name and its pseudonym to this new file, as JSON Lines. Only its "
-	            "owner can read it; keep it secret.",
+	  .manual = "Write each name and its pseudonym to this new file, as JSON Lines. The file "
+	            "is readable only by its owner; keep it secret.",
 	  TO_TEXT(struct redact, map),
 	  .value = "new file" },
 	WRITING_OPTIONS(struct redact),
@@ -75,9 +75,9 @@ static void redact_check(struct common *c)
 
 	c->address = c->inputs->address;
 	if (r->out ? !*r->out || !strcmp(r->out, "-") : !r->dry_run)
-		common_usage(c, "--out is required: specify the new directory or file");
+		common_usage(c, "--out is required: specify the directory or file to create");
 	if (r->map && !*r->map)
-		common_usage(c, "--map requires a new file");
+		common_usage(c, "--map requires a file name");
 	r->mode = place_parse_mode(c, r->mode_text);
 }
 

@@ -30,10 +30,10 @@ static const struct command_option report_options[] = {
 	{ .name = "time",
 	  .argument = "A..B",
 	  .help = "only this time range: 14:00..15:00, -1h..",
-	  .manual = "Only this time range, according to the controller's clock: "
+	  .manual = "Only this time range, according to the controller's clock. Examples: "
 	            "`2026-11-24T14:05Z..2026-11-24T15:00Z`, `14:00..15:00`, `-1h..`. The report "
-	            "starts from the state at *A*. A single time selects that whole day or "
-	            "minute, and `-1h` selects the last hour.",
+	            "starts from the state at *A*. A single date or time selects that whole day "
+	            "or minute, and `-1h` selects the last hour.",
 	  TO_TEXT(struct report, time_text),
 	  .value = "times (A..B, as in 14:00..15:00, -1h..)",
 	  .excludes = "offset" },
@@ -78,9 +78,9 @@ static const struct command_option report_options[] = {
 	  .argument = "FILE",
 	  .group = GROUP_OUTPUT,
 	  .help = "write to this new file; .html, .md or .json selects the format",
-	  .manual = "Write the report to this file, which must not exist yet and appears only "
-	            "when it is complete. Without `--output`, the extension `.html`, `.md` or "
-	            "`.json` selects the format.",
+	  .manual = "Write the report to this file, which must not already exist. The file "
+	            "appears only once the report is complete. Without `--output`, the extension "
+	            "`.html`, `.md` or `.json` selects the format.",
 	  TO_TEXT(struct report, out),
 	  .value = "file" },
 	OUTPUT_OPTION(struct report, format, report_formats, "OUTPUT"),
@@ -93,8 +93,8 @@ static const struct option_text report_texts[] = {
 	  "Only events that involve these topics, by name, ID or glob (`'bulk-*'`). Each event's "
 	  "counts still include all of its records." },
 	{ "broker", "only events about these brokers or controllers",
-	  "Only events that involve these brokers or controllers, including leadership moves to "
-	  "them." },
+	  "Only events that involve these brokers or controllers, including events in which they "
+	  "become leader." },
 	{ NULL, NULL, NULL }
 };
 
@@ -220,7 +220,7 @@ static void say_no_event(struct report *r)
 	absent_put_span(&text, c, r->log.nodes[0].input);
 	absent_nothing(c, "%s: no event %s%.*s", c->address,
 	               r->events || r->time_text || r->offset_text || c->since ? "matches"
-	                                                                       : "is in the log",
+	                                                                       : "found in the log",
 	               (int)text.size, text.at ? text.at : "");
 	kmeta_buffer_release(&text);
 }
@@ -257,7 +257,7 @@ static void check_points(const struct report *r, const struct story_log *log)
 		if (!r->common.until && log->nodes[i].input->window.until.kind != KMETA_POINT_END)
 			common_usage(&r->common,
 			             "%s: @POINT is not supported with multiple nodes from the "
-			             "same cluster: use --offset or --time",
+			             "same cluster. Use --offset or --time instead",
 			             log->nodes[i].input->address);
 }
 
@@ -353,9 +353,10 @@ static enum kmeta_status report_run(struct common *c, struct kmeta_finding *why)
 static const struct command report_command = {
 	.name = "kmeta-report",
 	.synopsis = "[options] INPUT...",
-	.about =
-		"Builds a timeline of what happened in the cluster, for an incident review.\n\n"
-		"It groups records into events, such as a fenced broker, an election or a reassignment, and shows the effects of each and how long partitions were offline.",
+	.about = "Builds a timeline of what happened in the cluster, for an incident review.\n\n"
+		 "It groups records into events, such as a broker being fenced, an election or a "
+		 "reassignment. It shows each event's effects and how long partitions were "
+		 "offline.",
 	.examples = "  kmeta report DIR                      # everything in the log\n"
 		    "  kmeta report --time=14:00..15:00 DIR  # one hour\n"
 		    "  kmeta report --out=incident.html DIR  # an HTML page with charts\n",

@@ -17,9 +17,9 @@ static const struct option_word salvage_formats[] =
 static const struct command_option salvage_options[] = {
 	{ .name = "out",
 	  .argument = "DIR",
-	  .help = "the new directory",
-	  .manual = "The new log directory, which must not exist yet. Required, except with "
-	            "`--dry-run`.",
+	  .help = "output directory",
+	  .manual = "The log directory to create. It must not already exist. Required, except "
+	            "with `--dry-run`.",
 	  TO_TEXT(struct salvage, out),
 	  .value = "new directory" },
 	{ .name = "past-holes",
@@ -46,7 +46,7 @@ static void salvage_check(struct common *c)
 	struct salvage *s = (struct salvage *)c;
 
 	if (s->out ? !*s->out || !strcmp(s->out, "-") : !s->dry_run)
-		common_usage(c, "--out is required: specify the new directory");
+		common_usage(c, "--out is required: specify the directory to create");
 	s->place = (struct place){ .path = s->out, .mode = place_parse_mode(c, s->mode_text) };
 	c->no_pager |= c->quiet;
 }
@@ -100,7 +100,7 @@ static enum kmeta_status check_begin(int64_t begin, int64_t newest, struct kmeta
 		return KMETA_OK;
 	return common_fault(why, KMETA_MISSING_RECORDS, NULL,
 	                    "the log starts at offset %lld, and no valid snapshot covers the "
-	                    "earlier records: Kafka would reject it",
+	                    "earlier records, so Kafka would reject the log",
 	                    (long long)begin);
 }
 
@@ -112,8 +112,8 @@ static enum kmeta_status check_inputs(const struct salvage *s, struct kmeta_find
 		if (m->copies[i].is_mixed)
 			return common_fault(
 				why, KMETA_BAD_ARGUMENT, s->common.paths[i],
-				"this is a snapshot, not a log: use kmeta recover to create a "
-				"directory from it");
+				"the input is a snapshot, not a log. Use kmeta recover to create "
+				"a log directory from a snapshot");
 	return check_begin(m->first, m->newest_checkpoint, why);
 }
 
@@ -128,8 +128,8 @@ static void warn_of_edited_snapshots(struct common *c)
 		if (!in->text.unchecked || !strstr(in->text.last_file, ".checkpoint"))
 			continue;
 		common_fault(&risk, KMETA_BAD_ARGUMENT, in->path,
-		             "this snapshot has no checksums. If it was edited, use kmeta "
-		             "recover instead, or Kafka may delete records on startup");
+		             "this snapshot has no checksums. If it was edited, Kafka may delete "
+		             "records on startup; in that case, use kmeta recover instead");
 		common_say(c, &risk);
 		c->different = true;
 	}
@@ -196,8 +196,8 @@ static enum kmeta_status salvage_run(struct common *c, struct kmeta_finding *why
 static const struct command salvage_command = {
 	.name = "kmeta-salvage",
 	.synopsis = "[options] --out=DIR INPUT...",
-	.about = "Rebuilds a valid metadata log from corrupt copies on one or more controllers or "
-		 "brokers, taking each batch from a node where it is intact.",
+	.about = "Rebuilds a valid metadata log from corrupt copies on one or more controllers "
+		 "or brokers, taking each batch from a node that has an intact copy.",
 	.examples = "  kmeta salvage --dry-run node-1 node-2       # what can be saved?\n"
 		    "  kmeta salvage --out=repaired node-1 node-2  # a new log for node-1\n"
 		    "  kmeta salvage --past-holes --out=rest DIR   # if no other copy exists\n",

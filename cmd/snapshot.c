@@ -15,8 +15,8 @@ static const struct command_option snapshot_options[] = {
 	  .argument = "PATH",
 	  .help = "the new directory, or FILE.checkpoint, or - for standard output",
 	  .manual = "Where to write: a new directory, a new file if the name ends in "
-	            "`.checkpoint`, or `-` for standard output. It must not exist yet. Required, "
-	            "except with `--dry-run`, which then assumes a directory.",
+	            "`.checkpoint`, or `-` for standard output. The path must not already exist. "
+	            "Required, except with `--dry-run`, which assumes a directory by default.",
 	  TO_TEXT(struct snapshot, r.out),
 	  .value = "new directory or file" },
 	{ .name = "voters",
@@ -36,20 +36,20 @@ static const struct command_option snapshot_options[] = {
 	  .value = "epoch" },
 	{ .name = "node-id",
 	  .argument = "N",
-	  .help = "the node.id to write (default: the input's)",
+	  .help = "the node.id to write (default: same as the input)",
 	  .manual = "The `node.id` for the new `meta.properties`. Defaults to the input's value.",
 	  TO_NUMBER(struct snapshot, r.node_id, 0, INT32_MAX),
 	  .value = "node ID" },
 	{ .name = "cluster-id",
 	  .argument = "ID",
-	  .help = "the cluster.id to write (default: the input's)",
+	  .help = "the cluster.id to write (default: same as the input)",
 	  .manual =
 	          "The `cluster.id` for the new `meta.properties`. Defaults to the input's value.",
 	  TO_TEXT(struct snapshot, r.cluster_id),
 	  .value = "cluster ID" },
 	{ .name = "directory-id",
 	  .argument = "ID",
-	  .help = "the directory.id to write (default: the input's)",
+	  .help = "the directory.id to write (default: same as the input)",
 	  .manual = "The 22-character `directory.id` for the new `meta.properties`. Defaults to "
 	            "the input's value or, if that is missing, the ID in the node's voter entry.",
 	  TO_TEXT(struct snapshot, r.directory_id),
@@ -66,7 +66,7 @@ static const struct command_option snapshot_options[] = {
 	  .excludes = "ignore" },
 	{ .name = "ignore",
 	  .argument = "WHAT,...",
-	  .help = "omit these kinds, or single entities such as controllers/8",
+	  .help = "omit entity kinds or single entities (e.g. controllers/8)",
 	  .manual = "Omit these entity kinds, or individual entities by path. See [LEAVING THINGS "
 	            "OUT].",
 	  TO_FUNCTION(snapshot_take_ignored),
@@ -77,9 +77,8 @@ static const struct command_option snapshot_options[] = {
 	{ .name = "metadata-version",
 	  .argument = "RELEASE",
 	  .help = "rewrite the state for an older release, such as 3.9",
-	  .manual =
-	          "Rewrite the state for an older release, such as `3.9`, or for a level, such as "
-	          "`3.9-IV0` or `21`. See [AN OLDER RELEASE].",
+	  .manual = "Rewrite the state for an older release, such as `3.9`, or for a "
+	            "metadata.version level, such as `3.9-IV0` or `21`. See [AN OLDER RELEASE].",
 	  TO_TEXT(struct snapshot, level_text),
 	  .value = "release or level" },
 	{ .name = "keep-brokers",
@@ -97,22 +96,25 @@ static const struct command_option snapshot_options[] = {
 	  .value = "formatted directory" },
 	{ .name = "keep-log",
 	  .help = "copy the log as is and append the new voters",
-	  .manual = "Copy the log and snapshots byte for byte, and append a leader change with the "
-	            "new voters at a higher epoch. This preserves the history and any data written "
-	            "by a newer release or another distribution. Without this option, such a log "
-	            "requires --force, and unrecognized data is lost.",
+	  .manual = "Copy the log and snapshots byte for byte, and append a leader change with "
+	            "the new voters at a higher epoch. This preserves the history and any data "
+	            "written by a newer release or another distribution. Without this option, a "
+	            "log that contains such data requires --force, and the unrecognized data is "
+	            "lost.",
 	  TO_FLAG(struct snapshot, r.keep_log) },
 	{ .name = "topics",
 	  .argument = "TOPIC,...",
-	  .help = "restore these topics from their partition directories; orders:12 also sets the partition count",
-	  .manual = "Restore these topics from their partition directories, even if the log shows "
-	            "that they were deleted. If several topics have had the same name, specify the "
-	            "topic ID. `orders:12` also sets the partition count, in case the last "
-	            "partitions are missing from the disks. See [FOLLOWING THE DISKS].",
+	  .help = "restore these topics from their partition directories (NAME:N also sets the "
+	          "partition count)",
+	  .manual = "Restore these topics from their partition directories, even if the log "
+	            "shows that they were deleted. If several topics have had the same name, "
+	            "specify the topic ID. Append the partition count, as in `orders:12`, if the "
+	            "highest-numbered partitions may be missing on disk. See [FOLLOWING THE "
+	            "DISKS].",
 	  TO_TEXT(struct snapshot, r.topics),
 	  .value = "topic names" },
 	{ .name = "exact",
-	  .help = "write the state unchanged, even if the disks are newer",
+	  .help = "write the state unchanged, even if the partition data is newer",
 	  .manual = "Write the state unchanged, and report the risks. By default, a recovery "
 	            "updates leaders, epochs and topics to match the partitions on disk. See "
 	            "[FOLLOWING THE DISKS].",
@@ -120,8 +122,8 @@ static const struct command_option snapshot_options[] = {
 	  .excludes = "topics" },
 	{ .name = "no-hold",
 	  .help = "do not suspend retention and compaction for topics whose configs may be outdated",
-	  .manual = "Write topic configs unchanged, even if they are outdated or guessed and may "
-	            "cause records to be deleted on first startup. See `kmeta help recovery`.",
+	  .manual = "Write topic configs unchanged. Outdated or guessed configs may cause Kafka "
+	            "to delete records on first startup. See `kmeta help recovery`.",
 	  TO_FLAG(struct snapshot, r.no_hold) },
 	{ .name = "tiered",
 	  .argument = "TOPIC,...",
@@ -140,17 +142,17 @@ static const struct command_option snapshot_options[] = {
 	  .argument = "DIR",
 	  .help = "add the SCRAM users from this freshly formatted directory",
 	  .manual = "Add the SCRAM users that `kafka-storage.sh format --add-scram` wrote to "
-	            "this scratch directory, or to this `bootstrap.checkpoint`. Brokers that "
-	            "authenticate with SCRAM need their credentials on first startup.",
+	            "this scratch directory or `bootstrap.checkpoint` file. Brokers that "
+	            "authenticate with SCRAM need their credentials to exist on first startup.",
 	  TO_TEXT(struct snapshot, r.users_of),
 	  .value = "formatted directory" },
 	{ .name = "force",
 	  .help = "write even if no leader could be elected or records would be lost",
-	  .manual = "Override the safety checks. Without this option, nothing is written if no "
-	            "node could be elected leader, `--epoch` is not above every epoch found on "
-	            "disk, startup could lose acknowledged records, a topic name is ambiguous, "
-	            "unrecognized records would be lost, or an older release would ignore a DENY "
-	            "ACL.",
+	  .manual = "Override the safety checks. Without this option, nothing is written in any "
+	            "of these cases: no node could be elected leader; `--epoch` is not above "
+	            "every epoch found on disk; acknowledged records could be lost on startup; a "
+	            "topic name is ambiguous; unrecognized records would be lost; or an older "
+	            "release would ignore a DENY ACL.",
 	  TO_FLAG(struct snapshot, r.force) },
 	CONFIG_OPTION,
 	{ .name = "from-log",
@@ -162,15 +164,15 @@ static const struct command_option snapshot_options[] = {
 	  .argument = "INPUT",
 	  .group = GROUP_READING,
 	  .help = "use this input's log if the logs have diverged",
-	  .manual = "Use this input's metadata log if the logs have diverged or share no history. "
-	            "The partitions on the other disks are still used.",
+	  .manual = "Use this input's metadata log if the logs have diverged or share no "
+	            "history. The other inputs' partitions are still used.",
 	  TO_TEXT(struct snapshot, r.log_of),
 	  .value = "directory" },
 	{ .name = "past-holes",
 	  .group = GROUP_READING,
 	  .help = "also replay the valid records after a corrupt range",
-	  .manual = "If some records are missing from every disk, replay all valid records before "
-	            "and after the gap, and reconstruct the rest from the partitions. See "
+	  .manual = "If there is a gap that no input can fill, replay all valid records before "
+	            "and after it, and reconstruct the rest from the partition directories. See "
 	            "[FOLLOWING THE DISKS].",
 	  TO_FLAG(struct snapshot, r.past_holes),
 	  .excludes = "keep-log" },
@@ -237,15 +239,15 @@ static void snapshot_check_rewrites(struct snapshot *s)
 	if (s->level_text && !s->r.level)
 		common_usage(&s->common,
 		             "--metadata-version: expected a release (3.3 or later) or a feature "
-		             "level, such as 3.9, 3.9-IV0 or 21, got '%s'",
+		             "level, such as 3.9, 3.9-IV0 or 21; got '%s'",
 		             s->level_text);
 	if (s->r.topics && !recovery_are_topics(s->r.topics))
 		common_usage(&s->common,
-		             "--topics: expected names such as orders,payments:12, got '%s'",
+		             "--topics: expected names such as 'orders,payments:12', got '%s'",
 		             s->r.topics);
 	if (s->kept_text && !node_set_parse(&s->r.kept, s->kept_text))
 		common_usage(&s->common,
-		             "--keep-brokers: expected broker IDs such as 1,4, got '%s'",
+		             "--keep-brokers: expected broker IDs such as '1,4', got '%s'",
 		             s->kept_text);
 	if (s->r.bootstrap && (s->voters_text || s->r.epoch >= 0 || s->r.level || s->kept_text))
 		common_usage(
@@ -272,17 +274,18 @@ static void snapshot_check(struct common *c)
 	c->address = c->inputs_count == 1 ? c->inputs->address : NULL;
 	if (!s->r.out && !s->dry_run)
 		common_usage(c,
-		             "--out is required: specify the new directory, FILE.checkpoint or "
-		             "-. This command writes a snapshot; to read one, use kmeta image "
-		             "FILE or kmeta dump FILE, and to list them, use kmeta snapshots DIR");
+		             "--out is required: specify a new directory, a .checkpoint file, or "
+		             "- for standard output. This command writes a snapshot. To read "
+		             "one, use kmeta image FILE or kmeta dump FILE. To list snapshots, "
+		             "use kmeta snapshots DIR");
 	if (s->r.out && !*s->r.out)
 		common_usage(c,
-		             "--out is required: specify the new directory, FILE.checkpoint or -");
+		             "--out is required: specify a new directory, a .checkpoint file, or "
+		             "- for standard output");
 	s->r.out_kind = s->r.out ? out_kind_of(s) : s->r.bootstrap ? OUT_FILE : OUT_DIRECTORY;
 	if (s->r.out_kind == OUT_STREAM && !s->dry_run && isatty(STDOUT_FILENO))
-		common_usage(c,
-		             "refusing to write a binary snapshot to a terminal: redirect it to a "
-		             "file or a pipe");
+		common_usage(c, "refusing to write a binary snapshot to a terminal: redirect the "
+		                "output to a file or a pipe");
 	if (s->format != PLAN_AS_TEXT && s->r.out_kind == OUT_STREAM)
 		common_usage(c, "-o cannot be combined with --out=-, which writes the snapshot to "
 		                "standard output");
@@ -342,11 +345,12 @@ static const struct command snapshot_command = {
 	.name = "kmeta-snapshot",
 	.synopsis = "[options] --out=PATH INPUT[@POINT]...",
 	.about = "Rebuilds a lost quorum, or restores a backup or an earlier state. It writes a "
-		 "new log directory and prints the steps to install it; no input is changed.\n\n"
-		 "Pass the log directories of all surviving controllers and brokers. kmeta picks "
-		 "the most up-to-date metadata log, writes its state as a snapshot, and reports "
-		 "what is kept and lost. It uses the partition directories to choose leaders, and "
-		 "to restore topics missing from the log. Read kmeta help recovery first.",
+		 "new log directory and prints the installation steps; no input is changed.\n\n"
+		 "Run it on the log directories of all surviving controllers and brokers. kmeta "
+		 "picks the most up-to-date metadata log, writes its state as a snapshot, and "
+		 "reports what is kept and lost. It uses the partition directories to choose "
+		 "leaders, and to restore topics missing from the log. Read kmeta help recovery "
+		 "first.",
 	.examples =
 		"  kmeta recover --dry-run --voters=1 node-1 node-11  # preview, with one voter\n"
 		"  kmeta recover --voters=1,2,3 --out=new node-*      # rebuild the quorum\n"

@@ -269,9 +269,9 @@ static enum kmeta_status stat_run(struct common *common, struct kmeta_finding *w
 static const struct command stat_command = {
 	.name = "kmeta-stat",
 	.synopsis = "[options] INPUT...",
-	.about =
-		"Shows which record types, topics and brokers take up the space in a log.\n\n"
-		"It also shows activity over time, batch sizes, leader changes, snapshots, the progress of a ZooKeeper migration, and which Kafka releases can read the log.",
+	.about = "Shows which record types, topics and brokers use the most space in a log.\n\n"
+		 "It also shows activity over time, batch sizes, leader changes, snapshots, the "
+		 "progress of a ZooKeeper migration, and which Kafka releases can read the log.",
 	.examples = "  kmeta stat DIR                           # the entire log\n"
 		    "  kmeta stat --top=3 --since=snapshot DIR  # the busiest topics lately\n"
 		    "  kmeta stat --json DIR                    # for scripts\n",

@@ -42,7 +42,7 @@ static struct option_word check_classes(size_t number)
 	};
 
 	if (number == KMETA_CHECK_COUNT)
-		return words_word("partitions", "partition directories (included in start)");
+		return words_word("partitions", "partition directories (part of the start check)");
 	return words_word(kmeta_check_name(number),
 	                  number < KMETA_CHECK_COUNT ? abouts[number] : NULL);
 }
@@ -80,7 +80,7 @@ static void take_release(struct common *c, const struct command_option *option, 
 		newest = kmeta_start_release(i);
 	}
 	if (!v->library.release)
-		common_usage(c, "--%s: unknown or unsupported release '%s': use %s to %s",
+		common_usage(c, "--%s: unknown or unsupported release '%s'; expected %s to %s",
 		             option->name, value, kmeta_start_release(0), newest);
 }
 
@@ -112,8 +112,8 @@ static const struct command_option verify_options[] = {
 	  .is_list = true },
 	{ .name = "checksum-only",
 	  .help = "quick mode: check only batch checksums",
-	  .manual = "Check only the length, magic byte, checksum and attributes of each batch, "
-	            "and decompress it, but do not read its records. This is about as fast as "
+	  .manual = "Check each batch's length, magic byte, checksum and attributes, and "
+	            "decompress it, but do not parse its records. This mode is about as fast as "
 	            "reading the files. The only other checks that run are `nodes` (within each "
 	            "cluster) and segment continuity. Cannot be combined with `--only` or "
 	            "`--skip`.",
@@ -124,10 +124,10 @@ static const struct command_option verify_options[] = {
 	  .argument = "N",
 	  .group = GROUP_READING,
 	  .help = "check N files in parallel; replay uses one thread",
-	  .manual = "Check up to *N* files in parallel, at most 64. The default is one per CPU; "
-	            "the output is the same for any number. Replay is sequential, with a second "
-	            "thread decoding ahead, so `--skip=meaning` and `--checksum-only` gain the "
-	            "most.",
+	  .manual = "Check up to *N* files in parallel (maximum 64). The default is one per CPU; "
+	            "the job count does not affect the output. Replay is sequential, with a "
+	            "second thread decoding ahead, so the speedup is greatest with "
+	            "`--skip=meaning` or `--checksum-only`.",
 	  TO_NUMBER(struct verify, library.jobs, 1, JOBS_LIMIT),
 	  .value = "number of jobs" },
 	OUTPUT_OPTION(struct verify, format, verify_formats, "OUTPUT FORMATS"),
@@ -142,10 +142,11 @@ static const struct command_option verify_options[] = {
 	{ .name = "explain",
 	  .argument = "CODE",
 	  .help = "explain a finding's code or a Kafka error message",
-	  .manual = "Instead of checking, explain a finding or problem: what it means, how Kafka "
-	            "reacts, and what to do. `all` explains every finding, and `problems` every "
-	            "problem that kmeta-image(1) reports. *CODE* may also be a line of Kafka's "
-	            "output; the exit status is 1 if kmeta does not recognize it.",
+	  .manual = "Explain a finding or problem instead of checking a log: what it means, how "
+	            "Kafka reacts, and what to do. Use `all` to explain every finding, or "
+	            "`problems` for every problem that kmeta-image(1) reports. *CODE* may also "
+	            "be a line of Kafka's output; the exit status is 1 if kmeta does not "
+	            "recognize the line.",
 	  TO_FUNCTION(verify_take_code),
 	  .vocabulary = verify_codes,
 	  .value = "finding" },
@@ -171,7 +172,7 @@ static const struct command_option verify_options[] = {
 	  .manual = "Assume that the servers have `unstable.feature.versions.enable=true`.",
 	  TO_FLAG(struct verify, library.unstable) },
 	STATIC_VOTERS_OPTION(take_static_voters,
-	                     "Assume these voter IDs in `controller.quorum.voters`."),
+	                     "Assume that `controller.quorum.voters` lists these voter IDs."),
 	CONFIG_OPTION,
 	{ .name = "fail-on",
 	  .argument = "SEVERITY",
@@ -185,9 +186,9 @@ static const struct command_option verify_options[] = {
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,
 	  .help = "print at most N findings per file (default: 10000)",
-	  .manual = "Print at most *N* findings for each file, 10000 by default. The rest still "
-	            "count toward the totals and the exit status; with `text`, the number "
-	            "omitted is reported on standard error.",
+	  .manual = "Print at most *N* findings per file (default: 10000). Omitted findings "
+	            "still count toward the totals and the exit status; with `text`, their count "
+	            "is reported on standard error.",
 	  TO_NUMBER(struct verify, library.findings_limit, 1, FINDINGS_LIMIT),
 	  .value = "number of findings" },
 	SCHEMAS_OPTION,
@@ -198,7 +199,8 @@ static const struct option_text verify_texts[] = {
 	{ "utc", NULL, "Print times in UTC instead of local time." },
 	{ "show-secrets", NULL, "Accepted and ignored: findings never contain secrets." },
 	{ "quiet", "print only findings that affect the exit status",
-	  "Print only the findings that affect the exit status. With `text`, a clean log prints nothing." },
+	  "Print only the findings that affect the exit status. With `text`, nothing is printed "
+	  "for a clean log." },
 	{ NULL, NULL, NULL }
 };
 
@@ -218,13 +220,13 @@ static void verify_check(struct common *c)
 	if (!v->library.checks)
 		common_usage(c, "no checks selected");
 	if (c->configs.count && v->format == VERIFY_PROMETHEUS)
-		common_usage(c, "-o prometheus requires directories, not a server.properties");
+		common_usage(c, "-o prometheus requires directories, not a server.properties file");
 	if (v->lists && v->format != VERIFY_TEXT)
 		common_usage(c, "--list requires text output");
 	if (!v->explain && !c->inputs_count)
 		common_usage(c, "specify a segment, a snapshot or a directory");
 	if (v->explain && c->inputs_count)
-		common_usage(c, "--explain does not accept an input, but got '%s'",
+		common_usage(c, "--explain takes no input (unexpected argument '%s')",
 		             c->inputs->address);
 }
 
@@ -298,8 +300,8 @@ static void say_what_hosts_gave(struct verify *v, struct kmeta_buffer *headline)
 	if (!hosts->count)
 		return;
 	for (size_t i = 0; i < hosts->count; i++)
-		buffer_format(headline, "%s %s", i ? " and" : "; of", hosts->at[i].name);
-	buffer_text(headline, " kmeta checked the leader's committed log, not the disks");
+		buffer_format(headline, "%s %s", i ? " and" : "; for", hosts->at[i].name);
+	buffer_text(headline, ", kmeta checked the leader's committed log, not the files on disk");
 	v->verdict.headline = kmeta_buffer_bytes(headline);
 }
 
@@ -360,8 +362,8 @@ static enum kmeta_status verify_run(struct common *c, struct kmeta_finding *why)
 static const struct command verify_command = {
 	.name = "kmeta-verify",
 	.synopsis = "[options] INPUT...",
-	.about = "Checks a metadata log for corruption, and whether Kafka can start with it. "
-		 "Given several nodes, it also checks that their logs agree.",
+	.about = "Checks that a metadata log is valid and that Kafka can start with it. Given "
+		 "several nodes, it also checks that their logs agree.",
 	.examples = "  kmeta verify DIR                   # is the log corrupt?\n"
 		    "  kmeta verify node-1 node-2 node-3  # do these nodes agree?\n"
 		    "  kmeta verify --release=3.9 DIR     # would Kafka 3.9 start?\n",

@@ -94,8 +94,8 @@ static void prepare_command(struct common *c, int argc, char **argv)
 	if (is_harmless && wants_color(c))
 		c->flags |= KMETA_SHOW_COLOR;
 	if (command->most && c->typed_count > command->most)
-		common_usage(c, "%s: expected %zu, got %zu (extra argument '%s')", command->missing,
-		             command->most, c->typed_count, c->typed[command->most]);
+		common_usage(c, "unexpected argument '%s'; %s", c->typed[command->most],
+		             command->missing);
 	if (c->typed_count < command->least && !(command->judges_settings && c->configs.count))
 		common_usage(c, "%s", command->missing);
 	c->accepts_unknown |= command->is_about_state && accepts && !strcmp(accepts, "1");

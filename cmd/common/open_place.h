@@ -28,9 +28,9 @@ void place_close(struct place *p);
 	{ .name = "mode", .argument = "MODE", .group = GROUP_OUTPUT, \
 	  .help = "file permissions, such as 640 (default: 600)", \
 	  .manual = "The octal file mode, such as `640`; the owner can always read and write. " \
-	  "The default is 600 for files and 700 for directories, because they may " \
-	  "contain credentials. Read permission on files implies search permission " \
-	  "on directories.", \
+	  "The default is 600 for files and 700 for directories, because the output " \
+	  "may contain credentials. Anyone who can read the files also gets search " \
+	  "(x) permission on the directories.", \
 	  TO_TEXT(type, mode_text), .value = "file mode" }
 /* clang-format on */
 

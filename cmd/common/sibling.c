@@ -33,7 +33,7 @@ bool sibling_find(char path[PATH_MAX], const char *format, const char *name, int
 void sibling_require(const char *what)
 {
 #ifdef __wasi__
-	fprintf(stderr, "kmeta: %s is not in this build" PORT_FULL_BUILD "\n", what);
+	fprintf(stderr, "kmeta: %s is not available in this build" PORT_FULL_BUILD "\n", what);
 	exit(2);
 #else
 	(void)what;

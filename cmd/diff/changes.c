@@ -115,9 +115,9 @@ static void put_totals_of_list(struct diff *d)
 	if (d->minor)
 		diff_heading(d);
 	if (d->minor && !d->stat)
-		kmeta_buffer_format(out, "%zu %s only in epochs or ISR/ELR order; -v lists them\n",
-		                    d->minor,
-		                    d->minor == 1 ? "partition differs" : "partitions differ");
+		kmeta_buffer_format(
+			out, "%zu %s only in epochs or ISR/ELR order; use -v for details\n",
+			d->minor, d->minor == 1 ? "partition differs" : "partitions differ");
 	if (d->stat)
 		put_stat(d);
 	common_note_more(&d->common, d->more);

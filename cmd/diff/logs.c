@@ -48,7 +48,9 @@ static void put_logs_text(struct diff *d, const struct kmeta_logs *logs)
 		const struct kmeta_batch *batch = i ? &logs->second : &logs->first;
 
 		kmeta_buffer_format(
-			out, "%s then %s byte %lld: offsets %lld to %lld, epoch %d, crc %08x\n",
+			out,
+			"%s next batch in %s at byte %lld: offsets %lld to %lld, epoch %d, "
+			"crc %08x\n",
 			i ? "+" : "-", batch->file, (long long)batch->position,
 			(long long)batch->base_offset, (long long)batch->last_offset, batch->epoch,
 			batch->crc);

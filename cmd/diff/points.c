@@ -40,10 +40,10 @@ static void note_later_start(struct diff *d)
 	const struct log_mark *start = input_start(d->sides[1]);
 
 	if (start && start->offset < end_offset)
-		common_note(
-			&d->common,
-			"comparing from the oldest snapshot, @%lld; use --since=%lld --partial to include the records before it",
-			(long long)end_offset, (long long)start->offset);
+		common_note(&d->common,
+		            "starting from the oldest snapshot (@%lld); use --since=%lld --partial "
+		            "to include earlier records",
+		            (long long)end_offset, (long long)start->offset);
 }
 
 enum kmeta_status diff_check_partial(struct diff *d, struct kmeta_finding *why)
@@ -132,8 +132,8 @@ void diff_note_named_time(struct common *c, struct input *in)
 		                             (struct kmeta_range){ first.value, last.value });
 	if (offset >= 0)
 		common_note(c,
-		            "@%s means the end of that %s; to exclude the changes made during "
-		            "it, use %s@%lld",
+		            "@%s means the end of that %s; to exclude the changes made in that "
+		            "period, use %s@%lld",
 		            in->point, name_of_span(last.value - first.value + 1),
 		            quote_path(in->path).at, (long long)offset);
 }
@@ -168,7 +168,8 @@ void diff_note_lag(struct diff *d)
 	if (are_hosts)
 		common_note(&d->common,
 		            "both addresses belong to the same quorum, so the leader's log is "
-		            "compared with itself; to compare nodes, pass their log directories");
+		            "being compared with itself. To compare nodes, run kmeta diff on "
+		            "their log directories");
 	else
 		common_note(&d->common,
 		            "%s is behind but has not diverged (log end @%lld vs. @%lld); use "

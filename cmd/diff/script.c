@@ -23,7 +23,7 @@ static void say_script_limits(struct common *c, const struct alter_script *scrip
 		            script->risks);
 }
 
-#define NO_UNDO "This is not an undo: the second state is later than the first."
+#define NO_UNDO "This script is not an undo: the second state is later than the first."
 
 static bool goes_forward(const struct diff *d)
 {
@@ -72,8 +72,8 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 		if (is_before_cluster(d->images[i]))
 			return finding_refuse(
 				why, KMETA_BAD_ARGUMENT, d->sides[i]->address,
-				"no script was written: this point is before the cluster's first "
-				"record");
+				"no script was written: the requested point is before the "
+				"cluster's first record");
 	put_script_title(&title, d);
 	options.title = title.at;
 	status = title.failed ? finding_memory(why)
@@ -84,15 +84,17 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 		if (goes_forward(d))
 			common_note(&d->common,
 			            NO_UNDO
-			            " To undo, pass the later state first: INPUT@%lld INPUT@%lld",
+			            " To undo the changes, put the later state first: INPUT@%lld "
+			            "INPUT@%lld",
 			            (long long)kmeta_image_moment(d->images[1]).end_offset,
 			            (long long)kmeta_image_moment(d->images[0]).end_offset);
 		say_script_limits(&d->common, &script);
 		if (script.calls && diff_one_log(d) &&
 		    d->sides[0]->window.until.kind == KMETA_POINT_END)
 			common_note(&d->common,
-			            "this script reverts every change since that point; use "
-			            "INPUT@AFTER INPUT@BEFORE to revert a narrower range");
+			            "this script reverts all changes made after the target "
+			            "point; use INPUT@AFTER INPUT@BEFORE to revert a narrower "
+			            "range");
 		buffer_add(&d->common.out.buffer, script.text.at, script.text.size);
 		d->common.different = script.calls || script.limits.size;
 	}

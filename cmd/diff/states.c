@@ -104,8 +104,8 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 				"entities by name");
 		else
 			common_note(&d->common,
-			            "the inputs are from different clusters, so all IDs differ: "
-			            "use --by-name to compare them");
+			            "the inputs are from different clusters, so all IDs differ. "
+			            "Use --by-name to match entities by name");
 	}
 	if (status == KMETA_OK)
 		status = diff_check_partial(d, why);

@@ -109,7 +109,8 @@ static void dump_record(struct dump *d, struct printed_batch *printed,
 void dump_hint(struct dump *d)
 {
 	if (!d->follow && !d->is_ahead)
-		common_note(&d->common, "stopped at corrupt data; use --salvage to skip it");
+		common_note(&d->common,
+		            "stopped at corrupt data; use --salvage to continue past it");
 }
 
 /*

@@ -232,7 +232,9 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	backwards.follow = false;
 	backwards.opened = NULL;
 	if (d->input->origin == ORIGIN_PIPE)
-		common_usage(&d->common, "--tail cannot be used on a pipe: use | tail");
+		common_usage(
+			&d->common,
+			"--tail cannot be used with piped input; pipe the output to tail instead");
 	/* A compressed file cannot be read backwards. */
 	status = kmeta_source_open(&source, d->common.address, &backwards, why);
 	if (status == KMETA_OK)
@@ -281,8 +283,8 @@ static enum kmeta_status resolve_input(struct dump *d, char **snapshot, struct k
 		return choose_snapshot(d, snapshot, why);
 	if (!c->until && address_names_snapshot(in->point))
 		common_note(c,
-		            "showing the log before the snapshot; to dump the snapshot itself, run "
-		            "kmeta dump --checkpoint %s%s",
+		            "showing the log up to the snapshot; to dump the snapshot itself, "
+		            "run kmeta dump --checkpoint %s%s",
 		            d->format == DUMP_JSON ? "--json " : "", quote_path(in->address).at);
 	return KMETA_OK;
 }

@@ -71,7 +71,7 @@ static _Noreturn void refuse_word(const struct dump *d, const struct command_opt
 		if (!is_type_name(word.word))
 			near_add(&near, word.word, strlen(word.word));
 	near_put(&near, &nearest);
-	common_usage(&d->common, "--%s: '%.*s' is not a known %s, see --type=list%s", option->name,
+	common_usage(&d->common, "--%s: '%.*s' is not a known %s; see --type=list%s", option->name,
 	             (int)size, text, option->value, buffer_string(&nearest));
 }
 

@@ -16,8 +16,8 @@ static const char about_name[] = "fetch.json";
 static enum kmeta_status refuse_log(const struct fetch *f, struct kmeta_finding *why)
 {
 	return common_fault(why, KMETA_CANNOT_WRITE, f->out,
-	                    "not a kmeta-fetch backup: found a metadata log but no fetch.json; "
-	                    "nothing was changed");
+	                    "not a kmeta-fetch backup: the directory has a metadata log but no "
+	                    "fetch.json; nothing was changed");
 }
 
 enum kmeta_status about_read(struct fetch *f, struct kmeta_finding *why)

@@ -72,8 +72,8 @@ static enum kmeta_status begin_copy(struct fetch *f, struct kmeta_finding *why)
 	}
 	if (status == KMETA_END)
 		return common_fault(why, KMETA_LOG_GONE, NULL,
-		                    "the leader keeps deleting its snapshots while they are "
-		                    "being fetched");
+		                    "cannot fetch a snapshot: on each attempt, the leader "
+		                    "deleted the snapshot mid-transfer");
 	if (status == KMETA_OK)
 		continue_from(f, from);
 	return status;
@@ -114,8 +114,8 @@ static void say_first_state(struct fetch *f, int64_t offset)
 	if (f->copy.offset && before < checkpoints->count &&
 	    checkpoints->at[before].offset > offset)
 		common_note(&f->common,
-		            "records before offset %lld were fetched, but no snapshot covers "
-		            "them, so their state is unknown",
+		            "records before offset %lld were fetched, but there is no earlier "
+		            "snapshot, so the state before that offset is unknown",
 		            (long long)checkpoints->at[before].offset);
 }
 
@@ -148,10 +148,10 @@ static void ask_for_cluster(struct fetch *f)
 	if (*f->cluster || f->to_stdout || f->has_reader || (f->common.quiet && !f->is_new))
 		return;
 	common_fault(&missing, KMETA_BAD_ARGUMENT, f->out,
-	             "the backup has no cluster ID, which a restore requires. Rerun with "
-	             "--cluster-id=ID, using cluster.id from any node's meta.properties "
-	             "(controllers report it only in 3.7 or later, and only with ALTER "
-	             "permission)");
+	             "the backup has no cluster ID, which is required for a restore. Rerun with "
+	             "--cluster-id=ID, using cluster.id from any node's meta.properties. "
+	             "Controllers report the ID only in Kafka 3.7 or later, and only to clients "
+	             "with ALTER permission");
 	common_say(&f->common, &missing);
 }
 
@@ -191,10 +191,11 @@ static enum kmeta_status explain(struct fetch *f, enum kmeta_status status,
 		return status;
 	memcpy(message, why->message, sizeof(message));
 	snprintf(why->message, sizeof(why->message),
-	         "%.300s; the backup in %.80s was not changed: %s", message, f->out,
+	         "%.280s; the backup in %.80s was not changed. To continue, %s", message, f->out,
 	         why->code == KMETA_LOG_GONE
 	                 ? "use --over-gap to fetch the remaining records"
-	                 : "fetch into a new directory, and compare with kmeta diff --log");
+	                 : "fetch into a new directory, then compare the two with kmeta diff "
+	                   "--log");
 	return KMETA_FAILED;
 }
 

@@ -65,8 +65,8 @@ static void say_too_small(struct fetch *f)
 	char reason[160];
 
 	snprintf(reason, sizeof(reason),
-	         "the snapshot is %lld bytes, and a backup needs at least twice that; set "
-	         "--retain to four times the snapshot size",
+	         "the snapshot is %lld bytes, and a backup needs at least twice that much space. "
+	         "Set --retain to four times the snapshot size",
 	         (long long)newest_size(&f->copy));
 	say_too_large(f, reason);
 }

@@ -167,8 +167,8 @@ static void put_tried_addresses(struct fetch *f)
 }
 
 static const char logins_need_leader[] =
-	"authentication may fail because there is no leader: a restarted controller loads SCRAM "
-	"users and ACLs only after an election";
+	"authentication may be failing because there is no leader. A restarted controller loads "
+	"SCRAM users and ACLs only after an election";
 
 /* A follower may name a leader that has died, so this is no all-clear. */
 static void print_unreached_leader(struct fetch *f, int32_t leader, const char *message)
@@ -192,8 +192,7 @@ static void print_no_leader(struct fetch *f, struct endpoints_tally t)
 {
 	if (f->format == FETCH_JSON)
 		SAY(f, "{\"leader\":null,\"verdict\":\"");
-	SAY(f, "no leader: %zu of %zu controllers respond%s; %s", t.answering, t.count,
-	    t.answering == 1 ? "s" : "",
+	SAY(f, "no leader: %zu of %zu controllers responded; %s", t.answering, t.count,
 	    t.answering * 2 > t.count
 	            ? "an election is in progress, or the address list does not include all voters"
 	            : "a majority of voters is down or unreachable from this "

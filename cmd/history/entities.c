@@ -180,7 +180,7 @@ static void say_absent(struct history *h)
 	for (size_t i = 0; i < h->targets_count; i++)
 		if (!h->found[i] && state && absent_is_in_state(state, h->targets[i]))
 			common_note(&h->common,
-			            "'%s' exists, but did not change in the selected records",
+			            "'%s' exists, but none of the selected records changed it",
 			            h->targets[i]);
 		else if (!h->found[i] && h->common.trouble)
 			common_note(&h->common, "'%s' not found in the readable records",
@@ -198,7 +198,7 @@ static void note_nothing(struct history *h)
 		            : h->elections ? "election"
 		                           : "change",
 		            (long long)h->span.first_offset, (long long)h->span.end_offset,
-		            kmeta_filter_is_empty(h->common.filter) ? "" : " matches");
+		            kmeta_filter_is_empty(h->common.filter) ? "" : " matches the filters");
 }
 
 /* Without the first state, most records of a late log would look wrong. */

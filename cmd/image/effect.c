@@ -248,8 +248,8 @@ static void take_resource_word(struct effect_sheet *s, const char *word)
 		return;
 	if (resource.type == ON_TOPIC)
 		common_note(c,
-		            "topic '%s' does not exist; showing the access that would apply to it. "
-		            "For a principal, use User:NAME",
+		            "topic '%s' does not exist; showing the access that would apply if "
+		            "it did. If you meant a principal, use User:NAME",
 		            (const char *)resource.name.data);
 	add_asked(s, resource);
 }
@@ -409,8 +409,8 @@ void image_note_inherited(struct image *i)
 
 		if (inherits)
 			common_note(&i->common,
-			            "'%s' inherits configs; use --all to list them with their "
-			            "sources",
+			            "'%s' has inherited configs; use --all to list them with "
+			            "their sources",
 			            w->text);
 	}
 	release_effect_sheet(&s);

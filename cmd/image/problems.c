@@ -35,7 +35,7 @@ static void end_group(struct image *i)
 	if (i->group < 0)
 		return;
 	if (i->counts[i->group] > i->shown)
-		kmeta_buffer_format(out, "  ... %zu more; --limit=N prints N of each kind\n",
+		kmeta_buffer_format(out, "  ... %zu more; use --limit=N to print N of each kind\n",
 		                    i->counts[i->group] - i->shown);
 	if (i->next.at && *i->next.at) {
 		output_keep_whole(&i->common.out);
@@ -117,7 +117,7 @@ static void put_causes(struct image *i, const struct kmeta_causes *causes)
 
 static void put_codes(struct image *i)
 {
-	const char *before = "\nto list the entities, use -v or --problems=";
+	const char *before = "\nto list the affected entities, use -v or --problems=";
 
 	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++) {
 		if (!i->counts[code] ||

@@ -54,7 +54,7 @@ enum kmeta_status image_load_for_problems(struct image *i, struct kmeta_finding 
 			"use --from-log to include them");
 		return KMETA_OK;
 	}
-	common_note(c, "a problem predates the newest snapshot: replaying the earlier log");
+	common_note(c, "a problem predates the newest snapshot; replaying the earlier records");
 	kmeta_image_free(i->state);
 	i->state = NULL;
 	load.since_checkpoint = false;

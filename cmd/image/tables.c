@@ -71,8 +71,8 @@ static enum kmeta_status print_sheet(struct image *i, enum kmeta_entity_kind kin
 	table_release_tallies(&s.table);
 	if (is_the_only && kind == KMETA_VOTER && !s.table.count)
 		common_note(&i->common,
-		            "static quorum voters are not stored in the state: use kmeta history "
-		            "--leaders to see the voters at each election");
+		            "the voters of a static quorum are not stored in the metadata. Use "
+		            "kmeta history --leaders to see the voters at each election");
 	return status;
 }
 

@@ -43,8 +43,8 @@ static void put_assumptions(struct kmeta_buffer *out, const struct image *i)
 	if (age_of_state(i) >= 0)
 		names_put_span(out, age_of_state(i));
 	buffer_format(out,
-	              "%s; assuming server.properties has min.insync.replicas=%d (--min-isr), "
-	              "%sunclean elections",
+	              "%s; assuming server.properties has min.insync.replicas=%d (--min-isr) and "
+	              "allows %sunclean elections",
 	              age_of_state(i) < 0 ? "of unknown age" : " old", i->min_isr,
 	              topic_elects_unclean(NULL, i->state->files, ANY_TOPIC) ? "" : "no ");
 }

@@ -281,8 +281,8 @@ void image_say_absent(struct image *i)
 	for (size_t w = 0; w < i->words.count; w++) {
 		if (i->words.at[w].found && i->applying && i->applying[w].is_unknown)
 			common_note(&i->common,
-			            "no topic or ACL matches '%s'; showing wildcard ACLs. For a "
-			            "principal, use User:NAME",
+			            "no topic or ACL matches '%s'; showing wildcard ACLs. If you "
+			            "meant a principal, use User:NAME",
 			            i->words.at[w].text);
 		if (i->words.at[w].found)
 			continue;

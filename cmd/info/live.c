@@ -63,7 +63,8 @@ static void advise_leaderless(struct info *i, const json_t *quorum)
 	if (json_object_get(quorum, "namedLeader")) {
 		plan_add(&i->plan, DO_NOTE, -1, "%s", live_text(quorum, "message"));
 		plan_add(&i->plan, DO_CHECK, -1,
-		         "if that controller is down, run kmeta on every controller's disk");
+		         "if that controller is down, run kmeta on every controller's log "
+		         "directory");
 		return;
 	}
 	for (size_t n = 0; n < json_array_size(addresses); n++) {
@@ -79,7 +80,7 @@ static void advise_leaderless(struct info *i, const json_t *quorum)
 		kmeta_string_json(plan_detail(&i->plan, "address"), live_text(each, "address"));
 	}
 	plan_add(&i->plan, DO_CHECK, -1,
-	         "if there is still no leader, run kmeta on every controller's disk");
+	         "if there is still no leader, run kmeta on every controller's log directory");
 }
 
 static void advise_live_voters(struct info *i, const json_t *quorum)
@@ -95,8 +96,8 @@ static void advise_live_voters(struct info *i, const json_t *quorum)
 		buffer_format(&i->q.remarks, "controller %lld is down or behind\n",
 		              live_number(each, "id"));
 		plan_add(&i->plan, DO_START, (int32_t)live_number(each, "id"),
-		         "start controller %lld; if it is already running or does not start, run "
-		         "kmeta on its disk",
+		         "start controller %lld; if it is already running or fails to start, run "
+		         "kmeta on its log directory",
 		         live_number(each, "id"));
 		i->common.different = true;
 	}
@@ -110,7 +111,7 @@ static void say_what_is_left(struct info *i)
 {
 	if (i->common.trouble)
 		plan_add(&i->plan, DO_MAKE_READABLE, -1,
-		         "the log could not be read: fix the reported error, and run kmeta again");
+		         "the log could not be read. Fix the reported error, then run kmeta again");
 	else if (!i->plan.count && !i->q.bad_causes)
 		plan_add(&i->plan, DO_ALL_WELL, -1, "all is well: no action is needed");
 }

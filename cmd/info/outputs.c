@@ -38,7 +38,8 @@ static void put_unknown_errors(struct info *i, const struct server_output *o)
 	buffer_char(&i->common.out.buffer, '\n');
 	output_count(&i->common.out.buffer, unknown->count, "error", "errors");
 	buffer_text(&i->common.out.buffer,
-	            " since the last startup not recognized by kmeta; first occurrence of each:\n");
+	            " since the last startup that kmeta does not recognize (first occurrence of "
+	            "each):\n");
 	for (const struct server_message *m = unknown->first; m < unknown->first + ERROR_KINDS; m++)
 		if (m->line && m->line != decisive)
 			put_server_message(i, "", m);
@@ -51,7 +52,7 @@ static void print_server_text(struct info *i, const char *path, const struct ser
 	buffer_format(&facts, "Kafka server log%s%s%s%s in %s%s", *o->release ? " " : "",
 	              o->release, *o->source ? " from " : "", o->source,
 	              strcmp(path, "-") != 0 ? path_for_people(path) : "standard input",
-	              o->is_of_earlier_run ? "; a later startup is still incomplete" : "");
+	              o->is_of_earlier_run ? "; the most recent startup has not finished yet" : "");
 	info_put_headline(i, "");
 	info_put_sentences(i, kmeta_buffer_bytes(&facts));
 	if (o->decisive)

@@ -116,7 +116,7 @@ static void put_checkpoint(struct info *i, const struct kmeta_info *info)
 	}
 	SAY(i, "@%lld", (long long)info->checkpoint_offset);
 	output_known_time(&i->common.out.buffer, info->checkpoint_time, i->common.flags);
-	SAY(i, "; after it ");
+	SAY(i, "; followed by ");
 	output_count(&i->common.out.buffer, info->records_behind, "record", "records");
 	SAY(i, ", ");
 	output_count(&i->common.out.buffer, info->bytes_behind, "byte", "bytes");
@@ -358,7 +358,7 @@ static void print_short_disk(struct info *i, const struct kmeta_info *info)
 		info_put_voter_ids(&facts, i->q.voters);
 	}
 	if (info->last_time >= 0) {
-		kmeta_buffer_format(&facts, "; the log ends ");
+		kmeta_buffer_format(&facts, "; the log ends at ");
 		kmeta_print_time(&facts, info->last_time, i->common.flags);
 	}
 	kmeta_buffer_format(&facts, " (-v shows more)");
@@ -446,8 +446,8 @@ static void put_voters_source(struct info *i)
 		SAY(i, " (from %s)",
 		    i->q.is_assumed || i->q.is_dynamic ? i->q.recorded_in
 		    : i->static_voters.size            ? "--static-voters"
-		                                       : "the configs");
-	SAY(i, ": a majority is %zu, and the input includes %zu\n", i->q.majority, i->q.given);
+		                                       : "the configuration");
+	SAY(i, ": %zu provided, %zu needed for a majority\n", i->q.given, i->q.majority);
 	if (i->q.is_assumed)
 		SAY(i, "controller.quorum.voters is unknown, so every controller in the input is "
 		       "treated as a possible voter (see --static-voters)\n");
@@ -460,7 +460,7 @@ static void put_candidate(struct info *i, size_t n)
 	const bool needs_setting = i->q.is_dynamic && s->electors == &i->q.configured &&
 	                           !i->q.verifying.static_voters_count;
 
-	SAY(i, s->can_win ? "if node %d wins" : "node %d cannot be elected; if it were",
+	SAY(i, s->can_win ? "if node %d wins" : "node %d cannot be elected. Hypothetical result",
 	    i->q.at[n]->node_id);
 	SAY(i, "%s: ", s->can_win && needs_setting ? " (only with controller.quorum.voters)" : "");
 	quorum_put_loss(&i->q, n, &i->common.out.buffer);

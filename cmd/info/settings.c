@@ -38,14 +38,15 @@ static void write_settings_verdict(struct settings_answer *a)
 	}
 	if (!(a->taking & CONFIG_USUAL)) {
 		buffer_text(&a->verdict,
-		            "not checked: required variables are missing, and must be set by the "
-		            "container image");
+		            "not checked: required variables are missing; the container image "
+		            "must set them");
 		return;
 	}
 	buffer_text(&a->verdict, a->findings.count ? "settings accepted, with remarks: "
 	                                           : "settings accepted: ");
 	verdict_put_releases(&a->verdict, release_series(range.first), release_series(range.last));
-	buffer_text(&a->verdict, " can read them; disks, keys and credentials not checked");
+	buffer_text(&a->verdict,
+	            " can parse them; log directories, keys and credentials were not checked");
 }
 
 static void advise_on_settings(struct plan *p, const struct settings_answer *a)
@@ -54,7 +55,8 @@ static void advise_on_settings(struct plan *p, const struct settings_answer *a)
 	const bool is_pipe = path_is_read_once(a->config->name);
 
 	if (a->obstacle) {
-		plan_add(p, DO_CORRECT_CONFIG, -1, "fix the configuration; do not modify the disk");
+		plan_add(p, DO_CORRECT_CONFIG, -1,
+		         "fix the configuration; do not modify the log directory");
 		return;
 	}
 	if (a->unmounted) {

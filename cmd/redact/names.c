@@ -200,7 +200,7 @@ static bool make_pseudonym(struct names *n, struct name *name)
 		struct name wanted = *name;
 
 		if (!keyed_bytes(n, i, name->name, name->size, name->pseudonym, name->size)) {
-			n->fault = "the key cannot be used";
+			n->fault = "the pseudonym key cannot be used";
 			return false;
 		}
 		shape(name->form, name->name, name->pseudonym, name->size, i >= BETTER);

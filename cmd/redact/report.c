@@ -71,7 +71,7 @@ void redact_report(struct redact *r)
 	output_count(out, r->bytes, "byte", "bytes");
 	kmeta_buffer_format(out, "%s\n",
 	                    r->dry_run     ? ""
-	                    : r->no_verify ? ", not read back"
+	                    : r->no_verify ? ", not verified"
 	                                   : ", read back and verified");
 	put_replaced(r, out);
 	put_kept(r, out);

@@ -118,7 +118,8 @@ enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kme
 		return status;
 	merged = kmeta_merge_outcome(log->merge);
 	if (merged->first < 0)
-		return common_fault(why, KMETA_NOT_A_LOG, NULL, "no node has a valid batch");
+		return common_fault(why, KMETA_NOT_A_LOG, NULL,
+		                    "no valid record batches found in any node's log");
 	for (size_t i = 0; i < log->nodes_count; i++) {
 		const struct kmeta_merge_copy *copy = log->nodes[i].copy = &merged->copies[i];
 

@@ -60,8 +60,7 @@ void report_take_range(struct report *r)
 		return;
 	/* 100,200 would be one number, but is a list for kmeta-dump. */
 	if (strpbrk(offsets, strstr(offsets, "..") ? "-" : "-,"))
-		common_usage(c, "--offset: '%s' is not an offset range: use A..B, A.. or ..B",
-		             offsets);
+		common_usage(c, "--offset: invalid range '%s'; expected A..B, A.. or ..B", offsets);
 	filters_add(c, "offset", offsets, false);
 }
 

@@ -111,7 +111,7 @@ static void word_end(struct kmeta_buffer *out, const struct line *line)
 		else if (line->away > 0)
 			kmeta_buffer_format(out, "; still down at the end");
 	} else if (line->event.cause == KMETA_CAUSE_CONTROLLER_ELECTED && line->event.after >= 0) {
-		kmeta_buffer_format(out, "; nothing was written for ");
+		kmeta_buffer_format(out, "; log writes paused for ");
 		report_duration(out, line->event.after);
 		if (line->count > 1)
 			kmeta_buffer_format(out, " at most");
@@ -204,7 +204,7 @@ void report_gaps(struct kmeta_buffer *out, const struct report *r)
 	const int64_t from = kmeta_image_partial_from(kmeta_story_image(r->story));
 
 	if (r->complete_from)
-		kmeta_buffer_format(out, "; the state is complete from offset %lld",
+		kmeta_buffer_format(out, "; the state is complete from offset %lld onward",
 		                    (long long)r->complete_from);
 	else if (from >= 0)
 		kmeta_buffer_format(out, "; the state before offset %lld is unknown",
@@ -214,7 +214,7 @@ void report_gaps(struct kmeta_buffer *out, const struct report *r)
 		                    r->gaps > 1 ? "gaps, the first" : "a gap",
 		                    (long long)r->gap_offset);
 	if (r->is_broken)
-		kmeta_buffer_format(out, "; the log has errors: the report may be incomplete");
+		kmeta_buffer_format(out, "; the log has errors, so the report may be incomplete");
 }
 
 /* Appends the sum, and how much of it is the time that still goes on. */
@@ -227,7 +227,7 @@ void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row)
 		kmeta_buffer_format(out, ", until the end");
 		return;
 	}
-	kmeta_buffer_format(out, " in total, and again at the end");
+	kmeta_buffer_format(out, " in total, and affected again at the end");
 	if (row->lasting) {
 		kmeta_buffer_format(out, " for ");
 		report_duration(out, row->lasting);
@@ -301,7 +301,7 @@ static void word_last_state(struct kmeta_buffer *out, const struct report *r,
 	}
 	if (has_leaders)
 		kmeta_buffer_format(out, r->unknown_after >> TOTAL_LEADERLESS & 1
-		                                 ? "no partition is known to be leaderless"
+		                                 ? "there are no known leaderless partitions"
 		                                 : "every partition has a leader");
 	if (weakness.size)
 		kmeta_buffer_format(out, has_leaders ? ", but " : "; ");

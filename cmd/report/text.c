@@ -117,7 +117,7 @@ static enum kmeta_status say_frame(struct report *r, struct kmeta_finding *why)
 	say_change(r, "partitions without a leader", TOTAL_LEADERLESS, a->leaderless,
 	           b->leaderless);
 	if (r->worst_leaderless > b->leaderless)
-		kmeta_buffer_format(out, " (%lld at the peak)", (long long)r->worst_leaderless);
+		kmeta_buffer_format(out, " (peak: %lld)", (long long)r->worst_leaderless);
 	if (r->offline_before || r->offline_after)
 		say_change(r, ", with an offline leader", TOTAL_OFFLINE, r->offline_before,
 		           r->offline_after);
@@ -200,7 +200,7 @@ static void say_events_left_out(struct report *r, int64_t count)
 	begin_item(r);
 	kmeta_buffer_format(say_out(r), "... and ");
 	output_count(say_out(r), count, "more event", "more events");
-	kmeta_buffer_format(say_out(r), " of equal or lower severity; -o json lists all\n");
+	kmeta_buffer_format(say_out(r), " of equal or lower severity; use -o json to list all\n");
 }
 
 /* Prints at most "most" lines, in the order of time. */
@@ -222,7 +222,7 @@ static void say_story(struct report *r, size_t most)
 	}
 	if (!r->lines.count) {
 		begin_item(r);
-		kmeta_buffer_format(say_out(r), r->events ? "no events to show\n" : "no event\n");
+		kmeta_buffer_format(say_out(r), r->events ? "no events to show\n" : "no events\n");
 	}
 	if (left_out)
 		say_events_left_out(r, left_out);
@@ -248,7 +248,7 @@ static void say_settings(struct report *r)
 		kmeta_buffer_format(&text, "  @%lld  %s  %s  (", (long long)s->offset, s->about,
 		                    s->detail);
 		report_duration(&text, kmeta_time_span(s->time, r->bad_time));
-		kmeta_buffer_format(&text, " before)");
+		kmeta_buffer_format(&text, " earlier)");
 		say_buffer(r, &text);
 		kmeta_buffer_format(say_out(r), "\n");
 	}
@@ -298,9 +298,9 @@ static void say_downtime(struct report *r, const char *title, const struct kmeta
 		return;
 	}
 	output_count(out, d->partitions, "partition", "partitions");
-	kmeta_buffer_format(out, ", %lld of them at the end; ", (long long)d->still);
+	kmeta_buffer_format(out, ", %lld still affected at the end; ", (long long)d->still);
 	report_duration(out, d->total);
-	kmeta_buffer_format(out, " in total for all partitions\n");
+	kmeta_buffer_format(out, " total across all partitions\n");
 	say_down_partitions(r, d);
 }
 

@@ -75,11 +75,11 @@ static void end_stretch(struct salvage *s)
 static const char *meaning_of_hole(const struct salvage *s, struct kmeta_range hole)
 {
 	if (hole.last < s->merged->usable.first)
-		return "the new log starts at a later snapshot that covers them";
+		return "the new log starts at a later snapshot that covers these offsets";
 	if (s->past_holes)
 		return "later records are still replayed";
 	return hole.first == s->merged->usable.last + 1 ? "the new log ends at this gap"
-	                                                : "this is another gap";
+	                                                : "this is an additional gap";
 }
 
 static void put_batch_time(struct kmeta_buffer *out, const struct salvage *s, const char *word,
@@ -101,7 +101,7 @@ static void report_hole(struct salvage *s, struct kmeta_range hole)
 	}
 	if (hole.last == INT64_MAX)
 		report_line(s, "lost",
-		            "offsets %lld and later: these records once existed, but no input "
+		            "offsets %lld and later: these records were written, but no input "
 		            "has a valid copy",
 		            (long long)hole.first);
 	else
@@ -162,12 +162,13 @@ void report_losses(struct salvage *s)
 
 	if (!s->past_holes && m->usable.last < m->last)
 		report_line(s, "lost",
-		            "offsets %lld..%lld, after the gap: use --past-holes to include them "
-		            "in a snapshot",
+		            "offsets %lld..%lld (after the gap); use --past-holes to include "
+		            "these records in a snapshot",
 		            (long long)s->step.batch.base_offset, (long long)m->last);
 	report_holes_before(s, INT64_MAX);
 	if (m->first >= 0 && m->last < m->usable.first)
-		report_line(s, "dropped", "the log up to offset %lld: a newer snapshot covers it",
+		report_line(s, "dropped",
+		            "the log up to offset %lld, which is covered by a newer snapshot",
 		            (long long)m->last);
 	for (size_t i = 0; i < m->copies_count; i++)
 		report_input(s, i);
@@ -176,8 +177,8 @@ void report_losses(struct salvage *s)
 			continue;
 		s->is_lost = true;
 		report_line(s, "dropped",
-		            "%s is inconsistent with the log: no batch matches its end offset "
-		            "and epoch",
+		            "%s is inconsistent with the log: no batch matches the snapshot's "
+		            "end offset and epoch",
 		            port_basename(m->checkpoints[i].path));
 	}
 	s->is_lost |= m->doubts_count > 0;
@@ -249,7 +250,7 @@ void report_made(struct salvage *s)
 	report_line(s, s->dry_run ? "would write" : "wrote", "%s%s%s%s", s->out ? s->out : "",
 	            s->out ? ": " : "", buffer_string(&content),
 	            s->dry_run     ? ""
-	            : s->no_verify ? ", not read back"
+	            : s->no_verify ? ", not verified"
 	                           : ", read back and verified");
 	kmeta_buffer_release(&content);
 	say_next_steps(s);

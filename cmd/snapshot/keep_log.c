@@ -27,12 +27,12 @@ enum kmeta_status snapshot_check_understood(struct snapshot *s, struct kmeta_fin
 		return KMETA_OK;
 	s->r.lost = true;
 	return s->r.force ? KMETA_OK
-	                  : common_fault(
-				    why, KMETA_BAD_ARGUMENT, NULL,
-				    "%s: use --keep-log to copy the log as is, or --force to write "
-				    "only the recognized data",
-				    has_records ? "a snapshot would omit these records"
-						: UNKNOWN_WRITER ", with an unknown feature level");
+	                  : common_fault(why, KMETA_BAD_ARGUMENT, NULL,
+	                                 "%s. Use --keep-log to copy the log as is, or --force to "
+	                                 "write only the recognized data",
+	                                 has_records ? "a snapshot would omit these records"
+	                                             : UNKNOWN_WRITER
+	                                         ", with an unknown feature level");
 }
 
 /* ---- the copy ---- */

@@ -43,16 +43,16 @@ static void say_made(const struct snapshot *s, struct kmeta_buffer *out)
 	if (s->r.out_kind == OUT_DIRECTORY)
 		kmeta_buffer_format(out, " with __cluster_metadata-0/%s", s->r.name);
 	if (s->r.bootstrap)
-		buffer_text(out, ": bootstrap metadata for a new cluster, as ");
+		buffer_text(out, ": bootstrap metadata for a new cluster, ");
 	else
-		kmeta_buffer_format(out, ": the state @%lld, epoch %d, as ",
+		kmeta_buffer_format(out, ": the state @%lld, epoch %d, ",
 		                    (long long)s->r.moment.end_offset, s->r.epoch_written);
 	output_count(out, s->totals.records, "record", "records");
 	kmeta_buffer_format(out, " in ");
 	output_count(out, s->totals.bytes, "byte", "bytes");
 	if (!s->dry_run)
 		kmeta_buffer_format(out, s->no_verify || s->r.out_kind == OUT_STREAM
-		                                 ? ", not read back"
+		                                 ? ", not verified"
 		                                 : ", read back and verified");
 	kmeta_buffer_format(out, "\nholds: ");
 	names_put_counts(out, s->totals.entities);
@@ -77,7 +77,7 @@ static void say_left_out(const struct snapshot *s, struct kmeta_buffer *out)
 			"will return when those brokers register\n",
 			(long long)s->partitions_without_brokers);
 	if (s->configs_without_brokers)
-		kmeta_buffer_format(out, "warning: %lld configs belong to omitted brokers\n",
+		kmeta_buffer_format(out, "warning: configs that belong to omitted brokers: %lld\n",
 		                    (long long)s->configs_without_brokers);
 }
 
@@ -91,14 +91,14 @@ static void say_voters(const struct snapshot *s, struct kmeta_buffer *out)
 	if (s->r.voters->count > 1 && starts_quorum) {
 		buffer_text(out, "warning: the voters are ");
 		node_set_put(out, NULL, &s->r.voter_ids);
-		buffer_format(out, ", and %zu of them must be running to elect a leader\n",
+		buffer_format(out, "; %zu of them must be running to elect a leader\n",
 		              s->r.voters->count / 2 + 1);
 	}
 	if (starts_quorum && !s->r.is_other_cluster && recovery_changes_voters(&s->r) &&
 	    s->r.epoch_written <= s->r.highest_epoch)
 		buffer_format(out,
-		              "warning: other voters may have elected a leader since epoch %d; use "
-		              "--epoch %lld to supersede it\n",
+		              "warning: other voters may have elected a leader since epoch %d; "
+		              "use --epoch %lld to stay ahead of that leader's epoch\n",
 		              s->r.highest_epoch, (long long)s->r.highest_epoch + EPOCH_MARGIN);
 }
 
@@ -114,7 +114,7 @@ static void say_release(const struct snapshot *s, struct kmeta_buffer *out)
 		              name ? name : "not set");
 	if (name && !kmeta_metadata_version_is_stable(s->r.moment.level))
 		buffer_format(out,
-		              "warning: metadata.version %s is unstable: set "
+		              "warning: metadata.version %s is unstable; set "
 		              "unstable.feature.versions.enable=true\n",
 		              name);
 	if (s->r.level)
@@ -144,8 +144,8 @@ static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
 	if (is_exposed &&
 	    (entities[KMETA_SCRAM] || entities[KMETA_TOKEN] || entities[KMETA_CONFIG]))
 		buffer_text(out,
-		            "warning: anyone who can read the output can see its credentials and "
-		            "configs\n");
+		            "warning: anyone who can read the output can see the credentials and "
+		            "configs it contains\n");
 }
 
 /*
@@ -167,7 +167,7 @@ static void say_lost(struct snapshot *s, struct kmeta_buffer *out)
 	s->r.lost = true;
 	kmeta_buffer_format(out, "lost: ");
 	names_put_counts(out, lost);
-	kmeta_buffer_format(out, ": not supported by metadata.version %s\n",
+	kmeta_buffer_format(out, " (not supported by metadata.version %s)\n",
 	                    version ? version : "(unset)");
 }
 

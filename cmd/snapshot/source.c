@@ -19,8 +19,8 @@ static enum kmeta_status take_disk_point(struct snapshot *s, struct input *in,
 	if (s->r.point.kind != KMETA_POINT_END &&
 	    (s->r.point.kind != point.kind || s->r.point.value != point.value))
 		return common_fault(why, KMETA_BAD_ARGUMENT, in->address,
-		                    "the inputs are merged into one log: append @POINT to only "
-		                    "one of them");
+		                    "the inputs are merged into one log, so append @POINT to "
+		                    "only one input");
 	s->r.point = point;
 	return KMETA_OK;
 }

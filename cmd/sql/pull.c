@@ -143,7 +143,8 @@ static struct pull_value pull_take_value(struct pull *p)
 enum kmeta_status pull_next(struct pull *pull, struct pull_value *values, size_t count,
                             struct kmeta_finding *why)
 {
-	static const char no_thread[] = "not enough threads or memory";
+	static const char no_thread[] =
+		"cannot start the scan: out of memory or thread limit reached";
 
 	if (pull->at == pull->rows.size && !pull->is_done) {
 		pull->at = pull->rows.size = 0;

@@ -99,7 +99,8 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 		return sql_fail_text(
 			cursor->base.pVtab, "missing log path; use kmeta_records('INPUT')%s",
 			sqlite3_libversion_number() < 3042000
-				? "; this SQLite may drop it after RIGHT JOIN: write RIGHT JOIN (SELECT * FROM ...)"
+				? ". This SQLite version may ignore the path after RIGHT JOIN; "
+				  "use RIGHT JOIN (SELECT * FROM ...)"
 				: "");
 	real = real_address(&cursor->sql->options, address);
 	code = real ? SQLITE_OK : SQLITE_NOMEM;
@@ -118,7 +119,7 @@ int sql_begin_reading(struct sql_cursor *cursor, const char *path)
 		return SQLITE_OK;
 	if (byte_set_has(pipes, name))
 		return sql_fail_text(cursor->base.pVtab,
-		                     "%s can be read only once: save it to a file",
+		                     "%s can be read only once; save it to a file first",
 		                     path_pipe_name(path));
 	byte_set_add(pipes, name);
 	return pipes->failed ? SQLITE_NOMEM : SQLITE_OK;
@@ -201,9 +202,10 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 	    kmeta_image_load(&state->image, path, point, &options, &why) != KMETA_OK)
 		code = sql_fail(cursor->base.pVtab, &why, path);
 	if (code == SQLITE_OK && partial_is_rewound(state->image)) {
-		partial_describe(state->image,
-		                 cursor->salvage ? "" : "; enable salvage to read them as NULL",
-		                 &why);
+		partial_describe(
+			state->image,
+			cursor->salvage ? "" : "; enable salvage to read unknown values as NULL",
+			&why);
 		code = sql_meet(cursor, &why);
 	}
 	if (code == SQLITE_OK)

@@ -205,8 +205,8 @@ static void explain_line(struct verify *v)
 		                            : NULL;
 
 		common_note(&v->common,
-		            "unrecognized or ambiguous message%s%s; include the exception that "
-		            "follows it, or pass the whole log: kmeta server.log",
+		            "unrecognized or ambiguous message%s%s. Include the exception that "
+		            "follows the message, or run kmeta on the whole log: kmeta server.log",
 		            place ? "; it may be related to " : "", place ? place : "");
 		v->common.different = true;
 	}

@@ -59,7 +59,7 @@ complete -c kmeta-dump -n 'not __fish_contains_opt fold' -l no-fold -d 'Print al
 complete -c kmeta-dump -l json -d 'Same as -o json'
 complete -c kmeta-dump -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-dump -l no-pager -d 'Do not use a pager'
-complete -c kmeta-dump -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colours'
+complete -c kmeta-dump -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colors'
 complete -c kmeta-dump -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-dump -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-dump -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'

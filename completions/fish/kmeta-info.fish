@@ -20,7 +20,7 @@ complete -c kmeta-info -s o -l output -x -a 'text\t"default" json\t"one line per
 complete -c kmeta-info -l json -d 'Same as -o json'
 complete -c kmeta-info -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-info -l no-pager -d 'Do not use a pager'
-complete -c kmeta-info -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colours'
+complete -c kmeta-info -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colors'
 complete -c kmeta-info -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-info -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-info -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'

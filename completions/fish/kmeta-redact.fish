@@ -29,7 +29,7 @@ complete -c kmeta-redact -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 
 complete -c kmeta-redact -s n -l dry-run -d 'Show what would be done, without writing anything'
 complete -c kmeta-redact -l no-verify -d 'Skip verification after writing'
 complete -c kmeta-redact -l mode -x -d 'File permissions, such as 640 (default: 600)'
-complete -c kmeta-redact -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colours'
+complete -c kmeta-redact -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colors'
 complete -c kmeta-redact -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-redact -l show-secrets -d 'Accepted and ignored: secrets are always replaced'
 complete -c kmeta-redact -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'

@@ -39,7 +39,7 @@ complete -c kmeta-report -s o -l output -x -a 'text\t"default" markdown\t"for ti
 complete -c kmeta-report -l json -d 'Same as -o json'
 complete -c kmeta-report -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-report -l no-pager -d 'Do not use a pager'
-complete -c kmeta-report -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colours'
+complete -c kmeta-report -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colors'
 complete -c kmeta-report -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-report -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-report -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'

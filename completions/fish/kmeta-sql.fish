@@ -21,7 +21,7 @@ complete -c kmeta-sql -l raw-cells -d 'Do not escape cells that look like formul
 complete -c kmeta-sql -l json -d 'Same as -o json'
 complete -c kmeta-sql -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-sql -l no-pager -d 'Do not use a pager'
-complete -c kmeta-sql -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colours'
+complete -c kmeta-sql -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colors'
 complete -c kmeta-sql -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-sql -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-sql -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'

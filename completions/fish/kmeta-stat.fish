@@ -25,7 +25,7 @@ complete -c kmeta-stat -l top -x -d 'List the top N topics and brokers (default:
 complete -c kmeta-stat -l json -d 'Same as -o json'
 complete -c kmeta-stat -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-stat -l no-pager -d 'Do not use a pager'
-complete -c kmeta-stat -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colours'
+complete -c kmeta-stat -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colors'
 complete -c kmeta-stat -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-stat -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-stat -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'

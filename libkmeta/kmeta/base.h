@@ -114,23 +114,23 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a file or directory cannot be opened or read", \
 	  "The path does not exist, permission was denied, or the disk reports an error. " \
 	  "\"system_error\" is the errno. Data read before the error is still valid.", \
-	  "Check the path, its permissions and the disk (dmesg); copy the readable data with " \
-	  "ddrescue before anything else.") \
+	  "Check the path, its permissions and the disk (dmesg). If the disk is failing, copy " \
+	  "the readable data with ddrescue before doing anything else.") \
 	X(CANNOT_WRITE, ERROR, "cannot-write", \
 	  "a file or directory cannot be created or written", \
 	  "The disk is full, permission was denied, or the file already exists. " \
 	  "\"system_error\" is the errno. No partial output is left at that path.", \
-	  "Free up space, or choose a new name in a writable directory.") \
+	  "Free up space, or choose an unused path in a writable directory.") \
 	X(NOT_A_LOG, ERROR, "not-a-log", \
 	  "the path is not a metadata log", \
-	  "The directory contains no segments, snapshots or metadata directory. Pass the " \
-	  "parent directory of __cluster_metadata-0, or a file.", \
-	  "Pass __cluster_metadata-0, its parent directory, or a file in it.") \
+	  "The directory contains no segments, snapshots or metadata directory. kmeta expects " \
+	  "the parent directory of __cluster_metadata-0, or a single file.", \
+	  "Run kmeta on __cluster_metadata-0, on a file inside it, or on its parent directory.") \
 	X(OUT_OF_MEMORY, ERROR, "out-of-memory", \
 	  "there is not enough memory", \
 	  "An allocation failed. Memory use depends on the size of the state and of individual " \
-	  "batches, never on length fields in the input.", \
-	  "Give the process more memory, or pass fewer files at once.") \
+	  "batches. A corrupt length field cannot cause this error.", \
+	  "Give kmeta more memory, or run it on fewer files at a time.") \
 	X(BAD_ARGUMENT, ERROR, "bad-argument", \
 	  "an option or input is invalid", \
 	  "The message identifies the invalid option or input, and usually lists the accepted " \
@@ -142,7 +142,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "earlier results are valid.", \
 	  "Rerun the operation to get the remaining results.") \
 	X(FILE_CHANGED, WARNING, "file-changed", \
-	  "a followed file was truncated, replaced or removed", \
+	  "a file was truncated, replaced or removed while being followed", \
 	  "Kafka truncated the log, or deleted an old segment. This is reported only when " \
 	  "following a log or refreshing a paged view.", \
 	  "No action is needed if Kafka is running. Otherwise, find out what else is writing " \
@@ -169,7 +169,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(BAD_RESPONSE, ERROR, "bad-response", \
 	  "invalid response from a server", \
 	  "Another program is listening on that port, a proxy is altering the data, or the " \
-	  "release is newer than kmeta. The response was discarded.", \
+	  "Kafka release is too new for this version of kmeta. The response was discarded.", \
 	  "Check the host and port. If you run a newer Kafka release, upgrade kmeta.") \
 	X(DIVERGING, ERROR, "diverging", \
 	  "the backup has diverged from the quorum's log", \
@@ -185,35 +185,39 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	/* ---- bytes of a file: what follows cannot be trusted up to the next sound batch ---- */ \
 	X(TRUNCATED, ERROR, "truncated", \
 	  "the file ends inside a batch", \
-	  "Common after a crash: the last batch was not written completely. Kafka will " \
-	  "truncate it on startup. In any file but the newest segment, records are lost.", \
+	  "The last batch was only partially written, which is common after a crash. Kafka " \
+	  "will truncate it on startup. If the file is not the newest segment, records have " \
+	  "been lost.", \
 	  "No action is needed if this is the newest segment. Otherwise, back up the " \
 	  "directory, and compare it with another node.") \
 	X(ZERO_TAIL, WARNING, "zero-tail", \
 	  "the file ends in zeros, typical of a power failure or preallocation", \
 	  "File systems leave zeros after a power failure, and Kafka preallocates files. No " \
 	  "record is lost unless the zeros replaced a batch.", \
-	  "In the newest segment, no action is needed: Kafka will truncate the zeros on " \
-	  "startup. In an older segment, back up the directory first: Kafka will delete all " \
+	  "If this is the newest segment, no action is needed; Kafka will truncate the zeros " \
+	  "on startup. Otherwise, back up the directory first, because Kafka will delete all " \
 	  "later segments.") \
 	X(BAD_LENGTH, ERROR, "bad-length", \
 	  "a batch length is below the header size or above the limit", \
-	  "The length field is corrupt, or these bytes are not a batch at all. The reader " \
-	  "looks for the next batch with a valid checksum.", \
-	  "Back up the directory before Kafka starts: Kafka will truncate a segment here, or " \
-	  "exit if the file is a snapshot. Compare with another node, and check the disk.") \
+	  "The length field is corrupt, or these bytes are not a batch at all. kmeta looks for " \
+	  "the next batch with a valid checksum.", \
+	  "Back up the directory before starting Kafka, because Kafka truncates corrupt " \
+	  "segments and exits on a corrupt snapshot. Then compare the log with another node's, " \
+	  "and check the disk.") \
 	X(BAD_MAGIC, ERROR, "bad-magic", \
 	  "the magic byte is not 2", \
 	  "Metadata logs always use magic 2. Any other value indicates corruption, or a " \
 	  "regular topic in a legacy message format.", \
-	  "Back up the directory before Kafka starts: Kafka will truncate a segment here, or " \
-	  "exit if the file is a snapshot. Compare with another node, and check the disk.") \
+	  "Back up the directory before starting Kafka, because Kafka truncates corrupt " \
+	  "segments and exits on a corrupt snapshot. Then compare the log with another node's, " \
+	  "and check the disk.") \
 	X(CRC_MISMATCH, ERROR, "crc-mismatch", \
 	  "stored and computed CRC-32C differ", \
-	  "The batch is corrupt: at least one bit changed after it was written. Its records can be " \
-	  "read but not trusted.", \
-	  "Back up the directory before Kafka starts: Kafka will truncate a segment here, or " \
-	  "exit if the file is a snapshot. Compare with another node, and check the disk.") \
+	  "The batch is corrupt: at least one bit changed after the batch was written. Its " \
+	  "records are readable, but cannot be trusted.", \
+	  "Back up the directory before starting Kafka, because Kafka truncates corrupt " \
+	  "segments and exits on a corrupt snapshot. Then compare the log with another node's, " \
+	  "and check the disk.") \
 	X(BAD_CODEC, ERROR, "bad-codec", \
 	  "the compression codec is unknown or not included in this build", \
 	  "The codec ID is corrupt, or the library was built without that codec.", \
@@ -253,11 +257,13 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	/* ---- the value of one record ---- */ \
 	X(BAD_CONTROL_KEY, ERROR, "bad-control-key", \
 	  "a control record has no usable key", \
-	  "A control record's key holds its type. Without it, the record cannot be identified.", \
+	  "The key of a control record holds the record type, so the record cannot be " \
+	  "identified without a key.", \
 	  "Compare with another node; another program may have written the record.") \
 	X(NO_VALUE, ERROR, "no-value", \
 	  "a metadata record has no value", \
-	  "Every metadata record has a value, even NO_OP. Kafka fails on such a record.", \
+	  "Every metadata record must have a value, even NO_OP. Kafka fails on a record " \
+	  "without one.", \
 	  "Do not start Kafka from this log: it will fail on this record. Use another node's " \
 	  "log.") \
 	X(BAD_FRAME, ERROR, "bad-frame", \
@@ -274,16 +280,16 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "the record type is unknown", \
 	  "A newer release wrote the record. kmeta shows its raw bytes, but cannot apply it to " \
 	  "the state.", \
-	  "Use a newer kmeta, and do not start an older Kafka on this directory.") \
+	  "Upgrade kmeta, and do not start an older Kafka release on this directory.") \
 	X(UNKNOWN_VERSION, WARNING, "unknown-version", \
 	  "the record version is unknown", \
 	  "A newer release wrote the record, perhaps with unknown fields.", \
-	  "Use a newer kmeta, and do not start an older Kafka on this directory.") \
+	  "Upgrade kmeta, and do not start an older Kafka release on this directory.") \
 	X(LATER_VERSION, WARNING, "later-version", \
 	  "the record version is unknown, but matches the newest known layout", \
-	  "A newer release wrote the record, or its version is corrupt. Kafka reads it as the " \
-	  "newest version that it knows.", \
-	  "Use a newer kmeta, and compare with another node.") \
+	  "A newer release wrote the record, or the version field is corrupt. Kafka decodes " \
+	  "the record using the newest version it supports.", \
+	  "Upgrade kmeta, and compare the record with another node's copy.") \
 	X(BAD_FIELD, ERROR, "bad-field", \
 	  "a record field cannot be read", \
 	  "A length, a count or a boolean is inconsistent with the remaining bytes. The fields " \
@@ -292,9 +298,10 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "log.") \
 	X(TRAILING_BYTES, ERROR, "trailing-bytes", \
 	  "trailing bytes after a record's last field", \
-	  "The record is longer than its layout. Either it is corrupt, or another release " \
-	  "wrote it with a different layout.", \
-	  "Try --dialect with the release that wrote the log; otherwise use another node's log.") \
+	  "The record is longer than its layout allows. Either it is corrupt, or another " \
+	  "release wrote it with a different layout.", \
+	  "Try setting --dialect to the release that wrote the log. If that fails, use another " \
+	  "node's log.") \
 	/* ---- meaning of records: Kafka's image throws on errors, only its controller objects to warnings ---- */ \
 	X(UNKNOWN_TOPIC, ERROR, "unknown-topic", \
 	  "a record refers to a topic that does not exist", \
@@ -304,14 +311,14 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "an earlier snapshot.") \
 	X(UNKNOWN_PARTITION, ERROR, "unknown-partition", \
 	  "a record changes a partition that does not exist", \
-	  "A PARTITION_CHANGE_RECORD without an earlier PARTITION_RECORD. A controller will " \
-	  "exit with an exception.", \
+	  "A PARTITION_CHANGE_RECORD has no preceding PARTITION_RECORD. A controller will exit " \
+	  "with an exception.", \
 	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
 	  "an earlier snapshot.") \
 	X(UNKNOWN_BROKER, ERROR, "unknown-broker", \
 	  "a record changes a broker that is not registered", \
-	  "The broker's registration is missing, or it was already unregistered. A controller " \
-	  "will exit with an exception.", \
+	  "The registration record is missing, or the broker was already unregistered. A " \
+	  "controller will exit with an exception.", \
 	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
 	  "an earlier snapshot.") \
 	X(STALE_EPOCH, ERROR, "stale-broker-epoch", \
@@ -328,19 +335,22 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "an earlier snapshot.") \
 	X(BAD_VALUE, ERROR, "bad-value", \
 	  "a field has a value that Kafka does not accept", \
-	  "For example a leaderRecoveryState of 2, or more or fewer directories than replicas.", \
+	  "For example, leaderRecoveryState is 2, or the number of directories does not match " \
+	  "the number of replicas.", \
 	  "Do not start Kafka from this log: loading will fail here. Use another node's log or " \
 	  "an earlier snapshot.") \
 	X(NO_TRANSACTION, ERROR, "no-transaction", \
 	  "a transaction ends without a begin record", \
-	  "END_TRANSACTION or ABORT_TRANSACTION without a BEGIN_TRANSACTION before it (KIP-868).", \
+	  "An END_TRANSACTION or ABORT_TRANSACTION record has no preceding BEGIN_TRANSACTION " \
+	  "(KIP-868).", \
 	  "Do not start Kafka from this log: loading will fail here. Use another node's log.") \
 	X(NESTED_TRANSACTION, ERROR, "nested-transaction", \
 	  "transactions are nested", \
-	  "BEGIN_TRANSACTION while a transaction is open (KIP-868).", \
+	  "A BEGIN_TRANSACTION record appears while another transaction is still open " \
+	  "(KIP-868).", \
 	  "Do not start Kafka from this log: loading will fail here. Use another node's log.") \
 	X(UNSUPPORTED, ERROR, "unsupported-record", \
-	  "a record type that no Kafka release implements", \
+	  "no Kafka release implements this record type", \
 	  "ACCESS_CONTROL_RECORD is defined in every release, but no release replays it.", \
 	  "Do not start Kafka from this log: loading will fail here. Another program wrote the " \
 	  "record.") \
@@ -359,11 +369,12 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Compare with another node: earlier records may be missing.") \
 	X(MISSING_RECORDS, ERROR, "missing-records", \
 	  "the state is unknown, because records are missing", \
-	  "The start of the log, a segment or a snapshot is missing. The message shows the " \
+	  "A segment, a snapshot or the start of the log is missing. The message shows the " \
 	  "nearest known state.", \
-	  "Pass a directory that has the missing segment or a later snapshot, or use --partial.") \
+	  "Run kmeta on a directory that has the missing segment or a later snapshot, or use " \
+	  "--partial.") \
 	X(UNUSABLE_CHECKPOINT, ERROR, "unusable-checkpoint", \
-	  "a snapshot is corrupt or incomplete, and an older one is used", \
+	  "a snapshot is corrupt or incomplete, so kmeta used an older one", \
 	  "Kafka picks the newest snapshot by file name, even if it is incomplete. Move a " \
 	  "corrupt snapshot aside before starting Kafka.", \
 	  "Before starting Kafka, move the corrupt snapshot aside, provided that an older " \
@@ -375,8 +386,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "idempotent producers that started after this record.") \
 	X(ODD_VALUE, WARNING, "odd-value", \
 	  "a field has a value that Kafka never writes", \
-	  "Kafka would accept the value, but never writes it: another program wrote the " \
-	  "record, or a bit flipped before its checksum was computed.", \
+	  "Kafka accepts this value, but never writes it. Either another program wrote the " \
+	  "record, or a bit flipped before the checksum was computed.", \
 	  "Compare with another node using kmeta diff. If both have the same value, find out " \
 	  "which program wrote the record.") \
 	/* ---- form of a record: Kafka reads it, but would not write it so ---- */ \
@@ -392,7 +403,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "program wrote it.") \
 	X(TAG_DEFAULT, WARNING, "tag-default", \
 	  "a tagged field is written with its default value", \
-	  "Kafka omits such a field. Another program wrote the record.", \
+	  "Kafka omits tagged fields that have their default value, so another program wrote " \
+	  "the record.", \
 	  "No action is needed if the record's content is correct. Otherwise, find out which " \
 	  "program wrote it.") \
 	X(BAD_BOOLEAN, WARNING, "bad-boolean", \
@@ -401,11 +413,12 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Compare with another node: a bit may have flipped.") \
 	X(BAD_UTF8, WARNING, "bad-utf8", \
 	  "a string is not UTF-8", \
-	  "Java replaces such bytes with U+FFFD, so Kafka sees a different name.", \
+	  "Java replaces invalid bytes with U+FFFD, so Kafka sees a different name.", \
 	  "Compare with another node: a bit may have flipped.") \
 	X(BAD_ATTRIBUTES, WARNING, "bad-attributes", \
 	  "a batch has attributes that metadata logs never use", \
-	  "For example a transactional batch, or unused bits. Kafka ignores them.", \
+	  "For example, the batch is marked as transactional, or unused bits are set. Kafka " \
+	  "ignores these attributes.", \
 	  "Compare with another node: a bit may have flipped.") \
 	X(BAD_TIME, WARNING, "bad-time", \
 	  "a timestamp is negative, or inconsistent with its batch or snapshot", \
@@ -465,8 +478,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a snapshot does not match the replayed log", \
 	  "A node that starts from the snapshot will have a different state than one that " \
 	  "replays the log.", \
-	  "Use kmeta diff to compare with another node and determine which is correct. If the " \
-	  "snapshot is wrong, move it aside before starting Kafka.") \
+	  "Use kmeta diff to compare with another node and determine whether the snapshot or " \
+	  "the log is correct. If the snapshot is wrong, move it aside before starting Kafka.") \
 	X(LEFT_BEHIND, NOTE, "left-behind", \
 	  "Kafka kept a deleted topic's config", \
 	  "The node replayed a topic's creation, configs and deletion in a single " \
@@ -500,8 +513,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "meta.properties or partition.metadata is malformed or inconsistent with the log", \
 	  "Kafka compares the IDs in these files with its configuration and with each other " \
 	  "when it starts.", \
-	  "Copy the file from another node. In meta.properties, set this node's own node.id " \
-	  "and directory.id.") \
+	  "Copy the file from another node. If it is meta.properties, change node.id and " \
+	  "directory.id to this node's own values.") \
 	X(WAS_LONGER, NOTE, "log-was-longer", \
 	  "a producer snapshot's offset is past the end of the log", \
 	  "Kafka writes a producer snapshot when it rolls a segment and on shutdown. An offset " \
@@ -535,12 +548,13 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "the start of the log is missing, and no snapshot covers it", \
 	  "Kafka keeps a snapshot at or after its log start offset, and refuses to start " \
 	  "without one. A snapshot was deleted or not copied, or a segment is missing.", \
-	  "Restore the snapshot from a backup or from another node; or, if the other voters " \
-	  "are healthy, move this node's segments aside and let it fetch a snapshot.") \
+	  "Restore the snapshot from a backup or another node. Alternatively, if the other " \
+	  "voters are healthy, move this node's segments aside and let the node fetch a " \
+	  "snapshot.") \
 	X(INSIDE_BATCH, ERROR, "inside-batch", \
 	  "a snapshot ends inside a log batch", \
-	  "Kafka writes snapshots only at batch boundaries. After loading this snapshot, it " \
-	  "will replay the whole batch, and fail if the records cannot be applied twice.", \
+	  "Kafka writes snapshots only at batch boundaries. After loading this snapshot, Kafka " \
+	  "will replay the whole batch, and will fail if the records cannot be applied twice.", \
 	  "Move the snapshot aside, provided that an older snapshot and all later segments are " \
 	  "valid.") \
 	X(WRONG_RELEASE, ERROR, "wrong-release", \
@@ -549,8 +563,9 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Each release supports a range of levels for metadata.version and every other " \
 	  "feature, and exits on a level outside that range. Release 4.0 and later require at " \
 	  "least 3.3-IV3.", \
-	  "Roll back to the previous Kafka release. If a feature level is too old, upgrade it " \
-	  "with Kafka 3.9. If no release supports the level, the log is corrupt.") \
+	  "Roll back to the previous Kafka release. If a feature level is too old, run Kafka " \
+	  "3.9 and upgrade the feature first. If no release supports the level, the log is " \
+	  "corrupt.") \
 	X(NO_VOTERS, ERROR, "no-voters", \
 	  "the voter set is missing from the log", \
 	  "With kraft.version 1 the log itself stores the voters (KIP-853). Without voters, no " \
@@ -560,8 +575,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "the only voter matches this node's node.id or directory.id, but not both", \
 	  "Voters are identified by both node.id and directory.id. If only one matches, the " \
 	  "node will start but wait forever for a leader.", \
-	  "If this directory holds the voter's data, set the voter's directory.id in " \
-	  "meta.properties. Otherwise, use the voter's original directory.") \
+	  "If this directory holds the voter's data, set directory.id in meta.properties to " \
+	  "the voter's directory ID. Otherwise, use the voter's original directory.") \
 	X(OTHER_VOTERS, ERROR, "other-voters", \
 	  "the voters in quorum-state differ from the configuration", \
 	  "Kafka 3.8 and earlier refuse to start if controller.quorum.voters does not match " \
@@ -591,9 +606,9 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "two nodes have different states at the same offset", \
 	  "The logs are the same, but one node's snapshot differs: that node has different " \
 	  "configs or registrations than the rest.", \
-	  "Verify each node separately to compare its snapshots with its log. Then, while the " \
-	  "other nodes are healthy, stop the affected node and empty its metadata directory, " \
-	  "so that it fetches the state again.") \
+	  "Run kmeta verify on each node separately to compare its snapshots with its log. " \
+	  "Then, provided that the other nodes are healthy, stop the affected node and empty " \
+	  "its metadata directory so that it fetches the metadata again.") \
 	X(OTHER_CLUSTER, ERROR, "other-cluster", \
 	  "a node has a different cluster.id than the others", \
 	  "The node was reformatted, or the directory belongs to another cluster. The other " \
@@ -626,14 +641,14 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Back up the directory before Kafka starts, and compare with another node.") \
 	X(BAD_DELTA, ERROR, "bad-offset-delta", \
 	  "a batch's last offset does not match its record count", \
-	  "The last offset is the base offset plus the number of records minus one.", \
+	  "The last offset must equal the base offset plus the record count minus one.", \
 	  "Back up the directory before Kafka starts, and compare with another node.") \
 	X(OFFSET_GAP, ERROR, "offset-gap", \
 	  "there is a gap in the offsets", \
 	  "Records are missing. A valid metadata log has no gaps, so the state may be " \
 	  "incomplete.", \
-	  "Look for the missing segment. Kafka may delete the records after the gap: back up " \
-	  "the directory first.") \
+	  "Look for the missing segment. Back up the directory before starting Kafka, which " \
+	  "may delete the records after the gap.") \
 	X(GAP_AT_END, ERROR, "gap-at-end", \
 	  "an empty segment follows a gap", \
 	  "Kafka derives the log end offset from the segment's file name. In 3.8 and later, " \
@@ -654,10 +669,11 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "valid.") \
 	X(UNREADABLE, ERROR, "unreadable", \
 	  "part of a file is unreadable", \
-	  "A bad sector, or a file system checksum error: \"system_error\" is the errno. kmeta " \
-	  "reads the rest of the file. Kafka will fail on the unreadable range.", \
-	  "Check dmesg, and first copy the readable data with ddrescue. kmeta salvage recovers " \
-	  "the missing batches from other nodes.") \
+	  "The cause is a bad sector or a file system checksum error; \"system_error\" is the " \
+	  "errno. kmeta reads the rest of the file, but Kafka will fail on the unreadable " \
+	  "range.", \
+	  "Check dmesg, and copy the readable data with ddrescue before doing anything else. " \
+	  "Then use kmeta salvage to recover the missing batches from other nodes.") \
 	X(CONTROLLER_ENDS, WARNING, "controller-ends", \
 	  "a record is accepted by brokers, but crashes controllers", \
 	  "Controllers validate records more strictly than brokers do during replay, and exit " \
@@ -666,15 +682,16 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "as a snapshot with kmeta recover and verify the result.") \
 	X(NEEDS_UNSTABLE, NOTE, "needs-unstable", \
 	  "a feature level is unstable in this release (for testing only)", \
-	  "By default, a controller exits on such a level, and a broker cannot register.", \
-	  "Use a later release, or set unstable.feature.versions.enable=true; pass --unstable " \
-	  "to kmeta verify if it is already set.") \
+	  "By default, an unstable feature level makes controllers exit and prevents brokers " \
+	  "from registering.", \
+	  "Use a later Kafka release, or set unstable.feature.versions.enable=true. If that " \
+	  "config is already set, run kmeta verify with --unstable.") \
 	X(LOG_MISSING, ERROR, "log-missing", \
-	  "the segments are missing or empty, although the node has had a log before", \
+	  "the segments are missing or empty, although the node previously had a log", \
 	  "The *.log files were deleted or not copied. Kafka will start from the newest " \
 	  "snapshot (or an empty state), without any later records.", \
-	  "Look for a copy of the segments, including on the brokers. Start this node only " \
-	  "after the other voters have elected a leader.") \
+	  "Look for a copy of the segments (check the brokers too). Start this node only after " \
+	  "the other voters have elected a leader.") \
 	X(STRAY_FILE, WARNING, "stray-file", \
 	  "a segment, index or snapshot file has an invalid name (no offset)", \
 	  "Kafka parses the offset from each of these file names on startup, and exits if a " \
@@ -687,12 +704,12 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Free up space, but do not delete anything in the metadata directory. No action is " \
 	  "needed if this is just a copy.") \
 	X(DISK_NEARLY_FULL, NOTE, "disk-nearly-full", \
-	  "the file system has enough space to start, but not for the index files and a " \
+	  "there is enough disk space for Kafka to start, but not for the index files and a " \
 	  "snapshot", \
 	  "Kafka exits when it cannot write its metadata log.", \
 	  "Free up space, but do not delete anything in the metadata directory.") \
 	X(READ_ONLY, NOTE, "read-only", \
-	  "the file system is mounted read-only, or the owner cannot access a file", \
+	  "the file system is mounted read-only, or a file lacks owner read/write permission", \
 	  "Kafka opens all segments and indexes for writing, and exits if it cannot. The " \
 	  "kernel remounts a file system read-only after disk errors.", \
 	  "No action is needed if this is just a copy, or if Kafka uses a different mount. " \
@@ -701,7 +718,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "file ownership is inconsistent, so Kafka may be unable to access a file", \
 	  "This is common after copying files as root. If Kafka runs as the user who owns the " \
 	  "other files, it will exit, unless an ACL or group membership grants access.", \
-	  "Run chown -R to give the Kafka user ownership of the files.") \
+	  "Use chown -R to make the Kafka user the owner of the files.") \
 	X(SETTING_DROPPED, NOTE, "setting-dropped", \
 	  "Kafka dropped an unsupported config from a snapshot", \
 	  "Since release 4.2.1, Kafka drops unknown topic, group and client metrics configs " \
@@ -714,8 +731,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "This is expected on a broker after a restore. Otherwise, compare with a voter's log.") \
 	X(UNKNOWN_FEATURE, WARNING, "unknown-feature", \
 	  "unknown feature or feature level", \
-	  "It was set by a newer Kafka release or another distribution. No known release can " \
-	  "start from this log.", \
+	  "The feature was set by a newer Kafka release or another distribution. No known " \
+	  "release can start from this log.", \
 	  "Roll back to the Kafka version that last ran on this node. If kmeta supports that " \
 	  "version, restore the log from another node.") \
 	X(UNKNOWN_TAG, NOTE, "unknown-tag", \
@@ -744,19 +761,19 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a partition's partition.metadata or leader-epoch-checkpoint is corrupt", \
 	  "The log directory will go offline. If it is the only log directory, the broker will " \
 	  "exit.", \
-	  "Move leader-epoch-checkpoint aside. Recreate partition.metadata with the topic ID: " \
-	  "without it, the broker will treat the partition as stray. kmeta DIR prints the " \
-	  "commands.") \
+	  "If leader-epoch-checkpoint is corrupt, move it aside. If partition.metadata is " \
+	  "corrupt, recreate it with the correct topic ID, or the broker will treat the " \
+	  "partition as stray. Run 'kmeta DIR' to get the commands.") \
 	X(STRAY_PARTITION, ERROR, "stray-partition", \
 	  "a non-empty partition will be marked as stray or deleted on the next startup", \
 	  "The partition is not in the metadata log, or its directory does not have the " \
 	  "topic's ID. A broker renames such a directory to NAME-stray; release 3.6 deletes it.", \
-	  "Do not start any node yet. Run kmeta DIR for the steps to preserve the records.") \
+	  "Do not start any node yet. Run 'kmeta DIR' to see how to preserve the records.") \
 	X(PUT_ASIDE, ERROR, "partition-put-aside", \
-	  "a non-empty partition directory is marked as stray or for deletion", \
-	  "A broker started with metadata that did not include the topic. It ignores " \
-	  "NAME-stray directories, and deletes NAME-delete directories.", \
-	  "Stop Kafka. Run kmeta DIR for the steps to restore the records.") \
+	  "a non-empty partition directory is marked as stray or scheduled for deletion", \
+	  "A broker was started with metadata that did not include the topic. Brokers ignore " \
+	  "NAME-stray directories and delete NAME-delete directories.", \
+	  "Stop Kafka. Run 'kmeta DIR' to see how to restore the records.") \
 	X(UNUSED_PARTITION, NOTE, "unused-partition", \
 	  "a partition is still on disk after being deleted or moved to another broker", \
 	  "The broker was down when the partition was removed. It will mark the directory as " \
@@ -765,9 +782,9 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "to free space.") \
 	X(OTHER_NODE_ID, ERROR, "other-node-id", \
 	  "the node ID in meta.properties does not match the log or the configuration", \
-	  "Kafka exits if node.id differs between meta.properties and the configuration. If it " \
-	  "was changed in both, the broker will treat all partitions as stray, because they " \
-	  "are assigned to the old ID.", \
+	  "Kafka exits if node.id differs between meta.properties and the configuration. If " \
+	  "node.id was changed in both places, the broker will treat all partitions as stray, " \
+	  "because they are assigned to the old ID.", \
 	  "Restore the node's previous ID in meta.properties and in the configuration.") \
 	X(REFUSED_SETTING, NOTE, "refused-setting", \
 	  "a topic has a config value that some releases reject", \
@@ -776,13 +793,13 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(NOT_WRITABLE, NOTE, "not-writable", \
 	  "the current user cannot write to a file that Kafka needs to modify", \
 	  "If Kafka runs as the same user as kmeta, it will exit with \"Permission denied\".", \
-	  "No action is needed if Kafka runs as the owner. Otherwise change the owner with " \
-	  "chown -R.") \
+	  "No action is needed if Kafka runs as the file's owner. Otherwise, change the owner " \
+	  "with chown -R.") \
 	X(BAD_SETTINGS, ERROR, "bad-settings", \
-	  "the server configuration is invalid, or does not match the disk", \
+	  "the server configuration is invalid, or does not match the log directory", \
 	  "Kafka checks server.properties when it starts. A controller in a static quorum must " \
 	  "also be listed in controller.quorum.voters.", \
-	  "Fix the configuration; do not modify the disk.") \
+	  "Fix the configuration; do not modify the log directory.") \
 	X(ODD_SETTINGS, WARNING, "odd-settings", \
 	  "the server configuration is inconsistent with the log or with the other nodes", \
 	  "Kafka will start, but the voters may be unable to reach each other, or may disagree " \
@@ -790,17 +807,17 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Fix the configuration, unless a proxy maps the port or the voters are being changed.") \
 	X(IN_USE, ERROR, "in-use", \
 	  "another process is using the server's log directory or port", \
-	  "Usually the same server is still running or shutting down. This shows up only in " \
-	  "the server log.", \
+	  "Usually, a previous instance of the server is still running or shutting down. This " \
+	  "problem can be detected only from the server log.", \
 	  "Stop the other process, or wait for it to exit. Do not delete .lock: two servers " \
 	  "sharing a directory will corrupt it.") \
 	X(MISSING_PARTITION, ERROR, "missing-partition", \
 	  "a replica that may become leader is missing acknowledged records or its entire " \
 	  "directory", \
-	  "The broker silently recreates a missing partition directory. If it then becomes " \
-	  "leader, the followers will truncate their logs to match.", \
-	  "Do not start any node yet. Run kmeta on the disks of all nodes. If another replica " \
-	  "has the records, a recovery will make it the leader.") \
+	  "The broker silently recreates a missing partition directory. If that replica then " \
+	  "becomes leader, the followers will truncate their logs to match.", \
+	  "Do not start any node yet. Run kmeta on all nodes' log directories. If another " \
+	  "replica has the records, kmeta recover will make that replica the leader.") \
 	X(ODD_PARTITION_FILE, ERROR, "odd-partition-file", \
 	  "a partition's segment or index file has an invalid name (no offset)", \
 	  "The broker parses the offset from each of these file names on startup, and exits if " \
@@ -809,18 +826,18 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(PARTITION_TWICE, ERROR, "partition-twice", \
 	  "the same partition exists in two log directories of a node", \
 	  "The directory was copied, or a failed disk came back. The broker will exit.", \
-	  "Move the copy with fewer records out of its log directory. kmeta DIR... prints the " \
-	  "commands.") \
+	  "Move the copy with fewer records out of its log directory. Run 'kmeta DIR...' to " \
+	  "get the commands.") \
 	X(QUORUM_AT_RISK, WARNING, "quorum-at-risk", \
 	  "all files are valid, but the voters may elect a leader with an incomplete log, or " \
 	  "no leader at all", \
 	  "A voter has an empty or outdated log, or is unreachable. This finding is reported " \
 	  "only by kmeta verify.", \
-	  "Start the nodes in the order that kmeta DIR... prints.") \
+	  "Start the nodes in the order shown by 'kmeta DIR...'.") \
 	X(TOO_FEW_REPLICAS, WARNING, "too-few-replicas", \
 	  "a server is rejecting requests because there are not enough replicas", \
-	  "By default, Kafka's internal topics require three brokers. This shows up only in " \
-	  "the server log.", \
+	  "By default, Kafka's internal topics require three brokers. This problem can be " \
+	  "detected only from the server log.", \
 	  "Start the missing brokers, or lower the config named in the message.") \
 	X(NO_CHECKSUM, WARNING, "no-checksum", \
 	  "a text dump cannot be verified against its checksums", \

@@ -44,7 +44,7 @@ extern "C" {
  */
 /* clang-format off */
 #define KMETA_CAUSES(X) \
-	X(CONTROLLER_ELECTED, WARNING, "controller-elected", "a new active controller") \
+	X(CONTROLLER_ELECTED, WARNING, "controller-elected", "a controller became active") \
 	X(CONTROLLER_REGISTERED, NOTE, "controller-registered", "a controller started") \
 	X(CONTROLLER_UNREGISTERED, NOTE, "controller-unregistered", "a controller was removed") \
 	X(VOTERS_CHANGED, WARNING, "voters-changed", "the voter set changed") \
@@ -74,7 +74,7 @@ extern "C" {
 	X(DIRECTORIES_ASSIGNED, NOTE, "directories-assigned", "brokers reported replica directory assignments") \
 	X(EPOCHS_RAISED, NOTE, "epochs-raised", "the leader epoch was bumped without a leader change") \
 	X(ELR_CHANGED, NOTE, "elr-changed", "the eligible leader replicas changed") \
-	X(ELR_CLEARED, NOTE, "elr-cleared", "the eligible leader replicas were dropped") \
+	X(ELR_CLEARED, NOTE, "elr-cleared", "the eligible leader replicas were cleared") \
 	X(TOPIC_MADE, NOTE, "topic-made", "a topic was created") \
 	X(TOPIC_MADE_AGAIN, WARNING, "topic-made-again", "a deleted topic was recreated") \
 	X(TOPIC_GROWN, NOTE, "topic-grown", "partitions were added to a topic") \

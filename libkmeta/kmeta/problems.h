@@ -35,7 +35,7 @@ extern "C" {
 	X(REPLICA_WITHOUT_BROKER, WARNING, "replica-without-broker", \
 	  "a partition has a replica on a broker that is not registered") \
 	X(REPLICA_WITHOUT_DIRECTORY, WARNING, "replica-without-directory", \
-	  "a replica is assigned to a log directory that is missing from its broker") \
+	  "a replica is assigned to a log directory that its broker does not have") \
 	X(UNDER_REPLICATED, WARNING, "under-replicated", \
 	  "a partition has out-of-sync replicas") \
 	X(REASSIGNMENT_STUCK, WARNING, "reassignment-stuck", \
@@ -45,7 +45,7 @@ extern "C" {
 	X(VOTER_NOT_REGISTERED, WARNING, "voter-not-registered", \
 	  "a voter is not registered as a controller") \
 	X(LEVEL_HELD_BACK, WARNING, "level-held-back", \
-	  "some nodes block a feature upgrade that the others support") \
+	  "a feature upgrade is blocked because only some nodes support it") \
 	X(MIGRATION_UNFINISHED, WARNING, "migration-unfinished", \
 	  "the migration from ZooKeeper is not finished") \
 	X(BROKER_OF_ZOOKEEPER, WARNING, "broker-of-zookeeper", \
@@ -69,7 +69,7 @@ extern "C" {
 	X(CONFIG_WITHOUT_BROKER, NOTE, "config-without-broker", \
 	  "a config belongs to a broker that is not registered") \
 	X(SETTING_REMOVED, NOTE, "setting-removed", \
-	  "a config was removed in a later release") \
+	  "a config is no longer supported in a later Kafka release") \
 	X(NO_OP_RATE, NOTE, "no-op-rate", \
 	  "NO_OP records are written at an abnormal rate") \
 	X(OLD_METADATA_VERSION, NOTE, "old-metadata-version", \
@@ -115,13 +115,13 @@ extern "C" {
 	  "a broker will reject a dynamic thread count on startup, and then ignore all cluster " \
 	  "defaults") \
 	X(THREAD_COUNT_UNCHECKED, NOTE, "thread-count-unchecked", \
-	  "a broker will reject a dynamic thread count on startup, unless it is within a " \
-	  "factor of two of the static value") \
+	  "a broker will reject a dynamic thread count on startup unless the count is between " \
+	  "half and twice the static value") \
 	X(KEPT_ONLY_BY_LOG, NOTE, "kept-only-by-log", \
-	  "retention depends on a dynamic broker config; if it is dropped, the static value " \
-	  "will delete records") \
+	  "retention relies on a dynamic broker config; if that config is lost, the static " \
+	  "value applies and records will be deleted") \
 	X(SETTING_IGNORED, NOTE, "setting-ignored", \
-	  "brokers ignore a dynamic config, since it is invalid or read-only") \
+	  "brokers are ignoring a dynamic config that is invalid or read-only") \
 	X(SETTING_IN_SNAPSHOT, NOTE, "setting-in-snapshot", \
 	  "a broker's snapshot still refers to a class or file that was removed from its " \
 	  "configs") \
@@ -131,8 +131,8 @@ extern "C" {
 	  "a node can lose SCRAM users on startup, because a user was deleted after the last " \
 	  "snapshot") \
 	X(USERS_DEPEND_ON_ORDER, NOTE, "users-depend-on-order", \
-	  "a SCRAM user was deleted after the last snapshot; with other usernames, a node " \
-	  "could lose users on startup")
+	  "a SCRAM user was deleted after the last snapshot; if the usernames were different, " \
+	  "a node could lose users on startup")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,

@@ -34,8 +34,8 @@ class Opener {
     const { blob, isFull, fault } = this.#unpack(entry, this.#room);
 
     if (isFull) {
-      this.notes.push(`${entry.path}: left out: the page unpacks ${UNPACKED_LIMIT / MEBIBYTE} MiB at most. ` +
-        'Unpack it, and drop the folder.');
+      this.notes.push(`${entry.path}: skipped: the page extracts ${UNPACKED_LIMIT / MEBIBYTE} MiB at most. ` +
+        'Extract it, and drop the folder here.');
       this.#room = 0;
       return [];
     }
@@ -65,8 +65,8 @@ class Opener {
     if (earlierFault || fault)
       this.notes.push(`${archive}: ${earlierFault || fault}. Files reported below as missing or corrupt may be intact on disk.`);
     if (skipped.count)
-      this.notes.push(`${archive}: left out ${skipped.count} of its members, such as ${skipped.first}: ` +
-        'links, special files, and paths that are too long or have "..".');
+      this.notes.push(`${archive}: skipped ${skipped.count} of its entries, such as ${skipped.first}: ` +
+        'links, special files, and paths that are too long or contain "..".');
     return [{ path: archive }, ...entries.values()];
   }
 }

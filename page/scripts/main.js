@@ -107,7 +107,7 @@ async function saveView() {
   const isSaved = !result.failure && result.output.size > 0;
 
   if (isSaved) download(result.output);
-  showOutput({ ...result, output: isSaved ? `records.jsonl has ${result.output.size} bytes. Run shows the records again.` : '' });
+  showOutput({ ...result, output: isSaved ? `records.jsonl has ${result.output.size} bytes. Click Run to view the records.` : '' });
   showStatus(statusOf(result, performance.now() - start), false);
 }
 

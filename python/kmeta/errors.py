@@ -48,7 +48,7 @@ class KmetaError(Exception):
         """the exit status, or the negative number of a signal"""
         self.findings = findings or [Finding.from_line(line) for line in lines]
         texts = [_CODE.sub('', line) for line in lines] or [finding.message for finding in self.findings]
-        super().__init__('; '.join(texts) or f'{command} ended with status {status}')
+        super().__init__('; '.join(texts) or f'{command} exited with status {status}')
 
     @property
     def finding(self) -> Optional[Finding]:
@@ -60,4 +60,4 @@ class CommandMissing(KmetaError):
     """The commands of kmeta are not installed."""
 
     def __init__(self, command: str):
-        super().__init__(command, 127, [f'{command} is neither in $KMETA_BIN nor in PATH'])
+        super().__init__(command, 127, [f'{command} not found in $KMETA_BIN or PATH'])

@@ -252,7 +252,7 @@ def _find(spark: SparkSession, path: Paths, wanted: Wanted, names: Optional[Name
             cluster, node = names(directory) if names else _names(directory, patterns)
             places[row.path] = _Place(cluster, node, row.path, row.length, row.length > _LARGE)
     if not places:
-        raise FileNotFoundError(f'no log at {path}: name metadata directories, as in BUCKET/*/__cluster_metadata-0')
+        raise FileNotFoundError(f'no log at {path}: specify metadata directories, as in BUCKET/*/__cluster_metadata-0')
     return places
 
 

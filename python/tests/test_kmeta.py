@@ -174,7 +174,7 @@ def test_names_that_look_like_options(tmp_path, monkeypatch):
 
 def test_commands_that_are_missing(monkeypatch, tmp_path):
     monkeypatch.setenv('KMETA_BIN', str(tmp_path))
-    with pytest.raises(kmeta.CommandMissing, match='kmeta-dump is neither in'):
+    with pytest.raises(kmeta.CommandMissing, match='kmeta-dump not found in'):
         next(kmeta.records(node))
 
 

@@ -80,9 +80,9 @@ def test_a_cut_archive_says_so(desk, tmp_path, pack):
 
 HOSTILE = {
     'outside': (member('../<img src=x>'), 'such as ../<img src=x>'),
-    'link': (member('loop', type=tarfile.SYMTYPE, linkname='loop'), 'left out 1 '),
-    'hard link': (member('loop', type=tarfile.LNKTYPE, linkname='loop'), 'left out 1 '),
-    'deep': (member('a/' * 50000 + 'a'), 'left out 1 '),
+    'link': (member('loop', type=tarfile.SYMTYPE, linkname='loop'), 'skipped 1 '),
+    'hard link': (member('loop', type=tarfile.LNKTYPE, linkname='loop'), 'skipped 1 '),
+    'deep': (member('a/' * 50000 + 'a'), 'skipped 1 '),
     'negative size': (member('a', pax_headers={'size': '-1536'}), 'is corrupt'),
     'huge size': (member('a', size=1 << 50), 'is truncated'),
     'huge name': (member('a', type=tarfile.GNUTYPE_LONGNAME, size=1 << 32), 'is corrupt'),
@@ -118,4 +118,4 @@ def test_too_many_members(desk, tmp_path):
 
 def test_a_bomb(desk, tmp_path):
     bomb = gzip.compress(member(SEGMENT, size=1 << 36)) + gzip.compress(bytes(1 << 24)) * 4096
-    assert 'Unpack it, and drop the folder' in drop_bytes(desk, tmp_path, bomb).notes
+    assert 'Extract it, and drop the folder' in drop_bytes(desk, tmp_path, bomb).notes

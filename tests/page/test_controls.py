@@ -81,8 +81,8 @@ def test_the_policy_refuses_requests_and_foreign_scripts(desk):
 
 def test_what_a_page_cannot_do(desk):
     desk.drop(NODE)
-    assert '--follow is not in this build' in desk.view('History', 'orders --follow').messages
-    assert '--out is not in this build' in desk.view('Report', '--out=new.html').messages
+    assert '--follow is not available in this build' in desk.view('History', 'orders --follow').messages
+    assert '--out is not available in this build' in desk.view('Report', '--out=new.html').messages
 
 
 @pytest.mark.only_drops

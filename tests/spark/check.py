@@ -362,7 +362,7 @@ def test_nothing_there_is_said(spark):
         try:
             kmeta.spark.records(spark, folder)
         except FileNotFoundError as error:
-            assert 'name metadata directories' in str(error)
+            assert 'specify metadata directories' in str(error)
         else:
             raise AssertionError('nothing was said')
 

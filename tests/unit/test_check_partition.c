@@ -207,7 +207,7 @@ Test(check_partition, many_replicas)
 	cr_assert(image_add_topic(image, id, (struct kmeta_bytes){ (const uint8_t *)"t", 1 }));
 	cr_assert(image_put_partition(image, image_topic(image, id), 0, &state));
 	partition_check_after(&check, image_partition(image, image_topic(image, id), 0), false);
-	cr_expect_str_eq(said, "replicas contains 60000 nodes");
+	cr_expect_str_eq(said, "replicas is unusually long (60000 nodes)");
 	kmeta_buffer_release(&replicas);
 	kmeta_image_free(image);
 }

@@ -145,7 +145,7 @@ static const struct {
 	  "topic_id is not the metadata topic ID, AAAAAAAAAAAAAAAAAAAAAQ" },
 	{ META, "# by hand\nversion = 1\nnode.id=7\ncluster.id=c\n", NULL },
 	{ META, "version=0\nbroker.id=7\ncluster.id=c\n", NULL },
-	{ META, "version=2\n", "meta.properties has version 2, which is newer than this kmeta supports" },
+	{ META, "version=2\n", "meta.properties has version 2, which is too new for this version of kmeta" },
 	{ META, "node.id=7\n", "unsupported version (expected 0 or 1)" },
 	{ META, "version=1\nbroker.id=7\ncluster.id=c\n", "node.id is missing" },
 	{ META, "version=0\nbroker.id=x\ncluster.id=c\n", "broker.id is not a number: 'x'" },

@@ -192,7 +192,7 @@ static void leave_filter(struct model *m)
 {
 	filter_clear(m);
 	cursor_refresh(m);
-	model_say(m, "filter cleared: press & and Up to restore it");
+	model_say(m, "filter cleared: press & then Up to restore it");
 }
 
 /* Returns false if there was no work to stop. */
@@ -319,7 +319,7 @@ static const struct binding browser_keys[] = {
 	{ ',', NULL, NULL, events_seek_trouble, BACKWARD, "previous-trouble" },
 	{ PRESS_BACKSPACE, "Backspace", "go back to the previous position or view", go_back, 0,
 	  "back" },
-	{ '[', "[ ]", "previous or next change of the selected entity", step_by, BACKWARD,
+	{ '[', "[ ]", "previous or next change to the selected entity", step_by, BACKWARD,
 	  "previous-change" },
 	{ ']', NULL, NULL, step_by, FORWARD, "next-change" },
 	{ '/', "/ \\", "search forwards or backwards (regular expression)", ask_search, FORWARD,
@@ -327,11 +327,12 @@ static const struct binding browser_keys[] = {
 	{ '\\', NULL, NULL, ask_search, BACKWARD, "search-backwards" },
 	{ 'n', "n N", "next or previous match", search_again, FORWARD, "next-match" },
 	{ 'N', NULL, NULL, search_again, BACKWARD, "previous-match" },
-	{ '&', "&", "filter lines: type=PARTITION_CHANGE topic=orders; empty clears the filter",
+	{ '&', "&", "filter lines: type=PARTITION_CHANGE topic=orders (leave blank to clear)",
 	  ask_filter, 0, "filter" },
 	{ ':', ":", ":OFFSET, :@POINT, :PERCENT%, :topics and other tables, :session, :w FILE, :q",
 	  ask_command, 0, "command" },
-	{ 'F', "F", "toggle follow mode; moving pauses, G resumes", toggle_following, 0, "follow" },
+	{ 'F', "F", "toggle follow mode (scrolling pauses it, G resumes)", toggle_following, 0,
+	  "follow" },
 	{ 'v', "v", "select lines (or drag with the mouse); Esc cancels", select_lines, 0,
 	  "select" },
 	{ 'y', "y", "copy the selection, or the record as JSON, to the clipboard", copy_record, 0,

@@ -207,7 +207,7 @@ static void enter_command(void *browser, const char *text)
 	number = strtoll(text, &end, 10);
 	if (end == text || errno || (*end && strcmp(end, "%") != 0) || number < 0) {
 		model_complain(&b->model,
-		               "unknown command '%s': use :OFFSET, :@TIME, :N%%, :topics, :w "
+		               "unknown command '%s'; try :OFFSET, :@TIME, :N%%, :topics, :w "
 		               "FILE, :q",
 		               text);
 	} else if (*end) {

@@ -154,7 +154,7 @@ static void save_session(struct browser *b, const char *name, char *path)
 	if (!strchr(name, '/'))
 		user_file_directories(path);
 	if (!may_write(path)) {
-		model_complain(&b->model, "%s: the file exists and is not a session", path);
+		model_complain(&b->model, "%s: the file exists and is not a saved session", path);
 	} else if (!put_session(b, &text)) {
 		model_complain(&b->model, "out of memory");
 	} else if (!user_file_write(path, kmeta_buffer_bytes(&text))) {
@@ -214,8 +214,8 @@ static bool find_points(struct model *m, struct session *session, char *why, siz
 		snprintf(why, why_size, "the log is still being indexed: try again later");
 	else if (i == session->points_count)
 		snprintf(why, why_size,
-		         "the log starts at offset %" PRId64 " now, so none of the saved positions "
-		         "exist",
+		         "the log now starts at offset %" PRId64
+		         ", so none of the saved positions exist",
 		         begin);
 	else
 		snprintf(why, why_size,
@@ -281,7 +281,7 @@ static void load_session(struct browser *b, const char *path)
 		use_session(b, &session);
 		if (!b->model.is_error && session.points_lost)
 			model_say(&b->model,
-			          "session loaded; %zu saved positions are no longer in the log",
+			          "session loaded; %zu saved positions no longer exist in the log",
 			          session.points_lost);
 		else if (!b->model.is_error)
 			model_say(&b->model, "session loaded");

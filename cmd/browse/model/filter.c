@@ -138,8 +138,8 @@ static bool is_name(const char *name, struct kmeta_finding *why)
 	for (const char *const *known = filter_names; *known; known++)
 		if (!strncmp(*known, name, size) && (!(*known)[size] || (*known)[size] == '='))
 			return true;
-	at = (size_t)snprintf(why->message, sizeof(why->message), "unknown term '%s'; expected",
-	                      name);
+	at = (size_t)snprintf(why->message, sizeof(why->message),
+	                      "unknown term '%s'; expected:", name);
 	for (const char *const *known = filter_names; *known && at < sizeof(why->message); known++)
 		at += (size_t)snprintf(why->message + at, sizeof(why->message) - at, " %.*s",
 		                       (int)strcspn(*known, "="), *known);
@@ -243,8 +243,8 @@ static void say_if_names_lack(struct model *m, const struct kmeta_filter *filter
 	if (start)
 		model_complain(
 			m,
-			"the filter may miss topics created before offset %lld, whose names are "
-			"unknown: use the topic ID, or open a directory with a snapshot",
+			"the filter may miss topics created before offset %lld (names unknown). "
+			"Use the topic ID, or open a directory with a snapshot",
 			(long long)start);
 }
 

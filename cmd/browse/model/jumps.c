@@ -89,9 +89,7 @@ static enum found go_and_say(struct model *m, bool down, unsigned flag, row_test
 	const enum found found = go_to_row(m, down, flag, is_it);
 
 	if (found == ROW_NONE && m->filter.terms)
-		model_say(m,
-		          "no %s %s this line matches the filter: press & and Enter to clear the "
-		          "filter",
+		model_say(m, "no matching %s %s this line; press & then Enter to clear the filter",
 		          what, down ? "after" : "before");
 	else if (found == ROW_NONE)
 		model_say(m, "no %s %s this line%s", what, down ? "after" : "before",

@@ -160,8 +160,8 @@ bool model_tick(struct model *m, bool wait)
 void model_toggle_following(struct model *m)
 {
 	m->follow.is_on = !model_follows(m);
-	model_say(m,
-	          m->follow.is_on ? "following: moving pauses, G resumes" : "no longer following");
+	model_say(m, m->follow.is_on ? "following the log: scroll to pause, G to resume"
+	                             : "no longer following");
 	if (m->follow.is_on)
 		cursor_move(m, TO_END, 1);
 }

@@ -41,9 +41,10 @@ static enum kmeta_status take_key_line(struct own_keys *keys, char *line, int nu
 	size = strcspn(at, blanks);
 	line[(size_t)(at - line) + size] = '\0';
 	if (size >= OWN_NAME || !is_action(at))
-		return wrong_file(
-			why, path,
-			"line %d: unknown action '%.60s'; press : and Tab in kmeta-browse to list the actions",
+		return finding_refuse(
+			why, KMETA_BAD_ARGUMENT, path,
+			"line %d: unknown action '%.60s'; to list actions, press ':' then Tab in "
+			"kmeta-browse",
 			number, at);
 	memcpy(own->name, at, size + 1);
 	keys->count++;

@@ -345,9 +345,9 @@ static bool find_other_side(struct screen *s, struct moment *side)
 		*side = moment_of_snapshot(m, end);
 		free(path);
 	} else {
-		diff_explain(s, "No mark or snapshot to compare with. Set a mark in the log with m "
-		                "and a letter,\n"
-		                "then move the cursor to see the changes since the mark.");
+		diff_explain(s, "No mark or snapshot to compare with. In the log, press m and a "
+		                "letter to set a mark,\n"
+		                "then move the cursor to see what changed since.");
 		return false;
 	}
 	return side->point.value >= 0;

@@ -177,8 +177,7 @@ static void close_access_view(struct screen *s)
 }
 
 static const struct binding effect_keys[] = {
-	{ 'J', "J K", "next or previous record, updating this view", log_step, FORWARD,
-	  "next-record" },
+	{ 'J', "J K", "step to the next or previous record", log_step, FORWARD, "next-record" },
 	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },
 };
 

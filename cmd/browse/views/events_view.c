@@ -226,8 +226,7 @@ static void list_events(struct screen *s)
 		             (long long)events_left_out(e->events));
 	if (e->is_broken)
 		content_line(&content, 0, "corrupt",
-		             "the log has errors, and events may be missing: %s: %s (offset %lld, "
-		             "byte %lld)",
+		             "log errors may hide some events. %s: %s (offset %lld, byte %lld)",
 		             kmeta_code_name(e->damage.code), e->damage.message,
 		             (long long)e->damage.offset, (long long)e->damage.position);
 	outline_take(&e->outline, &content);
@@ -637,8 +636,8 @@ static void events_search(struct screen *s, bool backwards)
 }
 
 static const struct binding events_keys[] = {
-	{ '\n', "Enter", "go to the first record, or expand/fold a + line", go_to_event, 0,
-	  "open" },
+	{ '\n', "Enter", "go to the event's first record, or expand or fold a group", go_to_event,
+	  0, "open" },
 	{ '>', "< >", "jump to the previous or next chart column", move_column, FORWARD, "later" },
 	{ '<', NULL, NULL, move_column, BACKWARD, "earlier" },
 	{ '+', "+ -", "zoom in or out on the event", zoom_in, 0, "zoom-in" },

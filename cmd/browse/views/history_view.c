@@ -204,7 +204,7 @@ static void go_to_change(struct screen *s)
 }
 
 static const struct binding history_keys[] = {
-	{ '\n', "Enter", "go to this change's record", go_to_change, 0, "open" },
+	{ '\n', "Enter", "go to the matching record", go_to_change, 0, "open" },
 	WAY_KEYS,
 };
 

@@ -51,9 +51,9 @@ static void put_batch_fields(struct screen *s, struct content *content,
 {
 	const bool open = key_set_has(&record_of(s)->outline.toggled, bytes_of("batch"));
 	const char *codec = kmeta_codec_name(batch->attributes & KMETA_BATCH_CODEC);
-	struct outline_line *line =
-		content_line(content, 0, "batch", "batch of %d at byte %lld of %s", batch->count,
-	                     (long long)batch->position, path_for_people(batch->file));
+	struct outline_line *line = content_line(
+		content, 0, "batch", "%d-record batch at byte %lld of %s", batch->count,
+		(long long)batch->position, path_for_people(batch->file));
 
 	if (!line)
 		return;
@@ -69,7 +69,7 @@ static void put_batch_fields(struct screen *s, struct content *content,
 	content_line(content, 1, "", "codec=%s", codec ? codec : "unknown");
 	content_line(content, 1, "", "attributes=0x%04x", batch->attributes);
 	content_line(content, 1, "", "crc=%08x%s", batch->crc,
-	             batch->valid ? "" : ", mismatch: the content may be corrupt");
+	             batch->valid ? "" : " (mismatch; the batch may be corrupt)");
 	content_line(content, 1, "", "producerId=%lld producerEpoch=%d baseSequence=%d",
 	             (long long)batch->producer_id, batch->producer_epoch, batch->base_sequence);
 }

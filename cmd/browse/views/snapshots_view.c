@@ -174,7 +174,7 @@ static void compare_with_earlier(struct screen *s)
 		s->wish.to = line->from;
 		return;
 	}
-	model_say(s->model, "no earlier valid snapshot");
+	model_say(s->model, "no earlier valid snapshot to compare with");
 }
 
 static void snapshots_close(struct screen *s)

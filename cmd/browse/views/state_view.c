@@ -335,7 +335,7 @@ static void state_search(struct screen *s, bool backwards)
 static const struct binding state_keys[] = {
 	{ '\n', "Enter", "fold or unfold, or jump to the affected entity", state_toggle, 0,
 	  "open" },
-	{ 'J', "J K", "next or previous record, updating the state", log_step, FORWARD,
+	{ 'J', "J K", "show the state at the next/previous record", log_step, FORWARD,
 	  "next-record" },
 	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },
 	WAY_KEYS,

@@ -415,8 +415,7 @@ static void say_why_empty(struct screen *s, struct area area)
 		            (long long)s->model->cursor.offset);
 	else
 		grid_format(&s->grid, area, 0, STYLE_DIM, "%s",
-		            v->terms.count ? "no row matches the filter"
-		                           : "no rows at this offset");
+		            v->terms.count ? "no rows match the filter" : "no rows at this offset");
 }
 
 /* If there is little room, leave out the line of counts. */

@@ -132,7 +132,7 @@ static void table_start(struct screen *s, int from)
 		const char *what;
 		job_work *work;
 	} tasks[] = { [MAKE_TABLE] = { "loading the table", make_table_work },
-		      [CHOOSE_ROWS] = { "choosing rows", choose_rows_work },
+		      [CHOOSE_ROWS] = { "filtering", choose_rows_work },
 		      [SORT_ROWS] = { "sorting", sort_rows_work } };
 	struct table_state *v = table_of(s);
 
@@ -302,7 +302,7 @@ static void hide_column(struct screen *s)
 	const struct column *column;
 
 	if (look->count < 2) {
-		model_say(s->model, "cannot hide the last column");
+		model_say(s->model, "cannot hide the only column");
 		return;
 	}
 	column = &table_kind(table_of(s)->kind)->columns[look->columns[look->chosen]];
@@ -371,11 +371,11 @@ static const struct binding table_keys[] = {
 	{ '>', NULL, NULL, sort_chosen, BACKWARD, "sort-down" },
 	{ 'r', "r", "reverse the order", sort_other_way, 0, "reverse" },
 	{ 'H', "H", "hide the selected column", hide_column, 0, "hide-column" },
-	{ '+', "+", "show a column by name; empty restores the default columns", ask_in_table, '+',
+	{ '+', "+", "add a column by name (leave blank to restore the defaults)", ask_in_table, '+',
 	  "add-column" },
 	{ '&', "&", "filter rows: leader=none rf<3 topic~svc isr<replicas", ask_in_table, '&',
 	  "filter" },
-	{ 'J', "J K", "next or previous record, updating the table", log_step, FORWARD,
+	{ 'J', "J K", "show the table at the next/previous record", log_step, FORWARD,
 	  "next-record" },
 	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },
 };

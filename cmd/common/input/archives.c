@@ -98,7 +98,7 @@ static enum kmeta_status add_place(struct archives *archives, struct common *c, 
 
 	if (common_is_following(c))
 		common_usage(c, "--follow requires a live log, but %s is %s", name,
-		             guess == GUESS_TEXT ? "a text" : "an archive");
+		             guess == GUESS_TEXT ? "a text dump" : "an archive");
 	if (!ARRAY_RESERVE(archives->at, archives->capacity, archives->count + 1))
 		return finding_memory(why);
 	if (guess == GUESS_TEXT &&

@@ -97,14 +97,15 @@ static bool stands_for_directory(struct common *c, const char *path, char *const
                                  size_t count)
 {
 	if (are_whole_directory(path, files, count)) {
-		common_note(c, "reading %zu files as the directory %s", count, path);
+		common_note(c, "got %zu individual files; reading their directory %s instead",
+		            count, path);
 		return true;
 	}
 	if (!are_all_segments(c, path, files, count))
 		return false;
 	if (!c->command->joins_silently)
-		common_note(c, "reading %zu segments as one log, like %s %s", count, c->out.command,
-		            quote_path(path).at);
+		common_note(c, "reading %zu segments as one log, equivalent to: %s %s", count,
+		            c->out.command, quote_path(path).at);
 	return c->has_joined_segments = true;
 }
 
@@ -146,8 +147,8 @@ void common_note_part_of_log(struct common *c, struct input *in)
 	if (logdir_open(&dir, folder, false, &ignored) == KMETA_OK &&
 	    log_goes_on(&dir, in, &directory))
 		common_note(c,
-		            "the log continues after %s; for the latest state, pass the "
-		            "directory %s",
+		            "%s is not the last segment; for the latest state, run this command "
+		            "on the directory %s",
 		            name, quote_path(folder).at);
 	logdir_release(&dir);
 	input_release(&directory);
@@ -187,7 +188,7 @@ static size_t link_segments(struct common *c, struct input *in, size_t count,
 			in[n].extent.next_segment = next;
 			links++;
 		} else if (at < segments->count && segments->at[at].offset < next) {
-			common_note(c, "%s was not passed, so its records are omitted",
+			common_note(c, "%s is not among the inputs, so its records are omitted",
 			            segments->at[at].path);
 		}
 	}

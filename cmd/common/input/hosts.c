@@ -49,12 +49,12 @@ static const char *settings_of_host(const struct common *c, const char *name)
 		return files->count ? files->at[files->count - 1].value : NULL;
 	if (files->count != hosts)
 		common_usage(c,
-		             "got %zu --command-config options for %zu hosts: pass a single "
-		             "file, or one per host",
+		             "got %zu --command-config options for %zu hosts; specify one file "
+		             "for all hosts, or one per host",
 		             files->count, hosts);
 	if (c->named_addresses && c->named_addresses < hosts)
-		common_usage(c, "ambiguous host order: do not mix hosts in options with hosts in "
-		                "arguments");
+		common_usage(c, "ambiguous host order; specify hosts either as options or as "
+		                "arguments, not both");
 	return files->at[number_of_host(&c->hosts, name)].value;
 }
 
@@ -142,8 +142,8 @@ static void fetch_host(struct common *c, struct host *host, bool is_latest, bool
 		free(host->path);
 	}
 	common_fault(&gone, KMETA_LOG_GONE, host->name,
-	             "the leader deleted records before they could be fetched (%d attempts): use "
-	             "kmeta fetch --over-gap to fetch the rest",
+	             "the leader deleted records before they could be fetched (%d attempts). Use "
+	             "kmeta fetch --over-gap to fetch the remaining records",
 	             TRIES);
 	common_say(c, &gone);
 	exit(EXIT_TROUBLE);
@@ -199,8 +199,8 @@ void hosts_add(struct common *c, const char *name)
 
 	if (!c->command->needs)
 		common_usage(c,
-		             "this command needs log directories: use kmeta fetch %s --out=DIR "
-		             "to back up a running quorum first",
+		             "this command requires log directories. Back up the running quorum "
+		             "first: kmeta fetch %s --out=DIR",
 		             name);
 	if (number_of_host(list, name) < list->count)
 		return;

@@ -93,10 +93,10 @@ static void note_past_end(struct common *c, const struct input *in)
 		common_note(c, "%s: using the state from the snapshot taken at %s",
 		            in->until_address, local_time(c, end.time).at);
 	else
-		common_note(c, "%s is after the end of the log, @%lld at %s: using the end%s%s%s",
+		common_note(c, "%s is after the end of the log (@%lld, %s); using the end%s%s%s",
 		            in->until_address, (long long)end.offset, local_time(c, end.time).at,
-		            span ? "; @end" : "", span ? span : "",
-		            span ? " is relative to the end" : "");
+		            span ? ". Use @end" : "", span ? span : "",
+		            span ? " to count back from the last record" : "");
 }
 
 static void settle_until(struct common *c, struct input *in)
@@ -108,7 +108,7 @@ static void settle_until(struct common *c, struct input *in)
 		common_note(c, "%s resolves to %s (not today)", in->until_address,
 		            local_time(c, until.value).at);
 	if (start && !start->offset && until.value < start->time)
-		common_note(c, "%s is before the start of the log, at %s: the state is still empty",
+		common_note(c, "%s is before the start of the log (%s), so the state is empty",
 		            in->until_address, local_time(c, start->time).at);
 	window_settle(&in->window, &in->extent);
 	if (in->window.is_past_end)
@@ -152,7 +152,7 @@ void input_note_state(struct common *c, const struct input *in, const struct kme
 		            in->until_address,
 		            local_time(c, kmeta_image_moment(state).timestamp).at);
 	else if (until.kind == KMETA_POINT_OFFSET && until.value > end)
-		common_note(c, "%s is after the end of the log, @%lld: using the end",
+		common_note(c, "%s is after the end of the log (@%lld); using the end",
 		            in->until_address, (long long)end);
 }
 
@@ -162,8 +162,8 @@ static void note_no_segments(struct common *c, struct input *in)
 	if (in->extent.is_directory && !input_end(in) && in->extent.is_snapshot &&
 	    in->extent.end.offset > 0)
 		common_note(c,
-		            "%s has no log segments; showing snapshot records instead, with the "
-		            "snapshot's offsets and times",
+		            "%s has no log segments; showing the snapshot's records instead "
+		            "(their offsets and times differ from the log's)",
 		            in->path);
 }
 
@@ -310,7 +310,7 @@ static bool lacks_end_of_batch(const struct input *in, struct kmeta_finding *why
 	     (until.kind != KMETA_POINT_OFFSET || until.value <= in->text.cut_offset)))
 		return false;
 	common_fault(why, KMETA_OFFSET_GAP, NULL,
-	             "records from offset %lld are missing: the dump ends mid-batch",
+	             "records from offset %lld onward are missing: the dump ends mid-batch",
 	             (long long)in->text.cut_offset);
 	return true;
 }

@@ -15,7 +15,7 @@
 #include "hosts.h"
 #include "peek.h"
 
-#define JOIN_TEXTS "to read several dumps as one log, concatenate them: cat TEXT... >all"
+#define JOIN_TEXTS "to read several dumps as one log, concatenate them: cat DUMP... >combined.txt"
 
 struct opener {
 	struct common *c;
@@ -149,8 +149,8 @@ static enum kmeta_status open_config(struct opener *o, const char *path)
 	else
 		status = common_fault(
 			&o->why, KMETA_NOT_A_LOG, NULL,
-			"log directory %.150s not found: pass the volume or a copy, as in: kmeta "
-			"--config=%s DIR",
+			"log directory %.150s not found. Run kmeta --config=%s DIR, where DIR is "
+			"the volume or a copy of it",
 			first ? first : "(unknown)", quote_path(path).at);
 	search_result_release(&found);
 	return status;
@@ -203,8 +203,8 @@ static enum kmeta_status open_below(struct opener *o, const char *path, bool mus
 	else if (status == KMETA_OK)
 		status = common_fault(
 			&o->why, KMETA_NOT_A_LOG, NULL,
-			"no log directory in this archive: it must include the directory with "
-			"meta.properties and __cluster_metadata-0");
+			"no log directory found in this archive; expected a directory that "
+			"contains meta.properties and __cluster_metadata-0");
 	search_result_release(&found);
 	return status;
 }
@@ -328,7 +328,7 @@ static void join_names(struct common *c, const char *kept, const char *dropped)
 		common_note(c, "%s is the same directory as %s; ignoring the duplicate", dropped,
 		            kept);
 	else
-		common_note(c, "%s was passed twice; ignoring the duplicate", kept);
+		common_note(c, "%s was specified twice; ignoring the duplicate", kept);
 }
 
 static void drop_second_names(struct common *c)

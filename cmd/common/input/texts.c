@@ -10,9 +10,9 @@
 
 #define WITHOUT_CHECKSUMS "remove the checksums with jq 'del(.batch.crc)'"
 #define CHANGED_TEXT      "line %lld: the dump was edited, or converted to a charset other than UTF-8"
-#define HIDDEN_IN_TEXT                            \
-	"line %lld: a secret is \"" SECRET_HIDDEN \
-	"\", so kmeta cannot create a %s from this dump: dump again with --show-secrets"
+#define HIDDEN_IN_TEXT                                      \
+	"line %lld: a secret is masked as \"" SECRET_HIDDEN \
+	"\", so kmeta cannot create a %s from this dump; recreate the dump with --show-secrets"
 
 void texts_refuse_hidden(const struct common *c, const char *what)
 {
@@ -55,21 +55,19 @@ static void say_what_text_lacks(struct common *c, const char *name, const struct
 	struct kmeta_finding failure;
 
 	if (facts->gap_line)
-		common_note(
-			c,
-			"%s: line %lld: records are missing from this point; the dump is only an "
-			"excerpt",
-			name, (long long)facts->gap_line);
+		common_note(c,
+		            "%s: line %lld: records are missing here; the dump is only an excerpt",
+		            name, (long long)facts->gap_line);
 	if (facts->hidden_line && (c->flags & KMETA_SHOW_SECRETS || c->command->compares_states))
 		common_note(c,
 		            "%s: line %lld: secrets are hidden in this dump and cannot be shown or "
 		            "compared",
 		            name, (long long)facts->hidden_line);
 	if (facts->bare_line && c->command->lists_records)
-		common_note(
-			c,
-			"%s: the records have no offsets, epochs or times; they are numbered from 0",
-			name);
+		common_note(c,
+		            "%s: the records have no offsets, epochs or timestamps; numbering them "
+		            "from 0",
+		            name);
 	if (facts->changed_line)
 		common_note(c, "%s: " CHANGED_TEXT, name, (long long)facts->changed_line);
 	if (facts->failure_line) {

@@ -18,7 +18,7 @@ static const struct command_option filter_options[] = {
 	{ .name = "until",
 	  .argument = "POINT",
 	  .help = "stop at this point, like INPUT@POINT",
-	  .manual = "Stop at this point; equivalent to `@` after an input.",
+	  .manual = "Stop at this point; equivalent to appending `@POINT` to an input.",
 	  TO_TEXT(struct common, until),
 	  .value = "point (1500, 14:05, -1h, snapshot)",
 	  .yields = true },

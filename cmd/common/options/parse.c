@@ -236,13 +236,14 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 		{ " time from ", "since", "; did you mean --since?" },
 		{ " to at ", "until", "; did you mean --until?" },
 		{ " time since until from at ", "[@POINT]",
-		  ": append the point to the input, as in DIR@14:05" },
-		{ " format ", "output", ": use -o for the format, as in -o json" },
+		  "; append the offset or time to the input, as in DIR@14:05" },
+		{ " format ", "output", "; use -o to set the format, as in -o json" },
 		{ " exclude ", "not-topic", "; did you mean --not-topic?" },
 		{ " describe list ", "PATH-GLOB",
-		  ": kmeta topics DIR lists topics, and kmeta topics DIR NAME describes one" },
+		  ": use kmeta topics DIR to list topics, or kmeta topics DIR NAME to describe "
+		  "one" },
 		{ " index-sanity-check verify-index-only ", "files",
-		  ": kmeta verify DIR checks the indexes" },
+		  ": use kmeta verify DIR to check the indexes" },
 		{ " offsets-decoder transaction-log-decoder share-group-state-decoder remote-log-metadata-decoder key-decoder-class value-decoder-class ",
 		  "files",
 		  ": kmeta reads only the metadata log; use kafka-dump-log for other topics" },
@@ -279,19 +280,20 @@ static _Noreturn void refuse_name(const struct common *c, const struct parse *p,
 static const struct {
 	const char *word, *option, *hint;
 } misleading_words[] = {
-	{ "--exclude", "exclude-internal", "--not-topic=TOPIC excludes topics" },
-	{ "--topics", "topics-with-overrides", "--topic=TOPIC,... selects topics" },
+	{ "--exclude", "exclude-internal", "use --not-topic=TOPIC to exclude topics" },
+	{ "--topics", "topics-with-overrides", "use --topic=TOPIC,... to select topics" },
 	{ "--leader", "leaderless",
-	  "--broker=ID selects a broker's partitions, and --sort=leader sorts them" },
+	  "use --broker=ID to select a broker's partitions, or --sort=leader to sort by leader" },
 	{ "--time", "timeout",
 	  "for an earlier time, use kmeta image --problems with --until=TIME or INPUT@TIME" },
-	{ "--broker", "brokers", "--broker=ID selects one broker" },
-	{ "--to", "topic", "--until=POINT stops at an offset or a time" },
-	{ "--to", "top", "--until=POINT stops at an offset or a time" },
+	{ "--broker", "brokers", "use --broker=ID to select a broker" },
+	{ "--to", "topic", "use --until=POINT to stop at an offset or time" },
+	{ "--to", "top", "use --until=POINT to stop at an offset or time" },
 	{ "--top", "topic",
-	  "kmeta dump --limit=N prints the first records, and kmeta stat --top=N the largest topics" },
-	{ "--skip", "skip-record-metadata", "--not-type=TYPE excludes records" },
-	{ "--from", "from-log", "kmeta diff --since=POINT starts at an offset or a time" },
+	  "use kmeta dump --limit=N for the first records, or kmeta stat --top=N for the largest "
+	  "topics" },
+	{ "--skip", "skip-record-metadata", "use --not-type=TYPE to exclude records" },
+	{ "--from", "from-log", "use kmeta diff --since=POINT to start at an offset or time" },
 };
 
 /* Returns an option as it was typed, without its value. */
@@ -477,7 +479,7 @@ static void offer_abbreviation(struct parse *p, const struct command *command, c
 static void insert_operand(struct common *c, size_t at, char *word)
 {
 	if (!*word)
-		common_usage(c, "empty argument; check for an unset shell variable");
+		common_usage(c, "an argument is empty; check for an unset shell variable");
 	memmove(c->typed + at + 1, c->typed + at, (c->typed_count++ - at) * sizeof(*c->typed));
 	c->typed[at] = word;
 }

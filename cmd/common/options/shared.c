@@ -128,8 +128,8 @@ static const struct command_option host_options[] = {
 	  .group = GROUP_READING,
 	  .help = "client properties (TLS, SASL) for HOST:PORT",
 	  .manual = "Read the TLS and SASL properties for a running cluster from this file, as "
-	            "kmeta-fetch(1) does. Pass one file for all hosts, or one per host in the same "
-	            "order.",
+	            "kmeta-fetch(1) does. Specify one file for all hosts, or repeat the option "
+	            "for each host, in the same order as the hosts.",
 	  TO_LIST(struct common, client_settings),
 	  .value = "file" },
 	{ .name = "timeout",
@@ -154,8 +154,8 @@ static const struct command_option shared_options[] = {
 	{ .name = "color",
 	  .argument = "WHEN",
 	  .group = GROUP_OUTPUT,
-	  .help = "use colours",
-	  .manual = "`auto` (the default: on a terminal), `always` or `never`.",
+	  .help = "use colors",
+	  .manual = "`auto` (the default; uses color only on a terminal), `always` or `never`.",
 	  TO_WORD(struct common, color),
 	  .vocabulary = words_whens,
 	  .value = "when" },
@@ -174,9 +174,9 @@ static const struct command_option shared_options[] = {
 	  .argument = "WHEN",
 	  .group = GROUP_OUTPUT,
 	  .help = "show progress",
-	  .manual = "Show a progress bar on standard error after one second: `always`, `never` "
-	            "or `auto`. The default, `auto`, shows it if standard error is a terminal "
-	            "and standard output is not.",
+	  .manual = "When to show a progress bar on standard error: `always`, `never` or `auto`. "
+	            "The bar appears after one second. The default, `auto`, shows it if standard "
+	            "error is a terminal and standard output is not.",
 	  TO_WORD(struct common, show_progress),
 	  .vocabulary = words_whens,
 	  .value = "when" },

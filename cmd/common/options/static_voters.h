@@ -6,12 +6,13 @@
 #include "../command.h"
 
 /* The row of the option. "about" is its text in the manual. */
-#define STATIC_VOTERS_OPTION(function, about)                                                      \
-	{                                                                                          \
-		.name = "static-voters", .argument = "ID,...",                                     \
-		.help = "the node IDs in controller.quorum.voters",                                \
-		.manual = about " The value of that config, `1@host:9093,...`, is also accepted.", \
-		TO_FUNCTION(function), .value = "voter IDs"                                        \
+#define STATIC_VOTERS_OPTION(function, about)                                                 \
+	{                                                                                     \
+		.name = "static-voters", .argument = "ID,...",                                \
+		.help = "the node IDs in controller.quorum.voters",                           \
+		.manual = about " This option also accepts the config's full value, such as " \
+				"`1@host:9093,...`.",                                         \
+		TO_FUNCTION(function), .value = "voter IDs"                                   \
 	}
 
 /* Reads the ids into "ids", and points the options to them. A wrong value ends the process. */

@@ -15,7 +15,7 @@ struct named_table {
 
 static const struct named_table named_tables[] = {
 	{ "topics", "--kind=topic", "topics",
-	  "a topic name or ID; a single topic is shown with its configs and partitions",
+	  "a topic name or ID. For a single topic, its configs and partitions are also shown",
 	  "--sort=-partitions DIR" },
 	{ "partitions", "--kind=partition", "partitions",
 	  "a topic, or a partition such as orders/3", "--under-replicated DIR orders" },
@@ -25,19 +25,19 @@ static const struct named_table named_tables[] = {
 	{ "voters", "--kind=voter", "voters of a dynamic quorum", "a voter ID", "DIR@snapshot" },
 	{ "features", "--kind=feature", "features and their levels", "a feature",
 	  "DIR metadata.version" },
-	{ "acls", "--kind=acl", "ACLs",
-	  "a principal or a resource; all ACLs that apply to it are listed", "DIR User:alice" },
+	{ "acls", "--kind=acl", "ACLs", "a principal or a resource. All applicable ACLs are listed",
+	  "DIR User:alice" },
 	{ "access", "--access", "operations allowed for each principal, and the matching ACL",
 	  "a topic, one principal (User:alice), or another resource (group/billing, cluster/kafka-cluster)",
 	  "DIR User:alice orders" },
 	{ "configs", "--kind=config", "dynamic configs or, with --all, all effective configs",
-	  "a topic, a broker or another resource, or a config name",
+	  "a config name, or a resource such as a topic or broker",
 	  "--all DIR orders retention.ms" },
 	{ "quotas", "--kind=quota", "quotas",
 	  "a user, client ID, IP address or quota; applicable defaults are included",
 	  "DIR 10.1.2.3" },
 	{ "users", "--kind=scram", "SCRAM credentials", "a user", "DIR carol" },
-	{ "snapshots", "--checkpoints", "snapshots in a directory, and whether each is intact",
+	{ "snapshots", "--checkpoints", "snapshots in a directory, with their integrity status",
 	  NULL, "--json DIR" },
 };
 

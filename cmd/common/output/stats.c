@@ -137,7 +137,7 @@ static void put_sizes(const struct stats_text *c)
 		PUT(c, "  from %-11lld %13lld", 1LL << i, (long long)s->batch_sizes[i]);
 		put_bar(c, 34, s->batch_sizes[i], most);
 	}
-	PUT(c, "  the largest: ");
+	PUT(c, "  largest batch: ");
 	output_count(c->out, s->largest_batch, "byte", "bytes");
 	PUT(c, "\n");
 }

@@ -219,7 +219,7 @@ static bool can_be_named(const struct acl *acl)
 
 static bool is_possible(struct alter *a, const struct acl *acl)
 {
-	const char *obstacle = !has_meaning(a, acl) ? "this ACL, which has no effect"
+	const char *obstacle = !has_meaning(a, acl) ? "this ACL (it has no effect)"
 	                       : !can_be_named(acl) ? "this name"
 	                                            : NULL;
 

@@ -12,7 +12,8 @@ static const struct other_kind {
 	const char *limit;
 } other_kinds[] = {
 	{ KMETA_FEATURE, "featureLevel", "features must be changed with kafka-features" },
-	{ KMETA_SCRAM, "iterations", "SCRAM users are left unchanged: the log has no passwords" },
+	{ KMETA_SCRAM, "iterations",
+	  "SCRAM users are left unchanged, because the log does not store passwords" },
 	{ KMETA_TOKEN, NULL, "delegation tokens must be managed with kafka-delegation-tokens" },
 };
 
@@ -55,17 +56,18 @@ static void put_script_preface(const struct alter *a)
 		"#   BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] "
 		"[MAY_DELETE=yes] sh SCRIPT\n"
 		"#\n"
-		"# CLIENT holds super user credentials, as for --command-config. Kafka's tools "
+		"# CLIENT is a --command-config file with super user credentials. Kafka's tools "
 		"must be on the PATH,\n"
 		"# or in $KAFKA_HOME/bin. The script changes only values that still match the "
 		"first state,\n"
-		"# and lists what still differs. It is safe to rerun. CHECK=yes is a dry run.\n"
-		"# A config that is not known to be harmless, or an ACL that covers a newer "
-		"topic, needs approval:\n"
-		"# add its path to ALLOW, or set MAY_DELETE=yes for all. The script prompts once "
-		"before it\n"
-		"# adds an ALLOW, removes a DENY or adds partitions, but only when run on a "
-		"terminal.\n");
+		"# and lists any remaining differences. It is safe to rerun. Set CHECK=yes for a "
+		"dry run.\n"
+		"# Config changes not known to be harmless, and ACLs that cover a newer topic, "
+		"need approval:\n"
+		"# add each path to ALLOW, or set MAY_DELETE=yes to approve all. If run on a "
+		"terminal, the script\n"
+		"# prompts once before adding an ALLOW ACL, removing a DENY ACL or adding "
+		"partitions.\n");
 	if (a->summary.size)
 		buffer_text(out, "#\n# What it changes:\n");
 	buffer_add(out, a->summary.at, a->summary.size);

@@ -39,7 +39,7 @@ use_utf8() {
 	for name in "${LC_ALL:-${LC_CTYPE:-${LANG-}}}" C.UTF-8 en_US.UTF-8; do
 		[ "$(LC_ALL=$name locale charmap 2>/dev/null)" != UTF-8 ] || { export LC_ALL="$name" && return; }
 	done
-	! command -v locale >/dev/null || fail "some names need a UTF-8 locale: set LC_ALL to one"
+	! command -v locale >/dev/null || fail "some names require a UTF-8 locale: set LC_ALL"
 	export LC_ALL=C.UTF-8
 }
 
@@ -84,29 +84,30 @@ note() {
 # Runs through the changes without making one: each notes itself, and asks for what it needs.
 look() {
 	pass=look asked=''
-	kafka kafka-topics --describe || fail "cannot query $BOOTSTRAP; a login needs CLIENT=FILE"
+	kafka kafka-topics --describe || fail "cannot query $BOOTSTRAP; set CLIENT=FILE if it requires authentication"
 	printf '%s partitions\n' "$mark" | cat - "$work/said" >"$work/cluster" || fail "cannot write to $work"
 	{ checks && changes; } >"$work/wanted"
 }
 
 # judge cluster|widening|STAGE|all
 judge() {
+	rm -f "$work/pending" "$work/unapproved"
 	env LC_ALL=C work="$work" mark="$mark" brokers="$brokers" declined="$declined" awk -v question="$1" -f "$work/judge.awk" >"$work/verdicts" ||
 		fail "awk failed"
 }
 
 check_cluster_id() {
 	[ -n "$cluster" ] && find_tool kafka-cluster >/dev/null || return 1
-	kafka kafka-cluster cluster-id || fail "cannot query $BOOTSTRAP; a login needs CLIENT=FILE"
+	kafka kafka-cluster cluster-id || fail "cannot query $BOOTSTRAP; set CLIENT=FILE if it requires authentication"
 	found=$(sed -n 's/^Cluster ID: //p' "$work/said")
-	[ "$found" = "$cluster" ] || fail "$BOOTSTRAP is the cluster '$found', but this script is for $cluster"
+	[ "$found" = "$cluster" ] || fail "$BOOTSTRAP belongs to cluster '$found', but this script is for $cluster"
 }
 
 check_topic_ids() {
 	judge cluster
 	case $(cat "$work/verdicts") in
-	other) fail "$BOOTSTRAP has no topic with an id that this script knows: it is another cluster, or has changed" ;;
-	unknown) say "cannot check which cluster $BOOTSTRAP is: that requires kafka-cluster and a known id, or a topic" ;;
+	other) fail "$BOOTSTRAP has none of the expected topic IDs: it is another cluster, or has changed" ;;
+	unknown) say "cannot check which cluster $BOOTSTRAP belongs to: this requires kafka-cluster and a known cluster ID, or at least one topic" ;;
 	esac
 }
 
@@ -233,7 +234,7 @@ look_again() {
 		sleep $pause
 		look
 		judge all
-		grep -q 'does not show it$' "$work/verdicts" || return 0
+		[ -e "$work/pending" ] || return 0
 	done
 }
 
@@ -266,7 +267,7 @@ if [ $made = 0 ]; then judge all; else look_again; fi
 [ -s "$work/verdicts" ] || { echo Done. && exit 0; }
 echo 'Not applied:'
 cat "$work/verdicts"
-! grep -q '; it needs consent$' "$work/verdicts" ||
-	echo "To confirm, run it again with ALLOW='PATH...' for individual changes, or with MAY_DELETE=yes for all."
+[ ! -e "$work/unapproved" ] ||
+	echo "To approve, rerun with ALLOW='PATH...' for individual changes, or with MAY_DELETE=yes for all."
 ! grep -q "^$mark .* unread\$" "$work/cluster" || status=2
 exit $status

@@ -23,7 +23,7 @@ const struct alter_class alter_classes[] = {
 	{ "unclean.leader.election.enable", ORDER_FALSE, "an unclean election may lose records", true },
 	{ "remote.storage.enable", ORDER_SAME, "toggling tiered storage may delete remote segments", true },
 	{ "remote.log.delete.on.disable", ORDER_FALSE, "remote segments may be deleted", true },
-	{ "remote.log.copy.disable", ORDER_SAME, "a different retention may apply to local segments", true },
+	{ "remote.log.copy.disable", ORDER_SAME, "local segments may get different retention limits", true },
 
 	/* Retention and the cleaner spare the newest segment. */
 	{ "segment.ms", ORDER_LARGER, ROLLS_SOONER, true },
@@ -34,7 +34,7 @@ const struct alter_class alter_classes[] = {
 	{ "internal.segment.bytes", ORDER_SAME, ROLLS_SOONER, true },
 
 	{ "min.insync.replicas", ORDER_LARGER, "acknowledged records may be stored on fewer replicas", false },
-	{ "file.delete.delay.ms", ORDER_LARGER, "deleted files may be removed sooner", false },
+	{ "file.delete.delay.ms", ORDER_LARGER, "files marked for deletion may be removed sooner", false },
 	{ "flush.messages", ORDER_SMALLER, "flushes to disk may be delayed", false },
 	{ "flush.ms", ORDER_SMALLER, "flushes to disk may be delayed", false },
 	{ "remote.copy.lag.ms", ORDER_SAME, "segments may be uploaded to remote storage later", false },
@@ -81,7 +81,7 @@ static const struct {
 	  " streams.rack.aware.assignment.tags streams.session.timeout.ms"
 	  " streams.task.offset.interval.ms interval.ms match metrics " },
 	{ { .order = ORDER_NONE,
-	    .risk = "this may restart a log cleaner that was intentionally stopped" },
+	    .risk = "this change may restart a log cleaner that was intentionally stopped" },
 	  " log.cleaner.backoff.ms log.cleaner.dedupe.buffer.size log.cleaner.io.buffer.load.factor"
 	  " log.cleaner.io.buffer.size log.cleaner.io.max.bytes.per.second log.cleaner.threads"
 	  " remote.log.manager.expiration.thread.pool.size " },
@@ -93,11 +93,13 @@ static const struct {
 	  " errors.deadletterqueue.topic.name.prefix producer.id.expiration.ms"
 	  " transaction.partition.verification.enable " },
 	{ { .order = ORDER_NONE,
-	    .risk = "this may change which records new replicas fetch, or where they are placed" },
+	    .risk = "this change may affect where new replicas are placed, or which records they "
+	            "fetch" },
 	  " cordoned.log.dirs follower.fetch.last.tiered.offset.enable " },
-	{ { .order = ORDER_NONE, .risk = "this may admit blocked hosts or load plugin code" },
+	{ { .order = ORDER_NONE,
+	    .risk = "this change may let blocked hosts connect, or load plugin code" },
 	  " max.connections.per.ip max.connections.per.ip.overrides metric.reporters " },
-	{ { .order = ORDER_TOGETHER, .risk = "this affects authentication" },
+	{ { .order = ORDER_TOGETHER, .risk = "this change affects authentication" },
 	  " advertised.listeners config.providers listener.security.protocol.map listeners"
 	  " principal.builder.class sasl.enabled.mechanisms sasl.jaas.config sasl.kerberos.kinit.cmd"
 	  " sasl.kerberos.min.time.before.relogin sasl.kerberos.principal.to.local.rules"

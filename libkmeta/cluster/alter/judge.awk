@@ -235,9 +235,9 @@ function take_change(w, n) {
 	else
 		verdict[n] = judge_acl(n, w[2] == "add", acl_key(w, 3))
 	if (verdict[n] == "go" && ENVIRON["declined"] == "yes" && (widens[n] || may_open[n]))
-		verdict[n] = widens[n] ? "you declined it" : "it could open the resource, and you declined wider access"
+		verdict[n] = widens[n] ? "you declined this change" : "this could open the resource to everyone, and you declined wider access"
 	if (verdict[n] != "" && outcome[n] == "refused")
-		verdict[n] = "Kafka refused call " call_of[n]
+		verdict[n] = "Kafka rejected call " call_of[n]
 	if (n in group && verdict[n] != "" && verdict[n] != "go")
 		breaker[group[n]] = path[n]
 }
@@ -245,7 +245,7 @@ function take_change(w, n) {
 function end_call(    n) {
 	for (n = settled + 1; n <= changes; n++) {
 		if (verdict[n] == "go" && n in group && group[n] in breaker)
-			verdict[n] = "it changes only together with " breaker[group[n]]
+			verdict[n] = "must be changed together with " breaker[group[n]]
 		if (n in acl_of)
 			settle_acl(acl_of[n], adds[n], verdict[n] == "" || verdict[n] == "go")
 		else if (n in topic_of && verdict[n] != "" && verdict[n] != "go")
@@ -259,6 +259,12 @@ function end_call(    n) {
 	split("", breaker)
 }
 
+# alter.sh tests for these files, so that it does not depend on the wording of a verdict.
+function set_flag(name,    file) {
+	file = ENVIRON["work"] "/" name
+	print name >file
+}
+
 function report(n,    line) {
 	if (question == stage)
 		print n, (verdict[n] == "go" ? "go" : "stay")
@@ -266,7 +272,9 @@ function report(n,    line) {
 		print_change(n, "")
 	if (question != "all" || verdict[n] == "")
 		return
-	line = verdict[n] != "go" ? verdict[n] : outcome[n] == "made" ? "Kafka accepted the request, but does not show the change" : "a run would change it"
+	if (verdict[n] == "go" && outcome[n] == "made")
+		set_flag("pending")
+	line = verdict[n] != "go" ? verdict[n] : outcome[n] == "made" ? "Kafka accepted the request, but does not show the change" : "would be changed"
 	print_change(n, ": " line)
 }
 
@@ -285,7 +293,8 @@ function consent(n, risk,    above) {
 		if (above in allowed)
 			return "go"
 	while (sub(/\/[^\/]*$/, "", above))
-	return risk "; it needs consent"
+	set_flag("unapproved")
+	return risk "; needs approval"
 }
 
 # ---- topics ----
@@ -312,7 +321,7 @@ function judge_topic(n, name, from, to,    now) {
 	about[n] = "partitions " from " -> " to
 	widens[n] = from > 0
 	if (from)
-		return !is_same[name] ? why_other(name) : now == to ? "" : now == from ? "go" : "it has since been changed to " now
+		return !is_same[name] ? why_other(name) : now == to ? "" : now == from ? "go" : "has since been changed to " now
 	topic_of[n] = name
 	is_same[name] = !now || now == to
 	return !now ? "go" : now == to ? "" : why_other(name) ", with " now
@@ -340,7 +349,7 @@ function judge_setting(n, from, to, risk, order, of_broker,    name, now, values
 	else if (of_broker != "" && (source == "brokers" || now == "unset"))
 		family[n] = of_broker
 	if (source in unread || (source == "brokers" && resource != "" && !((source, resource) in answered)))
-		return "it cannot be read"
+		return "cannot read the current value"
 	if (source == "topics" && !is_same[resource])
 		return why_other(resource)
 	if (are_equal(now, to) || (now == "hidden" && to != "unset" && outcome[n] == "made"))
@@ -348,14 +357,14 @@ function judge_setting(n, from, to, risk, order, of_broker,    name, now, values
 	if (order == "created")
 		return resource in id_of ? why_other(resource) ", with " shown(now) : "go"
 	if (now == "hidden" ? from == "unset" : from != "hidden" ? !are_equal(now, from) : now == "unset")
-		return now == "hidden" ? "it now has a value, which Kafka hides" : "it has since been changed to " shown(now)
+		return now == "hidden" ? "has since been set to a hidden value" : "has since been changed to " shown(now)
 	if (inherits_as_much(order, from, to, values))
 		risk = ""
 	if (name == "min.insync.replicas" && (source == "topics" ? (source, resource) in elr : any_elr))
-		risk = "Kafka then forgets eligible leaders, and a partition may stay without a leader"
+		risk = "Kafka will clear the ELR, so a partition may remain leaderless"
 	first = of_broker in lacking ? lacking[of_broker] : 0
 	if (risk != "" && first && stage_of[first] < stage)
-		return "a topic could inherit a value of neither state, without " path[first]
+		return "a topic could inherit an unintended value without the change to " path[first]
 	return consent(n, risk)
 }
 
@@ -454,15 +463,15 @@ function judge_acl(n, is_added, key,    acl, denies, other) {
 	if (denies && !is_added && !has_extra_allowances++)
 		find_extra_allowances()
 	if ("acls" in unread)
-		return "it cannot be read"
+		return "cannot read the current value"
 	if ((key in present) == is_added)
 		return ""
 	if (denies != is_added && (other = overlap_for_principal("missing denial", acl)) != "")
-		return "it could grant too much without the ACL " other
+		return "could grant too much access without the ACL " other
 	if (denies && !is_added && (other = overlap_for_principal("extra", acl)) != "")
-		return "it could grant too much together with the ACL " other
+		return "could grant too much access together with the ACL " other
 	if (!is_added && !((acl[1], acl[2], acl[3]) in is_closed) && (other = overlap("missing", acl)) != "")
-		return "it could open a resource without the ACL " other
+		return "could open a resource to everyone without the ACL " other
 	other = overlap("later", acl)
-	return consent(n, other == "" ? "" : "it covers the topic " other ", which stays")
+	return consent(n, other == "" ? "" : "also applies to topic " other ", which is kept")
 }

@@ -162,7 +162,7 @@ static const char *setting_obstacle(struct alter *a, const struct alter_setting 
 	if (s->type == RESOURCE_BROKER && s->resource.size && !is_running_broker(a, s->resource))
 		return "the broker is not running";
 	if (is_fixed_min_isr(a, s))
-		return "Kafka rejects this while eligible leader replicas are enabled";
+		return "Kafka rejects this change while eligible leader replicas are enabled";
 	if (ends_tiered_storage(a, s))
 		return "disabling tiered storage would delete the remote segments";
 	if (after && alter_is_obsolete(a, after))
@@ -282,7 +282,7 @@ static struct edit edit_of_setting(struct alter *a, const struct alter_setting *
 	if (!alter_is_harmless(s))
 		edit.risk = s->class->risk;
 	else if (a->options->guards_all)
-		edit.risk = "depends on the topic's other configs";
+		edit.risk = "this change depends on the topic's other configs";
 	if (!entity_type_of(s->type))
 		return edit;
 	edit.words = setting_words(a, s, &edit, change);
@@ -416,7 +416,7 @@ static void put_configs_call(struct alter *a, const struct edit *first, const st
 
 	for (const struct edit *e = first; e < end; e++)
 		if (e->part == PART_LOGIN && e->obstacle)
-			shared = "depends on a config that cannot be changed";
+			shared = "this change depends on a config that cannot be altered";
 	for (const struct edit *e = first; e < end; e++) {
 		if (e->obstacle || shared) {
 			alter_limit(a, e->comment, "%s", e->obstacle ? e->obstacle : shared);

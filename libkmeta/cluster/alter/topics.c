@@ -124,11 +124,11 @@ static void create_topic(struct alter *a, const struct topic *topic, struct kmet
 	const size_t factor = brokers && brokers < wanted ? brokers : wanted;
 	struct kmeta_buffer call = { 0 };
 
-	alter_limit(a, path, "will be created empty: its records will not be restored");
+	alter_limit(a, path, "the topic will be created empty; its records will not be restored");
 	if (factor < wanted)
 		alter_limit(a, path,
-		            "will have replication factor %zu, not %zu: not enough brokers", factor,
-		            wanted);
+		            "the replication factor will be %zu, not %zu: not enough brokers",
+		            factor, wanted);
 	buffer_format(&a->calls, "\t# + %.*s  (empty)\n", (int)path.size, (const char *)path.data);
 	put_topic_change(a, topic, 0, path);
 	alter_join(a, &call, "kafka-topics --create --topic=", topic_name(topic));
@@ -192,8 +192,8 @@ static void change_topic(struct alter *a, const struct topic *now, const struct 
 	if (now->partitions < then->partitions && !is_kafkas_own(topic_name(now)))
 		grow_topic(a, now, then, path);
 	else if (now->partitions != then->partitions)
-		alter_limit(a, path, "will still have %zu partitions, not %zu: %s", now->partitions,
-		            then->partitions,
+		alter_limit(a, path, "the topic will still have %zu partitions, not %zu: %s",
+		            now->partitions, then->partitions,
 		            now->partitions > then->partitions
 		                    ? "Kafka cannot remove partitions"
 		                    : "the partition count of an internal topic must not change");
@@ -204,13 +204,14 @@ static const char *why_topic_is_left(const struct alter *a, const struct topic *
                                      const struct topic *then)
 {
 	if (!then)
-		return "is kept with its configs, because the script never deletes topics; ACL "
-		       "changes require approval";
+		return "topic and configs left unchanged, because the script never deletes "
+		       "topics. Changes to the topic's ACLs require approval";
 	if (now && !a->options->by_name)
-		return "is kept with its configs, because it is a different topic with the same "
-		       "name; ACL changes require approval";
-	return is_kafkas_own(topic_name(then)) ? "Kafka creates this topic on demand"
-	                                       : "Kafka would reject this topic";
+		return "topic and configs left unchanged, because the topic was recreated. "
+		       "Changes to its ACLs require approval";
+	return is_kafkas_own(topic_name(then))
+	               ? "skipped, because Kafka creates this topic on demand"
+	               : "Kafka would reject this topic";
 }
 
 static void see_topic(struct alter *a, const struct kmeta_change *pair, void *context)

@@ -34,13 +34,13 @@ static enum kmeta_status check_authorizer_setting(const struct config *file,
 	if (entry && entry->is_template)
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, file->name,
-			"%s comes from a config provider or template: pass a copy of the file "
-			"with the resolved value",
+			"%s comes from a config provider or template. Use --config with a copy "
+			"of the file that contains the resolved value",
 			name);
 	if (kmeta_bytes_compare(config_value(&file->text, name), config_value(&first->text, name)))
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, file->name,
-		                      "%s differs from the value in %.100s: pass only one of the "
-		                      "files",
+		                      "%s differs from the value in %.100s. Pass only one of the "
+		                      "files to --config",
 		                      name, first->name);
 	return KMETA_OK;
 }
@@ -71,7 +71,7 @@ static enum kmeta_status configure_authorizer(struct authorizer *to, const struc
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, first->name,
 			"unsupported authorizer %.100s: only StandardAuthorizer can be "
-			"evaluated; use kmeta acls to list the ACLs",
+			"evaluated. Use kmeta acls to list the ACLs",
 			(const char *)authorizer.data);
 	to->is_off = !authorizer.size;
 	to->super_users = config_value(&first->text, SUPER_USERS);
@@ -123,14 +123,14 @@ static bool may_allow_everyone(const struct access *a)
 const char *access_assumption(const struct access *a)
 {
 	if (!a->image->files)
-		return "without --config=FILE, assuming StandardAuthorizer and no " SUPER_USERS
+		return "no --config=FILE specified; assuming StandardAuthorizer, no " SUPER_USERS
 		       ", and " ALLOW_EVERYONE "=false";
 	if (a->of_brokers.is_off != a->of_controllers.is_off ||
 	    a->of_brokers.allows_everyone != a->of_controllers.allows_everyone ||
 	    kmeta_bytes_compare(a->of_brokers.super_users, a->of_controllers.super_users))
 		return "broker and controller configs differ: the controller's config governs "
 		       "create, delete and alter operations";
-	return a->of_brokers.is_off ? "the file does not set " AUTHORIZER
+	return a->of_brokers.is_off ? "the config file does not set " AUTHORIZER
 	                              ", so everything is allowed, regardless of the ACLs"
 	                            : NULL;
 }

@@ -72,8 +72,9 @@ bool inherited_rows(const struct inherited *all, struct kmeta_bytes resource,
 /* Passes those of a node, for which only its own file counts. False: no more, or "failed" is set. */
 bool inherited_broker_rows(struct inherited *all, int32_t broker, struct row_taker to);
 
-#define WITHOUT_FILE \
-	"the broker's server.properties may override the defaults: pass it with --config=FILE"
+#define WITHOUT_FILE                                                                      \
+	"the broker's server.properties may override the defaults; use --config=FILE to " \
+	"include it"
 
 /* Returns a sentence about what the rows assume. NULL: nothing. */
 const char *inherited_assumption(const struct inherited *all);

@@ -648,7 +648,8 @@ static enum kmeta_status load_begin(struct kmeta_story *s, struct kmeta_finding 
 
 	if (s->is_read_once && s->options.has_from)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "%s can be read only once: save it to a file to select a range",
+		                   "%s can be read only once; to select a range, save it to a "
+		                   "file first",
 		                   path_pipe_name(s->path));
 	if (!has_from && !s->options.parts_count && !s->splice && !names_directory(s->path))
 		return read_begin(s, &load, why);

@@ -423,13 +423,13 @@ void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t 
 		           "the last leader restarted after an unclean shutdown (as detected by "
 		           "Kafka)");
 	} else if (loss == RECORDS_OF_DOUBTED_LEADER) {
-		put_clause(out, "the last leader restarted with a log directory missing: its "
-		                "replica may be empty, and records may be lost");
+		put_clause(out, "the last leader restarted with a log directory missing, so its "
+		                "replica may be empty and records may be lost");
 	} else if (loss == RECORDS_OF_STALE_ISR) {
 		put_clause(out, "the ISR was reset to an out-of-sync replica: records may be lost");
 	} else if (loss == RECORDS_OF_EMPTY_BROKER) {
 		put_clause(out,
-		           "the last in-sync replica lost a log directory: records are lost in ");
+		           "the last in-sync replica lost a log directory, causing data loss in ");
 		buffer_format(out, "%lld partition%s", (long long)partitions,
 		              partitions == 1 ? "" : "s");
 	}
@@ -463,7 +463,7 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 		break;
 	case KMETA_CAUSE_BROKER_FENCED:
 		if (r->led_nothing)
-			buffer_format(out, "it %s, and may have been stopped",
+			buffer_format(out, "%s, so it may have been stopped on purpose",
 			              r->has_no_replica ? "had no replicas" : "led no partitions");
 		break;
 	case KMETA_CAUSE_BROKER_CHANGED:

@@ -182,7 +182,7 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 			name_hash(runs, kmeta_buffer_bytes(&o->topic));
 	judge_event_loss(runs, o);
 	if (e->cause == KMETA_CAUSE_TRANSACTION && runs->image->in_transaction)
-		buffer_format(&o->detail, "%sopen at the end", o->detail.size ? ", " : "");
+		buffer_format(&o->detail, "%sstill open at the end", o->detail.size ? ", " : "");
 	e->leaderless = runs->downtimes->leaderless;
 	e->under_replicated = runs->downtimes->under_replicated;
 	buffer_char(&o->about, '\0');

@@ -59,7 +59,7 @@ static int64_t advise_start(struct problems *p, const struct problem_broker *fir
 	problem_next(p, may_set_off_storm ? "keep " : "start ");
 	fenced_time = put_down_brokers(p, first);
 	if (may_set_off_storm)
-		problem_next(p, " stopped until you know why the controllers are resigning: "
+		problem_next(p, " stopped until you know why the controllers are resigning; a "
 		                "broker registration may be the trigger");
 	return fenced_time;
 }
@@ -104,7 +104,7 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 	c->is_recent = is_down_recently(p, broker);
 	if (!broker->fenced) {
 		problem_say(p, "broker %d is shutting down", broker->id);
-		problem_next(p, "start broker %d once it has stopped", broker->id);
+		problem_next(p, "wait for broker %d to stop, then start it again", broker->id);
 		return;
 	}
 	if (has_changed_role(p, broker)) {
@@ -120,7 +120,7 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 		problem_say(p, "broker %d is down", broker->id);
 	if (broker->next_down || broker->has_replicas || p->image->is_partial)
 		return;
-	problem_next(p, "; or unregister it, if it is %s",
+	problem_next(p, ", or unregister it if it is %s",
 	             image_has_node(p->image, KMETA_CONTROLLER, broker->id) ? "now controller-only"
 	                                                                    : "permanently gone");
 	problem_put_tool(p, "kafka-cluster.sh unregister");
@@ -134,9 +134,9 @@ static void cure_broker(struct problems *p, struct cause *c)
 	if (p->has_doubtful_candidate && c->blame.kind != BLAME_LAG)
 		problem_next(
 			p,
-			"an empty replica may become leader and cause the followers to "
-			"truncate their logs. Run kmeta on every node's disk, and see " EMPTY_LEADER_HELP
-			"; if there is no risk, ");
+			"an empty replica may become leader and cause the followers to truncate "
+			"their logs. Run kmeta on every node's log directory, and see " EMPTY_LEADER_HELP
+			". If there is no risk, ");
 	if (c->blame.kind == BLAME_LAG) {
 		problem_say(p, "broker %d is behind", id);
 		problem_next(p,
@@ -145,7 +145,8 @@ static void cure_broker(struct problems *p, struct cause *c)
 		             id);
 	} else if (c->blame.kind == BLAME_UNREGISTERED) {
 		problem_say(p, "broker %d is not registered", id);
-		problem_next(p, "start broker %d with its old disk, or reassign its partitions",
+		problem_next(p,
+		             "start broker %d with its original disk, or reassign its partitions",
 		             id);
 	} else if (c->blame.kind == BLAME_DIRECTORY) {
 		problem_say(p, "broker %d has lost a log directory", id);
@@ -197,7 +198,7 @@ void problems_describe_causes(struct problems *p)
 			put_partition_effects(p, effects, c);
 			problem_keep_texts(p, c);
 		} else if (c->counts[c->first_code] > 1) {
-			buffer_format(effects, "%zu more similar", c->counts[c->first_code] - 1);
+			buffer_format(effects, "%zu more like this", c->counts[c->first_code] - 1);
 		}
 		c->shown.effects = causes_keep(p->causes, kmeta_buffer_bytes(effects));
 	}

@@ -17,6 +17,7 @@ enum { FIRST_REGISTERED_CONTROLLERS = 15 };
 
 /* They can be unregistered from this one on, 4.4-IV2 (KIP-1312). */
 enum { FIRST_UNREGISTERED_CONTROLLERS = 33 };
+#define CANNOT_UNREGISTER "(unregistering requires metadata.version 4.4-IV2 or later)"
 
 /* The values of Kafka's ZkMigrationState during a migration. */
 enum { MIGRATION = 1, PRE_MIGRATION = 2 };
@@ -53,8 +54,8 @@ static void find_broker(struct problems *p, const struct kmeta_entity *entity)
 	kmeta_entity_path(&p->path, entity, 0);
 	if (fenced)
 		problem_say(p,
-		            "broker %d is fenced%s: it cannot lead partitions until it sends "
-		            "heartbeats and has caught up",
+		            "broker %d is fenced%s and cannot lead partitions until it is "
+		            "sending heartbeats and has caught up",
 		            id, broker->shutting_down ? " after its shutdown" : "");
 	else if (zookeeper)
 		problem_say(p,
@@ -105,18 +106,16 @@ static struct blame blame_controller(int32_t id)
 
 static void cure_ghost(struct problems *p, int32_t id)
 {
-	problem_next(p, "if controller %d is permanently gone, ", id);
 	if (p->image->moment.level < FIRST_UNREGISTERED_CONTROLLERS) {
-		problem_next(p,
-		             "remove it with kmeta recover --ignore=controllers/%d (Kafka cannot "
-		             "below metadata.version %d). First check whether it is still "
-		             "fetching",
-		             id, FIRST_UNREGISTERED_CONTROLLERS);
+		problem_next(
+			p,
+			"check whether controller %d is still fetching. If it is permanently gone, remove it with kmeta recover --ignore=controllers/%d " CANNOT_UNREGISTER,
+			id, id);
 		problem_put_tool(p, "kafka-metadata-quorum.sh");
 		problem_command(p, " describe --replication");
 		return;
 	}
-	problem_next(p, "unregister it");
+	problem_next(p, "if controller %d is permanently gone, unregister it", id);
 	problem_put_tool(p, "kafka-cluster.sh unregister-controller");
 	problem_command(p, " --id %d", id);
 }
@@ -157,8 +156,8 @@ static void say_local_voter(void *context, const struct voter_address *voter)
 	buffer_format(&p->path, "voters/%d", voter->id);
 	problem_say(p,
 	            "voter %d advertises %.*s:%u, which other hosts cannot reach, so the next "
-	            "election may fail. Fix its advertised.listeners, and restart it while the "
-	            "quorum has a leader",
+	            "election may fail. Fix advertised.listeners, and restart the voter while "
+	            "the quorum has a leader",
 	            voter->id, (int)voter->host.size, (const char *)voter->host.data, voter->port);
 	problem_put_tool(p, "kafka-metadata-quorum.sh");
 	problem_command(p, " describe --status");
@@ -182,8 +181,9 @@ static void find_controller(struct problems *p, const struct kmeta_entity *entit
 	kmeta_entity_path(&p->path, entity, 0);
 	if (ready) {
 		problem_say(p,
-		            "controller %d is not ready for the migration from ZooKeeper: set "
-		            "zookeeper.metadata.migration.enable and zookeeper.connect on it",
+		            "controller %d is not ready for the migration from ZooKeeper. Set "
+		            "zookeeper.metadata.migration.enable and zookeeper.connect in its "
+		            "configuration",
 		            id);
 		problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 	} else {
@@ -246,20 +246,21 @@ static enum kmeta_status find_migration(struct problems *p, const struct kmeta_e
 	if ((state != MIGRATION && state != PRE_MIGRATION) || !problem_begin(p))
 		return KMETA_OK;
 	kmeta_entity_path(&p->path, entity, 0);
-	problem_say(p, "the ZooKeeper migration is in state %s",
+	problem_say(p, "the ZooKeeper migration is unfinished (state: %s)",
 	            state == MIGRATION ? "migration" : "pre-migration");
 	status = each_node(p, put_unready, &waits);
 	if (!waits)
 		problem_say(
-			p, "; no node is blocking it: %s",
+			p, "; no node is blocking the migration. %s",
 			state == MIGRATION
-				? "to finalize it, restart the controllers without "
-				  "zookeeper.metadata.migration.enable; you cannot roll back to "
+				? "To finalize it, restart the controllers without "
+				  "zookeeper.metadata.migration.enable. You cannot roll back to "
 				  "ZooKeeper afterwards"
-				: "the controller is still copying from ZooKeeper");
+				: "The controller is still copying from ZooKeeper");
 	if (state == MIGRATION && !p->image->counts[KMETA_TOPIC] && !p->image->is_partial)
-		problem_say(p, "; no topics were copied: if ZooKeeper has topics, do not "
-		               "finalize, and check for a /migration znode left by a rollback");
+		problem_say(p, ". No topics were copied. If ZooKeeper has topics, do not "
+		               "finalize the migration; check for a /migration znode left by a "
+		               "rollback");
 	problem_put_own(p, "kmeta stat", bytes_of("--utc"));
 	problem_end(p, problem_since_item(p, KMETA_ZK_MIGRATION, entity->key));
 	return status;
@@ -394,12 +395,9 @@ static void cure_held_back(struct problems *p, const struct feature *feature)
 		problem_next(p, "; ");
 		cure_ghost(p, *node_set_ids(&feature->others));
 	} else {
-		problem_next(
-			p,
-			". Kafka cannot unregister a decommissioned controller below "
-			"metadata.version %d. To remove one, stop all nodes, and run this with "
-			"all their log directories",
-			FIRST_UNREGISTERED_CONTROLLERS);
+		problem_next(p, ". To remove a decommissioned controller " CANNOT_UNREGISTER
+		                ", stop all nodes and run this command on the log directories of "
+		                "all nodes");
 		problem_command(p, "kmeta recover --out=new --ignore=");
 		for (size_t i = 0; i < node_set_count(&feature->others); i++)
 			problem_command(p, "%scontrollers/%d", i ? "," : "",
@@ -429,7 +427,7 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 		problem_command(p, " controllers");
 		break;
 	case KMETA_PROBLEM_LEVEL_HELD_BACK:
-		problem_say(p, " and is limited to ");
+		problem_say(p, " and cannot be upgraded beyond ");
 		level_put(&p->message, feature->name, feature->all);
 		problem_say(p, ", although other nodes support ");
 		level_put(&p->message, feature->name, feature->some);
@@ -515,7 +513,7 @@ static enum kmeta_status problems_old_level(struct problems *p)
 	                     : "metadata.version is not set in the log (normal before Kafka 3.3)");
 	if (level)
 		level_put_metadata(&p->message, level);
-	problem_say(p, ": Kafka 4.0 and later will not start; they require ");
+	problem_say(p, ". Kafka 4.0 and later will not start, because they require ");
 	level_put_metadata(&p->message, lowest);
 	problem_say(p, " or later");
 	problem_put_tool(p, "kafka-features.sh");
@@ -530,8 +528,8 @@ static enum kmeta_status problems_old_level(struct problems *p)
 
 const struct problem_rule problem_BROKER_FENCED = {
 	.find = problems_brokers,
-	.cause = "The broker has stopped, its heartbeats do not reach the active controller, or "
-		 "it has just started and is still reading the metadata log.",
+	.cause = "The broker has stopped, its heartbeats are not reaching the active controller, "
+		 "or it has just started and is still reading the metadata log.",
 	.advice = "Start the broker; if it is running, check that it can reach the controllers. "
 		  "If it is permanently gone, reassign its partitions, and then run "
 		  "kafka-cluster.sh unregister.",
@@ -539,23 +537,24 @@ const struct problem_rule problem_BROKER_FENCED = {
 
 const struct problem_rule problem_BROKER_OF_ZOOKEEPER = {
 	.find = problems_brokers,
-	.cause = "The broker is being migrated and still runs in ZooKeeper mode. The migration "
-		 "cannot be finalized until it runs in KRaft mode.",
-	.advice = "Restart it in KRaft mode, with process.roles=broker and without the ZooKeeper "
-		  "configs.",
+	.cause = "The broker is being migrated and is still running in ZooKeeper mode. The "
+		 "migration cannot be finalized until the broker runs in KRaft mode.",
+	.advice = "Restart the broker in KRaft mode, with process.roles=broker and without the "
+		  "ZooKeeper configs.",
 };
 
 const struct problem_rule problem_BROKER_SHUTTING_DOWN = {
 	.find = problems_brokers,
 	.cause = "The broker has requested a controlled shutdown. The controller will move "
-		 "leadership to other brokers and then fence it.",
-	.advice = "Wait until it has stopped, and start it again.",
+		 "partition leadership elsewhere and then fence the broker.",
+	.advice = "Wait for the broker to stop, then start it again.",
 };
 
 const struct problem_rule problem_VOTER_NOT_REGISTERED = {
 	.find = problems_voters,
 	.cause = "Controllers register themselves from metadata.version 3.7-IV0 onward. This "
-		 "voter has not been started since that upgrade, or runs an older release.",
+		 "voter has not been started since the cluster reached that version, or is "
+		 "running an older release.",
 	.advice = "Start the controller, then run kafka-metadata-quorum.sh describe "
 		  "--replication to check that it is fetching.",
 };
@@ -565,8 +564,7 @@ const struct problem_rule problem_VOTER_UNREACHABLE = {
 	.cause = "The voter has advertised localhost, and the quorum has stored that address. "
 		 "Voters on other hosts will connect to themselves instead, so the next election "
 		 "may fail.",
-	.advice = "Fix the voter's advertised.listeners, and restart it while the quorum has a "
-		  "leader.",
+	.advice = "Fix advertised.listeners, and restart the voter while the quorum has a leader.",
 };
 
 const struct problem_rule problem_CONTROLLER_NOT_READY = {
@@ -581,15 +579,15 @@ const struct problem_rule problem_CONTROLLER_NO_VOTER = {
 	.find = problems_controllers,
 	.cause = "The controller has not been added to the quorum yet, or was removed from it. "
 		 "Its registration remains, and may block a feature upgrade.",
-	.advice = "If it is new, add it with kafka-metadata-quorum.sh add-controller. If it is "
-		  "permanently gone, run kafka-cluster.sh unregister-controller, which needs "
-		  "metadata.version 4.4-IV2.",
+	.advice = "If the controller is new, add it with kafka-metadata-quorum.sh "
+		  "add-controller. If it was decommissioned, run kafka-cluster.sh "
+		  "unregister-controller (requires metadata.version 4.4-IV2).",
 };
 
 const struct problem_rule problem_NO_MIGRATION = {
 	.find = problems_no_migration,
-	.cause = "The first active controller decides whether the cluster is new or migrating "
-		 "from ZooKeeper, and records this in the log.",
+	.cause = "The first active controller determines whether the cluster is new or migrating "
+		 "from ZooKeeper, and records the result in the log.",
 	.advice = "No action is needed if the cluster is new. To migrate, wipe and reformat all "
 		  "controllers, and start them with zookeeper.metadata.migration.enable=true.",
 };
@@ -627,8 +625,8 @@ const struct problem_rule problem_LEVEL_CAN_RISE = {
 
 const struct problem_rule problem_OLD_METADATA_VERSION = {
 	.find = problems_old_level,
-	.cause = "The cluster was formatted by an early release, and its metadata.version was "
-		 "never raised.",
-	.advice = "Before installing 4.0 or later, run Kafka 3.9 on all nodes, and run "
+	.cause = "The cluster was formatted with an older release, and its metadata.version was "
+		 "never upgraded.",
+	.advice = "Before installing 4.0 or later, upgrade all nodes to Kafka 3.9, then run "
 		  "kafka-features.sh upgrade --metadata 3.9.",
 };

@@ -165,11 +165,10 @@ static void judge_keeper(struct problems *p, const struct dynamic *d)
 		    !is_inherited(p, setting_of_topics(d->stored.name)) ||
 		    !begin_dynamic_problem(p, d))
 			continue;
-		problem_say(
-			p, "this dynamic config retains more data than server.properties does, and "
-			   "can be dropped on startup: put ");
+		problem_say(p, "this dynamic config retains more data than server.properties does, "
+		               "but a broker may ignore it on startup. Set ");
 		problem_say_setting(p, d->stored.name, d->stored.value);
-		problem_say(p, " into ");
+		problem_say(p, " in ");
 		text_string(&p->message, bytes_of(file->name));
 		problem_say(p, " too");
 		problem_next(p, "set the same value in every broker's server.properties");
@@ -223,23 +222,25 @@ static void judge_count_with(struct problems *p, const struct dynamic *d, int64_
 	if (!is_refused || is_known != (p->code == KMETA_PROBLEM_START_DROPS_DEFAULTS) ||
 	    !begin_dynamic_problem(p, d))
 		return;
-	problem_say(p, "a broker that starts with %lld", (long long)first);
-	problem_say(p, is_known ? " from " : ", Kafka's default,");
+	problem_say(p, "a broker that starts with the value %lld", (long long)first);
+	problem_say(p, is_known ? " from " : " (Kafka's default)");
 	if (is_known)
 		text_string(&p->message, bytes_of(file->name));
 	problem_say(p,
-	            " rejects %lld, which is %s that value. It %s all cluster-wide defaults, so "
-	            "retention can delete records",
+	            " rejects %lld, which is %s that value. The broker %s all cluster-wide "
+	            "defaults, so retention may delete records",
 	            (long long)count, count > first ? "more than twice" : "less than half of",
 	            d->broker < 0 ? "then ignores" : "may then ignore");
-	problem_next(p, "before startup, put ");
+	problem_next(p, "before startup, set ");
 	text_string(&p->next, d->stored.name);
-	problem_next(p, "=%lld into the server.properties of ", (long long)count);
+	problem_next(p, "=%lld in server.properties on ", (long long)count);
 	if (d->broker < 0)
 		problem_next(p, "every broker, including new ones");
 	else
 		problem_next(p, "broker %d", d->broker);
-	problem_next(p, "%s", file ? "" : "; pass --config=FILE to check against the static value");
+	problem_next(p, "%s",
+	             file ? ""
+	                  : "; run kmeta with --config=FILE to check against the static value");
 	end_dynamic_problem(p, d);
 }
 
@@ -284,7 +285,7 @@ const struct problem_rule problem_THREAD_COUNT_UNCHECKED = {
 	.is_of_start = true,
 	.is_prominent = true,
 	.cause = COUNT_CAUSE,
-	.advice = COUNT_ADVICE " With --config, kmeta checks the file.",
+	.advice = COUNT_ADVICE " Run kmeta with --config to check that file.",
 };
 
 const struct problem_rule problem_KEPT_ONLY_BY_LOG = {
@@ -292,7 +293,7 @@ const struct problem_rule problem_KEPT_ONLY_BY_LOG = {
 	.is_of_start = true,
 	.is_prominent = true,
 	.cause = "If a broker rejects one dynamic config on startup (for example, because a "
-		 "keystore is missing), it ignores all of them.",
+		 "keystore is missing), it ignores all dynamic configs.",
 	.advice = "Also set the value in server.properties.",
 };
 
@@ -302,6 +303,6 @@ const struct problem_rule problem_SETTING_IGNORED = {
 	.is_prominent = true,
 	.cause = "Controllers do not validate broker configs, such as those set with "
 		 "kafka-configs.sh --bootstrap-controller.",
-	.advice = "Delete the config and set a valid value. Set read-only configs in "
-		  "server.properties.",
+	.advice = "Delete the config and set a valid value. If the config is read-only, set it "
+		  "in server.properties instead.",
 };

@@ -46,10 +46,10 @@ static enum kmeta_status problems_high_minimum(struct problems *p)
 		    !problem_begin_topic(p, topic))
 			continue;
 		problem_say(p,
-		            "its replication factor is %zu and " MIN_ISR_SETTING
-		            " is %zu, so this release rejects every write with acks=all",
+		            "the replication factor is %zu and " MIN_ISR_SETTING
+		            " is %zu, so this Kafka release rejects every write with acks=all",
 		            replicas, minimum);
-		problem_next(p, "add replicas, or lower the minimum");
+		problem_next(p, "add replicas, or lower min.insync.replicas");
 		*digits_unsigned(value, replicas) = '\0';
 		problem_put_alter(p, (struct stored_setting){ RESOURCE_TOPIC, topic_name(topic),
 		                                              bytes_of(MIN_ISR_SETTING),
@@ -139,9 +139,9 @@ static void judge_throttle(struct problems *p, const struct kmeta_entity *entity
 	if (!is_throttle || !s.value.size || !problem_begin(p))
 		return;
 	kmeta_entity_path(&p->path, entity, 0);
-	problem_say(
-		p,
-		"no reassignment is in progress, and the throttle may slow down lagging replicas");
+	problem_say(p,
+	            "no reassignment is in progress, but a throttle is still set and may slow down "
+	            "lagging replicas");
 	problem_next(
 		p,
 		"run kafka-reassign-partitions.sh --verify with the reassignment file, or delete "
@@ -183,12 +183,12 @@ static void judge_file_entry(struct problems *p, const struct config *file,
 		return;
 	if (real.source == SOURCE_BROKER)
 		*digits_signed(id, file->node) = '\0';
-	problem_say(p, "the file has ");
+	problem_say(p, "the config file has ");
 	problem_say_setting(p, blame.name, entry->value);
-	problem_say(p, ", but the log sets ");
+	problem_say(p, ", but a dynamic config sets ");
 	problem_say_setting(p, bytes_of(real.key), real.text);
 	problem_say(p, " for %s%s", *id ? "broker " : "all brokers", id);
-	problem_next(p, "if the file is correct, change the dynamic config");
+	problem_next(p, "if the config file is correct, change the dynamic config");
 	/* With eligible leader replicas, Kafka refuses to delete the minimum of the cluster. */
 	if (*id || strcmp(name, MIN_ISR_SETTING) != 0)
 		written.text = (struct kmeta_bytes){ 0 };
@@ -234,7 +234,7 @@ const struct problem_rule problem_TRANSACTIONS_LACK_BROKERS = {
 const struct problem_rule problem_INTERNAL_ONE_REPLICA = {
 	.find = problems_one_replica,
 	.cause = "The topic was created with replication factor 1, as in Kafka's sample "
-		 "configuration. Changing the config later does not affect the topic.",
+		 "configuration. Changing that config does not affect an existing topic.",
 	.advice = "Add replicas with kafka-reassign-partitions.sh.",
 };
 
@@ -242,13 +242,15 @@ const struct problem_rule problem_THROTTLE_LEFT = {
 	.find = problems_throttles,
 	.cause =
 		"kafka-reassign-partitions.sh sets throttles with --throttle, and removes them only with --verify.",
-	.advice = "Unless the throttle is intentional, run --verify, or delete the configs.",
+	.advice = "Unless the throttle is intentional, run kafka-reassign-partitions.sh --verify, "
+		  "or delete the throttle configs.",
 };
 
 const struct problem_rule problem_SETTING_OVERRIDDEN = {
 	.find = problems_overridden,
 	.is_prominent = true,
-	.cause = "Dynamic configs override the file. With eligible leader replicas, Kafka itself "
-		 "writes " MIN_ISR_SETTING " into the log.",
-	.advice = "Change or delete the dynamic config with kafka-configs.sh, or correct the file.",
+	.cause = "Dynamic configs override server.properties. When ELR is enabled, Kafka "
+		 "automatically sets " MIN_ISR_SETTING " as a dynamic config.",
+	.advice = "Change or delete the dynamic config with kafka-configs.sh, or correct "
+		  "server.properties.",
 };

@@ -122,7 +122,7 @@ static enum kmeta_status problems_storm(struct problems *p)
 		return KMETA_OK;
 	problem_say(p, "%lld controller elections in %lld s", (long long)run->count,
 	            (long long)((run->last_time - run->first_time) / SECOND));
-	problem_next(p, "check the controller logs for the reason they are resigning");
+	problem_next(p, "check the controller logs to find out why the controllers are resigning");
 	problem_put_own(p, "kmeta history --leaders", (struct kmeta_bytes){ 0 });
 	problem_end(p, (struct since_mark){ run->first_offset, run->first_time });
 	return KMETA_OK;
@@ -132,9 +132,9 @@ static enum kmeta_status problems_storm(struct problems *p)
 
 const struct problem_rule problem_OPEN_TRANSACTION = {
 	.find = problems_transaction,
-	.cause = "The log ends in the middle of a multi-batch transaction. The controller was "
-		 "either still writing it or lost leadership, in which case the next active "
-		 "controller will abort it.",
+	.cause = "The log ends in the middle of a multi-batch transaction. Either the controller "
+		 "was still writing the transaction, or it lost leadership and the next active "
+		 "controller will abort the transaction.",
 	.advice = "Check a later point in the log. If the quorum has no leader, start the "
 		  "controllers.",
 };
@@ -152,8 +152,8 @@ const struct problem_rule problem_CHECKPOINTS_STOPPED = {
 		 "metadata.log.max.record.bytes.between.snapshots and "
 		 "metadata.log.max.snapshot.interval.ms are far above their defaults. The log "
 		 "grows, and startup takes longer.",
-	.advice = "Check these configs, the free disk space, and the server log. kmeta verify "
-		  "shows whether a record is blocking the metadata loader.",
+	.advice = "Check these configs, the free disk space, and the server log. Run kmeta "
+		  "verify to see whether a record is blocking the metadata loader.",
 };
 
 const struct problem_rule problem_NO_OP_RATE = {

@@ -215,7 +215,7 @@ static void put_unclean_candidates(struct problems *p, const struct partition_st
 			continue;
 		problem_say(p, "%s%d",
 		            count++ ? ", "
-		                    : "; unclean election (with data loss) possible on broker ",
+		                    : "; an unclean election (with data loss) could elect broker ",
 		            id);
 	}
 }
@@ -288,7 +288,7 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 
 	problem_say(p, "no leader; ");
 	if (isr.size || elr.size) {
-		problem_say(p, "may lead: ");
+		problem_say(p, "eligible to lead: ");
 		put_candidates(p, &s->state, PARTITION_ELR, "ELR",
 		               put_candidates(p, &s->state, PARTITION_ISR, "ISR", 0));
 	} else if (last.size) {
@@ -299,7 +299,10 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 		            "ISR and ELR are empty: no replica is guaranteed to have all records");
 	}
 	if (is_passed_over(p, s)) {
-		problem_say(p, "; Kafka did not elect that broker, so its replica may be empty");
+		problem_say(
+			p,
+			". Kafka has not elected that broker, which suggests that its replica is "
+			"empty");
 		problem_next(p, "before electing a replica, check that its partition directory "
 		                "still contains the records");
 	} else {
@@ -310,7 +313,7 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 
 static void say_leader_offline(struct problems *p, const struct suspect *s)
 {
-	problem_say(p, "its leader, broker %d, is %s; ", s->partition->leader,
+	problem_say(p, "the leader (broker %d) is %s; ", s->partition->leader,
 	            problem_standing(p, s->partition->leader));
 	put_ids(p, "ISR", s->state.arrays[PARTITION_ISR]);
 	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
@@ -433,7 +436,7 @@ static void put_lost_records(struct problems *p, const struct since_loss *loss,
 		            kind == RECORDS_OF_ONLY_REPLICA ? "only replica" : "last leader");
 	} else {
 		problem_say(p, "%s although it was not in sync; the ISR was [",
-		            kind == RECORDS_OF_STALE_ISR ? "was put in the ISR" : "was elected");
+		            kind == RECORDS_OF_STALE_ISR ? "was added to the ISR" : "was elected");
 		for (size_t i = 0; i < loss->isr_count; i++)
 			problem_say(p, "%s%d", i ? "," : "", loss->isr[i]);
 		problem_say(p, "]: records on other replicas may be lost");
@@ -449,10 +452,10 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 		                 has_lost_records(p, s) ? RECORDS_OF_UNCLEAN_LEADER
 		                                        : unclean->kind);
 		if (s->state.recovery_state == RECOVERING)
-			problem_say(p, "; it is still recovering");
+			problem_say(p, "; the leader is still recovering");
 	} else {
-		problem_say(p, "it is still recovering from an unclean leader election: records "
-		               "may be lost");
+		problem_say(p, "the partition is still recovering from an unclean leader "
+		               "election: records may be lost");
 	}
 	problem_next(p, "find the time of the election, and check the topic for lost records");
 	problem_put_own(p, "kmeta history --unclean", kmeta_buffer_bytes(&p->path));
@@ -464,8 +467,8 @@ static void say_records_lost(struct problems *p, const struct suspect *s)
 
 	if (loss == s->known->candidate) {
 		problem_say(p,
-		            "broker %d restarted without this partition's log directory: if "
-		            "Kafka elects the empty replica, the records will be lost",
+		            "broker %d restarted without this partition's log directory. If "
+		            "Kafka elects the empty replica, the partition's records will be lost",
 		            loss->broker);
 		problem_next(
 			p,
@@ -639,9 +642,9 @@ const struct problem_rule problem_NO_LEADER = {
 	.cause = "Every replica that is guaranteed to have all records is offline, because its "
 		 "broker is down or its log directory was lost. Kafka is waiting for one to "
 		 "return.",
-	.advice = "Start an eligible broker with its original disk. If any of them has a new "
-		  "disk, read kmeta help recovery first. As a last resort, if none can be "
-		  "restored, run kafka-leader-election.sh --election-type unclean; any records "
+	.advice = "Start an eligible broker with its original disk. If any eligible broker has a "
+		  "new disk, read kmeta help recovery first. As a last resort, if none can be "
+		  "restored, run kafka-leader-election.sh --election-type unclean. Any records "
 		  "missing from the new leader will be lost.",
 };
 
@@ -653,11 +656,11 @@ const struct problem_rule problem_LEADER_OFFLINE = {
 	.one = "has an offline leader",
 	.many = "have an offline leader",
 	.is_of_isr = true,
-	.cause = "The controller moves leadership away when it fences or unregisters a broker. "
-		 "That change was still in progress at this point in the log, or missed this "
-		 "partition.",
-	.advice = "Check a later point in the log. If the leader has not changed, start that "
-		  "broker.",
+	.cause = "When the controller fences or unregisters a broker, it moves leadership to "
+		 "other brokers. At this point in the log, the move was still in progress or had "
+		 "missed this partition.",
+	.advice = "Check a later point in the log. If the leader has not changed, start the "
+		  "offline broker.",
 };
 
 const struct problem_rule problem_UNDER_MIN_ISR = {
@@ -671,8 +674,8 @@ const struct problem_rule problem_UNDER_MIN_ISR = {
 	.cause = "Replicas have left the ISR because their brokers are down or behind, or the "
 		 "minimum was raised. The leader rejects writes with acks=all until enough "
 		 "replicas rejoin.",
-	.advice = "Start the brokers that are out of sync, and wait until they have caught up. A "
-		  "lower min.insync.replicas lets producers continue, at reduced durability.",
+	.advice = "Start the brokers that are out of sync, and wait until they have caught up. "
+		  "Lowering min.insync.replicas lets producers continue, but reduces durability.",
 };
 
 const struct problem_rule problem_UNDER_REPLICATED = {
@@ -686,7 +689,8 @@ const struct problem_rule problem_UNDER_REPLICATED = {
 	.cause = "A replica has left the ISR because its broker is down, or has not fetched in "
 		 "time. The partition is available, with reduced redundancy.",
 	.advice = "Start the broker. If it is running but does not catch up, check its disk, "
-		  "network and throttles. Do not restart any other broker until it has caught up.",
+		  "network and throttles. Do not restart any other broker until this one has "
+		  "caught up.",
 };
 
 const struct problem_rule problem_REPLICA_WITHOUT_BROKER = {
@@ -697,7 +701,7 @@ const struct problem_rule problem_REPLICA_WITHOUT_BROKER = {
 	.many = "have a replica on an unregistered broker",
 	.cause = "The broker was unregistered before its partitions were moved, or it has never "
 		 "registered. Kafka does not replace the replica automatically.",
-	.advice = "Start the broker with its old disk, or move the replica with "
+	.advice = "Start the broker with its original disk, or move the replica with "
 		  "kafka-reassign-partitions.sh.",
 };
 
@@ -708,7 +712,7 @@ const struct problem_rule problem_REPLICA_WITHOUT_DIRECTORY = {
 	.one = "has a replica in a lost log directory",
 	.many = "have a replica in a lost log directory",
 	.cause = "The log directory has failed, was replaced, or is no longer in log.dirs. The "
-		 "replica cannot lead or follow.",
+		 "replica cannot act as leader or follower.",
 	.advice = "Restore the directory and restart the broker, or move the replica with "
 		  "kafka-reassign-partitions.sh.",
 };
@@ -720,8 +724,8 @@ const struct problem_rule problem_REASSIGNMENT_STUCK = {
 	.awaits = awaits_addition,
 	.one = "has a stalled reassignment",
 	.many = "have a stalled reassignment",
-	.cause = "A target broker is offline, or the partition has not changed for ten minutes. "
-		 "A large partition may simply take that long.",
+	.cause = "A target broker is offline, or the partition's state has not changed for ten "
+		 "minutes. A large partition may simply take that long to copy.",
 	.advice = "Start the broker, or raise the throttle. To cancel the reassignment, run "
 		  "kafka-reassign-partitions.sh --cancel.",
 };
@@ -732,8 +736,8 @@ const struct problem_rule problem_REASSIGNING = {
 	.since = since_reassigning,
 	.cause = "New replicas are copying the partition. Kafka will remove the old ones when "
 		 "the new ones are in sync.",
-	.advice = "Wait for it to finish, then run kafka-reassign-partitions.sh --verify to "
-		  "remove the throttles.",
+	.advice = "Wait for the reassignment to finish, then run kafka-reassign-partitions.sh "
+		  "--verify to remove the throttles.",
 };
 
 const struct problem_rule problem_UNCLEAN_ELECTION = {
@@ -745,9 +749,9 @@ const struct problem_rule problem_UNCLEAN_ELECTION = {
 		 "operator or through unclean.leader.election.enable), or the last leader was "
 		 "re-elected after a crash. The other replicas truncate their logs to match the "
 		 "new leader.",
-	.advice = "Run kmeta history --unclean to see when it happened, and check the topic for "
-		  "lost records. Copy the partition's directory from the former leader before "
-		  "its broker starts again.",
+	.advice = "Run kmeta history --unclean to see when the election happened, and check the "
+		  "topic for lost records. Back up the partition directory on the former leader "
+		  "before that broker starts again.",
 };
 
 const struct problem_rule problem_RECORDS_LOST = {
@@ -757,8 +761,8 @@ const struct problem_rule problem_RECORDS_LOST = {
 	.cause = "An eligible replica restarted without its log directory, or a cancelled "
 		 "reassignment left only a lagging replica in the ISR. Kafka elects that replica "
 		 "as if it had all records, and the followers truncate their logs to match.",
-	.advice = "Copy the partition's directory from the other replicas and from the old disk "
-		  "before another broker starts. Check the topic for lost records.",
+	.advice = "Before another broker starts, back up the partition directory from the other "
+		  "replicas and from the old disk. Check the topic for lost records.",
 };
 
 /* ---- all partitions ---- */

@@ -20,8 +20,9 @@
 #define USERS_CURE                                                                      \
 	"while the cluster is running, recreate each deleted SCRAM user with a random " \
 	"password. Then immediately restart "
-#define USERS_AFTER \
-	", before its next snapshot. Delete the user again once every node has taken a snapshot"
+#define USERS_AFTER                                                                            \
+	", before it takes its next snapshot. Delete the recreated users once every node has " \
+	"taken a snapshot"
 
 /* ---- settings of deleted topics ---- */
 
@@ -90,8 +91,9 @@ static void cure_old_settings(struct problems *p, const struct item *const *item
 	p->next.size = p->command.size = 0;
 	for (size_t i = 0; i < count; i++)
 		has_guess |= put_set_and_remove(p, item_setting(items[i]));
-	problem_next(p, "on the running cluster, set and then delete each affected config%s%s",
-	             has_guess ? " (use the value from server.properties, if that differs)" : "",
+	problem_next(p, "set and then delete each affected config on the running cluster%s%s",
+	             has_guess ? " (if server.properties has a different value, use that value)"
+	                       : "",
 	             p->code == KMETA_PROBLEM_OLD_SETTING_DELETES
 	                     ? ". Once kmeta no longer reports the problem, remove the two "
 	                       "temporary configs and restart"
@@ -136,7 +138,7 @@ static void say_deleted_setting(struct problems *p, struct stored_setting s)
 	if (s.type == RESOURCE_TOPIC) {
 		problem_say(p, "after a restart, a new topic named ");
 		text_string(&p->message, s.resource);
-		problem_say(p, " can get ");
+		problem_say(p, " can inherit ");
 		problem_say_setting(p, s.name, s.value);
 		problem_say(p, " from the deleted topic");
 		problem_next(p, "if you recreate the topic, set this config explicitly");
@@ -242,13 +244,13 @@ static enum kmeta_status judge_mechanism(struct problems *p, uint8_t mechanism,
 	problem_say(p, " can cause a node to drop the other SCRAM-SHA-%d users on startup, %s",
 	            256 * mechanism,
 	            is_warning ? "locking them out"
-	                       : "although the current usernames do not trigger this");
-	problem_next(p, USERS_CURE "the node that owns ");
+	                       : "depending on their names (the current users are not affected)");
+	problem_next(p, USERS_CURE "the node that uses ");
 	text_string(&p->next, bytes_of(p->options.address ? path_for_people(p->options.address)
 	                                                  : "this log"));
 	problem_next(p, " and any other node that has started since the deletion" USERS_AFTER
-	                ". If no node is running, pass every node's disks to this command to write "
-	                "a snapshot that includes the users");
+	                ". If no node is running, run this command on all nodes' log directories "
+	                "to write a snapshot that includes the users");
 	problem_put_own(p, "kmeta recover --out=new", bytes_of(""));
 	problem_end(p, problem_always());
 	return KMETA_OK;
@@ -291,7 +293,7 @@ const struct problem_rule problem_OLD_SETTING_DELETES = {
 	.is_of_node = true,
 	.cause = OLD_CAUSE,
 	.advice = OLD_ADVICE " Until then, start a broker only with " KEEP_RECORDS
-			     ", which prevent records from being deleted.",
+			     ". These configs prevent records from being deleted.",
 };
 
 const struct problem_rule problem_OLD_SETTING = {
@@ -319,11 +321,12 @@ const struct problem_rule problem_SETTING_IN_SNAPSHOT = {
 		  "while the quorum has a leader.",
 };
 
-#define USERS_CAUSE                                                                          \
-	"If a node replays a SCRAM user's deletion together with the creation of all other " \
-	"users, it can drop those users, and they will be missing from its next snapshot."
+#define USERS_CAUSE                                                                           \
+	"Deleting one SCRAM user can make a node lose all other SCRAM users, if the node "    \
+	"replays their creation and the deletion in the same pass. Those users will then be " \
+	"missing from the node's next snapshot."
 #define USERS_ADVICE                                                \
-	"Do not restart any node yet: " USERS_CURE                  \
+	"Do not restart any node yet. First, " USERS_CURE           \
 	"each node that has started since the deletion" USERS_AFTER \
 	". If no node is running, use kmeta recover to write a snapshot containing the users."
 

@@ -19,7 +19,6 @@ struct directory_ids {
 	uint16_t recent[DIRECTORY_RECENT];
 };
 
-/* NULL: out of memory. */
 void directory_ids_free(struct directory_ids *ids);
 
 /* How many bytes of memory it takes. */

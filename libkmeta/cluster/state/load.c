@@ -477,7 +477,7 @@ static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struc
 static enum kmeta_status report_nearest(struct loader *l, const struct logdir *dir)
 {
 	finding_set(l->why, KMETA_MISSING_RECORDS,
-	            "the state @%s is unknown, since the log starts at offset %lld: showing the "
+	            "the state @%s is unknown because the log starts at offset %lld; showing the "
 	            "next known state, @%lld",
 	            point_text(l->point, l->point.value).at, (long long)dir->segments.at[0].offset,
 	            (long long)kmeta_image_moment(l->image).end_offset);

@@ -189,7 +189,8 @@ enum kmeta_status rule_put_migration(struct replay *r)
 	const int64_t state = fields_integer(r->fields, "zkMigrationState", 0);
 
 	if (state < 0 || state > 4)
-		return rule_object(r, KMETA_BAD_VALUE, "zkMigrationState %lld", (long long)state);
+		return rule_object(r, KMETA_BAD_VALUE, "invalid zkMigrationState %lld",
+		                   (long long)state);
 	return rule_put(r);
 }
 

@@ -255,7 +255,8 @@ enum kmeta_status rule_change_broker(struct replay *r)
 	struct item *broker;
 
 	if (fenced < -1 || fenced > 1 || shutdown < 0 || shutdown > 1)
-		return rule_object(r, KMETA_BAD_VALUE, "fenced %lld, inControlledShutdown %lld",
+		return rule_object(r, KMETA_BAD_VALUE,
+		                   "invalid fenced (%lld) or inControlledShutdown (%lld)",
 		                   (long long)fenced, (long long)shutdown);
 	broker = registration(r, "brokerId", "brokerEpoch", &status);
 	if (!broker)

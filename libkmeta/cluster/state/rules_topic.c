@@ -26,7 +26,7 @@ enum kmeta_status rule_put_topic(struct replay *r)
 	if (same_id || image_topic_named(r->image, name))
 		status =
 			rule_object(r, KMETA_DUPLICATE_TOPIC, "a topic with this %s already exists",
-		                    same_id ? "id" : "name");
+		                    same_id ? "ID" : "name");
 	if (status != KMETA_OK)
 		return status;
 	if (same_id)
@@ -88,10 +88,12 @@ __attribute__((always_inline)) static inline enum kmeta_status check_change(stru
 	if (recovery_state != 0 && recovery_state != 1 &&
 	    !(recovery_state == NO_STATE_CHANGE &&
 	      r->record->type == KMETA_PARTITION_CHANGE_RECORD))
-		return rule_object(r, KMETA_BAD_VALUE, "leaderRecoveryState %d", recovery_state);
+		return rule_object(r, KMETA_BAD_VALUE, "invalid leaderRecoveryState %d",
+		                   recovery_state);
 	if (change->given & 1u << PARTITION_REPLICAS && directories && directories != replicas)
-		return rule_object(r, KMETA_BAD_VALUE, "%zu directories for %zu replicas",
-		                   directories, replicas);
+		return rule_object(r, KMETA_BAD_VALUE,
+		                   "the record lists %zu directories for %zu replicas", directories,
+		                   replicas);
 	*sound = true;
 	return KMETA_OK;
 }

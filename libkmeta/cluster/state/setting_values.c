@@ -57,12 +57,12 @@ static bool is_out_of_range(const struct server_setting *s, double number,
                             struct config_fault *fault)
 {
 	if (number == 0 && s->flags & SETTING_NOT_ZERO)
-		return REFUSE(fault, "is 0: use 1 to %.15g, or -1", s->most);
+		return REFUSE(fault, "is 0: use a value from 1 to %.15g, or -1", s->most);
 	if (number >= s->least && number <= s->most)
 		return false;
-	return isinf(s->most)
-	               ? REFUSE(fault, "is %.15g: use %.15g or more", number, s->least)
-	               : REFUSE(fault, "is %.15g: use %.15g to %.15g", number, s->least, s->most);
+	return isinf(s->most) ? REFUSE(fault, "is %.15g: use %.15g or more", number, s->least)
+	                      : REFUSE(fault, "is %.15g: use a value from %.15g to %.15g", number,
+	                               s->least, s->most);
 }
 
 static bool is_bad_integer(const struct server_setting *s, struct kmeta_bytes value,

@@ -146,7 +146,7 @@ void steps_describe_gap(const struct steps *s, bool has_state_after, struct kmet
 {
 	finding_set(why, KMETA_MISSING_RECORDS, "records %lld to %lld are missing%s",
 	            (long long)s->end_offset, (long long)s->batch.base_offset - 1,
-	            has_state_after ? ": a later snapshot covers them" : "");
+	            has_state_after ? ", but a later snapshot covers them" : "");
 	finding_locate(why, s->batch.file, s->batch.position, s->end_offset);
 	if (has_state_after)
 		gaps_excuse(why, s->end_offset, s->batch.base_offset - 1);

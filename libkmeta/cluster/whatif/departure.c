@@ -90,8 +90,9 @@ static enum kmeta_status take_leaver(struct departure *d, const char *word,
 			found = b->leaves = true;
 	return found ? KMETA_OK
 	             : finding_set(why, KMETA_BAD_ARGUMENT,
-	                           "no registered broker has %s'%s'; see kmeta image INPUT brokers",
-	                           rack || directory ? "" : "the id ", word);
+	                           "no registered broker matches %s'%s'; run 'kmeta image INPUT "
+	                           "brokers' to list the brokers",
+	                           rack || directory ? "" : "ID ", word);
 }
 
 static enum kmeta_status take_leavers(struct departure *d, const char *who,

@@ -29,8 +29,8 @@ struct kmeta_finding unknown_finding(const struct unknown_tally *t, size_t kind)
 	struct kmeta_finding all = *first;
 
 	if (count > 1 && first->code == KMETA_UNKNOWN_RECORD)
-		snprintf(all.message, sizeof(all.message),
-		         "%lld records of %.400s were not interpreted", count, first->message);
+		snprintf(all.message, sizeof(all.message), "%lld records were not applied (%.400s)",
+		         count, first->message);
 	else if (count > 1)
 		snprintf(all.message, sizeof(all.message), "%.400s (%lld records)", first->message,
 		         count);

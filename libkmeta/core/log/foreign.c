@@ -29,7 +29,7 @@ static enum kmeta_status tell_side_file(const char *name, const char *directory,
 		{ "*[0-9].index*", "an offset index" },
 		{ "*[0-9].timeindex*", "a time index" },
 		{ "*[0-9].txnindex*", "a transaction index" },
-		{ "0*[0-9].snapshot*", "producer state (metadata snapshots end in .checkpoint)" },
+		{ "0*[0-9].snapshot*", "producer state; metadata snapshots end in .checkpoint" },
 		{ "quorum-state", "quorum state" },
 		{ "leader-epoch-checkpoint", "leader epochs" },
 		{ "*-offset-checkpoint", "checkpointed offsets" },
@@ -42,8 +42,8 @@ static enum kmeta_status tell_side_file(const char *name, const char *directory,
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
 		if (!fnmatch(files[i].pattern, name, 0))
 			return FOREIGN(why,
-			               "not a log, but an auxiliary file containing %s: pass its "
-			               "directory, as in: kmeta verify %s",
+			               "not a log file (contains %s); pass the directory "
+			               "instead: kmeta verify %s",
 			               files[i].what, quote_path(directory).at);
 	return KMETA_OK;
 }
@@ -85,9 +85,9 @@ bool foreign_may_be_archive(struct kmeta_bytes start)
 #ifdef KMETA_WITH_ARCHIVE
 #define WITHOUT_ARCHIVE ""
 #elif defined __wasi__
-#define WITHOUT_ARCHIVE ", and libarchive is not in this build" PORT_FULL_BUILD
+#define WITHOUT_ARCHIVE ", but this build does not include libarchive" PORT_FULL_BUILD
 #else
-#define WITHOUT_ARCHIVE ", and libarchive is not in this build"
+#define WITHOUT_ARCHIVE ", but this build does not include libarchive"
 #endif
 
 static enum kmeta_status tell_archive(const char *path, struct kmeta_bytes start,
@@ -97,8 +97,8 @@ static enum kmeta_status tell_archive(const char *path, struct kmeta_bytes start
 
 	if (!kind)
 		return KMETA_OK;
-	return FOREIGN(why, "this is %s" WITHOUT_ARCHIVE ": extract it, and pass the result: %s %s",
-	               kind->what, !fnmatch("*.tar.*", path, 0) ? "tar -xf" : kind->command,
+	return FOREIGN(why, "this is %s" WITHOUT_ARCHIVE "; extract it first: %s %s", kind->what,
+	               !fnmatch("*.tar.*", path, 0) ? "tar -xf" : kind->command,
 	               quote_path(path).at);
 }
 
@@ -314,9 +314,9 @@ bool foreign_blame_terminal(struct stream *s, struct kmeta_finding *why)
 		return false;
 	why->offset = batch.base_offset;
 	snprintf(why->message, sizeof(why->message),
-	         "a terminal (such as kubectl exec -t or ssh -t) converted every LF to CR LF: "
-	         "copy the file again without -t, or convert it back: perl -pe 's/\\r\\n/\\n/' "
-	         "<%.300s >undone",
+	         "the file was copied through a terminal (such as kubectl exec -t or ssh -t), "
+	         "which converted every LF to CR LF. Copy it again without -t, or convert it "
+	         "back: perl -pe 's/\\r\\n/\\n/' <%.290s >fixed",
 	         strcmp(s->name, "-") != 0 ? quote_path(s->name).at : "FILE");
 	return true;
 }

@@ -245,12 +245,12 @@ enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
 	if (status == KMETA_END && has_files(dir) && logdir_is_of_topic(path))
 		status = finding_set(
 			why, KMETA_NOT_A_LOG,
-			"this log belongs to a regular topic, according to partition.metadata; "
-			"the metadata log is in __cluster_metadata-0");
+			"partition.metadata shows that this log belongs to a regular topic; the "
+			"metadata log is in __cluster_metadata-0");
 	else if (status != KMETA_FAILED && !has_files(dir) && !empty)
 		status = finding_set(why, KMETA_NOT_A_LOG,
-		                     "not a metadata or log directory: no segments, snapshots or "
-		                     "__cluster_metadata-0 found; run kmeta info to identify it");
+		                     "not a metadata or log directory (no segments, snapshots or "
+		                     "__cluster_metadata-0 found); run kmeta info for details");
 	if (status != KMETA_FAILED)
 		return KMETA_OK;
 	logdir_release(dir);

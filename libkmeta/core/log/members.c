@@ -115,9 +115,9 @@ static enum kmeta_status archive_is_broken(struct members *m, const char *what,
 		what = stream_failure(&m->stream)->message;
 	return finding_set(
 		why, KMETA_CANNOT_READ,
-		"the archive is truncated or corrupt %s%s (%.120s). Copy it again (without -t "
-		"for kubectl exec or ssh), or extract the readable part",
-		*m->last ? "in or after " : "at its start", m->last,
+		"the archive is truncated or corrupt %s%s (%.120s). Copy it again (do not use -t "
+		"with kubectl exec or ssh), or extract the readable part",
+		*m->last ? "in or after " : "at the beginning", m->last,
 		what ? what : "no reason given");
 }
 
@@ -154,7 +154,8 @@ static enum kmeta_status check_end_of_archive(struct members *m, struct kmeta_fi
 		if (finds_next_archive(&m->stream))
 			return finding_set(
 				why, KMETA_CANNOT_READ,
-				"concatenated archives are not supported: pass each separately");
+				"concatenated archives are not supported; specify each archive "
+				"separately");
 	}
 	for (size_t have; !m->stream.seekable && (have = stream_need(&m->stream, 1));)
 		stream_skip(&m->stream, (int64_t)have);
@@ -172,8 +173,9 @@ enum kmeta_status members_open(struct members **members, const char *path, kmeta
 		return finding_memory(why);
 	if (!find_libarchive(&m->call))
 		return finding_set(why, KMETA_CANNOT_READ,
-		                   "this is an archive, and " PORT_LIBARCHIVE
-		                   " (Debian's libarchive13) is not installed: extract it");
+		                   "cannot read the archive because " PORT_LIBARCHIVE
+		                   " (Debian package libarchive13) is not installed; extract the "
+		                   "archive first");
 	if (stream_open(&m->stream, path, path, false, why) != KMETA_OK)
 		return KMETA_FAILED;
 	m->progress = progress;

@@ -187,8 +187,8 @@ static enum kmeta_status search_directory(struct searcher *s, const char *path, 
 		if (++s->entries > SEARCH_ENTRIES)
 			status = finding_set(
 				s->why, KMETA_CANNOT_READ,
-				"gave up searching for logs after %d entries: pass a more "
-				"specific directory",
+				"stopped searching for logs after %d directory entries; specify "
+				"a directory closer to the logs",
 				SEARCH_ENTRIES);
 		else if (is_worth_search(entry))
 			status = take_search_entry(s, path, entry, depth + 1);

@@ -642,7 +642,8 @@ static enum kmeta_status look(struct kmeta_source *s, struct kmeta_finding *why)
 	if (stream->size < stream->position) {
 		file_seek(&s->file, stream->size);
 		s->seen_size = stream->size;
-		return source_changed(s, why, "was truncated: continuing at its new end");
+		return source_changed(s, why,
+		                      "was truncated; continuing from the new end of the file");
 	}
 	if (stream->size != s->seen_size) {
 		s->seen_size = stream->size;

@@ -402,8 +402,8 @@ enum kmeta_status stream_open(struct stream *s, const char *path, const char *na
 	*s = (struct stream){ .name = name, .fd = -1, .size = -1 };
 	if (unpacking)
 		return finding_refuse(why, KMETA_CANNOT_READ, name,
-		                      "kmeta reads only gzip, zstd and lz4: extract it first: %s "
-		                      "%s",
+		                      "kmeta supports only gzip, zstd and lz4; decompress the "
+		                      "file first: %s %s",
 		                      unpacking, quote_path(path).at);
 	status = open_fd(s, path, member, why);
 	if (status == KMETA_OK) {

@@ -108,9 +108,9 @@ static enum kmeta_status refuse_loopback(const struct addrinfo *list, uint16_t p
 		if (is_loopback(at->ai_addr))
 			return finding_refuse(
 				why, KMETA_NOT_A_CONTROLLER, NULL,
-				"a remote host advertised this loopback address: forward port %u "
-				"from that host, for example with ssh -L %u:localhost:%u HOST, "
-				"and use localhost:%u",
+				"this loopback address was advertised by a remote host. Forward "
+				"port %u from that host (for example: ssh -L %u:localhost:%u "
+				"HOST), then connect to localhost:%u",
 				port, port, port, port);
 	return KMETA_OK;
 }

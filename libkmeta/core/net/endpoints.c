@@ -89,8 +89,8 @@ static enum kmeta_status parse_one(struct endpoints *e, const char *at, size_t s
 		return refuse_address(why, at, size);
 	return add_endpoint(e, host, host_size, port)
 	               ? KMETA_OK
-	               : finding_set(why, KMETA_BAD_ARGUMENT, "more than %d addresses",
-	                             (int)ENDPOINTS);
+	               : finding_set(why, KMETA_BAD_ARGUMENT,
+	                             "too many addresses (the limit is %d)", (int)ENDPOINTS);
 }
 
 enum kmeta_status endpoints_parse(struct endpoints *e, const char *addresses,
@@ -279,9 +279,9 @@ void endpoints_put_unreached(const struct endpoints *e, const struct endpoint *w
 
 	snprintf(text, size,
 	         "%.80s is a %s and reports controller %d as the leader, but the leader is "
-	         "unreachable (%.130s: %.130s): %s",
+	         "unreachable (%.130s: %.130s); %s",
 	         witness->text, witness->is_broker ? "broker" : "follower", witness->named_leader,
-	         leader ? leader->text : "its address", leader ? leader->reason : "not known",
+	         leader ? leader->text : "address", leader ? leader->reason : "unknown",
 	         way_to_leader(witness, leader));
 }
 

@@ -41,5 +41,5 @@ const char *server_error_name(int16_t code)
 	for (size_t i = 0; i < sizeof(server_errors) / sizeof(server_errors[0]); i++)
 		if (server_errors[i].code == code)
 			return server_errors[i].name;
-	return "another error";
+	return "unknown error";
 }

@@ -185,8 +185,8 @@ enum kmeta_status kerberos_begin(struct kerberos **kerberos, const struct client
 	if (!library_load(PORT_LIBGSSAPI, symbols, &k->use)) {
 		free(k);
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "GSSAPI requires MIT Kerberos, and " PORT_LIBGSSAPI
-		                   " (Debian's libgssapi-krb5-2) is not installed");
+		                   "GSSAPI requires MIT Kerberos, but " PORT_LIBGSSAPI
+		                   " (Debian package libgssapi-krb5-2) is not installed");
 	}
 	*kerberos = k;
 	snprintf(k->target, sizeof(k->target), "%s@%s",
@@ -201,8 +201,8 @@ enum kmeta_status kerberos_begin(struct kerberos **kerberos, const struct client
 		major = k->use.gss_import_name(&minor, &text, *k->use.GSS_KRB5_NT_PRINCIPAL_NAME,
 		                               &principal);
 		if (GSS_ERROR(major))
-			return refuse_ticket(k, why, major, minor,
-			                     "no such principal:", settings->principal);
+			return refuse_ticket(k, why, major, minor, "unknown principal",
+			                     settings->principal);
 	}
 	status = acquire_tickets(k, settings, principal, why);
 	k->use.gss_release_name(&ignored, &principal);
@@ -297,7 +297,7 @@ enum kmeta_status kerberos_begin(struct kerberos **kerberos, const struct client
 	(void)settings, (void)host;
 	*kerberos = NULL;
 	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "GSSAPI requires MIT Kerberos, which is not in this build");
+	                   "GSSAPI requires MIT Kerberos, which this build does not include");
 }
 
 void kerberos_end(struct kerberos *k)
@@ -316,7 +316,7 @@ enum kmeta_status kerberos_step(struct kerberos *k, struct kmeta_bytes challenge
 {
 	(void)k, (void)challenge, (void)out;
 	*last = true;
-	return finding_set(why, KMETA_BAD_ARGUMENT, "Kerberos is not in this build");
+	return finding_set(why, KMETA_BAD_ARGUMENT, "this build does not support Kerberos");
 }
 
 #endif

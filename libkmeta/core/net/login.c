@@ -42,7 +42,8 @@ static enum kmeta_status shake_hands_for_login(struct login *l, struct kmeta_fin
 		                   l->settings->uses_tls ? "SSL" : "PLAINTEXT");
 	if (response.error)
 		return finding_set(why, KMETA_ACCESS_REFUSED,
-		                   "the server does not accept sasl.mechanism=%s, only %s",
+		                   "the server does not accept sasl.mechanism=%s (enabled "
+		                   "mechanisms: %s)",
 		                   l->settings->mechanism,
 		                   *response.mechanisms ? response.mechanisms : "none");
 	return KMETA_OK;

@@ -129,7 +129,7 @@ static enum kmeta_status check_cipher(const struct store *s, const X509_ALGOR *a
 	OBJ_obj2txt(name, sizeof(name), algorithm->algorithm, 0);
 	return finding_refuse(
 		why, KMETA_BAD_ARGUMENT, s->name,
-		"the cipher %s is not supported: convert a keystore with keytool -importkeystore "
+		"the cipher %s is not supported. Convert a keystore with keytool -importkeystore "
 		"-deststoretype PKCS12, or a key with openssl pkcs8 -topk8",
 		strcmp(name, "1.3.6.1.4.1.42.2.19.1") != 0 ? name : "used for JCEKS keys");
 }

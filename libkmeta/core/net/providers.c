@@ -108,7 +108,7 @@ static enum kmeta_status read_provided(const struct reference *r, const char *pa
 	struct kmeta_finding cause;
 
 	if (!is_allowed_path(r))
-		return finding_set(why, KMETA_BAD_ARGUMENT, "%s is outside of allowed.paths", path);
+		return finding_set(why, KMETA_BAD_ARGUMENT, "%s is not under allowed.paths", path);
 	if (secret_read(path, text, size, &cause) != KMETA_OK)
 		return finding_set(why, KMETA_BAD_ARGUMENT, "%s: %s", path, cause.message);
 	return KMETA_OK;
@@ -147,8 +147,8 @@ static enum kmeta_status provide_file(struct kmeta_buffer *out, const struct ref
 
 	if (!*r->path || strchr(r->key, '/') ||
 	    snprintf(path, sizeof(path), "%s/%s", r->path, r->key) >= PATH_MAX)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "use ${%s:DIRECTORY:FILE}",
-		                   r->provider);
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "invalid reference: expected ${%s:DIRECTORY:FILE}", r->provider);
 	status = read_provided(r, path, &text, &size, why);
 	if (status == KMETA_OK)
 		secret_add(out, text, size);
@@ -218,7 +218,9 @@ static enum kmeta_status put_resolved(struct kmeta_buffer *out, struct kmeta_byt
 		if (put_reference(out, all, begin, (size_t)(at - begin), why) != KMETA_OK)
 			return KMETA_FAILED;
 	}
-	return finding_set(why, KMETA_BAD_ARGUMENT, "more than %d references", MOST_REFERENCES);
+	return finding_set(why, KMETA_BAD_ARGUMENT,
+	                   "too many config provider references (the limit is %d)",
+	                   MOST_REFERENCES);
 }
 
 enum kmeta_status providers_resolve(struct kmeta_bytes all, struct kmeta_bytes raw, char **value,

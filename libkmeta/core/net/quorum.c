@@ -404,7 +404,7 @@ static enum kmeta_status end_round(struct quorum *q, struct kmeta_finding *why)
 	if (q->ever_led || (witness && !witness->is_broker) ||
 	    clock_steady() - q->failing_since >= SILENCE)
 		quorum_note(q, "looking for the leader%s: %s",
-		            is_denied ? " (authentication may fail until one is elected)" : "",
+		            is_denied ? " (authentication may fail until a leader is elected)" : "",
 		            reasons);
 	endpoints_retry(&q->endpoints);
 	return waiting_pause(q->options.stop, pause, why);
@@ -557,7 +557,7 @@ static enum outcome not_permitted(const struct quorum *q, struct kmeta_finding *
 
 	quote_shell(&word, bytes_of(principal));
 	finding_set(why, KMETA_ACCESS_REFUSED,
-	            "%s does not have %s permission on the cluster: kafka-acls.sh "
+	            "%s does not have %s permission on the cluster. To grant it: kafka-acls.sh "
 	            "--bootstrap-server HOST:PORT --add --cluster --operation %s "
 	            "--allow-principal %.*s",
 	            word.size > LONG_PRINCIPAL ? "the client" : principal,
@@ -583,8 +583,8 @@ static enum outcome not_leading(const struct quorum *q, int16_t error, struct km
 		            "the leader is controller %d, not this node (%s)%s", q->known.leader,
 		            server_error_name(error),
 		            is_known ? ""
-		                     : ", and its address is unknown: specify all controller "
-		                       "addresses");
+		                     : ", and the leader's address is unknown; specify all "
+		                       "controller addresses");
 	return OUTCOME_ELSEWHERE;
 }
 
@@ -606,13 +606,15 @@ enum outcome quorum_judge(struct quorum *q, int16_t error, int32_t leader, int32
 	case SERVER_FENCED_EPOCH:
 	case SERVER_UNKNOWN_EPOCH:
 		if (is_newer) {
-			finding_set(why, KMETA_CANNOT_CONNECT, "its epoch is %d", epoch);
+			finding_set(why, KMETA_CANNOT_CONNECT,
+			            "the server is at a newer epoch (%d)", epoch);
 			return OUTCOME_AGAIN;
 		}
 		if (error == SERVER_UNKNOWN_EPOCH && epoch >= 0) {
 			finding_set(why, KMETA_CANNOT_CONNECT,
-			            "the epoch went back to %d from %d: the node is behind or in "
-			            "a different quorum, or the quorum has lost committed records",
+			            "the epoch decreased to %d (was %d). The node is lagging or "
+			            "belongs to a different quorum, or the quorum has lost "
+			            "committed records",
 			            epoch, q->known.leader_epoch);
 			q->at->is_behind = true;
 			return OUTCOME_ELSEWHERE;
@@ -693,8 +695,8 @@ static enum outcome leave_broker(struct quorum *q, struct kmeta_finding *why)
 {
 	struct quorum_response *r = calloc(1, sizeof(*r));
 	struct kmeta_finding failure = {
-		.message = "brokers report the controllers only in Kafka 3.9 or later, and only "
-			   "while the quorum has a leader"
+		.message = "brokers report controller addresses only in Kafka 3.9 or later, and "
+			   "only while the quorum has a leader"
 	};
 
 	if (!r)
@@ -706,11 +708,10 @@ static enum outcome leave_broker(struct quorum *q, struct kmeta_finding *why)
 		finding_set(why, KMETA_NOT_A_CONTROLLER,
 		            "this is a broker listener, not a controller listener");
 	} else {
-		finding_set(
-			why, KMETA_NOT_A_CONTROLLER,
-			"this is a broker listener, and it did not report the controllers "
-			"(%.250s): use the controller listener port (controller.listener.names)",
-			failure.message);
+		finding_set(why, KMETA_NOT_A_CONTROLLER,
+		            "this is a broker listener, and controller discovery failed (%.250s). "
+		            "Use the controller listener port (see controller.listener.names)",
+		            failure.message);
 	}
 	free(r);
 	return OUTCOME_FINAL;

@@ -92,7 +92,7 @@ static enum kmeta_status log_is_other(const struct quorum *q, const struct fetch
 {
 	finding_set(why, KMETA_DIVERGING,
 	            "log divergence at offset %lld (epoch %d): the quorum's epoch %d ends at "
-	            "%lld. It belongs to another cluster, or has lost committed records",
+	            "%lld. The quorum belongs to another cluster, or has lost committed records",
 	            (long long)q->offset, q->last_epoch, response->diverging_epoch,
 	            (long long)response->diverging_end);
 	why->offset = -1;

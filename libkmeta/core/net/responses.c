@@ -66,7 +66,7 @@ void response_handshake(struct wire *w, struct handshake_response *r)
 		char text[64];
 
 		if (size < 0) {
-			wire_fail(w, "a negative length");
+			wire_fail(w, "negative length");
 			break;
 		}
 		name = wire_take(w, (size_t)size);

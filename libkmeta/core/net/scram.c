@@ -222,7 +222,7 @@ void scram_clear(struct scram *s)
 enum kmeta_status scram_begin(struct scram *s, struct kmeta_finding *why)
 {
 	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "%s requires OpenSSL, which is not in this build", s->mechanism);
+	                   "%s requires OpenSSL, which this build does not include", s->mechanism);
 }
 
 void scram_put_first(struct scram *s, struct kmeta_buffer *out)

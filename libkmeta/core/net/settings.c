@@ -273,8 +273,8 @@ static enum kmeta_status take_jaas(struct client_settings *settings, const char 
 	size = strlen(settings->jaas);
 	if (!jaas_begin(&jaas, settings->jaas))
 		return refuse_property(why, file, "sasl.jaas.config",
-		                       "expected MODULE required username=\"...\" "
-		                       "password=\"...\";");
+		                       "expected the form 'MODULE required username=\"...\" "
+		                       "password=\"...\";'");
 	while (has_room && jaas_next(&jaas, &name, &value))
 		has_room = take_jaas_option(settings, name, value);
 	/* The text has NULs now, so secret_free() would overwrite only its first word. */

@@ -104,7 +104,7 @@ static enum kmeta_status certificate_refused(struct kmeta_finding *why, const ch
 {
 	return finding_set(why, KMETA_ACCESS_REFUSED,
 	                   "the server rejected the client certificate: %s",
-	                   reason ? reason : "no reason");
+	                   reason ? reason : "no reason given");
 }
 
 enum kmeta_status tls_failure(const struct tls *fresh, struct kmeta_finding *why)
@@ -142,7 +142,7 @@ static enum kmeta_status handshake_failure(const struct tls *tls, const char *ho
 	ERR_clear_error();
 	if (ERR_GET_LIB(error) == ERR_LIB_SSL && ERR_GET_REASON(error) == SSL_R_CALLBACK_FAILED)
 		return finding_set(why, KMETA_BAD_ARGUMENT, "OpenSSL rejected the client key: %s",
-		                   first ? first : "no reason");
+		                   first ? first : "no reason given");
 	if (verified != X509_V_OK)
 		return finding_set(why, KMETA_ACCESS_REFUSED,
 		                   "cannot verify the server certificate for %.100s: %s%s", host,
@@ -337,7 +337,7 @@ enum kmeta_status tls_open(struct tls **tls, int fd, const char *host,
 {
 	(void)tls, (void)fd, (void)host, (void)settings, (void)w;
 	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "TLS requires OpenSSL, which is not in this build");
+	                   "TLS requires OpenSSL, which this build does not include");
 }
 
 ssize_t tls_read(struct tls *tls, void *at, size_t size, short *events)
@@ -355,7 +355,7 @@ ssize_t tls_write(struct tls *tls, const void *at, size_t size, short *events)
 enum kmeta_status tls_failure(const struct tls *fresh, struct kmeta_finding *why)
 {
 	(void)fresh;
-	return finding_set(why, KMETA_CANNOT_CONNECT, "TLS is not in this build");
+	return finding_set(why, KMETA_CANNOT_CONNECT, "this build does not support TLS");
 }
 
 void tls_subject(const struct tls *tls, char *text, size_t size)

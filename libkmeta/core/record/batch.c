@@ -162,7 +162,7 @@ static inline struct kmeta_bytes take_nullable(struct wire *w)
 	struct kmeta_bytes bytes = { 0 };
 
 	if (size < -1) {
-		wire_fail(w, "a negative length");
+		wire_fail(w, "negative length");
 		return bytes;
 	}
 	if (size == -1)
@@ -179,12 +179,12 @@ static void take_headers(struct wire *w, struct kmeta_record *record)
 	record->header_count = wire_varint(w);
 	start = w->at;
 	if (record->header_count < 0)
-		wire_fail(w, "a negative header count");
+		wire_fail(w, "negative header count");
 	if (record->header_count > 0 && (size_t)record->header_count > wire_left(w))
 		wire_fail(w, "header count exceeds the remaining bytes");
 	for (int32_t i = 0; i < record->header_count && !w->fault; i++) {
 		if (!take_nullable(w).data)
-			wire_fail(w, "a header without a key");
+			wire_fail(w, "header has no key");
 		take_nullable(w);
 	}
 	record->headers = (struct kmeta_bytes){ start, (size_t)(w->at - start) };
@@ -286,7 +286,7 @@ static const char *read_record(const struct kmeta_batch *batch, struct kmeta_cur
 	const int32_t length = wire_varint(&w);
 
 	if (length < 0)
-		wire_fail(&w, "a negative record length");
+		wire_fail(&w, "negative record length");
 	else if ((size_t)length > wire_left(&w))
 		wire_fail(&w, "record length extends past the end of the batch");
 	else
@@ -426,7 +426,8 @@ __attribute__((noinline)) static enum kmeta_status read_any_record(const struct 
 		return KMETA_END;
 	if (here.at == batch->records.size) {
 		end_walk(batch, cursor);
-		finding_set(why, KMETA_BAD_COUNT, "the batch declares %d records, but contains %d",
+		finding_set(why, KMETA_BAD_COUNT,
+		            "the batch declares a record count of %d, but contains %d",
 		            batch->count, here.index);
 		return header_damaged(batch, &here, wrapping_add(batch->base_offset, here.index),
 		                      why);

@@ -196,7 +196,8 @@ unsigned codec_of_file(const uint8_t *start, size_t size)
 
 static enum kmeta_status left_out(unsigned codec, struct kmeta_finding *why)
 {
-	return finding_set(why, KMETA_BAD_CODEC, "compressed with %s, which is not in this build",
+	return finding_set(why, KMETA_BAD_CODEC,
+	                   "compressed with %s, which this build does not support",
 	                   decompressors[codec].name);
 }
 
@@ -393,7 +394,8 @@ enum kmeta_status codec_unpack(unsigned codec, struct kmeta_bytes packed, struct
 	if (codec > KMETA_ZSTD)
 		return finding_set(why, KMETA_BAD_CODEC, "unknown compression codec %u", codec);
 	if (!packed.size)
-		return finding_set(why, KMETA_BAD_PAYLOAD, "no %s data", decompressors[codec].name);
+		return finding_set(why, KMETA_BAD_PAYLOAD, "%s data is empty",
+		                   decompressors[codec].name);
 	if (codec == KMETA_SNAPPY) {
 #ifdef KMETA_WITH_SNAPPY
 		return unpack_snappy(packed, out, limit, why);

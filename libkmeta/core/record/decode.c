@@ -104,7 +104,7 @@ static int64_t take_length(struct decoder *d, const struct kmeta_schema_field *f
 		                 ? wire_int16(w)
 		                 : wire_int32(w);
 	if (length < -1)
-		wire_fail(w, "a negative length");
+		wire_fail(w, "negative length");
 	if (length == -1 && (element || !(field->flags & KMETA_FIELD_NULLABLE)))
 		wire_fail(w, "null where a value is required");
 	return w->fault ? 0 : length;
@@ -120,7 +120,7 @@ static void take_text(struct decoder *d, struct kmeta_field *entry, bool element
 		return;
 	}
 	if (entry->schema->kind == KMETA_STRING && length > STRING_LIMIT)
-		wire_fail(&d->wire, "a string longer than 32767 bytes");
+		wire_fail(&d->wire, "string exceeds 32767 bytes");
 	entry->value.bytes.data = wire_take(&d->wire, (size_t)length);
 	if (entry->value.bytes.data)
 		entry->value.bytes.size = (size_t)length;
@@ -514,7 +514,7 @@ static enum kmeta_status check_head(const struct kmeta_record *record, struct km
 	if (record->frame < 0 || record->type < 0 || record->version < 0)
 		return frame_fault(record, why);
 	if (record->frame > 1) {
-		finding_set(why, KMETA_UNKNOWN_FRAME, "frame version %d", record->frame);
+		finding_set(why, KMETA_UNKNOWN_FRAME, "unknown frame version %d", record->frame);
 		return decode_damaged(record, 0, why);
 	}
 	return KMETA_OK;

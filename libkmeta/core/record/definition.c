@@ -112,7 +112,8 @@ static bool define_key(struct definer *d, const json_t *json, struct kmeta_schem
 	struct schema_key key = { .size = (uint8_t)(strlen(name) + strlen(",\"\":")) }, *kept;
 
 	if (!is_defined_name(name, sizeof(key.name) - 1))
-		return refuse_definition(d, json, "name", "must have 1 to 35 letters or digits");
+		return refuse_definition(d, json, "name",
+		                         "must consist of 1 to 35 letters or digits");
 	snprintf(key.name, sizeof(key.name), "%c%.34s", tolower(*name), name + 1);
 	snprintf(key.key, sizeof(key.key), ",\"%c%.34s\":", tolower(*name), name + 1);
 	kept = keep_defined(d, &key, sizeof(key));
@@ -142,7 +143,8 @@ static void define_tag(struct definer *d, const json_t *json, struct kmeta_schem
 
 	if (!d->schema.flexible || !json_is_integer(tag) ||
 	    (uint64_t)json_integer_value(tag) > UINT8_MAX)
-		refuse_definition(d, json, "tag", "must be 0 to 255, in a flexible version");
+		refuse_definition(d, json, "tag",
+		                  "must be between 0 and 255, and requires a flexible version");
 	field->tag = (uint8_t)json_integer_value(tag);
 	field->flags |= KMETA_FIELD_TAGGED;
 	if (json_is_null(value) || !strcmp(text, "null"))
@@ -210,8 +212,7 @@ static void define_field(struct definer *d, const json_t *json, uint8_t depth)
 		                  "is valid only for strings, bytes and arrays");
 	if (json_object_get(json, "flexibleVersions") &&
 	    has_defined_version(d, json, "flexibleVersions") != d->schema.flexible)
-		refuse_definition(d, json, "flexibleVersions",
-		                  "must match the value for the record");
+		refuse_definition(d, json, "flexibleVersions", "must match the record-level value");
 	if (has_defined_version(d, json, "taggedVersions"))
 		define_tag(d, json, field);
 	define_role(d, json, field);
@@ -233,7 +234,7 @@ static void define_fields(struct definer *d, const json_t *parent, uint8_t depth
 		if (d->schema.count == DEFINED_FIELDS || i == DEFINED_FIELDS ||
 		    depth == DEFINED_DEPTH)
 			refuse_definition(d, parent, "fields",
-			                  "exceed the limit of 256 fields or 8 levels");
+			                  "exceeds the limit of 256 fields or 8 nesting levels");
 		else if (!json_object_get(json, range))
 			refuse_definition(d, json, "versions", "is missing");
 		else if (has_defined_version(d, json, range))
@@ -280,7 +281,7 @@ static void define_record(struct definer *d, struct definition *out, bool all)
 	int16_t built_in = 0;
 
 	if (!json_is_integer(key) || (uint64_t)json_integer_value(key) > INT16_MAX)
-		refuse_definition(d, d->root, "apiKey", "must be 0 to 32767");
+		refuse_definition(d, d->root, "apiKey", "must be between 0 and 32767");
 	if (!json_object_get(d->root, "validVersions"))
 		refuse_definition(d, d->root, "validVersions", "is missing");
 	*out = (struct definition){ .type = (int16_t)json_integer_value(key) };

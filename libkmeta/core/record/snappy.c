@@ -20,8 +20,9 @@ enum kmeta_status snappy_find(struct snappy *snappy, struct kmeta_finding *why)
 
 	if (!library_load(PORT_LIBSNAPPY, names, snappy))
 		return finding_set(why, KMETA_BAD_CODEC,
-		                   "compressed with snappy, and " PORT_LIBSNAPPY " (Debian's "
-		                   "libsnappy1v5) is not installed");
+		                   "compressed with snappy, but " PORT_LIBSNAPPY
+		                   " (Debian package libsnappy1v5) is not "
+		                   "installed");
 #endif
 	return KMETA_OK;
 }

@@ -59,8 +59,8 @@ enum kmeta_status address_clock(struct extent *extent, int64_t now, struct kmeta
 	if (extent->is_read_once)
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, NULL,
-			"cannot infer the date from %s: include one, as in %.16sZ, or save the "
-			"input to a file",
+			"cannot infer the date when reading from %s. Include a date (for "
+			"example, %.16sZ), or save the input to a file",
 			path_pipe_name(extent->path), time_text(now).at);
 	if (has_end || !finding_is_fatal(extent->fault.code))
 		return KMETA_OK;
@@ -88,8 +88,8 @@ enum kmeta_status kmeta_point_check(const char *path, struct kmeta_point point, 
 		return KMETA_OK;
 	return finding_set(
 		why, KMETA_BAD_ARGUMENT,
-		"%lld is treated as an offset, but looks like a timestamp: use %s, or prefix it "
-		"with another @",
+		"%lld looks like a timestamp, but is treated as an offset. For a timestamp, use "
+		"%s or prefix the number with another @",
 		(long long)point.value, time_text(time).at);
 }
 
@@ -127,11 +127,11 @@ static enum kmeta_status find_snapshot(const struct extent *extent, int64_t back
 	else if (status == KMETA_OK && extent->is_of_server)
 		status = finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"a server provides only its newest snapshot: specify an offset or a "
-			"time, or run kmeta on its log directory");
+			"only the newest snapshot is available from a server. Specify an offset "
+			"or a time, or run kmeta on the server's log directory");
 	else if (status == KMETA_OK && count)
 		status = finding_set(why, KMETA_BAD_ARGUMENT,
-		                     "there %s only %zu snapshot%s: see kmeta snapshots DIR",
+		                     "there %s only %zu snapshot%s; see kmeta snapshots DIR",
 		                     count > 1 ? "are" : "is", count, count > 1 ? "s" : "");
 	else if (status == KMETA_OK)
 		status = finding_set(why, KMETA_BAD_ARGUMENT,

@@ -272,8 +272,8 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 				       "with a valid snapshot");
 	else if (only_name && ids)
 		buffer_format(out,
-		              "%lld record%s for configs and ACLs could not be evaluated because "
-		              "the topic ID has no known name: pass %sthe topic's name",
+		              "%lld config or ACL record%s could not be evaluated because no "
+		              "name is known for the topic ID; specify %sthe topic name",
 		              only_name, only_name == 1 ? "" : "s",
 		              has_snapshot ? ""
 		                           : "the whole log directory with a valid snapshot, or ");

@@ -108,6 +108,6 @@ struct time_text time_hint(const char *text, size_t size)
 		snprintf(second, sizeof(second), " or %s%s%s", dates[1], between, clock);
 	snprintf(hint.at, sizeof(hint.at), "; did you mean %s%s%s%s%s?", count ? dates[0] : "",
 	         between, clock, second,
-	         rest && *rest ? ", with a time zone such as Z or +01:00" : "");
+	         rest && *rest ? " (add a time zone, such as Z or +01:00)" : "");
 	return hint;
 }

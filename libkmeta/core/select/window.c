@@ -105,11 +105,12 @@ static enum kmeta_status refuse_range(const char *term, struct kmeta_bytes text,
 
 	if (strcmp(term, "time") != 0)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "%s '%.*s' is not a number or range: use A, A..B, A.. or ..B",
+		                   "%s '%.*s' is invalid; expected a number or range: A, A..B, "
+		                   "A.. or ..B",
 		                   term, (int)text.size, text.data);
 	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "time '%.*s' is not a time or time range: use "
-	                   "2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B%s",
+	                   "time '%.*s' is invalid; expected 2026-11-24T14:05[:00][Z], -10m, "
+	                   "now, A..B, A.. or ..B%s",
 	                   (int)text.size, text.data,
 	                   size && strspn(wrong, "0123456789") == size
 	                           ? "; use --offset for offsets"
@@ -135,7 +136,8 @@ enum kmeta_status window_parse_range(struct kmeta_range *range, const char *term
 	if (clock && needs_of_end(ends[1]) == RANGE_OF_DAY)
 		range->last = choose_last_day(*range, ends[1], clock);
 	if (range->first > range->last)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "%s '%.*s' starts after it ends", term,
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "%s '%.*s' is invalid; the range starts after it ends", term,
 		                   (int)text.size, text.data);
 	return KMETA_OK;
 }

@@ -76,7 +76,8 @@ static void note_text_gap(struct converter *c)
 static enum kmeta_status refuse_large_text(struct converter *c, int64_t limit, const char *what)
 {
 	return finding_refuse(c->why, KMETA_CANNOT_READ, NULL,
-	                      "text dumps are limited to %lld %s: pass the original files",
+	                      "text dumps are limited to %lld %s; run kmeta on the original "
+	                      "files instead",
 	                      (long long)limit, what);
 }
 
@@ -90,7 +91,7 @@ static enum kmeta_status create_made_file(struct converter *c)
 		return finding_refuse(
 			c->why, KMETA_NOT_A_LOG, NULL,
 			"a snapshot dump without a file name cannot be combined with other "
-			"files: dump it with --batch");
+			"files; dump the snapshot again with --batch");
 	if ((int64_t)c->facts->files >= c->conversion->most_files)
 		return refuse_large_text(c, c->conversion->most_files, "files");
 	snprintf(path, sizeof(path), "%s/%s", c->conversion->directory, f->name);
@@ -568,8 +569,8 @@ enum kmeta_status text_convert(struct text_conversion *conversion, struct kmeta_
 	if (status == KMETA_OK && (!c.facts->batches || !c.has_record) &&
 	    !(c.facts->failure_line && c.facts->files))
 		status = finding_refuse(why, KMETA_NOT_A_LOG, NULL,
-		                        "the dump has no decoded records: run kafka-dump-log with "
-		                        "--cluster-metadata-decoder");
+		                        "the dump has no decoded records; rerun kafka-dump-log "
+		                        "with --cluster-metadata-decoder");
 	if (c.file.fd >= 0)
 		close(c.file.fd);
 	kmeta_buffer_release(&c.file.bytes);

@@ -164,7 +164,7 @@ static void check_foreign_folders(const struct broker_check *b, bool is_log_dir)
 		finding_set(
 			&finding, KMETA_STRAY_FOLDER,
 			is_cluster ? "'%.100s' is a nested log directory, so a broker will not "
-				     "start: check whether log.dirs has changed"
+				     "start; check whether log.dirs has changed"
 				   : "'%.100s' \"is not in the form of topic-partition\": a broker "
 				     "will not start with this directory in log.dirs",
 			names->at + at);

@@ -221,7 +221,8 @@ static void check_configured_voters(struct config_check *c, const struct configs
 		if (other->voters.size &&
 		    kmeta_bytes_compare(own, kmeta_buffer_bytes(&other->voters))) {
 			CONTRADICT(c, KMETA_ODD_SETTINGS,
-			           "controller.quorum.voters lists different IDs than in %.300s",
+			           "controller.quorum.voters lists different node IDs here and "
+			           "in %.300s",
 			           other->name);
 			return;
 		}

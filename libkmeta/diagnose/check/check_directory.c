@@ -732,7 +732,8 @@ static void judge_checkpoint_name(struct check_directory *d, size_t number, int6
 	             checkpoint->path, 0, checkpoint->offset,
 	             "the snapshot's file name has end offset %lld, but the log ends at %lld%s%s",
 	             (long long)checkpoint->offset, (long long)end,
-	             dropped && reached ? " and covers that offset" : "",
+	             dropped && reached ? " and already contains every record the snapshot covers"
+	                                : "",
 	             dropped ? ": Kafka will delete the log on the next startup" : "");
 }
 

@@ -197,8 +197,8 @@ static void check_access(struct disk_use *d, const struct used_file *file)
 	else
 		findings_add(
 			d->findings, KMETA_OTHER_OWNER, file->directory, -1, -1,
-			"%.100s is owned by user %u, and user %u (the owner of the other files) "
-			"cannot %s it: if Kafka runs as %u, chown the files",
+			"%.100s is owned by user %u, so user %u cannot %s it. If Kafka runs as "
+			"user %u, chown the files to that user",
 			name, (unsigned)file->st.st_uid, (unsigned)d->user, verb,
 			(unsigned)d->user);
 }
@@ -214,7 +214,7 @@ static void check_own_access(struct disk_use *d, const struct used_file *file)
 	snprintf(path, sizeof(path), "%s/%s", file->directory, file->name);
 	if (access(path, W_OK) == 0 || errno != EACCES || d->unwritable++)
 		return;
-	finding_set(&d->first_unwritable, KMETA_NOT_WRITABLE, "%.100s, owned by user %u",
+	finding_set(&d->first_unwritable, KMETA_NOT_WRITABLE, "%.100s (owned by user %u)",
 	            name_for_people(file), (unsigned)file->st.st_uid);
 	d->first_unwritable.file = file->directory;
 }
@@ -227,10 +227,10 @@ static void check_rights(struct disk_use *d)
 		visit_used_files(d, check_own_access);
 	if (d->unwritable)
 		findings_add(d->findings, KMETA_NOT_WRITABLE, d->first_unwritable.file, -1, -1,
-		             "you (user %u) do not have permission to write %.130s%s: Kafka "
-		             "cannot run as this user",
+		             "the current user (%u) cannot write to %.130s%s, so Kafka cannot "
+		             "run as this user",
 		             (unsigned)port_user(), d->first_unwritable.message,
-		             d->unwritable > 1 ? ", and other files" : "");
+		             d->unwritable > 1 ? " and other files" : "");
 }
 
 /* ---- the file system ---- */

@@ -70,11 +70,11 @@ static void check_offsets(struct checker *c, const struct kmeta_batch *batch)
 		return;
 	if (batch->base_offset > expected)
 		ADD(c, OFFSET_GAP, batch,
-		    "starts at offset %lld, but the previous batch ends at %lld",
+		    "the batch starts at offset %lld, but the previous batch ends at %lld",
 		    (long long)batch->base_offset, (long long)f->last_offset);
 	else if (batch->base_offset < expected)
 		ADD(c, OFFSET_OVERLAP, batch,
-		    "starts at offset %lld, but the previous batch ends at %lld",
+		    "the batch starts at offset %lld, but the previous batch ends at %lld",
 		    (long long)batch->base_offset, (long long)f->last_offset);
 }
 
@@ -198,7 +198,7 @@ static void check_frame(struct checker *c, const struct kmeta_batch *batch,
 		ADD(c, SECOND_HEADER, batch, "duplicate header at record %lld",
 		    (long long)record->offset);
 	if (c->has_footer)
-		ADD(c, BEHIND_FOOTER, batch, "%s after the footer", c->schema->name);
+		ADD(c, BEHIND_FOOTER, batch, "unexpected %s after the footer", c->schema->name);
 	if (wants(c, KMETA_CHECK_MEANING) && !belongs_in_snapshot(record))
 		ADD(c, NOT_FOR_SNAPSHOT, batch, "%s does not belong in a snapshot",
 		    c->schema->name);
@@ -316,7 +316,8 @@ static void check_attributes(struct checker *c, const struct kmeta_batch *batch)
 	enum { KNOWN = KMETA_BATCH_CODEC | KMETA_BATCH_CONTROL };
 
 	if (batch->attributes & (unsigned)~KNOWN)
-		ADD(c, BAD_ATTRIBUTES, batch, "attributes %04x", batch->attributes);
+		ADD(c, BAD_ATTRIBUTES, batch, "unexpected batch attributes %04x",
+		    batch->attributes);
 	if (batch->producer_id != -1 || batch->producer_epoch != -1 || batch->base_sequence != -1)
 		ADD(c, BAD_ATTRIBUTES, batch,
 		    "unexpected producer ID %lld, producer epoch %d, base sequence %d (expected "
@@ -441,7 +442,7 @@ static void check_segment_name(struct checker *c)
 		return;
 	if (!logdir_segment_name(f->path, &named)) {
 		findings_add(&f->findings, KMETA_ODD_NAME, f->path, -1, -1,
-		             "unexpected file name; expected OFFSET.log, with 20 digits");
+		             "unexpected file name; expected OFFSET.log (20-digit offset)");
 		return;
 	}
 	if (f->batches && f->first_offset != named && !f->damaged)
@@ -479,10 +480,9 @@ static void check_name(struct checker *c)
 	if (!f->is_checkpoint && wants(c, KMETA_CHECK_ORDER))
 		check_segment_name(c);
 	if (f->is_checkpoint && f->is_nameless && wants(c, KMETA_CHECK_CHECKPOINT))
-		findings_add(
-			&f->findings, KMETA_ODD_NAME, f->path, -1, -1,
-			"unexpected file name; expected OFFSET-EPOCH.checkpoint, with 20 and 10 "
-			"digits");
+		findings_add(&f->findings, KMETA_ODD_NAME, f->path, -1, -1,
+		             "unexpected file name; expected OFFSET-EPOCH.checkpoint (20-digit "
+		             "offset, 10-digit epoch)");
 }
 
 static void begin_file(struct checker *c)

@@ -69,7 +69,9 @@ static void check_version(struct meaning_check *m)
 	if (m->now->record->control || !level)
 		return;
 	if (needed > level && m->now->record->version > 0)
-		odd(m, "record version %d requires metadata.version %lld, not %lld",
+		odd(m,
+		    "record version %d requires metadata.version %lld, but the current level "
+		    "is %lld",
 		    m->now->record->version, (long long)needed, (long long)level);
 	if (m->now->fields && m->now->fields->irregular & KMETA_IRREGULAR_UNKNOWN)
 		odd(m, "unknown tagged field");

@@ -96,7 +96,8 @@ static bool has_long_array(const struct partition_check *c, const struct partiti
 		if (s->arrays[i].size <= (size_t)FEW * ID)
 			continue;
 		if (has_changed(c, i))
-			ODD(c, "%s contains %zu nodes", names[i], s->arrays[i].size / ID);
+			ODD(c, "%s is unusually long (%zu nodes)", names[i],
+			    s->arrays[i].size / ID);
 		return true;
 	}
 	return false;

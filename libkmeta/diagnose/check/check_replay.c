@@ -53,7 +53,7 @@ __attribute__((format(printf, 5, 6))) static void stop(struct replay_check *m, c
 static void stop_at_gap(struct replay_check *m, const struct kmeta_batch *batch)
 {
 	stop(m, batch->file, batch->position, batch->base_offset,
-	     "replay ends here: records are missing, and later ones may depend on them");
+	     "replay ends here: later records may depend on records that are missing");
 }
 
 void replay_check_give_up(struct replay_check *m, const char *file, int64_t start)
@@ -197,7 +197,7 @@ static void lost(void *context, const struct kmeta_finding *why)
 	if (why->offset < m->from && (why->offset >= 0 || m->from > 0))
 		return;
 	stop(m, why->file, why->position, why->offset,
-	     "replay ends here (%s): later records may depend on the missing ones",
+	     "replay ends here (%s): later records may depend on records that are missing",
 	     kmeta_code_name(why->code));
 }
 
@@ -339,7 +339,7 @@ void replay_check_end(struct replay_check *m, const char *file)
 	open = kmeta_image_open_transaction(m->image);
 	if (open >= 0 && m->violations) {
 		findings_add(m->findings, KMETA_OPEN_TRANSACTION, file, -1, open,
-		             "the transaction started here is still open");
+		             "the transaction that begins here is still open");
 		if (image_try_pending(m->image, keep_comparison, m, &why) != KMETA_OK)
 			findings_keep_copy(m->findings, &why);
 	}

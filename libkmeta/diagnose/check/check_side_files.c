@@ -338,8 +338,8 @@ static void note_leftovers(struct side_files *d)
 		closedir(directory);
 	if (count)
 		findings_add(d->findings, KMETA_LEFTOVER, d->directory, -1, -1,
-		             "%zu %s left by an interrupted write; Kafka will clean up on the "
-		             "next startup",
+		             "%zu %s left over from an interrupted write; Kafka will clean up on "
+		             "the next startup",
 		             count, count == 1 ? "file" : "files");
 }
 

@@ -235,13 +235,13 @@ static void check_properties_exist(struct check_directory *d)
 	if (d->parent && identity_has(d->parent, "fetch.json"))
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->parent, -1, -1,
 		             "start: a kmeta-fetch backup has no meta.properties; use kmeta "
-		             "recover to turn it into a log directory");
+		             "recover to turn the backup into a log directory");
 	else if (d->parent)
 		findings_add(&d->findings, KMETA_NO_PROPERTIES, d->parent, -1, -1,
 		             "\"No readable meta.properties files found.\"");
 	else
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->dir.path, -1, -1,
-		             "start: meta.properties is missing, and Kafka needs it");
+		             "start: meta.properties is missing; Kafka cannot start without it");
 }
 
 /* ---- the quorum and the state ---- */
@@ -270,8 +270,8 @@ static void check_only_voter(struct check_directory *d)
 	if (d->state.kraft_version < 1 || !voter[0] || is_node == is_directory)
 		return;
 	findings_add(&d->findings, KMETA_NEVER_LEADS, d->dir.path, -1, -1,
-	             "the only voter is node %d with directory %s, but this is node %s with "
-	             "directory %s",
+	             "the only voter is node %d with directory ID %s, but this is node %s with "
+	             "directory ID %s",
 	             d->quorum.only_voter, voter,
 	             d->identity.says.node_id[0] ? d->identity.says.node_id : "none",
 	             own[0] ? own : "none");

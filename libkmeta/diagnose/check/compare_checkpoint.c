@@ -91,8 +91,8 @@ static enum kmeta_status settle_settings(struct comparison *w, struct kmeta_find
 		if (left_behind_is(&w->left_behind, &entity))
 			add_compared_entity(
 				w, KMETA_LEFT_BEHIND, w->left++, &entity,
-				"left over from a deleted topic: this config is still in effect "
-				"on this node, but may not be on others");
+				"config left over from a deleted topic; still in effect on this "
+				"node, but possibly not on other nodes");
 		else
 			add_difference(w, &entity, "only in the snapshot");
 	kmeta_walk_close(walk);

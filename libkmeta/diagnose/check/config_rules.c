@@ -322,14 +322,16 @@ RULE(lacks_node)
 RULE(has_two_ids)
 {
 	return list->is_set && number_set(s, "broker.id", s->node, s->node) != s->node &&
-	       REFUSE(f, "is %lld, but broker.id differs: remove broker.id", (long long)s->node);
+	       REFUSE(f, "is %lld, which conflicts with broker.id: remove broker.id",
+	              (long long)s->node);
 }
 
 static bool has_bad_item(const struct items *list, const char *form, struct config_fault *f)
 {
 	FOR_EACH_ITEM (item, list)
 		if (!item->is_address)
-			return REFUSE(f, "has an invalid entry %s: use %s, separated by commas",
+			return REFUSE(f,
+			              "has an invalid entry %s: use a comma-separated list of %s",
 			              SHOWN(item->all), form);
 	return false;
 }
@@ -388,8 +390,8 @@ RULE(is_no_voter)
 {
 	return list->count && !own_voter(s) &&
 	       REFUSE(f,
-	              "does not include this controller (node.id=%lld): add it, or correct "
-	              "node.id or process.roles",
+	              "does not include this controller (node.id=%lld): add it to the list, or "
+	              "correct node.id or process.roles",
 	              (long long)s->node);
 }
 
@@ -481,7 +483,7 @@ RULE(has_controller_listener)
 		if (is_for_controllers(s, listener))
 			return REFUSE(f,
 			              "includes the controller listener %s "
-			              "(controller.listener.names): remove it%s",
+			              "(controller.listener.names): remove that listener%s",
 			              SHOWN(listener->name),
 			              list == &s->of[LISTENERS]
 			                      ? ", or add controller to process.roles"
@@ -496,7 +498,7 @@ RULE(has_broker_listener)
 			return REFUSE(
 				f,
 				"includes %s, which is not in controller.listener.names: remove "
-				"it, or add broker to process.roles",
+				"that listener, or add broker to process.roles",
 				SHOWN(listener->name));
 	return false;
 }
@@ -522,9 +524,8 @@ RULE(advertises_no_broker)
 		if (!is_for_controllers(s, listener))
 			return false;
 	f->setting = subjects[advertised_of(s) - s->of].name;
-	return REFUSE(
-		f, "has no broker listener: add one that is not in controller.listener.names, or "
-		   "correct process.roles");
+	return REFUSE(f, "has no broker listener: add a listener that is not in "
+	                 "controller.listener.names, or correct process.roles");
 }
 
 RULE(advertises_unknown_listener)
@@ -558,7 +559,8 @@ RULE(advertises_any_address)
 RULE(has_two_inter_settings)
 {
 	return list->is_set && s->of[INTER_PROTOCOL].is_set &&
-	       REFUSE(f, "is set together with security.inter.broker.protocol: remove one of them");
+	       REFUSE(f, "cannot be set together with security.inter.broker.protocol: remove one "
+	                 "of them");
 }
 
 RULE(hides_inter_listener)
@@ -579,8 +581,8 @@ RULE(has_controller_as_inter)
 	const struct item inter = inter_broker_of(s);
 
 	return list->is_set && is_for_controllers(s, &inter) &&
-	       REFUSE(f,
-	              "is in controller.listener.names: remove it, or specify a broker listener");
+	       REFUSE(f, "refers to a listener in controller.listener.names: remove the config, or "
+	                 "specify a broker listener");
 }
 
 RULE(starts_unknown_listener)
@@ -591,7 +593,8 @@ RULE(starts_unknown_listener)
 		if (!listener || !is_listed(list, listener))
 			return REFUSE(
 				f,
-				"has an unknown listener %s: use upper-case names from listeners",
+				"has an unknown listener %s: use a name defined in listeners, in "
+				"upper case",
 				SHOWN(name->all));
 	}
 	return false;
@@ -633,8 +636,8 @@ RULE(is_only_voter_elsewhere)
 	return list->count == 1 && voter && listener && listener->port != voter->port &&
 	       !(advertised && advertised->port == voter->port) &&
 	       REFUSE(f,
-	              "specifies port %lld for the only voter, but its listener uses port %lld: "
-	              "make them match, unless a proxy maps the port",
+	              "specifies port %lld for the only voter, but that voter listens on port "
+	              "%lld: use the same port, unless a proxy maps one to the other",
 	              (long long)voter->port, (long long)listener->port);
 }
 
@@ -693,7 +696,7 @@ RULE(queues_no_request)
 
 	f->setting = "queued.max.request.bytes";
 	return bytes > 0 && bytes < number_set(s, "socket.request.max.bytes", 100 << 20, 0) &&
-	       REFUSE(f, "is too small: use at least socket.request.max.bytes");
+	       REFUSE(f, "is too small: it must be at least socket.request.max.bytes");
 }
 
 RULE(takes_no_connection)
@@ -714,7 +717,9 @@ RULE(idles_before_refusal)
 	f->setting = "connections.max.idle.ms";
 	return idle >= 0 &&
 	       idle <= number_set(s, "connection.failed.authentication.delay.ms", 100, -1) &&
-	       REFUSE(f, "is %lld: use more than connection.failed.authentication.delay.ms",
+	       REFUSE(f,
+	              "is %lld: it must be greater than "
+	              "connection.failed.authentication.delay.ms",
 	              (long long)idle);
 }
 
@@ -822,8 +827,8 @@ RULE(has_untyped_super_user)
 
 		if (user.size && !memchr(user.data, ':', user.size))
 			return REFUSE(f,
-			              "has an invalid principal %s: include the type, as in "
-			              "User:admin;User:ops",
+			              "has an invalid principal %s: include the principal type "
+			              "(for example, User:admin;User:ops)",
 			              config_shown(user).at);
 	}
 	return false;

@@ -48,7 +48,7 @@ static void put_config_place(struct config_speaker *s, const struct config_entry
 	const char *name = s->config->name, *slash = strrchr(name, '/');
 
 	if (path_is_read_once(name))
-		name = "the configs";
+		name = "the configuration";
 	else if (slash && strlen(name) > FILE_SHOWN)
 		name = slash + 1;
 	buffer_format(&s->text, "%.*s", FILE_SHOWN, name);
@@ -69,8 +69,8 @@ static void put_misspelling(struct config_speaker *s, const char *setting)
 {
 	for (struct misspelt *m = s->misspelt; m < s->misspelt + s->misspelt_count; m++)
 		if (!strcmp(m->meant, setting)) {
-			buffer_format(&s->text, "; line %d misspells it as %s", m->entry->line,
-			              config_shown(bytes_of(m->entry->name)).at);
+			buffer_format(&s->text, "; it is misspelled on line %d as %s",
+			              m->entry->line, config_shown(bytes_of(m->entry->name)).at);
 			m->is_said = true;
 		}
 }
@@ -97,7 +97,7 @@ static void say_config_fault(struct config_speaker *s, const struct config_fault
 	buffer_format(&s->text, "%s %s", fault->setting, fault->clause);
 	put_misspelling(s, fault->setting);
 	if (fault->missing && s->config->text.form != CONFIG_PROPERTIES)
-		buffer_format(&s->text, " (unless the image sets %s)",
+		buffer_format(&s->text, " (unless the container image sets %s)",
 		              entry ? fault->missing : "it");
 	if (possible & ~fault->refusing) {
 		buffer_text(&s->text, " (for ");
@@ -137,7 +137,8 @@ static void say_unchecked_values(struct config_speaker *s)
 		buffer_format(&s->text, " and %zu more", count - NAMES_SAID);
 	if (!count)
 		return;
-	buffer_format(&s->text, " (resolved at runtime, or longer than %d items)", CONFIG_ITEMS);
+	buffer_format(&s->text, " (value is resolved at runtime or has more than %d items)",
+	              CONFIG_ITEMS);
 	say_of_config(s, KMETA_NOT_CHECKED);
 }
 
@@ -150,8 +151,9 @@ static void say_service_port(struct config_speaker *s)
 		return;
 	put_config_place(s, entry);
 	buffer_text(&s->text,
-	            "Confluent's image fails to start if KAFKA_PORT is set; if it comes from a "
-	            "Service named kafka, set enableServiceLinks: false in the pod");
+	            "Confluent's image fails to start if KAFKA_PORT is set. If the variable "
+	            "comes from a Service named kafka, set enableServiceLinks: false in the pod "
+	            "spec");
 	say_of_config(s, KMETA_NOT_CHECKED);
 }
 

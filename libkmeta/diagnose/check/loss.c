@@ -38,7 +38,7 @@ static void describe_loss(struct kmeta_finding *told, int64_t bytes, int64_t fir
 	else if (first >= 0 && next < 0)
 		add(told, ", offsets %lld and later", (long long)first);
 	else if (first >= 0 && next <= first)
-		add(told, ", no records are missing");
+		add(told, ", but no records are missing");
 	else if (first >= 0 && next - 1 == first)
 		add(told, ", offset %lld", (long long)first);
 	else if (first >= 0)

@@ -93,7 +93,7 @@ static const char *isr_index_holds(struct start_rules *s, const struct replay *r
 		if (wire_has((struct kmeta_bytes){ isr.data, at }, isr.data + at, sizeof(int32_t)))
 			byte_set_add(&s->doubled, isr_key(s, r, isr.data + at));
 	return s->doubled.table.count && doubled_member_leaves(s, r, isr)
-	               ? "a broker listed twice in the ISR is removed from it"
+	               ? "the change removes a broker that is listed twice in the ISR"
 	               : NULL;
 }
 
@@ -130,7 +130,7 @@ static const char *directories_are_own(struct start_rules *s, const struct repla
 		if (!byte_set_remove(
 			    &s->directories,
 			    (struct kmeta_bytes){ before->value.bytes.data + at, IMAGE_ID }))
-			return "the broker had a duplicate log directory";
+			return "the broker's previous registration lists a log directory twice";
 	for (size_t at = 0; at < after.size; at += IMAGE_ID)
 		if (byte_set_has(&s->directories,
 		                 (struct kmeta_bytes){ after.data + at, IMAGE_ID }))

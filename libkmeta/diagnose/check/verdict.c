@@ -44,11 +44,11 @@ static bool is_named_as(const struct kmeta_finding *finding, enum kmeta_named na
 #define LOG_DIRECTORY_OFFLINE "a corrupt file will take a log directory offline"
 static const char *const verdict_risks[KMETA_CODE_COUNT] = {
 	[KMETA_OTHER_NODE_ID] =
-		"meta.properties has the wrong node ID, so the partitions will be marked as "
-		"stray on startup",
+		"meta.properties has the wrong node ID; partitions will be marked as stray",
 	[KMETA_STRAY_PARTITION] =
 		"non-empty partitions will be marked as stray or deleted on startup",
-	[KMETA_PUT_ASIDE] = "a broker has marked non-empty partitions as stray or for deletion",
+	[KMETA_PUT_ASIDE] =
+		"a broker has marked non-empty partitions as stray or scheduled them for deletion",
 	[KMETA_MISSING_PARTITION] =
 		"replicas that may become leader are missing acknowledged records",
 	[KMETA_ODD_PARTITION_FILE] =
@@ -134,8 +134,8 @@ static void say_role(struct verdict *v, const struct kmeta_start *start, int rol
 	const struct kmeta_role_start *r = &start->roles[role];
 	const char *release = v->options->release;
 
-	SAY(v, "a %s %s%s%s", roles[role].name, release ? "of Kafka " : "", release ? release : "",
-	    release ? " " : "");
+	SAY(v, "a %s %s%s%s", roles[role].name, release ? "running Kafka " : "",
+	    release ? release : "", release ? " " : "");
 	if (!r->stop || r->unstable_release) {
 		SAY(v, "starts%s",
 		    r->stop ? " only with unstable.feature.versions.enable=true" : "");
@@ -144,7 +144,7 @@ static void say_role(struct verdict *v, const struct kmeta_start *start, int rol
 	if (r->starts) {
 		SAY(v, "starts only with ");
 		verdict_put_releases(&v->consequence, r->first_release, r->last_release);
-		SAY(v, ", and with others ");
+		SAY(v, "; otherwise it ");
 	}
 	if (is_at_record(r->stop))
 		SAY(v, "%s at ", roles[role].at_record);
@@ -310,11 +310,11 @@ static void put_who_starts(struct kmeta_buffer *out, const struct verdict *v,
 	}
 	for (int role = 0; role < KMETA_AS_COUNT; role++)
 		if (v->options->roles == 1u << role)
-			kmeta_buffer_format(out, "a %s of ", roles[role].name);
+			kmeta_buffer_format(out, "a %s running ", roles[role].name);
 	verdict_put_releases(out, release ? release : t->first_release,
 	                     release ? release : t->last_release);
 	kmeta_buffer_format(out, " can start from %s%s", t->judged > 1 ? "each" : "it",
-	                    v->lacks_properties ? " once it has a meta.properties" : "");
+	                    v->lacks_properties ? " once meta.properties is added" : "");
 }
 
 void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
@@ -333,9 +333,8 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 	if (is_damaged && offset >= 0)
 		kmeta_buffer_format(out, " at offset %lld", (long long)offset);
 	if (v->has_bad_disk) {
-		kmeta_buffer_format(out,
-		                    ": some data is unreadable; back up the readable part before "
-		                    "starting Kafka");
+		kmeta_buffer_format(out, ": some data is unreadable; back up whatever can be read "
+		                         "before starting Kafka");
 		return;
 	}
 	if (t->unreadable && v->outlook < OUTLOOK_CUT) {
@@ -369,9 +368,10 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 			out, v->is_only_in_old_snapshots
 				     ? "; only an old snapshot is corrupt, and Kafka will not "
 				       "read it"
-				     : ", but may load an incorrect state: back it up first");
+				     : ", but may load incorrect metadata; make a backup first");
 	if (v->has_lost_end && v->outlook == OUTLOOK_REFUSED)
-		kmeta_buffer_format(out, "; records are corrupt or missing too: back it up first");
+		kmeta_buffer_format(out, "; records are also corrupt or missing, so make a backup "
+		                         "first");
 }
 
 void verdict_put_json(struct kmeta_buffer *out, const struct verdict *v,

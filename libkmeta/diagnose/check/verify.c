@@ -322,7 +322,7 @@ static void check_without_log(struct verifier *v, const struct disk *disk)
 		                 disk->fault.message);
 	else if (!disk->info.has_properties && disk->fault.code == KMETA_SOUND)
 		check_broker_add(&findings, KMETA_NO_PROPERTIES, disk, "",
-		                 "it has partitions, but no " PROPERTIES_FILE);
+		                 "the directory has partitions, but no " PROPERTIES_FILE);
 	verifier_report(v, disk->info.address, &findings);
 	findings_release(&findings);
 }

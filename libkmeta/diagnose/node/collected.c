@@ -131,7 +131,7 @@ static enum kmeta_status check_collected(const json_t *all, struct kmeta_finding
 
 	if (version > COLLECTED_VERSION)
 		return finding_set(why, KMETA_CANNOT_READ,
-		                   COLLECTED_FILE " has version %lld: use a newer kmeta",
+		                   COLLECTED_FILE " has unsupported version %lld; upgrade kmeta",
 		                   (long long)version);
 	if (version < COLLECTED_VERSION || !json_is_object(json_object_get(all, "partitions")))
 		return finding_set(why, KMETA_CANNOT_READ,

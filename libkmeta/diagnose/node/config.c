@@ -222,8 +222,8 @@ static enum kmeta_status read_config(struct config *config, struct stream *s,
 	if (!text.size)
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, s->name,
-			"not a server.properties file: neither process.roles nor log.dirs is "
-			"set, as a property or a KAFKA_ variable");
+			"not a server.properties file: no process.roles or log.dirs found, "
+			"either as a property or as a KAFKA_ variable");
 	if (hint_for_yaml(text))
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, s->name, "%s", hint_for_yaml(text));
 	if (!config_text_take(&config->text, text))

@@ -18,55 +18,57 @@
 #define REFUSES(code, area) KMETA_##code, FAILURE_REFUSES, AREA_##area
 
 /* clang-format off */
-#define KEEP_THE_ID         "mount the correct volume, or set node.id to the stored ID. Do not " \
-	"edit meta.properties, or the broker will treat its partitions as " \
-	"stray"
+#define KEEP_THE_ID         "mount the correct volume, or set node.id to the ID stored on " \
+	"disk. Do not edit meta.properties, or the broker will treat its " \
+	"partitions as stray"
 #define MAKE_ROOM           "enlarge the volume or free up space, but do not delete anything in " \
 	"__cluster_metadata-0"
-#define LEAVE_WINDOWS       "back up the log directory, and run Kafka on a Linux file system, " \
-	"for example in WSL 2; on Windows it will fail again whenever it " \
-	"deletes a topic or a segment"
+#define LEAVE_WINDOWS       "back up the log directory, and run Kafka on a Linux file system " \
+	"(for example, in WSL 2). On Windows, Kafka will fail again " \
+	"whenever it deletes a topic or a segment"
 #define FIND_THE_DISK       "check whether the volume is still mounted, and whether a cleanup " \
 	"job is deleting files (common in /tmp); do not start a voter on " \
 	"an empty directory"
-#define BIND_TO_ANY         "omit the host in listeners, and put the external address in advertised.listeners"
+#define BIND_TO_ANY         "leave the host empty in listeners, and put the external address in " \
+	"advertised.listeners"
 #define GIVE_THE_FILES      "chown the log directory and its files to the Kafka user"
 #define WRITE_THE_IDS       "recreate the file with this node's original IDs; do not format the directory"
 #define FORMAT_IF_NEW       "check log.dirs and the mount. Format the directory only if it is " \
 	"new; otherwise recreate meta.properties with this node's original " \
 	"IDs"
 #define FORGET_THE_VOTE     "if the other voters are healthy, move the file aside on this node " \
-	"only (this discards its vote)"
+	"only (this discards the node's vote)"
 #define MOVE_IT             "move the file aside while Kafka is stopped; Kafka will recreate it"
 #define MOVE_IT_OUT         "move the file out of the log directory"
-#define WRITE_THE_TOPIC_ID  "recreate the file with the topic ID: without it, the broker will " \
+#define WRITE_THE_TOPIC_ID  "recreate the file with the correct topic ID, or the broker will " \
 	"treat the partition as stray"
 #define OTHER_LOG           "restore the log from another node; if there is no other copy, run " \
-	"kmeta DIR to see what can be recovered"
+	"'kmeta DIR' to see what can be recovered"
 #define OLDER_CHECKPOINT    "move the file aside, provided that an older snapshot and all later segments are intact"
-#define LET_OTHERS_LEAD     "stop this node, and start it only when other voters have elected a leader"
+#define LET_OTHERS_LEAD     "stop this node, and do not restart it until the other voters have elected a leader"
 #define RELEASE_BEFORE      "roll back to the previous Kafka release"
-#define ONE_SERVER          "stop every Kafka process using this directory, and back it up before restarting"
+#define ONE_SERVER          "stop every Kafka process using this directory, and back up the directory before " \
+	"restarting"
 #define RELIEVE_IT          "check CPU, memory, GC pauses and disk latency on this controller; do not change any " \
 	"files"
 #define LEAVE_OUT_REPORTERS "kmeta recover --ignore='configs/broker/*/metric.reporters'"
 #define WITHOUT_CONFIGS     "the broker is running without its dynamic configs, so retention can delete records"
-#define DELETE_THE_CONFIG   "use kafka-configs.sh to fix or delete the dynamic config named in the error, or " \
-	"restore its file or class"
+#define DELETE_THE_CONFIG   "use kafka-configs.sh to fix or delete the dynamic config named in " \
+	"the error, or restore the file or class that it refers to"
 #define NEW_CONFIGS         "Updating cluster configuration|Updating broker |Updating node "
 #define ASK_THE_CONTROLLERS "check that a majority of the controllers is running, review their " \
-	"logs, and run kmeta HOST:PORT against them"
+	"logs, and run 'kmeta HOST:PORT' against them"
 
 static const struct failure failures[] = {
 	/* ---- keys and logins: first, since their files are not in the log directory ---- */
 	{ STOPS(BAD_SETTINGS, SECURITY), "password was incorrect", NULL, "3.9 4.3",
 	  "the keystore or truststore password is incorrect",
-	  .cure = "correct ssl.keystore.password or ssl.truststore.password; test it with "
-	  "keytool -list" },
+	  .cure = "correct ssl.keystore.password or ssl.truststore.password; test the password "
+	  "with keytool -list" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "Failed to load SSL keystore", NULL, "3.9 4.3",
 	  "a keystore or truststore cannot be read",
-	  .cure = "check that the file exists, that the Kafka user can read it, and that it has "
-	  "the configured type" },
+	  .cure = "check that the file exists, is readable by the Kafka user, and matches the "
+	  "configured store type" },
 	{ STOPS(BAD_SETTINGS, SECURITY), "can't connect to a server SSLEngine", NULL, "3.9 4.3",
 	  "the broker's certificate is rejected by its own truststore",
 	  .cure = "add the certificate's CA to the truststore, and check the validity dates and "
@@ -78,7 +80,7 @@ static const struct failure failures[] = {
 	{ STOPS(ACCESS_REFUSED, SECURITY), "Received cluster authorization error", NULL, "3.9 4.3",
 	  "the controller's authorizer rejects this node",
 	  .cure = "add this node's principal to super.users on the controllers; without "
-	  "authentication, it is User:ANONYMOUS" },
+	  "authentication, the principal is User:ANONYMOUS" },
 
 	/* ---- the system: early, since Kafka wraps these in errors about a file ---- */
 	{ STOPS(OUT_OF_MEMORY, MEMORY), "OutOfMemoryError: Java heap space", NULL, "3.9 4.3",
@@ -87,15 +89,15 @@ static const struct failure failures[] = {
 	  "for a client using TLS on a plaintext port" },
 	{ STOPS(CANNOT_READ, MEMORY), "Too many open files", NULL, "3.9 4.3",
 	  "the process has reached its open file limit",
-	  .cure = "raise the limit: ulimit -n, or LimitNOFILE for systemd" },
+	  .cure = "raise the limit with ulimit -n, or with LimitNOFILE under systemd" },
 	{ STOPS(READ_ONLY, SYSTEM), "Read-only file system", NULL, "3.9 4.3",
 	  "the volume is mounted read-only",
-	  .cure = "remount it read-write; if the kernel made it read-only, check dmesg and back "
-	  "up the disk first" },
+	  .cure = "remount the volume read-write. If the kernel made it read-only, check dmesg "
+	  "and back up the disk first" },
 	{ STOPS(DISK_FULL, SYSTEM), "No space left on device", NULL, "3.9 4.3",
 	  "the disk is full", .cure = MAKE_ROOM },
 	{ STOPS(DISK_FULL, SYSTEM), "a fault occurred in a*unsafe memory access", NULL, "3.9 4.3",
-	  "an index file cannot be mapped, usually because the disk is full", .cure = MAKE_ROOM },
+	  "an index file cannot be memory-mapped, usually because the disk is full", .cure = MAKE_ROOM },
 	{ STOPS(IN_USE, SYSTEM), "AccessDeniedException: *\\* -> ", NULL, "reports",
 	  "Windows does not let Kafka rename open files", .cure = LEAVE_WINDOWS },
 	{ STOPS(IN_USE, SYSTEM), "cannot access the file because it is being used by another process", NULL, "reports",
@@ -114,7 +116,7 @@ static const struct failure failures[] = {
 	  "another Kafka process is using this log directory",
 	  .cure = "stop the other process, or wait until it has shut down; do not delete .lock" },
 	{ STOPS(IN_USE, NETWORK), "Socket server failed to bind to *Address already in use", NULL, "3.6 3.9 4.3",
-	  "another process is listening on the port", .cure = "stop the other process, or change listeners" },
+	  "another process is listening on the port", .cure = "stop the other process, or change the port in listeners" },
 	{ STOPS(BAD_SETTINGS, NETWORK), "Socket server failed to bind to *Cannot assign requested address", NULL, "3.9 4.3",
 	  "a listener's address is not assigned to this host", .cure = BIND_TO_ANY },
 	{ STOPS(BAD_SETTINGS, NETWORK), "Socket server failed to bind to *Unresolved address", NULL, "3.9 4.3",
@@ -130,8 +132,8 @@ static const struct failure failures[] = {
 	  .cure = "find out which directory belongs to this node, and remove the others from "
 	  "log.dirs" },
 	{ STOPS(OTHER_CLUSTER, IDS), "Invalid cluster.id in: *Expected *, but read", NULL, "3.9 4.3",
-	  "a log directory's cluster ID does not match the start script or the node's other log "
-	  "directories",
+	  "a log directory's cluster ID differs from the one in the start script or in the "
+	  "node's other log directories",
 	  .cure = "if the stored cluster ID is correct, set it in the start script; otherwise "
 	  "mount the correct volume. Do not format the directory" },
 	{ STOPS(UNKNOWN_VERSION, DIRECTORY), "Unknown meta.properties version number", NULL, "3.9 4.3",
@@ -156,11 +158,11 @@ static const struct failure failures[] = {
 	  "this node has lost its quorum state (for example, its volume was wiped), but other "
 	  "voters still consider it the leader",
 	  .cure = "check that the volume is mounted; if the disk is lost, run kmeta on the other "
-	  "voters' disks" },
+	  "voters' log directories" },
 	{ STOPS(NO_HEADER, METADATA), "No FeatureLevelRecord for metadata.version was found", NULL, "4.3",
 	  "bootstrap.checkpoint is empty or truncated",
-	  .cure = "move the file aside if the node has a log; otherwise copy it from another "
-	  "controller" },
+	  .cure = "if the node has a metadata log, move the file aside; otherwise, copy the file "
+	  "from another controller" },
 	{ STOPS(BAD_EPOCHS, METADATA), "checkpoint file *__cluster_metadata-0/leader-epoch-checkpoint", NULL, "3.6 3.9 4.3",
 	  "the metadata log's leader-epoch-checkpoint is corrupt", .cure = MOVE_IT },
 	{ STOPS(BAD_PROPERTIES, METADATA), "metadata file *__cluster_metadata-0/partition.metadata", NULL, "3.9 4.3",
@@ -176,9 +178,9 @@ static const struct failure failures[] = {
 	{ STOPS(BAD_OFFSETS_FILE, DIRECTORY), "Error while reading checkpoint file *-offset-checkpoint", NULL, "3.6 3.9 4.3",
 	  "an offset checkpoint file in the log directory is corrupt", .cure = MOVE_IT },
 	{ STOPS(STRAY_FOLDER, DIRECTORY), "Found directory *is not in the form of topic-partition", NULL, "3.6 3.9 4.3",
-	  "a subdirectory of the log directory is not a partition",
-	  .cure = "move the subdirectory elsewhere; for lost+found, point log.dirs at a "
-	  "subdirectory of the mount point" },
+	  "a subdirectory of the log directory is not named TOPIC-PARTITION",
+	  .cure = "move the subdirectory elsewhere. If it is lost+found, point log.dirs at a "
+	  "subdirectory of the mount point instead" },
 	{ STOPS(STRAY_FILE, DIRECTORY), "For input string: ", "offsetFromFile", "3.9 4.3",
 	  "a segment or index file has an invalid name (no offset)", .cure = MOVE_IT_OUT, .is_common = true },
 	{ STOPS(STRAY_FILE, METADATA), "StringIndexOutOfBoundsException", "Snapshots", "3.9 4.3",
@@ -198,11 +200,11 @@ static const struct failure failures[] = {
 	{ STOPS(BAD_MAGIC, METADATA), "Invalid magic found in record: ", "starting SharedServer", "4.3",
 	  "a batch that Kafka reads on startup has an invalid magic byte", .cure = OTHER_LOG, .is_common = true },
 	{ STOPS(BAD_LENGTH, METADATA), "Record size * is less than the minimum record overhead", "fatal fault", "3.9 4.3",
-	  "a snapshot or a segment is corrupt, often zero-filled", .cure = OTHER_LOG },
+	  "a snapshot or segment is corrupt (this often means it is zero-filled)", .cure = OTHER_LOG },
 	{ STOPS(NO_HEADER, METADATA), "No value present", "RecordsSnapshotReader", "3.9 4.3",
 	  "the newest snapshot is empty", .cure = OLDER_CHECKPOINT, .is_common = true },
 	{ STOPS(NO_FOOTER, METADATA), "Unknown metadata version for FeaturesImage", NULL, "4.3",
-	  "the state has no metadata.version, usually because the newest snapshot is truncated", .cure = OLDER_CHECKPOINT },
+	  "metadata.version is missing, usually because the newest snapshot is truncated", .cure = OLDER_CHECKPOINT },
 	{ STOPS(NO_CHECKPOINT, METADATA), "Inconsistent snapshot state: there must be a snapshot", NULL, "3.6 3.9 4.3",
 	  "no snapshot covers the records before the first segment",
 	  .cure = "restore the snapshot from a backup, or use another node's log" },
@@ -214,8 +216,8 @@ static const struct failure failures[] = {
 	{ STOPS(LOG_BEHIND, METADATA), "Can't create a new in-memory snapshot at epoch * because there is", NULL, "4.3",
 	  "the controller cannot write because its in-memory state is ahead of its log, possibly "
 	  "due to a mismatched snapshot",
-	  .cure = "stop the node and back up its disk; run kmeta DIR to find the inconsistent "
-	  "file" },
+	  .cure = "stop the node and back up its log directory; run 'kmeta DIR' to find the "
+	  "inconsistent file" },
 	{ STOPS(OFFSET_GAP, METADATA), "Split operation is only permitted for segments with overflow", NULL, "3.9 4.3",
 	  "a batch offset is corrupt", .cure = OTHER_LOG },
 	{ HARMS(CRC_MISMATCH, METADATA), "Found invalid messages in log segment *__cluster_metadata-0", "stored crc", "3.6 3.9 4.3",
@@ -226,12 +228,12 @@ static const struct failure failures[] = {
 	  "a metadata log segment is missing", .cure = LET_OTHERS_LEAD },
 	{ HARMS(PUT_ASIDE, PARTITION), "marked stray and renamed to", NULL, "3.9 4.3",
 	  "a partition is missing from the metadata, so the broker marked it as stray",
-	  .cure = "stop the broker, and do not delete the *-stray directories: they contain the "
-	  "records" },
+	  .cure = "stop the broker. Do not delete the *-stray directories, because they contain "
+	  "the partitions' records" },
 	{ HARMS(STRAY_PARTITION, PARTITION), "Found stray log dir", NULL, "3.6",
-	  "a partition is missing from the metadata, so the broker deletes it (3.6) or marks it "
-	  "as stray",
-	  .cure = "stop the broker immediately, and back up its disk" },
+	  "a partition is missing from the metadata, so the broker is deleting it (Kafka 3.6) or "
+	  "marking it as stray",
+	  .cure = "stop the broker immediately, and back up its log directory" },
 
 	/* ---- records ---- */
 	{ STOPS(WRONG_RELEASE, RECORDS), "No MetadataVersion with", NULL, "3.6 3.9 4.3",
@@ -239,9 +241,9 @@ static const struct failure failures[] = {
 	{ STOPS(WRONG_RELEASE, RECORDS), "Tried to apply FeatureLevelRecord *only supports versions", NULL, "4.2",
 	  "this release does not support one of the cluster's feature levels", .cure = RELEASE_BEFORE },
 	{ STOPS(WRONG_RELEASE, RECORDS), "Metadata has been lost because the following could not be represented", NULL, "3.9",
-	  "metadata.version is too low to represent the metadata: it was downgraded, or part of "
-	  "a snapshot was lost",
-	  .cure = RELEASE_BEFORE ", unless kmeta DIR finds corruption" },
+	  "metadata.version is too low to represent the metadata; either the version was "
+	  "downgraded or part of a snapshot was lost",
+	  .cure = RELEASE_BEFORE ", unless 'kmeta DIR' finds corruption" },
 	{ STOPS(UNKNOWN_RECORD, RECORDS), "Unknown metadata id", NULL, "3.9 4.3",
 	  "this release does not recognize a record type", .cure = RELEASE_BEFORE },
 	{ STOPS(UNKNOWN_FRAME, RECORDS), "due to unknown frame version", NULL, "3.9 4.3",
@@ -279,7 +281,7 @@ static const struct failure failures[] = {
 	{ STOPS(CONTROLLER_ENDS, RECORDS), "Unable to apply * record at offset * on standby controller", NULL, "3.6 3.9 4.3",
 	  "the controller cannot apply a metadata record", .cure = OTHER_LOG },
 	{ STOPS(REFUSED_SETTING, PARTITION), "newPosition > limit: (12 > 0)", "TimeIndex", "4.3",
-	  "a topic has a segment.index.bytes below 12, the size of one time index entry",
+	  "a topic's segment.index.bytes is less than 12, the size of one time index entry",
 	  .cure = "increase the value with kafka-configs.sh, or remove the config with kmeta "
 	  "recover --ignore", .is_common = true },
 	{ STOPS(REFUSED_SETTING, PARTITION), "Invalid value * for configuration", "Error starting LogManager", "3.9 4.3",
@@ -289,21 +291,22 @@ static const struct failure failures[] = {
 
 	/* ---- the format step ---- */
 	{ ENDS(BAD_SETTINGS, FORMAT), "is already formatted. Use --ignore-formatted", NULL, "3.9 4.3",
-	  "the format step found an already formatted directory",
-	  .cure = "add --ignore-formatted, or skip the step; do not empty the directory" },
+	  "formatting failed because the directory is already formatted",
+	  .cure = "add --ignore-formatted to the format command, or skip formatting; do not "
+	  "empty the directory" },
 	{ ENDS(BAD_SETTINGS, FORMAT), "you must specify one of the following: --standalone", NULL, "3.9 4.3",
 	  "no initial voters were specified for the format step",
 	  .cure = "for a static quorum, set controller.quorum.voters. To join a dynamic quorum, "
 	  "add --no-initial-controllers. Use --standalone only to create a new cluster" },
 	{ STOPS(BAD_SETTINGS, FORMAT), " is required.", "FAILED !", "reports",
-	  "a variable required by the image's start script is not set",
+	  "an environment variable required by the image's start script is not set",
 	  .cure = "set the variable named in the error. If the volume already has data, "
 	  "CLUSTER_ID must match cluster.id in meta.properties", .is_common = true },
 	{ ENDS(BAD_SETTINGS, FORMAT), " is deprecated. Please use KAFKA_ADVERTISED_LISTENERS", NULL, "reports",
-	  "the image's start script rejects a variable, such as KAFKA_PORT",
-	  .cure = "unset the variable named in the error. KAFKA_PORT comes from a Kubernetes "
-	  "Service named kafka: rename the Service, or set enableServiceLinks: false in "
-	  "the pod" },
+	  "the image's start script rejected an environment variable, such as KAFKA_PORT",
+	  .cure = "unset the variable named in the error. Kubernetes sets KAFKA_PORT when a "
+	  "Service is named kafka; rename the Service, or set enableServiceLinks: false "
+	  "in the pod spec" },
 
 	/* ---- settings ---- */
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Found unexpected metadata location in data directory", NULL, "3.6 3.9 4.3",
@@ -327,8 +330,8 @@ static const struct failure failures[] = {
 	  "a listener has no security protocol", .cure = "add the listener to listener.security.protocol.map as NAME:PROTOCOL" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "advertised.listeners cannot use the nonroutable meta-address", NULL, "3.9 4.3",
 	  "the configuration advertises 0.0.0.0",
-	  .cure = "use a routable address in advertised.listeners. On Kafka 3.9.0, also replace "
-	  "0.0.0.0 with an empty host for the controller listener in listeners" },
+	  .cure = "use a routable address in advertised.listeners. On Kafka 3.9.0, also remove "
+	  "0.0.0.0 from the controller's entry in listeners, leaving the host empty" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "requirement failed: *listener", NULL, "3.9 4.3",
 	  "the listener configs conflict with each other or with process.roles",
 	  .cure = "fix the configs named in the error" },
@@ -338,13 +341,13 @@ static const struct failure failures[] = {
 	  "org.apache.kafka.metadata.authorizer.StandardAuthorizer, or put your own "
 	  "authorizer's jar on the class path" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Class * cannot be found", "DynamicMetricReporterState", "4.4",
-	  "a metric.reporters class was not found (set in the config file, or as a dynamic "
-	  "config in the broker's snapshot)",
-	  .cure = "restore the jar, or correct the config file. If it is a dynamic config, "
-	  "delete it with kafka-configs.sh --bootstrap-controller, and move this "
-	  "broker's metadata log aside. If no controller is running, use " LEAVE_OUT_REPORTERS, .is_common = true },
+	  "a class listed in metric.reporters (in the config file, or in a dynamic config in the "
+	  "broker's snapshot) was not found",
+	  .cure = "restore the jar, or correct the config file. If metric.reporters is set "
+	  "dynamically, delete it with kafka-configs.sh --bootstrap-controller, and move "
+	  "this broker's metadata log aside. If no controller is running, use " LEAVE_OUT_REPORTERS, .is_common = true },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Missing required configuration", "KafkaConfig", "3.9 4.3",
-	  "a config is missing", .cure = "add the config named in the error" },
+	  "a required config is missing", .cure = "add the config named in the error" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Invalid value * for configuration", "KafkaConfig", "3.9 4.3",
 	  "a config has an invalid value", .cure = "fix the config named in the error", .is_common = true },
 
@@ -357,16 +360,17 @@ static const struct failure failures[] = {
 	/* ---- other nodes: the row that says most comes first ---- */
 	{ WAITS(BAD_SETTINGS, SETTINGS), "ResignedState(*voters=[]", NULL, "3.9 4.3",
 	  "the quorum is static, but controller.quorum.voters is not set",
-	  .cure = "set controller.quorum.voters on every node, in place of controller.quorum.bootstrap.servers" },
+	  .cure = "on every node, set controller.quorum.voters instead of "
+	  "controller.quorum.bootstrap.servers" },
 	{ WAITS(OTHER_CLUSTER, IDS), "Unexpected error INCONSISTENT_CLUSTER_ID", NULL, "3.9 4.3",
 	  "the controllers have a different cluster ID than this node",
-	  .cure = "check the controller addresses; if they are correct, run kmeta on this node's "
-	  "disk together with a controller's disk" },
+	  .cure = "check the controller addresses. If they are correct, run kmeta on this node's "
+	  "log directory together with a controller's" },
 	{ WAITS(OTHER_DIRECTORY, IDS), "sent a voter key *doesn't match the local key", NULL, "3.9 4.3",
-	  "the node rejects all vote requests because its directory ID does not match the voter "
-	  "set: its disk was replaced or reformatted",
+	  "the node is rejecting all vote requests because its directory ID does not match the "
+	  "voter set (its disk was replaced or reformatted)",
 	  .cure = "mount the original volume if it still exists; otherwise run kmeta on every "
-	  "controller's disk" },
+	  "controller's log directory" },
 	{ WAITS(IN_USE, IDS), "DUPLICATE_BROKER_REGISTRATION", NULL, "3.9 4.3",
 	  "another running broker has the same node.id, or this broker's previous lease has "
 	  "not expired yet",
@@ -374,34 +378,35 @@ static const struct failure failures[] = {
 	  "other broker, or give the new broker its own ID and disk" },
 	{ WAITS(ACCESS_REFUSED, NETWORK), "Unable to register broker * because the controller returned error", NULL, "3.9 4.3",
 	  "the controller rejected this broker's registration",
-	  .cure = "check the active controller's server log; for CLUSTER_AUTHORIZATION_FAILED, "
-	  "add the broker's principal to the controller's super.users" },
+	  .cure = "check the active controller's server log. If the error is "
+	  "CLUSTER_AUTHORIZATION_FAILED, add the broker's principal to super.users on "
+	  "the controller" },
 	{ WAITS(ACCESS_REFUSED, SECURITY), "AuthorizerNotReadyException", NULL, "3.9 4.3",
 	  "the authorizer allows only super users until it has loaded the metadata log",
 	  .cure = "add the principals of all controllers and brokers to super.users; without "
 	  "authentication, the principal is User:ANONYMOUS" },
 	{ WAITS(ACCESS_REFUSED, SECURITY), "RaftManager*failed authentication due to: SSL handshake failed", NULL, "3.9 4.3",
 	  "the TLS handshake with a controller failed",
-	  .cure = "check on both sides that the truststore contains the peer's CA, and that the "
-	  "certificate matches the host name and is valid" },
+	  .cure = "on both nodes, check that the truststore contains the peer's CA, and that the "
+	  "certificate is valid and matches the host name" },
 	{ WAITS(ACCESS_REFUSED, SECURITY), "RaftManager*failed authentication due to", NULL, "3.9 4.3",
 	  "SASL authentication with a controller failed",
 	  .cure = "compare the username, password and sasl.mechanism.controller.protocol with "
 	  "the controller listener's JAAS entry" },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "UnknownHostException", "RaftManager", "3.9 4.3",
 	  "a controller's host name does not resolve",
-	  .cure = "check DNS, and the addresses in controller.quorum.voters or "
-	  "controller.quorum.bootstrap.servers; in Kubernetes, check whether that pod "
-	  "exists", .is_common = true },
+	  .cure = "check DNS and the addresses in controller.quorum.voters or "
+	  "controller.quorum.bootstrap.servers. On Kubernetes, check that the "
+	  "controller's pod exists", .is_common = true },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "RaftManager*Connection to node * could not be established", NULL, "3.9 4.3",
 	  "a controller cannot be reached",
-	  .cure = "check that controller's server log; if it is running, check its port and the "
-	  "network" },
+	  .cure = "check the controller's server log; if the controller is running, check its "
+	  "port and the network" },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "ToControllerChannelManager*Connection to node * could not be established", NULL, "3.9 4.3",
 	  "the broker cannot reach the active controller",
 	  .cure = "check that the host and port in the error match the controller's listener" },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "we were unable to register with the controller quorum", NULL, "3.9 4.3",
-	  "the broker could not register with a controller in time", .cure = ASK_THE_CONTROLLERS },
+	  "the broker timed out registering with a controller", .cure = ASK_THE_CONTROLLERS },
 	{ WAITS(CANNOT_CONNECT, NETWORK), "fatal error while waiting for the controller to acknowledge", NULL, "3.9 4.3",
 	  "the broker timed out waiting for a controller; see the earlier log lines for the cause", .cure = ASK_THE_CONTROLLERS },
 	{ SEEKS(CANNOT_CONNECT, NETWORK), "Election *timed out", NULL, "3.9 4.3",
@@ -417,8 +422,8 @@ static const struct failure failures[] = {
 	{ REFUSES(ODD_SETTINGS, SETTINGS), "Dynamic thread count update validation failed", "could not be applied", "3.9 4.4",
 	  "the broker rejected a dynamic thread count and ignored all dynamic configs, so "
 	  "retention can delete records",
-	  .cure = "stop the broker, copy the thread count shown in the error into "
-	  "server.properties, and restart it",
+	  .cure = "stop the broker, set the thread count in server.properties to the rejected "
+	  "value, then start the broker",
 	  .until = NEW_CONFIGS, .is_common = true },
 	{ REFUSES(ODD_SETTINGS, SETTINGS), "configs *could not be applied", NULL, "3.9 4.4",
 	  WITHOUT_CONFIGS, .cure = DELETE_THE_CONFIG, .until = NEW_CONFIGS },
@@ -447,8 +452,8 @@ static const struct failure failures[] = {
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "is insufficient to satisfy the min.isr requirement", NULL, "3.6",
 	  "the broker is rejecting acks=all writes because the ISR is smaller than "
 	  "min.insync.replicas",
-	  .cure = "start the brokers that are down; if the topic has fewer replicas than "
-	  "min.insync.replicas, add replicas or lower that config",
+	  .cure = "start the brokers that are down. If the topic has fewer replicas than "
+	  "min.insync.replicas, add replicas or lower min.insync.replicas",
 	  .until = "ISR updated to|with new configuration|Updating cluster configuration" },
 };
 /* clang-format on */
@@ -479,7 +484,7 @@ bool failure_is_in(const struct failure *failure, struct kmeta_bytes line)
 static const struct area_facts areas[AREA_COUNT] = {
 	[AREA_UNKNOWN] = { "unknown", NULL,
 	  "review the lines above and any earlier errors" },
-	[AREA_SETTINGS] = { "settings", "its configuration", "fix the configs named in the error" },
+	[AREA_SETTINGS] = { "settings", "the server configuration", "fix the configs named in the error" },
 	[AREA_FORMAT] = { "format", "the start script or the format step",
 	  "correct the variables and options passed to the script; do not empty the log directory" },
 	[AREA_SECURITY] = { "security", "TLS or authentication",

@@ -9,7 +9,7 @@
 #include "diagnose/node/guard.h"
 #include "diagnose/node/small_files.h"
 
-#define PUTS_ASIDE "Kafka will mark it as stray or delete it on startup"
+#define PUTS_ASIDE "Kafka will mark the directory as stray or delete it on startup"
 
 /* A verdict without a code is no fault, or one that check_broker_disk() finds without any state. */
 static const struct verdict_row {
@@ -18,33 +18,34 @@ static const struct verdict_row {
 	const char *word; /* NULL: that of "stray" */
 	const char *sentence;
 } verdict_rows[] = {
-	[FOLDER_UNREADABLE] = { KMETA_SOUND, KMETA_STRAY_UNKNOWN, NULL, "it cannot be read" },
+	[FOLDER_UNREADABLE] = { KMETA_SOUND, KMETA_STRAY_UNKNOWN, NULL,
+	                        "the directory is unreadable" },
 	[FOLDER_PUT_ASIDE] = { KMETA_PUT_ASIDE, KMETA_STRAY_MARKED, NULL,
 	                       "marked as stray, so the broker does not serve its records" },
 	[FOLDER_BEING_DELETED] = { KMETA_SOUND, KMETA_STRAY_DELETED, NULL,
 	                           "marked for deletion by the broker" },
 	[FOLDER_BEING_MOVED] = { KMETA_SOUND, KMETA_STRAY_FUTURE, NULL,
-	                         "a future replica, from an unfinished log directory move" },
+	                         "future replica from an unfinished move between log directories" },
 	[FOLDER_LEFT_ASIDE] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_MARKED, NULL,
 	                        "marked as stray, and not assigned to this broker" },
 	[FOLDER_WITHOUT_LOG] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
-	                         "no metadata log was found on these disks, so " PUTS_ASIDE },
+	                         "no metadata log was found, so " PUTS_ASIDE },
 	[FOLDER_COPY] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
 	                  "the topic ID belongs to a different topic: the directory was copied "
 	                  "or renamed" },
 	[FOLDER_TOPIC_LOST] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
-	                        "this partition is not in the metadata log: " PUTS_ASIDE },
+	                        "this partition is not in the metadata log, so " PUTS_ASIDE },
 	[FOLDER_PARTITION_LOST] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_PARTITION, NULL,
-	                            "this partition is not in the metadata log: " PUTS_ASIDE },
+	                            "this partition is not in the metadata log, so " PUTS_ASIDE },
 	[FOLDER_TOPIC_DELETED] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
-	                           "its topic was deleted: " PUTS_ASIDE },
+	                           "the topic was deleted, so " PUTS_ASIDE },
 	[FOLDER_MOVED_AWAY] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_REPLICA, NULL, PUTS_ASIDE },
 	[FOLDER_CORRUPT_ID] = { KMETA_SOUND, KMETA_STRAY_UNKNOWN, NULL,
 	                        "its " TOPIC_ID_FILE " cannot be read" },
 	[FOLDER_WITHOUT_ID] = { KMETA_STRAY_PARTITION, KMETA_STRAY_UNKNOWN, NULL,
-	                        "its " TOPIC_ID_FILE " is missing: " PUTS_ASIDE },
+	                        "its " TOPIC_ID_FILE " is missing, so " PUTS_ASIDE },
 	[FOLDER_WRONG_ID] = { KMETA_STRAY_PARTITION, KMETA_STRAY_OTHER_ID, NULL,
-	                      "its " TOPIC_ID_FILE " has the wrong topic ID: " PUTS_ASIDE },
+	                      "its " TOPIC_ID_FILE " has the wrong topic ID, so " PUTS_ASIDE },
 	[FOLDER_TWICE] = { KMETA_SOUND, KMETA_STRAY_OTHER_DIRECTORY, "twice",
 	                   "duplicated in another log directory on this node, so the broker will "
 	                   "not start" },
@@ -60,8 +61,8 @@ static const struct verdict_row {
 	                      "the directory changed while being read" },
 	[FOLDER_GONE] = { KMETA_MISSING_PARTITION, KMETA_STRAY_MISSING, NULL, NULL },
 	[FOLDER_ABSENT] = { KMETA_SOUND, KMETA_STRAY_MISSING, NULL,
-	                    "assigned to this broker, which will create an empty replica and "
-	                    "catch up if another broker is the leader" },
+	                    "assigned to this broker, which will create an empty replica; the "
+	                    "replica will catch up if another broker is the leader" },
 };
 
 /* ---- what the state says ---- */
@@ -354,7 +355,7 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 	else
 		buffer_format(out, "this replica had records up to offset %lld, but ", last);
 	if (!replica->folder)
-		buffer_text(out, "its directory is missing");
+		buffer_text(out, "the partition directory is missing");
 	else if (!range_is_empty(replica->lack))
 		buffer_format(out, "the segments for offsets %lld to %lld are missing",
 		              (long long)replica->lack.start, (long long)replica->lack.end - 1);
@@ -364,15 +365,15 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 		buffer_format(out, "records from offset %lld onward are missing",
 		              (long long)replica->folder->tail.offset);
 	buffer_text(out,
-	            replica->is_only_replica ? ": there is no other replica"
+	            replica->is_only_replica ? ", and there is no other replica"
 	            : replica->folder && replica->lack.start >= replica->folder->end.start &&
 	                            replica->lack.end
-	                    ? ": consumers cannot read these records while this replica is the "
+	                    ? ". Consumers cannot read these records while this replica is the "
 	                      "leader"
 	            : replica_has_led(replica)
-	                    ? ": the partition has moved on without these records, so that node "
-	                      "will truncate them on startup"
-	                    : ": if this replica becomes leader, the followers will truncate "
+	                    ? ". The partition has moved on without these records, so the node "
+	                      "that has them will truncate them on startup"
+	                    : ". If this replica becomes leader, the followers will truncate "
 	                      "these records too");
 }
 
@@ -385,13 +386,13 @@ void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica
 		buffer_format(
 			out,
 			"the partition has leader epoch %d on disk, but only %d in the metadata "
-			"log: ",
+			"log, so ",
 			folder_last_epoch(replica->folder), replica->state_epoch);
 	else if (replica->verdict == FOLDER_NEWER_PRODUCER)
 		buffer_format(out, "producer ID %lld would be reused, and ",
 		              (long long)replica->folder->end.producer_id);
 	else if (replica->verdict == FOLDER_MOVED_AWAY)
-		buffer_format(out, "the partition no longer has a replica on broker %d: ",
+		buffer_format(out, "the partition no longer has a replica on broker %d, so ",
 		              replica->disk->node.id);
 	if (sentence)
 		buffer_text(out, sentence);
@@ -403,7 +404,7 @@ void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica
 	buffer_format(out,
 	              replica->verdict == FOLDER_OTHER_DIRECTORY ? ", %s"
 	              : replica->verdict == FOLDER_TOPIC_DELETED
-	                      ? "; it was recreated with ID %s"
+	                      ? "; the topic was recreated with ID %s"
 	                      : "; a topic with this name has ID %s",
 	              id);
 }

@@ -136,7 +136,7 @@ static enum kmeta_status measure(struct reader *r, struct kmeta_source *source)
 		if (status == KMETA_FAILED)
 			return status;
 		if (has_zeros) {
-			note_damage(r, true, "a non-active segment has trailing zeros");
+			note_damage(r, true, "an inactive segment has trailing zeros");
 			return KMETA_OK;
 		}
 		has_zeros = status == KMETA_DAMAGED && r->why->code == KMETA_ZERO_TAIL;

@@ -10,7 +10,7 @@
 /* The newest version of the file, and the message for a later one. */
 enum { PROPERTIES_VERSION = 1 };
 #define PROPERTIES_ARE_NEWER \
-	"meta.properties has version %d, which is newer than this kmeta supports"
+	"meta.properties has version %d, which is too new for this version of kmeta"
 
 struct properties {
 	int32_t version; /* -1: missing or no number */

@@ -142,7 +142,8 @@ static enum kmeta_status beyond_limit(struct unpacker *u, int64_t limit, const c
 {
 	return finding_set(
 		u->why, KMETA_CANNOT_READ,
-		"%.200s: archives are limited to %lld %s: extract it, and pass the directory",
+		"%.200s: archives are limited to %lld %s. Extract the archive and run kmeta on "
+		"the directory",
 		without_dot(u->name.path), (long long)limit, what);
 }
 
@@ -153,12 +154,12 @@ static enum kmeta_status too_many_bytes(struct unpacker *u)
 
 static enum kmeta_status member_too_large(struct unpacker *u)
 {
-	return beyond_limit(u, u->unpack->limits.member_bytes >> 20, "MiB in one file");
+	return beyond_limit(u, u->unpack->limits.member_bytes >> 20, "MiB per file");
 }
 
 static enum kmeta_status cannot_unpack(struct unpacker *u, const char *path)
 {
-	return finding_set(u->why, KMETA_CANNOT_READ, "%.200s: cannot extract it into TMPDIR: %s",
+	return finding_set(u->why, KMETA_CANNOT_READ, "%.200s: cannot extract to TMPDIR: %s",
 	                   without_dot(path), strerror(errno));
 }
 
@@ -247,7 +248,7 @@ static enum kmeta_status keep_other_name(struct unpacker *u)
 		u->left.other_bytes -= u->member.size;
 	if (u->left.other_bytes < 0)
 		return beyond_limit(u, u->unpack->limits.other_bytes >> 20,
-		                    "MiB of unrelated files when compressed");
+		                    "MiB of unrelated compressed files");
 	buffer_format(&u->others, "%s%s%c", u->name.path,
 	              u->member.kind == MEMBER_DIRECTORY ? "/" : "", '\0');
 	if (u->others.size > OTHER_NAMES_SIZE)
@@ -259,11 +260,10 @@ static enum kmeta_status keep_other_name(struct unpacker *u)
 
 static enum kmeta_status refuse_link(struct unpacker *u)
 {
-	return finding_set(
-		u->why, KMETA_CANNOT_READ,
-		"%.200s is a link or a special file: archive its target instead, with tar -h "
-		"--hard-dereference",
-		without_dot(u->name.path));
+	return finding_set(u->why, KMETA_CANNOT_READ,
+	                   "%.200s is a link or special file. Recreate the archive with tar -h "
+	                   "--hard-dereference to include link targets",
+	                   without_dot(u->name.path));
 }
 
 static enum kmeta_status keep_hard_link(struct unpacker *u, const struct inner_name *target)
@@ -432,8 +432,8 @@ static enum kmeta_status settle_folder(struct unpacker *u, struct settling *s,
 	} else if (folder->lacks_segment) {
 		status = finding_set(
 			u->why, KMETA_CANNOT_READ,
-			"%.200s looks like a partition, but is not in a log directory: extract "
-			"the archive, and pass the directory",
+			"%.200s looks like a partition, but is not in a log directory. Extract "
+			"the archive and run kmeta on the directory",
 			without_dot(folder->path));
 	}
 	free(path);
@@ -585,8 +585,8 @@ static enum kmeta_status take_archive_member(struct unpacker *u)
 	u->unpack->has_files |= u->member.kind != MEMBER_DIRECTORY;
 	if (!is_inside && u->unpack->left_out.code == KMETA_SOUND)
 		finding_set(&u->unpack->left_out, KMETA_CANNOT_READ,
-		            "skipped archive entries whose names contain .. or are too long, "
-		            "such as %.200s",
+		            "skipped archive entries whose names contain '..' or are too long "
+		            "(for example, %.200s)",
 		            u->member.name);
 	if (!is_inside || is_of_macos(&u->name))
 		return KMETA_OK;

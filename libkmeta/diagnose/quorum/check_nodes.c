@@ -79,7 +79,8 @@ static void compare_identities(struct comparing *c, const struct node *a, const 
 	other = logdir_join(x->log_directory, PROPERTIES_FILE);
 	if (other && x->directory_id[0] && !strcmp(x->directory_id, y->directory_id))
 		TELL(c, b->address, SAME_DIRECTORY, own, -1, -1,
-		     "node.id and directory.id are the same as in %s: one is a copy of the other",
+		     "node.id and directory.id are the same as in %s: one directory is a copy of "
+		     "the other",
 		     other);
 	else if (other)
 		TELL(c, b->address, SAME_NODE, own, -1, -1, "duplicate node.id %d, also used by %s",
@@ -159,7 +160,7 @@ static void tell_difference(struct comparing *c, const char *second, const struc
 		snprintf(common, sizeof(common), "identical up to offset %lld, epoch %d",
 		         (long long)logs->last_common, logs->last_epoch);
 	TELL(c, second, NODES_DIFFER, logs->second_file, logs->second.position,
-	     logs->second.base_offset, "differs from %s byte %lld; %s", logs->first_file,
+	     logs->second.base_offset, "differs from %s at byte %lld; %s", logs->first_file,
 	     (long long)logs->first.position, common);
 }
 
@@ -245,8 +246,8 @@ static bool see_state_difference(void *context, const struct kmeta_change *chang
 	TELL(s->c, s->second->address, STATES_DIFFER, s->second->address, -1, s->end,
 	     "%.*s%s: %s %s", (int)(s->path.size < 160 ? s->path.size : 160), s->path.at,
 	     s->path.size < 160 ? "" : "...",
-	     !change->after    ? "missing here, but present at"
-	     : !change->before ? "present here, but missing at"
+	     !change->after    ? "missing here, but present in"
+	     : !change->before ? "present here, but missing from"
 	                       : "different from",
 	     s->first->address);
 	return !s->path.failed;
@@ -357,7 +358,8 @@ static void compare_all_nodes(struct comparing *c)
 	for (size_t i = 0; i < c->count; i++) {
 		nodes[i].end = -1;
 		if (nodes[i].obstacle)
-			tell_not_compared(c, nodes[i].address, "the others", nodes[i].obstacle);
+			tell_not_compared(c, nodes[i].address, "the other nodes",
+			                  nodes[i].obstacle);
 		for (size_t j = 0; j < i; j++)
 			if (!nodes[i].obstacle && !nodes[j].obstacle &&
 			    !are_of_one_log(nodes[i].address, nodes[j].address))

@@ -333,7 +333,7 @@ void quorum_put_order(const struct quorum *q, struct kmeta_buffer *out)
 		put_node_list(q, quorum_starts_later, out);
 	else
 		kmeta_buffer_format(out, "any other voter");
-	kmeta_buffer_format(out, "%s only when ", later > 1 ? " one by one, and" : "");
+	kmeta_buffer_format(out, "%s only when ", later > 1 ? " one at a time, and" : "");
 	if (behind)
 		put_node_list(q, must_catch_up, out);
 	kmeta_buffer_format(out, !behind      ? "there is a leader"

@@ -420,13 +420,13 @@ static void put_history(struct kmeta_buffer *out, const struct histories *h, str
 			quote_shell(out, bytes_of(disks.at[n]->info.address));
 			between = ", ";
 		}
-	buffer_text(out, is_known_whole(newest) ? ": " : ": in the readable part, ");
+	buffer_text(out, is_known_whole(newest) ? ": " : ": the readable part has ");
 	names_put_count(out, (int64_t)newest->info.topics, "topic", "topics");
 	buffer_text(out, ", ");
 	names_put_count(out, (int64_t)newest->users, "user or ACL", "users and ACLs");
 	put_time_span(out, newest, flags);
 	if (h->partitions)
-		buffer_format(out, "; it matches %zu of the %zu partitions on these disks",
+		buffer_format(out, "; matches %zu of the %zu partitions on disk",
 		              h->at[number].fitting, h->partitions);
 }
 
@@ -458,7 +458,7 @@ enum kmeta_status history_refuse(const struct histories *h, struct disk_list dis
 			return history_refuse_id(disks.at[disk], disks.at[n], why);
 	return finding_refuse(
 		why, KMETA_OTHER_CLUSTER, disks.at[disk]->info.address,
-		"its log shares no history with %s: the node was reformatted, or belongs to "
+		"this log shares no history with %s: the node was reformatted, or belongs to "
 		"another cluster",
 		disks.at[h->at[0].newest]->info.address);
 }

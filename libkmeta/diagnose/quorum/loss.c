@@ -150,19 +150,19 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 		kmeta_buffer_format(out, "%s", count++ ? "; " : "");
 		info_put_name(out, q->at[n]);
 		if (first >= 0)
-			kmeta_buffer_format(out, " loses offsets %lld..%lld, %s", (long long)first,
+			kmeta_buffer_format(out, " loses offsets %lld..%lld (%s)", (long long)first,
 			                    (long long)q->at[n]->end_offset - 1,
 			                    words[quorum_loss_of(q, winner, n)]);
 		else
 			kmeta_buffer_format(out,
-			                    is_apart ? " cannot replicate from it"
+			                    is_apart ? " cannot replicate from that leader"
 			                             : " loses the records after the corruption");
 	}
 	if (!count)
 		kmeta_buffer_format(
 			out, quorum_may_lack_records(q)
-				     ? "no records on these disks are lost, but voters with empty, "
-				       "corrupt or missing logs may have had newer ones"
+				     ? "no records in these logs would be lost, but voters with "
+				       "empty, corrupt or missing logs may have had newer records"
 				     : "nothing is lost");
 }
 

@@ -253,7 +253,7 @@ static void add_compared_node(struct reading_disks *r, struct node node, enum ve
 		                        ? "a pipe can be read only once"
 		                        : "standard input can be read only once";
 	else if (has == VERIFIED_NO_SEGMENT)
-		node.obstacle = "it has no segments";
+		node.obstacle = "the directory has no segments";
 	if (has != VERIFIED_NO_LOG)
 		r->nodes[r->nodes_count++] = node;
 }

@@ -268,7 +268,7 @@ void quorum_find_unseen(const struct quorum *q, const struct disk *disk, struct 
 		                 PARTITIONS_UNSEEN ": %zu cannot be read", unread);
 	if (disk->folders.count && q->state_doubt.code != KMETA_SOUND)
 		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
-		                 PARTITIONS_UNSEEN " against the state: %.150s",
+		                 PARTITIONS_UNSEEN " against the metadata: %.150s",
 		                 q->state_doubt.message);
 	if (is_broker && !count_directories(q->disks, disk->node.id, false) &&
 	    disk->in_state.is_copy)
@@ -307,8 +307,7 @@ void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findi
 		return;
 	if (disk->node.id >= 0 && rightful >= 0 && rightful != disk->node.id) {
 		check_broker_add(findings, KMETA_OTHER_NODE_ID, disk, PROPERTIES_FILE,
-		                 "meta.properties has node.id %d, but the log assigns this "
-		                 "directory to node %d",
+		                 "node.id is %d, but the log assigns this directory to node %d",
 		                 disk->node.id, rightful);
 		return;
 	}

@@ -99,9 +99,9 @@ struct proof {
 	bool may_be_copies; /* of running nodes, from different moments: that would explain the trouble */
 };
 
-#define IF_COPIES                                                                               \
-	"if these copies were taken from running nodes and all nodes are still running, these " \
-	"differences are normal and no action is needed"
+#define IF_COPIES                                                                              \
+	"if you copied these directories from running nodes and every node is still running, " \
+	"the differences are normal and no action is needed"
 
 /* Begin with { 0 }, and set what is asked. */
 struct quorum {

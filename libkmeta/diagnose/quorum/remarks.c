@@ -121,18 +121,17 @@ static void remark_election(struct quorum *q, const struct kmeta_info *info,
 {
 	if (standing->is_blank) {
 		info_put_name(&q->remarks, info);
-		REMARK(q, ": its log is empty, %s%s\n",
-		       info->damage[0] ? "after Kafka truncates it"
-		       : info->kind == KMETA_INFO_PARTITIONS
-		               ? "unless the log is in another directory"
-		               : "as if newly formatted",
+		REMARK(q, ": the log is empty %s%s\n",
+		       info->damage[0]                       ? "once Kafka truncates it"
+		       : info->kind == KMETA_INFO_PARTITIONS ? "(or is in another directory)"
+		                                             : "(as if newly formatted)",
 		       standing->is_voter
-		               ? ": it will vote for any candidate, even one that is missing "
-		                 "records"
+		               ? ", so the node will vote for any candidate, even one that is "
+		                 "missing records"
 		               : "");
 	}
 	if (standing->leads_alone)
-		REMARK(q, "node %d: %s it as the only voter, so it will elect itself\n",
+		REMARK(q, "node %d: %s this node as the only voter; a sole voter elects itself\n",
 		       info->node_id,
 		       info->log_voters.known ? "its own log lists"
 		                              : "controller.quorum.voters may list");
@@ -140,11 +139,12 @@ static void remark_election(struct quorum *q, const struct kmeta_info *info,
 		return;
 	info_put_name(&q->remarks, info);
 	REMARK(q,
-	       standing->ends_in_batch ? ": its log ends at offset %lld, inside a batch of "
-	                               : ": at offset %lld it has a different batch from ",
+	       standing->ends_in_batch
+	               ? ": log end offset %lld is not a batch boundary in the log of "
+	               : ": the batch at offset %lld differs from the one on ",
 	       (long long)standing->apart_at);
 	info_put_name(&q->remarks, q->at[standing->apart_from]);
-	REMARK(q, standing->ends_in_batch ? "\n" : ", in the same epoch\n");
+	REMARK(q, standing->ends_in_batch ? "\n" : ", although both have the same epoch\n");
 }
 
 /* ---- findings ---- */
@@ -228,13 +228,15 @@ static void remark_findings(struct quorum *q, size_t n)
 	remark_files(q, n, KMETA_BAD_OFFSETS_FILE, "corrupt");
 	remark_files(q, n, KMETA_BAD_PARTITION_FILE, "corrupt");
 	remark_files(q, n, KMETA_STRAY_PARTITION,
-	             "will be renamed to NAME-stray or deleted on the next startup");
-	remark_files(q, n, KMETA_PUT_ASIDE, "marked as stray on an earlier startup");
+	             "partitions that will be renamed to NAME-stray or deleted on the next "
+	             "startup");
+	remark_files(q, n, KMETA_PUT_ASIDE, "partitions marked as stray on an earlier startup");
 	remark_files(q, n, KMETA_MISSING_PARTITION,
 	             "missing acknowledged records or the partition directory");
 	remark_files(q, n, KMETA_ODD_PARTITION_FILE, "invalid file name (no offset)");
 	remark_files(q, n, KMETA_PARTITION_TWICE, "duplicated in another log directory");
-	remark_files(q, n, KMETA_UNUSED_PARTITION, "not assigned to this node, so not served");
+	remark_files(q, n, KMETA_UNUSED_PARTITION,
+	             "partitions not assigned to this node (not served)");
 	remark_message(q, n, faults, KMETA_READ_ONLY);
 	remark_message(q, n, faults, KMETA_NOT_WRITABLE);
 	if (q->histories.count < 2 && q->disks.at[n]->home)
@@ -261,8 +263,8 @@ static void remark_one(struct quorum *q, size_t n)
 	    history_has_other_id(q->disks.at[n], q->disks.at[q->histories.at->newest])) {
 		info_put_name(&q->remarks, info);
 		REMARK(q,
-		       ": its cluster.id %s differs from the other nodes: it was reformatted, or "
-		       "belongs to another cluster\n",
+		       ": its cluster.id %s does not match the other nodes. The node was "
+		       "reformatted, or belongs to another cluster\n",
 		       info->cluster_id);
 	}
 	if (standing->is_twin)
@@ -273,9 +275,9 @@ static void remark_one(struct quorum *q, size_t n)
 	remark_election(q, info, standing);
 	if (standing->has_other_state) {
 		info_put_name(&q->remarks, info);
-		REMARK(q, ": its snapshot state differs from ");
+		REMARK(q, ": its snapshot state differs from that of ");
 		info_put_name(&q->remarks, q->at[standing->apart_from]);
-		REMARK(q, " has\n");
+		REMARK(q, "\n");
 	}
 	remark_voter_sets(q, info);
 	if (info->damage[0]) {
@@ -287,12 +289,12 @@ static void remark_one(struct quorum *q, size_t n)
 			REMARK(q, ": the log is corrupt at offset %lld, %s: %s\n",
 			       (long long)info->damage_offset,
 			       info->is_cut ? "where Kafka will truncate it"
-			                    : "which Kafka will not truncate",
+			                    : "but Kafka will not truncate it",
 			       info->damage);
 	}
 	if (info->state_fault[0]) {
 		info_put_name(&q->remarks, info);
-		REMARK(q, ": the state is unknown: %s\n", info->state_fault);
+		REMARK(q, ": cannot determine the metadata state: %s\n", info->state_fault);
 	}
 	if (q->nodes > 1 && !info->damage[0] &&
 	    (standing->is_faulty || standing->verdict.outlook == OUTLOOK_CONDITION)) {
@@ -319,10 +321,10 @@ static void remark_leaders(struct quorum *q)
 			    x->leader_id == y->leader_id)
 				continue;
 			info_put_name(&q->remarks, x);
-			REMARK(q, ": it records node %d as the leader of epoch %d, but ",
+			REMARK(q, ": quorum-state lists node %d as the leader of epoch %d, but ",
 			       x->leader_id, x->leader_epoch);
 			info_put_name(&q->remarks, y);
-			REMARK(q, " records node %d\n", y->leader_id);
+			REMARK(q, " lists node %d\n", y->leader_id);
 		}
 }
 
@@ -370,8 +372,7 @@ static void remark_brokers(struct quorum *q)
 	}
 	if (q->nodes > 1 && node_set_count(&q->unseen)) {
 		buffer_text(&q->asides,
-		            "not checked, because some log directories are missing from the input: "
-		            "the replicas on ");
+		            "not checked (log directories missing from the input): replicas on ");
 		node_set_put(&q->asides, "broker", &q->unseen);
 		buffer_text(&q->asides, ", which may be leaders or have more records\n");
 	}

@@ -199,7 +199,7 @@ static void say_damage(struct quorum *q)
 		HEADLINE(q, "damaged at offset %lld: the last batch ",
 		         (long long)info->damage_offset);
 		if (q->nodes > 1)
-			HEADLINE(q, "of node %d ", info->node_id);
+			HEADLINE(q, "on node %d ", info->node_id);
 		HEADLINE(q, "is torn, typical of a crash");
 	} else if (is_damaged(&q->standings[n])) {
 		put_own_verdict(q, n);
@@ -213,7 +213,7 @@ static void say_histories(struct quorum *q)
 	const size_t count = histories_with_logs(&q->histories);
 
 	if (count > 1)
-		HEADLINE(q, "at risk: these disks have %zu metadata logs with no shared history",
+		HEADLINE(q, "at risk: these nodes have %zu metadata logs with no shared history",
 		         count);
 }
 
@@ -221,8 +221,8 @@ static void say_of_voters(struct quorum *q)
 {
 	if (q->trouble == TROUBLE_VOTERS)
 		HEADLINE(q, q->recorded
-		                    ? "at risk: the configured voters differ from those on the "
-		                      "disks"
+		                    ? "at risk: the configured voters differ from those stored "
+		                      "on disk"
 		                    : "at risk: the nodes are configured with different voters");
 }
 
@@ -287,8 +287,8 @@ static void say_soundness(struct quorum *q)
 
 	if (q->awaits_log)
 		HEADLINE(q,
-		         "waiting: its metadata log was moved aside, and must be fetched from the "
-		         "leader");
+		         "waiting: this node's metadata log was moved aside; Kafka will fetch it "
+		         "from the leader on startup");
 	else if ((s->totals.judged && q->nodes < 2) || q->disks.at[q->troubled]->text.files)
 		put_own_verdict(q, q->troubled);
 	else if (s->totals.judged)

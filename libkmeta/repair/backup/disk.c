@@ -409,9 +409,9 @@ static enum kmeta_status scan_segment(const char *path, int64_t first, struct se
 			break;
 		if (is_damaged || batch.base_offset != (end->offset < 0 ? first : end->offset)) {
 			status = finding_refuse(why, KMETA_CANNOT_WRITE, NULL,
-			                        "%s: byte %lld: the backup is corrupt and was "
-			                        "left unchanged; run kmeta verify, and fetch "
-			                        "into a new directory",
+			                        "%s: byte %lld: the backup is corrupt; nothing "
+			                        "was changed. Run kmeta verify, then fetch into "
+			                        "a new directory",
 			                        path, (long long)end->position);
 			break;
 		}

@@ -71,7 +71,7 @@ static enum kmeta_status survey_checkpoint(struct kmeta_merge *m, struct copy *c
 	if (first.code == KMETA_OUT_OF_MEMORY)
 		return finding_memory(why);
 	if (first.code != KMETA_SOUND) {
-		finding_set(why, KMETA_UNUSABLE_CHECKPOINT, "not kept: %s", first.message);
+		finding_set(why, KMETA_UNUSABLE_CHECKPOINT, "discarded: %s", first.message);
 		return copy_report(m, c, path, why);
 	}
 	c->checkpoint = (struct epoch_start){ end, epoch };
@@ -94,7 +94,7 @@ static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy_file 
 	while ((status = kmeta_source_next(source, &batch, why)) != KMETA_END) {
 		if (status == KMETA_OK &&
 		    (batch.count <= 0 || batch.last_offset_delta != batch.count - 1)) {
-			status = finding_set(why, KMETA_BAD_BASE, "a batch with an invalid header");
+			status = finding_set(why, KMETA_BAD_BASE, "invalid batch header");
 			why->position = batch.position;
 		}
 		if (status == KMETA_OK && kmeta_seam_take(&seam, &batch) == KMETA_SIDE_CHECKPOINT)

@@ -39,7 +39,7 @@ static void advise_recovery(struct plan *p, const struct quorum *q, enum plan_ki
 		return;
 	plan_add(p, kind, -1, "%s%s", sentence,
 	         q->given < q->voters->count
-	                 ? ". Remove a voter from --voters only if its host is gone"
+	                 ? ". Remove a voter from --voters only if its host is permanently gone"
 	                 : "");
 	cure_put_recovery(p, q, q->histories.at->newest);
 	cure_run_script(p);
@@ -50,7 +50,7 @@ static void advise_recovery(struct plan *p, const struct quorum *q, enum plan_ki
 static void advise_unread(struct plan *p, const struct quorum *q, size_t n)
 {
 	plan_add(p, DO_MAKE_READABLE, -1, "make sure that ");
-	say_path(p, q->at[n]->address, " can be read");
+	say_path(p, q->at[n]->address, " is readable");
 }
 
 static void advise_histories(struct plan *p, const struct quorum *q, size_t n)
@@ -67,19 +67,18 @@ static void advise_voters(struct plan *p, const struct quorum *q, size_t n)
 {
 	if (!q->recorded) {
 		plan_add(p, DO_ALIGN_VOTERS, -1,
-		         "do not modify the disk; set the same controller.quorum.voters on all "
-		         "nodes");
+		         "do not modify the log directory; set the same controller.quorum.voters "
+		         "on all nodes");
 		return;
 	}
-	plan_add(
-		p, DO_RESTORE_VOTERS, q->at[n]->node_id,
-		"do not modify the disk; restore the earlier voters in controller.quorum.voters: ");
+	plan_add(p, DO_RESTORE_VOTERS, q->at[n]->node_id,
+	         "do not modify the log directory; set controller.quorum.voters back to the "
+	         "earlier voters: ");
 	info_put_voter_ids(&plan_last(p)->text, q->recorded);
 	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
-	advise_recovery(
-		p, q, DO_RECOVER,
-		"if you intend to change the voters, stop all nodes, and pass every controller's "
-		"and broker's disk");
+	advise_recovery(p, q, DO_RECOVER,
+	                "to change the voters, stop all nodes and run this command with every "
+	                "node's log directory, including the brokers'");
 }
 
 static void advise_stranger(struct plan *p, const struct quorum *q, size_t first)
@@ -93,7 +92,7 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 			SAY(p, "%s", n > first ? " or " : "");
 			say_path(p, q->at[n]->address, "");
 		}
-	SAY(p, " together with the others: %s",
+	SAY(p, " together with the other nodes: %s",
 	    has_no_content                      ? "it has a new log with no topics"
 	    : cure_has_own_partitions(q, first) ? "its cluster.id is wrong"
 	                                        : "it belongs to another cluster");
@@ -108,16 +107,17 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 
 static void advise_twin(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(p, DO_COMPARE, -1, "determine which directory is correct for node %d",
+	plan_add(p, DO_COMPARE, -1, "determine which directory belongs to node %d",
 	         q->at[n]->node_id);
 }
 
 static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
 {
 	plan_add(p, DO_KEEP_STOPPED, q->at[n]->node_id,
-	         "do not start node %d, which would form a separate quorum%s", q->at[n]->node_id,
-	         q->standings[n].has_log ? ": move its metadata directory aside"
-	                                 : " while controller.quorum.voters lists only this node");
+	         "do not start node %d: it would form a separate quorum%s", q->at[n]->node_id,
+	         q->standings[n].has_log ? ". Move its metadata directory aside"
+	                                 : " as long as controller.quorum.voters lists only this "
+	                                   "node");
 	if (!cure_move_log_aside(p, q->disks.at[n]))
 		return;
 	plan_last(p)->kind = DO_CHANGE_FILES;
@@ -145,8 +145,8 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 	const size_t newest = (size_t)q->newest;
 	struct plan_step *step =
 		plan_add(p, DO_CHANGE_FILES, -1,
-	                 "node %d has a different voter set (for example, after a restore): move "
-	                 "aside the old logs on ",
+	                 "node %d has a different voter set (this can happen after a restore). "
+	                 "Move the old logs aside on ",
 	                 q->at[newest]->node_id);
 
 	for (size_t n = 0; n < q->count; n++) {
@@ -161,7 +161,7 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 	plan_clear(p);
 	plan_add(p, DO_CHOOSE_LOG, -1,
 	         "do not start any node yet: node %d is missing records that exist on node %d. "
-	         "To keep those records, rerun the recovery with all disks",
+	         "To keep those records, rerun the recovery with all log directories",
 	         q->at[newest]->node_id, q->at[best]->node_id);
 	cure_put_recovery(p, q, best);
 	plan_add(p, DO_CHOOSE_LOG, -1, "or, to keep node %d's log and discard those records",
@@ -177,7 +177,7 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 	struct kmeta_buffer *command;
 
 	info_put_name(&plan_add(p, DO_COMPARE, -1, "%s", "")->text, q->at[n]);
-	SAY(p, is_log ? " cannot follow " : " has a different state from ");
+	SAY(p, is_log ? " has diverged from " : " has a different state from ");
 	info_put_name(&plan_last(p)->text, q->at[other]);
 	SAY(p, ": check which log is correct");
 	command = plan_command(p);
@@ -197,18 +197,18 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 	else
 		plan_add(p, DO_BY_HAND, -1,
 		         "on the node with the incorrect log, move the metadata directory aside "
-		         "so that it starts with an empty log");
+		         "so that the node starts with an empty log");
 	p->asks_again = true;
 }
 
 static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(p, DO_NOTE, -1,
-	         "node %d has a new directory.id, so it does not vote: ", q->at[n]->node_id);
+	plan_add(p, DO_NOTE, -1, "node %d cannot vote because it has a new directory.id; ",
+	         q->at[n]->node_id);
 	say_order(p, q, "");
 	if (q->nodes < 2)
 		SAY(p, "make sure that the other voters have a leader");
-	SAY(p, ". To re-add it as a voter, see kmeta help recovery");
+	SAY(p, ". To re-add the node as a voter, see 'kmeta help recovery'");
 }
 
 /* For what is no node's directory, and for doubts: kmeta-verify has the details. */
@@ -223,7 +223,7 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 	}
 	if (q->standings[n].contradictions.severities[KMETA_ERROR]) {
 		plan_add(p, DO_CORRECT_CONFIG, disk->node.id,
-		         "fix its configuration; do not modify the disk");
+		         "fix the node's configuration; do not modify the log directory");
 		return;
 	}
 	if (cure_is_needed(&q->standings[n], CURE_RELEASE)) {
@@ -236,16 +236,14 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 	     !is_damaged && !q->standings[n].totals.errors && i < q->standings[n].faults.count; i++)
 		if (q->standings[n].faults.at[i].code == KMETA_REFUSED_SETTING) {
 			plan_add(p, DO_BY_HAND, -1,
-			         "correct the value with kafka-configs.sh; if no broker is "
-			         "running, remove it with kmeta recover "
+			         "correct the value with kafka-configs.sh. If no broker is "
+			         "running, remove the config with kmeta recover "
 			         "--ignore=configs/topic/TOPIC/NAME");
 			return;
 		}
 	plan_add(p, DO_INVESTIGATE, -1,
-	         is_damaged
-	                 ? "pass the log directory that contains this file, or copy out the valid "
-	                   "part"
-	                 : "find out what is wrong before starting the node");
+	         is_damaged ? "run kmeta on the parent log directory, or salvage the valid records"
+	                    : "find out what is wrong before starting the node");
 	buffer_text(plan_command(p), is_damaged ? "kmeta salvage --out=new " : "kmeta verify ");
 	plan_put_address(&plan_last(p)->command, disk);
 }
@@ -269,18 +267,18 @@ static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 	    !cure_is_needed(&q->standings[n], CURE_REPLICA))
 		p->asks_again = true;
 	else if (q->has_order)
-		say_order(p, q, "; if those disks are permanently lost, ");
+		say_order(p, q, "; if those nodes' logs are permanently lost, ");
 	else if (q->is_decisive)
 		advise_recovery(p, q, DO_RECOVER,
-		                "if those disks are permanently lost, install the newest log on "
-		                "every voter");
+		                "if those nodes' logs are permanently lost, install the newest "
+		                "log on every voter");
 }
 
 static void advise_torn(struct plan *p, const struct quorum *q, size_t n)
 {
 	plan_add(p, DO_START, q->at[n]->node_id,
-	         "start the node: Kafka will discard the incomplete batch. It was never "
-	         "acknowledged, unless the file was truncated after it was written");
+	         "start the node: Kafka will discard the incomplete batch. That batch was never "
+	         "acknowledged, unless the file was truncated after the batch was written");
 }
 
 /* ---- risks of the quorum ---- */
@@ -289,7 +287,7 @@ static void say_missing(struct plan *p, const struct quorum *q)
 {
 	size_t count = 0;
 
-	SAY(p, "look for ");
+	SAY(p, "locate the logs of ");
 	for (size_t v = 0; v < q->voters->count; v++) {
 		bool given = false;
 
@@ -315,7 +313,7 @@ static void advise_moved(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
 	plan_add(p, DO_CORRECT_CONFIG, -1,
-	         "do not modify the disks; restore the voters' old addresses");
+	         "do not modify the log directories; restore the voters' old addresses");
 	advise_recovery(p, q, DO_RECOVER,
 	                "if the new addresses are intended, stop all nodes, and update the "
 	                "addresses in the log");
@@ -325,10 +323,10 @@ static void advise_no_order(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
 	plan_add(p, DO_KEEP_STOPPED, -1,
-	         "do not start any node yet: no startup order guarantees that the newest log "
-	         "wins. That log is on ");
+	         "do not start any node yet: there is no startup order that would elect the node "
+	         "with the newest log. That log is in ");
 	say_path(p, quorum_newest_log(q)->address,
-	         q->is_assumed ? "; pass --static-voters to check for a safe order" : "");
+	         q->is_assumed ? "; rerun with --static-voters to check for a safe order" : "");
 	advise_recovery(p, q, DO_RECOVER, "to install that log on every voter");
 }
 
@@ -341,7 +339,8 @@ static void advise_order(struct plan *p, const struct quorum *q, size_t n)
 	if (may_lack)
 		say_missing(p, q);
 	say_order(p, q,
-	          may_lack ? ", which may have newer records. If that is not possible, " : "");
+	          may_lack ? ", which may have newer records. If you cannot find those logs, "
+	                   : "");
 }
 
 static void advise_unreachable(struct plan *p, const struct quorum *q, size_t n)
@@ -351,8 +350,8 @@ static void advise_unreachable(struct plan *p, const struct quorum *q, size_t n)
 
 	(void)n;
 	plan_add(p, DO_CORRECT_CONFIG, id,
-	         "fix advertised.listeners on node %d and restart it while the quorum has a "
-	         "leader, or the next election may fail",
+	         "fix advertised.listeners on node %d, and restart that node while the quorum "
+	         "has a leader. Otherwise, the next election may fail",
 	         id);
 }
 
@@ -372,16 +371,16 @@ static void say_all_well(struct plan *p, const struct quorum *q, enum plan_kind 
 	plan_last(p)->kind = kind;
 	plan_last(p)->is_verdict = true;
 	if (causes_endanger_start(q->causes)) {
-		SAY(p, "before starting any broker, follow the warning above; ");
+		SAY(p, "before starting any broker, address the warning above; ");
 		return;
 	}
 	SAY(p, "%s%s%s: ", q->has_doubts ? "no repair is needed" : "all is well",
 	    !q->bad_causes  ? ""
-	    : q->has_doubts ? " on the disks"
-	    : q->count > 1  ? " with the disks"
-	                    : " with the disk",
-	    is_unknown ? " if the cluster runs a newer release or another distribution (otherwise, "
-	                 "use another node's log)"
+	    : q->has_doubts ? " on disk"
+	    : q->count > 1  ? " with the log directories"
+	                    : " with the log directory",
+	    is_unknown ? " if the cluster runs a newer release or another distribution (if not, "
+	                 "restore the log from another node)"
 	    : needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
 	    : needs_mount   ? " once the directory is writable"
 	                    : "");
@@ -392,8 +391,8 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	const struct standing *s = &q->standings[n];
 
 	if (q->disks.at[n]->is_backup) {
-		SAY(p, "this is a kmeta-fetch backup. To restore it, run this command with the "
-		       "brokers' disks added");
+		SAY(p, "this is a kmeta-fetch backup. To restore it, add the brokers' log "
+		       "directories to this command");
 		plan_last(p)->kind = DO_RECOVER_IF_LOST;
 		cure_put_recovery(p, q, n);
 		return;
@@ -404,25 +403,25 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	}
 	say_all_well(p, q, q->nodes < 2 && s->is_voter && s->can_win ? DO_ALL_WELL : DO_DISK_WELL);
 	if (q->nodes > 1)
-		SAY(p, "these disks belong to brokers or observers, which replicate from the "
-		       "quorum");
+		SAY(p, "these nodes are brokers or observers, which replicate from the quorum");
 	else if (s->verdict.outlook == OUTLOOK_UNKNOWN)
-		SAY(p, "start it only with the Kafka version that wrote the log");
+		SAY(p, "start this node only with the Kafka version that wrote the log");
 	else if (!q->voters)
 		SAY(p, "whether this node is a voter depends on controller.quorum.voters");
 	else if (s->is_broker)
-		SAY(p, "this disk belongs to a broker, which replicates from the quorum");
+		SAY(p, "this node is a broker, which replicates from the quorum");
 	else if (!s->is_voter)
 		SAY(p, "the node is an observer until it is added as a voter");
 	else if (!s->can_win)
 		SAY(p,
-		    "this node is one of %zu voters; run kmeta on all voters' disks to see which "
-		    "can be elected",
+		    "this node is one of %zu voters; run kmeta on all voters' log directories to "
+		    "see which can be elected",
 		    q->voters->count);
 	else
 		SAY(p, "this node is the only voter and can start alone%s",
-		    q->is_assumed ? ", if controller.quorum.voters still lists only this node"
-		                  : "");
+		    q->is_assumed
+		            ? ", provided that controller.quorum.voters still lists only this node"
+		            : "");
 }
 
 static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
@@ -430,14 +429,14 @@ static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
 	struct kmeta_finding what;
 
 	if (info->below) {
-		SAY(p, "check its subdirectories: kmeta ");
+		SAY(p, "check the subdirectories: kmeta ");
 		say_path(p, info->below, "");
 	} else if (info->log_directory) {
 		SAY(p, EMPTY_VOLUME);
 	} else if (source_is_foreign(info->address, &what)) {
 		SAY(p, "%s", what.message);
 	} else {
-		SAY(p, "pass the log directory that contains this file");
+		SAY(p, "run kmeta on the parent log directory");
 	}
 }
 
@@ -446,12 +445,12 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 	if (q->awaits_log) {
 		plan_add(p, DO_START_IF_LED, q->at[n]->node_id,
 		         "start node %d once the other voters have elected a leader and your "
-		         "topics are visible%s. If that does not happen, run kmeta on the disks "
-		         "of all nodes",
+		         "topics are visible%s. If that does not happen, run kmeta on all nodes' "
+		         "log directories",
 		         q->at[n]->node_id,
 		         q->voters && !q->is_assumed
 		                 ? ""
-		                 : "; its configuration must still list those voters");
+		                 : "; this node's configuration must still list those voters");
 		return;
 	}
 	plan_add(p, DO_NAME_MORE, -1, "%s", "");
@@ -468,7 +467,7 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 			SAY(p,
 			    q->has_doubts ? "check the notes above, then start the %scontrollers"
 			                  : "start the %svoters in any order",
-			    q->given < q->voters->count ? "given " : "");
+			    q->given < q->voters->count ? "specified " : "");
 		}
 		return;
 	}
@@ -477,22 +476,22 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 		say_no_kafka(p, q->at[n]);
 		break;
 	case KMETA_INFO_TOPIC:
-		SAY(p, "pass the parent directory; the metadata log is in its "
-		       "__cluster_metadata-0, or under metadata.log.dir");
+		SAY(p, "run kmeta on the log directory that contains __cluster_metadata-0 (the "
+		       "parent directory, or metadata.log.dir)");
 		break;
 	case KMETA_INFO_PARTITIONS:
 		SAY(p, q->at[n]->properties_version == 0
 		               ? CURE_MIGRATE
-		               : "pass the directory that contains this node's metadata log "
-		                 "(metadata.log.dir, or the first entry in log.dirs)");
+		               : "run kmeta on the directory that contains this node's metadata "
+		                 "log (metadata.log.dir, or the first entry in log.dirs)");
 		break;
 	case KMETA_INFO_FORMATTED:
 		say_all_well(p, q, DO_DISK_WELL);
-		SAY(p, "the node is formatted but empty; if the cluster is not new, pass the "
-		       "other controllers' disks too before you start it");
+		SAY(p, "this node is formatted but empty. If the cluster is not new, rerun kmeta "
+		       "with all controllers' log directories before starting this node");
 		break;
 	case KMETA_INFO_FILE:
-		SAY(p, "pass the parent directory so that kmeta can identify the node");
+		SAY(p, "run kmeta on the parent directory to identify the node");
 		break;
 	case KMETA_INFO_METADATA:
 		say_sound_log(p, q, n);
@@ -520,9 +519,9 @@ static void ask_for_leaders_first(struct plan *p, const struct quorum *q)
 		return;
 	buffer_text(&p->steps->before, "otherwise");
 	plan_add(p, DO_START_IF_LED, -1,
-	         "if other brokers lead all of these partitions now, just start the node: it "
-	         "will fetch the records again as a follower. To see the leaders, set SERVER to "
-	         "a running broker's HOST:PORT and run");
+	         "if all of these partitions now have leaders on other brokers, just start the "
+	         "node: it will fetch them again as a follower. To see the leaders, set SERVER "
+	         "to a running broker's HOST:PORT and run");
 	buffer_text(plan_command(p), "kafka-topics.sh --bootstrap-server \"$SERVER\" --describe");
 	first = p->steps[p->count - 1];
 	memmove(p->steps + 1, p->steps, (p->count - 1) * sizeof(first));
@@ -592,8 +591,8 @@ void plan_advise(struct plan *p, struct quorum *q)
 		advise_recovery(p, q, DO_RECOVER_IF_LOST, IF_LOST);
 	if (!p->count)
 		plan_add(p, DO_INVESTIGATE, -1,
-		         "no safe fix is known, so do not change anything; run kmeta on the "
-		         "disks of all nodes");
+		         "no safe fix is known, so do not change anything; run kmeta on all "
+		         "nodes' log directories");
 	ask_for_leaders_first(p, q);
 	spare_running_nodes(p, q);
 	p->asks_again |= p->changes_count > 0;

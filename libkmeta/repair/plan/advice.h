@@ -8,13 +8,13 @@
 #include "kmeta/merge.h"
 #include "repair/plan/plan.h"
 
-#define CURE_FIND_PROPERTIES                                                                \
-	"locate the node's meta.properties (in the parent directory of the log), which is " \
-	"needed to identify the node"
+#define CURE_FIND_PROPERTIES                                                                  \
+	"locate meta.properties (in the log's parent directory); kmeta needs it to identify " \
+	"the node"
 
-#define CURE_MIGRATE                                                                             \
-	"this disk belongs to a ZooKeeper-mode broker. Migrate the cluster before starting the " \
-	"broker in KRaft mode, or its partitions will be treated as stray"
+#define CURE_MIGRATE                                                                         \
+	"this log directory belongs to a ZooKeeper-mode broker. Migrate the cluster before " \
+	"starting the broker in KRaft mode, or its partitions will be treated as stray"
 
 /* ---- cures.c: the steps that cure disk "n" ---- */
 

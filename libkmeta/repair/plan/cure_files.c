@@ -124,15 +124,15 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 	const bool is_copy = !disk->info.has_properties && !disk->folders.count;
 
 	if (disk->info.properties_version > PROPERTIES_VERSION) {
-		plan_add(p, DO_NOTE, disk->node.id, "change nothing: " PROPERTIES_ARE_NEWER,
+		plan_add(p, DO_NOTE, disk->node.id, "do not change anything: " PROPERTIES_ARE_NEWER,
 		         disk->info.properties_version);
 		return false;
 	}
 	if (may_be_clone(q, disk, node.id)) {
 		plan_add(p, DO_CORRECT_NODE_ID, disk->node.id,
-		         "do not change anything yet: this is node %d's disk, or a copy of it. A "
-		         "new node needs a new volume. If this is node %d's only disk, correct "
-		         "node.id in " PROPERTIES_FILE,
+		         "do not change anything yet: this directory belongs to node %d, or was "
+		         "copied from it. A new node needs a new volume. If this is node %d's "
+		         "only log directory, correct node.id in " PROPERTIES_FILE,
 		         node.id, node.id);
 		buffer_format(plan_detail(p, "nodeId"), "%d", node.id);
 		plan_join_last(p);
@@ -142,8 +142,8 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 		plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
 	if (!has_id && q->voters && log && !is_only_node(q, log, node.id)) {
 		plan_add(p, DO_NAME_MORE, -1,
-		         "%salso pass another node's disk, so that kmeta can determine the "
-		         "cluster ID",
+		         "%srerun kmeta with another node's log directory included, so that it "
+		         "can determine the cluster ID",
 		         is_copy ? "if the file is lost, " : "");
 		plan_join_last(p);
 		return false;
@@ -151,10 +151,10 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 	if (!has_id)
 		plan_add(p, DO_NOTE, -1,
 		         "the cluster ID is unknown, so the command below uses a new one. "
-		         "Substitute the original ID if you can find it in CLUSTER_ID, "
-		         "server.log or on another node");
+		         "Substitute the original ID if you can find it (check CLUSTER_ID, "
+		         "server.log and the other nodes)");
 	if (node.id < 0) {
-		plan_add(p, DO_CHANGE_FILES, -1, "move " PROPERTIES_FILE " away");
+		plan_add(p, DO_CHANGE_FILES, -1, "move " PROPERTIES_FILE " aside");
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, PROPERTIES_FILE, NULL);
 		plan_add(p, DO_FORMAT, -1,
 		         "recreate meta.properties as the Kafka user (CONFIG is the node's "
@@ -163,7 +163,8 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 		return false;
 	}
 	plan_add(p, DO_CHANGE_FILES, -1,
-	         "%s" PROPERTIES_FILE " for node %d, which must match node.id in its configuration",
+	         "%s" PROPERTIES_FILE
+	         " for node %d (this ID must match node.id in the node's configuration)",
 	         is_copy ? "if the file is lost, write " : "write ", node.id);
 	cure_write_properties(p, disk, &node);
 	/* The other cures depend on which node it is. */
@@ -199,8 +200,8 @@ void cure_foreign_folders(struct plan *p, const struct disk *disk)
 	if (!names->size)
 		return;
 	plan_add(p, DO_CHANGE_FILES, -1,
-	         "move non-partition directories elsewhere; if this is a mount point, set "
-	         "log.dirs to a subdirectory");
+	         "move non-partition directories elsewhere; if the log directory is a mount "
+	         "point, set log.dirs to a subdirectory");
 	for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1)
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, names->at + at, NULL);
 	plan_join_last(p);
@@ -313,9 +314,10 @@ static bool ask_about_twins(struct plan *p, const struct quorum *q)
 	for (size_t n = 0; n < q->count; n++)
 		if (is_curable(q, n) && cure_is_needed(&q->standings[n], CURE_TWIN)) {
 			plan_add(p, DO_COMPARE, q->at[n]->node_id,
-			         "do not change anything yet. Pass only the directories in node "
-			         "%d's log.dirs. If both are listed there, move the copy with "
-			         "fewer records out of its log directory",
+			         "do not change anything yet. Rerun kmeta with only the "
+			         "directories in node %d's log.dirs. If both directories are "
+			         "listed there, move the partition copy with fewer records out "
+			         "of its log directory",
 			         q->at[n]->node_id);
 			return false;
 		}
@@ -355,19 +357,20 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 			cure_vote(p, q, n);
 	if (q->has_no_whole_replica)
 		plan_add(p, DO_RESTORE_SEGMENTS, -1,
-		         "no replica has all records. Restore the deleted segments if you can. "
-		         "Otherwise, move the other replicas of these partitions out of their "
-		         "log directories to a safe place: they hold the only copy of the older "
-		         "records");
+		         "no replica has all of the records. Restore the deleted segments if you "
+		         "can. Otherwise, move the other replicas of these partitions out of "
+		         "their log directories and keep them safe, because they hold the only "
+		         "copy of the older records");
 	for (size_t n = 0; !node_set_count(&q->held_back) && n < q->count; n++) {
 		if (!is_curable(q, n) || !cure_is_needed(&q->standings[n], CURE_REPLICA))
 			continue;
 		plan_add(p, DO_RESTORE_PARTITIONS, q->at[n]->node_id,
 		         node_set_count(&q->unseen)
-		                 ? "restore these directories if you can, or pass the disks of "
-		                   "other brokers that have the records. Otherwise, the broker "
-		                   "may serve incomplete partitions"
-		                 : "these records are not on any of the disks, and are lost "
+		                 ? "restore these directories if you can, or rerun kmeta and "
+		                   "include the log directories of other brokers that have the "
+		                   "records. Otherwise, this broker may serve incomplete "
+		                   "partitions"
+		                 : "these records were not found in any input, and are lost "
 		                   "unless you can restore the partition directories");
 		plan_join_last(p);
 	}

@@ -58,9 +58,9 @@ static void put_disk(struct kmeta_buffer *out, const struct disk *disk)
 
 void cure_run_script(struct plan *p)
 {
-	put_output_name(&plan_add(p, DO_RUN_SCRIPT, -1, "%s", "")->text, p, "read ",
-	                p->recovers ? ".sh, and run it on each node"
-	                            : ".sh, and run it on this node");
+	put_output_name(&plan_add(p, DO_RUN_SCRIPT, -1, "%s", "")->text, p, "review ",
+	                p->recovers ? ".sh and run it on each node"
+	                            : ".sh and run it on this node");
 	put_output_name(plan_command(p), p, "sh ", ".sh");
 	p->asks_again = true;
 }
@@ -212,8 +212,8 @@ static void ask_for_other_logs(struct plan *p, const struct quorum *q, size_t n,
 	if (q->at[n]->properties_version == 0 && !q->standings[n].has_log)
 		plan_add(p, DO_NOTE, -1, CURE_MIGRATE);
 	plan_add(p, DO_NAME_MORE, -1,
-	         "do not start any node yet: if metadata.log.dir, another log directory or "
-	         "another node has %s, pass that too",
+	         "do not start any node yet. If metadata.log.dir, another log directory or "
+	         "another node has %s, rerun kmeta with that directory included",
 	         is_bad ? "this log" : "a log with these topics");
 	if (!is_bad && may_have_quorum_elsewhere(q))
 		plan_add(p, DO_START_IF_LED, -1,
@@ -230,12 +230,13 @@ static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
 
 	if (may_be_elsewhere)
 		ask_for_other_logs(p, q, n, is_bad);
-	plan_add(p, DO_RECOVER, -1, "%sstop all nodes, and %s; pass the disks of all brokers",
+	plan_add(p, DO_RECOVER, -1,
+	         "%sstop all nodes, and %s. Include every broker's log directories in the command",
 	         may_be_elsewhere ? "otherwise, " : "",
 	         has_only_wrong_snapshots(q)
-	                 ? "rebuild the state from the log, because a snapshot is inconsistent "
-	                   "with it"
-	         : is_bad ? "salvage the readable records, using the partitions found on the disks"
+	                 ? "rebuild the state from the log alone (a snapshot does not match it)"
+	         : is_bad       ? "salvage the readable records, filling in the gaps from the "
+	                          "partition directories"
 	         : lacks_topics ? "rebuild the metadata log to include these partitions"
 	                        : "rebuild the metadata log so that only replicas with the "
 	                          "records can become leader");
@@ -267,9 +268,9 @@ static bool cure_from_leader(struct plan *p, const struct quorum *q, size_t n)
 		return false;
 	if (!q->voters && !has_followed)
 		plan_add(p, DO_NOTE, -1,
-		         "the voter set is missing from the log: if this node is the only voter, "
-		         "specify it with --static-voters");
-	plan_add(p, DO_CHANGE_FILES, id, "move that node's metadata log aside");
+		         "the voter set is missing from the log. If this node is the only voter, "
+		         "rerun kmeta with --static-voters=ID");
+	plan_add(p, DO_CHANGE_FILES, id, "move the stopped node's metadata log aside");
 	plan_await_leader(p, id);
 	cure_say_static_voters(p, q, n);
 	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);

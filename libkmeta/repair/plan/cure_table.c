@@ -7,13 +7,13 @@
 #include "repair/plan/cure_faults.h"
 
 /* clang-format off */
-#define OF_THE_CALL  { CURE_NONE, "this is a usage problem, not a disk problem" }
-#define OF_A_SERVER  { CURE_NONE, "this is a runtime server problem, not a disk problem" }
+#define OF_THE_CALL  { CURE_NONE, "this is a usage error, not a problem with the data" }
+#define OF_A_SERVER  { CURE_NONE, "this is a runtime error, not a problem with the data" }
 #define OF_SETTINGS  { CURE_NONE, "the data is fine; the configuration must be fixed by hand" }
 #define HARMLESS     { CURE_NONE, "Kafka will start without data loss" }
 #define UNKNOWN      { CURE_NONE, "not an error: the log was written by a newer release or another distribution" }
-#define BY_HAND      { CURE_NONE, "cannot plan a repair for an unreadable disk" }
-#define IF_KAFKA_DID { CURE_NONE, "this depends on how Kafka is run, and cannot be determined from the disks" }
+#define BY_HAND      { CURE_NONE, "cannot plan a repair for an unreadable log directory" }
+#define IF_KAFKA_DID { CURE_NONE, "the outcome depends on how Kafka is run, which kmeta cannot tell from the files" }
 /* clang-format on */
 
 static const struct cure_row cure_rows[KMETA_CODE_COUNT] = {

@@ -22,7 +22,8 @@ void cure_say_static_voters(struct plan *p, const struct quorum *q, size_t n)
 {
 	if (!q->is_assumed || !q->recorded || q->recorded->count < 2 || !q->standings[n].is_voter)
 		return;
-	buffer_text(&plan_last(p)->text, "; its controller.quorum.voters must still list ");
+	buffer_text(&plan_last(p)->text,
+	            "; controller.quorum.voters on this node must still list ");
 	info_put_voter_ids(&plan_last(p)->text, q->recorded);
 	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
 }
@@ -48,8 +49,8 @@ static bool recover_instead(struct plan *p, struct disk_list disks)
 	         "do not start a broker with this log: it would drop any partitions whose "
 	         "metadata records were lost");
 	plan_add(p, DO_RECOVER_IF_LOST, -1,
-	         "if no leader has the complete log, rebuild it from the partitions; pass the "
-	         "disks of all brokers");
+	         "if no leader has the complete log, rebuild the log from the partitions. "
+	         "Include every broker's log directories in the command");
 	p->recovers = true;
 	buffer_text(plan_command(p), "kmeta snapshot --out=recovered --past-holes");
 	for (size_t n = 0; n < disks.count; n++) {
@@ -80,7 +81,7 @@ void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *so
 	            disk->metadata_name ? disk->metadata_name : METADATA_DIRECTORY, NULL);
 	plan_change(p, place, PLAN_INSTALL, METADATA_DIRECTORY, METADATA_DIRECTORY);
 	plan_add(p, DO_ASK_AGAIN, id,
-	         "run kmeta on the disks of all nodes to see which are safe to start");
+	         "run kmeta on every node's log directory to see which nodes are safe to start");
 }
 
 const char *cure_cluster_id(const struct quorum *q)
@@ -139,17 +140,17 @@ void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
 	}
 	if (!is_ours && has_partition_records(disk)) {
 		plan_add(p, DO_BY_HAND, node.id,
-		         "do not modify this disk, because it contains partitions. To add node "
-		         "%d to this cluster, give it a new volume",
+		         "do not modify this log directory, because it contains partitions. To "
+		         "add node %d to this cluster, give it a new volume",
 		         node.id);
 		p->asks_again = true;
 		return;
 	}
 	plan_add(p, DO_CHANGE_FILES, node.id,
-	         is_ours ? "keep node %d stopped, and restore its original cluster.id, which its "
-	                   "partitions belong to"
-	                 : "to add node %d to this cluster, keep it stopped, and set its "
-	                   "cluster.id to match",
+	         is_ours ? "keep node %d stopped, and restore its original cluster.id to match "
+	                   "its partitions"
+	                 : "to add node %d to this cluster, keep the node stopped, and set its "
+	                   "cluster.id to this cluster's ID",
 	         node.id);
 	snprintf(node.cluster_id, sizeof(node.cluster_id), "%s", cluster_id);
 	cure_write_properties(p, disk, &node);

@@ -16,10 +16,10 @@ void plan_format_node(struct plan *p, const char *cluster_id, bool is_dynamic)
 
 void plan_name_listener(struct plan *p, struct kmeta_bytes listener)
 {
-	buffer_text(&plan_last(p)->text, "; these addresses are from listener ");
+	buffer_text(&plan_last(p)->text, "; these addresses belong to listener ");
 	quote_terminal(&plan_last(p)->text, listener);
 	buffer_text(&plan_last(p)->text,
-	            ", and must match the first listener in controller.listener.names");
+	            ", and must match those of the first listener in controller.listener.names");
 }
 
 /* The tool takes the settings of the node and those of a client from one file. */

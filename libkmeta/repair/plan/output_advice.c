@@ -10,10 +10,10 @@ static const struct {
 } fates[] = {
 	[SERVER_WELL] = { "started", "started", "the server log has no known errors" },
 	[SERVER_SILENT] = { "silent", "no error",
-	                    "no errors were found, but this is only part of the server log" },
+	                    "this is only part of the server log; the rest may contain errors" },
 	[SERVER_UNFINISHED] = { "silent", "unfinished",
-	                        "the server log does not show a completed startup with a quorum "
-	                        "leader" },
+	                        "the server log does not show that startup completed and a "
+	                        "quorum leader was found" },
 	[SERVER_WAITS] = { "waits", "waiting", NULL },
 	[SERVER_REPORTS] = { "reports", "at risk",
 	                     "the server log has an error that kmeta does not recognize" },
@@ -47,7 +47,7 @@ void server_put_verdict(struct kmeta_buffer *out, const struct server_output *o)
 	else if (area_of(o) == AREA_SETTINGS)
 		buffer_text(out, "Kafka rejects the configuration");
 	else if (area_facts(area_of(o))->place)
-		buffer_format(out, "%s; it relates to %s", fates[o->fate].unknown,
+		buffer_format(out, "%s; the error relates to %s", fates[o->fate].unknown,
 		              area_facts(area_of(o))->place);
 	else if (!o->decisive && o->unknown->count && o->fate <= SERVER_SILENT)
 		buffer_format(out, "the server log has %lld error%s that kmeta does not recognize",
@@ -94,15 +94,15 @@ void plan_advise_on_output(struct plan *p, const struct server_output *o)
 	if (o->fate == SERVER_SILENT || o->fate == SERVER_UNFINISHED)
 		plan_add(p, DO_NOTE, o->node,
 		         "if Kafka was killed (for example, by the OOM killer), check the system "
-		         "log. If it was restarted, read the previous output (kubectl logs "
-		         "--previous)");
+		         "log. If Kafka was restarted, check the output of the previous run "
+		         "(kubectl logs --previous)");
 	if (o->decisive && area < AREA_DIRECTORY)
 		plan_add(p, DO_BY_HAND, o->node, "%s",
 		         failure ? failure->cure : area_facts(area)->step);
 	if (area == AREA_SETTINGS) {
 		plan_add(p, DO_CHECK, o->node,
-		         "run this to locate the invalid config and see how to fix it (CONFIG is "
-		         "server.properties, or a file with the output of env)");
+		         "run this command to locate the invalid config and see how to fix it "
+		         "(CONFIG is server.properties, or a file containing the output of 'env')");
 		buffer_text(plan_command(p), "kmeta \"$CONFIG\"");
 	}
 	if (o->decisive && area < AREA_DIRECTORY && !has_harm)
@@ -110,8 +110,8 @@ void plan_advise_on_output(struct plan *p, const struct server_output *o)
 	plan_add(p, DO_CHECK, o->node,
 	         !o->decisive && !has_harm ? "to check the log directory too, run this on the node"
 	         : failure && failure->kind == FAILURE_HARMS
-	                 ? "stop the node, back up its disk, and run this on the node"
-	                 : "do not change anything yet; run this on the node, or on a copy of its "
-	                   "disk");
+	                 ? "stop the node, back up its log directory, then run"
+	                 : "do not change anything yet; run this on the node, or on a copy of "
+	                   "its log directory");
 	put_directories_command(p, o);
 }

@@ -85,9 +85,8 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 			              p->aside);
 		put_step_commands(&lines, p, number, !is_whole);
 	} else if (number == last_changing_step(p)) {
-		buffer_text(out,
-		            "; review the script before running it, because it makes all the file "
-		            "changes");
+		buffer_text(out, ". The script below makes all the file changes; review it before "
+		                 "running it");
 		buffer_add(&lines, p->script_call.at, p->script_call.size);
 		buffer_text(&lines, " >plan.sh\nsh plan.sh");
 	}

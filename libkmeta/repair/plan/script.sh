@@ -107,7 +107,7 @@ has_changed() {
 }
 
 is_unknown() {
-	fail "$DIR is not a directory that this plan was generated for (an empty one needs NODE=ID)"
+	fail "$DIR is not a directory that this plan was generated for (if it is empty, set NODE=ID)"
 }
 
 # Kafka locks .lock while it runs. The list has only the processes that this shell can see.
@@ -151,16 +151,16 @@ needs_new() {
 		case $error in *"No such file"*)
 			fail "$from is missing: copy the new files to this host, and set NEW to their path" ;;
 		esac
-		fail "$from cannot be read: run this as root, or let this user read it ($error)"
+		fail "$from cannot be read: run this as root, or grant read permission ($error)"
 	fi
 	for file in "$from" "$from"/*; do
-		[ ! -e "$file" ] || [ -r "$file" ] || fail "$file cannot be read: run this as root, or let this user read it"
+		[ ! -e "$file" ] || [ -r "$file" ] || fail "$file cannot be read: run this as root, or grant read permission"
 	done
 	[ -n "$SUMS" ] || take_sums "$from"
 	has_sums "$from" || fail "$from does not match this plan: it is truncated, or belongs to another plan"
 	# A single file, bootstrap.checkpoint, goes to any number of nodes.
 	case $installing in *" $part "*)
-		fail "only one directory of a node gets the new files: pass metadata.log.dir, or else the first of log.dirs" ;;
+		fail "only one directory per node gets the new files: pass metadata.log.dir (by default, the first entry in log.dirs)" ;;
 	esac
 	[ -z "${2-}" ] || installing="$installing $part "
 }
@@ -223,7 +223,7 @@ only() {
 # ---- changes, and how each is taken back ----
 
 move() {
-	exists "$2" && fail "$2 is in the way"
+	exists "$2" && fail "$2 already exists"
 	mkdir -p "${2%/*}"
 	mv "$1" "$2"
 }
@@ -333,7 +333,7 @@ has_lines() {
 
 # check TEST NAME...
 check() {
-	"$@" || fail "$DIR/$2 is not as planned, since Kafka or another plan has run in between: undo this one, and regenerate it"
+	"$@" || fail "$DIR/$2 was modified by Kafka or another plan: undo this plan, and regenerate it"
 }
 
 # Undo compares the directory with the line in "done".
@@ -349,8 +349,8 @@ refuse_if_written() {
 	[ -e "$aside/done" ] && [ "${LOSE_WRITES-}" != yes ] || return 0
 	read -r sizes <"$aside/done"
 	[ "$sizes" != "$(log_bytes) $(partition_sizes)" ] || return 0
-	fail "Kafka has written to $DIR since this script ran, and undo would lose that." \
-		"To change the state again, recover from the disks as they are: kmeta recover --out=new DIR...;" \
+	fail "Kafka has written to $DIR since this script ran, and undo would lose those writes." \
+		"To change the state again, recover from the current log directories: kmeta recover --out=new DIR...;" \
 		"or set LOSE_WRITES=yes"
 }
 

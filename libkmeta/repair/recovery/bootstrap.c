@@ -81,7 +81,7 @@ static bool transfer_entity(void *context, const struct kmeta_change *change)
 static void say_passed_over(struct recovery *s, const char *reason, struct roll *roll)
 {
 	if (roll->all) {
-		buffer_format(&s->text, "left out, since the new cluster %s: ", reason);
+		buffer_format(&s->text, "left out because the new cluster %s: ", reason);
 		roll_put(&s->text, "", roll);
 		buffer_char(&s->text, '\n');
 	}

@@ -44,7 +44,7 @@ static void end_with_differences(struct kmeta_buffer *out, struct differences *d
 {
 	static const char *const leads[] = { [KMETA_ADDED] = "",
 		                             [KMETA_REMOVED] = "the removal of ",
-		                             [KMETA_CHANGED] = "changes of " };
+		                             [KMETA_CHANGED] = "changes to " };
 	const char *between = "";
 
 	for (size_t kind = 0; kind <= KMETA_CHANGED; kind++) {
@@ -83,7 +83,7 @@ static enum kmeta_status explain_behind(struct recovery *s, size_t n, struct kme
 	own = own ? own : source_other_state(s, s->logs.at[n]->info.address, end);
 	begin_disk_line(s, "behind", n);
 	if (!own) {
-		buffer_text(&s->text, " has no metadata to compare with\n");
+		buffer_text(&s->text, " cannot be compared: it has no usable metadata\n");
 		return KMETA_OK;
 	}
 	status = kmeta_diff(own, s->state, roll_change, &d, why);
@@ -108,7 +108,8 @@ static enum kmeta_status explain_branch(struct recovery *s, size_t n, struct kme
 	s->lost |= !own || d.all;
 	s->has_lost_records |= !own || d.all;
 	begin_disk_line(s, !own || d.all ? "lost" : "dropped", n);
-	buffer_format(&s->text, " diverges at offset %lld, with ", (long long)copy->differs_from);
+	buffer_format(&s->text, " diverges at offset %lld; its branch contains ",
+	              (long long)copy->differs_from);
 	if (own)
 		end_with_differences(&s->text, &d);
 	else
@@ -141,7 +142,7 @@ static void list_disks(struct recovery *s)
 		else
 			buffer_text(&s->text, " has no metadata records");
 		buffer_format(&s->text, "%s%s\n",
-		              copy->damage.code == KMETA_SOUND ? "" : ", and is corrupt",
+		              copy->damage.code == KMETA_SOUND ? "" : " (corrupt)",
 		              is_most_advanced(s, copy) ? ": the most up-to-date log" : "");
 	}
 }
@@ -175,7 +176,7 @@ static void explain_doubts(struct recovery *s)
 	    m->gaps[m->gaps_count - 1].last == INT64_MAX)
 		buffer_format(
 			&s->text,
-			"lost: records from offset %lld onward once existed, but no disk has a "
+			"lost: records from offset %lld onward were written, but no input has a "
 			"valid copy\n",
 			(long long)m->gaps[m->gaps_count - 1].first);
 	for (size_t i = 0; i < m->checkpoints_count; i++)
@@ -212,8 +213,8 @@ static enum kmeta_status explain_going_back(struct recovery *s, struct kmeta_fin
 	buffer_format(
 		&s->text,
 		"if the quorum is still running, you can revert configs, ACLs and quotas without "
-		"downtime: kmeta diff -o sh DIR@AFTER DIR@%lld, where AFTER is the point after "
-		"the mistake\n",
+		"downtime: kmeta diff -o sh DIR@AFTER DIR@%lld (AFTER is the offset or time just "
+		"after the unwanted change)\n",
 		(long long)s->moment.end_offset);
 	if (d.only_undone)
 		buffer_text(&s->text,
@@ -245,7 +246,7 @@ static bool say_edit(void *context, const struct kmeta_change *change)
 	struct differences *d = context;
 
 	if (d->all++ < recovery_names_shown(d->s)) {
-		buffer_text(&d->s->text, "differs from the disks: ");
+		buffer_text(&d->s->text, "differs from the metadata on disk: ");
 		kmeta_change_text(&d->s->text, NULL, change, NULL, 0);
 		buffer_char(&d->s->text, '\n');
 	}
@@ -259,17 +260,17 @@ static enum kmeta_status explain_edit(struct recovery *s, struct kmeta_finding *
 	if (!s->edit.on_disks) {
 		buffer_text(&s->text,
 		            "not checked: there is no metadata log to compare the dump with, so "
-		            "topics and configs missing from the dump may be lost. Also pass the "
-		            "log directories of all nodes\n");
+		            "topics and configs missing from the dump may be lost. Add every "
+		            "node's log directory to the command\n");
 		s->warns_of_loss = true;
 		return KMETA_OK;
 	}
 	if (kmeta_diff(s->edit.on_disks, s->state, say_edit, &d, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (!d.all)
-		buffer_text(&s->text, "differs from the disks: nothing\n");
+		buffer_text(&s->text, "the dump matches the metadata on disk\n");
 	if (d.all > recovery_names_shown(s))
-		buffer_format(&s->text, "differs from the disks: %lld more (use -v to show all)\n",
+		buffer_format(&s->text, "and %lld more differences (use -v to show all)\n",
 		              (long long)(d.all - recovery_names_shown(s)));
 	return KMETA_OK;
 }
@@ -286,9 +287,8 @@ enum kmeta_status recovery_explain_choice(struct recovery *s, struct kmeta_findi
 	if (s->latest)
 		return explain_going_back(s, why);
 	if (s->point.kind != KMETA_POINT_END && s->out_kind == OUT_DIRECTORY)
-		buffer_text(
-			&s->text,
-			"undone: all records after that point; they cannot be replayed, so their "
-			"changes are unknown\n");
+		buffer_text(&s->text,
+		            "undone: all records after that point; kmeta cannot replay them, so it "
+		            "cannot list what they changed\n");
 	return KMETA_OK;
 }

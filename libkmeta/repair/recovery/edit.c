@@ -177,12 +177,13 @@ static void explain_dropped_edit(const struct recovery *s, const struct edit_wal
 
 	if (w->has_new_leaders)
 		finding_set(why, KMETA_BAD_ARGUMENT,
-		            "the partitions on disk would override your edit to %.*s; make this "
-		            "change on the running cluster, or pass --exact",
+		            "the partitions on disk would override your edit to %.*s. Make this "
+		            "change on the running cluster, or rerun with --exact",
 		            (int)w->dropped.size, w->dropped.at);
 	else if (newer)
 		finding_set(why, KMETA_BAD_ARGUMENT,
-		            "a newer snapshot would override your edit; edit this one instead: %s",
+		            "a newer snapshot would override your edit. Edit the newer snapshot "
+		            "instead: %s",
 		            quote_path(path_for_people(newer)).at);
 	else
 		finding_set(why, KMETA_BAD_ARGUMENT,

@@ -195,8 +195,9 @@ enum kmeta_status recovery_follow_disks(struct recovery *s, struct kmeta_finding
 	if ((s->tiered || s->not_tiered || s->users_of) && !recovery_follows_disks(s))
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"--tiered, --not-tiered and --users-of require the brokers' disks, and "
-			"cannot be combined with --exact, --keep-log or --cluster-id");
+			"--tiered, --not-tiered and --users-of require the brokers' log "
+			"directories, and cannot be combined with --exact, --keep-log or "
+			"--cluster-id");
 	if (s->is_other_cluster ||
 	    (s->out_kind != OUT_DIRECTORY && !recovery_follows_disks(s) && !recovery_is_shaped(s)))
 		return KMETA_OK;

@@ -152,8 +152,8 @@ static enum kmeta_status write_release(const struct holding *h, struct kmeta_fin
 {
 	struct recovery *s = h->s;
 	const struct alter_options options = {
-		.title = "Re-enables retention after a recovery. Set ALLOW=configs/topic/NAME to "
-			 "do so for one topic.",
+		.title = "Re-enables retention after a recovery. To re-enable it for one topic "
+			 "only, set ALLOW=configs/topic/NAME.",
 		.cluster_id = *s->node.cluster_id ? s->node.cluster_id : NULL,
 		.guards_all = true,
 		.kinds = 1u << KMETA_CONFIG
@@ -179,9 +179,10 @@ static void say_age(struct recovery *s)
 	if (s->settings_time > 0 && newest > s->settings_time) {
 		buffer_text(&s->text, ", ");
 		names_put_span(&s->text, newest - s->settings_time);
-		buffer_text(&s->text, " before the newest record on the disks");
+		buffer_text(&s->text, " before the newest record on disk");
 	}
-	buffer_text(&s->text, "; configs, ACLs, users and quotas will revert to that time\n");
+	buffer_text(&s->text,
+	            "; configs, ACLs, users and quotas will revert to their values at that time\n");
 }
 
 static void say_hold(struct holding *h)
@@ -190,9 +191,9 @@ static void say_hold(struct holding *h)
 
 	s->lost |= (s->no_hold && h->held.count) || h->untiered.count;
 	name_list_say(s,
-	              "at risk: without " TIERED_SETTING
-	              " (even with retention suspended), Kafka will delete the remote segments "
-	              "of topics ",
+	              "at risk: unless you restore " TIERED_SETTING
+	              ", Kafka will ignore the retention hold and delete the remote segments of "
+	              "topics ",
 	              &h->untiered, "");
 	if (s->no_hold)
 		name_list_say(
@@ -206,8 +207,8 @@ static void say_hold(struct holding *h)
 			"held (retention suspended), so that nothing is deleted on first "
 			"startup: topics ",
 			&h->held,
-			". Retention, compaction and unclean elections are disabled for them, "
-			"and disk usage will grow until you run the last step");
+			". Retention, compaction and unclean elections are disabled for these "
+			"topics, and disk usage will grow until you run the last step");
 }
 
 /* ---- all of it ---- */

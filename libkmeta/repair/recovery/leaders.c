@@ -586,29 +586,31 @@ static void say_leaders(struct electing *e)
 	s->lost |= (s->is_old && e->at_risk.count) || e->cut.count || e->trimmed.count;
 	s->warns_of_loss |= e->at_risk.count || e->unclean.count || e->without_copy.count;
 	name_list_say(s,
-	              "lost: the longest replica has a corrupt batch, and no other replica has the "
-	              "later records. Kafka will truncate it, so back it up before startup: ",
+	              "lost: the longest replica has a corrupt batch, and no other replica has "
+	              "the later records. Kafka will truncate that replica, so back it up before "
+	              "startup. Affected: ",
 	              &e->cut, "");
 	name_list_say(s,
 	              "lost: the new leader is missing old segments or has a corrupt batch. The "
-	              "followers will delete their copies, so back them up before startup: ",
+	              "followers will delete their copies, so back up those copies before "
+	              "startup. Affected: ",
 	              &e->trimmed, "");
 	name_list_say(s, "changed: the ISR is reduced to the most up-to-date replicas for ",
 	              &e->changed, "");
-	name_list_say(s, "restored from the disks (missing from the metadata): partitions ",
-	              &e->grown, "");
+	name_list_say(s, "restored from disk (missing from the metadata): partitions ", &e->grown,
+	              "");
 	name_list_say(s,
-	              "warning: an out-of-sync replica will become leader, and may be missing "
-	              "records: ",
+	              "warning: an out-of-sync replica that may be missing records will become "
+	              "leader of ",
 	              &e->unclean, "");
-	name_list_say(s, "warning: none of these disks has ", &e->without_copy,
-	              ": they will be created empty, although they may have been deleted in the "
-	              "meantime");
+	name_list_say(s, "warning: no input contains ", &e->without_copy,
+	              ". These partitions will be created empty, although they may have been "
+	              "deleted in the meantime");
 	buffer_text(&disks,
-	            ": an incomplete replica may become leader. To resolve this, add the disks "
-	            "of ");
+	            ": an incomplete replica may become leader. To resolve this, add the log "
+	            "directories of ");
 	node_set_put(&disks, "broker", &e->unseen);
-	buffer_text(&disks, " with their partitions, or their kmeta collect archives");
+	buffer_text(&disks, " (including partition data), or their kmeta collect archives");
 	name_list_say(s,
 	              s->is_old ? "at risk: " : "at risk if this state is outdated: ", &e->at_risk,
 	              buffer_string(&disks));
@@ -626,8 +628,8 @@ static void say_unchecked(struct recovery *s)
 	name_list_say(s, "not checked: partition checksums on ", &disks,
 	              s->skips_checksums
 	                      ? ", so a corrupt replica may become leader"
-	                      : ", so a corrupt replica may become leader; kmeta collect checks "
-	                        "them");
+	                      : ", so a corrupt replica may become leader. Use kmeta collect to "
+	                        "verify the checksums");
 }
 
 bool recovery_choose_leaders(struct recovery *s)

@@ -68,8 +68,8 @@ static enum kmeta_status pass_paths(struct leaving *l, struct kmeta_finding *why
 		if (l->gone.count > before + 1 && !strcmp(l->wanted, "tokens/" SECRET_HIDDEN))
 			return finding_set(
 				why, KMETA_BAD_ARGUMENT,
-				"--ignore: the state has several tokens; use kmeta image "
-				"--show-secrets to list their paths");
+				"--ignore: there is more than one delegation token; use kmeta "
+				"image --show-secrets to list their paths");
 	}
 	return KMETA_OK;
 }

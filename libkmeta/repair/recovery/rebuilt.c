@@ -27,13 +27,13 @@ static void say_features(struct recovery *s)
 	              s->has_first_records
 	                      ? "the features from bootstrap.checkpoint; repeat any later feature "
 	                        "upgrades with kafka-features.sh upgrade"
-	                      : "no other features, such as group.version or transaction.version; "
-	                        "enable them with kafka-features.sh upgrade");
+	                      : "no other features. Enable features such as group.version and "
+	                        "transaction.version with kafka-features.sh upgrade");
 	if (s->had_elr)
 		buffer_text(&s->text,
 		            "left out: the feature " ELR_FEATURE
-		            ", which would prevent partition leader election on first startup; "
-		            "enable it once all brokers are running\n");
+		            ", which would prevent partition leader election on first startup. "
+		            "Enable the feature once all brokers are running\n");
 }
 
 static void say_rights(struct recovery *s)
@@ -43,21 +43,22 @@ static void say_rights(struct recovery *s)
 		recovery_configured_switch(s, "allow.everyone.if.no.acl.found");
 
 	buffer_format(&s->text, "lost: configs, ACLs, quotas and %susers. ",
-	              s->state->counts[KMETA_SCRAM] ? "all but the bootstrap " : "");
+	              s->state->counts[KMETA_SCRAM] ? "all non-bootstrap " : "");
 	if (authorizer.data && !authorizer.size)
 		buffer_text(&s->text,
 		            "No ACLs are needed, because the brokers have no authorizer\n");
 	else if (allows == CONFIGURED_UNKNOWN)
 		buffer_text(&s->text,
-		            "With an authorizer, only super.users will have access until you add "
-		            "ACLs; with allow.everyone.if.no.acl.found=true, everyone will have "
-		            "full access\n");
+		            "If the brokers use an authorizer, only super.users will have access "
+		            "until you add ACLs. If allow.everyone.if.no.acl.found=true, "
+		            "everyone will have full access instead\n");
 	else if (allows == CONFIGURED_OFF)
 		buffer_text(&s->text, "Only super.users will have access until you add ACLs\n");
 	else
 		buffer_text(&s->text,
-		            "Everyone will have full access until you add ACLs, since "
-		            "allow.everyone.if.no.acl.found is true: block clients until then\n");
+		            "Everyone will have full access, because "
+		            "allow.everyone.if.no.acl.found is true. Block clients until you "
+		            "have added ACLs\n");
 }
 
 /* No broker serves before it can log in, so no tool can add its user afterwards. */
@@ -68,9 +69,8 @@ static void say_users(struct recovery *s)
 		value_of_brokers(s, "sasl.mechanism.inter.broker.protocol");
 	const char *mechanism = mechanisms[bytes_are(value, mechanisms[1])];
 
-	buffer_text(&s->text,
-	            "  kafka-configs.sh --alter --add-config 'SCRAM-SHA-256=[password=...]' --user "
-	            "NAME recreates a user\n");
+	buffer_text(&s->text, "  To recreate a user: kafka-configs.sh --alter --add-config "
+	                      "'SCRAM-SHA-256=[password=...]' --user NAME\n");
 	if (s->users_of || (value.data && !bytes_are(value, mechanism)))
 		return;
 	buffer_format(&s->text,
@@ -98,6 +98,6 @@ void recovery_explain_rebuilt(struct recovery *s)
 	say_rights(s);
 	say_users(s);
 	buffer_text(&s->text,
-	            "warning: pass every log directory of every broker: an omitted directory may "
-	            "have newer records, and its partitions will be treated as stray\n");
+	            "warning: include every log directory of every broker. An omitted directory "
+	            "may have newer records, and its partitions will be treated as stray\n");
 }

@@ -9,22 +9,23 @@
 static const struct {
 	const char *before, *after;
 } rewrite_lines[] = {
-	[KMETA_REWRITE_UNKNOWN] = { "left out, since the older release does not support them: ",
+	[KMETA_REWRITE_UNKNOWN] = { "left out because the older release does not support them: ",
 	                            "" },
-	[KMETA_REWRITE_UNSTABLE] = { "left out, since the older release considers the level unstable: ",
+	[KMETA_REWRITE_UNSTABLE] = { "left out because the older release considers the level unstable: ",
 	                             "" },
 	[KMETA_REWRITE_LOWERED] = { "lowered to the highest level that the older release supports: ",
 	                            "" },
 	[KMETA_REWRITE_UNCORDONED] = { "changed: the log directories of ",
 	                               " are no longer cordoned" },
-	[KMETA_REWRITE_DIRECTORIES] = { "warning: multiple log directories require metadata.version 3.7-IV2: ",
+	[KMETA_REWRITE_DIRECTORIES] = { "warning: multiple log directories require metadata.version 3.7-IV2. Affected: ",
 	                                "" },
 	[KMETA_REWRITE_GONE] = { "left out: ", "" },
-	[KMETA_REWRITE_CUT] = { "changed: replicas, ISR and leader of ",
+	[KMETA_REWRITE_CUT] = { "changed: the replicas, ISR and leader of ",
 	                        " are limited to the remaining brokers; add replicas with "
 	                        "kafka-reassign-partitions.sh" },
 	[KMETA_REWRITE_ELIGIBLE] = { "changed: the ELR is promoted to the ISR for ", "" },
-	[KMETA_REWRITE_UNCLEAN] = { "warning: an out-of-sync replica will become leader, and may be missing records: ",
+	[KMETA_REWRITE_UNCLEAN] = { "warning: an out-of-sync replica that may be missing records will become leader "
+	                            "of ",
 	                            "" },
 	[KMETA_REWRITE_NO_COPY] = { "lost: no remaining broker has a replica, so there is no leader for ",
 	                            "" },

@@ -39,11 +39,11 @@ static bool explain_strays_of(struct recovery *s, const struct disk *disk)
 	}
 	has_strays = unknown.count > 0;
 	say_of_disk(s, "strays", disk,
-	            " has partitions that the new state does not assign to it: ", &unknown);
+	            " has partitions that are not assigned to it in the new metadata: ", &unknown);
 	say_of_disk(s, "not checked", disk, " has partitions that cannot be read: ", &unread);
 	say_of_disk(s, "warning", disk,
-	            " will prevent broker startup if it is in log.dirs, until you move out these "
-	            "duplicate partitions: ",
+	            " has duplicate partitions. If this directory is in log.dirs, the broker "
+	            "will not start until you move these duplicates out of it: ",
 	            &twice);
 	return has_strays;
 }
@@ -90,11 +90,11 @@ static void say_missing_nodes(struct recovery *s, const struct node_set *control
 		node_set_put(out, "broker", brokers);
 	buffer_format(
 		out,
-		", which may have newer records. Run this on each of those hosts, with its log "
-		"directory as DIR:\n"
+		", which may have newer records. Run this on each of those hosts, with DIR set "
+		"to its log directory:\n"
 		"     kmeta info -v \"$DIR\"\n"
-		"  If a log ends after epoch %d, or in that epoch after offset %lld, copy that "
-		"directory and pass it too.\n",
+		"  If a log extends past epoch %d, offset %lld, copy that directory and add it "
+		"to the inputs.\n",
 		end.epoch, (long long)end.end_offset - 1);
 }
 
@@ -119,8 +119,8 @@ static void explain_missing(struct recovery *s)
 		buffer_text(
 			&s->text,
 			"warning: if a broker has lost its disk, list the remaining brokers with "
-			"--keep-brokers. Otherwise, its partitions may stay leaderless, or its "
-			"empty replicas may become leaders\n");
+			"--keep-brokers. Otherwise, that broker's partitions may stay "
+			"leaderless, or its empty replicas may become leaders\n");
 	s->text.failed |= controllers.ids.failed || brokers.ids.failed;
 	node_set_release(&controllers);
 	node_set_release(&brokers);
@@ -174,10 +174,9 @@ static void explain_unheld_backup(struct recovery *s)
 	    !kmeta_image_count(s->state, KMETA_PARTITION))
 		return;
 	s->warns_of_loss = true;
-	buffer_text(&s->text,
-	            "warning: if the backup is stale, its partition leaders and retention "
-	            "configs will cause data loss; to prevent this, pass --voters=IDS and the "
-	            "brokers' disks\n");
+	buffer_text(&s->text, "warning: if the backup is stale, its outdated partition leaders and "
+	                      "retention configs will cause data loss. To prevent this, rerun with "
+	                      "--voters=IDS and the brokers' log directories\n");
 }
 
 void recovery_explain_risks(struct recovery *s)
@@ -244,13 +243,14 @@ enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
 		return KMETA_OK;
 	after = trial_apply(&s->plan, s->disks);
 	guard_check(&s->replicas, after, s->state, take_risk_of_start, &all);
-	name_list_say(s, "at risk: startup can lose acknowledged records in ", &all.partitions, "");
+	name_list_say(s, "at risk: starting Kafka may lose acknowledged records in ",
+	              &all.partitions, "");
 	trial_release(after);
 	if (!all.last || s->force)
 		name_list_say(
 			s,
-			"at risk: a possible leader has lost records that may still exist on a "
-			"disk missing from the input. Affected: ",
+			"at risk: a replica that may become leader has lost records, which may "
+			"still exist in a log directory you did not include. Affected: ",
 			&s->unsettled, "");
 	s->lost |= s->text.size > start && (s->force || s->edit.text);
 	s->warns_of_loss |= s->text.size > start;

@@ -37,7 +37,7 @@ static enum kmeta_status settle_epoch(struct recovery *s, struct kmeta_finding *
 		                   s->epoch, s->moment.epoch);
 	if (s->epoch < 0 && s->moment.epoch < 0 && s->moment.end_offset > 0)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "the state's epoch is unknown: specify it with --epoch");
+		                   "cannot determine the epoch; specify it with --epoch");
 	if (s->merge || s->is_rebuilt || s->level || node_set_count(&s->kept) ||
 	    s->left_out_paths.size || (s->edit.state && s->out_kind == OUT_DIRECTORY))
 		return settle_higher_epoch(s, why);
@@ -59,8 +59,9 @@ static enum kmeta_status settle_name(struct recovery *s, struct kmeta_finding *w
 {
 	if (s->moment.end_offset <= 0)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "Kafka cannot start from a snapshot at offset 0: the state is "
-		                   "at offset 0, or the snapshot's file name has no end offset");
+		                   "Kafka cannot start from a snapshot at offset 0: choose a "
+		                   "later point, or restore the end offset in the snapshot's "
+		                   "file name");
 	snprintf(s->name, sizeof(s->name), CHECKPOINT_NAME, (long long)s->moment.end_offset,
 	         s->epoch_written);
 	if (s->out_kind == OUT_FILE && names_another_state(s))
@@ -135,9 +136,9 @@ enum kmeta_status recovery_check_node(const struct recovery *s, struct kmeta_fin
 		return KMETA_FAILED;
 	}
 	return finding_set(why, KMETA_BAD_ARGUMENT, "meta.properties not found: specify %s%s%s",
-	                   lacks_node ? "the node with --node-id" : "",
+	                   lacks_node ? "the node ID with --node-id" : "",
 	                   lacks_node && lacks_cluster ? " and " : "",
-	                   lacks_cluster ? "the cluster with --cluster-id" : "");
+	                   lacks_cluster ? "the cluster ID with --cluster-id" : "");
 }
 
 static enum kmeta_status settle_node(struct recovery *s, struct kmeta_finding *why)
@@ -157,7 +158,7 @@ static enum kmeta_status settle_node(struct recovery *s, struct kmeta_finding *w
 	         s->cluster_id ? s->cluster_id : s->cluster_of_disks);
 	if (!is_plain_id(node->cluster_id))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "the source's cluster.id is invalid: specify it with "
+		                   "the input's cluster.id is invalid; specify a valid ID with "
 		                   "--cluster-id");
 	return KMETA_OK;
 }

@@ -315,8 +315,8 @@ static enum kmeta_status load_merged_state(struct recovery *s, struct kmeta_find
 	size = strlen(why->message);
 	if (why->code == KMETA_MISSING_RECORDS && kmeta_merge_outcome(s->merge)->gaps_count)
 		snprintf(why->message + size, sizeof(why->message) - size,
-		         ": pass more disks or an earlier point, or use --past-holes to keep the "
-		         "valid records");
+		         ". Add more log directories, choose an earlier point, or use "
+		         "--past-holes to keep the valid records");
 	return KMETA_FAILED;
 }
 

@@ -118,8 +118,9 @@ static void step_set_aside(struct planning *t)
 		            "restarting ");
 		node_set_put(&plan_last(t->p)->text, "node", &t->others);
 		buffer_text(&plan_last(t->p)->text,
-		            ". With empty logs, they would form their own quorum and treat their "
-		            "partitions as stray. To avoid this, list all voters in --voters");
+		            ". With empty logs, those nodes would form their own quorum and "
+		            "treat their partitions as stray. To avoid this, list all voters in "
+		            "--voters");
 	}
 	for (size_t n = 0; n < s->disks.count; n++) {
 		const struct disk *disk = s->disks.at[n];
@@ -128,14 +129,15 @@ static void step_set_aside(struct planning *t)
 			continue;
 		if (!has_one)
 			plan_add(t->p, DO_CHANGE_FILES, -1,
-			         "move the old metadata logs aside, on the same volume, and leave "
-			         "the partitions in place");
+			         "move the old metadata logs aside (keep them on the same "
+			         "volume), and leave the partitions in place");
 		has_one = true;
 		move_old_files(t, plan_on_disk(disk));
 	}
 	plan_add(t->p, DO_CHANGE_FILES, -1,
 	         "move the metadata log aside on every %snode that has one. If a lost controller "
-	         "comes back, do the same before starting it, or it may elect a second leader",
+	         "comes back, move its log aside before starting it, or a second leader may be "
+	         "elected",
 	         has_one ? "other " : "");
 	move_old_files(t, (struct plan_place){ .node = -1 });
 	if (s->level)
@@ -236,7 +238,7 @@ static void step_configure(struct planning *t)
 	}
 	if (keeps_static_setting(s) && !recovery_changes_voters(s))
 		return;
-	add_step_for(t, DO_SET_VOTERS, "give ", &s->voter_ids, " this config");
+	add_step_for(t, DO_SET_VOTERS, "on ", &s->voter_ids, ", set this config");
 	put_quorum_setting(t, false);
 	if (keeps_static_setting(s))
 		return;
@@ -290,10 +292,10 @@ static void steps_add_dynamic(struct planning *t)
 
 	add_step_for(t, DO_FORMAT_AND_START,
 	             "to restore the other voters, run this as the Kafka user on ", &t->others,
-	             ", and start them");
+	             ", then start Kafka there");
 	plan_format_node(t->p, t->s->node.cluster_id, true);
 	add_step_for(t, DO_ADD_VOTER, "run this on ", &t->others,
-	             ", one at a time, after each has started");
+	             ", one node at a time, once that node has started");
 	put_voter_address(&address, leader);
 	say_listener(t);
 	plan_change_voters(t->p, kmeta_buffer_bytes(&address),
@@ -308,7 +310,7 @@ static void steps_add_static(struct planning *t)
 	const struct recovery *s = t->s;
 
 	buffer_format(&add_step_for(t, DO_WIDEN_VOTERS, "to restore the other voters, stop ",
-	                            &s->voter_ids, ", and on each stopped node ")
+	                            &s->voter_ids, ". Then, on each stopped node, ")
 	                       ->text,
 	              "set controller.quorum.voters %s, and rename the quorum-state file",
 	              keeps_static_setting(s) ? "to its previous value"
@@ -317,8 +319,8 @@ static void steps_add_static(struct planning *t)
 	            "(cd \"$DIR\"/" METADATA_DIRECTORY " && mv quorum-state quorum-state.before)");
 	plan_add(t->p, DO_COPY_LOG, -1,
 	         "copy the last leader's " METADATA_DIRECTORY
-	         " to each of the other voters. There, set COPY to its path, and run this as the "
-	         "Kafka user");
+	         " to each of the other voters. On each one, set COPY to the copied directory "
+	         "and run this as the Kafka user");
 	plan_format_node(t->p, s->node.cluster_id, false);
 	/* A kept log may have the snapshot at offset 0, which 4.4 has just written read-only. */
 	buffer_format(plan_command(t->p),
@@ -340,19 +342,20 @@ static void step_release(struct recovery *s, struct plan *p)
 		return;
 	if (s->out_kind != OUT_DIRECTORY) {
 		plan_add(p, DO_BY_HAND, -1,
-		         "before startup, run the recovery again with --no-hold. Then run kmeta "
-		         "diff -o sh on the two outputs (held first) to generate the script that "
-		         "re-enables retention");
+		         "before starting Kafka, run the recovery again with --no-hold. Then run "
+		         "kmeta diff -o sh on the two outputs, with the --no-hold output second, "
+		         "to generate the script that re-enables retention");
 		return;
 	}
 	step = plan_add(
 		p, DO_RELEASE_HOLD, -1,
-		"once the cluster is serving clients, re-enable retention. This command lists "
-		"the configs that will be restored for each topic; correct any wrong value on "
-		"the cluster first. To apply them, rerun it with MAY_DELETE=yes, or with "
-		"ALLOW=configs/topic/NAME for individual topics. Kafka will then delete any "
-		"records that those configs do not retain");
-	name_list_put(s, &step->text, ". It will not restore these previous values: ", &s->former);
+		"once the cluster is serving clients, re-enable retention. The command below "
+		"lists the configs that will be restored for each topic; correct any wrong value "
+		"on the cluster first. To apply the configs, rerun the command with "
+		"MAY_DELETE=yes, or with ALLOW=configs/topic/NAME for individual topics. Kafka "
+		"will then delete any records that those configs do not retain");
+	name_list_put(s, &step->text,
+	              ". The script will not restore these previous values: ", &s->former);
 	command = plan_command(p);
 	buffer_text(command, "BOOTSTRAP=\"${BROKER:?}\" sh ");
 	plan_put_source(command, p);
@@ -372,8 +375,8 @@ static void steps_for_directory(struct planning *t)
 	t->p->preface =
 		"run each step on the affected node. DIR is its metadata.log.dir (by default, "
 		"the first entry in log.dirs),\n"
-		"  and CONFIG is its configuration file. If you passed a copy of a disk, "
-		"substitute the node's real DIR.\n"
+		"  and CONFIG is its configuration file. If you ran kmeta on a copy, substitute "
+		"the node's real DIR.\n"
 		"  Use -o sh to generate a script that checks and applies the file changes, and "
 		"can undo them.";
 	if (!s->is_other_cluster)
@@ -430,7 +433,8 @@ void recovery_make_plan(struct recovery *s)
 		plan_add(t.p, DO_BY_HAND, -1,
 		         s->out_kind == OUT_FILE
 		                 ? "put the snapshot in an otherwise empty " METADATA_DIRECTORY
-		                   ", named %s, inside a log directory that has a meta.properties"
+		                   " and name the file %s. The parent log directory must contain "
+		                   "meta.properties"
 		                 : "the file must be named %s for Kafka to load it",
 		         s->name);
 	}

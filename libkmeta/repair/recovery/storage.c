@@ -245,19 +245,22 @@ static void say_storage(struct storage *t)
 	s->lost |= t->doubted.count || is_refused;
 	s->warns_of_loss |= t->cleaned.count || t->compacted.count;
 	name_list_say(s, "tiered: " TIERED_SETTING "=true will be set for topics ", &t->tiered,
-	              "; a broker without " TIERED_SYSTEM
-	              "=true will reject them; use --not-tiered=NAME to omit the config");
+	              ". A broker without " TIERED_SYSTEM
+	              "=true will reject these topics. Use --not-tiered=NAME to leave the config "
+	              "unset for a topic");
 	name_list_say(
 		s,
 		"at risk: cannot determine whether tiered storage holds older records for topics ",
 		&t->doubted,
-		". Pass --tiered=NAME,... or --not-tiered=NAME,... before startup. If you set " TIERED_SETTING
-		" afterwards, Kafka will delete the remote segments");
+		". Rerun with --tiered=NAME,... or --not-tiered=NAME,... before starting Kafka. "
+		"If you set " TIERED_SETTING
+		" after startup, Kafka will delete the remote segments");
 	if (is_refused)
 		buffer_text(&s->text, "warning: a broker's configuration is missing " TIERED_SYSTEM
-		                      "=true, so it will reject tiered topics\n");
-	name_list_say(s, "compacted (inferred from the name or cleaner-offset-checkpoint): topics ",
-	              &t->compacted, "; verify this before the log cleaner runs");
+		                      "=true, so that broker will reject tiered topics\n");
+	name_list_say(s,
+	              "compacted topics (inferred from their names or cleaner-offset-checkpoint): ",
+	              &t->compacted, "; verify this list before the log cleaner runs");
 	name_list_say(s,
 	              "warning: cleaner-offset-checkpoint lists topics that are not configured "
 	              "as compacted: ",

@@ -166,9 +166,9 @@ static enum kmeta_status check_decided(const struct recovery *s, size_t first, s
 	*uuid_print(ids[1], other ? other->topic_id : known ? known->id : chosen->topic_id) = '\0';
 	return finding_set(
 		why, KMETA_BAD_ARGUMENT,
-		"cannot determine the current topic ID of %.*s: add the disks of the other "
-		"nodes, or choose with --topics=%s or --topics=%s; kmeta info --partitions shows "
-		"each directory's topic ID",
+		"cannot determine the current topic ID of %.*s. Add the other nodes' log "
+		"directories, or select an ID with --topics=%s or --topics=%s. Run kmeta info "
+		"--partitions to see each directory's topic ID",
 		(int)s->replicas.at[first].topic.size,
 		(const char *)s->replicas.at[first].topic.data, ids[0], ids[1]);
 }
@@ -201,8 +201,7 @@ static enum kmeta_status check_named_topics(const struct recovery *s, struct kme
 		      image_topic(s->state, id)))
 			return finding_set(
 				why, KMETA_BAD_ARGUMENT,
-				"--topics: topic '%.*s' not found in the metadata or on these "
-				"disks",
+				"--topics: topic '%.*s' not found in the metadata or on disk",
 				(int)name.size, (const char *)name.data);
 	return KMETA_OK;
 }
@@ -223,10 +222,9 @@ static void say_doubtful_names(struct recovery *s)
 		"warning: these topics cannot be told apart, because Kafka has shortened their "
 		"directory names: ",
 		&cut,
-		"; rename each directory to TOPIC-PARTITION, and run this again. "
-		"replication-offset-checkpoint may have the names");
-	name_list_say(s, "left out, because their topic ID belongs to another topic: ", &copies,
-	              "");
+		". Rename each directory to TOPIC-PARTITION and rerun (the full names may be in "
+		"replication-offset-checkpoint)");
+	name_list_say(s, "left out because their topic ID belongs to another topic: ", &copies, "");
 }
 
 enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *why)
@@ -255,15 +253,15 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 		room = restore_topic(s->state, used) && !s->brought_back.failed;
 	}
 	s->lost |= hidden.count > 0;
-	name_list_say(s, "restored from the disks (missing from the metadata): topics ", &added,
-	              "; their configs are unknown, so they will retain all records until you "
-	              "set retention.ms, retention.bytes and cleanup.policy");
+	name_list_say(s, "restored from disk (missing from the metadata): topics ", &added,
+	              ". Their configs are unknown, so these topics will retain all records "
+	              "until you set retention.ms, retention.bytes and cleanup.policy");
 	name_list_say(s, "restored with Kafka's default configs: topics ", &internal, "");
-	name_list_say(s, "left as deleted, although their records are still on disk: topics ",
-	              &deleted, "; use --topics=NAME to restore a topic");
+	name_list_say(s, "left as deleted (data still on disk): topics ", &deleted,
+	              "; use --topics=NAME to restore a topic");
 	name_list_say(s,
 	              "lost: these topics have records on disk, but cannot be restored because "
-	              "their name is in use: ",
+	              "their names are already in use: ",
 	              &hidden, "");
 	say_doubtful_names(s);
 	return room ? check_named_topics(s, why) : finding_memory(why);
@@ -327,16 +325,15 @@ static enum kmeta_status check_coordinators(struct recovery *s, const struct top
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
 			"found only %zu %s of %s on disk, and a wrong partition count would map "
-			"keys to the wrong partitions. Add the other disks, or specify %s with "
-			"--topics=%s:NUMBER",
+			"keys to the wrong partitions. Add the other log directories, or specify "
+			"%s with --topics=%s:NUMBER",
 			topic->partitions,
 			kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)topic->partitions),
 			kind->name, kind->partitions, kind->name);
-	buffer_format(
-		&s->text,
-		"warning: %s will have the %d partitions found on disk; if %s (by default %d) "
-		"was higher, use --topics=%s:NUMBER\n",
-		kind->name, count, kind->partitions, USUAL, kind->name);
+	buffer_format(&s->text,
+	              "warning: %s will be restored with the %d partitions found on disk. If %s "
+	              "(default: %d) was set higher, use --topics=%s:NUMBER\n",
+	              kind->name, count, kind->partitions, USUAL, kind->name);
 	return KMETA_OK;
 }
 
@@ -381,8 +378,9 @@ enum kmeta_status recovery_fill_topics(struct recovery *s, struct kmeta_finding 
 			status = fill_topic(s, used, &missing, why);
 	}
 	s->lost |= missing.count > 0;
-	name_list_say(s, "missing: none of these disks has ", &missing,
-	              ", so they will start empty; pass the other brokers' disks, or those brokers "
-	              "will treat them as stray");
+	name_list_say(s, "missing from all inputs: ", &missing,
+	              ", so these partitions will start empty. Add the other brokers' log "
+	              "directories to the command, or those brokers will treat the partitions as "
+	              "stray");
 	return status;
 }

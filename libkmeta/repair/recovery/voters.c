@@ -138,9 +138,10 @@ static enum kmeta_status take_given_voter(struct recovery *s, struct kmeta_bytes
 	free(one);
 	if (!is_valid)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "--voters expects keep, static, node IDs such as 1,2, or "
-		                   "ID@DIRECTORYID@HOST:PORT,..., not '%.*s': DIRECTORYID is the "
-		                   "directory.id in that node's meta.properties",
+		                   "--voters: invalid value '%.*s'; expected keep, static, node "
+		                   "IDs such as 1,2, or ID@DIRECTORYID@HOST:PORT,... "
+		                   "(DIRECTORYID is the directory.id in the node's "
+		                   "meta.properties)",
 		                   (int)item.size, (const char *)item.data);
 	if (voters_find(v, v->at[v->count - 1].id) != &v->at[v->count - 1])
 		return finding_set(why, KMETA_BAD_ARGUMENT, "--voters lists node %d twice",
@@ -398,12 +399,12 @@ static enum kmeta_status add_voter_by_id(struct recovery *s, int32_t id, struct 
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "the log has no %s for controller %d: specify it as "
 		                   "--voters=%d@DIRECTORYID@HOST:PORT",
-		                   voters_has_address(voter) ? "directory id" : "address", id, id);
+		                   voters_has_address(voter) ? "directory ID" : "address", id, id);
 	if (!known && s->controllers.count && !voters_find(s->old_voters, id) &&
 	    s->voters_choice == VOTERS_BY_ID)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "controller %d is not in the log: for a new controller, use "
-		                   "--voters=static --node-id=%d",
+		                   "controller %d does not appear in the log. If it is a new "
+		                   "controller, use --voters=static --node-id=%d",
 		                   id, id);
 	return KMETA_OK;
 }
@@ -520,7 +521,7 @@ void recovery_put_obstacle(const struct recovery *s, struct kmeta_buffer *out)
 		properties_put_uuid(out, own->directory);
 		kmeta_buffer_format(out, ", but directory.id in meta.properties is ");
 		properties_put_uuid(out, s->node.directory_id);
-		kmeta_buffer_format(out, ": Kafka will treat them as different nodes; use the "
+		kmeta_buffer_format(out, ", so Kafka will treat them as different nodes. Use the "
 		                         "same ID for --voters and --directory-id");
 	}
 }

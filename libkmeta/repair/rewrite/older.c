@@ -204,12 +204,13 @@ static bool lower_partition(struct rewriter *r)
 static enum kmeta_status check_lowering(int64_t from, int64_t to, struct kmeta_finding *why)
 {
 	if (to < LOWEST_LEVEL || !releases_of_level(to).unstable)
-		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "metadata.version %lld cannot be written", (long long)to);
+		return finding_set(why, KMETA_BAD_ARGUMENT, "cannot write metadata.version %lld",
+		                   (long long)to);
 	if (!releases_of_level(from).unstable)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"the state has metadata.version %lld, which this kmeta does not support",
+			"the input has metadata.version %lld, which this version of kmeta does "
+			"not support",
 			(long long)from);
 	if (to > from)
 		return finding_set(why, KMETA_BAD_ARGUMENT,

@@ -138,8 +138,8 @@ enum kmeta_status place_check_outside(const struct place *p, const char *directo
 	else if (parent && identity_has(parent, "meta.properties"))
 		status = finding_refuse(
 			why, KMETA_CANNOT_WRITE, p->path,
-			"the output must be outside any log directory: an unknown subdirectory "
-			"prevents broker startup");
+			"the output must be outside any log directory, because an unknown "
+			"subdirectory prevents the broker from starting");
 	if (status != KMETA_OK)
 		put_outside(why, p, parent, outer);
 	free(parent);
@@ -214,7 +214,7 @@ enum kmeta_status place_make_directory(struct place *p, const char *name, struct
 	else if (mkdir(path, 0700) < 0 || chmod(path, directory_mode(p->mode)) < 0)
 		error = errno;
 	place_restore_signals(&before);
-	return error ? place_fault(p, why, error, "cannot create a directory") : KMETA_OK;
+	return error ? place_fault(p, why, error, "cannot create directory") : KMETA_OK;
 }
 
 enum kmeta_status place_make_file(struct place *p, struct place_file *file, const char *name,
@@ -236,7 +236,7 @@ enum kmeta_status place_make_file(struct place *p, struct place_file *file, cons
 			error = errno;
 	}
 	place_restore_signals(&before);
-	return error ? place_fault(p, why, error, "cannot create a file") : KMETA_OK;
+	return error ? place_fault(p, why, error, "cannot create file") : KMETA_OK;
 }
 
 bool place_write(struct place_file *file, const void *data, size_t size)

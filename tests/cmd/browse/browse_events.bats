@@ -84,7 +84,7 @@ load ../browse
 	size=$(stat -c %s "$first")
 	printf 'XXXXXXXX' | dd of="$first" bs=1 seek=$((size / 2)) conv=notrunc status=none
 	press EG 140x30 broken
-	shows 'the log has errors, and events may be missing: crc-mismatch'
+	shows 'log errors may hide some events. crc-mismatch'
 }
 
 @test "logs without events: an empty one, and one with only no-ops" {

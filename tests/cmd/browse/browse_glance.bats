@@ -211,7 +211,7 @@ rows_of() {
 	press Od 100x24
 	[[ ${lines[-1]} == *' differences between @0 and @580; 55 added' ]]
 	press Okd
-	answers 'no earlier valid snapshot'
+	answers 'no earlier valid snapshot to compare with'
 }
 
 @test "the list marks the snapshots that differ from the one before" {

@@ -47,7 +47,7 @@ names() {
 	press ':1120<Enter>:partitions<Enter>:reverse<Enter>'
 	shows '^── .*partitions'
 	press ':reverse<Enter>'
-	answers "unknown command 'reverse': use :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
+	answers "unknown command 'reverse'; try :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
 }
 
 @test "a file can define keys" {

@@ -52,7 +52,7 @@ refused() {
 }
 
 @test "a file that is not a log is damage from start to end; an empty file has no records" {
-	printf '\1 no text, and no log at all, however long it goes on; kmeta cannot read' >text
+	printf '\1 no text, and no log at all, however long it goes on; kmeta cannot read it' >text
 	press '' 80x24 text
 	shows 'CORRUPT at byte 0: .*magic'
 	run --separate-stderr "$KMETA_BIN/kmeta-browse" --print --utc - <text
@@ -171,7 +171,7 @@ refused() {
 
 @test "wrong input is reported, and changes nothing" {
 	press '5j:here<Enter>'
-	answers "unknown command 'here': use :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
+	answers "unknown command 'here'; try :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
 	shows '^ offset 5  '
 	press '5j:-3<Enter>'
 	shows "^unknown command '-3'"
@@ -280,7 +280,7 @@ refused() {
 	press ')' 120x24 damaged
 	shows '  CORRUPT at byte [0-9]+: '
 	press '&offset=0..3<Enter>)' 120x24 damaged
-	answers 'no corruption after this line matches the filter: press & and Enter to clear the filter'
+	answers 'no matching corruption after this line; press & then Enter to clear the filter'
 }
 
 @test "damaged bytes have no offset, and the state there is the one before them" {
@@ -413,12 +413,12 @@ refused() {
 
 @test "search in the record: also in the fields of its batch, which then unfold" {
 	press ':1017<Enter><Enter>/^codec=<Enter>z' 120x40
-	shows '^- batch of '
+	shows '^- [0-9]+-record batch '
 	shows '^ +codec=none'
 	press ':1017<Enter><Enter>/^leader=<Enter>z' 120x40
-	shows '^\+ batch of '
+	shows '^\+ [0-9]+-record batch '
 	press ':1017<Enter><Enter>/^no such<Enter>' 120x40
-	shows '^\+ batch of '
+	shows '^\+ [0-9]+-record batch '
 	answers 'not found: ^no such'
 }
 
@@ -457,7 +457,7 @@ refused() {
 	press '&control<Enter>' 80x40
 	[ "$(awk '$1 ~ /^[0-9]+$/ { print $1 }' <<<"$output" | head -n 30)" = "$(offsets --control "$node" | head -n 30)" ]
 	press '&leader=none orders/3<Enter>'
-	shows "^unknown term 'leader'; expected type not-type topic "
+	shows "^unknown term 'leader'; expected: type not-type topic "
 	shows 'for text, use grep=leader=[.]{3}$'
 	press '&type=NO_SUCH_TYPE<Enter>'
 	shows NO_SUCH_TYPE
@@ -562,7 +562,7 @@ bytes_shown() {
 	shows '__transaction_state/1: change 6 of 6'
 	press 'Gs<Down><Enter><Down><Down><Enter>/may lead: broker 11<Enter>' 120x60
 	shows '^  - no-leader '
-	shows 'topics/__transaction_state/1  no leader; may lead: broker 11'
+	shows 'topics/__transaction_state/1  no leader; eligible to lead: broker 11'
 	# They are the problems of kmeta-image.
 	counts=$("$KMETA_BIN/kmeta-image" --problems -o json "$log@1018" | jq -r '.summary.problems // empty | to_entries[] |
 		"\(.key) [(]\(.value)[)]"')

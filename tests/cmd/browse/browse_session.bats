@@ -75,7 +75,7 @@ without_message() {
 	grep -q '^at 5 ' here
 	echo precious >file
 	press ':session save ./file<Enter>'
-	answers './file: the file exists and is not a session'
+	answers './file: the file exists and is not a saved session'
 	[ "$(cat file)" = precious ]
 	press ':session save no/such/directory<Enter>'
 	answers 'no/such/directory: No such file or directory'
@@ -158,14 +158,14 @@ refused() {
 	rm log/00000000000000000000.log
 	press ':session load ./it<Enter>' 100x24 log
 	shows '^ offset 500 '
-	answers 'session loaded; 1 saved positions are no longer in the log'
+	answers 'session loaded; 1 saved positions no longer exist in the log'
 	press ":session load ./it<Enter>'b" 100x24 log
 	shows '^ offset 400 '
 	press ":session load ./it<Enter>'a" 100x24 log
 	answers 'mark not set'
 	rm log/00000000000000000310.log
 	press ':session load ./it<Enter>' 100x24 log
-	answers './it: the log starts at offset 730 now, so none of the saved positions exist'
+	answers './it: the log now starts at offset 730, so none of the saved positions exist'
 }
 
 @test "the content of a session cannot harm a terminal or a file" {

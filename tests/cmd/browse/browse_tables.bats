@@ -55,7 +55,7 @@ rows() {
 	press 'G:TOPIC<Enter>'
 	shows '^── topics ─'
 	press 'G:tables<Enter>'
-	answers "unknown command 'tables': use :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
+	answers "unknown command 'tables'; try :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
 }
 
 # chosen TERMS: prints how many partitions match at offset 900
@@ -90,7 +90,7 @@ chosen() {
 	[ "$(chosen 'topic~bulk partition=0 isr<lt>replicas')" = "$(awk '/^bulk/ && $2 == 0 && $4 < $5' all | wc -l)" ]
 	press ':900<Enter>:partitions topic=no-such<Enter>'
 	shows '^0 of 142 rows '
-	shows '^no row matches the filter$'
+	shows '^no rows match the filter$'
 	# Empty input shows all rows again.
 	press ':900<Enter>:partitions leader=none<Enter>&<Enter>'
 	shows '^topics 43 '
@@ -167,7 +167,7 @@ column() {
 	shows '^topic  +partitions  rf  leaderless '
 	press ':900<Enter>:topics<Enter>20H' 140x24
 	press ":900<Enter>:topics<Enter>$(printf 'H%.0s' {1..20})" 140x24
-	answers 'cannot hide the last column'
+	answers 'cannot hide the only column'
 	press ':900<Enter>:partitions<Enter>+rf<Enter>' 140x24
 	shows '^topic +rf  partition  leader '
 	# The column with the name stays when the others scroll.
@@ -210,7 +210,7 @@ column() {
 	press ':partitions leader=none<Enter>:100%<Enter>'
 	shows '^143 of 143 rows '
 	press 'G:scram mechanism=x<Enter>'
-	shows '^no row matches the filter$'
+	shows '^no rows match the filter$'
 	press ':partitions<Enter>G900J'
 	shows 'partitions 142 '
 }
@@ -489,7 +489,7 @@ completes() {
 	press ':brokers/12<Enter>' 120x24
 	answers 'at offset 0, brokers/12 does not exist; type :100% to go to the end'
 	press 'G:nothing/99<Enter>'
-	answers "unknown command 'nothing/99': use :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
+	answers "unknown command 'nothing/99'; try :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
 }
 
 @test "a match far inside a cell scrolls into view" {

@@ -163,7 +163,7 @@ diff_states() {
 	printf '\x09' | dd of=changed/00000000000000000310.log bs=1 seek=15 conv=notrunc status=none
 	diff_states --log "$log" changed
 	[ "$status" -eq 1 ]
-	[[ $output == *"00000000000000000310.log byte 0: offsets 310"* ]]
+	[[ $output == *"00000000000000000310.log at byte 0: offsets 310"* ]]
 }
 
 @test "--log: a damaged log is not called the same" {
@@ -262,7 +262,7 @@ changed/00000000000000000310.log" ]
 	[[ $output == *'topics/orders/2  isr ['* ]]
 	run -1 "$KMETA_BIN/kmeta-diff" --only=partition "$node@80" "$node@296"
 	[[ $output != *topics/orders/2* && $output == *'topics/orders/1  isr [12,13,11] -> [12,13]'* ]]
-	[ "${lines[-1]}" = '1 partition differs only in epochs or ISR/ELR order; -v lists them' ]
+	[ "${lines[-1]}" = '1 partition differs only in epochs or ISR/ELR order; use -v for details' ]
 }
 
 @test "a copy that is only behind is called so, and one with another batch is not" {

@@ -53,7 +53,8 @@ lists() {
 		echo "$from -> $to"
 		between "$from" "$to" --show-secrets
 		run_script "$left"
-		[ "$(grep -c 'needs consent' <<<"$output")" = "$left" ]
+		[ "$(grep -c 'needs approval' <<<"$output")" = "$left" ]
+		[ "$(grep -c '^To approve' <<<"$output")" = "$left" ]
 		[ "$left" = 0 ] || [ ! -e calls ]
 	done <<-END
 		t/retention.bytes=9|t/retention.bytes=10|0
@@ -99,7 +100,7 @@ lists() {
 @test "ALLOW takes single changes, CHECK changes nothing, and a second run makes no call" {
 	between "t/retention.ms=9 t/retention.bytes=9" "t/retention.ms=1 t/retention.bytes=1 t/preallocate=TRUE"
 	run_script 1 CHECK=yes MAY_DELETE=yes
-	lists 'configs/topic/t/retention.ms  9 -> 1: a run would change it'
+	lists 'configs/topic/t/retention.ms  9 -> 1: would be changed'
 	run_script 2 CHECK=1
 	[ ! -e calls ]
 	run_script 1 ALLOW='configs/topic/t/retention configs/topic/t/retention.bytes'
@@ -117,7 +118,7 @@ lists() {
 		between "$resource/min.insync.replicas=1" "$resource/min.insync.replicas=2"
 		meanwhile '.ids.t.elr = "2"'
 		run_script 1
-		lists 'forgets eligible leaders'
+		lists 'will clear the ELR'
 		meanwhile '.ids.t.elr = ""'
 		run_script 0
 	done
@@ -128,12 +129,12 @@ lists() {
 @test "a key store and its password change together, or not at all" {
 	store=1/listener.name.tls.ssl.keystore
 	between "$store.location=new $store.password=new" "$store.location=old $store.password=old 1/num.io.threads=3"
-	said 'location  value new -> old: depends on'
+	said 'location  value new -> old: this change depends on'
 	run_script 0 MAY_DELETE=yes
 	[ "$(grep -c keystore calls)" = 0 ]
 	between "$store.location=new $store.password=new" "$store.location=old $store.password=old" --show-secrets
 	run_script 1 "ALLOW=configs/broker/$store.location"
-	lists "it changes only together with configs/broker/$store.password"
+	lists "must be changed together with configs/broker/$store.password"
 	meanwhile '.brokers["1"]["listener.name.tls.ssl.keystore.location"] = "newer"'
 	run_script 1 MAY_DELETE=yes
 	[ ! -e calls ]
@@ -166,7 +167,7 @@ lists() {
 	script --only=topics --exclude='__*' "$log@100" "$log"
 	meanwhile '.ids.orders.partitions = 7'
 	run_script 1 MAY_DELETE=yes
-	lists 'topics/orders  partitions 6 -> 9: it has since been changed to 7'
+	lists 'topics/orders  partitions 6 -> 9: has since been changed to 7'
 	[ "$(jq .ids.orders.partitions cluster.json)" = 7 ]
 }
 
@@ -178,8 +179,8 @@ lists() {
 		said "before the cluster's first record"
 	done
 	script "$log@580" "$log"
-	said 'This is not an undo'
-	lists 'This is not an undo'
+	said 'This script is not an undo'
+	lists 'This script is not an undo'
 }
 
 @test "the end of tiered storage is no call, since Kafka refuses it" {
@@ -193,8 +194,8 @@ lists() {
 	[ "$status" -eq 1 ]
 	sh -n undo.sh
 	[[ $output == *"--create --topic=tiny "* && $output != *"--delete "* ]]
-	for line in "topics/tiny: will be created empty" "topics/end: is kept with its configs" "scram/carol/SCRAM-SHA-256" \
-		"features/metadata.version" "topics/orders: will still have 9 partitions, not 6" "bulk-0: moving"; do
+	for line in "topics/tiny: the topic will be created empty" "topics/end: topic and configs" "scram/carol/SCRAM-SHA-256" \
+		"features/metadata.version" "topics/orders: the topic will still have 9 partitions, not 6" "bulk-0: moving"; do
 		said "$line"
 		grep -q "^#  .*$line" undo.sh
 	done
@@ -233,7 +234,7 @@ lists() {
 	printf '#!/bin/sh\necho "Cluster ID: other"\n' >kafka-cluster
 	chmod +x kafka-cluster
 	run_script 2
-	said "b:1 is the cluster 'other'"
+	said "b:1 belongs to cluster 'other'"
 	rm kafka-cluster
 	run_script 2
 	said "it is another cluster"
@@ -245,14 +246,26 @@ lists() {
 	meanwhile '.refuses = ["preallocate"]'
 	run_script 2
 	said refused
-	lists 'preallocate  unset -> true: Kafka refused call 1'
+	lists 'preallocate  unset -> true: Kafka rejected call 1'
 	grep -q num.io.threads=3 calls
 	meanwhile '.refuses = ["--describe --entity-type=topics"]'
 	run_script 2
-	lists 'preallocate  unset -> true: it cannot be read'
+	lists 'preallocate  unset -> true: cannot read the current value'
 	meanwhile '.refuses = [] | .ignores = ["preallocate"]'
 	run_script 1
 	lists 'Kafka accepted the request, but does not show the change'
+}
+
+@test "it waits for a change that the broker shows late" {
+	between "" "t/preallocate=true"
+	cp cluster.json before.json
+	run_script 0
+	mv cluster.json after.json
+	jq '.ignores = ["preallocate"]' before.json >cluster.json
+	printf '#!/bin/sh\n[ "$1" = 0 ] || cp after.json cluster.json\n' >./sleep
+	chmod +x sleep
+	run_script 0
+	lists Done.
 }
 
 @test "the script runs with BusyBox, and with the awk of BSD" {

@@ -392,7 +392,7 @@ kmeta-history: 'brokers/13' not found; did you mean brokers/11 or brokers/12?" ]
 @test "suggestions: the order of operands, the directory of a partition, a broker" {
 	history_of orders "$log"
 	[ "$status" -eq 2 ]
-	said "'orders' cannot be read as a log: the INPUT comes first"
+	said "cannot read 'orders' as a log; INPUT must come before ENTITY"
 	history_of "$log"
 	[ "$status" -eq 2 ]
 	said "specify an ENTITY: orders, "

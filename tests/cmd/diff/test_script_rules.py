@@ -114,7 +114,7 @@ def needs_consent(name, before, after, kind=TOPIC, resource='t'):
     beside = [of_t('remote.log.delete.on.disable', 'true')] * (name == 'remote.storage.enable')
     script(*([*beside, made.config(kind, resource, name, value)] for value in (before, after)))
     ran = run({(resource, name): before})
-    assert is_done(ran) or is_left(ran, 'needs consent')
+    assert is_done(ran) or is_left(ran, 'needs approval')
     return not is_done(ran)
 
 
@@ -146,29 +146,29 @@ def test_an_inherited_value_is_harmless_only_in_the_direction_of_its_setting():
             ('remote.copy.lag.ms', 'log.remote.copy.lag.ms', '9', '9', '10')):
         script([of_t(name, own)], [])
         assert is_done(run({('t', name): own}, files={'1': {of_broker: harmless}})), name
-        assert is_left(run({('t', name): own}, files={'1': {of_broker: harmful}}), 'needs consent'), name
+        assert is_left(run({('t', name): own}, files={'1': {of_broker: harmful}}), 'needs approval'), name
 
 
 def test_a_default_does_not_inherit_from_a_single_broker():
     name = 'log.retention.bytes'
     single = made.config(BROKER, '1', name, '99')
     script([made.config(BROKER, '', name, '9'), single], [single])
-    assert is_left(run({('', name): '9', ('1', name): '99'}, files={'1': {name: '5'}}), 'needs consent')
+    assert is_left(run({('', name): '9', ('1', name): '99'}, files={'1': {name: '5'}}), 'needs approval')
 
 
 def test_only_yes_is_consent():
     script([of_t('retention.ms', '9')], [of_t('retention.ms', '1')])
     for variables in {'MAY_DELETE': 'no'}, {'ALLOW': 'configs/topic/u'}, {'ALLOW': 'configs/topic/t/retention.ms/x'}:
-        assert is_left(run({('t', 'retention.ms'): '9'}, variables), 'needs consent')
+        assert is_left(run({('t', 'retention.ms'): '9'}, variables), 'needs approval')
     assert is_done(run({('t', 'retention.ms'): '9'}, YES))
 
 
 def test_a_secret_that_somebody_has_set_or_removed_stays():
     secret, key = made.config(BROKER, '', 'ssl.key.password', 'old'), ('', 'ssl.key.password')
     script([], [secret], '--show-secrets')
-    assert is_left(run({key: 'newer'}, YES), 'it now has a value')
+    assert is_left(run({key: 'newer'}, YES), 'has since been set to a hidden value')
     script([made.config(BROKER, '', 'ssl.key.password', 'new')], [secret], '--show-secrets')
-    assert is_left(run({}, YES), 'it has since been changed to unset')
+    assert is_left(run({}, YES), 'has since been changed to unset')
     script([secret], [])
     assert 'does not show the change' in run({key: 'old'}, YES, ignores=['--delete-config']).said
 
@@ -176,7 +176,7 @@ def test_a_secret_that_somebody_has_set_or_removed_stays():
 def test_a_broker_that_does_not_answer_is_not_as_wanted():
     script([made.config(BROKER, '1', 'num.io.threads', '3')], [])
     assert run().status == 0
-    assert is_left(run(files={}), 'it cannot be read')
+    assert is_left(run(files={}), 'cannot read the current value')
 
 
 def test_a_broker_that_is_fenced_or_gone_gets_no_call():
@@ -221,7 +221,7 @@ def test_a_quota_or_a_group_that_somebody_has_changed_stays():
         script([record(name, '1024')], [record(name, '2048')])
         ran = run(**{kind: {'a': {name: '1024'}}})
         assert ran.status == 0 and ran.cluster[kind] == {'a': {name: '2048'}}
-        assert is_left(run(**{kind: {'a': {name: '4096'}}}), 'it has since been changed to 4096')
+        assert is_left(run(**{kind: {'a': {name: '4096'}}}), 'has since been changed to 4096')
 
 
 def test_a_quota_is_set_for_its_whole_entity_or_not_at_all():
@@ -236,7 +236,7 @@ def test_the_quotas_of_users_are_read_beside_those_of_their_clients():
     both = rate_of({'user': 'a', 'client-id': 'c'})
     script([rate_of({'user': 'b'})], [both])
     said = run({}, {'CHECK': 'yes'}, users={'b': {'producer_byte_rate': '1'}}).said
-    assert said.count('a run would change it') == 2
+    assert said.count('would be changed') == 2
 
 
 def test_a_refused_setting_takes_no_harmless_one_with_it():
@@ -259,7 +259,7 @@ def test_a_topic_that_was_not_created_gets_no_settings():
     script([], [*topic('u', 2), made.config(TOPIC, 'u', 'leader.replication.throttled.replicas', ' 0:1')])
     assert run().cluster['topics']['u']
     assert is_left(run({}, YES, topics=('t', 'u')), 'a different topic with this name')
-    assert is_left(run(refuses=['--create']), 'Kafka refused', 2)
+    assert is_left(run(refuses=['--create']), 'Kafka rejected', 2)
 
 
 def test_a_namesake_gets_no_partitions():
@@ -298,14 +298,14 @@ def test_a_secret_is_not_given_at_the_creation_of_a_topic():
 def test_acls_that_cannot_be_read_stay():
     for before, after in ([acl()], []), ([], [acl()]):
         script(before, after)
-        assert is_left(run({}, YES, acls=[listed()], refuses=['--list']), 'it cannot be read', 2)
+        assert is_left(run({}, YES, acls=[listed()], refuses=['--list']), 'cannot read the current value', 2)
 
 
 def test_an_acl_of_a_namesake_needs_consent():
     for name in 'a', 'u':
         cluster = {'topics': ('t', name), 'acls': [listed(name)]}
         script([*topic(name), acl(name)], topic(name, uuid=bytes(range(16))))
-        assert is_left(run(**cluster), f'it covers the topic {name}')
+        assert is_left(run(**cluster), f'also applies to topic {name}')
         assert is_done(run({}, YES, **cluster))
         script([*topic(name), acl(name)], topic(name))
         assert is_done(run(**cluster))
@@ -314,7 +314,7 @@ def test_an_acl_of_a_namesake_needs_consent():
 def test_an_acl_of_a_topic_that_kafka_has_made_needs_no_consent():
     script([], [acl('*')])
     assert is_done(run(topics=('t', '__consumer_offsets')))
-    assert is_left(run(topics=('t', '__of_a_user')), 'it covers the topic __of_a_user')
+    assert is_left(run(topics=('t', '__of_a_user')), 'also applies to topic __of_a_user')
 
 
 def test_a_denial_goes_only_after_the_allowance_that_it_limits():
@@ -345,7 +345,7 @@ def test_each_acl_keeps_its_host():
 
 def test_every_call_has_the_login():
     script([], [*topic('u'), of_t('preallocate', 'true'), acl()])
-    assert is_left(run(login='calls'), 'a login needs CLIENT', 2)
+    assert is_left(run(login='calls'), 'set CLIENT=FILE if it requires authentication', 2)
     assert is_left(run({}, {'CLIENT': 'missing'}), 'cannot read CLIENT', 2)
     assert is_done(run({}, {'CLIENT': 'undo.sh'}, login='undo.sh'))
 

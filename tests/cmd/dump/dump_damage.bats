@@ -22,7 +22,7 @@ unreadable() {
 @test "a missing file" {
 	unreadable "kmeta-dump: nowhere.log: cannot open: No such file or directory" nowhere.log
 	unreadable "kmeta-dump: $segment/below: cannot open: Not a directory" "$segment/below"
-	unreadable "empty argument; check for an unset shell variable" ''
+	unreadable "an argument is empty; check for an unset shell variable" ''
 }
 
 @test "a directory without a log" {
@@ -101,7 +101,7 @@ unreadable() {
 	[ "$status" -eq 2 ]
 	[ "${#stderr_lines[@]}" -eq 2 ]
 	[[ ${stderr_lines[0]} =~ ^"kmeta-dump: $faults/bitflip-payload-0/00000000000000000000.log: byte 11726 (offset 138): CRC-32C mismatch: computed "[0-9a-f]{8}", stored "[0-9a-f]{8}$ ]]
-	[ "${stderr_lines[1]}" = "kmeta-dump: stopped at corrupt data; use --salvage to skip it" ]
+	[ "${stderr_lines[1]}" = "kmeta-dump: stopped at corrupt data; use --salvage to continue past it" ]
 	[ "${#lines[@]}" -eq 138 ]
 }
 
@@ -118,8 +118,8 @@ unreadable() {
 @test "reading stops at damage inside a batch, and a note names --salvage" {
 	dump -o json "$faults"/count-too-high/*.log
 	[ "$status" -eq 2 ]
-	said "byte 258 (offset 4): the batch declares 9 records, but contains 3"
-	said "stopped at corrupt data; use --salvage to skip it"
+	said "byte 258 (offset 4): the batch declares a record count of 9, but contains 3"
+	said "stopped at corrupt data; use --salvage to continue past it"
 	dump -o json --salvage "$faults"/count-too-high/*.log
 	[ "$status" -eq 2 ]
 	[ "$(jq -s 'map(.offset) | last' <<<"$output")" -eq 10 ] || [ "${#lines[@]}" -ge 5 ]

@@ -98,7 +98,7 @@ grow_to() {
 	followed 310
 	place=$(begin_of 30)
 	truncate -s "$place" growing.log
-	eventually has_said "growing.log: byte $place: was truncated: continuing at its new end"
+	eventually has_said "growing.log: byte $place: was truncated; continuing from the new end of the file"
 	kill -0 $follower
 	grow_to 24565
 	# Only the records that were cut off are printed again.
@@ -133,7 +133,7 @@ grow_to() {
 	follow growing.log
 	followed "$count"
 	cat "$faults"/count-too-high/*.log "$faults"/bitflip-crc/*.log >>growing.log
-	eventually has_said "the batch declares 9 records, but contains 3"
+	eventually has_said "the batch declares a record count of 9, but contains 3"
 	eventually has_said "CRC-32C mismatch: computed"
 	eventually grep -q '"offset":309,' out
 	kill -0 $follower

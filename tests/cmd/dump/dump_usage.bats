@@ -85,29 +85,29 @@ refused() {
 
 @test "wrong ranges" {
 	for option in offset epoch partition broker; do
-		refused "--$option 'x' is not a number or range: use A, A..B, A.. or ..B" --$option=x "$segment"
-		refused "--$option '9..1' starts after it ends" --$option=9..1 "$segment"
-		refused "--$option '..' is not a number or range" --$option=.. "$segment"
+		refused "--$option 'x' is invalid; expected a number or range: A, A..B, A.. or ..B" --$option=x "$segment"
+		refused "--$option '9..1' is invalid; the range starts after it ends" --$option=9..1 "$segment"
+		refused "--$option '..' is invalid; expected a number or range" --$option=.. "$segment"
 		refused "--$option needs a value" --$option= "$segment"
 	done
 }
 
 @test "wrong times" {
 	for time in Monday 25:00 2026-02-30 -10 12..; do
-		refused "--time '$time' is not a time or time range: use 2026-11-24T14:05[:00][Z]" \
+		refused "--time '$time' is invalid; expected 2026-11-24T14:05[:00][Z]" \
 			--time=$time "$segment"
 	done
-	refused "--time 'now..-1h' starts after it ends" --time=now..-1h "$segment"
+	refused "--time 'now..-1h' is invalid; the range starts after it ends" --time=now..-1h "$segment"
 }
 
 @test "unknown types: the message names the first, and similar ones" {
-	refused "--type: 'TOPICZ' is not a known record type, see --type=list; did you mean TOPIC?" --type=TOPICZ "$segment"
-	refused "--type: 'partitoin' is not a known record type, see --type=list; did you mean PARTITION?" \
+	refused "--type: 'TOPICZ' is not a known record type; see --type=list; did you mean TOPIC?" --type=TOPICZ "$segment"
+	refused "--type: 'partitoin' is not a known record type; see --type=list; did you mean PARTITION?" \
 		--type=TOPIC,partitoin,nothing "$segment"
-	refused "--type: 'part' is not a known record type, see --type=list; did you mean PARTITION or PARTITION_CHANGE?" \
+	refused "--type: 'part' is not a known record type; see --type=list; did you mean PARTITION or PARTITION_CHANGE?" \
 		--type=part "$segment"
-	refused "--type: 'brokr' is not a known record type, see --type=list; did you mean broker?" --type=brokr "$segment"
-	refused "--not-type: 'x*' is not a known record type, see --type=list (" --not-type='topic,x*' "$segment"
+	refused "--type: 'brokr' is not a known record type; see --type=list; did you mean broker?" --type=brokr "$segment"
+	refused "--not-type: 'x*' is not a known record type; see --type=list (" --not-type='topic,x*' "$segment"
 	refused "--type needs a value" --type=, "$segment"
 }
 

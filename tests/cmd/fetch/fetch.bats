@@ -101,7 +101,7 @@ load ../fetch
 	cp copy/$name/*.log before
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "the backup is corrupt and was left unchanged; run"
+	said "the backup is corrupt; nothing was changed. Run"
 	cmp before copy/$name/*.log
 }
 
@@ -179,7 +179,7 @@ load ../fetch
 	serve
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "$at: the epoch went back to 1 from"
+	said "$at: the epoch decreased to 1 (was"
 	said "the quorum has lost"
 	find copy -type f -exec sha256sum {} + | diff before -
 }
@@ -242,7 +242,7 @@ restarted() {
 	serve --log-start 100
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
-	said "records before offset 130 were fetched, but no snapshot covers them, so their state is unknown"
+	said "records before offset 130 were fetched, but there is no earlier snapshot, so the state before that offset is unknown"
 	same_log "$served"
 	"$KMETA_BIN/kmeta-verify" -q copy
 	"$KMETA_BIN/kmeta-fetch" -q "$at" --out - | "$KMETA_BIN/kmeta-image" - configs | grep 1000139
@@ -291,7 +291,7 @@ restarted() {
 	find node -type f -exec sha256sum {} + >before
 	fetch "$at" --out node
 	[ "$status" -eq 2 ]
-	said "not a kmeta-fetch backup: found a metadata log but no fetch.json"
+	said "not a kmeta-fetch backup: the directory has a metadata log but no fetch.json"
 	find node -type f -exec sha256sum {} + | diff before -
 	fetch "$at" --out copy
 	exec 9<copy/$name
@@ -329,7 +329,7 @@ restarted() {
 	leader=$port
 	serve --node 1 --leader 2 --release 3.3
 	fetch "$at" --out copy --timeout 500ms
-	refused "reports controller 2 as the leader" "(its address: not known): specify all controller addresses"
+	refused "reports controller 2 as the leader" "(address: unknown); specify all controller addresses"
 	fetch "$at,localhost:$leader" --out copy
 	[ "$status" -eq 0 ]
 	same_log

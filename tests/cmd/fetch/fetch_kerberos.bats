@@ -195,7 +195,7 @@ krb5() {
 	serve --login "GSSAPI:alice@$realm:"
 	krb5 useKeyTab=true "keyTab=\"$PWD/alice.keytab\""
 	LD_LIBRARY_PATH=$PWD/libraries fetch "$at" --out copy --command-config client.properties
-	refused "libgssapi_krb5.so.2 (Debian's libgssapi-krb5-2) is not installed"
+	refused "libgssapi_krb5.so.2 (Debian package libgssapi-krb5-2) is not installed"
 }
 
 @test "a refused login: the message names the principal" {

@@ -20,7 +20,7 @@ scram() {
 	follow "$at" --command-config client.properties
 	eventually copy_ends_at 600
 	echo restarted >state
-	eventually grep -q "(authentication may fail until one is elected): $at: authentication failed" notes
+	eventually grep -q "(authentication may fail until a leader is elected): $at: authentication failed" notes
 	sleep 2
 	[ "$(grep -c connection "$errors")" -le 4 ]
 	rm state
@@ -66,7 +66,7 @@ scram() {
 	refused "authentication failed"
 	[ "$(cat server.*.err | grep -c connection)" -eq 1 ]
 	fetch "$first,$at" --status --command-config client.properties
-	refused "authentication failed" "authentication may fail because there is no leader"
+	refused "authentication failed" "authentication may be failing because there is no leader"
 	[ "$(cat server.*.err | grep -c connection)" -eq 3 ]
 }
 

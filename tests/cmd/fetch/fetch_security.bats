@@ -56,7 +56,7 @@ pki=$TESTDATA/pki
 	done
 	properties security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN "$(jaas plain.PlainLoginModule alice x)"
 	fetch "$at" --out copy --command-config client.properties
-	refused "does not accept sasl.mechanism=PLAIN, only SCRAM-SHA-512"
+	refused "does not accept sasl.mechanism=PLAIN (enabled mechanisms: SCRAM-SHA-512)"
 	fetch "$at" --out copy --timeout 300ms
 	refused "or SASL"
 }
@@ -160,7 +160,7 @@ pki=$TESTDATA/pki
 	refused "sasl.mechanism: expected PLAIN"
 	properties security.protocol=SASL_SSL sasl.mechanism=PLAIN 'sasl.jaas.config=nonsense'
 	fetch "$at" --out copy --command-config client.properties
-	refused "sasl.jaas.config: expected MODULE required"
+	refused "sasl.jaas.config: expected the form 'MODULE required"
 	fetch "$at" --out copy --command-config nowhere
 	refused "nowhere: cannot read: No such file"
 }

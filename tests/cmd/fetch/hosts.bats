@@ -69,8 +69,8 @@ count_fetches() {
 @test "verify says what it has checked" {
 	serve
 	run -0 kmeta verify "$at"
-	[ "${lines[0]}" = "clean; of $at kmeta checked the leader's committed log, not the disks" ]
-	kmeta verify --json "$at" | jq -e '.summary.verdict | test("not the disks")'
+	[ "${lines[0]}" = "clean; for $at, kmeta checked the leader's committed log, not the files on disk" ]
+	kmeta verify --json "$at" | jq -e '.summary.verdict | test("not the files on disk")'
 }
 
 @test "a disk beside a host is still checked for its start" {
@@ -98,7 +98,7 @@ count_fetches() {
 	behind=$at
 	serve
 	run -1 kmeta diff "$behind" "$at"
-	[[ $output == *"the leader's log is compared with itself"* && $output != *"behind but has not diverged"* ]]
+	[[ $output == *"the leader's log is being compared with itself"* && $output != *"behind but has not diverged"* ]]
 	run -0 kmeta diff "$at" "$at@end"
 }
 
@@ -267,7 +267,7 @@ count_fetches() {
 		serve
 		serve --faults broker --leader-port "$port" --listen 192.0.2.1
 		kmeta topics "192.0.2.1:$port"'
-	said 'forward port'
+	said 'Forward port'
 	[ ! -s server.0.err ]
 }
 
@@ -306,7 +306,7 @@ count_fetches() {
 @test "a controller with two addresses counts once" {
 	serve --node 2 --leader 3 --leader-port 1
 	run -1 kmeta fetch -q --status --timeout=1s "127.0.0.1:$port"
-	[[ $output == 'no leader: 1 of 2 controllers responds'* ]]
+	[[ $output == 'no leader: 1 of 2 controllers responded'* ]]
 }
 
 @test "files of --command-config pair with the hosts in their order" {
@@ -328,5 +328,5 @@ count_fetches() {
 	serve
 	env --ignore-signal=CHLD "$KMETA_BIN/kmeta" topics "$at"
 	run -2 --separate-stderr kmeta topics "$at@snapshot-2"
-	said 'provides only its newest snapshot'
+	said 'only the newest snapshot is available'
 }

@@ -180,7 +180,7 @@ refused() {
 	done
 	gzip -c whole.tar | head -c -4 >cut.tgz
 	refused "the compressed file is truncated" cut.tgz
-	refused "without -t" - < <(perl -pe 's/\n/\r\n/' whole.tar)
+	refused "do not use -t" - < <(perl -pe 's/\n/\r\n/' whole.tar)
 	refused "concatenated archives are not supported" - < <(cat whole.tar whole.tar)
 	run -0 kmeta verify - < <(cat whole.tar && echo 'pod "look" deleted')
 }
@@ -201,12 +201,12 @@ made() {
 	echo kept >out/kept
 	made outside
 	run -0 --separate-stderr kmeta outside.tgz
-	said "skipped archive entries whose names contain .. or are too long, such as ../"
+	said "skipped archive entries whose names contain '..' or are too long (for example, ../"
 	made macos
 	run -0 kmeta verify --fail-on=warning macos.tgz
 	for kind in link hard-link directory-link; do
 		made $kind
-		refused "is a link or a special file" $kind.tgz
+		refused "is a link or special file" $kind.tgz
 	done
 	[ "$(grep -r '' out)" = out/kept:kept ] && [ "$(ls out)" = kept ]
 }
@@ -215,9 +215,9 @@ made() {
 	made large-log
 	refused "archives are limited to 8192 MiB of metadata" large-log.tgz
 	made large-file
-	refused "archives are limited to 16384 MiB in one file" large-file.tgz
+	refused "archives are limited to 16384 MiB per file" large-file.tgz
 	made large-other
-	refused "archives are limited to 4096 MiB of unrelated files" large-other.tgz
+	refused "archives are limited to 4096 MiB of unrelated compressed files" large-other.tgz
 	made many
 	refused "archives are limited to 4000000 members" many.tgz
 }

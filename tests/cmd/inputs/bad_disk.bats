@@ -70,7 +70,7 @@ dump_offsets() {
 	on_bad_disk "$page" verify node
 	[ "$status" -eq 1 ]
 	[[ $output == *"error    unreadable  "*"I/O error reading bytes 4096 to 8191"* ]]
-	[[ ${lines[0]} == damaged*": some data is unreadable; back up the readable part before starting Kafka" ]]
+	[[ ${lines[0]} == damaged*": some data is unreadable; back up whatever can be read before starting Kafka" ]]
 	on_bad_disk "$page" info node
 	[[ $output == *"node: 00000000000000000000.log: byte "*"I/O error reading bytes 4096 to 8191"* ]]
 	[[ $output != *"Kafka will truncate it"* ]]

@@ -126,7 +126,7 @@ same() {
 @test "a state from one file of a log that goes on gets a line, and one from the whole log none" {
 	for file in "$segment" "$checkpoint"; do
 		run -0 --separate-stderr kmeta topics "$file"
-		said "the log continues after ${file##*/}"
+		said "${file##*/} is not the last segment"
 		mkdir "alone-${file##*.}"
 		cp "$file" "alone-${file##*.}"
 		run -0 --separate-stderr kmeta topics "alone-${file##*.}/${file##*/}"

@@ -25,7 +25,7 @@ record() {
 @test "the report goes on after a gap, unless its range ends there" {
 	run -2 --separate-stderr kmeta report copy
 	[[ $output == *num.io.threads* ]]
-	said "records 3 to 99 are missing: a later snapshot covers them"
+	said "records 3 to 99 are missing, but a later snapshot covers them"
 	run kmeta report -o json copy@50
 	[[ $output != *num.io.threads* ]]
 	rm copy/*/*.checkpoint

@@ -76,7 +76,7 @@ tool() {
 	[[ $status -eq 0 && $output == *"  state.checkpoint  no valid batch"* ]]
 	tool salvage --out=none both
 	[ "$status" -eq 2 ]
-	said "both: this is a snapshot, not a log"
+	said "both: the input is a snapshot, not a log"
 }
 
 @test "only states at points after the checkpoint are known" {

@@ -40,7 +40,7 @@ events() {
 	run -2 --separate-stderr piped kmeta diff --log /dev/fd/5 /dev/fd/5
 	said "a pipe can be read only once"
 	run -0 piped kmeta verify /dev/fd/5 "$busy"
-	[[ $output == *"not compared with the others: a pipe can be read only once"* ]]
+	[[ $output == *"not compared with the other nodes: a pipe can be read only once"* ]]
 }
 
 @test "SQL does not take a pipe that was read for an empty log" {

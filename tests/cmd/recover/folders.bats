@@ -117,7 +117,7 @@ hold_lock() {
 	[[ $output == *"a-copy-0"*"was copied or renamed"* ]]
 	rm -r data/__cluster_metadata-0
 	run -1 kmeta snapshot --voters=1 --out=new data more
-	[[ $output == *"topics orders, state;"*"because their topic ID belongs to another topic: a-copy-0"* ]]
+	[[ $output == *"topics orders, state."*"because their topic ID belongs to another topic: a-copy-0"* ]]
 	kmeta image --strict new >/dev/null
 }
 
@@ -171,7 +171,7 @@ hold_lock() {
 	in_each_form 1 "^cannot start: .*orders-1 also exists in .*Duplicate log directories" data more
 	[[ $output == *"first: do not change anything yet"* && $output != *"mv "* ]]
 	run -0 kmeta snapshot -n --voters=1 data more
-	[[ $output == *"warning: more will prevent broker"*": orders-1"* && $output != *stray* ]]
+	[[ $output == *"warning: more has duplicate partitions. If"*": orders-1"* && $output != *stray* ]]
 }
 
 @test "a folder of another topic with that name, in another log directory, stops no broker" {

@@ -91,7 +91,7 @@ is_restored() {
 	spoil b 1148 -3 end
 	printf '0\n2\n3 833\n4 1170\n' >b/$metadata/leader-epoch-checkpoint
 	gives 1 salvage -n a b
-	[[ $output == *"lost: "*"these records once existed"* ]]
+	[[ $output == *"lost: "*"these records were written"* ]]
 	gives 2 report a b
 }
 
@@ -124,7 +124,7 @@ is_restored() {
 	copies a
 	cp -r "$log" a/$metadata/00000000000000001174-0000000003.checkpoint
 	gives 0 salvage --out=out a
-	said "not kept: not a regular file"
+	said "discarded: not a regular file"
 	[ ! -e out/$metadata/00000000000000001174-0000000003.checkpoint ]
 }
 
@@ -148,7 +148,7 @@ remove_meanwhile() {
 	cp "$log"/*0580-*.checkpoint a/$metadata
 	rm a/$metadata/*0000.log
 	run -2 --separate-stderr remove_meanwhile late
-	said "Kafka would reject it"
+	said "Kafka would reject the log"
 	[ ! -e late ]
 }
 

@@ -116,7 +116,7 @@ sys.exit(subprocess.call(["sh", "plan.sh"]))'
 	echo more >>broker-11/early-0/00000000000000000000.log
 	in_use >before
 	run -2 sh plan.sh undo
-	[[ $output == *"undo would lose that"* ]]
+	[[ $output == *"undo would lose those writes"* ]]
 	in_use | diff before -
 }
 

@@ -72,7 +72,7 @@ meta.properties" ]
 	[ "$status" -eq 1 ]
 	said "00000000000000000730.log: byte 15101 (offset 988): CRC-32C"
 	reported 'lost: offsets 988\.\.988, missing from all inputs: .*; the new log ends at this gap'
-	reported 'lost: offsets 989\.\.1173, after the gap'
+	reported 'lost: offsets 989\.\.1173 \(after the gap'
 	"$KMETA_BIN/kmeta-verify" -q out
 	[ "$(hash_of out)" = "$(hash_of "$log@988")" ]
 }
@@ -270,7 +270,7 @@ meta.properties" ]
 	truncate -s -5 n1/$metadata/*0580-*.checkpoint
 	salvage --out=out n1
 	[ "$status" -eq 0 ]
-	said "00000000000000000580-0000000002.checkpoint: not kept: "
+	said "00000000000000000580-0000000002.checkpoint: discarded: "
 	[ ! -e out/$metadata/00000000000000000580-0000000002.checkpoint ]
 	salvage --out=both n1 "$quorum/node-3"
 	[ "$status" -eq 0 ]
@@ -339,7 +339,7 @@ meta.properties" ]
 	for file in renamed stream; do
 		salvage --out=none $file
 		[ "$status" -eq 2 ]
-		said "$file: this is a snapshot, not a log"
+		said "$file: the input is a snapshot, not a log"
 		[ ! -e none ]
 	done
 }

@@ -111,7 +111,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 }
 
 @test "voters without a directory: the message says where to find its id" {
-	refused "DIRECTORYID is the directory.id in that node's meta.properties" --voters=1@kafka1:9093 --out=new "$node"
+	refused "DIRECTORYID is the directory.id in the node's meta.properties)" --voters=1@kafka1:9093 --out=new "$node"
 }
 
 @test "other voters may have had another leader: a message suggests an epoch" {
@@ -122,7 +122,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 	[[ $output != *"use --epoch"* ]]
 	snapshot --out=same "$TESTDATA/real/kraft-4.3-full/node-2"
 	[[ $output != *"use --epoch"* ]]
-	[[ $output == *"the voters are 2 and 3, and 2 of them must be running to elect a leader"* ]]
+	[[ $output == *"the voters are 2 and 3; 2 of them must be running to elect a leader"* ]]
 }
 
 @test "a directory from which no node can lead is refused, unless --force is given" {
@@ -141,7 +141,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 	cp -r "$log" copy
 	snapshot --voters=static --out=new copy
 	[ "$status" -eq 2 ]
-	said "meta.properties not found: specify the node with --node-id and the cluster with --cluster-id"
+	said "meta.properties not found: specify the node ID with --node-id and the cluster ID with --cluster-id"
 	# The message comes before the log is read, which may take long, or find damage.
 	snapshot --out=new "$faults/bitflip-payload-1/00000000000000000000.log"
 	said "meta.properties not found"
@@ -183,7 +183,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 @test "a single file: any name except that of another state" {
 	snapshot --out=any.checkpoint "$node"
 	[ "$status" -eq 0 ]
-	[[ $output == *"named 00000000000000001174-0000000003.checkpoint"* ]]
+	[[ $output == *"name the file 00000000000000001174-0000000003.checkpoint"* ]]
 	[ "$(stat -c %a any.checkpoint)" = 600 ]
 	rm any.checkpoint
 	refused "the file name does not match the snapshot's offset and epoch: expected 00000000000000001174-0000000003" \
@@ -203,7 +203,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 @test "standard input: a checkpoint there has no name, so its end offset is unknown" {
 	snapshot --out=x.checkpoint - <"$checkpoint"
 	[ "$status" -eq 2 ]
-	said "the snapshot's file name has no end offset"
+	said "restore the end offset in the snapshot's file name"
 	cat "$log"/*.log | "$KMETA_BIN/kmeta-snapshot" -q --out=x.checkpoint -
 	same_state "$log" x.checkpoint
 }
@@ -261,12 +261,12 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	refused "--out is required" --out= "$node"
 	refused "has a compression suffix" --out=state.checkpoint.gz "$node"
 	refused "specify one or more directories" --out=new
-	refused "--voters expects" --voters=1@short@h:1 --out=new "$node"
-	refused "--voters expects" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h" --out=new "$node"
-	refused "--voters expects" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:0" --out=new "$node"
-	refused "--voters expects" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:65536" --out=new "$node"
-	refused "--voters expects" --voters=, --out=new "$node"
-	refused "--voters expects" --voters=keep,static --out=new "$node"
+	refused "--voters: invalid value" --voters=1@short@h:1 --out=new "$node"
+	refused "--voters: invalid value" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h" --out=new "$node"
+	refused "--voters: invalid value" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:0" --out=new "$node"
+	refused "--voters: invalid value" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:65536" --out=new "$node"
+	refused "--voters: invalid value" --voters=, --out=new "$node"
+	refused "--voters: invalid value" --voters=keep,static --out=new "$node"
 	refused "lists node 1 twice" --voters="$own,$own" --out=new "$node"
 	refused "--directory-id: expected a" --directory-id=x --out=new "$node"
 	refused "--cluster-id: invalid" --cluster-id= --out=new "$node"

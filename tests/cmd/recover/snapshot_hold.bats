@@ -34,7 +34,7 @@ settings() {
 	take backup-deletes-records
 	writes 0 --voters=1,2,3 backup node-?
 	says 'old: the configs date from 2026-'
-	says 'configs, ACLs, users and quotas will revert to that time'
+	says 'configs, ACLs, users and quotas will revert to their values at that time'
 	[[ ${lines[-1]} == '    BOOTSTRAP="${BROKER:?}" sh '*/new/release.sh ]]
 	has audit retention.ms -1
 	has __consumer_offsets retention.ms null
@@ -60,7 +60,7 @@ settings() {
 	says 'audit/min.compaction.lag.ms  9223372036854775807 -> unset (so 0): '
 	[ ! -e calls ]
 	ALLOW=configs/topic/audit run -1 sh new/release.sh
-	says 'audit/retention.bytes  -1 -> unset (so -1): it has since been changed to 5'
+	says 'audit/retention.bytes  -1 -> unset (so -1): has since been changed to 5'
 	[ "$(wc -l <calls)" = 1 ]
 	[ "$(jq -c .topics.audit cluster.json)" = '{"retention.bytes":"5","retention.ms":"86400000"}' ]
 	MAY_DELETE=yes run -1 sh new/release.sh
@@ -138,7 +138,7 @@ settings() {
 	rm -r node-1/__remote_log_metadata-*
 	writes 1 node-1
 	says 'at risk: cannot determine whether tiered storage holds older records for topics early'
-	says 'before startup. If you set remote.storage.enable afterwards, Kafka will delete the remote segments'
+	says 'before starting Kafka. If you set remote.storage.enable after startup, Kafka will delete the remote segments'
 	has early remote.storage.enable null
 	writes 1 --tiered=early node-1
 	has early remote.storage.enable true
@@ -184,7 +184,7 @@ settings() {
 	says 'left out: the feature eligible.leader.replicas.version'
 	rm node-?/bootstrap.checkpoint
 	writes 1 --voters=1,2,3 node-?
-	says 'no other features, such as group.version'
+	says 'no other features. Enable features such as group.version'
 }
 
 @test "--config names the voters, their addresses, and who has rights without ACLs" {
@@ -193,7 +193,7 @@ settings() {
 		transaction.state.log.min.isr=3
 	writes 1 --config=1.properties node-?
 	says 'controller.quorum.voters=7@a:1,8@[::1]:2'
-	says 'Everyone will have full access until you add ACLs'
+	says 'Everyone will have full access, because'
 	[[ $output != *'only voter'* && $output != *--add-scram* ]]
 	has __transaction_state min.insync.replicas 3
 	for node in 1 2; do

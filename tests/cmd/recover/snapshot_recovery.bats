@@ -93,7 +93,7 @@ step() {
 	kmeta-image new topics | grep -q late
 	writes 1 --exact --voters=1 recovered broker-11
 	same_state new recovered
-	says "lost: broker-11 diverges at offset 46, with topic late"
+	says "lost: broker-11 diverges at offset 46; its branch contains topic late"
 }
 
 @test "others fill damage; a torn end is a loss, and a hole is refused" {
@@ -113,7 +113,7 @@ step() {
 @test "a copy by kmeta-fetch says its cluster and its epoch" {
 	mkdir backup
 	cp -r broker-11/__cluster_metadata-0 backup
-	refused "specify the cluster with --cluster-id" --voters=2 backup
+	refused "specify the cluster ID with --cluster-id" --voters=2 backup
 	echo '{"clusterId": "of-the-backup", "leaderEpoch": 7}' >backup/fetch.json
 	writes 1 --voters=2 backup
 	says "epoch 107"
@@ -131,7 +131,7 @@ step() {
 	writes 0 --voters=3 static
 	says "controller.quorum.voters=3@localhost:20307"
 	[ -z "$(fields KRAFT_VOTERS .)" ]
-	refused "controller 4 is not in the log" --voters=4 static
+	refused "controller 4 does not appear in the log" --voters=4 static
 	writes 0 --voters=static --node-id=4 static
 	says "set this config on every other node"
 }
@@ -146,8 +146,8 @@ step() {
 	[[ $output != *strays:* ]]
 	run kmeta-snapshot -n --exact --voters=1 controller-1@50 broker-11 second
 	says "undone: rolling back from @92 to @50 discards topic late"
-	says $'strays: broker-11 has partitions that the new state does not assign to it: late-0\n'
-	says $'strays: second has partitions that the new state does not assign to it: late-1\n'
+	says $'strays: broker-11 has partitions that are not assigned to it in the new metadata: late-0\n'
+	says $'strays: second has partitions that are not assigned to it in the new metadata: late-1\n'
 	says "not checked: broker-11 has partitions that cannot be read: early-0"
 	says "will rename these directories"
 	writes 1 --voters=static --metadata-version=3.6 broker-11@50
@@ -201,7 +201,7 @@ step() {
 	says "config group/g1/consumer.session.timeout.ms"
 	writes 1 --metadata-version=3.3 "$full/node-2"
 	says "the quorum becomes static"
-	says "multiple log directories require metadata.version 3.7-IV2: brokers 11, 12"
+	says "multiple log directories require metadata.version 3.7-IV2. Affected: brokers 11, 12"
 	says "lost: 3 SCRAM credentials, 1 delegation token"
 	kmeta-verify --release=3.3 new
 	writes 0 --metadata-version=4.3 "$TESTDATA/real/kraft-4.4/node-1"
@@ -228,7 +228,7 @@ step() {
 	same_state new "$full/node-2"
 	writes 1 --keep-brokers=11 "$full/node-2"
 	says $'no leader for partition __transaction_state/0\n'
-	says "may be missing records: partitions after-change-0/0, "
+	says "may be missing records will become leader of partitions after-change-0/0, "
 	refused "cannot keep broker 4" --keep-brokers=11,4 controller-1
 	refused "--keep-brokers: expected broker IDs such" --keep-brokers=11,x controller-1
 }
@@ -271,5 +271,5 @@ step() {
 	run -0 kmeta-snapshot -n --only=acl --bootstrap=controller-1 "$TESTDATA/real/kraft-3.3/node-1"
 	says "2 quotas"
 	run -0 kmeta-snapshot -n --bootstrap=controller-1 "$TESTDATA/real/kraft-4.4/node-1"
-	says "since the new cluster already defines them: "
+	says "because the new cluster already defines them: "
 }

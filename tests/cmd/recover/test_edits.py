@@ -45,7 +45,7 @@ def test_removed_configs_are_held_and_listed():
     edit_latest(is_config)
     said = recover(NODE)
     assert held() == {'ledger', 'prices', '__consumer_offsets'}
-    assert 'differs from the disks: - configs/topic/ledger/retention.ms' in said
+    assert 'differs from the metadata on disk: - configs/topic/ledger/retention.ms' in said
     former = said.split('previous values: ')[1]
     assert 'ledger retention.ms=-1' in former and 'prices cleanup.policy=compact' in former
 

@@ -332,7 +332,7 @@ def test_a_loss_in_the_past_names_the_node_with_the_records():
     assert 'nothing was written' in kmeta('snapshot', '--voters=1', '--out=new', *disks) and not Path('new').exists()
     for option in '--force', '--exact', '--keep-brokers=11':
         said = kmeta('snapshot', '--voters=1', f'--out=new{option}', option, *disks)
-        assert 'can lose acknowledged records in orders-0' in said
+        assert 'starting Kafka may lose acknowledged records in orders-0' in said
         assert Path(f'new{option}').exists()
     assert partition('--keep-brokers=12', *disks)['isr'] == [12]
 
@@ -395,7 +395,7 @@ def test_a_clone_gets_no_other_nodes_id():
     records = [made.feature('metadata.version', 25), made.broker(11, False, UUID), made.broker(12, False, OTHER)]
     made.write_node(Path('clone'), 13, UUID)
     said = kmeta(node(1, log_of(records, [1])), 'clone')
-    assert 'node 11\'s disk, or a copy' in said and 'node.id=11' not in said
+    assert 'belongs to node 11, or was copied from' in said and 'node.id=11' not in said
 
 
 def test_a_running_broker_is_a_witness_only_against_a_stopped_one():
@@ -488,7 +488,7 @@ def test_settings_that_drop_a_voter_are_a_risk():
     for disk in disks:
         vote(disk, 1, 1)
     assert not first_line('--static-voters=1,2,3', *disks).startswith('at risk')
-    assert 'configured voters differ from those on the disks' in first_line('--static-voters=1,2', *disks)
+    assert 'configured voters differ from those stored on disk' in first_line('--static-voters=1,2', *disks)
 
 
 def test_a_voter_at_its_address_of_ipv6_has_not_moved():
@@ -534,10 +534,10 @@ def test_nothing_is_clean_while_a_broker_that_may_lead_is_not_given():
 
 def test_keeping_some_brokers_warns_of_the_records_of_the_others():
     disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5]), acknowledging(node(12), [5, 5])
-    assert 'can lose acknowledged records in orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', *disks)
-    assert 'can lose acknowledged' not in kmeta('snapshot', '-n', '--keep-brokers=12', *disks)
+    assert 'starting Kafka may lose acknowledged records in orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', *disks)
+    assert 'starting Kafka may lose acknowledged' not in kmeta('snapshot', '-n', '--keep-brokers=12', *disks)
     behind = acknowledging(node(11, log_of(state()[:-2], [1]), 'behind'), [5])
-    assert 'can lose acknowledged records in orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', behind)
+    assert 'starting Kafka may lose acknowledged records in orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', behind)
 
 
 def test_a_folder_that_cannot_be_measured_is_neither_sound_nor_short():
@@ -627,7 +627,8 @@ def test_a_refusal_names_each_partition_at_risk_once():
         replica(disk, [5] * (1 + (disk == disks[3])), name)
     made.write_offsets(disks[3] / 'replication-offset-checkpoint', {('orders', 0): 2, ('orders', 1): 2})
     said = kmeta('snapshot', '-n', '--voters=1', '--exact', *disks)
-    assert re.findall(r'orders-\d', re.search('can lose acknowledged records in .*', said)[0]) == ['orders-0', 'orders-1']
+    assert re.findall(r'orders-\d', re.search('starting Kafka may lose acknowledged records in .*', said)[0]) \
+        == ['orders-0', 'orders-1']
 
 
 def test_a_voter_on_another_branch_proves_no_state():
@@ -795,7 +796,7 @@ def test_no_recovery_is_offered_if_no_replica_has_all_records():
     disks = node(1, log_of(state(isr=[11]), [1])), segmented(node(11), [2, 3]), segmented(node(12), range(3), 3)
     summary = summary_of(*disks)
     assert 'do not start node 11' in summary['verdict'] and 'startFirst' not in summary and not commands_for(*disks)
-    assert summary['first'].startswith('no replica has all records')
+    assert summary['first'].startswith('no replica has all of the records')
     (disks[2] / 'orders-0').rename('kept')
     assert status_of(*disks) == 0
 
@@ -818,9 +819,10 @@ def shortened(home):
 def test_a_start_is_enough_only_if_a_broker_that_may_lead_is_not_given():
     log = log_of(state(), [1])
     home = shortened(node(11, log))
-    assert summary_of(home)['first'].startswith('if other brokers lead all of these partitions now, just start the node')
+    assert summary_of(home)['first'].startswith(
+        'if all of these partitions now have leaders on other brokers, just start the node')
     said = kmeta(node(1, log), home, shortened(node(12, log)))
-    assert 'just start the node' not in said and 'are not on any of the disks, and are lost' in said and 'start node 1' in said
+    assert 'just start the node' not in said and 'were not found in any input, and are lost' in said and 'start node 1' in said
     wider = log_of([*state()[:-1], made.broker(13, False), made.partition(UUID, 0, [11, 12, 13], [11, 12, 13], 5)], [1])
     said = kmeta(segmented(node(11, wider, 'trimmed'), [3]), segmented(node(12, wider, 'whole'), range(4)))
     assert 'do not start node 11' in said and 'just start the node' not in said
@@ -837,7 +839,7 @@ def test_only_a_node_without_a_clean_stop_may_be_a_copy():
     log = log_of(state(), [1])
     behind, others = acknowledging(node(11, log), [5]), (node(1, log), segmented(node(12, log), range(4)))
     for command in 'info', 'verify':
-        assert 'copies were taken from running nodes' in kmeta(command, behind, *others).splitlines()[1]
+        assert 'copied these directories from running nodes' in kmeta(command, behind, *others).splitlines()[1]
         assert status_of(command, behind, *others) == 1
     (behind / '.kafka_cleanshutdown').write_text('{"version":0,"brokerEpoch":1}')
     for home in behind, node(11, name='new'), segmented(node(11, log, 'trimmed'), [3]):
@@ -870,7 +872,7 @@ def test_an_empty_voter_can_join_a_majority_that_runs_with_a_leader():
     with running(disks[0]), running(disks[1]):
         assert status_of(*disks) == 1
         vote(disks[0], 1, 1)
-        assert status_of(*disks) == 0 and 'its log is empty' in kmeta(*disks)
+        assert status_of(*disks) == 0 and 'the log is empty' in kmeta(*disks)
     with running(disks[0]):
         assert status_of(*disks) == 1
 
@@ -879,7 +881,8 @@ def test_a_recovery_ends_with_its_own_voters():
     disks = shortened(node(1)), shortened(node(2)), node(3), node(4), node(5), shortened(node(11))
     commands.shell('kmeta snapshot --voters=1,2,3,4,5 --out=new -o sh node-* >new.sh || [ $? = 1 ]; sh new.sh')
     summary = summary_of(*disks)
-    assert summary['startFirst'] == [1, 2, 3, 4, 5] and 'are not on any of the disks, and are lost' in summary['first'] and not commands_for(*disks)
+    assert summary['startFirst'] == [1, 2, 3, 4, 5]
+    assert 'were not found in any input, and are lost' in summary['first'] and not commands_for(*disks)
 
 
 def test_a_broker_that_has_lost_records_does_not_lead_while_another_is_not_given():
@@ -899,7 +902,7 @@ def test_a_broker_that_has_lost_records_does_not_lead_while_another_is_not_given
 
 def test_a_broker_that_is_not_given_is_never_called_well():
     said = kmeta(node(1, log_of(state(isr=[11]), [1])), acknowledging(node(11), [5]))
-    assert 'the replicas on broker 12' in said and 'all is well' not in said and 'clean:' not in said
+    assert 'replicas on broker 12' in said and 'all is well' not in said and 'clean:' not in said
 
 
 def test_a_replica_is_empty_while_its_own_directory_is_gone():

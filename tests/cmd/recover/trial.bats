@@ -22,10 +22,10 @@ make_script() {
 @test "settings that differ from the disk are suspected first" {
 	take "$cases/one-voter-becomes-three"
 	run -1 kmeta --config=server.properties node-1
-	[[ $output == *"first: do not modify the disk"*"[1]"*"if you intend to change the voters"*"--voters=1,2,3"* ]]
+	[[ $output == *"first: do not modify the log directory"*"[1]"*"to change the voters"*"--voters=1,2,3"* ]]
 	take "$cases/settings-name-one-voter"
 	run -1 kmeta --config=server.properties node
-	[[ $output == *"first: do not modify the disk"*"[1,2,3]"* && $output != *"mv "* ]]
+	[[ $output == *"first: do not modify the log directory"*"[1,2,3]"* && $output != *"mv "* ]]
 }
 
 @test "no order elects an empty log beside a backup" {
@@ -46,7 +46,7 @@ make_script() {
 @test "a recovery that leaves a majority of empty voters says so" {
 	take "$cases/old-logs-told-to-salvage"
 	run kmeta snapshot -n --voters=1 node-1 node-2 node-3
-	[[ $output == *"restarting nodes 2 and 3. With empty logs, they would form their own quorum"* ]]
+	[[ $output == *"restarting nodes 2 and 3. With empty logs, those nodes would form their own quorum"* ]]
 	run kmeta snapshot -n --voters=1,2,3 node-1 node-2 node-3
 	[[ $output != *"would form their own quorum"* ]]
 }
@@ -69,7 +69,7 @@ make_script() {
 	sh plan.sh
 	rm controller-1/__cluster_metadata-0/*.checkpoint
 	run -2 sh plan.sh
-	[[ $output == *"is not as planned"* ]]
+	[[ $output == *"was modified by Kafka or another plan"* ]]
 }
 
 @test "undo refuses after Kafka has written, and names the recovery" {
@@ -77,7 +77,7 @@ make_script() {
 	sh plan.sh
 	cat "$segment" >>broker-11/late-0/00000000000000000000.log
 	run -2 sh plan.sh undo
-	[[ $output == *"undo would lose that"*"kmeta recover"* ]]
+	[[ $output == *"undo would lose those writes"*"kmeta recover"* ]]
 	diff -r {new,controller-1}/__cluster_metadata-0
 	LOSE_WRITES=yes sh plan.sh undo
 	[ -d broker-11/__cluster_metadata-0 ]

@@ -279,7 +279,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 		image -o hash "$log@$point"
 		[ "$status" -eq 0 ]
 		[ "${output%% *}" = "$(hash_of "$log")" ]
-		[ "$stderr" = "kmeta-image: $log@$point is after the end of the log, @1174 at 2026-11-24T14:16:06.093+00:00: using the end" ]
+		[ "$stderr" = "kmeta-image: $log@$point is after the end of the log (@1174, 2026-11-24T14:16:06.093+00:00); using the end" ]
 	done
 	for point in 1174 end now; do
 		image -o hash "$log@$point"
@@ -295,7 +295,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	[ -z "$output" ]
 	said "the log starts at offset 310, and no usable snapshot covers the earlier records"
 	# First the cause, then the advice.
-	[[ $stderr == *"no usable snapshot covers"*"use --partial to show the state from the available records" ]]
+	[[ $stderr == *"no usable snapshot covers"*"use --partial to build the state from the available records" ]]
 	run --separate-stderr "$KMETA_BIN/kmeta-image" --partial "$segment"
 	[ "$status" -eq 0 ]
 	[ "${lines[1]}" = "partial           from @310: earlier records are unavailable" ]
@@ -356,7 +356,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 @test "a time before the log: a message says so" {
 	run --separate-stderr "$KMETA_BIN/kmeta-image" "$log@14:05"
 	[ "$status" -eq 0 ]
-	said "$log@14:05 is before the start of the log, at 2026-11-24T14:15:21.357+00:00: the state is still empty"
+	said "$log@14:05 is before the start of the log (2026-11-24T14:15:21.357+00:00), so the state is empty"
 	run --separate-stderr "$KMETA_BIN/kmeta-image" "$log@14:15:30"
 	[[ $stderr != *"before the log"* ]]
 	# The log ends at 14:16, and 14:20 does not mean the day before.

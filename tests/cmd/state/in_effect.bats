@@ -75,7 +75,7 @@ with() {
 @test "a principal alone gets the topics that it may use" {
 	[ "$(cells resource,operation access "$shop" User:eve)" = "clicks,write clicks,describe" ]
 	run -1 --separate-stderr kmeta access "$shop" User:eve --not-topic=clicks
-	said "without --config=FILE, assuming"
+	said "no --config=FILE specified; assuming"
 }
 
 @test "access needs Kafka's own authorizer, or none" {
@@ -85,7 +85,7 @@ with() {
 	run -2 --separate-stderr kmeta access --config=file "$shop" orders.eu
 	said com.example.Other
 	run -2 --separate-stderr kmeta access --config="$shop.properties" --config=file "$shop" orders.eu
-	said "pass only one of the files"
+	said ". Pass only one of the files to --config"
 	for word in --host=example.com grup/a cluster/mine --output=hash --partial --all; do
 		run -2 kmeta access "$shop" $word
 	done

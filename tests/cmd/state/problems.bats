@@ -25,7 +25,7 @@ has() {
 	silent
 	has "topics/orders/1  replicas [2,3,7]: broker 3 was unregistered at offset 9, broker 7 was never registered"
 	has "topics/pay/0  broker 2 has no directory bLoj9nXZP6dy6yqWGlpc8w"
-	has "topics/orders/2  no leader; may lead: broker 7 (ISR, not registered)  since offset 8, 2026-11-24T14:15:02.500Z"
+	has "topics/orders/2  no leader; eligible to lead: broker 7 (ISR, not registered)  since offset 8, 2026-11-24T14:15:02.500Z"
 	# The worst problem comes first, and the summary last.
 	[[ ${lines[1]} == error* ]]
 	[[ ${lines[-1]} == "5 errors, "*" warnings, "*" note"* ]]
@@ -33,10 +33,10 @@ has() {
 
 @test "which nodes prevent a higher metadata.version, and which controllers are not voters" {
 	problems "$cases/controllers-that-are-gone/in"
-	has "metadata.version is 19 (3.7-IV4) and is limited to 19 (3.7-IV4), although other nodes support 21 (3.9-IV0); blocked by controller 3 (1 to 19, not a voter), controller 4 (1 to 19, not a voter), controller 5 (1 to 19, not a voter)"
+	has "metadata.version is 19 (3.7-IV4) and cannot be upgraded beyond 19 (3.7-IV4), although other nodes support 21 (3.9-IV0); blocked by controller 3 (1 to 19, not a voter), controller 4 (1 to 19, not a voter), controller 5 (1 to 19, not a voter)"
 	has "controllers/5  controller 5 is registered, but not among the voters [90,91,92]"
 	problems "$cases/old-metadata-version-in-4x/in"
-	has "metadata.version is 5 (3.3-IV1): Kafka 4.0 and later will not start; they require 7 (3.3-IV3)"
+	has "metadata.version is 5 (3.3-IV1). Kafka 4.0 and later will not start, because they require 7 (3.3-IV3)"
 }
 
 @test "a log without records is not reported as one from before 3.3" {
@@ -53,7 +53,7 @@ has() {
 
 @test "an unfinished migration from ZooKeeper: what it waits for" {
 	problems "$cases/which-broker-is-not-migrated/in"
-	has "in state migration; waiting for broker 5, controller 3; no topics were copied"
+	has "(state: migration); waiting for broker 5, controller 3. No topics were copied"
 	has "/migration znode left by a rollback  since offset 9"
 	has "brokers/5  broker 5 is still registered in ZooKeeper"
 }
@@ -82,7 +82,7 @@ has() {
 	problems late@590
 	has "since before @580"
 	problems late/*.checkpoint
-	has "brokers/12  broker 12 is fenced after its shutdown: it cannot lead partitions until it sends heartbeats and has caught up  since before @580"
+	has "brokers/12  broker 12 is fenced after its shutdown and cannot lead partitions until it is sending heartbeats and has caught up  since before @580"
 }
 
 @test "JSON: one line per problem, and a summary" {
@@ -98,7 +98,7 @@ has() {
 	[ "$status" -eq 0 ]
 	[[ $output != *"warning "* ]]
 	[ "$(grep -c '^  topics/' <<<"$output")" -eq 22 ]
-	has "... 42 more; --limit=N prints N of each kind"
+	has "... 42 more; use --limit=N to print N of each kind"
 	problems --severity=error --limit=100 "$log@1050"
 	[ "$(grep -c '^  topics/' <<<"$output")" -eq 64 ]
 	problems --strict --severity=error "$log"

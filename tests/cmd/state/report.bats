@@ -132,7 +132,7 @@ events() {
 	for part in "without a leader 0 -> 143, under-replicated 0 -> 143" \
 		"! 2026-11-24T14:15:33.348Z  @378       broker-shutting-down  broker 12: 51 leaders moved (11: 51)" \
 		"back after 10 s" "Configs changed before the first error" "compression.type=zstd" \
-		"Without leader" "__transaction_state/0  21 s in total, and again at the end for 11 s" "after-change-0/0  11 s, until the end" "Problems at the end" \
+		"Without leader" "__transaction_state/0  21 s in total, and affected again at the end for 11 s" "after-change-0/0  11 s, until the end" "Problems at the end" \
 		"kmeta dump --offset=378..477 $log"; do
 		grep -qF -- "$part" <<<"$output" || { echo "$part" && false; }
 	done
@@ -154,7 +154,7 @@ events() {
 	report_of "$incident"
 	# A partition without a leader also has too few replicas in sync, which is not repeated.
 	[[ $output == *$'Below min.insync.replicas\n  same partitions and durations as above\n'* ]]
-	[[ $output == *"  5 partitions, 0 of them at the end; 56 s in total for all partitions"* ]]
+	[[ $output == *"  5 partitions, 0 still affected at the end; 56 s total across all partitions"* ]]
 	grep -qE 'broker 11: 2 leaders moved .*, 5 partitions lost their leader, 17 ISRs shrunk; back after 14 s$' <<<"$output"
 	report_of "$TESTDATA/real/kraft-3.0/node-1"
 	grep -qE 'broker 12: 30 leaders moved \(11: 30\), 1 partition lost its leader, 52 ISRs shrunk; back after 15 s$' <<<"$output"
@@ -199,11 +199,11 @@ events() {
 @test "range, numbers and downtimes cover all records read, also events that are not printed" {
 	report_of "$log"
 	range=$(grep '^offsets 0 to ' <<<"$output")
-	down=$(grep -E '^  [0-9]+ partitions, .* in total for all partitions$' <<<"$output")
+	down=$(grep -E '^  [0-9]+ partitions, .* total across all partitions$' <<<"$output")
 	for filter in --ignore=no-op,directories-assigned --only=topic-deleted --broker=11 --topic=no-such-topic; do
 		report_of -q "$filter" "$log"
 		[ "$(grep '^offsets 0 to ' <<<"$output")" = "$range" ]
-		[ "$(grep -E '^  [0-9]+ partitions, .* in total for all partitions$' <<<"$output")" = "$down" ]
+		[ "$(grep -E '^  [0-9]+ partitions, .* total across all partitions$' <<<"$output")" = "$down" ]
 		grep -qE '^1174 records in 153 events; the filters match [0-9]+ records? in [0-9]+ events?$' <<<"$output"
 	done
 	[[ $output == *$'Story\n  no events to show\n'* ]]
@@ -271,7 +271,7 @@ acts() {
 
 @test "a broker without leaders can be away too, and return in another rack" {
 	report_of "$TESTDATA/incidents/moved-broker"/*.log
-	[[ "${lines[0]}" == "1 broker shut down; at the end no partition is known to be leaderless." ]]
+	[[ "${lines[0]}" == "1 broker shut down; at the end there are no known leaderless partitions." ]]
 	# A fenced broker was in no ISR.
 	[[ $output == *"@843       isr-grown  broker 14 (6 events): 16 ISRs grown"* ]]
 	[[ $output == *"@895       broker-stopped  broker 14: 16 ISRs shrunk; back after 47 s"* ]]
@@ -284,7 +284,7 @@ acts() {
 	cp "$checkpoint" x.log
 	report_of x.log
 	[ "$status" -eq 1 ]
-	said "no event is in the log"
+	said "no event found in the log"
 	[[ "${lines[0]}" == "There is no event to report"* ]]
 	[[ $output == *"0 records in 0 events"* ]]
 	# The same for a node that was formatted but never started.
@@ -309,12 +309,12 @@ acts() {
 	diff <(told late) <(told --time=2026-11-01.. late)
 	report_of - <late/*.checkpoint
 	[ "$status" -eq 1 ]
-	said "no event is in the log"
+	said "no event found in the log"
 }
 
 @test "markdown says that there are more events, and leaves out notes" {
 	report_of -o markdown "$log"
-	grep -qE '^- \.\.\. and [0-9]+ more events of equal or lower severity; -o json lists all$' <<<"$output"
+	grep -qE '^- \.\.\. and [0-9]+ more events of equal or lower severity; use -o json to list all$' <<<"$output"
 	report_of -o markdown --offset=..20 "$log"
 	grep -qxF -- '- none at warning level or above' <<<"$output"
 }
@@ -603,7 +603,7 @@ acts() {
 	cd "$BATS_TEST_TMPDIR/node"
 	chmod -R u+w .
 	log=$PWD
-	[ "$(events '.[-1] | [.event, .detail]')" = '["transaction","name=\"ZK Migration\", open at the end"]' ]
+	[ "$(events '.[-1] | [.event, .detail]')" = '["transaction","name=\"ZK Migration\", still open at the end"]' ]
 	# The first records of the cluster's next controller: LEADER_CHANGE and ABORT_TRANSACTION.
 	base64 -d >>__cluster_metadata-0/00000000000000000000.log <<-END
 		AAAAAAAAASsAAABPAAAAAgKiKYtBACAAAAAAAAABog4JgX0AAAGiDgmBff//////////////////AAAAAToAAAAIAAAAAiYAAAAAC7gCAAALuAACAAALuAAAAAAA
@@ -656,7 +656,7 @@ acts() {
 		report_of --time=$range "$log"
 		[ "$status" -eq 2 ]
 		[ -z "$output" ]
-		said "is not a time or time range: use 2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B"
+		said "is invalid; expected 2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B"
 		case $range in
 		*pm) said "; did you mean 14:00?" ;;
 		*) said "; use --offset for offsets" ;;

@@ -118,7 +118,7 @@ summary() {
 	said "an HTML report can show only one cluster, but $other and $quorum/node-1"
 	report_of "$quorum/node-1@100" "$quorum/node-2"
 	[ "$status" -eq 2 ]
-	said "use --offset or --time"
+	said ". Use --offset or --time instead"
 	report_of "$quorum/node-1" nowhere
 	[ "$status" -eq 2 ]
 	[ "$stderr" = "kmeta-report: nowhere: cannot open: No such file or directory" ]

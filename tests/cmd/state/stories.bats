@@ -17,7 +17,7 @@ events() {
 
 @test "a loss without an unclean election is an error, and the verdict begins with it" {
 	[[ $(events "$old" 93) == "reassignment-cancelled error "*"records may be lost" ]]
-	[[ $(events "$old" 156) == "broker-restarted error "*"records are lost in 2 partitions" ]]
+	[[ $(events "$old" 156) == "broker-restarted error "*"data loss in 2 partitions" ]]
 	run -0 "$KMETA_BIN/kmeta-report" --offset=86..193 "$old"
 	[[ ${lines[0]} == "Partitions may have lost records 3 times, "* ]]
 }
@@ -27,15 +27,15 @@ events() {
 	"$KMETA_BIN/kmeta-snapshot" -q --exact --out=172.checkpoint "$old@172"
 	"$KMETA_BIN/kmeta-image" -q --problems 172.checkpoint >unwatched || true
 	for answer in watched unwatched; do
-		grep -q "its replica may be empty" $answer
-		grep -q "an empty replica may become leader.*; if there is no risk, start broker 13" $answer
+		grep -q "suggests that its replica is empty" $answer
+		grep -q "an empty replica may become leader.*. If there is no risk, start broker 13" $answer
 		run -1 grep kafka-leader-election $answer
 	done
 }
 
 @test "the last leader that is back after a crash is named as that, unless it is empty" {
 	[ "$(events "$new" 450..451)" = "unclean-election error the last leader restarted after an unclean shutdown (as detected by Kafka)" ]
-	[ "$(events "$new" 181..182)" = "unclean-election error the last leader restarted with a log directory missing: its replica may be empty, and records may be lost" ]
+	[ "$(events "$new" 181..182)" = "unclean-election error the last leader restarted with a log directory missing, so its replica may be empty and records may be lost" ]
 	run -0 "$KMETA_BIN/kmeta-image" --problems "$TESTDATA/cases/last-leader-called-unclean/in"
 	[[ $output == *"broker 2 was the last leader, and restarted"* && $output != *records-lost* ]]
 }
@@ -46,10 +46,10 @@ events() {
 	[[ $output == *orders/1* && $output != *orders/0* ]]
 	"$KMETA_BIN/kmeta-report" "$log" | grep -q '1 partition may have lost records'
 	for point in 152 156 190; do
-		"$KMETA_BIN/kmeta-image" --problems "$log@$point" | grep -q 'if there is no risk, start broker 3'
+		"$KMETA_BIN/kmeta-image" --problems "$log@$point" | grep -q '. If there is no risk, start broker 3'
 		cp -r "$log" $point
 		truncate -s "$("$KMETA_BIN/kmeta-dump" -o json --batch --offset=$point "$log" | jq .batch.position)" $point/*/*.log
-		"$KMETA_BIN/kmeta-info" $point | grep -q 'if there is no risk, start broker 3'
+		"$KMETA_BIN/kmeta-info" $point | grep -q '. If there is no risk, start broker 3'
 	done
 }
 
@@ -70,7 +70,7 @@ events() {
 }
 
 @test "a broker without replicas that stops is a note" {
-	[ "$(events "$new" 661)" = "broker-fenced note it had no replicas, and may have been stopped" ]
+	[ "$(events "$new" 661)" = "broker-fenced note had no replicas, so it may have been stopped on purpose" ]
 }
 
 @test "another order of the replicas is no move" {

@@ -121,7 +121,8 @@ def test_a_super_user_needs_its_type():
         ('super.users=admin', 0),
     ):
         Path('server.properties').write_text(node + lines)
-        assert ("super.users has an invalid principal 'admin'" in commands.kmeta('server.properties', statuses=(status,)).stdout) == bool(status)
+        said = commands.kmeta('server.properties', statuses=(status,)).stdout
+        assert ("super.users has an invalid principal 'admin'" in said) == bool(status)
 
 
 # ---- what is replayed in one step ----

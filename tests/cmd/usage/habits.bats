@@ -41,7 +41,7 @@ PATH=$KMETA_BIN:$PATH
 	mkdir old
 	python3 "$scripts/hostile_log.py" old/00000000000000000000.log orders
 	run -0 --separate-stderr kmeta diff old@-1d old
-	said "using the end; @end-1d is relative to the end"
+	said "using the end. Use @end-1d to count back from the last record"
 	run -1 kmeta diff old@end-1d old
 	run -2 --separate-stderr kmeta image -- -@end-1h <"$segment"
 	said "cannot infer the date"

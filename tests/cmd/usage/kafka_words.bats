@@ -72,5 +72,5 @@ PATH=$KMETA_BIN:$PATH
 	diff <(kmeta history -q "$log"/*.log orders) <(kmeta history "$log" orders)
 	[[ $(kmeta "$log"/*.log 2>&1) != *"CAN WIN"* ]]
 	run -2 --separate-stderr kmeta image "$log"/*0.log
-	said "the directory that contains the segments"
+	said "use kmeta diff. To read several segments, specify their directory"
 }

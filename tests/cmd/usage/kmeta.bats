@@ -129,10 +129,10 @@ kmeta() {
 @test "unknown names" {
 	kmeta dmup
 	[ "$status" -eq 2 ]
-	[ "$stderr" = "kmeta: unknown command 'dmup'; did you mean dump? (kmeta help)" ]
+	[ "$stderr" = "kmeta: unknown command 'dmup'; did you mean dump? (see kmeta help)" ]
 	kmeta help $'x\033[31m'
 	[ "$status" -eq 2 ]
-	[ "$stderr" = "kmeta: unknown command 'x\x1b[31m' (kmeta help)" ]
+	[ "$stderr" = "kmeta: unknown command 'x\x1b[31m' (see kmeta help)" ]
 	for name in ../kmeta-dump '' kmeta- kmeta-kmeta-dump; do
 		kmeta "$name"
 		[ "$status" -eq 2 ]
@@ -171,5 +171,5 @@ kmeta() {
 	cp "$KMETA_BIN/kmeta" .
 	run --separate-stderr env PATH=/nowhere ./kmeta browse
 	[ "$status" -eq 2 ]
-	[[ $stderr == "kmeta: kmeta-browse is not installed: "* ]]
+	[[ $stderr == "kmeta: kmeta-browse is not installed; "* ]]
 }

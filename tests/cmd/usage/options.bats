@@ -149,7 +149,7 @@ lacks_none() {
 @test "values that functions parse" {
 	refused kmeta-image "--on-directory: expected a 22-character ID, got 'short'" --on-directory=short "$log"
 	refused kmeta-dump "unknown release '5.7': use 2.8 to 4.4.0, or auto" --dialect=5.7 "$segment"
-	refused kmeta-history "--leaders does not accept an ENTITY, but got 'orders'" --leaders "$log" orders
+	refused kmeta-history "--leaders takes no ENTITY (unexpected argument 'orders')" --leaders "$log" orders
 }
 
 @test "options that exclude each other, in either order" {
@@ -313,7 +313,7 @@ press_keys() {
 @test "a message suggests the matching option if another command has it" {
 	refused kmeta-report "unknown option '--from=14:00'; did you mean --since?" --from=14:00 "$log"
 	refused kmeta-diff "unknown option '--time=14:00'; did you mean --since?" --time=14:00 "$log"
-	refused kmeta-image "unknown option '--time': append the point to the input, as in DIR@14:05" --time 14:00 "$log"
-	refused kmeta-image "unknown option '--list': kmeta topics DIR lists topics, and kmeta topics DIR NAME describes one" --list "$log"
+	refused kmeta-image "unknown option '--time'; append the offset or time to the input, as in DIR@14:05" --time 14:00 "$log"
+	refused kmeta-image "unknown option '--list': use kmeta topics DIR to list topics, or kmeta topics DIR NAME to describe one" --list "$log"
 	refused kmeta-history "unknown option '--exclude'; did you mean --not-topic?" --exclude orders "$log"
 }

@@ -59,7 +59,7 @@ keys() {
 }
 
 @test "names of commands and tables" {
-	"$KMETA_BIN/kmeta" help | awk '/^List as/, !NF { if (/^ /) print; next } /^Read a/ { exit } /^ / { print $1 }' |
+	"$KMETA_BIN/kmeta" help | awk '/^Tables/, !NF { if (/^ /) print; next } /^Guides/ { exit } /^ / { print $1 }' |
 		xargs -n 1 | holds commands
 }
 

@@ -175,8 +175,8 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		Nov 24, 2026 @ 14:15:30.123|mean 2026-11-24T14:15:30?
 		24.11.2026 14:15|mean 2026-11-24T14:15?
 		11/12/2026, 2:15:30 PM|mean 2026-11-12T14:15:30 or 2026-12-11T14:15:30?
-		Tue Nov 24 14:15:30 UTC 2026|mean 2026-11-24T14:15:30, with a time zone
-		2026-11-24 15:15 CET|mean 2026-11-24T15:15, with a time zone
+		Tue Nov 24 14:15:30 UTC 2026|mean 2026-11-24T14:15:30 (add a time zone
+		2026-11-24 15:15 CET|mean 2026-11-24T15:15 (add a time zone
 		yesterday 9:05|mean YYYY-MM-DDT09:05?
 		last 10 minutes|mean -10m?
 		2026-11-24-09|mean 2026-11-24?
@@ -185,7 +185,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		ends 2 'use 2026-11-24T14:15:30.000Z' "$line" 1795529730
 	done
 	ends 0 'using the end' 'image LOG@9999999999'
-	TZ=CET-1CEST,M3.5.0,M10.5.0/3 ends 2 'is not a time' 'dump LOG --time=2026-03-29T02:30'
+	TZ=CET-1CEST,M3.5.0,M10.5.0/3 ends 2 'is invalid; expected 2026' 'dump LOG --time=2026-03-29T02:30'
 }
 
 @test "numbers with separators" {
@@ -231,7 +231,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		segment.xz xz -dk segment.xz
 		00000000000000000001.log kafka-dump-log output
 		server.log a server log
-		quorum-state pass its directory
+		quorum-state pass the directory instead
 		00000000000000000000.index an offset index
 		00000000000000000000.log this log belongs to a regular topic
 	END
@@ -253,7 +253,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		ends 2 'CR LF' 'info {}' 'my copy'
 		ends 2 'CR LF' 'dump {}' 'my copy'
 		sh -c "${stderr##*convert it back: }"
-		cmp undone "$file"
+		cmp fixed "$file"
 	done
 	ends 1 'CR LF' 'verify copy'
 }
@@ -359,7 +359,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 }
 
 @test "too many addresses, a file of SQL, and the lists of tables" {
-	ends 2 'kmeta diff to compare two' 'image LOG LOG@5'
+	ends 2 'To compare two inputs, use kmeta diff' 'image LOG LOG@5'
 	ends 2 '--log expects 2 inputs, got 3' 'diff --log LOG LOG third'
 	ends 0 "$(kmeta image -o hash LOG@5 && kmeta image -o hash LOG)" 'image -o hash LOG@5 LOG'
 	ends 2 '@1174  LOG' 'image -o hash ./nowhere LOG'

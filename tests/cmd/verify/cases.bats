@@ -199,7 +199,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 		for point in 2000 2030-01-01; do
 			# shellcheck disable=SC2086 # words
 			answers 0 $command "$log@$point"
-			said "$log@$point is after the end of the log, @1174 at 2026-11-24T14:16:06.093+00:00: using the end"
+			said "$log@$point is after the end of the log (@1174, 2026-11-24T14:16:06.093+00:00); using the end"
 			# shellcheck disable=SC2086 # words
 			answers 0 $command -q "$log@$point"
 			[ -z "$stderr" ]
@@ -317,7 +317,7 @@ controller-ends 508
 unknown-broker 509" ]
 	answers 2 history "$in" brokers
 	[ "$(awk '{ print $1, $4, $5, $6 }' <<<"$output")" = "508 checkpoint + brokers/2" ]
-	[[ $stderr == *"records 300 to 499 are missing: a later snapshot covers them"* ]]
+	[[ $stderr == *"records 300 to 499 are missing, but a later snapshot covers them"* ]]
 	[ "$(grep -c "is not registered" <<<"$stderr")" -eq 2 ]
 	answers 2 history -o json "$in" brokers
 	jq -e '.by == "checkpoint" and .offset == 508 and .epoch == 3' <<<"$output"

@@ -73,7 +73,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a quorum without a leader" {
 	serve --leader -1
 	run -1 kmeta fetch --status --timeout=3s "$at"
-	[[ $output == *"no leader: 1 of 1 controllers responds; an election is in progress"* && $output != *"controller 0"* ]]
+	[[ $output == *"no leader: 1 of 1 controllers responded; an election is in progress"* && $output != *"controller 0"* ]]
 	run -1 kmeta --timeout=3s "$at"
 	[[ $output == "no leader: "* ]]
 }

@@ -36,7 +36,7 @@ first() {
 	has "cluster       a1B2c3D4e5F6g7H8i9J0kQ (meta.properties version 1)"
 	has "quorum-state  epoch 3, leader 3"
 	has "offsets 0 to 1173, last epoch 3, 2026-11-24T14:16:06.093Z"
-	has "@580, 2026-11-24T14:15:36.220Z; after it 594 records, "
+	has "@580, 2026-11-24T14:15:36.220Z; followed by 594 records, "
 	has "metadata.version 29 (4.2-IV1), kraft.version 1, 2 brokers, 44 topics, 143 partitions"
 	has "3  Cc3Cc3Cc3Cc3Cc3Cc3Cc3A  CONTROLLER://localhost:19107  (this node)"
 	has "all is well: this node is one of 2 voters"
@@ -56,11 +56,11 @@ first() {
 	[[ ${lines[2]} =~ ^' '+1' '+1' '+16' '+12' '+-' '+3' '+yes' '+no,\ 1\ of\ 3 ]]
 	[[ ${lines[3]} =~ ^' '+2' '+4' '+22' '+11' '+-' '+-' '+yes' '+yes,\ 3\ of\ 3 ]]
 	[[ ${lines[4]} =~ ^' '+3' '+1' '+26' '+12' '+-' '+3' '+yes' '+yes,\ 2\ of\ 3 ]]
-	has "voters [1,2,3] (from quorum-state): a majority is 2, and the input includes 3"
-	has "node 1 cannot be elected; if it were: node 2 loses offsets 16..21, not replicated to a majority; node 3 loses offsets 16..25"
+	has "voters [1,2,3] (from quorum-state): 3 provided, 2 needed for a majority"
+	has "node 1 cannot be elected. Hypothetical result: node 2 loses offsets 16..21 (not replicated to a majority); node 3 loses offsets 16..25"
 	[[ $("$KMETA_BIN/kmeta-info" "$cases"/who-can-be-elected/node-{1,2,3}) != *"cannot be elected"* ]]
-	has "if node 2 wins: node 3 loses offsets 16..25, not replicated to a majority"
-	has "if node 3 wins: node 2 loses offsets 16..21, not replicated to a majority"
+	has "if node 2 wins: node 3 loses offsets 16..25 (not replicated to a majority)"
+	has "if node 3 wins: node 2 loses offsets 16..21 (not replicated to a majority)"
 	has "To elect the node with the newest log, start nodes 2 and 3; start node 1 only when node 3 has caught up"
 	[[ $output != clean* && $output != *"all is well"* && $output != *"any order"* ]]
 	# kmeta-diff finds the same offset where the logs differ.
@@ -83,34 +83,34 @@ first() {
 	info "$cases"/who-can-be-elected/node-3 one
 	[ "$status" -eq 1 ]
 	has "no, 1 of 3"
-	first "no majority: the input includes 1 of 3 voters, and 2 are needed; look for node 1, node 2 before"
+	first "no majority: the input includes 1 of 3 voters, and 2 are needed; locate the logs of node 1, node 2 before"
 }
 
 @test "a record that a majority has is marked" {
 	cp -r "$cases"/who-can-be-elected/node-3 two
 	sed -i 's/node.id=3/node.id=2/' two/meta.properties
 	info "$cases"/who-can-be-elected/node-{1,3} two
-	has "node 1 cannot be elected; if it were: node 3 loses offsets 16..25, replicated to a majority; node 2 loses offsets 16..25, replicated to a majority"
+	has "node 1 cannot be elected. Hypothetical result: node 3 loses offsets 16..25 (replicated to a majority); node 2 loses offsets 16..25 (replicated to a majority)"
 	info "$cases"/who-can-be-elected/node-{1,3}
-	has "node 1 cannot be elected; if it were: node 3 loses offsets 16..25, possibly replicated to a majority"
+	has "node 1 cannot be elected. Hypothetical result: node 3 loses offsets 16..25 (possibly replicated to a majority)"
 }
 
 @test "a node of another cluster, two nodes with one id, another directory than the voter's" {
 	cases=$(nearby "$cases")
 	info "$cases"/cluster-id-differs/node-{1,2,3}
 	[ "$status" -eq 1 ]
-	has "node 3: its cluster.id CoWQoAeRnmhr0zQd2mS3Yw differs from the other nodes"
-	first "do not start $cases/cluster-id-differs/node-3 together with the others"
+	has "node 3: its cluster.id CoWQoAeRnmhr0zQd2mS3Yw does not match the other nodes"
+	first "do not start $cases/cluster-id-differs/node-3 together with the other nodes"
 	cp -r "$cases/cluster-id-differs/node-1" twin
 	info "$cases"/cluster-id-differs/node-{1,2} twin
 	[ "$status" -eq 1 ]
 	has "twin: another directory also has node ID 1"
-	has "the input includes 2"
-	first "determine which directory is correct for node 1"
+	has "2 provided, "
+	first "determine which directory belongs to node 1"
 	info "$cases"/voter-directory-id-differs/node-{1,2,3}
 	[ "$status" -eq 1 ]
 	has "node 3: its directory.id is rqAkySPAYg03iDcoxoks5g, but voter 3 is registered with ewwhYcKViWZSgbttemTGPw"
-	first "node 3 has a new directory.id, so it does not vote"
+	first "node 3 cannot vote because it has a new directory.id;"
 	info "$cases"/voter-directory-id-differs/node-3
 	[ "$status" -eq 1 ]
 	has ", so the node is only an observer"
@@ -123,7 +123,7 @@ first() {
 		cp "$quorum/node-1/bootstrap.checkpoint" "blank-$node"
 	done
 	info blank-1 blank-2 "$cases/who-can-be-elected/node-3"
-	has "node 1: its log is empty, as if newly formatted: it will vote for any candidate, even one that is missing records"
+	has "node 1: the log is empty (as if newly formatted), so the node will vote for any candidate, even one that is missing records"
 	has "if node 1 wins: node 3 loses offsets 0..25"
 	first "start nodes 1 and 3; start node 2 only when node 1 has caught up"
 	info "$cases"/who-can-be-elected/node-{2,3} blank-1
@@ -145,7 +145,7 @@ first() {
 	info "$cases/directory-with-checkpoints-only/fresh"
 	has "formatted, with no records yet"
 	has "metadata.version 33 (4.4-IV2), kraft.version 1"
-	first "all is well: the node is formatted"
+	first "all is well: this node is formatted"
 	mkdir boot empty empty/__cluster_metadata-0
 	cp "$quorum"/node-1/{meta.properties,bootstrap.checkpoint} boot
 	cp "$quorum"/node-1/meta.properties empty
@@ -171,7 +171,7 @@ first() {
 	has "volume/data/kafka-log0"
 	info jbod jbod
 	[ "$status" -eq 1 ]
-	has "first: do not start any node yet: if metadata.log.dir, another log directory or another node has a log"
+	has "first: do not start any node yet. If metadata.log.dir, another log directory or another node has a log"
 	info jbod
 	has "a log directory without metadata"
 	has "partitions    1 directory"
@@ -186,7 +186,7 @@ first() {
 	info "$log/00000000000000000310.log"
 	[ "$status" -eq 0 ]
 	has "offsets 310 to 729"
-	has "the state is unknown"
+	has "cannot determine the metadata state"
 }
 
 @test "Kafka begins at a checkpoint after the end of the log" {
@@ -203,7 +203,7 @@ first() {
 	[ "$status" -eq 1 ]
 	has "the log is corrupt at offset 1143, where Kafka will truncate it"
 	has "offsets 0 to 1142"
-	first "keep node 1 stopped. Once the quorum has a leader, move that node's metadata log aside"
+	first "keep node 1 stopped. Once the quorum has a leader, move the stopped node's metadata log aside"
 	info node-1 "$quorum/node-2"
 	has "then: run kmeta again"
 }
@@ -213,13 +213,13 @@ first() {
 	cat "$log"/*0730.log >>twice/__cluster_metadata-0/00000000000000000310.log
 	info twice
 	[ "$status" -eq 1 ]
-	has "the log is corrupt at offset 1148, which Kafka will not truncate: the next batch repeats earlier offsets"
+	has "the log is corrupt at offset 1148, but Kafka will not truncate it: the next batch repeats earlier offsets"
 	has "offsets 0 to 1173"
 	cp -r "$quorum/node-1" hole
 	rm hole/__cluster_metadata-0/00000000000000000310.log
 	info hole
 	[ "$status" -eq 1 ]
-	has "the log is corrupt at offset 310, which Kafka will not truncate: records are missing before the next batch"
+	has "the log is corrupt at offset 310, but Kafka will not truncate it: records are missing before the next batch"
 	has "offsets 0 to 1173"
 	# Damage at which Kafka truncates the log comes first.
 	printf '\377' | dd of=hole/__cluster_metadata-0/00000000000000000730.log bs=1 seek=23950 conv=notrunc status=none
@@ -230,7 +230,7 @@ first() {
 @test "a point after the input" {
 	info "$log@100"
 	[ "$status" -eq 2 ]
-	said "$log@100: kmeta info does not accept @POINT; use kmeta image for the state at a point"
+	said "$log@100: kmeta info does not accept @POINT; use kmeta image to see the state at an offset or time"
 	[ -z "$output" ]
 	info "$log@end"
 	[ "$status" -eq 0 ]
@@ -358,12 +358,12 @@ of_topic() {
 	info orders-0
 	[ "$status" -eq 0 ]
 	has "path          orders-0: a topic partition's log"
-	first "pass the parent directory"
+	first "run kmeta on the log directory that contains __cluster_metadata-0"
 	for command in dump image stat report "snapshot --out=new" "salvage --out=new"; do
 		# shellcheck disable=SC2086 # a command with its option
 		run --separate-stderr "$KMETA_BIN"/kmeta-$command orders-0
 		[ "$status" -eq 2 ]
-		said "orders-0: this log belongs to a regular topic, according to partition.metadata;"
+		said "orders-0: partition.metadata shows that this log belongs to a regular topic;"
 		[ ! -e new ]
 	done
 	run "$KMETA_BIN/kmeta-verify" orders-0
@@ -380,7 +380,7 @@ of_topic() {
 	info "$quorum/node-1/meta.properties"
 	[ "$status" -eq 2 ]
 	has "meta.properties: neither a segment nor a snapshot"
-	first "not a log, but an auxiliary file containing node and cluster IDs"
+	first "not a log file (contains node and cluster IDs"
 }
 
 @test "standard input is refused" {
@@ -401,7 +401,7 @@ of_topic() {
 	for command in image verify; do
 		run "$KMETA_BIN/kmeta-$command" top
 		[ "$status" -eq 2 ]
-		has "snapshots or __cluster_metadata-0 found; run kmeta info to identify it"
+		has "snapshots or __cluster_metadata-0 found); run kmeta info for details"
 	done
 }
 

@@ -185,7 +185,7 @@ as_layout() {
 		boot "$fault" | sed -E "s/$words/the moon is full/g" >server.log
 		kmeta -o json server.log | jq -e --arg area "$area" '.output | .fate == "crashed" and .decisive.code == null and
 			.decisive.area == $area and (.decisive.text | tostring | contains("the moon is full")) and
-			(.steps | tostring | contains("copy of its disk")) == ($area | test("directory|metadata|partition"))' ||
+			(.steps | tostring | contains("copy of its log directory")) == ($area | test("directory|metadata|partition"))' ||
 			{ echo "$fault" && false; }
 	done <<-'END'
 		no controller listener|requirement failed.*|settings
@@ -200,7 +200,7 @@ as_layout() {
 	[[ $output == *"b.InnerException: two"* && $output != *disk* ]]
 	for class in org.apache.kafka.{raft.KafkaRaftClient,image.loader.MetadataLoader,storage.internals.log.LogSegment}; do
 		run -1 kmeta - <<<$'ERROR Encountered fatal fault\na.NewException: one\n\tat '"$class.run()"
-		[[ $output == *"kmeta does not recognize this error"*"on a copy of its disk"* ]]
+		[[ $output == *"kmeta does not recognize this error"*"on a copy of its log directory"* ]]
 	done
 }
 

@@ -38,14 +38,14 @@ codes() {
 		diff <(kmeta ${line//\{\}/server.properties} 2>/dev/null | sed 's/my däta/data/') <(kmeta ${line//\{\}/data} 2>/dev/null)
 	done
 	run -0 --separate-stderr kmeta verify server.properties
-	[[ ${lines[0]} == "clean: a controller of Kafka "* ]]
+	[[ ${lines[0]} == "clean: a controller running Kafka "* ]]
 	said "found my däta"
 }
 
 @test "directories that are not here, and files that are no settings" {
 	configure server.properties process.roles=broker log.dirs=/no/such/place
 	run -2 kmeta verify server.properties
-	[[ $output == *"/no/such/place not found"*"kmeta --config=server.properties DIR" ]]
+	[[ $output == *"/no/such/place not found"*"kmeta --config=server.properties DIR, where"* ]]
 	run -2 kmeta --config="$quorum/node-1/meta.properties" "$quorum/node-1"
 	[[ $output == *"not a server.properties"* ]]
 	configure server.properties process.roles=broker 'x=\u12'
@@ -75,10 +75,10 @@ codes() {
 	configure server.properties process.roles=controller "node.id=$id" controller.quorum.voters=77@a:9093
 	[[ $(codes --config=server.properties "$static") == *bad-settings ]]
 	run -1 kmeta --config=server.properties "$TESTDATA/real/kraft-3.3/node-1"
-	[ "${lines[-1]}" = "first: fix its configuration; do not modify the disk" ]
+	[ "${lines[-1]}" = "first: fix the node's configuration; do not modify the log directory" ]
 	configure server.properties process.roles=controller "node.id=$id" "controller.quorum.voters=$id@a:22093, 77@b:9093,78@c:9093"
 	diff <(kmeta -o json --config=server.properties "$static" | tail -n 1 | sed 's/ --config=server.properties//') \
-		<(kmeta -o json --static-voters="$id,77,78" "$static" | tail -n 1 | sed 's/: Kafka/: a controller of Kafka/')
+		<(kmeta -o json --static-voters="$id,77,78" "$static" | tail -n 1 | sed 's/: Kafka/: a controller running Kafka/')
 }
 
 @test "the directories of one node must agree" {
@@ -131,7 +131,7 @@ codes() {
 @test "a lost mount is trouble, and other settings say that no disk was looked at" {
 	sed "s|^log.dirs=.*|log.dirs=mount/kafka/|" "$TESTDATA/advice/one-voter-becomes-three/server.properties" >server.properties
 	run -0 kmeta server.properties
-	[[ ${lines[0]} == *"can read them; disks, keys and credentials not checked"* ]]
+	[[ ${lines[0]} == *"can parse them; log directories, keys and credentials were not checked"* ]]
 	mkdir mount
 	run -2 kmeta server.properties
 	[[ $output == "not checked: "*mounted* ]]
@@ -185,11 +185,11 @@ codes() {
 	changed controller node.id=1 num.io.threads=four process.roles=broker,controller | sed s/^controller.listener.names/controller_listener_name/ >server.properties
 	run -1 kmeta --config=server.properties "$quorum/node-1"
 	[[ ${lines[0]} == "cannot start: "*"server.properties, line 9: num.io.threads is 'four': use an integer (digits only)" ]]
-	[[ $output == *"controller.listener.names is missing: set it to "*"; line 5 misspells it as 'controller_listener_name'"* ]]
+	[[ $output == *"controller.listener.names is missing: set it to "*"; it is misspelled on line 5 as 'controller_listener_name'"* ]]
 	run -0 kmeta - < <(changed single log.retention.hour=1)
 	[[ $output == *"line 8: Kafka ignores 'log.retention.hour'; did you mean log.retention.hours?"* ]]
 	run -1 kmeta - < <(changed single controller.quorum.voters=1@localhost:29093)
-	[[ ${lines[0]} == *"specifies port 29093 for the only voter, but its listener uses port 9093"* ]]
+	[[ ${lines[0]} == *"specifies port 29093 for the only voter, but that voter listens on port 9093"* ]]
 	run -1 kmeta - < <(changed single 'compression.type=a\u001b[2J')
 	[[ $output == *"is 'a?[2J'"* ]]
 }
@@ -226,16 +226,16 @@ codes() {
 	run -0 kmeta - <kafka.env
 	[ "$(codes --config=- "$quorum/node-1" <kafka.env | cut -d ' ' -f 1)" = other-node-id ]
 	run -0 kmeta - < <(grep -v LISTENER_NAMES kafka.env)
-	[[ ${lines[0]} == "not checked: "* && ${lines[1]} == *"controller.listener.names is missing"*"(unless the image sets it)" ]]
+	[[ ${lines[0]} == "not checked: "* && ${lines[1]} == *"controller.listener.names is missing"*"(unless the container image sets it)" ]]
 	[[ $(grep -v LISTENER_NAMES kafka.env | codes --config=- "$quorum/node-1") == *bad-settings* ]]
 	run -0 kmeta - < <(changed broker | grep -v ^listeners | as_variables KAFKA_)
 	[[ $output == "settings accepted: "* ]]
 	run -0 kmeta - < <(changed broker | grep -v ^sasl.enabled | as_variables KAFKA_CFG_)
-	[[ $output == *"(unless the image sets sasl.enabled.mechanisms)"* ]]
+	[[ $output == *"(unless the container image sets sasl.enabled.mechanisms)"* ]]
 	run -0 kmeta - < <(cat kafka.env && echo KAFKA_PORT=tcp://192.0.2.1:9092)
 	[[ $output == *enableServiceLinks* ]]
 	run -0 kmeta - < <(changed controller | grep -v listener.names | as_variables KAFKA_CFG_)
-	[[ $output == *"(unless the image sets it)"* ]]
+	[[ $output == *"(unless the container image sets it)"* ]]
 	run -1 kmeta - < <(changed controller node.id=9 | as_variables KAFKA_CFG_ && echo KAFKA_NODE_ID=2)
 	[[ ${lines[0]} == *"does not include this controller (node.id=9)"* ]]
 }

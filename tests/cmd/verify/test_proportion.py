@@ -57,7 +57,7 @@ def test_a_corrupt_old_snapshot_is_all_that_is_moved(number):
     old = kept.pop(number)
     flip(old, 200)
     screen = said('node-2', status=1)
-    assert f'{old.name}: CRC' in screen and 'incorrect state' not in screen + said('verify', 'node-2', status=1)
+    assert f'{old.name}: CRC' in screen and 'incorrect metadata' not in screen + said('verify', 'node-2', status=1)
     Path('plan.sh').write_text(said('info', '-o', 'sh', 'node-2', status=1))
     run('sh', 'plan.sh')
     assert snapshots('node-2') == kept and said('verify', 'node-2').startswith('clean')

@@ -162,7 +162,7 @@ def hold_losses(quorum, winner, election, is_restored):
     start = winner.restored[0] if winner.restored else 0
     lost = {node.id: lacks(winner, node.log[start:]) for node in quorum.nodes if not node.restored}
     named = {int(node): (int(first), int(last), words)
-             for node, first, last, words in re.findall(r'node (\d+) loses offsets (\d+)\.\.(\d+), ([a-z ]+)', said)
+             for node, first, last, words in re.findall(r'node (\d+) loses offsets (\d+)\.\.(\d+) \(([a-z ]+)', said)
              if int(node) in lost}
     assert set(named) == {node for node in lost if lost[node]}, f'node {winner.id} takes records from others'
     assert set(named) == set(election['losingRecords']) & lost.keys(), 'the key contradicts the words'
@@ -219,7 +219,7 @@ def hold(quorum, summary, status, accidents, knows_voters):
     assert not knows_voters or all(node in possible for node in quorum.nodes if node.id in said and node.voters), 'one cannot win'
     for node in possible:
         hold_losses(quorum, node, elections[node.id], 'restore' in accidents)
-    if quorum.is_dynamic and 'for example, after a restore' in summary['first']:
+    if quorum.is_dynamic and 'this can happen after a restore' in summary['first']:
         hold_cure(quorum, summary['steps'][0])
     if summary.get('startFirst'):
         hold_order(quorum, summary)

@@ -37,7 +37,7 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 	for question in image 'image --problems' report 'history --brokers'; do
 		# shellcheck disable=SC2086 # several words
 		run -0 --separate-stderr kmeta $question --accept-unknown "$records"
-		[[ $(grep -c 511 <<<"$stderr") = 1 && $stderr == *"9 records of unknown record type 511 were not interpreted"* ]]
+		[[ $(grep -c 511 <<<"$stderr") = 1 && $stderr == *"9 records were not applied (unknown record type 511)"* ]]
 	done
 	run -2 kmeta image "$records" topics
 	[[ $output == topics/* ]]
@@ -134,7 +134,7 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 		[[ $output == *"bad: a.json: line $message"* ]]
 	done <<-'END'
 		s/"int32"/"int33"/|6: Owner: "type" is not a known
-		s/"int16"/"Part"/|12: Part: "fields" exceed the limit of 256
+		s/"int16"/"Part"/|12: Part: "fields" exceeds the limit of 256
 		s/"0-1"/"1-0"/|4: S3BucketRecord: "validVersions" is not a version range
 		s/600/-1/|3: S3BucketRecord: "apiKey"
 		s/"Owner"/"a b"/|6: a b: "name"

@@ -41,15 +41,15 @@ PATH=$KMETA_BIN:$PATH
 	[[ ${lines[-1]} == *"set leaderId to -1 in the quorum-state file of node 0 ("*"then start nodes 0 and 1"* ]]
 }
 
-@test "a log that ends inside a batch of another cannot follow it" {
+@test "a log that ends inside a batch of another has diverged from it" {
 	run -1 kmeta info "$cases"/log-ends-inside-a-batch/node-*
-	[[ $output == *"node 2: its log ends at offset 7, inside a batch of node 1"* ]]
-	[[ $output == *"first: node 2 cannot follow node 1"* ]]
+	[[ $output == *"node 2: log end offset 7 is not a batch boundary in the log of node 1"* ]]
+	[[ $output == *"first: node 2 has diverged from node 1"* ]]
 }
 
 @test "brokers and further log directories are no broken quorum" {
 	run -0 kmeta info "$cases/broker-disk-has-no-fault"
-	[[ $output == *"all is well"*": this disk belongs to a broker"* ]]
+	[[ $output == *"all is well"*": this node is a broker"* ]]
 	run -0 kmeta info "$quorum"/node-1[12]
 	[[ $output == *"all is well"* ]]
 	mkdir second

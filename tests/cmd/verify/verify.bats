@@ -198,7 +198,7 @@ spoilt_node() {
 		"$(sed -nE 's/^\.It Sy ([a-z-]+) Ta (error|warning|note) Ta .*/\1 \2/p' "$project/man/kmeta.7" | sort)" ]
 	run -1 grep -E '^  .{82}' <<<"$output"
 	refused "'crc-mismach'; see --explain=all; did you mean crc-mismatch?" --explain=crc-mismach
-	refused "--explain does not accept an input, but got '$segment'" --explain=slack "$segment"
+	refused "--explain takes no input (unexpected argument '$segment')" --explain=slack "$segment"
 }
 
 @test "--explain takes the code of a problem" {
@@ -406,7 +406,7 @@ is_unread() {
 @test "a checkpoint is recognized under any name" {
 	cp "$checkpoint" backup
 	ends 0 backup
-	[[ ${lines[2]} == *"  odd-name  "*"unexpected file name; expected OFFSET-EPOCH.checkpoint, with"* ]]
+	[[ ${lines[2]} == *"  odd-name  "*"unexpected file name; expected OFFSET-EPOCH.checkpoint (20-digit offset,"* ]]
 	[[ $output == "clean"*" 182 records" ]]
 }
 
@@ -693,7 +693,7 @@ is_unread() {
 	[ "$(summary '[.firstLostOffset, .lastLostOffset]' a)" = '[309,309]' ]
 	{ head -c 292 "$segment"; printf 'between batches'; tail -c +293 "$segment"; } >00000000000000000000.log
 	ends 1 00000000000000000000.log
-	[[ ${lines[2]} == *"; 15 bytes lost, no records are missing" ]]
+	[[ ${lines[2]} == *"; 15 bytes lost, but no records are missing" ]]
 	[[ ${lines[-1]} == *"; 15 bytes lost" ]]
 }
 
@@ -703,11 +703,11 @@ is_unread() {
 	poke a/__cluster_metadata-0/00000000000000000730.log 400
 	verify -o json a
 	jq -es 'map(select(.code == "not-checked")) | length == 3 and (.[0] |
-		.message == "replay ends here (crc-mismatch): later records may depend on the missing ones" and
+		.message == "replay ends here (crc-mismatch): later records may depend on records that are missing" and
 		(.file | endswith("310.log")) and .position == 316 and .offset == 316) and (.[1] |
 		.message == "replay resumes here from snapshot @580" and
 		(.file | endswith("310.log")) and .offset == 580) and (.[2] |
-		.message == "replay ends here (crc-mismatch): later records may depend on the missing ones" and
+		.message == "replay ends here (crc-mismatch): later records may depend on records that are missing" and
 		(.file | endswith("730.log")))' <<<"$output"
 	# Without replay, there is no such finding.
 	[ "$(found --skip=meaning a)" = crc-mismatch ]
@@ -750,7 +750,7 @@ is_unread() {
 	node a
 	touch a/__cluster_metadata-0/00000000000000000000.log.swap
 	ends 0 a
-	[[ $output == *"  1 file left by an interrupted write"* ]]
+	[[ $output == *"  1 file left over from an interrupted write"* ]]
 }
 
 # ---- order and epochs ----
@@ -798,12 +798,12 @@ is_unread() {
 	node a
 	rm a/__cluster_metadata-0/00000000000000000310.log
 	ends 1 a
-	[[ $output == *"not-checked "*"replay ends here: records are missing"* ]]
+	[[ $output == *"not-checked "*"replay ends here: later records may depend on records that are missing"* ]]
 	# No record may be missing between the lost ones and the checkpoint.
 	[[ $output != *"replay goes on"* ]]
 	cp "$checkpoint" a/__cluster_metadata-0/00000000000000000740-0000000002.checkpoint
 	verify -o json a
-	jq -es 'map(select(.code == "not-checked").message) == ["replay ends here: records are missing, and later ones may depend on them",
+	jq -es 'map(select(.code == "not-checked").message) == ["replay ends here: later records may depend on records that are missing",
 		"replay resumes here from snapshot @740"]' <<<"$output"
 }
 
@@ -883,7 +883,7 @@ is_unread() {
 		chmod -R u+w $name
 	done
 	ends 0 a b
-	[[ $output == *"b/meta.properties"*"  note     same-directory "*"one is a copy of the other"* ]]
+	[[ $output == *"b/meta.properties"*"  note     same-directory "*"one directory is a copy of the other"* ]]
 	sed -i 's/^directory.id=.*/directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A/' b/meta.properties
 	ends 1 a b
 	[[ $output == *"  warning  same-node-id  "*"duplicate node.id 2, also used by a/"* ]]
@@ -949,11 +949,11 @@ is_unread() {
 @test "nodes that cannot be compared are reported, and the others are compared" {
 	ends 0 --only=nodes - "$quorum/node-1" "$quorum/node-2" <"$segment"
 	[ "$(grep -c not-checked <<<"$output")" -eq 1 ]
-	[[ ${lines[2]} == *"not compared with the others: standard input can be read only once" ]]
+	[[ ${lines[2]} == *"not compared with the other nodes: standard input can be read only once" ]]
 	mkdir new
 	cp "$checkpoint" new
 	ends 0 --only=nodes "$quorum/node-1" new "$quorum/node-2"
-	[ "$(grep not-checked <<<"$output")" = "  note     not-checked         not compared with the others: it has no segments" ]
+	[ "$(grep not-checked <<<"$output")" = "  note     not-checked         not compared with the other nodes: the directory has no segments" ]
 	ends 0 --only=nodes --fail-on=note new
 	node b
 	poke b/__cluster_metadata-0/00000000000000000730.log 12
@@ -1082,7 +1082,7 @@ verify_slowly() {
 	"$KMETA_BIN/kmeta-snapshot" -q --force --out=state.checkpoint .
 	mv state.checkpoint __cluster_metadata-0/00000000000000101174-0000000003.checkpoint
 	[ "$(found .)" = other-name ]
-	"$KMETA_BIN/kmeta-verify" . | grep -qF "the log ends at 1174 and covers that offset: Kafka will delete the log on the next startup"
+	"$KMETA_BIN/kmeta-verify" . | grep -qF "the log ends at 1174 and already contains every record the snapshot covers: Kafka will delete the log on the next startup"
 }
 
 @test "an incomplete batch that does not grow is damage" {
@@ -1401,7 +1401,7 @@ altered() {
 	ends 1 --release 3.9 a
 	[[ $output == *"  error    wrong-release       byte 384 (offset 4): metadata.version 27 needs Kafka 4.1 or later"* ]]
 	[[ ${lines[0]} == "cannot start: Kafka 3.9 cannot start from it"* ]]
-	refused "--release: unknown or unsupported release '9.9': use 3.3 to 4.4" --release 9.9 a
+	refused "--release: unknown or unsupported release '9.9'; expected 3.3 to 4.4" --release 9.9 a
 	ends 0 "$TESTDATA/real/kraft-3.0/node-1"
 	[[ ${lines[0]} == "clean: Kafka 3.3 to 3.9 can start from "* ]]
 	# A directory that is not that of a partition, which a broker refuses.
@@ -1526,7 +1526,7 @@ altered() {
 	ends 0 --only=start --unstable c
 	sed -i 's/^directory.id=.*/directory.id=Zz1Zz1Zz1Zz1Zz1Zz1Zz1A/' c/meta.properties
 	ends 1 --only=start c
-	[[ $output == *"  error    never-leads "*"the only voter is node 1 with directory AA1AA1AA1AA1AA1AA1AA1A, but this is node 1 with directory Zz1Zz1Zz1Zz1Zz1Zz1Zz1A"* ]]
+	[[ $output == *"  error    never-leads "*"the only voter is node 1 with directory ID AA1AA1AA1AA1AA1AA1AA1A, but this is node 1 with directory ID Zz1Zz1Zz1Zz1Zz1Zz1Zz1A"* ]]
 }
 
 @test "whether Kafka starts on a directory without records" {

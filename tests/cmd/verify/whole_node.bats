@@ -66,7 +66,7 @@ cured() {
 @test "a partition whose folder is gone is named before it begins empty" {
 	mv data/orders-1 elsewhere
 	run -1 kmeta data
-	[[ ${lines[0]} == "at risk: "* && $output == *"the partition directory: orders-1"*"first: these records are not on any of the disks"* ]]
+	[[ ${lines[0]} == "at risk: "* && $output == *"the partition directory: orders-1"*"first: these records were not found in any input"* ]]
 	run -1 kmeta verify data
 	[[ $output == *"missing-partition"*"up to offset 9"*"no other replica"* ]]
 	tar cf data.tar data
@@ -142,7 +142,7 @@ cured() {
 @test "an edited node.id is put back" {
 	sed -i 's/^node.id=1/node.id=1001/' data/meta.properties
 	run -1 kmeta verify data
-	[[ $output == *"other-node-id"*"has node.id 1001"*", but the log assigns this directory to node 1"* ]]
+	[[ $output == *"other-node-id"*"node.id is 1001"*", but the log assigns this directory to node 1"* ]]
 	cured data
 	diff <(grep -v '^#' data/meta.properties | sort) <(grep -v '^#' "$TESTDATA/nodes/single/data/meta.properties" | sort)
 }
@@ -294,7 +294,7 @@ PYTHON
 	cp -r data "$public"
 	chmod -R a+rX "$public"
 	run -0 as_nobody "$KMETA_BIN/kmeta-info" "$public/data"
-	[[ $output == *"you (user 65534) do not have permission to write"*"owned by user 0"* ]]
+	[[ $output == *"the current user (65534) cannot write to"*"owned by user 0"* ]]
 }
 
 @test "a partition of root among the files of Kafka's user" {
