@@ -47,7 +47,9 @@ def expect_records_to_stay(c):
 
 
 def put_into_file(c, text):
-    c.set(dict(re.findall(r'put ([a-z.]+)=(\S+) into', text)))
+    configs = dict(re.findall(r'\b[Ss]et ([a-z.]+)=(\S+) in ', text))
+    assert configs, text
+    c.set(configs)
 
 
 def output_of(c, node=1):
