@@ -8,7 +8,6 @@
 
 #include "cluster/problems/rule.h"
 #include "cluster/state/partial.h"
-#include "common/options/tables.h"
 #include "core/select/shell_path.h"
 
 static const struct option_word image_formats[] = {

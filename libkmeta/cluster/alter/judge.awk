@@ -272,9 +272,14 @@ function report(n,    line) {
 		print_change(n, "")
 	if (question != "all" || verdict[n] == "")
 		return
-	if (verdict[n] == "go" && outcome[n] == "made")
+	if (verdict[n] != "go") {
+		line = verdict[n]
+	} else if (outcome[n] == "made") {
 		set_flag("pending")
-	line = verdict[n] != "go" ? verdict[n] : outcome[n] == "made" ? "Kafka accepted the request, but does not show the change" : "would be changed"
+		line = "Kafka accepted the request, but does not show the change"
+	} else {
+		line = "would be changed"
+	}
 	print_change(n, ": " line)
 }
 

@@ -107,10 +107,11 @@ static struct blame blame_controller(int32_t id)
 static void cure_ghost(struct problems *p, int32_t id)
 {
 	if (p->image->moment.level < FIRST_UNREGISTERED_CONTROLLERS) {
-		problem_next(
-			p,
-			"check whether controller %d is still fetching. If it is permanently gone, remove it with kmeta recover --ignore=controllers/%d " CANNOT_UNREGISTER,
-			id, id);
+		problem_next(p,
+		             "check whether controller %d is still fetching. If it is "
+		             "permanently gone, remove it with kmeta recover "
+		             "--ignore=controllers/%d " CANNOT_UNREGISTER,
+		             id, id);
 		problem_put_tool(p, "kafka-metadata-quorum.sh");
 		problem_command(p, " describe --replication");
 		return;

@@ -28,9 +28,8 @@ enum { TIME_ENTRY = 12 };
 char *logdir_join(const char *directory, const char *name)
 {
 	const bool slash = *directory && !*port_basename(directory);
-	char *path;
 
-	return asprintf(&path, "%s%s%s", directory, slash ? "" : "/", name) < 0 ? NULL : path;
+	return string_format("%s%s%s", directory, slash ? "" : "/", name);
 }
 
 static bool append(struct logdir_files *files, struct logdir_file file, const char *directory,
@@ -283,7 +282,8 @@ bool logdir_last_time(const char *segment, int64_t *offset, int64_t *millisecond
 	if (size < 4 || strcmp(segment + size - 4, ".log") != 0 ||
 	    !logdir_segment_name(segment, offset))
 		return false;
-	if (asprintf(&path, "%.*stimeindex", (int)size - 3, segment) >= 0) {
+	path = string_format("%.*stimeindex", (int)size - 3, segment);
+	if (path) {
 		fd = stream_open_member(path, &ignored);
 		free(path);
 	}

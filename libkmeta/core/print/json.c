@@ -356,9 +356,11 @@ static void json_unknown_type(struct kmeta_buffer *out, const struct kmeta_recor
 	const char *name = kmeta_type_name(record->control, record->type);
 
 	buffer_text(out, ",\"type\":");
-	if (name)
-		scalar_string(out, bytes_of(name));
-	else if (record->type < 0 && !record->control)
+	if (name) {
+		buffer_char(out, '"');
+		buffer_text(out, name);
+		buffer_char(out, '"');
+	} else if (record->type < 0 && !record->control)
 		buffer_text(out, "null");
 	else
 		buffer_format(out, "\"UNKNOWN(%d)\"", record->type);

@@ -168,10 +168,9 @@ static int make_work(struct place *p)
 {
 	int error = 0;
 
-	if (asprintf(&p->work, "%s/.%s.XXXXXX", p->parent, port_basename(p->target)) < 0) {
-		p->work = NULL;
+	p->work = string_format("%s/.%s.XXXXXX", p->parent, port_basename(p->target));
+	if (!p->work)
 		return ENOMEM;
-	}
 	if (!mkdtemp(p->work))
 		error = errno;
 	else if (!note_made(p, strdup(p->work), true)) {
