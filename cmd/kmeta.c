@@ -86,13 +86,22 @@ static void become_built_in(const char *name, int argc, char **argv)
 			exit(built_in[i].main(argc, argv));
 }
 
+/* Accepts "kmeta-dump" for "dump", since the manuals have the full names. */
+static const char *short_name(const char *name)
+{
+	static const char prefix[] = "kmeta-";
+
+	return strncmp(name, prefix, sizeof(prefix) - 1) ? name : name + sizeof(prefix) - 1;
+}
+
 /* Runs a command under the name that the user typed. Returns only if there is no such command. */
 static void become_command(const char *name, const char *typed, int argc, char **argv)
 {
 	char *const first = argv[0];
 	char title[NAME_MAX];
 
-	snprintf(title, sizeof(title), SIBLING_TYPED "%s", typed);
+	snprintf(title, sizeof(title), "%s%s", short_name(typed) == typed ? SIBLING_TYPED : "",
+	         typed);
 	argv[0] = title;
 	become_built_in(name, argc, argv);
 	sibling_become(name, argv);
@@ -229,14 +238,6 @@ static int help_command(const char *typed)
 	return refuse_command(name);
 }
 
-/* Accepts "kmeta-dump" for "dump", since the manuals have the full names. */
-static const char *short_name(const char *name)
-{
-	static const char prefix[] = "kmeta-";
-
-	return strncmp(name, prefix, sizeof(prefix) - 1) ? name : name + sizeof(prefix) - 1;
-}
-
 /* Returns only if the program was not called by the name of a command that is inside. */
 static void answer_to_link(int argc, char **argv)
 {
@@ -294,7 +295,7 @@ int main(int argc, char **argv)
 		return fflush(stdout) == 0 ? EXIT_CLEAN : EXIT_TROUBLE;
 	}
 	become_table(name, argc - 1, argv + 1);
-	become_command(name, name, argc - 1, argv + 1);
+	become_command(name, argv[1], argc - 1, argv + 1);
 	if (!strcmp(name, "recover") && is_for_snapshot(argv))
 		become_command("snapshot", name, argc - 1, argv + 1);
 	if (!strncmp(name, "--explain", strlen("--explain")))

@@ -27,7 +27,7 @@ STATIC_PLATFORMS = ('manylinux2014', 'manylinux_2_17', 'musllinux_1_1')
 LAUNCHER = """#!/bin/sh
 self=$0
 [ ! -L "$self" ] || self=$(readlink -f "$self")
-exec "${self%/*}/kmeta" NAME "$@"
+exec "${self%/*}/kmeta" kmeta-NAME "$@"
 """
 
 

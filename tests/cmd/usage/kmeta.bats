@@ -55,6 +55,8 @@ kmeta() {
 		kmeta $name --no-such-option
 		[[ $stderr == "kmeta $name: unknown option"*"(kmeta $name --help)" ]]
 	done
+	kmeta kmeta-dump --no-such-option
+	[[ $stderr == "kmeta-dump: unknown option"* ]]
 	ln -s "$KMETA_BIN" "kmeta 1.1"
 	run "kmeta 1.1/kmeta-dump" --no-such-option
 	[[ $output == "kmeta-dump: unknown option"* ]]
