@@ -3,6 +3,8 @@
 #ifndef COMMON_COMMAND_H
 #define COMMON_COMMAND_H
 
+#include <stdarg.h>
+
 #include <kmeta.h>
 
 #include "core/base/finding.h"
@@ -161,6 +163,8 @@ bool common_report(void *context, const struct kmeta_finding *finding);
 
 /* Prints a note, unless --quiet is given. */
 __attribute__((format(printf, 2, 3))) void common_note(struct common *c, const char *format, ...);
+__attribute__((format(printf, 2, 0))) void common_vnote(struct common *c, const char *format,
+                                                        va_list arguments);
 
 /* Notes that records of a state had tagged fields that kmeta does not know, and what follows. */
 void common_note_unknown_tags(struct common *c, const struct kmeta_image *state,

@@ -236,6 +236,12 @@ def test_a_misspelt_name_in_a_list_warns():
         assert len(list(kmeta.records(node, topic='orders, paymnts'))) == 70
 
 
+def test_a_long_unknown_name_warns():
+    name = 'x' * 600
+    with pytest.warns(UserWarning, match=f"no topic named '{name}'"):
+        assert len(list(kmeta.records(node, topic=f'orders,{name}'))) == 70
+
+
 @pytest.mark.parametrize('offset', [100, 5200])
 def test_spark_raises_for_a_state_that_is_not_fully_known(offset, tmp_path):
     subprocess.run(['tar', '-xf', testdata / 'aged/aged-quorum-4.3.1.tar.xz', '-C', tmp_path, 'node-1'], check=True)

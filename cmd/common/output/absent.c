@@ -3,7 +3,6 @@
 #include "absent.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "cluster/state/partial.h"
@@ -26,13 +25,11 @@ void absent_check_word(const struct common *c, const char *word)
 
 void absent_nothing(struct common *c, const char *format, ...)
 {
-	char text[sizeof(((struct kmeta_finding *)0)->message)];
 	va_list arguments;
 
 	va_start(arguments, format);
-	vsnprintf(text, sizeof(text), format, arguments);
+	common_vnote(c, format, arguments);
 	va_end(arguments);
-	common_note(c, "%s", text);
 	c->different = true;
 }
 

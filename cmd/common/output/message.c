@@ -109,21 +109,27 @@ void common_say_unknown(struct common *c)
 	c->unknown = (struct unknown_tally){ 0 };
 }
 
-void common_note(struct common *c, const char *format, ...)
+void common_vnote(struct common *c, const char *format, va_list arguments)
 {
 	struct kmeta_buffer line = { 0 };
-	va_list arguments;
 	char *text;
 
 	if (c->quiet)
 		return;
-	va_start(arguments, format);
 	if (vasprintf(&text, format, arguments) < 0)
 		text = NULL;
-	va_end(arguments);
 	kmeta_buffer_format(&line, "%s: %s", c->out.command, text ? text : "out of memory");
 	free(text);
 	say_line(c, &line);
+}
+
+void common_note(struct common *c, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	common_vnote(c, format, arguments);
+	va_end(arguments);
 }
 
 void common_note_unknown_tags(struct common *c, const struct kmeta_image *state,
