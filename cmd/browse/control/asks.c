@@ -99,7 +99,7 @@ void ask_filter(struct screen *s)
 {
 	ask(s, '&', "", enter_filter);
 	if (!s->model->filter.text)
-		model_say(s->model, "filters (as in kmeta-dump): type= topic= partition= broker= "
+		model_say(s->model, "filters (as in kmeta dump): type= topic= partition= broker= "
 		                    "offset=A..B time= epoch= or text");
 }
 

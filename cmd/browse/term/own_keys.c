@@ -12,31 +12,25 @@
 
 enum { LINE_LIMIT = 256, FILE_LIMIT = 4096 /* lines */ };
 
-static enum kmeta_status wrong_line(struct kmeta_finding *why, const char *path, int number,
-                                    const char *what, const char *word)
-{
-	/* finding_refuse() would replace the tabs and other controls of the quoted line. */
-	finding_refuse(why, KMETA_BAD_ARGUMENT, path, "%s", what);
-	snprintf(why->message, sizeof(why->message), "line %d: %s '%.60s'", number, what, word);
-	return KMETA_FAILED;
-}
-
 static enum kmeta_status take_key_line(struct own_keys *keys, char *line, int number,
                                        const char *path, bool (*is_action)(const char *name),
                                        struct kmeta_finding *why)
 {
 	static const char blanks[] = " \t\r\n";
-	const char *at = line + strspn(line, blanks);
+	const char *key = line + strspn(line, blanks), *at = key;
 	struct own_key *own = &keys->at[keys->count];
 	size_t size;
 
 	if (!*at || *at == '#')
 		return KMETA_OK;
 	if (keys->count == OWN_KEYS)
-		return wrong_line(why, path, number, "too many key bindings at", at);
+		return finding_refuse(why, KMETA_BAD_ARGUMENT, path,
+		                      "line %d: too many key bindings (limit: %d)", number,
+		                      OWN_KEYS);
 	own->key = press_parse(&at);
-	if (own->key == PRESS_NONE || !*at || !strchr(blanks, *at))
-		return wrong_line(why, path, number, "unknown key in", at);
+	if (own->key == PRESS_NONE || (*at && !strchr(blanks, *at)))
+		return finding_refuse(why, KMETA_BAD_ARGUMENT, path, "line %d: unknown key '%.*s'",
+		                      number, (int)strcspn(key, blanks), key);
 	at += strspn(at, blanks);
 	size = strcspn(at, blanks);
 	line[(size_t)(at - line) + size] = '\0';
@@ -44,7 +38,7 @@ static enum kmeta_status take_key_line(struct own_keys *keys, char *line, int nu
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, path,
 			"line %d: unknown action '%.60s'; to list actions, press ':' then Tab in "
-			"kmeta-browse",
+			"kmeta browse",
 			number, at);
 	memcpy(own->name, at, size + 1);
 	keys->count++;

@@ -78,6 +78,9 @@ names() {
 		[ "$status" -eq 2 ] || { echo "$line" && false; }
 		said 'keys: line 2: '
 	done
+	printf 'xy\tdown\n' >keys
+	browse --keys=keys "$node"
+	said "line 1: unknown key 'xy'"
 	browse --keys=no-such-file "$node"
 	[ "$status" -eq 2 ]
 	said 'no-such-file: No such file'
