@@ -306,7 +306,7 @@ static void page_bars(struct report *r)
 	for (size_t i = 0; i < BINS; i++)
 		most = sum_of(&r->bins.at[i]) > most ? sum_of(&r->bins.at[i]) : most;
 	begin_chart(r, "Events over time: errors, warnings, notes", severity_key, CHART + AXIS);
-	PUT(r, "<text x=\"0\" y=\"12\">%lld events</text>", (long long)most);
+	PUT(r, "<text x=\"0\" y=\"12\">%lld event%s</text>", (long long)most, most == 1 ? "" : "s");
 	for (size_t i = 0; i < BINS; i++) {
 		const double x = x_of(r, bin_start(r, i));
 		double y = CHART;
@@ -358,7 +358,8 @@ static void page_counts(struct report *r)
 	}
 	begin_chart(r, "Under-replicated and leaderless partitions over time", partition_key,
 	            CHART + AXIS);
-	PUT(r, "<text x=\"0\" y=\"12\">%lld partitions</text>", (long long)most);
+	PUT(r, "<text x=\"0\" y=\"12\">%lld partition%s</text>", (long long)most,
+	    most == 1 ? "" : "s");
 	for (size_t i = 0; i < BINS; i++) {
 		const struct bin *bin = &r->bins.at[i];
 		const int64_t time = bin_start(r, i);
@@ -466,9 +467,9 @@ static void page_downtime(struct report *r, enum kmeta_downtime_kind kind, const
 	if (!d.partitions)
 		return;
 	PUT(r,
-	    "<h2>%s</h2>\n<p>%lld partitions, %lld at the end</p>\n<table><thead><tr>"
+	    "<h2>%s</h2>\n<p>%lld partition%s, %lld at the end</p>\n<table><thead><tr>"
 	    "<th scope=\"col\">Partition</th><th scope=\"col\">How long</th></tr></thead><tbody>\n",
-	    title, (long long)d.partitions, (long long)d.still);
+	    title, (long long)d.partitions, d.partitions == 1 ? "" : "s", (long long)d.still);
 	for (size_t i = 0; i < d.worst_count; i++) {
 		struct kmeta_buffer text = { 0 };
 

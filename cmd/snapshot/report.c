@@ -68,14 +68,17 @@ static void say_left_out(const struct snapshot *s, struct kmeta_buffer *out)
 	names_put_counts(out, s->left_out);
 	kmeta_buffer_add(out, "\n", 1);
 	if (s->topics_without_partitions)
-		kmeta_buffer_format(out, "warning: %lld topics have no partitions\n",
-		                    (long long)s->topics_without_partitions);
+		kmeta_buffer_format(out, "warning: %lld %s no partitions\n",
+		                    (long long)s->topics_without_partitions,
+		                    s->topics_without_partitions == 1 ? "topic has"
+		                                                      : "topics have");
 	if (s->partitions_without_brokers)
-		kmeta_buffer_format(
-			out,
-			"warning: %lld partitions have replicas on omitted brokers; the replicas "
-			"will return when those brokers register\n",
-			(long long)s->partitions_without_brokers);
+		kmeta_buffer_format(out,
+		                    "warning: %lld %s replicas on omitted brokers; the replicas "
+		                    "will return when those brokers register\n",
+		                    (long long)s->partitions_without_brokers,
+		                    s->partitions_without_brokers == 1 ? "partition has"
+		                                                       : "partitions have");
 	if (s->configs_without_brokers)
 		kmeta_buffer_format(out, "warning: configs that belong to omitted brokers: %lld\n",
 		                    (long long)s->configs_without_brokers);
