@@ -13,7 +13,9 @@ pressed() {
 	local seed=${KMETA_TEST_SEED:-$((RANDOM * 32768 + RANDOM))}
 	echo "KMETA_TEST_SEED=$seed"
 	export XDG_STATE_HOME=$PWD/state
-	printf '%s\n' "$@" | shuf -n "$(rounds $#)" --random-source=<(yes "$seed") |
+	# In a prompt for a file to write, Tab must not complete to the link to testdata.
+	mkdir empty && cd empty || return
+	printf '../%s\n' "$@" | shuf -n "$(rounds $#)" --random-source=<(yes "$seed") |
 		xargs -P 4 -n 16 python3 "$scripts/press_by_lot.py" "$seed" "$KMETA_BIN/kmeta-browse"
 }
 
