@@ -71,6 +71,8 @@ def cluster():
     spark = with_s3a(SparkSession.builder.master('local-cluster[2,1,1024]').appName('kmeta')
              .config('spark.ui.enabled', 'false').config('spark.ui.showConsoleProgress', 'false')
              .config('spark.sql.shuffle.partitions', '4')
+             # Snappy loads its musl library if musl is installed, as it is for make static.
+             .config('spark.sql.parquet.compression.codec', 'gzip')
              # An executor must not find the commands or the package by chance.
              .config('spark.executorEnv.KMETA_BIN', '/nonexistent').config('spark.executorEnv.PYTHONPATH', '')
              .config('spark.worker.cleanup.enabled', 'true')).getOrCreate()
