@@ -119,7 +119,7 @@ static void check_arrays(const struct partition_check *c, const struct partition
 
 		if (has_changed(c, i))
 			check_replica_twins(c, s, i);
-		/* A reassignment leaves the last known ELR as it is. */
+		/* lastKnownElr holds the previous leader, which may no longer be a replica. */
 		if (i != PARTITION_REPLICAS && i != PARTITION_LAST_KNOWN_ELR)
 			check_within(c, s, i);
 	}
