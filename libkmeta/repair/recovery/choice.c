@@ -257,14 +257,17 @@ static enum kmeta_status explain_edit(struct recovery *s, struct kmeta_finding *
 {
 	struct differences d = { .s = s };
 
-	if (!s->edit.on_disks) {
-		buffer_text(&s->text,
-		            "not checked: there is no metadata log to compare the dump with, so "
-		            "topics and configs missing from the dump may be lost. Add every "
-		            "node's log directory to the command\n");
+	if (!s->edit.is_checked) {
+		buffer_format(&s->text,
+		              "not checked: %s, so topics and configs missing from the dump may be "
+		              "lost. Add every node's log directory to the command\n",
+		              s->edit.on_disks
+		                      ? "the metadata on disk is older than the dump"
+		                      : "there is no metadata log to compare the dump with");
 		s->warns_of_loss = true;
-		return KMETA_OK;
 	}
+	if (!s->edit.on_disks)
+		return KMETA_OK;
 	if (kmeta_diff(s->edit.on_disks, s->state, say_edit, &d, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (!d.all)

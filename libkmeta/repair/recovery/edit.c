@@ -94,6 +94,9 @@ static enum kmeta_status compare_with_disks(struct recovery *s, struct disk_list
 	e->newest_disk = disks.at[merge_newest_copy(merge)]->info.address;
 	e->on_disks =
 		source_state_of(s, merge, NULL, (struct kmeta_point){ .kind = KMETA_POINT_END });
+	e->is_checked = e->on_disks && s->state &&
+	                e->on_disks->moment.epoch >= s->state->moment.epoch &&
+	                e->on_disks->moment.end_offset >= s->state->moment.end_offset;
 	if (e->state)
 		original = source_state_of(
 			s, merge, NULL,

@@ -41,10 +41,10 @@ static bool is_proved_current(const struct recovery *s)
 	return s->is_current && !s->is_old;
 }
 
-/* Without the disks' own state, any config may have been removed from a text. */
+/* Without an equally recent state on disk, any config may have been removed from a text. */
 static bool is_text_unchecked(const struct recovery *s)
 {
-	return s->edit.text && !s->edit.on_disks && !s->is_other_cluster;
+	return s->edit.text && !s->edit.is_checked && !s->is_other_cluster;
 }
 
 static bool needs_hold(const struct holding *h, struct kmeta_bytes topic)

@@ -54,7 +54,8 @@ struct edit {
 	struct kmeta_image *on_disks;      /* at the end of the other logs; NULL: unknown */
 	const char *newest_disk;           /* the most advanced of those */
 	struct byte_set entities, leaders; /* what was edited; in the second, only leader or ISR */
-	bool is_known; /* the disks have the original, so these sets are complete */
+	bool is_known;   /* the disks have the original, so these sets are complete */
+	bool is_checked; /* "on_disks" is not older than the state to recover */
 	bool is_snapshot, is_dropped;
 };
 

@@ -213,7 +213,7 @@ struct objections {
 static bool may_lead_by_edit(const struct edit *edit, const struct objection *o)
 {
 	const struct topic *topic =
-		edit->on_disks ? image_topic(edit->on_disks, o->partition->topic->id) : NULL;
+		edit->is_checked ? image_topic(edit->on_disks, o->partition->topic->id) : NULL;
 	const struct partition *before =
 		topic ? image_partition(edit->on_disks, topic, o->partition->id) : NULL;
 

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """kmeta recover with a snapshot that was edited as JSON: the edit is in the result, and costs no records."""
 import json
+import os
 import shlex
+import shutil
 from pathlib import Path
 
 import pytest
@@ -66,6 +68,36 @@ def test_without_the_disks_all_topics_are_held_and_quiet_says_so():
     assert held() == {'ledger', 'prices', '__consumer_offsets'}
 
 
+@pytest.mark.parametrize('is_truncated', [False, True], ids=['zeroed', 'truncated'])
+@pytest.mark.parametrize('percent', [0, 5, 20, 50, 90])
+def test_removed_configs_are_held_if_the_metadata_on_disk_is_corrupt(percent, is_truncated):
+    edit_latest(is_config)
+    log = Path(shutil.copytree(NODE, 'node')) / '__cluster_metadata-0'
+    for path in (*log.glob('*.log'), *log.glob('*.checkpoint')):
+        data = path.read_bytes()
+        at = len(data) * percent // 100
+        path.write_bytes(data[:at] if is_truncated else data[:at] + bytes(100) + data[at + 100:])
+    kmeta('recover', '--out=new', 'edited.json', 'node', statuses=(0, 1))
+    assert held() == {'ledger', 'prices', '__consumer_offsets'}
+
+
+def lagging_node(end):
+    """A copy of the node whose log ends cleanly at this offset, like that of a follower."""
+    log = Path(shutil.copytree(NODE, 'node')) / '__cluster_metadata-0'
+    next(log.glob('*.checkpoint')).unlink()
+    first_lost = json.loads(kmeta('dump', '--json', '--batch', f'--offset={end}', NODE).stdout)
+    os.truncate(next(log.glob('*.log')), first_lost['batch']['position'])
+    return 'node'
+
+
+@pytest.mark.parametrize('end', [10, 27, 31, 58, 68])
+def test_disks_that_end_before_the_dump_cannot_validate_it(end):
+    edit_latest(is_config)
+    said = recover('-q', lagging_node(end))
+    assert held() == {'ledger', 'prices', '__consumer_offsets'}
+    assert 'older than the dump' in said
+
+
 def test_quiet_does_not_hide_a_risk():
     assert 'at risk' in kmeta('recover', '-q', '--no-hold', '--ignore=config', '--out=new', NODE, statuses=(1,)).stderr
 
@@ -75,6 +107,19 @@ def test_a_broker_without_the_records_does_not_become_leader(replicas):
     edit_latest(lambda kind, data: kind == 'PARTITION_RECORD' and data.update(
         replicas=replicas, isr=replicas, leader=2, directories=['A' * 22] * len(replicas)))
     assert 'ledger-0' in recover(NODE, status=2)
+
+
+def test_an_outdated_isr_does_not_justify_a_new_leader():
+    def set_isr(*isr):
+        return lambda kind, data: kind == 'PARTITION_RECORD' and data.update(
+            replicas=[1, 2], isr=isr, leader=isr[0], eligibleLeaderReplicas=[], lastKnownElr=[], directories=['A' * 22] * 2)
+
+    edit(NODE, set_isr(1, 2))
+    kmeta('salvage', '--out=older', 'edited.json', statuses=(1,))
+    shutil.copytree(NODE, 'node', ignore=shutil.ignore_patterns('__*'))
+    shutil.move('older/__cluster_metadata-0', 'node')
+    edit_latest(set_isr(2))
+    assert 'may lose acknowledged records in ledger-0' in recover('--exact', 'node', status=1)
 
 
 @pytest.mark.parametrize(('name', 'value', 'status'), [
