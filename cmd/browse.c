@@ -221,7 +221,6 @@ static enum kmeta_status browse_run(struct common *common, struct kmeta_finding 
 {
 	struct browse_command *c = (struct browse_command *)common;
 	struct browser *b = &c->browser;
-	struct kmeta_point *point = &c->wishes.point;
 	struct input *in = common->inputs;
 	enum kmeta_status status = find_others(c, why);
 
@@ -229,11 +228,7 @@ static enum kmeta_status browse_run(struct common *common, struct kmeta_finding 
 		return KMETA_FAILED;
 	b->model.is_host = in->origin == ORIGIN_HOST;
 	c->wishes.has_point = strcmp(in->address, in->path) != 0;
-	/* Scripts count their keys from the start. */
-	if (c->wishes.has_point)
-		*point = in->window.until;
-	else if (c->wishes.print || c->wishes.keys)
-		point->kind = KMETA_POINT_START;
+	c->wishes.point = in->window.until;
 	common->address = in->path;
 	c->wishes.files = &common->configs;
 	if (c->wishes.keys_file) {

@@ -8,7 +8,7 @@
 #include "../../common/options/tables.h"
 #include "browser.h"
 #include "core/base/buffer.h"
-#include "core/select/address.h"
+#include "core/select/window.h"
 #include "session.h"
 #include "session_file.h"
 
@@ -113,19 +113,21 @@ static bool is_snapshot_word(const char *text)
 
 static void go_to_point(struct browser *b, const char *text)
 {
-	struct kmeta_point point;
+	struct window window = WINDOW_WHOLE;
 	struct kmeta_finding why;
 	struct extent extent;
+	bool is_of_since;
 
-	if (address_point(model_extent(&b->model, &extent), text, clock_now(), false, &point,
-	                  &why) != KMETA_OK) {
+	if (window_resolve(&window, model_extent(&b->model, &extent), NULL, text, clock_now(),
+	                   &is_of_since, &why) != KMETA_OK) {
 		model_complain(&b->model, "%s", why.message);
 		return;
 	}
-	/* The state at the cursor includes its record. */
-	point.value -= is_snapshot_word(text) && point.value > 0;
+	/* A time after the end gets a message, since its day may not be the intended one. */
+	if (window.until.kind == KMETA_POINT_OFFSET)
+		window_settle(&window, &extent);
 	way_push(&b->screen);
-	cursor_go_point(&b->model, point);
+	cursor_go_point(&b->model, window.until);
 }
 
 /*

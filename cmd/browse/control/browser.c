@@ -334,7 +334,10 @@ int browser_run(struct browser *b, const struct browser_wishes *wishes)
 	b->model.files = wishes->files;
 	if (wishes->terms)
 		filter_enter(&b->model, wishes->terms);
-	cursor_go_point(&b->model, wishes->point);
+	if (wishes->has_point)
+		cursor_go_point(&b->model, wishes->point);
+	else /* Scripts count their keys from the start. */
+		cursor_move(&b->model, wishes->print || wishes->keys ? TO_START : TO_END, 1);
 	browser_settle(b);
 	if (!open_terminal(b, wishes, &width, &height) ||
 	    !grid_resize(&b->screen.grid, width, height))

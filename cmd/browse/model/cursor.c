@@ -2,7 +2,6 @@
 /* cursor.c: the place of the user in the log, and moves from there. */
 #include "cursor.h"
 
-#include "core/select/timestamp.h"
 #include "model.h"
 
 enum { SCREENS_LIMIT = 1000 };
@@ -41,7 +40,7 @@ void cursor_take(struct model *m, const struct line *line)
 	log->place = line->place;
 	log->is_damage = line->damage != NULL;
 	log->offset = line->damage ? line->damage->offset : line->row->record.offset;
-	log->end_offset = log->is_snapshot ? log->end_offset : end_of_line(line);
+	log->end_offset = log->pin ? log->end_offset : end_of_line(line);
 	log->timestamp = line->damage ? -1 : line->row->record.timestamp;
 	log->epoch = line->batch ? line->batch->epoch : -1;
 }
@@ -74,15 +73,14 @@ bool cursor_refresh(struct model *m)
 
 void cursor_jump(struct model *m, struct aim aim)
 {
-	const bool was_snapshot = m->cursor.is_snapshot;
+	const enum pin before = m->cursor.pin;
 	enum found found;
 
 	m->cursor.aim = (struct aim){ 0 };
-	m->cursor.is_snapshot = false;
+	m->cursor.pin = PIN_NONE;
 	found = aim.reach(m, &aim);
-	m->cursor.is_snapshot = found == ROW_FOUND ? aim.is_snapshot : was_snapshot;
-	if (found == ROW_FOUND && aim.is_snapshot)
-		m->cursor.end_offset = aim.value + 1;
+	if (found != ROW_FOUND)
+		m->cursor.pin = before;
 	if (found != ROW_NONE || aim.follows)
 		m->follow.is_paused = !aim.follows;
 	m->cursor.has_jumped |= found == ROW_FOUND;
@@ -164,57 +162,15 @@ static enum found reach_record(struct model *m, const struct aim *aim)
 		cursor_take(m, &line);
 	else if (found == ROW_NONE)
 		model_say(m, "no record selected");
-	if (found == ROW_FOUND && aim->tells)
-		say_other_offset(m, aim->value);
 	return found;
 }
 
-/* Finds the first line from a place on that is not earlier, else the last one. */
-static enum found find_time(struct model *m, enum found found, int64_t time, struct line *line)
+static enum found reach_asked_record(struct model *m, const struct aim *aim)
 {
-	while (found == ROW_FOUND && (line->damage || line->row->record.timestamp < time)) {
-		const struct kmeta_place place = line->place;
+	const enum found found = reach_record(m, aim);
 
-		found = rows_next(m->rows, place, line);
-		if (found == ROW_NONE)
-			return rows_at_record(m->rows, place, line);
-	}
-	return found;
-}
-
-/* Says so if the time is outside the log, since the cursor is then at the nearest record. */
-static void say_outside(struct model *m, int64_t time)
-{
-	const int64_t found = m->cursor.timestamp;
-	const struct time_text asked = time_text_in(time, m->flags & KMETA_SHOW_UTC);
-	struct line before;
-
-	if (found < 0)
-		return;
-	/* The user may have typed only a time of day: show which day was used. */
-	if (found < time)
-		model_say(m, "the log ends before %s: showing its last record", asked.at);
-	else if (found > time && rows_previous(m->rows, m->cursor.place, &before) == ROW_NONE)
-		model_say(m, "the log starts after %s: showing its first record", asked.at);
-}
-
-static enum found reach_time(struct model *m, const struct aim *aim)
-{
-	const bool coming = index_is_coming(m->index);
-	struct line line;
-	size_t number;
-	enum found found = ROW_NONE;
-
-	/* The place is unknown until the index has read past it. */
-	if (kmeta_timeline_find_time(m->index->timeline, aim->value - 1, &number))
-		found = find_time(m, rows_on_page(m->rows, number, &line), aim->value, &line);
-	else if (coming)
-		return ROW_UNKNOWN;
-	if (found == ROW_NONE)
-		model_say(m, "no record selected");
-	found = land(m, found, &line);
 	if (found == ROW_FOUND)
-		say_outside(m, aim->value);
+		say_other_offset(m, aim->value);
 	return found;
 }
 
@@ -271,24 +227,9 @@ enum found cursor_find_spot(const struct model *m, const struct spot *spot, stru
 
 void cursor_ask_offset(struct model *m, int64_t offset)
 {
-	cursor_jump(m, (struct aim){ .reach = reach_record,
+	cursor_jump(m, (struct aim){ .reach = reach_asked_record,
 	                             .what = "seeking to offset",
-	                             .value = offset,
-	                             .tells = true });
-}
-
-void cursor_go_snapshot(struct model *m, int64_t end_offset)
-{
-	cursor_jump(m, (struct aim){ .reach = reach_record,
-	                             .what = "seeking to snapshot",
-	                             .value = end_offset - 1,
-	                             .is_snapshot = true });
-}
-
-void cursor_go_time(struct model *m, int64_t time)
-{
-	cursor_jump(m,
-	            (struct aim){ .reach = reach_time, .what = "seeking to time", .value = time });
+	                             .value = offset });
 }
 
 void cursor_go_percent(struct model *m, int64_t percent)
@@ -318,16 +259,9 @@ bool cursor_is_last(struct model *m)
 
 bool cursor_is_at_end(struct model *m)
 {
-	struct kmeta_stretch last;
-
-	if (!m->filter.terms && !m->cursor.is_snapshot)
+	if (!m->filter.terms && !m->cursor.pin)
 		return cursor_is_last(m);
-	for (size_t n = kmeta_timeline_count(m->index->timeline); n && !index_is_coming(m->index);
-	     n--)
-		if (kmeta_timeline_stretch(m->index->timeline, n - 1, &last) &&
-		    last.last_offset >= 0)
-			return last.last_offset < m->cursor.end_offset;
-	return false;
+	return !index_is_coming(m->index) && index_last_offset(m->index) < m->cursor.end_offset;
 }
 
 static void move_lines(struct model *m, bool down, int64_t count)
@@ -336,7 +270,7 @@ static void move_lines(struct model *m, bool down, int64_t count)
 	enum found found = ROW_FOUND;
 
 	m->follow.is_paused = true;
-	m->cursor.is_snapshot = false;
+	m->cursor.pin = PIN_NONE;
 	cursor_refresh(m);
 	for (int64_t i = 0; i < count && found == ROW_FOUND; i++) {
 		found = cursor_step(m, down, &line);
@@ -397,24 +331,4 @@ void cursor_move(struct model *m, enum motion motion, int64_t count)
 		return;
 	}
 	m->moved = true;
-}
-
-/* ---- points ---- */
-
-void cursor_go_point(struct model *m, struct kmeta_point point)
-{
-	switch (point.kind) {
-	case KMETA_POINT_START:
-		cursor_move(m, TO_START, 1);
-		break;
-	case KMETA_POINT_END:
-		cursor_move(m, TO_END, 1);
-		break;
-	case KMETA_POINT_OFFSET:
-		cursor_ask_offset(m, point.value);
-		break;
-	case KMETA_POINT_TIME:
-		cursor_go_time(m, point.value);
-		break;
-	}
 }

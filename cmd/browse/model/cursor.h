@@ -15,6 +15,12 @@ struct aim;
  */
 typedef enum found aim_reach(struct model *m, const struct aim *aim);
 
+/*
+ * The state at the cursor is that after its line. A point pins its own state until the next move,
+ * since a fold or the filter may hide its last record.
+ */
+enum pin { PIN_NONE, PIN_OFFSET, PIN_SNAPSHOT };
+
 /* The target of a jump. */
 struct aim {
 	aim_reach *reach; /* NULL: none */
@@ -22,9 +28,7 @@ struct aim {
 	struct kmeta_place place;
 	int64_t value; /* an offset or a time */
 	bool down;
-	bool follows;     /* it is the end; any other jump pauses following */
-	bool tells;       /* a message if the log lacks this offset */
-	bool is_snapshot; /* the state is that of the snapshot that ends with this offset */
+	bool follows; /* it is the end; any other jump pauses following */
 };
 
 struct cursor {
@@ -35,7 +39,7 @@ struct cursor {
 	int64_t offset, end_offset; /* of its record, and of the state after it; -1: unknown */
 	int64_t timestamp;          /* -1: unknown */
 	int32_t epoch;
-	bool is_snapshot;  /* the state is that of the snapshot at "end_offset" */
+	enum pin pin;
 	bool has_jumped;   /* the next drawing puts its line in the middle */
 	int shift, height; /* columns hidden on the left, and lines on the screen */
 	bool to_match;     /* the next drawing makes the match visible: */
@@ -98,16 +102,13 @@ enum found cursor_find_spot(const struct model *m, const struct spot *spot, stru
 /* The same, with a message if the log does not have this offset. */
 void cursor_ask_offset(struct model *m, int64_t offset);
 
-/* Goes to the last record of a snapshot, or the nearest, and takes its state until the next move. */
-void cursor_go_snapshot(struct model *m, int64_t end_offset);
-
 /* Goes to the first record that is not earlier. */
 void cursor_go_time(struct model *m, int64_t time);
 
 /* Goes to a percentage of the log's bytes; 100 and more are its end. */
 void cursor_go_percent(struct model *m, int64_t percent);
 
-/* Goes to a point of an address. */
+/* Goes to the last record before a point, or the nearest, and pins the state that the commands have there. */
 void cursor_go_point(struct model *m, struct kmeta_point point);
 
 /* Finds the line below or above the cursor, without moving it. */

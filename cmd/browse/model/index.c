@@ -78,6 +78,16 @@ bool index_renew(struct index *index, const struct kmeta_pages *pages, bool repl
 	return index_start(index, wake);
 }
 
+int64_t index_last_offset(struct index *index)
+{
+	struct kmeta_stretch last;
+
+	for (size_t n = kmeta_timeline_count(index->timeline); n; n--)
+		if (kmeta_timeline_stretch(index->timeline, n - 1, &last) && last.last_offset >= 0)
+			return last.last_offset;
+	return -1;
+}
+
 /* ---- matches ---- */
 
 int32_t index_matches(struct index *index, enum matches_of of, size_t number)

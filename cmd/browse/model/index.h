@@ -43,6 +43,9 @@ static inline bool index_is_coming(const struct index *index)
 	return !atomic_load(&index->job.finished);
 }
 
+/* Returns the offset of the last record that the scan has found, or -1. */
+int64_t index_last_offset(struct index *index);
+
 /*
  * Continues with pages that have grown or, if "replaced", are of other files. Returns false if
  * memory runs out.

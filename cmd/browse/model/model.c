@@ -116,14 +116,11 @@ static bool look_at_files(struct model *m)
 
 static void note_end(struct model *m)
 {
-	struct kmeta_stretch last;
 	const bool is_first = !m->follow.end;
+	const int64_t last = index_is_coming(m->index) ? -1 : index_last_offset(m->index);
 
-	if (!index_is_coming(m->index) &&
-	    kmeta_timeline_stretch(m->index->timeline, kmeta_timeline_count(m->index->timeline) - 1,
-	                           &last) &&
-	    last.last_offset >= 0)
-		m->follow.end = last.last_offset;
+	if (last >= 0)
+		m->follow.end = last;
 	if (is_first || model_follows(m) || !m->follow.is_on)
 		m->follow.seen = m->follow.end;
 }

@@ -15,7 +15,7 @@ struct moment moment_of_snapshot(const struct model *m, int64_t end_offset)
 
 struct moment moment_of_cursor(const struct model *m)
 {
-	if (m->cursor.is_snapshot)
+	if (m->cursor.pin == PIN_SNAPSHOT)
 		return moment_of_snapshot(m, m->cursor.end_offset);
 	return m->is_checkpoint ? (struct moment){ .point.kind = KMETA_POINT_END }
 	                        : moment_of_offset(m->cursor.end_offset);

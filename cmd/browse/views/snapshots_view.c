@@ -155,7 +155,7 @@ static void go_to_snapshot(struct screen *s)
 	if (!line)
 		return;
 	way_open(s, VIEW_STATE);
-	cursor_go_snapshot(s->model, line->from);
+	cursor_go_point(s->model, moment_of_offset(line->from).point);
 }
 
 static void compare_with_earlier(struct screen *s)

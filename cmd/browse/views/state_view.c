@@ -132,6 +132,12 @@ static void state_refresh(struct screen *s)
 	task_begin(s->model, "loading the state", state_work, state_done, s);
 }
 
+/* False if the line at the cursor is not the last change of the state. */
+static bool is_after_line(const struct model *m)
+{
+	return !m->cursor.is_damage && !(m->cursor.pin && m->filter.terms);
+}
+
 bool state_want(struct screen *s)
 {
 	if (!s->model->cursor.there || s->model->cursor.end_offset < 0)
@@ -139,7 +145,7 @@ bool state_want(struct screen *s)
 	task_stop(s->model);
 	state_of(s)->is_shown &= moment_is_same(state_of(s)->wanted, moment_of_cursor(s->model));
 	state_of(s)->wanted = moment_of_cursor(s->model);
-	state_of(s)->watched = s->model->cursor.is_damage ? INT64_MAX : s->model->cursor.offset;
+	state_of(s)->watched = is_after_line(s->model) ? s->model->cursor.offset : INT64_MAX;
 	return true;
 }
 

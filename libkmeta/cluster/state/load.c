@@ -410,12 +410,10 @@ static enum kmeta_status load_segments(struct loader *l, const char *path)
 /* Resolves @start to the first state of a directory: an empty one, or the oldest checkpoint. */
 static void settle_start(struct loader *l, const struct logdir *dir)
 {
-	const bool from_zero = is_followed(dir, 0);
-
 	if (l->point.kind != KMETA_POINT_START)
 		return;
 	l->point.kind = KMETA_POINT_OFFSET;
-	l->point.value = from_zero || !dir->checkpoints.count ? 0 : dir->checkpoints.at[0].offset;
+	l->point.value = logdir_first_state(dir);
 }
 
 /* Returns an offset or a time as it stands after the @ of an address. */

@@ -64,6 +64,10 @@ struct kmeta_image *timeline_state_again(struct kmeta_timeline *t, int64_t end_o
 /* Finds the first stretch with a batch later than a time. False: the scan has not found one. */
 bool timeline_find_later(struct kmeta_timeline *t, int64_t time, struct kmeta_stretch *stretch);
 
+/* Finds the end offset of the state at a time. END: the scan has not found a later batch. */
+enum kmeta_status timeline_offset_of_time(struct kmeta_timeline *t, struct kmeta_pages *pages,
+                                          int64_t time, int64_t *offset, struct kmeta_finding *why);
+
 /* Prefetches the partitions that the next rows will change. */
 void timeline_expect(const struct kmeta_image *image, const struct kmeta_row *rows, size_t count);
 

@@ -301,16 +301,16 @@ static bool find_later_batch(const struct kmeta_page *page, int64_t time, int64_
 	return false;
 }
 
-/* Finds the offset of the first batch later than a time. END: the scan has not found one. */
-static enum kmeta_status offset_of_time(struct reach *r, int64_t time, int64_t *offset)
+enum kmeta_status timeline_offset_of_time(struct kmeta_timeline *t, struct kmeta_pages *pages,
+                                          int64_t time, int64_t *offset, struct kmeta_finding *why)
 {
 	struct kmeta_stretch stretch;
 	struct kmeta_page page = { 0 };
 	enum kmeta_status status = KMETA_END;
 
-	if (timeline_find_later(r->timeline, time, &stretch))
-		status = kmeta_pages_read(r->pages, stretch.file, stretch.begin, stretch.end, &page,
-		                          r->why);
+	if (timeline_find_later(t, time, &stretch))
+		status = kmeta_pages_read(pages, stretch.file, stretch.begin, stretch.end, &page,
+		                          why);
 	if (status == KMETA_OK && !find_later_batch(&page, time, offset))
 		status = KMETA_END;
 	kmeta_page_release(&page);
@@ -345,7 +345,8 @@ static enum kmeta_status reach_point(struct reach *r, struct kmeta_point point,
 
 	r->options.seen = NULL;
 	if (point.kind == KMETA_POINT_TIME &&
-	    offset_of_time(r, point.value, &r->end_offset) == KMETA_OK)
+	    timeline_offset_of_time(r->timeline, r->pages, point.value, &r->end_offset, r->why) ==
+	            KMETA_OK)
 		return reach_offset(r, image);
 	status = point.kind == KMETA_POINT_END ? reach_log_end(r, image) : KMETA_END;
 	if (status == KMETA_END)

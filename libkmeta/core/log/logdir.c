@@ -158,6 +158,11 @@ bool logdir_has_start(const struct logdir *dir)
 	       batch_may_be_sound(&batch, (const uint8_t *)header) && batch_is_start(&batch);
 }
 
+int64_t logdir_first_state(const struct logdir *dir)
+{
+	return !dir->checkpoints.count || logdir_has_start(dir) ? 0 : dir->checkpoints.at[0].offset;
+}
+
 bool logdir_is_of_topic(const char *path)
 {
 	static const char key[] = "\ntopic_id: ", metadata[] = "AAAAAAAAAAAAAAAAAAAAAQ";

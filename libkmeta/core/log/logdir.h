@@ -46,4 +46,7 @@ bool logdir_last_time(const char *segment, int64_t *offset, int64_t *millisecond
 /* True if no metadata comes before the first segment; see batch_is_start(). */
 bool logdir_has_start(const struct logdir *dir);
 
+/* Returns the end offset that @start means: that of the empty state, or of the oldest checkpoint. */
+int64_t logdir_first_state(const struct logdir *dir);
+
 #endif

@@ -802,7 +802,7 @@ copied() {
 }
 
 @test "y copies the record to the terminal's clipboard" {
-	start 80 24 "$(within xterm-256color "$node@1017")"
+	start 80 24 "$(within xterm-256color "$node@1018")"
 	sees '^ offset 1017  '
 	send y
 	sees '^copied the record as JSON'

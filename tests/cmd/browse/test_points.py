@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A point gives the same state in the terminal UI as in the other commands."""
+import datetime
+import re
+import tarfile
+
+import pytest
+from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
+from kit.trials import lots, told
+
+pytestmark = pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without kmeta-browse')
+
+
+def time_text(milliseconds, unit):
+    return datetime.datetime.fromtimestamp(milliseconds / 1000, datetime.timezone.utc).isoformat(timespec=unit)
+
+
+POINTS = {
+    'offset': lambda lot, record: str(record['offset'] + lot.randrange(2)),
+    'millisecond': lambda lot, record: time_text(record['timestamp'] + lot.choice((-1, 0, 1, 40)), 'milliseconds'),
+    'second': lambda lot, record: time_text(record['timestamp'], 'seconds'),
+    'from end': lambda lot, record: f'end-{lot.randrange(1, 15)}s',
+    'word': lambda lot, record: lot.choice(('start', 'end', 'snapshot', 'snapshot-1')),
+}
+
+
+def shown(*arguments):
+    """Returns the end offset of the state, and its topics."""
+    screen = kmeta('browse', '--print', '--size=120x90', *arguments).stdout
+    offset, table = re.search(r'topics ─ @(\d+),(.*)', screen, re.DOTALL).groups()
+    return int(offset), set(re.findall(r'^(\S+) +[\d?]+ +[\d?]', table, re.MULTILINE))
+
+
+@pytest.mark.parametrize('kind', POINTS)
+@pytest.mark.parametrize('log', ['node-2', TESTDATA / 'real/kraft-4.3-full/node-1'], ids=['aged', 'complete'])
+def test_a_point_gives_the_state_of_the_commands(log, kind):
+    with tarfile.open(TESTDATA / 'aged/aged-quorum-4.3.1.tar.xz') as archive:
+        archive.extractall()
+    records = kmeta_json('dump', log)[1:]
+    changes = [each for each in records if each['type'] != 'NO_OP_RECORD']
+    for number, lot in lots(30):
+        point = POINTS[kind](lot, lot.choice(lot.choice((records, changes))))
+        terms = lot.choice(([], [], ['--type=PARTITION_CHANGE']))
+        with told(number, [point, terms]):
+            state = kmeta_json('image', '--partial', f'{log}@{point}')[0]
+            expected = state['endOffset'], set(state.get('topics', ()))
+            assert shown('--command=T', *terms, f'{log}@{point}') == expected
+            assert shown(f'--command=:@{point}<Enter>T', *terms, log) == expected
