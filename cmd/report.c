@@ -6,6 +6,7 @@
 
 #include "cluster/events/events.h"
 #include "common/output/absent.h"
+#include "core/print/forms.h"
 #include "core/select/filter.h"
 #include "report/report.h"
 
@@ -343,6 +344,7 @@ static enum kmeta_status report_run(struct common *c, struct kmeta_finding *why)
 	}
 	c->flags &= ~(unsigned)KMETA_SHOW_COLOR;
 	c->out.width = 0;
+	c->flags &= ~(unsigned)SHOW_FORMS;
 	status = place_check(&place, why);
 	if (status == KMETA_OK)
 		status = fill_file(r, &place, why);

@@ -2,7 +2,7 @@
 /* summary.c: prints the heading of a diff, and its summary. */
 #include "core/base/path.h"
 #include "core/print/color.h"
-#include "core/select/timestamp.h"
+#include "core/print/forms.h"
 #include "diff.h"
 
 /* Returns the size of the leading directories that two paths share. */
@@ -43,8 +43,8 @@ static void put_heading_side(struct diff *d, size_t side)
 	if (!has_name || moment.end_offset)
 		buffer_format(out, "@%lld", (long long)moment.end_offset);
 	if (moment.timestamp > 0)
-		buffer_format(out, " (%.*s)", (int)strlen("2000-01-01T00:00:00"),
-		              time_text_in(moment.timestamp, d->common.flags & KMETA_SHOW_UTC).at);
+		buffer_format(out, " (%s)",
+		              form_time(moment.timestamp, d->common.flags | SHOW_FORMS).at);
 }
 
 void diff_heading(struct diff *d)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* lines.c: prints the lines of kmeta-dump: records, batches, and folded no-ops. */
 #include "core/print/dumplog.h"
+#include "core/print/forms.h"
 #include "dump.h"
 
 bool dump_is_done(const struct dump *d)
@@ -83,6 +84,7 @@ void dump_print_line(struct dump *d, struct printed_batch *printed, const struct
 	struct kmeta_buffer *out = &d->common.out.buffer;
 	const struct printed_batch before = *printed;
 	const size_t start = out->size;
+	const unsigned plain = d->common.flags & ~(unsigned)(KMETA_SHOW_COLOR | SHOW_FORMS);
 	size_t at;
 
 	if (d->format == DUMP_ARROW) {
@@ -92,15 +94,16 @@ void dump_print_line(struct dump *d, struct printed_batch *printed, const struct
 	}
 	dump_announce(d, printed);
 	at = out->size;
-	put_line(d, line, d->common.flags & ~(unsigned)KMETA_SHOW_COLOR);
+	put_line(d, line, plain);
 	if (!out->failed && !kmeta_filter_line(d->common.filter, out->at + at, out->size - at)) {
 		retract_line(d, printed, &before, start);
 		return;
 	}
-	/* The line was printed without colours for the filter: print it again with them. */
-	if (d->common.flags & KMETA_SHOW_COLOR && d->format == DUMP_TEXT) {
+	/* The filter saw the line that a pipe gets: print it again for a terminal. */
+	if (d->common.flags != plain && d->format == DUMP_TEXT) {
 		out->size = at;
-		put_line(d, line, d->common.flags);
+		put_line(d, line,
+		         d->common.flags | (d->common.flags & SHOW_FORMS ? SHOW_SHORT_IDS : 0));
 	}
 	count_line(d, line->record);
 }

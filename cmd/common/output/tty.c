@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "../command.h"
+#include "core/print/forms.h"
 
 static const struct command_option *own_option(const struct command *command, const char *name)
 {
@@ -64,6 +65,7 @@ void common_prepare_terminal(struct common *c)
 	if (!columns_open(&c->out.columns, c->flags & KMETA_SHOW_COLOR))
 		return;
 	c->out.width = is_fitted && text != TEXT_TABLE ? columns_of_terminal() : 0;
+	c->flags |= is_fitted ? SHOW_FORMS : 0;
 	c->out.has_records = text == TEXT_RECORDS;
 	if (!c->no_pager && !common_is_following(c))
 		pager_choose(&c->out.pager, is_fitted && text == TEXT_TABLE);

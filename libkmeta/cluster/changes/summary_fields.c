@@ -3,6 +3,7 @@
 #include "cluster/changes/summary_parts.h"
 #include "core/base/levels.h"
 #include "core/print/entity.h"
+#include "core/print/forms.h"
 #include "core/print/scalar.h"
 #include "core/print/text_strings.h"
 #include "core/print/text_values.h"
@@ -23,61 +24,6 @@ static const struct phrase {
 	{ "storedKey", "password changed", NULL },
 	{ "serverKey", "password changed", NULL },
 };
-
-enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE, DAY = 24 * HOUR, KIB = 1024 };
-
-static void put_exact_duration(struct kmeta_buffer *out, int64_t ms)
-{
-	static const struct {
-		int64_t ms;
-		const char *name;
-	} units[] = { { DAY, "d" }, { HOUR, "h" }, { MINUTE, "m" }, { SECOND, "s" }, { 1, "ms" } };
-
-	for (size_t i = 0; i < COUNT(units); ms %= units[i++].ms)
-		if (ms >= units[i].ms)
-			buffer_format(out, "%lld%s", (long long)(ms / units[i].ms), units[i].name);
-}
-
-static void put_binary_size(struct kmeta_buffer *out, int64_t bytes)
-{
-	const int power = (63 - __builtin_clzll((uint64_t)bytes)) / 10;
-	const int tenths = (int)((double)bytes * 10 / (double)(INT64_C(1) << 10 * power) + 0.5);
-
-	buffer_integer(out, tenths / 10);
-	if (tenths % 10)
-		buffer_format(out, ".%d", tenths % 10);
-	buffer_format(out, " %ciB", "KMGTPE"[power - 1]);
-}
-
-static bool name_has_part(struct kmeta_bytes name, const char *part)
-{
-	return name.size && memmem(name.data, name.size, part, strlen(part));
-}
-
-/* Appends " (7d)" or " (1 GiB)" to the value of a config or quota, whose name tells the unit. */
-static void add_readable_form(struct kmeta_buffer *value, struct kmeta_bytes name)
-{
-	const bool is_time = name_has_part(name, ".ms.") ||
-	                     (name.size > 3 && !memcmp(name.data + name.size - 3, ".ms", 3));
-	const bool is_rate = name_has_part(name, "byte_rate") ||
-	                     name_has_part(name, "throttled.rate") ||
-	                     name_has_part(name, "bytes.per.second");
-	int64_t number;
-
-	if (!(is_time || is_rate || name_has_part(name, ".bytes") ||
-	      name_has_part(name, "buffer.size")) ||
-	    value->failed || !filter_decimal(value->at, value->size, &number) ||
-	    number < (is_time ? SECOND : KIB))
-		return;
-	buffer_text(value, " (");
-	if (number == INT64_MAX)
-		buffer_text(value, "unlimited");
-	else if (is_time)
-		put_exact_duration(value, number);
-	else
-		put_binary_size(value, number);
-	buffer_text(value, is_rate && number < INT64_MAX ? "/s)" : ")");
-}
 
 /* Writes one side of a field to s->values, and appends its JSON to s->data. */
 static void describe_side(struct summary *s, size_t side, const struct kmeta_entity *entity,
@@ -103,7 +49,7 @@ static void describe_side(struct summary *s, size_t side, const struct kmeta_ent
 	if (entity->kind == KMETA_FEATURE)
 		level_put_name(value, fields_bytes(entity->fields, "name"), field->value.integer);
 	else
-		add_readable_form(value, name);
+		form_add_unit(value, 0, name);
 }
 
 /* "is_member": the value can be removed while its owner remains. */

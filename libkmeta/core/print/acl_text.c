@@ -40,6 +40,15 @@ void acl_put_rule(struct kmeta_buffer *out, const struct acl_entry *acl, unsigne
 	}
 }
 
+void acl_put_record(struct kmeta_buffer *out, const struct kmeta_fields *fields)
+{
+	const struct acl_entry acl = acl_of_fields(fields);
+
+	text_string(out, acl.principal);
+	buffer_char(out, ' ');
+	acl_put_rule(out, &acl, acl_operation_bit(&acl));
+}
+
 void acl_put_json(struct kmeta_buffer *out, const struct acl_entry *acl, unsigned operations)
 {
 	buffer_text(out, "\"principal\":");

@@ -18,7 +18,16 @@ static inline unsigned acl_operation_bit(const struct acl_entry *acl)
 /* Appends "allow read, write on topic orders", with these operations instead of the ACL's own. */
 void acl_put_rule(struct kmeta_buffer *out, const struct acl_entry *acl, unsigned operations);
 
-/* Appends the same and the principal as members of a JSON object. */
+static inline bool acl_is_record(const struct kmeta_fields *fields)
+{
+	return !fields->schema->control &&
+	       fields->schema->type == KMETA_ACCESS_CONTROL_ENTRY_RECORD;
+}
+
+/* Appends "User:alice allow read on topic orders" for the fields of such a record. */
+void acl_put_record(struct kmeta_buffer *out, const struct kmeta_fields *fields);
+
+/* Appends the same as acl_put_rule(), and the principal as members of a JSON object. */
 void acl_put_json(struct kmeta_buffer *out, const struct acl_entry *acl, unsigned operations);
 
 #endif

@@ -8,6 +8,8 @@
 #include "core/base/entity_path.h"
 #include "core/base/levels.h"
 #include "core/base/typed.h"
+#include "core/print/acl_text.h"
+#include "core/print/forms.h"
 #include "core/print/json.h"
 #include "core/print/printer.h"
 #include "core/print/scalar.h"
@@ -80,7 +82,10 @@ void entity_value(struct kmeta_buffer *out, const struct kmeta_entity *entity,
 	char *at;
 
 	if (!quick) {
+		const size_t start = out->size;
+
 		kmeta_field_text(out, entity->fields, field, flags);
+		form_add_unit_of(out, start, entity->fields, field, flags);
 		return;
 	}
 	at = buffer_room(out, QUICK_ROOM + (is_array ? 6 * field->value.bytes.size : 0));
@@ -254,6 +259,13 @@ static void put_entity_text(struct kmeta_buffer *out, const struct kmeta_entity 
 	const struct kmeta_fields *fields = entity->fields;
 	const size_t start = out->size;
 
+	if (flags & SHOW_FORMS && entity->kind == KMETA_ACL) {
+		if (entity->unknown)
+			buffer_text(out, "details unknown");
+		else
+			acl_put_record(out, fields);
+		return;
+	}
 	for (size_t i = 0; i < fields->count; i += fields->at[i].span) {
 		const struct kmeta_field *field = &fields->at[i];
 		const struct schema_key *key = schema_key(field->schema);

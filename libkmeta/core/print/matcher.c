@@ -5,6 +5,7 @@
  */
 #include <stdlib.h>
 
+#include "core/print/forms.h"
 #include "core/print/printer.h"
 #include "core/print/scalar.h"
 #include "core/record/batch.h"
@@ -19,11 +20,11 @@
 enum { MARK_WANTED = 1, MARK_TELLING = 2, MARK_LEFT_OUT = 4 };
 
 /*
- * NO_MATTER: flags that do not change the words of a line. OTHER_LINES: flags that print lines with
+ * NO_MATTER: flags for a terminal, whose lines no filter sees. OTHER_LINES: flags that print lines with
  * other words, for which the matcher cannot search.
  */
 enum {
-	NO_MATTER = KMETA_SHOW_COLOR,
+	NO_MATTER = KMETA_SHOW_COLOR | SHOW_FORMS,
 	OTHER_LINES = KMETA_SHOW_BATCH | KMETA_SHOW_NARROW | KMETA_SHOW_NAMES,
 	PLANS_KNOWN = 64
 };

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "core/print/dumplog.h"
+#include "core/print/forms.h"
 #include "core/print/json.h"
 #include "core/print/printer.h"
 #include "core/print/text.h"
@@ -437,7 +438,7 @@ const struct quick_text *printer_entity_plan(struct kmeta_printer *printer,
 struct kmeta_printer *kmeta_printer_new(enum kmeta_line_format format, unsigned flags)
 {
 	const unsigned unusual = format == KMETA_LINE_JSON   ? KMETA_SHOW_BATCH
-	                         : format == KMETA_LINE_TEXT ? KMETA_SHOW_COLOR
+	                         : format == KMETA_LINE_TEXT ? KMETA_SHOW_COLOR | SHOW_FORMS
 	                                                     : 0;
 	struct kmeta_printer *p = calloc(1, sizeof(*p));
 

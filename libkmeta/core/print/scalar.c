@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "core/base/quote.h"
+#include "core/print/forms.h"
 #include "core/select/timestamp.h"
 
 /* ---- strings ---- */
@@ -293,7 +294,10 @@ void kmeta_shell_word(struct kmeta_buffer *out, struct kmeta_bytes word)
 
 void kmeta_print_time(struct kmeta_buffer *out, int64_t milliseconds, unsigned flags)
 {
-	time_put(out, milliseconds, flags & KMETA_SHOW_UTC);
+	if (flags & SHOW_FORMS)
+		buffer_text(out, form_time(milliseconds, flags).at);
+	else
+		time_put(out, milliseconds, flags & KMETA_SHOW_UTC);
 }
 
 void member_text(struct kmeta_buffer *out, const char *key, const char *text)

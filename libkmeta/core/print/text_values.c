@@ -7,7 +7,9 @@
 
 #include "core/base/buffer.h"
 #include "core/base/levels.h"
+#include "core/print/acl_text.h"
 #include "core/print/color.h"
+#include "core/print/forms.h"
 #include "core/print/scalar.h"
 #include "core/print/secret.h"
 #include "core/print/text_strings.h"
@@ -99,6 +101,22 @@ static void put_topic_ids(struct printer *p, const struct kmeta_field *field)
 	buffer_char(p->out, ']');
 }
 
+/* A few characters tell the directories of a broker apart. */
+static void put_short_ids(struct printer *p, struct kmeta_bytes ids)
+{
+	char text[UUID_TEXT + 1];
+
+	buffer_char(p->out, '[');
+	for (size_t at = 0; at + 16 <= ids.size; at += 16) {
+		const char *word = text_directory(ids.data + at);
+
+		uuid_print(text, ids.data + at);
+		buffer_format(p->out, word ? "%s%s" : "%s%.4s..", at ? "," : "",
+		              word ? word : text);
+	}
+	buffer_char(p->out, ']');
+}
+
 /*
  * So far the schemas only have arrays of int32 and of uuids. An array of other numbers would be
  * printed as bytes.
@@ -114,6 +132,10 @@ static void text_array(struct printer *p, const struct kmeta_field *field)
 	}
 	if (field->schema->role == KMETA_ROLE_TOPIC_ID) {
 		put_topic_ids(p, field);
+		return;
+	}
+	if (are_ids && p->flags & SHOW_SHORT_IDS && !strcmp(field->schema->name, "directories")) {
+		put_short_ids(p, field->value.bytes);
 		return;
 	}
 	at = buffer_room(p->out, field->value.bytes.size / (are_ids ? 16 : 4) * TEXT_ID + 2);
@@ -195,6 +217,7 @@ static void text_value(struct printer *p, size_t i)
 	const bool array =
 		field->schema->flags & KMETA_FIELD_ARRAY && !(field->flags & KMETA_VALUE_ELEMENT);
 	const enum kmeta_kind kind = (enum kmeta_kind)field->schema->kind;
+	const size_t start = p->out->size;
 
 	if (field->flags & KMETA_VALUE_NULL)
 		buffer_text(p->out, "null");
@@ -208,6 +231,8 @@ static void text_value(struct printer *p, size_t i)
 		text_struct(p, i);
 	else
 		text_scalar(p, field);
+	if (p->plan)
+		form_add_unit_of(p->out, start, p->line->fields, field, p->flags);
 }
 
 /* ---- the summary ---- */
@@ -377,7 +402,9 @@ static void put_fields_in_words(struct printer *p)
 	const struct kmeta_fields *fields = p->line->fields;
 	const size_t start = p->out->size;
 
-	if (p->plan->lead)
+	if (p->flags & SHOW_FORMS && acl_is_record(fields))
+		acl_put_record(p->out, fields);
+	else if (p->plan->lead)
 		put_lead(p, p->plan->lead, 0, fields->count);
 	for (size_t i = 0; i < fields->count; i += fields->at[i].span) {
 		const struct kmeta_schema_field *field = fields->at[i].schema;
