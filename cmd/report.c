@@ -173,7 +173,7 @@ static void forget(struct report *r)
 	r->brokers.count = r->controllers.count = 0;
 	r->brokers.left_out = r->controllers.left_out = 0;
 	r->settings_count = 0;
-	r->has_bad = r->is_broken = false;
+	r->has_bad = r->is_broken = r->has_unknown_record = false;
 	r->gaps = 0;
 	r->events = r->records = r->chosen_events = r->chosen_records = 0;
 	r->lost = r->unclean = r->shutdowns = r->worst_leaderless = 0;

@@ -45,9 +45,9 @@ static void end_csv_line(struct history *h)
 
 void history_put_csv_event(struct history *h, const struct kmeta_event *event)
 {
+	static const char *const unclean[] = { "no,", "yes,", "?," };
 	const struct kmeta_change *change = &event->change;
 	const struct kmeta_entity *entity = kmeta_change_entity(change);
-	const bool is_unclean = history_is_election(change) && history_is_unclean(change);
 	size_t lead;
 
 	begin_csv_line(h, event->batch, event->record);
@@ -60,7 +60,7 @@ void history_put_csv_event(struct history *h, const struct kmeta_event *event)
 	end_csv_cell(h, 0);
 	kmeta_change_text(&h->cell, h->printer, change, h->ignored, cell_flags(h));
 	end_csv_cell(h, lead);
-	buffer_text(&h->common.out.buffer, is_unclean ? "yes," : "no,");
+	buffer_text(&h->common.out.buffer, unclean[history_election_kind(change)]);
 	end_csv_line(h);
 }
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* elections.c: finds changes of a partition that are elections of a leader, and unclean ones. */
-#include "cluster/state/partition_record.h"
 #include "cluster/state/record_loss.h"
 #include "core/record/decode.h"
 #include "history.h"
 
+/* An unknown leader differs from any that a record sets. */
 static int64_t leader_of(const struct kmeta_entity *entity)
 {
-	return fields_integer(entity->fields, "leader", NO_LEADER);
+	return fields_integer(entity->fields, "leader", INT64_MIN);
 }
 
 bool history_is_election(const struct kmeta_change *change)
@@ -18,14 +18,13 @@ bool history_is_election(const struct kmeta_change *change)
 	       leader_of(before) != leader_of(after);
 }
 
-bool history_is_unclean(const struct kmeta_change *change)
+enum election_kind history_election_kind(const struct kmeta_change *change)
 {
-	const bool knows_isr = record_loss_knows_isr(change->before->unknown);
-	struct partition_layout layouts[2] = { 0 };
-	struct partition_record before, after;
+	const enum record_loss loss =
+		history_is_election(change) ? record_loss_of_entities(change->before, change->after)
+					    : RECORDS_KEPT;
 
-	partition_record_take(&before, layouts, change->before->fields);
-	partition_record_take(&after, layouts, change->after->fields);
-	return record_loss_is_election(
-		record_loss_of_states(&before.state, &after.state, knows_isr));
+	if (loss == RECORDS_UNKNOWN && leader_of(change->after) != NO_LEADER)
+		return ELECTION_UNKNOWN;
+	return record_loss_is_election(loss) ? ELECTION_UNCLEAN : ELECTION_CLEAN;
 }

@@ -31,6 +31,15 @@ bool history_end_line(struct history *h)
 
 /* ---- events ---- */
 
+/* The key "unclean" is always a boolean, and false would promise that no records were lost. */
+static const struct {
+	const char *text, *json;
+} election_words[] = {
+	[ELECTION_CLEAN] = { "", "false" },
+	[ELECTION_UNCLEAN] = { "  unclean", "true" },
+	[ELECTION_UNKNOWN] = { "  possibly unclean", "true,\"unknown\":[\"unclean\"]" },
+};
+
 static void make_json_head(struct kmeta_buffer *out, const struct kmeta_event *event)
 {
 	kmeta_buffer_format(out, "\"timestamp\":%lld,\"epoch\":%d,\"by\":",
@@ -78,7 +87,7 @@ static void put_event_json(struct history *h, const struct kmeta_event *event)
 	append_line_head(h, event, make_json_head);
 	if (h->elections)
 		kmeta_buffer_format(out, "\"unclean\":%s,",
-		                    history_is_unclean(&event->change) ? "true" : "false");
+		                    election_words[history_election_kind(&event->change)].json);
 	kmeta_change_json(out, &event->change, h->ignored, h->common.flags);
 	kmeta_buffer_add(out, "}\n", 2);
 }
@@ -91,8 +100,9 @@ static void put_event_text(struct history *h, const struct kmeta_event *event)
 	                event->batch->epoch, h->common.flags);
 	append_line_head(h, event, make_text_head);
 	kmeta_change_text(out, h->printer, &event->change, h->ignored, h->common.flags);
-	if (h->elections && history_is_unclean(&event->change))
-		kmeta_buffer_format(out, "  unclean");
+	if (h->elections)
+		kmeta_buffer_format(out, "%s",
+		                    election_words[history_election_kind(&event->change)].text);
 	kmeta_buffer_add(out, "\n", 1);
 }
 
@@ -107,7 +117,7 @@ static bool is_to_be_printed(const struct history *h, const struct kmeta_event *
 		return false;
 	if (h->elections && !history_is_election(&event->change))
 		return false;
-	if (h->unclean && !history_is_unclean(&event->change))
+	if (h->unclean && history_election_kind(&event->change) == ELECTION_CLEAN)
 		return false;
 	return kmeta_filter_record(h->common.filter, event->batch, event->record) &&
 	       kmeta_change_shows(&event->change, h->ignored);

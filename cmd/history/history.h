@@ -77,8 +77,10 @@ void history_put_csv_leader(struct history *h, const struct kmeta_batch *batch,
 /* True if a partition got another leader, or lost or regained one. */
 bool history_is_election(const struct kmeta_change *change);
 
-/* True for an election that may have lost records. */
-bool history_is_unclean(const struct kmeta_change *change);
+/* Whether it may have lost records. Any other change counts as clean. */
+enum election_kind { ELECTION_CLEAN, ELECTION_UNCLEAN, ELECTION_UNKNOWN };
+
+enum election_kind history_election_kind(const struct kmeta_change *change);
 
 /* ---- the newest first ---- */
 

@@ -467,9 +467,10 @@ static void page_downtime(struct report *r, enum kmeta_downtime_kind kind, const
 	if (!d.partitions)
 		return;
 	PUT(r,
-	    "<h2>%s</h2>\n<p>%lld partition%s, %lld at the end</p>\n<table><thead><tr>"
+	    "<h2>%s</h2>\n<p>%s%lld partition%s, %lld at the end</p>\n<table><thead><tr>"
 	    "<th scope=\"col\">Partition</th><th scope=\"col\">How long</th></tr></thead><tbody>\n",
-	    title, (long long)d.partitions, d.partitions == 1 ? "" : "s", (long long)d.still);
+	    title, report_downtime_is_bound(r, kind) ? "at least " : "", (long long)d.partitions,
+	    d.partitions == 1 ? "" : "s", (long long)d.still);
 	for (size_t i = 0; i < d.worst_count; i++) {
 		struct kmeta_buffer text = { 0 };
 

@@ -96,6 +96,8 @@ static void member_downtime(struct report *r, const char *key, enum kmeta_downti
 	kmeta_buffer_format(out, ",\"%s\":{\"partitions\":%lld", key, (long long)d.partitions);
 	member_number(out, "still", d.still);
 	member_number(out, "milliseconds", d.total);
+	if (report_downtime_is_bound(r, kind))
+		kmeta_buffer_format(out, ",\"unknown\":[\"partitions\",\"milliseconds\"]");
 	kmeta_buffer_format(out, ",\"worst\":[");
 	for (size_t i = 0; i < d.worst_count; i++) {
 		kmeta_buffer_format(out, "%s{\"topic\":", i ? "," : "");

@@ -154,7 +154,8 @@ static bool fold_detail(struct line *line, const struct kmeta_story_event *event
 	line->is_of_several =
 		line->is_of_several || strcmp(line->about, about_of_event(event)) != 0;
 	if (line->is_of_several) {
-		if (event->broker < 0 || strcmp(line->detail, event->detail) != 0)
+		if ((event->broker < 0 && event->cause != KMETA_CAUSE_ISR_SHRUNK) ||
+		    strcmp(line->detail, event->detail) != 0)
 			line->detail[0] = '\0';
 		return true;
 	}

@@ -113,6 +113,7 @@ bool report_finding(void *context, const struct kmeta_finding *finding)
 	}
 	if (is_gap && !r->gaps++)
 		r->gap_offset = finding->offset;
+	r->has_unknown_record |= finding->code == KMETA_UNKNOWN_RECORD;
 	r->has_leapt |= is_gap || finding->code == KMETA_MISSING_RECORDS;
 	return common_report(&r->common, finding);
 }

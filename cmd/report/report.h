@@ -149,9 +149,17 @@ struct report {
 	struct place_file *file;                /* NULL: standard output */
 	bool is_broken;                         /* the log has errors: "damage" is the first */
 	struct kmeta_finding damage;
+	bool has_unknown_record;
 	int64_t gaps, gap_offset; /* how many gaps the copy records, and where the first begins */
 	bool has_leapt;           /* over a gap, since the lanes began */
 };
+
+/* True if unknown values may hide partitions that were down. Any may hide a minimum ISR. */
+static inline bool report_downtime_is_bound(const struct report *r, enum kmeta_downtime_kind kind)
+{
+	return r->unknown_before &
+	       (kind == KMETA_DOWNTIME_LEADERLESS ? 1U << TOTAL_LEADERLESS : ~0U);
+}
 
 /* Writes the buffer if it is large. False: stop. */
 bool report_drain(struct report *r);

@@ -22,13 +22,11 @@ static void word_part(struct kmeta_buffer *out, size_t start, int64_t count, con
 static void word_times(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,
                        const char *many)
 {
-	const bool is_first = out->size == start;
-
 	if (count < 2)
 		word_part(out, start, count, one, one);
 	else
-		kmeta_buffer_format(out, "%s%c%s %lld times", is_first ? "" : ", ",
-		                    is_first ? toupper(*many) : *many, many + 1, (long long)count);
+		kmeta_buffer_format(out, "%s%s %lld times", out->size > start ? ", " : "", many,
+		                    (long long)count);
 }
 
 static void word_receivers(struct kmeta_buffer *out, const struct kmeta_effects *effects)
@@ -236,6 +234,8 @@ void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row)
 
 /* ---- the verdict ---- */
 
+enum { MOST_NAMED = 3 };
+
 void report_damage(struct kmeta_buffer *out, const struct kmeta_finding *damage)
 {
 	kmeta_buffer_format(out, "(%s", kmeta_code_name(damage->code));
@@ -264,7 +264,6 @@ static void word_damage(struct kmeta_buffer *out, const struct report *r)
 /* Appends the brokers that are down and the partitions that lack replicas at the end. */
 static void word_weakness(struct kmeta_buffer *out, const struct report *r)
 {
-	enum { MOST_NAMED = 3 };
 	const size_t down = brokers_down_put(out, kmeta_story_image(r->story), MOST_NAMED);
 	struct kmeta_downtime under_minimum;
 
@@ -308,22 +307,42 @@ static void word_last_state(struct kmeta_buffer *out, const struct report *r,
 	kmeta_buffer_add(out, weakness.data, weakness.size);
 }
 
-static void word_events(struct kmeta_buffer *out, const struct report *r)
+/* Appends "broker 2 fell out of sync", or only the number if there are many. */
+static void word_culprits(struct kmeta_buffer *out, size_t start, const char *noun,
+                          const struct node_set *culprits, const char *one, const char *many)
+{
+	const size_t count = node_set_count(culprits);
+
+	if (!count)
+		return;
+	buffer_text(out, out->size > start ? ", " : "");
+	if (count > MOST_NAMED)
+		buffer_format(out, "%zu %ss", count, noun);
+	else
+		node_set_put(out, noun, culprits);
+	buffer_format(out, " %s", count > 1 ? many : one);
+}
+
+/* Some keep partitions on shared storage, where any broker can lead without a loss. */
+static bool may_be_other_distribution(const struct report *r)
+{
+	const struct kmeta_image *image = kmeta_story_image(r->story);
+
+	return r->has_unknown_record || image->has_other_level || image->has_unknown_tags;
+}
+
+static void word_failures(struct kmeta_buffer *out, size_t start, const struct report *r)
 {
 	const int64_t *of = r->of_cause;
-	const struct story_harm harm = story_harm(r->story);
-	size_t start;
+	const struct story_harm *harm = story_harm(r->story);
 
-	if (r->common.terms.count && r->format != REPORT_JSON)
-		kmeta_buffer_format(out, "Cluster-wide: ");
-	start = out->size;
-	word_times(out, start, harm.losses, "partition may have lost records",
+	word_times(out, start, harm->losses, "partition may have lost records",
 	           "partitions may have lost records");
-	word_times(out, start, harm.has_storm ? of[KMETA_CAUSE_CONTROLLER_ELECTED] : 0,
+	word_times(out, start, harm->has_storm ? of[KMETA_CAUSE_CONTROLLER_ELECTED] : 0,
 	           "controller was elected", "a controller was elected");
 	word_times(out, start, of[KMETA_CAUSE_BROKER_FENCED], "broker was fenced",
 	           "brokers were fenced");
-	word_times(out, start, harm.crashes, "broker crashed", "brokers crashed");
+	word_times(out, start, harm->crashes, "broker crashed", "brokers crashed");
 	word_part(out, start, of[KMETA_CAUSE_DIRECTORY_LOST], "log directory was lost",
 	          "log directories were lost");
 	word_part(out, start, r->unclean, "election was unclean", "elections were unclean");
@@ -332,12 +351,63 @@ static void word_events(struct kmeta_buffer *out, const struct report *r)
 	word_times(out, start, r->shutdowns, "broker shut down", "brokers shut down");
 	word_part(out, start, of[KMETA_CAUSE_OTHER], "event is of an unknown kind",
 	          "events are of an unknown kind");
+	word_culprits(out, start, "leader", &harm->leaders, "lost its in-sync followers",
+	              "lost their in-sync followers");
+	word_culprits(out, start, "broker", &harm->followers, "fell out of sync",
+	              "fell out of sync");
+	if (!node_set_count(&harm->leaders) && !node_set_count(&harm->followers))
+		word_times(out, start, harm->drops, "replica fell out of sync",
+		           "replicas fell out of sync");
+}
+
+/* The end of the verdict counts the partitions that are still down. */
+static void word_downtimes(struct kmeta_buffer *out, size_t start, const struct report *r)
+{
+	struct kmeta_downtime d;
+
+	kmeta_story_downtime(r->story, KMETA_DOWNTIME_LEADERLESS, &d);
+	if (!r->lost && d.partitions > d.still)
+		word_part(out, start, d.partitions, "partition was without a leader",
+		          "partitions were without a leader");
+	kmeta_story_downtime(r->story, KMETA_DOWNTIME_UNDER_MIN_ISR, &d);
+	if (d.partitions > d.still || (out->size == start && !r->after.leaderless))
+		word_part(out, start, d.partitions, "partition was below min.insync.replicas",
+		          "partitions were below min.insync.replicas");
+}
+
+static const char *calm_verdict(const struct report *r)
+{
+	if (r->is_broken || r->gaps)
+		return "No problems in the readable part";
+	if (r->after.leaderless || r->offline_after)
+		return "Nothing more went wrong";
+	/* An unknown min.insync.replicas matters only for a partition that lacks a replica. */
+	if (r->unknown_before & (1U << TOTAL_LEADERLESS | 1U << TOTAL_UNDER_REPLICATED) ||
+	    (r->unknown_before && r->before.under_replicated))
+		return "No problems in the known part of the state";
+	return "Nothing went wrong";
+}
+
+static void word_events(struct kmeta_buffer *out, const struct report *r)
+{
+	const struct story_harm *harm = story_harm(r->story);
+	size_t start;
+
+	if (r->common.terms.count && r->format != REPORT_JSON)
+		kmeta_buffer_format(out, "Cluster-wide: ");
+	start = out->size;
+	word_failures(out, start, r);
+	word_downtimes(out, start, r);
+	if (harm->doubts)
+		buffer_format(out, "%sdata loss cannot be ruled out",
+		              out->size > start ? ", " : "");
+	if ((harm->losses || r->unclean) && may_be_other_distribution(r))
+		buffer_text(out, " (data loss assumes Apache Kafka's replication)");
 	if (out->size == start)
 		kmeta_buffer_format(out, "%s: no broker was fenced, no partition lost its leader",
-		                    r->is_broken || r->gaps ? "No problems in the readable part"
-		                    : r->after.leaderless || r->offline_after
-		                            ? "Nothing more went wrong"
-		                            : "Nothing went wrong");
+		                    calm_verdict(r));
+	if (!out->failed)
+		out->at[start] = (char)toupper((unsigned char)out->at[start]);
 }
 
 void report_verdict(struct kmeta_buffer *out, const struct report *r)

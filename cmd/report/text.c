@@ -284,8 +284,8 @@ static void say_down_partitions(struct report *r, const struct kmeta_downtime *d
  * "told" is the list printed before: a partition without a leader is also below its minimum ISR,
  * but need not be listed twice.
  */
-static void say_downtime(struct report *r, const char *title, const struct kmeta_downtime *d,
-                         const struct kmeta_downtime *told)
+static void say_downtime(struct report *r, const char *title, enum kmeta_downtime_kind kind,
+                         const struct kmeta_downtime *d, const struct kmeta_downtime *told)
 {
 	struct kmeta_buffer *out = say_out(r);
 
@@ -297,6 +297,7 @@ static void say_downtime(struct report *r, const char *title, const struct kmeta
 		kmeta_buffer_format(out, "same partitions and durations as above\n");
 		return;
 	}
+	kmeta_buffer_format(out, report_downtime_is_bound(r, kind) ? "at least " : "");
 	output_count(out, d->partitions, "partition", "partitions");
 	kmeta_buffer_format(out, ", %lld still affected at the end; ", (long long)d->still);
 	report_duration(out, d->total);
@@ -309,9 +310,10 @@ static void say_downtimes(struct report *r)
 	struct kmeta_downtime leaderless, under;
 
 	kmeta_story_downtime(r->story, KMETA_DOWNTIME_LEADERLESS, &leaderless);
-	say_downtime(r, "Without leader", &leaderless, NULL);
+	say_downtime(r, "Without leader", KMETA_DOWNTIME_LEADERLESS, &leaderless, NULL);
 	kmeta_story_downtime(r->story, KMETA_DOWNTIME_UNDER_MIN_ISR, &under);
-	say_downtime(r, "Below min.insync.replicas", &under, &leaderless);
+	say_downtime(r, "Below min.insync.replicas", KMETA_DOWNTIME_UNDER_MIN_ISR, &under,
+	             &leaderless);
 }
 
 static void say_cause(struct report *r, const struct kmeta_problem_cause *cause)

@@ -71,6 +71,7 @@ static bool pull_event(void *context, const struct kmeta_event *event)
 	struct pulled_cursor *c = context;
 	struct pull *p = &c->pull;
 	const bool is_election = event->by && history_is_election(&event->change);
+	const enum election_kind kind = history_election_kind(&event->change);
 
 	if ((!event->by && c->span.first_offset > 0) || !kmeta_change_shows(&event->change, NULL))
 		return !p->is_stopped;
@@ -80,7 +81,10 @@ static bool pull_event(void *context, const struct kmeta_event *event)
 	pull_put_number(p, event->batch->epoch);
 	pull_put_text(p, event->by);
 	pull_put_number(p, is_election);
-	pull_put_number(p, is_election && history_is_unclean(&event->change));
+	if (kind == ELECTION_UNKNOWN)
+		pull_put_null(p);
+	else
+		pull_put_number(p, kind == ELECTION_UNCLEAN);
 	pull_put_change(c, &event->change);
 	return pull_end_row(p);
 }

@@ -3,6 +3,7 @@
 #include <criterion/criterion.h>
 
 #include "cluster/problems/since.h"
+#include "cluster/state/partial.h"
 #include "core/record/kind.h"
 #include "make.h"
 
@@ -432,19 +433,53 @@ Test(record_loss, another_than_the_last_leader_is_no_return)
 	kmeta_image_free(c.image);
 }
 
-Test(record_loss, with_an_unknown_isr_only_the_mark_of_kafka_is_a_loss)
+static struct partition *only_partition(const struct cluster *c)
 {
-	const struct kmeta_bytes only = BYTES("\0\0\0\0");
-	const struct partition_state before = { .leader = -1,
-		                                .arrays[PARTITION_REPLICAS] = only,
-		                                .arrays[PARTITION_LAST_KNOWN_ELR] = only };
-	struct partition_state after = { .arrays[PARTITION_ISR] = only };
+	return image_partition(c->image, table_next(&c->image->topics, &(size_t){ 0 }), 0);
+}
 
-	cr_expect_eq(record_loss_of_states(&before, &after, false), RECORDS_KEPT);
-	after.recovery_state = 1;
-	cr_expect_eq(record_loss_of_states(&before, &after, false), RECORDS_OF_UNCLEAN_LEADER);
-	cr_expect(record_loss_knows_isr(kind_field_bit(KMETA_PARTITION, "leader")));
-	cr_expect_not(record_loss_knows_isr(kind_field_bit(KMETA_PARTITION, "isr")));
+/* Returns the loss of a change to a partition whose fields "unknown" were not known before it. */
+static enum record_loss loss_after_unknown(struct shape from, struct shape to, unsigned unknown)
+{
+	struct cluster c = begin(from);
+	struct kmeta_buffer before = { 0 };
+	struct partition *p;
+	enum record_loss loss;
+
+	p = only_partition(&c);
+	cr_assert(partial_forget_partition(c.image, p, unknown));
+	p = only_partition(&c);
+	cr_assert(partition_keep(&before, p));
+	write_partition(&c, to);
+	p = only_partition(&c);
+	p->unknown = 0;
+	loss = record_loss_of_change(partition_kept(&before), p);
+	kmeta_buffer_release(&before);
+	kmeta_image_free(c.image);
+	return loss;
+}
+
+Test(record_loss, with_unknown_fields_only_the_mark_of_kafka_proves_a_loss)
+{
+	const struct shape down = { A | B, A, .leader = 0 },
+			   moving = { A | B, B, .adding = B, .removing = A, .leader = B };
+	const unsigned isr = 1 << PARTITION_ISR;
+
+	cr_expect_eq(loss_after_unknown(down, (struct shape){ A | B, B, .leader = B }, isr),
+	             RECORDS_KEPT);
+	cr_expect_eq(
+		loss_after_unknown(
+			down, (struct shape){ A | B, B, .leader = B, .is_recovering = true }, isr),
+		RECORDS_OF_UNCLEAN_LEADER);
+	cr_expect_eq(loss_after_unknown(moving, (struct shape){ A, A, .leader = A }, 0),
+	             RECORDS_OF_UNCLEAN_LEADER);
+	cr_expect_eq(loss_after_unknown(moving, (struct shape){ A, A, .leader = A }, isr),
+	             RECORDS_UNKNOWN);
+	cr_expect_eq(loss_after_unknown(moving, (struct shape){ A, A, .leader = A },
+	                                PARTITION_MOVE_ARRAYS),
+	             RECORDS_UNKNOWN);
+	cr_expect_eq(loss_after_unknown(moving, (struct shape){ B, B, .leader = B }, isr),
+	             RECORDS_KEPT);
 }
 
 /* ---- directories ---- */

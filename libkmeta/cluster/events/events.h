@@ -3,6 +3,7 @@
 #ifndef KMETA_EVENTS_EVENTS_H
 #define KMETA_EVENTS_EVENTS_H
 
+#include "cluster/events/events_harm.h"
 #include "cluster/state/server_files.h"
 #include "core/log/splice.h"
 #include "kmeta/events.h"
@@ -19,13 +20,10 @@ void story_choose_topics(struct kmeta_story *story, const struct kmeta_filter *f
 /* Does the same as image_take_files(), before the first event. False: out of memory. */
 KMETA_CHECKED bool story_take_files(struct kmeta_story *story, const struct configs *files);
 
-/* What went wrong so far that the causes and effects of events do not tell. */
-struct story_harm {
-	int64_t crashes; /* of brokers that were back before they were fenced */
-	int64_t losses;  /* partitions that may have lost records without an unclean election */
-	bool has_storm;  /* of elections of a controller */
-};
+/* Of all events so far. Its sets of brokers are complete when the story has ended. */
+const struct story_harm *story_harm(const struct kmeta_story *story);
 
-struct story_harm story_harm(const struct kmeta_story *story);
+/* Of the event that kmeta_story_next() returned last, and valid as long as its texts. */
+const struct event_harm *story_event_harm(const struct kmeta_story *story);
 
 #endif

@@ -67,9 +67,9 @@ static struct down *new_down(struct downtimes *d, const struct partition *p, uin
 	return table_add(&d->table, hash, down) ? down : NULL;
 }
 
-static inline unsigned event_health(const struct kmeta_image *image, struct event_partition p)
+static inline unsigned event_health(const struct kmeta_image *image, const struct partition *p)
 {
-	return p.at ? health_of_partition(image, p.at) : 0;
+	return p ? health_of_partition(image, p) : 0;
 }
 
 static void set_down(struct down *down, enum kmeta_downtime_kind kind, bool is, int64_t time)
@@ -109,14 +109,14 @@ static bool set_partition(struct downtimes *d, const struct kmeta_image *image,
 }
 
 bool downtimes_note(struct downtimes *d, const struct kmeta_image *image,
-                    struct event_partition before, struct event_partition after, int64_t time)
+                    const struct partition *before, const struct partition *after, int64_t time)
 {
 	const unsigned was = event_health(image, before), is = event_health(image, after);
 
 	d->leaderless += !!(is & HEALTH_LEADERLESS) - !!(was & HEALTH_LEADERLESS);
 	d->under_replicated += !!(is & HEALTH_UNDER_REPLICATED) - !!(was & HEALTH_UNDER_REPLICATED);
 	return !((was ^ is) & (HEALTH_LEADERLESS | HEALTH_UNDER_MIN_ISR)) ||
-	       set_partition(d, image, after.at ? after.at : before.at, is, time);
+	       set_partition(d, image, after ? after : before, is, time);
 }
 
 static bool scan_topic_downtimes(struct downtimes *d, const struct kmeta_image *image,

@@ -3,7 +3,8 @@
 #ifndef KMETA_EVENTS_EVENTS_DOWNTIME_H
 #define KMETA_EVENTS_EVENTS_DOWNTIME_H
 
-#include "cluster/events/events_partition.h"
+#include "cluster/state/partial.h"
+#include "kmeta/events.h"
 
 /* The partitions that are or were down. */
 struct downtimes {
@@ -17,11 +18,11 @@ KMETA_CHECKED bool downtimes_note_setting(struct downtimes *d, const struct kmet
                                           const struct kmeta_fields *setting, int64_t time);
 
 /*
- * Call this when a partition changes, is created ("before" empty) or deleted ("after" empty).
+ * Call this when a partition changes, is created ("before" NULL) or deleted ("after" NULL).
  * False: out of memory.
  */
 KMETA_CHECKED bool downtimes_note(struct downtimes *d, const struct kmeta_image *image,
-                                  struct event_partition before, struct event_partition after,
+                                  const struct partition *before, const struct partition *after,
                                   int64_t time);
 
 /*

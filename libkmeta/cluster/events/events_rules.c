@@ -57,11 +57,20 @@ static bool is_same_process(const struct event_record *r)
 	return r->known && is_same_field(r, "incarnationId");
 }
 
-bool event_is_crash(const struct event_record *r)
+static bool was_unknown(const struct event_record *r, const char *field)
 {
-	return r->record->type == KMETA_REGISTER_BROKER_RECORD && !is_same_process(r) &&
-	       fields_integer(r->fields, "fenced", 1) && !fields_integer(r->known, "fenced", 1) &&
-	       !fields_integer(r->known, "inControlledShutdown", 0);
+	return r->unknown && r->unknown & kind_field_bit(KMETA_BROKER, field);
+}
+
+/* A broker that was fenced or shut down has left the ISRs already, and leads nothing. */
+bool event_is_crash(const struct event_record *r, const struct kmeta_effects *effects)
+{
+	if (r->record->type != KMETA_REGISTER_BROKER_RECORD || is_same_process(r) ||
+	    !fields_integer(r->fields, "fenced", 1) ||
+	    fields_integer(r->known, "inControlledShutdown", 0))
+		return false;
+	return was_unknown(r, "fenced") ? effects->shrunk || effects->moved || effects->lost
+	                                : !fields_integer(r->known, "fenced", 1);
 }
 
 static bool is_unfencing(const struct event_record *r)
@@ -113,9 +122,11 @@ static size_t directories(const struct kmeta_fields *fields)
 	return fields_bytes(fields, "logDirs").size / IMAGE_ID;
 }
 
+/* Kafka puts the directories in this record only when one has failed. */
 static bool is_directory_lost(const struct event_record *r)
 {
-	return directories(r->fields) && directories(r->fields) < directories(r->known);
+	return directories(r->fields) &&
+	       (was_unknown(r, "logDirs") || directories(r->fields) < directories(r->known));
 }
 
 /* True if the record repeats the cordoned directories. A broker sends them at each start. */
@@ -154,7 +165,7 @@ static bool is_leader_change(const struct event_record *r)
 #define CAUSE(name)    .cause = KMETA_CAUSE_##name
 
 /*
- * The first matching row applies. PARTITION_CHANGE_RECORD is missing here: event_change_of() finds
+ * The first matching row applies. PARTITION_CHANGE_RECORD is missing here: transition_of() finds
  * its cause.
  */
 static const struct event_rule rules[] = {
@@ -235,7 +246,7 @@ const struct event_rule *event_rule_of(const struct event_record *r)
 	return &without_row;
 }
 
-unsigned event_effects_of(const struct event_change *change)
+unsigned event_effects_of(const struct transition *change)
 {
 	switch (change->cause) {
 	case KMETA_CAUSE_ISR_CHANGED:
@@ -416,9 +427,29 @@ static void put_clause(struct kmeta_buffer *out, const char *text)
 	buffer_format(out, "%s%s", out->size ? "; " : "", text);
 }
 
-void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t partitions)
+/* Several followers that leave an ISR together have no broker to name but their leader. */
+static void put_dropping_leader(struct kmeta_buffer *out, const struct event_harm *harm)
 {
-	if (record_loss_is_return(loss)) {
+	size_t count, same = 0, others = 0;
+	const struct lag_drop *drops = event_drops(harm, &count);
+
+	for (; same < count && drops[same].leader == drops->leader; same++)
+		others += drops[same].follower != drops->follower;
+	if (others && same == count && drops->leader != NO_LEADER)
+		buffer_format(out, "leader %d dropped several followers", drops->leader);
+}
+
+void event_harm_detail(struct kmeta_buffer *out, const struct event_harm *harm)
+{
+	const enum record_loss loss = harm->loss;
+
+	put_dropping_leader(out, harm);
+	if (harm->is_crash)
+		put_clause(out, "crashed and restarted before it was fenced");
+	if (loss == RECORDS_UNKNOWN) {
+		put_clause(out,
+		           "data loss cannot be ruled out, since the previous state is unknown");
+	} else if (record_loss_is_return(loss)) {
 		put_clause(out,
 		           "the last leader restarted after an unclean shutdown (as detected by "
 		           "Kafka)");
@@ -430,8 +461,7 @@ void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t 
 	} else if (loss == RECORDS_OF_EMPTY_BROKER) {
 		put_clause(out,
 		           "the last in-sync replica lost a log directory, causing data loss in ");
-		buffer_format(out, "%lld partition%s", (long long)partitions,
-		              partitions == 1 ? "" : "s");
+		names_put_count(out, harm->emptied, "partition", "partitions");
 	}
 }
 
@@ -458,8 +488,6 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 	case KMETA_CAUSE_BROKER_RESTARTED:
 	case KMETA_CAUSE_BROKER_REGISTERED_AGAIN:
 		put_registration(out, r);
-		if (event_is_crash(r))
-			put_clause(out, "crashed and restarted before it was fenced");
 		break;
 	case KMETA_CAUSE_BROKER_FENCED:
 		if (r->led_nothing)
@@ -476,7 +504,8 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 		if (r->topic && r->topic->is_unnamed)
 			buffer_text(out, "name and partition count unknown");
 		else if (r->topic)
-			buffer_format(out, "%zu partitions", r->topic->partitions);
+			names_put_count(out, (int64_t)r->topic->partitions, "partition",
+			                "partitions");
 		break;
 	case KMETA_CAUSE_SETTING:
 		put_assignment(out, r, "name");

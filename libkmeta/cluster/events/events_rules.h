@@ -4,6 +4,8 @@
 #define KMETA_EVENTS_EVENTS_RULES_H
 
 #include "cluster/events/events_downtime.h"
+#include "cluster/events/events_harm.h"
+#include "cluster/state/transition.h"
 #include "kmeta/types.h"
 
 /* A record, with the entities in the state that it refers to. */
@@ -14,17 +16,19 @@ struct event_record {
 	int64_t last_time;                 /* the latest time of earlier records; -1: unknown */
 	const struct kmeta_fields *fields; /* NULL: not decoded */
 	const struct kmeta_fields *known;  /* the entity before the record, or NULL */
-	struct event_change change;        /* of the partition */
+	uint64_t unknown;                  /* its unknown fields, also if it may not exist */
+	struct transition change;          /* of the partition */
 	const uint8_t *topic_id;           /* the topic in the record; NULL: none */
 	struct topic *topic;               /* NULL: unknown */
 	int32_t partition;                 /* the partition in the record; -1: none */
 	/* For a broker that is fenced. "is_starting": it was never unfenced since it registered. */
 	bool led_nothing, has_no_replica, was_stopped, is_starting;
 	int32_t emptied; /* partitions that lose their records by a registration */
+	bool may_empty;  /* more may, if unknown fields were known */
 	unsigned flags;
 };
 
-/* True for a PARTITION_CHANGE_RECORD, whose cause event_change_of() finds. */
+/* True for a PARTITION_CHANGE_RECORD, whose cause transition_of() finds. */
 static inline bool event_is_change(const struct event_record *r)
 {
 	return r->fields && !r->record->control && r->record->type == KMETA_PARTITION_CHANGE_RECORD;
@@ -52,7 +56,7 @@ struct event_rule {
 const struct event_rule *event_rule_of(const struct event_record *r);
 
 /* Returns EFFECT_ bits for a change of the partition. */
-unsigned event_effects_of(const struct event_change *change);
+unsigned event_effects_of(const struct transition *change);
 
 /* Returns the id of the broker in a record. Early releases have another name for the field. */
 int32_t event_broker(const struct kmeta_fields *fields);
@@ -63,11 +67,14 @@ const uint8_t *event_topic_id(const struct kmeta_fields *fields);
 /* Returns the name of the topic that a record is about. Null: unknown, or none. */
 struct kmeta_bytes event_topic_name(const struct event_record *r);
 
-/* True if a new process registers while the one before it was still in service. */
-bool event_is_crash(const struct event_record *r);
+/*
+ * True if a new process registers while the one before it was still in service. "effects" are those
+ * of the records that it explains.
+ */
+bool event_is_crash(const struct event_record *r, const struct kmeta_effects *effects);
 
-/* Appends what a loss is, unless the cause of the event says it. */
-void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t partitions);
+/* Appends what the harm is, unless the cause of the event says it. */
+void event_harm_detail(struct kmeta_buffer *out, const struct event_harm *harm);
 
 /* Returns the severity of a cause. */
 enum kmeta_severity event_severity(enum kmeta_cause cause);

@@ -149,21 +149,22 @@ static void name_early_shutdown(const struct event_runs *runs, struct open_event
 	buffer_format(&o->about, "brokers/%d", e->broker);
 }
 
-static void judge_event_loss(struct event_runs *runs, struct open_event *o)
+static void judge_event_harm(struct event_runs *runs, struct open_event *o)
 {
 	struct kmeta_story_event *e = &o->event;
-	const bool is_storm = e->cause == KMETA_CAUSE_CONTROLLER_ELECTED &&
-	                      election_run_is_storm(&runs->image->elections);
+	struct event_harm *harm = &o->harm;
 
-	if (!e->effects.lost && !o->loss && !o->is_crash && !is_storm) {
-		e->severity = o->is_harmless ? KMETA_NOTE : event_severity(e->cause);
-		return;
-	}
-	e->severity = KMETA_ERROR;
-	event_loss_detail(&o->detail, o->loss, o->emptied);
-	runs->harm.crashes += o->is_crash;
-	runs->harm.losses += o->emptied;
-	runs->harm.has_storm |= is_storm;
+	harm->is_storm = e->cause == KMETA_CAUSE_CONTROLLER_ELECTED &&
+	                 election_run_is_storm(&runs->image->elections);
+	if (e->cause != KMETA_CAUSE_ISR_SHRUNK)
+		harm->drops.size = 0;
+	e->severity = o->is_harmless ? KMETA_NOTE : event_severity(e->cause);
+	if (e->effects.lost || harm->loss > RECORDS_UNKNOWN || harm->is_crash || harm->is_storm)
+		e->severity = KMETA_ERROR;
+	else if (harm->loss == RECORDS_UNKNOWN)
+		e->severity = MAX(e->severity, KMETA_WARNING);
+	event_harm_detail(&o->detail, harm);
+	harm_add(&runs->harm, e, harm, runs->image);
 }
 
 /* Completes an event, and remembers it for later ones. */
@@ -180,7 +181,7 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 	if (e->cause == KMETA_CAUSE_TOPIC_DELETED)
 		runs->deleted[runs->deleted_count++ % DELETED] =
 			name_hash(runs, kmeta_buffer_bytes(&o->topic));
-	judge_event_loss(runs, o);
+	judge_event_harm(runs, o);
 	if (e->cause == KMETA_CAUSE_TRANSACTION && runs->image->in_transaction)
 		buffer_format(&o->detail, "%sstill open at the end", o->detail.size ? ", " : "");
 	e->leaderless = runs->downtimes->leaderless;
@@ -264,16 +265,67 @@ static void note_migration(struct open_event *o, const struct event_record *r)
 	event_detail(&o->detail, &step, r);
 }
 
+static void count_leader(struct kmeta_effects *effects, int32_t leader)
+{
+	size_t i = 0;
+
+	while (i < effects->to_count && effects->to[i].broker != leader)
+		i++;
+	if (i == KMETA_MOVED_BROKERS) {
+		effects->to_others++;
+		return;
+	}
+	if (i == effects->to_count) {
+		effects->to[i].broker = leader;
+		effects->to[i].leaders = 0;
+		effects->to_count++;
+	}
+	effects->to[i].leaders++;
+}
+
+static void count_effects(struct kmeta_effects *effects, const struct transition *change)
+{
+	effects->partitions++;
+	effects->moved += change->moved;
+	effects->lost += change->lost;
+	effects->found += change->found;
+	effects->unclean += record_loss_is_election(change->loss);
+	effects->shrunk += change->shrunk;
+	effects->grown += change->grown;
+	if (change->moved || change->found)
+		count_leader(effects, change->leader);
+}
+
+/* Leaves out the followers that are being added, or whose broker is known to be away. */
+static void note_drops(struct event_runs *runs, struct open_event *o,
+                       const struct transition *change)
+{
+	enum { MOST_REPLICAS = 64 };
+	const struct kmeta_bytes were = partition_numbers(change->before, PARTITION_ISR),
+				 isr = partition_numbers(change->after, PARTITION_ISR),
+				 adding = partition_numbers(change->after, PARTITION_ADDING);
+	/* Only a leader shrinks an ISR, so this also names one that is unknown. */
+	const int32_t leader = isr.size == sizeof(int32_t) ? wire_at32(isr, 0) : change->leader;
+
+	for (size_t i = 0; i < were.size / sizeof(int32_t) && i < MOST_REPLICAS; i++) {
+		const struct lag_drop drop = { leader, wire_at32(were, i) };
+
+		if (!wire_has32(isr, drop.follower) && !wire_has32(adding, drop.follower) &&
+		    !away_of(runs, drop.follower))
+			buffer_add(&o->harm.drops, &drop, sizeof(drop));
+	}
+}
+
 /*
  * Counts the effects of a change. If the previous leader or ISR is unknown, the rule of the event
  * decides what the change was. Without a rule, a later record may explain it.
  */
 static void count_change(struct open_event *o, const struct event_record *r)
 {
-	struct event_change change;
+	struct transition change;
 
 	if (!r->change.is_open && !r->change.sets_isr) {
-		event_count_effects(&o->event.effects, &r->change);
+		count_effects(&o->event.effects, &r->change);
 		return;
 	}
 	change = r->change;
@@ -285,17 +337,17 @@ static void count_change(struct open_event *o, const struct event_record *r)
 	} else {
 		o->isrs += change.sets_isr;
 	}
-	event_count_effects(&o->event.effects, &change);
+	count_effects(&o->event.effects, &change);
 }
 
-static void note_lost_records(struct event_runs *runs, struct open_event *o,
-                              const struct event_change *change)
+static void note_lost_records(const struct event_runs *runs, struct open_event *o,
+                              const struct transition *change)
 {
 	const bool is_empty = record_loss_is_return(change->loss) &&
 	                      broker_has_lost_directory(runs->image, change->leader);
 
-	o->loss = MAX(o->loss, is_empty ? RECORDS_OF_DOUBTED_LEADER : change->loss);
-	runs->harm.losses += change->loss == RECORDS_OF_STALE_ISR;
+	o->harm.loss = MAX(o->harm.loss, is_empty ? RECORDS_OF_DOUBTED_LEADER : change->loss);
+	o->harm.stale += change->loss == RECORDS_OF_STALE_ISR;
 }
 
 static void add_to_event(struct event_runs *runs, struct open_event *o,
@@ -318,6 +370,8 @@ static void add_to_event(struct event_runs *runs, struct open_event *o,
 		return;
 	if (r->change.loss)
 		note_lost_records(runs, o, &r->change);
+	if (!o->rule && r->change.cause == KMETA_CAUSE_ISR_SHRUNK)
+		note_drops(runs, o, &r->change);
 	if (r->record->type == KMETA_PARTITION_CHANGE_RECORD)
 		count_change(o, r);
 	else if (r->record->type == KMETA_PARTITION_RECORD)
@@ -342,11 +396,14 @@ static void note_topic(struct open_event *o, const struct event_record *r)
 static void note_broker_loss(struct open_event *o, const struct event_record *r)
 {
 	o->event.broker = event_broker(r->fields);
-	o->is_crash = event_is_crash(r);
+	o->harm.is_crash = event_is_crash(r, &o->event.effects);
+	if (o->harm.is_crash)
+		o->event.cause = KMETA_CAUSE_BROKER_RESTARTED;
 	o->is_harmless = r->has_no_replica;
-	o->emptied = r->emptied;
-	if (r->emptied)
-		o->loss = RECORDS_OF_EMPTY_BROKER;
+	o->harm.emptied = r->emptied;
+	if (r->emptied || r->may_empty)
+		o->harm.loss =
+			MAX(o->harm.loss, r->emptied ? RECORDS_OF_EMPTY_BROKER : RECORDS_UNKNOWN);
 }
 
 static void name_event(struct open_event *o, const struct event_rule *rule,
@@ -395,9 +452,10 @@ static void begin_event(struct event_runs *runs, const struct event_rule *rule,
 	e->first_time = e->last_time = r->record->timestamp;
 	e->epoch = r->batch->epoch;
 	o->is_open = true;
-	o->is_unclear = o->is_crash = o->is_harmless = false;
-	o->isrs = o->emptied = 0;
-	o->loss = RECORDS_KEPT;
+	o->is_unclear = o->is_harmless = false;
+	o->isrs = 0;
+	o->harm = (struct event_harm){ .drops = o->harm.drops };
+	o->harm.drops.size = 0;
 	o->batch_offset = -1;
 	note_topic(o, r);
 	if (runs->image->in_transaction && !is_election(rule)) {
@@ -472,9 +530,9 @@ static bool takes_change(struct open_event *o, const struct event_record *r)
 	if (o->rule)
 		return (o->rule->after & effects & EFFECT_FOUND) ||
 		       (o->rule->after & effects & EFFECT_LOSS &&
-		        event_may_be_loss(&r->change, e->broker));
+		        transition_may_drop(&r->change, e->broker));
 	if (is_loss_run(o) && effects & EFFECT_LOSS &&
-	    (o->is_unclear || event_may_be_loss(&r->change, e->broker))) {
+	    (o->is_unclear || transition_may_drop(&r->change, e->broker))) {
 		if (!r->change.is_open) {
 			e->broker = r->change.broker;
 			o->is_unclear = false;
@@ -607,8 +665,8 @@ static bool takes(struct event_runs *runs, struct open_event *o, const struct ev
 	if (tells_quorum(o, r))
 		return true;
 	if (explains(o, rule, r)) {
-		name_event(o, rule, r);
 		e->effects.shrunk += o->isrs;
+		name_event(o, rule, r);
 		return true;
 	}
 	if (!r->fields || r->record->control)
@@ -657,12 +715,12 @@ bool runs_is_starting(const struct event_runs *runs, int32_t broker)
 	return place_of_starting(runs, broker) < runs->starting_count;
 }
 
-void runs_find_growth(const struct event_runs *runs, struct event_change *change)
+void runs_find_growth(const struct event_runs *runs, struct transition *change)
 {
 	if (change->cause != KMETA_CAUSE_ISR_CHANGED)
 		return;
 	for (size_t i = 0; i < runs->returned_count && change->is_open; i++)
-		if (event_isr_has(change, runs->returned[i])) {
+		if (transition_isr_has(change, runs->returned[i])) {
 			change->cause = KMETA_CAUSE_ISR_GROWN;
 			change->broker = runs->returned[i];
 			change->grown = true;
@@ -674,9 +732,9 @@ bool runs_failed(const struct event_runs *runs)
 {
 	for (size_t i = 0; i < 2; i++)
 		if (runs->events[i].about.failed || runs->events[i].detail.failed ||
-		    runs->events[i].topic.failed)
+		    runs->events[i].topic.failed || runs->events[i].harm.drops.failed)
 			return true;
-	return false;
+	return harm_failed(&runs->harm);
 }
 
 void runs_ended(const struct event_runs *runs, struct kmeta_story_event *event)
@@ -707,5 +765,7 @@ void runs_release(struct event_runs *runs)
 		kmeta_buffer_release(&runs->events[i].about);
 		kmeta_buffer_release(&runs->events[i].detail);
 		kmeta_buffer_release(&runs->events[i].topic);
+		kmeta_buffer_release(&runs->events[i].harm.drops);
 	}
+	harm_release(&runs->harm);
 }

@@ -23,9 +23,8 @@ struct open_event {
 	int64_t batch_offset;  /* of that batch */
 	bool is_unclear;       /* no record has shown yet which broker the changes are about */
 	int64_t isrs;          /* how many ISRs changed whose previous value is unknown */
-	enum record_loss loss; /* the worst */
-	int32_t emptied;       /* see struct event_record */
-	bool is_crash, is_harmless;
+	struct event_harm harm;
+	bool is_harmless;
 };
 
 /* A broker that is out of service. */
@@ -75,7 +74,7 @@ bool runs_is_starting(const struct event_runs *runs, int32_t broker);
  * If the previous ISR is unknown because the log begins late: an ISR with a broker that was
  * unfenced since then must have grown.
  */
-void runs_find_growth(const struct event_runs *runs, struct event_change *change);
+void runs_find_growth(const struct event_runs *runs, struct transition *change);
 
 /* Forgets which brokers are away or starting, after records that are missing. */
 void runs_forget_brokers(struct event_runs *runs);
@@ -83,7 +82,7 @@ void runs_forget_brokers(struct event_runs *runs);
 /* Completes the open event. False: there is none. */
 bool runs_end(struct event_runs *runs);
 
-/* True if memory ran out for the texts of an event. */
+/* True if memory ran out. */
 bool runs_failed(const struct event_runs *runs);
 
 /* Returns the last completed event. Its texts are valid until the next one is complete. */

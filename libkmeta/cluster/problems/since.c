@@ -18,7 +18,6 @@ struct before {
 	int32_t id;
 	unsigned troubles;
 	struct kmeta_buffer copy; /* empty unless the record may lose records */
-	bool knows_isr;           /* of the copy */
 };
 
 /* The last change of another entity. */
@@ -153,12 +152,12 @@ static bool note_change_since(struct since *since, const struct partition *now,
 {
 	const struct partition *was = partition_kept(&since->was.copy);
 	struct since_loss loss = { .at = here,
-		                   .kind = record_loss_of_change(was, now, since->was.knows_isr),
+		                   .kind = record_loss_of_change(was, now),
 		                   .broker = now->leader };
 
 	if (loss.kind == RECORDS_OF_STALE_ISR)
 		loss.broker = wire_at32(partition_numbers(now, PARTITION_ISR), 0);
-	return !loss.kind ||
+	return loss.kind <= RECORDS_UNKNOWN ||
 	       note_loss_since(since, now, &loss, partition_numbers(was, PARTITION_ISR), false);
 }
 
@@ -211,7 +210,6 @@ static bool see_partition(struct since *since, const struct replay *r)
 	    !record_loss_is_possible(partition, record->state.leader, record->state.recovery_state,
 	                             record->state.arrays[PARTITION_ISR]))
 		return true;
-	was->knows_isr = record_loss_knows_isr(partial_fields_of(partition));
 	return partition_keep(&was->copy, partition);
 }
 

@@ -257,14 +257,15 @@ uint64_t partial_registration(void)
 	return partial_values(KMETA_BROKER) & ~kind_field_bit(KMETA_BROKER, "brokerEpoch");
 }
 
+static const char *const partition_fields[UNKNOWN_BITS] = {
+	"directories",      "replicas",       "isr",
+	"removingReplicas", "addingReplicas", "eligibleLeaderReplicas",
+	"lastKnownElr",     "leader",         "leaderRecoveryState",
+	"leaderEpoch",      "partitionEpoch"
+};
+
 uint64_t partial_fields_of(const struct partition *partition)
 {
-	static const char *const names[UNKNOWN_BITS] = {
-		"directories",      "replicas",       "isr",
-		"removingReplicas", "addingReplicas", "eligibleLeaderReplicas",
-		"lastKnownElr",     "leader",         "leaderRecoveryState",
-		"leaderEpoch",      "partitionEpoch"
-	};
 	unsigned left = partition->unknown;
 	uint64_t fields = 0;
 
@@ -272,8 +273,18 @@ uint64_t partial_fields_of(const struct partition *partition)
 	if (left & 1u << PARTITION_REPLICAS && !partition->counts[PARTITION_DIRECTORIES])
 		left |= 1u << PARTITION_DIRECTORIES;
 	for (; left; left &= left - 1)
-		fields |= kind_field_bit(KMETA_PARTITION, names[__builtin_ctz(left)]);
+		fields |= kind_field_bit(KMETA_PARTITION, partition_fields[__builtin_ctz(left)]);
 	return fields;
+}
+
+unsigned partial_bits_of(const struct kmeta_entity *partition)
+{
+	unsigned bits = 0;
+
+	for (size_t i = 0; partition->unknown && i < UNKNOWN_BITS; i++)
+		if (partition->unknown & kind_field_bit(KMETA_PARTITION, partition_fields[i]))
+			bits |= 1u << i;
+	return bits;
 }
 
 void partial_strip(struct kmeta_fields *fields, enum kmeta_entity_kind kind, uint64_t unknown)

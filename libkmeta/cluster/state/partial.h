@@ -103,6 +103,9 @@ uint64_t partial_registration(void);
 /* Converts the unknown fields of a partition to bits of kind_field_bit(). */
 uint64_t partial_fields_of(const struct partition *partition);
 
+/* The reverse, for its entity. */
+unsigned partial_bits_of(const struct kmeta_entity *partition);
+
 /* Removes unknown fields. */
 void partial_strip(struct kmeta_fields *fields, enum kmeta_entity_kind kind, uint64_t unknown);
 

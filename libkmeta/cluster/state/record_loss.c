@@ -3,6 +3,7 @@
 #include "cluster/state/record_loss.h"
 
 #include "cluster/state/health.h"
+#include "cluster/state/partition_record.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
 
@@ -47,12 +48,6 @@ bool reassignment_is_cancelled(const struct partition *before, const struct part
 	return ends_without(&was, &is, PARTITION_ADDING);
 }
 
-bool record_loss_knows_isr(uint64_t unknown)
-{
-	return !unknown || !(unknown & (kind_field_bit(KMETA_PARTITION, "isr") |
-	                                kind_field_bit(KMETA_PARTITION, "eligibleLeaderReplicas")));
-}
-
 static bool has_all_records(const struct partition_state *state, int32_t broker)
 {
 	return wire_has32(state->arrays[PARTITION_ISR], broker) ||
@@ -90,31 +85,70 @@ static enum record_loss loss_of_election(const struct partition_state *before, i
 	                                                           : RECORDS_OF_LAST_LEADER;
 }
 
-enum record_loss record_loss_of_states(const struct partition_state *before,
-                                       const struct partition_state *after, bool knows_isr)
+/* Unknown arrays are empty, so that they can only add a loss. */
+static enum record_loss loss_at_worst(const struct partition_state *before,
+                                      const struct partition_state *after)
 {
-	const bool elects = after->leader >= 0 && after->leader != before->leader;
-
-	if (elects && after->recovery_state && !before->recovery_state)
-		return knows_isr ? loss_of_election(before, after->leader)
-		                 : RECORDS_OF_UNCLEAN_LEADER;
 	/* The replica that completes a reassignment joins the ISR in the same record. */
-	if (!knows_isr || ends_without(before, after, PARTITION_REMOVING))
+	if (ends_without(before, after, PARTITION_REMOVING))
 		return RECORDS_KEPT;
-	if (elects && !has_all_records(before, after->leader))
+	if (after->leader >= 0 && after->leader != before->leader &&
+	    !has_all_records(before, after->leader))
 		return loss_of_election(before, after->leader);
 	return is_isr_stale(before, after->arrays[PARTITION_ISR]) ? RECORDS_OF_STALE_ISR
 	                                                          : RECORDS_KEPT;
 }
 
+/* Kafka marks every loss but one: it leaves a single replica in sync when it cancels a reassignment. */
+static bool may_be_forced_cancellation(const struct partition_state *before,
+                                       const struct partition_state *after)
+{
+	return count_of_replicas(after->arrays[PARTITION_ISR]) == 1 &&
+	       !after->arrays[PARTITION_ADDING].size && !after->arrays[PARTITION_REMOVING].size &&
+	       before->arrays[PARTITION_REPLICAS].size != after->arrays[PARTITION_REPLICAS].size;
+}
+
+/*
+ * "unknown" has the bits of both states. Kafka writes every field that a change affects, so one
+ * that stays unknown had no part in it.
+ */
+static enum record_loss loss_of_states(const struct partition_state *before,
+                                       const struct partition_state *after,
+                                       const unsigned unknown[2])
+{
+	const unsigned evidence = 1 << PARTITION_ISR | 1 << PARTITION_ELR | PARTITION_MOVE_ARRAYS;
+	enum record_loss loss;
+
+	if (after->leader >= 0 && after->leader != before->leader && after->recovery_state &&
+	    !before->recovery_state)
+		return unknown[0] & 1 << PARTITION_ISR ? RECORDS_OF_UNCLEAN_LEADER
+		                                       : loss_of_election(before, after->leader);
+	loss = unknown[1] & 1 << PARTITION_ISR ? RECORDS_KEPT : loss_at_worst(before, after);
+	if (!loss || !(unknown[0] & ~unknown[1] & evidence))
+		return loss;
+	return may_be_forced_cancellation(before, after) ? RECORDS_UNKNOWN : RECORDS_KEPT;
+}
+
 enum record_loss record_loss_of_change(const struct partition *before,
-                                       const struct partition *after, bool knows_isr)
+                                       const struct partition *after)
 {
 	struct partition_state was, is;
 
 	partition_unpack(&was, before, NULL);
 	partition_unpack(&is, after, NULL);
-	return record_loss_of_states(&was, &is, knows_isr);
+	return loss_of_states(&was, &is, (unsigned[]){ before->unknown, after->unknown });
+}
+
+enum record_loss record_loss_of_entities(const struct kmeta_entity *before,
+                                         const struct kmeta_entity *after)
+{
+	const unsigned unknown[] = { partial_bits_of(before), partial_bits_of(after) };
+	struct partition_layout layouts[2] = { 0 };
+	struct partition_record was, is;
+
+	partition_record_take(&was, layouts, before->fields);
+	partition_record_take(&is, layouts, after->fields);
+	return loss_of_states(&was.state, &is.state, unknown);
 }
 
 /* ---- brokers ---- */
@@ -186,6 +220,23 @@ struct kmeta_bytes directory_of_replica(const struct partition_state *state, int
 	return (struct kmeta_bytes){ 0 };
 }
 
+/* True if the partition waits for one replica, which may be this broker's, in an unknown directory. */
+static bool may_be_emptied(const struct emptied_partitions *e, const struct partition *p,
+                           int32_t broker)
+{
+	const struct kmeta_bytes replicas = partition_numbers(p, PARTITION_REPLICAS);
+	const bool is_leaderless = p->leader == NO_LEADER && !(p->unknown & UNKNOWN_LEADER);
+	struct partition_state state;
+
+	partition_unpack(&state, p, NULL);
+	if (!(p->unknown & 1 << PARTITION_DIRECTORIES) || fields_bytes(e->former, "logDirs").size)
+		return false;
+	if (!(p->unknown & 1 << PARTITION_ISR))
+		return rests_on(&state, broker);
+	return is_only(replicas, broker) ||
+	       (is_leaderless && (!replicas.size || wire_has32(replicas, broker)));
+}
+
 /* A replica that is assigned to no directory was in one of the former ones. */
 static bool is_emptied(struct emptied_partitions *e, const struct partition *p, int32_t broker)
 {
@@ -193,7 +244,8 @@ static bool is_emptied(struct emptied_partitions *e, const struct partition *p, 
 	struct partition_state state;
 	struct kmeta_bytes own;
 
-	if (!replica_may_lead(p, broker))
+	e->is_doubtful |= p->unknown && may_be_emptied(e, p, broker);
+	if (!replica_may_lead(p, broker) || p->unknown & 1 << PARTITION_ISR)
 		return false;
 	partition_unpack(&state, p, &room);
 	own = directory_of_replica(&state, broker);
@@ -210,7 +262,8 @@ static bool is_emptied(struct emptied_partitions *e, const struct partition *p, 
 /* Most restarts keep all directories. One that has failed has left the registration before. */
 static bool may_lack_directory(const struct emptied_partitions *e, int32_t broker)
 {
-	return !e->former || broker_has_lost_directory(e->image, broker) ||
+	return !fields_bytes(e->former, "logDirs").size ||
+	       broker_has_lost_directory(e->image, broker) ||
 	       !has_directories_of(e->present, e->former) ||
 	       !has_directories_of(e->former, e->present);
 }

@@ -12,6 +12,7 @@
 /* Why records may be lost, from mild to worst. */
 enum record_loss {
 	RECORDS_KEPT,
+	RECORDS_UNKNOWN, /* a field that would rule out a loss is unknown */
 	/* The last leader leads again after a crash. It lacks at most what it had not flushed. */
 	RECORDS_OF_ONLY_REPLICA,
 	RECORDS_OF_LAST_LEADER,
@@ -25,7 +26,7 @@ enum record_loss {
 
 static inline bool record_loss_is_election(enum record_loss loss)
 {
-	return loss != RECORDS_KEPT && loss <= RECORDS_OF_DOUBTED_LEADER;
+	return loss > RECORDS_UNKNOWN && loss <= RECORDS_OF_DOUBTED_LEADER;
 }
 
 static inline bool record_loss_is_return(enum record_loss loss)
@@ -35,14 +36,18 @@ static inline bool record_loss_is_return(enum record_loss loss)
 
 /* ---- changes of partitions ---- */
 
-/* True if a partition with these unknown fields tells who was in sync: see partial.h. */
-bool record_loss_knows_isr(uint64_t unknown);
+enum {
+	PARTITION_MOVE_ARRAYS =
+		1 << PARTITION_REPLICAS | 1 << PARTITION_ADDING | 1 << PARTITION_REMOVING
+};
 
-/* Without "knows_isr" for the state before, only the mark of Kafka tells of a loss. */
-enum record_loss record_loss_of_states(const struct partition_state *before,
-                                       const struct partition_state *after, bool knows_isr);
+/* Judges one record, by the partition before and after it. */
 enum record_loss record_loss_of_change(const struct partition *before,
-                                       const struct partition *after, bool knows_isr);
+                                       const struct partition *after);
+
+/* The same by its entities. */
+enum record_loss record_loss_of_entities(const struct kmeta_entity *before,
+                                         const struct kmeta_entity *after);
 
 /*
  * A fast test that spares most records the one above. False: a change to this leader, recovery
@@ -75,7 +80,7 @@ bool broker_loses_directory(const struct kmeta_fields *former, const struct kmet
 /* True if the state has seen such a record of the broker. A checkpoint does not keep that. */
 bool broker_has_lost_directory(const struct kmeta_image *image, int32_t id);
 
-/* True if the broker is in the ISR, the ELR or the last known ELR. */
+/* True if the broker is known to be in the ISR, the ELR or the last known ELR. */
 bool replica_may_lead(const struct partition *partition, int32_t broker);
 
 /* Returns the id of the log directory of a broker's replica. Empty: the state names none. */
@@ -90,6 +95,7 @@ struct emptied_partitions {
 	const struct kmeta_fields *former, *present;
 	bool wants_candidates; /* also leaderless ones in which it is one of several to elect */
 	bool is_candidate;     /* the last result is one of these */
+	bool is_doubtful;      /* an unknown field may have hidden a result so far */
 	uint8_t directory[IMAGE_ID]; /* that its replica was in; zeros: unknown */
 	size_t topic, slot;
 };

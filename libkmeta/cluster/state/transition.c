@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* events_partition.c: finds the cause and the effects of a change of a partition. */
-#include "cluster/events/events_partition.h"
+/* transition.c: says what happened to a partition between two of its states. */
+#include "cluster/state/transition.h"
 
 #include <string.h>
-
-#include "core/base/wire.h"
 
 enum { NONE = -1, SEVERAL = -2 };
 
@@ -42,12 +40,12 @@ static bool set_is_same(struct kmeta_bytes a, struct kmeta_bytes b)
 /* ---- kinds of changes ---- */
 
 /*
- * A partition before and after a record. "given" has bits for the arrays in the record; the others
- * did not change.
+ * A partition before and after a record. "given" has bits for the arrays to compare, which are known
+ * on both sides. "told" has bits for the fields that only the record makes known.
  */
 struct step {
 	const struct partition *before, *after;
-	unsigned given;
+	unsigned given, told;
 };
 
 static struct kmeta_bytes was(const struct step *s, enum partition_array array)
@@ -87,21 +85,24 @@ static enum kmeta_cause reassignment_of(const struct step *s)
 	return is_reordered(s) ? KMETA_CAUSE_REPLICAS_REORDERED : KMETA_CAUSE_REASSIGNMENT_DONE;
 }
 
-enum {
-	MOVING = 1 << PARTITION_REPLICAS | 1 << PARTITION_ADDING | 1 << PARTITION_REMOVING,
-	ELRS = 1 << PARTITION_ELR | 1 << PARTITION_LAST_KNOWN_ELR
-};
-
 static bool is_reassigned(const struct step *s)
 {
-	return s->given & MOVING &&
+	return s->given & PARTITION_MOVE_ARRAYS &&
 	       (array_differs(s, PARTITION_REPLICAS) || array_differs(s, PARTITION_ADDING) ||
 	        array_differs(s, PARTITION_REMOVING));
 }
 
+static enum kmeta_cause move_of(const struct step *s)
+{
+	if (s->told & PARTITION_MOVE_ARRAYS)
+		return is_moving(s->after) ? KMETA_CAUSE_REASSIGNMENT_BEGUN
+		                           : KMETA_CAUSE_REASSIGNMENT_CHANGED;
+	return is_reassigned(s) ? reassignment_of(s) : KMETA_CAUSE_OTHER;
+}
+
 static bool elr_differs(const struct step *s)
 {
-	return s->given & ELRS &&
+	return s->given & UNKNOWN_ELRS &&
 	       (array_differs(s, PARTITION_ELR) || array_differs(s, PARTITION_LAST_KNOWN_ELR));
 }
 
@@ -115,7 +116,7 @@ static bool is_preferred(const struct step *s)
 }
 
 /* Returns the broker that left the ISR, or else the one that joined it. */
-static int32_t compare_isrs(struct event_change *change, const struct step *s)
+static int32_t compare_isrs(struct transition *change, const struct step *s)
 {
 	int32_t out, in;
 
@@ -128,20 +129,22 @@ static int32_t compare_isrs(struct event_change *change, const struct step *s)
 	return out != NONE ? out : in;
 }
 
-static void compare_leaders(struct event_change *change, const struct partition *before,
+static void compare_leaders(struct transition *change, const struct partition *before,
                             const struct partition *after)
 {
+	if ((before->unknown | after->unknown) & UNKNOWN_LEADER)
+		return;
 	change->lost = before->leader != NO_LEADER && after->leader == NO_LEADER;
 	change->found = before->leader == NO_LEADER && after->leader != NO_LEADER;
 	change->moved = before->leader != after->leader && !change->lost && !change->found;
 }
 
-static enum kmeta_cause cause_of(const struct event_change *change, const struct step *s)
+static enum kmeta_cause cause_of(const struct transition *change, const struct step *s)
 {
 	if (record_loss_is_election(change->loss))
 		return KMETA_CAUSE_UNCLEAN_ELECTION;
-	if (is_reassigned(s))
-		return reassignment_of(s);
+	if (change->move != KMETA_CAUSE_OTHER)
+		return change->move;
 	if (change->lost)
 		return KMETA_CAUSE_LEADERS_LOST;
 	if (change->moved || change->found)
@@ -152,7 +155,7 @@ static enum kmeta_cause cause_of(const struct event_change *change, const struct
 		return KMETA_CAUSE_ISR_SHRUNK;
 	if (change->grown)
 		return KMETA_CAUSE_ISR_GROWN;
-	if (change->moved_on_disk)
+	if (change->has_other_directories)
 		return KMETA_CAUSE_DIRECTORIES_ASSIGNED;
 	if (elr_differs(s))
 		return KMETA_CAUSE_ELR_CHANGED;
@@ -164,7 +167,7 @@ static enum kmeta_cause cause_of(const struct event_change *change, const struct
  * The broker that the change is about: the one that left or joined the ISR, the previous leader, or
  * the one that left the ELR. NONE also if there are several.
  */
-static int32_t broker_of(const struct event_change *change, const struct step *s, int32_t broker)
+static int32_t broker_of(const struct transition *change, const struct step *s, int32_t broker)
 {
 	if (broker == NONE && (change->lost || change->moved))
 		broker = s->before->leader;
@@ -179,14 +182,12 @@ static int32_t broker_of(const struct event_change *change, const struct step *s
  * Finds the cause without the previous state, by the fields that the record has: Kafka writes only
  * those that change.
  */
-static enum kmeta_cause cause_by_told(const struct event_change *change,
-                                      const struct partition *after, unsigned told)
+static enum kmeta_cause cause_by_told(const struct transition *change, unsigned told)
 {
 	if (record_loss_is_election(change->loss))
 		return KMETA_CAUSE_UNCLEAN_ELECTION;
-	if (told & MOVING)
-		return is_moving(after) ? KMETA_CAUSE_REASSIGNMENT_BEGUN
-		                        : KMETA_CAUSE_REASSIGNMENT_CHANGED;
+	if (change->move != KMETA_CAUSE_OTHER)
+		return change->move;
 	if (change->lost)
 		return KMETA_CAUSE_LEADERS_LOST;
 	if (change->moved || change->found)
@@ -199,126 +200,122 @@ static enum kmeta_cause cause_by_told(const struct event_change *change,
 		return KMETA_CAUSE_ISR_CHANGED;
 	if (told & 1 << PARTITION_DIRECTORIES)
 		return KMETA_CAUSE_DIRECTORIES_ASSIGNED;
-	return told & ELRS ? KMETA_CAUSE_ELR_CHANGED : KMETA_CAUSE_OTHER;
+	return told & UNKNOWN_ELRS ? KMETA_CAUSE_ELR_CHANGED : KMETA_CAUSE_OTHER;
 }
 
 /*
- * Fills in a change of a partition that was known in part. "told" has bits for what the record made
- * known. The record may have the leader although that did not change: if the replicas change, and
- * in early releases if the ISR does.
+ * Completes a change of a partition that was known in part. The record may have the leader although
+ * that did not change: if the replicas change, and in early releases if the ISR does.
  */
-static void change_by_told(struct event_change *change, const struct step *s,
-                           struct event_partition was_there, unsigned told)
+static void change_by_told(struct transition *change, const struct step *s, int32_t broker)
 {
-	const struct partition *const before = s->before, *const after = s->after;
-	const bool is_moved = told & MOVING || (before && is_reassigned(s));
-
-	change->leader = after->leader;
-	change->after = after;
-	change->sets_isr = told >> PARTITION_ISR & 1;
-	if (before)
-		change->broker = compare_isrs(change, s);
-	if (told & UNKNOWN_LEADER) {
-		change->lost = after->leader == NO_LEADER;
-		change->moved = !change->lost && !is_moved &&
+	change->sets_isr = s->told >> PARTITION_ISR & 1;
+	if (s->told & UNKNOWN_LEADER) {
+		change->lost = s->after->leader == NO_LEADER;
+		change->moved = !change->lost && change->move == KMETA_CAUSE_OTHER &&
 		                !(s->given & GIVES_ANY_LEADER && change->sets_isr);
-	} else if (!(was_there.unknown & UNKNOWN_LEADER)) {
-		compare_leaders(change, before, after);
-		if (change->broker == NONE && (change->lost || change->moved))
-			change->broker = before->leader;
+	} else if (broker == NONE && (change->lost || change->moved)) {
+		broker = s->before->leader;
 	}
-	if (change->broker == SEVERAL)
-		change->broker = NONE;
-	if ((change->moved || change->found) && after->recovery_state &&
-	    !(before && before->recovery_state))
-		change->loss = RECORDS_OF_UNCLEAN_LEADER;
+	/* The last replica in sync stays in the ISR when it fails. */
+	if (broker == NONE && change->lost && s->after->counts[PARTITION_ISR] == 1)
+		broker = wire_at32(is(s, PARTITION_ISR), 0);
+	change->broker = broker == SEVERAL ? NONE : broker;
 	change->is_open = change->broker == NONE &&
 	                  (change->lost || change->moved || change->found || change->sets_isr);
-	change->cause = is_moved && !(told & MOVING) ? reassignment_of(s)
-	                                             : cause_by_told(change, after, told);
+	change->cause = cause_by_told(change, s->told);
 }
 
-bool event_isr_has(const struct event_change *change, int32_t broker)
+bool transition_isr_has(const struct transition *change, int32_t broker)
 {
 	return wire_has32(partition_numbers(change->after, PARTITION_ISR), broker);
 }
 
-bool event_may_be_loss(const struct event_change *change, int32_t broker)
+bool transition_may_drop(const struct transition *change, int32_t broker)
 {
 	return change->broker == broker ||
-	       (change->is_open && change->leader != broker && !event_isr_has(change, broker));
+	       (change->is_open && change->leader != broker && !transition_isr_has(change, broker));
 }
 
 /* ---- any change ---- */
 
 /* Most changes keep the leader, and only add to the ISR or only take from it. */
-static bool may_lose_records(const struct event_change *change, const struct step *s)
+static bool may_lose_records(const struct transition *change, const struct step *s)
 {
-	return (change->moved || change->found ||
-	        (change->grown && (change->shrunk || !s->before->counts[PARTITION_ISR]))) &&
-	       record_loss_is_possible(s->before, s->after->leader, s->after->recovery_state,
-	                               is(s, PARTITION_ISR));
+	return s->told ||
+	       ((change->moved || change->found ||
+	         (change->grown && (change->shrunk || !s->before->counts[PARTITION_ISR]))) &&
+	        record_loss_is_possible(s->before, s->after->leader, s->after->recovery_state,
+	                                is(s, PARTITION_ISR)));
 }
 
-void event_change_of(struct event_change *change, struct event_partition was_there,
-                     struct event_partition is_there, unsigned given)
+static bool rose_by_one(int32_t before, int32_t after)
 {
-	const struct partition *const before = was_there.at, *const after = is_there.at;
-	const unsigned told = was_there.unknown & ~is_there.unknown;
-	const struct step s = { before, after, given & ~was_there.unknown };
-	int32_t broker;
+	return (int64_t)after - before == 1;
+}
 
-	*change = (struct event_change){ .cause = KMETA_CAUSE_OTHER, .broker = -1, .leader = -1 };
-	if (after && told)
-		change_by_told(change, &s, was_there, told);
-	if (!before || !after || told)
+/*
+ * Over several records, a replica may have caught up before it was elected. That takes a leader.
+ * Otherwise only Kafka's mark shows a loss.
+ */
+static enum record_loss loss_over_time(const struct step *s)
+{
+	const struct partition *const before = s->before, *const after = s->after;
+	const bool is_direct =
+		rose_by_one(before->partition_epoch, after->partition_epoch) ||
+		(before->leader == NO_LEADER &&
+	         rose_by_one(before->leader_epoch, after->leader_epoch) && !is_reassigned(s));
+
+	if (is_direct && !before->unknown && !after->unknown)
+		return record_loss_of_change(before, after);
+	return after->recovery_state && !before->recovery_state ? RECORDS_OF_UNCLEAN_LEADER
+	                                                        : RECORDS_KEPT;
+}
+
+static void classify_step(struct transition *change, const struct step *s)
+{
+	const int32_t broker = compare_isrs(change, s);
+
+	compare_leaders(change, s->before, s->after);
+	change->move = move_of(s);
+	change->has_other_directories = s->given >> PARTITION_DIRECTORIES & 1 &&
+	                                !partition_same_directories(s->before, s->after);
+	if (s->given & GIVES_MANY_RECORDS)
+		change->loss = loss_over_time(s);
+	else if (may_lose_records(change, s))
+		change->loss = record_loss_of_change(s->before, s->after);
+	if (s->told) {
+		change_by_told(change, s, broker);
 		return;
-	broker = compare_isrs(change, &s);
-	change->leader = after->leader;
-	compare_leaders(change, before, after);
-	if (may_lose_records(change, &s))
-		change->loss = record_loss_of_change(
-			before, after, !(was_there.unknown & (1 << PARTITION_ISR | ELRS)));
-	change->broker = broker_of(change, &s, broker);
-	change->moved_on_disk =
-		given >> PARTITION_DIRECTORIES & 1 && !partition_same_directories(before, after);
-	change->cause = cause_of(change, &s);
+	}
+	change->broker = broker_of(change, s, broker);
+	change->cause = cause_of(change, s);
 	/*
 	 * Early releases write this when they fence the last broker in the ISR, which had lost the
 	 * partition before.
 	 */
-	if (change->cause == KMETA_CAUSE_EPOCHS_RAISED && after->leader == NO_LEADER &&
-	    after->counts[PARTITION_ISR] == 1)
-		change->broker = wire_at32(is(&s, PARTITION_ISR), 0);
+	if (change->cause == KMETA_CAUSE_EPOCHS_RAISED && s->after->leader == NO_LEADER &&
+	    s->after->counts[PARTITION_ISR] == 1)
+		change->broker = wire_at32(is(s, PARTITION_ISR), 0);
 }
 
-static void count_leader(struct kmeta_effects *effects, int32_t leader)
+void transition_of(struct transition *change, const struct partition *before,
+                   const struct partition *after, unsigned given)
 {
-	size_t i = 0;
+	/* A partition that appears with unknown fields has existed before the log. */
+	static const struct partition unseen = { .leader = NO_LEADER, .unknown = UNKNOWN_ALL };
 
-	while (i < effects->to_count && effects->to[i].broker != leader)
-		i++;
-	if (i == KMETA_MOVED_BROKERS) {
-		effects->to_others++;
-		return;
-	}
-	if (i == effects->to_count) {
-		effects->to[i].broker = leader;
-		effects->to[i].leaders = 0;
-		effects->to_count++;
-	}
-	effects->to[i].leaders++;
-}
-
-void event_count_effects(struct kmeta_effects *effects, const struct event_change *change)
-{
-	effects->partitions++;
-	effects->moved += change->moved;
-	effects->lost += change->lost;
-	effects->found += change->found;
-	effects->unclean += record_loss_is_election(change->loss);
-	effects->shrunk += change->shrunk;
-	effects->grown += change->grown;
-	if (change->moved || change->found)
-		count_leader(effects, change->leader);
+	if (!before && after && after->unknown)
+		before = &unseen;
+	*change = (struct transition){ .cause = KMETA_CAUSE_OTHER,
+		                       .move = KMETA_CAUSE_OTHER,
+		                       .broker = NONE,
+		                       .leader = after ? after->leader : NO_LEADER,
+		                       .before = before,
+		                       .after = after };
+	if (before && after)
+		classify_step(change,
+		              &(struct step){ before, after,
+		                              given & ~(unsigned)(before->unknown | after->unknown),
+		                              before->unknown & ~(unsigned)after->unknown });
 }

@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* lag.c: decides whether followers are out of sync by their own fault, or by their leader's. */
+#include "cluster/state/lag.h"
+
+#include "cluster/state/health.h"
+#include "cluster/state/record_loss.h"
+#include "core/record/decode.h"
+#include "core/record/kind.h"
+
+/* Only a hostile log has more, and each costs a search in another list. */
+enum { MOST_REPLICAS = 64 };
+
+struct lag_broker {
+	int32_t id;
+	bool is_running;
+	struct kmeta_bytes directories;                     /* borrowed from the image */
+	bool is_in_sync, leads, is_preferred;               /* for any partition */
+	size_t lagging_replicas, leaders_ahead;             /* as a follower */
+	size_t lost_followers, lost_healthy, lost_replicas; /* as a leader */
+};
+
+/* The replicas of one follower that lag behind one leader. */
+struct lag_link {
+	struct lag_drop drop;
+	struct lag_broker *leader, *follower;
+	size_t replicas;
+};
+
+/* ---- brokers and links. NULL: there is none, or memory ran out ---- */
+
+static uint64_t lag_hash(const struct lag *lag, const void *key, size_t size)
+{
+	return table_hash((uintptr_t)lag, key, size);
+}
+
+static bool is_lag_broker(const void *broker, const void *id)
+{
+	return ((const struct lag_broker *)broker)->id == *(const int32_t *)id;
+}
+
+static bool is_lag_link(const void *link, const void *drop)
+{
+	return !memcmp(&((const struct lag_link *)link)->drop, drop, sizeof(struct lag_drop));
+}
+
+static struct lag_broker *find_lag_broker(const struct lag *lag, int32_t id)
+{
+	return table_find(&lag->brokers, lag_hash(lag, &id, sizeof(id)), is_lag_broker, &id);
+}
+
+static struct lag_link *find_lag_link(const struct lag *lag, struct lag_drop drop)
+{
+	return table_find(&lag->links, lag_hash(lag, &drop, sizeof(drop)), is_lag_link, &drop);
+}
+
+/* Adds zeroed memory that begins with its key. */
+static void *add_keyed(struct lag *lag, struct table *table, size_t size, const void *key,
+                       size_t key_size)
+{
+	void *value = pool_get(&lag->pool, size);
+
+	if (value && table_add(table, lag_hash(lag, key, key_size), value))
+		return memcpy(memset(value, 0, size), key, key_size);
+	lag->failed = true;
+	return NULL;
+}
+
+static struct lag_broker *get_lag_broker(struct lag *lag, int32_t id)
+{
+	struct lag_broker *broker = find_lag_broker(lag, id);
+
+	return broker ? broker : add_keyed(lag, &lag->brokers, sizeof(*broker), &id, sizeof(id));
+}
+
+void lag_add(struct lag *lag, struct lag_drop drop)
+{
+	struct lag_link *link = find_lag_link(lag, drop);
+
+	if (!link) {
+		struct lag_broker *leader = get_lag_broker(lag, drop.leader),
+				  *follower = get_lag_broker(lag, drop.follower);
+
+		if (!leader || !follower ||
+		    !(link = add_keyed(lag, &lag->links, sizeof(*link), &drop, sizeof(drop))))
+			return;
+		link->leader = leader;
+		link->follower = follower;
+		leader->lost_followers++;
+		follower->leaders_ahead++;
+	}
+	link->replicas++;
+	link->leader->lost_replicas++;
+	link->follower->lagging_replicas++;
+}
+
+/* ---- the rule ---- */
+
+static bool does_well_elsewhere(const struct lag_link *link)
+{
+	const struct lag_broker *follower = link->follower;
+
+	return follower->is_in_sync && (follower->leaders_ahead < link->leader->lost_followers ||
+	                                3 * link->replicas >= 2 * follower->lagging_replicas);
+}
+
+static bool blames_leader(const struct lag_link *link)
+{
+	return link && link->leader->lost_healthy > 1 && does_well_elsewhere(link);
+}
+
+/* Returns how many brokers were not known to be in sync before. */
+static size_t note_in_sync(struct lag *lag, const struct partition *p)
+{
+	const struct kmeta_bytes isr = partition_numbers(p, PARTITION_ISR);
+	size_t found = 0;
+
+	for (size_t i = 0; i < isr.size / sizeof(int32_t); i++) {
+		struct lag_broker *broker = find_lag_broker(lag, wire_at32(isr, i));
+
+		if (!broker)
+			continue;
+		found += broker->leaders_ahead && !broker->is_in_sync;
+		broker->is_in_sync = true;
+	}
+	return found;
+}
+
+void lag_judge(struct lag *lag, const struct kmeta_image *image)
+{
+	size_t wanted = 0;
+	bool has_suspect = false;
+
+	FOR_EACH_VALUE (struct lag_broker, broker, &lag->brokers) {
+		wanted += broker->leaders_ahead && !broker->is_in_sync;
+		has_suspect |= broker->lost_followers > 1;
+		broker->lost_healthy = 0;
+	}
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics) {
+		if (!has_suspect || !wanted)
+			break;
+		FOR_EACH_PARTITION (p, topic)
+			wanted -= note_in_sync(lag, p);
+	}
+	FOR_EACH_VALUE (const struct lag_link, link, &lag->links)
+		link->leader->lost_healthy += does_well_elsewhere(link);
+}
+
+/* ---- a state ---- */
+
+/* An unknown leader is stored as none, and unknown replicas as empty. */
+static bool lacks_followers(const struct partition *p)
+{
+	return p->leader != NO_LEADER && p->counts[PARTITION_ISR] < p->counts[PARTITION_REPLICAS] &&
+	       !(p->unknown & (1 << PARTITION_ISR | 1 << PARTITION_ADDING));
+}
+
+static bool is_missing(const struct partition *p, int32_t follower)
+{
+	return !wire_has32(partition_numbers(p, PARTITION_ISR), follower) &&
+	       !wire_has32(partition_numbers(p, PARTITION_ADDING), follower);
+}
+
+static bool any_lacks_followers(const struct kmeta_image *image)
+{
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		FOR_EACH_PARTITION (p, topic)
+			if (lacks_followers(p))
+				return true;
+	return false;
+}
+
+static void note_registered(struct lag *lag, const struct item *item, struct kmeta_fields *fields)
+{
+	struct kmeta_finding ignored; /* out of memory */
+	struct lag_broker *broker;
+
+	lag->failed |= item_decode(item, fields, &ignored) != KMETA_OK;
+	broker = lag->failed ? NULL
+	                     : get_lag_broker(lag, (int32_t)fields_integer(fields, "brokerId", -1));
+	if (!broker)
+		return;
+	partial_strip(fields, KMETA_BROKER, item->unknown);
+	broker->is_running = !fields_integer(fields, "fenced", 1) &&
+	                     !fields_integer(fields, "inControlledShutdown", 0);
+	broker->directories = fields_bytes(fields, "logDirs");
+}
+
+static void note_leaders(struct lag *lag, const struct partition *p)
+{
+	const struct kmeta_bytes replicas = partition_numbers(p, PARTITION_REPLICAS);
+	struct lag_broker *leader = find_lag_broker(lag, p->leader),
+			  *first = replicas.size && p->leader != NO_LEADER
+	                                   ? find_lag_broker(lag, wire_at32(replicas, 0))
+	                                   : NULL;
+
+	if (leader)
+		leader->leads = true;
+	if (first)
+		first->is_preferred = true;
+}
+
+/* A broker gets its leaderships back only after it has caught up. */
+static bool is_restarting(const struct lag_broker *broker)
+{
+	return broker->is_preferred && !broker->leads;
+}
+
+static void add_missing_followers(struct lag *lag, const struct partition *p)
+{
+	const struct kmeta_bytes replicas = partition_numbers(p, PARTITION_REPLICAS);
+	struct partition_state state;
+	struct partition_room room;
+
+	partition_unpack(&state, p, &room);
+	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < MOST_REPLICAS; i++) {
+		const int32_t id = wire_at32(replicas, i);
+		const struct lag_broker *broker =
+			is_missing(p, id) ? find_lag_broker(lag, id) : NULL;
+
+		if (broker && broker->is_running && !is_restarting(broker) &&
+		    health_has_directory(broker->directories,
+		                         directory_of_replica(&state, id).data))
+			lag_add(lag, (struct lag_drop){ p->leader, id });
+	}
+}
+
+void lag_judge_state(struct lag *lag, const struct kmeta_image *image)
+{
+	struct kmeta_fields fields = { 0 };
+
+	if (!any_lacks_followers(image))
+		return;
+	FOR_EACH_VALUE (const struct item, item, &image->items)
+		if (item->kind == KMETA_BROKER)
+			note_registered(lag, item, &fields);
+	kmeta_fields_release(&fields);
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		FOR_EACH_PARTITION (p, topic)
+			note_leaders(lag, p);
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		FOR_EACH_PARTITION (p, topic)
+			if (lacks_followers(p))
+				add_missing_followers(lag, p);
+	lag_judge(lag, image);
+}
+
+/* ---- answers ---- */
+
+bool lag_is_due_to_leader(const struct lag *lag, const struct partition *p)
+{
+	const struct kmeta_bytes replicas = partition_numbers(p, PARTITION_REPLICAS);
+
+	if (!lacks_followers(p))
+		return false;
+	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < MOST_REPLICAS; i++) {
+		const struct lag_drop drop = { p->leader, wire_at32(replicas, i) };
+
+		if (is_missing(p, drop.follower) && blames_leader(find_lag_link(lag, drop)))
+			return true;
+	}
+	return false;
+}
+
+void lag_list_culprits(const struct lag *lag, struct node_set *leaders, struct node_set *followers)
+{
+	FOR_EACH_VALUE (const struct lag_link, link, &lag->links)
+		if (link->drop.leader != NO_LEADER && blames_leader(link))
+			node_set_add(leaders, link->drop.leader);
+		else if (link->drop.leader != NO_LEADER ||
+		         2 * link->replicas > link->leader->lost_replicas)
+			node_set_add(followers, link->drop.follower);
+	leaders->ids.failed |= lag->failed;
+	node_set_sort(leaders);
+	node_set_sort(followers);
+}
+
+void lag_release(struct lag *lag)
+{
+	table_release(&lag->brokers);
+	table_release(&lag->links);
+	pool_release(&lag->pool);
+	*lag = (struct lag){ 0 };
+}
