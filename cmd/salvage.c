@@ -117,7 +117,29 @@ static enum kmeta_status check_inputs(const struct salvage *s, struct kmeta_find
 	return check_begin(m->first, m->newest_checkpoint, why);
 }
 
+static enum kmeta_status find_witness(struct salvage *s, struct kmeta_finding *why)
+{
+	const struct kmeta_load_options load = { .dialect = s->common.dialect };
+
+	return witness_find(
+		&s->witness,
+		&(struct witness_inputs){ .disks = s->disks, .merge = s->merge, .load = &load },
+		why);
+}
+
 /* ---- the command ---- */
+
+static struct salvage_loss loss_of(const struct salvage *s)
+{
+	const bool misses_end =
+		merge_has_lost_end(s->merge) || s->witness.lack == WITNESS_BEHIND_PARTITIONS;
+
+	/* Without --past-holes, a log that lacks its end is a prefix of the leader's. */
+	return (struct salvage_loss){ .misses_end = misses_end,
+		                      .has_holes = s->is_lost &&
+		                                   !cure_merge_keeps_state(s->merge) &&
+		                                   (s->past_holes || !misses_end) };
+}
 
 /* Salvage copies a snapshot as it is, without the retention hold, so --quiet must not hide this. */
 static void warn_of_edited_snapshots(struct common *c)
@@ -178,12 +200,13 @@ static enum kmeta_status salvage_run(struct common *c, struct kmeta_finding *why
 	if (status == KMETA_OK)
 		status = check_inputs(s, why);
 	if (status == KMETA_OK)
+		status = find_witness(s, why);
+	if (status == KMETA_OK)
 		status = fill_new_directory(s, why);
 	if (status == KMETA_OK && !s->dry_run)
 		status = finish_place(s, why);
 	if (status == KMETA_OK) {
-		cure_by_salvaged_log(&s->plan, s->disks, s->out,
-		                     s->is_lost && !cure_merge_keeps_state(s->merge));
+		cure_by_salvaged_log(&s->plan, s->disks, s->out, loss_of(s));
 		report_made(s);
 	}
 	if (status == KMETA_OK)

@@ -181,6 +181,11 @@ void report_losses(struct salvage *s)
 		            "end offset and epoch",
 		            port_basename(m->checkpoints[i].path));
 	}
+	if (s->witness.lack == WITNESS_BEHIND_PARTITIONS) {
+		s->is_lost = true;
+		report_line(s, "lost", "offsets %lld and later: %s", (long long)m->last + 1,
+		            witness_lack_text(&s->witness));
+	}
 	s->is_lost |= m->doubts_count > 0;
 	for (size_t i = 0; i < m->doubts_count; i++)
 		report_line(s, "doubtful", "offset %lld in %s: %s", (long long)m->doubts[i].offset,
@@ -188,6 +193,24 @@ void report_losses(struct salvage *s)
 }
 
 /* ---- the result ---- */
+
+/* Salvage copies the log as it is, so it cannot hold retention. --quiet must not hide this. */
+static void warn_of_retention(struct salvage *s)
+{
+	struct kmeta_finding risk;
+
+	if (s->witness.lack == WITNESS_FOUND)
+		return;
+	common_fault(
+		&risk, KMETA_BAD_ARGUMENT, NULL,
+		"the retention configs may be outdated, because %s. Unless a leader has a newer "
+		"log, use kmeta recover, which suspends retention",
+		witness_lack_text(&s->witness));
+	if (s->common.quiet || is_json(s))
+		common_say(&s->common, &risk);
+	else
+		report_line(s, "warning", "%s", risk.message);
+}
 
 static void say_next_steps(struct salvage *s)
 {
@@ -253,6 +276,7 @@ void report_made(struct salvage *s)
 	            : s->no_verify ? ", not verified"
 	                           : ", read back and verified");
 	kmeta_buffer_release(&content);
+	warn_of_retention(s);
 	say_next_steps(s);
 	if (is_json(s))
 		put_summary(s);

@@ -7,6 +7,7 @@
 #include "../common/open_place.h"
 #include "../common/output/plan_output.h"
 #include "repair/plan/advice.h"
+#include "repair/recovery/witness.h"
 #include "repair/store/new_log.h"
 
 /* A part of the log, and the input that it came from. */
@@ -28,6 +29,7 @@ struct salvage {
 	struct histories histories;
 	struct kmeta_merge *merge;
 	const struct kmeta_merged *merged;
+	struct witness witness;
 	struct kmeta_merge_step step; /* the current batch */
 	struct kmeta_batch before;    /* the header of the one before it */
 	struct stretch stretch;

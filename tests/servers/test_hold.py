@@ -8,8 +8,9 @@ from collections import Counter
 
 import pytest
 from choices import NEWEST
+from kit.batches import METADATA, end_of
 from kit.client import DAY, QUICK_COMPACTION, until
-from kit.cluster import COMBINED, FREQUENT_CLEANING, SEPARATE, USER, Cluster
+from kit.cluster import ALONE, CLUSTER_ID, COMBINED, FREQUENT_CLEANING, SEPARATE, SNAPSHOT_BYTES, USER, Cluster
 from kit.commands import PROJECT, run
 from kit.java import home_of, quick_tools
 from kit.person import Person
@@ -88,6 +89,65 @@ def test_old_backup_with_tls(release):
     wanted = {topic: {key: str(value) for key, value in own.items()} for topic, own in topics.items()}
     until(lambda: {topic: c.client.configs(topic, own=True) for topic in topics} == wanted and not is_held(c))
     until(lambda: {message.topic for message in c.client.missing_in(c.client.read())} == set(topics) - {'bold', 'corrected'})
+
+
+def raise_retention_after_the_last_snapshot(c):
+    """Only the metadata segments know that the old records of the ledger must stay."""
+    c.set({SNAPSHOT_BYTES: 1000})
+    create(c.begin(), {'ledger': {'retention.ms': DAY}})
+    c.await_metadata()
+    created = end_of(c.log(1))
+    until(lambda: any(int(path.name[:20]) >= created for path in c.log(1).glob('*.checkpoint')))
+    c.shut_down([1])
+    c.set({SNAPSHOT_BYTES: 20 << 20})
+    c.start([1])
+    c.kmeta('collect', '--out=running.tar', 'node-1')
+    shutil.copy(max(c.log(1).glob('*.checkpoint')), c.home)
+    c.client.alter('ledger', YEAR)
+    c.await_metadata()
+    c.client.write('ledger', age=10 * DAY)
+    c.client.expect_all_records()
+    c.shut_down([1])
+
+
+def recover_lost_end(c):
+    for segment in c.log(1).glob('*.log'):
+        segment.unlink()
+    c.kmeta('recover', '--out=new', 'node-1', statuses=(1,))
+    return 'new'
+
+
+def salvage_lost_end(c):
+    """Salvage cannot hold, so its step is the recovery."""
+    for segment in c.log(1).glob('*.log'):
+        segment.unlink()
+    step = c.json('salvage', '--out=new', 'node-1', statuses=(1,))['summary']['steps'][-1]
+    assert step['kind'] == 'recover-if-lost'
+    c.shell(step['command'], statuses=(1,))
+    return 'recovered'
+
+
+def restore_snapshot(c):
+    c.kmeta('recover', '--out=new', '--node-id=1', f'--cluster-id={CLUSTER_ID}', next(c.home.glob('*.checkpoint')))
+    return 'new'
+
+
+def restore_archive(c):
+    c.kmeta('recover', '--out=new', 'running.tar')
+    return 'new'
+
+
+@pytest.mark.parametrize('write', [recover_lost_end, salvage_lost_end, restore_snapshot, restore_archive])
+def test_a_result_without_a_witness_keeps_all_records_through_two_starts(release, write):
+    c = Cluster(release, ALONE, SETTINGS).after(raise_retention_after_the_last_snapshot)
+    result = write(c)
+    c.shell(f'mv node-1/{METADATA} node-1/__cluster_metadata-1 && cp -R {result}/{METADATA} node-1')
+    c.give_to_kafka(c.directory(1))
+    for _ in range(2):
+        c.start([1])
+        expect_records_to_stay(c)
+        c.shut_down([1])
+    assert is_held(c)
 
 
 def fill_disk(c, topic):

@@ -3,6 +3,7 @@
 #include "diagnose/check/check_companions.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "core/base/wire.h"
 #include "core/record/batch.h"
@@ -65,6 +66,8 @@ static void check_offset(struct companions *c, const struct companion_file *file
 	    !companion_shows_loss(file, c->segments, c->end_offset))
 		return;
 	c->was_longer = true;
+	c->least_end =
+		MAX(c->least_end, file->offset + (!file->is_snapshot && file->offset < INT64_MAX));
 	if (file->is_snapshot)
 		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_WAS_LONGER,
 		             file->path, -1, file->offset,
@@ -86,17 +89,22 @@ static void check_any_segment(struct companions *c)
 	             "run before");
 }
 
-void companions_check(struct companions *c)
+void companions_check_end(struct companions *c)
 {
 	const size_t count = c->files.count;
 
 	/* An empty log is reported once, by the file with the highest offset. */
-	for (size_t i = 0; i < count; i++) {
-		const struct companion_file *file = &c->files.at[c->is_empty ? count - 1 - i : i];
-
-		check_offset(c, file);
-		if (file->is_snapshot)
-			check_snapshot(c, file->path);
-	}
+	for (size_t i = 0; i < count; i++)
+		check_offset(c, &c->files.at[c->is_empty ? count - 1 - i : i]);
 	check_any_segment(c);
+	if (c->was_longer && c->least_end <= c->end_offset && c->end_offset < INT64_MAX)
+		c->least_end = c->end_offset + 1;
+}
+
+void companions_check(struct companions *c)
+{
+	companions_check_end(c);
+	for (size_t i = 0; i < c->files.count; i++)
+		if (c->files.at[i].is_snapshot)
+			check_snapshot(c, c->files.at[i].path);
 }

@@ -15,10 +15,14 @@ struct companions {
 	int64_t end_offset; /* of the log; -1: unknown, or do not compare it */
 	bool is_empty;      /* the segments have no batches, or there are none */
 	bool was_longer;    /* the result */
+	int64_t least_end;  /* and the end offset that the log must then have had */
 	struct findings *findings;
 	struct companion_files files; /* findings borrow their paths */
 };
 
 void companions_check(struct companions *c);
+
+/* The part of that which sets "was_longer". It reads no file. */
+void companions_check_end(struct companions *c);
 
 #endif

@@ -429,21 +429,21 @@ const struct disk *disk_list_main(struct disk_list disks, const struct disk *dis
 	               : NULL;
 }
 
-static size_t count_given(struct disk_list disks, const struct node_set *nodes)
+bool disk_list_is_final(struct disk_list disks, const struct node_set *voters)
 {
 	size_t given = 0;
 
-	for (size_t n = 0; n < node_set_count(nodes); n++)
-		given += disk_list_find(disks, node_set_ids(nodes)[n]) != NULL;
-	return given;
+	for (size_t n = 0; n < node_set_count(voters); n++)
+		given += disk_list_find(disks, node_set_ids(voters)[n]) != NULL;
+	return given > node_set_count(voters) / 2;
 }
 
-bool disk_list_is_final(struct disk_list disks, const struct node_set *voters,
-                        const struct node_set *brokers)
+bool disk_list_has_partitions(struct disk_list disks)
 {
-	return count_given(disks, voters) > node_set_count(voters) / 2 ||
-	       (brokers && node_set_count(brokers) &&
-	        count_given(disks, brokers) == node_set_count(brokers));
+	for (size_t n = 0; n < disks.count; n++)
+		if (disks.at[n]->home && info_has_partitions(disks.at[n]->home))
+			return true;
+	return false;
 }
 
 bool disk_list_measure(struct disk_list disks, struct kmeta_finding *notice)

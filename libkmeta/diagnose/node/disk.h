@@ -163,12 +163,8 @@ const struct disk *disk_list_find(struct disk_list disks, int32_t id);
 /* Returns the disk with the metadata log of the node, if "disk" is another of its log directories. */
 const struct disk *disk_list_main(struct disk_list disks, const struct disk *disk);
 
-/*
- * True if the newest log of these disks is final: they are those of a majority of the voters, or of all
- * brokers, which act only on what their own logs have. "brokers" may be NULL.
- */
-bool disk_list_is_final(struct disk_list disks, const struct node_set *voters,
-                        const struct node_set *brokers);
+/* True if these are the disks of a majority of the voters, so that their newest log is final. */
+bool disk_list_is_final(struct disk_list disks, const struct node_set *voters);
 
 /*
  * Call it before DISK_CHECKSUMS. True: that takes long, and "notice" says so. Only its message is
@@ -181,6 +177,7 @@ void disk_list_release(struct disk_list *disks);
 
 /* True if a log directory has the directory of a topic's partition. */
 bool info_has_partitions(const char *directory);
+bool disk_list_has_partitions(struct disk_list disks);
 
 /* True if a log directory without a metadata log is meant to get one, and not just for partitions. */
 bool info_awaits_log(const char *directory);

@@ -291,7 +291,7 @@ static bool find_decisive(struct quorum *q)
 
 	for (size_t v = 0; q->voters && v < q->voters->count; v++)
 		node_set_add(&ids, q->voters->at[v].id);
-	q->is_decisive = disk_list_is_final(q->disks, &ids, NULL);
+	q->is_decisive = disk_list_is_final(q->disks, &ids);
 	room = !ids.ids.failed;
 	node_set_release(&ids);
 	return room;

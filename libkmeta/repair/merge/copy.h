@@ -32,6 +32,8 @@ struct copy {
 	size_t number;     /* of that path */
 	struct logdir dir; /* all zero if the path is a file */
 	bool is_inexact;   /* a text with placeholders, or without unknown fields */
+	bool is_running;
+	int64_t least_end; /* that its log once had, if the verifier misses records; else 0 */
 	struct copy_file *files;
 	struct epoch_start *epochs; /* of leader-epoch-checkpoint */
 	size_t files_count, epochs_count;
@@ -97,5 +99,6 @@ enum kmeta_status survey_copy(struct kmeta_merge *m, struct copy *c, struct kmet
 enum kmeta_status pieces_cut(struct kmeta_merge *m, struct kmeta_finding *why);
 enum kmeta_status vote_on_pieces(struct kmeta_merge *m, struct kmeta_finding *why);
 void choose_pieces(struct kmeta_merge *m);
+enum kmeta_status survey_end(struct copy *c, struct kmeta_finding *why);
 
 #endif

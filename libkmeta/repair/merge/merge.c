@@ -42,6 +42,7 @@ static enum kmeta_status list_copies(struct kmeta_merge *m, const char *const *p
 			            .path = paths ? paths[m->count] : disk->info.address,
 			            .number = m->count,
 			            .is_inexact = disk->text.inexact > 0,
+			            .is_running = disk->is_running,
 			            .listed = { -1, -1 } };
 		*c->facts = (struct kmeta_merge_copy){ .node = disk->node,
 			                               .first = -1,
@@ -125,7 +126,8 @@ static bool went_on(const struct kmeta_merge *m, const struct copy *c, int64_t e
 			return true;
 	}
 	return (unexplained > 0 && (end <= m->outcome.last + 1 || end <= tail)) ||
-	       (tail > end && tail > c->facts->last + 1) || c->listed.offset > end;
+	       (tail > end && tail > c->facts->last + 1) || c->listed.offset > end ||
+	       c->least_end > end;
 }
 
 static void add_gap(struct kmeta_merge *m, int64_t first, int64_t last)
@@ -216,6 +218,9 @@ static enum kmeta_status run_merge(struct kmeta_merge *m, struct kmeta_finding *
 	array_sort(m->checkpoints, m->checkpoints_count, sizeof(*m->checkpoints), by_end_and_epoch);
 	if (pieces_cut(m, why) == KMETA_OK && vote_on_pieces(m, why) == KMETA_OK) {
 		choose_pieces(m);
+		for (struct copy *c = m->copies; c < m->copies + m->count; c++)
+			if (survey_end(c, why) != KMETA_OK)
+				return KMETA_FAILED;
 		return sum_up_merge(m, why);
 	}
 	finding_detach(why, "");
@@ -252,6 +257,45 @@ enum kmeta_status merge_disks(struct kmeta_merge **merge, struct disk_list disks
 size_t merge_newest_copy(const struct kmeta_merge *m)
 {
 	return m->newest;
+}
+
+bool merge_has_lost_end(const struct kmeta_merge *m)
+{
+	return m->outcome.gaps_count &&
+	       m->outcome.gaps[m->outcome.gaps_count - 1].last == INT64_MAX;
+}
+
+bool merge_copy_is_intact(const struct kmeta_merge *m, size_t number)
+{
+	const struct copy *c = m->copies;
+
+	while (c->number != number)
+		c++;
+	return c->facts->last >= 0 && c->facts->damage.code == KMETA_SOUND &&
+	       c->facts->differs_from < 0 && !c->least_end;
+}
+
+static size_t count_intact(const struct kmeta_merge *m, struct disk_list disks,
+                           const struct node_set *nodes)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < node_set_count(nodes); i++)
+		for (size_t n = 0; n < disks.count; n++)
+			if (disks.at[n]->home && disks.at[n]->node.id == node_set_ids(nodes)[i] &&
+			    merge_copy_is_intact(m, n)) {
+				count++;
+				break;
+			}
+	return count;
+}
+
+bool merge_is_final(const struct kmeta_merge *m, struct disk_list disks,
+                    const struct node_set *voters, const struct node_set *brokers)
+{
+	return count_intact(m, disks, voters) > node_set_count(voters) / 2 ||
+	       (node_set_count(brokers) &&
+	        count_intact(m, disks, brokers) == node_set_count(brokers));
 }
 
 static enum kmeta_status check_one_history(const char *const *paths, struct disk_list disks,

@@ -14,4 +14,17 @@ KMETA_CHECKED enum kmeta_status merge_disks(struct kmeta_merge **merge, struct d
 /* Returns the number of a copy that has the newest log. */
 size_t merge_newest_copy(const struct kmeta_merge *merge);
 
+/* True if a copy shows that the log went on after the end of all copies. */
+bool merge_has_lost_end(const struct kmeta_merge *merge);
+
+/* True if a copy has batches, all of them valid and in the merged log, and has not lost its end. */
+bool merge_copy_is_intact(const struct kmeta_merge *merge, size_t number);
+
+/*
+ * True if no other log can be newer: the intact copies are those of a majority of the voters, or of
+ * all brokers, which act only on what their own logs have. "disks" are the merged ones.
+ */
+bool merge_is_final(const struct kmeta_merge *merge, struct disk_list disks,
+                    const struct node_set *voters, const struct node_set *brokers);
+
 #endif

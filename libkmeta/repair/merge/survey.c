@@ -3,11 +3,13 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "core/base/buffer.h"
 #include "core/base/file_names.h"
 #include "core/base/finding.h"
+#include "diagnose/check/check_companions.h"
 #include "diagnose/node/identity.h"
 #include "diagnose/node/side_text.h"
 #include "repair/merge/copy.h"
@@ -204,4 +206,30 @@ enum kmeta_status survey_copy(struct kmeta_merge *m, struct copy *c, struct kmet
 		status = survey_checkpoint(m, c, named.path, named.offset, named.epoch, why);
 	}
 	return status;
+}
+
+/* Asks the verifier, once the vote has settled where the copy ends. A running node may have moved on. */
+enum kmeta_status survey_end(struct copy *c, struct kmeta_finding *why)
+{
+	const struct logdir_files *snapshots = &c->dir.checkpoints;
+	struct findings ignored = { 0 };
+	struct companions verdict = { .directory = c->dir.path,
+		                      .segments = &c->dir.segments,
+		                      .end_offset = c->facts->end_offset,
+		                      .is_empty = c->facts->last < 0,
+		                      .findings = &ignored };
+	bool room;
+
+	if (!c->dir.path || c->is_running || c->facts->is_being_written)
+		return KMETA_OK;
+	room = companion_files_list(&verdict.files, c->dir.path);
+	if (room)
+		companions_check_end(&verdict);
+	c->least_end = verdict.least_end;
+	/* A corrupt snapshot still shows how far the log went. */
+	if (snapshots->count && snapshots->at[snapshots->count - 1].offset > c->facts->end_offset)
+		c->least_end = MAX(c->least_end, snapshots->at[snapshots->count - 1].offset);
+	companion_files_release(&verdict.files);
+	findings_release(&ignored);
+	return room ? KMETA_OK : finding_memory(why);
 }

@@ -34,8 +34,14 @@ void cure_stranger(struct plan *p, const struct quorum *q, size_t n);
 /* True if a merged log has every record from its newest checkpoint on. */
 bool cure_merge_keeps_state(const struct kmeta_merge *merge);
 
+struct salvage_loss {
+	bool misses_end; /* which a leader can supply, if the other voters can elect one */
+	bool has_holes;  /* any other loss that may change the state */
+};
+
 /* Makes a plan that gives the first disk the log in "source", which may be NULL. */
-void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *source, bool is_lost);
+void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *source,
+                          struct salvage_loss loss);
 
 /* Moves the metadata log aside in the last step. False: the disk is no node's log directory. */
 bool cure_move_log_aside(struct plan *p, const struct disk *disk);

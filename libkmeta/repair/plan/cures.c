@@ -36,18 +36,33 @@ bool cure_merge_keeps_state(const struct kmeta_merge *merge)
 	       (!m->gaps_count || m->gaps[m->gaps_count - 1].last < m->newest_checkpoint);
 }
 
-/* Kafka deletes the partitions that a log does not know, so such a log must not start beside them. */
-static bool recover_instead(struct plan *p, struct disk_list disks)
+/* False if the voters are unknown. The nodes of these disks have no complete log. */
+static bool have_others_a_majority(struct disk_list disks)
 {
-	bool has_partitions = false;
+	const struct kmeta_info_voters *voters = NULL;
+	struct kmeta_finding ignored; /* the next disk may name them */
+	size_t others = 0;
 
-	for (size_t n = 0; n < disks.count; n++)
-		has_partitions |= disks.at[n]->home && info_has_partitions(disks.at[n]->home);
-	if (!has_partitions)
-		return false;
+	for (size_t n = 0; !voters && n < disks.count; n++)
+		if (disk_read(disks.at[n], DISK_LOG, NULL, NULL, &ignored) == KMETA_OK)
+			voters = info_named_voters(&disks.at[n]->info);
+	for (size_t v = 0; voters && v < voters->count; v++)
+		others += !disk_list_find(disks, voters->at[v].id);
+	return voters && quorum_is_majority(others, voters->count);
+}
+
+/* Kafka deletes the partitions that a log does not know, and applies the retention that it has. */
+static bool needs_recovery(struct disk_list disks, struct salvage_loss loss)
+{
+	return (loss.has_holes && disk_list_has_partitions(disks)) ||
+	       (loss.misses_end && !have_others_a_majority(disks));
+}
+
+static void recover_instead(struct plan *p, struct disk_list disks)
+{
 	plan_add(p, DO_KEEP_STOPPED, -1,
-	         "do not start a broker with this log: it would drop any partitions whose "
-	         "metadata records were lost");
+	         "do not start a node with this log: brokers would drop any partitions whose "
+	         "metadata records were lost, and apply outdated retention configs");
 	plan_add(p, DO_RECOVER_IF_LOST, -1,
 	         "if no leader has the complete log, rebuild the log from the partitions. "
 	         "Include every broker's log directories in the command");
@@ -57,10 +72,10 @@ static bool recover_instead(struct plan *p, struct disk_list disks)
 		buffer_char(&plan_last(p)->command, ' ');
 		plan_put_address(&plan_last(p)->command, disks.at[n]);
 	}
-	return true;
 }
 
-void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *source, bool is_lost)
+void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *source,
+                          struct salvage_loss loss)
 {
 	const struct disk *disk = disks.at[0];
 	const int32_t id = disk->node.id;
@@ -68,8 +83,10 @@ void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *so
 
 	*p = (struct plan){ .source = source, .cluster_id = disk->node.cluster_id };
 	plan_choose_aside(p, disks, 1);
-	if (is_lost && recover_instead(p, disks))
+	if (needs_recovery(disks, loss)) {
+		recover_instead(p, disks);
 		return;
+	}
 	if (id < 0) {
 		plan_add(p, DO_BY_HAND, -1,
 		         "add a meta.properties file, because the first input has none");

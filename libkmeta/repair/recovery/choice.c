@@ -172,8 +172,7 @@ static void explain_doubts(struct recovery *s)
 	const struct kmeta_merged *m = kmeta_merge_outcome(s->merge);
 	const size_t before = s->text.size;
 
-	if (s->point.kind == KMETA_POINT_END && m->gaps_count &&
-	    m->gaps[m->gaps_count - 1].last == INT64_MAX)
+	if (s->point.kind == KMETA_POINT_END && merge_has_lost_end(s->merge))
 		buffer_format(
 			&s->text,
 			"lost: records from offset %lld onward were written, but no input has a "
@@ -257,16 +256,7 @@ static enum kmeta_status explain_edit(struct recovery *s, struct kmeta_finding *
 {
 	struct differences d = { .s = s };
 
-	if (!s->edit.is_checked) {
-		buffer_format(&s->text,
-		              "not checked: %s, so topics and configs missing from the dump may be "
-		              "lost. Add every node's log directory to the command\n",
-		              s->edit.on_disks
-		                      ? "the metadata on disk is older than the dump"
-		                      : "there is no metadata log to compare the dump with");
-		s->warns_of_loss = true;
-	}
-	if (!s->edit.on_disks)
+	if (!s->edit.is_checked)
 		return KMETA_OK;
 	if (kmeta_diff(s->edit.on_disks, s->state, say_edit, &d, why) != KMETA_OK)
 		return KMETA_FAILED;

@@ -82,6 +82,7 @@ static enum kmeta_status compare_with_disks(struct recovery *s, struct disk_list
                                             struct kmeta_finding *why)
 {
 	struct edit *e = &s->edit;
+	const struct kmeta_image *newest = s->latest ? s->latest : s->state;
 	struct kmeta_merge_options silent = s->merging;
 	struct kmeta_merge *merge = NULL;
 	struct kmeta_image *original = NULL;
@@ -94,9 +95,8 @@ static enum kmeta_status compare_with_disks(struct recovery *s, struct disk_list
 	e->newest_disk = disks.at[merge_newest_copy(merge)]->info.address;
 	e->on_disks =
 		source_state_of(s, merge, NULL, (struct kmeta_point){ .kind = KMETA_POINT_END });
-	e->is_checked = e->on_disks && s->state &&
-	                e->on_disks->moment.epoch >= s->state->moment.epoch &&
-	                e->on_disks->moment.end_offset >= s->state->moment.end_offset;
+	e->is_checked = e->on_disks && e->on_disks->moment.epoch >= newest->moment.epoch &&
+	                e->on_disks->moment.end_offset >= newest->moment.end_offset;
 	if (e->state)
 		original = source_state_of(
 			s, merge, NULL,
@@ -249,8 +249,6 @@ static bool review_config(void *context, const struct kmeta_change *change)
 	type = fields_must_have(entity->fields, "resourceType")->value.integer;
 	resource = fields_must_have(entity->fields, "resourceName")->value.bytes;
 	name = fields_must_have(entity->fields, "name")->value.bytes;
-	if (type == RESOURCE_TOPIC)
-		byte_set_add(&r->s->stripped, resource);
 	if (change->after &&
 	    is_invalid_edit(r->s, type, name,
 	                    fields_must_have(entity->fields, "value")->value.bytes, &fault)) {
@@ -270,10 +268,8 @@ enum kmeta_status recovery_check_configs(struct recovery *s, struct kmeta_findin
 	if (!s->edit.text)
 		return KMETA_OK;
 	empty = kmeta_image_new();
-	if (!empty ||
-	    kmeta_diff(s->edit.on_disks ? s->edit.on_disks : empty, s->state, review_config, &r,
-	               why) != KMETA_OK ||
-	    s->stripped.failed)
+	if (!empty || kmeta_diff(s->edit.on_disks ? s->edit.on_disks : empty, s->state,
+	                         review_config, &r, why) != KMETA_OK)
 		r.status = finding_memory(why);
 	kmeta_image_free(empty);
 	return r.status;

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* follow.c: decides how far the state can be trusted, and brings it up to the disks. */
-#include <stdlib.h>
-
 #include "core/record/kind.h"
+#include "core/select/timestamp.h"
 #include "diagnose/node/evidence.h"
 #include "repair/merge/merge_disks.h"
 #include "repair/recovery/recovery.h"
@@ -12,28 +11,6 @@
 #define PRODUCER_ID_MARGIN INT64_C(1000000000000)
 
 /* ---- is the state current? ---- */
-
-/* Only whole logs count. False: out of memory. */
-static bool find_current(struct recovery *s)
-{
-	struct disk_list whole = { .at = array_new(s->logs.count, sizeof(struct disk *)) };
-	struct node_set voters = { 0 };
-	bool room;
-
-	for (size_t n = 0; whole.at && s->merge && n < s->logs.count; n++)
-		if (copy_of_log(s, n)->last >= 0 && copy_of_log(s, n)->damage.code == KMETA_SOUND &&
-		    copy_of_log(s, n)->differs_from < 0)
-			whole.at[whole.count++] = s->logs.at[n];
-	for (size_t v = 0; v < s->old_voters->count; v++)
-		node_set_add(&voters, s->old_voters->at[v].id);
-	s->is_current = !s->has_lost_records && !s->past_holes && s->logs.count == s->disks.count &&
-	                disk_list_is_final(whole, &voters,
-	                                   node_set_count(&s->kept) ? &s->kept : &s->brokers);
-	room = whole.at && !voters.ids.failed;
-	node_set_release(&voters);
-	free(whole.at);
-	return room;
-}
 
 static bool is_from_backup(const struct recovery *s)
 {
@@ -59,8 +36,9 @@ static bool judge_state(struct recovery *s)
 	bool puts_back = false;
 
 	s->is_old |= !s->merge || s->has_lost_records || is_from_backup(s);
-	if (!find_current(s))
-		return false;
+	s->is_current = s->merge && !s->has_lost_records && !s->past_holes &&
+	                s->logs.count == s->disks.count &&
+	                merge_is_final(s->merge, s->logs, &s->old_voter_ids, recovery_brokers(s));
 	s->trust = s->is_current ? STATE_CURRENT : STATE_DOUBTED;
 	if (!judge_replicas(s))
 		return false;
@@ -103,10 +81,7 @@ static bool go_back_in_settings(struct recovery *s)
 		s->has_lost_records = true;
 		return true;
 	}
-	if (!take_named_topics(s))
-		return false;
-	s->settings_at_end = entities_copy_settings(s->latest);
-	if (!s->settings_at_end || !earlier_take_settings(s->latest, s->state))
+	if (!take_named_topics(s) || !earlier_take_settings(s->latest, s->state))
 		return false;
 	kmeta_image_free(s->state);
 	s->state = s->latest;
@@ -190,7 +165,34 @@ static bool take_state_as_it_is(struct recovery *s)
 	return judge_replicas(s) && (!chooses_leaders(s) || recovery_choose_leaders(s));
 }
 
-enum kmeta_status recovery_follow_disks(struct recovery *s, struct kmeta_finding *why)
+/* Producers choose the times of their records, so the age is only a hint. */
+static void say_age(struct recovery *s)
+{
+	int64_t newest = -1;
+
+	if (!s->is_old || s->is_rebuilt)
+		return;
+	for (size_t n = 0; n < s->replicas.count; n++)
+		if (s->replicas.at[n].folder->tail.time > newest)
+			newest = s->replicas.at[n].folder->tail.time;
+	buffer_format(&s->text, "old: the configs date from %s",
+	              s->settings_time > 0 ? time_text(s->settings_time).at : "an unknown time");
+	if (s->settings_time > 0 && newest > s->settings_time) {
+		buffer_text(&s->text, ", ");
+		names_put_span(&s->text, newest - s->settings_time);
+		buffer_text(&s->text, " before the newest record on disk");
+	}
+	buffer_text(&s->text,
+	            "; configs, ACLs, users and quotas will revert to their values at that time\n");
+}
+
+static bool needs_partitions(const struct recovery *s)
+{
+	return !s->is_other_cluster &&
+	       (s->out_kind == OUT_DIRECTORY || recovery_follows_disks(s) || recovery_is_shaped(s));
+}
+
+enum kmeta_status recovery_read_partitions(struct recovery *s, struct kmeta_finding *why)
 {
 	if ((s->tiered || s->not_tiered || s->users_of) && !recovery_follows_disks(s))
 		return finding_set(
@@ -198,11 +200,13 @@ enum kmeta_status recovery_follow_disks(struct recovery *s, struct kmeta_finding
 			"--tiered, --not-tiered and --users-of require the brokers' log "
 			"directories, and cannot be combined with --exact, --keep-log or "
 			"--cluster-id");
-	if (s->is_other_cluster ||
-	    (s->out_kind != OUT_DIRECTORY && !recovery_follows_disks(s) && !recovery_is_shaped(s)))
+	return needs_partitions(s) ? read_partitions(s, why) : KMETA_OK;
+}
+
+enum kmeta_status recovery_follow_disks(struct recovery *s, struct kmeta_finding *why)
+{
+	if (!needs_partitions(s))
 		return KMETA_OK;
-	if (read_partitions(s, why) != KMETA_OK)
-		return KMETA_FAILED;
 	if (!recovery_follows_disks(s))
 		return take_state_as_it_is(s) ? KMETA_OK : finding_memory(why);
 	if (!go_back_in_settings(s) || !judge_state(s))
@@ -215,5 +219,8 @@ enum kmeta_status recovery_follow_disks(struct recovery *s, struct kmeta_finding
 		return KMETA_FAILED;
 	if ((s->trust == STATE_DOUBTED && !raise_producer_ids(s)) || !recovery_choose_leaders(s))
 		return finding_memory(why);
-	return recovery_fill_topics(s, why);
+	if (recovery_fill_topics(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	say_age(s);
+	return KMETA_OK;
 }

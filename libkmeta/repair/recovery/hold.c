@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * hold.c: keeps the first start from deleting records. What is not known about a topic gets the value
- * that keeps its records, and a script gives the topic its own values back.
+ * hold.c: keeps the first start from deleting records. Every topic is held, unless a witness shows that
+ * it keeps at least as much as the cluster did. A script gives the topic its own values back.
+ *
+ * Only the result and the witness decide, so no way of making a result can bypass the hold.
  */
 #include <stdlib.h>
 
@@ -9,7 +11,6 @@
 #include "cluster/state/settings.h"
 #include "cluster/state/walk.h"
 #include "core/record/settings.h"
-#include "core/select/timestamp.h"
 #include "repair/recovery/recovery.h"
 #include "repair/rewrite/entities.h"
 
@@ -23,35 +24,38 @@ enum { HELD_SETTINGS = sizeof(held_settings) / sizeof(held_settings[0]) };
 
 struct holding {
 	struct recovery *s;
-	struct kmeta_image *own;           /* the topics and settings without the hold */
-	struct alter_comparison *with_end; /* of the input; NULL: the settings are those */
-	bool holds_all;
+	const struct witness *witness;
+	enum hold_mode mode;
+	struct kmeta_image *own;               /* the topics and settings without the hold */
+	struct alter_comparison *with_witness; /* NULL: that has no configs */
+	bool is_known_to_keep_less;            /* one of the held topics */
 	struct name_list held, untiered;
 };
 
 /* ---- topics ---- */
 
-/* A copy of a voter's log may be of any age. */
-static bool is_proved_current(const struct recovery *s)
+/* An earlier topic of the same name says nothing about this one. */
+static bool is_witnessed(const struct holding *h, const struct topic *topic)
 {
-	for (size_t n = 0; n < s->logs.count; n++)
-		if (s->logs.at[n]->in_state.is_copy ||
-		    (s->logs.at[n]->node.id < 0 && s->logs.at[n]->node.has_directory_id))
-			return false;
-	return s->is_current && !s->is_old;
+	const struct kmeta_image *configs = h->witness->configs;
+	const struct topic *same = configs ? image_topic(configs, topic->id) : NULL;
+
+	return same && same == image_topic_named(configs, topic_name(topic));
 }
 
-/* Without an equally recent state on disk, any config may have been removed from a text. */
-static bool is_text_unchecked(const struct recovery *s)
+static bool keeps_less(const struct holding *h, const struct topic *topic)
 {
-	return s->edit.text && !s->edit.is_checked && !s->is_other_cluster;
+	return is_witnessed(h, topic) && alter_may_cost_records(h->with_witness, topic_name(topic));
 }
 
-static bool needs_hold(const struct holding *h, struct kmeta_bytes topic)
+/* The cluster kept nothing of a deleted topic, but a restart brings back its directories. */
+static bool needs_hold(const struct holding *h, const struct topic *topic)
 {
-	return h->holds_all || byte_set_has(&h->s->brought_back, topic) ||
-	       (h->with_end && image_topic_named(h->s->settings_at_end, topic) &&
-	        alter_may_cost_records(h->with_end, topic));
+	if (h->witness->lack != WITNESS_FOUND)
+		return true;
+	if (!image_topic_named(h->witness->configs, topic_name(topic)))
+		return h->witness->is_for_restart;
+	return !is_witnessed(h, topic) || keeps_less(h, topic);
 }
 
 /*
@@ -60,7 +64,7 @@ static bool needs_hold(const struct holding *h, struct kmeta_bytes topic)
  */
 static bool may_stall_followers(const struct recovery *s, const struct partition *partition)
 {
-	return releases_of_level(s->moment.level).stable & RELEASES_UNTIL(KAFKA_3_9) &&
+	return releases_of_level(s->state->moment.level).stable & RELEASES_UNTIL(KAFKA_3_9) &&
 	       partition->leader != NO_LEADER &&
 	       partition_numbers(partition, PARTITION_REPLICAS).size > sizeof(int32_t) &&
 	       (s->left_out_kinds & 1u << KMETA_BROKER ||
@@ -92,7 +96,7 @@ static void list_former_values(const struct holding *h, struct kmeta_bytes topic
 
 		if (at->resource != RESOURCE_TOPIC)
 			continue;
-		setting_in_effect(scope_of_cluster(s->settings_at_end, NULL), topic, at->name,
+		setting_in_effect(scope_of_cluster(h->witness->configs, NULL), topic, at->name,
 		                  &before);
 		setting_in_effect(scope_of_cluster(h->own, NULL), topic, at->name, &after);
 		if (!kmeta_bytes_compare(before.text, after.text) &&
@@ -111,26 +115,29 @@ static void list_former_values(const struct holding *h, struct kmeta_bytes topic
 }
 
 /* Kafka's own topics need their cleaner, as long as they have their settings. */
-static bool hold_topic(struct holding *h, struct kmeta_bytes topic)
+static bool hold_topic(struct holding *h, const struct topic *topic)
 {
 	struct recovery *s = h->s;
-	const bool keeps_all = !recovery_is_kafkas_own(topic) ||
-	                       byte_set_has(&s->stripped, topic) || is_text_unchecked(s);
+	const struct kmeta_bytes name = topic_name(topic);
+	const bool suspends =
+		!recovery_is_kafkas_own(name) || recovery_weakens_own_topic(h->own, name);
 	bool room = true;
 
-	if (keeps_all)
-		name_list_add(s, &h->held, topic, -1);
-	if (topic_is_tiered(s->settings_at_end, topic) && !topic_is_tiered(s->state, topic))
-		name_list_add(s, &h->untiered, topic, -1);
-	if (s->no_hold)
+	if (suspends) {
+		name_list_add(s, &h->held, name, -1);
+		h->is_known_to_keep_less |= keeps_less(h, topic);
+	}
+	if (topic_is_tiered(h->witness->configs, name) && !topic_is_tiered(s->state, name))
+		name_list_add(s, &h->untiered, name, -1);
+	if (h->mode != HOLD_ON)
 		return true;
-	if (h->with_end && image_topic_named(s->settings_at_end, topic))
-		list_former_values(h, topic);
-	if (remove_unregistered_leaders(s, topic) || keeps_all ||
-	    topic_elects_unclean(h->own, s->configs, topic))
-		room = entities_set_topic_config(s->state, topic, UNCLEAN_SETTING, "false", true);
-	for (size_t i = 0; room && keeps_all && i < HELD_SETTINGS; i++)
-		room = entities_set_topic_config(s->state, topic, held_settings[i][0],
+	if (is_witnessed(h, topic))
+		list_former_values(h, name);
+	if (remove_unregistered_leaders(s, name) || suspends ||
+	    topic_elects_unclean(h->own, s->configs, name))
+		room = entities_set_topic_config(s->state, name, UNCLEAN_SETTING, "false", true);
+	for (size_t i = 0; room && suspends && i < HELD_SETTINGS; i++)
+		room = entities_set_topic_config(s->state, name, held_settings[i][0],
 		                                 held_settings[i][1], true);
 	return room;
 }
@@ -142,8 +149,8 @@ static bool hold_topics(struct holding *h)
 	bool room = topics;
 
 	for (size_t n = 0; room && n < count; n++)
-		if (needs_hold(h, topic_name(topics[n])))
-			room = hold_topic(h, topic_name(topics[n]));
+		if (needs_hold(h, topics[n]))
+			room = hold_topic(h, topics[n]);
 	free(topics);
 	return room;
 }
@@ -164,44 +171,22 @@ static enum kmeta_status write_release(const struct holding *h, struct kmeta_fin
 
 /* ---- words ---- */
 
-/* Producers choose the times of their records, so the age is only a hint. */
-static void say_age(struct recovery *s)
-{
-	int64_t newest = -1;
-
-	if (!s->is_old || s->is_rebuilt)
-		return;
-	for (size_t n = 0; n < s->replicas.count; n++)
-		if (s->replicas.at[n].folder->tail.time > newest)
-			newest = s->replicas.at[n].folder->tail.time;
-	buffer_format(&s->text, "old: the configs date from %s",
-	              s->settings_time > 0 ? time_text(s->settings_time).at : "an unknown time");
-	if (s->settings_time > 0 && newest > s->settings_time) {
-		buffer_text(&s->text, ", ");
-		names_put_span(&s->text, newest - s->settings_time);
-		buffer_text(&s->text, " before the newest record on disk");
-	}
-	buffer_text(&s->text,
-	            "; configs, ACLs, users and quotas will revert to their values at that time\n");
-}
-
 static void say_hold(struct holding *h)
 {
 	struct recovery *s = h->s;
+	const bool is_at_risk = h->mode == HOLD_OFF || h->is_known_to_keep_less;
 
-	s->lost |= (s->no_hold && h->held.count) || h->untiered.count;
+	s->lost |= (h->mode != HOLD_ON && is_at_risk && h->held.count) || h->untiered.count;
+	s->warns_of_loss |= h->mode != HOLD_ON && h->held.count;
+	if (h->held.count && h->witness->lack != WITNESS_FOUND)
+		buffer_format(&s->text, "warning: the topic configs may be outdated, because %s\n",
+		              witness_lack_text(h->witness));
 	name_list_say(s,
 	              "at risk: unless you restore " TIERED_SETTING
 	              ", Kafka will ignore the retention hold and delete the remote segments of "
 	              "topics ",
 	              &h->untiered, "");
-	if (s->no_hold)
-		name_list_say(
-			s,
-			"at risk: with --no-hold, retention and compaction may delete records "
-			"from topics ",
-			&h->held, " on first startup");
-	else
+	if (h->mode == HOLD_ON)
 		name_list_say(
 			s,
 			"held (retention suspended), so that nothing is deleted on first "
@@ -209,31 +194,28 @@ static void say_hold(struct holding *h)
 			&h->held,
 			". Retention, compaction and unclean elections are disabled for these "
 			"topics, and disk usage will grow until you run the last step");
+	if (h->held.count)
+		buffer_text(&s->text, is_at_risk ? "at risk: " : "warning: ");
+	name_list_say(s, "without the retention hold, Kafka may delete records from topics ",
+	              &h->held, " on first startup");
 }
 
 /* ---- all of it ---- */
 
-enum kmeta_status recovery_hold(struct recovery *s, struct kmeta_finding *why)
+enum kmeta_status recovery_hold(struct recovery *s, const struct witness *witness,
+                                enum hold_mode mode, struct kmeta_finding *why)
 {
-	struct holding h = { .s = s,
-		             .holds_all = (recovery_follows_disks(s) && !is_proved_current(s)) ||
-		                          is_text_unchecked(s) };
+	struct holding h = { s, witness, mode, .own = entities_copy_settings(s->state) };
 	enum kmeta_status status = KMETA_OK;
 
-	if (s->left_out_kinds & 1u << KMETA_PARTITION ||
-	    (!h.holds_all && !s->settings_at_end && !s->brought_back.table.count))
-		return KMETA_OK;
-	s->no_hold |= s->exact || s->keep_log;
-	h.own = entities_copy_settings(s->state);
-	if (h.own && s->settings_at_end)
-		h.with_end = alter_compare(s->settings_at_end, h.own);
-	if (!h.own || (s->settings_at_end && !h.with_end) || !hold_topics(&h))
+	if (h.own && witness->configs)
+		h.with_witness = alter_compare(witness->configs, h.own);
+	if (!h.own || (witness->configs && !h.with_witness) || !hold_topics(&h))
 		status = finding_memory(why);
-	else if (!s->no_hold)
+	else if (mode == HOLD_ON)
 		status = write_release(&h, why);
-	say_age(s);
 	say_hold(&h);
-	if (!alter_end_comparison(h.with_end))
+	if (!alter_end_comparison(h.with_witness))
 		status = finding_memory(why);
 	kmeta_image_free(h.own);
 	return status;

@@ -37,12 +37,9 @@ static bool leave_out_entity(struct rewriter *r)
 	    !entity_path_matches(l->wanted, current_path(l, KMETA_SHOW_SECRETS), false))
 		return !l->path.failed;
 	name_list_add(l->s, &l->gone, bytes_of(current_path(l, 0)), -1);
-	if (!l->drops)
-		return true;
-	if (r->entity.kind == KMETA_CONFIG && rewriter_integer(r, "resourceType") == RESOURCE_TOPIC)
-		byte_set_add(&l->s->stripped, rewriter_bytes(r, "resourceName"));
-	rewriter_drop(r, KMETA_REWRITE_GONE);
-	return !l->s->stripped.failed;
+	if (l->drops)
+		rewriter_drop(r, KMETA_REWRITE_GONE);
+	return true;
 }
 
 /* Paths may overlap, so a first pass only checks them. */

@@ -6,18 +6,70 @@
 
 #include "repair/rewrite/entities.h"
 
-/* Another cluster does not start beside the records of this one. */
-static enum kmeta_status keep_settings_at_end(struct recovery *s, struct kmeta_finding *why)
-{
-	struct kmeta_image *end = s->latest ? s->latest : s->state;
+/* ---- the hold ---- */
 
-	if ((s->settings_at_end && !s->edit.on_disks) || s->is_other_cluster ||
-	    !recovery_is_shaped(s))
-		return KMETA_OK;
-	kmeta_image_free(s->settings_at_end);
-	s->settings_at_end = entities_copy_settings(s->edit.on_disks ? s->edit.on_disks : end);
-	return s->settings_at_end ? KMETA_OK : finding_memory(why);
+/* A twin of another input, or a broker's log without its partitions. */
+static bool has_copied_log(const struct recovery *s)
+{
+	for (size_t n = 0; n < s->logs.count; n++)
+		if (s->logs.at[n]->in_state.is_copy ||
+		    (s->logs.at[n]->node.id < 0 && s->logs.at[n]->node.has_directory_id))
+			return true;
+	return false;
 }
+
+/* Call it before the state is changed. Another cluster does not start beside the records of this one. */
+static enum kmeta_status find_witness(struct recovery *s, struct kmeta_finding *why)
+{
+	const bool restarts = recovery_restarts_cluster(s);
+	const struct witness_inputs inputs = {
+		.disks = s->logs,
+		.merge = s->merge,
+		.end = s->point.kind == KMETA_POINT_END ? s->state : s->latest,
+		.load = &s->load,
+		.wants_configs = true,
+		.voters = restarts ? &s->old_voter_ids : NULL,
+		.brokers = recovery_brokers(s),
+	};
+	struct witness *w = &s->witness;
+
+	if (s->is_other_cluster)
+		return KMETA_OK;
+	if (witness_find(w, &inputs, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (w->lack == WITNESS_FOUND &&
+	    (s->has_lost_records || s->past_holes || s->logs.count != s->disks.count))
+		w->lack = WITNESS_INCOMPLETE;
+	if (w->lack == WITNESS_FOUND && restarts && has_copied_log(s))
+		w->lack = WITNESS_COPY;
+	s->warns_of_loss |= s->edit.text && w->lack != WITNESS_FOUND;
+	if (w->configs || !recovery_is_shaped(s))
+		return KMETA_OK;
+	w->configs = entities_copy_settings(s->edit.on_disks ? s->edit.on_disks
+	                                    : s->latest      ? s->latest
+	                                                     : s->state);
+	return w->configs ? KMETA_OK : finding_memory(why);
+}
+
+static enum hold_mode mode_of_hold(const struct recovery *s)
+{
+	const bool is_conversion = s->out_kind != OUT_DIRECTORY && !recovery_restarts_cluster(s) &&
+	                           !recovery_is_shaped(s);
+	const bool is_unchanged = s->exact || s->keep_log || is_conversion;
+
+	if (s->no_hold || (is_unchanged && s->edit.text))
+		return HOLD_OFF;
+	return is_unchanged ? HOLD_WARNS : HOLD_ON;
+}
+
+static enum kmeta_status hold_result(struct recovery *s, struct kmeta_finding *why)
+{
+	if (s->is_other_cluster || s->left_out_kinds & 1u << KMETA_PARTITION)
+		return KMETA_OK;
+	return recovery_hold(s, &s->witness, mode_of_hold(s), why);
+}
+
+/* ---- all decisions ---- */
 
 static enum kmeta_status decide_on_bootstrap(struct recovery *s, struct kmeta_finding *why)
 {
@@ -27,11 +79,13 @@ static enum kmeta_status decide_on_bootstrap(struct recovery *s, struct kmeta_fi
 
 static enum kmeta_status decide_on_state(struct recovery *s, struct kmeta_finding *why)
 {
-	if (recovery_read_nodes(s, why) != KMETA_OK || recovery_follow_disks(s, why) != KMETA_OK ||
+	if (recovery_read_nodes(s, why) != KMETA_OK ||
+	    recovery_read_partitions(s, why) != KMETA_OK || find_witness(s, why) != KMETA_OK ||
+	    recovery_follow_disks(s, why) != KMETA_OK ||
 	    recovery_check_edit(s, true, why) != KMETA_OK ||
-	    keep_settings_at_end(s, why) != KMETA_OK || recovery_leave_out(s, why) != KMETA_OK ||
-	    recovery_check_configs(s, why) != KMETA_OK || recovery_rewrite(s, why) != KMETA_OK ||
-	    recovery_settle(s, why) != KMETA_OK || recovery_hold(s, why) != KMETA_OK)
+	    recovery_leave_out(s, why) != KMETA_OK || recovery_check_configs(s, why) != KMETA_OK ||
+	    recovery_rewrite(s, why) != KMETA_OK || recovery_settle(s, why) != KMETA_OK ||
+	    hold_result(s, why) != KMETA_OK)
 		return KMETA_FAILED;
 	recovery_explain_risks(s);
 	return KMETA_OK;
@@ -59,6 +113,7 @@ void recovery_release(struct recovery *s)
 	for (size_t n = 0; n < sizeof(lists) / sizeof(lists[0]); n++)
 		voters_release(lists[n]);
 	node_set_release(&s->voter_ids);
+	node_set_release(&s->old_voter_ids);
 	node_set_release(&s->brokers);
 	node_set_release(&s->kept);
 	kmeta_buffer_release(&s->text);
@@ -67,14 +122,13 @@ void recovery_release(struct recovery *s)
 	replicas_release(&s->replicas);
 	kmeta_image_free(s->state);
 	kmeta_image_free(s->latest);
-	kmeta_image_free(s->settings_at_end);
+	kmeta_image_free(s->witness.configs);
 	kmeta_image_free(s->edit.state);
 	kmeta_image_free(s->edit.on_disks);
 	byte_set_release(&s->edit.entities);
 	byte_set_release(&s->edit.leaders);
 	kmeta_buffer_release(&s->former.names);
 	byte_set_release(&s->brought_back);
-	byte_set_release(&s->stripped);
 	kmeta_buffer_release(&s->left_out_paths);
 	alter_release(&s->release);
 	kmeta_merge_close(s->merge);

@@ -14,6 +14,7 @@
 #include "kmeta/merge.h"
 #include "kmeta/rewrite.h"
 #include "repair/plan/advice.h"
+#include "repair/recovery/witness.h"
 
 /* Lost voters may have held elections that no given disk knows of, and each takes one epoch. */
 enum { EPOCH_MARGIN = 100 };
@@ -94,8 +95,7 @@ struct recovery {
 	struct kmeta_merge *merge; /* NULL: one address, read as Kafka reads it, or no log at all */
 	struct kmeta_image *state;
 	struct kmeta_image *latest; /* at the end, if the point is earlier; NULL: not loaded */
-	struct kmeta_image
-		*settings_at_end; /* of the input, if the result may have others; else NULL */
+	struct witness witness;
 	struct edit edit;
 	struct kmeta_moment moment;
 	int64_t settings_time;  /* of the last record that the settings have seen */
@@ -111,7 +111,7 @@ struct recovery {
 	struct voters more_of_state, more_of_controllers; /* their other endpoints */
 	struct voters configured;        /* the controllers that the settings of servers name */
 	const struct voters *old_voters; /* one of the first three, or these */
-	struct node_set brokers;
+	struct node_set old_voter_ids, brokers;
 
 	/* the partitions on the disks */
 	struct replicas replicas;
@@ -119,9 +119,8 @@ struct recovery {
 	bool is_old;                  /* the state is known to be older than the cluster */
 	bool is_current;              /* the logs prove that no other is newer */
 	struct byte_set brought_back; /* names of the topics whose settings are unknown */
-	struct byte_set stripped; /* the same for those of which a config was left out or edited */
-	int64_t configs_left_out; /* by their kind */
-	struct name_list unsettled; /* partitions that only a disk that is not given can settle */
+	int64_t configs_left_out;     /* by their kind */
+	struct name_list unsettled;   /* partitions that only a disk that is not given can settle */
 
 	/* the result */
 	struct kmeta_node node;
@@ -206,6 +205,12 @@ bool recovery_follows_disks(const struct recovery *s);
  */
 struct plan_place recovery_place_of(const struct recovery *s, int32_t id);
 
+/* Returns the brokers that the result is for. */
+static inline const struct node_set *recovery_brokers(const struct recovery *s)
+{
+	return node_set_count(&s->kept) ? &s->kept : &s->brokers;
+}
+
 /* Loads a state to compare with, without messages. "path" NULL: of the merge. NULL: it is unknown. */
 struct kmeta_image *source_other_state(struct recovery *s, const char *path,
                                        struct kmeta_point point);
@@ -220,7 +225,7 @@ KMETA_CHECKED enum kmeta_status recovery_find_edit(struct recovery *s, struct km
 KMETA_CHECKED enum kmeta_status recovery_check_edit(struct recovery *s, bool has_new_leaders,
                                                     struct kmeta_finding *why);
 
-/* FAILED: without --force, a config from the text is invalid. Adds to "stripped". */
+/* FAILED: without --force, a config from the text is invalid. */
 KMETA_CHECKED enum kmeta_status recovery_check_configs(struct recovery *s,
                                                        struct kmeta_finding *why);
 
@@ -270,6 +275,9 @@ bool recovery_next_topic(struct kmeta_bytes *list, struct kmeta_bytes *name, int
 bool recovery_are_topics(const char *text);
 bool recovery_is_kafkas_own(struct kmeta_bytes topic);
 
+/* True if one of Kafka's own topics may keep less than with the configs that Kafka gives it. */
+bool recovery_weakens_own_topic(const struct kmeta_image *state, struct kmeta_bytes topic);
+
 /* True for a folder in use with records of a topic that the recovery leaves out. */
 bool recovery_leaves_out(const struct recovery *s, const struct replica *replica);
 KMETA_CHECKED enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *why);
@@ -288,6 +296,9 @@ void recovery_explain_rebuilt(struct recovery *s);
 
 /* ---- follow.c: decides how far the state can be trusted, and brings it up to the disks ---- */
 
+/* Reads the partition directories, if the result depends on them. */
+KMETA_CHECKED enum kmeta_status recovery_read_partitions(struct recovery *s,
+                                                         struct kmeta_finding *why);
 KMETA_CHECKED enum kmeta_status recovery_follow_disks(struct recovery *s,
                                                       struct kmeta_finding *why);
 
@@ -318,7 +329,16 @@ enum kmeta_status recovery_check_acls(struct recovery *s, int64_t level, struct 
 
 /* ---- hold.c: keeps the first start from deleting records, and writes "release" ---- */
 
-KMETA_CHECKED enum kmeta_status recovery_hold(struct recovery *s, struct kmeta_finding *why);
+/* What to do about a topic that may keep less than the cluster did. */
+enum hold_mode {
+	HOLD_ON,
+	HOLD_OFF,  /* report it as a risk */
+	HOLD_WARNS /* the same if it is known to keep less; otherwise only warn */
+};
+
+/* Holds every topic of "state", unless the witness shows that it keeps at least as much. */
+KMETA_CHECKED enum kmeta_status recovery_hold(struct recovery *s, const struct witness *witness,
+                                              enum hold_mode mode, struct kmeta_finding *why);
 
 /* ---- bootstrap.c ---- */
 

@@ -16,6 +16,16 @@ static void say_of_disk(struct recovery *s, const char *what, const struct disk 
 	name_list_say(s, text, names, "");
 }
 
+/* A broker that was down may still have a replica that the cluster has since deleted or moved. */
+static void add_stray(struct recovery *s, struct name_list *strays, const struct replica *stray)
+{
+	const bool was_given_up = s->witness.lack == WITNESS_FOUND &&
+	                          (stray->fate == TOPIC_KNOWN || stray->fate == TOPIC_DELETED);
+
+	name_list_add(s, strays, bytes_of(stray->folder->name), -1);
+	s->lost |= recovery_is_shaped(s) || (folder_has_records(stray->folder) && !was_given_up);
+}
+
 /* True if the disk has strays. */
 static bool explain_strays_of(struct recovery *s, const struct disk *disk)
 {
@@ -35,7 +45,7 @@ static bool explain_strays_of(struct recovery *s, const struct disk *disk)
 		else if (!at->is_used && at->verdict == FOLDER_TWICE)
 			name_list_add(s, &twice, bytes_of(folder->name), -1);
 		else if (!at->is_used || !has_partitions)
-			name_list_add(s, &unknown, bytes_of(folder->name), -1);
+			add_stray(s, &unknown, at);
 	}
 	has_strays = unknown.count > 0;
 	say_of_disk(s, "strays", disk,
@@ -56,7 +66,6 @@ static void explain_strays(struct recovery *s)
 		has_strays |= s->disks.at[n]->folders.count && explain_strays_of(s, s->disks.at[n]);
 	if (!has_strays)
 		return;
-	s->lost |= recovery_is_shaped(s);
 	s->warns_of_loss = true;
 	buffer_text(&s->text,
 	            s->moment.level > kmeta_metadata_version_find("3.6")
@@ -168,14 +177,26 @@ static void explain_old_state(struct recovery *s)
 		say_right_call(s);
 }
 
-static void explain_unheld_backup(struct recovery *s)
+/* If the logs were merged, choice.c has said so. */
+static void explain_lost_end(struct recovery *s)
 {
-	if (recovery_restarts_cluster(s) || !s->disks.at[0]->is_backup ||
-	    !kmeta_image_count(s->state, KMETA_PARTITION))
+	if (s->merge || s->witness.lack != WITNESS_LOST_END || s->point.kind != KMETA_POINT_END)
+		return;
+	s->lost = true;
+	buffer_format(
+		&s->text,
+		"lost: records from offset %lld onward were written, but no input has a valid copy\n",
+		(long long)s->moment.end_offset);
+}
+
+static void explain_unproven_leaders(struct recovery *s)
+{
+	if (recovery_restarts_cluster(s) || s->witness.lack == WITNESS_FOUND ||
+	    s->point.kind != KMETA_POINT_END || !kmeta_image_count(s->state, KMETA_PARTITION))
 		return;
 	s->warns_of_loss = true;
-	buffer_text(&s->text, "warning: if the backup is stale, its outdated partition leaders and "
-	                      "retention configs will cause data loss. To prevent this, rerun with "
+	buffer_text(&s->text, "warning: if the brokers have newer data, outdated partition leaders "
+	                      "will cause data loss. To prevent this, rerun with "
 	                      "--voters=IDS and the brokers' log directories\n");
 }
 
@@ -183,6 +204,7 @@ void recovery_explain_risks(struct recovery *s)
 {
 	if (s->is_other_cluster)
 		return;
+	explain_lost_end(s);
 	explain_old_state(s);
 	explain_strays(s);
 	if (s->out_kind != OUT_DIRECTORY)
@@ -197,7 +219,7 @@ void recovery_explain_risks(struct recovery *s)
 			"(including any that lost their disks), or pass their configuration with "
 			"--config\n",
 			s->node.id);
-	explain_unheld_backup(s);
+	explain_unproven_leaders(s);
 	explain_missing(s);
 }
 

@@ -210,7 +210,7 @@ enum kmeta_status recovery_open(struct recovery *s, const char *const *paths, si
 		if (*node->cluster_id || (node->id >= 0 && !s->cluster_of_disks))
 			s->cluster_of_disks = node->cluster_id;
 	}
-	s->is_other_cluster = s->cluster_id && s->cluster_of_disks &&
+	s->is_other_cluster = s->cluster_id && s->cluster_of_disks && *s->cluster_of_disks &&
 	                      strcmp(s->cluster_of_disks, s->cluster_id) != 0;
 	if (s->log_of)
 		return take_chosen_logs(s, why);
@@ -236,8 +236,7 @@ static struct kmeta_point before_lost_end(const struct kmeta_merge *merge, struc
 {
 	const struct kmeta_merged *m = kmeta_merge_outcome(merge);
 
-	if (point.kind != KMETA_POINT_END || !m->gaps_count ||
-	    m->gaps[m->gaps_count - 1].last < INT64_MAX)
+	if (point.kind != KMETA_POINT_END || !merge_has_lost_end(merge))
 		return point;
 	return (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
 		                     .value = m->gaps[m->gaps_count - 1].first };

@@ -5,6 +5,7 @@
 #include "cluster/state/settings.h"
 #include "core/base/typed.h"
 #include "core/print/scalar.h"
+#include "core/record/settings.h"
 #include "diagnose/node/side_text.h"
 #include "repair/recovery/recovery.h"
 #include "repair/rewrite/entities.h"
@@ -65,6 +66,20 @@ static const struct topic_kind *kind_of_topic(struct kmeta_bytes name)
 bool recovery_is_kafkas_own(struct kmeta_bytes topic)
 {
 	return kind_of_topic(topic)->name;
+}
+
+bool recovery_weakens_own_topic(const struct kmeta_image *state, struct kmeta_bytes topic)
+{
+	const struct topic_kind *kind = kind_of_topic(topic);
+	const struct kmeta_bytes size_limit =
+		image_setting(state, RESOURCE_TOPIC, topic, "retention.bytes");
+
+	for (size_t i = 0; i < MOST_SETTINGS && kind->settings[i][0]; i++)
+		if (alter_may_delete(
+			    bytes_of(kind->settings[i][0]), bytes_of(kind->settings[i][1]),
+			    image_setting(state, RESOURCE_TOPIC, topic, kind->settings[i][0])))
+			return true;
+	return size_limit.data && !bytes_are(size_limit, "-1") && !topic_is_compacted(state, topic);
 }
 
 /* More than the topic has replicas would refuse every write. False: out of memory. */
@@ -256,7 +271,9 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 	name_list_say(s, "restored from disk (missing from the metadata): topics ", &added,
 	              ". Their configs are unknown, so these topics will retain all records "
 	              "until you set retention.ms, retention.bytes and cleanup.policy");
-	name_list_say(s, "restored with Kafka's default configs: topics ", &internal, "");
+	name_list_say(s,
+	              "restored with the configs that Kafka gives its internal topics: ", &internal,
+	              "");
 	name_list_say(s, "left as deleted (data still on disk): topics ", &deleted,
 	              "; use --topics=NAME to restore a topic");
 	name_list_say(s,

@@ -346,6 +346,10 @@ enum kmeta_status recovery_read_nodes(struct recovery *s, struct kmeta_finding *
 	                                         : &s->controllers;
 	if (s->is_rebuilt && s->voters_choice == VOTERS_KEEP && are_all_configured(s))
 		s->old_voters = &s->configured;
+	for (size_t v = 0; v < s->old_voters->count; v++)
+		node_set_add(&s->old_voter_ids, s->old_voters->at[v].id);
+	if (s->old_voter_ids.ids.failed)
+		return finding_memory(why);
 	return keep_nodes(s, today, KMETA_BROKER, why);
 }
 

@@ -132,8 +132,8 @@ state_has() {
 	state_has new ".nextProducerId > $(kmeta-image -o json backup | jq .nextProducerId) + 1000000"
 	run -1 kmeta-snapshot -nv --force --voters=1 backup node-1 node-3
 	[[ $output == *"at risk: "*"pay-1"*"broker 2"* ]]
-	run -0 kmeta-snapshot --exact --voters=1 --out=exact backup node-1 node-2 node-3
-	[[ $output == *"acknowledged records will be lost"* ]]
+	run -1 kmeta-snapshot --exact --voters=1 --out=exact backup node-1 node-2 node-3
+	[[ $output == *"acknowledged records will be lost"*"strays: "* ]]
 	state_has exact '.topics.pay.partitions["1"].isr | index(3)'
 }
 

@@ -100,7 +100,7 @@ settings() {
 @test "--no-hold and --exact write the old settings, and say what that risks" {
 	take backup-deletes-records
 	writes 1 --no-hold --voters=1,2,3 backup node-?
-	says 'at risk: with --no-hold, retention and compaction may delete records from topics audit'
+	says 'at risk: without the retention hold, Kafka may delete records from topics audit'
 	has audit retention.ms 86400000
 	[ ! -e new/release.sh ]
 	writes 0 --exact --voters=1,2,3 backup node-?

@@ -64,7 +64,7 @@ def test_a_harmless_edit_needs_no_hold():
 
 def test_without_the_disks_all_topics_are_held_and_quiet_says_so():
     edit_latest(is_config)
-    assert 'may be lost' in recover('-q', *ALONE)
+    assert 'may be outdated' in recover('-q', *ALONE)
     assert held() == {'ledger', 'prices', '__consumer_offsets'}
 
 
@@ -95,7 +95,13 @@ def test_disks_that_end_before_the_dump_cannot_validate_it(end):
     edit_latest(is_config)
     said = recover('-q', lagging_node(end))
     assert held() == {'ledger', 'prices', '__consumer_offsets'}
-    assert 'older than the dump' in said
+    assert 'older than another input' in said
+
+
+def test_an_earlier_point_does_not_let_older_disks_validate_a_dump():
+    edit_latest(is_config)
+    recover(f'{lagging_node(58)}@56')
+    assert held() == {'ledger', 'prices', '__consumer_offsets'}
 
 
 def test_quiet_does_not_hide_a_risk():

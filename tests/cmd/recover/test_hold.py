@@ -170,4 +170,4 @@ def test_no_topic_keeps_less_whatever_shapes_the_result():
             loses_tiers = any(TIERED not in written.get(topic, {}) for topic in c.tiered & state['topics'].keys())
             assert done.returncode == (loses_tiers or state['topics'].keys() != c.ids.keys()), (c.home, words)
             if 'held (retention suspended), so that' in done.stdout:
-                assert 'at risk: with --no-hold' in c.kmeta('snapshot', '-n', '--exact', *words, status=1)
+                assert 'at risk: without the retention hold' in c.kmeta('snapshot', '-n', '--exact', *words, status=1)

@@ -92,7 +92,7 @@ summary() {
 	spoil 2 730 "$number" branch
 	sed -i 's/^3 833$/11 833/' "n2/$metadata/leader-epoch-checkpoint"
 	spoil 2 730 $((number + 1)) end
-	rm "n2/$metadata/00000000000000001148.log"
+	rm -f "n2/$metadata"/00000000000000001148.* "n2/$metadata"/*.snapshot
 	report_of n1 n2
 	[ "$status" -eq 0 ]
 	grep -qF 'n1  offsets 0 to 1173; diverges at offset 833 (later records are ignored)' <<<"$output"

@@ -1,0 +1,214 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* witness.c: decides whether the inputs prove which topic configs a cluster had last. */
+#include "repair/recovery/witness.h"
+
+#include <stdlib.h>
+
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "diagnose/node/replicas.h"
+#include "diagnose/quorum/newest.h"
+#include "repair/rewrite/entities.h"
+
+const char *witness_lack_text(const struct witness *w)
+{
+	static const char *const texts[] = {
+		[WITNESS_NO_LOG] = "no input is a node's own metadata log",
+		[WITNESS_RUNNING] = "the metadata log is from a running node",
+		[WITNESS_COPY] = "an input is a copy, which may be of any age",
+		[WITNESS_INCOMPLETE] = "the nodes' metadata logs may be incomplete",
+		[WITNESS_LOST_END] = "the end of the nodes' metadata logs is missing",
+		[WITNESS_BEHIND_INPUT] =
+			"the stopped nodes' metadata logs are older than another input",
+		[WITNESS_BEHIND_PARTITIONS] =
+			"the partitions on disk are newer than the metadata log",
+		[WITNESS_MINORITY] = "the inputs lack intact logs from a majority of the voters, "
+				     "or from all brokers",
+	};
+
+	return texts[w->lack];
+}
+
+/* The merged logs of the stopped nodes. */
+struct hearing {
+	const struct witness_inputs *in;
+	struct disk_list own;
+	bool has_running, has_others; /* inputs with records that are not among these */
+	const struct kmeta_merge *merge;
+	struct kmeta_image *state;
+
+	/* Set unless the two above are those of the inputs. */
+	struct kmeta_merge *own_merge;
+	struct kmeta_image *own_state;
+};
+
+/* ---- the logs ---- */
+
+/* Snapshots without segments or quorum-state are a copy, or the result of an earlier recovery. */
+static bool is_of_node(const struct disk *disk)
+{
+	return disk->is_directory && disk->home && disk->node.id >= 0 &&
+	       (disk->files.segments.count || disk->election.version >= 0 ||
+	        !disk_has_records(disk));
+}
+
+/* Only the list of partitions tells whether kmeta-collect has packed a running node. */
+static enum kmeta_status list_own_logs(struct hearing *h, struct kmeta_finding *why)
+{
+	h->own.at = array_new(h->in->disks.count, sizeof(struct disk *));
+	if (!h->own.at)
+		return finding_memory(why);
+	for (size_t n = 0; n < h->in->disks.count; n++) {
+		struct disk *disk = h->in->disks.at[n];
+
+		if (disk->is_packed && disk_read(disk, DISK_FOLDERS, NULL, NULL, why) != KMETA_OK)
+			return KMETA_FAILED;
+		h->has_running |= is_of_node(disk) && disk_may_move_on(disk);
+		if (is_of_node(disk) && !disk_may_move_on(disk))
+			h->own.at[h->own.count++] = disk;
+		else
+			h->has_others = true;
+	}
+	return KMETA_OK;
+}
+
+static bool has_own_records(const struct hearing *h)
+{
+	for (size_t n = 0; n < h->own.count; n++)
+		if (disk_has_records(h->own.at[n]))
+			return true;
+	return false;
+}
+
+/* A gap before the newest snapshot is normal where one node lags, but not if all logs are corrupt. */
+static bool is_complete(const struct kmeta_merge *merge)
+{
+	const struct kmeta_merged *m = kmeta_merge_outcome(merge);
+	bool has_intact_log = false, contradicts = m->doubts_count > 0;
+
+	for (size_t n = 0; n < m->copies_count; n++)
+		has_intact_log |= merge_copy_is_intact(merge, n);
+	for (size_t i = 0; i < m->checkpoints_count; i++)
+		contradicts |= m->checkpoints[i].contradicts;
+	return !contradicts && m->last >= 0 &&
+	       (!m->gaps_count ||
+	        (has_intact_log && m->gaps[m->gaps_count - 1].last < m->newest_checkpoint));
+}
+
+static bool is_behind_input(const struct hearing *h)
+{
+	const struct kmeta_merged *all = h->in->merge ? kmeta_merge_outcome(h->in->merge) : NULL;
+	const struct kmeta_merge_copy *own =
+		&kmeta_merge_outcome(h->merge)->copies[merge_newest_copy(h->merge)];
+
+	for (size_t n = 0; all && h->has_others && n < all->copies_count; n++)
+		if (log_end_order((struct log_end){ all->copies[n].last_epoch,
+		                                    all->copies[n].end_offset },
+		                  (struct log_end){ own->last_epoch, own->end_offset }) > 0)
+			return true;
+	return false;
+}
+
+/* ---- the partitions ---- */
+
+static enum kmeta_status compare_partitions(const struct hearing *h, enum witness_lack *lack,
+                                            struct kmeta_finding *why)
+{
+	const struct replica_basis basis = { .image = h->state,
+		                             .trust = STATE_CURRENT,
+		                             .logs = h->own };
+	struct replicas all = { 0 };
+	bool room;
+
+	for (size_t n = 0; n < h->own.count; n++)
+		if (disk_read(h->own.at[n], DISK_FOLDERS, NULL, NULL, why) != KMETA_OK)
+			return KMETA_FAILED;
+	room = replicas_list(&all, h->own) && replicas_judge(&all, &basis);
+	for (size_t n = 0; room && n < all.count; n++)
+		if (all.at[n].is_newer)
+			*lack = WITNESS_BEHIND_PARTITIONS;
+	replicas_release(&all);
+	return room ? KMETA_OK : finding_memory(why);
+}
+
+/* ---- the witness ---- */
+
+/* A log that cannot be merged or replayed is no witness, and the caller reports why. */
+static enum kmeta_status unless_out_of_memory(enum kmeta_status status,
+                                              const struct kmeta_finding *why)
+{
+	return status != KMETA_OK && why->code == KMETA_OUT_OF_MEMORY ? KMETA_FAILED : KMETA_OK;
+}
+
+static enum kmeta_status merge_own_logs(struct hearing *h, struct kmeta_finding *why)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	if (h->has_others || !h->in->merge)
+		status = merge_disks(&h->own_merge, h->own, NULL, why);
+	h->merge = h->has_others || !h->in->merge ? h->own_merge : h->in->merge;
+	return unless_out_of_memory(status, why);
+}
+
+static enum kmeta_status load_own_state(struct hearing *h, struct kmeta_finding *why)
+{
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .dialect = h->in->load->dialect,
+		                                    .walk_flags = KMETA_WALK_NEWEST };
+	enum kmeta_status status;
+
+	h->state = h->has_others || h->in->load->from_log ? NULL : h->in->end;
+	if (h->state)
+		return KMETA_OK;
+	status = kmeta_merge_load(&h->own_state, h->merge,
+	                          (struct kmeta_point){ .kind = KMETA_POINT_END }, &options, why);
+	h->state = status == KMETA_OK ? h->own_state : NULL;
+	return unless_out_of_memory(status, why);
+}
+
+static enum witness_lack lack_of_logs(const struct hearing *h)
+{
+	if (h->merge && merge_has_lost_end(h->merge) && !is_behind_input(h))
+		return WITNESS_LOST_END;
+	if (!h->merge || !is_complete(h->merge))
+		return WITNESS_INCOMPLETE;
+	return is_behind_input(h) ? WITNESS_BEHIND_INPUT : WITNESS_FOUND;
+}
+
+static enum kmeta_status hear_nodes(struct hearing *h, enum witness_lack *lack,
+                                    struct kmeta_finding *why)
+{
+	*lack = h->has_running ? WITNESS_RUNNING : WITNESS_NO_LOG;
+	if (!has_own_records(h))
+		return KMETA_OK;
+	if (merge_own_logs(h, why) != KMETA_OK)
+		return KMETA_FAILED;
+	*lack = lack_of_logs(h);
+	if (*lack != WITNESS_FOUND || (!h->in->wants_configs && !disk_list_has_partitions(h->own)))
+		return KMETA_OK;
+	if (load_own_state(h, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!h->state)
+		*lack = WITNESS_INCOMPLETE;
+	else if (h->in->voters && !merge_is_final(h->merge, h->own, h->in->voters, h->in->brokers))
+		*lack = WITNESS_MINORITY;
+	return *lack == WITNESS_FOUND ? compare_partitions(h, lack, why) : KMETA_OK;
+}
+
+enum kmeta_status witness_find(struct witness *w, const struct witness_inputs *in,
+                               struct kmeta_finding *why)
+{
+	struct hearing h = { .in = in };
+	enum kmeta_status status = list_own_logs(&h, why);
+
+	*w = (struct witness){ .lack = WITNESS_NO_LOG, .is_for_restart = in->voters };
+	if (status == KMETA_OK)
+		status = hear_nodes(&h, &w->lack, why);
+	if (status == KMETA_OK && w->lack == WITNESS_FOUND && in->wants_configs &&
+	    !(w->configs = entities_copy_settings(h.state)))
+		status = finding_memory(why);
+	kmeta_image_free(h.own_state);
+	kmeta_merge_close(h.own_merge);
+	free(h.own.at);
+	return status;
+}

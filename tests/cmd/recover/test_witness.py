@@ -1,0 +1,334 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Recovery holds every topic, unless the stopped nodes' own logs show that it keeps at least as much as the cluster did."""
+import contextlib
+import fcntl
+import json
+import shutil
+from collections import Counter
+from pathlib import Path
+
+import pytest
+from kit import made
+from kit.batches import METADATA, batch
+from kit.commands import TESTDATA, kmeta, kmeta_json
+from kit.trials import lots, told
+
+NODES, OFFSETS = (1, 2, 3), '__consumer_offsets'
+TOPICS = ('ledger', 'prices', 'events', OFFSETS)
+SEGMENT = f'{METADATA}/{0:020}.log'
+ELECTION = {'leaderId': 1, 'leaderEpoch': 1, 'votedId': -1, 'appliedOffset': 0, 'clusterId': '', 'data_version': 0,
+            'currentVoters': [{'voterId': node} for node in NODES]}
+# For each config of a topic: that of the brokers, Kafka's default, and values to choose from.
+CONFIGS = {'retention.ms': ('log.retention.ms', '604800000', ('-1', '60000', '9999999999')),
+           'retention.bytes': ('log.retention.bytes', '-1', ('-1', '1000')),
+           'cleanup.policy': ('log.cleanup.policy', 'delete', ('compact', 'delete', 'compact,delete')),
+           'min.compaction.lag.ms': ('log.cleaner.min.compaction.lag.ms', '0', ('0', '86400000'))}
+
+
+def kept(configs, topic):
+    """Returns for how long, up to what size, and for how long uncompacted a topic keeps its records."""
+    ms, size, policy, lag = (configs.get((topic, name)) or configs.get(('', of_brokers)) or default
+                             for name, (of_brokers, default, _) in CONFIGS.items())
+    limits = ((ms, 'delete'), (size, 'delete'), (lag, 'compact'))[:2 if topic == OFFSETS else 3]
+    return [int(value) if word in policy and 0 <= int(value) < 2**62 else float('inf') for value, word in limits]
+
+
+class Quorum:
+    """Three combined nodes. Each change of a config is a batch of its own."""
+
+    def __init__(self, home, changes):
+        ids = {topic: topic.encode().ljust(16)[:16] for topic in TOPICS}
+        first = [made.feature('metadata.version', 25), *(made.broker(node, False) for node in NODES),
+                 *(record for topic in TOPICS for record in (made.topic(topic, ids[topic]), made.partition(ids[topic], 0, NODES, NODES, 0))),
+                 made.config(2, OFFSETS, 'cleanup.policy', 'compact')]
+        self.home, self.first, self.end = home, 1 + len(first), 1 + len(first) + len(changes)
+        self.head = made.control_batch([made.leader_change(1, NODES)], 0, 1) + batch(first, offset=1)
+        self.batches = [batch([made.config(2 if topic else 4, topic, name, value)], offset=self.first + n)
+                        for n, (topic, name, value) in enumerate(changes)]
+        self.configs = {(OFFSETS, 'cleanup.policy'): 'compact', **{(topic, name): value for topic, name, value in changes}}
+        for node in NODES:
+            made.write_node(self.disk(node), node)
+            self.write_log(self.disk(node), self.end)
+            made.write_producers(self.disk(node) / METADATA, self.end, 1)
+            made.write_metadata(self.disk(node), 'quorum-state', json.dumps(ELECTION).encode())
+            for topic in TOPICS:
+                made.write_folder(self.disk(node) / f'{topic}-0', ids[topic], {0: 0})
+                (self.disk(node) / f'{topic}-0/{0:020}.log').write_bytes(made.message(0, 0, -1))
+
+    def disk(self, node):
+        return self.home / f'node-{node}'
+
+    def write_log(self, disk, end):
+        made.write_metadata(disk, f'{0:020}.log', self.head + b''.join(self.batches[:end - self.first]))
+
+    def lose_end(self, node, at):
+        """The producer snapshot of the last shutdown stays."""
+        self.write_log(self.disk(node), at)
+
+    def lag(self, node, at):
+        self.lose_end(node, at)
+        next((self.disk(node) / METADATA).glob('*.snapshot')).unlink()
+
+    def corrupt(self, node, at):
+        data = bytearray((self.disk(node) / SEGMENT).read_bytes())
+        data[len(self.head) + sum(map(len, self.batches[:at - self.first + 1])) - 3] ^= 1
+        (self.disk(node) / SEGMENT).write_bytes(data)
+
+    def lose_segments(self, node, at):
+        shutil.copy(self.home / self.save_snapshot(at), self.disk(node) / METADATA)
+        (self.disk(node) / SEGMENT).unlink()
+
+    def save_backup(self, at):
+        self.write_log(self.home / 'backup', at)
+        return 'backup'
+
+    def save_snapshot(self, at):
+        name = f'{at:020}-{1:010}.checkpoint'
+        if not (self.home / name).exists():
+            self.write_log(self.home / 'source', at)
+            self.kmeta('recover', f'--out={name}', 'source')
+        return name
+
+    def save_edit(self, at):
+        """A snapshot as JSON, without any config."""
+        records = kmeta_json('dump', '--batch', self.save_snapshot(at), cwd=self.home)
+        for record in records:
+            del record['batch']['crc']
+        (self.home / 'edited.json').write_text(''.join(json.dumps(r) + '\n' for r in records if r['type'] != 'CONFIG_RECORD'))
+        return 'edited.json'
+
+    def kmeta(self, *words, statuses=(0,)):
+        return kmeta(*words, cwd=self.home, statuses=statuses)
+
+    def written(self, path='new'):
+        state = kmeta_json('image', path, cwd=self.home)[0].get('configs', {})
+        return {(resource, name): value for kind in state.values() for resource, own in kind.items() for name, value in own.items()}
+
+    def held(self, path='new'):
+        return {topic for topic, name in self.written(path) if name == 'max.compaction.lag.ms'}
+
+    def shortened(self):
+        written = self.written()
+        return [topic for topic in TOPICS if any(new < old for new, old in zip(kept(written, topic), kept(self.configs, topic)))]
+
+
+# ---- any inputs ----
+
+def random_changes(lot):
+    for _ in range(lot.randint(3, 8)):
+        topic, name = lot.choice(('', *TOPICS)), lot.choice(sorted(CONFIGS))
+        if topic == OFFSETS:
+            yield from ((topic, 'cleanup.policy', 'delete'), (topic, 'cleanup.policy', 'compact'))
+        else:
+            yield topic, name if topic else CONFIGS[name][0], lot.choice((None, *CONFIGS[name][2]))
+
+
+def random_command(lot, q, story):
+    """A majority has every committed record, so at most one voter lags. It may be the only input."""
+    def some_offset():
+        return lot.randrange(q.first, q.end)
+
+    accident = lot.choice((None, None, q.lose_end, q.corrupt, q.lose_segments))
+    lagging, given = lot.choice((None, *NODES)), lot.sample(NODES, lot.choice((0, 1, 1, 2, 3, 3)))
+    for node in NODES:
+        harm = q.lag if node == lagging else accident if lot.random() < .8 else None
+        if harm:
+            harm(node, at := some_offset())
+            story.append(f'node {node}: {harm.__name__} at {at}')
+    savers = (q.save_backup, q.save_snapshot, q.save_edit, *[None] * 3 * bool(given))
+    inputs = [f'node-{node}' for node in given] + [save(lot.choice((q.end, some_offset()))) for save in [lot.choice(savers)] if save]
+    if given and lot.random() < .15:
+        return ['salvage', *inputs]
+    inputs[0] += lot.choice(('', '', f'@{some_offset()}'))
+    options = lot.sample(('--voters=1', '--ignore=config', '--ignore=acl', '--past-holes', '--metadata-version=3.9'), lot.randrange(3))
+    # Nothing shows that a single valid log lags, unless it is to start a quorum.
+    options += ['--voters=1'] * (given == [lagging] and '--voters=1' not in options)
+    return ['recover', *options, *['--node-id=1', f'--cluster-id={made.CLUSTER}'] * (not given), *inputs]
+
+
+def test_no_result_keeps_less_than_the_cluster_did():
+    seen = Counter()
+    for number, lot in lots(150, lambda: len(+seen) == 5):
+        q, story = Quorum(Path(f'trial-{number}'), list(random_changes(lot))), []
+        with told(number, story):
+            words = random_command(lot, q, story)
+            story.append(' '.join(words))
+            done = q.kmeta(*words, '--out=new', statuses=(0, 1, 2))
+            assert (q.home / 'new').exists() == (done.returncode < 2)
+            if done.returncode == 2:
+                continue
+            lags_alone = [word for word in words if word.startswith('node-')] == [f'node-{line[5]}' for line in story if ': lag' in line]
+            if words[0] == 'recover':
+                assert q.shortened() == []
+                seen.update(held=bool(q.held()), free=not q.held(), internal=OFFSETS in q.held(), lagging=lags_alone)
+            elif q.shortened() and not lags_alone:
+                assert done.returncode == 1 or 'retention' in done.stdout + done.stderr
+                seen.update(salvage=1)
+    assert set(+seen) == {'held', 'free', 'internal', 'lagging', 'salvage'}
+
+
+# ---- each condition of the witness ----
+
+USER_TOPICS = set(TOPICS) - {OFFSETS}
+ALL = [f'node-{node}' for node in NODES]
+
+
+@pytest.fixture
+def q():
+    return Quorum(Path('quorum'), [('events', 'retention.ms', '60000'), (OFFSETS, 'cleanup.policy', 'delete'),
+                                   (OFFSETS, 'cleanup.policy', 'compact'), ('ledger', 'retention.ms', '-1')])
+
+
+def recover(q, *words, status=0):
+    return q.kmeta('recover', '--out=new', *words, statuses=(status,)).stdout
+
+
+@contextlib.contextmanager
+def running(disk):
+    with open(disk / '.lock', 'w') as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        yield
+
+
+@pytest.mark.parametrize('words', [['node-1'], ['--voters=1', 'node-1', 'node-2'], ALL], ids=' '.join)
+def test_complete_logs_of_stopped_nodes_need_no_hold(q, words):
+    recover(q, *words)
+    assert q.written() == q.configs
+    assert not (q.home / 'new/release.sh').exists()
+
+
+@pytest.mark.parametrize('harm', ['lag', 'lose_end', 'corrupt', 'lose_segments'])
+def test_damage_that_the_majority_fills_needs_no_hold(q, harm):
+    getattr(q, harm)(3, q.first + 1)
+    recover(q, *ALL)
+    assert q.written() == q.configs
+
+
+@pytest.mark.parametrize('harm', ['lose_end', 'lose_segments'])
+@pytest.mark.parametrize('inputs', [['node-1'], ALL], ids=len)
+def test_a_lost_end_is_held_and_reported(q, harm, inputs):
+    for node in NODES:
+        getattr(q, harm)(node, q.end - 1)
+    assert f'lost: records from offset {q.end - 1} onward' in recover(q, *inputs, status=1)
+    assert q.held() == USER_TOPICS
+
+
+def test_a_corrupt_snapshot_shows_a_lost_end(q):
+    q.lag(1, q.end - 1)
+    made.write_metadata(q.disk(1), f'{q.end:020}-{1:010}.checkpoint', b'corrupt')
+    assert q.kmeta('salvage', '--out=new', 'node-1', statuses=(1,))
+
+
+def test_a_voter_that_lost_its_end_does_not_count_towards_the_majority(q):
+    q.lag(1, q.end - 1)
+    q.lag(2, q.end - 2)
+    made.write_producers(q.disk(2) / METADATA, q.end - 1, 1)
+    recover(q, 'node-1', 'node-2')
+    assert q.held() == USER_TOPICS
+
+
+def test_a_lagging_voter_is_no_witness_for_a_new_quorum(q):
+    q.lag(1, q.end - 1)
+    assert 'majority of the voters' in recover(q, '--voters=1', 'node-1')
+    assert q.held() == USER_TOPICS
+
+
+@pytest.mark.parametrize('save', ['save_backup', 'save_snapshot'])
+def test_a_copy_is_no_witness_even_if_it_is_current(q, save):
+    recover(q, '--node-id=1', f'--cluster-id={made.CLUSTER}', getattr(q, save)(q.end))
+    assert q.held() == USER_TOPICS
+
+
+def test_an_earlier_result_is_no_witness(q):
+    q.kmeta('recover', '--out=earlier', 'node-1')
+    recover(q, 'earlier')
+    assert q.held() == USER_TOPICS
+
+
+def test_a_running_node_and_its_archive_are_no_witness(q):
+    with running(q.disk(1)):
+        q.kmeta('collect', '--out=running.tar', 'node-1')
+        q.kmeta('recover', '--out=live', 'node-1')
+    q.kmeta('collect', '--out=stopped.tar', 'node-1')
+    for name in 'running', 'stopped':
+        q.kmeta('recover', f'--out={name}', f'{name}.tar')
+    assert [q.held(path) for path in ('live', 'running', 'stopped')] == [USER_TOPICS, USER_TOPICS, set()]
+
+
+def test_logs_that_end_before_another_input_are_no_witness(q):
+    for node in NODES:
+        q.lag(node, q.end - 1)
+    recover(q, *ALL, q.save_backup(q.end))
+    assert q.held() == USER_TOPICS
+
+
+def test_a_log_that_is_older_than_the_partitions_is_no_witness(q):
+    (q.disk(1) / f'ledger-0/{0:020}.log').write_bytes(made.message(0, 7, -1))
+    assert 'partitions on disk are newer' in recover(q, 'node-1')
+    assert q.held() == USER_TOPICS
+    assert 'partitions on disk are newer' in q.kmeta('salvage', '-n', 'node-1', statuses=(1,)).stdout
+
+
+def test_only_what_keeps_less_than_the_witness_is_held(q):
+    recover(q, '--voters=1', f'node-1@{q.first + 2}', 'node-2')
+    assert q.held() == {'ledger', OFFSETS}
+
+
+def test_a_partition_with_records_that_loses_its_replica_gives_status_1(q):
+    made.write_folder(q.disk(1) / 'late-0', b'late'.ljust(16), {0: 0})
+    assert 'strays: ' in q.kmeta('recover', '-n', 'node-1').stdout
+    (q.disk(1) / f'late-0/{0:020}.log').write_bytes(made.message(0, 0, -1))
+    assert 'strays: ' in recover(q, 'node-1', status=1)
+
+
+def test_a_conversion_to_a_file_keeps_its_bytes_and_warns(q):
+    snapshot = q.save_snapshot(q.end)
+    done = kmeta('recover', '-q', '--out=-', snapshot, cwd=q.home, text=False)
+    assert done.stdout == (q.home / snapshot).read_bytes()
+    assert b'without the retention hold' in done.stderr
+
+
+@pytest.mark.parametrize(('option', 'status'), [('--exact', 0), ('--keep-log', 0), ('--no-hold', 1)])
+def test_options_turn_the_hold_off(q, option, status):
+    assert 'without the retention hold' in recover(q, option, '--voters=1', 'node-1', status=status)
+    assert q.written() == q.configs
+
+
+def test_only_a_cluster_id_that_differs_turns_the_hold_off(q):
+    q.lose_end(1, q.end - 1)
+    recover(q, f'--cluster-id={made.CLUSTER}', 'node-1', status=1)
+    q.kmeta('recover', '--out=other', f'--cluster-id={"B" * 21}A', 'node-1')
+    assert (q.held(), q.held('other')) == (USER_TOPICS, set())
+
+
+# ---- salvage ----
+
+def salvage(q, *inputs, status):
+    done = q.kmeta('salvage', '-o', 'json', '--out=new', *inputs, statuses=(status,))
+    return [step['kind'] for step in json.loads(done.stdout.splitlines()[-1])['summary']['steps']], done.stderr
+
+
+@pytest.mark.parametrize(('nodes', 'recovers'), [([1], False), ([1, 2], True)])
+def test_salvage_of_a_lost_end_leads_to_recover_unless_the_others_have_a_majority(q, nodes, recovers):
+    for node in nodes:
+        q.lose_end(node, q.end - 1)
+    steps, _ = salvage(q, *(f'node-{node}' for node in nodes), status=1)
+    assert ('recover-if-lost' in steps, 'change-files' in steps) == (recovers, not recovers)
+
+
+def test_salvage_warns_about_retention_only_without_a_witness(q):
+    assert 'retention' in salvage(q, q.save_backup(q.end), status=0)[1]
+    shutil.rmtree(q.home / 'new')
+    q.corrupt(1, q.first)
+    q.corrupt(2, q.first + 1)
+    assert 'retention' not in salvage(q, 'node-1', 'node-2', status=0)[1]
+
+
+# ---- the disks of real servers ----
+
+@pytest.mark.parametrize(('case', 'words', 'topic'), [
+    ('lost-log-end-is-not-held', ['node'], 'ledger'),
+    ('point-uncompacts-consumer-offsets', ['--voters=1', 'node@80'], OFFSETS)])
+def test_real_disks_are_held(case, words, topic):
+    kmeta('recover', f'--out={Path.cwd()}/new', *words, cwd=TESTDATA / 'cases' / case, statuses=(0, 1))
+    assert kmeta_json('image', 'new')[0]['configs']['topic'][topic]['retention.ms'] == '-1'
