@@ -33,7 +33,8 @@ static void take_size(struct common *common, const struct command_option *option
 }
 
 static const struct option_word themes[] = {
-	[GROUND_AUTO] = { "auto", "detect from COLORFGBG or the terminal, otherwise dark" },
+	[GROUND_AUTO] = { "auto",
+	                  "detect from COLORFGBG or the terminal, otherwise paint a dark background" },
 	[GROUND_DARK] = { "dark", "for a dark background" },
 	[GROUND_LIGHT] = { "light", "for a light background" },
 	[GROUND_NONE] = { "none", "no colors" },
@@ -60,7 +61,7 @@ static const struct command_option browse_options[] = {
 	  .argument = "KEYS",
 	  .help = "keys to send on startup, such as G<Enter> (<C-d> is Ctrl-D; <lt> is <)",
 	  .manual = "Send these keystrokes on startup. Each key is sent once indexing and the "
-	            "previous action have finished; Escape or ^C cancels the rest. See [KEY "
+	            "previous action have finished; Escape cancels the rest. See [KEY "
 	            "NAMES].",
 	  TO_TEXT(struct browse_command, wishes.keys),
 	  .value = "keys (G<Enter>, /orders<Enter>s)" },

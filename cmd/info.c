@@ -111,6 +111,7 @@ static void print_script(struct info *i)
 	struct kmeta_buffer *report = &i->q.headline;
 
 	buffer_text(report, report->size ? "\n" : "");
+	buffer_add(report, i->q.sequel.at, i->q.sequel.size);
 	buffer_add(report, i->q.remarks.at, i->q.remarks.size);
 	common_print_script(&i->common, &i->plan, kmeta_buffer_bytes(report));
 }

@@ -59,6 +59,9 @@ static const struct {
 	  "needed" },
 	{ "backup", "use kmeta fetch to back up the log of a running quorum" },
 	{ "checkpoints", "use kmeta snapshots to list the snapshots in a directory" },
+	{ "quorum",
+	  "use 'kmeta DIR...' with the directories of all controllers, or 'kmeta HOST:PORT'" },
+	{ "status", "use 'kmeta DIR...' or 'kmeta HOST:PORT'" },
 	{ "check", "use kmeta verify to check a log" },
 	{ "fsck", "use kmeta verify to check a log, or kmeta salvage to repair one" },
 };

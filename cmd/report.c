@@ -6,7 +6,6 @@
 
 #include "cluster/events/events.h"
 #include "common/output/absent.h"
-#include "core/print/forms.h"
 #include "core/select/filter.h"
 #include "report/report.h"
 

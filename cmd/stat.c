@@ -179,6 +179,8 @@ static bool stat_report(void *context, const struct kmeta_finding *finding)
 	         !filter_wants_offsets(c->filter,
 	                               (struct kmeta_range){ INT64_MIN, finding->offset - 1 }));
 
+	if (unknown_is_code(finding->code) && common_hides(finding->code))
+		return common_report(c, finding);
 	if (!is_outside || !c->quiet)
 		common_say(c, finding);
 	c->trouble |= !is_outside;
@@ -192,6 +194,7 @@ static void print_statistics(struct stat_command *c)
 		                         .top = c->top,
 		                         .width = c->width,
 		                         .flags = c->common.flags };
+	const size_t start = c->common.out.buffer.size;
 
 	if (c->format == STAT_JSON) {
 		put_json(c);
@@ -199,7 +202,9 @@ static void print_statistics(struct stat_command *c)
 	}
 	if (c->common.inputs_count > 1)
 		PUT(c, "%s%s:\n", c->sections++ ? "\n" : "", c->common.address);
-	stats_print(&text);
+	stats_print_head(&text);
+	output_wrap(&c->common.out, start, STATS_LABEL);
+	stats_print_tables(&text);
 }
 
 static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **stats,

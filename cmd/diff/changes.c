@@ -6,6 +6,7 @@
 
 #include "cluster/changes/difference.h"
 #include "content.h"
+#include "core/record/decode.h"
 
 /* True if the other state has a topic of the same name with another id. */
 static bool is_recreated(const struct diff *d, const struct kmeta_change *change)
@@ -50,6 +51,15 @@ static bool lists_as_text(const struct diff *d)
 	return d->format == DIFF_TEXT && !d->stat && !d->name_only && !d->common.quiet;
 }
 
+/* True for a partition that only one state has, of a topic that both have. */
+static bool resizes_topic(const struct diff *d, const struct kmeta_change *change)
+{
+	const struct kmeta_entity *entity = kmeta_change_entity(change);
+
+	return entity->kind == KMETA_PARTITION && kmeta_change_kind(change) != KMETA_CHANGED &&
+	       image_topic(d->images[!change->after], fields_bytes(entity->fields, "topicId").data);
+}
+
 static bool see_change(void *context, const struct kmeta_change *change)
 {
 	struct content_filter *filter = context;
@@ -57,16 +67,20 @@ static bool see_change(void *context, const struct kmeta_change *change)
 	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
 	const bool is_selected = !d->kinds || d->kinds >> kind & 1;
 
-	if (!(is_selected || (d->summary && d->kinds >> KMETA_TOPIC & 1 &&
-	                      summary_is_of_topic(change, d->ignored))) ||
+	if (!(is_selected ||
+	      (d->kinds >> KMETA_TOPIC & 1 && (d->summary ? summary_is_of_topic(change, d->ignored)
+	                                                  : resizes_topic(d, change)))) ||
 	    change_judge(change, d->common.filter, diff_topic_names(d)) != FILTER_YES ||
 	    !kmeta_change_shows(change, d->ignored) ||
 	    !content_is_included(filter, kmeta_change_entity(change)))
 		return true;
-	/* The exit status must not depend on whether the output is a terminal. */
-	d->common.different |= is_selected || d->wants_summary;
+	d->common.different = true;
 	if (d->summary)
 		return summary_add(d->summary, change);
+	if (!is_selected) {
+		d->unlisted++;
+		return true;
+	}
 	if ((d->stat || (lists_as_text(d) && !d->verbose)) && change_is_minor(change, d->ignored)) {
 		d->counts[kind][KMETA_CHANGED]++;
 		d->minor++;
@@ -121,8 +135,12 @@ static void put_totals_of_list(struct diff *d)
 	if (d->stat)
 		put_stat(d);
 	common_note_more(&d->common, d->more);
+	if (d->unlisted)
+		common_note(
+			&d->common,
+			"the number of partitions changed in at least one topic; use --summary to see where");
 	memset(d->counts, 0, sizeof(d->counts));
-	d->minor = 0;
+	d->minor = d->unlisted = 0;
 	d->printed = d->more = 0;
 }
 
@@ -135,6 +153,23 @@ static bool is_below_limit(void *context, struct summary_entry *entry,
 	return d->limit < 0 || (int64_t)entry->details.count < d->limit;
 }
 
+/* A pipe stays empty, as with diff(1). */
+static void put_no_differences(struct diff *d)
+{
+	const bool is_narrowed = d->kinds || d->ignored || d->excluded.count ||
+	                         !kmeta_filter_is_empty(d->common.filter);
+
+	if (!(d->common.flags & SHOW_FORMS) || d->common.quiet)
+		return;
+	d->needs_heading = true;
+	diff_heading(d);
+	buffer_format(&d->common.out.buffer, "no %sdifferences%s\n",
+	              d->common.trouble || d->images[0]->is_partial || d->images[1]->is_partial
+	                      ? "known "
+	                      : "",
+	              is_narrowed ? " match the options" : "");
+}
+
 enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_finding *why)
 {
 	struct summary summary = { .images = { d->images[0], d->images[1] },
@@ -145,8 +180,10 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 		                           d->verbose && lists_as_text(d) ? is_below_limit : NULL,
 		                   .context = d };
 	struct content_filter filter = { .d = d };
+	const bool was_different = d->common.different; /* earlier in a series */
 	enum kmeta_status status;
 
+	d->common.different = false;
 	if (d->wants_summary || (lists_as_text(d) && !d->verbose && isatty(STDOUT_FILENO)))
 		d->summary = &summary;
 	d->needs_heading = d->common.inputs_count > 2 || (d->summary && lists_as_text(d));
@@ -161,5 +198,8 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 	if (status == KMETA_OK && with_unknown)
 		status = diff_unknown(d, why);
 	put_totals_of_list(d);
+	if (status == KMETA_OK && !d->common.different)
+		put_no_differences(d);
+	d->common.different |= was_different;
 	return status;
 }

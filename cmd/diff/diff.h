@@ -29,6 +29,7 @@ struct diff {
 	struct input *sides[2];
 	struct input earlier; /* the first side, if one input gives both */
 	size_t minor;         /* partitions that are only counted; see change_is_minor() */
+	size_t unlisted;      /* partitions by which topics differ, if only topics are listed */
 	const char *prefix;   /* may be NULL */
 	struct diff_words excluded, defaults;
 	unsigned kinds;               /* bits; 0: all */

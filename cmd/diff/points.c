@@ -33,7 +33,7 @@ const char *diff_one_log(const struct diff *d)
 
 /* ---- points before the oldest snapshot ---- */
 
-/* A time before the log means @start, which is not where the segments start. */
+/* @start, which a time before the log means too, is not where the segments start. */
 static void note_later_start(struct diff *d)
 {
 	const int64_t end_offset = kmeta_image_moment(d->images[0]).end_offset;
@@ -51,8 +51,8 @@ enum kmeta_status diff_check_partial(struct diff *d, struct kmeta_finding *why)
 	const size_t side = !d->images[0]->is_partial;
 	const struct kmeta_image *state = d->images[side];
 
-	if (d->sides[0]->window.until.kind == KMETA_POINT_START &&
-	    d->sides[1]->window.since.kind == KMETA_POINT_TIME && d->sides[1]->extent.is_directory)
+	if (d->sides[0]->window.until.kind == KMETA_POINT_START && diff_one_log(d) &&
+	    d->sides[1]->extent.is_directory)
 		note_later_start(d);
 	if (!state->is_partial)
 		return KMETA_OK;
@@ -114,7 +114,7 @@ static const char *name_of_span(int64_t milliseconds)
 
 	if (milliseconds == SECOND)
 		return "second";
-	return milliseconds == MINUTE ? "minute" : "time";
+	return milliseconds == MINUTE ? "minute" : "day";
 }
 
 void diff_note_named_time(struct common *c, struct input *in)
@@ -131,9 +131,7 @@ void diff_note_named_time(struct common *c, struct input *in)
 		offset = first_change_within(in->path,
 		                             (struct kmeta_range){ first.value, last.value });
 	if (offset >= 0)
-		common_note(c,
-		            "@%s means the end of that %s; to exclude the changes made in that "
-		            "period, use %s@%lld",
+		common_note(c, "@%s means the end of that %s; to exclude its changes, use %s@%lld",
 		            in->point, name_of_span(last.value - first.value + 1),
 		            quote_path(in->path).at, (long long)offset);
 }

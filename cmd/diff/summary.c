@@ -2,7 +2,7 @@
 /* summary.c: prints the heading of a diff, and its summary. */
 #include "core/base/path.h"
 #include "core/print/color.h"
-#include "core/print/forms.h"
+#include "core/select/timestamp.h"
 #include "diff.h"
 
 /* Returns the size of the leading directories that two paths share. */
@@ -16,11 +16,25 @@ static size_t shared_directories(const char *a, const char *b)
 	return size;
 }
 
+/* True if the point is the last moment of a day, which is what a date means. */
+static bool ends_day(const struct diff *d, size_t side, struct form_text *day)
+{
+	const struct kmeta_point point = d->sides[side]->window.until;
+
+	if (point.kind != KMETA_POINT_TIME || point.value == INT64_MAX ||
+	    time_is_same_day(point.value, point.value + 1))
+		return false;
+	*day = form_time(point.value, 0);
+	day->at[strcspn(day->at, "T")] = '\0';
+	return true;
+}
+
 static void put_heading_side(struct diff *d, size_t side)
 {
 	const struct kmeta_moment moment = kmeta_image_moment(d->images[side]);
 	const char *path = path_for_people(d->sides[side]->path);
 	struct kmeta_buffer *out = &d->common.out.buffer;
+	struct form_text day;
 	bool has_name;
 	int64_t offset;
 	int32_t epoch;
@@ -42,7 +56,9 @@ static void put_heading_side(struct diff *d, size_t side)
 		names_put_word(out, path);
 	if (!has_name || moment.end_offset)
 		buffer_format(out, "@%lld", (long long)moment.end_offset);
-	if (moment.timestamp > 0)
+	if (ends_day(d, side, &day))
+		buffer_format(out, " (end of %s)", day.at);
+	else if (moment.timestamp > 0)
 		buffer_format(out, " (%s)",
 		              form_time(moment.timestamp, d->common.flags | SHOW_FORMS).at);
 }

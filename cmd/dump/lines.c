@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* lines.c: prints the lines of kmeta-dump: records, batches, and folded no-ops. */
 #include "core/print/dumplog.h"
-#include "core/print/forms.h"
 #include "dump.h"
 
 bool dump_is_done(const struct dump *d)

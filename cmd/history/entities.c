@@ -5,7 +5,6 @@
 #include "cluster/changes/history.h"
 #include "core/record/kind.h"
 #include "core/select/filter.h"
-#include "core/select/timestamp.h"
 #include "history.h"
 
 void history_put_json_offset(struct history *h, int64_t offset)
@@ -154,8 +153,7 @@ static const char partial_hint[] = "use --partial to continue anyway, with unkno
 
 static void note_begin(struct history *h)
 {
-	const struct time_text time =
-		time_text_in(h->span.first_time, h->common.flags & KMETA_SHOW_UTC);
+	const struct form_text time = form_time(h->span.first_time, h->common.flags);
 
 	if (h->span.first_offset <= 0 || h->input->first_offset > h->span.first_offset)
 		return;
@@ -202,7 +200,12 @@ static void say_absent(struct history *h)
 
 static void note_nothing(struct history *h)
 {
-	if (!h->events && all_found(h) && h->span.first_offset < h->span.end_offset)
+	if (h->events || !all_found(h))
+		return;
+	if (h->span.first_offset >= h->span.end_offset)
+		common_note(&h->common, "no records follow the state @%lld",
+		            (long long)h->span.end_offset);
+	else
 		common_note(&h->common, "no %s between offsets %lld and %lld%s",
 		            h->unclean     ? "unclean election"
 		            : h->elections ? "election"

@@ -40,6 +40,8 @@ static enum value_kind cell_fact(const struct table_cell *c)
 		return VALUE_UNKNOWN;
 	if (c->column->number == FACT_TIME)
 		kmeta_print_time(c->text, fact, checkpoint->flags);
+	else if (c->column->number == FACT_SIZE && checkpoint->flags & SHOW_FORMS)
+		buffer_text(c->text, form_size(fact).at);
 	else if (c->column->number == FACT_WHOLE)
 		buffer_text(c->text, fact ? "yes" : "no");
 	else
@@ -62,7 +64,7 @@ static const struct column checkpoint_columns[] = {
 	{ .name = "file", .put = cell_file },
 	{ .name = "offset", .put = cell_fact, .number = FACT_OFFSET, .flags = COLUMN_RIGHT },
 	{ .name = "epoch", .put = cell_fact, .number = FACT_EPOCH, .flags = COLUMN_RIGHT },
-	{ .name = "time", .put = cell_fact, .number = FACT_TIME },
+	{ .name = "time", .put = cell_fact, .number = FACT_TIME, .flags = COLUMN_WHOLE },
 	{ .name = "size", .put = cell_fact, .number = FACT_SIZE, .flags = COLUMN_RIGHT },
 	{ .name = "records", .put = cell_fact, .number = FACT_RECORDS, .flags = COLUMN_RIGHT },
 	{ .name = "whole", .put = cell_fact, .number = FACT_WHOLE, .flags = COLUMN_FLAG },
@@ -131,7 +133,10 @@ static enum kmeta_status print_checkpoint_files(struct image *i, const struct lo
 	for (size_t n = 0; n < files->count && !(n && until.kind == KMETA_POINT_START); n++)
 		add_checkpoint_row(&s, &files->at[n], files->count - 1 - n, until);
 	progress_hide(&i->common.progress);
-	sheet_choose(&s.sheet, &checkpoint_table, NULL);
+	/* The name of the file repeats offset and epoch. */
+	sheet_choose(&s.sheet, &checkpoint_table,
+	             i->common.flags & SHOW_FORMS ? "point offset epoch time size records whole"
+	                                          : NULL);
 	buffer_text(&i->common.out.buffer, i->format == IMAGE_JSON ? "{" : "");
 	status = sheet_print(&s.sheet, why);
 	free(s.rows);

@@ -28,7 +28,7 @@ struct effect_sheet {
 struct effect_row {
 	struct table_row row;
 	const struct kmeta_bytes *cells;
-	bool is_for_people;
+	bool is_for_people, has_units;
 };
 
 static enum value_kind cell_of_effect(const struct table_cell *c)
@@ -46,6 +46,17 @@ static enum value_kind cell_of_effect(const struct table_cell *c)
 	return VALUE_TEXT;
 }
 
+static enum value_kind cell_of_config(const struct table_cell *c)
+{
+	const struct effect_row *r = (const struct effect_row *)c->row;
+	const size_t start = c->text->size;
+	const enum value_kind kind = cell_of_effect(c);
+
+	if (r->has_units)
+		form_add_unit(c->text, start, r->cells[SETTINGS_NAME]);
+	return kind;
+}
+
 /* What users have named is quoted unless it is one word. */
 #define NAMED(name, cell)                                                              \
 	{                                                                              \
@@ -57,8 +68,10 @@ static enum value_kind cell_of_effect(const struct table_cell *c)
 	}
 
 static const struct column setting_columns[] = {
-	WORDED("type", SETTINGS_TYPE),     NAMED("resource", SETTINGS_RESOURCE),
-	NAMED("name", SETTINGS_NAME),      NAMED("value", SETTINGS_VALUE),
+	WORDED("type", SETTINGS_TYPE),
+	NAMED("resource", SETTINGS_RESOURCE),
+	NAMED("name", SETTINGS_NAME),
+	{ "value", cell_of_config, NULL, SETTINGS_VALUE, 0, COLUMN_TEXT | COLUMN_KEY, 0, NULL },
 	WORDED("source", SETTINGS_SOURCE),
 };
 
@@ -106,7 +119,9 @@ static bool take_effect_row(void *context, const struct kmeta_bytes *cells)
 {
 	struct effect_sheet *s = context;
 	struct image *i = s->sheet.i;
-	const struct effect_row row = { .cells = cells, .is_for_people = i->format == IMAGE_TABLE };
+	const struct effect_row row = { .cells = cells,
+		                        .is_for_people = i->format == IMAGE_TABLE,
+		                        .has_units = i->common.flags & SHOW_FORMS && !i->sort };
 
 	if (is_left_out_row(s, cells) ||
 	    (sheet_has_measured_many(&s->sheet) && !has_longest_cell(s, cells)))

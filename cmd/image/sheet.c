@@ -2,12 +2,12 @@
 /* sheet.c: prints rows of any source as a table, as CSV, or as JSON. */
 #include "sheet.h"
 
-#include <unistd.h>
+#include <sys/param.h>
 
 #include "core/base/buffer.h"
 #include "core/base/typed.h"
 
-enum { COLUMN_GAP = 2, BELOW_INDENT = 4, WIDTH_IF_UNKNOWN = 80 };
+enum { COLUMN_GAP = 2, NARROWEST_CUT = 12, WIDTH_IF_UNKNOWN = 80 };
 
 /* No name of a topic is longer. One huge cell must not pad all other rows. */
 enum { WIDEST_COLUMN = 249 };
@@ -55,7 +55,7 @@ static struct kmeta_bytes sheet_cell(struct sheet *s, const struct table_row *ro
                                      struct table_value *value)
 {
 	s->cell.size = 0;
-	table_cell(row, s->columns[column], value, &s->cell);
+	table_shown_cell(row, s->columns[column], value, &s->cell);
 	return kmeta_buffer_bytes(&s->cell);
 }
 
@@ -135,92 +135,89 @@ static size_t width_of_sheet(const struct sheet *s)
 	return sum;
 }
 
-/* A column that would take half of the terminal gives way to the others. Its long cells fold their row. */
+static const char *heading_of(const struct sheet *s, size_t c)
+{
+	return s->i->common.flags & SHOW_FORMS ? table_title(s->columns[c]) : s->columns[c]->name;
+}
+
+/* Returns the widest column that may lose a character, or s->count. Numbers and times are never cut. */
+static size_t column_to_narrow(const struct sheet *s, bool is_key)
+{
+	size_t widest = s->count;
+
+	for (size_t c = 0; c < s->count; c++) {
+		const unsigned flags = s->columns[c]->flags;
+
+		if (!(flags & (COLUMN_RIGHT | COLUMN_WHOLE)) && !!(flags & COLUMN_KEY) == is_key &&
+		    s->widths[c] > MAX(NARROWEST_CUT, strlen(heading_of(s, c))) &&
+		    (widest == s->count || s->widths[c] >= s->widths[widest]))
+			widest = c;
+	}
+	return widest;
+}
+
+/* A row takes one line: long texts give way, then the names of the rows, then the last columns. */
 static void fit_sheet(struct sheet *s)
 {
-	const struct column *last = s->columns[s->count - 1];
-
-	/* If it cannot fit in any case, the last column gives way first. */
-	s->gap = 1;
-	if (width_of_sheet(s) > s->width && !(last->flags & COLUMN_RIGHT))
-		s->widths[s->count - 1] = strlen(last->name);
-	for (size_t c = 0; c < s->count; c++) {
-		const size_t least = strlen(s->columns[c]->name) + s->width / 8;
-		const bool is_wide = s->widths[c] > s->width / 2;
-
-		while (is_wide && s->widths[c] > least && width_of_sheet(s) > s->width)
-			s->widths[c]--;
-	}
 	s->gap = COLUMN_GAP;
-	if (width_of_sheet(s) > s->width)
-		s->gap = 1;
-}
+	while (width_of_sheet(s) > s->width && s->count > 1) {
+		const size_t text = column_to_narrow(s, false);
+		const size_t c = text < s->count ? text : column_to_narrow(s, true);
 
-/* Prints a cell below its row, with its name. It may break after a blank or a comma. */
-static void put_cell_below(struct sheet *s, const struct column *column, struct kmeta_bytes text)
-{
-	struct kmeta_buffer *out = &s->i->common.out.buffer;
-	const size_t indent = BELOW_INDENT + strlen(column->name) + 2;
-	size_t at = indent;
-
-	buffer_format(out, "\n%*s%s: ", BELOW_INDENT, "", column->name);
-	for (size_t start = 0, end = 0; start < text.size; start = end) {
-		const char separator = column->flags & COLUMN_WORDS ? ' ' : ',';
-		const uint8_t *next = memchr(text.data + start, separator, text.size - start);
-		struct kmeta_bytes part;
-
-		end = next ? (size_t)(next + 1 - text.data) : text.size;
-		part = (struct kmeta_bytes){ text.data + start, end - start };
-		if (at > indent && at + width_of_cell(s, part) > s->width) {
-			out->size -= !out->failed && separator == ' ';
-			buffer_format(out, "\n%*s", (int)indent, "");
-			at = indent;
+		if (s->gap > 1) {
+			s->gap--;
+		} else if (c < s->count) {
+			s->widths[c]--;
+		} else {
+			s->count--;
+			s->has_cut = true;
 		}
-		buffer_add(out, part.data, part.size);
-		at += width_of_cell(s, part);
 	}
 }
 
-/*
- * No cell is cut. After one that is too long for its column, a terminal gets the rest in the next line, as
- * from df. From the first that passes the edge, they go below the row. "row" NULL: the head.
- */
+/* On a terminal, cuts a cell that is wider than its column. The last one may take the rest of the line. */
+static struct kmeta_bytes fitted_cell(struct sheet *s, const struct table_row *row, size_t c,
+                                      size_t edge)
+{
+	const size_t room =
+		c + 1 < s->count || edge + s->widths[c] > s->width ? s->widths[c] : s->width - edge;
+	struct table_value value;
+	const struct kmeta_bytes text = sheet_cell(s, row, c, &value);
+
+	if (s->width == SIZE_MAX || s->columns[c]->flags & COLUMN_RIGHT || !room ||
+	    width_of_cell(s, text) <= room)
+		return text;
+	s->has_cut = true;
+	s->cell.size = columns_cut(&s->measure, text, room - 1).size;
+	buffer_text(&s->cell, "…");
+	return kmeta_buffer_bytes(&s->cell);
+}
+
+/* "row" NULL: the head. */
 static void put_table_row(struct sheet *s, const struct table_row *row)
 {
 	struct kmeta_buffer *out = &s->i->common.out.buffer;
 	size_t at = 0, edge = 0;
-	bool is_below = false;
 
 	for (size_t c = 0; c < s->count; edge += s->widths[c++] + s->gap) {
-		struct table_value value;
 		const struct kmeta_bytes text =
-			row ? sheet_cell(s, row, c, &value) : bytes_of(s->columns[c]->name);
+			row ? fitted_cell(s, row, c, edge) : bytes_of(heading_of(s, c));
 		const size_t width = width_of_cell(s, text), least = c ? at + 1 : 0;
 		const bool is_right = s->columns[c]->flags & COLUMN_RIGHT && width < s->widths[c];
-		const size_t wanted = edge + (is_right ? s->widths[c] - width : 0);
-		const size_t start = wanted > least || s->width < SIZE_MAX ? wanted : least;
+		const size_t start = MAX(least, edge + (is_right ? s->widths[c] - width : 0));
 
-		is_below |= c && (start + width > s->width ||
-		                  edge + strlen(s->columns[c]->name) > s->width);
-		if (!is_below) {
-			if (start < least) {
-				buffer_char(out, '\n');
-				at = 0;
-			}
-			buffer_fill(out, ' ', start - at);
-			buffer_add(out, text.data, text.size);
-			at = start + width;
-		} else if (row && !bytes_are(text, "-")) {
-			put_cell_below(s, s->columns[c], text);
-		}
+		buffer_fill(out, ' ', start - at);
+		buffer_add(out, text.data, text.size);
+		at = start + width;
 	}
 	buffer_char(out, '\n');
 }
 
-/* Only a terminal gets folded rows: grep, awk and wc need one line for each. */
-static size_t width_for_sheet(const struct common *c)
+/* Only a terminal gets cut rows, and not if the user chose the columns. */
+static size_t width_for_sheet(const struct image *i)
 {
-	const size_t width = c->wide || !isatty(STDOUT_FILENO) ? SIZE_MAX : columns_of_terminal();
+	const size_t width =
+		i->common.flags & SHOW_FORMS && !i->columns ? columns_of_terminal() : SIZE_MAX;
 
 	return width ? width : WIDTH_IF_UNKNOWN;
 }
@@ -230,9 +227,9 @@ static enum kmeta_status put_sheet_table(struct sheet *s, struct kmeta_finding *
 	struct image *i = s->i;
 	enum kmeta_status status;
 
-	s->width = width_for_sheet(&i->common);
+	s->width = width_for_sheet(i);
 	for (size_t c = 0; c < s->count; c++)
-		s->widths[c] = strlen(s->columns[c]->name);
+		s->widths[c] = strlen(heading_of(s, c));
 	status = see_sheet_rows(s, measure_row, why);
 	if (status != KMETA_OK || (!s->rows && !s->may_be_empty))
 		return status;
@@ -240,7 +237,10 @@ static enum kmeta_status put_sheet_table(struct sheet *s, struct kmeta_finding *
 	buffer_text(&i->common.out.buffer, i->printed++ ? "\n" : "");
 	if (!i->no_headers)
 		put_table_row(s, NULL);
-	return see_sheet_rows(s, put_table_row, why);
+	status = see_sheet_rows(s, put_table_row, why);
+	if (s->has_cut && output_flush(&i->common.out))
+		common_note(&i->common, "the table was cut to fit; --wide prints all of it");
+	return status;
 }
 
 /* ---- the sheet ---- */

@@ -22,7 +22,9 @@ struct sheet {
 	size_t gap, width; /* width SIZE_MAX: lines may have any length */
 	struct columns measure;
 	struct kmeta_buffer cell;
+	bool has_cut;                   /* a cell or a column did not fit the terminal */
 	const struct column *sorted_by; /* may be NULL */
+	const struct column *then_by;   /* among equal rows; may be NULL */
 	struct kmeta_buffer kept, keys; /* for sorting: the printed rows, and where each is */
 	row_seen *seen;
 	int64_t rows, more;

@@ -21,6 +21,10 @@ void sorting_keep(struct sheet *s, const struct table_row *row)
 	                     ? table_sort_key_of_text(
 				       buffer_slice(&s->kept, key.text, s->kept.size - key.text))
 	                     : table_sort_key(&value);
+	if (s->then_by) {
+		buffer_char(&s->kept, '\0');
+		table_cell(row, s->then_by, &value, &s->kept);
+	}
 	key.row = s->kept.size;
 	s->seen(s, row);
 	if (!out->failed)
@@ -45,7 +49,7 @@ static int by_sort_key(const void *a, const void *b, void *context)
 		order = kmeta_bytes_compare(text_to_sort_by(s, x), text_to_sort_by(s, y));
 	if (!order)
 		return (x->row > y->row) - (x->row < y->row);
-	return *s->i->sort == '-' ? -order : order;
+	return s->i->sort && *s->i->sort == '-' ? -order : order;
 }
 
 void sorting_print(struct sheet *s)

@@ -64,15 +64,24 @@ static enum kmeta_status print_sheet(struct image *i, enum kmeta_entity_kind kin
 	};
 	const bool is_counted = s.table.about->tallies ? table_tally(&s.table, NULL, NULL)
 	                                               : table_take_brokers(&s.table);
+	const struct column *const *order = table_usual_order(kind);
 	enum kmeta_status status;
 
 	sheet_choose(&s.sheet, s.table.about, names);
+	if (order && !i->sort && i->common.flags & SHOW_FORMS) {
+		s.sheet.sorted_by = order[0];
+		s.sheet.then_by = order[1];
+	}
 	status = is_counted ? sheet_print(&s.sheet, why) : finding_memory(why);
 	table_release_tallies(&s.table);
 	if (is_the_only && kind == KMETA_VOTER && !s.table.count)
 		common_note(&i->common,
 		            "the voters of a static quorum are not stored in the metadata. Use "
 		            "kmeta history --leaders to see the voters at each election");
+	else if (is_the_only && !s.table.count && i->common.flags & SHOW_FORMS)
+		common_note(&i->common, "no %s%s in the state @%lld",
+		            i->state->is_partial ? "known " : "", kmeta_entity_kind_noun(kind, 0),
+		            (long long)kmeta_image_moment(i->state).end_offset);
 	return status;
 }
 

@@ -99,12 +99,26 @@ static void put_directory_json(struct info *i, size_t n)
 	    standing->can_win ? "true" : "false");
 }
 
+/* JSON has the lines of the verdict in one string. */
+static void put_whole_verdict(struct kmeta_buffer *out, const struct quorum *q)
+{
+	struct kmeta_buffer text = { 0 };
+
+	buffer_add(&text, q->headline.at, q->headline.size);
+	for (size_t at = 0; at < q->sequel.size; at++) {
+		buffer_text(&text, !at || q->sequel.at[at - 1] == '\n' ? "; " : "");
+		buffer_add(&text, q->sequel.at + at, q->sequel.at[at] != '\n');
+	}
+	member_text_or_null(out, "verdict", buffer_string(&text));
+	out->failed |= !buffer_close(&text);
+}
+
 void info_end_json(struct info *i)
 {
 	struct kmeta_buffer first = { 0 };
 	struct kmeta_buffer *out = &i->common.out.buffer;
 
-	member_text_or_null(out, "verdict", buffer_string(&i->q.headline));
+	put_whole_verdict(out, &i->q);
 	SAY(i, ",");
 	kmeta_buffer_add(&i->q.remarks, i->q.asides.at, i->q.asides.size);
 	buffer_text(&i->q.remarks, i->q.proof.may_be_copies ? IF_COPIES "\n" : "");

@@ -118,21 +118,18 @@ static void say_what_is_left(struct info *i)
 
 static void print_live(struct info *i, const char *address, const json_t *quorum)
 {
-	struct kmeta_buffer facts = { 0 };
 	char *json = i->format == PLAN_AS_JSON ? json_dumps(quorum, JSON_COMPACT) : NULL;
 
 	i->disk_steps = i->plan.count;
 	plan_advise_on_causes(&i->plan, &i->q);
-	buffer_format(&facts, "%s, cluster %s", address, live_text(quorum, "clusterId"));
 	if (i->format == PLAN_AS_JSON) {
 		buffer_format(&i->common.out.buffer, "{\"summary\":{\"quorum\":%s",
 		              json ? json : "null");
 		info_end_json(i);
 	} else {
-		info_print_short(i, kmeta_buffer_bytes(&facts));
+		info_print_live(i, address, live_text(quorum, "clusterId"));
 	}
 	free(json);
-	kmeta_buffer_release(&facts);
 }
 
 enum kmeta_status info_live(struct info *i, const char *address, struct kmeta_finding *why)

@@ -101,6 +101,18 @@ static void put_log(struct info *i, const struct kmeta_info *info)
 	SAY(i, "\n");
 }
 
+static void put_history(struct info *i, const struct kmeta_info *info)
+{
+	const int64_t first = i->q.disks.at[0]->first_time;
+
+	if (first <= 0 || info->last_time < first)
+		return;
+	put_label(i, "history");
+	names_put_span(&i->common.out.buffer, info->last_time - first);
+	SAY(i, ", from %s to %s\n", form_time(first, i->common.flags | SHOW_FORMS).at,
+	    form_time(info->last_time, i->common.flags | SHOW_FORMS).at);
+}
+
 static void put_checkpoint(struct info *i, const struct kmeta_info *info)
 {
 	if (!info->has_state)
@@ -119,7 +131,7 @@ static void put_checkpoint(struct info *i, const struct kmeta_info *info)
 	SAY(i, "; followed by ");
 	output_count(&i->common.out.buffer, info->records_behind, "record", "records");
 	SAY(i, ", ");
-	output_count(&i->common.out.buffer, info->bytes_behind, "byte", "bytes");
+	output_size(&i->common.out.buffer, info->bytes_behind, i->common.flags);
 	if (info->last_time > info->checkpoint_time && info->checkpoint_time > 0) {
 		SAY(i, ", ");
 		names_put_span(&i->common.out.buffer, info->last_time - info->checkpoint_time);
@@ -234,7 +246,9 @@ void info_put_headline(struct info *i, const char *more)
 		put_headline_in_color(i, kmeta_buffer_bytes(&i->q.headline));
 	else
 		buffer_add(&i->common.out.buffer, i->q.headline.at, i->q.headline.size);
-	SAY(i, "\n%s%s", i->q.proof.may_be_copies ? IF_COPIES "\n" : "", more);
+	SAY(i, "\n%s", i->q.proof.may_be_copies ? IF_COPIES "\n" : "");
+	buffer_add(&i->common.out.buffer, i->q.sequel.at, i->q.sequel.size);
+	SAY(i, "%s", more);
 	output_wrap(&i->common.out, start, SENTENCE_INDENT);
 }
 
@@ -319,51 +333,65 @@ static bool put_advice(struct info *i)
 	return most == SCREEN_LINES;
 }
 
-static bool is_healthy(const struct info *i)
+void info_print_live(struct info *i, const char *address, const char *cluster_id)
 {
-	return !i->verbose && i->q.trouble == TROUBLE_NONE &&
-	       (i->outputs || !i->common.different) && !i->q.remarks.size && !i->q.bad_causes &&
-	       i->plan.count == 1;
+	info_put_headline(i, "\n");
+	put_label(i, "address");
+	SAY(i, "%s\n", address);
+	if (*cluster_id) {
+		put_label(i, "cluster");
+		SAY(i, "%s\n", cluster_id);
+	}
+	put_advice(i);
 }
 
-void info_print_short(struct info *i, struct kmeta_bytes facts)
+static void put_cluster_rows(struct info *i, const struct kmeta_info *info)
+{
+	put_label(i, "version");
+	SAY(i, info->level ? "metadata.version " : "no metadata.version");
+	if (info->level)
+		level_put_metadata(&i->common.out.buffer, info->level);
+	SAY(i, "\n");
+	put_label(i, "brokers");
+	SAY(i, "%zu\n", info->brokers);
+	put_label(i, "topics");
+	SAY(i, "%zu, with ", info->topics);
+	output_count(&i->common.out.buffer, (int64_t)info->partitions, "partition", "partitions");
+	SAY(i, "\n");
+}
+
+static void put_quorum_row(struct info *i, const struct kmeta_info *info)
+{
+	if (!i->q.voters)
+		return;
+	put_label(i, "quorum");
+	SAY(i, "%s voters ", i->q.is_dynamic ? "dynamic" : "static");
+	info_put_voter_ids(&i->common.out.buffer, i->q.voters);
+	if (info->has_quorum_state && info->leader_id >= 0)
+		SAY(i, ", last leader %d", info->leader_id);
+	SAY(i, "\n");
+}
+
+/* False: not even the worst problem fits the screen beside the facts. */
+static bool print_short_disk(struct info *i, const struct kmeta_info *info)
 {
 	const size_t start = i->common.out.buffer.size;
 
-	info_put_headline(i, "");
-	kmeta_buffer_add(&i->common.out.buffer, (const char *)facts.data, facts.size);
-	for (size_t at = 0; is_healthy(i) && at < i->q.asides.size; at++)
-		if (i->q.asides.at[at] != '\n')
-			SAY(i, "%s%c", !at || i->q.asides.at[at - 1] == '\n' ? "; " : "",
-			    i->q.asides.at[at]);
-	SAY(i, "\n");
-	if (is_healthy(i))
-		put_first_causes(i, SIZE_MAX);
-	output_wrap(&i->common.out, start, SENTENCE_INDENT);
-	if (is_healthy(i))
-		output_step(&i->common.out, &i->plan, 0, i->verbose);
-	else
-		put_advice(i);
-}
-
-static void print_short_disk(struct info *i, const struct kmeta_info *info)
-{
-	struct kmeta_buffer facts = { 0 };
-
-	info_put_name(&facts, info);
-	if (*info->cluster_id)
-		kmeta_buffer_format(&facts, " of cluster %s", info->cluster_id);
-	if (i->q.voters) {
-		kmeta_buffer_format(&facts, ", %svoters ", i->q.is_dynamic ? "" : "static ");
-		info_put_voter_ids(&facts, i->q.voters);
+	info_put_headline(i, "\n");
+	if (*info->cluster_id) {
+		put_label(i, "cluster");
+		SAY(i, "%s", info->cluster_id);
+		if (info->node_id >= 0)
+			SAY(i, ", as node %d sees it", info->node_id);
+		SAY(i, "\n");
 	}
-	if (info->last_time >= 0) {
-		kmeta_buffer_format(&facts, "; the log ends at ");
-		kmeta_print_time(&facts, info->last_time, i->common.flags);
-	}
-	kmeta_buffer_format(&facts, " (-v shows more)");
-	info_print_short(i, kmeta_buffer_bytes(&facts));
-	kmeta_buffer_release(&facts);
+	if (info->has_state)
+		put_cluster_rows(i, info);
+	put_quorum_row(i, info);
+	put_history(i, info);
+	output_wrap(&i->common.out, start, LABEL_WIDTH);
+	return put_advice(i) ||
+	       output_lines(&i->common.out.buffer, i->screen_start) <= SCREEN_LINES;
 }
 
 /* False: it does not fit the screen. */
@@ -376,6 +404,8 @@ static bool print_long_disk(struct info *i, const struct kmeta_info *info)
 	put_identity(i, info);
 	put_quorum_state(i, info);
 	put_log(i, info);
+	if (i->verbose)
+		put_history(i, info);
 	put_checkpoint(i, info);
 	put_state(i, info);
 	put_voter_lines(i, info);
@@ -391,14 +421,21 @@ static bool print_long_disk(struct info *i, const struct kmeta_info *info)
 	return put_advice(i);
 }
 
+/* A disk with a fault gets the rows about its files. Facts give way to problems and steps. */
 void info_print_screen(struct info *i, const struct kmeta_info *info)
 {
 	const size_t start = i->common.out.buffer.size;
+	const bool is_about_files = i->verbose || i->q.trouble != TROUBLE_NONE ||
+	                            i->q.remarks.size || info->kind != KMETA_INFO_METADATA;
 
-	if ((!is_healthy(i) || info->kind != KMETA_INFO_METADATA) && print_long_disk(i, info))
+	if (is_about_files && print_long_disk(i, info))
 		return;
 	i->common.out.buffer.size = start;
-	print_short_disk(i, info);
+	if (info->kind == KMETA_INFO_METADATA && print_short_disk(i, info))
+		return;
+	i->common.out.buffer.size = start;
+	info_put_headline(i, "");
+	put_advice(i);
 }
 
 /* ---- several ---- */

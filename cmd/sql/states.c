@@ -205,7 +205,7 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 		partial_describe(
 			state->image,
 			cursor->salvage ? "" : "; enable salvage to read unknown values as NULL",
-			&why);
+			KMETA_SHOW_UTC, &why);
 		code = sql_meet(cursor, &why);
 	}
 	if (code == SQLITE_OK)

@@ -11,6 +11,8 @@
 #include "core/base/buffer.h"
 #include "core/base/levels.h"
 #include "core/base/wire.h"
+#include "core/print/entity.h"
+#include "core/print/forms.h"
 #include "core/print/scalar.h"
 #include "core/record/kind.h"
 
@@ -453,8 +455,8 @@ static void put_settings(const struct entity_table *t, const struct item **items
 		                 t->flags);
 		buffer_text(text, setting.unknown ? "=?" : "=");
 		if (!setting.unknown)
-			kmeta_field_text(text, setting.fields,
-			                 kmeta_fields_find(setting.fields, "value"), t->flags);
+			entity_value(text, &setting, NULL,
+			             kmeta_fields_find(setting.fields, "value"), t->flags);
 	}
 	snapshot_release(&view);
 }
@@ -675,6 +677,16 @@ const struct table_kind *table_kind(enum kmeta_entity_kind kind)
 	return table_kinds[kind].columns ? &table_kinds[kind] : &any;
 }
 
+/* The keys of ACLs are random IDs. */
+const struct column *const *table_usual_order(enum kmeta_entity_kind kind)
+{
+	enum { PRINCIPAL = 0, RESOURCE = 4 };
+	static const struct column *const of_acls[] = { &acl_columns[PRINCIPAL],
+		                                        &acl_columns[RESOURCE] };
+
+	return kind == KMETA_ACL ? of_acls : NULL;
+}
+
 /* JSON has underReplicated for under-replicated. */
 static bool same_name(const char *own, const char *name, size_t size)
 {
@@ -687,10 +699,25 @@ static bool same_name(const char *own, const char *name, size_t size)
 	return !*own;
 }
 
+const char *table_title(const struct column *column)
+{
+	static const struct {
+		const char *name, *title;
+	} titles[] = { { "wrong", "problems" },     { "settings", "configs" },
+		       { "whole", "complete" },     { "called", "version" },
+		       { "at-most", "max-expiry" }, { "of-zookeeper", "zk-migrating" } };
+
+	for (size_t i = 0; i < COUNT(titles); i++)
+		if (!strcmp(titles[i].name, column->name))
+			return titles[i].title;
+	return column->name;
+}
+
 bool table_column(const struct table_kind *kind, const char *name, size_t size, size_t *column)
 {
 	for (size_t i = 0; i < kind->count; i++)
-		if (same_name(kind->columns[i].name, name, size)) {
+		if (same_name(kind->columns[i].name, name, size) ||
+		    same_name(table_title(&kind->columns[i]), name, size)) {
 			*column = i;
 			return true;
 		}
@@ -704,4 +731,16 @@ void table_cell(const struct table_row *row, const struct column *column, struct
 	value->kind = column->put(&(struct table_cell){ row, column, value, text });
 	if (text && (value->kind == VALUE_NONE || value->kind == VALUE_UNKNOWN))
 		buffer_char(text, value->kind == VALUE_NONE ? '-' : '?');
+}
+
+void table_shown_cell(const struct table_row *row, const struct column *column,
+                      struct table_value *value, struct kmeta_buffer *text)
+{
+	const size_t start = text->size;
+	const struct kmeta_field *field;
+
+	table_cell(row, column, value, text);
+	if (column->put == cell_field && row->table->flags & SHOW_FORMS &&
+	    (field = field_of_row(row, column->field)))
+		form_add_unit_of(text, start, row->entity->fields, field, row->table->flags);
 }

@@ -57,7 +57,8 @@ enum {
 	COLUMN_FLAG = 32,        /* yes or no */
 	COLUMN_WRONG_SOME = 64,  /* any value but 0 is a problem */
 	COLUMN_WRONG_NONE = 128, /* "none", a number below 0, is a problem */
-	COLUMN_WORDS = 256       /* a list with blanks between its items */
+	COLUMN_WORDS = 256,      /* a list with blanks between its items */
+	COLUMN_WHOLE = 512       /* never cut */
 };
 
 enum { COLUMN_SOURCES = 3 };
@@ -135,6 +136,16 @@ const struct table_kind *table_kind(enum kmeta_entity_kind kind);
  * none.
  */
 bool table_column(const struct table_kind *kind, const char *name, size_t size, size_t *column);
+
+/* Returns the two text columns by which people see the rows sorted, or NULL for the order of keys. */
+const struct column *const *table_usual_order(enum kmeta_entity_kind kind);
+
+/* Returns the heading for people. Scripts keep the name, and both select the column. */
+const char *table_title(const struct column *column);
+
+/* As table_cell(), but with SHOW_FORMS it adds the unit to the value of a config or quota. */
+void table_shown_cell(const struct table_row *row, const struct column *column,
+                      struct table_value *value, struct kmeta_buffer *text);
 
 /* Gets a cell of a row. */
 void table_cell(const struct table_row *row, const struct column *column, struct table_value *value,

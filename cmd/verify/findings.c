@@ -86,7 +86,8 @@ bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
 
 	if (verdict_is_about_start(verdict) && (verdict_refuses(verdict, t) || t->unknown_states))
 		return true;
-	if (v->fail_on <= KMETA_WARNING && verdict->outlook == OUTLOOK_REFUSED)
+	if (v->fail_on <= KMETA_WARNING &&
+	    (verdict->outlook == OUTLOOK_REFUSED || verdict->outlook == OUTLOOK_MISSING))
 		return true;
 	return t->errors || (v->fail_on <= KMETA_WARNING && t->warnings > accepted) ||
 	       (v->fail_on <= KMETA_NOTE && t->notes);

@@ -40,7 +40,7 @@ static void put_contents(struct verify *v, const struct kmeta_verify_totals *t)
 {
 	output_count(&v->common.out.buffer, t->files, "file", "files");
 	buffer_text(&v->common.out.buffer, ", ");
-	output_count(&v->common.out.buffer, t->bytes, "byte", "bytes");
+	output_size(&v->common.out.buffer, t->bytes, v->common.flags);
 	buffer_text(&v->common.out.buffer, ", ");
 	output_count(&v->common.out.buffer, t->batches, "batch", "batches");
 	if (t->records) {
@@ -67,7 +67,7 @@ static void put_loss(struct verify *v, const struct kmeta_verify_totals *t)
 	const char *among = t->lost_gaps > 1 ? "among " : "";
 
 	buffer_text(&v->common.out.buffer, "; ");
-	output_count(&v->common.out.buffer, t->lost_bytes, "byte", "bytes");
+	output_size(&v->common.out.buffer, t->lost_bytes, v->common.flags);
 	buffer_text(&v->common.out.buffer, " lost");
 	if (t->lost_gaps > 1)
 		kmeta_buffer_format(out, " in %lld places", (long long)t->lost_gaps);

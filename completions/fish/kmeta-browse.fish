@@ -50,7 +50,7 @@ complete -c kmeta-browse -l command -x -d 'Keys to send on startup, such as G<En
 complete -c kmeta-browse -l keys -x -d 'Read key bindings from FILE (e.g. <C-n> down)'
 complete -c kmeta-browse -l print -d 'Print the screen after --command, and exit'
 complete -c kmeta-browse -l size -x -d 'Screen size for --print (default: 80x24)'
-complete -c kmeta-browse -l theme -x -a 'auto\t"detect from COLORFGBG or the terminal, otherwise dark" dark\t"for a dark background" light\t"for a light background" none\t"no colors"' -d 'Color theme'
+complete -c kmeta-browse -l theme -x -a 'auto\t"detect from COLORFGBG or the terminal, otherwise paint a dark background" dark\t"for a dark background" light\t"for a light background" none\t"no colors"' -d 'Color theme'
 complete -c kmeta-browse -l raw-cells -d 'Do not escape cells that look like formulas'
 complete -c kmeta-browse -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colors'
 complete -c kmeta-browse -l utc -d 'Use UTC instead of local time'

@@ -563,9 +563,9 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Each release supports a range of levels for metadata.version and every other " \
 	  "feature, and exits on a level outside that range. Release 4.0 and later require at " \
 	  "least 3.3-IV3.", \
-	  "Roll back to the previous Kafka release. If a feature level is too old, run Kafka " \
-	  "3.9 and upgrade the feature first. If no release supports the level, the log is " \
-	  "corrupt.") \
+	  "Run a release that can start from the log; kmeta verify names them. If a feature " \
+	  "level is too old, run Kafka 3.9 and upgrade the feature first. If no release " \
+	  "supports the level, the log is corrupt.") \
 	X(NO_VOTERS, ERROR, "no-voters", \
 	  "the voter set is missing from the log", \
 	  "With kraft.version 1 the log itself stores the voters (KIP-853). Without voters, no " \

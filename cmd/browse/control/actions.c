@@ -179,11 +179,13 @@ static void show_log(struct screen *s)
 static void show_view(struct screen *s)
 {
 	way_open(s, (enum view_kind)s->argument);
+	way_replace_view(s);
 }
 
 static void show_table(struct screen *s)
 {
 	way_open_table(s, (enum kmeta_entity_kind)s->argument, "");
+	way_replace_view(s);
 }
 
 /* ---- the rest ---- */
@@ -346,11 +348,11 @@ static const struct binding browser_keys[] = {
 	{ PRESS_F1, NULL, NULL, show_help, 0, NULL },
 	{ 'q', "q", "close the view or quit (prompts if marks or work would be lost)",
 	  close_or_quit, 0, "close" },
-	{ 'Q', "Q", "quit immediately", quit_at_once, 0, "quit-at-once" },
+	{ 'Q', "Q, ^C", "quit immediately", quit_at_once, 0, "quit-at-once" },
 	{ PRESS_ESCAPE, "Esc",
 	  "cancel the selection or task, go back one view, or clear the filter", take_back, 0,
 	  "stop-or-close" },
-	{ CONTROL('c'), "^C", "cancel the current task", interrupt, 0, "stop" },
+	{ CONTROL('g'), "^G", "cancel the current task", interrupt, 0, "stop" },
 	{ CONTROL('l'), "^L", "redraw the screen", redraw_screen, 0, "redraw" },
 	{ CONTROL('z'), "^Z", "suspend; fg resumes", suspend_browser, 0, "suspend" },
 	{ PRESS_CLICK, NULL, NULL, mouse_click, 0, NULL },
@@ -418,7 +420,9 @@ void browser_press(struct browser *b, int key)
 	b->seeks_damage = false;
 	b->screen.key = key;
 	b->screen.wanted = VIEWS;
-	if (b->prompt.active && key == CONTROL('l'))
+	if (key == CONTROL('c'))
+		quit_at_once(&b->screen);
+	else if (b->prompt.active && key == CONTROL('l'))
 		redraw_screen(&b->screen);
 	else if (b->prompt.active)
 		press_prompt(b, key);

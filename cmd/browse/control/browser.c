@@ -79,7 +79,7 @@ enum kmeta_status browser_open(struct browser *b, struct kmeta_finding *why)
 	b->model.address = b->common.address;
 	b->model.output = &b->common.out;
 	b->model.dialect = b->common.dialect;
-	b->model.flags = b->common.flags;
+	b->model.flags = b->common.flags | SHOW_FORMS;
 	if (new_states(s))
 		return model_open(&b->model, why);
 	return finding_memory(why);
@@ -176,8 +176,8 @@ static void press_without_terminal(struct browser *b)
 }
 
 /*
- * Keys that the user types during --command wait until its end. Esc and ^C cancel the rest of the
- * command.
+ * Keys that the user types during --command wait until its end. Esc cancels the rest of the
+ * command, and ^C quits.
  */
 static void take_key(struct browser *b, int key)
 {
@@ -187,7 +187,7 @@ static void take_key(struct browser *b, int key)
 	if (waits && (key == PRESS_ESCAPE || key == CONTROL('c'))) {
 		script->keys = NULL;
 		script->typed_count = 0;
-		key = CONTROL('c');
+		key = key == PRESS_ESCAPE ? CONTROL('g') : key;
 	} else if (waits) {
 		if (key < PRESS_RESIZE && script->typed_count < TYPED_LIMIT)
 			script->typed[script->typed_count++] = key;

@@ -215,7 +215,7 @@ static void put_status(struct browser *b, bool has_room, struct kmeta_buffer *te
 	has_record = put_cursor_offset(&b->screen, text);
 	if (has_record && has_room && cursor->timestamp > 0) {
 		kmeta_buffer_format(text, "  ");
-		kmeta_print_time(text, cursor->timestamp, b->model.flags);
+		kmeta_print_time(text, cursor->timestamp, b->model.flags & KMETA_SHOW_UTC);
 	}
 	if (cursor->there && total)
 		kmeta_buffer_format(text, "  %d%%",

@@ -30,7 +30,7 @@ static bool time_matches(struct line_matcher *l, const struct line *line)
 	    !strpbrk(pattern_text(l->pattern), "0123456789"))
 		return false;
 	l->text.size = 0;
-	kmeta_print_time(&l->text, line->row->record.timestamp, flags);
+	kmeta_print_time(&l->text, line->row->record.timestamp, flags & KMETA_SHOW_UTC);
 	return pattern_find(l->pattern, kmeta_buffer_bytes(&l->text), 0, &start, &end) &&
 	       end - start >= PART_OF_DATE;
 }

@@ -253,6 +253,14 @@ bool table_sort(struct entity_table *t, size_t column, bool down, struct job *jo
 	               : sort_numbers(t, by, down, job);
 }
 
+bool table_sort_as_usual(struct entity_table *t, struct job *job)
+{
+	const struct column *const *order = table_usual_order(t->kind);
+
+	return !order ||
+	       (sort_texts(t, order[1], false, job) && sort_texts(t, order[0], false, job));
+}
+
 /* ---- finding ---- */
 
 /* Finds a key by bisection, since the list is in the order of keys. */

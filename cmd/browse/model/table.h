@@ -31,6 +31,9 @@ bool table_choose(struct entity_table *t, struct table_terms *terms, struct job 
  */
 bool table_sort(struct entity_table *t, size_t column, bool down, struct job *job);
 
+/* Sorts the rows as they are shown if the user has chosen no column. */
+bool table_sort_as_usual(struct entity_table *t, struct job *job);
+
 /* Finds the visible row of the entity with this key. Returns false if there is none. */
 bool table_row_of(struct entity_table *t, struct kmeta_bytes key, size_t *row);
 

@@ -83,19 +83,17 @@ enum ground ask_ground(int terminal, char typed[TYPED_AHEAD])
 {
 	char answers[ANSWER_SIZE];
 	struct termios before, modes;
-	enum ground ground;
 
 	typed[0] = '\0';
 	if (tcgetattr(terminal, &before) < 0)
-		return GROUND_DARK;
+		return GROUND_AUTO;
 	modes = before;
 	modes.c_lflag &= ~(tcflag_t)(ICANON | ECHO);
 	if (tcsetattr(terminal, TCSANOW, &modes) < 0 ||
 	    write(terminal, questions, sizeof(questions) - 1) < 0)
-		return GROUND_DARK;
+		return GROUND_AUTO;
 	read_answers(terminal, answers);
 	tcsetattr(terminal, TCSANOW, &before);
 	keep_typed(answers, typed);
-	ground = ground_of_answer(answers);
-	return ground == GROUND_AUTO ? GROUND_DARK : ground;
+	return ground_of_answer(answers);
 }

@@ -8,7 +8,7 @@
 enum { TYPED_AHEAD = 64 };
 
 /*
- * Returns light or dark, or dark if the terminal does not answer. "typed" gets the keys that the
+ * Returns light or dark, or AUTO if the terminal does not answer. "typed" gets the keys that the
  * user typed meanwhile, NUL-terminated.
  */
 enum ground ask_ground(int terminal, char typed[TYPED_AHEAD]);

@@ -255,7 +255,7 @@ enum prompt_end prompt_press(struct prompt *prompt, int key)
 		prompt->active = false;
 		return PROMPT_ENTERED;
 	case PRESS_ESCAPE:
-	case CONTROL('c'):
+	case CONTROL('g'):
 		prompt->active = false;
 		return PROMPT_LEFT;
 	case PRESS_BACKSPACE:

@@ -125,7 +125,9 @@ static short pair_of(const struct theme *theme, unsigned style)
 {
 	const short color = style & STYLE_REVERSE ? 0 : (short)(style & STYLE_COLOR);
 
-	if (style == STYLE_DIM && theme->dim)
+	if ((style & (STYLE_DIM | STYLE_COLOR | STYLE_REVERSE | STYLE_BAR | STYLE_SELECTED)) ==
+	            STYLE_DIM &&
+	    theme->dim)
 		return DIM_PAIR;
 	if (style & STYLE_BAR && color)
 		return (short)(BAR_PAIRS + color);
@@ -134,18 +136,25 @@ static short pair_of(const struct theme *theme, unsigned style)
 
 static void set_colors(struct terminal *t, enum ground ground)
 {
+	short background = -1;
+
 	if (ground == GROUND_NONE || !has_colors() || start_color() == ERR)
 		return;
-	t->theme = theme_find(ground, COLORS);
+	t->theme = theme_find(ground == GROUND_AUTO ? GROUND_DARK : ground, COLORS);
 	use_default_colors();
+	/* No colours can be read on every background, so an unknown one is painted over. */
+	if (t->theme && ground == GROUND_AUTO) {
+		background = t->theme->ground;
+		assume_default_colors(t->theme->text, background);
+	}
 	if (t->theme && t->theme->dim)
-		init_pair(DIM_PAIR, t->theme->dim, -1);
+		init_pair(DIM_PAIR, t->theme->dim, background);
 	for (unsigned i = 0; t->theme && i <= CYAN; i++) {
 		const short color = i ? t->theme->colors[i] : t->theme->text;
 
 		/* Bars and selections set both colours, since the background may be a guess. */
 		if (i) {
-			init_pair(pair_of(t->theme, i), color, -1);
+			init_pair(pair_of(t->theme, i), color, background);
 			init_pair(pair_of(t->theme, i | STYLE_BAR), color, t->theme->ground);
 		}
 		if (t->theme->selected)
@@ -328,8 +337,7 @@ static attr_t attributes(const struct theme *theme, unsigned style)
 	if (style & STYLE_BOLD)
 		result |= A_BOLD;
 	/* Use a single colour in a reversed line, since others would look like patches. */
-	if (style & STYLE_DIM && !(style & (STYLE_REVERSE | STYLE_BAR)) &&
-	    !(style == STYLE_DIM && theme && theme->dim))
+	if (style & STYLE_DIM && !(style & (STYLE_REVERSE | STYLE_BAR)) && !(theme && theme->dim))
 		result |= A_DIM;
 	if (style & STYLE_REVERSE)
 		result |= A_REVERSE;

@@ -8,7 +8,7 @@
 /*
  * With 8 colours, the terminal decides how they look. In most terminals, green, yellow and cyan are
  * hard to read on white, and blue on black, so others replace them. With 256 colours, those from 16
- * on are the same everywhere.
+ * on are the same everywhere, and these have a contrast of at least 4.5:1, also in a selected line.
  */
 static const struct {
 	enum ground ground;
@@ -16,9 +16,9 @@ static const struct {
 	struct theme theme;
 } themes[] = {
 	/* red, green, yellow, blue, magenta, cyan */
-	{ GROUND_DARK, 256, { { 0, 203, 114, 221, 75, 176, 80 }, 237, 0, 231, 16 } },
+	{ GROUND_DARK, 256, { { 0, 210, 114, 221, 75, 176, 80 }, 237, 246, 231, 16 } },
 	{ GROUND_DARK, 8, { { 0, RED, GREEN, YELLOW, CYAN, MAGENTA, CYAN }, 0, 0, 7, 0 } },
-	{ GROUND_LIGHT, 256, { { 0, 124, 22, 94, 25, 90, 23 }, 253, 242, 16, 231 } },
+	{ GROUND_LIGHT, 256, { { 0, 124, 22, 94, 25, 90, 23 }, 254, 242, 16, 231 } },
 	{ GROUND_LIGHT, 8, { { 0, RED, BLUE, MAGENTA, BLUE, MAGENTA, BLUE }, 0, 0, 0, 7 } },
 };
 

@@ -11,7 +11,7 @@ enum ground { GROUND_AUTO, GROUND_DARK, GROUND_LIGHT, GROUND_NONE };
 struct theme {
 	short colors[CYAN + 1]; /* for RED ... CYAN, as terminals number them */
 	short selected;         /* background of a selected line without the focus; 0: none */
-	short dim;              /* for dim text, since terminals cannot dim black; 0: none */
+	short dim;              /* for dim text, which terminals make too faint; 0: none */
 	short text, ground;     /* the colours that the theme expects of the terminal */
 };
 

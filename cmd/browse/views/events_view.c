@@ -130,7 +130,7 @@ static void put_time_of_event(const struct screen *s, struct kmeta_buffer *out, 
 	const size_t skipped = kmeta_time_span(chart->from, chart->end) < DAY ? DATE : 0;
 	struct kmeta_buffer text = { 0 };
 
-	kmeta_print_time(&text, time, s->model->flags);
+	kmeta_print_time(&text, time, s->model->flags & KMETA_SHOW_UTC);
 	if (s->grid.width < CRAMPED && text.size > DATE + CLOCK && text.at[DATE - 1] == 'T')
 		kmeta_buffer_add(out, text.at + skipped, DATE + CLOCK - skipped);
 	else
@@ -550,9 +550,9 @@ static void draw_axis(struct screen *s, struct area area, int rows)
 	struct kmeta_buffer text = { 0 };
 
 	kmeta_buffer_format(&text, "  %-*s", NAME_COLUMNS - 2, "+ - < >");
-	kmeta_print_time(&text, e->chart.from, s->model->flags);
+	kmeta_print_time(&text, e->chart.from, s->model->flags & KMETA_SHOW_UTC);
 	kmeta_buffer_format(&text, " to ");
-	kmeta_print_time(&text, e->chart.end - 1, s->model->flags);
+	kmeta_print_time(&text, e->chart.end - 1, s->model->flags & KMETA_SHOW_UTC);
 	grid_put(&s->grid, area, rows, 0, kmeta_buffer_bytes(&text), STYLE_UNDERLINE);
 	/* Reverse video would turn the highest bar into an empty cell. */
 	for (int row = 0; row < rows; row++)

@@ -6,6 +6,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/path.h"
+#include "core/print/forms.h"
 #include "named.h"
 #include "way.h"
 
@@ -138,7 +139,8 @@ static void put_record_fields(struct screen *s, struct content *content, size_t 
 			buffer_text(&content->bytes, field->schema->name);
 		if (!has_children(field) || !open) {
 			kmeta_buffer_format(&content->bytes, "=");
-			kmeta_field_text(&content->bytes, fields, field, s->model->flags);
+			kmeta_field_text(&content->bytes, fields, field,
+			                 s->model->flags & ~(unsigned)SHOW_FORMS);
 			r->unnamed |= !put_name_of_id(s, &content->bytes, field);
 		}
 		content_end(content);

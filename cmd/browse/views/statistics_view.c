@@ -49,7 +49,8 @@ static void put_statistics(struct screen *s, struct content *content)
 		                                                              : 1),
 		                          .flags = s->model->flags };
 
-	stats_print(&print);
+	stats_print_head(&print);
+	stats_print_tables(&print);
 	content_text(content, kmeta_buffer_bytes(&text));
 	kmeta_buffer_release(&text);
 }

@@ -52,7 +52,7 @@ static void make_row(struct table_state *v, struct cells *cells, size_t number,
 		struct table_value value;
 
 		cell->start = cells->text.size;
-		table_cell(row, column, &value, &cells->text);
+		table_shown_cell(row, column, &value, &cells->text);
 		cell->size = cells->text.size - cell->start;
 		cell->style = wrong_of(column, &value);
 		if (cells->text.failed)
@@ -90,7 +90,7 @@ static const struct column *column_at(const struct table_state *v, size_t at)
 /* Returns the width for the head and the widest cell of a column. */
 static int wanted_width(const struct table_state *v, size_t at)
 {
-	const int head = (int)strlen(column_at(v, at)->name);
+	const int head = (int)strlen(table_title(column_at(v, at)));
 	const int cell = v->looks[v->kind].widths[v->looks[v->kind].columns[at]];
 
 	return cell > head ? cell : head;
@@ -100,7 +100,7 @@ static int wanted_width(const struct table_state *v, size_t at)
 static int modest_width(const struct table_state *v, size_t at)
 {
 	const int wanted = wanted_width(v, at);
-	const int head = (int)strlen(column_at(v, at)->name);
+	const int head = (int)strlen(table_title(column_at(v, at)));
 	const int most = column_at(v, at)->width > head ? column_at(v, at)->width : head;
 
 	return wanted < most ? wanted : most;
@@ -274,14 +274,14 @@ static void draw_columns(struct screen *s, struct area area)
 		const struct table_slot *slot = &v->slots[i];
 		const struct column *column = column_at(v, slot->at);
 		const bool sorts = look->sorted && look->by == look->columns[slot->at];
-		const int width = (int)strlen(column->name);
+		const int width = (int)strlen(table_title(column));
 		const int indent = column->flags & COLUMN_RIGHT && width < slot->width
 		                           ? slot->width - width
 		                           : 0;
 		const struct area head = { area.y, area.x + slot->x + indent, 1,
 			                   slot->width - indent + 1 };
 
-		grid_format(&s->grid, head, 0, sorts ? STYLE_BOLD : 0, "%s%s", column->name,
+		grid_format(&s->grid, head, 0, sorts ? STYLE_BOLD : 0, "%s%s", table_title(column),
 		            !sorts       ? ""
 		            : look->down ? ">"
 		                         : "<");

@@ -75,6 +75,8 @@ static void run_table(struct screen *s, struct job *job, int from)
 		made = table_choose(&v->table, &v->terms, job);
 	if (made && look->sorted)
 		made = table_sort(&v->table, look->by, look->down, job);
+	else if (made)
+		made = table_sort_as_usual(&v->table, job);
 	/* After sorting, begin at the first row. */
 	if (made && from == SORT_ROWS)
 		v->cursor = 0;
@@ -306,7 +308,7 @@ static void hide_column(struct screen *s)
 		return;
 	}
 	column = &table_kind(table_of(s)->kind)->columns[look->columns[look->chosen]];
-	model_say(s->model, "%s hidden: press + to show it", column->name);
+	model_say(s->model, "%s hidden: press + to show it", table_title(column));
 	look->count--;
 	memmove(look->columns + look->chosen, look->columns + look->chosen + 1,
 	        (look->count - look->chosen) * sizeof(look->columns[0]));

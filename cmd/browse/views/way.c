@@ -90,6 +90,14 @@ void way_leave_views(struct screen *s)
 		crumb_release(&way->at[--way->count]);
 }
 
+void way_replace_view(struct screen *s)
+{
+	struct way *way = &s->way;
+
+	while (way->count && way->at[way->count - 1].kind > VIEW_RECORD)
+		crumb_release(&way->at[--way->count]);
+}
+
 static const char *crumb_name(const struct crumb *crumb)
 {
 	return crumb->name ? crumb->name : "...";

@@ -26,6 +26,9 @@ void way_clear(struct way *way);
  */
 void way_leave_views(struct screen *s);
 
+/* After a tab was chosen, forgets the views since the log, so that tabs do not stack. */
+void way_replace_view(struct screen *s);
+
 /* Forgets the last places that differ from this view only in the log's cursor. */
 void way_drop_jumps(struct screen *s);
 

@@ -75,11 +75,6 @@ const struct log_mark *input_end(struct input *in)
 
 /* ---- notes ---- */
 
-static struct time_text local_time(const struct common *c, int64_t time)
-{
-	return time_text_in(time, c->flags & KMETA_SHOW_UTC);
-}
-
 static void note_past_end(struct common *c, const struct input *in)
 {
 	const struct extent *e = &in->extent;
@@ -91,12 +86,12 @@ static void note_past_end(struct common *c, const struct input *in)
 		return;
 	if (end.offset < 0)
 		common_note(c, "%s: using the state from the snapshot taken at %s",
-		            in->until_address, local_time(c, end.time).at);
+		            in->until_address, form_time(end.time, c->flags).at);
 	else
 		common_note(c, "%s is after the end of the log (@%lld, %s); using the end%s%s%s",
-		            in->until_address, (long long)end.offset, local_time(c, end.time).at,
-		            span ? ". Use @end" : "", span ? span : "",
-		            span ? " to count back from the last record" : "");
+		            in->until_address, (long long)end.offset,
+		            form_time(end.time, c->flags).at, span ? ". Use @end" : "",
+		            span ? span : "", span ? " to count back from the last record" : "");
 }
 
 static void settle_until(struct common *c, struct input *in)
@@ -106,10 +101,10 @@ static void settle_until(struct common *c, struct input *in)
 
 	if (until.is_of_day && !time_is_same_day(until.value, clock_now()))
 		common_note(c, "%s resolves to %s (not today)", in->until_address,
-		            local_time(c, until.value).at);
+		            form_time(until.value, c->flags).at);
 	if (start && !start->offset && until.value < start->time)
 		common_note(c, "%s is before the start of the log (%s), so the state is empty",
-		            in->until_address, local_time(c, start->time).at);
+		            in->until_address, form_time(start->time, c->flags).at);
 	window_settle(&in->window, &in->extent);
 	if (in->window.is_past_end)
 		note_past_end(c, in);
@@ -121,7 +116,8 @@ void input_note_start(struct common *c, const struct input *in, struct log_mark 
 
 	if (since.kind == KMETA_POINT_TIME && start.offset >= 0 && since.value < start.time)
 		common_note(c, "--since=%s resolves to %s, but the log starts at %s", c->since,
-		            time_text(since.value).at, time_text(start.time).at);
+		            form_time(since.value, c->flags).at,
+		            form_time(start.time, c->flags).at);
 	else if (!in->window.is_about_state && window_precedes(&in->window, start))
 		common_note(c,
 		            "%s: the log starts at offset %lld; earlier records in this range are "
@@ -150,7 +146,7 @@ void input_note_state(struct common *c, const struct input *in, const struct kme
 	    until.value != end)
 		common_note(c, "%s: using the state from the snapshot taken at %s",
 		            in->until_address,
-		            local_time(c, kmeta_image_moment(state).timestamp).at);
+		            form_time(kmeta_image_moment(state).timestamp, c->flags).at);
 	else if (until.kind == KMETA_POINT_OFFSET && until.value > end)
 		common_note(c, "%s is after the end of the log (@%lld); using the end",
 		            in->until_address, (long long)end);
@@ -285,7 +281,7 @@ void input_before_since(struct common *c, struct input *in, struct input *earlie
 	char text[sizeof(struct time_text) + 1];
 
 	if (point.kind == KMETA_POINT_TIME)
-		snprintf(text, sizeof(text), "@%s", local_time(c, point.value).at);
+		snprintf(text, sizeof(text), "@%s", form_time(point.value, c->flags).at);
 	else if (point.kind == KMETA_POINT_OFFSET)
 		snprintf(text, sizeof(text), "@%lld", (long long)point.value);
 	else

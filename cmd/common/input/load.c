@@ -26,7 +26,8 @@ void common_say_rewound(struct common *c, const struct kmeta_image *state, bool 
 
 	if (!partial_is_rewound(state))
 		return;
-	partial_describe(state, is_accepted ? "" : "; use --partial to continue anyway", &why);
+	partial_describe(state, is_accepted ? "" : "; use --partial to accept that", c->flags,
+	                 &why);
 	if (is_accepted)
 		common_note(c, "%s", why.message);
 	else

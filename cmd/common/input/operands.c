@@ -185,6 +185,28 @@ static bool has_text_dump(const char *path)
 	return guess == GUESS_TEXT;
 }
 
+/* Texts in the place of a node's own segments are damage. */
+static bool has_texts_as_segments(const char *path)
+{
+	struct kmeta_finding ignored; /* the command reports it */
+	struct logdir dir;
+	bool has;
+
+	if (!path_is_directory(path) || logdir_open(&dir, path, false, &ignored) != KMETA_OK)
+		return false;
+	has = dir.segments.count && !strstr(dir.path, METADATA_DIRECTORY);
+	for (size_t i = 0; has && i < dir.segments.count; i++)
+		has = peek_is_dump(dir.segments.at[i].path);
+	logdir_release(&dir);
+	return has;
+}
+
+static enum kmeta_status refuse_texts(struct opener *o)
+{
+	return common_fault(&o->why, KMETA_NOT_A_LOG, NULL,
+	                    "this directory has text dumps, but no log; " JOIN_TEXTS);
+}
+
 /* A directory with nothing of Kafka stays: it may be the empty volume of a voter. */
 static enum kmeta_status open_below(struct opener *o, const char *path, bool must_have_log)
 {
@@ -196,8 +218,7 @@ static enum kmeta_status open_below(struct opener *o, const char *path, bool mus
 	if (status == KMETA_OK && found.count)
 		status = add_found_places(o, path, &found);
 	else if (status == KMETA_OK && has_text_dump(path))
-		status = common_fault(&o->why, KMETA_NOT_A_LOG, NULL,
-		                      "this directory has text dumps, but no log; " JOIN_TEXTS);
+		status = refuse_texts(o);
 	else if (status == KMETA_OK && !must_have_log)
 		status = add_input(o, path);
 	else if (status == KMETA_OK)
@@ -233,7 +254,10 @@ static enum kmeta_status open_operand_path(struct opener *o, const char *path)
 		o->origin = now.text.files ? ORIGIN_TEXT : ORIGIN_ARCHIVE;
 		o->text = now.text;
 	}
-	if (status == KMETA_OK || status == KMETA_END)
+	if ((status == KMETA_OK || status == KMETA_END) && !now.text.files &&
+	    has_texts_as_segments(path))
+		status = refuse_texts(o);
+	else if (status == KMETA_OK || status == KMETA_END)
 		status = may_be_above_logs(path) ? open_below(o, path, now.has_files)
 		                                 : add_input(o, path);
 	free(now.path);

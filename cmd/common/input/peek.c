@@ -15,7 +15,9 @@
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/base/typed.h"
+#include "core/log/foreign.h"
 #include "core/log/logdir.h"
+#include "core/text/item.h"
 
 enum { RELAY_PIECE = 64 << 10 };
 
@@ -185,4 +187,16 @@ enum kmeta_status peek_into(const char *path, enum guess *guess, struct kmeta_fi
 	if (fd != named)
 		close(fd);
 	return KMETA_OK;
+}
+
+bool peek_is_dump(const char *path)
+{
+	uint8_t start[4096];
+	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	const ssize_t size = fd < 0 ? 0 : pread(fd, start, sizeof(start), 0);
+	const struct kmeta_bytes bytes = { start, size > 0 ? (size_t)size : 0 };
+
+	if (fd >= 0)
+		close(fd);
+	return bytes.size && foreign_is_text(bytes) && text_has_items(bytes);
 }

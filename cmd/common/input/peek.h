@@ -13,4 +13,7 @@
  */
 enum kmeta_status peek_into(const char *path, enum guess *guess, struct kmeta_finding *why);
 
+/* True if a regular file begins with a dump in UTF-8, whatever its name is. */
+bool peek_is_dump(const char *path);
+
 #endif

@@ -11,6 +11,7 @@
 
 #include "../command.h"
 #include "core/base/near.h"
+#include "core/base/quote.h"
 #include "core/base/typed.h"
 
 /*
@@ -100,6 +101,14 @@ static int option_choice(const struct common *c, const struct command_option *op
 
 	if (number >= 0)
 		return number;
+	if (!strcmp(option->name, "output") && strpbrk(value, "./"))
+		common_usage(c, "-o sets the format; to write to a file, use %s%s",
+		             command_writes(c->command) ? "--out="
+		             : find_word(option, "json", strlen("json")) >= 0 &&
+		                             strstr(value, ".json")
+		                     ? "-o json >"
+		                     : ">",
+		             quote_path(value).at);
 	join_words(option, all, sizeof(all));
 	common_usage(c, "--%s: expected %s, got '%s'", option->name, all, value);
 }
@@ -239,6 +248,9 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 		  "; append the offset or time to the input, as in DIR@14:05" },
 		{ " format ", "output", "; use -o to set the format, as in -o json" },
 		{ " exclude ", "not-topic", "; did you mean --not-topic?" },
+		{ " skip-noop skip-noops skip-no-op skip-no-ops no-noop no-noops no-no-ops no-op no-ops noop noops "
+"hide-noop hide-noops hide-no-ops exclude-noop exclude-noops ignore-noop ignore-noops without-noops ", "fold",
+		  "; use --fold to print each run of no-ops as one line, or --not-type=NO_OP to omit them" },
 		{ " describe list ", "PATH-GLOB",
 		  ": use kmeta topics DIR to list topics, or kmeta topics DIR NAME to describe "
 		  "one" },
@@ -276,6 +288,8 @@ static _Noreturn void refuse_name(const struct common *c, const struct parse *p,
 	common_usage(c, "unknown option '%s'%s", word, buffer_string(&nearest));
 }
 
+#define FIRST_ROWS "use -n N for the first rows or records; --sort=-partitions puts the largest topics first"
+
 /* Abbreviations that people type when they mean something else. */
 static const struct {
 	const char *word, *option, *hint;
@@ -289,9 +303,9 @@ static const struct {
 	{ "--broker", "brokers", "use --broker=ID to select a broker" },
 	{ "--to", "topic", "use --until=POINT to stop at an offset or time" },
 	{ "--to", "top", "use --until=POINT to stop at an offset or time" },
-	{ "--top", "topic",
-	  "use kmeta dump --limit=N for the first records, or kmeta stat --top=N for the largest "
-	  "topics" },
+	{ "--top", "topic", FIRST_ROWS },
+	{ "--top", "topics", FIRST_ROWS },
+	{ "--top", "topics-with-overrides", FIRST_ROWS },
 	{ "--skip", "skip-record-metadata", "use --not-type=TYPE to exclude records" },
 	{ "--from", "from-log", "use kmeta diff --since=POINT to start at an offset or time" },
 };
@@ -545,8 +559,8 @@ static int next_option(const struct common *c, struct parse *p, int argc, char *
 	offer_abbreviation(p, c->command, word);
 	hide_yielding_options(p, word, optind + 1 < argc ? argv[optind + 1] : NULL);
 	id = getopt_long(argc, argv, p->letters, p->longs, NULL);
-	if (id >= FIRST_NUMBER)
-		p->typed[id - FIRST_NUMBER] = word;
+	if (id > OPERAND && id != '?' && id != ':' && text_starts_with(word, "--"))
+		p->typed[option_index(p, id)] = word;
 	return id;
 }
 

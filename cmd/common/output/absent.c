@@ -252,10 +252,8 @@ void absent_note_lost_names(struct common *c)
 {
 	for (size_t i = 0; i < c->inputs_count && !c->has_noted_lost_names && !c->quiet; i++) {
 		const struct lost_names lost = names_find_lost(c->inputs[i].path);
-		const struct time_text first =
-			time_text_in(lost.first_time, c->flags & KMETA_SHOW_UTC);
-		const struct time_text last =
-			time_text_in(lost.last_time, c->flags & KMETA_SHOW_UTC);
+		const struct form_text first = form_time(lost.first_time, c->flags);
+		const struct form_text last = form_time(lost.last_time, c->flags);
 
 		c->has_noted_lost_names = lost.count > 0;
 		if (lost.count == 1)
@@ -268,24 +266,55 @@ void absent_note_lost_names(struct common *c)
 	c->has_noted_lost_names = true;
 }
 
+/* Returns the deletion of the topic in a path, if the only input has it before this state. */
+static struct deletion find_deletion(const struct common *c, const struct kmeta_image *state,
+                                     const char *path)
+{
+	const char *name = text_starts_with(path, topics) ? path + strlen(topics) : "";
+	const struct kmeta_bytes topic = { (const uint8_t *)name, strcspn(name, "/") };
+	uint8_t id[16];
+
+	if (!state || !topic.size || c->inputs_count > 1 || c->quiet ||
+	    kmeta_image_topic_id(state, topic, id))
+		return (struct deletion){ .offset = -1 };
+	return names_find_deletion(c->inputs->path, topic, kmeta_image_moment(state).end_offset);
+}
+
+static void say_absent_path(struct common *c, const struct kmeta_image *state, const char *word,
+                            char *path)
+{
+	const bool is_topic = text_starts_with(path, topics);
+	const struct deletion deletion = find_deletion(c, state, path);
+	struct kmeta_buffer text = { 0 };
+
+	put_absence(&text, deletion.offset < 0 ? state : NULL, word, path);
+	if (state && partial_lacks_base(state))
+		kmeta_buffer_format(&text, "; the log before @%lld is missing",
+		                    (long long)kmeta_image_partial_from(state));
+	if (!strpbrk(word, "*?["))
+		common_put_code(&text, KMETA_BAD_ARGUMENT);
+	absent_nothing(c, "%s", buffer_string(&text));
+	if (deletion.offset >= 0)
+		common_note(
+			c,
+			"the topic was deleted at %s; append @%lld to the input to see its last state",
+			form_time(deletion.time, c->flags).at, (long long)deletion.offset);
+	else if (is_topic)
+		absent_note_lost_names(c);
+	kmeta_buffer_release(&text);
+}
+
 void absent_say(struct common *c, const struct kmeta_image *state, const char *word)
 {
-	struct kmeta_buffer path = { 0 }, text = { 0 };
+	struct kmeta_buffer path = { 0 };
 	struct kmeta_finding ignored; /* the word was checked before */
 
 	if (kmeta_entity_word(&path, word, &ignored) == KMETA_OK) {
 		kmeta_buffer_add(&path, "", 1);
-		if (!path.failed)
-			put_absence(&text, state, word, path.at);
-		if (state && partial_lacks_base(state))
-			kmeta_buffer_format(&text, "; the log before @%lld is missing",
-			                    (long long)kmeta_image_partial_from(state));
-		if (!strpbrk(word, "*?["))
-			common_put_code(&text, KMETA_BAD_ARGUMENT);
-		absent_nothing(c, "%s", buffer_string(&text));
-		if (!path.failed && !strncmp(path.at, topics, sizeof(topics) - 1))
-			absent_note_lost_names(c);
+		if (path.failed)
+			absent_nothing(c, "'%s' not found", word);
+		else
+			say_absent_path(c, state, word, path.at);
 	}
 	kmeta_buffer_release(&path);
-	kmeta_buffer_release(&text);
 }

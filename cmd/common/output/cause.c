@@ -3,15 +3,14 @@
 #include "cause.h"
 
 #include "core/base/buffer.h"
+#include "core/print/forms.h"
 #include "core/print/scalar.h"
 
 void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause, unsigned flags)
 {
 	buffer_text(out, cause->message);
-	if (cause->since_time >= 0) {
-		buffer_text(out, " since ");
-		kmeta_print_time(out, cause->since_time, flags);
-	}
+	if (cause->since_time >= 0)
+		buffer_format(out, " (since %s)", form_time(cause->since_time, flags).at);
 	if (*cause->effects)
 		buffer_format(out, "%s %s", cause_is_brief(cause) ? ":" : ";", cause->effects);
 }

@@ -122,6 +122,19 @@ size_t columns_of_line(const struct columns *c, struct kmeta_bytes line)
 	return column;
 }
 
+struct kmeta_bytes columns_cut(const struct columns *c, struct kmeta_bytes text, size_t width)
+{
+	const locale_t before = uselocale(c->locale);
+	struct kmeta_bytes rest = text;
+	size_t size = 0;
+
+	for (size_t column = 0;
+	     rest.size && (column += width_at(columns_next_character(&rest), column)) <= width;)
+		size = text.size - rest.size;
+	uselocale(before);
+	return (struct kmeta_bytes){ text.data, size };
+}
+
 /* ---- wrapping ---- */
 
 /* Where a row may end. A later kind is better. */

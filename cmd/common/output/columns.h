@@ -30,6 +30,9 @@ void columns_close(struct columns *c);
 void columns_wrap(const struct columns *c, size_t width, size_t indent, struct kmeta_bytes line,
                   struct kmeta_buffer *out);
 
+/* Returns the longest start of a text without colours that takes at most "width" columns. */
+struct kmeta_bytes columns_cut(const struct columns *c, struct kmeta_bytes text, size_t width);
+
 /* Skips ESC [ NUMBERS LETTER. False: the text does not begin with that. */
 bool columns_skip_escape(struct kmeta_bytes *text);
 

@@ -84,12 +84,23 @@ bool common_hides(enum kmeta_code code)
 bool common_report(void *context, const struct kmeta_finding *finding)
 {
 	struct common *c = context;
+	/* Who follows a log would not see a note at its end. */
+	const bool is_counted = c->command->is_about_state ||
+	                        (finding->code == KMETA_UNKNOWN_RECORD && !common_is_following(c));
 
-	if (!c->command->is_about_state || !unknown_count(&c->unknown, finding, 1))
+	if (!is_counted || !unknown_count(&c->unknown, finding, 1))
 		common_say(c, finding);
 	c->trouble |= common_hides(finding->code) &&
 	              !(c->accepts_unknown && unknown_is_code(finding->code));
 	return true;
+}
+
+static bool has_unknown_type(const struct unknown_tally *unknown)
+{
+	for (size_t kind = 0; kind < unknown->kinds.count; kind++)
+		if (unknown->kinds.at[kind].code == KMETA_UNKNOWN_RECORD)
+			return true;
+	return false;
 }
 
 void common_say_unknown(struct common *c)
@@ -101,6 +112,8 @@ void common_say_unknown(struct common *c)
 		return;
 	all = c->unknown.kinds.at[0];
 	unknown_put(&kinds, &c->unknown);
+	if (c->command->takes_schemas && has_unknown_type(&c->unknown))
+		buffer_text(&kinds, "; use --schemas to decode them");
 	snprintf(all.message, sizeof(all.message), UNKNOWN_WRITER ": %.*s", (int)kinds.size,
 	         kinds.at);
 	common_say(c, &all);

@@ -322,6 +322,14 @@ bool output_drain(struct output *out)
 	return output_flush(out);
 }
 
+void output_size(struct kmeta_buffer *out, int64_t bytes, unsigned flags)
+{
+	if (flags & SHOW_FORMS)
+		buffer_text(out, form_size(bytes).at);
+	else
+		output_count(out, bytes, "byte", "bytes");
+}
+
 void output_known_time(struct kmeta_buffer *out, int64_t time, unsigned flags)
 {
 	if (time < 0)

@@ -6,6 +6,7 @@
 #include <kmeta.h>
 
 #include "columns.h"
+#include "core/print/forms.h"
 #include "core/print/names.h"
 #include "pager.h"
 #include "record_lines.h"
@@ -63,6 +64,9 @@ void output_message(struct output *out, struct kmeta_bytes message);
 void output_close(struct output *out);
 
 #define output_count names_put_count
+
+/* Appends a size: with a unit if "flags" has SHOW_FORMS, and otherwise exactly. */
+void output_size(struct kmeta_buffer *out, int64_t bytes, unsigned flags);
 
 /* Counts the lines of a text, from a byte on. */
 size_t output_lines(const struct kmeta_buffer *text, size_t from);

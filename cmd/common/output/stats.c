@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "../../common.h"
+#include "cluster/stat/stat.h"
+#include "core/base/buffer.h"
 #include "core/base/levels.h"
 
 enum { SMALLEST_BAR = 8 };
@@ -13,14 +15,14 @@ enum { SMALLEST_BAR = 8 };
 static const char *const migration_states[] = { "none", "migration", "pre-migration",
 	                                        "post-migration", "zk" };
 
-#define PUT(c, ...) kmeta_buffer_format((c)->out, __VA_ARGS__)
+#define SAY(c, ...) kmeta_buffer_format((c)->out, __VA_ARGS__)
 
 static void put_title(const struct stats_text *c, const char *title)
 {
 	if (c->flags & KMETA_SHOW_COLOR)
-		PUT(c, "\n\x1b[1m%s\x1b[0m\n", title);
+		SAY(c, "\n\x1b[1m%s\x1b[0m\n", title);
 	else
-		PUT(c, "\n%s\n", title);
+		SAY(c, "\n%s\n", title);
 }
 
 /*
@@ -33,56 +35,66 @@ static void put_bar(const struct stats_text *c, size_t used, int64_t part, int64
 	const size_t filled =
 		whole > 0 ? (size_t)((double)part / (double)whole * (double)room + 0.5) : 0;
 
-	PUT(c, filled ? "  " : "");
+	SAY(c, filled ? "  " : "");
 	for (size_t i = 0; i < filled && i < room; i++)
-		PUT(c, "#");
-	PUT(c, "\n");
+		SAY(c, "#");
+	SAY(c, "\n");
 }
 
-static void put_row(const struct stats_text *c, const char *name, size_t size,
-                    struct kmeta_count count, int64_t most)
+/* Returns a size for a column whose heading says "bytes". */
+static struct form_text size_in_column(const struct stats_text *c, int64_t bytes)
 {
-	enum { NAME = 38, USED = NAME + 30 };
+	struct form_text form = form_size(bytes);
 
-	PUT(c, "  %-*.*s %11lld %13lld", NAME, (int)size, name, (long long)count.records,
-	    (long long)count.bytes);
+	if (!(c->flags & SHOW_FORMS) || bytes < 1024)
+		snprintf(form.at, sizeof(form.at), "%lld", (long long)bytes);
+	return form;
+}
+
+static void put_row(const struct stats_text *c, const char *name, struct kmeta_count count,
+                    int64_t most)
+{
+	enum { NAME = 38, USED = NAME + 32 };
+
+	SAY(c, "  %-*s %9lld %11s %4.0f%%", NAME, name, (long long)count.records,
+	    size_in_column(c, count.bytes).at,
+	    100 * (double)count.bytes / (double)(c->stats->bytes ? c->stats->bytes : 1));
 	put_bar(c, USED, count.bytes, most);
 }
 
 static void put_types(const struct stats_text *c)
 {
-	const struct kmeta_stats *s = c->stats;
+	const struct space *s = stat_space(c->stats);
 
-	put_title(c, "by type                                    records         bytes");
-	for (size_t i = 0; i < s->types_count; i++) {
-		const struct kmeta_schema *schema = s->types[i].schema;
-		char name[64];
+	put_title(c, "by type                                    records       bytes share");
+	for (const struct type_share *t = s->types; t < s->types + s->types_count; t++) {
+		char name[64] = "(not decoded)";
 
-		if (schema)
-			snprintf(name, sizeof(name), "%s v%d", schema->name, schema->version);
-		else
-			snprintf(name, sizeof(name), "(not decoded)");
-		put_row(c, name, strlen(name), s->types[i].count, s->types[0].count.bytes);
+		if (t->schema)
+			snprintf(name, sizeof(name), "%s v%d", t->schema->name, t->schema->version);
+		else if (t->type >= 0)
+			snprintf(name, sizeof(name), "unknown type %d v%d", t->type, t->version);
+		put_row(c, name, t->share.count, s->types->share.count.bytes);
 	}
 }
 
 static void put_topics(const struct stats_text *c)
 {
-	const struct kmeta_stats *s = c->stats;
+	const struct space *s = stat_space(c->stats);
 
 	if (!s->topics_count)
 		return;
-	put_title(c, "by topic                                   records         bytes");
+	put_title(c, "by topic                                   records       bytes share");
 	for (size_t i = 0; i < s->topics_count && i < c->top; i++) {
 		struct kmeta_buffer name = { 0 };
 
-		kmeta_topic_text(&name, &s->topics[i]);
-		put_row(c, name.at ? name.at : "", name.size, s->topics[i].count,
-		        s->topics[0].count.bytes);
+		kmeta_topic_text(&name, &s->topics[i]->topic);
+		put_row(c, buffer_string(&name), s->topics[i]->share.count,
+		        s->topics[0]->share.count.bytes);
 		kmeta_buffer_release(&name);
 	}
 	if (s->topics_count > c->top)
-		PUT(c, "  and %zu more (--top)\n", s->topics_count - c->top);
+		SAY(c, "  and %zu more (--top)\n", s->topics_count - c->top);
 }
 
 static void put_brokers(const struct stats_text *c)
@@ -93,11 +105,11 @@ static void put_brokers(const struct stats_text *c)
 		return;
 	put_title(c, "by broker     registrations       changes  became leader");
 	for (size_t i = 0; i < s->brokers_count && i < c->top; i++)
-		PUT(c, "  %-10d  %13lld %13lld  %13lld\n", s->brokers[i].broker,
+		SAY(c, "  %-10d  %13lld %13lld  %13lld\n", s->brokers[i].broker,
 		    (long long)s->brokers[i].registrations, (long long)s->brokers[i].changes,
 		    (long long)s->brokers[i].leaderships);
 	if (s->brokers_count > c->top)
-		PUT(c, "  and %zu more (--top)\n", s->brokers_count - c->top);
+		SAY(c, "  and %zu more (--top)\n", s->brokers_count - c->top);
 }
 
 static void put_times(const struct stats_text *c)
@@ -114,9 +126,9 @@ static void put_times(const struct stats_text *c)
 		return;
 	put_title(c, "over time                          records");
 	for (size_t i = 0; i <= last; i++) {
-		PUT(c, "  ");
-		kmeta_print_time(c->out, s->time_start + (int64_t)i * s->time_width, c->flags);
-		PUT(c, " %11lld", (long long)s->times[i].records);
+		SAY(c, "  %-29s %10lld",
+		    form_time(s->time_start + (int64_t)i * s->time_width, c->flags).at,
+		    (long long)s->times[i].records);
 		put_bar(c, 45, s->times[i].records, most);
 	}
 }
@@ -134,12 +146,12 @@ static void put_sizes(const struct stats_text *c)
 	for (size_t i = 0; i < KMETA_STAT_SIZES; i++) {
 		if (!s->batch_sizes[i])
 			continue;
-		PUT(c, "  from %-11lld %13lld", 1LL << i, (long long)s->batch_sizes[i]);
+		SAY(c, "  from %-11lld %13lld", 1LL << i, (long long)s->batch_sizes[i]);
 		put_bar(c, 34, s->batch_sizes[i], most);
 	}
-	PUT(c, "  largest batch: ");
-	output_count(c->out, s->largest_batch, "byte", "bytes");
-	PUT(c, "\n");
+	SAY(c, "  largest batch: ");
+	output_size(c->out, s->largest_batch, c->flags);
+	SAY(c, "\n");
 }
 
 static void put_checkpoints(const struct stats_text *c)
@@ -148,16 +160,15 @@ static void put_checkpoints(const struct stats_text *c)
 
 	if (!s->checkpoints_count)
 		return;
-	put_title(c, "snapshots         end offset   epoch         bytes   offsets since last "
-	             "snapshot");
+	put_title(c, "snapshots         end offset   epoch         bytes   offsets since the last");
 	for (size_t i = 0; i < s->checkpoints_count; i++) {
-		PUT(c, "  %26lld %7d %13lld", (long long)s->checkpoints[i].end_offset,
-		    s->checkpoints[i].epoch, (long long)s->checkpoints[i].bytes);
+		SAY(c, "  %26lld %7d %13s", (long long)s->checkpoints[i].end_offset,
+		    s->checkpoints[i].epoch, size_in_column(c, s->checkpoints[i].bytes).at);
 		if (i)
-			PUT(c, "   %lld",
+			SAY(c, "   %lld",
 			    (long long)(s->checkpoints[i].end_offset -
 			                s->checkpoints[i - 1].end_offset));
-		PUT(c, "\n");
+		SAY(c, "\n");
 	}
 }
 
@@ -174,12 +185,12 @@ static void put_nodes(const struct stats_text *c, const char *node, const char *
 {
 	enum { SHOWN = 20 };
 
-	PUT(c, "%zu %s%s %s %s", count, node, count == 1 ? "" : "s", count == 1 ? "is" : "are",
+	SAY(c, "%zu %s%s %s %s", count, node, count == 1 ? "" : "s", count == 1 ? "is" : "are",
 	    state);
 	for (size_t i = 0; i < count && i < SHOWN; i++)
-		PUT(c, "%s%d", i ? ", " : " (", ids[i]);
+		SAY(c, "%s%d", i ? ", " : " (", ids[i]);
 	if (count)
-		PUT(c, "%s)", count > SHOWN ? ", ..." : "");
+		SAY(c, "%s)", count > SHOWN ? ", ..." : "");
 }
 
 static void put_migration(const struct stats_text *c)
@@ -189,23 +200,23 @@ static void put_migration(const struct stats_text *c)
 
 	if (s->migration_state < 0)
 		return;
-	PUT(c, "ZooKeeper          state %s since offset %lld, ",
+	SAY(c, "ZooKeeper          state %s since offset %lld, ",
 	    stats_migration(s->migration_state), (long long)s->migration_offset);
 	kmeta_print_time(c->out, s->migration_time, c->flags);
 	if (s->migration_state == POST_MIGRATION && !s->migrating_brokers_count) {
-		PUT(c, ": the migration is finished\n");
+		SAY(c, ": the migration is finished\n");
 	} else if (s->migration_state > 0) {
-		PUT(c, ": the migration is not finished; ");
+		SAY(c, ": the migration is not finished; ");
 		put_nodes(c, "broker", "still registered as migrating", s->migrating_brokers,
 		          s->migrating_brokers_count);
 		if (s->unready_controllers_count) {
-			PUT(c, "; ");
+			SAY(c, "; ");
 			put_nodes(c, "controller", "not ready", s->unready_controllers,
 			          s->unready_controllers_count);
 		}
-		PUT(c, "\n");
+		SAY(c, "\n");
 	} else {
-		PUT(c, ": never migrated; this log cannot be used to migrate from ZooKeeper\n");
+		SAY(c, ": never migrated; this log cannot be used to migrate from ZooKeeper\n");
 	}
 }
 
@@ -216,69 +227,73 @@ static void put_releases(const struct stats_text *c)
 	const char *lowest = kmeta_release_name(s->lowest_release);
 
 	if (s->lowest_release > s->highest_release)
-		PUT(c, "no known release");
+		SAY(c, "no known release");
 	else if (!kmeta_release_name(s->highest_release + 1))
-		PUT(c, "release %s or later", lowest);
+		SAY(c, "release %s or later", lowest);
 	else if (s->lowest_release == s->highest_release)
-		PUT(c, "release %s only", lowest);
+		SAY(c, "release %s only", lowest);
 	else
-		PUT(c, "releases %s to %s", lowest, kmeta_release_name(s->highest_release));
+		SAY(c, "releases %s to %s", lowest, kmeta_release_name(s->highest_release));
 }
 
 static void stats_put_size(const struct stats_text *c)
 {
 	const struct kmeta_stats *s = c->stats;
 
-	PUT(c, "log                ");
+	SAY(c, "log                ");
 	output_count(c->out, s->files, "file", "files");
-	PUT(c, ", ");
-	output_count(c->out, s->bytes, "byte", "bytes");
-	PUT(c, ", ");
+	SAY(c, ", ");
+	output_size(c->out, s->bytes, c->flags);
+	SAY(c, ", ");
 	output_count(c->out, s->batches, "batch", "batches");
-	PUT(c, " (%lld compressed), ", (long long)s->compressed_batches);
+	SAY(c, " (%lld compressed), ", (long long)s->compressed_batches);
 	output_count(c->out, s->records, "record", "records");
-	PUT(c, "\n");
+	SAY(c, "\n");
 }
 
-void stats_print(const struct stats_text *c)
+void stats_print_head(const struct stats_text *c)
 {
 	const struct kmeta_stats *s = c->stats;
 
 	stats_put_size(c);
 	if (s->first_offset >= 0) {
-		PUT(c, "offsets            %lld to %lld, ", (long long)s->first_offset,
+		SAY(c, "offsets            %lld to %lld, ", (long long)s->first_offset,
 		    (long long)s->last_offset);
 		if (s->last_epoch >= 0)
-			PUT(c, "epochs %d to %d, ", s->first_epoch, s->last_epoch);
+			SAY(c, "epochs %d to %d, ", s->first_epoch, s->last_epoch);
 		output_count(c->out, s->leader_changes, "leader change", "leader changes");
-		PUT(c, "\n");
+		SAY(c, "\n");
 	}
 	if (s->first_offset >= 0 && s->last_time >= 0) {
-		PUT(c, "time               ");
+		SAY(c, "time               ");
 		kmeta_print_time(c->out, s->first_time, c->flags);
-		PUT(c, " to ");
+		SAY(c, " to ");
 		kmeta_print_time(c->out, s->last_time, c->flags);
-		PUT(c, "\n");
+		SAY(c, "\n");
 	}
-	PUT(c, "metadata.version   ");
+	SAY(c, "metadata.version   ");
 	if (s->metadata_version)
 		level_put_metadata(c->out, s->metadata_version);
 	else
-		PUT(c, "not set in this log");
-	PUT(c, "\nreadable by        ");
+		SAY(c, "not set in this log");
+	SAY(c, "\nreadable by        ");
 	put_releases(c);
 	if (s->needs_unstable)
-		PUT(c, " with unstable.feature.versions.enable=true");
+		SAY(c, " with unstable.feature.versions.enable=true");
 	if (s->lowest_level) {
-		PUT(c, "; metadata.version ");
+		SAY(c, "; metadata.version ");
 		level_put_metadata(c->out, s->lowest_level);
-		PUT(c, " or later");
+		SAY(c, " or later");
 	}
-	PUT(c, "\n");
+	SAY(c, "\n");
 	if (s->open_transaction >= 0)
-		PUT(c, "transaction        open since offset %lld\n",
+		SAY(c, "transaction        open since offset %lld\n",
 		    (long long)s->open_transaction);
 	put_migration(c);
+}
+
+void stats_print_tables(const struct stats_text *c)
+{
 	put_types(c);
 	put_topics(c);
 	put_brokers(c);

@@ -14,7 +14,11 @@ struct stats_text {
 	unsigned flags; /* KMETA_SHOW_ */
 };
 
-void stats_print(const struct stats_text *c);
+/* The width of the labels in the head. */
+enum { STATS_LABEL = 19 };
+
+void stats_print_head(const struct stats_text *c);
+void stats_print_tables(const struct stats_text *c);
 
 /* Returns the state of the migration from ZooKeeper in a word. */
 const char *stats_migration(int32_t state);

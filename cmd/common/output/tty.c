@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include "../command.h"
-#include "core/print/forms.h"
 
 static const struct command_option *own_option(const struct command *command, const char *name)
 {
@@ -65,7 +64,8 @@ void common_prepare_terminal(struct common *c)
 	if (!columns_open(&c->out.columns, c->flags & KMETA_SHOW_COLOR))
 		return;
 	c->out.width = is_fitted && text != TEXT_TABLE ? columns_of_terminal() : 0;
-	c->flags |= is_fitted ? SHOW_FORMS : 0;
+	if (is_fitted || (prints_format(c, "table") && !c->wide))
+		c->flags |= SHOW_FORMS;
 	c->out.has_records = text == TEXT_RECORDS;
 	if (!c->no_pager && !common_is_following(c))
 		pager_choose(&c->out.pager, is_fitted && text == TEXT_TABLE);

@@ -67,7 +67,8 @@ static void put_script_preface(const struct alter *a)
 		"# add each path to ALLOW, or set MAY_DELETE=yes to approve all. If run on a "
 		"terminal, the script\n"
 		"# prompts once before adding an ALLOW ACL, removing a DENY ACL or adding "
-		"partitions.\n");
+		"partitions.\n"
+		"# Without a terminal, it applies those and all harmless changes without a prompt.\n");
 	if (a->summary.size)
 		buffer_text(out, "#\n# What it changes:\n");
 	buffer_add(out, a->summary.at, a->summary.size);

@@ -352,7 +352,7 @@ static enum kmeta_status begin_in_directory(struct history *h, struct kmeta_find
 		                                      h->options.until.kind != KMETA_POINT_START },
 			why);
 	if (status == KMETA_OK && partial_is_rewound(h->image) && h->rewound)
-		partial_describe(h->image, "", h->rewound);
+		partial_describe(h->image, "", KMETA_SHOW_UTC, h->rewound);
 	return status == KMETA_OK ? begin_with_state(h, why) : status;
 }
 

@@ -32,7 +32,14 @@ enum { LONGEST_NAME = 1000 };
 
 enum { RECENT_BROKERS = 256, WAITING_LEADERS = 256 };
 
+/* What the public struct has no room for. */
+struct whole_stats {
+	struct kmeta_stats stats;
+	struct space space;
+};
+
 struct topic_counter {
+	struct share share;
 	struct kmeta_topic_count count; /* its "name" belongs to this struct */
 	int32_t *leaders;               /* by partition; NO_LEADER also if it is unknown */
 	size_t room, elections;         /* the records that named a leader justify the room */
@@ -59,6 +66,9 @@ struct controller {
 struct counter {
 	struct kmeta_stat_options options;
 	struct kmeta_stats *stats;
+	struct space *space;
+	struct share *last_share; /* of the last record's type */
+	int64_t batch_bytes;      /* of the current batch */
 	struct stat_choice choice;
 	bool is_wanted; /* the current record counts; the others only tell names and leaders */
 	struct kmeta_batch
@@ -115,7 +125,8 @@ static bool note_release(struct counter *c, const struct ahead_record *r)
 	return record_keep_readers(&c->releases.unstable, r, &c->trial);
 }
 
-static bool count_type(struct counter *c, const struct kmeta_schema *schema, int64_t bytes)
+static bool count_type(struct counter *c, const struct kmeta_schema *schema,
+                       const struct kmeta_record *record)
 {
 	struct kmeta_stats *stats = c->stats;
 	size_t i = c->last_type;
@@ -138,7 +149,8 @@ static bool count_type(struct counter *c, const struct kmeta_schema *schema, int
 			note_level(c, schema);
 	}
 	stats->types[i].count.records++;
-	stats->types[i].count.bytes += bytes;
+	stats->types[i].count.bytes += (int64_t)record->value.size;
+	c->last_share = space_count_type(c->space, schema, record);
 	return true;
 }
 
@@ -194,8 +206,24 @@ static struct topic_counter *count_topic_record(struct counter *c, const uint8_t
 	if (topic && c->is_wanted) {
 		topic->count.count.records++;
 		topic->count.count.bytes += (int64_t)record->value.size;
+		space_count_topic(c->space, &topic->share, record);
 	}
 	return topic;
+}
+
+/* A config has only the name of its topic. */
+static bool count_config(struct counter *c, const struct kmeta_record *record)
+{
+	const struct kmeta_topic_count topic = { .name = fields_bytes(c->fields, "resourceName") };
+	struct share *share;
+
+	if (!c->is_wanted || fields_integer(c->fields, "resourceType", 0) != RESOURCE_TOPIC ||
+	    !topic.name.size || topic.name.size > LONGEST_NAME)
+		return true;
+	share = space_of_topic(c->space, &topic);
+	if (share)
+		space_count_topic(c->space, share, record);
+	return share;
 }
 
 static bool count_topic(struct counter *c, const struct kmeta_record *record)
@@ -204,7 +232,7 @@ static bool count_topic(struct counter *c, const struct kmeta_record *record)
 	struct topic_counter *topic;
 
 	if (!id)
-		return true;
+		return record->type != KMETA_CONFIG_RECORD || count_config(c, record);
 	topic = count_topic_record(c, id->value.bytes.data, record);
 	return topic && (record->type != KMETA_TOPIC_RECORD ||
 	                 name_topic(topic, fields_must_have(c->fields, "name")->value.bytes));
@@ -379,7 +407,7 @@ static bool count_partition_record(struct counter *c, const struct kmeta_record 
 		(struct new_leader){ topic, (uint32_t)partition->id, leader, c->is_wanted };
 	c->waiting_count += leader != NO_LEADER_CHANGE;
 	return topic && (c->waiting_count < WAITING_LEADERS || count_leaderships(c)) &&
-	       count_type(c, partition->schema, (int64_t)record->value.size);
+	       count_type(c, partition->schema, record);
 }
 
 /* Sets "is_wanted". False: out of memory. */
@@ -413,7 +441,6 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 {
 	const struct kmeta_record *record = r->record;
 	const struct kmeta_fields *fields = r->fields;
-	const int64_t size = (int64_t)record->value.size;
 
 	if (c->choice.filter && !apply_choice(c, r))
 		return false;
@@ -429,10 +456,10 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 		struct kmeta_finding fault = *r->fault;
 
 		if (decode_defined(record, &c->trial, &fault) == KMETA_OK)
-			return count_type(c, c->trial.schema, size);
+			return count_type(c, c->trial.schema, record);
 		if (c->options.report)
 			c->options.report(c->options.context, &fault);
-		return count_type(c, NULL, size);
+		return count_type(c, NULL, record);
 	}
 	if (record_is_about_partition(record)) {
 		struct partition_record partition;
@@ -445,7 +472,7 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 			c->is_wanted && !strcmp(fields->schema->name, "LEADER_CHANGE");
 	else
 		note_state(c, record, fields);
-	return count_type(c, fields->schema, size) &&
+	return count_type(c, fields->schema, record) &&
 	       (record->control ||
 	        (count_topic(c, record) && count_broker(c, record) && note_controller(c, record)));
 }
@@ -481,8 +508,9 @@ static void count_batch(struct counter *c, const struct kmeta_batch *batch)
 		stats->last_time = batch->max_timestamp;
 }
 
-static void count_wanted_part(struct counter *c)
+static void end_counted_batch(struct counter *c)
 {
+	space_end_batch(c->space, c->batch_bytes);
 	if (c->wanted.count)
 		count_batch(c, &c->wanted);
 	c->wanted.count = 0;
@@ -492,7 +520,7 @@ static void begin_counted_batch(struct counter *c, const struct kmeta_batch *bat
 {
 	const enum kmeta_side before = c->seam.side;
 
-	count_wanted_part(c);
+	end_counted_batch(c);
 	/* After a checkpoint, the log has other offsets. */
 	if (kmeta_seam_take(&c->seam, batch) != before && before == KMETA_SIDE_CHECKPOINT)
 		c->stats->first_offset = -1;
@@ -500,6 +528,7 @@ static void begin_counted_batch(struct counter *c, const struct kmeta_batch *bat
 	if (c->choice.is_read_once && !c->has_begun && !batch_is_start(batch))
 		topics_doubt(c->choice.names, INT64_MAX);
 	c->has_begun = true;
+	c->batch_bytes = batch->size;
 	c->has_start |= !batch->base_offset;
 	if (!c->choice.filter)
 		count_batch(c, batch);
@@ -522,6 +551,8 @@ static void count_no_op_run(struct counter *c)
 	c->stats->types[c->last_type].count.records += run.count;
 	c->stats->types[c->last_type].count.bytes +=
 		run.count * (int64_t)c->steps.record.record->value.size;
+	c->last_share->count.records += run.count;
+	c->last_share->count.bytes += run.size;
 	count_size(c->stats, NO_OP_BATCH, run.count);
 	stat_count_time(&c->times, &run);
 }
@@ -544,7 +575,7 @@ static enum kmeta_status count_log(struct counter *c)
 		if (step == STEP_DAMAGE && c->options.report)
 			c->options.report(c->options.context, c->why);
 	}
-	count_wanted_part(c);
+	end_counted_batch(c);
 	if (!count_leaderships(c))
 		return finding_memory(c->why);
 	return step == STEP_END ? KMETA_OK : KMETA_FAILED;
@@ -598,6 +629,7 @@ static bool list_topics(struct counter *c, const struct kmeta_topics *names)
 		return false;
 	FOR_EACH_VALUE (struct topic_counter, topic, &c->topics) {
 		struct kmeta_bytes name = { 0 };
+		struct share *share;
 
 		if (!topic->count.count.records)
 			continue;
@@ -605,6 +637,11 @@ static bool list_topics(struct counter *c, const struct kmeta_topics *names)
 			name = kmeta_topics_name(names, topic->count.id);
 		if (name.data && !name_topic(topic, name))
 			return false;
+		share = space_of_topic(c->space, &topic->count);
+		if (!share)
+			return false;
+		share->count.records += topic->share.count.records;
+		share->count.bytes += topic->share.count.bytes;
 		stats->topics[stats->topics_count++] = topic->count;
 		topic->count.name.data = NULL;
 	}
@@ -793,6 +830,11 @@ static void release_counter(struct counter *c)
 	kmeta_fields_release(&c->trial);
 }
 
+const struct space *stat_space(const struct kmeta_stats *stats)
+{
+	return &((const struct whole_stats *)stats)->space;
+}
+
 void kmeta_stats_free(struct kmeta_stats *stats)
 {
 	if (!stats)
@@ -805,6 +847,7 @@ void kmeta_stats_free(struct kmeta_stats *stats)
 	free(stats->migrating_brokers);
 	free(stats->unready_controllers);
 	free(stats->checkpoints);
+	space_release(&((struct whole_stats *)stats)->space);
 	free(stats);
 }
 
@@ -854,9 +897,10 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 
 	if (status != KMETA_OK)
 		return status;
-	c.stats = calloc(1, sizeof(*c.stats));
+	c.stats = calloc(1, sizeof(struct whole_stats));
 	if (!c.stats)
 		return finding_memory(why);
+	c.space = &((struct whole_stats *)c.stats)->space;
 	c.seed = (uint64_t)(uintptr_t)c.stats;
 	*c.stats = (struct kmeta_stats){ .first_offset = -1,
 		                         .last_offset = -1,
@@ -886,6 +930,7 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 	if (status == KMETA_OK) {
 		stat_tell_times(&c.times, c.stats);
 		name_releases(&c);
+		space_finish(c.space);
 		array_sort(c.stats->types, c.stats->types_count, sizeof(*c.stats->types),
 		           by_type_bytes);
 		*stats = c.stats;

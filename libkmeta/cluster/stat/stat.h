@@ -3,7 +3,7 @@
 #ifndef KMETA_STAT_STAT_H
 #define KMETA_STAT_STAT_H
 
-#include "kmeta/stat.h"
+#include "cluster/stat/stat_space.h"
 
 struct stat_choice {
 	struct kmeta_filter *filter; /* NULL: all records count */
@@ -19,5 +19,8 @@ struct stat_choice {
 KMETA_CHECKED enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
                                             const struct kmeta_stat_options *options,
                                             struct stat_choice choice, struct kmeta_finding *why);
+
+/* Returns the space that the records of these statistics take in their files. */
+const struct space *stat_space(const struct kmeta_stats *stats);
 
 #endif

@@ -7,10 +7,10 @@
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/print/forms.h"
 #include "core/print/scalar.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
-#include "core/select/timestamp.h"
 
 void partial_begin(struct kmeta_image *image, int64_t offset)
 {
@@ -54,21 +54,21 @@ unsigned partial_kinds(const struct kmeta_image *image)
 }
 
 enum kmeta_status partial_describe(const struct kmeta_image *image, const char *advice,
-                                   struct kmeta_finding *why)
+                                   unsigned flags, struct kmeta_finding *why)
 {
 	finding_set(
 		why, KMETA_MISSING_RECORDS,
 		"some values are unknown before the oldest snapshot; the state is complete from @%lld (%s)%s",
 		(long long)image->rewound.complete.end_offset,
-		time_text(image->rewound.complete.timestamp).at, advice);
+		form_time(image->rewound.complete.timestamp, flags).at, advice);
 	return KMETA_FAILED;
 }
 
 enum kmeta_status partial_refuse(const struct kmeta_image *image, struct kmeta_finding *why)
 {
-	return partial_is_rewound(image)
-	               ? partial_describe(image, "; a complete state is required", why)
-	               : KMETA_OK;
+	return partial_is_rewound(image) ? partial_describe(image, "; a complete state is required",
+	                                                    KMETA_SHOW_UTC, why)
+	                                 : KMETA_OK;
 }
 
 /* NULL: out of memory. */

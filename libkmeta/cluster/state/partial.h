@@ -34,7 +34,7 @@ unsigned partial_kinds(const struct kmeta_image *image);
 
 /* Says from when a rewound state is complete. "advice" is appended. */
 enum kmeta_status partial_describe(const struct kmeta_image *image, const char *advice,
-                                   struct kmeta_finding *why);
+                                   unsigned flags, struct kmeta_finding *why);
 
 /* FAILED, with a message, if the state is rewound: for answers that depend on every value. */
 KMETA_CHECKED enum kmeta_status partial_refuse(const struct kmeta_image *image,

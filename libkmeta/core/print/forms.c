@@ -11,13 +11,13 @@
 
 enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE, DAY = 24 * HOUR, KIB = 1024 };
 
-struct form form_duration(int64_t milliseconds)
+struct form_text form_duration(int64_t milliseconds)
 {
 	static const struct {
 		int64_t ms;
 		const char *name;
 	} units[] = { { DAY, "d" }, { HOUR, "h" }, { MINUTE, "m" }, { SECOND, "s" }, { 1, "ms" } };
-	struct form form = { "0s" };
+	struct form_text form = { "0s" };
 	size_t size = 0;
 
 	for (size_t i = 0; i < COUNT(units); milliseconds %= units[i++].ms)
@@ -28,13 +28,13 @@ struct form form_duration(int64_t milliseconds)
 	return form;
 }
 
-struct form form_size(int64_t bytes)
+struct form_text form_size(int64_t bytes)
 {
 	const int power = bytes < KIB ? 0 : (63 - __builtin_clzll((uint64_t)bytes)) / 10;
 	const int tenths =
 		power ? (int)((double)bytes * 10 / (double)(INT64_C(1) << 10 * power) + 0.5) : 0;
 	const char prefix = " KMGTPE"[power];
-	struct form form;
+	struct form_text form;
 
 	if (!power)
 		snprintf(form.at, sizeof(form.at), "%lld byte%s", (long long)bytes,
@@ -46,10 +46,10 @@ struct form form_size(int64_t bytes)
 	return form;
 }
 
-struct form form_time(int64_t milliseconds, unsigned flags)
+struct form_text form_time(int64_t milliseconds, unsigned flags)
 {
 	const struct time_text whole = time_text_in(milliseconds, flags & KMETA_SHOW_UTC);
-	struct form form;
+	struct form_text form;
 
 	snprintf(form.at, sizeof(form.at), "%.*s",
 	         (int)strcspn(whole.at, flags & SHOW_FORMS ? "." : ""), whole.at);

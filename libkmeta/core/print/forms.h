@@ -12,18 +12,18 @@ enum {
 };
 
 /* A text for one expression, as in printf("%s", form_size(bytes).at). */
-struct form {
+struct form_text {
 	char at[48];
 };
 
 /* Returns "1d6h" or "500ms". It is exact; names_put_span() rounds. */
-struct form form_duration(int64_t milliseconds);
+struct form_text form_duration(int64_t milliseconds);
 
 /* Returns "512 bytes" or "70.6 MiB". */
-struct form form_size(int64_t bytes);
+struct form_text form_size(int64_t bytes);
 
 /* Returns "2026-12-09T23:59:59" with SHOW_FORMS, and otherwise adds milliseconds and zone. */
-struct form form_time(int64_t milliseconds, unsigned flags);
+struct form_text form_time(int64_t milliseconds, unsigned flags);
 
 /*
  * Appends " (7d)" or " (1 GiB)" if the text from "start" on is a number, and the name of its config

@@ -165,8 +165,8 @@ bool text_any_word_holds(const char *part)
 		                              "-Infinity", "UNKNOWN",   "tag",     "folded",
 		                              "down",      "up to",     "offset",  SECRET_HIDDEN,
 		                              "(none)",    "(removed)", "(empty)", "(default)",
-		                              "(all)" };
-	bool holds = false;
+		                              "(all)", "(unlimited)" };
+	bool holds = !part[strspn(part, "0123456789dhmsDHMS")]; /* a duration */
 
 	for (size_t i = 0; i < COUNT(others); i++)
 		holds |= strcasestr(others[i], part) != NULL;

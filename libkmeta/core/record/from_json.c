@@ -282,7 +282,7 @@ static enum kmeta_status add_json_struct(const struct json_encoder *e,
 			return KMETA_FAILED;
 		plain++;
 	}
-	if (plain + tagged != json_object_size(object))
+	if (plain + tagged != json_object_size(object) && !e->record->skips_unknown_fields)
 		return refuse_json_members(e, first, count, object, "");
 	if (!e->schema->flexible)
 		return KMETA_OK;

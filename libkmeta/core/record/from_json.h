@@ -13,6 +13,7 @@ enum { CONTROL_KEY_SIZE = 4 };
 /* Set "release", and use it for any number of records. Release "value" once. */
 struct json_record {
 	size_t release; /* whose layout is tried first, where releases differ */
+	bool skips_unknown_fields;
 
 	struct kmeta_buffer value;
 	uint8_t key[CONTROL_KEY_SIZE]; /* of a control record */

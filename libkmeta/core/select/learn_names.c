@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/base/path.h"
 #include "core/log/extent.h"
 #include "core/log/logdir.h"
@@ -13,6 +14,23 @@
 #include "core/record/batch.h"
 #include "core/record/decode.h"
 #include "core/select/topics.h"
+
+static void take_deletion(const struct names *n, const struct kmeta_record *record,
+                          const struct kmeta_fields *fields)
+{
+	const struct kmeta_bytes name =
+		kmeta_topics_name(n->topics, fields_bytes(fields, "topicId").data);
+
+	if (n->lost && !name.data) {
+		if (!n->lost->count++)
+			n->lost->first_time = record->timestamp;
+		n->lost->last_time = record->timestamp;
+	}
+	if (n->deletion && name.data && bytes_equal(name, n->deletion->topic)) {
+		n->deletion->offset = record->offset;
+		n->deletion->time = record->timestamp;
+	}
+}
 
 /* False: out of memory. */
 static bool learn_batch(const struct names *n, const struct kmeta_batch *batch,
@@ -27,12 +45,8 @@ static bool learn_batch(const struct names *n, const struct kmeta_batch *batch,
 		    (n->backwards && !topics_is_creation(&record)) ||
 		    kmeta_decode(n->dialect, &record, fields, &ignored) != KMETA_OK)
 			continue;
-		if (n->lost && record.type == KMETA_REMOVE_TOPIC_RECORD &&
-		    !kmeta_topics_name(n->topics, fields_bytes(fields, "topicId").data).data) {
-			if (!n->lost->count++)
-				n->lost->first_time = record.timestamp;
-			n->lost->last_time = record.timestamp;
-		}
+		if (record.type == KMETA_REMOVE_TOPIC_RECORD)
+			take_deletion(n, &record, fields);
 		if (!kmeta_topics_learn(n->topics, &record, fields))
 			return false;
 	}
@@ -214,4 +228,20 @@ struct lost_names names_find_lost(const char *path)
 	kmeta_topics_free(n.topics);
 	logdir_release(&dir);
 	return lost;
+}
+
+struct deletion names_find_deletion(const char *path, struct kmeta_bytes topic, int64_t end_offset)
+{
+	struct deletion deletion = { .topic = topic, .offset = -1 };
+	struct kmeta_dialect dialect;
+	struct names n = { .topics = kmeta_topics_new(), .dialect = &dialect, .limit = INT64_MAX };
+
+	if (n.topics && !path_is_read_once(path) && kmeta_dialect_init(&dialect, NULL)) {
+		names_learn(&n, path, begin_of_address(path, 0));
+		n.deletion = &deletion;
+		learn_from(&n, path, false, (struct kmeta_range){ 0, end_offset - 1 });
+	}
+	kmeta_topics_free(n.topics);
+	deletion.offset = deletion.offset < end_offset ? deletion.offset : -1;
+	return deletion;
 }

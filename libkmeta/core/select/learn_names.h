@@ -13,7 +13,8 @@ struct names {
 	int64_t limit;                 /* the most bytes to read of a checkpoint, and of the log */
 	bool (*progress)(void *context, int64_t done, int64_t total); /* may be NULL */
 	void *context;
-	struct lost_names *lost; /* counts the deletions of unnamed topics; may be NULL */
+	struct lost_names *lost;   /* counts the deletions of unnamed topics; may be NULL */
+	struct deletion *deletion; /* gets the last one of its topic; may be NULL */
 };
 
 /*
@@ -34,5 +35,13 @@ struct lost_names {
 
 /* Scans a directory up to its oldest snapshot. The count is 0 for other inputs. */
 struct lost_names names_find_lost(const char *path);
+
+struct deletion {
+	struct kmeta_bytes topic;
+	int64_t offset, time; /* offset -1: none was found */
+};
+
+/* Finds the last deletion of a topic with this name before an end offset. A pipe has none. */
+struct deletion names_find_deletion(const char *path, struct kmeta_bytes topic, int64_t end_offset);
 
 #endif

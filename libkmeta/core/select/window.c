@@ -320,13 +320,20 @@ static struct log_mark known_end(const struct window *w, const struct extent *ex
 	return base;
 }
 
+/* A time of day in a lost end gets the day before, which is then further from the end than the next. */
+static bool may_mean_next_day(const struct window *w, struct log_mark end)
+{
+	return (w->needs & RANGE_OF_DAY || w->until.is_of_day) &&
+	       (double)range_in(w, KMETA_POINT_TIME).last < (double)end.time - DAY / 2.0;
+}
+
 static bool reaches_past(const struct window *w, const struct extent *extent, struct log_mark end)
 {
 	const struct kmeta_range offsets = range_in(w, KMETA_POINT_OFFSET);
 
 	if (extent->next_segment >= 0 && offsets.first >= extent->next_segment)
 		return false;
-	return w->needs & RANGE_FROM_END ||
+	return w->needs & RANGE_FROM_END || may_mean_next_day(w, end) ||
 	       (w->until.kind != KMETA_POINT_START && offsets.last >= end.offset &&
 	        range_in(w, KMETA_POINT_TIME).last >= end.time);
 }

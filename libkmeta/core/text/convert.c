@@ -47,7 +47,7 @@ struct converter {
 	struct pieces pieces;
 	struct text_batch batch;
 	int64_t batch_line, told_line, lines_in_batch;
-	bool has_record;
+	bool has_record, has_json;
 	bool is_told_empty;        /* no record of that batch was added yet */
 	bool is_told_later;        /* its position follows that of the batch before it */
 	int64_t log_end;           /* of the segments so far; 0: there was none */
@@ -454,6 +454,18 @@ static void leave_record_out(struct converter *c)
 	c->facts->cut_offset = c->file.next_offset > 0 ? c->file.next_offset : 0;
 }
 
+/* True if the record failed only for fields that a later release or another distribution has added. */
+static bool encode_known_fields(struct converter *c, const json_t *record)
+{
+	struct kmeta_finding ignored; /* the first failure tells more */
+	bool is_encoded;
+
+	c->batch.record.skips_unknown_fields = true;
+	is_encoded = json_record_encode(&c->batch.record, record, &ignored) == KMETA_OK;
+	c->batch.record.skips_unknown_fields = false;
+	return is_encoded;
+}
+
 static enum kmeta_status take_text_record(struct converter *c, struct text_item *item,
                                           struct kmeta_bytes piece)
 {
@@ -472,10 +484,13 @@ static enum kmeta_status take_text_record(struct converter *c, struct text_item 
 	c->file.has_data = c->has_record = true;
 	if (json_record_encode(&c->batch.record, record, c->why) == KMETA_OK)
 		return add_text_record(c, item, piece);
-	if (c->batch.record.is_unknown)
-		c->why->code = KMETA_UNKNOWN_RECORD;
+	item->is_partial = encode_known_fields(c, record);
+	if (item->is_partial || c->batch.record.is_unknown)
+		c->why->code = item->is_partial ? KMETA_UNKNOWN_VERSION : KMETA_UNKNOWN_RECORD;
 	if (report_bad_line(c, item, piece) != KMETA_OK)
 		return KMETA_FAILED;
+	if (item->is_partial)
+		return add_text_record(c, item, piece);
 	keep_first_line(&c->facts->excerpt_line, c->pieces.line);
 	if (c->batch.record.is_unknown && c->conversion->adds_placeholders)
 		return add_placeholder(c, MADE_NO_OP, item->offset);
@@ -533,6 +548,7 @@ static enum kmeta_status convert_pieces(struct converter *c)
 	while ((status = pieces_next(&c->pieces, &piece, c->why)) == KMETA_OK) {
 		struct text_item item;
 
+		c->has_json |= *piece.data == '{';
 		status = text_item_parse(&item, piece, c->why);
 		if (status != KMETA_OK)
 			status = report_bad_line(c, &item, piece);
@@ -568,9 +584,11 @@ enum kmeta_status text_convert(struct text_conversion *conversion, struct kmeta_
 		status = refuse_at_line(why, c.pieces.line);
 	if (status == KMETA_OK && (!c.facts->batches || !c.has_record) &&
 	    !(c.facts->failure_line && c.facts->files))
-		status = finding_refuse(why, KMETA_NOT_A_LOG, NULL,
-		                        "the dump has no decoded records; rerun kafka-dump-log "
-		                        "with --cluster-metadata-decoder");
+		status = finding_refuse(
+			why, KMETA_NOT_A_LOG, NULL,
+			c.has_json ? "the dump has no valid records"
+				   : "the dump has no decoded records; rerun kafka-dump-log "
+				     "with --cluster-metadata-decoder");
 	if (c.file.fd >= 0)
 		close(c.file.fd);
 	kmeta_buffer_release(&c.file.bytes);

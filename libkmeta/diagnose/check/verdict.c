@@ -189,6 +189,8 @@ static void judge_role(struct verdict *v, const struct kmeta_start *start, int r
 	v->needs_unstable |= outlook == OUTLOOK_CONDITION;
 	if (!is_worst_outlook(v, start, outlook))
 		return;
+	v->first_able = r->first_release;
+	v->last_able = r->last_release;
 	if (outlook == OUTLOOK_CONDITION) {
 		SAY(v,
 		    "Kafka %s can start from it only with unstable.feature.versions.enable=true: %s",

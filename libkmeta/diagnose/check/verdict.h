@@ -31,6 +31,8 @@ struct verdict {
 	/* Of the worst directory. */
 	enum outlook outlook;
 	struct kmeta_buffer consequence;
+	const char *first_able,
+		*last_able; /* the releases that start, if others do not; may be NULL */
 
 	/* Of all directories. */
 	bool refuses[KMETA_AS_COUNT];

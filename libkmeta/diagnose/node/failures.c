@@ -46,7 +46,8 @@
 	"'kmeta DIR' to see what can be recovered"
 #define OLDER_CHECKPOINT    "move the file aside, provided that an older snapshot and all later segments are intact"
 #define LET_OTHERS_LEAD     "stop this node, and do not restart it until the other voters have elected a leader"
-#define RELEASE_BEFORE      "roll back to the previous Kafka release"
+#define RELEASE_BEFORE      "run the Kafka release that last worked on this node"
+#define RELEASE_THAT_CAN    "run a Kafka release that can start from this directory; 'kmeta DIR' names them"
 #define ONE_SERVER          "stop every Kafka process using this directory, and back up the directory before " \
 	"restarting"
 #define RELIEVE_IT          "check CPU, memory, GC pauses and disk latency on this controller; do not change any " \
@@ -237,9 +238,9 @@ static const struct failure failures[] = {
 
 	/* ---- records ---- */
 	{ STOPS(WRONG_RELEASE, RECORDS), "No MetadataVersion with", NULL, "3.6 3.9 4.3",
-	  "this release does not support the cluster's metadata.version", .cure = RELEASE_BEFORE },
+	  "this release does not support the cluster's metadata.version", .cure = RELEASE_THAT_CAN },
 	{ STOPS(WRONG_RELEASE, RECORDS), "Tried to apply FeatureLevelRecord *only supports versions", NULL, "4.2",
-	  "this release does not support one of the cluster's feature levels", .cure = RELEASE_BEFORE },
+	  "this release does not support one of the cluster's feature levels", .cure = RELEASE_THAT_CAN },
 	{ STOPS(WRONG_RELEASE, RECORDS), "Metadata has been lost because the following could not be represented", NULL, "3.9",
 	  "metadata.version is too low to represent the metadata; either the version was "
 	  "downgraded or part of a snapshot was lost",
@@ -286,7 +287,7 @@ static const struct failure failures[] = {
 	  "recover --ignore", .is_common = true },
 	{ STOPS(REFUSED_SETTING, PARTITION), "Invalid value * for configuration", "Error starting LogManager", "3.9 4.3",
 	  "a topic has a config that this release rejects",
-	  .cure = "roll back to the previous Kafka release, and change the value with "
+	  .cure = RELEASE_BEFORE ", and change the value with "
 	  "kafka-configs.sh", .is_common = true },
 
 	/* ---- the format step ---- */

@@ -29,7 +29,7 @@ static const struct verdict_row {
 	[FOLDER_LEFT_ASIDE] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_MARKED, NULL,
 	                        "marked as stray, and not assigned to this broker" },
 	[FOLDER_WITHOUT_LOG] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
-	                         "no metadata log was found, so " PUTS_ASIDE },
+	                         "no metadata log was given; if the node has none, " PUTS_ASIDE },
 	[FOLDER_COPY] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
 	                  "the topic ID belongs to a different topic: the directory was copied "
 	                  "or renamed" },

@@ -159,10 +159,11 @@ struct quorum {
 	enum trouble trouble;
 	size_t troubled; /* the disk that it is about, or else the one that says most */
 	struct kmeta_buffer headline;
-	bool has_doubts;                   /* without any trouble, it is not known to be clean */
-	bool tops_verdicts;                /* it says more than the verdicts on the single disks */
-	struct kmeta_buffer remarks;       /* what does not fit, one line each */
-	struct kmeta_buffer asides;        /* the same for what is no fault */
+	struct kmeta_buffer sequel;  /* lines about the cluster, if the headline finds no fault */
+	bool has_doubts;             /* without any trouble, it is not known to be clean */
+	bool tops_verdicts;          /* it says more than the verdicts on the single disks */
+	struct kmeta_buffer remarks; /* what does not fit, one line each */
+	struct kmeta_buffer asides;  /* the same for what is no fault */
 	const struct kmeta_causes *causes; /* of the newest state; may be NULL. Borrowed */
 	size_t bad_causes;                 /* the first ones are worse than notes */
 };
@@ -281,7 +282,7 @@ void quorum_give_verdict(struct quorum *q);
 /* Completes a first line: with the damaged disks that it does not name, and who must not start. */
 void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line);
 
-/* Takes the problems of the cluster, and names the worst in the headline. */
+/* Takes the problems of the cluster, and names the worst in the sequel. */
 void quorum_take_causes(struct quorum *q, const struct kmeta_causes *causes);
 
 /* Does so for the disk with the newest log. Brokers that went down with it are no problem. */

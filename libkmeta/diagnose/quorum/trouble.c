@@ -393,10 +393,10 @@ void quorum_take_causes(struct quorum *q, const struct kmeta_causes *causes)
 	if (!q->bad_causes || !q->headline.size || q->trouble != TROUBLE_NONE)
 		return;
 	cause = kmeta_causes_at(causes, 0);
-	HEADLINE(q, "; %s the cluster has %s%s",
-	         q->count && q->standings->verdict.outlook > OUTLOOK_NEW ? "also," : "but",
-	         cause_is_brief(cause) ? "a problem: " : "problems",
-	         cause_is_brief(cause) ? cause->message : "");
+	if (cause_is_brief(cause))
+		buffer_format(&q->sequel, "the cluster has a problem: %s\n", cause->message);
+	else
+		buffer_text(&q->sequel, "the cluster has problems\n");
 }
 
 static bool is_any_running(const struct quorum *q)
@@ -419,12 +419,13 @@ void quorum_take_causes_of(struct quorum *q, struct disk *log)
 	for (size_t n = 0; log->causes && !log->info.brokers && n < q->count; n++)
 		causes_await_broker(log->causes, q->at[n]->node_id);
 	if (is_stopped && q->headline.size && q->trouble == TROUBLE_NONE) {
-		HEADLINE(q, "; it was stopped");
+		buffer_text(&q->sequel, "Kafka was stopped");
 		if (log->info.last_time > 0 && age >= TWO_DAYS) {
-			HEADLINE(q, " ");
-			names_put_span(&q->headline, age);
-			HEADLINE(q, " ago");
+			buffer_char(&q->sequel, ' ');
+			names_put_span(&q->sequel, age);
+			buffer_text(&q->sequel, " ago");
 		}
+		buffer_char(&q->sequel, '\n');
 	}
 	for (size_t n = 0; log->causes && n < q->count; n++)
 		q->remarks.failed |= !causes_borrow(log->causes, q->disks.at[n]->causes);

@@ -8,6 +8,7 @@
 #include "core/base/quote.h"
 #include "core/log/foreign.h"
 #include "core/print/scalar.h"
+#include "core/record/releases.h"
 #include "repair/plan/cure_faults.h"
 #include "repair/plan/trial.h"
 
@@ -211,6 +212,22 @@ static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
 	SAY(p, ". To re-add the node as a voter, see 'kmeta help recovery'");
 }
 
+static void advise_release(struct plan *p, const struct verdict *verdict)
+{
+	if (!verdict->first_able) {
+		plan_add(p, DO_CHANGE_RELEASE, -1,
+		         "run the Kafka release that last worked on this node");
+		return;
+	}
+	plan_add(p, DO_CHANGE_RELEASE, -1, "run Kafka %s", verdict->first_able);
+	if (verdict->last_able != verdict->first_able)
+		SAY(p, " to %s", verdict->last_able);
+	if (strcmp(verdict->last_able, release_series(KAFKA_NEWEST)) != 0)
+		SAY(p, ", and raise the outdated feature levels before you upgrade Kafka");
+	else
+		SAY(p, ". To return to an older release, see 'kmeta help recovery'");
+}
+
 /* For what is no node's directory, and for doubts: kmeta-verify has the details. */
 static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 {
@@ -227,9 +244,7 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 		return;
 	}
 	if (cure_is_needed(&q->standings[n], CURE_RELEASE)) {
-		plan_add(p, DO_CHANGE_RELEASE, -1,
-		         "roll back to the previous Kafka release, and use it to upgrade any "
-		         "outdated feature levels");
+		advise_release(p, &q->standings[n].verdict);
 		return;
 	}
 	for (size_t i = 0;

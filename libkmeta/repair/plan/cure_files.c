@@ -313,12 +313,12 @@ static bool ask_about_twins(struct plan *p, const struct quorum *q)
 {
 	for (size_t n = 0; n < q->count; n++)
 		if (is_curable(q, n) && cure_is_needed(&q->standings[n], CURE_TWIN)) {
-			plan_add(p, DO_COMPARE, q->at[n]->node_id,
-			         "do not change anything yet. Rerun kmeta with only the "
-			         "directories in node %d's log.dirs. If both directories are "
-			         "listed there, move the partition copy with fewer records out "
-			         "of its log directory",
-			         q->at[n]->node_id);
+			plan_add(
+				p, DO_COMPARE, q->at[n]->node_id,
+				"do not change anything yet. Rerun kmeta without those of node %d's directories "
+				"that are in neither its log.dirs nor its metadata.log.dir. If both directories are "
+				"listed there, move the partition copy with fewer records out of its log directory",
+				q->at[n]->node_id);
 			return false;
 		}
 	return true;

@@ -278,8 +278,8 @@ static void put_script_head(struct kmeta_buffer *out, const struct plan *p,
 		"those listed below)\n"
 		"#     sh SCRIPT undo [DIR...]     reverts everything, unless Kafka has accepted "
 		"writes\n"
-		"# The script will not modify a directory that it was not generated for, or that "
-		"Kafka is using.\n"
+		"# The script will not modify a directory that it was not generated for.\n"
+		"# Stop Kafka first: the script cannot see a server in another container or on another host.\n"
 		"# Nothing is deleted: old files are moved to DIR/" ASIDE_PREFIX
 		"NUMBER on the same volume, where Kafka\n"
 		"# ignores them. If the script is interrupted, run it again.\n"

@@ -102,9 +102,9 @@ static void say_missing_nodes(struct recovery *s, const struct node_set *control
 		", which may have newer records. Run this on each of those hosts, with DIR set "
 		"to its log directory:\n"
 		"     kmeta info -v \"$DIR\"\n"
-		"  If a log extends past epoch %d, offset %lld, copy that directory and add it "
+		"  If a log's last epoch is above %d, or is %d with offsets above %lld, copy that directory and add it "
 		"to the inputs.\n",
-		end.epoch, (long long)end.end_offset - 1);
+		end.epoch, end.epoch, (long long)end.end_offset - 1);
 }
 
 static void explain_missing(struct recovery *s)

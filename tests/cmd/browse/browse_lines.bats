@@ -183,6 +183,6 @@ load ../browse_terminal
 
 @test "a removed ACL is described, and a search finds it" {
 	press '/User:bob<Enter>n' 160x24
-	shows '^ +290 .* deny User:bob '
+	shows '^ +290 .* User:bob deny '
 	shows '^ offset 290 '
 }

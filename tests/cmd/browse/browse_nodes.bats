@@ -191,5 +191,5 @@ PYTHON
 	shows ': diverges at offset|no batches in common'
 	checkpoint=$(echo testdata/real/kraft-4.3-full/node-1/*/*580*.checkpoint)
 	press '=3j' 100x24 "$quorum/node-1" "$checkpoint"
-	shows '^── .* > logs side by side'
+	shows '^── logs side by side'
 }

@@ -134,8 +134,8 @@ readable() {
 		assert len(behind) == 1, behind
 		for color in colors:
 		    assert contrast(lightness(color), ground) >= 4.5, (color, ground)
-		    # selected lines are bold
-		    assert contrast(lightness(color), lightness(min(behind))) >= 3, (color, behind)
+		    # Dim text is plain in a selected line.
+		    assert color in (242, 246) or contrast(lightness(color), lightness(min(behind))) >= 4.5, (color, behind)
 	END
 }
 
@@ -150,6 +150,11 @@ readable() {
 	screens_in xterm dark
 	grep -q $'\e\\[[0-9;]*33m' screens
 	run ! grep -qE $'\e\\[([0-9]+;)*(34|38;5;[0-9]+)m' screens
+}
+
+@test "themes: an unknown background is painted, and a known one is kept" {
+	answered '' $'8j\f' | grep -aqE $'\e\\[38;5;231m\e\\[48;5;16m *\e\\[[0-9]*[XK]|48;5;16m\e\\[H'
+	run ! grep -aqE '48;5;16m.\[H' < <(answered '\x1b]11;rgb:0000/0000/0000\x07\x1b[?1;2c' $'8j\f')
 }
 
 @test "themes: by COLORFGBG, by the option, and none" {
@@ -187,7 +192,7 @@ row_of() {
 }
 
 @test "the cursor is also visible in the part without the focus" {
-	for place in 'xterm-256color dark 48;5;237' 'xterm-256color light 48;5;253' 'xterm light 4' 'xterm none 4' 'vt100 dark 4'; do
+	for place in 'xterm-256color dark 48;5;237' 'xterm-256color light 48;5;254' 'xterm light 4' 'xterm none 4' 'vt100 dark 4'; do
 		read -r term theme style <<<"$place"
 		echo "$place"
 		start 80 24 "$(within "$term" --theme="$theme" --command=':1017\<Enter\>s' "$node")"
@@ -323,7 +328,7 @@ ended() {
 	same 80x24 '<F1>' "$node"
 }
 
-@test "^C stops a long search, and the browser continues" {
+@test "^G stops a long search, and the browser continues" {
 	# Repeats the first segment with continuous offsets.
 	python3 - "$segment" 00000000000000000000.log <<'PYTHON'
 import sys
@@ -334,11 +339,11 @@ with open(sys.argv[2], 'wb') as out:
 PYTHON
 	start 80 24 "$(within xterm-256color 00000000000000000000.log)"
 	sees '^ +0 .*LEADER_CHANGE'
-	mux send-keys -t browse / n o - s u c h Enter C-c
+	mux send-keys -t browse / n o - s u c h Enter C-g
 	sees '^stopped$'
 	send '5j'
 	sees '^ offset 5  '
-	mux send-keys -t browse C-c
+	mux send-keys -t browse C-g
 	sees '^press q to quit$'
 	send '/no-such<Enter>'
 	sees '^not found: no-such$'
@@ -377,10 +382,10 @@ typed() {
 	same 100x24 '&type=TOPIC,LEADER_CHANGE<Enter>' long
 }
 
-@test "Esc and ^C cancel a waiting search or jump, and --command" {
+@test "Esc and ^G cancel a waiting search or jump, and --command" {
 	mkdir long
 	long_log long/00000000000000000000.log
-	for key in $'\e' $'\003'; do
+	for key in $'\e' $'\007'; do
 		for keys in '/no-such<Enter>' '&topic=orders<Enter>/no-such<Enter>' ':@2026-11-24T14:15:55.049Z<Enter>'; do
 			echo "$keys"
 			start 100 24 "$(ESCDELAY=20 within xterm-256color long)"

@@ -30,14 +30,28 @@ tables="topics partitions brokers controllers voters features acls configs quota
 		echo
 	done | golden tables.txt
 	for table in $tables; do
-		[ "$(on_terminal 80 "$table" "$log" | wc -L)" -le 80 ]
-		[ "$(on_terminal 60 "$table" "$log" | wc -L)" -le 60 ]
+		for width in 60 80; do
+			on_terminal $width "$table" "$log" | grep -v "^kmeta $table: " >rows
+			[ "$(wc -L <rows)" -le $width ]
+			[ "$(wc -l <rows)" -eq "$(kmeta "$table" "$log" | wc -l)" ]
+		done
 	done
 }
 
-@test "a narrow table loses no word" {
+@test "a table says that it was cut, and --wide and --columns are not cut" {
 	need_terminal
-	diff <(on_terminal 30 acls "$log" | sed '1d; s/^    [a-z]*://' | xargs -n 1) <(kmeta acls "$log" | sed 1d | xargs -n 1)
+	[[ $(on_terminal 30 acls "$log") == *'the table was cut to fit; --wide prints all of it' ]]
+	diff <(on_terminal 30 acls --wide "$log") <(kmeta acls --wide "$log")
+	diff <(on_terminal 30 topics --columns=topic,id,problems "$log" | sed 1d | xargs) \
+		<(kmeta topics --columns=topic,id,wrong "$log" | sed 1d | xargs)
+}
+
+@test "a terminal gets ACLs by principal and resource" {
+	need_terminal
+	on_terminal 200 acls --columns=principal,resource --no-headers "$log@289" | tr -s ' ' >shown
+	kmeta acls --columns=principal,resource --no-headers "$log@289" | tr -s ' ' >piped
+	LC_ALL=C sort piped | diff - shown
+	run ! cmp -s piped shown
 }
 
 @test "columns line up on a terminal, beside wide and long names, and without a locale" {

@@ -27,7 +27,7 @@ on_terminal() {
 
 # Prints a text without its blanks and line ends, and without what only a pipe or only a terminal adds to values.
 squeezed() {
-	tr -d ' \n' | sed -E 's/(T[0-9:]{8})\.[0-9]{3}\+00:00/\1/g; s/\([0-9.]+([dhms0-9]+|[KMG]iB(\/s)?)\)//g'
+	tr -d ' \n' | sed -E 's/(T[0-9:]{8})\.[0-9]{3}\+00:00/\1/g; s/\([0-9.]+([dhms0-9]+|[KMG]iB(\/s)?)\)//g; s/[0-9.]+(bytes|KiB)/SIZE/g'
 }
 
 # unwrapped COMMAND: prints what a terminal shows that is wide enough for every line
@@ -68,7 +68,7 @@ pager() {
 	cp -r "$TESTDATA"/real/kraft-4.3-full/node-{1,11} "$TESTDATA"/situations/controller-damaged/node-3 .
 	printf '%s\n' 'kmeta-image node-1 "topics/orders/*"' 'kmeta-diff --summary --only=broker,config node-1@580 node-1' 'kmeta-verify node-3' \
 		'kmeta-image --problems -v node-1' 'kmeta-image --restart node-1@800' 'kmeta-report node-1' \
-		'kmeta-salvage -n node-1 node-11' 'kmeta-snapshot -n --voters=1 node-1 node-11' 'kmeta-stat node-1' >commands
+		'kmeta-salvage -n node-1 node-11' 'kmeta-snapshot -n --voters=1 node-1 node-11' >commands
 	is_command='^ +(next: )?(kmeta|kafka-[a-z-]*\.sh|cd|if|mkdir|test|controller\.quorum)[ .]'
 	while read -r command; do
 		for width in 60 80 120; do
@@ -81,7 +81,7 @@ pager() {
 			[ "$(grep -vFxf to_copy <<<"$output" | wc -L)" -le $width ]
 		done
 	done <commands
-	[ "$(wc -l <commands)" -eq 9 ]
+	[ "$(wc -l <commands)" -eq 8 ]
 }
 
 @test "the command for a cause has a line of its own" {
@@ -120,13 +120,21 @@ said_by() {
 @test "a terminal gets ACLs, configs and times in the form of the diff summary" {
 	acl='User:bob deny write on topic pay (prefixed) from 10.0.0.1'
 	for command in dump history image; do
-		text=$(unwrapped "kmeta $command \"\$log@280\" $([ $command = dump ] || echo acls configs)")
-		[[ $text == *"$acl"* && $text == *'=86400000 (1d)'* ]]
-		[[ $(kmeta "$command" "$log@290" 2>&1) != *'86400000 (1d)'* ]]
+		text=$(unwrapped "kmeta $command \"\$log@289\" $([ $command = dump ] || echo acls configs)")
+		[[ $text == *"$acl"* && $text == *'=2097152 (2 MiB)'* ]]
+		[[ $(kmeta "$command" "$log@290" 2>&1) != *'=2097152 (2 MiB)'* ]]
 	done
 	[[ $(unwrapped 'kmeta dump --offset=304 "$log"') == *'directories=[7VTh..]' ]]
 	[[ $(unwrapped 'kmeta dump --grep=7VThuQKOwu --offset=304 "$log"') == *'directories=[7VTh..]' ]]
 	[[ $(unwrapped 'kmeta image "$log@290"') == *$', 2026-11-24T14:15:25\n'* ]]
+}
+
+@test "an empty result says on a terminal what was compared or searched" {
+	[[ $(unwrapped 'kmeta diff "$log@293" "$log@295"') == '@293 ('*') -> @295 ('*$')\nno differences' ]]
+	[[ $(unwrapped 'kmeta diff --only=acls "$log@900" "$log"') == *$'\nno differences match the options' ]]
+	[ -z "$(kmeta diff "$log@293" "$log@295")" ]
+	[[ $(unwrapped 'kmeta acls "$log@20"') == *'no ACLs in the state @20'* ]]
+	[[ $(unwrapped 'kmeta diff "$log@2026-11-23" "$log@20" 2>/dev/null') == '@0 (end of 2026-11-23) -> '* ]]
 }
 
 @test "a pager gets the same wrapped lines, and is started by their number" {

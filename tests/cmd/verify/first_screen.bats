@@ -16,12 +16,12 @@ PATH=$KMETA_BIN:$PATH
 	done | golden first_screens.txt
 }
 
-@test "no screen of one disk has more than 24 lines, and a healthy one has 3" {
+@test "no screen of one disk has more than 24 lines, and a healthy one has the facts" {
 	while read -r disk; do
 		[ "$(kmeta "$disk" | wc -l)" -le 24 ]
 	done < <(find "$TESTDATA/" -name meta.properties -printf '%h\n')
 	run -0 kmeta "$TESTDATA/situations/healthy-controller/node-1"
-	[ ${#lines[@]} = 3 ]
+	[ "$(cut -d' ' -f1 <<<"$output" | paste -sd' ')" = 'clean:  cluster version brokers topics quorum history  all' ]
 }
 
 @test "a command wins over a directory, and a misspelled one is no address" {
@@ -50,7 +50,7 @@ PATH=$KMETA_BIN:$PATH
 	run -0 kmeta image --strict --problems=open-transaction "$disk"
 	run -2 kmeta image --problems=fenced "$disk"
 	run -0 kmeta report "$disk"
-	[[ $output == *"error: rack b is down since"* ]]
+	[[ $output == *"error: rack b is down (since"* ]]
 }
 
 @test "a controller that is gone: the cure depends on metadata.version" {
@@ -63,7 +63,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a running quorum" {
 	serve
 	run -0 kmeta "$at"
-	[[ $output == "running: controller 1 is the leader, and 3 of 3 voters are caught up; but the cluster has a problem: all brokers are down"*"first: start brokers 11, 12"* ]]
+	[[ $output == "running: controller 1 is the leader, and 3 of 3 voters are caught up"$'\n'"the cluster has a problem: all brokers are down"*"first: start brokers 11, 12"* ]]
 	kmeta -o json "$at" | jq -e '.summary | .quorum.leader == 1 and .causes[0].cause == "brokers"'
 	serve --lag 20000
 	run -1 kmeta "$at"

@@ -40,7 +40,7 @@ first() {
 	has "metadata.version 29 (4.2-IV1), kraft.version 1, 2 brokers, 44 topics, 143 partitions"
 	has "3  Cc3Cc3Cc3Cc3Cc3Cc3Cc3A  CONTROLLER://localhost:19107  (this node)"
 	has "all is well: this node is one of 2 voters"
-	has "it was stopped"
+	has "Kafka was stopped"
 	info "$quorum/node-1"
 	has ": the node is an observer"
 	# The metadata directory has the same result.
@@ -53,9 +53,9 @@ first() {
 @test "which nodes can be elected, how they voted, and which records would be lost" {
 	info "$cases"/who-can-be-elected/node-{1,2,3}
 	[ "$status" -eq 0 ]
-	[[ ${lines[2]} =~ ^' '+1' '+1' '+16' '+12' '+-' '+3' '+yes' '+no,\ 1\ of\ 3 ]]
-	[[ ${lines[3]} =~ ^' '+2' '+4' '+22' '+11' '+-' '+-' '+yes' '+yes,\ 3\ of\ 3 ]]
-	[[ ${lines[4]} =~ ^' '+3' '+1' '+26' '+12' '+-' '+3' '+yes' '+yes,\ 2\ of\ 3 ]]
+	[[ ${lines[3]} =~ ^' '+1' '+1' '+16' '+12' '+-' '+3' '+yes' '+no,\ 1\ of\ 3 ]]
+	[[ ${lines[4]} =~ ^' '+2' '+4' '+22' '+11' '+-' '+-' '+yes' '+yes,\ 3\ of\ 3 ]]
+	[[ ${lines[5]} =~ ^' '+3' '+1' '+26' '+12' '+-' '+3' '+yes' '+yes,\ 2\ of\ 3 ]]
 	has "voters [1,2,3] (from quorum-state): 3 provided, 2 needed for a majority"
 	has "node 1 cannot be elected. Hypothetical result: node 2 loses offsets 16..21 (not replicated to a majority); node 3 loses offsets 16..25"
 	[[ $("$KMETA_BIN/kmeta-info" "$cases"/who-can-be-elected/node-{1,2,3}) != *"cannot be elected"* ]]

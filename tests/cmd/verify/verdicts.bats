@@ -60,7 +60,7 @@ PATH=$KMETA_BIN:$PATH
 
 @test "a static quorum needs controller.quorum.voters" {
 	run -0 kmeta info "$cases/static-or-dynamic-quorum"
-	grep ', static voters ' <<<"$output"
+	grep '^quorum  *static voters ' <<<"$output"
 }
 
 @test "a voter at localhost among other hosts" {

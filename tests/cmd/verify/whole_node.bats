@@ -20,7 +20,7 @@ cured() {
 
 @test "a node that was stopped is well" {
 	run -0 kmeta data
-	[[ ${lines[0]} == "clean: "*"; it was stopped"* && ${lines[2]} == "all is well: "* && ${#lines[@]} = 3 ]]
+	[[ ${lines[0]} == "clean: "* && ${lines[1]} == "Kafka was stopped"* && ${lines[-1]} == "all is well: "* ]]
 	kmeta verify --fail-on=note data
 }
 

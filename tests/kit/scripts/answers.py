@@ -15,7 +15,7 @@ from pathlib import Path
 import situations
 
 # What depends on the clock or the path, what all scripts have, and most of the longest name.
-LEFT_OUT = {r'(?<=; it was stopped) [^;\n]* ago': '', r'^#!/bin/sh\n.*?^#\n': '', r'^# ---- the same in every .*': '',
+LEFT_OUT = {r'(?<=Kafka was stopped) [^;\n]* ago': '', r'^#!/bin/sh\n.*?^#\n': '', r'^# ---- the same in every .*': '',
             r'^PLAN=\w+\n+': '', r't{40,}': lambda name: f't{{{len(name[0])}}}'}
 # The beginnings of verdicts, losses, steps and calls. A detail may be missing if memory is short.
 GIST = re.compile(r'^(?:clean|at risk|damaged|lost:|first:|then:|\trun |\(status).{0,25}', re.MULTILINE)

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* stat_space.c: divides the bytes of each batch among the types and topics of its records. */
+#include "cluster/stat/stat_space.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/buffer.h"
+#include "core/base/search.h"
+
+/* The usual bytes of a record beside its value. */
+enum { RECORD_FRAME = 7 };
+
+static void share_take(struct share **open, struct share *share, const struct kmeta_record *record)
+{
+	if (!share->weight) {
+		share->next = *open;
+		*open = share;
+	}
+	share->weight += (int64_t)record->value.size + RECORD_FRAME;
+	share->count.records++;
+}
+
+static bool is_same_type(const struct type_share *a, const struct type_share *b)
+{
+	return a->schema == b->schema && a->type == b->type && a->version == b->version;
+}
+
+static struct type_share type_of(const struct space *s, const struct kmeta_schema *schema,
+                                 const struct kmeta_record *record)
+{
+	/* A hostile log must leave room for the known types. */
+	const bool is_unknown = !schema && !record->control && record->type >= 0 &&
+	                        !kmeta_type_name(false, record->type) &&
+	                        s->types_count < TYPE_SHARES / 2;
+
+	return (struct type_share){ .schema = schema,
+		                    .type = is_unknown ? record->type : -1,
+		                    .version = is_unknown ? record->version : -1 };
+}
+
+struct share *space_count_type(struct space *s, const struct kmeta_schema *schema,
+                               const struct kmeta_record *record)
+{
+	const struct type_share wanted = type_of(s, schema, record);
+	size_t i = s->last_type;
+
+	if (i >= s->types_count || !is_same_type(&s->types[i], &wanted))
+		for (i = 0; i < s->types_count && !is_same_type(&s->types[i], &wanted);)
+			i++;
+	/* Only hundreds of loaded definitions can fill the list. Its last row then takes the rest. */
+	if (i == TYPE_SHARES)
+		s->types[--i].schema = NULL;
+	else if (i == s->types_count)
+		s->types[s->types_count++] = wanted;
+	s->last_type = i;
+	s->weight += (int64_t)record->value.size + RECORD_FRAME;
+	share_take(&s->open_types, &s->types[i].share, record);
+	return &s->types[i].share;
+}
+
+void space_count_topic(struct space *s, struct share *topic, const struct kmeta_record *record)
+{
+	share_take(&s->open_topics, topic, record);
+}
+
+/* Rounds the running sum, so that the shares of all types add up to the bytes. */
+static void divide(struct share *share, int64_t bytes, int64_t whole)
+{
+	for (int64_t weight = 0, given = 0; share; share = share->next) {
+		const int64_t before = given;
+
+		weight += share->weight;
+		given = weight == whole ? bytes
+		                        : (int64_t)((double)bytes * (double)weight / (double)whole);
+		share->count.bytes += given - before;
+		share->weight = 0;
+	}
+}
+
+void space_end_batch(struct space *s, int64_t bytes)
+{
+	divide(s->open_types, bytes, s->weight);
+	divide(s->open_topics, bytes, s->weight);
+	s->open_types = s->open_topics = NULL;
+	s->weight = 0;
+}
+
+static bool has_topic_name(const void *share, const void *name)
+{
+	return bytes_equal(((const struct topic_share *)share)->topic.name,
+	                   *(const struct kmeta_bytes *)name);
+}
+
+struct share *space_of_topic(struct space *s, const struct kmeta_topic_count *topic)
+{
+	const struct kmeta_bytes name = topic->name;
+	const uint64_t hash = name.data ? table_hash((uintptr_t)s, name.data, name.size) : 0;
+	struct topic_share *found =
+		name.data ? table_find(&s->by_name, hash, has_topic_name, &name) : NULL;
+
+	if (found)
+		return &found->share;
+	found = pool_get(&s->pool, sizeof(*found) + name.size);
+	if (!found || !ARRAY_RESERVE(s->topics, s->topics_capacity, s->topics_count + 1))
+		return NULL;
+	*found = (struct topic_share){ .topic = *topic };
+	s->topics[s->topics_count++] = found;
+	if (!name.data)
+		return &found->share;
+	found->topic.name.data = memcpy(found + 1, name.data, name.size);
+	return table_add(&s->by_name, hash, found) ? &found->share : NULL;
+}
+
+static int by_type_share(const void *a, const void *b)
+{
+	const struct type_share *x = a, *y = b;
+
+	return order_by(y->share.count.bytes, x->share.count.bytes,
+	                order_by(x->schema ? x->schema->type : x->type,
+	                         y->schema ? y->schema->type : y->type, 0));
+}
+
+static int by_topic_share(const void *a, const void *b)
+{
+	const struct topic_share *x = *(const struct topic_share *const *)a,
+				 *y = *(const struct topic_share *const *)b;
+	const int order = kmeta_bytes_compare(x->topic.name, y->topic.name);
+
+	return order_by(y->share.count.bytes, x->share.count.bytes,
+	                order ? order : memcmp(x->topic.id, y->topic.id, sizeof(x->topic.id)));
+}
+
+void space_finish(struct space *s)
+{
+	array_sort(s->types, s->types_count, sizeof(*s->types), by_type_share);
+	array_sort(s->topics, s->topics_count, sizeof(*s->topics), by_topic_share);
+}
+
+void space_release(struct space *s)
+{
+	free(s->topics);
+	table_release(&s->by_name);
+	pool_release(&s->pool);
+}
