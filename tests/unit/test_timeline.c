@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* test_timeline.c: states, stretches and changes of a timeline are those of the log. */
+#include <semaphore.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -762,6 +763,122 @@ Test(timeline, replaced_log_frees_its_states, .init = scratch_begin, .fini = scr
 	cr_expect_eq(kmeta_timeline_memory(o.timeline), 0);
 	kmeta_image_free(image);
 	close_log(&o);
+}
+
+/* ---- one rewind for all threads ---- */
+
+static const char aged_snapshot[] = "00000000000000000580-0000000002.checkpoint";
+
+/* Makes a log that starts at offset 310, before its only snapshot. */
+static void copy_aged_log(void)
+{
+	const char *const names[] = { "00000000000000000310.log", aged_snapshot };
+	char path[700];
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		snprintf(path, sizeof(path), "%s/real/%s/%s", getenv("TESTDATA"), logs[2],
+		         names[i]);
+		copy_file(path, names[i], SIZE_MAX);
+	}
+}
+
+struct blocked {
+	struct opened *log;
+	sem_t has_begun, may_go_on;
+	bool has_waited;
+	struct kmeta_image *image;
+};
+
+static bool block_once(void *context, int64_t done, int64_t total)
+{
+	struct blocked *b = context;
+
+	(void)done;
+	(void)total;
+	if (!b->has_waited) {
+		b->has_waited = true;
+		sem_post(&b->has_begun);
+		sem_wait(&b->may_go_on);
+	}
+	return true;
+}
+
+static bool stop_at_once(void *context, int64_t done, int64_t total)
+{
+	(void)context;
+	(void)done;
+	(void)total;
+	return false;
+}
+
+static const struct kmeta_point rewound_point = { .kind = KMETA_POINT_OFFSET, .value = 500 };
+
+static void *load_blocked(void *context)
+{
+	struct blocked *b = context;
+	const struct kmeta_reach_options options = { .size = sizeof(options),
+		                                     .progress = block_once,
+		                                     .context = b };
+	struct kmeta_pages *pages = kmeta_pages_copy(b->log->pages);
+	struct kmeta_finding why;
+	const enum kmeta_status status = kmeta_timeline_state(
+		b->log->timeline, pages, rewound_point, &b->image, &options, &why);
+
+	kmeta_pages_close(pages);
+	return status == KMETA_OK ? b : NULL;
+}
+
+Test(timeline, threads_share_one_rewind, .init = scratch_begin, .fini = scratch_end)
+{
+	const struct kmeta_timeline_options rewinds = { .size = sizeof(rewinds),
+		                                        .load_flags = KMETA_LOAD_REWIND };
+	const struct kmeta_reach_options stops = { .size = sizeof(stops),
+		                                   .progress = stop_at_once };
+	struct opened o = { .path = "." };
+	struct blocked b = { .log = &o };
+	struct kmeta_image *image = NULL;
+	struct kmeta_finding why;
+	pthread_t thread;
+	void *result;
+
+	copy_aged_log();
+	open_path(&o, &rewinds);
+	scan(&o);
+	cr_assert(!sem_init(&b.has_begun, 0, 0) && !sem_init(&b.may_go_on, 0, 0));
+	cr_assert(!pthread_create(&thread, NULL, load_blocked, &b));
+	sem_wait(&b.has_begun);
+	/* A rewind of its own would fail without the snapshot, and not be stopped. */
+	cr_assert(!rename(aged_snapshot, "hidden"));
+	cr_expect(kmeta_timeline_state(o.timeline, o.pages, rewound_point, &image, &stops, &why) ==
+	                  KMETA_FAILED &&
+	          why.code == KMETA_STOPPED);
+	cr_expect(o.timeline->rewinding.is_running);
+	cr_assert(!rename("hidden", aged_snapshot));
+	sem_post(&b.may_go_on);
+	cr_assert(!pthread_join(thread, &result) && result);
+	cr_assert(!rename(aged_snapshot, "hidden"));
+	cr_assert(kmeta_timeline_state(o.timeline, o.pages, rewound_point, &image, NULL, &why) ==
+	                  KMETA_OK,
+	          "%s", why.message);
+	cr_expect(kmeta_image_count(image, KMETA_PARTITION) > 0);
+	cr_expect_eq(kmeta_image_count(image, KMETA_PARTITION),
+	             kmeta_image_count(b.image, KMETA_PARTITION));
+	kmeta_image_free(image);
+	kmeta_image_free(b.image);
+	close_log(&o);
+}
+
+Test(timeline, rewind_of_a_story_can_be_stopped, .init = scratch_begin, .fini = scratch_end)
+{
+	const struct kmeta_story_options options = { .size = sizeof(options),
+		                                     .progress = stop_at_once,
+		                                     .load_flags = KMETA_LOAD_REWIND };
+	struct kmeta_story *story;
+	struct kmeta_finding why;
+
+	copy_aged_log();
+	cr_assert(kmeta_story_open(&story, ".", &options, &why) == KMETA_FAILED);
+	cr_expect_eq(why.code, KMETA_STOPPED);
 }
 
 Test(timeline, unknown_release)

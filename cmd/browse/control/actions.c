@@ -7,14 +7,37 @@
 
 /* ---- opening and following ---- */
 
+/* The view below the help keeps its content, and its task goes on. */
+static void hide_under_help(struct screen *s)
+{
+	s->kind_before_help = s->kind;
+	s->below_help = (struct hidden_view){ s->focus, s->zoomed, task_awaited(s->model),
+		                              moment_of_cursor(s->model) };
+	s->model->task.is_parked = true;
+}
+
+static void return_from_help(struct screen *s)
+{
+	const struct hidden_view *below = &s->below_help;
+
+	s->kind = s->kind_before_help;
+	s->focus = below->focus;
+	s->zoomed = below->zoomed;
+	if (below->task)
+		below->task->is_parked = false;
+	s->model->moved |= !moment_is_same(below->moment, moment_of_cursor(s->model));
+}
+
 void browser_show(struct browser *b, enum view_kind kind)
 {
 	struct screen *s = &b->screen;
 
-	task_stop(&b->model);
+	if (kind != VIEW_HELP)
+		task_stop(&b->model);
+	else if (s->kind != VIEW_HELP)
+		hide_under_help(s);
+	b->model.events.is_parked = true;
 	s->search_waits &= s->search_in_log;
-	if (kind == VIEW_HELP && s->kind != VIEW_HELP)
-		s->kind_before_help = s->kind;
 	s->kind = kind;
 	s->zoomed = s->wish.zoomed;
 	s->focus = kind == VIEW_LOG ? FOCUS_LOG : FOCUS_VIEW;
@@ -58,6 +81,7 @@ static void forget_files(struct browser *b)
 		if (b->screen.views[i]->forget)
 			b->screen.views[i]->forget(&b->screen);
 	b->model.replaced = false;
+	b->screen.below_help.moment = moment_of_offset(-1);
 }
 
 /* A view that follows the cursor may move the cursor again. */
@@ -103,9 +127,12 @@ static void step_by(struct screen *s)
 
 static void close_view(struct screen *s)
 {
-	s->wanted = s->kind == VIEW_HELP ? s->kind_before_help : VIEW_LOG;
-	if (s->wanted == VIEW_LOG)
-		way_leave_views(s);
+	if (s->kind == VIEW_HELP) {
+		return_from_help(s);
+		return;
+	}
+	s->wanted = VIEW_LOG;
+	way_leave_views(s);
 }
 
 /* The work or marks that quitting would lose, or NULL. */
@@ -201,9 +228,10 @@ static void leave_filter(struct model *m)
 static bool stop_work(struct screen *s)
 {
 	struct model *m = s->model;
+	struct task *task = task_awaited(m);
 
 	s->search_waits = false;
-	if (search_stop(m) || task_stop(m) || cursor_give_up(m)) {
+	if (search_stop(m) || (task && task_end(task)) || cursor_give_up(m)) {
 		model_say(m, "stopped");
 		return true;
 	}

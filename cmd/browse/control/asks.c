@@ -35,7 +35,7 @@ static void search_view(struct screen *s)
 void search_when_ready(struct screen *s)
 {
 	const bool busy = s->search_in_log ? s->model->cursor.aim.reach != NULL
-	                                   : job_is_running(&s->model->task.job);
+	                                   : task_awaited(s->model) != NULL;
 
 	if (!s->search_waits || busy)
 		return;

@@ -85,10 +85,11 @@ enum kmeta_status browser_open(struct browser *b, struct kmeta_finding *why)
 	return finding_memory(why);
 }
 
-/* Stop the task first, since it may use the memory of a view. */
+/* Stop the tasks first, since they may use the memory of a view. */
 void browser_close(struct browser *b)
 {
 	task_stop(&b->model);
+	task_end(&b->model.events);
 	for (size_t i = 0; i < VIEWS; i++) {
 		if (b->screen.states[i] && browser_views[i]->close)
 			browser_views[i]->close(&b->screen);

@@ -133,10 +133,8 @@ static void header_verdict(struct header *h, const struct model *m)
 		header_add(h, STYLE_DIM, m->is_interactive ? "verifying" : "not verified");
 		return;
 	}
-	text = j->verdict;
+	text = h->detail >= VERDICT_WORD && j->is_damaged ? "damaged" : j->verdict;
 	size = h->detail == WHOLE_VERDICT ? strlen(text) : strcspn(text, ":");
-	if (h->detail >= VERDICT_WORD && !strncmp(text, "damaged", strlen("damaged")))
-		size = strlen("damaged");
 	name = h->detail > WHOLE_VERDICT && h->detail < FAULTS_ONLY
 	               ? name_of_faulty(m, &j->findings)
 	               : "";

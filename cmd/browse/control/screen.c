@@ -164,17 +164,19 @@ static bool put_cursor_offset(const struct screen *s, struct kmeta_buffer *out)
 }
 
 /* Put the work that the user waits for first, since the line may be cut. */
-static void put_work(const struct browser *b, struct kmeta_buffer *out)
+static void put_work(struct browser *b, struct kmeta_buffer *out)
 {
-	const struct model *m = &b->model;
+	struct model *m = &b->model;
+	const struct task *task = task_awaited(m);
 
 	put_job(out, &m->filter.job);
-	put_job(out, &m->task.job);
+	if (task)
+		put_job(out, &task->job);
 	put_job(out, &m->search.finding.job);
 	if (m->cursor.aim.reach)
 		kmeta_buffer_format(out, "  %s", m->cursor.aim.what);
-	if (m->cursor.aim.reach || job_is_running(&m->task.job) ||
-	    job_is_running(&m->search.finding.job) || job_is_running(&m->filter.job))
+	if (m->cursor.aim.reach || task || job_is_running(&m->search.finding.job) ||
+	    job_is_running(&m->filter.job))
 		kmeta_buffer_format(out, " (Esc stops)");
 	put_job(out, &m->index->job);
 }

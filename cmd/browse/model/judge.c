@@ -80,6 +80,7 @@ static void judge_work(struct job *job, void *context)
 		quorum_complete_headline(&q, &text);
 	snprintf(j->verdict, sizeof(j->verdict), "%.*s", (int)text.size, text.at ? text.at : "");
 	kmeta_buffer_release(&text);
+	j->is_damaged = verdict_is_damaged(&g.verdict, &q.totals);
 	if (q.totals.errors || g.verdict.is_damaged || g.verdict.outlook >= OUTLOOK_CUT)
 		j->severity = KMETA_ERROR;
 	else if (!verdict_is_clean(&g.verdict, &q.totals))

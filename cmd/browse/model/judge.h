@@ -21,6 +21,7 @@ struct judgement {
 	int64_t begun, ended;
 
 	char verdict[400]; /* the first line of kmeta-verify */
+	bool is_damaged;
 	enum kmeta_severity severity;
 	struct findings findings;
 };

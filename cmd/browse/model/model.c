@@ -52,6 +52,7 @@ static void model_start_over(struct model *m, const struct kmeta_finding *why)
 	}
 	model_complain(m, "%s: %s; reloaded", name_of(m, why), why->message);
 	task_stop(m);
+	task_end(&m->events);
 	search_stop(m);
 	search_count_stop(m);
 	counts_forget(&m->counts);
@@ -99,7 +100,8 @@ static bool look_at_files(struct model *m)
 
 	/* Do not start long work again for each record that arrives. */
 	if (now - m->refreshed < REFRESH_EVERY || job_is_running(&m->index->job) ||
-	    job_is_running(&m->task.job) || job_is_running(&m->search.finding.job))
+	    job_is_running(&m->task.job) || task_awaited(m) ||
+	    job_is_running(&m->search.finding.job))
 		return false;
 	m->refreshed = now;
 	switch (kmeta_pages_refresh(m->pages, &why)) {
@@ -248,6 +250,7 @@ enum kmeta_status model_open(struct model *m, struct kmeta_finding *why)
 void model_close(struct model *m)
 {
 	task_stop(m);
+	task_end(&m->events);
 	search_stop(m);
 	filter_clear(m);
 	counts_forget(&m->counts);

@@ -54,7 +54,8 @@ struct model {
 	struct marks marks;
 	struct filter filter;
 	struct search search;
-	struct task task;
+	struct task task;   /* of the open view */
+	struct task events; /* reads them, and goes on while other views are open */
 	struct counts counts;
 	struct judge judge;
 
@@ -75,9 +76,9 @@ enum kmeta_status model_open(struct model *m, struct kmeta_finding *why);
 void model_close(struct model *m);
 
 /* True if work runs that a key may have to wait for. */
-static inline bool model_is_busy(const struct model *m)
+static inline bool model_is_busy(struct model *m)
 {
-	return job_is_running(&m->index->job) || job_is_running(&m->task.job) ||
+	return job_is_running(&m->index->job) || task_awaited(m) ||
 	       job_is_running(&m->filter.job) || job_is_running(&m->search.finding.job) ||
 	       m->cursor.aim.reach;
 }
@@ -98,6 +99,24 @@ static inline int64_t model_bytes(const struct model *m)
 
 	rows_extent(m->rows, m->cursor.place, &done, &total);
 	return total;
+}
+
+/* Tells whether a result about the whole log is still valid. { 0 } never is. */
+struct stamp {
+	int64_t bytes;
+	int edition;
+	unsigned flags;
+};
+
+static inline struct stamp model_stamp(const struct model *m)
+{
+	return (struct stamp){ model_bytes(m), m->edition, m->flags };
+}
+
+static inline bool model_has_stamp(const struct model *m, struct stamp stamp)
+{
+	return stamp.bytes == model_bytes(m) && stamp.edition == m->edition &&
+	       stamp.flags == m->flags;
 }
 
 /* True if the cursor stays at the end of the log as it grows. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* task.c: the long work that the user waits for, one at a time. */
+/* task.c: the long work that the user waits for. */
 #include "model.h"
 
 static void task_finish(struct task *task)
@@ -10,37 +10,51 @@ static void task_finish(struct task *task)
 		task->done(task->context);
 }
 
+struct task *task_awaited(struct model *m)
+{
+	if (job_is_running(&m->task.job) && !m->task.is_parked)
+		return &m->task;
+	return job_is_running(&m->events.job) && !m->events.is_parked ? &m->events : NULL;
+}
+
 bool task_says_busy(struct model *m)
 {
-	if (!job_is_running(&m->task.job))
+	const struct task *task = task_awaited(m);
+
+	if (task)
+		model_say(m, "still %s: press Esc to cancel", task->job.what);
+	return task;
+}
+
+bool task_end(struct task *task)
+{
+	if (!job_is_running(&task->job))
 		return false;
-	model_say(m, "still %s: press Esc to cancel", m->task.job.what);
+	job_stop(&task->job);
+	task_finish(task);
 	return true;
 }
 
 bool task_stop(struct model *m)
 {
-	if (!job_is_running(&m->task.job))
-		return false;
-	job_stop(&m->task.job);
-	task_finish(&m->task);
-	return true;
+	return task_end(&m->task);
 }
 
 void task_tick(struct model *m, bool wait)
 {
-	if (job_is_running(&m->task.job) && job_wait(&m->task.job, wait ? -1 : 0))
-		task_finish(&m->task);
+	struct task *task = task_awaited(m);
+
+	if (task && job_wait(&task->job, wait ? -1 : 0))
+		task_finish(task);
 }
 
-void task_begin(struct model *m, const char *what, job_work *work, task_done *done, void *context)
+void task_run(struct model *m, struct task *task, const char *what, job_work *work, task_done *done,
+              void *context)
 {
-	struct task *task = &m->task;
-
-	task_stop(m);
+	task_end(task);
 	task->done = done;
 	task->context = context;
-	task->failed = false;
+	task->failed = task->is_parked = false;
 	task->pages = kmeta_pages_copy(m->pages);
 	if (!task->pages || !job_start(&task->job, what, work, context, m->wake[1])) {
 		kmeta_pages_close(task->pages);
@@ -50,4 +64,9 @@ void task_begin(struct model *m, const char *what, job_work *work, task_done *do
 	}
 	if (job_wait(&task->job, m->is_interactive ? JOB_AT_ONCE : -1))
 		task_finish(task);
+}
+
+void task_begin(struct model *m, const char *what, job_work *work, task_done *done, void *context)
+{
+	task_run(m, &m->task, what, work, done, context);
 }

@@ -37,10 +37,11 @@ struct events_state {
 		int64_t begun, took, end_offset; /* milliseconds; the cursor's end offset then */
 	} reading;
 	struct chart chart;
-	int direction;  /* of the jump that waits for the events; 0: none */
-	int64_t bytes;  /* of the log when it was read */
-	bool is_whole;  /* the reading was not stopped */
-	bool is_broken; /* the log has errors; the first is: */
+	int direction;      /* of the jump that waits for the events; 0: none */
+	struct stamp stamp; /* of the log when it was read */
+	struct task *task;  /* that reads it, or has read it last */
+	bool is_whole;      /* the reading was not stopped */
+	bool is_broken;     /* the log has errors; the first is: */
 	struct kmeta_finding damage;
 };
 
@@ -78,16 +79,21 @@ static bool events_report(void *context, const struct kmeta_finding *finding)
 	return true;
 }
 
+static bool events_progress(void *context, int64_t done, int64_t total)
+{
+	return job_goes_on(&events_of(context)->task->job, done, total);
+}
+
 static void events_work(struct job *job, void *context)
 {
 	struct screen *s = context;
 	struct events_state *e = events_of(s);
-	struct kmeta_finding *why = &s->model->task.why;
+	struct kmeta_finding *why = &e->task->why;
 	const struct kmeta_story_options options = { .size = sizeof(options),
 		                                     .dialect = s->model->dialect,
-		                                     .flags = s->model->flags,
+		                                     .flags = e->stamp.flags,
 		                                     .report = events_report,
-		                                     .progress = screen_progress,
+		                                     .progress = events_progress,
 		                                     .context = s,
 		                                     .load_flags = KMETA_LOAD_REWIND };
 	struct kmeta_story *story = NULL;
@@ -101,7 +107,7 @@ static void events_work(struct job *job, void *context)
 		status = finding_memory(why);
 	while (status == KMETA_OK && (status = kmeta_story_next(story, &event, why)) == KMETA_OK)
 		events_add(e->is_whole ? e->coming : e->events, &event);
-	s->model->task.failed = status == KMETA_FAILED;
+	e->task->failed = status == KMETA_FAILED;
 	kmeta_story_close(story);
 }
 
@@ -280,9 +286,9 @@ static void events_done(void *context)
 	struct content content = { 0 };
 
 	e->reading.took = clock_steady() - e->reading.begun;
-	if (s->model->task.failed || events_have_failed(e->events)) {
+	if (e->task->failed || events_have_failed(e->events)) {
 		content_line(&content, 0, "", "cannot load events: %s",
-		             s->model->task.failed ? s->model->task.why.message : "out of memory");
+		             e->task->failed ? e->task->why.message : "out of memory");
 		outline_take(&e->outline, &content);
 		events_drop(s);
 		if (e->direction)
@@ -298,38 +304,49 @@ static void events_done(void *context)
 }
 
 /* Reads the whole log, as it is now. */
-static void read_events(struct screen *s, int direction)
+static void read_events(struct screen *s)
 {
+	struct events_state *e = events_of(s);
+
 	task_stop(s->model);
 	events_drop(s);
-	events_of(s)->is_broken = false;
-	events_of(s)->direction = direction;
-	events_of(s)->bytes = model_bytes(s->model);
-	events_of(s)->reading.begun = clock_steady();
-	events_of(s)->reading.end_offset = s->model->cursor.end_offset;
-	events_of(s)->events = events_new();
-	if (!events_of(s)->events) {
+	e->is_broken = false;
+	e->stamp = model_stamp(s->model);
+	e->reading.begun = clock_steady();
+	e->reading.end_offset = s->model->cursor.end_offset;
+	e->events = events_new();
+	e->task = &s->model->events;
+	if (e->events)
+		task_run(s->model, e->task, "loading events", events_work, events_done, s);
+	else
 		model_complain(s->model, "out of memory");
-		return;
-	}
-	task_begin(s->model, "loading events", events_work, events_done, s);
+}
+
+/* True if the events are there. Otherwise they are read, or their reading is awaited again. */
+static bool need_events(struct screen *s, int direction)
+{
+	struct events_state *e = events_of(s);
+
+	e->direction = direction;
+	if (job_is_running(&s->model->events.job))
+		s->model->events.is_parked = false;
+	else if (e->is_whole && model_has_stamp(s->model, e->stamp))
+		return true;
+	else
+		read_events(s);
+	return false;
 }
 
 static void open_events(struct screen *s)
 {
-	read_events(s, 0);
+	if (need_events(s, 0))
+		select_event(s);
 }
 
 void events_seek_trouble(struct screen *s)
 {
-	const struct events_state *e = events_of(s);
-
-	if (task_says_busy(s->model))
-		return;
-	if (e->is_whole && e->bytes == model_bytes(s->model))
+	if (!task_says_busy(s->model) && need_events(s, s->argument))
 		go_to_trouble(s, s->argument == FORWARD);
-	else
-		read_events(s, s->argument);
 }
 
 static bool has_events(const struct screen *s)
@@ -352,7 +369,7 @@ static bool events_are_old(const struct screen *s)
 static void events_follow(struct screen *s)
 {
 	if (has_events(s) && events_are_old(s))
-		open_events(s);
+		need_events(s, 0);
 	else if (has_events(s) && (s->focus == FOCUS_LOG || s->model->cursor.to_match))
 		select_event(s);
 }
@@ -396,6 +413,7 @@ static void toggle_line(struct screen *s, const struct outline_line *line)
 	}
 	events_free(e->coming);
 	e->coming = events_new_of_line(e->events, strtoul(key, NULL, 10));
+	e->task = &s->model->task;
 	if (e->coming)
 		task_begin(s->model, "loading events", events_work, opening_done, s);
 }

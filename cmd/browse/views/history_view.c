@@ -13,8 +13,10 @@ struct history_state {
 	struct outline outline;
 	struct content made; /* built by the task, shown when it is done */
 	char *path;          /* of the entity, or NULL */
-	bool is_cramped;     /* the screen was narrow when the task began */
-	size_t left_out;     /* older changes that are not kept */
+	struct stamp stamp;
+	bool is_whole;   /* the outline has the history of "path" */
+	bool is_cramped; /* the screen was narrow when the task began */
+	size_t left_out; /* older changes that are not kept */
 };
 
 static struct history_state *shown_history(const struct screen *s)
@@ -161,24 +163,32 @@ static void history_done(void *context)
 	} else {
 		model_say(s->model, changes == 1 ? "%zu change" : "%zu changes", changes);
 	}
+	h->is_whole = !s->model->task.failed;
 	outline_take(&h->outline, &h->made);
 	h->outline.cursor = change_at_cursor(s, &h->outline.content);
 }
 
 static void history_start(struct screen *s)
 {
+	struct history_state *h = shown_history(s);
+
 	task_stop(s->model);
-	shown_history(s)->is_cramped = s->grid.width < CRAMPED;
-	if (shown_history(s)->path)
-		task_begin(s->model, "searching for changes", history_work, history_done, s);
+	if (!h->path || (h->is_whole && model_has_stamp(s->model, h->stamp) &&
+	                 h->is_cramped == (s->grid.width < CRAMPED)))
+		return;
+	h->is_cramped = s->grid.width < CRAMPED;
+	h->is_whole = false;
+	h->stamp = model_stamp(s->model);
+	task_begin(s->model, "searching for changes", history_work, history_done, s);
 }
 
 static void history_open(struct screen *s)
 {
 	struct history_state *h = shown_history(s);
 
-	if (s->wish.path) {
+	if (s->wish.path && (!h->path || strcmp(h->path, s->wish.path) != 0)) {
 		task_stop(s->model);
+		h->is_whole = false;
 		free(h->path);
 		h->path = s->wish.path;
 		s->wish.path = NULL;
@@ -186,6 +196,7 @@ static void history_open(struct screen *s)
 		h->outline = (struct outline){ 0 };
 	}
 	history_start(s);
+	h->outline.cursor = change_at_cursor(s, &h->outline.content);
 }
 
 /* ---- keys ---- */

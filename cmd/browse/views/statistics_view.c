@@ -7,6 +7,7 @@ enum { TOP = 20, STRIP_ROWS = 2 };
 
 struct statistics_state {
 	struct outline outline;
+	struct stamp stamp;
 	struct kmeta_stats *stats; /* NULL: not counted */
 	size_t selected;           /* which of the times */
 };
@@ -83,7 +84,7 @@ static void statistics_done(void *context)
 	struct screen *s = context;
 	struct content content = { 0 };
 
-	if (s->model->task.failed) {
+	if (!statistics_of(s)->stats) {
 		content_line(&content, 0, "", "cannot compute statistics: %s",
 		             s->model->task.why.message);
 	} else {
@@ -97,7 +98,12 @@ static void statistics_done(void *context)
 static void open_statistics(struct screen *s)
 {
 	task_stop(s->model);
+	if (statistics_of(s)->stats && model_has_stamp(s->model, statistics_of(s)->stamp)) {
+		statistics_done(s);
+		return;
+	}
 	statistics_close(s);
+	statistics_of(s)->stamp = model_stamp(s->model);
 	task_begin(s->model, "counting", statistics_work, statistics_done, s);
 }
 

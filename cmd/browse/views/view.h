@@ -4,6 +4,7 @@
 #define BROWSE_VIEWS_VIEW_H
 
 #include "../model/model.h"
+#include "../model/moment.h"
 #include "../term/grid.h"
 #include "../term/keys.h"
 #include "../term/outline.h"
@@ -100,6 +101,14 @@ struct choice {
 };
 
 /* The data for views: the model, the grid to draw on, and the focus. */
+/* What the help covers. */
+struct hidden_view {
+	enum focus focus;
+	bool zoomed;
+	struct task *task;    /* that it waits for; may be NULL */
+	struct moment moment; /* of the cursor */
+};
+
 struct screen {
 	struct model *model;
 	struct grid grid;
@@ -109,6 +118,7 @@ struct screen {
 	void *states[VIEWS];             /* the private data of each view */
 
 	enum view_kind kind, kind_before_help;
+	struct hidden_view below_help;
 	struct area log_area, view_area;  /* where they are drawn */
 	int log_rows_lent;                /* to a message; jumps land as if there were none */
 	int log_rows_before;              /* its rows with those, at the last drawing */

@@ -25,7 +25,7 @@ struct kept_states {
 	struct copy *copies; /* in order of their offsets */
 	size_t count, capacity, bytes, memory;
 	int64_t spacing;
-	struct copy near;
+	struct copy near, rewound;
 };
 
 struct kept_states *kept_states_new(size_t memory)
@@ -46,7 +46,8 @@ void kept_states_clear(struct kept_states *kept)
 	for (size_t i = 0; i < kept->count; i++)
 		frozen_free(kept->copies[i].frozen);
 	frozen_free(kept->near.frozen);
-	kept->near = (struct copy){ 0 };
+	frozen_free(kept->rewound.frozen);
+	kept->near = kept->rewound = (struct copy){ 0 };
 	kept->count = kept->bytes = 0;
 	kept->spacing = FIRST_SPACING;
 	pthread_mutex_unlock(&kept->lock);
@@ -129,12 +130,23 @@ void kept_states_offer(struct kept_states *kept, const struct kmeta_image *image
 	pthread_mutex_unlock(&kept->lock);
 }
 
-void kept_states_put_near(struct kept_states *kept, const struct kmeta_image *image)
+static void replace_copy(struct kept_states *kept, struct copy *copy,
+                         const struct kmeta_image *image)
 {
 	pthread_mutex_lock(&kept->lock);
-	frozen_free(kept->near.frozen);
-	kept->near = copy_of(image);
+	frozen_free(copy->frozen);
+	*copy = copy_of(image);
 	pthread_mutex_unlock(&kept->lock);
+}
+
+void kept_states_put_near(struct kept_states *kept, const struct kmeta_image *image)
+{
+	replace_copy(kept, &kept->near, image);
+}
+
+void kept_states_put_rewound(struct kept_states *kept, const struct kmeta_image *image)
+{
+	replace_copy(kept, &kept->rewound, image);
 }
 
 /* ---- taking ---- */
@@ -148,6 +160,9 @@ static const struct copy *nearest(const struct kept_states *kept, int64_t end_of
 	if (kept->near.frozen && kept->near.end_offset <= end_offset &&
 	    (!best || kept->near.end_offset > best->end_offset))
 		best = &kept->near;
+	if (kept->rewound.frozen && kept->rewound.end_offset <= end_offset &&
+	    (!best || kept->rewound.end_offset > best->end_offset))
+		best = &kept->rewound;
 	return best;
 }
 
@@ -197,7 +212,7 @@ size_t kept_states_memory(struct kept_states *kept)
 	size_t bytes;
 
 	pthread_mutex_lock(&kept->lock);
-	bytes = kept->bytes + kept->near.bytes;
+	bytes = kept->bytes + kept->near.bytes + kept->rewound.bytes;
 	pthread_mutex_unlock(&kept->lock);
 	return bytes;
 }

@@ -34,6 +34,9 @@ bool kept_states_lead_to(struct kept_states *kept, const struct kmeta_image *ima
 /* Keeps one more copy, shortly before the current state of the user, who may step back from it. */
 void kept_states_put_near(struct kept_states *kept, const struct kmeta_image *image);
 
+/* Keeps the earliest state that a rewind has made, so that later ones need none. */
+void kept_states_put_rewound(struct kept_states *kept, const struct kmeta_image *image);
+
 /*
  * Replaces *image, which may be NULL, by the last copy at or before "end_offset", if that saves
  * time. *image is NULL afterwards if there is no state at or before the offset.

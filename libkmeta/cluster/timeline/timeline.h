@@ -23,6 +23,10 @@ struct kmeta_timeline {
 	size_t count, capacity;
 	bool complete; /* the scan has reached the end of the log */
 	struct kmeta_topics *topics;
+	struct rewinding {
+		bool is_running, has_run;
+		int64_t done, total;
+	} rewinding;
 
 	struct kept_states *kept; /* has a lock of its own */
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* timeline_state.c: returns the state at any point of a timeline. */
 #include <stdlib.h>
+#include <time.h>
 
 #include "cluster/state/expect.h"
 #include "cluster/state/load.h"
@@ -227,27 +228,95 @@ static void take_kept(struct reach *r, int64_t end_offset, struct kmeta_image **
 		drop_image(image);
 }
 
+/* ---- one rewind for all threads ---- */
+
+static bool share_progress(void *context, int64_t done, int64_t total)
+{
+	const struct reach *r = context;
+
+	pthread_mutex_lock(&r->timeline->lock);
+	r->timeline->rewinding.done = done;
+	r->timeline->rewinding.total = total;
+	pthread_mutex_unlock(&r->timeline->lock);
+	return !r->options.progress || r->options.progress(r->options.context, done, total);
+}
+
+static bool pass_finding(void *context, const struct kmeta_finding *finding)
+{
+	const struct reach *r = context;
+
+	return !r->options.report || r->options.report(r->options.context, finding);
+}
+
+/* Waits until no other thread rewinds, and shows its progress meanwhile. FAILED: the caller has stopped. */
+static enum kmeta_status await_turn(struct reach *r, struct rewinding *before)
+{
+	const struct timespec nap = { .tv_nsec = 5000000 };
+
+	for (;; nanosleep(&nap, NULL)) {
+		pthread_mutex_lock(&r->timeline->lock);
+		*before = r->timeline->rewinding;
+		r->timeline->rewinding.is_running = true;
+		pthread_mutex_unlock(&r->timeline->lock);
+		if (!before->is_running)
+			return KMETA_OK;
+		if (r->options.progress &&
+		    !r->options.progress(r->options.context, before->done, before->total))
+			return finding_stopped(r->why);
+	}
+}
+
+static void end_turn(struct kmeta_timeline *t, bool has_run)
+{
+	pthread_mutex_lock(&t->lock);
+	t->rewinding = (struct rewinding){ .has_run = has_run };
+	pthread_mutex_unlock(&t->lock);
+}
+
+/* Loads and keeps the state at an offset. END: it is unknown. */
+static enum kmeta_status rewind_to(struct reach *r, int64_t offset, struct kmeta_image **image)
+{
+	struct kmeta_load_options options = load_options(r);
+	enum kmeta_status status;
+
+	options.report = pass_finding;
+	options.progress = share_progress;
+	options.context = r;
+	status = kmeta_image_load(image, r->timeline->address, at_offset(offset), &options, r->why);
+	if (status == KMETA_OK)
+		kept_states_put_rewound(r->timeline->kept, *image);
+	return status == KMETA_OK || is_final(r, status) ? status : KMETA_END;
+}
+
 /*
- * Loads the state at an offset, or a little before it if that needs a rewind. The scan keeps no
- * copies there, and each step backwards would rewind again.
+ * Gets a state at or before an offset that precedes all snapshots, where the scan keeps no copies. The
+ * first rewind stops shortly before the offset, which is fastest. A second one goes to the start of the
+ * log, so that no third is needed. END: there is no such state.
  */
-static enum kmeta_status reach_load_near(struct reach *r, int64_t offset,
-                                         struct kmeta_image **image)
+static enum kmeta_status reach_rewound(struct reach *r, int64_t offset, struct kmeta_image **image)
 {
 	struct kmeta_timeline *t = r->timeline;
-	const int64_t near = timeline_stretch_at(t, offset).first_offset;
+	const int64_t first = timeline_stretch_at(t, 0).first_offset,
+		      near = timeline_stretch_at(t, offset).first_offset;
+	struct rewinding before;
+	enum kmeta_status status;
 
-	if (t->load_flags & KMETA_LOAD_REWIND && kmeta_timeline_count(t) && near > 0 &&
-	    near <= offset && !checkpoint_below(t, offset)) {
-		const enum kmeta_status status = reach_load(r, at_offset(near), image);
-
-		if (status == KMETA_OK)
-			kept_states_put_near(t->kept, *image);
-		if (status == KMETA_OK || is_final(r, status))
-			return status;
-	}
-	return reach_load(r, at_offset(offset), image);
+	if (!(t->load_flags & KMETA_LOAD_REWIND) || !kmeta_timeline_count(t) || near <= 0 ||
+	    near > offset || checkpoint_below(t, offset))
+		return KMETA_END;
+	if (await_turn(r, &before) != KMETA_OK)
+		return KMETA_FAILED;
+	take_kept(r, offset, image);
+	status = *image ? KMETA_OK : KMETA_END;
+	if (status == KMETA_END && before.has_run && first > 0 && first < near)
+		status = rewind_to(r, first, image);
+	if (status == KMETA_END)
+		status = rewind_to(r, near, image);
+	end_turn(t, before.has_run || status == KMETA_OK);
+	return status;
 }
+
+/* ---- any offset ---- */
 
 static enum kmeta_status reach_offset(struct reach *r, struct kmeta_image **image)
 {
@@ -259,7 +328,9 @@ static enum kmeta_status reach_offset(struct reach *r, struct kmeta_image **imag
 		from = r->options.watched;
 	take_kept(r, from, image);
 	if (!*image)
-		status = reach_load_near(r, from, image);
+		status = reach_rewound(r, from, image);
+	if (status == KMETA_END)
+		status = reach_load(r, at_offset(from), image);
 	if (status != KMETA_OK)
 		return status;
 	r->image = *image;

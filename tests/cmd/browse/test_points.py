@@ -3,8 +3,11 @@
 import datetime
 import re
 import tarfile
+from pathlib import Path
 
 import pytest
+from kit import made
+from kit.batches import METADATA, batch
 from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
 from kit.trials import lots, told
 
@@ -46,3 +49,18 @@ def test_a_point_gives_the_state_of_the_commands(log, kind):
             expected = state['endOffset'], set(state.get('topics', ()))
             assert shown('--command=T', *terms, f'{log}@{point}') == expected
             assert shown(f'--command=:@{point}<Enter>T', *terms, log) == expected
+
+
+def test_going_back_before_the_oldest_snapshot():
+    """The first rewind stops near its point, and the second serves all others."""
+    values = [made.feature('metadata.version', 20)]
+    for number in range(1, 9):
+        values += [made.topic(f'topic-{number}', bytes([number]) * 16), *[bytes([1, 20, 0, 0])] * 600]
+    log = [batch([value], offset=offset) for offset, value in enumerate(values)]
+    made.write_metadata(Path('whole'), f'{0:020}.log', b''.join(log))
+    made.write_metadata(Path('aged'), f'{100:020}.log', b''.join(log[100:]))
+    kmeta('snapshot', '--exact', '--force', 'whole', f'--out=aged/{METADATA}/{len(log):020}-{1:010}.checkpoint', statuses=(0, 1))
+    keys = 'T'
+    for point in (4500, 3000, 700, 3700, 150):
+        keys += f':@{point}<Enter>'
+        assert shown(f'--command={keys}', 'aged@4600') == (point, set(kmeta_json('image', f'whole@{point}')[0]['topics']))

@@ -1,0 +1,63 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# browse_jobs.bats: keys are answered while a view loads, and returning to it does not start again.
+#
+# A load blocks for as long as the file "blocks" exists, so a key that waited for it would never be answered.
+
+# shellcheck disable=SC2154 # variables come from support.bash and bats
+load ../support
+load ../browse
+load ../browse_terminal
+
+setup_file() {
+	cc -D_GNU_SOURCE -shared -fPIC -o "$BATS_FILE_TMPDIR/slow_disk.so" "$scripts/slow_disk.c"
+}
+
+# Opens the log, and blocks all later jobs once those of the header have ended.
+start_blocked() {
+	! is_sanitized || skip "nothing can be preloaded"
+	start 100 30 "$(ESCDELAY=20 within "xterm-256color LD_PRELOAD=$BATS_FILE_TMPDIR/slow_disk.so" "$node@end")"
+	sees '^ clean  44 topics'
+	touch blocks
+}
+
+@test "the events load beside the help and the log, once" {
+	start_blocked
+	send E
+	sees 'loading events'
+	eventually test -s blocked
+	cp blocked before
+	send '?'
+	sees '\[[?] help\]'
+	send q
+	sees 'loading events'
+	send R
+	sees '^\[R log\]'
+	run ! says 'loading events'
+	send E
+	sees 'loading events'
+	cmp before blocked
+	rm blocks
+	sees 'leaders lost'
+	touch blocks
+	send RE
+	sees 'leaders lost'
+	cmp before blocked
+}
+
+@test "a view goes on loading below the help" {
+	start_blocked
+	send t
+	sees ' counting'
+	send '?'
+	sees '\[[?] help\]'
+	send '<Esc>'
+	sees ' counting'
+	rm blocks
+	sees 'by type'
+	touch blocks
+	send R
+	sees '^\[R log\]'
+	send t
+	sees 'by type'
+}
