@@ -68,7 +68,7 @@ static bool see_change(void *context, const struct kmeta_change *change)
 	const bool is_selected = !d->kinds || d->kinds >> kind & 1;
 
 	if (!(is_selected ||
-	      (d->kinds >> KMETA_TOPIC & 1 && (d->summary ? summary_is_of_topic(change, d->ignored)
+	      (d->kinds >> KMETA_TOPIC & 1 && (d->summary ? summary_is_of_topic(d->summary, change)
 	                                                  : resizes_topic(d, change)))) ||
 	    change_judge(change, d->common.filter, diff_topic_names(d)) != FILTER_YES ||
 	    !kmeta_change_shows(change, d->ignored) ||

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* logs.c: kmeta-diff --log: finds where two logs begin to differ. */
 
+#include <sys/param.h>
+
 #include "diff.h"
 
 static void put_place_json(struct diff *d, const char *name, const struct kmeta_batch *batch)
@@ -38,7 +40,11 @@ static void put_logs_text(struct diff *d, const struct kmeta_logs *logs)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
 
-	if (logs->last_common < 0)
+	if (logs->last_common < 0 && logs->differ)
+		kmeta_buffer_format(
+			out, "the logs differ at offset %lld, the first that both have\n",
+			(long long)MAX(logs->first.base_offset, logs->second.base_offset));
+	else if (logs->last_common < 0)
 		kmeta_buffer_format(out, "no batches in common\n");
 	else
 		kmeta_buffer_format(out, "in common: offsets %lld to %lld, ending in epoch %d\n",

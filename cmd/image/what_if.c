@@ -26,6 +26,7 @@ static const struct effect {
 struct restart_output {
 	struct image *i;
 	struct kmeta_buffer who, reasons; /* the reasons follow the table */
+	bool has_unsafe;
 };
 
 /* -1: unknown. */
@@ -175,6 +176,7 @@ static void see_restart(void *context, const struct kmeta_restart *r)
 	else
 		buffer_integer(&o->who, r->broker);
 	buffer_char(&o->who, '\0');
+	o->has_unsafe |= !r->is_safe;
 	i->common.different |= i->restarted && !r->is_safe;
 	if (o->who.failed)
 		return;
@@ -207,12 +209,29 @@ static enum kmeta_status put_problems_of_start(struct restart_output *o, struct 
 	return status;
 }
 
+/* Waiting helps only if the replicas that are out of sync can catch up. */
+static enum kmeta_status put_lagging_brokers(struct restart_output *o, struct kmeta_finding *why)
+{
+	struct kmeta_causes *causes = NULL;
+	const struct kmeta_problem_options options = { .size = sizeof(options), .causes = &causes };
+	const enum kmeta_status status = kmeta_problems(o->i->state, &options, NULL, why);
+	const struct kmeta_problem_cause *cause;
+
+	for (size_t n = 0; (cause = kmeta_causes_at(causes, n)); n++)
+		if (cause_is_lag(cause))
+			buffer_format(&o->reasons, "%s\n  next: %s\n", cause->message, cause->next);
+	kmeta_causes_free(causes);
+	return status;
+}
+
 enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *why)
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
 	struct restart_output o = { .i = i };
 	enum kmeta_status status = kmeta_restarts(i->state, i->restarted, see_restart, &o, why);
 
+	if (status == KMETA_OK && o.has_unsafe && i->format == IMAGE_TEXT)
+		status = put_lagging_brokers(&o, why);
 	if (status == KMETA_OK)
 		status = put_problems_of_start(&o, why);
 	if (status == KMETA_OK && i->format == IMAGE_TEXT) {

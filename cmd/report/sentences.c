@@ -375,17 +375,19 @@ static void word_downtimes(struct kmeta_buffer *out, size_t start, const struct 
 		          "partitions were below min.insync.replicas");
 }
 
+#define NO_FAILURE ": no broker was fenced, no partition lost its leader"
+
 static const char *calm_verdict(const struct report *r)
 {
+	enum { HIDING = 1 << TOTAL_LEADERLESS | 1 << TOTAL_UNDER_REPLICATED | 1 << TOTAL_FENCED };
+
 	if (r->is_broken || r->gaps)
-		return "No problems in the readable part";
-	if (r->after.leaderless || r->offline_after)
-		return "Nothing more went wrong";
+		return "No problems in the readable part" NO_FAILURE;
 	/* An unknown min.insync.replicas matters only for a partition that lacks a replica. */
-	if (r->unknown_before & (1U << TOTAL_LEADERLESS | 1U << TOTAL_UNDER_REPLICATED) ||
-	    (r->unknown_before && r->before.under_replicated))
-		return "No problems in the known part of the state";
-	return "Nothing went wrong";
+	if (r->unknown_before & HIDING || (r->unknown_before && r->before.under_replicated))
+		return "No failures in the known part of the state";
+	return r->after.leaderless || r->offline_after ? "Nothing more went wrong" NO_FAILURE
+	                                               : "Nothing went wrong" NO_FAILURE;
 }
 
 static void word_events(struct kmeta_buffer *out, const struct report *r)
@@ -404,8 +406,7 @@ static void word_events(struct kmeta_buffer *out, const struct report *r)
 	if ((harm->losses || r->unclean) && may_be_other_distribution(r))
 		buffer_text(out, " (data loss assumes Apache Kafka's replication)");
 	if (out->size == start)
-		kmeta_buffer_format(out, "%s: no broker was fenced, no partition lost its leader",
-		                    calm_verdict(r));
+		buffer_text(out, calm_verdict(r));
 	if (!out->failed)
 		out->at[start] = (char)toupper((unsigned char)out->at[start]);
 }

@@ -340,14 +340,15 @@ static enum value_kind cell_partition_wrong(const struct table_cell *c)
 	                    : health & HEALTH_UNDER_MIN_ISR    ? "under-min-isr"
 	                    : health & HEALTH_UNDER_REPLICATED ? "under-replicated"
 	                                                       : "";
+	const bool is_open = health_unknown_of_entity(c->row->table->image, c->row->entity);
 
 	if (!health)
-		return health_unknown_of_entity(c->row->table->image, c->row->entity)
-		               ? VALUE_UNKNOWN
-		               : VALUE_NONE;
+		return is_open ? VALUE_UNKNOWN : VALUE_NONE;
 	cell_word(c, worst);
 	if (health & HEALTH_REASSIGNING)
 		cell_word(c, *worst ? ",reassigning" : "reassigning");
+	if (is_open)
+		cell_word(c, ",?");
 	return VALUE_TEXT;
 }
 
@@ -397,6 +398,18 @@ static enum value_kind cell_tally(const struct table_cell *c)
 	return cell_number(c, tally_of(c->row, c->column->number));
 }
 
+/* An unknown config may not have been set. */
+static enum value_kind cell_overrides(const struct table_cell *c)
+{
+	const struct resource *resource =
+		image_resource(c->row->table->image, RESOURCE_TOPIC, c->row->entity->topic_name);
+
+	for (const struct item *item = resource ? resource->first : NULL; item; item = item->next)
+		if (item->unknown)
+			return VALUE_UNKNOWN;
+	return cell_tally(c);
+}
+
 /* The replication factor of a topic: "3", or "1-3" if its partitions differ. */
 static enum value_kind cell_factor(const struct table_cell *c)
 {
@@ -427,9 +440,11 @@ static enum value_kind cell_topic_wrong(const struct table_cell *c)
 			              words[t]);
 		has_any = true;
 	}
-	if (has_any)
-		return VALUE_TEXT;
-	return unknown_totals_of(c->row) ? VALUE_UNKNOWN : VALUE_NONE;
+	if (!has_any)
+		return unknown_totals_of(c->row) ? VALUE_UNKNOWN : VALUE_NONE;
+	if (c->text && partial_is_rewound(c->row->table->image) && unknown_totals_of(c->row))
+		buffer_text(c->text, ", ?");
+	return VALUE_TEXT;
 }
 
 static int settings_by_key(const void *a, const void *b)
@@ -545,7 +560,7 @@ static const struct column topic_columns[] = {
 	{ "under-replicated", cell_tally, NULL, TALLY_UNDER_REPLICATED, 16, RIGHT | WRONG, CAUTION,
 	  NULL },
 	{ "reassigning", cell_tally, NULL, TALLY_REASSIGNING, 11, RIGHT | WRONG, CAUTION, NULL },
-	{ "overrides", cell_tally, NULL, TALLY_OVERRIDES, 9, RIGHT, 0, NULL },
+	{ "overrides", cell_overrides, NULL, TALLY_OVERRIDES, 9, RIGHT, 0, NULL },
 	{ "id", cell_field, "topicId", 0, 22, TEXT, 0, NULL },
 	{ "wrong", cell_topic_wrong, NULL, 0, 48, TEXT | HIDDEN, 0, NULL },
 	{ "settings", cell_settings, NULL, 0, 96, TEXT | HIDDEN | COLUMN_WORDS, 0, NULL },

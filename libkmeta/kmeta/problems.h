@@ -132,7 +132,9 @@ extern "C" {
 	  "snapshot") \
 	X(USERS_DEPEND_ON_ORDER, NOTE, "users-depend-on-order", \
 	  "a SCRAM user was deleted after the last snapshot; if the usernames were different, " \
-	  "a node could lose users on startup")
+	  "a node could lose users on startup") \
+	X(SETTING_UNRECOGNIZED, NOTE, "setting-unrecognized", \
+	  "a controller accepted a config that no known Kafka release has")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,

@@ -145,20 +145,22 @@ static const struct {
 } settings[] = {
 	{ 20, 2, "retention.ms", KMETA_PROBLEM_SETTING_UNKNOWN, 0 },
 	{ 20, 2, "retention.ms", KMETA_PROBLEM_SETTING_REMOVED, 0 },
-	{ 20, 2, "retention.m", KMETA_PROBLEM_SETTING_UNKNOWN, 1 },
-	{ 20, 2, "a", KMETA_PROBLEM_SETTING_UNKNOWN, 1 },
-	{ 20, 2, "zz", KMETA_PROBLEM_SETTING_UNKNOWN, 1 },
-	{ 20, 2, "", KMETA_PROBLEM_SETTING_UNKNOWN, 1 },
+	{ 20, 2, "retention.m", KMETA_PROBLEM_SETTING_UNRECOGNIZED, 1 },
+	{ 20, 2, "a", KMETA_PROBLEM_SETTING_UNKNOWN, 0 },
+	{ 20, 2, "a", KMETA_PROBLEM_SETTING_UNRECOGNIZED, 1 },
+	{ 20, 2, "zz", KMETA_PROBLEM_SETTING_UNRECOGNIZED, 1 },
+	{ 20, 2, "", KMETA_PROBLEM_SETTING_UNRECOGNIZED, 1 },
 	{ 20, 2, "message.format.version", KMETA_PROBLEM_SETTING_REMOVED, 1 },
 	{ 20, 2, "message.format.version", KMETA_PROBLEM_SETTING_UNKNOWN, 0 },
 	{ 25, 2, "message.format.version", KMETA_PROBLEM_SETTING_UNKNOWN, 1 },
 	{ 25, 4, "message.format.version", KMETA_PROBLEM_SETTING_UNKNOWN, 0 },
-	{ 25, 4, "log.retention.ms", KMETA_PROBLEM_SETTING_UNKNOWN, 0 },
-	{ 25, 4, "listener.name.internal.ssl.keystore.type", KMETA_PROBLEM_SETTING_UNKNOWN, 0 },
-	{ 25, 16, "interval.ms", KMETA_PROBLEM_SETTING_UNKNOWN, 0 },
-	{ 25, 16, "interval", KMETA_PROBLEM_SETTING_UNKNOWN, 1 },
-	{ 25, 32, "consumer.session.timeout.ms", KMETA_PROBLEM_SETTING_UNKNOWN, 0 },
-	{ 25, 32, "session.timeout.ms", KMETA_PROBLEM_SETTING_UNKNOWN, 1 },
+	{ 25, 4, "log.retention.ms", KMETA_PROBLEM_SETTING_UNRECOGNIZED, 0 },
+	{ 25, 4, "listener.name.internal.ssl.keystore.type", KMETA_PROBLEM_SETTING_UNRECOGNIZED,
+	  0 },
+	{ 25, 16, "interval.ms", KMETA_PROBLEM_SETTING_UNRECOGNIZED, 0 },
+	{ 25, 16, "interval", KMETA_PROBLEM_SETTING_UNRECOGNIZED, 1 },
+	{ 25, 32, "consumer.session.timeout.ms", KMETA_PROBLEM_SETTING_UNRECOGNIZED, 0 },
+	{ 25, 32, "session.timeout.ms", KMETA_PROBLEM_SETTING_UNRECOGNIZED, 1 },
 };
 
 static struct kmeta_bytes text(const char *words)
@@ -171,7 +173,11 @@ ROWS(problems, of_a_setting, settings)
 ParameterizedTest(const size_t *row, problems, of_a_setting)
 {
 	struct kmeta_image *image = kmeta_image_new();
-	struct kmeta_problem_counts counts;
+	size_t counts[KMETA_PROBLEM_COUNT];
+	const struct kmeta_problem_options options = { .size = sizeof(options),
+		                                       .all_counts = counts,
+		                                       .all_counts_length = KMETA_PROBLEM_COUNT };
+	struct kmeta_finding why;
 	struct made value = { 0 };
 
 	put_head(&value, 12, 0);
@@ -186,8 +192,8 @@ ParameterizedTest(const size_t *row, problems, of_a_setting)
 	put_compact(&value, text("1"));
 	put_byte(&value, 0);
 	apply_value(image, &value);
-	find(image, 0, 0, &counts);
-	cr_expect_eq(counts.of[settings[*row].code], settings[*row].count, "%s at %d",
+	cr_assert_eq(kmeta_problems(image, &options, NULL, &why), KMETA_OK);
+	cr_expect_eq(counts[settings[*row].code], settings[*row].count, "%s at %d",
 	             settings[*row].name, settings[*row].level);
 	kmeta_image_free(image);
 }

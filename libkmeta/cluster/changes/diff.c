@@ -105,12 +105,25 @@ static bool same_item(const struct item *a, const struct item *b)
 	                  !memcmp(a->value, b->value, a->value_size));
 }
 
+/*
+ * A topic that was deleted before the snapshot leaves its configs behind as unknown ones, since no
+ * record has its name. They vanish at the snapshot, or with a new topic of that name.
+ */
+static bool is_leftover(const struct item *item, const struct kmeta_image *own,
+                        const struct kmeta_image *other)
+{
+	return item->unknown && partial_is_ownerless(own, item) &&
+	       (!other->is_partial || !partial_is_ownerless(other, item));
+}
+
 static bool find_items(struct diff *d)
 {
 	FOR_EACH_VALUE (const struct item, item, &d->before.image->items) {
 		const struct item *was = if_written(&d->before, item);
 		const struct item *is = if_written(&d->after, same_key(&d->after, item));
 
+		if (!is && is_leftover(item, d->before.image, d->after.image))
+			continue;
 		if (!same_item(was, is) && !add_pair(&d->items, was, is))
 			return false;
 	}

@@ -46,7 +46,7 @@ static struct summary_entry *assign_change(struct summary *s, const struct kmeta
 		return summary_counter(s, COUNT_UNKNOWN);
 	if (entity->kind == KMETA_PARTITION)
 		return summary_add_partition(s, change);
-	if (entity->kind == KMETA_TOPIC || summary_is_of_topic(change, s->ignored))
+	if (entity->kind == KMETA_TOPIC || summary_is_of_topic(s, change))
 		return summary_add_topic(s, change);
 	if (entity->kind == KMETA_ACL && !entity->unknown)
 		return summary_add_acl(s, change);
@@ -90,6 +90,7 @@ static int summary_order(const void *a, const void *b)
 enum kmeta_status summary_finish(struct summary *s, struct kmeta_finding *why)
 {
 	summary_finish_topics(s);
+	summary_finish_health(s);
 	for (size_t i = 0; i < s->count; i++) {
 		struct summary_entry *entry = s->entries[i];
 		const size_t width = strlen(entry->name);
@@ -117,11 +118,14 @@ void summary_release(struct summary *s)
 {
 	for (size_t side = 0; side < 2; side++) {
 		kmeta_buffer_release(&s->values[side]);
+		lag_release(&s->lags[side]);
 		for (size_t i = 0; i < SUMMARY_MOVES; i++)
-			node_set_release(&s->topic.brokers[i][side].set);
+			node_set_release(&s->topic.moves[i].brokers[side]);
 	}
 	for (size_t i = 0; i < SUMMARY_HEALTHS; i++) {
-		node_set_release(&s->health[i].brokers.set);
+		node_set_release(&s->health[i].brokers);
+		node_set_release(&s->health[i].blamed);
+		node_set_release(&s->health[i].leaders);
 		roll_release(&s->health[i].roll);
 	}
 	kmeta_buffer_release(&s->text);

@@ -4,8 +4,7 @@
 #define KMETA_CHANGES_SUMMARY_H
 
 #include "cluster/changes/difference.h"
-#include "core/base/table.h"
-#include "core/print/names.h"
+#include "cluster/state/lag.h"
 
 /* The first three match enum kmeta_change_kind. */
 enum summary_sign {
@@ -55,15 +54,29 @@ enum summary_count {
 	COUNT_ACL_DUPLICATE,
 	COUNT_PRODUCER_IDS,
 	COUNT_UNKNOWN,
+	COUNT_DIRECTORIES,
 	SUMMARY_COUNTS
 };
-enum summary_move { MOVE_DONE, MOVE_RUNNING, MOVE_ORDER, MOVE_DIRECTORY, SUMMARY_MOVES };
-enum summary_health { WENT_OFFLINE, WENT_UNDER_REPLICATED, CAME_BACK, SUMMARY_HEALTHS };
+enum summary_move {
+	MOVE_DONE,
+	MOVE_RUNNING,
+	MOVE_CANCELLED,
+	MOVE_ORDER,
+	MOVE_DIRECTORY,
+	SUMMARY_MOVES
+};
+enum summary_health {
+	WENT_UNCLEAN,
+	WENT_OFFLINE,
+	WENT_UNDER_REPLICATED,
+	CAME_BACK,
+	SUMMARY_HEALTHS
+};
 
-/* A node_set that stays small when the same IDs are added many times. */
-struct summary_brokers {
-	struct node_set set;
-	size_t sorted;
+/* The partitions with one kind of move. */
+struct summary_moves {
+	size_t partitions, unsure;  /* "unsure": their previous replicas are unknown */
+	struct node_set brokers[2]; /* that lost and gained replicas */
 };
 
 /* Set the first group of members, and zero the rest. */
@@ -87,16 +100,18 @@ struct summary {
 	struct summary_topic {
 		struct summary_entry *entry;
 		const struct topic *sides[2];
-		size_t moves[SUMMARY_MOVES];
-		struct summary_brokers brokers[SUMMARY_MOVES]
-					      [2]; /* that lost and gained replicas */
+		struct summary_moves moves[SUMMARY_MOVES];
 		bool is_resized;
 	} topic; /* whose partitions are being added */
 	struct summary_partitions {
 		struct summary_entry *entry;
-		struct summary_brokers brokers;
+		struct node_set brokers;         /* whose replicas are affected */
+		struct node_set blamed, leaders; /* of these, or instead of them: see lag.h */
+		size_t unsure;                   /* partitions with unknown values */
 		struct roll roll;
 	} health[SUMMARY_HEALTHS];
+	struct lag lags[2]; /* of the images, once they are needed */
+	bool has_lag[2];
 };
 
 /* Takes the changes in the order of kmeta_diff(). False: out of memory. */
@@ -105,7 +120,7 @@ KMETA_CHECKED enum kmeta_status summary_finish(struct summary *s, struct kmeta_f
 void summary_release(struct summary *s);
 
 /* True for a change of a partition or config that is shown on the line of its topic. */
-bool summary_is_of_topic(const struct kmeta_change *change, const char *ignored);
+bool summary_is_of_topic(const struct summary *s, const struct kmeta_change *change);
 
 /* Returns the heading above the entry at this index, or NULL if its section continues. */
 const char *summary_heading(const struct summary *s, size_t index);

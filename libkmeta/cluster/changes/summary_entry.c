@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* summary_entry.c: stores and prints the entries of a summary. */
 #include "cluster/changes/summary_parts.h"
+#include "core/base/wire.h"
 #include "core/print/color.h"
 #include "core/print/scalar.h"
 
@@ -31,6 +32,8 @@ static const struct {
 	                         "producer ID changes" },
 	[COUNT_UNKNOWN] = { KMETA_ENTITY_KINDS, "unknown", "entity with unknown values",
 	                    "entities with unknown values" },
+	[COUNT_DIRECTORIES] = { KMETA_PARTITION, "directories", "log directory assignment",
+	                        "log directory assignments" },
 };
 
 void *summary_allocate(struct summary *s, size_t size)
@@ -118,6 +121,42 @@ void summary_relate(struct summary *s, struct summary_entry *entry,
 	kmeta_change_text(&s->text, NULL, change, s->ignored, s->flags);
 	kmeta_entity_path(&s->data, kmeta_change_entity(change), s->flags);
 	summary_append(s, &entry->details);
+}
+
+/* ---- sets of brokers ---- */
+
+void summary_add_brokers(struct node_set *to, struct kmeta_bytes all, struct kmeta_bytes except)
+{
+	enum { LONGEST_REPLICA_LIST = 1024 };
+
+	for (size_t i = 0; i < all.size / sizeof(int32_t) && i < LONGEST_REPLICA_LIST; i++)
+		if (!wire_has32(except, wire_at32(all, i)))
+			node_set_insert(to, wire_at32(all, i));
+}
+
+void summary_put_brokers(struct summary *s, const char *lead, struct node_set *brokers)
+{
+	enum { MOST_NAMED = 8 };
+
+	node_set_sort(brokers);
+	s->text.failed |= brokers->ids.failed;
+	if (!node_set_count(brokers))
+		return;
+	buffer_text(&s->text, lead);
+	if (node_set_count(brokers) > MOST_NAMED)
+		buffer_format(&s->text, "%zu brokers", node_set_count(brokers));
+	else
+		node_set_put(&s->text, "broker", brokers);
+}
+
+void summary_put_ids(struct summary *s, const char *key, struct node_set *brokers)
+{
+	node_set_sort(brokers);
+	s->text.failed |= brokers->ids.failed;
+	buffer_format(&s->data, ",\"%s\":[", key);
+	for (size_t i = 0; i < node_set_count(brokers); i++)
+		buffer_format(&s->data, "%s%d", i ? "," : "", node_set_ids(brokers)[i]);
+	buffer_char(&s->data, ']');
 }
 
 /* ---- printing ---- */

@@ -20,7 +20,7 @@ static const struct phrase {
 	{ "features", "supported features changed", NULL },
 	{ "fenced", "fenced", "unfenced" },
 	{ "inControlledShutdown", "in controlled shutdown", "no longer in controlled shutdown" },
-	{ "salt", "password changed", NULL },
+	{ "salt", "set again with a new salt", NULL },
 	{ "storedKey", "password changed", NULL },
 	{ "serverKey", "password changed", NULL },
 };
@@ -79,6 +79,25 @@ static const struct phrase *phrase_of_field(const char *name)
 	return NULL;
 }
 
+/* The keys depend on the salt and the iterations too, so only with equal ones they show a new password. */
+static const struct phrase *phrase_of_credential(const struct kmeta_change *change,
+                                                 const struct phrase *of_field)
+{
+	static const struct phrase unknown = { "",
+		                               "set; the user may be new (previous state unknown)",
+		                               NULL },
+				   again = { "", "set again", NULL };
+	const struct kmeta_fields *was = change->before->fields, *is = change->after->fields;
+
+	if (change->before->unknown)
+		return &unknown;
+	if (!bytes_equal(fields_bytes(was, "salt"), fields_bytes(is, "salt")))
+		return phrase_of_field("salt");
+	return fields_integer(was, "iterations", 0) == fields_integer(is, "iterations", 0)
+	               ? of_field
+	               : &again;
+}
+
 /* A node that was added or removed is described without its IDs, epoch and unset flags. */
 static bool is_worth_a_clause(const struct kmeta_field *field, const struct phrase *phrase)
 {
@@ -124,6 +143,8 @@ void summary_add_fields(struct summary *s, struct summary_entry *entry,
 		if (p > pairs && !strcmp(p[-1].schema->name, "incarnationId") &&
 		    bytes_are(name, "brokerEpoch"))
 			phrase = phrase_of_field("incarnationId");
+		if (phrase && entity->kind == KMETA_SCRAM && has_both)
+			phrase = phrase_of_credential(change, phrase);
 		if (phrase)
 			buffer_text(&s->text, phrase->when_false && !field->value.integer
 			                              ? phrase->when_false

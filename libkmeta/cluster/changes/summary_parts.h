@@ -4,6 +4,7 @@
 #define KMETA_CHANGES_SUMMARY_PARTS_H
 
 #include "cluster/changes/summary.h"
+#include "cluster/state/transition.h"
 #include "core/base/buffer.h"
 
 /*
@@ -24,6 +25,13 @@ void summary_append(struct summary *s, struct summary_items *items);
 void summary_relate(struct summary *s, struct summary_entry *entry,
                     const struct kmeta_change *change);
 
+/* Adds the brokers in "all" that are not in "except". */
+void summary_add_brokers(struct node_set *to, struct kmeta_bytes all, struct kmeta_bytes except);
+
+/* Continue the current clause: its text, unless the set is empty, and its JSON. */
+void summary_put_brokers(struct summary *s, const char *lead, struct node_set *brokers);
+void summary_put_ids(struct summary *s, const char *key, struct node_set *brokers);
+
 /* Adds a clause for each field that differs. */
 void summary_add_fields(struct summary *s, struct summary_entry *entry,
                         const struct kmeta_change *change);
@@ -33,8 +41,13 @@ struct summary_entry *summary_add_topic(struct summary *s, const struct kmeta_ch
 struct summary_entry *summary_add_partition(struct summary *s, const struct kmeta_change *change);
 struct summary_entry *summary_add_acl(struct summary *s, const struct kmeta_change *change);
 
+/* Returns the entry about the health of the partition. NULL: that did not change. */
+struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_change *change,
+                                         const struct transition *transition);
+
 /* Write the clauses that cover several changes. */
 void summary_finish_acls(struct summary *s, struct summary_entry *entry);
 void summary_finish_topics(struct summary *s);
+void summary_finish_health(struct summary *s);
 
 #endif

@@ -1,52 +1,101 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* summary_topics.c: sums up the changes of partitions by topic and by health. */
+/* summary_topics.c: sums up the changes of partitions by topic. */
 #include "cluster/changes/summary_parts.h"
 #include "cluster/state/health.h"
+#include "cluster/state/partition_record.h"
 #include "core/print/entity.h"
 #include "core/print/text_strings.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
 
-enum { NAMED_PARTITIONS = 3, LONGEST_REPLICA_LIST = 1024 };
+/* ---- moves ---- */
 
-/* Adds the brokers in "all" that are not in "except". */
-static void add_other_brokers(struct summary_brokers *to, struct kmeta_bytes all,
-                              struct kmeta_bytes except)
+static const struct {
+	const char *key, *words;
+} move_names[] = {
+	[MOVE_DONE] = { "reassigned", " reassigned" },
+	[MOVE_RUNNING] = { "reassigning", " being reassigned" },
+	[MOVE_CANCELLED] = { "cancelled", " with a cancelled reassignment" },
+	[MOVE_ORDER] = { "reordered", " with reordered replicas" },
+	[MOVE_DIRECTORY] = { "directoryChanged", " moved to other log directories" },
+};
+
+/* A rebalance moves replicas from and to the same brokers, which are then listed once. */
+static void put_moves(struct summary *s, enum summary_move move, struct summary_moves *m)
 {
-	for (size_t i = 0; i < all.size / sizeof(int32_t) && i < LONGEST_REPLICA_LIST; i++)
-		if (!wire_has(except, all.data + i * sizeof(int32_t), sizeof(int32_t)) &&
-		    !numbers_have(node_set_ids(&to->set), to->sorted, wire_at32(all, i)))
-			node_set_add(&to->set, wire_at32(all, i));
-	if (node_set_count(&to->set) > 2 * to->sorted) {
-		node_set_sort(&to->set);
-		to->sorted = node_set_count(&to->set);
+	struct node_set *from = &m->brokers[0], *to = &m->brokers[1];
+
+	names_put_count(&s->text, (int64_t)m->partitions, "partition", "partitions");
+	buffer_text(&s->text, move_names[move].words);
+	node_set_sort(from);
+	node_set_sort(to);
+	if (bytes_equal(kmeta_buffer_bytes(&from->ids), kmeta_buffer_bytes(&to->ids))) {
+		summary_put_brokers(s, " among ", from);
+	} else {
+		summary_put_brokers(s, " from ", from);
+		summary_put_brokers(s, " to ", to);
+	}
+	if (m->unsure)
+		buffer_text(&s->text, ", previous replicas unknown");
+}
+
+/* SUMMARY_MOVES: no replica has moved. */
+static enum summary_move move_of_transition(const struct summary *s, const struct transition *t)
+{
+	switch (t->move) {
+	case KMETA_CAUSE_OTHER:
+		return transition_moves_on_disk(t, s->images[1]) ? MOVE_DIRECTORY : SUMMARY_MOVES;
+	case KMETA_CAUSE_REASSIGNMENT_CANCELLED:
+		return MOVE_CANCELLED;
+	case KMETA_CAUSE_REPLICAS_REORDERED:
+		return MOVE_ORDER;
+	default:
+		return health_if_known(s->images[1], t->after) & HEALTH_REASSIGNING ? MOVE_RUNNING
+		                                                                    : MOVE_DONE;
 	}
 }
 
-/* Continues the current clause, and empties the set. */
-static void flush_brokers(struct summary *s, const char *noun, const char *key,
-                          struct summary_brokers *from)
+static void add_move(struct summary_moves *m, enum summary_move move, const struct transition *t)
 {
-	s->text.failed |= from->set.ids.failed;
-	if (noun && node_set_count(&from->set))
-		node_set_put(&s->text, noun, &from->set);
-	buffer_format(&s->data, ",\"%s\":[", key);
-	for (size_t i = 0; i < node_set_count(&from->set); i++)
-		buffer_format(&s->data, "%s%d", i ? "," : "", node_set_ids(&from->set)[i]);
-	buffer_char(&s->data, ']');
-	from->sorted = from->set.ids.size = 0;
+	const struct kmeta_bytes before = partition_numbers(t->before, PARTITION_REPLICAS),
+				 after = partition_numbers(t->after, PARTITION_REPLICAS);
+	const bool is_unsure = (t->before->unknown | t->after->unknown) & 1 << PARTITION_REPLICAS;
+
+	m->partitions++;
+	m->unsure += is_unsure;
+	if (is_unsure || move > MOVE_CANCELLED)
+		return;
+	/* A cancelled move names the brokers that were to get the replicas. */
+	summary_add_brokers(&m->brokers[move == MOVE_CANCELLED], before, after);
+	summary_add_brokers(&m->brokers[0], partition_numbers(t->after, PARTITION_REMOVING),
+	                    bytes_of(""));
+	summary_add_brokers(&m->brokers[1], after, before);
 }
 
-/* A rebalance moves replicas from and to the same brokers, which are then listed once. */
-static void flush_move(struct summary *s, struct summary_brokers *from, struct summary_brokers *to)
+static bool may_hide_moves(const struct topic *topic)
 {
-	bool is_same;
+	FOR_EACH_PARTITION (p, topic)
+		if (p->unknown & (PARTITION_MOVE_ARRAYS | 1 << PARTITION_DIRECTORIES))
+			return true;
+	return false;
+}
 
-	node_set_sort(&from->set);
-	node_set_sort(&to->set);
-	is_same = bytes_equal(kmeta_buffer_bytes(&from->set.ids), kmeta_buffer_bytes(&to->set.ids));
-	flush_brokers(s, is_same ? " among broker" : " from broker", "from", from);
-	flush_brokers(s, is_same ? NULL : " to broker", "to", to);
+static void add_move_clause(struct summary *s, enum summary_move move)
+{
+	struct summary_topic *t = &s->topic;
+	struct summary_moves *m = &t->moves[move];
+
+	put_moves(s, move, m);
+	buffer_format(&s->data, "\"%s\":{\"partitions\":%zu", move_names[move].key, m->partitions);
+	summary_put_ids(s, "from", &m->brokers[0]);
+	summary_put_ids(s, "to", &m->brokers[1]);
+	if (may_hide_moves(t->sides[0]) || may_hide_moves(t->sides[1]))
+		buffer_text(&s->data, ",\"unknown\":[\"partitions\",\"from\",\"to\"]");
+	buffer_char(&s->data, '}');
+	summary_append(s, &t->entry->clauses);
+	node_set_release(&m->brokers[0]);
+	node_set_release(&m->brokers[1]);
+	m->partitions = m->unsure = 0;
 }
 
 /* ---- the line of a topic ---- */
@@ -86,12 +135,6 @@ static void add_topic_measure(struct summary *s, bool is_factor)
 
 static void close_summary_topic(struct summary *s)
 {
-	static const char *const moves[][2] = {
-		[MOVE_DONE] = { "reassigned", " reassigned" },
-		[MOVE_RUNNING] = { "reassigning", " being reassigned" },
-		[MOVE_ORDER] = { "reordered", " with reordered replicas" },
-		[MOVE_DIRECTORY] = { "directoryChanged", " moved to other log directories" },
-	};
 	struct summary_topic *t = &s->topic;
 
 	if (!t->entry)
@@ -102,19 +145,11 @@ static void close_summary_topic(struct summary *s)
 	}
 	if (t->is_resized)
 		add_topic_measure(s, false);
-	if (t->is_resized || t->moves[MOVE_DONE] || t->moves[MOVE_RUNNING])
+	if (t->is_resized || t->moves[MOVE_DONE].partitions || t->moves[MOVE_RUNNING].partitions)
 		add_topic_measure(s, true);
-	for (size_t i = 0; i < SUMMARY_MOVES; i++) {
-		if (!t->moves[i])
-			continue;
-		names_put_count(&s->text, (int64_t)t->moves[i], "partition", "partitions");
-		buffer_text(&s->text, moves[i][1]);
-		buffer_format(&s->data, "\"%s\":{\"partitions\":%zu", moves[i][0], t->moves[i]);
-		flush_move(s, &t->brokers[i][0], &t->brokers[i][1]);
-		buffer_char(&s->data, '}');
-		summary_append(s, &t->entry->clauses);
-		t->moves[i] = 0;
-	}
+	for (enum summary_move move = 0; move < SUMMARY_MOVES; move++)
+		if (t->moves[move].partitions)
+			add_move_clause(s, move);
 	t->entry = NULL;
 	t->is_resized = false;
 }
@@ -152,10 +187,14 @@ static void open_summary_topic(struct summary *s, const struct kmeta_change *cha
 	buffer_text(&s->text, "topics/");
 	text_string(&s->text, name);
 	t->entry = summary_entry(s, KMETA_TOPIC, sign_of_topic(s));
-	if (t->entry && t->entry->sign == SIGN_RECREATED && !t->entry->changes) {
+	if (!t->entry || t->entry->changes)
+		return;
+	if (t->entry->sign == SIGN_RECREATED)
 		buffer_text(&s->text, "deleted and recreated");
+	else if (!t->sides[0] && !t->sides[1] && s->images[0]->is_partial)
+		buffer_text(&s->text, "topic unknown");
+	if (s->text.size)
 		summary_append(s, &t->entry->clauses);
-	}
 }
 
 struct summary_entry *summary_add_topic(struct summary *s, const struct kmeta_change *change)
@@ -180,167 +219,78 @@ struct summary_entry *summary_add_topic(struct summary *s, const struct kmeta_ch
 
 /* ---- partitions ---- */
 
-/* What differs in a partition, most important first. */
-enum aspect { OF_REASSIGNMENT, OF_REPLICA_ORDER, OF_DIRECTORIES, OF_LEADER, OF_ISR, OF_EPOCHS };
-
-static enum aspect aspect_of_field(const struct field_pair *pair)
+static const struct partition *stored_partition(const struct summary *s, size_t side,
+                                                const struct kmeta_change *change)
 {
-	const char *name = pair->schema->name;
+	const struct topic *topic = stored_topic(s, side, change);
+	const int64_t id = fields_integer(kmeta_change_entity(change)->fields, "partitionId", 0);
 
-	if (field_pair_is_minor(pair))
-		return OF_EPOCHS;
-	if (!(pair->schema->flags & KMETA_FIELD_ARRAY))
-		return OF_LEADER;
-	if (pair->schema->kind == KMETA_UUID)
-		return OF_DIRECTORIES;
-	if (!strcmp(name, "replicas"))
-		return field_pair_is_reordered(pair) ? OF_REPLICA_ORDER : OF_REASSIGNMENT;
-	return !strcmp(name, "addingReplicas") || !strcmp(name, "removingReplicas")
-	               ? OF_REASSIGNMENT
-	               : OF_ISR;
+	return topic ? image_partition(s->images[side], topic, (int32_t)id) : NULL;
 }
 
-static enum aspect aspect_of_change(const struct kmeta_change *change, const char *ignored)
+static void classify_change(const struct summary *s, const struct kmeta_change *change,
+                            struct transition *t)
 {
-	struct field_pair pairs[CHANGE_FIELDS];
-	enum aspect first = OF_EPOCHS;
+	unsigned given = GIVES_MANY_RECORDS;
 
-	for (size_t i = change_known_fields(change, ignored, pairs); i-- > 0;) {
-		const enum aspect aspect = aspect_of_field(&pairs[i]);
-
-		first = aspect < first ? aspect : first;
-	}
-	return first;
+	for (size_t i = 0; i < PARTITION_FIELDS; i++)
+		if (!s->ignored || !entity_ignores(s->ignored, partition_fields[i].name))
+			given |= partition_fields[i].bit;
+	transition_of(t, stored_partition(s, 0, change), stored_partition(s, 1, change), given);
 }
 
-bool summary_is_of_topic(const struct kmeta_change *change, const char *ignored)
+bool summary_is_of_topic(const struct summary *s, const struct kmeta_change *change)
 {
 	const struct kmeta_entity *entity = kmeta_change_entity(change);
+	struct transition t;
 
 	if (entity->kind == KMETA_CONFIG)
 		return fields_integer(entity->fields, "resourceType", 0) == RESOURCE_TOPIC;
-	return entity->kind == KMETA_PARTITION && (kmeta_change_kind(change) != KMETA_CHANGED ||
-	                                           aspect_of_change(change, ignored) < OF_LEADER);
+	if (entity->kind != KMETA_PARTITION)
+		return false;
+	classify_change(s, change, &t);
+	return !t.before || !t.after || move_of_transition(s, &t) != SUMMARY_MOVES;
 }
 
-/* "was" is NULL for a new partition. Returns SUMMARY_HEALTHS if there is nothing to report. */
-static enum summary_health change_of_health(const struct summary *s, const struct partition *was,
-                                            const struct partition *is)
+/* A routine change counts under its most important field. */
+static enum summary_count counter_of_change(const struct summary *s,
+                                            const struct kmeta_change *change)
 {
-	const unsigned before = was ? health_of_partition(s->images[0], was) : 0,
-		       after = health_of_partition(s->images[1], is);
-	unsigned mask = (before | after) & (HEALTH_LEADERLESS | HEALTH_UNDER_REPLICATED);
+	struct field_pair pairs[CHANGE_FIELDS];
+	enum summary_count count = COUNT_EPOCHS;
 
-	if (!mask)
-		return SUMMARY_HEALTHS;
-	mask &= ~health_unknown(s->images[1], is);
-	if (entity_ignores(s->ignored, "leader"))
-		mask &= HEALTH_UNDER_REPLICATED;
-	if (entity_ignores(s->ignored, "isr") || entity_ignores(s->ignored, "replicas"))
-		mask &= HEALTH_LEADERLESS;
-	if (after & mask & HEALTH_LEADERLESS)
-		return before & HEALTH_LEADERLESS ? SUMMARY_HEALTHS : WENT_OFFLINE;
-	if (!(after & mask))
-		return mask ? CAME_BACK : SUMMARY_HEALTHS;
-	return !was || (before & mask) != HEALTH_UNDER_REPLICATED ||
-	                       is->counts[PARTITION_ISR] < was->counts[PARTITION_ISR]
-	               ? WENT_UNDER_REPLICATED
-	               : SUMMARY_HEALTHS;
-}
-
-static const char *const health_words[][2] = {
-	[WENT_OFFLINE] = { "offline", " on broker" },
-	[WENT_UNDER_REPLICATED] = { "under-replicated", " missing broker" },
-	[CAME_BACK] = { "recovered", " on broker" },
-};
-
-/* "p" is the partition in its unhealthy state. */
-static struct summary_entry *add_to_health(struct summary *s, enum summary_health health,
-                                           const struct kmeta_change *change,
-                                           const struct partition *p)
-{
-	struct summary_partitions *group = &s->health[health];
-
-	if (!group->entry) {
-		buffer_text(&s->text, health_words[health][0]);
-		group->entry = summary_entry(s, KMETA_PARTITION,
-		                             health == CAME_BACK ? SIGN_CHANGED : SIGN_DEGRADED);
+	for (size_t i = change_known_fields(change, s->ignored, pairs); i-- > 0;) {
+		if (field_pair_is_minor(&pairs[i]))
+			continue;
+		if (!(pairs[i].schema->flags & KMETA_FIELD_ARRAY))
+			return COUNT_LEADER;
+		count = pairs[i].schema->kind == KMETA_UUID && count != COUNT_ISR
+		                ? COUNT_DIRECTORIES
+		                : COUNT_ISR;
 	}
-	add_other_brokers(&group->brokers, partition_numbers(p, PARTITION_REPLICAS),
-	                  p->leader == NO_LEADER ? bytes_of("")
-	                                         : partition_numbers(p, PARTITION_ISR));
-	roll_add(&group->roll, change->after, NAMED_PARTITIONS);
-	return group->entry;
-}
-
-static void add_topic_move(struct summary_topic *t, enum aspect aspect, const struct partition *was,
-                           const struct partition *is)
-{
-	const struct kmeta_bytes before = partition_numbers(was, PARTITION_REPLICAS),
-				 after = partition_numbers(is, PARTITION_REPLICAS);
-	enum summary_move move = aspect == OF_DIRECTORIES ? MOVE_DIRECTORY : MOVE_ORDER;
-
-	if (aspect == OF_REASSIGNMENT)
-		move = is->counts[PARTITION_ADDING] || is->counts[PARTITION_REMOVING] ? MOVE_RUNNING
-		                                                                      : MOVE_DONE;
-	t->moves[move]++;
-	/* Unknown replicas are empty. */
-	if (aspect != OF_REASSIGNMENT || !before.size || !after.size)
-		return;
-	add_other_brokers(&t->brokers[move][0], before, after);
-	add_other_brokers(&t->brokers[move][0], partition_numbers(is, PARTITION_REMOVING),
-	                  bytes_of(""));
-	add_other_brokers(&t->brokers[move][1], after, before);
+	return count;
 }
 
 struct summary_entry *summary_add_partition(struct summary *s, const struct kmeta_change *change)
 {
-	const int32_t id =
-		(int32_t)fields_integer(kmeta_change_entity(change)->fields, "partitionId", 0);
-	const struct partition *was =
-		change->before ? image_partition(s->images[0], stored_topic(s, 0, change), id)
-			       : NULL;
-	const struct partition *is =
-		change->after ? image_partition(s->images[1], stored_topic(s, 1, change), id)
-			      : NULL;
-	const enum summary_health health = is ? change_of_health(s, was, is) : SUMMARY_HEALTHS;
-	const enum aspect aspect =
-		was && is ? aspect_of_change(change, s->ignored) : OF_REASSIGNMENT;
-	struct summary_entry *entry = NULL;
+	struct summary_entry *entry;
+	struct transition t;
+	enum summary_move move;
 
-	if (health != SUMMARY_HEALTHS)
-		entry = add_to_health(s, health, change, was && health == CAME_BACK ? was : is);
-	if (aspect >= OF_LEADER)
-		return entry ? entry
-		             : summary_counter(s, aspect == OF_LEADER ? COUNT_LEADER
-		                                  : aspect == OF_ISR  ? COUNT_ISR
-		                                                      : COUNT_EPOCHS);
+	classify_change(s, change, &t);
+	entry = t.after ? summary_add_health(s, change, &t) : NULL;
+	move = move_of_transition(s, &t);
+	if (t.before && t.after && move == SUMMARY_MOVES)
+		return entry ? entry : summary_counter(s, counter_of_change(s, change));
 	if (entry)
 		summary_relate(s, entry, change);
 	entry = summary_add_topic(s, change);
-	if (was && is)
-		add_topic_move(&s->topic, aspect, was, is);
+	if (move != SUMMARY_MOVES)
+		add_move(&s->topic.moves[move], move, &t);
 	return entry;
 }
 
 void summary_finish_topics(struct summary *s)
 {
 	close_summary_topic(s);
-	for (size_t i = 0; i < SUMMARY_HEALTHS; i++) {
-		struct summary_partitions *group = &s->health[i];
-		const struct kmeta_buffer *names = &group->roll.names[KMETA_PARTITION];
-
-		if (!group->entry)
-			continue;
-		group->entry->number = i;
-		names_put_count(&s->text, group->roll.all, "partition", "partitions");
-		buffer_format(&s->data, "\"partitions\":%lld", (long long)group->roll.all);
-		node_set_sort(&group->brokers.set);
-		flush_brokers(s, health_words[i][1], "brokers", &group->brokers);
-		buffer_char(&s->text, ':');
-		buffer_add(&s->text, names->at, names->size);
-		buffer_text(&s->text, group->roll.all > NAMED_PARTITIONS ? ", ..." : "");
-		s->text.failed |= names->failed;
-		summary_append(s, &group->entry->clauses);
-	}
 }

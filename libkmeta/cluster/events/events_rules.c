@@ -107,6 +107,12 @@ static bool is_fenced_at_start(const struct event_record *r)
 	return r->is_starting && is_fencing(r) && fields_integer(r->known, "fenced", 0);
 }
 
+/* Without effects, it may as well end a shutdown, or repeat a fencing, from before the log. */
+static bool is_fenced_unseen(const struct event_record *r)
+{
+	return is_fencing(r) && r->left_no_isr && was_unknown(r, "fenced");
+}
+
 static bool was_stopped(const struct event_record *r)
 {
 	return r->was_stopped;
@@ -191,6 +197,7 @@ static const struct event_rule rules[] = {
 	{ CAUSE(BROKER_SILENT), BROKER_CHANGE, .when = is_stopped_already, .before = EFFECT_LOSS },
 	{ CAUSE(BROKER_STOPPED), BROKER_CHANGE, .when = is_end_of_shutdown, .before = EFFECT_LOSS },
 	{ CAUSE(BROKER_CHANGED), BROKER_CHANGE, .when = is_fenced_at_start },
+	{ CAUSE(BROKER_CHANGED), BROKER_CHANGE, .when = is_fenced_unseen },
 	{ CAUSE(BROKER_FENCED), BROKER_CHANGE, .when = is_fencing, .before = EFFECT_LOSS },
 	{ CAUSE(BROKER_UNFENCED), BROKER_CHANGE, .when = is_unfencing, .after = EFFECT_FOUND },
 	{ CAUSE(BROKER_SHUTTING_DOWN), BROKER_CHANGE, .when = is_shutting_down,
@@ -497,6 +504,8 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 	case KMETA_CAUSE_BROKER_CHANGED:
 		if (is_fenced_at_start(r))
 			buffer_text(out, "fenced again during startup");
+		else if (is_fenced_unseen(r))
+			buffer_text(out, "fenced; whether it was in service is unknown");
 		else
 			put_event_fields(out, r->fields, cordoned, r->flags);
 		break;

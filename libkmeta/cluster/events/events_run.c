@@ -161,7 +161,7 @@ static void judge_event_harm(struct event_runs *runs, struct open_event *o)
 	e->severity = o->is_harmless ? KMETA_NOTE : event_severity(e->cause);
 	if (e->effects.lost || harm->loss > RECORDS_UNKNOWN || harm->is_crash || harm->is_storm)
 		e->severity = KMETA_ERROR;
-	else if (harm->loss == RECORDS_UNKNOWN)
+	else if (harm->loss == RECORDS_UNKNOWN || o->may_be_failure)
 		e->severity = MAX(e->severity, KMETA_WARNING);
 	event_harm_detail(&o->detail, harm);
 	harm_add(&runs->harm, e, harm, runs->image);
@@ -174,7 +174,7 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 
 	name_early_shutdown(runs, o);
 	if (e->cause == KMETA_CAUSE_BROKER_FENCED || e->cause == KMETA_CAUSE_BROKER_SHUTTING_DOWN ||
-	    e->cause == KMETA_CAUSE_BROKER_STOPPED || e->cause == KMETA_CAUSE_BROKER_RESTARTED)
+	    e->cause == KMETA_CAUSE_BROKER_STOPPED || e->cause == KMETA_CAUSE_BROKER_RESTARTED || o->may_be_failure)
 		note_away(runs, e);
 	if (e->cause == KMETA_CAUSE_BROKER_UNFENCED)
 		note_back(runs, e);
@@ -400,6 +400,8 @@ static void note_broker_loss(struct open_event *o, const struct event_record *r)
 	if (o->harm.is_crash)
 		o->event.cause = KMETA_CAUSE_BROKER_RESTARTED;
 	o->is_harmless = r->has_no_replica;
+	o->may_be_failure =
+		r->left_no_isr && o->event.cause == KMETA_CAUSE_BROKER_CHANGED && r->unknown;
 	o->harm.emptied = r->emptied;
 	if (r->emptied || r->may_empty)
 		o->harm.loss =
@@ -452,7 +454,7 @@ static void begin_event(struct event_runs *runs, const struct event_rule *rule,
 	e->first_time = e->last_time = r->record->timestamp;
 	e->epoch = r->batch->epoch;
 	o->is_open = true;
-	o->is_unclear = o->is_harmless = false;
+	o->is_unclear = o->is_harmless = o->may_be_failure = false;
 	o->isrs = 0;
 	o->harm = (struct event_harm){ .drops = o->harm.drops };
 	o->harm.drops.size = 0;
@@ -693,6 +695,15 @@ bool runs_end(struct event_runs *runs)
 	o->is_open = false;
 	runs->current = !runs->current;
 	return true;
+}
+
+bool runs_may_explain(const struct event_runs *runs, int32_t broker,
+                      const struct kmeta_batch *batch)
+{
+	const struct open_event *o = &runs->events[runs->current];
+
+	return o->is_open && is_loss_run(o) && (o->is_unclear || o->event.broker == broker) &&
+	       (o->batch_offset == batch->base_offset || o->batch_records >= LONG_RUN);
 }
 
 bool runs_lead_away(const struct event_runs *runs, int32_t broker)

@@ -24,7 +24,7 @@ struct open_event {
 	bool is_unclear;       /* no record has shown yet which broker the changes are about */
 	int64_t isrs;          /* how many ISRs changed whose previous value is unknown */
 	struct event_harm harm;
-	bool is_harmless;
+	bool is_harmless, may_be_failure; /* of a fencing */
 };
 
 /* A broker that is out of service. */
@@ -57,6 +57,10 @@ struct event_runs {
  * complete.
  */
 bool runs_take(struct event_runs *runs, const struct event_record *r);
+
+/* True if the open event has changes in this batch that a fencing of the broker may explain. */
+bool runs_may_explain(const struct event_runs *runs, int32_t broker,
+                      const struct kmeta_batch *batch);
 
 /* True if the open event is that this broker loses its leaderships. */
 bool runs_lead_away(const struct event_runs *runs, int32_t broker);

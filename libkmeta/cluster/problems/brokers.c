@@ -35,11 +35,12 @@ static void add_broker(struct problems *p, const struct kmeta_entity *entity)
 	broker->id = (int32_t)fields_integer(entity->fields, "brokerId", -1);
 	broker->fenced = fields_integer(entity->fields, "fenced", 0) != 0;
 	broker->shutting_down = fields_integer(entity->fields, "inControlledShutdown", 0) != 0;
+	broker->is_unknown = kmeta_entity_is_unknown(entity, "fenced") && !broker->shutting_down;
 	broker->of_zookeeper = fields_integer(entity->fields, "isMigratingZkBroker", 0) != 0;
 	broker->rack = fields_bytes(entity->fields, "rack");
 	broker->fenced_time = image_item(p->image, KMETA_BROKER, entity->key)->fenced_time;
 	broker->if_down = (struct blame){ .kind = BLAME_BROKER, .id = broker->id };
-	if (!broker->fenced && !broker->shutting_down)
+	if (!broker->fenced && !broker->shutting_down && !broker->is_unknown)
 		take_open_port(p, entity->fields);
 	broker->directories = fields_bytes(entity->fields, "logDirs");
 	if (broker->id >= 0 && broker->id < NEAR_BROKERS)
@@ -56,17 +57,22 @@ static int by_rack_and_id(const void *a, const void *b)
 	return order ? order : (x->id > y->id) - (x->id < y->id);
 }
 
+static void join_group(struct problem_broker *const *group, size_t count, struct blame blame)
+{
+	for (size_t i = 0; i < count; i++) {
+		group[i]->if_down = blame;
+		group[i]->if_down.id = group[0]->id;
+		group[i]->next_down = i + 1 < count ? group[i + 1] : NULL;
+	}
+}
+
 /* Gives several brokers one cause, if all of them are fenced. */
 static bool join_if_down(struct problem_broker *const *group, size_t count, struct blame blame)
 {
 	for (size_t i = 0; i < count; i++)
 		if (!group[i]->fenced || count == 1)
 			return false;
-	for (size_t i = 0; i < count; i++) {
-		group[i]->if_down = blame;
-		group[i]->if_down.id = group[0]->id;
-		group[i]->next_down = i + 1 < count ? group[i + 1] : NULL;
-	}
+	join_group(group, count, blame);
 	return true;
 }
 
@@ -83,7 +89,39 @@ static void join_racks(struct problem_broker **all, size_t count)
 	}
 }
 
-static enum kmeta_status join_brokers(struct problems *p)
+/* Each way needs another step. */
+enum way_down { WAY_DOWN, WAY_UNUSED, WAY_STOPPING, WAYS_DOWN };
+
+/* WAYS_DOWN: it is not down, or has a cause with others already. */
+static enum way_down way_down_of(const struct problems *p, const struct problem_broker *b)
+{
+	if (b->if_down.kind != BLAME_BROKER || b->is_unknown || !(b->fenced || b->shutting_down))
+		return WAYS_DOWN;
+	if (!b->fenced)
+		return WAY_STOPPING;
+	return b->has_replicas || p->image->is_partial ? WAY_DOWN : WAY_UNUSED;
+}
+
+/* "group" has room for all brokers. */
+static void join_others(struct problems *p, struct problem_broker **group)
+{
+	static const char *const names[WAYS_DOWN] = { "down", "unused", "stopping" };
+
+	for (enum way_down way = 0; way < WAYS_DOWN; way++) {
+		size_t count = 0;
+
+		for (size_t i = 0; i < p->brokers.count; i++)
+			if (way_down_of(p, &p->brokers.at[i]) == way)
+				group[count++] = &p->brokers.at[i];
+		if (count > MOST_APART)
+			join_group(group, count,
+			           (struct blame){ .kind = BLAME_BROKERS,
+			                           .name = bytes_of(names[way]) });
+	}
+}
+
+/* A partial state may lack brokers of a rack. */
+enum kmeta_status problems_join_brokers(struct problems *p)
 {
 	struct problem_broker **all = calloc(p->brokers.count + 1, sizeof(struct problem_broker *));
 
@@ -91,19 +129,23 @@ static enum kmeta_status join_brokers(struct problems *p)
 		return finding_memory(p->why);
 	for (size_t i = 0; i < p->brokers.count; i++)
 		all[i] = &p->brokers.at[i];
-	if (!join_if_down(all, p->brokers.count, (struct blame){ .kind = BLAME_ALL_BROKERS }))
+	if (!p->image->is_partial &&
+	    !join_if_down(all, p->brokers.count, (struct blame){ .kind = BLAME_ALL_BROKERS }))
 		join_racks(all, p->brokers.count);
+	join_others(p, all);
 	free(all);
 	return KMETA_OK;
 }
 
 enum kmeta_status problems_list_brokers(struct problems *p)
 {
+	enum kmeta_status status;
+
 	memset(p->brokers.near, 0xff, sizeof(p->brokers.near));
 	p->brokers.at = calloc(p->image->counts[KMETA_BROKER] + 1, sizeof(*p->brokers.at));
 	if (!p->brokers.at || !scopes_list(&p->scopes, p->image, -1))
 		return finding_memory(p->why);
-	if (problem_each(p, KMETA_BROKER, add_broker) != KMETA_OK)
-		return KMETA_FAILED;
-	return p->image->is_partial ? KMETA_OK : join_brokers(p);
+	FOR_EACH_ENTITY (broker, p->image, KMETA_BROKER, &status, p->why)
+		add_broker(p, &broker);
+	return status;
 }

@@ -41,9 +41,11 @@ static const char *name_cause(struct kmeta_causes *causes, struct blame blame)
 		[BLAME_SETTING] = { "settings/", NULL },
 		[BLAME_CONTROLLER] = { "controllers/", "" },
 		[BLAME_LAG] = { "brokers/", "/lag" },
+		[BLAME_LEADER] = { "brokers/", "/followers" },
 		[BLAME_UNREGISTERED] = { "brokers/", "" },
 		[BLAME_DIRECTORY] = { "brokers/", "/directory" },
 		[BLAME_BROKER] = { "brokers/", "" },
+		[BLAME_BROKERS] = { "brokers/*/", NULL },
 		[BLAME_RACK] = { "racks/", NULL },
 		[BLAME_ALL_BROKERS] = { "brokers", NULL },
 	};
@@ -52,7 +54,9 @@ static const char *name_cause(struct kmeta_causes *causes, struct blame blame)
 
 	buffer_text(&name, names[blame.kind].group);
 	buffer_add(&name, blame.name.data, blame.name.size);
-	if (names[blame.kind].part)
+	if (names[blame.kind].part && blame.id == SEVERAL_BROKERS)
+		buffer_format(&name, "*%s", names[blame.kind].part);
+	else if (names[blame.kind].part)
 		buffer_format(&name, "%d%s", blame.id, names[blame.kind].part);
 	kept = causes_keep(causes, kmeta_buffer_bytes(&name));
 	causes->failed |= name.failed;
@@ -137,6 +141,13 @@ void causes_await_broker(struct kmeta_causes *causes, int32_t node)
 bool cause_is_brief(const struct kmeta_problem_cause *cause)
 {
 	return ((const struct cause *)cause)->is_brief;
+}
+
+bool cause_is_lag(const struct kmeta_problem_cause *cause)
+{
+	const enum blame_kind kind = ((const struct cause *)cause)->blame.kind;
+
+	return kind == BLAME_LAG || kind == BLAME_LEADER;
 }
 
 bool cause_is_prominent(const struct kmeta_problem_cause *cause)

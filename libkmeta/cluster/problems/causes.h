@@ -12,18 +12,23 @@ enum blame_kind {
 	BLAME_CONTROLLER,
 	/* These have a broker's id, and sentences of their own. Of two, the later is easier to cure. */
 	BLAME_LAG,
+	BLAME_LEADER, /* it has lost its followers */
 	BLAME_UNREGISTERED,
 	BLAME_DIRECTORY,
 	BLAME_BROKER,
+	BLAME_BROKERS, /* several that are down in the same way */
 	BLAME_RACK,
 	BLAME_ALL_BROKERS
 };
 
+enum { SEVERAL_BROKERS = -2 };
+
 /* What a problem is due to. */
 struct blame {
 	enum blame_kind kind;
-	int32_t id;
-	struct kmeta_bytes name; /* of the setting or rack */
+	int32_t id; /* SEVERAL_BROKERS: all that have this kind of blame */
+	struct kmeta_bytes
+		name; /* of the setting or rack, or of the way in which brokers are down */
 };
 
 struct cause {
@@ -53,6 +58,9 @@ struct kmeta_causes {
  * Otherwise it is "PATH (CODE): what is wrong". "cause" is from kmeta_causes_at().
  */
 bool cause_is_brief(const struct kmeta_problem_cause *cause);
+
+/* True if running brokers are out of sync by it. */
+bool cause_is_lag(const struct kmeta_problem_cause *cause);
 
 /* True if the first screen shows it without being asked for more. */
 bool cause_is_prominent(const struct kmeta_problem_cause *cause);

@@ -29,23 +29,30 @@ static void put_partition_effects(const struct problems *p, struct kmeta_buffer 
 		buffer_format(out, "; see %s", c->first_path);
 }
 
-/* Names the brokers that are down together, and returns when the last of them was fenced. */
-static int64_t put_down_brokers(struct problems *p, const struct problem_broker *first)
+enum { MOST_NAMED = 12 };
+
+/* Appends "broker 1" or "brokers 1, 2, 3 and 9 more". Call it for each in turn. */
+static void put_broker_at(struct kmeta_buffer *out, int32_t id, size_t index, bool is_last)
 {
-	enum { NAMED = 12 };
+	if (!index)
+		buffer_text(out, is_last ? "broker" : "brokers");
+	if (index < MOST_NAMED)
+		buffer_format(out, "%s %d", index ? "," : "", id);
+	else if (is_last)
+		buffer_format(out, " and %zu more", index + 1 - MOST_NAMED);
+}
+
+/* Names the brokers that are down together, and returns when the last of them was fenced. */
+static int64_t put_down_brokers(struct kmeta_buffer *out, const struct problem_broker *first)
+{
 	int64_t last = -1;
 	size_t count = 0;
 
-	problem_next(p, "broker%s", first->next_down ? "s" : "");
-	for (const struct problem_broker *b = first; b; b = b->next_down, count++) {
-
-		if (count < NAMED)
-			problem_next(p, "%s %d", count ? "," : "", b->id);
+	for (const struct problem_broker *b = first; b; b = b->next_down) {
+		put_broker_at(out, b->id, count++, !b->next_down);
 		if (b->fenced_time > 0 && b->fenced_time > last)
 			last = b->fenced_time;
 	}
-	if (count > NAMED)
-		problem_next(p, " and %zu more", count - NAMED);
 	return last;
 }
 
@@ -57,7 +64,7 @@ static int64_t advise_start(struct problems *p, const struct problem_broker *fir
 	int64_t fenced_time;
 
 	problem_next(p, may_set_off_storm ? "keep " : "start ");
-	fenced_time = put_down_brokers(p, first);
+	fenced_time = put_down_brokers(&p->next, first);
 	if (may_set_off_storm)
 		problem_next(p, " stopped until you know why the controllers are resigning; a "
 		                "broker registration may be the trigger");
@@ -103,8 +110,11 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 
 	c->is_recent = is_down_recently(p, broker);
 	if (!broker->fenced) {
-		problem_say(p, "broker %d is shutting down", broker->id);
-		problem_next(p, "wait for broker %d to stop, then start it again", broker->id);
+		put_down_brokers(&p->message, broker);
+		problem_say(p, " %s shutting down", broker->next_down ? "are" : "is");
+		problem_next(p, "wait for ");
+		put_down_brokers(&p->next, broker);
+		problem_next(p, " to stop, then start %s again", broker->next_down ? "them" : "it");
 		return;
 	}
 	if (has_changed_role(p, broker)) {
@@ -112,48 +122,79 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 		return;
 	}
 	c->shown.since_time = advise_start(p, broker);
-	if (c->blame.kind == BLAME_ALL_BROKERS)
+	if (c->blame.kind == BLAME_ALL_BROKERS) {
 		problem_say(p, "all brokers are down");
-	else if (c->blame.kind == BLAME_RACK)
+	} else if (c->blame.kind == BLAME_RACK) {
 		problem_say(p, "rack %s is down", (const char *)c->blame.name.data);
-	else
-		problem_say(p, "broker %d is down", broker->id);
-	if (broker->next_down || broker->has_replicas || p->image->is_partial)
+	} else {
+		put_down_brokers(&p->message, broker);
+		problem_say(p, " %s down", broker->next_down ? "are" : "is");
+	}
+	if (c->blame.kind > BLAME_BROKERS || broker->has_replicas || p->image->is_partial)
 		return;
-	problem_next(p, ", or unregister it if it is %s",
+	problem_next(p, ", or unregister %s is %s",
+	             broker->next_down ? "each one that" : "it if it",
 	             image_has_node(p->image, KMETA_CONTROLLER, broker->id) ? "now controller-only"
 	                                                                    : "permanently gone");
 	problem_put_tool(p, "kafka-cluster.sh unregister");
 	problem_command(p, " --id %d", broker->id);
 }
 
+/* The words after "broker 1" in the message, and around it in the step: for one, and for several. */
+static const struct blame_words {
+	const char *is, *before, *after;
+} blame_words[BLAME_DIRECTORY + 1][2] = {
+	[BLAME_LAG] = { { " is behind", "wait until ",
+	                  " has caught up; if it does not, check its disk, network and throttles" },
+	                { " are behind", "wait until ",
+	                  " have caught up; if they do not, check their disks, network and throttles" } },
+	[BLAME_LEADER] = { { " has lost its in-sync followers",
+	                     "check whether the other brokers can reach ",
+	                     " on its replication port, and whether it stalls; its followers are in sync elsewhere" },
+	                   { " have lost their in-sync followers",
+	                     "check whether the other brokers can reach ",
+	                     " on their replication ports, and whether they stall; their followers are in sync elsewhere" } },
+	[BLAME_UNREGISTERED] = { { " is not registered", "start ",
+	                           " with its original disk, or reassign its partitions" },
+	                         { " are not registered", "start ",
+	                           " with their original disks, or reassign their partitions" } },
+	[BLAME_DIRECTORY] = { { " has lost a log directory", "restore the directory, and restart ",
+	                        "" },
+	                      { " have lost log directories",
+	                        "restore the directories, and restart ", "" } },
+};
+
+static void put_blamed_brokers(const struct problems *p, struct kmeta_buffer *out,
+                               struct blame blame)
+{
+	const struct node_set *alike = &p->alike[blame.kind];
+	const size_t count = blame.id == SEVERAL_BROKERS ? node_set_count(alike) : 1;
+
+	for (size_t i = 0; i < count; i++)
+		put_broker_at(out, count > 1 ? node_set_ids(alike)[i] : blame.id, i,
+		              i + 1 == count);
+}
+
 static void cure_broker(struct problems *p, struct cause *c)
 {
-	const int32_t id = c->blame.id;
+	const struct blame_words *words;
 
-	if (p->has_doubtful_candidate && c->blame.kind != BLAME_LAG)
+	if (p->has_doubtful_candidate && !cause_is_lag(&c->shown))
 		problem_next(
 			p,
 			"an empty replica may become leader and cause the followers to truncate "
 			"their logs. Run kmeta on every node's log directory, and see " EMPTY_LEADER_HELP
 			". If there is no risk, ");
-	if (c->blame.kind == BLAME_LAG) {
-		problem_say(p, "broker %d is behind", id);
-		problem_next(p,
-		             "wait until broker %d has caught up; if it does not, check its disk, "
-		             "network and throttles",
-		             id);
-	} else if (c->blame.kind == BLAME_UNREGISTERED) {
-		problem_say(p, "broker %d is not registered", id);
-		problem_next(p,
-		             "start broker %d with its original disk, or reassign its partitions",
-		             id);
-	} else if (c->blame.kind == BLAME_DIRECTORY) {
-		problem_say(p, "broker %d has lost a log directory", id);
-		problem_next(p, "restore the directory, and restart broker %d", id);
-	} else {
+	if (c->blame.kind > BLAME_DIRECTORY) {
 		cure_down_broker(p, c);
+		return;
 	}
+	words = &blame_words[c->blame.kind][c->blame.id == SEVERAL_BROKERS];
+	put_blamed_brokers(p, &p->message, c->blame);
+	buffer_text(&p->message, words->is);
+	buffer_text(&p->next, words->before);
+	put_blamed_brokers(p, &p->next, c->blame);
+	buffer_text(&p->next, words->after);
 }
 
 /* With an ELR, Kafka elects an only replica uncleanly after a crash, and it stays "recovering" for good. */

@@ -58,6 +58,8 @@ bool problem_begin_for(struct problems *p, struct blame blame)
 {
 	if (blame.kind == BLAME_CODE)
 		blame.name = bytes_of(kmeta_problem_name(p->code));
+	if (blame.kind <= BLAME_DIRECTORY && node_set_count(&p->alike[blame.kind]) > MOST_APART)
+		blame.id = SEVERAL_BROKERS;
 	p->counts[p->code]++;
 	p->cause = causes_count(p->causes, blame, p->code);
 	p->path.size = p->message.size = p->next.size = p->command.size = 0;
@@ -111,7 +113,7 @@ void problem_end(struct problems *p, struct since_mark since)
 		problem.since_before = true;
 		problem.since_offset = begin.offset;
 		problem.since_time = begin.time;
-	} else if (since.offset == SINCE_BEFORE) {
+	} else if (since.offset == SINCE_BEFORE || since.offset == SINCE_UNKNOWN) {
 		problem.since_offset = problem.since_time = -1;
 	}
 	if (!p->cause->first_path)
@@ -218,6 +220,8 @@ const char *problem_standing(const struct problems *p, int32_t id)
 {
 	const struct problem_broker *broker = problem_broker(p, id);
 
+	if (broker ? broker->is_unknown : p->image->is_partial)
+		return "status unknown";
 	return !broker                 ? "not registered"
 	       : broker->fenced        ? "fenced"
 	       : broker->shutting_down ? "shutting down"
@@ -242,7 +246,7 @@ enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,
 {
 	enum kmeta_status status;
 
-	FOR_EACH_ENTITY (entity, p->image, kind, &status, p->why)
+	FOR_EACH_KNOWN_ENTITY (entity, p, kind, &status)
 		see(p, &entity);
 	return status;
 }

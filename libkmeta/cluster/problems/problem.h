@@ -5,19 +5,24 @@
 
 #include "cluster/effect/effect.h"
 #include "cluster/problems/rule.h"
-#include "cluster/state/image.h"
+#include "cluster/state/lag.h"
 #include "cluster/state/snapshot.h"
+#include "cluster/state/walk.h"
 
 /* A registered broker. */
 struct problem_broker {
 	int32_t id;
 	bool fenced, shutting_down, of_zookeeper, has_replicas;
+	bool is_unknown;                /* whether it is in service */
 	struct kmeta_bytes directories; /* ids, borrowed from the image */
 	struct kmeta_bytes rack;        /* borrowed too */
 	int64_t fenced_time;            /* see struct item */
 	struct blame if_down;
 	const struct problem_broker *next_down; /* with the same cause */
 };
+
+/* More brokers than this with the same trouble are one cause. */
+enum { MOST_APART = 3 };
 
 /* Brokers with lower ids are found without a search. */
 enum { NEAR_BROKERS = 4096 };
@@ -36,6 +41,8 @@ struct problems {
 	size_t codes;                           /* how many the caller knows */
 	size_t own_counts[KMETA_PROBLEM_COUNT]; /* if the caller wants none */
 	struct problem_brokers brokers;
+	struct lag lag;
+	struct node_set alike[BLAME_DIRECTORY + 1]; /* the brokers with each kind of blame */
 	struct scopes scopes;
 	const struct problem_rule *const *rules; /* by code */
 	const struct topic **topics;             /* in the order of a walk */
@@ -58,6 +65,9 @@ struct problems {
 
 /* In brokers.c. */
 enum kmeta_status problems_list_brokers(struct problems *p);
+
+/* Gives the brokers that are down together one cause. It needs the judged partitions. */
+enum kmeta_status problems_join_brokers(struct problems *p);
 
 /* In cures.c. */
 void problems_describe_causes(struct problems *p);
@@ -116,7 +126,12 @@ const char *problem_standing(const struct problems *p, int32_t id);
 /* True if there was a storm of elections in the last hour of the log. */
 bool problems_have_storm(const struct problems *p);
 
-/* Calls a function for each entity of a kind, in order. */
+/* Loops over the entities of a kind, in order. One with an unknown value is no problem. */
+#define FOR_EACH_KNOWN_ENTITY(name, p, kind, status)               \
+	FOR_EACH_ENTITY (name, (p)->image, kind, status, (p)->why) \
+		if (!(name).unknown)
+
+/* Calls a function for each of these. */
 enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,
                                void (*see)(struct problems *p, const struct kmeta_entity *entity));
 

@@ -33,6 +33,8 @@ static enum kmeta_status find_all(struct problems *p)
 
 	if (status == KMETA_OK && !p->only_of_start)
 		status = problems_judge_partitions(p);
+	if (status == KMETA_OK)
+		status = problems_join_brokers(p);
 	for (int severity = KMETA_ERROR; severity >= KMETA_NOTE; severity--)
 		for (p->code = 0; status == KMETA_OK && p->code < p->codes && !p->stopped;
 		     p->code++)
@@ -52,6 +54,9 @@ static void problems_free(struct problems *p)
 {
 	free(p->brokers.at);
 	free(p->scopes.at);
+	lag_release(&p->lag);
+	for (size_t i = 0; i < COUNT(p->alike); i++)
+		node_set_release(&p->alike[i]);
 	free(p->has_problems);
 	free(p->topics);
 	free(p->topic_has_problems);

@@ -70,7 +70,11 @@ static void find_broker(struct problems *p, const struct kmeta_entity *entity)
 
 static enum kmeta_status problems_brokers(struct problems *p)
 {
-	return problem_each(p, KMETA_BROKER, find_broker);
+	enum kmeta_status status;
+
+	FOR_EACH_ENTITY (broker, p->image, KMETA_BROKER, &status, p->why)
+		find_broker(p, &broker);
+	return status;
 }
 
 /* ---- controllers and voters ---- */
@@ -201,7 +205,7 @@ static enum kmeta_status take_migration(struct problems *p, int64_t *state)
 {
 	enum kmeta_status status;
 
-	FOR_EACH_ENTITY (migration, p->image, KMETA_ZK_MIGRATION, &status, p->why)
+	FOR_EACH_KNOWN_ENTITY (migration, p, KMETA_ZK_MIGRATION, &status)
 		*state = fields_integer(migration.fields, "zkMigrationState", 0);
 	return status;
 }
@@ -271,7 +275,7 @@ static enum kmeta_status problems_migration(struct problems *p)
 {
 	enum kmeta_status status;
 
-	FOR_EACH_ENTITY (entity, p->image, KMETA_ZK_MIGRATION, &status, p->why)
+	FOR_EACH_KNOWN_ENTITY (entity, p, KMETA_ZK_MIGRATION, &status)
 		status = find_migration(p, &entity);
 	return status;
 }
@@ -480,7 +484,7 @@ static enum kmeta_status problems_levels(struct problems *p)
 {
 	enum kmeta_status status;
 
-	FOR_EACH_ENTITY (entity, p->image, KMETA_FEATURE, &status, p->why)
+	FOR_EACH_KNOWN_ENTITY (entity, p, KMETA_FEATURE, &status)
 		status = find_level(p, &entity);
 	return status;
 }

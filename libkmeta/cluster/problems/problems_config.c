@@ -65,15 +65,6 @@ static void say_removed(struct problems *p, struct kmeta_bytes name, int last)
 	            release_series(last + 1));
 }
 
-static void say_unknown(struct problems *p, struct kmeta_bytes name)
-{
-	const char *near = setting_near(name);
-
-	problem_say(p, "no known Kafka release supports this config");
-	if (near)
-		problem_say(p, "; did you mean %s?", near);
-}
-
 /* True if unknown settings are no problem: plugins and listeners of brokers have their own. */
 static bool may_be_unknown(int64_t resource)
 {
@@ -81,23 +72,45 @@ static bool may_be_unknown(int64_t resource)
 	       resource != RESOURCE_CLIENT_METRICS;
 }
 
-static void find_setting(struct problems *p, const struct kmeta_entity *entity, int oldest)
+/* A controller validates these names, so the release that accepted one knows more than kmeta. */
+static void find_unrecognized(struct problems *p, const struct kmeta_entity *entity)
+{
+	const int64_t resource = fields_integer(entity->fields, "resourceType", 0);
+	const struct kmeta_bytes name = fields_bytes(entity->fields, "name");
+	const char *near;
+
+	if (may_be_unknown(resource) || releases_of_setting(resource, name) ||
+	    !problem_begin_for(p, (struct blame){ .kind = BLAME_SETTING, .name = name }))
+		return;
+	near = setting_near(name);
+	kmeta_entity_path(&p->path, entity, 0);
+	problem_say(p, "no known Kafka release has this config");
+	if (near)
+		problem_say(p, " (the closest is %s)", near);
+	problem_next(
+		p,
+		"no action is needed if the cluster runs a newer release or another distribution");
+	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
+}
+
+static enum kmeta_status problems_unrecognized(struct problems *p)
+{
+	return problem_each(p, KMETA_CONFIG, find_unrecognized);
+}
+
+static void find_removed(struct problems *p, const struct kmeta_entity *entity, int oldest)
 {
 	const bool wants_unknown = p->code == KMETA_PROBLEM_SETTING_UNKNOWN;
 	const int64_t resource = fields_integer(entity->fields, "resourceType", 0);
 	const struct kmeta_bytes name = fields_bytes(entity->fields, "name");
 	const int last = releases_range(releases_of_setting(resource, name)).last;
-	const bool is = last < 0 ? wants_unknown && !may_be_unknown(resource)
-	                         : last < KAFKA_NEWEST && wants_unknown == (last < oldest);
 
-	if (!is || !problem_begin_for(p, (struct blame){ .kind = BLAME_SETTING, .name = name }))
+	if (last < 0 || last == KAFKA_NEWEST || wants_unknown != (last < oldest) ||
+	    !problem_begin_for(p, (struct blame){ .kind = BLAME_SETTING, .name = name }))
 		return;
 	kmeta_entity_path(&p->path, entity, 0);
-	if (last >= 0)
-		say_removed(p, name, last);
-	else
-		say_unknown(p, name);
-	if (last >= 0 && resource == RESOURCE_TOPIC && wants_unknown) {
+	say_removed(p, name, last);
+	if (resource == RESOURCE_TOPIC && wants_unknown) {
 		problem_next(p,
 		             "no action is needed on Kafka 4.2.1 or later, which discards the "
 		             "config automatically%s",
@@ -119,8 +132,8 @@ static enum kmeta_status problems_settings(struct problems *p)
 	const int oldest = running ? releases_range(running).first : KAFKA_NEWEST;
 	enum kmeta_status status;
 
-	FOR_EACH_ENTITY (config, p->image, KMETA_CONFIG, &status, p->why)
-		find_setting(p, &config, oldest);
+	FOR_EACH_KNOWN_ENTITY (config, p, KMETA_CONFIG, &status)
+		find_removed(p, &config, oldest);
 	return status;
 }
 
@@ -139,7 +152,7 @@ static enum kmeta_status problems_held(struct problems *p)
 	enum kmeta_status status;
 	int64_t count = 0;
 
-	FOR_EACH_ENTITY (config, p->image, KMETA_CONFIG, &status, p->why)
+	FOR_EACH_KNOWN_ENTITY (config, p, KMETA_CONFIG, &status)
 		if (is_config_of_hold(p, config.fields) && !count++)
 			buffer_add(&key, config.key.data, config.key.size);
 	p->key.failed |= key.failed;
@@ -183,9 +196,16 @@ const struct problem_rule problem_CONFIG_WITHOUT_BROKER = {
 
 const struct problem_rule problem_SETTING_UNKNOWN = {
 	.find = problems_settings,
-	.cause = "The config has no effect. Its name is misspelled, or it is left over from an "
-		 "earlier release.",
+	.cause = "The config has no effect. It is left over from an earlier release.",
 	.advice = "Delete the config with kafka-configs.sh --alter --delete-config.",
+};
+
+const struct problem_rule problem_SETTING_UNRECOGNIZED = {
+	.find = problems_unrecognized,
+	.cause = "Controllers reject config names that they do not know. So this one comes from a "
+		 "newer release or another distribution, or was migrated from ZooKeeper.",
+	.advice =
+		"Look the config up in the documentation of your distribution before changing it.",
 };
 
 const struct problem_rule problem_SETTING_REMOVED = {

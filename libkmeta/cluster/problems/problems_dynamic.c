@@ -16,13 +16,14 @@ struct dynamic {
 	int32_t broker; /* -1: all */
 };
 
+/* False also if its value is unknown. */
 static bool take_dynamic(const struct item *item, struct dynamic *d)
 {
 	int64_t id = -1;
 
 	d->item = item;
 	d->stored = item_setting(item);
-	if (d->stored.name.size >= sizeof(d->name) ||
+	if (item->unknown || d->stored.name.size >= sizeof(d->name) ||
 	    (d->stored.resource.size && !config_long(d->stored.resource, 0, INT32_MAX, &id)))
 		return false;
 	snprintf(d->name, sizeof(d->name), "%.*s", (int)d->stored.name.size,

@@ -18,9 +18,6 @@
 
 enum { NUMBER = 4, RECOVERING = 1 };
 
-/* Only a hostile log has more, and each costs a search in another list. */
-enum { MOST_REPLICAS = 64 };
-
 /* A reassignment without any change for this long is stuck. */
 enum { STUCK_MILLISECONDS = 10 * 60 * 1000 };
 
@@ -161,8 +158,8 @@ static bool has_directory(const struct problems *p, const struct partition_state
 
 static bool is_usable(const struct problems *p, const struct partition_state *state, int32_t id)
 {
-	return problem_is_online(p, id) && !problem_broker(p, id)->shutting_down &&
-	       has_directory(p, state, id);
+	return problem_is_online(p, id) && !problem_broker(p, id)->is_unknown &&
+	       !problem_broker(p, id)->shutting_down && has_directory(p, state, id);
 }
 
 /* Appends the brokers of a list that may become leader. Returns their number so far. */
@@ -265,10 +262,11 @@ static bool may_follow_empty_replica(const struct problems *p, const struct susp
 	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
 	const struct since_loss *loss = loss_of_suspect(p, s);
 
-	if (is_passed_over(p, s) || has_last_leader_returned(s))
+	if (!(s->partition->unknown & (1 << PARTITION_ISR | UNKNOWN_ELRS)) &&
+	    (is_passed_over(p, s) || has_last_leader_returned(s)))
 		return true;
 	for (size_t i = 0;
-	     !p->since && s->health && i < replicas.size / NUMBER && i < MOST_REPLICAS; i++) {
+	     !p->since && s->health && i < replicas.size / NUMBER && i < JUDGED_REPLICAS; i++) {
 		const int32_t id = wire_at32(replicas, i);
 		const struct item *broker = image_node(p->image, KMETA_BROKER, id);
 
@@ -287,6 +285,11 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 				 last = s->state.arrays[PARTITION_LAST_KNOWN_ELR];
 
 	problem_say(p, "no leader; ");
+	if (s->partition->unknown & (1 << PARTITION_ISR | UNKNOWN_ELRS)) {
+		problem_say(p, "the replicas that are eligible to lead are unknown");
+		problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
+		return;
+	}
 	if (isr.size || elr.size) {
 		problem_say(p, "eligible to lead: ");
 		put_candidates(p, &s->state, PARTITION_ELR, "ELR",
@@ -346,6 +349,9 @@ static void say_under_min_isr(struct problems *p, const struct suspect *s)
 static void say_under_replicated(struct problems *p, const struct suspect *s)
 {
 	say_isr(p, &s->state);
+	if (p->image->is_partial &&
+	    health_unknown(p->image, s->partition) & (HEALTH_LEADERLESS | HEALTH_UNDER_MIN_ISR))
+		problem_say(p, "; whether it accepts writes is unknown");
 	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
@@ -568,7 +574,7 @@ static struct blame blame_replica(const struct problems *p, const struct partiti
 	const int32_t id = wire_at32(state->arrays[PARTITION_REPLICAS], replica);
 	const struct problem_broker *broker = problem_broker(p, id);
 
-	if (!broker && p->image->is_partial)
+	if (broker ? broker->is_unknown : p->image->is_partial)
 		return (struct blame){ .kind = BLAME_CODE };
 	if (!broker || lacks_directory(p, state, replica))
 		return (struct blame){ .kind = broker ? BLAME_DIRECTORY : BLAME_UNREGISTERED,
@@ -589,9 +595,12 @@ static bool awaits_leader(const struct suspect *s, struct blame replica)
 	return replica.id == s->state.leader;
 }
 
+/* A replica that is being added counts only if no other is missing. */
 static bool awaits_sync(const struct suspect *s, struct blame replica)
 {
-	return !wire_has32(s->state.arrays[PARTITION_ISR], replica.id);
+	return !wire_has32(s->state.arrays[PARTITION_ISR], replica.id) &&
+	       !(s->health & HEALTH_UNDER_REPLICATED &&
+	         wire_has32(s->state.arrays[PARTITION_ADDING], replica.id));
 }
 
 static bool awaits_broker(const struct suspect *s, struct blame replica)
@@ -608,16 +617,18 @@ static bool awaits_directory(const struct suspect *s, struct blame replica)
 
 static bool awaits_addition(const struct suspect *s, struct blame replica)
 {
-	return wire_has32(s->state.arrays[PARTITION_ADDING], replica.id) && awaits_sync(s, replica);
+	return wire_has32(s->state.arrays[PARTITION_ADDING], replica.id) &&
+	       !(s->partition->unknown & 1 << PARTITION_ISR) &&
+	       !wire_has32(s->state.arrays[PARTITION_ISR], replica.id);
 }
 
-static struct blame blame_partition(const struct problems *p, const struct suspect *s)
+static struct blame blame_partition(const struct problems *p, const struct suspect *s,
+                                    const struct problem_rule *rule)
 {
-	const struct problem_rule *rule = p->rules[p->code];
 	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
 	struct blame best = { .kind = BLAME_CODE };
 
-	for (size_t i = 0; rule->awaits && i < replicas.size / NUMBER && i < MOST_REPLICAS; i++) {
+	for (size_t i = 0; rule->awaits && i < replicas.size / NUMBER && i < JUDGED_REPLICAS; i++) {
 		const struct blame blame = blame_replica(p, &s->state, i);
 		/* The blame of a rack has the id of its first broker. */
 		const struct blame replica = { .kind = blame.kind, .id = wire_at32(replicas, i) };
@@ -625,6 +636,8 @@ static struct blame blame_partition(const struct problems *p, const struct suspe
 		if (blame.kind > best.kind && rule->awaits(s, replica))
 			best = blame;
 	}
+	if (best.kind == BLAME_LAG && lag_is_due_to_leader(&p->lag, s->partition))
+		return (struct blame){ .kind = BLAME_LEADER, .id = s->partition->leader };
 	return best;
 }
 
@@ -811,6 +824,12 @@ static bool has_problem(const struct problems *p, const struct suspect *s, size_
 	return true;
 }
 
+static void note_blamed_broker(struct problems *p, struct blame blame)
+{
+	if (blame.kind >= BLAME_LAG && blame.kind <= BLAME_DIRECTORY)
+		node_set_insert(&p->alike[blame.kind], blame.id);
+}
+
 /* Notes which problems occur. True: this partition has one. */
 static bool judge(struct problems *p, const struct partition *partition)
 {
@@ -820,8 +839,10 @@ static bool judge(struct problems *p, const struct partition *partition)
 	examine_partition(p, partition, &s);
 	p->has_doubtful_candidate |= may_follow_empty_replica(p, &s);
 	for (size_t code = 0; code < p->codes; code++)
-		if (p->rules[code]->say && has_problem(p, &s, code))
+		if (p->rules[code]->say && has_problem(p, &s, code)) {
 			any = p->partitions_have[code] = true;
+			note_blamed_broker(p, blame_partition(p, &s, p->rules[code]));
+		}
 	return any;
 }
 
@@ -832,7 +853,8 @@ enum kmeta_status problems_judge_partitions(struct problems *p)
 	p->topics = walk_topics(p->image, &topics);
 	p->topic_has_problems = calloc(topics + 1, sizeof(bool));
 	p->has_problems = calloc(p->image->counts[KMETA_PARTITION] + 1, sizeof(bool));
-	if (!p->topics || !p->topic_has_problems || !p->has_problems)
+	lag_judge_state(&p->lag, p->image);
+	if (!p->topics || !p->topic_has_problems || !p->has_problems || p->lag.failed)
 		return finding_memory(p->why);
 	for (size_t t = 0; t < topics; t++) {
 		expect_topics(p->topics + t, topics - t);
@@ -842,6 +864,10 @@ enum kmeta_status problems_judge_partitions(struct problems *p)
 			p->has_problems[number] = judge(p, p->list.at[i]);
 			p->topic_has_problems[t] |= p->has_problems[number];
 		}
+	}
+	for (size_t i = 0; i < COUNT(p->alike); i++) {
+		node_set_sort(&p->alike[i]);
+		p->key.failed |= p->alike[i].ids.failed;
 	}
 	return KMETA_OK;
 }
@@ -857,7 +883,7 @@ static bool tell_if_partition_has(struct problems *p, const struct partition *pa
 	examine_partition(p, partition, &s);
 	if (!has_problem(p, &s, p->code))
 		return true;
-	is_wanted = problem_begin_for(p, blame_partition(p, &s));
+	is_wanted = problem_begin_for(p, blame_partition(p, &s, rule));
 	if (p->cause && rule->is_of_only_replica)
 		p->cause->only_replicas += rule->is_of_only_replica(p, &s);
 	if (!is_wanted)

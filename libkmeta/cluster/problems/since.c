@@ -16,7 +16,7 @@
 struct before {
 	const struct topic *topic; /* NULL: no existing partition */
 	int32_t id;
-	unsigned troubles;
+	unsigned troubles, open;  /* see open_troubles() */
 	struct kmeta_buffer copy; /* empty unless the record may lose records */
 };
 
@@ -43,6 +43,8 @@ struct since {
 	int32_t last_epoch;
 };
 
+static const struct since_mark unknown_mark = { SINCE_UNKNOWN, -1 };
+
 /* ---- partitions: their troubles ---- */
 
 static inline unsigned partition_troubles(const struct kmeta_image *image,
@@ -59,6 +61,19 @@ static inline unsigned partition_troubles(const struct kmeta_image *image,
 	       (unsigned)(isr < health_min_isr(1, replicas)) << TROUBLE_NO_ISR |
 	       (unsigned)(isr < health_min_isr(2, replicas)) << TROUBLE_ISR_OF_ONE |
 	       (unsigned)(isr < health_min_isr(3, replicas)) << TROUBLE_ISR_OF_TWO;
+}
+
+/* Returns the troubles that unknown fields leave open. */
+static unsigned open_troubles(const struct kmeta_image *image, const struct partition *partition)
+{
+	const unsigned health = partition->unknown ? health_unknown(image, partition) : 0;
+	const unsigned of_isr =
+		1U << TROUBLE_NO_ISR | 1U << TROUBLE_ISR_OF_ONE | 1U << TROUBLE_ISR_OF_TWO;
+
+	return (health & HEALTH_LEADERLESS ? 1U << TROUBLE_LEADERLESS : 0) |
+	       (health & HEALTH_UNDER_REPLICATED ? 1U << TROUBLE_UNDER_REPLICATED : 0) |
+	       (health & HEALTH_REASSIGNING ? 1U << TROUBLE_REASSIGNING : 0) |
+	       (partition->unknown & (1 << PARTITION_ISR | 1 << PARTITION_REPLICAS) ? of_isr : 0);
 }
 
 /* ---- partitions: since when ---- */
@@ -204,7 +219,8 @@ static bool see_partition(struct since *since, const struct replay *r)
 		return true;
 	was->id = record->id;
 	partition = image_partition(since->image, was->topic, was->id);
-	was->troubles = partition ? partition_troubles(r->image, partition) : 0;
+	was->open = partition ? open_troubles(r->image, partition) : 0;
+	was->troubles = partition ? partition_troubles(r->image, partition) & ~was->open : 0;
 	was->copy.size = 0;
 	if (!partition ||
 	    !record_loss_is_possible(partition, record->state.leader, record->state.recovery_state,
@@ -212,6 +228,8 @@ static bool see_partition(struct since *since, const struct replay *r)
 		return true;
 	return partition_keep(&was->copy, partition);
 }
+
+enum { FENCED_UNKNOWN = 2 };
 
 /* Returns whether the broker is fenced. -1: it is not registered. */
 static int see_broker(struct since *since)
@@ -223,7 +241,7 @@ static int see_broker(struct since *since)
 	if (!item || item_decode(item, &since->fields, &ignored) != KMETA_OK)
 		return -1;
 	partial_strip(&since->fields, KMETA_BROKER, item->unknown);
-	return fields_integer(&since->fields, "fenced", 0) != 0;
+	return (int)fields_integer(&since->fields, "fenced", FENCED_UNKNOWN);
 }
 
 /* Finds the item that a record changes. False: none that is watched. */
@@ -282,7 +300,9 @@ static bool note_partition(struct since *since, struct since_mark here)
 {
 	const struct before *was = &since->was;
 	const struct partition *now = image_partition(since->image, was->topic, was->id);
-	const unsigned is = now ? partition_troubles(since->image, now) : 0,
+	const unsigned is = now ? partition_troubles(since->image, now) &
+	                                    ~open_troubles(since->image, now)
+	                        : 0,
 		       begun = is & ~was->troubles;
 	struct since_partition *partition;
 
@@ -301,7 +321,8 @@ static bool note_partition(struct since *since, struct since_mark here)
 	if (partition->candidate && now->leader >= 0)
 		settle_candidate(since, partition, now->leader);
 	for (unsigned left = begun; left; left &= left - 1)
-		partition->marks[__builtin_ctz(left)] = here;
+		partition->marks[__builtin_ctz(left)] =
+			was->open & left & -left ? unknown_mark : here;
 	if (is >> TROUBLE_REASSIGNING & 1)
 		partition->moved = here;
 	return is || partition->unclean || partition->lost || drop_partition(since, now);
@@ -402,6 +423,7 @@ static enum kmeta_status since_after(void *context, const struct replay *r)
 	const struct since_mark here = { record->offset, record->timestamp };
 	struct since *since = context;
 	enum kmeta_entity_kind kind;
+	bool is_open;
 
 	see_rhythm(since, r->batch, record, here);
 	if (record->control)
@@ -411,7 +433,10 @@ static enum kmeta_status since_after(void *context, const struct replay *r)
 	if (!item_key(since, record, r->fields, &kind) ||
 	    (kind == KMETA_BROKER && see_broker(since) == since->fenced))
 		return since->key.failed ? finding_memory(r->why) : KMETA_OK;
-	return note_item(since, kind, here) ? KMETA_OK : finding_memory(r->why);
+	/* Kafka fences a stopped broker a second time. */
+	is_open = kind == KMETA_BROKER && since->fenced == FENCED_UNKNOWN;
+	return note_item(since, kind, is_open ? unknown_mark : here) ? KMETA_OK
+	                                                             : finding_memory(r->why);
 }
 
 /* ---- watching ---- */

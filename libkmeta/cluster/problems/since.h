@@ -14,6 +14,9 @@
  */
 enum { SINCE_BEFORE = -1 };
 
+/* It may have begun with a record that set an unknown field, or earlier. Later than any offset. */
+#define SINCE_UNKNOWN INT64_MAX
+
 struct since_mark {
 	int64_t offset, time;
 };

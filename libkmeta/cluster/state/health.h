@@ -64,6 +64,16 @@ static inline unsigned health_if_known(const struct kmeta_image *image, const st
 	return health;
 }
 
+/* Of a partition. Only a hostile log has more, and each costs a search in another list. */
+enum { JUDGED_REPLICAS = 64 };
+
+/* True if a replica is out of sync, and is not being added. */
+static inline bool partition_misses(const struct partition *p, int32_t replica)
+{
+	return !wire_has32(partition_numbers(p, PARTITION_ISR), replica) &&
+	       !wire_has32(partition_numbers(p, PARTITION_ADDING), replica);
+}
+
 /* Returns the bits that unknown values leave open. */
 unsigned health_unknown(const struct kmeta_image *image, const struct partition *p);
 

@@ -7,9 +7,6 @@
 #include "core/record/decode.h"
 #include "core/record/kind.h"
 
-/* Only a hostile log has more, and each costs a search in another list. */
-enum { MOST_REPLICAS = 64 };
-
 struct lag_broker {
 	int32_t id;
 	bool is_running;
@@ -154,12 +151,6 @@ static bool lacks_followers(const struct partition *p)
 	       !(p->unknown & (1 << PARTITION_ISR | 1 << PARTITION_ADDING));
 }
 
-static bool is_missing(const struct partition *p, int32_t follower)
-{
-	return !wire_has32(partition_numbers(p, PARTITION_ISR), follower) &&
-	       !wire_has32(partition_numbers(p, PARTITION_ADDING), follower);
-}
-
 static bool any_lacks_followers(const struct kmeta_image *image)
 {
 	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
@@ -212,10 +203,10 @@ static void add_missing_followers(struct lag *lag, const struct partition *p)
 	struct partition_room room;
 
 	partition_unpack(&state, p, &room);
-	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < MOST_REPLICAS; i++) {
+	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < JUDGED_REPLICAS; i++) {
 		const int32_t id = wire_at32(replicas, i);
 		const struct lag_broker *broker =
-			is_missing(p, id) ? find_lag_broker(lag, id) : NULL;
+			partition_misses(p, id) ? find_lag_broker(lag, id) : NULL;
 
 		if (broker && broker->is_running && !is_restarting(broker) &&
 		    health_has_directory(broker->directories,
@@ -252,10 +243,10 @@ bool lag_is_due_to_leader(const struct lag *lag, const struct partition *p)
 
 	if (!lacks_followers(p))
 		return false;
-	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < MOST_REPLICAS; i++) {
+	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < JUDGED_REPLICAS; i++) {
 		const struct lag_drop drop = { p->leader, wire_at32(replicas, i) };
 
-		if (is_missing(p, drop.follower) && blames_leader(find_lag_link(lag, drop)))
+		if (partition_misses(p, drop.follower) && blames_leader(find_lag_link(lag, drop)))
 			return true;
 	}
 	return false;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/state/partition_record.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/print/forms.h"
@@ -257,13 +258,6 @@ uint64_t partial_registration(void)
 	return partial_values(KMETA_BROKER) & ~kind_field_bit(KMETA_BROKER, "brokerEpoch");
 }
 
-static const char *const partition_fields[UNKNOWN_BITS] = {
-	"directories",      "replicas",       "isr",
-	"removingReplicas", "addingReplicas", "eligibleLeaderReplicas",
-	"lastKnownElr",     "leader",         "leaderRecoveryState",
-	"leaderEpoch",      "partitionEpoch"
-};
-
 uint64_t partial_fields_of(const struct partition *partition)
 {
 	unsigned left = partition->unknown;
@@ -272,8 +266,9 @@ uint64_t partial_fields_of(const struct partition *partition)
 	/* Unassigned directories are not stored, but derived from the number of replicas. */
 	if (left & 1u << PARTITION_REPLICAS && !partition->counts[PARTITION_DIRECTORIES])
 		left |= 1u << PARTITION_DIRECTORIES;
-	for (; left; left &= left - 1)
-		fields |= kind_field_bit(KMETA_PARTITION, partition_fields[__builtin_ctz(left)]);
+	for (size_t i = 0; left && i < PARTITION_FIELDS; i++)
+		if (left & partition_fields[i].bit)
+			fields |= kind_field_bit(KMETA_PARTITION, partition_fields[i].name);
 	return fields;
 }
 
@@ -281,9 +276,9 @@ unsigned partial_bits_of(const struct kmeta_entity *partition)
 {
 	unsigned bits = 0;
 
-	for (size_t i = 0; partition->unknown && i < UNKNOWN_BITS; i++)
-		if (partition->unknown & kind_field_bit(KMETA_PARTITION, partition_fields[i]))
-			bits |= 1u << i;
+	for (size_t i = 0; partition->unknown && i < PARTITION_FIELDS; i++)
+		if (partition->unknown & kind_field_bit(KMETA_PARTITION, partition_fields[i].name))
+			bits |= partition_fields[i].bit;
 	return bits;
 }
 

@@ -5,36 +5,40 @@
 #include "cluster/state/partition_record.h"
 
 #include <string.h>
+#include <strings.h>
 
+#include "core/base/buffer.h"
 #include "core/record/scan_values.h"
 
-static const struct {
-	const char *name;
-	uint8_t attribute;
-} attributes[] = {
-	{ "partitionId", ATTRIBUTE_ID },
-	{ "topicId", ATTRIBUTE_TOPIC },
-	{ "leader", ATTRIBUTE_LEADER },
-	{ "leaderEpoch", ATTRIBUTE_LEADER_EPOCH },
-	{ "partitionEpoch", ATTRIBUTE_EPOCH },
-	{ "leaderRecoveryState", ATTRIBUTE_RECOVERY_STATE },
-	{ "replicas", ATTRIBUTE_ARRAYS + (int)PARTITION_REPLICAS },
-	{ "isr", ATTRIBUTE_ARRAYS + (int)PARTITION_ISR },
-	{ "removingReplicas", ATTRIBUTE_ARRAYS + (int)PARTITION_REMOVING },
-	{ "addingReplicas", ATTRIBUTE_ARRAYS + (int)PARTITION_ADDING },
-	{ "directories", ATTRIBUTE_ARRAYS + (int)PARTITION_DIRECTORIES },
-	{ "eligibleLeaderReplicas", ATTRIBUTE_ARRAYS + (int)PARTITION_ELR },
-	{ "lastKnownElr", ATTRIBUTE_ARRAYS + (int)PARTITION_LAST_KNOWN_ELR },
-	{ "lastKnownELR", ATTRIBUTE_ARRAYS + (int)PARTITION_LAST_KNOWN_ELR },
+#define ARRAY_FIELD(name, array)                                    \
+	{                                                           \
+		name, ATTRIBUTE_ARRAYS + (int)(array), 1 << (array) \
+	}
+
+const struct partition_field partition_fields[] = {
+	{ "partitionId", ATTRIBUTE_ID, 0 },
+	{ "topicId", ATTRIBUTE_TOPIC, 0 },
+	{ "leader", ATTRIBUTE_LEADER, UNKNOWN_LEADER },
+	{ "leaderEpoch", ATTRIBUTE_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH },
+	{ "partitionEpoch", ATTRIBUTE_EPOCH, UNKNOWN_EPOCH },
+	{ "leaderRecoveryState", ATTRIBUTE_RECOVERY_STATE, UNKNOWN_RECOVERY },
+	ARRAY_FIELD("replicas", PARTITION_REPLICAS),
+	ARRAY_FIELD("isr", PARTITION_ISR),
+	ARRAY_FIELD("removingReplicas", PARTITION_REMOVING),
+	ARRAY_FIELD("addingReplicas", PARTITION_ADDING),
+	ARRAY_FIELD("directories", PARTITION_DIRECTORIES),
+	ARRAY_FIELD("eligibleLeaderReplicas", PARTITION_ELR),
+	ARRAY_FIELD("lastKnownElr", PARTITION_LAST_KNOWN_ELR),
 };
 
-enum { ATTRIBUTES = sizeof(attributes) / sizeof(attributes[0]) };
+_Static_assert(COUNT(partition_fields) == PARTITION_FIELDS, "each attribute needs a row");
 
 uint8_t partition_attribute_of(const char *name)
 {
-	for (size_t i = 0; i < ATTRIBUTES; i++)
-		if (!strcmp(attributes[i].name, name))
-			return attributes[i].attribute;
+	/* Early releases wrote lastKnownELR. */
+	for (size_t i = 0; i < PARTITION_FIELDS; i++)
+		if (!strcasecmp(partition_fields[i].name, name))
+			return partition_fields[i].attribute;
 	return ATTRIBUTE_OTHER;
 }
 

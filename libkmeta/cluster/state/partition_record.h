@@ -25,6 +25,17 @@ enum partition_attribute {
 	PARTITION_ATTRIBUTES = ATTRIBUTE_ARRAYS + PARTITION_ARRAYS
 };
 
+/* The fields that a state keeps of a partition. docs/recipes.md says how to add one. */
+struct partition_field {
+	const char *name;
+	uint8_t attribute;
+	uint16_t bit; /* in "unknown" of struct partition; 0: the field names the partition */
+};
+
+enum { PARTITION_FIELDS = PARTITION_ATTRIBUTES - 1 };
+
+extern const struct partition_field partition_fields[];
+
 /* Returns the enum partition_attribute for the name of a field. */
 uint8_t partition_attribute_of(const char *name);
 

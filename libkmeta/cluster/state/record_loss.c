@@ -233,8 +233,11 @@ static bool may_be_emptied(const struct emptied_partitions *e, const struct part
 		return false;
 	if (!(p->unknown & 1 << PARTITION_ISR))
 		return rests_on(&state, broker);
-	return is_only(replicas, broker) ||
-	       (is_leaderless && (!replicas.size || wire_has32(replicas, broker)));
+	if (!replicas.size)
+		return is_leaderless;
+	/* Had the broker failed within the log, its partitions would be known to be leaderless. */
+	return wire_has32(replicas, broker) && (is_leaderless || is_only(replicas, broker) ||
+	                                        (!e->former && p->unknown & UNKNOWN_LEADER));
 }
 
 /* A replica that is assigned to no directory was in one of the former ones. */

@@ -4,6 +4,10 @@
 
 #include <string.h>
 
+#include "cluster/state/health.h"
+#include "core/base/buffer.h"
+#include "core/record/decode.h"
+
 enum { NONE = -1, SEVERAL = -2 };
 
 /* ---- sets of brokers ---- */
@@ -318,4 +322,47 @@ void transition_of(struct transition *change, const struct partition *before,
 		              &(struct step){ before, after,
 		                              given & ~(unsigned)(before->unknown | after->unknown),
 		                              before->unknown & ~(unsigned)after->unknown });
+}
+
+/* ---- log directories ---- */
+
+static bool is_real_directory(struct kmeta_bytes id)
+{
+	return id.size && !health_is_reserved_directory(id.data);
+}
+
+static bool has_registered_directory(const struct kmeta_image *image, int32_t id,
+                                     struct kmeta_bytes directory)
+{
+	const struct item *broker = image_node(image, KMETA_BROKER, id);
+	struct kmeta_fields fields = { 0 };
+	struct kmeta_finding ignored; /* out of memory, so nothing is shown */
+	const bool has = broker && item_decode(broker, &fields, &ignored) == KMETA_OK &&
+	                 wire_has(fields_bytes(&fields, "logDirs"), directory.data, IMAGE_ID);
+
+	kmeta_fields_release(&fields);
+	return has;
+}
+
+/* Brokers also report where a replica has always been, or that it was lost with its disk. */
+bool transition_moves_on_disk(const struct transition *change, const struct kmeta_image *image)
+{
+	struct partition_room rooms[2];
+	struct partition_state before, after;
+
+	if (!change->has_other_directories)
+		return false;
+	partition_unpack(&before, change->before, &rooms[0]);
+	partition_unpack(&after, change->after, &rooms[1]);
+	for (size_t i = 0; i < change->after->counts[PARTITION_REPLICAS] && i < FEW_DIRECTORIES;
+	     i++) {
+		const int32_t id = wire_at32(after.arrays[PARTITION_REPLICAS], i);
+		const struct kmeta_bytes from = directory_of_replica(&before, id),
+					 to = directory_of_replica(&after, id);
+
+		if (is_real_directory(from) && is_real_directory(to) && !bytes_equal(from, to) &&
+		    has_registered_directory(image, id, from))
+			return true;
+	}
+	return false;
 }

@@ -39,6 +39,9 @@ enum {
 void transition_of(struct transition *change, const struct partition *before,
                    const struct partition *after, unsigned given);
 
+/* True if a replica left a log directory that its broker still has in "image", for another one. */
+bool transition_moves_on_disk(const struct transition *change, const struct kmeta_image *image);
+
 /* True if the change may mean that this broker left the ISR or lost its leadership. */
 bool transition_may_drop(const struct transition *change, int32_t broker);
 

@@ -16,6 +16,17 @@ void node_set_add(struct node_set *set, int32_t id)
 	buffer_add(&set->ids, &id, sizeof(id));
 }
 
+void node_set_insert(struct node_set *set, int32_t id)
+{
+	if (set->sorted && numbers_have(node_set_ids(set), set->sorted, id))
+		return;
+	node_set_add(set, id);
+	if (node_set_count(set) <= 2 * set->sorted)
+		return;
+	node_set_sort(set);
+	set->sorted = node_set_count(set);
+}
+
 size_t node_set_count(const struct node_set *set)
 {
 	return set->ids.size / sizeof(int32_t);
@@ -46,6 +57,7 @@ bool node_set_has(const struct node_set *set, int32_t id)
 void node_set_release(struct node_set *set)
 {
 	kmeta_buffer_release(&set->ids);
+	set->sorted = 0;
 }
 
 bool node_set_parse(struct node_set *set, const char *text)

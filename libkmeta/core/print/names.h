@@ -8,9 +8,13 @@
 /* Node ids. Call node_set_sort() after adding; it also removes doubles. */
 struct node_set {
 	struct kmeta_buffer ids;
+	size_t sorted; /* see node_set_insert() */
 };
 
 void node_set_add(struct node_set *set, int32_t id);
+
+/* The same, but the set stays small if the same ids are added many times. */
+void node_set_insert(struct node_set *set, int32_t id);
 void node_set_sort(struct node_set *set);
 size_t node_set_count(const struct node_set *set);
 const int32_t *node_set_ids(const struct node_set *set);

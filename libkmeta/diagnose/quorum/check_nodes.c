@@ -154,7 +154,7 @@ static bool is_known(const struct differences *known, const struct kmeta_logs *l
 
 static void tell_difference(struct comparing *c, const char *second, const struct kmeta_logs *logs)
 {
-	char common[80] = "nothing in common";
+	char common[80] = "this is the first batch that both have";
 
 	if (logs->last_common >= 0)
 		snprintf(common, sizeof(common), "identical up to offset %lld, epoch %d",

@@ -73,7 +73,7 @@ def test_every_change_is_on_a_line_or_in_a_count():
      ['! under-replicated 1 partition missing broker 3: orders/0',
       '~ orders 1 partition reassigned from broker 2 to broker 3']),
     ([ORDERS[0], made.partition(A, 0, [1], [1], 1), made.partition(A, 1, [2], [2], 2)],
-     [ORDERS[0], made.partition(A, 0, [2], [2], 2), made.partition(A, 1, [1], [1], 1)],
+     [ORDERS[0], made.partition(A, 0, [2], [2], 3), made.partition(A, 1, [1], [1], 4)],
      ['~ orders 2 partitions reassigned among brokers 1 and 2']),
     (ORDERS, [ORDERS[0], made.partition(A, 0, [1, 2], [2, 1], 1)], ['not listed: 1 leader change (-v lists everything)']),
     (ORDERS, [*ORDERS, made.config(TOPIC, 'orders', 'retention.ms', '60480000'),

@@ -1,9 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """The commands name the broker that failed, count every harm, and conclude nothing from an unknown value."""
 import csv
+from pathlib import Path
 
 import pytest
+from kit import made
+from kit.batches import METADATA, batch, batches
 from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
+from kit.trials import lots, told
 
 CASES = TESTDATA / 'cases'
 ISOLATED = CASES / 'followers-are-blamed-for-their-leader'
@@ -28,7 +32,7 @@ def report(*words):
     ([node_of('flapping-is-nothing-wrong')], 'Broker 2 fell out of sync, 9 partitions were below min.insync.replicas;'),
     (['--until=100', node_of('flapping-is-nothing-wrong')], 'Nothing went wrong:'),
     (['--since=300', node_of('one-loss-is-counted-twice')], '1 partition may have lost records, 1 broker crashed;'),
-    (['--offset=385..392', node_of('rewound-crash-is-nothing-wrong')], 'No problems in the known part of the state:'),
+    (['--offset=385..392', node_of('rewound-crash-is-nothing-wrong')], 'No failures in the known part of the state;'),
     (['--offset=378..392', node_of('rewound-crash-is-nothing-wrong')], '1 broker crashed;'),
     (['--offset=160..171', node_of('rewound-disk-failure-is-nothing-wrong')], '1 log directory was lost;'),
     (['--offset=156..157', node_of('rewound-data-loss-is-a-restart')], '1 partition may have lost records;'),
@@ -69,3 +73,148 @@ def test_an_election_that_may_have_lost_records_is_not_called_clean():
     assert [row['unclean'] for row in csv.DictReader(kmeta('history', '-o', 'csv', *words).stdout.splitlines())] == ['?']
     if (BIN / 'kmeta-sql').exists():
         assert kmeta_json('sql', words[-1], 'select unclean from history where "offset" = 103') == [{'unclean': None}]
+
+
+# ---- problems ----
+
+
+def causes(*words):
+    return {each['cause']: each for each in kmeta_json('image', '--problems', *words)[-1]['summary']['causes']}
+
+
+def test_every_command_names_the_leader_that_cannot_be_reached():
+    during = ISOLATED / 'during'
+    assert [each['problems'] for each in causes(during).values()] == [{'under-min-isr': 6}]
+    for words in ([], ['image', '--problems'], ['image', '--restart']):
+        assert 'broker 3 has lost its in-sync followers' in kmeta(*words, during).stdout
+    entry, = summary(f'{during}@end-15s', during)
+    assert entry['fields'] == {'partitions': 6, 'brokers': [1, 2, 4], 'leaders': [3]}
+    assert entry['text'].startswith('6 partitions led by broker 3, which lost its followers:')
+
+
+def test_the_leader_of_a_stopped_broker_is_not_blamed():
+    assert [name for name in causes(f'{LOG}@578') if name.startswith('brokers')] == ['brokers/12']
+
+
+def test_an_unknown_config_is_no_problem():
+    assert not causes('--partial', f'{node_of("unknown-config-is-called-invalid")}@73')
+
+
+def test_a_problem_that_began_with_an_unknown_value_has_no_date():
+    *found, _ = kmeta_json('image', '--problems=under-min-isr', '--partial', f'{node_of("rewound-problem-starts-too-early")}@450')
+    assert [each.keys() & {'since', 'sinceBefore'} for each in found] == [set()] * 3
+
+
+def test_a_config_of_another_distribution_is_a_note_without_a_command():
+    cause = causes(node_of('config-of-a-distribution-is-to-be-deleted'))['settings/diskless.enable']
+    assert (cause['severity'], cause['command'], cause['problems']) == ('note', '', {'setting-unrecognized': 2})
+
+
+# ---- made-up clusters ----
+
+
+def write_cluster(name, brokers, partitions, fenced=()):
+    """`partitions` has pairs of replicas and ISR. The first in the ISR leads."""
+    uuid = bytes([1]) * 16
+    records = [made.feature('metadata.version', 20), *(made.broker(node, node in fenced) for node in brokers),
+               made.topic('t', uuid), *(made.partition(uuid, number, *each, 0) for number, each in enumerate(partitions))]
+    Path(name).write_bytes(made.checkpoint([], records, 1))
+    return name
+
+
+def place(lot, brokers):
+    """Each broker leads some partitions with each pair of its next neighbours."""
+    rings = ([brokers[(first + step) % len(brokers)] for step in range(len(brokers))] for first in range(len(brokers)))
+    return [[ring[0], *lot.sample(ring[1:], 2)] for ring in rings for _ in range(12 * len(brokers))]
+
+
+def test_the_broker_at_fault_is_named_despite_other_trouble():
+    for number, lot in lots(60):
+        brokers = lot.sample(range(1, 50), lot.randrange(5, 9))
+        leaders, slow, fenced, restarting = (brokers[at:at + lot.randrange(2)] for at in range(4))
+        slow = slow or brokers[4:5] * (not leaders)
+        layout, partitions = place(lot, brokers), []
+        for replicas in layout:
+            isr = [node for node in replicas if node not in fenced + restarting] or replicas
+            is_busy = lot.random() < 0.7
+            partitions.append((replicas, isr[:1] if isr[0] in leaders and is_busy else
+                               [node for node in isr if node == isr[0] or node not in slow or not is_busy]))
+        stray = next((each for each in partitions if len(each[1]) == 3 and each[1][0] not in leaders), None)
+        strays = [stray[1].pop()] if stray and lot.random() < 0.5 else []
+        with told(number, [f'{brokers=} {leaders=} {slow=} {fenced=} {restarting=} {strays=}']):
+            after = write_cluster('after.checkpoint', brokers, partitions, fenced)
+            named = {name for name in causes(after) if name.startswith('brokers')}
+            assert {name for name in named if name.endswith('followers')} == {f'brokers/{node}/followers' for node in leaders}
+            assert {f'brokers/{node}/lag' for node in slow} <= named
+            assert named <= {f'brokers/{node}{part}' for nodes, part in (
+                (leaders, '/followers'), (slow + restarting + strays, '/lag'), (fenced, '')) for node in nodes}
+            before = write_cluster('before.checkpoint', brokers, [(each, each) for each in layout])
+            assert summary(before, after)[0]['fields'].get('leaders', []) == leaders
+
+
+def test_followers_that_restarted_together_do_not_blame_their_leader():
+    partitions = [([1, 2, 3], [1]), ([2, 3, 1], [1]), ([3, 1, 2], [1, 2, 3])]
+    assert list(causes(write_cluster('a.checkpoint', [1, 2, 3], partitions))) == ['brokers/2/lag']
+
+
+@pytest.mark.parametrize(('count', 'down', 'behind'), [
+    (3, ['broker 1 is down', 'broker 2 is down', 'broker 3 is down'],
+     ['broker 1 is behind', 'broker 2 is behind', 'broker 3 is behind']),
+    (4, ['brokers 1, 2, 3, 4 are down'], ['brokers 1, 2, 3, 4 are behind']),
+    (14, ['brokers 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12 and 2 more are down'],
+     ['brokers 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12 and 2 more are behind'])])
+def test_many_brokers_with_the_same_trouble_are_one_cause(count, down, behind):
+    troubled, brokers = range(1, count + 1), [*range(1, count + 1), 50]
+    partitions = [([50, node], [50]) for node in troubled]
+    for fenced, expected in (troubled, down), ((), behind):
+        state = write_cluster('a.checkpoint', brokers, partitions, fenced)
+        found = causes(state)
+        assert [each['message'] for each in found.values()] == expected
+        *findings, _ = kmeta_json('image', '--problems=under-replicated', state)
+        assert len(findings) == count and {each['cause'] for each in findings} == found.keys()
+        assert kmeta('image', '--problems', state).stdout.count('next:') == len(expected)
+
+
+# ---- the diff summary ----
+
+
+def summary(*words):
+    return [each for each in kmeta_json('diff', '--summary', '--partial', *words, statuses=(1,)) if each['change'] != 'counted']
+
+
+@pytest.mark.parametrize(('case', 'points', 'name', 'fields'), [
+    ('summary-blames-healthy-brokers', (126, 309), 'under-replicated', {'brokers': [12]}),
+    ('summary-calls-cancelled-move-done', (278, 279), 'mv', {'cancelled': {'partitions': 1, 'from': [], 'to': [2]}}),
+    ('summary-hides-unclean-election', (253, 255), 'unclean-election', {'partitions': 1, 'brokers': [1]}),
+    ('summary-misses-next-lagging-broker', (74, 100), 'under-replicated', {'partitions': 4, 'brokers': [21]})])
+def test_the_summary_classifies_as_the_report_does(case, points, name, fields):
+    entry, = (each for each in summary(*(f'{node_of(case)}@{point}' for point in points)) if each['name'] == name)
+    assert fields.items() <= entry['fields'].items()
+
+
+def test_only_a_replica_that_left_a_registered_directory_has_moved():
+    node = node_of('summary-invents-directory-moves')
+    assert not [each for each in summary(f'{node}@170', f'{node}@289') if each['entity'] == 'topic']
+    uuid, old, new = (bytes([number]) * 16 for number in (1, 2, 3))
+    for name, directories, own in ('a', (old, new), old), ('moved', (old, new), new), ('replaced', (new,), new):
+        Path(name).write_bytes(made.checkpoint([], [made.feature('metadata.version', 20), made.broker(1, False, *directories),
+                                                    made.topic('t', uuid), made.partition(uuid, 0, [1], [1], 0, [own])], 1))
+    assert [each['text'] for each in summary('a', 'moved')] == ['1 partition moved to other log directories']
+    assert [each['entity'] for each in summary('a', 'replaced')] == ['broker']
+
+
+def test_only_the_same_salt_shows_a_changed_password():
+    salted, late = node_of('new-salt-is-a-changed-password'), node_of('new-user-is-a-changed-password')
+    assert {each['text'] for each in summary(f'{salted}@109', salted)} == {'set again with a new salt'}
+    assert {each['text'] for each in summary('--only=scram', f'{late}@50', f'{late}@72')} == {
+        'set; the user may be new (previous state unknown)'}
+    for name in 'a', 'b':
+        user = b'\x01\x0b\x00\x02u\x01\x05salt' + (b'\x02' + name.encode()) * 2 + b'\x00\x00\x10\x00\x00'
+        Path(name).write_bytes(made.checkpoint([], [made.feature('metadata.version', 20), user], 1))
+    assert [each['text'] for each in summary('a', 'b')] == ['password changed']
+
+
+def test_logs_that_differ_in_their_first_batch_differ_at_offset_0():
+    first, *rest = batches(ISOLATED / 'during' / METADATA)
+    Path('other.log').write_bytes(batch([made.NO_OP]) + b''.join(each.data for each in rest))
+    assert kmeta('diff', '--log', first.path, 'other.log', statuses=(1,)).stdout.startswith('the logs differ at offset 0,')

@@ -117,6 +117,57 @@ def test_every_view_copes_with_unknown_values_of_every_kind(log):
         kmeta(*words.split(), statuses=(0, 1))
 
 
+def check_report(log, start, end):
+    (*events, last), (*true_events, true_last) = (
+        kmeta_json('report', f'--since={start}', f'--until={end}', each) for each in ('aged', log))
+    for error in (each for each in true_events if each['severity'] == 'error'):
+        assert any(each['severity'] != 'note' and each['offset'] <= error['lastOffset'] and error['offset'] <= each['lastOffset']
+                   for each in events), error
+    known, truth = last['summary'], true_last['summary']
+    assert truth['verdict'].startswith('Nothing') or not known['verdict'].startswith('Nothing')
+    for key in 'withoutLeader', 'underMinIsr':
+        assert known[key]['partitions'] == truth[key]['partitions'] or (
+            'unknown' in known[key] and known[key]['partitions'] < truth[key]['partitions'])
+
+
+def check_problems(log, point):
+    known, truth = ({(each['code'], each['entity']): each
+                     for each in kmeta_json('image', '--problems', '--partial', f'{node}@{point}')[:-1]}
+                    for node in ('aged', log))
+    for key, problem in known.items():
+        assert key in truth or 'unknown' in problem['message'] or '?' in key[1], problem
+        since = truth.get(key, problem).get('since')
+        assert problem.get('since', since) == since and problem.get('sinceBefore', point) >= (since or 0), problem
+
+
+def check_summary(log, first, second):
+    def entries(node):
+        found = kmeta_json('diff', '--summary', '--partial', f'{node}@{first}', f'{node}@{second}', statuses=(0, 1))
+        return {each['name']: each for each in found
+                if each['entity'] in ('partition', 'topic') and each['change'] in ('degraded', 'changed')}
+
+    known, truth = entries('aged'), entries(log)
+    for name, entry in known.items():
+        if 'unknown' in entry['text'] or '?' in name:
+            continue
+        assert name in truth, entry
+        assert set(entry['fields'].get('brokers', ())) <= set(truth[name]['fields'].get('brokers', ())), entry
+        assert entry['fields'].keys() - {'unknown'} <= truth[name]['fields'].keys(), entry
+
+
+@pytest.mark.parametrize('log', [*sorted(TESTDATA.glob('stories/*/controller')), COMPLETE_LOGS[-1]],
+                         ids=lambda log: log.parent.name)
+def test_no_conclusion_contradicts_the_full_replay(log):
+    offsets = outside_transactions(log)[5:]
+    for number, lot in lots(40):
+        start, first, second, snapshot = sorted(lot.sample(offsets, 4))
+        with told(number, [start, first, second, snapshot]):
+            age(log, start, snapshot)
+            check_report(log, start, snapshot)
+            check_problems(log, first)
+            check_summary(log, first, second)
+
+
 # ---- a small aged node ----
 
 FIRST = [made.feature('metadata.version', 20), made.broker(1, False), made.broker(2, False),
@@ -169,6 +220,18 @@ def test_a_summary_lists_what_was_set_although_its_previous_value_is_unknown(nod
     summary = kmeta('diff', '--summary', '--partial', 'aged@100', 'aged', statuses=(1,)).stdout
     assert 'min.insync.replicas=2, previous value unknown' in summary
     assert 'name unknown' in summary and 'leader change' not in summary
+
+
+def test_a_topic_that_was_deleted_before_the_range_is_not_in_its_diff():
+    write_node(made.config(2, 'gone', 'retention.ms', '1'), made.remove_topic(GONE), made.fence(2))
+    assert [each['entity'] for each in kmeta_json('diff', '--partial', 'aged@102', 'aged', statuses=(1,))] == ['broker']
+
+
+def test_a_fencing_without_effects_may_repeat_an_earlier_one():
+    write_node(b'\x01\x11\x00' + (2).to_bytes(4, 'big') + bytes(8) + b'\x01\x00\x01\x01')
+    event = kmeta_json('report', 'aged')[0]
+    assert (event['event'], event['severity']) == ('broker-changed', 'warning')
+    assert kmeta_json('report', '--since=100', 'whole')[0]['event'] == 'broker-fenced'
 
 
 def test_a_summary_is_valid_json_if_its_last_clause_has_no_known_value():

@@ -24,7 +24,7 @@ filled() {
 	cat "$old"/*/*.log >"$BATS_TEST_TMPDIR/log"
 	python3 "$scripts/reseal.py" "$BATS_TEST_TMPDIR/log" '\x02b\x01' '\x02:\x01'
 	run -0 kmeta image --utc --problems "$BATS_TEST_TMPDIR/log"
-	[[ $output =~ "rack : is down since "[^\ ]*"Z: " ]]
+	[[ $output =~ "rack : is down (since "[^\ ]*"Z): " ]]
 }
 
 @test "a rack is its brokers, and every command answers for the prediction" {

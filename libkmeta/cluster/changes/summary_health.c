@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* summary_health.c: sums up the partitions whose health changed, and names the brokers at fault. */
+#include "cluster/changes/summary_parts.h"
+#include "cluster/state/health.h"
+#include "cluster/state/totals.h"
+#include "core/print/entity.h"
+
+enum { NAMED_PARTITIONS = 3, WATCHED_HEALTH = HEALTH_LEADERLESS | HEALTH_UNDER_REPLICATED };
+
+static const struct {
+	const char *name, *lead;
+} health_words[] = {
+	[WENT_UNCLEAN] = { "unclean-election", " with possible data loss on " },
+	[WENT_OFFLINE] = { "offline", " on " },
+	[WENT_UNDER_REPLICATED] = { "under-replicated", " missing " },
+	[CAME_BACK] = { "recovered", " on " },
+};
+
+/* Returns SUMMARY_HEALTHS if there is nothing to report. */
+static enum summary_health change_of_health(const struct summary *s, const struct transition *t)
+{
+	const unsigned before = t->before ? health_of_partition(s->images[0], t->before) : 0,
+		       after = health_of_partition(s->images[1], t->after);
+	unsigned mask = (before | after) & WATCHED_HEALTH;
+
+	if (!mask)
+		return SUMMARY_HEALTHS;
+	mask &= ~health_unknown(s->images[1], t->after);
+	if (entity_ignores(s->ignored, "leader"))
+		mask &= HEALTH_UNDER_REPLICATED;
+	if (entity_ignores(s->ignored, "isr") || entity_ignores(s->ignored, "replicas"))
+		mask &= HEALTH_LEADERLESS;
+	if (after & mask & HEALTH_LEADERLESS)
+		return before & HEALTH_LEADERLESS ? SUMMARY_HEALTHS : WENT_OFFLINE;
+	if (!(after & mask))
+		return mask ? CAME_BACK : SUMMARY_HEALTHS;
+	return (before & mask) != HEALTH_UNDER_REPLICATED || t->shrunk ? WENT_UNDER_REPLICATED
+	                                                               : SUMMARY_HEALTHS;
+}
+
+static bool is_due_to_leader(struct summary *s, size_t side, const struct partition *p)
+{
+	if (!s->has_lag[side])
+		lag_judge_state(&s->lags[side], s->images[side]);
+	s->has_lag[side] = true;
+	s->text.failed |= s->lags[side].failed;
+	return lag_is_due_to_leader(&s->lags[side], p);
+}
+
+/* Adds all replicas of an offline partition, and else those out of sync that are not being added. */
+static void add_missing_replicas(struct node_set *to, const struct kmeta_image *image,
+                                 const struct partition *p)
+{
+	const struct kmeta_bytes replicas = partition_numbers(p, PARTITION_REPLICAS);
+	const bool is_offline = health_of_partition(image, p) & HEALTH_LEADERLESS;
+
+	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < JUDGED_REPLICAS; i++)
+		if (is_offline || partition_misses(p, wire_at32(replicas, i)))
+			node_set_insert(to, wire_at32(replicas, i));
+}
+
+static struct summary_entry *add_to_health(struct summary *s, enum summary_health health,
+                                           const struct kmeta_change *change,
+                                           const struct transition *t)
+{
+	struct summary_partitions *group = &s->health[health];
+	const size_t side = health != CAME_BACK; /* on which it is unhealthy */
+	const struct partition *p = side ? t->after : t->before;
+
+	if (!group->entry) {
+		buffer_text(&s->text, health_words[health].name);
+		group->entry =
+			summary_entry(s, KMETA_PARTITION, side ? SIGN_DEGRADED : SIGN_CHANGED);
+	}
+	roll_add(&group->roll, change->after, NAMED_PARTITIONS);
+	group->unsure += !!(((t->before ? health_unknown(s->images[0], t->before) : 0) |
+	                     health_unknown(s->images[1], t->after)) &
+	                    WATCHED_HEALTH);
+	if (health == WENT_UNCLEAN) {
+		/* Without a leader, the ISR has the replica that will be elected. */
+		if (p->leader == NO_LEADER)
+			summary_add_brokers(&group->brokers, partition_numbers(p, PARTITION_ISR),
+			                    bytes_of(""));
+		else
+			node_set_insert(&group->brokers, p->leader);
+		return group->entry;
+	}
+	add_missing_replicas(&group->brokers, s->images[side], p);
+	if (is_due_to_leader(s, side, p))
+		node_set_insert(&group->leaders, p->leader);
+	else
+		add_missing_replicas(&group->blamed, s->images[side], p);
+	return group->entry;
+}
+
+struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_change *change,
+                                         const struct transition *t)
+{
+	const enum summary_health health = change_of_health(s, t);
+	const bool is_unclean = t->loss > RECORDS_UNKNOWN && !entity_ignores(s->ignored, "leader");
+	struct summary_entry *entry = NULL;
+
+	if (health != SUMMARY_HEALTHS && !(is_unclean && health == CAME_BACK))
+		entry = add_to_health(s, health, change, t);
+	if (!is_unclean)
+		return entry;
+	if (entry)
+		summary_relate(s, entry, change);
+	return add_to_health(s, WENT_UNCLEAN, change, t);
+}
+
+static void put_health_text(struct summary *s, enum summary_health health)
+{
+	struct summary_partitions *group = &s->health[health];
+	const struct kmeta_buffer *names = &group->roll.names[KMETA_PARTITION];
+	struct node_set *blamed = health == WENT_UNCLEAN ? &group->brokers : &group->blamed;
+
+	names_put_count(&s->text, group->roll.all, "partition", "partitions");
+	summary_put_brokers(s, health_words[health].lead, blamed);
+	summary_put_brokers(s, node_set_count(blamed) ? ", or led by " : " led by ",
+	                    &group->leaders);
+	if (node_set_count(&group->leaders))
+		buffer_format(&s->text, ", which %slost %s followers",
+		              health == CAME_BACK ? "had " : "",
+		              node_set_count(&group->leaders) > 1 ? "their" : "its");
+	buffer_char(&s->text, ':');
+	buffer_add(&s->text, names->at, names->size);
+	buffer_text(&s->text, group->roll.all > NAMED_PARTITIONS ? ", ..." : "");
+	s->text.failed |= names->failed;
+	if (group->unsure)
+		buffer_format(&s->text, " (%zu with unknown values)", group->unsure);
+}
+
+void summary_finish_health(struct summary *s)
+{
+	const unsigned open = (totals_unknown(s->images[0]) | totals_unknown(s->images[1])) &
+	                      (1U << TOTAL_LEADERLESS | 1U << TOTAL_UNDER_REPLICATED);
+
+	for (enum summary_health health = 0; health < SUMMARY_HEALTHS; health++) {
+		struct summary_partitions *group = &s->health[health];
+
+		if (!group->entry)
+			continue;
+		group->entry->number = health;
+		put_health_text(s, health);
+		buffer_format(&s->data, "\"partitions\":%lld", (long long)group->roll.all);
+		summary_put_ids(s, "brokers", &group->brokers);
+		if (node_set_count(&group->leaders))
+			summary_put_ids(s, "leaders", &group->leaders);
+		if (open)
+			buffer_text(&s->data,
+			            ",\"unknown\":[\"partitions\",\"brokers\",\"leaders\"]");
+		summary_append(s, &group->entry->clauses);
+	}
+}
