@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cluster/alter/alter.h"
 #include "cluster/changes/difference.h"
 #include "content.h"
 #include "core/record/decode.h"
@@ -176,6 +177,7 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 		                   .ignored = d->ignored,
 		                   .flags = d->common.flags,
 		                   .by_name = d->by_name,
+		                   .may_delete = lists_as_text(d) ? alter_may_delete : NULL,
 		                   .wants_details =
 		                           d->verbose && lists_as_text(d) ? is_below_limit : NULL,
 		                   .context = d };

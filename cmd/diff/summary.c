@@ -89,6 +89,21 @@ static void put_entry_details(struct diff *d, const struct summary_entry *entry)
 		              entry->related - entry->details.count);
 }
 
+static void put_group_members(struct diff *d, const struct summary_entry *group)
+{
+	const struct summary_item *m = group->members.first;
+	size_t count = 0;
+
+	for (; m && (d->limit < 0 || (int64_t)count < d->limit); m = m->next, count++) {
+		buffer_format(&d->common.out.buffer, "    %s\n", m->text);
+		if (m->entry->group == group)
+			put_entry_details(d, m->entry);
+	}
+	if (m)
+		buffer_format(&d->common.out.buffer, "    and %zu more\n",
+		              group->members.count - count);
+}
+
 static void put_entry_line(struct diff *d, size_t index)
 {
 	const char *heading = summary_heading(d->summary, index);
@@ -106,6 +121,8 @@ static void put_entry_line(struct diff *d, size_t index)
 	buffer_char(out, '\n');
 	output_wrap(&d->common.out, start, strlen("  ~   ") + d->summary->name_width);
 	put_entry_details(d, d->summary->entries[index]);
+	if (d->verbose)
+		put_group_members(d, d->summary->entries[index]);
 }
 
 /* The counts share the last line. */

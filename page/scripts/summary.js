@@ -5,7 +5,7 @@ import { element, showText } from './text.js';
 const EXPANDS = /^( {2}|not listed)/;
 // An element for each line of a huge summary would block the page for seconds, so later lines are plain text.
 const EXPANDING_LINES = 1000;
-const LINE_WITH_DETAILS = /^.*\n((?: {6}.*\n)*)/gm;
+const LINE_WITH_DETAILS = /^.*\n((?: {4}.*\n)*)/gm;
 
 // Returns the details of each line of the summary.
 function splitDetails({ output = '', isCut }) {

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/alter/alter.h"
 #include "cluster/changes/summary.h"
 #include "core/base/buffer.h"
 #include "core/base/port.h"
@@ -84,10 +85,46 @@ static void end_diff_line(struct content *content, struct outline_line *line)
 	content_end(content);
 }
 
-static void list_summary_entry(struct content *content, const struct summary *summary, size_t index)
+/* Ends the line of an entry, and lists its details below it. */
+static void list_entry_details(struct content *content, struct outline_line *line,
+                               const struct summary_entry *entry)
+{
+	const int depth = line->depth + 1;
+
+	line->foldable = true;
+	line->open |= entry->details.count > 0;
+	line->size |= entry->is_marked;
+	end_diff_line(content, line);
+	for (const struct summary_item *c = entry->details.first;
+	     c && (line = content_begin(content, depth, bytes_of(c->data))); c = c->next) {
+		buffer_text(&content->bytes, c->text);
+		end_diff_line(content, line);
+	}
+}
+
+static void list_group_members(struct content *content, const struct summary_entry *group)
+{
+	for (const struct summary_item *m = group->members.first; m; m = m->next) {
+		const bool has_details = m->entry->group == group;
+		struct outline_line *line =
+			content_begin(content, 2, bytes_of(has_details ? m->entry->key : ""));
+
+		if (!line)
+			return;
+		buffer_text(&content->bytes, m->text);
+		if (has_details)
+			list_entry_details(content, line, m->entry);
+		else
+			content_end(content);
+	}
+}
+
+static void list_summary_entry(struct diff_state *diff, const struct summary *summary, size_t index)
 {
 	const struct summary_entry *entry = summary->entries[index];
 	const char *heading = summary_heading(summary, index);
+	const bool is_open = key_set_has(&diff->outline.toggled, bytes_of(entry->key));
+	struct content *content = &diff->made;
 	struct outline_line *line;
 
 	if (heading && (line = content_line(content, 0, "", "%s",
@@ -96,27 +133,13 @@ static void list_summary_entry(struct content *content, const struct summary *su
 	line = content_begin(content, 1, bytes_of(entry->key));
 	if (!line)
 		return;
-	line->foldable = true;
-	line->open = entry->details.count > 0;
-	line->size = entry->is_marked;
+	line->open = is_open;
+	for (const struct summary_item *m = entry->members.first; m; m = m->next)
+		line->size |= m->entry->group == entry && m->entry->is_marked;
 	summary_entry_text(&content->bytes, summary, entry);
-	end_diff_line(content, line);
-	for (const struct summary_item *c = entry->details.first;
-	     c && (line = content_begin(content, 2, bytes_of(c->data))); c = c->next) {
-		buffer_text(&content->bytes, c->text);
-		end_diff_line(content, line);
-	}
-}
-
-static void put_entry_count(struct kmeta_buffer *out, const struct summary *summary,
-                            enum summary_sign sign, const char *verb)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < summary->count; i++)
-		count += summary->entries[i]->sign == sign;
-	if (count)
-		buffer_format(out, "; %zu %s", count, verb);
+	list_entry_details(content, line, entry);
+	if (is_open)
+		list_group_members(content, entry);
 }
 
 /* A renamed snapshot has no offset, so its file name stands for it. */
@@ -139,8 +162,10 @@ static void put_diff_title(struct screen *s, const struct summary *summary)
 			            port_basename(diff->sides[i].path ? diff->sides[i].path
 			                                              : s->model->address));
 	}
-	put_entry_count(&diff->title, summary, SIGN_ADDED, "added");
-	put_entry_count(&diff->title, summary, SIGN_REMOVED, "removed");
+	for (enum summary_sign sign = SIGN_ADDED; sign <= SIGN_REMOVED; sign++)
+		if (summary->with_sign[sign])
+			buffer_format(&diff->title, "; %zu %s", summary->with_sign[sign],
+			              sign == SIGN_ADDED ? "added" : "removed");
 }
 
 static enum kmeta_status list_changes(struct screen *s, const struct kmeta_image *from,
@@ -148,6 +173,7 @@ static enum kmeta_status list_changes(struct screen *s, const struct kmeta_image
 {
 	struct summary summary = { .images = { from, to },
 		                   .flags = s->model->flags,
+		                   .may_delete = alter_may_delete,
 		                   .wants_details = wants_diff_details,
 		                   .context = s };
 	enum kmeta_status status =
@@ -156,7 +182,7 @@ static enum kmeta_status list_changes(struct screen *s, const struct kmeta_image
 	if (status == KMETA_OK)
 		status = summary_finish(&summary, &s->model->task.why);
 	for (size_t i = 0; status == KMETA_OK && i < summary.count; i++)
-		list_summary_entry(&diff_of(s)->made, &summary, i);
+		list_summary_entry(diff_of(s), &summary, i);
 	put_diff_title(s, &summary);
 	summary_release(&summary);
 	return status;

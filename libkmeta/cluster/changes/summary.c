@@ -82,6 +82,8 @@ static int summary_order(const void *a, const void *b)
 
 	if (section != section_of_entry(y))
 		return section - section_of_entry(y);
+	if (!x->members.count != !y->members.count)
+		return x->members.count ? 1 : -1;
 	if (section == KMETA_TOPIC || section == KMETA_ACL)
 		return strcmp(x->key, y->key);
 	return (x->number > y->number) - (x->number < y->number);
@@ -92,12 +94,17 @@ enum kmeta_status summary_finish(struct summary *s, struct kmeta_finding *why)
 	summary_finish_topics(s);
 	summary_finish_health(s);
 	for (size_t i = 0; i < s->count; i++) {
-		struct summary_entry *entry = s->entries[i];
-		const size_t width = strlen(entry->name);
+		if (s->entries[i]->acl)
+			summary_finish_acls(s, s->entries[i]);
+		s->with_sign[s->entries[i]->sign]++;
+	}
+	if (s->may_delete)
+		summary_form_groups(s);
+	for (size_t i = 0; i < s->count; i++) {
+		const size_t width = strlen(s->entries[i]->name);
 
-		if (entry->acl)
-			summary_finish_acls(s, entry);
-		if (entry->sign != SIGN_COUNTED && width > s->name_width && width <= WIDEST_NAME)
+		if (s->entries[i]->sign != SIGN_COUNTED && width > s->name_width &&
+		    width <= WIDEST_NAME)
 			s->name_width = width;
 	}
 	array_sort(s->entries, s->count, sizeof(struct summary_entry *), summary_order);
@@ -119,8 +126,10 @@ void summary_release(struct summary *s)
 	for (size_t side = 0; side < 2; side++) {
 		kmeta_buffer_release(&s->values[side]);
 		lag_release(&s->lags[side]);
-		for (size_t i = 0; i < SUMMARY_MOVES; i++)
+		for (size_t i = 0; i < SUMMARY_MOVES; i++) {
 			node_set_release(&s->topic.moves[i].brokers[side]);
+			node_set_release(&s->moves[i].brokers[side]);
+		}
 	}
 	for (size_t i = 0; i < SUMMARY_HEALTHS; i++) {
 		node_set_release(&s->health[i].brokers);

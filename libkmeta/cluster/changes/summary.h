@@ -16,11 +16,15 @@ enum summary_sign {
 	SIGN_COUNTED /* routine changes, of which only the number is shown */
 };
 
-/* A clause of an entry, or one of the changes behind it. */
+/* A clause of an entry, one of the changes behind it, or a member of a group. */
 struct summary_item {
 	struct summary_item *next;
-	const char *text; /* empty if the clause is only in JSON */
-	const char *data; /* the JSON members of a clause; the path of a change */
+	const char *text;            /* empty if the clause is only in JSON */
+	const char *data;            /* the JSON members of a clause; the path of a change */
+	const char *shape;           /* what clauses must share to form a group; NULL: their text */
+	struct summary_moves *sum;   /* of all clauses with this shape; may be NULL */
+	bool is_risky;               /* it may delete records, or widens access */
+	struct summary_entry *entry; /* the group of a clause; a member itself */
 };
 
 struct summary_items {
@@ -36,6 +40,9 @@ struct summary_entry {
 	size_t changes; /* each change counts in exactly one entry */
 	size_t related; /* also those that count in another entry */
 	struct summary_items clauses, details;
+	struct summary_items members; /* only a group has any */
+	const struct summary_entry
+		*group;              /* that shows its details, if it has no line of its own */
 	const struct acl_entry *acl; /* the first ACL of the entry, or NULL */
 	unsigned operations;         /* of all its ACLs, as bits */
 	bool hides_configs;
@@ -75,6 +82,7 @@ enum summary_health {
 
 /* The partitions with one kind of move. */
 struct summary_moves {
+	enum summary_move move;
 	size_t partitions, unsure;  /* "unsure": their previous replicas are unknown */
 	struct node_set brokers[2]; /* that lost and gained replicas */
 };
@@ -82,14 +90,18 @@ struct summary_moves {
 /* Set the first group of members, and zero the rest. */
 struct summary {
 	const struct kmeta_image *images[2];
-	const char *ignored;          /* as for kmeta_change_shows() */
-	unsigned flags;               /* KMETA_SHOW_ */
-	bool by_name;                 /* two clusters, whose IDs and salts always differ */
+	const char *ignored; /* as for kmeta_change_shows() */
+	unsigned flags;      /* KMETA_SHOW_ */
+	bool by_name;        /* two clusters, whose IDs and salts always differ */
+	/* Tells whether a topic config's new value is risky. NULL: equal changes form no groups. */
+	bool (*may_delete)(struct kmeta_bytes name, struct kmeta_bytes before,
+	                   struct kmeta_bytes after);
 	summary_wants *wants_details; /* may be NULL */
 	void *context;
 
 	struct summary_entry **entries; /* sorted by summary_finish() */
 	size_t count, capacity, name_width;
+	size_t with_sign[SIGN_COUNTED + 1]; /* entries, before any are grouped */
 
 	struct table by_key;
 	struct pool pool;
@@ -102,7 +114,8 @@ struct summary {
 		const struct topic *sides[2];
 		struct summary_moves moves[SUMMARY_MOVES];
 		bool is_resized;
-	} topic; /* whose partitions are being added */
+	} topic;                                   /* whose partitions are being added */
+	struct summary_moves moves[SUMMARY_MOVES]; /* of all topics */
 	struct summary_partitions {
 		struct summary_entry *entry;
 		struct node_set brokers;         /* whose replicas are affected */

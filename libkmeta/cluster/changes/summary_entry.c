@@ -44,8 +44,7 @@ void *summary_allocate(struct summary *s, size_t size)
 	return memory;
 }
 
-/* Moves the text of a scratch buffer into the pool. */
-static const char *summary_keep(struct summary *s, struct kmeta_buffer *from)
+const char *summary_keep(struct summary *s, struct kmeta_buffer *from)
 {
 	char *kept = from->size ? summary_allocate(s, from->size + 1) : NULL;
 
@@ -99,17 +98,18 @@ struct summary_entry *summary_counter(struct summary *s, enum summary_count coun
 	return s->counts[count];
 }
 
-void summary_append(struct summary *s, struct summary_items *items)
+struct summary_item *summary_append(struct summary *s, struct summary_items *items)
 {
 	struct summary_item *item = summary_allocate(s, sizeof(*item));
 
 	if (!item)
-		return;
+		return NULL;
 	*item = (struct summary_item){ .text = summary_keep(s, &s->text) };
 	item->data = summary_keep(s, &s->data);
 	*(items->last ? &items->last->next : &items->first) = item;
 	items->last = item;
 	items->count++;
+	return item;
 }
 
 void summary_relate(struct summary *s, struct summary_entry *entry,
@@ -161,7 +161,7 @@ void summary_put_ids(struct summary *s, const char *key, struct node_set *broker
 
 /* ---- printing ---- */
 
-static void put_summary_clauses(struct kmeta_buffer *out, const struct summary_entry *entry)
+void summary_put_clauses(struct kmeta_buffer *out, const struct summary_entry *entry)
 {
 	const char *separator = entry->sign <= SIGN_REMOVED ? ", " : "; ", *last = "";
 
@@ -192,7 +192,7 @@ void summary_entry_text(struct kmeta_buffer *out, const struct summary *s,
 		color_put(out, s->flags, COLOR_PLAIN);
 		buffer_text(out, "  ");
 	}
-	put_summary_clauses(out, entry);
+	summary_put_clauses(out, entry);
 }
 
 void summary_entry_json(struct kmeta_buffer *out, const struct summary_entry *entry)
@@ -205,7 +205,7 @@ void summary_entry_json(struct kmeta_buffer *out, const struct summary_entry *en
 		entry->kind < KMETA_ENTITY_KINDS ? kmeta_entity_kind_name(entry->kind) : "unknown");
 	kmeta_string_json(out, entry->name);
 	buffer_text(out, ",\"text\":");
-	put_summary_clauses(&text, entry);
+	summary_put_clauses(&text, entry);
 	scalar_string(out, text.size ? kmeta_buffer_bytes(&text) : bytes_of(""));
 	buffer_text(out, ",\"fields\":{");
 	for (const struct summary_item *c = entry->clauses.first; c; c = c->next) {

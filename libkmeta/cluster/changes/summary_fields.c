@@ -9,6 +9,7 @@
 #include "core/print/text_values.h"
 #include "core/print/text_words.h"
 #include "core/record/decode.h"
+#include "core/record/kind.h"
 #include "core/select/filter.h"
 
 /* Fields whose values say less than the reason why they change. */
@@ -106,6 +107,31 @@ static bool is_worth_a_clause(const struct kmeta_field *field, const struct phra
 	return !phrase && field->schema->kind != KMETA_UUID && text_is_telling(field);
 }
 
+/*
+ * Ends a clause. For a config or quota, which has a "name", the same new value is the same change,
+ * whatever the old ones were. Throttles list each topic's own replicas.
+ */
+static void end_clause(struct summary *s, struct summary_entry *entry,
+                       const struct kmeta_change *change, struct kmeta_bytes name)
+{
+	struct summary_item *clause = summary_append(s, &entry->clauses);
+	const struct kmeta_fields *was = change->before ? change->before->fields : NULL,
+				  *is = change->after ? change->after->fields : NULL;
+
+	if (!clause || !*clause->text || !name.size || !s->may_delete)
+		return;
+	text_string(&s->text, name);
+	if (!is ||
+	    memmem(s->text.at, s->text.size, "throttled.replicas", strlen("throttled.replicas")))
+		buffer_text(&s->text, is ? " set" : " removed");
+	else
+		buffer_format(&s->text, "=%.*s", (int)s->values[1].size, s->values[1].at);
+	clause->shape = summary_keep(s, &s->text);
+	clause->is_risky =
+		fields_integer(was ? was : is, "resourceType", 0) == RESOURCE_TOPIC &&
+		s->may_delete(name, fields_bytes(was, "value"), fields_bytes(is, "value"));
+}
+
 void summary_add_fields(struct summary *s, struct summary_entry *entry,
                         const struct kmeta_change *change)
 {
@@ -122,7 +148,8 @@ void summary_add_fields(struct summary *s, struct summary_entry *entry,
 			text_string(&s->text, fields_bytes(entity->fields, label));
 		buffer_text(&s->text,
 		            label ? " removed, previous value unknown" : "details unknown");
-		summary_append(s, &entry->clauses);
+		end_clause(s, entry, change,
+		           label ? fields_bytes(entity->fields, label) : bytes_of(""));
 	}
 	for (const struct field_pair *p = pairs; p < pairs + count; p++) {
 		const struct kmeta_bytes name =
@@ -154,6 +181,6 @@ void summary_add_fields(struct summary *s, struct summary_entry *entry,
 		if (!phrase && has_both && !p->before && change->before->unknown &&
 		    entry->sign == SIGN_CHANGED)
 			buffer_text(&s->text, ", previous value unknown");
-		summary_append(s, &entry->clauses);
+		end_clause(s, entry, change, label ? name : bytes_of(""));
 	}
 }

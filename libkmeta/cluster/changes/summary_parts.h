@@ -18,8 +18,16 @@ struct summary_entry *summary_counter(struct summary *s, enum summary_count coun
 /* Allocates from the pool of the summary. NULL: out of memory. */
 void *summary_allocate(struct summary *s, size_t size);
 
-/* Moves s->text and s->data to the end of a list. */
-void summary_append(struct summary *s, struct summary_items *items);
+/* Moves the text of a scratch buffer into the pool. */
+const char *summary_keep(struct summary *s, struct kmeta_buffer *from);
+
+/* Moves s->text and s->data to the end of a list. Returns the item, or NULL. */
+struct summary_item *summary_append(struct summary *s, struct summary_items *items);
+
+void summary_put_clauses(struct kmeta_buffer *out, const struct summary_entry *entry);
+
+/* Appends "3 partitions reassigned to broker 4" to s->text. */
+void summary_put_moves(struct summary *s, struct summary_moves *moves);
 
 /* Offers a change as a detail of an entry. */
 void summary_relate(struct summary *s, struct summary_entry *entry,
@@ -49,5 +57,8 @@ struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_c
 void summary_finish_acls(struct summary *s, struct summary_entry *entry);
 void summary_finish_topics(struct summary *s);
 void summary_finish_health(struct summary *s);
+
+/* Replaces the clauses that many entries share by one entry for each. */
+void summary_form_groups(struct summary *s);
 
 #endif

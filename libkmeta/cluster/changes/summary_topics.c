@@ -21,12 +21,12 @@ static const struct {
 };
 
 /* A rebalance moves replicas from and to the same brokers, which are then listed once. */
-static void put_moves(struct summary *s, enum summary_move move, struct summary_moves *m)
+void summary_put_moves(struct summary *s, struct summary_moves *m)
 {
 	struct node_set *from = &m->brokers[0], *to = &m->brokers[1];
 
 	names_put_count(&s->text, (int64_t)m->partitions, "partition", "partitions");
-	buffer_text(&s->text, move_names[move].words);
+	buffer_text(&s->text, move_names[m->move].words);
 	node_set_sort(from);
 	node_set_sort(to);
 	if (bytes_equal(kmeta_buffer_bytes(&from->ids), kmeta_buffer_bytes(&to->ids))) {
@@ -61,6 +61,7 @@ static void add_move(struct summary_moves *m, enum summary_move move, const stru
 				 after = partition_numbers(t->after, PARTITION_REPLICAS);
 	const bool is_unsure = (t->before->unknown | t->after->unknown) & 1 << PARTITION_REPLICAS;
 
+	m->move = move;
 	m->partitions++;
 	m->unsure += is_unsure;
 	if (is_unsure || move > MOVE_CANCELLED)
@@ -84,15 +85,19 @@ static void add_move_clause(struct summary *s, enum summary_move move)
 {
 	struct summary_topic *t = &s->topic;
 	struct summary_moves *m = &t->moves[move];
+	struct summary_item *clause;
 
-	put_moves(s, move, m);
+	summary_put_moves(s, m);
 	buffer_format(&s->data, "\"%s\":{\"partitions\":%zu", move_names[move].key, m->partitions);
 	summary_put_ids(s, "from", &m->brokers[0]);
 	summary_put_ids(s, "to", &m->brokers[1]);
 	if (may_hide_moves(t->sides[0]) || may_hide_moves(t->sides[1]))
 		buffer_text(&s->data, ",\"unknown\":[\"partitions\",\"from\",\"to\"]");
 	buffer_char(&s->data, '}');
-	summary_append(s, &t->entry->clauses);
+	if ((clause = summary_append(s, &t->entry->clauses)) != NULL) {
+		clause->shape = move_names[move].words;
+		clause->sum = &s->moves[move];
+	}
 	node_set_release(&m->brokers[0]);
 	node_set_release(&m->brokers[1]);
 	m->partitions = m->unsure = 0;
@@ -285,8 +290,10 @@ struct summary_entry *summary_add_partition(struct summary *s, const struct kmet
 	if (entry)
 		summary_relate(s, entry, change);
 	entry = summary_add_topic(s, change);
-	if (move != SUMMARY_MOVES)
+	if (move != SUMMARY_MOVES) {
 		add_move(&s->topic.moves[move], move, &t);
+		add_move(&s->moves[move], move, &t);
+	}
 	return entry;
 }
 

@@ -5,7 +5,7 @@ import re
 import pytest
 from kit import made
 from kit.batches import METADATA, batch, end_of
-from kit.commands import TESTDATA, kmeta, kmeta_json
+from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
 from kit.trials import lots, told
 
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
@@ -91,6 +91,66 @@ def test_every_change_is_on_a_line_or_in_a_count():
 ])
 def test_wording(tmp_path, before, after, expected):
     assert entries(snapshot(tmp_path, 10, before), snapshot(tmp_path, 20, after)) == expected
+
+
+def topics(count, replica=1, epoch=0):
+    ids = [(1 + number).to_bytes(16, 'big') for number in range(count)]
+    return [record for number, uuid in enumerate(ids)
+            for record in (made.topic(f't{number:03}', uuid), made.partition(uuid, 0, [replica], [replica], epoch))]
+
+
+def configs(numbers, name, value):
+    return [made.config(TOPIC, f't{number:03}', name, value) for number in numbers]
+
+
+def names(count):
+    return ', '.join(f't{number:03}' for number in range(count))
+
+
+@pytest.mark.parametrize(('before', 'after', 'expected'), [
+    (topics(3), topics(3) + configs(range(3), 'preallocate', 'true'), [f'~ t00{n} preallocate=true' for n in range(3)]),
+    (topics(4), topics(4) + configs(range(4), 'preallocate', 'true') + configs([1], 'retention.ms', '5'),
+     ['~ t001 retention.ms=5', '~ 4 topics preallocate=true: t000, t001, t002, ...']),
+    (topics(4) + configs([0], 'max.message.bytes', '1'), topics(4) + configs(range(4), 'max.message.bytes', '9'),
+     ['~ 4 topics max.message.bytes=9: t000, t001, t002, ...']),
+    (topics(5) + configs(range(4), 'retention.ms', '1') + configs([4], 'retention.ms', '9'),
+     topics(5) + configs(range(5), 'retention.ms', '5'),
+     ['~ t004 retention.ms 9 -> 5', '~ 4 topics retention.ms 1 -> 5: t000, t001, t002, ...']),
+    (topics(13), topics(13) + configs(range(13), 'retention.ms', '5'), [f'~ 13 topics retention.ms=5: {names(13)}']),
+    (topics(5), topics(5, 2, 3), ['~ 5 topics 5 partitions reassigned from broker 1 to broker 2: t000, t001, t002, ...']),
+    ([], topics(4), ['+ 4 topics 1 partition, RF 1: t000, t001, t002, ...']),
+    (topics(12), [], [f'- t{n:03} 1 partition, RF 1' for n in range(12)]),
+    (topics(300), [], [f'- 300 topics 1 partition, RF 1: {names(198)}, ...']),
+    ([made.broker(n, False) for n in range(4)], [made.broker(n, True) for n in range(4)], ['~ 4 brokers fenced: 0, 1, 2, ...']),
+    ([made.acl(bytes([n + 1]) * 16, TOPIC, 'a', LITERAL, f'User:{n}', '*', READ, ALLOW) for n in range(4)], [],
+     ['- 4 principals allow read on topic a: User:0, User:1, User:2, ...']),
+    ([], [made.acl(bytes([n + 1]) * 16, TOPIC, 'a', LITERAL, f'User:{n}', '*', READ, ALLOW) for n in range(4)],
+     [f'+ User:{n} allow read on topic a' for n in range(4)]),
+])
+def test_equal_changes_share_a_line(tmp_path, before, after, expected):
+    assert entries(snapshot(tmp_path, 10, before), snapshot(tmp_path, 20, after)) == expected
+
+
+def test_a_group_expands_and_json_has_none(tmp_path):
+    files = (snapshot(tmp_path, 10, topics(4)),
+             snapshot(tmp_path, 20, topics(4) + configs(range(4), 'preallocate', 'true') + configs([1], 'retention.ms', '5')))
+    assert [each['name'] for each in objects('--summary', *files)] == names(4).split(', ')
+    assert lines('--summary', '-v', '--limit=2', *files)[-5:] == [
+        '  ~ 4 topics  preallocate=true: t000, t001, t002, ...', '    t000  preallocate=true',
+        '      + configs/topic/t000/preallocate  value=true', '    t001  preallocate=true', '    and 2 more']
+
+
+@pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without the terminal UI')
+def test_the_terminal_ui_expands_a_group(tmp_path):
+    files = snapshot(tmp_path, 10, topics(5)), snapshot(tmp_path, 20, topics(5) + configs(range(5), 'preallocate', 'true'))
+
+    def shown(keys):
+        screen = kmeta('browse', '--print', '--size=100x20', f'--command={keys}', *files).stdout
+        return ['5 topics' in screen, 't004  preallocate=true' in screen, 'configs/topic/t004/' in screen]
+
+    assert shown('j') == [True, False, False]
+    assert shown('j<Enter>') == [True, True, False]
+    assert shown('j<Enter>G<Enter>') == shown('/topic/t004<Enter>') == [True, True, True]
 
 
 def test_topics_include_their_growth():
