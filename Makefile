@@ -127,7 +127,7 @@ LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter
 # ---- Sources: a layer of the library uses only layers before it (tools/lint checks this) ----
 
 ROOMS := $(addprefix core/,base record log text net select print) \
-         $(addprefix cluster/,state effect changes alter problems whatif timeline events stat) \
+         $(addprefix cluster/,state effect changes alter problems whatif timeline events episodes stat) \
          $(addprefix diagnose/,node check quorum) \
          $(addprefix repair/,merge rewrite store backup plan recovery) \
          deprecated
@@ -209,7 +209,7 @@ $(OUT)/kmeta.so: $(SQL_OBJECTS) $(OUT)/libkmeta.a cmd/sql/extension.map
 objects_of     = $(patsubst %.c,$(OUT)/%.o,$(wildcard cmd/$(1)/*.c))
 BROWSE_OBJECTS := $(BROWSE:%=$(OUT)/cmd/browse/%.o)
 objects_image  := $(call objects_of,table)
-objects_browse := $(BROWSE_OBJECTS) $(objects_image) $(OUT)/descriptions.o $(OUT)/cmd/report/lines.o $(OUT)/cmd/report/sentences.o
+objects_browse := $(BROWSE_OBJECTS) $(objects_image) $(OUT)/descriptions.o
 objects_sql    := $(SQL_SHARED)
 libs_browse    = $(shell $(PKG_CONFIG) --libs $(BROWSE_LIBS))
 libs_fetch     = $(NET_LIBS)

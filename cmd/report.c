@@ -3,13 +3,14 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "cluster/events/events.h"
 #include "common/output/absent.h"
 #include "core/select/filter.h"
 #include "report/report.h"
 
-enum { FILE_MODE = 0600, DEFAULT_GAP = 5 };
+enum { FILE_MODE = 0600 };
 
 static const struct option_word report_formats[] = {
 	[REPORT_TEXT] = { "text", "default" },
@@ -60,6 +61,13 @@ static const struct command_option report_options[] = {
 	  .vocabulary = words_causes,
 	  .is_list = true,
 	  .value = "event" },
+	{ .name = "summary",
+	  .group = GROUP_OUTPUT,
+	  .help = "one line for each cause or change (default on a terminal)",
+	  .manual =
+	          "Print one line for each cause or deliberate change, and count the routine. "
+	          "This is the default on a terminal, unless you pass `-v` or `--gap`. See [SUMMARY].",
+	  TO_FLAG(struct report, wants_summary) },
 	{ .name = "gap",
 	  .argument = "SECONDS",
 	  .group = GROUP_OUTPUT,
@@ -71,8 +79,9 @@ static const struct command_option report_options[] = {
 	{ .letter = 'v',
 	  .name = "verbose",
 	  .group = GROUP_OUTPUT,
-	  .help = "print every event separately, including no-ops",
-	  .manual = "Print every event on its own line, including runs of no-ops.",
+	  .help = "list every event, including no-ops",
+	  .manual = "List every event on its own line, including runs of no-ops. With `--summary`, "
+	            "the events are listed under each summary line.",
 	  TO_FLAG(struct report, verbose) },
 	{ .name = "out",
 	  .argument = "FILE",
@@ -122,6 +131,16 @@ static enum report_format format_of_name(const char *name)
 	return REPORT_TEXT;
 }
 
+static void choose_parts(struct report *r)
+{
+	const bool is_document = r->format == REPORT_MARKDOWN || r->format == REPORT_HTML;
+
+	r->wants_summary |= r->format == REPORT_TEXT && !r->out && !r->verbose &&
+	                    r->gap_seconds < 0 && isatty(STDOUT_FILENO);
+	r->has_summary = r->wants_summary || is_document;
+	r->has_events = !r->wants_summary;
+}
+
 static void report_check(struct common *c)
 {
 	struct report *r = (struct report *)c;
@@ -140,8 +159,11 @@ static void report_check(struct common *c)
 	if ((c->since || c->until) && (r->time_text || r->offset_text))
 		common_usage(c, "--since and --until cannot be combined with --time or --offset");
 	report_take_range(r);
-	r->lines.gap = 1000 * r->gap_seconds;
-	r->lines.unfolded = r->verbose;
+	choose_parts(r);
+	r->lines =
+		(struct event_lines){ .most = LINES_KEPT,
+		                      .gap = r->gap_seconds < 0 ? LINE_GAP : 1000 * r->gap_seconds,
+		                      .unfolded = r->verbose };
 }
 
 /* ---- a log ---- */
@@ -150,6 +172,7 @@ static enum kmeta_status print_report(struct report *r, struct kmeta_finding *wh
 {
 	switch (r->format) {
 	case REPORT_JSON:
+		report_json_episodes(r);
 		report_json_summary(r);
 		return KMETA_OK;
 	case REPORT_HTML:
@@ -162,6 +185,8 @@ static enum kmeta_status print_report(struct report *r, struct kmeta_finding *wh
 static void forget(struct report *r)
 {
 	lines_release(&r->lines);
+	episodes_free(r->episodes);
+	r->episodes = NULL;
 	for (size_t i = 0; i < SETTINGS_KEPT; i++) {
 		free(r->settings[i].about);
 		free(r->settings[i].detail);
@@ -354,14 +379,15 @@ static enum kmeta_status report_run(struct common *c, struct kmeta_finding *why)
 static const struct command report_command = {
 	.name = "kmeta-report",
 	.synopsis = "[options] INPUT...",
-	.about = "Builds a timeline of what happened in the cluster, for an incident review.\n\n"
-		 "It groups records into events, such as a broker being fenced, an election or a "
-		 "reassignment. It shows each event's effects and how long partitions were "
-		 "offline.",
+	.about =
+		"Builds a timeline of what happened in the cluster, for an incident review.\n\n"
+		"On a terminal, it prints one line for each cause or deliberate change, such as a "
+		"rolling restart, an outage or a changed config, with its duration and cost. With -v "
+		"or in a pipe, it lists the events behind these lines.",
 	.examples = "  kmeta report DIR                      # everything in the log\n"
 		    "  kmeta report --time=14:00..15:00 DIR  # one hour\n"
 		    "  kmeta report --out=incident.html DIR  # an HTML page with charts\n",
-	.common_options = " since topic broker time out output ",
+	.common_options = " since topic broker time summary verbose out output ",
 	.notes =
 		"The exit status is 0 on success, 1 if no event matches, and 2 if the log is corrupt or could not be read.",
 	.own_group = "Which events",
@@ -383,7 +409,7 @@ int main(int argc, char **argv)
 {
 	struct report r = { .common.command = &report_command,
 		            .format = REPORT_BY_NAME,
-		            .gap_seconds = DEFAULT_GAP,
+		            .gap_seconds = -1,
 		            .last_time = -1 };
 
 	const int status = common_main(&r.common, argc, argv);

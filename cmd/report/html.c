@@ -9,11 +9,13 @@
 
 #include "../common/output/cause.h"
 #include "core/base/chars.h"
+#include "core/print/forms.h"
 #include "core/select/timestamp.h"
 #include "report.h"
 
 /* Limits that keep a page below 2 MB. */
-enum { ROWS = 2000, CELL = 600, WIDTH = 960, LEFT = 90, CHART = 90, LANE = 16, AXIS = 16 };
+enum { ROWS = 1200, EPISODES = 400, EPISODE_LINES = 800 };
+enum { CELL = 600, WIDTH = 960, LEFT = 90, CHART = 90, LANE = 16, AXIS = 16 };
 
 static const char style[] =
 	":root{color-scheme:light dark;--e:#c62828;--w:#b26a00;--n:#5b7fa6;--ok:#2e7d32;--line:#8884}"
@@ -29,6 +31,8 @@ static const char style[] =
 	".f0{fill:var(--n)}.f1{fill:var(--w)}.f2{fill:var(--e)}.ok{fill:var(--ok)}"
 	".stop{fill:var(--w)}.fence{fill:var(--e)}.axis{stroke:var(--line)}"
 	".key{margin:0 0 .4em}.key svg{display:inline;width:.8em;margin:0 .3em 0 1em}"
+	"details{border-bottom:1px solid var(--line);padding:.2em 0;overflow-wrap:anywhere}summary{cursor:pointer}"
+	"summary time{font-variant-numeric:tabular-nums}details ul{margin:.3em 0;font-size:.9em}"
 	"td.what{overflow-wrap:anywhere}code{overflow-wrap:anywhere}.tools{display:none}"
 	"@media print{@page{size:A4;margin:12mm}body{font-size:10px;max-width:none}.tools{display:none!important}"
 	"tr{break-inside:avoid}}";
@@ -167,7 +171,7 @@ static enum kmeta_status page_frame(struct report *r, struct kmeta_finding *why)
 	struct kmeta_buffer verdict = { 0 };
 	enum kmeta_status status;
 
-	report_verdict(&verdict, r);
+	report_verdict(&verdict, r, "; at the end ");
 	PUT(r, "<h1>");
 	page_made(r, &verdict);
 	PUT(r, "</h1>\n<p>");
@@ -415,6 +419,68 @@ static void page_lanes(struct report *r, const struct lanes *lanes, const char *
 
 /* ---- tables ---- */
 
+static void page_lines(struct report *r, const struct event_lines *lines, size_t most)
+{
+	int64_t left_out = lines->dropped;
+
+	PUT(r, "<ul>");
+	for (size_t i = 0; i < lines->count; i++) {
+		struct kmeta_buffer text = { 0 };
+
+		left_out += i < most ? 0 : lines->at[i].count;
+		if (i >= most)
+			continue;
+		kmeta_buffer_format(
+			&text, "%s @%lld ",
+			form_time(lines->at[i].event.first_time, r->common.flags | SHOW_FORMS).at,
+			(long long)lines->at[i].event.first_offset);
+		line_put(&text, &lines->at[i], SHOW_FORMS);
+		PUT(r, "<li>");
+		page_made(r, &text);
+		PUT(r, "</li>\n");
+	}
+	if (left_out)
+		PUT(r, "<li>%lld more events are not shown.</li>", (long long)left_out);
+	PUT(r, "</ul>");
+}
+
+static void page_episode(struct report *r, const struct episode *e, size_t most_lines)
+{
+	struct kmeta_buffer span = { 0 };
+
+	episode_put_duration(&span, e);
+	PUT(r, "<details><summary><time>%s</time> <span class=\"%s\">",
+	    e->is_routine ? "routine:" : form_time(e->first_time, r->common.flags | SHOW_FORMS).at,
+	    kmeta_severity_name(e->severity));
+	page_bytes(r, kmeta_buffer_bytes(&e->text));
+	PUT(r, "</span>");
+	if (span.size)
+		PUT(r, " (%.*s)", (int)span.size, span.at);
+	PUT(r, "</summary>\n");
+	page_lines(r, &e->lines, most_lines);
+	PUT(r, "</details>\n");
+	kmeta_buffer_release(&span);
+}
+
+/* Of too many lines, the errors and the routine come first in getting a place. */
+static void page_summary(struct report *r)
+{
+	size_t count = 0, shown = 0;
+	const struct episode *e;
+
+	while (episodes_at(r->episodes, count))
+		count++;
+	PUT(r, "<h2 id=\"summary\">Summary</h2>\n");
+	for (size_t n = 0; (e = episodes_at(r->episodes, n)); n++)
+		if (e->is_routine ||
+		    shown < (e->severity == KMETA_ERROR ? EPISODES : EPISODES / 2)) {
+			page_episode(r, e, EPISODE_LINES / count);
+			shown++;
+		}
+	if (shown < count)
+		PUT(r, "<p>%zu more lines are not shown.</p>\n", count - shown);
+}
+
 static void page_events(struct report *r)
 {
 	size_t of[KMETA_ERROR + 1] = { 0 }, shown = 0;
@@ -434,7 +500,7 @@ static void page_events(struct report *r)
 	    "<table id=\"events\"><thead><tr><th scope=\"col\">Time</th><th scope=\"col\">Offset</th>"
 	    "<th scope=\"col\">Severity</th><th scope=\"col\">What happened</th></tr></thead><tbody>\n");
 	for (size_t i = 0; i < r->lines.count; i++) {
-		const struct line *line = &r->lines.at[i];
+		const struct event_line *line = &r->lines.at[i];
 		const enum kmeta_severity severity = line->event.severity;
 		struct kmeta_buffer text = { 0 };
 
@@ -448,7 +514,7 @@ static void page_events(struct report *r)
 		PUT(r, "</td><td>%lld</td><td class=\"%s\">%s</td><td class=\"what\">",
 		    (long long)line->event.first_offset, kmeta_severity_name(severity),
 		    kmeta_severity_name(severity));
-		report_sentence(&text, line);
+		line_put(&text, line, r->common.flags | SHOW_FORMS);
 		page_made(r, &text);
 		PUT(r, "</td></tr>\n");
 		shown++;
@@ -478,7 +544,7 @@ static void page_downtime(struct report *r, enum kmeta_downtime_kind kind, const
 		kmeta_topic_text(&text, &(struct kmeta_topic_count){ .name = d.worst[i].name });
 		page_made(r, &text);
 		PUT(r, "/%d</td><td>", d.worst[i].partition);
-		report_down(&text, &d.worst[i]);
+		report_down(&text, &d.worst[i], SHOW_FORMS);
 		page_made(r, &text);
 		PUT(r, "</td></tr>\n");
 	}
@@ -541,6 +607,7 @@ enum kmeta_status report_html(struct report *r, struct kmeta_finding *why)
 	status = page_frame(r, why);
 	if (status != KMETA_OK)
 		return status;
+	page_summary(r);
 	if (r->bins.is_begun) {
 		lanes_sort(&r->brokers);
 		lanes_sort(&r->controllers);
@@ -550,7 +617,8 @@ enum kmeta_status report_html(struct report *r, struct kmeta_finding *why)
 		page_lanes(r, &r->brokers, "Brokers", broker_key);
 		page_lanes(r, &r->controllers, "Active controllers", controller_key);
 	}
-	page_events(r);
+	if (r->has_events)
+		page_events(r);
 	page_settings(r);
 	page_downtime(r, KMETA_DOWNTIME_LEADERLESS, "Without leader");
 	page_downtime(r, KMETA_DOWNTIME_UNDER_MIN_ISR, "Below min.insync.replicas");

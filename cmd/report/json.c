@@ -8,17 +8,30 @@ static void member_number(struct kmeta_buffer *out, const char *key, int64_t num
 	kmeta_buffer_format(out, ",\"%s\":%lld", key, (long long)number);
 }
 
-void report_json_event(struct report *r, const struct kmeta_story_event *e)
+static void end_object(struct report *r)
 {
 	struct kmeta_buffer *out = &r->common.out.buffer;
 
-	kmeta_event_json(out, e);
 	if (r->clusters > 1 && !out->failed) {
 		out->size--; /* remove the closing brace */
 		member_text(out, "address", r->common.address);
 		kmeta_buffer_add(out, "}", 1);
 	}
 	kmeta_buffer_add(out, "\n", 1);
+}
+
+void report_json_event(struct report *r, const struct kmeta_story_event *e)
+{
+	kmeta_event_json(&r->common.out.buffer, e);
+	end_object(r);
+}
+
+void report_json_episodes(struct report *r)
+{
+	for (size_t n = 0; r->episodes && episodes_at(r->episodes, n); n++) {
+		episode_put_json(&r->common.out.buffer, episodes_at(r->episodes, n));
+		end_object(r);
+	}
 }
 
 static void member_damage(struct kmeta_buffer *out, const struct kmeta_finding *damage)
@@ -123,7 +136,7 @@ void report_json_summary(struct report *r)
 {
 	struct kmeta_buffer *out = &r->common.out.buffer, verdict = { 0 };
 
-	report_verdict(&verdict, r);
+	report_verdict(&verdict, r, "; at the end ");
 	kmeta_buffer_format(out, "{\"summary\":{\"events\":%lld", (long long)r->chosen_events);
 	if (r->clusters > 1)
 		member_text(out, "address", r->common.address);

@@ -59,7 +59,7 @@ static void judge_event(struct report *r, const struct kmeta_story_event *e)
 	r->of_cause[e->cause]++;
 	r->lost += e->effects.lost;
 	r->unclean += e->effects.unclean;
-	r->shutdowns += report_is_shutdown(e);
+	r->shutdowns += event_is_shutdown(e);
 	if (e->leaderless > r->worst_leaderless)
 		r->worst_leaderless = e->leaderless;
 }
@@ -72,19 +72,23 @@ static bool take_event(struct report *r, const struct kmeta_story_event *e)
 	lanes_add(&r->brokers, &r->controllers, e);
 	judge_event(r, e);
 	bins_add(&r->bins, e, is_chosen && e->cause != KMETA_CAUSE_NO_OP);
+	if (r->episodes && !episodes_add(r->episodes, e, is_chosen))
+		r->lines.failed = true;
 	if (!is_chosen) {
 		lines_pass_over(&r->lines, e);
-		return true;
+		return !r->lines.failed;
 	}
 	note_bad(r, e);
 	r->chosen_events++;
 	r->chosen_records += e->records;
+	if (!r->has_events)
+		return !r->lines.failed;
 	if (r->format == REPORT_JSON) {
 		report_json_event(r, e);
 		return report_drain(r);
 	}
 	if (e->cause != KMETA_CAUSE_NO_OP || r->verbose || r->only_text)
-		lines_add(&r->lines, e);
+		lines_add(&r->lines, e, story_event_facts(r->story));
 	return !r->lines.failed;
 }
 
@@ -170,6 +174,16 @@ static enum kmeta_status count_state(const struct report *r, struct kmeta_story_
 	                          : status;
 }
 
+/* Returns how many lines of events to keep for each line of the summary. */
+static size_t lines_of_episode(const struct report *r)
+{
+	enum { IN_PAGE = 200 };
+
+	if (r->format == REPORT_HTML)
+		return IN_PAGE;
+	return r->wants_summary && r->verbose && r->format != REPORT_JSON ? LINES_KEPT : 0;
+}
+
 enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 {
 	struct kmeta_story_event event;
@@ -178,6 +192,8 @@ enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 		count_state(r, &r->before, &r->offline_before, &r->unknown_before, why);
 
 	r->complete_from = partial_is_rewound(first) ? first->rewound.complete.end_offset : 0;
+	if (r->has_summary && !(r->episodes = episodes_new(r->story, lines_of_episode(r))))
+		return finding_memory(why);
 	if (status == KMETA_OK)
 		status = begin_lanes(r, why);
 	while (status == KMETA_OK &&
@@ -188,7 +204,8 @@ enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 			status = begin_lanes(r, why);
 	}
 	progress_hide(&r->common.progress);
-	if (r->lines.failed)
+	if (r->lines.failed ||
+	    (status == KMETA_END && r->episodes && !episodes_finish(r->episodes)))
 		return finding_memory(why);
 	return status == KMETA_END
 	               ? count_state(r, &r->after, &r->offline_after, &r->unknown_after, why)

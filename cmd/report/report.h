@@ -5,6 +5,7 @@
 
 #include "../common.h"
 #include "../common/open_place.h"
+#include "cluster/episodes/episodes.h"
 #include "cluster/state/totals.h"
 
 enum report_format {
@@ -15,34 +16,7 @@ enum report_format {
 	REPORT_BY_NAME /* not given: the suffix of the file name decides */
 };
 
-/* How many brokers a line lists, and how many settings the report lists. */
-enum { LINE_BROKERS = 32, SETTINGS_KEPT = 10 };
-
-/* One event, or several of one kind that are close together. */
-struct line {
-	struct kmeta_story_event event;                 /* the first event, with the sums of all */
-	int64_t count;                                  /* of events */
-	int64_t most_leaderless, most_under_replicated; /* the highest numbers of partitions */
-	int64_t back; /* milliseconds until it was over; -1: it is not over */
-	int32_t brokers[LINE_BROKERS];
-	size_t brokers_count;
-	int64_t absences, away; /* absences of brokers, and how many still go on */
-	char *about, *detail;
-	bool is_of_several; /* it is about several entities */
-	bool is_left_out;   /* there is no room to print it */
-};
-
-struct lines {
-	struct line *at;
-	size_t count, capacity;
-	int64_t gap; /* milliseconds */
-	bool unfolded;
-	size_t latest[KMETA_CAUSE_COUNT]; /* the index of the last line with the cause, plus 1 */
-	/* The first and the last event of the current rolling restart. */
-	int64_t rolling_since, rolling_until;
-	int64_t dropped; /* events in dropped lines */
-	bool failed;     /* out of memory */
-};
+enum { LINES_KEPT = 4000, SETTINGS_KEPT = 10 };
 
 struct setting {
 	int64_t offset, time;
@@ -119,7 +93,8 @@ struct story_log {
 struct report {
 	struct common common;
 	enum report_format format;
-	bool verbose;
+	bool verbose, wants_summary;
+	bool has_summary, has_events; /* what the output has */
 	int64_t gap_seconds;
 	const char *time_text, *offset_text, *only_text, *ignore_text, *out;
 	char *topic; /* the values of --topic; may be NULL */
@@ -129,7 +104,8 @@ struct report {
 	size_t nodes_count, clusters;
 	struct story_log log;
 	struct kmeta_story *story;
-	struct lines lines;
+	struct episodes *episodes; /* with "has_summary" */
+	struct event_lines lines;
 	struct bins bins;
 	struct lanes brokers, controllers;
 	struct setting settings[SETTINGS_KEPT]; /* before the first error, as a ring */
@@ -208,28 +184,7 @@ void report_node(struct kmeta_buffer *out, const struct story_log *log,
 enum kmeta_status report_members(struct kmeta_buffer *out, const struct report *r,
                                  struct kmeta_finding *why);
 
-/* ---- lines ---- */
-
-/*
- * True if the event begins the shutdown of a broker. If it leads no partition, the only event is
- * the end of the shutdown.
- */
-static inline bool report_is_shutdown(const struct kmeta_story_event *e)
-{
-	return e->cause == KMETA_CAUSE_BROKER_SHUTTING_DOWN ||
-	       (e->cause == KMETA_CAUSE_BROKER_STOPPED && e->effects.shrunk);
-}
-
-static inline bool report_is_absence(const struct kmeta_story_event *e)
-{
-	return e->cause == KMETA_CAUSE_BROKER_FENCED || report_is_shutdown(e);
-}
-
-void lines_add(struct lines *lines, const struct kmeta_story_event *event);
-
-/* Call this for events that are not shown: they may still end the absence of a broker in a line. */
-void lines_pass_over(struct lines *lines, const struct kmeta_story_event *event);
-void lines_release(struct lines *lines);
+/* ---- charts ---- */
 
 /*
  * Adds an event. Its numbers of partitions count in any case, the event itself only if it is
@@ -243,20 +198,19 @@ void lanes_add(struct lanes *brokers, struct lanes *controllers,
 
 /* ---- text ---- */
 
-/* Appends a line without its time: "broker 11 fenced: ...; back after 127 s". */
-void report_sentence(struct kmeta_buffer *out, const struct line *line);
-void report_verdict(struct kmeta_buffer *out, const struct report *r);
+/* "at_end" leads from what happened to the last state: "; at the end ". */
+void report_verdict(struct kmeta_buffer *out, const struct report *r, const char *at_end);
 /* Appends "1174 records in 155 events", and how many of them are shown. */
 void report_amount(struct kmeta_buffer *out, const struct report *r);
 /* Appends what is unknown, if anything: "; what was before offset 1148 is unknown". */
 void report_gaps(struct kmeta_buffer *out, const struct report *r);
-void report_duration(struct kmeta_buffer *out, int64_t milliseconds);
 /* Appends how long a partition was down: "21 s, still so". */
-void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row);
+void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row, unsigned flags);
 
 /* ---- formats ---- */
 
 void report_json_event(struct report *r, const struct kmeta_story_event *event);
+void report_json_episodes(struct report *r);
 void report_json_summary(struct report *r);
 /* Prints text or markdown. */
 enum kmeta_status report_text(struct report *r, struct kmeta_finding *why);

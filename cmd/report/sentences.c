@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* sentences.c: describes events in English. */
+/* sentences.c: words the verdict and the totals of a report. */
 #include <ctype.h>
 #include <string.h>
 
@@ -27,161 +27,6 @@ static void word_times(struct kmeta_buffer *out, size_t start, int64_t count, co
 	else
 		kmeta_buffer_format(out, "%s%s %lld times", out->size > start ? ", " : "", many,
 		                    (long long)count);
-}
-
-static void word_receivers(struct kmeta_buffer *out, const struct kmeta_effects *effects)
-{
-	for (size_t i = 0; i < effects->to_count; i++)
-		kmeta_buffer_format(out, "%s%d: %lld", i ? ", " : " (", effects->to[i].broker,
-		                    (long long)effects->to[i].leaders);
-	if (effects->to_others)
-		kmeta_buffer_format(out, ", others: %lld", (long long)effects->to_others);
-	if (effects->to_count)
-		kmeta_buffer_format(out, ")");
-}
-
-/* Appends the effects of an event: "71 leaders moved (12: 40, 13: 31), 141 ISRs shrunk". */
-static void report_effects(struct kmeta_buffer *out, const struct kmeta_effects *e)
-{
-	const size_t start = out->size;
-
-	word_part(out, start, e->moved, "leader moved", "leaders moved");
-	if (e->moved && !e->found)
-		word_receivers(out, e);
-	word_part(out, start, e->lost, "partition lost its leader", "partitions lost their leader");
-	word_part(out, start, e->found, "partition gained a leader", "partitions gained a leader");
-	if (e->found)
-		word_receivers(out, e);
-	word_part(out, start, e->unclean, "unclean election", "unclean elections");
-	word_part(out, start, e->shrunk, "ISR shrunk", "ISRs shrunk");
-	word_part(out, start, e->grown, "ISR grown", "ISRs grown");
-	if (out->size == start)
-		word_part(out, start, e->partitions, "partition", "partitions");
-}
-
-void report_duration(struct kmeta_buffer *out, int64_t milliseconds)
-{
-	enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE };
-
-	if (milliseconds < SECOND / 10)
-		kmeta_buffer_format(out, "%lld ms", (long long)milliseconds);
-	else if (milliseconds < 10 * SECOND)
-		kmeta_buffer_format(out, "%lld.%lld s", (long long)(milliseconds / SECOND),
-		                    (long long)(milliseconds % SECOND / 100));
-	else if (milliseconds < 10 * MINUTE)
-		kmeta_buffer_format(out, "%lld s", (long long)(milliseconds / SECOND));
-	else if (milliseconds < HOUR)
-		kmeta_buffer_format(out, "%lld min", (long long)(milliseconds / MINUTE));
-	else
-		kmeta_buffer_format(out, "%lld h %lld min", (long long)(milliseconds / HOUR),
-		                    (long long)(milliseconds % HOUR / MINUTE));
-}
-
-static void word_brokers(struct kmeta_buffer *out, const struct line *line)
-{
-	const enum kmeta_cause cause = line->event.cause;
-	const bool is_controller = cause == KMETA_CAUSE_CONTROLLER_ELECTED ||
-	                           cause == KMETA_CAUSE_CONTROLLER_REGISTERED ||
-	                           cause == KMETA_CAUSE_CONTROLLER_UNREGISTERED;
-
-	kmeta_buffer_format(out, "  %s%s ", is_controller ? "controller" : "broker",
-	                    line->brokers_count > 1 ? "s" : "");
-	for (size_t i = 0; i < line->brokers_count; i++)
-		kmeta_buffer_format(out, "%s%d", i ? ", " : "", line->brokers[i]);
-	if (line->brokers_count == LINE_BROKERS && line->count > LINE_BROKERS)
-		kmeta_buffer_format(out, ", ...");
-}
-
-static void word_end(struct kmeta_buffer *out, const struct line *line)
-{
-	if (line->absences) {
-		if (line->back >= 0) {
-			kmeta_buffer_format(out, "; back after ");
-			report_duration(out, line->back);
-			if (line->absences > 1)
-				kmeta_buffer_format(out, " at most");
-		}
-		if (line->away == line->absences && line->absences > 1)
-			kmeta_buffer_format(out, "; all still down at the end");
-		else if (line->away > 0 && line->absences > 1)
-			kmeta_buffer_format(out, "; %lld of %lld still down at the end",
-			                    (long long)line->away, (long long)line->absences);
-		else if (line->away > 0)
-			kmeta_buffer_format(out, "; still down at the end");
-	} else if (line->event.cause == KMETA_CAUSE_CONTROLLER_ELECTED && line->event.after >= 0) {
-		kmeta_buffer_format(out, "; log writes paused for ");
-		report_duration(out, line->event.after);
-		if (line->count > 1)
-			kmeta_buffer_format(out, " at most");
-	}
-}
-
-/*
- * Appends the highest numbers of leaderless and under-replicated partitions, unless the effects say
- * the same. Under-replicated ones only if several brokers were away.
- */
-static void word_worst(struct kmeta_buffer *out, const struct line *line)
-{
-	const bool is_leaderless = line->most_leaderless > 0 && line->event.severity == KMETA_ERROR;
-
-	if (is_leaderless && line->most_leaderless != line->event.effects.lost)
-		kmeta_buffer_format(out, "; peak: %lld leaderless",
-		                    (long long)line->most_leaderless);
-	else if (!is_leaderless && line->most_under_replicated > 0 && line->absences > 1)
-		kmeta_buffer_format(out, "; peak: %lld under-replicated",
-		                    (long long)line->most_under_replicated);
-}
-
-/* Appends the number of events in a line, and their duration unless it is short. */
-static void word_count(struct kmeta_buffer *out, const struct line *line, bool is_of_topic)
-{
-	enum { LONG = 10000 };
-	const int64_t time = kmeta_time_span(line->event.first_time, line->event.last_time);
-
-	kmeta_buffer_format(out, "%s (%lld events", is_of_topic ? " ..." : "",
-	                    (long long)line->count);
-	if (time >= LONG) {
-		kmeta_buffer_format(out, " in ");
-		report_duration(out, time);
-	}
-	kmeta_buffer_format(out, ")");
-}
-
-/* True if neither leaders nor ISRs changed. */
-static bool is_minor(const struct kmeta_effects *e)
-{
-	return !e->moved && !e->lost && !e->found && !e->unclean && !e->shrunk && !e->grown;
-}
-
-void report_sentence(struct kmeta_buffer *out, const struct line *line)
-{
-	const struct kmeta_story_event *e = &line->event;
-	const bool is_of_topic =
-		!strncmp(line->about, "topics/", 7) || !strncmp(line->about, "configs/", 8);
-	const bool is_of_isr =
-		e->cause == KMETA_CAUSE_ISR_SHRUNK || e->cause == KMETA_CAUSE_ISR_GROWN;
-	/* For many partitions, describe the broker instead. */
-	const bool is_of_broker =
-		line->brokers_count && (!is_of_topic || (is_of_isr && line->count > 1));
-
-	kmeta_buffer_format(out, "%s", kmeta_cause_name(e->cause));
-	if (line->about[0] && !is_of_broker)
-		kmeta_buffer_format(out, "  %s", line->about);
-	if (line->brokers_count && (is_of_broker || is_of_isr))
-		word_brokers(out, line);
-	if (line->count > 1)
-		/* If there is a description, it is the same for all events. */
-		word_count(out, line, is_of_topic && !is_of_broker && !line->detail[0]);
-	if (line->detail[0])
-		kmeta_buffer_format(out, "  %s", line->detail);
-	if (e->effects.partitions && !(e->cause == KMETA_CAUSE_TOPIC_DELETED && line->detail[0])) {
-		kmeta_buffer_format(out, ": ");
-		report_effects(out, &e->effects);
-		if (is_of_broker && is_minor(&e->effects))
-			kmeta_buffer_format(out, " changed (same leader and ISR)");
-	}
-	word_end(out, line);
-	word_worst(out, line);
 }
 
 void report_amount(struct kmeta_buffer *out, const struct report *r)
@@ -216,9 +61,9 @@ void report_gaps(struct kmeta_buffer *out, const struct report *r)
 }
 
 /* Appends the sum, and how much of it is the time that still goes on. */
-void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row)
+void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row, unsigned flags)
 {
-	report_duration(out, row->milliseconds);
+	duration_put(out, row->milliseconds, flags);
 	if (!row->still)
 		return;
 	if (row->lasting >= row->milliseconds) {
@@ -228,7 +73,7 @@ void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row)
 	kmeta_buffer_format(out, " in total, and affected again at the end");
 	if (row->lasting) {
 		kmeta_buffer_format(out, " for ");
-		report_duration(out, row->lasting);
+		duration_put(out, row->lasting, flags);
 	}
 }
 
@@ -288,7 +133,6 @@ static void word_last_state(struct kmeta_buffer *out, const struct report *r,
 {
 	const bool has_leaders = !r->after.leaderless && !r->offline_after;
 
-	kmeta_buffer_format(out, "; at the end ");
 	if (r->after.leaderless) {
 		output_count(out, r->after.leaderless, "partition has", "partitions have");
 		kmeta_buffer_format(out, " no leader");
@@ -411,7 +255,7 @@ static void word_events(struct kmeta_buffer *out, const struct report *r)
 		out->at[start] = (char)toupper((unsigned char)out->at[start]);
 }
 
-void report_verdict(struct kmeta_buffer *out, const struct report *r)
+void report_verdict(struct kmeta_buffer *out, const struct report *r, const char *at_end)
 {
 	struct kmeta_buffer weakness = { 0 };
 	bool is_wrong;
@@ -424,8 +268,10 @@ void report_verdict(struct kmeta_buffer *out, const struct report *r)
 		word_events(out, r);
 	else
 		kmeta_buffer_format(out, "There is no event to report");
-	if (r->events || is_wrong)
+	if (r->events || is_wrong) {
+		buffer_text(out, at_end);
 		word_last_state(out, r, kmeta_buffer_bytes(&weakness));
+	}
 	kmeta_buffer_format(out, ".");
 	out->failed |= !buffer_close(&weakness);
 }

@@ -5,6 +5,7 @@
 
 #include "../common/output/cause.h"
 #include "core/base/quote.h"
+#include "core/print/forms.h"
 #include "report.h"
 
 /* Limits for markdown. */
@@ -85,17 +86,30 @@ static enum kmeta_status say_nodes(struct report *r, const char *end, struct kme
 	return status;
 }
 
+/* Names and messages in the verdict have no line breaks. */
+static void say_verdict(struct report *r)
+{
+	struct kmeta_buffer text = { 0 };
+
+	report_verdict(&text, r,
+	               r->wants_summary && !is_markdown(r) ? ".\nAt the end, " : "; at the end ");
+	for (struct kmeta_bytes left = kmeta_buffer_bytes(&text); left.size && !text.failed;) {
+		say_safely(r, bytes_take_until(&left, '\n'));
+		buffer_text(say_out(r), left.size ? "\n" : "");
+	}
+	kmeta_buffer_release(&text);
+}
+
 static enum kmeta_status say_frame(struct report *r, struct kmeta_finding *why)
 {
 	enum kmeta_status status;
-	struct kmeta_buffer *out = say_out(r), text = { 0 };
+	struct kmeta_buffer *out = say_out(r);
 	const struct kmeta_story_counts *a = &r->before, *b = &r->after;
 	const char *const end = is_markdown(r) ? "  \n" : "\n";
 
 	if (is_markdown(r))
 		kmeta_buffer_format(out, "## What happened\n\n**");
-	report_verdict(&text, r);
-	say_buffer(r, &text);
+	say_verdict(r);
 	kmeta_buffer_format(out, is_markdown(r) ? "**\n\n" : "\n\n");
 	status = say_nodes(r, end, why);
 	if (r->records) {
@@ -140,7 +154,7 @@ static void say_mark(struct report *r, enum kmeta_severity severity)
 		                    marks[severity], colored ? "\x1b[0m" : "");
 }
 
-static void say_event(struct report *r, const struct line *line)
+static void say_event(struct report *r, const struct event_line *line)
 {
 	struct kmeta_buffer *out = say_out(r), text = { 0 };
 	const bool bold = is_markdown(r) && line->event.severity == KMETA_ERROR;
@@ -151,7 +165,7 @@ static void say_event(struct report *r, const struct line *line)
 	kmeta_print_time(out, line->event.first_time, r->common.flags);
 	kmeta_buffer_format(out, is_markdown(r) ? " @%lld " : "  @%-9lld ",
 	                    (long long)line->event.first_offset);
-	report_sentence(&text, line);
+	line_put(&text, line, r->common.flags);
 	say_buffer(r, &text);
 	kmeta_buffer_format(out, "%s\n", bold ? "**" : "");
 }
@@ -162,7 +176,8 @@ static void say_event(struct report *r, const struct line *line)
  */
 static int order_of_worse(const void *a, const void *b)
 {
-	const struct line *x = *(const struct line *const *)a, *y = *(const struct line *const *)b;
+	const struct event_line *x = *(const struct event_line *const *)a,
+				*y = *(const struct event_line *const *)b;
 	const struct kmeta_story_event *e = &x->event, *f = &y->event;
 
 	if (e->severity != f->severity)
@@ -177,18 +192,18 @@ static int order_of_worse(const void *a, const void *b)
 }
 
 /* Marks the least important lines if there are too many. False: out of memory. */
-static bool leave_out_mildest(struct lines *lines, size_t most)
+static bool leave_out_mildest(struct event_lines *lines, size_t most)
 {
-	struct line **worst;
+	struct event_line **worst;
 
 	if (lines->count <= most)
 		return true;
-	worst = malloc(lines->count * sizeof(struct line *));
+	worst = malloc(lines->count * sizeof(struct event_line *));
 	if (!worst)
 		return false;
 	for (size_t i = 0; i < lines->count; i++)
 		worst[i] = &lines->at[i];
-	qsort(worst, lines->count, sizeof(struct line *), order_of_worse);
+	qsort(worst, lines->count, sizeof(struct event_line *), order_of_worse);
 	for (size_t i = most; i < lines->count; i++)
 		worst[i]->is_left_out = true;
 	free(worst);
@@ -228,6 +243,102 @@ static void say_story(struct report *r, size_t most)
 		say_events_left_out(r, left_out);
 }
 
+/* ---- the summary ---- */
+
+static void say_episode(struct report *r, const struct episode *e, int offset_width)
+{
+	enum { HEAD = sizeof("! 2026-12-09T23:59:59  ongoing  ") - 1, ROOMY = 100 };
+	struct output *o = &r->common.out;
+	struct kmeta_buffer *out = say_out(r), span = { 0 };
+	const bool bold = is_markdown(r) && e->severity == KMETA_ERROR;
+	const size_t start = out->size;
+	const struct form_text time = form_time(e->first_time, r->common.flags | SHOW_FORMS);
+
+	episode_put_duration(&span, e);
+	say_mark(r, e->severity);
+	if (is_markdown(r))
+		buffer_format(out, span.size ? "- %s%s @%lld (%s) " : "- %s%s @%lld%s ",
+		              bold ? "**" : "", time.at, (long long)e->first_offset,
+		              buffer_string(&span));
+	else
+		buffer_format(out, "%s  %7s  ", time.at, buffer_string(&span));
+	if (offset_width)
+		buffer_format(out, "@%-*lld  ", offset_width, (long long)e->first_offset);
+	say_safely(r, kmeta_buffer_bytes(&e->text));
+	buffer_format(out, "%s\n", bold ? "**" : "");
+	output_wrap(o, start,
+	            o->width < ROOMY ? 2 * SENTENCE_INDENT
+	                             : HEAD + (offset_width ? (size_t)offset_width + 3 : 0));
+	kmeta_buffer_release(&span);
+}
+
+static void say_events_of(struct report *r, const struct episode *e)
+{
+	for (size_t i = 0; i < e->lines.count; i++) {
+		buffer_text(say_out(r), "    ");
+		say_event(r, &e->lines.at[i]);
+	}
+	if (!e->lines.dropped)
+		return;
+	buffer_text(say_out(r), "    ");
+	say_events_left_out(r, e->lines.dropped);
+}
+
+/* Returns the lowest severity of the lines that fit. */
+static enum kmeta_severity least_of_summary(const struct report *r, size_t most)
+{
+	size_t of[KMETA_ERROR + 1] = { 0 };
+
+	for (size_t n = 0; episodes_at(r->episodes, n); n++)
+		of[episodes_at(r->episodes, n)->severity] +=
+			!episodes_at(r->episodes, n)->is_routine;
+	if (of[KMETA_ERROR] + of[KMETA_WARNING] + of[KMETA_NOTE] <= most)
+		return KMETA_NOTE;
+	return of[KMETA_ERROR] + of[KMETA_WARNING] <= most ? KMETA_WARNING : KMETA_ERROR;
+}
+
+static void say_routine(struct report *r, size_t first)
+{
+	const struct episode *e;
+
+	for (size_t n = first; (e = episodes_at(r->episodes, n)); n++) {
+		if (n == first || r->verbose)
+			begin_item(r);
+		buffer_text(say_out(r), n == first || r->verbose ? "routine: " : ", ");
+		say_safely(r, kmeta_buffer_bytes(&e->text));
+		buffer_text(say_out(r), r->verbose || !episodes_at(r->episodes, n + 1) ? "\n" : "");
+		say_events_of(r, e);
+	}
+}
+
+/* Prints at most "most" lines before that of the routine. */
+static void say_summary(struct report *r, size_t most)
+{
+	const enum kmeta_severity least = least_of_summary(r, most);
+	const int offset_width =
+		is_markdown(r) ? 0 : snprintf(NULL, 0, "%lld", (long long)r->last_offset);
+	const struct episode *e;
+	size_t n = 0, shown = 0;
+
+	begin_part(r, "Summary");
+	for (; (e = episodes_at(r->episodes, n)) && !e->is_routine; n++) {
+		if (e->severity < least || shown == most)
+			continue;
+		shown++;
+		say_episode(r, e, offset_width);
+		say_events_of(r, e);
+	}
+	if (shown < n || !n) {
+		begin_item(r);
+		buffer_format(say_out(r),
+		              n   ? "... and %zu more; use -o text to list all\n"
+		              : e ? "nothing but routine\n"
+		                  : "no events\n",
+		              n - shown);
+	}
+	say_routine(r, n);
+}
+
 /* ---- after the story ---- */
 
 static void say_settings(struct report *r)
@@ -247,7 +358,7 @@ static void say_settings(struct report *r)
 		kmeta_print_time(say_out(r), s->time, r->common.flags);
 		kmeta_buffer_format(&text, "  @%lld  %s  %s  (", (long long)s->offset, s->about,
 		                    s->detail);
-		report_duration(&text, kmeta_time_span(s->time, r->bad_time));
+		duration_put(&text, kmeta_time_span(s->time, r->bad_time), r->common.flags);
 		kmeta_buffer_format(&text, " earlier)");
 		say_buffer(r, &text);
 		kmeta_buffer_format(say_out(r), "\n");
@@ -274,7 +385,7 @@ static void say_down_partitions(struct report *r, const struct kmeta_downtime *d
 		begin_item(r);
 		kmeta_topic_text(&text, &(struct kmeta_topic_count){ .name = d->worst[i].name });
 		kmeta_buffer_format(&text, "/%d  ", d->worst[i].partition);
-		report_down(&text, &d->worst[i]);
+		report_down(&text, &d->worst[i], r->common.flags);
 		say_buffer(r, &text);
 		kmeta_buffer_format(out, "\n");
 	}
@@ -300,7 +411,7 @@ static void say_downtime(struct report *r, const char *title, enum kmeta_downtim
 	kmeta_buffer_format(out, report_downtime_is_bound(r, kind) ? "at least " : "");
 	output_count(out, d->partitions, "partition", "partitions");
 	kmeta_buffer_format(out, ", %lld still affected at the end; ", (long long)d->still);
-	report_duration(out, d->total);
+	duration_put(out, d->total, r->common.flags);
 	kmeta_buffer_format(out, " total across all partitions\n");
 	say_down_partitions(r, d);
 }
@@ -366,6 +477,9 @@ static void say_commands(struct report *r)
 	if (!r->records)
 		return;
 	begin_part(r, "More details");
+	if (r->wants_summary && !r->verbose)
+		say_command(r, "kmeta report --summary -v",
+		            is_markdown(r) ? "" : "  # the events under each line");
 	if (r->has_bad) {
 		const int64_t stop = r->bad_offset + AROUND < end ? r->bad_offset + AROUND : end;
 
@@ -375,6 +489,8 @@ static void say_commands(struct report *r)
 		snprintf(text, sizeof(text), "@%lld", (long long)r->bad_offset);
 		say_command(r, "kmeta image --problems", text);
 	}
+	if (r->wants_summary)
+		return;
 	say_command(r, "kmeta history --brokers", "");
 	snprintf(text, sizeof(text), "@%lld", (long long)r->last_offset + 1);
 	say_command(r, "kmeta image --problems", text);
@@ -384,20 +500,25 @@ static enum kmeta_status say_tail(struct report *r, struct kmeta_finding *why)
 {
 	enum kmeta_status status;
 
-	say_settings(r);
-	say_downtimes(r);
+	if (r->has_events) {
+		say_settings(r);
+		say_downtimes(r);
+	}
 	status = say_problems(r, why);
 	say_commands(r);
 	return status;
 }
 
-/* How many lines remain for events in markdown, but always some. */
-static size_t room_for_story(size_t others)
-{
-	enum { STORY_FRAME = 4, LEAST = 5 };
+enum { STORY_FRAME = 4, LEAST_STORY = 5 };
 
-	return others + STORY_FRAME + LEAST < MARKDOWN_LINES ? MARKDOWN_LINES - STORY_FRAME - others
-	                                                     : LEAST;
+/* How many lines remain for the summary or the events. Markdown limits them, but always has some. */
+static size_t room_for_story(const struct report *r, size_t others)
+{
+	if (!is_markdown(r) || r->verbose)
+		return SIZE_MAX;
+	return others + STORY_FRAME + LEAST_STORY < MARKDOWN_LINES
+	               ? MARKDOWN_LINES - STORY_FRAME - others
+	               : LEAST_STORY;
 }
 
 /* Makes head and tail first, to know how many lines remain for the story. */
@@ -405,7 +526,6 @@ enum kmeta_status report_text(struct report *r, struct kmeta_finding *why)
 {
 	struct kmeta_buffer *out = say_out(r), tail = { 0 };
 	const size_t begin = out->size;
-	size_t most = SIZE_MAX;
 	enum kmeta_status status;
 
 	status = say_tail(r, why);
@@ -413,9 +533,13 @@ enum kmeta_status report_text(struct report *r, struct kmeta_finding *why)
 	out->size = begin;
 	if (status == KMETA_OK)
 		status = say_frame(r, why);
-	if (is_markdown(r) && !r->verbose)
-		most = room_for_story(output_lines(out, begin) + output_lines(&tail, 0));
-	say_story(r, most);
+	if (r->has_summary)
+		say_summary(r,
+		            room_for_story(r, output_lines(out, begin) + output_lines(&tail, 0) +
+		                                      (r->has_events ? STORY_FRAME + LEAST_STORY + 1
+		                                                     : 1)));
+	if (r->has_events)
+		say_story(r, room_for_story(r, output_lines(out, begin) + output_lines(&tail, 0)));
 	kmeta_buffer_add(out, tail.at, tail.size);
 	out->failed |= !buffer_close(&tail);
 	return status;

@@ -13,8 +13,8 @@ A corrupt log yields all readable records, and then raises :class:`KmetaError`.
 """
 
 from kmeta.errors import CommandMissing, Finding, KmetaError
-from kmeta.questions import (Change, Record, Report, Stream, access, configs, diff, history, image, records, restart, sql,
-                             state, summary, verify)
+from kmeta.questions import (Change, Record, Report, Stream, access, configs, diff, history, image, records, report, restart,
+                             sql, state, summary, verify)
 
 __all__ = ['Change', 'CommandMissing', 'Finding', 'KmetaError', 'Record', 'Report', 'Stream', 'access', 'configs', 'diff',
-           'history', 'image', 'records', 'restart', 'sql', 'state', 'summary', 'verify']
+           'history', 'image', 'records', 'report', 'restart', 'sql', 'state', 'summary', 'verify']

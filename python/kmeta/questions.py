@@ -281,6 +281,16 @@ def history(path: Path, *entities: str, since: Optional[Point] = None, until: Op
     return Stream(pipes.lines('kmeta-history', options, [_address(path), *entities]), _maker(Change))
 
 
+def report(*paths: Path, since: Optional[Point] = None, until: Optional[Point] = None, topic: Optional[Words] = None,
+           not_topic: Optional[Words] = None, broker: Optional[Words] = None, offset: Optional[Range] = None,
+           time: Optional[Range] = None, only: Optional[Words] = None, ignore: Optional[Words] = None) -> Stream[Dict[str, Any]]:
+    """Yields one entry per cause or deliberate change, and the routine, with the keys in kmeta-report(1), SUMMARY."""
+    options = ['--output=json', '--utc', '--summary', *_lists(only=only, ignore=ignore)]
+    options += _choice(topic, not_topic, broker, since=since, until=until, offset=offset, time=time)
+    lines = pipes.lines('kmeta-report', options, [_address(path) for path in paths])
+    return Stream((line for line in lines if 'summary' not in line), dict)
+
+
 def verify(*paths: Path, release: Optional[str] = None) -> Report:
     """Checks logs, and compares nodes. Findings are in the report; only unreadable files raise."""
     options = ['--output=json'] + ([] if release is None else [f'--release={release}'])

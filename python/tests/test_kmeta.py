@@ -37,6 +37,11 @@ def test_records_of_real_logs(log):
     assert [plain(record) for record in kmeta.records(log)] == printed('dump', log)
 
 
+def test_report_yields_the_entries_of_the_summary():
+    assert list(kmeta.report(node)) == printed('report', '--summary', node)[:-1]
+    assert [entry['text'] for entry in kmeta.report(node, topic='orders', only='topic-grown')] == ['topic orders: partitions 6 -> 9']
+
+
 def test_filters_are_those_of_the_command():
     cases = [
         (dict(type='CONFIG'), ['--type=CONFIG']),

@@ -4,18 +4,16 @@
 
 #include <stdlib.h>
 
-#include "../../report/report.h"
+#include "core/base/finding.h"
 
 /* When the bins are full, pairs of them are merged, so that each covers twice the time. */
-enum { EVENT_BINS = 4096, FOLD_GAP = 5000 /* milliseconds */ };
+enum { EVENT_BINS = 4096 };
 
-/* How many events of one line are listed. */
-enum { OF_LINE_KEPT = 2000 };
+/* How many lines of events are kept for each line of the summary. */
+enum { OF_LINE_KEPT = 1000 };
 
 struct events {
-	struct lines lines;
-	struct kmeta_story_event
-		sum;                /* of the line that they were made for, if they are unfolded */
+	struct episodes *episodes;
 	int64_t start, width, last; /* of the bins; width 0: no event yet */
 	int64_t bins[EVENT_BINS][EVENTS_LANES];
 };
@@ -44,39 +42,11 @@ static bool is_quiet(const struct kmeta_story_event *event)
 	return event->cause == KMETA_CAUSE_NO_OP || event->cause == KMETA_CAUSE_PRODUCER_IDS;
 }
 
-struct events *events_new(void)
-{
-	struct events *events = calloc(1, sizeof(*events));
-
-	if (events)
-		events->lines.gap = FOLD_GAP;
-	return events;
-}
-
-struct events *events_new_of_line(const struct events *all, size_t number)
-{
-	struct events *events = events_new();
-
-	if (!events)
-		return NULL;
-	events->lines.unfolded = true;
-	events->sum = all->lines.at[number].event;
-	return events;
-}
-
-bool events_are_of_line(const struct events *some, const struct events *all, size_t number)
-{
-	const struct kmeta_story_event *event = &all->lines.at[number].event;
-
-	return some && some->sum.cause == event->cause &&
-	       some->sum.first_offset == event->first_offset;
-}
-
 void events_free(struct events *events)
 {
 	if (!events)
 		return;
-	lines_release(&events->lines);
+	episodes_free(events->episodes);
 	free(events);
 }
 
@@ -173,61 +143,55 @@ const char *events_lane_name(enum events_lane lane)
 	return names[lane];
 }
 
-/* ---- lines ---- */
+/* ---- the summary ---- */
 
-/* A line has all events of its cause between its first and its last. */
-static void add_if_of_line(struct events *events, const struct kmeta_story_event *event)
+enum kmeta_status events_read(struct events **events, struct kmeta_story *story,
+                              struct kmeta_finding *why)
 {
-	if (event->cause != events->sum.cause || event->first_offset < events->sum.first_offset ||
-	    event->first_offset > events->sum.last_offset)
-		lines_pass_over(&events->lines, event);
-	else if (events->lines.count < OF_LINE_KEPT)
-		lines_add(&events->lines, event);
-	else
-		events->lines.dropped++;
-}
+	struct events *e = calloc(1, sizeof(*e));
+	struct kmeta_story_event event;
+	enum kmeta_status status = KMETA_OK;
 
-void events_add(struct events *events, const struct kmeta_story_event *event)
-{
-	if (events->lines.unfolded) {
-		add_if_of_line(events, event);
-		return;
+	if (!e || !(e->episodes = episodes_new(story, OF_LINE_KEPT)))
+		status = finding_memory(why);
+	while (status == KMETA_OK && (status = kmeta_story_next(story, &event, why)) == KMETA_OK) {
+		count_in_lanes(e, &event);
+		if (!episodes_add(e->episodes, &event, true))
+			status = finding_memory(why);
 	}
-	count_in_lanes(events, event);
-	if (!is_quiet(event))
-		lines_add(&events->lines, event);
+	if (status == KMETA_END)
+		status = episodes_finish(e->episodes) ? KMETA_OK : finding_memory(why);
+	if (status == KMETA_OK)
+		*events = e;
+	else
+		events_free(e);
+	return status;
 }
 
-bool events_have_failed(const struct events *events)
+const struct episode *events_episode(const struct events *events, size_t number)
 {
-	return events->lines.failed;
+	return episodes_at(events->episodes, number);
 }
 
-int64_t events_left_out(const struct events *events)
+static bool went_wrong(const struct event_line *line)
 {
-	return events->lines.dropped;
+	return line->event.severity == KMETA_ERROR ||
+	       (line->event.severity == KMETA_WARNING && line->event.effects.shrunk);
 }
 
-size_t events_count(const struct events *events)
+const struct event_line *events_next_trouble(const struct events *events, int64_t offset,
+                                             bool is_later)
 {
-	return events->lines.count;
-}
+	const struct event_line *nearest = NULL;
+	const struct episode *e;
 
-struct events_line events_at(const struct events *events, size_t number)
-{
-	const struct kmeta_story_event *event = &events->lines.at[number].event;
+	for (size_t n = 0; (e = events_episode(events, n)) && !e->is_routine; n++)
+		for (size_t i = 0; i < e->lines.count; i++) {
+			const int64_t at = e->lines.at[i].event.first_offset;
 
-	return (struct events_line){ event->severity,
-		                     event->first_offset,
-		                     event->first_time,
-		                     event->last_time,
-		                     events->lines.at[number].count,
-		                     event->severity == KMETA_ERROR ||
-		                             (event->severity == KMETA_WARNING &&
-		                              event->effects.shrunk) };
-}
-
-void events_text(const struct events *events, size_t number, struct kmeta_buffer *out)
-{
-	report_sentence(out, &events->lines.at[number]);
+			if (went_wrong(&e->lines.at[i]) && (is_later ? at > offset : at < offset) &&
+			    (!nearest || is_later == (at < nearest->event.first_offset)))
+				nearest = &e->lines.at[i];
+		}
+	return nearest;
 }

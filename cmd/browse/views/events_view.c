@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* events_view.c: what happened in the log: a chart over time, and the events below it. */
+/* events_view.c: what happened in the log: a chart over time, and the summary below it. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "../../common/output/progress.h"
 #include "../model/events.h"
-#include "cluster/events/events.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/print/forms.h"
 #include "view.h"
 #include "way.h"
 
@@ -16,8 +15,8 @@ enum {
 	NAME_COLUMNS = 16, /* of a lane, left of it */
 	MOST_COLUMNS = 9,  /* of its highest amount, right of it */
 	LEAST_COLUMNS = 10,
-	LEAST_LIST = 4,   /* rows */
-	OPENED_SHARE = 5, /* beside an open line, the chart gets 1/OPENED_SHARE of the rows */
+	CHART_SHARE = 3, /* the chart gets at most 1/CHART_SHARE of the rows */
+	DAY = 86400000,
 	KEY_SIZE = 48,
 	QUICK = 300 /* milliseconds */
 };
@@ -31,15 +30,12 @@ struct chart {
 struct events_state {
 	struct outline outline;
 	struct events *events; /* NULL: not read */
-	struct events *opened; /* those of the open line, or NULL */
-	struct events *coming; /* the task's own: the same for a line that is being opened */
 	struct {
 		int64_t begun, took, end_offset; /* milliseconds; the cursor's end offset then */
 	} reading;
 	struct chart chart;
 	int direction;      /* of the jump that waits for the events; 0: none */
 	struct stamp stamp; /* of the log when it was read */
-	struct task *task;  /* that reads it, or has read it last */
 	bool is_whole;      /* the reading was not stopped */
 	bool is_broken;     /* the log has errors; the first is: */
 	struct kmeta_finding damage;
@@ -57,13 +53,6 @@ static void events_drop(struct screen *s)
 	events_of(s)->is_whole = false;
 }
 
-static void events_close(struct screen *s)
-{
-	events_free(events_of(s)->opened);
-	events_free(events_of(s)->coming);
-	events_drop(s);
-}
-
 /* ---- the task ---- */
 
 /* Keeps the first error of the log, without the name of its file. */
@@ -72,7 +61,7 @@ static bool events_report(void *context, const struct kmeta_finding *finding)
 	struct screen *s = context;
 	struct events_state *e = events_of(s);
 
-	if (!e->is_whole && !e->is_broken && kmeta_code_severity(finding->code) == KMETA_ERROR) {
+	if (!e->is_broken && kmeta_code_severity(finding->code) == KMETA_ERROR) {
 		e->is_broken = true;
 		e->damage = *finding;
 	}
@@ -81,14 +70,14 @@ static bool events_report(void *context, const struct kmeta_finding *finding)
 
 static bool events_progress(void *context, int64_t done, int64_t total)
 {
-	return job_goes_on(&events_of(context)->task->job, done, total);
+	return job_goes_on(&((struct screen *)context)->model->events.job, done, total);
 }
 
 static void events_work(struct job *job, void *context)
 {
 	struct screen *s = context;
 	struct events_state *e = events_of(s);
-	struct kmeta_finding *why = &e->task->why;
+	struct kmeta_finding *why = &s->model->events.why;
 	const struct kmeta_story_options options = { .size = sizeof(options),
 		                                     .dialect = s->model->dialect,
 		                                     .flags = e->stamp.flags,
@@ -97,7 +86,6 @@ static void events_work(struct job *job, void *context)
 		                                     .context = s,
 		                                     .load_flags = KMETA_LOAD_REWIND };
 	struct kmeta_story *story = NULL;
-	struct kmeta_story_event event;
 	enum kmeta_status status =
 		kmeta_story_open(&story, s->model->index->address, &options, why);
 
@@ -105,131 +93,89 @@ static void events_work(struct job *job, void *context)
 	if (status == KMETA_OK && s->model->files->count &&
 	    !story_take_files(story, s->model->files))
 		status = finding_memory(why);
-	while (status == KMETA_OK && (status = kmeta_story_next(story, &event, why)) == KMETA_OK)
-		events_add(e->is_whole ? e->coming : e->events, &event);
-	e->task->failed = status == KMETA_FAILED;
+	if (status == KMETA_OK)
+		status = events_read(&e->events, story, why);
+	s->model->events.failed = status != KMETA_OK;
 	kmeta_story_close(story);
 }
 
 /* ---- the list ---- */
 
-/* Sets "text" to an event; returns the size of the word that it begins with. */
-static size_t text_of_event(const struct events *events, size_t number, struct kmeta_buffer *text)
+/* A narrow screen has no room for a date that the axis of the chart shows. */
+static struct outline_line *begin_timed_line(struct screen *s, struct content *content, int depth,
+                                             const struct kmeta_story_event *at)
 {
-	const char *end;
-
-	text->size = 0;
-	events_text(events, number, text);
-	end = text->size ? memchr(text->at, ' ', text->size) : NULL;
-	return end ? (size_t)(end - text->at) : text->size;
-}
-
-/* A narrow screen has no room for what the axis of the chart shows: the zone, and a single date. */
-static void put_time_of_event(const struct screen *s, struct kmeta_buffer *out, int64_t time)
-{
-	enum {
-		DAY = 86400000,
-		DATE = sizeof("2026-11-24T") - 1,
-		CLOCK = sizeof("14:05:00.000") - 1
-	};
+	enum { DATE = sizeof("2026-11-24T") - 1 };
 	const struct chart *chart = &events_of(s)->chart;
-	const size_t skipped = kmeta_time_span(chart->from, chart->end) < DAY ? DATE : 0;
-	struct kmeta_buffer text = { 0 };
-
-	kmeta_print_time(&text, time, s->model->flags & KMETA_SHOW_UTC);
-	if (s->grid.width < CRAMPED && text.size > DATE + CLOCK && text.at[DATE - 1] == 'T')
-		kmeta_buffer_add(out, text.at + skipped, DATE + CLOCK - skipped);
-	else
-		kmeta_buffer_add(out, text.at, text.size);
-	kmeta_buffer_release(&text);
-}
-
-/* Aligns the texts of all lines after the longest first word. */
-static void put_event(struct screen *s, struct content *content, const struct events *events,
-                      size_t number, size_t column)
-{
-	const struct events_line at = events_at(events, number);
-	const int depth = events == events_of(s)->opened;
-	struct kmeta_buffer text = { 0 };
+	const struct form_text time = form_time(at->first_time, s->model->flags | SHOW_FORMS);
+	const bool omits_date = s->grid.width < CRAMPED &&
+	                        kmeta_time_span(chart->from, chart->end) < DAY &&
+	                        strlen(time.at) > DATE;
 	struct outline_line *line;
 	char key[KEY_SIZE];
-	size_t word;
 
-	snprintf(key, sizeof(key), "%zu/%lld/%d", number, (long long)at.first_offset, depth);
+	snprintf(key, sizeof(key), "%lld/%d", (long long)at->first_offset, depth);
 	line = content_begin(content, depth, bytes_of(key));
 	if (!line)
-		return;
-	line->style = style_of_severity(at.severity);
-	line->foldable = at.count > 1;
-	line->open = !depth && events_are_of_line(events_of(s)->opened, events, number);
-	line->from = at.first_offset;
-	line->size = at.first_time;
-	put_time_of_event(s, &content->bytes, at.first_time);
-	word = text_of_event(events, number, &text);
-	kmeta_buffer_format(&content->bytes, "  %-*.*s", (int)column, (int)word,
-	                    text.at ? text.at : "");
-	while (word < text.size && text.at[word] == ' ')
-		word++;
-	if (word < text.size)
-		kmeta_buffer_format(&content->bytes, "  %.*s", (int)(text.size - word),
-		                    text.at + word);
-	kmeta_buffer_release(&text);
-	content_end(content);
+		return NULL;
+	line->style = style_of_severity(at->severity);
+	line->from = at->first_offset;
+	line->size = at->first_time;
+	buffer_format(&content->bytes, "%s  ", time.at + (omits_date ? DATE : 0));
+	return line;
 }
 
-/* True if the event overlaps the time of the chart. */
-static bool event_is_listed(const struct events_state *e, size_t number)
+static void put_events_of(struct screen *s, struct content *content,
+                          const struct event_lines *lines)
 {
-	const struct events_line at = events_at(e->events, number);
-
-	return at.first_time < e->chart.end && at.last_time >= e->chart.from;
-}
-
-static size_t longest_word(const struct events_state *e)
-{
-	struct kmeta_buffer text = { 0 };
-	size_t longest = 0;
-
-	for (size_t i = 0; i < events_count(e->events); i++) {
-		const size_t size = event_is_listed(e, i) ? text_of_event(e->events, i, &text) : 0;
-
-		longest = size > longest ? size : longest;
+	for (size_t i = 0; i < lines->count && begin_timed_line(s, content, 1, &lines->at[i].event);
+	     i++) {
+		line_put(&content->bytes, &lines->at[i], SHOW_FORMS);
+		content_end(content);
 	}
-	kmeta_buffer_release(&text);
-	return longest;
+	if (lines->dropped)
+		content_line(content, 1, "", "and %lld more events", (long long)lines->dropped);
 }
 
-static void put_opened(struct screen *s, struct content *content)
+static void put_episode(struct screen *s, struct content *content, const struct episode *e)
 {
-	const struct events *opened = events_of(s)->opened;
+	const struct kmeta_story_event at = { .severity = e->severity,
+		                              .first_offset = e->first_offset,
+		                              .first_time = e->first_time };
+	struct outline_line *line = begin_timed_line(s, content, 0, &at);
+	struct kmeta_buffer span = { 0 };
+	bool is_open;
 
-	for (size_t i = 0; i < events_count(opened); i++)
-		put_event(s, content, opened, i, 0);
-	if (events_left_out(opened))
-		content_line(content, 1, "", "and %lld more", (long long)events_left_out(opened));
+	if (!line)
+		return;
+	is_open = key_set_has(&events_of(s)->outline.toggled, content_key_of(content, line));
+	line->foldable = true;
+	line->open = is_open;
+	line->size = e->is_routine ? 0 : line->size;
+	episode_put_duration(&span, e);
+	buffer_format(&content->bytes, "%7s  %.*s",
+	              e->is_routine ? "routine" : buffer_string(&span), (int)e->text.size,
+	              e->text.at);
+	content_end(content);
+	kmeta_buffer_release(&span);
+	if (is_open)
+		put_events_of(s, content, &e->lines);
 }
 
+/* Lists the lines that overlap the time of the chart. */
 static void list_events(struct screen *s)
 {
 	struct events_state *e = events_of(s);
-	const size_t column = longest_word(e);
 	struct content content = { 0 };
+	const struct episode *episode;
 
-	for (size_t i = 0; i < events_count(e->events); i++) {
-		if (!event_is_listed(e, i))
-			continue;
-		put_event(s, &content, e->events, i, column);
-		if (events_are_of_line(e->opened, e->events, i))
-			put_opened(s, &content);
-	}
+	for (size_t i = 0; (episode = events_episode(e->events, i)); i++)
+		if (episode->first_time < e->chart.end && episode->last_time >= e->chart.from)
+			put_episode(s, &content, episode);
 	if (!content.count)
 		content_line(&content, 0, "", "no events %s",
-		             events_count(e->events) ? "in this period: press - to zoom out"
-		                                     : "here");
-	if (events_left_out(e->events))
-		content_line(&content, 0, "left-out",
-		             "too many events: the %lld least severe are not shown",
-		             (long long)events_left_out(e->events));
+		             events_episode(e->events, 0) ? "in this period: press - to zoom out"
+		                                          : "here");
 	if (e->is_broken)
 		content_line(&content, 0, "corrupt",
 		             "log errors may hide some events. %s: %s (offset %lld, byte %lld)",
@@ -238,15 +184,20 @@ static void list_events(struct screen *s)
 	outline_take(&e->outline, &content);
 }
 
-/* Selects the last event that began at or before the log's cursor. */
+/* Selects the line that began last at or before the log's cursor. */
 static void select_event(struct screen *s)
 {
 	struct outline *o = &events_of(s)->outline;
+	int64_t nearest = -1;
 
-	for (size_t i = 0; i < o->content.count; i++)
-		if (o->content.lines[i].key_size && o->content.lines[i].size &&
-		    o->content.lines[i].from <= s->model->cursor.offset)
+	for (size_t i = 0; i < o->content.count; i++) {
+		const struct outline_line *line = &o->content.lines[i];
+
+		if (line->size && line->from > nearest && line->from <= s->model->cursor.offset) {
+			nearest = line->from;
 			o->cursor = i;
+		}
+	}
 }
 
 static void show_all_time(struct events_state *e)
@@ -257,26 +208,21 @@ static void show_all_time(struct events_state *e)
 
 static void go_to_trouble(struct screen *s, bool down)
 {
-	const struct events *events = events_of(s)->events;
-	const int64_t here = s->model->cursor.offset;
+	const struct event_line *line =
+		events_next_trouble(events_of(s)->events, s->model->cursor.offset, down);
 	struct kmeta_buffer text = { 0 };
 
-	for (size_t i = 0; i < events_count(events); i++) {
-		const size_t number = down ? i : events_count(events) - 1 - i;
-		const struct events_line line = events_at(events, number);
-
-		if (!line.went_wrong ||
-		    (down ? line.first_offset <= here : line.first_offset >= here))
-			continue;
-		way_push(s);
-		cursor_go_offset(s->model, line.first_offset);
-		events_text(events, number, &text);
-		model_say(s->model, "%.*s", (int)text.size, text.at);
-		kmeta_buffer_release(&text);
+	if (!line) {
+		model_say(s->model, "no more problems %s this point%s", down ? "after" : "before",
+		          events_of(s)->is_broken ? "; press ( or ) to jump to the corruption"
+		                                  : "");
 		return;
 	}
-	model_say(s->model, "no more problems %s this point%s", down ? "after" : "before",
-	          events_of(s)->is_broken ? "; press ( or ) to jump to the corruption" : "");
+	way_push(s);
+	cursor_go_offset(s->model, line->event.first_offset);
+	line_put(&text, line, SHOW_FORMS);
+	model_say(s->model, "%s", buffer_string(&text));
+	kmeta_buffer_release(&text);
 }
 
 static void events_done(void *context)
@@ -286,9 +232,9 @@ static void events_done(void *context)
 	struct content content = { 0 };
 
 	e->reading.took = clock_steady() - e->reading.begun;
-	if (e->task->failed || events_have_failed(e->events)) {
+	if (s->model->events.failed) {
 		content_line(&content, 0, "", "cannot load events: %s",
-		             e->task->failed ? e->task->why.message : "out of memory");
+		             s->model->events.why.message);
 		outline_take(&e->outline, &content);
 		events_drop(s);
 		if (e->direction)
@@ -314,12 +260,7 @@ static void read_events(struct screen *s)
 	e->stamp = model_stamp(s->model);
 	e->reading.begun = clock_steady();
 	e->reading.end_offset = s->model->cursor.end_offset;
-	e->events = events_new();
-	e->task = &s->model->events;
-	if (e->events)
-		task_run(s->model, e->task, "loading events", events_work, events_done, s);
-	else
-		model_complain(s->model, "out of memory");
+	task_run(s->model, &s->model->events, "loading events", events_work, events_done, s);
 }
 
 /* True if the events are there. Otherwise they are read, or their reading is awaited again. */
@@ -384,50 +325,17 @@ static const struct outline_line *event_at(const struct screen *s)
 	return has_events(s) && line && line->size ? line : NULL;
 }
 
-static void opening_done(void *context)
-{
-	struct screen *s = context;
-	struct events_state *e = events_of(s);
-
-	if (s->model->task.failed)
-		model_complain(s->model, "%s", s->model->task.why.message);
-	events_free(e->opened);
-	e->opened = e->coming;
-	e->coming = NULL;
-	list_events(s);
-	e->outline.top = e->outline.cursor;
-}
-
-/* Lines keep only sums, so the log is read again. The key of a line begins with its number. */
-static void toggle_line(struct screen *s, const struct outline_line *line)
-{
-	struct events_state *e = events_of(s);
-	const char *key = (const char *)content_key_of(&e->outline.content, line).data;
-
-	task_stop(s->model);
-	if (line->open) {
-		events_free(e->opened);
-		e->opened = NULL;
-		list_events(s);
-		return;
-	}
-	events_free(e->coming);
-	e->coming = events_new_of_line(e->events, strtoul(key, NULL, 10));
-	e->task = &s->model->task;
-	if (e->coming)
-		task_begin(s->model, "loading events", events_work, opening_done, s);
-}
-
 static void go_to_event(struct screen *s)
 {
-	const struct outline_line *line = event_at(s);
+	struct outline *o = &events_of(s)->outline;
+	const struct outline_line *line = has_events(s) ? outline_at(o) : NULL;
 
-	if (!line)
-		return;
-	way_push(s);
-	cursor_go_offset(s->model, line->from);
-	if (line->foldable)
-		toggle_line(s, line);
+	if (event_at(s)) {
+		way_push(s);
+		cursor_go_offset(s->model, line->from);
+	}
+	if (line && line->foldable && key_set_toggle(&o->toggled, outline_key(o)))
+		list_events(s);
 }
 
 /* Returns the time that zooming keeps in its place: that of the selected event, or the middle. */
@@ -558,7 +466,27 @@ static void draw_lane(struct screen *s, struct area row, enum events_lane lane, 
 		STYLE_DIM, " %lld", (long long)most);
 }
 
-/* Draws the times at both ends of the chart, and marks the selection in the lanes above. */
+/* Appends "|12-09" at each column in which a day begins, if there is room. */
+static void put_day_marks(const struct screen *s, struct kmeta_buffer *out)
+{
+	enum { YEAR = sizeof("2026-") - 1, MONTH_DAY = sizeof("12-09") - 1 };
+	const struct chart *chart = &events_of(s)->chart;
+
+	for (int column = 0; column < chart->columns; column++) {
+		const struct form_text begin = form_time(time_of_column(chart, column) - 1,
+		                                         s->model->flags),
+				       end = form_time(time_of_column(chart, column + 1) - 1,
+		                                       s->model->flags);
+		const size_t at = NAME_COLUMNS + (size_t)column;
+
+		if (out->size > at || !strncmp(begin.at, end.at, YEAR + MONTH_DAY))
+			continue;
+		buffer_fill(out, ' ', at - out->size);
+		buffer_format(out, "|%.*s ", MONTH_DAY, end.at + YEAR);
+	}
+}
+
+/* Draws the days, or the times at both ends of a short chart, and marks the selection in the lanes. */
 static void draw_axis(struct screen *s, struct area area, int rows)
 {
 	const struct events_state *e = events_of(s);
@@ -568,14 +496,15 @@ static void draw_axis(struct screen *s, struct area area, int rows)
 	struct kmeta_buffer text = { 0 };
 
 	kmeta_buffer_format(&text, "  %-*s", NAME_COLUMNS - 2, "+ - < >");
-	kmeta_print_time(&text, e->chart.from, s->model->flags & KMETA_SHOW_UTC);
-	kmeta_buffer_format(&text, " to ");
-	kmeta_print_time(&text, e->chart.end - 1, s->model->flags & KMETA_SHOW_UTC);
+	if (kmeta_time_span(e->chart.from, e->chart.end) > DAY)
+		put_day_marks(s, &text);
+	else
+		buffer_format(&text, "%s to %s", form_time(e->chart.from, s->model->flags).at,
+		              form_time(e->chart.end - 1, s->model->flags).at);
 	grid_put(&s->grid, area, rows, 0, kmeta_buffer_bytes(&text), STYLE_UNDERLINE);
 	/* Reverse video would turn the highest bar into an empty cell. */
 	for (int row = 0; row < rows; row++)
 		grid_mark(&s->grid, area, row, NAME_COLUMNS + column, 1, STYLE_SELECTED);
-	grid_mark(&s->grid, area, rows, NAME_COLUMNS + column, 1, STYLE_REVERSE);
 	kmeta_buffer_release(&text);
 }
 
@@ -606,7 +535,7 @@ static void events_click(struct screen *s, int y, int x)
 static int draw_chart(struct screen *s, struct area area)
 {
 	struct events_state *e = events_of(s);
-	const int room = e->opened ? area.height / OPENED_SHARE : area.height - LEAST_LIST - 1;
+	const int room = area.height / CHART_SHARE - 1;
 	int rows = 0;
 
 	e->chart.columns = area.width - NAME_COLUMNS - MOST_COLUMNS;
@@ -633,7 +562,7 @@ static void events_draw(struct screen *s, struct area area)
 
 	area.y += rows;
 	area.height -= rows;
-	events_of(s)->outline.unfurls = s->grid.width < CRAMPED;
+	events_of(s)->outline.unfurls = true;
 	screen_draw_outline(s, area);
 }
 
@@ -654,8 +583,8 @@ static void events_search(struct screen *s, bool backwards)
 }
 
 static const struct binding events_keys[] = {
-	{ '\n', "Enter", "go to the event's first record, or expand or fold a group", go_to_event,
-	  0, "open" },
+	{ '\n', "Enter", "go to the first record of a line, and list or hide its events",
+	  go_to_event, 0, "open" },
 	{ '>', "< >", "jump to the previous or next chart column", move_column, FORWARD, "later" },
 	{ '<', NULL, NULL, move_column, BACKWARD, "earlier" },
 	{ '+', "+ -", "zoom in or out on the event", zoom_in, 0, "zoom-in" },
@@ -673,5 +602,5 @@ const struct view events_view = {
 	.draw = events_draw,
 	.click = events_click,
 	.search = events_search,
-	.close = events_close,
+	.close = events_drop,
 };

@@ -249,7 +249,8 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 		{ " format ", "output", "; use -o to set the format, as in -o json" },
 		{ " exclude ", "not-topic", "; did you mean --not-topic?" },
 		{ " skip-noop skip-noops skip-no-op skip-no-ops no-noop no-noops no-no-ops no-op no-ops noop noops "
-"hide-noop hide-noops hide-no-ops exclude-noop exclude-noops ignore-noop ignore-noops without-noops ", "fold",
+		  "hide-noop hide-noops hide-no-ops exclude-noop exclude-noops ignore-noop ignore-noops without-noops ",
+		  "fold",
 		  "; use --fold to print each run of no-ops as one line, or --not-type=NO_OP to omit them" },
 		{ " describe list ", "PATH-GLOB",
 		  ": use kmeta topics DIR to list topics, or kmeta topics DIR NAME to describe "
@@ -288,7 +289,8 @@ static _Noreturn void refuse_name(const struct common *c, const struct parse *p,
 	common_usage(c, "unknown option '%s'%s", word, buffer_string(&nearest));
 }
 
-#define FIRST_ROWS "use -n N for the first rows or records; --sort=-partitions puts the largest topics first"
+#define FIRST_ROWS \
+	"use -n N for the first rows or records; --sort=-partitions puts the largest topics first"
 
 /* Abbreviations that people type when they mean something else. */
 static const struct {
@@ -431,6 +433,7 @@ static const struct {
 	{ "kmeta-history", "l", "leaders" },
 	{ "kmeta-history", "p", "progress" },
 	{ "kmeta-history", "u", "utc" },
+	{ "kmeta-report", "s", "show-secrets" },
 	{ "kmeta-image", "a", "accept-unknown" },
 	{ "kmeta-image", "c", "color" },
 	{ "kmeta-image", "l", "leaderless" },

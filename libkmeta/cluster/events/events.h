@@ -3,6 +3,8 @@
 #ifndef KMETA_EVENTS_EVENTS_H
 #define KMETA_EVENTS_EVENTS_H
 
+#include "cluster/events/events_downtime.h"
+#include "cluster/events/events_facts.h"
 #include "cluster/events/events_harm.h"
 #include "cluster/state/server_files.h"
 #include "core/log/splice.h"
@@ -25,5 +27,9 @@ const struct story_harm *story_harm(const struct kmeta_story *story);
 
 /* Of the event that kmeta_story_next() returned last, and valid as long as its texts. */
 const struct event_harm *story_event_harm(const struct kmeta_story *story);
+const struct event_facts *story_event_facts(const struct kmeta_story *story);
+
+/* Has the numbers of partitions that are down in the state of kmeta_story_image(). */
+const struct downtimes *story_downtimes(const struct kmeta_story *story);
 
 #endif

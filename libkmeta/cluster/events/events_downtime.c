@@ -104,6 +104,7 @@ static bool set_partition(struct downtimes *d, const struct kmeta_image *image,
 	if (!down && !(down = new_down(d, p, hash)))
 		return false;
 	set_down(down, KMETA_DOWNTIME_LEADERLESS, leaderless, time);
+	d->below_minimum += under - down->is[KMETA_DOWNTIME_UNDER_MIN_ISR];
 	set_down(down, KMETA_DOWNTIME_UNDER_MIN_ISR, under, time);
 	return true;
 }
@@ -161,6 +162,7 @@ void downtimes_begin(struct downtimes *d, int64_t time)
 
 void downtimes_end(struct downtimes *d, int64_t time)
 {
+	d->below_minimum = 0;
 	FOR_EACH_VALUE (struct down, down, &d->table)
 		for (size_t kind = 0; kind < KMETA_DOWNTIMES; kind++)
 			set_down(down, (enum kmeta_downtime_kind)kind, false, time);

@@ -10,7 +10,7 @@
 struct downtimes {
 	struct table table;
 	struct pool pool;
-	int64_t leaderless, under_replicated;
+	int64_t leaderless, under_replicated, below_minimum;
 };
 
 /* Call this after a CONFIG_RECORD has taken effect. False: out of memory. */

@@ -174,7 +174,8 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 
 	name_early_shutdown(runs, o);
 	if (e->cause == KMETA_CAUSE_BROKER_FENCED || e->cause == KMETA_CAUSE_BROKER_SHUTTING_DOWN ||
-	    e->cause == KMETA_CAUSE_BROKER_STOPPED || e->cause == KMETA_CAUSE_BROKER_RESTARTED || o->may_be_failure)
+	    e->cause == KMETA_CAUSE_BROKER_STOPPED || e->cause == KMETA_CAUSE_BROKER_RESTARTED ||
+	    o->may_be_failure)
 		note_away(runs, e);
 	if (e->cause == KMETA_CAUSE_BROKER_UNFENCED)
 		note_back(runs, e);
@@ -184,6 +185,11 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 	judge_event_harm(runs, o);
 	if (e->cause == KMETA_CAUSE_TRANSACTION && runs->image->in_transaction)
 		buffer_format(&o->detail, "%sstill open at the end", o->detail.size ? ", " : "");
+	if (e->cause == KMETA_CAUSE_TOPIC_GROWN && o->facts.partitions > e->effects.partitions)
+		buffer_format(&o->detail, "partitions %lld -> %lld",
+		              (long long)(o->facts.partitions - e->effects.partitions),
+		              (long long)o->facts.partitions);
+	o->facts.below_minimum = runs->downtimes->below_minimum;
 	e->leaderless = runs->downtimes->leaderless;
 	e->under_replicated = runs->downtimes->under_replicated;
 	buffer_char(&o->about, '\0');
@@ -368,6 +374,8 @@ static void add_to_event(struct event_runs *runs, struct open_event *o,
 	o->batch_offset = r->batch->base_offset;
 	if (!r->fields || r->record->control)
 		return;
+	if (r->change.move != KMETA_CAUSE_OTHER || r->record->type == KMETA_PARTITION_RECORD)
+		facts_add_partition(&o->facts, r);
 	if (r->change.loss)
 		note_lost_records(runs, o, &r->change);
 	if (!o->rule && r->change.cause == KMETA_CAUSE_ISR_SHRUNK)
@@ -483,6 +491,7 @@ static void begin_event(struct event_runs *runs, const struct event_rule *rule,
 			buffer_integer(&o->about, r->partition);
 		}
 	}
+	facts_begin(&o->facts, e->cause, r);
 	add_to_event(runs, o, r);
 }
 
@@ -743,7 +752,8 @@ bool runs_failed(const struct event_runs *runs)
 {
 	for (size_t i = 0; i < 2; i++)
 		if (runs->events[i].about.failed || runs->events[i].detail.failed ||
-		    runs->events[i].topic.failed || runs->events[i].harm.drops.failed)
+		    runs->events[i].topic.failed || runs->events[i].harm.drops.failed ||
+		    facts_failed(&runs->events[i].facts))
 			return true;
 	return harm_failed(&runs->harm);
 }
@@ -777,6 +787,7 @@ void runs_release(struct event_runs *runs)
 		kmeta_buffer_release(&runs->events[i].detail);
 		kmeta_buffer_release(&runs->events[i].topic);
 		kmeta_buffer_release(&runs->events[i].harm.drops);
+		facts_release(&runs->events[i].facts);
 	}
 	harm_release(&runs->harm);
 }

@@ -24,6 +24,7 @@ struct open_event {
 	bool is_unclear;       /* no record has shown yet which broker the changes are about */
 	int64_t isrs;          /* how many ISRs changed whose previous value is unknown */
 	struct event_harm harm;
+	struct event_facts facts;
 	bool is_harmless, may_be_failure; /* of a fencing */
 };
 

@@ -77,8 +77,9 @@ static bool go_back_in_settings(struct recovery *s)
 	s->settings_time = s->moment.timestamp;
 	if (s->point.kind == KMETA_POINT_END)
 		return true;
+	/* Topics and replicas then go back too, and nothing tells which of them had records. */
 	if (!s->latest) {
-		s->has_lost_records = true;
+		s->lost = s->has_lost_records = true;
 		return true;
 	}
 	if (!take_named_topics(s) || !earlier_take_settings(s->latest, s->state))

@@ -9,10 +9,9 @@ load ../browse
 @test "a search finds events that a line does not name, and goes to that line" {
 	press 'E/bulk-7<Enter>' 80x24
 	shows '^ offset 66 '
-	shows '^[+] .*  topic-made  .* [(]24 events'
 	press 'E/bulk-7<Enter>n' 80x24
 	shows '^ offset 67 '
-	press 'E/broker-unfenced<Enter>' 80x24
+	press 'E/registered<Enter>' 80x24
 	shows '^ offset 0 '
 	press 'E/never-there<Enter>'
 	answers 'not found: never-there'
@@ -24,10 +23,10 @@ load ../browse
 	screen help-events 'E?' 120x60
 }
 
-@test "the events are those of kmeta-report" {
+@test "the lines are those of kmeta-report --summary" {
 	press Ez 400x100
-	"$KMETA_BIN/kmeta-report" --utc --wide -o text "$node" | tr -s ' ' >report
-	sed -n 's/^  [0-9-]*T[0-9:.]*[^ ]*  //p' <<<"$output" | grep . | tr -s ' ' >events
+	"$KMETA_BIN/kmeta-report" --utc --wide --summary "$node" | tr -s ' ' >report
+	sed -n 's/^+ [0-9-]*T[0-9:]*  .\{7\}  //p' <<<"$output" | grep . | tr -s ' ' >events
 	[ "$(wc -l <events)" -gt 20 ]
 	# The report prints times and marks differently, but the same sentences.
 	while read -r sentence; do
@@ -36,9 +35,9 @@ load ../browse
 }
 
 @test "Enter goes to the first record of the event" {
-	press 'E/topic-deleted<Enter><Enter>'
+	press 'E/topic tiny<Enter><Enter>/topic deleted<Enter><Enter>'
 	shows '^ offset 312 '
-	press 'E/unclean-election<Enter><Enter>'
+	press 'E/unclean election<Enter><Enter>'
 	shows ' offset [0-9]+ '
 	first=$("$KMETA_BIN/kmeta-report" -o json "$node" | jq -r 'select(.event == "unclean-election") | .offset' | head -1)
 	[ -n "$first" ]
@@ -54,16 +53,16 @@ load ../browse
 
 @test "+ and - zoom, and the list has the events of the visible time" {
 	press Ez 100x60
-	all=$(grep -cE '^  2026' <<<"$output")
+	all=$(grep -cE '^[+] 2026' <<<"$output")
 	press 'Ez++' 100x60
-	some=$(grep -cE '^  2026' <<<"$output")
+	some=$(grep -cE '^[+] 2026' <<<"$output")
 	[ "$some" -lt "$all" ]
 	[ "$some" -gt 0 ]
 	press 'Ez++----' 100x60
-	[ "$(grep -cE '^  2026' <<<"$output")" -eq "$all" ]
+	[ "$(grep -cE '^[+] 2026' <<<"$output")" -eq "$all" ]
 	# No events are between two records.
 	press 'Ez++++++++++++++++++++++++' 100x60
-	shows '^  2026'
+	shows '^[+] 2026'
 }
 
 @test "< and > move along the chart" {
@@ -104,7 +103,7 @@ load ../browse
 	python3 "$scripts/hostile_log.py" 00000000000000000000.log \
 		'\x1b[2J\x1b]52;c;QUJD\x07' '\u202eevil' 'ssl.keystore.password=hunter2'
 	press Ez 120x40 00000000000000000000.log
-	shows 'topic-made'
+	shows 'created'
 	shows_no $'\e'
 	shows_no $'\u202e'
 	shows_no hunter2
@@ -117,6 +116,6 @@ load ../browse
 	shows '^── .*statistics'
 	press ':state<Enter>'
 	shows '^── .*state'
-	press 'E/topic-deleted<Enter><Enter><Backspace>'
+	press 'E/topic tiny<Enter><Enter><Backspace>'
 	shows '^ offset 0 '
 }

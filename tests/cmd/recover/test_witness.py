@@ -281,6 +281,12 @@ def test_a_partition_with_records_that_loses_its_replica_gives_status_1(q):
     assert 'strays: ' in recover(q, 'node-1', status=1)
 
 
+def test_an_earlier_point_gives_status_1_if_the_later_topics_are_unknown(q):
+    for node in NODES:
+        q.corrupt(node, q.first + 2)
+    assert 'cannot replay them' in recover(q, f'node-1@{q.first + 1}', 'node-2', status=1)
+
+
 def test_a_conversion_to_a_file_keeps_its_bytes_and_warns(q):
     snapshot = q.save_snapshot(q.end)
     done = kmeta('recover', '-q', '--out=-', snapshot, cwd=q.home, text=False)

@@ -68,5 +68,5 @@ PATH=$KMETA_BIN:$PATH
 	run -0 kmeta browse --print --size=80x24 --command=':400<Enter>s' "$log"
 	[[ $output == *"lastKnownElr=[12]"*"lastKnownElr (none) -> [12]"* ]]
 	run -0 kmeta browse --print --size=80x24 --command=E "$log"
-	[[ $output == *$'\n  14:15:21.357  controller-elected '*"voters=[1,2,3]"* ]]
+	[[ $output == *" 14:15:21 "*"3 controller elections"*"paused for up to 2s"* ]]
 }

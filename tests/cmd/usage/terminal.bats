@@ -56,6 +56,13 @@ pager() {
 	done
 }
 
+@test "report prints its summary on a terminal, and with -v the events" {
+	on_terminal 200 0 'kmeta-report --no-pager "$log"'
+	[[ $output == *"44 topics: created"* && $output != *"topic created  topics/orders"* ]]
+	on_terminal 200 0 'kmeta-report --no-pager -v "$log"'
+	[[ $output != *"44 topics: created"* && $output == *"topic created  topics/orders"* ]]
+}
+
 @test "damaged and error have colour" {
 	unset NO_COLOR
 	on_terminal 200 50 'kmeta "$TESTDATA/situations/controller-damaged/node-3"'
@@ -67,7 +74,7 @@ pager() {
 @test "every command wraps its text, loses nothing, and leaves commands whole" {
 	cp -r "$TESTDATA"/real/kraft-4.3-full/node-{1,11} "$TESTDATA"/situations/controller-damaged/node-3 .
 	printf '%s\n' 'kmeta-image node-1 "topics/orders/*"' 'kmeta-diff --summary --only=broker,config node-1@580 node-1' 'kmeta-verify node-3' \
-		'kmeta-image --problems -v node-1' 'kmeta-image --restart node-1@800' 'kmeta-report node-1' \
+		'kmeta-image --problems -v node-1' 'kmeta-image --restart node-1@800' 'kmeta-report --summary node-1' \
 		'kmeta-salvage -n node-1 node-11' 'kmeta-snapshot -n --voters=1 node-1 node-11' >commands
 	is_command='^ +(next: )?(kmeta|kafka-[a-z-]*\.sh|cd|if|mkdir|test|controller\.quorum)[ .]'
 	while read -r command; do

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* event_lines.h: lists events, with those of one kind that are close together on one line. */
+#ifndef KMETA_EPISODES_EVENT_LINES_H
+#define KMETA_EPISODES_EVENT_LINES_H
+
+#include "cluster/events/events.h"
+
+enum { LINE_BROKERS = 32, LINE_GAP = 5000 /* the usual one, in milliseconds */ };
+
+struct event_line {
+	struct kmeta_story_event event;                 /* the first event, with the sums of all */
+	int64_t count;                                  /* of events */
+	int64_t most_leaderless, most_under_replicated; /* the highest numbers of partitions */
+	int64_t back; /* milliseconds until it was over; -1: it is not over */
+	int32_t brokers[LINE_BROKERS];
+	size_t brokers_count;
+	int64_t absences, away; /* absences of brokers, and how many still go on */
+	char *about, *detail;
+	struct acl_rule acl; /* of all its events, if it has operations */
+	bool is_of_several;  /* it is about several entities */
+	bool is_left_out;    /* there is no room to print it */
+};
+
+/* Set the first three members, and zero the rest. */
+struct event_lines {
+	size_t most; /* beyond that, the least severe lines are dropped */
+	int64_t gap; /* milliseconds */
+	bool unfolded;
+
+	struct event_line *at;
+	size_t count, capacity;
+	size_t latest[KMETA_CAUSE_COUNT]; /* the index of the last line with the cause, plus 1 */
+	int64_t dropped;                  /* events in dropped lines */
+	bool failed;                      /* out of memory */
+};
+
+/*
+ * True if the event begins the shutdown of a broker. If it leads no partition, the only event is
+ * the end of the shutdown.
+ */
+static inline bool event_is_shutdown(const struct kmeta_story_event *e)
+{
+	return e->cause == KMETA_CAUSE_BROKER_SHUTTING_DOWN ||
+	       (e->cause == KMETA_CAUSE_BROKER_STOPPED && e->effects.shrunk);
+}
+
+/* ---- event_lines.c ---- */
+
+void lines_add(struct event_lines *lines, const struct kmeta_story_event *event,
+               const struct event_facts *facts);
+
+/* Call this for events that are not shown: they may still end the absence of a broker in a line. */
+void lines_pass_over(struct event_lines *lines, const struct kmeta_story_event *event);
+
+/* Appends all lines of "from", which is then empty. */
+void lines_move(struct event_lines *to, struct event_lines *from);
+void lines_release(struct event_lines *lines);
+
+/* ---- event_sentence.c. With SHOW_FORMS in "flags", both use the forms and words of a summary ---- */
+
+/* Appends a line without its time: "broker-fenced  broker 11: ...; back after 127 s". */
+void line_put(struct kmeta_buffer *out, const struct event_line *line, unsigned flags);
+
+/* Appends a rounded duration. */
+void duration_put(struct kmeta_buffer *out, int64_t milliseconds, unsigned flags);
+
+#endif

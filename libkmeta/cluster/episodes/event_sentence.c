@@ -1,0 +1,221 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* event_sentence.c: describes a line of events in English. */
+#include <string.h>
+
+#include "cluster/episodes/event_lines.h"
+#include "core/base/buffer.h"
+#include "core/print/forms.h"
+
+static void word_part(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,
+                      const char *many)
+{
+	if (!count)
+		return;
+	if (out->size > start)
+		kmeta_buffer_format(out, ", ");
+	names_put_count(out, count, one, many);
+}
+
+static void word_receivers(struct kmeta_buffer *out, const struct kmeta_effects *effects)
+{
+	for (size_t i = 0; i < effects->to_count; i++)
+		kmeta_buffer_format(out, "%s%d: %lld", i ? ", " : " (", effects->to[i].broker,
+		                    (long long)effects->to[i].leaders);
+	if (effects->to_others)
+		kmeta_buffer_format(out, ", others: %lld", (long long)effects->to_others);
+	if (effects->to_count)
+		kmeta_buffer_format(out, ")");
+}
+
+/* Appends the effects of an event: "71 leaders moved (12: 40, 13: 31), 141 ISRs shrunk". */
+static void word_effects(struct kmeta_buffer *out, const struct kmeta_effects *e)
+{
+	const size_t start = out->size;
+
+	word_part(out, start, e->moved, "leader moved", "leaders moved");
+	if (e->moved && !e->found)
+		word_receivers(out, e);
+	word_part(out, start, e->lost, "partition lost its leader", "partitions lost their leader");
+	word_part(out, start, e->found, "partition gained a leader", "partitions gained a leader");
+	if (e->found)
+		word_receivers(out, e);
+	word_part(out, start, e->unclean, "unclean election", "unclean elections");
+	word_part(out, start, e->shrunk, "ISR shrunk", "ISRs shrunk");
+	word_part(out, start, e->grown, "ISR grown", "ISRs grown");
+	if (out->size == start)
+		word_part(out, start, e->partitions, "partition", "partitions");
+}
+
+void duration_put(struct kmeta_buffer *out, int64_t milliseconds, unsigned flags)
+{
+	enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE };
+
+	if (flags & SHOW_FORMS)
+		buffer_text(out, form_duration(milliseconds -
+		                               milliseconds % (milliseconds >= HOUR     ? MINUTE
+		                                               : milliseconds >= SECOND ? SECOND
+		                                                                        : 1))
+		                         .at);
+	else if (milliseconds < SECOND / 10)
+		kmeta_buffer_format(out, "%lld ms", (long long)milliseconds);
+	else if (milliseconds < 10 * SECOND)
+		kmeta_buffer_format(out, "%lld.%lld s", (long long)(milliseconds / SECOND),
+		                    (long long)(milliseconds % SECOND / 100));
+	else if (milliseconds < 10 * MINUTE)
+		kmeta_buffer_format(out, "%lld s", (long long)(milliseconds / SECOND));
+	else if (milliseconds < HOUR)
+		kmeta_buffer_format(out, "%lld min", (long long)(milliseconds / MINUTE));
+	else
+		kmeta_buffer_format(out, "%lld h %lld min", (long long)(milliseconds / HOUR),
+		                    (long long)(milliseconds % HOUR / MINUTE));
+}
+
+static void word_brokers(struct kmeta_buffer *out, const struct event_line *line)
+{
+	const enum kmeta_cause cause = line->event.cause;
+	const bool is_controller = cause == KMETA_CAUSE_CONTROLLER_ELECTED ||
+	                           cause == KMETA_CAUSE_CONTROLLER_REGISTERED ||
+	                           cause == KMETA_CAUSE_CONTROLLER_UNREGISTERED;
+
+	kmeta_buffer_format(out, "  %s%s ", is_controller ? "controller" : "broker",
+	                    line->brokers_count > 1 ? "s" : "");
+	for (size_t i = 0; i < line->brokers_count; i++)
+		kmeta_buffer_format(out, "%s%d", i ? ", " : "", line->brokers[i]);
+	if (line->brokers_count == LINE_BROKERS && line->count > LINE_BROKERS)
+		kmeta_buffer_format(out, ", ...");
+}
+
+static void word_end(struct kmeta_buffer *out, const struct event_line *line, unsigned flags)
+{
+	if (line->absences) {
+		if (line->back >= 0) {
+			kmeta_buffer_format(out, "; back after ");
+			duration_put(out, line->back, flags);
+			if (line->absences > 1)
+				kmeta_buffer_format(out, " at most");
+		}
+		if (line->away == line->absences && line->absences > 1)
+			kmeta_buffer_format(out, "; all still down at the end");
+		else if (line->away > 0 && line->absences > 1)
+			kmeta_buffer_format(out, "; %lld of %lld still down at the end",
+			                    (long long)line->away, (long long)line->absences);
+		else if (line->away > 0)
+			kmeta_buffer_format(out, "; still down at the end");
+	} else if (line->event.cause == KMETA_CAUSE_CONTROLLER_ELECTED && line->event.after >= 0) {
+		kmeta_buffer_format(out, "; log writes paused for ");
+		duration_put(out, line->event.after, flags);
+		if (line->count > 1)
+			kmeta_buffer_format(out, " at most");
+	}
+}
+
+/*
+ * Appends the highest numbers of leaderless and under-replicated partitions, unless the effects say
+ * the same. Under-replicated ones only if several brokers were away.
+ */
+static void word_worst(struct kmeta_buffer *out, const struct event_line *line)
+{
+	const bool is_leaderless = line->most_leaderless > 0 && line->event.severity == KMETA_ERROR;
+
+	if (is_leaderless && line->most_leaderless != line->event.effects.lost)
+		kmeta_buffer_format(out, "; peak: %lld leaderless",
+		                    (long long)line->most_leaderless);
+	else if (!is_leaderless && line->most_under_replicated > 0 && line->absences > 1)
+		kmeta_buffer_format(out, "; peak: %lld under-replicated",
+		                    (long long)line->most_under_replicated);
+}
+
+/* Appends the number of events in a line, and their duration unless it is short. */
+static void word_count(struct kmeta_buffer *out, const struct event_line *line, bool is_of_topic,
+                       unsigned flags)
+{
+	enum { LONG = 10000 };
+	const int64_t time = kmeta_time_span(line->event.first_time, line->event.last_time);
+
+	kmeta_buffer_format(out, "%s (%lld events", is_of_topic ? " ..." : "",
+	                    (long long)line->count);
+	if (time >= LONG) {
+		kmeta_buffer_format(out, " in ");
+		duration_put(out, time, flags);
+	}
+	kmeta_buffer_format(out, ")");
+}
+
+/* True if neither leaders nor ISRs changed. */
+static bool is_minor(const struct kmeta_effects *e)
+{
+	return !e->moved && !e->lost && !e->found && !e->unclean && !e->shrunk && !e->grown;
+}
+
+/* The names of the causes are for programs, and some are not the usual terms. */
+static void word_cause(struct kmeta_buffer *out, enum kmeta_cause cause, unsigned flags)
+{
+	static const char *const terms[KMETA_CAUSE_COUNT] = {
+		[KMETA_CAUSE_BROKER_SILENT] = "heartbeats timed out",
+		[KMETA_CAUSE_KRAFT_VERSION] = "kraft.version set",
+		[KMETA_CAUSE_LEADERS_PREFERRED] = "preferred leaders elected",
+		[KMETA_CAUSE_ISR_SHRUNK] = "ISR shrunk",
+		[KMETA_CAUSE_ISR_GROWN] = "ISR expanded",
+		[KMETA_CAUSE_ISR_CHANGED] = "ISR changed",
+		[KMETA_CAUSE_RECOVERED] = "leaders recovered",
+		[KMETA_CAUSE_REASSIGNMENT_BEGUN] = "reassignment started",
+		[KMETA_CAUSE_REASSIGNMENT_DONE] = "reassignment completed",
+		[KMETA_CAUSE_ELR_CHANGED] = "ELR changed",
+		[KMETA_CAUSE_ELR_CLEARED] = "ELR cleared",
+		[KMETA_CAUSE_TOPIC_MADE] = "topic created",
+		[KMETA_CAUSE_TOPIC_MADE_AGAIN] = "topic recreated",
+		[KMETA_CAUSE_TOPIC_GROWN] = "partitions added",
+		[KMETA_CAUSE_SETTING] = "config",
+		[KMETA_CAUSE_ACL_ADDED] = "ACL added",
+		[KMETA_CAUSE_ACL_REMOVED] = "ACL removed",
+		[KMETA_CAUSE_SCRAM_SET] = "SCRAM credential set",
+		[KMETA_CAUSE_SCRAM_REMOVED] = "SCRAM credential removed",
+		[KMETA_CAUSE_PRODUCER_IDS] = "producer IDs",
+		[KMETA_CAUSE_NO_OP] = "no-op",
+	};
+
+	if (flags & SHOW_FORMS && terms[cause])
+		buffer_text(out, terms[cause]);
+	else
+		for (const char *at = kmeta_cause_name(cause); *at; at++)
+			buffer_char(out, *at == '-' && flags & SHOW_FORMS ? ' ' : *at);
+}
+
+void line_put(struct kmeta_buffer *out, const struct event_line *line, unsigned flags)
+{
+	const struct kmeta_story_event *e = &line->event;
+	const bool is_of_topic =
+		!strncmp(line->about, "topics/", 7) || !strncmp(line->about, "configs/", 8);
+	const bool is_of_isr =
+		e->cause == KMETA_CAUSE_ISR_SHRUNK || e->cause == KMETA_CAUSE_ISR_GROWN;
+	const bool counts_partitions =
+		e->cause == KMETA_CAUSE_TOPIC_DELETED || e->cause == KMETA_CAUSE_TOPIC_GROWN;
+	/* For many partitions, describe the broker instead. */
+	const bool is_of_broker =
+		line->brokers_count && (!is_of_topic || (is_of_isr && line->count > 1));
+
+	word_cause(out, e->cause, flags);
+	if (line->about[0] && !is_of_broker)
+		kmeta_buffer_format(out, "  %s", line->about);
+	if (line->brokers_count && (is_of_broker || is_of_isr))
+		word_brokers(out, line);
+	if (line->count > 1)
+		/* If there is a description, it is the same for all events. */
+		word_count(out, line, is_of_topic && !is_of_broker && !line->detail[0], flags);
+	if (line->detail[0])
+		kmeta_buffer_format(out, "  %s", line->detail);
+	if (line->acl.operations) {
+		buffer_text(out, "  ");
+		acl_rule_put(out, &line->acl);
+	}
+	if (e->effects.partitions && !(counts_partitions && line->detail[0])) {
+		kmeta_buffer_format(out, ": ");
+		word_effects(out, &e->effects);
+		if (is_of_broker && is_minor(&e->effects))
+			kmeta_buffer_format(out, " changed (same leader and ISR)");
+		if (e->cause == KMETA_CAUSE_TOPIC_GROWN)
+			buffer_text(out, " added");
+	}
+	word_end(out, line, flags);
+	word_worst(out, line);
+}

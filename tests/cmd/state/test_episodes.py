@@ -1,0 +1,238 @@
+# SPDX-License-Identifier: Apache-2.0
+"""kmeta report --summary: a line for each cause, every event in exactly one entry, and no harm folded away."""
+import json
+import re
+import shutil
+import tarfile
+from collections import Counter
+from pathlib import Path
+
+import pytest
+from kit import made
+from kit.batches import METADATA, TIME, batch, split
+from kit.commands import TESTDATA, kmeta, kmeta_json
+from kit.trials import lots, told
+
+MINUTE = 60_000
+RANKS = ('note', 'warning', 'error')
+FULL = TESTDATA / 'real/kraft-4.3-full'
+
+
+def objects(*words):
+    return [each for each in kmeta_json('report', '-q', *words, statuses=(0, 1)) if 'summary' not in each]
+
+
+def summary(*words):
+    return objects('--summary', *words)
+
+
+def texts(*words, routine=False):
+    return [entry['text'] for entry in summary(*words) if (entry['episode'] == 'routine') == routine]
+
+
+# ---- a week of a real controller ----
+
+@pytest.fixture(scope='module')
+def week(tmp_path_factory):
+    home = tmp_path_factory.mktemp('week')
+    with tarfile.open(TESTDATA / 'aged/small-week-3.9.2.tar.xz') as archive:
+        archive.extractall(home)
+    return home, {each['what']: each for each in json.loads((home / 'told.json').read_text())}
+
+
+@pytest.mark.parametrize('node', ['whole', 'node-1'])
+def test_a_week_has_one_line_for_each_thing_that_happened(week, node):
+    home, truth = week
+    entries = summary('--since=2026-12-08T03:00Z', home / node)
+    lines = [entry for entry in entries if entry['episode'] != 'routine']
+    assert len(lines) == 13
+
+    def line_of(what, kind, minutes=1):
+        return next(line for line in lines if line['episode'] == kind and abs(line['timestamp'] - truth[what]['from']) <= minutes * MINUTE)
+
+    assert line_of('rolling_restart', 'restart')['text'].startswith(f'rolling restart of {truth["rolling_restart"]["count"]} brokers')
+    assert f'rack {truth["zone_outage"]["rack"]}' in line_of('zone_outage', 'outage')['text']
+    assert re.match(rf'broker {truth["slow_follower"]["brokers"][0]} fell out of sync 4[01] times', line_of('slow_follower', 'lag')['text'])
+    assert line_of('rebalance', 'rebalance', 11)['text'].startswith(f'{truth["rebalance"]["count"]} partitions reassigned to brokers 110, ')
+    assert line_of('bulk_config', 'change')['text'].startswith(f'{truth["bulk_config"]["count"]} topics: {truth["bulk_config"]["key"]}=')
+    for what in 'short_retention', 'allow_all', 'new_password':
+        assert truth[what]['name'] in line_of(what, 'change')['text']
+    isolated = line_of('isolated_leader', 'lag')
+    assert isolated['text'].startswith(f'leader {truth["isolated_leader"]["brokers"][0]} lost its in-sync followers; '
+                                       f'{truth["isolated_leader"]["count"]} partitions below min.insync.replicas for ')
+    assert [line for line in lines if line['ongoing']] == [isolated]
+
+
+def test_the_text_of_a_week_fits_on_a_screen_and_counts_the_routine(week):
+    home, truth = week
+    said = kmeta('report', '--summary', home / 'node-1').stdout
+    assert len(said.splitlines()) <= 40
+    assert f'routine: {truth["test_topics"]["count"]} short-lived topics (it.test-*), ' in said
+    assert 'kmeta report --summary -v ' in said
+
+
+def test_a_filter_keeps_the_cause_of_a_matching_event(week):
+    home, truth = week
+    name = truth['short_retention']['name']
+    assert texts('--only=setting', f'--topic={name}', home / 'node-1')[1] == f'topic {name}: retention.ms=60000 (1m)'
+    assert any(text.startswith('rolling restart of 12') for text in texts('--only=isr-grown', home / 'node-1'))
+
+
+# ---- any log at any pace ----
+
+HARMS = {'unclean': lambda event: event.get('effects', {}).get('unclean'),
+         'offline': lambda event: event.get('effects', {}).get('lost'),
+         'log director': lambda event: event['event'] == 'directory-lost',
+         'lost|loss': lambda event: re.search('lost|loss', event['detail']),
+         'crash': lambda event: 'crashed' in event['detail']}
+
+
+def with_pauses(lot, source, target):
+    """Returns the end offset."""
+    (target / METADATA).mkdir(parents=True)
+    delay, pauses = 0, lot.choice(((0,), (0, 0, 0, MINUTE), (0,) * 20 + (11 * MINUTE, 31 * MINUTE, 61 * MINUTE)))
+    for segment in sorted((source / METADATA).glob('*.log')):
+        with open(target / METADATA / segment.name, 'wb') as out:
+            for each in split(segment.read_bytes()):
+                delay += lot.choice(pauses)
+                out.write(each.changed(first_time=each.first_time + delay, time=each.time + delay))
+    return each.end
+
+
+def test_every_event_is_in_exactly_one_entry_which_shows_its_harm():
+    sources = [*sorted(TESTDATA.glob('stories/*/controller')), FULL / 'node-1', TESTDATA / 'real/kraft-3.0/node-1',
+               TESTDATA / 'cases/crash-and-restart']
+    seen = Counter()
+    for number, lot in lots(60, lambda: len(+seen) == len(HARMS)):
+        log = Path(f'log-{number}')
+        end = with_pauses(lot, lot.choice(sources), log)
+        first = lot.randrange(end)
+        words = [*lot.choice(([], [], [f'--offset={first}..{lot.randrange(first, end)}'])),
+                 *lot.choice(([], [], ['--ignore=broker-unfenced,topic-made'], ['--broker=12..22'], ['--not-topic=a*,b*'])), log]
+        with told(number, words):
+            events, entries = objects(*words), summary(*words)
+            assert sum((Counter(entry['events']) for entry in entries), Counter()) == Counter(event['event'] for event in events)
+            for event in events:
+                harms = [words for words, is_in in HARMS.items() if is_in(event)]
+                homes = [entry for entry in entries
+                         if event['event'] in entry['events'] and entry['offset'] <= event['offset'] <= entry['lastOffset']]
+                assert homes, event
+                assert not (harms or event['severity'] == 'error') or any(
+                    RANKS.index(entry['severity']) >= RANKS.index(event['severity']) and entry['episode'] != 'routine' and
+                    all(re.search(harm, entry['text']) for harm in harms) for entry in homes), (event, homes)
+                seen.update(harms)
+    assert set(seen) == set(HARMS)
+
+
+# ---- single rules ----
+
+def log_of(*steps):
+    """A step is a record, or a number of minutes to wait. The cluster has brokers 1 to 3, and topics t0 to t4."""
+    start = [made.feature('metadata.version', 25), *(made.broker(node, False) for node in (1, 2, 3)),
+             *(record for n in range(5) for record in (made.topic(f't{n}', uuid(n)), made.partition(uuid(n), 0, (1, 2, 3), (1, 2, 3), 0)))]
+    data, offset, time = batch(start), len(start), TIME + 120 * MINUTE
+    for step in steps:
+        if isinstance(step, bytes):
+            data, offset = data + batch([step], offset=offset, time=time), offset + 1
+        else:
+            time += int(step * MINUTE)
+    shutil.rmtree('log', ignore_errors=True)
+    made.write_metadata(Path('log'), f'{0:020}.log', data)
+    return f'--since={len(start)}', 'log'
+
+
+def uuid(number):
+    return bytes([number + 1]) * 16
+
+
+def isr(topic, *brokers):
+    ids = made.integers(brokers)
+    return b'\x01\x05\x00' + bytes(4) + uuid(topic) + bytes([1, 0, len(ids)]) + ids
+
+
+def acl(number, principal, resource, operation=3):
+    return made.acl(uuid(number), 2, resource, 3, principal, '*', operation, 3)
+
+
+def remove_acl(number):
+    return b'\x01\x13\x00' + uuid(number) + b'\x00'
+
+
+def test_a_single_change_does_not_hide_in_a_bulk_change():
+    bulk = [made.config(2, f't{n}', 'segment.ms', '60000') for n in range(5)]
+    assert texts(*log_of(*bulk[:2], made.config(2, 't3', 'segment.ms', '1'), *bulk[2:])) == [
+        '5 topics: segment.ms=60000 (1m); t0, t1, t2 and 2 more', 'topic t3: segment.ms=1']
+    assert texts(*log_of(*bulk[:2], 11, bulk[2])) == ['topics t0, t1: segment.ms=60000 (1m)', 'topic t2: segment.ms=60000 (1m)']
+
+
+def test_a_write_that_changes_nothing_is_routine():
+    log = log_of(*(made.config(2, 't0', 'retention.ms', value) for value in ('5000', '5000', None, None)),
+                 *[made.quota('[["user", "a"]]', 2048)] * 2, made.quota('[["user", "a"]]', 4096))
+    assert texts(*log) == ['topic t0: retention.ms=5000 (5s)', 'topic t0: retention.ms removed, was 5000 (5s)',
+                           'quota user:a: producer_byte_rate=2048 (2 KiB/s)',
+                           'quota user:a: producer_byte_rate 2048 (2 KiB/s) -> 4096 (4 KiB/s)']
+    assert texts(*log, routine=True) == ['3 writes that changed nothing']
+
+
+def test_secrets_stay_hidden():
+    log = log_of(*(made.config(4, '1', 'ssl.key.password', value) for value in ('hunter2', 'hunter3')))
+    assert texts(*log) == ['broker 1: ssl.key.password=[hidden] (2 times in all)']
+    assert 'hunter3' in texts('--show-secrets', *log)[1]
+
+
+def test_a_revoked_acl_does_not_hide_among_recreated_ones():
+    first = [acl(n, 'User:a', f't{n}') for n in range(5)]
+    again = [*map(remove_acl, range(5)), *(acl(n + 10, 'User:a', f't{n}') for n in range(4))]
+    log = log_of(*first, 20, *again, acl(20, 'User:b', 't1'), acl(21, 'User:b', 't1', 4), acl(22, 'User:c', '*'))
+    assert texts(*log)[1:] == ['1 ACL removed: User:a allow read on topic t4', '2 ACLs added: User:b allow read, write on topic t1',
+                               '1 ACL added: User:c allow read on topic *']
+    assert texts(*log, routine=True) == ['4 ACLs recreated unchanged']
+    assert texts(*log_of(first[0], 20, remove_acl(0), 3, first[0]), routine=True) == []
+
+
+@pytest.mark.parametrize(('count', 'minutes', 'is_routine'), [(10, 59, True), (9, 59, False), (10, 61, False)])
+def test_only_many_short_lived_topics_are_routine(count, minutes, is_routine):
+    log = log_of(*(made.topic(f'test-{n}', uuid(20 + n)) for n in range(count)), minutes, *(made.remove_topic(uuid(20 + n)) for n in range(count)))
+    assert texts(*log, routine=True) == ['10 short-lived topics (test-*)'] * is_routine
+    assert any('test-0' in text and 'deleted' in text for text in texts(*log)) != is_routine
+
+
+def test_a_lag_is_routine_only_if_it_is_brief_rare_harmless_and_over():
+    out, back = isr(0, 1, 2), isr(0, 1, 2, 3)
+    assert texts(*log_of(out, 1, back), routine=True) == ['1 brief ISR shrink']
+    assert texts(*log_of(out, 3, back)) == ['broker 3 fell out of sync; 1 partition under-replicated']
+    assert texts(*log_of(*[out, 1, back, 5] * 3)) == ['broker 3 fell out of sync 3 times; 1 partition under-replicated']
+    assert [entry['ongoing'] for entry in summary(*log_of(out))] == [True]
+    assert texts(*log_of(made.config(2, 't0', 'min.insync.replicas', '3'), out, 1, back))[1] == (
+        'broker 3 fell out of sync; 1 partition below min.insync.replicas for 1m')
+
+
+def test_the_number_of_lines_is_limited_and_harm_still_shows():
+    entries = summary(*log_of(*(made.config(2, 't0', 'segment.ms', str(n)) for n in range(10005)), made.partition_leader(uuid(0), 0, -1)))
+    assert len(entries) == 10001
+    assert (entries[-1]['episode'], entries[-1]['severity']) == ('rest', 'error')
+    assert entries[-1]['text'] == '6 more events are not summarized; choose a shorter range; 1 partition offline'
+
+
+# ---- forms ----
+
+def test_several_nodes_give_the_summary_of_their_merged_log():
+    assert summary(FULL / 'node-1', FULL / 'node-2') == summary(FULL / 'node-2')
+
+
+def test_verbose_lists_the_events_under_their_line():
+    said = kmeta('report', '--summary', '-v', '--offset=138..141', FULL / 'node-1').stdout
+    assert re.search(r'topic orders: partitions 6 -> 9\n {6}\S+ +@138 +topic-grown  topics/orders  partitions 6 -> 9\n', said)
+
+
+@pytest.mark.parametrize(('form', 'first', 'second'), [('markdown', '### Summary', '### Story'), ('html', 'id="summary"', 'id="story"')])
+def test_documents_start_with_the_summary(form, first, second):
+    said = kmeta('report', '-o', form, FULL / 'node-1').stdout
+    assert said.index(first) < said.index(second)
+    assert second not in kmeta('report', '--summary', '-o', form, FULL / 'node-1').stdout
+
+
+def test_names_stay_text_in_a_page():
+    said = kmeta('report', '-o', 'html', *log_of(made.topic('<b>x', uuid(9)))).stdout
+    assert '&#60;b&#62;x' in said.partition('id="summary"')[2].partition('</details>')[0]
+    assert '<b>' not in said
