@@ -3,6 +3,7 @@
 #include "sheet.h"
 
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "core/base/buffer.h"
 #include "core/base/typed.h"
@@ -216,8 +217,9 @@ static void put_table_row(struct sheet *s, const struct table_row *row)
 /* Only a terminal gets cut rows, and not if the user chose the columns. */
 static size_t width_for_sheet(const struct image *i)
 {
-	const size_t width =
-		i->common.flags & SHOW_FORMS && !i->columns ? columns_of_terminal() : SIZE_MAX;
+	const size_t width = isatty(STDOUT_FILENO) && !i->common.wide && !i->columns
+	                             ? columns_of_terminal()
+	                             : SIZE_MAX;
 
 	return width ? width : WIDTH_IF_UNKNOWN;
 }

@@ -497,9 +497,11 @@ static void put_candidate(struct info *i, size_t n)
 	const bool needs_setting = i->q.is_dynamic && s->electors == &i->q.configured &&
 	                           !i->q.verifying.static_voters_count;
 
-	SAY(i, s->can_win ? "if node %d wins" : "node %d cannot be elected. Hypothetical result",
-	    i->q.at[n]->node_id);
-	SAY(i, "%s: ", s->can_win && needs_setting ? " (only with controller.quorum.voters)" : "");
+	if (s->can_win)
+		SAY(i, "if node %d wins%s: ", i->q.at[n]->node_id,
+		    needs_setting ? " (only with controller.quorum.voters)" : "");
+	else
+		SAY(i, "node %d cannot be elected. Its win would mean that ", i->q.at[n]->node_id);
 	quorum_put_loss(&i->q, n, &i->common.out.buffer);
 	SAY(i, "\n");
 }

@@ -83,11 +83,12 @@ bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
 	const int64_t accepted = v->common.accepts_unknown && verdict->unknown.kinds.count
 	                                 ? verdict->unknown_warnings
 	                                 : 0;
+	const bool is_incomplete =
+		verdict->outlook == OUTLOOK_MISSING && !verdict_is_about_start(verdict);
 
 	if (verdict_is_about_start(verdict) && (verdict_refuses(verdict, t) || t->unknown_states))
 		return true;
-	if (v->fail_on <= KMETA_WARNING &&
-	    (verdict->outlook == OUTLOOK_REFUSED || verdict->outlook == OUTLOOK_MISSING))
+	if (v->fail_on <= KMETA_WARNING && (verdict->outlook == OUTLOOK_REFUSED || is_incomplete))
 		return true;
 	return t->errors || (v->fail_on <= KMETA_WARNING && t->warnings > accepted) ||
 	       (v->fail_on <= KMETA_NOTE && t->notes);

@@ -12,7 +12,7 @@ const pipeTo = (sink) => ({ write: (bytes) => (sink.write(bytes) ? undefined : '
 
 class Process {
   directory = WORKING_DIRECTORY;
-  environment = [`PWD=/${WORKING_DIRECTORY}`];
+  environment = [`PWD=/${WORKING_DIRECTORY}`, 'KMETA_FORMS=1'];
   files = new Map();
   #nextDescriptor = 0;
   #root = newDirectory();

@@ -290,7 +290,7 @@ static _Noreturn void refuse_name(const struct common *c, const struct parse *p,
 }
 
 #define FIRST_ROWS \
-	"use -n N for the first rows or records; --sort=-partitions puts the largest topics first"
+	"use --limit=N (-n N) for the first rows or records; --sort=-partitions puts the largest topics first"
 
 /* Abbreviations that people type when they mean something else. */
 static const struct {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* tty.c: decides how to print to a terminal: with a pager, and with lines wrapped at its width. */
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -49,6 +50,14 @@ bool common_has_flag(const struct common *c, const char *name)
 	       *((const bool *)(const void *)((const char *)c + flag->at));
 }
 
+/* The web viewer shows the output to people, but is no terminal. */
+static bool wants_forms(void)
+{
+	const char *wanted = getenv("KMETA_FORMS");
+
+	return isatty(STDOUT_FILENO) || (wanted && !strcmp(wanted, "1"));
+}
+
 void common_prepare_terminal(struct common *c)
 {
 	const bool is_fitted = prints_format(c, "text") && !prints_bytes(c) && !c->wide;
@@ -59,13 +68,14 @@ void common_prepare_terminal(struct common *c)
 	                       (!c->prints_harmless && !prints_bytes(c) &&
 	                        (prints_format(c, "text") || prints_format(c, "markdown") ||
 	                         prints_format(c, "hash") || prints_format(c, "table")));
+	if (command_prints(c->command) && wants_forms() &&
+	    (is_fitted || (prints_format(c, "table") && !c->wide)))
+		c->flags |= SHOW_FORMS;
 	if (!command_prints(c->command) || !isatty(STDOUT_FILENO))
 		return;
 	if (!columns_open(&c->out.columns, c->flags & KMETA_SHOW_COLOR))
 		return;
 	c->out.width = is_fitted && text != TEXT_TABLE ? columns_of_terminal() : 0;
-	if (is_fitted || (prints_format(c, "table") && !c->wide))
-		c->flags |= SHOW_FORMS;
 	c->out.has_records = text == TEXT_RECORDS;
 	if (!c->no_pager && !common_is_following(c))
 		pager_choose(&c->out.pager, is_fitted && text == TEXT_TABLE);

@@ -5,6 +5,7 @@
  */
 #include "cluster/problems/problem.h"
 #include "core/base/buffer.h"
+#include "core/print/forms.h"
 #include "core/record/decode.h"
 
 static enum kmeta_status problems_transaction(struct problems *p)
@@ -70,9 +71,9 @@ static enum kmeta_status problems_checkpoints(struct problems *p)
 		problem_say(p, "the newest snapshot is @%lld: ", (long long)base->end_offset);
 	else
 		problem_say(p, "there is no snapshot: ");
-	problem_say(p, "%lld records (%lld MiB) have accumulated",
+	problem_say(p, "%lld records (%s) have accumulated",
 	            (long long)(now->end_offset - base->end_offset),
-	            (long long)(p->image->base_bytes >> 20));
+	            form_size(p->image->base_bytes).at);
 	if (base->timestamp >= 0)
 		problem_say(p, " over %lld hours",
 		            (long long)((now->timestamp - base->timestamp) / HOUR_MILLISECONDS));

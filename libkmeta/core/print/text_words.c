@@ -161,11 +161,11 @@ bool text_words_hold(const struct text_words *words, struct kmeta_bytes part)
 
 bool text_any_word_holds(const char *part)
 {
-	static const char *const others[] = { "null",      "true",      "false",   "NaN",
-		                              "-Infinity", "UNKNOWN",   "tag",     "folded",
-		                              "down",      "up to",     "offset",  SECRET_HIDDEN,
-		                              "(none)",    "(removed)", "(empty)", "(default)",
-		                              "(all)", "(unlimited)" };
+	static const char *const others[] = { "null",      "true",       "false",   "NaN",
+		                              "-Infinity", "UNKNOWN",    "tag",     "folded",
+		                              "down",      "up to",      "offset",  SECRET_HIDDEN,
+		                              "(none)",    "(removed)",  "(empty)", "(default)",
+		                              "(all)",     "(unlimited)" };
 	bool holds = !part[strspn(part, "0123456789dhmsDHMS")]; /* a duration */
 
 	for (size_t i = 0; i < COUNT(others); i++)

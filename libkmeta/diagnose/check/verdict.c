@@ -106,8 +106,9 @@ static bool is_worst_outlook(struct verdict *v, const struct kmeta_start *start,
 	v->consequence.size = 0;
 	v->has_offset &= outlook < OUTLOOK_PARTLY;
 	if (v->names_address) {
+		SAY(v, "in ");
 		kmeta_shell_word(&v->consequence, bytes_of(start->address));
-		SAY(v, ": ");
+		SAY(v, ", ");
 	}
 	return true;
 }
@@ -149,7 +150,7 @@ static void say_role(struct verdict *v, const struct kmeta_start *start, int rol
 	if (is_at_record(r->stop))
 		SAY(v, "%s at ", roles[role].at_record);
 	else
-		SAY(v, "does not start: ");
+		SAY(v, "fails on startup: ");
 	say_reason(v, r->stop);
 }
 

@@ -232,7 +232,7 @@ static void remark_findings(struct quorum *q, size_t n)
 	             "startup");
 	remark_files(q, n, KMETA_PUT_ASIDE, "partitions marked as stray on an earlier startup");
 	remark_files(q, n, KMETA_MISSING_PARTITION,
-	             "missing acknowledged records or the partition directory");
+	             "partitions that lack acknowledged records or their directory");
 	remark_files(q, n, KMETA_ODD_PARTITION_FILE, "invalid file name (no offset)");
 	remark_files(q, n, KMETA_PARTITION_TWICE, "duplicated in another log directory");
 	remark_files(q, n, KMETA_UNUSED_PARTITION,
@@ -396,10 +396,8 @@ static void remark_observers(struct quorum *q, const struct kmeta_info *log)
 			node_set_add(&observers, id);
 	}
 	if (node_set_count(&observers) && q->voters->count == 1) {
-		kmeta_buffer_format(&q->asides,
-		                    "registered, but not a voter until you run add-controller: ");
 		node_set_put(&q->asides, "controller", &observers);
-		kmeta_buffer_format(&q->asides, "\n");
+		kmeta_buffer_format(&q->asides, " will not vote until you run add-controller\n");
 	}
 	node_set_release(&observers);
 }

@@ -309,16 +309,21 @@ static void (*const headlines[])(struct quorum *) = { say_damage, say_histories,
 
 /* ---- the whole line ---- */
 
+/* True if the line has a blank, the path of the disk, and a comma or colon; or begins with its node. */
 static bool names_disk(const struct kmeta_buffer *line, const struct kmeta_info *info)
 {
 	char node[sizeof("node : ") + 11];
 	const size_t size = (size_t)snprintf(node, sizeof(node), "node %d: ", info->node_id);
-	const struct quoted_path path = quote_path(info->address);
-	const char *found = memmem(line->at, line->size, path.at, strlen(path.at));
+	struct kmeta_buffer path = { 0 };
+	bool is_named = line->size > size && !memcmp(line->at, node, size);
 
-	return (line->size > size && !memcmp(line->at, node, size)) ||
-	       (found && found + strlen(path.at) < line->at + line->size &&
-	        found[strlen(path.at)] == ':');
+	for (const char *mark = ",:"; *mark && !is_named; mark++) {
+		path.size = 0;
+		buffer_format(&path, " %s%c", quote_path(info->address).at, *mark);
+		is_named = !path.failed && memmem(line->at, line->size, path.at, path.size);
+	}
+	kmeta_buffer_release(&path);
+	return is_named;
 }
 
 /* Nothing in a text shows whether the log went on. */

@@ -94,7 +94,7 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 			say_path(p, q->at[n]->address, "");
 		}
 	SAY(p, " together with the other nodes: %s",
-	    has_no_content                      ? "it has a new log with no topics"
+	    has_no_content ? "a new log with no topics must not win an election"
 	    : cure_has_own_partitions(q, first) ? "its cluster.id is wrong"
 	                                        : "it belongs to another cluster");
 	if (q->given < q->majority && !cure_has_own_partitions(q, first)) {
@@ -300,9 +300,8 @@ static void advise_torn(struct plan *p, const struct quorum *q, size_t n)
 
 static void say_missing(struct plan *p, const struct quorum *q)
 {
-	size_t count = 0;
+	struct node_set missing = { 0 };
 
-	SAY(p, "locate the logs of ");
 	for (size_t v = 0; v < q->voters->count; v++) {
 		bool given = false;
 
@@ -310,8 +309,11 @@ static void say_missing(struct plan *p, const struct quorum *q)
 			given |= q->standings[n].is_voter &&
 			         q->at[n]->node_id == q->voters->at[v].id;
 		if (!given)
-			SAY(p, "%snode %d", count++ ? ", " : "", q->voters->at[v].id);
+			node_set_add(&missing, q->voters->at[v].id);
 	}
+	SAY(p, "locate the log%s of ", node_set_count(&missing) == 1 ? "" : "s");
+	node_set_put(&plan_last(p)->text, "node", &missing);
+	node_set_release(&missing);
 }
 
 static void advise_no_majority(struct plan *p, const struct quorum *q, size_t n)
@@ -422,7 +424,7 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	else if (s->verdict.outlook == OUTLOOK_UNKNOWN)
 		SAY(p, "start this node only with the Kafka version that wrote the log");
 	else if (!q->voters)
-		SAY(p, "whether this node is a voter depends on controller.quorum.voters");
+		SAY(p, "this node is a voter only if controller.quorum.voters lists it");
 	else if (s->is_broker)
 		SAY(p, "this node is a broker, which replicates from the quorum");
 	else if (!s->is_voter)
@@ -482,7 +484,7 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 			SAY(p,
 			    q->has_doubts ? "check the notes above, then start the %scontrollers"
 			                  : "start the %svoters in any order",
-			    q->given < q->voters->count ? "specified " : "");
+			    q->given < q->voters->count ? "given " : "");
 		}
 		return;
 	}
@@ -624,7 +626,7 @@ void plan_advise_on_causes(struct plan *p, const struct quorum *q)
 	     n++) {
 		const struct kmeta_problem_cause *cause = kmeta_causes_at(q->causes, n);
 		struct plan_step *step =
-			plan_add(p, DO_CURE_CAUSE, -1, *cause->next ? "%s" : "for %s",
+			plan_add(p, DO_CURE_CAUSE, -1, *cause->next ? "%s" : "fix the problem %s",
 		                 *cause->next ? cause->next : cause->name);
 
 		/* A broker may be a voter too, which must not start out of turn. */

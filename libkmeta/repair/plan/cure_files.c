@@ -370,8 +370,8 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 		                   "include the log directories of other brokers that have the "
 		                   "records. Otherwise, this broker may serve incomplete "
 		                   "partitions"
-		                 : "these records were not found in any input, and are lost "
-		                   "unless you can restore the partition directories");
+		                 : "restore the partition directories if you can. Otherwise, the "
+		                   "missing records are lost, because no input has them");
 		plan_join_last(p);
 	}
 }

@@ -294,7 +294,8 @@ def test_a_wrong_field_is_reported_with_its_line_and_name(edit):
     index = next(index for index, each in enumerate(records) if each['type'] == 'PARTITION_RECORD')
     records[index]['data'] |= edit
     done = kmeta('dump', saved(records), statuses=(2,))
-    assert len(done.stdout.splitlines()) == len(records) - 1
+    # A record with one more field is printed without it.
+    assert len(done.stdout.splitlines()) == len(records) - ('leaderr' not in edit)
     assert re.match(rf"kmeta-dump: ./text: line {index + 1}, column 1: .*'{next(iter(edit))}'.*\n", done.stderr)
     assert f'line {index + 1}: ' in kmeta('salvage', '--out=out', './text', statuses=(2,)).stderr and not Path('out').exists()
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from kit import made
 from kit.batches import METADATA, TIME, batch
-from kit.commands import TESTDATA, kmeta, kmeta_json
+from kit.commands import TESTDATA, environment, kmeta, kmeta_json
 
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 NO_OP = bytes([1, 20, 0, 0])
@@ -24,7 +24,8 @@ def aged():
 def rows_of(text, title):
     """Returns the names, records and bytes of a table of kmeta-stat."""
     table = text.split(f'\n{title} ')[1].split('\n\n')[0]
-    return [(name, int(records), int(size)) for name, records, size in re.findall(r'^  (.*?) +(\d+) +(\d+) +\d+%', table, re.MULTILINE)]
+    rows = re.findall(r'^  (.*?) +(\d+) +(\d+) +\d+%', table, re.MULTILINE)
+    return [(name, int(records), int(size)) for name, records, size in rows]
 
 
 def write_log(name, values):
@@ -62,7 +63,8 @@ def test_unknown_types_get_one_note():
 
 
 def test_a_text_with_an_unknown_field_is_read():
-    Path('dump.json').write_text(kmeta('dump', '--json', '--show-secrets', NODE).stdout.replace('"controllerId"', '"vendor":1,"controllerId"'))
+    text = kmeta('dump', '--json', '--show-secrets', NODE).stdout
+    Path('dump.json').write_text(text.replace('"controllerId"', '"vendor":1,"controllerId"'))
     for table in ('topics', 'controllers'):
         expected = kmeta(table, NODE).stdout
         assert kmeta(table, 'dump.json', statuses=(2,)).stdout == expected
@@ -113,7 +115,8 @@ def test_a_topic_that_grew_differs():
 def test_a_time_of_day_in_a_lost_end_is_not_the_day_before():
     hour = 3600 * 1000
     start = TIME - TIME % (24 * hour)
-    made.write_metadata(Path('node'), f'{0:020}.log', b''.join(batch([NO_OP], offset=n, time=start + n * hour) for n in range(39)))
+    log = b''.join(batch([NO_OP], offset=n, time=start + n * hour) for n in range(39))
+    made.write_metadata(Path('node'), f'{0:020}.log', log)
     assert len(kmeta_json('dump', '--time=15:00..16:00', 'node')) == 2
     Path('node', METADATA, f'{45:020}.snapshot').touch()
     for words in (['dump', '--time=15:00..16:00', 'node'], ['image', 'node@15:00']):
@@ -136,6 +139,13 @@ def test_a_release_that_is_too_old_is_told_the_ones_that_start(aged):
 def test_hints(words, hints):
     said = kmeta(words[0], NODE, *words[1:], statuses=(1, 2)).stderr
     assert all(hint in said for hint in hints), said
+
+
+def test_a_pipe_gets_the_forms_of_a_terminal_on_request():
+    asked = environment(KMETA_FORMS=1)
+    assert '=2097152 (2 MiB)' in kmeta('topics', NODE, env=asked).stdout
+    for form in ('csv', 'json'):
+        assert kmeta('configs', '-o', form, NODE, env=asked).stdout == kmeta('configs', '-o', form, NODE).stdout
 
 
 def test_verify_takes_the_configs_that_a_pattern_matches_too(aged):

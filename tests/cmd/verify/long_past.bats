@@ -12,7 +12,7 @@ setup_file() {
 	mkdir -p "$long"
 	"$KMETA_BIN/tests/churn" 60 "$long"
 	for end in $(offsets --type=NO_OP --reverse -n 200 "$long" | sed -n '100p; 200p'); do
-		kmeta snapshot -q --node-id=1 --cluster-id=test --out="at-$end" "$long@$end"
+		kmeta snapshot -q --exact --node-id=1 --cluster-id=test --out="at-$end" "$long@$end"
 	done
 	mv at-*/*/*.checkpoint "$long"
 }
@@ -69,7 +69,7 @@ setup_file() {
 		with open('quiet/' + '0' * 20 + '.log', 'wb') as file:
 		    file.write(batch([OLD]) + b''.join(at.to_bytes(8, 'big') + no_ops for at in range(1, 300000, 1000)))
 	END
-	kmeta snapshot -q --node-id=1 --cluster-id=test --out=made quiet@299001
+	kmeta snapshot -q --exact --node-id=1 --cluster-id=test --out=made quiet@299001
 	mv made/*/*.checkpoint quiet
 	run -0 --separate-stderr kmeta image --problems quiet
 	said "before the newest snapshot are not listed"

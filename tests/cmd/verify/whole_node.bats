@@ -37,7 +37,7 @@ cured() {
 	for file in replication-offset-checkpoint orders-1/leader-epoch-checkpoint state-0/partition.metadata; do
 		head -c 20 /dev/zero >data/$file
 		run -1 kmeta verify data
-		[[ ${lines[0]} == *"a broker does not start: $file is corrupt"* && $output == *"first: "*"mv -n"*"$file"* ]]
+		[[ ${lines[0]} == *"a broker fails on startup: $file is corrupt"* && $output == *"first: "*"mv -n"*"$file"* ]]
 		kmeta verify -o json data | jq -es 'last.summary | .controllerStarts and (.brokerStarts | not) and .steps[0].command'
 		cured data
 	done
@@ -66,7 +66,7 @@ cured() {
 @test "a partition whose folder is gone is named before it begins empty" {
 	mv data/orders-1 elsewhere
 	run -1 kmeta data
-	[[ ${lines[0]} == "at risk: "* && $output == *"the partition directory: orders-1"*"first: these records were not found in any input"* ]]
+	[[ ${lines[0]} == "at risk: "* && $output == *"their directory: orders-1"*"first: restore the partition directories"* ]]
 	run -1 kmeta verify data
 	[[ $output == *"missing-partition"*"up to offset 9"*"no other replica"* ]]
 	tar cf data.tar data
@@ -97,11 +97,11 @@ cured() {
 	kmeta node*
 	rm -r 'node 1'/a-0
 	run -1 kmeta 'node 1'
-	[[ $output == *"the partition directory: a-0"$'\n'* ]]
+	[[ $output == *"their directory: a-0"$'\n'* ]]
 	kmeta collect -q --out=3.tar 'node 3' && mkdir packed && tar xf 3.tar -C packed
 	for third in 3.tar packed; do
 		run -1 kmeta 'node 1' 'node 2' $third
-		[[ $output == *"the partition directory: a-0"* ]]
+		[[ $output == *"their directory: a-0"* ]]
 	done
 	sh -ec "$(kmeta -o json node* | jq -rs 'last.summary.steps[].command // empty')"
 	kmeta image -o json 'node 1' | jq -e '.topics.a.partitions["0"].isr == [3]'
@@ -235,7 +235,7 @@ cured() {
 @test "a value that later releases refuse" {
 	cp -r "$TESTDATA/nodes/small-segments" old
 	run -0 kmeta old
-	[[ $output == *"Kafka 3.9 to 4.0 can start"*"segment.bytes=102400"*"the limit is 1048576"* ]]
+	[[ $output == *"Kafka 3.9 to 4.0 can start"*"segment.bytes=102400"*"the nearest safe value is 1048576"* ]]
 	run -1 kmeta verify --release=4.3 old
 	[[ ${lines[0]} == *"segment.bytes=102400"* ]]
 	kmeta verify --release=4.0 old
@@ -284,7 +284,7 @@ PYTHON
 @test "after a recovery, the controllers that only observe are named" {
 	kmeta snapshot -q --voters=1 --out=new "$TESTDATA/situations/healthy-quorum/node-1" >/dev/null
 	run -0 kmeta new
-	[[ $output == *"not a voter until you run add-controller: controllers 2 and 3"* ]]
+	[[ $output == *"controllers 2 and 3 will not vote until you run add-controller"* ]]
 }
 
 @test "files that the user who asks may not write" {
