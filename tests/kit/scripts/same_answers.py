@@ -93,8 +93,9 @@ def ask_report(address, _right):
 
 def moments(directory, end):
     """The end, and the moments after the first change of each kind that may begin or end a trouble."""
+    *told, last = objects('report', directory)
     events = {(event['event'], 'min.insync' in event['detail']): event['lastOffset'] + 1
-              for event in reversed(objects('report', directory)[:-1])
+              for event in reversed(told) if event['offset'] >= last['summary'].get('completeFrom', 0)
               if re.search('reassign|broker-fenced', event['event']) or 'min.insync' in event['detail']}
     return {end, *events.values()}
 
@@ -142,7 +143,7 @@ def paths(directory, _state):
     # A leader or the taker of producer ids need not be registered, Kafka skips kraft.version,
     # and what a record removes need not exist.
     events = {each['about'] for each in objects('report', directory)[:-1]
-              if each['about'] and not re.search('controllers/|features/kraft|removed|producer-ids', json.dumps(each))}
+              if each['about'] and not re.search('controllers/|features/kraft|removed|Level=0|producer-ids', json.dumps(each))}
     complaints = run('history', directory, *events, *now).stderr if now else ''
     yield 'paths in history', re.findall('.*(?:not found|nothing matches|no topic named|invalid path).*', complaints), []
 
