@@ -134,7 +134,7 @@ static int by_topic_share(const void *a, const void *b)
 void space_finish(struct space *s)
 {
 	array_sort(s->types, s->types_count, sizeof(*s->types), by_type_share);
-	array_sort(s->topics, s->topics_count, sizeof(*s->topics), by_topic_share);
+	array_sort(s->topics, s->topics_count, sizeof(struct topic_share *), by_topic_share);
 }
 
 void space_release(struct space *s)

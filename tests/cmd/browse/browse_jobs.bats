@@ -10,13 +10,13 @@ load ../browse
 load ../browse_terminal
 
 setup_file() {
-	cc -D_GNU_SOURCE -shared -fPIC -o "$BATS_FILE_TMPDIR/slow_disk.so" "$scripts/slow_disk.c"
+	cc -D_GNU_SOURCE -shared -fPIC -o "$BATS_FILE_TMPDIR/bad_disk.so" "$scripts/bad_disk.c"
 }
 
 # Opens the log, and blocks all later jobs once those of the header have ended.
 start_blocked() {
 	! is_sanitized || skip "nothing can be preloaded"
-	start 100 30 "$(ESCDELAY=20 within "xterm-256color LD_PRELOAD=$BATS_FILE_TMPDIR/slow_disk.so" "$node@end")"
+	start 100 30 "$(ESCDELAY=20 within "xterm-256color SLOW_DISK=1 LD_PRELOAD=$BATS_FILE_TMPDIR/bad_disk.so" "$node@end")"
 	sees '^ clean  44 topics'
 	touch blocks
 }

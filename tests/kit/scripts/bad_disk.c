@@ -2,10 +2,12 @@
 /*
  * bad_disk.c: simulates a disk with bad sectors, for commands that preload it. BAD_DISK is
  * PATH:FROM:END[:FROM:END]...: in files whose path ends with PATH, the bytes from each FROM to
- * before its END cannot be read.
+ * before its END cannot be read. With SLOW_DISK, while the file "blocks" exists, a thread other than
+ * the first that reads a file adds a byte to "blocked", and waits.
  */
 #include <dlfcn.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,6 +31,20 @@ static const char *find_sectors(int fd)
 	               : NULL;
 }
 
+static void wait_while_blocked(void)
+{
+	int fd;
+
+	if (!getenv("SLOW_DISK") || gettid() == getpid() || access("blocks", F_OK) != 0)
+		return;
+	fd = open("blocked", O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+	if (fd < 0 || write(fd, "x", 1) < 0)
+		_exit(1);
+	close(fd);
+	while (access("blocks", F_OK) == 0)
+		usleep(2000);
+}
+
 typedef ssize_t read_at(int fd, void *to, size_t size, off_t at);
 
 ssize_t pread(int fd, void *to, size_t size, off_t at)
@@ -40,6 +56,7 @@ ssize_t pread(int fd, void *to, size_t size, off_t at)
 
 	/* C does not allow to convert a pointer to an object into one to a function; POSIX does. */
 	*(void **)(uintptr_t)&real = dlsym(RTLD_NEXT, "pread");
+	wait_while_blocked();
 	for (; sectors && sscanf(sectors, ":%lld:%lld%n", &from, &end, &used) == 2;
 	     sectors += used) {
 		if (at >= from && at < end) {
