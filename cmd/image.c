@@ -2,7 +2,6 @@
 /* image.c: kmeta-image prints the state of a cluster at any point of its log. */
 #include "image/image.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 

@@ -52,13 +52,9 @@ struct lister {
 /* Moves the text into the content. */
 static const char *keep_content_text(struct lister *l)
 {
-	char *kept;
+	const char *kept = pool_text(&l->content->texts, kmeta_buffer_bytes(&l->text));
 
-	buffer_char(&l->text, '\0');
-	kept = l->text.failed ? NULL : pool_get(&l->content->texts, l->text.size);
-	if (kept)
-		memcpy(kept, l->text.at, l->text.size);
-	l->text.failed = !kept;
+	l->text.failed |= !kept;
 	l->text.size = 0;
 	return kept ? kept : "";
 }

@@ -57,4 +57,7 @@ KMETA_CHECKED bool alter_end_comparison(struct alter_comparison *c);
  */
 bool alter_may_delete(struct kmeta_bytes name, struct kmeta_bytes before, struct kmeta_bytes after);
 
+/* Returns the --entity-type of kafka-configs for a kind of resource. NULL: it has none. */
+const char *alter_entity_type(int64_t resource);
+
 #endif

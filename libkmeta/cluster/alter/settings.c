@@ -95,7 +95,7 @@ static struct kmeta_bytes call_of_edit(struct alter *a, const struct edit *edit,
 
 /* ---- settings ---- */
 
-static const char *entity_type_of(int64_t resource)
+const char *alter_entity_type(int64_t resource)
 {
 	return resource == RESOURCE_TOPIC            ? "topics"
 	       : resource == RESOURCE_BROKER         ? "brokers"
@@ -156,7 +156,7 @@ static bool ends_tiered_storage(const struct alter *a, const struct alter_settin
 static const char *setting_obstacle(struct alter *a, const struct alter_setting *s,
                                     const struct kmeta_entity *after)
 {
-	if (!entity_type_of(s->type) || !alter_is_name(s->name) ||
+	if (!alter_entity_type(s->type) || !alter_is_name(s->name) ||
 	    (!alter_is_word(s->resource) && (s->resource.size || s->type != RESOURCE_BROKER)))
 		return "not supported by kafka-configs";
 	if (s->type == RESOURCE_BROKER && s->resource.size && !is_running_broker(a, s->resource))
@@ -283,12 +283,12 @@ static struct edit edit_of_setting(struct alter *a, const struct alter_setting *
 		edit.risk = s->class->risk;
 	else if (a->options->guards_all)
 		edit.risk = "this change depends on the topic's other configs";
-	if (!entity_type_of(s->type))
+	if (!alter_entity_type(s->type))
 		return edit;
 	edit.words = setting_words(a, s, &edit, change);
-	put_entity_options(a, entity_type_of(s->type), s->resource);
+	put_entity_options(a, alter_entity_type(s->type), s->resource);
 	edit.entity = keep_scratch(a);
-	buffer_format(&a->scratch, " %s", entity_type_of(s->type));
+	buffer_format(&a->scratch, " %s", alter_entity_type(s->type));
 	alter_word(a, &a->scratch, "", s->resource);
 	edit.listing = keep_scratch(a);
 	edit.call = call_of_edit(a, &edit, s->name,

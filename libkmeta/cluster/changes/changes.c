@@ -46,6 +46,7 @@ struct changes {
 	struct snapshot earlier;          /* makes an entity of "was" */
 	struct partition_change change;   /* instead of entities, if changes are only printed */
 	struct partition_list partitions; /* of a topic that changes as a whole, sorted */
+	struct kmeta_buffer key;          /* scratch */
 	bool stopped;
 };
 
@@ -151,15 +152,18 @@ static enum kmeta_status look_at_partition(struct changes *c, const struct topic
 	return finish_look(c, look, why);
 }
 
+/* "only_elr": skips those without an ELR, which CLEAR_ELR does not change. */
 static enum kmeta_status look_at_partitions(struct changes *c, const struct topic *topic,
-                                            struct kmeta_finding *why)
+                                            bool only_elr, struct kmeta_finding *why)
 {
 	enum kmeta_status status = KMETA_OK;
 
 	if (!partition_list_fill(&c->partitions, topic))
 		return finding_memory(why);
 	for (size_t i = 0; i < c->partitions.count && status == KMETA_OK; i++)
-		status = look_at_partition(c, topic, c->partitions.at[i]->id, why);
+		if (!only_elr || partition_has_elr(c->partitions.at[i]) ||
+		    c->partitions.at[i]->unknown & UNKNOWN_ELRS)
+			status = look_at_partition(c, topic, c->partitions.at[i]->id, why);
 	return status;
 }
 
@@ -186,7 +190,7 @@ static enum kmeta_status look_at_item(struct changes *c, enum kmeta_entity_kind 
 		return finding_memory(why);
 	copy(&look->key, key);
 	look->is_uncertain = partial_is_uncertain(c->image, kind, key);
-	return look->key.failed ? finding_memory(why) : finish_look(c, look, why);
+	return look->key.failed || c->key.failed ? finding_memory(why) : finish_look(c, look, why);
 }
 
 /* Removing a topic removes its partitions and configs too. */
@@ -195,7 +199,7 @@ static enum kmeta_status look_at_belongings(struct changes *c, const struct topi
 {
 	const struct resource *resource =
 		image_resource(c->image, RESOURCE_TOPIC, topic_name(topic));
-	enum kmeta_status status = look_at_partitions(c, topic, why);
+	enum kmeta_status status = look_at_partitions(c, topic, false, why);
 
 	for (const struct item *item = resource ? resource->first : NULL;
 	     item && status == KMETA_OK; item = item->next)
@@ -203,27 +207,14 @@ static enum kmeta_status look_at_belongings(struct changes *c, const struct topi
 	return status;
 }
 
-static enum kmeta_status look_at_removal(struct changes *c, const struct kmeta_fields *fields,
-                                         struct kmeta_finding *why)
+/* A TOPIC_RECORD with an existing id removes the old topic too, which may have another name. */
+static enum kmeta_status look_at_topic_record(struct changes *c, const struct kmeta_fields *fields,
+                                              struct kmeta_finding *why)
 {
 	const uint8_t *id = fields_must_have(fields, "topicId")->value.bytes.data;
+	const struct kmeta_field *name = kmeta_fields_find(fields, "name");
 	const struct topic *topic = image_topic(c->image, id);
-	enum kmeta_status status;
-
-	if (!topic)
-		return KMETA_OK;
-	status = look_at_topic(c, id, topic_name(topic), why);
-	return status == KMETA_OK ? look_at_belongings(c, topic, why) : status;
-}
-
-/* A TOPIC_RECORD with an existing id replaces the old topic, which may have another name. */
-static enum kmeta_status look_at_creation(struct changes *c, const struct kmeta_fields *fields,
-                                          struct kmeta_finding *why)
-{
-	const uint8_t *id = fields_must_have(fields, "topicId")->value.bytes.data;
-	const struct topic *topic = image_topic(c->image, id);
-	enum kmeta_status status =
-		look_at_topic(c, id, fields_must_have(fields, "name")->value.bytes, why);
+	enum kmeta_status status = name ? look_at_topic(c, id, name->value.bytes, why) : KMETA_OK;
 
 	if (!topic || status != KMETA_OK)
 		return status;
@@ -261,21 +252,6 @@ static enum kmeta_status look_at_named_partition(struct changes *c, const struct
 	return partition_keep(&c->was, named_partition(c)) ? KMETA_OK : finding_memory(r->why);
 }
 
-/* Skips partitions without an ELR: the record does not change them. */
-static enum kmeta_status look_at_elr(struct changes *c, const struct topic *topic,
-                                     struct kmeta_finding *why)
-{
-	enum kmeta_status status = KMETA_OK;
-
-	if (!partition_list_fill(&c->partitions, topic))
-		return finding_memory(why);
-	for (size_t i = 0; i < c->partitions.count && status == KMETA_OK; i++)
-		if (partition_has_elr(c->partitions.at[i]) ||
-		    c->partitions.at[i]->unknown & UNKNOWN_ELRS)
-			status = look_at_partition(c, topic, c->partitions.at[i]->id, why);
-	return status;
-}
-
 static int by_key(const void *a, const void *b)
 {
 	const struct look *x = a, *y = b;
@@ -291,39 +267,11 @@ static enum kmeta_status look_at_clearing(struct changes *c, struct kmeta_bytes 
 	enum kmeta_status status = KMETA_OK;
 
 	if (topic)
-		return look_at_elr(c, topic, why);
+		return look_at_partitions(c, topic, true, why);
 	for (size_t i = 0; !name.size && i < c->image->topics.capacity && status == KMETA_OK; i++)
 		if (c->image->topics.slots[i].value)
-			status = look_at_elr(c, c->image->topics.slots[i].value, why);
+			status = look_at_partitions(c, c->image->topics.slots[i].value, true, why);
 	array_sort(c->looks, c->looks_count, sizeof(*c->looks), by_key);
-	return status;
-}
-
-static enum kmeta_status look_at_named(struct changes *c, const struct kmeta_record *record,
-                                       const struct kmeta_fields *fields, struct kmeta_finding *why)
-{
-	struct kmeta_buffer key = { 0 };
-	enum kmeta_entity_kind kind;
-	const bool is_named = image_key_of_record(&key, record, fields, &kind);
-	enum kmeta_status status = KMETA_OK;
-
-	if (key.failed)
-		status = finding_memory(why);
-	else if (is_named)
-		status = look_at_item(c, kind, kmeta_buffer_bytes(&key), why);
-	kmeta_buffer_release(&key);
-	return status;
-}
-
-static enum kmeta_status look_at_voter(struct changes *c, int32_t id, struct kmeta_finding *why)
-{
-	struct kmeta_buffer key = { 0 };
-	enum kmeta_status status;
-
-	image_key_number(&key, id);
-	status = key.failed ? finding_memory(why)
-	                    : look_at_item(c, KMETA_VOTER, kmeta_buffer_bytes(&key), why);
-	kmeta_buffer_release(&key);
 	return status;
 }
 
@@ -340,8 +288,11 @@ static enum kmeta_status look_at_voters(struct changes *c, const struct kmeta_fi
 		node_set_add(&all, (int32_t)fields_must_have(&voter, "voterId")->value.integer);
 	node_set_sort(&all);
 	status = all.ids.failed ? finding_memory(why) : KMETA_OK;
-	for (size_t i = 0; i < node_set_count(&all) && status == KMETA_OK; i++)
-		status = look_at_voter(c, node_set_ids(&all)[i], why);
+	for (size_t i = 0; i < node_set_count(&all) && status == KMETA_OK; i++) {
+		c->key.size = 0;
+		image_key_number(&c->key, node_set_ids(&all)[i]);
+		status = look_at_item(c, KMETA_VOTER, kmeta_buffer_bytes(&c->key), why);
+	}
 	node_set_release(&all);
 	return status;
 }
@@ -367,7 +318,7 @@ static enum kmeta_status before(void *context, const struct replay *r)
 	const struct kmeta_fields *fields = r->fields;
 	struct kmeta_finding *why = r->why;
 	struct changes *c = context;
-	enum kmeta_status status;
+	enum kmeta_entity_kind kind;
 
 	c->looks_count = 0;
 	c->topic = NULL;
@@ -381,14 +332,16 @@ static enum kmeta_status before(void *context, const struct replay *r)
 	case KMETA_PARTITION_CHANGE_RECORD:
 		return look_at_named_partition(c, r);
 	case KMETA_TOPIC_RECORD:
-		return look_at_creation(c, fields, why);
 	case KMETA_REMOVE_TOPIC_RECORD:
-		return look_at_removal(c, fields, why);
+		return look_at_topic_record(c, fields, why);
 	case KMETA_CLEAR_ELR_RECORD:
 		return look_at_clearing(c, fields_must_have(fields, "topicName")->value.bytes, why);
 	default:
-		status = look_at_named(c, record, fields, why);
-		return status == KMETA_OK ? look_at_migration(c, record, why) : status;
+		c->key.size = 0;
+		if (image_key_of_record(&c->key, record, fields, &kind) &&
+		    look_at_item(c, kind, kmeta_buffer_bytes(&c->key), why) != KMETA_OK)
+			return KMETA_FAILED;
+		return look_at_migration(c, record, why);
 	}
 }
 
@@ -484,6 +437,7 @@ static void changes_release(void *context)
 	snapshot_release(&c->snapshot);
 	snapshot_release(&c->earlier);
 	kmeta_buffer_release(&c->was);
+	kmeta_buffer_release(&c->key);
 	free(c);
 }
 

@@ -420,18 +420,13 @@ static bool have_same_members(struct kmeta_bytes a, struct kmeta_bytes b)
 	return same;
 }
 
-bool field_pair_is_reordered(const struct field_pair *pair)
-{
-	return pair->before && pair->after &&
-	       have_same_members(pair->before->value.bytes, pair->after->value.bytes);
-}
-
 bool field_pair_is_minor(const struct field_pair *pair)
 {
 	const char *name = pair->schema->name;
 
 	if (!strcmp(name, "isr") || !strcmp(name, "eligibleLeaderReplicas"))
-		return field_pair_is_reordered(pair);
+		return pair->before && pair->after &&
+		       have_same_members(pair->before->value.bytes, pair->after->value.bytes);
 	return !strcmp(name, "leaderEpoch") || !strcmp(name, "partitionEpoch");
 }
 

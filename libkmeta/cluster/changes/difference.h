@@ -29,9 +29,6 @@ enum { CHANGE_FIELDS = 32 };
 size_t change_known_fields(const struct kmeta_change *change, const char *ignored,
                            struct field_pair pairs[CHANGE_FIELDS]);
 
-/* True if a list of brokers has the same members on both sides. */
-bool field_pair_is_reordered(const struct field_pair *pair);
-
 /* The rule of change_is_minor() for one field. */
 bool field_pair_is_minor(const struct field_pair *pair);
 

@@ -46,13 +46,9 @@ void *summary_allocate(struct summary *s, size_t size)
 
 const char *summary_keep(struct summary *s, struct kmeta_buffer *from)
 {
-	char *kept = from->size ? summary_allocate(s, from->size + 1) : NULL;
+	const char *kept = from->size ? pool_text(&s->pool, kmeta_buffer_bytes(from)) : "";
 
-	if (kept) {
-		memcpy(kept, from->at, from->size);
-		kept[from->size] = '\0';
-	}
-	s->text.failed |= from->failed;
+	s->text.failed |= from->failed || !kept;
 	from->size = 0;
 	return kept ? kept : "";
 }

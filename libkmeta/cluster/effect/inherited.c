@@ -18,14 +18,10 @@ struct inherited_row {
 
 static struct kmeta_bytes keep_inherited(struct inherited *all, struct kmeta_bytes text)
 {
-	uint8_t *copy = text.data ? pool_get(&all->pool, text.size + 1) : NULL;
+	const char *copy = text.data ? pool_text(&all->pool, text) : NULL;
 
 	all->failed |= text.data && !copy;
-	if (!copy)
-		return (struct kmeta_bytes){ 0 };
-	memcpy(copy, text.data, text.size);
-	copy[text.size] = '\0';
-	return (struct kmeta_bytes){ copy, text.size };
+	return (struct kmeta_bytes){ (const uint8_t *)copy, copy ? text.size : 0 };
 }
 
 static struct kmeta_bytes shown_value(const struct inherited *all, struct kmeta_bytes name,

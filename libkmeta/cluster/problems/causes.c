@@ -9,13 +9,10 @@
 
 static const char *copy_cause_text(struct kmeta_causes *causes, struct kmeta_bytes text)
 {
-	char *kept = text.size ? pool_get(&causes->pool, text.size + 1) : NULL;
+	const char *kept = text.size ? pool_text(&causes->pool, text) : "";
 
-	causes->failed |= text.size && !kept;
-	if (!kept)
-		return "";
-	kept[text.size] = '\0';
-	return memcpy(kept, text.data, text.size);
+	causes->failed |= !kept;
+	return kept ? kept : "";
 }
 
 const char *causes_keep(struct kmeta_causes *causes, struct kmeta_bytes text)

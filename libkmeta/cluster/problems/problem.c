@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "cluster/state/walk.h"
+#include "cluster/alter/alter.h"
 #include "core/base/buffer.h"
 #include "core/base/quote.h"
 #include "core/record/kind.h"
@@ -162,28 +162,14 @@ void problem_put_tool(struct problems *p, const char *tool)
 	                 p->server.size ? kmeta_buffer_bytes(&p->server) : bytes_of("HOST:PORT"));
 }
 
-/* The --entity-type of kafka-configs.sh for a kind of resource. */
-static const char *entity_type(int64_t resource)
-{
-	switch (resource) {
-	case RESOURCE_TOPIC:
-		return "topics";
-	case RESOURCE_GROUP:
-		return "groups";
-	case RESOURCE_CLIENT_METRICS:
-		return "client-metrics";
-	default:
-		return "brokers";
-	}
-}
-
 void problem_put_alter(struct problems *p, struct stored_setting s)
 {
 	const bool is_list =
 		s.value.data && (!s.value.size || memchr(s.value.data, ',', s.value.size));
 
 	problem_put_tool(p, "kafka-configs.sh");
-	problem_command(p, " --entity-type %s --entity-%s", entity_type(s.type),
+	problem_command(p, " --entity-type %s --entity-%s",
+	                alter_entity_type(s.type) ? alter_entity_type(s.type) : "brokers",
 	                s.resource.size ? "name " : "default");
 	if (s.resource.size)
 		kmeta_shell_word(&p->command, s.resource);
@@ -237,16 +223,4 @@ bool problems_have_storm(const struct problems *p)
 
 	return election_run_is_storm(run) && (p->image->moment.timestamp < run->last_time ||
 	                                      p->image->moment.timestamp - run->last_time < HOUR);
-}
-
-/* ---- entities ---- */
-
-enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,
-                               void (*see)(struct problems *p, const struct kmeta_entity *entity))
-{
-	enum kmeta_status status;
-
-	FOR_EACH_KNOWN_ENTITY (entity, p, kind, &status)
-		see(p, &entity);
-	return status;
 }

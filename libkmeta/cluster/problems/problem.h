@@ -58,6 +58,7 @@ struct problems {
 	enum kmeta_problem_code code; /* the code to search for */
 	bool stopped, only_of_start;
 	bool has_doubtful_candidate; /* see may_follow_empty_replica() */
+	enum kmeta_status status;    /* the first failure ends the search */
 	struct kmeta_finding *why;
 };
 
@@ -80,7 +81,7 @@ bool problem_begin_topic(struct problems *p, const struct topic *topic);
 
 /* In problems_partition.c. */
 enum kmeta_status problems_judge_partitions(struct problems *p);
-enum kmeta_status problems_of_partitions(struct problems *p);
+void problems_of_partitions(struct problems *p);
 
 /*
  * Counts a problem. True: the caller wants it, so fill in path, message and command, and call
@@ -126,13 +127,14 @@ const char *problem_standing(const struct problems *p, int32_t id);
 /* True if there was a storm of elections in the last hour of the log. */
 bool problems_have_storm(const struct problems *p);
 
-/* Loops over the entities of a kind, in order. One with an unknown value is no problem. */
-#define FOR_EACH_KNOWN_ENTITY(name, p, kind, status)               \
-	FOR_EACH_ENTITY (name, (p)->image, kind, status, (p)->why) \
-		if (!(name).unknown)
+/* Loops over the entities of a kind, in order, unless the search has failed. */
+#define FOR_EACH_SEARCHED_ENTITY(name, p, kind) \
+	if ((p)->status == KMETA_OK)            \
+		FOR_EACH_ENTITY (name, (p)->image, kind, &(p)->status, (p)->why)
 
-/* Calls a function for each of these. */
-enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,
-                               void (*see)(struct problems *p, const struct kmeta_entity *entity));
+/* The same without those that have an unknown value, which is no problem. */
+#define FOR_EACH_KNOWN_ENTITY(name, p, kind)     \
+	FOR_EACH_SEARCHED_ENTITY (name, p, kind) \
+		if (!(name).unknown)
 
 #endif

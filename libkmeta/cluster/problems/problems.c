@@ -18,11 +18,18 @@ const struct problem_rule *problem_rule(enum kmeta_problem_code code)
 	return problem_rules[code];
 }
 
-static enum kmeta_status find_code(struct problems *p)
+static void find_code(struct problems *p)
 {
 	const struct problem_rule *rule = p->rules[p->code];
 
-	return rule->find ? rule->find(p) : problems_of_partitions(p);
+	if (rule->find) {
+		rule->find(p);
+	} else if (rule->each.judge) {
+		FOR_EACH_KNOWN_ENTITY (entity, p, rule->each.kind)
+			rule->each.judge(p, &entity);
+	} else {
+		problems_of_partitions(p);
+	}
 }
 
 /* ---- all codes ---- */
@@ -35,12 +42,14 @@ static enum kmeta_status find_all(struct problems *p)
 		status = problems_judge_partitions(p);
 	if (status == KMETA_OK)
 		status = problems_join_brokers(p);
+	p->status = status;
 	for (int severity = KMETA_ERROR; severity >= KMETA_NOTE; severity--)
-		for (p->code = 0; status == KMETA_OK && p->code < p->codes && !p->stopped;
+		for (p->code = 0; p->status == KMETA_OK && p->code < p->codes && !p->stopped;
 		     p->code++)
 			if ((int)kmeta_problem_severity(p->code) == severity &&
 			    (!p->only_of_start || p->rules[p->code]->is_of_start))
-				status = find_code(p);
+				find_code(p);
+	status = p->status;
 	if (status == KMETA_OK && p->options.causes && !p->causes->failed)
 		problems_describe_causes(p);
 	if (status == KMETA_OK &&

@@ -4,7 +4,6 @@
 
 #include "cluster/problems/local_voters.h"
 #include "cluster/problems/problem.h"
-#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/levels.h"
 #include "core/base/wire.h"
@@ -24,16 +23,12 @@ enum { MIGRATION = 1, PRE_MIGRATION = 2 };
 
 typedef void node_seen(struct problems *p, const struct kmeta_entity *node, void *context);
 
-static enum kmeta_status each_node(struct problems *p, node_seen *see, void *context)
+static void each_node(struct problems *p, node_seen *see, void *context)
 {
-	enum kmeta_status status;
-
-	FOR_EACH_ENTITY (broker, p->image, KMETA_BROKER, &status, p->why)
+	FOR_EACH_SEARCHED_ENTITY (broker, p, KMETA_BROKER)
 		see(p, &broker, context);
-	if (status == KMETA_OK)
-		FOR_EACH_ENTITY (controller, p->image, KMETA_CONTROLLER, &status, p->why)
-			see(p, &controller, context);
-	return status;
+	FOR_EACH_SEARCHED_ENTITY (controller, p, KMETA_CONTROLLER)
+		see(p, &controller, context);
 }
 
 /* ---- brokers ---- */
@@ -68,13 +63,10 @@ static void find_broker(struct problems *p, const struct kmeta_entity *entity)
 	problem_end(p, fenced ? problem_since_broker(p, id) : problem_always());
 }
 
-static enum kmeta_status problems_brokers(struct problems *p)
+static void problems_brokers(struct problems *p)
 {
-	enum kmeta_status status;
-
-	FOR_EACH_ENTITY (broker, p->image, KMETA_BROKER, &status, p->why)
+	FOR_EACH_SEARCHED_ENTITY (broker, p, KMETA_BROKER)
 		find_broker(p, &broker);
-	return status;
 }
 
 /* ---- controllers and voters ---- */
@@ -125,14 +117,14 @@ static void cure_ghost(struct problems *p, int32_t id)
 	problem_command(p, " --id %d", id);
 }
 
-static enum kmeta_status problems_voters(struct problems *p)
+static void problems_voters(struct problems *p)
 {
 	const struct kmeta_bytes ids = voters(p);
 
 	/* If no controller is registered at all, this is no problem of a single voter. */
 	if (p->image->moment.level < FIRST_REGISTERED_CONTROLLERS || p->image->is_partial ||
 	    !p->image->counts[KMETA_CONTROLLER])
-		return KMETA_OK;
+		return;
 	for (size_t at = 0; at < ids.size; at += sizeof(int32_t)) {
 		const int32_t id = voter_at(ids, at);
 
@@ -149,7 +141,6 @@ static enum kmeta_status problems_voters(struct problems *p)
 		problem_command(p, " describe --replication");
 		problem_end(p, problem_always());
 	}
-	return KMETA_OK;
 }
 
 static void say_local_voter(void *context, const struct voter_address *voter)
@@ -169,9 +160,9 @@ static void say_local_voter(void *context, const struct voter_address *voter)
 	problem_end(p, problem_always());
 }
 
-static enum kmeta_status problems_local_voters(struct problems *p)
+static void problems_local_voters(struct problems *p)
 {
-	return local_voters_find(p->image, say_local_voter, p, p->why);
+	p->status = local_voters_find(p->image, say_local_voter, p, p->why);
 }
 
 static void find_controller(struct problems *p, const struct kmeta_entity *entity)
@@ -201,28 +192,24 @@ static void find_controller(struct problems *p, const struct kmeta_entity *entit
 	problem_end(p, problem_since_item(p, KMETA_CONTROLLER, entity->key));
 }
 
-static enum kmeta_status take_migration(struct problems *p, int64_t *state)
-{
-	enum kmeta_status status;
-
-	FOR_EACH_KNOWN_ENTITY (migration, p, KMETA_ZK_MIGRATION, &status)
-		*state = fields_integer(migration.fields, "zkMigrationState", 0);
-	return status;
-}
-
-static enum kmeta_status problems_controllers(struct problems *p)
+static int64_t migration_state(struct problems *p)
 {
 	int64_t state = 0;
-	enum kmeta_status status = KMETA_OK;
 
-	if (p->code == KMETA_PROBLEM_CONTROLLER_NOT_READY) {
-		status = take_migration(p, &state);
-		if (status != KMETA_OK || (state != MIGRATION && state != PRE_MIGRATION))
-			return status;
-	} else if (!voters(p).size) {
-		return KMETA_OK;
-	}
-	return problem_each(p, KMETA_CONTROLLER, find_controller);
+	FOR_EACH_KNOWN_ENTITY (migration, p, KMETA_ZK_MIGRATION)
+		state = fields_integer(migration.fields, "zkMigrationState", 0);
+	return state;
+}
+
+static void problems_controllers(struct problems *p)
+{
+	const int64_t state = migration_state(p);
+
+	if (p->code == KMETA_PROBLEM_CONTROLLER_NOT_READY
+	            ? state == MIGRATION || state == PRE_MIGRATION
+	            : voters(p).size > 0)
+		FOR_EACH_KNOWN_ENTITY (controller, p, KMETA_CONTROLLER)
+			find_controller(p, &controller);
 }
 
 /* ---- the migration from ZooKeeper ---- */
@@ -242,18 +229,17 @@ static void put_unready(struct problems *p, const struct kmeta_entity *entity, v
 	                                      -1));
 }
 
-static enum kmeta_status find_migration(struct problems *p, const struct kmeta_entity *entity)
+static void find_migration(struct problems *p, const struct kmeta_entity *entity)
 {
 	const int64_t state = fields_integer(entity->fields, "zkMigrationState", 0);
 	size_t waits = 0;
-	enum kmeta_status status;
 
 	if ((state != MIGRATION && state != PRE_MIGRATION) || !problem_begin(p))
-		return KMETA_OK;
+		return;
 	kmeta_entity_path(&p->path, entity, 0);
 	problem_say(p, "the ZooKeeper migration is unfinished (state: %s)",
 	            state == MIGRATION ? "migration" : "pre-migration");
-	status = each_node(p, put_unready, &waits);
+	each_node(p, put_unready, &waits);
 	if (!waits)
 		problem_say(
 			p, "; no node is blocking the migration. %s",
@@ -268,38 +254,24 @@ static enum kmeta_status find_migration(struct problems *p, const struct kmeta_e
 		               "rollback");
 	problem_put_own(p, "kmeta stat", bytes_of("--utc"));
 	problem_end(p, problem_since_item(p, KMETA_ZK_MIGRATION, entity->key));
-	return status;
-}
-
-static enum kmeta_status problems_migration(struct problems *p)
-{
-	enum kmeta_status status;
-
-	FOR_EACH_KNOWN_ENTITY (entity, p, KMETA_ZK_MIGRATION, &status)
-		status = find_migration(p, &entity);
-	return status;
 }
 
 /* A quorum without brokers may have been made for a migration, which releases 3.4 to 3.9 can do. */
-static enum kmeta_status problems_no_migration(struct problems *p)
+static void problems_no_migration(struct problems *p)
 {
 	enum { FIRST_LEVEL = 8, LAST_LEVEL = 21 };
 	const struct kmeta_image *image = p->image;
-	int64_t state = 0;
 
-	if (take_migration(p, &state) != KMETA_OK)
-		return KMETA_FAILED;
-	if (state || image->is_partial || image->moment.end_offset <= 0 ||
+	if (migration_state(p) || image->is_partial || image->moment.end_offset <= 0 ||
 	    image->counts[KMETA_BROKER] || image->counts[KMETA_TOPIC] ||
 	    image->moment.level < FIRST_LEVEL || image->moment.level > LAST_LEVEL ||
 	    !problem_begin(p))
-		return KMETA_OK;
+		return;
 	buffer_text(&p->path, "features/metadata.version");
 	problem_say(p, "the cluster was first started without "
 	               "zookeeper.metadata.migration.enable, so it can no longer migrate from "
 	               "ZooKeeper");
 	problem_end(p, problem_always());
-	return KMETA_OK;
 }
 
 /* ---- levels of features ---- */
@@ -411,14 +383,13 @@ static void cure_held_back(struct problems *p, const struct feature *feature)
 	}
 }
 
-static enum kmeta_status say_level(struct problems *p, struct feature *feature,
-                                   const struct kmeta_entity *entity)
+static void say_level(struct problems *p, struct feature *feature,
+                      const struct kmeta_entity *entity)
 {
 	const bool by_ghost = p->code == KMETA_PROBLEM_LEVEL_HELD_BACK && feature->ghost >= 0;
-	enum kmeta_status status = KMETA_OK;
 
 	if (!(by_ghost ? problem_begin_for(p, blame_controller(feature->ghost)) : problem_begin(p)))
-		return KMETA_OK;
+		return;
 	kmeta_entity_path(&p->path, entity, 0);
 	problem_say(p, "%.*s is ", (int)feature->name.size, (const char *)feature->name.data);
 	level_put(&p->message, feature->name, feature->level);
@@ -427,7 +398,7 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 	case KMETA_PROBLEM_LEVEL_UNSUPPORTED:
 		feature->put_unsupported = true;
 		problem_say(p, "; not supported by ");
-		status = each_node(p, put_node, feature);
+		each_node(p, put_node, feature);
 		problem_put_own(p, "kmeta image", bytes_of("brokers"));
 		problem_command(p, " controllers");
 		break;
@@ -437,7 +408,7 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 		problem_say(p, ", although other nodes support ");
 		level_put(&p->message, feature->name, feature->some);
 		problem_say(p, "; blocked by ");
-		status = each_node(p, put_node, feature);
+		each_node(p, put_node, feature);
 		cure_held_back(p, feature);
 		break;
 	default:
@@ -451,18 +422,17 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 	problem_end(p, p->code == KMETA_PROBLEM_LEVEL_CAN_RISE
 	                       ? problem_since_item(p, KMETA_FEATURE, entity->key)
 	                       : problem_always());
-	return status;
 }
 
-static enum kmeta_status find_level(struct problems *p, const struct kmeta_entity *entity)
+static void find_level(struct problems *p, const struct kmeta_entity *entity)
 {
 	struct feature feature = { .name = fields_bytes(entity->fields, "name"),
 		                   .level = fields_integer(entity->fields, "featureLevel", 0) };
-	enum kmeta_status status = each_node(p, sum_support, &feature);
-	bool is = false;
+	bool is;
 
-	if (status == KMETA_OK && p->code == KMETA_PROBLEM_LEVEL_UNSUPPORTED) {
-		status = each_node(p, find_unsupporting, &feature);
+	each_node(p, sum_support, &feature);
+	if (p->code == KMETA_PROBLEM_LEVEL_UNSUPPORTED) {
+		each_node(p, find_unsupporting, &feature);
 		is = feature.listed > 0;
 	} else if (p->code == KMETA_PROBLEM_LEVEL_HELD_BACK) {
 		is = feature.nodes && feature.all < feature.some && feature.level < feature.some;
@@ -470,23 +440,13 @@ static enum kmeta_status find_level(struct problems *p, const struct kmeta_entit
 		is = feature.nodes && feature.level < feature.all &&
 		     bytes_are(feature.name, "metadata.version");
 	}
-	if (status == KMETA_OK && is)
-		status = say_level(p, &feature, entity);
+	if (is)
+		say_level(p, &feature, entity);
 	p->key.failed |= feature.brokers.ids.failed || feature.voters.ids.failed ||
 	                 feature.others.ids.failed;
 	node_set_release(&feature.brokers);
 	node_set_release(&feature.voters);
 	node_set_release(&feature.others);
-	return status;
-}
-
-static enum kmeta_status problems_levels(struct problems *p)
-{
-	enum kmeta_status status;
-
-	FOR_EACH_KNOWN_ENTITY (entity, p, KMETA_FEATURE, &status)
-		status = find_level(p, &entity);
-	return status;
 }
 
 static bool is_level_of_newest(int64_t level)
@@ -502,7 +462,7 @@ static bool is_level_to_come(const struct kmeta_image *image)
 }
 
 /* Reports a metadata.version that the newest release does not start with. */
-static enum kmeta_status problems_old_level(struct problems *p)
+static void problems_old_level(struct problems *p)
 {
 	const int64_t level = p->image->moment.level;
 	const char *name = kmeta_metadata_version_name(level);
@@ -510,7 +470,7 @@ static enum kmeta_status problems_old_level(struct problems *p)
 
 	if (is_level_of_newest(level) || p->image->is_partial || (level && !name) ||
 	    is_level_to_come(p->image) || !problem_begin(p))
-		return KMETA_OK;
+		return;
 	while (kmeta_metadata_version_name(lowest) && !is_level_of_newest(lowest))
 		lowest++;
 	buffer_format(&p->path, "features/metadata.version");
@@ -526,7 +486,6 @@ static enum kmeta_status problems_old_level(struct problems *p)
 	problem_next(p,
 	             "run Kafka 3.9 on all nodes, and upgrade metadata.version with the 3.9 tools");
 	problem_end(p, problem_always());
-	return KMETA_OK;
 }
 
 /* ---- the rows ---- */
@@ -598,7 +557,7 @@ const struct problem_rule problem_NO_MIGRATION = {
 };
 
 const struct problem_rule problem_MIGRATION_UNFINISHED = {
-	.find = problems_migration,
+	.each = { KMETA_ZK_MIGRATION, find_migration },
 	.cause = "The controller is still copying from ZooKeeper, or is in dual-write mode. "
 		 "Kafka 4.0 and later do not support ZooKeeper migration.",
 	.advice = "Restart all brokers in KRaft mode, and check that all topics were copied. "
@@ -607,7 +566,7 @@ const struct problem_rule problem_MIGRATION_UNFINISHED = {
 };
 
 const struct problem_rule problem_LEVEL_UNSUPPORTED = {
-	.find = problems_levels,
+	.each = { KMETA_FEATURE, find_level },
 	.cause = "The node's Kafka release is too old or too new for the cluster's feature "
 		 "level, so the node cannot run in this cluster.",
 	.advice = "Start the node with a release that supports the level, or unregister it if it "
@@ -615,14 +574,14 @@ const struct problem_rule problem_LEVEL_UNSUPPORTED = {
 };
 
 const struct problem_rule problem_LEVEL_HELD_BACK = {
-	.find = problems_levels,
+	.each = { KMETA_FEATURE, find_level },
 	.cause = "Some nodes run an older Kafka release. A feature can only be upgraded to a "
 		 "level that all registered nodes support.",
 	.advice = "Upgrade these nodes, and unregister those that are permanently gone.",
 };
 
 const struct problem_rule problem_LEVEL_CAN_RISE = {
-	.find = problems_levels,
+	.each = { KMETA_FEATURE, find_level },
 	.cause = "The nodes were upgraded, but Kafka does not upgrade metadata.version "
 		 "automatically.",
 	.advice = "Run kafka-features.sh upgrade once you no longer need to roll back.",

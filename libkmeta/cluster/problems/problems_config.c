@@ -8,7 +8,6 @@
 
 #include "cluster/problems/problem.h"
 #include "cluster/state/settings.h"
-#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/print/names.h"
 #include "core/record/decode.h"
@@ -37,7 +36,8 @@ static void find_config(struct problems *p, const struct kmeta_entity *entity)
 	const bool topic = p->code == KMETA_PROBLEM_CONFIG_WITHOUT_TOPIC;
 	const struct kmeta_bytes name = fields_bytes(entity->fields, "resourceName");
 
-	if (fields_integer(entity->fields, "resourceType", 0) !=
+	if (p->image->is_partial ||
+	    fields_integer(entity->fields, "resourceType", 0) !=
 	            (topic ? RESOURCE_TOPIC : RESOURCE_BROKER) ||
 	    !name.size ||
 	    (topic ? image_topic_named(p->image, name) != NULL : has_node_named(p, name)) ||
@@ -49,11 +49,6 @@ static void find_config(struct problems *p, const struct kmeta_entity *entity)
 	                     : "the broker is not registered");
 	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
-}
-
-static enum kmeta_status problems_configs(struct problems *p)
-{
-	return p->image->is_partial ? KMETA_OK : problem_each(p, KMETA_CONFIG, find_config);
 }
 
 /* ---- unknown settings ---- */
@@ -93,13 +88,10 @@ static void find_unrecognized(struct problems *p, const struct kmeta_entity *ent
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
 }
 
-static enum kmeta_status problems_unrecognized(struct problems *p)
+static void find_removed(struct problems *p, const struct kmeta_entity *entity)
 {
-	return problem_each(p, KMETA_CONFIG, find_unrecognized);
-}
-
-static void find_removed(struct problems *p, const struct kmeta_entity *entity, int oldest)
-{
+	const release_set running = releases_of_level(p->image->moment.level).unstable;
+	const int oldest = running ? releases_range(running).first : KAFKA_NEWEST;
 	const bool wants_unknown = p->code == KMETA_PROBLEM_SETTING_UNKNOWN;
 	const int64_t resource = fields_integer(entity->fields, "resourceType", 0);
 	const struct kmeta_bytes name = fields_bytes(entity->fields, "name");
@@ -126,17 +118,6 @@ static void find_removed(struct problems *p, const struct kmeta_entity *entity, 
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
 }
 
-static enum kmeta_status problems_settings(struct problems *p)
-{
-	const release_set running = releases_of_level(p->image->moment.level).unstable;
-	const int oldest = running ? releases_range(running).first : KAFKA_NEWEST;
-	enum kmeta_status status;
-
-	FOR_EACH_KNOWN_ENTITY (config, p, KMETA_CONFIG, &status)
-		find_removed(p, &config, oldest);
-	return status;
-}
-
 /* ---- the hold of a recovery ---- */
 
 static bool is_config_of_hold(const struct problems *p, const struct kmeta_fields *config)
@@ -146,17 +127,16 @@ static bool is_config_of_hold(const struct problems *p, const struct kmeta_field
 	       topic_is_held(p->image, fields_bytes(config, "resourceName"));
 }
 
-static enum kmeta_status problems_held(struct problems *p)
+static void problems_held(struct problems *p)
 {
 	struct kmeta_buffer key = { 0 }; /* of a setting of the first held topic */
-	enum kmeta_status status;
 	int64_t count = 0;
 
-	FOR_EACH_KNOWN_ENTITY (config, p, KMETA_CONFIG, &status)
+	FOR_EACH_KNOWN_ENTITY (config, p, KMETA_CONFIG)
 		if (is_config_of_hold(p, config.fields) && !count++)
 			buffer_add(&key, config.key.data, config.key.size);
 	p->key.failed |= key.failed;
-	if (status == KMETA_OK && count && problem_begin(p)) {
+	if (count && problem_begin(p)) {
 		problem_say(p, "a recovery has suspended retention for ");
 		names_put_count(&p->message, count, "topic", "topics");
 		problem_say(p, ", so disk usage will grow. Run " RELEASE_FILE
@@ -165,7 +145,6 @@ static enum kmeta_status problems_held(struct problems *p)
 		problem_end(p, problem_since_item(p, KMETA_CONFIG, kmeta_buffer_bytes(&key)));
 	}
 	kmeta_buffer_release(&key);
-	return status;
 }
 
 /* ---- the rows ---- */
@@ -181,27 +160,27 @@ const struct problem_rule problem_TOPICS_HELD = {
 };
 
 const struct problem_rule problem_CONFIG_WITHOUT_TOPIC = {
-	.find = problems_configs,
+	.each = { KMETA_CONFIG, find_config },
 	.cause = "Kafka leaves configs behind if a topic is created, configured and deleted "
 		 "while a node is catching up.",
 	.advice = "No action is needed. If you recreate the topic, check its configs.",
 };
 
 const struct problem_rule problem_CONFIG_WITHOUT_BROKER = {
-	.find = problems_configs,
+	.each = { KMETA_CONFIG, find_config },
 	.cause = "The broker was unregistered, or has not registered yet. Kafka keeps the "
 		 "broker's configs, and a new broker with the same ID will inherit them.",
 	.advice = "Check these configs before reusing the broker ID.",
 };
 
 const struct problem_rule problem_SETTING_UNKNOWN = {
-	.find = problems_settings,
+	.each = { KMETA_CONFIG, find_removed },
 	.cause = "The config has no effect. It is left over from an earlier release.",
 	.advice = "Delete the config with kafka-configs.sh --alter --delete-config.",
 };
 
 const struct problem_rule problem_SETTING_UNRECOGNIZED = {
-	.find = problems_unrecognized,
+	.each = { KMETA_CONFIG, find_unrecognized },
 	.cause = "Controllers reject config names that they do not know. So this one comes from a "
 		 "newer release or another distribution, or was migrated from ZooKeeper.",
 	.advice =
@@ -209,7 +188,7 @@ const struct problem_rule problem_SETTING_UNRECOGNIZED = {
 };
 
 const struct problem_rule problem_SETTING_REMOVED = {
-	.find = problems_settings,
+	.each = { KMETA_CONFIG, find_removed },
 	.cause = "A later Kafka release no longer supports this config and ignores it.",
 	.advice = "Check that nothing relies on the config, then delete it with kafka-configs.sh "
 		  "--alter --delete-config before upgrading.",

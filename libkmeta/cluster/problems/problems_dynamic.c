@@ -38,8 +38,8 @@ static int compare_dynamic(const void *a, const void *b)
 }
 
 /* A walk would sort the configs of all topics too. */
-static enum kmeta_status each_dynamic(struct problems *p,
-                                      void (*judge)(struct problems *p, const struct dynamic *d))
+static void each_dynamic(struct problems *p,
+                         void (*judge)(struct problems *p, const struct dynamic *d))
 {
 	struct kmeta_buffer all = { 0 };
 	struct dynamic d;
@@ -54,7 +54,6 @@ static enum kmeta_status each_dynamic(struct problems *p,
 		judge(p, (const struct dynamic *)(const void *)all.at + i);
 	p->key.failed |= all.failed;
 	kmeta_buffer_release(&all);
-	return KMETA_OK;
 }
 
 /* Each has a cause of its own, since each has its own cure. The id sets it apart from its other problems. */
@@ -118,9 +117,9 @@ static void judge_value(struct problems *p, const struct dynamic *d)
 	end_dynamic_problem(p, d);
 }
 
-static enum kmeta_status problems_ignored(struct problems *p)
+static void problems_ignored(struct problems *p)
 {
-	return each_dynamic(p, judge_value);
+	each_dynamic(p, judge_value);
 }
 
 /* ---- records that only the log keeps ---- */
@@ -177,9 +176,9 @@ static void judge_keeper(struct problems *p, const struct dynamic *d)
 	}
 }
 
-static enum kmeta_status problems_kept_by_log(struct problems *p)
+static void problems_kept_by_log(struct problems *p)
 {
-	return each_dynamic(p, judge_keeper);
+	each_dynamic(p, judge_keeper);
 }
 
 /* ---- thread counts ---- */
@@ -262,9 +261,9 @@ static void judge_count(struct problems *p, const struct dynamic *d)
 		judge_count_with(p, d, count, file);
 }
 
-static enum kmeta_status problems_counts(struct problems *p)
+static void problems_counts(struct problems *p)
 {
-	return each_dynamic(p, judge_count);
+	each_dynamic(p, judge_count);
 }
 
 /* ---- the rows ---- */

@@ -32,10 +32,10 @@ bool problem_begin_topic(struct problems *p, const struct topic *topic)
 
 /* ---- too few replicas ---- */
 
-static enum kmeta_status problems_high_minimum(struct problems *p)
+static void problems_high_minimum(struct problems *p)
 {
 	if (p->image->is_partial || p->scopes.releases & RELEASES_FROM(KAFKA_3_7))
-		return KMETA_OK;
+		return;
 	for (size_t t = 0; t < p->image->topics.count; t++) {
 		const struct topic *topic = p->topics[t];
 		const size_t replicas = topic_replication_factor(topic);
@@ -56,7 +56,6 @@ static enum kmeta_status problems_high_minimum(struct problems *p)
 		                                              bytes_of(value) });
 		problem_end(p, problem_always());
 	}
-	return KMETA_OK;
 }
 
 /* Those that are registered, and those that the files announce: voters are often brokers too. */
@@ -70,7 +69,7 @@ static size_t count_expected_brokers(const struct problems *p, const struct conf
 	return numbers_have(file->voters.at, voters, file->node) && voters > count ? voters : count;
 }
 
-static enum kmeta_status problems_lacking_brokers(struct problems *p)
+static void problems_lacking_brokers(struct problems *p)
 {
 	enum { STARTING = 60 * 1000 };
 	const bool of_groups = p->code == KMETA_PROBLEM_GROUPS_LACK_BROKERS;
@@ -83,16 +82,16 @@ static enum kmeta_status problems_lacking_brokers(struct problems *p)
 	if (!s->file || s->file->lacks_broker || !p->brokers.count || p->image->is_partial ||
 	    image_topic_named(p->image, bytes_of(topic)) || p->image->moment.timestamp < STARTING ||
 	    p->image->moment.timestamp - STARTING < p->image->joined_time)
-		return KMETA_OK;
+		return;
 	/* One broker with a lower factor is enough to create it. */
 	do {
 		setting_in_effect(*s, NO_TOPIC, name, &factor);
 		if (setting_replicas(factor.text) <= count_expected_brokers(p, s->file) ||
 		    (factor.source == SOURCE_DEFAULT && s->file->text.form == CONFIG_OVERRIDES))
-			return KMETA_OK;
+			return;
 	} while (++s < p->scopes.at + p->scopes.count);
 	if (!problem_begin(p))
-		return KMETA_OK;
+		return;
 	problem_say(p,
 	            "%s cannot be created, so %ss are unavailable: %s is %d, but the cluster has ",
 	            topic, of_groups ? "consumer group" : "transaction", name,
@@ -101,10 +100,9 @@ static enum kmeta_status problems_lacking_brokers(struct problems *p)
 	problem_next(p, "add brokers, or restart with %s=%zu%s in server.properties", name,
 	             p->brokers.count, of_groups ? "" : " and transaction.state.log.min.isr=1");
 	problem_end(p, problem_always());
-	return KMETA_OK;
 }
 
-static enum kmeta_status problems_one_replica(struct problems *p)
+static void problems_one_replica(struct problems *p)
 {
 	for (size_t t = 0; p->brokers.count > 1 && t < p->image->topics.count; t++) {
 		const struct topic *topic = p->topics[t];
@@ -120,7 +118,6 @@ static enum kmeta_status problems_one_replica(struct problems *p)
 		problem_put_own(p, "kmeta partitions", topic_name(topic));
 		problem_end(p, problem_always());
 	}
-	return KMETA_OK;
 }
 
 /* ---- throttles ---- */
@@ -151,12 +148,12 @@ static void judge_throttle(struct problems *p, const struct kmeta_entity *entity
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
 }
 
-static enum kmeta_status problems_throttles(struct problems *p)
+static void problems_throttles(struct problems *p)
 {
-	if (p->image->is_partial || p->partitions_have[KMETA_PROBLEM_REASSIGNING] ||
-	    p->partitions_have[KMETA_PROBLEM_REASSIGNMENT_STUCK])
-		return KMETA_OK;
-	return problem_each(p, KMETA_CONFIG, judge_throttle);
+	if (!p->image->is_partial && !p->partitions_have[KMETA_PROBLEM_REASSIGNING] &&
+	    !p->partitions_have[KMETA_PROBLEM_REASSIGNMENT_STUCK])
+		FOR_EACH_KNOWN_ENTITY (config, p, KMETA_CONFIG)
+			judge_throttle(p, &config);
 }
 
 /* ---- the log against the files ---- */
@@ -197,14 +194,13 @@ static void judge_file_entry(struct problems *p, const struct config *file,
 	problem_end(p, problem_always());
 }
 
-static enum kmeta_status problems_overridden(struct problems *p)
+static void problems_overridden(struct problems *p)
 {
 	const struct configs *files = p->image->files;
 
 	for (size_t f = 0; files && f < files->count; f++)
 		for (size_t i = 0; i < files->at[f].text.count; i++)
 			judge_file_entry(p, &files->at[f], &files->at[f].text.at[i]);
-	return KMETA_OK;
 }
 
 /* ---- the rows ---- */

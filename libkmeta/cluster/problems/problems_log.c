@@ -8,12 +8,12 @@
 #include "core/print/forms.h"
 #include "core/record/decode.h"
 
-static enum kmeta_status problems_transaction(struct problems *p)
+static void problems_transaction(struct problems *p)
 {
 	const int64_t offset = kmeta_image_open_transaction(p->image);
 
 	if (offset < 0 || !problem_begin(p))
-		return KMETA_OK;
+		return;
 	problem_say(p,
 	            "a transaction has been open since offset %lld: its records are not applied "
 	            "yet",
@@ -21,7 +21,6 @@ static enum kmeta_status problems_transaction(struct problems *p)
 	problem_put_own(p, "kmeta dump", bytes_of(""));
 	problem_command(p, " --offset=%lld..", (long long)offset);
 	problem_end(p, (struct since_mark){ .offset = offset, .time = -1 });
-	return KMETA_OK;
 }
 
 static void find_producer_ids(struct problems *p, const struct kmeta_entity *entity)
@@ -38,11 +37,6 @@ static void find_producer_ids(struct problems *p, const struct kmeta_entity *ent
 	problem_end(p, problem_always());
 }
 
-static enum kmeta_status problems_producer_ids(struct problems *p)
-{
-	return problem_each(p, KMETA_PRODUCER_IDS, find_producer_ids);
-}
-
 /*
  * A controller writes a checkpoint after metadata.log.max.record.bytes.between.snapshots, 20 MiB
  * unless it is set, and from release 3.5 on after an hour. Report it only after far more than that.
@@ -54,7 +48,7 @@ enum {
 	FIRST_HOURLY_LEVEL = 9 /* 3.5-IV0 */
 };
 
-static enum kmeta_status problems_checkpoints(struct problems *p)
+static void problems_checkpoints(struct problems *p)
 {
 	const struct kmeta_moment *base = &p->image->base, *now = &p->image->moment;
 	/* Kafka counts the hour from its start. */
@@ -66,7 +60,7 @@ static enum kmeta_status problems_checkpoints(struct problems *p)
 
 	if (!p->options.checkpoints || p->image->is_partial ||
 	    (p->image->base_bytes < MANY_BYTES && !old) || !problem_begin(p))
-		return KMETA_OK;
+		return;
 	if (base->end_offset)
 		problem_say(p, "the newest snapshot is @%lld: ", (long long)base->end_offset);
 	else
@@ -81,7 +75,6 @@ static enum kmeta_status problems_checkpoints(struct problems *p)
 	            "; by default, Kafka takes a snapshot every 20 MiB and, since 3.5, every hour");
 	problem_put_own(p, "kmeta verify", bytes_of("--utc"));
 	problem_end(p, (struct since_mark){ .offset = base->end_offset, .time = base->timestamp });
-	return KMETA_OK;
 }
 
 /*
@@ -90,14 +83,14 @@ static enum kmeta_status problems_checkpoints(struct problems *p)
  */
 enum { USUAL_NO_OPS = 2, MANY_NO_OPS = 2 * USUAL_NO_OPS, LONG_ENOUGH = 60 * 1000, SECOND = 1000 };
 
-static enum kmeta_status problems_no_ops(struct problems *p)
+static void problems_no_ops(struct problems *p)
 {
 	const struct since_no_ops *seen = p->since ? since_no_ops(p->since) : NULL;
 	const int64_t span = seen ? seen->last.time - seen->first.time : 0;
 	const bool often = span >= LONG_ENOUGH && seen->count > span / SECOND * MANY_NO_OPS;
 
 	if (!seen || (!often && seen->silence < LONG_ENOUGH) || !problem_begin(p))
-		return KMETA_OK;
+		return;
 	if (often)
 		problem_say(p,
 		            "%lld NO_OP records per second (normally %d): "
@@ -112,21 +105,19 @@ static enum kmeta_status problems_no_ops(struct problems *p)
 		            (long long)seen->before_silence.offset);
 	problem_put_own(p, "kmeta stat", (struct kmeta_bytes){ 0 });
 	problem_end(p, often ? seen->first : seen->before_silence);
-	return KMETA_OK;
 }
 
-static enum kmeta_status problems_storm(struct problems *p)
+static void problems_storm(struct problems *p)
 {
 	const struct election_run *run = &p->image->elections;
 
 	if (!problems_have_storm(p) || !problem_begin(p))
-		return KMETA_OK;
+		return;
 	problem_say(p, "%lld controller elections in %lld s", (long long)run->count,
 	            (long long)((run->last_time - run->first_time) / SECOND));
 	problem_next(p, "check the controller logs to find out why the controllers are resigning");
 	problem_put_own(p, "kmeta history --leaders", (struct kmeta_bytes){ 0 });
 	problem_end(p, (struct since_mark){ run->first_offset, run->first_time });
-	return KMETA_OK;
 }
 
 /* ---- the rows ---- */
@@ -141,7 +132,7 @@ const struct problem_rule problem_OPEN_TRANSACTION = {
 };
 
 const struct problem_rule problem_PRODUCER_IDS_END = {
-	.find = problems_producer_ids,
+	.each = { KMETA_PRODUCER_IDS, find_producer_ids },
 	.cause = "Brokers allocate producer IDs in blocks of 1000, so normal use cannot exhaust "
 		 "them. An invalid record has advanced the next ID almost to the limit.",
 	.advice = "Find that record with kmeta history INPUT producer-ids.",

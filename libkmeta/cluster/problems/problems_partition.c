@@ -22,13 +22,17 @@ enum { NUMBER = 4, RECOVERING = 1 };
 enum { STUCK_MILLISECONDS = 10 * 60 * 1000 };
 
 struct suspect {
+	const struct problems *p;
 	const struct partition *partition;
 	struct partition_state state;
 	struct partition_room room;
 	const struct since_partition *known; /* NULL: it did not change, or nothing was watched */
 	unsigned health;
-	bool lacks_broker, lacks_directory; /* for any replica */
+	unsigned lacks; /* for any replica */
 };
+
+/* These continue the HEALTH_ bits. */
+enum { LACKS_BROKER = 2 * HEALTH_UNDER_MIN_ISR, LACKS_DIRECTORY = 2 * LACKS_BROKER };
 
 /* ---- replicas ---- */
 
@@ -55,44 +59,31 @@ static bool waits_for_offline(const struct problems *p, struct kmeta_bytes addin
 /* ---- tests ---- */
 
 /* In a partial state, an unknown broker may be online. */
-static bool has_offline_leader(const struct problems *p, const struct suspect *s)
+static bool has_offline_leader(const struct suspect *s)
 {
-	return !p->image->is_partial && !problem_is_online(p, s->partition->leader);
+	return !s->p->image->is_partial && !problem_is_online(s->p, s->partition->leader);
 }
 
-static bool has_replica_without_broker(const struct problems *p, const struct suspect *s)
-{
-	(void)p;
-	return s->lacks_broker;
-}
-
-static bool has_replica_without_directory(const struct problems *p, const struct suspect *s)
-{
-	(void)p;
-	return s->lacks_directory;
-}
-
-static bool has_stuck_reassignment(const struct problems *p, const struct suspect *s)
+static bool has_stuck_reassignment(const struct suspect *s)
 {
 	int64_t moved;
 
 	if (!(s->health & HEALTH_REASSIGNING))
 		return false;
-	moved = p->since ? since_begin(p->since).time : -1;
+	moved = s->p->since ? since_begin(s->p->since).time : -1;
 	if (s->known && s->known->moved.offset != SINCE_BEFORE)
 		moved = s->known->moved.time;
-	return waits_for_offline(p, s->state.arrays[PARTITION_ADDING]) ||
-	       (moved >= 0 && p->image->moment.timestamp - moved >= STUCK_MILLISECONDS);
+	return waits_for_offline(s->p, s->state.arrays[PARTITION_ADDING]) ||
+	       (moved >= 0 && s->p->image->moment.timestamp - moved >= STUCK_MILLISECONDS);
 }
 
-static bool has_moving_reassignment(const struct problems *p, const struct suspect *s)
+static bool has_moving_reassignment(const struct suspect *s)
 {
-	return s->health & HEALTH_REASSIGNING && !has_stuck_reassignment(p, s);
+	return s->health & HEALTH_REASSIGNING && !has_stuck_reassignment(s);
 }
 
-static bool has_unclean_election(const struct problems *p, const struct suspect *s)
+static bool has_unclean_election(const struct suspect *s)
 {
-	(void)p;
 	return s->state.recovery_state == RECOVERING || (s->known && s->known->unclean);
 }
 
@@ -108,33 +99,32 @@ static bool is_lasting_loss(const struct problems *p, const struct suspect *s,
 }
 
 /* What can still be prevented comes first. NULL: there is none. */
-static const struct since_loss *loss_of_suspect(const struct problems *p, const struct suspect *s)
+static const struct since_loss *loss_of_suspect(const struct suspect *s)
 {
-	if (s->known && is_lasting_loss(p, s, s->known->candidate))
+	if (s->known && is_lasting_loss(s->p, s, s->known->candidate))
 		return s->known->candidate;
-	return s->known && is_lasting_loss(p, s, s->known->lost) ? s->known->lost : NULL;
+	return s->known && is_lasting_loss(s->p, s, s->known->lost) ? s->known->lost : NULL;
 }
 
-static bool has_lost_records(const struct problems *p, const struct suspect *s)
+static bool has_lost_records(const struct suspect *s)
 {
-	return loss_of_suspect(p, s);
+	return loss_of_suspect(s);
 }
 
-static bool has_one_replica(const struct problems *p, const struct suspect *s)
+static bool has_one_replica(const struct suspect *s)
 {
-	(void)p;
 	return s->partition->counts[PARTITION_REPLICAS] == 1;
 }
 
 /* True if the only replica is back after a crash, with its records. */
-static bool is_only_replica_back(const struct problems *p, const struct suspect *s)
+static bool is_only_replica_back(const struct suspect *s)
 {
-	if (has_lost_records(p, s))
+	if (has_lost_records(s))
 		return false;
 	if (s->known && s->known->unclean)
 		return s->known->unclean->kind == RECORDS_OF_ONLY_REPLICA;
 	/* The election was not watched. Only such a partition stays "recovering" for long. */
-	return has_one_replica(p, s) && !broker_has_lost_directory(p->image, s->state.leader);
+	return has_one_replica(s) && !broker_has_lost_directory(s->p->image, s->state.leader);
 }
 
 /* ---- messages ---- */
@@ -260,7 +250,7 @@ static bool has_replica_from_before(const struct problems *p, const struct suspe
 static bool may_follow_empty_replica(const struct problems *p, const struct suspect *s)
 {
 	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
-	const struct since_loss *loss = loss_of_suspect(p, s);
+	const struct since_loss *loss = loss_of_suspect(s);
 
 	if (!(s->partition->unknown & (1 << PARTITION_ISR | UNKNOWN_ELRS)) &&
 	    (is_passed_over(p, s) || has_last_leader_returned(s)))
@@ -287,7 +277,6 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 	problem_say(p, "no leader; ");
 	if (s->partition->unknown & (1 << PARTITION_ISR | UNKNOWN_ELRS)) {
 		problem_say(p, "the replicas that are eligible to lead are unknown");
-		problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 		return;
 	}
 	if (isr.size || elr.size) {
@@ -311,7 +300,6 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 	} else {
 		put_unclean_candidates(p, &s->state);
 	}
-	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
 static void say_leader_offline(struct problems *p, const struct suspect *s)
@@ -319,7 +307,6 @@ static void say_leader_offline(struct problems *p, const struct suspect *s)
 	problem_say(p, "the leader (broker %d) is %s; ", s->partition->leader,
 	            problem_standing(p, s->partition->leader));
 	put_ids(p, "ISR", s->state.arrays[PARTITION_ISR]);
-	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
 /* "ISR [11] of replicas [11,12]; out of sync: broker 12 (fenced)" */
@@ -343,7 +330,6 @@ static void say_under_min_isr(struct problems *p, const struct suspect *s)
 	problem_say(p, "min.insync.replicas is %lld; ",
 	            (long long)health_setting(p->image, s->partition));
 	say_isr(p, &s->state);
-	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
 static void say_under_replicated(struct problems *p, const struct suspect *s)
@@ -352,7 +338,6 @@ static void say_under_replicated(struct problems *p, const struct suspect *s)
 	if (p->image->is_partial &&
 	    health_unknown(p->image, s->partition) & (HEALTH_LEADERLESS | HEALTH_UNDER_MIN_ISR))
 		problem_say(p, "; whether it accepts writes is unknown");
-	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
 /* Says since when the broker is missing: it was unregistered, or never registered in this log. */
@@ -381,7 +366,6 @@ static void say_replica_without_broker(struct problems *p, const struct suspect 
 		problem_say(p, count++ ? ", " : ": ");
 		say_missing_broker(p, wire_at32(replicas, i));
 	}
-	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 }
 
 static void say_replica_without_directory(struct problems *p, const struct suspect *s)
@@ -455,8 +439,7 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 
 	if (unclean) {
 		put_lost_records(p, unclean,
-		                 has_lost_records(p, s) ? RECORDS_OF_UNCLEAN_LEADER
-		                                        : unclean->kind);
+		                 has_lost_records(s) ? RECORDS_OF_UNCLEAN_LEADER : unclean->kind);
 		if (s->state.recovery_state == RECOVERING)
 			problem_say(p, "; the leader is still recovering");
 	} else {
@@ -469,7 +452,7 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 
 static void say_records_lost(struct problems *p, const struct suspect *s)
 {
-	const struct since_loss *loss = loss_of_suspect(p, s);
+	const struct since_loss *loss = loss_of_suspect(s);
 
 	if (loss == s->known->candidate) {
 		problem_say(p,
@@ -510,10 +493,9 @@ static struct since_mark since_trouble(const struct suspect *s, size_t trouble)
 	return s->known ? s->known->marks[trouble] : (struct since_mark){ .offset = SINCE_BEFORE };
 }
 
-static struct since_mark since_no_leader(struct problems *p, const struct suspect *s)
+static struct since_mark since_trouble_of_rule(struct problems *p, const struct suspect *s)
 {
-	(void)p;
-	return since_trouble(s, TROUBLE_LEADERLESS);
+	return since_trouble(s, p->rules[p->code]->trouble);
 }
 
 static struct since_mark since_leader_offline(struct problems *p, const struct suspect *s)
@@ -542,18 +524,6 @@ static struct since_mark since_under_min(struct problems *p, const struct suspec
 	return later_of(isr, raised);
 }
 
-static struct since_mark since_under_replicated(struct problems *p, const struct suspect *s)
-{
-	(void)p;
-	return since_trouble(s, TROUBLE_UNDER_REPLICATED);
-}
-
-static struct since_mark since_reassigning(struct problems *p, const struct suspect *s)
-{
-	(void)p;
-	return since_trouble(s, TROUBLE_REASSIGNING);
-}
-
 static struct since_mark since_unclean(struct problems *p, const struct suspect *s)
 {
 	(void)p;
@@ -563,7 +533,8 @@ static struct since_mark since_unclean(struct problems *p, const struct suspect 
 
 static struct since_mark since_lost(struct problems *p, const struct suspect *s)
 {
-	return loss_of_suspect(p, s)->at;
+	(void)p;
+	return loss_of_suspect(s)->at;
 }
 
 /* ---- causes ---- */
@@ -646,7 +617,8 @@ static struct blame blame_partition(const struct problems *p, const struct suspe
 const struct problem_rule problem_NO_LEADER = {
 	.health = HEALTH_LEADERLESS,
 	.say = say_no_leader,
-	.since = since_no_leader,
+	.since = since_trouble_of_rule,
+	.trouble = TROUBLE_LEADERLESS,
 	.awaits = awaits_candidate,
 	.one = "has no leader",
 	.many = "have no leader",
@@ -694,7 +666,8 @@ const struct problem_rule problem_UNDER_MIN_ISR = {
 const struct problem_rule problem_UNDER_REPLICATED = {
 	.health = HEALTH_UNDER_REPLICATED,
 	.say = say_under_replicated,
-	.since = since_under_replicated,
+	.since = since_trouble_of_rule,
+	.trouble = TROUBLE_UNDER_REPLICATED,
 	.awaits = awaits_sync,
 	.one = "is under-replicated",
 	.many = "are under-replicated",
@@ -707,7 +680,7 @@ const struct problem_rule problem_UNDER_REPLICATED = {
 };
 
 const struct problem_rule problem_REPLICA_WITHOUT_BROKER = {
-	.has = has_replica_without_broker,
+	.health = LACKS_BROKER,
 	.say = say_replica_without_broker,
 	.awaits = awaits_broker,
 	.one = "has a replica on an unregistered broker",
@@ -719,7 +692,7 @@ const struct problem_rule problem_REPLICA_WITHOUT_BROKER = {
 };
 
 const struct problem_rule problem_REPLICA_WITHOUT_DIRECTORY = {
-	.has = has_replica_without_directory,
+	.health = LACKS_DIRECTORY,
 	.say = say_replica_without_directory,
 	.awaits = awaits_directory,
 	.one = "has a replica in a lost log directory",
@@ -733,7 +706,8 @@ const struct problem_rule problem_REPLICA_WITHOUT_DIRECTORY = {
 const struct problem_rule problem_REASSIGNMENT_STUCK = {
 	.has = has_stuck_reassignment,
 	.say = say_reassignment,
-	.since = since_reassigning,
+	.since = since_trouble_of_rule,
+	.trouble = TROUBLE_REASSIGNING,
 	.awaits = awaits_addition,
 	.one = "has a stalled reassignment",
 	.many = "have a stalled reassignment",
@@ -746,7 +720,8 @@ const struct problem_rule problem_REASSIGNMENT_STUCK = {
 const struct problem_rule problem_REASSIGNING = {
 	.has = has_moving_reassignment,
 	.say = say_reassignment,
-	.since = since_reassigning,
+	.since = since_trouble_of_rule,
+	.trouble = TROUBLE_REASSIGNING,
 	.cause = "New replicas are copying the partition. Kafka will remove the old ones when "
 		 "the new ones are in sync.",
 	.advice = "Wait for the reassignment to finish, then run kafka-reassign-partitions.sh "
@@ -789,8 +764,8 @@ static void examine_replicas(struct problems *p, struct suspect *s)
 
 		if (broker)
 			p->brokers.at[broker - p->brokers.at].has_replicas = true;
-		s->lacks_broker |= !broker;
-		s->lacks_directory |= lacks_directory(p, &s->state, i);
+		if (!broker || lacks_directory(p, &s->state, i))
+			s->lacks |= broker ? LACKS_DIRECTORY : LACKS_BROKER;
 	}
 }
 
@@ -800,26 +775,26 @@ static void examine_partition(struct problems *p, const struct partition *partit
 	s->partition = partition;
 	s->known = p->since ? since_partition(p->since, partition) : NULL;
 	s->health = health_of_partition(p->image, partition);
-	s->lacks_broker = s->lacks_directory = false;
+	s->lacks = 0;
+	s->p = p;
 	partition_unpack(&s->state, partition, &s->room);
 	if (!p->image->is_partial)
 		examine_replicas(p, s);
 }
 
-static bool meets_rule(const struct problems *p, const struct suspect *s,
-                       const struct problem_rule *rule)
+static bool meets_rule(const struct suspect *s, const struct problem_rule *rule)
 {
-	return rule->has ? rule->has(p, s) : (s->health & rule->health) != 0;
+	return rule->has ? rule->has(s) : ((s->health | s->lacks) & rule->health) != 0;
 }
 
 static bool has_problem(const struct problems *p, const struct suspect *s, size_t code)
 {
 	const struct problem_rule *rule = p->rules[code];
 
-	if (!meets_rule(p, s, rule))
+	if (!meets_rule(s, rule))
 		return false;
 	for (size_t worse = 0; rule->is_of_isr && worse < code; worse++)
-		if (p->rules[worse]->is_of_isr && meets_rule(p, s, p->rules[worse]))
+		if (p->rules[worse]->is_of_isr && meets_rule(s, p->rules[worse]))
 			return false;
 	return true;
 }
@@ -885,18 +860,20 @@ static bool tell_if_partition_has(struct problems *p, const struct partition *pa
 		return true;
 	is_wanted = problem_begin_for(p, blame_partition(p, &s, rule));
 	if (p->cause && rule->is_of_only_replica)
-		p->cause->only_replicas += rule->is_of_only_replica(p, &s);
+		p->cause->only_replicas += rule->is_of_only_replica(&s);
 	if (!is_wanted)
 		return true;
 	if (!snapshot_partition(&p->snapshot, partition, &entity))
 		return false;
 	kmeta_entity_path(&p->path, &entity, 0);
 	rule->say(p, &s);
+	if (!p->command.size && rule != &problem_RECORDS_LOST)
+		problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 	problem_end(p, p->since && rule->since ? rule->since(p, &s) : problem_always());
 	return !p->message.failed;
 }
 
-enum kmeta_status problems_of_partitions(struct problems *p)
+void problems_of_partitions(struct problems *p)
 {
 	size_t first = 0;
 
@@ -906,12 +883,10 @@ enum kmeta_status problems_of_partitions(struct problems *p)
 
 		if (any)
 			expect_topics(p->topics + t, p->image->topics.count - t);
-		if (any && !partition_list_fill(&p->list, p->topics[t]))
-			return finding_memory(p->why);
-		for (size_t i = 0; any && i < count; i++)
-			if (p->has_problems[first + i] && !tell_if_partition_has(p, p->list.at[i]))
-				return finding_memory(p->why);
+		p->key.failed |= any && !partition_list_fill(&p->list, p->topics[t]);
+		for (size_t i = 0; any && !p->key.failed && i < count; i++)
+			p->key.failed |= p->has_problems[first + i] &&
+			                 !tell_if_partition_has(p, p->list.at[i]);
 		first += count;
 	}
-	return KMETA_OK;
 }

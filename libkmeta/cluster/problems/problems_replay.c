@@ -7,7 +7,6 @@
 #include "cluster/state/javamap.h"
 #include "cluster/state/old_settings.h"
 #include "cluster/state/walk.h"
-#include "core/base/finding.h"
 #include "core/base/path.h"
 #include "core/print/text_strings.h"
 #include "core/record/decode.h"
@@ -153,13 +152,13 @@ static void say_deleted_setting(struct problems *p, struct stored_setting s)
 	problem_end(p, problem_always());
 }
 
-static enum kmeta_status problems_old_settings(struct problems *p)
+static void problems_old_settings(struct problems *p)
 {
 	const struct item **items;
 	size_t count, kept = 0;
 
 	if (!p->image->old_settings)
-		return KMETA_OK;
+		return;
 	items = walk_items(p->image->old_settings, KMETA_CONFIG, &count);
 	p->key.failed |= !items;
 	for (size_t i = 0; items && i < count; i++)
@@ -171,7 +170,6 @@ static enum kmeta_status problems_old_settings(struct problems *p)
 		for (size_t i = 0; i < kept; i++)
 			say_deleted_setting(p, item_setting(items[i]));
 	free(items);
-	return KMETA_OK;
 }
 
 /* ---- users ---- */
@@ -210,16 +208,15 @@ static bool has_deletion_first(const struct problems *p, const struct item **cha
 }
 
 /* Any other order is only a note. It may change with the next user, or with where a step of the replay ends. */
-static enum kmeta_status judge_mechanism(struct problems *p, uint8_t mechanism,
-                                         const struct item **changed, size_t count)
+static void judge_mechanism(struct problems *p, uint8_t mechanism, const struct item **changed,
+                            size_t count)
 {
 	const bool is_warning = p->code == KMETA_PROBLEM_START_LOSES_USERS;
 	size_t added = 0; /* the users that exist, and that the checkpoint lacks */
 	bool has_old = false;
-	enum kmeta_status status;
 	const char *before = "the deletion of ";
 
-	FOR_EACH_ENTITY (user, p->image, KMETA_SCRAM, &status, p->why) {
+	FOR_EACH_SEARCHED_ENTITY (user, p, KMETA_SCRAM) {
 		const struct item *item =
 			image_item(p->image->changed_users, KMETA_SCRAM, user.key);
 
@@ -230,11 +227,9 @@ static enum kmeta_status judge_mechanism(struct problems *p, uint8_t mechanism,
 			break;
 		added++;
 	}
-	if (status != KMETA_OK)
-		return KMETA_FAILED;
 	if (has_old || !added || added == count ||
 	    has_deletion_first(p, changed, count) != is_warning || !problem_begin(p))
-		return KMETA_OK;
+		return;
 	for (size_t i = 0; i < count; i++)
 		if (is_deleted_user(p, changed[i])) {
 			problem_say(p, "%s", before);
@@ -253,17 +248,15 @@ static enum kmeta_status judge_mechanism(struct problems *p, uint8_t mechanism,
 	                "to write a snapshot that includes the users");
 	problem_put_own(p, "kmeta recover --out=new", bytes_of(""));
 	problem_end(p, problem_always());
-	return KMETA_OK;
 }
 
-static enum kmeta_status problems_users(struct problems *p)
+static void problems_users(struct problems *p)
 {
 	enum { SHA_256 = 1, SHA_512 };
-	enum kmeta_status status = KMETA_OK;
 
 	if (!p->image->changed_users || p->image->is_partial)
-		return KMETA_OK;
-	for (uint8_t mechanism = SHA_256; status == KMETA_OK && mechanism <= SHA_512; mechanism++) {
+		return;
+	for (uint8_t mechanism = SHA_256; mechanism <= SHA_512; mechanism++) {
 		size_t count = 0, kept = 0;
 		const struct item **changed =
 			walk_items(p->image->changed_users, KMETA_SCRAM, &count);
@@ -271,11 +264,11 @@ static enum kmeta_status problems_users(struct problems *p)
 		for (size_t i = 0; changed && i < count; i++)
 			if (change_of_user(changed[i]).mechanism == mechanism)
 				changed[kept++] = changed[i];
-		status = changed ? judge_mechanism(p, mechanism, changed, kept)
-		                 : finding_memory(p->why);
+		p->key.failed |= !changed;
+		if (changed)
+			judge_mechanism(p, mechanism, changed, kept);
 		free(changed);
 	}
-	return status;
 }
 
 /* ---- the rows ---- */

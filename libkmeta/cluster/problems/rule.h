@@ -10,16 +10,23 @@ struct problems;
 struct suspect; /* a partition, with the facts that its tests share */
 
 struct problem_rule {
-	/* Finds and reports all problems of this kind. NULL: it is a problem of partitions. */
-	enum kmeta_status (*find)(struct problems *p);
+	/* Finds and reports all problems of this kind. */
+	void (*find)(struct problems *p);
 
-	/* For a problem of partitions: the test, and what writes message and command. */
-	bool (*has)(const struct problems *p, const struct suspect *s);
-	unsigned health; /* if "has" is NULL, the test is for this HEALTH_ bit */
+	/* Or this judges each known entity of a kind. With neither, it is a problem of partitions. */
+	struct {
+		enum kmeta_entity_kind kind;
+		void (*judge)(struct problems *p, const struct kmeta_entity *entity);
+	} each;
+
+	/* For a problem of partitions: the test, and what writes the message and any special command. */
+	bool (*has)(const struct suspect *s);
+	unsigned health; /* if "has" is NULL, the test is for this bit of the suspect's health */
 	void (*say)(struct problems *p, const struct suspect *s);
 
 	/* When it began. NULL: no record begins it. */
 	struct since_mark (*since)(struct problems *p, const struct suspect *s);
+	enum partition_trouble trouble; /* for a "since" that looks up no more than that */
 
 	/* True if it waits for this replica, whose broker then is the cause. NULL: for none. */
 	bool (*awaits)(const struct suspect *s, struct blame replica);
@@ -31,7 +38,7 @@ struct problem_rule {
 	bool is_of_isr;
 
 	/* True if it is due to a partition's only replica, which its cause tells. May be NULL. */
-	bool (*is_of_only_replica)(const struct problems *p, const struct suspect *s);
+	bool (*is_of_only_replica)(const struct suspect *s);
 
 	/* The first screen shows it although it is a note. */
 	bool is_prominent;

@@ -5,7 +5,6 @@
 #include "cluster/state/health.h"
 #include "cluster/state/partition_record.h"
 #include "core/record/decode.h"
-#include "core/record/kind.h"
 
 /* Only a hostile log has longer lists. What follows in them is no evidence against a loss. */
 enum { MOST = 256 };

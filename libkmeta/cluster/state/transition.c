@@ -115,7 +115,7 @@ static bool is_preferred(const struct step *s)
 {
 	const struct kmeta_bytes replicas = is(s, PARTITION_REPLICAS);
 
-	return s->before->leader != NO_LEADER && replicas.size &&
+	return !s->told && s->before->leader != NO_LEADER && replicas.size &&
 	       wire_at32(replicas, 0) == s->after->leader && !array_differs(s, PARTITION_ISR);
 }
 
@@ -143,6 +143,7 @@ static void compare_leaders(struct transition *change, const struct partition *b
 	change->moved = before->leader != after->leader && !change->lost && !change->found;
 }
 
+/* A field that was unknown has changed if the record has it: Kafka writes only those that do. */
 static enum kmeta_cause cause_of(const struct transition *change, const struct step *s)
 {
 	if (record_loss_is_election(change->loss))
@@ -153,15 +154,17 @@ static enum kmeta_cause cause_of(const struct transition *change, const struct s
 		return KMETA_CAUSE_LEADERS_LOST;
 	if (change->moved || change->found)
 		return is_preferred(s) ? KMETA_CAUSE_LEADERS_PREFERRED : KMETA_CAUSE_LEADERS_MOVED;
-	if (s->before->recovery_state && !s->after->recovery_state)
+	if (s->told & UNKNOWN_RECOVERY || (s->before->recovery_state && !s->after->recovery_state))
 		return KMETA_CAUSE_RECOVERED;
 	if (change->shrunk)
 		return KMETA_CAUSE_ISR_SHRUNK;
 	if (change->grown)
 		return KMETA_CAUSE_ISR_GROWN;
-	if (change->has_other_directories)
+	if (change->sets_isr)
+		return KMETA_CAUSE_ISR_CHANGED;
+	if (change->has_other_directories || s->told & 1 << PARTITION_DIRECTORIES)
 		return KMETA_CAUSE_DIRECTORIES_ASSIGNED;
-	if (elr_differs(s))
+	if (elr_differs(s) || s->told & UNKNOWN_ELRS)
 		return KMETA_CAUSE_ELR_CHANGED;
 	return s->before->leader_epoch != s->after->leader_epoch ? KMETA_CAUSE_EPOCHS_RAISED
 	                                                         : KMETA_CAUSE_OTHER;
@@ -183,31 +186,6 @@ static int32_t broker_of(const struct transition *change, const struct step *s, 
 /* ---- changes of unknown partitions, if the log begins late ---- */
 
 /*
- * Finds the cause without the previous state, by the fields that the record has: Kafka writes only
- * those that change.
- */
-static enum kmeta_cause cause_by_told(const struct transition *change, unsigned told)
-{
-	if (record_loss_is_election(change->loss))
-		return KMETA_CAUSE_UNCLEAN_ELECTION;
-	if (change->move != KMETA_CAUSE_OTHER)
-		return change->move;
-	if (change->lost)
-		return KMETA_CAUSE_LEADERS_LOST;
-	if (change->moved || change->found)
-		return KMETA_CAUSE_LEADERS_MOVED;
-	if (told & UNKNOWN_RECOVERY)
-		return KMETA_CAUSE_RECOVERED;
-	if (change->shrunk || change->grown)
-		return change->shrunk ? KMETA_CAUSE_ISR_SHRUNK : KMETA_CAUSE_ISR_GROWN;
-	if (change->sets_isr)
-		return KMETA_CAUSE_ISR_CHANGED;
-	if (told & 1 << PARTITION_DIRECTORIES)
-		return KMETA_CAUSE_DIRECTORIES_ASSIGNED;
-	return told & UNKNOWN_ELRS ? KMETA_CAUSE_ELR_CHANGED : KMETA_CAUSE_OTHER;
-}
-
-/*
  * Completes a change of a partition that was known in part. The record may have the leader although
  * that did not change: if the replicas change, and in early releases if the ISR does.
  */
@@ -227,7 +205,7 @@ static void change_by_told(struct transition *change, const struct step *s, int3
 	change->broker = broker == SEVERAL ? NONE : broker;
 	change->is_open = change->broker == NONE &&
 	                  (change->lost || change->moved || change->found || change->sets_isr);
-	change->cause = cause_by_told(change, s->told);
+	change->cause = cause_of(change, s);
 }
 
 bool transition_isr_has(const struct transition *change, int32_t broker)

@@ -212,3 +212,13 @@ void pool_release(struct pool *pool)
 	free_blocks(pool->large);
 	*pool = (struct pool){ 0 };
 }
+
+char *pool_text(struct pool *pool, struct kmeta_bytes text)
+{
+	char *copy = pool_get(pool, text.size + 1);
+
+	if (!copy)
+		return NULL;
+	copy[text.size] = '\0';
+	return text.size ? memcpy(copy, text.data, text.size) : copy;
+}

@@ -130,6 +130,9 @@ static inline size_t pool_class(size_t size)
 
 /* Returns "size" bytes, aligned to POOL_GRAIN. NULL: out of memory. */
 void *pool_get(struct pool *pool, size_t size);
+
+/* Returns a copy of the bytes, followed by NUL. NULL: out of memory. */
+char *pool_text(struct pool *pool, struct kmeta_bytes text);
 void pool_put(struct pool *pool, void *memory, size_t size);
 void pool_release(struct pool *pool);
 
