@@ -8,7 +8,8 @@ from dataclasses import dataclass
 from typing import List, Optional
 
 # The commands print "FILE: byte 23888 (offset 1143): MESSAGE", without unknown parts.
-_PLACE = re.compile(r'(?:(?P<file>.*?): )?byte (?P<position>\d+)(?: \(offset (?P<offset>\d+)\))?: (?P<message>.*)', re.DOTALL)
+_PLACE = re.compile(r'(?:(?P<file>.*?): )?(?=byte \d|\(offset \d)(?:byte (?P<position>\d+))?(?: ?\(offset (?P<offset>\d+)\))?: (?P<message>.*)',
+                    re.DOTALL)
 _CODE = re.compile(r' \[([a-z-]+)\]$')
 
 
@@ -35,8 +36,8 @@ class Finding:
         place = _PLACE.fullmatch(line)
         if not place:
             return cls(line, code=code)
-        offset = place['offset']
-        return cls(place['message'], place['file'], int(place['position']), None if offset is None else int(offset), code)
+        position, offset = (None if number is None else int(number) for number in place.group('position', 'offset'))
+        return cls(place['message'], place['file'], position, offset, code)
 
 
 class KmetaError(Exception):

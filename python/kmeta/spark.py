@@ -68,7 +68,7 @@ _PIECE = 1 << 20
 _TROUBLE = {'cannot-read', 'cannot-write', 'out-of-memory', 'bad-argument', 'stopped', 'unreadable', 'bad-codec'}
 _NEWER = {'unknown-record', 'unknown-version', 'later-version'}
 
-# After corruption or a gap, kmeta-image ends its message with the last point whose state is known.
+# After corruption or a gap, the finding ends with the last point whose state is known, as kmeta(7) promises.
 _LAST_POINT = re.compile(r'@\d+$')
 
 # Spark reads a binary file as one value, of at most 2 GiB. Larger files are read as lines, which Spark does not change, with
@@ -333,7 +333,7 @@ def _rows(stream: ArrowStream, schema: pyarrow.Schema, place: _Place) -> Iterato
 
 def _is_too_early(finding: Finding) -> bool:
     """True for a point before the oldest snapshot. Corruption and gaps have the same code, but also a location."""
-    return finding.code == 'missing-records' and finding.position is None and '(offset ' not in finding.message
+    return finding.code == 'missing-records' and finding.position is None and finding.offset is None
 
 
 def _last_known_point(error: KmetaError) -> Optional[str]:

@@ -267,3 +267,9 @@ def test_spark_finds_the_last_known_state_before_corruption(byte, tmp_path):
         kmeta.image(tmp_path)
     assert not any(map(spark._is_trouble, raised.value.findings))
     assert spark._last_known_point(raised.value) == f'@{int.from_bytes(data[position:position + 8], "big")}'
+
+
+def test_a_finding_has_its_offset_without_a_byte():
+    found = kmeta.Finding.from_line('node: (offset 80): records 50 to 79 are missing [missing-records]')
+    assert (found.file, found.position, found.offset, found.message) == ('node', None, 80, 'records 50 to 79 are missing')
+    assert not spark._is_too_early(found)

@@ -3,6 +3,7 @@
 #include "../command.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/settings.h"
+#include "core/base/finding.h"
 
 enum kmeta_status common_load(struct common *c, struct kmeta_image **image, struct input *in,
                               const struct kmeta_load_options *options, struct kmeta_finding *why)
@@ -22,14 +23,17 @@ enum kmeta_status common_load(struct common *c, struct kmeta_image **image, stru
 
 void common_say_rewound(struct common *c, const struct kmeta_image *state, bool is_accepted)
 {
-	struct kmeta_finding why;
+	struct kmeta_finding why, refusal;
 
 	if (!partial_is_rewound(state))
 		return;
-	partial_describe(state, is_accepted ? "" : "; use --partial to accept that", c->flags,
-	                 &why);
+	partial_describe(state, "", c->flags, &why);
+	/* The Spark reader of 1.0.0 recognizes the first five words. */
+	finding_set(&refusal, why.code,
+	            "the state @%lld is unknown in part: %s; use --partial to accept that",
+	            (long long)kmeta_image_moment(state).end_offset, why.message);
 	if (is_accepted)
 		common_note(c, "%s", why.message);
 	else
-		common_report(c, &why);
+		common_report(c, &refusal);
 }
