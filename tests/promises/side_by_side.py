@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the commands of the latest release beside the new ones, and lists what a script would notice.
 
-usage: side_by_side.py [--only=REGEX] NEW OLD      (make check-released builds them, and calls it)
+usage: side_by_side.py [--only=REGEX] [--corrected=FILE] NEW OLD      (make check-released builds them, and calls it)
 
-NEW and OLD are directories with commands. The inputs are all that testdata stores, and damaged copies, which stay in
-NEW/side-by-side; --only chooses among them. A difference is another exit status, or another value in JSON, CSV or the
+NEW and OLD are directories with commands. The inputs are all that testdata stores, with its aged nodes, and damaged copies,
+which stay in NEW/side-by-side; --only chooses among questions and inputs. A difference is another exit status, or another value in JSON, CSV or the
 format of kafka-dump-log. New keys and columns break nothing. Sentences for people are not compared, except for the
-beginning of a verdict. The status is 1 if no rule in corrected.txt matches a difference.
+beginning of a verdict. The status is 1 if no rule in corrected.txt matches a difference. No rule excuses a JSON value
+of another type.
 """
 
 import argparse
@@ -24,6 +25,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tarfile
 import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -34,6 +36,7 @@ LOG = '__cluster_metadata-0'
 SENTENCES = {'before', 'cause', 'damage', 'detail', 'effects', 'error', 'first', 'loss', 'message', 'next', 'order', 'remarks',
              'report', 'stateUnknown', 'text'}
 ABSENT = '(absent)'
+OTHER_TYPE = ' (another type)'
 
 # IN stands for the inputs, which otherwise come last. OUT is a new path.
 OF_DISKS = ('verify -o json', 'verify --checksum-only -o json', 'info -o json', 'info --partitions -o json',
@@ -42,6 +45,10 @@ OF_ONE_LOG = ('dump -o json --batch', 'image -o json', 'image --problems -o json
               'history -o json IN brokers', 'history --leaders -o json', 'diff -o json IN@start IN', 'stat -o json')
 OF_ONE_LOG += ('dump -o kafka', 'history -o csv IN *', 'image -o csv --checkpoints',
                *(f'image -o csv --kind={kind}' for kind in ('topic', 'partition', 'broker', 'config', 'acl', 'quota')))
+# Most of an aged node's log precedes its oldest snapshot, where values are unknown.
+OF_THE_PAST = ('history -o json IN *', 'history --elections -o json', 'image --partial -o json IN@start',
+               'image --partial -o json IN@end-1d', 'image --partial --problems -o json IN@end-1d',
+               'diff --partial -o json IN@start IN', 'diff --partial --summary -o json IN@end-1d IN')
 OF_TEXTS = ('verify -o json', 'info -o json')
 
 # One node of each is damaged. The questions are about that node, and about all.
@@ -70,6 +77,15 @@ def stored_inputs():
     for text in sorted({*TESTDATA.rglob('*.properties'), *TESTDATA.glob('outputs/*.txt')}):
         if text.name != 'meta.properties':
             yield [text], OF_TEXTS
+
+
+def aged_inputs(place):
+    for archive in sorted(TESTDATA.glob('aged/*.tar.xz')):
+        folder = place / archive.name.removesuffix('.tar.xz')
+        with tarfile.open(archive) as packed:
+            packed.extractall(folder)
+        for log in sorted(folder.glob(f'*/{LOG}')):
+            yield [log.parent], OF_DISKS + OF_ONE_LOG + OF_THE_PAST
 
 
 def flip(path, lot):
@@ -199,6 +215,12 @@ def aligned(old, new):
         yield from enumerate(itertools.zip_longest(old[old_start:old_end], new[new_start:new_end], fillvalue=ABSENT), old_start)
 
 
+def has_other_type(old, new):
+    """Any value may be null, and a list may lose or gain an element."""
+    types = [float if type(value) is int else type(value) for value in (old, new) if value not in (None, ABSENT)]
+    return len(set(types)) > 1
+
+
 def changed_values(key, old, new):
     if isinstance(old, dict) and isinstance(new, dict):
         for name, member in old.items():
@@ -207,7 +229,7 @@ def changed_values(key, old, new):
         for number, pair in aligned(old, new):
             yield from changed_values(f'{key}[{number}]', *pair)
     elif json.dumps(old) != json.dumps(new):
-        yield f'{key} {json.dumps(old)} -> {json.dumps(new)}'
+        yield f'{key} {json.dumps(old)} -> {json.dumps(new)}{OTHER_TYPE if has_other_type(old, new) else ""}'
 
 
 def value_differences(question, old, new):
@@ -227,27 +249,28 @@ def compare(new, old, paths, question):
     return [line.replace(f'{new.absolute()}/', '').replace(f'{TESTDATA.parent}/', '') for line in lines]
 
 
-def corrections():
-    return [re.compile(line) for line in (HERE / 'corrected.txt').read_text().splitlines() if line and line[0] != '#']
+def corrections(path):
+    return [re.compile(line) for line in path.read_text().splitlines() if line and line[0] != '#']
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument('--only', default='')
+    parser.add_argument('--corrected', type=pathlib.Path, default=HERE / 'corrected.txt')
     parser.add_argument('new', type=pathlib.Path)
     parser.add_argument('old', type=pathlib.Path)
     given = parser.parse_args()
-    rules = corrections()
+    rules = corrections(given.corrected)
     place = given.new.absolute() / 'side-by-side'
     shutil.rmtree(place, ignore_errors=True)
-    inputs = [*stored_inputs(), *damaged_inputs(place), lost_mount(place)]
+    inputs = [*stored_inputs(), *aged_inputs(place), *damaged_inputs(place), lost_mount(place)]
     asked = [(paths, question) for paths, questions in inputs for question in questions
-             if any(re.search(given.only, str(path)) for path in paths)]
+             if any(re.search(given.only, f'{question} {path}') for path in paths)]
     known = unknown = 0
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         for lines in pool.map(lambda each: compare(given.new, given.old, *each), asked):
             for line in lines:
-                if any(rule.search(line) for rule in rules):
+                if not line.endswith(OTHER_TYPE) and any(rule.search(line) for rule in rules):
                     known += 1
                 else:
                     unknown += 1

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154 # variables come from support.bash and bats
 load ../cmd/support
 
-# compare_with COMMAND SCRIPT: in the new build, the script replaces the command, which it calls as $real
+# compare_with COMMAND SCRIPT [OPTION...]: in the new build, the script replaces the command, which it calls as $real
 compare_with() {
 	rm -rf new
 	mkdir new
@@ -12,7 +12,7 @@ compare_with() {
 	rm "new/kmeta-$1"
 	printf '#!/bin/sh\nreal="%s"\n%s\n' "$KMETA_BIN/kmeta-$1" "$2" >"new/kmeta-$1"
 	chmod +x "new/kmeta-$1"
-	run python3 -B "$project/tests/promises/side_by_side.py" --only='testdata/nodes/single/data$' new "$KMETA_BIN"
+	run python3 -B "$project/tests/promises/side_by_side.py" --only='testdata/nodes/single/data$' "${@:3}" new "$KMETA_BIN"
 }
 
 @test "a dump that prints 7 for every offset fails, in JSON and in Kafka's format" {
@@ -38,4 +38,22 @@ compare_with() {
 @test "a new key and another sentence pass" {
 	compare_with verify '"$real" "$@" | sed "s/^{/{\"new\":1,/; s/can start/starts/"'
 	[ "$status" -eq 0 ]
+}
+
+@test "a correction excuses another value, but not another type" {
+	echo '^stat ' >rules
+	compare_with stat '"$real" "$@" | sed -E "s/(\"records\":)[0-9]+/\17/"' --corrected=rules
+	[ "$status" -eq 0 ]
+	[[ $output != *' 0 corrected results'* ]]
+	compare_with stat '"$real" "$@" | sed -E "s/(\"records\":)[0-9]+/\1{\"unknown\":true}/"' --corrected=rules
+	[ "$status" -eq 1 ]
+	[[ $output == *'-> {"unknown": true} (another type)'* ]]
+}
+
+@test "the past of an aged node and of a busy week is compared" {
+	compare_with history '"$real" "$@" | sed "s/{\"unknown\":true}/-1/"' --only='^history -o json IN \* .*-[0-9.]+/node-1$'
+	[ "$status" -eq 1 ]
+	for node in aged-quorum-4.3.1/node-1 small-week-3.9.2/node-1; do
+		[[ $output == *"$node"*'{"unknown": true} -> -1 (another type)'* ]]
+	done
 }
