@@ -63,9 +63,9 @@ MUTANTS ?= 20
 SEED    ?= 1
 
 # ROOMS must not reach the make that builds the mutants.
-mutate:  ## change MUTANTS (20) operators in ROOMS (those that advise) by SEED (1), list those that no test notices
+mutate:  ## change MUTANTS (20) operators in ROOMS (those that advise), or new SINCE a commit, by SEED (1), list those that no test notices
 	@tools/setup check
-	@MAKEFLAGS= tools/mutate --count=$(MUTANTS) --seed=$(SEED) $(if $(filter file,$(origin ROOMS)),,$(ROOMS))
+	@MAKEFLAGS= tools/mutate --count=$(MUTANTS) --seed=$(SEED) $(SINCE:%=--since=%) $(if $(filter file,$(origin ROOMS)),,$(ROOMS))
 
 fuzz:  ## search with libFuzzer, each target for FUZZ_SECONDS (60)
 	@test -n "$(FUZZERS)" || { echo "there is no tests/fuzz/fuzz_*.c" >&2; exit 1; }
