@@ -190,3 +190,13 @@ def test_a_directory_alone_starts_at_its_snapshot(tmp_path):
     assert lines(NODE) == lines(f'{NODE}@snapshot', NODE) != []
     (tmp_path / f'{0:020}.log').write_bytes(batch(ORDERS))
     assert 'has no snapshot' in kmeta('diff', tmp_path, statuses=(2,)).stderr
+
+
+def test_a_further_loss_of_the_isr_is_listed(tmp_path):
+    was, now = (snapshot(tmp_path, n, [ORDERS[0], made.partition(A, 0, [1, 2, 3], isr, n)]) for n, isr in ((1, [1, 2]), (2, [1])))
+    assert entries(was, now)[0].startswith('! under-replicated')
+
+
+def test_a_removal_and_an_addition_make_a_change(tmp_path):
+    was, now = (snapshot(tmp_path, n, [made.config(4, '1', name, '4')]) for n, name in ((1, 'background.threads'), (2, 'num.io.threads')))
+    assert entries(was, now)[0].startswith('~')

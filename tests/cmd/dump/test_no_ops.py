@@ -8,7 +8,7 @@ import struct
 
 from kit import made
 from kit.batches import METADATA, TIME, batch, batch_around, record
-from kit.commands import kmeta
+from kit.commands import kmeta, kmeta_json
 from kit.trials import lots, told
 
 NO_OP = record(b'\x01\x14\x00\x00')
@@ -77,3 +77,10 @@ def test_a_long_segment_is_read_backwards_in_blocks(tmp_path):
                                for words in ([], ['--reverse']))
         assert backwards.stdout.splitlines() == forwards.stdout.splitlines()[::-1]
         assert backwards.returncode == forwards.returncode == (2 if size else 0)
+
+
+def test_no_ops_between_two_ranges_of_time_are_not_printed(tmp_path):
+    made.write_node(tmp_path / 'node', 1)
+    write_log(tmp_path / 'node', NO_OP, [500] * 1000, None, 0, 0)
+    ranges = (f'--time={TIME + start + 1}..{TIME + start + 5000}' for start in (0, 400_000))
+    assert len(kmeta_json('dump', *ranges, 'node')) == 20

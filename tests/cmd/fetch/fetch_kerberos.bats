@@ -90,7 +90,7 @@ krb5() {
 	serve --login "GSSAPI:alice@$realm:"
 	krb5 useKeyTab=true storeKey=true "keyTab=\"$PWD/alice.keytab\" principal=\"alice@$realm\""
 	logs_in
-	[ -z "$stderr" ] || [[ $stderr != *"passed over"* ]]
+	[ -z "$stderr" ] || [[ $stderr != *"is ignored"* ]]
 	[ ! -e "${KRB5CCNAME#FILE:}" ]
 	krb5 useKeyTab=true "keyTab=\"$PWD/alice.keytab\""
 	logs_in

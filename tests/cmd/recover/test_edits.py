@@ -172,3 +172,17 @@ def test_an_unusable_edit_is_not_replaced_by_the_disks():
     text = Path('edited.json').read_text()
     Path('edited.json').write_text(text + text.splitlines()[2])
     assert 'after the footer' in recover(NODE, status=2)
+
+
+def test_an_edited_leader_is_not_dropped_silently():
+    edit(NODE, lambda kind, data: kind == 'PARTITION_RECORD' and data.update(leader=-1, leaderRecoveryState=1))
+    assert 'override your edit' in recover(NODE, status=2)
+
+
+def test_an_edit_is_not_dropped_when_retention_has_deleted_its_original():
+    kmeta('recover', '--out=older', f'{FULL}/node-1@310', statuses=(0, 1))
+    edit('older', lambda _, data: data.get('name') == 'max.message.bytes')
+    log = Path(shutil.copytree(FULL / 'node-1', 'node')) / '__cluster_metadata-0'
+    for path in log.glob(f'{0:020}*'):
+        path.unlink()
+    assert 'a newer snapshot' in recover('node', status=2)

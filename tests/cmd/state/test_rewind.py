@@ -286,6 +286,8 @@ def test_names_come_from_the_snapshot_and_lost_ones_are_counted(node):
         said = kmeta(*words.split(), statuses=(1,)).stderr
         assert '1 topic with an unknown name was deleted at 20' in said
         assert 'whole log directory' not in said
+    segment = next(Path('aged', METADATA).glob('*.log'))
+    assert 'whole log directory' in kmeta('dump', '--topic=other', shutil.copy(segment, '.'), statuses=None).stderr
 
 
 @pytest.mark.skipif(not (BIN / 'kmeta-sql').exists(), reason='built without SQL')
@@ -340,3 +342,23 @@ def test_a_real_quorum_is_reported_from_its_oldest_segment():
         deletions = {each['offset'] for each in kmeta_json('dump', '--type=REMOVE_TOPIC', node)}
         assert deletions <= {each['offset'] for each in kmeta_json('history', node, 'topics')}
     assert kmeta_json('report', *starts)[0]['offset'] == min(starts.values())
+
+
+def late_node(name, value, snapshot_epoch=1):
+    """Offset 12 sets retention.ms, so its earlier value is unknown."""
+    config = made.config(2, 'kept', 'retention.ms', value)
+    state = [made.feature('metadata.version', 20), made.topic('kept', KEPT), made.partition(KEPT, 0, [1], [1], 0), config]
+    made.write_node(Path(name), 1)
+    made.write_metadata(Path(name), f'{10:020}.log',
+                        b''.join(batch([each], offset=10 + n) for n, each in enumerate((NO_OP, NO_OP, config))))
+    made.write_metadata(Path(name), f'{13:020}-{snapshot_epoch:010}.checkpoint', made.checkpoint([], state, snapshot_epoch))
+    return f'{name}@11'
+
+
+def test_a_snapshot_of_another_epoch_is_not_rewound():
+    assert 'kept' in kmeta('topics', '--partial', late_node('a', '1')).stdout
+    kmeta('topics', '--partial', late_node('b', '1', snapshot_epoch=2), statuses=(2,))
+
+
+def test_unknown_values_of_two_logs_are_not_equal():
+    kmeta('diff', late_node('a', '1'), late_node('b', '2'), statuses=(2,))

@@ -58,6 +58,7 @@ def test_a_corrupt_old_snapshot_is_all_that_is_moved(number):
     flip(old, 200)
     screen = said('node-2', status=1)
     assert f'{old.name}: CRC' in screen and 'incorrect metadata' not in screen + said('verify', 'node-2', status=1)
+    assert 'incorrect metadata' in said('verify', TESTDATA / 'cases/salvage-one-bit-outvotes-two-nodes/a', status=1)
     Path('plan.sh').write_text(said('info', '-o', 'sh', 'node-2', status=1))
     run('sh', 'plan.sh')
     assert snapshots('node-2') == kept and said('verify', 'node-2').startswith('clean')
@@ -114,6 +115,7 @@ def test_the_list_has_each_file_of_several_clusters():
     assert said(*words, '--list', status=1).splitlines() == [line.replace(f'{bad}: OK', f'{bad}: FAILED') for line in good]
     assert said(*words, '--list', '-q', status=1) == f'{bad}: FAILED\n'
     assert 'to keep log' not in said(*words, status=1)
+    assert 'to keep log' in said('verify', *TESTDATA.glob('cases/by-name-prefixed-acl/*/'), status=1)
 
 
 @pytest.mark.parametrize(('segment', 'places', 'starts', 'cut'), [(1148, [16], False, None), (310, [16], True, None),
