@@ -135,3 +135,35 @@ Test(partition_record, same_from_bytes_and_from_fields, .timeout = 300)
 	 */
 	cr_assert_gt(scanned, decoded / 2);
 }
+
+/* Returns the attributes of a layout and of its older ones, as bits. */
+static uint32_t attributes_of(const struct kmeta_schema *schema)
+{
+	uint32_t attributes = schema->older ? attributes_of(schema->older) : 0;
+
+	for (size_t i = 0; i < schema->count; i++) {
+		const uint8_t attribute = partition_attribute_of(schema->fields[i].name);
+
+		cr_expect_neq(attribute, ATTRIBUTE_OTHER,
+		              "a state would lose the field %s of %s version %d: add it to "
+		              "partition_fields in state/partition_record.c, as \"Add a field of "
+		              "partitions\" in docs/recipes.md describes",
+		              schema->fields[i].name, schema->name, schema->version);
+		attributes |= UINT32_C(1) << attribute;
+	}
+	return attributes;
+}
+
+/* A state packs the fields of partitions. Any other field would vanish from diff and recover. */
+Test(partition_record, a_state_keeps_every_field_of_every_layout)
+{
+	static const int32_t types[] = { KMETA_PARTITION_RECORD, KMETA_PARTITION_CHANGE_RECORD };
+	uint32_t seen = 0;
+
+	for (size_t i = 0; i < sizeof(types) / sizeof(*types); i++)
+		for (int32_t version = 0; kmeta_schema_find(false, types[i], version); version++)
+			seen |= attributes_of(kmeta_schema_find(false, types[i], version));
+	for (size_t i = 0; i < PARTITION_FIELDS; i++)
+		cr_expect(seen >> partition_fields[i].attribute & 1, "no record has the field %s",
+		          partition_fields[i].name);
+}
