@@ -37,52 +37,6 @@ const char *const schema_releases[] = {
 };
 const size_t schema_releases_count = COUNT(schema_releases);
 
-static const struct kmeta_schema_field register_broker_record_v0_until_2_8_2_fields[] = {
-	FIELD("brokerId",            .kind = KMETA_INT32,  .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
-	FIELD("incarnationId",       .kind = KMETA_UUID,   .depth = 0, .span = 1),
-	FIELD("brokerEpoch",         .kind = KMETA_INT64,  .depth = 0, .span = 1),
-	FIELD("endPoints",           .kind = KMETA_STRUCT, .depth = 0, .span = 5,                            .flags = KMETA_FIELD_ARRAY),
-	FIELD("name",                .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("host",                .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("port",                .kind = KMETA_UINT16, .depth = 1, .span = 1),
-	FIELD("securityProtocol",    .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("features",            .kind = KMETA_STRUCT, .depth = 0, .span = 4,                            .flags = KMETA_FIELD_ARRAY),
-	FIELD("name",                .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("minSupportedVersion", .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("maxSupportedVersion", .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("rack",                .kind = KMETA_STRING, .depth = 0, .span = 1,                            .flags = KMETA_FIELD_NULLABLE),
-};
-
-static const struct kmeta_schema register_broker_record_v0_until_2_8_2 = {
-	.name = "REGISTER_BROKER_RECORD", .type = 0, .version = 0, .control = false, .flexible = false,
-	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(register_broker_record_v0_until_2_8_2_fields), .fields = register_broker_record_v0_until_2_8_2_fields,
-};
-
-static const struct kmeta_schema_field register_broker_record_v0_fields[] = {
-	FIELD("brokerId",            .kind = KMETA_INT32,  .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
-	FIELD("incarnationId",       .kind = KMETA_UUID,   .depth = 0, .span = 1),
-	FIELD("brokerEpoch",         .kind = KMETA_INT64,  .depth = 0, .span = 1),
-	FIELD("endPoints",           .kind = KMETA_STRUCT, .depth = 0, .span = 5,                            .flags = KMETA_FIELD_ARRAY),
-	FIELD("name",                .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("host",                .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("port",                .kind = KMETA_UINT16, .depth = 1, .span = 1),
-	FIELD("securityProtocol",    .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("features",            .kind = KMETA_STRUCT, .depth = 0, .span = 4,                            .flags = KMETA_FIELD_ARRAY),
-	FIELD("name",                .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("minSupportedVersion", .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("maxSupportedVersion", .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("rack",                .kind = KMETA_STRING, .depth = 0, .span = 1,                            .flags = KMETA_FIELD_NULLABLE),
-	FIELD("fenced",              .kind = KMETA_BOOL,   .depth = 0, .span = 1),
-};
-
-static const struct kmeta_schema register_broker_record_v0 = {
-	.name = "REGISTER_BROKER_RECORD", .type = 0, .version = 0, .control = false, .flexible = true,
-	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(register_broker_record_v0_fields), .fields = register_broker_record_v0_fields,
-	.older = &register_broker_record_v0_until_2_8_2,
-};
-
 static const struct kmeta_schema_field register_broker_record_v1_fields[] = {
 	FIELD("brokerId",             .kind = KMETA_INT32,  .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
 	FIELD("incarnationId",        .kind = KMETA_UUID,   .depth = 0, .span = 1),
@@ -99,63 +53,6 @@ static const struct kmeta_schema_field register_broker_record_v1_fields[] = {
 	FIELD("rack",                 .kind = KMETA_STRING, .depth = 0, .span = 1,                            .flags = KMETA_FIELD_NULLABLE),
 	FIELD("fenced",               .kind = KMETA_BOOL,   .depth = 0, .span = 1),
 	FIELD("inControlledShutdown", .kind = KMETA_BOOL,   .depth = 0, .span = 1),
-};
-
-static const struct kmeta_schema register_broker_record_v1 = {
-	.name = "REGISTER_BROKER_RECORD", .type = 0, .version = 1, .control = false, .flexible = true,
-	.first_release = RELEASE_3_3_2, .last_release = NEWEST,
-	.count = COUNT(register_broker_record_v1_fields), .fields = register_broker_record_v1_fields,
-};
-
-static const struct kmeta_schema_field register_broker_record_v2_fields[] = {
-	FIELD("brokerId",             .kind = KMETA_INT32,  .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
-	FIELD("isMigratingZkBroker",  .kind = KMETA_BOOL,   .depth = 0, .span = 1),
-	FIELD("incarnationId",        .kind = KMETA_UUID,   .depth = 0, .span = 1),
-	FIELD("brokerEpoch",          .kind = KMETA_INT64,  .depth = 0, .span = 1),
-	FIELD("endPoints",            .kind = KMETA_STRUCT, .depth = 0, .span = 5,                            .flags = KMETA_FIELD_ARRAY),
-	FIELD("name",                 .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("host",                 .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("port",                 .kind = KMETA_UINT16, .depth = 1, .span = 1),
-	FIELD("securityProtocol",     .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("features",             .kind = KMETA_STRUCT, .depth = 0, .span = 4,                            .flags = KMETA_FIELD_ARRAY),
-	FIELD("name",                 .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("minSupportedVersion",  .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("maxSupportedVersion",  .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("rack",                 .kind = KMETA_STRING, .depth = 0, .span = 1,                            .flags = KMETA_FIELD_NULLABLE),
-	FIELD("fenced",               .kind = KMETA_BOOL,   .depth = 0, .span = 1),
-	FIELD("inControlledShutdown", .kind = KMETA_BOOL,   .depth = 0, .span = 1),
-};
-
-static const struct kmeta_schema register_broker_record_v2 = {
-	.name = "REGISTER_BROKER_RECORD", .type = 0, .version = 2, .control = false, .flexible = true,
-	.first_release = RELEASE_3_4_1, .last_release = NEWEST,
-	.count = COUNT(register_broker_record_v2_fields), .fields = register_broker_record_v2_fields,
-};
-
-static const struct kmeta_schema_field register_broker_record_v3_fields[] = {
-	FIELD("brokerId",             .kind = KMETA_INT32,  .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
-	FIELD("isMigratingZkBroker",  .kind = KMETA_BOOL,   .depth = 0, .span = 1),
-	FIELD("incarnationId",        .kind = KMETA_UUID,   .depth = 0, .span = 1),
-	FIELD("brokerEpoch",          .kind = KMETA_INT64,  .depth = 0, .span = 1),
-	FIELD("endPoints",            .kind = KMETA_STRUCT, .depth = 0, .span = 5,                            .flags = KMETA_FIELD_ARRAY),
-	FIELD("name",                 .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("host",                 .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("port",                 .kind = KMETA_UINT16, .depth = 1, .span = 1),
-	FIELD("securityProtocol",     .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("features",             .kind = KMETA_STRUCT, .depth = 0, .span = 4,                            .flags = KMETA_FIELD_ARRAY),
-	FIELD("name",                 .kind = KMETA_STRING, .depth = 1, .span = 1),
-	FIELD("minSupportedVersion",  .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("maxSupportedVersion",  .kind = KMETA_INT16,  .depth = 1, .span = 1),
-	FIELD("rack",                 .kind = KMETA_STRING, .depth = 0, .span = 1,                            .flags = KMETA_FIELD_NULLABLE),
-	FIELD("fenced",               .kind = KMETA_BOOL,   .depth = 0, .span = 1),
-	FIELD("inControlledShutdown", .kind = KMETA_BOOL,   .depth = 0, .span = 1),
-	FIELD("logDirs",              .kind = KMETA_UUID,   .depth = 0, .span = 1,                            .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_TAGGED, .tag = 0),
-};
-
-static const struct kmeta_schema register_broker_record_v3 = {
-	.name = "REGISTER_BROKER_RECORD", .type = 0, .version = 3, .control = false, .flexible = true,
-	.first_release = RELEASE_3_7_2, .last_release = NEWEST,
-	.count = COUNT(register_broker_record_v3_fields), .fields = register_broker_record_v3_fields,
 };
 
 static const struct kmeta_schema_field register_broker_record_v4_fields[] = {
@@ -179,10 +76,41 @@ static const struct kmeta_schema_field register_broker_record_v4_fields[] = {
 	FIELD("cordonedLogDirs",      .kind = KMETA_UUID,   .depth = 0, .span = 1,                            .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 1),
 };
 
+static const struct kmeta_schema register_broker_record_v0_until_2_8_2 = {
+	.name = "REGISTER_BROKER_RECORD", .type = 0, .version = 0, .control = false, .flexible = false,
+	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
+	.count = 13, .fields = register_broker_record_v1_fields,
+};
+
+static const struct kmeta_schema register_broker_record_v0 = {
+	.name = "REGISTER_BROKER_RECORD", .type = 0, .version = 0, .control = false, .flexible = true,
+	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
+	.count = 14, .fields = register_broker_record_v1_fields,
+	.older = &register_broker_record_v0_until_2_8_2,
+};
+
+static const struct kmeta_schema register_broker_record_v1 = {
+	.name = "REGISTER_BROKER_RECORD", .type = 0, .version = 1, .control = false, .flexible = true,
+	.first_release = RELEASE_3_3_2, .last_release = NEWEST,
+	.count = 15, .fields = register_broker_record_v1_fields,
+};
+
+static const struct kmeta_schema register_broker_record_v2 = {
+	.name = "REGISTER_BROKER_RECORD", .type = 0, .version = 2, .control = false, .flexible = true,
+	.first_release = RELEASE_3_4_1, .last_release = NEWEST,
+	.count = 16, .fields = register_broker_record_v4_fields,
+};
+
+static const struct kmeta_schema register_broker_record_v3 = {
+	.name = "REGISTER_BROKER_RECORD", .type = 0, .version = 3, .control = false, .flexible = true,
+	.first_release = RELEASE_3_7_2, .last_release = NEWEST,
+	.count = 17, .fields = register_broker_record_v4_fields,
+};
+
 static const struct kmeta_schema register_broker_record_v4 = {
 	.name = "REGISTER_BROKER_RECORD", .type = 0, .version = 4, .control = false, .flexible = true,
 	.first_release = RELEASE_4_3_1, .last_release = NEWEST,
-	.count = COUNT(register_broker_record_v4_fields), .fields = register_broker_record_v4_fields,
+	.count = 18, .fields = register_broker_record_v4_fields,
 };
 
 static const struct kmeta_schema *const register_broker_record_versions[] = {
@@ -198,13 +126,13 @@ static const struct kmeta_schema_field unregister_broker_record_v0_until_2_8_2_f
 static const struct kmeta_schema unregister_broker_record_v0_until_2_8_2 = {
 	.name = "UNREGISTER_BROKER_RECORD", .type = 1, .version = 0, .control = false, .flexible = false,
 	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(unregister_broker_record_v0_until_2_8_2_fields), .fields = unregister_broker_record_v0_until_2_8_2_fields,
+	.count = 2, .fields = unregister_broker_record_v0_until_2_8_2_fields,
 };
 
 static const struct kmeta_schema unregister_broker_record_v0 = {
 	.name = "UNREGISTER_BROKER_RECORD", .type = 1, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(unregister_broker_record_v0_until_2_8_2_fields), .fields = unregister_broker_record_v0_until_2_8_2_fields,
+	.count = 2, .fields = unregister_broker_record_v0_until_2_8_2_fields,
 	.older = &unregister_broker_record_v0_until_2_8_2,
 };
 
@@ -220,13 +148,13 @@ static const struct kmeta_schema_field topic_record_v0_until_2_8_2_fields[] = {
 static const struct kmeta_schema topic_record_v0_until_2_8_2 = {
 	.name = "TOPIC_RECORD", .type = 2, .version = 0, .control = false, .flexible = false,
 	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(topic_record_v0_until_2_8_2_fields), .fields = topic_record_v0_until_2_8_2_fields,
+	.count = 2, .fields = topic_record_v0_until_2_8_2_fields,
 };
 
 static const struct kmeta_schema topic_record_v0 = {
 	.name = "TOPIC_RECORD", .type = 2, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(topic_record_v0_until_2_8_2_fields), .fields = topic_record_v0_until_2_8_2_fields,
+	.count = 2, .fields = topic_record_v0_until_2_8_2_fields,
 	.older = &topic_record_v0_until_2_8_2,
 };
 
@@ -246,52 +174,6 @@ static const struct kmeta_schema_field partition_record_v0_until_2_8_2_fields[] 
 	FIELD("partitionEpoch",   .kind = KMETA_INT32, .depth = 0, .span = 1),
 };
 
-static const struct kmeta_schema partition_record_v0_until_2_8_2 = {
-	.name = "PARTITION_RECORD", .type = 3, .version = 0, .control = false, .flexible = false,
-	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(partition_record_v0_until_2_8_2_fields), .fields = partition_record_v0_until_2_8_2_fields,
-};
-
-static const struct kmeta_schema_field partition_record_v0_fields[] = {
-	FIELD("partitionId",         .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_PARTITION),
-	FIELD("topicId",             .kind = KMETA_UUID,  .depth = 0, .span = 1, .role = KMETA_ROLE_TOPIC_ID),
-	FIELD("replicas",            .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY),
-	FIELD("isr",                 .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY),
-	FIELD("removingReplicas",    .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY),
-	FIELD("addingReplicas",      .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY),
-	FIELD("leader",              .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
-	FIELD("leaderRecoveryState", .kind = KMETA_INT8,  .depth = 0, .span = 1,                               .flags = KMETA_FIELD_TAGGED, .tag = 0),
-	FIELD("leaderEpoch",         .kind = KMETA_INT32, .depth = 0, .span = 1),
-	FIELD("partitionEpoch",      .kind = KMETA_INT32, .depth = 0, .span = 1),
-};
-
-static const struct kmeta_schema partition_record_v0 = {
-	.name = "PARTITION_RECORD", .type = 3, .version = 0, .control = false, .flexible = true,
-	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(partition_record_v0_fields), .fields = partition_record_v0_fields,
-	.older = &partition_record_v0_until_2_8_2,
-};
-
-static const struct kmeta_schema_field partition_record_v1_fields[] = {
-	FIELD("partitionId",         .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_PARTITION),
-	FIELD("topicId",             .kind = KMETA_UUID,  .depth = 0, .span = 1, .role = KMETA_ROLE_TOPIC_ID),
-	FIELD("replicas",            .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY),
-	FIELD("isr",                 .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY),
-	FIELD("removingReplicas",    .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY),
-	FIELD("addingReplicas",      .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY),
-	FIELD("leader",              .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
-	FIELD("leaderRecoveryState", .kind = KMETA_INT8,  .depth = 0, .span = 1,                               .flags = KMETA_FIELD_TAGGED, .tag = 0),
-	FIELD("leaderEpoch",         .kind = KMETA_INT32, .depth = 0, .span = 1),
-	FIELD("partitionEpoch",      .kind = KMETA_INT32, .depth = 0, .span = 1),
-	FIELD("directories",         .kind = KMETA_UUID,  .depth = 0, .span = 1,                               .flags = KMETA_FIELD_ARRAY),
-};
-
-static const struct kmeta_schema partition_record_v1 = {
-	.name = "PARTITION_RECORD", .type = 3, .version = 1, .control = false, .flexible = true,
-	.first_release = RELEASE_3_7_2, .last_release = NEWEST,
-	.count = COUNT(partition_record_v1_fields), .fields = partition_record_v1_fields,
-};
-
 static const struct kmeta_schema_field partition_record_v2_until_3_7_2_fields[] = {
 	FIELD("partitionId",            .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_PARTITION),
 	FIELD("topicId",                .kind = KMETA_UUID,  .depth = 0, .span = 1, .role = KMETA_ROLE_TOPIC_ID),
@@ -306,12 +188,6 @@ static const struct kmeta_schema_field partition_record_v2_until_3_7_2_fields[] 
 	FIELD("directories",            .kind = KMETA_UUID,  .depth = 0, .span = 1,                               .flags = KMETA_FIELD_ARRAY),
 	FIELD("eligibleLeaderReplicas", .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 1),
 	FIELD("lastKnownELR",           .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 2),
-};
-
-static const struct kmeta_schema partition_record_v2_until_3_7_2 = {
-	.name = "PARTITION_RECORD", .type = 3, .version = 2, .control = false, .flexible = true,
-	.first_release = RELEASE_3_7_2, .last_release = RELEASE_3_7_2,
-	.count = COUNT(partition_record_v2_until_3_7_2_fields), .fields = partition_record_v2_until_3_7_2_fields,
 };
 
 static const struct kmeta_schema_field partition_record_v2_fields[] = {
@@ -330,10 +206,35 @@ static const struct kmeta_schema_field partition_record_v2_fields[] = {
 	FIELD("lastKnownElr",           .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 2),
 };
 
+static const struct kmeta_schema partition_record_v0_until_2_8_2 = {
+	.name = "PARTITION_RECORD", .type = 3, .version = 0, .control = false, .flexible = false,
+	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
+	.count = 9, .fields = partition_record_v0_until_2_8_2_fields,
+};
+
+static const struct kmeta_schema partition_record_v0 = {
+	.name = "PARTITION_RECORD", .type = 3, .version = 0, .control = false, .flexible = true,
+	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
+	.count = 10, .fields = partition_record_v2_until_3_7_2_fields,
+	.older = &partition_record_v0_until_2_8_2,
+};
+
+static const struct kmeta_schema partition_record_v1 = {
+	.name = "PARTITION_RECORD", .type = 3, .version = 1, .control = false, .flexible = true,
+	.first_release = RELEASE_3_7_2, .last_release = NEWEST,
+	.count = 11, .fields = partition_record_v2_until_3_7_2_fields,
+};
+
+static const struct kmeta_schema partition_record_v2_until_3_7_2 = {
+	.name = "PARTITION_RECORD", .type = 3, .version = 2, .control = false, .flexible = true,
+	.first_release = RELEASE_3_7_2, .last_release = RELEASE_3_7_2,
+	.count = 13, .fields = partition_record_v2_until_3_7_2_fields,
+};
+
 static const struct kmeta_schema partition_record_v2 = {
 	.name = "PARTITION_RECORD", .type = 3, .version = 2, .control = false, .flexible = true,
 	.first_release = RELEASE_3_8_1, .last_release = NEWEST,
-	.count = COUNT(partition_record_v2_fields), .fields = partition_record_v2_fields,
+	.count = 13, .fields = partition_record_v2_fields,
 	.older = &partition_record_v2_until_3_7_2,
 };
 
@@ -348,12 +249,6 @@ static const struct kmeta_schema_field config_record_v0_until_2_8_2_fields[] = {
 	FIELD("value",        .kind = KMETA_STRING, .depth = 0, .span = 1),
 };
 
-static const struct kmeta_schema config_record_v0_until_2_8_2 = {
-	.name = "CONFIG_RECORD", .type = 4, .version = 0, .control = false, .flexible = false,
-	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(config_record_v0_until_2_8_2_fields), .fields = config_record_v0_until_2_8_2_fields,
-};
-
 static const struct kmeta_schema_field config_record_v0_fields[] = {
 	FIELD("resourceType", .kind = KMETA_INT8,   .depth = 0, .span = 1),
 	FIELD("resourceName", .kind = KMETA_STRING, .depth = 0, .span = 1),
@@ -361,50 +256,21 @@ static const struct kmeta_schema_field config_record_v0_fields[] = {
 	FIELD("value",        .kind = KMETA_STRING, .depth = 0, .span = 1, .flags = KMETA_FIELD_NULLABLE),
 };
 
+static const struct kmeta_schema config_record_v0_until_2_8_2 = {
+	.name = "CONFIG_RECORD", .type = 4, .version = 0, .control = false, .flexible = false,
+	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
+	.count = 4, .fields = config_record_v0_until_2_8_2_fields,
+};
+
 static const struct kmeta_schema config_record_v0 = {
 	.name = "CONFIG_RECORD", .type = 4, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(config_record_v0_fields), .fields = config_record_v0_fields,
+	.count = 4, .fields = config_record_v0_fields,
 	.older = &config_record_v0_until_2_8_2,
 };
 
 static const struct kmeta_schema *const config_record_versions[] = {
 	&config_record_v0
-};
-
-static const struct kmeta_schema_field partition_change_record_v0_fields[] = {
-	FIELD("partitionId",         .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_PARTITION),
-	FIELD("topicId",             .kind = KMETA_UUID,  .depth = 0, .span = 1, .role = KMETA_ROLE_TOPIC_ID),
-	FIELD("isr",                 .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 0),
-	FIELD("leader",              .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_TAGGED,                                                                       .tag = 1, .default_value = -2),
-	FIELD("replicas",            .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 2),
-	FIELD("removingReplicas",    .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 3),
-	FIELD("addingReplicas",      .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 4),
-	FIELD("leaderRecoveryState", .kind = KMETA_INT8,  .depth = 0, .span = 1,                               .flags = KMETA_FIELD_TAGGED,                                                                       .tag = 5, .default_value = -1),
-};
-
-static const struct kmeta_schema partition_change_record_v0 = {
-	.name = "PARTITION_CHANGE_RECORD", .type = 5, .version = 0, .control = false, .flexible = true,
-	.first_release = RELEASE_2_8_2, .last_release = NEWEST,
-	.count = COUNT(partition_change_record_v0_fields), .fields = partition_change_record_v0_fields,
-};
-
-static const struct kmeta_schema_field partition_change_record_v1_fields[] = {
-	FIELD("partitionId",         .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_PARTITION),
-	FIELD("topicId",             .kind = KMETA_UUID,  .depth = 0, .span = 1, .role = KMETA_ROLE_TOPIC_ID),
-	FIELD("isr",                 .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 0),
-	FIELD("leader",              .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_TAGGED,                                                                       .tag = 1, .default_value = -2),
-	FIELD("replicas",            .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 2),
-	FIELD("removingReplicas",    .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 3),
-	FIELD("addingReplicas",      .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 4),
-	FIELD("leaderRecoveryState", .kind = KMETA_INT8,  .depth = 0, .span = 1,                               .flags = KMETA_FIELD_TAGGED,                                                                       .tag = 5, .default_value = -1),
-	FIELD("directories",         .kind = KMETA_UUID,  .depth = 0, .span = 1,                               .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 8),
-};
-
-static const struct kmeta_schema partition_change_record_v1 = {
-	.name = "PARTITION_CHANGE_RECORD", .type = 5, .version = 1, .control = false, .flexible = true,
-	.first_release = RELEASE_3_7_2, .last_release = NEWEST,
-	.count = COUNT(partition_change_record_v1_fields), .fields = partition_change_record_v1_fields,
 };
 
 static const struct kmeta_schema_field partition_change_record_v2_until_3_7_2_fields[] = {
@@ -421,12 +287,6 @@ static const struct kmeta_schema_field partition_change_record_v2_until_3_7_2_fi
 	FIELD("lastKnownELR",           .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 7),
 };
 
-static const struct kmeta_schema partition_change_record_v2_until_3_7_2 = {
-	.name = "PARTITION_CHANGE_RECORD", .type = 5, .version = 2, .control = false, .flexible = true,
-	.first_release = RELEASE_3_7_2, .last_release = RELEASE_3_7_2,
-	.count = COUNT(partition_change_record_v2_until_3_7_2_fields), .fields = partition_change_record_v2_until_3_7_2_fields,
-};
-
 static const struct kmeta_schema_field partition_change_record_v2_fields[] = {
 	FIELD("partitionId",            .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_PARTITION),
 	FIELD("topicId",                .kind = KMETA_UUID,  .depth = 0, .span = 1, .role = KMETA_ROLE_TOPIC_ID),
@@ -441,10 +301,28 @@ static const struct kmeta_schema_field partition_change_record_v2_fields[] = {
 	FIELD("lastKnownElr",           .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER,    .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 7),
 };
 
+static const struct kmeta_schema partition_change_record_v0 = {
+	.name = "PARTITION_CHANGE_RECORD", .type = 5, .version = 0, .control = false, .flexible = true,
+	.first_release = RELEASE_2_8_2, .last_release = NEWEST,
+	.count = 8, .fields = partition_change_record_v2_until_3_7_2_fields,
+};
+
+static const struct kmeta_schema partition_change_record_v1 = {
+	.name = "PARTITION_CHANGE_RECORD", .type = 5, .version = 1, .control = false, .flexible = true,
+	.first_release = RELEASE_3_7_2, .last_release = NEWEST,
+	.count = 9, .fields = partition_change_record_v2_until_3_7_2_fields,
+};
+
+static const struct kmeta_schema partition_change_record_v2_until_3_7_2 = {
+	.name = "PARTITION_CHANGE_RECORD", .type = 5, .version = 2, .control = false, .flexible = true,
+	.first_release = RELEASE_3_7_2, .last_release = RELEASE_3_7_2,
+	.count = 11, .fields = partition_change_record_v2_until_3_7_2_fields,
+};
+
 static const struct kmeta_schema partition_change_record_v2 = {
 	.name = "PARTITION_CHANGE_RECORD", .type = 5, .version = 2, .control = false, .flexible = true,
 	.first_release = RELEASE_3_8_1, .last_release = NEWEST,
-	.count = COUNT(partition_change_record_v2_fields), .fields = partition_change_record_v2_fields,
+	.count = 11, .fields = partition_change_record_v2_fields,
 	.older = &partition_change_record_v2_until_3_7_2,
 };
 
@@ -465,7 +343,7 @@ static const struct kmeta_schema_field access_control_record_v0_fields[] = {
 static const struct kmeta_schema access_control_record_v0 = {
 	.name = "ACCESS_CONTROL_RECORD", .type = 6, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_2_8_2, .last_release = RELEASE_3_4_1,
-	.count = COUNT(access_control_record_v0_fields), .fields = access_control_record_v0_fields,
+	.count = 7, .fields = access_control_record_v0_fields,
 };
 
 static const struct kmeta_schema *const access_control_record_versions[] = {
@@ -480,13 +358,13 @@ static const struct kmeta_schema_field fence_broker_record_v0_until_2_8_2_fields
 static const struct kmeta_schema fence_broker_record_v0_until_2_8_2 = {
 	.name = "FENCE_BROKER_RECORD", .type = 7, .version = 0, .control = false, .flexible = false,
 	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(fence_broker_record_v0_until_2_8_2_fields), .fields = fence_broker_record_v0_until_2_8_2_fields,
+	.count = 2, .fields = fence_broker_record_v0_until_2_8_2_fields,
 };
 
 static const struct kmeta_schema fence_broker_record_v0 = {
 	.name = "FENCE_BROKER_RECORD", .type = 7, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(fence_broker_record_v0_until_2_8_2_fields), .fields = fence_broker_record_v0_until_2_8_2_fields,
+	.count = 2, .fields = fence_broker_record_v0_until_2_8_2_fields,
 	.older = &fence_broker_record_v0_until_2_8_2,
 };
 
@@ -502,13 +380,13 @@ static const struct kmeta_schema_field unfence_broker_record_v0_until_2_8_2_fiel
 static const struct kmeta_schema unfence_broker_record_v0_until_2_8_2 = {
 	.name = "UNFENCE_BROKER_RECORD", .type = 8, .version = 0, .control = false, .flexible = false,
 	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(unfence_broker_record_v0_until_2_8_2_fields), .fields = unfence_broker_record_v0_until_2_8_2_fields,
+	.count = 2, .fields = unfence_broker_record_v0_until_2_8_2_fields,
 };
 
 static const struct kmeta_schema unfence_broker_record_v0 = {
 	.name = "UNFENCE_BROKER_RECORD", .type = 8, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(unfence_broker_record_v0_until_2_8_2_fields), .fields = unfence_broker_record_v0_until_2_8_2_fields,
+	.count = 2, .fields = unfence_broker_record_v0_until_2_8_2_fields,
 	.older = &unfence_broker_record_v0_until_2_8_2,
 };
 
@@ -523,13 +401,13 @@ static const struct kmeta_schema_field remove_topic_record_v0_until_2_8_2_fields
 static const struct kmeta_schema remove_topic_record_v0_until_2_8_2 = {
 	.name = "REMOVE_TOPIC_RECORD", .type = 9, .version = 0, .control = false, .flexible = false,
 	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(remove_topic_record_v0_until_2_8_2_fields), .fields = remove_topic_record_v0_until_2_8_2_fields,
+	.count = 1, .fields = remove_topic_record_v0_until_2_8_2_fields,
 };
 
 static const struct kmeta_schema remove_topic_record_v0 = {
 	.name = "REMOVE_TOPIC_RECORD", .type = 9, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(remove_topic_record_v0_until_2_8_2_fields), .fields = remove_topic_record_v0_until_2_8_2_fields,
+	.count = 1, .fields = remove_topic_record_v0_until_2_8_2_fields,
 	.older = &remove_topic_record_v0_until_2_8_2,
 };
 
@@ -546,19 +424,6 @@ static const struct kmeta_schema_field delegation_token_record_v0_until_2_8_2_fi
 	FIELD("tokenId",             .kind = KMETA_STRING, .depth = 0, .span = 1, .role = KMETA_ROLE_SECRET),
 };
 
-static const struct kmeta_schema delegation_token_record_v0_until_2_8_2 = {
-	.name = "DELEGATION_TOKEN_RECORD", .type = 10, .version = 0, .control = false, .flexible = false,
-	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(delegation_token_record_v0_until_2_8_2_fields), .fields = delegation_token_record_v0_until_2_8_2_fields,
-};
-
-static const struct kmeta_schema delegation_token_record_v0_until_3_5_2 = {
-	.name = "DELEGATION_TOKEN_RECORD", .type = 10, .version = 0, .control = false, .flexible = true,
-	.first_release = RELEASE_3_0_2, .last_release = RELEASE_3_5_2,
-	.count = COUNT(delegation_token_record_v0_until_2_8_2_fields), .fields = delegation_token_record_v0_until_2_8_2_fields,
-	.older = &delegation_token_record_v0_until_2_8_2,
-};
-
 static const struct kmeta_schema_field delegation_token_record_v0_fields[] = {
 	FIELD("owner",               .kind = KMETA_STRING, .depth = 0, .span = 1),
 	FIELD("requester",           .kind = KMETA_STRING, .depth = 0, .span = 1),
@@ -569,10 +434,23 @@ static const struct kmeta_schema_field delegation_token_record_v0_fields[] = {
 	FIELD("tokenId",             .kind = KMETA_STRING, .depth = 0, .span = 1, .role = KMETA_ROLE_SECRET),
 };
 
+static const struct kmeta_schema delegation_token_record_v0_until_2_8_2 = {
+	.name = "DELEGATION_TOKEN_RECORD", .type = 10, .version = 0, .control = false, .flexible = false,
+	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
+	.count = 6, .fields = delegation_token_record_v0_until_2_8_2_fields,
+};
+
+static const struct kmeta_schema delegation_token_record_v0_until_3_5_2 = {
+	.name = "DELEGATION_TOKEN_RECORD", .type = 10, .version = 0, .control = false, .flexible = true,
+	.first_release = RELEASE_3_0_2, .last_release = RELEASE_3_5_2,
+	.count = 6, .fields = delegation_token_record_v0_until_2_8_2_fields,
+	.older = &delegation_token_record_v0_until_2_8_2,
+};
+
 static const struct kmeta_schema delegation_token_record_v0 = {
 	.name = "DELEGATION_TOKEN_RECORD", .type = 10, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_6_2, .last_release = NEWEST,
-	.count = COUNT(delegation_token_record_v0_fields), .fields = delegation_token_record_v0_fields,
+	.count = 7, .fields = delegation_token_record_v0_fields,
 	.older = &delegation_token_record_v0_until_3_5_2,
 };
 
@@ -589,19 +467,6 @@ static const struct kmeta_schema_field user_scram_credential_record_v0_until_2_8
 	FIELD("iterations",      .kind = KMETA_INT32,  .depth = 1, .span = 1),
 };
 
-static const struct kmeta_schema user_scram_credential_record_v0_until_2_8_2 = {
-	.name = "USER_SCRAM_CREDENTIAL_RECORD", .type = 11, .version = 0, .control = false, .flexible = false,
-	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(user_scram_credential_record_v0_until_2_8_2_fields), .fields = user_scram_credential_record_v0_until_2_8_2_fields,
-};
-
-static const struct kmeta_schema user_scram_credential_record_v0_until_3_4_1 = {
-	.name = "USER_SCRAM_CREDENTIAL_RECORD", .type = 11, .version = 0, .control = false, .flexible = true,
-	.first_release = RELEASE_3_0_2, .last_release = RELEASE_3_4_1,
-	.count = COUNT(user_scram_credential_record_v0_until_2_8_2_fields), .fields = user_scram_credential_record_v0_until_2_8_2_fields,
-	.older = &user_scram_credential_record_v0_until_2_8_2,
-};
-
 static const struct kmeta_schema_field user_scram_credential_record_v0_fields[] = {
 	FIELD("name",       .kind = KMETA_STRING, .depth = 0, .span = 1),
 	FIELD("mechanism",  .kind = KMETA_INT8,   .depth = 0, .span = 1),
@@ -611,10 +476,23 @@ static const struct kmeta_schema_field user_scram_credential_record_v0_fields[] 
 	FIELD("iterations", .kind = KMETA_INT32,  .depth = 0, .span = 1),
 };
 
+static const struct kmeta_schema user_scram_credential_record_v0_until_2_8_2 = {
+	.name = "USER_SCRAM_CREDENTIAL_RECORD", .type = 11, .version = 0, .control = false, .flexible = false,
+	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
+	.count = 6, .fields = user_scram_credential_record_v0_until_2_8_2_fields,
+};
+
+static const struct kmeta_schema user_scram_credential_record_v0_until_3_4_1 = {
+	.name = "USER_SCRAM_CREDENTIAL_RECORD", .type = 11, .version = 0, .control = false, .flexible = true,
+	.first_release = RELEASE_3_0_2, .last_release = RELEASE_3_4_1,
+	.count = 6, .fields = user_scram_credential_record_v0_until_2_8_2_fields,
+	.older = &user_scram_credential_record_v0_until_2_8_2,
+};
+
 static const struct kmeta_schema user_scram_credential_record_v0 = {
 	.name = "USER_SCRAM_CREDENTIAL_RECORD", .type = 11, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_5_2, .last_release = NEWEST,
-	.count = COUNT(user_scram_credential_record_v0_fields), .fields = user_scram_credential_record_v0_fields,
+	.count = 6, .fields = user_scram_credential_record_v0_fields,
 	.older = &user_scram_credential_record_v0_until_3_4_1,
 };
 
@@ -628,28 +506,28 @@ static const struct kmeta_schema_field feature_level_record_v0_until_2_8_2_field
 	FIELD("maxFeatureLevel", .kind = KMETA_INT16,  .depth = 0, .span = 1),
 };
 
-static const struct kmeta_schema feature_level_record_v0_until_2_8_2 = {
-	.name = "FEATURE_LEVEL_RECORD", .type = 12, .version = 0, .control = false, .flexible = false,
-	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(feature_level_record_v0_until_2_8_2_fields), .fields = feature_level_record_v0_until_2_8_2_fields,
-};
-
-static const struct kmeta_schema feature_level_record_v0_until_3_2_3 = {
-	.name = "FEATURE_LEVEL_RECORD", .type = 12, .version = 0, .control = false, .flexible = true,
-	.first_release = RELEASE_3_0_2, .last_release = RELEASE_3_2_3,
-	.count = COUNT(feature_level_record_v0_until_2_8_2_fields), .fields = feature_level_record_v0_until_2_8_2_fields,
-	.older = &feature_level_record_v0_until_2_8_2,
-};
-
 static const struct kmeta_schema_field feature_level_record_v0_fields[] = {
 	FIELD("name",         .kind = KMETA_STRING, .depth = 0, .span = 1),
 	FIELD("featureLevel", .kind = KMETA_INT16,  .depth = 0, .span = 1),
 };
 
+static const struct kmeta_schema feature_level_record_v0_until_2_8_2 = {
+	.name = "FEATURE_LEVEL_RECORD", .type = 12, .version = 0, .control = false, .flexible = false,
+	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
+	.count = 3, .fields = feature_level_record_v0_until_2_8_2_fields,
+};
+
+static const struct kmeta_schema feature_level_record_v0_until_3_2_3 = {
+	.name = "FEATURE_LEVEL_RECORD", .type = 12, .version = 0, .control = false, .flexible = true,
+	.first_release = RELEASE_3_0_2, .last_release = RELEASE_3_2_3,
+	.count = 3, .fields = feature_level_record_v0_until_2_8_2_fields,
+	.older = &feature_level_record_v0_until_2_8_2,
+};
+
 static const struct kmeta_schema feature_level_record_v0 = {
 	.name = "FEATURE_LEVEL_RECORD", .type = 12, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_3_2, .last_release = NEWEST,
-	.count = COUNT(feature_level_record_v0_fields), .fields = feature_level_record_v0_fields,
+	.count = 2, .fields = feature_level_record_v0_fields,
 	.older = &feature_level_record_v0_until_3_2_3,
 };
 
@@ -669,13 +547,13 @@ static const struct kmeta_schema_field quota_record_v0_until_2_8_2_fields[] = {
 static const struct kmeta_schema quota_record_v0_until_2_8_2 = {
 	.name = "QUOTA_RECORD", .type = 14, .version = 0, .control = false, .flexible = false,
 	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(quota_record_v0_until_2_8_2_fields), .fields = quota_record_v0_until_2_8_2_fields,
+	.count = 6, .fields = quota_record_v0_until_2_8_2_fields,
 };
 
 static const struct kmeta_schema client_quota_record_v0 = {
 	.name = "CLIENT_QUOTA_RECORD", .type = 14, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(quota_record_v0_until_2_8_2_fields), .fields = quota_record_v0_until_2_8_2_fields,
+	.count = 6, .fields = quota_record_v0_until_2_8_2_fields,
 	.older = &quota_record_v0_until_2_8_2,
 };
 
@@ -689,22 +567,22 @@ static const struct kmeta_schema_field producer_ids_record_v0_until_3_1_2_fields
 	FIELD("producerIdsEnd", .kind = KMETA_INT64, .depth = 0, .span = 1),
 };
 
-static const struct kmeta_schema producer_ids_record_v0_until_3_1_2 = {
-	.name = "PRODUCER_IDS_RECORD", .type = 15, .version = 0, .control = false, .flexible = true,
-	.first_release = RELEASE_3_0_2, .last_release = RELEASE_3_1_2,
-	.count = COUNT(producer_ids_record_v0_until_3_1_2_fields), .fields = producer_ids_record_v0_until_3_1_2_fields,
-};
-
 static const struct kmeta_schema_field producer_ids_record_v0_fields[] = {
 	FIELD("brokerId",       .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
 	FIELD("brokerEpoch",    .kind = KMETA_INT64, .depth = 0, .span = 1),
 	FIELD("nextProducerId", .kind = KMETA_INT64, .depth = 0, .span = 1),
 };
 
+static const struct kmeta_schema producer_ids_record_v0_until_3_1_2 = {
+	.name = "PRODUCER_IDS_RECORD", .type = 15, .version = 0, .control = false, .flexible = true,
+	.first_release = RELEASE_3_0_2, .last_release = RELEASE_3_1_2,
+	.count = 3, .fields = producer_ids_record_v0_until_3_1_2_fields,
+};
+
 static const struct kmeta_schema producer_ids_record_v0 = {
 	.name = "PRODUCER_IDS_RECORD", .type = 15, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_2_3, .last_release = NEWEST,
-	.count = COUNT(producer_ids_record_v0_fields), .fields = producer_ids_record_v0_fields,
+	.count = 3, .fields = producer_ids_record_v0_fields,
 	.older = &producer_ids_record_v0_until_3_1_2,
 };
 
@@ -719,50 +597,11 @@ static const struct kmeta_schema_field remove_feature_level_record_v0_fields[] =
 static const struct kmeta_schema remove_feature_level_record_v0 = {
 	.name = "REMOVE_FEATURE_LEVEL_RECORD", .type = 16, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = RELEASE_3_2_3,
-	.count = COUNT(remove_feature_level_record_v0_fields), .fields = remove_feature_level_record_v0_fields,
+	.count = 1, .fields = remove_feature_level_record_v0_fields,
 };
 
 static const struct kmeta_schema *const remove_feature_level_record_versions[] = {
 	&remove_feature_level_record_v0
-};
-
-static const struct kmeta_schema_field broker_registration_change_record_v0_fields[] = {
-	FIELD("brokerId",    .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
-	FIELD("brokerEpoch", .kind = KMETA_INT64, .depth = 0, .span = 1),
-	FIELD("fenced",      .kind = KMETA_INT8,  .depth = 0, .span = 1,                            .flags = KMETA_FIELD_TAGGED, .tag = 0),
-};
-
-static const struct kmeta_schema broker_registration_change_record_v0 = {
-	.name = "BROKER_REGISTRATION_CHANGE_RECORD", .type = 17, .version = 0, .control = false, .flexible = true,
-	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(broker_registration_change_record_v0_fields), .fields = broker_registration_change_record_v0_fields,
-};
-
-static const struct kmeta_schema_field broker_registration_change_record_v1_fields[] = {
-	FIELD("brokerId",             .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
-	FIELD("brokerEpoch",          .kind = KMETA_INT64, .depth = 0, .span = 1),
-	FIELD("fenced",               .kind = KMETA_INT8,  .depth = 0, .span = 1,                            .flags = KMETA_FIELD_TAGGED, .tag = 0),
-	FIELD("inControlledShutdown", .kind = KMETA_INT8,  .depth = 0, .span = 1,                            .flags = KMETA_FIELD_TAGGED, .tag = 1),
-};
-
-static const struct kmeta_schema broker_registration_change_record_v1 = {
-	.name = "BROKER_REGISTRATION_CHANGE_RECORD", .type = 17, .version = 1, .control = false, .flexible = true,
-	.first_release = RELEASE_3_3_2, .last_release = NEWEST,
-	.count = COUNT(broker_registration_change_record_v1_fields), .fields = broker_registration_change_record_v1_fields,
-};
-
-static const struct kmeta_schema_field broker_registration_change_record_v2_fields[] = {
-	FIELD("brokerId",             .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
-	FIELD("brokerEpoch",          .kind = KMETA_INT64, .depth = 0, .span = 1),
-	FIELD("fenced",               .kind = KMETA_INT8,  .depth = 0, .span = 1,                            .flags = KMETA_FIELD_TAGGED,                     .tag = 0),
-	FIELD("inControlledShutdown", .kind = KMETA_INT8,  .depth = 0, .span = 1,                            .flags = KMETA_FIELD_TAGGED,                     .tag = 1),
-	FIELD("logDirs",              .kind = KMETA_UUID,  .depth = 0, .span = 1,                            .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_TAGGED, .tag = 2),
-};
-
-static const struct kmeta_schema broker_registration_change_record_v2 = {
-	.name = "BROKER_REGISTRATION_CHANGE_RECORD", .type = 17, .version = 2, .control = false, .flexible = true,
-	.first_release = RELEASE_3_7_2, .last_release = NEWEST,
-	.count = COUNT(broker_registration_change_record_v2_fields), .fields = broker_registration_change_record_v2_fields,
 };
 
 static const struct kmeta_schema_field broker_registration_change_record_v3_fields[] = {
@@ -774,10 +613,28 @@ static const struct kmeta_schema_field broker_registration_change_record_v3_fiel
 	FIELD("cordonedLogDirs",      .kind = KMETA_UUID,  .depth = 0, .span = 1,                            .flags = KMETA_FIELD_ARRAY | KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 3),
 };
 
+static const struct kmeta_schema broker_registration_change_record_v0 = {
+	.name = "BROKER_REGISTRATION_CHANGE_RECORD", .type = 17, .version = 0, .control = false, .flexible = true,
+	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
+	.count = 3, .fields = broker_registration_change_record_v3_fields,
+};
+
+static const struct kmeta_schema broker_registration_change_record_v1 = {
+	.name = "BROKER_REGISTRATION_CHANGE_RECORD", .type = 17, .version = 1, .control = false, .flexible = true,
+	.first_release = RELEASE_3_3_2, .last_release = NEWEST,
+	.count = 4, .fields = broker_registration_change_record_v3_fields,
+};
+
+static const struct kmeta_schema broker_registration_change_record_v2 = {
+	.name = "BROKER_REGISTRATION_CHANGE_RECORD", .type = 17, .version = 2, .control = false, .flexible = true,
+	.first_release = RELEASE_3_7_2, .last_release = NEWEST,
+	.count = 5, .fields = broker_registration_change_record_v3_fields,
+};
+
 static const struct kmeta_schema broker_registration_change_record_v3 = {
 	.name = "BROKER_REGISTRATION_CHANGE_RECORD", .type = 17, .version = 3, .control = false, .flexible = true,
 	.first_release = RELEASE_4_3_1, .last_release = NEWEST,
-	.count = COUNT(broker_registration_change_record_v3_fields), .fields = broker_registration_change_record_v3_fields,
+	.count = 6, .fields = broker_registration_change_record_v3_fields,
 };
 
 static const struct kmeta_schema *const broker_registration_change_record_versions[] = {
@@ -799,7 +656,7 @@ static const struct kmeta_schema_field access_control_entry_record_v0_fields[] =
 static const struct kmeta_schema access_control_entry_record_v0 = {
 	.name = "ACCESS_CONTROL_ENTRY_RECORD", .type = 18, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_2_3, .last_release = NEWEST,
-	.count = COUNT(access_control_entry_record_v0_fields), .fields = access_control_entry_record_v0_fields,
+	.count = 8, .fields = access_control_entry_record_v0_fields,
 };
 
 static const struct kmeta_schema *const access_control_entry_record_versions[] = {
@@ -813,7 +670,7 @@ static const struct kmeta_schema_field remove_access_control_entry_record_v0_fie
 static const struct kmeta_schema remove_access_control_entry_record_v0 = {
 	.name = "REMOVE_ACCESS_CONTROL_ENTRY_RECORD", .type = 19, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_2_3, .last_release = NEWEST,
-	.count = COUNT(remove_access_control_entry_record_v0_fields), .fields = remove_access_control_entry_record_v0_fields,
+	.count = 1, .fields = remove_access_control_entry_record_v0_fields,
 };
 
 static const struct kmeta_schema *const remove_access_control_entry_record_versions[] = {
@@ -836,7 +693,7 @@ static const struct kmeta_schema_field zk_migration_state_record_v0_fields[] = {
 static const struct kmeta_schema zk_migration_state_record_v0 = {
 	.name = "ZK_MIGRATION_STATE_RECORD", .type = 21, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_4_1, .last_release = NEWEST,
-	.count = COUNT(zk_migration_state_record_v0_fields), .fields = zk_migration_state_record_v0_fields,
+	.count = 1, .fields = zk_migration_state_record_v0_fields,
 };
 
 static const struct kmeta_schema *const zk_migration_state_record_versions[] = {
@@ -851,7 +708,7 @@ static const struct kmeta_schema_field remove_user_scram_credential_record_v0_fi
 static const struct kmeta_schema remove_user_scram_credential_record_v0 = {
 	.name = "REMOVE_USER_SCRAM_CREDENTIAL_RECORD", .type = 22, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_5_2, .last_release = NEWEST,
-	.count = COUNT(remove_user_scram_credential_record_v0_fields), .fields = remove_user_scram_credential_record_v0_fields,
+	.count = 2, .fields = remove_user_scram_credential_record_v0_fields,
 };
 
 static const struct kmeta_schema *const remove_user_scram_credential_record_versions[] = {
@@ -865,7 +722,7 @@ static const struct kmeta_schema_field begin_transaction_record_v0_fields[] = {
 static const struct kmeta_schema begin_transaction_record_v0 = {
 	.name = "BEGIN_TRANSACTION_RECORD", .type = 23, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_6_2, .last_release = NEWEST,
-	.count = COUNT(begin_transaction_record_v0_fields), .fields = begin_transaction_record_v0_fields,
+	.count = 1, .fields = begin_transaction_record_v0_fields,
 };
 
 static const struct kmeta_schema *const begin_transaction_record_versions[] = {
@@ -888,7 +745,7 @@ static const struct kmeta_schema_field abort_transaction_record_v0_fields[] = {
 static const struct kmeta_schema abort_transaction_record_v0 = {
 	.name = "ABORT_TRANSACTION_RECORD", .type = 25, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_6_2, .last_release = NEWEST,
-	.count = COUNT(abort_transaction_record_v0_fields), .fields = abort_transaction_record_v0_fields,
+	.count = 1, .fields = abort_transaction_record_v0_fields,
 };
 
 static const struct kmeta_schema *const abort_transaction_record_versions[] = {
@@ -902,7 +759,7 @@ static const struct kmeta_schema_field remove_delegation_token_record_v0_fields[
 static const struct kmeta_schema remove_delegation_token_record_v0 = {
 	.name = "REMOVE_DELEGATION_TOKEN_RECORD", .type = 26, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_6_2, .last_release = NEWEST,
-	.count = COUNT(remove_delegation_token_record_v0_fields), .fields = remove_delegation_token_record_v0_fields,
+	.count = 1, .fields = remove_delegation_token_record_v0_fields,
 };
 
 static const struct kmeta_schema *const remove_delegation_token_record_versions[] = {
@@ -927,7 +784,7 @@ static const struct kmeta_schema_field register_controller_record_v0_fields[] = 
 static const struct kmeta_schema register_controller_record_v0 = {
 	.name = "REGISTER_CONTROLLER_RECORD", .type = 27, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_7_2, .last_release = NEWEST,
-	.count = COUNT(register_controller_record_v0_fields), .fields = register_controller_record_v0_fields,
+	.count = 12, .fields = register_controller_record_v0_fields,
 };
 
 static const struct kmeta_schema *const register_controller_record_versions[] = {
@@ -941,7 +798,7 @@ static const struct kmeta_schema_field clear_elr_record_v0_fields[] = {
 static const struct kmeta_schema clear_elr_record_v0 = {
 	.name = "CLEAR_ELR_RECORD", .type = 28, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_4_0_2, .last_release = NEWEST,
-	.count = COUNT(clear_elr_record_v0_fields), .fields = clear_elr_record_v0_fields,
+	.count = 1, .fields = clear_elr_record_v0_fields,
 };
 
 static const struct kmeta_schema *const clear_elr_record_versions[] = {
@@ -955,7 +812,7 @@ static const struct kmeta_schema_field unregister_controller_record_v0_fields[] 
 static const struct kmeta_schema unregister_controller_record_v0 = {
 	.name = "UNREGISTER_CONTROLLER_RECORD", .type = 29, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_4_4_0, .last_release = NEWEST,
-	.count = COUNT(unregister_controller_record_v0_fields), .fields = unregister_controller_record_v0_fields,
+	.count = 1, .fields = unregister_controller_record_v0_fields,
 };
 
 static const struct kmeta_schema *const unregister_controller_record_versions[] = {
@@ -969,7 +826,7 @@ static const struct kmeta_schema_field control_abort_v0_fields[] = {
 static const struct kmeta_schema control_abort_v0 = {
 	.name = "ABORT", .type = 0, .version = 0, .control = true, .flexible = false,
 	.first_release = RELEASE_4_1_2, .last_release = NEWEST,
-	.count = COUNT(control_abort_v0_fields), .fields = control_abort_v0_fields,
+	.count = 1, .fields = control_abort_v0_fields,
 };
 
 static const struct kmeta_schema *const control_abort_versions[] = {
@@ -983,7 +840,7 @@ static const struct kmeta_schema_field control_commit_v0_fields[] = {
 static const struct kmeta_schema control_commit_v0 = {
 	.name = "COMMIT", .type = 1, .version = 0, .control = true, .flexible = false,
 	.first_release = RELEASE_4_1_2, .last_release = NEWEST,
-	.count = COUNT(control_commit_v0_fields), .fields = control_commit_v0_fields,
+	.count = 1, .fields = control_commit_v0_fields,
 };
 
 static const struct kmeta_schema *const control_commit_versions[] = {
@@ -999,12 +856,6 @@ static const struct kmeta_schema_field control_leader_change_v0_fields[] = {
 	FIELD("voterId",        .kind = KMETA_INT32,  .depth = 1, .span = 1),
 };
 
-static const struct kmeta_schema control_leader_change_v0 = {
-	.name = "LEADER_CHANGE", .type = 2, .version = 0, .control = true, .flexible = true,
-	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(control_leader_change_v0_fields), .fields = control_leader_change_v0_fields,
-};
-
 static const struct kmeta_schema_field control_leader_change_v1_fields[] = {
 	FIELD("version",          .kind = KMETA_INT16,  .depth = 0, .span = 1),
 	FIELD("leaderId",         .kind = KMETA_INT32,  .depth = 0, .span = 1),
@@ -1016,10 +867,16 @@ static const struct kmeta_schema_field control_leader_change_v1_fields[] = {
 	FIELD("voterDirectoryId", .kind = KMETA_UUID,   .depth = 1, .span = 1),
 };
 
+static const struct kmeta_schema control_leader_change_v0 = {
+	.name = "LEADER_CHANGE", .type = 2, .version = 0, .control = true, .flexible = true,
+	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
+	.count = 6, .fields = control_leader_change_v0_fields,
+};
+
 static const struct kmeta_schema control_leader_change_v1 = {
 	.name = "LEADER_CHANGE", .type = 2, .version = 1, .control = true, .flexible = true,
 	.first_release = RELEASE_3_9_2, .last_release = NEWEST,
-	.count = COUNT(control_leader_change_v1_fields), .fields = control_leader_change_v1_fields,
+	.count = 8, .fields = control_leader_change_v1_fields,
 };
 
 static const struct kmeta_schema *const control_leader_change_versions[] = {
@@ -1034,21 +891,21 @@ static const struct kmeta_schema_field control_leader_change_v0_until_2_8_2_fiel
 	FIELD("voterId",        .kind = KMETA_INT32,  .depth = 1, .span = 1),
 };
 
-static const struct kmeta_schema control_leader_change_v0_until_2_8_2 = {
-	.name = "LEADER_CHANGE", .type = 3, .version = 0, .control = true, .flexible = true,
-	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
-	.count = COUNT(control_leader_change_v0_until_2_8_2_fields), .fields = control_leader_change_v0_until_2_8_2_fields,
-};
-
 static const struct kmeta_schema_field control_snapshot_header_v0_fields[] = {
 	FIELD("version",                   .kind = KMETA_INT16, .depth = 0, .span = 1),
 	FIELD("lastContainedLogTimestamp", .kind = KMETA_INT64, .depth = 0, .span = 1),
 };
 
+static const struct kmeta_schema control_leader_change_v0_until_2_8_2 = {
+	.name = "LEADER_CHANGE", .type = 3, .version = 0, .control = true, .flexible = true,
+	.first_release = RELEASE_2_8_2, .last_release = RELEASE_2_8_2,
+	.count = 5, .fields = control_leader_change_v0_until_2_8_2_fields,
+};
+
 static const struct kmeta_schema control_snapshot_header_v0 = {
 	.name = "SNAPSHOT_HEADER", .type = 3, .version = 0, .control = true, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(control_snapshot_header_v0_fields), .fields = control_snapshot_header_v0_fields,
+	.count = 2, .fields = control_snapshot_header_v0_fields,
 	.older = &control_leader_change_v0_until_2_8_2,
 };
 
@@ -1063,7 +920,7 @@ static const struct kmeta_schema_field control_snapshot_footer_v0_fields[] = {
 static const struct kmeta_schema control_snapshot_footer_v0 = {
 	.name = "SNAPSHOT_FOOTER", .type = 4, .version = 0, .control = true, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
-	.count = COUNT(control_snapshot_footer_v0_fields), .fields = control_snapshot_footer_v0_fields,
+	.count = 1, .fields = control_snapshot_footer_v0_fields,
 };
 
 static const struct kmeta_schema *const control_snapshot_footer_versions[] = {
@@ -1078,7 +935,7 @@ static const struct kmeta_schema_field control_kraft_version_v0_fields[] = {
 static const struct kmeta_schema control_kraft_version_v0 = {
 	.name = "KRAFT_VERSION", .type = 5, .version = 0, .control = true, .flexible = true,
 	.first_release = RELEASE_3_8_1, .last_release = NEWEST,
-	.count = COUNT(control_kraft_version_v0_fields), .fields = control_kraft_version_v0_fields,
+	.count = 2, .fields = control_kraft_version_v0_fields,
 };
 
 static const struct kmeta_schema *const control_kraft_version_versions[] = {
@@ -1102,7 +959,7 @@ static const struct kmeta_schema_field control_kraft_voters_v0_fields[] = {
 static const struct kmeta_schema control_kraft_voters_v0 = {
 	.name = "KRAFT_VOTERS", .type = 6, .version = 0, .control = true, .flexible = true,
 	.first_release = RELEASE_3_8_1, .last_release = NEWEST,
-	.count = COUNT(control_kraft_voters_v0_fields), .fields = control_kraft_voters_v0_fields,
+	.count = 11, .fields = control_kraft_voters_v0_fields,
 };
 
 static const struct kmeta_schema *const control_kraft_voters_versions[] = {
