@@ -20,7 +20,7 @@ enum kmeta_record_type {
 	/* a partition was created, or a snapshot holds it: all of its fields */
 	KMETA_PARTITION_RECORD = 3,
 
-	/* a setting of a topic, a broker, a group or clients; null removes it */
+	/* a config of a topic, a broker, a group or clients; null removes it */
 	KMETA_CONFIG_RECORD = 4,
 
 	/* leader, ISR or replicas of a partition changed; only what changed */
@@ -35,7 +35,7 @@ enum kmeta_record_type {
 	/* a broker caught up; replaced in 3.3 */
 	KMETA_UNFENCE_BROKER_RECORD = 8,
 
-	/* a topic was deleted, with its partitions and settings */
+	/* a topic was deleted, with its partitions and configs */
 	KMETA_REMOVE_TOPIC_RECORD = 9,
 
 	/* a delegation token was issued or renewed */
@@ -50,7 +50,7 @@ enum kmeta_record_type {
 	/* a quota of a user, a client id or an ip was set or removed */
 	KMETA_CLIENT_QUOTA_RECORD = 14,
 
-	/* a broker took a block of producer ids */
+	/* a broker was allocated a block of producer ids */
 	KMETA_PRODUCER_IDS_RECORD = 15,
 
 	/* a feature was removed */
@@ -68,7 +68,7 @@ enum kmeta_record_type {
 	/* the active controller is alive; it changes nothing */
 	KMETA_NO_OP_RECORD = 20,
 
-	/* the migration from ZooKeeper went a step further */
+	/* the migration from ZooKeeper changed state */
 	KMETA_ZK_MIGRATION_STATE_RECORD = 21,
 
 	/* a user's SCRAM credential was removed */
@@ -107,10 +107,10 @@ enum kmeta_control_type {
 	/* a controller won an election: the first record of its epoch */
 	KMETA_CONTROL_LEADER_CHANGE = 2,
 
-	/* the first record of a checkpoint */
+	/* the first record of a snapshot */
 	KMETA_CONTROL_SNAPSHOT_HEADER = 3,
 
-	/* the last record of a checkpoint: without it the checkpoint is not whole */
+	/* the last record of a snapshot: without it the snapshot is incomplete */
 	KMETA_CONTROL_SNAPSHOT_FOOTER = 4,
 
 	/* the version of the quorum protocol; 1 allows voters to change (KIP-853) */

@@ -53,8 +53,7 @@ static bool take_java_double(struct kmeta_bytes text, double *number)
 	return digits > 0;
 }
 
-static bool is_out_of_range(const struct server_setting *s, double number,
-                            struct config_fault *fault)
+static bool is_out_of_range(const struct setting_rule *s, double number, struct config_fault *fault)
 {
 	if (number == 0 && s->flags & SETTING_NOT_ZERO)
 		return REFUSE(fault, "is 0: use a value from 1 to %.15g, or -1", s->most);
@@ -65,7 +64,7 @@ static bool is_out_of_range(const struct server_setting *s, double number,
 	                               s->least, s->most);
 }
 
-static bool is_bad_integer(const struct server_setting *s, struct kmeta_bytes value,
+static bool is_bad_integer(const struct setting_rule *s, struct kmeta_bytes value,
                            struct config_fault *fault)
 {
 	const int64_t most = s->type == SETTING_SHORT ? INT16_MAX
@@ -94,7 +93,7 @@ static bool is_among_words(struct kmeta_bytes word, struct kmeta_bytes list, boo
 	return false;
 }
 
-static bool is_bad_word(const struct server_setting *s, struct kmeta_bytes word,
+static bool is_bad_word(const struct setting_rule *s, struct kmeta_bytes word,
                         struct config_fault *fault)
 {
 	return s->words && !is_among_words(word, bytes_of(s->words), s->flags & SETTING_ANY_CASE) &&
@@ -116,7 +115,7 @@ bool config_has_gap(struct kmeta_bytes list, bool also_at_end, struct config_fau
 	return has_gap && REFUSE(fault, "has an empty item: remove the extra comma");
 }
 
-static bool is_bad_list(const struct server_setting *s, struct kmeta_bytes list,
+static bool is_bad_list(const struct setting_rule *s, struct kmeta_bytes list,
                         struct config_fault *fault)
 {
 	if (s->flags & SETTING_NO_GAPS && config_has_gap(list, true, fault))
@@ -134,7 +133,7 @@ static bool is_bad_class(struct kmeta_bytes name, struct config_fault *fault)
 	       REFUSE(fault, "is %s: use a class name", config_shown(name).at);
 }
 
-bool config_refuses_value(const struct server_setting *s, struct kmeta_bytes value,
+bool config_refuses_value(const struct setting_rule *s, struct kmeta_bytes value,
                           struct config_fault *fault)
 {
 	double number;
@@ -170,7 +169,7 @@ bool config_refuses_value(const struct server_setting *s, struct kmeta_bytes val
 bool config_is_ignored(int release, struct kmeta_bytes name, struct kmeta_bytes value,
                        struct config_fault *fault)
 {
-	const struct server_setting *s = release_server_setting(release, name);
+	const struct setting_rule *s = release_server_setting(release, name);
 	char text[256];
 
 	if (!s)

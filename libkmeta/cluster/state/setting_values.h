@@ -22,7 +22,7 @@ struct config_fault {
 bool config_has_gap(struct kmeta_bytes list, bool also_at_end, struct config_fault *fault);
 
 /* True if Kafka refuses the value, which is trimmed and has a NUL after it. The fault says why. */
-bool config_refuses_value(const struct server_setting *s, struct kmeta_bytes value,
+bool config_refuses_value(const struct setting_rule *s, struct kmeta_bytes value,
                           struct config_fault *fault);
 
 /* True if a broker ignores this dynamic config, which a controller stores unchecked. */

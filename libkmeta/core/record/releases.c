@@ -127,13 +127,21 @@ const char *release_default(int release, int64_t resource, const char *name)
 	return NULL;
 }
 
-const struct server_setting *release_server_setting(int release, struct kmeta_bytes name)
+const struct setting_rule *release_server_setting(int release, struct kmeta_bytes name)
 {
-	for (const struct server_setting *s = server_setting_find(name);
-	     s && s < server_settings + server_settings_count && bytes_are(name, s->name); s++)
-		if (release >= release_find(s->first) && release <= release_find(s->last))
-			return s;
-	return NULL;
+	const struct setting *s = setting_find(RESOURCE_BROKER, name);
+
+	if (!s || release < KAFKA_3_3 ||
+	    !(releases_named(s->first, s->last) & RELEASE_ONLY(release)))
+		return NULL;
+	for (size_t i = 0; !s->rule && i < server_settings_count; i++) {
+		const struct server_setting *some = &server_settings[i];
+
+		if (!strcmp(some->name, s->name) &&
+		    releases_named(some->first, some->last) & RELEASE_ONLY(release))
+			return some->rule;
+	}
+	return s->rule;
 }
 
 release_set releases_of_setting(int64_t resource, struct kmeta_bytes name)

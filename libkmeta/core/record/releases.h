@@ -72,7 +72,7 @@ release_set releases_named(const char *first, const char *last);
 const char *release_default(int release, int64_t resource, const char *name);
 
 /* NULL: the server.properties of the release has no such setting. */
-const struct server_setting *release_server_setting(int release, struct kmeta_bytes name);
+const struct setting_rule *release_server_setting(int release, struct kmeta_bytes name);
 
 /* The releases that have a setting for this type of resource. */
 release_set releases_of_setting(int64_t resource, struct kmeta_bytes name);

@@ -24,16 +24,6 @@ const struct setting *setting_find(int64_t resource, struct kmeta_bytes name)
 	return NULL;
 }
 
-const struct server_setting *server_setting_find(struct kmeta_bytes name)
-{
-	const size_t i = count_before(&name, server_settings, server_settings_count,
-	                              sizeof(*server_settings), order_by_setting_name);
-
-	return i < server_settings_count && bytes_are(name, server_settings[i].name)
-	               ? &server_settings[i]
-	               : NULL;
-}
-
 const struct setting_synonym *setting_synonym(const char *name, int rank)
 {
 	for (size_t i = 0; i < setting_synonyms_count; i++)

@@ -10,29 +10,6 @@
 #include "core/record/kind.h"
 #include "kmeta/base.h"
 
-/* A setting, the type of resource that has it, and the first and last release with it. */
-struct setting {
-	const char *name;
-	uint8_t resource; /* RESOURCE_TOPIC and so on */
-	const char *first, *last;
-	bool has_constant_default; /* false: see setting_defaults */
-	const char *default_value; /* may be NULL */
-};
-
-/* Sorted by name. Settings of plugins and settings with the prefix of a listener are missing. */
-extern const struct setting settings[];
-extern const size_t settings_count;
-
-/* The values that releases take for a number among the settings of a topic. */
-struct setting_limit {
-	const char *name;
-	double least, most;
-	const char *first, *last;
-};
-
-extern const struct setting_limit setting_limits[];
-extern const size_t setting_limits_count;
-
 enum setting_type {
 	SETTING_BOOLEAN,
 	SETTING_SHORT,
@@ -53,13 +30,32 @@ enum {
 	SETTING_DYNAMIC = 16 /* some release lets the log set it */
 };
 
-/* What releases take for a setting in server.properties (Kafka's ConfigDef), from 3.3 on. */
-struct server_setting {
-	const char *name;
+/* The values that a setting in server.properties takes (Kafka's ConfigDef), from 3.3 on. */
+struct setting_rule {
 	enum setting_type type;
 	unsigned flags;
 	double least, most;
 	const char *words; /* the allowed ones, with commas; NULL: any */
+};
+
+/* A setting, the type of resource that has it, and the first and last release with it. */
+struct setting {
+	const char *name;
+	uint8_t resource; /* RESOURCE_TOPIC and so on */
+	const char *first, *last;
+	bool has_constant_default;       /* false: see setting_defaults */
+	const char *default_value;       /* may be NULL */
+	const struct setting_rule *rule; /* NULL: see server_settings */
+};
+
+/* Sorted by name. Settings of plugins and settings with the prefix of a listener are missing. */
+extern const struct setting settings[];
+extern const size_t settings_count;
+
+/* A rule that holds only in some releases of its setting. */
+struct server_setting {
+	const char *name;
+	const struct setting_rule *rule;
 	const char *first, *last;
 };
 
@@ -67,8 +63,15 @@ struct server_setting {
 extern const struct server_setting server_settings[];
 extern const size_t server_settings_count;
 
-/* Returns the first row with a name. NULL: there is none. */
-const struct server_setting *server_setting_find(struct kmeta_bytes name);
+/* The values that releases take for a number among the settings of a topic. */
+struct setting_limit {
+	const char *name;
+	double least, most;
+	const char *first, *last;
+};
+
+extern const struct setting_limit setting_limits[];
+extern const size_t setting_limits_count;
 
 /* A default that holds only in some releases of its setting. Internal settings have no default. */
 struct setting_default {

@@ -29,16 +29,20 @@ bool config_faults_have(const struct config_faults *faults, const char *setting,
 
 void config_check_values(const struct config_text *text, struct config_faults *faults)
 {
-	for (const struct server_setting *s = server_settings;
-	     s < server_settings + server_settings_count; s++) {
+	for (const struct setting *s = settings; s < settings + settings_count; s++) {
 		const struct config_entry *entry = config_entry(text, s->name);
-		struct config_fault fault = { .setting = s->name };
 
-		if (!entry || config_is_unchecked(entry) ||
-		    !config_refuses_value(s, entry->value, &fault))
+		if (!entry || s->resource != RESOURCE_BROKER || config_is_unchecked(entry))
 			continue;
-		fault.refusing = releases_named(s->first, s->last);
-		config_faults_add(faults, &fault);
+		for (int release = 0; release <= KAFKA_NEWEST; release++) {
+			const struct setting_rule *rule =
+				release_server_setting(release, bytes_of(s->name));
+			struct config_fault fault = { .setting = s->name,
+				                      .refusing = RELEASE_ONLY(release) };
+
+			if (rule && config_refuses_value(rule, entry->value, &fault))
+				config_faults_add(faults, &fault);
+		}
 	}
 }
 
@@ -57,11 +61,12 @@ const char *config_meant(const char *name)
 		if ((uint8_t)*name <= '~')
 			plain[size++] = (char)(*name == '_' || *name == '-' ? '.' : *name);
 	near_begin(&near, plain, size);
-	for (size_t i = 0; i < server_settings_count; i++) {
-		const size_t known = strlen(server_settings[i].name);
+	for (const struct setting *s = settings; s < settings + settings_count; s++) {
+		const size_t known = strlen(s->name);
 
-		if (known + 2 >= size && known <= size + 2)
-			near_add(&near, server_settings[i].name, known);
+		if (known + 2 >= size && known <= size + 2 && s->resource == RESOURCE_BROKER &&
+		    release_server_setting(release_find(s->last), bytes_of(s->name)))
+			near_add(&near, s->name, known);
 	}
 	if (!near.count || near.kept->distance > 1 + (size >= LONG_NAME))
 		return NULL;

@@ -27,14 +27,14 @@ static release_set releases_exiting_at(struct kmeta_bytes name, struct kmeta_byt
 }
 
 /* A topic config has the type of the broker config that it overrides, but its own range. */
-static struct server_setting type_of_topic_config(const struct setting *known)
+static struct setting_rule type_of_topic_config(const struct setting *known)
 {
 	const char *name = known->name;
 	const char *usual = release_default(release_find(known->last), RESOURCE_TOPIC, name);
 	const struct setting_synonym *synonym = setting_synonym(name, 0);
-	const struct server_setting *of_broker =
+	const struct setting_rule *of_broker =
 		synonym ? release_server_setting(KAFKA_NEWEST, bytes_of(synonym->of_broker)) : NULL;
-	struct server_setting type = { name, SETTING_STRING, .least = -INFINITY, .most = INFINITY };
+	struct setting_rule type = { SETTING_STRING, .least = -INFINITY, .most = INFINITY };
 
 	if (of_broker) {
 		type.type = of_broker->type;
@@ -66,7 +66,7 @@ bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
                                 struct kmeta_bytes value, struct config_fault *fault)
 {
 	const struct setting *known = setting_find(RESOURCE_TOPIC, name);
-	struct server_setting type;
+	struct setting_rule type;
 	char text[256];
 	double nearest;
 	const release_set refusing = releases_exiting_at(name, value, &nearest);
