@@ -47,14 +47,13 @@ void cell_put_csv(struct kmeta_buffer *out, const struct table_row *row,
 static void put_settings_json(struct kmeta_buffer *out, const struct table_row *row)
 {
 	const struct entity_table *t = row->table;
-	const struct resource *resource =
-		image_resource(t->image, RESOURCE_TOPIC, row->entity->topic_name);
 	struct snapshot view = { .image = t->image };
 	struct kmeta_finding ignored; /* out of memory */
 	struct kmeta_entity setting;
 
 	buffer_char(out, '{');
-	for (const struct item *item = resource ? resource->first : NULL; item; item = item->next) {
+	for (const struct item *item = image_topic_configs(t->image, row->entity->topic_name); item;
+	     item = item->next) {
 		if (snapshot_item(&view, item, &setting, &ignored) != KMETA_OK) {
 			out->failed = true;
 			break;

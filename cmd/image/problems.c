@@ -4,23 +4,23 @@
 
 #include "../common/output/cause.h"
 #include "cluster/state/partial.h"
+#include "core/print/color.h"
 #include "core/print/scalar.h"
 #include "image.h"
 
 /* How many problems of one kind to print without --limit. */
 enum { SHOWN = 20 };
 
-static void put_colored(struct image *i, const char *color, const char *text)
+static void put_colored(struct image *i, enum color color, const char *text)
 {
-	const bool colored = i->common.flags & KMETA_SHOW_COLOR;
-
-	kmeta_buffer_format(&i->common.out.buffer, "%s%s%s", colored ? color : "", text,
-	                    colored ? "\x1b[0m" : "");
+	color_put(&i->common.out.buffer, i->common.flags, color);
+	buffer_text(&i->common.out.buffer, text);
+	color_put(&i->common.out.buffer, i->common.flags, COLOR_PLAIN);
 }
 
 static void put_severity(struct image *i, enum kmeta_severity severity)
 {
-	static const char *const colors[] = { "\x1b[2m", "\x1b[33m", "\x1b[31m" };
+	static const enum color colors[] = { COLOR_DIM, COLOR_YELLOW, COLOR_RED };
 
 	put_colored(i, colors[severity], kmeta_severity_name(severity));
 }
@@ -51,7 +51,7 @@ static void begin_group(struct image *i, const struct kmeta_problem *problem)
 	kmeta_buffer_format(out, "\n");
 	put_severity(i, kmeta_problem_severity(problem->code));
 	kmeta_buffer_format(out, " ");
-	put_colored(i, "\x1b[1m", kmeta_problem_name(problem->code));
+	put_colored(i, COLOR_BOLD, kmeta_problem_name(problem->code));
 	kmeta_buffer_format(out, ": %s\n", kmeta_problem_meaning(problem->code));
 	i->next.size = 0;
 	kmeta_buffer_add(&i->next, problem->command, strlen(problem->command) + 1);
@@ -79,7 +79,7 @@ static void put_text(struct image *i, const struct kmeta_problem *problem)
 		begin_group(i, problem);
 	}
 	kmeta_buffer_format(out, "  ");
-	put_colored(i, "\x1b[1m", problem->path[0] ? problem->path : "cluster");
+	put_colored(i, COLOR_BOLD, problem->path[0] ? problem->path : "cluster");
 	kmeta_buffer_format(out, "  %s", problem->message);
 	put_since(i, problem);
 	kmeta_buffer_format(out, "\n");

@@ -9,7 +9,7 @@
 /* Bits in the number of a plan. */
 enum { PLAN_LEADERS = 1 };
 
-enum { ENTITY_LETTERS = 8, TIME_SUFFIX = sizeof("Timestamp") - 1 };
+enum { ENTITY_LETTERS = 8 };
 
 /* ---- columns ---- */
 
@@ -259,9 +259,8 @@ static int entities_filter(sqlite3_vtab_cursor *cursor, int number, const char *
 	if (code == SQLITE_OK)
 		code = sql_state_take(&c->common, sql_argument(&c->common, 0), &c->state);
 	if (code == SQLITE_OK)
-		code = open_walk(c, letters, count, values);
-	if (code == SQLITE_OK && number & PLAN_LEADERS)
-		code = partitions_gather_leaders(c);
+		code = number & PLAN_LEADERS ? partitions_gather_leaders(c)
+		                             : open_walk(c, letters, count, values);
 	c->row = -1;
 	return code == SQLITE_OK ? entities_next(cursor) : code;
 }

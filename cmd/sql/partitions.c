@@ -152,36 +152,21 @@ static bool sort_leaders(int32_t *leaders, size_t count)
 	return true;
 }
 
+static int32_t leader_to_sort(const struct partition *p)
+{
+	return p->unknown & UNKNOWN_LEADER ? LEADER_IS_UNKNOWN : p->leader;
+}
+
 int partitions_gather_leaders(struct entities_cursor *c)
 {
-	const size_t room = kmeta_image_count(sql_state_image(c->state), KMETA_PARTITION);
-	struct kmeta_finding why;
-	enum kmeta_status status;
-	size_t field_at = 0;
+	const struct kmeta_image *image = sql_state_image(c->state);
 
-	c->leaders = malloc((room + 1) * sizeof(*c->leaders));
+	c->leaders = array_new(image->counts[KMETA_PARTITION] + 1, sizeof(*c->leaders));
 	if (!c->leaders)
 		return SQLITE_NOMEM;
-	while ((status = kmeta_walk_next(c->walk, &c->entity, &why)) == KMETA_OK &&
-	       c->entity.kind <= KMETA_PARTITION) {
-		const struct kmeta_fields *fields = c->entity.fields;
-
-		if (c->entity.kind != KMETA_PARTITION || c->leaders_count == room)
-			continue;
-		/* The field nearly always has the same index as in the last row. */
-		if (field_at >= fields->count ||
-		    strcmp(fields->at[field_at].schema->name, "leader") != 0) {
-			const struct kmeta_field *field = kmeta_fields_find(fields, "leader");
-
-			field_at = field ? (size_t)(field - fields->at) : 0;
-			c->leaders[c->leaders_count++] =
-				field ? (int32_t)field->value.integer : LEADER_IS_UNKNOWN;
-			continue;
-		}
-		c->leaders[c->leaders_count++] = (int32_t)fields->at[field_at].value.integer;
-	}
-	if (status == KMETA_FAILED)
-		return sql_fail(c->common.base.pVtab, &why, NULL);
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		FOR_EACH_PARTITION (p, topic)
+			c->leaders[c->leaders_count++] = leader_to_sort(p);
 	return sort_leaders(c->leaders, c->leaders_count) ? SQLITE_OK : SQLITE_NOMEM;
 }
 
@@ -192,46 +177,33 @@ struct led_partition {
 	sqlite3_int64 rowid;
 };
 
-static sqlite3_int64 rowid_of(const struct entities_cursor *c, const struct kmeta_entity *partition)
+static sqlite3_int64 rowid_of(const struct entities_cursor *c, const uint8_t *topic_id, int64_t id)
 {
-	const struct kmeta_field *id =
-		kmeta_fields_find(partition->fields, partition_fields[COLUMN_TOPIC_ID]);
-
-	return sql_rowid(&c->common,
-	                 id ? sql_hash(0, id->value.bytes.data, id->value.bytes.size) : 0,
-	                 fields_integer(partition->fields, partition_fields[COLUMN_NUMBER], -1));
+	return sql_rowid(&c->common, sql_hash(0, topic_id, IMAGE_ID), id);
 }
 
-/* Takes a second walk, since few statements that count by leader need rowids. */
-static int gather_rowids(struct entities_cursor *c)
+/* Takes a second pass, since few statements that count by leader need rowids. */
+static bool gather_rowids(struct entities_cursor *c)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
-	struct kmeta_finding ignored; /* the first walk succeeded, so only memory can be missing */
 	size_t count = 0;
 
 	c->led = calloc(c->leaders_count, sizeof(*c->led));
-	if (!c->led ||
-	    kmeta_walk_open(&walk, sql_state_image(c->state), KMETA_WALK_ALL, &ignored) != KMETA_OK)
-		return SQLITE_NOMEM;
-	while (count < c->leaders_count && kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK)
-		if (entity.kind == KMETA_PARTITION)
-			c->led[count++] = (struct led_partition){
-				(int32_t)fields_integer(entity.fields,
-				                        partition_fields[COLUMN_LEADER],
-				                        LEADER_IS_UNKNOWN),
-				rowid_of(c, &entity)
-			};
-	kmeta_walk_close(walk);
+	if (!c->led)
+		return false;
+	FOR_EACH_VALUE (const struct topic, topic, &sql_state_image(c->state)->topics)
+		FOR_EACH_PARTITION (p, topic)
+			c->led[count++] = (struct led_partition){ leader_to_sort(p),
+				                                  rowid_of(c, topic->id, p->id) };
 	qsort(c->led, count, sizeof(*c->led), numbers_order);
-	return count == c->leaders_count ? SQLITE_OK : SQLITE_NOMEM;
+	return true;
 }
 
 int partitions_rowid(struct entities_cursor *c, sqlite3_int64 *rowid)
 {
-	const int code = c->leaders && !c->led ? gather_rowids(c) : SQLITE_OK;
-
-	if (code == SQLITE_OK)
-		*rowid = c->leaders ? c->led[c->row].rowid : rowid_of(c, &c->entity);
-	return code;
+	if (c->leaders && !c->led && !gather_rowids(c))
+		return SQLITE_NOMEM;
+	*rowid = c->leaders ? c->led[c->row].rowid
+	                    : rowid_of(c, fields_bytes(c->entity.fields, "topicId").data,
+	                               fields_integer(c->entity.fields, "partitionId", -1));
+	return SQLITE_OK;
 }

@@ -401,10 +401,9 @@ static enum value_kind cell_tally(const struct table_cell *c)
 /* An unknown config may not have been set. */
 static enum value_kind cell_overrides(const struct table_cell *c)
 {
-	const struct resource *resource =
-		image_resource(c->row->table->image, RESOURCE_TOPIC, c->row->entity->topic_name);
-
-	for (const struct item *item = resource ? resource->first : NULL; item; item = item->next)
+	for (const struct item *item =
+	             image_topic_configs(c->row->table->image, c->row->entity->topic_name);
+	     item; item = item->next)
 		if (item->unknown)
 			return VALUE_UNKNOWN;
 	return cell_tally(c);

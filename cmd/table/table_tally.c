@@ -130,12 +130,10 @@ bool table_take_brokers(struct entity_table *t)
 
 static void count_overrides(const struct tally *c, const struct kmeta_entity *topic)
 {
-	const struct resource *resource =
-		image_resource(c->t->image, RESOURCE_TOPIC, topic->topic_name);
-
 	if (c->t->kind != KMETA_TOPIC || c->topic > c->t->count)
 		return;
-	for (const struct item *item = resource ? resource->first : NULL; item; item = item->next)
+	for (const struct item *item = image_topic_configs(c->t->image, topic->topic_name); item;
+	     item = item->next)
 		tallies_at(c, c->topic - 1)[TALLY_OVERRIDES]++;
 }
 

@@ -104,12 +104,9 @@ const char *alter_entity_type(int64_t resource)
 	                                             : NULL;
 }
 
-/* True if the running cluster has an entity whose field is not 0. Its key is in "scratch". */
-static bool has_field_set(struct alter *a, enum kmeta_entity_kind kind, const char *field)
+/* True if an item of the running cluster exists, and its field is not 0. */
+static bool has_field_set(const struct alter *a, const struct item *item, const char *field)
 {
-	const struct item *item =
-		a->scratch.failed ? NULL
-				  : image_item(a->from, kind, kmeta_buffer_bytes(&a->scratch));
 	struct snapshot view = { .image = a->from, .flags = KMETA_WALK_NEWEST };
 	struct kmeta_finding ignored; /* out of memory */
 	struct kmeta_entity entity;
@@ -121,27 +118,22 @@ static bool has_field_set(struct alter *a, enum kmeta_entity_kind kind, const ch
 }
 
 /* The tool sends the settings of a broker to that broker. */
-static bool is_running_broker(struct alter *a, struct kmeta_bytes name)
+static bool is_running_broker(const struct alter *a, struct kmeta_bytes name)
 {
 	int64_t id;
 
-	if (!typed_number(name, &id) || id < 0 || id > INT32_MAX ||
-	    !image_has_node(a->from, KMETA_BROKER, (int32_t)id))
-		return false;
-	a->scratch.size = 0;
-	image_key_number(&a->scratch, id);
-	return !has_field_set(a, KMETA_BROKER, "fenced");
+	return typed_number(name, &id) && id >= 0 && id <= INT32_MAX &&
+	       image_has_node(a->from, KMETA_BROKER, (int32_t)id) &&
+	       !has_field_set(a, image_node(a->from, KMETA_BROKER, (int32_t)id), "fenced");
 }
 
 /* With eligible leader replicas, the cluster must have this setting, and no broker its own. */
-static bool is_fixed_min_isr(struct alter *a, const struct alter_setting *s)
+static bool is_fixed_min_isr(const struct alter *a, const struct alter_setting *s)
 {
-	if (s->type != RESOURCE_BROKER || !bytes_are(s->name, MIN_ISR_SETTING) ||
-	    (!s->resource.size && s->after.data))
-		return false;
-	a->scratch.size = 0;
-	image_key_text(&a->scratch, bytes_of("eligible.leader.replicas.version"));
-	return has_field_set(a, KMETA_FEATURE, "featureLevel");
+	return s->type == RESOURCE_BROKER && bytes_are(s->name, MIN_ISR_SETTING) &&
+	       (s->resource.size || !s->after.data) &&
+	       has_field_set(a, image_named_item(a->from, KMETA_FEATURE, ELR_FEATURE),
+	                     "featureLevel");
 }
 
 static bool ends_tiered_storage(const struct alter *a, const struct alter_setting *s)

@@ -79,13 +79,12 @@ static void put_topic_pattern(struct kmeta_buffer *out, struct kmeta_bytes name)
 /* Also appends them to "call", as options. */
 static void put_first_settings(struct alter *a, struct kmeta_bytes topic, struct kmeta_buffer *call)
 {
-	const struct resource *resource = image_resource(a->to, RESOURCE_TOPIC, topic);
 	struct snapshot view = { .image = a->to, .flags = KMETA_WALK_NEWEST };
 	struct kmeta_finding ignored; /* out of memory */
 	struct kmeta_entity setting;
 	bool has_one = false;
 
-	for (const struct item *i = resource ? resource->first : NULL; i && !a->failed;
+	for (const struct item *i = image_topic_configs(a->to, topic); i && !a->failed;
 	     i = i->next) {
 		a->failed = snapshot_item(&view, i, &setting, &ignored) != KMETA_OK;
 		if (a->failed || !alter_wants(a, &setting) ||

@@ -197,11 +197,9 @@ static enum kmeta_status look_at_item(struct changes *c, enum kmeta_entity_kind 
 static enum kmeta_status look_at_belongings(struct changes *c, const struct topic *topic,
                                             struct kmeta_finding *why)
 {
-	const struct resource *resource =
-		image_resource(c->image, RESOURCE_TOPIC, topic_name(topic));
 	enum kmeta_status status = look_at_partitions(c, topic, false, why);
 
-	for (const struct item *item = resource ? resource->first : NULL;
+	for (const struct item *item = image_topic_configs(c->image, topic_name(topic));
 	     item && status == KMETA_OK; item = item->next)
 		status = look_at_item(c, KMETA_CONFIG, key_of_item(item), why);
 	return status;

@@ -246,15 +246,9 @@ static enum kmeta_status tell_item(struct diff *d, const struct pair *pair,
 /* The id of a token is a secret. Without it, no token can be matched with those of the other state. */
 static bool hides_token_ids(const struct kmeta_image *a, const struct kmeta_image *b)
 {
-	struct kmeta_buffer key = { 0 };
-	bool hides;
-
-	image_key_text(&key, bytes_of(SECRET_HIDDEN));
-	hides = a->counts[KMETA_TOKEN] && b->counts[KMETA_TOKEN] && !key.failed &&
-	        (image_item(a, KMETA_TOKEN, kmeta_buffer_bytes(&key)) ||
-	         image_item(b, KMETA_TOKEN, kmeta_buffer_bytes(&key)));
-	kmeta_buffer_release(&key);
-	return hides;
+	return a->counts[KMETA_TOKEN] && b->counts[KMETA_TOKEN] &&
+	       (image_named_item(a, KMETA_TOKEN, SECRET_HIDDEN) ||
+	        image_named_item(b, KMETA_TOKEN, SECRET_HIDDEN));
 }
 
 /* Reports items, from "next" on, up to the first of the kind "end". */

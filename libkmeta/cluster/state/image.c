@@ -474,6 +474,17 @@ struct item *image_node(const struct kmeta_image *image, enum kmeta_entity_kind 
 	return image_item(image, kind, (struct kmeta_bytes){ (const uint8_t *)&key, sizeof(key) });
 }
 
+struct item *image_named_item(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                              const char *name)
+{
+	char room[256];
+	struct kmeta_buffer key = { .at = room, .capacity = sizeof(room) };
+
+	assert(strlen(name) <= sizeof(room) / 4);
+	image_key_text(&key, bytes_of(name));
+	return image_item(image, kind, kmeta_buffer_bytes(&key));
+}
+
 bool image_has_controller(const struct kmeta_image *image, int32_t id)
 {
 	return image_has_node(image, KMETA_CONTROLLER, id) ||
@@ -594,6 +605,13 @@ struct resource *image_resource(const struct kmeta_image *image, int64_t type,
 	if (!fits)
 		kmeta_buffer_release(&key);
 	return resource;
+}
+
+struct item *image_topic_configs(const struct kmeta_image *image, struct kmeta_bytes name)
+{
+	const struct resource *resource = image_resource(image, RESOURCE_TOPIC, name);
+
+	return resource ? resource->first : NULL;
 }
 
 void image_next_delta(struct kmeta_image *image)

@@ -233,9 +233,7 @@ bool partial_forget_ownerless(struct kmeta_image *image)
 
 void partial_drop_stale_configs(struct kmeta_image *image, struct kmeta_bytes name)
 {
-	const struct resource *resource = image_resource(image, RESOURCE_TOPIC, name);
-
-	for (struct item *item = resource ? resource->first : NULL, *next; item; item = next) {
+	for (struct item *item = image_topic_configs(image, name), *next; item; item = next) {
 		next = item->next;
 		if (item->unknown)
 			image_drop_item(image, item);

@@ -86,39 +86,20 @@ static bool pad_directories(struct snapshot *s, struct partition_state *state)
 	return true;
 }
 
-/*
- * Kafka writes the ELR only where a feature switches it on
- * (ImageWriterOptions.isEligibleLeaderReplicasEnabled). False: out of memory.
- */
-static bool find_elr(struct snapshot *s, bool *is_written)
-{
-	static const char feature[] = "eligible.leader.replicas.version";
-
-	*is_written = s->flags & KMETA_WALK_NEWEST;
-	if (*is_written)
-		return true;
-	s->key.size = 0;
-	image_key_text(&s->key, bytes_of(feature));
-	*is_written =
-		!s->key.failed && image_item(s->image, KMETA_FEATURE, kmeta_buffer_bytes(&s->key));
-	return !s->key.failed;
-}
-
-/* False: out of memory. */
-static bool use_schema(struct snapshot *s, const struct kmeta_schema *schema)
+static void use_schema(struct snapshot *s, const struct kmeta_schema *schema)
 {
 	if (s->partition_schema == schema)
-		return true;
+		return;
 	assert(schema->count <= SNAPSHOT_FIELDS);
-	if (!find_elr(s, &s->with_elr))
-		return false;
+	/* As Kafka's ImageWriterOptions.isEligibleLeaderReplicasEnabled(). */
+	s->with_elr = s->flags & KMETA_WALK_NEWEST ||
+	              image_named_item(s->image, KMETA_FEATURE, ELR_FEATURE);
 	s->partition_schema = schema;
 	s->is_arranged = false;
 	s->tagged = 0;
 	for (size_t i = 0; i < schema->count; i++)
 		if (schema->fields[i].flags & KMETA_FIELD_TAGGED)
 			s->tagged |= 1u << partition_attribute_of(schema->fields[i].name);
-	return true;
 }
 
 /* Returns the attributes whose tagged fields are left out, as bits. Most have their defaults. */
@@ -192,7 +173,8 @@ static bool fill_partition(struct snapshot *s, const struct partition *p)
 	unsigned silent;
 
 	partition_unpack(&state, p, &s->room);
-	if (!use_schema(s, partition_schema(s)) || !pad_directories(s, &state))
+	use_schema(s, partition_schema(s));
+	if (!pad_directories(s, &state))
 		return false;
 	silent = silent_attributes(s, &state);
 	if (!s->is_arranged || silent != s->silent)

@@ -243,14 +243,13 @@ enum kmeta_status kmeta_image_without(struct kmeta_image *image, const char *who
 		                .why = why };
 	enum kmeta_status status = departure_begin(&p.departure, image, who, why);
 
-	image_key_text(&p.bytes, bytes_of("eligible.leader.replicas.version"));
-	p.has_elr = image_item(image, KMETA_FEATURE, kmeta_buffer_bytes(&p.bytes));
+	p.has_elr = image_named_item(image, KMETA_FEATURE, ELR_FEATURE);
 	image->is_predicted = true;
 	/* An open transaction would hold the records back. */
 	image->in_transaction = false;
-	for (size_t i = 0; status == KMETA_OK && i < image->topics.capacity; i++)
-		if (image->topics.slots[i].value)
-			status = predict_topic(&p, image->topics.slots[i].value);
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		if (status == KMETA_OK)
+			status = predict_topic(&p, topic);
 	for (size_t i = 0; status == KMETA_OK && i < p.departure.count; i++)
 		status = predict_broker(&p, &p.departure.brokers[i]);
 	image->in_transaction = in_transaction;
