@@ -280,10 +280,6 @@ static void dump_check(struct common *c)
 	c->prints_harmless = !(c->flags & KMETA_SHOW_BATCH);
 	d->text = common_allocated(c, kmeta_text_new());
 	d->jobs = common_jobs(d->jobs);
-	d->printer = common_allocated(
-		c, kmeta_printer_new(d->format == DUMP_ARROW ? KMETA_LINE_JSON
-	                                                     : (enum kmeta_line_format)d->format,
-	                             c->flags));
 	for (size_t i = 0; i < c->terms.count; i++)
 		if (c->terms.at[i].option->vocabulary == words_types)
 			dump_refuse_type(d, &c->terms.at[i]);
@@ -303,6 +299,11 @@ static enum kmeta_status dump_run(struct common *c, struct kmeta_finding *why)
 		return KMETA_OK;
 	}
 	(void)why; /* dump_input() has reported its failures */
+	/* Only now are the flags for a terminal known. */
+	d->printer = common_allocated(
+		c, kmeta_printer_new(d->format == DUMP_ARROW ? KMETA_LINE_JSON
+	                                                     : (enum kmeta_line_format)d->format,
+	                             c->flags));
 	if (d->follow && c->inputs[0].origin != ORIGIN_PIPE)
 		dump_say_absent_so_far(d);
 	for (size_t i = 0; i < c->inputs_count && !dump_is_done(d); i++)

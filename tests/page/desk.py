@@ -91,8 +91,9 @@ class Desk:
     def run_natively(self, shown, most):
         """Closes the pipe after so many bytes, which ends the command; -1: never."""
         with tempfile.TemporaryFile() as said:
-            with subprocess.Popen([BIN / 'kmeta', *shlex.split(shown.command)[1:]], cwd=self.directory, env={'TZ': ZONE, 'KMETA_FORMS': '1'},
-                                  stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=said) as native:
+            with subprocess.Popen([BIN / 'kmeta', *shlex.split(shown.command)[1:]], cwd=self.directory,
+                                  env={'TZ': ZONE, 'KMETA_FORMS': '1'}, stdin=subprocess.DEVNULL,
+                                  stdout=subprocess.PIPE, stderr=said) as native:
                 printed = native.stdout.read(most)
             said.seek(0)
             return native.returncode, *(text.decode(errors='replace').replace(str(self.directory.resolve()), '/dropped')

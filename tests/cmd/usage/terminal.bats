@@ -132,6 +132,7 @@ said_by() {
 		[[ $(kmeta "$command" "$log@290" 2>&1) != *'=2097152 (2 MiB)'* ]]
 	done
 	[[ $(unwrapped 'kmeta dump --offset=304 "$log"') == *'directories=[7VTh..]' ]]
+	[[ $(unwrapped 'kmeta dump --no-fold "$log" --type=PARTITION_CHANGE') != *7VThuQKOwu* ]]
 	[[ $(unwrapped 'kmeta dump --grep=7VThuQKOwu --offset=304 "$log"') == *'directories=[7VTh..]' ]]
 	[[ $(unwrapped 'kmeta image "$log@290"') == *$', 2026-11-24T14:15:25\n'* ]]
 }
