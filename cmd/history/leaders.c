@@ -86,42 +86,24 @@ static bool look_for_leader(struct history *h, struct kmeta_dialect *dialect,
 	return goes_on;
 }
 
-/* The records that were searched. Their epoch is -1 if it changes, or is unknown. */
-struct searched {
-	struct kmeta_range offsets;
-	int32_t epoch;
-};
-
-static void take_searched(struct searched *s, const struct kmeta_batch *batch)
+/* "last" is the last batch that was read, and "first" the offset of the first, or -1. */
+static void note_no_election(struct history *h, int64_t first, const struct kmeta_batch *last)
 {
-	if (s->offsets.first < 0)
-		*s = (struct searched){ .offsets.first = batch->base_offset,
-			                .epoch = batch->epoch };
-	s->offsets.last = batch->last_offset;
-	s->epoch = batch->epoch == s->epoch ? s->epoch : -1;
-}
-
-static void note_no_election(struct history *h, const struct searched *s)
-{
-	const bool is_filtered = h->common.since || h->common.terms.count;
-
-	if (is_filtered || s->offsets.first < 0)
+	if (h->common.since || h->common.terms.count || first < 0 || last->epoch < 0)
 		common_note(&h->common, "no controller election among the selected records");
-	else if (s->epoch < 0)
-		common_note(&h->common, "no controller election between offsets %lld and %lld",
-		            (long long)s->offsets.first, (long long)s->offsets.last);
 	else
 		common_note(
 			&h->common,
-			"no controller election between offsets %lld and %lld, which are all of epoch %d; kmeta info -v names the last leader",
-			(long long)s->offsets.first, (long long)s->offsets.last, s->epoch);
+			"no controller election between offsets %lld and %lld; the last epoch is %d, and kmeta info -v names its leader",
+			(long long)first, (long long)last->last_offset, last->epoch);
 }
 
 static enum kmeta_status read_leaders(struct history *h, struct kmeta_source *source,
                                       struct kmeta_dialect *dialect, struct kmeta_finding *why)
 {
 	struct kmeta_fields fields = { 0 };
-	struct searched searched = { .offsets.first = -1 };
+	struct kmeta_batch last = { 0 };
+	int64_t first = -1;
 	const int64_t printed = h->events;
 	enum kmeta_status status = KMETA_OK;
 
@@ -129,8 +111,10 @@ static enum kmeta_status read_leaders(struct history *h, struct kmeta_source *so
 		struct kmeta_batch batch;
 
 		status = kmeta_source_next(source, &batch, why);
-		if (status == KMETA_OK)
-			take_searched(&searched, &batch);
+		if (status == KMETA_OK) {
+			first = first < 0 ? batch.base_offset : first;
+			last = batch;
+		}
 		if (status == KMETA_OK && filter_begins_with(h->common.filter, &batch))
 			filter_begin_at(h->common.filter, batch.base_offset, INT64_MIN);
 		if (status == KMETA_OK && !look_for_leader(h, dialect, &fields, &batch))
@@ -147,7 +131,7 @@ static enum kmeta_status read_leaders(struct history *h, struct kmeta_source *so
 	}
 	kmeta_fields_release(&fields);
 	if (status == KMETA_END && h->events == printed)
-		note_no_election(h, &searched);
+		note_no_election(h, first, &last);
 	return status == KMETA_END ? KMETA_OK : status;
 }
 

@@ -2,6 +2,7 @@
 /* points.c: goes to a point, and pins the state that the commands have there. */
 #include "cluster/timeline/timeline.h"
 #include "core/log/logdir.h"
+#include "core/record/batch.h"
 #include "core/select/timestamp.h"
 #include "model.h"
 
@@ -57,13 +58,6 @@ static enum found reach_offset(struct model *m, const struct aim *aim)
 	return pin_state(m, aim->value);
 }
 
-static enum found pin_last_state(struct model *m)
-{
-	const int64_t last = index_last_offset(m->index);
-
-	return pin_state(m, last + (last < INT64_MAX));
-}
-
 /* The user may have typed only a time of day, so the messages show which day was used. */
 static enum found reach_time(struct model *m, const struct aim *aim)
 {
@@ -85,7 +79,7 @@ static enum found reach_time(struct model *m, const struct aim *aim)
 		if (kmeta_timeline_stretch(timeline, kmeta_timeline_count(timeline) - 1, &edge) &&
 		    edge.latest < aim->value)
 			model_say(m, "the log ends before %s: showing its last record", asked.at);
-		return pin_last_state(m);
+		return pin_state(m, offset_after(index_last_offset(m->index)));
 	default:
 		model_complain(m, "%s", why.message);
 		return ROW_NONE;
@@ -110,25 +104,14 @@ void cursor_go_point(struct model *m, struct kmeta_point point)
 		cursor_jump(m, aim);
 }
 
-static enum found reach_first_at(struct model *m, const struct aim *aim)
-{
-	const bool coming = index_is_coming(m->index);
-	struct kmeta_finding ignored; /* the log shows what cannot be read */
-	struct line line;
-	int64_t offset;
-	enum found found;
-
-	if (timeline_offset_of_time(m->index->timeline, m->pages, aim->value - 1, &offset,
-	                            &ignored) != KMETA_OK)
-		return coming ? ROW_UNKNOWN : ROW_NONE;
-	found = rows_at_offset(m->rows, offset, &line);
-	if (found == ROW_FOUND)
-		cursor_take(m, &line);
-	return found;
-}
-
 void cursor_go_time(struct model *m, int64_t time)
 {
-	cursor_jump(m, (struct aim){
-			       .reach = reach_first_at, .what = "seeking to time", .value = time });
+	struct kmeta_finding ignored; /* the log shows what cannot be read */
+	int64_t offset;
+
+	if (timeline_offset_of_time(m->index->timeline, m->pages, time - 1, &offset, &ignored) ==
+	    KMETA_OK)
+		cursor_go_offset(m, offset);
+	else if (index_is_coming(m->index))
+		model_say(m, "still indexing");
 }

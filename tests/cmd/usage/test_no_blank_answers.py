@@ -97,7 +97,7 @@ def test_a_deleted_topic_gets_its_own_time(aged):
 
 def test_an_empty_history_says_what_was_searched(aged):
     done = kmeta('history', '--leaders', aged)
-    assert not done.stdout and 'no controller election between offsets 6320 and 8029, which are all of epoch 3' in done.stderr
+    assert not done.stdout and 'no controller election between offsets 6320 and 8029; the last epoch is 3' in done.stderr
     assert not kmeta('history', '--leaders', NODE).stderr
 
 
