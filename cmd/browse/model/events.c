@@ -3,6 +3,7 @@
 #include "events.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "core/base/finding.h"
 
@@ -177,6 +178,21 @@ static bool went_wrong(const struct event_line *line)
 {
 	return line->event.severity == KMETA_ERROR ||
 	       (line->event.severity == KMETA_WARNING && line->event.effects.shrunk);
+}
+
+int64_t events_offset_at(const struct events *events, int64_t time)
+{
+	int64_t later = INT64_MAX, last = 0;
+	const struct episode *e;
+
+	for (size_t n = 0; (e = events_episode(events, n)); n++)
+		for (const struct event_line *l = e->lines.at; l < e->lines.at + e->lines.count;
+		     l++) {
+			last = MAX(last, l->event.first_offset);
+			if (l->event.first_time >= time)
+				later = MIN(later, l->event.first_offset);
+		}
+	return MIN(later, last);
 }
 
 const struct event_line *events_next_trouble(const struct events *events, int64_t offset,

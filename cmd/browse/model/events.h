@@ -31,6 +31,9 @@ void events_free(struct events *events);
 /* The lines of the summary, each with its events. NULL: there are no more. */
 const struct episode *events_episode(const struct events *events, size_t number);
 
+/* Returns the offset of the first event at or after a time, or else of the last event. */
+int64_t events_offset_at(const struct events *events, int64_t time);
+
 /* Returns the nearest failure after or before an offset, or NULL. What people did on purpose is none. */
 const struct event_line *events_next_trouble(const struct events *events, int64_t offset,
                                              bool is_later);

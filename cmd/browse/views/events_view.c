@@ -512,23 +512,13 @@ static void draw_axis(struct screen *s, struct area area, int rows)
 static void events_click(struct screen *s, int y, int x)
 {
 	struct events_state *e = events_of(s);
-	struct outline *o = &e->outline;
 	const int column = x - s->view_area.x - NAME_COLUMNS;
-	const struct outline_line *line;
 
-	if (outline_click(o, y) || !has_events(s) || column < 0 || column >= e->chart.columns)
+	if (outline_click(&e->outline, y) || !has_events(s) || column < 0 ||
+	    column >= e->chart.columns)
 		return;
-	for (size_t i = 0; i < o->content.count; i++) {
-		line = &o->content.lines[i];
-		if (!line->size)
-			continue;
-		o->cursor = i;
-		if (line->size >= time_of_column(&e->chart, column))
-			break;
-	}
-	line = event_at(s);
-	if (line)
-		cursor_go_offset(s->model, line->from);
+	cursor_go_offset(s->model, events_offset_at(e->events, time_of_column(&e->chart, column)));
+	select_event(s);
 }
 
 /* Returns the number of rows of the chart. Empty lanes are left out. */

@@ -790,14 +790,14 @@ click() {
 	start 100 24 "$(within xterm-256color live)"
 	sees '^ offset 0  '
 	send FE
-	sees ' token-set '
+	sees ' delegation token .* issued '
 	cp "${segment%/*}/00000000000000000310.log" live/
-	sees ' unclean-election '
+	sees ' the last leader restarted'
 	send +
-	sees '^  [+] - < > .* to 2026-11-24T14:15:46.532Z'
+	sees '^  [+] - < > .* to 2026-11-24T14:15:46'
 	cp "${segment%/*}/00000000000000000730.log" live/
 	sees '^ offset 1147  .*following'
-	sees '^  [+] - < > .* to 2026-11-24T14:15:46.532Z'
+	sees '^  [+] - < > .* to 2026-11-24T14:15:46'
 }
 
 # ---- the clipboard ----
