@@ -6,6 +6,7 @@
 
 #include "core/base/path.h"
 #include "core/base/quote.h"
+#include "core/print/forms.h"
 #include "diagnose/node/identity.h"
 #include "diagnose/node/small_files.h"
 #include "repair/merge/merge_disks.h"
@@ -395,6 +396,30 @@ static bool has_nothing(const struct kmeta_image *state)
 	       !state->counts[KMETA_VOTER];
 }
 
+/* A point before the oldest snapshot is no damage: the refusal names the earliest one. */
+static enum kmeta_status load_only_log(struct recovery *s, struct kmeta_finding *why)
+{
+	const char *path = s->logs.at[0]->info.address;
+	const struct kmeta_point start = { .kind = KMETA_POINT_START };
+	struct kmeta_image *first = NULL;
+	struct kmeta_finding ignored; /* then the first error stands */
+
+	if (kmeta_image_load(&s->state, path, s->point, &s->load, why) == KMETA_OK)
+		return KMETA_OK;
+	if (why->code == KMETA_MISSING_RECORDS &&
+	    kmeta_image_load(&first, path, start, NULL, &ignored) == KMETA_OK &&
+	    (s->point.kind == KMETA_POINT_TIME ? s->point.value < first->moment.timestamp
+	                                       : s->point.kind == KMETA_POINT_OFFSET &&
+	                                                 s->point.value < first->moment.end_offset))
+		finding_refuse(why, KMETA_MISSING_RECORDS, path,
+		               "this point precedes the oldest snapshot; the earliest point that "
+		               "can be recovered is @%lld (%s)",
+		               (long long)first->moment.end_offset,
+		               form_time(first->moment.timestamp, KMETA_SHOW_UTC).at);
+	kmeta_image_free(first);
+	return KMETA_FAILED;
+}
+
 static enum kmeta_status load_any_state(struct recovery *s, struct kmeta_finding *why)
 {
 	if (!s->logs.count && (s->point.kind != KMETA_POINT_END || !recovery_follows_disks(s)))
@@ -403,8 +428,7 @@ static enum kmeta_status load_any_state(struct recovery *s, struct kmeta_finding
 			"no metadata log found: to rebuild the state from the partitions, omit "
 			"@POINT, --exact, --keep-log, --bootstrap and --cluster-id");
 	if (s->logs.count && !is_merged(s))
-		return kmeta_image_load(&s->state, s->logs.at[0]->info.address, s->point, &s->load,
-		                        why);
+		return load_only_log(s, why);
 	if (s->logs.count && load_merged_state(s, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (s->state && (s->state->moment.level || !s->past_holes))

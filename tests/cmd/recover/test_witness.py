@@ -3,6 +3,7 @@
 import contextlib
 import fcntl
 import json
+import re
 import shutil
 from collections import Counter
 from pathlib import Path
@@ -10,7 +11,7 @@ from pathlib import Path
 import pytest
 from kit import made
 from kit.batches import METADATA, batch
-from kit.commands import TESTDATA, kmeta, kmeta_json
+from kit.commands import TESTDATA, kmeta, kmeta_json, run
 from kit.trials import lots, told
 
 NODES, OFFSETS = (1, 2, 3), '__consumer_offsets'
@@ -338,3 +339,11 @@ def test_salvage_warns_about_retention_only_without_a_witness(q):
 def test_real_disks_are_held(case, words, topic):
     kmeta('recover', f'--out={Path.cwd()}/new', *words, cwd=TESTDATA / 'cases' / case, statuses=(0, 1))
     assert kmeta_json('image', 'new')[0]['configs']['topic'][topic]['retention.ms'] == '-1'
+
+
+@pytest.mark.parametrize('point', ['100', '5200'])
+def test_the_refusal_of_a_point_before_the_oldest_snapshot_names_the_earliest_one(point):
+    run('tar', '-xf', TESTDATA / 'aged/aged-quorum-4.3.1.tar.xz', 'node-1')
+    said = kmeta('recover', '--out=new', f'node-1@{point}', statuses=(2,)).stderr
+    earliest = re.search(r'the earliest point that can be recovered is (@\d+)', said)[1]
+    kmeta('recover', '--out=new', f'node-1{earliest}', statuses=(0, 1))
