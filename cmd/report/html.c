@@ -446,20 +446,18 @@ static void page_lines(struct report *r, const struct event_lines *lines, size_t
 
 static void page_episode(struct report *r, const struct episode *e, size_t most_lines)
 {
-	struct kmeta_buffer span = { 0 };
+	const struct form_text span = episode_duration(e);
 
-	episode_put_duration(&span, e);
 	PUT(r, "<details><summary><time>%s</time> <span class=\"%s\">",
 	    e->is_routine ? "routine:" : form_time(e->first_time, r->common.flags | SHOW_FORMS).at,
 	    kmeta_severity_name(e->severity));
 	page_bytes(r, kmeta_buffer_bytes(&e->text));
 	PUT(r, "</span>");
-	if (span.size)
-		PUT(r, " (%.*s)", (int)span.size, span.at);
+	if (*span.at)
+		PUT(r, " (%s)", span.at);
 	PUT(r, "</summary>\n");
 	page_lines(r, &e->lines, most_lines);
 	PUT(r, "</details>\n");
-	kmeta_buffer_release(&span);
 }
 
 /* Of too many lines, the errors and the routine come first in getting a place. */

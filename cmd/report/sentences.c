@@ -1,29 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* sentences.c: words the verdict and the totals of a report. */
 #include <ctype.h>
-#include <string.h>
 
 #include "../common/output/brokers_down.h"
 #include "cluster/events/events.h"
 #include "core/base/buffer.h"
 #include "report.h"
 
-static void word_part(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,
-                      const char *many)
-{
-	if (!count)
-		return;
-	if (out->size > start)
-		kmeta_buffer_format(out, ", ");
-	output_count(out, count, one, many);
-}
-
 /* The same broker or partition may count several times. */
 static void word_times(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,
                        const char *many)
 {
 	if (count < 2)
-		word_part(out, start, count, one, one);
+		names_list_count(out, start, count, one, one);
 	else
 		kmeta_buffer_format(out, "%s%s %lld times", out->size > start ? ", " : "", many,
 		                    (long long)count);
@@ -63,7 +52,7 @@ void report_gaps(struct kmeta_buffer *out, const struct report *r)
 /* Appends the sum, and how much of it is the time that still goes on. */
 void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row, unsigned flags)
 {
-	duration_put(out, row->milliseconds, flags);
+	buffer_text(out, duration_text(row->milliseconds, flags).at);
 	if (!row->still)
 		return;
 	if (row->lasting >= row->milliseconds) {
@@ -71,10 +60,8 @@ void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row,
 		return;
 	}
 	kmeta_buffer_format(out, " in total, and affected again at the end");
-	if (row->lasting) {
-		kmeta_buffer_format(out, " for ");
-		duration_put(out, row->lasting, flags);
-	}
+	if (row->lasting)
+		buffer_format(out, " for %s", duration_text(row->lasting, flags).at);
 }
 
 /* ---- the verdict ---- */
@@ -187,14 +174,14 @@ static void word_failures(struct kmeta_buffer *out, size_t start, const struct r
 	word_times(out, start, of[KMETA_CAUSE_BROKER_FENCED], "broker was fenced",
 	           "brokers were fenced");
 	word_times(out, start, harm->crashes, "broker crashed", "brokers crashed");
-	word_part(out, start, of[KMETA_CAUSE_DIRECTORY_LOST], "log directory was lost",
-	          "log directories were lost");
-	word_part(out, start, r->unclean, "election was unclean", "elections were unclean");
+	names_list_count(out, start, of[KMETA_CAUSE_DIRECTORY_LOST], "log directory was lost",
+	                 "log directories were lost");
+	names_list_count(out, start, r->unclean, "election was unclean", "elections were unclean");
 	word_times(out, start, r->lost, "partition lost its leader",
 	           "partitions lost their leader");
 	word_times(out, start, r->shutdowns, "broker shut down", "brokers shut down");
-	word_part(out, start, of[KMETA_CAUSE_OTHER], "event is of an unknown kind",
-	          "events are of an unknown kind");
+	names_list_count(out, start, of[KMETA_CAUSE_OTHER], "event is of an unknown kind",
+	                 "events are of an unknown kind");
 	word_culprits(out, start, "leader", &harm->leaders, "lost its in-sync followers",
 	              "lost their in-sync followers");
 	word_culprits(out, start, "broker", &harm->followers, "fell out of sync",
@@ -211,12 +198,13 @@ static void word_downtimes(struct kmeta_buffer *out, size_t start, const struct 
 
 	kmeta_story_downtime(r->story, KMETA_DOWNTIME_LEADERLESS, &d);
 	if (!r->lost && d.partitions > d.still)
-		word_part(out, start, d.partitions, "partition was without a leader",
-		          "partitions were without a leader");
+		names_list_count(out, start, d.partitions, "partition was without a leader",
+		                 "partitions were without a leader");
 	kmeta_story_downtime(r->story, KMETA_DOWNTIME_UNDER_MIN_ISR, &d);
 	if (d.partitions > d.still || (out->size == start && !r->after.leaderless))
-		word_part(out, start, d.partitions, "partition was below min.insync.replicas",
-		          "partitions were below min.insync.replicas");
+		names_list_count(out, start, d.partitions,
+		                 "partition was below min.insync.replicas",
+		                 "partitions were below min.insync.replicas");
 }
 
 #define NO_FAILURE ": no broker was fenced, no partition lost its leader"

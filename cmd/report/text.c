@@ -249,19 +249,18 @@ static void say_episode(struct report *r, const struct episode *e, int offset_wi
 {
 	enum { HEAD = sizeof("! 2026-12-09T23:59:59  ongoing  ") - 1, ROOMY = 100 };
 	struct output *o = &r->common.out;
-	struct kmeta_buffer *out = say_out(r), span = { 0 };
+	struct kmeta_buffer *out = say_out(r);
+	const struct form_text span = episode_duration(e);
 	const bool bold = is_markdown(r) && e->severity == KMETA_ERROR;
 	const size_t start = out->size;
 	const struct form_text time = form_time(e->first_time, r->common.flags | SHOW_FORMS);
 
-	episode_put_duration(&span, e);
 	say_mark(r, e->severity);
 	if (is_markdown(r))
-		buffer_format(out, span.size ? "- %s%s @%lld (%s) " : "- %s%s @%lld%s ",
-		              bold ? "**" : "", time.at, (long long)e->first_offset,
-		              buffer_string(&span));
+		buffer_format(out, *span.at ? "- %s%s @%lld (%s) " : "- %s%s @%lld%s ",
+		              bold ? "**" : "", time.at, (long long)e->first_offset, span.at);
 	else
-		buffer_format(out, "%s  %7s  ", time.at, buffer_string(&span));
+		buffer_format(out, "%s  %7s  ", time.at, span.at);
 	if (offset_width)
 		buffer_format(out, "@%-*lld  ", offset_width, (long long)e->first_offset);
 	say_safely(r, kmeta_buffer_bytes(&e->text));
@@ -269,7 +268,6 @@ static void say_episode(struct report *r, const struct episode *e, int offset_wi
 	output_wrap(o, start,
 	            o->width < ROOMY ? 2 * SENTENCE_INDENT
 	                             : HEAD + (offset_width ? (size_t)offset_width + 3 : 0));
-	kmeta_buffer_release(&span);
 }
 
 static void say_events_of(struct report *r, const struct episode *e)
@@ -356,10 +354,10 @@ static void say_settings(struct report *r)
 
 		begin_item(r);
 		kmeta_print_time(say_out(r), s->time, r->common.flags);
-		kmeta_buffer_format(&text, "  @%lld  %s  %s  (", (long long)s->offset, s->about,
-		                    s->detail);
-		duration_put(&text, kmeta_time_span(s->time, r->bad_time), r->common.flags);
-		kmeta_buffer_format(&text, " earlier)");
+		kmeta_buffer_format(
+			&text, "  @%lld  %s  %s  (%s earlier)", (long long)s->offset, s->about,
+			s->detail,
+			duration_text(kmeta_time_span(s->time, r->bad_time), r->common.flags).at);
 		say_buffer(r, &text);
 		kmeta_buffer_format(say_out(r), "\n");
 	}
@@ -410,9 +408,9 @@ static void say_downtime(struct report *r, const char *title, enum kmeta_downtim
 	}
 	kmeta_buffer_format(out, report_downtime_is_bound(r, kind) ? "at least " : "");
 	output_count(out, d->partitions, "partition", "partitions");
-	kmeta_buffer_format(out, ", %lld still affected at the end; ", (long long)d->still);
-	duration_put(out, d->total, r->common.flags);
-	kmeta_buffer_format(out, " total across all partitions\n");
+	kmeta_buffer_format(out,
+	                    ", %lld still affected at the end; %s total across all partitions\n",
+	                    (long long)d->still, duration_text(d->total, r->common.flags).at);
 	say_down_partitions(r, d);
 }
 

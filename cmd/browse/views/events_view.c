@@ -143,7 +143,6 @@ static void put_episode(struct screen *s, struct content *content, const struct 
 		                              .first_offset = e->first_offset,
 		                              .first_time = e->first_time };
 	struct outline_line *line = begin_timed_line(s, content, 0, &at);
-	struct kmeta_buffer span = { 0 };
 	bool is_open;
 
 	if (!line)
@@ -152,12 +151,10 @@ static void put_episode(struct screen *s, struct content *content, const struct 
 	line->foldable = true;
 	line->open = is_open;
 	line->size = e->is_routine ? 0 : line->size;
-	episode_put_duration(&span, e);
 	buffer_format(&content->bytes, "%7s  %.*s",
-	              e->is_routine ? "routine" : buffer_string(&span), (int)e->text.size,
+	              e->is_routine ? "routine" : episode_duration(e).at, (int)e->text.size,
 	              e->text.at);
 	content_end(content);
-	kmeta_buffer_release(&span);
 	if (is_open)
 		put_events_of(s, content, &e->lines);
 }

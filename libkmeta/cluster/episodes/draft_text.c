@@ -2,7 +2,6 @@
 /* draft_text.c: describes an episode in one line: who, what happened, and what it cost. */
 #include "cluster/episodes/draft.h"
 #include "core/base/buffer.h"
-#include "core/print/forms.h"
 #include "core/print/text_strings.h"
 
 static void put_buffer(struct kmeta_buffer *out, const struct kmeta_buffer *text)
@@ -13,10 +12,8 @@ static void put_buffer(struct kmeta_buffer *out, const struct kmeta_buffer *text
 
 static void put_span(struct kmeta_buffer *out, const char *before, int64_t milliseconds)
 {
-	if (milliseconds < SECOND)
-		return;
-	buffer_text(out, before);
-	duration_put(out, milliseconds, SHOW_FORMS);
+	if (milliseconds >= SECOND)
+		buffer_format(out, "%s%s", before, duration_text(milliseconds, SHOW_FORMS).at);
 }
 
 static void put_times(struct kmeta_buffer *out, int64_t times)

@@ -172,12 +172,11 @@ const struct episode *episodes_at(const struct episodes *s, size_t number)
 	return number < s->count ? &s->kept[number]->episode : NULL;
 }
 
-void episode_put_duration(struct kmeta_buffer *out, const struct episode *e)
+struct form_text episode_duration(const struct episode *e)
 {
-	if (e->is_ongoing)
-		buffer_text(out, "ongoing");
-	else if (e->duration >= SECOND && !e->is_routine)
-		duration_put(out, e->duration, SHOW_FORMS);
+	if (!e->is_ongoing && e->duration >= SECOND && !e->is_routine)
+		return duration_text(e->duration, SHOW_FORMS);
+	return e->is_ongoing ? (struct form_text){ "ongoing" } : (struct form_text){ "" };
 }
 
 void episode_put_json(struct kmeta_buffer *out, const struct episode *e)

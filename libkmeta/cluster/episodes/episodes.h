@@ -39,8 +39,8 @@ KMETA_CHECKED bool episodes_finish(struct episodes *s);
 /* The episodes with a chosen event, in the order of the log, and then the routine. NULL: no more. */
 const struct episode *episodes_at(const struct episodes *s, size_t number);
 
-/* Appends "ongoing", "2h1m", or nothing for less than a second. */
-void episode_put_duration(struct kmeta_buffer *out, const struct episode *episode);
+/* Returns "ongoing", "2h1m", or nothing for less than a second. */
+struct form_text episode_duration(const struct episode *episode);
 
 /* Appends an object without a newline. */
 void episode_put_json(struct kmeta_buffer *out, const struct episode *episode);

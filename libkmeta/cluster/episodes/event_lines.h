@@ -4,6 +4,7 @@
 #define KMETA_EPISODES_EVENT_LINES_H
 
 #include "cluster/events/events.h"
+#include "core/print/forms.h"
 
 enum { LINE_BROKERS = 32, LINE_GAP = 5000 /* the usual one, in milliseconds */ };
 
@@ -61,7 +62,7 @@ void lines_release(struct event_lines *lines);
 /* Appends a line without its time: "broker-fenced  broker 11: ...; back after 127 s". */
 void line_put(struct kmeta_buffer *out, const struct event_line *line, unsigned flags);
 
-/* Appends a rounded duration. */
-void duration_put(struct kmeta_buffer *out, int64_t milliseconds, unsigned flags);
+/* Returns a rounded duration. */
+struct form_text duration_text(int64_t milliseconds, unsigned flags);
 
 #endif

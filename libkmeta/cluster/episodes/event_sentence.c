@@ -1,20 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* event_sentence.c: describes a line of events in English. */
+#include <stdio.h>
 #include <string.h>
 
 #include "cluster/episodes/event_lines.h"
 #include "core/base/buffer.h"
-#include "core/print/forms.h"
-
-static void word_part(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,
-                      const char *many)
-{
-	if (!count)
-		return;
-	if (out->size > start)
-		kmeta_buffer_format(out, ", ");
-	names_put_count(out, count, one, many);
-}
 
 static void word_receivers(struct kmeta_buffer *out, const struct kmeta_effects *effects)
 {
@@ -32,42 +22,42 @@ static void word_effects(struct kmeta_buffer *out, const struct kmeta_effects *e
 {
 	const size_t start = out->size;
 
-	word_part(out, start, e->moved, "leader moved", "leaders moved");
+	names_list_count(out, start, e->moved, "leader moved", "leaders moved");
 	if (e->moved && !e->found)
 		word_receivers(out, e);
-	word_part(out, start, e->lost, "partition lost its leader", "partitions lost their leader");
-	word_part(out, start, e->found, "partition gained a leader", "partitions gained a leader");
+	names_list_count(out, start, e->lost, "partition lost its leader",
+	                 "partitions lost their leader");
+	names_list_count(out, start, e->found, "partition gained a leader",
+	                 "partitions gained a leader");
 	if (e->found)
 		word_receivers(out, e);
-	word_part(out, start, e->unclean, "unclean election", "unclean elections");
-	word_part(out, start, e->shrunk, "ISR shrunk", "ISRs shrunk");
-	word_part(out, start, e->grown, "ISR grown", "ISRs grown");
+	names_list_count(out, start, e->unclean, "unclean election", "unclean elections");
+	names_list_count(out, start, e->shrunk, "ISR shrunk", "ISRs shrunk");
+	names_list_count(out, start, e->grown, "ISR grown", "ISRs grown");
 	if (out->size == start)
-		word_part(out, start, e->partitions, "partition", "partitions");
+		names_list_count(out, start, e->partitions, "partition", "partitions");
 }
 
-void duration_put(struct kmeta_buffer *out, int64_t milliseconds, unsigned flags)
+struct form_text duration_text(int64_t milliseconds, unsigned flags)
 {
 	enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE };
+	const long long ms = milliseconds, unit = ms >= HOUR ? MINUTE : ms >= SECOND ? SECOND : 1;
+	struct form_text text;
 
 	if (flags & SHOW_FORMS)
-		buffer_text(out, form_duration(milliseconds -
-		                               milliseconds % (milliseconds >= HOUR     ? MINUTE
-		                                               : milliseconds >= SECOND ? SECOND
-		                                                                        : 1))
-		                         .at);
-	else if (milliseconds < SECOND / 10)
-		kmeta_buffer_format(out, "%lld ms", (long long)milliseconds);
-	else if (milliseconds < 10 * SECOND)
-		kmeta_buffer_format(out, "%lld.%lld s", (long long)(milliseconds / SECOND),
-		                    (long long)(milliseconds % SECOND / 100));
-	else if (milliseconds < 10 * MINUTE)
-		kmeta_buffer_format(out, "%lld s", (long long)(milliseconds / SECOND));
-	else if (milliseconds < HOUR)
-		kmeta_buffer_format(out, "%lld min", (long long)(milliseconds / MINUTE));
+		return form_duration(ms - ms % unit);
+	if (ms < SECOND / 10)
+		snprintf(text.at, sizeof(text.at), "%lld ms", ms);
+	else if (ms < 10 * SECOND)
+		snprintf(text.at, sizeof(text.at), "%lld.%lld s", ms / SECOND, ms % SECOND / 100);
+	else if (ms < 10 * MINUTE)
+		snprintf(text.at, sizeof(text.at), "%lld s", ms / SECOND);
+	else if (ms < HOUR)
+		snprintf(text.at, sizeof(text.at), "%lld min", ms / MINUTE);
 	else
-		kmeta_buffer_format(out, "%lld h %lld min", (long long)(milliseconds / HOUR),
-		                    (long long)(milliseconds % HOUR / MINUTE));
+		snprintf(text.at, sizeof(text.at), "%lld h %lld min", ms / HOUR,
+		         ms % HOUR / MINUTE);
+	return text;
 }
 
 static void word_brokers(struct kmeta_buffer *out, const struct event_line *line)
@@ -88,12 +78,9 @@ static void word_brokers(struct kmeta_buffer *out, const struct event_line *line
 static void word_end(struct kmeta_buffer *out, const struct event_line *line, unsigned flags)
 {
 	if (line->absences) {
-		if (line->back >= 0) {
-			kmeta_buffer_format(out, "; back after ");
-			duration_put(out, line->back, flags);
-			if (line->absences > 1)
-				kmeta_buffer_format(out, " at most");
-		}
+		if (line->back >= 0)
+			buffer_format(out, "; back after %s%s", duration_text(line->back, flags).at,
+			              line->absences > 1 ? " at most" : "");
 		if (line->away == line->absences && line->absences > 1)
 			kmeta_buffer_format(out, "; all still down at the end");
 		else if (line->away > 0 && line->absences > 1)
@@ -102,10 +89,9 @@ static void word_end(struct kmeta_buffer *out, const struct event_line *line, un
 		else if (line->away > 0)
 			kmeta_buffer_format(out, "; still down at the end");
 	} else if (line->event.cause == KMETA_CAUSE_CONTROLLER_ELECTED && line->event.after >= 0) {
-		kmeta_buffer_format(out, "; log writes paused for ");
-		duration_put(out, line->event.after, flags);
-		if (line->count > 1)
-			kmeta_buffer_format(out, " at most");
+		buffer_format(out, "; log writes paused for %s%s",
+		              duration_text(line->event.after, flags).at,
+		              line->count > 1 ? " at most" : "");
 	}
 }
 
@@ -134,10 +120,8 @@ static void word_count(struct kmeta_buffer *out, const struct event_line *line, 
 
 	kmeta_buffer_format(out, "%s (%lld events", is_of_topic ? " ..." : "",
 	                    (long long)line->count);
-	if (time >= LONG) {
-		kmeta_buffer_format(out, " in ");
-		duration_put(out, time, flags);
-	}
+	if (time >= LONG)
+		buffer_format(out, " in %s", duration_text(time, flags).at);
 	kmeta_buffer_format(out, ")");
 }
 

@@ -184,6 +184,15 @@ void names_put_absolute(struct kmeta_buffer *out, const char *path)
 	free(here);
 }
 
+void names_list_count(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,
+                      const char *many)
+{
+	if (!count)
+		return;
+	buffer_text(out, out->size > start ? ", " : "");
+	names_put_count(out, count, one, many);
+}
+
 void names_put_span(struct kmeta_buffer *out, int64_t milliseconds)
 {
 	static const struct {

@@ -236,3 +236,8 @@ def test_names_stay_text_in_a_page():
     said = kmeta('report', '-o', 'html', *log_of(made.topic('<b>x', uuid(9)))).stdout
     assert '&#60;b&#62;x' in said.partition('id="summary"')[2].partition('</details>')[0]
     assert '<b>' not in said
+
+
+def test_markdown_has_a_duration_only_for_what_lasted():
+    said = kmeta('report', '-o', 'markdown', FULL / 'node-1', statuses=(0, 1)).stdout
+    assert ' @378 (ongoing) brokers ' in said and ' @610 1 partition ' in said
