@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* changes.c: prints the differences between two states, or only their numbers. */
-#include <assert.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "cluster/alter/alter.h"
 #include "cluster/changes/difference.h"
 #include "content.h"
+#include "core/base/wire.h"
 #include "core/record/decode.h"
 
 /* True if the other state has a topic of the same name with another id. */
@@ -14,15 +14,11 @@ static bool is_recreated(const struct diff *d, const struct kmeta_change *change
 {
 	const struct kmeta_entity *entity = kmeta_change_entity(change);
 	const struct kmeta_image *other = d->images[change->after ? 0 : 1];
-	const struct kmeta_field *own;
-	uint8_t id[16];
+	const struct topic *topic =
+		entity->kind == KMETA_TOPIC ? image_topic_named(other, entity->topic_name) : NULL;
 
-	if (entity->kind != KMETA_TOPIC || kmeta_change_kind(change) == KMETA_CHANGED ||
-	    !kmeta_image_topic_id(other, entity->topic_name, id))
-		return false;
-	own = kmeta_fields_find(entity->fields, "topicId");
-	assert(own); /* every version of the record has it */
-	return memcmp(id, own->value.bytes.data, sizeof(id)) != 0;
+	return topic && kmeta_change_kind(change) != KMETA_CHANGED &&
+	       !wire_has(fields_bytes(entity->fields, "topicId"), topic->id, IMAGE_ID);
 }
 
 static void put_change(struct diff *d, const struct kmeta_change *change)

@@ -11,6 +11,7 @@
 #include "core/base/finding.h"
 #include "core/base/search.h"
 #include "core/record/acl.h"
+#include "core/record/kind.h"
 #include "core/select/filter.h"
 #include "core/select/subject.h"
 
@@ -26,9 +27,6 @@ struct topic_names diff_topic_names(const struct diff *d)
 {
 	return (struct topic_names){ name_in_either_state, d };
 }
-
-/* Settings and ACLs have the same number for topics. */
-enum { OF_TOPIC = 2, SETTING_OF_BROKER = 4 };
 
 /* The kinds that are compared, with their one field. Salted credentials always differ. */
 static const struct {
@@ -141,7 +139,8 @@ static bool rename_topic(struct lister *l, enum kmeta_entity_kind kind, struct k
 	const struct kmeta_field *pattern = kmeta_fields_find(fields, "patternType");
 	const char *path;
 
-	if (type ? type->value.integer != OF_TOPIC : kind != KMETA_TOPIC)
+	/* Configs and ACLs have the same number for topics. */
+	if (type ? type->value.integer != RESOURCE_TOPIC : kind != KMETA_TOPIC)
 		return true;
 	buffer_text(&l->text, "topics/");
 	put_common_name(l, name->value.bytes, pattern ? (int)pattern->value.integer : ACL_LITERAL);
@@ -154,7 +153,7 @@ static bool is_left_out_setting(const struct diff *d, const struct kmeta_fields 
 {
 	return is_default_setting(d, setting) ||
 	       (d->by_name &&
-	        kmeta_fields_find(setting, "resourceType")->value.integer == SETTING_OF_BROKER &&
+	        kmeta_fields_find(setting, "resourceType")->value.integer == RESOURCE_BROKER &&
 	        kmeta_fields_find(setting, "resourceName")->value.bytes.size);
 }
 
@@ -276,7 +275,7 @@ enum kmeta_status content_list(struct content *content, struct diff *d,
                                const struct kmeta_image *image, struct kmeta_finding *why)
 {
 	/* Partitions count with their topic. */
-	const unsigned kinds = d->kinds | (d->kinds >> KMETA_PARTITION & 1) << KMETA_TOPIC;
+	const unsigned chosen = d->kinds | (d->kinds >> KMETA_PARTITION & 1) << KMETA_TOPIC;
 	struct lister l = { .content = content, .d = d, .image = image };
 	enum kmeta_status status = KMETA_OK;
 
@@ -284,7 +283,7 @@ enum kmeta_status content_list(struct content *content, struct diff *d,
 	if (!l.topics)
 		return finding_memory(why);
 	for (size_t i = 0; status == KMETA_OK && i < sizeof(compared) / sizeof(compared[0]); i++) {
-		if (kinds && !(kinds >> compared[i].kind & 1))
+		if (chosen && !(chosen >> compared[i].kind & 1))
 			continue;
 		FOR_EACH_ENTITY (entity, image, compared[i].kind, &status, why)
 			list_entity(&l, entity, compared[i].field);
@@ -347,7 +346,7 @@ bool content_is_included(struct content_filter *f, const struct kmeta_entity *en
 	if (!f->d->excluded.count)
 		return true;
 	type = kmeta_fields_find(entity->fields, "resourceType");
-	if (type && type->value.integer == OF_TOPIC) {
+	if (type && type->value.integer == RESOURCE_TOPIC) {
 		const struct kmeta_bytes topic =
 			kmeta_fields_find(entity->fields, "resourceName")->value.bytes;
 

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cluster/state/walk.h"
 #include "core/print/color.h"
 #include "image.h"
 
@@ -58,14 +59,12 @@ static void image_put_entity(struct image *i, const struct kmeta_entity *entity)
 
 static enum kmeta_status put_entities(struct image *i, struct kmeta_finding *why)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
 	/* Text shows all entities, other formats those that Kafka would write. */
 	const unsigned all = i->format == IMAGE_TEXT ? KMETA_WALK_ALL : 0;
-	enum kmeta_status status = kmeta_walk_open(&walk, i->state, i->walk_flags | all, why);
+	enum kmeta_status status;
 	int64_t more = 0;
 
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK) {
+	FOR_EACH_WALKED (entity, i->state, KMETA_ENTITY_KINDS, i->walk_flags | all, &status, why) {
 		if (!image_wants(i, &entity))
 			continue;
 		if (i->limit >= 0 && i->printed >= i->limit) {
@@ -77,9 +76,8 @@ static enum kmeta_status put_entities(struct image *i, struct kmeta_finding *why
 		if (!output_drain(&i->common.out))
 			break;
 	}
-	kmeta_walk_close(walk);
 	common_note_more(&i->common, more);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 static enum kmeta_status put_hash(struct image *i, struct kmeta_finding *why)

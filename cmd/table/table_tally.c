@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "cluster/state/image.h"
+#include "cluster/state/walk.h"
 #include "core/base/wire.h"
 #include "core/record/kind.h"
 #include "table_columns.h"
@@ -103,16 +104,13 @@ static void count_partition(struct tally *c, const struct kmeta_entity *entity)
 bool table_take_brokers(struct entity_table *t)
 {
 	const size_t room = kmeta_image_count(t->image, KMETA_BROKER);
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
 	struct kmeta_finding why;
-	bool enough;
+	enum kmeta_status status;
 
 	t->nodes = calloc(room + 1, sizeof(*t->nodes));
-	enough = t->nodes &&
-	         kmeta_walk_open_kind(&walk, t->image, KMETA_BROKER, NULL, 0, &why) == KMETA_OK;
-	while (enough && kmeta_walk_next(walk, &entity, &why) == KMETA_OK &&
-	       t->nodes_count < room) {
+	if (!t->nodes)
+		return false;
+	FOR_EACH_WALKED (entity, t->image, KMETA_BROKER, 0, &status, &why) {
 		const struct kmeta_field *id = kmeta_fields_find(entity.fields, "brokerId");
 		const struct kmeta_field *fenced = kmeta_fields_find(entity.fields, "fenced");
 
@@ -123,9 +121,8 @@ bool table_take_brokers(struct entity_table *t)
 			                     !fenced || !fenced->value.integer };
 		t->totals[TOTAL_FENCED] += fenced && fenced->value.integer;
 	}
-	kmeta_walk_close(walk);
 	t->totals[TOTAL_BROKERS] = t->nodes_count;
-	return enough;
+	return status == KMETA_OK;
 }
 
 static void count_overrides(const struct tally *c, const struct kmeta_entity *topic)

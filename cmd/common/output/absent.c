@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "cluster/state/partial.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
 #include "core/select/learn_names.h"
@@ -104,13 +105,10 @@ static void offer_kind(struct near *near, const struct kmeta_image *state,
                        enum kmeta_entity_kind kind, const char *like)
 {
 	struct kmeta_buffer path = { 0 };
-	struct kmeta_walk *walk;
-	struct kmeta_entity entity;
+	enum kmeta_status status;
 	struct kmeta_finding ignored; /* then there are fewer names to suggest */
 
-	if (kmeta_walk_open_kind(&walk, state, kind, NULL, 0, &ignored) != KMETA_OK)
-		return;
-	while (kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK) {
+	FOR_EACH_WALKED (entity, state, kind, 0, &status, &ignored) {
 		struct kmeta_bytes name = entity.topic_name;
 
 		if (kind != KMETA_TOPIC) {
@@ -120,7 +118,6 @@ static void offer_kind(struct near *near, const struct kmeta_image *state,
 		}
 		near_add(near, (const char *)name.data, name.size);
 	}
-	kmeta_walk_close(walk);
 	kmeta_buffer_release(&path);
 }
 

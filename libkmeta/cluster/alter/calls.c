@@ -47,8 +47,8 @@ void alter_pairs(struct alter *a, enum kmeta_entity_kind kind, alter_seen *seen,
 {
 	enum kmeta_status of_from, of_to;
 	struct kmeta_finding ignored;
-	struct kmeta_walk *from = walk_newest(a->from, kind, &of_from, &ignored);
-	struct kmeta_walk *to = walk_newest(a->to, kind, &of_to, &ignored);
+	struct kmeta_walk *from = walk_begin(a->from, kind, KMETA_WALK_NEWEST, &of_from, &ignored);
+	struct kmeta_walk *to = walk_begin(a->to, kind, KMETA_WALK_NEWEST, &of_to, &ignored);
 	struct kmeta_entity before, after;
 	bool has_before = walk_step(from, &before, &of_from, &ignored);
 	bool has_after = walk_step(to, &after, &of_to, &ignored);

@@ -11,6 +11,7 @@
 #include "cluster/state/query.h"
 #include "cluster/state/rejoin.h"
 #include "cluster/state/rewind.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/options.h"
@@ -184,18 +185,16 @@ static enum kmeta_status report_oldest_state(struct history *h, struct kmeta_fin
 	const struct kmeta_record record = { .offset = moment.end_offset,
 		                             .timestamp = moment.timestamp };
 	struct kmeta_event event = { .batch = &batch, .record = &record };
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
-	enum kmeta_status status = kmeta_walk_open(&walk, h->image, KMETA_WALK_NEWEST, why);
+	enum kmeta_status status;
 
-	while (!h->stopped && status == KMETA_OK &&
-	       (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK) {
+	FOR_EACH_ENTITY (entity, h->image, KMETA_ENTITY_KINDS, &status, why) {
+		if (h->stopped)
+			break;
 		event.change.after = &entity;
 		if (is_target(h, &entity))
 			history_event(h, &event);
 	}
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 /* Reports the oldest state, and begins to report changes. */

@@ -91,7 +91,7 @@ static int summary_order(const void *a, const void *b)
 
 enum kmeta_status summary_finish(struct summary *s, struct kmeta_finding *why)
 {
-	summary_finish_topics(s);
+	summary_close_topic(s);
 	summary_finish_health(s);
 	for (size_t i = 0; i < s->count; i++) {
 		if (s->entries[i]->acl)

@@ -55,7 +55,7 @@ struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_c
 
 /* Write the clauses that cover several changes. */
 void summary_finish_acls(struct summary *s, struct summary_entry *entry);
-void summary_finish_topics(struct summary *s);
+void summary_close_topic(struct summary *s);
 void summary_finish_health(struct summary *s);
 
 /* Replaces the clauses that many entries share by one entry for each. */

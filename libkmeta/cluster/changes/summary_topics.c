@@ -42,6 +42,8 @@ void summary_put_moves(struct summary *s, struct summary_moves *m)
 /* SUMMARY_MOVES: no replica has moved. */
 static enum summary_move move_of_transition(const struct summary *s, const struct transition *t)
 {
+	if (!t->before || !t->after)
+		return SUMMARY_MOVES;
 	switch (t->move) {
 	case KMETA_CAUSE_OTHER:
 		return transition_moves_on_disk(t, s->images[1]) ? MOVE_DIRECTORY : SUMMARY_MOVES;
@@ -138,7 +140,7 @@ static void add_topic_measure(struct summary *s, bool is_factor)
 	summary_append(s, &t->entry->clauses);
 }
 
-static void close_summary_topic(struct summary *s)
+void summary_close_topic(struct summary *s)
 {
 	struct summary_topic *t = &s->topic;
 
@@ -183,7 +185,7 @@ static void open_summary_topic(struct summary *s, const struct kmeta_change *cha
 {
 	struct summary_topic *t = &s->topic;
 
-	close_summary_topic(s);
+	summary_close_topic(s);
 	for (size_t i = 0; i < 2; i++) {
 		t->sides[i] = stored_topic(s, i, change);
 		if (!t->sides[i] && !s->by_name)
@@ -295,9 +297,4 @@ struct summary_entry *summary_add_partition(struct summary *s, const struct kmet
 		add_move(&s->moves[move], move, &t);
 	}
 	return entry;
-}
-
-void summary_finish_topics(struct summary *s)
-{
-	close_summary_topic(s);
 }

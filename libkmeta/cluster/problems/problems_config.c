@@ -3,10 +3,8 @@
  * problems_config.c: finds settings of missing topics and brokers, and settings that releases do
  * not know.
  */
-#include <stdlib.h>
-#include <string.h>
-
 #include "cluster/problems/problem.h"
+#include "cluster/state/setting_values.h"
 #include "cluster/state/settings.h"
 #include "core/base/buffer.h"
 #include "core/print/names.h"
@@ -19,15 +17,9 @@
 
 static bool has_node_named(const struct problems *p, struct kmeta_bytes resource)
 {
-	char text[16] = "";
-	char *end;
-	long long id;
+	int64_t id;
 
-	if (!resource.size || resource.size >= sizeof(text))
-		return false;
-	memcpy(text, resource.data, resource.size);
-	id = strtoll(text, &end, 10);
-	return !*end && id >= 0 && id <= INT32_MAX &&
+	return config_long(resource, 0, INT32_MAX, &id) &&
 	       (problem_broker(p, (int32_t)id) || image_has_controller(p->image, (int32_t)id));
 }
 

@@ -208,7 +208,7 @@ static bool has_deletion_first(const struct problems *p, const struct item **cha
 }
 
 /* Any other order is only a note. It may change with the next user, or with where a step of the replay ends. */
-static void judge_mechanism(struct problems *p, uint8_t mechanism, const struct item **changed,
+static void judge_mechanism(struct problems *p, int mechanism, const struct item **changed,
                             size_t count)
 {
 	const bool is_warning = p->code == KMETA_PROBLEM_START_LOSES_USERS;
@@ -256,7 +256,7 @@ static void problems_users(struct problems *p)
 
 	if (!p->image->changed_users || p->image->is_partial)
 		return;
-	for (uint8_t mechanism = SHA_256; mechanism <= SHA_512; mechanism++) {
+	for (int mechanism = SHA_256; mechanism <= SHA_512; mechanism++) {
 		size_t count = 0, kept = 0;
 		const struct item **changed =
 			walk_items(p->image->changed_users, KMETA_SCRAM, &count);

@@ -7,6 +7,7 @@
 
 #include "cluster/state/health.h"
 #include "cluster/state/rules.h"
+#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/wire.h"
 #include "core/record/decode.h"
@@ -248,21 +249,13 @@ static int see_broker(struct since *since)
 static bool item_key(struct since *since, const struct kmeta_record *record,
                      const struct kmeta_fields *fields, enum kmeta_entity_kind *kind)
 {
+	const unsigned watched = 1u << KMETA_BROKER | 1u << KMETA_CONTROLLER | 1u << KMETA_FEATURE |
+	                         1u << KMETA_CONFIG | 1u << KMETA_ZK_MIGRATION;
+	const struct record_kind *about = record_kind(record->control, record->type);
+
 	since->key.size = 0;
-	switch (record->type) {
-	case KMETA_REGISTER_BROKER_RECORD:
-	case KMETA_BROKER_REGISTRATION_CHANGE_RECORD:
-	case KMETA_FENCE_BROKER_RECORD:
-	case KMETA_UNFENCE_BROKER_RECORD:
-	case KMETA_UNREGISTER_BROKER_RECORD:
-	case KMETA_REGISTER_CONTROLLER_RECORD:
-	case KMETA_FEATURE_LEVEL_RECORD:
-	case KMETA_CONFIG_RECORD:
-	case KMETA_ZK_MIGRATION_STATE_RECORD:
-		return image_key_of_record(&since->key, record, fields, kind);
-	default:
-		return false;
-	}
+	return about && about->has_entity && watched >> about->entity & 1 &&
+	       image_key_of_record(&since->key, record, fields, kind);
 }
 
 static enum kmeta_status since_before_record(void *context, const struct replay *r)
@@ -338,9 +331,8 @@ static bool is_kept_item(const void *value, const void *key)
 	const struct kept_item *item = value;
 	const struct wanted_item *wanted = key;
 
-	/* The key is empty if there is only one entity of the kind. */
-	return item->kind == wanted->kind && item->key_size == wanted->key.size &&
-	       (!item->key_size || !memcmp(item->key, wanted->key.data, item->key_size));
+	return item->kind == wanted->kind &&
+	       bytes_equal((struct kmeta_bytes){ item->key, item->key_size }, wanted->key);
 }
 
 static uint64_t kept_item_hash(const struct since *since, const struct wanted_item *wanted)
@@ -374,10 +366,7 @@ static bool note_item(struct since *since, enum kmeta_entity_kind kind, struct s
 	*item = (struct kept_item){ .at = here, .kind = kind, .key_size = wanted.key.size };
 	if (wanted.key.size)
 		memcpy(item->key, wanted.key.data, wanted.key.size);
-	if (table_add(&since->items, hash, item))
-		return true;
-	pool_put(&since->pool, item, sizeof(*item) + wanted.key.size);
-	return false;
+	return table_add(&since->items, hash, item);
 }
 
 /* ---- NO_OP records ---- */

@@ -4,6 +4,7 @@
 
 #include "cluster/state/image.h"
 #include "cluster/state/kept_tags.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/options.h"
@@ -204,20 +205,17 @@ static enum kmeta_status add_entity(struct checkpoint *c, const struct kmeta_ent
 static enum kmeta_status add_entities(struct checkpoint *c)
 {
 	const int64_t all = image_entities(c->image);
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
-	enum kmeta_status status = kmeta_walk_open(&walk, c->image, 0, c->why);
+	enum kmeta_status status;
+	int64_t done = 0;
 
-	for (int64_t done = 1; status == KMETA_OK; done++) {
-		status = kmeta_walk_next(walk, &entity, c->why);
-		if (status == KMETA_OK)
-			status = add_entity(c, &entity);
+	FOR_EACH_WALKED (entity, c->image, KMETA_ENTITY_KINDS, 0, &status, c->why) {
+		done++;
+		status = add_entity(c, &entity);
 		if (status == KMETA_OK && c->options.progress &&
 		    !c->options.progress(c->options.context, done < all ? done : all, all))
 			status = finding_stopped(c->why);
 	}
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? end_batch(c) : status;
+	return status == KMETA_OK ? end_batch(c) : status;
 }
 
 /* ---- the checkpoint ---- */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "cluster/state/partial.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/print/entity.h"
@@ -202,24 +203,19 @@ enum kmeta_status kmeta_image_json(const struct kmeta_image *image, kmeta_wanted
                                    unsigned flags, struct kmeta_finding *why)
 {
 	struct document d = { .out = out, .flags = flags };
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
-	enum kmeta_status status = kmeta_walk_open(&walk, image, 0, why);
-	bool going = true;
+	enum kmeta_status status;
 
-	if (status == KMETA_OK)
-		document_head(&d, image);
-	while (going && status == KMETA_OK &&
-	       (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK) {
+	document_head(&d, image);
+	FOR_EACH_WALKED (entity, image, KMETA_ENTITY_KINDS, 0, &status, why) {
 		if (wanted && !wanted(context, &entity))
 			continue;
 		document_entity(&d, &entity);
-		going = drain(context, out);
+		if (!drain(context, out))
+			break;
 	}
-	if (status == KMETA_END || status == KMETA_OK) {
+	if (status == KMETA_OK) {
 		close_to(&d, 0);
 		buffer_text(out, "}\n");
-		status = KMETA_OK;
 	}
 	for (size_t i = 0; i < DEPTH; i++) {
 		/* Fail if a name is incomplete, since its entities would be in the wrong object. */
@@ -227,6 +223,5 @@ enum kmeta_status kmeta_image_json(const struct kmeta_image *image, kmeta_wanted
 			status = finding_memory(why);
 		kmeta_buffer_release(&d.names[i]);
 	}
-	kmeta_walk_close(walk);
 	return status;
 }

@@ -2,6 +2,7 @@
 /* image.c: stores the entities of a state, and finds them by their keys. */
 #include "cluster/state/image.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -270,10 +271,9 @@ enum kmeta_status item_decode(const struct item *item, struct kmeta_fields *fiel
 static bool is_resource(const void *value, const void *key)
 {
 	const struct resource *resource = value;
-	const struct kmeta_bytes *wanted = key;
 
-	return resource->key_size == wanted->size &&
-	       !memcmp(resource->key, wanted->data, wanted->size);
+	return bytes_equal((struct kmeta_bytes){ resource->key, resource->key_size },
+	                   *(const struct kmeta_bytes *)key);
 }
 
 static struct resource *find_resource(const struct kmeta_image *image, struct kmeta_bytes key)
@@ -642,13 +642,10 @@ static void drop_topic_configs(struct kmeta_image *image, const struct topic *to
 
 	if (resource && keeps_configs(image, resource))
 		return;
-	while (resource) {
-		/* Dropping the last one frees the resource. */
-		const bool last = !resource->first->next;
-
-		image_drop_item(image, resource->first);
-		if (last)
-			break;
+	/* Dropping the last one frees the resource. */
+	for (struct item *item = resource ? resource->first : NULL, *next; item; item = next) {
+		next = item->next;
+		image_drop_item(image, item);
 	}
 }
 

@@ -4,8 +4,8 @@
 
 #include "cluster/state/health.h"
 #include "cluster/state/record_loss.h"
+#include "cluster/state/walk.h"
 #include "core/record/decode.h"
-#include "core/record/kind.h"
 
 struct lag_broker {
 	int32_t id;
@@ -160,17 +160,13 @@ static bool any_lacks_followers(const struct kmeta_image *image)
 	return false;
 }
 
-static void note_registered(struct lag *lag, const struct item *item, struct kmeta_fields *fields)
+static void note_registered(struct lag *lag, const struct kmeta_fields *fields)
 {
-	struct kmeta_finding ignored; /* out of memory */
-	struct lag_broker *broker;
+	struct lag_broker *broker =
+		get_lag_broker(lag, (int32_t)fields_integer(fields, "brokerId", -1));
 
-	lag->failed |= item_decode(item, fields, &ignored) != KMETA_OK;
-	broker = lag->failed ? NULL
-	                     : get_lag_broker(lag, (int32_t)fields_integer(fields, "brokerId", -1));
 	if (!broker)
 		return;
-	partial_strip(fields, KMETA_BROKER, item->unknown);
 	broker->is_running = !fields_integer(fields, "fenced", 1) &&
 	                     !fields_integer(fields, "inControlledShutdown", 0);
 	broker->directories = fields_bytes(fields, "logDirs");
@@ -217,14 +213,14 @@ static void add_missing_followers(struct lag *lag, const struct partition *p)
 
 void lag_judge_state(struct lag *lag, const struct kmeta_image *image)
 {
-	struct kmeta_fields fields = { 0 };
+	struct kmeta_finding ignored; /* out of memory */
+	enum kmeta_status status;
 
 	if (!any_lacks_followers(image))
 		return;
-	FOR_EACH_VALUE (const struct item, item, &image->items)
-		if (item->kind == KMETA_BROKER)
-			note_registered(lag, item, &fields);
-	kmeta_fields_release(&fields);
+	FOR_EACH_ENTITY (broker, image, KMETA_BROKER, &status, &ignored)
+		note_registered(lag, broker.fields);
+	lag->failed |= status != KMETA_OK;
 	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
 		FOR_EACH_PARTITION (p, topic)
 			note_leaders(lag, p);

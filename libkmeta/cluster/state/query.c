@@ -8,6 +8,7 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/wire.h"
+#include "core/print/names.h"
 #include "core/print/scalar.h"
 #include "core/record/decode.h"
 
@@ -89,38 +90,26 @@ struct kmeta_partition_counts kmeta_image_partitions(const struct kmeta_image *i
 
 /* ---- leaders that are offline ---- */
 
-/* Appends the ids of all brokers that are not fenced, and sorts them. */
-static enum kmeta_status list_in_service(const struct kmeta_image *image, struct kmeta_buffer *ids,
-                                         struct kmeta_finding *why)
-{
-	enum kmeta_status status;
-
-	FOR_EACH_ENTITY (entity, image, KMETA_BROKER, &status, why) {
-		const int32_t number =
-			(int32_t)fields_integer(entity.fields, "brokerId", NO_LEADER);
-
-		if (!fields_integer(entity.fields, "fenced", 0))
-			kmeta_buffer_add(ids, &number, sizeof(number));
-	}
-	if (ids->failed)
-		return finding_memory(why);
-	numbers_sort(ids->at, ids->size / sizeof(int32_t));
-	return status;
-}
-
 enum kmeta_status kmeta_image_offline(const struct kmeta_image *image, int64_t *count,
                                       struct kmeta_finding *why)
 {
-	struct kmeta_buffer ids = { 0 };
-	const enum kmeta_status status = list_in_service(image, &ids, why);
+	struct node_set online = { 0 };
+	enum kmeta_status status;
 
+	FOR_EACH_ENTITY (broker, image, KMETA_BROKER, &status, why)
+		if (!fields_integer(broker.fields, "fenced", 0))
+			node_set_add(&online,
+			             (int32_t)fields_integer(broker.fields, "brokerId", NO_LEADER));
+	node_set_sort(&online);
+	if (online.ids.failed)
+		status = finding_memory(why);
 	*count = 0;
 	if (!image->is_partial)
 		FOR_EACH_VALUE (const struct topic, topic, &image->topics)
 			FOR_EACH_PARTITION (p, topic)
 				*count += p->leader != NO_LEADER &&
-				          !numbers_have(ids.at, ids.size / sizeof(int32_t),
+				          !numbers_have(online.ids.at, node_set_count(&online),
 				                        p->leader);
-	kmeta_buffer_release(&ids);
+	node_set_release(&online);
 	return status;
 }

@@ -86,24 +86,17 @@ static void note_lost_directory(const struct replay *r, struct item *broker)
 	broker->loss_time = r->record->timestamp;
 }
 
-static enum kmeta_status compare_registrations(struct replay *r)
-{
-	struct item *broker = r->kind == KMETA_BROKER ? rule_named_item(r, KMETA_BROKER) : NULL;
-	const enum kmeta_status status =
-		broker ? item_decode(broker, &r->image->fields, r->why) : KMETA_OK;
-
-	if (broker && status == KMETA_OK)
-		note_lost_directory(r, broker);
-	return status;
-}
-
 enum kmeta_status rule_put_registration(struct replay *r)
 {
-	if (compare_registrations(r) != KMETA_OK)
+	struct item *broker = r->kind == KMETA_BROKER ? rule_named_item(r, KMETA_BROKER) : NULL;
+
+	if (broker && item_decode(broker, &r->image->fields, r->why) != KMETA_OK)
 		return KMETA_FAILED;
-	image_note_software(r->image, r->fields);
-	if (r->kind == KMETA_BROKER && !rule_named_item(r, KMETA_BROKER))
+	if (broker)
+		note_lost_directory(r, broker);
+	else if (r->kind == KMETA_BROKER)
 		r->image->joined_time = r->record->timestamp;
+	image_note_software(r->image, r->fields);
 	if (!fields_copy(&r->image->fields, r->fields))
 		return finding_memory(r->why);
 	return put_in_order(r, r->kind, &r->image->fields);

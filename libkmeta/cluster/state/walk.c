@@ -222,12 +222,14 @@ enum kmeta_status kmeta_walk_next(struct kmeta_walk *walk, struct kmeta_entity *
 	return status;
 }
 
-struct kmeta_walk *walk_newest(const struct kmeta_image *image, enum kmeta_entity_kind kind,
-                               enum kmeta_status *status, struct kmeta_finding *why)
+struct kmeta_walk *walk_begin(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                              unsigned flags, enum kmeta_status *status, struct kmeta_finding *why)
 {
 	struct kmeta_walk *walk = NULL;
 
-	*status = kmeta_walk_open_kind(&walk, image, kind, NULL, KMETA_WALK_NEWEST, why);
+	*status = kind == KMETA_ENTITY_KINDS
+	                  ? kmeta_walk_open(&walk, image, flags, why)
+	                  : kmeta_walk_open_kind(&walk, image, kind, NULL, flags, why);
 	return walk;
 }
 

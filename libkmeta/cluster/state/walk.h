@@ -23,18 +23,22 @@ KMETA_CHECKED enum kmeta_status walk_open_share(struct kmeta_walk **walk,
                                                 struct kmeta_finding *why);
 
 /* The parts of FOR_EACH_ENTITY(). */
-struct kmeta_walk *walk_newest(const struct kmeta_image *image, enum kmeta_entity_kind kind,
-                               enum kmeta_status *status, struct kmeta_finding *why);
+struct kmeta_walk *walk_begin(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                              unsigned flags, enum kmeta_status *status, struct kmeta_finding *why);
 bool walk_step(struct kmeta_walk *walk, struct kmeta_entity *entity, enum kmeta_status *status,
                struct kmeta_finding *why);
 
 /*
- * Loops over the entities of a kind, in their newest layout. Sets "status" to OK or to the failure.
- * The body may break, or set another status to end the loop; a return would leak the walk.
+ * Loops over the entities of a kind, or over all for KMETA_ENTITY_KINDS. Sets "status" to OK or to
+ * the failure. The body may break, or set another status to end the loop; a return would leak the walk.
  */
-#define FOR_EACH_ENTITY(name, image, kind, status, why)                             \
-	for (struct kmeta_walk *walk = walk_newest(image, kind, status, why); walk; \
-	     kmeta_walk_close(walk), walk = NULL)                                   \
+#define FOR_EACH_WALKED(name, image, kind, flags, status, why)                            \
+	for (struct kmeta_walk *walk = walk_begin(image, kind, flags, status, why); walk; \
+	     kmeta_walk_close(walk), walk = NULL)                                         \
 		for (struct kmeta_entity name; walk_step(walk, &(name), status, why);)
+
+/* The same in the newest layout. */
+#define FOR_EACH_ENTITY(name, image, kind, status, why) \
+	FOR_EACH_WALKED (name, image, kind, KMETA_WALK_NEWEST, status, why)
 
 #endif

@@ -176,15 +176,12 @@ static enum kmeta_status predict_partition(struct prediction *p, const struct to
 
 static enum kmeta_status predict_topic(struct prediction *p, const struct topic *topic)
 {
-	enum kmeta_status status = KMETA_OK;
-	const struct partition *partition;
-	size_t slot = 0;
-
 	p->is_unclean = p->departure.highest_level >= FIRST_UNCLEAN &&
 	                topic_elects_unclean(p->image, p->image->files, topic_name(topic));
-	while (status == KMETA_OK && (partition = topic_next(topic, &slot)) != NULL)
-		status = predict_partition(p, topic, partition->id);
-	return status;
+	FOR_EACH_PARTITION (partition, topic)
+		if (predict_partition(p, topic, partition->id) != KMETA_OK)
+			return KMETA_FAILED;
+	return KMETA_OK;
 }
 
 /* ---- brokers ---- */

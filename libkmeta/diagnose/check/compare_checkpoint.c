@@ -3,6 +3,7 @@
 #include "diagnose/check/compare_checkpoint.h"
 
 #include "cluster/state/rejoin.h"
+#include "cluster/state/walk.h"
 #include "core/base/finding.h"
 #include "core/base/quote.h"
 #include "core/record/decode.h"
@@ -78,16 +79,14 @@ static enum kmeta_status settle_settings(struct comparison *w, struct kmeta_find
 {
 	const struct checkpoint_comparison *c = w->c;
 	const struct kmeta_range offsets = { c->from, c->checkpoint->offset - 1 };
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
 	enum kmeta_status status;
 
 	if (!w->left_behind.settings)
 		return KMETA_OK;
 	status = left_behind_look(&w->left_behind, c->dir->path, offsets, c->dialect, why);
-	if (status == KMETA_OK)
-		status = kmeta_walk_open(&walk, w->left_behind.settings, KMETA_WALK_NEWEST, why);
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
+	if (status != KMETA_OK)
+		return status;
+	FOR_EACH_ENTITY (entity, w->left_behind.settings, KMETA_ENTITY_KINDS, &status, why)
 		if (left_behind_is(&w->left_behind, &entity))
 			add_compared_entity(
 				w, KMETA_LEFT_BEHIND, w->left++, &entity,
@@ -95,8 +94,7 @@ static enum kmeta_status settle_settings(struct comparison *w, struct kmeta_find
 				"node, but possibly not on other nodes");
 		else
 			add_difference(w, &entity, "only in the snapshot");
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 static void compare_kraft_version(struct comparison *w)
