@@ -117,7 +117,7 @@ static enum kmeta_status check_inputs(const struct salvage *s, struct kmeta_find
 	return check_begin(m->first, m->newest_checkpoint, why);
 }
 
-static enum kmeta_status find_witness(struct salvage *s, struct kmeta_finding *why)
+static enum kmeta_status find_salvage_witness(struct salvage *s, struct kmeta_finding *why)
 {
 	const struct kmeta_load_options load = { .dialect = s->common.dialect };
 
@@ -200,7 +200,7 @@ static enum kmeta_status salvage_run(struct common *c, struct kmeta_finding *why
 	if (status == KMETA_OK)
 		status = check_inputs(s, why);
 	if (status == KMETA_OK)
-		status = find_witness(s, why);
+		status = find_salvage_witness(s, why);
 	if (status == KMETA_OK)
 		status = fill_new_directory(s, why);
 	if (status == KMETA_OK && !s->dry_run)

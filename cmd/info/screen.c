@@ -101,7 +101,7 @@ static void put_log(struct info *i, const struct kmeta_info *info)
 	SAY(i, "\n");
 }
 
-static void put_history(struct info *i, const struct kmeta_info *info)
+static void put_history_length(struct info *i, const struct kmeta_info *info)
 {
 	const int64_t first = i->q.disks.at[0]->first_time;
 
@@ -388,7 +388,7 @@ static bool print_short_disk(struct info *i, const struct kmeta_info *info)
 	if (info->has_state)
 		put_cluster_rows(i, info);
 	put_quorum_row(i, info);
-	put_history(i, info);
+	put_history_length(i, info);
 	output_wrap(&i->common.out, start, LABEL_WIDTH);
 	return put_advice(i) ||
 	       output_lines(&i->common.out.buffer, i->screen_start) <= SCREEN_LINES;
@@ -405,7 +405,7 @@ static bool print_long_disk(struct info *i, const struct kmeta_info *info)
 	put_quorum_state(i, info);
 	put_log(i, info);
 	if (i->verbose)
-		put_history(i, info);
+		put_history_length(i, info);
 	put_checkpoint(i, info);
 	put_state(i, info);
 	put_voter_lines(i, info);

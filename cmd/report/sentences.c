@@ -186,6 +186,8 @@ static void word_failures(struct kmeta_buffer *out, size_t start, const struct r
 	              "lost their in-sync followers");
 	word_culprits(out, start, "broker", &harm->followers, "fell out of sync",
 	              "fell out of sync");
+	if (node_set_count(&harm->followers) > MOST_NAMED && harm_main_follower(harm) >= 0)
+		buffer_format(out, " (mostly broker %d)", harm_main_follower(harm));
 	if (!node_set_count(&harm->leaders) && !node_set_count(&harm->followers))
 		word_times(out, start, harm->drops, "replica fell out of sync",
 		           "replicas fell out of sync");

@@ -5,10 +5,11 @@
 usage: side_by_side.py [--only=REGEX] [--corrected=FILE] NEW OLD      (make check-released builds them, and calls it)
 
 NEW and OLD are directories with commands. The inputs are all that testdata stores, with its aged nodes, and damaged copies,
-which stay in NEW/side-by-side; --only chooses among questions and inputs. A difference is another exit status, or another value in JSON, CSV or the
-format of kafka-dump-log. New keys and columns break nothing. Sentences for people are not compared, except for the
-beginning of a verdict. The status is 1 if no rule in corrected.txt matches a difference. No rule excuses a JSON value
-of another type.
+which stay in NEW/side-by-side; --only chooses among questions and inputs.
+
+A difference is another exit status, or another value in JSON, CSV or the format of kafka-dump-log. New keys and columns
+break nothing. Sentences for people are not compared, except for the beginning of a verdict. The status is 1 if no rule in
+corrected.txt matches a difference. No rule excuses a JSON value of another type.
 """
 
 import argparse

@@ -65,7 +65,8 @@ def bounds(r):
     """Kafka holds some numbers against others, or against limits that their definitions lack."""
     highest = {'SHORT': 2**15 - 1, 'INT': 2**31 - 1, 'LONG': 2**63 - 1, 'DOUBLE': 1000}
     source = Path(TESTDATA, '../libkmeta/core/record/settings.c').read_text()
-    numbers = {name: rule for name, *rule in re.findall(r'(\w+) = { SETTING_(SHORT|INT|LONG|DOUBLE), [^,]+, ([^,]+), ([^,]+),', source)}
+    numbers = {name: rule
+               for name, *rule in re.findall(r'(\w+) = { SETTING_(SHORT|INT|LONG|DOUBLE), [^,]+, ([^,]+), ([^,]+),', source)}
     rows = [(key, *numbers[rule]) for key, rule in re.findall(r'{ "([\w.]+)", .*&(\w+)', source) if rule in numbers]
     pairs = {(key, value) for key, kind, least, most in rows
              for value in (least, most, '-1', '0', '1', str(highest[kind])) if 'INFINITY' not in value}

@@ -53,7 +53,7 @@ static enum found pin_state(struct model *m, int64_t end_offset)
 	return ROW_FOUND;
 }
 
-static enum found reach_offset(struct model *m, const struct aim *aim)
+static enum found reach_point_offset(struct model *m, const struct aim *aim)
 {
 	return pin_state(m, aim->value);
 }
@@ -88,7 +88,7 @@ static enum found reach_time(struct model *m, const struct aim *aim)
 
 void cursor_go_point(struct model *m, struct kmeta_point point)
 {
-	struct aim aim = { .reach = reach_offset,
+	struct aim aim = { .reach = reach_point_offset,
 		           .what = "seeking to offset",
 		           .value = point.value };
 

@@ -57,7 +57,7 @@ static void join_group_of(struct summary *s, struct summary_entry *entry,
 		group->members.last->entry = entry;
 }
 
-static void join_groups(struct summary *s, struct summary_entry *entry)
+static void join_equal_entries(struct summary *s, struct summary_entry *entry)
 {
 	/* These are groups already, and the levels of two features have nothing in common. */
 	if (entry->sign == SIGN_COUNTED || entry->kind == KMETA_PARTITION ||
@@ -117,7 +117,7 @@ void summary_form_groups(struct summary *s)
 	size_t kept = 0;
 
 	for (size_t i = 0; i < entities; i++)
-		join_groups(s, s->entries[i]);
+		join_equal_entries(s, s->entries[i]);
 	if (s->text.failed)
 		return;
 	for (size_t i = 0; i < s->count; i++) {

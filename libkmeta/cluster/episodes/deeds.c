@@ -51,7 +51,7 @@ static const struct deed {
 };
 
 /* The path of a config has its type before the name, and that is the noun. */
-static void name_entity(struct draft *d, const struct kmeta_story_event *e)
+static void name_entity_of_deed(struct draft *d, const struct kmeta_story_event *e)
 {
 	struct kmeta_bytes path = bytes_of(e->about), noun = bytes_take_until(&path, '/');
 
@@ -79,7 +79,7 @@ static void describe_assignment(struct draft *d, const struct event_facts *f)
 }
 
 /* An ACL that opens or closes much must not hide among those of other principals. */
-static void describe_acl(struct draft *d, const struct acl_rule *rule)
+static void describe_acl_deed(struct draft *d, const struct acl_rule *rule)
 {
 	const struct acl_entry *acl = &rule->entry;
 
@@ -116,14 +116,14 @@ static void describe_deed(struct draft *d, const struct episodes *s)
 {
 	const struct kmeta_story_event *e = s->event;
 
-	name_entity(d, e);
+	name_entity_of_deed(d, e);
 	if (e->cause == KMETA_CAUSE_SETTING || e->cause == KMETA_CAUSE_QUOTA) {
 		describe_assignment(d, s->facts);
 		return;
 	}
 	buffer_text(&d->key, words_of_deed(s));
 	if (e->cause == KMETA_CAUSE_ACL_ADDED || e->cause == KMETA_CAUSE_ACL_REMOVED) {
-		describe_acl(d, &s->facts->acl);
+		describe_acl_deed(d, &s->facts->acl);
 	} else if (e->cause == KMETA_CAUSE_TOPIC_MADE || e->cause == KMETA_CAUSE_TOPIC_MADE_AGAIN) {
 		buffer_format(&d->detail, "%s with ", words_of_deed(s));
 		names_put_count(&d->detail, s->facts->partitions, "partition", "partitions");

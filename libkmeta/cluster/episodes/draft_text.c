@@ -16,7 +16,7 @@ static void put_span(struct kmeta_buffer *out, const char *before, int64_t milli
 		buffer_format(out, "%s%s", before, duration_text(milliseconds, SHOW_FORMS).at);
 }
 
-static void put_times(struct kmeta_buffer *out, int64_t times)
+static void put_repeats(struct kmeta_buffer *out, int64_t times)
 {
 	if (times > 1)
 		buffer_format(out, " %lld times", (long long)times);
@@ -31,7 +31,8 @@ static void put_counted(struct kmeta_buffer *out, int64_t count, const char *one
 }
 
 /* Appends "brokers 1 and 2", or "12 brokers (1, 2, 3, ...)". */
-static void put_nodes(struct kmeta_buffer *out, const char *noun, const struct node_set *set)
+static void put_nodes_or_count(struct kmeta_buffer *out, const char *noun,
+                               const struct node_set *set)
 {
 	const int32_t *ids = node_set_ids(set);
 
@@ -66,10 +67,10 @@ static void put_restart(struct kmeta_buffer *out, const struct draft *d)
 	const bool is_rolling = brokers > 1 && d->most_down == 1;
 
 	buffer_text(out, is_rolling ? "rolling restart of " : "");
-	put_nodes(out, "broker", &d->brokers);
+	put_nodes_or_count(out, "broker", &d->brokers);
 	buffer_text(out, is_rolling ? "" : d->down == d->count ? " shut down" : " restarted");
 	if (brokers == 1)
-		put_times(out, d->count);
+		put_repeats(out, d->count);
 	else if (d->count > brokers)
 		put_counted(out, d->count, "shutdown", "shutdowns");
 	if (d->most_down > 1 && d->down < d->count)
@@ -82,7 +83,7 @@ static void put_outage(struct kmeta_buffer *out, const struct draft *d)
 	const size_t brokers = node_set_count(&d->brokers);
 
 	if (!d->is_whole_rack)
-		put_nodes(out, "broker", &d->brokers);
+		put_nodes_or_count(out, "broker", &d->brokers);
 	if (d->name.size)
 		buffer_format(out, "%srack %.*s", d->is_whole_rack ? "" : " of ", (int)d->name.size,
 		              d->name.at);
@@ -91,7 +92,7 @@ static void put_outage(struct kmeta_buffer *out, const struct draft *d)
 	buffer_text(out, !d->crashes             ? " fenced"
 	                 : d->crashes < d->count ? " fenced or crashed"
 	                                         : " crashed");
-	put_times(out, d->count > (int64_t)brokers ? d->count : 0);
+	put_repeats(out, d->count > (int64_t)brokers ? d->count : 0);
 	if (d->count == 1 && d->detail.size)
 		buffer_format(out, " (%.*s)", (int)d->detail.size, d->detail.at);
 	put_return(out, d);
@@ -99,7 +100,7 @@ static void put_outage(struct kmeta_buffer *out, const struct draft *d)
 
 static void put_directory(struct kmeta_buffer *out, const struct draft *d)
 {
-	put_nodes(out, "broker", &d->brokers);
+	put_nodes_or_count(out, "broker", &d->brokers);
 	buffer_text(out, " lost a log directory");
 }
 
@@ -108,21 +109,22 @@ static void put_lag(struct kmeta_buffer *out, const struct draft *d)
 	const size_t leaders = node_set_count(&d->others), followers = node_set_count(&d->brokers);
 
 	if (leaders) {
-		put_nodes(out, "leader", &d->others);
+		put_nodes_or_count(out, "leader", &d->others);
 		buffer_format(out, " lost %s in-sync followers", leaders > 1 ? "their" : "its");
 	}
 	if (followers) {
 		buffer_text(out, leaders ? ", and " : "");
-		put_nodes(out, "broker", &d->brokers);
+		put_nodes_or_count(out, "broker", &d->brokers);
 		buffer_text(out, " fell out of sync");
 	}
 	if (!leaders && !followers)
 		buffer_text(out, d->has_unknown ? "ISRs changed (previous values unknown)"
 		                                : "replicas fell out of sync");
-	put_times(out, d->count);
+	put_repeats(out, d->count);
 }
 
-static void put_partitions(struct kmeta_buffer *out, int64_t count, struct kmeta_bytes topic)
+static void put_partitions_of_topic(struct kmeta_buffer *out, int64_t count,
+                                    struct kmeta_bytes topic)
 {
 	names_put_count(out, count, "partition", "partitions");
 	if (!topic.size)
@@ -143,7 +145,7 @@ static bool is_shuffle(const struct draft *d)
 static void put_rebalance(struct kmeta_buffer *out, const struct draft *d)
 {
 	if (d->count) {
-		put_partitions(out, d->count, kmeta_buffer_bytes(&d->detail));
+		put_partitions_of_topic(out, d->count, kmeta_buffer_bytes(&d->detail));
 		buffer_text(out,
 		            d->cancelled == d->count ? ": reassignment cancelled" : " reassigned");
 	} else {
@@ -151,11 +153,11 @@ static void put_rebalance(struct kmeta_buffer *out, const struct draft *d)
 	}
 	if (d->cancelled < d->count && node_set_count(&d->brokers)) {
 		buffer_text(out, " to ");
-		put_nodes(out, "broker", &d->brokers);
+		put_nodes_or_count(out, "broker", &d->brokers);
 	}
 	if (d->cancelled < d->count && node_set_count(&d->others) && !is_shuffle(d)) {
 		buffer_text(out, node_set_count(&d->brokers) ? " from " : " away from ");
-		put_nodes(out, "broker", &d->others);
+		put_nodes_or_count(out, "broker", &d->others);
 	}
 	put_counted(out, d->cancelled < d->count ? d->cancelled : 0, "was cancelled",
 	            "were cancelled");
@@ -165,7 +167,7 @@ static void put_rebalance(struct kmeta_buffer *out, const struct draft *d)
 	            "throttle configs were not removed");
 }
 
-static void put_elections(struct kmeta_buffer *out, const struct draft *d)
+static void put_election_series(struct kmeta_buffer *out, const struct draft *d)
 {
 	if (d->count > 1)
 		buffer_format(out, "%lld controller elections; last leader: controller %d",
@@ -193,7 +195,7 @@ static void put_acls(struct kmeta_buffer *out, const struct draft *d)
 }
 
 /* The names of many follow the change, which a narrow screen would otherwise cut off. */
-static void put_entities(struct kmeta_buffer *out, const struct draft *d)
+static void put_changed_entities(struct kmeta_buffer *out, const struct draft *d)
 {
 	const size_t count = d->names.table.count;
 
@@ -208,18 +210,18 @@ static void put_entities(struct kmeta_buffer *out, const struct draft *d)
 	buffer_text(out, ": ");
 }
 
-static void put_change(struct kmeta_buffer *out, const struct draft *d)
+static void put_deed(struct kmeta_buffer *out, const struct draft *d)
 {
 	if (d->cause == KMETA_CAUSE_ACL_ADDED || d->cause == KMETA_CAUSE_ACL_REMOVED) {
 		put_acls(out, d);
 		return;
 	}
 	if (d->noun_size) {
-		put_entities(out, d);
+		put_changed_entities(out, d);
 	} else if (d->partitions) {
-		put_partitions(out, d->partitions,
-		               d->names.table.count == 1 ? kmeta_buffer_bytes(&d->name)
-		                                         : (struct kmeta_bytes){ 0 });
+		put_partitions_of_topic(out, d->partitions,
+		                        d->names.table.count == 1 ? kmeta_buffer_bytes(&d->name)
+		                                                  : (struct kmeta_bytes){ 0 });
 		buffer_text(out, ": ");
 	}
 	if (d->detail.size)
@@ -314,8 +316,8 @@ void draft_describe(struct episodes *s, struct draft *d)
 		[DRAFT_DIRECTORY] = { "directory", put_directory },
 		[DRAFT_LAG] = { "lag", put_lag },
 		[DRAFT_REBALANCE] = { "rebalance", put_rebalance },
-		[DRAFT_ELECTIONS] = { "elections", put_elections },
-		[DRAFT_CHANGE] = { "change", put_change },
+		[DRAFT_ELECTIONS] = { "elections", put_election_series },
+		[DRAFT_CHANGE] = { "change", put_deed },
 		[DRAFT_REST] = { "rest", put_rest },
 		[DRAFT_ROUTINE] = { "routine", put_routine },
 	};

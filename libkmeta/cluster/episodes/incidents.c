@@ -58,7 +58,7 @@ static struct draft *take_down(struct episodes *s, struct draft *d)
 }
 
 /* The last time that a broker is noted here is when it has caught up. */
-static void note_progress(const struct episodes *s, struct absentee *a, bool is_back)
+static void note_catch_up(const struct episodes *s, struct absentee *a, bool is_back)
 {
 	struct draft *d = a->draft;
 	const int64_t span = kmeta_time_span(a->since, s->event->last_time);
@@ -141,7 +141,7 @@ static struct draft *draft_of_broker(struct episodes *s, struct absentee *a)
 	if (a && a->is_down && !s->harm->is_crash &&
 	    !(cause == KMETA_CAUSE_BROKER_FENCED && a->draft->kind != DRAFT_OUTAGE)) {
 		if (cause == KMETA_CAUSE_BROKER_UNFENCED)
-			note_progress(s, a, true);
+			note_catch_up(s, a, true);
 		return a->draft;
 	}
 	if (cause == KMETA_CAUSE_BROKER_FENCED || s->harm->is_crash)
@@ -282,7 +282,7 @@ static struct draft *draft_of_growth(struct episodes *s, struct absentee *a)
 		d = newer_of(d, s->lags[i]);
 	d = s->event->broker < 0 ? newer_of(d, recent_incident(s)) : d;
 	if (d && d == own) {
-		note_progress(s, a, false);
+		note_catch_up(s, a, false);
 	} else if (d && d == unknown && s->event->broker >= 0) {
 		d->follower = node_set_count(&d->brokers) ? d->follower : s->event->broker;
 		take_out(s, s->event->broker, d);

@@ -2,14 +2,36 @@
 /* events_harm.c: sums up the harm of events, and finds the brokers that fell out of sync. */
 #include "cluster/events/events_harm.h"
 
+#include <stdlib.h>
+
 /* Milliseconds. Over a long time, unrelated drops would connect every leader with every follower. */
 enum { SPELL_PAUSE = 60 * 1000, LONGEST_SPELL = 10 * SPELL_PAUSE };
 
+/* The majority vote of Boyer and Moore needs no count for each broker. */
+static void vote_for_follower(struct story_harm *sum, int32_t follower, int64_t drops)
+{
+	sum->votes += drops;
+	sum->lead += follower == sum->candidate ? drops : -drops;
+	if (sum->lead < 0)
+		sum->candidate = follower;
+	sum->lead = llabs(sum->lead);
+}
+
 void harm_end_spell(struct story_harm *sum, const struct kmeta_image *image)
 {
+	if (sum->spell.links.count && sum->spell_follower >= 0)
+		vote_for_follower(sum, sum->spell_follower, sum->spell_drops);
+	sum->spell_drops = 0;
 	lag_judge(&sum->spell, image);
 	lag_list_culprits(&sum->spell, &sum->leaders, &sum->followers);
 	lag_release(&sum->spell);
+}
+
+int32_t harm_main_follower(const struct story_harm *sum)
+{
+	return 2 * sum->lead > sum->votes && node_set_has(&sum->followers, sum->candidate)
+	               ? sum->candidate
+	               : -1;
 }
 
 void harm_add(struct story_harm *sum, const struct kmeta_story_event *event,
@@ -29,6 +51,9 @@ void harm_add(struct story_harm *sum, const struct kmeta_story_event *event,
 		harm_end_spell(sum, image);
 	if (!count)
 		return;
+	sum->spell_follower =
+		!sum->spell_drops || sum->spell_follower == event->broker ? event->broker : -1;
+	sum->spell_drops += (int64_t)count;
 	if (!sum->spell.links.count)
 		sum->spell_start = event->first_time;
 	sum->spell_end = event->last_time;

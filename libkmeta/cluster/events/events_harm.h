@@ -32,10 +32,13 @@ struct story_harm {
 	int64_t drops;
 	bool has_storm;
 	struct node_set leaders, followers; /* that are to blame for replicas out of sync */
+	int32_t candidate; /* has at least "lead" of the "votes": the drops in spells of one follower */
+	int64_t lead, votes;
 
 	/* The drops that are not judged yet. Only those that are close in time share a cause. */
 	struct lag spell;
-	int64_t spell_start, spell_end;
+	int64_t spell_start, spell_end, spell_drops;
+	int32_t spell_follower; /* -1: there are several */
 };
 
 void harm_add(struct story_harm *sum, const struct kmeta_story_event *event,
@@ -43,6 +46,9 @@ void harm_add(struct story_harm *sum, const struct kmeta_story_event *event,
 
 /* Judges the drops so far. */
 void harm_end_spell(struct story_harm *sum, const struct kmeta_image *image);
+
+/* Returns the follower that has most of the drops. -1: none is known to. */
+int32_t harm_main_follower(const struct story_harm *sum);
 
 /* True if memory ran out. */
 bool harm_failed(const struct story_harm *sum);

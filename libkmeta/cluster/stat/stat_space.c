@@ -21,13 +21,13 @@ static void share_take(struct share **open, struct share *share, const struct km
 	share->count.records++;
 }
 
-static bool is_same_type(const struct type_share *a, const struct type_share *b)
+static bool is_same_space_type(const struct type_share *a, const struct type_share *b)
 {
 	return a->schema == b->schema && a->type == b->type && a->version == b->version;
 }
 
-static struct type_share type_of(const struct space *s, const struct kmeta_schema *schema,
-                                 const struct kmeta_record *record)
+static struct type_share space_type_of(const struct space *s, const struct kmeta_schema *schema,
+                                       const struct kmeta_record *record)
 {
 	/* A hostile log must leave room for the known types. */
 	const bool is_unknown = !schema && !record->control && record->type >= 0 &&
@@ -42,11 +42,11 @@ static struct type_share type_of(const struct space *s, const struct kmeta_schem
 struct share *space_count_type(struct space *s, const struct kmeta_schema *schema,
                                const struct kmeta_record *record)
 {
-	const struct type_share wanted = type_of(s, schema, record);
+	const struct type_share wanted = space_type_of(s, schema, record);
 	size_t i = s->last_type;
 
-	if (i >= s->types_count || !is_same_type(&s->types[i], &wanted))
-		for (i = 0; i < s->types_count && !is_same_type(&s->types[i], &wanted);)
+	if (i >= s->types_count || !is_same_space_type(&s->types[i], &wanted))
+		for (i = 0; i < s->types_count && !is_same_space_type(&s->types[i], &wanted);)
 			i++;
 	/* Only hundreds of loaded definitions can fill the list. Its last row then takes the rest. */
 	if (i == TYPE_SHARES)
@@ -65,7 +65,7 @@ void space_count_topic(struct space *s, struct share *topic, const struct kmeta_
 }
 
 /* Rounds the running sum, so that the shares of all types add up to the bytes. */
-static void divide(struct share *share, int64_t bytes, int64_t whole)
+static void divide_space(struct share *share, int64_t bytes, int64_t whole)
 {
 	for (int64_t weight = 0, given = 0; share; share = share->next) {
 		const int64_t before = given;
@@ -80,8 +80,8 @@ static void divide(struct share *share, int64_t bytes, int64_t whole)
 
 void space_end_batch(struct space *s, int64_t bytes)
 {
-	divide(s->open_types, bytes, s->weight);
-	divide(s->open_topics, bytes, s->weight);
+	divide_space(s->open_types, bytes, s->weight);
+	divide_space(s->open_topics, bytes, s->weight);
 	s->open_types = s->open_topics = NULL;
 	s->weight = 0;
 }

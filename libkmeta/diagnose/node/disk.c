@@ -438,14 +438,6 @@ bool disk_list_is_final(struct disk_list disks, const struct node_set *voters)
 	return given > node_set_count(voters) / 2;
 }
 
-bool disk_list_has_partitions(struct disk_list disks)
-{
-	for (size_t n = 0; n < disks.count; n++)
-		if (disks.at[n]->home && info_has_partitions(disks.at[n]->home))
-			return true;
-	return false;
-}
-
 bool disk_list_measure(struct disk_list disks, struct kmeta_finding *notice)
 {
 	const double gibibyte = 1 << 30, many = 10;

@@ -540,6 +540,14 @@ bool info_has_partitions(const char *directory)
 	return has;
 }
 
+bool disk_list_has_partitions(struct disk_list disks)
+{
+	for (size_t n = 0; n < disks.count; n++)
+		if (disks.at[n]->home && info_has_partitions(disks.at[n]->home))
+			return true;
+	return false;
+}
+
 bool info_awaits_log(const char *directory)
 {
 	/* Kafka creates the metadata directory before it writes the first record. */

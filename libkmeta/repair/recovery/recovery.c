@@ -19,7 +19,7 @@ static bool has_copied_log(const struct recovery *s)
 }
 
 /* Call it before the state is changed. Another cluster does not start beside the records of this one. */
-static enum kmeta_status find_witness(struct recovery *s, struct kmeta_finding *why)
+static enum kmeta_status find_recovery_witness(struct recovery *s, struct kmeta_finding *why)
 {
 	const bool restarts = recovery_restarts_cluster(s);
 	const struct witness_inputs inputs = {
@@ -80,7 +80,8 @@ static enum kmeta_status decide_on_bootstrap(struct recovery *s, struct kmeta_fi
 static enum kmeta_status decide_on_state(struct recovery *s, struct kmeta_finding *why)
 {
 	if (recovery_read_nodes(s, why) != KMETA_OK ||
-	    recovery_read_partitions(s, why) != KMETA_OK || find_witness(s, why) != KMETA_OK ||
+	    recovery_read_partitions(s, why) != KMETA_OK ||
+	    find_recovery_witness(s, why) != KMETA_OK ||
 	    recovery_follow_disks(s, why) != KMETA_OK ||
 	    recovery_check_edit(s, true, why) != KMETA_OK ||
 	    recovery_leave_out(s, why) != KMETA_OK || recovery_check_configs(s, why) != KMETA_OK ||

@@ -198,5 +198,6 @@ def test_a_further_loss_of_the_isr_is_listed(tmp_path):
 
 
 def test_a_removal_and_an_addition_make_a_change(tmp_path):
-    was, now = (snapshot(tmp_path, n, [made.config(4, '1', name, '4')]) for n, name in ((1, 'background.threads'), (2, 'num.io.threads')))
+    was, now = (snapshot(tmp_path, n, [made.config(4, '1', name, '4')])
+                for n, name in ((1, 'background.threads'), (2, 'num.io.threads')))
     assert entries(was, now)[0].startswith('~')

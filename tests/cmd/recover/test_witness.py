@@ -40,7 +40,8 @@ class Quorum:
     def __init__(self, home, changes):
         ids = {topic: topic.encode().ljust(16)[:16] for topic in TOPICS}
         first = [made.feature('metadata.version', 25), *(made.broker(node, False) for node in NODES),
-                 *(record for topic in TOPICS for record in (made.topic(topic, ids[topic]), made.partition(ids[topic], 0, NODES, NODES, 0))),
+                 *(record for topic in TOPICS
+                   for record in (made.topic(topic, ids[topic]), made.partition(ids[topic], 0, NODES, NODES, 0))),
                  made.config(2, OFFSETS, 'cleanup.policy', 'compact')]
         self.home, self.first, self.end = home, 1 + len(first), 1 + len(first) + len(changes)
         self.head = made.control_batch([made.leader_change(1, NODES)], 0, 1) + batch(first, offset=1)
@@ -103,7 +104,8 @@ class Quorum:
 
     def written(self, path='new'):
         state = kmeta_json('image', path, cwd=self.home)[0].get('configs', {})
-        return {(resource, name): value for kind in state.values() for resource, own in kind.items() for name, value in own.items()}
+        return {(resource, name): value for kind in state.values() for resource, own in kind.items()
+                for name, value in own.items()}
 
     def held(self, path='new'):
         return {topic for topic, name in self.written(path) if name == 'max.compaction.lag.ms'}
@@ -137,11 +139,13 @@ def random_command(lot, q, story):
             harm(node, at := some_offset())
             story.append(f'node {node}: {harm.__name__} at {at}')
     savers = (q.save_backup, q.save_snapshot, q.save_edit, *[None] * 3 * bool(given))
-    inputs = [f'node-{node}' for node in given] + [save(lot.choice((q.end, some_offset()))) for save in [lot.choice(savers)] if save]
+    inputs = [f'node-{node}' for node in given] + [save(lot.choice((q.end, some_offset())))
+        for save in [lot.choice(savers)] if save]
     if given and lot.random() < .15:
         return ['salvage', *inputs]
     inputs[0] += lot.choice(('', '', f'@{some_offset()}'))
-    options = lot.sample(('--voters=1', '--ignore=config', '--ignore=acl', '--past-holes', '--metadata-version=3.9'), lot.randrange(3))
+    options = lot.sample(('--voters=1', '--ignore=config', '--ignore=acl', '--past-holes', '--metadata-version=3.9'),
+                         lot.randrange(3))
     # Nothing shows that a single valid log lags, unless it is to start a quorum.
     options += ['--voters=1'] * (given == [lagging] and '--voters=1' not in options)
     return ['recover', *options, *['--node-id=1', f'--cluster-id={made.CLUSTER}'] * (not given), *inputs]
@@ -158,7 +162,8 @@ def test_no_result_keeps_less_than_the_cluster_did():
             assert (q.home / 'new').exists() == (done.returncode < 2)
             if done.returncode == 2:
                 continue
-            lags_alone = [word for word in words if word.startswith('node-')] == [f'node-{line[5]}' for line in story if ': lag' in line]
+            lags_alone = [word for word in words if word.startswith('node-')] == [
+                f'node-{line[5]}' for line in story if ': lag' in line]
             if words[0] == 'recover':
                 assert q.shortened() == []
                 seen.update(held=bool(q.held()), free=not q.held(), internal=OFFSETS in q.held(), lagging=lags_alone)

@@ -48,13 +48,18 @@ def test_a_week_has_one_line_for_each_thing_that_happened(week, node):
     assert len(lines) == 13
 
     def line_of(what, kind, minutes=1):
-        return next(line for line in lines if line['episode'] == kind and abs(line['timestamp'] - truth[what]['from']) <= minutes * MINUTE)
+        return next(line for line in lines
+                    if line['episode'] == kind and abs(line['timestamp'] - truth[what]['from']) <= minutes * MINUTE)
 
-    assert line_of('rolling_restart', 'restart')['text'].startswith(f'rolling restart of {truth["rolling_restart"]["count"]} brokers')
+    assert line_of('rolling_restart', 'restart')['text'].startswith(
+        f'rolling restart of {truth["rolling_restart"]["count"]} brokers')
     assert f'rack {truth["zone_outage"]["rack"]}' in line_of('zone_outage', 'outage')['text']
-    assert re.match(rf'broker {truth["slow_follower"]["brokers"][0]} fell out of sync 4[01] times', line_of('slow_follower', 'lag')['text'])
-    assert line_of('rebalance', 'rebalance', 11)['text'].startswith(f'{truth["rebalance"]["count"]} partitions reassigned to brokers 110, ')
-    assert line_of('bulk_config', 'change')['text'].startswith(f'{truth["bulk_config"]["count"]} topics: {truth["bulk_config"]["key"]}=')
+    assert re.match(rf'broker {truth["slow_follower"]["brokers"][0]} fell out of sync 4[01] times',
+                    line_of('slow_follower', 'lag')['text'])
+    assert line_of('rebalance', 'rebalance', 11)['text'].startswith(
+        f'{truth["rebalance"]["count"]} partitions reassigned to brokers 110, ')
+    assert line_of('bulk_config', 'change')['text'].startswith(
+        f'{truth["bulk_config"]["count"]} topics: {truth["bulk_config"]["key"]}=')
     for what in 'short_retention', 'allow_all', 'new_password':
         assert truth[what]['name'] in line_of(what, 'change')['text']
     isolated = line_of('isolated_leader', 'lag')
@@ -129,7 +134,8 @@ def test_every_event_is_in_exactly_one_entry_which_shows_its_harm():
 def log_of(*steps):
     """A step is a record, or a number of minutes to wait. The cluster has brokers 1 to 3, and topics t0 to t4."""
     start = [made.feature('metadata.version', 25), *(made.broker(node, False) for node in (1, 2, 3)),
-             *(record for n in range(5) for record in (made.topic(f't{n}', uuid(n)), made.partition(uuid(n), 0, (1, 2, 3), (1, 2, 3), 0)))]
+             *(record for n in range(5)
+               for record in (made.topic(f't{n}', uuid(n)), made.partition(uuid(n), 0, (1, 2, 3), (1, 2, 3), 0)))]
     data, offset, time = batch(start), len(start), TIME + 120 * MINUTE
     for step in steps:
         if isinstance(step, bytes):
@@ -184,7 +190,8 @@ def test_a_revoked_acl_does_not_hide_among_recreated_ones():
     first = [acl(n, 'User:a', f't{n}') for n in range(5)]
     again = [*map(remove_acl, range(5)), *(acl(n + 10, 'User:a', f't{n}') for n in range(4))]
     log = log_of(*first, 20, *again, acl(20, 'User:b', 't1'), acl(21, 'User:b', 't1', 4), acl(22, 'User:c', '*'))
-    assert texts(*log)[1:] == ['1 ACL removed: User:a allow read on topic t4', '2 ACLs added: User:b allow read, write on topic t1',
+    assert texts(*log)[1:] == ['1 ACL removed: User:a allow read on topic t4',
+                               '2 ACLs added: User:b allow read, write on topic t1',
                                '1 ACL added: User:c allow read on topic *']
     assert texts(*log, routine=True) == ['4 ACLs recreated unchanged']
     assert texts(*log_of(first[0], 20, remove_acl(0), 3, first[0]), routine=True) == []
@@ -192,7 +199,8 @@ def test_a_revoked_acl_does_not_hide_among_recreated_ones():
 
 @pytest.mark.parametrize(('count', 'minutes', 'is_routine'), [(10, 59, True), (9, 59, False), (10, 61, False)])
 def test_only_many_short_lived_topics_are_routine(count, minutes, is_routine):
-    log = log_of(*(made.topic(f'test-{n}', uuid(20 + n)) for n in range(count)), minutes, *(made.remove_topic(uuid(20 + n)) for n in range(count)))
+    log = log_of(*(made.topic(f'test-{n}', uuid(20 + n)) for n in range(count)), minutes,
+                 *(made.remove_topic(uuid(20 + n)) for n in range(count)))
     assert texts(*log, routine=True) == ['10 short-lived topics (test-*)'] * is_routine
     assert any('test-0' in text and 'deleted' in text for text in texts(*log)) != is_routine
 
@@ -208,7 +216,8 @@ def test_a_lag_is_routine_only_if_it_is_brief_rare_harmless_and_over():
 
 
 def test_the_number_of_lines_is_limited_and_harm_still_shows():
-    entries = summary(*log_of(*(made.config(2, 't0', 'segment.ms', str(n)) for n in range(10005)), made.partition_leader(uuid(0), 0, -1)))
+    entries = summary(*log_of(*(made.config(2, 't0', 'segment.ms', str(n)) for n in range(10005)),
+                              made.partition_leader(uuid(0), 0, -1)))
     assert len(entries) == 10001
     assert (entries[-1]['episode'], entries[-1]['severity']) == ('rest', 'error')
     assert entries[-1]['text'] == '6 more events are not summarized; choose a shorter range; 1 partition offline'
@@ -225,7 +234,8 @@ def test_verbose_lists_the_events_under_their_line():
     assert re.search(r'topic orders: partitions 6 -> 9\n {6}\S+ +@138 +topic-grown  topics/orders  partitions 6 -> 9\n', said)
 
 
-@pytest.mark.parametrize(('form', 'first', 'second'), [('markdown', '### Summary', '### Story'), ('html', 'id="summary"', 'id="story"')])
+@pytest.mark.parametrize(('form', 'first', 'second'), [('markdown', '### Summary', '### Story'),
+                                                      ('html', 'id="summary"', 'id="story"')])
 def test_documents_start_with_the_summary(form, first, second):
     said = kmeta('report', '-o', form, FULL / 'node-1').stdout
     assert said.index(first) < said.index(second)
@@ -241,3 +251,12 @@ def test_names_stay_text_in_a_page():
 def test_markdown_has_a_duration_only_for_what_lasted():
     said = kmeta('report', '-o', 'markdown', FULL / 'node-1', statuses=(0, 1)).stdout
     assert ' @378 (ongoing) brokers ' in said and ' @610 1 partition ' in said
+
+
+@pytest.mark.parametrize('node', ['whole', 'node-1'])
+def test_among_many_brokers_that_fell_out_of_sync_the_verdict_names_the_one_that_flapped(week, node):
+    home, truth = week
+    that_day, all_days = (kmeta_json('report', '-q', *words, home / node, statuses=(0, 1))[-1]['summary']['verdict']
+                          for words in (['--since=2026-12-10T12:00Z', '--until=2026-12-10T18:00Z'], []))
+    assert f'brokers fell out of sync (mostly broker {truth["slow_follower"]["brokers"][0]})' in that_day
+    assert 'brokers fell out of sync' in all_days and '(mostly broker' not in all_days
