@@ -147,7 +147,7 @@ compiles() {
 	[ "$output" = "3.1.0 adds TOPIC_RECORD version 1" ]
 	grep -q '^layout metadata 2 0 TOPIC_RECORD 3.0.0.. flexible' store.txt
 	grep -q '^layout metadata 2 1 TOPIC_RECORD 3.1.0.. flexible' store.txt
-	grep -A3 'topic_record_versions\[\]' schema.c | grep -q '&topic_record_v0, &topic_record_v1'
+	grep -qF 'VERSIONS(&topic_record_v0, &topic_record_v1)' schema.c
 	compiles
 }
 

@@ -9,6 +9,8 @@
 /* All columns that are not named are zero. */
 #define FIELD(text, ...) { .name = NAME(text), __VA_ARGS__ }
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define LAYOUTS(...) ((const struct kmeta_schema *const[]){ __VA_ARGS__ })
+#define VERSIONS(...) COUNT(LAYOUTS(__VA_ARGS__)), LAYOUTS(__VA_ARGS__)
 
 enum {
 	RELEASE_2_8_2, RELEASE_3_0_2, RELEASE_3_1_2, RELEASE_3_2_3, RELEASE_3_3_2, RELEASE_3_4_1,
@@ -113,11 +115,6 @@ static const struct kmeta_schema register_broker_record_v4 = {
 	.count = 18, .fields = register_broker_record_v4_fields,
 };
 
-static const struct kmeta_schema *const register_broker_record_versions[] = {
-	&register_broker_record_v0, &register_broker_record_v1, &register_broker_record_v2,
-	&register_broker_record_v3, &register_broker_record_v4
-};
-
 static const struct kmeta_schema_field unregister_broker_record_v0_until_2_8_2_fields[] = {
 	FIELD("brokerId",    .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
 	FIELD("brokerEpoch", .kind = KMETA_INT64, .depth = 0, .span = 1),
@@ -136,10 +133,6 @@ static const struct kmeta_schema unregister_broker_record_v0 = {
 	.older = &unregister_broker_record_v0_until_2_8_2,
 };
 
-static const struct kmeta_schema *const unregister_broker_record_versions[] = {
-	&unregister_broker_record_v0
-};
-
 static const struct kmeta_schema_field topic_record_v0_until_2_8_2_fields[] = {
 	FIELD("name",    .kind = KMETA_STRING, .depth = 0, .span = 1, .role = KMETA_ROLE_TOPIC_NAME),
 	FIELD("topicId", .kind = KMETA_UUID,   .depth = 0, .span = 1, .role = KMETA_ROLE_TOPIC_ID),
@@ -156,10 +149,6 @@ static const struct kmeta_schema topic_record_v0 = {
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
 	.count = 2, .fields = topic_record_v0_until_2_8_2_fields,
 	.older = &topic_record_v0_until_2_8_2,
-};
-
-static const struct kmeta_schema *const topic_record_versions[] = {
-	&topic_record_v0
 };
 
 static const struct kmeta_schema_field partition_record_v0_until_2_8_2_fields[] = {
@@ -238,10 +227,6 @@ static const struct kmeta_schema partition_record_v2 = {
 	.older = &partition_record_v2_until_3_7_2,
 };
 
-static const struct kmeta_schema *const partition_record_versions[] = {
-	&partition_record_v0, &partition_record_v1, &partition_record_v2
-};
-
 static const struct kmeta_schema_field config_record_v0_until_2_8_2_fields[] = {
 	FIELD("resourceType", .kind = KMETA_INT8,   .depth = 0, .span = 1),
 	FIELD("resourceName", .kind = KMETA_STRING, .depth = 0, .span = 1),
@@ -267,10 +252,6 @@ static const struct kmeta_schema config_record_v0 = {
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
 	.count = 4, .fields = config_record_v0_fields,
 	.older = &config_record_v0_until_2_8_2,
-};
-
-static const struct kmeta_schema *const config_record_versions[] = {
-	&config_record_v0
 };
 
 static const struct kmeta_schema_field partition_change_record_v2_until_3_7_2_fields[] = {
@@ -326,10 +307,6 @@ static const struct kmeta_schema partition_change_record_v2 = {
 	.older = &partition_change_record_v2_until_3_7_2,
 };
 
-static const struct kmeta_schema *const partition_change_record_versions[] = {
-	&partition_change_record_v0, &partition_change_record_v1, &partition_change_record_v2
-};
-
 static const struct kmeta_schema_field access_control_record_v0_fields[] = {
 	FIELD("resourceType",   .kind = KMETA_INT8,   .depth = 0, .span = 1),
 	FIELD("resourceName",   .kind = KMETA_STRING, .depth = 0, .span = 1, .flags = KMETA_FIELD_NULLABLE),
@@ -344,10 +321,6 @@ static const struct kmeta_schema access_control_record_v0 = {
 	.name = "ACCESS_CONTROL_RECORD", .type = 6, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_2_8_2, .last_release = RELEASE_3_4_1,
 	.count = 7, .fields = access_control_record_v0_fields,
-};
-
-static const struct kmeta_schema *const access_control_record_versions[] = {
-	&access_control_record_v0
 };
 
 static const struct kmeta_schema_field fence_broker_record_v0_until_2_8_2_fields[] = {
@@ -368,10 +341,6 @@ static const struct kmeta_schema fence_broker_record_v0 = {
 	.older = &fence_broker_record_v0_until_2_8_2,
 };
 
-static const struct kmeta_schema *const fence_broker_record_versions[] = {
-	&fence_broker_record_v0
-};
-
 static const struct kmeta_schema_field unfence_broker_record_v0_until_2_8_2_fields[] = {
 	FIELD("id",    .kind = KMETA_INT32, .depth = 0, .span = 1, .role = KMETA_ROLE_BROKER),
 	FIELD("epoch", .kind = KMETA_INT64, .depth = 0, .span = 1),
@@ -390,10 +359,6 @@ static const struct kmeta_schema unfence_broker_record_v0 = {
 	.older = &unfence_broker_record_v0_until_2_8_2,
 };
 
-static const struct kmeta_schema *const unfence_broker_record_versions[] = {
-	&unfence_broker_record_v0
-};
-
 static const struct kmeta_schema_field remove_topic_record_v0_until_2_8_2_fields[] = {
 	FIELD("topicId", .kind = KMETA_UUID, .depth = 0, .span = 1, .role = KMETA_ROLE_TOPIC_ID),
 };
@@ -409,10 +374,6 @@ static const struct kmeta_schema remove_topic_record_v0 = {
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
 	.count = 1, .fields = remove_topic_record_v0_until_2_8_2_fields,
 	.older = &remove_topic_record_v0_until_2_8_2,
-};
-
-static const struct kmeta_schema *const remove_topic_record_versions[] = {
-	&remove_topic_record_v0
 };
 
 static const struct kmeta_schema_field delegation_token_record_v0_until_2_8_2_fields[] = {
@@ -454,10 +415,6 @@ static const struct kmeta_schema delegation_token_record_v0 = {
 	.older = &delegation_token_record_v0_until_3_5_2,
 };
 
-static const struct kmeta_schema *const delegation_token_record_versions[] = {
-	&delegation_token_record_v0
-};
-
 static const struct kmeta_schema_field user_scram_credential_record_v0_until_2_8_2_fields[] = {
 	FIELD("name",            .kind = KMETA_STRING, .depth = 0, .span = 1),
 	FIELD("credentialInfos", .kind = KMETA_STRUCT, .depth = 0, .span = 5,                            .flags = KMETA_FIELD_ARRAY),
@@ -496,10 +453,6 @@ static const struct kmeta_schema user_scram_credential_record_v0 = {
 	.older = &user_scram_credential_record_v0_until_3_4_1,
 };
 
-static const struct kmeta_schema *const user_scram_credential_record_versions[] = {
-	&user_scram_credential_record_v0
-};
-
 static const struct kmeta_schema_field feature_level_record_v0_until_2_8_2_fields[] = {
 	FIELD("name",            .kind = KMETA_STRING, .depth = 0, .span = 1),
 	FIELD("minFeatureLevel", .kind = KMETA_INT16,  .depth = 0, .span = 1),
@@ -531,10 +484,6 @@ static const struct kmeta_schema feature_level_record_v0 = {
 	.older = &feature_level_record_v0_until_3_2_3,
 };
 
-static const struct kmeta_schema *const feature_level_record_versions[] = {
-	&feature_level_record_v0
-};
-
 static const struct kmeta_schema_field quota_record_v0_until_2_8_2_fields[] = {
 	FIELD("entity",     .kind = KMETA_STRUCT,  .depth = 0, .span = 3, .flags = KMETA_FIELD_ARRAY),
 	FIELD("entityType", .kind = KMETA_STRING,  .depth = 1, .span = 1),
@@ -555,10 +504,6 @@ static const struct kmeta_schema client_quota_record_v0 = {
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
 	.count = 6, .fields = quota_record_v0_until_2_8_2_fields,
 	.older = &quota_record_v0_until_2_8_2,
-};
-
-static const struct kmeta_schema *const client_quota_record_versions[] = {
-	&client_quota_record_v0
 };
 
 static const struct kmeta_schema_field producer_ids_record_v0_until_3_1_2_fields[] = {
@@ -586,10 +531,6 @@ static const struct kmeta_schema producer_ids_record_v0 = {
 	.older = &producer_ids_record_v0_until_3_1_2,
 };
 
-static const struct kmeta_schema *const producer_ids_record_versions[] = {
-	&producer_ids_record_v0
-};
-
 static const struct kmeta_schema_field remove_feature_level_record_v0_fields[] = {
 	FIELD("name", .kind = KMETA_STRING, .depth = 0, .span = 1),
 };
@@ -598,10 +539,6 @@ static const struct kmeta_schema remove_feature_level_record_v0 = {
 	.name = "REMOVE_FEATURE_LEVEL_RECORD", .type = 16, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = RELEASE_3_2_3,
 	.count = 1, .fields = remove_feature_level_record_v0_fields,
-};
-
-static const struct kmeta_schema *const remove_feature_level_record_versions[] = {
-	&remove_feature_level_record_v0
 };
 
 static const struct kmeta_schema_field broker_registration_change_record_v3_fields[] = {
@@ -637,11 +574,6 @@ static const struct kmeta_schema broker_registration_change_record_v3 = {
 	.count = 6, .fields = broker_registration_change_record_v3_fields,
 };
 
-static const struct kmeta_schema *const broker_registration_change_record_versions[] = {
-	&broker_registration_change_record_v0, &broker_registration_change_record_v1,
-	&broker_registration_change_record_v2, &broker_registration_change_record_v3
-};
-
 static const struct kmeta_schema_field access_control_entry_record_v0_fields[] = {
 	FIELD("id",             .kind = KMETA_UUID,   .depth = 0, .span = 1),
 	FIELD("resourceType",   .kind = KMETA_INT8,   .depth = 0, .span = 1),
@@ -659,10 +591,6 @@ static const struct kmeta_schema access_control_entry_record_v0 = {
 	.count = 8, .fields = access_control_entry_record_v0_fields,
 };
 
-static const struct kmeta_schema *const access_control_entry_record_versions[] = {
-	&access_control_entry_record_v0
-};
-
 static const struct kmeta_schema_field remove_access_control_entry_record_v0_fields[] = {
 	FIELD("id", .kind = KMETA_UUID, .depth = 0, .span = 1),
 };
@@ -673,17 +601,9 @@ static const struct kmeta_schema remove_access_control_entry_record_v0 = {
 	.count = 1, .fields = remove_access_control_entry_record_v0_fields,
 };
 
-static const struct kmeta_schema *const remove_access_control_entry_record_versions[] = {
-	&remove_access_control_entry_record_v0
-};
-
 static const struct kmeta_schema no_op_record_v0 = {
 	.name = "NO_OP_RECORD", .type = 20, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_3_2, .last_release = NEWEST,
-};
-
-static const struct kmeta_schema *const no_op_record_versions[] = {
-	&no_op_record_v0
 };
 
 static const struct kmeta_schema_field zk_migration_state_record_v0_fields[] = {
@@ -694,10 +614,6 @@ static const struct kmeta_schema zk_migration_state_record_v0 = {
 	.name = "ZK_MIGRATION_STATE_RECORD", .type = 21, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_4_1, .last_release = NEWEST,
 	.count = 1, .fields = zk_migration_state_record_v0_fields,
-};
-
-static const struct kmeta_schema *const zk_migration_state_record_versions[] = {
-	&zk_migration_state_record_v0
 };
 
 static const struct kmeta_schema_field remove_user_scram_credential_record_v0_fields[] = {
@@ -711,10 +627,6 @@ static const struct kmeta_schema remove_user_scram_credential_record_v0 = {
 	.count = 2, .fields = remove_user_scram_credential_record_v0_fields,
 };
 
-static const struct kmeta_schema *const remove_user_scram_credential_record_versions[] = {
-	&remove_user_scram_credential_record_v0
-};
-
 static const struct kmeta_schema_field begin_transaction_record_v0_fields[] = {
 	FIELD("name", .kind = KMETA_STRING, .depth = 0, .span = 1, .flags = KMETA_FIELD_NULLABLE | KMETA_FIELD_TAGGED | KMETA_FIELD_DEFAULT_NULL, .tag = 0),
 };
@@ -725,17 +637,9 @@ static const struct kmeta_schema begin_transaction_record_v0 = {
 	.count = 1, .fields = begin_transaction_record_v0_fields,
 };
 
-static const struct kmeta_schema *const begin_transaction_record_versions[] = {
-	&begin_transaction_record_v0
-};
-
 static const struct kmeta_schema end_transaction_record_v0 = {
 	.name = "END_TRANSACTION_RECORD", .type = 24, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_6_2, .last_release = NEWEST,
-};
-
-static const struct kmeta_schema *const end_transaction_record_versions[] = {
-	&end_transaction_record_v0
 };
 
 static const struct kmeta_schema_field abort_transaction_record_v0_fields[] = {
@@ -748,10 +652,6 @@ static const struct kmeta_schema abort_transaction_record_v0 = {
 	.count = 1, .fields = abort_transaction_record_v0_fields,
 };
 
-static const struct kmeta_schema *const abort_transaction_record_versions[] = {
-	&abort_transaction_record_v0
-};
-
 static const struct kmeta_schema_field remove_delegation_token_record_v0_fields[] = {
 	FIELD("tokenId", .kind = KMETA_STRING, .depth = 0, .span = 1, .role = KMETA_ROLE_SECRET),
 };
@@ -760,10 +660,6 @@ static const struct kmeta_schema remove_delegation_token_record_v0 = {
 	.name = "REMOVE_DELEGATION_TOKEN_RECORD", .type = 26, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_3_6_2, .last_release = NEWEST,
 	.count = 1, .fields = remove_delegation_token_record_v0_fields,
-};
-
-static const struct kmeta_schema *const remove_delegation_token_record_versions[] = {
-	&remove_delegation_token_record_v0
 };
 
 static const struct kmeta_schema_field register_controller_record_v0_fields[] = {
@@ -787,10 +683,6 @@ static const struct kmeta_schema register_controller_record_v0 = {
 	.count = 12, .fields = register_controller_record_v0_fields,
 };
 
-static const struct kmeta_schema *const register_controller_record_versions[] = {
-	&register_controller_record_v0
-};
-
 static const struct kmeta_schema_field clear_elr_record_v0_fields[] = {
 	FIELD("topicName", .kind = KMETA_STRING, .depth = 0, .span = 1, .role = KMETA_ROLE_TOPIC_NAME),
 };
@@ -799,10 +691,6 @@ static const struct kmeta_schema clear_elr_record_v0 = {
 	.name = "CLEAR_ELR_RECORD", .type = 28, .version = 0, .control = false, .flexible = true,
 	.first_release = RELEASE_4_0_2, .last_release = NEWEST,
 	.count = 1, .fields = clear_elr_record_v0_fields,
-};
-
-static const struct kmeta_schema *const clear_elr_record_versions[] = {
-	&clear_elr_record_v0
 };
 
 static const struct kmeta_schema_field unregister_controller_record_v0_fields[] = {
@@ -815,10 +703,6 @@ static const struct kmeta_schema unregister_controller_record_v0 = {
 	.count = 1, .fields = unregister_controller_record_v0_fields,
 };
 
-static const struct kmeta_schema *const unregister_controller_record_versions[] = {
-	&unregister_controller_record_v0
-};
-
 static const struct kmeta_schema_field control_abort_v0_fields[] = {
 	FIELD("coordinatorEpoch", .kind = KMETA_INT32, .depth = 0, .span = 1),
 };
@@ -829,10 +713,6 @@ static const struct kmeta_schema control_abort_v0 = {
 	.count = 1, .fields = control_abort_v0_fields,
 };
 
-static const struct kmeta_schema *const control_abort_versions[] = {
-	&control_abort_v0
-};
-
 static const struct kmeta_schema_field control_commit_v0_fields[] = {
 	FIELD("coordinatorEpoch", .kind = KMETA_INT32, .depth = 0, .span = 1),
 };
@@ -841,10 +721,6 @@ static const struct kmeta_schema control_commit_v0 = {
 	.name = "COMMIT", .type = 1, .version = 0, .control = true, .flexible = false,
 	.first_release = RELEASE_4_1_2, .last_release = NEWEST,
 	.count = 1, .fields = control_commit_v0_fields,
-};
-
-static const struct kmeta_schema *const control_commit_versions[] = {
-	&control_commit_v0
 };
 
 static const struct kmeta_schema_field control_leader_change_v0_fields[] = {
@@ -879,10 +755,6 @@ static const struct kmeta_schema control_leader_change_v1 = {
 	.count = 8, .fields = control_leader_change_v1_fields,
 };
 
-static const struct kmeta_schema *const control_leader_change_versions[] = {
-	&control_leader_change_v0, &control_leader_change_v1
-};
-
 static const struct kmeta_schema_field control_leader_change_v0_until_2_8_2_fields[] = {
 	FIELD("leaderId",       .kind = KMETA_INT32,  .depth = 0, .span = 1),
 	FIELD("voters",         .kind = KMETA_STRUCT, .depth = 0, .span = 2, .flags = KMETA_FIELD_ARRAY),
@@ -909,10 +781,6 @@ static const struct kmeta_schema control_snapshot_header_v0 = {
 	.older = &control_leader_change_v0_until_2_8_2,
 };
 
-static const struct kmeta_schema *const control_snapshot_header_versions[] = {
-	&control_snapshot_header_v0
-};
-
 static const struct kmeta_schema_field control_snapshot_footer_v0_fields[] = {
 	FIELD("version", .kind = KMETA_INT16, .depth = 0, .span = 1),
 };
@@ -921,10 +789,6 @@ static const struct kmeta_schema control_snapshot_footer_v0 = {
 	.name = "SNAPSHOT_FOOTER", .type = 4, .version = 0, .control = true, .flexible = true,
 	.first_release = RELEASE_3_0_2, .last_release = NEWEST,
 	.count = 1, .fields = control_snapshot_footer_v0_fields,
-};
-
-static const struct kmeta_schema *const control_snapshot_footer_versions[] = {
-	&control_snapshot_footer_v0
 };
 
 static const struct kmeta_schema_field control_kraft_version_v0_fields[] = {
@@ -936,10 +800,6 @@ static const struct kmeta_schema control_kraft_version_v0 = {
 	.name = "KRAFT_VERSION", .type = 5, .version = 0, .control = true, .flexible = true,
 	.first_release = RELEASE_3_8_1, .last_release = NEWEST,
 	.count = 2, .fields = control_kraft_version_v0_fields,
-};
-
-static const struct kmeta_schema *const control_kraft_version_versions[] = {
-	&control_kraft_version_v0
 };
 
 static const struct kmeta_schema_field control_kraft_voters_v0_fields[] = {
@@ -962,86 +822,82 @@ static const struct kmeta_schema control_kraft_voters_v0 = {
 	.count = 11, .fields = control_kraft_voters_v0_fields,
 };
 
-static const struct kmeta_schema *const control_kraft_voters_versions[] = {
-	&control_kraft_voters_v0
-};
-
 const struct schema_type schema_metadata[] = {
-	[0] = { "REGISTER_BROKER_RECORD", COUNT(register_broker_record_versions), register_broker_record_versions,
+	[0] = { "REGISTER_BROKER_RECORD", VERSIONS(&register_broker_record_v0, &register_broker_record_v1, &register_broker_record_v2, &register_broker_record_v3, &register_broker_record_v4),
 	  "a broker started: its endpoints, features and log directories" },
-	[1] = { "UNREGISTER_BROKER_RECORD", COUNT(unregister_broker_record_versions), unregister_broker_record_versions,
+	[1] = { "UNREGISTER_BROKER_RECORD", VERSIONS(&unregister_broker_record_v0),
 	  "an operator removed a broker" },
-	[2] = { "TOPIC_RECORD", COUNT(topic_record_versions), topic_record_versions,
+	[2] = { "TOPIC_RECORD", VERSIONS(&topic_record_v0),
 	  "a topic was created: its name and id; its partitions follow" },
-	[3] = { "PARTITION_RECORD", COUNT(partition_record_versions), partition_record_versions,
+	[3] = { "PARTITION_RECORD", VERSIONS(&partition_record_v0, &partition_record_v1, &partition_record_v2),
 	  "a partition was created, or a snapshot holds it: all of its fields" },
-	[4] = { "CONFIG_RECORD", COUNT(config_record_versions), config_record_versions,
+	[4] = { "CONFIG_RECORD", VERSIONS(&config_record_v0),
 	  "a config of a topic, a broker, a group or clients; null removes it" },
-	[5] = { "PARTITION_CHANGE_RECORD", COUNT(partition_change_record_versions), partition_change_record_versions,
+	[5] = { "PARTITION_CHANGE_RECORD", VERSIONS(&partition_change_record_v0, &partition_change_record_v1, &partition_change_record_v2),
 	  "leader, ISR or replicas of a partition changed; only what changed" },
-	[6] = { "ACCESS_CONTROL_RECORD", COUNT(access_control_record_versions), access_control_record_versions,
+	[6] = { "ACCESS_CONTROL_RECORD", VERSIONS(&access_control_record_v0),
 	  "never written, and replayed by no release" },
-	[7] = { "FENCE_BROKER_RECORD", COUNT(fence_broker_record_versions), fence_broker_record_versions,
+	[7] = { "FENCE_BROKER_RECORD", VERSIONS(&fence_broker_record_v0),
 	  "a broker sends no heartbeat; replaced in 3.3" },
-	[8] = { "UNFENCE_BROKER_RECORD", COUNT(unfence_broker_record_versions), unfence_broker_record_versions,
+	[8] = { "UNFENCE_BROKER_RECORD", VERSIONS(&unfence_broker_record_v0),
 	  "a broker caught up; replaced in 3.3" },
-	[9] = { "REMOVE_TOPIC_RECORD", COUNT(remove_topic_record_versions), remove_topic_record_versions,
+	[9] = { "REMOVE_TOPIC_RECORD", VERSIONS(&remove_topic_record_v0),
 	  "a topic was deleted, with its partitions and configs" },
-	[10] = { "DELEGATION_TOKEN_RECORD", COUNT(delegation_token_record_versions), delegation_token_record_versions,
+	[10] = { "DELEGATION_TOKEN_RECORD", VERSIONS(&delegation_token_record_v0),
 	  "a delegation token was issued or renewed" },
-	[11] = { "USER_SCRAM_CREDENTIAL_RECORD", COUNT(user_scram_credential_record_versions), user_scram_credential_record_versions,
+	[11] = { "USER_SCRAM_CREDENTIAL_RECORD", VERSIONS(&user_scram_credential_record_v0),
 	  "a user's SCRAM credential was set" },
-	[12] = { "FEATURE_LEVEL_RECORD", COUNT(feature_level_record_versions), feature_level_record_versions,
+	[12] = { "FEATURE_LEVEL_RECORD", VERSIONS(&feature_level_record_v0),
 	  "the level of a feature was set, metadata.version among them" },
-	[14] = { "CLIENT_QUOTA_RECORD", COUNT(client_quota_record_versions), client_quota_record_versions,
+	[14] = { "CLIENT_QUOTA_RECORD", VERSIONS(&client_quota_record_v0),
 	  "a quota of a user, a client id or an ip was set or removed" },
-	[15] = { "PRODUCER_IDS_RECORD", COUNT(producer_ids_record_versions), producer_ids_record_versions,
+	[15] = { "PRODUCER_IDS_RECORD", VERSIONS(&producer_ids_record_v0),
 	  "a broker was allocated a block of producer ids" },
-	[16] = { "REMOVE_FEATURE_LEVEL_RECORD", COUNT(remove_feature_level_record_versions), remove_feature_level_record_versions,
+	[16] = { "REMOVE_FEATURE_LEVEL_RECORD", VERSIONS(&remove_feature_level_record_v0),
 	  "a feature was removed" },
-	[17] = { "BROKER_REGISTRATION_CHANGE_RECORD", COUNT(broker_registration_change_record_versions), broker_registration_change_record_versions,
+	[17] = { "BROKER_REGISTRATION_CHANGE_RECORD", VERSIONS(&broker_registration_change_record_v0, &broker_registration_change_record_v1, &broker_registration_change_record_v2, &broker_registration_change_record_v3),
 	  "a broker was fenced, unfenced, is shutting down, or has other directories" },
-	[18] = { "ACCESS_CONTROL_ENTRY_RECORD", COUNT(access_control_entry_record_versions), access_control_entry_record_versions,
+	[18] = { "ACCESS_CONTROL_ENTRY_RECORD", VERSIONS(&access_control_entry_record_v0),
 	  "an ACL was added" },
-	[19] = { "REMOVE_ACCESS_CONTROL_ENTRY_RECORD", COUNT(remove_access_control_entry_record_versions), remove_access_control_entry_record_versions,
+	[19] = { "REMOVE_ACCESS_CONTROL_ENTRY_RECORD", VERSIONS(&remove_access_control_entry_record_v0),
 	  "an ACL was removed" },
-	[20] = { "NO_OP_RECORD", COUNT(no_op_record_versions), no_op_record_versions,
+	[20] = { "NO_OP_RECORD", VERSIONS(&no_op_record_v0),
 	  "the active controller is alive; it changes nothing" },
-	[21] = { "ZK_MIGRATION_STATE_RECORD", COUNT(zk_migration_state_record_versions), zk_migration_state_record_versions,
+	[21] = { "ZK_MIGRATION_STATE_RECORD", VERSIONS(&zk_migration_state_record_v0),
 	  "the migration from ZooKeeper changed state" },
-	[22] = { "REMOVE_USER_SCRAM_CREDENTIAL_RECORD", COUNT(remove_user_scram_credential_record_versions), remove_user_scram_credential_record_versions,
+	[22] = { "REMOVE_USER_SCRAM_CREDENTIAL_RECORD", VERSIONS(&remove_user_scram_credential_record_v0),
 	  "a user's SCRAM credential was removed" },
-	[23] = { "BEGIN_TRANSACTION_RECORD", COUNT(begin_transaction_record_versions), begin_transaction_record_versions,
+	[23] = { "BEGIN_TRANSACTION_RECORD", VERSIONS(&begin_transaction_record_v0),
 	  "related records follow, which take effect together (KIP-868)" },
-	[24] = { "END_TRANSACTION_RECORD", COUNT(end_transaction_record_versions), end_transaction_record_versions,
+	[24] = { "END_TRANSACTION_RECORD", VERSIONS(&end_transaction_record_v0),
 	  "the records since the beginning take effect now" },
-	[25] = { "ABORT_TRANSACTION_RECORD", COUNT(abort_transaction_record_versions), abort_transaction_record_versions,
+	[25] = { "ABORT_TRANSACTION_RECORD", VERSIONS(&abort_transaction_record_v0),
 	  "the records since the beginning never take effect" },
-	[26] = { "REMOVE_DELEGATION_TOKEN_RECORD", COUNT(remove_delegation_token_record_versions), remove_delegation_token_record_versions,
+	[26] = { "REMOVE_DELEGATION_TOKEN_RECORD", VERSIONS(&remove_delegation_token_record_v0),
 	  "a delegation token expired or was removed" },
-	[27] = { "REGISTER_CONTROLLER_RECORD", COUNT(register_controller_record_versions), register_controller_record_versions,
+	[27] = { "REGISTER_CONTROLLER_RECORD", VERSIONS(&register_controller_record_v0),
 	  "a controller started: its endpoints and features" },
-	[28] = { "CLEAR_ELR_RECORD", COUNT(clear_elr_record_versions), clear_elr_record_versions,
+	[28] = { "CLEAR_ELR_RECORD", VERSIONS(&clear_elr_record_v0),
 	  "the eligible leader replicas of a topic, or of all, were dropped" },
-	[29] = { "UNREGISTER_CONTROLLER_RECORD", COUNT(unregister_controller_record_versions), unregister_controller_record_versions,
+	[29] = { "UNREGISTER_CONTROLLER_RECORD", VERSIONS(&unregister_controller_record_v0),
 	  "an operator removed a controller" },
 };
 const size_t schema_metadata_count = COUNT(schema_metadata);
 
 const struct schema_type schema_control[] = {
-	[0] = { "ABORT", COUNT(control_abort_versions), control_abort_versions,
+	[0] = { "ABORT", VERSIONS(&control_abort_v0),
 	  "a transaction of a producer ended; never in a metadata log" },
-	[1] = { "COMMIT", COUNT(control_commit_versions), control_commit_versions,
+	[1] = { "COMMIT", VERSIONS(&control_commit_v0),
 	  "a transaction of a producer ended; never in a metadata log" },
-	[2] = { "LEADER_CHANGE", COUNT(control_leader_change_versions), control_leader_change_versions,
+	[2] = { "LEADER_CHANGE", VERSIONS(&control_leader_change_v0, &control_leader_change_v1),
 	  "a controller won an election: the first record of its epoch" },
-	[3] = { "SNAPSHOT_HEADER", COUNT(control_snapshot_header_versions), control_snapshot_header_versions,
+	[3] = { "SNAPSHOT_HEADER", VERSIONS(&control_snapshot_header_v0),
 	  "the first record of a snapshot" },
-	[4] = { "SNAPSHOT_FOOTER", COUNT(control_snapshot_footer_versions), control_snapshot_footer_versions,
+	[4] = { "SNAPSHOT_FOOTER", VERSIONS(&control_snapshot_footer_v0),
 	  "the last record of a snapshot: without it the snapshot is incomplete" },
-	[5] = { "KRAFT_VERSION", COUNT(control_kraft_version_versions), control_kraft_version_versions,
+	[5] = { "KRAFT_VERSION", VERSIONS(&control_kraft_version_v0),
 	  "the version of the quorum protocol; 1 allows voters to change (KIP-853)" },
-	[6] = { "KRAFT_VOTERS", COUNT(control_kraft_voters_versions), control_kraft_voters_versions,
+	[6] = { "KRAFT_VOTERS", VERSIONS(&control_kraft_voters_v0),
 	  "the voters of the quorum, with their directories and endpoints (KIP-853)" },
 };
 const size_t schema_control_count = COUNT(schema_control);
