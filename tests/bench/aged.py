@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""aged.py DIRECTORY: writes the log directory of a mostly idle controller after twelve days.
+"""aged.py DIRECTORY [busy]: writes the log directory of a mostly idle controller after twelve days.
 
 It has 300 topics with 3,600 partitions, two no-ops a second, a few changes each hour, and a rolling
 restart every other day. Retention has left one segment of about six days, and 54 hourly snapshots.
+
+A busy one has 36 brokers and 200,000 partitions. Its log is so large that only the last snapshot is left.
 """
 import random
 import struct
@@ -15,6 +17,9 @@ from kit.batches import METADATA, TIME, batch
 NO_OP = b'\x01\x14\x00\x00'
 BROKERS, TOPICS, PARTITIONS = range(11, 17), 300, 12
 FIRST_OFFSET, HOURS, SNAPSHOTS, NO_OPS_PER_HOUR, INDEX_INTERVAL = 1200000, 135, 54, 7200, 4096
+BATCH_RECORDS = 10000
+if sys.argv[2:] == ['busy']:
+    BROKERS, TOPICS, PARTITIONS, SNAPSHOTS = range(11, 47), 5556, 36, 1
 
 
 class Node:
@@ -67,19 +72,22 @@ class Node:
         """The broker leaves and rejoins the ISR of each partition that it follows."""
         for absent in (broker, None):
             records = []
-            for uuid, number in self.epochs:
-                if broker in self.replicas(number)[1:]:
-                    isr = made.integers([each for each in self.replicas(number) if each != absent])
+            for number in range(PARTITIONS):
+                isr = made.integers([each for each in self.replicas(number) if each != absent])
+                for uuid in self.topics if broker in self.replicas(number)[1:] else ():
                     records.append(b'\x01\x05\x01' + struct.pack('>i', number) + uuid + bytes([1, 0, len(isr)]) + isr)
                     self.epochs[uuid, number] += 1
-            self.append(records)
+            self.lot.shuffle(records)
+            for at in range(0, len(records), BATCH_RECORDS):
+                self.append(records[at:at + BATCH_RECORDS])
 
     def snapshot(self) -> None:
         values = [made.feature('metadata.version', 20), *(made.broker(b, False, bytes([b]) * 16) for b in BROKERS),
                   *(record for index in range(len(self.topics)) for record in self.topic_records(index)), *self.others.values()]
         (self.folder / f'{self.offset:020}-0000000001.checkpoint').write_bytes(
             made.control_batch([(made.HEADER, struct.pack('>hqx', 0, self.time))], 0, 1, self.time) +
-            batch(values, offset=1, time=self.time) +
+            b''.join(batch(values[at:at + BATCH_RECORDS], offset=1 + at, time=self.time)
+                     for at in range(0, len(values), BATCH_RECORDS)) +
             made.control_batch([(made.FOOTER, bytes(3))], len(values) + 1, 1, self.time))
 
 
