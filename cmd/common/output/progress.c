@@ -11,7 +11,7 @@ void progress_begin(struct progress *p, bool wanted, const bool *held)
 {
 	p->wanted = wanted;
 	p->held = held;
-	p->started = clock_steady();
+	p->started = p->pass_started = clock_steady();
 }
 
 static void progress_draw(struct progress *p, int64_t done, int64_t total, int64_t elapsed)
@@ -22,12 +22,15 @@ static void progress_draw(struct progress *p, int64_t done, int64_t total, int64
 	memset(bar, '.', BAR_WIDTH);
 	memset(bar, '#', (size_t)filled);
 	bar[BAR_WIDTH] = '\0';
+	fprintf(stderr, "\r%s: ", p->command);
+	if (p->earlier_passes)
+		fprintf(stderr, "pass %u ", p->earlier_passes + 1);
 	if (total > 0 && done > 0)
-		fprintf(stderr, "\r%s: [%s] %3d %% of %lld MiB, %lld s left\x1b[K", p->command, bar,
+		fprintf(stderr, "[%s] %3d %% of %lld MiB, %lld s left\x1b[K", bar,
 		        (int)(done < total ? done * 100 / total : 100), (long long)total >> 20,
 		        (long long)(done < total ? elapsed * (total - done) / done / 1000 : 0));
 	else
-		fprintf(stderr, "\r%s: %lld MiB\x1b[K", p->command, (long long)done >> 20);
+		fprintf(stderr, "%lld MiB\x1b[K", (long long)done >> 20);
 	p->visible = true;
 }
 
@@ -35,13 +38,18 @@ void progress_show(struct progress *p, int64_t done, int64_t total)
 {
 	int64_t now;
 
+	if (p->wanted && done < p->done) {
+		p->earlier_passes++;
+		p->pass_started = clock_steady();
+	}
+	p->done = done;
 	if (!p->wanted || *p->held || ++p->calls % CALLS_A_LOOK)
 		return;
 	now = clock_steady();
 	if (now - p->started < FIRST_AFTER || now - p->shown < AGAIN_AFTER)
 		return;
 	p->shown = now;
-	progress_draw(p, done, total, now - p->started);
+	progress_draw(p, done, total, now - p->pass_started);
 }
 
 void progress_step(struct progress *p, const struct kmeta_source *source)

@@ -8,9 +8,10 @@
 #include "core/base/clock.h"
 
 struct progress {
-	const char *command;    /* the name of the command, for the line */
-	int64_t started, shown; /* milliseconds of clock_steady(); 0: not yet */
-	unsigned calls;
+	const char *command;        /* the name of the command, for the line */
+	int64_t started, shown;     /* milliseconds of clock_steady(); 0: not yet */
+	int64_t done, pass_started; /* of the current pass; the next one begins when "done" falls */
+	unsigned calls, earlier_passes;
 	bool wanted, visible;
 	const bool *held; /* true while a pager uses the terminal */
 };

@@ -281,6 +281,15 @@ load ../support
 	[ "$(tail -c 4 err | od -An -tx1)" = " 0d 1b 5b 4b" ]
 }
 
+@test "--progress=always numbers the passes after the first" {
+	for ((i = 0; i < 100; i++)); do cat "$segment"; done >long.log
+	"$KMETA_BIN/kmeta-dump" -o json --quiet --progress=always "$segment" long.log 2>err | {
+		sleep 1.2
+		cat
+	} >/dev/null
+	tr '\r' '\n' <err | grep -qE '^kmeta-dump: pass 2 \[[#.]{24}\] +[0-9]+ % of 2 MiB'
+}
+
 @test "--progress=always for a pipe, whose size is unknown" {
 	{
 		head -c 12000 "$segment"
