@@ -119,6 +119,13 @@ static bool history_report(void *context, const struct kmeta_finding *finding)
 	return !h->options.report || h->options.report(h->options.context, finding);
 }
 
+static bool history_progress(void *context, int64_t done, int64_t total)
+{
+	const struct history *h = context;
+
+	return !h->options.progress || h->options.progress(h->options.context, done, total);
+}
+
 static void history_note(struct history *h, const struct kmeta_batch *batch)
 {
 	struct kmeta_history_span *span = h->span;
@@ -333,6 +340,7 @@ static enum kmeta_status begin_in_directory(struct history *h, struct kmeta_find
 	const struct kmeta_load_options options = { .size = sizeof(options),
 		                                    .dialect = h->options.dialect,
 		                                    .report = history_report,
+		                                    .progress = history_progress,
 		                                    .context = h,
 		                                    .walk_flags = KMETA_WALK_NEWEST,
 		                                    .flags = h->options.load_flags };

@@ -103,13 +103,20 @@ struct topic *image_expect_next(const struct kmeta_image *image, struct expectat
 	return e->found[next % IMAGE_EXPECT];
 }
 
+void expect_partitions(const struct topic *topic)
+{
+	for (int32_t id = 0; id < 4 * IMAGE_EXPECT && has_place(topic, id); id++)
+		if (topic->near[id]) {
+			__builtin_prefetch(topic->near[id]);
+			__builtin_prefetch(topic->near[id]->data);
+		}
+}
+
 void expect_topics(const struct topic *const *topics, size_t count)
 {
 	if (count <= 3)
 		return;
 	__builtin_prefetch(&topics[3]->near);
 	expect_place(topics[2], 0);
-	for (int32_t id = 0; id < 2 * IMAGE_EXPECT && has_place(topics[1], id); id++)
-		if (topics[1]->near[id])
-			__builtin_prefetch(topics[1]->near[id]->data);
+	expect_partitions(topics[1]);
 }

@@ -47,6 +47,9 @@ struct expectation {
 struct topic *image_expect_next(const struct kmeta_image *image, struct expectation *e,
                                 const struct expected *expected, size_t next, size_t count);
 
+/* Prefetches the first partitions of a topic. */
+void expect_partitions(const struct topic *topic);
+
 /* For a walk over all partitions: prefetches those of the topics after the first of "count". */
 void expect_topics(const struct topic *const *topics, size_t count);
 

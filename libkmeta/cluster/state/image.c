@@ -189,6 +189,8 @@ struct topic *image_new_topic(struct kmeta_image *image, const uint8_t *id, stru
 	*topic = (struct topic){ .directory_ids = image->directory_ids,
 		                 .name_size = (uint32_t)name.size,
 		                 .has_simple_name = name.size && scalar_is_simple(name) };
+	topic->is_left_out =
+		image->chosen && !image->chosen->topic(image->chosen->context, id, name);
 	memcpy(topic->id, id, IMAGE_ID);
 	memcpy(topic->name, name.data, name.size);
 	if (!table_add(&image->topics, table_hash(image->seed, id, IMAGE_ID), topic))

@@ -2,6 +2,7 @@
 /* record_loss.c: the rules for losses of records, after Kafka's PartitionChangeBuilder. */
 #include "cluster/state/record_loss.h"
 
+#include "cluster/state/expect.h"
 #include "cluster/state/health.h"
 #include "cluster/state/partition_record.h"
 #include "core/record/decode.h"
@@ -227,9 +228,9 @@ static bool may_be_emptied(const struct emptied_partitions *e, const struct part
 	const bool is_leaderless = p->leader == NO_LEADER && !(p->unknown & UNKNOWN_LEADER);
 	struct partition_state state;
 
-	partition_unpack(&state, p, NULL);
 	if (!(p->unknown & 1 << PARTITION_DIRECTORIES) || fields_bytes(e->former, "logDirs").size)
 		return false;
+	partition_unpack(&state, p, NULL);
 	if (!(p->unknown & 1 << PARTITION_ISR))
 		return rests_on(&state, broker);
 	if (!replicas.size)
@@ -246,8 +247,11 @@ static bool is_emptied(struct emptied_partitions *e, const struct partition *p, 
 	struct partition_state state;
 	struct kmeta_bytes own;
 
-	e->is_doubtful |= p->unknown && may_be_emptied(e, p, broker);
-	if (!replica_may_lead(p, broker) || p->unknown & 1 << PARTITION_ISR)
+	/* Most have several replicas in sync, and a leader. */
+	if (p->counts[PARTITION_ISR] > 1 && p->leader >= 0)
+		return false;
+	e->is_doubtful = e->is_doubtful || (p->unknown && may_be_emptied(e, p, broker));
+	if (p->unknown & 1 << PARTITION_ISR || !replica_may_lead(p, broker))
 		return false;
 	partition_unpack(&state, p, &room);
 	own = directory_of_replica(&state, broker);
@@ -281,6 +285,8 @@ const struct partition *emptied_partitions_next(struct emptied_partitions *e)
 		const struct topic *topic = topics->slots[e->topic].value;
 		const struct partition *p;
 
+		if (topic && !e->slot)
+			expect_partitions(topic);
 		while (topic && (p = topic_next(topic, &e->slot)) != NULL)
 			if (is_emptied(e, p, broker))
 				return p;

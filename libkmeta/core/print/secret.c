@@ -70,14 +70,21 @@ static bool ends_plainly(struct kmeta_bytes name)
 	return false;
 }
 
+/* A name that is too long to tell counts as sensitive. */
 static bool has_sensitive_word(struct kmeta_bytes name)
 {
+	char text[256];
+
 	if (ends_plainly(name))
 		return false;
-	for (size_t at = 0; at < name.size; at++)
-		for (size_t i = 0; i < sizeof(sensitive) / sizeof(sensitive[0]); i++)
-			if (has_part_at(name, at, sensitive[i]))
-				return true;
+	if (name.size >= sizeof(text))
+		return true;
+	for (size_t i = 0; i < name.size; i++)
+		text[i] = lower(name.data[i]);
+	text[name.size] = '\0';
+	for (size_t i = 0; i < sizeof(sensitive) / sizeof(sensitive[0]); i++)
+		if (strstr(text, sensitive[i]))
+			return true;
 	return false;
 }
 
