@@ -66,7 +66,8 @@ rows() {
 @test "each release keeps its own default, and synonyms their units" {
 	import 4.3.1 topic a dynamic d default $'a\tRESOURCE_TOPIC\t"x, y"' synonym $'a\t0\t"d"\t60000'
 	import 4.4.0 topic a dynamic d default $'a\tRESOURCE_TOPIC\tNULL' synonym $'a\t0\t"d"\t60000'
-	[ "$(rows | tail -3 | xargs)" = "a RESOURCE_TOPIC x y 4.3 4.3 a RESOURCE_TOPIC NULL 4.4 4.4 a 0 d 60000 4.3 4.4" ]
+	[ "$(rows | head -1 | xargs)" = "a RESOURCE_TOPIC 4.2 4.4 4.4 NULL" ]
+	[ "$(rows | tail -2 | xargs)" = "a RESOURCE_TOPIC x y 4.3 4.3 a 0 d 60000 4.3 4.4" ]
 }
 
 @test "a rule for values is written once, with its setting unless it changes, and is read back" {

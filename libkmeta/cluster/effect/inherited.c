@@ -153,8 +153,9 @@ static bool open_inherited(struct inherited *all, const struct kmeta_image *imag
 	    (broker < 0 && !scopes_of_controllers(&all->controllers, image, all->scopes.releases)))
 		return false;
 	for (const struct setting *s = settings; s < settings + settings_count; s++)
-		if (s->resource == resource && s->has_constant_default)
-			ask_scopes(all, bytes_of(s->name), releases_named(s->first, s->last));
+		if (s->resource == resource && s->default_since)
+			ask_scopes(all, bytes_of(s->name),
+			           releases_named(s->default_since, s->last));
 	for (const struct setting_default *d = setting_defaults;
 	     d < setting_defaults + setting_defaults_count; d++)
 		if (d->resource == resource)

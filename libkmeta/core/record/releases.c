@@ -116,7 +116,7 @@ const char *release_default(int release, int64_t resource, const char *name)
 {
 	const struct setting *s = setting_find(resource, bytes_of(name));
 
-	if (s && s->has_constant_default && release >= release_find(s->first) &&
+	if (s && s->default_since && release >= release_find(s->default_since) &&
 	    release <= release_find(s->last))
 		return s->default_value;
 	for (const struct setting_default *d = setting_defaults;

@@ -43,7 +43,7 @@ struct setting {
 	const char *name;
 	uint8_t resource; /* RESOURCE_TOPIC and so on */
 	const char *first, *last;
-	bool has_constant_default;       /* false: see setting_defaults */
+	const char *default_since;       /* NULL: the last release has no default */
 	const char *default_value;       /* may be NULL */
 	const struct setting_rule *rule; /* NULL: see server_settings */
 };
@@ -73,7 +73,7 @@ struct setting_limit {
 extern const struct setting_limit setting_limits[];
 extern const size_t setting_limits_count;
 
-/* A default that holds only in some releases of its setting. Internal settings have no default. */
+/* A default of earlier releases. Internal settings have no default. */
 struct setting_default {
 	const char *name;
 	uint8_t resource;
