@@ -146,12 +146,10 @@ static void say_collected(struct collect *c)
 		logs += disk_has_records(c->disks.at[n]);
 		partitions += (int64_t)c->disks.at[n]->folders.count;
 	}
-	buffer_format(&line, "wrote %s: ", writes_stream(c) ? "standard output" : c->out);
-	output_count(&line, logs, "metadata log", "metadata logs");
-	buffer_text(&line, ", and end offsets for ");
-	output_count(&line, partitions, "partition", "partitions");
-	buffer_text(&line, " in ");
-	output_count(&line, c->bytes, "byte", "bytes");
+	buffer_format(&line, "wrote %s: %s, and end offsets for %s in %s",
+	              writes_stream(c) ? "standard output" : c->out,
+	              form_count(logs, "metadata log").at, form_count(partitions, "partition").at,
+	              form_count(c->bytes, "byte").at);
 	buffer_text(&line,
 	            logs ? "\n"
 	                 : "\nwarning: if metadata.log.dir is a separate directory, include it "

@@ -147,6 +147,9 @@ _Noreturn __attribute__((format(printf, 2, 3))) void common_usage(const struct c
 /* Prints "kmeta-NAME: FILE: byte N (offset M): MESSAGE" on standard error. */
 void common_say(struct common *c, const struct kmeta_finding *finding);
 
+/* Appends "byte N (offset M): MESSAGE". */
+void common_put_finding(struct kmeta_buffer *line, const struct kmeta_finding *finding);
+
 #define common_fault finding_refuse
 
 /* True if records could not be read: for errors, and for unknown records. */

@@ -2,7 +2,6 @@
 /* sibling.c: finds and runs the other commands of the same installation. */
 #include "sibling.h"
 
-#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>

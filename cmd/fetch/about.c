@@ -67,9 +67,7 @@ static void put_about_number(struct kmeta_buffer *out, const char *key, int64_t 
 
 static void put_about_time(struct kmeta_buffer *out, const char *key, int64_t time)
 {
-	PUT(",\n  \"%s\": \"", key);
-	kmeta_print_time(out, time, KMETA_SHOW_UTC);
-	PUT("\"");
+	PUT(",\n  \"%s\": \"%s\"", key, form_time(time, KMETA_SHOW_UTC).at);
 }
 
 /* Gaps before the beginning of the copy no longer matter. */

@@ -361,7 +361,7 @@ static void report_copy(struct fetch *f)
 	const struct kmeta_quorum_info about = kmeta_quorum_about(f->quorum);
 	struct kmeta_buffer count = { 0 };
 
-	output_count(&count, f->batches, "batch", "batches");
+	names_put_count(&count, f->batches, "batch", "batches");
 	common_note(&f->common,
 	            "fetched %.*s, %lld bytes: %s ends at offset %lld, epoch %d, high watermark "
 	            "%lld",

@@ -139,12 +139,9 @@ static void put_counts(struct image *i, const size_t of[])
 	                    any                                       ? "\n"
 	                    : kmeta_image_partial_from(i->state) >= 0 ? "no known problems: "
 	                                                              : "no problems: ");
-	output_count(out, (int64_t)of[KMETA_ERROR], "error", "errors");
-	kmeta_buffer_format(out, ", ");
-	output_count(out, (int64_t)of[KMETA_WARNING], "warning", "warnings");
-	kmeta_buffer_format(out, ", ");
-	output_count(out, (int64_t)of[KMETA_NOTE], "note", "notes");
-	kmeta_buffer_format(out, "\n");
+	buffer_format(out, "%s, %s, %s\n", form_count((int64_t)of[KMETA_ERROR], "error").at,
+	              form_count((int64_t)of[KMETA_WARNING], "warning").at,
+	              form_count((int64_t)of[KMETA_NOTE], "note").at);
 }
 
 static void put_moment(struct image *i)

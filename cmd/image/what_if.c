@@ -118,9 +118,8 @@ static void put_restart_reason(struct kmeta_buffer *out, const char *who, const 
 {
 	buffer_text(out, "without ");
 	kmeta_shell_word(out, bytes_of(who));
-	buffer_text(out, ", ");
-	output_count(out, (int64_t)with->count, "partition", "partitions");
-	buffer_format(out, " %s:", e->sentence);
+	buffer_format(out, ", %s %s:", form_count((int64_t)with->count, "partition").at,
+	              e->sentence);
 	put_restart_paths(out, with, false);
 	buffer_text(out, with->count > KMETA_RESTART_NAMED ? " ...\n" : "\n");
 }

@@ -35,11 +35,10 @@ static void put_unknown_errors(struct info *i, const struct server_output *o)
 
 	if (!unknown->count || (unknown->count == 1 && unknown->first->line == decisive))
 		return;
-	buffer_char(&i->common.out.buffer, '\n');
-	output_count(&i->common.out.buffer, unknown->count, "error", "errors");
-	buffer_text(&i->common.out.buffer,
-	            " since the last startup that kmeta does not recognize (first occurrence of "
-	            "each):\n");
+	buffer_format(&i->common.out.buffer,
+	              "\n%s since the last startup that kmeta does not recognize (first occurrence "
+	              "of each):\n",
+	              form_count(unknown->count, "error").at);
 	for (const struct server_message *m = unknown->first; m < unknown->first + ERROR_KINDS; m++)
 		if (m->line && m->line != decisive)
 			put_server_message(i, "", m);

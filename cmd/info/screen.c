@@ -87,10 +87,8 @@ static void put_log(struct info *i, const struct kmeta_info *info)
 	if (info->end_offset < 0 || i->q.disks.at[0]->text.excerpt_line)
 		return;
 	put_label(i, "log");
-	if (info->segments) {
-		output_count(&i->common.out.buffer, (int64_t)info->segments, "segment", "segments");
-		SAY(i, ", ");
-	}
+	if (info->segments)
+		SAY(i, "%s, ", form_count((int64_t)info->segments, "segment").at);
 	if (info->end_offset > info->start_offset)
 		SAY(i, "offsets %lld to %lld, last epoch %d", (long long)info->start_offset,
 		    (long long)info->end_offset - 1, info->last_epoch);
@@ -128,10 +126,8 @@ static void put_checkpoint(struct info *i, const struct kmeta_info *info)
 	}
 	SAY(i, "@%lld", (long long)info->checkpoint_offset);
 	output_known_time(&i->common.out.buffer, info->checkpoint_time, i->common.flags);
-	SAY(i, "; followed by ");
-	output_count(&i->common.out.buffer, info->records_behind, "record", "records");
-	SAY(i, ", ");
-	output_size(&i->common.out.buffer, info->bytes_behind, i->common.flags);
+	SAY(i, "; followed by %s, %s", form_count(info->records_behind, "record").at,
+	    output_size(info->bytes_behind, i->common.flags).at);
 	if (info->last_time > info->checkpoint_time && info->checkpoint_time > 0) {
 		SAY(i, ", ");
 		names_put_span(&i->common.out.buffer, info->last_time - info->checkpoint_time);
@@ -152,12 +148,9 @@ static void put_state(struct info *i, const struct kmeta_info *info)
 		level_put_metadata(&i->common.out.buffer, info->level);
 	if (info->kraft_version >= 0)
 		SAY(i, ", kraft.version %d", info->kraft_version);
-	SAY(i, ", ");
-	output_count(&i->common.out.buffer, (int64_t)info->brokers, "broker", "brokers");
-	SAY(i, ", ");
-	output_count(&i->common.out.buffer, (int64_t)info->topics, "topic", "topics");
-	SAY(i, ", ");
-	output_count(&i->common.out.buffer, (int64_t)info->partitions, "partition", "partitions");
+	SAY(i, ", %s, %s, %s", form_count((int64_t)info->brokers, "broker").at,
+	    form_count((int64_t)info->topics, "topic").at,
+	    form_count((int64_t)info->partitions, "partition").at);
 	if (info->migration > 0)
 		SAY(i, ", ZooKeeper: %s",
 		    info->migration < 4 ? migrations[info->migration] : "unknown");
@@ -355,9 +348,8 @@ static void put_cluster_rows(struct info *i, const struct kmeta_info *info)
 	put_label(i, "brokers");
 	SAY(i, "%zu\n", info->brokers);
 	put_label(i, "topics");
-	SAY(i, "%zu, with ", info->topics);
-	output_count(&i->common.out.buffer, (int64_t)info->partitions, "partition", "partitions");
-	SAY(i, "\n");
+	SAY(i, "%zu, with %s\n", info->topics,
+	    form_count((int64_t)info->partitions, "partition").at);
 }
 
 static void put_quorum_row(struct info *i, const struct kmeta_info *info)
@@ -412,8 +404,8 @@ static bool print_long_disk(struct info *i, const struct kmeta_info *info)
 	put_starting(i, i->q.standings);
 	if (info->partition_directories) {
 		put_label(i, "partitions");
-		output_count(&i->common.out.buffer, (int64_t)info->partition_directories,
-		             "directory", "directories");
+		names_put_count(&i->common.out.buffer, (int64_t)info->partition_directories,
+		                "directory", "directories");
 		SAY(i, "%s\n",
 		    info->directory ? "; use --partitions to check them against the metadata" : "");
 	}

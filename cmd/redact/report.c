@@ -33,10 +33,9 @@ static void put_replaced(const struct redact *r, struct kmeta_buffer *out)
 		if (!places)
 			continue;
 		kmeta_buffer_format(out, "%s", between);
-		output_count(out, distinct ? distinct : places, words[i].one, words[i].many);
+		names_put_count(out, distinct ? distinct : places, words[i].one, words[i].many);
 		if (distinct)
-			kmeta_buffer_format(out, " in %lld %s", (long long)places,
-			                    places == 1 ? "place" : "places");
+			buffer_format(out, " in %s", form_count(places, "place").at);
 		between = ", ";
 	}
 	kmeta_buffer_format(out, *between == 'r' ? "replaced: nothing\n" : "\n");
@@ -62,14 +61,10 @@ void redact_report(struct redact *r)
 	r->common.different |= r->bytes_raw || r->left_out;
 	if (r->common.quiet)
 		return;
-	kmeta_buffer_format(out, "%s %s%s", r->dry_run ? "would write" : "wrote",
-	                    r->out ? r->out : "", r->out ? ": " : "");
-	output_count(out, r->files, "file", "files");
-	kmeta_buffer_format(out, ", ");
-	output_count(out, r->batches, "batch", "batches");
-	kmeta_buffer_format(out, ", ");
-	output_count(out, r->bytes, "byte", "bytes");
-	kmeta_buffer_format(out, "%s\n",
+	kmeta_buffer_format(out, "%s %s%s%s, %s, %s%s\n", r->dry_run ? "would write" : "wrote",
+	                    r->out ? r->out : "", r->out ? ": " : "",
+	                    form_count(r->files, "file").at, form_count(r->batches, "batch").at,
+	                    form_count(r->bytes, "byte").at,
 	                    r->dry_run     ? ""
 	                    : r->no_verify ? ", not verified"
 	                                   : ", read back and verified");

@@ -60,11 +60,10 @@ static void end_stretch(struct salvage *s)
 		kmeta_string_json(lines(s), s->common.paths[t->input]);
 		kmeta_buffer_add(lines(s), "}", 1);
 	} else {
-		kmeta_buffer_format(lines(s), "%lld..%lld from %s, ", (long long)t->first,
-		                    (long long)t->last, s->common.paths[t->input]);
-		output_count(lines(s), t->batches, "batch", "batches");
-		kmeta_buffer_format(lines(s), " in ");
-		output_count(lines(s), t->bytes, "byte", "bytes");
+		kmeta_buffer_format(lines(s), "%lld..%lld from %s, %s in %s", (long long)t->first,
+		                    (long long)t->last, s->common.paths[t->input],
+		                    form_count(t->batches, "batch").at,
+		                    form_count(t->bytes, "byte").at);
 	}
 	end_line(s);
 	s->stretch = (struct stretch){ 0 };
@@ -85,9 +84,8 @@ static const char *meaning_of_hole(const struct salvage *s, struct kmeta_range h
 static void put_batch_time(struct kmeta_buffer *out, const struct salvage *s, const char *word,
                            const struct kmeta_batch *batch)
 {
-	kmeta_buffer_format(out, "%s ", word);
-	kmeta_print_time(out, batch->max_timestamp, s->common.flags);
-	kmeta_buffer_format(out, " in epoch %d", batch->epoch);
+	buffer_format(out, "%s %s in epoch %d", word,
+	              form_time(batch->max_timestamp, s->common.flags).at, batch->epoch);
 }
 
 static void report_hole(struct salvage *s, struct kmeta_range hole)
@@ -260,16 +258,15 @@ void report_made(struct salvage *s)
 	struct kmeta_buffer content = { 0 };
 
 	if (s->log.segments) {
-		kmeta_buffer_format(&content, "offsets %lld..%lld in ",
+		kmeta_buffer_format(&content, "offsets %lld..%lld in %s, ",
 		                    (long long)s->merged->usable.first,
-		                    (long long)s->merged->usable.last);
-		output_count(&content, (int64_t)s->log.segments, "segment", "segments");
-		kmeta_buffer_format(&content, ", ");
+		                    (long long)s->merged->usable.last,
+		                    form_count((int64_t)s->log.segments, "segment").at);
 	}
 	if (s->past_holes)
 		kmeta_buffer_format(&content, "the state in snapshot %s", s->state_name);
 	else
-		output_count(&content, (int64_t)s->checkpoints_count, "snapshot", "snapshots");
+		names_put_count(&content, (int64_t)s->checkpoints_count, "snapshot", "snapshots");
 	report_line(s, s->dry_run ? "would write" : "wrote", "%s%s%s%s", s->out ? s->out : "",
 	            s->out ? ": " : "", buffer_string(&content),
 	            s->dry_run     ? ""

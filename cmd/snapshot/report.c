@@ -47,9 +47,8 @@ static void say_made(const struct snapshot *s, struct kmeta_buffer *out)
 	else
 		kmeta_buffer_format(out, ": the state @%lld, epoch %d, ",
 		                    (long long)s->r.moment.end_offset, s->r.epoch_written);
-	output_count(out, s->totals.records, "record", "records");
-	kmeta_buffer_format(out, " in ");
-	output_count(out, s->totals.bytes, "byte", "bytes");
+	buffer_format(out, "%s in %s", form_count(s->totals.records, "record").at,
+	              form_count(s->totals.bytes, "byte").at);
 	if (!s->dry_run)
 		kmeta_buffer_format(out, s->no_verify || s->r.out_kind == OUT_STREAM
 		                                 ? ", not verified"

@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "../common/input/input.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/settings.h"
 #include "core/base/path.h"

@@ -39,14 +39,8 @@ static void put_finding_text(struct verify *v, const struct kmeta_finding *found
 	kmeta_buffer_format(out, "  %-7s  %-18s  ", verify_severities[severity].word,
 	                    kmeta_code_name(finding->code));
 	color_put(&v->common.out.buffer, v->common.flags, COLOR_PLAIN);
-	if (finding->position >= 0)
-		kmeta_buffer_format(out, "byte %lld", (long long)finding->position);
-	if (finding->offset >= 0)
-		kmeta_buffer_format(out, "%s(offset %lld)", finding->position >= 0 ? " " : "",
-		                    (long long)finding->offset);
-	kmeta_buffer_format(out, "%s%s\n",
-	                    finding->position >= 0 || finding->offset >= 0 ? ": " : "",
-	                    finding->message);
+	common_put_finding(out, finding);
+	buffer_char(out, '\n');
 }
 
 bool verify_report(void *context, const struct kmeta_finding *finding)

@@ -5,7 +5,6 @@
  */
 #include <stdlib.h>
 #include <string.h>
-#include <wchar.h>
 
 #include "core/log/search.h"
 #include "core/record/decode.h"

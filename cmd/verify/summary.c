@@ -38,27 +38,21 @@ static void put_summary_json(struct verify *v, const struct kmeta_verify_totals 
 
 static void put_contents(struct verify *v, const struct kmeta_verify_totals *t)
 {
-	output_count(&v->common.out.buffer, t->files, "file", "files");
-	buffer_text(&v->common.out.buffer, ", ");
-	output_size(&v->common.out.buffer, t->bytes, v->common.flags);
-	buffer_text(&v->common.out.buffer, ", ");
-	output_count(&v->common.out.buffer, t->batches, "batch", "batches");
-	if (t->records) {
-		buffer_text(&v->common.out.buffer, ", ");
-		output_count(&v->common.out.buffer, t->records, "record", "records");
-	}
+	struct kmeta_buffer *out = &v->common.out.buffer;
+	const unsigned flags = v->common.flags;
+
+	buffer_format(out, "%s, %s, %s", form_count(t->files, "file").at,
+	              output_size(t->bytes, flags).at, form_count(t->batches, "batch").at);
+	if (t->records)
+		buffer_format(out, ", %s", form_count(t->records, "record").at);
 	if (t->first_offset >= 0)
-		kmeta_buffer_format(&v->common.out.buffer, ", offsets %lld..%lld",
-		                    (long long)t->first_offset, (long long)t->last_offset);
+		buffer_format(out, ", offsets %lld..%lld", (long long)t->first_offset,
+		              (long long)t->last_offset);
 	if (t->first_epoch >= 0)
-		kmeta_buffer_format(&v->common.out.buffer, ", epochs %d..%d", t->first_epoch,
-		                    t->last_epoch);
-	if (t->first_time >= 0 && t->last_time) {
-		buffer_text(&v->common.out.buffer, ", ");
-		kmeta_print_time(&v->common.out.buffer, t->first_time, v->common.flags);
-		buffer_text(&v->common.out.buffer, " to ");
-		kmeta_print_time(&v->common.out.buffer, t->last_time, v->common.flags);
-	}
+		buffer_format(out, ", epochs %d..%d", t->first_epoch, t->last_epoch);
+	if (t->first_time >= 0 && t->last_time)
+		buffer_format(out, ", %s to %s", form_time(t->first_time, flags).at,
+		              form_time(t->last_time, flags).at);
 }
 
 static void put_loss(struct verify *v, const struct kmeta_verify_totals *t)
@@ -66,9 +60,7 @@ static void put_loss(struct verify *v, const struct kmeta_verify_totals *t)
 	struct kmeta_buffer *out = &v->common.out.buffer;
 	const char *among = t->lost_gaps > 1 ? "among " : "";
 
-	buffer_text(&v->common.out.buffer, "; ");
-	output_size(&v->common.out.buffer, t->lost_bytes, v->common.flags);
-	buffer_text(&v->common.out.buffer, " lost");
+	buffer_format(out, "; %s lost", output_size(t->lost_bytes, v->common.flags).at);
 	if (t->lost_gaps > 1)
 		kmeta_buffer_format(out, " in %lld places", (long long)t->lost_gaps);
 	if (t->first_lost < 0)
@@ -100,13 +92,11 @@ static void put_counts_line(struct verify *v, const struct kmeta_verify_totals *
 	const bool stops =
 		!t->errors && !v->verdict.is_damaged && v->verdict.outlook == OUTLOOK_REFUSED;
 
-	if (t->errors || t->warnings) {
-		output_count(&v->common.out.buffer, t->errors, "error", "errors");
-		buffer_text(&v->common.out.buffer,
-		            stops ? " in the log, but startup fails; " : ", ");
-		output_count(&v->common.out.buffer, t->warnings, "warning", "warnings");
-		buffer_text(&v->common.out.buffer, " in ");
-	}
+	if (t->errors || t->warnings)
+		buffer_format(&v->common.out.buffer, "%s%s%s in ",
+		              form_count(t->errors, "error").at,
+		              stops ? " in the log, but startup fails; " : ", ",
+		              form_count(t->warnings, "warning").at);
 	put_contents(v, t);
 	if (t->lost_gaps)
 		put_loss(v, t);

@@ -4,7 +4,6 @@
 #define BROWSE_TERMINAL_H
 
 #include "grid.h"
-#include "keys.h"
 #include "theme.h"
 
 struct terminal;

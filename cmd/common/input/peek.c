@@ -16,7 +16,6 @@
 #include "core/base/port.h"
 #include "core/base/typed.h"
 #include "core/log/foreign.h"
-#include "core/log/logdir.h"
 #include "core/text/item.h"
 
 enum { RELAY_PIECE = 64 << 10 };

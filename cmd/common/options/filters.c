@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* filters.c: the options that choose a time, topics and brokers, with one spelling in all commands. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "../command.h"

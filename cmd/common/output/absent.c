@@ -10,7 +10,6 @@
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
 #include "core/select/learn_names.h"
-#include "core/select/timestamp.h"
 
 static const char topics[] = "topics/";
 
@@ -154,13 +153,11 @@ void absent_put_span(struct kmeta_buffer *out, const struct common *c, struct in
 	if (!end)
 		return;
 	kmeta_buffer_format(out, "; the log");
-	if (start) {
-		kmeta_buffer_format(out, " begins at @%lld, ", (long long)start->offset);
-		kmeta_print_time(out, start->time, c->flags);
-		kmeta_buffer_format(out, ", and");
-	}
-	kmeta_buffer_format(out, " ends at @%lld, ", (long long)end->offset);
-	kmeta_print_time(out, end->time, c->flags);
+	if (start)
+		buffer_format(out, " begins at @%lld, %s, and", (long long)start->offset,
+		              form_time(start->time, c->flags).at);
+	buffer_format(out, " ends at @%lld, %s", (long long)end->offset,
+	              form_time(end->time, c->flags).at);
 }
 
 /* ---- messages ---- */

@@ -9,7 +9,6 @@
 #include <wchar.h>
 
 #include "core/base/chars.h"
-#include "core/base/port.h"
 
 enum {
 	DEFAULT_WIDTH = 80,

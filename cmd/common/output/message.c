@@ -48,6 +48,16 @@ void common_put_code(struct kmeta_buffer *line, enum kmeta_code code)
 		kmeta_buffer_format(line, " [%s]", kmeta_code_name(code));
 }
 
+void common_put_finding(struct kmeta_buffer *line, const struct kmeta_finding *finding)
+{
+	if (finding->position >= 0)
+		buffer_format(line, "byte %lld%s", (long long)finding->position,
+		              finding->offset >= 0 ? " " : ": ");
+	if (finding->offset >= 0)
+		buffer_format(line, "(offset %lld): ", (long long)finding->offset);
+	buffer_text(line, finding->message);
+}
+
 void common_say(struct common *c, const struct kmeta_finding *found)
 {
 	char text[PATH_MAX];
@@ -62,14 +72,7 @@ void common_say(struct common *c, const struct kmeta_finding *found)
 	kmeta_buffer_format(&line, "%s: ", c->out.command);
 	if (file)
 		kmeta_buffer_format(&line, "%s: ", file);
-	if (finding->position >= 0)
-		kmeta_buffer_format(&line, "byte %lld", (long long)finding->position);
-	if (finding->offset >= 0)
-		kmeta_buffer_format(&line, "%s(offset %lld)", finding->position >= 0 ? " " : "",
-		                    (long long)finding->offset);
-	kmeta_buffer_format(&line, "%s%s",
-	                    finding->position >= 0 || finding->offset >= 0 ? ": " : "",
-	                    finding->message);
+	common_put_finding(&line, finding);
 	common_put_code(&line, finding->code);
 	say_line(c, &line);
 }

@@ -322,20 +322,15 @@ bool output_drain(struct output *out)
 	return output_flush(out);
 }
 
-void output_size(struct kmeta_buffer *out, int64_t bytes, unsigned flags)
+struct form_text output_size(int64_t bytes, unsigned flags)
 {
-	if (flags & SHOW_FORMS)
-		buffer_text(out, form_size(bytes).at);
-	else
-		output_count(out, bytes, "byte", "bytes");
+	return flags & SHOW_FORMS ? form_size(bytes) : form_count(bytes, "byte");
 }
 
 void output_known_time(struct kmeta_buffer *out, int64_t time, unsigned flags)
 {
-	if (time < 0)
-		return;
-	buffer_text(out, ", ");
-	kmeta_print_time(out, time, flags);
+	if (time >= 0)
+		buffer_format(out, ", %s", form_time(time, flags).at);
 }
 
 size_t output_lines(const struct kmeta_buffer *text, size_t from)

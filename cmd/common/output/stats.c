@@ -3,7 +3,6 @@
 #include "stats.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "../../common.h"
 #include "cluster/stat/stat.h"
@@ -149,9 +148,7 @@ static void put_sizes(const struct stats_text *c)
 		SAY(c, "  from %-11lld %13lld", 1LL << i, (long long)s->batch_sizes[i]);
 		put_bar(c, 34, s->batch_sizes[i], most);
 	}
-	SAY(c, "  largest batch: ");
-	output_size(c->out, s->largest_batch, c->flags);
-	SAY(c, "\n");
+	SAY(c, "  largest batch: %s\n", output_size(s->largest_batch, c->flags).at);
 }
 
 static void put_checkpoints(const struct stats_text *c)
@@ -200,9 +197,9 @@ static void put_migration(const struct stats_text *c)
 
 	if (s->migration_state < 0)
 		return;
-	SAY(c, "ZooKeeper          state %s since offset %lld, ",
-	    stats_migration(s->migration_state), (long long)s->migration_offset);
-	kmeta_print_time(c->out, s->migration_time, c->flags);
+	SAY(c, "ZooKeeper          state %s since offset %lld, %s",
+	    stats_migration(s->migration_state), (long long)s->migration_offset,
+	    form_time(s->migration_time, c->flags).at);
 	if (s->migration_state == POST_MIGRATION && !s->migrating_brokers_count) {
 		SAY(c, ": the migration is finished\n");
 	} else if (s->migration_state > 0) {
@@ -236,41 +233,24 @@ static void put_releases(const struct stats_text *c)
 		SAY(c, "releases %s to %s", lowest, kmeta_release_name(s->highest_release));
 }
 
-static void stats_put_size(const struct stats_text *c)
-{
-	const struct kmeta_stats *s = c->stats;
-
-	SAY(c, "log                ");
-	output_count(c->out, s->files, "file", "files");
-	SAY(c, ", ");
-	output_size(c->out, s->bytes, c->flags);
-	SAY(c, ", ");
-	output_count(c->out, s->batches, "batch", "batches");
-	SAY(c, " (%lld compressed), ", (long long)s->compressed_batches);
-	output_count(c->out, s->records, "record", "records");
-	SAY(c, "\n");
-}
-
 void stats_print_head(const struct stats_text *c)
 {
 	const struct kmeta_stats *s = c->stats;
 
-	stats_put_size(c);
+	SAY(c, "log                %s, %s, %s (%lld compressed), %s\n",
+	    form_count(s->files, "file").at, output_size(s->bytes, c->flags).at,
+	    form_count(s->batches, "batch").at, (long long)s->compressed_batches,
+	    form_count(s->records, "record").at);
 	if (s->first_offset >= 0) {
 		SAY(c, "offsets            %lld to %lld, ", (long long)s->first_offset,
 		    (long long)s->last_offset);
 		if (s->last_epoch >= 0)
 			SAY(c, "epochs %d to %d, ", s->first_epoch, s->last_epoch);
-		output_count(c->out, s->leader_changes, "leader change", "leader changes");
-		SAY(c, "\n");
+		SAY(c, "%s\n", form_count(s->leader_changes, "leader change").at);
 	}
-	if (s->first_offset >= 0 && s->last_time >= 0) {
-		SAY(c, "time               ");
-		kmeta_print_time(c->out, s->first_time, c->flags);
-		SAY(c, " to ");
-		kmeta_print_time(c->out, s->last_time, c->flags);
-		SAY(c, "\n");
-	}
+	if (s->first_offset >= 0 && s->last_time >= 0)
+		SAY(c, "time               %s to %s\n", form_time(s->first_time, c->flags).at,
+		    form_time(s->last_time, c->flags).at);
 	SAY(c, "metadata.version   ");
 	if (s->metadata_version)
 		level_put_metadata(c->out, s->metadata_version);

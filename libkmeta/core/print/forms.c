@@ -28,6 +28,16 @@ struct form_text form_duration(int64_t milliseconds)
 	return form;
 }
 
+struct form_text form_count(int64_t count, const char *noun)
+{
+	const char *plural = text_ends_with(noun, "ch") ? "es" : "s";
+	struct form_text form;
+
+	snprintf(form.at, sizeof(form.at), "%lld %s%s", (long long)count, noun,
+	         count == 1 ? "" : plural);
+	return form;
+}
+
 struct form_text form_size(int64_t bytes)
 {
 	const int power = bytes < KIB ? 0 : (63 - __builtin_clzll((uint64_t)bytes)) / 10;
@@ -37,9 +47,8 @@ struct form_text form_size(int64_t bytes)
 	struct form_text form;
 
 	if (!power)
-		snprintf(form.at, sizeof(form.at), "%lld byte%s", (long long)bytes,
-		         bytes == 1 ? "" : "s");
-	else if (tenths % 10)
+		return form_count(bytes, "byte");
+	if (tenths % 10)
 		snprintf(form.at, sizeof(form.at), "%d.%d %ciB", tenths / 10, tenths % 10, prefix);
 	else
 		snprintf(form.at, sizeof(form.at), "%d %ciB", tenths / 10, prefix);

@@ -19,6 +19,9 @@ struct form_text {
 /* Returns "1d6h" or "500ms". It is exact; names_put_span() rounds. */
 struct form_text form_duration(int64_t milliseconds);
 
+/* Returns "1 file" or "2 files", for a noun with a regular plural. For others, see names_put_count(). */
+struct form_text form_count(int64_t count, const char *noun);
+
 /* Returns "512 bytes" or "70.6 MiB". */
 struct form_text form_size(int64_t bytes);
 

@@ -4,7 +4,6 @@
 #define KMETA_CHECK_CONFIG_H
 
 #include "diagnose/check/verdict.h"
-#include "diagnose/node/config.h"
 #include "diagnose/node/disk.h"
 
 /* Where findings go. "report" gets each, and the verdict and the totals take them in. */

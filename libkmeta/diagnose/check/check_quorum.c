@@ -12,7 +12,6 @@
 #include "core/base/wire.h"
 #include "core/print/scalar.h"
 #include "core/record/decode.h"
-#include "core/record/kind.h"
 #include "core/record/releases.h"
 
 /* The control record to check. */

@@ -3,7 +3,6 @@
 #ifndef KMETA_NODE_COLLECTED_H
 #define KMETA_NODE_COLLECTED_H
 
-#include "core/base/buffer.h"
 #include "diagnose/node/folder_scan.h"
 
 /* Appends the entry of a folder to an empty buffer, or to earlier entries. "error" is an errno, or 0. */

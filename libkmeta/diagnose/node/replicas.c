@@ -10,7 +10,6 @@
 #include "core/base/search.h"
 #include "core/base/wire.h"
 #include "core/record/decode.h"
-#include "core/record/kind.h"
 
 /* ---- the list ---- */
 

@@ -8,6 +8,7 @@
 #include "core/base/path.h"
 #include "core/base/quote.h"
 #include "core/base/search.h"
+#include "core/print/forms.h"
 #include "core/print/names.h"
 
 /* Only evidence parts two logs. So damage, which hides evidence, never does. */
@@ -400,12 +401,9 @@ static void put_time_span(struct kmeta_buffer *out, const struct disk *disk, uns
 {
 	if (disk->first_time < 0)
 		return;
-	buffer_text(out, ", from ");
-	kmeta_print_time(out, disk->first_time, flags);
-	if (disk->info.last_time < 0)
-		return;
-	buffer_text(out, " to ");
-	kmeta_print_time(out, disk->info.last_time, flags);
+	buffer_format(out, ", from %s", form_time(disk->first_time, flags).at);
+	if (disk->info.last_time >= 0)
+		buffer_format(out, " to %s", form_time(disk->info.last_time, flags).at);
 }
 
 static void put_history(struct kmeta_buffer *out, const struct histories *h, struct disk_list disks,
