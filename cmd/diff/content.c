@@ -221,10 +221,7 @@ static void add_content_row(struct lister *l, const struct kmeta_entity *entity,
 		row.fields[0] = content_of_field(l, entity->fields, field);
 	else if (row.kind == KMETA_TOPIC)
 		measure_topic(l, &row);
-	if (ARRAY_RESERVE(content->rows, content->capacity, content->count + 1))
-		content->rows[content->count++] = row;
-	else
-		l->text.failed = true;
+	l->text.failed |= !ARRAY_APPEND(content->rows, content->count, content->capacity, row);
 }
 
 static void list_entity(struct lister *l, struct kmeta_entity entity, const char *field)

@@ -19,8 +19,8 @@ static struct kmeta_filter *filter_of_types(const struct dump *d)
 
 		if (strcmp(name, "type") != 0 && strcmp(name, "not-type") != 0)
 			continue;
-		if (!filter && !(filter = kmeta_filter_new()))
-			common_usage(&d->common, "out of memory");
+		if (!filter)
+			filter = common_allocated(&d->common, kmeta_filter_new());
 		if (kmeta_filter_add(filter, name, d->common.terms.at[i].value,
 		                     (struct kmeta_clock){ 0 }, &ignored) != KMETA_OK)
 			common_usage(&d->common, "%s", ignored.message);

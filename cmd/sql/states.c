@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "../common/input/input.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/settings.h"
 #include "core/base/path.h"
@@ -39,16 +40,12 @@ static uint64_t mark_of_file(const char *name, const struct stat *st)
 /* Returns a sum, which does not depend on the order of the files. */
 static uint64_t mark_of_directory(const char *path)
 {
-	DIR *directory = opendir(path);
-	struct dirent *entry;
 	uint64_t sum = 0;
 	struct stat st;
 
-	while (directory && (entry = readdir(directory)))
+	FOR_EACH_FILE (entry, directory, path)
 		if (fstatat(dirfd(directory), entry->d_name, &st, 0) == 0 && !S_ISDIR(st.st_mode))
 			sum += mark_of_file(entry->d_name, &st);
-	if (directory)
-		closedir(directory);
 	return sum;
 }
 

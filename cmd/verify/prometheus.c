@@ -353,12 +353,11 @@ static void take_log(struct meter *meter, struct disk_list disks, size_t number)
 void verify_prometheus(struct verify *v)
 {
 	struct common *c = &v->common;
-	struct meter meter = { .verify = v, .logs = calloc(c->inputs_count, sizeof(*meter.logs)) };
+	struct meter meter = { .verify = v };
 	struct kmeta_finding ignored; /* the check of each log reports it */
 	struct disk_list disks;
 
-	if (!meter.logs)
-		common_usage(c, "out of memory");
+	meter.logs = common_allocated(c, calloc(c->inputs_count, sizeof(*meter.logs)));
 	if (disk_list_open(&disks, c->paths, c->inputs_count, &ignored) != KMETA_OK)
 		disk_list_release(&disks);
 	for (size_t i = 0; i < c->inputs_count; i++)

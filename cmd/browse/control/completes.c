@@ -96,11 +96,9 @@ static void list_topic_names(const struct kmeta_topics *topics, struct topic_nam
 	struct kmeta_bytes id, name;
 	size_t at = 0;
 
-	while (kmeta_topics_next(topics, &at, &id, &name)) {
-		if (!ARRAY_RESERVE(names->at, names->capacity, names->count + 1))
+	while (kmeta_topics_next(topics, &at, &id, &name))
+		if (!ARRAY_APPEND(names->at, names->count, names->capacity, name))
 			break;
-		names->at[names->count++] = name;
-	}
 	array_sort(names->at, names->count, sizeof(*names->at), bytes_order);
 }
 

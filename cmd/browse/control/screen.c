@@ -216,8 +216,8 @@ static void put_status(struct browser *b, bool has_room, struct kmeta_buffer *te
 		done = total;
 	has_record = put_cursor_offset(&b->screen, text);
 	if (has_record && has_room && cursor->timestamp > 0) {
-		buffer_format(text, "  %s",
-		              form_time(cursor->timestamp, b->model.flags & KMETA_SHOW_UTC).at);
+		kmeta_buffer_format(text, "  ");
+		kmeta_print_time(text, cursor->timestamp, b->model.flags & KMETA_SHOW_UTC);
 	}
 	if (cursor->there && total)
 		kmeta_buffer_format(text, "  %d%%",

@@ -10,10 +10,8 @@ static bool epochs_add(struct epochs *epochs, const struct kmeta_batch *batch)
 {
 	if (epochs->count && epochs->at[epochs->count - 1].epoch == batch->epoch)
 		return true;
-	if (!ARRAY_RESERVE(epochs->at, epochs->capacity, epochs->count + 1))
-		return false;
-	epochs->at[epochs->count++] = (struct epoch){ batch->epoch, batch->base_offset };
-	return true;
+	return ARRAY_APPEND(epochs->at, epochs->count, epochs->capacity,
+	                    (struct epoch){ batch->epoch, batch->base_offset });
 }
 
 bool epochs_read(struct epochs *epochs, const char *path, const struct kmeta_point *until,

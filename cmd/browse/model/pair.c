@@ -169,14 +169,6 @@ struct kmeta_bytes pair_text(const struct pair_rows *rows, const struct pair_row
 	                       : none;
 }
 
-static bool pair_add_row(struct pair_rows *rows, const struct pair_row *row)
-{
-	if (!ARRAY_RESERVE(rows->at, rows->capacity, rows->count + 1))
-		return false;
-	rows->at[rows->count++] = *row;
-	return true;
-}
-
 /* "topics" has the names that only this log has, or is NULL. */
 static void print_record(const struct pair_printer *p, const struct reader *r,
                          const struct kmeta_topics *topics, struct kmeta_buffer *out)
@@ -249,7 +241,7 @@ bool pair_read(const struct pair *pair, const struct pair_printer *printer, int6
 			if (rows->count == limit)
 				break;
 			print_row(printer, readers, there, &rows->bytes, &next);
-			good = pair_add_row(rows, &next);
+			good = ARRAY_APPEND(rows->at, rows->count, rows->capacity, next);
 		}
 		for (int i = 0; i < PAIR; i++)
 			if (there[i])

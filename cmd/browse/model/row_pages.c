@@ -70,10 +70,8 @@ static bool is_wanted(struct rows *rows, const struct slot *slot, const struct k
 
 static bool add_visible(struct slot *slot, size_t row, int64_t missing)
 {
-	if (!ARRAY_RESERVE(slot->visible, slot->capacity, slot->count + 1))
-		return false;
-	slot->visible[slot->count++] = (struct visible){ .row = (uint32_t)row, .missing = missing };
-	return true;
+	return ARRAY_APPEND(slot->visible, slot->count, slot->capacity,
+	                    (struct visible){ .row = (uint32_t)row, .missing = missing });
 }
 
 /* Offsets may be missing in a stretch with damage. */

@@ -359,15 +359,6 @@ enum found rows_at_offset(struct rows *rows, int64_t offset, struct line *line)
 	return found;
 }
 
-enum found rows_on_page(struct rows *rows, size_t number, struct line *line)
-{
-	struct kmeta_stretch page;
-
-	if (!kmeta_timeline_stretch(rows->index->timeline, number, &page))
-		return ROW_NONE;
-	return rows_at(rows, (struct kmeta_place){ page.file, page.begin, -1 }, line);
-}
-
 /* ---- extent ---- */
 
 void rows_extent(const struct rows *rows, struct kmeta_place place, int64_t *done, int64_t *total)

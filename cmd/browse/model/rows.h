@@ -67,9 +67,6 @@ enum found rows_at_record(struct rows *rows, struct kmeta_place place, struct li
  */
 enum found rows_at_offset(struct rows *rows, int64_t offset, struct line *line);
 
-/* Like rows_at(), for the beginning of a page of the index. */
-enum found rows_on_page(struct rows *rows, size_t number, struct line *line);
-
 /* Sets "done" to the bytes of the log before a place, and "total" to all of them. */
 void rows_extent(const struct rows *rows, struct kmeta_place place, int64_t *done, int64_t *total);
 struct kmeta_place rows_at_extent(const struct rows *rows, int64_t done);

@@ -39,9 +39,9 @@ static void add_snapshot_line(struct screen *s, const struct logdir_file *file)
 	kmeta_buffer_format(&made->bytes, "  @%-10lld epoch %-3d ", (long long)file->offset,
 	                    file->epoch);
 	if (is_valid) {
-		buffer_format(&made->bytes, "%s  %lld records, valid",
-		              form_time(survey.time, s->model->flags).at,
-		              (long long)survey.records);
+		kmeta_print_time(&made->bytes, survey.time, s->model->flags);
+		kmeta_buffer_format(&made->bytes, "  %lld records, valid",
+		                    (long long)survey.records);
 	} else {
 		kmeta_buffer_format(&made->bytes, "%s", why.message);
 	}

@@ -163,12 +163,12 @@ static void draw_strip(struct screen *s, struct area area)
 			            "%s", x < area.width ? grid_bar(level) : "");
 		}
 	}
-	buffer_format(&time, "  < > %s  %lld records",
-	              form_time(stats->time_start +
-	                                (int64_t)statistics_of(s)->selected * stats->time_width,
-	                        s->model->flags)
-	                      .at,
-	              (long long)stats->times[statistics_of(s)->selected].records);
+	kmeta_buffer_format(&time, "  < > ");
+	kmeta_print_time(
+		&time, stats->time_start + (int64_t)statistics_of(s)->selected * stats->time_width,
+		s->model->flags);
+	kmeta_buffer_format(&time, "  %lld records",
+	                    (long long)stats->times[statistics_of(s)->selected].records);
 	grid_put(&s->grid, area, 1, 0, kmeta_buffer_bytes(&time), 0);
 	kmeta_buffer_release(&time);
 }

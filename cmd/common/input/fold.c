@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* fold.c: recognizes operands that are all files of a directory, or only a part of its log. */
-#include <dirent.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "../command.h"
+#include "core/base/path.h"
 #include "core/base/quote.h"
 #include "core/log/foreign.h"
 #include "core/log/logdir.h"
@@ -45,14 +45,10 @@ static bool is_visible_name(const char *name)
 
 static size_t count_entries(const char *path, bool (*counts)(const char *name))
 {
-	DIR *directory = opendir(path);
 	size_t count = 0;
 
-	if (!directory)
-		return 0;
-	for (const struct dirent *entry; (entry = readdir(directory));)
+	FOR_EACH_FILE (entry, directory, path)
 		count += counts(entry->d_name);
-	closedir(directory);
 	return count;
 }
 

@@ -168,20 +168,17 @@ static bool has_text_dump(const char *path)
 	enum { FILES_TRIED = 20 };
 	struct kmeta_finding ignored; /* only a pipe fails */
 	enum guess guess = GUESS_NEITHER;
-	DIR *directory = opendir(path);
-	const struct dirent *entry;
+	int tried = 0;
 
-	if (!directory)
-		return false;
-	for (int n = 0; n < FILES_TRIED && guess != GUESS_TEXT && (entry = readdir(directory));
-	     n++) {
+	FOR_EACH_FILE (entry, directory, path) {
 		char *file = logdir_join(path, entry->d_name);
 
 		if (file && !path_is_read_once(file))
 			peek_into(file, &guess, &ignored);
 		free(file);
+		if (guess == GUESS_TEXT || ++tried == FILES_TRIED)
+			break;
 	}
-	closedir(directory);
 	return guess == GUESS_TEXT;
 }
 

@@ -137,9 +137,7 @@ void filters_add(struct common *c, const char *name, const char *value, bool is_
 
 void filters_prepare(struct common *c)
 {
-	c->filter = kmeta_filter_new();
-	if (!c->filter)
-		common_usage(c, "out of memory");
+	c->filter = common_allocated(c, kmeta_filter_new());
 	/* Options have the same names as the filter's terms. */
 	for (size_t i = 0; i < c->terms.count; i++)
 		filters_add(c, c->terms.at[i].option->name, c->terms.at[i].value, true);

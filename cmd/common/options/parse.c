@@ -180,11 +180,7 @@ static void store_number(void *target, size_t size, int64_t number)
 static void append_value(const struct common *c, struct option_list *list,
                          const struct command_option *option, const char *value)
 {
-	struct option_value *at = realloc(list->at, (list->count + 1) * sizeof(*at));
-
-	if (!at)
-		common_usage(c, "out of memory");
-	list->at = at;
+	list->at = common_allocated(c, realloc(list->at, (list->count + 1) * sizeof(*list->at)));
 	list->at[list->count++] = (struct option_value){ option, value };
 }
 
@@ -509,9 +505,7 @@ static void make_room_for_operands(struct common *c, int argc, char **argv)
 	for (int i = 1; i < argc; i++)
 		for (const char *at = argv[i]; (at = strpbrk(at, ",\r\n")) != NULL; at++)
 			room++;
-	c->typed = calloc(room + 1, sizeof(*c->typed));
-	if (!c->typed)
-		common_usage(c, "out of memory");
+	c->typed = common_allocated(c, calloc(room + 1, sizeof(*c->typed)));
 }
 
 /* Ends each item in place, when the next one has been found. */

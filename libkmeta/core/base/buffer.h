@@ -39,6 +39,10 @@ static inline bool array_reserve(void *array, size_t *capacity, size_t wanted, s
 /* NOLINTNEXTLINE(bugprone-sizeof-expression): the elements may be pointers */
 #define ARRAY_RESERVE(at, capacity, wanted) array_reserve(&(at), &(capacity), wanted, sizeof(*(at)))
 
+/* Adds an element at the end. False: out of memory, and the element was not evaluated. */
+#define ARRAY_APPEND(at, count, capacity, ...) \
+	(ARRAY_RESERVE(at, capacity, (count) + 1) && ((at)[(count)++] = (__VA_ARGS__), true))
+
 /* Like qsort(), but "at" may be NULL if "count" is 0. */
 void array_sort(void *at, size_t count, size_t size, int (*order)(const void *, const void *));
 

@@ -14,13 +14,8 @@ void findings_keep(struct findings *f, const struct kmeta_finding *finding)
 {
 	f->severities[kmeta_code_severity(finding->code)]++;
 	f->unread += finding_is_fatal(finding->code);
-	if (f->count >= f->limit)
-		return;
-	if (!ARRAY_RESERVE(f->at, f->capacity, f->count + 1)) {
+	if (f->count < f->limit && !ARRAY_APPEND(f->at, f->count, f->capacity, *finding))
 		f->failed = true;
-		return;
-	}
-	f->at[f->count++] = *finding;
 }
 
 struct findings_name {

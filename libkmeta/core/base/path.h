@@ -3,6 +3,7 @@
 #ifndef KMETA_BASE_PATH_H
 #define KMETA_BASE_PATH_H
 
+#include <dirent.h>
 #include <stdbool.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -13,6 +14,13 @@ static inline bool path_is_directory(const char *path)
 
 	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
 }
+
+/* Loops over a directory, if it can be read. The body may break; a return would leak the stream. */
+/* NOLINTBEGIN(bugprone-macro-parentheses): it declares the names */
+#define FOR_EACH_FILE(entry, stream, path)                                         \
+	for (DIR *stream = opendir(path); stream; closedir(stream), stream = NULL) \
+		for (const struct dirent *entry; (entry = readdir(stream));)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* True for "-", a pipe or a device. A second reader would take bytes away from the first. */
 static inline bool path_is_read_once(const char *path)

@@ -76,3 +76,17 @@ bool typed_number(struct kmeta_bytes text, int64_t *number)
 	*number = sign == '-' ? -n : n;
 	return true;
 }
+
+bool typed_digits(struct kmeta_bytes text, int64_t most, int64_t *number)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < text.size; i++)
+		if (text.data[i] < '0' || text.data[i] > '9' || __builtin_mul_overflow(n, 10, &n) ||
+		    __builtin_add_overflow(n, text.data[i] - '0', &n))
+			return false;
+	if (!text.size || n > most)
+		return false;
+	*number = n;
+	return true;
+}

@@ -20,4 +20,7 @@ bool typed_item(struct kmeta_bytes *list, struct kmeta_bytes *item);
  */
 bool typed_number(struct kmeta_bytes text, int64_t *number);
 
+/* Parses a text of only decimal digits. False: it is empty, has anything else, or is above "most". */
+bool typed_digits(struct kmeta_bytes text, int64_t most, int64_t *number);
+
 #endif

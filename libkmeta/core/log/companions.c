@@ -2,11 +2,11 @@
 /* companions.c: lists the indexes and producer snapshots beside the segments. */
 #include "core/log/companions.h"
 
-#include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/path.h"
 
 static bool add_if_companion(struct companion_files *files, const char *directory, const char *name)
 {
@@ -34,19 +34,15 @@ static int by_companion_path(const void *a, const void *b)
 
 bool companion_files_list(struct companion_files *files, const char *directory)
 {
-	DIR *stream = opendir(directory);
 	bool has_room = true;
 
 	*files = (struct companion_files){ 0 };
-	if (!stream)
-		return true;
-	for (const struct dirent *entry; has_room && (entry = readdir(stream));) {
-		has_room = add_if_companion(files, directory, entry->d_name);
+	FOR_EACH_FILE (entry, stream, directory) {
+		has_room = has_room && add_if_companion(files, directory, entry->d_name);
 		files->has_run |= !strcmp(entry->d_name, "quorum-state");
 	}
-	closedir(stream);
-	if (has_room && files->count)
-		qsort(files->at, files->count, sizeof(*files->at), by_companion_path);
+	if (has_room)
+		array_sort(files->at, files->count, sizeof(*files->at), by_companion_path);
 	return has_room;
 }
 

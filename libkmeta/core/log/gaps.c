@@ -50,12 +50,9 @@ bool gaps_read(struct gaps *gaps, const char *directory)
 
 bool gaps_add(struct gaps *gaps, struct kmeta_range offsets)
 {
-	if (!ARRAY_RESERVE(gaps->at, gaps->capacity, gaps->count + 1))
-		return false;
 	if (gaps->count && gaps->at[gaps->count - 1].first == offsets.first)
 		gaps->count--;
-	gaps->at[gaps->count++] = offsets;
-	return true;
+	return ARRAY_APPEND(gaps->at, gaps->count, gaps->capacity, offsets);
 }
 
 static bool has_gap(const struct gaps *gaps, int64_t first, int64_t last)

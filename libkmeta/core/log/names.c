@@ -8,6 +8,7 @@
 
 #include "core/base/file_names.h"
 #include "core/base/port.h"
+#include "core/base/typed.h"
 
 enum { OFFSET_DIGITS = 20, EPOCH_DIGITS = 10 };
 
@@ -20,17 +21,11 @@ const char *const metadata_names[METADATA_NAMES] = { METADATA_DIRECTORY, OLD_MET
  */
 static bool take_digits(const char **name, int digits, int64_t largest, int64_t *value)
 {
-	int64_t n = 0;
+	const struct kmeta_bytes text = { (const uint8_t *)*name, (size_t)digits };
 
-	for (int i = 0; i < digits; i++) {
-		const char c = (*name)[i];
-
-		if (c < '0' || c > '9' || n > (largest - (c - '0')) / 10)
-			return false;
-		n = n * 10 + (c - '0');
-	}
+	if (strnlen(*name, text.size) < text.size || !typed_digits(text, largest, value))
+		return false;
 	*name += digits;
-	*value = n;
 	return true;
 }
 

@@ -13,12 +13,11 @@ enum { STRETCH = 1 << 20 };
 
 static bool add_position(struct places *places, const struct log_file *f, int64_t position)
 {
-	if (!ARRAY_RESERVE(places->at, places->capacity, places->count + 1))
-		return false;
-	places->at[places->count++] =
-		(struct batch_place){ position,
-		                      f->sequence ? f->sequence->before : LOG_MARK_UNKNOWN, 0 };
-	return true;
+	const struct batch_place place = { position,
+		                           f->sequence ? f->sequence->before : LOG_MARK_UNKNOWN,
+		                           0 };
+
+	return ARRAY_APPEND(places->at, places->count, places->capacity, place);
 }
 
 static void go_to_batch_place(struct log_file *f, struct batch_place place)

@@ -46,17 +46,13 @@ static struct endpoint *add_endpoint(struct endpoints *e, const char *host, size
 
 static bool parse_port(const char *at, const char *end, uint16_t *port)
 {
-	long number = 0;
+	const struct kmeta_bytes digits = { (const uint8_t *)at, (size_t)(end - at) };
+	int64_t number;
 
-	if (at == end || end - at > 5)
+	if (digits.size > 5 || !typed_digits(digits, UINT16_MAX, &number))
 		return false;
-	for (; at < end; at++) {
-		if (*at < '0' || *at > '9')
-			return false;
-		number = number * 10 + (*at - '0');
-	}
 	*port = (uint16_t)number;
-	return number > 0 && number <= UINT16_MAX;
+	return number > 0;
 }
 
 /* Skips what Kafka's settings have before a host: "1@" in voters, "SSL://" in listeners. */

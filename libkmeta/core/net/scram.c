@@ -14,6 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/typed.h"
+
 enum { SALT_LIMIT = 1024, LEAST_ITERATIONS = 4096, MOST_ITERATIONS = 1000000 };
 
 /* The content of the server's first message. */
@@ -21,7 +23,7 @@ struct challenge {
 	struct kmeta_bytes nonce;
 	uint8_t salt[SALT_LIMIT];
 	size_t salt_size;
-	long iterations;
+	int64_t iterations;
 };
 
 static enum kmeta_status scram_refuse(struct kmeta_finding *why, const char *what)
@@ -98,21 +100,6 @@ static bool take_base64(struct kmeta_bytes text, uint8_t *out, size_t room, size
 	return true;
 }
 
-static bool take_scram_number(struct kmeta_bytes text, long *number)
-{
-	char digits[12];
-
-	if (!text.size || text.size >= sizeof(digits))
-		return false;
-	for (size_t i = 0; i < text.size; i++)
-		if (text.data[i] < '0' || text.data[i] > '9')
-			return false;
-	memcpy(digits, text.data, text.size);
-	digits[text.size] = '\0';
-	*number = strtol(digits, NULL, 10);
-	return true;
-}
-
 static bool read_challenge(struct kmeta_bytes message, struct challenge *c)
 {
 	struct kmeta_bytes salt, iterations;
@@ -122,7 +109,7 @@ static bool read_challenge(struct kmeta_bytes message, struct challenge *c)
 	       take_attribute(&message, &name, &salt) && name == 's' &&
 	       take_base64(salt, c->salt, sizeof(c->salt), &c->salt_size) &&
 	       take_attribute(&message, &name, &iterations) && name == 'i' &&
-	       take_scram_number(iterations, &c->iterations);
+	       iterations.size < 12 && typed_digits(iterations, INT64_MAX, &c->iterations);
 }
 
 static bool mac(const struct scram *s, const uint8_t *key, struct kmeta_bytes data, uint8_t *out)

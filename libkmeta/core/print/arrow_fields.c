@@ -111,18 +111,14 @@ void arrow_fields_make(struct arrow_fields *f)
 
 void arrow_fields_take(struct arrow_fields *f, const struct kmeta_schema *schema)
 {
-	struct arrow_layout *at = array_room(f->layouts, &f->capacity, f->count + 1, sizeof(*at));
+	const struct arrow_layout layout = {
+		.schema = schema, .places = calloc(schema->count + 1u, sizeof(*layout.places))
+	};
 
-	if (at) {
-		f->layouts = at;
-		at += f->count;
-		at->schema = schema;
-		at->places = calloc(schema->count + 1u, sizeof(*at->places));
-	}
-	if (at && at->places)
-		f->count++;
-	else
-		f->table->failed = true;
+	if (layout.places && ARRAY_APPEND(f->layouts, f->count, f->capacity, layout))
+		return;
+	free(layout.places);
+	f->table->failed = true;
 }
 
 /*

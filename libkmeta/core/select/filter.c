@@ -80,18 +80,12 @@ static enum kmeta_status add_range(struct ranges *ranges, int64_t first, int64_t
 
 bool filter_decimal(const char *text, size_t size, int64_t *number)
 {
-	int64_t n = 0;
-	size_t i = size && text[0] == '-' ? 1 : 0;
-	const bool negative = i;
+	struct kmeta_bytes digits = { (const uint8_t *)text, size };
+	const bool negative = bytes_skip(&digits, "-");
 
-	if (i == size)
+	if (!typed_digits(digits, INT64_MAX, number))
 		return false;
-	for (; i < size; i++) {
-		if (text[i] < '0' || text[i] > '9' || __builtin_mul_overflow(n, 10, &n) ||
-		    __builtin_add_overflow(n, text[i] - '0', &n))
-			return false;
-	}
-	*number = negative ? -n : n;
+	*number = negative ? -*number : *number;
 	return true;
 }
 

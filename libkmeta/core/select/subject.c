@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/typed.h"
 #include "core/record/acl.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
@@ -109,20 +110,11 @@ bool kmeta_fields_partition(const struct kmeta_fields *fields, int64_t *partitio
 bool subject_broker_of_config(const struct kmeta_fields *fields, int64_t *broker)
 {
 	struct kmeta_bytes name = { 0 };
-	int64_t number = 0;
 
 	/* ACLs number the types of resources differently. */
 	if (fields->schema && !strcmp(fields->schema->name, "CONFIG_RECORD"))
 		name = resource_of(fields, RESOURCE_BROKER);
-	if (!name.size || name.size > 10)
-		return false;
-	for (size_t i = 0; i < name.size; i++) {
-		if (name.data[i] < '0' || name.data[i] > '9')
-			return false;
-		number = number * 10 + (name.data[i] - '0');
-	}
-	*broker = number;
-	return true;
+	return name.size <= 10 && typed_digits(name, INT64_MAX, broker);
 }
 
 bool kmeta_fields_broker(const struct kmeta_fields *fields, int64_t *broker)

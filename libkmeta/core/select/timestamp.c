@@ -130,17 +130,13 @@ static struct reader reader_of_time(const char *text, size_t size)
 /* Parses exactly "digits" decimal digits. */
 static bool number(struct reader *r, int digits, int *value)
 {
-	int n = 0;
+	const struct kmeta_bytes text = { (const uint8_t *)r->at, (size_t)digits };
+	int64_t n;
 
-	if (r->end - r->at < digits)
+	if (r->end - r->at < digits || !typed_digits(text, INT32_MAX, &n))
 		return false;
-	for (int i = 0; i < digits; i++) {
-		if (r->at[i] < '0' || r->at[i] > '9')
-			return false;
-		n = n * 10 + (r->at[i] - '0');
-	}
 	r->at += digits;
-	*value = n;
+	*value = (int)n;
 	return true;
 }
 

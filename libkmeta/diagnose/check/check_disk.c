@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "core/base/finding.h"
+#include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/log/spool.h"
 
@@ -77,12 +78,9 @@ typedef void file_visit(struct disk_use *d, const struct used_file *file);
 static void visit_directory(struct disk_use *d, const char *path, const struct file_use *uses,
                             file_visit *visit)
 {
-	DIR *directory = path ? opendir(path) : NULL;
-	const struct dirent *entry;
-
-	if (!directory)
+	if (!path)
 		return;
-	while ((entry = readdir(directory)) != NULL) {
+	FOR_EACH_FILE (entry, directory, path) {
 		struct used_file file = { .directory = path, .name = entry->d_name, .use = uses };
 
 		while (file.use->pattern && fnmatch(file.use->pattern, file.name, 0) != 0)
@@ -91,7 +89,6 @@ static void visit_directory(struct disk_use *d, const char *path, const struct f
 		    (!S_ISDIR(file.st.st_mode) || file.use->access == ENTER))
 			visit(d, &file);
 	}
-	closedir(directory);
 }
 
 static void visit_partition_file(struct disk_use *d, const char *name, struct file_rights rights,

@@ -80,10 +80,8 @@ static void check_offsets(struct checker *c, const struct kmeta_batch *batch)
 
 static bool keep_epoch(struct check_epochs *epochs, int32_t epoch, int64_t offset)
 {
-	if (!ARRAY_RESERVE(epochs->at, epochs->capacity, epochs->count + 1))
-		return false;
-	epochs->at[epochs->count++] = (struct check_epoch){ epoch, offset };
-	return true;
+	return ARRAY_APPEND(epochs->at, epochs->count, epochs->capacity,
+	                    (struct check_epoch){ epoch, offset });
 }
 
 static void check_epoch(struct checker *c, const struct kmeta_batch *batch)

@@ -17,21 +17,14 @@ enum { CONFIG_LIMIT = 1 << 20, CONFIG_SAMPLE = 256, PORT_MOST = 65535 };
 
 /* ---- values ---- */
 
-static int32_t config_number(struct kmeta_bytes word, int32_t most)
-{
-	int64_t number;
-
-	return side_text_number(word, 0, most, &number) ? (int32_t)number : -1;
-}
-
 static int32_t port_at_end(struct kmeta_bytes address)
 {
 	size_t start = address.size;
 
 	while (start && address.data[start - 1] != ':')
 		start--;
-	return config_number((struct kmeta_bytes){ address.data + start, address.size - start },
-	                     PORT_MOST);
+	return side_text_natural((struct kmeta_bytes){ address.data + start, address.size - start },
+	                         PORT_MOST);
 }
 
 /* Also if only a provider knows the value. */
@@ -94,7 +87,7 @@ static void take_configured_voters(struct config *config)
 		return;
 	while (list.size) {
 		struct kmeta_bytes voter = config_part(&list, ',');
-		const int32_t id = config_number(config_part(&voter, '@'), INT32_MAX);
+		const int32_t id = side_text_natural(config_part(&voter, '@'), INT32_MAX);
 
 		if (id < 0 || numbers_have(ids->at, ids->size / sizeof(id), id))
 			continue;
@@ -127,9 +120,10 @@ static void take_controller_port(struct config *config)
 
 static void take_config(struct config *config)
 {
-	config->node = config_number(config_value(&config->text, "node.id"), INT32_MAX);
+	config->node = side_text_natural(config_value(&config->text, "node.id"), INT32_MAX);
 	if (!config_has(config, "node.id"))
-		config->node = config_number(config_value(&config->text, "broker.id"), INT32_MAX);
+		config->node =
+			side_text_natural(config_value(&config->text, "broker.id"), INT32_MAX);
 	for (struct kmeta_bytes list = config_value(&config->text, "process.roles"); list.size;) {
 		const struct kmeta_bytes role = config_part(&list, ',');
 

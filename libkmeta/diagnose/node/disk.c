@@ -2,7 +2,6 @@
 /* disk.c: finds the directories of an address, and reads the ids of their node. */
 #include "diagnose/node/disk.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -96,17 +95,13 @@ static const char *find_metadata_name(const char *path)
 
 static int32_t find_last_aside(const char *log_directory)
 {
-	DIR *stream = opendir(log_directory);
-	const struct dirent *entry;
 	struct info_name parts;
 	int32_t last = 0;
 
-	while (stream && (entry = readdir(stream)) != NULL)
+	FOR_EACH_FILE (entry, stream, log_directory)
 		if (*entry->d_name == '_' && info_take_name(&parts, entry->d_name) &&
 		    folder_is_of_metadata(&parts) && parts.partition > last)
 			last = parts.partition;
-	if (stream)
-		closedir(stream);
 	return last;
 }
 

@@ -28,11 +28,8 @@ static bool take_offset_line(struct offsets *o, struct kmeta_bytes text)
 	if (!side_text_word(&text, &line.topic) ||
 	    !epoch_line_parse(text, &partition, &line.offset))
 		return true;
-	if (!ARRAY_RESERVE(o->at, o->capacity, o->count + 1))
-		return false;
 	line.partition = (int32_t)partition;
-	o->at[o->count++] = line;
-	return true;
+	return ARRAY_APPEND(o->at, o->count, o->capacity, line);
 }
 
 /* The count is in the second line, after the version. */

@@ -76,10 +76,8 @@ static bool add_epoch(struct kmeta_info *info, size_t *capacity, int32_t epoch, 
 {
 	if (info->epochs_count && info->epochs[info->epochs_count - 1].epoch >= epoch)
 		return true;
-	if (!ARRAY_RESERVE(info->epochs, *capacity, info->epochs_count + 1))
-		return false;
-	info->epochs[info->epochs_count++] = (struct kmeta_info_epoch){ epoch, offset };
-	return true;
+	return ARRAY_APPEND(info->epochs, info->epochs_count, *capacity,
+	                    (struct kmeta_info_epoch){ epoch, offset });
 }
 
 static void take_batch(struct kmeta_info *info, const struct kmeta_batch *batch)
@@ -527,16 +525,12 @@ static bool belongs_to_log_directory(struct kmeta_info *info, const char *name)
 
 bool info_has_partitions(const char *directory)
 {
-	DIR *stream = opendir(directory);
-	const struct dirent *entry;
 	struct info_name parts;
 	bool has = false;
 
-	if (!stream)
-		return false;
-	while (!has && (entry = readdir(stream)) != NULL)
-		has = info_take_name(&parts, entry->d_name) && !folder_is_of_metadata(&parts);
-	closedir(stream);
+	FOR_EACH_FILE (entry, stream, directory)
+		if ((has = info_take_name(&parts, entry->d_name) && !folder_is_of_metadata(&parts)))
+			break;
 	return has;
 }
 

@@ -15,23 +15,16 @@ static bool take_property(const struct side_text *text, const char *name, char *
 	return has;
 }
 
-static int32_t number_in(struct kmeta_bytes value)
-{
-	int64_t number;
-
-	return side_text_number(value, 0, INT32_MAX, &number) ? (int32_t)number : -1;
-}
-
 void properties_take(struct properties *p, const struct side_text *text)
 {
 	char version[24];
 
 	take_property(text, "version", version, sizeof(version));
 	/* Kafka trims only this value. */
-	p->version = number_in(chars_trim(bytes_of(version)));
+	p->version = side_text_natural(chars_trim(bytes_of(version)), INT32_MAX);
 	p->has_node_id = take_property(text, "node.id", p->node_id, sizeof(p->node_id)) ||
 	                 take_property(text, "broker.id", p->node_id, sizeof(p->node_id));
-	p->node = number_in(bytes_of(p->node_id));
+	p->node = side_text_natural(bytes_of(p->node_id), INT32_MAX);
 	p->has_cluster_id = take_property(text, "cluster.id", p->cluster_id, sizeof(p->cluster_id));
 	p->has_directory_id =
 		take_property(text, "directory.id", p->directory_id, sizeof(p->directory_id));

@@ -51,6 +51,14 @@ static inline bool side_text_number(struct kmeta_bytes word, int64_t least, int6
 	return config_long(word, least, most, number);
 }
 
+/* Does the same for a number from 0 to "most", and returns it. -1: it is none. */
+static inline int32_t side_text_natural(struct kmeta_bytes word, int32_t most)
+{
+	int64_t number;
+
+	return side_text_number(word, 0, most, &number) ? (int32_t)number : -1;
+}
+
 /*
  * Finds a property like java.util.Properties, with escapes and continued lines. If there are
  * several, the last one counts. The value is NUL-terminated and cut to fit. False: there is no such

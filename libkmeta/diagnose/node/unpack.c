@@ -15,6 +15,7 @@
 #include "core/base/buffer.h"
 #include "core/base/file_names.h"
 #include "core/base/finding.h"
+#include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/base/table.h"
 #include "core/log/foreign.h"
@@ -386,14 +387,9 @@ static enum kmeta_status take_partition_link(struct unpacker *u)
 
 static void remove_kept_segments(const char *path)
 {
-	DIR *directory = opendir(path);
-
-	if (!directory)
-		return;
-	for (const struct dirent *entry; (entry = readdir(directory));)
+	FOR_EACH_FILE (entry, directory, path)
 		if (logdir_segment_name(entry->d_name, NULL))
 			unlinkat(dirfd(directory), entry->d_name, 0);
-	closedir(directory);
 }
 
 /* The folders of one directory. */
