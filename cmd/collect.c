@@ -201,8 +201,7 @@ static const struct command collect_command = {
 	.notes = "The exit status is 0 on success, 1 if an unreadable file was omitted, and 2 if "
 		 "nothing was written.",
 	.own_group = "What to write",
-	.options = collect_options,
-	.options_count = sizeof(collect_options) / sizeof(collect_options[0]),
+	COMMAND_OPTIONS(collect_options),
 	.texts = collect_texts,
 	.operands = collect_operands,
 	.takes = TAKES_DISKS,

@@ -35,11 +35,10 @@ static bool is_inside_value(const char *item, const char *comma)
 
 static void add_list_item(struct common *c, struct diff_words *words, struct kmeta_bytes text)
 {
-	char *copy = strndup((const char *)text.data, text.size);
+	const struct diff_word word = { .text = strndup((const char *)text.data, text.size) };
 
-	if (!copy || !ARRAY_RESERVE(words->at, words->capacity, words->count + 1))
+	if (!word.text || !ARRAY_APPEND(words->at, words->count, words->capacity, word))
 		common_usage(c, "out of memory");
-	words->at[words->count++] = (struct diff_word){ .text = copy };
 }
 
 /* Adds the items of a list. "is_inside" tells the commas that belong to an item. */
@@ -316,8 +315,7 @@ static const struct command diff_command = {
 	.notes = "The exit status is 0 if the states are equal, 1 if they differ, and 2 if a "
 		 "state could not be read or determined.",
 	.own_group = "Which changes",
-	.options = diff_options,
-	.options_count = sizeof(diff_options) / sizeof(diff_options[0]),
+	COMMAND_OPTIONS(diff_options),
 	.texts = diff_texts,
 	.operands = diff_operands,
 	.takes = TAKES_ONE_LOG,

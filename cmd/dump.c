@@ -342,8 +342,7 @@ static const struct command dump_command = {
 	.notes =
 		"The exit status is 0 on success, 1 if no record matches, and 2 if something could not be read.",
 	.own_group = "Which records",
-	.options = dump_options,
-	.options_count = sizeof(dump_options) / sizeof(dump_options[0]),
+	COMMAND_OPTIONS(dump_options),
 	.texts = dump_texts,
 	.operands = common_operands,
 	.filters = FILTERS_OF_RECORDS,

@@ -346,8 +346,7 @@ static const struct command fetch_command = {
 	.notes = "The exit status is 0 on success, 1 if --status finds that fewer than a majority "
 		 "of voters are caught up, and 2 on failure.",
 	.own_group = "What to fetch",
-	.options = fetch_options,
-	.options_count = sizeof(fetch_options) / sizeof(fetch_options[0]),
+	COMMAND_OPTIONS(fetch_options),
 	.texts = fetch_texts,
 	.operands = fetch_operands,
 	.takes = TAKES_NO_PATH,

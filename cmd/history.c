@@ -210,8 +210,7 @@ static const struct command history_command = {
 	.notes =
 		"The exit status is 0 on success, 1 if an ENTITY never existed, and 2 if something could not be read.",
 	.own_group = "Which changes",
-	.options = history_options,
-	.options_count = sizeof(history_options) / sizeof(history_options[0]),
+	COMMAND_OPTIONS(history_options),
 	.texts = history_texts,
 	.operands = history_operands,
 	.filters = FILTERS_OF_RECORDS,

@@ -559,8 +559,7 @@ static const struct command image_command = {
 	.notes =
 		"The exit status is 0 on success, 1 if nothing matches or the restart is not safe, and 2 if the state could not be determined reliably.",
 	.own_group = "Which entities",
-	.options = image_options,
-	.options_count = sizeof(image_options) / sizeof(image_options[0]),
+	COMMAND_OPTIONS(image_options),
 	.operands = image_operands,
 	.filters = FILTERS_OF_STATE,
 	.takes = TAKES_ONE_LOG,

@@ -212,8 +212,7 @@ static const struct command info_command = {
 	.notes = "The exit status is 0 if all nodes are healthy, 1 for corruption, a risk of data "
 		 "loss or a missing majority, and 2 if something could not be read.",
 	.own_group = "Diagnosis",
-	.options = info_options,
-	.options_count = sizeof(info_options) / sizeof(info_options[0]),
+	COMMAND_OPTIONS(info_options),
 	.operands = info_operands,
 	.takes = TAKES_DISKS,
 	.least = 1,

@@ -223,8 +223,7 @@ static const struct command redact_command = {
 	.notes = "The exit status is 0 on success, 1 if unrecognized bytes or an auxiliary file "
 		 "had to be omitted, and 2 if nothing was written.",
 	.own_group = "What to replace",
-	.options = redact_options,
-	.options_count = sizeof(redact_options) / sizeof(redact_options[0]),
+	COMMAND_OPTIONS(redact_options),
 	.texts = redact_texts,
 	.operands = redact_operands,
 	.takes = TAKES_ONE_LOG,

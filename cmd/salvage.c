@@ -228,8 +228,7 @@ static const struct command salvage_command = {
 	.notes =
 		"The exit status is 0 if nothing was lost, 1 if the log was written but something was lost, and 2 if nothing was written.",
 	.own_group = "What to write",
-	.options = salvage_options,
-	.options_count = sizeof(salvage_options) / sizeof(salvage_options[0]),
+	COMMAND_OPTIONS(salvage_options),
 	.texts = salvage_texts,
 	.operands = salvage_operands,
 	.least = 1,

@@ -359,8 +359,7 @@ static const struct command snapshot_command = {
 	.notes =
 		"The exit status is 0 on success, 1 if the result was written but something is lost or at risk, and 2 if nothing was written.",
 	.own_group = "What to write",
-	.options = snapshot_options,
-	.options_count = sizeof(snapshot_options) / sizeof(snapshot_options[0]),
+	COMMAND_OPTIONS(snapshot_options),
 	.texts = snapshot_texts,
 	.operands = common_operands,
 	.takes = TAKES_DISKS,

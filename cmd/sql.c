@@ -212,8 +212,7 @@ static const struct command sql_command = {
 	.notes =
 		"The exit status is 0 on success, 1 if no row was returned, and 2 if the query is invalid or something could not be read.",
 	.text = TEXT_TABLE,
-	.options = sql_options,
-	.options_count = sizeof(sql_options) / sizeof(sql_options[0]),
+	COMMAND_OPTIONS(sql_options),
 	.texts = sql_texts,
 	.operands = common_operands,
 	.takes = TAKES_ONE_LOG,

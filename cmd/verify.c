@@ -371,8 +371,7 @@ static const struct command verify_command = {
 	.notes =
 		"The exit status is 0 if the log is clean, 1 if there are errors or warnings, and 2 if it could not be checked.",
 	.own_group = "Which checks",
-	.options = verify_options,
-	.options_count = sizeof(verify_options) / sizeof(verify_options[0]),
+	COMMAND_OPTIONS(verify_options),
 	.texts = verify_texts,
 	.operands = common_operands,
 	.takes = TAKES_DISKS,

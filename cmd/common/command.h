@@ -91,6 +91,10 @@ struct command {
 	enum kmeta_status (*run)(struct common *c, struct kmeta_finding *why);
 };
 
+/* Sets "options" and "options_count" of a command. */
+#define COMMAND_OPTIONS(array) \
+	.options = (array), .options_count = sizeof(array) / sizeof((array)[0])
+
 /* The first member of every command's own struct, so that a pointer to it can be cast to that. */
 struct common {
 	const struct command *command;

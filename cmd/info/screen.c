@@ -201,15 +201,11 @@ static struct kmeta_bytes put_alarm(struct info *i, struct kmeta_bytes text, con
 		       { "error", "31" },   { "incomplete", "31" },   { "no majority", "31" },
 		       { "at risk", "33" }, { "waiting", "33" },      { "warning", "33" } };
 
-	for (size_t n = 0;
-	     i->common.flags & KMETA_SHOW_COLOR && n < sizeof(alarms) / sizeof(*alarms); n++) {
-		const size_t size = strlen(alarms[n].word);
-
-		if (text.size < size || memcmp(text.data, alarms[n].word, size) != 0)
-			continue;
-		SAY(i, "\x1b[1;%sm%s\x1b[0m%s", alarms[n].color, alarms[n].word, after);
-		return (struct kmeta_bytes){ text.data + size, text.size - size };
-	}
+	for (size_t n = 0; i->common.flags & KMETA_SHOW_COLOR && n < COUNT(alarms); n++)
+		if (bytes_skip(&text, alarms[n].word)) {
+			SAY(i, "\x1b[1;%sm%s\x1b[0m%s", alarms[n].color, alarms[n].word, after);
+			break;
+		}
 	return text;
 }
 

@@ -42,7 +42,6 @@ void cursor_take(struct model *m, const struct line *line)
 	log->offset = line->damage ? line->damage->offset : line->row->record.offset;
 	log->end_offset = log->pin ? log->end_offset : end_of_line(line);
 	log->timestamp = line->damage ? -1 : line->row->record.timestamp;
-	log->epoch = line->batch ? line->batch->epoch : -1;
 }
 
 static void cursor_find(struct model *m, enum found found, const struct line *line)
@@ -55,18 +54,15 @@ static void cursor_find(struct model *m, enum found found, const struct line *li
 	}
 }
 
-bool cursor_refresh(struct model *m)
+void cursor_refresh(struct model *m)
 {
 	const struct cursor before = m->cursor, *now = &m->cursor;
 	struct line line;
 
 	cursor_find(m, rows_at(m->rows, m->cursor.place, &line), &line);
-	if (now->there == before.there && now->is_damage == before.is_damage &&
-	    now->offset == before.offset && now->end_offset == before.end_offset &&
-	    !place_compare(now->place, before.place))
-		return false;
-	m->moved = true;
-	return true;
+	m->moved |= now->there != before.there || now->is_damage != before.is_damage ||
+	            now->offset != before.offset || now->end_offset != before.end_offset ||
+	            place_compare(now->place, before.place) != 0;
 }
 
 /* ---- jumps ---- */

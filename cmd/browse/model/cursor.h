@@ -38,7 +38,6 @@ struct cursor {
 	bool is_damage;
 	int64_t offset, end_offset; /* of its record, and of the state after it; -1: unknown */
 	int64_t timestamp;          /* -1: unknown */
-	int32_t epoch;
 	enum pin pin;
 	bool has_jumped;   /* the next drawing puts its line in the middle */
 	int shift, height; /* columns hidden on the left, and lines on the screen */
@@ -67,11 +66,8 @@ struct spot {
  */
 bool cursor_line(struct model *m, struct line *line);
 
-/*
- * Reads the cursor's line again after files, filter or folds changed. Returns true if it is another
- * line.
- */
-bool cursor_refresh(struct model *m);
+/* Reads the cursor's line again after files, filter or folds changed. */
+void cursor_refresh(struct model *m);
 
 /*
  * Jumps at once, or as soon as the index and the filter have reached the target. Another move

@@ -43,11 +43,6 @@ static struct kmeta_bytes take_any_of(struct kmeta_bytes *text, const char *char
 	return take_front(text, size);
 }
 
-static bool take_letter(struct kmeta_bytes *text, char letter)
-{
-	return text->size && text->data[0] == (uint8_t)letter && take_front(text, 1).size;
-}
-
 static struct kmeta_bytes take_colors(struct kmeta_bytes *text)
 {
 	const uint8_t *start = text->data;
@@ -67,20 +62,19 @@ static bool split_line_start(struct kmeta_bytes text, struct line_start *s)
 	s->offset = take_any_of(&text, number);
 	take_any_of(&text, " ");
 	s->date = take_any_of(&text, "+-0123456789?");
-	if (!s->offset.size || !take_letter(&text, 'T'))
+	if (!s->offset.size || !bytes_skip(&text, "T"))
 		return false;
 	s->clock = take_front(&text, CLOCK);
 	s->zone = take_any_of(&text, "Z+-:0123456789?");
 	take_any_of(&text, " ");
-	if (!take_letter(&text, 'e'))
+	if (!bytes_skip(&text, "e"))
 		return false;
 	s->epoch = take_any_of(&text, number);
 	take_any_of(&text, " ");
 	s->type_color = take_colors(&text);
 	s->type = take_any_of(&text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_()0123456789");
 	take_any_of(&text, " ");
-	if (text.size >= strlen(plain) && !memcmp(text.data, plain, strlen(plain)))
-		take_front(&text, strlen(plain));
+	bytes_skip(&text, plain);
 	take_any_of(&text, " ");
 	s->rest = text;
 	return true;

@@ -53,12 +53,6 @@ void packet_no_tags(struct kmeta_buffer *out)
 	packet_int8(out, 0);
 }
 
-void packet_patch32(struct kmeta_buffer *out, size_t at, int32_t value)
-{
-	for (size_t i = 0; i < 4 && at + i < out->size; i++)
-		out->at[at + i] = (char)((uint32_t)value >> (24 - 8 * i));
-}
-
 /* ---- reading ---- */
 
 size_t packet_take_count(struct wire *w, size_t smallest)

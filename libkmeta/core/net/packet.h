@@ -24,9 +24,6 @@ void packet_count(struct kmeta_buffer *out, uint32_t count);
 /* Ends a struct without tagged fields. */
 void packet_no_tags(struct kmeta_buffer *out);
 
-/* Overwrites four bytes with a number. */
-void packet_patch32(struct kmeta_buffer *out, size_t at, int32_t value);
-
 /* ---- reading; after a failure all values are empty ---- */
 
 /*

@@ -38,7 +38,8 @@ void request_begin(struct kmeta_buffer *out, enum request_kind kind, int16_t ver
 
 void request_end(struct kmeta_buffer *out)
 {
-	packet_patch32(out, 0, (int32_t)out->size - 4);
+	for (size_t i = 0; i < 4 && i < out->size; i++)
+		out->at[i] = (char)((out->size - 4) >> (24 - 8 * i));
 }
 
 void request_put_api_versions(struct kmeta_buffer *out)

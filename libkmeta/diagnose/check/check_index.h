@@ -28,7 +28,6 @@ struct index_check {
 	struct findings *findings;
 	int64_t base;   /* the segment's first offset */
 	int64_t latest; /* the highest time so far */
-	bool moved;     /* entries are relative to another base offset than that in the name */
 };
 
 void index_check_open(struct index_check *c, const char *segment, struct findings *findings);

@@ -68,17 +68,12 @@ struct one_id {
 	size_t count;
 };
 
-static bool has_whole_name(const struct replica *replica)
-{
-	return !may_be_cut(replica->folder);
-}
-
 /* Kafka lists only the folders that it has loaded. */
 static int64_t weigh_name(const struct replica *replica)
 {
 	enum { LISTED = 1 << 20 };
 
-	if (!has_whole_name(replica))
+	if (may_be_cut(replica->folder))
 		return 0;
 	return offsets_of(&replica->disk->folders.watermarks, replica->topic, replica->partition) >
 	                       0
@@ -125,7 +120,7 @@ static void give_one_name(struct one_id id, struct kmeta_bytes name)
 	for (size_t n = 0; n < id.count; n++) {
 		struct replica *replica = id.at[n];
 
-		if (!has_whole_name(replica) && bytes_begin_with(name, replica->topic))
+		if (may_be_cut(replica->folder) && bytes_begin_with(name, replica->topic))
 			replica->topic = name;
 		replica->is_copy = kmeta_bytes_compare(replica->topic, name) != 0;
 	}
@@ -166,9 +161,9 @@ bool replicas_name_topics(struct replicas *r, const struct kmeta_image *image)
 		                                    : NULL;
 		struct kmeta_bytes name = topic ? topic_name(topic) : at->topic;
 
-		has_cut |= !has_whole_name(at);
+		has_cut |= may_be_cut(at->folder);
 		/* A recovery changes the state. */
-		if (topic && !has_whole_name(at))
+		if (topic && may_be_cut(at->folder))
 			name = replicas_keep_name(r, name);
 		room = name.data;
 		if (topic && room)
