@@ -161,12 +161,6 @@ static void put_moment(struct image *i)
 
 /* ---- JSON ---- */
 
-static void put_json_number(struct kmeta_buffer *out, const char *key, int64_t number)
-{
-	if (number >= 0)
-		kmeta_buffer_format(out, ",\"%s\":%lld", key, (long long)number);
-}
-
 static void put_problem_json(struct image *i, const struct kmeta_problem *problem)
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
@@ -178,9 +172,8 @@ static void put_problem_json(struct image *i, const struct kmeta_problem *proble
 		kmeta_string_json(out, problem->path);
 	else
 		kmeta_buffer_format(out, "null");
-	put_json_number(out, problem->since_before ? "sinceBefore" : "since",
-	                problem->since_offset);
-	put_json_number(out, "sinceTimestamp", problem->since_time);
+	member_known(out, problem->since_before ? "sinceBefore" : "since", problem->since_offset);
+	member_known(out, "sinceTimestamp", problem->since_time);
 	member_text(out, "message", problem->message);
 	member_text(out, "next", problem->command);
 	member_text(out, "cause", kmeta_problem_cause_name(problem));

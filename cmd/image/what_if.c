@@ -96,8 +96,7 @@ static void put_restart_json(struct image *i, const char *who, const struct kmet
 
 	buffer_text(out, "{\"who\":");
 	kmeta_string_json(out, who);
-	if (r->broker >= 0)
-		buffer_format(out, ",\"broker\":%d", r->broker);
+	member_known(out, "broker", r->broker);
 	if (r->rack)
 		member_text(out, "rack", r->rack);
 	buffer_format(out, ",\"safe\":%s,\"down\":%s", r->is_safe ? "true" : "false",

@@ -105,8 +105,7 @@ static void print_server_json(struct info *i, const char *path, const struct ser
 	put_text_member(out, "container", bytes_of(o->source));
 	put_text_member(out, "release", bytes_of(o->release));
 	put_text_member(out, "logDirs", kmeta_buffer_bytes(&o->directories));
-	if (o->node >= 0)
-		buffer_format(out, ",\"nodeId\":%d", o->node);
+	member_known(out, "nodeId", o->node);
 	put_message_json(out, ",\"decisive\":", o->decisive);
 	put_message_json(out, ",\"earlier\":", o->earlier);
 	buffer_format(out, ",\"unknownErrors\":{\"count\":%lld,\"kinds\":[",

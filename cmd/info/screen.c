@@ -18,6 +18,9 @@ static void put_label(struct info *i, const char *title)
 	SAY(i, "%s%-*s%s", color ? "\x1b[1m" : "", LABEL_WIDTH, title, color ? "\x1b[0m" : "");
 }
 
+/* Begins a row with its label. */
+#define ROW(i, label, ...) (put_label(i, label), SAY(i, __VA_ARGS__))
+
 /* ---- one ---- */
 
 static void put_kind(struct info *i, const struct kmeta_info *info)
@@ -35,8 +38,7 @@ static void put_kind(struct info *i, const struct kmeta_info *info)
 	const bool is_emptied =
 		info->kind == KMETA_INFO_FORMATTED && i->q.standings->verdict.has_lost_end;
 
-	put_label(i, "path");
-	SAY(i, "%s: %s\n", info->address,
+	ROW(i, "path", "%s: %s\n", info->address,
 	    i->q.disks.at[0]->text.files ? "a text dump"
 	    : is_file                    ? "neither a segment nor a snapshot"
 	    : is_emptied                 ? "segments are missing"
@@ -55,8 +57,7 @@ static void put_identity(struct info *i, const struct kmeta_info *info)
 	if (info->directory_id[0])
 		SAY(i, ", directory %s", info->directory_id);
 	SAY(i, "\n");
-	put_label(i, "cluster");
-	SAY(i, "%s (meta.properties version %d)\n",
+	ROW(i, "cluster", "%s (meta.properties version %d)\n",
 	    info->cluster_id[0]    ? info->cluster_id
 	    : info->has_cluster_id ? "empty"
 	                           : "none",
@@ -67,8 +68,7 @@ static void put_quorum_state(struct info *i, const struct kmeta_info *info)
 {
 	if (!info->has_quorum_state)
 		return;
-	put_label(i, "quorum-state");
-	SAY(i, "epoch %d, ", info->leader_epoch);
+	ROW(i, "quorum-state", "epoch %d, ", info->leader_epoch);
 	if (info->leader_id >= 0)
 		SAY(i, "leader %d", info->leader_id);
 	else
@@ -142,8 +142,7 @@ static void put_state(struct info *i, const struct kmeta_info *info)
 
 	if (!info->has_state)
 		return;
-	put_label(i, "state");
-	SAY(i, info->level ? "metadata.version " : "no metadata.version");
+	ROW(i, "state", info->level ? "metadata.version " : "no metadata.version");
 	if (info->level)
 		level_put_metadata(&i->common.out.buffer, info->level);
 	if (info->kraft_version >= 0)
@@ -162,9 +161,8 @@ static void put_voter_lines(struct info *i, const struct kmeta_info *info)
 	for (size_t v = 0; v < info->log_voters.count; v++) {
 		const struct kmeta_info_voter *voter = &info->log_voters.at[v];
 
-		put_label(i, v ? "" : "voters");
-		SAY(i, "%d  %s  %s%s\n", voter->id, voter->directory, voter->endpoints,
-		    voter->id == info->node_id ? "  (this node)" : "");
+		ROW(i, v ? "" : "voters", "%d  %s  %s%s\n", voter->id, voter->directory,
+		    voter->endpoints, voter->id == info->node_id ? "  (this node)" : "");
 	}
 	if (info->log_voters.known || !info->has_state || info->kind == KMETA_INFO_FILE)
 		return;
@@ -173,10 +171,9 @@ static void put_voter_lines(struct info *i, const struct kmeta_info *info)
 		info_put_voter_ids(&i->common.out.buffer, &info->elected_voters);
 		SAY(i, ", according to the last election in the log\n");
 	}
-	if (info->kind == KMETA_INFO_METADATA && info->kraft_version < 1 && !info->damage[0]) {
-		put_label(i, "quorum");
-		SAY(i, "static (kraft.version 0): each server needs controller.quorum.voters\n");
-	}
+	if (info->kind == KMETA_INFO_METADATA && info->kraft_version < 1 && !info->damage[0])
+		ROW(i, "quorum",
+		    "static (kraft.version 0): each server needs controller.quorum.voters\n");
 }
 
 static void put_starting(struct info *i, const struct standing *s)
@@ -325,26 +322,20 @@ static bool put_advice(struct info *i)
 void info_print_live(struct info *i, const char *address, const char *cluster_id)
 {
 	info_put_headline(i, "\n");
-	put_label(i, "address");
-	SAY(i, "%s\n", address);
-	if (*cluster_id) {
-		put_label(i, "cluster");
-		SAY(i, "%s\n", cluster_id);
-	}
+	ROW(i, "address", "%s\n", address);
+	if (*cluster_id)
+		ROW(i, "cluster", "%s\n", cluster_id);
 	put_advice(i);
 }
 
 static void put_cluster_rows(struct info *i, const struct kmeta_info *info)
 {
-	put_label(i, "version");
-	SAY(i, info->level ? "metadata.version " : "no metadata.version");
+	ROW(i, "version", info->level ? "metadata.version " : "no metadata.version");
 	if (info->level)
 		level_put_metadata(&i->common.out.buffer, info->level);
 	SAY(i, "\n");
-	put_label(i, "brokers");
-	SAY(i, "%zu\n", info->brokers);
-	put_label(i, "topics");
-	SAY(i, "%zu, with %s\n", info->topics,
+	ROW(i, "brokers", "%zu\n", info->brokers);
+	ROW(i, "topics", "%zu, with %s\n", info->topics,
 	    form_count((int64_t)info->partitions, "partition").at);
 }
 
@@ -352,8 +343,7 @@ static void put_quorum_row(struct info *i, const struct kmeta_info *info)
 {
 	if (!i->q.voters)
 		return;
-	put_label(i, "quorum");
-	SAY(i, "%s voters ", i->q.is_dynamic ? "dynamic" : "static");
+	ROW(i, "quorum", "%s voters ", i->q.is_dynamic ? "dynamic" : "static");
 	info_put_voter_ids(&i->common.out.buffer, i->q.voters);
 	if (info->has_quorum_state && info->leader_id >= 0)
 		SAY(i, ", last leader %d", info->leader_id);
@@ -367,8 +357,7 @@ static bool print_short_disk(struct info *i, const struct kmeta_info *info)
 
 	info_put_headline(i, "\n");
 	if (*info->cluster_id) {
-		put_label(i, "cluster");
-		SAY(i, "%s", info->cluster_id);
+		ROW(i, "cluster", "%s", info->cluster_id);
 		if (info->node_id >= 0)
 			SAY(i, ", as node %d sees it", info->node_id);
 		SAY(i, "\n");

@@ -90,8 +90,7 @@ static void print_settings_json(struct info *i, const struct settings_answer *a)
 	struct kmeta_buffer *out = &i->common.out.buffer;
 	const char *comma = "";
 
-	buffer_text(out, "{\"settings\":{\"file\":");
-	scalar_string(out, bytes_of(a->config->name));
+	scalar_after(out, "{\"settings\":{\"file\":", bytes_of(a->config->name));
 	buffer_format(out, ",\"accepted\":%s,\"releases\":[", a->obstacle ? "false" : "true");
 	for (int release = KAFKA_PRODUCTION; release < KAFKA_RELEASES; release++)
 		if (a->taking & RELEASE_ONLY(release)) {
@@ -105,8 +104,7 @@ static void print_settings_json(struct info *i, const struct settings_answer *a)
 		scalar_string(out, bytes_of(a->findings.at[n].message));
 		buffer_char(out, '}');
 	}
-	buffer_text(out, "],\"verdict\":");
-	scalar_string(out, kmeta_buffer_bytes(&a->verdict));
+	scalar_after(out, "],\"verdict\":", kmeta_buffer_bytes(&a->verdict));
 	buffer_text(out, ",\"steps\":");
 	plan_put_json(out, &i->plan);
 	buffer_text(out, "}}\n");

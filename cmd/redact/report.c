@@ -97,8 +97,7 @@ static void write_pair(void *context, enum name_class class, struct kmeta_bytes 
 
 	kmeta_buffer_format(&w->line, "{\"class\":\"%s\",\"pseudonym\":", words[class].one);
 	scalar_string(&w->line, pseudonym);
-	buffer_text(&w->line, ",\"name\":");
-	scalar_string(&w->line, name);
+	scalar_after(&w->line, ",\"name\":", name);
 	buffer_text(&w->line, "}\n");
 	place_drain(w->file, &w->line);
 }

@@ -95,9 +95,10 @@ static void page_made(struct report *r, struct kmeta_buffer *text)
 	kmeta_buffer_release(text);
 }
 
-static void page_time(struct report *r, int64_t time)
+/* A time needs no escapes. */
+static struct time_text page_time(const struct report *r, int64_t time)
 {
-	page_text(r, time_text_in(time, r->common.flags & KMETA_SHOW_UTC).at);
+	return time_text_in(time, r->common.flags & KMETA_SHOW_UTC);
 }
 
 /* Writes 'sha256-...' of a part of the page, for the Content-Security-Policy. */
@@ -126,9 +127,7 @@ static void page_head(struct report *r)
 	       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
 	       "<title>What happened: ");
 	page_text(r, r->common.address);
-	PUT(r, "</title>\n<style>");
-	kmeta_buffer_add(page_out(r), style, strlen(style));
-	PUT(r, "</style></head><body><main>\n");
+	PUT(r, "</title>\n<style>%s</style></head><body><main>\n", style);
 }
 
 /* ---- the head of the page ---- */
@@ -176,14 +175,10 @@ static enum kmeta_status page_frame(struct report *r, struct kmeta_finding *why)
 	page_made(r, &verdict);
 	PUT(r, "</h1>\n<p>");
 	status = page_nodes(r, why);
-	if (r->records) {
-		PUT(r, "offsets %lld to %lld, ", (long long)r->first_offset,
-		    (long long)r->last_offset);
-		page_time(r, r->first_time);
-		PUT(r, " to ");
-		page_time(r, r->last_time);
-		PUT(r, "<br>");
-	}
+	if (r->records)
+		PUT(r, "offsets %lld to %lld, %s to %s<br>", (long long)r->first_offset,
+		    (long long)r->last_offset, page_time(r, r->first_time).at,
+		    page_time(r, r->last_time).at);
 	report_amount(page_out(r), r);
 	report_gaps(page_out(r), r);
 	PUT(r, "</p>\n");
@@ -254,7 +249,7 @@ static void page_tick(struct report *r, int64_t time, int x, int y, const char *
 {
 	enum { DAY = 86400000, DATE = 10, DAY_TIME = 11, SECONDS = 8 };
 	const bool is_short = kmeta_time_span(r->bins.start, page_end(r)) < DAY;
-	const struct time_text text = time_text_in(time, r->common.flags & KMETA_SHOW_UTC);
+	const struct time_text text = page_time(r, time);
 
 	if (strlen(text.at) >= DAY_TIME + SECONDS)
 		PUT(r, "<text%s x=\"%d\" y=\"%d\">%.*s</text>", class, x, y,
@@ -310,7 +305,7 @@ static void page_bars(struct report *r)
 	for (size_t i = 0; i < BINS; i++)
 		most = sum_of(&r->bins.at[i]) > most ? sum_of(&r->bins.at[i]) : most;
 	begin_chart(r, "Events over time: errors, warnings, notes", severity_key, CHART + AXIS);
-	PUT(r, "<text x=\"0\" y=\"12\">%lld event%s</text>", (long long)most, most == 1 ? "" : "s");
+	PUT(r, "<text x=\"0\" y=\"12\">%s</text>", form_count(most, "event").at);
 	for (size_t i = 0; i < BINS; i++) {
 		const double x = x_of(r, bin_start(r, i));
 		double y = CHART;
@@ -362,8 +357,7 @@ static void page_counts(struct report *r)
 	}
 	begin_chart(r, "Under-replicated and leaderless partitions over time", partition_key,
 	            CHART + AXIS);
-	PUT(r, "<text x=\"0\" y=\"12\">%lld partition%s</text>", (long long)most,
-	    most == 1 ? "" : "s");
+	PUT(r, "<text x=\"0\" y=\"12\">%s</text>", form_count(most, "partition").at);
 	for (size_t i = 0; i < BINS; i++) {
 		const struct bin *bin = &r->bins.at[i];
 		const int64_t time = bin_start(r, i);
@@ -396,11 +390,10 @@ static void page_lane(struct report *r, const struct lane *lane, int y, const ch
 		if (state == LANE_GONE)
 			continue;
 		PUT(r,
-		    "<rect class=\"%s\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\"><title>%d %s from ",
+		    "<rect class=\"%s\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\"><title>%d %s from %s</title></rect>",
 		    classes[state], x, y, (end - x < 1 ? 1 : end - x) + OVERLAP, LANE - 4,
-		    lane->node, state == LANE_IN_SERVICE ? of_service : words[state]);
-		page_time(r, lane->at[i].time);
-		PUT(r, "</title></rect>");
+		    lane->node, state == LANE_IN_SERVICE ? of_service : words[state],
+		    page_time(r, lane->at[i].time).at);
 	}
 }
 
@@ -506,9 +499,8 @@ static void page_events(struct report *r)
 			left_out += line->count;
 			continue;
 		}
-		PUT(r, "<tr data-s=\"%d\" data-o=\"%lld\"><td>", severity,
-		    (long long)line->event.first_offset);
-		page_time(r, line->event.first_time);
+		PUT(r, "<tr data-s=\"%d\" data-o=\"%lld\"><td>%s", severity,
+		    (long long)line->event.first_offset, page_time(r, line->event.first_time).at);
 		PUT(r, "</td><td>%lld</td><td class=\"%s\">%s</td><td class=\"what\">",
 		    (long long)line->event.first_offset, kmeta_severity_name(severity),
 		    kmeta_severity_name(severity));
@@ -531,10 +523,10 @@ static void page_downtime(struct report *r, enum kmeta_downtime_kind kind, const
 	if (!d.partitions)
 		return;
 	PUT(r,
-	    "<h2>%s</h2>\n<p>%s%lld partition%s, %lld at the end</p>\n<table><thead><tr>"
+	    "<h2>%s</h2>\n<p>%s%s, %lld at the end</p>\n<table><thead><tr>"
 	    "<th scope=\"col\">Partition</th><th scope=\"col\">How long</th></tr></thead><tbody>\n",
-	    title, report_downtime_is_bound(r, kind) ? "at least " : "", (long long)d.partitions,
-	    d.partitions == 1 ? "" : "s", (long long)d.still);
+	    title, report_downtime_is_bound(r, kind) ? "at least " : "",
+	    form_count(d.partitions, "partition").at, (long long)d.still);
 	for (size_t i = 0; i < d.worst_count; i++) {
 		struct kmeta_buffer text = { 0 };
 
@@ -560,9 +552,7 @@ static void page_settings(struct report *r)
 		const struct setting *s =
 			&r->settings[(r->settings_count - count + i) % SETTINGS_KEPT];
 
-		PUT(r, "<li>");
-		page_time(r, s->time);
-		PUT(r, " @%lld <code>", (long long)s->offset);
+		PUT(r, "<li>%s @%lld <code>", page_time(r, s->time).at, (long long)s->offset);
 		page_text(r, s->about);
 		PUT(r, " ");
 		page_text(r, s->detail);
@@ -621,8 +611,6 @@ enum kmeta_status report_html(struct report *r, struct kmeta_finding *why)
 	page_downtime(r, KMETA_DOWNTIME_LEADERLESS, "Without leader");
 	page_downtime(r, KMETA_DOWNTIME_UNDER_MIN_ISR, "Below min.insync.replicas");
 	status = page_problems(r, why);
-	PUT(r, "</main><script>");
-	kmeta_buffer_add(page_out(r), script, strlen(script));
-	PUT(r, "</script></body></html>\n");
+	PUT(r, "</main><script>%s</script></body></html>\n", script);
 	return status;
 }

@@ -3,11 +3,6 @@
 #include "core/print/scalar.h"
 #include "report.h"
 
-static void member_number(struct kmeta_buffer *out, const char *key, int64_t number)
-{
-	kmeta_buffer_format(out, ",\"%s\":%lld", key, (long long)number);
-}
-
 static void end_object(struct report *r)
 {
 	struct kmeta_buffer *out = &r->common.out.buffer;
@@ -37,10 +32,8 @@ void report_json_episodes(struct report *r)
 static void member_damage(struct kmeta_buffer *out, const struct kmeta_finding *damage)
 {
 	kmeta_buffer_format(out, ",\"damage\":{\"code\":\"%s\"", kmeta_code_name(damage->code));
-	if (damage->position >= 0)
-		member_number(out, "position", damage->position);
-	if (damage->offset >= 0)
-		member_number(out, "offset", damage->offset);
+	member_known(out, "position", damage->position);
+	member_known(out, "offset", damage->offset);
 	kmeta_buffer_format(out, "}");
 }
 
@@ -50,8 +43,7 @@ static void member_copy(struct kmeta_buffer *out, const struct kmeta_merge_copy 
 		member_number(out, "firstOffset", copy->first);
 		member_number(out, "lastOffset", copy->last);
 	}
-	if (copy->differs_from >= 0)
-		member_number(out, "differsFrom", copy->differs_from);
+	member_known(out, "differsFrom", copy->differs_from);
 	if (copy->damage.code != KMETA_SOUND)
 		member_damage(out, &copy->damage);
 }
@@ -66,8 +58,7 @@ static void member_nodes(struct kmeta_buffer *out, const struct story_log *log)
 
 		kmeta_buffer_format(out, "%s{\"address\":", i ? "," : "");
 		kmeta_string_json(out, node->input->address);
-		if (node->id >= 0)
-			member_number(out, "node", node->id);
+		member_known(out, "node", node->id);
 		if (node->copy)
 			member_copy(out, node->copy);
 		kmeta_buffer_format(out, "}");

@@ -7,6 +7,7 @@
 
 #include "../common/merging.h"
 #include "cluster/state/partial.h"
+#include "core/base/buffer.h"
 #include "core/base/search.h"
 #include "diagnose/quorum/history.h"
 #include "report.h"
@@ -177,11 +178,8 @@ void report_node(struct kmeta_buffer *out, const struct story_log *log, const st
 	if (copy->differs_from >= 0)
 		kmeta_buffer_format(out, "; diverges at offset %lld (later records are ignored)",
 		                    (long long)copy->differs_from);
-	else if (copy->first >= 0 && copy->last < last) {
-		kmeta_buffer_format(out, "; ");
-		output_count(out, last - copy->last, "record", "records");
-		kmeta_buffer_format(out, " behind");
-	}
+	else if (copy->first >= 0 && copy->last < last)
+		buffer_format(out, "; %s behind", form_count(last - copy->last, "record").at);
 	if (copy->damage.code == KMETA_SOUND)
 		return;
 	kmeta_buffer_format(out, "; corrupt ");

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cluster/state/partial.h"
+#include "cluster/state/walk.h"
 #include "core/select/filter.h"
 #include "report.h"
 
@@ -131,14 +132,12 @@ static enum kmeta_status begin_lanes(struct report *r, struct kmeta_finding *why
 	struct kmeta_story_event event = { .first_time = time,
 		                           .cause = KMETA_CAUSE_CONTROLLER_ELECTED,
 		                           .broker = quorum.leader };
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
-	enum kmeta_status status = kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, 0, why);
+	enum kmeta_status status;
 
 	r->has_leapt = false;
 	if (quorum.leader >= 0)
 		lanes_add(&r->brokers, &r->controllers, &event);
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK) {
+	FOR_EACH_WALKED (entity, image, KMETA_BROKER, 0, &status, why) {
 		const struct kmeta_field *id = kmeta_fields_find(entity.fields, "brokerId"),
 					 *fenced = kmeta_fields_find(entity.fields, "fenced");
 
@@ -149,8 +148,7 @@ static enum kmeta_status begin_lanes(struct report *r, struct kmeta_finding *why
 		                                              : KMETA_CAUSE_BROKER_UNFENCED;
 		lanes_add(&r->brokers, &r->controllers, &event);
 	}
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 enum kmeta_status report_causes(const struct report *r, struct kmeta_causes **causes,

@@ -20,15 +20,12 @@ static void word_times(struct kmeta_buffer *out, size_t start, int64_t count, co
 
 void report_amount(struct kmeta_buffer *out, const struct report *r)
 {
-	output_count(out, r->records, "record", "records");
-	kmeta_buffer_format(out, " in ");
-	output_count(out, r->events, "event", "events");
-	if (r->chosen_events == r->events)
-		return;
-	kmeta_buffer_format(out, "; the filters match ");
-	output_count(out, r->chosen_records, "record", "records");
-	kmeta_buffer_format(out, " in ");
-	output_count(out, r->chosen_events, "event", "events");
+	buffer_format(out, "%s in %s", form_count(r->records, "record").at,
+	              form_count(r->events, "event").at);
+	if (r->chosen_events != r->events)
+		buffer_format(out, "; the filters match %s in %s",
+		              form_count(r->chosen_records, "record").at,
+		              form_count(r->chosen_events, "event").at);
 }
 
 void report_gaps(struct kmeta_buffer *out, const struct report *r)
@@ -105,13 +102,13 @@ static void word_weakness(struct kmeta_buffer *out, const struct report *r)
 	if (down && r->after.under_replicated)
 		kmeta_buffer_format(out, under_minimum.still ? ", " : ", and ");
 	if (r->after.under_replicated)
-		output_count(out, r->after.under_replicated, "partition is under-replicated",
-		             "partitions are under-replicated");
+		names_put_count(out, r->after.under_replicated, "partition is under-replicated",
+		                "partitions are under-replicated");
 	if (!under_minimum.still)
 		return;
 	kmeta_buffer_format(out, out->size ? ", and " : "");
-	output_count(out, under_minimum.still, "partition is below its minimum ISR",
-	             "partitions are below their minimum ISR");
+	names_put_count(out, under_minimum.still, "partition is below its minimum ISR",
+	                "partitions are below their minimum ISR");
 }
 
 /* Appends how many partitions have no leader at the end, and what else is still wrong. */
@@ -120,14 +117,13 @@ static void word_last_state(struct kmeta_buffer *out, const struct report *r,
 {
 	const bool has_leaders = !r->after.leaderless && !r->offline_after;
 
-	if (r->after.leaderless) {
-		output_count(out, r->after.leaderless, "partition has", "partitions have");
-		kmeta_buffer_format(out, " no leader");
-	}
+	if (r->after.leaderless)
+		names_put_count(out, r->after.leaderless, "partition has no leader",
+		                "partitions have no leader");
 	if (r->offline_after) {
-		kmeta_buffer_format(out, r->after.leaderless ? ", and " : "");
-		output_count(out, r->offline_after, "partition has", "partitions have");
-		kmeta_buffer_format(out, " an offline leader");
+		buffer_text(out, r->after.leaderless ? ", and " : "");
+		names_put_count(out, r->offline_after, "partition has an offline leader",
+		                "partitions have an offline leader");
 	}
 	if (has_leaders)
 		kmeta_buffer_format(out, r->unknown_after >> TOTAL_LEADERLESS & 1

@@ -112,14 +112,11 @@ static enum kmeta_status say_frame(struct report *r, struct kmeta_finding *why)
 	say_verdict(r);
 	kmeta_buffer_format(out, is_markdown(r) ? "**\n\n" : "\n\n");
 	status = say_nodes(r, end, why);
-	if (r->records) {
-		kmeta_buffer_format(out, "offsets %lld to %lld, ", (long long)r->first_offset,
-		                    (long long)r->last_offset);
-		kmeta_print_time(out, r->first_time, r->common.flags);
-		kmeta_buffer_format(out, " to ");
-		kmeta_print_time(out, r->last_time, r->common.flags);
-		kmeta_buffer_format(out, "%s", end);
-	}
+	if (r->records)
+		buffer_format(out, "offsets %lld to %lld, %s to %s%s", (long long)r->first_offset,
+		              (long long)r->last_offset,
+		              form_time(r->first_time, r->common.flags).at,
+		              form_time(r->last_time, r->common.flags).at, end);
 	report_amount(out, r);
 	report_gaps(out, r);
 	kmeta_buffer_format(out, "%s", end);
@@ -213,9 +210,9 @@ static bool leave_out_mildest(struct event_lines *lines, size_t most)
 static void say_events_left_out(struct report *r, int64_t count)
 {
 	begin_item(r);
-	kmeta_buffer_format(say_out(r), "... and ");
-	output_count(say_out(r), count, "more event", "more events");
-	kmeta_buffer_format(say_out(r), " of equal or lower severity; use -o json to list all\n");
+	buffer_format(say_out(r),
+	              "... and %s of equal or lower severity; use -o json to list all\n",
+	              form_count(count, "more event").at);
 }
 
 /* Prints at most "most" lines, in the order of time. */
@@ -406,11 +403,10 @@ static void say_downtime(struct report *r, const char *title, enum kmeta_downtim
 		kmeta_buffer_format(out, "same partitions and durations as above\n");
 		return;
 	}
-	kmeta_buffer_format(out, report_downtime_is_bound(r, kind) ? "at least " : "");
-	output_count(out, d->partitions, "partition", "partitions");
-	kmeta_buffer_format(out,
-	                    ", %lld still affected at the end; %s total across all partitions\n",
-	                    (long long)d->still, duration_text(d->total, r->common.flags).at);
+	buffer_format(out, "%s%s, %lld still affected at the end; %s total across all partitions\n",
+	              report_downtime_is_bound(r, kind) ? "at least " : "",
+	              form_count(d->partitions, "partition").at, (long long)d->still,
+	              duration_text(d->total, r->common.flags).at);
 	say_down_partitions(r, d);
 }
 

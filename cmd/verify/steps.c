@@ -90,10 +90,8 @@ static void offer_script(const struct verify *v, const struct quorum *q, struct 
 	if (!v->common.arguments.size)
 		return;
 	buffer_text(call, "kmeta info");
-	for (size_t n = 0; n < configs->count; n++) {
-		buffer_text(call, " --config=");
-		quote_shell(call, bytes_of(configs->at[n].name));
-	}
+	for (size_t n = 0; n < configs->count; n++)
+		quote_after(call, " --config=", bytes_of(configs->at[n].name));
 	for (size_t n = 0; v->voters.size && n < v->library.static_voters_count; n++)
 		buffer_format(call, "%s%d",
 		              n ? "," : " --static-voters=", v->library.static_voters[n]);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* summary.c: prints the verdict and the counts of kmeta-verify. */
+#include "core/print/scalar.h"
 #include "verify.h"
 
 /* After more findings than this, the verdict may have left the screen. */
@@ -17,12 +18,8 @@ static void put_summary_json(struct verify *v, const struct kmeta_verify_totals 
 	if (t->unreadable)
 		kmeta_buffer_format(&v->common.out.buffer, ",\"unreadable\":%lld",
 		                    (long long)t->unreadable);
-	if (t->first_lost >= 0)
-		kmeta_buffer_format(&v->common.out.buffer, ",\"firstLostOffset\":%lld",
-		                    (long long)t->first_lost);
-	if (t->last_lost >= 0)
-		kmeta_buffer_format(&v->common.out.buffer, ",\"lastLostOffset\":%lld",
-		                    (long long)t->last_lost);
+	member_known(&v->common.out.buffer, "firstLostOffset", t->first_lost);
+	member_known(&v->common.out.buffer, "lastLostOffset", t->last_lost);
 	if (t->first_offset >= 0)
 		kmeta_buffer_format(
 			&v->common.out.buffer,

@@ -69,8 +69,7 @@ static _Noreturn void refuse_several_logs(const struct opener *o, const char *pa
 	quote_terminal(&text, bytes_of(path_for_people(path)));
 	buffer_format(&text, " has %zu logs; specify one of them:\n", found->count);
 	for (size_t i = 0; i < found->count && i < LISTED; i++) {
-		buffer_text(&text, "  ");
-		quote_shell(&text, bytes_of(path_for_people(found->at[i].path)));
+		quote_after(&text, "  ", bytes_of(path_for_people(found->at[i].path)));
 		buffer_char(&text, '\n');
 	}
 	if (found->count > LISTED)

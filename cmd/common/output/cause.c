@@ -23,8 +23,7 @@ static void put_cause_json(struct kmeta_buffer *out, const struct kmeta_problem_
 	member_text(out, "effects", cause->effects);
 	member_text(out, "next", cause->next);
 	member_text(out, "command", cause->command);
-	if (cause->since_time >= 0)
-		buffer_format(out, ",\"sinceTimestamp\":%lld", (long long)cause->since_time);
+	member_known(out, "sinceTimestamp", cause->since_time);
 	cause_put_counts_json(out, cause->counts);
 	buffer_char(out, '}');
 }

@@ -63,8 +63,6 @@ void output_message(struct output *out, struct kmeta_bytes message);
 /* Waits for the pager, and frees the memory. */
 void output_close(struct output *out);
 
-#define output_count names_put_count
-
 /* Returns a size: with a unit if "flags" has SHOW_FORMS, and otherwise exactly. */
 struct form_text output_size(int64_t bytes, unsigned flags);
 

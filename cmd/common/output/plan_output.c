@@ -39,10 +39,8 @@ void output_lines_as_json(struct kmeta_buffer *out, struct kmeta_bytes lines)
 	const char *between = "";
 
 	buffer_char(out, '[');
-	for (struct kmeta_bytes line; side_text_line(&lines, &line); between = ",") {
-		buffer_text(out, between);
-		scalar_string(out, line);
-	}
+	for (struct kmeta_bytes line; side_text_line(&lines, &line); between = ",")
+		scalar_after(out, between, line);
 	buffer_char(out, ']');
 }
 

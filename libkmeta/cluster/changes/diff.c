@@ -83,10 +83,8 @@ struct diff {
 
 static bool add_pair(struct pairs *pairs, const void *before, const void *after)
 {
-	if (!ARRAY_RESERVE(pairs->at, pairs->capacity, pairs->count + 1))
-		return false;
-	pairs->at[pairs->count++] = (struct pair){ before, after };
-	return true;
+	return ARRAY_APPEND(pairs->at, pairs->count, pairs->capacity,
+	                    (struct pair){ before, after });
 }
 
 static const struct item *same_key(const struct snapshot *v, const struct item *item)

@@ -91,8 +91,7 @@ static void cure_changed_role(struct problems *p, struct cause *c,
 	             "if node %d is now controller-only, %sunregister it as a broker; otherwise "
 	             "start it",
 	             broker->id, broker->has_replicas ? "reassign its partitions and then " : "");
-	problem_put_tool(p, "kafka-cluster.sh unregister");
-	problem_command(p, " --id %d", broker->id);
+	problem_put_call(p, "kafka-cluster.sh unregister", " --id %d", broker->id);
 }
 
 static bool is_down_recently(const struct problems *p, const struct problem_broker *broker)
@@ -136,8 +135,7 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 	             broker->next_down ? "each one that" : "it if it",
 	             image_has_node(p->image, KMETA_CONTROLLER, broker->id) ? "now controller-only"
 	                                                                    : "permanently gone");
-	problem_put_tool(p, "kafka-cluster.sh unregister");
-	problem_command(p, " --id %d", broker->id);
+	problem_put_call(p, "kafka-cluster.sh unregister", " --id %d", broker->id);
 }
 
 /* The words after "broker 1" in the message, and around it in the step: for one, and for several. */

@@ -112,6 +112,9 @@ void problem_put_own(struct problems *p, const char *command, struct kmeta_bytes
 /* Appends one of Kafka's commands, with the address of a broker. */
 void problem_put_tool(struct problems *p, const char *tool);
 
+/* The same, and then its arguments. */
+#define problem_put_call(p, tool, ...) (problem_put_tool(p, tool), problem_command(p, __VA_ARGS__))
+
 /* Appends the command that sets a setting, or deletes it if the value has no "data". */
 void problem_put_alter(struct problems *p, struct stored_setting s);
 

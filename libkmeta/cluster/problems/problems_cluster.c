@@ -108,13 +108,11 @@ static void cure_ghost(struct problems *p, int32_t id)
 		             "permanently gone, remove it with kmeta recover "
 		             "--ignore=controllers/%d " CANNOT_UNREGISTER,
 		             id, id);
-		problem_put_tool(p, "kafka-metadata-quorum.sh");
-		problem_command(p, " describe --replication");
+		problem_put_call(p, "kafka-metadata-quorum.sh", " describe --replication");
 		return;
 	}
 	problem_next(p, "if controller %d is permanently gone, unregister it", id);
-	problem_put_tool(p, "kafka-cluster.sh unregister-controller");
-	problem_command(p, " --id %d", id);
+	problem_put_call(p, "kafka-cluster.sh unregister-controller", " --id %d", id);
 }
 
 static void problems_voters(struct problems *p)
@@ -137,8 +135,7 @@ static void problems_voters(struct problems *p)
 		            "running, or may not support this metadata.version",
 		            id);
 		problem_next(p, "start controller %d, and check whether it is fetching", id);
-		problem_put_tool(p, "kafka-metadata-quorum.sh");
-		problem_command(p, " describe --replication");
+		problem_put_call(p, "kafka-metadata-quorum.sh", " describe --replication");
 		problem_end(p, problem_always());
 	}
 }
@@ -155,8 +152,7 @@ static void say_local_voter(void *context, const struct voter_address *voter)
 	            "election may fail. Fix advertised.listeners, and restart the voter while "
 	            "the quorum has a leader",
 	            voter->id, (int)voter->host.size, (const char *)voter->host.data, voter->port);
-	problem_put_tool(p, "kafka-metadata-quorum.sh");
-	problem_command(p, " describe --status");
+	problem_put_call(p, "kafka-metadata-quorum.sh", " describe --status");
 	problem_end(p, problem_always());
 }
 
@@ -366,8 +362,7 @@ static void cure_held_back(struct problems *p, const struct feature *feature)
 			node_set_put(&p->next, i ? "controller" : "broker", sets[i]);
 		}
 	if (!node_set_count(&feature->others)) {
-		problem_put_tool(p, "kafka-features.sh");
-		problem_command(p, " describe");
+		problem_put_call(p, "kafka-features.sh", " describe");
 	} else if (p->image->moment.level >= FIRST_UNREGISTERED_CONTROLLERS) {
 		problem_next(p, "; ");
 		cure_ghost(p, *node_set_ids(&feature->others));
@@ -415,9 +410,8 @@ static void say_level(struct problems *p, struct feature *feature,
 		problem_say(p, ", and all nodes support up to ");
 		level_put(&p->message, feature->name, feature->all);
 		problem_next(p, "upgrade metadata.version once you no longer need to roll back");
-		problem_put_tool(p, "kafka-features.sh");
-		problem_command(p, " upgrade --feature metadata.version=%lld",
-		                (long long)feature->all);
+		problem_put_call(p, "kafka-features.sh", " upgrade --feature metadata.version=%lld",
+		                 (long long)feature->all);
 	}
 	problem_end(p, p->code == KMETA_PROBLEM_LEVEL_CAN_RISE
 	                       ? problem_since_item(p, KMETA_FEATURE, entity->key)
@@ -481,8 +475,7 @@ static void problems_old_level(struct problems *p)
 	problem_say(p, ". Kafka 4.0 and later will not start, because they require ");
 	level_put_metadata(&p->message, lowest);
 	problem_say(p, " or later");
-	problem_put_tool(p, "kafka-features.sh");
-	problem_command(p, " upgrade --metadata 3.9");
+	problem_put_call(p, "kafka-features.sh", " upgrade --metadata 3.9");
 	problem_next(p,
 	             "run Kafka 3.9 on all nodes, and upgrade metadata.version with the 3.9 tools");
 	problem_end(p, problem_always());

@@ -388,8 +388,7 @@ static void say_replica_without_directory(struct problems *p, const struct suspe
 			problem_say(p, "%sbroker %d has no directory %s", count++ ? "; " : "", id,
 			            uuid);
 	}
-	problem_put_tool(p, "kafka-log-dirs.sh");
-	problem_command(p, " --describe");
+	problem_put_call(p, "kafka-log-dirs.sh", " --describe");
 }
 
 static void say_reassignment(struct problems *p, const struct suspect *s)
@@ -408,8 +407,7 @@ static void say_reassignment(struct problems *p, const struct suspect *s)
 	if (s->known && s->known->moved.offset != SINCE_BEFORE) {
 		problem_say(p, "; last changed at offset %lld", (long long)s->known->moved.offset);
 	}
-	problem_put_tool(p, "kafka-reassign-partitions.sh");
-	problem_command(p, " --list");
+	problem_put_call(p, "kafka-reassign-partitions.sh", " --list");
 }
 
 static void put_lost_records(struct problems *p, const struct since_loss *loss,

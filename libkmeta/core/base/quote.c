@@ -74,6 +74,12 @@ void quote_shell(struct kmeta_buffer *out, struct kmeta_bytes word)
 	buffer_char(out, '\'');
 }
 
+void quote_after(struct kmeta_buffer *out, const char *lead, struct kmeta_bytes word)
+{
+	buffer_text(out, lead);
+	quote_shell(out, word);
+}
+
 struct quoted_path quote_path(const char *path)
 {
 	struct quoted_path quoted = { "PATH" };

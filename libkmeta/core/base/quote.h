@@ -11,6 +11,9 @@ void quote_terminal(struct kmeta_buffer *out, struct kmeta_bytes text);
 /* For a shell: one word, which is also safe to show on a terminal. */
 void quote_shell(struct kmeta_buffer *out, struct kmeta_bytes word);
 
+/* The same after a text that needs no quotes, such as a blank or an option. */
+void quote_after(struct kmeta_buffer *out, const char *lead, struct kmeta_bytes word);
+
 /* The same for one expression, as in printf("%s", quote_path(path).at). "PATH" if it is too long. */
 struct quoted_path {
 	char at[400];

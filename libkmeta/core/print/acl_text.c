@@ -51,8 +51,7 @@ void acl_put_record(struct kmeta_buffer *out, const struct kmeta_fields *fields)
 
 void acl_put_json(struct kmeta_buffer *out, const struct acl_entry *acl, unsigned operations)
 {
-	buffer_text(out, "\"principal\":");
-	scalar_string(out, acl->principal);
+	scalar_after(out, "\"principal\":", acl->principal);
 	buffer_format(out, ",\"permissionType\":\"%s\",\"operations\":[",
 	              acl_enum_name("permissionType", acl->permission));
 	for (unsigned left = operations; left; left &= left - 1)
@@ -62,6 +61,5 @@ void acl_put_json(struct kmeta_buffer *out, const struct acl_entry *acl, unsigne
 	              acl_enum_name("resourceType", acl->resource.type),
 	              acl_enum_name("patternType", acl->pattern));
 	scalar_string(out, acl->resource.name);
-	buffer_text(out, ",\"host\":");
-	scalar_string(out, acl->host);
+	scalar_after(out, ",\"host\":", acl->host);
 }

@@ -160,6 +160,12 @@ void scalar_string(struct kmeta_buffer *out, struct kmeta_bytes text)
 	buffer_char(out, '"');
 }
 
+void scalar_after(struct kmeta_buffer *out, const char *lead, struct kmeta_bytes text)
+{
+	buffer_text(out, lead);
+	scalar_string(out, text);
+}
+
 void scalar_utf8(struct kmeta_buffer *out, struct kmeta_bytes text)
 {
 	copy_text(out, text, false);
@@ -314,10 +320,21 @@ void member_text_or_null(struct kmeta_buffer *out, const char *key, const char *
 		buffer_format(out, ",\"%s\":null", key);
 }
 
+void member_number(struct kmeta_buffer *out, const char *key, int64_t number)
+{
+	buffer_format(out, ",\"%s\":%lld", key, (long long)number);
+}
+
+void member_known(struct kmeta_buffer *out, const char *key, int64_t number)
+{
+	if (number >= 0)
+		member_number(out, key, number);
+}
+
 void member_number_or_null(struct kmeta_buffer *out, const char *key, int64_t number)
 {
 	if (number >= 0)
-		buffer_format(out, ",\"%s\":%lld", key, (long long)number);
+		member_number(out, key, number);
 	else
 		buffer_format(out, ",\"%s\":null", key);
 }

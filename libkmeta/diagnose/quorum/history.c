@@ -414,8 +414,7 @@ static void put_history(struct kmeta_buffer *out, const struct histories *h, str
 
 	for (size_t n = 0; n < disks.count; n++)
 		if (h->of[n] == number && disk_has_records(disks.at[n])) {
-			buffer_text(out, between);
-			quote_shell(out, bytes_of(disks.at[n]->info.address));
+			quote_after(out, between, bytes_of(disks.at[n]->info.address));
 			between = ", ";
 		}
 	buffer_text(out, is_known_whole(newest) ? ": " : ": the readable part has ");

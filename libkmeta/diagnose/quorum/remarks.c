@@ -11,14 +11,15 @@
 
 #define REMARK(q, ...) kmeta_buffer_format(&(q)->remarks, __VA_ARGS__)
 
+/* Appends the name of a node, and then the text. */
+#define REMARK_ON(q, info, ...) (info_put_name(&(q)->remarks, info), REMARK(q, __VA_ARGS__))
+
 static void remark_unread(struct quorum *q, const struct kmeta_info *info)
 {
 	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->unread);
 
-	for (struct kmeta_bytes line; side_text_line(&lines, &line);) {
-		info_put_name(&q->remarks, info);
-		REMARK(q, ": %.*s\n", (int)line.size, (const char *)line.data);
-	}
+	for (struct kmeta_bytes line; side_text_line(&lines, &line);)
+		REMARK_ON(q, info, ": %.*s\n", (int)line.size, (const char *)line.data);
 }
 
 /* Lists the first names, and the number of others. */
@@ -49,10 +50,8 @@ static void remark_settings(struct quorum *q, const struct kmeta_info *info,
 
 	/* The first error is in the headline. */
 	for (size_t i = 0, errors = 0; i < faults->count; i++)
-		if (kmeta_code_severity(faults->at[i].code) != KMETA_ERROR || errors++) {
-			info_put_name(&q->remarks, info);
-			REMARK(q, ": %s\n", faults->at[i].message);
-		}
+		if (kmeta_code_severity(faults->at[i].code) != KMETA_ERROR || errors++)
+			REMARK_ON(q, info, ": %s\n", faults->at[i].message);
 }
 
 static bool is_same_set(const struct kmeta_info_voters *a, const struct kmeta_info_voters *b)
@@ -68,8 +67,7 @@ static void remark_voter_sets(struct quorum *q, const struct kmeta_info *info)
 	if (!info->file_voters.count || !info->elected_voters.known ||
 	    is_same_set(&info->file_voters, &info->elected_voters))
 		return;
-	info_put_name(&q->remarks, info);
-	REMARK(q, ": quorum-state lists the voters ");
+	REMARK_ON(q, info, ": quorum-state lists the voters ");
 	info_put_voter_ids(&q->remarks, &info->file_voters);
 	REMARK(q, ", but the last election in the log lists ");
 	info_put_voter_ids(&q->remarks, &info->elected_voters);
@@ -83,11 +81,10 @@ static void remark_voter_directory(struct quorum *q, const struct kmeta_info *in
 
 		if (voter->id != info->node_id)
 			continue;
-		info_put_name(&q->remarks, info);
-		REMARK(q,
-		       ": its directory.id is %s, but voter %d is registered with %s, so the "
-		       "node is only an observer\n",
-		       info->directory_id, voter->id, voter->directory);
+		REMARK_ON(q, info,
+		          ": its directory.id is %s, but voter %d is registered with %s, so the "
+		          "node is only an observer\n",
+		          info->directory_id, voter->id, voter->directory);
 	}
 }
 
@@ -103,33 +100,28 @@ static void remark_properties(struct quorum *q, const struct kmeta_info *info)
 	    memmem(info->unread.at, info->unread.size, name, sizeof(name) - 1) != NULL)
 		return;
 	if (!info->has_properties) {
-		info_put_name(&q->remarks, info);
-		REMARK(q, ": meta.properties is missing, so the node ID is unknown\n");
+		REMARK_ON(q, info, ": meta.properties is missing, so the node ID is unknown\n");
 		return;
 	}
 	if (info->node_id < 0)
 		REMARK(q, "%s: meta.properties has no node.id\n", info->address);
-	if (!info->cluster_id[0]) {
-		info_put_name(&q->remarks, info);
-		REMARK(q, ": the cluster.id in meta.properties is %s\n",
-		       info->has_cluster_id ? "empty" : "missing");
-	}
+	if (!info->cluster_id[0])
+		REMARK_ON(q, info, ": the cluster.id in meta.properties is %s\n",
+		          info->has_cluster_id ? "empty" : "missing");
 }
 
 static void remark_election(struct quorum *q, const struct kmeta_info *info,
                             const struct standing *standing)
 {
-	if (standing->is_blank) {
-		info_put_name(&q->remarks, info);
-		REMARK(q, ": the log is empty %s%s\n",
-		       info->damage[0]                       ? "once Kafka truncates it"
-		       : info->kind == KMETA_INFO_PARTITIONS ? "(or is in another directory)"
-		                                             : "(as if newly formatted)",
-		       standing->is_voter
-		               ? ", so the node will vote for any candidate, even one that is "
-		                 "missing records"
-		               : "");
-	}
+	if (standing->is_blank)
+		REMARK_ON(q, info, ": the log is empty %s%s\n",
+		          info->damage[0]                       ? "once Kafka truncates it"
+		          : info->kind == KMETA_INFO_PARTITIONS ? "(or is in another directory)"
+		                                                : "(as if newly formatted)",
+		          standing->is_voter
+		                  ? ", so the node will vote for any candidate, even one that is "
+		                    "missing records"
+		                  : "");
 	if (standing->leads_alone)
 		REMARK(q, "node %d: %s this node as the only voter; a sole voter elects itself\n",
 		       info->node_id,
@@ -137,14 +129,13 @@ static void remark_election(struct quorum *q, const struct kmeta_info *info,
 		                              : "controller.quorum.voters may list");
 	if (standing->apart_at < 0)
 		return;
-	info_put_name(&q->remarks, info);
-	REMARK(q,
-	       standing->ends_in_batch
-	               ? ": log end offset %lld is not a batch boundary in the log of "
-	               : ": the batch at offset %lld differs from the one on ",
-	       (long long)standing->apart_at);
-	info_put_name(&q->remarks, q->at[standing->apart_from]);
-	REMARK(q, standing->ends_in_batch ? "\n" : ", although both have the same epoch\n");
+	REMARK_ON(q, info,
+	          standing->ends_in_batch
+	                  ? ": log end offset %lld is not a batch boundary in the log of "
+	                  : ": the batch at offset %lld differs from the one on ",
+	          (long long)standing->apart_at);
+	REMARK_ON(q, q->at[standing->apart_from],
+	          standing->ends_in_batch ? "\n" : ", although both have the same epoch\n");
 }
 
 /* ---- findings ---- */
@@ -260,13 +251,11 @@ static void remark_one(struct quorum *q, size_t n)
 	if (!q->disks.at[n]->is_backup)
 		remark_properties(q, info);
 	if (standing->is_stranger &&
-	    history_has_other_id(q->disks.at[n], q->disks.at[q->histories.at->newest])) {
-		info_put_name(&q->remarks, info);
-		REMARK(q,
-		       ": its cluster.id %s does not match the other nodes. The node was "
-		       "reformatted, or belongs to another cluster\n",
-		       info->cluster_id);
-	}
+	    history_has_other_id(q->disks.at[n], q->disks.at[q->histories.at->newest]))
+		REMARK_ON(q, info,
+		          ": its cluster.id %s does not match the other nodes. The node was "
+		          "reformatted, or belongs to another cluster\n",
+		          info->cluster_id);
 	if (standing->is_twin)
 		REMARK(q, "%s: another directory also has node ID %d\n", info->address,
 		       info->node_id);
@@ -274,10 +263,8 @@ static void remark_one(struct quorum *q, size_t n)
 		remark_voter_directory(q, info);
 	remark_election(q, info, standing);
 	if (standing->has_other_state) {
-		info_put_name(&q->remarks, info);
-		REMARK(q, ": its snapshot state differs from that of ");
-		info_put_name(&q->remarks, q->at[standing->apart_from]);
-		REMARK(q, "\n");
+		REMARK_ON(q, info, ": its snapshot state differs from that of ");
+		REMARK_ON(q, q->at[standing->apart_from], "\n");
 	}
 	remark_voter_sets(q, info);
 	if (info->damage[0]) {
@@ -292,14 +279,12 @@ static void remark_one(struct quorum *q, size_t n)
 			                    : "but Kafka will not truncate it",
 			       info->damage);
 	}
-	if (info->state_fault[0]) {
-		info_put_name(&q->remarks, info);
-		REMARK(q, ": cannot determine the metadata state: %s\n", info->state_fault);
-	}
+	if (info->state_fault[0])
+		REMARK_ON(q, info, ": cannot determine the metadata state: %s\n",
+		          info->state_fault);
 	if (q->nodes > 1 && !info->damage[0] &&
 	    (standing->is_faulty || standing->verdict.outlook == OUTLOOK_CONDITION)) {
-		info_put_name(&q->remarks, info);
-		REMARK(q, ": ");
+		REMARK_ON(q, info, ": ");
 		verdict_put(&q->remarks, &standing->verdict, &standing->totals);
 		REMARK(q, "\n");
 	}
@@ -320,11 +305,10 @@ static void remark_leaders(struct quorum *q)
 			    y->leader_id < 0 || x->leader_epoch != y->leader_epoch ||
 			    x->leader_id == y->leader_id)
 				continue;
-			info_put_name(&q->remarks, x);
-			REMARK(q, ": quorum-state lists node %d as the leader of epoch %d, but ",
-			       x->leader_id, x->leader_epoch);
-			info_put_name(&q->remarks, y);
-			REMARK(q, " lists node %d\n", y->leader_id);
+			REMARK_ON(q, x,
+			          ": quorum-state lists node %d as the leader of epoch %d, but ",
+			          x->leader_id, x->leader_epoch);
+			REMARK_ON(q, y, " lists node %d\n", y->leader_id);
 		}
 }
 

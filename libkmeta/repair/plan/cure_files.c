@@ -185,8 +185,7 @@ static bool cure_inner_cluster(struct plan *p, const struct disk *disk, const ch
 			"the data is in a subdirectory, possibly because the container image "
 			"changed. Check that subdirectory, and point log.dirs at it");
 
-		buffer_text(&step->command, "kmeta ");
-		quote_shell(&step->command, bytes_of(path_for_people(inner)));
+		quote_after(&step->command, "kmeta ", bytes_of(path_for_people(inner)));
 	}
 	p->failed |= !inner;
 	free(inner);

@@ -92,8 +92,7 @@ static void put_moved_voters(struct kmeta_buffer *out, const struct quorum *q)
 			buffer_add(&list, address.data, address.size);
 		}
 	}
-	buffer_text(out, " --voters=");
-	quote_shell(out, kmeta_buffer_bytes(&list));
+	quote_after(out, " --voters=", kmeta_buffer_bytes(&list));
 	out->failed |= !buffer_close(&list);
 }
 

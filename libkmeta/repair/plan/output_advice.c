@@ -75,8 +75,7 @@ static void put_directories_command(struct plan *p, const struct server_output *
 			is_new = kmeta_bytes_compare(path, other) != 0;
 		if (!is_new)
 			continue;
-		buffer_char(command, ' ');
-		quote_shell(command, path);
+		quote_after(command, " ", path);
 		has_one = true;
 	}
 	if (has_one)

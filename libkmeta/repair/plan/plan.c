@@ -28,20 +28,17 @@ struct plan_step *plan_last(struct plan *p)
 struct plan_step *plan_add(struct plan *p, enum plan_kind kind, int32_t node, const char *format,
                            ...)
 {
-	struct plan_step *steps = array_room(p->steps, &p->capacity, p->count + 1, sizeof(*steps));
+	const bool has_room =
+		ARRAY_APPEND(p->steps, p->count, p->capacity, (struct plan_step){ .kind = kind });
 	va_list arguments;
 	char *text = NULL;
 
 	va_start(arguments, format);
 	p->failed |= vasprintf(&text, format, arguments) < 0;
 	va_end(arguments);
-	if (steps) {
-		p->steps = steps;
-		steps[p->count++] = (struct plan_step){ .kind = kind };
-	}
 	if (!p->failed)
 		buffer_text(&plan_last(p)->text, text);
-	p->failed |= !steps;
+	p->failed |= !has_room;
 	if (node >= 0)
 		node_set_add(&plan_last(p)->nodes, node);
 	free(text);
@@ -109,11 +106,8 @@ static bool find_place(struct plan *p, struct plan_place place, size_t *number)
 				p->places[*number].path = place.path;
 			return true;
 		}
-	if (!ARRAY_RESERVE(p->places, p->places_capacity, p->places_count + 1))
-		return false;
-	*number = p->places_count++;
-	p->places[*number] = place;
-	return true;
+	*number = p->places_count;
+	return ARRAY_APPEND(p->places, p->places_count, p->places_capacity, place);
 }
 
 void plan_change(struct plan *p, struct plan_place place, enum plan_verb verb, const char *name,

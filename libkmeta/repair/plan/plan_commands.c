@@ -52,8 +52,7 @@ static void put_below(struct kmeta_buffer *out, struct kmeta_bytes name)
 {
 	if (!name.size)
 		return;
-	buffer_char(out, '/');
-	quote_shell(out, name);
+	quote_after(out, "/", name);
 }
 
 static void put_aside_folder(const struct change_words *w)
@@ -84,10 +83,8 @@ static void put_slot(const struct change_words *w, char slot)
 			w, bytes_of(strcmp(c->name, PROPERTIES_FILE) != 0 ? PROPERTIES_FILE : "."));
 		buffer_text(w->out, ")\"");
 	}
-	while (slot == 'L' && side_text_line(&lines, &line)) {
-		buffer_char(w->out, ' ');
-		quote_shell(w->out, line);
-	}
+	while (slot == 'L' && side_text_line(&lines, &line))
+		quote_after(w->out, " ", line);
 }
 
 static void put_change_command(const struct change_words *w)

@@ -138,8 +138,7 @@ void plan_put_json(struct kmeta_buffer *out, const struct plan *p)
 
 		sentence.size = 0;
 		plan_put_sentence(&sentence, step);
-		buffer_text(out, n ? ",{\"text\":" : "{\"text\":");
-		scalar_string(out, kmeta_buffer_bytes(&sentence));
+		scalar_after(out, n ? ",{\"text\":" : "{\"text\":", kmeta_buffer_bytes(&sentence));
 		sentence.size = 0;
 		put_step_commands(&sentence, p, n, false);
 		put_step_member(out, "command", &sentence);

@@ -19,8 +19,7 @@ static const struct {
 
 static void put_argument(struct kmeta_buffer *out, struct kmeta_bytes word)
 {
-	buffer_char(out, ' ');
-	quote_shell(out, word);
+	quote_after(out, " ", word);
 }
 
 static void put_comment(struct kmeta_buffer *out, const char *indent, struct kmeta_bytes lines)
@@ -42,8 +41,7 @@ static void put_change_words(struct kmeta_buffer *out, const char *function,
 	buffer_text(out, function);
 	put_argument(out, bytes_of(c->name));
 	if (c->verb == PLAN_INSTALL) {
-		buffer_text(out, other.size ? " /" : " ");
-		quote_shell(out, other);
+		quote_after(out, other.size ? " /" : " ", other);
 	} else if (c->verb == PLAN_RENAME) {
 		put_argument(out, other);
 	} else {
@@ -213,10 +211,8 @@ static void put_what_is_left(struct kmeta_buffer *out, const struct plan *p)
 		if (!p->steps[n].changes)
 			plan_put_step(&text, p, n, true);
 	buffer_text(out, "\nwhat_is_left() {\n\tprintf '%s\\n'");
-	for (left = kmeta_buffer_bytes(&text); side_text_line(&left, &line);) {
-		buffer_text(out, " \\\n\t\t");
-		quote_shell(out, line);
-	}
+	for (left = kmeta_buffer_bytes(&text); side_text_line(&left, &line);)
+		quote_after(out, " \\\n\t\t", line);
 	buffer_text(out, "\n}\n");
 	out->failed |= !buffer_close(&text);
 }
