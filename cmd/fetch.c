@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include "core/base/path.h"
-#include "core/log/spool.h"
 
 enum { DEFAULT_SYNC = 1000, DEFAULT_TIMEOUT = 30000, LEAST_TIMEOUT = 100 };
 

@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "common/reread.h"
-#include "core/base/port.h"
 
 /* ---- options ---- */
 

@@ -5,7 +5,6 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "cluster/events/events.h"
 #include "common/output/absent.h"
 #include "core/select/filter.h"
 #include "report/report.h"

@@ -6,8 +6,6 @@
 
 #include "common/merging.h"
 #include "common/reread.h"
-#include "repair/merge/merge_disks.h"
-#include "repair/store/new_log.h"
 
 /* ---- options ---- */
 

@@ -6,14 +6,10 @@
 
 #include "cluster/state/query.h"
 #include "cluster/state/walk.h"
-#include "core/base/buffer.h"
 #include "core/base/entity_path.h"
-#include "core/base/finding.h"
 #include "core/base/search.h"
 #include "core/record/acl.h"
 #include "core/record/kind.h"
-#include "core/select/filter.h"
-#include "core/select/subject.h"
 
 static struct kmeta_bytes name_in_either_state(const void *context, const uint8_t *id)
 {

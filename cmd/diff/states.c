@@ -3,9 +3,7 @@
 #include <string.h>
 
 #include "../common/output/absent.h"
-#include "cluster/state/image.h"
 #include "cluster/state/walk.h"
-#include "core/base/table.h"
 #include "diff.h"
 
 /* Loads two states of one log with a timeline, which replays from the first to the second. */

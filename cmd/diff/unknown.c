@@ -2,11 +2,7 @@
 /* unknown.c: compares the records of two checkpoints that kmeta does not know, by their bytes. */
 #include <stdlib.h>
 
-#include "core/base/buffer.h"
 #include "core/base/entity_path.h"
-#include "core/base/finding.h"
-#include "core/base/port.h"
-#include "core/base/table.h"
 #include "diff.h"
 
 struct unknown_record {

@@ -6,8 +6,6 @@
 #include <unistd.h>
 
 #include "../common/reread.h"
-#include "core/base/port.h"
-#include "core/base/unknown.h"
 #include "fetch.h"
 
 enum { CHECKPOINT_TRIES = 3 };

@@ -5,7 +5,6 @@
  */
 #include <unistd.h>
 
-#include "../common/input/hosts.h"
 #include "core/base/path.h"
 #include "fetch.h"
 

@@ -7,7 +7,6 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include "core/base/port.h"
 #include "fetch.h"
 
 /* For the signal handler, which has no parameters. */

@@ -5,7 +5,6 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "core/base/buffer.h"
 #include "core/base/typed.h"
 
 enum { COLUMN_GAP = 2, NARROWEST_CUT = 12, WIDTH_IF_UNKNOWN = 80 };

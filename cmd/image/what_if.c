@@ -4,8 +4,6 @@
 
 #include "../common/output/cause.h"
 #include "cluster/problems/rule.h"
-#include "cluster/state/settings.h"
-#include "core/base/buffer.h"
 #include "core/print/scalar.h"
 #include "image.h"
 

@@ -6,7 +6,6 @@
 #include <jansson.h>
 
 #include "cluster/state/settings.h"
-#include "core/base/buffer.h"
 #include "info.h"
 
 /* ---- kmeta-fetch ---- */

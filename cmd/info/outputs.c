@@ -6,10 +6,8 @@
 
 #include "core/base/path.h"
 #include "core/base/quote.h"
-#include "core/log/logdir.h"
 #include "core/log/search.h"
 #include "core/print/scalar.h"
-#include "diagnose/node/side_text.h"
 #include "info.h"
 #include "repair/plan/output_advice.h"
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* partitions.c: kmeta-info --partitions: compares partition directories with the state. */
-#include "core/base/finding.h"
 #include "core/print/scalar.h"
 #include "info.h"
 

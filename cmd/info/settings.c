@@ -4,7 +4,6 @@
 #include "core/base/quote.h"
 #include "core/print/scalar.h"
 #include "diagnose/check/config_verdict.h"
-#include "diagnose/check/verdict.h"
 #include "info.h"
 
 struct settings_answer {

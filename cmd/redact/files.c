@@ -11,7 +11,6 @@
 
 #include "core/base/buffer.h"
 #include "core/base/path.h"
-#include "core/base/port.h"
 #include "redact.h"
 
 enum { CHUNK = 64 << 10, WRITE_AT = 1 << 20 };

@@ -8,7 +8,6 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
-#include "core/base/port.h"
 #include "redact.h"
 
 const struct option_word name_classes[] = {

@@ -9,7 +9,6 @@
 
 #include "../common/output/cause.h"
 #include "core/base/chars.h"
-#include "core/print/forms.h"
 #include "core/select/timestamp.h"
 #include "report.h"
 

@@ -6,7 +6,6 @@
 #include <sys/stat.h>
 
 #include "../common/merging.h"
-#include "cluster/state/partial.h"
 #include "core/base/buffer.h"
 #include "core/base/search.h"
 #include "diagnose/quorum/history.h"

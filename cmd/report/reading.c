@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cluster/state/partial.h"
 #include "cluster/state/walk.h"
 #include "core/select/filter.h"
 #include "report.h"

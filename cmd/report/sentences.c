@@ -3,7 +3,6 @@
 #include <ctype.h>
 
 #include "../common/output/brokers_down.h"
-#include "cluster/events/events.h"
 #include "core/base/buffer.h"
 #include "report.h"
 

@@ -5,7 +5,6 @@
 
 #include "../common/output/cause.h"
 #include "core/base/quote.h"
-#include "core/print/forms.h"
 #include "report.h"
 
 /* Limits for markdown. */

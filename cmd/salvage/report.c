@@ -3,7 +3,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "core/base/port.h"
 #include "salvage.h"
 
 static struct kmeta_buffer *lines(struct salvage *s)

@@ -4,7 +4,6 @@
 
 #include "../common/output/plan_output.h"
 #include "cluster/problems/rule.h"
-#include "core/base/near.h"
 #include "core/print/scalar.h"
 #include "repair/plan/output_advice.h"
 #include "verify.h"

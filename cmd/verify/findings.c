@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/log/names.h"
 #include "verify.h"
 
 const struct option_word verify_severities[] = {

@@ -8,7 +8,6 @@
 
 #include "core/log/search.h"
 #include "core/record/decode.h"
-#include "diagnose/node/disk.h"
 #include "verify.h"
 
 /* The result for one log. */

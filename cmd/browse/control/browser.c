@@ -7,7 +7,6 @@
 
 #include "../term/user_files.h"
 #include "browser.h"
-#include "core/base/path.h"
 #include "diagnose/node/disk.h"
 #include "past.h"
 

@@ -4,7 +4,6 @@
  * session and compares it with the log before it changes anything.
  */
 #include "session.h"
-#include "core/base/path.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -8,7 +8,6 @@
 #include "../../common.h"
 #include "core/select/filter.h"
 #include "core/select/learn_names.h"
-#include "core/select/window.h"
 #include "model.h"
 #include "types.h"
 

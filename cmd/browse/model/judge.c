@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "../../common.h"
-#include "core/base/path.h"
 #include "diagnose/quorum/quorum.h"
 #include "model.h"
 

@@ -7,8 +7,6 @@
 #include <unistd.h>
 
 #include "../../common.h"
-#include "core/base/path.h"
-#include "core/base/port.h"
 
 /* How often to check the files for changes, in milliseconds. */
 enum { REFRESH_EVERY = 500 };

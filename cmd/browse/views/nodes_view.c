@@ -4,7 +4,6 @@
  * all nodes.
  */
 #include "nodes_view.h"
-#include "core/base/path.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

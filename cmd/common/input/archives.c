@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 
 #include "core/base/buffer.h"
-#include "core/base/finding.h"
 #include "core/base/path.h"
 #include "diagnose/node/unpack.h"
 #include "peek.h"

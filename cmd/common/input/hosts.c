@@ -9,7 +9,6 @@
 
 #include "archives.h"
 #include "core/base/buffer.h"
-#include "core/log/spool.h"
 
 bool host_is_named(const char *name)
 {

@@ -5,7 +5,6 @@
 #include <errno.h>
 
 #include "core/base/entity_path.h"
-#include "core/base/finding.h"
 #include "diagnose/node/unpack.h"
 
 #define WITHOUT_CHECKSUMS "remove the checksums with jq 'del(.batch.crc)'"

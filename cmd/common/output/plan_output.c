@@ -6,7 +6,6 @@
 
 #include "core/base/quote.h"
 #include "core/print/scalar.h"
-#include "diagnose/node/side_text.h"
 
 void common_offer_script(const struct common *c, struct plan *p, const char *out)
 {

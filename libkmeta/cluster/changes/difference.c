@@ -12,7 +12,6 @@
 #include "core/print/entity.h"
 #include "core/print/printer.h"
 #include "core/record/schema.h"
-#include "core/select/filter.h"
 
 static const struct {
 	const char *name, *sign;

@@ -11,7 +11,6 @@
 #include "core/print/text_strings.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
-#include "kmeta/types.h"
 
 int32_t event_broker(const struct kmeta_fields *fields)
 {

@@ -11,7 +11,6 @@
 #include "core/record/decode.h"
 #include "core/record/kind.h"
 #include "core/select/filter.h"
-#include "kmeta/types.h"
 
 enum {
 	/*

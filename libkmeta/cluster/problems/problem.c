@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "cluster/alter/alter.h"
-#include "core/base/buffer.h"
 #include "core/base/quote.h"
 #include "core/record/kind.h"
 

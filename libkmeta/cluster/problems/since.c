@@ -9,7 +9,6 @@
 #include "cluster/state/rules.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
-#include "core/base/wire.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
 

@@ -15,7 +15,6 @@
 #include "core/base/options.h"
 #include "core/base/path.h"
 #include "core/base/search.h"
-#include "core/base/table.h"
 #include "core/log/extent.h"
 #include "core/log/logdir.h"
 #include "core/print/scalar.h"

@@ -5,7 +5,6 @@
  */
 #include "cluster/state/expect.h"
 
-#include "cluster/state/image.h"
 #include <sys/param.h>
 
 /* A partition with three replicas fits in two cache lines. */

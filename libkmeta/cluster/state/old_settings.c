@@ -3,7 +3,6 @@
 #include "cluster/state/old_settings.h"
 
 #include "core/base/buffer.h"
-#include "core/base/byte_set.h"
 #include "core/log/source.h"
 #include "core/record/decode.h"
 #include "core/record/encode.h"

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "cluster/state/setting_values.h"
-#include "core/base/buffer.h"
 #include "core/base/chars.h"
 #include "core/record/kind.h"
 

@@ -12,7 +12,6 @@
 
 #include "core/base/finding.h"
 #include "core/base/port.h"
-#include "core/net/dial.h"
 #include "core/net/tls.h"
 
 struct connection {

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/base/typed.h"

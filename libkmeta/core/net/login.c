@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/net/errors.h"

@@ -11,10 +11,8 @@
 #include "core/base/finding.h"
 #include "core/base/options.h"
 #include "core/base/quote.h"
-#include "core/net/dial.h"
 #include "core/net/errors.h"
 #include "core/net/login.h"
-#include "core/net/waiting.h"
 
 enum {
 	DEFAULT_TIMEOUT = 30000,

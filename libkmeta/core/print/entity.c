@@ -4,7 +4,6 @@
 
 #include <string.h>
 
-#include "core/base/buffer.h"
 #include "core/base/entity_path.h"
 #include "core/base/levels.h"
 #include "core/base/typed.h"

@@ -7,7 +7,6 @@
 
 #include <string.h>
 
-#include "core/base/wire.h"
 #include "core/print/secret.h"
 #include "core/record/kind.h"
 

@@ -11,7 +11,6 @@
 #include "core/record/kind.h"
 #include "core/record/plain_json.h"
 #include "core/record/schema.h"
-#include "kmeta/record_extra.h"
 
 #define WRONG_FIELD(why, ...) finding_refuse(why, KMETA_BAD_FIELD, NULL, __VA_ARGS__)
 

@@ -7,7 +7,6 @@
 
 #include "core/base/buffer.h"
 #include "core/base/path.h"
-#include "core/log/extent.h"
 #include "core/log/logdir.h"
 #include "core/log/source.h"
 #include "core/log/spool.h"

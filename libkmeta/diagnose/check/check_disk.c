@@ -17,7 +17,6 @@
 #include "core/base/finding.h"
 #include "core/base/path.h"
 #include "core/base/port.h"
-#include "core/log/spool.h"
 
 enum {
 	/* At each start Kafka writes its small files, a batch, and the indexes of all segments. */

@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cluster/state/rules.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"

@@ -8,7 +8,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "cluster/state/image.h"
 #include "core/record/batch.h"
 #include "diagnose/check/compare_checkpoint.h"
 

@@ -16,7 +16,6 @@
 #include "core/base/finding.h"
 #include "core/print/scalar.h"
 #include "diagnose/node/identity.h"
-#include "diagnose/node/quorum_state.h"
 #include "diagnose/node/small_files.h"
 
 /* ---- files as text ---- */

@@ -4,13 +4,11 @@
 
 #include <math.h>
 
-#include "cluster/state/server_files.h"
 #include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
-#include "core/record/settings.h"
 
 /* Kafka accepts an index size that cannot hold one time index entry, and then fails to load the partition. */
 static release_set releases_exiting_at(struct kmeta_bytes name, struct kmeta_bytes value,

@@ -10,12 +10,10 @@
 
 #include <jansson.h>
 
-#include "core/base/file_names.h"
 #include "core/base/finding.h"
 #include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/base/quote.h"
-#include "core/log/spool.h"
 #include "core/print/scalar.h"
 #include "diagnose/node/identity.h"
 #include "diagnose/node/small_files.h"

@@ -3,7 +3,6 @@
 #include "diagnose/node/evidence.h"
 
 #include "cluster/state/walk.h"
-#include "core/base/wire.h"
 #include "core/record/decode.h"
 #include "diagnose/node/replicas.h"
 

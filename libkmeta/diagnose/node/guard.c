@@ -4,8 +4,6 @@
 
 #include <sys/param.h>
 
-#include "core/base/wire.h"
-
 struct guarding {
 	const struct replicas *given;
 	struct disk_list disks;

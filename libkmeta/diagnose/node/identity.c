@@ -10,7 +10,6 @@
 
 #include "core/base/buffer.h"
 #include "core/base/file_names.h"
-#include "diagnose/node/side_text.h"
 
 /* ---- paths ---- */
 

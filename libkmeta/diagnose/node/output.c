@@ -8,7 +8,6 @@
 
 #include "core/base/chars.h"
 #include "core/base/finding.h"
-#include "core/log/stream.h"
 #include "diagnose/node/messages.h"
 #include "diagnose/node/side_text.h"
 

@@ -8,7 +8,6 @@
 #include "cluster/state/settings.h"
 #include "core/base/buffer.h"
 #include "core/base/search.h"
-#include "core/base/wire.h"
 #include "core/record/decode.h"
 
 /* ---- the list ---- */

@@ -4,7 +4,6 @@
 
 #include <string.h>
 
-#include "core/base/wire.h"
 #include "core/record/batch.h"
 
 /* The checksum covers what follows it. A message with magic 0 or 1 may be shorter than a header. */

@@ -17,7 +17,6 @@
 #include "diagnose/check/compare_checkpoint.h"
 #include "diagnose/node/small_files.h"
 #include "diagnose/quorum/history.h"
-#include "kmeta/state.h"
 
 enum { NAMED = 10 }; /* list so many entities, and count the others */
 

@@ -9,7 +9,6 @@
 #include "core/base/quote.h"
 #include "core/base/search.h"
 #include "core/print/forms.h"
-#include "core/print/names.h"
 
 /* Only evidence parts two logs. So damage, which hides evidence, never does. */
 enum relation { RELATED, UNKNOWN_RELATION, UNRELATED };

@@ -2,7 +2,6 @@
 /* partitions.c: holds the folders of partitions against the newest state, and reports their verdicts. */
 #include <stdio.h>
 
-#include "core/base/file_names.h"
 #include "core/base/finding.h"
 #include "diagnose/check/check_broker.h"
 #include "diagnose/node/guard.h"

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* proof.c: says whether the given disks are all that count, and whether they are of one moment. */
-#include "core/base/wire.h"
 #include "diagnose/quorum/quorum.h"
 
 static void note_absent_brokers(struct quorum *q, const struct partition *partition,

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "core/base/file_names.h"
 #include "core/base/path.h"
 #include "core/base/quote.h"
 

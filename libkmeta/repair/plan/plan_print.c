@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* plan_print.c: prints a plan as text, and as JSON. */
 #include "core/print/scalar.h"
-#include "diagnose/node/side_text.h"
 #include "repair/plan/plan.h"
 
 enum { COMMANDS_SHOWN = 3 };

@@ -5,7 +5,6 @@
 
 #include "core/base/byte_set.h"
 #include "core/base/quote.h"
-#include "diagnose/node/side_text.h"
 #include "repair/plan/plan.h"
 
 /* The function of script.sh that makes a change, and the one that checks its result. */

@@ -2,7 +2,6 @@
 /* variables.c: sets CONFIG and DIR before the commands that use them, where settings tell. */
 #include "repair/plan/variables.h"
 
-#include "core/base/file_names.h"
 #include "core/base/quote.h"
 
 static void set_variable(struct plan_step *step, const char *name, const char *value)
