@@ -123,20 +123,15 @@ static void say_first_state(struct fetch *f, int64_t offset)
 static void say_beginning(struct fetch *f, const struct kmeta_batch *first)
 {
 	const int64_t offset = first ? first->base_offset : f->copy.offset;
-	struct kmeta_buffer time = { 0 };
 
 	if (!f->is_new || offset <= 0)
 		return;
-	if (first) {
-		kmeta_buffer_format(&time, ", ");
-		kmeta_print_time(&time, first->base_timestamp, f->common.flags);
-	}
-	common_note(&f->common, "the backup starts at offset %lld%.*s: %s", (long long)offset,
-	            (int)time.size, time.at ? time.at : "",
+	common_note(&f->common, "the backup starts at offset %lld%s%s: %s", (long long)offset,
+	            first ? ", " : "",
+	            first ? form_time(first->base_timestamp, f->common.flags).at : "",
 	            !f->copy.offset ? "the leader does not serve the record at offset 0"
 	            : f->latest     ? "--latest skips the earlier history"
 	                            : "earlier records are available only as a snapshot");
-	kmeta_buffer_release(&time);
 	say_first_state(f, offset);
 }
 
@@ -359,16 +354,13 @@ static enum kmeta_status finish_copy(struct fetch *f, bool is_done, struct kmeta
 static void report_copy(struct fetch *f)
 {
 	const struct kmeta_quorum_info about = kmeta_quorum_about(f->quorum);
-	struct kmeta_buffer count = { 0 };
 
-	names_put_count(&count, f->batches, "batch", "batches");
 	common_note(&f->common,
-	            "fetched %.*s, %lld bytes: %s ends at offset %lld, epoch %d, high watermark "
+	            "fetched %s, %lld bytes: %s ends at offset %lld, epoch %d, high watermark "
 	            "%lld",
-	            (int)count.size, count.at, (long long)f->bytes,
+	            form_count(f->batches, "batch").at, (long long)f->bytes,
 	            f->to_stdout ? "the output" : f->out, (long long)f->copy.offset, f->copy.epoch,
 	            (long long)about.high_watermark);
-	kmeta_buffer_release(&count);
 }
 
 /* With --follow, a signal is the normal end. Otherwise the copy is incomplete. */

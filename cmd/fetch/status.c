@@ -61,13 +61,12 @@ static int64_t time_since(const struct kmeta_quorum_status *s, int64_t time)
 
 /* ---- text ---- */
 
-static void put_elapsed(struct fetch *f, int64_t since, int width)
+static void put_elapsed(struct fetch *f, int64_t since)
 {
 	if (since < 0)
-		SAY(f, "  %*s", width, "-");
+		SAY(f, "  %10s", "-");
 	else
-		SAY(f, "  %*lld.%lld s", width - 4, (long long)since / 1000,
-		    (long long)since / 100 % 10);
+		SAY(f, "  %6lld.%lld s", (long long)since / 1000, (long long)since / 100 % 10);
 }
 
 static void put_replica(struct fetch *f, const struct kmeta_quorum_status *s,
@@ -80,8 +79,8 @@ static void put_replica(struct fetch *f, const struct kmeta_quorum_status *s,
 		SAY(f, "  %12s  %8s", "never seen", "-");
 	else
 		SAY(f, "  %12lld  %8lld", (long long)r->end_offset, (long long)lag_of(s, r));
-	put_elapsed(f, time_since(s, r->last_fetch), 10);
-	put_elapsed(f, time_since(s, r->last_caught_up), 10);
+	put_elapsed(f, time_since(s, r->last_fetch));
+	put_elapsed(f, time_since(s, r->last_caught_up));
 	SAY(f, "  %-7s  ", is_in_step(s, r) ? "yes" : "no");
 	if (knows_directory(r))
 		properties_put_uuid(&f->common.out.buffer, r->directory);

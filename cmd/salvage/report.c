@@ -256,12 +256,10 @@ void report_made(struct salvage *s)
 {
 	struct kmeta_buffer content = { 0 };
 
-	if (s->log.segments) {
-		kmeta_buffer_format(&content, "offsets %lld..%lld in %s, ",
-		                    (long long)s->merged->usable.first,
-		                    (long long)s->merged->usable.last,
-		                    form_count((int64_t)s->log.segments, "segment").at);
-	}
+	if (s->log.segments)
+		buffer_format(&content, "offsets %lld..%lld in %s, ",
+		              (long long)s->merged->usable.first, (long long)s->merged->usable.last,
+		              form_count((int64_t)s->log.segments, "segment").at);
 	if (s->past_holes)
 		kmeta_buffer_format(&content, "the state in snapshot %s", s->state_name);
 	else

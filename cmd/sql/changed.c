@@ -81,10 +81,7 @@ static bool pull_event(void *context, const struct kmeta_event *event)
 	pull_put_number(p, event->batch->epoch);
 	pull_put_text(p, event->by);
 	pull_put_number(p, is_election);
-	if (kind == ELECTION_UNKNOWN)
-		pull_put_null(p);
-	else
-		pull_put_number(p, kind == ELECTION_UNCLEAN);
+	pull_put_known(p, kind == ELECTION_UNKNOWN ? -1 : kind == ELECTION_UNCLEAN);
 	pull_put_change(c, &event->change);
 	return pull_end_row(p);
 }

@@ -9,14 +9,6 @@
 
 /* ---- findings ---- */
 
-static void pull_put_known(struct pull *p, int64_t number)
-{
-	if (number >= 0)
-		pull_put_number(p, number);
-	else
-		pull_put_null(p);
-}
-
 static bool see_finding(void *context, const struct kmeta_finding *finding)
 {
 	struct pulled_cursor *c = context;

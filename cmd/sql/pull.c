@@ -95,6 +95,14 @@ void pull_put_number(struct pull *pull, int64_t number)
 	kmeta_buffer_add(&pull->rows, &number, sizeof(number));
 }
 
+void pull_put_known(struct pull *pull, int64_t number)
+{
+	if (number >= 0)
+		pull_put_number(pull, number);
+	else
+		pull_put_null(pull);
+}
+
 void pull_put_bytes(struct pull *pull, enum pull_type type, struct kmeta_bytes bytes)
 {
 	buffer_char(&pull->rows, (char)type);

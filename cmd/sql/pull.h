@@ -48,6 +48,7 @@ enum kmeta_status pull_next(struct pull *pull, struct pull_value *values, size_t
 
 void pull_put_null(struct pull *pull);
 void pull_put_number(struct pull *pull, int64_t number);
+void pull_put_known(struct pull *pull, int64_t number); /* null if it is negative */
 void pull_put_bytes(struct pull *pull, enum pull_type type, struct kmeta_bytes bytes);
 void pull_put_text(struct pull *pull, const char *text); /* NULL: null */
 
