@@ -64,3 +64,11 @@ def test_going_back_before_the_oldest_snapshot():
     for point in (4500, 3000, 700, 3700, 150):
         keys += f':@{point}<Enter>'
         assert shown(f'--command={keys}', 'aged@4600') == (point, set(kmeta_json('image', f'whole@{point}')[0]['topics']))
+
+
+def test_only_a_time_before_the_first_record_gets_a_note():
+    log = TESTDATA / 'real/kraft-4.3-full/node-1'
+    first = kmeta_json('dump', '--offset=0', log)[0]['timestamp']
+    before, at = (kmeta('browse', '--print', f'--command=:@{time_text(time, "milliseconds")}<Enter>', log).stdout
+                  for time in (first - 1, first))
+    assert 'the log starts after' in before and 'the log starts after' not in at

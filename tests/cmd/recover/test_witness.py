@@ -139,8 +139,9 @@ def random_command(lot, q, story):
             harm(node, at := some_offset())
             story.append(f'node {node}: {harm.__name__} at {at}')
     savers = (q.save_backup, q.save_snapshot, q.save_edit, *[None] * 3 * bool(given))
-    inputs = [f'node-{node}' for node in given] + [save(lot.choice((q.end, some_offset())))
-        for save in [lot.choice(savers)] if save]
+    inputs = [f'node-{node}' for node in given]
+    if save := lot.choice(savers):
+        inputs.append(save(lot.choice((q.end, some_offset()))))
     if given and lot.random() < .15:
         return ['salvage', *inputs]
     inputs[0] += lot.choice(('', '', f'@{some_offset()}'))
@@ -273,6 +274,44 @@ def test_a_log_that_is_older_than_the_partitions_is_no_witness(q):
     assert 'partitions on disk are newer' in recover(q, 'node-1')
     assert q.held() == USER_TOPICS
     assert 'partitions on disk are newer' in q.kmeta('salvage', '-n', 'node-1', statuses=(1,)).stdout
+
+
+def test_a_log_whose_only_copy_is_corrupt_before_its_snapshot_is_no_witness(q):
+    shutil.copy(q.home / q.save_snapshot(q.end), q.disk(1) / METADATA)
+    q.corrupt(1, q.first)
+    assert 'may be incomplete' in recover(q, 'node-1')
+    assert q.held() == USER_TOPICS
+
+
+def test_past_holes_has_no_witness(q):
+    q.kmeta('recover', '--out=new', '--past-holes', *ALL)
+    assert q.held() == USER_TOPICS
+
+
+def test_inputs_with_a_copy_of_a_node_are_no_witness(q):
+    with open(q.disk(1) / 'meta.properties', 'a') as identity:
+        identity.write(f'directory.id={made.text_of(bytes(range(16)))}\n')
+    shutil.copytree(q.disk(1), q.home / 'twin')
+    assert 'an input is a copy' in recover(q, *ALL, 'twin')
+    assert q.held() == USER_TOPICS
+
+
+def delete_prices(q, *then):
+    for node in NODES:
+        with open(q.disk(node) / SEGMENT, 'ab') as log:
+            log.write(batch([made.remove_topic(b'prices'.ljust(16)), *then], offset=q.end))
+
+
+def test_a_deleted_topic_that_a_restart_brings_back_is_held(q):
+    delete_prices(q)
+    recover(q, '--voters=1', '--topics=prices', f'node-1@{q.end}', 'node-2')
+    assert q.held() == {'prices'}
+
+
+def test_a_later_topic_of_the_same_name_is_no_witness(q):
+    delete_prices(q, made.topic('prices', b'again'.ljust(16)), made.partition(b'again'.ljust(16), 0, NODES, NODES, 0))
+    recover(q, f'node-1@{q.end}')
+    assert q.held() == {'prices'}
 
 
 def test_only_what_keeps_less_than_the_witness_is_held(q):

@@ -218,3 +218,8 @@ def test_logs_that_differ_in_their_first_batch_differ_at_offset_0():
     first, *rest = batches(ISOLATED / 'during' / METADATA)
     Path('other.log').write_bytes(batch([made.NO_OP]) + b''.join(each.data for each in rest))
     assert kmeta('diff', '--log', first.path, 'other.log', statuses=(1,)).stdout.startswith('the logs differ at offset 0,')
+
+
+def test_a_partition_that_returns_by_an_unclean_election_has_not_recovered():
+    node = node_of('summary-hides-unclean-election')
+    assert [each['name'] for each in summary(f'{node}@253', f'{node}@255') if each['entity'] != 'broker'] == ['unclean-election']

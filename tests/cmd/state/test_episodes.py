@@ -260,3 +260,10 @@ def test_among_many_brokers_that_fell_out_of_sync_the_verdict_names_the_one_that
                           for words in (['--since=2026-12-10T12:00Z', '--until=2026-12-10T18:00Z'], []))
     assert f'brokers fell out of sync (mostly broker {truth["slow_follower"]["brokers"][0]})' in that_day
     assert 'brokers fell out of sync' in all_days and '(mostly broker' not in all_days
+
+
+def test_an_event_line_names_broker_0_and_calls_a_controller_one():
+    said = kmeta('report', *log_of(made.broker(0, False), 1, made.fence(0)), statuses=(0, 1)).stdout
+    assert 'broker-fenced  broker 0' in said
+    said = kmeta('report', FULL / 'node-1', statuses=(0, 1)).stdout
+    assert 'controller-elected  controller 1' in said and 'controller-registered  controllers ' in said
