@@ -36,13 +36,9 @@ static enum kmeta_status find_bootstrap_file(struct recovery *s, struct kmeta_fi
 static enum kmeta_status load_bootstrap(const struct recovery *s, struct kmeta_image **image,
                                         struct kmeta_finding *why)
 {
-	const struct kmeta_load_options options = { .size = sizeof(options),
-		                                    .strict = true,
-		                                    .regular = true };
-	const struct kmeta_point end = { .kind = KMETA_POINT_END };
 	char *path = logdir_join(s->bootstrap_disk->home, s->bootstrap_name);
 	enum kmeta_status status =
-		path ? kmeta_image_load(image, path, end, &options, why) : finding_memory(why);
+		path ? recovery_load_formatted(image, path, why) : finding_memory(why);
 
 	free(path);
 	if (status == KMETA_OK && !kmeta_image_moment(*image).level)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* choice.c: says which log was taken, and in entities what that keeps and loses. */
+#include "core/print/forms.h"
 #include "diagnose/quorum/newest.h"
 #include "repair/merge/merge_disks.h"
 #include "repair/recovery/recovery.h"
@@ -173,11 +174,7 @@ static void explain_doubts(struct recovery *s)
 	const size_t before = s->text.size;
 
 	if (s->point.kind == KMETA_POINT_END && merge_has_lost_end(s->merge))
-		buffer_format(
-			&s->text,
-			"lost: records from offset %lld onward were written, but no input has a "
-			"valid copy\n",
-			(long long)m->gaps[m->gaps_count - 1].first);
+		buffer_format(&s->text, LOST_END, (long long)m->gaps[m->gaps_count - 1].first);
 	for (size_t i = 0; i < m->checkpoints_count; i++)
 		if (m->checkpoints[i].contradicts) {
 			buffer_text(&s->text, "dropped: ");
@@ -233,9 +230,8 @@ static void explain_logs_left_out(struct recovery *s)
 		} else if (disk_has_records(disk)) {
 			buffer_text(&s->text, "left out because of --log-of: the log in ");
 			names_put_word(&s->text, disk->info.address);
-			buffer_text(&s->text, ", with ");
-			names_put_count(&s->text, (int64_t)disk->info.topics, "topic", "topics");
-			buffer_char(&s->text, '\n');
+			buffer_format(&s->text, ", with %s\n",
+			              form_count((int64_t)disk->info.topics, "topic").at);
 		}
 	}
 }

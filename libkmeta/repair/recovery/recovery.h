@@ -23,6 +23,8 @@ enum { EPOCH_MARGIN = 100 };
 enum { MOST_PARTITIONS = 1000000 };
 
 #define REMOTE_METADATA_TOPIC "__remote_log_metadata"
+#define LOST_END \
+	"lost: records from offset %lld onward were written, but no input has a valid copy\n"
 
 enum out_kind { OUT_DIRECTORY, OUT_FILE, OUT_STREAM };
 enum voters_choice { VOTERS_KEEP, VOTERS_STATIC, VOTERS_BY_ID, VOTERS_GIVEN };
@@ -186,6 +188,10 @@ KMETA_CHECKED enum kmeta_status recovery_load(struct recovery *s, struct kmeta_f
 
 /* Returns the file that kafka-storage.sh format wrote, below a directory or NULL. NULL: none. */
 const char *recovery_find_first_records(const char *directory);
+
+/* Loads such a file. */
+enum kmeta_status recovery_load_formatted(struct kmeta_image **image, const char *path,
+                                          struct kmeta_finding *why);
 
 /* Adds the SCRAM users of "users_of" to the state. */
 KMETA_CHECKED enum kmeta_status recovery_lend_users(struct recovery *s, struct kmeta_finding *why);

@@ -47,6 +47,8 @@ static void note_rewrite(void *context, enum kmeta_rewrite what, const struct km
 
 /* ---- ACLs that an older release reads differently ---- */
 
+#define MISREAD "releases before 4.4 treat a CIDR range as a host name, so these "
+
 struct misread {
 	struct rewriter r;
 	struct recovery *s;
@@ -82,19 +84,13 @@ enum kmeta_status recovery_check_acls(struct recovery *s, int64_t level, struct 
 	else if (m.denying.count && !s->force)
 		status = finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"releases before 4.4 treat a CIDR range as a host name, so these ACLs "
-			"would no longer apply, and denied users would gain access (use --force "
-			"to override): %.*s",
+			MISREAD
+			"ACLs would no longer apply, and denied users would gain access (use "
+			"--force to override): %.*s",
 			(int)m.denying.names.size, m.denying.names.at);
 	s->lost |= m.denying.count || m.allowing.count;
-	name_list_say(s,
-	              "lost: releases before 4.4 treat a CIDR range as a host name, so these "
-	              "DENY ACLs will no longer apply: ",
-	              &m.denying, "");
-	name_list_say(s,
-	              "lost: releases before 4.4 treat a CIDR range as a host name, so these "
-	              "ALLOW ACLs will no longer apply: ",
-	              &m.allowing, "");
+	name_list_say(s, "lost: " MISREAD "DENY ACLs will no longer apply: ", &m.denying, "");
+	name_list_say(s, "lost: " MISREAD "ALLOW ACLs will no longer apply: ", &m.allowing, "");
 	return status;
 }
 

@@ -183,10 +183,7 @@ static void explain_lost_end(struct recovery *s)
 	if (s->merge || s->witness.lack != WITNESS_LOST_END || s->point.kind != KMETA_POINT_END)
 		return;
 	s->lost = true;
-	buffer_format(
-		&s->text,
-		"lost: records from offset %lld onward were written, but no input has a valid copy\n",
-		(long long)s->moment.end_offset);
+	buffer_format(&s->text, LOST_END, (long long)s->moment.end_offset);
 }
 
 static void explain_unproven_leaders(struct recovery *s)

@@ -322,8 +322,8 @@ static enum kmeta_status load_merged_state(struct recovery *s, struct kmeta_find
 
 /* ---- no state ---- */
 
-static enum kmeta_status load_formatted(struct kmeta_image **image, const char *path,
-                                        struct kmeta_finding *why)
+enum kmeta_status recovery_load_formatted(struct kmeta_image **image, const char *path,
+                                          struct kmeta_finding *why)
 {
 	const struct kmeta_load_options options = { .size = sizeof(options),
 		                                    .strict = true,
@@ -344,7 +344,7 @@ static struct kmeta_image *load_first_records(const struct recovery *s)
 		                     ? logdir_join(s->disks.at[n]->home, "bootstrap.checkpoint")
 		                     : NULL;
 
-		if (path && load_formatted(&image, path, &ignored) == KMETA_OK &&
+		if (path && recovery_load_formatted(&image, path, &ignored) == KMETA_OK &&
 		    !image->moment.level) {
 			kmeta_image_free(image);
 			image = NULL;
@@ -466,7 +466,7 @@ enum kmeta_status recovery_lend_users(struct recovery *s, struct kmeta_finding *
 	file = name ? logdir_join(s->users_of, name) : strdup(s->users_of);
 	if (!file)
 		return finding_memory(why);
-	status = load_formatted(&lent, file, why);
+	status = recovery_load_formatted(&lent, file, why);
 	if (status != KMETA_OK)
 		why->file = s->users_of;
 	else if (!lent->counts[KMETA_SCRAM])

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* voters.c: decides on the voters of the result, and checks that one can become leader. */
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/state/walk.h"
 #include "core/base/typed.h"
 #include "diagnose/node/properties.h"
 #include "diagnose/node/side_text.h"
@@ -14,15 +14,6 @@
 enum { LEAST_VERSION = 0, MOST_VERSION = 1 };
 
 /* ---- lists ---- */
-
-static char *keep_text(struct voters *v, const char *text, size_t size)
-{
-	char *copy = pool_get(&v->texts, size + 1);
-
-	if (copy)
-		snprintf(copy, size + 1, "%.*s", (int)size, text);
-	return copy;
-}
 
 static struct kmeta_voter *add_voter(struct voters *v)
 {
@@ -51,12 +42,21 @@ bool voters_has_address(const struct kmeta_voter *voter)
 	return voter->host[strspn(voter->host, "0.:")] && voter->port;
 }
 
+/* Kafka stores IPv6 addresses without brackets. */
+static struct kmeta_bytes bare_host(struct kmeta_bytes host)
+{
+	const size_t bracket =
+		host.size > 1 && host.data[0] == '[' && host.data[host.size - 1] == ']';
+
+	return (struct kmeta_bytes){ host.data + bracket, host.size - 2 * bracket };
+}
+
 /* ---- the command line ---- */
 
 /* ID@DIRECTORYID@[LISTENER://]HOST:PORT, or ID@HOST:PORT:DIRECTORYID as for kafka-storage. */
 struct voter_parts {
-	const char *id, *directory, *listener, *host, *port;
-	size_t listener_size, host_size;
+	const char *id, *directory, *port;
+	struct kmeta_bytes listener, host;
 };
 
 static bool split_voter(char *text, struct voter_parts *parts)
@@ -81,30 +81,17 @@ static bool split_voter(char *text, struct voter_parts *parts)
 	}
 	scheme = strstr(rest, "://");
 	if (scheme) {
-		parts->listener = rest;
-		parts->listener_size = (size_t)(scheme - rest);
+		*scheme = '\0';
+		parts->listener = bytes_of(rest);
 		rest = scheme + 3;
 	}
 	colon = strrchr(rest, ':');
 	if (!colon || colon == rest)
 		return false;
-	parts->host = rest;
-	parts->host_size = (size_t)(colon - rest);
+	*colon = '\0';
+	parts->host = bare_host(bytes_of(rest));
 	parts->port = colon + 1;
-	/* Kafka stores IPv6 addresses without brackets. */
-	if (rest[0] == '[' && colon[-1] == ']') {
-		parts->host++;
-		parts->host_size -= 2;
-	}
-	return parts->host_size > 0 && (!parts->listener || parts->listener_size);
-}
-
-static bool take_number(const char *text, long least, long most, long *number)
-{
-	char *end;
-
-	*number = strtol(text, &end, 10);
-	return end != text && !*end && *number >= least && *number <= most;
+	return parts->host.size && (!scheme || parts->listener.size);
 }
 
 /* Parses a voter. False: the text is invalid. */
@@ -112,20 +99,21 @@ static bool take_voter(struct voters *v, char *text)
 {
 	struct voter_parts parts;
 	struct kmeta_voter *voter;
-	long id, port;
+	int64_t id, port;
 
-	if (!split_voter(text, &parts) || !take_number(parts.id, 0, INT32_MAX, &id) ||
-	    !take_number(parts.port, 1, UINT16_MAX, &port))
+	if (!split_voter(text, &parts) ||
+	    !side_text_number(bytes_of(parts.id), 0, INT32_MAX, &id) ||
+	    !side_text_number(bytes_of(parts.port), 1, UINT16_MAX, &port))
 		return false;
 	voter = add_voter(v);
 	if (!voter || !kmeta_uuid_parse(parts.directory, voter->directory))
 		return false;
 	voter->id = (int32_t)id;
 	voter->port = (uint16_t)port;
-	voter->host = keep_text(v, parts.host, parts.host_size);
-	if (parts.listener)
-		voter->listener = keep_text(v, parts.listener, parts.listener_size);
-	return voter->host && (!parts.listener || voter->listener);
+	voter->host = pool_text(&v->texts, parts.host);
+	if (parts.listener.size)
+		voter->listener = pool_text(&v->texts, parts.listener);
+	return voter->host && (!parts.listener.size || voter->listener);
 }
 
 static enum kmeta_status take_given_voter(struct recovery *s, struct kmeta_bytes item,
@@ -184,8 +172,8 @@ static bool keep_endpoint(struct voters *v, const struct kmeta_fields *node,
 	if (directory)
 		memcpy(voter->directory, directory->value.bytes.data, sizeof(voter->directory));
 	voter->port = endpoint ? (uint16_t)endpoint[3].value.integer : 0;
-	voter->listener = keep_text(v, (const char *)name.data, name.size);
-	voter->host = keep_text(v, (const char *)host.data, host.size);
+	voter->listener = pool_text(&v->texts, name);
+	voter->host = pool_text(&v->texts, host);
 	return voter->listener && voter->host;
 }
 
@@ -237,15 +225,12 @@ static bool keep_elected(struct recovery *s, const struct kmeta_image *state)
 static enum kmeta_status keep_nodes(struct recovery *s, const struct kmeta_image *state,
                                     enum kmeta_entity_kind kind, struct kmeta_finding *why)
 {
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
-	enum kmeta_status status = kmeta_walk_open_kind(&walk, state, kind, NULL, 0, why);
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
+	FOR_EACH_WALKED (entity, state, kind, 0, &status, why)
 		if (!keep_source_node(s, &entity))
 			status = finding_memory(why);
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 /* ---- the settings of the servers ---- */
@@ -255,7 +240,7 @@ static bool keep_configured(struct recovery *s, int64_t id, struct kmeta_bytes a
 {
 	struct voters *all = &s->configured;
 	struct kmeta_voter *voter = (struct kmeta_voter *)voters_find(all, (int32_t)id);
-	size_t colon = address.size, bracket;
+	size_t colon = address.size;
 	int64_t port;
 
 	if (voter && voters_has_address(voter))
@@ -270,9 +255,9 @@ static bool keep_configured(struct recovery *s, int64_t id, struct kmeta_bytes a
 	    !side_text_number((struct kmeta_bytes){ address.data + colon, address.size - colon }, 1,
 	                      UINT16_MAX, &port))
 		return true;
-	bracket = colon > 2 && address.data[0] == '[' && address.data[colon - 2] == ']';
 	voter->port = (uint16_t)port;
-	voter->host = keep_text(all, (const char *)address.data + bracket, colon - 1 - 2 * bracket);
+	voter->host =
+		pool_text(&all->texts, bare_host((struct kmeta_bytes){ address.data, colon - 1 }));
 	return voter->host;
 }
 
@@ -371,15 +356,20 @@ static void settle_listeners(struct recovery *s)
 	}
 }
 
+/* Returns the voter of the state, unless only its registration may have an address. NULL: none. */
+static const struct kmeta_voter *find_known_voter(const struct recovery *s, int32_t id)
+{
+	const struct kmeta_voter *old = voters_find(&s->voters_of_state, id);
+	const struct kmeta_voter *registered = voters_find(&s->controllers, id);
+
+	return old && (!registered || voters_has_address(old)) ? old : registered;
+}
+
 /* The directory id of a given disk wins over that in the log, since the disk may be a new one. */
 static enum kmeta_status add_voter_by_id(struct recovery *s, int32_t id, struct kmeta_finding *why)
 {
-	const struct kmeta_voter *const old = voters_find(&s->voters_of_state, id),
-					*const registered = voters_find(&s->controllers, id),
-					*const known =
-						old && (!registered || voters_has_address(old))
-							? old
-							: registered;
+	const struct kmeta_voter *old = voters_find(&s->voters_of_state, id);
+	const struct kmeta_voter *known = find_known_voter(s, id);
 	const struct kmeta_voter *configured = voters_find(&s->configured, id);
 	const struct disk *disk = recovery_place_of(s, id).disk;
 	const struct kmeta_node *node = id == s->node.id ? &s->node : disk ? &disk->node : NULL;
@@ -431,10 +421,8 @@ static enum kmeta_status settle_kind_of_quorum(struct recovery *s, struct kmeta_
 /* Nodes use the first of controller.listener.names, which the log does not tell: so all are kept. */
 static bool add_endpoints(struct recovery *s, const struct kmeta_voter *voter)
 {
-	const struct kmeta_voter *old = voters_find(&s->voters_of_state, voter->id),
-				 *registered = voters_find(&s->controllers, voter->id);
-	const bool is_of_state = old && (!registered || voters_has_address(old));
-	const struct kmeta_voter *first = is_of_state ? old : registered;
+	const struct kmeta_voter *first = find_known_voter(s, voter->id);
+	const bool is_of_state = first && first == voters_find(&s->voters_of_state, voter->id);
 	const struct voters *more = is_of_state ? &s->more_of_state : &s->more_of_controllers;
 
 	for (size_t n = 0; n < more->count + 2; n++) {
