@@ -6,6 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
 
 #include "browse/control/browser.h"
 #include "core/base/buffer.h"
@@ -277,14 +280,24 @@ static const struct command browse_command = {
 	.run = browse_run,
 };
 
+/* By default, glibc keeps the memory of a freed state for the thread that had loaded it. */
+static void give_back_freed_states(void)
+{
+#ifdef __GLIBC__
+	mallopt(M_MMAP_THRESHOLD, 1 << 20);
+#endif
+}
+
 int main(int argc, char **argv)
 {
 	struct browse_command c = { .browser.common.command = &browse_command,
 		                    .wishes = { .width = DEFAULT_WIDTH,
 		                                .height = DEFAULT_HEIGHT } };
-	const int status = common_main(&c.browser.common, argc, argv);
-	const int ended = terminal_ended();
+	int status, ended;
 
+	give_back_freed_states();
+	status = common_main(&c.browser.common, argc, argv);
+	ended = terminal_ended();
 	free(c.others);
 	kmeta_buffer_release(&c.terms);
 	if (ended) {

@@ -158,7 +158,7 @@ static void print_first_screen(struct browser *b)
 	} while (browser_is_busy(b) && (!b->screen.is_certain || b->model.cursor.aim.reach));
 }
 
-/* A long log is verified beside the keys, of which only those in the findings wait for it. */
+/* A long log is verified and counted beside the keys, of which only those in the findings wait for it. */
 static void press_without_terminal(struct browser *b)
 {
 	do {
@@ -168,6 +168,8 @@ static void press_without_terminal(struct browser *b)
 		browser_tick(b, true);
 		if (waits || !b->model.judge.coming)
 			judge_tick(&b->model, waits);
+		if (!waits)
+			counts_tick(&b->model, false);
 		browser_draw(b);
 	} while (!b->quit && (browser_is_busy(b) || press_next(b)));
 	while (!b->quit && tick_aside(b, true))
