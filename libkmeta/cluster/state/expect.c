@@ -102,7 +102,7 @@ struct topic *image_expect_next(const struct kmeta_image *image, struct expectat
 	return e->found[next % IMAGE_EXPECT];
 }
 
-void expect_partitions(const struct topic *topic)
+__attribute__((always_inline)) static inline void expect_partitions(const struct topic *topic)
 {
 	for (int32_t id = 0; id < 4 * IMAGE_EXPECT && has_place(topic, id); id++)
 		if (topic->near[id]) {
@@ -118,4 +118,17 @@ void expect_topics(const struct topic *const *topics, size_t count)
 	__builtin_prefetch(&topics[3]->near);
 	expect_place(topics[2], 0);
 	expect_partitions(topics[1]);
+}
+
+void expect_slots(const struct table *topics, size_t slot)
+{
+	enum { LEAD = 4 }; /* slots, of which at most half are used */
+	const struct table_slot *at = topics->slots + slot;
+
+	if (topics->capacity - slot <= (size_t)3 * LEAD)
+		return;
+	if (at[3 * LEAD].value)
+		__builtin_prefetch(&((const struct topic *)at[3 * LEAD].value)->near);
+	expect_place(at[2 * LEAD].value, 0);
+	expect_partitions(at[LEAD].value);
 }

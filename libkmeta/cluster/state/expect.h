@@ -47,11 +47,11 @@ struct expectation {
 struct topic *image_expect_next(const struct kmeta_image *image, struct expectation *e,
                                 const struct expected *expected, size_t next, size_t count);
 
-/* Prefetches the first partitions of a topic. */
-void expect_partitions(const struct topic *topic);
-
 /* For a walk over all partitions: prefetches those of the topics after the first of "count". */
 void expect_topics(const struct topic *const *topics, size_t count);
+
+/* The same for a walk over the slots of an image's topics. */
+void expect_slots(const struct table *topics, size_t slot);
 
 /* Call this for each record, with "count" from it on: prefetches what a table has for later topics. */
 __attribute__((always_inline)) static inline void expect_in_table(const struct table *table,

@@ -247,9 +247,6 @@ static bool is_emptied(struct emptied_partitions *e, const struct partition *p, 
 	struct partition_state state;
 	struct kmeta_bytes own;
 
-	/* Most have several replicas in sync, and a leader. */
-	if (p->counts[PARTITION_ISR] > 1 && p->leader >= 0)
-		return false;
 	e->is_doubtful = e->is_doubtful || (p->unknown && may_be_emptied(e, p, broker));
 	if (p->unknown & 1 << PARTITION_ISR || !replica_may_lead(p, broker))
 		return false;
@@ -263,6 +260,18 @@ static bool is_emptied(struct emptied_partitions *e, const struct partition *p, 
 	e->is_candidate = !rests_on(&state, broker);
 	return (!e->is_candidate || (e->wants_candidates && p->leader < 0)) &&
 	       broker_is_emptied(own, fields_bytes(e->present, "logDirs"));
+}
+
+/*
+ * A fast test for most partitions: several replicas are in sync with a leader, or only the ISR is
+ * unknown. It has no branches, since the two kinds follow no pattern.
+ */
+static bool is_ruled_out(const struct partition *p)
+{
+	const unsigned evidence = 1 << PARTITION_ISR | 1 << PARTITION_DIRECTORIES;
+
+	return ((unsigned)(p->counts[PARTITION_ISR] > 1) & (p->leader >= 0)) |
+	       ((p->unknown & evidence) == 1 << PARTITION_ISR);
 }
 
 /* Most restarts keep all directories. One that has failed has left the registration before. */
@@ -285,10 +294,10 @@ const struct partition *emptied_partitions_next(struct emptied_partitions *e)
 		const struct topic *topic = topics->slots[e->topic].value;
 		const struct partition *p;
 
-		if (topic && !e->slot)
-			expect_partitions(topic);
+		if (!e->slot)
+			expect_slots(topics, e->topic);
 		while (topic && (p = topic_next(topic, &e->slot)) != NULL)
-			if (is_emptied(e, p, broker))
+			if (!is_ruled_out(p) && is_emptied(e, p, broker))
 				return p;
 	}
 	return NULL;
