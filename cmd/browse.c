@@ -157,8 +157,7 @@ static void join_terms(struct browse_command *c)
 		put_term(&c->terms, "since", common->since);
 	if (common->until)
 		put_term(&c->terms, "until", common->until);
-	for (const struct option_value *term = common->terms.at;
-	     term && term < common->terms.at + common->terms.count; term++)
+	FOR_EACH_IN (const struct option_value, term, &common->terms)
 		put_term(&c->terms, term->option->name,
 		         term->option->argument ? term->value : NULL);
 	buffer_char(&c->terms, '\0');

@@ -111,7 +111,7 @@ static enum kmeta_status prepare_next(struct asked *a, const char **rest, sqlite
 				     "FROM sqlite_temp_schema t, pragma_table_info(t.name) c "
 				     "WHERE ?1 = '' OR t.name LIKE ?1 ORDER BY t.name, c.cid";
 	const char *line = *rest + strspn(*rest, " \t\r\n;");
-	const struct kmeta_bytes word = { (const uint8_t *)line, strcspn(line, " \t\r\n;") };
+	const struct kmeta_bytes word = bytes_at(line, strcspn(line, " \t\r\n;"));
 	struct kmeta_bytes name;
 
 	if (*line != '.')

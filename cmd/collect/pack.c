@@ -163,7 +163,7 @@ static bool pack_folders(const struct packer *p)
 	struct kmeta_buffer ends = { 0 };
 	bool goes_on = true;
 
-	for (const struct folder *at = f->at; at && at < f->at + f->count; at++)
+	FOR_EACH_IN (const struct folder, at, f)
 		collected_add(&ends, at->name,
 		              &(struct folder_ends){ at->tail, at->end, at->is_checked },
 		              at->error);

@@ -322,7 +322,7 @@ static void note_old_settings(const struct effect_sheet *s)
 			common_note(&s->sheet.i->common,
 			            "a broker may apply a deleted topic's configs to %.*s: see "
 			            "kmeta image --problems",
-			            (int)topics[n].name.size, (const char *)topics[n].name.data);
+			            BYTES_ARGS(topics[n].name));
 }
 
 /* The rows have what a running broker applies. */

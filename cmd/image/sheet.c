@@ -257,8 +257,8 @@ static const struct column *named_column(const struct sheet *s, const struct tab
 		return &kind->columns[c];
 	for (c = 0; c < kind->count; c++)
 		buffer_format(&all, "%s%s", c ? ", " : "", kind->columns[c].name);
-	common_usage(&s->i->common, "unknown column '%.*s': use %.*s", (int)name.size,
-	             (const char *)name.data, (int)all.size, all.at ? all.at : "");
+	common_usage(&s->i->common, "unknown column '%.*s': use %.*s", BYTES_ARGS(name),
+	             (int)all.size, all.at ? all.at : "");
 }
 
 static void choose_named_columns(struct sheet *s, const struct table_kind *kind)

@@ -74,8 +74,8 @@ static void put_restart_paths(struct kmeta_buffer *out, const struct kmeta_resta
 
 	for (size_t n = 0; n < with->count && n < KMETA_RESTART_NAMED; n++) {
 		path.size = 0;
-		buffer_format(&path, "topics/%.*s/%d%c", (int)with->topics[n].size,
-		              (const char *)with->topics[n].data, with->numbers[n], '\0');
+		buffer_format(&path, "topics/%.*s/%d%c", BYTES_ARGS(with->topics[n]),
+		              with->numbers[n], '\0');
 		out->failed |= path.failed;
 		if (path.failed)
 			break;

@@ -219,7 +219,7 @@ static void put_headline_in_color(struct info *i, struct kmeta_bytes text)
 		text = (struct kmeta_bytes){ text.data + name, text.size - name };
 	}
 	text = put_alarm(i, text, "\x1b[1m");
-	SAY(i, "%.*s\x1b[0m", (int)text.size, (const char *)text.data);
+	SAY(i, "%.*s\x1b[0m", BYTES_ARGS(text));
 }
 
 void info_put_headline(struct info *i, const char *more)
@@ -242,7 +242,7 @@ void info_put_sentences(struct info *i, struct kmeta_bytes line)
 {
 	const size_t start = i->common.out.buffer.size;
 
-	SAY(i, "%.*s\n", (int)line.size, (const char *)line.data);
+	SAY(i, "%.*s\n", BYTES_ARGS(line));
 	output_wrap(&i->common.out, start, SENTENCE_INDENT);
 }
 
@@ -276,7 +276,7 @@ static size_t put_first_causes(struct info *i, size_t most)
 			continue;
 		}
 		severity = put_alarm(i, severity, "");
-		SAY(i, "%.*s: ", (int)severity.size, (const char *)severity.data);
+		SAY(i, "%.*s: ", BYTES_ARGS(severity));
 		cause_put(&i->common.out.buffer, cause, i->common.flags);
 		SAY(i, "\n");
 	}

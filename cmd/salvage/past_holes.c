@@ -17,7 +17,7 @@ static void report_replayed(void *context, const struct kmeta_merge_step *step)
 
 static void report_doubtful_line(void *context, struct kmeta_bytes line)
 {
-	report_line(context, "doubtful", "%.*s", (int)line.size, (const char *)line.data);
+	report_line(context, "doubtful", "%.*s", BYTES_ARGS(line));
 }
 
 static enum kmeta_status write_state(struct salvage *s, const struct kmeta_image *image,

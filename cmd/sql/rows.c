@@ -86,9 +86,7 @@ static void row_put_json_value(struct kmeta_buffer *out, sqlite3_stmt *s, int co
 	} else {
 		text = (const char *)sqlite3_value_text(value);
 		if (text)
-			scalar_string(out,
-			              (struct kmeta_bytes){ (const uint8_t *)text,
-			                                    (size_t)sqlite3_value_bytes(value) });
+			scalar_string(out, bytes_at(text, (size_t)sqlite3_value_bytes(value)));
 		else
 			out->failed = true;
 	}

@@ -108,7 +108,7 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 
 int sql_begin_reading(struct sql_cursor *cursor, const char *path)
 {
-	const struct kmeta_bytes name = { (const uint8_t *)path, strlen(path) };
+	const struct kmeta_bytes name = bytes_of(path);
 	struct byte_set *pipes = &cursor->sql->pipes;
 
 	if (!path_is_read_once(path))

@@ -133,7 +133,7 @@ static const struct metric {
 /* Appends the value of a label: UTF-8 with three characters escaped. */
 static void metric_put_label(struct kmeta_buffer *out, const char *text)
 {
-	struct kmeta_bytes left = { (const uint8_t *)text, strlen(text) };
+	struct kmeta_bytes left = bytes_of(text);
 
 	while (left.size) {
 		const struct kmeta_bytes before = left;

@@ -165,8 +165,7 @@ static bool open_for_topic(struct screen *s, enum view_kind kind, const char *te
 	const size_t size = strcspn(text, " ");
 	const char *topic = text + size + strspn(text + size, " ");
 
-	if (!bytes_are((struct kmeta_bytes){ (const uint8_t *)text, size },
-	               session_view_names[kind]))
+	if (!bytes_are(bytes_at(text, size), session_view_names[kind]))
 		return false;
 	way_open_topic(s, kind, topic);
 	if (!*topic)

@@ -173,9 +173,8 @@ static void offer_paths(struct browser *b, struct completion *c, const char *tex
 	if (kind == KMETA_ENTITY_KINDS)
 		return;
 	if (kind == KMETA_TOPIC && slash && state_of(&b->screen)->image &&
-	    kmeta_image_topic_id(
-		    state_of(&b->screen)->image,
-		    (struct kmeta_bytes){ (const uint8_t *)name, (size_t)(slash - name) }, id))
+	    kmeta_image_topic_id(state_of(&b->screen)->image,
+	                         bytes_at(name, (size_t)(slash - name)), id))
 		offer_entities(b, c, KMETA_PARTITION, id, 0);
 	else
 		offer_entities(b, c, kind, NULL, 0);

@@ -139,8 +139,7 @@ static bool take_look(struct session *session, const char *text)
 	struct kept_look *kept = &session->looks[session->looks_count];
 
 	if (kind == KMETA_ENTITY_KINDS || session->looks_count == KMETA_ENTITY_KINDS ||
-	    !take_column_names(table_kind(kind), &kept->look,
-	                       (struct kmeta_bytes){ (const uint8_t *)columns, size }))
+	    !take_column_names(table_kind(kind), &kept->look, bytes_at(columns, size)))
 		return false;
 	kept->kind = kind;
 	session->looks_count++;

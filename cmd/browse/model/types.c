@@ -21,7 +21,7 @@ char *types_spell_out(const char *text, bool is_expression)
 
 	for (bool goes_on = true; goes_on; goes_on = *text++) {
 		const size_t size = strcspn(text, is_expression ? " " : " =,");
-		const struct kmeta_bytes word = { (const uint8_t *)text, size };
+		const struct kmeta_bytes word = bytes_at(text, size);
 		const char *whole = is_type && size && isupper(word.data[size - 1])
 		                            ? type_whole_name(word)
 		                            : NULL;

@@ -84,7 +84,7 @@ static struct kmeta_bytes part(const struct content *content, size_t at, size_t 
 {
 	/* If memory ran out, the bytes of a line may be missing. */
 	if (!content->bytes.at || at + size > content->bytes.size)
-		return (struct kmeta_bytes){ (const uint8_t *)"", 0 };
+		return bytes_of("");
 	return buffer_slice(&content->bytes, at, size);
 }
 

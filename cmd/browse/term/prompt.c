@@ -90,7 +90,7 @@ static void recall_newer(struct prompt *prompt)
 /* Ignores a text with control characters, which nobody can have typed. */
 void prompt_remember(struct prompt *prompt, char lead, const char *text)
 {
-	struct kmeta_bytes left = { (const uint8_t *)text, strlen(text) };
+	struct kmeta_bytes left = bytes_of(text);
 	const char lead_before = prompt->lead;
 
 	prompt->lead = lead;

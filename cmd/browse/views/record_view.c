@@ -198,8 +198,8 @@ static void put_whole_record(struct screen *s, struct content *content, const st
 	}
 	put_record_fields(s, content, 0, record_of(s)->fields.count, 0, 0);
 	while (kmeta_header_next(&headers, &key, &value))
-		content_line(content, 0, "", "header %.*s=%.*s", (int)key.size,
-		             (const char *)key.data, (int)value.size, (const char *)value.data);
+		content_line(content, 0, "", "header %.*s=%.*s", BYTES_ARGS(key),
+		             BYTES_ARGS(value));
 	put_batch_fields(s, content, line->batch);
 }
 
@@ -341,7 +341,7 @@ static void record_move(struct screen *s, enum motion motion, int64_t count)
 static void record_search(struct screen *s, bool backwards)
 {
 	struct outline *o = &record_of(s)->outline;
-	const struct kmeta_bytes batch = { (const uint8_t *)"batch", 5 };
+	const struct kmeta_bytes batch = bytes_of("batch");
 	const size_t folded = o->content.count;
 	const bool opened = !key_set_has(&o->toggled, batch) && key_set_toggle(&o->toggled, batch);
 	bool found;

@@ -38,7 +38,7 @@ void absent_check_fields(const struct common *c, const char *option, const char 
 	     typed_item(&rest, &item);) {
 		char name[NAME_ROOM];
 
-		snprintf(name, sizeof(name), "%.*s", (int)item.size, (const char *)item.data);
+		snprintf(name, sizeof(name), "%.*s", BYTES_ARGS(item));
 		near_begin(&near, name, strlen(name));
 		if (is_field(name, &near))
 			continue;

@@ -104,8 +104,8 @@ static void refuse_dash_range(const struct common *c, const char *text)
 static bool may_have_thousands(const char *value)
 {
 	const char *number = value + strspn(value, ". "), *dots = strstr(number, "..");
-	const struct kmeta_bytes first = { (const uint8_t *)number,
-		                           dots ? (size_t)(dots - number) : strlen(number) };
+	const struct kmeta_bytes first =
+		bytes_at(number, dots ? (size_t)(dots - number) : strlen(number));
 	int64_t ignored;
 
 	return memchr(number, ',', first.size) && typed_number(first, &ignored);

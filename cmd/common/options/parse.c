@@ -119,8 +119,8 @@ static _Noreturn void refuse_item(const struct common *c, const struct command_o
 	char all[1024];
 
 	join_words(option, all, sizeof(all));
-	common_usage(c, "--%s: '%.*s' is not a valid %s: use %s", option->name, (int)item.size,
-	             (const char *)item.data, option->value, all);
+	common_usage(c, "--%s: '%.*s' is not a valid %s: use %s", option->name, BYTES_ARGS(item),
+	             option->value, all);
 }
 
 void option_choose(const struct common *c, const struct command_option *option, const char *value,
@@ -311,7 +311,7 @@ static const struct {
 /* Returns an option as it was typed, without its value. */
 static struct kmeta_bytes typed_name(const char *word)
 {
-	return (struct kmeta_bytes){ (const uint8_t *)word, strcspn(word, "=") };
+	return bytes_at(word, strcspn(word, "="));
 }
 
 static void note_misleading_word(struct common *c, const struct command_option *option,

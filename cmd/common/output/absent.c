@@ -210,8 +210,7 @@ static bool put_other_meaning(struct kmeta_buffer *out, const struct kmeta_image
                               const char *word)
 {
 	const char *dash = strrchr(word, '-');
-	const struct kmeta_bytes topic = { (const uint8_t *)word,
-		                           dash ? (size_t)(dash - word) : 0 };
+	const struct kmeta_bytes topic = bytes_at(word, dash ? (size_t)(dash - word) : 0);
 	uint8_t id[16];
 
 	if (strpbrk(word, ", "))
@@ -280,7 +279,7 @@ static struct deletion find_deletion(const struct common *c, const struct kmeta_
                                      const char *path)
 {
 	const char *name = text_starts_with(path, topics) ? path + strlen(topics) : "";
-	const struct kmeta_bytes topic = { (const uint8_t *)name, strcspn(name, "/") };
+	const struct kmeta_bytes topic = bytes_at(name, strcspn(name, "/"));
 	uint8_t id[16];
 
 	if (!state || !topic.size || c->inputs_count > 1 || c->quiet ||

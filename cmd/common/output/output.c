@@ -138,9 +138,7 @@ static const char *after_temporary(const char *at, const char *end)
 static const char *find_text_file(const struct output *out, const char *at, const char *end)
 {
 	for (size_t n = 0; n < out->texts.size; n += strlen(out->texts.at + n) + 1)
-		if (bytes_begin_with(
-			    (struct kmeta_bytes){ (const uint8_t *)at, (size_t)(end - at) },
-			    bytes_of(out->texts.at + n)))
+		if (bytes_begin_with(bytes_at(at, (size_t)(end - at)), bytes_of(out->texts.at + n)))
 			return out->texts.at + n;
 	return NULL;
 }

@@ -19,8 +19,7 @@ void common_offer_script(const struct common *c, struct plan *p, const char *out
 	if (!out)
 		return;
 	buffer_text(call, " --out=");
-	quote_shell(call, (struct kmeta_bytes){ (const uint8_t *)out,
-	                                        strlen(out) - (out[strlen(out) - 1] == '/') });
+	quote_shell(call, bytes_at(out, strlen(out) - (out[strlen(out) - 1] == '/')));
 	buffer_text(call, "-again");
 }
 

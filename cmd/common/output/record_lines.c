@@ -85,9 +85,8 @@ static void put_heading(struct record_lines *r, const struct columns *columns,
 {
 	char heading[sizeof(r->heading)];
 
-	snprintf(heading, sizeof(heading), "%.*s (%.*s), epoch %.*s", (int)s->date.size,
-	         (const char *)s->date.data, (int)s->zone.size, (const char *)s->zone.data,
-	         (int)s->epoch.size, (const char *)s->epoch.data);
+	snprintf(heading, sizeof(heading), "%.*s (%.*s), epoch %.*s", BYTES_ARGS(s->date),
+	         BYTES_ARGS(s->zone), BYTES_ARGS(s->epoch));
 	if (!strcmp(heading, r->heading))
 		return;
 	memcpy(r->heading, heading, sizeof(heading));
@@ -108,12 +107,10 @@ static size_t shorten_line(struct record_lines *r, size_t width, bool has_colors
 		r->offset_width = (int)s->offset.size;
 	line->size = 0;
 	buffer_format(line, "%s%*.*s %.*s%s ", has_colors ? dim : "", r->offset_width,
-	              (int)s->offset.size, (const char *)s->offset.data, (int)s->clock.size,
-	              (const char *)s->clock.data, has_colors ? plain : "");
+	              BYTES_ARGS(s->offset), BYTES_ARGS(s->clock), has_colors ? plain : "");
 	if (has_type)
-		buffer_format(line, "%.*s%-*.*s%s%s", (int)s->type_color.size,
-		              (const char *)s->type_color.data, s->rest.size ? TYPE_WIDTH : 0,
-		              (int)s->type.size, (const char *)s->type.data,
+		buffer_format(line, "%.*s%-*.*s%s%s", BYTES_ARGS(s->type_color),
+		              s->rest.size ? TYPE_WIDTH : 0, BYTES_ARGS(s->type),
 		              has_colors ? plain : "", s->rest.size ? " " : "");
 	else if (!s->type.size)
 		buffer_add(line, s->type_color.data, s->type_color.size);

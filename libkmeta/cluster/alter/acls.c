@@ -342,7 +342,7 @@ static void put_phases(struct alter *a, const struct acls *acls)
 	for (enum acl_phase phase = 0; chosen && runs && phase < PHASES; phase++) {
 		size_t count = 0;
 
-		for (struct acl *acl = acls->at; acl < acls->at + acls->count; acl++) {
+		FOR_EACH_IN (struct acl, acl, acls) {
 			if (!acl->is_changed || phase_of(acl) != phase)
 				continue;
 			acl->is_changed = is_possible(a, acl);

@@ -122,8 +122,7 @@ static bool list_has(const char *names, struct kmeta_bytes name)
 	char word[100];
 
 	return alter_is_name(name) && name.size < sizeof(word) - 2 &&
-	       snprintf(word, sizeof(word), " %.*s ", (int)name.size, (const char *)name.data) &&
-	       strstr(names, word);
+	       snprintf(word, sizeof(word), " %.*s ", BYTES_ARGS(name)) && strstr(names, word);
 }
 
 const char *alter_synonym(const struct alter_class *class)

@@ -43,12 +43,8 @@ struct edits {
 
 static void add_edit(struct alter *a, struct edits *edits, struct edit edit)
 {
-	if (!ARRAY_RESERVE(edits->at, edits->capacity, edits->count + 1)) {
-		a->failed = true;
-		return;
-	}
 	edit.number = edits->count;
-	edits->at[edits->count++] = edit;
+	a->failed |= !ARRAY_APPEND(edits->at, edits->count, edits->capacity, edit);
 }
 
 static struct kmeta_bytes keep_scratch(struct alter *a)
@@ -340,8 +336,7 @@ static bool name_quota_entity(struct alter *a, const struct kmeta_entity *quota,
 			put_entity_options(a, types[t][1], name);
 			buffer_format(&listing, "%c%s", named ? '+' : ' ', types[t][1]);
 			buffer_format(&printed, is_default ? "%sthe default %s" : "%s%s '%.*s'",
-			              named++ ? ", " : "", types[t][2], (int)name.size,
-			              (const char *)name.data);
+			              named++ ? ", " : "", types[t][2], BYTES_ARGS(name));
 		}
 	edit->entity = keep_scratch(a);
 	if (printed.size)

@@ -128,15 +128,14 @@ static void create_topic(struct alter *a, const struct topic *topic, struct kmet
 		alter_limit(a, path,
 		            "the replication factor will be %zu, not %zu: not enough brokers",
 		            factor, wanted);
-	buffer_format(&a->calls, "\t# + %.*s  (empty)\n", (int)path.size, (const char *)path.data);
+	buffer_format(&a->calls, "\t# + %.*s  (empty)\n", BYTES_ARGS(path));
 	put_topic_change(a, topic, 0, path);
 	alter_join(a, &call, "kafka-topics --create --topic=", topic_name(topic));
 	buffer_format(&call, " --partitions=%zu --replication-factor=%zu", topic->partitions,
 	              factor);
 	put_first_settings(a, topic_name(topic), &call);
 	alter_summarize(a, path, kmeta_buffer_bytes(&call), NULL);
-	a->failed |= call.failed;
-	kmeta_buffer_release(&call);
+	a->failed |= !buffer_close(&call);
 	alter_call(a, ALTER_TOPICS, "--create");
 	alter_word(a, &a->calls, "--topic=", topic_name(topic));
 	buffer_format(&a->calls, " --partitions=%zu --replication-factor=%zu\n\n",
@@ -150,7 +149,7 @@ static void grow_topic(struct alter *a, const struct topic *now, const struct to
 	buffer_format(&a->calls,
 	              "\t# ~ %.*s  partitions %zu -> %zu  (keys will map to different "
 	              "partitions)\n",
-	              (int)path.size, (const char *)path.data, now->partitions, then->partitions);
+	              BYTES_ARGS(path), now->partitions, then->partitions);
 	put_topic_change(a, then, now->partitions, path);
 	alter_call(a, ALTER_TOPICS, "--alter");
 	a->scratch.size = 0;

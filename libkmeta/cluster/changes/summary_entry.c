@@ -211,6 +211,5 @@ void summary_entry_json(struct kmeta_buffer *out, const struct summary_entry *en
 		separator = ",";
 	}
 	buffer_format(out, "},\"changes\":%zu}", entry->changes);
-	out->failed |= text.failed;
-	kmeta_buffer_release(&text);
+	out->failed |= !buffer_close(&text);
 }

@@ -21,7 +21,7 @@ static struct kmeta_bytes keep_inherited(struct inherited *all, struct kmeta_byt
 	const char *copy = text.data ? pool_text(&all->pool, text) : NULL;
 
 	all->failed |= text.data && !copy;
-	return (struct kmeta_bytes){ (const uint8_t *)copy, copy ? text.size : 0 };
+	return bytes_at(copy, copy ? text.size : 0);
 }
 
 static struct kmeta_bytes shown_value(const struct inherited *all, struct kmeta_bytes name,
@@ -246,8 +246,7 @@ bool inherited_broker_rows(struct inherited *all, int32_t broker, struct row_tak
 
 const char *inherited_assumption(const struct inherited *all)
 {
-	for (const struct setting_scope *s = all->scopes.at; s < all->scopes.at + all->scopes.count;
-	     s++) {
+	FOR_EACH_IN (const struct setting_scope, s, &all->scopes) {
 		if (!s->file)
 			return WITHOUT_FILE;
 		if (s->file->text.form == CONFIG_OVERRIDES)

@@ -23,8 +23,7 @@ static void take_open_port(struct problems *p, const struct kmeta_fields *broker
 			buffer_format(&p->server,
 			              memchr(host.data, ':', host.size) ? "[%.*s]:%lld"
 			                                                : "%.*s:%lld",
-			              (int)host.size, (const char *)host.data,
-			              (long long)at[PORT].value.integer);
+			              BYTES_ARGS(host), (long long)at[PORT].value.integer);
 	}
 }
 

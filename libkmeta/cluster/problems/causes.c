@@ -24,8 +24,7 @@ const char *causes_keep(struct kmeta_causes *causes, struct kmeta_bytes text)
 	if (text.size)
 		quote_terminal(&harmless, text);
 	kept = copy_cause_text(causes, kmeta_buffer_bytes(&harmless));
-	causes->failed |= harmless.failed;
-	kmeta_buffer_release(&harmless);
+	causes->failed |= !buffer_close(&harmless);
 	return kept;
 }
 
@@ -56,8 +55,7 @@ static const char *name_cause(struct kmeta_causes *causes, struct blame blame)
 	else if (names[blame.kind].part)
 		buffer_format(&name, "%d%s", blame.id, names[blame.kind].part);
 	kept = causes_keep(causes, kmeta_buffer_bytes(&name));
-	causes->failed |= name.failed;
-	kmeta_buffer_release(&name);
+	causes->failed |= !buffer_close(&name);
 	return kept;
 }
 

@@ -215,8 +215,7 @@ static bool are_all_shut_down(const struct problems *p)
 	enum { FIRST_WITH_SHUTDOWN = 7 };
 	const bool can_tell = p->image->moment.level >= FIRST_WITH_SHUTDOWN;
 
-	for (const struct problem_broker *b = p->brokers.at; b < p->brokers.at + p->brokers.count;
-	     b++)
+	FOR_EACH_IN (const struct problem_broker, b, &p->brokers)
 		if (!b->shutting_down && (can_tell || !b->fenced || !is_down_recently(p, b)))
 			return false;
 	return true;

@@ -176,8 +176,7 @@ void problem_put_alter(struct problems *p, struct stored_setting s)
 	p->key.size = 0;
 	buffer_add(&p->key, s.name.data, s.name.size);
 	if (s.value.data)
-		buffer_format(&p->key, is_list ? "=[%.*s]" : "=%.*s", (int)s.value.size,
-		              (const char *)s.value.data);
+		buffer_format(&p->key, is_list ? "=[%.*s]" : "=%.*s", BYTES_ARGS(s.value));
 	kmeta_shell_word(&p->command, kmeta_buffer_bytes(&p->key));
 }
 

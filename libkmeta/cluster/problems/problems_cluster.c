@@ -151,7 +151,7 @@ static void say_local_voter(void *context, const struct voter_address *voter)
 	            "voter %d advertises %.*s:%u, which other hosts cannot reach, so the next "
 	            "election may fail. Fix advertised.listeners, and restart the voter while "
 	            "the quorum has a leader",
-	            voter->id, (int)voter->host.size, (const char *)voter->host.data, voter->port);
+	            voter->id, BYTES_ARGS(voter->host), voter->port);
 	problem_put_call(p, "kafka-metadata-quorum.sh", " describe --status");
 	problem_end(p, problem_always());
 }
@@ -386,7 +386,7 @@ static void say_level(struct problems *p, struct feature *feature,
 	if (!(by_ghost ? problem_begin_for(p, blame_controller(feature->ghost)) : problem_begin(p)))
 		return;
 	kmeta_entity_path(&p->path, entity, 0);
-	problem_say(p, "%.*s is ", (int)feature->name.size, (const char *)feature->name.data);
+	problem_say(p, "%.*s is ", BYTES_ARGS(feature->name));
 	level_put(&p->message, feature->name, feature->level);
 	feature->listed = 0;
 	switch (p->code) {

@@ -49,8 +49,7 @@ static void find_config(struct problems *p, const struct kmeta_entity *entity)
 static void say_removed(struct problems *p, struct kmeta_bytes name, int last)
 {
 	problem_say(p, "%s was the last release to support %.*s: Kafka %s and later ignore it",
-	            release_series(last), (int)name.size, (const char *)name.data,
-	            release_series(last + 1));
+	            release_series(last), BYTES_ARGS(name), release_series(last + 1));
 }
 
 /* True if unknown settings are no problem: plugins and listeners of brokers have their own. */

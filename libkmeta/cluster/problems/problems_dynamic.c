@@ -26,8 +26,7 @@ static bool take_dynamic(const struct item *item, struct dynamic *d)
 	if (item->unknown || d->stored.name.size >= sizeof(d->name) ||
 	    (d->stored.resource.size && !config_long(d->stored.resource, 0, INT32_MAX, &id)))
 		return false;
-	snprintf(d->name, sizeof(d->name), "%.*s", (int)d->stored.name.size,
-	         (const char *)d->stored.name.data);
+	snprintf(d->name, sizeof(d->name), "%.*s", BYTES_ARGS(d->stored.name));
 	d->broker = (int32_t)id;
 	return true;
 }
@@ -52,8 +51,7 @@ static void each_dynamic(struct problems *p,
 	array_sort(all.at, all.size / sizeof(d), sizeof(d), compare_dynamic);
 	for (size_t i = 0; i < all.size / sizeof(d); i++)
 		judge(p, (const struct dynamic *)(const void *)all.at + i);
-	p->key.failed |= all.failed;
-	kmeta_buffer_release(&all);
+	p->key.failed |= !buffer_close(&all);
 }
 
 /* Each has a cause of its own, since each has its own cure. The id sets it apart from its other problems. */

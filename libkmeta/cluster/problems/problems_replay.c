@@ -28,8 +28,7 @@
 /* Without its file, any default of a broker may have been replaced by a value that keeps all. */
 static bool old_value_deletes(const struct problems *p, const char *name, struct kmeta_bytes old)
 {
-	for (const struct setting_scope *s = p->scopes.at; s < p->scopes.at + p->scopes.count;
-	     s++) {
+	FOR_EACH_IN (const struct setting_scope, s, &p->scopes) {
 		struct setting_value meant;
 
 		if (!kmeta_bytes_compare(setting_in_effect(*s, ANY_TOPIC, name, &meant), old))

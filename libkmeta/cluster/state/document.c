@@ -172,8 +172,7 @@ static void document_entity(struct document *d, const struct kmeta_entity *entit
 	buffer_add(d->out, name.at, name.size);
 	buffer_char(d->out, ':');
 	put_content(d, entity);
-	d->out->failed |= name.failed;
-	kmeta_buffer_release(&name);
+	d->out->failed |= !buffer_close(&name);
 }
 
 static void document_head(struct document *d, const struct kmeta_image *image)

@@ -473,7 +473,7 @@ struct item *image_node(const struct kmeta_image *image, enum kmeta_entity_kind 
 {
 	const uint64_t key = key_of_number(id);
 
-	return image_item(image, kind, (struct kmeta_bytes){ (const uint8_t *)&key, sizeof(key) });
+	return image_item(image, kind, bytes_at(&key, sizeof(key)));
 }
 
 struct item *image_named_item(const struct kmeta_image *image, enum kmeta_entity_kind kind,

@@ -218,7 +218,7 @@ static bool see_deletion(struct look_back *k)
 static bool see_fencing(struct look_back *k, const char *field, int64_t fenced)
 {
 	const int64_t id = fields_integer(&k->fields, field, -1);
-	const struct kmeta_bytes key = { (const uint8_t *)&id, sizeof(id) };
+	const struct kmeta_bytes key = bytes_at(&id, sizeof(id));
 	struct item *item = image_item(k->seen, KMETA_BROKER, key);
 
 	if (fenced < 0 && item)

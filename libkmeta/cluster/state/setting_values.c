@@ -40,9 +40,8 @@ static bool take_java_double(struct kmeta_bytes text, double *number)
 		*number = *at == '.' ? *number : *number * 10 + sign * (*at - '0');
 	}
 	if (at < end &&
-	    (tolower((uint8_t)*at) != 'e' ||
-	     !config_long((struct kmeta_bytes){ (const uint8_t *)at + 1, (size_t)(end - at - 1) },
-	                  INT32_MIN, INT32_MAX, &exponent)))
+	    (tolower((uint8_t)*at) != 'e' || !config_long(bytes_at(at + 1, (size_t)(end - at - 1)),
+	                                                  INT32_MIN, INT32_MAX, &exponent)))
 		return false;
 	exponent = exponent > EXPONENT_MOST    ? EXPONENT_MOST
 	           : exponent < -EXPONENT_MOST ? -EXPONENT_MOST
@@ -179,6 +178,6 @@ bool config_is_ignored(int release, struct kmeta_bytes name, struct kmeta_bytes 
 	value = chars_trim(value);
 	if (value.size >= sizeof(text))
 		return false;
-	snprintf(text, sizeof(text), "%.*s", (int)value.size, (const char *)value.data);
+	snprintf(text, sizeof(text), "%.*s", BYTES_ARGS(value));
 	return !strstr(text, "${") && config_refuses_value(s, bytes_of(text), fault);
 }

@@ -201,8 +201,7 @@ static void encode_departure(struct kmeta_buffer *out, const struct departure_br
 	buffer_varint(out, b->leaves ? TAG_FENCED : TAG_DIRECTORIES);
 	buffer_varint(out, value.size);
 	buffer_add(out, value.at, value.size);
-	out->failed |= value.failed;
-	kmeta_buffer_release(&value);
+	out->failed |= !buffer_close(&value);
 }
 
 static enum kmeta_status predict_broker(struct prediction *p, const struct departure_broker *b)

@@ -43,6 +43,12 @@ static inline bool array_reserve(void *array, size_t *capacity, size_t wanted, s
 #define ARRAY_APPEND(at, count, capacity, ...) \
 	(ARRAY_RESERVE(at, capacity, (count) + 1) && ((at)[(count)++] = (__VA_ARGS__), true))
 
+/* Runs through a struct with the members "at" and "count". "at" may be NULL if "count" is 0. */
+/* NOLINTBEGIN(bugprone-macro-parentheses): it declares the name */
+#define FOR_EACH_IN(type, name, list) \
+	for (type *name = (list)->at; name && name < (list)->at + (list)->count; name++)
+/* NOLINTEND(bugprone-macro-parentheses) */
+
 /* Like qsort(), but "at" may be NULL if "count" is 0. */
 void array_sort(void *at, size_t count, size_t size, int (*order)(const void *, const void *));
 
@@ -54,6 +60,14 @@ void numbers_sort(void *at, size_t count);
 
 /* True if a sorted array has the number. */
 bool numbers_have(const void *at, size_t count, int32_t number);
+
+/* The two arguments that printf() takes for "%.*s". */
+#define BYTES_ARGS(bytes) (int)(bytes).size, (const char *)(bytes).data
+
+static inline struct kmeta_bytes bytes_at(const void *data, size_t size)
+{
+	return (struct kmeta_bytes){ data, size };
+}
 
 /* Returns the bytes of a text, which it borrows. */
 static inline struct kmeta_bytes bytes_of(const char *text)

@@ -128,7 +128,7 @@ static const char *kind_of_text(struct kmeta_bytes start)
 	};
 	char first[256];
 
-	snprintf(first, sizeof(first), "%.*s", (int)start.size, (const char *)start.data);
+	snprintf(first, sizeof(first), "%.*s", BYTES_ARGS(start));
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
 		if (!fnmatch(kinds[i].pattern, first, 0))
 			return kinds[i].what;

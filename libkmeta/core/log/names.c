@@ -21,7 +21,7 @@ const char *const metadata_names[METADATA_NAMES] = { METADATA_DIRECTORY, OLD_MET
  */
 static bool take_digits(const char **name, int digits, int64_t largest, int64_t *value)
 {
-	const struct kmeta_bytes text = { (const uint8_t *)*name, (size_t)digits };
+	const struct kmeta_bytes text = bytes_at(*name, (size_t)digits);
 
 	if (strnlen(*name, text.size) < text.size || !typed_digits(text, largest, value))
 		return false;
@@ -169,7 +169,7 @@ bool logdir_partition_name(const char *name, struct partition_name *parts)
 	if (start < 2 || !isdigit((unsigned char)name[start + (name[start] == '+')]))
 		return false;
 	number = strtoll(name + start, &end, 10);
-	parts->topic = (struct kmeta_bytes){ (const uint8_t *)name, start - 1 };
+	parts->topic = bytes_at(name, start - 1);
 	parts->partition = (int32_t)number;
 	return end == name + size && number <= INT32_MAX;
 }

@@ -103,7 +103,7 @@ static enum kmeta_status take_unless_partition(struct searcher *s, const char *p
 static enum kmeta_status mark_seen(struct searcher *s, const struct stat *st)
 {
 	const struct directory_key key = { (uint64_t)st->st_dev, (uint64_t)st->st_ino };
-	const struct kmeta_bytes bytes = { (const uint8_t *)&key, sizeof(key) };
+	const struct kmeta_bytes bytes = bytes_at(&key, sizeof(key));
 
 	if (byte_set_has(&s->seen, bytes))
 		return KMETA_END;

@@ -15,7 +15,7 @@ static enum kmeta_status refuse_address(struct kmeta_finding *why, const char *t
 {
 	char shown[80];
 
-	packet_text(shown, sizeof(shown), (struct kmeta_bytes){ (const uint8_t *)text, size });
+	packet_text(shown, sizeof(shown), bytes_at(text, size));
 	return finding_set(why, KMETA_BAD_ARGUMENT,
 	                   "invalid controller address '%s': expected HOST:PORT", shown);
 }
@@ -45,7 +45,7 @@ static struct endpoint *add_endpoint(struct endpoints *e, const char *host, size
 
 static bool parse_port(const char *at, const char *end, uint16_t *port)
 {
-	const struct kmeta_bytes digits = { (const uint8_t *)at, (size_t)(end - at) };
+	const struct kmeta_bytes digits = bytes_at(at, (size_t)(end - at));
 	int64_t number;
 
 	if (digits.size > 5 || !typed_digits(digits, UINT16_MAX, &number))
@@ -219,7 +219,7 @@ struct endpoints_tally endpoints_tally(const struct endpoints *e)
 	struct endpoints_tally by_id = { 0 }, given = { 0 };
 	size_t denying = 0;
 
-	for (const struct endpoint *at = e->at; at < e->at + e->count; at++) {
+	FOR_EACH_IN (const struct endpoint, at, e) {
 		const bool stands_for_id = endpoint_of_node(e, at->node) == at;
 
 		by_id.count += stands_for_id;
@@ -237,7 +237,7 @@ const struct endpoint *endpoints_witness(const struct endpoints *e)
 	const struct endpoints_tally tally = endpoints_tally(e);
 	const struct endpoint *witness = NULL, *leader;
 
-	for (const struct endpoint *at = e->at; at < e->at + e->count; at++) {
+	FOR_EACH_IN (const struct endpoint, at, e) {
 		/* Where the servers' own addresses work, a silent majority is down. */
 		if (at->answers && !at->denies && at->node >= 0 &&
 		    tally.answering * 2 <= tally.count)

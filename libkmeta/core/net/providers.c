@@ -124,8 +124,7 @@ static enum kmeta_status provide_property(struct kmeta_buffer *out, const struct
 
 	if (status != KMETA_OK)
 		return status;
-	if (property_find((struct kmeta_bytes){ (const uint8_t *)text, size }, PROPERTY_UTF8,
-	                  bytes_of(r->key), &raw))
+	if (property_find(bytes_at(text, size), PROPERTY_UTF8, bytes_of(r->key), &raw))
 		value = decoded_copy(raw, PROPERTY_UTF8);
 	else
 		status = finding_set(why, KMETA_BAD_ARGUMENT, "%s has no property %s", r->path,

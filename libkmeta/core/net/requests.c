@@ -75,8 +75,7 @@ static void put_cluster_tag(struct kmeta_buffer *out, const char *cluster_id)
 	buffer_varint(out, 0);
 	buffer_varint(out, (uint32_t)value.size);
 	kmeta_buffer_add(out, value.at, value.size);
-	out->failed |= value.failed;
-	kmeta_buffer_release(&value);
+	out->failed |= !buffer_close(&value);
 }
 
 void request_put_fetch(struct kmeta_buffer *out, int16_t version, const struct fetch_request *f)

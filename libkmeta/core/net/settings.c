@@ -345,7 +345,7 @@ enum kmeta_status settings_read(struct client_settings *settings, const char *te
 {
 	/* Editors of Windows begin with this mark, which would hide the first property. */
 	const size_t mark = size >= 3 && !memcmp(text, "\xef\xbb\xbf", 3) ? 3 : 0;
-	const struct kmeta_bytes all = { (const uint8_t *)text + mark, size - mark };
+	const struct kmeta_bytes all = bytes_at(text + mark, size - mark);
 	enum kmeta_status status = check_properties_text(all, file, why);
 
 	*settings = (struct client_settings){ 0 };

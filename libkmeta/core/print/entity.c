@@ -342,8 +342,7 @@ void entity_quota_name(struct kmeta_buffer *out, const struct kmeta_fields *fiel
 
 	put_quota_entity(&path, fields, kmeta_fields_find(fields, "entity"));
 	scalar_string(out, kmeta_buffer_bytes(&path));
-	out->failed |= path.failed;
-	kmeta_buffer_release(&path);
+	out->failed |= !buffer_close(&path);
 }
 
 /* Prints the word for a number that has one. */

@@ -179,8 +179,7 @@ void names_put_absolute(struct kmeta_buffer *out, const char *path)
 	while (whole.size > 1 && whole.at[whole.size - 1] == '/')
 		whole.size--;
 	kmeta_shell_word(out, kmeta_buffer_bytes(&whole));
-	out->failed |= whole.failed;
-	kmeta_buffer_release(&whole);
+	out->failed |= !buffer_close(&whole);
 	free(here);
 }
 

@@ -12,9 +12,8 @@ bool kmeta_fields_topic(const struct kmeta_fields *fields, const struct kmeta_to
 
 	subject_topic(fields, topics, &text);
 	if (!text.data && id)
-		text = (struct kmeta_bytes){ (const uint8_t *)printed,
-			                     (size_t)(uuid_print(printed, id->value.bytes.data) -
-			                              printed) };
+		text = bytes_at(printed,
+		                (size_t)(uuid_print(printed, id->value.bytes.data) - printed));
 	if (text.data)
 		scalar_utf8(out, text);
 	return text.data != NULL;

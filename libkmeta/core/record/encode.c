@@ -143,8 +143,7 @@ static void put_tag(struct encoder *e, const struct kmeta_schema_field *field,
 	buffer_varint(e->out, field->tag);
 	buffer_varint(e->out, (uint32_t)content.size);
 	buffer_add(e->out, content.at, content.size);
-	e->out->failed |= content.failed;
-	kmeta_buffer_release(&content);
+	e->out->failed |= !buffer_close(&content);
 }
 
 static const struct kmeta_field *tagged_value(const struct encoder *e,

@@ -475,8 +475,7 @@ enum kmeta_status kmeta_record_from_json(struct kmeta_buffer *key, struct kmeta_
 {
 	struct json_record r = { .release = schema_releases_count - 1 };
 	json_t *object = NULL;
-	enum kmeta_status status = json_record_parse(
-		&object, (struct kmeta_bytes){ (const uint8_t *)json, size }, why);
+	enum kmeta_status status = json_record_parse(&object, bytes_at(json, size), why);
 
 	if (status == KMETA_OK)
 		status = json_record_encode(&r, object, why);

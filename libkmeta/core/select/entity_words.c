@@ -30,7 +30,7 @@ static bool is_name_matched(const char *glob, struct kmeta_bytes name)
 		return true;
 	if (!name.size || name.size >= sizeof(text))
 		return false;
-	snprintf(text, sizeof(text), "%.*s", (int)name.size, (const char *)name.data);
+	snprintf(text, sizeof(text), "%.*s", BYTES_ARGS(name));
 	return fnmatch(glob, text, 0) == 0;
 }
 

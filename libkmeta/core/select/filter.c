@@ -80,7 +80,7 @@ static enum kmeta_status add_range(struct ranges *ranges, int64_t first, int64_t
 
 bool filter_decimal(const char *text, size_t size, int64_t *number)
 {
-	struct kmeta_bytes digits = { (const uint8_t *)text, size };
+	struct kmeta_bytes digits = bytes_at(text, size);
 	const bool negative = bytes_skip(&digits, "-");
 
 	if (!typed_digits(digits, INT64_MAX, number))

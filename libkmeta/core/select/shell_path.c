@@ -16,7 +16,7 @@ static struct kmeta_bytes next_path_part(const char **rest)
 	const char *part = *rest + strspn(*rest, "/");
 
 	*rest = part + strcspn(part, "/");
-	return (struct kmeta_bytes){ (const uint8_t *)part, (size_t)(*rest - part) };
+	return bytes_at(part, (size_t)(*rest - part));
 }
 
 /* finalized_NAME */

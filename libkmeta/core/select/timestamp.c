@@ -105,8 +105,7 @@ static bool take_char(struct reader *r, char c)
 /* Takes a word in any letter case, and blanks before it. */
 static bool take_phrase(struct reader *r, const char *word)
 {
-	const struct kmeta_bytes rest = typed_trim(
-		(struct kmeta_bytes){ (const uint8_t *)r->at, (size_t)(r->end - r->at) });
+	const struct kmeta_bytes rest = typed_trim(bytes_at(r->at, (size_t)(r->end - r->at)));
 	const size_t size = strlen(word);
 
 	if (rest.size < size || strncasecmp((const char *)rest.data, word, size) != 0)
@@ -118,8 +117,7 @@ static bool take_phrase(struct reader *r, const char *word)
 /* Leaves out blanks, and the brackets or quotes that logs put around a time. */
 static struct reader reader_of_time(const char *text, size_t size)
 {
-	const struct kmeta_bytes trimmed =
-		typed_trim((struct kmeta_bytes){ (const uint8_t *)text, size });
+	const struct kmeta_bytes trimmed = typed_trim(bytes_at(text, size));
 	struct reader r = { (const char *)trimmed.data, (const char *)trimmed.data + trimmed.size };
 
 	r.at += r.at < r.end && strchr("[\"'`", *r.at);
@@ -130,7 +128,7 @@ static struct reader reader_of_time(const char *text, size_t size)
 /* Parses exactly "digits" decimal digits. */
 static bool number(struct reader *r, int digits, int *value)
 {
-	const struct kmeta_bytes text = { (const uint8_t *)r->at, (size_t)digits };
+	const struct kmeta_bytes text = bytes_at(r->at, (size_t)digits);
 	int64_t n;
 
 	if (r->end - r->at < digits || !typed_digits(text, INT32_MAX, &n))

@@ -79,10 +79,7 @@ static bool encode_in_release(const struct text_batch *b, size_t release, struct
 
 		memcpy(&kept, b->pieces.at + at, sizeof(kept));
 		status = text_item_parse(
-			&item,
-			(struct kmeta_bytes){ (const uint8_t *)b->pieces.at + at + sizeof(kept),
-		                              kept.size },
-			&ignored);
+			&item, bytes_at(b->pieces.at + at + sizeof(kept), kept.size), &ignored);
 		if (status == KMETA_OK)
 			status = json_record_encode(&record, item.record, &ignored);
 		write_encoded(&w, &record, kept.time);

@@ -178,7 +178,7 @@ enum kmeta_status pieces_next(struct pieces *p, struct kmeta_bytes *piece,
 	}
 	if (!size)
 		return KMETA_END;
-	*piece = (struct kmeta_bytes){ (const uint8_t *)p->text.at + p->at, size };
+	*piece = bytes_at(p->text.at + p->at, size);
 	p->at += size;
 	return KMETA_OK;
 }

@@ -195,8 +195,7 @@ static void check_recorded_voter(struct config_check *c, const struct kmeta_info
 	if (config_has_moved(c->config, voter))
 		CONTRADICT(c, KMETA_ODD_SETTINGS,
 		           "the controller listener is configured as %.*s, but the log has %s",
-		           (int)c->config->controller.size,
-		           (const char *)c->config->controller.data, voter->endpoints);
+		           BYTES_ARGS(c->config->controller), voter->endpoints);
 }
 
 static void check_configured_voters(struct config_check *c, const struct configs *configs)
@@ -257,7 +256,7 @@ static void judge_contradictions(const struct config_judge *judge, const struct 
 		                     .cut_offset = -1,
 		                     .missing_offset = -1 };
 
-	for (const struct kmeta_finding *f = all->at; f && f < all->at + all->count; f++) {
+	FOR_EACH_IN (const struct kmeta_finding, f, all) {
 		judge->report(judge->context, f);
 		if (!start.obstacle && kmeta_code_severity(f->code) == KMETA_ERROR)
 			start.obstacle = f;

@@ -121,8 +121,7 @@ static void check_config(struct meaning_check *m)
 	const char *near = setting_near(setting);
 
 	if (near)
-		odd(m, "unknown config %.*s; did you mean %s?", (int)setting.size,
-		    (const char *)setting.data, near);
+		odd(m, "unknown config %.*s; did you mean %s?", BYTES_ARGS(setting), near);
 	if (!kind_known_value(KMETA_CONFIG, "resourceType", type) || type == RESOURCE_BROKER_LOGGER)
 		odd(m, "invalid config resourceType %lld", (long long)type);
 	/* Checkpoints may have settings of deleted topics: see left_behind.h. */
@@ -221,8 +220,7 @@ static void check_quota_entity(struct meaning_check *m)
 
 		if (bytes_are(kind, "ip") && !(name->flags & KMETA_VALUE_NULL) &&
 		    !is_ip_address(name->value.bytes))
-			odd(m, "%.*s is not a valid address", (int)name->value.bytes.size,
-			    (const char *)name->value.bytes.data);
+			odd(m, "%.*s is not a valid address", BYTES_ARGS(name->value.bytes));
 	}
 }
 

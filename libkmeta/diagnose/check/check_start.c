@@ -116,8 +116,7 @@ static bool names_release(const struct check_directory *d)
 
 static void take_stops(struct check_directory *d, const struct findings *findings)
 {
-	for (const struct kmeta_finding *f = findings->at; f && f < findings->at + findings->count;
-	     f++) {
+	FOR_EACH_IN (const struct kmeta_finding, f, findings) {
 		if (!unknown_is_code(f->code) || names_release(d))
 			start_stops_add(&d->stops, stopped_by(d, f), f);
 		if (finding_is_fatal(f->code) || f->code == KMETA_UNREADABLE)

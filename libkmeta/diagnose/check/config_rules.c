@@ -65,10 +65,7 @@ struct items {
 	bool is_set;
 };
 
-/* NOLINTBEGIN(bugprone-macro-parentheses): it declares the name */
-#define FOR_EACH_ITEM(one, list) \
-	for (const struct item *one = (list)->at; (one) < (list)->at + (list)->count; (one)++)
-/* NOLINTEND(bugprone-macro-parentheses) */
+#define FOR_EACH_ITEM(one, list) FOR_EACH_IN (const struct item, one, list)
 
 enum { AS_BROKER = 1, AS_CONTROLLER = 2, AS_BOTH = 4, AS_ZOOKEEPER = 8, PORT_HIGHEST = 65535 };
 

@@ -8,7 +8,7 @@
 
 void config_faults_add(struct config_faults *faults, const struct config_fault *fault)
 {
-	for (struct config_fault *f = faults->at; f < faults->at + faults->count; f++)
+	FOR_EACH_IN (struct config_fault, f, faults)
 		if (!strcmp(f->setting, fault->setting) && !strcmp(f->clause, fault->clause)) {
 			f->refusing |= fault->refusing;
 			return;
@@ -19,7 +19,7 @@ void config_faults_add(struct config_faults *faults, const struct config_fault *
 
 bool config_faults_have(const struct config_faults *faults, const char *setting, int release)
 {
-	for (const struct config_fault *f = faults->at; f < faults->at + faults->count; f++)
+	FOR_EACH_IN (const struct config_fault, f, faults)
 		if (f->refusing & RELEASE_ONLY(release) && !strcmp(f->setting, setting))
 			return true;
 	return false;
@@ -70,7 +70,5 @@ const char *config_meant(const char *name)
 	}
 	if (!near.count || near.kept->distance > 1 + (size >= LONG_NAME))
 		return NULL;
-	return setting_find(RESOURCE_BROKER, (struct kmeta_bytes){ (const uint8_t *)near.kept->text,
-	                                                           near.kept->size })
-	        ->name;
+	return setting_find(RESOURCE_BROKER, bytes_at(near.kept->text, near.kept->size))->name;
 }

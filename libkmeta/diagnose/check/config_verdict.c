@@ -126,7 +126,7 @@ static void say_unchecked_values(struct config_speaker *s)
 	const struct config_text *text = &s->config->text;
 	size_t count = 0;
 
-	for (const struct config_entry *e = text->at; e && e < text->at + text->count; e++) {
+	FOR_EACH_IN (const struct config_entry, e, text) {
 		if (!config_is_unchecked(e) || ++count > NAMES_SAID)
 			continue;
 		if (count == 1)
@@ -180,13 +180,13 @@ release_set config_verdict(const struct config *config, release_set possible, bo
 
 	config_find_faults(&config->text, &faults);
 	find_misspelt_names(&s);
-	for (const struct config_fault *f = faults.at; f < faults.at + faults.count; f++) {
+	FOR_EACH_IN (const struct config_fault, f, &faults) {
 		taking &= ~f->refusing;
 		refusing_surely |= is_sure_fault(&s, f) ? f->refusing : 0;
 	}
 	/* No rule is known for releases before those of production. */
 	possible &= possible & CONFIG_RELEASES ? CONFIG_RELEASES : possible;
-	for (const struct config_fault *f = faults.at; f < faults.at + faults.count; f++)
+	FOR_EACH_IN (const struct config_fault, f, &faults)
 		if (f->refusing & possible)
 			say_config_fault(&s, f, possible, !(possible & ~refusing_surely));
 	say_misspelt_names(&s);

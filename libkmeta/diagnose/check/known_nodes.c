@@ -27,14 +27,14 @@ bool known_nodes_has(const struct known_nodes *k, int32_t id, const uint8_t *dir
 {
 	const struct known key = known_of(id, directory);
 
-	return byte_set_has(&k->keys, (struct kmeta_bytes){ (const uint8_t *)&key, sizeof(key) });
+	return byte_set_has(&k->keys, bytes_at(&key, sizeof(key)));
 }
 
 bool known_nodes_add(struct known_nodes *k, int32_t id, const uint8_t *directory)
 {
 	const struct known key = known_of(id, directory);
 
-	byte_set_add(&k->keys, (struct kmeta_bytes){ (const uint8_t *)&key, sizeof(key) });
+	byte_set_add(&k->keys, bytes_at(&key, sizeof(key)));
 	return !k->keys.failed;
 }
 

@@ -143,7 +143,7 @@ static const char *directories_are_own(struct start_rules *s, const struct repla
 static const char *protocols_are_known(struct start_rules *s, const struct replay *r)
 {
 	(void)s;
-	for (const struct kmeta_field *f = r->fields->at; f < r->fields->at + r->fields->count; f++)
+	FOR_EACH_IN (const struct kmeta_field, f, r->fields)
 		if (!strcmp(f->schema->name, "securityProtocol") &&
 		    (f->value.integer < 0 || f->value.integer > LAST_PROTOCOL))
 			return "a listener has an unknown security protocol";
@@ -165,8 +165,7 @@ static const char *listeners_have_names(struct start_rules *s, const struct repl
 static const char *principals_have_types(struct start_rules *s, const struct replay *r)
 {
 	(void)s;
-	for (const struct kmeta_field *f = r->fields->at; f < r->fields->at + r->fields->count;
-	     f++) {
+	FOR_EACH_IN (const struct kmeta_field, f, r->fields) {
 		const bool is_array =
 			f->schema->flags & KMETA_FIELD_ARRAY && !(f->flags & KMETA_VALUE_ELEMENT);
 
@@ -180,8 +179,7 @@ static const char *principals_have_types(struct start_rules *s, const struct rep
 
 static struct kmeta_bytes acl_without_id(const void *value, size_t size)
 {
-	return (struct kmeta_bytes){ (const uint8_t *)value + IMAGE_FRAME + IMAGE_ID,
-		                     size - IMAGE_FRAME - IMAGE_ID };
+	return bytes_at(value + IMAGE_FRAME + IMAGE_ID, size - IMAGE_FRAME - IMAGE_ID);
 }
 
 /* The controller has one entry for all equal ACLs, which the first removal takes away. */

@@ -78,7 +78,7 @@ bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
 	if (strstr(known->name, ".throttled.replicas") && !is_replica_list(value))
 		return REFUSE(fault, "is %s: use PARTITION:BROKER,... or *",
 		              config_shown(value).at);
-	snprintf(text, sizeof(text), "%.*s", (int)value.size, (const char *)value.data);
+	snprintf(text, sizeof(text), "%.*s", BYTES_ARGS(value));
 	return config_refuses_value(&type, bytes_of(text), fault);
 }
 
@@ -99,9 +99,9 @@ static void judge_topic_setting(struct check_directory *d, const struct kmeta_fi
 		&why, KMETA_REFUSED_SETTING,
 		"topic %.*s has %.*s=%.*s, which will crash a Kafka %s%s%s broker; the nearest safe value is "
 		"%.15g",
-		(int)(topic.size < 80 ? topic.size : 80), (const char *)topic.data, (int)name.size,
-		(const char *)name.data, (int)value.size, (const char *)value.data,
-		release_series(range.first), range.first != range.last ? " to " : "",
+		(int)(topic.size < 80 ? topic.size : 80), (const char *)topic.data,
+		BYTES_ARGS(name), BYTES_ARGS(value), release_series(range.first),
+		range.first != range.last ? " to " : "",
 		range.first != range.last ? release_series(range.last) : "", nearest);
 	why.file = d->dir.path;
 	findings_keep(&d->findings, &why);

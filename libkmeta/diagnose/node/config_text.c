@@ -119,7 +119,7 @@ static bool add_config_entry(struct config_text *text, struct config_entry entry
 {
 	if (!ARRAY_RESERVE(text->at, text->capacity, text->count + 1))
 		return false;
-	entry.value = chars_trim((struct kmeta_bytes){ (const uint8_t *)value, size });
+	entry.value = chars_trim(bytes_at(value, size));
 	value[(const char *)entry.value.data - value + (ptrdiff_t)entry.value.size] = '\0';
 	entry.is_template = is_template(value);
 	text->at[text->count++] = entry;

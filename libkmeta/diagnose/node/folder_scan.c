@@ -23,7 +23,7 @@ enum folder_file folder_file_of(const char *name, int64_t *offset)
 		      { ".snapshot", FOLDER_FILE_PRODUCERS },
 		      { ".timeindex", FOLDER_FILE_COMPANION },
 		      { ".txnindex", FOLDER_FILE_COMPANION } };
-	const struct kmeta_bytes number = { (const uint8_t *)name, strcspn(name, ".") };
+	const struct kmeta_bytes number = bytes_at(name, strcspn(name, "."));
 	const char *suffix = strrchr(name, '.');
 
 	if (number.size == DIGITS && !strcmp(name + DIGITS, ".log.swap") &&

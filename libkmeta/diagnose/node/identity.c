@@ -29,7 +29,7 @@ static struct kmeta_bytes last_name(const char *path)
 		end--;
 	for (begin = end; begin && path[begin - 1] != '/';)
 		begin--;
-	return (struct kmeta_bytes){ (const uint8_t *)path + begin, end - begin };
+	return bytes_at(path + begin, end - begin);
 }
 
 bool identity_is_metadata(const char *path)

@@ -76,8 +76,7 @@ static void take_output_line(struct line_reader r, struct kmeta_bytes line, int 
 
 static void take_json_text(struct line_reader r, const json_t *string, int depth)
 {
-	struct kmeta_bytes lines = { (const uint8_t *)json_string_value(string),
-		                     json_string_length(string) };
+	struct kmeta_bytes lines = bytes_at(json_string_value(string), json_string_length(string));
 
 	for (struct kmeta_bytes line; side_text_line(&lines, &line);)
 		if (r.has_level)
@@ -234,8 +233,7 @@ static void take_whole_line(struct server_outputs *all, struct kmeta_bytes line)
 		messages_add(all, r.o, line);
 	else
 		take_output_line(r, line, 0);
-	all->failed |= plain.failed;
-	kmeta_buffer_release(&plain);
+	all->failed |= !buffer_close(&plain);
 }
 
 /* ---- all of it ---- */
@@ -324,7 +322,7 @@ static void take_utf16(struct server_outputs *all, struct line_maker *m, struct 
 			size += utf8_put(piece + size,
 			                 unit >= 0xd800 && unit < 0xe000 ? '?' : unit);
 		}
-		take_utf8(all, m, (struct kmeta_bytes){ (const uint8_t *)piece, size });
+		take_utf8(all, m, bytes_at(piece, size));
 	}
 }
 

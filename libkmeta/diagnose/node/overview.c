@@ -236,9 +236,8 @@ static void put_endpoints(struct kmeta_info_voter *voter, const struct kmeta_fie
 		const struct kmeta_bytes host = fields->at[at + 2].value.bytes;
 		const int n =
 			snprintf(voter->endpoints + size, sizeof(voter->endpoints) - size,
-		                 "%s%.*s://%.*s:%lld", size ? " " : "", (int)name.size,
-		                 (const char *)name.data, (int)host.size, (const char *)host.data,
-		                 (long long)fields->at[at + 3].value.integer);
+		                 "%s%.*s://%.*s:%lld", size ? " " : "", BYTES_ARGS(name),
+		                 BYTES_ARGS(host), (long long)fields->at[at + 3].value.integer);
 
 		size += n > 0 && (size_t)n < sizeof(voter->endpoints) - size ? (size_t)n : 0;
 	}

@@ -18,8 +18,7 @@ bool replica_describe(const struct replica *replica, struct kmeta_buffer *text,
 		*uuid_print(id, folder ? folder->topic_id : replica->topic_id) = '\0';
 	text->size = 0;
 	replica_put_name(text, replica);
-	buffer_format(text, "%c%.*s%c%s%c", 0, (int)replica->topic.size,
-	              (const char *)replica->topic.data, 0, id, 0);
+	buffer_format(text, "%c%.*s%c%s%c", 0, BYTES_ARGS(replica->topic), 0, id, 0);
 	replica_put_verdict(text, replica);
 	buffer_char(text, '\0');
 	if (text->failed)

@@ -460,8 +460,7 @@ static int by_parent(const void *a, const void *b)
 	const struct scanned_folder *x = *(struct scanned_folder *const *)a,
 				    *y = *(struct scanned_folder *const *)b;
 
-	return kmeta_bytes_compare((struct kmeta_bytes){ (const uint8_t *)x->path, x->name_at },
-	                           (struct kmeta_bytes){ (const uint8_t *)y->path, y->name_at });
+	return kmeta_bytes_compare(bytes_at(x->path, x->name_at), bytes_at(y->path, y->name_at));
 }
 
 /* Settles the folders from "*next" on that are in one directory. */

@@ -102,8 +102,7 @@ static bool is_only_torn(const struct disk *disk, const struct standing *s)
 	const struct logdir_files *segments = &disk->files.segments;
 	size_t torn = 0;
 
-	for (const struct kmeta_finding *f = s->faults.at; f && f < s->faults.at + s->faults.count;
-	     f++) {
+	FOR_EACH_IN (const struct kmeta_finding, f, &s->faults) {
 		if (f->code == KMETA_TRUNCATED && segments->count &&
 		    !strcmp(f->file, segments->at[segments->count - 1].path))
 			torn++;
@@ -124,8 +123,7 @@ static void judge_old_snapshots(const struct disk *disk, struct standing *s)
 	if (!all->count || !s->totals.judged)
 		return;
 	s->valid_snapshot = all->at[all->count - 1].offset;
-	for (const struct kmeta_finding *f = s->faults.at; f && f < s->faults.at + s->faults.count;
-	     f++) {
+	FOR_EACH_IN (const struct kmeta_finding, f, &s->faults) {
 		if (kmeta_code_severity(f->code) != KMETA_ERROR)
 			continue;
 		errors += standing_is_in_old_snapshot(s, f);

@@ -293,8 +293,7 @@ static void add_verdicts(const struct replicas *r, const struct disk *disk, stru
 			                 replica->folder ? replica->folder->name : words.name, "%s",
 			                 words.message);
 	}
-	f->failed |= text.failed;
-	kmeta_buffer_release(&text);
+	f->failed |= !buffer_close(&text);
 }
 
 void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findings *findings)

@@ -19,7 +19,7 @@ static void remark_unread(struct quorum *q, const struct kmeta_info *info)
 	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->unread);
 
 	for (struct kmeta_bytes line; side_text_line(&lines, &line);)
-		REMARK_ON(q, info, ": %.*s\n", (int)line.size, (const char *)line.data);
+		REMARK_ON(q, info, ": %.*s\n", BYTES_ARGS(line));
 }
 
 /* Lists the first names, and the number of others. */
@@ -35,7 +35,7 @@ static void remark_others(struct quorum *q, const struct kmeta_info *info)
 		if (count++ < NAMED)
 			REMARK(q, "%s%.*s",
 			       count > 1 ? ", " : ": unexpected files in its log directory: ",
-			       (int)line.size, (const char *)line.data);
+			       BYTES_ARGS(line));
 	}
 	if (count > NAMED)
 		REMARK(q, " and %zu more", count - NAMED);
@@ -148,7 +148,7 @@ static void remark_files(struct quorum *q, size_t n, enum kmeta_code code, const
 		kmeta_code_severity(code) == KMETA_ERROR ? &q->remarks : &q->asides;
 	size_t count = 0;
 
-	for (const struct kmeta_finding *f = faults->at; f && f < faults->at + faults->count; f++) {
+	FOR_EACH_IN (const struct kmeta_finding, f, faults) {
 		char *name = NULL;
 
 		if (f->code != code || (++count > NAMED && !q->lists_all))
@@ -173,7 +173,7 @@ static void remark_message(struct quorum *q, size_t n, const struct findings *fa
 	struct kmeta_buffer *out =
 		kmeta_code_severity(code) == KMETA_ERROR ? &q->remarks : &q->asides;
 
-	for (const struct kmeta_finding *f = faults->at; f && f < faults->at + faults->count; f++) {
+	FOR_EACH_IN (const struct kmeta_finding, f, faults) {
 		if (f->code != code)
 			continue;
 		if (q->count > 1) {

@@ -221,8 +221,8 @@ static struct kmeta_bytes quorum_set_voters(const struct quorum *q, size_t n)
 
 	if (config && config->voters.size)
 		return kmeta_buffer_bytes(&config->voters);
-	return (struct kmeta_bytes){ (const uint8_t *)q->verifying.static_voters,
-		                     q->verifying.static_voters_count * sizeof(int32_t) };
+	return bytes_at(q->verifying.static_voters,
+	                q->verifying.static_voters_count * sizeof(int32_t));
 }
 
 static bool is_set_voter(struct kmeta_bytes ids, int32_t id)

@@ -60,8 +60,7 @@ static void take_voter_ids(struct kmeta_node *node, const struct kmeta_info *inf
 	const struct kmeta_info_voters *voters = &info->log_voters;
 	const struct kmeta_info_voter *found = NULL;
 
-	for (const struct kmeta_info_voter *v = voters->at; v && v < voters->at + voters->count;
-	     v++)
+	FOR_EACH_IN (const struct kmeta_info_voter, v, voters)
 		if (!strcmp(v->directory, info->directory_id) || (!found && v->id == node->id))
 			found = v;
 	if (!found)

@@ -12,8 +12,7 @@
 /* Zeros after the last batch are harmless, unless the verdict says that records are lost. */
 static bool has_fault_but(const struct standing *s, enum kmeta_code excused)
 {
-	for (const struct kmeta_finding *f = s->faults.at; f && f < s->faults.at + s->faults.count;
-	     f++)
+	FOR_EACH_IN (const struct kmeta_finding, f, &s->faults)
 		if ((cure_of(s, f) == CURE_BYTES || cure_of(s, f) == CURE_STATE) && !s->is_torn &&
 		    f->code != excused && (f->code != KMETA_ZERO_TAIL || s->verdict.has_lost_end))
 			return true;
@@ -70,8 +69,7 @@ static void put_moved_voters(struct kmeta_buffer *out, const struct quorum *q)
 {
 	struct kmeta_buffer list = { 0 };
 
-	for (const struct kmeta_info_voter *v = q->voters->at; v < q->voters->at + q->voters->count;
-	     v++) {
+	FOR_EACH_IN (const struct kmeta_info_voter, v, q->voters) {
 		const struct disk *disk = disk_list_find(q->disks, v->id);
 		const struct config *config = configs_of_node(q->configs, v->id);
 		const char *name_end = strstr(v->endpoints, "://");
@@ -86,8 +84,8 @@ static void put_moved_voters(struct kmeta_buffer *out, const struct quorum *q)
 				continue;
 			if (config_controller_host(config).size)
 				address = config_controller_host(config);
-			buffer_format(&list, "%.*s:%d", (int)address.size,
-			              (const char *)address.data, config->controller_port);
+			buffer_format(&list, "%.*s:%d", BYTES_ARGS(address),
+			              config->controller_port);
 		} else {
 			buffer_add(&list, address.data, address.size);
 		}

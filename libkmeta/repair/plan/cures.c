@@ -182,8 +182,8 @@ static void cure_folder(struct plan *p, const struct replica *replica)
 	const struct folder *folder = replica->folder;
 	const struct plan_place place = plan_on_disk(replica->disk);
 	char name[NAME_MAX + sizeof("/" TOPIC_ID_FILE)], lines[64] = "version: 0\ntopic_id: ";
-	const int size = snprintf(name, sizeof(name), "%.*s-%d", (int)replica->topic.size,
-	                          (const char *)replica->topic.data, replica->partition);
+	const int size = snprintf(name, sizeof(name), "%.*s-%d", BYTES_ARGS(replica->topic),
+	                          replica->partition);
 
 	if (!replica->is_used) {
 		snprintf(name, sizeof(name), "%s/" TOPIC_ID_FILE, folder->name);

@@ -61,8 +61,7 @@ static void put_aside_folder(const struct change_words *w)
 
 	put_in_place(w, bytes_of(ASIDE_PREFIX));
 	buffer_format(w->out, "%d", w->p->aside);
-	put_below(w->out, (struct kmeta_bytes){ (const uint8_t *)name,
-	                                        slash ? (size_t)(slash - name) : 0 });
+	put_below(w->out, bytes_at(name, slash ? (size_t)(slash - name) : 0));
 }
 
 static void put_slot(const struct change_words *w, char slot)

@@ -156,7 +156,7 @@ static bool can_await_leader(const struct plan *p, const struct quorum *q)
 
 static bool fit_state(const struct replicas *after)
 {
-	for (const struct replica *at = after->at; at < after->at + after->count; at++)
+	FOR_EACH_IN (const struct replica, at, after)
 		if (at->code == KMETA_STRAY_PARTITION || at->code == KMETA_PUT_ASIDE ||
 		    at->code == KMETA_MISSING_RECORDS)
 			return false;
