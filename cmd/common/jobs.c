@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* jobs.c: chooses the number of threads. */
 #include "command.h"
-#include "core/base/port.h"
 
 unsigned common_jobs(unsigned asked)
 {

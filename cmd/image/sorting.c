@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* sorting.c: keeps the printed rows of a table in memory, and prints them in the order of --sort. */
-#include "core/base/buffer.h"
-#include "core/base/port.h"
 #include "sheet.h"
 
 struct sort_key {

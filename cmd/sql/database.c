@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "command.h"
-#include "core/base/near.h"
 
 KMETA_API int sqlite3_kmeta_init(sqlite3 *db, char **error, const struct sqlite3_api_routines *api);
 

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../common/output/columns.h"
 #include "command.h"
 #include "core/base/quote.h"
 #include "core/print/scalar.h"

@@ -8,7 +8,6 @@
 #include "../../common/options/tables.h"
 #include "browser.h"
 #include "core/base/buffer.h"
-#include "core/select/window.h"
 #include "session.h"
 #include "session_file.h"
 

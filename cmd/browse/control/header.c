@@ -8,9 +8,7 @@
 
 #include "browser.h"
 #include "core/base/buffer.h"
-#include "core/base/path.h"
 #include "core/log/logdir.h"
-#include "core/print/names.h"
 
 /* Counts that are older than so many milliseconds are dim. */
 enum { COUNTS_LATE = 200 };

@@ -3,11 +3,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "../term/wrap.h"
 #include "../views/nodes_view.h"
 #include "../views/table_view.h"
 #include "browser.h"
-#include "core/base/path.h"
 
 enum {
 	SMALLEST_HEIGHT = 4,

@@ -3,7 +3,6 @@
 #include "../command.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/settings.h"
-#include "core/base/finding.h"
 
 enum kmeta_status common_load(struct common *c, struct kmeta_image **image, struct input *in,
                               const struct kmeta_load_options *options, struct kmeta_finding *why)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* summary_acls.c: compares ACLs by content, and groups them by principal and resource. */
 #include "cluster/changes/summary_parts.h"
-#include "cluster/state/image.h"
 #include "core/print/acl_text.h"
 #include "core/print/text_strings.h"
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* summary_entry.c: stores and prints the entries of a summary. */
 #include "cluster/changes/summary_parts.h"
-#include "core/base/wire.h"
 #include "core/print/color.h"
 #include "core/print/scalar.h"
 

@@ -10,7 +10,6 @@
 #include "core/print/text_words.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
-#include "core/select/filter.h"
 
 /* Fields whose values say less than the reason why they change. */
 static const struct phrase {

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "cluster/problems/problem.h"
-#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
 

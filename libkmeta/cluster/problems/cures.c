@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* cures.c: says of each cause what it is, what it does, and what cures it. */
 #include "cluster/problems/problem.h"
-#include "core/base/buffer.h"
 
 static void put_effect(struct kmeta_buffer *out, const struct problem_rule *rule, size_t count,
                        const struct cause *c)

@@ -2,7 +2,6 @@
 /* problems_effect.c: finds problems in the settings that are in effect. */
 #include "cluster/problems/problem.h"
 #include "cluster/state/health.h"
-#include "core/print/names.h"
 #include "core/print/secret.h"
 #include "core/print/text_strings.h"
 #include "core/record/settings.h"

@@ -8,11 +8,7 @@
 #include "cluster/problems/problem.h"
 #include "cluster/state/expect.h"
 #include "cluster/state/health.h"
-#include "cluster/state/settings.h"
-#include "cluster/state/walk.h"
-#include "core/base/buffer.h"
 #include "core/base/finding.h"
-#include "core/base/wire.h"
 #include "core/print/scalar.h"
 #include "core/record/kind.h"
 

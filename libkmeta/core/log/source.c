@@ -18,7 +18,6 @@
 #include "core/base/path.h"
 #include "core/log/file.h"
 #include "core/log/foreign.h"
-#include "core/log/logdir.h"
 #include "core/log/reverse.h"
 #include "core/log/splice.h"
 #include "core/log/watch.h"

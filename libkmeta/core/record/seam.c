@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* seam.c: finds where a checkpoint ends and the log begins in one stream. */
 #include "core/base/finding.h"
-#include "core/base/wire.h"
 #include "core/record/batch.h"
-#include "kmeta/types.h"
 
 /* The position of lastContainedLogTimestamp in a snapshot header. */
 enum { HEADER_TIME = 2 };

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* replicas_judge.c: decides which topic has each name, and which of its folders are used. */
-#include "core/base/wire.h"
 #include "core/print/scalar.h"
 #include "core/record/batch.h"
 #include "core/record/decode.h"

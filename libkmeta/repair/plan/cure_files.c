@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "core/base/byte_set.h"
 #include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/base/quote.h"
