@@ -70,11 +70,11 @@ rows() {
 	[ "$(rows | tail -2 | xargs)" = "a RESOURCE_TOPIC x y 4.3 4.3 a 0 d 60000 4.3 4.4" ]
 }
 
-@test "a rule for values is written once, with its setting unless it changes, and is read back" {
+@test "a rule for values is written once, and the last one with its setting, and is read back" {
 	rule() { printf '%s\tSETTING_INT\t0\t%s\tINFINITY\tNULL' "$1" "$2"; }
 	import 4.3.1 topic a dynamic d broker e value "$(rule d 1)" value "$(rule e 1)"
 	import 4.4.0 topic a dynamic d broker e value "$(rule d 1)" value "$(rule e -1)"
-	[ "$(rows | tail -4 | xargs)" = "d RESOURCE_BROKER 4.3 4.4 .rule = &int_from_1_dynamic e RESOURCE_BROKER 4.3 4.4 \
-e &int_from_1_rule 4.3 4.3 e &int_from_minus_1_rule 4.4 4.4" ]
+	[ "$(rows | tail -3 | xargs)" = "d RESOURCE_BROKER 4.3 4.4 .rule = &int_from_1_dynamic e RESOURCE_BROKER 4.3 4.4 \
+.rule = &int_from_minus_1_rule e &int_from_1_rule 4.3 4.3" ]
 	[ "$(grep -c '^static const struct setting_rule' libkmeta/core/record/settings.c)" -eq 3 ]
 }

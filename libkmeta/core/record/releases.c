@@ -134,7 +134,7 @@ const struct setting_rule *release_server_setting(int release, struct kmeta_byte
 	if (!s || release < KAFKA_3_3 ||
 	    !(releases_named(s->first, s->last) & RELEASE_ONLY(release)))
 		return NULL;
-	for (size_t i = 0; !s->rule && i < server_settings_count; i++) {
+	for (size_t i = 0; i < server_settings_count; i++) {
 		const struct server_setting *some = &server_settings[i];
 
 		if (!strcmp(some->name, s->name) &&

@@ -45,7 +45,7 @@ struct setting {
 	const char *first, *last;
 	const char *default_since;       /* NULL: the last release has no default */
 	const char *default_value;       /* may be NULL */
-	const struct setting_rule *rule; /* NULL: see server_settings */
+	const struct setting_rule *rule; /* unless server_settings has another. May be NULL */
 };
 
 /* Sorted by name. Settings of plugins and settings with the prefix of a listener are missing. */
