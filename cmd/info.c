@@ -6,7 +6,7 @@
 #include "common/options/static_voters.h"
 #include "diagnose/check/check_config.h"
 #include "info/info.h"
-#include "repair/plan/variables.h"
+#include "repair/plan/advice.h"
 
 static const struct option_word info_formats[] = PLAN_FORMATS("one line per directory");
 

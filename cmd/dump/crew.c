@@ -2,9 +2,10 @@
 /*
  * crew.c: prints batches in several threads. The main thread reads batches and collects them in
  * pieces. The members of the crew print the pieces to memory, and the main thread writes them in
- * the order of the log.
+ * the order of the log. It prints a batch again if its output depends on earlier batches: after
+ * damage, after records that change the dialect, and near --limit.
  */
-#include "crew.h"
+#include "dump.h"
 
 #include <pthread.h>
 #include <stdlib.h>

@@ -137,6 +137,17 @@ void dump_say_absent_so_far(struct dump *d);
 /* Prints a batch. False: there is damage inside, and --salvage was not given. */
 bool dump_batch(struct dump *d, struct printed_batch *printed);
 
+/* ---- crew.c ---- */
+
+/* Takes a sound batch. False: damage inside a batch has ended the dump. */
+bool crew_take(struct dump *d, const struct kmeta_batch *batch);
+
+/* Writes all batches taken so far. False: the dump has ended, or has reached its limit. */
+bool crew_catch_up(struct dump *d);
+
+/* Ends the threads, and drops batches that were not written. */
+void crew_dismiss(struct dump *d);
+
 /* ---- no_ops.c ---- */
 
 /* If the batch that was just handled is a no-op, handles the run that follows it. */

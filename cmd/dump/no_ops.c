@@ -5,7 +5,7 @@
 #include "core/print/json.h"
 #include "core/record/batch.h"
 #include "core/select/filter.h"
-#include "crew.h"
+#include "dump.h"
 
 /* A shorter run is not worth waiting for the other threads. */
 enum { LONG_NO_OP_RUN = 64 };

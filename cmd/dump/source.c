@@ -8,7 +8,6 @@
 #include "core/select/address.h"
 #include "core/select/filter.h"
 #include "core/select/learn_names.h"
-#include "crew.h"
 #include "dump.h"
 
 enum { WAIT_MILLISECONDS = 1000, LEARN_FOR_SHOW = 64 << 20, CATCH_UP_AT = 16 << 20 };

@@ -9,7 +9,7 @@
 #include "core/log/search.h"
 #include "core/print/scalar.h"
 #include "info.h"
-#include "repair/plan/output_advice.h"
+#include "repair/plan/advice.h"
 
 /* ---- text ---- */
 

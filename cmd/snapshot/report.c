@@ -2,7 +2,7 @@
 /* report.c: prints what was written, and the warnings that apply. */
 #include <sys/stat.h>
 
-#include "repair/plan/variables.h"
+#include "repair/plan/advice.h"
 #include "snapshot.h"
 
 /* ---- lines ---- */

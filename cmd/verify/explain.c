@@ -5,7 +5,7 @@
 #include "../common/output/plan_output.h"
 #include "cluster/problems/rule.h"
 #include "core/print/scalar.h"
-#include "repair/plan/output_advice.h"
+#include "repair/plan/advice.h"
 #include "verify.h"
 
 enum {

@@ -4,7 +4,6 @@
 
 #include "core/base/quote.h"
 #include "repair/plan/advice.h"
-#include "repair/plan/variables.h"
 #include "verify.h"
 
 /* A verdict or a cure that rests on some of the findings may be wrong. */

@@ -5,7 +5,7 @@
  */
 #include "diagnose/check/config_verdict.h"
 #include "input.h"
-#include "repair/plan/output_advice.h"
+#include "repair/plan/advice.h"
 
 enum { KEPT_MOST = 16 << 10 };
 

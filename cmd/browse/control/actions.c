@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "browser.h"
-#include "past.h"
 
 /* ---- opening and following ---- */
 

@@ -8,7 +8,6 @@
 #include "../term/user_files.h"
 #include "browser.h"
 #include "diagnose/node/disk.h"
-#include "past.h"
 
 enum { BUSY_MILLISECONDS = 50, IDLE_MILLISECONDS = 500 };
 

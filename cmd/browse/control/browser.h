@@ -109,6 +109,22 @@ const struct binding *browser_action(const struct screen *s, const char *name);
 void browser_offer_actions(const struct screen *s, void (*offer)(void *context, const char *name),
                            void *context);
 
+/* ---- session.c ---- */
+
+/* Runs "save NAME" or "load NAME", and shows the result as a message. */
+void session_command(struct browser *b, const char *text);
+
+/* Returns a path that the caller frees, or NULL. A name without a slash is in the user's directory. */
+char *session_path(const char *name);
+
+/* ---- past.c ---- */
+
+/* Reads the file, if it can be read. */
+void past_load(struct prompt *prompt);
+
+/* Appends the last input to the file, if it can be written. */
+void past_keep(const struct prompt *prompt);
+
 /* ---- completes.c ---- */
 
 /* Lists the words that Tab may insert. */

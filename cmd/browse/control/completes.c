@@ -9,7 +9,6 @@
 #include "browser.h"
 #include "core/base/buffer.h"
 #include "core/record/kind.h"
-#include "session.h"
 
 /* Limits, since nobody reads longer lists. */
 enum { WORDS_LIMIT = 200 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* past.c: saves the input at prompts for the next run. */
-#include "past.h"
+/* past.c: saves the input at prompts for the next run, in $XDG_STATE_HOME/kmeta/browse-history. */
+#include "browser.h"
 
 #include <fcntl.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  * session.c: saves marks, filter, place and open view in a file on request. Loading reads the whole
  * session and compares it with the log before it changes anything.
  */
-#include "session.h"
+#include "browser.h"
 
 #include <errno.h>
 #include <inttypes.h>

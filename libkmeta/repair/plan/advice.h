@@ -3,6 +3,7 @@
 #ifndef KMETA_PLAN_ADVICE_H
 #define KMETA_PLAN_ADVICE_H
 
+#include "diagnose/node/output.h"
 #include "diagnose/node/replicas.h"
 #include "diagnose/quorum/quorum.h"
 #include "kmeta/merge.h"
@@ -80,5 +81,20 @@ void plan_advise(struct plan *p, struct quorum *q);
 
 /* Adds a step for each cause of problems in the cluster, unless the disks come first. */
 void plan_advise_on_causes(struct plan *p, const struct quorum *q);
+
+/* ---- variables.c ---- */
+
+/* Call it once, for a complete plan. Steps for several nodes stay as they are. */
+void plan_set_variables(struct plan *p, const struct configs *configs);
+
+/* ---- output_advice.c ---- */
+
+/* Appends one sentence, without the end of the line. */
+void server_put_verdict(struct kmeta_buffer *out, const struct server_output *o);
+
+/* Returns the name of a fate for JSON. */
+const char *server_fate_name(enum server_fate fate);
+
+void plan_advise_on_output(struct plan *p, const struct server_output *o);
 
 #endif

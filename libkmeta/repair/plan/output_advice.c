@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* output_advice.c: says what the output of a server means, and what to do next. */
-#include "repair/plan/output_advice.h"
+#include "repair/plan/advice.h"
 
 #include "core/base/quote.h"
 #include "core/base/typed.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* variables.c: sets CONFIG and DIR before the commands that use them, where settings tell. */
-#include "repair/plan/variables.h"
+#include "repair/plan/advice.h"
 
 #include "core/base/quote.h"
 
