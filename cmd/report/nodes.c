@@ -6,8 +6,10 @@
 #include <sys/stat.h>
 
 #include "../common/merging.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/search.h"
+#include "core/record/decode.h"
 #include "diagnose/quorum/history.h"
 #include "report.h"
 
@@ -192,23 +194,16 @@ static enum kmeta_status put_member_ids(struct kmeta_buffer *out, const struct k
 {
 	enum { SHOWN = 12 };
 	const size_t count = kmeta_image_count(image, kind);
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
-	enum kmeta_status status = kmeta_walk_open_kind(&walk, image, kind, NULL, 0, why);
+	enum kmeta_status status;
+	size_t listed = 0;
 
-	for (size_t i = 0; i < count && i < SHOWN && status == KMETA_OK; i++) {
-		const struct kmeta_field *id;
-
-		status = kmeta_walk_next(walk, &entity, why);
-		id = status == KMETA_OK ? kmeta_fields_find(entity.fields, field) : NULL;
-		if (id)
-			kmeta_buffer_format(out, "%s%lld", i ? ", " : title,
-			                    (long long)id->value.integer);
-	}
+	FOR_EACH_WALKED (node, image, kind, 0, &status, why)
+		if (listed < SHOWN)
+			kmeta_buffer_format(out, "%s%lld", listed++ ? ", " : title,
+			                    (long long)fields_integer(node.fields, field, -1));
 	if (count > SHOWN)
 		kmeta_buffer_format(out, " and %zu more", count - SHOWN);
-	kmeta_walk_close(walk);
-	return status == KMETA_END ? KMETA_OK : status;
+	return status;
 }
 
 enum kmeta_status report_members(struct kmeta_buffer *out, const struct report *r,

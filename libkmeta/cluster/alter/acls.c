@@ -137,24 +137,20 @@ static struct kmeta_bytes printed_acl(struct alter *a, const struct kmeta_entity
 static void add_acl(struct alter *a, struct acls *acls, struct kmeta_change change)
 {
 	const struct kmeta_entity *e = kmeta_change_entity(&change);
+	const struct acl acl = { .permission = alter_number(e, "permissionType"),
+		                 .pattern = alter_number(e, "patternType"),
+		                 .operation = alter_number(e, "operation"),
+		                 .type = alter_number(e, "resourceType"),
+		                 .host = alter_keep(a, alter_text(e, "host")),
+		                 .principal = alter_keep(a, alter_text(e, "principal")),
+		                 .name = alter_keep(a, alter_text(e, "resourceName")),
+		                 .comment = alter_describe(a, &change),
+		                 .path = alter_path(a, e),
+		                 .printed = printed_acl(a, e),
+		                 .is_wanted = change.after != NULL,
+		                 .is_changed = alter_wants(a, e) };
 
-	if (!ARRAY_RESERVE(acls->at, acls->capacity, acls->count + 1)) {
-		a->failed = true;
-		return;
-	}
-	acls->at[acls->count++] =
-		(struct acl){ .permission = alter_number(e, "permissionType"),
-		              .pattern = alter_number(e, "patternType"),
-		              .operation = alter_number(e, "operation"),
-		              .type = alter_number(e, "resourceType"),
-		              .host = alter_keep(a, alter_text(e, "host")),
-		              .principal = alter_keep(a, alter_text(e, "principal")),
-		              .name = alter_keep(a, alter_text(e, "resourceName")),
-		              .comment = alter_describe(a, &change),
-		              .path = alter_path(a, e),
-		              .printed = printed_acl(a, e),
-		              .is_wanted = change.after != NULL,
-		              .is_changed = alter_wants(a, e) };
+	a->failed |= !ARRAY_APPEND(acls->at, acls->count, acls->capacity, acl);
 }
 
 static void see_acl(struct alter *a, const struct kmeta_change *pair, void *context)

@@ -125,10 +125,8 @@ static bool finish_alter(struct alter *a)
 	struct byte_set *sets[] = { &a->touched, &a->of_single_brokers, &a->changed_defaults };
 	bool failed = a->failed;
 
-	for (size_t i = 0; i < sizeof(buffers) / sizeof(buffers[0]); i++) {
-		failed |= buffers[i]->failed;
-		kmeta_buffer_release(buffers[i]);
-	}
+	for (size_t i = 0; i < sizeof(buffers) / sizeof(buffers[0]); i++)
+		failed |= !buffer_close(buffers[i]);
 	for (size_t i = 0; i < sizeof(sets) / sizeof(sets[0]); i++) {
 		failed |= sets[i]->failed;
 		byte_set_release(sets[i]);

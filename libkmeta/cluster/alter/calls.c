@@ -14,12 +14,10 @@ const char *const alter_tool_names[ALTER_TOOLS] = { [ALTER_TOPICS] = "kafka-topi
 
 struct kmeta_bytes alter_keep(struct alter *a, struct kmeta_bytes text)
 {
-	uint8_t *copy = text.size ? pool_get(&a->texts, text.size) : NULL;
+	const char *copy = text.size ? pool_text(&a->texts, text) : "";
 
-	a->failed |= text.size && !copy;
-	if (!copy)
-		return bytes_of("");
-	return (struct kmeta_bytes){ memcpy(copy, text.data, text.size), text.size };
+	a->failed |= !copy;
+	return copy ? bytes_at(copy, text.size) : bytes_of("");
 }
 
 struct kmeta_bytes alter_describe(struct alter *a, const struct kmeta_change *change)

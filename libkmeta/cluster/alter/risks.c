@@ -5,18 +5,11 @@
  */
 #include <math.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #include "cluster/alter/parts.h"
 #include "cluster/state/settings.h"
 #include "core/base/chars.h"
 #include "core/record/kind.h"
-
-static bool is_spelled(struct kmeta_bytes value, const char *text)
-{
-	return value.size == strlen(text) &&
-	       !strncasecmp((const char *)value.data, text, value.size);
-}
 
 /* Returns how much a value keeps, up to INFINITY for all. */
 static double kept_by(struct kmeta_bytes value, enum alter_order order, double if_unknown)
@@ -28,9 +21,9 @@ static double kept_by(struct kmeta_bytes value, enum alter_order order, double i
 	if (!value.data || !value.size || value.size >= sizeof(text))
 		return if_unknown;
 	if (order == ORDER_FALSE)
-		return is_spelled(value, "false")  ? INFINITY
-		       : is_spelled(value, "true") ? -INFINITY
-		                                   : if_unknown;
+		return config_is_word(value, bytes_of("false")) ? INFINITY
+		       : setting_is_true(value)                 ? -INFINITY
+		                                                : if_unknown;
 	memcpy(text, value.data, value.size);
 	number = strtod(text, &end);
 	if (*end || strspn(text, "-.0123456789") < value.size)

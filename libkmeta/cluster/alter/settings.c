@@ -342,9 +342,8 @@ static bool name_quota_entity(struct alter *a, const struct kmeta_entity *quota,
 	if (printed.size)
 		alter_word(a, &listing, "", kmeta_buffer_bytes(&printed));
 	edit->listing = alter_keep(a, kmeta_buffer_bytes(&listing));
-	a->failed |= listing.failed || printed.failed;
-	kmeta_buffer_release(&listing);
-	kmeta_buffer_release(&printed);
+	a->failed |= !buffer_close(&listing);
+	a->failed |= !buffer_close(&printed);
 	return named && named == parts->value.integer;
 }
 

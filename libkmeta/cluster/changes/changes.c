@@ -64,26 +64,24 @@ static enum kmeta_status look_now(struct changes *c, const struct look *look,
 {
 	const struct topic *topic;
 	const struct partition *partition;
-	const struct item *item;
 
-	if (look->kind == KMETA_TOPIC) {
-		topic = image_topic(c->image, look->topic_id);
-		if (!topic)
+	if (look->kind != KMETA_TOPIC && look->kind != KMETA_PARTITION) {
+		const struct item *item =
+			image_item(c->image, look->kind, kmeta_buffer_bytes(&look->key));
+
+		if (!item || !snapshot_is_written(&c->snapshot, item))
 			return KMETA_END;
-		return snapshot_topic(&c->snapshot, topic, entity) ? KMETA_OK : finding_memory(why);
+		return snapshot_item(&c->snapshot, item, entity, why);
 	}
-	if (look->kind == KMETA_PARTITION) {
-		topic = image_topic(c->image, look->topic_id);
-		partition = topic ? image_partition(c->image, topic, look->partition) : NULL;
-		if (!partition)
-			return KMETA_END;
-		return snapshot_partition(&c->snapshot, partition, entity) ? KMETA_OK
-		                                                           : finding_memory(why);
-	}
-	item = image_item(c->image, look->kind, kmeta_buffer_bytes(&look->key));
-	if (!item || !snapshot_is_written(&c->snapshot, item))
+	topic = image_topic(c->image, look->topic_id);
+	if (!topic)
 		return KMETA_END;
-	return snapshot_item(&c->snapshot, item, entity, why);
+	if (look->kind == KMETA_TOPIC)
+		return snapshot_topic(&c->snapshot, topic, entity) ? KMETA_OK : finding_memory(why);
+	partition = image_partition(c->image, topic, look->partition);
+	if (!partition)
+		return KMETA_END;
+	return snapshot_partition(&c->snapshot, partition, entity) ? KMETA_OK : finding_memory(why);
 }
 
 /* Copies an entity into the look's own memory. */

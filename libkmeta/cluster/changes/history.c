@@ -185,33 +185,35 @@ static bool is_target(struct history *h, const struct kmeta_entity *entity)
 	return !s.id || wants_part_of_topic(h, entity->topic_name, s.id, s.partition);
 }
 
-static enum kmeta_status report_oldest_state(struct history *h, struct kmeta_finding *why)
-{
-	const struct kmeta_moment moment = h->image->moment;
-	const struct kmeta_batch batch = { .epoch = moment.epoch };
-	const struct kmeta_record record = { .offset = moment.end_offset,
-		                             .timestamp = moment.timestamp };
-	struct kmeta_event event = { .batch = &batch, .record = &record };
-	enum kmeta_status status;
+/* A state that no record leads to: the oldest one, or a checkpoint after missing records. */
+struct leap {
+	struct history *h;
+	struct kmeta_moment moment;
+	const char *by; /* for struct kmeta_event */
+};
 
-	FOR_EACH_ENTITY (entity, h->image, KMETA_ENTITY_KINDS, &status, why) {
-		if (h->stopped)
-			break;
-		event.change.after = &entity;
-		if (is_target(h, &entity))
-			history_event(h, &event);
-	}
-	return status;
+static bool see_leap(void *context, const struct kmeta_change *change)
+{
+	const struct leap *leap = context;
+	const struct kmeta_batch batch = { .epoch = leap->moment.epoch };
+	const struct kmeta_record record = { .offset = leap->moment.end_offset,
+		                             .timestamp = leap->moment.timestamp };
+	const struct kmeta_event event = { &batch, &record, leap->by, *change };
+
+	return !is_target(leap->h, kmeta_change_entity(change)) || history_event(leap->h, &event);
 }
 
 /* Reports the oldest state, and begins to report changes. */
 static enum kmeta_status begin_with_state(struct history *h, struct kmeta_finding *why)
 {
+	struct leap leap = { h, h->image->moment, NULL };
 	enum kmeta_status status;
 
 	h->has_begun = true;
 	h->span->first_offset = h->span->end_offset = h->image->moment.end_offset;
-	status = report_oldest_state(h, why);
+	FOR_EACH_ENTITY (entity, h->image, KMETA_ENTITY_KINDS, &status, why)
+		if (h->stopped || !see_leap(&leap, &(struct kmeta_change){ .after = &entity }))
+			break;
 	if (status == KMETA_OK && !changes_watch(h->image, &h->filter, history_event, h))
 		return finding_memory(why);
 	return status;
@@ -238,45 +240,23 @@ static enum kmeta_status begin_in_file(struct history *h, struct kmeta_finding *
 	return begin_with_state(h, why);
 }
 
-/* Reports what changed between the last state and a checkpoint after missing records. */
-struct leap {
-	struct history *h;
-	struct kmeta_event event;
-};
-
-static bool see_leap(void *context, const struct kmeta_change *change)
-{
-	struct leap *leap = context;
-
-	leap->event.change = *change;
-	return !is_target(leap->h, kmeta_change_entity(change)) ||
-	       history_event(leap->h, &leap->event);
-}
-
 /*
- * Continues with the state of a checkpoint. Returns OK, after a report, even if it cannot be used.
+ * Reports what changed up to a checkpoint, and continues with its state. Returns OK, after a report,
+ * even if it cannot be used.
  */
 static enum kmeta_status leap_to(struct history *h, const struct logdir_file *checkpoint,
                                  struct kmeta_finding *why)
 {
 	struct kmeta_image *image = NULL;
 	enum kmeta_status status = rejoin_load(&image, checkpoint, h->options.dialect, why);
-	struct kmeta_moment moment;
 
 	if (status != KMETA_OK) {
 		why->code = KMETA_UNUSABLE_CHECKPOINT;
 		why->file = checkpoint->path;
 		return history_report(h, why) ? KMETA_OK : KMETA_FAILED;
 	}
-	moment = kmeta_image_moment(image);
-	{
-		const struct kmeta_batch batch = { .epoch = moment.epoch };
-		const struct kmeta_record record = { .offset = moment.end_offset,
-			                             .timestamp = moment.timestamp };
-		struct leap leap = { h, { &batch, &record, "checkpoint", { NULL, NULL } } };
-
-		status = kmeta_diff(h->image, image, see_leap, &leap, why);
-	}
+	status = kmeta_diff(h->image, image, see_leap,
+	                    &(struct leap){ h, image->moment, "checkpoint" }, why);
 	image_swap(h->image, image);
 	kmeta_image_free(image);
 	h->is_away = false;

@@ -124,18 +124,6 @@ static void learn_rank(struct applying *a, const struct kmeta_entity *entity)
 
 /* ---- both ---- */
 
-static enum kmeta_status learn_from_each(struct applying *a, enum kmeta_entity_kind kind,
-                                         void (*learn)(struct applying *a,
-                                                       const struct kmeta_entity *entity),
-                                         struct kmeta_finding *why)
-{
-	enum kmeta_status status;
-
-	FOR_EACH_ENTITY (entity, a->image, kind, &status, why)
-		learn(a, &entity);
-	return status;
-}
-
 enum kmeta_status applying_find(struct applying *a, const struct kmeta_image *image,
                                 enum kmeta_entity_kind kind, const char *word,
                                 struct kmeta_finding *why)
@@ -148,14 +136,19 @@ enum kmeta_status applying_find(struct applying *a, const struct kmeta_image *im
 		                .is_principal = !strncmp(word, ACL_USER, strlen(ACL_USER)) };
 	if (kind == KMETA_QUOTA) {
 		a->part = acl_parse_address(word, &address) ? OF_ADDRESS : OF_USER;
-		status = learn_from_each(a, kind, learn_part, why);
-		return status == KMETA_OK ? learn_from_each(a, kind, learn_rank, why) : status;
+		FOR_EACH_ENTITY (quota, image, kind, &status, why)
+			learn_part(a, &quota);
+		if (status == KMETA_OK)
+			FOR_EACH_ENTITY (quota, image, kind, &status, why)
+				learn_rank(a, &quota);
+		return status;
 	}
 	if (resource_of_word(word, &a->resource)) {
 		a->types = 1u << a->resource.type;
 		return KMETA_OK;
 	}
-	status = learn_from_each(a, kind, learn_from_acl, why);
+	FOR_EACH_ENTITY (acl, image, kind, &status, why)
+		learn_from_acl(a, &acl);
 	if (image_topic_named(image, a->resource.name))
 		a->types |= 1u << ON_TOPIC;
 	a->is_unknown = !a->types && !a->is_principal;

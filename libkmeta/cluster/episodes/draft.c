@@ -24,10 +24,8 @@ struct draft *draft_new(struct episodes *s, enum draft_kind kind)
 
 bool draft_keep(struct episodes *s, struct draft *d)
 {
-	const bool has_room = ARRAY_RESERVE(s->kept, s->capacity, s->count + 1);
+	const bool has_room = ARRAY_APPEND(s->kept, s->count, s->capacity, d);
 
-	if (has_room)
-		s->kept[s->count++] = d;
 	s->failed |= !has_room;
 	return has_room;
 }

@@ -11,6 +11,7 @@
 #include <sys/param.h>
 
 #include "core/base/buffer.h"
+#include "core/base/wire.h"
 
 enum { DETAIL_SIZE = 160 };
 
@@ -42,8 +43,7 @@ static enum kmeta_severity mildest_of(const struct event_lines *lines)
 	enum kmeta_severity mildest = KMETA_ERROR;
 
 	for (size_t i = 0; i < lines->count; i++)
-		if (lines->at[i].event.severity < mildest)
-			mildest = lines->at[i].event.severity;
+		mildest = MIN(mildest, lines->at[i].event.severity);
 	return mildest;
 }
 
@@ -69,10 +69,8 @@ static void lines_make_room(struct event_lines *lines)
 
 static bool line_has_broker(const struct event_line *line, int32_t broker)
 {
-	for (size_t i = 0; i < line->brokers_count; i++)
-		if (line->brokers[i] == broker)
-			return true;
-	return false;
+	return wire_has(bytes_at(line->brokers, line->brokers_count * sizeof(broker)), &broker,
+	                sizeof(broker));
 }
 
 static void note_broker(struct event_line *line, int32_t broker)
@@ -91,22 +89,8 @@ static void sum_effects(struct kmeta_effects *sum, const struct kmeta_effects *m
 	sum->shrunk += more->shrunk;
 	sum->grown += more->grown;
 	sum->to_others += more->to_others;
-	for (size_t i = 0; i < more->to_count; i++) {
-		size_t at = 0;
-
-		while (at < sum->to_count && sum->to[at].broker != more->to[i].broker)
-			at++;
-		if (at == KMETA_MOVED_BROKERS) {
-			sum->to_others += more->to[i].leaders;
-			continue;
-		}
-		if (at == sum->to_count) {
-			sum->to[at] = more->to[i];
-			sum->to_count++;
-		} else {
-			sum->to[at].leaders += more->to[i].leaders;
-		}
-	}
+	for (size_t i = 0; i < more->to_count; i++)
+		effects_add_leaders(sum, more->to[i].broker, more->to[i].leaders);
 }
 
 /*

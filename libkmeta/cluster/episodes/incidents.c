@@ -464,10 +464,9 @@ void incidents_note_start(struct episodes *s, struct draft *d)
 
 static void mark_lagging(struct episodes *s, const struct partition *p)
 {
-	enum { MOST_REPLICAS = 64 };
 	const struct kmeta_bytes replicas = partition_numbers(p, PARTITION_REPLICAS);
 
-	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < MOST_REPLICAS; i++) {
+	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < JUDGED_REPLICAS; i++) {
 		const int32_t id = wire_at32(replicas, i);
 		const struct absentee *a = wire_has32(partition_numbers(p, PARTITION_ISR), id)
 		                                   ? NULL

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "cluster/events/events_rules.h"
+#include "cluster/state/health.h"
 #include "core/base/entity_path.h"
 #include "core/print/forms.h"
 #include "core/print/text_strings.h"
@@ -129,9 +130,7 @@ void brokers_note(struct node_set *set, int32_t id)
 static void note_brokers_not_in(struct node_set *set, struct kmeta_bytes ids,
                                 struct kmeta_bytes others)
 {
-	enum { MOST_REPLICAS = 64 };
-
-	for (size_t i = 0; i < ids.size / sizeof(int32_t) && i < MOST_REPLICAS; i++)
+	for (size_t i = 0; i < ids.size / sizeof(int32_t) && i < JUDGED_REPLICAS; i++)
 		if (!wire_has32(others, wire_at32(ids, i)))
 			brokers_note(set, wire_at32(ids, i));
 }

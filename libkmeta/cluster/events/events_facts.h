@@ -45,6 +45,25 @@ struct event_facts {
 enum { MOST_BROKERS = 1024 };
 void brokers_note(struct node_set *set, int32_t id);
 
+/* Counts leaderships that a broker gained. */
+static inline void effects_add_leaders(struct kmeta_effects *effects, int32_t broker, int64_t count)
+{
+	size_t i = 0;
+
+	while (i < effects->to_count && effects->to[i].broker != broker)
+		i++;
+	if (i == KMETA_MOVED_BROKERS) {
+		effects->to_others += count;
+		return;
+	}
+	if (i == effects->to_count) {
+		effects->to[i].broker = broker;
+		effects->to[i].leaders = 0;
+		effects->to_count++;
+	}
+	effects->to[i].leaders += count;
+}
+
 struct event_record;
 
 /* Call the first one for the record that begins an event, and the second for each about a partition. */

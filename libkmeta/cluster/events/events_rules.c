@@ -392,10 +392,9 @@ static void put_registration(struct kmeta_buffer *out, const struct event_record
 			kmeta_field_text(&is, r->fields, b, 0);
 			if (sum_of_entries(r, &was) != sum_of_entries(r, &is))
 				buffer_format(out, "%s%s", count++ ? ", " : "changed: ", names[i]);
-			out->failed |= was.failed || is.failed;
 		}
-		kmeta_buffer_release(&was);
-		kmeta_buffer_release(&is);
+		out->failed |= !buffer_close(&was);
+		out->failed |= !buffer_close(&is);
 	}
 }
 

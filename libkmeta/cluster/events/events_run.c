@@ -72,23 +72,21 @@ static void note_back(struct event_runs *runs, struct kmeta_story_event *e)
 	*away = runs->away[--runs->away_count];
 }
 
-/* The index of a broker in "starting", or the count if it is not there. */
-static size_t place_of_starting(const struct event_runs *runs, int32_t broker)
+/* The index of a broker in a list, or the count if it is not there. */
+static size_t place_of_broker(const int32_t *list, size_t count, int32_t broker)
 {
 	size_t i = 0;
 
-	while (i < runs->starting_count && runs->starting[i] != broker)
+	while (i < count && list[i] != broker)
 		i++;
 	return i;
 }
 
 static void note_return(struct event_runs *runs, int32_t broker)
 {
-	size_t i = 0;
+	const size_t place = place_of_broker(runs->returned, runs->returned_count, broker);
 
-	while (i < runs->returned_count && runs->returned[i] != broker)
-		i++;
-	if (i == runs->returned_count && i < AWAY)
+	if (place == runs->returned_count && place < AWAY)
 		runs->returned[runs->returned_count++] = broker;
 }
 
@@ -104,7 +102,7 @@ static void note_start(struct event_runs *runs, enum kmeta_cause cause,
 		return;
 	if (cause == KMETA_CAUSE_BROKER_UNFENCED)
 		note_return(runs, event_broker(r->fields));
-	place = place_of_starting(runs, event_broker(r->fields));
+	place = place_of_broker(runs->starting, runs->starting_count, event_broker(r->fields));
 	if (place < runs->starting_count && !starts)
 		runs->starting[place] = runs->starting[--runs->starting_count];
 	else if (place == runs->starting_count && starts && place < AWAY)
@@ -270,24 +268,6 @@ static void note_migration(struct open_event *o, const struct event_record *r)
 	event_detail(&o->detail, &step, r);
 }
 
-static void count_leader(struct kmeta_effects *effects, int32_t leader)
-{
-	size_t i = 0;
-
-	while (i < effects->to_count && effects->to[i].broker != leader)
-		i++;
-	if (i == KMETA_MOVED_BROKERS) {
-		effects->to_others++;
-		return;
-	}
-	if (i == effects->to_count) {
-		effects->to[i].broker = leader;
-		effects->to[i].leaders = 0;
-		effects->to_count++;
-	}
-	effects->to[i].leaders++;
-}
-
 static void count_effects(struct kmeta_effects *effects, const struct transition *change)
 {
 	effects->partitions++;
@@ -298,7 +278,7 @@ static void count_effects(struct kmeta_effects *effects, const struct transition
 	effects->shrunk += change->shrunk;
 	effects->grown += change->grown;
 	if (change->moved || change->found)
-		count_leader(effects, change->leader);
+		effects_add_leaders(effects, change->leader, 1);
 }
 
 /* Leaves out the followers that are being added, or whose broker is known to be away. */
@@ -364,8 +344,7 @@ static void add_to_event(struct event_runs *runs, struct open_event *o,
 		widen_run(o, r);
 	e->touches_topic |= is_of_topic(runs, r);
 	e->last_offset = r->record->offset;
-	if (r->record->timestamp > e->last_time)
-		e->last_time = r->record->timestamp;
+	e->last_time = MAX(e->last_time, r->record->timestamp);
 	e->records++;
 	if (o->batch_offset != r->batch->base_offset)
 		o->batch_records = 0;
@@ -731,7 +710,7 @@ bool runs_was_shut_down(struct event_runs *runs, int32_t broker, const struct km
 
 bool runs_is_starting(const struct event_runs *runs, int32_t broker)
 {
-	return place_of_starting(runs, broker) < runs->starting_count;
+	return place_of_broker(runs->starting, runs->starting_count, broker) < runs->starting_count;
 }
 
 void runs_find_growth(const struct event_runs *runs, struct transition *change)

@@ -8,13 +8,6 @@
 #include "cluster/state/walk.h"
 #include "core/record/decode.h"
 
-struct voter_search {
-	uint8_t ports[(UINT16_MAX + 1) / 8]; /* a bit for each that a voter has */
-	bool has_several_hosts;
-	local_voter_seen *seen;
-	void *context;
-};
-
 static bool is_local_host(struct kmeta_bytes host)
 {
 	static const char *const patterns[] = {
@@ -32,47 +25,39 @@ static bool is_local_host(struct kmeta_bytes host)
 	return false;
 }
 
-static enum kmeta_status each_address(const struct kmeta_image *image, local_voter_seen *seen,
-                                      void *context, struct kmeta_finding *why)
+/* False: the voter has no endpoint. */
+static bool take_voter_address(struct voter_address *address, const struct kmeta_fields *voter)
 {
-	enum kmeta_status status;
+	const struct kmeta_field *array = fields_must_have(voter, "endpoints");
 
-	FOR_EACH_ENTITY (voter, image, KMETA_VOTER, &status, why) {
-		const struct kmeta_field *array = fields_must_have(voter.fields, "endpoints");
-		const int64_t id = fields_must_have(voter.fields, "voterId")->value.integer;
-
-		/* After the array: its first element, and then name, host and port. */
-		if (array->span > 1)
-			seen(context, &(struct voter_address){ (int32_t)id, array[3].value.bytes,
-			                                       (uint16_t)array[4].value.integer });
-	}
-	return status;
-}
-
-static void count_hosts(void *context, const struct voter_address *voter)
-{
-	struct voter_search *s = context;
-	const uint8_t bit = (uint8_t)(1u << voter->port % 8);
-
-	s->has_several_hosts |= !is_local_host(voter->host) || s->ports[voter->port / 8] & bit;
-	s->ports[voter->port / 8] |= bit;
-}
-
-static void report_local(void *context, const struct voter_address *voter)
-{
-	const struct voter_search *s = context;
-
-	if (is_local_host(voter->host))
-		s->seen(s->context, voter);
+	if (array->span <= 1)
+		return false;
+	/* After the array: its first element, and then name, host and port. */
+	*address = (struct voter_address){ (int32_t)fields_integer(voter, "voterId", -1),
+		                           array[3].value.bytes, (uint16_t)array[4].value.integer };
+	return true;
 }
 
 enum kmeta_status local_voters_find(const struct kmeta_image *image, local_voter_seen *seen,
                                     void *context, struct kmeta_finding *why)
 {
-	struct voter_search search = { .seen = seen, .context = context };
-	const enum kmeta_status status = each_address(image, count_hosts, &search, why);
+	uint8_t ports[(UINT16_MAX + 1) / 8] = { 0 }; /* a bit for each that a voter has */
+	bool has_several_hosts = false;
+	struct voter_address address;
+	enum kmeta_status status;
 
-	return status == KMETA_OK && search.has_several_hosts
-	               ? each_address(image, report_local, &search, why)
-	               : status;
+	FOR_EACH_ENTITY (voter, image, KMETA_VOTER, &status, why)
+		if (take_voter_address(&address, voter.fields)) {
+			const uint8_t bit = (uint8_t)(1u << address.port % 8);
+
+			has_several_hosts |=
+				!is_local_host(address.host) || ports[address.port / 8] & bit;
+			ports[address.port / 8] |= bit;
+		}
+	if (status != KMETA_OK || !has_several_hosts)
+		return status;
+	FOR_EACH_ENTITY (voter, image, KMETA_VOTER, &status, why)
+		if (take_voter_address(&address, voter.fields) && is_local_host(address.host))
+			seen(context, &address);
+	return status;
 }

@@ -10,14 +10,12 @@
 
 /* ---- the codes ---- */
 
-struct problem_kind {
-	enum kmeta_severity severity;
-	const char *name, *meaning;
-};
-
 #define PROBLEM_KIND(identifier, severity, name, meaning) { KMETA_##severity, name, meaning },
 
-static const struct problem_kind problem_kinds[] = { ALL_PROBLEMS(PROBLEM_KIND) };
+static const struct {
+	enum kmeta_severity severity;
+	const char *name, *meaning;
+} problem_kinds[] = { ALL_PROBLEMS(PROBLEM_KIND) };
 
 const char *kmeta_problem_name(enum kmeta_problem_code code)
 {

@@ -282,8 +282,8 @@ struct feature {
 	size_t listed;
 	int32_t ghost; /* a controller that is no voter, and supports only "all"; -1: none */
 	struct node_set brokers, voters,
-		others;       /* those that are listed; the last are controllers too */
-	bool put_unsupported; /* list nodes that do not support "level", not those behind "some" */
+		others;      /* those that are listed; the last are controllers too */
+	bool is_unsupported; /* some node does not support "level" */
 };
 
 /*
@@ -295,11 +295,18 @@ static bool counts_for(const struct kmeta_entity *node, struct support support)
 	return support.named && !fields_integer(node->fields, "isMigratingZkBroker", 0);
 }
 
+static bool is_unsupported(const struct feature *feature, struct support support)
+{
+	return feature->level && support.named &&
+	       (feature->level < support.lowest || feature->level > support.highest);
+}
+
 static void sum_support(struct problems *p, const struct kmeta_entity *node, void *context)
 {
 	struct feature *feature = context;
 	const struct support support = image_support(node->fields, feature->name);
 
+	feature->is_unsupported |= is_unsupported(feature, support);
 	if (!counts_for(node, support))
 		return;
 	if (!feature->nodes++ || support.highest < feature->all) {
@@ -312,12 +319,6 @@ static void sum_support(struct problems *p, const struct kmeta_entity *node, voi
 		feature->some = support.highest;
 }
 
-static bool is_unsupported(const struct feature *feature, struct support support)
-{
-	return feature->level && support.named &&
-	       (feature->level < support.lowest || feature->level > support.highest);
-}
-
 static void put_node(struct problems *p, const struct kmeta_entity *node, void *context)
 {
 	enum { SHOWN = 20 };
@@ -327,7 +328,7 @@ static void put_node(struct problems *p, const struct kmeta_entity *node, void *
 	const int32_t id =
 		(int32_t)fields_integer(node->fields, broker ? "brokerId" : "controllerId", -1);
 
-	if (feature->put_unsupported
+	if (p->code == KMETA_PROBLEM_LEVEL_UNSUPPORTED
 	            ? !is_unsupported(feature, support)
 	            : !counts_for(node, support) || support.highest == feature->some)
 		return;
@@ -340,14 +341,6 @@ static void put_node(struct problems *p, const struct kmeta_entity *node, void *
 		            broker ? "broker" : "controller", id, (long long)support.lowest,
 		            (long long)support.highest,
 		            !broker && voters(p).size && !is_voter(p, id) ? ", not a voter" : "");
-}
-
-static void find_unsupporting(struct problems *p, const struct kmeta_entity *node, void *context)
-{
-	struct feature *feature = context;
-
-	(void)p;
-	feature->listed += is_unsupported(feature, image_support(node->fields, feature->name));
 }
 
 /* Where the voters are not known, any controller may be one that is gone. */
@@ -388,10 +381,8 @@ static void say_level(struct problems *p, struct feature *feature,
 	kmeta_entity_path(&p->path, entity, 0);
 	problem_say(p, "%.*s is ", BYTES_ARGS(feature->name));
 	level_put(&p->message, feature->name, feature->level);
-	feature->listed = 0;
 	switch (p->code) {
 	case KMETA_PROBLEM_LEVEL_UNSUPPORTED:
-		feature->put_unsupported = true;
 		problem_say(p, "; not supported by ");
 		each_node(p, put_node, feature);
 		problem_put_own(p, "kmeta image", bytes_of("brokers"));
@@ -426,8 +417,7 @@ static void find_level(struct problems *p, const struct kmeta_entity *entity)
 
 	each_node(p, sum_support, &feature);
 	if (p->code == KMETA_PROBLEM_LEVEL_UNSUPPORTED) {
-		each_node(p, find_unsupporting, &feature);
-		is = feature.listed > 0;
+		is = feature.is_unsupported;
 	} else if (p->code == KMETA_PROBLEM_LEVEL_HELD_BACK) {
 		is = feature.nodes && feature.all < feature.some && feature.level < feature.some;
 	} else {

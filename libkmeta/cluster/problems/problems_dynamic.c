@@ -37,8 +37,7 @@ static int compare_dynamic(const void *a, const void *b)
 }
 
 /* A walk would sort the configs of all topics too. */
-static void each_dynamic(struct problems *p,
-                         void (*judge)(struct problems *p, const struct dynamic *d))
+static void each_dynamic(struct problems *p)
 {
 	struct kmeta_buffer all = { 0 };
 	struct dynamic d;
@@ -50,7 +49,8 @@ static void each_dynamic(struct problems *p,
 				buffer_add(&all, &d, sizeof(d));
 	array_sort(all.at, all.size / sizeof(d), sizeof(d), compare_dynamic);
 	for (size_t i = 0; i < all.size / sizeof(d); i++)
-		judge(p, (const struct dynamic *)(const void *)all.at + i);
+		p->rules[p->code]->judge_dynamic(p,
+		                                 (const struct dynamic *)(const void *)all.at + i);
 	p->key.failed |= !buffer_close(&all);
 }
 
@@ -115,11 +115,6 @@ static void judge_value(struct problems *p, const struct dynamic *d)
 	end_dynamic_problem(p, d);
 }
 
-static void problems_ignored(struct problems *p)
-{
-	each_dynamic(p, judge_value);
-}
-
 /* ---- records that only the log keeps ---- */
 
 /* Returns the config of topics that inherits from this one. NULL: there is none. */
@@ -172,11 +167,6 @@ static void judge_keeper(struct problems *p, const struct dynamic *d)
 		problem_next(p, "set the same value in every broker's server.properties");
 		end_dynamic_problem(p, d);
 	}
-}
-
-static void problems_kept_by_log(struct problems *p)
-{
-	each_dynamic(p, judge_keeper);
 }
 
 /* ---- thread counts ---- */
@@ -259,11 +249,6 @@ static void judge_count(struct problems *p, const struct dynamic *d)
 		judge_count_with(p, d, count, file);
 }
 
-static void problems_counts(struct problems *p)
-{
-	each_dynamic(p, judge_count);
-}
-
 /* ---- the rows ---- */
 
 #define COUNT_CAUSE                                                                              \
@@ -272,14 +257,16 @@ static void problems_counts(struct problems *p)
 #define COUNT_ADVICE "Set the same value in server.properties before the broker starts."
 
 const struct problem_rule problem_START_DROPS_DEFAULTS = {
-	.find = problems_counts,
+	.find = each_dynamic,
+	.judge_dynamic = judge_count,
 	.is_of_start = true,
 	.cause = COUNT_CAUSE,
 	.advice = COUNT_ADVICE,
 };
 
 const struct problem_rule problem_THREAD_COUNT_UNCHECKED = {
-	.find = problems_counts,
+	.find = each_dynamic,
+	.judge_dynamic = judge_count,
 	.is_of_start = true,
 	.is_prominent = true,
 	.cause = COUNT_CAUSE,
@@ -287,7 +274,8 @@ const struct problem_rule problem_THREAD_COUNT_UNCHECKED = {
 };
 
 const struct problem_rule problem_KEPT_ONLY_BY_LOG = {
-	.find = problems_kept_by_log,
+	.find = each_dynamic,
+	.judge_dynamic = judge_keeper,
 	.is_of_start = true,
 	.is_prominent = true,
 	.cause = "If a broker rejects one dynamic config on startup (for example, because a "
@@ -296,7 +284,8 @@ const struct problem_rule problem_KEPT_ONLY_BY_LOG = {
 };
 
 const struct problem_rule problem_SETTING_IGNORED = {
-	.find = problems_ignored,
+	.find = each_dynamic,
+	.judge_dynamic = judge_value,
 	.is_of_start = true,
 	.is_prominent = true,
 	.cause = "Controllers do not validate broker configs, such as those set with "

@@ -7,11 +7,13 @@
 #include "cluster/problems/since.h"
 
 struct problems;
+struct dynamic; /* a config of one broker, or a cluster default */
 struct suspect; /* a partition, with the facts that its tests share */
 
 struct problem_rule {
 	/* Finds and reports all problems of this kind. */
 	void (*find)(struct problems *p);
+	void (*judge_dynamic)(struct problems *p, const struct dynamic *d); /* for each_dynamic() */
 
 	/* Or this judges each known entity of a kind. With neither, it is a problem of partitions. */
 	struct {

@@ -140,10 +140,9 @@ static bool count_type(struct counter *c, const struct kmeta_schema *schema,
 			i++;
 	c->last_type = i;
 	if (i == stats->types_count) {
-		if (!ARRAY_RESERVE(stats->types, c->types_capacity, i + 1))
+		if (!ARRAY_APPEND(stats->types, stats->types_count, c->types_capacity,
+		                  (struct kmeta_type_count){ .schema = schema }))
 			return false;
-		stats->types[i] = (struct kmeta_type_count){ .schema = schema };
-		stats->types_count++;
 		if (schema)
 			note_level(c, schema);
 	}
@@ -598,12 +597,10 @@ static int by_type_bytes(const void *a, const void *b)
 static int by_topic_bytes(const void *a, const void *b)
 {
 	const struct kmeta_topic_count *x = a, *y = b;
-	int order;
+	const int order = kmeta_bytes_compare(x->name, y->name);
 
-	if (x->count.bytes != y->count.bytes)
-		return x->count.bytes < y->count.bytes ? 1 : -1;
-	order = kmeta_bytes_compare(x->name, y->name);
-	return order ? order : memcmp(x->id, y->id, sizeof(x->id));
+	return order_by(y->count.bytes, x->count.bytes,
+	                order ? order : memcmp(x->id, y->id, sizeof(x->id)));
 }
 
 static int64_t broker_records(const struct kmeta_broker_count *b)

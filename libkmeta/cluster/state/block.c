@@ -42,11 +42,9 @@ static struct block_record *add_record(struct block *b, struct block_entry *entr
 
 static void add_fault(struct block *b, struct block_record *record, const struct kmeta_finding *why)
 {
-	b->no_memory = !ARRAY_RESERVE(b->faults, b->faults_capacity, b->faults_count + 1);
-	if (b->no_memory)
-		return;
-	b->faults[b->faults_count] = *why;
-	record->fault = (int32_t)b->faults_count++;
+	b->no_memory = !ARRAY_APPEND(b->faults, b->faults_count, b->faults_capacity, *why);
+	if (!b->no_memory)
+		record->fault = (int32_t)b->faults_count - 1;
 }
 
 static void add_fields(struct block *b, struct block_record *record,

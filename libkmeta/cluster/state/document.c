@@ -184,10 +184,9 @@ static void document_head(struct document *d, const struct kmeta_image *image)
 	buffer_format(d->out, "{\"endOffset\":%lld,\"epoch\":%d,\"timestamp\":%lld",
 	              (long long)moment.end_offset, moment.epoch, (long long)moment.timestamp);
 	if (image->is_partial)
-		buffer_format(d->out, ",\"partialFrom\":%lld", (long long)image->partial_from);
+		member_number(d->out, "partialFrom", image->partial_from);
 	if (partial_is_rewound(image))
-		buffer_format(d->out, ",\"completeFrom\":%lld",
-		              (long long)image->rewound.complete.end_offset);
+		member_number(d->out, "completeFrom", image->rewound.complete.end_offset);
 	if (moment.level)
 		buffer_format(d->out, ",\"metadataVersion\":{\"level\":%lld,\"name\":%s%s%s}",
 		              (long long)moment.level, name ? "\"" : "", name ? name : "null",

@@ -789,11 +789,9 @@ enum kmeta_status load_advance(struct kmeta_image *image, const char *path,
 {
 	struct steps steps = { 0 };
 	struct loader l = { .point = point, .steps = &steps, .image = image, .why = why };
-	enum kmeta_status status = begin_loader(&l, options);
+	const enum kmeta_status status = begin_loader(&l, options);
 
-	if (status != KMETA_OK)
-		return status;
-	return load_segments(&l, path);
+	return status == KMETA_OK ? load_segments(&l, path) : status;
 }
 
 enum kmeta_status load_complete(struct kmeta_image *image, const char *dialect,

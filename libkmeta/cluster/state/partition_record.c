@@ -199,5 +199,3 @@ bool partition_record_scan(struct partition_scan *scan, struct partition_scanner
 	return plan->is_usable && record->value.size <= UINT16_MAX &&
 	       scan_values(&plan->scan, record, HEAD_FIELDS, fill_scan, &filler);
 }
-
-/* ---- known fields ---- */

@@ -219,16 +219,11 @@ static const uint8_t *pending_bytes(const struct kmeta_image *image, struct pend
  * Sets kept_name to a copy that lives as long as the image. Consecutive records mostly have the
  * same file.
  */
-static bool pending_keep_name(struct kmeta_image *image, const char *name, size_t size)
+static bool pending_keep_name(struct kmeta_image *image, const char *name)
 {
-	char *copy;
-
-	if (image->kept_name && !strcmp(image->kept_name, name))
-		return true;
-	copy = pool_get(&image->pool, size);
-	if (copy)
-		image->kept_name = memcpy(copy, name, size);
-	return copy;
+	if (!image->kept_name || strcmp(image->kept_name, name) != 0)
+		image->kept_name = pool_text(&image->pool, bytes_of(name));
+	return image->kept_name;
 }
 
 enum kmeta_status pending_next(struct kmeta_image *image, struct pending_cursor *cursor,
@@ -247,7 +242,7 @@ enum kmeta_status pending_next(struct kmeta_image *image, struct pending_cursor 
 	at = pending_bytes(image, cursor, (size_t)header.name_size + header.value_size, why);
 	if (!at)
 		return KMETA_FAILED;
-	if (header.name_size && !pending_keep_name(image, (const char *)at, header.name_size))
+	if (header.name_size && !pending_keep_name(image, (const char *)at))
 		return finding_memory(why);
 	*p = (struct pending){ .schema = header.schema, .epoch = header.epoch };
 	p->file = *image->kept_name ? image->kept_name : NULL;
@@ -262,11 +257,6 @@ enum kmeta_status pending_next(struct kmeta_image *image, struct pending_cursor 
 		                           .value = { at + header.name_size, header.value_size } };
 	cursor->at += header.name_size + header.value_size;
 	return KMETA_OK;
-}
-
-void pending_cursor_release(struct pending_cursor *cursor)
-{
-	kmeta_buffer_release(&cursor->window);
 }
 
 /* ---- dropping and copying ---- */

@@ -13,7 +13,7 @@ struct pending {
 	int32_t epoch;
 };
 
-/* The position of a reader. Begin with { 0 }. */
+/* The position of a reader. Begin with { 0 }, and release "window". */
 struct pending_cursor {
 	int64_t at;                 /* in the temporary file, and then in memory */
 	struct kmeta_buffer window; /* a part of the file */
@@ -31,7 +31,6 @@ KMETA_CHECKED enum kmeta_status pending_keep(struct kmeta_image *image,
 KMETA_CHECKED enum kmeta_status pending_next(struct kmeta_image *image,
                                              struct pending_cursor *cursor, struct pending *p,
                                              struct kmeta_finding *why);
-void pending_cursor_release(struct pending_cursor *cursor);
 
 /* Drops all records. */
 void pending_drop(struct kmeta_image *image);

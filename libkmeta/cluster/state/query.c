@@ -107,9 +107,8 @@ enum kmeta_status kmeta_image_offline(const struct kmeta_image *image, int64_t *
 	if (!image->is_partial)
 		FOR_EACH_VALUE (const struct topic, topic, &image->topics)
 			FOR_EACH_PARTITION (p, topic)
-				*count += p->leader != NO_LEADER &&
-				          !numbers_have(online.ids.at, node_set_count(&online),
-				                        p->leader);
+				*count +=
+					p->leader != NO_LEADER && !node_set_has(&online, p->leader);
 	node_set_release(&online);
 	return status;
 }

@@ -169,20 +169,15 @@ bool broker_is_emptied(struct kmeta_bytes former, struct kmeta_bytes present)
 	return had_any;
 }
 
-static bool has_directories_of(const struct kmeta_fields *broker, const struct kmeta_fields *other)
-{
-	const struct kmeta_bytes own = fields_bytes(broker, "logDirs"),
-				 ids = fields_bytes(other, "logDirs");
-
-	for (size_t i = 0; i < ids.size / IMAGE_ID && i < MOST; i++)
-		if (!health_has_directory(own, ids.data + i * IMAGE_ID))
-			return false;
-	return true;
-}
-
 bool broker_loses_directory(const struct kmeta_fields *former, const struct kmeta_fields *present)
 {
-	return !has_directories_of(present, former);
+	const struct kmeta_bytes had = fields_bytes(former, "logDirs"),
+				 has = fields_bytes(present, "logDirs");
+
+	for (size_t i = 0; i < had.size / IMAGE_ID && i < MOST; i++)
+		if (!health_has_directory(has, had.data + i * IMAGE_ID))
+			return true;
+	return false;
 }
 
 bool replica_may_lead(const struct partition *partition, int32_t broker)
@@ -279,8 +274,8 @@ static bool may_lack_directory(const struct emptied_partitions *e, int32_t broke
 {
 	return !fields_bytes(e->former, "logDirs").size ||
 	       broker_has_lost_directory(e->image, broker) ||
-	       !has_directories_of(e->present, e->former) ||
-	       !has_directories_of(e->former, e->present);
+	       broker_loses_directory(e->former, e->present) ||
+	       broker_loses_directory(e->present, e->former);
 }
 
 const struct partition *emptied_partitions_next(struct emptied_partitions *e)

@@ -16,8 +16,8 @@ static const struct rule rules[] = {
 	[KMETA_CONFIG_RECORD] = { rule_put_config, KMETA_SOUND },
 	[KMETA_PARTITION_CHANGE_RECORD] = { rule_change_partition, KMETA_SOUND },
 	[KMETA_ACCESS_CONTROL_RECORD] = { rule_unsupported, KMETA_SOUND },
-	[KMETA_FENCE_BROKER_RECORD] = { rule_fence, KMETA_SOUND },
-	[KMETA_UNFENCE_BROKER_RECORD] = { rule_unfence, KMETA_SOUND },
+	[KMETA_FENCE_BROKER_RECORD] = { rule_set_fenced, KMETA_SOUND },
+	[KMETA_UNFENCE_BROKER_RECORD] = { rule_set_fenced, KMETA_SOUND },
 	[KMETA_REMOVE_TOPIC_RECORD] = { rule_drop_topic, KMETA_SOUND },
 	[KMETA_DELEGATION_TOKEN_RECORD] = { rule_put, KMETA_SOUND },
 	[KMETA_USER_SCRAM_CREDENTIAL_RECORD] = { rule_change_user, KMETA_SOUND },
@@ -123,7 +123,7 @@ static enum kmeta_status commit(struct replay *r)
 	while (status == KMETA_OK &&
 	       (status = pending_next(r->image, &cursor, &p, r->why)) == KMETA_OK)
 		status = replay_pending(r, &p, &fields);
-	pending_cursor_release(&cursor);
+	kmeta_buffer_release(&cursor.window);
 	kmeta_fields_release(&fields);
 	leave_transaction(r->image);
 	image_next_delta(r->image);

@@ -43,22 +43,21 @@ void image_note_software(struct kmeta_image *image, const struct kmeta_fields *f
 }
 
 /* Kafka keeps directories sorted. Sorts a copy, and makes the field point to it. */
-static enum kmeta_status sort_directories(struct replay *r, const char *name,
-                                          struct kmeta_fields *fields)
+static bool sort_directories(struct replay *r, const char *name, struct kmeta_fields *fields)
 {
 	const struct kmeta_field *field = kmeta_fields_find(fields, name);
 	struct kmeta_buffer *copy;
 
 	if (!field || field->value.bytes.size <= IMAGE_ID)
-		return KMETA_OK;
+		return true;
 	copy = strcmp(name, "logDirs") ? &r->image->cordoned : &r->image->directories;
 	copy->size = 0;
 	buffer_add(copy, field->value.bytes.data, field->value.bytes.size);
 	if (copy->failed)
-		return finding_memory(r->why);
+		return false;
 	javamap_sort_uuids((uint8_t *)copy->at, copy->size / IMAGE_ID);
 	fields->at[field - fields->at].value.bytes = kmeta_buffer_bytes(copy);
-	return KMETA_OK;
+	return true;
 }
 
 /* Sorts the arrays like Kafka's maps, since its snapshots have them in this order. */
@@ -66,15 +65,13 @@ static enum kmeta_status put_in_order(struct replay *r, enum kmeta_entity_kind k
                                       struct kmeta_fields *fields)
 {
 	const bool broker = kind == KMETA_BROKER;
-	enum kmeta_status status;
 
 	if (!javamap_order(fields, "endPoints", broker ? JAVAMAP_SIZED : JAVAMAP_GROWN) ||
-	    !javamap_order(fields, "features", broker ? JAVAMAP_COPIED : JAVAMAP_GROWN))
+	    !javamap_order(fields, "features", broker ? JAVAMAP_COPIED : JAVAMAP_GROWN) ||
+	    !sort_directories(r, "logDirs", fields) ||
+	    !sort_directories(r, "cordonedLogDirs", fields))
 		return finding_memory(r->why);
-	status = sort_directories(r, "logDirs", fields);
-	if (status == KMETA_OK)
-		status = sort_directories(r, "cordonedLogDirs", fields);
-	return status == KMETA_OK ? rule_put_fields(r, kind, fields) : status;
+	return rule_put_fields(r, kind, fields);
 }
 
 /* The registration before the record is in the fields of the image. */
@@ -216,25 +213,15 @@ static enum kmeta_status change_fenced(struct replay *r, struct item *broker, bo
 	return set_flag(r, broker, "fenced", fenced);
 }
 
-static enum kmeta_status set_fenced(struct replay *r, bool fenced)
+enum kmeta_status rule_set_fenced(struct replay *r)
 {
 	enum kmeta_status status;
 	struct item *broker = registration(r, "id", "epoch", &status);
 
 	if (!broker)
 		return status;
-	status = change_fenced(r, broker, fenced);
+	status = change_fenced(r, broker, r->record->type == KMETA_FENCE_BROKER_RECORD);
 	return status == KMETA_OK ? rule_put_fields(r, KMETA_BROKER, &r->image->fields) : status;
-}
-
-enum kmeta_status rule_fence(struct replay *r)
-{
-	return set_fenced(r, true);
-}
-
-enum kmeta_status rule_unfence(struct replay *r)
-{
-	return set_fenced(r, false);
 }
 
 /* Missing or empty arrays and zeros in the record change nothing. */

@@ -21,14 +21,11 @@ enum kmeta_status rule_put_topic(struct replay *r)
 	const uint8_t *id = fields_bytes(r->fields, "topicId").data;
 	const struct kmeta_bytes name = fields_bytes(r->fields, "name");
 	struct topic *same_id = image_topic(r->image, id);
-	enum kmeta_status status = KMETA_OK;
 
-	if (same_id || image_topic_named(r->image, name))
-		status =
-			rule_object(r, KMETA_DUPLICATE_TOPIC, "a topic with this %s already exists",
-		                    same_id ? "ID" : "name");
-	if (status != KMETA_OK)
-		return status;
+	if ((same_id || image_topic_named(r->image, name)) &&
+	    rule_object(r, KMETA_DUPLICATE_TOPIC, "a topic with this %s already exists",
+	                same_id ? "ID" : "name") != KMETA_OK)
+		return KMETA_FAILED;
 	if (same_id)
 		image_drop_topic(r->image, same_id);
 	if (r->image->is_partial)
@@ -153,14 +150,11 @@ static struct partition *changed_partition(struct replay *r, struct topic *topic
 	const int32_t id = r->partition->id;
 	struct partition *partition = image_partition(r->image, topic, id);
 
-	if (!partition && !r->image->is_partial) {
-		*status = no_partition(r, topic, id);
-		return NULL;
-	}
-	if (!partition)
+	if (!partition && r->image->is_partial)
 		partition = partial_partition(r->image, topic, id);
 	if (!partition)
-		*status = finding_memory(r->why);
+		*status =
+			r->image->is_partial ? finding_memory(r->why) : no_partition(r, topic, id);
 	return partition;
 }
 

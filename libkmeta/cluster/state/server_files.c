@@ -10,18 +10,8 @@
 
 struct kmeta_bytes config_part(struct kmeta_bytes *text, char end)
 {
-	struct kmeta_bytes part = *text;
-	const uint8_t *at;
-
 	/* The value of a config that the file lacks is NULL. */
-	if (!text->size)
-		return part;
-	at = memchr(text->data, end, text->size);
-	if (at)
-		part.size = (size_t)(at - text->data);
-	text->data += part.size + (at != NULL);
-	text->size -= part.size + (at != NULL);
-	return chars_trim(part);
+	return text->size ? chars_trim(bytes_take_until(text, end)) : *text;
 }
 
 bool config_is_word(struct kmeta_bytes a, struct kmeta_bytes b)

@@ -112,11 +112,10 @@ static void keep_copy(struct kept_states *kept, const struct kmeta_image *image)
 {
 	const struct copy copy = copy_of(image);
 
-	if (!copy.frozen || !ARRAY_RESERVE(kept->copies, kept->capacity, kept->count + 1)) {
+	if (!copy.frozen || !ARRAY_APPEND(kept->copies, kept->count, kept->capacity, copy)) {
 		frozen_free(copy.frozen);
 		return;
 	}
-	kept->copies[kept->count++] = copy;
 	kept->bytes += copy.bytes;
 	while (kept->bytes > kept->memory && kept->count > 1)
 		thin_out(kept);

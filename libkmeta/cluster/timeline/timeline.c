@@ -403,9 +403,7 @@ static bool add_stretch(struct kmeta_timeline *t, const struct kmeta_stretch *st
 	bool has_room;
 
 	pthread_mutex_lock(&t->lock);
-	has_room = ARRAY_RESERVE(t->stretches, t->capacity, t->count + 1);
-	if (has_room)
-		t->stretches[t->count++] = *stretch;
+	has_room = ARRAY_APPEND(t->stretches, t->count, t->capacity, *stretch);
 	pthread_mutex_unlock(&t->lock);
 	return has_room;
 }

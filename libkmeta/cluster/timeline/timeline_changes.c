@@ -30,11 +30,8 @@ static bool note_change(void *context, const struct kmeta_event *event)
 
 	if (t->changes_count && t->changes[t->changes_count - 1] == offset)
 		return true;
-	s->out_of_memory = !ARRAY_RESERVE(t->changes, t->changes_capacity, t->changes_count + 1);
-	if (s->out_of_memory)
-		return false;
-	t->changes[t->changes_count++] = offset;
-	return true;
+	s->out_of_memory = !ARRAY_APPEND(t->changes, t->changes_count, t->changes_capacity, offset);
+	return !s->out_of_memory;
 }
 
 static bool search_progress(void *context, int64_t done, int64_t total)

@@ -17,7 +17,7 @@
 static bool add_departure_broker(struct departure *d, const struct kmeta_fields *fields)
 {
 	const struct kmeta_bytes rack = fields_must_have(fields, "rack")->value.bytes;
-	const struct kmeta_field *directories = kmeta_fields_find(fields, "logDirs");
+	const struct kmeta_bytes directories = fields_bytes(fields, "logDirs");
 	const int64_t level = image_support(fields, bytes_of(METADATA_VERSION)).highest;
 	struct departure_broker *b = &d->brokers[d->count++];
 
@@ -26,11 +26,8 @@ static bool add_departure_broker(struct departure *d, const struct kmeta_fields 
 	b->is_fenced = fields_must_have(fields, "fenced")->value.integer;
 	b->is_shutting_down = fields_must_have(fields, "inControlledShutdown")->value.integer;
 	b->rack = rack.size ? strndup((const char *)rack.data, rack.size) : NULL;
-	if (directories) {
-		buffer_add(&b->directories, directories->value.bytes.data,
-		           directories->value.bytes.size);
-		buffer_add(&b->kept, b->directories.at, b->directories.size);
-	}
+	buffer_add(&b->directories, directories.data, directories.size);
+	buffer_add(&b->kept, directories.data, directories.size);
 	if (level > d->highest_level)
 		d->highest_level = level;
 	return (b->rack || !rack.size) && !b->directories.failed && !b->kept.failed;

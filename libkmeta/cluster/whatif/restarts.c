@@ -75,15 +75,6 @@ static void add_effect(struct kmeta_restart *row, enum kmeta_restart_effect effe
 	with->count++;
 }
 
-static size_t count_replicas(uint64_t set)
-{
-	size_t count = 0;
-
-	for (; set; set &= set - 1)
-		count++;
-	return count;
-}
-
 /*
  * A partition is excused only for what the restart of any one of its brokers would do as well.
  * Otherwise they can be restarted one after the other.
@@ -93,7 +84,7 @@ static void judge_restart(const struct restarts *s, struct kmeta_restart *row,
                           uint64_t gone)
 {
 	const size_t minimum = health_min_isr(health_setting(s->image, partition), r->count);
-	const size_t others = r->count - 1, in_sync = count_replicas(r->isr & ~gone);
+	const size_t others = r->count - 1, in_sync = (size_t)__builtin_popcountll(r->isr & ~gone);
 	const uint64_t electable = replicas_electable(r, gone);
 
 	if (!(gone & r->isr) || !r->leader)
