@@ -157,6 +157,11 @@ def test_followers_that_restarted_together_do_not_blame_their_leader():
     assert list(causes(write_cluster('a.checkpoint', [1, 2, 3], partitions))) == ['brokers/2/lag']
 
 
+def test_two_followers_that_lag_behind_two_leaders_are_blamed_themselves():
+    partitions = [([1, 3, 4], [1]), ([2, 3, 4], [2]), ([3, 4, 1], [3, 4, 1]), ([4, 3, 2], [4, 3, 2])]
+    assert list(causes(write_cluster('a.checkpoint', [1, 2, 3, 4], partitions))) == ['brokers/3/lag']
+
+
 @pytest.mark.parametrize(('count', 'down', 'behind'), [
     (3, ['broker 1 is down', 'broker 2 is down', 'broker 3 is down'],
      ['broker 1 is behind', 'broker 2 is behind', 'broker 3 is behind']),
