@@ -134,9 +134,9 @@ static const struct {
 	{ 2, INT32_MIN, KMETA_BAD_LENGTH, "batch length -2147483648 is" },
 	{ 0, 100, KMETA_BAD_MAGIC, "magic 0: " },
 	{ 1, 100, KMETA_BAD_MAGIC, "magic 1: " },
-	{ 3, 100, KMETA_BAD_MAGIC, "magic 3: " },
-	{ -1, 100, KMETA_BAD_MAGIC, "magic -1: " },
-	{ 127, -1, KMETA_BAD_MAGIC, "magic 127: " },
+	{ 3, 100, KMETA_BAD_MAGIC, "magic byte 3 " },
+	{ -1, 100, KMETA_BAD_MAGIC, "magic byte -1 " },
+	{ 127, -1, KMETA_BAD_MAGIC, "magic byte 127 " },
 };
 /* clang-format on */
 

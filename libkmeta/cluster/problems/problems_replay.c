@@ -238,7 +238,7 @@ static void judge_mechanism(struct problems *p, int mechanism, const struct item
 	problem_say(p, " can cause a node to drop the other SCRAM-SHA-%d users on startup, %s",
 	            256 * mechanism,
 	            is_warning ? "locking them out"
-	                       : "depending on their names (the current users are not affected)");
+	                       : "but only with other usernames than the current ones");
 	problem_next(p, USERS_CURE "the node that uses ");
 	text_string(&p->next, bytes_of(p->options.address ? path_for_people(p->options.address)
 	                                                  : "this log"));

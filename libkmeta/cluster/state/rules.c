@@ -71,7 +71,7 @@ enum kmeta_status rule_drop(struct replay *r)
 		image_drop_item(r->image, item);
 	else if (r->rule->missing != KMETA_SOUND)
 		return rule_object(r, r->rule->missing, "no such %s",
-		                   kmeta_entity_kind_name(r->kind));
+		                   kmeta_entity_kind_noun(r->kind, 1));
 	return KMETA_OK;
 }
 

@@ -54,7 +54,7 @@ enum kmeta_status batch_check_header(const struct kmeta_batch *batch, struct kme
 		                   "batches",
 		                   batch->magic);
 	if (batch->magic != 2)
-		return finding_set(why, KMETA_BAD_MAGIC, "magic %d: not a v2 record batch",
+		return finding_set(why, KMETA_BAD_MAGIC, "invalid magic byte %d (expected 2)",
 		                   batch->magic);
 	if (batch->size < BATCH_HEADER)
 		return finding_set(

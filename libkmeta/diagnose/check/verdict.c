@@ -138,8 +138,8 @@ static void say_role(struct verdict *v, const struct kmeta_start *start, int rol
 	SAY(v, "a %s %s%s%s", roles[role].name, release ? "running Kafka " : "",
 	    release ? release : "", release ? " " : "");
 	if (!r->stop || r->unstable_release) {
-		SAY(v, "starts%s",
-		    r->stop ? " only with unstable.feature.versions.enable=true" : "");
+		SAY(v, r->stop ? "starts only with unstable.feature.versions.enable=true"
+		               : "can start");
 		return;
 	}
 	if (r->starts) {

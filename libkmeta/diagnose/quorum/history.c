@@ -431,7 +431,7 @@ void histories_put(struct kmeta_buffer *out, const struct histories *h, struct d
 {
 	for (size_t number = 0;
 	     histories_with_logs(h) > 1 && number < h->count && h->at[number].logs; number++) {
-		buffer_format(out, "log %zu, on ", number + 1);
+		buffer_format(out, "log %zu, in ", number + 1);
 		put_history(out, h, disks, number, flags);
 		buffer_char(out, '\n');
 	}

@@ -114,10 +114,11 @@ static void remark_election(struct quorum *q, const struct kmeta_info *info,
                             const struct standing *standing)
 {
 	if (standing->is_blank)
-		REMARK_ON(q, info, ": the log is empty %s%s\n",
-		          info->damage[0]                       ? "once Kafka truncates it"
-		          : info->kind == KMETA_INFO_PARTITIONS ? "(or is in another directory)"
-		                                                : "(as if newly formatted)",
+		REMARK_ON(q, info, ": the log %s%s\n",
+		          info->damage[0] ? "will be empty after Kafka truncates it"
+		          : info->kind == KMETA_INFO_PARTITIONS
+		                  ? "is empty (or is in another directory)"
+		                  : "is empty (as if newly formatted)",
 		          standing->is_voter
 		                  ? ", so the node will vote for any candidate, even one that is "
 		                    "missing records"
@@ -223,7 +224,7 @@ static void remark_findings(struct quorum *q, size_t n)
 	             "startup");
 	remark_files(q, n, KMETA_PUT_ASIDE, "partitions marked as stray on an earlier startup");
 	remark_files(q, n, KMETA_MISSING_PARTITION,
-	             "partitions that lack acknowledged records or their directory");
+	             "partitions with missing acknowledged records or a missing directory");
 	remark_files(q, n, KMETA_ODD_PARTITION_FILE, "invalid file name (no offset)");
 	remark_files(q, n, KMETA_PARTITION_TWICE, "duplicated in another log directory");
 	remark_files(q, n, KMETA_UNUSED_PARTITION,

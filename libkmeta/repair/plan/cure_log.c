@@ -229,7 +229,7 @@ static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
 		ask_for_other_logs(p, q, n, is_bad);
 	plan_add(p, DO_RECOVER, -1,
 	         "%sstop all nodes, and %s. Include every broker's log directories in the command",
-	         may_be_elsewhere ? "otherwise, " : "",
+	         may_be_elsewhere ? "if that does not apply, " : "",
 	         has_only_wrong_snapshots(q)
 	                 ? "rebuild the state from the log alone (a snapshot does not match it)"
 	         : is_bad       ? "salvage the readable records, filling in the gaps from the "

@@ -79,7 +79,7 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 	if (is_whole || !step->changes || !needs_script(p)) {
 		if (number == first_step_that_moves_aside(p))
 			buffer_format(out,
-			              ". Old files will be moved to " ASIDE_PREFIX
+			              ". The commands move files to " ASIDE_PREFIX
 			              "%d, which Kafka ignores",
 			              p->aside);
 		put_step_commands(&lines, p, number, !is_whole);

@@ -75,7 +75,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a controller ends where a broker starts" {
 	for directory in "$cases"/controller-dies-on-warnings/*; do
 		run -1 kmeta verify "$directory"
-		[[ ${lines[0]} == "damaged: a controller exits at offset 3"[45]": "*"; a broker starts"* ]]
+		[[ ${lines[0]} == "damaged: a controller exits at offset 3"[45]": "*"; a broker can start"* ]]
 		run -1 kmeta verify --only=start --role=controller "$directory"
 		run -0 kmeta verify --only=start --role=broker "$directory"
 		run -1 kmeta info "$directory"

@@ -66,7 +66,7 @@ cured() {
 @test "a partition whose folder is gone is named before it begins empty" {
 	mv data/orders-1 elsewhere
 	run -1 kmeta data
-	[[ ${lines[0]} == "at risk: "* && $output == *"their directory: orders-1"*"first: restore the partition directories"* ]]
+	[[ ${lines[0]} == "at risk: "* && $output == *"a missing directory: orders-1"*"first: restore the partition directories"* ]]
 	run -1 kmeta verify data
 	[[ $output == *"missing-partition"*"up to offset 9"*"no other replica"* ]]
 	tar cf data.tar data
@@ -97,11 +97,11 @@ cured() {
 	kmeta node*
 	rm -r 'node 1'/a-0
 	run -1 kmeta 'node 1'
-	[[ $output == *"their directory: a-0"$'\n'* ]]
+	[[ $output == *"a missing directory: a-0"$'\n'* ]]
 	kmeta collect -q --out=3.tar 'node 3' && mkdir packed && tar xf 3.tar -C packed
 	for third in 3.tar packed; do
 		run -1 kmeta 'node 1' 'node 2' $third
-		[[ $output == *"their directory: a-0"* ]]
+		[[ $output == *"a missing directory: a-0"* ]]
 	done
 	sh -ec "$(kmeta -o json node* | jq -rs 'last.summary.steps[].command // empty')"
 	kmeta image -o json 'node 1' | jq -e '.topics.a.partitions["0"].isr == [3]'
