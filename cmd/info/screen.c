@@ -478,7 +478,8 @@ static void put_candidate(struct info *i, size_t n)
 		SAY(i, "if node %d wins%s: ", i->q.at[n]->node_id,
 		    needs_setting ? " (only with controller.quorum.voters)" : "");
 	else
-		SAY(i, "node %d cannot be elected now; if it is later, ", i->q.at[n]->node_id);
+		SAY(i, "node %d cannot be elected now; if it is elected later, ",
+		    i->q.at[n]->node_id);
 	quorum_put_loss(&i->q, n, &i->common.out.buffer);
 	SAY(i, "\n");
 }

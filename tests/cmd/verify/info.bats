@@ -57,7 +57,7 @@ first() {
 	[[ ${lines[4]} =~ ^' '+2' '+4' '+22' '+11' '+-' '+-' '+yes' '+yes,\ 3\ of\ 3 ]]
 	[[ ${lines[5]} =~ ^' '+3' '+1' '+26' '+12' '+-' '+3' '+yes' '+yes,\ 2\ of\ 3 ]]
 	has "voters [1,2,3] (from quorum-state): 3 provided, 2 needed for a majority"
-	has "node 1 cannot be elected now; if it is later, node 2 loses offsets 16..21 (not replicated to a majority); node 3 loses offsets 16..25"
+	has "node 1 cannot be elected now; if it is elected later, node 2 loses offsets 16..21 (not replicated to a majority); node 3 loses offsets 16..25"
 	[[ $("$KMETA_BIN/kmeta-info" "$cases"/who-can-be-elected/node-{1,2,3}) != *"cannot be elected"* ]]
 	has "if node 2 wins: node 3 loses offsets 16..25 (not replicated to a majority)"
 	has "if node 3 wins: node 2 loses offsets 16..21 (not replicated to a majority)"
@@ -90,9 +90,9 @@ first() {
 	cp -r "$cases"/who-can-be-elected/node-3 two
 	sed -i 's/node.id=3/node.id=2/' two/meta.properties
 	info "$cases"/who-can-be-elected/node-{1,3} two
-	has "node 1 cannot be elected now; if it is later, node 3 loses offsets 16..25 (replicated to a majority); node 2 loses offsets 16..25 (replicated to a majority)"
+	has "node 1 cannot be elected now; if it is elected later, node 3 loses offsets 16..25 (replicated to a majority); node 2 loses offsets 16..25 (replicated to a majority)"
 	info "$cases"/who-can-be-elected/node-{1,3}
-	has "node 1 cannot be elected now; if it is later, node 3 loses offsets 16..25 (possibly replicated to a majority)"
+	has "node 1 cannot be elected now; if it is elected later, node 3 loses offsets 16..25 (possibly replicated to a majority)"
 }
 
 @test "a node of another cluster, two nodes with one id, another directory than the voter's" {
