@@ -76,8 +76,10 @@ bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
 	const int64_t accepted = v->common.accepts_unknown && verdict->unknown.kinds.count
 	                                 ? verdict->unknown_warnings
 	                                 : 0;
-	const bool is_incomplete =
-		verdict->outlook == OUTLOOK_MISSING && !verdict_is_about_start(verdict);
+	/* If another input has the missing records, the node is only behind. */
+	const bool is_incomplete = verdict->outlook == OUTLOOK_MISSING &&
+	                           !verdict_is_about_start(verdict) &&
+	                           t->last_offset < verdict->missing_from;
 
 	if (verdict_is_about_start(verdict) && (verdict_refuses(verdict, t) || t->unknown_states))
 		return true;

@@ -175,7 +175,8 @@ static const struct command_option shared_options[] = {
 	  .group = GROUP_OUTPUT,
 	  .help = "show progress",
 	  .manual = "When to show a progress bar on standard error: `always`, `never` or `auto`. "
-	            "The bar appears after one second. The default, `auto`, shows it if standard "
+	            "The bar appears after one second, and numbers each further pass over the "
+	            "input. The default, `auto`, shows it if standard "
 	            "error is a terminal and standard output is not.",
 	  TO_WORD(struct common, show_progress),
 	  .vocabulary = words_whens,

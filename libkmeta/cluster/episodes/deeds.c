@@ -53,12 +53,12 @@ static const struct deed {
 /* The path of a config has its type before the name, and that is the noun. */
 static void name_entity_of_deed(struct draft *d, const struct kmeta_story_event *e)
 {
-	struct kmeta_bytes path = bytes_of(e->about), noun = bytes_take_until(&path, '/');
+	struct kmeta_bytes path = bytes_of(e->about);
+	struct kmeta_bytes noun = bytes_of(deeds[e->cause].noun ? deeds[e->cause].noun : "");
 
+	bytes_take_until(&path, '/');
 	if (e->cause == KMETA_CAUSE_SETTING)
 		noun = bytes_take_until(&path, '/');
-	else
-		noun = bytes_of(deeds[e->cause].noun ? deeds[e->cause].noun : "");
 	buffer_add(&d->key, noun.data, noun.size);
 	d->noun_size = noun.size;
 	path = noun.size ? path : e->topic;

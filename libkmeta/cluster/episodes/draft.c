@@ -66,11 +66,6 @@ struct draft *draft_of_routine(struct episodes *s, enum routine routine)
 	return s->routines[routine];
 }
 
-bool draft_is_within(const struct episodes *s, const struct draft *d, int64_t pause)
-{
-	return d && kmeta_time_span(d->end_time, s->event->first_time) <= pause;
-}
-
 /* ---- harm ---- */
 
 bool draft_is_harming(const struct draft *d)

@@ -153,7 +153,10 @@ void draft_merge(struct episodes *s, struct draft *into, struct draft *from);
 struct draft *draft_of_routine(struct episodes *s, enum routine routine);
 
 /* True if there is a draft, and its last event is at most so long before the current one. */
-bool draft_is_within(const struct episodes *s, const struct draft *d, int64_t pause);
+static inline bool draft_is_within(const struct episodes *s, const struct draft *d, int64_t pause)
+{
+	return d && kmeta_time_span(d->end_time, s->event->first_time) <= pause;
+}
 
 /* True if partitions were unavailable or records may be lost, by a draft or by the current event. */
 bool draft_has_harm(const struct draft *d);

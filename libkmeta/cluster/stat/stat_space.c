@@ -112,13 +112,21 @@ struct share *space_of_topic(struct space *s, const struct kmeta_topic_count *to
 	return table_add(&s->by_name, hash, found) ? &found->share : NULL;
 }
 
+/* Differs for all types and versions, since not every qsort() is stable. */
+static int64_t rank_of_share(const struct type_share *t)
+{
+	const struct kmeta_schema *s = t->schema;
+
+	return s ? ((int64_t)s->type << 32) + 2 * s->version + s->control
+	         : t->type * (INT64_C(1) << 32) + t->version;
+}
+
 static int by_type_share(const void *a, const void *b)
 {
 	const struct type_share *x = a, *y = b;
 
 	return order_by(y->share.count.bytes, x->share.count.bytes,
-	                order_by(x->schema ? x->schema->type : x->type,
-	                         y->schema ? y->schema->type : y->type, 0));
+	                order_by(rank_of_share(x), rank_of_share(y), 0));
 }
 
 static int by_topic_share(const void *a, const void *b)

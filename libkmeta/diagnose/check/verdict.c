@@ -228,11 +228,13 @@ static void judge_loss(struct verdict *v, const struct kmeta_start *start)
 		v->has_offset = true;
 		v->offset = start->cut_offset;
 	}
-	if (start->missing_offset >= 0 && is_worst_outlook(v, start, OUTLOOK_MISSING))
+	if (start->missing_offset >= 0 && is_worst_outlook(v, start, OUTLOOK_MISSING)) {
+		v->missing_from = start->missing_offset;
 		SAY(v,
 		    "records from offset %lld onward are missing, and Kafka would start without "
 		    "them",
-		    (long long)start->missing_offset);
+		    (long long)v->missing_from);
+	}
 	v->has_lost_end |= start->cut_offset >= 0 || start->missing_offset >= 0;
 }
 

@@ -45,6 +45,7 @@ struct verdict {
 	int64_t unknown_warnings; /* those that such software explains */
 	bool has_offset;
 	int64_t offset;          /* of the damage */
+	int64_t missing_from;    /* with OUTLOOK_MISSING */
 	enum kmeta_code risk;    /* the first error beside the log; KMETA_SOUND: none */
 	int64_t harmless_errors; /* those that a sound log can have */
 };

@@ -22,8 +22,8 @@ const char *witness_lack_text(const struct witness *w)
 			"the stopped nodes' metadata logs are older than another input",
 		[WITNESS_BEHIND_PARTITIONS] =
 			"the partitions on disk are newer than the metadata log",
-		[WITNESS_MINORITY] = "the inputs lack intact logs from a majority of the voters, "
-				     "or from all brokers",
+		[WITNESS_MINORITY] =
+			"the inputs lack intact logs from a majority of the voters, or from all brokers",
 	};
 
 	return texts[w->lack];
