@@ -180,7 +180,8 @@ static int header_put(struct header h, const struct model *m)
 		header_liveness(&h);
 	if (judge_has_work(m))
 		header_verdict(&h, m);
-	header_counts(&h, &m->counts);
+	if (m->cursor.there)
+		header_counts(&h, &m->counts);
 	return h.x - 1;
 }
 

@@ -21,7 +21,7 @@ state_has() {
 @test "a controller that was formatted again does not beat the log with the topics" {
 	take_case reformatted-controller-wins
 	run -1 kmeta-info formatted survivor
-	[[ $output == *"metadata logs with no shared history"*"on survivor: 12 topics"*"--log-of=survivor"* ]]
+	[[ $output == *"metadata logs with no shared history"*"in survivor: 12 topics"*"--log-of=survivor"* ]]
 	run -2 kmeta-snapshot --voters=1 --out=new formatted survivor
 	[ ! -e new ]
 	kmeta-snapshot -q --voters=1 --out=new --log-of=survivor formatted survivor
@@ -31,7 +31,7 @@ state_has() {
 @test "of nodes that were each formatted as the only voter, the one with topics stays" {
 	take_case standalone-on-every-node
 	run -1 kmeta-info node-1 node-2 node-3
-	[[ $output == *"3 metadata logs with no shared history"*"on node-1: 3 topics"* ]]
+	[[ $output == *"3 metadata logs with no shared history"*"in node-1: 3 topics"* ]]
 	kmeta-info -o sh node-1 node-2 node-3 >plan.sh || [ $? = 1 ]
 	sh plan.sh </dev/null
 	[ "$(echo node-?/__cluster_metadata-0)" = node-1/__cluster_metadata-0 ]
