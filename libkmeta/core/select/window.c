@@ -324,7 +324,7 @@ static struct log_mark known_end(const struct window *w, const struct extent *ex
 static bool may_mean_next_day(const struct window *w, struct log_mark end)
 {
 	return (w->needs & RANGE_OF_DAY || w->until.is_of_day) &&
-	       (double)range_in(w, KMETA_POINT_TIME).last < (double)end.time - DAY / 2.0;
+	       (double)range_in(w, KMETA_POINT_TIME).last < (double)end.time - (double)DAY / 2;
 }
 
 static bool reaches_past(const struct window *w, const struct extent *extent, struct log_mark end)
