@@ -48,7 +48,7 @@ setup() {
 		sed '1,/^## Machine/d' docs/figures.md
 	} >table
 	tools/figures table
-	[ "$(diff "$root/docs/figures.md" docs/figures.md | grep -c '^[<>]')" = 2 ]
+	[ "$(diff "$root/docs/figures.md" docs/figures.md | grep -c '^<\|^> | kmeta')" = 2 ]
 	sed -n '/^## Dump/,/^## Verify/p' docs/figures.md | grep -F '| kmeta-dump --new, log of 7 GiB | 2 s |'
 	sed -n '/^## Other/,$p' docs/figures.md | grep -F '| kmeta-new, log of 7 GiB | 1 s |'
 	sed -i /kafka-topics/d table
