@@ -527,8 +527,7 @@ static enum kmeta_status image_run(struct common *c, struct kmeta_finding *why)
 	enum kmeta_status status = KMETA_OK;
 
 	for (size_t n = 0; n < c->inputs_count && status == KMETA_OK; n++) {
-		kmeta_image_free(i->state);
-		i->state = NULL;
+		image_discard(&i->state);
 		i->input = &c->inputs[n];
 		status = load_and_print(i, why);
 	}

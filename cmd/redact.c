@@ -96,8 +96,7 @@ static enum kmeta_status read_key(struct redact *r, struct kmeta_finding *why)
 	}
 	if (fd < 0 || n < 0)
 		common_fault(why, KMETA_CANNOT_READ, r->key_file, "%s", strerror(errno));
-	if (fd >= 0)
-		close(fd);
+	close_if_open(fd);
 	if (fd < 0 || n < 0)
 		return KMETA_FAILED;
 	if (!r->names.key)

@@ -101,8 +101,7 @@ static bool pack_file(const struct packer *p, int directory, const char *folder,
 		put_member_header(p, folder, name, &st);
 		goes_on = copy_content(p, fd, st.st_size, &error);
 	}
-	if (fd >= 0)
-		close(fd);
+	close_if_open(fd);
 	if (error)
 		say_not_packed(p, folder, name, error);
 	return goes_on;
@@ -216,8 +215,7 @@ enum kmeta_status collect_pack(struct collect *c, struct kmeta_finding *why)
 
 		if (directory < 0 || fstat(directory, &p.home) < 0) {
 			finding_system(why, p.disk->info.address, errno, "cannot open");
-			if (directory >= 0)
-				close(directory);
+			close_if_open(directory);
 			return KMETA_FAILED;
 		}
 		name_top(&p, n);

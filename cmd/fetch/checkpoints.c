@@ -107,8 +107,7 @@ static enum kmeta_status fetch_to_stdout(struct arriving *a, struct kmeta_findin
 		unlink(path);
 	if (status == KMETA_OK)
 		status = pass_on(a->fetch, &part, why);
-	if (part.fd >= 0)
-		close(part.fd);
+	close_if_open(part.fd);
 	free(path);
 	return status;
 }

@@ -18,8 +18,7 @@ bool kept_lines_take(struct kept_lines *kept, struct kmeta_buffer *line)
 	else
 		kept->at[kept->count++] = (struct kmeta_buffer){ 0 };
 	text = &kept->at[slot];
-	text->size = 0;
-	kmeta_buffer_add(text, line->at, line->size);
+	buffer_set(text, kmeta_buffer_bytes(line));
 	line->size = 0;
 	return !text->failed;
 }

@@ -440,8 +440,7 @@ enum kmeta_status image_note_overridden(struct image *i, struct kmeta_finding *w
 			if (!i->applying[w].image ||
 			    !applying_is_overridden(&i->applying[w], &quota))
 				continue;
-			i->path.size = 0;
-			kmeta_entity_path(&i->path, &quota, 0);
+			names_set_path(&i->path, &quota, 0);
 			common_note(&i->common,
 			            "%.*s never applies, because a user or (user, client-id) "
 			            "quota takes precedence",

@@ -55,8 +55,7 @@ enum kmeta_status image_load_for_problems(struct image *i, struct kmeta_finding 
 		return KMETA_OK;
 	}
 	common_note(c, "a problem predates the newest snapshot; replaying the earlier records");
-	kmeta_image_free(i->state);
-	i->state = NULL;
+	image_discard(&i->state);
 	load.since_checkpoint = false;
 	load.report = NULL; /* it was all reported */
 	return common_load(c, &i->state, i->input, &load, why);

@@ -63,8 +63,7 @@ static bool is_named_by_word(struct image *i, const struct kmeta_entity *entity)
 {
 	bool is_named;
 
-	i->path.size = 0;
-	kmeta_entity_path(&i->path, entity, KMETA_SHOW_SECRETS);
+	names_set_path(&i->path, entity, KMETA_SHOW_SECRETS);
 	buffer_char(&i->path, '\0');
 	is_named = !i->path.failed &&
 	           targets_have(&i->words, entity, i->path.at, image_topic_names(i->state));

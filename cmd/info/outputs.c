@@ -196,8 +196,7 @@ static char *newest_output_in(const char *folder)
 		if (path && stat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_size &&
 		    (is_rolled ? -1 : st.st_mtime) >= newest) {
 			newest = is_rolled ? -1 : st.st_mtime;
-			free(best);
-			best = path;
+			string_replace(&best, path);
 		} else {
 			free(path);
 		}

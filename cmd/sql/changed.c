@@ -45,8 +45,7 @@ static void pull_put_change(struct pulled_cursor *c, const struct kmeta_change *
 
 	pull_put_text(&c->pull, kmeta_change_kind_name(kmeta_change_kind(change)));
 	pull_put_text(&c->pull, kmeta_entity_kind_name(entity->kind));
-	scratch->size = 0;
-	kmeta_entity_path(scratch, entity, flags);
+	names_set_path(scratch, entity, flags);
 	pull_put_bytes(&c->pull, PULL_TEXT, kmeta_buffer_bytes(scratch));
 	pull_put_topic(&c->pull, entity);
 	scratch->size = 0;

@@ -446,11 +446,6 @@ static enum value_kind cell_topic_wrong(const struct table_cell *c)
 	return VALUE_TEXT;
 }
 
-static int settings_by_key(const void *a, const void *b)
-{
-	return item_order(*(const struct item *const *)a, *(const struct item *const *)b);
-}
-
 static void put_settings(const struct entity_table *t, const struct item **items, size_t count,
                          struct kmeta_buffer *text)
 {
@@ -458,7 +453,7 @@ static void put_settings(const struct entity_table *t, const struct item **items
 	struct kmeta_finding ignored; /* out of memory */
 	struct kmeta_entity setting;
 
-	qsort(items, count, sizeof(*items), settings_by_key);
+	qsort(items, count, sizeof(*items), items_by_key);
 	for (size_t i = 0; i < count && !text->failed; i++) {
 		if (snapshot_item(&view, items[i], &setting, &ignored) != KMETA_OK) {
 			text->failed = true;

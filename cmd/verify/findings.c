@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* findings.c: prints the findings of kmeta-verify as text or JSON. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "verify.h"
@@ -17,8 +16,7 @@ static void put_file(struct verify *v, const char *file)
 {
 	if (!file || (v->grouped && !strcmp(v->grouped, file)))
 		return;
-	free(v->grouped);
-	v->grouped = strdup(file);
+	string_replace(&v->grouped, strdup(file));
 	output_keep_whole(&v->common.out);
 	color_put(&v->common.out.buffer, v->common.flags, COLOR_BOLD);
 	kmeta_buffer_format(&v->common.out.buffer, "%s\n", file);

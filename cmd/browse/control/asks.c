@@ -7,7 +7,6 @@
 
 #include "../../common/options/tables.h"
 #include "browser.h"
-#include "core/base/buffer.h"
 #include "session_file.h"
 
 static void ask(struct screen *s, char lead, const char *title, prompt_enter *enter)

@@ -7,7 +7,6 @@
 
 #include "../views/table_view.h"
 #include "browser.h"
-#include "core/base/buffer.h"
 #include "core/record/kind.h"
 
 /* Limits, since nobody reads longer lists. */
@@ -116,8 +115,7 @@ static void offer_topics_of_log(struct browser *b, struct completion *c, size_t 
 		if (i && !bytes_order(&names.at[i - 1], &names.at[i]))
 			continue;
 		topic.topic_name = names.at[i];
-		path.size = 0;
-		kmeta_entity_path(&path, &topic, b->model.flags);
+		names_set_path(&path, &topic, b->model.flags);
 		if (!path.failed)
 			offer(c, path.at + cut, path.size - cut);
 	}
@@ -145,8 +143,7 @@ static void offer_entities(struct browser *b, struct completion *c, enum kmeta_e
 	if (kmeta_walk_open_kind(&walk, image, kind, topic, KMETA_WALK_ALL, &why) != KMETA_OK)
 		return;
 	while (kmeta_walk_next(walk, &entity, &why) == KMETA_OK) {
-		path.size = 0;
-		kmeta_entity_path(&path, &entity, b->model.flags);
+		names_set_path(&path, &entity, b->model.flags);
 		if (path.failed || path.size < cut)
 			break;
 		offer(c, path.at + cut, path.size - cut);

@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 
 #include "browser.h"
-#include "core/base/buffer.h"
 #include "core/log/logdir.h"
 
 /* Counts that are older than so many milliseconds are dim. */

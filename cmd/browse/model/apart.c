@@ -112,8 +112,7 @@ void apart_release(struct apart *apart)
 		if (apart->names[i])
 			unlink(apart->names[i]);
 		free(apart->names[i]);
-		if (apart->files[i] >= 0)
-			close(apart->files[i]);
+		close_if_open(apart->files[i]);
 	}
 	if (apart->directory)
 		rmdir(apart->directory);

@@ -53,10 +53,8 @@ static void counts_work(struct job *job, void *context)
 	if (moment_load(m, c->pages, c->moment, &c->image, options, &ignored) == KMETA_OK &&
 	    moment_suppose(m, &c->image, &ignored) == KMETA_OK)
 		c->made = count_image(c->image);
-	if (c->made.partitions > PARTITIONS_KEPT) {
-		kmeta_image_free(c->image);
-		c->image = NULL;
-	}
+	if (c->made.partitions > PARTITIONS_KEPT)
+		image_discard(&c->image);
 }
 
 static bool counts_are_old(const struct model *m)

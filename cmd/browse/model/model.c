@@ -259,6 +259,5 @@ void model_close(struct model *m)
 	kmeta_pages_close(m->pages);
 	apart_release(&m->apart);
 	for (int i = 0; i < 2; i++)
-		if (m->wake[i] >= 0)
-			close(m->wake[i]);
+		close_if_open(m->wake[i]);
 }

@@ -50,8 +50,7 @@ enum kmeta_status moment_load(const struct model *m, struct kmeta_pages *pages,
 	if (!moment.path)
 		return kmeta_timeline_state(m->index->timeline, pages, moment.point, image,
 		                            &options, why);
-	kmeta_image_free(*image);
-	*image = NULL;
+	image_discard(image);
 	return kmeta_image_load(image, moment.path, moment.point, &loading, why);
 }
 
@@ -61,7 +60,6 @@ enum kmeta_status moment_suppose(const struct model *m, struct kmeta_image **ima
 	image_take_files(*image, m->files);
 	if (!m->without || kmeta_image_without(*image, m->without, why) == KMETA_OK)
 		return KMETA_OK;
-	kmeta_image_free(*image);
-	*image = NULL;
+	image_discard(image);
 	return KMETA_FAILED;
 }

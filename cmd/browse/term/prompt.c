@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* prompt.c: reads text on the last line. */
-#include <string.h>
 #include <wchar.h>
 #include <wctype.h>
 

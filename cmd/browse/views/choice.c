@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/base/buffer.h"
 #include "core/record/decode.h"
 #include "way.h"
 
@@ -64,8 +63,7 @@ static bool has_path(struct finder *f, const struct kmeta_entity *entity, bool *
 {
 	size_t size;
 
-	f->text.size = 0;
-	kmeta_entity_path(&f->text, entity, f->flags);
+	names_set_path(&f->text, entity, f->flags);
 	size = f->text.size;
 	*begins = !f->text.failed && size && !strncmp(f->path, f->text.at, size) &&
 	          f->path[size] == '/';

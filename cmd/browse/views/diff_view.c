@@ -5,7 +5,6 @@
 
 #include "cluster/alter/alter.h"
 #include "cluster/changes/summary.h"
-#include "core/base/buffer.h"
 #include "core/base/port.h"
 #include "state.h"
 #include "way.h"
@@ -211,10 +210,8 @@ static enum kmeta_status diff_compare(struct screen *s)
 		status = list_changes(s, from, *to);
 	kmeta_image_free(from);
 	/* The state view would replay this log on top of another input. */
-	if (diff->of == OF_INPUTS) {
-		kmeta_image_free(*to);
-		*to = NULL;
-	}
+	if (diff->of == OF_INPUTS)
+		image_discard(to);
 	return status;
 }
 

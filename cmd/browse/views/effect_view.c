@@ -140,8 +140,7 @@ static void effect_open(struct screen *s)
 	e->columns = s->kind == VIEW_ACCESS ? shown_access : shown_settings;
 	e->outline.unfurls = true;
 	if (s->wish.path) {
-		free(e->topic);
-		e->topic = s->wish.path;
+		string_replace(&e->topic, s->wish.path);
 		s->wish.path = NULL;
 		content_clear(&e->outline.content);
 		e->outline.cursor = e->outline.top = 0;

@@ -5,7 +5,6 @@
 
 #include "../../common/output/progress.h"
 #include "../model/events.h"
-#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/print/forms.h"
 #include "view.h"

@@ -173,8 +173,7 @@ void findings_show_first(struct screen *s)
 	const struct kmeta_finding *first = NULL;
 	size_t first_file = SIZE_MAX;
 
-	for (size_t i = 0; i < j->findings.count; i++) {
-		const struct kmeta_finding *finding = &j->findings.at[i];
+	FOR_EACH_IN (const struct kmeta_finding, finding, &j->findings) {
 		const size_t file = file_in_log(s->model, finding);
 
 		if (file == SIZE_MAX || kmeta_code_severity(finding->code) != KMETA_ERROR ||

@@ -172,7 +172,6 @@ static void history_start(struct screen *s)
 {
 	struct history_state *h = shown_history(s);
 
-	task_stop(s->model);
 	if (!h->path || (h->is_whole && model_has_stamp(s->model, h->stamp) &&
 	                 h->is_cramped == (s->grid.width < CRAMPED)))
 		return;
@@ -189,8 +188,7 @@ static void history_open(struct screen *s)
 	if (s->wish.path && (!h->path || strcmp(h->path, s->wish.path) != 0)) {
 		task_stop(s->model);
 		h->is_whole = false;
-		free(h->path);
-		h->path = s->wish.path;
+		string_replace(&h->path, s->wish.path);
 		s->wish.path = NULL;
 		outline_release(&h->outline);
 		h->outline = (struct outline){ 0 };

@@ -404,8 +404,7 @@ static bool find_rows(struct screen *s, int height)
 	if (v->jumps)
 		v->top = pair_before(&pair, &printer, v->at, (size_t)(height - 1) / 2);
 	v->jumps = false;
-	if (v->at < v->top)
-		v->top = v->at;
+	v->top = MIN(v->top, v->at);
 	if (!read_rows(s, height))
 		return false;
 	if (row_of_cursor(v) < v->rows.count && (v->rows.count == (size_t)height || !v->top))

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/base/buffer.h"
 #include "core/base/path.h"
 #include "core/print/forms.h"
 #include "named.h"

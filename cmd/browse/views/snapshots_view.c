@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "cluster/state/load.h"
-#include "core/base/buffer.h"
 #include "core/log/logdir.h"
 #include "way.h"
 
@@ -131,8 +130,7 @@ static void snapshots_done(void *context)
 
 static void snapshots_open(struct screen *s)
 {
-	free(snapshots_of(s)->aim);
-	snapshots_of(s)->aim = s->wish.path;
+	string_replace(&snapshots_of(s)->aim, s->wish.path);
 	s->wish.path = NULL;
 	task_begin(s->model, "reading the snapshots", snapshots_work, snapshots_done, s);
 }

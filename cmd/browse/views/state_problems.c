@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "../../common/output/cause.h"
-#include "core/base/buffer.h"
 #include "tree.h"
 
 #define GROUP "problems"

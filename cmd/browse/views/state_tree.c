@@ -9,8 +9,7 @@ static void put_entity_fields(struct tree *t, int depth, const struct kmeta_enti
 	const struct kmeta_fields *fields = entity->fields;
 	size_t size;
 
-	t->path.size = 0;
-	kmeta_entity_path(&t->path, entity, t->flags);
+	names_set_path(&t->path, entity, t->flags);
 	kmeta_buffer_add(&t->path, "\n", 1);
 	size = t->path.size;
 	/* A search goes through the fields of millions of partitions, so stop early. */
@@ -48,8 +47,7 @@ static void put_state_entity(struct tree *t, int depth, const struct kmeta_entit
 	struct kmeta_bytes path, name;
 	bool open;
 
-	t->path.size = 0;
-	kmeta_entity_path(&t->path, entity, t->flags);
+	names_set_path(&t->path, entity, t->flags);
 	path = name = kmeta_buffer_bytes(&t->path);
 	if (!path.data)
 		return;

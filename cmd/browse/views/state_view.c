@@ -98,8 +98,7 @@ static bool take_aim(struct screen *s)
 		model_say(s->model,
 		          "at offset %lld, %s does not exist; type :100%% to go to the end",
 		          (long long)s->model->cursor.offset, aim);
-	free(state->aim);
-	state->aim = NULL;
+	string_replace(&state->aim, NULL);
 	state->aim_above = false;
 	return found;
 }
@@ -187,8 +186,7 @@ static void state_go(struct screen *s, const char *key, size_t number)
 	state_of(s)->steps.left = true;
 	if (!*key)
 		state_of(s)->outline.cursor = number;
-	free(state_of(s)->aim);
-	state_of(s)->aim = *key ? strdup(key) : NULL;
+	string_replace(&state_of(s)->aim, *key ? strdup(key) : NULL);
 	state_refresh(s);
 }
 
@@ -205,8 +203,7 @@ static void state_open(struct screen *s)
 		    !key_set_toggle(&o->toggled, key))
 			model_complain(s->model, "out of memory");
 		state_of(s)->steps.left = true;
-		free(state_of(s)->aim);
-		state_of(s)->aim = path;
+		string_replace(&state_of(s)->aim, path);
 		state_of(s)->aim_above = true;
 		s->wish.path = NULL;
 	}

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "way.h"
 
@@ -111,8 +110,7 @@ static void table_done(void *context)
 	v->ready = !s->model->task.failed;
 	if (!v->ready)
 		model_complain(s->model, "cannot load the table: %s", s->model->task.why.message);
-	free(v->path);
-	v->path = NULL;
+	string_replace(&v->path, NULL);
 	v->key.size = 0;
 }
 
@@ -124,8 +122,7 @@ static void keep_entity(struct screen *s)
 
 	if (!table_is_free(s) || !table_row(&v->table, v->cursor, &row))
 		return;
-	v->key.size = 0;
-	kmeta_buffer_add(&v->key, row.entity->key.data, row.entity->key.size);
+	buffer_set(&v->key, row.entity->key);
 }
 
 static void table_start(struct screen *s, int from)
@@ -158,8 +155,7 @@ static void table_follow(struct screen *s)
 
 	if (steps->target && !steps->left) {
 		task_stop(s->model);
-		free(v->path);
-		v->path = strdup(steps->target);
+		string_replace(&v->path, strdup(steps->target));
 	}
 	table_start(s, MAKE_TABLE);
 }
@@ -179,8 +175,7 @@ static bool set_terms(struct screen *s, const char *text)
 	task_stop(s->model);
 	table_terms_release(&v->terms);
 	v->terms = terms;
-	free(v->text);
-	v->text = terms.count ? strdup(text) : NULL;
+	string_replace(&v->text, terms.count ? strdup(text) : NULL);
 	return true;
 }
 
@@ -202,8 +197,7 @@ static void take_wish(struct screen *s)
 	if (!set_terms(s, wish->terms))
 		set_terms(s, NULL);
 	v->key.size = 0;
-	free(v->path);
-	v->path = wish->path;
+	string_replace(&v->path, wish->path);
 	wish->path = NULL;
 }
 

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "../model/table_terms.h"
-#include "core/base/buffer.h"
 
 void wish_release(struct wish *wish)
 {
@@ -282,7 +281,6 @@ void jump_to_change(struct screen *s)
 	if (!chosen(s, &choice))
 		return;
 	task_stop(s->model);
-	free(s->sought.path);
-	s->sought.path = choice_into_path(&choice);
+	string_replace(&s->sought.path, choice_into_path(&choice));
 	task_begin(s->model, "finding the last change", change_work, change_done, s);
 }

@@ -195,7 +195,6 @@ bool peek_is_dump(const char *path)
 	const ssize_t size = fd < 0 ? 0 : pread(fd, start, sizeof(start), 0);
 	const struct kmeta_bytes bytes = { start, size > 0 ? (size_t)size : 0 };
 
-	if (fd >= 0)
-		close(fd);
+	close_if_open(fd);
 	return bytes.size && foreign_is_text(bytes) && text_has_items(bytes);
 }

@@ -111,8 +111,7 @@ static void offer_kind(struct near *near, const struct kmeta_image *state,
 		struct kmeta_bytes name = entity.topic_name;
 
 		if (kind != KMETA_TOPIC) {
-			path.size = 0;
-			kmeta_entity_path(&path, &entity, 0);
+			names_set_path(&path, &entity, 0);
 			name = cut_path(kmeta_buffer_bytes(&path), like);
 		}
 		near_add(near, (const char *)name.data, name.size);
@@ -132,8 +131,7 @@ bool absent_is_in_state(const struct kmeta_image *state, const char *word)
 
 	kmeta_buffer_add(&wanted, "", 1);
 	while (can_look && !found && kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK) {
-		path.size = 0;
-		kmeta_entity_path(&path, &entity, KMETA_SHOW_SECRETS);
+		names_set_path(&path, &entity, KMETA_SHOW_SECRETS);
 		kmeta_buffer_add(&path, "", 1);
 		found = !wanted.failed && !path.failed &&
 		        entity_path_matches(wanted.at, path.at, false);
@@ -192,8 +190,7 @@ static bool ends_path(const struct kmeta_image *state, enum kmeta_entity_kind ki
 	    kmeta_walk_open_kind(&walk, state, kind, NULL, 0, &ignored) != KMETA_OK)
 		return false;
 	while (!found && kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK) {
-		path.size = 0;
-		kmeta_entity_path(&path, &entity, 0);
+		names_set_path(&path, &entity, 0);
 		found = path.size > size && path.at[path.size - size - 1] == '/' &&
 		        !memcmp(path.at + path.size - size, word, size);
 	}

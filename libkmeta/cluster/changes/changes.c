@@ -52,12 +52,6 @@ struct changes {
 
 /* ---- looks ---- */
 
-static void copy(struct kmeta_buffer *to, struct kmeta_bytes from)
-{
-	to->size = 0;
-	buffer_add(to, from.data, from.size);
-}
-
 /* Returns the entity in its current state. END: it does not exist. */
 static enum kmeta_status look_now(struct changes *c, const struct look *look,
                                   struct kmeta_entity *entity, struct kmeta_finding *why)
@@ -91,8 +85,8 @@ static enum kmeta_status keep_look(struct look *look, const struct kmeta_entity 
 	const struct kmeta_schema *schema = entity->fields->schema;
 	enum kmeta_status status;
 
-	copy(&look->entity_key, entity->key);
-	copy(&look->topic_name, entity->topic_name);
+	buffer_set(&look->entity_key, entity->key);
+	buffer_set(&look->topic_name, entity->topic_name);
 	look->value.size = 0;
 	encode_fields(&look->value, schema, entity->fields);
 	if (look->entity_key.failed || look->topic_name.failed || look->value.failed)
@@ -186,7 +180,7 @@ static enum kmeta_status look_at_item(struct changes *c, enum kmeta_entity_kind 
 
 	if (!look)
 		return finding_memory(why);
-	copy(&look->key, key);
+	buffer_set(&look->key, key);
 	look->is_uncertain = partial_is_uncertain(c->image, kind, key);
 	return look->key.failed || c->key.failed ? finding_memory(why) : finish_look(c, look, why);
 }

@@ -121,8 +121,7 @@ static bool fold_detail(struct event_line *line, const struct kmeta_story_event 
 	if (asprintf(&joined, "%s%s%s", line->detail, is_long ? more : ", ",
 	             is_long ? "" : event->detail) < 0)
 		return false;
-	free(line->detail);
-	line->detail = joined;
+	string_replace(&line->detail, joined);
 	return true;
 }
 

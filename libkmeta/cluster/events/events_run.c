@@ -372,8 +372,7 @@ static void note_topic(struct open_event *o, const struct event_record *r)
 {
 	const struct kmeta_bytes name = event_topic_name(r);
 
-	o->topic.size = 0;
-	buffer_add(&o->topic, name.data, name.size);
+	buffer_set(&o->topic, name);
 	memset(o->topic_id, 0, IMAGE_ID);
 	if (r->topic_id)
 		memcpy(o->topic_id, r->topic_id, IMAGE_ID);

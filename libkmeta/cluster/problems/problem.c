@@ -171,8 +171,7 @@ void problem_put_alter(struct problems *p, struct stored_setting s)
 	if (s.resource.size)
 		kmeta_shell_word(&p->command, s.resource);
 	problem_command(p, " --alter --%s-config ", s.value.data ? "add" : "delete");
-	p->key.size = 0;
-	buffer_add(&p->key, s.name.data, s.name.size);
+	buffer_set(&p->key, s.name);
 	if (s.value.data)
 		buffer_format(&p->key, is_list ? "=[%.*s]" : "=%.*s", BYTES_ARGS(s.value));
 	kmeta_shell_word(&p->command, kmeta_buffer_bytes(&p->key));

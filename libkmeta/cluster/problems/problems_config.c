@@ -4,11 +4,9 @@
  * not know.
  */
 #include "cluster/problems/problem.h"
-#include "cluster/state/setting_values.h"
 #include "cluster/state/settings.h"
 #include "core/base/buffer.h"
 #include "core/print/forms.h"
-#include "core/print/names.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
 #include "core/record/releases.h"

@@ -53,8 +53,7 @@ static void open_object(struct document *d, size_t depth, const struct kmeta_buf
 	    !kmeta_bytes_compare(kmeta_buffer_bytes(&d->names[depth]), kmeta_buffer_bytes(name)))
 		return;
 	close_to(d, depth);
-	d->names[depth].size = 0;
-	buffer_add(&d->names[depth], name->at, name->size);
+	buffer_set(&d->names[depth], kmeta_buffer_bytes(name));
 	next_member(d);
 	buffer_add(d->out, name->at, name->size);
 	buffer_text(d->out, ":{");

@@ -125,8 +125,7 @@ void image_note_base(struct kmeta_image *image)
 	image->base_bytes = 0;
 	image->has_base = true;
 	image->first_delta = ++image->delta;
-	kmeta_image_free(image->changed_users);
-	image->changed_users = NULL;
+	image_discard(&image->changed_users);
 	image->joined_time = 0;
 }
 
@@ -234,6 +233,11 @@ int item_order(const struct item *a, const struct item *b)
 	if (a->kind != b->kind)
 		return a->kind < b->kind ? -1 : 1;
 	return kmeta_bytes_compare(key_of_item(a), key_of_item(b));
+}
+
+int items_by_key(const void *a, const void *b)
+{
+	return item_order(*(const struct item *const *)a, *(const struct item *const *)b);
 }
 
 struct item_key {
@@ -443,9 +447,9 @@ struct item *image_put_fields(struct kmeta_image *image, enum kmeta_entity_kind 
 
 void image_drop_item(struct kmeta_image *image, struct item *item)
 {
-	const struct kmeta_bytes key = { item->key, item->key_size };
-
-	table_drop(&image->items, item_hash(image, item->kind, key), item);
+	if (!item)
+		return;
+	table_drop(&image->items, item_hash(image, item->kind, key_of_item(item)), item);
 	if (item->resource)
 		note_min_isr(image, item, false);
 	leave_resource(image, item);

@@ -41,10 +41,7 @@ static bool keep_settings_in(struct kmeta_image **set, const struct resource *al
 
 static void drop_setting_from(struct kmeta_image *set, struct kmeta_bytes key)
 {
-	struct item *item = set ? image_item(set, KMETA_CONFIG, key) : NULL;
-
-	if (item)
-		image_drop_item(set, item);
+	image_drop_item(set, set ? image_item(set, KMETA_CONFIG, key) : NULL);
 }
 
 static struct kmeta_bytes key_of_config(struct kmeta_image *image,
@@ -219,10 +216,9 @@ static bool see_fencing(struct look_back *k, const char *field, int64_t fenced)
 {
 	const int64_t id = fields_integer(&k->fields, field, -1);
 	const struct kmeta_bytes key = bytes_at(&id, sizeof(id));
-	struct item *item = image_item(k->seen, KMETA_BROKER, key);
 
-	if (fenced < 0 && item)
-		image_drop_item(k->seen, item);
+	if (fenced < 0)
+		image_drop_item(k->seen, image_item(k->seen, KMETA_BROKER, key));
 	return fenced <= 0 || image_put_item(k->seen, KMETA_BROKER, key, key);
 }
 

@@ -112,15 +112,12 @@ static void drop_config(struct replay *r, int64_t type)
 	struct kmeta_field *field = &own->at[fields_must_have(own, "resourceType") - own->at];
 	struct kmeta_buffer *key = &r->image->scratch;
 	const int64_t before = field->value.integer;
-	struct item *item;
 
 	key->size = 0;
 	field->value.integer = type;
-	item = image_key(key, KMETA_CONFIG, own)
-	               ? image_item(r->image, KMETA_CONFIG, kmeta_buffer_bytes(key))
-	               : NULL;
-	if (item)
-		image_drop_item(r->image, item);
+	if (image_key(key, KMETA_CONFIG, own))
+		image_drop_item(r->image,
+		                image_item(r->image, KMETA_CONFIG, kmeta_buffer_bytes(key)));
 	field->value.integer = before;
 }
 
@@ -235,8 +232,7 @@ enum kmeta_status rule_put_producer_ids(struct replay *r)
 	}
 	/* In Kafka's image, a negative id means that there is none. */
 	if (next < 0) {
-		if (before)
-			image_drop_item(r->image, before);
+		image_drop_item(r->image, before);
 		return KMETA_OK;
 	}
 	/* Store the record without a broker. */

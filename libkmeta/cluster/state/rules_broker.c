@@ -51,8 +51,7 @@ static bool sort_directories(struct replay *r, const char *name, struct kmeta_fi
 	if (!field || field->value.bytes.size <= IMAGE_ID)
 		return true;
 	copy = strcmp(name, "logDirs") ? &r->image->cordoned : &r->image->directories;
-	copy->size = 0;
-	buffer_add(copy, field->value.bytes.data, field->value.bytes.size);
+	buffer_set(copy, field->value.bytes);
 	if (copy->failed)
 		return false;
 	javamap_sort_uuids((uint8_t *)copy->at, copy->size / IMAGE_ID);

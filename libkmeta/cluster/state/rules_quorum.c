@@ -13,13 +13,10 @@
 static void drop_voters(struct kmeta_image *image)
 {
 	for (size_t at = 0; at < image->voters.size; at += sizeof(int32_t)) {
-		struct item *item;
 		int32_t id;
 
 		memcpy(&id, image->voters.at + at, sizeof(id));
-		item = image_node(image, KMETA_VOTER, id);
-		if (item)
-			image_drop_item(image, item);
+		image_drop_item(image, image_node(image, KMETA_VOTER, id));
 	}
 	image->voters.size = 0;
 }

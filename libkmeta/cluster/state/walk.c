@@ -25,11 +25,6 @@ struct kmeta_walk {
 
 /* ---- order ---- */
 
-static int items_by_key(const void *a, const void *b)
-{
-	return item_order(*(const struct item *const *)a, *(const struct item *const *)b);
-}
-
 static int topics_by_name(const void *a, const void *b)
 {
 	return topic_order(*(const struct topic *const *)a, *(const struct topic *const *)b);

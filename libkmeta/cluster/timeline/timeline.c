@@ -80,8 +80,7 @@ static bool name_checkpoint(struct kmeta_timeline *t)
 	copy = strdup(name);
 	if (!copy)
 		return false;
-	free(t->address);
-	t->address = copy;
+	string_replace(&t->address, copy);
 	return true;
 }
 
@@ -200,8 +199,7 @@ static void load_state(struct kmeta_timeline *t, struct kmeta_point point)
 		                                    .dialect = t->dialect };
 	struct kmeta_finding ignored; /* the state is unknown, for whatever reason */
 
-	kmeta_image_free(t->image);
-	t->image = NULL;
+	image_discard(&t->image);
 	if (kmeta_image_load(&t->image, t->address, point, &options, &ignored) != KMETA_OK)
 		t->image = NULL;
 }
@@ -250,16 +248,14 @@ static void look_for_checkpoint(struct kmeta_timeline *t)
 		return;
 	if (end_offset >= t->lost_offset && end_offset > t->tried_offset) {
 		t->tried_offset = end_offset;
-		load_state(t, (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
-		                                    .value = t->next_offset });
+		load_state(t, point_at_offset(t->next_offset));
 	}
 	free(path);
 }
 
 static void lose_state(struct kmeta_timeline *t, int64_t offset)
 {
-	kmeta_image_free(t->image);
-	t->image = NULL;
+	image_discard(&t->image);
 	t->lost_offset = offset;
 }
 
@@ -270,8 +266,7 @@ static void freeze_state(struct kmeta_timeline *t)
 		t->left_at = kmeta_image_moment(t->image).end_offset;
 	else if (t->image)
 		t->frozen = image_freeze(t->image);
-	kmeta_image_free(t->image);
-	t->image = NULL;
+	image_discard(&t->image);
 }
 
 static void thaw_state(struct kmeta_timeline *t)

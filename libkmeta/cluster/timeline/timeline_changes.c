@@ -9,8 +9,7 @@
 
 void timeline_forget_changes(struct kmeta_timeline *t)
 {
-	free(t->target);
-	t->target = NULL;
+	string_replace(&t->target, NULL);
 	t->changes_count = 0;
 }
 

@@ -29,12 +29,6 @@ static int64_t reached(const struct reach *r)
 	return kmeta_image_moment(r->image).end_offset;
 }
 
-static void drop_image(struct kmeta_image **image)
-{
-	kmeta_image_free(*image);
-	*image = NULL;
-}
-
 static enum kmeta_status reach_progress(const struct reach *r)
 {
 	if (!r->options.progress || r->options.progress(r->options.context, reached(r) - r->start,
@@ -131,11 +125,6 @@ static enum kmeta_status reach_pages(struct reach *r, size_t file, int64_t posit
 	return status;
 }
 
-static struct kmeta_point at_offset(int64_t end_offset)
-{
-	return (struct kmeta_point){ .kind = KMETA_POINT_OFFSET, .value = end_offset };
-}
-
 static struct kmeta_load_options load_options(const struct reach *r)
 {
 	return (struct kmeta_load_options){ .size = sizeof(struct kmeta_load_options),
@@ -162,7 +151,7 @@ static enum kmeta_status reach_replay(struct reach *r)
 	enum kmeta_status status;
 
 	if (!from.rows && !r->options.seen)
-		return reach_segments(r, r->image, at_offset(r->end_offset));
+		return reach_segments(r, r->image, point_at_offset(r->end_offset));
 	r->dialect = from.dialect;
 	r->start = reached(r);
 	status = reach_pages(r, from.file, from.begin);
@@ -180,7 +169,7 @@ static enum kmeta_status reach_load(struct reach *r, struct kmeta_point point,
 {
 	const struct kmeta_load_options options = load_options(r);
 
-	drop_image(image);
+	image_discard(image);
 	return kmeta_image_load(image, r->timeline->address, point, &options, r->why);
 }
 
@@ -225,7 +214,7 @@ static void take_kept(struct reach *r, int64_t end_offset, struct kmeta_image **
 	kept_states_take(t->kept, end_offset, image);
 	if (*image && (!kmeta_timeline_count(t) || (*image)->rewound.snapshot) &&
 	    checkpoint_below(t, end_offset) > kmeta_image_moment(*image).end_offset)
-		drop_image(image);
+		image_discard(image);
 }
 
 /* ---- one rewind for all threads ---- */
@@ -282,7 +271,8 @@ static enum kmeta_status rewind_to(struct reach *r, int64_t offset, struct kmeta
 	options.report = pass_finding;
 	options.progress = share_progress;
 	options.context = r;
-	status = kmeta_image_load(image, r->timeline->address, at_offset(offset), &options, r->why);
+	status = kmeta_image_load(image, r->timeline->address, point_at_offset(offset), &options,
+	                          r->why);
 	if (status == KMETA_OK)
 		kept_states_put_rewound(r->timeline->kept, *image);
 	return status == KMETA_OK || is_final(r, status) ? status : KMETA_END;
@@ -330,7 +320,7 @@ static enum kmeta_status reach_offset(struct reach *r, struct kmeta_image **imag
 	if (!*image)
 		status = reach_rewound(r, from, image);
 	if (status == KMETA_END)
-		status = reach_load(r, at_offset(from), image);
+		status = reach_load(r, point_at_offset(from), image);
 	if (status != KMETA_OK)
 		return status;
 	r->image = *image;
@@ -340,8 +330,8 @@ static enum kmeta_status reach_offset(struct reach *r, struct kmeta_image **imag
 		keep_if_dear(r);
 		return KMETA_OK;
 	}
-	drop_image(image);
-	return is_final(r, status) ? status : reach_load(r, at_offset(r->end_offset), image);
+	image_discard(image);
+	return is_final(r, status) ? status : reach_load(r, point_at_offset(r->end_offset), image);
 }
 
 struct kmeta_image *timeline_state_again(struct kmeta_timeline *t, int64_t end_offset)
@@ -401,7 +391,7 @@ static enum kmeta_status reach_log_end(struct reach *r, struct kmeta_image **ima
 		status = reach_segments(r, *image, (struct kmeta_point){ .kind = KMETA_POINT_END });
 	if (status == KMETA_OK || is_final(r, status))
 		return status;
-	drop_image(image);
+	image_discard(image);
 	return KMETA_END;
 }
 
@@ -440,12 +430,12 @@ enum kmeta_status kmeta_timeline_state(struct kmeta_timeline *timeline, struct k
 	enum kmeta_status status = OPTIONS_TAKE(r.options, keeps_nothing, options, why);
 
 	if (*image && (*image)->is_predicted)
-		drop_image(image);
+		image_discard(image);
 	if (status == KMETA_OK)
 		status = timeline->is_checkpoint            ? reach_load(&r, point, image)
 		         : point.kind == KMETA_POINT_OFFSET ? reach_offset(&r, image)
 		                                            : reach_point(&r, point, image);
 	if (status != KMETA_OK)
-		drop_image(image);
+		image_discard(image);
 	return status == KMETA_OK ? KMETA_OK : KMETA_FAILED;
 }

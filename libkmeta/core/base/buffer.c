@@ -141,6 +141,12 @@ char *string_format(const char *format, ...)
 	return text;
 }
 
+void string_replace(char **string, char *with)
+{
+	free(*string);
+	*string = with;
+}
+
 const char *buffer_string(struct kmeta_buffer *b)
 {
 	buffer_char(b, '\0');

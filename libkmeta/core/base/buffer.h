@@ -166,6 +166,13 @@ static inline void buffer_add(struct kmeta_buffer *b, const void *data, size_t s
 	b->size += size;
 }
 
+/* Replaces the content. */
+static inline void buffer_set(struct kmeta_buffer *b, struct kmeta_bytes bytes)
+{
+	b->size = 0;
+	buffer_add(b, bytes.data, bytes.size);
+}
+
 static inline void buffer_text(struct kmeta_buffer *b, const char *text)
 {
 	buffer_add(b, text, strlen(text));
@@ -195,6 +202,9 @@ bool buffer_close(struct kmeta_buffer *b);
 /* Return a string that the caller frees, or NULL if out of memory. The buffer becomes empty. */
 char *buffer_detach(struct kmeta_buffer *b);
 __attribute__((format(printf, 1, 2))) char *string_format(const char *format, ...);
+
+/* Frees a string, and takes over another, which may be NULL. */
+void string_replace(char **string, char *with);
 
 /* Writes a decimal number at "at", which has room for DIGITS_ROOM bytes, and returns its end. */
 enum { DIGITS_ROOM = 20 };

@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
+#include <unistd.h>
 
 #ifdef __APPLE__
 #include <crt_externs.h>
@@ -113,5 +114,11 @@ int port_sync_data(int fd);
 
 /* Renames, unless "to" exists. ENOTSUP: the system or the file system cannot promise that. */
 int port_rename_to_new(const char *from, const char *to);
+
+static inline void close_if_open(int fd)
+{
+	if (fd >= 0)
+		close(fd);
+}
 
 #endif

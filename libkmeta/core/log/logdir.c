@@ -88,8 +88,7 @@ void logdir_release(struct logdir *dir)
 {
 	release_files(&dir->segments);
 	release_files(&dir->checkpoints);
-	free(dir->path);
-	dir->path = NULL;
+	string_replace(&dir->path, NULL);
 }
 
 /* ---- directories ---- */
@@ -139,8 +138,7 @@ static bool read_start(const char *directory, const char *name, char *text, size
 	const ssize_t size = fd < 0 ? -1 : read(fd, text, room - 1);
 
 	text[size > 0 ? size : 0] = '\0';
-	if (fd >= 0)
-		close(fd);
+	close_if_open(fd);
 	free(path);
 	return size >= 0;
 }

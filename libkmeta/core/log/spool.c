@@ -116,8 +116,7 @@ enum kmeta_status spool_open(struct spool *spool, const char *name, bool member,
 
 void spool_close(struct spool *spool)
 {
-	if (spool->fd >= 0)
-		close(spool->fd);
+	close_if_open(spool->fd);
 	free(spool->path);
 }
 

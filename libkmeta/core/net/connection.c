@@ -121,8 +121,7 @@ void connection_close(struct connection *c)
 	if (!c)
 		return;
 	tls_close(c->tls);
-	if (c->fd >= 0)
-		close(c->fd);
+	close_if_open(c->fd);
 	kmeta_buffer_release(&c->request);
 	free(c->response);
 	free(c);

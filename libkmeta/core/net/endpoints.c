@@ -168,9 +168,7 @@ bool endpoints_are_refused(const struct endpoints *e, int32_t leader)
 {
 	size_t refused = 0;
 
-	for (size_t i = 0; i < e->count; i++) {
-		const struct endpoint *at = &e->at[i];
-
+	FOR_EACH_IN (const struct endpoint, at, e) {
 		if (at->is_refused && leader >= 0 && (at->node == leader || at->led_as == leader))
 			return true;
 		refused += at->is_refused;

@@ -449,9 +449,7 @@ static enum kmeta_status quorum_reach(struct quorum *q, struct kmeta_finding *wh
 
 static void quorum_succeeds(struct quorum *q)
 {
-	for (size_t i = 0; i < q->endpoints.count; i++) {
-		struct endpoint *at = &q->endpoints.at[i];
-
+	FOR_EACH_IN (struct endpoint, at, &q->endpoints) {
 		if (at->is_refused && at->named_leader < 0)
 			quorum_note(q, "%s was skipped: %s", at->text, at->reason);
 		*at->reason = '\0';

@@ -69,8 +69,7 @@ enum kmeta_status secret_read(const char *path, char **text, size_t *size,
 	if (all)
 		error = read_whole(fd, all, SECRET_LIMIT, size);
 
-	if (fd >= 0)
-		close(fd);
+	close_if_open(fd);
 	/*
 	 * Copy the text to a block of its exact size, so that the larger one can be overwritten
 	 * now.

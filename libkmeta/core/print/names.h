@@ -59,4 +59,12 @@ void names_put_word(struct kmeta_buffer *out, const char *text);
 /* Does the same with the absolute form of a path. */
 void names_put_absolute(struct kmeta_buffer *out, const char *path);
 
+/* Replaces the content of a buffer by the path of an entity. */
+static inline void names_set_path(struct kmeta_buffer *path, const struct kmeta_entity *entity,
+                                  unsigned flags)
+{
+	path->size = 0;
+	kmeta_entity_path(path, entity, flags);
+}
+
 #endif

@@ -2,7 +2,6 @@
 /* address.c: parses addresses of the form PATH@POINT. */
 #include "core/select/address.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
@@ -210,7 +209,6 @@ enum kmeta_status kmeta_address_parse(const char *address, int64_t now, char **p
 	    address_point(&extent, address + size + 1, now, true, point, why) == KMETA_OK)
 		return KMETA_OK;
 	why->file = address;
-	free(*path);
-	*path = NULL;
+	string_replace(path, NULL);
 	return KMETA_FAILED;
 }

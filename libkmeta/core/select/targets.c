@@ -55,9 +55,7 @@ static bool has_found_all_topics(const struct targets *t)
 {
 	bool has_all = false;
 
-	for (size_t i = 0; i < t->count; i++) {
-		const struct target *target = &t->at[i];
-
+	FOR_EACH_IN (const struct target, target, t) {
 		if (target->topic.text && !target->found)
 			return false;
 		has_all |= target->topic.text && !target->topic.partition &&
@@ -71,8 +69,7 @@ bool targets_have_topic(struct targets *t, struct kmeta_bytes name, const uint8_
 {
 	bool has = false;
 
-	for (size_t i = 0; i < t->count; i++) {
-		struct target *target = &t->at[i];
+	FOR_EACH_IN (struct target, target, t) {
 		struct topic_word *word = &target->topic;
 		const bool is_meant = word->text && topic_word_has_partition(word, partition);
 

@@ -410,8 +410,7 @@ static enum kmeta_status end_made_file(struct converter *c)
 	if (c->facts->cut_offset || (!f->size && strstr(f->name, ".checkpoint")))
 		keep_first_line(&c->facts->excerpt_line, c->pieces.line);
 	note_end_of_file(c);
-	if (f->fd >= 0)
-		close(f->fd);
+	close_if_open(f->fd);
 	*f = (struct made_file){
 		.fd = -1, .bytes = f->bytes, .lines = f->lines, .next_offset = -1
 	};
@@ -589,8 +588,7 @@ enum kmeta_status text_convert(struct text_conversion *conversion, struct kmeta_
 			c.has_json ? "the dump has no valid records"
 				   : "the dump has no decoded records; rerun kafka-dump-log "
 				     "with --cluster-metadata-decoder");
-	if (c.file.fd >= 0)
-		close(c.file.fd);
+	close_if_open(c.file.fd);
 	kmeta_buffer_release(&c.file.bytes);
 	kmeta_buffer_release(&c.file.lines);
 	byte_set_release(&c.topic_ids);

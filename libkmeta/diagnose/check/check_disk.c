@@ -2,7 +2,6 @@
 /* check_disk.c: finds out whether a server can use the files of a directory: names, rights, space. */
 #include "diagnose/check/check_disk.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>

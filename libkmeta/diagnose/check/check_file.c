@@ -145,8 +145,7 @@ static void count_unknown_tag(struct checker *c, const struct kmeta_record *reco
 
 static void check_strings(struct checker *c, const struct kmeta_record *record)
 {
-	for (size_t i = 0; i < c->fields->count; i++) {
-		const struct kmeta_field *field = &c->fields->at[i];
+	FOR_EACH_IN (const struct kmeta_field, field, c->fields) {
 		const bool array = field->schema->flags & KMETA_FIELD_ARRAY &&
 		                   !(field->flags & KMETA_VALUE_ELEMENT);
 

@@ -350,7 +350,6 @@ void replay_check_release(struct replay_check *m)
 	if (m->start)
 		start_replay_share(m->start, NULL, NULL);
 	else
-		kmeta_image_free(m->image);
-	m->image = NULL;
+		image_discard(&m->image);
 	meaning_check_release(&m->meaning);
 }

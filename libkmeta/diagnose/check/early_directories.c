@@ -81,8 +81,7 @@ static bool is_unfenced_at_end(const struct kmeta_image *image, int32_t broker)
 void early_directories_report(const struct early_directories *e, const struct kmeta_image *image,
                               kmeta_report *report, void *context)
 {
-	for (size_t i = 0; i < e->count; i++) {
-		const struct early_directory *d = &e->at[i];
+	FOR_EACH_IN (const struct early_directory, d, e) {
 		const bool is_old =
 			kmeta_time_span(d->time, image->moment.timestamp) > FENCED_WITHIN;
 		struct kmeta_finding finding;

@@ -74,10 +74,8 @@ static bool find_log_directory(const struct disk *d, char **path)
 	*path = is_given ? strdup(d->info.address) : identity_parent(d->metadata);
 	if (!*path)
 		return false;
-	if (!is_given && !has_node_files(*path)) {
-		free(*path);
-		*path = NULL;
-	}
+	if (!is_given && !has_node_files(*path))
+		string_replace(path, NULL);
 	return true;
 }
 

@@ -130,8 +130,7 @@ static void scan_segment_tail(const struct segment_file *s)
 
 	if (index < 0 || !scan_by_index(s, index))
 		scan_segment_file(s, 0, false);
-	if (index >= 0)
-		close(index);
+	close_if_open(index);
 }
 
 static void read_segment_file(void *context, struct segment *segment, bool checks)
@@ -168,8 +167,7 @@ static bool read_piece(struct folder_files *f, int fd, size_t most)
 		f->piece.size += n < 0 ? 0 : (size_t)n;
 		error = n < 0 ? (at ? errno : ENOMEM) : (size_t)n < room ? 0 : EFBIG;
 	}
-	if (fd >= 0)
-		close(fd);
+	close_if_open(fd);
 	errno = error;
 	return !error;
 }
@@ -218,8 +216,7 @@ bool folder_files_open(struct folder_files *f, int log_directory, const char *na
 	f->stream = fd < 0 ? NULL : fdopendir(fd);
 	f->error = f->stream ? 0 : errno;
 	if (!f->stream) {
-		if (fd >= 0)
-			close(fd);
+		close_if_open(fd);
 		return false;
 	}
 	folder_scan_reset(&f->scan);

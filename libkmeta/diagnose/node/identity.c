@@ -79,8 +79,7 @@ bool identity_read(struct identity *identity, const char *directory)
 	if (status == KMETA_OK) {
 		properties_take(&identity->says, &text);
 	} else {
-		free(identity->path);
-		identity->path = NULL;
+		string_replace(&identity->path, NULL);
 		identity->is_missing = status == KMETA_END;
 	}
 	side_text_release(&text);

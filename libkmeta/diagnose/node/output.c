@@ -248,9 +248,7 @@ static enum kmeta_status end_outputs(struct server_outputs *all, struct kmeta_fi
 {
 	size_t kept = 0;
 
-	for (size_t n = 0; n < all->count; n++) {
-		struct server_output *o = &all->at[n];
-
+	FOR_EACH_IN (struct server_output, o, all) {
 		messages_begin(all, o, LEVEL_QUIET);
 		if (o->has_failure ||
 		    (o->names_kafka && (o->has_levels || o->now.exit.line || o->now.error.line)))

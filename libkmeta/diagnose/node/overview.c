@@ -453,8 +453,7 @@ static enum kmeta_status read_state(struct reader *r, const char *path)
 		if (r->info->checkpoints && r->info->start_offset == r->info->end_offset)
 			r->sound_end = r->info->end_offset;
 		if (r->sound_end >= 0)
-			point = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
-				                      .value = r->sound_end };
+			point = point_at_offset(r->sound_end);
 		else
 			point.kind = KMETA_POINT_START;
 		status = kmeta_image_load(&image, path, point, &options, r->why);

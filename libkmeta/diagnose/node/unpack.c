@@ -3,7 +3,6 @@
 #ifdef KMETA_WITH_ARCHIVE
 #include "diagnose/node/unpack.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
@@ -450,8 +449,7 @@ static enum kmeta_status write_scanned_ends(struct unpacker *u, struct settling 
 	fd = create_unpacked(u, path);
 	if (fd < 0 ? errno != EEXIST : !spool_write(fd, s->collected.at, s->collected.size, 0))
 		status = cannot_unpack(u, path);
-	if (fd >= 0)
-		close(fd);
+	close_if_open(fd);
 	return status;
 }
 
@@ -613,8 +611,7 @@ enum kmeta_status unpack_archive(struct unpack *unpack, struct kmeta_finding *wh
 	u.directory = open(unpack->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (status == KMETA_OK)
 		status = u.directory < 0 ? cannot_unpack(&u, ".") : take_archive_members(&u);
-	if (u.directory >= 0)
-		close(u.directory);
+	close_if_open(u.directory);
 	members_close(u.members);
 	for (size_t n = 0; n < u.folders_count; n++)
 		folder_scan_release(&u.folders[n]->scan);

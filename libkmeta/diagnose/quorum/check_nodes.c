@@ -240,8 +240,7 @@ static bool see_state_difference(void *context, const struct kmeta_change *chang
 	}
 	if (s->differences++ >= NAMED)
 		return true;
-	s->path.size = 0;
-	kmeta_entity_path(&s->path, entity, 0);
+	names_set_path(&s->path, entity, 0);
 	TELL(s->c, s->second->address, STATES_DIFFER, s->second->address, -1, s->end,
 	     "%.*s%s: %s %s", (int)(s->path.size < 160 ? s->path.size : 160), s->path.at,
 	     s->path.size < 160 ? "" : "...",

@@ -266,8 +266,7 @@ static void drop_older_state(struct disk_list disks, struct disk *disk)
 
 		if (!disks.at[n]->state)
 			continue;
-		kmeta_image_free(older->state);
-		older->state = NULL;
+		image_discard(&older->state);
 	}
 }
 

@@ -155,8 +155,7 @@ bool quorum_guard_log(struct quorum *q, size_t n)
 {
 	const struct kmeta_load_options options = { .size = sizeof(options),
 		                                    .dialect = q->verifying.dialect };
-	const struct kmeta_point end = { .kind = KMETA_POINT_OFFSET,
-		                         .value = q->at[n]->end_offset };
+	const struct kmeta_point end = point_at_offset(q->at[n]->end_offset);
 	struct kmeta_image *state = NULL;
 	struct kmeta_finding why = { 0 };
 

@@ -76,9 +76,7 @@ static void remark_voter_sets(struct quorum *q, const struct kmeta_info *info)
 
 static void remark_voter_directory(struct quorum *q, const struct kmeta_info *info)
 {
-	for (size_t v = 0; v < q->voters->count; v++) {
-		const struct kmeta_info_voter *voter = &q->voters->at[v];
-
+	FOR_EACH_IN (const struct kmeta_info_voter, voter, q->voters) {
 		if (voter->id != info->node_id)
 			continue;
 		REMARK_ON(q, info,

@@ -18,8 +18,7 @@ static void hand_over_infos(struct quorum *q)
 
 		if (!disk->is_directory || !(disk->parts & DISK_LOG))
 			continue;
-		kmeta_image_free(disk->state);
-		disk->state = NULL;
+		image_discard(&disk->state);
 		q->verifying.infos[q->standings[n].number] = &disk->info;
 		q->disks.at[n] = NULL;
 	}

@@ -252,8 +252,7 @@ enum kmeta_status copy_end_segment(struct copy *c, struct kmeta_finding *why)
 {
 	const enum kmeta_status status = copy_sync(c, why);
 
-	if (c->fd >= 0)
-		close(c->fd);
+	close_if_open(c->fd);
 	c->fd = -1;
 	return status;
 }
@@ -301,10 +300,8 @@ enum kmeta_status copy_append(struct copy *c, const struct kmeta_batch *batch,
 
 void copy_close(struct copy *c)
 {
-	if (c->fd >= 0)
-		close(c->fd);
-	if (c->lock >= 0)
-		close(c->lock);
+	close_if_open(c->fd);
+	close_if_open(c->lock);
 	kmeta_buffer_release(&c->pending);
 	free(c->segments.at);
 	free(c->checkpoints.at);

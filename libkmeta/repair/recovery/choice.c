@@ -24,10 +24,8 @@ static bool roll_change(void *context, const struct kmeta_change *change)
 
 	if (d->only_undone && !earlier_undoes(d->s->state, d->s->latest, entity))
 		return true;
-	if (entity->kind == KMETA_TOPIC) {
-		d->topic.size = 0;
-		buffer_add(&d->topic, entity->key.data, entity->key.size);
-	}
+	if (entity->kind == KMETA_TOPIC)
+		buffer_set(&d->topic, entity->key);
 	/* A topic stands for its partitions, whose keys begin with its own. */
 	if (entity->kind == KMETA_PARTITION && d->topic.size && entity->key.size > d->topic.size &&
 	    !memcmp(entity->key.data, d->topic.at, d->topic.size))
@@ -68,15 +66,10 @@ static void begin_disk_line(struct recovery *s, const char *what, size_t n)
 	names_put_word(&s->text, s->logs.at[n]->info.address);
 }
 
-static struct kmeta_point point_at(int64_t offset)
-{
-	return (struct kmeta_point){ .kind = KMETA_POINT_OFFSET, .value = offset };
-}
-
 /* A damaged disk has no state of its own, and the merged log may have none that early. */
 static enum kmeta_status explain_behind(struct recovery *s, size_t n, struct kmeta_finding *why)
 {
-	const struct kmeta_point end = point_at(copy_of_log(s, n)->end_offset);
+	const struct kmeta_point end = point_at_offset(copy_of_log(s, n)->end_offset);
 	struct kmeta_image *own = source_other_state(s, NULL, end);
 	struct differences d = { .s = s };
 	enum kmeta_status status;
@@ -97,10 +90,10 @@ static enum kmeta_status explain_behind(struct recovery *s, size_t n, struct kme
 static enum kmeta_status explain_branch(struct recovery *s, size_t n, struct kmeta_finding *why)
 {
 	const struct kmeta_merge_copy *copy = copy_of_log(s, n);
-	struct kmeta_image *fork =
-		source_other_state(s, s->logs.at[n]->info.address, point_at(copy->differs_from));
+	struct kmeta_image *fork = source_other_state(s, s->logs.at[n]->info.address,
+	                                              point_at_offset(copy->differs_from));
 	struct kmeta_image *own = fork ? source_other_state(s, s->logs.at[n]->info.address,
-	                                                    point_at(copy->end_offset))
+	                                                    point_at_offset(copy->end_offset))
 	                               : NULL;
 	struct differences d = { .s = s };
 	const enum kmeta_status status =

@@ -98,10 +98,8 @@ static enum kmeta_status compare_with_disks(struct recovery *s, struct disk_list
 	e->is_checked = e->on_disks && e->on_disks->moment.epoch >= newest->moment.epoch &&
 	                e->on_disks->moment.end_offset >= newest->moment.end_offset;
 	if (e->state)
-		original = source_state_of(
-			s, merge, NULL,
-			(struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
-		                              .value = e->state->moment.end_offset });
+		original = source_state_of(s, merge, NULL,
+		                           point_at_offset(e->state->moment.end_offset));
 	e->is_known = original && original->moment.end_offset == e->state->moment.end_offset;
 	if (e->is_known)
 		status = kmeta_diff(original, e->state, collect_edit, &w, why);

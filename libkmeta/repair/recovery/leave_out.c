@@ -24,8 +24,7 @@ bool recovery_takes_paths_of(enum kmeta_entity_kind kind)
 
 static const char *current_path(struct leaving *l, unsigned flags)
 {
-	l->path.size = 0;
-	kmeta_entity_path(&l->path, &l->r.entity, flags);
+	names_set_path(&l->path, &l->r.entity, flags);
 	return buffer_string(&l->path);
 }
 

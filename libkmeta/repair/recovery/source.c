@@ -239,8 +239,7 @@ static struct kmeta_point before_lost_end(const struct kmeta_merge *merge, struc
 
 	if (point.kind != KMETA_POINT_END || !merge_has_lost_end(merge))
 		return point;
-	return (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
-		                     .value = m->gaps[m->gaps_count - 1].first };
+	return point_at_offset(m->gaps[m->gaps_count - 1].first);
 }
 
 struct kmeta_image *source_state_of(struct recovery *s, const struct kmeta_merge *merge,
@@ -345,10 +344,8 @@ static struct kmeta_image *load_first_records(const struct recovery *s)
 		                     : NULL;
 
 		if (path && recovery_load_formatted(&image, path, &ignored) == KMETA_OK &&
-		    !image->moment.level) {
-			kmeta_image_free(image);
-			image = NULL;
-		}
+		    !image->moment.level)
+			image_discard(&image);
 		free(path);
 	}
 	return image;
@@ -433,10 +430,8 @@ static enum kmeta_status load_any_state(struct recovery *s, struct kmeta_finding
 		return KMETA_FAILED;
 	if (s->state && (s->state->moment.level || !s->past_holes))
 		return KMETA_OK;
-	if (s->state && has_nothing(s->state) && s->state->moment.end_offset <= 0) {
-		kmeta_image_free(s->state);
-		s->state = NULL;
-	}
+	if (s->state && has_nothing(s->state) && s->state->moment.end_offset <= 0)
+		image_discard(&s->state);
 	s->is_rebuilt = !s->state;
 	s->has_lost_records = true;
 	return begin_without_state(s) ? KMETA_OK : finding_memory(why);

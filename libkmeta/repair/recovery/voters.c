@@ -347,8 +347,7 @@ static void settle_listeners(struct recovery *s)
 	const char *usual =
 		old->count && old->at[0].listener[0] ? old->at[0].listener : "CONTROLLER";
 
-	for (size_t i = 0; i < s->voters_given.count; i++) {
-		struct kmeta_voter *voter = &s->voters_given.at[i];
+	FOR_EACH_IN (struct kmeta_voter, voter, &s->voters_given) {
 		const struct kmeta_voter *same = voters_find(old, voter->id);
 
 		if (!voter->listener)

@@ -75,8 +75,7 @@ bool entities_set_feature(struct kmeta_image *image, const char *name, int64_t l
 	struct new_entity e = new_feature(name, level);
 	struct item *item = level ? NULL : find_feature_item(image, name);
 
-	if (item)
-		image_drop_item(image, item);
+	image_drop_item(image, item);
 	if (!strcmp(name, "metadata.version"))
 		image->moment.level = level;
 	return !level || put_new_entity(image, &e, true);

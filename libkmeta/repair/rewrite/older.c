@@ -190,8 +190,7 @@ static bool lower_partition(struct rewriter *r)
 		isr = (struct kmeta_bytes){ state.arrays[PARTITION_LAST_KNOWN_ELR].data,
 			                    sizeof(int32_t) };
 	}
-	l->scratch.size = 0;
-	buffer_add(&l->scratch, isr.data, isr.size);
+	buffer_set(&l->scratch, isr);
 	state.given = 1u << PARTITION_ISR | 1u << PARTITION_ELR | 1u << PARTITION_LAST_KNOWN_ELR;
 	state.arrays[PARTITION_ISR] = kmeta_buffer_bytes(&l->scratch);
 	state.arrays[PARTITION_ELR].size = state.arrays[PARTITION_LAST_KNOWN_ELR].size = 0;
