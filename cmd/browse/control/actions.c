@@ -2,17 +2,17 @@
 /* actions.c: the keys that work in every part of the screen. Views add their own. */
 #include <stdlib.h>
 
+#include "../views/table_view.h"
 #include "browser.h"
 
 /* ---- opening and following ---- */
 
-/* The view below the help keeps its content, and its task goes on. */
+/* The view below the help keeps its content. */
 static void hide_under_help(struct screen *s)
 {
 	s->kind_before_help = s->kind;
 	s->below_help = (struct hidden_view){ s->focus, s->zoomed, task_awaited(s->model),
 		                              moment_of_cursor(s->model) };
-	s->model->task.is_parked = true;
 }
 
 static void return_from_help(struct screen *s)
@@ -27,20 +27,50 @@ static void return_from_help(struct screen *s)
 	s->model->moved |= !moment_is_same(below->moment, moment_of_cursor(s->model));
 }
 
+/* The task of a hidden view goes on, until another view needs it. These views never do. */
+enum {
+	VIEWS_WITHOUT_TASK = 1 << VIEW_LOG | 1 << VIEW_RECORD | 1 << VIEW_EVENTS |
+	                     1 << VIEW_FINDINGS | 1 << VIEW_HELP
+};
+
+static void park_tasks(struct screen *s)
+{
+	struct model *m = s->model;
+
+	if (!m->task.is_parked)
+		s->parked = (struct parked_view){ m->moved ? VIEWS : s->kind, moment_of_cursor(m),
+			                          model_stamp(m) };
+	m->task.is_parked = m->events.is_parked = true;
+}
+
+/* True if the parked task loads what the view is asked to show. */
+static bool is_parked_view(const struct screen *s)
+{
+	const struct wish *w = &s->wish;
+
+	return job_is_running(&s->model->task.job) && s->kind == s->parked.kind &&
+	       moment_is_same(s->parked.moment, moment_of_cursor(s->model)) &&
+	       model_has_stamp(s->model, s->parked.stamp) && !w->path && !w->to && !w->input &&
+	       (s->kind != VIEW_TABLE ||
+	        (w->table == table_of(s)->kind && !(w->terms && *w->terms)));
+}
+
 void browser_show(struct browser *b, enum view_kind kind)
 {
 	struct screen *s = &b->screen;
 
-	if (kind != VIEW_HELP)
-		task_stop(&b->model);
-	else if (s->kind != VIEW_HELP)
+	if (kind == VIEW_HELP && s->kind != VIEW_HELP)
 		hide_under_help(s);
-	b->model.events.is_parked = true;
+	park_tasks(s);
 	s->search_waits &= s->search_in_log;
 	s->kind = kind;
 	s->zoomed = s->wish.zoomed;
 	s->focus = kind == VIEW_LOG ? FOCUS_LOG : FOCUS_VIEW;
-	if (screen_view(s)->open)
+	if (is_parked_view(s))
+		b->model.task.is_parked = false;
+	else if (!(VIEWS_WITHOUT_TASK & 1 << kind))
+		task_stop(&b->model);
+	if (b->model.task.is_parked && screen_view(s)->open)
 		screen_view(s)->open(s);
 	wish_release(&s->wish);
 }

@@ -126,16 +126,21 @@ static void offer_topics_of_log(struct browser *b, struct completion *c, size_t 
 
 /* ---- the state, if a view has loaded it and no task uses it ---- */
 
+static const struct kmeta_image *loaded_state(struct browser *b)
+{
+	return job_is_running(&b->model.task.job) ? NULL : state_of(&b->screen)->image;
+}
+
 static void offer_entities(struct browser *b, struct completion *c, enum kmeta_entity_kind kind,
                            const uint8_t *topic, size_t cut)
 {
-	const struct kmeta_image *image = state_of(&b->screen)->image;
+	const struct kmeta_image *image = loaded_state(b);
 	struct kmeta_walk *walk = NULL;
 	struct kmeta_buffer path = { 0 };
 	struct kmeta_entity entity;
 	struct kmeta_finding why;
 
-	if (!image || job_is_running(&b->model.task.job)) {
+	if (!image) {
 		if (kind == KMETA_TOPIC)
 			offer_topics_of_log(b, c, cut);
 		return;
@@ -168,9 +173,8 @@ static void offer_paths(struct browser *b, struct completion *c, const char *tex
 	begin_word(c, text, 0);
 	if (kind == KMETA_ENTITY_KINDS)
 		return;
-	if (kind == KMETA_TOPIC && slash && state_of(&b->screen)->image &&
-	    kmeta_image_topic_id(state_of(&b->screen)->image,
-	                         bytes_at(name, (size_t)(slash - name)), id))
+	if (kind == KMETA_TOPIC && slash && loaded_state(b) &&
+	    kmeta_image_topic_id(loaded_state(b), bytes_at(name, (size_t)(slash - name)), id))
 		offer_entities(b, c, KMETA_PARTITION, id, 0);
 	else
 		offer_entities(b, c, kind, NULL, 0);

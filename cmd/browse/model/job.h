@@ -55,6 +55,11 @@ static inline bool job_is_running(const struct job *job)
 	return job->started;
 }
 
+static inline bool job_is_working(const struct job *job)
+{
+	return job->started && !atomic_load(&job->finished);
+}
+
 static inline bool job_should_stop(const struct job *job)
 {
 	return atomic_load_explicit(&job->stop, memory_order_relaxed);

@@ -98,7 +98,7 @@ static bool look_at_files(struct model *m)
 
 	/* Do not start long work again for each record that arrives. */
 	if (now - m->refreshed < REFRESH_EVERY || job_is_running(&m->index->job) ||
-	    job_is_running(&m->task.job) || task_awaited(m) ||
+	    job_is_working(&m->task.job) || task_awaited(m) ||
 	    job_is_running(&m->search.finding.job))
 		return false;
 	m->refreshed = now;

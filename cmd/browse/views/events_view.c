@@ -72,6 +72,24 @@ static bool events_progress(void *context, int64_t done, int64_t total)
 	return job_goes_on(&((struct screen *)context)->model->events.job, done, total);
 }
 
+/* The timeline shares its rewind with the header and the other views. NULL: the log needs none. */
+static struct kmeta_image *rewound_start(struct screen *s)
+{
+	const struct model *m = s->model;
+	const struct kmeta_reach_options options = { .progress = events_progress, .context = s };
+	struct kmeta_finding ignored; /* the story then loads the first state that is known */
+	struct kmeta_image *image = NULL;
+	struct kmeta_stretch first;
+
+	if (kmeta_timeline_stretch(m->index->timeline, 0, &first) && first.first_offset > 0 &&
+	    moment_load(m, m->events.pages, moment_of_offset(first.first_offset), &image, options,
+	                &ignored) == KMETA_OK &&
+	    image->rewound.snapshot)
+		return image;
+	kmeta_image_free(image);
+	return NULL;
+}
+
 static void events_work(struct job *job, void *context)
 {
 	struct screen *s = context;
@@ -85,8 +103,9 @@ static void events_work(struct job *job, void *context)
 		                                     .context = s,
 		                                     .load_flags = KMETA_LOAD_REWIND };
 	struct kmeta_story *story = NULL;
+	const struct story_source source = { .first = rewound_start(s) };
 	enum kmeta_status status =
-		kmeta_story_open(&story, s->model->index->address, &options, why);
+		story_open(&story, s->model->index->address, source, &options, why);
 
 	(void)job;
 	if (status == KMETA_OK && s->model->files->count &&
@@ -250,7 +269,6 @@ static void read_events(struct screen *s)
 {
 	struct events_state *e = events_of(s);
 
-	task_stop(s->model);
 	events_drop(s);
 	e->is_broken = false;
 	e->stamp = model_stamp(s->model);

@@ -186,7 +186,6 @@ static void history_open(struct screen *s)
 	struct history_state *h = shown_history(s);
 
 	if (s->wish.path && (!h->path || strcmp(h->path, s->wish.path) != 0)) {
-		task_stop(s->model);
 		h->is_whole = false;
 		string_replace(&h->path, s->wish.path);
 		s->wish.path = NULL;

@@ -134,7 +134,6 @@ static void open_nodes(struct screen *s)
 	struct nodes_state *v = nodes_of(s);
 	const size_t count = s->model->others_count;
 
-	task_stop(s->model);
 	forget_nodes(s);
 	v->leads = false;
 	follow_log(s);

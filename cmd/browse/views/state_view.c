@@ -197,7 +197,6 @@ static void state_open(struct screen *s)
 	char *path = s->wish.path;
 	const struct kmeta_bytes key = { (const uint8_t *)path, path ? strlen(path) : 0 };
 
-	task_stop(s->model);
 	if (path && open_above(o, path)) {
 		if (s->wish.unfolded && !key_set_has(&o->toggled, key) &&
 		    !key_set_toggle(&o->toggled, key))

@@ -97,7 +97,6 @@ static void statistics_done(void *context)
 /* Count the whole log, as it is when the view opens. */
 static void open_statistics(struct screen *s)
 {
-	task_stop(s->model);
 	if (statistics_of(s)->stats && model_has_stamp(s->model, statistics_of(s)->stamp)) {
 		statistics_done(s);
 		return;

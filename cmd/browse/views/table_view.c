@@ -188,7 +188,6 @@ static void take_wish(struct screen *s)
 
 	if (wish->table == KMETA_ENTITY_KINDS)
 		return;
-	task_stop(s->model);
 	if (wish->table != v->kind || !v->ready) {
 		v->ready = false;
 		v->cursor = v->top = 0;
@@ -209,10 +208,7 @@ static void table_view_open(struct screen *s)
 	state_of(s)->steps.left = true;
 	if (!look_of(v)->count)
 		look_reset(look_of(v), table_kind(v->kind));
-	if (v->path) {
-		task_stop(s->model);
-		v->ready = false;
-	}
+	v->ready &= !v->path;
 	table_start(s, MAKE_TABLE);
 }
 

@@ -102,7 +102,6 @@ struct choice {
 	int64_t node, leader; /* broker id; leader of a partition; or -1 */
 };
 
-/* The data for views: the model, the grid to draw on, and the focus. */
 /* What the help covers. */
 struct hidden_view {
 	enum focus focus;
@@ -111,6 +110,14 @@ struct hidden_view {
 	struct moment moment; /* of the cursor */
 };
 
+/* The view that the parked task belongs to, and what it loads. */
+struct parked_view {
+	enum view_kind kind;
+	struct moment moment;
+	struct stamp stamp;
+};
+
+/* The data for views: the model, the grid to draw on, and the focus. */
 struct screen {
 	struct model *model;
 	struct grid grid;
@@ -121,6 +128,7 @@ struct screen {
 
 	enum view_kind kind, kind_before_help;
 	struct hidden_view below_help;
+	struct parked_view parked;
 	struct area log_area, view_area;  /* where they are drawn */
 	int log_rows_lent;                /* to a message; jumps land as if there were none */
 	int log_rows_before;              /* its rows with those, at the last drawing */

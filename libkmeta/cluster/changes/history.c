@@ -119,13 +119,6 @@ static bool history_report(void *context, const struct kmeta_finding *finding)
 	return !h->options.report || h->options.report(h->options.context, finding);
 }
 
-static bool history_progress(void *context, int64_t done, int64_t total)
-{
-	const struct history *h = context;
-
-	return !h->options.progress || h->options.progress(h->options.context, done, total);
-}
-
 static void history_note(struct history *h, const struct kmeta_batch *batch)
 {
 	struct kmeta_history_span *span = h->span;
@@ -319,9 +312,9 @@ static enum kmeta_status begin_in_directory(struct history *h, struct kmeta_find
 	const struct kmeta_point start = { .kind = KMETA_POINT_START };
 	const struct kmeta_load_options options = { .size = sizeof(options),
 		                                    .dialect = h->options.dialect,
-		                                    .report = history_report,
-		                                    .progress = history_progress,
-		                                    .context = h,
+		                                    .report = h->options.report,
+		                                    .progress = h->options.progress,
+		                                    .context = h->options.context,
 		                                    .walk_flags = KMETA_WALK_NEWEST,
 		                                    .flags = h->options.load_flags };
 	enum kmeta_status status = logdir_open(&h->dir, h->path, false, why);
@@ -378,6 +371,7 @@ static enum kmeta_status open_history(struct history *h, struct kmeta_finding *w
 		window.offsets = &from;
 	/* The source would pass off the newest snapshot as the log. */
 	h->stopped |= h->has_begun && !h->dir.segments.count && !h->options.follow;
+	h->steps.drops_left_out = partial_is_rewound(h->image);
 	status = steps_open(&h->steps, h->path, NULL, window, h->image, why);
 	if (h->has_begun)
 		steps_follow(&h->steps, from.first);

@@ -10,9 +10,15 @@
 #include "core/log/splice.h"
 #include "kmeta/events.h"
 
-/* Does the same as kmeta_story_open(). Reads "splice" instead of the path, unless it is NULL. */
+/* Both members may be NULL. */
+struct story_source {
+	const struct splice *splice; /* read instead of the path */
+	struct kmeta_image *first;   /* the state to begin with, which the story takes over */
+};
+
+/* Does the same as kmeta_story_open(). */
 KMETA_CHECKED enum kmeta_status story_open(struct kmeta_story **story, const char *path,
-                                           const struct splice *splice,
+                                           struct story_source source,
                                            const struct kmeta_story_options *options,
                                            struct kmeta_finding *why);
 

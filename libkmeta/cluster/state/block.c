@@ -98,23 +98,29 @@ static bool scan_partition(struct block_entry *entry, struct block_reader *r,
 	return true;
 }
 
-static void fill_entry(struct block *b, struct block_reader *r, enum kmeta_status status,
+/* False: the record is dropped, or memory ran out. */
+static bool fill_entry(struct block *b, struct block_reader *r, enum kmeta_status status,
                        const struct kmeta_record *record, const struct kmeta_finding *why)
 {
 	struct block_entry *entry = &b->entries[b->entries_count];
 	const bool is_wanted =
 		status == KMETA_OK && !r->undecoded && (!r->wants || r->wants(record));
+	const struct expected expected =
+		is_wanted ? expected_of(r->seed, record) : (struct expected){ .id = -1 };
 	struct block_record *whole;
 
-	b->expected[b->entries_count] =
-		is_wanted ? expected_of(r->seed, record) : (struct expected){ .id = -1 };
+	if (r->left_out.count && expected.id >= 0 &&
+	    table_likely(&r->left_out, expected.topic_hash))
+		return false;
+	b->expected[b->entries_count] = expected;
 	if (is_wanted && scan_partition(entry, r, record))
-		return;
+		return true;
 	whole = add_record(b, entry, status, record);
 	if (whole && status == KMETA_DAMAGED)
 		add_fault(b, whole, why);
 	else if (whole && is_wanted)
 		decode(b, r, whole);
+	return !b->no_memory;
 }
 
 static bool has_enough(const struct block *b, const struct block_reader *r)
@@ -135,8 +141,8 @@ static void fill_records(struct block *b, struct block_reader *r, struct stretch
 		r->in_batch = status != KMETA_END;
 		if (!r->in_batch || !has_room_for_entry(b))
 			break;
-		fill_entry(b, r, status, &r->record, &why);
-		b->entries_count += !b->no_memory;
+		if (fill_entry(b, r, status, &r->record, &why))
+			b->entries_count++;
 	}
 	s->end = b->entries_count;
 	s->goes_on = r->in_batch;
@@ -251,4 +257,5 @@ void block_fill(struct block *block, struct block_reader *reader)
 void block_reader_release(struct block_reader *reader)
 {
 	kmeta_fields_release(&reader->fields);
+	table_release(&reader->left_out);
 }

@@ -73,6 +73,8 @@ struct block_reader {
 	size_t enough;                                    /* about how many records fill a block */
 	bool has_first;                                   /* "batch" is the next one */
 	bool one_batch; /* one batch a block, without copying it */
+	/* The 64-bit hashes of the topics whose partition records are dropped unread; no values. */
+	struct table left_out;
 
 	struct partition_scanner scanner;
 	struct kmeta_record record;

@@ -463,7 +463,8 @@ static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struc
 	if (steps_begin(l->steps, l->options.dialect, l->why) != KMETA_OK)
 		return KMETA_FAILED;
 	steps = *l->steps;
-	status = steps_open(&steps, path, l->extras.splice, window, NULL, l->why);
+	steps.drops_left_out = true;
+	status = steps_open(&steps, path, l->extras.splice, window, l->image, l->why);
 	if (status == KMETA_OK)
 		status = rewind_snapshot(l->image, l->snapshot, &steps, point, l->why);
 	if (status == KMETA_FAILED)

@@ -21,7 +21,8 @@ enum kmeta_status steps_open(struct steps *s, const char *path, const struct spl
 {
 	const struct ahead_options reading = { .scans = true,
 		                               .alone = window.follow,
-		                               .image = image };
+		                               .image = image,
+		                               .drops_left_out = s->drops_left_out };
 	enum kmeta_status status;
 
 	window.size = sizeof(window);

@@ -13,6 +13,8 @@
 /* After a long replay, keep a copy of the state this many records before its end. */
 enum { NEAR = 1 << 10 };
 
+enum { CHEAP_REPLAY = 1 << 17 }; /* records */
+
 struct reach {
 	struct kmeta_timeline *timeline;
 	struct kmeta_pages *pages;
@@ -280,8 +282,8 @@ static enum kmeta_status rewind_to(struct reach *r, int64_t offset, struct kmeta
 
 /*
  * Gets a state at or before an offset that precedes all snapshots, where the scan keeps no copies. The
- * first rewind stops shortly before the offset, which is fastest. A second one goes to the start of the
- * log, so that no third is needed. END: there is no such state.
+ * first rewind stops shortly before the offset, unless the start of the log is near. A second one
+ * goes to the start, so that no third is needed. END: there is no such state.
  */
 static enum kmeta_status reach_rewound(struct reach *r, int64_t offset, struct kmeta_image **image)
 {
@@ -298,7 +300,8 @@ static enum kmeta_status reach_rewound(struct reach *r, int64_t offset, struct k
 		return KMETA_FAILED;
 	take_kept(r, offset, image);
 	status = *image ? KMETA_OK : KMETA_END;
-	if (status == KMETA_END && before.has_run && first > 0 && first < near)
+	if (status == KMETA_END && (before.has_run || near - first < CHEAP_REPLAY) && first > 0 &&
+	    first < near)
 		status = rewind_to(r, first, image);
 	if (status == KMETA_END)
 		status = rewind_to(r, near, image);

@@ -384,5 +384,5 @@ enum kmeta_status kmeta_merge_story(struct kmeta_story **story, const struct kme
                                     const struct kmeta_story_options *options,
                                     struct kmeta_finding *why)
 {
-	return story_open(story, "", &m->splice, options, why);
+	return story_open(story, "", (struct story_source){ .splice = &m->splice }, options, why);
 }

@@ -61,3 +61,18 @@ start_blocked() {
 	send t
 	sees 'by type'
 }
+
+@test "a view goes on loading below another tab" {
+	start_blocked
+	send t
+	sees ' counting'
+	eventually test -s blocked
+	cp blocked before
+	send R
+	sees '^\[R log\]'
+	send t
+	sees ' counting'
+	cmp before blocked
+	rm blocks
+	sees 'by type'
+}

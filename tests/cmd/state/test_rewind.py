@@ -3,7 +3,9 @@
 import collections
 import functools
 import json
+import os
 import shutil
+import subprocess
 import tarfile
 from pathlib import Path
 
@@ -278,6 +280,23 @@ def test_history_covers_the_segments_and_prints_a_state_only_for_a_name(node):
     assert '(initial state)' in kmeta('history', 'aged', 'brokers/1').stdout
 
 
+@pytest.mark.parametrize('log', COMPLETE_LOGS[-2:], ids=lambda log: log.name)
+def test_the_history_of_one_topic_is_its_part_of_all(log):
+    """The records of the other topics are dropped unread."""
+    offsets, compared = outside_transactions(log)[5:], 0
+    for number, lot in lots(6):
+        start, snapshot = sorted(lot.sample(offsets, 2))
+        age(log, start, snapshot)
+        changes = [each for each in kmeta_json('history', 'aged', 'topics', statuses=None) if each['entity'] == 'partition']
+        for topic in sorted({each['key']['topic'] for each in changes} & set(state(snapshot)['topics']))[:5]:
+            with told(number, [start, snapshot, topic]):
+                own = kmeta_json('history', 'aged', f'topics/{topic}', statuses=None)
+                assert [each for each in own if each['entity'] == 'partition' and each.get('by')] == [
+                    each for each in changes if each['key']['topic'] == topic and each.get('by')]
+                compared += 1
+    assert compared
+
+
 def test_names_come_from_the_snapshot_and_lost_ones_are_counted(node):
     stat, = kmeta_json('stat', 'aged')
     assert {topic['topic'] for topic in stat['topics']} == {'kept', 'gone', made.text_of(GONE)}
@@ -310,6 +329,19 @@ def test_the_terminal_ui_moves_through_the_rewound_part(node):
     assert 'partial until @200' in screen('')
     assert '?' + made.text_of(GONE) in screen('jjk')
     assert 'partial' not in screen('G')
+
+
+@pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without the terminal UI')
+def test_the_events_use_the_rewind_of_the_tables(node):
+    def snapshot_reads(keys):
+        traced = subprocess.run(['strace', '-f', '-e', 'trace=openat', BIN / 'kmeta-browse', '--print', '--size=120x40',
+                                 f'--command={keys}', 'aged'], capture_output=True, text=True, check=False,
+                                env={**os.environ, 'ASAN_OPTIONS': 'detect_leaks=0'})
+        assert ('broker 2' in traced.stdout.partition('events ─')[2]) == keys.endswith('E')
+        return traced.stderr.count('.checkpoint"')
+
+    # The events go on from the snapshot when they reach it.
+    assert snapshot_reads('TE') == snapshot_reads('T') + 1
 
 
 def test_an_aborted_transaction_writes_nothing():
