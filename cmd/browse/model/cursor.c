@@ -59,7 +59,10 @@ void cursor_refresh(struct model *m)
 	const struct cursor before = m->cursor, *now = &m->cursor;
 	struct line line;
 
-	cursor_find(m, rows_at(m->rows, m->cursor.place, &line), &line);
+	cursor_find(m,
+	            now->pin ? rows_at_offset(m->rows, now->end_offset - 1, &line)
+	                     : rows_at(m->rows, now->place, &line),
+	            &line);
 	m->moved |= now->there != before.there || now->is_damage != before.is_damage ||
 	            now->offset != before.offset || now->end_offset != before.end_offset ||
 	            place_compare(now->place, before.place) != 0;

@@ -345,6 +345,10 @@ enum found rows_at_offset(struct rows *rows, int64_t offset, struct line *line)
 	const bool is_guess = guess_offset(rows, offset, &place);
 	enum found found = rows_at(rows, place, line);
 
+	/* A run of no-ops that began on an earlier page has no line on this one. */
+	if (found == ROW_FOUND && !line->damage && line->row->record.offset > offset &&
+	    rows_previous(rows, line->place, line) != ROW_FOUND)
+		found = rows_at(rows, place, line);
 	while (found == ROW_FOUND && (line->damage || line->last_offset < offset)) {
 		place = line->place;
 		found = rows_next(rows, place, line);

@@ -72,3 +72,11 @@ def test_only_a_time_before_the_first_record_gets_a_note():
     before, at = (kmeta('browse', '--print', f'--command=:@{time_text(time, "milliseconds")}<Enter>', log).stdout
                   for time in (first - 1, first))
     assert 'the log starts after' in before and 'the log starts after' not in at
+
+
+def test_the_cursor_of_a_point_inside_a_long_run_of_no_ops_is_on_that_run():
+    values = [made.feature('metadata.version', 20), *[made.NO_OP] * 6000, made.topic('late', bytes([1]) * 16)]
+    made.write_metadata(Path('log'), f'{0:020}.log', b''.join(batch([value], offset=n) for n, value in enumerate(values)))
+    for words in ['--command=T', 'log@3000'], ['--command=:@3000<Enter>T', 'log']:
+        screen = kmeta('browse', '--print', *words).stdout
+        assert 'topics ─ @3000,' in screen and '\n offset 1 ' in screen
