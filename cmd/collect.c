@@ -103,8 +103,7 @@ static void warn_of_limits(struct collect *c)
 	int64_t files = 0, bytes = 0;
 	struct stat st;
 
-	for (size_t n = 0; n < c->disks.count; n++) {
-		const struct disk *disk = c->disks.at[n];
+	FOR_EACH_DISK (disk, c->disks) {
 		const struct logdir_files *checkpoints = &disk->files.checkpoints;
 
 		files += (int64_t)(FILES_A_PARTITION * disk->folders.count +

@@ -110,9 +110,10 @@ struct common {
 	const char *timeout;                /* for kmeta-fetch; may be NULL */
 	struct option_list client_settings; /* one file for all hosts, or one for each */
 	const char *since, *until;          /* may be NULL */
-	struct option_list terms;           /* the conditions of the filter, as they were given */
-	struct kmeta_filter *filter;        /* NULL before filters_prepare() */
-	char **typed;                       /* the operands, as they were typed */
+	bool has_noted_lost_names;
+	struct option_list terms;    /* the conditions of the filter, as they were given */
+	struct kmeta_filter *filter; /* NULL before filters_prepare() */
+	char **typed;                /* the operands, as they were typed */
 	size_t typed_count;
 	size_t named_addresses; /* how many of them options have named */
 	bool has_address_list;  /* one of these options takes a list */

@@ -2,7 +2,6 @@
 /* entities.c: prints every change of the named entities. */
 
 #include "../common/output/absent.h"
-#include "cluster/changes/history.h"
 #include "core/record/kind.h"
 #include "core/select/filter.h"
 #include "history.h"
@@ -272,7 +271,7 @@ enum kmeta_status history_entities(struct history *h, struct kmeta_finding *why)
 	enum kmeta_status status;
 
 	h->events = h->at_start = h->changed = 0;
-	h->rewound.code = KMETA_SOUND;
+	h->rewound = (struct rewound_note){ h->common.flags, { .code = KMETA_SOUND } };
 	status = read_history(h, h->input->window.until, why);
 	output_flush(&h->common.out);
 	if (status != KMETA_OK && why->code == KMETA_NO_CHECKPOINT) {
@@ -283,8 +282,8 @@ enum kmeta_status history_entities(struct history *h, struct kmeta_finding *why)
 	if (status != KMETA_OK)
 		return status;
 	note_begin(h);
-	if (h->rewound.code != KMETA_SOUND)
-		common_note(&h->common, "%s", h->rewound.message);
+	if (h->rewound.finding.code != KMETA_SOUND)
+		common_note(&h->common, "%s", h->rewound.finding.message);
 	note_nothing(h);
 	say_absent(h);
 	if (!h->changed && h->at_start && h->span.first_offset > 0 && !h->elections &&

@@ -4,6 +4,7 @@
 #define HISTORY_HISTORY_H
 
 #include "../common.h"
+#include "cluster/changes/history.h"
 
 enum history_format { HISTORY_TEXT, HISTORY_JSON, HISTORY_CSV };
 
@@ -26,7 +27,7 @@ struct line_head {
 struct history {
 	struct common common;
 	enum history_format format;
-	struct kmeta_finding rewound; /* see history_chosen() */
+	struct rewound_note rewound; /* see history_chosen() */
 	bool leaders, brokers, elections, unclean, follow, reverse, partial;
 	int64_t tail;        /* negative: not given */
 	int64_t limit;       /* the most lines to print; negative: no limit */

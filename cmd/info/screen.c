@@ -232,6 +232,8 @@ void info_put_headline(struct info *i, const char *more)
 		put_headline_in_color(i, kmeta_buffer_bytes(&i->q.headline));
 	else
 		buffer_add(&i->common.out.buffer, i->q.headline.at, i->q.headline.size);
+	if (i->q.count)
+		names_split_facts(&i->common.out.buffer, start, CLAUSE_ENDS);
 	SAY(i, "\n%s", i->q.proof.may_be_copies ? IF_COPIES "\n" : "");
 	buffer_add(&i->common.out.buffer, i->q.sequel.at, i->q.sequel.size);
 	SAY(i, "%s", more);
@@ -247,6 +249,17 @@ void info_put_sentences(struct info *i, struct kmeta_bytes line)
 }
 
 enum { SCREEN_LINES = 24 };
+
+/* A pipe has no height, so nothing gives way there to a detail on a line of its own. */
+static bool exceeds_screen(const struct info *i)
+{
+	const struct kmeta_buffer *text = &i->common.out.buffer;
+	size_t lines = output_lines(text, i->screen_start);
+
+	for (size_t at = i->screen_start; !i->common.out.width && at + 3 < text->size; at++)
+		lines -= !memcmp(text->at + at, "\n  ", 3) && text->at[at + 3] != ' ';
+	return lines > SCREEN_LINES;
+}
 
 /* Returns how many lines were left out. */
 static size_t put_first_lines(struct info *i, const struct kmeta_buffer *text, size_t most)
@@ -295,6 +308,7 @@ static void put_some_advice(struct info *i, size_t most)
 	more += put_first_lines(i, &i->q.remarks, i->q.count > 1 ? SIZE_MAX : most);
 	more += put_first_lines(i, &i->q.asides, most);
 	more += put_first_causes(i, most);
+	names_split_facts(&i->common.out.buffer, start, CLAUSE_ENDS);
 	if (more)
 		SAY(i, "and %zu more (use -v)\n", more);
 	SAY(i, "\n");
@@ -312,7 +326,7 @@ static bool put_advice(struct info *i)
 	size_t most = SCREEN_LINES;
 
 	put_some_advice(i, SIZE_MAX);
-	while (!i->verbose && most > 1 && output_lines(out, i->screen_start) > SCREEN_LINES) {
+	while (!i->verbose && most > 1 && exceeds_screen(i)) {
 		out->size = start;
 		put_some_advice(i, --most);
 	}
@@ -367,8 +381,7 @@ static bool print_short_disk(struct info *i, const struct kmeta_info *info)
 	put_quorum_row(i, info);
 	put_history_length(i, info);
 	output_wrap(&i->common.out, start, LABEL_WIDTH);
-	return put_advice(i) ||
-	       output_lines(&i->common.out.buffer, i->screen_start) <= SCREEN_LINES;
+	return put_advice(i) || !exceeds_screen(i);
 }
 
 /* False: it does not fit the screen. */
@@ -392,7 +405,7 @@ static bool print_long_disk(struct info *i, const struct kmeta_info *info)
 		names_put_count(&i->common.out.buffer, (int64_t)info->partition_directories,
 		                "directory", "directories");
 		SAY(i, "%s\n",
-		    info->directory ? "; use --partitions to check them against the metadata" : "");
+		    info->directory ? "; use --partitions to compare with the metadata" : "");
 	}
 	output_wrap(&i->common.out, start, LABEL_WIDTH);
 	return put_advice(i);
@@ -461,16 +474,17 @@ static void put_voters_source(struct info *i)
 		    i->q.is_assumed || i->q.is_dynamic ? i->q.recorded_in
 		    : i->static_voters.size            ? "--static-voters"
 		                                       : "the configuration");
-	SAY(i, ": %zu provided, %zu needed for a majority\n", i->q.given, i->q.majority);
+	SAY(i, ": the input includes %zu, and a majority is %zu\n", i->q.given, i->q.majority);
 	if (i->q.is_assumed)
-		SAY(i, "controller.quorum.voters is unknown, so every controller in the input is "
-		       "treated as a possible voter (see --static-voters)\n");
+		SAY(i, "without controller.quorum.voters, kmeta assumes that any controller in the "
+		       "input may be a voter (see --static-voters)\n");
 }
 
 /* An empty node of a dynamic quorum asks for votes only if it is configured to. */
 static void put_candidate(struct info *i, size_t n)
 {
 	const struct standing *s = &i->q.standings[n];
+	const size_t start = i->common.out.buffer.size;
 	const bool needs_setting = i->q.is_dynamic && s->electors == &i->q.configured &&
 	                           !i->q.verifying.static_voters_count;
 
@@ -478,9 +492,9 @@ static void put_candidate(struct info *i, size_t n)
 		SAY(i, "if node %d wins%s: ", i->q.at[n]->node_id,
 		    needs_setting ? " (only with controller.quorum.voters)" : "");
 	else
-		SAY(i, "node %d cannot be elected now; if it is elected later, ",
-		    i->q.at[n]->node_id);
+		SAY(i, "if node %d is elected later: ", i->q.at[n]->node_id);
 	quorum_put_loss(&i->q, n, &i->common.out.buffer);
+	names_split_facts(&i->common.out.buffer, start, CLAUSE_ENDS);
 	SAY(i, "\n");
 }
 

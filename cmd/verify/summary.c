@@ -63,12 +63,12 @@ static void put_loss(struct verify *v, const struct kmeta_verify_totals *t)
 	if (t->first_lost < 0)
 		return;
 	if (t->first_lost == t->last_lost)
-		kmeta_buffer_format(out, ", offset %lld", (long long)t->first_lost);
+		kmeta_buffer_format(out, " (offset %lld)", (long long)t->first_lost);
 	else if (t->last_lost < 0)
-		kmeta_buffer_format(out, ", %soffsets %lld and later", among,
+		kmeta_buffer_format(out, " (%soffsets %lld and later)", among,
 		                    (long long)t->first_lost);
 	else
-		kmeta_buffer_format(out, ", %soffsets %lld..%lld", among, (long long)t->first_lost,
+		kmeta_buffer_format(out, " (%soffsets %lld..%lld)", among, (long long)t->first_lost,
 		                    (long long)t->last_lost);
 }
 
@@ -76,10 +76,13 @@ static void put_verdict_line(struct verify *v, const struct kmeta_verify_totals 
 {
 	const bool is_bad =
 		t->errors || verdict_is_damaged(&v->verdict, t) || v->verdict.outlook > OUTLOOK_NEW;
+	const size_t start = v->common.out.buffer.size;
 
 	if (v->common.flags & KMETA_SHOW_COLOR)
 		buffer_text(&v->common.out.buffer, is_bad ? "\x1b[1;31m" : "\x1b[1;32m");
 	verdict_put(&v->common.out.buffer, &v->verdict, t);
+	if (!v->common.quiet)
+		names_split_facts(&v->common.out.buffer, start, CLAUSE_ENDS);
 	color_put(&v->common.out.buffer, v->common.flags, COLOR_PLAIN);
 	buffer_text(&v->common.out.buffer, "\n");
 }

@@ -61,6 +61,11 @@ said() {
 	}
 }
 
+# verdict: prints the first line of the output and its indented continuation as one line
+verdict() {
+	awk 'NR > 1 && !/^  [^ ]/ { exit } { printf "%s", (NR > 1 ? "; " substr($0, 3) : $0) }' <<<"$output"
+}
+
 silent() {
 	[ -z "$stderr" ] || {
 		echo "standard error: $stderr"

@@ -166,8 +166,8 @@ def test_deleted_user(release, is_running):
     if is_running:
         c.shut_down([1])
         c.start([1])
-        assert 'restart the node that uses' in warning['next']
-        add_user(c, re.search(r'deletion of (\w+)', warning['message'])[1])
+        assert 'restart this node' in warning['next']
+        add_user(c, re.search(r'deletion of user (\w+)', warning['message'])[1])
         c.shut_down([1])
         c.start([1])
     else:

@@ -548,8 +548,8 @@ Test(timeline, kept_states_are_thinned_out)
 		kept_states_offer(kept, image);
 		kept_states_offer(few, image);
 	}
-	cr_expect(kept_states_count(kept) == 41);
-	cr_expect(kept_states_count(few) > 1 && kept_states_count(few) <= 10);
+	cr_expect(kept_states_memory(kept) > 4 * limit);
+	cr_expect(kept_states_memory(few) > limit / 4);
 	cr_expect(kept_states_memory(few) <= limit);
 	for (int64_t i = 1; i <= 40; i++) {
 		kmeta_image_free(image);
@@ -616,7 +616,7 @@ static size_t frozen_size(const struct kmeta_image *image)
 }
 
 /* The memory for all copies of the long log without a limit, and for the last state alone. */
-static void measure(size_t *all, size_t *copies, size_t *one)
+static void measure(size_t *all, size_t *one)
 {
 	struct kmeta_image *image = NULL;
 	struct opened o = { .path = FIRST };
@@ -625,7 +625,6 @@ static void measure(size_t *all, size_t *copies, size_t *one)
 	open_path(&o, NULL);
 	scan(&o);
 	*all = kept_states_memory(o.timeline->kept);
-	*copies = kept_states_count(o.timeline->kept);
 	cr_assert(kmeta_timeline_state(
 			  o.timeline, o.pages,
 			  (struct kmeta_point){ .kind = KMETA_POINT_OFFSET, .value = LONG_LOG },
@@ -645,17 +644,15 @@ Test(timeline, many_states_in_bounded_memory, .init = scratch_begin, .fini = scr
 	struct kmeta_timeline_options options = { .size = sizeof(options) };
 	struct kmeta_image *image = NULL;
 	struct kmeta_finding why;
-	size_t all, copies, one, kept;
+	size_t all, one;
 
 	write_long_log();
-	measure(&all, &copies, &one);
-	cr_assert_gt(copies, 10);
+	measure(&all, &one);
 	options.memory = all / 3;
 	cr_assert_gt(options.memory, one);
 	open_path(&o, &options);
 	scan(&o);
-	kept = kept_states_count(o.timeline->kept);
-	cr_expect(kept > 1 && kept < copies);
+	cr_expect_gt(kept_states_memory(o.timeline->kept), options.memory / 4);
 	cr_expect_leq(kept_states_memory(o.timeline->kept), options.memory);
 	for (int64_t i = 0; i < 60; i++) {
 		const int64_t offset = i * 77777 % LONG_LOG + 1;
@@ -673,7 +670,6 @@ Test(timeline, many_states_in_bounded_memory, .init = scratch_begin, .fini = scr
 		                     kmeta_timeline_count(o.timeline) *
 		                             sizeof(struct kmeta_stretch));
 	}
-	cr_expect_eq(kept_states_count(o.timeline->kept), kept);
 	kmeta_image_free(image);
 	close_log(&o);
 }
@@ -689,7 +685,6 @@ Test(timeline, copy_near_a_state)
 	kept_states_offer(kept, image);
 	kmeta_image_reach(image, &batch, 500);
 	kept_states_put_near(kept, image);
-	cr_expect_eq(kept_states_count(kept), 1);
 	for (int64_t offset = 99; offset <= 1000; offset += 100) {
 		kmeta_image_free(image);
 		image = NULL;

@@ -22,8 +22,7 @@ static void take_match(struct tree_search *search, struct kmeta_bytes key, bool 
 {
 	search->was_found = true;
 	search->wrapped = wrapped;
-	search->found.size = 0;
-	kmeta_buffer_add(&search->found, key.data, key.size);
+	buffer_set(&search->found, key);
 	search->found_number = search->number;
 }
 

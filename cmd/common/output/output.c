@@ -60,8 +60,7 @@ static void wrap_lines(struct output *out, size_t from, size_t indent, bool is_f
 			buffer_char(rows, '\n');
 	}
 	out->buffer.size = from;
-	buffer_add(&out->buffer, rows->at, rows->size);
-	out->buffer.failed |= rows->failed;
+	buffer_append(&out->buffer, rows);
 }
 
 /* Makes the buffer what is shown, before its lines are counted for the pager. */

@@ -141,7 +141,7 @@ static void put_sizes(const struct stats_text *c)
 		most = s->batch_sizes[i] > most ? s->batch_sizes[i] : most;
 	if (!most)
 		return;
-	put_title(c, "batch sizes, in bytes     batches");
+	put_title(c, "batch sizes, in bytes    batches");
 	for (size_t i = 0; i < KMETA_STAT_SIZES; i++) {
 		if (!s->batch_sizes[i])
 			continue;

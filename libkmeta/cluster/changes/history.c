@@ -34,8 +34,8 @@ struct history {
 	bool damaged; /* before the current batch */
 	struct logdir dir;
 	struct rejoin rejoin;
-	struct kmeta_filter *chosen;   /* may be NULL */
-	struct kmeta_finding *rewound; /* see history_chosen() */
+	struct kmeta_filter *chosen;  /* may be NULL */
+	struct rewound_note *rewound; /* see history_chosen() */
 	int64_t needed_from; /* a checkpoint there has the state before the first wanted record; or 0 */
 	bool is_away; /* records are missing: skip batches up to a checkpoint that has the state */
 };
@@ -332,7 +332,7 @@ static enum kmeta_status begin_in_directory(struct history *h, struct kmeta_find
 		                                      h->options.until.kind != KMETA_POINT_START },
 			why);
 	if (status == KMETA_OK && partial_is_rewound(h->image) && h->rewound)
-		partial_describe(h->image, "", KMETA_SHOW_UTC, h->rewound);
+		partial_describe(h->image, "", h->rewound->flags, &h->rewound->finding);
 	return status == KMETA_OK ? begin_with_state(h, why) : status;
 }
 
@@ -380,7 +380,7 @@ static enum kmeta_status open_history(struct history *h, struct kmeta_finding *w
 
 enum kmeta_status history_chosen(const char *path, const struct kmeta_history_options *options,
                                  struct kmeta_filter *filter, struct kmeta_history_span *span,
-                                 struct kmeta_finding *rewound, struct kmeta_finding *why)
+                                 struct rewound_note *rewound, struct kmeta_finding *why)
 {
 	struct history h = { .path = path, .span = span, .chosen = filter, .rewound = rewound };
 	enum kmeta_status status = OPTIONS_TAKE(h.options, only_printed, options, why);

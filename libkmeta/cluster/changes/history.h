@@ -5,6 +5,11 @@
 
 #include "kmeta/changes.h"
 
+struct rewound_note {
+	unsigned flags; /* for its time */
+	struct kmeta_finding finding;
+};
+
 /*
  * Does the same as kmeta_history(), for the entities that the filter wants too. Records that are lost before those that the filter wants are not
  * reported if a checkpoint in between has the state. "filter" may be NULL.
@@ -12,6 +17,6 @@
  */
 KMETA_CHECKED enum kmeta_status history_chosen(
 	const char *path, const struct kmeta_history_options *options, struct kmeta_filter *filter,
-	struct kmeta_history_span *span, struct kmeta_finding *rewound, struct kmeta_finding *why);
+	struct kmeta_history_span *span, struct rewound_note *rewound, struct kmeta_finding *why);
 
 #endif

@@ -4,12 +4,6 @@
 #include "core/base/buffer.h"
 #include "core/print/text_strings.h"
 
-static void put_buffer(struct kmeta_buffer *out, const struct kmeta_buffer *text)
-{
-	buffer_add(out, text->at, text->size);
-	out->failed |= text->failed;
-}
-
 static void put_span(struct kmeta_buffer *out, const char *before, int64_t milliseconds)
 {
 	if (milliseconds >= SECOND)
@@ -205,7 +199,7 @@ static void put_changed_entities(struct kmeta_buffer *out, const struct draft *d
 	buffer_text(out, count > 1 && d->key.at[d->noun_size - 1] != 's' ? "s" : "");
 	if (count <= NAMED) {
 		buffer_char(out, ' ');
-		put_buffer(out, &d->shown);
+		buffer_append(out, &d->shown);
 	}
 	buffer_text(out, ": ");
 }
@@ -225,7 +219,7 @@ static void put_deed(struct kmeta_buffer *out, const struct draft *d)
 		buffer_text(out, ": ");
 	}
 	if (d->detail.size)
-		put_buffer(out, &d->detail);
+		buffer_append(out, &d->detail);
 	else
 		buffer_add(out, d->key.at + d->noun_size, d->key.size - d->noun_size);
 	if (d->is_undone)

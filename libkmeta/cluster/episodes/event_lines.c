@@ -32,10 +32,10 @@ void lines_release(struct event_lines *lines)
 	for (size_t i = 0; i < lines->count; i++)
 		release_line(&lines->at[i]);
 	free(lines->at);
-	lines->at = NULL;
-	lines->count = lines->capacity = 0;
-	lines->dropped = 0;
-	memset(lines->latest, 0, sizeof(lines->latest));
+	*lines = (struct event_lines){ .most = lines->most,
+		                       .gap = lines->gap,
+		                       .unfolded = lines->unfolded,
+		                       .failed = lines->failed };
 }
 
 static enum kmeta_severity mildest_of(const struct event_lines *lines)

@@ -65,8 +65,9 @@ static int64_t advise_start(struct problems *p, const struct problem_broker *fir
 	problem_next(p, may_set_off_storm ? "keep " : "start ");
 	fenced_time = put_down_brokers(&p->next, first);
 	if (may_set_off_storm)
-		problem_next(p, " stopped until you know why the controllers are resigning; a "
-		                "broker registration may be the trigger");
+		problem_next(
+			p,
+			" stopped until you know why the controllers are resigning. A broker registration may be causing the resignations");
 	return fenced_time;
 }
 

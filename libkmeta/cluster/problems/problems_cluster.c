@@ -16,7 +16,8 @@ enum { FIRST_REGISTERED_CONTROLLERS = 15 };
 
 /* They can be unregistered from this one on, 4.4-IV2 (KIP-1312). */
 enum { FIRST_UNREGISTERED_CONTROLLERS = 33 };
-#define CANNOT_UNREGISTER "(unregistering requires metadata.version 4.4-IV2 or later)"
+#define CANNOT_UNREGISTER \
+	". Kafka can unregister a controller only with metadata.version 4.4-IV2 or later"
 
 /* The values of Kafka's ZkMigrationState during a migration. */
 enum { MIGRATION = 1, PRE_MIGRATION = 2 };
@@ -106,7 +107,7 @@ static void cure_ghost(struct problems *p, int32_t id)
 		problem_next(p,
 		             "check whether controller %d is still fetching. If it is "
 		             "permanently gone, remove it with kmeta recover "
-		             "--ignore=controllers/%d " CANNOT_UNREGISTER,
+		             "--ignore=controllers/%d" CANNOT_UNREGISTER,
 		             id, id);
 		problem_put_call(p, "kafka-metadata-quorum.sh", " describe --replication");
 		return;
@@ -152,6 +153,7 @@ static void say_local_voter(void *context, const struct voter_address *voter)
 	            "election may fail. Fix advertised.listeners, and restart the voter while "
 	            "the quorum has a leader",
 	            voter->id, BYTES_ARGS(voter->host), voter->port);
+	problem_next(p, "check the endpoints of the voters");
 	problem_put_call(p, "kafka-metadata-quorum.sh", " describe --status");
 	problem_end(p, problem_always());
 }
@@ -337,7 +339,7 @@ static void put_node(struct problems *p, const struct kmeta_entity *node, void *
 	                               : &feature->others,
 	             id);
 	if (feature->listed++ < SHOWN)
-		problem_say(p, "%s%s %d (%lld to %lld%s)", feature->listed > 1 ? ", " : "",
+		problem_say(p, "%s%s %d (supports %lld to %lld%s)", feature->listed > 1 ? ", " : "",
 		            broker ? "broker" : "controller", id, (long long)support.lowest,
 		            (long long)support.highest,
 		            !broker && voters(p).size && !is_voter(p, id) ? ", not a voter" : "");
@@ -360,9 +362,10 @@ static void cure_held_back(struct problems *p, const struct feature *feature)
 		problem_next(p, "; ");
 		cure_ghost(p, *node_set_ids(&feature->others));
 	} else {
-		problem_next(p, ". To remove a decommissioned controller " CANNOT_UNREGISTER
-		                ", stop all nodes and run this command on the log directories of "
-		                "all nodes");
+		problem_next(p, ". If a controller was decommissioned, remove its registration "
+		                "instead" CANNOT_UNREGISTER
+		                ". To remove it offline, stop all nodes and run "
+		                "this command on all their log directories");
 		problem_command(p, "kmeta recover --out=new --ignore=");
 		for (size_t i = 0; i < node_set_count(&feature->others); i++)
 			problem_command(p, "%scontrollers/%d", i ? "," : "",
@@ -389,11 +392,13 @@ static void say_level(struct problems *p, struct feature *feature,
 		problem_command(p, " controllers");
 		break;
 	case KMETA_PROBLEM_LEVEL_HELD_BACK:
-		problem_say(p, " and cannot be upgraded beyond ");
-		level_put(&p->message, feature->name, feature->all);
-		problem_say(p, ", although other nodes support ");
+		problem_say(p, " and cannot be upgraded%s",
+		            feature->all == feature->level ? "" : " beyond ");
+		if (feature->all != feature->level)
+			level_put(&p->message, feature->name, feature->all);
+		problem_say(p, ". Some nodes already support ");
 		level_put(&p->message, feature->name, feature->some);
-		problem_say(p, "; blocked by ");
+		problem_say(p, ". The upgrade is blocked by ");
 		each_node(p, put_node, feature);
 		cure_held_back(p, feature);
 		break;

@@ -46,8 +46,8 @@ static void find_config(struct problems *p, const struct kmeta_entity *entity)
 
 static void say_removed(struct problems *p, struct kmeta_bytes name, int last)
 {
-	problem_say(p, "%s was the last release to support %.*s: Kafka %s and later ignore it",
-	            release_series(last), BYTES_ARGS(name), release_series(last + 1));
+	problem_say(p, "Kafka %s and later ignore the removed config %.*s",
+	            release_series(last + 1), BYTES_ARGS(name));
 }
 
 /* True if unknown settings are no problem: plugins and listeners of brokers have their own. */
@@ -92,13 +92,12 @@ static void find_removed(struct problems *p, const struct kmeta_entity *entity)
 		return;
 	kmeta_entity_path(&p->path, entity, 0);
 	say_removed(p, name, last);
-	if (resource == RESOURCE_TOPIC && wants_unknown) {
-		problem_next(p,
-		             "no action is needed on Kafka 4.2.1 or later, which discards the "
-		             "config automatically%s",
-		             oldest > release_find("4.2") ? ""
-		                                          : "; on earlier releases, delete it");
-	}
+	if (resource == RESOURCE_TOPIC && wants_unknown)
+		problem_next(
+			p,
+			oldest > release_find("4.2")
+				? "no action is needed on Kafka 4.2.1 or later, which discards the config automatically"
+				: "delete the config (Kafka 4.2.1 and later discard it automatically)");
 	if (!p->next.size || oldest <= release_find("4.2"))
 		problem_put_alter(p,
 		                  (struct stored_setting){

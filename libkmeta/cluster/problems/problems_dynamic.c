@@ -210,15 +210,15 @@ static void judge_count_with(struct problems *p, const struct dynamic *d, int64_
 	if (!is_refused || is_known != (p->code == KMETA_PROBLEM_START_DROPS_DEFAULTS) ||
 	    !begin_dynamic_problem(p, d))
 		return;
-	problem_say(p, "a broker that starts with the value %lld", (long long)first);
+	problem_say(p, "a broker with the static value %lld", (long long)first);
 	problem_say(p, is_known ? " from " : " (Kafka's default)");
 	if (is_known)
 		text_string(&p->message, bytes_of(file->name));
-	problem_say(p,
-	            " rejects %lld, which is %s that value. The broker %s all cluster-wide "
-	            "defaults, so retention may delete records",
-	            (long long)count, count > first ? "more than twice" : "less than half of",
-	            d->broker < 0 ? "then ignores" : "may then ignore");
+	problem_say(
+		p,
+		" rejects the dynamic value %lld. An update can at most double or halve the count. The broker %s all cluster-wide "
+		"defaults, and may delete records that they would retain",
+		(long long)count, d->broker < 0 ? "then ignores" : "may then ignore");
 	problem_next(p, "before startup, set ");
 	text_string(&p->next, d->stored.name);
 	problem_next(p, "=%lld in server.properties on ", (long long)count);

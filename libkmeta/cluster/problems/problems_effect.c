@@ -46,7 +46,7 @@ static void problems_high_minimum(struct problems *p)
 			continue;
 		problem_say(p,
 		            "the replication factor is %zu and " MIN_ISR_SETTING
-		            " is %zu, so this Kafka release rejects every write with acks=all",
+		            " is %zu, so the cluster rejects every write with acks=all",
 		            replicas, minimum);
 		problem_next(p, "add replicas, or lower min.insync.replicas");
 		*digits_unsigned(value, replicas) = '\0';

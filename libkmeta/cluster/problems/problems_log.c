@@ -62,9 +62,10 @@ static void problems_checkpoints(struct problems *p)
 	    (p->image->base_bytes < MANY_BYTES && !old) || !problem_begin(p))
 		return;
 	if (base->end_offset)
-		problem_say(p, "the newest snapshot is @%lld: ", (long long)base->end_offset);
+		problem_say(p, "the newest snapshot is @%lld, and since then ",
+		            (long long)base->end_offset);
 	else
-		problem_say(p, "there is no snapshot: ");
+		problem_say(p, "there is no snapshot, although ");
 	problem_say(p, "%lld records (%s) have accumulated",
 	            (long long)(now->end_offset - base->end_offset),
 	            form_size(p->image->base_bytes).at);
@@ -72,7 +73,7 @@ static void problems_checkpoints(struct problems *p)
 		problem_say(p, " over %lld hours",
 		            (long long)((now->timestamp - base->timestamp) / HOUR_MILLISECONDS));
 	problem_say(p,
-	            "; by default, Kafka takes a snapshot every 20 MiB and, since 3.5, every hour");
+	            ". By default, Kafka takes a snapshot every 20 MiB and, since 3.5, every hour");
 	problem_put_own(p, "kmeta verify", bytes_of("--utc"));
 	problem_end(p, (struct since_mark){ .offset = base->end_offset, .time = base->timestamp });
 }
@@ -115,7 +116,8 @@ static void problems_storm(struct problems *p)
 		return;
 	problem_say(p, "%lld controller elections in %lld s", (long long)run->count,
 	            (long long)((run->last_time - run->first_time) / SECOND));
-	problem_next(p, "check the controller logs to find out why the controllers are resigning");
+	problem_next(p, "check the controllers' server logs to find out why they are "
+	                "resigning. To list the elections, run");
 	problem_put_own(p, "kmeta history --leaders", (struct kmeta_bytes){ 0 });
 	problem_end(p, (struct since_mark){ run->first_offset, run->first_time });
 }

@@ -276,7 +276,7 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 		return;
 	}
 	if (isr.size || elr.size) {
-		problem_say(p, "eligible to lead: ");
+		problem_say(p, "the eligible replicas are on ");
 		put_candidates(p, &s->state, PARTITION_ELR, "ELR",
 		               put_candidates(p, &s->state, PARTITION_ISR, "ISR", 0));
 	} else if (last.size) {
@@ -438,7 +438,7 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 			problem_say(p, "; the leader is still recovering");
 	} else {
 		problem_say(p, "the partition is still recovering from an unclean leader "
-		               "election: records may be lost");
+		               "election. Records may have been lost");
 	}
 	problem_next(p, "find the time of the election, and check the topic for lost records");
 	problem_put_own(p, "kmeta history --unclean", kmeta_buffer_bytes(&p->path));

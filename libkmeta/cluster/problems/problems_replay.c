@@ -19,8 +19,8 @@
 #define USERS_CURE                                                                      \
 	"while the cluster is running, recreate each deleted SCRAM user with a random " \
 	"password. Then immediately restart "
-#define USERS_AFTER                                                                            \
-	", before it takes its next snapshot. Delete the recreated users once every node has " \
+#define USERS_AFTER                                                                                                   \
+	". Each node must restart before it takes its next snapshot. Delete the recreated users once every node has " \
 	"taken a snapshot"
 
 /* ---- settings of deleted topics ---- */
@@ -89,13 +89,13 @@ static void cure_old_settings(struct problems *p, const struct item *const *item
 	p->next.size = p->command.size = 0;
 	for (size_t i = 0; i < count; i++)
 		has_guess |= put_set_and_remove(p, item_setting(items[i]));
-	problem_next(p, "set and then delete each affected config on the running cluster%s%s",
-	             has_guess ? " (if server.properties has a different value, use that value)"
-	                       : "",
-	             p->code == KMETA_PROBLEM_OLD_SETTING_DELETES
-	                     ? ". Once kmeta no longer reports the problem, remove the two "
-	                       "temporary configs and restart"
-	                     : "");
+	problem_next(
+		p,
+		"clear each affected config by setting and deleting it on the running cluster%s%s",
+		has_guess ? " (if server.properties has a different value, use that value)" : "",
+		p->code == KMETA_PROBLEM_OLD_SETTING_DELETES
+			? ". Once kmeta no longer reports the problem, remove the overrides of log.initial.task.delay.ms and log.cleaner.enable, and restart the brokers. To clear the configs, run"
+			: "");
 }
 
 static void say_old_setting(struct problems *p, const struct item *item)
@@ -110,7 +110,7 @@ static void say_old_setting(struct problems *p, const struct item *item)
 	                    ? "has reappeared"
 	                    : "can reappear when a broker starts");
 	if (p->code == KMETA_PROBLEM_OLD_SETTING_DELETES)
-		problem_say(p, ", and can cause records to be deleted. Until this is fixed, start "
+		problem_say(p, ". It can cause records to be deleted. Until this is fixed, start "
 		               "brokers only with " KEEP_RECORDS);
 	cure_old_settings(p, &item, 1);
 	problem_end(p, problem_always());
@@ -142,9 +142,9 @@ static void say_deleted_setting(struct problems *p, struct stored_setting s)
 		problem_next(p, "if you recreate the topic, set this config explicitly");
 	} else {
 		problem_say_setting(p, s.name, s.value);
-		problem_say(p, " was deleted, but brokers still load it from their local "
-		               "snapshot on startup, and will exit if the class or file is "
-		               "missing");
+		problem_say(
+			p,
+			" was deleted, but is still in the brokers' local snapshots. A broker will exit on startup if the class or file that it names is missing");
 		problem_next(p, "if a broker fails to start, move its metadata log aside while the "
 		                "quorum has a leader");
 	}
@@ -213,7 +213,7 @@ static void judge_mechanism(struct problems *p, int mechanism, const struct item
 	const bool is_warning = p->code == KMETA_PROBLEM_START_LOSES_USERS;
 	size_t added = 0; /* the users that exist, and that the checkpoint lacks */
 	bool has_old = false;
-	const char *before = "the deletion of ";
+	const char *before = "the deletion of user ";
 
 	FOR_EACH_SEARCHED_ENTITY (user, p, KMETA_SCRAM) {
 		const struct item *item =
@@ -233,16 +233,16 @@ static void judge_mechanism(struct problems *p, int mechanism, const struct item
 		if (is_deleted_user(p, changed[i])) {
 			problem_say(p, "%s", before);
 			text_string(&p->message, name_of_user(changed[i]));
-			before = ", ";
+			before = ", user ";
 		}
-	problem_say(p, " can cause a node to drop the other SCRAM-SHA-%d users on startup, %s",
+	problem_say(p, " can cause a node to drop the other SCRAM-SHA-%d users on startup%s",
 	            256 * mechanism,
-	            is_warning ? "locking them out"
-	                       : "but only with other usernames than the current ones");
-	problem_next(p, USERS_CURE "the node that uses ");
+	            is_warning ? ", locking them out"
+	                       : ". With the current usernames, this does not happen");
+	problem_next(p, USERS_CURE "this node (");
 	text_string(&p->next, bytes_of(p->options.address ? path_for_people(p->options.address)
 	                                                  : "this log"));
-	problem_next(p, " and any other node that has started since the deletion" USERS_AFTER
+	problem_next(p, ") and every other node that has started since the deletion" USERS_AFTER
 	                ". If no node is running, run this command on all nodes' log directories "
 	                "to write a snapshot that includes the users");
 	problem_put_own(p, "kmeta recover --out=new", bytes_of(""));

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "cluster/stat/stat_times.h"
@@ -482,8 +483,7 @@ static void count_size(struct kmeta_stats *stats, int64_t size, int64_t batches)
 	while (i + 1 < KMETA_STAT_SIZES && size >> (i + 1))
 		i++;
 	stats->batch_sizes[i] += batches;
-	if (size > stats->largest_batch)
-		stats->largest_batch = size;
+	stats->largest_batch = MAX(stats->largest_batch, size);
 }
 
 static void count_batch(struct counter *c, const struct kmeta_batch *batch)
@@ -502,8 +502,7 @@ static void count_batch(struct counter *c, const struct kmeta_batch *batch)
 	}
 	stats->last_offset = batch->last_offset;
 	stats->last_epoch = batch->epoch;
-	if (batch->max_timestamp > stats->last_time)
-		stats->last_time = batch->max_timestamp;
+	stats->last_time = MAX(stats->last_time, batch->max_timestamp);
 }
 
 static void end_counted_batch(struct counter *c)

@@ -196,16 +196,6 @@ void kept_states_take(struct kept_states *kept, int64_t end_offset, struct kmeta
 	pthread_mutex_unlock(&kept->lock);
 }
 
-size_t kept_states_count(struct kept_states *kept)
-{
-	size_t count;
-
-	pthread_mutex_lock(&kept->lock);
-	count = kept->count;
-	pthread_mutex_unlock(&kept->lock);
-	return count;
-}
-
 size_t kept_states_memory(struct kept_states *kept)
 {
 	size_t bytes;

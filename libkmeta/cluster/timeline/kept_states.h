@@ -43,8 +43,7 @@ void kept_states_put_rewound(struct kept_states *kept, const struct kmeta_image 
  */
 void kept_states_take(struct kept_states *kept, int64_t end_offset, struct kmeta_image **image);
 
-/* How many copies there are, and their bytes. */
-size_t kept_states_count(struct kept_states *kept);
+/* The bytes of all copies. */
 size_t kept_states_memory(struct kept_states *kept);
 
 #endif

@@ -166,6 +166,13 @@ static inline void buffer_add(struct kmeta_buffer *b, const void *data, size_t s
 	b->size += size;
 }
 
+/* Adds the content of another buffer, and its failure. */
+static inline void buffer_append(struct kmeta_buffer *b, const struct kmeta_buffer *more)
+{
+	buffer_add(b, more->at, more->size);
+	b->failed |= more->failed;
+}
+
 /* Replaces the content. */
 static inline void buffer_set(struct kmeta_buffer *b, struct kmeta_bytes bytes)
 {

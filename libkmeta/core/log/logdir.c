@@ -17,6 +17,7 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
+#include "core/base/search.h"
 #include "core/base/wire.h"
 #include "core/log/stream.h"
 #include "core/record/batch.h"
@@ -48,10 +49,8 @@ static int by_offset(const void *a, const void *b)
 {
 	const struct logdir_file *x = a, *y = b;
 
-	if (x->offset != y->offset)
-		return x->offset < y->offset ? -1 : 1;
-	if (x->epoch != y->epoch)
-		return x->epoch < y->epoch ? -1 : 1;
+	if (x->offset != y->offset || x->epoch != y->epoch)
+		return order_by(x->offset, y->offset, order_by(x->epoch, y->epoch, 0));
 	if (!logdir_unpacking_command(x->path) != !logdir_unpacking_command(y->path))
 		return logdir_unpacking_command(x->path) ? 1 : -1;
 	return strcmp(x->path, y->path);

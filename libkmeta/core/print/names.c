@@ -207,3 +207,14 @@ void names_put_span(struct kmeta_buffer *out, int64_t milliseconds)
 		u++;
 	names_put_count(out, milliseconds / units[u].milliseconds, units[u].one, units[u].many);
 }
+
+void names_split_facts(struct kmeta_buffer *out, size_t from, const char *ends)
+{
+	for (size_t i = from; i + 1 < out->size; i++) {
+		if (out->at[i + 1] != ' ' || !memchr(ends, out->at[i], strlen(ends)) ||
+		    !buffer_room(out, 1))
+			continue;
+		memmove(out->at + i + 1, out->at + i, out->size++ - i);
+		memcpy(out->at + i, "\n  ", strlen("\n  "));
+	}
+}

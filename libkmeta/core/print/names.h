@@ -67,4 +67,9 @@ static inline void names_set_path(struct kmeta_buffer *path, const struct kmeta_
 	kmeta_entity_path(path, entity, flags);
 }
 
+/* From a byte on, ends the line at each of the characters "ends" that a blank follows, and indents the next. */
+#define SENTENCE_ENDS "."
+#define CLAUSE_ENDS   ".;"
+void names_split_facts(struct kmeta_buffer *out, size_t from, const char *ends);
+
 #endif

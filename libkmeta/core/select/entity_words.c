@@ -136,7 +136,6 @@ enum kmeta_status kmeta_entity_word(struct kmeta_buffer *out, const char *word,
 			"invalid path '%s': '%.*s' is not an entity kind, and '%s' is not a "
 			"partition number",
 			word, (int)size, word, slash + 1);
-	buffer_text(out, "topics/");
-	buffer_text(out, word);
+	buffer_format(out, "topics/%s", word);
 	return KMETA_OK;
 }

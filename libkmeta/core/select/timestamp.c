@@ -299,9 +299,7 @@ static bool parse_zone(struct reader *r, bool *local, int *seconds_east)
 	if (r->end - r->at == sizeof(" +HHMM") - 1 || (r->end - r->at > 1 && r->at[1] == '+'))
 		take_char(r, ' ');
 	sign = *r->at == '-' ? -1 : 1;
-	if (!take_char(r, '+') && !take_char(r, '-'))
-		return false;
-	if (!number(r, 2, &hours))
+	if ((!take_char(r, '+') && !take_char(r, '-')) || !number(r, 2, &hours))
 		return false;
 	minutes = 0;
 	if ((take_char(r, ':') || r->at < r->end) && !number(r, 2, &minutes))

@@ -107,7 +107,7 @@ static void check_odd_files(const struct broker_check *b, const struct folder *f
 
 		snprintf(name, sizeof(name), "%s/%s", folder->name, names + at);
 		finding_set(&finding, KMETA_ODD_PARTITION_FILE,
-		            "invalid file name %.200s: Kafka expects an offset", name);
+		            "invalid file name %.200s: the name must be an offset", name);
 		keep_about(b->findings, b->stops, b->disk, name, &finding);
 	}
 }

@@ -755,8 +755,8 @@ static void check_identity(struct check_directory *d)
 	if (voter[0] && identity->says.directory_id[0] &&
 	    strcmp(voter, identity->says.directory_id) != 0)
 		findings_add(&d->findings, KMETA_OTHER_DIRECTORY, identity->path, -1, -1,
-		             "voter %s has directory ID %s, but directory.id is %s",
-		             identity->says.node_id, voter, identity->says.directory_id);
+		             "directory.id is %s, but the voter set has %s for node %s",
+		             identity->says.directory_id, voter, identity->says.node_id);
 }
 
 static enum kmeta_status check_files_beside(struct check_directory *d, int64_t end)

@@ -143,10 +143,10 @@ static void report_stray_file(struct disk_use *d, const struct used_file *file)
 	char *path = logdir_join(file->directory, file->name);
 	struct kmeta_finding finding;
 
-	finding_set(&finding, KMETA_STRAY_FILE,
-	            "invalid file name '%.100s' (Kafka expects an offset): move the file "
-	            "elsewhere",
-	            file->name);
+	finding_set(
+		&finding, KMETA_STRAY_FILE,
+		"invalid file name '%.100s' (the name must be an offset); move the file elsewhere",
+		file->name);
 	finding.file = path ? path : file->directory;
 	findings_keep_copy(d->findings, &finding);
 	free(path);
@@ -275,7 +275,7 @@ void check_disk(struct disk *disk, const char *metadata, const char *log_directo
 		return;
 	if (statvfs(path, &fs) < 0)
 		findings_add(findings, KMETA_NOT_CHECKED, path, -1, -1,
-		             "start: cannot determine the free disk space");
+		             "cannot determine the free disk space");
 	else if (fs.f_flag & ST_RDONLY)
 		findings_add(findings, KMETA_READ_ONLY, path, -1, -1,
 		             "the file system is mounted read-only on this host");

@@ -52,13 +52,13 @@ __attribute__((format(printf, 5, 6))) static void stop(struct replay_check *m, c
 static void stop_at_gap(struct replay_check *m, const struct kmeta_batch *batch)
 {
 	stop(m, batch->file, batch->position, batch->base_offset,
-	     "replay ends here: later records may depend on records that are missing");
+	     "replay ends here: later records may depend on the records in the gap");
 }
 
 void replay_check_give_up(struct replay_check *m, const char *file, int64_t start)
 {
 	stop(m, file, -1, start,
-	     "replay: the log starts at offset %lld, and no snapshot covers the earlier records",
+	     "not replayed: the log starts at offset %lld, and no snapshot covers the earlier records",
 	     (long long)start);
 }
 
@@ -89,8 +89,8 @@ static enum kmeta_status begin_with(struct replay_check *m, const struct logdir_
 
 	if (rejoin_load(&image, checkpoint, m->dialect, &why) != KMETA_OK) {
 		findings_add(m->findings, KMETA_NOT_CHECKED, checkpoint->path, -1, -1,
-		             "replay: the snapshot @%lld cannot be used: %s",
-		             (long long)checkpoint->offset, why.message);
+		             "cannot replay from snapshot @%lld: %s", (long long)checkpoint->offset,
+		             why.message);
 		return KMETA_DAMAGED;
 	}
 	/* Keep the address of the image, which the thread that reads ahead uses. */
@@ -196,8 +196,7 @@ static void lost(void *context, const struct kmeta_finding *why)
 	if (why->offset < m->from && (why->offset >= 0 || m->from > 0))
 		return;
 	stop(m, why->file, why->position, why->offset,
-	     "replay ends here (%s): later records may depend on records that are missing",
-	     kmeta_code_name(why->code));
+	     "replay ends here: later records may depend on the unreadable records");
 }
 
 /*

@@ -217,9 +217,7 @@ static void check_log_directories(struct check_directory *d)
 		return;
 	check_broker_disk(d->disk, d->given, !d->wishes->servers.controllers, &d->findings,
 	                  &d->stops);
-	for (size_t n = 0; n < d->given.count; n++) {
-		struct disk *further = d->given.at[n];
-
+	FOR_EACH_DISK (further, d->given) {
 		if (disk_list_main(d->given, further) != d->disk)
 			continue;
 		check_broker_disk(further, d->given, true, &d->findings, &d->stops);
@@ -233,14 +231,14 @@ static void check_properties_exist(struct check_directory *d)
 		return;
 	if (d->parent && identity_has(d->parent, "fetch.json"))
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->parent, -1, -1,
-		             "start: a kmeta-fetch backup has no meta.properties; use kmeta "
+		             "a kmeta-fetch backup has no meta.properties; use kmeta "
 		             "recover to turn the backup into a log directory");
 	else if (d->parent)
 		findings_add(&d->findings, KMETA_NO_PROPERTIES, d->parent, -1, -1,
 		             "\"No readable meta.properties files found.\"");
 	else
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->dir.path, -1, -1,
-		             "start: meta.properties is missing; Kafka cannot start without it");
+		             "meta.properties is missing; Kafka cannot start without it");
 }
 
 /* ---- the quorum and the state ---- */
@@ -268,12 +266,11 @@ static void check_only_voter(struct check_directory *d)
 
 	if (d->state.kraft_version < 1 || !voter[0] || is_node == is_directory)
 		return;
-	findings_add(&d->findings, KMETA_NEVER_LEADS, d->dir.path, -1, -1,
-	             "the only voter is node %d with directory ID %s, but this is node %s with "
-	             "directory ID %s",
-	             d->quorum.only_voter, voter,
-	             d->identity.says.node_id[0] ? d->identity.says.node_id : "none",
-	             own[0] ? own : "none");
+	findings_add(
+		&d->findings, KMETA_NEVER_LEADS, d->dir.path, -1, -1,
+		"this node (ID %s, directory ID %s) does not match the only voter (ID %d, directory ID %s)",
+		d->identity.says.node_id[0] ? d->identity.says.node_id : "none",
+		own[0] ? own : "none", d->quorum.only_voter, voter);
 }
 
 static void check_any_voter(struct check_directory *d)
@@ -285,14 +282,14 @@ static void check_any_voter(struct check_directory *d)
 	/* From 4.4 on, --no-initial-controllers writes a snapshot with kraft.version 1. */
 	if (expects && d->start.is_new && !d->quorum.has_voters)
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->dir.path, -1, -1,
-		             "start: the log is empty and lists no voters, so this node can only "
+		             "the log is empty and lists no voters, so this node can only "
 		             "join a quorum that has a leader");
 	else if (expects)
 		findings_add(&d->findings, KMETA_NO_VOTERS, d->dir.path, -1, -1,
 		             "the voter set is missing from the log: no node can become leader");
 	else if (d->start.is_new && !d->wishes->static_voters.size)
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->dir.path, -1, -1,
-		             "start: the log is empty and lists no voters, so "
+		             "the log is empty and lists no voters, so "
 		             "controller.quorum.voters must be set");
 }
 

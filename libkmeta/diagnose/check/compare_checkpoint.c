@@ -90,8 +90,7 @@ static enum kmeta_status settle_settings(struct comparison *w, struct kmeta_find
 		if (left_behind_is(&w->left_behind, &entity))
 			add_compared_entity(
 				w, KMETA_LEFT_BEHIND, w->left++, &entity,
-				"config left over from a deleted topic; still in effect on this "
-				"node, but possibly not on other nodes");
+				"left over from a deleted topic, and still in effect on this node (other nodes may differ)");
 		else
 			add_difference(w, &entity, "only in the snapshot");
 	return status;
@@ -142,14 +141,13 @@ static void add_counts(struct comparison *w)
 	const struct logdir_file *checkpoint = w->c->checkpoint;
 
 	if (w->differences)
-		findings_add(w->c->findings, KMETA_CHECKPOINT_DIFFERS, checkpoint->path, 0,
-		             checkpoint->offset,
-		             "%lld %s from the log's state at @%lld; see: kmeta diff --from-log "
-		             "%s@%lld %s",
-		             (long long)w->differences,
-		             w->differences == 1 ? "entity differs" : "entities differ",
-		             (long long)checkpoint->offset, quote_path(w->c->dir->path).at,
-		             (long long)checkpoint->offset, quote_path(checkpoint->path).at);
+		findings_add(
+			w->c->findings, KMETA_CHECKPOINT_DIFFERS, checkpoint->path, 0,
+			checkpoint->offset,
+			"the snapshot differs from the log in %lld %s; see: kmeta diff --from-log %s@%lld %s",
+			(long long)w->differences, w->differences == 1 ? "entity" : "entities",
+			quote_path(w->c->dir->path).at, (long long)checkpoint->offset,
+			quote_path(checkpoint->path).at);
 	if (w->left > NAMED)
 		findings_add(w->c->findings, KMETA_LEFT_BEHIND, checkpoint->path, 0,
 		             checkpoint->offset, "%lld more configs for deleted topics",

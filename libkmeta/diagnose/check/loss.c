@@ -34,15 +34,15 @@ static void describe_loss(struct kmeta_finding *told, int64_t bytes, int64_t fir
 {
 	add(told, "; %lld byte%s lost", (long long)bytes, bytes == 1 ? "" : "s");
 	if (first < 0 && next >= 0)
-		add(told, ", offsets below %lld", (long long)next);
+		add(told, " (offsets below %lld)", (long long)next);
 	else if (first >= 0 && next < 0)
-		add(told, ", offsets %lld and later", (long long)first);
+		add(told, " (offsets %lld and later)", (long long)first);
 	else if (first >= 0 && next <= first)
 		add(told, ", but no records are missing");
 	else if (first >= 0 && next - 1 == first)
-		add(told, ", offset %lld", (long long)first);
+		add(told, " (offset %lld)", (long long)first);
 	else if (first >= 0)
-		add(told, ", offsets %lld..%lld", (long long)first, (long long)next - 1);
+		add(told, " (offsets %lld..%lld)", (long long)first, (long long)next - 1);
 }
 
 void loss_end(struct loss *loss, struct findings *findings, int64_t bytes, int64_t next)

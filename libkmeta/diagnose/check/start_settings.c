@@ -97,7 +97,7 @@ static void judge_topic_setting(struct check_directory *d, const struct kmeta_fi
 		return;
 	finding_set(
 		&why, KMETA_REFUSED_SETTING,
-		"topic %.*s has %.*s=%.*s, which will crash a Kafka %s%s%s broker; the nearest safe value is "
+		"topic %.*s has %.*s=%.*s, which will crash brokers running Kafka %s%s%s; the nearest safe value is "
 		"%.15g",
 		(int)(topic.size < 80 ? topic.size : 80), (const char *)topic.data,
 		BYTES_ARGS(name), BYTES_ARGS(value), release_series(range.first),

@@ -2,7 +2,7 @@
 /* verdict.c: says in one sentence what kmeta_verify() found, and what follows from it. */
 #include "diagnose/check/verdict.h"
 
-#include <string.h>
+#include <stdio.h>
 
 #include "core/print/names.h"
 #include "core/print/scalar.h"
@@ -105,12 +105,14 @@ static bool is_worst_outlook(struct verdict *v, const struct kmeta_start *start,
 	v->outlook = outlook;
 	v->consequence.size = 0;
 	v->has_offset &= outlook < OUTLOOK_PARTLY;
-	if (v->names_address) {
-		SAY(v, "in ");
-		kmeta_shell_word(&v->consequence, bytes_of(start->address));
-		SAY(v, ", ");
-	}
+	if (v->names_address)
+		snprintf(v->in, sizeof(v->in), " in directory %s", quote_path(start->address).at);
 	return true;
+}
+
+static const char *place(const struct verdict *v)
+{
+	return *v->in ? v->in + strlen(" in ") : "this directory";
 }
 
 static bool is_at_record(const struct kmeta_finding *stop)
@@ -123,6 +125,7 @@ static void say_reason(struct verdict *v, const struct kmeta_finding *stop)
 {
 	const char *slash = stop->file ? strrchr(stop->file, '/') : NULL;
 
+	SAY(v, "; ");
 	if (is_at_record(stop))
 		SAY(v, "offset %lld: ", (long long)stop->offset);
 	else if (slash && stop->position >= 0 && stop->code != KMETA_WRONG_RELEASE)
@@ -147,10 +150,12 @@ static void say_role(struct verdict *v, const struct kmeta_start *start, int rol
 		verdict_put_releases(&v->consequence, r->first_release, r->last_release);
 		SAY(v, "; otherwise it ");
 	}
-	if (is_at_record(r->stop))
-		SAY(v, "%s at ", roles[role].at_record);
-	else
-		SAY(v, "fails on startup: ");
+	if (is_at_record(r->stop)) {
+		SAY(v, "%s at offset %lld%s; %s", roles[role].at_record, (long long)r->stop->offset,
+		    v->in, r->stop->message);
+		return;
+	}
+	SAY(v, "fails on startup%s", v->in);
 	say_reason(v, r->stop);
 }
 
@@ -159,17 +164,16 @@ static void say_both_roles(struct verdict *v, const struct kmeta_role_start *r)
 	if (r->starts) {
 		SAY(v, "only ");
 		verdict_put_releases(&v->consequence, r->first_release, r->last_release);
-		SAY(v, " can start from it: ");
+		SAY(v, " can start from %s", place(v));
 	} else if (v->options->release) {
-		SAY(v, "Kafka %s cannot start from it", v->options->release);
+		SAY(v, "Kafka %s cannot start from %s", v->options->release, place(v));
 		if (r->first_release) {
 			SAY(v, " (");
 			verdict_put_releases(&v->consequence, r->first_release, r->last_release);
 			SAY(v, " can)");
 		}
-		SAY(v, ": ");
 	} else {
-		SAY(v, "no Kafka release can start from it: ");
+		SAY(v, "no Kafka release can start from %s", place(v));
 	}
 	say_reason(v, r->stop);
 }
@@ -194,8 +198,8 @@ static void judge_role(struct verdict *v, const struct kmeta_start *start, int r
 	v->last_able = r->last_release;
 	if (outlook == OUTLOOK_CONDITION) {
 		SAY(v,
-		    "Kafka %s can start from it only with unstable.feature.versions.enable=true: %s",
-		    r->unstable_release, r->stop->message);
+		    "Kafka %s can start from %s only with unstable.feature.versions.enable=true; %s",
+		    r->unstable_release, place(v), r->stop->message);
 	} else if (asks_for_role(v, other) && outlook_of_role(&start->roles[other]) == outlook) {
 		say_both_roles(v, r);
 	} else {
@@ -217,23 +221,23 @@ static const struct kmeta_finding *judge_obstacle(struct verdict *v,
 	if (!obstacle || (obstacle->code == KMETA_READ_ONLY && !verdict_is_about_start(v)))
 		return NULL;
 	if (is_worst_outlook(v, start, OUTLOOK_REFUSED))
-		SAY(v, "Kafka cannot start until this is fixed: %s", obstacle->message);
+		SAY(v, "Kafka cannot start until this is fixed%s: %s", v->in, obstacle->message);
 	return obstacle;
 }
 
 static void judge_loss(struct verdict *v, const struct kmeta_start *start)
 {
 	if (start->cut_offset >= 0 && is_worst_outlook(v, start, OUTLOOK_CUT)) {
-		SAY(v, "Kafka will truncate the log here on startup; back it up first");
+		SAY(v, "%sKafka will truncate the log%s; back it up first",
+		    *v->in ? "on startup, " : "", *v->in ? v->in : " here on startup");
 		v->has_offset = true;
 		v->offset = start->cut_offset;
 	}
 	if (start->missing_offset >= 0 && is_worst_outlook(v, start, OUTLOOK_MISSING)) {
 		v->missing_from = start->missing_offset;
 		SAY(v,
-		    "records from offset %lld onward are missing, and Kafka would start without "
-		    "them",
-		    (long long)v->missing_from);
+		    "records from offset %lld onward are missing%s, and Kafka would start without them",
+		    (long long)v->missing_from, v->in);
 	}
 	v->has_lost_end |= start->cut_offset >= 0 || start->missing_offset >= 0;
 }
@@ -253,13 +257,14 @@ void verdict_take_start(struct verdict *v, const struct kmeta_start *start)
 		v->refuses[KMETA_AS_CONTROLLER] = v->refuses[KMETA_AS_BROKER] = true;
 	if (start->doubt && unknown_is_code(start->doubt->code)) {
 		if (is_worst_outlook(v, start, OUTLOOK_UNKNOWN))
-			SAY(v, "kmeta cannot tell whether Kafka will start");
+			SAY(v, "kmeta cannot tell whether Kafka will start from %s", place(v));
 	} else if (start->doubt && is_worst_outlook(v, start, OUTLOOK_DOUBT)) {
-		SAY(v, "assume that Kafka cannot start from it: %s", start->doubt->message);
+		SAY(v, "assume that Kafka cannot start from %s; %s", place(v),
+		    start->doubt->message);
 	}
 	judge_loss(v, start);
 	if (start->is_new && is_worst_outlook(v, start, OUTLOOK_NEW))
-		SAY(v, "formatted, and still empty; ");
+		SAY(v, "formatted, and still empty%s; ", v->in);
 }
 
 /* ---- all directories ---- */
@@ -318,7 +323,8 @@ static void put_who_starts(struct kmeta_buffer *out, const struct verdict *v,
 			kmeta_buffer_format(out, "a %s running ", roles[role].name);
 	verdict_put_releases(out, release ? release : t->first_release,
 	                     release ? release : t->last_release);
-	kmeta_buffer_format(out, " can start from %s%s", t->judged > 1 ? "each" : "it",
+	kmeta_buffer_format(out, " can start from %s%s",
+	                    t->judged > 1 ? "each directory" : "this directory",
 	                    v->lacks_properties ? " once meta.properties is added" : "");
 }
 
@@ -354,7 +360,7 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 		return;
 	}
 	if (names_writer) {
-		kmeta_buffer_format(out, ": " UNKNOWN_WRITER ": ");
+		kmeta_buffer_format(out, ": " UNKNOWN_WRITER "; ");
 		unknown_put(out, &v->unknown);
 	}
 	if (!t->judged)
@@ -364,8 +370,7 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 		return;
 	}
 	kmeta_buffer_format(out, names_writer ? "; " : ": ");
-	kmeta_buffer_add(out, v->consequence.at, v->consequence.size);
-	out->failed |= v->consequence.failed;
+	buffer_append(out, &v->consequence);
 	if (v->outlook <= OUTLOOK_NEW)
 		put_who_starts(out, v, t);
 	if (is_damaged && v->outlook <= OUTLOOK_NEW)

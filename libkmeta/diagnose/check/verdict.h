@@ -3,6 +3,7 @@
 #ifndef KMETA_CHECK_VERDICT_H
 #define KMETA_CHECK_VERDICT_H
 
+#include "core/base/quote.h"
 #include "core/base/unknown.h"
 #include "kmeta/check.h"
 
@@ -31,6 +32,7 @@ struct verdict {
 	/* Of the worst directory. */
 	enum outlook outlook;
 	struct kmeta_buffer consequence;
+	char in[sizeof(struct quoted_path) + 16]; /* " in directory PATH", if there are several */
 	const char *first_able,
 		*last_able; /* the releases that start, if others do not; may be NULL */
 

@@ -3,6 +3,7 @@
 #include "diagnose/check/verify.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
@@ -83,12 +84,10 @@ static void add_totals(struct kmeta_verify_totals *t, const struct check_file *f
 		return;
 	if (t->first_offset < 0 || f->first_offset < t->first_offset)
 		t->first_offset = f->first_offset;
-	if (f->last_offset > t->last_offset)
-		t->last_offset = f->last_offset;
+	t->last_offset = MAX(t->last_offset, f->last_offset);
 	if (t->first_time < 0 || f->first_time < t->first_time)
 		t->first_time = f->first_time;
-	if (f->last_time > t->last_time)
-		t->last_time = f->last_time;
+	t->last_time = MAX(t->last_time, f->last_time);
 	if (f->epochs.count && (t->first_epoch < 0 || f->epochs.at[0].epoch < t->first_epoch))
 		t->first_epoch = f->epochs.at[0].epoch;
 	if (f->epochs.count && f->epochs.at[f->epochs.count - 1].epoch > t->last_epoch)

@@ -83,7 +83,7 @@ struct disk {
 	int64_t first_time;                               /* -1: unknown */
 	struct kmeta_buffer nodes[KMETA_NODE_FACT_COUNT]; /* ids as int32_t, sorted */
 	struct kmeta_buffer topic_ids;                    /* sorted */
-	size_t users;                                     /* SCRAM credentials and ACLs */
+	size_t users, acls; /* SCRAM credentials with ACLs, and the ACLs alone */
 	struct kmeta_causes *causes;
 	struct kmeta_image
 		*state; /* with "keeps_state", what Kafka keeps of the log; may be NULL */
@@ -110,6 +110,13 @@ struct disk_list {
 	struct disk **at;
 	size_t count;
 };
+
+static inline struct disk *disk_list_next(struct disk_list disks, size_t *n)
+{
+	return *n < disks.count ? disks.at[(*n)++] : NULL;
+}
+
+#define FOR_EACH_DISK(name, disks) FOR_EACH_BY(disk_list_next, struct disk, name, disks)
 
 /* Reads the small files of an address, which need not exist. The caller frees "disk". */
 KMETA_CHECKED enum kmeta_status disk_open(struct disk **disk, const char *address,

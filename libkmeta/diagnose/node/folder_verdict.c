@@ -29,7 +29,7 @@ static const struct verdict_row {
 	[FOLDER_LEFT_ASIDE] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_MARKED, NULL,
 	                        "marked as stray, and not assigned to this broker" },
 	[FOLDER_WITHOUT_LOG] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
-	                         "no metadata log was given; if the node has none, " PUTS_ASIDE },
+	                         "the given directories have no metadata log. Unless the node has one elsewhere, " PUTS_ASIDE },
 	[FOLDER_COPY] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
 	                  "the topic ID belongs to a different topic: the directory was copied "
 	                  "or renamed" },
@@ -348,10 +348,9 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 	const long long last = replica->watermark - 1;
 
 	if (replica->witness)
-		buffer_format(
-			out,
-			"node %d has acknowledged records up to offset %lld, but on this node ",
-			replica->witness->disk->node.id, last);
+		buffer_format(out,
+		              "node %d has acknowledged records up to offset %lld. On this node, ",
+		              replica->witness->disk->node.id, last);
 	else
 		buffer_format(out, "this replica had records up to offset %lld, but ", last);
 	if (!replica->folder)
@@ -360,21 +359,20 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 		buffer_format(out, "the segments for offsets %lld to %lld are missing",
 		              (long long)replica->lack.start, (long long)replica->lack.end - 1);
 	else if (!replica->folder->tail.offset)
-		buffer_text(out, "all of those records are missing");
+		buffer_text(out, "all records are missing");
 	else
 		buffer_format(out, "records from offset %lld onward are missing",
 		              (long long)replica->folder->tail.offset);
-	buffer_text(out,
-	            replica->is_only_replica ? ", and there is no other replica"
-	            : replica->folder && replica->lack.start >= replica->folder->end.start &&
-	                            replica->lack.end
-	                    ? ". Consumers cannot read these records while this replica is the "
-	                      "leader"
-	            : replica_has_led(replica)
-	                    ? ". The partition has moved on without these records, so the node "
-	                      "that has them will truncate them on startup"
-	                    : ". If this replica becomes leader, the followers will truncate "
-	                      "these records too");
+	buffer_text(
+		out,
+		replica->is_only_replica ? ", and there is no other replica"
+		: replica->folder && replica->lack.start >= replica->folder->end.start &&
+				replica->lack.end
+			? ". Consumers cannot read these records while this replica is the "
+			  "leader"
+		: replica_has_led(replica)
+			? ". This replica has already been the leader, so the other replica will truncate those records on startup"
+			: ". If this replica becomes leader, the followers will truncate the records that it lacks");
 }
 
 void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica)
@@ -385,12 +383,13 @@ void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica
 	if (replica->verdict == FOLDER_NEWER_EPOCH)
 		buffer_format(
 			out,
-			"the partition has leader epoch %d on disk, but only %d in the metadata "
-			"log, so ",
+			"the partition's leader epoch is %d on disk but %d in the metadata log, so ",
 			folder_last_epoch(replica->folder), replica->state_epoch);
 	else if (replica->verdict == FOLDER_NEWER_PRODUCER)
-		buffer_format(out, "producer ID %lld would be reused, and ",
-		              (long long)replica->folder->end.producer_id);
+		buffer_format(
+			out,
+			"a producer ID allocation is missing from the metadata log. Producer ID %lld would be reused, so ",
+			(long long)replica->folder->end.producer_id);
 	else if (replica->verdict == FOLDER_MOVED_AWAY)
 		buffer_format(out, "the partition no longer has a replica on broker %d, so ",
 		              replica->disk->node.id);
@@ -404,7 +403,7 @@ void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica
 	buffer_format(out,
 	              replica->verdict == FOLDER_OTHER_DIRECTORY ? ", %s"
 	              : replica->verdict == FOLDER_TOPIC_DELETED
-	                      ? "; the topic was recreated with ID %s"
+	                      ? ". A new topic with this name has ID %s"
 	                      : "; a topic with this name has ID %s",
 	              id);
 }

@@ -77,8 +77,7 @@ struct objection guard_look(const struct replicas *given, struct disk_list disks
 	struct objection o = { .partition = partition, .node = broker };
 	bool is_shown = node_set_has(&given->shown, broker);
 
-	for (size_t n = 0; n < disks.count; n++) {
-		const struct disk *disk = disks.at[n];
+	FOR_EACH_DISK (disk, disks) {
 		const struct folder *folder;
 		bool is_here;
 

@@ -154,7 +154,7 @@ static enum kmeta_status measure(struct reader *r, struct kmeta_source *source)
 			continue;
 		if (info->end_offset >= 0 && batch.base_offset > info->end_offset &&
 		    !follows_recorded_gap(&batch, info->end_offset))
-			note_damage(r, false, "records are missing before the next batch");
+			note_damage(r, false, "records are missing between two batches");
 		if (batch.base_offset < info->end_offset)
 			note_damage(r, false, "the next batch repeats earlier offsets");
 		if (r->disk->first_time < 0)
@@ -398,7 +398,8 @@ static enum kmeta_status take_state(struct reader *r, struct kmeta_image *image)
 	info->controllers = image->counts[KMETA_CONTROLLER];
 	info->topics = image->counts[KMETA_TOPIC];
 	info->partitions = image->counts[KMETA_PARTITION];
-	r->disk->users = image->counts[KMETA_SCRAM] + image->counts[KMETA_ACL];
+	r->disk->acls = image->counts[KMETA_ACL];
+	r->disk->users = image->counts[KMETA_SCRAM] + r->disk->acls;
 	if (info->checkpoints && image->has_base) {
 		info->has_checkpoint = true;
 		/*
@@ -551,8 +552,7 @@ static void add_other(struct kmeta_info *info, const char *name)
 {
 	const size_t from = info->others.size;
 
-	buffer_format(&info->others, "%s", name);
-	buffer_char(&info->others, '\0');
+	buffer_add(&info->others, name, strlen(name) + 1);
 	if (info->others.failed)
 		return;
 	info_tame(info->others.at + from);

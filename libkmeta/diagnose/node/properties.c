@@ -48,8 +48,7 @@ static void put_property(struct kmeta_buffer *out, const char *name, const char 
 
 void properties_put(struct kmeta_buffer *out, const struct kmeta_node *node)
 {
-	kmeta_buffer_format(out, "version=1\n");
-	kmeta_buffer_format(out, "node.id=%d\n", node->id);
+	kmeta_buffer_format(out, "version=1\nnode.id=%d\n", node->id);
 	put_property(out, "cluster.id", node->cluster_id);
 	if (!node->has_directory_id)
 		return;

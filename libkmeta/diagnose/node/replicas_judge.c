@@ -53,9 +53,7 @@ static void take_older_topics(struct replicas *r, struct disk_list logs)
 	struct kmeta_finding why;
 	int64_t start = 0;
 
-	for (size_t n = 0; n < logs.count; n++) {
-		struct disk *log = logs.at[n];
-
+	FOR_EACH_DISK (log, logs) {
 		if (log->is_directory && disk_read(log, DISK_LOG, NULL, NULL, &why) != KMETA_OK)
 			r->removed.failed |= why.code == KMETA_OUT_OF_MEMORY;
 		if (log->info.has_state && log->info.start_offset > start)

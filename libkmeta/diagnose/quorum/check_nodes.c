@@ -63,6 +63,12 @@ static void tell_not_compared(struct comparing *c, const char *address, const ch
 	TELL(c, address, NOT_CHECKED, address, -1, -1, "not compared with %s: %s", other, cause);
 }
 
+/* The findings of the node itself say which records. */
+static const char *cause_of_failure(const struct kmeta_finding *why)
+{
+	return why->code == KMETA_MISSING_RECORDS ? "records are missing or corrupt" : why->message;
+}
+
 /* ---- ids ---- */
 
 /* Reports nodes with the same ids. Copies of one directory have all ids in common. */
@@ -153,7 +159,7 @@ static bool is_known(const struct differences *known, const struct kmeta_logs *l
 
 static void tell_difference(struct comparing *c, const char *second, const struct kmeta_logs *logs)
 {
-	char common[80] = "this is the first batch that both have";
+	char common[80] = "this is the first batch that both logs cover";
 
 	if (logs->last_common >= 0)
 		snprintf(common, sizeof(common), "identical up to offset %lld, epoch %d",
@@ -287,7 +293,8 @@ static void compare_states(struct states *s, const struct kmeta_image *first)
 		     "the voter set differs from %s (this can happen after a restore)",
 		     s->first->address);
 	if (status != KMETA_OK)
-		tell_not_compared(s->c, s->second->address, s->first->address, why.message);
+		tell_not_compared(s->c, s->second->address, s->first->address,
+		                  cause_of_failure(&why));
 	else if (s->differences)
 		TELL(s->c, s->second->address, STATES_DIFFER, s->second->address, -1, s->end,
 		     "%lld %s; see: kmeta diff %s@%lld %s@%lld", (long long)s->differences,
@@ -322,7 +329,7 @@ static void compare_all_states(struct comparing *c)
 			first->has_first_state = true;
 		} else {
 			tell_not_compared(c, s.second->address, "the other nodes' states",
-			                  why.message);
+			                  cause_of_failure(&why));
 			image = NULL;
 		}
 		kmeta_buffer_release(&s.path);

@@ -418,8 +418,9 @@ static void put_history(struct kmeta_buffer *out, const struct histories *h, str
 		}
 	buffer_text(out, is_known_whole(newest) ? ": " : ": the readable part has ");
 	names_put_count(out, (int64_t)newest->info.topics, "topic", "topics");
-	buffer_text(out, ", ");
-	names_put_count(out, (int64_t)newest->users, "user or ACL", "users and ACLs");
+	buffer_format(out, ", %s, %s",
+	              form_count((int64_t)(newest->users - newest->acls), "SCRAM credential").at,
+	              form_count((int64_t)newest->acls, "ACL").at);
 	put_time_span(out, newest, flags);
 	if (h->partitions)
 		buffer_format(out, "; matches %zu of the %zu partitions on disk",

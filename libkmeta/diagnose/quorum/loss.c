@@ -148,22 +148,25 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 		if (!is_apart && !loses_records(q, winner, n))
 			continue;
 		kmeta_buffer_format(out, "%s", count++ ? "; " : "");
+		buffer_text(out, q->at[n]->node_id < 0 ? "directory " : "");
 		info_put_name(out, q->at[n]);
-		if (first >= 0)
+		if (first >= 0 && first == q->at[n]->end_offset - 1)
+			kmeta_buffer_format(out, " loses offset %lld (%s)", (long long)first,
+			                    words[quorum_loss_of(q, winner, n)]);
+		else if (first >= 0)
 			kmeta_buffer_format(out, " loses offsets %lld..%lld (%s)", (long long)first,
 			                    (long long)q->at[n]->end_offset - 1,
 			                    words[quorum_loss_of(q, winner, n)]);
 		else
-			kmeta_buffer_format(out,
-			                    is_apart ? " cannot replicate from that leader"
-			                             : " loses the records after the corruption");
+			buffer_text(out, is_apart ? " cannot replicate from the new leader"
+			                          : " loses its records after the corruption");
 	}
 	if (!count)
 		kmeta_buffer_format(
-			out, quorum_may_lack_records(q)
-				     ? "no records in these logs would be lost, but voters with "
-				       "empty, corrupt or missing logs may have had newer records"
-				     : "nothing is lost");
+			out,
+			quorum_may_lack_records(q)
+				? "nothing in the given logs is lost; a voter with an empty, corrupt or missing log may have had newer records"
+				: "nothing is lost");
 }
 
 bool standing_is_in_old_snapshot(const struct standing *s, const struct kmeta_finding *finding)

@@ -234,9 +234,7 @@ static void prepare_members(struct reading_disks *r)
 		has_folders |= q->disks.at[n]->folders.count > 0;
 	}
 	q->has_standings = !q->take_finding || (has_directory && verifier_checks_start(&r->v));
-	for (size_t n = 0; n < q->disks.count; n++) {
-		struct disk *disk = q->disks.at[n];
-
+	FOR_EACH_DISK (disk, q->disks) {
 		disk->configs = q->configs;
 		disk->configured = configs_count_directories(q->configs, disk->node.id);
 		disk->keeps_state = has_folders;

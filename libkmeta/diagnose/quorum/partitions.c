@@ -271,7 +271,7 @@ void quorum_find_unseen(const struct quorum *q, const struct disk *disk, struct 
 	if (is_broker && !count_directories(q->disks, disk->node.id, false) &&
 	    disk->in_state.is_copy)
 		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
-		                 PARTITIONS_UNSEEN ": none found in this directory");
+		                 PARTITIONS_UNSEEN ": the directory contains none");
 	else if (is_broker && given < disk->in_state.directories)
 		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
 		                 PARTITIONS_UNSEEN " in %zu of the broker's %zu log directories",

@@ -101,7 +101,7 @@ struct proof {
 
 #define IF_COPIES                                                                              \
 	"if you copied these directories from running nodes and every node is still running, " \
-	"the differences are normal and no action is needed"
+	"no action is needed"
 
 /* Begin with { 0 }, and set what is asked. */
 struct quorum {

@@ -118,8 +118,8 @@ static void remark_election(struct quorum *q, const struct kmeta_info *info,
 		                  ? "is empty (or is in another directory)"
 		                  : "is empty (as if newly formatted)",
 		          standing->is_voter
-		                  ? ", so the node will vote for any candidate, even one that is "
-		                    "missing records"
+		                  ? "; with an empty log, it votes for any candidate, even one "
+		                    "that is missing records"
 		                  : "");
 	if (standing->leads_alone)
 		REMARK(q, "node %d: %s this node as the only voter; a sole voter elects itself\n",
@@ -215,18 +215,18 @@ static void remark_findings(struct quorum *q, size_t n)
 	struct findings unseen = { .limit = 1 };
 
 	remark_message(q, n, faults, KMETA_OTHER_NODE_ID);
-	remark_files(q, n, KMETA_BAD_OFFSETS_FILE, "corrupt");
-	remark_files(q, n, KMETA_BAD_PARTITION_FILE, "corrupt");
+	remark_files(q, n, KMETA_BAD_OFFSETS_FILE, "corrupt files");
+	remark_files(q, n, KMETA_BAD_PARTITION_FILE, "corrupt files");
 	remark_files(q, n, KMETA_STRAY_PARTITION,
 	             "partitions that will be renamed to NAME-stray or deleted on the next "
 	             "startup");
 	remark_files(q, n, KMETA_PUT_ASIDE, "partitions marked as stray on an earlier startup");
 	remark_files(q, n, KMETA_MISSING_PARTITION,
-	             "partitions with missing acknowledged records or a missing directory");
+	             "partitions that are missing, or lack acknowledged records");
 	remark_files(q, n, KMETA_ODD_PARTITION_FILE, "invalid file name (no offset)");
 	remark_files(q, n, KMETA_PARTITION_TWICE, "duplicated in another log directory");
 	remark_files(q, n, KMETA_UNUSED_PARTITION,
-	             "partitions not assigned to this node (not served)");
+	             "unused directories of partitions that are not assigned to this node");
 	remark_message(q, n, faults, KMETA_READ_ONLY);
 	remark_message(q, n, faults, KMETA_NOT_WRITABLE);
 	if (q->histories.count < 2 && q->disks.at[n]->home)
@@ -251,10 +251,11 @@ static void remark_one(struct quorum *q, size_t n)
 		remark_properties(q, info);
 	if (standing->is_stranger &&
 	    history_has_other_id(q->disks.at[n], q->disks.at[q->histories.at->newest]))
-		REMARK_ON(q, info,
-		          ": its cluster.id %s does not match the other nodes. The node was "
-		          "reformatted, or belongs to another cluster\n",
-		          info->cluster_id);
+		REMARK_ON(
+			q, info,
+			": its cluster.id %s does not match that of the other nodes. The node was "
+			"reformatted, or belongs to another cluster\n",
+			info->cluster_id);
 	if (standing->is_twin)
 		REMARK(q, "%s: another directory also has node ID %d\n", info->address,
 		       info->node_id);
@@ -269,17 +270,17 @@ static void remark_one(struct quorum *q, size_t n)
 	if (info->damage[0]) {
 		info_put_name(&q->remarks, info);
 		if (info->damage_offset < 0)
-			REMARK(q, ": the log is corrupt starting at its first batch: %s\n",
+			REMARK(q, ": the log is corrupt starting at its first batch; %s\n",
 			       info->damage);
 		else
-			REMARK(q, ": the log is corrupt at offset %lld, %s: %s\n",
+			REMARK(q, ": the log is corrupt at offset %lld, %s; %s\n",
 			       (long long)info->damage_offset,
 			       info->is_cut ? "where Kafka will truncate it"
-			                    : "but Kafka will not truncate it",
+			                    : "and Kafka will not repair it on startup",
 			       info->damage);
 	}
 	if (info->state_fault[0])
-		REMARK_ON(q, info, ": cannot determine the metadata state: %s\n",
+		REMARK_ON(q, info, ": cannot determine the metadata state; %s\n",
 		          info->state_fault);
 	if (q->nodes > 1 && !info->damage[0] &&
 	    (standing->is_faulty || standing->verdict.outlook == OUTLOOK_CONDITION)) {
@@ -354,10 +355,11 @@ static void remark_brokers(struct quorum *q)
 		kmeta_buffer_format(&q->asides, "\n");
 	}
 	if (q->nodes > 1 && node_set_count(&q->unseen)) {
-		buffer_text(&q->asides,
-		            "not checked (log directories missing from the input): replicas on ");
+		buffer_text(&q->asides, "not checked: the replicas on ");
 		node_set_put(&q->asides, "broker", &q->unseen);
-		buffer_text(&q->asides, ", which may be leaders or have more records\n");
+		buffer_text(
+			&q->asides,
+			", whose log directories are not in the input; those replicas may be leaders, or may have newer records\n");
 	}
 	if (is_unchecked)
 		kmeta_buffer_format(&q->asides, CHECKSUMS_UNSEEN "\n");

@@ -204,7 +204,8 @@ static void say_damage(struct quorum *q)
 	} else if (is_damaged(&q->standings[n])) {
 		put_own_verdict(q, n);
 	} else if (info->damage[0] && q->count > 1) {
-		HEADLINE(q, "damaged: %s: %s", quote_path(info->address).at, info->damage);
+		HEADLINE(q, "damaged: the log in directory %s is corrupt; %s",
+		         quote_path(info->address).at, info->damage);
 	}
 }
 
@@ -309,27 +310,24 @@ static void (*const headlines[])(struct quorum *) = { say_damage, say_histories,
 
 /* ---- the whole line ---- */
 
-/* True if the line has a blank, the path of the disk, and a comma or colon; or begins with its node. */
+/* True if the line names the directory of the disk, or begins with its node. */
 static bool names_disk(const struct kmeta_buffer *line, const struct kmeta_info *info)
 {
-	char node[sizeof("node : ") + 11];
-	const size_t size = (size_t)snprintf(node, sizeof(node), "node %d: ", info->node_id);
-	struct kmeta_buffer path = { 0 };
-	bool is_named = line->size > size && !memcmp(line->at, node, size);
+	char name[sizeof(struct quoted_path) + 16];
+	size_t size = (size_t)snprintf(name, sizeof(name), "node %d: ", info->node_id);
+	const char *found;
 
-	for (const char *mark = ",:"; *mark && !is_named; mark++) {
-		path.size = 0;
-		buffer_format(&path, " %s%c", quote_path(info->address).at, *mark);
-		is_named = !path.failed && memmem(line->at, line->size, path.at, path.size);
-	}
-	kmeta_buffer_release(&path);
-	return is_named;
+	if (line->size > size && !memcmp(line->at, name, size))
+		return true;
+	size = (size_t)snprintf(name, sizeof(name), " directory %s", quote_path(info->address).at);
+	found = memmem(line->at, line->size, name, size);
+	return found && (found + size == line->at + line->size || strchr(",:; ", found[size]));
 }
 
 /* Nothing in a text shows whether the log went on. */
 static void say_ends_of_texts(const struct quorum *q, struct kmeta_buffer *line)
 {
-	for (size_t n = 0; line->size && n < q->opened; n++) {
+	for (size_t n = 0; n < q->opened; n++) {
 		const struct disk *disk = q->disks.at[n];
 
 		if (!disk->text.files)
@@ -344,29 +342,46 @@ static void say_ends_of_texts(const struct quorum *q, struct kmeta_buffer *line)
 	}
 }
 
-void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line)
+/* Programs read a verdict up to its first punctuation mark, so a bare one gets a new clause. */
+static void say_other_damage(const struct quorum *q, const struct kmeta_buffer *said,
+                             struct kmeta_buffer *line)
 {
-	const char *between = "; corruption in ";
+	const char *opening =
+		memchr(line->at, ':', line->size) ? " (also damaged: " : "; corruption in ";
+	size_t count = 0;
 
-	for (size_t n = 0; line->size && q->opened > 1 && n < q->opened; n++) {
+	for (size_t n = 0; q->opened > 1 && n < q->opened; n++) {
 		const struct disk *disk = q->disks.at[n];
 
-		if (!disk->is_directory || !is_damaged(&q->standings[n]) ||
-		    q->standings[n].is_torn || names_disk(line, &disk->info))
-			continue;
-		buffer_format(line, "%s%s", between, quote_path(disk->info.address).at);
-		between = ", ";
+		if (disk->is_directory && is_damaged(&q->standings[n]) &&
+		    !q->standings[n].is_torn && !names_disk(said, &disk->info))
+			buffer_format(line, "%s%s", count++ ? ", " : opening,
+			              quote_path(disk->info.address).at);
 	}
-	say_ends_of_texts(q, line);
-	if (line->size && q->nodes > 1 && node_set_count(&q->held_back)) {
-		buffer_text(line, "; do not start ");
+	buffer_text(line, count && *opening == ' ' ? ")" : "");
+}
+
+/* What nobody may miss goes into the first clause, since each later one is printed on its own line. */
+void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line)
+{
+	struct kmeta_buffer said = *line;
+	struct kmeta_bytes rest = kmeta_buffer_bytes(&said);
+
+	if (!said.size)
+		return;
+	*line = (struct kmeta_buffer){ .failed = said.failed };
+	buffer_set(line, bytes_take_until(&rest, ';'));
+	say_other_damage(q, &said, line);
+	if (q->nodes > 1 && node_set_count(&q->held_back)) {
+		buffer_text(line, ", so do not start ");
 		node_set_put(line, "node", &q->held_back);
-		buffer_text(line,
-		            q->is_loss_past
-		                    ? ": a node that is ahead of its leader will truncate its "
-		                      "log on startup"
-		                    : "");
+		if (q->is_loss_past)
+			buffer_text(line, "; a node that is ahead of its leader will truncate its "
+			                  "log on startup");
 	}
+	buffer_format(line, "%s%.*s", rest.size ? ";" : "", BYTES_ARGS(rest));
+	kmeta_buffer_release(&said);
+	say_ends_of_texts(q, line);
 }
 
 void quorum_give_verdict(struct quorum *q)

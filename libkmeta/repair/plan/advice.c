@@ -87,16 +87,16 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 	const bool has_no_content = q->histories.at[q->histories.of[first]].logs &&
 	                            history_may_join(&q->histories, q->disks, 0, first);
 
-	plan_add(p, DO_KEEP_STOPPED, -1, "do not start ");
+	plan_add(p, DO_KEEP_STOPPED, -1, "do not start the node in directory ");
 	for (size_t n = first; n < q->count; n++)
 		if (q->standings[n].is_stranger) {
 			SAY(p, "%s", n > first ? " or " : "");
 			say_path(p, q->at[n]->address, "");
 		}
-	SAY(p, " together with the other nodes: %s",
-	    has_no_content ? "a new log with no topics must not win an election"
-	    : cure_has_own_partitions(q, first) ? "its cluster.id is wrong"
-	                                        : "it belongs to another cluster");
+	SAY(p, " as a member of this cluster. %s",
+	    has_no_content ? "It could be elected leader although its log has no topics"
+	    : cure_has_own_partitions(q, first) ? "Its cluster.id is wrong"
+	                                        : "It belongs to another cluster");
 	if (q->given < q->majority && !cure_has_own_partitions(q, first)) {
 		advise_recovery(p, q, DO_RECOVER_IF_LOST, IF_LOST);
 		return;
@@ -165,7 +165,8 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 	         "To keep those records, rerun the recovery with all log directories",
 	         q->at[newest]->node_id, q->at[best]->node_id);
 	cure_put_recovery(p, q, best);
-	plan_add(p, DO_CHOOSE_LOG, -1, "or, to keep node %d's log and discard those records",
+	plan_add(p, DO_CHOOSE_LOG, -1,
+	         "alternatively, to keep node %d's log and discard those records",
 	         q->at[newest]->node_id);
 	cure_put_recovery(p, q, newest);
 	cure_run_script(p);
@@ -180,7 +181,7 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 	info_put_name(&plan_add(p, DO_COMPARE, -1, "%s", "")->text, q->at[n]);
 	SAY(p, is_log ? " has diverged from " : " has a different state from ");
 	info_put_name(&plan_last(p)->text, q->at[other]);
-	SAY(p, ": check which log is correct");
+	SAY(p, ", so check which log is correct");
 	command = plan_command(p);
 	if (is_log)
 		buffer_text(command, "kmeta diff --log ");
@@ -196,20 +197,22 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 		         "metadata directory aside",
 		         quote_path(q->at[n]->address).at);
 	else
-		plan_add(p, DO_BY_HAND, -1,
-		         "on the node with the incorrect log, move the metadata directory aside "
-		         "so that the node starts with an empty log");
+		plan_add(
+			p, DO_BY_HAND, -1,
+			"on the node with the incorrect log, move __cluster_metadata-0 aside. That "
+			"node will start with an empty metadata log");
 	p->asks_again = true;
 }
 
 static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(p, DO_NOTE, -1, "node %d cannot vote because it has a new directory.id; ",
-	         q->at[n]->node_id);
+	plan_add(p, DO_NOTE, -1, "%s", "");
 	say_order(p, q, "");
 	if (q->nodes < 2)
 		SAY(p, "make sure that the other voters have a leader");
-	SAY(p, ". To re-add the node as a voter, see 'kmeta help recovery'");
+	SAY(p,
+	    ". Node %d cannot vote, because it has a new directory.id. To re-add it as a voter, see 'kmeta help recovery'",
+	    q->at[n]->node_id);
 }
 
 static void advise_release(struct plan *p, const struct verdict *verdict)
@@ -257,7 +260,8 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 			return;
 		}
 	plan_add(p, DO_INVESTIGATE, -1,
-	         is_damaged ? "run kmeta on the parent log directory, or salvage the valid records"
+	         is_damaged ? "run kmeta on the log directory that contains this log. "
+	                      "Alternatively, salvage the valid records"
 	                    : "find out what is wrong before starting the node");
 	buffer_text(plan_command(p), is_damaged ? "kmeta salvage --out=new " : "kmeta verify ");
 	plan_put_address(&plan_last(p)->command, disk);
@@ -319,11 +323,11 @@ static void say_missing(struct plan *p, const struct quorum *q)
 static void advise_no_majority(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
-	plan_add(p, DO_NAME_MORE, -1,
-	         "no majority: the input includes %zu of %zu voters, and %zu are needed; ",
-	         q->given, q->voters->count, q->majority);
+	plan_add(p, DO_NAME_MORE, -1, "%s", "");
 	say_missing(p, q);
-	SAY(p, " before you format anything");
+	SAY(p,
+	    " before you format anything. The input includes %zu of %zu voters, and a majority needs %zu",
+	    q->given, q->voters->count, q->majority);
 }
 
 static void advise_moved(struct plan *p, const struct quorum *q, size_t n)
@@ -388,19 +392,20 @@ static void say_all_well(struct plan *p, const struct quorum *q, enum plan_kind 
 	plan_last(p)->kind = kind;
 	plan_last(p)->is_verdict = true;
 	if (causes_endanger_start(q->causes)) {
-		SAY(p, "before starting any broker, address the warning above; ");
+		SAY(p, "follow the advice in the warning before starting any broker; ");
 		return;
 	}
-	SAY(p, "%s%s%s: ", q->has_doubts ? "no repair is needed" : "all is well",
+	SAY(p, "%s%s%s%c ", q->has_doubts ? "no repair is needed" : "all is well",
 	    !q->bad_causes  ? ""
 	    : q->has_doubts ? " on disk"
 	    : q->count > 1  ? " with the log directories"
 	                    : " with the log directory",
-	    is_unknown ? " if the cluster runs a newer release or another distribution (if not, "
-	                 "restore the log from another node)"
+	    is_unknown
+	            ? " if the cluster runs a newer Kafka release or a vendor distribution; otherwise, restore the log from another node"
 	    : needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
 	    : needs_mount   ? " once the directory is writable"
-	                    : "");
+	                    : "",
+	    q->has_doubts || q->bad_causes || is_unknown || !q->voters ? ';' : ':');
 }
 
 static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
@@ -408,8 +413,8 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	const struct standing *s = &q->standings[n];
 
 	if (q->disks.at[n]->is_backup) {
-		SAY(p, "this is a kmeta-fetch backup. To restore it, add the brokers' log "
-		       "directories to this command");
+		SAY(p,
+		    "to restore this kmeta-fetch backup, add the brokers' log directories to this command");
 		plan_last(p)->kind = DO_RECOVER_IF_LOST;
 		cure_put_recovery(p, q, n);
 		return;
@@ -420,13 +425,14 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	}
 	say_all_well(p, q, q->nodes < 2 && s->is_voter && s->can_win ? DO_ALL_WELL : DO_DISK_WELL);
 	if (q->nodes > 1)
-		SAY(p, "these nodes are brokers or observers, which replicate from the quorum");
+		SAY(p,
+		    "these nodes are brokers or observers, and fetch the metadata from the quorum");
 	else if (s->verdict.outlook == OUTLOOK_UNKNOWN)
 		SAY(p, "start this node only with the Kafka version that wrote the log");
 	else if (!q->voters)
 		SAY(p, "this node is a voter only if controller.quorum.voters lists it");
 	else if (s->is_broker)
-		SAY(p, "this node is a broker, which replicates from the quorum");
+		SAY(p, "this node is a broker, and fetches the metadata from the quorum");
 	else if (!s->is_voter)
 		SAY(p, "the node is an observer until it is added as a voter");
 	else if (!s->can_win)
@@ -453,7 +459,7 @@ static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
 	} else if (source_is_foreign(info->address, &what)) {
 		SAY(p, "%s", what.message);
 	} else {
-		SAY(p, "run kmeta on the parent log directory");
+		SAY(p, "run kmeta on the log directory that contains this log");
 	}
 }
 
@@ -482,9 +488,9 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 			       "as long as the quorum has a leader");
 		} else {
 			SAY(p,
-			    q->has_doubts ? "check the notes above, then start the %scontrollers"
-			                  : "start the %svoters in any order",
-			    q->given < q->voters->count ? "given " : "");
+			    q->has_doubts ? "review the findings above, then start %s controllers"
+			                  : "start %s voters in any order",
+			    q->given < q->voters->count ? "these" : "the");
 		}
 		return;
 	}
@@ -626,7 +632,7 @@ void plan_advise_on_causes(struct plan *p, const struct quorum *q)
 	     n++) {
 		const struct kmeta_problem_cause *cause = kmeta_causes_at(q->causes, n);
 		struct plan_step *step =
-			plan_add(p, DO_CURE_CAUSE, -1, *cause->next ? "%s" : "fix the problem %s",
+			plan_add(p, DO_CURE_CAUSE, -1, *cause->next ? "%s" : "resolve %s",
 		                 *cause->next ? cause->next : cause->name);
 
 		/* A broker may be a voter too, which must not start out of turn. */

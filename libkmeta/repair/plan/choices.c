@@ -44,8 +44,8 @@ void plan_choose_history(struct plan *p, const struct histories *h, struct disk_
 
 		if (has_any && !history_has_content(h, disks, number))
 			continue;
-		plan_add(p, DO_CHOOSE_LOG, -1, "%s keep log %zu, with ", number ? "or, to" : "to",
-		         number + 1);
+		plan_add(p, DO_CHOOSE_LOG, -1, "%s keep log %zu, which has ",
+		         number ? "alternatively, to" : "to", number + 1);
 		names_put_count(&plan_last(p)->text, (int64_t)newest->topics, "topic", "topics");
 		p->recovers |= choice.recovers;
 		command = plan_command(p);

@@ -128,7 +128,7 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 	}
 	if (may_be_clone(q, disk, node.id)) {
 		plan_add(p, DO_CORRECT_NODE_ID, disk->node.id,
-		         "do not change anything yet: this directory belongs to node %d, or was "
+		         "do not change anything yet. The directory belongs to node %d, or was "
 		         "copied from it. A new node needs a new volume. If this is node %d's "
 		         "only log directory, correct node.id in " PROPERTIES_FILE,
 		         node.id, node.id);
@@ -139,18 +139,17 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 	if (is_copy)
 		plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
 	if (!has_id && q->voters && log && !is_only_node(q, log, node.id)) {
-		plan_add(p, DO_NAME_MORE, -1,
-		         "%srerun kmeta with another node's log directory included, so that it "
-		         "can determine the cluster ID",
-		         is_copy ? "if the file is lost, " : "");
+		plan_add(
+			p, DO_NAME_MORE, -1,
+			"%srerun kmeta with another node's log directory included. kmeta reads the cluster ID from that directory",
+			is_copy ? "if the file is lost, " : "");
 		plan_join_last(p);
 		return false;
 	}
 	if (!has_id)
-		plan_add(p, DO_NOTE, -1,
-		         "the cluster ID is unknown, so the command below uses a new one. "
-		         "Substitute the original ID if you can find it (check CLUSTER_ID, "
-		         "server.log and the other nodes)");
+		plan_add(
+			p, DO_NOTE, -1,
+			"look for the original cluster ID in the CLUSTER_ID environment variable, in server.log or on another node. The command below uses a new ID, so substitute the original if you find it");
 	if (node.id < 0) {
 		plan_add(p, DO_CHANGE_FILES, -1, "move " PROPERTIES_FILE " aside");
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, PROPERTIES_FILE, NULL);
@@ -162,7 +161,7 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 	}
 	plan_add(p, DO_CHANGE_FILES, -1,
 	         "%s" PROPERTIES_FILE
-	         " for node %d (this ID must match node.id in the node's configuration)",
+	         " with node.id=%d. Check that the node's configuration has the same node.id",
 	         is_copy ? "if the file is lost, write " : "write ", node.id);
 	cure_write_properties(p, disk, &node);
 	/* The other cures depend on which node it is. */
@@ -278,8 +277,8 @@ static void cure_needless_files(struct plan *p, const struct quorum *q, const st
 	if (moved.table.count)
 		buffer_format(&plan_last(p)->text, "%s%s",
 		              p->changes_count > before + 1
-		                      ? "move these files aside: Kafka does not need them"
-		                      : "move this file aside: Kafka does not need it",
+		                      ? "move the following files aside (Kafka does not need them)"
+		                      : "move the following file aside (Kafka does not need it)",
 		              has_starts ? "; without " LOG_STARTS_FILE
 		                           ", deleted records may reappear"
 		                         : "");
@@ -361,14 +360,15 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 	for (size_t n = 0; !node_set_count(&q->held_back) && n < q->count; n++) {
 		if (!is_curable(q, n) || !cure_is_needed(&q->standings[n], CURE_REPLICA))
 			continue;
-		plan_add(p, DO_RESTORE_PARTITIONS, q->at[n]->node_id,
-		         node_set_count(&q->unseen)
-		                 ? "restore these directories if you can, or rerun kmeta and "
-		                   "include the log directories of other brokers that have the "
-		                   "records. Otherwise, this broker may serve incomplete "
-		                   "partitions"
-		                 : "restore the partition directories if you can. Otherwise, the "
-		                   "missing records are lost, because no input has them");
+		plan_add(
+			p, DO_RESTORE_PARTITIONS, q->at[n]->node_id,
+			node_set_count(&q->unseen)
+				? "restore these directories if you can, or rerun kmeta and "
+				  "include the log directories of other brokers that have the "
+				  "records. Otherwise, this broker may serve incomplete "
+				  "partitions"
+				: "restore the partition directories if you can. Otherwise, the "
+				  "missing records are lost, because none of the given directories has them");
 		plan_join_last(p);
 	}
 }

@@ -209,9 +209,10 @@ static void ask_for_other_logs(struct plan *p, const struct quorum *q, size_t n,
 	if (q->at[n]->properties_version == 0 && !q->standings[n].has_log)
 		plan_add(p, DO_NOTE, -1, CURE_MIGRATE);
 	plan_add(p, DO_NAME_MORE, -1,
-	         "do not start any node yet. If metadata.log.dir, another log directory or "
-	         "another node has %s, rerun kmeta with that directory included",
-	         is_bad ? "this log" : "a log with these topics");
+	         "do not start any node yet. Look for %s in metadata.log.dir, in the other "
+	         "log directories and on other nodes. If you find one, rerun kmeta with its "
+	         "directory included",
+	         is_bad ? "a valid metadata log" : "a metadata log with these topics");
 	if (!is_bad && may_have_quorum_elsewhere(q))
 		plan_add(p, DO_START_IF_LED, -1,
 		         "if the quorum has a leader and still has these topics, just start the "
@@ -229,11 +230,12 @@ static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
 		ask_for_other_logs(p, q, n, is_bad);
 	plan_add(p, DO_RECOVER, -1,
 	         "%sstop all nodes, and %s. Include every broker's log directories in the command",
-	         may_be_elsewhere ? "if that does not apply, " : "",
+	         may_be_elsewhere ? "if that does not help, " : "",
 	         has_only_wrong_snapshots(q)
-	                 ? "rebuild the state from the log alone (a snapshot does not match it)"
-	         : is_bad       ? "salvage the readable records, filling in the gaps from the "
-	                          "partition directories"
+	                 ? "rebuild the metadata from the log records. One of the snapshots "
+	                   "does not match the log"
+	         : is_bad       ? "salvage the readable records. kmeta fills in missing "
+	                          "metadata from the partition directories"
 	         : lacks_topics ? "rebuild the metadata log to include these partitions"
 	                        : "rebuild the metadata log so that only replicas with the "
 	                          "records can become leader");
@@ -250,7 +252,9 @@ static bool cure_from_voters(struct plan *p, const struct quorum *q, size_t n)
 	const int32_t id = q->at[n]->node_id;
 
 	plan_add(p, DO_CHANGE_FILES, id,
-	         "keep node %d stopped, and move its log aside; other voters have the records", id);
+	         "keep node %d stopped, and move its metadata log aside. Other voters have "
+	         "the records",
+	         id);
 	cure_say_static_voters(p, q, n);
 	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);
 }
@@ -264,9 +268,9 @@ static bool cure_from_leader(struct plan *p, const struct quorum *q, size_t n)
 	if (!q->voters && !has_followed && q->nodes < 2 && q->disks.at[n]->folders.count)
 		return false;
 	if (!q->voters && !has_followed)
-		plan_add(p, DO_NOTE, -1,
-		         "the voter set is missing from the log. If this node is the only voter, "
-		         "rerun kmeta with --static-voters=ID");
+		plan_add(
+			p, DO_NOTE, -1,
+			"if this node is the only voter, rerun kmeta with --static-voters=ID. The voter set is missing from the log");
 	plan_add(p, DO_CHANGE_FILES, id, "move the stopped node's metadata log aside");
 	plan_await_leader(p, id);
 	cure_say_static_voters(p, q, n);

@@ -23,7 +23,7 @@ void cure_say_static_voters(struct plan *p, const struct quorum *q, size_t n)
 	if (!q->is_assumed || !q->recorded || q->recorded->count < 2 || !q->standings[n].is_voter)
 		return;
 	buffer_text(&plan_last(p)->text,
-	            "; controller.quorum.voters on this node must still list ");
+	            ". On this node, controller.quorum.voters must still list ");
 	info_put_voter_ids(&plan_last(p)->text, q->recorded);
 	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
 }
@@ -151,7 +151,7 @@ void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
 		return;
 	if (!strcmp(cluster_id, node.cluster_id)) {
 		plan_add(p, DO_CHANGE_FILES, node.id,
-		         "to add node %d to this cluster, move its log aside", node.id);
+		         "to add node %d to this cluster, move its metadata log aside", node.id);
 		cure_move_log_aside(p, disk);
 		return;
 	}
@@ -163,12 +163,12 @@ void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
 		p->asks_again = true;
 		return;
 	}
-	plan_add(p, DO_CHANGE_FILES, node.id,
-	         is_ours ? "keep node %d stopped, and restore its original cluster.id to match "
-	                   "its partitions"
-	                 : "to add node %d to this cluster, keep the node stopped, and set its "
-	                   "cluster.id to this cluster's ID",
-	         node.id);
+	plan_add(
+		p, DO_CHANGE_FILES, node.id,
+		is_ours ? "keep node %d stopped, and restore its original cluster.id to match "
+			  "its partitions"
+			: "to make node %d join the other nodes, change its cluster.id to theirs. Keep the node stopped while you do this",
+		node.id);
 	snprintf(node.cluster_id, sizeof(node.cluster_id), "%s", cluster_id);
 	cure_write_properties(p, disk, &node);
 	if (!is_ours || (!disk->info.topics && disk_has_records(disk)))
@@ -219,7 +219,8 @@ void cure_folders(struct plan *p, const struct replicas *replicas)
 		first++;
 	if (first == end)
 		return;
-	plan_add(p, DO_CHANGE_FILES, -1, "restore the names and topic IDs of these partitions");
+	plan_add(p, DO_CHANGE_FILES, -1,
+	         "restore the directory names and topic IDs of these partitions");
 	for (const struct replica *at = replicas->at; at < end; at++)
 		if (at->is_displaced && !at->is_used)
 			plan_change(p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);

@@ -71,6 +71,7 @@ static void put_step_commands(struct kmeta_buffer *out, const struct plan *p, si
 void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number, bool is_whole)
 {
 	const struct plan_step *step = &p->steps[number];
+	const size_t start = out->size;
 	struct kmeta_buffer lines = { 0 };
 
 	if (!step->is_verdict)
@@ -79,16 +80,18 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 	if (is_whole || !step->changes || !needs_script(p)) {
 		if (number == first_step_that_moves_aside(p))
 			buffer_format(out,
-			              ". The commands move files to " ASIDE_PREFIX
+			              ". The commands below move files to " ASIDE_PREFIX
 			              "%d, which Kafka ignores",
 			              p->aside);
 		put_step_commands(&lines, p, number, !is_whole);
 	} else if (number == last_changing_step(p)) {
-		buffer_text(out, ". The script below makes all the file changes; review it before "
-		                 "running it");
+		buffer_text(
+			out,
+			". To make all the file changes, write them to a script, review it and run it");
 		buffer_add(&lines, p->script_call.at, p->script_call.size);
 		buffer_text(&lines, " >plan.sh\nsh plan.sh");
 	}
+	names_split_facts(out, start, step->is_verdict ? CLAUSE_ENDS : SENTENCE_ENDS);
 	buffer_text(out, lines.size || step->setting.size ? ":\n" : "\n");
 	put_indented(out, &step->setting, SIZE_MAX);
 	put_indented(out, &lines,

@@ -139,8 +139,8 @@ static void put_bytes_test(struct kmeta_buffer *out, const struct disk *disk)
 		bytes += all->at[i].end.bytes;
 		in_use += all->at[i].parts.suffix == KMETA_STRAY_NONE;
 	}
-	buffer_text(out, "has_bytes");
-	buffer_format(out, disk->log_bytes < 0 ? " any" : " %lld", (long long)disk->log_bytes);
+	buffer_format(out, disk->log_bytes < 0 ? "has_bytes any" : "has_bytes %lld",
+	              (long long)disk->log_bytes);
 	buffer_format(out, is_known ? " '%lld %zu'" : " any", (long long)bytes, in_use);
 }
 

@@ -489,8 +489,7 @@ enum kmeta_status recovery_load(struct recovery *s, struct kmeta_finding *why)
 	if (s->merge && s->highest_epoch < kmeta_merge_outcome(s->merge)->highest_epoch)
 		s->highest_epoch = kmeta_merge_outcome(s->merge)->highest_epoch;
 	/* The merge has not seen a log that --log-of leaves out. */
-	for (size_t n = 0; n < s->disks.count; n++) {
-		const struct disk *disk = s->disks.at[n];
+	FOR_EACH_DISK (disk, s->disks) {
 		const int32_t epoch = disk->node.leader_epoch > disk->info.last_epoch
 		                              ? disk->node.leader_epoch
 		                              : disk->info.last_epoch;

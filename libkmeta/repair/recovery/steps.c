@@ -122,9 +122,7 @@ static void step_set_aside(struct planning *t)
 		            "treat their partitions as stray. To avoid this, list all voters in "
 		            "--voters");
 	}
-	for (size_t n = 0; n < s->disks.count; n++) {
-		const struct disk *disk = s->disks.at[n];
-
+	FOR_EACH_DISK (disk, s->disks) {
 		if (!has_old_log(disk) || disk != disk_list_find(s->disks, disk->node.id))
 			continue;
 		if (!has_one)

@@ -58,9 +58,7 @@ static enum kmeta_status list_own_logs(struct hearing *h, struct kmeta_finding *
 	h->own.at = array_new(h->in->disks.count, sizeof(struct disk *));
 	if (!h->own.at)
 		return finding_memory(why);
-	for (size_t n = 0; n < h->in->disks.count; n++) {
-		struct disk *disk = h->in->disks.at[n];
-
+	FOR_EACH_DISK (disk, h->in->disks) {
 		if (disk->is_packed && disk_read(disk, DISK_FOLDERS, NULL, NULL, why) != KMETA_OK)
 			return KMETA_FAILED;
 		h->has_running |= is_of_node(disk) && disk_may_move_on(disk);

@@ -49,6 +49,8 @@ load ../browse
 	offset=$(sed -n 's/^ offset \([0-9]*\) .*/\1/p' <<<"$output")
 	[ "$offset" -le 400 ]
 	[ "$offset" -gt 300 ]
+	press "E<Tab>:$offset<Enter><Tab><Enter>"
+	shows "^ offset $offset "
 }
 
 @test "+ and - zoom, and the list has the events of the visible time" {

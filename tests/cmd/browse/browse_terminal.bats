@@ -132,6 +132,8 @@ readable() {
 		behind.remove(231 if ground else 16)
 		assert (16 if ground else 231) in colors, colors
 		assert len(behind) == 1, behind
+		# A terminal may dim text as much as it likes.
+		assert not re.search(r'\x1b\[(?:[01];)*2[;m]', text)
 		for color in colors:
 		    assert contrast(lightness(color), ground) >= 4.5, (color, ground)
 		    # Dim text is plain in a selected line.

@@ -69,7 +69,7 @@ count_fetches() {
 @test "verify says what it has checked" {
 	serve
 	run -0 kmeta verify "$at"
-	[ "${lines[0]}" = "clean; for $at, kmeta checked the leader's committed log, not the files on disk" ]
+	[ "$(verdict)" = "clean; for $at, kmeta checked the leader's committed log, not the files on disk" ]
 	kmeta verify --json "$at" | jq -e '.summary.verdict | test("not the files on disk")'
 }
 

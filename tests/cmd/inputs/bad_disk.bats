@@ -51,8 +51,8 @@ dump_offsets() {
 	between=$(jq .offset <<<"$output" | awk '$1 > 117 && $1 < 146' | wc -l)
 	[ "$between" -eq 28 ]
 	on_bad_disk "$page:8704:12288" verify node
-	[[ $output == *"reading bytes 4096 to 8191: Input/output error; 5014 bytes lost, offsets 38..117"* ]]
-	[[ $output == *"reading bytes 8704 to 12287: Input/output error; 3618 bytes lost, offsets 118..143"* ]]
+	[[ $output == *"reading bytes 4096 to 8191: Input/output error; 5014 bytes lost (offsets 38..117)"* ]]
+	[[ $output == *"reading bytes 8704 to 12287: Input/output error; 3618 bytes lost (offsets 118..143)"* ]]
 	on_bad_disk "$page:8704:12288" dump -o json --salvage node
 	said "): resuming after 8632 corrupt bytes covering offsets 38 to 143"
 	on_bad_disk 00000000000000000000.log:4096:4608:9728:10240 dump -o json --salvage node
@@ -70,7 +70,7 @@ dump_offsets() {
 	on_bad_disk "$page" verify node
 	[ "$status" -eq 1 ]
 	[[ $output == *"error    unreadable  "*"I/O error reading bytes 4096 to 8191"* ]]
-	[[ ${lines[0]} == damaged*": some data is unreadable; back up whatever can be read before starting Kafka" ]]
+	[[ $(verdict) == damaged*": some data is unreadable; back up whatever can be read before starting Kafka" ]]
 	on_bad_disk "$page" info node
 	[[ $output == *"node: 00000000000000000000.log: byte "*"I/O error reading bytes 4096 to 8191"* ]]
 	[[ $output != *"Kafka will truncate it"* ]]

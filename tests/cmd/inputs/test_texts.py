@@ -130,7 +130,7 @@ def test_the_tool_decides_whether_the_log_was_corrupt(old, new):
 
 def test_a_verdict_says_where_the_text_ends():
     for command in ('verify', 'info'):
-        assert printed(command, saved(text_of(SEGMENT))).startswith('clean: the text ends at offset 309;')
+        assert printed(command, saved(text_of(SEGMENT))).startswith('clean: the text ends at offset 309\n  later')
 
 
 def test_no_selection_of_lines_is_damaged_or_differs_from_its_log():

@@ -40,7 +40,7 @@ fields() {
 
 # step TEXT: runs the commands below the step with this text
 step() {
-	awk -v text="$1" '/^(first|then): / { on = index($0, text); next } on' <<<"$output" | sh -eu
+	awk -v text="$1" '/^(first|then): / { on = index($0, text); next } on && /^    /' <<<"$output" | sh -eu
 }
 
 # ---- several disks ----

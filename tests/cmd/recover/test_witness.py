@@ -220,6 +220,20 @@ def test_a_lost_end_is_held_and_reported(q, harm, inputs):
     assert q.held() == USER_TOPICS
 
 
+def test_quorum_state_alone_shows_that_the_segments_are_lost(q):
+    q.lag(1, q.end - 1)
+    q.lose_segments(1, q.end - 1)
+    assert f'lost: records from offset {q.end - 1} onward' in recover(q, 'node-1', status=1)
+    assert q.held() == USER_TOPICS
+
+
+def test_quiet_says_nothing_of_a_hold_that_is_on(q):
+    for node in NODES:
+        shutil.rmtree(q.disk(node) / METADATA)
+    assert not q.kmeta('recover', '-q', '--out=new', q.save_backup(q.end), *ALL).stderr
+    assert q.held() == USER_TOPICS
+
+
 def test_a_corrupt_snapshot_shows_a_lost_end(q):
     q.lag(1, q.end - 1)
     made.write_metadata(q.disk(1), f'{q.end:020}-{1:010}.checkpoint', b'corrupt')
@@ -385,7 +399,7 @@ def test_real_disks_are_held(case, words, topic):
     assert kmeta_json('image', 'new')[0]['configs']['topic'][topic]['retention.ms'] == '-1'
 
 
-@pytest.mark.parametrize('point', ['100', '5200'])
+@pytest.mark.parametrize('point', ['100', '5200', '2020-01-01T00:00Z'])
 def test_the_refusal_of_a_point_before_the_oldest_snapshot_names_the_earliest_one(point):
     run('tar', '-xf', TESTDATA / 'aged/aged-quorum-4.3.1.tar.xz', 'node-1')
     said = kmeta('recover', '--out=new', f'node-1@{point}', statuses=(2,)).stderr

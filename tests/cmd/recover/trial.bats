@@ -46,7 +46,7 @@ make_script() {
 @test "a recovery that leaves a majority of empty voters says so" {
 	take "$cases/old-logs-told-to-salvage"
 	run kmeta snapshot -n --voters=1 node-1 node-2 node-3
-	[[ $output == *"restarting nodes 2 and 3. With empty logs, those nodes would form their own quorum"* ]]
+	[[ $output == *"restarting nodes 2 and 3"$'\n'"  With empty logs, those nodes would form their own quorum"* ]]
 	run kmeta snapshot -n --voters=1,2,3 node-1 node-2 node-3
 	[[ $output != *"would form their own quorum"* ]]
 }

@@ -49,7 +49,7 @@ events() {
 		"$KMETA_BIN/kmeta-image" --problems "$log@$point" | grep -q '. If there is no risk, start broker 3'
 		cp -r "$log" $point
 		truncate -s "$("$KMETA_BIN/kmeta-dump" -o json --batch --offset=$point "$log" | jq .batch.position)" $point/*/*.log
-		"$KMETA_BIN/kmeta-info" $point | grep -q '. If there is no risk, start broker 3'
+		"$KMETA_BIN/kmeta-info" $point | grep -q 'If there is no risk, start broker 3'
 	done
 }
 

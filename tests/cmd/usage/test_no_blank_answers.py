@@ -125,7 +125,7 @@ def test_a_time_of_day_in_a_lost_end_is_not_the_day_before():
 
 
 def test_a_release_that_is_too_old_is_told_the_ones_that_start(aged):
-    assert 'first: run Kafka 4.3 to 4.4. ' in kmeta('verify', '--release=3.9', aged, statuses=(1,)).stdout
+    assert 'first: run Kafka 4.3 to 4.4\n' in kmeta('verify', '--release=3.9', aged, statuses=(1,)).stdout
 
 
 @pytest.mark.parametrize('words, hints', [

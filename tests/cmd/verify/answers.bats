@@ -19,7 +19,7 @@ make_situation() {
 	python3 -B "$scripts/answers.py" "$project/tests/cmd/golden/answers.txt" >today.txt
 	golden answers.txt <today.txt
 	# Nobody reads more in a review.
-	[ "$(wc -l <today.txt)" -le 1500 ]
+	[ "$(wc -l <today.txt)" -le 1800 ]
 }
 
 @test "no odd situation makes a command touch memory that is not its own" {

@@ -64,7 +64,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 
 @test "an empty cluster.id is not an error" {
 	answers 0 verify "$cases/empty-cluster-id/in"
-	[[ $output == "clean: Kafka "*" can start from it"* ]]
+	[[ $output == "clean: Kafka "*" can start from this directory"* ]]
 }
 
 @test "a checkpoint that is newer than the log: Kafka deletes the log at the next start" {

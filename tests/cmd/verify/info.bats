@@ -12,9 +12,9 @@ info() {
 	run --separate-stderr "$KMETA_BIN/kmeta-info" --utc -v "$@"
 }
 
-# has TEXT: the output contains it
+# has TEXT: the output contains it. " / " stands for the start of an indented line.
 has() {
-	[[ $output == *"$1"* ]] || {
+	[[ $output == *"${1// \/ /$'\n  '}"* ]] || {
 		echo "no '$1' in: $output"
 		return 1
 	}
@@ -56,12 +56,12 @@ first() {
 	[[ ${lines[3]} =~ ^' '+1' '+1' '+16' '+12' '+-' '+3' '+yes' '+no,\ 1\ of\ 3 ]]
 	[[ ${lines[4]} =~ ^' '+2' '+4' '+22' '+11' '+-' '+-' '+yes' '+yes,\ 3\ of\ 3 ]]
 	[[ ${lines[5]} =~ ^' '+3' '+1' '+26' '+12' '+-' '+3' '+yes' '+yes,\ 2\ of\ 3 ]]
-	has "voters [1,2,3] (from quorum-state): 3 provided, 2 needed for a majority"
-	has "node 1 cannot be elected now; if it is elected later, node 2 loses offsets 16..21 (not replicated to a majority); node 3 loses offsets 16..25"
-	[[ $("$KMETA_BIN/kmeta-info" "$cases"/who-can-be-elected/node-{1,2,3}) != *"cannot be elected"* ]]
+	has "voters [1,2,3] (from quorum-state): the input includes 3, and a majority is 2"
+	has "if node 1 is elected later: node 2 loses offsets 16..21 (not replicated to a majority) / node 3 loses offsets 16..25"
+	[[ $("$KMETA_BIN/kmeta-info" "$cases"/who-can-be-elected/node-{1,2,3}) != *"is elected later"* ]]
 	has "if node 2 wins: node 3 loses offsets 16..25 (not replicated to a majority)"
 	has "if node 3 wins: node 2 loses offsets 16..21 (not replicated to a majority)"
-	has "To elect the node with the newest log, start nodes 2 and 3; start node 1 only when node 3 has caught up"
+	has "To elect the node with the newest log, start nodes 2 and 3 / start node 1 only when node 3 has caught up"
 	[[ $output != clean* && $output != *"all is well"* && $output != *"any order"* ]]
 	# kmeta-diff finds the same offset where the logs differ.
 	run "$KMETA_BIN/kmeta-diff" --log "$cases"/who-can-be-elected/node-{1,2}
@@ -83,34 +83,34 @@ first() {
 	info "$cases"/who-can-be-elected/node-3 one
 	[ "$status" -eq 1 ]
 	has "no, 1 of 3"
-	first "no majority: the input includes 1 of 3 voters, and 2 are needed; locate the logs of nodes 1 and 2 before"
+	has "first: locate the logs of nodes 1 and 2 before you format anything / The input includes 1 of 3 voters, and a majority needs 2"
 }
 
 @test "a record that a majority has is marked" {
 	cp -r "$cases"/who-can-be-elected/node-3 two
 	sed -i 's/node.id=3/node.id=2/' two/meta.properties
 	info "$cases"/who-can-be-elected/node-{1,3} two
-	has "node 1 cannot be elected now; if it is elected later, node 3 loses offsets 16..25 (replicated to a majority); node 2 loses offsets 16..25 (replicated to a majority)"
+	has "if node 1 is elected later: node 3 loses offsets 16..25 (replicated to a majority) / node 2 loses offsets 16..25 (replicated to a majority)"
 	info "$cases"/who-can-be-elected/node-{1,3}
-	has "node 1 cannot be elected now; if it is elected later, node 3 loses offsets 16..25 (possibly replicated to a majority)"
+	has "if node 1 is elected later: node 3 loses offsets 16..25 (possibly replicated to a majority)"
 }
 
 @test "a node of another cluster, two nodes with one id, another directory than the voter's" {
 	cases=$(nearby "$cases")
 	info "$cases"/cluster-id-differs/node-{1,2,3}
 	[ "$status" -eq 1 ]
-	has "node 3: its cluster.id CoWQoAeRnmhr0zQd2mS3Yw does not match the other nodes"
-	first "do not start $cases/cluster-id-differs/node-3 together with the other nodes"
+	has "node 3: its cluster.id CoWQoAeRnmhr0zQd2mS3Yw does not match that of the other nodes"
+	first "do not start the node in directory $cases/cluster-id-differs/node-3 as a member of this cluster"
 	cp -r "$cases/cluster-id-differs/node-1" twin
 	info "$cases"/cluster-id-differs/node-{1,2} twin
 	[ "$status" -eq 1 ]
 	has "twin: another directory also has node ID 1"
-	has "2 provided, "
+	has "the input includes 2, "
 	first "determine which directory belongs to node 1"
 	info "$cases"/voter-directory-id-differs/node-{1,2,3}
 	[ "$status" -eq 1 ]
 	has "node 3: its directory.id is rqAkySPAYg03iDcoxoks5g, but voter 3 is registered with ewwhYcKViWZSgbttemTGPw"
-	first "node 3 cannot vote because it has a new directory.id;"
+	has " / Node 3 cannot vote, because it has a new directory.id"
 	info "$cases"/voter-directory-id-differs/node-3
 	[ "$status" -eq 1 ]
 	has ", so the node is only an observer"
@@ -123,7 +123,7 @@ first() {
 		cp "$quorum/node-1/bootstrap.checkpoint" "blank-$node"
 	done
 	info blank-1 blank-2 "$cases/who-can-be-elected/node-3"
-	has "node 1: the log is empty (as if newly formatted), so the node will vote for any candidate, even one that is missing records"
+	has "node 1: the log is empty (as if newly formatted) / with an empty log, it votes for any candidate, even one that is missing records"
 	has "if node 1 wins: node 3 loses offsets 0..25"
 	first "start nodes 1 and 3; start node 2 only when node 1 has caught up"
 	info "$cases"/who-can-be-elected/node-{2,3} blank-1
@@ -171,7 +171,7 @@ first() {
 	has "volume/data/kafka-log0"
 	info jbod jbod
 	[ "$status" -eq 1 ]
-	has "first: do not start any node yet. If metadata.log.dir, another log directory or another node has a log"
+	has "first: do not start any node yet / Look for a metadata log with these topics"
 	info jbod
 	has "a log directory without metadata"
 	has "partitions    1 directory"
@@ -203,7 +203,7 @@ first() {
 	[ "$status" -eq 1 ]
 	has "the log is corrupt at offset 1143, where Kafka will truncate it"
 	has "offsets 0 to 1142"
-	first "keep node 1 stopped. Once the quorum has a leader, move the stopped node's metadata log aside"
+	has "first: keep node 1 stopped / Once the quorum has a leader, move the stopped node's metadata log aside"
 	info node-1 "$quorum/node-2"
 	has "then: run kmeta again"
 }
@@ -213,13 +213,13 @@ first() {
 	cat "$log"/*0730.log >>twice/__cluster_metadata-0/00000000000000000310.log
 	info twice
 	[ "$status" -eq 1 ]
-	has "the log is corrupt at offset 1148, but Kafka will not truncate it: the next batch repeats earlier offsets"
+	has "the log is corrupt at offset 1148, and Kafka will not repair it on startup / the next batch repeats earlier offsets"
 	has "offsets 0 to 1173"
 	cp -r "$quorum/node-1" hole
 	rm hole/__cluster_metadata-0/00000000000000000310.log
 	info hole
 	[ "$status" -eq 1 ]
-	has "the log is corrupt at offset 310, but Kafka will not truncate it: records are missing before the next batch"
+	has "the log is corrupt at offset 310, and Kafka will not repair it on startup / records are missing between two batches"
 	has "offsets 0 to 1173"
 	# Damage at which Kafka truncates the log comes first.
 	printf '\377' | dd of=hole/__cluster_metadata-0/00000000000000000730.log bs=1 seek=23950 conv=notrunc status=none
@@ -286,7 +286,7 @@ first() {
 	[ "$status" -eq 1 ]
 	has "no-topic          gone-3  id q9ykOvgQyJV0UudgwZStPw"
 	has "other-topic-id    orders-0  id q6useibvWd0iNr7eZ3T4Uw"
-	has "recreated with ID uExfqA6ecJufAoppHWSDcg"
+	has "A new topic with this name has ID uExfqA6ecJufAoppHWSDcg"
 	info --partitions -o json "$cases/stray-partition-directories/in"
 	jq -se 'length == 2 and .[1].is == "other-topic-id"' <<<"$output" >/dev/null
 	info --partitions "$cases" 
@@ -343,7 +343,7 @@ first() {
 	chmod -R u+w a
 	echo nonsense >a/__cluster_metadata-0/leader-epoch-checkpoint
 	run --separate-stderr "$KMETA_BIN/kmeta-info" a
-	[[ ${lines[0]} == "damaged: no Kafka release can start from it: leader-epoch-checkpoint: "* ]]
+	[[ $(verdict) == "damaged: no Kafka release can start from this directory; leader-epoch-checkpoint: "* ]]
 }
 
 # of_topic DIRECTORY: writes the log of a topic's partition, like a broker
@@ -393,7 +393,7 @@ of_topic() {
 	info "$faults/text-file"
 	[ "$status" -eq 1 ]
 	has "text-file: a metadata log"
-	has "the log is corrupt starting at its first batch: "
+	has "the log is corrupt starting at its first batch / "
 }
 
 @test "a directory with nothing of Kafka below it is no log" {

@@ -40,7 +40,7 @@ setup_file() {
 	rm node/*/*0000.log
 	"$scripts/spoil.py" node/*/*0310.log 3 drop
 	run -1 kmeta info -o json node
-	[[ $output == *'"damage":"records are missing before the next batch"'* ]]
+	[[ $output == *'"damage":"records are missing between two batches"'* ]]
 }
 
 @test "kmeta-info finds damage before the checkpoint, and in an older checkpoint" {

@@ -185,7 +185,7 @@ codes() {
 	changed controller node.id=1 num.io.threads=four process.roles=broker,controller | sed s/^controller.listener.names/controller_listener_name/ >server.properties
 	run -1 kmeta --config=server.properties "$quorum/node-1"
 	[[ ${lines[0]} == "cannot start: "*"server.properties, line 9: num.io.threads is 'four': use an integer (digits only)" ]]
-	[[ $output == *"controller.listener.names is missing: set it to "*"; it is misspelled on line 5 as 'controller_listener_name'"* ]]
+	[[ $output == *"controller.listener.names is missing: set it to "*$'\n'"  it is misspelled on line 5 as 'controller_listener_name'"* ]]
 	run -0 kmeta - < <(changed single log.retention.hour=1)
 	[[ $output == *"line 8: Kafka ignores 'log.retention.hour'; did you mean log.retention.hours?"* ]]
 	run -1 kmeta - < <(changed single controller.quorum.voters=1@localhost:29093)

@@ -85,8 +85,8 @@ def test_the_node_that_differs_from_the_majority_is_named():
 
 def test_a_backup_beside_a_node_needs_no_majority():
     unpack('backup-beside-node-is-no-majority')
-    verdict = said('verify', 'backup', 'node-2').splitlines()[0]
-    assert verdict.startswith('clean') and verdict.endswith('the logs agree')
+    verdict, more = said('verify', 'backup', 'node-2').splitlines()[:2]
+    assert verdict.startswith('clean') and more == '  the logs agree'
 
 
 def test_a_log_that_was_moved_aside_is_fetched_again_unless_no_other_node_votes():

@@ -161,8 +161,8 @@ def hold_losses(quorum, winner, election, is_restored):
     # A checkpoint does not tell on which branch it was made.
     start = winner.restored[0] if winner.restored else 0
     lost = {node.id: lacks(winner, node.log[start:]) for node in quorum.nodes if not node.restored}
-    named = {int(node): (int(first), int(last), words)
-             for node, first, last, words in re.findall(r'node (\d+) loses offsets (\d+)\.\.(\d+) \(([a-z ]+)', said)
+    named = {int(node): (int(first), int(last or first), words)
+             for node, first, last, words in re.findall(r'node (\d+) loses offsets? (\d+)(?:\.\.(\d+))? \(([a-z ]+)', said)
              if int(node) in lost}
     assert set(named) == {node for node in lost if lost[node]}, f'node {winner.id} takes records from others'
     assert set(named) == set(election['losingRecords']) & lost.keys(), 'the key contradicts the words'

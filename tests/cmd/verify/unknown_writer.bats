@@ -12,7 +12,7 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 @test "unknown is not damaged, and nothing is claimed about the start" {
 	for disk in "$level" "$records" "$newer"; do
 		run -1 kmeta verify "$disk"
-		[[ ${lines[0]} == "no damage: written by a newer release or another distribution: "*"cannot tell whether Kafka will start"* ]]
+		[[ $(verdict) == "no damage: written by a newer release or another distribution; "*"cannot tell whether Kafka will start"* ]]
 		kmeta verify -o json "$disk" | jq -es 'last.summary | .unknownWriter and (has("starts") | not)'
 		kmeta verify -q --accept-unknown "$disk"
 		run -1 kmeta verify --accept-unknown --release=4.3 "$disk"

@@ -12,8 +12,16 @@ PATH=$KMETA_BIN:$PATH
 @test "empty disks vote, and an order of starting keeps the log" {
 	run -1 kmeta info "$cases"/empty-voters-outvote-the-log/node-{2,0,1}
 	[[ ${lines[0]} == "at risk: node "[12]" can be elected with an empty log"* ]]
-	[[ $output == *"every controller in the input is treated as a possible voter (see --static-voters)"* && $output != *"nothing is lost"* ]]
+	[[ $output == *"any controller in the input may be a voter (see --static-voters)"* && $output != *"nothing is lost"* ]]
 	[ "${lines[-1]}" = "first: start nodes 0 and 1; start node 2 only when node 1 has caught up" ]
+}
+
+@test "other damaged directories never change the beginning of a verdict" {
+	cd "$cases/salvage-lost-beginning"
+	run -1 kmeta verify -o json --checksum-only a b c
+	jq -e '.summary.verdict == "damaged at offset 0; corruption in a, b, c"' <<<"${lines[-1]}"
+	run -1 kmeta verify a b c
+	[[ ${lines[0]} == "damaged at offset 0: "*" in directory a (also damaged: b, c)" ]]
 }
 
 @test "--static-voters says who votes" {
@@ -49,7 +57,7 @@ PATH=$KMETA_BIN:$PATH
 
 @test "brokers and further log directories are no broken quorum" {
 	run -0 kmeta info "$cases/broker-disk-has-no-fault"
-	[[ $output == *"all is well"*": this node is a broker"* ]]
+	[[ $output == *"all is well"*" this node is a broker"* ]]
 	run -0 kmeta info "$quorum"/node-1[12]
 	[[ $output == *"all is well"* ]]
 	mkdir second
@@ -75,7 +83,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a controller ends where a broker starts" {
 	for directory in "$cases"/controller-dies-on-warnings/*; do
 		run -1 kmeta verify "$directory"
-		[[ ${lines[0]} == "damaged: a controller exits at offset 3"[45]": "*"; a broker can start"* ]]
+		[[ $(verdict) == "damaged: a controller exits at offset 3"[45]"; "*"; a broker can start"* ]]
 		run -1 kmeta verify --only=start --role=controller "$directory"
 		run -0 kmeta verify --only=start --role=broker "$directory"
 		run -1 kmeta info "$directory"
@@ -85,7 +93,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a level that is unstable in a release stops it by default" {
 	directory=$cases/features-of-4x-on-3.9/group.version
 	run -0 kmeta verify "$directory"
-	[ "${lines[0]}" = "clean: Kafka 4.0 to 4.4 can start from it" ]
+	[ "${lines[0]}" = "clean: Kafka 4.0 to 4.4 can start from this directory" ]
 	run -1 kmeta verify --only=start --release=3.9.2 "$directory"
 	run -1 kmeta verify --release=4.4 "$TESTDATA/real/kraft-4.4/node-1"
 	[[ ${lines[0]} == *unstable.feature.versions.enable* ]]
@@ -95,7 +103,7 @@ PATH=$KMETA_BIN:$PATH
 @test "what upgrades leave is clean" {
 	for name in kraft-version-as-a-feature removed-topic-setting-checkpoint; do
 		run -0 kmeta verify "$cases/$name/node-1"
-		[[ ${lines[0]} == "clean: Kafka "*" can start from it" ]]
+		[[ ${lines[0]} == "clean: Kafka "*" can start from this directory" ]]
 	done
 }
 
@@ -132,7 +140,7 @@ PATH=$KMETA_BIN:$PATH
 	cp -r "$quorum/node-3" node
 	touch node/$metadata/backup.log
 	run -1 kmeta verify node
-	[[ ${lines[0]} == "cannot start: "*"'backup.log' (Kafka expects an offset): move the file elsewhere" ]]
+	[[ $(verdict) == "cannot start: "*"'backup.log' (the name must be an offset); move the file elsewhere" ]]
 	[[ ${lines[-1]} == "0 errors in the log, but startup fails; 1 warning in "* ]]
 }
 
@@ -167,7 +175,7 @@ on_small_disk() {
 	directory=$cases/stat-names-releases-that-do-not-start
 	[ "$(kmeta stat -o json "$directory" | jq -r .lowestRelease)" = 4.4.0 ]
 	run -0 kmeta verify "$directory"
-	[ "${lines[0]}" = "clean: Kafka 4.4 can start from it" ]
+	[ "${lines[0]}" = "clean: Kafka 4.4 can start from this directory" ]
 }
 
 @test "--checksum-only has the steps too" {

@@ -37,7 +37,7 @@ cured() {
 	for file in replication-offset-checkpoint orders-1/leader-epoch-checkpoint state-0/partition.metadata; do
 		head -c 20 /dev/zero >data/$file
 		run -1 kmeta verify data
-		[[ ${lines[0]} == *"a broker fails on startup: $file is corrupt"* && $output == *"first: "*"mv -n"*"$file"* ]]
+		[[ $(verdict) == *"a broker fails on startup; $file is corrupt"* && $output == *"first: "*"mv -n"*"$file"* ]]
 		kmeta verify -o json data | jq -es 'last.summary | .controllerStarts and (.brokerStarts | not) and .steps[0].command'
 		cured data
 	done
@@ -66,7 +66,7 @@ cured() {
 @test "a partition whose folder is gone is named before it begins empty" {
 	mv data/orders-1 elsewhere
 	run -1 kmeta data
-	[[ ${lines[0]} == "at risk: "* && $output == *"a missing directory: orders-1"*"first: restore the partition directories"* ]]
+	[[ ${lines[0]} == "at risk: "* && $output == *"lack acknowledged records: orders-1"*"first: restore the partition directories"* ]]
 	run -1 kmeta verify data
 	[[ $output == *"missing-partition"*"up to offset 9"*"no other replica"* ]]
 	tar cf data.tar data
@@ -97,11 +97,11 @@ cured() {
 	kmeta node*
 	rm -r 'node 1'/a-0
 	run -1 kmeta 'node 1'
-	[[ $output == *"a missing directory: a-0"$'\n'* ]]
+	[[ $output == *"lack acknowledged records: a-0"$'\n'* ]]
 	kmeta collect -q --out=3.tar 'node 3' && mkdir packed && tar xf 3.tar -C packed
 	for third in 3.tar packed; do
 		run -1 kmeta 'node 1' 'node 2' $third
-		[[ $output == *"a missing directory: a-0"* ]]
+		[[ $output == *"lack acknowledged records: a-0"* ]]
 	done
 	sh -ec "$(kmeta -o json node* | jq -rs 'last.summary.steps[].command // empty')"
 	kmeta image -o json 'node 1' | jq -e '.topics.a.partitions["0"].isr == [3]'
@@ -112,7 +112,7 @@ cured() {
 	head -c 20 /dev/zero >data/replication-offset-checkpoint
 	touch $own/00000000000000000001.log.deleted
 	run -1 --separate-stderr kmeta verify --max-findings=1 data
-	[[ ${lines[0]} == *"replication-offset-checkpoint is corrupt"* && $output == *"mv -n"*replication-offset-checkpoint* ]]
+	[[ $(verdict) == *"replication-offset-checkpoint is corrupt"* && $output == *"mv -n"*replication-offset-checkpoint* ]]
 }
 
 @test "a partition that was moved to another log directory is not missing" {
@@ -172,7 +172,7 @@ cured() {
 	rm -r data && cp -r "$TESTDATA/nodes/first-start" data && chmod -R u+w data
 	mkdir data/lost+found
 	run -1 kmeta data
-	[[ ${lines[0]} == *"lost+found"* ]]
+	[[ $(verdict) == *"lost+found"* ]]
 	sed -i 's/^directory.id=.*/directory.id=Yy8Yy8Yy8Yy8Yy8Yy8Yy8A/' data/meta.properties
 	kmeta data
 }
@@ -210,7 +210,7 @@ cured() {
 	rm $own/*.snapshot
 	truncate -s -9 $own/*.log
 	run -1 kmeta data
-	[[ ${lines[0]} == *"the last batch is torn"* && ${lines[-1]} == *"start the node: Kafka will discard the incomplete batch"* ]]
+	[[ ${lines[0]} == *"the last batch is torn"* && ${lines[-2]} == *"start the node: Kafka will discard the incomplete batch"* ]]
 }
 
 @test "a log that has lost the producer IDs of its partitions is not just torn, and not well" {
@@ -237,7 +237,7 @@ cured() {
 	run -0 kmeta old
 	[[ $output == *"Kafka 3.9 to 4.0 can start"*"segment.bytes=102400"*"the nearest safe value is 1048576"* ]]
 	run -1 kmeta verify --release=4.3 old
-	[[ ${lines[0]} == *"segment.bytes=102400"* ]]
+	[[ $(verdict) == *"segment.bytes=102400"* ]]
 	kmeta verify --release=4.0 old
 }
 
