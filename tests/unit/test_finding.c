@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "core/base/buffer.h"
+#include "core/base/findings.h"
 #include "rows.h"
 
 /* ---- codes ---- */
@@ -100,6 +101,19 @@ Test(finding, system_errors, .timeout = 10)
 	cr_expect_str_eq(why.message, "cannot open: No such file or directory");
 	cr_expect_eq(finding_system(&why, "file", ENOMEM, "cannot open"), KMETA_FAILED);
 	cr_expect_eq(why.code, KMETA_OUT_OF_MEMORY);
+}
+
+Test(findings, beyond_the_limit_are_only_counted, .timeout = 10)
+{
+	struct findings kept = { .limit = 2 };
+	struct kmeta_finding finding;
+
+	finding_set(&finding, KMETA_BAD_ARGUMENT, "wrong");
+	for (int i = 0; i < 3; i++)
+		findings_keep(&kept, &finding);
+	cr_expect_eq(kept.count, 2);
+	cr_expect_eq(kept.severities[KMETA_ERROR], 3);
+	findings_release(&kept);
 }
 
 Test(library, version, .timeout = 10)

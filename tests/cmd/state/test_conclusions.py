@@ -157,6 +157,13 @@ def test_followers_that_restarted_together_do_not_blame_their_leader():
     assert list(causes(write_cluster('a.checkpoint', [1, 2, 3], partitions))) == ['brokers/2/lag']
 
 
+@pytest.mark.parametrize(('behind_one', 'blamed'), [(2, True), (1, False)])
+def test_a_leader_is_blamed_for_followers_with_two_thirds_of_their_lag_behind_it(behind_one, blamed):
+    partitions = [*[([1, 3, 4], [1])] * behind_one, ([2, 3, 5], [2, 5]), ([5, 4, 2], [5, 2]), ([3, 4, 1], [3, 4, 1]),
+                  ([4, 3, 2], [4, 3, 2])]
+    assert ('brokers/1/followers' in causes(write_cluster('a.checkpoint', [1, 2, 3, 4, 5], partitions))) == blamed
+
+
 def test_two_followers_that_lag_behind_two_leaders_are_blamed_themselves():
     partitions = [([1, 3, 4], [1]), ([2, 3, 4], [2]), ([3, 4, 1], [3, 4, 1]), ([4, 3, 2], [4, 3, 2])]
     assert list(causes(write_cluster('a.checkpoint', [1, 2, 3, 4], partitions))) == ['brokers/3/lag']

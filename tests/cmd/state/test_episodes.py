@@ -132,14 +132,15 @@ def test_every_event_is_in_exactly_one_entry_which_shows_its_harm():
 # ---- single rules ----
 
 def log_of(*steps):
-    """A step is a record, or a number of minutes to wait. The cluster has brokers 1 to 3, and topics t0 to t4."""
+    """A step is a record, a list of records, or minutes to wait. The cluster has brokers 1 to 3, and topics t0 to t4."""
     start = [made.feature('metadata.version', 25), *(made.broker(node, False) for node in (1, 2, 3)),
              *(record for n in range(5)
                for record in (made.topic(f't{n}', uuid(n)), made.partition(uuid(n), 0, (1, 2, 3), (1, 2, 3), 0)))]
     data, offset, time = batch(start), len(start), TIME + 120 * MINUTE
     for step in steps:
-        if isinstance(step, bytes):
-            data, offset = data + batch([step], offset=offset, time=time), offset + 1
+        if isinstance(step, (bytes, list)):
+            records = step if isinstance(step, list) else [step]
+            data, offset = data + batch(records, offset=offset, time=time), offset + len(records)
         else:
             time += int(step * MINUTE)
     shutil.rmtree('log', ignore_errors=True)
@@ -267,3 +268,29 @@ def test_an_event_line_names_broker_0_and_calls_a_controller_one():
     assert 'broker-fenced  broker 0' in said
     said = kmeta('report', FULL / 'node-1', statuses=(0, 1)).stdout
     assert 'controller-elected  controller 1' in said and 'controller-registered  controllers ' in said
+
+
+def test_an_event_line_names_at_most_32_brokers():
+    brokers = range(10, 50)
+    said = kmeta('report', *log_of(*(made.broker(node, False) for node in brokers)), statuses=(0, 1)).stdout
+    assert f'brokers {", ".join(map(str, brokers[:32]))}, ... (40 events' in said
+
+
+def test_a_line_of_several_entities_has_no_description_that_only_one_has():
+    for second, has_one in (8, True), (3, False):
+        log = log_of(made.broker(7, False), made.broker(8, False), isr(0, 1, 2), made.fence(7), made.fence(second))
+        said = kmeta('report', *log, statuses=(0, 1)).stdout
+        assert bool(re.search(rf'brokers 7, {second} \(2 events\)(  .*)?;', said)[1]) == has_one
+
+
+@pytest.mark.parametrize(('in_sync', 'is_routine'), [((1, 2), True), ((1,), False)])
+def test_a_short_lived_topic_that_rejects_writes_is_no_routine(in_sync, is_routine):
+    log = log_of(made.config(4, '', 'min.insync.replicas', '2'),
+                 *([made.topic(f'test-{n}', uuid(n)), made.partition(uuid(n), 0, (1, 2), in_sync, 0)] for n in range(20, 30)),
+                 1, *(made.remove_topic(uuid(n)) for n in range(20, 30)))
+    assert any('short-lived' in text for text in texts(*log, routine=True)) == is_routine
+
+
+def test_an_error_without_leaderless_partitions_has_no_peak():
+    said = kmeta('report', TESTDATA / 'cases/rewound-crash-is-nothing-wrong/node', statuses=(0, 1)).stdout
+    assert ' 0 leaderless' not in said and 'crashed' in said
