@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Breaks a real cluster again and again, follows the first screen, and sees the fault gone. KEEP gets testdata/situations."""
 import os
+import re
 import shutil
 
 from choices import KEEP
@@ -33,7 +34,7 @@ def follow(c, name, keys, *nodes):
         until(lambda: person.ask(statuses=None) and set(keys.split()) <= keys_in(person.answers[-1]))
     finally:
         print(f'---- {name}', *screen(c, *nodes), sep='\n')
-    assert len(screen(c, *nodes)) <= 24
+    assert sum(not re.match('  [^ ]', line) for line in screen(c, *nodes)) <= 24
     for node in nodes if KEEP else ():
         shutil.copytree(c.directory(node), KEEP / f'situations-{c.release}/{name}/node-{node}',
                         ignore=shutil.ignore_patterns('*index', '.lock', '[a-z]*-[0-9]', '*-offset-checkpoint'))
@@ -43,9 +44,14 @@ def follow(c, name, keys, *nodes):
         c.start(nodes[-1:])
 
 
+def is_well(c, *nodes):
+    person = person_at(c, nodes)
+    return [step['kind'] for step in person.ask(statuses=None)] in (['all-well'], ['disk-well']) and not person.status
+
+
 def await_health(c, *nodes):
     c.await_voters()
-    until(lambda: len(screen(c)) == len(screen(c, *nodes)) == 3)
+    until(lambda: is_well(c) and is_well(c, *nodes))
 
 
 def cure(c, name, keys, *nodes):

@@ -12,7 +12,7 @@ from choices import KEEP, NEWEST
 from incident_judge import judge
 from kit.client import broker_address, until
 from kit.cluster import AUTHORIZER, CONTROLLERS, SNAPSHOT_BYTES, Cluster
-from witness import FENCED, WITH_TIMES, Witness
+from witness import FENCED, WITH_TIMES, Witness, led_by
 
 # D has two log directories.
 BROKERS = A, B, C, D = 11, 12, 13, 14
@@ -174,6 +174,8 @@ def roll(w):
 def pause_broker(w):
     before, began = w.state(), time.time()
     pause(w.c, A)
+    # The brokers learn of the fencing after the controller has logged it.
+    w.state(lambda state: state and not led_by(state, A))
     before, began = w.fenced(A, began, before), time.time()
     resume(w.c, A)
     w.unfenced(A, began)
