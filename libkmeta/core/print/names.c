@@ -210,8 +210,8 @@ void names_put_span(struct kmeta_buffer *out, int64_t milliseconds)
 
 void names_split_facts(struct kmeta_buffer *out, size_t from, const char *ends)
 {
-	for (size_t i = from; i + 1 < out->size; i++) {
-		if (out->at[i + 1] != ' ' || !memchr(ends, out->at[i], strlen(ends)) ||
+	for (size_t i = from; out->at && i + 1 < out->size; i++) {
+		if (out->at[i + 1] != ' ' || !out->at[i] || !strchr(ends, out->at[i]) ||
 		    !buffer_room(out, 1))
 			continue;
 		memmove(out->at + i + 1, out->at + i, out->size++ - i);
