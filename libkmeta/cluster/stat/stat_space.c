@@ -133,10 +133,10 @@ static int by_topic_share(const void *a, const void *b)
 {
 	const struct topic_share *x = *(const struct topic_share *const *)a,
 				 *y = *(const struct topic_share *const *)b;
-	const int order = kmeta_bytes_compare(x->topic.name, y->topic.name);
+	int order = order_by(y->share.count.bytes, x->share.count.bytes, 0);
 
-	return order_by(y->share.count.bytes, x->share.count.bytes,
-	                order ? order : memcmp(x->topic.id, y->topic.id, sizeof(x->topic.id)));
+	order = order ? order : kmeta_bytes_compare(x->topic.name, y->topic.name);
+	return order ? order : memcmp(x->topic.id, y->topic.id, sizeof(x->topic.id));
 }
 
 void space_finish(struct space *s)

@@ -64,10 +64,9 @@ __attribute__((always_inline)) static inline void expect_in_table(const struct t
 		return;
 	table_fetch(table, expected[IMAGE_EXPECT].topic_hash);
 	value = table_likely(table, expected[IMAGE_EXPECT / 2].topic_hash);
-	if (value) {
-		__builtin_prefetch(value);
-		__builtin_prefetch(value + CACHE_LINE / 2);
-	}
+	/* The values are not aligned, and have up to two cache lines. */
+	for (size_t at = 0; value && at <= 2 * (size_t)CACHE_LINE; at += CACHE_LINE)
+		__builtin_prefetch(value + at);
 }
 
 #endif
