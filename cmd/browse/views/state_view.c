@@ -131,10 +131,10 @@ static void state_refresh(struct screen *s)
 	task_begin(s->model, "loading the state", state_work, state_done, s);
 }
 
-/* False if the line at the cursor is not the last change of the state. */
+/* False if the cursor is not on the last record of the state, as on a run of no-ops. */
 static bool is_after_line(const struct model *m)
 {
-	return !m->cursor.is_damage && !(m->cursor.pin && m->filter.terms);
+	return !m->cursor.is_damage && m->cursor.offset == m->cursor.end_offset - 1;
 }
 
 bool state_want(struct screen *s)

@@ -80,3 +80,11 @@ def test_the_cursor_of_a_point_inside_a_long_run_of_no_ops_is_on_that_run():
     for words in ['--command=T', 'log@3000'], ['--command=:@3000<Enter>T', 'log']:
         screen = kmeta('browse', '--print', *words).stdout
         assert 'topics ─ @3000,' in screen and '\n offset 1 ' in screen
+
+
+def test_the_state_lists_the_changes_of_its_last_record_only():
+    values = [made.feature('metadata.version', 20), made.topic('early', bytes([1]) * 16), *[made.NO_OP] * 5]
+    made.write_metadata(Path('log'), f'{0:020}.log', b''.join(batch([value], offset=n) for n, value in enumerate(values)))
+    for terms in [], ['--type=TOPIC']:
+        after, later = (kmeta('browse', '--print', '--command=s', *terms, f'log@{end}').stdout for end in (2, 5))
+        assert '+ topics/early' in after and '+ topics/early' not in later
