@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The Python package of each release works with today's commands, although it recognizes some of their messages."""
+import shutil
 import sys
 
 import pytest
@@ -13,7 +14,7 @@ RELEASES = {'1.0.0': '4bfb5dc9', '1.1.0': '2d2f3efb'}
 def python(request):
     """Runs a program with the released package."""
     commit = RELEASES[request.param]
-    if run('git', '-C', PROJECT, 'cat-file', '-e', commit, statuses=None).returncode:
+    if not shutil.which('git') or run('git', '-C', PROJECT, 'cat-file', '-e', commit, statuses=None).returncode:
         pytest.skip('needs the history of git')
     shell(f'git -C "{PROJECT}" archive {commit} python/kmeta | tar x')
     variables = environment(PYTHONPATH='python', KMETA_BIN=BIN)
