@@ -64,6 +64,10 @@ def fence(node):
     return b'\x01\x07\x00' + struct.pack('>iq', node, 0) + b'\x00'
 
 
+def unfence(node):
+    return b'\x01\x08' + fence(node)[2:]
+
+
 def producer_ids(node, next_id):
     return b'\x01\x0f\x00' + struct.pack('>iqq', node, 0, next_id) + b'\x00'
 

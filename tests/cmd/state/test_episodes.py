@@ -281,6 +281,8 @@ def test_a_line_of_several_entities_has_no_description_that_only_one_has():
         log = log_of(made.broker(7, False), made.broker(8, False), isr(0, 1, 2), made.fence(7), made.fence(second))
         said = kmeta('report', *log, statuses=(0, 1)).stdout
         assert bool(re.search(rf'brokers 7, {second} \(2 events\)(  .*)?;', said)[1]) == has_one
+    said = kmeta('report', TESTDATA / 'situations/all-brokers-down/node-1', statuses=(0, 1)).stdout
+    assert 'brokers 12, 11, 13 (3 events): 4 leaders moved' in said
 
 
 @pytest.mark.parametrize(('in_sync', 'is_routine'), [((1, 2), True), ((1,), False)])
@@ -291,6 +293,13 @@ def test_a_short_lived_topic_that_rejects_writes_is_no_routine(in_sync, is_routi
     assert any('short-lived' in text for text in texts(*log, routine=True)) == is_routine
 
 
-def test_an_error_without_leaderless_partitions_has_no_peak():
-    said = kmeta('report', TESTDATA / 'cases/rewound-crash-is-nothing-wrong/node', statuses=(0, 1)).stdout
-    assert ' 0 leaderless' not in said and 'crashed' in said
+def test_an_error_without_leaderless_partitions_has_the_peak_of_under_replicated_ones():
+    said = kmeta('report', TESTDATA / 'situations/rack-down/node-1', statuses=(0, 1)).stdout
+    assert re.search(r'^! .* brokers 12, 13 \(2 events\).*; peak: 5 under-replicated$', said, re.MULTILINE)
+
+
+def test_more_brokers_return_than_are_remembered():
+    brokers = range(2_000_000_000, 2_000_001_100)
+    log = log_of(isr(0, 1, 2), *(made.broker(node, True) for node in brokers), *map(made.unfence, brokers), isr(0, 1, 2, 3))
+    causes = Counter(event['event'] for event in objects(*log))
+    assert (causes['broker-unfenced'], causes['isr-grown']) == (len(brokers), 1)
