@@ -55,8 +55,7 @@ static enum kmeta_status refuse_other_histories(struct salvage *s, struct kmeta_
 {
 	struct kmeta_buffer command = { 0 };
 
-	buffer_text(&command, "kmeta salvage --out=");
-	names_put_word(&command, s->out ? s->out : "new");
+	quote_after(&command, "kmeta salvage --out=", bytes_of(s->out ? s->out : "new"));
 	buffer_char(&command, '\0');
 	if (command.failed)
 		return finding_memory(why);

@@ -106,8 +106,7 @@ static bool misses_copy(struct lister *l, struct kmeta_bytes name, int pattern)
 {
 	struct kmeta_bytes copy, found;
 
-	l->pattern.size = 0;
-	buffer_text(&l->pattern, l->d->prefix);
+	buffer_set(&l->pattern, bytes_of(l->d->prefix));
 	buffer_add(&l->pattern, name.data, name.size);
 	l->text.failed |= l->pattern.failed;
 	copy = kmeta_buffer_bytes(&l->pattern);

@@ -53,8 +53,7 @@ static void begin_group(struct image *i, const struct kmeta_problem *problem)
 	kmeta_buffer_format(out, " ");
 	put_colored(i, COLOR_BOLD, kmeta_problem_name(problem->code));
 	kmeta_buffer_format(out, ": %s\n", kmeta_problem_meaning(problem->code));
-	i->next.size = 0;
-	kmeta_buffer_add(&i->next, problem->command, strlen(problem->command) + 1);
+	buffer_set(&i->next, bytes_at(problem->command, strlen(problem->command) + 1));
 	i->group = (int)problem->code;
 	i->shown = 0;
 }

@@ -211,7 +211,7 @@ static void put_headline_in_color(struct info *i, struct kmeta_bytes text)
 	const uint8_t *colon = memchr(text.data, ':', text.size);
 
 	SAY(i, "\x1b[1m");
-	if (text.size > strlen("node ") && !memcmp(text.data, "node ", strlen("node ")) && colon &&
+	if (bytes_begin_with(text, bytes_of("node ")) && colon &&
 	    colon + 1 < text.data + text.size) {
 		const size_t name = (size_t)(colon - text.data) + strlen(": ");
 

@@ -51,25 +51,20 @@ static const char script[] =
 	"t.querySelectorAll('th').forEach(x=>x.removeAttribute('aria-sort'));"
 	"h.setAttribute('aria-sort',up?'ascending':'descending');b.append(...rows)})})})();";
 
-static struct kmeta_buffer *page_out(struct report *r)
-{
-	return &r->common.out.buffer;
-}
-
-#define PUT(r, ...) kmeta_buffer_format(page_out(r), __VA_ARGS__)
+#define PUT(r, ...) kmeta_buffer_format(say_out(r), __VA_ARGS__)
 
 /* ---- text ---- */
 
 /* Writes up to CELL bytes of text, with a replacement for unprintable characters. */
 static void page_bytes(struct report *r, struct kmeta_bytes text)
 {
-	const size_t start = page_out(r)->size;
+	const size_t start = say_out(r)->size;
 
 	while (text.size) {
 		const uint8_t *at = text.data;
 		const int32_t c = utf8_take(&text);
 
-		if (page_out(r)->size - start > CELL) {
+		if (say_out(r)->size - start > CELL) {
 			PUT(r, "...");
 			return;
 		}
@@ -78,7 +73,7 @@ static void page_bytes(struct report *r, struct kmeta_bytes text)
 		else if (!char_is_harmless(c))
 			PUT(r, "&#xfffd;");
 		else
-			kmeta_buffer_add(page_out(r), at, (size_t)(text.data - at));
+			kmeta_buffer_add(say_out(r), at, (size_t)(text.data - at));
 	}
 }
 
@@ -90,7 +85,7 @@ static void page_text(struct report *r, const char *text)
 static void page_made(struct report *r, struct kmeta_buffer *text)
 {
 	page_bytes(r, kmeta_buffer_bytes(text));
-	page_out(r)->failed |= text->failed;
+	say_out(r)->failed |= text->failed;
 	kmeta_buffer_release(text);
 }
 
@@ -110,7 +105,7 @@ static void page_hash(struct report *r, const char *part)
 	sha256_update(&state, strlen(part), (const uint8_t *)part);
 	sha256_digest(&state, sizeof(digest), digest);
 	PUT(r, "'sha256-");
-	kmeta_base64(page_out(r), (struct kmeta_bytes){ digest, sizeof(digest) });
+	kmeta_base64(say_out(r), (struct kmeta_bytes){ digest, sizeof(digest) });
 	PUT(r, "'");
 }
 
@@ -178,8 +173,8 @@ static enum kmeta_status page_frame(struct report *r, struct kmeta_finding *why)
 		PUT(r, "offsets %lld to %lld, %s to %s<br>", (long long)r->first_offset,
 		    (long long)r->last_offset, page_time(r, r->first_time).at,
 		    page_time(r, r->last_time).at);
-	report_amount(page_out(r), r);
-	report_gaps(page_out(r), r);
+	report_amount(say_out(r), r);
+	report_gaps(say_out(r), r);
 	PUT(r, "</p>\n");
 	PUT(r,
 	    "<table><thead><tr><th></th><th scope=\"col\">before</th><th scope=\"col\">after</th>"

@@ -130,6 +130,11 @@ struct report {
 	bool has_leapt;           /* over a gap, since the lanes began */
 };
 
+static inline struct kmeta_buffer *say_out(struct report *r)
+{
+	return &r->common.out.buffer;
+}
+
 /* True if unknown values may hide partitions that were down. Any may hide a minimum ISR. */
 static inline bool report_downtime_is_bound(const struct report *r, enum kmeta_downtime_kind kind)
 {

@@ -15,11 +15,6 @@ static bool is_markdown(const struct report *r)
 	return r->format == REPORT_MARKDOWN;
 }
 
-static struct kmeta_buffer *say_out(struct report *r)
-{
-	return &r->common.out.buffer;
-}
-
 /* Prints text that may have names, escaped for markdown. */
 static void say_safely(struct report *r, struct kmeta_bytes text)
 {

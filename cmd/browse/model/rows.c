@@ -329,7 +329,8 @@ static bool has_offset(const struct line *line, int64_t offset)
 	return !line->damage && line->row->record.offset <= offset && offset <= line->last_offset;
 }
 
-enum found rows_at_record(struct rows *rows, struct kmeta_place place, struct line *line)
+/* Returns the last record at or before a place, or the line there if only damage precedes it. */
+static enum found rows_at_record(struct rows *rows, struct kmeta_place place, struct line *line)
 {
 	enum found found = rows_at(rows, place, line);
 

@@ -56,12 +56,6 @@ enum found rows_first(struct rows *rows, struct line *line);
 enum found rows_last(struct rows *rows, struct line *line);
 
 /*
- * Returns the last record at or before a place, or the line there if there is only damage before
- * it.
- */
-enum found rows_at_record(struct rows *rows, struct kmeta_place place, struct line *line);
-
-/*
  * Returns the line of the record with an offset, or the first one after it. UNKNOWN: not found yet,
  * but the index may find it later.
  */

@@ -128,14 +128,11 @@ void common_say_unknown(struct common *c)
 void common_vnote(struct common *c, const char *format, va_list arguments)
 {
 	struct kmeta_buffer line = { 0 };
-	char *text;
 
 	if (c->quiet)
 		return;
-	if (vasprintf(&text, format, arguments) < 0)
-		text = NULL;
-	kmeta_buffer_format(&line, "%s: %s", c->out.command, text ? text : "out of memory");
-	free(text);
+	buffer_format(&line, "%s: ", c->out.command);
+	buffer_vformat(&line, format, arguments);
 	say_line(c, &line);
 }
 

@@ -270,9 +270,7 @@ void output_steps(struct output *out, const struct kmeta_buffer *steps)
 	for (struct kmeta_bytes text = kmeta_buffer_bytes(steps); text.size;) {
 		const struct kmeta_bytes line = bytes_take_until(&text, '\n');
 
-		put_marked_line(out, line,
-		                line.size > strlen(command) &&
-		                        !memcmp(line.data, command, strlen(command)));
+		put_marked_line(out, line, bytes_begin_with(line, bytes_of(command)));
 	}
 	output_wrap(out, start, SENTENCE_INDENT);
 	out->buffer.failed |= steps->failed;

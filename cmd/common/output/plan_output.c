@@ -18,8 +18,7 @@ void common_offer_script(const struct common *c, struct plan *p, const char *out
 	buffer_text(call, " -o sh");
 	if (!out)
 		return;
-	buffer_text(call, " --out=");
-	quote_shell(call, bytes_at(out, strlen(out) - (out[strlen(out) - 1] == '/')));
+	quote_after(call, " --out=", bytes_at(out, strlen(out) - (out[strlen(out) - 1] == '/')));
 	buffer_text(call, "-again");
 }
 

@@ -104,8 +104,8 @@ static void put_script_body(const struct alter *a)
 
 	put_script_function(out, "changes", &a->calls);
 	put_script_function(out, "checks", &a->checks);
-	buffer_text(out, "\ncluster=");
-	quote_shell(out, bytes_of(a->options->cluster_id ? a->options->cluster_id : ""));
+	quote_after(out,
+	            "\ncluster=", bytes_of(a->options->cluster_id ? a->options->cluster_id : ""));
 	buffer_format(out, "\nbrokers=%zu\ncalls=%zu\nneeds_utf8=%s\ntools='",
 	              kmeta_image_count(a->from, KMETA_BROKER), a->script->calls,
 	              a->needs_utf8 ? "yes" : "no");

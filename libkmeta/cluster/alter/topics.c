@@ -156,8 +156,7 @@ static void grow_topic(struct alter *a, const struct topic *now, const struct to
 	put_topic_pattern(&a->scratch, topic_name(now));
 	alter_word(a, &a->calls, "--topic=", kmeta_buffer_bytes(&a->scratch));
 	buffer_format(&a->calls, " --partitions=%zu\n\n", then->partitions);
-	a->scratch.size = 0;
-	buffer_text(&a->scratch, "kafka-topics --alter --topic='");
+	buffer_set(&a->scratch, bytes_of("kafka-topics --alter --topic='"));
 	put_topic_pattern(&a->scratch, topic_name(now));
 	buffer_format(&a->scratch, "' --partitions=%zu", then->partitions);
 	alter_summarize(a, path, kmeta_buffer_bytes(&a->scratch), "adds partitions");

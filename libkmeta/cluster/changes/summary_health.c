@@ -124,9 +124,8 @@ static void put_health_text(struct summary *s, enum summary_health health)
 		              health == CAME_BACK ? "had " : "",
 		              node_set_count(&group->leaders) > 1 ? "their" : "its");
 	buffer_char(&s->text, ':');
-	buffer_add(&s->text, names->at, names->size);
+	buffer_append(&s->text, names);
 	buffer_text(&s->text, group->roll.all > NAMED_PARTITIONS ? ", ..." : "");
-	s->text.failed |= names->failed;
 	if (group->unsure)
 		buffer_format(&s->text, " (%zu with unknown values)", group->unsure);
 }

@@ -318,8 +318,7 @@ static void note_all_brokers(struct node_set *set, const struct node_set *more)
 
 static void note_throttle(struct episodes *s, struct draft *d)
 {
-	d->key.size = 0;
-	buffer_text(&d->key, s->event->about);
+	buffer_set(&d->key, bytes_of(s->event->about));
 	buffer_add(&d->key, s->facts->name.at, s->facts->name.size);
 	if (s->facts->is_removal)
 		byte_set_remove(&d->names, kmeta_buffer_bytes(&d->key));

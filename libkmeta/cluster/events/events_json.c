@@ -27,8 +27,7 @@ static void put_effects(struct kmeta_buffer *out, const struct kmeta_effects *e)
 	NUMBER(out, "grown", e->grown);
 	TEXT(out, ",\"to\":{");
 	for (size_t i = 0; i < e->to_count; i++) {
-		buffer_text(out, i ? ",\"" : "\"");
-		buffer_integer(out, e->to[i].broker);
+		buffer_label(out, i ? ",\"" : "\"", e->to[i].broker);
 		TEXT(out, "\":");
 		buffer_integer(out, e->to[i].leaders);
 	}

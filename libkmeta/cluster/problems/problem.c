@@ -148,8 +148,7 @@ void problem_put_own(struct problems *p, const char *command, struct kmeta_bytes
 	quote_address(&p->command, p->options.address ? p->options.address : "INPUT");
 	if (!word.size)
 		return;
-	buffer_char(&p->command, ' ');
-	kmeta_shell_word(&p->command, word);
+	quote_after(&p->command, " ", word);
 }
 
 void problem_put_tool(struct problems *p, const char *tool)

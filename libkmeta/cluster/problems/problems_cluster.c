@@ -392,10 +392,11 @@ static void say_level(struct problems *p, struct feature *feature,
 		problem_command(p, " controllers");
 		break;
 	case KMETA_PROBLEM_LEVEL_HELD_BACK:
-		problem_say(p, " and cannot be upgraded%s",
-		            feature->all == feature->level ? "" : " beyond ");
-		if (feature->all != feature->level)
+		problem_say(p, " and cannot be upgraded");
+		if (feature->all != feature->level) {
+			problem_say(p, " beyond ");
 			level_put(&p->message, feature->name, feature->all);
+		}
 		problem_say(p, ". Some nodes already support ");
 		level_put(&p->message, feature->name, feature->some);
 		problem_say(p, ". The upgrade is blocked by ");

@@ -156,8 +156,7 @@ static size_t new_name(struct kmeta_image *image, const char *file)
 
 	if (last->size == size && !memcmp(last->at, file ? file : "", size))
 		return 0;
-	last->size = 0;
-	buffer_add(last, file ? file : "", size);
+	buffer_set(last, bytes_at(file ? file : "", size));
 	return size;
 }
 

@@ -262,7 +262,7 @@ static bool format_plain(struct kmeta_buffer *b, const char *format, va_list arg
 	}
 }
 
-static void format_any(struct kmeta_buffer *b, const char *format, va_list arguments)
+void buffer_vformat(struct kmeta_buffer *b, const char *format, va_list arguments)
 {
 	va_list again;
 	int size;
@@ -287,7 +287,7 @@ void kmeta_buffer_format(struct kmeta_buffer *b, const char *format, ...)
 	va_copy(again, arguments);
 	if (!format_plain(b, format, arguments)) {
 		b->size = start;
-		format_any(b, format, again);
+		buffer_vformat(b, format, again);
 	}
 	va_end(again);
 	va_end(arguments);

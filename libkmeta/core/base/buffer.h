@@ -3,6 +3,7 @@
 #ifndef KMETA_BASE_BUFFER_H
 #define KMETA_BASE_BUFFER_H
 
+#include <stdarg.h>
 #include <string.h>
 
 #include "kmeta/base.h"
@@ -241,6 +242,12 @@ extern const char digit_pairs[201];
 
 void buffer_integer(struct kmeta_buffer *b, int64_t value);
 
+static inline void buffer_label(struct kmeta_buffer *b, const char *label, int64_t value)
+{
+	buffer_text(b, label);
+	buffer_integer(b, value);
+}
+
 /* Append numbers in Kafka's encodings: big-endian of 1 to 8 bytes, and varint. */
 void buffer_big_endian(struct kmeta_buffer *b, uint64_t value, size_t size);
 void buffer_long_varint(struct kmeta_buffer *b, uint64_t value);
@@ -254,5 +261,7 @@ static inline void buffer_varint(struct kmeta_buffer *b, uint64_t value)
 }
 
 #define buffer_format kmeta_buffer_format
+__attribute__((format(printf, 2, 0))) void buffer_vformat(struct kmeta_buffer *b,
+                                                          const char *format, va_list arguments);
 
 #endif

@@ -11,11 +11,9 @@ enum server_error {
 	SERVER_NO_PARTITION = 3,
 	SERVER_NOT_LEADER = 6,
 	SERVER_NOT_AUTHORIZED = 31,
-	SERVER_BAD_MECHANISM = 33,
 	SERVER_BAD_STATE = 34,
 	SERVER_BAD_VERSION = 35,
 	SERVER_INVALID_REQUEST = 42,
-	SERVER_LOGIN_FAILED = 58,
 	SERVER_FENCED_EPOCH = 74,
 	SERVER_UNKNOWN_EPOCH = 75,
 	SERVER_NO_SNAPSHOT = 98,
@@ -24,10 +22,7 @@ enum server_error {
 	SERVER_OTHER_CLUSTER = 104,
 };
 
-/*
- * Returns the name, as "NOT_LEADER_OR_FOLLOWER", or "another error" for a code that is not in the
- * table.
- */
+/* Returns the name, such as "NOT_LEADER_OR_FOLLOWER", or "unknown error". */
 const char *server_error_name(int16_t code);
 
 #endif

@@ -59,8 +59,7 @@ static void put_scram_name(struct kmeta_buffer *out, const char *name)
 
 void scram_put_first(struct scram *s, struct kmeta_buffer *out)
 {
-	s->bare.size = 0;
-	kmeta_buffer_add(&s->bare, "n=", 2);
+	buffer_set(&s->bare, bytes_of("n="));
 	put_scram_name(&s->bare, s->username);
 	kmeta_buffer_format(&s->bare, ",r=%s%s", s->nonce, s->by_token ? ",tokenauth=true" : "");
 	kmeta_buffer_add(out, "n,,", 3);

@@ -54,12 +54,6 @@ void kmeta_dumplog_tail(struct kmeta_buffer *out, const char *file, int64_t byte
 
 /* ---- batches ---- */
 
-static void put_labelled(struct kmeta_buffer *out, const char *before, int64_t value)
-{
-	buffer_text(out, before);
-	buffer_integer(out, value);
-}
-
 static char *print_bool(char *at, bool value)
 {
 	return value ? PUT(at, "true") : PUT(at, "false");
@@ -200,7 +194,7 @@ void dumplog_payload(struct kmeta_buffer *out, const struct kmeta_schema *schema
 {
 	buffer_text(out, DUMPLOG_PAYLOAD "{\"type\":\"");
 	buffer_text(out, schema->name);
-	put_labelled(out, "\",\"version\":", version);
+	buffer_label(out, "\",\"version\":", version);
 	buffer_text(out, ",\"data\":");
 }
 
@@ -218,24 +212,24 @@ static void put_payload(struct kmeta_buffer *out, const struct kmeta_line *line,
 
 void dumplog_offset(struct kmeta_buffer *out, int64_t offset)
 {
-	put_labelled(out, "| offset: ", offset);
+	buffer_label(out, "| offset: ", offset);
 }
 
 void dumplog_time(struct kmeta_buffer *out, const struct kmeta_batch *batch, int64_t timestamp)
 {
 	const bool appended = batch->attributes & KMETA_BATCH_LOG_APPEND_TIME;
 
-	put_labelled(out, appended ? " LogAppendTime: " : " CreateTime: ", timestamp);
+	buffer_label(out, appended ? " LogAppendTime: " : " CreateTime: ", timestamp);
 }
 
 void dumplog_key_size(struct kmeta_buffer *out, int64_t size)
 {
-	put_labelled(out, " keySize: ", size);
+	buffer_label(out, " keySize: ", size);
 }
 
 void dumplog_sequence(struct kmeta_buffer *out, int32_t sequence)
 {
-	put_labelled(out, " sequence: ", sequence);
+	buffer_label(out, " sequence: ", sequence);
 }
 
 /* Prints the line up to the header keys. */
@@ -248,7 +242,7 @@ static void put_record_head(struct kmeta_buffer *out, const struct kmeta_line *l
 	dumplog_offset(out, record->offset);
 	dumplog_time(out, batch, record->timestamp);
 	dumplog_key_size(out, record->key.data ? (int64_t)record->key.size : -1);
-	put_labelled(out, DUMPLOG_VALUE_SIZE,
+	buffer_label(out, DUMPLOG_VALUE_SIZE,
 	             record->value.data ? (int64_t)record->value.size : -1);
 	dumplog_sequence(out, batch->base_sequence < 0 ? -1 : batch_sequence(batch, delta));
 }

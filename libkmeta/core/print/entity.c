@@ -305,8 +305,7 @@ void kmeta_entity_json(struct kmeta_buffer *out, const struct kmeta_entity *enti
 
 	buffer_text(out, "{\"type\":\"");
 	buffer_text(out, schema->name);
-	buffer_text(out, "\",\"version\":");
-	buffer_integer(out, schema->version);
+	buffer_label(out, "\",\"version\":", schema->version);
 	buffer_text(out, ",\"data\":");
 	kmeta_fields_json(out, entity->fields, flags);
 	if (entity->fields->unknown_count)

@@ -266,12 +266,6 @@ void kmeta_string_json(struct kmeta_buffer *out, const char *text)
 	key_text(out, "", text);
 }
 
-static void key_number(struct kmeta_buffer *out, const char *key, int64_t value)
-{
-	buffer_text(out, key);
-	buffer_integer(out, value);
-}
-
 static void key_bool(struct kmeta_buffer *out, const char *key, bool value)
 {
 	buffer_text(out, key);
@@ -293,25 +287,25 @@ static void json_batch(struct kmeta_buffer *out, const struct kmeta_batch *batch
 	const char *name = kmeta_codec_name(codec);
 
 	key_text(out, ",\"batch\":{\"file\":", batch->file);
-	key_number(out, ",\"position\":", batch->position);
-	key_number(out, ",\"size\":", batch->size);
-	key_number(out, ",\"baseOffset\":", batch->base_offset);
-	key_number(out, ",\"lastOffset\":", batch->last_offset);
-	key_number(out, ",\"count\":", batch->count);
+	buffer_label(out, ",\"position\":", batch->position);
+	buffer_label(out, ",\"size\":", batch->size);
+	buffer_label(out, ",\"baseOffset\":", batch->base_offset);
+	buffer_label(out, ",\"lastOffset\":", batch->last_offset);
+	buffer_label(out, ",\"count\":", batch->count);
 	key_text(out, ",\"codec\":", name ? name : "unknown");
-	key_number(out, ",\"crc\":", batch->crc);
+	buffer_label(out, ",\"crc\":", batch->crc);
 	key_bool(out, ",\"valid\":", batch->valid);
-	key_number(out, ",\"magic\":", batch->magic);
-	key_number(out, ",\"partitionLeaderEpoch\":", batch->epoch);
-	key_number(out, ",\"maxTimestamp\":", batch->max_timestamp);
+	buffer_label(out, ",\"magic\":", batch->magic);
+	buffer_label(out, ",\"partitionLeaderEpoch\":", batch->epoch);
+	buffer_label(out, ",\"maxTimestamp\":", batch->max_timestamp);
 	key_bool(out, ",\"isControl\":", batch->attributes & KMETA_BATCH_CONTROL);
 	key_bool(out, ",\"isTransactional\":", batch->attributes & KMETA_BATCH_TRANSACTIONAL);
-	key_number(out, ",\"producerId\":", batch->producer_id);
-	key_number(out, ",\"producerEpoch\":", batch->producer_epoch);
-	key_number(out, ",\"baseSequence\":", batch->base_sequence);
-	key_number(out, ",\"lastSequence\":",
-	           batch->base_sequence == -1 ? -1
-	                                      : batch_sequence(batch, batch->last_offset_delta));
+	buffer_label(out, ",\"producerId\":", batch->producer_id);
+	buffer_label(out, ",\"producerEpoch\":", batch->producer_epoch);
+	buffer_label(out, ",\"baseSequence\":", batch->base_sequence);
+	buffer_label(out, ",\"lastSequence\":",
+	             batch->base_sequence == -1 ? -1
+	                                        : batch_sequence(batch, batch->last_offset_delta));
 	buffer_char(out, '}');
 }
 
@@ -335,7 +329,7 @@ void json_unknown_tags(struct kmeta_buffer *out, const struct kmeta_fields *fiel
 	const char *before = ",\"unknownTags\":[{\"tag\":";
 
 	for (size_t i = 0; i < fields->unknown_count; i++) {
-		key_number(out, before, fields->unknown[i].tag);
+		buffer_label(out, before, fields->unknown[i].tag);
 		key_bytes(out, ",\"value\":", fields->unknown[i].value);
 		buffer_char(out, '}');
 		before = ",{\"tag\":";
@@ -347,7 +341,7 @@ void json_record_type(struct kmeta_buffer *out, const struct kmeta_schema *schem
 {
 	buffer_text(out, ",\"type\":\"");
 	buffer_text(out, schema->name);
-	key_number(out, "\",\"version\":", version);
+	buffer_label(out, "\",\"version\":", version);
 }
 
 /* Prints the type of a record without a layout. */
@@ -367,7 +361,7 @@ static void json_unknown_type(struct kmeta_buffer *out, const struct kmeta_recor
 	if (record->version < 0 && !record->control)
 		buffer_text(out, ",\"version\":null");
 	else
-		key_number(out, ",\"version\":", record->version);
+		buffer_label(out, ",\"version\":", record->version);
 }
 
 static void put_raw(struct kmeta_buffer *out, const struct kmeta_line *line, unsigned flags)
@@ -380,17 +374,17 @@ static void put_raw(struct kmeta_buffer *out, const struct kmeta_line *line, uns
 
 void json_offset(struct kmeta_buffer *out, int64_t offset)
 {
-	key_number(out, "{\"offset\":", offset);
+	buffer_label(out, "{\"offset\":", offset);
 }
 
 void json_timestamp(struct kmeta_buffer *out, int64_t timestamp)
 {
-	key_number(out, ",\"timestamp\":", timestamp);
+	buffer_label(out, ",\"timestamp\":", timestamp);
 }
 
 void json_epoch(struct kmeta_buffer *out, int32_t epoch)
 {
-	key_number(out, ",\"epoch\":", epoch);
+	buffer_label(out, ",\"epoch\":", epoch);
 }
 
 static void put_topic_of(struct kmeta_buffer *out, const struct kmeta_line *line)
@@ -448,9 +442,9 @@ void kmeta_json_finding(struct kmeta_buffer *out, const struct kmeta_finding *fi
 	if (finding->file)
 		key_text(out, ",\"file\":", finding->file);
 	if (finding->position >= 0)
-		key_number(out, ",\"position\":", finding->position);
+		buffer_label(out, ",\"position\":", finding->position);
 	if (finding->offset >= 0)
-		key_number(out, ",\"offset\":", finding->offset);
+		buffer_label(out, ",\"offset\":", finding->offset);
 	key_text(out, ",\"message\":", finding->message);
 	buffer_add(out, "}\n", 2);
 }

@@ -58,8 +58,7 @@ static const char *topic_name_is_free(struct start_rules *s, const struct replay
 static struct kmeta_bytes isr_key(struct start_rules *s, const struct replay *r,
                                   const uint8_t *member)
 {
-	s->scratch.size = 0;
-	buffer_add(&s->scratch, r->partition->topic_id, IMAGE_ID);
+	buffer_set(&s->scratch, bytes_at(r->partition->topic_id, IMAGE_ID));
 	buffer_add(&s->scratch, &r->partition->id, sizeof(int32_t));
 	buffer_add(&s->scratch, member, sizeof(int32_t));
 	return s->scratch.failed ? bytes_of("") : kmeta_buffer_bytes(&s->scratch);

@@ -3,7 +3,6 @@
 #include "repair/plan/plan.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "core/base/path.h"
@@ -30,17 +29,13 @@ struct plan_step *plan_add(struct plan *p, enum plan_kind kind, int32_t node, co
 	const bool has_room =
 		ARRAY_APPEND(p->steps, p->count, p->capacity, (struct plan_step){ .kind = kind });
 	va_list arguments;
-	char *text = NULL;
 
-	va_start(arguments, format);
-	p->failed |= vasprintf(&text, format, arguments) < 0;
-	va_end(arguments);
-	if (!p->failed)
-		buffer_text(&plan_last(p)->text, text);
 	p->failed |= !has_room;
+	va_start(arguments, format);
+	buffer_vformat(&plan_last(p)->text, format, arguments);
+	va_end(arguments);
 	if (node >= 0)
 		node_set_add(&plan_last(p)->nodes, node);
-	free(text);
 	return plan_last(p);
 }
 

@@ -170,8 +170,7 @@ static void explain_doubts(struct recovery *s)
 		buffer_format(&s->text, LOST_END, (long long)m->gaps[m->gaps_count - 1].first);
 	for (size_t i = 0; i < m->checkpoints_count; i++)
 		if (m->checkpoints[i].contradicts) {
-			buffer_text(&s->text, "dropped: ");
-			names_put_word(&s->text, m->checkpoints[i].path);
+			quote_after(&s->text, "dropped: ", bytes_of(m->checkpoints[i].path));
 			buffer_text(&s->text, " is inconsistent with the log\n");
 		}
 	for (size_t i = 0; i < m->doubts_count; i++) {
