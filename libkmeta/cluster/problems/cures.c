@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* cures.c: says of each cause what it is, what it does, and what cures it. */
 #include "cluster/problems/problem.h"
+#include "core/base/quote.h"
 
 static void put_effect(struct kmeta_buffer *out, const struct problem_rule *rule, size_t count,
                        const struct cause *c)
@@ -124,7 +125,8 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 	if (c->blame.kind == BLAME_ALL_BROKERS) {
 		problem_say(p, "all brokers are down");
 	} else if (c->blame.kind == BLAME_RACK) {
-		problem_say(p, "rack %s is down", (const char *)c->blame.name.data);
+		quote_after(&p->message, "rack ", c->blame.name);
+		problem_say(p, " is down");
 	} else {
 		put_down_brokers(&p->message, broker);
 		problem_say(p, " %s down", broker->next_down ? "are" : "is");

@@ -2,6 +2,8 @@
 /* quote.c: appends text so that it stays text: one function for each kind of reader. */
 #include "core/base/quote.h"
 
+#include <ctype.h>
+
 #include "core/base/chars.h"
 
 void quote_terminal(struct kmeta_buffer *out, struct kmeta_bytes text)
@@ -93,6 +95,26 @@ struct quoted_path quote_path(const char *path)
 		memcpy(quoted.at, word.at, word.size);
 	kmeta_buffer_release(&word);
 	return quoted;
+}
+
+size_t quote_find(struct kmeta_bytes text, const char *marks)
+{
+	uint8_t open = 0;
+
+	for (size_t i = 0; i < text.size; i++) {
+		const uint8_t c = text.data[i];
+		const bool is_apostrophe = i && isalnum(text.data[i - 1]);
+
+		if (c == '\\' && open != '\'')
+			i++;
+		else if (open)
+			open = c == open || c == '\n' ? 0 : open;
+		else if (c == '"' || (c == '\'' && !is_apostrophe))
+			open = c;
+		else if (c && strchr(marks, c))
+			return i;
+	}
+	return text.size;
 }
 
 void quote_markdown(struct kmeta_buffer *out, struct kmeta_bytes text)

@@ -20,6 +20,9 @@ struct quoted_path {
 };
 struct quoted_path quote_path(const char *path);
 
+/* Returns the position of the first of "marks" that is outside of quotes, or else the size. */
+size_t quote_find(struct kmeta_bytes text, const char *marks);
+
 /* For markdown, and so for a terminal too: as running text, and as a span of code. */
 void quote_markdown(struct kmeta_buffer *out, struct kmeta_bytes text);
 void quote_markdown_code(struct kmeta_buffer *out, struct kmeta_bytes text);

@@ -7,6 +7,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/path.h"
+#include "core/base/quote.h"
 #include "core/base/typed.h"
 
 /* ---- nodes ---- */
@@ -129,10 +130,9 @@ void roll_put(struct kmeta_buffer *out, const char *lead, const struct roll *rol
 		if (!named)
 			buffer_format(out, "%lld ", count);
 		buffer_text(out, kmeta_entity_kind_noun(kind, count));
-		buffer_add(out, roll->names[kind].at, roll->names[kind].size);
+		buffer_append(out, &roll->names[kind]);
 		if (named && named < count)
 			buffer_format(out, " and %lld more", count - named);
-		out->failed |= roll->names[kind].failed;
 		between = "; ";
 	}
 }
@@ -208,11 +208,19 @@ void names_put_span(struct kmeta_buffer *out, int64_t milliseconds)
 	names_put_count(out, milliseconds / units[u].milliseconds, units[u].one, units[u].many);
 }
 
+/* No sentence begins in lowercase, except with "kmeta". Another period ends a path, such as "..". */
+static bool ends_fact(struct kmeta_bytes at)
+{
+	return at.size > 2 && at.data[1] == ' ' &&
+	       (*at.data != '.' || !(islower(at.data[2]) || at.data[2] == '(') ||
+	        bytes_begin_with(at, bytes_of(". kmeta ")));
+}
+
 void names_split_facts(struct kmeta_buffer *out, size_t from, const char *ends)
 {
-	for (size_t i = from; out->at && i + 1 < out->size; i++) {
-		if (out->at[i + 1] != ' ' || !out->at[i] || !strchr(ends, out->at[i]) ||
-		    !buffer_room(out, 1))
+	for (size_t i = from; i < out->size; i++) {
+		i += quote_find(bytes_at(out->at + i, out->size - i), ends);
+		if (!ends_fact(bytes_at(out->at + i, out->size - i)) || !buffer_room(out, 1))
 			continue;
 		memmove(out->at + i + 1, out->at + i, out->size++ - i);
 		memcpy(out->at + i, "\n  ", strlen("\n  "));

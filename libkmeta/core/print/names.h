@@ -67,7 +67,7 @@ static inline void names_set_path(struct kmeta_buffer *path, const struct kmeta_
 	kmeta_entity_path(path, entity, flags);
 }
 
-/* From a byte on, ends the line at each of the characters "ends" that a blank follows, and indents the next. */
+/* From a byte on, starts an indented line after each of "ends" that is outside of quotes and before a blank. */
 #define SENTENCE_ENDS "."
 #define CLAUSE_ENDS   ".;"
 void names_split_facts(struct kmeta_buffer *out, size_t from, const char *ends);

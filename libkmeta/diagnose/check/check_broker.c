@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "core/base/finding.h"
+#include "core/base/quote.h"
 #include "diagnose/node/identity.h"
 #include "diagnose/node/replicas.h"
 #include "diagnose/node/small_files.h"
@@ -121,7 +122,7 @@ static void check_twin(const struct broker_check *b, const struct folder *folder
 		return;
 	finding_set(&finding, KMETA_PARTITION_TWICE,
 	            "%.150s also exists in %.150s: \"Duplicate log directories\"", folder->name,
-	            other->info.address);
+	            quote_path(other->info.address).at);
 	keep_about(b->findings, b->stops, b->disk, folder->name, &finding);
 }
 

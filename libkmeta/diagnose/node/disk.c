@@ -219,7 +219,8 @@ static bool take_fetch_note(struct disk *d, const struct side_text *text)
 
 static void note_unread_file(struct disk *d, const char *directory, const struct kmeta_finding *why)
 {
-	buffer_format(&d->info.unread, "%s: %s\n", why->file, why->message);
+	quote_shell(&d->info.unread, bytes_of(why->file));
+	buffer_format(&d->info.unread, ": %s\n", why->message);
 	if (d->fault.code != KMETA_SOUND)
 		return;
 	d->fault = *why;

@@ -14,6 +14,9 @@
 /* Appends the name of a node, and then the text. */
 #define REMARK_ON(q, info, ...) (info_put_name(&(q)->remarks, info), REMARK(q, __VA_ARGS__))
 
+/* The same after a path. */
+#define REMARK_AT(q, path, ...) (names_put_word(&(q)->remarks, path), REMARK(q, __VA_ARGS__))
+
 static void remark_unread(struct quorum *q, const struct kmeta_info *info)
 {
 	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->unread);
@@ -31,11 +34,9 @@ static void remark_others(struct quorum *q, const struct kmeta_info *info)
 
 	for (struct kmeta_bytes line; side_text_line(&lines, &line);) {
 		if (!count)
-			info_put_name(&q->remarks, info);
+			REMARK_ON(q, info, ": unexpected files in its log directory: ");
 		if (count++ < NAMED)
-			REMARK(q, "%s%.*s",
-			       count > 1 ? ", " : ": unexpected files in its log directory: ",
-			       BYTES_ARGS(line));
+			quote_after(&q->remarks, count > 1 ? ", " : "", line);
 	}
 	if (count > NAMED)
 		REMARK(q, " and %zu more", count - NAMED);
@@ -102,7 +103,7 @@ static void remark_properties(struct quorum *q, const struct kmeta_info *info)
 		return;
 	}
 	if (info->node_id < 0)
-		REMARK(q, "%s: meta.properties has no node.id\n", info->address);
+		REMARK_AT(q, info->address, ": meta.properties has no node.id\n");
 	if (!info->cluster_id[0])
 		REMARK_ON(q, info, ": the cluster.id in meta.properties is %s\n",
 		          info->has_cluster_id ? "empty" : "missing");
@@ -156,7 +157,7 @@ static void remark_files(struct quorum *q, size_t n, enum kmeta_code code, const
 			info_put_name(out, q->at[n]);
 		kmeta_buffer_format(out, count == 1 ? ": %s: " : ", ", words);
 		name = disk_name_of(q->disks.at[n], f->file);
-		quote_terminal(out, bytes_of(name ? name : path_for_people(f->file)));
+		names_put_word(out, name ? name : path_for_people(f->file));
 		free(name);
 	}
 	if (count > NAMED && !q->lists_all)
@@ -204,8 +205,7 @@ static void remark_first_error(struct quorum *q, size_t n)
 	if (said->size && memmem(said->at, said->size, error.message, strlen(error.message)))
 		return;
 	name = q->count > 1 ? NULL : disk_name_of(q->disks.at[n], error.file);
-	quote_terminal(&q->remarks, bytes_of(name && *name ? name : error.file));
-	REMARK(q, ": %s\n", error.message);
+	REMARK_AT(q, name && *name ? name : error.file, ": %s\n", error.message);
 	free(name);
 }
 
@@ -246,7 +246,7 @@ static void remark_one(struct quorum *q, size_t n)
 
 	remark_first_error(q, n);
 	if (q->count > 1 && info->kind == KMETA_INFO_NOTHING && info->log_directory)
-		REMARK(q, "%s: " EMPTY_VOLUME "\n", info->address);
+		REMARK_AT(q, info->address, ": " EMPTY_VOLUME "\n");
 	if (!q->disks.at[n]->is_backup)
 		remark_properties(q, info);
 	if (standing->is_stranger &&
@@ -257,8 +257,8 @@ static void remark_one(struct quorum *q, size_t n)
 			"reformatted, or belongs to another cluster\n",
 			info->cluster_id);
 	if (standing->is_twin)
-		REMARK(q, "%s: another directory also has node ID %d\n", info->address,
-		       info->node_id);
+		REMARK_AT(q, info->address, ": another directory also has node ID %d\n",
+		          info->node_id);
 	if (standing->is_other)
 		remark_voter_directory(q, info);
 	remark_election(q, info, standing);

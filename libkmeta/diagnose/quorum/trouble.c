@@ -317,11 +317,16 @@ static bool names_disk(const struct kmeta_buffer *line, const struct kmeta_info 
 	size_t size = (size_t)snprintf(name, sizeof(name), "node %d: ", info->node_id);
 	const char *found;
 
-	if (line->size > size && !memcmp(line->at, name, size))
+	if (bytes_begin_with(kmeta_buffer_bytes(line), bytes_at(name, size)))
 		return true;
 	size = (size_t)snprintf(name, sizeof(name), " directory %s", quote_path(info->address).at);
 	found = memmem(line->at, line->size, name, size);
 	return found && (found + size == line->at + line->size || strchr(",:; ", found[size]));
+}
+
+static bool has_colon(const struct kmeta_buffer *line)
+{
+	return quote_find(kmeta_buffer_bytes(line), ":") < line->size;
 }
 
 /* Nothing in a text shows whether the log went on. */
@@ -332,7 +337,7 @@ static void say_ends_of_texts(const struct quorum *q, struct kmeta_buffer *line)
 
 		if (!disk->text.files)
 			continue;
-		buffer_format(line, "%c %s ", memchr(line->at, ':', line->size) ? ';' : ':',
+		buffer_format(line, "%c %s ", has_colon(line) ? ';' : ':',
 		              q->opened > 1 ? quote_path(disk->info.address).at : "the text");
 		if (disk->text.end_offset)
 			buffer_format(line, "ends at offset %lld; later records may exist",
@@ -346,8 +351,7 @@ static void say_ends_of_texts(const struct quorum *q, struct kmeta_buffer *line)
 static void say_other_damage(const struct quorum *q, const struct kmeta_buffer *said,
                              struct kmeta_buffer *line)
 {
-	const char *opening =
-		memchr(line->at, ':', line->size) ? " (also damaged: " : "; corruption in ";
+	const char *opening = has_colon(line) ? " (also damaged: " : "; corruption in ";
 	size_t count = 0;
 
 	for (size_t n = 0; q->opened > 1 && n < q->opened; n++) {
@@ -365,12 +369,12 @@ static void say_other_damage(const struct quorum *q, const struct kmeta_buffer *
 void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line)
 {
 	struct kmeta_buffer said = *line;
-	struct kmeta_bytes rest = kmeta_buffer_bytes(&said);
+	const size_t first = quote_find(kmeta_buffer_bytes(&said), ";");
 
 	if (!said.size)
 		return;
 	*line = (struct kmeta_buffer){ .failed = said.failed };
-	buffer_set(line, bytes_take_until(&rest, ';'));
+	buffer_add(line, said.at, first);
 	say_other_damage(q, &said, line);
 	if (q->nodes > 1 && node_set_count(&q->held_back)) {
 		buffer_text(line, ", so do not start ");
@@ -379,7 +383,7 @@ void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line)
 			buffer_text(line, "; a node that is ahead of its leader will truncate its "
 			                  "log on startup");
 	}
-	buffer_format(line, "%s%.*s", rest.size ? ";" : "", BYTES_ARGS(rest));
+	buffer_add(line, said.at + first, said.size - first);
 	kmeta_buffer_release(&said);
 	say_ends_of_texts(q, line);
 }

@@ -27,6 +27,13 @@ filled() {
 	[[ $output =~ "rack : is down (since "[^\ ]*"Z): " ]]
 }
 
+@test "a rack whose name could end a fact is quoted" {
+	cat "$old"/*/*.log >"$BATS_TEST_TMPDIR/log"
+	python3 "$scripts/reseal.py" "$BATS_TEST_TMPDIR/log" '\x02b\x01' '\x02;\x01'
+	run -0 kmeta image --problems "$BATS_TEST_TMPDIR/log"
+	[[ $output == *"rack ';' is down (since "* ]]
+}
+
 @test "a rack is its brokers, and every command answers for the prediction" {
 	diff <(kmeta image -o json --without=rack:b "$(filled "$new")") <(kmeta image -o json --without='13, 12' "$(filled "$new")")
 	run -1 kmeta image --leaderless "$(filled "$new")"

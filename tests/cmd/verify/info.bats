@@ -242,7 +242,7 @@ first() {
 	touch one/backup.tgz "one/__cluster_metadata-0/$(printf 'a\033[31mb')"
 	sed -i "s/cluster.id=.*/cluster.id=x\\\\u001b[31m/" one/meta.properties
 	info one
-	has "unexpected files in its log directory: a?[31mb, backup.tgz"
+	has "unexpected files in its log directory: 'a?[31mb', backup.tgz"
 	[[ $output != *$'\033'* ]]
 	[[ $output == *"x?[31m"* ]]
 }
