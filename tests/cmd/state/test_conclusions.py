@@ -113,11 +113,12 @@ def test_a_config_of_another_distribution_is_a_note_without_a_command():
 # ---- made-up clusters ----
 
 
-def write_cluster(name, brokers, partitions, fenced=()):
-    """`partitions` has pairs of replicas and ISR. The first in the ISR leads."""
-    uuid = bytes([1]) * 16
+def write_cluster(name, brokers, partitions, fenced=(), topics=1):
+    """`partitions` has pairs of replicas and ISR, which go to the topics in turn. The first in the ISR leads."""
+    uuids = [bytes([1 + number]) * 16 for number in range(topics)]
     records = [made.feature('metadata.version', 20), *(made.broker(node, node in fenced) for node in brokers),
-               made.topic('t', uuid), *(made.partition(uuid, number, *each, 0) for number, each in enumerate(partitions))]
+               *(made.topic(f't{number or ""}', uuid) for number, uuid in enumerate(uuids)),
+               *(made.partition(uuids[number % topics], number // topics, *each, 0) for number, each in enumerate(partitions))]
     Path(name).write_bytes(made.checkpoint([], records, 1))
     return name
 
@@ -164,6 +165,12 @@ def test_a_leader_is_blamed_for_followers_with_two_thirds_of_their_lag_behind_it
     assert ('brokers/1/followers' in causes(write_cluster('a.checkpoint', [1, 2, 3, 4, 5], partitions))) == blamed
 
 
+def test_a_follower_that_is_in_sync_in_only_one_of_many_topics_counts_against_its_leader():
+    partitions = [*[([3, 5], [3, 5])] * 50, ([1, 3, 4], [1]), ([3, 4], [3, 4]), *[([3, 5], [3, 5])] * 50]
+    state = write_cluster('a.checkpoint', [1, 3, 4, 5], partitions, topics=len(partitions))
+    assert list(causes(state)) == ['brokers/1/followers']
+
+
 def test_two_followers_that_lag_behind_two_leaders_are_blamed_themselves():
     partitions = [([1, 3, 4], [1]), ([2, 3, 4], [2]), ([3, 4, 1], [3, 4, 1]), ([4, 3, 2], [4, 3, 2])]
     assert list(causes(write_cluster('a.checkpoint', [1, 2, 3, 4], partitions))) == ['brokers/3/lag']
@@ -185,6 +192,12 @@ def test_many_brokers_with_the_same_trouble_are_one_cause(count, down, behind):
         *findings, _ = kmeta_json('image', '--problems=under-replicated', state)
         assert len(findings) == count and {each['cause'] for each in findings} == found.keys()
         assert kmeta('image', '--problems', state).stdout.count('next:') == len(expected)
+
+
+def test_more_than_three_brokers_keep_the_cause_that_all_are_down():
+    brokers = [1, 2, 3, 4]
+    found = causes(write_cluster('a.checkpoint', brokers, [(brokers, brokers)], fenced=brokers))
+    assert [each['message'] for each in found.values()] == ['all brokers are down']
 
 
 # ---- the diff summary ----
