@@ -20,7 +20,9 @@ class Application:
             self.client.write(*topics, rounds=1, keys=1)
 
     def write_orders(self):
-        producer = self.client.producer({'message.timeout.ms': 0})
+        # If a request is refused for min.insync.replicas and the next for its sequence, librdkafka bumps its epoch.
+        # It then writes a record again whose answer was lost.
+        producer = self.client.producer({'message.timeout.ms': 0, 'max.in.flight.requests.per.connection': 1})
         for partition in itertools.cycle(range(PARTITIONS)):
             if self.stopped.wait(0.2):
                 return
