@@ -309,12 +309,12 @@ static enum kmeta_status not_regular(struct kmeta_finding *why, const char *name
 	                                       : "device");
 }
 
-/* Says why a file cannot be opened. */
+/* Says why a file cannot be opened. A running server may have created it since. */
 static void cannot_open(struct kmeta_finding *why, const char *path, int error)
 {
 	struct stat st;
 
-	if (lstat(path, &st) == 0 && error == ENOENT) {
+	if (error == ENOENT && lstat(path, &st) == 0 && S_ISLNK(st.st_mode)) {
 		finding_set(why, KMETA_CANNOT_READ, "dangling symbolic link");
 		why->file = path;
 	} else if (error == ENXIO && stat(path, &st) == 0) {
