@@ -97,3 +97,13 @@ dump_offsets() {
 		}
 	done
 }
+
+@test "an index that Kafka creates after kmeta has missed it is no error" {
+	cp -r "$TESTDATA/real/kraft-4.3-full/node-1" running
+	chmod -R u+w running
+	index=running/__cluster_metadata-0/00000000000000001148.index
+	rm "$index"
+	LATE_FILE=$index on_bad_disk no-such-file verify running
+	[ "$status" -eq 0 ]
+	[ -e "$index" ]
+}

@@ -3,7 +3,8 @@
  * bad_disk.c: simulates a disk with bad sectors, for commands that preload it. BAD_DISK is
  * PATH:FROM:END[:FROM:END]...: in files whose path ends with PATH, the bytes from each FROM to
  * before its END cannot be read. With SLOW_DISK, while the file "blocks" exists, a thread other than
- * the first that reads a file adds a byte to "blocked", and waits.
+ * the first that reads a file adds a byte to "blocked", and waits. The file LATE_FILE is created
+ * just before lstat() looks at it.
  */
 #include <dlfcn.h>
 #include <errno.h>
@@ -12,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 /* Returns the ranges in BAD_DISK for this file. NULL: none. */
@@ -72,4 +74,13 @@ ssize_t pread(int fd, void *to, size_t size, off_t at)
 ssize_t pread64(int fd, void *to, size_t size, off_t at)
 {
 	return pread(fd, to, size, at);
+}
+
+int lstat(const char *file, struct stat *buf)
+{
+	const char *late = getenv("LATE_FILE");
+
+	if (late && !strcmp(file, late))
+		close(creat(file, 0600));
+	return fstatat(AT_FDCWD, file, buf, AT_SYMLINK_NOFOLLOW);
 }
