@@ -3,7 +3,7 @@
 import itertools
 import threading
 
-from confluent_kafka import KafkaException, TopicPartition
+from confluent_kafka import KafkaError, KafkaException, TopicPartition
 from kit.client import PARTITIONS, send, until
 
 
@@ -34,7 +34,9 @@ class Application:
         producer.begin_transaction()
         for partition in range(PARTITIONS):
             send(producer, 'payments', partition, written)
-        producer.flush(10)
+        # After an abort, librdkafka reuses the sequence of an unanswered record, and the broker drops the new record.
+        if producer.flush(10):
+            raise KafkaException(KafkaError(KafkaError._TIMED_OUT))
         (producer.commit_transaction if commits else producer.abort_transaction)(10)
         (self.client.acknowledged if commits else self.aborted).update(written)
 
