@@ -42,7 +42,7 @@ static void take_entry(struct index_check *c, struct index_file *file, const uin
 	}
 }
 
-/* Moves to the next entry. An index ends at the zeros of a preallocated file. */
+/* Moves to the next entry. A preallocated index ends at its zeros, which may begin in a half-written entry. */
 static void next_entry(struct index_check *c, struct index_file *file, bool times)
 {
 	const size_t size = times ? TIME_ENTRY : OFFSET_ENTRY;
@@ -52,13 +52,15 @@ static void next_entry(struct index_check *c, struct index_file *file, bool time
 	if (!file->open)
 		return;
 	file->position = file->stream.position;
-	have = stream_need(&file->stream, size);
+	have = stream_need(&file->stream, 2 * size);
 	if (have < size && stream_failure(&file->stream)) {
 		findings_keep(c->findings, stream_failure(&file->stream));
 		drop_index(file);
 		return;
 	}
 	if (!have || bytes_are_zero(stream_at(&file->stream), have < size ? have : size))
+		return;
+	if (have >= 2 * size && bytes_are_zero(stream_at(&file->stream) + size - 4, 4 + size))
 		return;
 	if (have < size) {
 		object(c, file, "the index size is not a multiple of the entry size");
