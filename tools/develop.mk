@@ -110,7 +110,8 @@ $(OUT)/seeds:
 	@mkdir -p $@
 	@find testdata -type f -size -17 \( -name '*.log' -o -name '*.checkpoint' -o -name '*.properties' -o -name '*.jks' \) | \
 	while read -r file; do \
-	    cp "$$file" "$@/$$(echo "$$file" | tr / -)"; done
+	    cp "$$file" "$@/$$(sha1sum <"$$file" | cut -c -40)"; done
+	@for codec in gzip zstd lz4; do head -c 4000 $(firstword $(wildcard $(DEMO_LOG)/*.log)) | $$codec >$@/segment.$$codec; done
 	@for form in ustar pax gnu; do tar -cf $@/$$form.tar --format=$$form -b1 -C testdata messages/late-1 \
 	    -C situations/healthy-quorum/node-1 meta.properties __cluster_metadata-0/quorum-state; done
 	@awk '/^====/ { close(to); to = "$@/output-" NR; next } { print >to }' testdata/outputs/4.3.txt

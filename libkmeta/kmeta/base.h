@@ -875,8 +875,8 @@ struct kmeta_finding {
 	const char *file;
 
 	/*
-	 * The first byte at fault in the file, from 0 on; -1: unknown. In a compressed batch, its
-	 * start, since the records have no place of their own in the file.
+	 * The first byte at fault in the decompressed file, from 0 on; -1: unknown. In a compressed
+	 * batch, its start, since the records have no place of their own in the file.
 	 */
 	int64_t position;
 

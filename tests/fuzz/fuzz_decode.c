@@ -27,13 +27,13 @@ static const char *const dialects[] = { NULL, "2.8", "3.0", "3.3", "3.5", "4" };
 
 /* ---- properties ---- */
 
-static void check_finding(const struct kmeta_finding *why, size_t size, bool seekable)
+static void check_finding(const struct kmeta_finding *why, int64_t end)
 {
 	CHECK(why->code > KMETA_SOUND && why->code < KMETA_CODE_COUNT);
 	CHECK(why->message[0] && !strpbrk(why->message, "\n\r\t\x1b"));
 	CHECK(memchr(why->message, '\0', sizeof(why->message)));
 	CHECK(why->position >= -1);
-	CHECK(!seekable || why->position <= (int64_t)size);
+	CHECK(why->position <= end);
 }
 
 static bool is_inside(struct kmeta_bytes inner, struct kmeta_bytes outer)
@@ -93,7 +93,7 @@ static void check_text(const struct kmeta_buffer *out, size_t from)
 
 struct reader {
 	const char *path;
-	size_t size;
+	int64_t end;
 	struct kmeta_dialect dialect;
 	struct kmeta_topics *topics;
 	struct kmeta_filter *filter;
@@ -136,7 +136,7 @@ static void take_record(struct reader *r, const struct kmeta_batch *batch,
 		kmeta_filter_fields(r->filter, r->topics, &r->fields);
 	} else {
 		CHECK(status == KMETA_DAMAGED);
-		check_finding(&why, r->size, false);
+		check_finding(&why, r->end);
 		line.error = &why;
 	}
 	kmeta_filter_record(r->filter, batch, record);
@@ -158,7 +158,7 @@ static void take_batch(struct reader *r, const struct kmeta_batch *batch)
 
 		status = kmeta_batch_next(batch, &cursor, &record, &why);
 		if (status == KMETA_DAMAGED)
-			check_finding(&why, r->size, false);
+			check_finding(&why, r->end);
 		if (status == KMETA_OK || (status == KMETA_DAMAGED && why.code == KMETA_BAD_OFFSET))
 			take_record(r, batch, &record);
 		CHECK(++calls <= batch->records.size + 3);
@@ -181,7 +181,7 @@ static bool read_all(struct reader *r, const struct kmeta_source_options *option
 	size_t calls = 0;
 
 	if (kmeta_source_open(&source, r->path, options, &why) != KMETA_OK) {
-		check_finding(&why, r->size, false);
+		check_finding(&why, r->end);
 		return false;
 	}
 	do {
@@ -191,7 +191,7 @@ static bool read_all(struct reader *r, const struct kmeta_source_options *option
 		if (status == KMETA_OK)
 			keep_place(r, batch.position);
 		if (status == KMETA_DAMAGED || status == KMETA_FAILED)
-			check_finding(&why, r->size, false);
+			check_finding(&why, r->end);
 		if (status == KMETA_OK || (status == KMETA_DAMAGED && batch.size))
 			take_batch(r, &batch);
 		/*
@@ -203,11 +203,11 @@ static bool read_all(struct reader *r, const struct kmeta_source_options *option
 	return true;
 }
 
-static void reader_init(struct reader *r, const char *path, size_t size, const char *dialect)
+static void reader_init(struct reader *r, const char *path, int64_t end, const char *dialect)
 {
 	struct kmeta_finding why;
 
-	*r = (struct reader){ .path = path, .size = size };
+	*r = (struct reader){ .path = path, .end = end };
 	CHECK(kmeta_dialect_init(&r->dialect, dialect));
 	r->topics = kmeta_topics_new();
 	r->filter = kmeta_filter_new();
@@ -235,12 +235,12 @@ static void reader_release(struct reader *r)
 /* ---- the ways of reading ---- */
 
 /* Reading twice in the same way has the same result. */
-static void read_forwards(struct reader *first, const char *path, size_t size)
+static void read_forwards(struct reader *first, const char *path, int64_t end)
 {
 	struct reader second;
 
-	reader_init(first, path, size, NULL);
-	reader_init(&second, path, size, NULL);
+	reader_init(first, path, end, NULL);
+	reader_init(&second, path, end, NULL);
 	first->print = first->check = second.print = true;
 	read_all(first, NULL);
 	read_all(&second, NULL);
@@ -255,7 +255,7 @@ static void read_backwards(const struct reader *forwards)
 	const struct kmeta_source_options options = { .size = sizeof(options), .reverse = true };
 	struct reader backwards;
 
-	reader_init(&backwards, forwards->path, forwards->size, NULL);
+	reader_init(&backwards, forwards->path, forwards->end, NULL);
 	/* If there are too many to keep, the first and the last ones differ. */
 	if (read_all(&backwards, &options) && forwards->places_count < COUNT(forwards->places)) {
 		CHECK(backwards.places_count == forwards->places_count);
@@ -266,7 +266,7 @@ static void read_backwards(const struct reader *forwards)
 	reader_release(&backwards);
 }
 
-static void read_in_other_ways(const char *path, size_t size)
+static void read_in_other_ways(const char *path, int64_t end)
 {
 	const struct kmeta_range offsets = { 3, 70 };
 	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &offsets };
@@ -276,11 +276,11 @@ static void read_in_other_ways(const char *path, size_t size)
 	struct reader r;
 
 	for (size_t i = 1; i < COUNT(dialects); i++) {
-		reader_init(&r, path, size, dialects[i]);
+		reader_init(&r, path, end, dialects[i]);
 		read_all(&r, NULL);
 		reader_release(&r);
 	}
-	reader_init(&r, path, size, NULL);
+	reader_init(&r, path, end, NULL);
 	read_all(&r, &window);
 	read_all(&r, &both);
 	reader_release(&r);
@@ -291,12 +291,13 @@ static void read_file(const uint8_t *data, size_t size, bool sealed)
 	struct reader forwards;
 	char path[32];
 	const int fd = file_of(data, size, path);
+	const int64_t end = end_of_file(path);
 
-	read_forwards(&forwards, path, size);
+	read_forwards(&forwards, path, end);
 	read_backwards(&forwards);
 	reader_release(&forwards);
 	if (sealed)
-		read_in_other_ways(path, size);
+		read_in_other_ways(path, end);
 	close(fd);
 }
 

@@ -11,6 +11,7 @@
 
 #include <kmeta.h>
 
+#include "core/log/stream.h"
 #include "core/record/batch.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -74,6 +75,24 @@ static inline int file_of(const uint8_t *data, size_t size, char path[32])
 	}
 	snprintf(path, 32, "/proc/self/fd/%d", fd);
 	return fd;
+}
+
+/* Returns the highest position that a finding may have. In a compressed file, it counts decompressed bytes. */
+static inline int64_t end_of_file(const char *path)
+{
+	struct stream stream;
+	struct kmeta_finding why;
+	int64_t end = 0;
+
+	if (stream_open(&stream, path, path, false, &why) != KMETA_OK)
+		return 0;
+	for (size_t size; (size = stream_need(&stream, 1)); end += (int64_t)size)
+		stream_skip(&stream, (int64_t)size);
+	/* How much of corrupt data zstd and lz4 return depends on the size of the reads. */
+	if (stream_failure(&stream))
+		end = INT64_MAX;
+	stream_close(&stream);
+	return end;
 }
 
 #endif
