@@ -258,7 +258,8 @@ static bool read_node_files(struct disk *d, const char *log_directory)
 	/* Somebody may have copied all files into one directory. */
 	if (status == KMETA_END && !log_directory)
 		status = take_file(d, d->metadata, PROPERTIES_FILE, take_properties);
-	if (status == KMETA_END)
+	d->lacks_properties = status == KMETA_END;
+	if (d->lacks_properties)
 		status = take_file(d, log_directory, FETCH_FILE, take_fetch_note);
 	return status != KMETA_FAILED && !d->info.unread.failed;
 }

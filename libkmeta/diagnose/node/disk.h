@@ -67,6 +67,7 @@ struct disk {
 	struct kmeta_node node;       /* its id is -1 without a usable meta.properties */
 	struct kmeta_finding fault;   /* of the first file that cannot be used; KMETA_SOUND: none */
 	struct quorum_state election; /* all -1 without a quorum-state */
+	bool lacks_properties;        /* false if the file exists but cannot be read */
 	bool is_backup;               /* kmeta-fetch made it */
 	bool is_packed;               /* it came in an archive, so Kafka runs somewhere else */
 	bool is_running;              /* a process has its lock, as Kafka has */

@@ -87,21 +87,17 @@ static void remark_voter_directory(struct quorum *q, const struct kmeta_info *in
 	}
 }
 
-static void remark_properties(struct quorum *q, const struct kmeta_info *info)
+static void remark_properties(struct quorum *q, const struct disk *disk)
 {
-	static const char name[] = "/meta.properties: ";
+	const struct kmeta_info *info = &disk->info;
 
 	if (info->kind == KMETA_INFO_NOTHING || info->kind == KMETA_INFO_FILE ||
 	    info->kind == KMETA_INFO_TOPIC)
 		return;
-	/* The file exists but cannot be read, which is reported elsewhere. */
-	if (info->unread.size &&
-	    memmem(info->unread.at, info->unread.size, name, sizeof(name) - 1) != NULL)
-		return;
-	if (!info->has_properties) {
+	if (disk->lacks_properties)
 		REMARK_ON(q, info, ": meta.properties is missing, so the node ID is unknown\n");
+	if (!info->has_properties)
 		return;
-	}
 	if (info->node_id < 0)
 		REMARK_AT(q, info->address, ": meta.properties has no node.id\n");
 	if (!info->cluster_id[0])
@@ -248,7 +244,7 @@ static void remark_one(struct quorum *q, size_t n)
 	if (q->count > 1 && info->kind == KMETA_INFO_NOTHING && info->log_directory)
 		REMARK_AT(q, info->address, ": " EMPTY_VOLUME "\n");
 	if (!q->disks.at[n]->is_backup)
-		remark_properties(q, info);
+		remark_properties(q, q->disks.at[n]);
 	if (standing->is_stranger &&
 	    history_has_other_id(q->disks.at[n], q->disks.at[q->histories.at->newest]))
 		REMARK_ON(

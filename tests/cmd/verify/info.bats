@@ -408,11 +408,12 @@ of_topic() {
 @test "an unreadable meta.properties is not reported as missing" {
 	need_nobody
 	open_directory
-	cp -r "$quorum/node-2" "$public/node"
-	chmod -R a+rX "$public/node"
-	chmod 600 "$public/node/meta.properties"
-	run as_nobody "$KMETA_BIN/kmeta-info" "$public/node"
-	[ "$status" -eq 2 ]
-	has "meta.properties: cannot open: Permission denied"
-	[[ $output != *"meta.properties "@(is missing|not found)* ]]
+	for node in "$public/node" "$public/my node"; do
+		cp -r "$quorum/node-2" "$node"
+		chmod -R a+rX "$node"
+		chmod 600 "$node/meta.properties"
+		run -2 as_nobody "$KMETA_BIN/kmeta-info" "$node"
+		[[ $output == *meta.properties?(\')": cannot open: Permission denied"* ]]
+		[[ $output != *"meta.properties "@(is missing|not found)* ]]
+	done
 }
