@@ -35,7 +35,10 @@ static void say_line(struct common *c, struct kmeta_buffer *line)
 	quote_terminal(&shown, kmeta_buffer_bytes(line));
 	buffer_char(&shown, '\n');
 	progress_hide(&c->progress);
-	output_message(&c->out, kmeta_buffer_bytes(&shown));
+	if (line->failed || shown.failed)
+		fprintf(stderr, "%s: out of memory\n", c->out.command);
+	else
+		output_message(&c->out, kmeta_buffer_bytes(&shown));
 	kmeta_buffer_release(&shown);
 	kmeta_buffer_release(line);
 }

@@ -88,8 +88,7 @@ struct quoted_path quote_path(const char *path)
 	struct kmeta_buffer word = { 0 };
 
 	/* A command would take it for an option. */
-	buffer_text(&word, path[0] == '-' && path[1] ? "./" : "");
-	quote_shell(&word, bytes_of(path));
+	quote_after(&word, path[0] == '-' && path[1] ? "./" : "", bytes_of(path));
 	buffer_char(&word, '\0');
 	if (!word.failed && word.size <= sizeof(quoted.at))
 		memcpy(quoted.at, word.at, word.size);

@@ -16,6 +16,7 @@
 #include "core/base/finding.h"
 #include "core/base/options.h"
 #include "core/base/path.h"
+#include "core/base/quote.h"
 #include "core/log/gaps.h"
 #include "core/log/truncation.h"
 #include "core/print/scalar.h"
@@ -562,10 +563,10 @@ static void add_other(struct kmeta_info *info, const char *name)
 static void list_others(struct kmeta_info *info, const char *directory, bool metadata)
 {
 	struct dirent **names = NULL;
-	const int count = scandir(directory, &names, NULL, alphasort);
+	const int count = scandir(directory, &names, NULL, alphasort), error = errno;
 
 	if (count < 0)
-		buffer_format(&info->unread, "%s: %s\n", directory, strerror(errno));
+		buffer_format(&info->unread, "%s: %s\n", quote_path(directory).at, strerror(error));
 	for (int n = 0; n < count; n++) {
 		const char *name = names[n]->d_name;
 

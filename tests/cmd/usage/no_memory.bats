@@ -7,26 +7,54 @@ load ../support
 PATH=$KMETA_BIN:$PATH
 export TESTDATA
 
-@test "with too little memory, a command fails or gives the same advice" {
+build_library() {
 	! is_sanitized || skip "nothing can be preloaded"
 	cc -D_GNU_SOURCE -shared -fPIC -o no_memory.so "$scripts/no_memory.c"
+	touch places
+}
+
+count_failures() {
+	tr -d '\0' <places | wc -c
+}
+
+# Runs a command with the next allocation failing. False: none was left.
+run_without_memory() {
+	local before
+	before=$(count_failures)
+	run --separate-stderr env NO_MEMORY=places LD_PRELOAD="$PWD/no_memory.so" "$@"
+	[ "$(count_failures)" -ne "$before" ]
+}
+
+@test "with too little memory, a command fails or gives the same advice" {
+	build_library
 	python3 -B "$scripts/answers.py" "$scripts/odd_questions.txt" "$PWD/no_memory.so" >asked.txt
-	[ "$(tr -d '\0' <places | wc -c)" -gt 500 ]
+	[ "$(count_failures)" -gt 500 ]
 }
 
 @test "with too little memory, SQL fails or gives the same rows" {
-	! is_sanitized || skip "nothing can be preloaded"
 	[ -x "$KMETA_BIN/kmeta-sql" ] || skip "built without kmeta-sql"
-	cc -D_GNU_SOURCE -shared -fPIC -o no_memory.so "$scripts/no_memory.c"
+	build_library
 	ln -s "$TESTDATA/real/kraft-4.3-full/node-1" node
 	query=(kmeta-sql node "select typeof(rowid), leader from kmeta_partitions('node') order by leader")
 	wanted=$("${query[@]}")
-	failures=-1
-	touch places
-	until [ "$failures" -eq "$(tr -d '\0' <places | wc -c)" ]; do
-		failures=$(tr -d '\0' <places | wc -c)
-		run --separate-stderr env NO_MEMORY=places LD_PRELOAD="$PWD/no_memory.so" "${query[@]}"
+	while run_without_memory "${query[@]}"; do
 		[[ $status == 2 || $status == 0 && $output == "$wanted" ]]
 	done
-	[ "$failures" -gt 20 ]
+	[ "$(count_failures)" -gt 20 ]
+}
+
+@test "with too little memory for a message, a command says so" {
+	build_library
+	while run_without_memory kmeta-dump absent.log; do
+		[[ $stderr == "kmeta-dump: "*@(No such file|memory)* ]]
+	done
+	[ "$(count_failures)" -gt 2 ]
+}
+
+@test "a directory that cannot be listed is named whole" {
+	build_library
+	cp -r "$TESTDATA/real/kraft-4.3-full/node-1" 'A. B; C'
+	until [[ ${output-} == *"'A. B; C/__cluster_metadata-0': Cannot allocate memory"* ]]; do
+		run_without_memory kmeta-info 'A. B; C'
+	done
 }
