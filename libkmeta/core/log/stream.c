@@ -97,8 +97,8 @@ void stream_forget_unreadable(struct stream *s)
 	memmove(u->at, u->at + passed, u->count * sizeof(*u->at));
 }
 
-/* Reads up to "size" bytes of the file without decompressing them. *got 0: the end. */
-static bool read_some(struct stream *s, uint8_t *at, size_t size, size_t *got)
+/* Reads up to "size" bytes of the file without decompressing them, and adds their number to *end. */
+static bool read_some(struct stream *s, uint8_t *at, size_t size, size_t *end)
 {
 	int error;
 	ssize_t n;
@@ -117,7 +117,7 @@ static bool read_some(struct stream *s, uint8_t *at, size_t size, size_t *got)
 		return false;
 	}
 	s->taken += n;
-	*got = (size_t)n;
+	*end += (size_t)n;
 	return true;
 }
 
@@ -133,24 +133,24 @@ static bool refill_packed(struct stream *s, bool *ended)
 	return true;
 }
 
-static bool read_packed(struct stream *s, uint8_t *at, size_t size, size_t *got)
+/* Also keeps the bytes that were decompressed before a fault. */
+static bool read_packed(struct stream *s, size_t size)
 {
-	struct codec_step step = { .out = at, .out_left = size };
+	struct codec_step step = { .out = s->window + s->end, .out_left = size };
+	enum kmeta_status status = KMETA_OK;
+	struct kmeta_finding why;
 	bool ended = false;
 
-	while (step.out_left == size && !ended) {
-		struct kmeta_finding why;
-
+	while (status == KMETA_OK && step.out_left == size && !ended) {
 		if (s->packed_start == s->packed_end && !refill_packed(s, &ended))
 			return false;
 		step.in = s->packed + s->packed_start;
 		step.in_left = s->packed_end - s->packed_start;
-		if (codec_stream_step(s->decoder, &step, &why) != KMETA_OK)
-			return stream_fail(s, why.code, why.message);
+		status = codec_stream_step(s->decoder, &step, &why);
 		s->packed_start = s->packed_end - step.in_left;
 	}
-	*got = size - step.out_left;
-	return true;
+	s->end += size - step.out_left;
+	return status == KMETA_OK || stream_fail(s, why.code, why.message);
 }
 
 /* ---- the window ---- */
@@ -184,16 +184,14 @@ size_t stream_fill(struct stream *s, size_t size)
 {
 	while (s->end - s->start < size && !s->ended) {
 		const size_t inside = s->end - s->start;
-		size_t got = 0;
 		bool read;
 
 		if (s->start + size > s->capacity &&
 		    !window_room(s, inside < CHUNK / 2 ? CHUNK : inside * 2))
 			break;
-		read = s->decoder ? read_packed(s, s->window + s->end, s->capacity - s->end, &got)
-		                  : read_some(s, s->window + s->end, s->capacity - s->end, &got);
-		s->end += got;
-		s->ended = !read || !got;
+		read = s->decoder ? read_packed(s, s->capacity - s->end)
+		                  : read_some(s, s->window + s->end, s->capacity - s->end, &s->end);
+		s->ended = !read || s->end - s->start == inside;
 	}
 	return s->end - s->start;
 }
