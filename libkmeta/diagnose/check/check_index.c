@@ -10,7 +10,7 @@
 #include "core/base/wire.h"
 #include "core/log/logdir.h"
 
-enum { OFFSET_ENTRY = 8, TIME_ENTRY = 12 };
+enum { OFFSET_ENTRY = 8, TIME_ENTRY = 12, LAST_NUMBER = 4 };
 
 /* ---- entries ---- */
 
@@ -46,6 +46,7 @@ static void take_entry(struct index_check *c, struct index_file *file, const uin
 static void next_entry(struct index_check *c, struct index_file *file, bool times)
 {
 	const size_t size = times ? TIME_ENTRY : OFFSET_ENTRY;
+	const uint8_t *at;
 	size_t have;
 
 	file->waiting = false;
@@ -58,15 +59,15 @@ static void next_entry(struct index_check *c, struct index_file *file, bool time
 		drop_index(file);
 		return;
 	}
-	if (!have || bytes_are_zero(stream_at(&file->stream), have < size ? have : size))
-		return;
-	if (have >= 2 * size && bytes_are_zero(stream_at(&file->stream) + size - 4, 4 + size))
+	at = stream_at(&file->stream);
+	if (bytes_are_zero(at, have < size ? have : size) ||
+	    (have >= 2 * size && bytes_are_zero(at + size - LAST_NUMBER, LAST_NUMBER + size)))
 		return;
 	if (have < size) {
 		object(c, file, "the index size is not a multiple of the entry size");
 		return;
 	}
-	take_entry(c, file, stream_at(&file->stream), times);
+	take_entry(c, file, at, times);
 	stream_skip(&file->stream, (int64_t)size);
 	file->waiting = true;
 	if (file->position && (file->first <= file->last_first || file->second < file->last_second))
