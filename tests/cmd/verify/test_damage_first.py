@@ -21,9 +21,7 @@ def spoil_checksum(lot, home):
     if not logs:
         return None
     path = lot.choice(logs)
-    data = bytearray(path.read_bytes())
-    data[lot.choice(situations.batch_ends(data)[:-2]) + 18] ^= 1
-    path.write_bytes(data)
+    situations.flip_checksum(path, lot.choice(situations.batch_ends(path.read_bytes())[:-2]))
     return path.parent.parent.name
 
 

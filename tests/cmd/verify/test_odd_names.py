@@ -14,13 +14,6 @@ COMMANDS = ('info',), ('info', '-v'), ('verify',)
 QUORUM = TESTDATA / 'real/kraft-4.3-full'
 
 
-def flip_checksum(node):
-    segment = min((node / METADATA).glob('*.log'))
-    data = bytearray(segment.read_bytes())
-    data[situations.batch_ends(data)[1] + 18] ^= 1
-    segment.write_bytes(data)
-
-
 def answers_below(home, name, disks):
     """Returns the answers while the disks are in a directory with this name."""
     (home / 'cluster').rename(home / name)
@@ -41,20 +34,14 @@ def test_punctuation_in_a_path_changes_no_line(tmp_path):
             assert answers_below(tmp_path, odd, disks) == expected
 
 
-@pytest.mark.parametrize('name', ['A. B; C', 'backup.'])
-def test_the_first_line_has_the_whole_path_and_the_other_damage(tmp_path, name):
-    for copy, node in (name, 'node-1'), ('two', 'node-2'):
-        flip_checksum(shutil.copytree(QUORUM / node, tmp_path / copy))
-    word = f"'{name}'" if ' ' in name else name
-    first = kmeta('verify', name, 'two', cwd=tmp_path, statuses=None).stdout.splitlines()[0]
-    assert f' in directory {word} (also damaged: two)' in first
-
-
-def test_a_longer_name_hides_no_damaged_directory(tmp_path):
-    for copy, node in ('n10', 'node-1'), ('n1', 'node-2'):
-        flip_checksum(shutil.copytree(QUORUM / node, tmp_path / copy))
-    first = kmeta('verify', 'n10', 'n1', cwd=tmp_path, statuses=None).stdout.splitlines()[0]
-    assert ' in directory n10 (also damaged: n1)' in first
+@pytest.mark.parametrize(('name', 'shown', 'other'),
+                         [('A. B; C', "'A. B; C'", 'two'), ('backup.', 'backup.', 'two'), ('n10', 'n10', 'n1')])
+def test_the_first_line_has_the_whole_path_and_the_other_damage(tmp_path, name, shown, other):
+    for copy, node in (name, 'node-1'), (other, 'node-2'):
+        segment = min(shutil.copytree(QUORUM / node, tmp_path / copy).glob(f'{METADATA}/*.log'))
+        situations.flip_checksum(segment, situations.batch_ends(segment.read_bytes())[1])
+    first = kmeta('verify', name, other, cwd=tmp_path, statuses=None).stdout.splitlines()[0]
+    assert f' in directory {shown} (also damaged: {other})' in first
 
 
 def test_an_unexpected_file_is_named_whole(tmp_path):

@@ -30,6 +30,12 @@ def batch_ends(data):
     return [0, *(each.end_position for each in split(data))]
 
 
+def flip_checksum(path, batch_position):
+    data = bytearray(path.read_bytes())
+    data[batch_position + 18] ^= 1
+    path.write_bytes(data)
+
+
 def flip(lot, data):
     at = lot.randrange(len(data) or 1)
     return data[:at] + bytes(byte ^ 1 << lot.randrange(8) for byte in data[at:at + 1]) + data[at + 1:]
