@@ -16,6 +16,7 @@ import argparse
 import concurrent.futures
 import csv
 import difflib
+import gzip
 import io
 import itertools
 import json
@@ -143,6 +144,14 @@ def damaged_inputs(place):
                 yield of_nodes([pathlib.Path(behind, node.name) for node in nodes])
 
 
+def gzip_with_garbage(place):
+    segment = min(TESTDATA.glob(f'nodes/single/data/{LOG}/*.log'))
+    folder = place / 'gzip-with-garbage'
+    folder.mkdir()
+    (folder / f'{segment.name}.gz').write_bytes(gzip.compress(segment.read_bytes()) + b'garbage')
+    return [folder], ('dump -o json', 'verify -o json')
+
+
 def lost_mount(place):
     (place / 'mount').mkdir()
     settings = place / 'lost-mount.properties'
@@ -264,7 +273,7 @@ def main():
     rules = corrections(given.corrected)
     place = given.new.absolute() / 'side-by-side'
     shutil.rmtree(place, ignore_errors=True)
-    inputs = [*stored_inputs(), *aged_inputs(place), *damaged_inputs(place), lost_mount(place)]
+    inputs = [*stored_inputs(), *aged_inputs(place), *damaged_inputs(place), gzip_with_garbage(place), lost_mount(place)]
     asked = [(paths, question) for paths, questions in inputs for question in questions
              if any(re.search(given.only, f'{question} {path}') for path in paths)]
     known = unknown = 0
