@@ -239,8 +239,7 @@ static void summarize_acl(struct alter *a, const struct acl *acl)
 	const bool denies = acl->permission == ACL_DENY;
 	struct kmeta_buffer *call = &a->scratch;
 
-	call->size = 0;
-	buffer_text(call, acl->is_wanted ? "kafka-acls --add" : "kafka-acls --remove");
+	buffer_set(call, bytes_of(acl->is_wanted ? "kafka-acls --add" : "kafka-acls --remove"));
 	alter_word(a, call, denies ? "--deny-principal=" : "--allow-principal=", acl->principal);
 	if (!bytes_are(acl->host, "*"))
 		alter_word(a, call, denies ? "--deny-host=" : "--allow-host=", acl->host);

@@ -680,7 +680,7 @@ static void judge_run(struct server_output *o, const struct server_run *run)
 	              : run->exit.line ? reason_of_exit(run)
 	              : is_waiting(run) && !(only_seeks && (has_worse || is_slow)) ? &run->wait
 	              : run->harm.line                                             ? &run->harm
-	              : is_slow && !has_worse                                      ? &run->slow
+	              : is_slow && !has_worse && !run->refusal.line                ? &run->slow
 	              : run->error.line                                            ? &run->error
 	              : run->refusal.line                                          ? &run->refusal
 	                                                                           : NULL;
@@ -699,10 +699,11 @@ void messages_end(struct server_outputs *all, struct server_output *o)
 	o->is_of_earlier_run = !o->decisive && !o->now.has_started && o->before.exit.line;
 	if (o->is_of_earlier_run)
 		judge_run(o, &o->before);
-	o->earlier = o->now.harm.line && o->decisive != &o->now.harm   ? &o->now.harm
-	             : o->old_harm.line                                ? &o->old_harm
-	             : o->now.slow.line && o->decisive != &o->now.slow ? &o->now.slow
-	                                                               : NULL;
+	o->earlier = o->now.harm.line && o->decisive != &o->now.harm         ? &o->now.harm
+	             : o->old_harm.line                                      ? &o->old_harm
+	             : o->now.refusal.line && o->decisive != &o->now.refusal ? &o->now.refusal
+	             : o->now.slow.line && o->decisive != &o->now.slow       ? &o->now.slow
+	                                                                     : NULL;
 }
 
 static void release_run(struct server_run *run)

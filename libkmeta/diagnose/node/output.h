@@ -67,7 +67,7 @@ struct server_output {
 	/* The result. The messages belong to this struct, and may be NULL. */
 	enum server_fate fate;
 	const struct server_message *decisive;
-	const struct server_message *earlier; /* harm or slowness beside that */
+	const struct server_message *earlier; /* harm, a refusal or slowness beside that */
 	const struct unknown_errors *unknown; /* never NULL */
 	bool is_of_earlier_run;               /* the last start has no result yet */
 
