@@ -3,6 +3,7 @@
 import fcntl
 import os
 import pickle
+import re
 import shutil
 import signal
 from pathlib import Path
@@ -66,6 +67,10 @@ class Server:
 
     def said(self):
         return self.output.read_text(errors='replace')
+
+    def said_without_slowness(self):
+        """Parallel drills can make any controller slow, which kmeta rightly reports."""
+        return re.sub(r'(?m)^.*(controller event queue overloaded|Exceptionally slow controller event).*\n', '', self.said())
 
     def has_started(self):
         return 'Kafka Server started' in self.said()
@@ -235,6 +240,12 @@ class Cluster(Hosts):
     def json(self, *words, statuses=(0, 1)):
         """Returns the last object that a command of kmeta prints, if any."""
         return [{}, *kmeta_json(*words, cwd=self.home, statuses=statuses)][-1]
+
+    def diagnosis(self, node=1):
+        """Returns what kmeta reads in the output of a server."""
+        path = self.home / 'filtered.out'
+        path.write_text(self.servers[node].said_without_slowness())
+        return self.json('info', path)['output']
 
     def quorum(self):
         return self.json('fetch', '--status', '--timeout=5s', self.addresses(), statuses=None)

@@ -63,7 +63,7 @@ def test_configs_of_deleted_topics(c):
 
 
 def refusal(c):
-    return c.json('info', c.servers[1].output)['output']['verdict']
+    return c.diagnosis()['verdict']
 
 
 def expect_refusal(c, name):

@@ -52,10 +52,6 @@ def put_into_file(c, text):
     c.set(configs)
 
 
-def output_of(c, node=1):
-    return c.json('info', c.servers[node].output)['output']
-
-
 def recover(c, command, *disks):
     Person(c).carry_out('snapshot', *shlex.split(command)[2:], *disks)
 
@@ -72,7 +68,7 @@ def test_raised_thread_count(release):
     c.save(WORK / 'stopped')
 
     c.start([1])
-    assert 'num.replica.fetchers=4' in ''.join(output_of(c)['decisive']['text'])
+    assert 'num.replica.fetchers=4' in ''.join(c.diagnosis()['decisive']['text'])
     keep_excerpt(release, 'odd-settings: a thread count', c.servers[1].said())
     c.client.await_cleaning()
     assert c.client.missing_in(c.client.read()) == c.client.acknowledged
@@ -80,7 +76,7 @@ def test_raised_thread_count(release):
     c.restore(WORK / 'stopped')
     put_into_file(c, warning['next'])
     c.start([1])
-    assert not cause(c, 'start-drops-defaults') and output_of(c)['fate'] == 'started'
+    assert not cause(c, 'start-drops-defaults') and c.diagnosis()['fate'] == 'started'
     expect_records_to_stay(c)
 
 
@@ -103,7 +99,7 @@ def test_reporter_is_gone(release):
     lose_reporter(c, 1)
     put_into_file(c, cause(c, 'kept-only-by-log')['message'])
     has_started = c.launch([1])[0].await_start()
-    output = output_of(c)
+    output = c.diagnosis()
     keep_excerpt(release, f'{output["decisive"]["code"]}: a reporter is gone', c.servers[1].said())
     assert ('metric.reporters' if has_started else 'gone.Reporter') in ''.join(output['decisive']['text'])
     assert has_started == (release < '4')
@@ -112,7 +108,7 @@ def test_reporter_is_gone(release):
     else:
         c.kill([1])
         recover(c, re.search('kmeta recover .*', output['steps'][0]['text'])[0], '--out=new', 'node-1')
-    until(lambda: output_of(c)['fate'] == 'started')
+    until(lambda: c.diagnosis()['fate'] == 'started')
     assert c.client.configs('1', 'broker')['log.retention.ms'] == '-1'
     expect_records_to_stay(c)
 
@@ -125,7 +121,7 @@ def test_reporter_is_only_in_the_snapshot_of_a_broker():
     run_tool(NEWEST, 'configs', '--bootstrap-controller', controller_address(1), *words)
     assert not c.launch([11])[0].await_start()
     c.kill([11])
-    assert 'metadata log aside' in output_of(c, 11)['steps'][0]['text']
+    assert 'metadata log aside' in c.diagnosis(11)['steps'][0]['text']
     c.log(11).rename(WORK / 'aside')
     c.start([11])
     expect_records_to_stay(c)
@@ -228,4 +224,4 @@ def test_wrong_magic(release):
     content[12 + int.from_bytes(content[8:12], 'big') + 16] = 6
     segment.write_bytes(content)
     assert not c.json('verify', 'node-1')['summary']['starts'] and not c.launch([1])[0].await_start()
-    assert segment.read_bytes().startswith(content) and output_of(c)['decisive']['code'] == 'bad-magic'
+    assert segment.read_bytes().startswith(content) and c.diagnosis()['decisive']['code'] == 'bad-magic'

@@ -355,7 +355,7 @@ def boot(release, name):
     LATER.get(name, lambda _: None)(c)
     wait_for(server.has_ended, 40 if name in LATER else 5)
     c.kill(c.settings)
-    return on_disk, server.said(), c.json('info', server.output)['output']
+    return on_disk, server.said_without_slowness(), c.diagnosis()
 
 
 @pytest.mark.parametrize('name', FAULTS)
