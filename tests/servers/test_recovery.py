@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 from choices import NEWEST, OLDER_RELEASES, RELEASES, WITH_OLDEST
-from kit.batches import METADATA
+from kit.batches import METADATA, batches
 from kit.client import until
 from kit.cluster import ALONE, AUTHORIZER, COMBINED, SEPARATE, SNAPSHOT_BYTES, Cluster
 from kit.commands import TESTDATA, kmeta_json, run
@@ -78,9 +78,12 @@ def test_current_survivor(c):
 
 
 def test_stale_survivor(c):
+    """If controller 1 died as the leader, its last batch may have reached no other node."""
     c.lose(2, 3)
+    diverges = [*batches(c.log(1))][-1].data not in {each.data for each in batches(c.log(11))}
     report = recover(c, *offered_recoveries(c, 'node-1', *BROKERS)[0])
-    assert 'late' in named_in(report, 'behind')
+    label, name = ('dropped', 'node-1') if diverges else ('behind', 'late')
+    assert name in named_in(report, label)
 
 
 def test_kept_log(c):
