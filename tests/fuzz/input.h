@@ -89,7 +89,7 @@ static inline int64_t end_of_file(const char *path)
 	for (size_t size; (size = stream_need(&stream, 1)); end += (int64_t)size)
 		stream_skip(&stream, (int64_t)size);
 	/* How much of corrupt data zstd and lz4 return depends on the size of the reads. */
-	if (stream_failure(&stream))
+	if (stream_failure(&stream) && stream.codec != KMETA_GZIP)
 		end = INT64_MAX;
 	stream_close(&stream);
 	return end;

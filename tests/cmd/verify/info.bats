@@ -408,12 +408,13 @@ of_topic() {
 @test "an unreadable meta.properties is not reported as missing" {
 	need_nobody
 	open_directory
-	for node in "$public/node" "$public/my node"; do
+	for shown in "$public/node/meta.properties" "'$public/my node/meta.properties'"; do
+		node=$(dirname "${shown//\'/}")
 		cp -r "$quorum/node-2" "$node"
 		chmod -R a+rX "$node"
 		chmod 600 "$node/meta.properties"
 		run -2 as_nobody "$KMETA_BIN/kmeta-info" "$node"
-		[[ $output == *meta.properties?(\')": cannot open: Permission denied"* ]]
+		has "$shown: cannot open: Permission denied"
 		[[ $output != *"meta.properties "@(is missing|not found)* ]]
 	done
 }
