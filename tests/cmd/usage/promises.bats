@@ -65,7 +65,7 @@ keys() {
 
 @test "codes of findings, of problems, and of causes" {
 	{
-		sed -nE 's/^[[:space:]]*X\([A-Z0-9_]+, *[A-Z]+, *"([a-z0-9-]+)".*/finding \1/p' "$project/libkmeta/kmeta/base.h"
+		sed -nE 's/^[[:space:]]*X\([A-Z0-9_]+, *[A-Z]+, *"([a-z0-9-]+)".*/finding \1/p' "$project/libkmeta/kmeta/codes.h"
 		sed -nE 's/^[[:space:]]*X\([A-Z0-9_]+, *[A-Z]+, *"([a-z0-9-]+)".*/problem \1/p' "$project/libkmeta/kmeta/problems.h"
 		sed -nE 's/^[[:space:]]*X\([A-Z0-9_]+, *[A-Z]+, *"([a-z0-9-]+)".*/cause \1/p' "$project/libkmeta/kmeta/events.h"
 	} | holds codes
