@@ -145,7 +145,7 @@ SQL_TABLES := tables values states records_terms records_plan records_ahead reco
 LIBRARY := $(foreach room,$(ROOMS),$(patsubst libkmeta/%.c,%,$(sort $(wildcard libkmeta/$(room)/*.c))))
 TOOLS   := dump verify image diff history stat info report snapshot salvage collect fetch $(if $(SQL),sql) $(if $(REDACTS),redact) $(if $(BROWSER),browse)
 
-EMBEDDED        := plan_script alter_script alter_judge
+EMBEDDED        := plan_script alter_script alter_judge alter_review
 LIBRARY_OBJECTS := $(LIBRARY:%=$(OUT)/libkmeta/%.o) $(EMBEDDED:%=$(OUT)/%.o)
 UNIT_TESTS      := $(patsubst %.c,%,$(wildcard tests/unit/test_*.c))
 HELPERS         := $(patsubst %.c,tests/%,$(notdir $(wildcard tests/oracle/*.c tests/helpers/*.c)))
@@ -253,6 +253,7 @@ $(OUT)/commit.c: FORCE
 $(OUT)/plan_script.c: libkmeta/repair/plan/script.sh
 $(OUT)/alter_script.c: libkmeta/cluster/alter/alter.sh
 $(OUT)/alter_judge.c: libkmeta/cluster/alter/judge.awk
+$(OUT)/alter_review.c: libkmeta/cluster/alter/review.awk
 $(EMBEDDED:%=$(OUT)/%.c): $(OUT)/%.c:
 	@mkdir -p $(@D)
 	$(call say,GEN ){ printf '#include <stddef.h>\n\nconst char *const $*_lines[] = {\n'; \

@@ -133,6 +133,8 @@ static struct salvage_loss loss_of(const struct salvage *s)
 
 	/* Without --past-holes, a log that lacks its end is a prefix of the leader's. */
 	return (struct salvage_loss){ .misses_end = misses_end,
+		                      .restores_backup =
+		                              witness_restores_backup(s->disks, s->merge),
 		                      .has_holes = s->is_lost &&
 		                                   !cure_merge_keeps_state(s->merge) &&
 		                                   (s->past_holes || !misses_end) };

@@ -181,7 +181,12 @@ void report_losses(struct salvage *s)
 	if (s->witness.lack == WITNESS_BEHIND_PARTITIONS) {
 		s->is_lost = true;
 		report_line(s, "lost", "offsets %lld and later: %s", (long long)m->last + 1,
-		            witness_lack_text(&s->witness));
+		            witness_lack_text(&s->witness).at);
+	} else if (witness_restores_backup(s->disks, s->merge)) {
+		s->is_lost = true;
+		report_line(
+			s, "lost",
+			"any records after the end of the backup, because no node's own log is left");
 	}
 	s->is_lost |= m->doubts_count > 0;
 	for (size_t i = 0; i < m->doubts_count; i++)
@@ -202,7 +207,7 @@ static void warn_of_retention(struct salvage *s)
 		&risk, KMETA_BAD_ARGUMENT, NULL,
 		"the retention configs may be outdated, because %s. Unless a leader has a newer "
 		"log, use kmeta recover, which suspends retention",
-		witness_lack_text(&s->witness));
+		witness_lack_text(&s->witness).at);
 	if (s->common.quiet || is_json(s))
 		common_say(&s->common, &risk);
 	else

@@ -116,6 +116,8 @@ static enum kmeta_status fill_place(struct snapshot *s, struct place *place,
 	if (status == KMETA_OK && is_directory && s->r.release.calls)
 		status = place_write_file(place, RELEASE_FILE,
 		                          kmeta_buffer_bytes(&s->r.release.text), why);
+	if (status == KMETA_OK && s->r.check.size)
+		status = place_write_file(place, CHECK_FILE, kmeta_buffer_bytes(&s->r.check), why);
 	if (status == KMETA_OK && !s->no_verify)
 		status = read_back(s, place, inside, why);
 	if (status == KMETA_OK)

@@ -54,7 +54,7 @@ class Hosts:
     def shell(self, script, node=None, statuses=(0,), **variables):
         """Returns the finished process. On a node, the script has DIR and CONFIG."""
         if node is not None:
-            variables.update(DIR=self.directories(node)[0], CONFIG=self.write_settings(node))
+            variables = {'DIR': self.directories(node)[0], 'CONFIG': self.write_settings(node)} | variables
         self.story.append(f'$ {script}')
         return run('sh', '-ec', script, cwd=self.home, env=environment(**variables), statuses=statuses)
 

@@ -15,6 +15,7 @@ OPTIONS = ('-Xmx400m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:Compi
            '-Xmn24m', '-XX:-UsePerfData', '-Xlog:disable')
 QUIET = '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'
 CALL = '''cd "${0%/*}/.."
+exec 9>lock && flock 9
 printf '%s\\0' "$@" >request
 read -r status <status
 cat out

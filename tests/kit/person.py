@@ -148,6 +148,13 @@ class Person:
                 self.hosts.shell_as_kafka('mkdir -p "$DIR"', node)
             self.hosts.shell(f'sh {script} {shlex.join(map(str, self.hosts.directories(node)))}', node, NODE=str(node))
 
+    def check(self, step):
+        """The steps of a dry run name the directory that the run with -o sh has written since."""
+        for node in self.hosts.settings if self.script else ():
+            for directory in self.hosts.directories(node):
+                if (directory / 'meta.properties').exists():
+                    self.hosts.shell(step['command'], node, DIR=directory)
+
     def change_files(self, step):
         """One script makes the changes of all steps. That of a recovery may run on a node any number of times."""
         if 'voters' in step:
@@ -330,7 +337,7 @@ ACTIONS = {
     'all-well': Person.read,
     'note': Person.read,
     'keep-stopped': Person.read,
-    'check': Person.read,
+    'check': Person.check,
     # The person does not rely on a leader elsewhere, and takes the steps after this one.
     'start-if-led': Person.read,
     # The step that writes the script runs it too.

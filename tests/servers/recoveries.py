@@ -3,7 +3,10 @@
 import re
 import shlex
 
+from kit.java import quick_tools
 from kit.person import Person
+
+HELD = str(2**63 - 2)
 
 
 def follow_plan(c, *words):
@@ -33,6 +36,10 @@ def recover(c, *words):
     report = follow_plan(c, *words)
     expect_service(c)
     return report
+
+
+def release_hold(c, status, result='new', **variables):
+    return c.shell(f'sh {result}/release.sh', statuses=(status,), KAFKA_HOME=quick_tools(c.release), **variables).stdout
 
 
 def offered_recoveries(c, *addresses):

@@ -9,7 +9,7 @@ import pytest
 from application import Application
 from kit.client import PARTITIONS, until
 from kit.cluster import ALONE, COMBINED, SEPARATE, Cluster
-from recoveries import all_voters, collect_brokers, follow_plan, named_in
+from recoveries import HELD, all_voters, collect_brokers, follow_plan, named_in
 
 SHAPES = {'alone': ALONE, 'combined': COMBINED, 'two-directories': COMBINED, 'separate': SEPARATE}
 RETENTION = '77777777'
@@ -83,8 +83,8 @@ def test_old_backup(release, shape):
         words = all_voters(c), 'backup', *collect_brokers(c)
         c.kmeta('snapshot', '--dry-run', *words, statuses=(0,))
         assert 'late' in named_in(follow_plan(c, *words), 'restored')
-        assert c.client.configs('orders')['retention.ms'] == '-1'
-        assert f'=-1 ={RETENTION}' in (c.home / 'new/release.sh').read_text()
+        assert c.client.configs('orders')['retention.ms'] == HELD
+        assert f'={HELD} ={RETENTION}' in (c.home / 'new/release.sh').read_text()
 
 
 def test_undone_config(release):

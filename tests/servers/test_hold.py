@@ -10,12 +10,24 @@ import pytest
 from choices import NEWEST
 from kit.batches import METADATA, end_of
 from kit.client import DAY, QUICK_COMPACTION, until
-from kit.cluster import ALONE, CLUSTER_ID, COMBINED, FREQUENT_CLEANING, SEPARATE, SNAPSHOT_BYTES, USER, Cluster
+from kit.cluster import (
+    ALONE,
+    CLUSTER_ID,
+    COMBINED,
+    CONTROLLERS,
+    FREQUENT_CLEANING,
+    SEPARATE,
+    SNAPSHOT_BYTES,
+    USER,
+    Cluster,
+    controller_address,
+    directory_id,
+)
 from kit.commands import PROJECT, run
-from kit.java import home_of, quick_tools
+from kit.java import home_of
 from kit.person import Person
 from logins import PASSWORD, TRUST, add_scram, client_login, make_certificate, scram_listener, write_properties
-from recoveries import collect_brokers, named_in
+from recoveries import HELD, collect_brokers, named_in, release_hold
 
 SETTINGS = {**FREQUENT_CLEANING, 'log.flush.start.offset.checkpoint.interval.ms': 500, 'inter.broker.listener.name': 'PLAINTEXT'}
 YEAR = {'retention.ms': 365 * DAY}
@@ -53,8 +65,11 @@ def is_held(c):
     return 'topics-held' in c.kmeta('image', '--problems', c.directory(c.brokers[0]), statuses=(0, 1))
 
 
-def release_hold(c, status, **variables):
-    return c.shell('sh new/release.sh', statuses=(status,), KAFKA_HOME=quick_tools(c.release), **variables).stdout
+def release_and_count(c, status=0, result='new', **variables):
+    c.await_metadata()
+    release_hold(c, status, result, MAY_DELETE='yes', **variables)
+    until(lambda: not is_held(c))
+    expect_records_to_stay(c)
 
 
 def test_old_backup_with_tls(release):
@@ -79,13 +94,15 @@ def test_old_backup_with_tls(release):
     assert c.client.configs('bold', own=True)['unclean.leader.election.enable'] == 'false'
 
     # Kafka checks all configs of a topic together, so the held ones must fit each other.
-    c.client.alter('corrected', YEAR)
-    topics['corrected'] = YEAR
-    assert 'default/retention.ms  -1 -> unset (so 604800000)' in release_hold(c, 1, CLIENT=login)
+    topics['corrected'] = {'retention.ms': -1}
+    c.client.alter('corrected', topics['corrected'])
+    listed = re.sub(' +', ' ', release_hold(c, 1, CLIENT=login)).splitlines()
+    assert {' default delete 7d unlimited', ' sized delete 7d 300B', ' now-delete compact - -',
+            ' bold delete 7d unlimited enables unclean elections'} <= set(listed)
     assert is_held(c)
     expect_records_to_stay(c)
 
-    assert 'corrected/retention.ms  -1 -> 86400000: ' in release_hold(c, 1, CLIENT=login, MAY_DELETE='yes')
+    assert 'keeps your retention.ms' in release_hold(c, 1, CLIENT=login, MAY_DELETE='yes')
     wanted = {topic: {key: str(value) for key, value in own.items()} for topic, own in topics.items()}
     until(lambda: {topic: c.client.configs(topic, own=True) for topic in topics} == wanted and not is_held(c))
     until(lambda: {message.topic for message in c.client.missing_in(c.client.read())} == set(topics) - {'bold', 'corrected'})
@@ -102,6 +119,8 @@ def raise_retention_after_the_last_snapshot(c):
     c.set({SNAPSHOT_BYTES: 20 << 20})
     c.start([1])
     c.kmeta('collect', '--out=running.tar', 'node-1')
+    c.shell('tar -cSf plain.tar node-1', statuses=(0, 1))
+    c.kmeta('fetch', '--out=backup', c.addresses())
     shutil.copy(max(c.log(1).glob('*.checkpoint')), c.home)
     c.client.alter('ledger', YEAR)
     c.await_metadata()
@@ -137,87 +156,128 @@ def restore_archive(c):
     return 'new'
 
 
-@pytest.mark.parametrize('write', [recover_lost_end, salvage_lost_end, restore_snapshot, restore_archive])
-def test_a_result_without_a_witness_keeps_all_records_through_two_starts(release, write):
+def restore_plain_tar(c):
+    c.kmeta('recover', '--out=new', '--voters=1', 'plain.tar')
+    return 'new'
+
+
+def salvage_backup(c):
+    c.shell(f'rm node-1/{METADATA}/*')
+    c.shell(c.json('salvage', '--out=new', 'node-1', 'backup', statuses=(1,))['summary']['steps'][-1]['command'])
+    return 'recovered'
+
+
+@pytest.mark.parametrize('write', [recover_lost_end, salvage_lost_end, salvage_backup, restore_snapshot, restore_archive,
+                                   restore_plain_tar])
+def test_a_result_without_a_witness_keeps_all_records_through_a_restart_and_the_release(release, write):
     c = Cluster(release, ALONE, SETTINGS).after(raise_retention_after_the_last_snapshot)
     result = write(c)
     c.shell(f'mv node-1/{METADATA} node-1/__cluster_metadata-1 && cp -R {result}/{METADATA} node-1')
     c.give_to_kafka(c.directory(1))
-    for _ in range(2):
-        c.start([1])
-        expect_records_to_stay(c)
-        c.shut_down([1])
+    c.start([1])
+    expect_records_to_stay(c)
+    c.shut_down([1])
+    c.start([1])
     assert is_held(c)
+    c.client.alter('ledger', {'retention.ms': -1})
+    release_and_count(c, 1, result)
+
+
+def test_a_broker_refuses_the_state_of_a_lagging_voter(release):
+    """The operator skips the check, installs on the controller, and then follows the refusal on the broker."""
+    c = Cluster(release, {**CONTROLLERS, 11: 'broker'}, SETTINGS, dynamic=True)
+    create(c.begin(), {'ledger': {'retention.ms': DAY}})
+    c.await_metadata()
+    c.shut_down([3])
+    c.client.alter('ledger', YEAR)
+    create(c, {'late': YEAR})
+    c.await_metadata()
+    c.client.write('ledger', 'late', age=10 * DAY)
+    c.kill(c.settings)
+    c.lose(1, 2)
+    voters = f'--voters=3@{directory_id(3)}@{controller_address(3)}'
+    c.shell(f'kmeta recover -o sh --out=first --epoch=200 {voters} node-3 >first.sh && sh first.sh "$DIR"', 3)
+    refusal = c.shell('sh first.sh "$DIR"', 11, statuses=(2,)).stderr
+    c.shell(re.search('sh .* undo ', refusal)[0] + '"$DIR"', 3)
+    restore(c, voters, 'node-3', 'node-11', status=0)
+    release_and_count(c)
 
 
 def fill_disk(c, topic):
     producer = c.client.producer({'message.timeout.ms': 3000, 'enable.idempotence': False})
     while not c.servers[11].has_ended():
-        producer.produce(topic, os.urandom(500000), timestamp=int(time.time() * 1000) - 10 * DAY)
+        producer.produce(topic, os.urandom(500000), key='same', timestamp=int(time.time() * 1000) - 10 * DAY)
         producer.flush(5)
     c.kill([11])
     assert 'No space left on device' in c.servers[11].said()
 
 
-def test_disk_fills(release):
+@pytest.mark.parametrize(('policy', 'config'), [('delete', 'retention.ms'), ('compact', 'min.compaction.lag.ms')])
+def test_disk_fills(release, policy, config):
     """The way out is the command in the runbook. A file that is removed stands for the room that the operator makes."""
     c = Cluster(release, {1: 'controller', 11: 'broker'},
                 {**SETTINGS, 'log.index.size.max.bytes': 4096, 'log.segment.delete.delay.ms': 1000})
     volume = c.directory(11)
     volume.mkdir()
     run('mount', '-t', 'tmpfs', '-o', f'size=24m,uid={USER}', 'tmpfs', volume)
-    create(c.begin(), {'busy': {'retention.ms': DAY}, 'audit': {'retention.ms': DAY}})
+    create(c.begin(), {'busy': {'cleanup.policy': policy}, 'audit': {'retention.ms': DAY}})
     c.kmeta('fetch', '--out=backup', c.addresses())
     c.client.alter('audit', YEAR)
     c.await_metadata()
     c.client.write('audit', age=10 * DAY)
     restore(c, '--voters=1', 'backup', *lose_metadata(c), status=0)
 
-    (volume / 'room').write_bytes(bytes(1 << 20))
+    (volume / 'room').write_bytes(bytes(2 << 20))
     fill_disk(c, 'busy')
     runbook = (PROJECT / 'docs/recovery.md').read_text()
-    c.shell('kafka-configs.sh' + re.search(r'kafka-configs\S*( --bootstrap-controller (.*\\\n)*.*)', runbook)[1],
-            CONTROLLER=c.addresses(), TOPIC='busy', MS=DAY)
+    command, = (each for each in re.findall(r'kafka-configs( --bootstrap-controller (?:.*\\\n)*.*)', runbook) if config in each)
+    c.shell(f'kafka-configs.sh{command}', CONTROLLER=c.addresses(), TOPIC='busy', MS=DAY)
     (volume / 'room').unlink()
     c.start([11])
     until(lambda: shutil.disk_usage(volume).free > 16 << 20)
+    c.client.acknowledged |= c.client.read('busy')
     expect_records_to_stay(c)
 
     release_hold(c, 1, ALLOW='configs/topic/busy')
     expect_records_to_stay(c)
-    assert c.client.configs('busy', own=True) == {'retention.ms': str(DAY)}
-    assert c.client.configs('audit', own=True)['retention.ms'] == '-1'
+    assert set(c.client.configs('busy', own=True).values()) == {policy, str(DAY)}
+    assert c.client.configs('audit', own=True)['retention.ms'] == HELD
 
 
 def tier_topics(c):
-    """One topic is tiered in the backup, one becomes so, one is made later, and one never is."""
+    """One topic is tiered in the backup, one becomes so, one is made later, and one never is. Two more keep all local segments."""
     c.shell_as_kafka('mkdir remote')
-    c.set({'remote.log.storage.system.enable': 'true', 'remote.log.manager.task.interval.ms': 500,
+    c.set({'log.retention.ms': -1, 'remote.log.storage.system.enable': 'true', 'remote.log.manager.task.interval.ms': 500,
            'remote.log.storage.manager.class.name': 'org.apache.kafka.server.log.remote.storage.LocalTieredStorage',
            'remote.log.storage.manager.class.path': f'{home_of(c.release)}/tests/*', 'rsm.config.dir': c.home / 'remote',
            'remote.log.metadata.manager.listener.name': 'PLAINTEXT', 'rlmm.config.remote.log.metadata.topic.num.partitions': 3})
     tier = {'remote.storage.enable': 'true', 'local.retention.ms': 1000, 'segment.ms': 1000}
-    create(c.begin(), {'early': tier, 'switched': {}, 'local': {}})
+    both = tier | {'local.retention.ms': -1, 'local.retention.bytes': -1}
+    create(c.begin(), {'early': tier, 'switched': {}, 'local': {}, 'both': both, 'both-own': both | {'retention.ms': -1}})
     c.kmeta('fetch', '--out=backup', c.addresses())
     c.client.alter('switched', tier)
     create(c, {'late': tier})
-    c.client.write('early', 'switched', 'late', 'local')
-    until(lambda: {path.parent.name for path in c.home.glob(f'node-?/[a-z]*/{0:020}.log')} == {'local-0'})
+    c.client.write()
+    until(lambda: {path.parent.name for path in c.home.glob(f'node-?/[a-z]*/{0:020}.log')} == {'local-0', 'both-0', 'both-own-0'})
     c.client.expect_all_records()
 
 
 @pytest.mark.parametrize('backup', [['backup'], []], ids=['from-backup', 'from-nothing'])
-def test_tiered_storage(backup):
-    c = Cluster(NEWEST, COMBINED, SETTINGS).after(tier_topics)
+def test_tiered_storage(release, backup):
+    c = Cluster(release, COMBINED, SETTINGS).after(tier_topics)
     c.lose_metadata()
     remote = set(c.home.glob('remote/*/*/*.log'))
-    report = restore(c, '--voters=1,2,3', *backup, *collect_brokers(c), status=0 if backup else 1)
-    unknown_to_backup = {'late', 'switched'} if backup else {'early', 'late', 'switched'}
+    told = backup or ['--tiered=both,both-own']
+    report = restore(c, '--voters=1,2,3', *told, *collect_brokers(c), status=0 if backup else 1)
+    unknown_to_backup = {'late', 'switched'} if backup else {'early', 'late', 'switched', 'both', 'both-own'}
     assert named_in(report, 'tiered') & set(c.client.topics()) == unknown_to_backup
-    release_hold(c, 0, MAY_DELETE='yes')
-    expect_records_to_stay(c)
-    assert remote and remote <= set(c.home.glob('remote/*/*/*.log')) and not is_held(c)
+    # Kafka validates the held limits against the local ones with every change.
+    for topic in 'both', 'both-own':
+        c.client.alter(topic, {'max.message.bytes': 2000000})
+    release_and_count(c)
+    assert remote and remote <= set(c.home.glob('remote/*/*/*.log'))
     assert [topic for topic in c.client.topics() if 'remote.storage.enable' not in c.client.configs(topic, own=True)] == ['local']
+    assert not backup or c.client.configs('both', own=True)['local.retention.ms'] == '-1'
 
 
 def test_rebuilt_with_scram():

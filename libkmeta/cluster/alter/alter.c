@@ -3,8 +3,10 @@
 #include <stdlib.h>
 
 #include "cluster/alter/parts.h"
+#include "cluster/state/settings.h"
 #include "core/base/finding.h"
 #include "core/base/quote.h"
+#include "core/select/timestamp.h"
 
 static const struct other_kind {
 	enum kmeta_entity_kind kind;
@@ -42,6 +44,37 @@ static void list_other_kinds(struct alter *a)
 	}
 }
 
+static const char undo_usage[] =
+	"#   BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] "
+	"[MAY_DELETE=yes] sh SCRIPT\n"
+	"#\n"
+	"# CLIENT is a --command-config file with super user credentials. Kafka's tools "
+	"must be on the PATH,\n"
+	"# or in $KAFKA_HOME/bin. The script changes only values that still match the "
+	"first state,\n"
+	"# and lists any remaining differences. It is safe to rerun. Set CHECK=yes for a "
+	"dry run.\n"
+	"# Config changes not known to be harmless, and ACLs that cover a newer topic, "
+	"need approval:\n"
+	"# add each path to ALLOW, or set MAY_DELETE=yes to approve all. If run on a "
+	"terminal, the script\n"
+	"# prompts once before adding an ALLOW ACL, removing a DENY ACL or adding "
+	"partitions.\n"
+	"# Without a terminal, it applies those and all harmless changes without a prompt.\n";
+
+static const char release_usage[] =
+	"#   BOOTSTRAP=HOST:PORT [VARIABLE=VALUE...] sh " RELEASE_FILE "\n"
+	"#\n"
+	"# Without MAY_DELETE or ALLOW, it only lists the retention that will apply to each topic.\n"
+	"# It keeps any value that you have set since the recovery. A rerun continues where it stopped.\n"
+	"#\n"
+	"#   MAY_DELETE=yes            release all topics\n"
+	"#   ALLOW=configs/topic/NAME  release these topics, separated by commas\n"
+	"#   UNCLEAN=no                keep unclean elections disabled\n"
+	"#   JOBS=4                    the number of parallel calls\n"
+	"#   CLIENT=FILE               a --command-config file with super user credentials\n"
+	"#   KAFKA_HOME=DIR            if Kafka's tools are not on the PATH\n";
+
 static void put_script_preface(const struct alter *a)
 {
 	const struct alter_script *script = a->script;
@@ -49,29 +82,12 @@ static void put_script_preface(const struct alter *a)
 
 	buffer_text(out, "#!/bin/sh\n# ");
 	quote_terminal(out, bytes_of(a->options->title));
-	buffer_text(
-		out,
-		"\n"
-		"#\n"
-		"#   BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] "
-		"[MAY_DELETE=yes] sh SCRIPT\n"
-		"#\n"
-		"# CLIENT is a --command-config file with super user credentials. Kafka's tools "
-		"must be on the PATH,\n"
-		"# or in $KAFKA_HOME/bin. The script changes only values that still match the "
-		"first state,\n"
-		"# and lists any remaining differences. It is safe to rerun. Set CHECK=yes for a "
-		"dry run.\n"
-		"# Config changes not known to be harmless, and ACLs that cover a newer topic, "
-		"need approval:\n"
-		"# add each path to ALLOW, or set MAY_DELETE=yes to approve all. If run on a "
-		"terminal, the script\n"
-		"# prompts once before adding an ALLOW ACL, removing a DENY ACL or adding "
-		"partitions.\n"
-		"# Without a terminal, it applies those and all harmless changes without a prompt.\n");
-	if (a->summary.size)
+	buffer_text(out, "\n#\n");
+	buffer_text(out, a->options->releases_hold ? release_usage : undo_usage);
+	if (a->summary.size && !a->options->releases_hold) {
 		buffer_text(out, "#\n# What it changes:\n");
-	buffer_add(out, a->summary.at, a->summary.size);
+		buffer_add(out, a->summary.at, a->summary.size);
+	}
 	if (script->limits.size)
 		buffer_text(out, "#\n# What it does not do:\n");
 	for (size_t i = 0; i < script->limits.size; i++) {
@@ -98,6 +114,18 @@ static void put_shared_lines(struct kmeta_buffer *out, const char *const *lines)
 		buffer_format(out, "%s\n", *lines);
 }
 
+static void put_hold_variables(struct kmeta_buffer *out, const struct alter_options *options)
+{
+	const int64_t time = options->configs_time;
+
+	if (options->releases_hold)
+		buffer_format(out,
+		              "held=" HELD_RETENTION "\nconfigs_time='%s'\nconfigs_second=%lld\n",
+		              time > 0 ? time_text(time).at : "", (long long)time / 1000);
+	else
+		buffer_text(out, "held=''\n");
+}
+
 static void put_script_body(const struct alter *a)
 {
 	struct kmeta_buffer *out = &a->script->text;
@@ -112,8 +140,12 @@ static void put_script_body(const struct alter *a)
 	for (size_t i = 0; i < ALTER_TOOLS; i++)
 		if (a->uses[i])
 			buffer_format(out, " %s", alter_tool_names[i]);
-	buffer_text(out, "'\n\nprint_judge() {\n\tcat <<'END'\n");
+	buffer_text(out, "'\n");
+	put_hold_variables(out, a->options);
+	buffer_text(out, "\nprint_judge() {\n\tcat <<'END'\n");
 	put_shared_lines(out, alter_judge_lines);
+	if (a->options->releases_hold)
+		put_shared_lines(out, alter_review_lines);
 	buffer_text(out, "END\n}\n\n");
 	put_shared_lines(out, alter_script_lines);
 }

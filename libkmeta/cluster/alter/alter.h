@@ -12,8 +12,9 @@ struct alter_options {
 	const char *title;      /* a line on what the script is for */
 	const char *cluster_id; /* of the running cluster; NULL: unknown */
 	const char *log; /* it has both states, and tells when each change was made; may be NULL */
-	bool guards_all; /* no change is harmless */
-	bool by_name;    /* two clusters: topics of the same name are the same */
+	bool releases_hold; /* so no change is harmless, and the script lists topics instead of changes */
+	int64_t configs_time; /* of the values that such a script restores; 0 or less: unknown */
+	bool by_name;         /* two clusters: topics of the same name are the same */
 	bool shows_secrets;   /* the script may have passwords */
 	unsigned kinds;       /* bits of the kinds of entities to change; 0: all */
 	kmeta_wanted *wanted; /* false: as if that state did not have the entity. NULL: all */

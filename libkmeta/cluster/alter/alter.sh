@@ -23,14 +23,14 @@ find_tool() {
 	return 1
 }
 
-# kafka TOOL WORD...: leaves the output in $work/said, or shows it if the tool fails
+# kafka TOOL WORD...: leaves the output in $said, or shows it if the tool fails
 kafka() {
 	tool=$(find_tool "$1")
 	login=--command-config
 	[ "$1" != kafka-cluster ] || login=-c
 	shift
-	"$tool" "$@" --bootstrap-server "$BOOTSTRAP" ${CLIENT:+"$login" "$CLIENT"} </dev/null >"$work/said" 2>"$work/errors" && return
-	cat "$work/said" "$work/errors" | grep -v '^[[:space:]]*at ' >&2
+	"$tool" "$@" --bootstrap-server "$BOOTSTRAP" ${CLIENT:+"$login" "$CLIENT"} </dev/null >"$said" 2>"$said.errors" && return
+	cat "$said" "$said.errors" | grep -v '^[[:space:]]*at ' >&2
 	return 1
 }
 
@@ -65,7 +65,7 @@ ask() {
 	from=$1 asked="$asked $1 "
 	shift
 	if kafka "$@"; then
-		printf '\n%s %s\n' "$mark" "$from" | cat - "$work/said"
+		printf '\n%s %s\n' "$mark" "$from" | cat - "$said"
 	else
 		printf '\n%s %s unread\n' "$mark" "$from"
 	fi >>"$work/cluster" || fail "cannot write to $work"
@@ -73,6 +73,10 @@ ask() {
 
 ask_once() {
 	case $asked in *" $1 "*) ;; *) ask "$@" ;; esac
+}
+
+ask_inherited() {
+	ask_once inherited kafka-configs --describe --all --entity-type=brokers
 }
 
 # A word may have any lines, but not the mark.
@@ -85,21 +89,22 @@ note() {
 look() {
 	pass=look asked=''
 	kafka kafka-topics --describe || fail "cannot query $BOOTSTRAP; set CLIENT=FILE if it requires authentication"
-	printf '%s partitions\n' "$mark" | cat - "$work/said" >"$work/cluster" || fail "cannot write to $work"
+	printf '%s partitions\n' "$mark" | cat - "$said" >"$work/cluster" || fail "cannot write to $work"
+	[ -z "$held" ] || ask_inherited
 	{ checks && changes; } >"$work/wanted"
 }
 
-# judge cluster|widening|STAGE|all
+# judge cluster|widening|STAGE|all|review
 judge() {
-	rm -f "$work/pending" "$work/unapproved"
-	env LC_ALL=C work="$work" mark="$mark" brokers="$brokers" declined="$declined" awk -v question="$1" -f "$work/judge.awk" >"$work/verdicts" ||
+	rm -f "$work/pending" "$work/unapproved" "$work/unclean"
+	env LC_ALL=C work="$work" mark="$mark" brokers="$brokers" declined="$declined" held="$held" awk -v question="$1" -f "$work/judge.awk" >"$work/verdicts" ||
 		fail "awk failed"
 }
 
 check_cluster_id() {
 	[ -n "$cluster" ] && find_tool kafka-cluster >/dev/null || return 1
 	kafka kafka-cluster cluster-id || fail "cannot query $BOOTSTRAP; set CLIENT=FILE if it requires authentication"
-	found=$(sed -n 's/^Cluster ID: //p' "$work/said")
+	found=$(sed -n 's/^Cluster ID: //p' "$said")
 	[ "$found" = "$cluster" ] || fail "$BOOTSTRAP belongs to cluster '$found', but this script is for $cluster"
 }
 
@@ -128,6 +133,7 @@ has_acl() {
 # What follows may depend on the calls before.
 stage() {
 	[ $pass = change ] || { note stage && return; }
+	await_calls 0
 	stages=$((stages + 1))
 	judge $stages
 	exec 3<"$work/verdicts"
@@ -163,8 +169,9 @@ topic() {
 
 # The seventh word is the value for a file of properties, if it cannot be an argument of the tool.
 setting() {
+	case ${held:+${UNCLEAN-}}:$1 in no:*/unclean.leader.election.enable) return ;; esac
 	if [ $pass = look ] && [ -n "${6-}" ] && [ -n "$4" ] && { [ "$2" = unset ] || [ "$3" = unset ]; }; then
-		ask_once inherited kafka-configs --describe --all --entity-type=brokers
+		ask_inherited
 	fi
 	is_chosen setting "$1" "$2" "$3" "${4-}" "${5-}" "${6-}" || return 0
 	name=${1##*/} value=${3#=}
@@ -194,23 +201,49 @@ begin_call() {
 	chosen='' words='' count=0 added='' removed='' values='' needs_file=no last_resource=''
 }
 
+# await_calls COUNT: until no more than so many are running
+await_calls() {
+	most=$1
+	# shellcheck disable=SC2086 # a list of processes
+	set -- $running
+	while [ $# -gt "$most" ]; do
+		wait "$1" || exit 2
+		shift
+	done
+	running=$*
+}
+
+# call TOOL WORD...
+call() (
+	said=$work/said-$made outcome=made
+	eval "kafka \"\$@\" $words" || outcome=refused
+	for number in $chosen; do
+		echo "$number $outcome $made"
+	done >>"$work/outcomes" || fail "cannot write to $work"
+)
+
 # run TOOL WORD...: makes the chosen changes since the last call
 run() {
 	[ $pass = change ] || { note run && return; }
 	[ -n "$chosen" ] || return 0
+	made=$((made + 1))
 	if [ $needs_file = yes ]; then
-		printf %s "$values" >"$work/values" || fail "cannot write to $work"
-		add_word "--add-config-file=$work/values"
+		printf %s "$values" >"$work/values-$made" || fail "cannot write to $work"
+		add_word "--add-config-file=$work/values-$made"
 	elif [ -n "$added" ]; then
 		add_word "--add-config=${added#,}"
 	fi
 	[ -z "$removed" ] || add_word "--delete-config=${removed#,}"
-	made=$((made + 1)) outcome=made
-	printf 'call %s of at most %s: %s\n' "$made" "$calls" "$1 $2"
-	eval "kafka \"\$@\" $words" || outcome=refused status=2
-	for number in $chosen; do
-		echo "$number $outcome $made"
-	done >>"$work/outcomes" || fail "cannot write to $work"
+	if [ -n "$held" ]; then
+		# Each call of a release is for another topic, so their order does not matter.
+		await_calls $((JOBS - 1))
+		printf 'call %s of at most %s: releasing topic %s\n' "$made" "$calls" "${4#*=}"
+		call "$@" &
+		running="$running $!"
+	else
+		printf 'call %s of at most %s: %s\n' "$made" "$calls" "$1 $2"
+		call "$@" || exit 2
+	fi
 	begin_call
 }
 
@@ -233,15 +266,54 @@ look_again() {
 	for pause in 0 1 3; do
 		sleep $pause
 		look
-		judge all
+		judge $listing
 		[ -e "$work/pending" ] || return 0
 	done
 }
 
+list_all() {
+	echo 'Not applied:'
+	cat "$work/verdicts"
+	[ ! -e "$work/unapproved" ] ||
+		echo "To approve, rerun with ALLOW='PATH...' for individual changes, or with MAY_DELETE=yes for all."
+}
+
+say_age() {
+	[ -n "$configs_time" ] || { echo 'The age of the recovered values is unknown.' && return; }
+	now=$(date +%s 2>/dev/null) age=''
+	case $now in '' | *[!0-9]*) now=0 ;; esac
+	minutes=$(((now - configs_second) / 60))
+	[ $minutes -lt 0 ] || age="$minutes min"
+	[ $minutes -lt 120 ] || age="$((minutes / 60)) hours"
+	[ $minutes -lt 2880 ] || age="$((minutes / 1440)) days"
+	echo "The recovered values date from $configs_time${age:+, $age ago}."
+}
+
+list_review() {
+	if [ ! -e "$work/unapproved" ] && [ "${CHECK-}" != yes ]; then
+		echo 'These topics did not get all of their recovered values:'
+		cat "$work/verdicts"
+		return
+	fi
+	echo 'After the release, these values will apply:'
+	cat "$work/verdicts"
+	say_age
+	echo 'If a value is wrong, set the right one with kafka-configs first. The release keeps it.'
+	[ ! -e "$work/unclean" ] ||
+		echo 'To keep unclean elections disabled, add UNCLEAN=no: the script cannot see whether you set false again.'
+	echo 'To approve, rerun with MAY_DELETE=yes, or with ALLOW=configs/topic/NAME for individual topics.'
+}
+
 if [ $# != 0 ] || [ -z "${BOOTSTRAP-}" ]; then
-	fail "usage: BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] [MAY_DELETE=yes] sh $0"
+	fail "usage: BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] [MAY_DELETE=yes]${held:+ [UNCLEAN=no] [JOBS=4]} sh $0"
 fi
 case ${CHECK:-no} in yes | no) ;; *) fail "CHECK must be yes or no" ;; esac
+listing=all
+if [ -n "$held" ]; then
+	listing=review
+	case ${UNCLEAN:-yes} in yes | no) ;; *) fail "UNCLEAN must be yes or no" ;; esac
+	case ${JOBS:=4} in [1-9] | [1-9][0-9]) ;; *) fail "JOBS must be a number from 1 to 99" ;; esac
+fi
 [ -z "${CLIENT-}" ] || [ -r "$CLIENT" ] || fail "cannot read CLIENT=$CLIENT"
 for needed in awk cat env grep mktemp rm sed sleep; do
 	command -v $needed >/dev/null || fail "this script needs $needed, which is not on the PATH; nothing was changed"
@@ -252,9 +324,9 @@ done
 [ "$needs_utf8" = no ] || use_utf8
 leave_ports_alone
 work=$(mktemp -d) || fail "cannot create a temporary directory: set TMPDIR"
-trap 'rm -rf "$work"' EXIT
+trap 'wait; rm -rf "$work"' EXIT
 trap 'exit 2' HUP INT TERM
-mark=mark-${work##*/} stages=0 made=0 status=1 declined=no
+mark=mark-${work##*/} stages=0 made=0 status=1 declined=no said=$work/said running=''
 { print_judge >"$work/judge.awk" && : >"$work/outcomes"; } || fail "cannot write to $work"
 if check_cluster_id; then look; else look && check_topic_ids; fi
 ask_about_widening
@@ -262,12 +334,11 @@ if [ "${CHECK-}" != yes ]; then
 	pass=change
 	begin_call
 	changes
+	await_calls 0
 fi
-if [ $made = 0 ]; then judge all; else look_again; fi
+if [ $made = 0 ]; then judge $listing; else look_again; fi
 [ -s "$work/verdicts" ] || { echo Done. && exit 0; }
-echo 'Not applied:'
-cat "$work/verdicts"
-[ ! -e "$work/unapproved" ] ||
-	echo "To approve, rerun with ALLOW='PATH...' for individual changes, or with MAY_DELETE=yes for all."
+list_$listing
 ! grep -q "^$mark .* unread\$" "$work/cluster" || status=2
+! grep -q ' refused ' "$work/outcomes" || status=2
 exit $status

@@ -119,6 +119,9 @@ function parsed(value) {
 		return "?" value
 	sub(/[ \t\n]+$/, "", value)
 	gsub(/[ \t\n]*,[ \t\n]*/, ",", value)
+	# A double cannot tell the largest integers apart.
+	if (value ~ /^[+]?[0-9]+$/ && value + 0 > 1e15)
+		return substr(value, match(value, /[1-9]/))
 	return is_number(value) ? sprintf("%.17g", value + 0) : tolower(value) ~ /^(true|false)$/ ? tolower(value) : value
 }
 
@@ -265,22 +268,22 @@ function set_flag(name,    file) {
 	print name >file
 }
 
-function report(n,    line) {
+function report(n) {
 	if (question == stage)
 		print n, (verdict[n] == "go" ? "go" : "stay")
 	if (question == "widening" && widens[n] && verdict[n] == "go")
 		print_change(n, "")
-	if (question != "all" || verdict[n] == "")
-		return
-	if (verdict[n] != "go") {
-		line = verdict[n]
-	} else if (outcome[n] == "made") {
-		set_flag("pending")
-		line = "Kafka accepted the request, but does not show the change"
-	} else {
-		line = "would be changed"
-	}
-	print_change(n, ": " line)
+	if (question == "all" && verdict[n] != "")
+		print_change(n, ": " why_left(n))
+}
+
+function why_left(n) {
+	if (verdict[n] != "go")
+		return verdict[n]
+	if (outcome[n] != "made")
+		return "would be changed"
+	set_flag("pending")
+	return "Kafka accepted the request, but does not show the change"
 }
 
 function print_change(n, line) {
@@ -299,6 +302,7 @@ function consent(n, risk,    above) {
 			return "go"
 	while (sub(/\/[^\/]*$/, "", above))
 	set_flag("unapproved")
+	unapproved[n] = 1
 	return risk "; needs approval"
 }
 
@@ -346,6 +350,7 @@ function judge_setting(n, from, to, risk, order, of_broker,    name, now, values
 	now = (source, resource, name) in value_of ? value_of[source, resource, name] : "unset"
 	if (risk != "" && of_broker != "" && (from == "unset" || to == "unset"))
 		values = inherited(of_broker)
+	target[n] = to
 	about[n] = shown(from, values) " -> " shown(to, values)
 	if (order == "together")
 		group[n] = "login"
@@ -361,8 +366,10 @@ function judge_setting(n, from, to, risk, order, of_broker,    name, now, values
 		return ""
 	if (order == "created")
 		return resource in id_of ? why_other(resource) ", with " shown(now) : "go"
-	if (now == "hidden" ? from == "unset" : from != "hidden" ? !are_equal(now, from) : now == "unset")
+	if (now == "hidden" ? from == "unset" : from != "hidden" ? !are_equal(now, from) : now == "unset") {
+		was_changed[n] = 1
 		return now == "hidden" ? "has since been set to a hidden value" : "has since been changed to " shown(now)
+	}
 	if (inherits_as_much(order, from, to, values))
 		risk = ""
 	if (name == "min.insync.replicas" && (source == "topics" ? (source, resource) in elr : any_elr))

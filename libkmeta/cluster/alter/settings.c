@@ -225,7 +225,7 @@ static const char *order_for_script(const struct alter *a, const struct alter_se
 		[ORDER_TOGETHER] = "together"
 	};
 	const bool is_settled =
-		a->options->guards_all || stage == BROKERS_INHERIT || stage == TOPICS_INHERIT;
+		a->options->releases_hold || stage == BROKERS_INHERIT || stage == TOPICS_INHERIT;
 
 	return names[is_settled ? ORDER_NONE : s->class->order];
 }
@@ -269,7 +269,7 @@ static struct edit edit_of_setting(struct alter *a, const struct alter_setting *
 
 	if (!alter_is_harmless(s))
 		edit.risk = s->class->risk;
-	else if (a->options->guards_all)
+	else if (a->options->releases_hold)
 		edit.risk = "this change depends on the topic's other configs";
 	if (!alter_entity_type(s->type))
 		return edit;

@@ -18,6 +18,12 @@
 #define ENDLESS_LAG       "9223372036854775807"
 #define RELEASE_FILE      "release.sh"
 
+/* Nobody chooses this retention, so the release sees every correction, also one to -1. */
+#define HELD_RETENTION "9223372036854775806"
+
+/* The script with which a recovery checks the disks that were not its inputs. */
+#define CHECK_FILE "check.sh"
+
 /* Returns the resource's own value, borrowed until it changes. Without "data": it has none. */
 struct kmeta_bytes image_setting(const struct kmeta_image *image, int64_t type,
                                  struct kmeta_bytes resource, const char *name);

@@ -36,8 +36,9 @@ void cure_stranger(struct plan *p, const struct quorum *q, size_t n);
 bool cure_merge_keeps_state(const struct kmeta_merge *merge);
 
 struct salvage_loss {
-	bool misses_end; /* which a leader can supply, if the other voters can elect one */
-	bool has_holes;  /* any other loss that may change the state */
+	bool misses_end;      /* which a leader can supply, if the other voters can elect one */
+	bool restores_backup; /* which may be of any age */
+	bool has_holes;       /* any other loss that may change the state */
 };
 
 /* Makes a plan that gives the first disk the log in "source", which may be NULL. */

@@ -54,7 +54,7 @@ static bool have_others_a_majority(struct disk_list disks)
 /* Kafka deletes the partitions that a log does not know, and applies the retention that it has. */
 static bool needs_recovery(struct disk_list disks, struct salvage_loss loss)
 {
-	return (loss.has_holes && disk_list_has_partitions(disks)) ||
+	return loss.restores_backup || (loss.has_holes && disk_list_has_partitions(disks)) ||
 	       (loss.misses_end && !have_others_a_majority(disks));
 }
 

@@ -215,6 +215,7 @@ void plan_release(struct plan *p)
 	plan_clear(p);
 	release_step(&p->spare);
 	kmeta_buffer_release(&p->script_call);
+	kmeta_buffer_release(&p->topic_ids);
 	free(p->steps);
 	free(p->places);
 	free(p->changes);

@@ -60,6 +60,10 @@ struct plan {
 	bool recovers;          /* a step runs kmeta-snapshot */
 	bool asks_again;        /* its last step is to run kmeta again, or should be */
 
+	/* The script refuses a directory with records of another topic than these, which are sorted. */
+	bool checks_topics;
+	struct kmeta_buffer topic_ids;
+
 	struct plan_step *steps;
 	struct plan_place *places;
 	struct plan_change *changes;
@@ -161,5 +165,8 @@ extern const char *const plan_script_lines[];
 
 /* Appends a script for sh. "report" are lines about the plan, which become comments. */
 void plan_put_script(struct kmeta_buffer *out, const struct plan *p, struct kmeta_bytes report);
+
+/* Appends a script that only checks directories, as that one does before its first change. */
+void plan_put_check(struct kmeta_buffer *out, const struct plan *p);
 
 #endif

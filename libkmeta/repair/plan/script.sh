@@ -103,7 +103,7 @@ may_be_at() {
 }
 
 has_changed() {
-	fail "$DIR has changed since the plan was made: stop Kafka, and regenerate the plan"
+	fail "$DIR has changed since the plan was made: stop Kafka, undo this plan wherever it has run, and regenerate the plan"
 }
 
 is_unknown() {
@@ -121,6 +121,42 @@ refuse_if_running() {
 	while read -r line; do
 		case $line in *:*:*:"$inode "*) fail "Kafka is running on $DIR: stop it first" ;; esac
 	done </proc/locks
+}
+
+# ---- what kmeta could not see ----
+
+# has_unknown_topic FOLDER: its partition.metadata has a valid ID that no input had
+has_unknown_topic() {
+	[ -r "$1" ] && [ -x "$1" ] || fail "$1 cannot be read: run this as root, or grant read permission"
+	[ -f "$1/partition.metadata" ] || return 1
+	[ -r "$1/partition.metadata" ] || fail "$1/partition.metadata cannot be read: run this as root, or grant read permission"
+	while IFS=$separators read -r key id _ || [ -n "$key" ]; do
+		[ "$key" != topic_id ] || break
+	done <"$1/partition.metadata"
+	case ${#id}:$id in 22:*[!A-Za-z0-9_-]*) return 1 ;; 22:*) topics_like "$id" ;; *) return 1 ;; esac
+	case $known in *"$id"*) return 1 ;; esac
+}
+
+refuse_unknown_topics() {
+	[ -n "$CHECKS_TOPICS" ] && [ "${ALLOW_STRAYS-}" != yes ] || return 0
+	[ -r "$DIR" ] || fail "$DIR cannot be read: run this as root, or grant read permission"
+	unknown=0 names='' separators=$(printf ': \t\r')
+	for partition in "$DIR"/*-* "$DIR"/.*-*; do
+		case ${partition##*/} in *[!A-Za-z0-9._-]* | __cluster_metadata-* | *-delete | *-stray) continue ;; esac
+		[ -d "$partition" ] && has_unknown_topic "$partition" && [ "$(bytes_in "$partition")" != 0 ] || continue
+		unknown=$((unknown + 1))
+		[ $unknown -gt 5 ] || names="${names:+$names, }${partition##*/}"
+	done
+	[ $unknown != 0 ] || return 0
+	[ $unknown -le 5 ] || names="$names and $((unknown - 5)) more"
+	fail "$DIR has records of topics that the inputs of the recovery never had: $names
+Kafka would treat these partitions as strays. Nothing was changed in this directory.
+first: undo the install script on every node where it has already run:
+    sh $installer undo DIR
+  If you installed the new log by hand, move the old log back instead.
+  Otherwise the installed, older state would win the next recovery by its epoch.
+then: run kmeta recover again with a new --out, and add this node's log directories to the inputs.
+To give up these records instead, set ALLOW_STRAYS=yes."
 }
 
 # ---- what must be at hand ----
@@ -369,13 +405,11 @@ done
 unset CDPATH BLOCK_SIZE LS_BLOCK_SIZE
 LC_ALL=C
 export LC_ALL
-way=change installing=''
-if [ "${1-}" = undo ]; then
-	way=undo
-	shift
-fi
+way=change installing='' installer=$0 ways='[check|undo] '
+[ "$PLAN" != check ] || installer=SCRIPT ways=''
+case ${1-} in check | undo) way=$1 && shift ;; esac
 [ $# != 0 ] || eval "set -- $DIRECTORIES"
-[ $# != 0 ] || [ -z "$HAS_CHANGES" ] || fail "pass the log directory of this node: sh $0 [undo] DIR..."
+[ $# != 0 ] || [ -z "$HAS_CHANGES" ] || fail "pass the log directory of this node: sh $0 ${ways}DIR..."
 for directory; do
 	prepare "$directory"
 	if [ "$way" = undo ]; then
@@ -384,8 +418,13 @@ for directory; do
 	fi
 	# After an undo, or an interruption in the first change, the directory may have been used.
 	[ -n "$part" ] && { [ "$complete" != 0 ] || [ ! -e "$aside/undone" ]; } || choose
-	"needs_$part"
+	[ "$complete" != 0 ] || refuse_unknown_topics
+	[ "$way" = check ] || "needs_$part"
 done
+if [ "$way" = check ]; then
+	[ $# = 0 ] || printf '%s: check passed, nothing was changed\n' "$@"
+	exit 0
+fi
 for directory; do
 	prepare "$directory"
 	if [ "$way" = change ]; then

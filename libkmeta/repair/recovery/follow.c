@@ -74,7 +74,6 @@ static bool take_named_topics(const struct recovery *s)
 
 static bool go_back_in_settings(struct recovery *s)
 {
-	s->settings_time = s->moment.timestamp;
 	if (s->point.kind == KMETA_POINT_END)
 		return true;
 	/* Topics and replicas then go back too, and nothing tells which of them had records. */

@@ -10,17 +10,15 @@
 #include "cluster/alter/alter.h"
 #include "cluster/state/settings.h"
 #include "cluster/state/walk.h"
+#include "core/base/chars.h"
 #include "core/record/settings.h"
 #include "repair/recovery/recovery.h"
 #include "repair/rewrite/entities.h"
 
-/* Kafka refuses every change of a topic whose least lag is above its most. */
-static const char *const held_settings[][2] = { { "retention.ms", "-1" },
-	                                        { "retention.bytes", "-1" },
-	                                        { LEAST_LAG_SETTING, ENDLESS_LAG },
-	                                        { MOST_LAG_SETTING, ENDLESS_LAG } };
-
-enum { HELD_SETTINGS = sizeof(held_settings) / sizeof(held_settings[0]) };
+static const struct retention_limit {
+	const char *total, *local;
+} retention_limits[] = { { "retention.ms", "local.retention.ms" },
+	                 { "retention.bytes", "local.retention.bytes" } };
 
 struct holding {
 	struct recovery *s;
@@ -30,6 +28,7 @@ struct holding {
 	struct alter_comparison *with_witness; /* NULL: that has no configs */
 	bool is_known_to_keep_less;            /* one of the held topics */
 	struct name_list held, untiered;
+	struct name_list unproven; /* without HOLD_ON, those that only lack the proof */
 };
 
 /* ---- topics ---- */
@@ -49,12 +48,12 @@ static bool keeps_less(const struct holding *h, const struct topic *topic)
 }
 
 /* The cluster kept nothing of a deleted topic, but a restart brings back its directories. */
-static bool needs_hold(const struct holding *h, const struct topic *topic)
+static bool seems_outdated(const struct holding *h, const struct topic *topic)
 {
-	if (h->witness->lack != WITNESS_FOUND)
+	if (!h->witness->seems_current)
 		return true;
 	if (!image_topic_named(h->witness->configs, topic_name(topic)))
-		return h->witness->is_for_restart;
+		return recovery_restarts_cluster(h->s);
 	return !is_witnessed(h, topic) || keeps_less(h, topic);
 }
 
@@ -114,6 +113,40 @@ static void list_former_values(const struct holding *h, struct kmeta_bytes topic
 	s->text.failed |= !buffer_close(&line);
 }
 
+static bool is_unlimited(struct kmeta_bytes value)
+{
+	return value.data && bytes_are(chars_trim(value), "-1");
+}
+
+/* Kafka rejects every change of a tiered topic whose local limit is -1, unless its total limit is too. */
+static bool hold_limit(const struct holding *h, struct kmeta_bytes topic,
+                       const struct retention_limit *limit)
+{
+	struct kmeta_image *state = h->s->state;
+	const struct setting_scope scope =
+		scope_of_cluster(h->own, recovery_broker_config(h->s, NULL));
+	struct setting_value local;
+
+	if (is_unlimited(image_setting(h->own, RESOURCE_TOPIC, topic, limit->total)))
+		return true;
+	if (topic_is_tiered(h->own, topic) &&
+	    is_unlimited(setting_in_effect(scope, topic, limit->local, &local)) &&
+	    !entities_set_topic_config(state, topic, limit->local, HELD_RETENTION, true))
+		return false;
+	return entities_set_topic_config(state, topic, limit->total, HELD_RETENTION, true);
+}
+
+/* Kafka rejects every change of a topic whose minimum lag is above its maximum. */
+static bool suspend_cleanup(const struct holding *h, struct kmeta_bytes topic)
+{
+	for (size_t i = 0; i < sizeof(retention_limits) / sizeof(retention_limits[0]); i++)
+		if (!hold_limit(h, topic, &retention_limits[i]))
+			return false;
+	return entities_set_topic_config(h->s->state, topic, LEAST_LAG_SETTING, ENDLESS_LAG,
+	                                 true) &&
+	       entities_set_topic_config(h->s->state, topic, MOST_LAG_SETTING, ENDLESS_LAG, true);
+}
+
 /* Kafka's own topics need their cleaner, as long as they have their settings. */
 static bool hold_topic(struct holding *h, const struct topic *topic)
 {
@@ -124,7 +157,9 @@ static bool hold_topic(struct holding *h, const struct topic *topic)
 	bool room = true;
 
 	if (suspends) {
-		name_list_add(s, &h->held, name, -1);
+		name_list_add(
+			s, h->mode == HOLD_ON || seems_outdated(h, topic) ? &h->held : &h->unproven,
+			name, -1);
 		h->is_known_to_keep_less |= keeps_less(h, topic);
 	}
 	if (topic_is_tiered(h->witness->configs, name) && !topic_is_tiered(s->state, name))
@@ -136,10 +171,7 @@ static bool hold_topic(struct holding *h, const struct topic *topic)
 	if (remove_unregistered_leaders(s, name) || suspends ||
 	    topic_elects_unclean(h->own, s->configs, name))
 		room = entities_set_topic_config(s->state, name, UNCLEAN_SETTING, "false", true);
-	for (size_t i = 0; room && suspends && i < HELD_SETTINGS; i++)
-		room = entities_set_topic_config(s->state, name, held_settings[i][0],
-		                                 held_settings[i][1], true);
-	return room;
+	return room && (!suspends || suspend_cleanup(h, name));
 }
 
 static bool hold_topics(struct holding *h)
@@ -148,9 +180,12 @@ static bool hold_topics(struct holding *h)
 	const struct topic **topics = walk_topics(h->own, &count);
 	bool room = topics;
 
-	for (size_t n = 0; room && n < count; n++)
-		if (needs_hold(h, topics[n]))
+	for (size_t n = 0; room && n < count; n++) {
+		h->s->was_held |=
+			h->mode == HOLD_ON && topic_is_held(h->own, topic_name(topics[n]));
+		if (h->witness->lack != WITNESS_FOUND || seems_outdated(h, topics[n]))
 			room = hold_topic(h, topics[n]);
+	}
 	free(topics);
 	return room;
 }
@@ -158,29 +193,37 @@ static bool hold_topics(struct holding *h)
 static enum kmeta_status write_release(const struct holding *h, struct kmeta_finding *why)
 {
 	struct recovery *s = h->s;
-	const struct alter_options options = {
-		.title = "Re-enables retention after a recovery. To re-enable it for one topic "
-			 "only, set ALLOW=configs/topic/NAME.",
-		.cluster_id = *s->node.cluster_id ? s->node.cluster_id : NULL,
-		.guards_all = true,
-		.kinds = 1u << KMETA_CONFIG
-	};
+	const struct alter_options options = { .title = "Re-enables retention after a recovery.",
+		                               .cluster_id = *s->node.cluster_id
+		                                                     ? s->node.cluster_id
+		                                                     : NULL,
+		                               .releases_hold = true,
+		                               .configs_time = s->is_rebuilt ? 0 : s->settings_time,
+		                               .kinds = 1u << KMETA_CONFIG };
 
 	return alter_write(&s->release, s->state, h->own, &options, why);
 }
 
 /* ---- words ---- */
 
+static void say_unheld(struct recovery *s, const char *label, struct name_list *topics)
+{
+	buffer_text(&s->text, topics->count ? label : "");
+	name_list_say(s, "without the retention hold, Kafka may delete records from topics ",
+	              topics, " on first startup");
+}
+
 static void say_hold(struct holding *h)
 {
 	struct recovery *s = h->s;
 	const bool is_at_risk = h->mode == HOLD_OFF || h->is_known_to_keep_less;
+	const bool has_topics = h->held.count || h->unproven.count;
 
 	s->lost |= (h->mode != HOLD_ON && is_at_risk && h->held.count) || h->untiered.count;
-	s->warns_of_loss |= h->mode != HOLD_ON && h->held.count;
-	if (h->held.count && h->witness->lack != WITNESS_FOUND)
+	s->warns_of_loss |= h->mode != HOLD_ON && has_topics;
+	if (has_topics && h->witness->lack != WITNESS_FOUND)
 		buffer_format(&s->text, "warning: the topic configs may be outdated, because %s\n",
-		              witness_lack_text(h->witness));
+		              witness_lack_text(h->witness).at);
 	name_list_say(s,
 	              "at risk: unless you restore " TIERED_SETTING
 	              ", Kafka will ignore the retention hold and delete the remote segments of "
@@ -194,10 +237,8 @@ static void say_hold(struct holding *h)
 			&h->held,
 			". Retention, compaction and unclean elections are disabled for these "
 			"topics, and disk usage will grow until you run the last step");
-	if (h->held.count)
-		buffer_text(&s->text, is_at_risk ? "at risk: " : "warning: ");
-	name_list_say(s, "without the retention hold, Kafka may delete records from topics ",
-	              &h->held, " on first startup");
+	say_unheld(s, is_at_risk ? "at risk: " : "warning: ", &h->held);
+	say_unheld(s, "warning: ", &h->unproven);
 }
 
 /* ---- all of it ---- */
@@ -208,6 +249,7 @@ enum kmeta_status recovery_hold(struct recovery *s, const struct witness *witnes
 	struct holding h = { s, witness, mode, .own = entities_copy_settings(s->state) };
 	enum kmeta_status status = KMETA_OK;
 
+	s->holds_all = mode == HOLD_ON && witness->lack != WITNESS_FOUND;
 	if (h.own && witness->configs)
 		h.with_witness = alter_compare(witness->configs, h.own);
 	if (!h.own || (witness->configs && !h.with_witness) || !hold_topics(&h))

@@ -18,6 +18,14 @@ static bool has_copied_log(const struct recovery *s)
 	return false;
 }
 
+/* Returns a lack that the logs of the stopped nodes do not show. */
+static enum witness_lack lack_of_recovery(const struct recovery *s)
+{
+	if (s->has_lost_records || s->past_holes || s->logs.count != s->disks.count)
+		return WITNESS_INCOMPLETE;
+	return recovery_restarts_cluster(s) && has_copied_log(s) ? WITNESS_COPY : WITNESS_FOUND;
+}
+
 /* Call it before the state is changed. Another cluster does not start beside the records of this one. */
 static enum kmeta_status find_recovery_witness(struct recovery *s, struct kmeta_finding *why)
 {
@@ -28,6 +36,7 @@ static enum kmeta_status find_recovery_witness(struct recovery *s, struct kmeta_
 		.end = s->point.kind == KMETA_POINT_END ? s->state : s->latest,
 		.load = &s->load,
 		.wants_configs = true,
+		.needs_brokers = restarts || s->out_kind == OUT_DIRECTORY,
 		.voters = restarts ? &s->old_voter_ids : NULL,
 		.brokers = recovery_brokers(s),
 	};
@@ -37,12 +46,11 @@ static enum kmeta_status find_recovery_witness(struct recovery *s, struct kmeta_
 		return KMETA_OK;
 	if (witness_find(w, &inputs, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (w->lack == WITNESS_FOUND &&
-	    (s->has_lost_records || s->past_holes || s->logs.count != s->disks.count))
-		w->lack = WITNESS_INCOMPLETE;
-	if (w->lack == WITNESS_FOUND && restarts && has_copied_log(s))
-		w->lack = WITNESS_COPY;
-	s->warns_of_loss |= s->edit.text && w->lack != WITNESS_FOUND;
+	if (w->seems_current && lack_of_recovery(s) != WITNESS_FOUND) {
+		w->lack = lack_of_recovery(s);
+		w->seems_current = false;
+	}
+	s->warns_of_loss |= s->edit.text && !w->seems_current;
 	if (w->configs || !recovery_is_shaped(s))
 		return KMETA_OK;
 	w->configs = entities_copy_settings(s->edit.on_disks ? s->edit.on_disks
@@ -102,7 +110,8 @@ enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why)
 	recovery_make_plan(s);
 	if (recovery_guard(s, why) != KMETA_OK)
 		return KMETA_FAILED;
-	return s->text.failed || plan_has_failed(&s->plan) ? finding_memory(why) : KMETA_OK;
+	return s->text.failed || s->check.failed || plan_has_failed(&s->plan) ? finding_memory(why)
+	                                                                      : KMETA_OK;
 }
 
 void recovery_release(struct recovery *s)
@@ -132,6 +141,7 @@ void recovery_release(struct recovery *s)
 	byte_set_release(&s->brought_back);
 	kmeta_buffer_release(&s->left_out_paths);
 	alter_release(&s->release);
+	kmeta_buffer_release(&s->check);
 	kmeta_merge_close(s->merge);
 	histories_release(&s->histories);
 	free(s->logs.at);

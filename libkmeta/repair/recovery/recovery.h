@@ -140,8 +140,11 @@ struct recovery {
 	struct plan plan;
 	struct alter_script release; /* of the hold; without calls: there is none */
 	struct name_list former; /* the configs of held topics that the release does not restore */
-	bool warns_of_loss;      /* "text" says under which condition records are lost */
-	bool lost;               /* part of the state is lost, or records are at risk */
+	struct kmeta_buffer check; /* the script CHECK_FILE; empty: there is none */
+	bool holds_all;            /* for lack of a witness */
+	bool was_held;             /* an earlier recovery still holds a topic */
+	bool warns_of_loss;        /* "text" says under which condition records are lost */
+	bool lost;                 /* part of the state is lost, or records are at risk */
 };
 
 /* ---- lines.c ---- */
@@ -350,6 +353,11 @@ KMETA_CHECKED enum kmeta_status recovery_hold(struct recovery *s, const struct w
 
 /* Replaces the state by the first one of a new cluster, with the old users, ACLs and quotas. */
 enum kmeta_status recovery_make_bootstrap(struct recovery *s, struct kmeta_finding *why);
+
+/* ---- known_topics.c ---- */
+
+/* Fills an empty buffer with the sorted ids of all topics that an input has or had. */
+void recovery_list_known_topics(const struct recovery *s, struct kmeta_buffer *ids);
 
 /* ---- steps.c ---- */
 

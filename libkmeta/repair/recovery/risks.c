@@ -19,7 +19,7 @@ static void say_of_disk(struct recovery *s, const char *what, const struct disk 
 /* A broker that was down may still have a replica that the cluster has since deleted or moved. */
 static void add_stray(struct recovery *s, struct name_list *strays, const struct replica *stray)
 {
-	const bool was_given_up = s->witness.lack == WITNESS_FOUND &&
+	const bool was_given_up = s->witness.seems_current &&
 	                          (stray->fate == TOPIC_KNOWN || stray->fate == TOPIC_DELETED);
 
 	name_list_add(s, strays, bytes_of(stray->folder->name), -1);

@@ -482,6 +482,7 @@ enum kmeta_status recovery_load(struct recovery *s, struct kmeta_finding *why)
 	if (load_any_state(s, why) != KMETA_OK)
 		return KMETA_FAILED;
 	s->moment = kmeta_image_moment(s->state);
+	s->settings_time = s->moment.timestamp;
 	if (s->point.kind != KMETA_POINT_END)
 		s->latest =
 			source_other_state(s, s->merge ? NULL : s->logs.at[0]->info.address, end);

@@ -106,11 +106,8 @@ static bool leaves_empty_majority(const struct planning *t)
 	return quorum_is_majority(node_set_count(&t->others), t->s->old_voters->count);
 }
 
-static void step_set_aside(struct planning *t)
+static void step_stop(struct planning *t)
 {
-	const struct recovery *s = t->s;
-	bool has_one = false;
-
 	plan_add(t->p, DO_STOP, -1, "stop every node, including the brokers");
 	if (leaves_empty_majority(t)) {
 		buffer_text(&plan_last(t->p)->text,
@@ -122,6 +119,28 @@ static void step_set_aside(struct planning *t)
 		            "treat their partitions as stray. To avoid this, list all voters in "
 		            "--voters");
 	}
+}
+
+/* A refusal after the first change would leave an outdated log with the highest epoch. */
+static void step_check(struct plan *p)
+{
+	struct kmeta_buffer *command;
+
+	plan_add(p, DO_CHECK, -1,
+	         "before you change any node, run this check on every node, for each of its log "
+	         "directories. It changes nothing, and fails if a directory has a topic that the "
+	         "inputs never had");
+	command = plan_command(p);
+	buffer_text(command, "sh ");
+	plan_put_source(command, p);
+	buffer_text(command, "/" CHECK_FILE " \"$DIR\"");
+}
+
+static void step_set_aside(struct planning *t)
+{
+	const struct recovery *s = t->s;
+	bool has_one = false;
+
 	FOR_EACH_DISK (disk, s->disks) {
 		if (!has_old_log(disk) || disk != disk_list_find(s->disks, disk->node.id))
 			continue;
@@ -348,7 +367,7 @@ static void step_release(struct recovery *s, struct plan *p)
 	step = plan_add(
 		p, DO_RELEASE_HOLD, -1,
 		"once the cluster is serving clients, re-enable retention. The command below "
-		"lists the configs that will be restored for each topic; correct any wrong value "
+		"lists the retention that will apply to each topic; correct any wrong value "
 		"on the cluster first. To apply the configs, rerun the command with "
 		"MAY_DELETE=yes, or with ALLOW=configs/topic/NAME for individual topics. Kafka "
 		"will then delete any records that those configs do not retain");
@@ -358,6 +377,18 @@ static void step_release(struct recovery *s, struct plan *p)
 	buffer_text(command, "BOOTSTRAP=\"${BROKER:?}\" sh ");
 	plan_put_source(command, p);
 	buffer_text(command, "/" RELEASE_FILE);
+}
+
+/* In the other order, the earlier script would take a correction that is held again for its own hold. */
+static void step_earlier_release(const struct recovery *s, struct plan *p)
+{
+	plan_add(
+		p, DO_NOTE, -1,
+		"%s, run the " RELEASE_FILE
+		" of the earlier recovery that still holds some topics. "
+		"Only that script has their original configs. If it is lost, see kmeta help recovery",
+		s->release.calls ? "only after that script has released all of its topics"
+				 : "once the cluster is serving clients");
 }
 
 /* ---- all steps ---- */
@@ -377,8 +408,14 @@ static void steps_for_directory(struct planning *t)
 		"the node's real DIR.\n"
 		"  Use -o sh to generate a script that checks and applies the file changes, and "
 		"can undo them.";
-	if (!s->is_other_cluster)
+	if (!s->is_other_cluster) {
+		t->p->checks_topics = true;
+		recovery_list_known_topics(s, &t->p->topic_ids);
+		step_stop(t);
+		if (s->holds_all)
+			step_check(t->p);
 		step_set_aside(t);
+	}
 	step_leave_out(t);
 	if (s->trust != STATE_EXACT)
 		cure_folders(t->p, &s->replicas);
@@ -427,6 +464,8 @@ void recovery_make_plan(struct recovery *s)
 		steps_for_bootstrap(s, t.p);
 	} else if (s->out_kind == OUT_DIRECTORY) {
 		steps_for_directory(&t);
+		if (s->holds_all)
+			plan_put_check(&s->check, t.p);
 	} else {
 		plan_add(t.p, DO_BY_HAND, -1,
 		         s->out_kind == OUT_FILE
@@ -437,6 +476,8 @@ void recovery_make_plan(struct recovery *s)
 		         s->name);
 	}
 	step_release(s, t.p);
-	t.p->failed |= t.others.ids.failed;
+	if (s->was_held)
+		step_earlier_release(s, t.p);
+	t.p->failed |= t.others.ids.failed || t.p->topic_ids.failed;
 	node_set_release(&t.others);
 }

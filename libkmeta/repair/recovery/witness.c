@@ -2,15 +2,15 @@
 /* witness.c: decides whether the inputs prove which topic configs a cluster had last. */
 #include "repair/recovery/witness.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
-#include "diagnose/node/replicas.h"
 #include "diagnose/quorum/newest.h"
 #include "repair/rewrite/entities.h"
 
-const char *witness_lack_text(const struct witness *w)
+struct witness_clause witness_lack_text(const struct witness *w)
 {
 	static const char *const texts[] = {
 		[WITNESS_NO_LOG] = "no input is a node's own metadata log",
@@ -22,11 +22,18 @@ const char *witness_lack_text(const struct witness *w)
 			"the stopped nodes' metadata logs are older than another input",
 		[WITNESS_BEHIND_PARTITIONS] =
 			"the partitions on disk are newer than the metadata log",
-		[WITNESS_MINORITY] =
-			"the inputs lack intact logs from a majority of the voters, or from all brokers",
+		[WITNESS_BROKER_MISSING] =
+			"has log directories or partitions that are not among the inputs",
+		[WITNESS_BROKER_LOG] = "has no intact metadata log",
+		[WITNESS_BROKER_UNCLEAN] = "was not shut down cleanly, or was copied while running",
 	};
+	struct witness_clause clause;
 
-	return texts[w->lack];
+	if (w->lack >= WITNESS_BROKER_MISSING)
+		snprintf(clause.at, sizeof(clause.at), "broker %d %s", w->broker, texts[w->lack]);
+	else
+		snprintf(clause.at, sizeof(clause.at), "%s", texts[w->lack]);
+	return clause;
 }
 
 /* The merged logs of the stopped nodes. */
@@ -36,8 +43,9 @@ struct hearing {
 	bool has_running, has_others; /* inputs with records that are not among these */
 	const struct kmeta_merge *merge;
 	struct kmeta_image *state;
+	struct replicas replicas;
 
-	/* Set unless the two above are those of the inputs. */
+	/* Set unless "merge" and "state" are those of the inputs. */
 	struct kmeta_merge *own_merge;
 	struct kmeta_image *own_state;
 };
@@ -109,24 +117,22 @@ static bool is_behind_input(const struct hearing *h)
 
 /* ---- the partitions ---- */
 
-static enum kmeta_status compare_partitions(const struct hearing *h, enum witness_lack *lack,
+static enum kmeta_status compare_partitions(struct hearing *h, enum witness_lack *lack,
                                             struct kmeta_finding *why)
 {
 	const struct replica_basis basis = { .image = h->state,
 		                             .trust = STATE_CURRENT,
 		                             .logs = h->own };
-	struct replicas all = { 0 };
-	bool room;
 
 	for (size_t n = 0; n < h->own.count; n++)
 		if (disk_read(h->own.at[n], DISK_FOLDERS, NULL, NULL, why) != KMETA_OK)
 			return KMETA_FAILED;
-	room = replicas_list(&all, h->own) && replicas_judge(&all, &basis);
-	for (size_t n = 0; room && n < all.count; n++)
-		if (all.at[n].is_newer)
+	if (!replicas_list(&h->replicas, h->own) || !replicas_judge(&h->replicas, &basis))
+		return finding_memory(why);
+	for (size_t n = 0; n < h->replicas.count; n++)
+		if (h->replicas.at[n].is_newer)
 			*lack = WITNESS_BEHIND_PARTITIONS;
-	replicas_release(&all);
-	return room ? KMETA_OK : finding_memory(why);
+	return KMETA_OK;
 }
 
 /* ---- the witness ---- */
@@ -188,8 +194,6 @@ static enum kmeta_status hear_nodes(struct hearing *h, enum witness_lack *lack,
 		return KMETA_FAILED;
 	if (!h->state)
 		*lack = WITNESS_INCOMPLETE;
-	else if (h->in->voters && !merge_is_final(h->merge, h->own, h->in->voters, h->in->brokers))
-		*lack = WITNESS_MINORITY;
 	return *lack == WITNESS_FOUND ? compare_partitions(h, lack, why) : KMETA_OK;
 }
 
@@ -199,14 +203,55 @@ enum kmeta_status witness_find(struct witness *w, const struct witness_inputs *i
 	struct hearing h = { .in = in };
 	enum kmeta_status status = list_own_logs(&h, why);
 
-	*w = (struct witness){ .lack = WITNESS_NO_LOG, .is_for_restart = in->voters };
+	*w = (struct witness){ .lack = WITNESS_NO_LOG };
 	if (status == KMETA_OK)
 		status = hear_nodes(&h, &w->lack, why);
-	if (status == KMETA_OK && w->lack == WITNESS_FOUND && in->wants_configs &&
+	w->seems_current = status == KMETA_OK && w->lack == WITNESS_FOUND &&
+	                   (!in->voters || merge_is_final(h.merge, h.own, in->voters, in->brokers));
+	if (status == KMETA_OK && w->lack == WITNESS_FOUND && in->needs_brokers)
+		status = witness_hear_brokers(w, h.merge, h.state, &h.replicas, why);
+	if (w->lack == WITNESS_FOUND && !w->seems_current)
+		w->lack = WITNESS_INCOMPLETE;
+	if (w->seems_current && in->wants_configs &&
 	    !(w->configs = entities_copy_settings(h.state)))
 		status = finding_memory(why);
+	replicas_release(&h.replicas);
 	kmeta_image_free(h.own_state);
 	kmeta_merge_close(h.own_merge);
 	free(h.own.at);
 	return status;
+}
+
+/* ---- a backup ---- */
+
+/* A log directory that is only for partitions is beside the one with the log. */
+static bool has_emptied_log(struct disk_list disks, const struct kmeta_merged *m, int32_t id)
+{
+	for (size_t n = 0; id >= 0 && n < disks.count; n++) {
+		const struct disk *disk = disks.at[n];
+		bool is_emptied = disk->home && disk->node.id == id && m->copies[n].last < 0;
+
+		for (size_t other = 0; is_emptied && other < disks.count; other++)
+			is_emptied =
+				m->copies[other].last < 0 || !disk_is_beside(disk, disks.at[other]);
+		if (is_emptied)
+			return true;
+	}
+	return false;
+}
+
+bool witness_restores_backup(struct disk_list disks, const struct kmeta_merge *merge)
+{
+	const struct kmeta_merged *m = kmeta_merge_outcome(merge);
+	bool has_emptied_node = false, has_backup = false;
+
+	for (size_t n = 0; n < disks.count; n++) {
+		const bool is_node = is_of_node(disks.at[n]);
+
+		if (is_node && !has_emptied_log(disks, m, disks.at[n]->node.id))
+			return false;
+		has_emptied_node |= is_node;
+		has_backup |= is_node ? m->copies[n].last >= 0 : m->copies[n].end_offset > 0;
+	}
+	return has_emptied_node && has_backup;
 }

@@ -231,6 +231,7 @@ remove_meanwhile() {
 @test "a node that lost all its files does not stop the others" {
 	copies a b
 	rm a/$metadata/*
+	sed -i 's/^node.id=.*/node.id=2/' b/meta.properties
 	gives 0 salvage --out=out a b
 	is_restored
 }

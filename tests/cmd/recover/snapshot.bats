@@ -43,7 +43,7 @@ same_state() {
 }
 
 @test "the directory has two files, is clean, and has the state" {
-	snapshot --voters="$own" --out=new "$node@700"
+	snapshot --exact --voters="$own" --out=new "$node@700"
 	[ "$status" -eq 0 ]
 	silent
 	[ "$(find new -printf '%P %y %m\n' | sort)" = " d 700
@@ -131,7 +131,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 		--voters=1@Bb1Aa1Aa1Aa1Aa1Aa1Aa1A@localhost:1 --out=new "$node"
 	refused "voter 2 has directory ID" --directory-id=Bb1Aa1Aa1Aa1Aa1Aa1Aa1A --out=new \
 		"$TESTDATA/real/kraft-4.3-full/node-2"
-	snapshot --force --out=new "$node"
+	snapshot --exact --force --out=new "$node"
 	[ "$status" -eq 0 ]
 	[[ $output == *"no node can be elected with this snapshot: node 1 is not among the voters"* ]]
 	same_state new "$node"
@@ -227,7 +227,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 }
 
 @test "kinds that are left out, and others that depend on them" {
-	snapshot --voters=static --ignore=brokers,controller,ACLs --out=some "$node"
+	snapshot --exact --voters=static --ignore=brokers,controller,ACLs --out=some "$node"
 	[ "$status" -eq 0 ]
 	diff <(records "$node" | grep -vE '"(REGISTER_[A-Z]*|ACCESS_CONTROL_ENTRY)_RECORD"') <(records some)
 	[[ $output == *"left out: 2 brokers, 3 controllers, 5 ACLs"* ]]
@@ -278,7 +278,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	cp -r "$node" damaged
 	# The newest checkpoint has no footer, so an older one and the log are used.
 	truncate -s -5 damaged/__cluster_metadata-0/00000000000000000580-0000000002.checkpoint
-	snapshot --voters=static --out=new damaged
+	snapshot --exact --voters=static --out=new damaged
 	[ "$status" -eq 1 ]
 	said "00000000000000000580-0000000002.checkpoint"
 	same_state "$node" new
@@ -328,7 +328,7 @@ interrupted() {
 	for call in mkdir fchmod write fsync renameat2; do
 		for at in 1 2 3 4 5; do
 			strace -f -qq -o trace -e trace="$call" -e inject="$call:signal=KILL:when=$at" \
-				"$KMETA_BIN/kmeta-snapshot" --voters=static --out=new "$node" >words 2>&1 || true
+				"$KMETA_BIN/kmeta-snapshot" --exact --voters=static --out=new "$node" >words 2>&1 || true
 			if [ -e new ]; then
 				same_state "$node" new
 				"$KMETA_BIN/kmeta-verify" -q new

@@ -7,6 +7,8 @@
 load ../support
 load ../snapshot
 
+HELD=9223372036854775806
+
 setup() {
 	PATH=$KMETA_BIN:$PATH
 	cd "$BATS_TEST_TMPDIR" || return
@@ -36,9 +38,9 @@ settings() {
 	says 'old: the configs date from 2026-'
 	says 'configs, ACLs, users and quotas will revert to their values at that time'
 	[[ ${lines[-1]} == '    BOOTSTRAP="${BROKER:?}" sh '*/new/release.sh ]]
-	has audit retention.ms -1
+	has audit retention.ms $HELD
 	has __consumer_offsets retention.ms null
-	grep -q "audit/retention.ms =-1 =86400000 " new/release.sh
+	grep -q "audit/retention.ms =$HELD =86400000 " new/release.sh
 	run kmeta-image --problems new
 	says 'a recovery has suspended retention for 13 topics'
 	run kmeta new
@@ -57,14 +59,14 @@ settings() {
 		.files = ({"log.cleaner.min.compaction.lag.ms": "0", "log.retention.bytes": "-1"} | {"1": ., "2": ., "3": .})' cluster.json >changed
 	mv changed cluster.json
 	run -1 sh new/release.sh
-	says 'audit/min.compaction.lag.ms  9223372036854775807 -> unset (so 0): '
+	grep -E '^  audit .* 1d +5B +keeps your retention.bytes' <<<"$output"
 	[ ! -e calls ]
 	ALLOW=configs/topic/audit run -1 sh new/release.sh
-	says 'audit/retention.bytes  -1 -> unset (so -1): has since been changed to 5'
+	says 'releasing topic audit'
 	[ "$(wc -l <calls)" = 1 ]
 	[ "$(jq -c .topics.audit cluster.json)" = '{"retention.bytes":"5","retention.ms":"86400000"}' ]
 	MAY_DELETE=yes run -1 sh new/release.sh
-	says "$gone/retention.ms"
+	grep -E "^  $gone .* the cluster has no such topic" <<<"$output"
 	[ "$(wc -l <calls)" = 12 ]
 }
 
@@ -72,7 +74,7 @@ settings() {
 	take no-hold-for-a-plain-copy
 	for voters in 1,2,3 1; do
 		writes 0 --voters=$voters -o sh backup node-?
-		has audit retention.ms -1
+		has audit retention.ms $HELD
 		[[ $output == *"$PWD/node-1"* && $output != *"$PWD/backup"* ]]
 	done
 	cp -r node-1/audit-0 backup
@@ -80,18 +82,19 @@ settings() {
 	[[ $output == *"$PWD/node-1"* && $output != *"$PWD/backup"* ]]
 }
 
-@test "only a majority of the nodes' own logs proves that no hold is needed" {
+@test "only the logs of all cleanly stopped brokers prove that no hold is needed" {
 	take no-hold-for-a-plain-copy
+	touch node-{1,2,3}/.kafka_cleanshutdown
 	cp -r backup/__cluster_metadata-0 node-1
 	writes 0 --voters=1,2,3 node-?
-	has audit retention.ms -1
+	has audit retention.ms $HELD
 	cp -r backup/__cluster_metadata-0 node-2
 	cp -r backup/__cluster_metadata-0 node-3
 	writes 0 --voters=1,2,3 node-?
 	has audit retention.ms 30000
 	writes 0 --voters=1,2,3 node-? backup
 	says "copy: backup has the same directory ID as another input for node 1"
-	has audit retention.ms -1
+	has audit retention.ms $HELD
 	rm -r node-?/audit-0
 	run kmeta-snapshot --out=copies --voters=1,2,3 node-?
 	[ -e copies/release.sh ]
@@ -251,5 +254,5 @@ settings() {
 
 @test "a topic of Kafka that loses its configs is held too" {
 	writes 0 --ignore=config "$TESTDATA/real/kraft-4.3-full/node-3"
-	kmeta-image new configs/topic/__transaction_state/retention.ms | grep 'value=-1'
+	kmeta-image new configs/topic/__transaction_state/retention.ms | grep "value=$HELD"
 }

@@ -46,6 +46,7 @@ step() {
 # ---- several disks ----
 
 @test "the broker's newer log makes the controller's directory, in any order" {
+	touch broker-11/.kafka_cleanshutdown
 	writes 0 --voters=1 controller-1 broker-11
 	says "broker-11 (node 11) ends in epoch 1 at offset 91: the most up-to-date log"
 	says $'behind: controller-1 lacks topic late\nnot given: the metadata logs from controllers 2 and 3, which'
@@ -68,6 +69,7 @@ step() {
 }
 
 @test "kmeta-info prints the command, without the disk of another cluster" {
+	touch broker-11/.kafka_cleanshutdown
 	mv broker-11 "it's here"
 	cp -r controller-1 stranger
 	sed -i 's/^cluster.id=.*/cluster.id=other/' stranger/meta.properties
@@ -224,7 +226,7 @@ step() {
 	[ "$(fields PARTITION '[.replicas, .isr, .leader, .leaderEpoch, .partitionEpoch]')" = '[[1,3],[1,3],1,1,1] [[1,3],[1,3],1,1,1]' ]
 	[ "$(fields PARTITION '.directories | map(.[-2:])')" = '["AQ","AQ"] ["AQ","AQ"]' ]
 	kmeta-verify new
-	writes 0 --keep-brokers=11,12 "$full/node-2"
+	writes 0 --no-hold --keep-brokers=11,12 "$full/node-2"
 	same_state new "$full/node-2"
 	writes 1 --keep-brokers=11 "$full/node-2"
 	says $'no leader for partition __transaction_state/0\n'

@@ -14,7 +14,7 @@ from kit.batches import batch
 from kit.commands import kmeta
 from kit.trials import lots
 
-NODES, ALL, TIERED, POLICY = (1, 2, 3), 2**63 - 1, 'remote.storage.enable', 'cleanup.policy'
+NODES, ALL, TIERED, POLICY = (1, 2, 3), 2**63 - 2, 'remote.storage.enable', 'cleanup.policy'
 UNCLEAN = 'unclean.leader.election.enable'
 # For each setting of a topic: that of the brokers, what their files have, and values to choose from.
 SETTINGS = {'retention.ms': ('log.retention.ms', '500', ('-1', '10', '1000')),
@@ -33,7 +33,7 @@ def in_force(settings, topic):
 
 def keeps_as_much(new, old):
     def number(values, name):
-        return int(values[name]) % (ALL + 1)
+        return min(int(values[name]) % 2**63, ALL)
     deletes_nothing = all(number(new, name) == ALL for name in SETTINGS if name not in (POLICY, UNCLEAN))
     return (all(number(new, name) >= number(old, name) for name in SETTINGS if name not in (POLICY, UNCLEAN)) and
             (new[POLICY] == old[POLICY] or deletes_nothing) and new[UNCLEAN] in ('false', old[UNCLEAN]))
@@ -80,6 +80,7 @@ class Cluster:
     def write_disk(self, disk, node):
         """Each replica of a tiered topic has its own first segment."""
         made.write_node(disk, node)
+        (disk / '.kafka_cleanshutdown').touch()
         for topic, uuid in self.ids.items():
             start = self.lot.randint(0 if node == 3 else 1, 3) * (topic in self.tiered)
             made.write_folder(disk / f'{topic}-0', uuid, {0: 0})
@@ -170,4 +171,6 @@ def test_no_topic_keeps_less_whatever_shapes_the_result():
             loses_tiers = any(TIERED not in written.get(topic, {}) for topic in c.tiered & state['topics'].keys())
             assert done.returncode == (loses_tiers or state['topics'].keys() != c.ids.keys()), (c.home, words)
             if 'held (retention suspended), so that' in done.stdout:
-                assert 'at risk: without the retention hold' in c.kmeta('snapshot', '-n', '--exact', *words, status=1)
+                exact = kmeta('snapshot', '-n', '--exact', *words, cwd=c.home, statuses=(0, 1))
+                assert 'without the retention hold' in exact.stdout
+                assert exact.returncode == (done.returncode or 'at risk: without the retention hold' in exact.stdout)

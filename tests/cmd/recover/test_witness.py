@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Recovery holds every topic, unless the stopped nodes' own logs show that it keeps at least as much as the cluster did."""
+"""Recovery holds every topic, unless all brokers' cleanly stopped disks show that it keeps at least as much as they did."""
 import contextlib
 import fcntl
 import json
@@ -11,12 +11,13 @@ from pathlib import Path
 import pytest
 from kit import made
 from kit.batches import METADATA, batch
-from kit.commands import TESTDATA, kmeta, kmeta_json, run
+from kit.commands import TESTDATA, environment, kmeta, kmeta_json, run
 from kit.trials import lots, told
 
 NODES, OFFSETS = (1, 2, 3), '__consumer_offsets'
 TOPICS = ('ledger', 'prices', 'events', OFFSETS)
-SEGMENT = f'{METADATA}/{0:020}.log'
+SEGMENT, CLEAN = f'{METADATA}/{0:020}.log', '.kafka_cleanshutdown'
+VOTERS = ('1', '1,2,3', 'keep', 'static', f'1@{made.text_of(bytes(range(16)))}@host:9093')
 ELECTION = {'leaderId': 1, 'leaderEpoch': 1, 'votedId': -1, 'appliedOffset': 0, 'clusterId': '', 'data_version': 0,
             'currentVoters': [{'voterId': node} for node in NODES]}
 # For each config of a topic: that of the brokers, Kafka's default, and values to choose from.
@@ -50,6 +51,7 @@ class Quorum:
         self.configs = {(OFFSETS, 'cleanup.policy'): 'compact', **{(topic, name): value for topic, name, value in changes}}
         for node in NODES:
             made.write_node(self.disk(node), node)
+            (self.disk(node) / CLEAN).touch()
             self.write_log(self.disk(node), self.end)
             made.write_producers(self.disk(node) / METADATA, self.end, 1)
             made.write_metadata(self.disk(node), 'quorum-state', json.dumps(ELECTION).encode())
@@ -70,6 +72,10 @@ class Quorum:
     def lag(self, node, at):
         self.lose_end(node, at)
         next((self.disk(node) / METADATA).glob('*.snapshot')).unlink()
+
+    def copy_while_running(self, node, at):
+        self.lag(node, at)
+        (self.disk(node) / CLEAN).unlink()
 
     def corrupt(self, node, at):
         data = bytearray((self.disk(node) / SEGMENT).read_bytes())
@@ -127,11 +133,11 @@ def random_changes(lot):
 
 
 def random_command(lot, q, story):
-    """A majority has every committed record, so at most one voter lags. It may be the only input."""
+    """A majority has every committed record, so at most one voter lags. Copies of running nodes may all be old."""
     def some_offset():
         return lot.randrange(q.first, q.end)
 
-    accident = lot.choice((None, None, q.lose_end, q.corrupt, q.lose_segments))
+    accident = lot.choice((None, None, q.lose_end, q.corrupt, q.lose_segments, q.copy_while_running))
     lagging, given = lot.choice((None, *NODES)), lot.sample(NODES, lot.choice((0, 1, 1, 2, 3, 3)))
     for node in NODES:
         harm = q.lag if node == lagging else accident if lot.random() < .8 else None
@@ -140,21 +146,23 @@ def random_command(lot, q, story):
             story.append(f'node {node}: {harm.__name__} at {at}')
     savers = (q.save_backup, q.save_snapshot, q.save_edit, *[None] * 3 * bool(given))
     inputs = [f'node-{node}' for node in given]
+    if accident == q.copy_while_running and lot.random() < .5:
+        for name in inputs:
+            run('tar', '-cf', f'{name}.tar', name, cwd=q.home)
+        inputs = [f'{name}.tar' for name in inputs]
     if save := lot.choice(savers):
         inputs.append(save(lot.choice((q.end, some_offset()))))
-    if given and lot.random() < .15:
+    if given and accident != q.copy_while_running and lot.random() < .2:
         return ['salvage', *inputs]
     inputs[0] += lot.choice(('', '', f'@{some_offset()}'))
-    options = lot.sample(('--voters=1', '--ignore=config', '--ignore=acl', '--past-holes', '--metadata-version=3.9'),
-                         lot.randrange(3))
-    # Nothing shows that a single valid log lags, unless it is to start a quorum.
-    options += ['--voters=1'] * (given == [lagging] and '--voters=1' not in options)
+    options = lot.sample(('--ignore=config', '--ignore=acl', '--past-holes', '--metadata-version=3.9'), lot.choice((0, 0, 1, 2)))
+    options += [f'--voters={lot.choice(VOTERS)}'] * (lot.random() < .6)
     return ['recover', *options, *['--node-id=1', f'--cluster-id={made.CLUSTER}'] * (not given), *inputs]
 
 
 def test_no_result_keeps_less_than_the_cluster_did():
     seen = Counter()
-    for number, lot in lots(150, lambda: len(+seen) == 5):
+    for number, lot in lots(300, lambda: len(+seen) == 6 + len(VOTERS)):
         q, story = Quorum(Path(f'trial-{number}'), list(random_changes(lot))), []
         with told(number, story):
             words = random_command(lot, q, story)
@@ -167,11 +175,13 @@ def test_no_result_keeps_less_than_the_cluster_did():
                 f'node-{line[5]}' for line in story if ': lag' in line]
             if words[0] == 'recover':
                 assert q.shortened() == []
-                seen.update(held=bool(q.held()), free=not q.held(), internal=OFFSETS in q.held(), lagging=lags_alone)
+                seen.update(held=bool(q.held()), free=not q.held(), internal=OFFSETS in q.held(), lagging=lags_alone,
+                            copied='copy_while_running' in str(story))
+                seen.update(form for form in VOTERS if f'--voters={form}' in words)
             elif q.shortened() and not lags_alone:
                 assert done.returncode == 1 or 'retention' in done.stdout + done.stderr
                 seen.update(salvage=1)
-    assert set(+seen) == {'held', 'free', 'internal', 'lagging', 'salvage'}
+    assert set(+seen) == {'held', 'free', 'internal', 'lagging', 'copied', 'salvage', *VOTERS}
 
 
 # ---- each condition of the witness ----
@@ -197,18 +207,74 @@ def running(disk):
         yield
 
 
-@pytest.mark.parametrize('words', [['node-1'], ['--voters=1', 'node-1', 'node-2'], ALL], ids=' '.join)
-def test_complete_logs_of_stopped_nodes_need_no_hold(q, words):
+@pytest.mark.parametrize('words', [['--voters=1', *ALL], ALL], ids=' '.join)
+def test_the_cleanly_stopped_disks_of_all_brokers_need_no_hold(q, words):
     recover(q, *words)
     assert q.written() == q.configs
     assert not (q.home / 'new/release.sh').exists()
 
 
-@pytest.mark.parametrize('harm', ['lag', 'lose_end', 'corrupt', 'lose_segments'])
-def test_damage_that_the_majority_fills_needs_no_hold(q, harm):
-    getattr(q, harm)(3, q.first + 1)
+def test_a_broker_that_stopped_earlier_needs_no_hold(q):
+    q.lag(3, q.first + 1)
     recover(q, *ALL)
     assert q.written() == q.configs
+
+
+@pytest.mark.parametrize('harm', ['lose_end', 'corrupt', 'lose_segments'])
+def test_every_broker_needs_an_intact_log(q, harm):
+    getattr(q, harm)(3, q.first + 1)
+    assert 'broker 3 has no intact metadata log' in recover(q, *ALL)
+    assert q.held() == USER_TOPICS
+
+
+@pytest.mark.parametrize('words', [['node-1'], ALL[:2], ['--keep-brokers=1,2', *ALL[:2]]], ids=' '.join)
+def test_every_broker_must_be_an_input(q, words):
+    assert 'not among the inputs' in recover(q, *words)
+    assert q.held() == USER_TOPICS
+
+
+def test_every_broker_must_have_shut_down_cleanly(q):
+    (q.disk(2) / CLEAN).unlink()
+    assert 'broker 2 was not shut down cleanly' in recover(q, *ALL)
+    assert q.held() == USER_TOPICS
+
+
+def append(q, *records):
+    for node in NODES:
+        with open(q.disk(node) / SEGMENT, 'ab') as log:
+            log.write(batch(records, offset=q.end))
+
+
+def held_with(q, *more):
+    shutil.rmtree(q.home / 'new', ignore_errors=True)
+    recover(q, '--force', *ALL, *more)
+    return q.held()
+
+
+def test_every_directory_with_partitions_must_be_a_cleanly_stopped_input(q):
+    made.write_node(q.home / 'more', 3)
+    (q.disk(3) / 'ledger-0').rename(q.home / 'more/ledger-0')
+    assert held_with(q) == held_with(q, 'more') == USER_TOPICS
+    (q.home / 'more' / CLEAN).touch()
+    assert not held_with(q, 'more')
+
+
+def test_every_registered_directory_must_be_an_input(q):
+    """A topic that was created after this log may be on it."""
+    append(q, made.broker(3, False, b'more'.ljust(16)))
+    made.write_node(q.home / 'more', 3, b'more'.ljust(16))
+    assert held_with(q) == held_with(q, 'more') == USER_TOPICS
+    (q.home / 'more' / CLEAN).touch()
+    assert not held_with(q, 'more')
+
+
+def test_a_broker_without_replicas_must_be_a_cleanly_stopped_input(q):
+    append(q, made.broker(4, False))
+    made.write_node(q.disk(4), 4)
+    shutil.copytree(q.disk(1) / METADATA, q.disk(4) / METADATA)
+    assert held_with(q) == held_with(q, 'node-4') == USER_TOPICS
+    (q.disk(4) / CLEAN).touch()
+    assert not held_with(q, 'node-4')
 
 
 @pytest.mark.parametrize('harm', ['lose_end', 'lose_segments'])
@@ -240,17 +306,17 @@ def test_a_corrupt_snapshot_shows_a_lost_end(q):
     assert q.kmeta('salvage', '--out=new', 'node-1', statuses=(1,))
 
 
-def test_a_voter_that_lost_its_end_does_not_count_towards_the_majority(q):
+def test_a_voter_that_lost_its_end_does_not_count_towards_the_status_of_no_hold(q):
     q.lag(1, q.end - 1)
     q.lag(2, q.end - 2)
     made.write_producers(q.disk(2) / METADATA, q.end - 1, 1)
-    recover(q, 'node-1', 'node-2')
-    assert q.held() == USER_TOPICS
+    recover(q, '--no-hold', 'node-1', 'node-2', status=1)
 
 
-def test_a_lagging_voter_is_no_witness_for_a_new_quorum(q):
+@pytest.mark.parametrize('voters', VOTERS)
+def test_a_lagging_voter_is_no_witness(q, voters):
     q.lag(1, q.end - 1)
-    assert 'majority of the voters' in recover(q, '--voters=1', 'node-1')
+    recover(q, f'--voters={voters}', 'node-1')
     assert q.held() == USER_TOPICS
 
 
@@ -261,7 +327,7 @@ def test_a_copy_is_no_witness_even_if_it_is_current(q, save):
 
 
 def test_an_earlier_result_is_no_witness(q):
-    q.kmeta('recover', '--out=earlier', 'node-1')
+    q.kmeta('recover', '--out=earlier', *ALL)
     recover(q, 'earlier')
     assert q.held() == USER_TOPICS
 
@@ -269,10 +335,10 @@ def test_an_earlier_result_is_no_witness(q):
 def test_a_running_node_and_its_archive_are_no_witness(q):
     with running(q.disk(1)):
         q.kmeta('collect', '--out=running.tar', 'node-1')
-        q.kmeta('recover', '--out=live', 'node-1')
+        q.kmeta('recover', '--out=live', *ALL)
     q.kmeta('collect', '--out=stopped.tar', 'node-1')
     for name in 'running', 'stopped':
-        q.kmeta('recover', f'--out={name}', f'{name}.tar')
+        q.kmeta('recover', f'--out={name}', f'{name}.tar', *ALL[1:])
     assert [q.held(path) for path in ('live', 'running', 'stopped')] == [USER_TOPICS, USER_TOPICS, set()]
 
 
@@ -311,25 +377,23 @@ def test_inputs_with_a_copy_of_a_node_are_no_witness(q):
 
 
 def delete_prices(q, *then):
-    for node in NODES:
-        with open(q.disk(node) / SEGMENT, 'ab') as log:
-            log.write(batch([made.remove_topic(b'prices'.ljust(16)), *then], offset=q.end))
+    append(q, made.remove_topic(b'prices'.ljust(16)), *then)
 
 
 def test_a_deleted_topic_that_a_restart_brings_back_is_held(q):
     delete_prices(q)
-    recover(q, '--voters=1', '--topics=prices', f'node-1@{q.end}', 'node-2')
+    recover(q, '--voters=1', '--topics=prices', f'node-1@{q.end}', *ALL[1:])
     assert q.held() == {'prices'}
 
 
 def test_a_later_topic_of_the_same_name_is_no_witness(q):
     delete_prices(q, made.topic('prices', b'again'.ljust(16)), made.partition(b'again'.ljust(16), 0, NODES, NODES, 0))
-    recover(q, f'node-1@{q.end}')
-    assert q.held() == {'prices'}
+    q.kmeta('recover', '--out=new.checkpoint', f'node-1@{q.end}')
+    assert q.held('new.checkpoint') == {'prices'}
 
 
 def test_only_what_keeps_less_than_the_witness_is_held(q):
-    recover(q, '--voters=1', f'node-1@{q.first + 2}', 'node-2')
+    recover(q, '--voters=1', f'node-1@{q.first + 2}', *ALL[1:])
     assert q.held() == {'ledger', OFFSETS}
 
 
@@ -357,6 +421,13 @@ def test_a_conversion_to_a_file_keeps_its_bytes_and_warns(q):
 def test_options_turn_the_hold_off(q, option, status):
     assert 'without the retention hold' in recover(q, option, '--voters=1', 'node-1', status=status)
     assert q.written() == q.configs
+
+
+@pytest.mark.parametrize('option', ['--exact', '--keep-log', '--no-hold'])
+@pytest.mark.parametrize('inputs', [ALL[:1], ALL[:2]], ids=len)
+def test_a_mere_lack_of_proof_is_a_warning_without_the_hold(q, option, inputs):
+    assert 'warning: without the retention hold' in recover(q, option, *inputs)
+    assert q.written() == q.configs and not list(q.home.glob('new/*.sh'))
 
 
 def test_only_a_cluster_id_that_differs_turns_the_hold_off(q):
@@ -389,14 +460,91 @@ def test_salvage_warns_about_retention_only_without_a_witness(q):
     assert 'retention' not in salvage(q, 'node-1', 'node-2', status=0)[1]
 
 
+@pytest.mark.parametrize('source', ['backup', 'copy', 'node-2'])
+def test_salvage_of_an_emptied_node_leads_to_recover_unless_another_node_has_records(q, source):
+    q.save_backup(q.end - 1)
+    shutil.copytree(q.disk(1), q.home / 'copy')
+    shutil.rmtree(q.disk(1) / METADATA)
+    (q.disk(1) / METADATA).mkdir()
+    steps, _ = salvage(q, 'node-1', source, status=int(source != 'node-2'))
+    assert ('recover-if-lost' in steps, 'change-files' in steps) == (source != 'node-2', source == 'node-2')
+
+
+def test_salvage_takes_no_data_directory_for_an_emptied_node(q):
+    made.write_node(q.home / 'more', 1)
+    salvage(q, 'node-1', 'more', q.save_backup(q.end), status=0)
+
+
+# ---- what the install script checks ----
+
+def add_partition(disk, name, topic=b'late', records=1):
+    made.write_folder(disk / name, topic.ljust(16), {0: 0})
+    (disk / name / f'{0:020}.log').write_bytes(made.message(0, 0, -1) * records)
+
+
+def write_script(q, *words):
+    (q.home / 'plan.sh').write_text(q.kmeta('recover', '-o', 'sh', '--voters=1', *words).stdout)
+
+
+def sh(q, *words, status=0, **variables):
+    return run('sh', *words, cwd=q.home, env=environment(**variables), statuses=(status,)).stderr
+
+
+@pytest.mark.parametrize('name', ['late-0', 'ledger-1', '.late-0', f'late-0.{"a" * 32}-future'])
+def test_a_directory_with_records_of_an_unknown_topic_is_refused_before_any_change(q, name):
+    add_partition(q.disk(2), name)
+    write_script(q, '--out=new', 'node-1')
+    files = set(q.home.rglob('*'))
+    for words in ['new/check.sh'], ['plan.sh', 'check'], ['plan.sh']:
+        assert re.search(f'{name}.*undo.*kmeta recover again.*ALLOW_STRAYS=yes', sh(q, *words, *ALL, status=2), re.DOTALL)
+    sh(q, 'new/check.sh', 'node-1', 'node-3')
+    sh(q, 'new/check.sh', '.', status=2)
+    assert set(q.home.rglob('*')) == files
+    sh(q, 'plan.sh', *ALL, ALLOW_STRAYS='yes')
+    assert not (q.disk(2) / METADATA).exists()
+
+
+def test_the_check_passes_what_a_start_does_not_lose(q):
+    delete_prices(q)
+    shutil.rmtree(q.disk(1) / 'prices-0')
+    add_partition(q.disk(2), 'empty-0', records=0)
+    for suffix in 'delete', 'stray':
+        add_partition(q.disk(2), f'late-0.{"a" * 32}-{suffix}')
+    write_script(q, '--out=new', 'node-1')
+    sh(q, 'plan.sh', *ALL)
+    add_partition(q.disk(2), 'created-since-0')
+    sh(q, 'plan.sh', 'node-2')
+
+
+def test_the_check_comes_before_the_first_change(q):
+    steps = kmeta_json('recover', '--out=new', '--voters=1', 'node-1', cwd=q.home)[-1]['summary']['steps']
+    assert [step['kind'] for step in steps[:3]] == ['stop', 'check', 'change-files']
+    sh(q, '-c', steps[1]['command'], DIR='node-2')
+
+
+def test_the_way_out_of_a_refusal_keeps_the_newer_state(q):
+    q.lag(1, q.end - 1)
+    add_partition(q.disk(2), 'late-0')
+    write_script(q, '--out=first', 'node-1')
+    sh(q, 'plan.sh', 'node-1')
+    sh(q, 'plan.sh', 'node-2', status=2)
+    sh(q, 'plan.sh', 'undo', 'node-1')
+    write_script(q, '--out=new', *ALL)
+    sh(q, 'plan.sh', *ALL)
+    assert q.written('node-1')['ledger', 'retention.ms'] == '-1' and 'late' in q.held('node-1')
+
+
 # ---- the disks of real servers ----
 
 @pytest.mark.parametrize(('case', 'words', 'topic'), [
+    ('lone-voter-with-address-is-not-held', ['--voters=3@Cc3Cc3Cc3Cc3Cc3Cc3Cc3A@127.0.0.1:9293', 'node-3'], 'ledger'),
+    ('tar-of-running-node-is-not-held', ['--voters=3', 'nightly-3.tar', 'nightly-1.tar', 'nightly-2.tar'], 'ledger'),
+    ('salvage-installs-a-backup', ['node', 'backup'], 'ledger'),
     ('lost-log-end-is-not-held', ['node'], 'ledger'),
     ('point-uncompacts-consumer-offsets', ['--voters=1', 'node@80'], OFFSETS)])
 def test_real_disks_are_held(case, words, topic):
     kmeta('recover', f'--out={Path.cwd()}/new', *words, cwd=TESTDATA / 'cases' / case, statuses=(0, 1))
-    assert kmeta_json('image', 'new')[0]['configs']['topic'][topic]['retention.ms'] == '-1'
+    assert kmeta_json('image', 'new')[0]['configs']['topic'][topic]['retention.ms'] == str(2**63 - 2)
 
 
 @pytest.mark.parametrize('point', ['100', '5200', '2020-01-01T00:00Z'])

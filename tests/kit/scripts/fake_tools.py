@@ -5,6 +5,7 @@ They print what those of Kafka 4.3 print. Each change adds its words to "calls",
 A call with one of the texts in "refuses" fails, and one with a text in "ignores" succeeds without an effect.
 A cluster with a "login" refuses each call that does not name this file.
 """
+import fcntl
 import itertools
 import json
 import re
@@ -98,4 +99,6 @@ def main(tool, *arguments):
                 print(text, file=file)
 
 
-main(*sys.argv[1:])
+with open('cluster.json', encoding='utf-8') as lock:
+    fcntl.flock(lock, fcntl.LOCK_EX)
+    main(*sys.argv[1:])

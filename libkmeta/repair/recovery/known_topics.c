@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * known_topics.c: lists the ID of every topic that an input has or had. A partition with another ID, on
+ * a disk that was not an input, proves that the result is older than the cluster.
+ */
+#include <stdlib.h>
+
+#include "cluster/state/walk.h"
+#include "core/base/path.h"
+#include "core/record/decode.h"
+#include "repair/recovery/recovery.h"
+
+struct known_topics {
+	struct byte_set seen;
+	struct kmeta_buffer *ids;
+	struct kmeta_fields fields;
+};
+
+static void know_topic(struct known_topics *k, struct kmeta_bytes id)
+{
+	if (id.size != IMAGE_ID || byte_set_has(&k->seen, id))
+		return;
+	byte_set_add(&k->seen, id);
+	buffer_add(k->ids, id.data, id.size);
+}
+
+static void know_topics_of_batch(struct known_topics *k, const struct kmeta_batch *batch,
+                                 struct kmeta_dialect *dialect)
+{
+	struct kmeta_cursor cursor = { 0 };
+	struct kmeta_record record;
+	struct kmeta_finding ignored;
+
+	while (kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK)
+		if (!record.control &&
+		    (record.type == KMETA_TOPIC_RECORD ||
+		     record.type == KMETA_REMOVE_TOPIC_RECORD) &&
+		    kmeta_decode(dialect, &record, &k->fields, &ignored) == KMETA_OK)
+			know_topic(k, fields_bytes(&k->fields, "topicId"));
+}
+
+/* A topic that cannot be read stays unknown, which errs towards a refusal. */
+static void know_topics_of_path(struct known_topics *k, const char *path)
+{
+	struct kmeta_source *source = NULL;
+	struct kmeta_finding why = { 0 };
+	struct kmeta_dialect dialect;
+	struct kmeta_batch batch;
+	enum kmeta_status status = KMETA_END;
+
+	if (!path_is_read_once(path) && kmeta_dialect_init(&dialect, NULL))
+		status = kmeta_source_open(&source, path, NULL, &why);
+	while (status == KMETA_OK || status == KMETA_DAMAGED) {
+		status = kmeta_source_next(source, &batch, &why);
+		if (status == KMETA_OK)
+			know_topics_of_batch(k, &batch, &dialect);
+	}
+	k->ids->failed |= status == KMETA_FAILED && why.code == KMETA_OUT_OF_MEMORY;
+	kmeta_source_close(source);
+}
+
+static void know_topics_of_disk(struct known_topics *k, const struct disk *disk)
+{
+	if (disk_has_records(disk))
+		know_topics_of_path(k, disk->info.address);
+	for (size_t n = 0; n < disk->files.checkpoints.count; n++)
+		know_topics_of_path(k, disk->files.checkpoints.at[n].path);
+	for (size_t n = 0; n < disk->folders.count; n++)
+		if (disk->folders.at[n].has_id)
+			know_topic(k, bytes_at(disk->folders.at[n].topic_id, IMAGE_ID));
+}
+
+static int known_id_order(const void *a, const void *b)
+{
+	return memcmp(a, b, IMAGE_ID);
+}
+
+void recovery_list_known_topics(const struct recovery *s, struct kmeta_buffer *ids)
+{
+	struct known_topics k = { .seen.seed = s->state->seed, .ids = ids };
+	size_t count;
+	const struct topic **topics = walk_topics(s->state, &count);
+
+	for (size_t n = 0; topics && n < count; n++)
+		know_topic(&k, bytes_at(topics[n]->id, IMAGE_ID));
+	FOR_EACH_DISK (disk, s->disks)
+		know_topics_of_disk(&k, disk);
+	array_sort(ids->at, ids->size / IMAGE_ID, IMAGE_ID, known_id_order);
+	ids->failed |= !topics || k.seen.failed;
+	free(topics);
+	kmeta_fields_release(&k.fields);
+	byte_set_release(&k.seen);
+}
