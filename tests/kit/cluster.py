@@ -13,7 +13,7 @@ from kit.client import PATIENCE, Client, broker_address, until
 from kit.commands import environment, kmeta, kmeta_json, run, wait_for
 from kit.hosts import SERVERS, VOTERS, Hosts, port, voters_setting
 from kit.java import java, run_source, run_tool, tools
-from kit.sandbox import ROOT, WORK, spawn
+from kit.sandbox import ROOT, WORK, reserve_jvms, spawn
 
 USER = 65534
 CLUSTER_ID = 'a1B2c3D4e5F6g7H8i9J0kQ'
@@ -26,8 +26,6 @@ SEPARATE = {**CONTROLLERS, 11: 'broker', 12: 'broker'}
 USUAL = {
     'controller.listener.names': 'CONTROLLER',
     'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT',
-    'broker.session.timeout.ms': 6000,
-    'broker.heartbeat.interval.ms': 500,
     'initial.broker.registration.timeout.ms': PATIENCE * 1000,
     'auto.create.topics.enable': 'false',
     'delegation.token.secret.key': 'of-this-test',
@@ -38,6 +36,8 @@ USUAL = {
     'offsets.topic.num.partitions': 3,
     'transaction.state.log.num.partitions': 3,
 }
+# For drills that wait for a fencing. On a busy machine, heartbeats this frequent can time out.
+QUICK_FENCING = {'broker.session.timeout.ms': 6000, 'broker.heartbeat.interval.ms': 500}
 AUTHORIZER = {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:ANONYMOUS'}
 FREQUENT_CLEANING = dict.fromkeys(('log.retention.check.interval.ms', 'log.initial.task.delay.ms', 'log.cleaner.backoff.ms'), 500)
 SNAPSHOT_BYTES = 'metadata.log.max.record.bytes.between.snapshots'
@@ -91,6 +91,7 @@ class Cluster(Hosts):
 
     def __init__(self, release, roles, settings=(), dynamic=False, home='the hosts'):
         super().__init__(WORK / home, {})
+        reserve_jvms(len(roles))
         self.release, self.next_release, self.dynamic = release, None, dynamic
         self.servers, self.client, self.wrapper, self.java_options = {}, Client(self), (), ()
         self.home.mkdir()

@@ -4,8 +4,11 @@
 Every process of the tests sees its own files below the same path. So disks and settings that one has saved fit all others."""
 import contextlib
 import ctypes
+import fcntl
+import itertools
 import os
 import subprocess
+import time
 from pathlib import Path
 
 from kit.commands import BIN, run
@@ -14,7 +17,7 @@ ROOT = Path('/run/kmeta-tests')
 WORK = ROOT / 'work'
 CLONE_NEWNS, CLONE_NEWNET = 0x20000, 0x40000000
 
-processes = []
+processes, reserved = [], []
 
 
 def show(path, name):
@@ -33,6 +36,27 @@ def isolate():
     run('ip', 'link', 'set', 'lo', 'up')
     show(BIN, 'bin')
     WORK.mkdir()
+
+
+def reserve_jvms(count):
+    """Waits until `count` more servers stay within JVMS for all jobs. The reservation lasts until the end of the workspace.
+
+    Only the first call in a workspace reserves, and only one job collects at a time, so jobs cannot block each other."""
+    limit = int(os.environ.get('JVMS') or 0)
+    if reserved or not limit:
+        return
+    with open(ROOT / 'saved/jvms.lock', 'w') as turn:
+        fcntl.flock(turn, fcntl.LOCK_EX)
+        for slot in itertools.cycle(range(limit)):
+            if len(reserved) >= min(count, limit):
+                return
+            descriptor = os.open(ROOT / f'saved/jvm-{slot}.lock', os.O_CREAT | os.O_WRONLY)
+            try:
+                fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                reserved.append(descriptor)
+            except BlockingIOError:
+                os.close(descriptor)
+                time.sleep(0.02)
 
 
 def spawn(*words, output, **options):
@@ -54,4 +78,6 @@ def workspace():
         while processes:
             processes[-1].kill()
             processes.pop().wait()
+        while reserved:
+            os.close(reserved.pop())
         run('umount', '--lazy', WORK)

@@ -6,7 +6,7 @@ import shutil
 
 from choices import KEEP
 from kit.client import until
-from kit.cluster import Cluster, controller_address
+from kit.cluster import QUICK_FENCING, Cluster, controller_address
 from kit.person import Person
 
 ROLES = {1: 'controller', 2: 'controller', 3: 'broker,controller', 11: 'broker', 12: 'broker', 13: 'broker'}
@@ -157,6 +157,6 @@ def break_brokers(c):
 
 
 def test_every_step_cures_its_fault(release):
-    c = Cluster(release, ROLES, {'controller.quorum.fetch.timeout.ms': 4000}, dynamic=True)
+    c = Cluster(release, ROLES, {**QUICK_FENCING, 'controller.quorum.fetch.timeout.ms': 4000}, dynamic=True)
     for part in begin, break_disks, break_quorum, break_brokers:
         part(c)

@@ -42,7 +42,7 @@ def kill(c, node):
 
 def test_predictions(release):
     c = Cluster(release, {1: 'controller', **dict.fromkeys(RACKS, 'broker')},
-                {**AUTHORIZER, 'broker.session.timeout.ms': 9000, 'replica.fetch.max.bytes': 1000})
+                {**AUTHORIZER, 'broker.heartbeat.interval.ms': 500, 'replica.fetch.max.bytes': 1000})
     for node, rack in RACKS.items():
         c.set({'broker.rack': rack}, [node])
     c.add_directory([14])

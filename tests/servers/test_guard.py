@@ -5,11 +5,11 @@ import shutil
 
 import pytest
 from kit.client import PARTITIONS, broker_address, until
-from kit.cluster import Cluster
+from kit.cluster import QUICK_FENCING, Cluster
 from kit.person import Person
 
 ROLES = {1: 'controller', 11: 'broker', 12: 'broker'}
-GUARDED = {'min.insync.replicas': 2, 'log.roll.ms': 1000}
+GUARDED = {**QUICK_FENCING, 'min.insync.replicas': 2, 'log.roll.ms': 1000}
 
 
 def write(c):

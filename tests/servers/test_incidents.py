@@ -18,7 +18,7 @@ from witness import FENCED, WITH_TIMES, Witness, led_by
 BROKERS = A, B, C, D = 11, 12, 13, 14
 SETTINGS = {**AUTHORIZER, 'leader.imbalance.check.interval.seconds': 3600, 'unclean.leader.election.interval.ms': 2000,
             'log.flush.offset.checkpoint.interval.ms': 1000, SNAPSHOT_BYTES: 100 << 20, 'broker.heartbeat.interval.ms': 1000,
-            'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1}
+            'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1, 'broker.session.timeout.ms': 6000}
 BEGUN, DONE = 'reassignment-begun', 'reassignment-done'
 
 

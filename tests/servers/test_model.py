@@ -15,10 +15,10 @@ from choices import NEWEST, TRIALS
 from kit import model_cluster, model_kafka
 from kit.batches import METADATA, batches
 from kit.client import broker_address, until
-from kit.cluster import USUAL, Server
+from kit.cluster import QUICK_FENCING, USUAL, Server
 from kit.commands import wait_for
 from kit.hosts import NoPlan
-from kit.sandbox import WORK
+from kit.sandbox import WORK, reserve_jvms
 from kit.trials import SEED
 
 
@@ -37,9 +37,10 @@ def fetch(node, topic):
 class Servers:
     def __init__(self, cluster):
         self.cluster, self.running = cluster, {}
+        reserve_jvms(len(cluster.settings))
 
     def start(self, node):
-        self.cluster.settings[node] |= {**USUAL, 'initial.broker.registration.timeout.ms': 60000}
+        self.cluster.settings[node] |= {**USUAL, **QUICK_FENCING, 'initial.broker.registration.timeout.ms': 60000}
         self.running[node] = Server(NEWEST, self.cluster.write_settings(node))
 
     def leaders(self):
@@ -58,7 +59,7 @@ class Servers:
     def await_fencing(self):
         """A broker that is gone leads until its heartbeats have timed out."""
         began = [*batches(self.log())][-1].time
-        until(lambda: [*batches(self.log())][-1].time > began + USUAL['broker.session.timeout.ms'])
+        until(lambda: [*batches(self.log())][-1].time > began + QUICK_FENCING['broker.session.timeout.ms'])
 
     def served(self):
         users = model_kafka.users_in(path.read_bytes() for name in ('*.log', '*.checkpoint') for path in self.log().glob(name))

@@ -10,7 +10,7 @@ from excerpts import keep_excerpt
 from kit import cluster
 from kit.batches import METADATA, batch, batches, compact
 from kit.client import until
-from kit.cluster import ALONE, CLUSTER_ID, SNAPSHOT_BYTES, USER, Cluster
+from kit.cluster import ALONE, CLUSTER_ID, QUICK_FENCING, SNAPSHOT_BYTES, USER, Cluster
 from kit.commands import kmeta_json, run, wait_for
 from kit.hosts import VOTERS, port, voters_setting
 from kit.java import home_of, tools
@@ -318,7 +318,7 @@ def live(c):
 
 
 def stopped_node(release):
-    return Cluster(release, ALONE, {SNAPSHOT_BYTES: 2000, 'broker.session.timeout.ms': 3000}).after(live)
+    return Cluster(release, ALONE, {SNAPSHOT_BYTES: 2000, **QUICK_FENCING, 'broker.session.timeout.ms': 3000}).after(live)
 
 
 @pytest.mark.parametrize('cure', [shell('rm "$C"'), lambda c: Person(c).work()], ids=['of the output', 'of the disk'])
