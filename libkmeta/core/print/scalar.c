@@ -17,39 +17,22 @@
  * How to print a byte inside quotes: 0 as it is, 1 as \u00XX, 2 after a check of the UTF-8,
  * otherwise as a backslash and this character.
  */
+/* clang-format off */
 static const char escapes[256] = {
-#define EIGHT(kind) kind, kind, kind, kind, kind, kind, kind, kind
-	[0x00] = EIGHT(1),
-	'b',
-	't',
-	'n',
-	1,
-	'f',
-	'r',
-	1,
-	1,
-	[0x10] = EIGHT(1),
-	EIGHT(1),
+	[0x00] = 1, 1, 1, 1, 1, 1, 1, 1, 'b', 't', 'n', 1, 'f', 'r', 1, 1,
+	[0x10] = 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1,
 	['"'] = '"',
 	['\\'] = '\\',
-	[0x80] = EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-	[0xc0] = EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-	EIGHT(2),
-#undef EIGHT
+	[0x80] = 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2,
+	[0x90] = 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2,
+	[0xa0] = 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2,
+	[0xb0] = 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2,
+	[0xc0] = 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2,
+	[0xd0] = 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2,
+	[0xe0] = 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2,
+	[0xf0] = 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2,
 };
+/* clang-format on */
 
 static char *escape(char *at, uint8_t c)
 {

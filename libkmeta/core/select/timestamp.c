@@ -285,27 +285,33 @@ static bool parse_count(struct reader r, bool is_marked, bool last, int64_t *mil
 /* The offsets of the extreme time zones, in seconds east of Greenwich. */
 enum { FARTHEST_WEST = -12 * 3600, FARTHEST_EAST = 14 * 3600 };
 
-/* Parses Z, UTC, +HH:MM or +HHMM. Without a zone, sets "local". */
-static bool parse_zone(struct reader *r, bool *local, int *seconds_east)
+/* Parses +HH, +HH:MM or +HHMM, and the same with a minus sign. */
+static bool parse_utc_offset(struct reader *r, int *seconds_east)
 {
-	int hours, minutes, sign;
+	const int sign = take_char(r, '-') ? -1 : 1;
+	int hours, minutes = 0;
 
-	*local = r->at == r->end;
-	*seconds_east = 0;
-	if (*local || take_phrase(r, "Z") ||
-	    ((take_phrase(r, "UTC") || take_phrase(r, "GMT")) && r->at == r->end))
-		return true;
-	/* After a blank only +HHMM, since "14:05 -10:00" may be a range. */
-	if (r->end - r->at == sizeof(" +HHMM") - 1 || (r->end - r->at > 1 && r->at[1] == '+'))
-		take_char(r, ' ');
-	sign = *r->at == '-' ? -1 : 1;
-	if ((!take_char(r, '+') && !take_char(r, '-')) || !number(r, 2, &hours))
+	if ((sign > 0 && !take_char(r, '+')) || !number(r, 2, &hours))
 		return false;
-	minutes = 0;
 	if ((take_char(r, ':') || r->at < r->end) && !number(r, 2, &minutes))
 		return false;
 	*seconds_east = sign * (hours * 3600 + minutes * 60);
 	return minutes <= 59 && *seconds_east >= FARTHEST_WEST && *seconds_east <= FARTHEST_EAST;
+}
+
+/* Parses Z, UTC or an offset. Without a zone, sets "local". */
+static bool parse_zone(struct reader *r, bool *local, int *seconds_east)
+{
+	*local = r->at == r->end;
+	*seconds_east = 0;
+	if (*local || take_phrase(r, "Z"))
+		return true;
+	if ((take_phrase(r, "UTC") || take_phrase(r, "GMT")) && r->at == r->end)
+		return true;
+	/* After a blank, a negative offset must be -HHMM, since "14:05 -10:00" may be a range. */
+	if (r->end - r->at == sizeof(" -HHMM") - 1 || (r->end - r->at > 1 && r->at[1] == '+'))
+		take_char(r, ' ');
+	return parse_utc_offset(r, seconds_east);
 }
 
 /* Sets the date of "t" to that of a moment, in the time zone of "t". */
