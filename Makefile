@@ -340,7 +340,7 @@ include packaging/packages.mk
 place     = $(foreach file,$(wildcard $(1)),$(file):$(PREFIX)/share/$(2)/$(notdir $(file)))
 INSTALLED = $(OUT)/kmeta:$(PREFIX)/bin/kmeta \
             $(foreach tool,$(TOOLS),$(OUT)/kmeta-$(tool):$(PREFIX)/bin/kmeta-$(tool)) \
-            $(OUT)/libkmeta.a:$(LIBDIR)/libkmeta.a \
+            $(OUT)/libkmeta-prefixed.a:$(LIBDIR)/libkmeta.a \
             $(OUT)/$(SONAME):$(LIBDIR)/$(SONAME).$(VERSION) \
             $(if $(SQL),$(OUT)/kmeta.so:$(LIBDIR)/sqlite3/kmeta.so) \
             $(OUT)/libkmeta.pc:$(LIBDIR)/pkgconfig/libkmeta.pc \
@@ -348,6 +348,7 @@ INSTALLED = $(OUT)/kmeta:$(PREFIX)/bin/kmeta \
             $(foreach header,$(wildcard libkmeta/kmeta/*.h),$(header):$(PREFIX)/include/kmeta/$(notdir $(header))) \
             $(foreach section,1 3 5 7,$(call place,man/*.$(section),man/man$(section))) \
             $(call place,README.md CHANGELOG.md,doc/kmeta) $(call place,docs/*.md,doc/kmeta/docs) \
+            $(call place,libkmeta/examples/*.c,doc/libkmeta/examples) \
             $(call place,completions/bash/*,bash-completion/completions) \
             $(call place,completions/zsh/*,zsh/site-functions) \
             $(call place,completions/fish/*,fish/vendor_completions.d)
@@ -358,7 +359,17 @@ $(OUT)/libkmeta.pc: libkmeta/libkmeta.pc.in FORCE
 	@sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@VERSION@|$(VERSION)|' \
 	    -e 's|@LIBS@|$(strip $(NET_LIBS) $(LIBS))|' $< >$@
 
-install: all $(OUT)/libkmeta.pc  ## install below DESTDIR and PREFIX (/usr/local)
+NM      ?= nm
+OBJCOPY ?= objcopy
+STRIP   ?= strip
+
+# An archive cannot hide its private names, so they get a prefix that no program or other library uses.
+$(OUT)/libkmeta-prefixed.a: $(OUT)/libkmeta.a
+	@$(NM) -g --defined-only $< >$@.symbols
+	@awk 'NF == 3 && $$3 !~ /^(kmeta_|__)/ && !seen[$$3]++ { print $$3, "kmeta_private_" $$3 }' $@.symbols >$@.names
+	$(call say,AR  )$(OBJCOPY) --redefine-syms=$@.names $< $@
+
+install: all $(OUT)/libkmeta.pc $(OUT)/libkmeta-prefixed.a  ## install below DESTDIR and PREFIX (/usr/local)
 	@set -e; for each in $(INSTALLED); do \
 	    case $$each in *:$(PREFIX)/bin/*) mode=755 ;; *) mode=644 ;; esac; \
 	    if [ -L "$${each%%:*}" ]; then copy='cp -Pf'; else copy="install -D -m $$mode"; fi; \
@@ -368,6 +379,11 @@ install: all $(OUT)/libkmeta.pc  ## install below DESTDIR and PREFIX (/usr/local
 	@[ -n "$(DESTDIR)" ] || PATH="$$PATH:/sbin" ldconfig -p 2>/dev/null | grep -qF '=> $(LIBDIR)/$(SONAME)' || \
 	    echo "The commands are ready. For programs that link libkmeta, run ldconfig as root;" \
 	        "if it does not search $(LIBDIR), add that to LD_LIBRARY_PATH."
+
+install-strip: install  ## the same, without debugging information
+	@set -e; for each in $(INSTALLED); do \
+	    case $$each in *.a:*) $(STRIP) --strip-debug "$(DESTDIR)$${each#*:}" ;; \
+	    *:$(PREFIX)/bin/* | *.so:* | *$(SONAME):*) $(STRIP) --strip-unneeded "$(DESTDIR)$${each#*:}" ;; esac; done
 
 uninstall:  ## remove the installed files, and the directories below PREFIX that are then empty
 	@for each in $(INSTALLED) :$(LIBDIR)/$(SONAME) :$(LIBDIR)/libkmeta.so; do \
@@ -391,4 +407,4 @@ show-%:
 -include $(wildcard $(OUT)/*/*.d $(OUT)/*/*/*.d $(OUT)/*/*/*/*.d)
 .DELETE_ON_ERROR:
 .SECONDARY:
-.PHONY: FORCE all commands tests check quick demo tour install uninstall dist clean help
+.PHONY: FORCE all commands tests check quick demo tour install install-strip uninstall dist clean help

@@ -119,7 +119,7 @@ $(OUT)/seeds:
 
 bench-tools:
 	@tools/setup servers
-	$(AGAIN) all $(OUT)/tests/alter $(OUT)/tests/churn
+	$(AGAIN) all $(OUT)/tests/alter $(OUT)/tests/batches $(OUT)/tests/churn
 
 bench: bench-tools  ## measure speed and memory, compared with Kafka's own tools and commit BASE
 	@KMETA_BIN=$(abspath $(OUT)) BENCH_BASE=$(BASE) tests/bench/run

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * kmeta/log.h: reads a log as a stream of batches, or as pages for programs that jump back and
- * forth in it.
+ * kmeta/log.h: reads a log as a stream of batches, from files or from memory, or as pages for
+ * programs that jump back and forth in it.
  *
  * A source opens an address and returns one batch after another, each with its checksum checked and
  * its records decompressed:
@@ -247,6 +247,50 @@ enum kmeta_named { KMETA_NAMED_OTHERWISE, KMETA_NAMED_SEGMENT, KMETA_NAMED_CHECK
  * read a file ignore its name and look at its content.
  */
 KMETA_API enum kmeta_named kmeta_file_named(const char *path, int64_t *offset);
+
+/* ---- Readers: batches from memory. Since version 1.3.0 ---- */
+
+/*
+ * Reads batches from bytes that the caller owns: one batch, the records of a fetch response, or a
+ * segment or snapshot, whole or in pieces. Opaque; free it with kmeta_reader_free().
+ *
+ *	struct kmeta_bytes input = { data, size };
+ *
+ *	while ((status = kmeta_reader_next(reader, &input, false, &batch, &why)) == KMETA_OK)
+ *		... kmeta_batch_next(&batch, ...) ...
+ *	... the last input.size bytes were not used ...
+ */
+struct kmeta_reader;
+
+/*
+ * Returns a reader, or NULL if memory ran out. Batches and findings have a copy of "name" as their
+ * file, or "(memory)" for NULL. Their positions count all bytes that the reader has used.
+ */
+KMETA_CHECKED struct kmeta_reader *kmeta_reader_new(const char *name);
+
+/*
+ * Returns the next batch of "input", and removes the bytes that it has used from the start of
+ * "input". The checks, codecs, limits and findings of batches are those of kmeta_source_next().
+ * Unlike a file, the input must not be compressed as a whole.
+ *
+ * The records of an uncompressed batch point into the caller's bytes. Those of a compressed batch are
+ * valid until the next call. The reader never changes the bytes, keeps no pointer to them, and
+ * allocates only until it has room for the largest compressed batch.
+ *
+ * Set "is_last" if no bytes follow "input". An incomplete batch is then KMETA_TRUNCATED.
+ *
+ * OK: the checksum of the batch is right. END: "input" has no further complete batch. Pass what is
+ * left of it again, followed by more bytes, or drop it and continue at the start of a batch, as after
+ * a fetch response. DAMAGED: as for kmeta_source_next(); the next call continues with the next batch
+ * whose checksum is right. FAILED: out of memory.
+ */
+KMETA_CHECKED enum kmeta_status kmeta_reader_next(struct kmeta_reader *reader,
+                                                  struct kmeta_bytes *input, bool is_last,
+                                                  struct kmeta_batch *batch,
+                                                  struct kmeta_finding *why);
+
+/* Frees a reader, with the name that batches and findings borrow. NULL is fine. */
+KMETA_API void kmeta_reader_free(struct kmeta_reader *reader);
 
 /* ---- Pages: the rows of a log at any place, in any order ---- */
 

@@ -2,8 +2,8 @@
 /*
  * kmeta/record.h: record batches, the records in them, and the fields of a record.
  *
- * A batch comes from a source (kmeta/log.h) or a page. Its records are walked with a cursor, and
- * each is decoded into a flat array of fields by the layout of its type and version. The layouts
+ * A batch comes from a source, a reader or a page (kmeta/log.h). Its records are walked with a cursor,
+ * and each is decoded into a flat array of fields by the layout of its type and version. The layouts
  * come from the message definitions of all Kafka releases that the tables cover
  * (metadata/src/main/resources/common/metadata/, and clients/src/main/resources/common/message/ for
  * control records). A program that prints each leader that a batch sets:
@@ -592,7 +592,7 @@ enum {
  *
  * The fields of a struct follow it, and so do the elements of an array of structs or strings, each
  * as an entry with KMETA_VALUE_ELEMENT. An array of numbers or uuids is a single entry that holds
- * the elements as they are on the wire. To walk the fields of one level:
+ * the elements as they are on the wire, which kmeta_array_get() reads. To walk the fields of one level:
  *
  *	for (i = 0; i < fields.count; i += fields.at[i].span)
  *		... fields.at[i].schema->name ...
@@ -699,6 +699,22 @@ KMETA_API void kmeta_fields_release(struct kmeta_fields *fields);
  */
 KMETA_API const struct kmeta_field *kmeta_fields_find(const struct kmeta_fields *fields,
                                                       const char *name);
+
+/*
+ * Returns the number of elements in an array such as "isr". 0 for NULL, for a null array, and for a
+ * field that is no array. Since version 1.3.0.
+ */
+KMETA_API size_t kmeta_array_length(const struct kmeta_field *array);
+
+/*
+ * Sets "element" to an element of an array of numbers, uuids or strings, in constant time. Its value
+ * is in the member that enum kmeta_kind names: "integer" for "isr", and "bytes" for "directories".
+ *
+ * False: "index" is not below kmeta_array_length(), or the elements are structs. Those follow the
+ * array, as struct kmeta_field describes. Since version 1.3.0.
+ */
+KMETA_API bool kmeta_array_get(const struct kmeta_field *array, size_t index,
+                               struct kmeta_field *element);
 
 /*
  * Chooses between the layouts of different releases. Some early releases changed the layout of a

@@ -12,7 +12,6 @@
 #include "core/base/port.h"
 #include "core/log/foreign.h"
 #include "core/record/batch.h"
-#include "core/record/codec.h"
 
 enum {
 	SCAN_CHUNK = 64 << 10,
@@ -47,6 +46,7 @@ void file_close(struct log_file *f)
 {
 	stream_close(&f->stream);
 	kmeta_buffer_release(&f->unpacked);
+	codec_cache_release(&f->codecs);
 }
 
 int64_t file_position(const struct log_file *f)
@@ -106,13 +106,6 @@ bool file_is_being_written(const char *path, const struct kmeta_finding *why)
 
 /* ---- finding the next sound batch ---- */
 
-struct scan {
-	uint64_t passed, cost;
-	int64_t end;   /* where the search ends; 0: at the end of the file */
-	int64_t zeros; /* the number of consecutive zeros so far */
-	bool given_up; /* there were too many zeros */
-};
-
 /* Skips "size" zeros, and the rest of the hole if they are in one. */
 static void skip_empty(struct stream *s, size_t size, int64_t *read)
 {
@@ -124,17 +117,18 @@ static void skip_empty(struct stream *s, size_t size, int64_t *read)
 }
 
 /* Returns false for a batch whose checksum would exceed the limit of the search. */
-static bool is_sound_at(struct stream *s, size_t at, struct scan *scan)
+static bool is_sound_at(struct stream *s, size_t at, struct file_scan *scan)
 {
 	const uint64_t budget = SCAN_START + scan->passed * SCAN_COST - scan->cost;
 	struct kmeta_batch batch;
 	size_t size;
 
-	if (stream_need(s, at + BATCH_HEADER) < at + BATCH_HEADER ||
-	    !batch_may_be_sound(&batch, stream_at(s) + at))
+	scan->is_cut = stream_need(s, at + BATCH_HEADER) < at + BATCH_HEADER;
+	if (scan->is_cut || !batch_may_be_sound(&batch, stream_at(s) + at))
 		return false;
 	size = (size_t)batch.size;
-	if (size > budget || stream_need(s, at + size) < at + size)
+	scan->is_cut = size <= budget && stream_need(s, at + size) < at + size;
+	if (size > budget || scan->is_cut)
 		return false;
 	scan->cost += size;
 	return batch_crc(stream_at(s) + at, size) == batch.crc;
@@ -144,7 +138,7 @@ static bool is_sound_at(struct stream *s, size_t at, struct scan *scan)
  * Moves to the next sound batch at least "from" bytes from here. False: there is none before the
  * end.
  */
-static bool scan_forward(struct stream *s, size_t from, struct scan *scan)
+static bool scan_forward(struct stream *s, size_t from, struct file_scan *scan)
 {
 	size_t at = from;
 
@@ -153,7 +147,7 @@ static bool scan_forward(struct stream *s, size_t from, struct scan *scan)
 		const uint8_t *magic;
 
 		if (have < at + BATCH_HEADER) {
-			stream_skip(s, (int64_t)have);
+			stream_skip(s, (int64_t)(scan->waits ? MIN(at, have) : have));
 			return false;
 		}
 		if (scan->end && s->position + (int64_t)at >= scan->end)
@@ -173,9 +167,9 @@ static bool scan_forward(struct stream *s, size_t from, struct scan *scan)
 		}
 		scan->passed += (size_t)(magic - 16 - stream_at(s)) - at;
 		at = (size_t)(magic - 16 - stream_at(s));
-		if (is_sound_at(s, at, scan)) {
+		if (is_sound_at(s, at, scan) || (scan->waits && scan->is_cut)) {
 			stream_skip(s, (int64_t)at);
-			return true;
+			return !scan->is_cut;
 		}
 		at++;
 		scan->passed++;
@@ -188,23 +182,26 @@ static bool scan_forward(struct stream *s, size_t from, struct scan *scan)
 
 bool file_find_sound(struct log_file *f, int64_t end)
 {
-	struct scan scan = { .end = end };
+	struct file_scan scan = { .end = end };
 
 	return scan_forward(&f->stream, 0, &scan) && f->stream.position < end;
 }
 
 /* Tries the length of the damaged batch first, which is mostly intact. */
-static void find_sound(struct log_file *f)
+static bool find_sound(struct log_file *f)
 {
 	struct stream *s = &f->stream;
-	struct scan scan = { 0 };
 	const size_t size = (size_t)f->lost_size;
+	bool is_found;
 
-	if (size && (is_sound_at(s, size, &scan) || stream_need(s, size + 1) == size))
+	f->scan = (struct file_scan){ .waits = f->scan.waits };
+	is_found = size && (is_sound_at(s, size, &f->scan) || stream_need(s, size + 1) == size);
+	if (is_found)
 		stream_skip(s, (int64_t)size);
 	else
-		scan_forward(s, 1, &scan);
-	f->given_up = scan.given_up;
+		is_found = scan_forward(s, 1, &f->scan);
+	f->given_up = f->scan.given_up;
+	return is_found;
 }
 
 /* ---- damage ---- */
@@ -246,7 +243,7 @@ static enum zeros_end skip_zeros(struct stream *s)
 
 static enum kmeta_status zeros(struct log_file *f, struct kmeta_finding *why)
 {
-	const int64_t start = f->stream.position;
+	const int64_t start = f->stream.position - f->zeros_passed;
 	const enum zeros_end end = skip_zeros(&f->stream);
 	const int64_t size = f->stream.position - start;
 	const bool tail = end == ZEROS_END_OF_FILE && start;
@@ -378,7 +375,7 @@ static enum kmeta_status unpack(struct log_file *f, struct kmeta_batch *batch,
 	if (f->unpacked.capacity > UNPACKED_KEPT)
 		kmeta_buffer_release(&f->unpacked);
 	f->unpacked.size = 0;
-	status = codec_unpack(codec, packed, &f->unpacked, KMETA_BATCH_LIMIT, why);
+	status = codec_unpack_with(&f->codecs, codec, packed, &f->unpacked, KMETA_BATCH_LIMIT, why);
 	batch->records = kmeta_buffer_bytes(&f->unpacked);
 	if (status == KMETA_OK)
 		return KMETA_OK;
@@ -487,7 +484,7 @@ static bool report_skipped_place(struct log_file *f, struct kmeta_batch *batch,
 /* A length that leads past the end may be damaged, and must not hide the batches after it. */
 static void skip_unwanted(struct stream *s, int64_t size)
 {
-	struct scan scan = { 0 };
+	struct file_scan scan = { 0 };
 
 	if (s->seekable ? s->position + size <= s->size
 	                : stream_need(s, (size_t)size) >= (size_t)size)
@@ -632,7 +629,7 @@ void file_seek_offset(struct log_file *f, int64_t offset)
 		const int64_t middle = low + (high - low) / 2;
 		struct kmeta_batch batch;
 		/* Kafka writes no larger batch, so ignore headers that claim more. */
-		struct scan scan = { .cost = SCAN_START - SEEK_BUDGET };
+		struct file_scan scan = { .cost = SCAN_START - SEEK_BUDGET };
 		bool found;
 
 		stream_seek(s, middle);
@@ -650,7 +647,7 @@ void file_seek_offset(struct log_file *f, int64_t offset)
 bool file_seek_batch(struct log_file *f, int64_t offset, struct kmeta_batch *header)
 {
 	struct stream *s = &f->stream;
-	struct scan scan = { .cost = SCAN_START - SEEK_BUDGET };
+	struct file_scan scan = { .cost = SCAN_START - SEEK_BUDGET };
 	int64_t start;
 
 	if (!s->seekable)
@@ -718,5 +715,50 @@ enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
 	read_place(&f->stream, place, batch);
 	blame_disk(f, place, why);
 	f->lost_from = why->position;
+	return status;
+}
+
+/* ---- input in pieces ---- */
+
+void file_open_pieces(struct log_file *f, const char *name)
+{
+	*f = (struct log_file){ .stream = { .name = name, .fd = -1, .size = -1 },
+		                .wanted = &file_whole,
+		                .next_offset = -1 };
+}
+
+/* True if the piece decides nothing. Only what follows a run of zeros tells whether it is a tail. */
+static bool awaits_next_piece(struct log_file *f)
+{
+	struct stream *s = &f->stream;
+	const size_t have = stream_need(s, 0);
+
+	if (have < BATCH_HEADER || (f->lost && !f->is_found))
+		return true;
+	if (batch_frame_size(stream_at(s)) != BATCH_OVERHEAD || !bytes_are_zero(stream_at(s), have))
+		return false;
+	f->zeros_passed += (int64_t)have - BATCH_HEADER;
+	stream_skip(s, (int64_t)have - BATCH_HEADER);
+	return true;
+}
+
+/* Nothing stays pending, since the caller may drop the rest of a piece. */
+enum kmeta_status file_next_of_piece(struct log_file *f, bool is_last, struct kmeta_batch *batch,
+                                     struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	f->growing = f->scan.waits = !is_last;
+	if (f->lost && !f->is_found) {
+		f->scan.zeros = 0;
+		f->is_found = scan_forward(&f->stream, 0, &f->scan) || is_last;
+	}
+	if (!is_last && awaits_next_piece(f))
+		return KMETA_END;
+	status = file_next(f, batch, why);
+	stream_skip(&f->stream, f->pending);
+	f->pending = f->zeros_passed = 0;
+	if (f->lost)
+		f->is_found = find_sound(f) || is_last;
 	return status;
 }

@@ -5,9 +5,20 @@
 
 #include "core/log/sequence.h"
 #include "core/log/stream.h"
+#include "core/record/codec.h"
 #include "core/record/no_ops.h"
 
 extern const struct file_window file_whole;
+
+/* A search for the next sound batch. */
+struct file_scan {
+	uint64_t passed, cost;
+	int64_t end;   /* where the search ends; 0: at the end of the file */
+	int64_t zeros; /* the number of consecutive zeros so far */
+	bool given_up; /* there were too many zeros */
+	bool waits;    /* more bytes may come, so it stops before a batch that is cut off */
+	bool is_cut;   /* the last candidate was */
+};
 
 struct log_file {
 	struct stream stream;
@@ -28,6 +39,11 @@ struct log_file {
 	bool is_found; /* the next sound batch was found, but skipped ranges are still to report */
 	int64_t named_end; /* after the last unreadable range that was reported */
 	struct no_op_crcs no_op_crcs;
+	struct codec_cache codecs;
+
+	/* For input that comes in pieces. */
+	struct file_scan scan; /* which continues in the next piece */
+	int64_t zeros_passed;  /* directly before the window, and not reported yet */
 };
 
 /* "name" and "wanted" are borrowed; "member" as for stream_open(). */
@@ -39,6 +55,14 @@ void file_close(struct log_file *f);
 /* Does the same as kmeta_source_next(), for one file. */
 KMETA_CHECKED enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
                                           struct kmeta_finding *why);
+
+/* For input that the caller lends to the stream, piece by piece. "name" is borrowed. */
+void file_open_pieces(struct log_file *f, const char *name);
+
+/* Does the same as kmeta_reader_next(), and moves the stream past the bytes that were used. */
+KMETA_CHECKED enum kmeta_status file_next_of_piece(struct log_file *f, bool is_last,
+                                                   struct kmeta_batch *batch,
+                                                   struct kmeta_finding *why);
 
 /* Does the same as source_take_no_ops(), up to a time. */
 size_t file_take_no_ops(struct log_file *f, int64_t last_time, struct no_op *run);

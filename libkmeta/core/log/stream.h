@@ -61,6 +61,22 @@ KMETA_CHECKED enum kmeta_status stream_open(struct stream *s, const char *path, 
 int stream_open_member(const char *path, struct kmeta_finding *why);
 void stream_close(struct stream *s);
 
+/* Makes the caller's bytes the window of a stream without a file. Such a stream never writes to it. */
+static inline void stream_borrow(struct stream *s, struct kmeta_bytes bytes)
+{
+	s->window = (uint8_t *)(bytes.data ? bytes.data : (const uint8_t *)"");
+	s->start = 0;
+	s->end = bytes.size;
+	s->ended = true;
+}
+
+/* Returns how many of the borrowed bytes are left. */
+static inline size_t stream_give_back(struct stream *s)
+{
+	s->window = NULL;
+	return s->end - s->start;
+}
+
 /* The slow parts of stream_need() and stream_skip(). */
 size_t stream_fill(struct stream *s, size_t size);
 void stream_skip_far(struct stream *s, int64_t size);

@@ -350,21 +350,34 @@ static enum kmeta_status unpack_snappy_block(const struct snappy *snappy, struct
 	return KMETA_OK;
 }
 
-/*
- * Reads the format of snappy-java's SnappyOutputStream, which is a header and then blocks with
- * their sizes, or a single block without a header.
- */
-static enum kmeta_status unpack_snappy(struct kmeta_bytes packed, struct kmeta_buffer *out,
-                                       size_t limit, struct kmeta_finding *why)
+static enum kmeta_status keep_snappy(struct codec_cache *cache, struct kmeta_finding *why)
 {
-	static const uint8_t magic[8] = { 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0 };
-	struct wire w = wire_over(packed.data, packed.size);
 	struct snappy snappy;
 
 	if (snappy_find(&snappy, why) != KMETA_OK)
 		return KMETA_FAILED;
+	cache->snappy = malloc(sizeof(snappy));
+	if (!cache->snappy)
+		return finding_memory(why);
+	*cache->snappy = snappy;
+	return KMETA_OK;
+}
+
+/*
+ * Reads the format of snappy-java's SnappyOutputStream, which is a header and then blocks with
+ * their sizes, or a single block without a header.
+ */
+static enum kmeta_status unpack_snappy(struct codec_cache *cache, struct kmeta_bytes packed,
+                                       struct kmeta_buffer *out, size_t limit,
+                                       struct kmeta_finding *why)
+{
+	static const uint8_t magic[8] = { 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0 };
+	struct wire w = wire_over(packed.data, packed.size);
+
+	if (!cache->snappy && keep_snappy(cache, why) != KMETA_OK)
+		return KMETA_FAILED;
 	if (packed.size < sizeof(magic) || memcmp(packed.data, magic, sizeof(magic)) != 0)
-		return unpack_snappy_block(&snappy, packed, out, limit, why);
+		return unpack_snappy_block(cache->snappy, packed, out, limit, why);
 	while (wire_left(&w)) {
 		struct kmeta_bytes block;
 		enum kmeta_status status;
@@ -377,7 +390,7 @@ static enum kmeta_status unpack_snappy(struct kmeta_bytes packed, struct kmeta_b
 		block.data = wire_take(&w, block.size);
 		if (!block.data)
 			return finding_set(why, KMETA_BAD_PAYLOAD, "snappy data is truncated");
-		status = unpack_snappy_block(&snappy, block, out, limit, why);
+		status = unpack_snappy_block(cache->snappy, block, out, limit, why);
 		if (status != KMETA_OK)
 			return status;
 	}
@@ -385,11 +398,11 @@ static enum kmeta_status unpack_snappy(struct kmeta_bytes packed, struct kmeta_b
 }
 #endif
 
-enum kmeta_status codec_unpack(unsigned codec, struct kmeta_bytes packed, struct kmeta_buffer *out,
-                               size_t limit, struct kmeta_finding *why)
+enum kmeta_status codec_unpack_with(struct codec_cache *cache, unsigned codec,
+                                    struct kmeta_bytes packed, struct kmeta_buffer *out,
+                                    size_t limit, struct kmeta_finding *why)
 {
-	struct codec_stream *stream = NULL;
-	enum kmeta_status status;
+	enum kmeta_status status = KMETA_OK;
 
 	if (codec > KMETA_ZSTD)
 		return finding_set(why, KMETA_BAD_CODEC, "unknown compression codec %u", codec);
@@ -398,14 +411,35 @@ enum kmeta_status codec_unpack(unsigned codec, struct kmeta_bytes packed, struct
 		                   decompressors[codec].name);
 	if (codec == KMETA_SNAPPY) {
 #ifdef KMETA_WITH_SNAPPY
-		return unpack_snappy(packed, out, limit, why);
+		return unpack_snappy(cache, packed, out, limit, why);
 #else
 		return left_out(codec, why);
 #endif
 	}
-	status = codec_stream_open(&stream, codec, why);
+	if (!cache->streams[codec])
+		status = codec_stream_open(&cache->streams[codec], codec, why);
 	if (status == KMETA_OK)
-		status = unpack_stream(stream, codec, packed, out, limit, why);
-	codec_stream_close(stream);
+		status = unpack_stream(cache->streams[codec], codec, packed, out, limit, why);
+	/* A decompressor can be reused only at the end of a frame. */
+	if (status != KMETA_OK)
+		codec_cache_release(cache);
 	return status;
+}
+
+enum kmeta_status codec_unpack(unsigned codec, struct kmeta_bytes packed, struct kmeta_buffer *out,
+                               size_t limit, struct kmeta_finding *why)
+{
+	struct codec_cache cache = { 0 };
+	const enum kmeta_status status = codec_unpack_with(&cache, codec, packed, out, limit, why);
+
+	codec_cache_release(&cache);
+	return status;
+}
+
+void codec_cache_release(struct codec_cache *cache)
+{
+	for (size_t codec = 0; codec <= KMETA_ZSTD; codec++)
+		codec_stream_close(cache->streams[codec]);
+	free(cache->snappy);
+	*cache = (struct codec_cache){ 0 };
 }

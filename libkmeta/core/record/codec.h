@@ -13,6 +13,19 @@ KMETA_CHECKED enum kmeta_status codec_unpack(unsigned codec, struct kmeta_bytes 
                                              struct kmeta_buffer *out, size_t limit,
                                              struct kmeta_finding *why);
 
+/* Decompressors that are kept from one batch to the next. Begin with { 0 }. */
+struct codec_cache {
+	struct codec_stream *streams[KMETA_ZSTD + 1];
+	struct snappy *snappy;
+};
+
+/* Does the same as codec_unpack(), without an allocation for each batch. */
+KMETA_CHECKED enum kmeta_status codec_unpack_with(struct codec_cache *cache, unsigned codec,
+                                                  struct kmeta_bytes packed,
+                                                  struct kmeta_buffer *out, size_t limit,
+                                                  struct kmeta_finding *why);
+void codec_cache_release(struct codec_cache *cache);
+
 /*
  * Returns the codec of a file that was compressed as a whole, by its first bytes. KMETA_NONE: not
  * compressed.

@@ -675,6 +675,45 @@ const struct kmeta_field *kmeta_fields_find(const struct kmeta_fields *fields, c
 	return NULL;
 }
 
+size_t kmeta_array_length(const struct kmeta_field *array)
+{
+	size_t size;
+
+	if (!array || !(array->schema->flags & KMETA_FIELD_ARRAY) ||
+	    array->flags & (KMETA_VALUE_NULL | KMETA_VALUE_ELEMENT))
+		return 0;
+	size = schema_size(array->schema->kind);
+	return size ? array->value.bytes.size / size : (size_t)array->value.integer;
+}
+
+static struct kmeta_field plain_element(const struct kmeta_field *array, size_t index, size_t size)
+{
+	const struct kmeta_bytes all = array->value.bytes;
+	struct kmeta_fields irregular = { 0 };
+	struct decoder d = { .wire = wire_over(all.data + index * size, size),
+		             .fields = &irregular };
+	struct kmeta_field element = { .schema = array->schema,
+		                       .at = array->at + array->size -
+		                             (uint32_t)(all.size - index * size),
+		                       .size = (uint32_t)size,
+		                       .span = 1,
+		                       .flags = KMETA_VALUE_ELEMENT };
+
+	take_scalar(&d, &element, true);
+	return element;
+}
+
+bool kmeta_array_get(const struct kmeta_field *array, size_t index, struct kmeta_field *element)
+{
+	size_t size;
+
+	if (index >= kmeta_array_length(array) || array->schema->kind == KMETA_STRUCT)
+		return false;
+	size = schema_size(array->schema->kind);
+	*element = size ? plain_element(array, index, size) : array[1 + index];
+	return true;
+}
+
 bool decode_next_voter(const struct kmeta_fields *record, size_t *at, struct kmeta_fields *voter)
 {
 	const struct kmeta_field *voters = kmeta_fields_find(record, "voters");
