@@ -220,7 +220,7 @@ def test_disk_fills(release, policy, config):
     volume = c.directory(11)
     volume.mkdir()
     run('mount', '-t', 'tmpfs', '-o', f'size=24m,uid={USER}', 'tmpfs', volume)
-    create(c.begin(), {'busy': {'cleanup.policy': policy}, 'audit': {'retention.ms': DAY}})
+    create(c.begin(), {'busy': {'cleanup.policy': policy, 'segment.bytes': 1 << 20}, 'audit': {'retention.ms': DAY}})
     c.kmeta('fetch', '--out=backup', c.addresses())
     c.client.alter('audit', YEAR)
     c.await_metadata()
@@ -240,7 +240,7 @@ def test_disk_fills(release, policy, config):
 
     release_hold(c, 1, ALLOW='configs/topic/busy')
     expect_records_to_stay(c)
-    assert set(c.client.configs('busy', own=True).values()) == {policy, str(DAY)}
+    assert set(c.client.configs('busy', own=True).values()) == {policy, str(DAY), str(1 << 20)}
     assert c.client.configs('audit', own=True)['retention.ms'] == HELD
 
 
