@@ -5,6 +5,7 @@ It has 300 topics with 3,600 partitions, two no-ops a second, a few changes each
 restart every other day. Retention has left one segment of about six days, and 54 hourly snapshots.
 
 A busy one has 36 brokers and 200,000 partitions. Its log is so large that only the last snapshot is left.
+The snapshot of a day earlier is DIRECTORY/day-before.checkpoint.
 """
 import random
 import struct
@@ -81,10 +82,10 @@ class Node:
             for at in range(0, len(records), BATCH_RECORDS):
                 self.append(records[at:at + BATCH_RECORDS])
 
-    def snapshot(self) -> None:
+    def snapshot(self, path: Path) -> None:
         values = [made.feature('metadata.version', 20), *(made.broker(b, False, bytes([b]) * 16) for b in BROKERS),
                   *(record for index in range(len(self.topics)) for record in self.topic_records(index)), *self.others.values()]
-        (self.folder / f'{self.offset:020}-0000000001.checkpoint').write_bytes(
+        path.write_bytes(
             made.control_batch([(made.HEADER, struct.pack('>hqx', 0, self.time))], 0, 1, self.time) +
             b''.join(batch(values[at:at + BATCH_RECORDS], offset=1 + at, time=self.time)
                      for at in range(0, len(values), BATCH_RECORDS)) +
@@ -103,7 +104,9 @@ def main(home: Path) -> None:
         for broker in BROKERS if hour % 48 == 20 else ():
             node.restart(broker)
         if hour >= HOURS - SNAPSHOTS:
-            node.snapshot()
+            node.snapshot(node.folder / f'{node.offset:020}-0000000001.checkpoint')
+        elif hour == HOURS - 25:
+            node.snapshot(home / 'day-before.checkpoint')
         for _ in range(NO_OPS_PER_HOUR):
             node.append([NO_OP])
     for suffix, content in node.files.items():
