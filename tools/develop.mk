@@ -31,7 +31,7 @@ races:  ## run code with threads under the thread sanitizer
 	@tools/setup build
 	$(AGAIN) SANITIZE=thread build/sanitize-thread/kmeta-stat build/sanitize-thread/kmeta-verify \
 	    build/sanitize-thread/kmeta-dump build/sanitize-thread/kmeta-image build/sanitize-thread/kmeta-report \
-	    build/sanitize-thread/tests/churn $(SQL:yes=build/sanitize-thread/kmeta-sql) \
+	    build/sanitize-thread/kmeta-diff build/sanitize-thread/tests/churn $(SQL:yes=build/sanitize-thread/kmeta-sql) \
 	    $(BROWSER:yes=build/sanitize-thread/kmeta-browse)
 	@for i in $$(seq 60); do cat $(DEMO_LOG)/*.log; done >build/sanitize-thread/repeated.log
 	@build/sanitize-thread/kmeta-stat build/sanitize-thread/repeated.log >build/sanitize-thread/stat.txt
@@ -47,6 +47,7 @@ races:  ## run code with threads under the thread sanitizer
 	@mkdir -p build/sanitize-thread/busy && build/sanitize-thread/tests/churn 8 build/sanitize-thread/busy
 	@for tool in image verify report; do build/sanitize-thread/kmeta-$$tool build/sanitize-thread/busy \
 	    >build/sanitize-thread/dump.txt || exit; done
+	@build/sanitize-thread/kmeta-diff $(DEMO_LOG)/*.checkpoint >build/sanitize-thread/dump.txt; test $$? = 1
 	@echo 'no races'
 
 # Creates the files of counters before the tests, writable for everyone: some tests run the commands as

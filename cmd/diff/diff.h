@@ -107,6 +107,9 @@ bool diff_compares_unknown(const struct diff *d);
 /* Compares the records of two checkpoints that kmeta does not know. */
 enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why);
 
+/* Loads the state of each side from its own input. */
+enum kmeta_status diff_load_separately(struct diff *d, struct kmeta_finding *why);
+
 enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why);
 
 /* Compares logs, for --log. */

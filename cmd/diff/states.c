@@ -34,18 +34,6 @@ static enum kmeta_status load_from_one_log(struct diff *d, struct kmeta_finding 
 	return status;
 }
 
-static enum kmeta_status load_one_by_one(struct diff *d, struct kmeta_finding *why)
-{
-	enum kmeta_status status = KMETA_OK;
-
-	for (size_t i = 0; i < 2 && status == KMETA_OK; i++) {
-		d->common.address = d->sides[i]->address;
-		status = kmeta_image_load(&d->images[i], d->sides[i]->path,
-		                          d->sides[i]->window.until, &d->load, why);
-	}
-	return status;
-}
-
 static bool is_one_log(const struct diff *d)
 {
 	return !d->load.from_log && !d->load.partial && diff_one_log(d) &&
@@ -85,7 +73,7 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 {
 	struct common *c = &d->common;
 	enum kmeta_status status =
-		is_one_log(d) ? load_from_one_log(d, why) : load_one_by_one(d, why);
+		is_one_log(d) ? load_from_one_log(d, why) : diff_load_separately(d, why);
 
 	/* The later state of one log lacks all that the earlier one lacks, unless a snapshot is between them. */
 	for (size_t i = 2; i-- > 0 && status == KMETA_OK && !(diff_one_log(d) && c->trouble);) {

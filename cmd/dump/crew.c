@@ -27,6 +27,7 @@ struct piece {
 	struct kmeta_batch *headers;
 	size_t count, capacity;
 	struct kmeta_buffer bytes; /* the records of all batches, unless they are borrowed */
+	struct kmeta_buffer runs;  /* their no-ops */
 	bool borrows;
 
 	struct kmeta_dialect before, after;
@@ -44,7 +45,7 @@ struct member {
 
 /* Pieces form a ring: printed <= taken by members <= filled. */
 struct crew {
-	struct member members[JOBS_LIMIT];
+	struct member members[JOBS_LIMIT]; /* the first is the main thread */
 	size_t members_count;
 	struct piece pieces[JOBS_LIMIT + SPARE];
 	size_t pieces_count;
@@ -83,31 +84,33 @@ static void print_piece(struct dump *d, struct piece *piece)
 	piece->is_usable = !d->stopped && !piece->out.failed;
 }
 
-static struct piece *wait_for_work(struct crew *crew)
+/* Call it with the lock, which it releases meanwhile. False: no piece is waiting. */
+static bool print_next_piece(struct member *member)
 {
+	struct crew *crew = member->crew;
 	struct piece *piece;
 
-	pthread_mutex_lock(&crew->lock);
-	while (crew->taken == crew->filled && !crew->stop)
-		pthread_cond_wait(&crew->filled_more, &crew->lock);
-	piece = crew->stop ? NULL : &crew->pieces[crew->taken++ % crew->pieces_count];
+	if (crew->taken == crew->filled)
+		return false;
+	piece = &crew->pieces[crew->taken++ % crew->pieces_count];
 	pthread_mutex_unlock(&crew->lock);
-	return piece;
+	print_piece(&member->dump, piece);
+	pthread_mutex_lock(&crew->lock);
+	piece->done = true;
+	pthread_cond_signal(&crew->done_more);
+	return true;
 }
 
 static void *work(void *argument)
 {
 	struct member *member = argument;
 	struct crew *crew = member->crew;
-	struct piece *piece;
 
-	while ((piece = wait_for_work(crew)) != NULL) {
-		print_piece(&member->dump, piece);
-		pthread_mutex_lock(&crew->lock);
-		piece->done = true;
-		pthread_cond_signal(&crew->done_more);
-		pthread_mutex_unlock(&crew->lock);
-	}
+	pthread_mutex_lock(&crew->lock);
+	while (!crew->stop)
+		if (!print_next_piece(member))
+			pthread_cond_wait(&crew->filled_more, &crew->lock);
+	pthread_mutex_unlock(&crew->lock);
 	return NULL;
 }
 
@@ -159,13 +162,14 @@ static void start_crew(struct dump *d)
 	while (crew->members_count < d->jobs) {
 		struct member *member = &crew->members[crew->members_count];
 
-		if (!equip(member, crew, d) || !thread_start(&member->thread, work, member)) {
+		if (!equip(member, crew, d) ||
+		    (crew->members_count && !thread_start(&member->thread, work, member))) {
 			release_member(member);
 			break;
 		}
 		crew->members_count++;
 	}
-	if (!crew->members_count)
+	if (crew->members_count < 2)
 		crew_dismiss(d);
 }
 
@@ -181,13 +185,15 @@ void crew_dismiss(struct dump *d)
 	pthread_cond_broadcast(&crew->filled_more);
 	pthread_mutex_unlock(&crew->lock);
 	for (size_t i = 0; i < crew->members_count; i++) {
-		pthread_join(crew->members[i].thread, NULL);
+		if (i)
+			pthread_join(crew->members[i].thread, NULL);
 		release_member(&crew->members[i]);
 	}
 	for (size_t i = 0; i < crew->pieces_count; i++) {
 		free(crew->pieces[i].batches);
 		free(crew->pieces[i].headers);
 		kmeta_buffer_release(&crew->pieces[i].bytes);
+		kmeta_buffer_release(&crew->pieces[i].runs);
 		kmeta_buffer_release(&crew->pieces[i].out);
 	}
 	pthread_cond_destroy(&crew->done_more);
@@ -238,7 +244,7 @@ static bool print_turn(struct dump *d, struct piece *piece)
 	return true;
 }
 
-/* Waits for the oldest piece, and prints it. */
+/* Writes the oldest piece. Until that is done, the main thread works as a member. */
 static void take_turn(struct dump *d)
 {
 	struct crew *crew = d->crew;
@@ -246,12 +252,13 @@ static void take_turn(struct dump *d)
 
 	pthread_mutex_lock(&crew->lock);
 	while (!piece->done)
-		pthread_cond_wait(&crew->done_more, &crew->lock);
+		if (!print_next_piece(crew->members))
+			pthread_cond_wait(&crew->done_more, &crew->lock);
 	pthread_mutex_unlock(&crew->lock);
 	d->ended = d->ended || !print_turn(d, piece);
 	piece->done = false;
 	piece->count = 0;
-	piece->bytes.size = 0;
+	piece->bytes.size = piece->runs.size = 0;
 	crew->printed++;
 }
 
@@ -268,6 +275,7 @@ static void hand_over(struct dump *d)
 	struct crew *crew = d->crew;
 	struct piece *piece = next_piece(d);
 	const uint8_t *at = (const uint8_t *)piece->bytes.at;
+	const struct no_op *run = (const void *)piece->runs.at;
 
 	if (!piece->count)
 		return;
@@ -275,6 +283,9 @@ static void hand_over(struct dump *d)
 		struct kmeta_batch *batch = &piece->headers[i];
 
 		piece->batches[i].batch = batch;
+		piece->batches[i].run = run;
+		if (piece->batches[i].run_count)
+			run += piece->batches[i].run_count;
 		if (piece->borrows || !batch->records.size)
 			continue;
 		batch->records.data = at;
@@ -304,7 +315,8 @@ static void add_batch(struct dump *d, const struct kmeta_batch *batch,
 
 	if (!borrows)
 		kmeta_buffer_add(&piece->bytes, batch->records.data, batch->records.size);
-	if (!has_room(piece) || piece->bytes.failed) {
+	buffer_add(&piece->runs, printed->run, printed->run_count * sizeof(*printed->run));
+	if (!has_room(piece) || piece->bytes.failed || piece->runs.failed) {
 		d->common.out.buffer.failed = true;
 		return;
 	}
@@ -433,6 +445,15 @@ static bool may_lack_names(const struct dump *d, const struct kmeta_batch *batch
 	       batch->base_offset < topics_known_from(d->topics);
 }
 
+static void add_copy(struct dump *d, const struct printed_batch *printed)
+{
+	const struct piece *piece = next_piece(d);
+
+	add_batch(d, printed->batch, printed, false);
+	if (piece->bytes.size + piece->runs.size >= PIECE)
+		hand_over(d);
+}
+
 bool crew_take(struct dump *d, const struct kmeta_batch *batch)
 {
 	struct printed_batch whole = { .batch = batch, .names = end_of_names(d) };
@@ -445,8 +466,20 @@ bool crew_take(struct dump *d, const struct kmeta_batch *batch)
 		return print_alone(d, &whole);
 	if (large)
 		return take_large(d, batch);
-	add_batch(d, batch, &whole, false);
-	if (next_piece(d)->bytes.size >= PIECE)
-		hand_over(d);
+	add_copy(d, &whole);
 	return !d->ended;
+}
+
+/* A run alone is faster to print than to pass on, so it starts no crew. */
+void crew_take_no_ops(struct dump *d, const struct kmeta_batch *batch, const struct no_op *run,
+                      size_t count)
+{
+	struct printed_batch all = {
+		.batch = batch, .names = end_of_names(d), .run = run, .run_count = count
+	};
+
+	if (d->crew)
+		add_copy(d, &all);
+	else
+		print_alone(d, &all);
 }

@@ -4,6 +4,7 @@
 #define DUMP_DUMP_H
 
 #include "../common.h"
+#include "core/record/no_ops.h"
 
 enum dump_format {
 	DUMP_TEXT = KMETA_LINE_TEXT,
@@ -66,6 +67,10 @@ struct printed_batch {
 	uint64_t names;                     /* from kmeta_topics_end() before the batch */
 	struct kmeta_cursor from;           /* where to begin */
 	size_t end;                         /* where to stop; 0: at the end of the batch */
+
+	/* If there are any, these are printed instead: the no-ops that follow the batch. */
+	const struct no_op *run;
+	size_t run_count;
 };
 
 /* ---- types.c ---- */
@@ -141,6 +146,10 @@ bool dump_batch(struct dump *d, struct printed_batch *printed);
 
 /* Takes a sound batch. False: damage inside a batch has ended the dump. */
 bool crew_take(struct dump *d, const struct kmeta_batch *batch);
+
+/* The same for the no-ops that follow the batch that was taken last. */
+void crew_take_no_ops(struct dump *d, const struct kmeta_batch *batch, const struct no_op *run,
+                      size_t count);
 
 /* Writes all batches taken so far. False: the dump has ended, or has reached its limit. */
 bool crew_catch_up(struct dump *d);

@@ -1,14 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* no_ops.c: skips, folds or prints a run of no-ops without decoding each. */
-#include "core/base/buffer.h"
 #include "core/log/source.h"
-#include "core/print/json.h"
 #include "core/record/batch.h"
 #include "core/select/filter.h"
 #include "dump.h"
-
-/* A shorter run is not worth waiting for the other threads. */
-enum { LONG_NO_OP_RUN = 64 };
 
 static bool refuses_no_ops(const struct kmeta_filter *filter)
 {
@@ -27,46 +22,14 @@ static bool treats_no_ops_alike(const struct dump *d)
 	       !(d->common.flags & KMETA_SHOW_BATCH);
 }
 
-/* Lines of JSON differ only before the epoch. False: nothing was printed. */
-static bool print_no_ops_as_json(struct dump *d, const struct kmeta_batch *batch,
-                                 const struct kmeta_record *record, const struct no_op *run,
-                                 size_t count)
-{
-	struct kmeta_buffer *out = &d->common.out.buffer, *line = &d->search;
-	size_t head;
-
-	line->size = 0;
-	json_offset(line, record->offset);
-	json_timestamp(line, record->timestamp);
-	head = line->size;
-	line->size = 0;
-	if (!crew_catch_up(d) ||
-	    !kmeta_printer_record(d->printer, line, &d->dialect, batch, record, d->topics) ||
-	    line->failed)
-		return false;
-	for (size_t i = 0; i < count; i++) {
-		json_offset(out, record->offset + 1 + (int64_t)i);
-		json_timestamp(out, run[i].time);
-		buffer_add(out, line->at + head, line->size - head);
-	}
-	d->printed += (int64_t)count;
-	output_drain(&d->common.out);
-	return true;
-}
-
-static size_t print_no_op_run(struct dump *d, struct kmeta_source *source, struct kmeta_batch batch,
-                              const struct kmeta_record *record)
+static size_t print_no_op_run(struct dump *d, struct kmeta_source *source,
+                              const struct kmeta_batch *batch)
 {
 	struct no_op run[NO_OPS_AT_ONCE];
 	const size_t count = source_take_no_ops(source, run);
 
-	if (count >= LONG_NO_OP_RUN && d->format == DUMP_JSON && d->limit < 0 && !d->matcher &&
-	    print_no_ops_as_json(d, &batch, record, run, count))
-		return count;
-	for (size_t i = 0; i < count && !d->ended && !dump_is_done(d); i++) {
-		no_ops_advance(&batch, run + i, 1);
-		crew_take(d, &batch);
-	}
+	if (count)
+		crew_take_no_ops(d, batch, run, count);
 	return count;
 }
 
@@ -92,7 +55,7 @@ void dump_no_ops_after(struct dump *d, struct kmeta_source *source, const struct
 		d->fold.count += count;
 		d->fold.last_offset += d->reverse ? -count : count;
 	} else if (!d->reverse) {
-		count = (int64_t)print_no_op_run(d, source, *batch, &record);
+		count = (int64_t)print_no_op_run(d, source, batch);
 	}
 	if (count && !d->reverse)
 		d->next_offset = offset_after(batch->last_offset + count);

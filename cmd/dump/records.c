@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* records.c: filters and prints the records of one batch, forwards or backwards. */
 #include "core/base/buffer.h"
+#include "core/print/no_op_lines.h"
 #include "dump.h"
 
 /* True for records after the point of the address, in the last batch. */
@@ -242,7 +243,7 @@ bool dump_records(struct dump *d, struct printed_batch *printed)
 	return d->reverse ? dump_backwards(d, printed) : dump_forwards(d, printed);
 }
 
-bool dump_batch(struct dump *d, struct printed_batch *printed)
+static bool dump_single_batch(struct dump *d, struct printed_batch *printed)
 {
 	const struct kmeta_batch *batch = printed->batch;
 	bool sound;
@@ -256,4 +257,44 @@ bool dump_batch(struct dump *d, struct printed_batch *printed)
 		            batch->file, (long long)batch->position, printed->records,
 		            batch->count);
 	return sound;
+}
+
+/* Prints a no-op and the similar ones after it, and returns their number. 0: it must be decoded. */
+static size_t print_similar_no_ops(struct dump *d, const struct kmeta_batch *batch,
+                                   const struct no_op *run, size_t count)
+{
+	struct kmeta_buffer *out = &d->common.out.buffer;
+	const size_t start = out->size;
+	struct kmeta_cursor cursor = { 0 };
+	struct kmeta_finding ignored;
+	struct kmeta_record record;
+	size_t lines;
+
+	if (d->format == DUMP_ARROW || d->limit >= 0 || d->matcher || d->fold_noops ||
+	    kmeta_batch_next(batch, &cursor, &record, &ignored) != KMETA_OK ||
+	    is_before_tail(d, &record) ||
+	    !kmeta_printer_record(d->printer, out, &d->dialect, batch, &record, d->topics))
+		return 0;
+	lines = 1 + no_op_lines_repeat(out, start, batch, run, count);
+	d->printed += (int64_t)lines;
+	if (!d->is_ahead)
+		output_drain(&d->common.out);
+	return lines;
+}
+
+bool dump_batch(struct dump *d, struct printed_batch *printed)
+{
+	if (!printed->run_count)
+		return dump_single_batch(d, printed);
+	for (size_t next = 1, lines; next <= printed->run_count && !dump_is_done(d);
+	     next += lines ? lines : 1) {
+		struct kmeta_batch batch = *printed->batch;
+
+		no_ops_advance(&batch, printed->run, next);
+		lines = print_similar_no_ops(d, &batch, printed->run + next,
+		                             printed->run_count - next);
+		if (!lines)
+			dump_single_batch(d, &(struct printed_batch){ .batch = &batch });
+	}
+	return true;
 }

@@ -7,6 +7,7 @@
 
 #include "core/base/buffer.h"
 #include "core/log/source.h"
+#include "core/record/usual_record.h"
 
 enum {
 	ENOUGH_FIELDS = 1 << 14,
@@ -136,7 +137,9 @@ static void fill_records(struct block *b, struct block_reader *r, struct stretch
 	while (r->in_batch && !b->no_memory && !(r->lent && has_enough(b, r))) {
 		struct kmeta_finding why;
 		const enum kmeta_status status =
-			kmeta_batch_next(&r->batch, &r->cursor, &r->record, &why);
+			read_usual_record(&r->batch, &r->cursor, &r->record)
+				? KMETA_OK
+				: kmeta_batch_next(&r->batch, &r->cursor, &r->record, &why);
 
 		r->in_batch = status != KMETA_END;
 		if (!r->in_batch || !has_room_for_entry(b))

@@ -160,6 +160,7 @@ void *pool_get(struct pool *pool, size_t size)
 	if (pool->freed[class]) {
 		memory = pool->freed[class];
 		memcpy(&pool->freed[class], memory, sizeof(void *));
+		__builtin_prefetch(pool->freed[class]);
 		return memory;
 	}
 	if (pool->left < room && !add_room(pool))

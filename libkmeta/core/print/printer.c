@@ -11,7 +11,7 @@
 #include "core/print/json.h"
 #include "core/print/printer.h"
 #include "core/print/text.h"
-#include "core/record/batch.h"
+#include "core/record/usual_record.h"
 #include "core/select/filter.h"
 #include "core/select/topics.h"
 
@@ -346,20 +346,20 @@ void printer_expect(struct kmeta_printer *p, const struct kmeta_dialect *dialect
 /* The next records, read before the first is printed, to prefetch the names of their topics. */
 struct ahead {
 	struct kmeta_record records[PRINTER_EXPECTS];
-	struct kmeta_cursor after[PRINTER_EXPECTS]; /* the cursor after each record */
+	size_t ends[PRINTER_EXPECTS]; /* of each record in the batch */
 	size_t count;
 };
 
 static void read_ahead(struct ahead *ahead, const struct kmeta_batch *batch,
                        struct kmeta_cursor cursor, size_t end, size_t most)
 {
-	struct kmeta_finding ignored; /* the caller will read the damaged record again */
+	const struct kmeta_batch own = *batch; /* so that its members stay in registers */
+	size_t count = 0;
 
-	ahead->count = 0;
-	while (ahead->count < most && cursor.at < end &&
-	       kmeta_batch_next(batch, &cursor, &ahead->records[ahead->count], &ignored) ==
-	               KMETA_OK)
-		ahead->after[ahead->count++] = cursor;
+	while (count < most && cursor.at < end &&
+	       read_usual_record(&own, &cursor, &ahead->records[count]))
+		ahead->ends[count++] = cursor.at;
+	ahead->count = count;
 }
 
 int64_t kmeta_printer_pass(struct kmeta_printer *p, struct kmeta_buffer *out,
@@ -396,7 +396,8 @@ int64_t kmeta_printer_pass(struct kmeta_printer *p, struct kmeta_buffer *out,
 					return lines;
 				lines++;
 			}
-			*cursor = ahead.after[i];
+			cursor->at = ahead.ends[i];
+			cursor->index++;
 		}
 	} while (ahead.count == most);
 	return lines;

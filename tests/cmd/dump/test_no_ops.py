@@ -6,9 +6,10 @@ The plain path reads a twin of each log, whose no-ops have the unused attribute 
 import re
 import struct
 
+import pytest
 from kit import made
 from kit.batches import METADATA, TIME, batch, batch_around, record
-from kit.commands import kmeta, kmeta_json
+from kit.commands import environment, kmeta, kmeta_json
 from kit.trials import lots, told
 
 NO_OP = record(b'\x01\x14\x00\x00')
@@ -63,6 +64,16 @@ def test_runs_give_the_same_answers(tmp_path):
                          'image --problems n', f'history n@{b} orders', 'verify --json n', 'info --json n']:
             with told(number, [fault, question]):
                 assert answer(tmp_path / f'{number}fast', question) == answer(tmp_path / f'{number}plain', question)
+
+
+@pytest.mark.parametrize('zone', ['UTC', 'IST-5:30', 'ODD-0:00:17'])
+def test_printed_runs_are_the_same_in_any_zone_and_with_threads(tmp_path, zone):
+    """The configs are enough to start threads."""
+    for name, body in BODIES.items():
+        write_log(tmp_path / name, body, [499] * 1100 + [None] * 11000 + ([None] + [499] * 3000) * 3, None, 0, 0)
+    for options in '-j1', '-j2', '-j3 --json', '-j2 -n 15000', '-j2 --tail=5000', '-j2 --grep=:59.':
+        fast, plain = (kmeta('dump', *options.split(), tmp_path / name, env=environment(TZ=zone)).stdout for name in BODIES)
+        assert fast.split('\n') == plain.split('\n')
 
 
 def test_a_long_segment_is_read_backwards_in_blocks(tmp_path):

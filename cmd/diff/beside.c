@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* beside.c: loads the states of two inputs, the second in another thread where that is safe. */
+#include <stdatomic.h>
+
+#include "core/base/threads.h"
+#include "diff.h"
+
+struct load_beside {
+	const struct input *input;
+	struct kmeta_load_options options;
+	struct kmeta_image *image; /* NULL: the load has failed */
+	atomic_bool is_given_up;
+};
+
+/* Messages must come in the order of the inputs, so an input with a finding is loaded again later. */
+static bool give_up_beside(void *context, const struct kmeta_finding *finding)
+{
+	(void)finding;
+	((struct load_beside *)context)->is_given_up = true;
+	return false;
+}
+
+static bool goes_on_beside(void *context, int64_t done, int64_t total)
+{
+	(void)done;
+	(void)total;
+	return !((struct load_beside *)context)->is_given_up;
+}
+
+static void *run_load_beside(void *context)
+{
+	struct load_beside *b = context;
+	struct kmeta_finding ignored; /* the second attempt reports it */
+	struct kmeta_image *image;
+
+	b->options.report = give_up_beside;
+	b->options.progress = goes_on_beside;
+	b->options.context = b;
+	if (kmeta_image_load(&image, b->input->path, b->input->window.until, &b->options,
+	                     &ignored) == KMETA_OK)
+		b->image = image;
+	return NULL;
+}
+
+static enum kmeta_status load_side(struct diff *d, size_t side, struct kmeta_finding *why)
+{
+	d->common.address = d->sides[side]->address;
+	return kmeta_image_load(&d->images[side], d->sides[side]->path,
+	                        d->sides[side]->window.until, &d->load, why);
+}
+
+/* A log may take far longer than the first input, and only the main thread shows progress. */
+static bool may_load_beside(const struct input *input)
+{
+	int64_t offset;
+
+	return !input->extent.is_read_once &&
+	       kmeta_file_named(input->path, &offset) == KMETA_NAMED_CHECKPOINT &&
+	       port_processors() > 1;
+}
+
+enum kmeta_status diff_load_separately(struct diff *d, struct kmeta_finding *why)
+{
+	struct load_beside second = { .input = d->sides[1], .options = d->load };
+	pthread_t thread;
+	const bool has_thread =
+		may_load_beside(second.input) && thread_start(&thread, run_load_beside, &second);
+	const enum kmeta_status status = load_side(d, 0, why);
+
+	if (status != KMETA_OK)
+		second.is_given_up = true;
+	if (has_thread)
+		pthread_join(thread, NULL);
+	if (second.image && !second.is_given_up) {
+		d->common.address = second.input->address;
+		d->images[1] = second.image;
+		return KMETA_OK;
+	}
+	kmeta_image_free(second.image);
+	return status == KMETA_OK ? load_side(d, 1, why) : status;
+}
