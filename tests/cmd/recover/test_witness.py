@@ -12,6 +12,7 @@ import pytest
 from kit import made
 from kit.batches import METADATA, batch
 from kit.commands import TESTDATA, environment, kmeta, kmeta_json, run
+from kit.replays import unregister
 from kit.trials import lots, told
 
 NODES, OFFSETS = (1, 2, 3), '__consumer_offsets'
@@ -266,6 +267,13 @@ def test_every_registered_directory_must_be_an_input(q):
     assert held_with(q) == held_with(q, 'more') == USER_TOPICS
     (q.home / 'more' / CLEAN).touch()
     assert not held_with(q, 'more')
+
+
+def test_an_unregistered_broker_with_partitions_must_have_shut_down_cleanly(q):
+    append(q, unregister(3, 0))
+    assert not held_with(q)
+    (q.disk(3) / CLEAN).unlink()
+    assert held_with(q) == USER_TOPICS
 
 
 def test_a_broker_without_replicas_must_be_a_cleanly_stopped_input(q):
