@@ -25,6 +25,12 @@ def lots(count, is_covered=lambda: True):
         yield number, random.Random(f'{SEED} {number}')
 
 
+def share(inputs):
+    """Returns the inputs that a shortened sweep takes, in their order."""
+    count = min(len(inputs), max(FEWEST, len(inputs) * SWEEP_PERCENT // 100))
+    return [inputs[number] for number in sorted(random.Random(SEED).sample(range(len(inputs)), count))]
+
+
 @contextlib.contextmanager
 def told(number, story=()):
     """If the trial fails, prints how to repeat it, and what was done."""

@@ -458,7 +458,7 @@ meta.properties" ]
 # Whatever is damaged, the result verifies, and status 0 means that nothing was lost.
 @test "random damage on three nodes" {
 	local seed node file n
-	for seed in $(seq 10); do
+	for seed in $(seq "$(rounds 10)"); do
 		nodes 1 2 3
 		n=0
 		for node in n1 n2 n3; do

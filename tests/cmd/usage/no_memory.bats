@@ -28,7 +28,7 @@ run_without_memory() {
 @test "with too little memory, a command fails or gives the same advice" {
 	build_library
 	python3 -B "$scripts/answers.py" "$scripts/odd_questions.txt" "$PWD/no_memory.so" >asked.txt
-	[ "$(count_failures)" -gt 500 ]
+	[ "$(count_failures)" -gt "$(rounds 500)" ]
 }
 
 @test "with too little memory, SQL fails or gives the same rows" {

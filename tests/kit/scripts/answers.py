@@ -13,6 +13,7 @@ import sys
 from pathlib import Path
 
 import situations
+from kit.trials import share
 
 # What depends on the clock or the path, what all scripts have, and most of the longest name.
 LEFT_OUT = {r'(?<=Kafka was stopped) [^;\n]* ago': '', r'^#!/bin/sh\n.*?^#\n': '', r'^# ---- the same in every .*': '',
@@ -55,7 +56,8 @@ def hold_without_memory(command, home, library):
 
 def main(path, library=None):
     home = Path('situation').resolve()
-    for title, text in re.findall(r'^==== (.*)\n((?:(?!====).*\n)*)', Path(path).read_text(), re.MULTILINE):
+    asked = re.findall(r'^==== (.*)\n((?:(?!====).*\n)*)', Path(path).read_text(), re.MULTILINE)
+    for title, text in share(asked) if library else asked:
         commands = re.findall(rf'^\$ ({HAS_GIST if library else ""}.*)', text, re.MULTILINE)
         print(f'==== {title}', *re.findall(r'\A-- .*', text), sep='\n')
         if commands:

@@ -7,7 +7,8 @@ usage: flip_bits.py FILE BATCHES [NAME=BESIDE...]
 For every bit, copies the first BATCHES batches of FILE to the current directory, and flips that bit.
 With BESIDE, each copy is in its own directory with these files, and only the bits of epochs are
 flipped. Prints each field for which no error was found as "batch FIELD", or as "batch FIELD up" or
-"down" if a number became larger or smaller; then the number of flipped bits.
+"down" if a number became larger or smaller; then the number of bits. A shortened sweep flips only a
+share of those that the checksum covers.
 """
 import os
 import shutil
@@ -15,6 +16,7 @@ import sys
 
 from kit.batches import split
 from kit.commands import kmeta_json
+from kit.trials import share
 
 # The fields of a batch's header, and their positions.
 FIELDS = [('baseOffset', 0), ('batchLength', 8), ('partitionLeaderEpoch', 12), ('magic', 16),
@@ -39,11 +41,9 @@ def main():
     places = [0, *(batch.end_position for batch in split(data))][:count + 1]
     data = data[:places[-1]]
 
-    address = {}
-    for bit in range(len(data) * 8):
-        what = field(data, places, bit)
-        if beside and 'Epoch' not in what:
-            continue
+    fields = {bit: what for bit in range(len(data) * 8) if 'Epoch' in (what := field(data, places, bit)) or not beside}
+    covered, address = [bit for bit, what in fields.items() if what.endswith('the rest')], {}
+    for bit in sorted(fields.keys() - covered | set(share(covered))):
         copy = bytearray(data)
         copy[bit // 8] ^= 1 << bit % 8
         name = os.path.join(str(bit), os.path.basename(file))
@@ -52,7 +52,7 @@ def main():
             target.write(copy)
         for other, path in beside:
             shutil.copy(path, os.path.join(str(bit), other))
-        address[str(bit)] = what, str(bit) if beside else name
+        address[str(bit)] = fields[bit], str(bit) if beside else name
 
     missed = dict(address)
     every = [path for _, path in address.values()]
@@ -62,7 +62,7 @@ def main():
                 missed.pop(finding['file'].split('/')[0], None)
     for what in dict.fromkeys(what for what, _ in missed.values()):
         print(what)
-    print(len(address))
+    print(len(fields))
 
 
 main()

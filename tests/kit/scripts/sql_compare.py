@@ -11,6 +11,7 @@ import json
 import sys
 
 from kit.commands import kmeta
+from kit.trials import share
 
 
 class Commands:
@@ -161,7 +162,7 @@ def main(what, *addresses):
     ask = {'records': records, 'conditions': conditions, 'lookups': lookups, 'entities': entities, 'history': history,
            'diff': diff, 'findings': findings}[what]
     asked = differing = 0
-    for address in addresses:
+    for address in share(addresses):
         for question, wanted, answer in ask(commands, address):
             asked += 1
             if wanted != answer:
