@@ -22,7 +22,7 @@ jobs:
       fail-fast: false
       matrix:
         debian: ["12", "13"]
-        part: [check, sanitize, races, packages, portable, page, cluster, lint, fuzz]
+        part: [check, sanitize, races, packages, page, cluster, lint, fuzz]
     container:
       image: debian:${{ matrix.debian }}
       # Servers run in namespaces of their own.
@@ -33,7 +33,7 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run ${{ matrix.part }}
 
-  servers:
+  nightly:
     name: ${{ matrix.target }}
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
@@ -46,6 +46,7 @@ jobs:
           - check-servers JOBS=7 OLDER_RELEASES='3.6.2 3.7.2 4.0.2 4.2.1'
           - check-starts JOBS=4
           - check-elections
+          - portable
     container:
       image: debian:13
       options: --init --privileged
