@@ -319,7 +319,7 @@ static void check_without_log(struct verifier *v, const struct disk *disk)
 	if (disk->fault.code == KMETA_BAD_PROPERTIES || disk->fault.code == KMETA_UNKNOWN_VERSION)
 		check_broker_add(&findings, disk->fault.code, disk, PROPERTIES_FILE, "%s",
 		                 disk->fault.message);
-	else if (!disk->info.has_properties && disk->fault.code == KMETA_SOUND)
+	else if (disk->lacks_properties)
 		check_broker_add(&findings, KMETA_NO_PROPERTIES, disk, "",
 		                 "the directory has partitions, but no " PROPERTIES_FILE);
 	verifier_report(v, disk->info.address, &findings);

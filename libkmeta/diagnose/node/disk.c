@@ -217,10 +217,15 @@ static bool take_fetch_note(struct disk *d, const struct side_text *text)
 
 /* ---- the disk ---- */
 
+void info_note_unread(struct kmeta_info *info, const char *path, const char *reason)
+{
+	quote_shell(&info->unread, bytes_of(path));
+	buffer_format(&info->unread, ": %s\n", reason);
+}
+
 static void note_unread_file(struct disk *d, const char *directory, const struct kmeta_finding *why)
 {
-	quote_shell(&d->info.unread, bytes_of(why->file));
-	buffer_format(&d->info.unread, ": %s\n", why->message);
+	info_note_unread(&d->info, why->file, why->message);
 	if (d->fault.code != KMETA_SOUND)
 		return;
 	d->fault = *why;

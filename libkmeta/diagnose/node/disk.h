@@ -84,7 +84,7 @@ struct disk {
 	int64_t first_time;                               /* -1: unknown */
 	struct kmeta_buffer nodes[KMETA_NODE_FACT_COUNT]; /* ids as int32_t, sorted */
 	struct kmeta_buffer topic_ids;                    /* sorted */
-	size_t users, acls; /* SCRAM credentials with ACLs, and the ACLs alone */
+	size_t credentials, acls;
 	struct kmeta_causes *causes;
 	struct kmeta_image
 		*state; /* with "keeps_state", what Kafka keeps of the log; may be NULL */
@@ -192,6 +192,9 @@ bool info_awaits_log(const char *directory);
 
 /* Returns the protocol of a controller listener in a state. "listener" may be empty: the first one. */
 int disk_controller_protocol(const struct kmeta_image *image, struct kmeta_bytes listener);
+
+/* Adds a line to "unread". */
+void info_note_unread(struct kmeta_info *info, const char *path, const char *reason);
 
 /* Replaces control characters by '?'. */
 void info_tame(char *text);

@@ -276,7 +276,7 @@ static bool holds_more(struct disk_list disks, const struct history *a, const st
 	const struct disk *x = disks.at[a->newest], *y = disks.at[b->newest];
 	const size_t measures[][2] = { { a->fitting, b->fitting },
 		                       { x->info.topics, y->info.topics },
-		                       { x->users, y->users },
+		                       { x->credentials + x->acls, y->credentials + y->acls },
 		                       { a->logs, b->logs },
 		                       { a->disks, b->disks } };
 
@@ -386,8 +386,8 @@ bool history_has_content(const struct histories *h, struct disk_list disks, size
 {
 	const struct disk *newest = disks.at[h->at[number].newest];
 
-	return h->at[number].logs &&
-	       (newest->info.topics || newest->users || !is_known_whole(newest));
+	return h->at[number].logs && (newest->info.topics || newest->credentials || newest->acls ||
+	                              !is_known_whole(newest));
 }
 
 bool history_may_join(const struct histories *h, struct disk_list disks, size_t number, size_t disk)
@@ -419,7 +419,7 @@ static void put_history(struct kmeta_buffer *out, const struct histories *h, str
 	buffer_text(out, is_known_whole(newest) ? ": " : ": the readable part has ");
 	names_put_count(out, (int64_t)newest->info.topics, "topic", "topics");
 	buffer_format(out, ", %s, %s",
-	              form_count((int64_t)(newest->users - newest->acls), "SCRAM credential").at,
+	              form_count((int64_t)newest->credentials, "SCRAM credential").at,
 	              form_count((int64_t)newest->acls, "ACL").at);
 	put_time_span(out, newest, flags);
 	if (h->partitions)
