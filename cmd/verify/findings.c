@@ -66,23 +66,3 @@ bool verify_report(void *context, const struct kmeta_finding *finding)
 		put_finding_text(v, finding);
 	return v->format == VERIFY_TEXT || output_drain(&v->common.out);
 }
-
-/* Uses the totals, which include findings beyond --max-findings. */
-bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
-                      const struct kmeta_verify_totals *t)
-{
-	const int64_t accepted = v->common.accepts_unknown && verdict->unknown.kinds.count
-	                                 ? verdict->unknown_warnings
-	                                 : 0;
-	/* If another input has the missing records, the node is only behind. */
-	const bool is_incomplete = verdict->outlook == OUTLOOK_MISSING &&
-	                           !verdict_is_about_start(verdict) &&
-	                           t->last_offset < verdict->missing_from;
-
-	if (verdict_is_about_start(verdict) && (verdict_refuses(verdict, t) || t->unknown_states))
-		return true;
-	if (v->fail_on <= KMETA_WARNING && (verdict->outlook == OUTLOOK_REFUSED || is_incomplete))
-		return true;
-	return t->errors || (v->fail_on <= KMETA_WARNING && t->warnings > accepted) ||
-	       (v->fail_on <= KMETA_NOTE && t->notes);
-}

@@ -52,14 +52,18 @@ bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
 /* Verifies each address, compares them, and prints metrics. */
 void verify_prometheus(struct verify *v);
 
-/* Takes the verdict of the first screen, if the options have left nothing out. FAILED: out of memory. */
-enum kmeta_status verify_conclude(struct verify *v, struct quorum *q, struct kmeta_finding *why);
+/* A verdict or a cure that rests on some of the findings may be wrong. */
+static inline bool verify_has_all_findings(const struct verify *v)
+{
+	return v->library.checks == KMETA_CHECK_ALL && !v->library.checksum_only &&
+	       !v->library.findings_limit;
+}
 
-/* Adds the damaged disks that the verdict does not name, and the nodes that must not start. */
-void verify_complete_verdict(struct verify *v, struct quorum *q);
+/* Sets the headline of "q", and the exit status. */
+void verify_conclude(struct verify *v, struct quorum *q);
 
 /* Reads the disks again only if the options have left something out. */
 void verify_find_steps(struct verify *v, struct quorum *q, const char *const *paths, size_t count);
-void verify_print_summary(struct verify *v, const struct kmeta_verify_totals *t);
+void verify_print_summary(struct verify *v, const struct quorum *q);
 
 #endif

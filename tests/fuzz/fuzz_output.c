@@ -22,13 +22,17 @@ static void check_outputs(struct server_outputs *all, enum kmeta_status status)
 	for (size_t n = 0; status == KMETA_OK && n < all->count; n++) {
 		const struct server_output *o = &all->at[n];
 		struct kmeta_buffer text = { 0 };
+		struct headline verdict = { 0 };
 		struct plan plan = { 0 };
 
 		CHECK((o->fate >= SERVER_WAITS) == (o->decisive != NULL));
 		CHECK(o->directories.size < KEPT_MOST);
 		check_message(o->decisive);
-		check_message(o->earlier);
-		server_put_verdict(&text, o);
+		for (size_t k = 0; k < o->others_count; k++)
+			check_message(o->others[k]);
+		server_describe(&verdict, o);
+		headline_put(&text, &verdict, 0);
+		headline_release(&verdict);
 		plan_advise_on_output(&plan, o);
 		plan_put_text(&text, &plan, true);
 		CHECK(plan.count && !text.failed && !memchr(text.at, '\033', text.size));

@@ -123,20 +123,22 @@ static void header_verdict(struct header *h, const struct model *m)
 {
 	static const unsigned colors[] = { GREEN, YELLOW, RED };
 	const struct judgement *j = m->judge.known;
-	const char *text, *name;
-	size_t size;
+	const char *name;
+	char place[40] = "";
 
 	if (!j) {
 		header_add(h, STYLE_DIM, m->is_interactive ? "verifying" : "not verified");
 		return;
 	}
-	text = h->detail >= VERDICT_WORD && j->is_damaged ? "damaged" : j->verdict;
-	size = h->detail == WHOLE_VERDICT ? strlen(text) : strcspn(text, ":");
-	name = h->detail > WHOLE_VERDICT && h->detail < FAULTS_ONLY
-	               ? name_of_faulty(m, &j->findings)
-	               : "";
-	header_add(h, STYLE_BAR | colors[j->severity], "%s%s%.*s", name, *name ? ": " : "",
-	           (int)size, text);
+	if (h->detail == WHOLE_VERDICT) {
+		header_add(h, STYLE_BAR | colors[j->severity], "%s", j->verdict);
+		return;
+	}
+	if (h->detail < VERDICT_WORD && j->offset >= 0)
+		snprintf(place, sizeof(place), " at offset %lld", (long long)j->offset);
+	name = h->detail < FAULTS_ONLY ? name_of_faulty(m, &j->findings) : "";
+	header_add(h, STYLE_BAR | colors[j->severity], "%s%s%s%s", name, *name ? ": " : "",
+	           headline_word(j->word), place);
 }
 
 /* ---- the counts ---- */

@@ -4,6 +4,7 @@
 #define BROWSE_MODEL_JUDGE_H
 
 #include "core/base/findings.h"
+#include "core/print/headline.h"
 #include "job.h"
 
 struct model;
@@ -21,7 +22,8 @@ struct judgement {
 	int64_t begun, ended;
 
 	char verdict[400]; /* the first line of kmeta-verify */
-	bool is_damaged;
+	enum verdict_word word;
+	int64_t offset; /* of the damage; -1: the verdict names none */
 	enum kmeta_severity severity;
 	struct findings findings;
 };

@@ -54,6 +54,8 @@ struct check_directory {
 	bool is_replayed; /* that image is the state at the end of a sound log */
 	bool is_quick;    /* records before the newest checkpoint are not read */
 	struct start_stops stops;
+	/* The first fault that hides records from a server that starts. KMETA_SOUND: none. */
+	struct kmeta_finding first_loss;
 	struct kmeta_start start; /* the result of the check of the start */
 	struct timespec elected;  /* when quorum-state was written, before any check */
 	char *parent;             /* the log directory; NULL: the log was copied alone */

@@ -131,6 +131,18 @@ static void take_all_stops(struct check_directory *d)
 	take_stops(d, &d->findings);
 }
 
+/* An incomplete batch or zeros at the very end of the log were never valid records. */
+static bool costs_records(const struct check_directory *d, const struct kmeta_finding *f)
+{
+	if (!finding_cuts_log(f->code) || !f->file)
+		return false;
+	if (!logdir_segment_name(f->file, NULL))
+		return place_of_finding(d, f) == IN_NEWEST_CHECKPOINT && f->code != KMETA_ZERO_TAIL;
+	return d->start.cut_offset >= 0 &&
+	       ((f->code != KMETA_TRUNCATED && f->code != KMETA_ZERO_TAIL) ||
+	        strcmp(f->file, d->files[d->segments - 1].path) != 0);
+}
+
 /* Keeps what concerns the start of the servers asked for, and counts the rest. */
 static bool concerns_start(void *context, const struct kmeta_finding *finding)
 {
@@ -141,6 +153,7 @@ static bool concerns_start(void *context, const struct kmeta_finding *finding)
 
 	if (servers_releases(servers_common(stopped_by(d, finding), d->wishes->servers)) ||
 	    finding_is_fatal(finding->code) || finding->code == KMETA_UNREADABLE || goes_back ||
+	    costs_records(d, finding) ||
 	    (place_of_finding(d, finding) == IN_BOOTSTRAP && severity == KMETA_ERROR) ||
 	    (unknown_is_code(finding->code) && !names_release(d)))
 		return true;
@@ -317,6 +330,31 @@ static int64_t find_cut(const struct check_directory *d)
 	return -1;
 }
 
+static void keep_earliest_gap(struct kmeta_finding *gap, const struct findings *findings,
+                              int64_t after)
+{
+	FOR_EACH_IN (const struct kmeta_finding, f, findings)
+		if (f->code == KMETA_OFFSET_GAP && f->offset > after &&
+		    (gap->code == KMETA_SOUND || f->offset < gap->offset))
+			*gap = *f;
+}
+
+/* Kafka loads the newest snapshot, and then the records after it. */
+static struct kmeta_finding find_first_loss(const struct check_directory *d)
+{
+	struct kmeta_finding gap = { .code = KMETA_SOUND };
+
+	if (loaded_checkpoint(d))
+		FOR_EACH_IN (const struct kmeta_finding, f,
+		             &d->files[d->segments + d->dir.checkpoints.count - 1].findings)
+			if (kmeta_code_severity(f->code) == KMETA_ERROR)
+				return *f;
+	for (size_t i = 0; i < d->segments; i++)
+		keep_earliest_gap(&gap, &d->files[i].findings, check_directory_base(d));
+	keep_earliest_gap(&gap, &d->findings, check_directory_base(d));
+	return gap;
+}
+
 static struct kmeta_range replayed_offsets(const struct check_directory *d)
 {
 	const struct logdir_file *newest = loaded_checkpoint(d);
@@ -436,6 +474,7 @@ static void doubt_unknown_writer(struct check_directory *d)
 enum kmeta_status start_check(struct check_directory *d)
 {
 	d->start.cut_offset = find_cut(d);
+	d->first_loss = find_first_loss(d);
 	d->start.is_quick =
 		d->is_quick &&
 		(d->dir.checkpoints.count > 1 ||

@@ -117,6 +117,16 @@ static const struct kmeta_finding *find_obstacle(const struct findings *findings
 	return read_only;
 }
 
+/* True for a valid record that cannot be applied after earlier ones were lost. */
+static bool follows_from_loss(const struct kmeta_finding *stop, const struct kmeta_finding *loss)
+{
+	return stop && loss->code != KMETA_SOUND &&
+	       ((stop->code >= KMETA_UNKNOWN_TOPIC && stop->code <= KMETA_NESTED_TRANSACTION) ||
+	        stop->code == KMETA_CONTROLLER_ENDS) &&
+	       stop->file && logdir_segment_name(stop->file, NULL) &&
+	       (!logdir_segment_name(loss->file, NULL) || loss->offset <= stop->offset);
+}
+
 void start_answer(struct check_directory *d, const char *address)
 {
 	struct kmeta_start *start = &d->start;
@@ -128,6 +138,9 @@ void start_answer(struct check_directory *d, const char *address)
 		answer_for(d, (struct servers)CONTROLLERS(RELEASES_ALL));
 	start->roles[KMETA_AS_BROKER] = answer_for(d, (struct servers)BROKERS(RELEASES_ALL));
 	report_reasons(d);
+	for (int role = 0; role < KMETA_AS_COUNT; role++)
+		if (follows_from_loss(start->roles[role].stop, &d->first_loss))
+			start->roles[role].stop = &d->first_loss;
 	start->doubt = d->stops.doubt.code == KMETA_SOUND ? NULL : &d->stops.doubt;
 	start->obstacle = find_obstacle(&d->findings);
 }

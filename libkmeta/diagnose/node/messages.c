@@ -668,22 +668,55 @@ static const struct server_message *reason_of_exit(const struct server_run *run)
 	               : &run->exit;
 }
 
-static void judge_run(struct server_output *o, const struct server_run *run)
+static void add_other_fault(struct server_output *o, const struct server_message *m)
 {
-	const bool only_seeks = run->wait.line && run->wait.failure->kind == FAILURE_SEEKS;
+	o->others[o->others_count++] = m;
+	if (!o->earlier && m->failure->kind != FAILURE_WAITS && m->failure->kind != FAILURE_SEEKS)
+		o->earlier = m;
+}
+
+/* The worst fault that can decide gives the verdict. Unknown errors have a list of their own. */
+static void rank_faults(struct server_output *o, const struct server_run *run)
+{
+	const struct server_message *end = run->stop.line   ? &run->stop
+	                                   : run->exit.line ? reason_of_exit(run)
+	                                                    : NULL;
+	const bool waits = !end && is_waiting(run);
+	const bool seeks = waits && run->wait.failure->kind == FAILURE_SEEKS;
 	const bool is_slow = run->slow.line && (run->slow.failure->kind == FAILURE_SLOWS ||
 	                                        run->pauses >= PAUSES_MANY);
-	const bool has_worse = run->harm.line || run->error.has_exception;
+	const struct {
+		const struct server_message *message;
+		bool applies, decides;
+	} ranks[SERVER_RANKS] = {
+		{ end, end != NULL, true },
+		{ &run->wait, waits && !seeks, true },
+		{ &o->now.harm, true, true },
+		{ &o->old_harm, true, false },
+		{ &run->error, run->error.has_exception, true },
+		/* A slow server loses its leader for that reason. */
+		{ &run->wait, seeks, !is_slow },
+		{ &run->refusal, true, true },
+		{ &run->slow, true, is_slow },
+		{ &run->error, !run->error.has_exception, true },
+	};
 
+	o->decisive = o->earlier = NULL;
+	o->others_count = 0;
+	for (size_t n = 0; n < SERVER_RANKS; n++) {
+		if (!ranks[n].applies || !ranks[n].message->line)
+			continue;
+		if (!o->decisive && ranks[n].decides)
+			o->decisive = ranks[n].message;
+		else if (ranks[n].message->failure)
+			add_other_fault(o, ranks[n].message);
+	}
+}
+
+static void judge_run(struct server_output *o, const struct server_run *run)
+{
+	rank_faults(o, run);
 	o->unknown = &run->unknown;
-	o->decisive = run->stop.line   ? &run->stop
-	              : run->exit.line ? reason_of_exit(run)
-	              : is_waiting(run) && !(only_seeks && (has_worse || is_slow)) ? &run->wait
-	              : run->harm.line                                             ? &run->harm
-	              : is_slow && !has_worse && !run->refusal.line                ? &run->slow
-	              : run->error.line                                            ? &run->error
-	              : run->refusal.line                                          ? &run->refusal
-	                                                                           : NULL;
 	o->fate = run->exit.line                                               ? SERVER_CRASHED
 	          : o->decisive == &run->wait                                  ? SERVER_WAITS
 	          : o->decisive                                                ? SERVER_REPORTS
@@ -699,11 +732,6 @@ void messages_end(struct server_outputs *all, struct server_output *o)
 	o->is_of_earlier_run = !o->decisive && !o->now.has_started && o->before.exit.line;
 	if (o->is_of_earlier_run)
 		judge_run(o, &o->before);
-	o->earlier = o->now.harm.line && o->decisive != &o->now.harm         ? &o->now.harm
-	             : o->old_harm.line                                      ? &o->old_harm
-	             : o->now.refusal.line && o->decisive != &o->now.refusal ? &o->now.refusal
-	             : o->now.slow.line && o->decisive != &o->now.slow       ? &o->now.slow
-	                                                                     : NULL;
 }
 
 static void release_run(struct server_run *run)

@@ -58,6 +58,8 @@ enum server_fate {
 	SERVER_CRASHED,
 };
 
+enum { SERVER_RANKS = 9 };
+
 struct server_output {
 	char source[128];                /* the container, if the lines name it; else empty */
 	int32_t node;                    /* -1: unknown */
@@ -67,7 +69,9 @@ struct server_output {
 	/* The result. The messages belong to this struct, and may be NULL. */
 	enum server_fate fate;
 	const struct server_message *decisive;
-	const struct server_message *earlier; /* harm, a refusal or slowness beside that */
+	const struct server_message *others[SERVER_RANKS]; /* known faults, the worst first */
+	size_t others_count;
+	const struct server_message *earlier; /* the first of those that is no wait */
 	const struct unknown_errors *unknown; /* never NULL */
 	bool is_of_earlier_run;               /* the last start has no result yet */
 

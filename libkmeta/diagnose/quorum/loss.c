@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* loss.c: finds out which records are lost if a node is elected, and whether they were committed. */
+#include <sys/param.h>
+
 #include "diagnose/quorum/quorum.h"
 
 bool standing_is_intact(const struct standing *s)
@@ -157,9 +159,14 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 			kmeta_buffer_format(out, " loses offsets %lld..%lld (%s)", (long long)first,
 			                    (long long)q->at[n]->end_offset - 1,
 			                    words[quorum_loss_of(q, winner, n)]);
+		else if (!is_apart)
+			buffer_text(out, " loses its records after the corruption");
+		else if (q->standings[n].ends_in_batch)
+			buffer_text(out, " cannot replicate from the new leader");
 		else
-			buffer_text(out, is_apart ? " cannot replicate from the new leader"
-			                          : " loses its records after the corruption");
+			buffer_format(out, " keeps its own batch at offset %lld",
+			              (long long)MAX(q->standings[n].apart_at,
+			                             q->standings[winner].apart_at));
 	}
 	if (!count)
 		kmeta_buffer_format(

@@ -90,8 +90,8 @@ void plan_set_variables(struct plan *p, const struct configs *configs);
 
 /* ---- output_advice.c ---- */
 
-/* Appends one sentence, without the end of the line. */
-void server_put_verdict(struct kmeta_buffer *out, const struct server_output *o);
+/* Fills an empty headline. */
+void server_describe(struct headline *h, const struct server_output *o);
 
 /* Returns the name of a fate for JSON. */
 const char *server_fate_name(enum server_fate fate);

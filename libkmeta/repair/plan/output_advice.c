@@ -6,18 +6,20 @@
 #include "core/base/typed.h"
 
 static const struct {
-	const char *name, *verdict, *unknown;
+	const char *name;
+	enum verdict_word word;
+	const char *unknown;
 } fates[] = {
-	[SERVER_WELL] = { "started", "started", "the server log has no known errors" },
-	[SERVER_SILENT] = { "silent", "no error",
+	[SERVER_WELL] = { "started", VERDICT_STARTED, "the server log has no known errors" },
+	[SERVER_SILENT] = { "silent", VERDICT_NO_ERROR,
 	                    "this is only part of the server log; the rest may contain errors" },
-	[SERVER_UNFINISHED] = { "silent", "unfinished",
+	[SERVER_UNFINISHED] = { "silent", VERDICT_UNFINISHED,
 	                        "the server log does not show that startup completed and a "
 	                        "quorum leader was found" },
-	[SERVER_WAITS] = { "waits", "waiting", NULL },
-	[SERVER_REPORTS] = { "reports", "at risk",
+	[SERVER_WAITS] = { "waits", VERDICT_WAITING, NULL },
+	[SERVER_REPORTS] = { "reports", VERDICT_AT_RISK,
 	                     "the server log has an error that kmeta does not recognize" },
-	[SERVER_CRASHED] = { "crashed", "crashed", "kmeta does not recognize this error" },
+	[SERVER_CRASHED] = { "crashed", VERDICT_CRASHED, "kmeta does not recognize this error" },
 };
 
 const char *server_fate_name(enum server_fate fate)
@@ -35,11 +37,12 @@ static enum failure_area area_of(const struct server_output *o)
 	return o->decisive ? o->decisive->area : AREA_UNKNOWN;
 }
 
-void server_put_verdict(struct kmeta_buffer *out, const struct server_output *o)
+void server_describe(struct headline *h, const struct server_output *o)
 {
 	const struct failure *failure = failure_of(o);
+	struct kmeta_buffer *out = &h->claim;
 
-	buffer_format(out, "%s: ", fates[o->fate].verdict);
+	h->word = fates[o->fate].word;
 	if (o->node >= 0)
 		buffer_format(out, "node %d: ", o->node);
 	if (failure)

@@ -330,3 +330,11 @@ count_fetches() {
 	run -2 --separate-stderr kmeta topics "$at@snapshot-2"
 	said 'only the newest snapshot is available'
 }
+
+@test "a directory that lags behind a host is called behind" {
+	serve
+	mkdir copy
+	cp "$segment" copy
+	run -1 "$KMETA_BIN/kmeta-diff" "$at" copy
+	[[ $output == *'copy is behind but has not diverged'* ]]
+}

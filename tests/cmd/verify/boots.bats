@@ -12,9 +12,11 @@ load ../support
 		configured=()
 		[ "$voters" = log ] || configured=(--static-voters="$voters")
 		answer=starts
-		"$KMETA_BIN/kmeta-verify" -q --only=start --release="$release" "${configured[@]}" \
+		"$KMETA_BIN/kmeta-verify" -q --json --only=start --release="$release" "${configured[@]}" \
 			"directories/$node/$faults" >said ||
 			answer=ends
+		# Corrupt bytes fail the check although the server starts.
+		[[ $(<said) != *'"severity":"error"'*'"starts":true'*'"truncatesAt"'* ]] || answer=starts
 		[ "$answer" = "$verdict" ] ||
 			wrong+="$node $faults $voters $release: $verdict, but: $(cat said)"$'\n'
 	done <"$TESTDATA/boots/verdicts.tsv"
