@@ -87,7 +87,8 @@ def test_verdict(release, name):
     server, = c.launch([node])
     started = wait_for(lambda: server.has_ended() or is_up(c, node), 60) and not server.has_ended()
     assert said.get('starts', started) == started
-    assert said.get('starts', False) == (verify.returncode == 0), 'where kmeta does not know, its status must not be 0'
+    is_safe = said.get('starts', False) and 'truncatesAt' not in said
+    assert is_safe == (verify.returncode == 0), 'where kmeta does not know, its status must not be 0'
     if 'truncatesAt' in said:
         kept = [each.data for each in batches(c.log(node)) if each.data in LOG]
         assert kept == [each for each in LOG if base_offset(each) < said['truncatesAt']]
