@@ -6,6 +6,7 @@
 #include "../common.h"
 #include "core/print/color.h"
 #include "diagnose/quorum/quorum.h"
+#include "repair/plan/plan.h"
 
 enum verify_format { VERIFY_TEXT, VERIFY_JSON, VERIFY_PROMETHEUS };
 
@@ -25,7 +26,7 @@ struct verify {
 	int64_t told;               /* the number of findings, also those that --quiet hides */
 	struct kmeta_buffer steps;  /* in the format of the output; may be empty */
 	bool may_be_copies;         /* see struct proof */
-	bool lists;
+	bool lists, before_start;
 	struct file_list list;
 	char *grouped; /* the current file */
 };
@@ -61,6 +62,12 @@ static inline bool verify_has_all_findings(const struct verify *v)
 
 /* Sets the headline of "q", and the exit status. */
 void verify_conclude(struct verify *v, struct quorum *q);
+
+/* Does all the work of --before-start. */
+enum kmeta_status verify_before_start(struct verify *v, struct kmeta_finding *why);
+
+/* Keeps a plan's steps for the summary. */
+void verify_put_plan(struct verify *v, const struct quorum *q, struct plan *plan);
 
 /* Reads the disks again only if the options have left something out. */
 void verify_find_steps(struct verify *v, struct quorum *q, const char *const *paths, size_t count);

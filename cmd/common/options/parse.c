@@ -359,16 +359,13 @@ static bool option_is_given(const struct parse *p, const char *name, size_t size
 static void check_excluded(const struct common *c, const struct parse *p,
                            const struct command_option *option)
 {
-	const char *first = option->excludes;
-	const size_t size = strcspn(first, " ");
-	const char *second = first[size] ? first + size + 1 : NULL;
+	for (struct kmeta_bytes names = bytes_of(option->excludes); names.size;) {
+		const struct kmeta_bytes name = bytes_take_until(&names, ' ');
 
-	if (second &&
-	    (option_is_given(p, first, size) || option_is_given(p, second, strlen(second))))
-		common_usage(c, "--%s cannot be combined with --%.*s or --%s", option->name,
-		             (int)size, first, second);
-	if (option_is_given(p, first, size))
-		common_usage(c, "--%s and --%s cannot be combined", option->name, first);
+		if (option_is_given(p, (const char *)name.data, name.size))
+			common_usage(c, "--%s and --%.*s cannot be combined", option->name,
+			             BYTES_ARGS(name));
+	}
 }
 
 /* The lists of kmeta-dump add up, so people expect that of the others. */

@@ -140,6 +140,7 @@ static bool costs_records(const struct check_directory *d, const struct kmeta_fi
 		return place_of_finding(d, f) == IN_NEWEST_CHECKPOINT && f->code != KMETA_ZERO_TAIL;
 	return d->start.cut_offset >= 0 &&
 	       ((f->code != KMETA_TRUNCATED && f->code != KMETA_ZERO_TAIL) ||
+	        d->files[d->segments - 1].last_offset >= d->start.cut_offset ||
 	        strcmp(f->file, d->files[d->segments - 1].path) != 0);
 }
 

@@ -156,7 +156,7 @@ lacks_none() {
 	refused kmeta-dump "--follow and --reverse cannot be combined" --follow --reverse "$segment"
 	refused kmeta-dump "--follow and --reverse cannot be combined" --reverse -f "$segment"
 	refused kmeta-history "--leaders and --brokers cannot be combined" --brokers --leaders "$log"
-	refused kmeta-verify "--checksum-only cannot be combined with --only or --skip" --skip=bytes --checksum-only "$log"
+	refused kmeta-verify "--checksum-only and --skip cannot be combined" --skip=bytes --checksum-only "$log"
 }
 
 @test "long options may be shortened if unambiguous" {

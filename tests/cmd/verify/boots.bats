@@ -17,6 +17,10 @@ load ../support
 			answer=ends
 		# Corrupt bytes fail the check although the server starts.
 		[[ $(<said) != *'"severity":"error"'*'"starts":true'*'"truncatesAt"'* ]] || answer=starts
+		if [ "$verdict" = ends ]; then
+			run -1 "$KMETA_BIN/kmeta-verify" --before-start --release="$release" "${configured[@]}" "directories/$node/$faults"
+			[[ $output == *$'\nfirst: '* ]]
+		fi
 		[ "$answer" = "$verdict" ] ||
 			wrong+="$node $faults $voters $release: $verdict, but: $(cat said)"$'\n'
 	done <"$TESTDATA/boots/verdicts.tsv"

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* before_start.c: kmeta-verify --before-start, for init containers and ExecStartPre. */
+#include <sys/stat.h>
+
+#include "diagnose/check/check_config.h"
+#include "repair/plan/start_advice.h"
+#include "verify.h"
+
+static void require_directories(struct common *c)
+{
+	for (const struct input *in = c->inputs; in < c->inputs + c->inputs_count; in++) {
+		struct stat st;
+
+		if (in->point || in->origin == ORIGIN_HOST || in->origin == ORIGIN_PIPE ||
+		    in->origin == ORIGIN_TEXT || c->has_joined_segments ||
+		    (stat(in->path, &st) == 0 && !S_ISDIR(st.st_mode)))
+			common_usage(c, "--before-start expects a node's log directories, got %s",
+			             in->name);
+	}
+}
+
+static void report_of_disk(struct verify *v, struct quorum *q, size_t n,
+                           const struct findings *findings)
+{
+	q->totals.errors += findings->severities[KMETA_ERROR];
+	q->totals.warnings += findings->severities[KMETA_WARNING];
+	q->totals.notes += findings->severities[KMETA_NOTE];
+	q->totals.unreadable += findings->unread;
+	FOR_EACH_IN (const struct kmeta_finding, f, findings)
+		if (!v->common.quiet ||
+		    readiness_is_blocked_by(q->disks.at[n], &q->standings[n], f))
+			verify_report(v, f);
+}
+
+/* The disks' own findings leave out that a directory has no log, which is no fault here. */
+static void report_of_disks(struct verify *v, struct quorum *q)
+{
+	q->totals.errors = q->totals.unreadable = (int64_t)(v->common.inputs_count - q->count);
+	q->totals.warnings = q->totals.notes = 0;
+	for (size_t n = 0; n < q->count; n++) {
+		report_of_disk(v, q, n, &q->standings[n].faults);
+		report_of_disk(v, q, n, &q->standings[n].contradictions);
+		for (int role = 0; role < KMETA_AS_COUNT; role++)
+			v->verdict.refuses[role] |= q->standings[n].verdict.refuses[role];
+	}
+}
+
+static enum kmeta_status print_readiness(struct verify *v, struct quorum *q,
+                                         struct kmeta_finding *why)
+{
+	struct common *c = &v->common;
+	const enum readiness readiness = readiness_judge(q, c->inputs_count, c->accepts_unknown);
+	struct plan plan = { 0 };
+
+	c->different = readiness != READY;
+	c->trouble |= readiness_is_unchecked(readiness);
+	for (int role = 0; role < KMETA_AS_COUNT; role++)
+		v->verdict.refuses[role] |=
+			readiness != UNREADY_FAULT && q->headline.word == VERDICT_CANNOT_START;
+	report_of_disks(v, q);
+	plan_advise_before_start(&plan, q, readiness);
+	if (plan.count)
+		verify_put_plan(v, q, &plan);
+	plan_release(&plan);
+	/* Whoever reads the output of a failed start needs the cause and the steps. */
+	c->quiet &= !c->different;
+	verify_print_summary(v, q);
+	return v->steps.failed ? finding_memory(why) : KMETA_OK;
+}
+
+enum kmeta_status verify_before_start(struct verify *v, struct kmeta_finding *why)
+{
+	struct common *c = &v->common;
+	struct quorum q = { .report = common_report,
+		            .findings_context = v,
+		            .configs = &c->configs };
+	enum kmeta_status status;
+
+	require_directories(c);
+	if (!configs_apply(&c->configs, c->paths, c->inputs_count, &v->library))
+		return finding_memory(why);
+	/* Naming the roles asks about the start in particular. */
+	if (!v->library.roles)
+		v->library.roles = 1u << KMETA_AS_CONTROLLER | 1u << KMETA_AS_BROKER;
+	q.verifying = v->library;
+	status = quorum_read_disks(&q, c->paths, c->inputs_count, why);
+	if (status == KMETA_OK)
+		status = quorum_conclude(&q, why);
+	progress_hide(&c->progress);
+	if (status == KMETA_OK)
+		status = print_readiness(v, &q, why);
+	quorum_release(&q);
+	return status;
+}

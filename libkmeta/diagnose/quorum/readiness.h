@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* readiness.h: decides whether a node may start unattended from its log directories. */
+#ifndef KMETA_QUORUM_READINESS_H
+#define KMETA_QUORUM_READINESS_H
+
+#include "diagnose/quorum/quorum.h"
+
+/* The first that applies to any of the directories counts. */
+enum readiness {
+	UNREADY_UNREAD,
+	UNREADY_FOREIGN, /* it has files, but none of Kafka's */
+	UNREADY_SEVERAL_NODES,
+	UNREADY_READ_ONLY,
+	UNREADY_LOST_DIRECTORY,
+	UNREADY_FAULT, /* the quorum's verdict and steps apply */
+	UNREADY_NO_PROPERTIES,
+	UNREADY_NO_LOG,
+	UNREADY_UNKNOWN_WRITER,
+	UNREADY_TOO_OLD,
+	UNREADY_UNSTABLE,
+	UNREADY_NO_RELEASE,
+	READY
+};
+
+static inline bool readiness_is_unchecked(enum readiness readiness)
+{
+	return readiness <= UNREADY_FOREIGN;
+}
+
+/*
+ * Call it after quorum_conclude(), with the number of paths that were given. Sets the headline, and
+ * "troubled" if there is a disk.
+ */
+enum readiness readiness_judge(struct quorum *q, size_t given, bool accepts_unknown);
+
+/* True if a finding of this disk forbids the start. */
+bool readiness_is_blocked_by(const struct disk *disk, const struct standing *s,
+                             const struct kmeta_finding *finding);
+
+#endif

@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Compares the status of kmeta verify --before-start with real starts, and follows its steps."""
+import pytest
+from kit.batches import batches
+from kit.before_start import HARMFUL, HARMLESS, follow_steps
+from kit.cluster import ALONE, SNAPSHOT_BYTES, Cluster
+from kit.commands import kmeta, wait_for
+from kit.sandbox import WORK
+
+TOPICS = 'orders', 'payments'
+
+
+def check(c, release, status, node=1):
+    kmeta('verify', '--before-start', f'--release={release}', f'--config={c.write_settings(node)}', *c.directories(node),
+          statuses=(status,))
+
+
+def with_two_snapshots(c):
+    c.begin()
+    for topic in TOPICS:
+        c.client.create(topic)
+        count = len([*c.log(1).glob('*.checkpoint')])
+        assert wait_for(lambda count=count: len([*c.log(1).glob('*.checkpoint')]) > count, 60)
+    c.client.write(*TOPICS)
+    c.shut_down([1])
+
+
+def starts_with(c, log):
+    """True if the server comes up with all of these batches and its topics."""
+    server, = c.launch([1])
+    return (server.await_start(30) and log <= {batch.data for batch in batches(c.log(1))}
+            and set(TOPICS) <= set(c.client.topics()))
+
+
+@pytest.mark.parametrize('name', [*HARMLESS, *HARMFUL])
+def test_single_node(release, name):
+    c = Cluster(release, ALONE, {SNAPSHOT_BYTES: 1500}).after(with_two_snapshots)
+    log = {batch.data for batch in batches(c.log(1))}
+    {**HARMLESS, **HARMFUL}[name](c.directory(1))
+    c.give_to_kafka(c.home)
+    check(c, release, int(name in HARMFUL))
+    c.save(WORK / 'checked')
+    assert bool(starts_with(c, log)) == (name in HARMLESS)
+    if name in HARMFUL:
+        c.restore(WORK / 'checked')
+        follow_steps(c, f'--release={release}')
+        c.start([1])
+    c.client.expect_all_records()
+
+
+def test_first_start_and_a_log_that_is_fetched_again(release):
+    c = Cluster(release, {1: 'controller', 2: 'broker'})
+    c.directory(2).mkdir(exist_ok=True)
+    c.give_to_kafka(c.home)
+    check(c, release, 0, node=2)
+    c.format()
+    for node in c.settings:
+        check(c, release, 0, node)
+    c.start([1, 2])
+    c.client.create('orders')
+    c.client.write('orders')
+    c.shut_down([2])
+    HARMFUL['corrupt batch'](c.directory(2))
+    check(c, release, 1, node=2)
+    follow_steps(c, nodes=[2])
+    check(c, release, 0, node=2)
+    c.start([2])
+    c.client.expect_all_records()
