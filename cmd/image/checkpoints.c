@@ -100,7 +100,7 @@ static void add_checkpoint_row(struct checkpoint_sheet *s, const struct logdir_f
 	if (until.kind == KMETA_POINT_OFFSET && file->offset > until.value)
 		return;
 	status = load_survey(&survey, file->path, &s->sheet.i->load, &why);
-	if (until.kind == KMETA_POINT_TIME && survey.time > until.value)
+	if (status == KMETA_END || (until.kind == KMETA_POINT_TIME && survey.time > until.value))
 		return;
 	if (status != KMETA_OK)
 		common_say(c, &why);

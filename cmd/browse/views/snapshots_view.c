@@ -27,8 +27,10 @@ static void add_snapshot_line(struct screen *s, const struct logdir_file *file)
 	struct content *made = &snapshots_of(s)->made;
 	struct checkpoint_survey survey;
 	struct kmeta_finding why;
-	const bool is_valid = load_survey(&survey, file->path, &options, &why) == KMETA_OK;
-	struct outline_line *line = content_begin(made, 0, bytes_of(file->path));
+	const enum kmeta_status status = load_survey(&survey, file->path, &options, &why);
+	const bool is_valid = status == KMETA_OK;
+	struct outline_line *line =
+		status == KMETA_END ? NULL : content_begin(made, 0, bytes_of(file->path));
 
 	if (!line)
 		return;

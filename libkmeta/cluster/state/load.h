@@ -16,7 +16,10 @@ KMETA_CHECKED enum kmeta_status load_advance(struct kmeta_image *image, const ch
                                              const struct kmeta_load_options *options,
                                              struct kmeta_finding *why);
 
-/* Replaces a rewound state by its snapshot, once rewind_is_over(). It keeps its watcher and seed. */
+/*
+ * Replaces a rewound state by its snapshot, once rewind_is_over(). It keeps its watcher and seed. If
+ * Kafka has deleted that snapshot, the state stays partial until the next one.
+ */
 KMETA_CHECKED enum kmeta_status load_complete(struct kmeta_image *image, const char *dialect,
                                               struct kmeta_finding *why);
 
@@ -28,7 +31,7 @@ struct checkpoint_survey {
 
 /*
  * Reads a checkpoint as a load does, but builds no state. OK: it is whole. DAMAGED: a load would pass it
- * over. FAILED: it cannot be read.
+ * over. END: Kafka has deleted it. FAILED: it cannot be read.
  */
 KMETA_CHECKED enum kmeta_status load_survey(struct checkpoint_survey *survey, const char *path,
                                             const struct kmeta_load_options *options,

@@ -82,6 +82,9 @@ int64_t check_directory_size(const struct check_directory *d);
  */
 KMETA_CHECKED enum kmeta_status check_directory_run(struct check_directory *d);
 
+/* Its second half, once each file was read. FAILED: out of memory. */
+KMETA_CHECKED enum kmeta_status check_directory_together(struct check_directory *d);
+
 /* Begins "server" with an empty state. False: out of memory. */
 KMETA_CHECKED bool check_directory_begin_server(struct check_directory *d);
 

@@ -1,0 +1,235 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* load_directory.c: chooses the snapshot from which a directory's state is loaded. */
+#include "cluster/state/loader.h"
+#include "cluster/state/old_settings.h"
+#include "cluster/state/rewind.h"
+
+static bool is_past(const struct loader *l, const struct logdir_file *checkpoint)
+{
+	return l->point.kind == KMETA_POINT_OFFSET && checkpoint->offset > l->point.value;
+}
+
+/* True if the log has the record at "end_offset". */
+static bool is_followed(const struct logdir *dir, int64_t end_offset)
+{
+	return dir->segments.count &&
+	       (dir->segments.at[0].offset <= end_offset || logdir_has_start(dir));
+}
+
+/*
+ * Loads the oldest usable checkpoint that the log continues, or an empty image if the log begins at
+ * 0. Kafka's log starts at this checkpoint, even if the first segment begins earlier.
+ */
+static enum kmeta_status load_oldest_base(struct loader *l, const struct logdir *dir)
+{
+	enum kmeta_status status = KMETA_END;
+
+	for (size_t i = 0;
+	     status == KMETA_END && i < dir->checkpoints.count && !is_followed(dir, 0); i++)
+		if (!is_past(l, &dir->checkpoints.at[i]) &&
+		    is_followed(dir, dir->checkpoints.at[i].offset))
+			status = loader_try_checkpoint(l, &dir->checkpoints.at[i]);
+	return status == KMETA_END ? loader_start_over(l) : status;
+}
+
+/* Loads the newest usable checkpoint, or an empty image at offset 0 if there is none. */
+static enum kmeta_status load_base(struct loader *l, const struct logdir *dir)
+{
+	enum kmeta_status status = KMETA_END;
+
+	if (l->options.from_log)
+		return load_oldest_base(l, dir);
+	for (size_t i = dir->checkpoints.count; status == KMETA_END && i-- > 0;)
+		if (!is_past(l, &dir->checkpoints.at[i]))
+			status = loader_try_checkpoint(l, &dir->checkpoints.at[i]);
+	return status == KMETA_END ? loader_start_over(l) : status;
+}
+
+/* Resolves @start to the first state of a directory: an empty one, or the oldest checkpoint. */
+static void settle_start(struct loader *l, const struct logdir *dir)
+{
+	if (l->point.kind != KMETA_POINT_START)
+		return;
+	l->point.kind = KMETA_POINT_OFFSET;
+	l->point.value = logdir_first_state(dir);
+}
+
+/* True if the segments start before the loaded state, or there is none, and the point may be there. */
+static bool precedes_snapshots(const struct loader *l, const struct logdir *dir, bool from_start)
+{
+	const int64_t loaded = l->image->moment.end_offset;
+
+	return !l->options.from_log && l->point.kind != KMETA_POINT_END && dir->segments.count &&
+	       !is_followed(dir, 0) &&
+	       (!loaded || (from_start && loaded > dir->segments.at[0].offset));
+}
+
+/* Loads the first usable snapshot after the point. END: there is none. */
+static enum kmeta_status load_next_snapshot(struct loader *l, const struct logdir *dir)
+{
+	const struct kmeta_point wanted = l->point;
+	enum kmeta_status status = KMETA_END;
+
+	l->point = (struct kmeta_point){ .kind = KMETA_POINT_END };
+	for (size_t i = 0; i < dir->checkpoints.count && status == KMETA_END; i++)
+		if (wanted.kind == KMETA_POINT_TIME || dir->checkpoints.at[i].offset > wanted.value)
+			status = loader_try_checkpoint(l, &dir->checkpoints.at[i]);
+	l->point = wanted;
+	return status;
+}
+
+/* END: the loaded snapshot cannot be rewound as far as the point, and is unchanged. */
+static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struct kmeta_point point)
+{
+	const struct kmeta_range all = { 0, INT64_MAX };
+	const struct kmeta_source_options window = { .offsets = &all };
+	struct steps steps;
+	enum kmeta_status status;
+
+	/* An older release may have written the records than the snapshot. */
+	if (steps_begin(l->steps, l->options.dialect, l->why) != KMETA_OK)
+		return KMETA_FAILED;
+	steps = *l->steps;
+	steps.drops_left_out = true;
+	status = steps_open(&steps, path, l->extras.splice, window, l->image, l->why);
+	if (status == KMETA_OK)
+		status = rewind_snapshot(l->image, l->snapshot, &steps, point, l->why);
+	if (status == KMETA_FAILED)
+		finding_detach(l->why, path);
+	steps_close(&steps);
+	return status;
+}
+
+static enum kmeta_status report_nearest(struct loader *l, const struct logdir *dir)
+{
+	finding_set(l->why, KMETA_MISSING_RECORDS,
+	            "the state @%s is unknown because the log starts at offset %lld; showing the "
+	            "next known state, @%lld",
+	            loader_point_text(l->point, l->point.value).at,
+	            (long long)dir->segments.at[0].offset,
+	            (long long)kmeta_image_moment(l->image).end_offset);
+	return loader_report(l) ? KMETA_END : KMETA_FAILED;
+}
+
+/*
+ * Chooses the state from which the replay starts: a snapshot before the point, a later one that is
+ * rewound, or an empty state. END: the load is finished.
+ */
+static enum kmeta_status choose_base(struct loader *l, const struct logdir *dir, const char *path)
+{
+	const struct kmeta_point wanted = l->point;
+	const bool is_start = wanted.kind == KMETA_POINT_START;
+	const bool rewinds =
+		l->options.flags & KMETA_LOAD_REWIND && (!is_start || l->extras.starts_with_log);
+	enum kmeta_status status;
+	bool has_base;
+
+	settle_start(l, dir);
+	status = load_base(l, dir);
+	if (status != KMETA_OK || !(rewinds || l->options.nearest) ||
+	    !precedes_snapshots(l, dir, is_start && rewinds))
+		return status;
+	has_base = l->image->moment.end_offset > 0;
+	status = has_base ? KMETA_OK : load_next_snapshot(l, dir);
+	if (status != KMETA_OK)
+		return status == KMETA_END ? loader_start_over(l) : status;
+	status = rewinds ? rewind_loaded(l, path, wanted) : KMETA_END;
+	if (status != KMETA_END)
+		return status == KMETA_OK && is_start ? KMETA_END : status;
+	if (has_base)
+		return KMETA_OK;
+	return l->options.nearest ? report_nearest(l, dir) : loader_start_over(l);
+}
+
+/*
+ * Replays the log before the loaded checkpoint to find out since when problems exist, and moves the
+ * watcher to the image. If that part cannot be replayed, nothing before the checkpoint is known.
+ * FAILED: out of memory, or stopped.
+ */
+static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir *dir,
+                                           const char *path)
+{
+	const int64_t end_offset = kmeta_image_moment(l->image).end_offset;
+	struct kmeta_finding unknown; /* not reported, since the state itself is known */
+	struct steps steps = *l->steps;
+	struct loader older = { .point = { .kind = KMETA_POINT_OFFSET, .value = end_offset },
+		                .options = l->options,
+		                .steps = &steps,
+		                .extras = l->extras,
+		                .why = &unknown };
+	enum kmeta_status status;
+
+	if (!l->extras.watch(l->image))
+		return finding_memory(l->why);
+	if (!end_offset || !dir->segments.count || l->options.since_checkpoint ||
+	    l->image->is_partial)
+		return KMETA_OK;
+	older.options.report = NULL;
+	older.options.strict = older.options.partial = false;
+	status = load_oldest_base(&older, dir);
+	if (status == KMETA_OK && kmeta_image_moment(older.image).end_offset < end_offset) {
+		status = l->extras.watch(older.image) ? loader_replay_path(&older, path)
+		                                      : finding_memory(&unknown);
+		if (status == KMETA_OK &&
+		    kmeta_image_moment(older.image).end_offset == end_offset &&
+		    !l->extras.hand_over(older.image, l->image))
+			status = finding_memory(&unknown);
+	}
+	kmeta_image_free(older.image);
+	if (status != KMETA_FAILED ||
+	    (unknown.code != KMETA_STOPPED && unknown.code != KMETA_OUT_OF_MEMORY))
+		return KMETA_OK;
+	*l->why = unknown;
+	return KMETA_FAILED;
+}
+
+/* END: the directory has to be listed again. */
+static enum kmeta_status load_listed(struct loader *l, const struct logdir *dir, const char *path,
+                                     bool may_list_again)
+{
+	enum kmeta_status status = choose_base(l, dir, path);
+
+	if (l->is_stale && may_list_again)
+		return KMETA_END;
+	if (status == KMETA_OK && l->options.since)
+		status = watch_from_oldest(l, dir, path);
+	if (status == KMETA_OK && dir->segments.count)
+		status = loader_replay_path(l, path);
+	if (status != KMETA_OK && status != KMETA_END) {
+		finding_detach(l->why, path);
+		return status;
+	}
+	rewind_settle(l->image);
+	return KMETA_OK;
+}
+
+enum kmeta_status loader_read_splice(struct loader *l, const char *path)
+{
+	const struct splice *s = l->extras.splice;
+	struct logdir_file all = { .offset = s->count ? s->extents[0].base : INT64_MAX };
+	const struct logdir dir = { .segments = { .at = &all, .count = s->count || s->gaps_count },
+		                    .checkpoints = s->checkpoints };
+
+	return load_listed(l, &dir, path, false);
+}
+
+enum kmeta_status loader_read_directory(struct loader *l, const char *path)
+{
+	enum { LISTINGS = 8 };
+	const struct kmeta_point point = l->point;
+	enum kmeta_status status = KMETA_END;
+	struct logdir dir;
+
+	for (int listings = 1; status == KMETA_END; listings++) {
+		if (logdir_open(&dir, path, false, l->why) != KMETA_OK)
+			return KMETA_FAILED;
+		l->point = point;
+		l->is_stale = false;
+		status = load_listed(l, &dir, path, listings < LISTINGS);
+		logdir_release(&dir);
+	}
+	if (status == KMETA_OK && l->options.since && !l->image->rewound.snapshot &&
+	    !old_settings_look_back(l->image, path, l->options.dialect))
+		return finding_memory(l->why);
+	return status;
+}

@@ -1,0 +1,214 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* directory_files.c: lists the files to check, and notices if Kafka changes them meanwhile. */
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/port.h"
+#include "diagnose/check/check_directory.h"
+
+static struct check_file file_of(const struct check_directory *d, const char *path,
+                                 bool is_checkpoint)
+{
+	const struct check_wishes *wishes = d->wishes;
+
+	return (struct check_file){ .path = path,
+		                    .is_member = d->is_directory,
+		                    .until = is_checkpoint ? NULL : &d->until,
+		                    .is_checkpoint = is_checkpoint,
+		                    .checks = wishes->checksum_only ? KMETA_CHECK_BYTES
+		                                                    : wishes->checks,
+		                    .checksum_only = wishes->checksum_only,
+		                    .alone = wishes->jobs < 2,
+		                    .dialect = wishes->dialect,
+		                    .progress = wishes->progress,
+		                    .progress_context = wishes->context,
+		                    .findings = { .limit = wishes->findings_limit },
+		                    .meaning = { .limit = wishes->findings_limit } };
+}
+
+/* Drops the files after an end offset. */
+static void cut_list(struct logdir_files *files, int64_t end)
+{
+	while (files->count && files->at[files->count - 1].offset >= end)
+		free(files->at[--files->count].path);
+}
+
+/* True if the file's first batch, damaged or not, is later than a time. */
+static bool begins_later(const char *path, int64_t time)
+{
+	const struct kmeta_source_options plain = { .size = sizeof(plain), .regular = true };
+	struct kmeta_source *source = NULL;
+	struct kmeta_batch batch = { 0 };
+	struct kmeta_finding ignored; /* the check of the file reports it */
+	bool later = false;
+
+	if (kmeta_source_open(&source, path, &plain, &ignored) == KMETA_OK &&
+	    kmeta_source_next(source, &batch, &ignored) <= KMETA_DAMAGED)
+		later = batch.size && batch.max_timestamp > time;
+	kmeta_source_close(source);
+	return later;
+}
+
+/* Drops the segments after a time. */
+static void cut_segments(struct logdir_files *segments, int64_t time)
+{
+	while (segments->count > 1 && begins_later(segments->at[segments->count - 1].path, time))
+		free(segments->at[--segments->count].path);
+}
+
+/*
+ * Finds bootstrap.checkpoint beside meta.properties, which has the first records of a new cluster.
+ * Kafka reads it at every start (BootstrapDirectory). NULL: there is none.
+ */
+static char *find_bootstrap(const char *directory)
+{
+	char *path = identity_beside(directory, "bootstrap.checkpoint");
+	struct stat st;
+
+	/* If the file may exist but is not accessible, the check reports that. */
+	if (path && (lstat(path, &st) == 0 || (errno != ENOENT && errno != ENOTDIR)))
+		return path;
+	free(path);
+	return NULL;
+}
+
+static struct timespec election_time(const char *directory)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	snprintf(path, sizeof(path), "%s/quorum-state", directory);
+	return stat(path, &st) == 0 ? st.st_mtim : (struct timespec){ 0 };
+}
+
+/* False: out of memory. */
+static bool find_parent(struct check_directory *d, const char *path)
+{
+	const bool is_given = strlen(d->dir.path) > strlen(path);
+
+	if (!is_given && d->identity.is_missing)
+		return true;
+	d->parent = is_given ? strdup(path) : identity_parent(d->dir.path);
+	return d->parent;
+}
+
+static enum kmeta_status list_directory(struct check_directory *d, const char *path,
+                                        struct kmeta_finding *why)
+{
+	const struct logdir *dir = &d->dir;
+	enum kmeta_status status = logdir_open(&d->dir, path, false, why);
+
+	/* Kafka starts on a directory that was only formatted. */
+	d->is_new = status != KMETA_OK && why->code == KMETA_NOT_A_LOG &&
+	            d->wishes->checks & KMETA_CHECK_START;
+	if (status != KMETA_OK && !d->is_new)
+		return KMETA_FAILED;
+	if (d->is_new)
+		d->dir.path = identity_metadata(path);
+	if (!dir->path || !identity_read(&d->identity, dir->path))
+		return finding_memory(why);
+	if (d->is_new && (d->identity.is_missing || !info_awaits_log(path)))
+		return KMETA_FAILED;
+	d->is_directory = true;
+	d->elected = election_time(dir->path);
+	if (d->until.kind == KMETA_POINT_OFFSET) {
+		cut_list(&d->dir.segments, d->until.value);
+		cut_list(&d->dir.checkpoints, d->until.value + 1);
+	} else if (d->until.kind == KMETA_POINT_TIME) {
+		cut_segments(&d->dir.segments, d->until.value);
+	}
+	if (!find_parent(d, path))
+		return finding_memory(why);
+	if (d->until.kind == KMETA_POINT_END)
+		d->bootstrap = find_bootstrap(dir->path);
+	d->files = calloc(dir->segments.count + dir->checkpoints.count + 1, sizeof(*d->files));
+	if (!d->files)
+		return finding_memory(why);
+	d->segments = dir->segments.count;
+	for (size_t i = 0; i < dir->segments.count; i++)
+		d->files[d->count++] = file_of(d, dir->segments.at[i].path, false);
+	for (size_t i = 0; i < dir->checkpoints.count; i++)
+		d->files[d->count++] = file_of(d, dir->checkpoints.at[i].path, true);
+	if (d->bootstrap)
+		d->files[d->count++] = file_of(d, d->bootstrap, true);
+	return KMETA_OK;
+}
+
+static enum kmeta_status list_file(struct check_directory *d, const char *path,
+                                   struct kmeta_finding *why)
+{
+	int64_t offset;
+
+	d->files = calloc(1, sizeof(*d->files));
+	if (!d->files)
+		return finding_memory(why);
+	d->files[0] = file_of(d, path, kmeta_file_named(path, &offset) == KMETA_NAMED_CHECKPOINT);
+	d->files[0].is_nameless = !logdir_is_named(path);
+	d->files[0].until = &d->until;
+	d->count = 1;
+	d->segments = d->files[0].is_nameless || !d->files[0].is_checkpoint;
+	return KMETA_OK;
+}
+
+enum kmeta_status check_directory_open(struct check_directory *d, const struct check_wishes *wishes,
+                                       const char *path, struct kmeta_point until,
+                                       struct kmeta_finding *why)
+{
+	struct stat st;
+
+	*d = (struct check_directory){ .wishes = wishes,
+		                       .until = until,
+		                       .findings = { .limit = wishes->findings_limit },
+		                       .comparisons = { .limit = wishes->findings_limit } };
+	start_stops_begin(&d->stops);
+	pthread_mutex_init(&d->lock, NULL);
+	if (!strcmp(path, "-"))
+		return list_file(d, path, why);
+	if (stat(path, &st) < 0)
+		return finding_system(why, NULL, errno, "cannot open");
+	return S_ISDIR(st.st_mode) ? list_directory(d, path, why) : list_file(d, path, why);
+}
+
+int64_t check_directory_size(const struct check_directory *d)
+{
+	int64_t size = 0;
+	struct stat st;
+
+	for (size_t i = 0; i < d->count; i++)
+		if (stat(d->files[i].path, &st) == 0 && S_ISREG(st.st_mode))
+			size += st.st_size;
+	return size;
+}
+
+/* The small files are read after the log, so an election meanwhile makes them contradict it. */
+static bool has_raced_election(const struct check_directory *d)
+{
+	const struct timespec now = election_time(d->dir.path);
+
+	return (d->findings.severities[KMETA_ERROR] || d->findings.severities[KMETA_WARNING]) &&
+	       (now.tv_sec != d->elected.tv_sec || now.tv_nsec != d->elected.tv_nsec);
+}
+
+bool check_directory_is_stale(const struct check_directory *d)
+{
+	struct stat st;
+
+	/* A snapshot is read again for the replay. */
+	for (size_t i = 0; d->is_directory && i < d->count; i++)
+		if (d->files[i].why.system_error == ENOENT ||
+		    (i >= d->segments && lstat(d->files[i].path, &st) < 0 && errno == ENOENT))
+			return true;
+	return d->is_directory && has_raced_election(d);
+}
+
+int64_t check_directory_base(const struct check_directory *d)
+{
+	const struct logdir_files *checkpoints = &d->dir.checkpoints;
+
+	return checkpoints->count ? checkpoints->at[checkpoints->count - 1].offset : 0;
+}
