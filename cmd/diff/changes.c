@@ -64,9 +64,9 @@ static bool see_change(void *context, const struct kmeta_change *change)
 	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
 	const bool is_selected = !d->kinds || d->kinds >> kind & 1;
 
-	if (!(is_selected ||
-	      (d->kinds >> KMETA_TOPIC & 1 && (d->summary ? summary_is_of_topic(d->summary, change)
-	                                                  : resizes_topic(d, change)))) ||
+	if (!(is_selected || (d->kinds >> KMETA_TOPIC & 1 &&
+	                      (d->wants_summary ? summary_is_of_topic(d->summary, change)
+	                                        : resizes_topic(d, change)))) ||
 	    change_judge(change, d->common.filter, diff_topic_names(d)) != FILTER_YES ||
 	    !kmeta_change_shows(change, d->ignored) ||
 	    !content_is_included(filter, kmeta_change_entity(change)))
