@@ -58,13 +58,17 @@ static bool needs_script(const struct plan *p)
 	return is_long && p->script_call.size;
 }
 
+/* Scripts may match the released name of the command, so JSON keeps it. */
 static void put_step_commands(struct kmeta_buffer *out, const struct plan *p, size_t number,
-                              bool is_short)
+                              bool is_short, bool is_json)
 {
 	const struct plan_step *step = &p->steps[number];
+	struct kmeta_bytes command = kmeta_buffer_bytes(&step->command);
 
 	buffer_add(out, step->variables.at, step->variables.size);
-	buffer_add(out, step->command.at, step->command.size);
+	if (!is_json && bytes_skip(&command, "kmeta snapshot "))
+		buffer_text(out, "kmeta recover ");
+	buffer_add(out, command.data, command.size);
 	plan_put_changes(out, p, number, is_short);
 }
 
@@ -83,7 +87,7 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 			              ". The commands below move files to " ASIDE_PREFIX
 			              "%d, which Kafka ignores",
 			              p->aside);
-		put_step_commands(&lines, p, number, !is_whole);
+		put_step_commands(&lines, p, number, !is_whole, false);
 	} else if (number == last_changing_step(p)) {
 		buffer_text(
 			out,
@@ -142,7 +146,7 @@ void plan_put_json(struct kmeta_buffer *out, const struct plan *p)
 		plan_put_sentence(&sentence, step);
 		scalar_after(out, n ? ",{\"text\":" : "{\"text\":", kmeta_buffer_bytes(&sentence));
 		sentence.size = 0;
-		put_step_commands(&sentence, p, n, false);
+		put_step_commands(&sentence, p, n, false, true);
 		put_step_member(out, "command", &sentence);
 		put_step_nodes(out, &step->nodes);
 		if (step->before.size)

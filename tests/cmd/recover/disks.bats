@@ -78,7 +78,7 @@ state_has() {
 @test "a copy by kmeta-fetch leads to kmeta-snapshot" {
 	take_case backup-older-than-partitions
 	run -0 kmeta-info backup
-	[[ $output == *"kmeta-fetch backup"*"kmeta snapshot --out=new"* ]]
+	[[ $output == *"kmeta-fetch backup"*"kmeta recover --out=new"* ]]
 	kmeta-info -o json backup | grep -F '"doNotBelong":[]'
 }
 

@@ -74,8 +74,8 @@ step() {
 	cp -r controller-1 stranger
 	sed -i 's/^cluster.id=.*/cluster.id=other/' stranger/meta.properties
 	refused "this node belongs to another cluster" --voters=1 controller-1 stranger
-	said "kmeta snapshot --out=new --voters=1,2,3 stranger"
-	kmeta-info controller-1 "it's here" stranger | grep -m1 -o 'kmeta snapshot --.*' | sh -e
+	said "kmeta recover --out=new --voters=1,2,3 stranger"
+	kmeta-info controller-1 "it's here" stranger | grep -m1 -o 'kmeta recover --.*' | sh -e
 	same_state new "it's here"
 }
 

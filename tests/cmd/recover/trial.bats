@@ -37,7 +37,7 @@ make_script() {
 @test "logs that are older than their partitions get a recovery, after which the disks are sound" {
 	take "$cases/old-logs-told-to-salvage"
 	run -1 kmeta node-1 node-2 node-3
-	grep -m1 '^ *kmeta snapshot' <<<"$output" | sh || [ -s new.sh ]
+	grep -m1 '^ *kmeta recover' <<<"$output" | sh || [ -s new.sh ]
 	sh new.sh
 	run kmeta node-1 node-2 node-3
 	[[ ${lines[0]} == clean* ]]

@@ -214,7 +214,7 @@ def test_the_cure_of_a_snapshot_that_lacks_users_builds_on_the_log():
             write_metadata(home, f'{0:020}.log', election + batch(records, offset=1) + batch([NO_OP], offset=4))
             write_metadata(home, f'{4:020}-{1:010}.checkpoint', checkpoint([], cluster('4.3'), 1))
         screen = kmeta(f'--static-voters={",".join(map(str, voters))}', *homes)
-        (command,) = (line.split() for line in screen.splitlines() if 'kmeta snapshot' in line)
+        (command,) = (line.split() for line in screen.splitlines() if 'kmeta recover' in line)
         kmeta(*command[1:-1])
         assert rows('user', 'users', 'new') == [('alice',)]
         shutil.rmtree('new')

@@ -33,7 +33,7 @@ make_situation() {
 	make_situation 'cluster 1344: restore-all-logs node-3, nothing node-3'
 	run -1 kmeta node-1 node-2 node-3
 	[[ $output == *"node-3: no Kafka files found"* ]]
-	grep -m1 '^ *kmeta snapshot' <<<"$output" | sh || [ $? = 1 ]
+	grep -m1 '^ *kmeta recover' <<<"$output" | sh || [ $? = 1 ]
 	[ -s new.sh ]
 }
 

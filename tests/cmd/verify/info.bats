@@ -175,7 +175,7 @@ first() {
 	info jbod
 	has "a log directory without metadata"
 	has "partitions    1 directory"
-	has "kmeta snapshot --out=new -o sh jbod"
+	has "kmeta recover --out=new -o sh jbod"
 }
 
 @test "a single file" {

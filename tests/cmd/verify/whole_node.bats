@@ -128,15 +128,15 @@ cured() {
 	kmeta data
 	mv formatted data/meta.properties
 	run -1 kmeta data
-	[[ $output == *"orders-0, orders-1"* && $output == *"kmeta snapshot"* ]]
+	[[ $output == *"orders-0, orders-1"* && $output == *"kmeta recover"* ]]
 }
 
 @test "a disk without a log may be one of many, unless it is that of the only voter" {
 	rm -r $own
 	run -1 kmeta data
-	[[ $output == *"just start the node"*"kmeta snapshot"* ]]
+	[[ $output == *"just start the node"*"kmeta recover"* ]]
 	run -1 kmeta info --static-voters=1 data
-	[[ $output != *"just start the node"* && $output == *"kmeta snapshot"* ]]
+	[[ $output != *"just start the node"* && $output == *"kmeta recover"* ]]
 }
 
 @test "an edited node.id is put back" {
@@ -203,7 +203,7 @@ cured() {
 	[[ $output == *"kmeta salvage --out=new"* ]]
 	rm $own/*.checkpoint
 	run -1 kmeta data
-	[[ $output == *"kmeta snapshot --past-holes"* ]]
+	[[ $output == *"kmeta recover --past-holes"* ]]
 }
 
 @test "a torn last batch ends with: start it" {
@@ -219,17 +219,17 @@ cured() {
 	size=$(kmeta dump -o json --batch --type=PRODUCER_IDS data | jq .batch.position)
 	truncate -s $((size + 9)) $own/*.log
 	run -1 kmeta data
-	[[ $output == *"kmeta snapshot --past-holes"* ]]
+	[[ $output == *"kmeta recover --past-holes"* ]]
 	truncate -s "$size" $own/*.log
 	touch -d 2100-01-01 data/replication-offset-checkpoint
 	run -1 kmeta verify data
-	[[ $output == *"producer ID"*"kmeta snapshot"* ]]
+	[[ $output == *"producer ID"*"kmeta recover"* ]]
 }
 
 @test "partitions that are newer than a sound log are an error" {
 	printf '0\n2\n0 0\n9 5\n' >data/orders-0/leader-epoch-checkpoint
 	run -1 kmeta data
-	[[ ${lines[0]} == *"newer than the metadata log"* && $output == *"kmeta snapshot"* ]]
+	[[ ${lines[0]} == *"newer than the metadata log"* && $output == *"kmeta recover"* ]]
 }
 
 @test "a value that later releases refuse" {
