@@ -206,7 +206,8 @@ static const struct option_text dump_texts[] = {
 	{ "dialect", NULL, "Use the record layouts of this Kafka release; see [DIALECTS]." },
 	{ "show-secrets", NULL,
 	  "Print credentials and the values of sensitive configs; see [SECRETS]." },
-	{ "quiet", NULL, "Print only errors on standard error; suppress warnings and notes." },
+	{ "quiet", NULL,
+	  "Print only errors on standard error, and a warning if the start offset has expired." },
 	{ NULL, NULL, NULL }
 };
 

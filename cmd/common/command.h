@@ -173,6 +173,10 @@ __attribute__((format(printf, 2, 3))) void common_note(struct common *c, const c
 __attribute__((format(printf, 2, 0))) void common_vnote(struct common *c, const char *format,
                                                         va_list arguments);
 
+/* Prints a warning even with --quiet. It does not change the exit status. */
+KMETA_PRINTF(3, 4)
+void common_warn(struct common *c, enum kmeta_code code, const char *format, ...);
+
 /* Notes that records of a state had tagged fields that kmeta does not know, and what follows. */
 void common_note_unknown_tags(struct common *c, const struct kmeta_image *state,
                               const char *consequence);

@@ -57,11 +57,11 @@ def complaints(command: str, said: bytes) -> List[str]:
 
 
 def judge(command: str, status: int, messages: List[str]) -> None:
-    """Raises if a command has failed, and warns of each name that its log never had."""
+    """Raises if a command has failed, and warns of names that its log never had, and of expired offsets."""
     if status not in (0, DIFFERENT):
         raise KmetaError(command, status, messages)
     for finding in map(Finding.from_line, messages):
-        if finding.code == 'bad-argument':
+        if finding.code in ('bad-argument', 'log-gone'):
             warnings.warn(finding.message, stacklevel=2)
 
 

@@ -3,6 +3,7 @@
 
 import os
 import re
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -34,3 +35,11 @@ def test_duckdb(capfd):
     pytest.importorskip('pyarrow')
     exec(DUCKDB, {})
     assert re.search(r'kraft-4\.3-full\.parquet\W+143', capfd.readouterr().out)
+
+
+def test_duckdb_finds_a_topic_beyond_its_sample():
+    duckdb = pytest.importorskip('duckdb')
+    lines = subprocess.check_output([BIN / 'kmeta-dump', '--json', '--names', 'testdata/real/kraft-4.3-full/node-1'], text=True)
+    Path('log.jsonl').write_text(re.search('.*NO_OP.*\n', lines)[0] * 50000 + lines)
+    query = re.search('^SELECT .*?;', (PROJECT / 'man/kmeta-dump.1').read_text(), re.DOTALL | re.MULTILINE)[0]
+    assert dict(duckdb.sql(query.replace(r'\(aq', "'")).fetchall())['orders'] == lines.count('"topic":"orders"')

@@ -113,8 +113,16 @@ static void settle_until(struct common *c, struct input *in)
 void input_note_start(struct common *c, const struct input *in, struct log_mark start)
 {
 	const struct kmeta_point since = in->window.since;
+	const int64_t first = window_first_offset(&in->window);
 
-	if (since.kind == KMETA_POINT_TIME && start.offset >= 0 && since.value < start.time)
+	/* A script that resumes there has missed records. A single segment may start anywhere. */
+	if (in->extent.is_directory && !c->command->compares_states && first > 0 &&
+	    first < start.offset)
+		common_warn(
+			c, KMETA_LOG_GONE,
+			"%s: the log starts at offset %lld; the requested records before it have expired",
+			in->address, (long long)start.offset);
+	else if (since.kind == KMETA_POINT_TIME && start.offset >= 0 && since.value < start.time)
 		common_note(c, "--since=%s resolves to %s, but the log starts at %s", c->since,
 		            form_time(since.value, c->flags).at,
 		            form_time(start.time, c->flags).at);

@@ -185,7 +185,8 @@ static const struct command_option shared_options[] = {
 	  .name = "quiet",
 	  .group = GROUP_OUTPUT,
 	  .help = "print only errors on standard error",
-	  .manual = "Print only errors on standard error.",
+	  .manual =
+	          "Print only errors on standard error, and a warning if the start offset has expired.",
 	  TO_FLAG(struct common, quiet) },
 	{ .letter = 'h',
 	  .name = "help",

@@ -148,6 +148,19 @@ void common_note(struct common *c, const char *format, ...)
 	va_end(arguments);
 }
 
+void common_warn(struct common *c, enum kmeta_code code, const char *format, ...)
+{
+	struct kmeta_buffer line = { 0 };
+	va_list arguments;
+
+	buffer_format(&line, "%s: warning: ", c->out.command);
+	va_start(arguments, format);
+	buffer_vformat(&line, format, arguments);
+	va_end(arguments);
+	common_put_code(&line, code);
+	say_line(c, &line);
+}
+
 void common_note_unknown_tags(struct common *c, const struct kmeta_image *state,
                               const char *consequence)
 {

@@ -8,6 +8,7 @@
 #include "cluster/stat/stat.h"
 #include "core/base/buffer.h"
 #include "core/base/levels.h"
+#include "core/record/releases.h"
 
 enum { SMALLEST_BAR = 8 };
 
@@ -221,7 +222,7 @@ static void put_migration(const struct stats_text *c)
 static void put_releases(const struct stats_text *c)
 {
 	const struct kmeta_stats *s = c->stats;
-	const char *lowest = kmeta_release_name(s->lowest_release);
+	const char *lowest = release_series((int)s->lowest_release);
 
 	if (s->lowest_release > s->highest_release)
 		SAY(c, "no known release");
@@ -230,7 +231,7 @@ static void put_releases(const struct stats_text *c)
 	else if (s->lowest_release == s->highest_release)
 		SAY(c, "release %s only", lowest);
 	else
-		SAY(c, "releases %s to %s", lowest, kmeta_release_name(s->highest_release));
+		SAY(c, "releases %s to %s", lowest, release_series((int)s->highest_release));
 }
 
 void stats_print_head(const struct stats_text *c)

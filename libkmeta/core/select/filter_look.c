@@ -267,9 +267,10 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 			"%lld record%s could not be evaluated because the topic name is unknown: "
 			"%s",
 			only_id, only_id == 1 ? "" : "s",
-			has_snapshot ? "the topic was deleted before the oldest snapshot"
-				     : "specify the topic ID, or pass the whole log directory "
-				       "with a valid snapshot");
+			has_snapshot
+				? "such records belong to earlier topics that are in no snapshot"
+				: "specify the topic ID, or pass the whole log directory "
+				  "with a valid snapshot");
 	else if (only_name && ids)
 		buffer_format(out,
 		              "%lld config or ACL record%s could not be evaluated because no "

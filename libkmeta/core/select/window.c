@@ -292,6 +292,11 @@ bool window_precedes(const struct window *w, struct log_mark start)
 	                          start.time + (start.time < INT64_MAX))));
 }
 
+int64_t window_first_offset(const struct window *w)
+{
+	return range_in(w, KMETA_POINT_OFFSET).first;
+}
+
 static bool has_range(const struct window *w)
 {
 	return w->since.kind != KMETA_POINT_START || w->offsets.first > INT64_MIN ||

@@ -70,6 +70,9 @@ bool window_has_bounds(const struct window *w);
 /* True if the window begins or ends before a start that is not the first record of the cluster. */
 bool window_precedes(const struct window *w, struct log_mark start);
 
+/* Returns the first offset that was asked for. INT64_MIN: none. */
+int64_t window_first_offset(const struct window *w);
+
 enum window_loss {
 	WINDOW_WHOLLY_THERE,
 	WINDOW_FOLLOWS_LOSS, /* it is whole, but what earlier records tell of names and counts is lost */

@@ -164,9 +164,9 @@ sums() {
 	[ "$(releases real/kraft-4.4/node-1)" = '["4.4.0",null]' ]
 	[ "$(releases cases/old-metadata-version-in-4x/in)" = '["3.3.2","3.9.2"]' ]
 	stat_of "$TESTDATA/cases/old-metadata-version-in-4x/in"
-	[[ $output == *"readable by        releases 3.3.2 to 3.9.2; metadata.version 5 (3.3-IV1) or later"* ]]
+	[[ $output == *"readable by        releases 3.3 to 3.9; metadata.version 5 (3.3-IV1) or later"* ]]
 	stat_of "$TESTDATA/real/kraft-2.8-early-access/node-1"
-	[[ $output == *"readable by        release 2.8.2 only"* ]]
+	[[ $output == *"readable by        release 2.8 only"* ]]
 	# A level that no release has.
 	python3 "$scripts/hostile_log.py" future.log 'level 99'
 	[ "$("$KMETA_BIN/kmeta-stat" -o json future.log | jq -c '[.lowestRelease, .highestRelease]')" = '[null,null]' ]

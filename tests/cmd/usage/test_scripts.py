@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What scripts rely on: the same status on a terminal, and no surprise when Kafka's retention deletes files."""
+import itertools
+import re
+import shlex
+import shutil
+import tarfile
+from pathlib import Path
+
+import pytest
+from kit.batches import METADATA
+from kit.commands import BIN, PROJECT, TESTDATA, environment, kmeta, run
+from kit.person import summary_in
+from kit.trials import lots, told
+
+NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
+FILTERS = ['', '--topic=orders', '--topic=absent', '--not-topic=orders', '--broker=12']
+OPTIONS = {
+    'diff': ['', '--only=topics', '--only=partitions', '--only=configs', '--by-name', '--by-name --only=topics', '--limit=0'],
+    'dump': ['', '--tail=3', '--type=NO_OP', '--not-type=PARTITION_CHANGE', '--limit=1'],
+    'history': ['topics', '--elections', '--brokers'], 'report': [''], 'stat': [''],
+}
+
+
+def on_terminal(*words):
+    return run('script', '-qec', shlex.join(map(str, ['kmeta', *words])), '/dev/null', env=environment(PAGER='cat'), statuses=None)
+
+
+def expect_same_status(*words):
+    assert on_terminal(*words).returncode == kmeta(*words, statuses=None).returncode, words
+
+
+@pytest.mark.parametrize('command', OPTIONS)
+def test_a_terminal_keeps_the_status_of_a_range(command):
+    for number, lot in lots(40 * len(OPTIONS[command])):
+        first = lot.randrange(1170)
+        with told(number):
+            expect_same_status(command, f'--since={first}', f'{NODE}@{first + lot.choice((1, 5, 100))}',
+                               *lot.choice(OPTIONS[command]).split(), *lot.choice(FILTERS).split())
+
+
+@pytest.mark.parametrize('log', [NODE, TESTDATA / 'situations/broker-damaged/node-11'], ids=['valid', 'corrupt'])
+def test_a_terminal_keeps_the_status_of_each_command(log):
+    for words in ('info', 'verify', 'verify --before-start', 'image', 'image --problems', 'topics', 'partitions --leaderless',
+                  'brokers', 'configs --topic=absent', 'acls', 'quotas', 'tokens', 'snapshots', 'dump', 'diff', 'stat', 'report',
+                  'history --leaders', 'browse --print', 'recover --dry-run --out=new', 'salvage --dry-run --out=new'):
+        expect_same_status(*words.split(), log)
+
+
+def test_only_topics_selects_no_config_on_a_terminal():
+    offset = int(kmeta('dump', '--type=CONFIG', '--topic=payments', '--tail=1', NODE).stdout.split()[0])
+    assert not on_terminal('diff', '--only=topics', f'{NODE}@{offset}', f'{NODE}@{offset + 1}').returncode
+
+
+def test_an_expired_start_offset_warns_despite_quiet():
+    shutil.copytree(NODE, 'node', ignore=shutil.ignore_patterns(f'{0:020}*'))
+    for option, status in ('--offset=200..312', 0), ('--since=309', 0), ('--offset=5..9', 1):
+        assert 'have expired' in kmeta('dump', '-q', option, 'node', statuses=(status,)).stderr
+    for option in '--offset=0..', '--offset=310..', '--offset=..400', '--since=start':
+        assert not kmeta('dump', '-q', option, 'node').stderr
+    assert not kmeta('dump', '-q', '--offset=200..', f'node/{METADATA}/{310:020}.log').stderr
+    code = 'import kmeta; list(kmeta.records("node", offset="200..312"))'
+    assert 'have expired' in run('python3', '-Bc', code, env=environment(PYTHONPATH=PROJECT / 'python', KMETA_BIN=BIN)).stderr
+
+
+@pytest.fixture(scope='module')
+def aged(tmp_path_factory):
+    if '-fsanitize' in (BIN / 'flags').read_text():
+        pytest.skip('nothing can be preloaded')
+    home = tmp_path_factory.mktemp('aged')
+    with tarfile.open(TESTDATA / 'aged/aged-quorum-4.3.1.tar.xz') as archive:
+        archive.extractall(home)
+    run('cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', home / 'expire.so', PROJECT / 'tests/kit/scripts/expire.c')
+    return home
+
+
+@pytest.mark.parametrize('words', ['report DIR', 'report --summary DIR', 'history DIR topics', 'diff DIR@start DIR', 'stat DIR',
+                                   'image --problems DIR', 'dump --names --json DIR', 'snapshots DIR', 'verify DIR', 'info DIR',
+                                   'browse --print --command=Ez DIR', 'browse --print --command=Oz DIR'])
+def test_a_snapshot_may_expire_at_any_time(aged, words):
+    shutil.copytree(aged / 'node-2', 'DIR')
+    oldest = min(Path('DIR', METADATA).glob('*.checkpoint'))
+    content, status = oldest.read_bytes(), kmeta(*words.split(), statuses=None).returncode
+    for at in itertools.count(1):
+        done = kmeta(*words.split(), env=environment(LD_PRELOAD=aged / 'expire.so', EXPIRE=oldest, AT=at), statuses=(status,))
+        assert not re.search('No such file|damaged', done.stdout + done.stderr), at
+        if oldest.exists():
+            break
+        oldest.write_bytes(content)
+    assert at > 1 or status == 2
+
+
+def test_steps_say_recover_in_text_and_snapshot_in_json():
+    shutil.copytree(TESTDATA / 'nodes/single', 'node', ignore=shutil.ignore_patterns(METADATA))
+    assert '    kmeta recover --' in kmeta('node', statuses=(1,)).stdout
+    steps = summary_in(kmeta('info', '--json', 'node', statuses=(1,)))['steps']
+    assert next(step for step in steps if step['kind'] == 'recover')['command'].startswith('kmeta snapshot --')
+
+
+def test_stat_names_no_patch_release():
+    assert 'release 4.2 or later' in kmeta('stat', NODE).stdout
