@@ -456,6 +456,22 @@ static void say_command(struct report *r, const char *command, const char *point
 	kmeta_buffer_format(say_out(r), "%s\n", point);
 }
 
+static void say_command_in_range(struct report *r, const char *words, const char *comment)
+{
+	const char *const range[][2] = { { " --since=", r->common.since },
+		                         { " --until=", r->log.best->point },
+		                         { " --time=", r->time_text },
+		                         { " --offset=", r->offset_text } };
+	struct kmeta_buffer command = { 0 };
+
+	buffer_text(&command, words);
+	for (size_t n = 0; n < COUNT(range); n++)
+		if (range[n][1])
+			quote_after(&command, range[n][0], bytes_of(range[n][1]));
+	say_command(r, buffer_string(&command), comment);
+	say_out(r)->failed |= !buffer_close(&command);
+}
+
 static void say_commands(struct report *r)
 {
 	enum { AROUND = 100 };
@@ -466,8 +482,8 @@ static void say_commands(struct report *r)
 		return;
 	begin_part(r, "More details");
 	if (r->wants_summary && !r->verbose)
-		say_command(r, "kmeta report --summary -v",
-		            is_markdown(r) ? "" : "  # the events under each line");
+		say_command_in_range(r, "kmeta report --summary -v",
+		                     is_markdown(r) ? "" : "  # the events under each line");
 	if (r->has_bad) {
 		const int64_t stop = r->bad_offset + AROUND < end ? r->bad_offset + AROUND : end;
 
@@ -479,7 +495,7 @@ static void say_commands(struct report *r)
 	}
 	if (r->wants_summary)
 		return;
-	say_command(r, "kmeta history --brokers", "");
+	say_command_in_range(r, "kmeta history --brokers", "");
 	snprintf(text, sizeof(text), "@%lld", (long long)r->last_offset + 1);
 	say_command(r, "kmeta image --problems", text);
 }

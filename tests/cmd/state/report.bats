@@ -39,7 +39,7 @@ events() {
 	said "--only requires an event"
 	report_of --time=14:15-14:16 "$log"
 	said "'14:15-14:16' is not a range: use 14:15..14:16"
-	[ "$("$KMETA_BIN/kmeta-report" --offset=990 "$log")" = "$("$KMETA_BIN/kmeta-report" --offset=990..990 "$log")" ]
+	[ "$("$KMETA_BIN/kmeta-report" --offset=990 "$log" | grep -v "kmeta history")" = "$("$KMETA_BIN/kmeta-report" --offset=990..990 "$log" | grep -v "kmeta history")" ]
 	report_of --out="$BATS_TEST_TMPDIR/none" nowhere
 	[ "$status" -eq 2 ]
 	[ ! -e "$BATS_TEST_TMPDIR/none" ]

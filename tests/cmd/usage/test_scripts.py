@@ -23,7 +23,8 @@ OPTIONS = {
 
 
 def on_terminal(*words):
-    return run('script', '-qec', shlex.join(map(str, ['kmeta', *words])), '/dev/null', env=environment(PAGER='cat'), statuses=None)
+    command = shlex.join(map(str, ['kmeta', *words]))
+    return run('script', '-qec', command, '/dev/null', env=environment(PAGER='cat'), statuses=None)
 
 
 def expect_same_status(*words):
@@ -99,3 +100,11 @@ def test_steps_say_recover_in_text_and_snapshot_in_json():
 
 def test_stat_names_no_patch_release():
     assert 'release 4.2 or later' in kmeta('stat', NODE).stdout
+
+
+@pytest.mark.parametrize('words', [['--since=800', f'{NODE}@1000'], ['--offset=800..999', NODE],
+                                   ['--time=14:15:50..14:15:55', NODE]])
+def test_a_suggested_command_keeps_the_range(words):
+    command = re.search('kmeta report .*', kmeta('report', '--summary', *words).stdout)[0]
+    suggested, wanted = kmeta(*shlex.split(command, comments=True)[1:]), kmeta('report', '--summary', '-v', *words)
+    assert suggested.stdout == wanted.stdout.replace(str(words[-1]), str(NODE), 1)
