@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* asks.c: prompts on the last line: for a search, a filter, a command, the name of a file. */
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "../../common/options/tables.h"
 #include "browser.h"
+#include "core/base/buffer.h"
+#include "core/select/timestamp.h"
 #include "session_file.h"
 
 static void ask(struct screen *s, char lead, const char *title, prompt_enter *enter)
@@ -96,8 +99,9 @@ void ask_filter(struct screen *s)
 {
 	ask(s, '&', "", enter_filter);
 	if (!s->model->filter.text)
-		model_say(s->model, "filters (as in kmeta dump): type= topic= partition= broker= "
-		                    "offset=A..B time= epoch= or text");
+		model_say(
+			s->model,
+			"a word, NAME=VALUE or NAME!=VALUE: type topic broker offset time, or a field");
 }
 
 /* ---- going ---- */
@@ -125,6 +129,21 @@ static void go_to_point(struct browser *b, const char *text)
 		window_settle(&window, &extent);
 	way_push(&b->screen);
 	cursor_go_point(&b->model, window.until);
+}
+
+/* Returns false unless the text is a time of day, and the cursor has a date. */
+static bool go_within_day(struct browser *b, const char *text)
+{
+	enum { DATE = sizeof("2026-11-24") - 1 };
+	const int64_t time = cursor_time(&b->model);
+	char dated[MESSAGE_LIMIT];
+
+	if (time < 0 || !common_is_time(text) || !time_is_of_day(text, strlen(text)))
+		return false;
+	snprintf(dated, sizeof(dated), "%.*sT%s", DATE,
+	         time_text_in(time, b->model.flags & KMETA_SHOW_UTC).at, text);
+	go_to_point(b, dated);
+	return true;
 }
 
 /*
@@ -177,7 +196,7 @@ static void enter_command(void *browser, const char *text)
 	int64_t number;
 
 	text += strspn(text, " ");
-	if (!*text)
+	if (!*text || go_within_day(b, text))
 		return;
 	if (*text == '@' || is_snapshot_word(text) || common_is_time(text) ||
 	    (*text >= '0' && *text <= '9' && strchr(text, ':'))) {

@@ -7,6 +7,8 @@
 
 #include "../views/table_view.h"
 #include "browser.h"
+#include "core/base/buffer.h"
+#include "core/print/names.h"
 #include "core/record/kind.h"
 
 /* Limits, since nobody reads longer lists. */
@@ -237,9 +239,10 @@ static void complete_log_term(struct browser *b, struct completion *c, const cha
 		return;
 	}
 	begin_word(c, text, comma ? (size_t)(comma + 1 - text) : sign + 1);
-	if (!strncmp(text + word, "type=", 5) || !strncmp(text + word, "not-type=", 9))
+	if (!strncmp(text + word, "type=", 5) || !strncmp(text + word, "type!=", 6) ||
+	    !strncmp(text + word, "not-type=", 9))
 		offer_types(c);
-	else if (!strncmp(text + word, "topic=", 6))
+	else if (!strncmp(text + word, "topic=", 6) || !strncmp(text + word, "topic!=", 7))
 		offer_topics_of_log(b, c, topics_cut());
 }
 

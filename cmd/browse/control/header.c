@@ -7,7 +7,9 @@
 #include <sys/stat.h>
 
 #include "browser.h"
+#include "core/base/buffer.h"
 #include "core/log/logdir.h"
+#include "core/print/names.h"
 
 /* Counts that are older than so many milliseconds are dim. */
 enum { COUNTS_LATE = 200 };

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "../term/user_files.h"
+#include "core/base/buffer.h"
 #include "session_file.h"
 
 char *session_path(const char *name)

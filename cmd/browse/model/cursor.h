@@ -39,9 +39,10 @@ struct cursor {
 	int64_t offset, end_offset; /* of its record, and of the state after it; -1: unknown */
 	int64_t timestamp;          /* -1: unknown */
 	enum pin pin;
-	bool has_jumped;   /* the next drawing puts its line in the middle */
-	int shift, height; /* columns hidden on the left, and lines on the screen */
-	bool to_match;     /* the next drawing makes the match visible: */
+	int64_t pinned_time; /* of that point, which may be days into a fold; -1: it has none */
+	bool has_jumped;     /* the next drawing puts its line in the middle */
+	int shift, height;   /* columns hidden on the left, and lines on the screen */
+	bool to_match;       /* the next drawing makes the match visible: */
 	struct {
 		bool is_on;      /* it wraps this one, while the cursor is there, */
 		bool is_shifted; /* or hides what is before it on the left */
@@ -100,6 +101,9 @@ void cursor_ask_offset(struct model *m, int64_t offset);
 
 /* Goes to the first record that is not earlier. */
 void cursor_go_time(struct model *m, int64_t time);
+
+/* Returns the time that the cursor is at, or on its way to. -1: unknown. */
+int64_t cursor_time(const struct model *m);
 
 /* Goes to a percentage of the log's bytes; 100 and more are its end. */
 void cursor_go_percent(struct model *m, int64_t percent);

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* filter.c: shows only records that match terms, which are options of kmeta-dump. */
-#include <stdio.h>
+/* filter.c: shows only records that match terms. */
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-#include "../../common.h"
+#include "core/base/buffer.h"
 #include "core/select/filter.h"
 #include "core/select/learn_names.h"
 #include "model.h"
-#include "types.h"
 
 /* ---- which pages have matches: found in the background ---- */
 
@@ -63,6 +61,8 @@ void filter_start(struct model *m)
 		model_complain(m, "out of memory");
 		return;
 	}
+	/* It counts records, so that the counts stay valid when folds open. */
+	options.fold = false;
 	rows_set(m->filter.rows, &options);
 	if (!kmeta_timeline_find_place(m->index->timeline, m->cursor.place.file,
 	                               m->cursor.place.position, &m->filter.from, &page))
@@ -77,43 +77,20 @@ void filter_stop(struct model *m)
 	m->filter.rows = NULL;
 }
 
-bool filter_tick(struct model *m)
-{
-	size_t last = kmeta_timeline_count(m->index->timeline);
-	struct kmeta_stretch page;
-	bool running = job_is_running(&m->filter.job);
-
-	if (!m->filter.terms)
-		return false;
-	if (running && job_wait(&m->filter.job, m->is_interactive ? 0 : -1)) {
-		filter_stop(m);
-		running = false;
-	}
-	/* The log may have grown since the job was done: filter the new records too. */
-	if (!running && last && kmeta_timeline_stretch(m->index->timeline, last - 1, &page) &&
-	    index_matches(m->index, OF_FILTER, last - 1) == NOT_COUNTED)
-		filter_start(m);
-	if (!m->cursor.there)
-		cursor_refresh(m);
-	return running;
-}
-
 /* ---- setting it ---- */
 
-static void filter_set(struct model *m, struct kmeta_filter *filter, struct kmeta_point until,
-                       const char *text)
+static void filter_set(struct model *m, struct log_terms *filter, const char *text)
 {
 	struct rows_options options = rows_options(m->rows);
 
 	search_count_again(m);
 	filter_stop(m);
 	options.filter = filter;
-	options.until = until;
 	rows_set(m->rows, &options);
-	kmeta_filter_free(m->filter.terms);
-	free(m->filter.text);
+	log_terms_free(m->filter.terms);
 	m->filter.terms = filter;
-	m->filter.text = text ? strdup(text) : NULL;
+	m->filter.is_new = true;
+	string_replace(&m->filter.text, text ? strdup(text) : NULL);
 	index_clear_matches(m->index, OF_FILTER);
 	m->cursor.has_jumped = true;
 }
@@ -121,113 +98,7 @@ static void filter_set(struct model *m, struct kmeta_filter *filter, struct kmet
 void filter_clear(struct model *m)
 {
 	if (m->rows)
-		filter_set(m, NULL, WINDOW_WHOLE.until, NULL);
-}
-
-const char *const filter_names[] = { "type=",   "not-type=", "topic=", "not-topic=", "partition=",
-	                             "broker=", "offset=",   "time=",  "since=",     "until=",
-	                             "epoch=",  "control",   "grep=",  NULL };
-
-/* Returns false if a name is not a term, and lists the terms in "why". */
-static bool is_name(const char *name, struct kmeta_finding *why)
-{
-	const size_t size = strlen(name);
-	size_t at;
-
-	for (const char *const *known = filter_names; *known; known++)
-		if (!strncmp(*known, name, size) && (!(*known)[size] || (*known)[size] == '='))
-			return true;
-	at = (size_t)snprintf(why->message, sizeof(why->message),
-	                      "unknown term '%s'; expected:", name);
-	for (const char *const *known = filter_names; *known && at < sizeof(why->message); known++)
-		at += (size_t)snprintf(why->message + at, sizeof(why->message) - at, " %.*s",
-		                       (int)strcspn(*known, "="), *known);
-	/* The user may have meant a text in the line. */
-	if (at < sizeof(why->message))
-		snprintf(why->message + at, sizeof(why->message) - at,
-		         "; for text, use grep=%s=...", name);
-	return false;
-}
-
-/* Cuts off the next term. A backslash before a blank keeps that in it. NULL: there is none. */
-static char *next_term(char **rest)
-{
-	char *const term = *rest + strspn(*rest, " "), *from = term, *to = term;
-
-	for (; *from && *from != ' '; from++) {
-		from += from[0] == '\\' && from[1] == ' ';
-		*to++ = *from;
-		/* A blank after a comma continues a list. */
-		if (*from == ',' && memchr(term, '=', (size_t)(to - term)) &&
-		    strncmp(term, "grep=", 5) != 0)
-			from += strspn(from + 1, " ");
-	}
-	*rest = from + (*from != '\0');
-	*to = '\0';
-	return *term ? term : NULL;
-}
-
-/* Pages are filtered in any order, so a time becomes the offset at which the log reaches it. */
-static bool set_window(const struct model *m, struct kmeta_filter *filter,
-                       const char *const ends[2], struct kmeta_point *until,
-                       struct kmeta_finding *why)
-{
-	struct window window = WINDOW_WHOLE;
-	struct extent extent;
-	int64_t offset = INT64_MIN;
-	bool is_of_since;
-
-	if (window_resolve(&window, model_extent(m, &extent), ends[0], ends[1], clock_now(),
-	                   &is_of_since, why) != KMETA_OK)
-		return false;
-	if (window.since.kind == KMETA_POINT_OFFSET)
-		filter_begin_at(filter, window.since.value, INT64_MIN);
-	else if (window.since.kind == KMETA_POINT_TIME) {
-		const bool is_reached = extent_find_time(&extent, window.since.value, &offset);
-
-		filter_begin_at(filter, offset, is_reached ? INT64_MIN : window.since.value);
-	}
-	*until = window.until;
-	if (until->kind == KMETA_POINT_TIME && until->value < INT64_MAX &&
-	    extent_find_time(&extent, until->value + 1, &offset))
-		*until = moment_of_offset(offset).point;
-	return true;
-}
-
-/* Parses the terms of a line: NAME=VALUE, or text that a line should contain. */
-static bool add_terms(const struct model *m, struct kmeta_filter *filter, char *text,
-                      struct kmeta_point *until, struct kmeta_finding *why)
-{
-	const char *ends[2] = { NULL, NULL };
-
-	for (char *term = next_term(&text); term; term = next_term(&text)) {
-		char *value = strchr(term, '=');
-		struct window_clock clock = { .now = clock_now() };
-		struct extent extent;
-		enum kmeta_status status;
-
-		if (value)
-			*value++ = '\0';
-		if (value && !is_name(term, why))
-			return false;
-		if (value && (!strcmp(term, "since") || !strcmp(term, "until"))) {
-			ends[*term == 'u'] = value;
-			continue;
-		}
-		/* Only times need the clock of the log. */
-		if (value && !strcmp(term, "time") &&
-		    window_clock_add(&clock, model_extent(m, &extent), why) != KMETA_OK)
-			return false;
-		if (value)
-			status = filter_add(filter, term, value, &clock, why);
-		else if (!strcmp(term, "control"))
-			status = filter_add(filter, term, "", &clock, why);
-		else
-			status = filter_add(filter, "grep", term, &clock, why);
-		if (status != KMETA_OK)
-			return false;
-	}
-	return set_window(m, filter, ends, until, why);
+		filter_set(m, NULL, NULL);
 }
 
 /* Records of partitions have only the id of their topic. */
@@ -247,32 +118,71 @@ static void say_if_names_lack(struct model *m, const struct kmeta_filter *filter
 			(long long)start);
 }
 
-void filter_enter(struct model *m, const char *text)
+static void filter_apply(struct model *m, const char *text, enum word_syntax syntax)
 {
-	struct kmeta_filter *filter;
-	struct kmeta_point until;
 	struct kmeta_finding why;
-	char *copy;
+	struct extent extent;
+	struct log_terms *terms = log_terms_parse(text, syntax, model_extent(m, &extent), &why);
 
-	if (!text[strspn(text, " ")]) {
-		filter_clear(m);
-		model_say(m, "no filter: showing all records");
-		cursor_refresh(m);
+	if (!terms) {
+		model_complain(m, "%s", why.message);
 		return;
 	}
-	filter = kmeta_filter_new();
-	copy = types_spell_out(text, false);
-	if (!filter || !copy) {
-		model_complain(m, "out of memory");
-		kmeta_filter_free(filter);
-	} else if (!add_terms(m, filter, copy, &until, &why)) {
-		model_complain(m, "%s", why.message);
-		kmeta_filter_free(filter);
-	} else {
-		filter_set(m, filter, until, text);
-		say_if_names_lack(m, filter);
-		filter_start(m);
-		cursor_refresh(m);
+	filter_set(m, terms, text);
+	say_if_names_lack(m, terms->filter);
+	filter_start(m);
+	cursor_refresh(m);
+}
+
+void filter_enter(struct model *m, const char *text)
+{
+	if (text[strspn(text, " ")]) {
+		filter_apply(m, text, WORDS_AS_TEXT);
+		return;
 	}
-	free(copy);
+	filter_clear(m);
+	model_say(m, "no filter: showing all records");
+	cursor_refresh(m);
+}
+
+/* ---- the result ---- */
+
+/* Words that occur as text keep that meaning, on which saved sessions rely. */
+static void filter_conclude(struct model *m)
+{
+	int64_t matches;
+
+	if (!m->filter.is_new ||
+	    !index_sum_matches(m->index, OF_FILTER, kmeta_timeline_count(m->index->timeline),
+	                       &matches))
+		return;
+	m->filter.is_new = false;
+	if (!matches && m->filter.terms->expression && m->filter.terms->syntax == WORDS_AS_TEXT) {
+		search_stop(m);
+		filter_apply(m, m->filter.text, WORDS_AS_PATTERNS);
+	} else if (!matches && !(m->is_error && *m->message)) {
+		model_complain(m, "no record matches the filter: press Esc to clear it");
+	}
+}
+
+bool filter_tick(struct model *m)
+{
+	size_t last = kmeta_timeline_count(m->index->timeline);
+	struct kmeta_stretch page;
+	bool running = job_is_running(&m->filter.job);
+
+	if (!m->filter.terms)
+		return false;
+	while (running && job_wait(&m->filter.job, m->is_interactive ? 0 : -1)) {
+		filter_stop(m);
+		filter_conclude(m);
+		running = job_is_running(&m->filter.job);
+	}
+	/* The log may have grown since the job was done: filter the new records too. */
+	if (!running && last && kmeta_timeline_stretch(m->index->timeline, last - 1, &page) &&
+	    index_matches(m->index, OF_FILTER, last - 1) == NOT_COUNTED)
+		filter_start(m);
+	if (!m->cursor.there)
+		cursor_refresh(m);
+	return running;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* filter.h: shows only records that match terms, which are options of kmeta-dump. */
+/* filter.h: shows only records that match terms. */
 #ifndef BROWSE_MODEL_FILTER_H
 #define BROWSE_MODEL_FILTER_H
 
@@ -7,15 +7,13 @@
 
 struct model;
 
-/* The names of terms, with "=" if they take a value. The last one is NULL. */
-extern const char *const filter_names[];
-
 /* A job filters the log ahead of the screen, with rows of its own. */
 struct filter {
-	struct kmeta_filter *terms; /* NULL: no filter */
-	char *text;                 /* as the user typed it */
+	struct log_terms *terms; /* NULL: no filter */
+	char *text;              /* as the user typed it */
 	struct job job;
 	struct rows *rows; /* the job's own */
+	bool is_new;       /* the job has not gone through the log yet */
 	size_t from;       /* the stretch at which the job begins */
 };
 

@@ -254,6 +254,7 @@ void model_close(struct model *m)
 	counts_forget(&m->counts);
 	judge_release(&m->judge);
 	pattern_free(m->search.pattern);
+	log_terms_free(m->search.terms);
 	rows_free(m->rows);
 	index_free(m->index);
 	kmeta_pages_close(m->pages);

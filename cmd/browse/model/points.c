@@ -38,7 +38,7 @@ static int64_t first_state(const struct model *m)
 	return end_offset;
 }
 
-static enum found pin_state(struct model *m, int64_t end_offset)
+static enum found pin_state(struct model *m, int64_t end_offset, int64_t time)
 {
 	struct line line;
 	const enum found found = rows_at_offset(m->rows, end_offset - 1, &line);
@@ -50,12 +50,13 @@ static enum found pin_state(struct model *m, int64_t end_offset)
 	cursor_take(m, &line);
 	m->cursor.pin = has_snapshot_at(m, end_offset) ? PIN_SNAPSHOT : PIN_OFFSET;
 	m->cursor.end_offset = end_offset;
+	m->cursor.pinned_time = time;
 	return ROW_FOUND;
 }
 
 static enum found reach_point_offset(struct model *m, const struct aim *aim)
 {
-	return pin_state(m, aim->value);
+	return pin_state(m, aim->value, -1);
 }
 
 /* The user may have typed only a time of day, so the messages show which day was used. */
@@ -70,16 +71,17 @@ static enum found reach_time(struct model *m, const struct aim *aim)
 
 	switch (timeline_offset_of_time(timeline, m->pages, aim->value, &end_offset, &why)) {
 	case KMETA_OK:
-		if (kmeta_timeline_stretch(timeline, 0, &edge) && edge.time > aim->value)
-			model_say(m, "the log starts after %s: showing its first record", asked.at);
-		return pin_state(m, end_offset);
+		if (!kmeta_timeline_stretch(timeline, 0, &edge) || edge.time <= aim->value)
+			return pin_state(m, end_offset, aim->value);
+		model_say(m, "the log starts after %s: showing its first record", asked.at);
+		return pin_state(m, end_offset, -1);
 	case KMETA_END:
 		if (coming)
 			return ROW_UNKNOWN;
 		if (kmeta_timeline_stretch(timeline, kmeta_timeline_count(timeline) - 1, &edge) &&
 		    edge.latest < aim->value)
 			model_say(m, "the log ends before %s: showing its last record", asked.at);
-		return pin_state(m, offset_after(index_last_offset(m->index)));
+		return pin_state(m, offset_after(index_last_offset(m->index)), -1);
 	default:
 		model_complain(m, "%s", why.message);
 		return ROW_NONE;
@@ -104,14 +106,37 @@ void cursor_go_point(struct model *m, struct kmeta_point point)
 		cursor_jump(m, aim);
 }
 
-void cursor_go_time(struct model *m, int64_t time)
+int64_t cursor_time(const struct model *m)
 {
+	const struct cursor *cursor = &m->cursor;
+
+	if (cursor->aim.reach == reach_time)
+		return cursor->aim.value;
+	if (cursor->pin && cursor->pinned_time >= 0)
+		return cursor->pinned_time;
+	return cursor->there ? cursor->timestamp : -1;
+}
+
+static enum found reach_first_from_time(struct model *m, const struct aim *aim)
+{
+	const bool coming = index_is_coming(m->index);
 	struct kmeta_finding ignored; /* the log shows what cannot be read */
+	struct line line;
+	enum found found;
 	int64_t offset;
 
-	if (timeline_offset_of_time(m->index->timeline, m->pages, time - 1, &offset, &ignored) ==
-	    KMETA_OK)
-		cursor_go_offset(m, offset);
-	else if (index_is_coming(m->index))
-		model_say(m, "still indexing");
+	if (timeline_offset_of_time(m->index->timeline, m->pages, aim->value - 1, &offset,
+	                            &ignored) != KMETA_OK)
+		return coming ? ROW_UNKNOWN : ROW_NONE;
+	found = rows_at_offset(m->rows, offset, &line);
+	if (found == ROW_FOUND)
+		cursor_take(m, &line);
+	return found;
+}
+
+void cursor_go_time(struct model *m, int64_t time)
+{
+	cursor_jump(m, (struct aim){ .reach = reach_first_from_time,
+	                             .what = "seeking to time",
+	                             .value = time });
 }

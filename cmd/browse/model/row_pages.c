@@ -2,9 +2,6 @@
 /* row_pages.c: reads the pages of rows.c, and caches the last ones. */
 #include "row_pages.h"
 
-#include "core/base/buffer.h"
-#include "core/log/file.h"
-
 /* How many bytes all pages in memory may take. */
 enum { MEMORY_LIMIT = 32 << 20 };
 
@@ -17,160 +14,6 @@ bool row_pages_has(const struct rows *rows, size_t file)
 {
 	return kmeta_pages_file(rows->pages, file).name != NULL;
 }
-
-/* ---- which rows are lines ---- */
-
-/* True if the matcher rejects the row by its bytes. announce_batch() has given it the batch. */
-static bool is_refused(struct rows *rows, const struct slot *slot, const struct kmeta_row *row)
-{
-	const struct kmeta_batch *batch = &slot->page.batches[row->batch];
-	const struct kmeta_topics *topics;
-	enum kmeta_match match;
-
-	if (!rows->matcher || !batch->valid)
-		return false;
-	topics = kmeta_timeline_lock_topics(rows->index->timeline);
-	match = kmeta_matcher_record(rows->matcher, &slot->dialect, batch, &row->record, topics);
-	kmeta_timeline_unlock_topics(rows->index->timeline);
-	return match == KMETA_MATCH_NO;
-}
-
-static bool row_is_past(const struct kmeta_point *until, const struct kmeta_batch *batch,
-                        const struct kmeta_record *record)
-{
-	return until->kind == KMETA_POINT_OFFSET ? record->offset >= until->value
-	                                         : source_is_past(until, batch);
-}
-
-static bool is_wanted(struct rows *rows, const struct slot *slot, const struct kmeta_row *row)
-{
-	const struct kmeta_filter *filter = rows->options.filter;
-	const struct kmeta_batch *batch = &slot->page.batches[row->batch];
-	struct kmeta_line line = { .batch = batch, .record = &row->record };
-	struct kmeta_dialect dialect = slot->dialect;
-	struct kmeta_finding why;
-	bool wanted;
-
-	if (row_is_past(&rows->options.until, batch, &row->record) ||
-	    !kmeta_filter_record(filter, batch, &row->record) || is_refused(rows, slot, row))
-		return false;
-	if (kmeta_decode(&dialect, &row->record, &rows->fields, &why) == KMETA_OK)
-		line.fields = &rows->fields;
-	else
-		line.error = &why;
-	line.topics = kmeta_timeline_lock_topics(rows->index->timeline);
-	wanted = !kmeta_filter_needs_fields(filter) ||
-	         (line.fields && kmeta_filter_fields(filter, line.topics, line.fields));
-	rows->scratch.size = 0;
-	if (wanted)
-		kmeta_text(&rows->scratch, rows->text, &line, rows->options.flags & FILTERED_FLAGS);
-	kmeta_timeline_unlock_topics(rows->index->timeline);
-	return wanted && kmeta_filter_line(filter, rows->scratch.at, rows->scratch.size);
-}
-
-static bool add_visible(struct slot *slot, size_t row, int64_t missing)
-{
-	return ARRAY_APPEND(slot->visible, slot->count, slot->capacity,
-	                    (struct visible){ .row = (uint32_t)row, .missing = missing });
-}
-
-/* Offsets may be missing in a stretch with damage. */
-bool row_pages_run_goes_on(const struct rows *rows, size_t number)
-{
-	struct kmeta_stretch before, page;
-
-	return number && kmeta_timeline_stretch(rows->index->timeline, number - 1, &before) &&
-	       kmeta_timeline_stretch(rows->index->timeline, number, &page) &&
-	       before.flags & KMETA_STRETCH_ENDS_IN_NO_OP && !(page.flags & KMETA_STRETCH_DAMAGE);
-}
-
-/* True if a run of no-ops began in the page before, which has its line. */
-static bool goes_on(struct rows *rows, const struct slot *slot)
-{
-	struct kmeta_stretch page;
-	size_t number;
-
-	return kmeta_timeline_find_place(rows->index->timeline, slot->page.file, slot->page.begin,
-	                                 &number, &page) &&
-	       row_pages_run_goes_on(rows, number);
-}
-
-int64_t row_pages_offset_before(const struct rows *rows, const struct slot *slot)
-{
-	struct kmeta_stretch page;
-	size_t number;
-
-	if (!kmeta_timeline_find_place(rows->index->timeline, slot->page.file, slot->page.begin,
-	                               &number, &page) ||
-	    page.begin != slot->page.begin)
-		return -1;
-	while (number > 0 && kmeta_timeline_stretch(rows->index->timeline, --number, &page))
-		if (page.last_offset >= 0)
-			return page.last_offset;
-	return -1;
-}
-
-/* Counts the offsets between "last" and a valid batch, if the row is its first. */
-static int64_t missing_before(const struct slot *slot, const struct kmeta_row *row, int64_t last)
-{
-	return row->damage < 0 && !row->place.index && slot->page.batches[row->batch].valid &&
-	                       last >= 0 && row->record.offset > last
-	               ? row->record.offset - last - 1
-	               : 0;
-}
-
-/* Gives the matcher the batch of a row, once for all its rows. */
-static void announce_batch(struct rows *rows, const struct slot *slot, size_t row)
-{
-	const struct kmeta_row *at = &slot->page.rows[row];
-
-	if (rows->matcher && at->damage < 0 &&
-	    (!row || at[-1].damage >= 0 || at[-1].batch != at->batch))
-		kmeta_matcher_begin(rows->matcher, slot->page.batches[at->batch].records);
-}
-
-static void show_wanted(struct rows *rows, struct slot *slot)
-{
-	for (size_t i = 0; i < slot->page.rows_count; i++) {
-		announce_batch(rows, slot, i);
-		if (slot->page.rows[i].damage < 0 && is_wanted(rows, slot, &slot->page.rows[i]) &&
-		    !add_visible(slot, i, 0))
-			return;
-	}
-}
-
-static void show_all(struct rows *rows, struct slot *slot)
-{
-	bool in_run = rows->options.fold && goes_on(rows, slot);
-	int64_t last = row_pages_offset_before(rows, slot);
-
-	for (size_t i = 0; i < slot->page.rows_count; i++) {
-		const struct kmeta_row *row = &slot->page.rows[i];
-		const bool folds = rows->options.fold && kmeta_row_is_no_op(row);
-		const int64_t missing = missing_before(slot, row, last);
-
-		last = row->damage < 0 ? row->record.offset : last;
-		if (missing && !add_visible(slot, i, missing))
-			return;
-		if ((!in_run || !folds || missing) && !add_visible(slot, i, 0))
-			return;
-		in_run = folds;
-		if (folds && slot->count)
-			slot->visible[slot->count - 1].no_ops++;
-	}
-}
-
-static void show(struct rows *rows, struct slot *slot)
-{
-	slot->count = 0;
-	slot->shown = true;
-	if (rows->options.filter)
-		show_wanted(rows, slot);
-	else
-		show_all(rows, slot);
-}
-
-/* ---- pages ---- */
 
 /* Usually all pages fit into the limit. Drops others if a compressed page is very large. */
 static void make_room(struct rows *rows, const struct slot *keep)
@@ -248,7 +91,7 @@ struct slot *row_pages_read(struct rows *rows, size_t file, int64_t begin, int64
 	catch_up(rows, slot);
 	slot->stamp = ++rows->stamp;
 	if (!slot->shown)
-		show(rows, slot);
+		row_lines_choose(rows, slot);
 	return slot;
 }
 
@@ -318,10 +161,9 @@ static enum found worth_of(struct rows *rows, size_t number, const struct kmeta_
 {
 	const int32_t matches = index_matches(rows->index, OF_FILTER, number);
 
-	if (rows->options.filter)
-		return matches > 0 ? ROW_FOUND : matches ? ROW_UNKNOWN : ROW_NONE;
-	if (rows->options.fold && page->flags & KMETA_STRETCH_ONLY_NO_OPS &&
-	    row_pages_run_goes_on(rows, number))
+	if (rows->options.filter && matches <= 0)
+		return matches ? ROW_UNKNOWN : ROW_NONE;
+	if (page->flags & KMETA_STRETCH_ONLY_NO_OPS && row_lines_run_goes_on(rows, number))
 		return ROW_NONE;
 	return ROW_FOUND;
 }

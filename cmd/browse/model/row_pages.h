@@ -3,6 +3,7 @@
 #ifndef BROWSE_ROW_PAGES_H
 #define BROWSE_ROW_PAGES_H
 
+#include "../term/pattern.h"
 #include "rows.h"
 
 /* FILTERED_FLAGS: how to print lines for a filter, independent of the screen's width. */
@@ -11,6 +12,7 @@ enum { SLOTS = 12, FILTERED_FLAGS = KMETA_SHOW_SECRETS };
 struct visible {
 	uint32_t row;
 	uint32_t no_ops;
+	int32_t rank;    /* see struct line */
 	int64_t missing; /* the line stands for so many offsets before the row; 0: for the row */
 };
 
@@ -31,6 +33,7 @@ struct rows {
 	struct index *index;
 	struct rows_options options;
 	struct kmeta_matcher *matcher; /* of the filter, or NULL */
+	struct pattern *words;         /* of the filter, or NULL */
 	struct slot slots[SLOTS];
 	uint64_t stamp;
 	struct {
@@ -47,15 +50,22 @@ struct rows {
 	struct kmeta_buffer scratch;
 };
 
+/* ---- row_lines.c ---- */
+
+/* Returns the offset of the last record before a page, or -1 if the index knows none. */
+int64_t row_lines_offset_before(const struct rows *rows, const struct slot *slot);
+
+/* True if a fold continues from the stretch before into this one. */
+bool row_lines_run_goes_on(const struct rows *rows, size_t number);
+
+/* Sets "visible". */
+void row_lines_choose(struct rows *rows, struct slot *slot);
+
+/* ---- row_pages.c ---- */
+
 /* Return the size of a file, and whether a file has this number. */
 int64_t row_pages_size(const struct rows *rows, size_t file);
 bool row_pages_has(const struct rows *rows, size_t file);
-
-/* Returns the offset of the last record before a page, or -1 if the index knows none. */
-int64_t row_pages_offset_before(const struct rows *rows, const struct slot *slot);
-
-/* True if a run of no-ops continues from the stretch before into this one. */
-bool row_pages_run_goes_on(const struct rows *rows, size_t number);
 
 /* Returns the page that begins at a position, from memory or the file, or NULL. */
 struct slot *row_pages_read(struct rows *rows, size_t file, int64_t begin, int64_t end);

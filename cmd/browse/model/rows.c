@@ -33,6 +33,7 @@ void rows_free(struct rows *rows)
 	kmeta_buffer_release(&rows->scratch);
 	kmeta_text_free(rows->text);
 	kmeta_matcher_free(rows->matcher);
+	pattern_free(rows->words);
 	kmeta_printer_free(rows->printer);
 	free(rows);
 }
@@ -54,12 +55,19 @@ static void new_printer(struct rows *rows)
 
 void rows_set(struct rows *rows, const struct rows_options *options)
 {
+	char ignored[1]; /* then no line matches */
+
 	rows->options = *options;
+	pattern_free(rows->words);
+	rows->words = options->filter && options->filter->expression
+	                      ? pattern_new(options->filter->expression, ignored, sizeof(ignored))
+	                      : NULL;
 	new_printer(rows);
 	kmeta_matcher_free(rows->matcher);
-	rows->matcher = options->filter ? kmeta_matcher_new(options->filter, KMETA_LINE_TEXT,
-	                                                    options->flags & FILTERED_FLAGS)
-	                                : NULL;
+	rows->matcher = options->filter
+	                        ? kmeta_matcher_new(options->filter->filter, KMETA_LINE_TEXT,
+	                                            options->flags & FILTERED_FLAGS)
+	                        : NULL;
 	for (size_t i = 0; i < SLOTS; i++)
 		rows->slots[i].shown = false;
 }
@@ -92,13 +100,12 @@ static void count_no_ops(struct rows *rows, const struct slot *slot, struct line
 	size_t number;
 
 	line->last_offset = line->row->record.offset + line->no_ops - 1;
-	if (!slot->page.rows_count ||
-	    !kmeta_row_is_no_op(&slot->page.rows[slot->page.rows_count - 1]) ||
+	if (line->row + line->no_ops < slot->page.rows + slot->page.rows_count ||
 	    !kmeta_timeline_find_place(rows->index->timeline, slot->page.file, slot->page.begin,
 	                               &number, &page))
 		return;
 	while (kmeta_timeline_stretch(rows->index->timeline, ++number, &page)) {
-		if (!page.leading_no_ops || !row_pages_run_goes_on(rows, number))
+		if (!page.leading_no_ops || !row_lines_run_goes_on(rows, number))
 			return;
 		line->no_ops += page.leading_no_ops;
 		line->last_offset = page.first_offset + page.leading_no_ops - 1;
@@ -141,6 +148,7 @@ static enum found give(struct rows *rows, struct slot *slot, size_t number, stru
 		.row = row,
 		.dialect = slot->dialect,
 		.no_ops = visible->no_ops,
+		.rank = visible->rank,
 		.certain = slot->known,
 	};
 	rows->given.slot = slot;
@@ -153,7 +161,7 @@ static enum found give(struct rows *rows, struct slot *slot, size_t number, stru
 		tell_gap(rows, visible->missing, line);
 	else if (line->damage && line->damage->offset < 0)
 		line->last_offset = row->batch ? slot->page.batches[row->batch - 1].last_offset
-		                               : row_pages_offset_before(rows, slot);
+		                               : row_lines_offset_before(rows, slot);
 	else if (line->no_ops && number + 1 == slot->count)
 		count_no_ops(rows, slot, line);
 	else

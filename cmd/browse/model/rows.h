@@ -4,13 +4,13 @@
 #define BROWSE_ROWS_H
 
 #include "index.h"
+#include "log_terms.h"
 
 /* Which rows are lines, and how lines are printed. */
 struct rows_options {
-	bool fold;                         /* a run of no-ops is one line */
-	const struct kmeta_filter *filter; /* NULL: everything; borrowed */
-	struct kmeta_point until;          /* with a filter, where the log ends */
-	unsigned flags;                    /* KMETA_SHOW_ */
+	bool fold;                      /* a run of no-ops is one line */
+	const struct log_terms *filter; /* NULL: everything; borrowed */
+	unsigned flags;                 /* KMETA_SHOW_ */
 };
 
 struct rows;
@@ -36,6 +36,7 @@ struct line {
 	struct kmeta_dialect dialect;
 	int64_t no_ops;      /* how many records are folded into it; 0: none */
 	int64_t last_offset; /* before damage without an offset; -1: unknown */
+	int32_t rank;        /* how many earlier records of its page pass the filter */
 	bool certain;        /* its text will not change with the index */
 };
 
@@ -73,6 +74,9 @@ void rows_text(struct rows *rows, const struct line *line, bool styled, struct k
  * be decoded.
  */
 bool rows_decode(const struct line *line, struct kmeta_fields *fields, struct kmeta_finding *why);
+
+/* True if a line meets the terms. Only those of the rows' own filter may have patterns. */
+bool rows_line_meets(struct rows *rows, const struct log_terms *terms, const struct line *line);
 
 typedef bool line_test(void *context, const struct line *line);
 

@@ -15,6 +15,7 @@ enum { PART_OF_DATE = 5 }; /* 11-24 */
 struct line_matcher {
 	struct rows *rows;
 	const struct pattern *pattern;
+	const struct log_terms *terms; /* used instead; or NULL */
 	struct kmeta_buffer text;
 };
 
@@ -40,6 +41,8 @@ static bool line_matches(void *matcher, const struct line *line)
 	struct line_matcher *l = matcher;
 	size_t start, end;
 
+	if (l->terms)
+		return rows_line_meets(l->rows, l->terms, line);
 	l->text.size = 0;
 	rows_text(l->rows, line, false, &l->text);
 	return pattern_find(l->pattern, kmeta_buffer_bytes(&l->text), 0, &start, &end) ||
@@ -113,7 +116,8 @@ static bool pass_over(struct seeker *s, const struct line *line)
 	struct kmeta_stretch stretch;
 	size_t number;
 
-	if (!passing_find(&s->passing, pattern_text(search->finding.pattern),
+	if (search->terms ||
+	    !passing_find(&s->passing, pattern_text(search->finding.pattern),
 	                  pattern_is_caseless(search->finding.pattern), search->going_back,
 	                  line->place, search->start, s->job, &number))
 		return false;
@@ -164,12 +168,14 @@ static void search_work(struct job *job, void *context)
 {
 	struct model *m = context;
 	const struct search_job *own = &m->search.finding;
-	struct seeker s = { .search = &m->search,
-		            .matcher = { .rows = own->rows, .pattern = own->pattern },
-		            .job = job,
-		            .index = m->index,
-		            .place = m->search.start,
-		            .passing = { .pages = own->pages, .index = m->index } };
+	struct seeker s = {
+		.search = &m->search,
+		.matcher = { .rows = own->rows, .pattern = own->pattern, .terms = m->search.terms },
+		.job = job,
+		.index = m->index,
+		.place = m->search.start,
+		.passing = { .pages = own->pages, .index = m->index }
+	};
 	int64_t total;
 
 	rows_extent(own->rows, m->search.start, &s.from, &total);
@@ -210,8 +216,27 @@ static bool search_start(struct model *m, struct search_job *own, const char *wh
 	return false;
 }
 
+/* True if the text of the search is NAME=VALUE, and was not yet tried as such. */
+static bool search_takes_terms(struct model *m)
+{
+	const char *text = pattern_text(m->search.pattern);
+	struct kmeta_finding ignored; /* then it was only a text */
+	struct extent extent;
+
+	if (m->search.terms || !strchr(text, '='))
+		return false;
+	search_count_again(m);
+	m->search.terms = log_terms_parse(text, WORDS_AS_TEXT, model_extent(m, &extent), &ignored);
+	return m->search.terms != NULL;
+}
+
 static void search_finish(struct model *m)
 {
+	if (!m->search.was_found && search_takes_terms(m)) {
+		search_release(&m->search.finding);
+		search_log(m, m->search.going_back);
+		return;
+	}
 	if (m->search.was_found) {
 		cursor_go(m, m->search.found);
 		m->cursor.to_match = true;
@@ -275,6 +300,8 @@ bool search_set(struct model *m, const char *text)
 	search_stop(m);
 	search_count_again(m);
 	pattern_free(m->search.pattern);
+	log_terms_free(m->search.terms);
+	m->search.terms = NULL;
 	m->search.pattern = pattern;
 	m->search.is_counted = false;
 	return true;
@@ -286,7 +313,9 @@ static void count_work(struct job *job, void *context)
 {
 	struct model *m = context;
 	const struct search_job *own = &m->search.counting;
-	struct line_matcher matcher = { .rows = own->rows, .pattern = own->pattern };
+	struct line_matcher matcher = { .rows = own->rows,
+		                        .pattern = own->pattern,
+		                        .terms = m->search.terms };
 	struct passing passing = { .pages = own->pages, .index = m->index };
 	struct kmeta_stretch page;
 
@@ -299,8 +328,8 @@ static void count_work(struct job *job, void *context)
 		if (index_matches(m->index, OF_SEARCH, n) != NOT_COUNTED)
 			continue;
 		if (index_matches(m->index, OF_FILTER, n) != 0 &&
-		    passing_may_match(&passing, pattern_text(own->pattern),
-		                      pattern_is_caseless(own->pattern), &page))
+		    (matcher.terms || passing_may_match(&passing, pattern_text(own->pattern),
+		                                        pattern_is_caseless(own->pattern), &page)))
 			count = rows_count(own->rows, &page, line_matches, &matcher);
 		index_set_matches(m->index, OF_SEARCH, n, count);
 	}
@@ -335,7 +364,7 @@ void search_count_again(struct model *m)
 }
 
 struct ranking {
-	struct line_matcher matcher; /* without a pattern, all lines match */
+	struct line_matcher matcher;
 	struct kmeta_place end;
 };
 
@@ -343,16 +372,16 @@ static bool matches_earlier(void *ranking, const struct line *line)
 {
 	struct ranking *r = ranking;
 
-	return place_compare(line->place, r->end) < 0 &&
-	       (!r->matcher.pattern || line_matches(&r->matcher, line));
+	return place_compare(line->place, r->end) < 0 && line_matches(&r->matcher, line);
 }
 
 /* Returns the number of the cursor's line among the matches, or 0. */
 static int64_t rank_of_cursor(struct model *m, enum matches_of of)
 {
-	struct ranking r = { { .rows = m->rows,
-		               .pattern = of == OF_SEARCH ? m->search.pattern : NULL },
-		             m->cursor.place };
+	struct ranking r = {
+		{ .rows = m->rows, .pattern = m->search.pattern, .terms = m->search.terms },
+		m->cursor.place
+	};
 	struct kmeta_stretch page;
 	struct line line;
 	size_t number;
@@ -362,7 +391,9 @@ static int64_t rank_of_cursor(struct model *m, enum matches_of of)
 	                              &page) &&
 	    index_sum_matches(m->index, of, number, &before) && cursor_line(m, &line) &&
 	    (of == OF_FILTER || line_matches(&r.matcher, &line)))
-		rank = before + rows_count(m->rows, &page, matches_earlier, &r) + 1;
+		rank = before + 1 +
+		       (of == OF_FILTER ? line.rank
+		                        : rows_count(m->rows, &page, matches_earlier, &r));
 	kmeta_buffer_release(&r.matcher.text);
 	return rank;
 }

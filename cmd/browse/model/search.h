@@ -7,6 +7,7 @@
 
 #include "../term/pattern.h"
 #include "job.h"
+#include "log_terms.h"
 
 struct model;
 struct rows;
@@ -21,6 +22,7 @@ struct search_job {
 
 struct search {
 	struct pattern *pattern; /* NULL: none */
+	struct log_terms *terms; /* replace it in the log if no line has its text; or NULL */
 	bool backwards;          /* as the user typed it */
 	bool is_counted;         /* the log was searched for it */
 

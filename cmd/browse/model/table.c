@@ -65,21 +65,29 @@ bool table_row(struct entity_table *t, size_t row, struct table_row *out)
 	return row < t->count && entity_row(t, t->order[row], &t->entity, out);
 }
 
-bool table_choose(struct entity_table *t, struct table_terms *terms, struct job *job)
+/* Returns how many rows match. */
+static size_t list_matching_rows(struct entity_table *t, struct table_terms *terms, uint32_t *order,
+                                 struct job *job)
 {
 	const size_t all = kmeta_list_count(t->list);
-	uint32_t *order = malloc((all + 1) * sizeof(*order));
 	struct kmeta_entity entity;
 	struct table_row row;
 	size_t count = 0;
 
-	for (size_t i = 0; order && i < all; i++) {
-		if (!table_goes_on(job, i, all))
-			break;
+	for (size_t i = 0; order && i < all && table_goes_on(job, i, all); i++)
 		if (!terms->count ||
 		    (entity_row(t, i, &entity, &row) && table_terms_match(terms, &row)))
 			order[count++] = (uint32_t)i;
-	}
+	return count;
+}
+
+bool table_choose(struct entity_table *t, struct table_terms *terms, struct job *job)
+{
+	uint32_t *order = malloc((kmeta_list_count(t->list) + 1) * sizeof(*order));
+	size_t count = list_matching_rows(t, terms, order, job);
+
+	if (!count && table_terms_use_patterns(terms))
+		count = list_matching_rows(t, terms, order, job);
 	table_terms_forget(terms);
 	if (!order || job_should_stop(job)) {
 		free(order);
@@ -322,12 +330,15 @@ static bool row_matches(struct entity_table *t, struct table_search *search, siz
 	return pattern_names(search->pattern, kmeta_buffer_bytes(path));
 }
 
-void table_look(struct entity_table *t, struct table_search *search, struct job *job)
+/* "terms" replace the pattern, unless they are NULL. */
+static void look_through_rows(struct entity_table *t, struct table_search *search,
+                              struct table_terms *terms, struct job *job)
 {
 	const bool looks_at_paths =
 		t->kind == KMETA_PARTITION && strchr(pattern_text(search->pattern), '/');
 	struct table_judge *judge = table_judge_new(t->about, search->pattern);
 	struct kmeta_buffer path = { 0 };
+	struct table_row row;
 
 	search->found = search->wrapped = false;
 	for (size_t i = 1; judge && i <= t->count && !search->found; i++) {
@@ -336,10 +347,27 @@ void table_look(struct entity_table *t, struct table_search *search, struct job 
 
 		if (!table_goes_on(job, i, t->count))
 			break;
-		search->found = row_matches(t, search, at, judge, looks_at_paths ? &path : NULL);
+		search->found =
+			terms ? table_row(t, at, &row) && table_terms_match(terms, &row)
+			      : row_matches(t, search, at, judge, looks_at_paths ? &path : NULL);
 		search->row = at;
 		search->wrapped = search->backwards ? at >= search->from : at <= search->from;
 	}
 	kmeta_buffer_release(&path);
 	table_judge_free(judge);
+}
+
+void table_look(struct entity_table *t, struct table_search *search, struct job *job)
+{
+	const char *text = pattern_text(search->pattern);
+	struct table_terms terms;
+	char ignored[1]; /* then it was only a text */
+
+	look_through_rows(t, search, NULL, job);
+	if (search->found || !strchr(text, '=') ||
+	    !table_terms_parse(&terms, t->kind, text, ignored, sizeof(ignored)))
+		return;
+	search->column = 0;
+	look_through_rows(t, search, &terms, job);
+	table_terms_release(&terms);
 }

@@ -8,8 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/state/query.h"
 #include "core/base/buffer.h"
 #include "core/base/wire.h"
+#include "core/select/filter.h"
 #include "table.h"
 #include "table_judge.h"
 
@@ -35,15 +37,19 @@ void table_terms_forget(struct table_terms *terms)
 {
 	for (size_t i = 0; i < terms->count; i++) {
 		table_judge_free(terms->at[i].judge);
+		pattern_free(terms->at[i].pattern);
 		terms->at[i].judge = NULL;
+		terms->at[i].pattern = NULL;
 	}
 }
 
 void table_terms_release(struct table_terms *terms)
 {
 	table_terms_forget(terms);
-	for (size_t i = 0; i < terms->count; i++)
+	for (size_t i = 0; i < terms->count; i++) {
 		free(terms->at[i].text);
+		term_release(&terms->at[i].named);
+	}
 	kmeta_buffer_release(&terms->left);
 	kmeta_buffer_release(&terms->right);
 	*terms = (struct table_terms){ 0 };
@@ -118,6 +124,25 @@ static void take_bare_name(struct table_term *term, const struct table_kind *kin
 	term->compare = TERM_ABOVE;
 }
 
+/* Takes a filter of kmeta-dump that applies to a state, or a field of the row's record. */
+static bool take_other_name(struct table_term *term, enum kmeta_entity_kind kind,
+                            struct kmeta_bytes typed)
+{
+	static const char *const filters[] = { "topic", "not-topic", "partition", "broker" };
+	struct kmeta_finding ignored; /* the caller lists the columns */
+	char name[TERM_VALUE_LIMIT];
+
+	snprintf(name, sizeof(name), "%.*s", BYTES_ARGS(typed));
+	term->named.is_negated = term->compare == TERM_IS_NOT;
+	if (term->compare != TERM_IS && term->compare != TERM_IS_NOT)
+		return false;
+	for (size_t i = 0; i < COUNT(filters); i++)
+		if (!strcmp(name, filters[i]))
+			return term_take_filter(&term->named, name, term->text, NULL, &ignored);
+	return !strcmp(name, "grep") ||
+	       term_take_field(&term->named, kind, name, term->text, &ignored);
+}
+
 static bool take_term(struct table_terms *terms, const struct table_kind *kind, const char *word,
                       size_t size, char *why, size_t why_size)
 {
@@ -127,21 +152,20 @@ static bool take_term(struct table_terms *terms, const struct table_kind *kind, 
 	const size_t cut = sign < SIGNS ? at + strlen(signs[sign].sign) : 0;
 
 	*term = (struct table_term){ .compare = sign < SIGNS ? signs[sign].compare : TERM_HAS };
-	if (sign < SIGNS) {
-		if (!table_column(kind, word, at, &column))
-			return say_unknown_column(kind, word, at, why, why_size);
-		term->column = &kind->columns[column];
-	}
 	term->text = strndup(word + cut, size - cut);
 	if (!term->text) {
 		snprintf(why, why_size, "out of memory");
 		return false;
 	}
 	terms->count++;
-	if (!term->column) {
+	if (sign == SIGNS) {
 		take_bare_name(term, kind);
 		return true;
 	}
+	if (!table_column(kind, word, at, &column))
+		return take_other_name(term, terms->kind, bytes_at(word, at)) ||
+		       say_unknown_column(kind, word, at, why, why_size);
+	term->column = &kind->columns[column];
 	if (!*term->text) {
 		snprintf(why, why_size, "%s needs a value", term->column->name);
 		return false;
@@ -149,23 +173,37 @@ static bool take_term(struct table_terms *terms, const struct table_kind *kind, 
 	return take_right_side(term, kind, why, why_size);
 }
 
-bool table_terms_parse(struct table_terms *terms, const struct table_kind *kind, const char *text,
+bool table_terms_parse(struct table_terms *terms, enum kmeta_entity_kind kind, const char *text,
                        char *why, size_t why_size)
 {
-	*terms = (struct table_terms){ 0 };
+	*terms = (struct table_terms){ .kind = kind };
 	for (text += strspn(text, " "); *text; text += strspn(text, " ")) {
 		const size_t size = term_size(text);
 
 		if (terms->count == TERMS_LIMIT)
 			snprintf(why, why_size, "too many terms (maximum %d)", TERMS_LIMIT);
 		if (terms->count == TERMS_LIMIT ||
-		    !take_term(terms, kind, text, size, why, why_size)) {
+		    !take_term(terms, table_kind(kind), text, size, why, why_size)) {
 			table_terms_release(terms);
 			return false;
 		}
 		text += size;
 	}
 	return true;
+}
+
+bool table_terms_use_patterns(struct table_terms *terms)
+{
+	char ignored[1]; /* a word that is no regular expression stays a text */
+	bool has_one = false;
+
+	table_terms_forget(terms);
+	for (struct table_term *term = terms->at; term < terms->at + terms->count; term++) {
+		if (!term->column && term->compare == TERM_HAS)
+			term->pattern = pattern_new(term->text, ignored, sizeof(ignored));
+		has_one |= term->pattern != NULL;
+	}
+	return has_one;
 }
 
 void table_terms_quote(struct kmeta_buffer *out, struct kmeta_bytes value)
@@ -203,26 +241,14 @@ static bool is_value(const struct table_term *term, const struct table_value *va
 static bool is_any_value(const struct table_term *term, const struct table_value *value,
                          const char *cell)
 {
-	char wanted[512];
-	size_t size = 0;
-	bool met = false;
+	char wanted[TERM_VALUE_LIMIT];
 
-	for (const char *at = term->text; !met; at++) {
-		if (*at == ',' || !*at) {
-			wanted[size] = '\0';
-			met = is_value(term, value, cell, wanted);
-			size = 0;
-			if (!*at)
-				break;
-			at += at[1] == ' ';
-			continue;
-		}
-		if (*at == '\\' && at[1] && size + 2 < sizeof(wanted))
-			wanted[size++] = *at++;
-		if (size + 1 < sizeof(wanted))
-			wanted[size++] = *at;
+	for (const char *rest = term->text; rest;) {
+		term_next_value(&rest, wanted);
+		if (is_value(term, value, cell, wanted))
+			return true;
 	}
-	return met;
+	return false;
 }
 
 static bool in_order(enum term_compare compare, double left, double right)
@@ -247,16 +273,21 @@ static const char *cell_of(const struct table_row *row, const struct column *col
 	return buffer_string(text);
 }
 
-static bool any_has(struct table_term *term, const struct table_row *row)
+static bool any_has(struct table_term *term, const struct table_row *row, struct kmeta_buffer *path)
 {
 	const struct table_kind *kind = row->table->about;
 
 	if (!term->judge)
-		term->judge = table_judge_word(kind, term->text);
+		term->judge = term->pattern ? table_judge_new(kind, term->pattern)
+		                            : table_judge_word(kind, term->text);
 	for (size_t i = 0; term->judge && i < kind->count; i++)
 		if (table_judge_cell(term->judge, row, i))
 			return true;
-	return false;
+	if (!term->pattern || !strchr(term->text, '/'))
+		return false;
+	path->size = 0;
+	kmeta_entity_path(path, row->entity, row->table->flags);
+	return pattern_names(term->pattern, kmeta_buffer_bytes(path));
 }
 
 static bool meets_order(const struct table_term *term, const struct table_row *row)
@@ -278,8 +309,15 @@ static bool meets(struct table_terms *terms, struct table_term *term, const stru
 	struct table_value left, right;
 	const char *cell;
 
+	if (term->named.filter)
+		return filter_wants_entity(term->named.filter, row->entity,
+		                           image_topic_names(row->table->image)) == wanted;
+	if (term->named.field)
+		return !row->entity->unknown &&
+		       term_matches_field(&term->named, row->entity->fields, row->table->flags,
+		                          &terms->left);
 	if (!term->column)
-		return any_has(term, row);
+		return any_has(term, row, &terms->left) == wanted;
 	if (is_order(term->compare))
 		return meets_order(term, row);
 	cell = cell_of(row, term->column, &left, &terms->left);

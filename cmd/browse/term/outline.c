@@ -98,6 +98,11 @@ struct kmeta_bytes content_key_of(const struct content *content, const struct ou
 	return part(content, line->key, line->key_size);
 }
 
+int content_width_of(const struct content *content, const struct outline_line *line)
+{
+	return (line->depth + 1) * INDENT + grid_text_width(content_text_of(content, line));
+}
+
 /* ---- keys ---- */
 
 static int by_key_text(const void *have, const void *key)
@@ -305,7 +310,8 @@ static bool wraps_line(const struct outline *o, size_t at)
 	const struct outline_line *line = &o->content.lines[at];
 	const struct wrapped wrapped = wrapped_of(o, line, NULL);
 
-	return o->wraps || (at == o->cursor && o->unfurled == at + 1) ||
+	return o->wraps || (o->is_prose && !o->shift && (at == o->cursor || o->has_room)) ||
+	       (at == o->cursor && o->unfurled == at + 1) ||
 	       (o->unfurls && !o->shift && (at == o->cursor || line->unfurls) &&
 	        wrap_leaves_room(&wrapped, inside_of(line, o->area)));
 }
@@ -316,6 +322,28 @@ static int height_of(const struct outline *o, size_t at)
 	const struct wrapped wrapped = wrapped_of(o, line, NULL);
 
 	return wraps_line(o, at) ? wrap_height(&wrapped, inside_of(line, o->area).width) : 1;
+}
+
+static void find_room(struct outline *o)
+{
+	int used = 0;
+
+	o->has_room = o->is_prose;
+	for (size_t i = 0; o->has_room && i < o->content.count; i++) {
+		used += height_of(o, i);
+		o->has_room = used <= o->area.height;
+	}
+}
+
+/* Returns the last line that should be visible together with that of the cursor. */
+static size_t last_to_show(const struct outline *o, size_t rows)
+{
+	size_t last = o->cursor;
+
+	while (o->is_prose && last + 1 < o->content.count && last - o->cursor < rows &&
+	       o->content.lines[last + 1].depth > o->content.lines[o->cursor].depth)
+		last++;
+	return last;
 }
 
 static void scroll(struct outline *o, int height)
@@ -331,7 +359,8 @@ static void scroll(struct outline *o, int height)
 	if (o->top + rows > o->content.count)
 		o->top = o->content.count > rows ? o->content.count - rows : 0;
 	/* If lines take several rows, the cursor's line may not fit any more. */
-	for (size_t i = o->top; i <= o->cursor && i < o->content.count; i++)
+	for (size_t i = o->top, last = last_to_show(o, rows); i <= last && i < o->content.count;
+	     i++)
 		used += height_of(o, i);
 	while (used > height && o->top < o->cursor)
 		used -= height_of(o, o->top++);
@@ -410,6 +439,7 @@ void outline_draw(struct outline *o, struct grid *grid, struct area area, bool f
 	int row = 0;
 
 	o->area = area;
+	find_room(o);
 	leave_match(o);
 	if (o->to_match)
 		show_match(o, pattern);

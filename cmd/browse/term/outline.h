@@ -49,6 +49,9 @@ void content_text(struct content *content, struct kmeta_bytes text);
 struct kmeta_bytes content_text_of(const struct content *content, const struct outline_line *line);
 struct kmeta_bytes content_key_of(const struct content *content, const struct outline_line *line);
 
+/* Returns the columns that a line needs, with its indent. */
+int content_width_of(const struct content *content, const struct outline_line *line);
+
 /* A sorted set of keys. */
 struct key_set {
 	char **keys;
@@ -87,9 +90,11 @@ struct outline {
 	size_t shifted;    /* the line for which the shift was changed, or 0 */
 	size_t unfurled;   /* line that wraps while the cursor is there, counted from 1; 0: none */
 	bool unfurls;      /* the line of the cursor wraps, if that leaves room for others */
-	bool has_signs;    /* its lines start with + and -, so folds need other marks */
-	bool wraps;        /* long lines continue in the next row, */
-	int indent;        /* which has this indent; 0: a default */
+	bool is_prose; /* it always wraps, its children are kept in view, and spare rows go to others */
+	bool has_room;  /* all lines fit if they wrap */
+	bool has_signs; /* its lines start with + and -, so folds need other marks */
+	bool wraps;     /* long lines continue in the next row, */
+	int indent;     /* which has this indent; 0: a default */
 	struct selected selected;
 };
 

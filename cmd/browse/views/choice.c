@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
+#include "core/print/names.h"
 #include "core/record/decode.h"
 #include "way.h"
 

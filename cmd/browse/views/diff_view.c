@@ -5,7 +5,9 @@
 
 #include "cluster/alter/alter.h"
 #include "cluster/changes/summary.h"
+#include "core/base/buffer.h"
 #include "core/base/port.h"
+#include "core/print/names.h"
 #include "state.h"
 #include "way.h"
 

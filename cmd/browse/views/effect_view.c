@@ -4,6 +4,7 @@
 
 #include "cluster/effect/effect.h"
 #include "cluster/state/partial.h"
+#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/quote.h"
 #include "state.h"

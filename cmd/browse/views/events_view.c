@@ -5,8 +5,10 @@
 
 #include "../../common/output/progress.h"
 #include "../model/events.h"
+#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/print/forms.h"
+#include "core/select/timestamp.h"
 #include "view.h"
 #include "way.h"
 
@@ -18,6 +20,13 @@ enum {
 	DAY = 86400000,
 	KEY_SIZE = 48,
 	QUICK = 300 /* milliseconds */
+};
+
+/* The parts of a printed time. */
+enum {
+	YEAR = sizeof("2026-") - 1,
+	MONTH_DAY = sizeof("12-09") - 1,
+	DATE = sizeof("2026-12-09T") - 1
 };
 
 /* The columns of the chart, and their time. */
@@ -33,10 +42,11 @@ struct events_state {
 		int64_t begun, took, end_offset; /* milliseconds; the cursor's end offset then */
 	} reading;
 	struct chart chart;
-	int direction;      /* of the jump that waits for the events; 0: none */
-	struct stamp stamp; /* of the log when it was read */
-	bool is_whole;      /* the reading was not stopped */
-	bool is_broken;     /* the log has errors; the first is: */
+	int64_t listed_time; /* of the line that was listed last */
+	int direction;       /* of the jump that waits for the events; 0: none */
+	struct stamp stamp;  /* of the log when it was read */
+	bool is_whole;       /* the reading was not stopped */
+	bool is_broken;      /* the log has errors; the first is: */
 	struct kmeta_finding damage;
 };
 
@@ -119,16 +129,25 @@ static void events_work(struct job *job, void *context)
 
 /* ---- the list ---- */
 
-/* A narrow screen has no room for a date that the axis of the chart shows. */
+/* Appends the time, and the date if the line before has another. The axis has that of a single day. */
+static void put_event_time(struct screen *s, struct kmeta_buffer *out, int64_t time)
+{
+	struct events_state *e = events_of(s);
+	const struct form_text text = form_time(time, s->model->flags | SHOW_FORMS);
+	const bool has_date = strlen(text.at) > DATE;
+
+	if (has_date &&
+	    !(time_is_same_day(time, e->chart.from) && time_is_same_day(time, e->chart.end - 1)))
+		buffer_format(out, "%*.*s ", MONTH_DAY,
+		              time_is_same_day(time, e->listed_time) ? 0 : MONTH_DAY,
+		              text.at + YEAR);
+	buffer_format(out, "%s  ", text.at + (has_date ? DATE : 0));
+	e->listed_time = time;
+}
+
 static struct outline_line *begin_timed_line(struct screen *s, struct content *content, int depth,
                                              const struct kmeta_story_event *at)
 {
-	enum { DATE = sizeof("2026-11-24T") - 1 };
-	const struct chart *chart = &events_of(s)->chart;
-	const struct form_text time = form_time(at->first_time, s->model->flags | SHOW_FORMS);
-	const bool omits_date = s->grid.width < CRAMPED &&
-	                        kmeta_time_span(chart->from, chart->end) < DAY &&
-	                        strlen(time.at) > DATE;
 	struct outline_line *line;
 	char key[KEY_SIZE];
 
@@ -139,7 +158,7 @@ static struct outline_line *begin_timed_line(struct screen *s, struct content *c
 	line->style = style_of_severity(at->severity);
 	line->from = at->first_offset;
 	line->size = at->first_time;
-	buffer_format(&content->bytes, "%s  ", time.at + (omits_date ? DATE : 0));
+	put_event_time(s, &content->bytes, at->first_time);
 	return line;
 }
 
@@ -168,6 +187,7 @@ static void put_episode(struct screen *s, struct content *content, const struct 
 	is_open = key_set_has(&events_of(s)->outline.toggled, content_key_of(content, line));
 	line->foldable = true;
 	line->open = is_open;
+	line->unfurls = e->severity == KMETA_ERROR;
 	line->size = e->is_routine ? 0 : line->size;
 	buffer_format(&content->bytes, "%7s  %.*s",
 	              e->is_routine ? "routine" : episode_duration(e).at, (int)e->text.size,
@@ -184,6 +204,7 @@ static void list_events(struct screen *s)
 	struct content content = { 0 };
 	const struct episode *episode;
 
+	e->listed_time = INT64_MIN;
 	for (size_t i = 0; (episode = events_episode(e->events, i)); i++)
 		if (episode->first_time < e->chart.end && episode->last_time >= e->chart.from)
 			put_episode(s, &content, episode);
@@ -483,7 +504,6 @@ static void draw_lane(struct screen *s, struct area row, enum events_lane lane, 
 /* Appends "|12-09" at each column in which a day begins, if there is room. */
 static void put_day_marks(const struct screen *s, struct kmeta_buffer *out)
 {
-	enum { YEAR = sizeof("2026-") - 1, MONTH_DAY = sizeof("12-09") - 1 };
 	const struct chart *chart = &events_of(s)->chart;
 
 	for (int column = 0; column < chart->columns; column++) {
@@ -566,7 +586,7 @@ static void events_draw(struct screen *s, struct area area)
 
 	area.y += rows;
 	area.height -= rows;
-	events_of(s)->outline.unfurls = true;
+	events_of(s)->outline.unfurls = events_of(s)->outline.is_prose = true;
 	screen_draw_outline(s, area);
 }
 

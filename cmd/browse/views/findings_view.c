@@ -2,6 +2,7 @@
 /* findings_view.c: the verdict and the findings of kmeta-verify, each of which leads to its place. */
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/base/path.h"
 #include "core/log/logdir.h"
 #include "way.h"

@@ -3,7 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
+#include "core/base/buffer.h"
 #include "core/base/path.h"
 #include "core/print/forms.h"
 #include "named.h"
@@ -11,7 +13,7 @@
 
 enum {
 	RAW_LIMIT = 4096, /* how many bytes of damage to show */
-	TREE_SHARE = 55,  /* in percent of the width */
+	TREE_SHARE = 55,  /* at least, in percent of the width */
 	HEX_COLUMNS = 4,  /* columns of a byte: two digits, a blank, a character */
 	POSITION_COLUMNS = 11,
 	ID_SIZE = 16
@@ -483,6 +485,24 @@ static void show_name(struct screen *s)
 	record_of(s)->bytes = bytes;
 }
 
+/* The visible fields come first. The bytes get what is left, or their share while they have the focus. */
+static int width_of_tree(const struct screen *s, struct area area)
+{
+	enum { LEAST_HEX = 1 + POSITION_COLUMNS + 4 * HEX_COLUMNS };
+	const struct outline *o = &record_of(s)->outline;
+	const struct content *content = &o->content;
+	const size_t end = MIN(content->count, MAX(o->top + (size_t)area.height, o->cursor + 1));
+	const int width = area.width, share = width * TREE_SHARE / 100;
+	int needed = share;
+
+	for (size_t i = MIN(o->top, o->cursor); i < end && needed < width; i++)
+		if (content->lines[i].from >= 0)
+			needed = MAX(needed, content_width_of(content, &content->lines[i]));
+	if (needed == share || needed <= width - LEAST_HEX)
+		return needed;
+	return s->focus == FOCUS_BYTES ? share : width;
+}
+
 static void record_draw(struct screen *s, struct area area)
 {
 	struct area tree = area, bytes = area;
@@ -491,10 +511,12 @@ static void record_draw(struct screen *s, struct area area)
 		return;
 	if (name_is_known(s))
 		show_name(s);
-	tree.width = area.width * TREE_SHARE / 100;
+	tree.width = width_of_tree(s, area);
 	bytes.x += tree.width + 1;
 	bytes.width -= tree.width + 1;
 	screen_draw_outline(s, tree);
+	if (bytes.width <= 0)
+		return;
 	for (int row = 0; row < area.height; row++)
 		grid_format(&s->grid, (struct area){ area.y + row, area.x + tree.width, 1, 1 }, 0,
 		            STYLE_DIM, "│");
@@ -504,11 +526,13 @@ static void record_draw(struct screen *s, struct area area)
 static const struct binding record_keys[] = {
 	{ '\n', "Enter", "fold or unfold a field", record_toggle, 0, "open" },
 	{ 'e', "e", "show the state of the entity under the cursor", show_named, 0, "named" },
+	{ 'J', "J K", "show the next/previous record", log_step, FORWARD, "next-record" },
+	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },
 };
 
 const struct view record_view = {
 	.title = "record",
-	.hint = "Enter fold  e entity  Tab bytes, log  y copy JSON  / search  q close",
+	.hint = "Enter fold  J/K step  e entity  Tab bytes, log  y copy JSON  / search  q close",
 	STATE_WITH_OUTLINE(struct record_state),
 	.bindings = { record_keys, sizeof(record_keys) / sizeof(record_keys[0]) },
 	.is_beside = true,

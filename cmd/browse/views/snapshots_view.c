@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* snapshots_view.c: the snapshots of a directory, each of which leads to its place in the log. */
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "cluster/state/load.h"
+#include "core/base/buffer.h"
 #include "core/log/logdir.h"
 #include "way.h"
 
@@ -10,7 +12,9 @@ struct snapshots_state {
 	struct outline outline;
 	struct content made; /* built by the task; "from" is the end offset, "size" 1 if valid */
 	struct kmeta_buffer marks; /* the first character of each line */
-	char *aim;                 /* the path to go to afterwards, or NULL */
+	bool has_marked;
+	int64_t marked; /* the end offset of the one that the user has marked */
+	char *aim;      /* the path to go to afterwards, or NULL */
 };
 
 static struct snapshots_state *snapshots_of(const struct screen *s)
@@ -158,23 +162,64 @@ static void go_to_snapshot(struct screen *s)
 	cursor_go_point(s->model, moment_of_offset(line->from).point);
 }
 
-static void compare_with_earlier(struct screen *s)
+static bool is_marked_snapshot(const struct snapshots_state *state, const struct outline_line *line)
 {
+	return state->has_marked && line->size && line->from == state->marked;
+}
+
+static void mark_snapshot(struct screen *s)
+{
+	struct snapshots_state *state = snapshots_of(s);
 	const struct outline_line *line = valid_snapshot(s);
 
 	if (!line)
 		return;
-	for (size_t i = snapshots_of(s)->outline.cursor; i-- > 0;) {
-		const struct outline_line *earlier = &snapshots_of(s)->outline.content.lines[i];
+	state->has_marked = !is_marked_snapshot(state, line);
+	state->marked = line->from;
+	model_say(s->model, state->has_marked
+	                            ? "marked: press d on another snapshot to compare the two"
+	                            : "mark removed");
+}
 
-		if (!earlier->size)
-			continue;
-		way_open(s, VIEW_DIFF);
-		s->wish.from = earlier->from;
-		s->wish.to = line->from;
-		return;
+/* Returns the marked snapshot, or else the valid one before the selected. NULL: there is neither. */
+static const struct outline_line *other_snapshot(const struct snapshots_state *state,
+                                                 const struct outline_line *selected)
+{
+	const struct content *list = &state->outline.content;
+	const struct outline_line *earlier = NULL;
+
+	for (const struct outline_line *line = list->lines; line < list->lines + list->count;
+	     line++) {
+		if (line != selected && is_marked_snapshot(state, line))
+			return line;
+		if (line < selected && line->size)
+			earlier = line;
 	}
-	model_say(s->model, "no earlier valid snapshot to compare with");
+	return earlier;
+}
+
+static void compare_listed_snapshots(struct screen *s)
+{
+	const struct outline_line *line = valid_snapshot(s);
+	const struct outline_line *other = line ? other_snapshot(snapshots_of(s), line) : NULL;
+
+	if (line && !other)
+		model_say(s->model, "no earlier valid snapshot to compare with");
+	if (!other)
+		return;
+	way_open(s, VIEW_DIFF);
+	s->wish.from = MIN(other->from, line->from);
+	s->wish.to = MAX(other->from, line->from);
+}
+
+static void snapshots_draw(struct screen *s, struct area area)
+{
+	struct content *list = &snapshots_of(s)->outline.content;
+
+	for (size_t i = 0; i < list->count && !list->bytes.failed; i++)
+		list->bytes.at[list->lines[i].text + 1] =
+			is_marked_snapshot(snapshots_of(s), &list->lines[i]) ? '>' : ' ';
+	screen_draw_outline(s, area);
 }
 
 static void snapshots_close(struct screen *s)
@@ -186,15 +231,17 @@ static void snapshots_close(struct screen *s)
 
 static const struct binding snapshots_keys[] = {
 	{ '\n', "Enter", "show the snapshot's state", go_to_snapshot, 0, "open" },
-	{ 'd', "d", "show changes since the previous snapshot", compare_with_earlier, 0, "diff" },
+	{ 'm', "m", "mark or unmark the snapshot", mark_snapshot, 0, "mark" },
+	{ 'd', "d", "compare with the marked snapshot, or else the previous one",
+	  compare_listed_snapshots, 0, "diff" },
 };
 
 const struct view snapshots_view = {
 	.title = "snapshots",
-	.hint = "Enter state  d diff with previous (* differs)  Esc back",
+	.hint = "Enter state  m mark  d diff with mark or previous (* differs)  Esc back",
 	STATE_WITH_OUTLINE(struct snapshots_state),
 	.bindings = { snapshots_keys, sizeof(snapshots_keys) / sizeof(snapshots_keys[0]) },
 	.open = snapshots_open,
-	.draw = screen_draw_outline,
+	.draw = snapshots_draw,
 	.close = snapshots_close,
 };

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "../../common/output/cause.h"
+#include "core/base/buffer.h"
 #include "tree.h"
 
 #define GROUP "problems"

@@ -2,6 +2,7 @@
 /* state_tree.c: builds the tree of a state, without folded branches. */
 #include <string.h>
 
+#include "core/print/names.h"
 #include "tree.h"
 
 static void put_entity_fields(struct tree *t, int depth, const struct kmeta_entity *entity)

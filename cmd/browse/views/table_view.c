@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "way.h"
 
@@ -168,7 +169,7 @@ static bool set_terms(struct screen *s, const char *text)
 	struct table_terms terms;
 	char why[400];
 
-	if (!table_terms_parse(&terms, table_kind(v->kind), text ? text : "", why, sizeof(why))) {
+	if (!table_terms_parse(&terms, v->kind, text ? text : "", why, sizeof(why))) {
 		model_complain(s->model, "%s", why);
 		return false;
 	}

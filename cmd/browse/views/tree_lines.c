@@ -2,6 +2,7 @@
 /* tree_lines.c: adds lines to the tree of a state, or searches them. */
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "tree.h"
 
 static bool is_open(const struct tree *t, struct kmeta_bytes key)

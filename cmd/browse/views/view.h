@@ -9,8 +9,6 @@
 #include "../term/keys.h"
 #include "../term/outline.h"
 #include "../term/own_keys.h"
-#include "core/base/buffer.h"
-#include "core/print/names.h"
 
 /* The log is always on the screen. Each other view shares the screen with it, one at a time. */
 enum view_kind {

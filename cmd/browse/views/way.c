@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "../model/table_terms.h"
+#include "core/base/buffer.h"
 
 void wish_release(struct wish *wish)
 {

@@ -26,7 +26,7 @@ load ../browse
 @test "the lines are those of kmeta-report --summary" {
 	press Ez 400x100
 	"$KMETA_BIN/kmeta-report" --utc --wide --summary "$node" | tr -s ' ' >report
-	sed -n 's/^+ [0-9-]*T[0-9:]*  .\{7\}  //p' <<<"$output" | grep . | tr -s ' ' >events
+	sed -n 's/^+ [0-9:]*  .\{7\}  //p' <<<"$output" | grep . | tr -s ' ' >events
 	[ "$(wc -l <events)" -gt 20 ]
 	# The report prints times and marks differently, but the same sentences.
 	while read -r sentence; do
@@ -55,16 +55,16 @@ load ../browse
 
 @test "+ and - zoom, and the list has the events of the visible time" {
 	press Ez 100x60
-	all=$(grep -cE '^[+] 2026' <<<"$output")
+	all=$(grep -cE '^[+] 14:' <<<"$output")
 	press 'Ez++' 100x60
-	some=$(grep -cE '^[+] 2026' <<<"$output")
+	some=$(grep -cE '^[+] 14:' <<<"$output")
 	[ "$some" -lt "$all" ]
 	[ "$some" -gt 0 ]
 	press 'Ez++----' 100x60
-	[ "$(grep -cE '^[+] 2026' <<<"$output")" -eq "$all" ]
+	[ "$(grep -cE '^[+] 14:' <<<"$output")" -eq "$all" ]
 	# No events are between two records.
 	press 'Ez++++++++++++++++++++++++' 100x60
-	shows '^[+] 2026'
+	shows '^[+] 14:'
 }
 
 @test "< and > move along the chart" {
