@@ -171,6 +171,9 @@ void common_note_unknown_tags(struct common *c, const struct kmeta_image *state,
 
 void common_note_more(struct common *c, int64_t more)
 {
-	if (more)
-		common_note(c, "%lld more %s not shown", (long long)more, more == 1 ? "is" : "are");
+	if (!more)
+		return;
+	/* The note follows what was shown. */
+	output_flush(&c->out);
+	common_note(c, "%lld more %s not shown", (long long)more, more == 1 ? "is" : "are");
 }

@@ -98,6 +98,10 @@ def test_steps_say_recover_in_text_and_snapshot_in_json():
     assert next(step for step in steps if step['kind'] == 'recover')['command'].startswith('kmeta snapshot --')
 
 
+def test_the_count_of_omitted_rows_follows_the_table():
+    assert on_terminal('topics', '--no-pager', '-n', 1, NODE).stdout.rstrip().endswith('more are not shown')
+
+
 def test_stat_names_no_patch_release():
     assert 'release 4.2 or later' in kmeta('stat', NODE).stdout
 
