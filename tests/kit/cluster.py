@@ -3,7 +3,6 @@
 import fcntl
 import os
 import pickle
-import re
 import shutil
 import signal
 from pathlib import Path
@@ -67,10 +66,6 @@ class Server:
 
     def said(self):
         return self.output.read_text(errors='replace')
-
-    def said_without_slowness(self):
-        """Parallel drills can make any controller slow, which kmeta rightly reports."""
-        return re.sub(r'(?m)^.*(controller event queue overloaded|Exceptionally slow controller event).*\n', '', self.said())
 
     def has_started(self):
         return 'Kafka Server started' in self.said()
@@ -244,9 +239,14 @@ class Cluster(Hosts):
 
     def diagnosis(self, node=1):
         """Returns what kmeta reads in the output of a server."""
-        path = self.home / 'filtered.out'
-        path.write_text(self.servers[node].said_without_slowness())
-        return self.json('info', path)['output']
+        return self.json('info', self.servers[node].output)['output']
+
+    def runs_without_fault(self, node=1):
+        """Parallel drills can make any controller slow, which kmeta rightly reports."""
+        told = self.diagnosis(node)
+        codes = {fault.get('code') for fault in [told.get('decisive', {}), *told.get('otherFaults', [])]}
+        return told['fate'] == 'started' or (
+            told['fate'] == 'reports' and codes == {'quorum-at-risk'} and not told['unknownErrors']['count'])
 
     def quorum(self):
         return self.json('fetch', '--status', '--timeout=5s', self.addresses(), statuses=None)

@@ -62,12 +62,8 @@ def test_configs_of_deleted_topics(c):
     assert all(c.client.configs(topic, own=True).keys() == QUICK_COMPACTION.keys() for topic in old)
 
 
-def refusal(c):
-    return c.diagnosis()['verdict']
-
-
 def expect_refusal(c, name):
-    until(lambda: name in refusal(c))
+    until(lambda: name in c.diagnosis()['verdict'])
     # An excerpt cuts long lines, and keeps only the first of those that begin alike.
     said = re.sub(r'configs=\[Create?able.*\]\):', 'configs=[...]):', c.servers[1].said())
     keep_excerpt(c.release, f'too-few-replicas: {name}', re.sub(r'(?m)^.*: SUCCESS$', '', said))
@@ -96,7 +92,7 @@ def test_internal_topics(c):
         expect_refusal(c, topic)
         fix = until(lambda problem=problem: cause(c, problem))['next']
         restart(c, dict(re.findall(r'([a-z.]+)=(\d+)', fix)))
-        assert works(c) and not cause(c, problem) and refusal(c).startswith('started')
+        assert works(c) and not cause(c, problem) and c.runs_without_fault()
     if c.release >= '4.2':
         spawn(*java(c.release), 'org.apache.kafka.tools.consumer.ConsoleShareConsumer', '--topic=orders',
               f'--bootstrap-server={c.client.addresses()}', output='consumer.out')
@@ -114,7 +110,7 @@ def test_high_minimum(c):
         expect_refusal(c, 'min.insync.replicas')
         c.shell(problem['command'])
         c.client.write('orders')
-        assert refusal(c).startswith('started')
+        assert c.runs_without_fault()
 
 
 def test_configs_of_a_broker(c):

@@ -76,7 +76,7 @@ def test_raised_thread_count(release):
     c.restore(WORK / 'stopped')
     put_into_file(c, warning['next'])
     c.start([1])
-    assert not cause(c, 'start-drops-defaults') and c.diagnosis()['fate'] == 'started'
+    assert not cause(c, 'start-drops-defaults') and c.runs_without_fault()
     expect_records_to_stay(c)
 
 
@@ -108,7 +108,7 @@ def test_reporter_is_gone(release):
     else:
         c.kill([1])
         recover(c, re.search('kmeta recover .*', output['steps'][0]['text'])[0], '--out=new', 'node-1')
-    until(lambda: c.diagnosis()['fate'] == 'started')
+    until(c.runs_without_fault)
     assert c.client.configs('1', 'broker')['log.retention.ms'] == '-1'
     expect_records_to_stay(c)
 

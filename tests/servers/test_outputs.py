@@ -346,7 +346,7 @@ def test_a_broker_replays_a_transaction_after_its_checkpoint(release):
 
 
 def boot(release, name):
-    """Returns the findings on the disk, the output of the server, and what kmeta reads in it."""
+    """Returns the findings on the disk, the output of the server, what kmeta reads in it, and whether that is no fault."""
     c = stopped_node(release)
     FAULTS[name](c)
     on_disk = {each.get('code') for each in kmeta_json('verify', f'--release={release}', c.write_settings(1), statuses=(0, 1, 2))}
@@ -355,22 +355,22 @@ def boot(release, name):
     LATER.get(name, lambda _: None)(c)
     wait_for(server.has_ended, 40 if name in LATER else 5)
     c.kill(c.settings)
-    return on_disk, server.said_without_slowness(), c.diagnosis()
+    return on_disk, server.said(), c.diagnosis(), c.runs_without_fault()
 
 
 @pytest.mark.parametrize('name', FAULTS)
 def test_output(release, name):
-    on_disk, said, told = boot(release, name)
-    if told['fate'] == 'started' and re.search(EARLY_REGISTRATION, said):
+    on_disk, said, told, is_sound = boot(release, name)
+    if is_sound and re.search(EARLY_REGISTRATION, said):
         warnings.warn('the controller registered before it was active, so the drill is repeated once', stacklevel=1)
         with workspace():
-            on_disk, said, told = boot(release, name)
+            on_disk, said, told, is_sound = boot(release, name)
     code = told.get('decisive', {}).get('code')
     print(told['verdict'])
-    if code:
+    if code and not is_sound:
         keep_excerpt(release, f'{code}: {name}', said)
     if told['fate'] == 'started':
         assert not [line for line in said.splitlines() if ' ERROR ' in line]
     # The controller may meet a record before the loader does.
-    elif code != 'controller-ends' or not on_disk - {None}:
+    elif not is_sound and (code != 'controller-ends' or not on_disk - {None}):
         assert code in {ELSEWHERE.get(name), *on_disk, *ALSO.get(name, ())} - {None}
