@@ -87,6 +87,8 @@ def recover(c, *words):
     for node in c.settings:
         for path in c.home / 'plan.sh', *c.home.glob('new/*/*'):
             c.put(node, path, path.relative_to(c.home))
+        c.execute(node, 'sh "$KIT"/plan.sh check "$DIR"')
+    for node in c.settings:
         c.execute(node, 'NEW="$KIT"/new sh "$KIT"/plan.sh "$DIR"')
     c.start(c.settings.keys() - {1})
     c.start([1])
