@@ -112,8 +112,9 @@ static const struct command_option dump_options[] = {
 	  .argument = "N",
 	  .group = GROUP_READING,
 	  .help = "use N threads (default: one per CPU)",
-	  .manual = "Use *N* threads, up to 64. The default is one per CPU; the thread count "
-	            "does not affect the output. A single thread is used for logs under 1 MiB, "
+	  .manual = "Use *N* threads, up to 64. The default is one per CPU, within the CPU "
+	            "quota of the cgroup. The thread count does not affect the output. "
+	            "A single thread is used for logs under 1 MiB, "
 	            "and with `--reverse` or `--fold`.",
 	  TO_NUMBER(struct dump, jobs, 1, JOBS_LIMIT),
 	  .value = "number of jobs" },

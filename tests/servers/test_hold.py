@@ -245,7 +245,10 @@ def test_disk_fills(release, policy, config):
 
 
 def tier_topics(c):
-    """One topic is tiered in the backup, one becomes so, one is made later, and one never is. Two more keep all local segments."""
+    """One topic is tiered in the backup, one becomes so, one is made later, and one never is.
+
+    Two more keep all local segments.
+    """
     c.shell_as_kafka('mkdir remote')
     c.set({'log.retention.ms': -1, 'remote.log.storage.system.enable': 'true', 'remote.log.manager.task.interval.ms': 500,
            'remote.log.storage.manager.class.name': 'org.apache.kafka.server.log.remote.storage.LocalTieredStorage',

@@ -10,7 +10,7 @@
 #include "core/record/decode.h"
 #include "repair/recovery/witness.h"
 
-static bool has_registered_directory(struct disk_list disks, int32_t broker, const uint8_t *id)
+static bool is_directory_given(struct disk_list disks, int32_t broker, const uint8_t *id)
 {
 	FOR_EACH_DISK (disk, disks)
 		if (disk->node.id == broker && disk->node.has_directory_id &&
@@ -28,7 +28,7 @@ static enum witness_lack lack_of_broker(const struct kmeta_merge *merge, struct 
 	if (!disk_list_find(disks, broker))
 		return WITNESS_BROKER_MISSING;
 	for (size_t at = 0; at < registered.size; at += IMAGE_ID)
-		if (!has_registered_directory(disks, broker, registered.data + at))
+		if (!is_directory_given(disks, broker, registered.data + at))
 			return WITNESS_BROKER_MISSING;
 	for (size_t n = 0; n < disks.count; n++) {
 		const struct disk *disk = disks.at[n];

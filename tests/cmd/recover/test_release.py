@@ -51,7 +51,8 @@ def release(status, out='new', **variables):
 
 
 def rows(said):
-    return {cells[1]: cells[2:] for line in said.splitlines() if (cells := re.split('  +', line))[0] == '' and cells[1] != 'topic'}
+    rows = [re.split('  +', line)[1:] for line in said.splitlines() if line.startswith('  ')]
+    return {topic: cells for topic, *cells in rows if topic != 'topic'}
 
 
 @pytest.mark.parametrize('awk', ['awk', 'original-awk', 'busybox'])
