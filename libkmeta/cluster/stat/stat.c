@@ -596,10 +596,8 @@ static int by_type_bytes(const void *a, const void *b)
 static int by_topic_bytes(const void *a, const void *b)
 {
 	const struct kmeta_topic_count *x = a, *y = b;
-	int order = order_by(y->count.bytes, x->count.bytes, 0);
 
-	order = order ? order : kmeta_bytes_compare(x->name, y->name);
-	return order ? order : memcmp(x->id, y->id, sizeof(x->id));
+	return space_order_topics(x->count.bytes, x, y->count.bytes, y);
 }
 
 static int64_t broker_records(const struct kmeta_broker_count *b)

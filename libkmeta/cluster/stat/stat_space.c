@@ -129,14 +129,21 @@ static int by_type_share(const void *a, const void *b)
 	                order_by(rank_of_share(x), rank_of_share(y), 0));
 }
 
+int space_order_topics(int64_t bytes, const struct kmeta_topic_count *topic, int64_t other_bytes,
+                       const struct kmeta_topic_count *other)
+{
+	int order = order_by(other_bytes, bytes, 0);
+
+	order = order ? order : kmeta_bytes_compare(topic->name, other->name);
+	return order ? order : memcmp(topic->id, other->id, sizeof(topic->id));
+}
+
 static int by_topic_share(const void *a, const void *b)
 {
 	const struct topic_share *x = *(const struct topic_share *const *)a,
 				 *y = *(const struct topic_share *const *)b;
-	int order = order_by(y->share.count.bytes, x->share.count.bytes, 0);
 
-	order = order ? order : kmeta_bytes_compare(x->topic.name, y->topic.name);
-	return order ? order : memcmp(x->topic.id, y->topic.id, sizeof(x->topic.id));
+	return space_order_topics(x->share.count.bytes, &x->topic, y->share.count.bytes, &y->topic);
 }
 
 void space_finish(struct space *s)

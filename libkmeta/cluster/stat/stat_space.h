@@ -51,6 +51,10 @@ void space_end_batch(struct space *s, int64_t bytes);
 /* Returns the share of all topics with a name, or of a nameless one. NULL: out of memory. */
 struct share *space_of_topic(struct space *s, const struct kmeta_topic_count *topic);
 
+/* Compares as for qsort(): the topic with more bytes comes first, and then by name and ID. */
+int space_order_topics(int64_t bytes, const struct kmeta_topic_count *topic, int64_t other_bytes,
+                       const struct kmeta_topic_count *other);
+
 /* Puts the largest shares first. */
 void space_finish(struct space *s);
 void space_release(struct space *s);
