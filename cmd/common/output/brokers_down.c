@@ -17,7 +17,7 @@ size_t brokers_down_put(struct kmeta_buffer *out, const struct kmeta_image *imag
 	FOR_EACH_ENTITY (entity, image, KMETA_BROKER, &status, &why)
 		if (fields_integer(entity.fields, "fenced", 0))
 			node_set_add(&down, (int32_t)fields_integer(entity.fields, "brokerId", -1));
-	out->failed |= status != KMETA_OK;
+	out->failed |= status != KMETA_OK || down.ids.failed;
 	count = node_set_count(&down);
 	if (count > most_named)
 		kmeta_buffer_format(out, "%zu brokers", count);
