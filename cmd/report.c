@@ -191,7 +191,6 @@ static void forget(struct report *r)
 		free(r->settings[i].detail);
 		r->settings[i] = (struct setting){ 0 };
 	}
-	memset(r->of_cause, 0, sizeof(r->of_cause));
 	r->bins = (struct bins){ 0 };
 	r->brokers.count = r->controllers.count = 0;
 	r->brokers.left_out = r->controllers.left_out = 0;
@@ -199,7 +198,7 @@ static void forget(struct report *r)
 	r->has_bad = r->is_broken = r->has_unknown_record = false;
 	r->gaps = 0;
 	r->events = r->records = r->chosen_events = r->chosen_records = 0;
-	r->lost = r->unclean = r->shutdowns = r->worst_leaderless = 0;
+	r->worst_leaderless = 0;
 	r->last_time = -1;
 }
 

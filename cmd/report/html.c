@@ -447,23 +447,20 @@ static void page_episode(struct report *r, const struct episode *e, size_t most_
 	PUT(r, "</details>\n");
 }
 
-/* Of too many lines, the errors and the routine come first in getting a place. */
 static void page_summary(struct report *r)
 {
-	size_t count = 0, shown = 0;
+	const size_t left_out = episodes_limit(r->episodes, EPISODES);
+	size_t count = 0;
 	const struct episode *e;
 
 	while (episodes_at(r->episodes, count))
 		count++;
 	PUT(r, "<h2 id=\"summary\">Summary</h2>\n");
 	for (size_t n = 0; (e = episodes_at(r->episodes, n)); n++)
-		if (e->is_routine ||
-		    shown < (e->severity == KMETA_ERROR ? EPISODES : EPISODES / 2)) {
+		if (!e->is_left_out)
 			page_episode(r, e, EPISODE_LINES / count);
-			shown++;
-		}
-	if (shown < count)
-		PUT(r, "<p>%zu more lines are not shown.</p>\n", count - shown);
+	if (left_out)
+		PUT(r, "<p>%zu more lines are not shown.</p>\n", left_out);
 }
 
 static void page_events(struct report *r)

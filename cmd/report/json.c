@@ -23,7 +23,7 @@ void report_json_event(struct report *r, const struct kmeta_story_event *e)
 
 void report_json_episodes(struct report *r)
 {
-	for (size_t n = 0; r->episodes && episodes_at(r->episodes, n); n++) {
+	for (size_t n = 0; r->has_summary && episodes_at(r->episodes, n); n++) {
 		episode_put_json(&r->common.out.buffer, episodes_at(r->episodes, n));
 		end_object(r);
 	}
@@ -123,6 +123,16 @@ static void member_range(struct kmeta_buffer *out, const struct report *r)
 	member_number(out, "lastTimestamp", r->last_time);
 }
 
+static void member_fenced_and_paused(struct kmeta_buffer *out, const struct report *r)
+{
+	const struct episode_figure *figures = episodes_outcome(r->episodes)->figures;
+	struct episode_figure fenced = figures[INTERVAL_FENCED];
+
+	fenced.is_bound |= r->unknown_before >> TOTAL_FENCED & 1;
+	episode_put_figure(out, INTERVAL_FENCED, fenced);
+	episode_put_figure(out, INTERVAL_PAUSE, figures[INTERVAL_PAUSE]);
+}
+
 void report_json_summary(struct report *r)
 {
 	struct kmeta_buffer *out = &r->common.out.buffer, verdict = { 0 };
@@ -142,9 +152,10 @@ void report_json_summary(struct report *r)
 		member_number(out, "completeFrom", r->complete_from);
 	member_downtime(r, "withoutLeader", KMETA_DOWNTIME_LEADERLESS);
 	member_downtime(r, "underMinIsr", KMETA_DOWNTIME_UNDER_MIN_ISR);
+	member_fenced_and_paused(out, r);
 	kmeta_buffer_format(out, ",\"complete\":%s", r->is_broken || r->gaps ? "false" : "true");
 	if (r->is_broken)
 		member_damage(out, &r->damage);
 	kmeta_buffer_format(out, "}}\n");
-	kmeta_buffer_release(&verdict);
+	out->failed |= !buffer_close(&verdict);
 }

@@ -46,7 +46,7 @@ static void note_bad(struct report *r, const struct kmeta_story_event *e)
 	r->bad_time = e->first_time;
 }
 
-/* Counts an event for the range and the verdict, also if the options leave it out. */
+/* Counts an event for the range, also if the options leave it out. */
 static void judge_event(struct report *r, const struct kmeta_story_event *e)
 {
 	if (!r->events++) {
@@ -56,10 +56,6 @@ static void judge_event(struct report *r, const struct kmeta_story_event *e)
 	r->last_offset = e->last_offset;
 	r->last_time = e->last_time > r->last_time ? e->last_time : r->last_time;
 	r->records += e->records;
-	r->of_cause[e->cause]++;
-	r->lost += e->effects.lost;
-	r->unclean += e->effects.unclean;
-	r->shutdowns += event_is_shutdown(e);
 	if (e->leaderless > r->worst_leaderless)
 		r->worst_leaderless = e->leaderless;
 }
@@ -72,7 +68,7 @@ static bool take_event(struct report *r, const struct kmeta_story_event *e)
 	lanes_add(&r->brokers, &r->controllers, e);
 	judge_event(r, e);
 	bins_add(&r->bins, e, is_chosen && e->cause != KMETA_CAUSE_NO_OP);
-	if (r->episodes && !episodes_add(r->episodes, e, is_chosen))
+	if (!episodes_add(r->episodes, e, is_chosen && r->has_summary))
 		r->lines.failed = true;
 	if (!is_chosen) {
 		lines_pass_over(&r->lines, e);
@@ -189,7 +185,7 @@ enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 		count_state(r, &r->before, &r->offline_before, &r->unknown_before, why);
 
 	r->complete_from = partial_is_rewound(first) ? first->rewound.complete.end_offset : 0;
-	if (r->has_summary && !(r->episodes = episodes_new(r->story, lines_of_episode(r))))
+	if (!(r->episodes = episodes_new(r->story, lines_of_episode(r))))
 		return finding_memory(why);
 	if (status == KMETA_OK)
 		status = begin_lanes(r, why);
@@ -201,8 +197,7 @@ enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 			status = begin_lanes(r, why);
 	}
 	progress_hide(&r->common.progress);
-	if (r->lines.failed ||
-	    (status == KMETA_END && r->episodes && !episodes_finish(r->episodes)))
+	if (r->lines.failed || (status == KMETA_END && !episodes_finish(r->episodes)))
 		return finding_memory(why);
 	return status == KMETA_END
 	               ? count_state(r, &r->after, &r->offline_after, &r->unknown_after, why)

@@ -104,7 +104,7 @@ struct report {
 	size_t nodes_count, clusters;
 	struct story_log log;
 	struct kmeta_story *story;
-	struct episodes *episodes; /* with "has_summary" */
+	struct episodes *episodes; /* without "has_summary", only for the verdict */
 	struct event_lines lines;
 	struct bins bins;
 	struct lanes brokers, controllers;
@@ -115,8 +115,6 @@ struct report {
 	/* Numbers for all events, and then for those that the options choose. */
 	int64_t events, records, first_offset, last_offset, first_time, last_time;
 	int64_t chosen_events, chosen_records;
-	int64_t of_cause[KMETA_CAUSE_COUNT];
-	int64_t lost, unclean, shutdowns;
 	int64_t worst_leaderless; /* the highest number of partitions */
 	struct kmeta_story_counts before, after;
 	unsigned unknown_before, unknown_after; /* see totals_unknown() */

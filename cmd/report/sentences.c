@@ -6,17 +6,6 @@
 #include "core/base/buffer.h"
 #include "report.h"
 
-/* The same broker or partition may count several times. */
-static void word_times(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,
-                       const char *many)
-{
-	if (count < 2)
-		names_list_count(out, start, count, one, one);
-	else
-		kmeta_buffer_format(out, "%s%s %lld times", out->size > start ? ", " : "", many,
-		                    (long long)count);
-}
-
 void report_amount(struct kmeta_buffer *out, const struct report *r)
 {
 	buffer_format(out, "%s in %s", form_count(r->records, "record").at,
@@ -133,22 +122,6 @@ static void word_last_state(struct kmeta_buffer *out, const struct report *r,
 	kmeta_buffer_add(out, weakness.data, weakness.size);
 }
 
-/* Appends "broker 2 fell out of sync", or only the number if there are many. */
-static void word_culprits(struct kmeta_buffer *out, size_t start, const char *noun,
-                          const struct node_set *culprits, const char *one, const char *many)
-{
-	const size_t count = node_set_count(culprits);
-
-	if (!count)
-		return;
-	buffer_text(out, out->size > start ? ", " : "");
-	if (count > MOST_NAMED)
-		buffer_format(out, "%zu %ss", count, noun);
-	else
-		node_set_put(out, noun, culprits);
-	buffer_format(out, " %s", count > 1 ? many : one);
-}
-
 /* Some keep partitions on shared storage, where any broker can lead without a loss. */
 static bool may_be_other_distribution(const struct report *r)
 {
@@ -157,82 +130,34 @@ static bool may_be_other_distribution(const struct report *r)
 	return r->has_unknown_record || image->has_other_level || image->has_unknown_tags;
 }
 
-static void word_failures(struct kmeta_buffer *out, size_t start, const struct report *r)
-{
-	const int64_t *of = r->of_cause;
-	const struct story_harm *harm = story_harm(r->story);
-
-	word_times(out, start, harm->losses, "partition may have lost records",
-	           "partitions may have lost records");
-	word_times(out, start, harm->has_storm ? of[KMETA_CAUSE_CONTROLLER_ELECTED] : 0,
-	           "controller was elected", "a controller was elected");
-	word_times(out, start, of[KMETA_CAUSE_BROKER_FENCED], "broker was fenced",
-	           "brokers were fenced");
-	word_times(out, start, harm->crashes, "broker crashed", "brokers crashed");
-	names_list_count(out, start, of[KMETA_CAUSE_DIRECTORY_LOST], "log directory was lost",
-	                 "log directories were lost");
-	names_list_count(out, start, r->unclean, "election was unclean", "elections were unclean");
-	word_times(out, start, r->lost, "partition lost its leader",
-	           "partitions lost their leader");
-	word_times(out, start, r->shutdowns, "broker shut down", "brokers shut down");
-	names_list_count(out, start, of[KMETA_CAUSE_OTHER], "event is of an unknown kind",
-	                 "events are of an unknown kind");
-	word_culprits(out, start, "leader", &harm->leaders, "lost its in-sync followers",
-	              "lost their in-sync followers");
-	word_culprits(out, start, "broker", &harm->followers, "fell out of sync",
-	              "fell out of sync");
-	if (node_set_count(&harm->followers) > MOST_NAMED && harm_main_follower(harm) >= 0)
-		buffer_format(out, " (mostly broker %d)", harm_main_follower(harm));
-	if (!node_set_count(&harm->leaders) && !node_set_count(&harm->followers))
-		word_times(out, start, harm->drops, "replica fell out of sync",
-		           "replicas fell out of sync");
-}
-
-/* The end of the verdict counts the partitions that are still down. */
-static void word_downtimes(struct kmeta_buffer *out, size_t start, const struct report *r)
-{
-	struct kmeta_downtime d;
-
-	kmeta_story_downtime(r->story, KMETA_DOWNTIME_LEADERLESS, &d);
-	if (!r->lost && d.partitions > d.still)
-		names_list_count(out, start, d.partitions, "partition was without a leader",
-		                 "partitions were without a leader");
-	kmeta_story_downtime(r->story, KMETA_DOWNTIME_UNDER_MIN_ISR, &d);
-	if (d.partitions > d.still || (out->size == start && !r->after.leaderless))
-		names_list_count(out, start, d.partitions,
-		                 "partition was below min.insync.replicas",
-		                 "partitions were below min.insync.replicas");
-}
-
 #define NO_FAILURE ": no broker was fenced, no partition lost its leader"
 
 static const char *calm_verdict(const struct report *r)
 {
 	enum { HIDING = 1 << TOTAL_LEADERLESS | 1 << TOTAL_UNDER_REPLICATED | 1 << TOTAL_FENCED };
+	const bool had_trouble = episodes_outcome(r->episodes)->had_trouble;
 
 	if (r->is_broken || r->gaps)
 		return "No problems in the readable part" NO_FAILURE;
 	/* An unknown min.insync.replicas matters only for a partition that lacks a replica. */
 	if (r->unknown_before & HIDING || (r->unknown_before && r->before.under_replicated))
-		return "No failures in the known part of the state";
-	return r->after.leaderless || r->offline_after ? "Nothing more went wrong" NO_FAILURE
-	                                               : "Nothing went wrong" NO_FAILURE;
+		return had_trouble ? "No new failures in the known part of the state"
+		                   : "No failures in the known part of the state";
+	return had_trouble || r->after.leaderless || r->offline_after
+	               ? "Nothing more went wrong" NO_FAILURE
+	               : "Nothing went wrong" NO_FAILURE;
 }
 
 static void word_events(struct kmeta_buffer *out, const struct report *r)
 {
-	const struct story_harm *harm = story_harm(r->story);
+	const struct episodes_outcome *outcome = episodes_outcome(r->episodes);
 	size_t start;
 
 	if (r->common.terms.count && r->format != REPORT_JSON)
 		kmeta_buffer_format(out, "Cluster-wide: ");
 	start = out->size;
-	word_failures(out, start, r);
-	word_downtimes(out, start, r);
-	if (harm->doubts)
-		buffer_format(out, "%sdata loss cannot be ruled out",
-		              out->size > start ? ", " : "");
-	if ((harm->losses || r->unclean) && may_be_other_distribution(r))
+	buffer_append(out, &outcome->failures);
+	if (outcome->has_loss && may_be_other_distribution(r))
 		buffer_text(out, " (data loss assumes Apache Kafka's replication)");
 	if (out->size == start)
 		buffer_text(out, calm_verdict(r));

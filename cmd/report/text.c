@@ -25,7 +25,7 @@ static void say_buffer(struct report *r, struct kmeta_buffer *text)
 {
 	if (!text->failed)
 		say_safely(r, kmeta_buffer_bytes(text));
-	kmeta_buffer_release(text);
+	say_out(r)->failed |= !buffer_close(text);
 }
 
 static void begin_part(struct report *r, const char *title)
@@ -91,7 +91,7 @@ static void say_verdict(struct report *r)
 		say_safely(r, bytes_take_until(&left, '\n'));
 		buffer_text(say_out(r), left.size ? "\n" : "");
 	}
-	kmeta_buffer_release(&text);
+	say_out(r)->failed |= !buffer_close(&text);
 }
 
 static enum kmeta_status say_frame(struct report *r, struct kmeta_finding *why)
@@ -273,19 +273,6 @@ static void say_events_of(struct report *r, const struct episode *e)
 	say_events_left_out(r, e->lines.dropped);
 }
 
-/* Returns the lowest severity of the lines that fit. */
-static enum kmeta_severity least_of_summary(const struct report *r, size_t most)
-{
-	size_t of[KMETA_ERROR + 1] = { 0 };
-
-	for (size_t n = 0; episodes_at(r->episodes, n); n++)
-		of[episodes_at(r->episodes, n)->severity] +=
-			!episodes_at(r->episodes, n)->is_routine;
-	if (of[KMETA_ERROR] + of[KMETA_WARNING] + of[KMETA_NOTE] <= most)
-		return KMETA_NOTE;
-	return of[KMETA_ERROR] + of[KMETA_WARNING] <= most ? KMETA_WARNING : KMETA_ERROR;
-}
-
 static void say_routine(struct report *r, size_t first)
 {
 	const struct episode *e;
@@ -303,27 +290,26 @@ static void say_routine(struct report *r, size_t first)
 /* Prints at most "most" lines before that of the routine. */
 static void say_summary(struct report *r, size_t most)
 {
-	const enum kmeta_severity least = least_of_summary(r, most);
+	const size_t left_out = episodes_limit(r->episodes, most);
 	const int offset_width =
 		is_markdown(r) ? 0 : snprintf(NULL, 0, "%lld", (long long)r->last_offset);
 	const struct episode *e;
-	size_t n = 0, shown = 0;
+	size_t n = 0;
 
 	begin_part(r, "Summary");
 	for (; (e = episodes_at(r->episodes, n)) && !e->is_routine; n++) {
-		if (e->severity < least || shown == most)
+		if (e->is_left_out)
 			continue;
-		shown++;
 		say_episode(r, e, offset_width);
 		say_events_of(r, e);
 	}
-	if (shown < n || !n) {
+	if (left_out || !n) {
 		begin_item(r);
 		buffer_format(say_out(r),
 		              n   ? "... and %zu more; use -o text to list all\n"
 		              : e ? "nothing but routine\n"
 		                  : "no events\n",
-		              n - shown);
+		              left_out);
 	}
 	say_routine(r, n);
 }

@@ -4,6 +4,7 @@
 #define KMETA_CHANGES_SUMMARY_H
 
 #include "cluster/changes/difference.h"
+#include "cluster/changes/group.h"
 #include "cluster/state/lag.h"
 
 /* The first three match enum kmeta_change_kind. */
@@ -19,12 +20,14 @@ enum summary_sign {
 /* A clause of an entry, one of the changes behind it, or a member of a group. */
 struct summary_item {
 	struct summary_item *next;
-	const char *text;            /* empty if the clause is only in JSON */
-	const char *data;            /* the JSON members of a clause; the path of a change */
-	const char *shape;           /* what clauses must share to form a group; NULL: their text */
-	struct summary_moves *sum;   /* of all clauses with this shape; may be NULL */
-	bool is_risky;               /* it may delete records, or widens access */
-	struct summary_entry *entry; /* the group of a clause; a member itself */
+	const char *text;           /* empty if the clause is only in JSON */
+	const char *data;           /* the JSON members of a clause; the path of a change */
+	const char *shape;          /* what clauses must share to form a group; NULL: their text */
+	struct summary_moves *sum;  /* of all clauses with this shape; may be NULL */
+	const char *family;         /* see group.h; NULL: it has none */
+	const char *value, *former; /* of a config or quota; otherwise NULL */
+	enum change_risk risk;
+	struct summary_entry *entry; /* the shape of a clause; a member itself */
 };
 
 struct summary_items {
@@ -45,6 +48,7 @@ struct summary_entry {
 		*group;              /* that shows its details, if it has no line of its own */
 	const struct acl_entry *acl; /* the first ACL of the entry, or NULL */
 	unsigned operations;         /* of all its ACLs, as bits */
+	int64_t partitions;          /* that a topic had before */
 	bool hides_configs;
 	bool is_marked; /* for the caller */
 };
@@ -90,13 +94,11 @@ struct summary_moves {
 /* Set the first group of members, and zero the rest. */
 struct summary {
 	const struct kmeta_image *images[2];
-	const char *ignored; /* as for kmeta_change_shows() */
-	unsigned flags;      /* KMETA_SHOW_ */
-	bool by_name;        /* two clusters, whose IDs and salts always differ */
-	/* Tells whether a topic config's new value is risky. NULL: equal changes form no groups. */
-	bool (*may_delete)(struct kmeta_bytes name, struct kmeta_bytes before,
-	                   struct kmeta_bytes after);
-	summary_wants *wants_details; /* may be NULL */
+	const char *ignored;           /* as for kmeta_change_shows() */
+	unsigned flags;                /* KMETA_SHOW_ */
+	bool by_name;                  /* two clusters, whose IDs and salts always differ */
+	config_may_delete *may_delete; /* NULL: equal changes form no groups */
+	summary_wants *wants_details;  /* may be NULL */
 	void *context;
 
 	struct summary_entry **entries; /* sorted by summary_finish() */
@@ -121,6 +123,7 @@ struct summary {
 		struct node_set brokers;         /* whose replicas are affected */
 		struct node_set blamed, leaders; /* of these, or instead of them: see lag.h */
 		size_t unsure;                   /* partitions with unknown values */
+		int64_t under_min_isr;
 		struct roll roll;
 	} health[SUMMARY_HEALTHS];
 	struct lag lags[2]; /* of the images, once they are needed */

@@ -116,19 +116,22 @@ static void end_clause(struct summary *s, struct summary_entry *entry,
 	struct summary_item *clause = summary_append(s, &entry->clauses);
 	const struct kmeta_fields *was = change->before ? change->before->fields : NULL,
 				  *is = change->after ? change->after->fields : NULL;
+	const char *key;
 
 	if (!clause || !*clause->text || !name.size || !s->may_delete)
 		return;
+	clause->risk = risk_of_value(s->may_delete, was, is);
 	text_string(&s->text, name);
-	if (!is ||
-	    memmem(s->text.at, s->text.size, "throttled.replicas", strlen("throttled.replicas")))
-		buffer_text(&s->text, is ? " set" : " removed");
-	else
-		buffer_format(&s->text, "=%.*s", (int)s->values[1].size, s->values[1].at);
+	key = summary_keep(s, &s->text);
+	if (strstr(key, "throttled.replicas")) {
+		buffer_format(&s->text, "%s %s", key, is ? "set" : "removed");
+	} else {
+		clause->family = key;
+		clause->former = summary_keep(s, &s->values[0]);
+		clause->value = summary_keep(s, &s->values[1]);
+		buffer_format(&s->text, "%s=%s", key, clause->value);
+	}
 	clause->shape = summary_keep(s, &s->text);
-	clause->is_risky =
-		fields_integer(was ? was : is, "resourceType", 0) == RESOURCE_TOPIC &&
-		s->may_delete(name, fields_bytes(was, "value"), fields_bytes(is, "value"));
 }
 
 void summary_add_fields(struct summary *s, struct summary_entry *entry,
@@ -143,6 +146,7 @@ void summary_add_fields(struct summary *s, struct summary_entry *entry,
 	const size_t count = change_known_fields(change, has_both ? s->ignored : NULL, pairs);
 
 	if (!change->after && entity->unknown && !entry->hides_configs) {
+		s->values[0].size = s->values[1].size = 0;
 		if (label)
 			text_string(&s->text, fields_bytes(entity->fields, label));
 		buffer_text(&s->text,

@@ -85,6 +85,8 @@ static struct summary_entry *add_to_health(struct summary *s, enum summary_healt
 			node_set_insert(&group->brokers, p->leader);
 		return group->entry;
 	}
+	group->under_min_isr += health == WENT_UNDER_REPLICATED &&
+	                        health_of_partition(s->images[1], p) & HEALTH_UNDER_MIN_ISR;
 	add_missing_replicas(&group->brokers, s->images[side], p);
 	if (is_due_to_leader(s, side, p))
 		node_set_insert(&group->leaders, p->leader);
@@ -128,6 +130,11 @@ static void put_health_text(struct summary *s, enum summary_health health)
 	buffer_text(&s->text, group->roll.all > NAMED_PARTITIONS ? ", ..." : "");
 	if (group->unsure)
 		buffer_format(&s->text, " (%zu with unknown values)", group->unsure);
+	if (!group->under_min_isr)
+		return;
+	buffer_text(&s->text, "; ");
+	names_put_count(&s->text, group->under_min_isr, "is below min.insync.replicas",
+	                "are below min.insync.replicas");
 }
 
 void summary_finish_health(struct summary *s)

@@ -196,6 +196,7 @@ static void open_summary_topic(struct summary *s, const struct kmeta_change *cha
 	t->entry = summary_entry(s, KMETA_TOPIC, sign_of_topic(s));
 	if (!t->entry || t->entry->changes)
 		return;
+	t->entry->partitions = t->sides[0] ? (int64_t)t->sides[0]->partitions : 0;
 	if (t->entry->sign == SIGN_RECREATED)
 		buffer_text(&s->text, "deleted and recreated");
 	else if (!t->sides[0] && !t->sides[1] && s->images[0]->is_partial)

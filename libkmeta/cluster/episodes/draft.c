@@ -1,188 +1,207 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* draft.c: counts the events of an episode, and measures its harm. */
+/* draft.c: counts the events of an episode, and makes it the owner of the intervals that they begin. */
 #include "cluster/episodes/draft.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "core/base/buffer.h"
-
-struct draft *draft_new(struct episodes *s, enum draft_kind kind)
+void draft_move(struct draft *d, struct draft_list *list)
 {
-	struct draft *d = calloc(1, sizeof(*d));
+	if (d->list) {
+		d->list->count--;
+		if ((*d->link = d->next))
+			d->next->link = d->link;
+	}
+	d->list = list;
+	if (!list)
+		return;
+	if ((d->next = list->first))
+		d->next->link = &d->next;
+	d->link = &list->first;
+	list->first = d;
+	list->count++;
+}
+
+struct draft *draft_new(struct episodes *s, const struct draft_kind *kind, struct draft_list *list)
+{
+	struct draft *d = calloc(1, kind->size);
 
 	s->failed |= !d;
 	if (!d)
 		return NULL;
 	d->kind = kind;
-	d->episode.lines = (struct event_lines){ .most = s->most_lines,
-		                                 .gap = LINE_GAP,
-		                                 .unfolded = kind == DRAFT_CHANGE };
-	d->names.seed = (uintptr_t)s;
+	d->episode.kind = kind->name;
+	d->episode.lines.most = s->most_lines;
+	d->episode.lines.gap = LINE_GAP;
+	draft_move(d, list);
 	return d;
-}
-
-bool draft_keep(struct episodes *s, struct draft *d)
-{
-	const bool has_room = ARRAY_APPEND(s->kept, s->count, s->capacity, d);
-
-	s->failed |= !has_room;
-	return has_room;
-}
-
-struct draft *draft_open(struct episodes *s, enum draft_kind kind)
-{
-	struct draft *d = draft_new(s, kind);
-
-	if (!d || draft_keep(s, d))
-		return d;
-	draft_free(d);
-	return NULL;
 }
 
 void draft_free(struct draft *d)
 {
-	if (!d)
-		return;
+	draft_move(d, NULL);
+	if (d->kind->release)
+		d->kind->release(d);
 	lines_release(&d->episode.lines);
 	kmeta_buffer_release(&d->episode.text);
-	node_set_release(&d->brokers);
-	node_set_release(&d->others);
-	lag_release(&d->lag);
-	kmeta_buffer_release(&d->key);
-	kmeta_buffer_release(&d->detail);
-	kmeta_buffer_release(&d->name);
-	kmeta_buffer_release(&d->shown);
-	byte_set_release(&d->names);
-	for (size_t i = 0; i < NAMED; i++)
-		kmeta_buffer_release(&d->rules[i].texts);
+	free(d->nodes.at);
 	free(d);
 }
 
-struct draft *draft_of_routine(struct episodes *s, enum routine routine)
+void draft_reach(struct draft *d, int64_t offset, int64_t time)
 {
-	if (!s->routines[routine] && (s->routines[routine] = draft_open(s, DRAFT_ROUTINE)))
-		s->routines[routine]->routine = routine;
-	return s->routines[routine];
-}
+	struct episode *e = &d->episode;
 
-/* ---- harm ---- */
-
-bool draft_is_harming(const struct draft *d)
-{
-	return d->gauges[GAUGE_OFFLINE].now || d->gauges[GAUGE_BELOW_MINIMUM].now ||
-	       d->gauges[GAUGE_UNDER_REPLICATED].now;
-}
-
-static void set_gauge(struct gauge *g, int64_t level, int64_t time)
-{
-	const int64_t span = g->now ? MAX(kmeta_time_span(g->since, time), 0) : 0;
-
-	g->milliseconds += MIN(span, INT64_MAX - g->milliseconds);
-	g->since = time;
-	g->now = MAX(level, 0);
-	g->peak = MAX(g->peak, level);
-}
-
-void draft_settle_gauges(struct episodes *s, int64_t time)
-{
-	for (struct draft **at = &s->harming, *d; (d = *at);) {
-		for (size_t g = 0; g < GAUGES; g++)
-			set_gauge(&d->gauges[g], MIN(d->gauges[g].now, s->levels[g]), time);
-		if (draft_is_harming(d))
-			at = &d->next_harming;
-		else
-			*at = d->next_harming;
+	if (!d->is_dated || offset < e->first_offset) {
+		e->first_offset = offset;
+		e->first_time = time;
 	}
+	if (!d->is_dated || offset >= e->last_offset) {
+		e->last_offset = offset;
+		e->last_time = time;
+	}
+	d->is_dated = true;
+}
+
+/* ---- intervals ---- */
+
+struct draft *draft_of_absent_replica(struct episodes *s, const struct turn *turn)
+{
+	const struct ledger_broker *broker =
+		turn->kind == INTERVAL_BEHIND ? ledger_broker(&s->ledger, turn->key.broker) : NULL;
+
+	return broker ? draft_of_account(broker->away.owner) : NULL;
+}
+
+static void book_beginning(struct episodes *s, struct draft *d, const struct turn *turn)
+{
+	struct draft *absence = draft_of_absent_replica(s, turn), *owner = absence ? absence : d;
+
+	if (!owner)
+		return;
+	if (owner != d)
+		draft_reach(owner, s->event->last_offset, s->event->last_time);
+	ledger_begin(&s->ledger, &owner->account, turn);
+}
+
+static void book_turns(struct episodes *s, struct draft *d)
+{
+	FOR_EACH_IN (const struct turn, turn, &s->turns) {
+		if (turn->way == TURN_END)
+			ledger_end(&s->ledger, turn);
+		else if (turn->way == TURN_BEGIN)
+			book_beginning(s, d, turn);
+	}
+}
+
+struct draft *draft_of_first_end(struct episodes *s, enum interval_kind kind)
+{
+	struct account *owner;
+
+	FOR_EACH_IN (const struct turn, turn, &s->turns)
+		if (turn->kind == kind && turn->way == TURN_END &&
+		    (owner = ledger_owner(&s->ledger, turn)))
+			return draft_of_account(owner);
+	return NULL;
 }
 
 bool draft_has_harm(const struct draft *d)
 {
-	return d->episode.severity == KMETA_ERROR || d->loss || d->gauges[GAUGE_OFFLINE].peak ||
-	       d->gauges[GAUGE_BELOW_MINIMUM].peak;
+	return d->episode.severity == KMETA_ERROR || d->loss ||
+	       d->account.of[INTERVAL_LEADERLESS].peak ||
+	       d->account.of[INTERVAL_UNDER_MIN_ISR].peak || account_is_open(&d->account);
 }
 
-bool draft_event_has_harm(const struct episodes *s)
+bool draft_event_has_harm(struct episodes *s)
 {
-	return s->event->severity == KMETA_ERROR || s->harm->loss || s->rises[GAUGE_OFFLINE] > 0 ||
-	       s->rises[GAUGE_BELOW_MINIMUM] > 0;
-}
-
-/* Only an incident counts under-replicated partitions, since a new topic may begin with some. */
-static void take_harm(struct episodes *s, struct draft *d)
-{
-	const struct kmeta_story_event *e = s->event;
-	const bool was_harming = draft_is_harming(d);
-
-	d->episode.severity = MAX(d->episode.severity, e->severity);
-	d->lost_leaders += e->effects.lost;
-	d->unclean += e->effects.unclean;
-	d->emptied += s->harm->emptied;
-	d->crashes += s->harm->is_crash;
-	d->loss = MAX(d->loss, s->harm->loss);
-	for (size_t g = 0; g < (d->kind <= DRAFT_LAG ? GAUGES : GAUGE_UNDER_REPLICATED); g++)
-		set_gauge(&d->gauges[g], d->gauges[g].now + s->rises[g], e->last_time);
-	if (!was_harming && draft_is_harming(d)) {
-		d->next_harming = s->harming;
-		s->harming = d;
-	}
-	d->is_bound |= e->effects.shrunk && kmeta_story_image(s->story)->is_partial;
+	FOR_EACH_IN (const struct turn, turn, &s->turns)
+		if (turn->way == TURN_BEGIN && turn->kind != INTERVAL_THROTTLE &&
+		    !draft_of_absent_replica(s, turn))
+			return true;
+	return s->event->severity == KMETA_ERROR || s->harm->loss;
 }
 
 /* ---- events ---- */
 
-static void widen_draft(struct draft *d, const struct episode *by)
+static void tally_event(int64_t *tallies, const struct kmeta_story_event *e,
+                        const struct event_harm *harm)
 {
-	struct episode *e = &d->episode;
-
-	if (!d->all_events || by->first_offset < e->first_offset) {
-		e->first_offset = by->first_offset;
-		e->first_time = by->first_time;
-	}
-	if (!d->all_events || by->last_offset > e->last_offset) {
-		e->last_offset = by->last_offset;
-		d->end_time = e->last_time = by->last_time;
-	}
+	tallies[TALLY_SHUTDOWNS] += event_is_shutdown(e);
+	tallies[TALLY_FENCINGS] += e->cause == KMETA_CAUSE_BROKER_FENCED;
+	tallies[TALLY_UNKNOWN_EVENTS] += e->cause == KMETA_CAUSE_OTHER;
+	if (e->severity == KMETA_NOTE)
+		return;
+	tallies[TALLY_EMPTIED] += harm->emptied;
+	tallies[TALLY_LOSSES] += harm->emptied + harm->stale;
+	tallies[TALLY_DOUBTS] += harm->loss == RECORDS_UNKNOWN;
+	tallies[TALLY_UNCLEAN] += e->effects.unclean;
+	tallies[TALLY_LOST_LEADERS] += e->effects.lost;
+	tallies[TALLY_DIRECTORIES] += e->cause == KMETA_CAUSE_DIRECTORY_LOST;
+	tallies[TALLY_CRASHES] += harm->is_crash;
+	tallies[TALLY_ELECTIONS] += e->cause == KMETA_CAUSE_CONTROLLER_ELECTED;
+	tallies[TALLY_STORMS] += harm->is_storm;
+	tallies[TALLY_DROPS] += (int64_t)(harm->drops.size / sizeof(struct lag_drop));
 }
 
 void draft_take(struct episodes *s, struct draft *d)
 {
 	const struct kmeta_story_event *e = s->event;
 
+	book_turns(s, d);
 	if (!d)
 		return;
-	if (!d->all_events++) {
-		d->cause = e->cause;
-		d->episode.first_offset = e->first_offset;
-		d->episode.first_time = e->first_time;
-	}
-	d->episode.last_offset = e->last_offset;
-	d->end_time = d->episode.last_time = e->last_time;
-	d->partitions += e->effects.partitions;
-	d->chosen_events += s->is_chosen;
+	draft_reach(d, e->first_offset, e->first_time);
+	draft_reach(d, e->last_offset, e->last_time);
+	tally_event(d->tallies, e, s->harm);
+	d->active_time = e->last_time;
+	d->loss = MAX(d->loss, s->harm->loss);
+	d->is_shown |= s->is_chosen;
+	d->is_count_bound |= (e->effects.shrunk || e->cause == KMETA_CAUSE_ISR_CHANGED) &&
+	                     kmeta_story_image(s->story)->is_partial;
+	d->episode.severity = MAX(d->episode.severity, e->severity);
 	d->episode.events[e->cause] += s->is_chosen;
-	if (d->kind != DRAFT_ROUTINE)
-		take_harm(s, d);
 	if (s->most_lines && s->is_chosen)
 		lines_add(&d->episode.lines, e, s->facts);
-	else
+	else if (s->most_lines)
 		lines_pass_over(&d->episode.lines, e);
 }
 
-void draft_merge(struct episodes *s, struct draft *into, struct draft *from)
+void draft_merge(struct draft *into, struct draft *from)
 {
-	if (into) {
-		widen_draft(into, &from->episode);
-		into->all_events += from->all_events;
-		into->chosen_events += from->chosen_events;
-		into->partitions += from->partitions;
-		if (into->kind != DRAFT_ROUTINE)
-			into->episode.severity =
-				MAX(into->episode.severity, from->episode.severity);
-		for (size_t cause = 0; cause < KMETA_CAUSE_COUNT; cause++)
-			into->episode.events[cause] += from->episode.events[cause];
-		lines_move(&into->episode.lines, &from->episode.lines);
-	}
-	s->failed |= from->key.failed || from->name.failed || from->rules->texts.failed;
+	if (!into || !from)
+		return;
+	if (!into->is_dated || from->episode.last_offset > into->episode.last_offset)
+		into->active_time = from->active_time;
+	draft_reach(into, from->episode.first_offset, from->episode.first_time);
+	draft_reach(into, from->episode.last_offset, from->episode.last_time);
+	account_merge(&into->account, &from->account);
+	roster_merge(&into->nodes, &from->nodes);
+	for (size_t i = 0; i < TALLIES; i++)
+		into->tallies[i] += from->tallies[i];
+	for (size_t cause = 0; cause < KMETA_CAUSE_COUNT; cause++)
+		into->episode.events[cause] += from->episode.events[cause];
+	into->loss = MAX(into->loss, from->loss);
+	into->is_shown |= from->is_shown;
+	into->is_count_bound |= from->is_count_bound;
+	into->episode.severity = MAX(into->episode.severity, from->episode.severity);
+	lines_move(&into->episode.lines, &from->episode.lines);
 	draft_free(from);
+}
+
+/* ---- series ---- */
+
+void series_close(struct series *series)
+{
+	draft_merge(series->past, series->latest);
+	*series = (struct series){ 0 };
+}
+
+struct draft *series_advance(struct episodes *s, struct series *series,
+                             const struct draft_kind *kind, bool goes_on)
+{
+	struct draft *past = series->past ? series->past : series->latest;
+
+	series_close(series);
+	*series = (struct series){ goes_on ? past : NULL, draft_new(s, kind, &s->incidents) };
+	return series->latest;
 }

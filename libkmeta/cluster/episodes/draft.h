@@ -1,38 +1,88 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* draft.h: episodes while they take events. A file calls only those before it here. */
+/* draft.h: what all episodes have while they take events. kinds.h has what each kind adds. */
 #ifndef KMETA_EPISODES_DRAFT_H
 #define KMETA_EPISODES_DRAFT_H
 
+#include <stddef.h>
+
 #include "cluster/episodes/episodes.h"
-#include "core/base/byte_set.h"
+#include "cluster/episodes/ledger.h"
+#include "cluster/episodes/roster.h"
+#include "core/base/buffer.h"
 
 enum { SECOND = 1000, MINUTE = 60 * SECOND };
 
-/* The limits of the rules. Times are milliseconds. */
+/* The limits of the rules. Times are milliseconds, and only decide what joins an episode. */
 enum {
-	LONG_PAUSE =
-		30 * MINUTE, /* that ends a rolling restart, a rebalance or a broker's flapping */
-	SHORT_PAUSE = 10 * MINUTE, /* that ends a lag, a bulk change or a series of elections */
-	BRIEF = 2 * MINUTE,        /* a harmless lag, or the absence of an ACL, is routine */
-	FLAPS = 3,                 /* so many brief lags are no routine */
-	SHORT_LIFE = 60 * MINUTE,  /* of a topic */
-	MANY_SHORT_LIVES = 10,     /* so many short-lived topics are routine */
-	NAMED = 3,                 /* entities in a line */
-	MOST_LAGS = 16,            /* at the same time */
+	LONG_WAIT = 30 * MINUTE,    /* in a rolling restart, a rebalance or a broker's flapping */
+	SHORT_WAIT = 10 * MINUTE,   /* in a lag, a bulk change or a series of elections */
+	TUNING_WAIT = 120 * MINUTE, /* between the values of one config or quota */
+	PAUSE_EDGE = MINUTE,        /* before and after a pause */
+	BRIEF = 2 * MINUTE,         /* a harmless lag, or the absence of an ACL, is routine */
+	FLAPS = 3,                  /* so many brief lags are no routine */
+	SHORT_LIFE = 60 * MINUTE,   /* of a topic */
+	MANY_SHORT_LIVES = 10,      /* so many short-lived topics are routine */
+	MOST_LAGS = 16,             /* at the same time */
 	MOST_WAITING = 4096,
-	MOST_EPISODES = 10000 /* all later events share one */
+	MOST_EPISODES = 10000 /* all other events share one */
 };
 
-enum draft_kind {
-	DRAFT_RESTART,
-	DRAFT_OUTAGE,
-	DRAFT_DIRECTORY,
-	DRAFT_LAG,
-	DRAFT_REBALANCE,
-	DRAFT_ELECTIONS,
-	DRAFT_CHANGE,
-	DRAFT_REST,
-	DRAFT_ROUTINE
+/* What the events of an episode add up to, whether they are chosen or not. */
+enum tally {
+	TALLY_EMPTIED,
+	TALLY_LOSSES, /* partitions that may have lost records without an unclean election */
+	TALLY_DOUBTS, /* events for which a loss cannot be ruled out */
+	TALLY_UNCLEAN,
+	TALLY_LOST_LEADERS,
+	TALLY_DIRECTORIES,
+	TALLY_CRASHES,
+	TALLY_FENCINGS,
+	TALLY_SHUTDOWNS,
+	TALLY_RESTARTS,
+	TALLY_ELECTIONS,
+	TALLY_STORMS,
+	TALLY_DROPS,
+	TALLY_UNKNOWN_EVENTS,
+	TALLIES
+};
+
+struct draft;
+
+struct draft_kind {
+	const char *name;
+	size_t size; /* of its struct, which begins with struct draft */
+	/* The text before and after the cost. The second may be NULL, like "release". */
+	void (*put_subject)(struct kmeta_buffer *out, const struct draft *d);
+	void (*put_details)(struct kmeta_buffer *out, const struct draft *d);
+	void (*release)(struct draft *d);
+};
+
+struct draft_list {
+	struct draft *first; /* the newest */
+	size_t count;
+};
+
+struct draft {
+	struct episode episode; /* first, so that each is the other */
+	const struct draft_kind *kind;
+	struct account account;
+	struct roster nodes;
+	int64_t tallies[TALLIES];
+	enum record_loss loss;
+	int64_t active_time; /* of the last event that was no mere aftermath */
+	bool is_dated, is_shown;
+	bool is_count_bound; /* unknown values may hide more intervals */
+	bool began_earlier;  /* its intervals were found open */
+	struct draft_list *list;
+	struct draft *next, **link;
+};
+
+/*
+ * Incidents of one kind that share a line. The latest stays apart until the next one begins, since
+ * later events may show that it needs another line. Both may be NULL.
+ */
+struct series {
+	struct draft *past, *latest;
 };
 
 enum routine {
@@ -46,146 +96,132 @@ enum routine {
 	ROUTINES
 };
 
-/* The partitions that an episode has put into a bad state. */
-enum { GAUGE_OFFLINE, GAUGE_BELOW_MINIMUM, GAUGE_UNDER_REPLICATED, GAUGES };
-
-struct gauge {
-	int64_t now, peak;
-	int64_t since, milliseconds; /* during which there was any */
-};
-
-struct draft {
-	struct episode episode; /* first, so that each is the other */
-	enum draft_kind kind;
-	enum routine routine;
-	enum kmeta_cause cause; /* of its first event */
-	int64_t all_events, chosen_events;
-	int64_t count;    /* of what its line counts: restarts, fencings, lags, moves, routine */
-	int64_t end_time; /* of the last event that was no mere aftermath */
-
-	/* The cost. */
-	struct gauge gauges[GAUGES];
-	int64_t partitions, lost_leaders, unclean, emptied, crashes;
-	enum record_loss loss;
-	bool is_bound;              /* unknown values may hide more */
-	struct draft *next_harming; /* see struct episodes */
-
-	/* Those that were away, lagged or gained replicas; and the leaders, or those that lost replicas. */
-	struct node_set brokers, others;
-
-	/* Restarts, outages and elections. */
-	int64_t down, most_down, longest_absence, slowest;
-	int32_t slowest_broker;
-	bool is_whole_rack; /* "name" has the rack, if all brokers share one */
-
-	/* Lags and rebalances. */
-	int64_t open; /* replicas that are still out of sync or being moved */
-	int64_t spell_start, cancelled;
-	int32_t leader, follower; /* the only one so far; NO_LEADER: several, or unknown */
-	bool has_grown, has_unknown;
-	struct lag lag;
-
-	/* Changes: what the entities share, and the same in more detail if there is only one. */
-	struct kmeta_buffer key, detail;
-	size_t noun_size;         /* "key" begins with the noun for the entities */
-	struct kmeta_buffer name; /* of the first one; of the only topic of partitions */
-	struct kmeta_buffer shown;
-	struct byte_set names; /* in a rebalance, the throttles that are set */
-	struct acl_rule rules[NAMED];
-	bool has_more_rules, is_undone;
-	struct draft *next_waiting;
-};
-
-/* A broker that has been away or out of sync. */
-struct absentee {
-	int32_t id;
-	struct draft *draft; /* the last one that took it out; may be NULL */
-	int64_t since;
-	bool is_down;
+/* Changes that a later one may turn into routine, by name and by age. */
+struct waiting_changes {
+	struct table by_name;
+	struct change *oldest, *newest;
+	size_t count;
 };
 
 struct episodes {
-	const struct kmeta_story *story;
+	struct kmeta_story *story;
 	size_t most_lines;
-	bool failed; /* out of memory */
+	bool is_filtered; /* some event was not chosen */
+	bool failed;      /* out of memory */
 
 	/* The current event. */
 	const struct kmeta_story_event *event;
 	const struct event_facts *facts;
 	const struct event_harm *harm;
+	struct turn_list turns;
 	bool is_chosen;
-	int64_t last_time;
-	int64_t levels[GAUGES], rises[GAUGES]; /* in the cluster after it, and by it */
 
-	struct draft **kept; /* all drafts but the lags and the waiting ones below */
-	size_t count, capacity;
-	struct draft *harming; /* a list of those with a gauge above zero */
-	struct draft *routines[ROUTINES], *rest;
+	/* Each draft is in one list. The first two count towards MOST_EPISODES. */
+	struct draft_list incidents, changes, uncounted;
+	struct ledger ledger;
 
-	/* Incidents. Each pointer may be NULL. */
-	struct draft *restart, *outage, *rebalance, *elections;
-	struct draft *lags[MOST_LAGS];
+	/* The drafts that events can join. Each pointer may be NULL. */
+	struct series restarts, outages, elections, pauses;
+	struct draft *rebalance, *earlier, *rest, *routines[ROUTINES];
+	struct lag_draft *lags[MOST_LAGS];
 	size_t lags_count;
-	struct absentee absentees[MOST_BROKERS];
-	size_t absentees_count;
+	struct table moved; /* hashes of the partitions that the latest rebalance has moved */
 
-	/* Changes by their key; and those that a later event may turn into routine, by name and by age. */
-	struct table groups, waiting;
-	struct draft *oldest_waiting, *newest_waiting;
-	struct draft *short_lives[MANY_SHORT_LIVES];
-	size_t waiting_count, short_lives_count;
+	/* Changes. */
+	struct table families;
+	struct pool items;
+	struct waiting_changes topics, acls;
+	struct change *short_lives[MANY_SHORT_LIVES];
+	size_t short_lives_count;
+	struct kmeta_buffer scratch;
+
+	/* The result. */
+	struct draft **shown;
+	size_t count, capacity;
+	struct episodes_outcome outcome;
 };
 
-/* ---- draft.c. NULL: out of memory ---- */
+/* ---- draft.c ---- */
 
-/* The caller keeps, merges or frees a new draft. */
-struct draft *draft_new(struct episodes *s, enum draft_kind kind);
-KMETA_CHECKED bool draft_keep(struct episodes *s, struct draft *d);
-struct draft *draft_open(struct episodes *s, enum draft_kind kind); /* does both */
+/* NULL: out of memory. */
+struct draft *draft_new(struct episodes *s, const struct draft_kind *kind, struct draft_list *list);
+void draft_move(struct draft *d, struct draft_list *list);
+
+/* It must own no interval, unless the ledger is no longer used. */
 void draft_free(struct draft *d);
 
-/* Adds the current event, with its harm. */
+/* Extends its range to a record. */
+void draft_reach(struct draft *d, int64_t offset, int64_t time);
+
+/* Adds the current event, and books its turns. "d" may be NULL if no interval needs it as owner. */
 void draft_take(struct episodes *s, struct draft *d);
 
-/* Adds the events of a draft without harm to another one, unless that is NULL, and frees it. */
-void draft_merge(struct episodes *s, struct draft *into, struct draft *from);
+/* Moves all that kinds share from one draft to another, and frees it. Does nothing if one is NULL. */
+void draft_merge(struct draft *into, struct draft *from);
 
-struct draft *draft_of_routine(struct episodes *s, enum routine routine);
+/* Begins the next incident of a series, or of a new one. NULL: out of memory. */
+struct draft *series_advance(struct episodes *s, struct series *series,
+                             const struct draft_kind *kind, bool goes_on);
+void series_close(struct series *series);
 
-/* True if there is a draft, and its last event is at most so long before the current one. */
-static inline bool draft_is_within(const struct episodes *s, const struct draft *d, int64_t pause)
+static inline struct draft *draft_of_account(struct account *account)
 {
-	return d && kmeta_time_span(d->end_time, s->event->first_time) <= pause;
+	return account ? (struct draft *)(void *)((char *)account - offsetof(struct draft, account))
+	               : NULL;
 }
 
-/* True if partitions were unavailable or records may be lost, by a draft or by the current event. */
+/* True if there is a draft, and its last event is at most so long before the current one. */
+static inline bool draft_is_within(const struct episodes *s, const struct draft *d, int64_t wait)
+{
+	return d && kmeta_time_span(d->active_time, s->event->first_time) <= wait;
+}
+
+/* A replica that is out of sync on a broker that is away belongs to that absence. NULL: it does not. */
+struct draft *draft_of_absent_replica(struct episodes *s, const struct turn *turn);
+
+/* Returns the owner of the first such interval that the current event ends, or NULL. */
+struct draft *draft_of_first_end(struct episodes *s, enum interval_kind kind);
+
+/* True if partitions were unavailable, records may be lost, or something is still open. */
 bool draft_has_harm(const struct draft *d);
-bool draft_event_has_harm(const struct episodes *s);
 
-/* True if some of its partitions are still in a bad state. */
-bool draft_is_harming(const struct draft *d);
+/* True if the current event would give its draft such harm. */
+bool draft_event_has_harm(struct episodes *s);
 
-/* Another episode may repair the partitions of one, so no gauge stays above the cluster's level. */
-void draft_settle_gauges(struct episodes *s, int64_t time);
+/* ---- phrases.c ---- */
 
-/* ---- draft_text.c ---- */
+/* These append nothing for less than a second, less than two times, and a count of 0. */
+void phrase_span(struct kmeta_buffer *out, const char *before, int64_t milliseconds);
+void phrase_times(struct kmeta_buffer *out, int64_t times);
+void phrase_count(struct kmeta_buffer *out, int64_t count, const char *one, const char *many);
 
-void draft_describe(struct episodes *s, struct draft *d);
+/* Appends "3 partitions of topic orders". The topic is ready to print, and may be empty or NULL. */
+void phrase_partitions(struct kmeta_buffer *out, int64_t count, const char *topic);
 
-/* ---- incidents.c: brokers, replicas and controllers ---- */
+struct nodes_phrase {
+	unsigned roles, without; /* as for roster_count() */
+	const char *noun;        /* NULL: broker */
+	const char *one, *many;  /* the words after the nodes; "many" NULL: the same */
+};
 
-/* False: the current event belongs to none. */
-bool incidents_take(struct episodes *s);
+/* Appends nothing if no node matches. "before" separates it from any earlier text. */
+void phrase_nodes(struct kmeta_buffer *out, const char *before, const struct roster *nodes,
+                  struct nodes_phrase phrase);
 
-/* The broker of the current event has started, and what follows from that belongs to this draft. */
-void incidents_note_start(struct episodes *s, struct draft *d);
-void incidents_finish(struct episodes *s);
+/* Appends "leader 1 lost its in-sync followers" and "broker 2 fell out of sync", as far as they apply. */
+void phrase_culprits(struct kmeta_buffer *out, const char *before, const struct roster *nodes);
 
-/* ---- deeds.c: deliberate changes, and any other event ---- */
+/* Appends "no metadata was written for 2h". */
+void phrase_pauses(struct kmeta_buffer *out, const struct spans *pauses);
 
-/* Returns the draft that took the current event, if it cannot become routine. Otherwise NULL. */
-struct draft *deeds_take(struct episodes *s);
-void deeds_finish(struct episodes *s);
-void deeds_release(struct episodes *s);
+/* ---- cost_text.c ---- */
+
+/* Appends a clause for each cost of a closed draft, worst first. */
+void cost_put(struct kmeta_buffer *out, const struct draft *d);
+
+/* ---- verdict.c ---- */
+
+/* Sets "outcome" from the closed drafts. */
+void verdict_make(struct episodes *s);
 
 #endif

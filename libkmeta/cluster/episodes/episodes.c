@@ -3,180 +3,296 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "cluster/episodes/draft.h"
-#include "core/base/buffer.h"
+#include "cluster/episodes/kinds.h"
 #include "core/base/search.h"
-#include "core/print/forms.h"
 #include "core/print/scalar.h"
 
-struct episodes *episodes_new(const struct kmeta_story *story, size_t most_lines)
+struct episodes *episodes_new(struct kmeta_story *story, size_t most_lines)
 {
-	const struct downtimes *first = story_downtimes(story);
-	struct episodes *s = calloc(1, sizeof(*s));
+	struct episodes *s = story_list_turns(story) ? calloc(1, sizeof(*s)) : NULL;
 
 	if (!s)
 		return NULL;
 	s->story = story;
 	s->most_lines = most_lines;
-	s->levels[GAUGE_OFFLINE] = first->leaderless;
-	s->levels[GAUGE_BELOW_MINIMUM] = first->below_minimum;
-	s->levels[GAUGE_UNDER_REPLICATED] = first->under_replicated;
+	earlier_prepare(s, "at the start");
 	return s;
+}
+
+static void free_draft_list(struct draft_list *list)
+{
+	while (list->first)
+		draft_free(list->first);
 }
 
 void episodes_free(struct episodes *s)
 {
 	if (!s)
 		return;
-	for (size_t i = 0; i < s->count; i++)
-		draft_free(s->kept[i]);
-	for (size_t i = 0; i < s->lags_count; i++)
-		draft_free(s->lags[i]);
-	deeds_release(s);
-	free(s->kept);
+	families_close(s);
+	free_draft_list(&s->incidents);
+	free_draft_list(&s->changes);
+	free_draft_list(&s->uncounted);
+	ledger_release(&s->ledger);
+	table_release(&s->moved);
+	table_release(&s->topics.by_name);
+	table_release(&s->acls.by_name);
+	pool_release(&s->items);
+	kmeta_buffer_release(&s->scratch);
+	kmeta_buffer_release(&s->outcome.failures);
+	free(s->shown);
 	free(s);
 }
 
 /* ---- events ---- */
 
-/* Returns true if a level fell. A snapshot that completes the state raises them without a cause. */
-static bool measure_levels(struct episodes *s)
+static bool has_room_for_incident(const struct episodes *s)
 {
-	const struct kmeta_story_event *e = s->event;
-	const int64_t levels[GAUGES] = { e->leaderless, s->facts->below_minimum,
-		                         e->under_replicated };
-	const bool may_raise = e->effects.partitions || e->cause == KMETA_CAUSE_SETTING;
-	bool has_fallen = false;
-
-	for (size_t g = 0; g < GAUGES; g++) {
-		s->rises[g] = may_raise ? levels[g] - s->levels[g] : 0;
-		has_fallen |= levels[g] < s->levels[g];
-		s->levels[g] = levels[g];
-	}
-	return has_fallen;
+	return s->incidents.count < MOST_EPISODES;
 }
 
-/* ROUTINES: it is none by itself. */
-static enum routine routine_of_event(const struct episodes *s)
+static void book_pause(struct episodes *s, const struct turn *turn)
 {
-	if (draft_event_has_harm(s))
-		return ROUTINES;
-	switch (s->event->cause) {
-	case KMETA_CAUSE_NO_OP:
-		return ROUTINE_NO_OPS;
-	case KMETA_CAUSE_PRODUCER_IDS:
-		return ROUTINE_PRODUCER_IDS;
-	case KMETA_CAUSE_DIRECTORIES_ASSIGNED:
-	case KMETA_CAUSE_EPOCHS_RAISED:
-	case KMETA_CAUSE_ELR_CHANGED:
-	case KMETA_CAUSE_ELR_CLEARED:
-	case KMETA_CAUSE_RECOVERED:
-		return ROUTINE_PARTITIONS;
-	default:
-		return s->facts->past == PAST_SAME ? ROUTINE_UNCHANGED : ROUTINES;
-	}
+	struct draft *d = has_room_for_incident(s) ? pause_draft(s, turn) : rest_draft(s);
+
+	if (!d)
+		return;
+	draft_reach(d, turn->last_write.offset, turn->last_write.time);
+	draft_reach(d, turn->last_write.offset + 1, turn->time);
+	ledger_add_pause(&d->account, turn);
+	d->is_shown |= s->is_chosen;
 }
 
-static void count_routine(struct episodes *s, enum routine routine)
+static void book_found(struct episodes *s, const struct turn *turn, int64_t offset)
 {
-	struct draft *d = s->is_chosen ? draft_of_routine(s, routine) : NULL;
+	struct draft *d = earlier_draft(s, turn);
 
-	if (d)
-		d->count += routine == ROUTINE_UNCHANGED ? 1 : s->event->records;
-	draft_take(s, d);
+	if (!d)
+		return;
+	d->began_earlier = true;
+	d->active_time = turn->time;
+	draft_reach(d, offset, turn->time);
+	ledger_begin(&s->ledger, &d->account, turn);
+}
+
+static void book_gap(struct episodes *s, const struct turn *turn)
+{
+	ledger_cut(&s->ledger, turn->time);
+	incidents_close(s);
+	earlier_prepare(s, "after the missing records");
+}
+
+/* Books the turns that no event has caused. "offset" is where the story is. */
+static void book_uncaused_turns(struct episodes *s, int64_t offset)
+{
+	FOR_EACH_IN (const struct turn, turn, &s->turns) {
+		if (turn->way == TURN_PAUSE)
+			book_pause(s, turn);
+		else if (turn->way == TURN_FOUND)
+			book_found(s, turn, offset);
+		else if (turn->way == TURN_GAP)
+			book_gap(s, turn);
+	}
+	s->earlier = NULL;
 }
 
 static void place_event(struct episodes *s)
 {
-	const enum routine routine = routine_of_event(s);
-	const enum kmeta_cause cause = s->event->cause;
-	struct draft *d;
+	if (routine_takes(s))
+		return;
+	if (!has_room_for_incident(s))
+		draft_take(s, rest_draft(s));
+	else if (!incidents_take(s))
+		deeds_take(s);
+	families_make_room(s);
+}
 
-	if (routine != ROUTINES) {
-		count_routine(s, routine);
-	} else if (s->count >= MOST_EPISODES) {
-		s->rest = s->rest ? s->rest : draft_open(s, DRAFT_REST);
-		draft_take(s, s->rest);
-	} else if (!incidents_take(s) && s->is_chosen && (d = deeds_take(s)) &&
-	           (cause == KMETA_CAUSE_BROKER_REGISTERED ||
-	            cause == KMETA_CAUSE_BROKER_UNFENCED)) {
-		incidents_note_start(s, d);
-	}
+static bool have_episodes_failed(const struct episodes *s)
+{
+	return s->failed || s->ledger.failed || s->scratch.failed;
 }
 
 bool episodes_add(struct episodes *s, const struct kmeta_story_event *event, bool is_chosen)
 {
-	bool has_fallen;
-
 	s->event = event;
 	s->facts = story_event_facts(s->story);
 	s->harm = story_event_harm(s->story);
+	s->turns = story_turns(s->story);
 	s->is_chosen = is_chosen;
-	s->last_time = event->last_time;
-	has_fallen = measure_levels(s);
+	s->is_filtered |= !is_chosen;
+	book_uncaused_turns(s, event->first_offset);
 	place_event(s);
-	if (has_fallen)
-		draft_settle_gauges(s, event->first_time);
-	return !s->failed;
+	return !have_episodes_failed(s);
 }
 
 /* ---- the result ---- */
 
+static void sum_up_figures(struct episodes *s, struct draft *d)
+{
+	for (size_t kind = 0; kind < EPISODE_FIGURES; kind++) {
+		const struct cost *cost = &d->account.of[kind];
+		struct episode_figure *own = &d->episode.figures[kind],
+				      *all = &s->outcome.figures[kind];
+
+		own->milliseconds = time_sum(cost->ended.sum, cost->lasting.sum);
+		own->still = cost->open;
+		own->is_bound =
+			kind != INTERVAL_PAUSE && ((cost->peak && d->account.is_time_bound) ||
+		                                   (kind != INTERVAL_FENCED && d->is_count_bound));
+		all->milliseconds = time_sum(all->milliseconds, own->milliseconds);
+		all->still += own->still;
+		all->is_bound |= own->is_bound;
+	}
+}
+
+static enum kmeta_severity severity_of_cost(const struct account *a)
+{
+	if (a->of[INTERVAL_LEADERLESS].peak || a->of[INTERVAL_PAUSE].peak)
+		return KMETA_ERROR;
+	return a->of[INTERVAL_UNDER_MIN_ISR].peak ? KMETA_WARNING : KMETA_NOTE;
+}
+
+static void close_draft(struct episodes *s, struct draft *d)
+{
+	struct episode *e = &d->episode;
+
+	ledger_close(&d->account, story_time(s->story));
+	for (const struct interval *i = d->account.first; i; i = i->next)
+		if (i->kind == INTERVAL_AWAY)
+			roster_add(&d->nodes, i->key.broker, ROLE_STILL_DOWN);
+	sum_up_figures(s, d);
+	e->is_ongoing = account_is_open(&d->account);
+	e->is_incident = d->list == &s->incidents || draft_has_harm(d);
+	e->duration = kmeta_time_span(e->first_time, MAX(d->active_time, d->account.end_time));
+	e->severity = MAX(e->severity, severity_of_cost(&d->account));
+	/* A broker that was unregistered meanwhile returns in another episode. */
+	for (size_t i = 0; !d->account.of[INTERVAL_AWAY].open && i < e->lines.count; i++)
+		e->lines.at[i].away = 0;
+	d->is_shown |= !s->is_filtered;
+	s->failed |= d->nodes.failed;
+}
+
+static int by_offset_of_line(const void *a, const void *b)
+{
+	return order_by(((const struct event_line *)a)->event.first_offset,
+	                ((const struct event_line *)b)->event.first_offset, 0);
+}
+
+/* A buffer of its own would take a page for each line. */
+static void describe_draft(struct episodes *s, struct draft *d)
+{
+	struct kmeta_buffer *text = &s->scratch;
+	char *kept;
+
+	text->size = 0;
+	d->kind->put_subject(text, d);
+	if (!d->episode.is_routine)
+		cost_put(text, d);
+	if (d->kind->put_details)
+		d->kind->put_details(text, d);
+	kept = !buffer_room(text, 1) ? NULL : malloc(text->size + 1);
+	s->failed |= !kept;
+	if (kept)
+		d->episode.text = (struct kmeta_buffer){ .at = memcpy(kept, text->at, text->size),
+			                                 .size = text->size,
+			                                 .capacity = text->size };
+}
+
+static void show_draft(struct episodes *s, struct draft *d)
+{
+	struct episode *e = &d->episode;
+
+	if (!d->is_shown || have_episodes_failed(s))
+		return;
+	e->severity = e->is_routine ? KMETA_NOTE : e->severity;
+	array_sort(e->lines.at, e->lines.count, sizeof(*e->lines.at), by_offset_of_line);
+	describe_draft(s, d);
+	s->failed |= e->lines.failed || !ARRAY_APPEND(s->shown, s->count, s->capacity, d);
+}
+
+static void finish_draft_list(struct episodes *s, const struct draft_list *list)
+{
+	for (struct draft *d = list->first; d; d = d->next) {
+		close_draft(s, d);
+		show_draft(s, d);
+	}
+}
+
+/* Only what began earlier, or a pause, can have the same offset as another line. */
 static int by_place_in_summary(const void *a, const void *b)
 {
 	const struct draft *x = *(struct draft *const *)a, *y = *(struct draft *const *)b;
 
-	if (x->kind == DRAFT_ROUTINE && y->kind == DRAFT_ROUTINE)
-		return order_by(x->routine, y->routine, 0);
-	return order_by(x->kind == DRAFT_ROUTINE, y->kind == DRAFT_ROUTINE,
-	                order_by(x->episode.first_offset, y->episode.first_offset, 0));
-}
-
-static void finish_draft(struct episodes *s, struct draft *d)
-{
-	struct episode *e = &d->episode;
-
-	e->is_routine = d->kind == DRAFT_ROUTINE;
-	e->is_ongoing = d->kind <= DRAFT_REBALANCE && (e->is_ongoing || d->down);
-	e->duration = kmeta_time_span(e->first_time, d->end_time);
-	if (d->gauges[GAUGE_BELOW_MINIMUM].peak)
-		e->severity = MAX(e->severity, KMETA_WARNING);
-	/* A broker that was unregistered meanwhile returns in another episode. */
-	for (size_t i = 0; !d->down && i < e->lines.count; i++)
-		e->lines.at[i].away = 0;
-	draft_describe(s, d);
+	return order_by(x->episode.first_offset, y->episode.first_offset,
+	                order_by(y->began_earlier, x->began_earlier,
+	                         order_by(x->account.of[INTERVAL_PAUSE].peak,
+	                                  y->account.of[INTERVAL_PAUSE].peak,
+	                                  strcmp(x->kind->name, y->kind->name))));
 }
 
 bool episodes_finish(struct episodes *s)
 {
-	size_t chosen = 0;
-
-	draft_settle_gauges(s, s->last_time);
-	incidents_finish(s);
-	deeds_finish(s);
-	for (size_t i = 0; i < s->count; i++) {
-		struct draft *d = s->kept[i];
-
-		if (d->chosen_events)
-			finish_draft(s, s->kept[chosen++] = d);
-		else
-			draft_free(d);
-	}
-	s->count = chosen;
-	array_sort(s->kept, s->count, sizeof(struct draft *), by_place_in_summary);
-	return !s->failed;
+	s->turns = story_turns(s->story);
+	book_uncaused_turns(s, kmeta_story_image(s->story)->moment.end_offset);
+	incidents_close(s);
+	deeds_close(s);
+	if (s->rest)
+		draft_move(s->rest, &s->incidents);
+	finish_draft_list(s, &s->incidents);
+	finish_draft_list(s, &s->changes);
+	array_sort(s->shown, s->count, sizeof(struct draft *), by_place_in_summary);
+	for (size_t i = 0; i < ROUTINES; i++)
+		if (s->routines[i])
+			show_draft(s, s->routines[i]);
+	verdict_make(s);
+	ledger_release(&s->ledger);
+	return !have_episodes_failed(s);
 }
 
 const struct episode *episodes_at(const struct episodes *s, size_t number)
 {
-	return number < s->count ? &s->kept[number]->episode : NULL;
+	return number < s->count ? &s->shown[number]->episode : NULL;
 }
+
+const struct episodes_outcome *episodes_outcome(const struct episodes *s)
+{
+	return &s->outcome;
+}
+
+size_t episodes_limit(struct episodes *s, size_t most)
+{
+	enum { SEVERITIES = KMETA_ERROR + 1 };
+	size_t count = 0;
+
+	for (unsigned rank = 2 * SEVERITIES; rank-- > 0;)
+		for (size_t i = 0; i < s->count; i++) {
+			struct episode *e = &s->shown[i]->episode;
+
+			if (!e->is_routine &&
+			    (e->is_incident ? SEVERITIES : 0U) + e->severity == rank)
+				e->is_left_out = count++ >= most;
+		}
+	return count - MIN(count, most);
+}
+
+/* ---- printing ---- */
 
 struct form_text episode_duration(const struct episode *e)
 {
 	if (!e->is_ongoing && e->duration >= SECOND && !e->is_routine)
 		return duration_text(e->duration, SHOW_FORMS);
 	return e->is_ongoing ? (struct form_text){ "ongoing" } : (struct form_text){ "" };
+}
+
+void episode_put_figure(struct kmeta_buffer *out, enum interval_kind kind,
+                        struct episode_figure figure)
+{
+	static const char *const keys[EPISODE_FIGURES] = { "withoutLeader", "underMinIsr", "fenced",
+		                                           "paused" };
+
+	buffer_format(out, ",\"%s\":{\"still\":%lld,\"milliseconds\":%lld%s}", keys[kind],
+	              (long long)figure.still, (long long)figure.milliseconds,
+	              figure.is_bound ? ",\"unknown\":[\"milliseconds\"]" : "");
 }
 
 void episode_put_json(struct kmeta_buffer *out, const struct episode *e)
@@ -199,5 +315,8 @@ void episode_put_json(struct kmeta_buffer *out, const struct episode *e)
 		              (long long)e->events[cause]);
 		between = ",";
 	}
-	buffer_text(out, "}}");
+	buffer_char(out, '}');
+	for (size_t kind = 0; kind < EPISODE_FIGURES; kind++)
+		episode_put_figure(out, (enum interval_kind)kind, e->figures[kind]);
+	buffer_char(out, '}');
 }

@@ -2,28 +2,48 @@
 /*
  * episodes.h: sums up the events of a story. An episode is one cause with all its effects, or one
  * deliberate change to any number of entities. Routine is only counted, and harm is never routine.
- * Each event is in exactly one episode. kmeta-report(1) has the rules, under SUMMARY.
+ * Each event is in exactly one episode, and so is each interval of events_turns.h.
+ * kmeta-report(1) has the rules, under SUMMARY.
  */
 #ifndef KMETA_EPISODES_EPISODES_H
 #define KMETA_EPISODES_EPISODES_H
 
 #include "cluster/episodes/event_lines.h"
 
+/* The intervals of one of the first kinds: their summed time, and how many are open at the end. */
+enum { EPISODE_FIGURES = INTERVAL_PAUSE + 1 };
+
+struct episode_figure {
+	int64_t milliseconds, still;
+	bool is_bound; /* the time is a lower bound */
+};
+
 struct episode {
 	const char *kind; /* "restart", "routine" and so on */
 	enum kmeta_severity severity;
 	int64_t first_offset, last_offset, first_time, last_time;
-	int64_t duration; /* milliseconds until the last replica was in sync again */
-	bool is_ongoing, is_routine;
+	int64_t duration; /* milliseconds until its last interval ended */
+	bool is_ongoing, is_routine, is_incident;
+	bool is_left_out; /* see episodes_limit() */
+	struct episode_figure figures[EPISODE_FIGURES];
 	int64_t events[KMETA_CAUSE_COUNT]; /* the chosen ones */
 	struct kmeta_buffer text;
 	struct event_lines lines; /* these events, if they were asked for */
 };
 
+/* Of all episodes, whether they have a chosen event or not. */
+struct episodes_outcome {
+	struct kmeta_buffer
+		failures; /* "2 elections were unclean, 1 broker crashed"; may be empty */
+	bool has_loss;    /* records may be lost */
+	bool had_trouble; /* something was wrong at the start, or after missing records */
+	struct episode_figure figures[EPISODE_FIGURES];
+};
+
 struct episodes;
 
 /* The story is borrowed. Each episode lists its events in up to "most_lines". NULL: out of memory. */
-struct episodes *episodes_new(const struct kmeta_story *story, size_t most_lines);
+struct episodes *episodes_new(struct kmeta_story *story, size_t most_lines);
 void episodes_free(struct episodes *s);
 
 /*
@@ -39,8 +59,17 @@ KMETA_CHECKED bool episodes_finish(struct episodes *s);
 /* The episodes with a chosen event, in the order of the log, and then the routine. NULL: no more. */
 const struct episode *episodes_at(const struct episodes *s, size_t number);
 
+const struct episodes_outcome *episodes_outcome(const struct episodes *s);
+
+/* Marks all but "most" lines as left out, changes and mild ones first. Returns their number. */
+size_t episodes_limit(struct episodes *s, size_t most);
+
 /* Returns "ongoing", "2h1m", or nothing for less than a second. */
 struct form_text episode_duration(const struct episode *episode);
+
+/* Appends a member of an object, with a comma before it. */
+void episode_put_figure(struct kmeta_buffer *out, enum interval_kind kind,
+                        struct episode_figure figure);
 
 /* Appends an object without a newline. */
 void episode_put_json(struct kmeta_buffer *out, const struct episode *episode);

@@ -28,14 +28,17 @@ void story_choose_topics(struct kmeta_story *story, const struct kmeta_filter *f
 /* Does the same as image_take_files(), before the first event. False: out of memory. */
 KMETA_CHECKED bool story_take_files(struct kmeta_story *story, const struct configs *files);
 
-/* Of all events so far. Its sets of brokers are complete when the story has ended. */
-const struct story_harm *story_harm(const struct kmeta_story *story);
-
 /* Of the event that kmeta_story_next() returned last, and valid as long as its texts. */
 const struct event_harm *story_event_harm(const struct kmeta_story *story);
 const struct event_facts *story_event_facts(const struct kmeta_story *story);
 
-/* Has the numbers of partitions that are down in the state of kmeta_story_image(). */
-const struct downtimes *story_downtimes(const struct kmeta_story *story);
+/* Call this before the first event, to get turns. False: out of memory. */
+KMETA_CHECKED bool story_list_turns(struct kmeta_story *story);
+
+/* The turns up to the end of the last event, or the remaining ones after the end of the story. */
+struct turn_list story_turns(const struct kmeta_story *story);
+
+/* The latest time so far, up to which open intervals count. */
+int64_t story_time(const struct kmeta_story *story);
 
 #endif

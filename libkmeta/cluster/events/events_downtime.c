@@ -16,14 +16,6 @@ int64_t kmeta_time_span(int64_t from, int64_t to)
 	return !__builtin_sub_overflow(to, from, &span) ? span : to > from ? INT64_MAX : INT64_MIN;
 }
 
-/* Adds two spans, neither of which is negative. */
-static int64_t time_sum(int64_t a, int64_t b)
-{
-	int64_t sum;
-
-	return __builtin_add_overflow(a, b, &sum) ? INT64_MAX : sum;
-}
-
 /* A partition that is or was down. */
 struct down {
 	uint8_t topic[IMAGE_ID];
@@ -103,9 +95,13 @@ static bool set_partition(struct downtimes *d, const struct kmeta_image *image,
 		return true;
 	if (!down && !(down = new_down(d, p, hash)))
 		return false;
-	set_down(down, KMETA_DOWNTIME_LEADERLESS, leaderless, time);
-	d->below_minimum += under - down->is[KMETA_DOWNTIME_UNDER_MIN_ISR];
-	set_down(down, KMETA_DOWNTIME_UNDER_MIN_ISR, under, time);
+	for (enum kmeta_downtime_kind kind = 0; kind < KMETA_DOWNTIMES; kind++) {
+		const bool is = kind == KMETA_DOWNTIME_LEADERLESS ? leaderless : under;
+
+		if (is != down->is[kind])
+			turns_add_partition(d->turns, (enum interval_kind)kind, is, p, time);
+		set_down(down, kind, is, time);
+	}
 	return true;
 }
 
@@ -150,7 +146,21 @@ bool downtimes_note_setting(struct downtimes *d, const struct kmeta_image *image
 		return true;
 	if (fields_must_have(setting, "resourceType")->value.integer == RESOURCE_TOPIC)
 		return scan_topic_downtimes(d, image, image_topic_named(image, resource), time);
-	return resource.size || downtimes_scan(d, image, time);
+	return downtimes_scan(d, image, time);
+}
+
+void downtimes_list(const struct downtimes *d, const struct kmeta_image *image, int64_t time)
+{
+	FOR_EACH_VALUE (const struct down, down, &d->table) {
+		const struct topic *topic = image_topic(image, down->topic);
+		const struct partition *p =
+			topic ? image_partition(image, topic, down->partition) : NULL;
+
+		for (size_t kind = 0; p && kind < KMETA_DOWNTIMES; kind++)
+			if (down->is[kind])
+				turns_add_partition(d->turns, (enum interval_kind)kind, true, p,
+				                    time);
+	}
 }
 
 void downtimes_begin(struct downtimes *d, int64_t time)
@@ -158,11 +168,12 @@ void downtimes_begin(struct downtimes *d, int64_t time)
 	FOR_EACH_VALUE (struct down, down, &d->table)
 		for (size_t kind = 0; kind < KMETA_DOWNTIMES; kind++)
 			down->since[kind] = time;
+	FOR_EACH_IN (struct turn, turn, d->turns)
+		turn->time = time;
 }
 
 void downtimes_end(struct downtimes *d, int64_t time)
 {
-	d->below_minimum = 0;
 	FOR_EACH_VALUE (struct down, down, &d->table)
 		for (size_t kind = 0; kind < KMETA_DOWNTIMES; kind++)
 			set_down(down, (enum kmeta_downtime_kind)kind, false, time);

@@ -3,6 +3,7 @@
 #ifndef KMETA_EVENTS_EVENTS_DOWNTIME_H
 #define KMETA_EVENTS_EVENTS_DOWNTIME_H
 
+#include "cluster/events/events_turns.h"
 #include "cluster/state/partial.h"
 #include "kmeta/events.h"
 
@@ -10,8 +11,17 @@
 struct downtimes {
 	struct table table;
 	struct pool pool;
-	int64_t leaderless, under_replicated, below_minimum;
+	int64_t leaderless, under_replicated;
+	struct turns *turns; /* gets the beginning and end of each downtime */
 };
+
+/* Adds two spans, neither of which is negative. */
+static inline int64_t time_sum(int64_t a, int64_t b)
+{
+	int64_t sum;
+
+	return __builtin_add_overflow(a, b, &sum) ? INT64_MAX : sum;
+}
 
 /* Call this after a CONFIG_RECORD has taken effect. False: out of memory. */
 KMETA_CHECKED bool downtimes_note_setting(struct downtimes *d, const struct kmeta_image *image,
@@ -31,6 +41,9 @@ KMETA_CHECKED bool downtimes_note(struct downtimes *d, const struct kmeta_image 
  */
 KMETA_CHECKED bool downtimes_scan(struct downtimes *d, const struct kmeta_image *image,
                                   int64_t time);
+
+/* Lists the downtimes that go on as turns. */
+void downtimes_list(const struct downtimes *d, const struct kmeta_image *image, int64_t time);
 
 /* Restarts all downtimes at this time. */
 void downtimes_begin(struct downtimes *d, int64_t time);

@@ -4,6 +4,7 @@
 
 #include <sys/param.h>
 
+#include "cluster/alter/alter.h"
 #include "cluster/events/events_rules.h"
 #include "cluster/state/health.h"
 #include "core/base/entity_path.h"
@@ -49,7 +50,7 @@ void acl_rule_put(struct kmeta_buffer *out, const struct acl_rule *rule)
 	acl_put_rule(out, &rule->entry, rule->operations);
 }
 
-static void take_acl(struct event_facts *f, const struct kmeta_fields *fields)
+static void take_acl(struct event_facts *f, const struct kmeta_fields *fields, bool is_added)
 {
 	struct acl_entry entry;
 
@@ -57,6 +58,7 @@ static void take_acl(struct event_facts *f, const struct kmeta_fields *fields)
 		return;
 	entry = acl_of_fields(fields);
 	acl_rule_set(&f->acl, &entry, acl_operation_bit(&entry));
+	f->risk = risk_of_acl(&entry, is_added);
 }
 
 /* ---- values ---- */
@@ -106,10 +108,10 @@ static void take_assignment(struct event_facts *f, const struct event_record *r,
 	f->is_removal = fields_integer(r->fields, "remove", 0) ||
 	                fields_must_have(r->fields, "value")->flags & KMETA_VALUE_NULL;
 	f->past = past_of(r, value, f->is_removal);
-	f->is_throttle = name.size && memmem(name.data, name.size, "replication.throttled.",
-	                                     strlen("replication.throttled."));
-	if (f->past == PAST_SAME)
+	f->is_throttle = r->record->type == KMETA_CONFIG_RECORD && config_is_throttle(name);
+	if (f->past == PAST_SAME || f->is_throttle)
 		return;
+	f->risk = risk_of_value(alter_may_delete, r->known, r->fields);
 	text_string(&f->name, name);
 	if (!f->is_removal)
 		put_value_of(&f->value, r->fields, name, r->flags);
@@ -119,42 +121,26 @@ static void take_assignment(struct event_facts *f, const struct event_record *r,
 
 /* ---- partitions ---- */
 
-void brokers_note(struct node_set *set, int32_t id)
-{
-	if (id < 0 || node_set_count(set) == MOST_BROKERS || node_set_has(set, id))
-		return;
-	node_set_add(set, id);
-	node_set_sort(set);
-}
-
 static void note_brokers_not_in(struct node_set *set, struct kmeta_bytes ids,
                                 struct kmeta_bytes others)
 {
 	for (size_t i = 0; i < ids.size / sizeof(int32_t) && i < JUDGED_REPLICAS; i++)
 		if (!wire_has32(others, wire_at32(ids, i)))
-			brokers_note(set, wire_at32(ids, i));
+			node_set_insert(set, wire_at32(ids, i));
 }
 
-/* A reassignment that only removes replicas, or whose targets are in sync, ends at once. */
 static void take_move(struct event_facts *f, const struct transition *change)
 {
-	const struct partition *before = change->before, *after = change->after;
-	const bool was_moving =
-		before->counts[PARTITION_ADDING] || before->counts[PARTITION_REMOVING];
-	const bool is_begun = change->move == KMETA_CAUSE_REASSIGNMENT_BEGUN;
-	const struct partition *moving = is_begun ? after : before;
+	const struct kmeta_bytes were = partition_numbers(change->before, PARTITION_REPLICAS),
+				 are = partition_numbers(change->after, PARTITION_REPLICAS),
+				 none = { 0 };
 
-	if (change->move == KMETA_CAUSE_REASSIGNMENT_CHANGED && was_moving)
+	note_brokers_not_in(&f->targets, partition_numbers(change->after, PARTITION_ADDING), none);
+	if (change->move != KMETA_CAUSE_REASSIGNMENT_DONE)
 		return;
-	f->moves_begun += !was_moving;
-	f->moves_ended += !is_begun;
-	note_brokers_not_in(&f->gainers, partition_numbers(moving, PARTITION_ADDING),
-	                    (struct kmeta_bytes){ 0 });
-	note_brokers_not_in(&f->losers, partition_numbers(moving, PARTITION_REMOVING),
-	                    (struct kmeta_bytes){ 0 });
-	if (change->move == KMETA_CAUSE_REASSIGNMENT_DONE)
-		note_brokers_not_in(&f->losers, partition_numbers(before, PARTITION_REPLICAS),
-		                    partition_numbers(after, PARTITION_REPLICAS));
+	note_brokers_not_in(&f->gainers, partition_numbers(change->before, PARTITION_ADDING), none);
+	note_brokers_not_in(&f->gainers, are, were);
+	note_brokers_not_in(&f->losers, were, are);
 }
 
 void facts_add_partition(struct event_facts *f, const struct event_record *r)
@@ -172,6 +158,11 @@ void facts_add_partition(struct event_facts *f, const struct event_record *r)
 
 /* ---- events ---- */
 
+static void empty_node_set(struct node_set *set)
+{
+	set->ids.size = set->sorted = 0;
+}
+
 void facts_begin(struct event_facts *f, enum kmeta_cause cause, const struct event_record *r)
 {
 	static const char *const credential[] = { "salt", "storedKey", "serverKey", "iterations",
@@ -179,21 +170,28 @@ void facts_begin(struct event_facts *f, enum kmeta_cause cause, const struct eve
 
 	f->past = PAST_ABSENT;
 	f->is_removal = f->is_throttle = false;
-	f->name.size = f->value.size = f->former.size = f->gainers.ids.size = f->losers.ids.size =
-		0;
-	f->partitions = f->replicas = f->moves_begun = f->moves_ended = f->acl.operations = 0;
+	f->name.size = f->value.size = f->former.size = 0;
+	f->partitions = f->replicas = f->acl.operations = 0;
+	f->risk = cause == KMETA_CAUSE_TOPIC_DELETED || cause == KMETA_CAUSE_TOPIC_MADE_AGAIN
+	                  ? RISK_SOME
+	                  : RISK_NONE;
+	empty_node_set(&f->targets);
+	empty_node_set(&f->gainers);
+	empty_node_set(&f->losers);
 	if (cause == KMETA_CAUSE_SETTING || cause == KMETA_CAUSE_QUOTA)
 		take_assignment(f, r, cause == KMETA_CAUSE_QUOTA ? "key" : "name");
 	else if (cause == KMETA_CAUSE_SCRAM_SET)
 		f->past = past_of(r, credential, false);
-	else if (cause == KMETA_CAUSE_ACL_ADDED || cause == KMETA_CAUSE_ACL_REMOVED)
-		take_acl(f, cause == KMETA_CAUSE_ACL_ADDED ? r->fields : r->known);
+	else if (cause == KMETA_CAUSE_ACL_ADDED)
+		take_acl(f, r->fields, true);
+	else if (cause == KMETA_CAUSE_ACL_REMOVED)
+		take_acl(f, r->known, false);
 }
 
 bool facts_failed(const struct event_facts *f)
 {
 	return f->name.failed || f->value.failed || f->former.failed || f->acl.texts.failed ||
-	       f->gainers.ids.failed || f->losers.ids.failed;
+	       f->targets.ids.failed || f->gainers.ids.failed || f->losers.ids.failed;
 }
 
 void facts_release(struct event_facts *f)
@@ -202,6 +200,7 @@ void facts_release(struct event_facts *f)
 	kmeta_buffer_release(&f->value);
 	kmeta_buffer_release(&f->former);
 	kmeta_buffer_release(&f->acl.texts);
+	node_set_release(&f->targets);
 	node_set_release(&f->gainers);
 	node_set_release(&f->losers);
 }

@@ -3,7 +3,7 @@
 #ifndef KMETA_EVENTS_EVENTS_FACTS_H
 #define KMETA_EVENTS_EVENTS_FACTS_H
 
-#include "core/print/acl_text.h"
+#include "cluster/changes/group.h"
 #include "core/print/names.h"
 #include "kmeta/events.h"
 
@@ -28,22 +28,16 @@ enum event_past { PAST_ABSENT, PAST_UNKNOWN, PAST_SAME, PAST_OTHER };
 struct event_facts {
 	enum event_past past;
 	bool is_removal, is_throttle;
-	/* Of a config or quota, for people: "retention.ms", "60000 (1m)". Empty for PAST_SAME. */
+	/* Of a config or quota, for people: "retention.ms", "60000 (1m)". Empty for PAST_SAME and throttles. */
 	struct kmeta_buffer name, value, former;
 	struct acl_rule acl;
+	enum change_risk risk;
 
 	int64_t partitions, replicas; /* of a topic that was created or has grown */
 
-	/* Partitions whose reassignment began, ended, or both. */
-	int64_t moves_begun, moves_ended;
-	struct node_set gainers, losers;
-
-	int64_t below_minimum; /* partitions below min.insync.replicas after the event */
+	/* The brokers that new moves are to fill, and those that completed moves filled and emptied. */
+	struct node_set targets, gainers, losers;
 };
-
-/* Keeps the set sorted, and ignores negative IDs, and any beyond MOST_BROKERS. */
-enum { MOST_BROKERS = 1024 };
-void brokers_note(struct node_set *set, int32_t id);
 
 /* Counts leaderships that a broker gained. */
 static inline void effects_add_leaders(struct kmeta_effects *effects, int32_t broker, int64_t count)

@@ -377,25 +377,37 @@ static uint64_t sum_of_entries(const struct event_record *r, const struct kmeta_
 	return sum;
 }
 
+static bool has_other_entries(const struct event_record *r, const char *name, bool *failed)
+{
+	const struct kmeta_field *a = r->known ? kmeta_fields_find(r->known, name) : NULL,
+				 *b = kmeta_fields_find(r->fields, name);
+	struct kmeta_buffer was = { 0 }, is = { 0 };
+	bool differs;
+
+	if (!a || !b)
+		return false;
+	kmeta_field_text(&was, r->known, a, 0);
+	kmeta_field_text(&is, r->fields, b, 0);
+	differs = sum_of_entries(r, &was) != sum_of_entries(r, &is);
+	*failed |= !buffer_close(&was);
+	*failed |= !buffer_close(&is);
+	return differs;
+}
+
+unsigned event_registration_changes(const struct event_record *r, bool *failed)
+{
+	return (has_other_entries(r, "endPoints", failed) ? OTHER_ADDRESS : 0U) |
+	       (has_other_entries(r, "features", failed) ? OTHER_FEATURES : 0U);
+}
+
 static void put_registration(struct kmeta_buffer *out, const struct event_record *r)
 {
 	static const char *const names[] = { "endPoints", "features", "rack", "logDirs" };
 	size_t count = 0;
 
-	for (size_t i = 0; r->known && i < sizeof(names) / sizeof(names[0]); i++) {
-		struct kmeta_buffer was = { 0 }, is = { 0 };
-		const struct kmeta_field *a = kmeta_fields_find(r->known, names[i]),
-					 *b = kmeta_fields_find(r->fields, names[i]);
-
-		if (a && b) {
-			kmeta_field_text(&was, r->known, a, 0);
-			kmeta_field_text(&is, r->fields, b, 0);
-			if (sum_of_entries(r, &was) != sum_of_entries(r, &is))
-				buffer_format(out, "%s%s", count++ ? ", " : "changed: ", names[i]);
-		}
-		out->failed |= !buffer_close(&was);
-		out->failed |= !buffer_close(&is);
-	}
+	for (size_t i = 0; i < COUNT(names); i++)
+		if (has_other_entries(r, names[i], &out->failed))
+			buffer_format(out, "%s%s", count++ ? ", " : "changed: ", names[i]);
 }
 
 /* Appends NAME=VALUE. A removed setting has a null value, a removed quota has "remove". */

@@ -73,6 +73,9 @@ struct kmeta_bytes event_topic_name(const struct event_record *r);
  */
 bool event_is_crash(const struct event_record *r, const struct kmeta_effects *effects);
 
+/* Returns OTHER_ bits for a registration. Sets "failed" if memory runs out. */
+unsigned event_registration_changes(const struct event_record *r, bool *failed);
+
 /* Appends what the harm is, unless the cause of the event says it. */
 void event_harm_detail(struct kmeta_buffer *out, const struct event_harm *harm);
 

@@ -146,7 +146,7 @@ static void name_early_shutdown(const struct event_runs *runs, struct open_event
 	buffer_format(&o->about, "brokers/%d", e->broker);
 }
 
-static void judge_event_harm(struct event_runs *runs, struct open_event *o)
+static void judge_event_harm(const struct event_runs *runs, struct open_event *o)
 {
 	struct kmeta_story_event *e = &o->event;
 	struct event_harm *harm = &o->harm;
@@ -161,7 +161,6 @@ static void judge_event_harm(struct event_runs *runs, struct open_event *o)
 	else if (harm->loss == RECORDS_UNKNOWN || o->may_be_failure)
 		e->severity = MAX(e->severity, KMETA_WARNING);
 	event_harm_detail(&o->detail, harm);
-	harm_add(&runs->harm, e, harm, runs->image);
 }
 
 /* Completes an event, and remembers it for later ones. */
@@ -186,7 +185,7 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 		buffer_format(&o->detail, "partitions %lld -> %lld",
 		              (long long)(o->facts.partitions - e->effects.partitions),
 		              (long long)o->facts.partitions);
-	o->facts.below_minimum = runs->downtimes->below_minimum;
+	runs->turns->complete = runs->turns->count;
 	e->leaderless = runs->downtimes->leaderless;
 	e->under_replicated = runs->downtimes->under_replicated;
 	buffer_char(&o->about, '\0');
@@ -384,6 +383,8 @@ static void note_broker_loss(struct open_event *o, const struct event_record *r)
 	o->harm.is_crash = event_is_crash(r, &o->event.effects);
 	if (o->harm.is_crash)
 		o->event.cause = KMETA_CAUSE_BROKER_RESTARTED;
+	o->harm.may_be_stop = r->led_nothing;
+	o->harm.registration = event_registration_changes(r, &o->detail.failed);
 	o->is_harmless = r->has_no_replica;
 	o->may_be_failure =
 		r->left_no_isr && o->event.cause == KMETA_CAUSE_BROKER_CHANGED && r->unknown;
@@ -732,7 +733,7 @@ bool runs_failed(const struct event_runs *runs)
 		    runs->events[i].topic.failed || runs->events[i].harm.drops.failed ||
 		    facts_failed(&runs->events[i].facts))
 			return true;
-	return harm_failed(&runs->harm);
+	return runs->turns->failed;
 }
 
 void runs_ended(const struct event_runs *runs, struct kmeta_story_event *event)
@@ -766,5 +767,4 @@ void runs_release(struct event_runs *runs)
 		kmeta_buffer_release(&runs->events[i].harm.drops);
 		facts_release(&runs->events[i].facts);
 	}
-	harm_release(&runs->harm);
 }

@@ -38,6 +38,7 @@ struct away {
 struct event_runs {
 	const struct kmeta_image *image;
 	const struct downtimes *downtimes;
+	struct turns *turns;
 	const struct kmeta_filter
 		*filter; /* its topics decide "touches_topic"; NULL: all events do */
 	struct open_event events[2];
@@ -50,7 +51,6 @@ struct event_runs {
 	size_t starting_count;
 	int32_t returned[AWAY]; /* brokers that were unfenced */
 	size_t returned_count;
-	struct story_harm harm;
 };
 
 /*

@@ -51,20 +51,22 @@ static void keep_changes(struct stop_search *s, struct kmeta_dialect *dialect,
 {
 	struct kmeta_cursor at = { 0 };
 	struct kmeta_record record;
-	struct kmeta_finding ignored; /* the story will report it */
+	struct kmeta_finding why; /* the story will report any damage */
 
 	s->latest = MAX(s->latest, batch->max_timestamp);
 	for (;;) {
 		struct registration_change change;
 
 		batch_skip_types(batch, &at, batch->records.size, ~REGISTRATION_TYPES);
-		if (kmeta_batch_next(batch, &at, &record, &ignored) != KMETA_OK)
+		if (kmeta_batch_next(batch, &at, &record, &why) != KMETA_OK)
 			return;
-		if (record.control ||
-		    (record.type != KMETA_REGISTER_BROKER_RECORD &&
-		     record.type != KMETA_BROKER_REGISTRATION_CHANGE_RECORD) ||
-		    kmeta_decode(dialect, &record, &s->fields, &ignored) != KMETA_OK)
+		if (record.control || (record.type != KMETA_REGISTER_BROKER_RECORD &&
+		                       record.type != KMETA_BROKER_REGISTRATION_CHANGE_RECORD))
 			continue;
+		if (kmeta_decode(dialect, &record, &s->fields, &why) != KMETA_OK) {
+			s->changes.failed |= why.code == KMETA_OUT_OF_MEMORY;
+			continue;
+		}
 		change = (struct registration_change){
 			record.offset, s->latest, event_broker(&s->fields),
 			record.type != KMETA_REGISTER_BROKER_RECORD &&
@@ -80,22 +82,23 @@ static void read_changes(struct stop_search *s, struct kmeta_dialect *dialect, i
 {
 	const struct kmeta_range offsets = { offset, INT64_MAX };
 	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &offsets };
-	struct kmeta_finding ignored; /* the story will report it */
+	struct kmeta_finding why; /* the story will report any damage */
 	struct kmeta_batch batch;
 	enum kmeta_status status = KMETA_OK;
 
 	if (!s->source)
 		status = s->splice ? source_of_splice(&s->source, splice_from(s->splice, offset),
-		                                      NULL, &ignored)
-		                   : kmeta_source_open(&s->source, s->path, &window, &ignored);
+		                                      NULL, &why)
+		                   : kmeta_source_open(&s->source, s->path, &window, &why);
 	while (status == KMETA_OK &&
-	       (status = kmeta_source_next(s->source, &batch, &ignored)) == KMETA_OK &&
+	       (status = kmeta_source_next(s->source, &batch, &why)) == KMETA_OK &&
 	       batch.last_offset < offset)
 		continue;
 	if (status == KMETA_OK)
 		keep_changes(s, dialect, &batch);
 	else
 		s->latest = INT64_MAX;
+	s->changes.failed |= status == KMETA_FAILED && why.code == KMETA_OUT_OF_MEMORY;
 	s->is_over = status == KMETA_END || status == KMETA_FAILED || s->changes.failed;
 }
 

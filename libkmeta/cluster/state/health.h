@@ -106,7 +106,10 @@ static inline unsigned health_of_partition(const struct kmeta_image *image,
 {
 	const unsigned health = health_if_known(image, p);
 
-	return health && image->is_partial ? health & ~health_unknown(image, p) : health;
+	/* An unknown config, which is slow to look up, can only leave the minimum open. */
+	if (!image->is_partial || !(p->unknown ? health : health & HEALTH_UNDER_MIN_ISR))
+		return health;
+	return health & ~health_unknown(image, p);
 }
 
 /* The same for its entity. Looks only at the fields that the "wanted" bits need. */

@@ -10,10 +10,15 @@
 struct lag_broker {
 	int32_t id;
 	bool is_running;
-	struct kmeta_bytes directories;                     /* borrowed from the image */
-	bool is_in_sync, leads, is_preferred;               /* for any partition */
-	size_t lagging_replicas, leaders_ahead;             /* as a follower */
-	size_t lost_followers, lost_healthy, lost_replicas; /* as a leader */
+	struct kmeta_bytes directories;       /* borrowed from the image */
+	bool is_in_sync, leads, is_preferred; /* for any partition */
+
+	/* As a follower. */
+	size_t lagging_replicas, leaders_ahead;
+	bool keeps_up; /* with some leader, in all its partitions */
+
+	/* As a leader. "lost_running" leaves out the followers that are restarting. */
+	size_t lost_followers, lost_running, lost_healthy, lost_replicas;
 };
 
 /* The replicas of one follower that lag behind one leader. */
@@ -69,17 +74,18 @@ static struct lag_broker *get_lag_broker(struct lag *lag, int32_t id)
 	return broker ? broker : add_keyed(lag, &lag->brokers, sizeof(*broker), &id, sizeof(id));
 }
 
-void lag_add(struct lag *lag, struct lag_drop drop)
+bool lag_add(struct lag *lag, struct lag_drop drop)
 {
 	struct lag_link *link = find_lag_link(lag, drop);
+	const bool is_new = !link;
 
-	if (!link) {
+	if (is_new) {
 		struct lag_broker *leader = get_lag_broker(lag, drop.leader),
 				  *follower = get_lag_broker(lag, drop.follower);
 
 		if (!leader || !follower ||
 		    !(link = add_keyed(lag, &lag->links, sizeof(*link), &drop, sizeof(drop))))
-			return;
+			return false;
 		link->leader = leader;
 		link->follower = follower;
 		leader->lost_followers++;
@@ -88,16 +94,29 @@ void lag_add(struct lag *lag, struct lag_drop drop)
 	link->replicas++;
 	link->leader->lost_replicas++;
 	link->follower->lagging_replicas++;
+	return is_new;
 }
 
 /* ---- the rule ---- */
 
-static bool does_well_elsewhere(const struct lag_link *link)
+static bool is_main_lag(const struct lag_link *link)
+{
+	return 3 * link->replicas >= 2 * link->follower->lagging_replicas;
+}
+
+/* A broker gets its leaderships back only some minutes after it has caught up, or never. */
+static bool is_restarting(const struct lag_link *link)
 {
 	const struct lag_broker *follower = link->follower;
 
-	return follower->is_in_sync && (follower->leaders_ahead < link->leader->lost_followers ||
-	                                3 * link->replicas >= 2 * follower->lagging_replicas);
+	return follower->is_preferred && !follower->leads &&
+	       !(follower->keeps_up && is_main_lag(link));
+}
+
+static bool does_well_elsewhere(const struct lag_link *link)
+{
+	return link->follower->is_in_sync && !is_restarting(link) &&
+	       (link->follower->leaders_ahead < link->leader->lost_running || is_main_lag(link));
 }
 
 static bool blames_leader(const struct lag_link *link)
@@ -122,15 +141,14 @@ static size_t note_in_sync(struct lag *lag, const struct partition *p)
 	return found;
 }
 
-void lag_judge(struct lag *lag, const struct kmeta_image *image)
+void lag_observe(struct lag *lag, const struct kmeta_image *image)
 {
 	size_t wanted = 0;
 	bool has_suspect = false;
 
-	FOR_EACH_VALUE (struct lag_broker, broker, &lag->brokers) {
+	FOR_EACH_VALUE (const struct lag_broker, broker, &lag->brokers) {
 		wanted += broker->leaders_ahead && !broker->is_in_sync;
 		has_suspect |= broker->lost_followers > 1;
-		broker->lost_healthy = 0;
 	}
 	FOR_EACH_VALUE (const struct topic, topic, &image->topics) {
 		if (!has_suspect || !wanted)
@@ -138,6 +156,14 @@ void lag_judge(struct lag *lag, const struct kmeta_image *image)
 		FOR_EACH_PARTITION (p, topic)
 			wanted -= note_in_sync(lag, p);
 	}
+}
+
+void lag_judge(struct lag *lag)
+{
+	FOR_EACH_VALUE (struct lag_broker, broker, &lag->brokers)
+		broker->lost_running = broker->lost_healthy = 0;
+	FOR_EACH_VALUE (const struct lag_link, link, &lag->links)
+		link->leader->lost_running += !is_restarting(link);
 	FOR_EACH_VALUE (const struct lag_link, link, &lag->links)
 		link->leader->lost_healthy += does_well_elsewhere(link);
 }
@@ -186,10 +212,28 @@ static void note_leaders(struct lag *lag, const struct partition *p)
 		first->is_preferred = true;
 }
 
-/* A broker gets its leaderships back only after it has caught up. */
-static bool is_restarting(const struct lag_broker *broker)
+static void note_keeping_up(struct lag *lag, const struct partition *p)
 {
-	return broker->is_preferred && !broker->leads;
+	const struct kmeta_bytes isr = partition_numbers(p, PARTITION_ISR);
+	struct lag_broker *leader = find_lag_broker(lag, p->leader);
+
+	for (size_t i = 0; leader && i < isr.size / sizeof(int32_t); i++) {
+		struct lag_broker *follower = find_lag_broker(lag, wire_at32(isr, i));
+
+		if (follower && follower != leader &&
+		    !follower->keeps_up &&
+		    !find_lag_link(lag, (struct lag_drop){ leader->id, follower->id }))
+			follower->keeps_up = true;
+	}
+}
+
+/* It takes a pass over all partitions, which a clear case does not need. */
+static bool needs_to_know_who_keeps_up(const struct lag *lag)
+{
+	FOR_EACH_VALUE (const struct lag_link, link, &lag->links)
+		if (is_main_lag(link) && !blames_leader(link))
+			return true;
+	return false;
 }
 
 static void add_missing_followers(struct lag *lag, const struct partition *p)
@@ -204,7 +248,7 @@ static void add_missing_followers(struct lag *lag, const struct partition *p)
 		const struct lag_broker *broker =
 			partition_misses(p, id) ? find_lag_broker(lag, id) : NULL;
 
-		if (broker && broker->is_running && !is_restarting(broker) &&
+		if (broker && broker->is_running &&
 		    health_has_directory(broker->directories,
 		                         directory_of_replica(&state, id).data))
 			lag_add(lag, (struct lag_drop){ p->leader, id });
@@ -222,13 +266,19 @@ void lag_judge_state(struct lag *lag, const struct kmeta_image *image)
 		note_registered(lag, broker.fields);
 	lag->failed |= status != KMETA_OK;
 	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
-		FOR_EACH_PARTITION (p, topic)
+		FOR_EACH_PARTITION (p, topic) {
 			note_leaders(lag, p);
-	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
-		FOR_EACH_PARTITION (p, topic)
 			if (lacks_followers(p))
 				add_missing_followers(lag, p);
-	lag_judge(lag, image);
+		}
+	lag_observe(lag, image);
+	lag_judge(lag);
+	if (!needs_to_know_who_keeps_up(lag))
+		return;
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		FOR_EACH_PARTITION (p, topic)
+			note_keeping_up(lag, p);
+	lag_judge(lag);
 }
 
 /* ---- answers ---- */

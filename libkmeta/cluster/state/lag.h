@@ -6,6 +6,9 @@
  * A follower is to blame, unless its leader has lost several followers that do well elsewhere: each
  * is in sync in some partition, and either lags behind fewer leaders than this leader has lost
  * followers, or has two thirds of its lagging replicas under this leader.
+ *
+ * A broker that leads none of its preferred partitions has restarted, and does well only once it has
+ * caught up with some other leader.
  */
 #ifndef KMETA_STATE_LAG_H
 #define KMETA_STATE_LAG_H
@@ -25,13 +28,17 @@ struct lag {
 	bool failed; /* out of memory */
 };
 
-/* Add drops that belong together in time, and then judge them. "image" shows who is in sync. */
-void lag_add(struct lag *lag, struct lag_drop drop);
-void lag_judge(struct lag *lag, const struct kmeta_image *image);
+/*
+ * Add drops that belong together in time, and then judge them. After drops for which lag_add()
+ * returns true, call lag_observe() with the state of that time, which shows who is in sync.
+ */
+bool lag_add(struct lag *lag, struct lag_drop drop);
+void lag_observe(struct lag *lag, const struct kmeta_image *image);
+void lag_judge(struct lag *lag);
 
 /*
- * Does both for all partitions of a state. Leaves out the replicas that are being added, and those
- * whose broker is fenced, shutting down, restarting or without their log directory.
+ * Does all this for all partitions of a state. Leaves out the replicas that are being added, and those
+ * whose broker is fenced, shutting down or without their log directory.
  */
 void lag_judge_state(struct lag *lag, const struct kmeta_image *image);
 

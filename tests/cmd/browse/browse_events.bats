@@ -24,7 +24,7 @@ load ../browse
 }
 
 @test "the lines are those of kmeta-report --summary" {
-	press Ez 400x100
+	press Ez 600x100
 	"$KMETA_BIN/kmeta-report" --utc --wide --summary "$node" | tr -s ' ' >report
 	sed -n 's/^+ [0-9:]*  .\{7\}  //p' <<<"$output" | grep . | tr -s ' ' >events
 	[ "$(wc -l <events)" -gt 20 ]

@@ -126,6 +126,13 @@ def names(count):
      ['- 4 principals allow read on topic a: User:0, User:1, User:2, ...']),
     ([], [made.acl(bytes([n + 1]) * 16, TOPIC, 'a', LITERAL, f'User:{n}', '*', READ, ALLOW) for n in range(4)],
      [f'+ User:{n} allow read on topic a' for n in range(4)]),
+    (topics(13) + configs(range(13), 'retention.ms', '50'),
+     topics(13) + [configs([n], 'retention.ms', str(61 - n))[0] for n in range(11)] + configs([11], 'retention.ms', '70') +
+     configs([12], 'retention.ms', '5'),
+     ['~ 13 topics retention.ms set to values from 5 to 70, was 50: t012 now 5, t000 now 61, t001 now 60, ...']),
+    ([], [made.acl(bytes([n + 1]) * 16, TOPIC, name, LITERAL, 'User:u', '*', READ, ALLOW)
+          for n, name in enumerate('abcdefghijkl*')],
+     ['+ 1 principal 13 rules: User:u allow read on topic *; User:u allow read on topic a; User:u allow read on topic b, ...']),
 ])
 def test_equal_changes_share_a_line(tmp_path, before, after, expected):
     assert entries(snapshot(tmp_path, 10, before), snapshot(tmp_path, 20, after)) == expected

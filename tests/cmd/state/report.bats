@@ -409,10 +409,9 @@ acts() {
 	sed -n '/^### Story/,$p' ticket >story
 	grep -oE '^- (\*\*)?2[^ ]* @[0-9]+ [a-z-]+' story | grep -oE '[0-9]+ [a-z-]+$' >told
 	sort -n told | cmp - told
-	# All errors and changes of the controller are listed, and the events left out are no worse.
+	# All errors are listed, the summary has every incident, and the events left out are no worse.
 	[ "$(grep -c '^- \*\*2' story)" = "$("$KMETA_BIN/kmeta-report" "$log" | grep -c '^! ')" ]
-	[ "$(grep -c controller-elected told)" = 3 ]
-	grep -qxF '832 voters-changed' told
+	grep -qF "3 controller elections" ticket
 	run ! grep -qE 'topic-made|no-op' told
 	# Each cluster has its own lines.
 	"$KMETA_BIN/kmeta-report" -q -o markdown "$log" "$TESTDATA/incidents/kraft-4.3-long" >tickets

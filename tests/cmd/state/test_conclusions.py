@@ -30,9 +30,13 @@ def report(*words):
 @pytest.mark.parametrize(('words', 'verdict'), [
     ([ISOLATED / 'after'], 'Leader 3 lost its in-sync followers, 6 partitions were below min.insync.replicas;'),
     ([node_of('flapping-is-nothing-wrong')], 'Broker 2 fell out of sync, 9 partitions were below min.insync.replicas;'),
+    ([node_of('no-controller-is-nothing-wrong')], 'No metadata was written for 2m54s;'),
+    ([node_of('short-outage-lasts-for-days')], '12 elections were unclean, partitions lost their leader 13 times, brokers were'),
+    (['--since=end-5m', node_of('routine-lag-is-the-verdict')], 'Nothing went wrong:'),
+    (['--since=end-5m', node_of('lasting-lag-is-not-ongoing')], '20 partitions were below min.insync.replicas;'),
     (['--until=100', node_of('flapping-is-nothing-wrong')], 'Nothing went wrong:'),
     (['--since=300', node_of('one-loss-is-counted-twice')], '1 partition may have lost records, 1 broker crashed;'),
-    (['--offset=385..392', node_of('rewound-crash-is-nothing-wrong')], 'No failures in the known part of the state;'),
+    (['--offset=385..392', node_of('rewound-crash-is-nothing-wrong')], 'No new failures in the known part of the state;'),
     (['--offset=378..392', node_of('rewound-crash-is-nothing-wrong')], '1 broker crashed;'),
     (['--offset=160..171', node_of('rewound-disk-failure-is-nothing-wrong')], '1 log directory was lost;'),
     (['--offset=156..157', node_of('rewound-data-loss-is-a-restart')], '1 partition may have lost records;'),
@@ -194,6 +198,10 @@ def test_many_brokers_with_the_same_trouble_are_one_cause(count, down, behind):
         assert kmeta('image', '--problems', state).stdout.count('next:') == len(expected)
 
 
+def test_a_broker_that_has_caught_up_is_no_longer_restarting():
+    assert list(causes(node_of('earlier-restart-shifts-the-blame'))) == ['brokers/3/followers']
+
+
 def test_more_than_three_brokers_keep_the_cause_that_all_are_down():
     brokers = [1, 2, 3, 4]
     found = causes(write_cluster('a.checkpoint', brokers, [(brokers, brokers)], fenced=brokers))
@@ -215,6 +223,11 @@ def summary(*words):
 def test_the_summary_classifies_as_the_report_does(case, points, name, fields):
     entry, = (each for each in summary(*(f'{node_of(case)}@{point}' for point in points)) if each['name'] == name)
     assert fields.items() <= entry['fields'].items()
+
+
+def test_the_summary_says_which_partitions_refuse_writes():
+    node = node_of('diff-summary-omits-the-minimum')
+    assert summary(f'{node}@40', node)[0]['text'].endswith('; 8 are below min.insync.replicas')
 
 
 def test_only_a_replica_that_left_a_registered_directory_has_moved():

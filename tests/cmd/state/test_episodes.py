@@ -5,6 +5,7 @@ import re
 import shutil
 import tarfile
 from collections import Counter
+from fnmatch import fnmatchcase
 from pathlib import Path
 
 import pytest
@@ -64,7 +65,7 @@ def test_a_week_has_one_line_for_each_thing_that_happened(week, node):
         assert truth[what]['name'] in line_of(what, 'change')['text']
     isolated = line_of('isolated_leader', 'lag')
     assert isolated['text'].startswith(f'leader {truth["isolated_leader"]["brokers"][0]} lost its in-sync followers; '
-                                       f'{truth["isolated_leader"]["count"]} partitions below min.insync.replicas for ')
+                                       f'{truth["isolated_leader"]["count"]} partitions still below min.insync.replicas after ')
     assert [line for line in lines if line['ongoing']] == [isolated]
 
 
@@ -167,8 +168,8 @@ def remove_acl(number):
 
 def test_a_single_change_does_not_hide_in_a_bulk_change():
     bulk = [made.config(2, f't{n}', 'segment.ms', '60000') for n in range(5)]
-    assert texts(*log_of(*bulk[:2], made.config(2, 't3', 'segment.ms', '1'), *bulk[2:])) == [
-        '5 topics: segment.ms=60000 (1m); t0, t1, t2 and 2 more', 'topic t3: segment.ms=1']
+    assert texts(*log_of(*bulk[:2], made.config(2, 't1', 'segment.ms', '1'), *bulk[2:])) == [
+        '5 topics: segment.ms=60000 (1m); t0, t1, t2 and 2 more', 'topic t1: segment.ms 60000 (1m) -> 1']
     assert texts(*log_of(*bulk[:2], 11, bulk[2])) == ['topics t0, t1: segment.ms=60000 (1m)', 'topic t2: segment.ms=60000 (1m)']
 
 
@@ -209,19 +210,123 @@ def test_only_many_short_lived_topics_are_routine(count, minutes, is_routine):
 def test_a_lag_is_routine_only_if_it_is_brief_rare_harmless_and_over():
     out, back = isr(0, 1, 2), isr(0, 1, 2, 3)
     assert texts(*log_of(out, 1, back), routine=True) == ['1 brief ISR shrink']
-    assert texts(*log_of(out, 3, back)) == ['broker 3 fell out of sync; 1 partition under-replicated']
-    assert texts(*log_of(*[out, 1, back, 5] * 3)) == ['broker 3 fell out of sync 3 times; 1 partition under-replicated']
+    assert texts(*log_of(out, 3, back)) == ['broker 3 fell out of sync with leader 1; 1 partition under-replicated']
+    assert texts(*log_of(*[out, 1, back, 5] * 3)) == [
+        'broker 3 fell out of sync 3 times with leader 1; 1 partition under-replicated']
     assert [entry['ongoing'] for entry in summary(*log_of(out))] == [True]
     assert texts(*log_of(made.config(2, 't0', 'min.insync.replicas', '3'), out, 1, back))[1] == (
-        'broker 3 fell out of sync; 1 partition below min.insync.replicas for 1m')
+        'broker 3 fell out of sync with leader 1; 1 partition below min.insync.replicas for 1m')
 
 
-def test_the_number_of_lines_is_limited_and_harm_still_shows():
-    entries = summary(*log_of(*(made.config(2, 't0', 'segment.ms', str(n)) for n in range(10005)),
-                              made.partition_leader(uuid(0), 0, -1)))
+def test_an_incident_keeps_its_line_when_there_are_too_many():
+    log = log_of(*(made.config(4, '1', f'key{n}', '1') for n in range(10005)), made.partition_leader(uuid(0), 0, -1),
+                 made.fence(3))
+    entries = summary(*log)
     assert len(entries) == 10001
-    assert (entries[-1]['episode'], entries[-1]['severity']) == ('rest', 'error')
-    assert entries[-1]['text'] == '6 more events are not summarized; choose a shorter range; 1 partition offline'
+    assert [entry['episode'] for entry in entries[-3:]] == ['rest', 'change', 'outage']
+    assert entries[-3]['text'] == '7 more events are not summarized; choose a shorter range'
+    for form in 'markdown', 'html':
+        assert 'broker 3 still down' in kmeta('report', '--summary', '-o', form, *log).stdout
+
+
+def test_incidents_beyond_the_limit_still_show_their_harm():
+    flaps = [step for _ in range(10001) for step in (made.fence(3), 1, made.unfence(3), 31)]
+    entries = summary(*log_of(*flaps, made.partition_leader(uuid(0), 0, -1)))
+    assert (len(entries), entries[-1]['episode'], entries[-1]['ongoing']) == (10001, 'rest', True)
+    assert '1 partition still offline' in entries[-1]['text']
+    assert sum(entry['fenced']['milliseconds'] for entry in entries) == 10001 * MINUTE
+
+
+def test_many_values_of_one_quota_or_kind_of_acl_are_one_line():
+    assert texts(*log_of(*(step for n in range(100) for step in (made.quota(f'[["user", "u{n % 2}"]]', 100 + n), 60)))) == [
+        '2 quotas: producer_byte_rate set to values from 100 to 199 (100 times in all); user:u0 now 198, user:u1 now 199']
+    for kind in 2, 3:
+        line, = texts(*log_of(*(made.acl(uuid(n), kind, '*', 3, f'User:{n}', '*', 3, 3) for n in range(100))))
+        assert line.startswith('100 ACLs added for 100 principals: User:0 allow read on ')
+
+
+def test_a_deletion_is_named_among_more_than_a_screenful():
+    names = [f'ci-topic-{n}' for n in range(220)]
+    names[215] = 'payments'
+    log = log_of(*(made.topic(name, uuid(n)) for n, name in enumerate(names, 9)), 61,
+                 *(made.remove_topic(uuid(n)) for n in range(9, 229)))
+    assert texts(*log)[1].startswith('220 topics: deleted; ci-topic-0, payments, ci-topic-1, ')
+
+
+def test_the_last_line_about_an_item_has_its_last_change():
+    for number, lot in lots(60):
+        steps, values, granted = [], {}, {}
+        for _ in range(lot.choice((5, 15, 80))):
+            n = lot.randrange(3)
+            if lot.random() < 0.5:
+                values[n] = lot.choice('789')
+                steps.append(made.config(2, f't{n}', 'retention.ms', values[n]))
+            else:
+                granted[n] = not granted.get(n)
+                steps += [acl(n, f'User:u{n}', 'r') if granted[n] else remove_acl(n), 3]
+        lines = texts(*log_of(*steps))
+        with told(number, lines):
+            assert len(lines) <= 3 * 12
+            for n, value in values.items():
+                assert re.search(rf't{n} now {value}|(=|-> ){value}', [line for line in lines if f' t{n}' in line][-1])
+            for n, is_granted in granted.items():
+                word = 'added' if is_granted else 'removed'
+                assert re.search(rf'ACLs? {word}:|u{n} [^;]* now {word}', [line for line in lines if f':u{n}' in line][-1])
+
+
+# ---- situations whose lines were once wrong ----
+
+@pytest.mark.parametrize(('case', 'offset', 'is_ongoing', 'text'), [
+    ('peak-gets-the-longest-time', 60, True,
+     'brokers 2 and 3 restarted, and broker 1 shut down; 1 partition still offline after 2h10m; '
+     '24 partitions offline for 20s; *; broker 1 still down after 2h10m; *'),
+    ('brokers-share-an-address', 935, True, '*; 12 partitions still below min.insync.replicas after 2m20s; *'),
+    ('short-outage-lasts-for-days', 100, False, 'broker 1 fenced; 12 partitions offline for 2m; *'),
+    ('lasting-lag-is-not-ongoing', 77, True, 'leader 3 lost its in-sync followers; 10 partitions still below *'),
+    ('running-move-is-called-done', 650, True, '2 partitions of topic clicks still being reassigned to broker 2; *'),
+    ('removed-throttle-is-called-left', 650, False, '2 partitions of topic clicks reassigned to broker 2 from broker 1'),
+    ('no-controller-is-nothing-wrong', 119, False,
+     'no metadata was written for 2m54s; controller 1 started; controller 1 elected'),
+    ('power-cut-lasts-seconds', 213, True,
+     'no metadata was written for 3m50s; brokers 2, 3 and 4 restarted without a controlled *'
+     '12 partitions offline for at least 39s; *; down for at least 39s to 45s; *'),
+    ('stall-without-election-is-left-out', 45, False, 'no metadata was written for 2h10m'),
+    ('later-restart-shifts-the-blame', 204, False, 'leader 3 lost its in-sync followers; *'),
+    ('slow-catch-up-is-not-timed', 69, True, 'rolling restart of 8 *; slowest so far: broker 14, in sync after 4m31s'),
+    ('new-address-is-left-out', 46, False, 'broker 2 restarted; down for 20s; registered with a new address'),
+    ('bulk-line-hides-the-risky-change', 80, False, '21 topics: deleted; payments, ci-0, *'),
+    ('summary-ends-with-the-undone-value', 160, False, 'topic orders: retention.ms 604800000 (7d) -> 1000 (1s)'),
+    ('real-tools', 764, False,
+     '4 partitions of topic clicks reassigned to broker 3 from broker 2; 4 other moves were cancelled; *'),
+    ('real-tools', 935, False, 'broker 2 fenced 3 times; *; restarted without a controlled shutdown; 2 restarts in all'),
+    ('real-tools', 1417, False, 'rolling restart of brokers 1, 2 and 3; *; registered with other supported features'),
+    ('real-tools', 2828, False, 'feature eligible.leader.replicas.version: featureLevel=1'),
+    ('real-tools', 3228, False, 'topics payments, main.payments: retention.ms 2592000000 (30d) -> 3600000 (1h)'),
+    ('real-tools', 4984, False, 'no metadata was written for 1m10s; brokers 1, 2 and 3 restarted; *; 2 controller elections')])
+def test_a_line_follows_from_the_records(case, offset, is_ongoing, text):
+    node, = (TESTDATA / 'cases' / case).iterdir()
+    if node.is_file():
+        with tarfile.open(node) as archive:
+            archive.extractall()
+    lines = [each for each in summary(node if node.is_dir() else 'node')
+             if each['episode'] != 'routine' and each['offset'] <= offset]
+    assert fnmatchcase(lines[-1]['text'], text) and lines[-1]['ongoing'] == is_ongoing
+
+
+def test_an_unregistered_broker_did_not_restart():
+    assert any(fnmatchcase(text, 'broker 12 shut down; *; unregistered while down')
+               for text in texts('--offset=370..595', FULL / 'node-1'))
+
+
+def test_harm_is_no_aftermath_of_an_outage_that_is_over():
+    entries = summary('--offset=144..411', TESTDATA / 'incidents/kraft-4.3-long')
+    assert [entry['offset'] for entry in entries if entry['ongoing']] == [411]
+
+
+def test_what_was_wrong_before_the_range_has_its_own_line():
+    entry = summary('--since=end-1h', TESTDATA / 'cases/peak-gets-the-longest-time/node')[0]
+    assert (entry['episode'], entry['ongoing'], entry['events']) == ('earlier', True, {})
+    assert entry['text'].startswith('broker 1 was down at the start; 1 partition still offline after at least ')
 
 
 # ---- forms ----
@@ -251,7 +356,7 @@ def test_names_stay_text_in_a_page():
 
 def test_markdown_has_a_duration_only_for_what_lasted():
     said = kmeta('report', '-o', 'markdown', FULL / 'node-1', statuses=(0, 1)).stdout
-    assert ' @378 (ongoing) brokers ' in said and ' @610 1 partition ' in said
+    assert ' @378 (ongoing) broker ' in said and ' @610 1 partition ' in said
 
 
 @pytest.mark.parametrize('node', ['whole', 'node-1'])
@@ -259,8 +364,8 @@ def test_among_many_brokers_that_fell_out_of_sync_the_verdict_names_the_one_that
     home, truth = week
     that_day, all_days = (kmeta_json('report', '-q', *words, home / node, statuses=(0, 1))[-1]['summary']['verdict']
                           for words in (['--since=2026-12-10T12:00Z', '--until=2026-12-10T18:00Z'], []))
-    assert f'brokers fell out of sync (mostly broker {truth["slow_follower"]["brokers"][0]})' in that_day
-    assert 'brokers fell out of sync' in all_days and '(mostly broker' not in all_days
+    flapped = f'roker {truth["slow_follower"]["brokers"][0]} fell out of sync'
+    assert that_day.startswith(f'B{flapped};') and f', b{flapped},' in all_days
 
 
 def test_an_event_line_names_broker_0_and_calls_a_controller_one():

@@ -43,6 +43,21 @@ run_without_memory() {
 	[ "$(count_failures)" -gt 20 ]
 }
 
+@test "with too little memory, a summary fails or has the same lines" {
+	build_library
+	for node in "$TESTDATA"/{real/kraft-4.3-full/node-1,stories/*/controller,cases/brokers-share-an-address/node}; do
+		for command in "kmeta-report --summary" "kmeta-diff --summary --since=20"; do
+			read -ra words <<<"$command"
+			run --separate-stderr "${words[@]}" "$node"
+			wanted="$status $output"
+			while run_without_memory "${words[@]}" "$node"; do
+				[[ $status == 2 && $stderr == *memory* || "$status $output" == "$wanted" ]]
+			done
+		done
+	done
+	[ "$(count_failures)" -gt 100 ]
+}
+
 @test "with too little memory for a message, a command says so" {
 	build_library
 	while run_without_memory kmeta-dump absent.log; do

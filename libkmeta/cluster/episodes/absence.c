@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* absence.c: notes how brokers left and came back, for restarts, outages and pauses. */
+#include "cluster/episodes/kinds.h"
+
+static unsigned roles_of_restart(const struct event_harm *harm, const struct ledger_broker *broker)
+{
+	return ROLE_RESTARTED | (harm->is_crash || broker->has_failed ? ROLE_KILLED : 0U) |
+	       (harm->registration & OTHER_ADDRESS ? ROLE_NEW_ADDRESS : 0U) |
+	       (harm->registration & OTHER_FEATURES ? ROLE_NEW_FEATURES : 0U);
+}
+
+void absence_note(struct episodes *s, struct draft *d, struct ledger_broker *broker)
+{
+	static const unsigned of_cause[KMETA_CAUSE_COUNT] = {
+		[KMETA_CAUSE_BROKER_SHUTTING_DOWN] = ROLE_SHUT_DOWN,
+		[KMETA_CAUSE_BROKER_STOPPED] = ROLE_SHUT_DOWN,
+		[KMETA_CAUSE_BROKER_FENCED] = ROLE_FENCED,
+		[KMETA_CAUSE_BROKER_UNFENCED] = ROLE_RETURNED,
+		[KMETA_CAUSE_BROKER_UNREGISTERED] = ROLE_UNREGISTERED,
+	};
+	const enum kmeta_cause cause = s->event->cause;
+	const bool is_restart =
+		cause == KMETA_CAUSE_BROKER_RESTARTED || cause == KMETA_CAUSE_BROKER_REGISTERED;
+	const unsigned roles = is_restart ? roles_of_restart(s->harm, broker) : of_cause[cause];
+
+	roster_add(&d->nodes, s->event->broker, ROLE_AWAY | roles);
+	d->tallies[TALLY_RESTARTS] += is_restart;
+	/* The old process ended at some time for which there is no record. */
+	d->account.is_time_bound |=
+		s->harm->is_crash || (is_restart && d->account.of[INTERVAL_PAUSE].peak);
+	if (roles)
+		broker->has_failed = roles == ROLE_FENCED && !s->harm->may_be_stop;
+	ledger_set_last_episode(broker, roles == ROLE_UNREGISTERED ? NULL : &d->account);
+}
+
+/* Names the brokers only if the words do not hold for all of them. */
+static void put_about_some(struct kmeta_buffer *out, const struct draft *d, unsigned roles,
+                           unsigned without, const char *words)
+{
+	const size_t count = roster_count(&d->nodes, roles, without);
+
+	if (count && count == roster_count(&d->nodes, ROLE_AWAY, 0))
+		buffer_format(out, ";%s", words);
+	else
+		phrase_nodes(out, "; ", &d->nodes,
+		             (struct nodes_phrase){ roles, without, .one = words });
+}
+
+void absence_put_details(struct kmeta_buffer *out, const struct draft *d)
+{
+	put_about_some(out, d, ROLE_NEW_ADDRESS, 0, " registered with a new address");
+	put_about_some(out, d, ROLE_NEW_FEATURES, 0, " registered with other supported features");
+	put_about_some(out, d, ROLE_UNREGISTERED, 0, " unregistered while down");
+}
+
+void absence_put_restarts(struct kmeta_buffer *out, const struct draft *d)
+{
+	const struct cost *away = &d->account.of[INTERVAL_AWAY];
+	const int64_t absences = away->ended.count + away->open,
+		      restarts = d->tallies[TALLY_RESTARTS];
+
+	put_about_some(out, d, ROLE_KILLED, 0, " restarted without a controlled shutdown");
+	put_about_some(out, d, ROLE_RESTARTED, ROLE_KILLED, " restarted");
+	if (absences > (int64_t)roster_count(&d->nodes, ROLE_AWAY, 0))
+		phrase_count(out, restarts, "restart in all", "restarts in all");
+	absence_put_details(out, d);
+}

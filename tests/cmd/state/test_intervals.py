@@ -1,0 +1,262 @@
+# SPDX-License-Identifier: Apache-2.0
+"""kmeta report --summary accounts for each interval once: in whole logs, in ranges, and before the oldest snapshot."""
+import re
+import struct
+from collections import Counter, namedtuple
+from pathlib import Path
+
+import pytest
+from kit import made
+from kit.batches import TIME, batch
+from kit.commands import kmeta_json
+from kit.trials import lots, told
+
+SECOND, MINUTE = 1000, 60_000
+FIGURES = ('withoutLeader', 'underMinIsr', 'fenced', 'paused')
+TAGS = ('isr', 'leader', 'replicas', 'removing', 'adding')
+TOPIC, BROKERS = bytes([7]) * 16, range(1, 6)
+
+# A batch, with the pause before it, and what is wrong after it.
+Step = namedtuple('Step', 'offset time data pause wrong snapshot')
+Interval = namedtuple('Interval', 'kind first last milliseconds still')
+
+
+def tagged(fields):
+    return bytes([len(fields)]) + b''.join(bytes([tag, len(value)]) + value for tag, value in sorted(fields.items()))
+
+
+class Cluster:
+    """Writes the records that a controller would, and knows the state after each batch."""
+
+    def __init__(self, lot):
+        self.lot, self.steps, self.offset, self.time = lot, [], 0, TIME
+        self.fenced, self.stopping, self.starts, self.minimum = set(), set(), Counter(), 2
+        layout = [lot.sample(BROKERS, lot.choice((1, 2, 3, 3))) for _ in range(8)]
+        self.partitions = [dict(zip(TAGS, (each, each[0], each, [], []))) for each in layout]
+        self.write(self.snapshot())
+        self.idle()
+
+    def registration(self, node):
+        record = made.broker(node, node in self.fenced)[:-2] + bytes([node in self.stopping, 0])
+        return record[:7] + struct.pack('>Q', self.starts[node]) + record[15:]
+
+    def snapshot(self):
+        return [made.feature('metadata.version', 14), *map(self.registration, BROKERS), made.topic('t', TOPIC),
+                made.config(2, 't', 'min.insync.replicas', str(self.minimum)),
+                *(b'\x01\x03\x00' + struct.pack('>i', number) + TOPIC +
+                  b''.join(made.integers(p[name]) for name in ('replicas', 'isr', 'removing', 'adding')) +
+                  struct.pack('>iiib', p['leader'], self.offset, self.offset, 0) for number, p in enumerate(self.partitions))]
+
+    def wrong(self):
+        yield from (('fenced', node) for node in self.fenced)
+        yield from (('away', node) for node in self.fenced | self.stopping)
+        for number, p in enumerate(self.partitions):
+            tests = {'withoutLeader': p['leader'] < 0, 'moving': p['adding'],
+                     'underMinIsr': len(p['isr']) < min(self.minimum, len(p['replicas']))}
+            yield from ((kind, number) for kind, holds in tests.items() if holds)
+            yield from (('behind', number, node) for node in p['replicas'] if node not in p['isr'] + p['adding'])
+
+    def write(self, records, wait=10, is_pause=False):
+        if not records:
+            return
+        self.time += wait
+        is_idle = records == [made.NO_OP]
+        self.steps.append(Step(self.offset, self.time, batch(records, offset=self.offset, time=self.time), wait * is_pause,
+                               *(self.steps[-1][-2:] if is_idle else (set(self.wrong()), self.snapshot()))))
+        self.offset += len(records)
+
+    def idle(self):
+        for wait in [500] * 12 + [25 * SECOND] * self.lot.choice((0, 0, 8, 30, 80)):
+            self.write([made.NO_OP], wait)
+
+    def change(self, p, **values):
+        values = {name: value for name, value in values.items() if p[name] != value}
+        p.update(values)
+        number = next(number for number, each in enumerate(self.partitions) if each is p)
+        return b'\x01\x05\x00' + struct.pack('>i', number) + TOPIC + tagged(
+            {TAGS.index(name): struct.pack('>i', value) if name == 'leader' else made.integers(value)
+             for name, value in values.items()})
+
+    def flag(self, node, tag, value):
+        return b'\x01\x11\x01' + struct.pack('>iq', node, 0) + tagged({tag: struct.pack('b', value)})
+
+    def leave(self, node):
+        for p in self.partitions:
+            if node in p['isr'] and p['leader'] >= 0:
+                others = [each for each in p['isr'] if each != node]
+                yield self.change(p, isr=others or [node], leader=[*others, -1][0] if p['leader'] == node else p['leader'])
+
+    # ---- what can happen to a running broker ----
+
+    def fence(self, node):
+        self.fenced.add(node)
+        self.write([*self.leave(node), self.flag(node, 0, 1)])
+
+    def stop(self, node):
+        self.stopping.add(node)
+        self.write([self.flag(node, 1, 1), *self.leave(node)])
+        self.time += 2 * SECOND
+        self.fence(node)
+
+    def restart(self, node):
+        self.starts[node] += 1
+        self.fenced.add(node)
+        self.stopping.discard(node)
+        self.write([*self.leave(node), self.registration(node)])
+
+    def lag(self, node):
+        self.write([self.change(p, isr=[each for each in p['isr'] if each != node]) for p in self.partitions
+                    if node in p['isr'] and p['leader'] != node and self.lot.random() < 0.6])
+
+    def catch_up(self, _):
+        for node in set(BROKERS) - self.fenced:
+            self.write([self.change(p, isr=[*p['isr'], node]) for p in self.partitions
+                        if node in p['replicas'] and node not in p['isr'] + p['adding'] and p['leader'] >= 0])
+
+    def move(self, node):
+        p = self.partitions[node % 2]
+        if p['adding'] and p['leader'] >= 0 and p['adding'][0] not in self.fenced:
+            self.write([self.change(p, adding=[], isr=p['isr'] + p['adding'])])
+        elif p['adding']:
+            self.write([self.change(p, adding=[], replicas=p['replicas'][:-1])])
+        elif node not in p['replicas']:
+            self.write([self.change(p, adding=[node], replicas=[*p['replicas'], node])])
+
+    def set_minimum(self, node):
+        self.minimum = 1 + node % 3
+        self.write([made.config(2, 't', 'min.insync.replicas', str(self.minimum))])
+
+    def pause(self, node):
+        self.write([made.NO_OP], node * 5 * MINUTE, is_pause=True)
+
+    # ---- and to a fenced one ----
+
+    def come_back(self, node):
+        if node in self.stopping or self.lot.random() < 0.5:
+            self.restart(node)
+        self.fenced.remove(node)
+        self.write([self.flag(node, 0, -1), *(self.change(p, leader=node) for p in self.partitions if p['isr'] == [node])])
+
+    def run(self):
+        accidents = (self.fence, self.stop, self.restart, self.lag, self.move, self.move, self.set_minimum, self.pause,
+                     *[self.catch_up] * 3)
+        for _ in range(self.lot.randrange(4, 25)):
+            node = self.lot.choice([*BROKERS, *sorted(self.fenced)])
+            (self.come_back if node in self.fenced else self.lot.choice(accidents))(node)
+            self.idle()
+        self.write([made.NO_OP])
+        return self.steps
+
+
+def intervals_of(steps, first, end):
+    """Each begins at an offset from `first` to `last`. What is wrong before the range begins with it."""
+    began = dict.fromkeys(steps[first - 1].wrong if first else (), first)
+    for at in range(first, end):
+        step = steps[at]
+        if step.pause:
+            yield Interval('paused', step.offset, step.offset, step.pause, False)
+        began = dict.fromkeys(step.wrong, at) | began
+        for key in list(began) if at == end - 1 else began.keys() - step.wrong:
+            start = began.pop(key)
+            yield Interval(key[0], steps[start].offset, steps[start + 1].offset - 1, step.time - steps[start].time,
+                           key in step.wrong)
+
+
+def figure_of(intervals, kind):
+    return [sum(getattr(each, key) for each in intervals if each.kind == kind) for key in ('milliseconds', 'still')]
+
+
+def sum_of(objects, kind):
+    return [sum(each[kind][key] for each in objects) for key in ('milliseconds', 'still')]
+
+
+def seconds_in(text):
+    return sum(int(count) * {'h': 3600, 'm': 60, 's': 1}[unit] for count, unit in re.findall(r'(\d+)([hms])', text))
+
+
+def check_entry(entry, intervals):
+    own = [each for each in intervals
+           if entry['episode'] != 'routine' and each.first <= entry['lastOffset'] and entry['offset'] <= each.last]
+    for kind in FIGURES:
+        assert all(map(int.__le__, sum_of([entry], kind), figure_of(own, kind))), (kind, entry)
+    assert not entry['ongoing'] or any(each.still for each in own), entry
+    for state, kind in ('offline', 'withoutLeader'), ('below min.insync.replicas', 'underMinIsr'):
+        claims = re.findall(rf'; (\d+) partitions? (?:still )?{state} (?:for|after) (\d\w+)', entry['text'])
+        assert sum(int(count) * (seconds_in(time) - 1) for count, time in claims) * SECOND <= entry[kind]['milliseconds'], entry
+    for kind, words in ('withoutLeader', 'still offline'), ('underMinIsr', 'still (below|offline)'), ('fenced', 'still down'):
+        assert not entry[kind]['still'] or re.search(words, entry['text']), entry
+    return own if entry['ongoing'] else []
+
+
+def write_log(home, steps, snapshot_at=None):
+    made.write_metadata(home, f'{steps[0].offset:020}.log', b''.join(each.data for each in steps))
+    if snapshot_at:
+        made.write_metadata(home, f'{steps[snapshot_at].offset:020}-{1:010}.checkpoint',
+                            made.checkpoint([], steps[snapshot_at - 1].snapshot, 1))
+
+
+@pytest.mark.parametrize('part', ['whole', 'range', 'rewound'])
+def test_each_interval_has_one_owner(part):
+    seen = set()
+    for number, lot in lots(100, lambda: seen == set(FIGURES)):
+        steps, log = Cluster(lot).run(), Path(f'log-{number}')
+        # A pause is recognized by the no-ops before it.
+        starts = [at for at in range(1, len(steps) - 3) if not any(each.pause for each in steps[at:at + 25])]
+        first = 0 if part == 'whole' else lot.choice(starts)
+        end = lot.randrange(first + 2, len(steps)) if part == 'range' else len(steps) - 1
+        with told(number, [f'{log}: offsets {steps[first].offset} to {steps[end].offset}']):
+            write_log(log, *((steps[first:], lot.randrange(1, end - first)) if part == 'rewound' else (steps,)))
+            words = '-q', f'--offset={steps[first].offset}..{steps[end].offset - 1}', log
+            *entries, last = kmeta_json('report', '--summary', *words)
+            totals, intervals = last['summary'], list(intervals_of(steps, first, end))
+            assert totals == kmeta_json('report', *words)[-1]['summary']
+            assert totals['firstOffset'] == steps[first].offset
+            for kind in FIGURES:
+                (time, still), (true_time, true_still) = sum_of([totals], kind), figure_of(intervals, kind)
+                assert sum_of(entries, kind) == [time, still], kind
+                is_bound = part == 'rewound' and 'unknown' in totals[kind]
+                assert still == true_still and (time <= true_time if is_bound else time == true_time), kind
+                assert not (true_time and totals['verdict'].startswith('Nothing went wrong')), kind
+                if time and ('completeFrom' in totals) == (part == 'rewound'):
+                    seen.add(kind)
+            lasting = {each for each in intervals if each.still}
+            assert any(entry['ongoing'] for entry in entries) == bool(lasting)
+            if part != 'rewound':
+                assert lasting <= {each for entry in entries for each in check_entry(entry, intervals)}
+    assert seen == set(FIGURES)
+
+
+# ---- pauses ----
+
+ELECTION, TOPIC_MADE = 'election', 'topic'
+
+
+@pytest.mark.parametrize(('waits', 'paused'), [
+    ([500] * 11 + [30_000], 30_000), ([500] * 11 + [29_999], 0), ([500] * 10 + [MINUTE], 0),
+    ([500] * 500 + [MINUTE] + [500] * 500, MINUTE),
+    ([500, (MINUTE, ELECTION)], MINUTE), ([(MINUTE, ELECTION)], 0),
+    ([5000] * 20 + [49_000], 0), ([5000] * 20 + [50_000], 50_000),
+    ([500] * 20 + [(MINUTE, TOPIC_MADE), (5 * MINUTE, TOPIC_MADE)], MINUTE)])
+def test_a_gap_is_a_pause_only_where_no_ops_were_due(waits, paused):
+    data, time = batch([made.feature('metadata.version', 14)]), TIME
+    for offset, each in enumerate([500, *waits], 1):
+        wait, what = each if isinstance(each, tuple) else (each, None)
+        time += wait
+        record = made.topic(f't{offset}', offset.to_bytes(16, 'big')) if what else made.NO_OP
+        data += (made.control_batch([made.leader_change(1, [1])], offset, 2, time) if what == ELECTION else
+                 batch([record], offset=offset, time=time))
+    made.write_metadata(Path('log'), f'{0:020}.log', data)
+    assert kmeta_json('report', 'log')[-1]['summary']['paused'] == {'still': 0, 'milliseconds': paused}
+
+
+def test_missing_records_are_no_pause_and_end_all_intervals():
+    for number, lot in lots(20):
+        steps, log = Cluster(lot).run(), Path(f'log-{number}')
+        lost, found = sorted(lot.sample(range(1, len(steps) - 1), 2))
+        with told(number):
+            write_log(log, steps[:lost])
+            write_log(log, steps[found:], 1)
+            *entries, last = kmeta_json('report', '--summary', log, statuses=(2,))
+            assert all(sum_of(entries, kind) == sum_of([last['summary']], kind) for kind in FIGURES)
+            assert sum_of(entries, 'paused')[0] <= sum(each.pause for each in steps[:lost] + steps[found + 2:])
+            assert not any(entry['ongoing'] for entry in entries if entry['offset'] < steps[lost].offset)
