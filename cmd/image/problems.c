@@ -103,9 +103,10 @@ static void put_causes(struct image *i, const struct kmeta_causes *causes)
 	struct kmeta_buffer *out = &i->common.out.buffer;
 	const struct kmeta_problem_cause *cause;
 
-	for (size_t n = 0; (cause = kmeta_causes_at(causes, n)) && cause->severity >= i->severity;
-	     n++) {
-		kmeta_buffer_format(out, "%s", n ? "" : "\n");
+	for (size_t n = 0, shown = 0; (cause = kmeta_causes_at(causes, n)); n++) {
+		if (cause->severity < i->severity || !(cause = cause_in_text(cause)))
+			continue;
+		kmeta_buffer_format(out, "%s", shown++ ? "" : "\n");
 		put_severity(i, cause->severity);
 		kmeta_buffer_format(out, ": ");
 		cause_put(out, cause, i->common.flags);

@@ -214,7 +214,8 @@ static enum kmeta_status put_lagging_brokers(struct restart_output *o, struct km
 	const struct kmeta_problem_cause *cause;
 
 	for (size_t n = 0; (cause = kmeta_causes_at(causes, n)); n++)
-		if (cause_is_lag(cause))
+		if ((cause_is_lag(cause) || cause->counts[KMETA_PROBLEM_ADDRESS_CONFLICT]) &&
+		    (cause = cause_in_text(cause)))
 			buffer_format(&o->reasons, "%s\n  next: %s\n", cause->message, cause->next);
 	kmeta_causes_free(causes);
 	return status;

@@ -572,7 +572,8 @@ static enum kmeta_status page_problems(struct report *r, struct kmeta_finding *w
 	PUT(r, "<h2>Problems at the end</h2>\n<table><thead><tr><th scope=\"col\">Severity</th>"
 	       "<th scope=\"col\">Cause</th><th scope=\"col\">What</th></tr></thead><tbody>\n");
 	for (size_t n = 0; kmeta_causes_at(causes, n); n++)
-		page_cause(r, kmeta_causes_at(causes, n));
+		if (cause_in_text(kmeta_causes_at(causes, n)))
+			page_cause(r, cause_in_text(kmeta_causes_at(causes, n)));
 	kmeta_causes_free(causes);
 	PUT(r, "</tbody></table>\n");
 	return status;

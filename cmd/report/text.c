@@ -420,10 +420,13 @@ static enum kmeta_status say_problems(struct report *r, struct kmeta_finding *wh
 	size_t count = 0;
 
 	begin_part(r, "Problems at the end");
-	for (; (cause = kmeta_causes_at(causes, count)); count++) {
+	for (size_t n = 0; (cause = kmeta_causes_at(causes, n)); n++) {
+		if (!(cause = cause_in_text(cause)))
+			continue;
 		if (is_markdown(r) && (cause->severity == KMETA_NOTE || count == MARKDOWN_PROBLEMS))
 			break;
 		say_cause(r, cause);
+		count++;
 	}
 	kmeta_causes_free(causes);
 	if (status == KMETA_OK && !count) {

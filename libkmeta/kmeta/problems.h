@@ -134,7 +134,11 @@ extern "C" {
 	  "a SCRAM user was deleted after the last snapshot; if the usernames were different, " \
 	  "a node could lose users on startup") \
 	X(SETTING_UNRECOGNIZED, NOTE, "setting-unrecognized", \
-	  "a controller accepted a config that no known Kafka release has")
+	  "a controller accepted a config that no known Kafka release has") \
+	X(ADDRESS_CONFLICT, WARNING, "address-conflict", \
+	  "brokers advertise the same host and port, and replicas are out of sync") \
+	X(ADDRESS_SHARED, NOTE, "address-shared", \
+	  "brokers advertise the same host and port, which works only behind a proxy")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,
@@ -210,7 +214,7 @@ struct kmeta_problem_cause {
 	const char *next, *command;
 };
 
-/* The causes of a state's problems, worst first. */
+/* The causes of a state's problems, worst first, except that an address conflict precedes any lag. */
 struct kmeta_causes;
 
 /* Returns a cause, which the list owns. NULL: after the last one, or the list is NULL. */

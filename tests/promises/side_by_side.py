@@ -35,7 +35,7 @@ TESTDATA = HERE.parents[1] / 'testdata'
 LOG = '__cluster_metadata-0'
 
 # The keys of JSON whose values are sentences for people.
-SENTENCES = {'before', 'cause', 'damage', 'detail', 'effects', 'error', 'first', 'loss', 'message', 'next', 'order', 'remarks',
+SENTENCES = {'before', 'damage', 'detail', 'effects', 'error', 'first', 'loss', 'message', 'next', 'order', 'remarks',
              'report', 'stateUnknown', 'text'}
 ABSENT = '(absent)'
 OTHER_TYPE = ' (another type)'
@@ -189,7 +189,8 @@ def without_sentences(members):
     for key, value in members.items():
         if isinstance(value, str) and key == 'verdict':
             members[key] = beginning(value)
-        elif isinstance(value, str) and key in SENTENCES:
+        elif isinstance(value, str) and (key in SENTENCES or key == 'cause' and ' ' in value):
+            # The cause of a problem is a name, and that of an explanation is a sentence.
             members[key] = '...'
         elif isinstance(value, list) and key in SENTENCES and all(isinstance(each, str) for each in value):
             members[key] = ['...']

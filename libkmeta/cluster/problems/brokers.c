@@ -6,23 +6,29 @@
 #include "core/base/finding.h"
 #include "core/record/decode.h"
 
-/* Takes a port that Kafka's tools can use without a file of settings. */
-static void take_open_port(struct problems *p, const struct kmeta_fields *broker)
+/* Also takes a port that Kafka's tools can use without a file of settings. */
+static void take_advertised(struct problems *p, const struct problem_broker *broker,
+                            const struct kmeta_fields *fields)
 {
 	enum { HOST = 2, PORT, PROTOCOL, PLAINTEXT = 0 };
-	const struct kmeta_field *array = kmeta_fields_find(broker, "endPoints");
+	const struct kmeta_field *array = kmeta_fields_find(fields, "endPoints");
+	struct advertised_list *list = &p->addresses;
 
 	if (!array)
 		return;
-	for (const struct kmeta_field *at = array + 1; !p->server.size && at < array + array->span;
-	     at += at->span) {
-		const struct kmeta_bytes host = at[HOST].value.bytes;
+	for (const struct kmeta_field *at = array + 1; at < array + array->span; at += at->span) {
+		const struct advertised one = { at[HOST].value.bytes, at[PORT].value.integer,
+			                        broker->id };
 
-		if (host.size && at[PROTOCOL].value.integer == PLAINTEXT)
+		if (!one.host.size)
+			continue;
+		p->server.failed |= !ARRAY_APPEND(list->at, list->count, list->capacity, one);
+		if (!p->server.size && !broker->shutting_down &&
+		    at[PROTOCOL].value.integer == PLAINTEXT)
 			buffer_format(&p->server,
-			              memchr(host.data, ':', host.size) ? "[%.*s]:%lld"
-			                                                : "%.*s:%lld",
-			              BYTES_ARGS(host), (long long)at[PORT].value.integer);
+			              memchr(one.host.data, ':', one.host.size) ? "[%.*s]:%lld"
+			                                                        : "%.*s:%lld",
+			              BYTES_ARGS(one.host), (long long)one.port);
 	}
 }
 
@@ -38,8 +44,8 @@ static void add_broker(struct problems *p, const struct kmeta_entity *entity)
 	broker->rack = fields_bytes(entity->fields, "rack");
 	broker->fenced_time = image_item(p->image, KMETA_BROKER, entity->key)->fenced_time;
 	broker->if_down = (struct blame){ .kind = BLAME_BROKER, .id = broker->id };
-	if (!broker->fenced && !broker->shutting_down && !broker->is_unknown)
-		take_open_port(p, entity->fields);
+	if (!fields_integer(entity->fields, "fenced", 1))
+		take_advertised(p, broker, entity->fields);
 	broker->directories = fields_bytes(entity->fields, "logDirs");
 	if (broker->id >= 0 && broker->id < NEAR_BROKERS)
 		p->brokers.near[broker->id] = (int32_t)p->brokers.count;
@@ -55,22 +61,17 @@ static int by_rack_and_id(const void *a, const void *b)
 	return order ? order : (x->id > y->id) - (x->id < y->id);
 }
 
-static void join_group(struct problem_broker *const *group, size_t count, struct blame blame)
-{
-	for (size_t i = 0; i < count; i++) {
-		group[i]->if_down = blame;
-		group[i]->if_down.id = group[0]->id;
-		group[i]->next_down = i + 1 < count ? group[i + 1] : NULL;
-	}
-}
-
 /* Gives several brokers one cause, if all of them are fenced. */
 static bool join_if_down(struct problem_broker *const *group, size_t count, struct blame blame)
 {
 	for (size_t i = 0; i < count; i++)
 		if (!group[i]->fenced || count == 1)
 			return false;
-	join_group(group, count, blame);
+	for (size_t i = 0; i < count; i++) {
+		group[i]->if_down = blame;
+		group[i]->if_down.id = group[0]->id;
+		group[i]->next_down = i + 1 < count ? group[i + 1] : NULL;
+	}
 	return true;
 }
 
@@ -87,37 +88,6 @@ static void join_racks(struct problem_broker **all, size_t count)
 	}
 }
 
-/* Each way needs another step. */
-enum way_down { WAY_DOWN, WAY_UNUSED, WAY_STOPPING, WAYS_DOWN };
-
-/* WAYS_DOWN: it is not down, or has a cause with others already. */
-static enum way_down way_down_of(const struct problems *p, const struct problem_broker *b)
-{
-	if (b->if_down.kind != BLAME_BROKER || b->is_unknown || !(b->fenced || b->shutting_down))
-		return WAYS_DOWN;
-	if (!b->fenced)
-		return WAY_STOPPING;
-	return b->has_replicas || p->image->is_partial ? WAY_DOWN : WAY_UNUSED;
-}
-
-/* "group" has room for all brokers. */
-static void join_others(struct problems *p, struct problem_broker **group)
-{
-	static const char *const names[WAYS_DOWN] = { "down", "unused", "stopping" };
-
-	for (enum way_down way = 0; way < WAYS_DOWN; way++) {
-		size_t count = 0;
-
-		for (size_t i = 0; i < p->brokers.count; i++)
-			if (way_down_of(p, &p->brokers.at[i]) == way)
-				group[count++] = &p->brokers.at[i];
-		if (count > MOST_APART)
-			join_group(group, count,
-			           (struct blame){ .kind = BLAME_BROKERS,
-			                           .name = bytes_of(names[way]) });
-	}
-}
-
 /* A partial state may lack brokers of a rack. */
 enum kmeta_status problems_join_brokers(struct problems *p)
 {
@@ -130,7 +100,6 @@ enum kmeta_status problems_join_brokers(struct problems *p)
 	if (!p->image->is_partial &&
 	    !join_if_down(all, p->brokers.count, (struct blame){ .kind = BLAME_ALL_BROKERS }))
 		join_racks(all, p->brokers.count);
-	join_others(p, all);
 	free(all);
 	return KMETA_OK;
 }

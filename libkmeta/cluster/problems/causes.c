@@ -41,7 +41,6 @@ static const char *name_cause(struct kmeta_causes *causes, struct blame blame)
 		[BLAME_UNREGISTERED] = { "brokers/", "" },
 		[BLAME_DIRECTORY] = { "brokers/", "/directory" },
 		[BLAME_BROKER] = { "brokers/", "" },
-		[BLAME_BROKERS] = { "brokers/*/", NULL },
 		[BLAME_RACK] = { "racks/", NULL },
 		[BLAME_ALL_BROKERS] = { "brokers", NULL },
 	};
@@ -50,9 +49,7 @@ static const char *name_cause(struct kmeta_causes *causes, struct blame blame)
 
 	buffer_text(&name, names[blame.kind].group);
 	buffer_add(&name, blame.name.data, blame.name.size);
-	if (names[blame.kind].part && blame.id == SEVERAL_BROKERS)
-		buffer_format(&name, "*%s", names[blame.kind].part);
-	else if (names[blame.kind].part)
+	if (names[blame.kind].part)
 		buffer_format(&name, "%d%s", blame.id, names[blame.kind].part);
 	kept = causes_keep(causes, kmeta_buffer_bytes(&name));
 	causes->failed |= !buffer_close(&name);
@@ -98,10 +95,21 @@ struct cause *causes_count(struct kmeta_causes *causes, struct blame blame,
 	return cause;
 }
 
+static void leave_cause_group(const struct kmeta_causes *causes, size_t index)
+{
+	struct cause *cause = causes->at[index], *group = cause->group;
+
+	cause->group = NULL;
+	for (size_t i = index; group && group->first == cause && i < causes->count; i++)
+		if (causes->at[i]->group == group)
+			group->first = causes->at[i];
+}
+
 void causes_lower(struct kmeta_causes *causes, size_t index)
 {
 	struct cause *cause = causes->at[index];
 
+	leave_cause_group(causes, index);
 	cause->shown.severity = KMETA_NOTE;
 	memmove(causes->at + index, causes->at + index + 1,
 	        (causes->count - index - 1) * sizeof(struct cause *));
@@ -136,6 +144,15 @@ void causes_await_broker(struct kmeta_causes *causes, int32_t node)
 bool cause_is_brief(const struct kmeta_problem_cause *cause)
 {
 	return ((const struct cause *)cause)->is_brief;
+}
+
+const struct kmeta_problem_cause *cause_in_text(const struct kmeta_problem_cause *cause)
+{
+	const struct cause *own = (const struct cause *)cause;
+
+	if (!own->group)
+		return cause;
+	return own->group->first == own ? &own->group->shown : NULL;
 }
 
 bool cause_is_lag(const struct kmeta_problem_cause *cause)

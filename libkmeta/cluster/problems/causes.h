@@ -16,20 +16,22 @@ enum blame_kind {
 	BLAME_UNREGISTERED,
 	BLAME_DIRECTORY,
 	BLAME_BROKER,
-	BLAME_BROKERS, /* several that are down in the same way */
 	BLAME_RACK,
 	BLAME_ALL_BROKERS
 };
 
-enum { SEVERAL_BROKERS = -2 };
-
 /* What a problem is due to. */
 struct blame {
 	enum blame_kind kind;
-	int32_t id; /* SEVERAL_BROKERS: all that have this kind of blame */
-	struct kmeta_bytes
-		name; /* of the setting or rack, or of the way in which brokers are down */
+	int32_t id;
+	struct kmeta_bytes name; /* of the setting or rack */
 };
+
+/* True if it is about all replicas of one registered broker. */
+static inline bool blame_is_of_whole_broker(struct blame blame)
+{
+	return blame.kind == BLAME_LAG || blame.kind == BLAME_BROKER;
+}
 
 struct cause {
 	struct kmeta_problem_cause shown;
@@ -41,7 +43,9 @@ struct cause {
 	bool is_recent; /* its broker went down in the last minutes of the log, or has never come up */
 	bool is_prominent, is_of_node; /* see struct problem_rule */
 	bool endangers_start;
-	bool is_brief; /* see cause_is_brief() */
+	bool is_brief;             /* see cause_is_brief() */
+	struct cause *group;       /* see cause_in_text(); may be NULL */
+	const struct cause *first; /* of a group: the member in whose place it is shown */
 };
 
 struct kmeta_causes {
@@ -58,6 +62,12 @@ struct kmeta_causes {
  * Otherwise it is "PATH (CODE): what is wrong". "cause" is from kmeta_causes_at().
  */
 bool cause_is_brief(const struct kmeta_problem_cause *cause);
+
+/*
+ * In text, many brokers with the same trouble share a line. Returns the cause to show in the place
+ * of one from kmeta_causes_at(): itself, or its group. NULL: that was shown before.
+ */
+const struct kmeta_problem_cause *cause_in_text(const struct kmeta_problem_cause *cause);
 
 /* True if running brokers are out of sync by it. */
 bool cause_is_lag(const struct kmeta_problem_cause *cause);

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* cures.c: says of each cause what it is, what it does, and what cures it. */
+#include <stdlib.h>
+
 #include "cluster/problems/problem.h"
 #include "core/base/quote.h"
+#include "core/base/search.h"
 
 static void put_effect(struct kmeta_buffer *out, const struct problem_rule *rule, size_t count,
                        const struct cause *c)
@@ -20,56 +23,45 @@ static void put_effect(struct kmeta_buffer *out, const struct problem_rule *rule
 static void put_partition_effects(const struct problems *p, struct kmeta_buffer *out,
                                   const struct cause *c)
 {
+	const size_t *counts = blame_is_of_whole_broker(c->blame) && !c->first
+	                               ? problem_broker(p, c->blame.id)->awaited
+	                               : c->counts;
+
 	for (int of_isr = 1; of_isr >= 0; of_isr--)
 		for (size_t code = 0; code < KMETA_PROBLEM_COUNT; code++)
 			if (c->counts[code] && p->rules[code]->one &&
 			    p->rules[code]->is_of_isr == of_isr)
-				put_effect(out, p->rules[code], c->counts[code], c);
+				put_effect(out, p->rules[code], counts[code], c);
 	if (out->size && c->first_code != KMETA_PROBLEM_BROKER_FENCED)
 		buffer_format(out, "; see %s", c->first_path);
 }
 
-enum { MOST_NAMED = 12 };
-
-/* Appends "broker 1" or "brokers 1, 2, 3 and 9 more". Call it for each in turn. */
-static void put_broker_at(struct kmeta_buffer *out, int32_t id, size_t index, bool is_last)
-{
-	if (!index)
-		buffer_text(out, is_last ? "broker" : "brokers");
-	if (index < MOST_NAMED)
-		buffer_format(out, "%s %d", index ? "," : "", id);
-	else if (is_last)
-		buffer_format(out, " and %zu more", index + 1 - MOST_NAMED);
-}
-
-/* Names the brokers that are down together, and returns when the last of them was fenced. */
-static int64_t put_down_brokers(struct kmeta_buffer *out, const struct problem_broker *first)
+/* -1: unknown. */
+static int64_t last_fenced_time(const struct problems *p, const struct node_set *ids)
 {
 	int64_t last = -1;
-	size_t count = 0;
 
-	for (const struct problem_broker *b = first; b; b = b->next_down) {
-		put_broker_at(out, b->id, count++, !b->next_down);
-		if (b->fenced_time > 0 && b->fenced_time > last)
-			last = b->fenced_time;
+	for (size_t i = 0; i < node_set_count(ids); i++) {
+		const int64_t time = problem_broker(p, node_set_ids(ids)[i])->fenced_time;
+
+		last = time > 0 && time > last ? time : last;
 	}
 	return last;
 }
 
 /* Kafka elects leaders whenever it unfences a broker, and a registration can make it resign. */
-static int64_t advise_start(struct problems *p, const struct problem_broker *first)
+static void advise_start(struct problems *p, const struct problem_broker *first,
+                         const struct node_set *ids)
 {
 	const bool may_set_off_storm =
 		problems_have_storm(p) && first->fenced_time <= p->image->elections.last_time;
-	int64_t fenced_time;
 
 	problem_next(p, may_set_off_storm ? "keep " : "start ");
-	fenced_time = put_down_brokers(&p->next, first);
+	problem_put_brokers(&p->next, "broker", ids);
 	if (may_set_off_storm)
 		problem_next(
 			p,
 			" stopped until you know why the controllers are resigning. A broker registration may be causing the resignations");
-	return fenced_time;
 }
 
 /* One process has both roles, so a controller that runs for a day without its broker has lost that role. */
@@ -77,7 +69,7 @@ static bool has_changed_role(const struct problems *p, const struct problem_brok
 {
 	enum { DAY = 24 * 60 * 60 * 1000 };
 
-	return !broker->next_down && broker->fenced_time > 0 && !p->image->is_partial &&
+	return broker->fenced_time > 0 && !p->image->is_partial &&
 	       p->image->moment.timestamp > DAY &&
 	       p->image->moment.timestamp - DAY > broker->fenced_time &&
 	       image_has_node(p->image, KMETA_CONTROLLER, broker->id);
@@ -104,40 +96,42 @@ static bool is_down_recently(const struct problems *p, const struct problem_brok
 	       p->image->moment.timestamp - broker->fenced_time < MINUTES;
 }
 
-static void cure_down_broker(struct problems *p, struct cause *c)
+static void cure_down_broker(struct problems *p, struct cause *c, const struct node_set *ids)
 {
+	const bool are_many = node_set_count(ids) > 1;
 	const struct problem_broker *broker = problem_broker(p, c->blame.id);
 
 	c->is_recent = is_down_recently(p, broker);
 	if (!broker->fenced) {
-		put_down_brokers(&p->message, broker);
-		problem_say(p, " %s shutting down", broker->next_down ? "are" : "is");
+		problem_put_brokers(&p->message, "broker", ids);
+		problem_say(p, " %s shutting down", are_many ? "are" : "is");
 		problem_next(p, "wait for ");
-		put_down_brokers(&p->next, broker);
-		problem_next(p, " to stop, then start %s again", broker->next_down ? "them" : "it");
+		problem_put_brokers(&p->next, "broker", ids);
+		problem_next(p, " to stop, then start %s again", are_many ? "them" : "it");
 		return;
 	}
-	if (has_changed_role(p, broker)) {
+	if (!are_many && has_changed_role(p, broker)) {
 		cure_changed_role(p, c, broker);
 		return;
 	}
-	c->shown.since_time = advise_start(p, broker);
+	c->shown.since_time = last_fenced_time(p, ids);
+	advise_start(p, broker, ids);
 	if (c->blame.kind == BLAME_ALL_BROKERS) {
 		problem_say(p, "all brokers are down");
 	} else if (c->blame.kind == BLAME_RACK) {
 		quote_after(&p->message, "rack ", c->blame.name);
 		problem_say(p, " is down");
 	} else {
-		put_down_brokers(&p->message, broker);
-		problem_say(p, " %s down", broker->next_down ? "are" : "is");
+		problem_put_brokers(&p->message, "broker", ids);
+		problem_say(p, " %s down", are_many ? "are" : "is");
 	}
-	if (c->blame.kind > BLAME_BROKERS || broker->has_replicas || p->image->is_partial)
+	if (c->blame.kind > BLAME_BROKER || broker->has_replicas || p->image->is_partial)
 		return;
-	problem_next(p, ", or unregister %s is %s",
-	             broker->next_down ? "each one that" : "it if it",
+	problem_next(p, ", or unregister %s is %s", are_many ? "each one that" : "it if it",
 	             image_has_node(p->image, KMETA_CONTROLLER, broker->id) ? "now controller-only"
 	                                                                    : "permanently gone");
-	problem_put_call(p, "kafka-cluster.sh unregister", " --id %d", broker->id);
+	problem_put_call(p, "kafka-cluster.sh unregister", are_many ? " --id ID" : " --id %d",
+	                 broker->id);
 }
 
 /* The words after "broker 1" in the message, and around it in the step: for one, and for several. */
@@ -164,18 +158,24 @@ static const struct blame_words {
 	                        "restore the directories, and restart ", "" } },
 };
 
-static void put_blamed_brokers(const struct problems *p, struct kmeta_buffer *out,
-                               struct blame blame)
+/* Returns the leader that may be at fault in place of a follower, or NO_LEADER. */
+static int32_t suspected_leader(const struct problems *p, struct blame blame)
 {
-	const struct node_set *alike = &p->alike[blame.kind];
-	const size_t count = blame.id == SEVERAL_BROKERS ? node_set_count(alike) : 1;
-
-	for (size_t i = 0; i < count; i++)
-		put_broker_at(out, count > 1 ? node_set_ids(alike)[i] : blame.id, i,
-		              i + 1 == count);
+	return blame.kind == BLAME_LAG ? lag_other_suspect(&p->lag, blame.id) : NO_LEADER;
 }
 
-static void cure_broker(struct problems *p, struct cause *c)
+static void cure_unclear_lag(struct problems *p, int32_t leader, const struct node_set *ids)
+{
+	problem_say(p, "leader %d is missing ", leader);
+	problem_put_brokers(&p->message, "follower", ids);
+	problem_next(p, "check whether ");
+	problem_put_brokers(&p->next, "broker", ids);
+	problem_next(p,
+	             " can fetch from broker %d; the metadata does not show which side is at fault",
+	             leader);
+}
+
+static void cure_broker(struct problems *p, struct cause *c, const struct node_set *ids)
 {
 	const struct blame_words *words;
 
@@ -186,15 +186,183 @@ static void cure_broker(struct problems *p, struct cause *c)
 			"their logs. Run kmeta on every node's log directory, and see " EMPTY_LEADER_HELP
 			". If there is no risk, ");
 	if (c->blame.kind > BLAME_DIRECTORY) {
-		cure_down_broker(p, c);
+		cure_down_broker(p, c, ids);
 		return;
 	}
-	words = &blame_words[c->blame.kind][c->blame.id == SEVERAL_BROKERS];
-	put_blamed_brokers(p, &p->message, c->blame);
+	if (suspected_leader(p, c->blame) != NO_LEADER) {
+		cure_unclear_lag(p, suspected_leader(p, c->blame), ids);
+		return;
+	}
+	words = &blame_words[c->blame.kind][node_set_count(ids) > 1];
+	problem_put_brokers(&p->message, "broker", ids);
 	buffer_text(&p->message, words->is);
 	buffer_text(&p->next, words->before);
-	put_blamed_brokers(p, &p->next, c->blame);
+	problem_put_brokers(&p->next, "broker", ids);
 	buffer_text(&p->next, words->after);
+}
+
+/* Releases the set. */
+static void describe_brokers_cause(struct problems *p, struct cause *c, struct node_set *ids)
+{
+	p->path.size = p->message.size = p->next.size = p->command.size = 0;
+	c->is_brief = true;
+	node_set_sort(ids);
+	cure_broker(p, c, ids);
+	put_partition_effects(p, &p->path, c);
+	problem_keep_texts(p, c);
+	c->shown.effects = causes_keep(p->causes, kmeta_buffer_bytes(&p->path));
+	p->causes->failed |= ids->ids.failed;
+	node_set_release(ids);
+}
+
+static void describe_one_cause(struct problems *p, struct cause *c)
+{
+	struct node_set ids = { 0 };
+
+	if (c->blame.kind < BLAME_LAG) {
+		p->path.size = 0;
+		if (c->counts[c->first_code] > 1)
+			buffer_format(&p->path, "%zu more like this", c->counts[c->first_code] - 1);
+		c->shown.effects = causes_keep(p->causes, kmeta_buffer_bytes(&p->path));
+		return;
+	}
+	node_set_add(&ids, c->blame.id);
+	for (const struct problem_broker *b = problem_broker(p, c->blame.id);
+	     b && c->blame.kind > BLAME_BROKER; b = b->next_down)
+		node_set_add(&ids, b->id);
+	describe_brokers_cause(p, c, &ids);
+}
+
+/* ---- groups for text ---- */
+
+/* More brokers than this with the same trouble share a line. */
+enum { MOST_APART = 3 };
+
+/* Brokers have the same trouble if they need the same step. */
+struct troubled_broker {
+	struct blame blame;
+	int32_t way;  /* in which it is down, or its suspected leader */
+	size_t place; /* of its cause; SIZE_MAX: its partitions count for other brokers */
+};
+
+static struct troubled_broker troubled_broker_of(const struct problems *p, struct blame blame,
+                                                 size_t place)
+{
+	enum { STOPPING, DOWN, UNUSED };
+	const struct problem_broker *b = problem_broker(p, blame.id);
+	struct troubled_broker t = { blame, suspected_leader(p, blame), place };
+
+	if (blame.kind == BLAME_BROKER)
+		t.way = !b->fenced                                ? STOPPING
+		        : b->has_replicas || p->image->is_partial ? DOWN
+		                                                  : UNUSED;
+	return t;
+}
+
+static int by_trouble(const struct troubled_broker *a, const struct troubled_broker *b, int then)
+{
+	return order_by(a->blame.kind, b->blame.kind, order_by(a->way, b->way, then));
+}
+
+static int by_trouble_and_place(const void *a, const void *b)
+{
+	const struct troubled_broker *x = a, *y = b;
+
+	return by_trouble(x, y, (x->place > y->place) - (x->place < y->place));
+}
+
+/* The first member is the worst, and stands for the group. NULL: out of memory. */
+static struct cause *sum_up_causes(struct kmeta_causes *causes, const struct troubled_broker *at,
+                                   size_t count)
+{
+	struct cause *group = pool_get(&causes->pool, sizeof(*group)),
+		     *first = causes->at[at->place];
+
+	causes->failed |= !group;
+	if (!group)
+		return NULL;
+	*group = *first;
+	group->shown.counts = group->counts;
+	group->first = first;
+	first->group = group;
+	for (size_t i = 1; i < count && at[i].place != SIZE_MAX; i++) {
+		struct cause *member = causes->at[at[i].place];
+
+		member->group = group;
+		group->only_replicas += member->only_replicas;
+		for (size_t code = 0; code < KMETA_PROBLEM_COUNT; code++)
+			group->counts[code] += member->counts[code];
+	}
+	return group;
+}
+
+/* The followers of a suspected leader always share a line. */
+static void group_if_many(struct problems *p, const struct troubled_broker *at, size_t count)
+{
+	const bool is_shared = count > MOST_APART || suspected_leader(p, at->blame) != NO_LEADER;
+	struct cause *group =
+		is_shared && at->place != SIZE_MAX ? sum_up_causes(p->causes, at, count) : NULL;
+	struct node_set ids = { 0 };
+
+	if (!group)
+		return;
+	for (size_t i = 0; i < count; i++)
+		node_set_add(&ids, at[i].blame.id);
+	describe_brokers_cause(p, group, &ids);
+}
+
+/* "all" has room for each cause and each broker. Returns how many it has. */
+static size_t list_troubled_brokers(const struct problems *p, struct troubled_broker *all)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < p->causes->count; i++) {
+		const struct blame blame = p->causes->at[i]->blame;
+
+		if (blame.kind >= BLAME_LAG && blame.kind <= BLAME_BROKER)
+			all[count++] = troubled_broker_of(p, blame, i);
+	}
+	FOR_EACH_IN (const struct problem_broker, b, &p->brokers) {
+		const struct blame lag = { .kind = BLAME_LAG, .id = b->id };
+
+		if (suspected_leader(p, lag) != NO_LEADER)
+			all[count++] = troubled_broker_of(p, lag, SIZE_MAX);
+	}
+	return count;
+}
+
+static void group_causes_for_text(struct problems *p)
+{
+	struct troubled_broker *all = array_new(p->causes->count + p->brokers.count, sizeof(*all));
+	const size_t count = all ? list_troubled_brokers(p, all) : 0;
+
+	p->causes->failed |= !all;
+	array_sort(all, count, sizeof(*all), by_trouble_and_place);
+	for (size_t first = 0, end = 0; first < count; first = end) {
+		while (end < count && !by_trouble(&all[first], &all[end], 0))
+			end++;
+		group_if_many(p, all + first, end - first);
+	}
+	free(all);
+}
+
+/* ---- all causes ---- */
+
+/* No replica catches up while it fetches from the wrong broker. */
+static void put_conflict_before_lags(struct kmeta_causes *causes)
+{
+	size_t lag = 0;
+
+	while (lag < causes->count && !cause_is_lag(&causes->at[lag]->shown))
+		lag++;
+	for (size_t i = lag; i < causes->count; i++) {
+		struct cause *c = causes->at[i];
+
+		if (c->first_code != KMETA_PROBLEM_ADDRESS_CONFLICT)
+			continue;
+		memmove(causes->at + lag + 1, causes->at + lag, (i - lag) * sizeof(struct cause *));
+		causes->at[lag] = c;
+	}
 }
 
 /* With an ELR, Kafka elects an only replica uncleanly after a crash, and it stays "recovering" for good. */
@@ -227,19 +395,8 @@ void problems_describe_causes(struct problems *p)
 {
 	p->causes->are_all_shut_down = are_all_shut_down(p);
 	lower_lasting_recovery(p->causes);
-	for (size_t i = 0; i < p->causes->count; i++) {
-		struct cause *c = p->causes->at[i];
-		struct kmeta_buffer *effects = &p->path;
-
-		effects->size = p->message.size = p->next.size = p->command.size = 0;
-		if (c->blame.kind >= BLAME_LAG) {
-			c->is_brief = true;
-			cure_broker(p, c);
-			put_partition_effects(p, effects, c);
-			problem_keep_texts(p, c);
-		} else if (c->counts[c->first_code] > 1) {
-			buffer_format(effects, "%zu more like this", c->counts[c->first_code] - 1);
-		}
-		c->shown.effects = causes_keep(p->causes, kmeta_buffer_bytes(effects));
-	}
+	put_conflict_before_lags(p->causes);
+	for (size_t i = 0; i < p->causes->count; i++)
+		describe_one_cause(p, p->causes->at[i]);
+	group_causes_for_text(p);
 }

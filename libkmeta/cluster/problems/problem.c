@@ -55,8 +55,6 @@ bool problem_begin_for(struct problems *p, struct blame blame)
 {
 	if (blame.kind == BLAME_CODE)
 		blame.name = bytes_of(kmeta_problem_name(p->code));
-	if (blame.kind <= BLAME_DIRECTORY && node_set_count(&p->alike[blame.kind]) > MOST_APART)
-		blame.id = SEVERAL_BROKERS;
 	p->counts[p->code]++;
 	p->cause = causes_count(p->causes, blame, p->code);
 	p->path.size = p->message.size = p->next.size = p->command.size = 0;
@@ -177,6 +175,19 @@ void problem_put_alter(struct problems *p, struct stored_setting s)
 }
 
 /* ---- brokers ---- */
+
+void problem_put_brokers(struct kmeta_buffer *out, const char *noun, const struct node_set *ids)
+{
+	enum { MOST_NAMED = 12 };
+	const size_t count = node_set_count(ids);
+
+	buffer_format(out, "%s%s", noun, count > 1 ? "s" : "");
+	for (size_t i = 0; i < count && i < MOST_NAMED; i++)
+		buffer_format(out, "%s %d", i ? "," : "", node_set_ids(ids)[i]);
+	if (count > MOST_NAMED)
+		buffer_format(out, " and %zu more", count - MOST_NAMED);
+	out->failed |= ids->ids.failed;
+}
 
 const struct problem_broker *problem_broker(const struct problems *p, int32_t id)
 {

@@ -19,10 +19,19 @@ struct problem_broker {
 	int64_t fenced_time;            /* see struct item */
 	struct blame if_down;
 	const struct problem_broker *next_down; /* with the same cause */
+	size_t awaited
+		[KMETA_PROBLEM_COUNT]; /* by partitions, also those that count for another broker */
 };
 
-/* More brokers than this with the same trouble are one cause. */
-enum { MOST_APART = 3 };
+/* The listeners of unfenced brokers. */
+struct advertised_list {
+	struct advertised {
+		struct kmeta_bytes host; /* borrowed from the image */
+		int64_t port;
+		int32_t broker;
+	} * at;
+	size_t count, capacity;
+};
 
 /* Brokers with lower ids are found without a search. */
 enum { NEAR_BROKERS = 4096 };
@@ -41,8 +50,8 @@ struct problems {
 	size_t codes;                           /* how many the caller knows */
 	size_t own_counts[KMETA_PROBLEM_COUNT]; /* if the caller wants none */
 	struct problem_brokers brokers;
+	struct advertised_list addresses;
 	struct lag lag;
-	struct node_set alike[BLAME_DIRECTORY + 1]; /* the brokers with each kind of blame */
 	struct scopes scopes;
 	const struct problem_rule *const *rules; /* by code */
 	const struct topic **topics;             /* in the order of a walk */
@@ -105,6 +114,9 @@ struct since_mark problem_since_broker(struct problems *p, int32_t id);
 #define problem_say(p, ...)     kmeta_buffer_format(&(p)->message, __VA_ARGS__)
 #define problem_next(p, ...)    kmeta_buffer_format(&(p)->next, __VA_ARGS__)
 #define problem_command(p, ...) kmeta_buffer_format(&(p)->command, __VA_ARGS__)
+
+/* Appends "broker 1" or "brokers 1, 2, 3 and 9 more" for the noun "broker". */
+void problem_put_brokers(struct kmeta_buffer *out, const char *noun, const struct node_set *ids);
 
 /* Appends "kmeta-COMMAND ADDRESS", and then "word" unless it is empty. */
 void problem_put_own(struct problems *p, const char *command, struct kmeta_bytes word);

@@ -62,10 +62,9 @@ static enum kmeta_status find_all(struct problems *p)
 static void problems_free(struct problems *p)
 {
 	free(p->brokers.at);
+	free(p->addresses.at);
 	free(p->scopes.at);
 	lag_release(&p->lag);
-	for (size_t i = 0; i < COUNT(p->alike); i++)
-		node_set_release(&p->alike[i]);
 	free(p->has_problems);
 	free(p->topics);
 	free(p->topic_has_problems);

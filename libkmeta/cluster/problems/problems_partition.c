@@ -793,12 +793,6 @@ static bool has_problem(const struct problems *p, const struct suspect *s, size_
 	return true;
 }
 
-static void note_blamed_broker(struct problems *p, struct blame blame)
-{
-	if (blame.kind >= BLAME_LAG && blame.kind <= BLAME_DIRECTORY)
-		node_set_insert(&p->alike[blame.kind], blame.id);
-}
-
 /* Notes which problems occur. True: this partition has one. */
 static bool judge(struct problems *p, const struct partition *partition)
 {
@@ -808,10 +802,8 @@ static bool judge(struct problems *p, const struct partition *partition)
 	examine_partition(p, partition, &s);
 	p->has_doubtful_candidate |= may_follow_empty_replica(p, &s);
 	for (size_t code = 0; code < p->codes; code++)
-		if (p->rules[code]->say && has_problem(p, &s, code)) {
+		if (p->rules[code]->say && has_problem(p, &s, code))
 			any = p->partitions_have[code] = true;
-			note_blamed_broker(p, blame_partition(p, &s, p->rules[code]));
-		}
 	return any;
 }
 
@@ -834,11 +826,21 @@ enum kmeta_status problems_judge_partitions(struct problems *p)
 			p->topic_has_problems[t] |= p->has_problems[number];
 		}
 	}
-	for (size_t i = 0; i < COUNT(p->alike); i++) {
-		node_set_sort(&p->alike[i]);
-		p->key.failed |= p->alike[i].ids.failed;
-	}
 	return KMETA_OK;
+}
+
+static void count_awaited_brokers(struct problems *p, const struct suspect *s,
+                                  const struct problem_rule *rule)
+{
+	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
+
+	for (size_t i = 0; i < replicas.size / NUMBER && i < JUDGED_REPLICAS; i++) {
+		const struct blame blame = blame_replica(p, &s->state, i);
+
+		if (blame_is_of_whole_broker(blame) && rule->awaits(s, blame))
+			p->brokers.at[problem_broker(p, blame.id) - p->brokers.at]
+				.awaited[p->code]++;
+	}
 }
 
 /* Reports the current problem if the partition has it. False: out of memory. */
@@ -853,6 +855,8 @@ static bool tell_if_partition_has(struct problems *p, const struct partition *pa
 	if (!has_problem(p, &s, p->code))
 		return true;
 	is_wanted = problem_begin_for(p, blame_partition(p, &s, rule));
+	if (p->cause && rule->awaits && p->cause->blame.kind != BLAME_LEADER)
+		count_awaited_brokers(p, &s, rule);
 	if (p->cause && rule->is_of_only_replica)
 		p->cause->only_replicas += rule->is_of_only_replica(&s);
 	if (!is_wanted)

@@ -15,10 +15,12 @@ struct lag_broker {
 
 	/* As a follower. */
 	size_t lagging_replicas, leaders_ahead;
+	const struct lag_link *last_link;
 	bool keeps_up; /* with some leader, in all its partitions */
 
 	/* As a leader. "lost_running" leaves out the followers that are restarting. */
 	size_t lost_followers, lost_running, lost_healthy, lost_replicas;
+	bool keeps_follower; /* some follower keeps up with it */
 };
 
 /* The replicas of one follower that lag behind one leader. */
@@ -90,6 +92,7 @@ bool lag_add(struct lag *lag, struct lag_drop drop)
 		link->follower = follower;
 		leader->lost_followers++;
 		follower->leaders_ahead++;
+		follower->last_link = link;
 	}
 	link->replicas++;
 	link->leader->lost_replicas++;
@@ -221,9 +224,9 @@ static void note_keeping_up(struct lag *lag, const struct partition *p)
 		struct lag_broker *follower = find_lag_broker(lag, wire_at32(isr, i));
 
 		if (follower && follower != leader &&
-		    !follower->keeps_up &&
+		    !(follower->keeps_up && leader->keeps_follower) &&
 		    !find_lag_link(lag, (struct lag_drop){ leader->id, follower->id }))
-			follower->keeps_up = true;
+			follower->keeps_up = leader->keeps_follower = true;
 	}
 }
 
@@ -296,6 +299,25 @@ bool lag_is_due_to_leader(const struct lag *lag, const struct partition *p)
 			return true;
 	}
 	return false;
+}
+
+bool lag_involves(const struct lag *lag, int32_t id)
+{
+	const struct lag_broker *broker = find_lag_broker(lag, id);
+
+	return broker && (broker->leaders_ahead || broker->lost_followers);
+}
+
+int32_t lag_other_suspect(const struct lag *lag, int32_t follower)
+{
+	const struct lag_broker *broker = find_lag_broker(lag, follower);
+	const struct lag_link *link =
+		broker && broker->leaders_ahead == 1 ? broker->last_link : NULL;
+
+	if (!link || blames_leader(link) || link->leader->keeps_follower ||
+	    (link->leader->lost_followers == 1 && is_restarting(link)))
+		return NO_LEADER;
+	return link->drop.leader;
 }
 
 void lag_list_culprits(const struct lag *lag, struct node_set *leaders, struct node_set *followers)

@@ -8,7 +8,8 @@
  * followers, or has two thirds of its lagging replicas under this leader.
  *
  * A broker that leads none of its preferred partitions has restarted, and does well only once it has
- * caught up with some other leader.
+ * caught up with some other leader. The fault is unclear if a follower lags behind only one leader,
+ * with which no follower keeps up.
  */
 #ifndef KMETA_STATE_LAG_H
 #define KMETA_STATE_LAG_H
@@ -44,6 +45,12 @@ void lag_judge_state(struct lag *lag, const struct kmeta_image *image);
 
 /* True if a partition of the judged state lacks a follower by the fault of its leader. */
 bool lag_is_due_to_leader(const struct lag *lag, const struct partition *partition);
+
+/* True if the broker lags behind a leader, or has lost a follower. */
+bool lag_involves(const struct lag *lag, int32_t id);
+
+/* Returns the leader that may be at fault instead of a follower of the judged state, or NO_LEADER. */
+int32_t lag_other_suspect(const struct lag *lag, int32_t follower);
 
 /*
  * Adds the brokers that are to blame to the sets, and sorts these. Drops by unknown leaders count

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The commands name the broker that failed, count every harm, and conclude nothing from an unknown value."""
 import csv
+import json
+import re
 from pathlib import Path
 
 import pytest
@@ -84,6 +86,10 @@ def test_an_election_that_may_have_lost_records_is_not_called_clean():
 
 def causes(*words):
     return {each['cause']: each for each in kmeta_json('image', '--problems', *words)[-1]['summary']['causes']}
+
+
+def cause_lines(*words):
+    return re.findall('^(?:error|warning): .*', kmeta('image', '--problems', *words).stdout, re.MULTILINE)
 
 
 def test_every_command_names_the_leader_that_cannot_be_reached():
@@ -186,20 +192,47 @@ def test_two_followers_that_lag_behind_two_leaders_are_blamed_themselves():
     (4, ['brokers 1, 2, 3, 4 are down'], ['brokers 1, 2, 3, 4 are behind']),
     (14, ['brokers 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12 and 2 more are down'],
      ['brokers 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12 and 2 more are behind'])])
-def test_many_brokers_with_the_same_trouble_are_one_cause(count, down, behind):
-    troubled, brokers = range(1, count + 1), [*range(1, count + 1), 50]
-    partitions = [([50, node], [50]) for node in troubled]
-    for fenced, expected in (troubled, down), ((), behind):
+def test_many_brokers_with_the_same_trouble_share_a_line_only_in_text(count, down, behind):
+    troubled, brokers = range(1, count + 1), [*range(1, count + 1), 50, 51]
+    partitions = [([50, 51, node], [50, 51]) for node in troubled]
+    for fenced, part, expected in (troubled, '', down), ((), '/lag', behind):
         state = write_cluster('a.checkpoint', brokers, partitions, fenced)
-        found = causes(state)
-        assert [each['message'] for each in found.values()] == expected
         *findings, _ = kmeta_json('image', '--problems=under-replicated', state)
-        assert len(findings) == count and {each['cause'] for each in findings} == found.keys()
-        assert kmeta('image', '--problems', state).stdout.count('next:') == len(expected)
+        assert [each['cause'] for each in findings] == list(causes(state)) == [f'brokers/{node}{part}' for node in troubled]
+        assert [line.split(': ')[1] for line in cause_lines(state)] == expected
+
+
+def test_each_broker_that_is_gone_has_its_own_command_in_json():
+    node = node_of('json-causes-lose-their-brokers')
+    steps = kmeta_json('info', node)[-1]['summary']['steps']
+    for listed in causes(node).values(), steps:
+        assert re.findall(r'unregister [^"]* --id (\w+)', json.dumps(list(listed))) == ['21', '22', '23', '24', '25']
 
 
 def test_a_broker_that_has_caught_up_is_no_longer_restarting():
     assert list(causes(node_of('earlier-restart-shifts-the-blame'))) == ['brokers/3/followers']
+
+
+def test_an_unclear_lag_names_both_sides_and_counts_all_partitions():
+    node = node_of('behind-count-is-a-share')
+    assert [each['effects'][:14] + each['next'][:5] for each in causes(node).values()] == ['24 partitions check'] * 2
+    line, = cause_lines(node)
+    assert line.startswith('error: leader 3 is missing followers 1, 2: 24 partitions are below')
+
+
+def test_a_shared_address_comes_before_the_lags_that_it_causes():
+    node = node_of('brokers-share-an-address')
+    assert cause_lines(node)[0] == 'warning: brokers 2, 3, 4 advertise the same address, 127.0.0.1:9092'
+    assert [line[:5] for line in cause_lines('--severity=error', node)] == ['error'] * 2
+    assert 'first: give each broker its own host or port' in kmeta('info', node).stdout
+
+
+@pytest.mark.parametrize(('is_fenced', 'expected'), [(False, ('address-shared', 'note')), (True, ('brokers/2', 'warning'))])
+def test_a_shared_address_without_a_lag_is_a_note(is_fenced, expected):
+    records = [made.feature('metadata.version', 20), made.broker(1, False),
+               made.broker(2, is_fenced).replace(b'host-2', b'host-1')]
+    Path('a.checkpoint').write_bytes(made.checkpoint([], records, 1))
+    assert [(name, each['severity']) for name, each in causes('a.checkpoint').items()] == [expected]
 
 
 def test_more_than_three_brokers_keep_the_cause_that_all_are_down():
