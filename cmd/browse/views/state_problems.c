@@ -126,6 +126,8 @@ static void put_cause_lines(struct tree *t, const struct kmeta_causes *causes)
 
 	for (size_t n = 0; (cause = kmeta_causes_at(causes, n)) && cause->severity > KMETA_NOTE;
 	     n++) {
+		if (!(cause = cause_in_text(cause)))
+			continue;
 		key.size = 0;
 		kmeta_buffer_format(&key, GROUP "/cause %zu/", n);
 		tree_branch(t, 1, kmeta_buffer_bytes(&key), "cause", strlen("cause"), false);

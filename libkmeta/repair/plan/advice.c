@@ -626,15 +626,17 @@ void plan_advise(struct plan *p, struct quorum *q)
 		set_first_aside(p, q);
 }
 
-void plan_advise_on_causes(struct plan *p, const struct quorum *q)
+void plan_advise_on_causes(struct plan *p, const struct quorum *q, bool is_text)
 {
 	for (size_t n = 0; !p->asks_again && !node_set_count(&q->held_back) && n < q->bad_causes;
 	     n++) {
 		const struct kmeta_problem_cause *cause = kmeta_causes_at(q->causes, n);
-		struct plan_step *step =
-			plan_add(p, DO_CURE_CAUSE, -1, *cause->next ? "%s" : "resolve %s",
-		                 *cause->next ? cause->next : cause->name);
+		struct plan_step *step;
 
+		if (is_text && !(cause = cause_in_text(cause)))
+			continue;
+		step = plan_add(p, DO_CURE_CAUSE, -1, *cause->next ? "%s" : "resolve %s",
+		                *cause->next ? cause->next : cause->name);
 		/* A broker may be a voter too, which must not start out of turn. */
 		if (q->trouble != TROUBLE_NONE && q->count)
 			buffer_text(&step->before, "when the quorum has a leader");

@@ -81,7 +81,7 @@ void plan_put_voters_option(struct kmeta_buffer *out, const struct kmeta_info_vo
 void plan_advise(struct plan *p, struct quorum *q);
 
 /* Adds a step for each cause of problems in the cluster, unless the disks come first. */
-void plan_advise_on_causes(struct plan *p, const struct quorum *q);
+void plan_advise_on_causes(struct plan *p, const struct quorum *q, bool is_text);
 
 /* ---- variables.c ---- */
 

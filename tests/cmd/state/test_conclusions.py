@@ -207,6 +207,7 @@ def test_each_broker_that_is_gone_has_its_own_command_in_json():
     steps = kmeta_json('info', node)[-1]['summary']['steps']
     for listed in causes(node).values(), steps:
         assert re.findall(r'unregister [^"]* --id (\w+)', json.dumps(list(listed))) == ['21', '22', '23', '24', '25']
+    assert re.findall(r'--id (\w+)', kmeta('info', node).stdout) == ['ID']
 
 
 def test_a_broker_that_has_caught_up_is_no_longer_restarting():
