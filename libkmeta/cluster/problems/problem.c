@@ -229,3 +229,13 @@ bool problems_have_storm(const struct problems *p)
 	return election_run_is_storm(run) && (p->image->moment.timestamp < run->last_time ||
 	                                      p->image->moment.timestamp - run->last_time < HOUR);
 }
+
+void problem_judge_known(struct problems *p, enum kmeta_entity_kind kind,
+                         void (*judge)(struct problems *p, const struct kmeta_entity *entity))
+{
+	if (p->status != KMETA_OK)
+		return;
+	FOR_EACH_ENTITY (entity, p->image, kind, &p->status, p->why)
+		if (!entity.unknown)
+			judge(p, &entity);
+}

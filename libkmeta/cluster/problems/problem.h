@@ -142,14 +142,8 @@ const char *problem_standing(const struct problems *p, int32_t id);
 /* True if there was a storm of elections in the last hour of the log. */
 bool problems_have_storm(const struct problems *p);
 
-/* Loops over the entities of a kind, in order, unless the search has failed. */
-#define FOR_EACH_SEARCHED_ENTITY(name, p, kind) \
-	if ((p)->status == KMETA_OK)            \
-		FOR_EACH_ENTITY (name, (p)->image, kind, &(p)->status, (p)->why)
-
-/* The same without those that have an unknown value, which is no problem. */
-#define FOR_EACH_KNOWN_ENTITY(name, p, kind)     \
-	FOR_EACH_SEARCHED_ENTITY (name, p, kind) \
-		if (!(name).unknown)
+/* Passes the entities of a kind to "judge", in order. One with an unknown value is no problem. */
+void problem_judge_known(struct problems *p, enum kmeta_entity_kind kind,
+                         void (*judge)(struct problems *p, const struct kmeta_entity *entity));
 
 #endif

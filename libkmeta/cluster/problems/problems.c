@@ -22,14 +22,12 @@ static void find_code(struct problems *p)
 {
 	const struct problem_rule *rule = p->rules[p->code];
 
-	if (rule->find) {
+	if (rule->find)
 		rule->find(p);
-	} else if (rule->each.judge) {
-		FOR_EACH_KNOWN_ENTITY (entity, p, rule->each.kind)
-			rule->each.judge(p, &entity);
-	} else {
+	else if (rule->each.judge)
+		problem_judge_known(p, rule->each.kind, rule->each.judge);
+	else
 		problems_of_partitions(p);
-	}
 }
 
 /* ---- all codes ---- */

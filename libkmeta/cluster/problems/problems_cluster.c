@@ -26,9 +26,13 @@ typedef void node_seen(struct problems *p, const struct kmeta_entity *node, void
 
 static void each_node(struct problems *p, node_seen *see, void *context)
 {
-	FOR_EACH_SEARCHED_ENTITY (broker, p, KMETA_BROKER)
+	if (p->status != KMETA_OK)
+		return;
+	FOR_EACH_ENTITY (broker, p->image, KMETA_BROKER, &p->status, p->why)
 		see(p, &broker, context);
-	FOR_EACH_SEARCHED_ENTITY (controller, p, KMETA_CONTROLLER)
+	if (p->status != KMETA_OK)
+		return;
+	FOR_EACH_ENTITY (controller, p->image, KMETA_CONTROLLER, &p->status, p->why)
 		see(p, &controller, context);
 }
 
@@ -66,7 +70,9 @@ static void find_broker(struct problems *p, const struct kmeta_entity *entity)
 
 static void problems_brokers(struct problems *p)
 {
-	FOR_EACH_SEARCHED_ENTITY (broker, p, KMETA_BROKER)
+	if (p->status != KMETA_OK)
+		return;
+	FOR_EACH_ENTITY (broker, p->image, KMETA_BROKER, &p->status, p->why)
 		find_broker(p, &broker);
 }
 
@@ -194,8 +200,11 @@ static int64_t migration_state(struct problems *p)
 {
 	int64_t state = 0;
 
-	FOR_EACH_KNOWN_ENTITY (migration, p, KMETA_ZK_MIGRATION)
-		state = fields_integer(migration.fields, "zkMigrationState", 0);
+	if (p->status != KMETA_OK)
+		return state;
+	FOR_EACH_ENTITY (migration, p->image, KMETA_ZK_MIGRATION, &p->status, p->why)
+		if (!migration.unknown)
+			state = fields_integer(migration.fields, "zkMigrationState", 0);
 	return state;
 }
 
@@ -206,8 +215,7 @@ static void problems_controllers(struct problems *p)
 	if (p->code == KMETA_PROBLEM_CONTROLLER_NOT_READY
 	            ? state == MIGRATION || state == PRE_MIGRATION
 	            : voters(p).size > 0)
-		FOR_EACH_KNOWN_ENTITY (controller, p, KMETA_CONTROLLER)
-			find_controller(p, &controller);
+		problem_judge_known(p, KMETA_CONTROLLER, find_controller);
 }
 
 /* ---- the migration from ZooKeeper ---- */

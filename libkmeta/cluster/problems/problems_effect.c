@@ -151,8 +151,7 @@ static void problems_throttles(struct problems *p)
 {
 	if (!p->image->is_partial && !p->partitions_have[KMETA_PROBLEM_REASSIGNING] &&
 	    !p->partitions_have[KMETA_PROBLEM_REASSIGNMENT_STUCK])
-		FOR_EACH_KNOWN_ENTITY (config, p, KMETA_CONFIG)
-			judge_throttle(p, &config);
+		problem_judge_known(p, KMETA_CONFIG, judge_throttle);
 }
 
 /* ---- the log against the files ---- */

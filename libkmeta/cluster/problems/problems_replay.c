@@ -215,7 +215,9 @@ static void judge_mechanism(struct problems *p, int mechanism, const struct item
 	bool has_old = false;
 	const char *before = "the deletion of user ";
 
-	FOR_EACH_SEARCHED_ENTITY (user, p, KMETA_SCRAM) {
+	if (p->status != KMETA_OK)
+		return;
+	FOR_EACH_ENTITY (user, p->image, KMETA_SCRAM, &p->status, p->why) {
 		const struct item *item =
 			image_item(p->image->changed_users, KMETA_SCRAM, user.key);
 
