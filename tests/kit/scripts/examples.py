@@ -4,9 +4,11 @@
 
 An example is a line that begins with "$ " in a block of code, and the output below it. There, a line "..." stands for any
 lines, and "..." inside a line for any text. The number of blanks and empty lines do not count, and JSON may go on in a
-line that begins with a blank. The examples of a page run in one shell, in a new directory.
+line that begins with a blank. The examples of a page run in one shell, in a new directory. Those of the tutorial run on a
+terminal, as its reader types them.
 KMETA_UPDATE_GOLDEN=1 rewrites the output that differs: review the change in git.
 """
+import contextlib
 import difflib
 import os
 import re
@@ -14,6 +16,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import termios
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -160,15 +163,35 @@ def rewritten(shown, printed):
 
 # ---- running ----
 
+def run_in_pipe(words, **options):
+    return subprocess.run(words, stdout=subprocess.PIPE, check=False, **options).stdout
+
+
+def run_on_terminal(words, env, **options):
+    ours, theirs = os.openpty()
+    termios.tcsetwinsize(theirs, (500, 120))
+    printed = b''
+    with subprocess.Popen(words, stdout=theirs, env=env | {'NO_COLOR': '1', 'TERM': 'xterm', 'COLUMNS': '120'}, **options):
+        os.close(theirs)
+        # Linux ends the output with EIO.
+        with contextlib.suppress(OSError):
+            while piece := os.read(ours, 1 << 16):
+                printed += piece
+    os.close(ours)
+    # Colours, and what a progress bar has erased.
+    return re.sub(rb'\x1b\[[0-9;]*[mK]|[^\n]*\r', b'', printed.replace(b'\r\n', b'\n'))
+
+
 def run(page, examples, controller):
     commands = [f'{{ {each.command}\n}} </dev/null\necho "{END}"' for each in examples]
     script = '\n'.join([SHELL, PRELUDES.get(page.path.name, ''), *commands])
+    execute = run_on_terminal if page.path.name == 'tutorial.md' else run_in_pipe
     with tempfile.TemporaryDirectory() as directory:
         home = Path(directory).resolve()
         (home / 'testdata').symlink_to(TESTDATA)
         environment = {**os.environ, 'PATH': f'{os.environ["KMETA_BIN"]}:{os.environ["PATH"]}', 'TZ': 'UTC',
                        'LC_ALL': 'C.UTF-8', 'CONTROLLER': controller}
-        printed = subprocess.run(['bash', '-c', script], cwd=home, env=environment, stdout=subprocess.PIPE, check=False).stdout
+        printed = execute(['bash', '-c', script], cwd=home, env=environment)
     text = printed.decode(errors='replace').replace(str(home), SHOWN_HOME).replace(str(TESTDATA), f'{SHOWN_HOME}/testdata')
     # The path of the checkout may need quotes.
     text = re.sub(rf"'({SHOWN_HOME}[\w./-]*)'", r'\1', text)
