@@ -59,9 +59,13 @@ static struct down *new_down(struct downtimes *d, const struct partition *p, uin
 	return table_add(&d->table, hash, down) ? down : NULL;
 }
 
+/* Most changes begin or end with a partition that has a leader and all its replicas. */
 static inline unsigned event_health(const struct kmeta_image *image, const struct partition *p)
 {
-	return p ? health_of_partition(image, p) : 0;
+	if (!p ||
+	    (p->leader != NO_LEADER && p->counts[PARTITION_ISR] >= p->counts[PARTITION_REPLICAS]))
+		return 0;
+	return health_of_partition(image, p) & ~(unsigned)HEALTH_REASSIGNING;
 }
 
 static void set_down(struct down *down, enum kmeta_downtime_kind kind, bool is, int64_t time)

@@ -46,8 +46,11 @@ struct turn *turns_add_partition(struct turns *t, enum interval_kind kind, bool 
 	return turn;
 }
 
-static void add_replica_turn(struct turns *t, const struct transition *change, bool begins,
-                             int32_t broker, int64_t time)
+/* Nearly every record of a long log comes here. */
+__attribute__((flatten)) static inline void add_replica_turn(struct turns *t,
+                                                             const struct transition *change,
+                                                             bool begins, int32_t broker,
+                                                             int64_t time)
 {
 	struct turn *turn = turns_add_partition(t, INTERVAL_BEHIND, begins,
 	                                        begins ? change->after : change->before, time);

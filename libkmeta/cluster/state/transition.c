@@ -16,7 +16,7 @@ enum { NONE = -1, SEVERAL = -2 };
  * Returns the broker that is in "more" but not in "less". NONE: there is none; SEVERAL: more than
  * one.
  */
-static int32_t missing_of(struct kmeta_bytes more, struct kmeta_bytes less)
+static inline int32_t missing_of(struct kmeta_bytes more, struct kmeta_bytes less)
 {
 	int32_t missing = NONE;
 
@@ -122,12 +122,18 @@ static bool is_preferred(const struct step *s)
 /* Returns the broker that left the ISR, or else the one that joined it. */
 static int32_t compare_isrs(struct transition *change, const struct step *s)
 {
+	const struct kmeta_bytes were = was(s, PARTITION_ISR), are = is(s, PARTITION_ISR);
+	size_t same = 0;
 	int32_t out, in;
 
-	if (!array_differs(s, PARTITION_ISR))
+	if (!(s->given >> PARTITION_ISR & 1))
 		return NONE;
-	out = missing_of(was(s, PARTITION_ISR), is(s, PARTITION_ISR));
-	in = missing_of(is(s, PARTITION_ISR), was(s, PARTITION_ISR));
+	/* Kafka keeps the order, so most brokers need no search. */
+	while (same < were.size && same < are.size &&
+	       !memcmp(were.data + same, are.data + same, sizeof(int32_t)))
+		same += sizeof(int32_t);
+	out = missing_of(bytes_at(were.data + same, were.size - same), are);
+	in = missing_of(bytes_at(are.data + same, are.size - same), were);
 	change->shrunk = out != NONE;
 	change->grown = in != NONE;
 	return out != NONE ? out : in;
