@@ -26,7 +26,7 @@ from kit.cluster import (
 from kit.commands import PROJECT, run
 from kit.java import home_of
 from kit.person import Person
-from logins import PASSWORD, TRUST, add_scram, client_login, make_certificate, scram_listener, write_properties
+from logins import PASSWORD, TRUST, add_scram, client_login, make_certificate, scram_listener, scram_login, write_properties
 from recoveries import HELD, collect_brokers, named_in, release_hold
 
 SETTINGS = {**FREQUENT_CLEANING, 'log.flush.start.offset.checkpoint.interval.ms': 500, 'inter.broker.listener.name': 'PLAINTEXT'}
@@ -307,3 +307,9 @@ def test_rebuilt_with_scram():
     first = Counter(partition.replicas[0] for partition in c.client.partitions().values())
     assert len(first) == 3 and max(first.values()) - min(first.values()) <= 1
     c.client.write('orders', '_schemas')
+
+    login = write_properties('client', scram_login('SASL_PLAINTEXT', 'broker'))
+    listed = release_hold(c, 1, CLIENT=login)
+    assert re.search('no-changelog +compact', listed) and 'compact is a guess' in listed
+    c.client.alter('no-changelog', {'cleanup.policy': 'delete'})
+    release_and_count(c, CLIENT=login)

@@ -120,8 +120,10 @@ static void put_hold_variables(struct kmeta_buffer *out, const struct alter_opti
 
 	if (options->releases_hold)
 		buffer_format(out,
-		              "held=" HELD_RETENTION "\nconfigs_time='%s'\nconfigs_second=%lld\n",
-		              time > 0 ? time_text(time).at : "", (long long)time / 1000);
+		              "held=" HELD_RETENTION "\nconfigs_time='%s'\nconfigs_second=%lld\n"
+		              "guesses_policy=%s\n",
+		              time > 0 ? time_text(time).at : "", (long long)time / 1000,
+		              options->guesses_policy ? "yes" : "no");
 	else
 		buffer_text(out, "held=''\n");
 }

@@ -14,6 +14,7 @@ struct alter_options {
 	const char *log; /* it has both states, and tells when each change was made; may be NULL */
 	bool releases_hold; /* so no change is harmless, and the script lists topics instead of changes */
 	int64_t configs_time; /* of the values that such a script restores; 0 or less: unknown */
+	bool guesses_policy;  /* some of its topics are only assumed to be compacted */
 	bool by_name;         /* two clusters: topics of the same name are the same */
 	bool shows_secrets;   /* the script may have passwords */
 	unsigned kinds;       /* bits of the kinds of entities to change; 0: all */

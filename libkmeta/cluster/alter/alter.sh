@@ -298,6 +298,8 @@ list_review() {
 	echo 'After the release, these values will apply:'
 	cat "$work/verdicts"
 	say_age
+	[ "$guesses_policy" = no ] ||
+		echo 'For topics that no metadata log had, the policy compact is a guess from their names and files: verify it.'
 	echo 'If a value is wrong, set the right one with kafka-configs first. The release keeps it.'
 	[ ! -e "$work/unclean" ] ||
 		echo 'To keep unclean elections disabled, add UNCLEAN=no: the script cannot see whether you set false again.'

@@ -198,6 +198,7 @@ static enum kmeta_status write_release(const struct holding *h, struct kmeta_fin
 		                                                     ? s->node.cluster_id
 		                                                     : NULL,
 		                               .releases_hold = true,
+		                               .guesses_policy = s->guesses_policy,
 		                               .configs_time = s->is_rebuilt ? 0 : s->settings_time,
 		                               .kinds = 1u << KMETA_CONFIG };
 

@@ -141,6 +141,7 @@ struct recovery {
 	struct alter_script release; /* of the hold; without calls: there is none */
 	struct name_list former; /* the configs of held topics that the release does not restore */
 	struct kmeta_buffer check; /* the script CHECK_FILE; empty: there is none */
+	bool guesses_policy;       /* a topic is compacted without a record that says so */
 	bool holds_all;            /* for lack of a witness */
 	bool was_held;             /* an earlier recovery still holds a topic */
 	bool warns_of_loss;        /* "text" says under which condition records are lost */

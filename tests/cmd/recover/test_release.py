@@ -19,14 +19,14 @@ BROKER = {'log.retention.hours': '168', 'log.retention.bytes': '-1', 'log.cleanu
           'log.cleaner.min.compaction.lag.ms': '0'}
 
 
-def recover(topics, out='new'):
+def recover(topics, out='new', more=()):
     """Starts the model from the result, and returns the steps."""
     records = [made.feature('metadata.version', 25), made.broker(1, False)]
     for name, configs in topics.items():
         records += [made.topic(name, name.encode().ljust(16)), made.partition(name.encode().ljust(16), 0, [1], [1], 0),
                     *(made.config(2, name, *pair) for pair in configs.items())]
     made.write_metadata(Path('backup'), f'{0:020}.log', batch(records))
-    summary = kmeta_json('recover', f'--out={out}', '--node-id=1', f'--cluster-id={made.CLUSTER}', 'backup')[-1]['summary']
+    summary = kmeta_json('recover', f'--out={out}', '--node-id=1', f'--cluster-id={made.CLUSTER}', 'backup', *more)[-1]['summary']
     Path('image.json').write_text(kmeta('image', '--json', out).stdout)
     run(sys.executable, '-B', PROJECT / 'tests/kit/scripts/alter_trials.py', 'of', 'image.json')
     change_cluster(files={'1': BROKER})
@@ -64,7 +64,16 @@ def test_the_list_has_one_line_for_each_topic_and_changes_nothing(awk):
                           'forever': ['delete', 'unlimited', 'unlimited'], 'ledger': ['delete', '1d', 'unlimited'],
                           'prices': ['compact', '-', '-', 'compaction lag 90s'], 'sized': ['delete', '7d', '3GiB']}
     assert re.search(r'recovered values date from \d{4}-.*, \d+ days ago', said) and 'UNCLEAN=no' in said
-    assert not Path('calls').exists()
+    assert 'guess' not in said and not Path('calls').exists()
+
+
+def test_the_list_says_that_a_policy_is_guessed():
+    made.write_node(Path('node'), 1)
+    made.write_folder(Path('node/app-changelog-0'), b'late'.ljust(16), {0: 0})
+    Path(f'node/app-changelog-0/{0:020}.log').write_bytes(batch([b'record']))
+    recover({}, more=['--voters=1', 'node'])
+    said = release(1)
+    assert rows(said)['app-changelog'][0] == 'compact' and 'compact is a guess' in said
 
 
 def test_a_value_that_no_broker_tells_is_unknown():
