@@ -55,6 +55,7 @@ struct difference {
 	const char *ignored;
 	struct side before, after;
 	uint64_t half_known; /* the fields that are unknown on only one side */
+	bool failed; /* out of memory: fields that could not be compared count as different */
 };
 
 static struct side side_of(const struct kmeta_entity *entity)
@@ -150,8 +151,9 @@ static struct kmeta_bytes *sorted_members(const struct kmeta_fields *fields,
 }
 
 /* Outside partitions, all lists are sets: features, endpoints, log directories and renewers. */
-static bool is_reordered_set(const struct kmeta_change *change, const struct field_pair *pair)
+static bool is_reordered_set(struct difference *d, const struct field_pair *pair)
 {
+	const struct kmeta_change *change = d->change;
 	struct kmeta_buffer texts[2] = { 0 };
 	struct kmeta_bytes *before, *after;
 	size_t counts[2];
@@ -163,7 +165,8 @@ static bool is_reordered_set(const struct kmeta_change *change, const struct fie
 		return false;
 	before = sorted_members(change->before->fields, pair->before, &texts[0], &counts[0]);
 	after = sorted_members(change->after->fields, pair->after, &texts[1], &counts[1]);
-	same = before && after && !texts[0].failed && !texts[1].failed && counts[0] == counts[1];
+	d->failed |= !before || !after || texts[0].failed || texts[1].failed;
+	same = !d->failed && counts[0] == counts[1];
 	for (size_t i = 0; same && i < counts[0]; i++)
 		same = bytes_equal(before[i], after[i]);
 	free(before);
@@ -174,16 +177,17 @@ static bool is_reordered_set(const struct kmeta_change *change, const struct fie
 }
 
 /* True if both values look the same in print, as different bytes that are not UTF-8 may. */
-static bool prints_the_same(const struct kmeta_change *change, const struct field_pair *pair)
+static bool prints_the_same(struct difference *d, const struct field_pair *pair)
 {
 	struct kmeta_buffer before = { 0 }, after = { 0 };
 	bool same;
 
 	if (!pair->before || !pair->after || tells_by_value(pair->before))
 		return false;
-	kmeta_field_json(&before, change->before->fields, pair->before, KMETA_SHOW_SECRETS);
-	kmeta_field_json(&after, change->after->fields, pair->after, KMETA_SHOW_SECRETS);
-	same = !kmeta_bytes_compare(kmeta_buffer_bytes(&before), kmeta_buffer_bytes(&after));
+	kmeta_field_json(&before, d->change->before->fields, pair->before, KMETA_SHOW_SECRETS);
+	kmeta_field_json(&after, d->change->after->fields, pair->after, KMETA_SHOW_SECRETS);
+	d->failed |= before.failed || after.failed;
+	same = !d->failed && bytes_equal(kmeta_buffer_bytes(&before), kmeta_buffer_bytes(&after));
 	kmeta_buffer_release(&before);
 	kmeta_buffer_release(&after);
 	return same;
@@ -225,7 +229,7 @@ static bool next_pair(struct difference *d, struct field_pair *pair)
 		pair->after = side_take(&d->after, pair->schema);
 	} while (entity_is_key(d->entity, d->quick, pair->after ? pair->after : pair->before) ||
 	         (d->ignored && entity_ignores(d->ignored, pair->schema->name)) ||
-	         prints_the_same(d->change, pair) || is_reordered_set(d->change, pair));
+	         prints_the_same(d, pair) || is_reordered_set(d, pair));
 	return true;
 }
 
@@ -263,7 +267,7 @@ static bool is_set_on_request(const struct kmeta_entity *entity, const struct fi
 }
 
 size_t change_known_fields(const struct kmeta_change *change, const char *ignored,
-                           struct field_pair pairs[CHANGE_FIELDS])
+                           struct field_pair pairs[CHANGE_FIELDS], bool *failed)
 {
 	struct difference d = difference_of(change, ignored);
 	size_t count = 0;
@@ -272,6 +276,7 @@ size_t change_known_fields(const struct kmeta_change *change, const char *ignore
 		count += (!is_unknown(change, change->before, &pairs[count]) ||
 		          (change->before && is_set_on_request(d.entity, &pairs[count]))) &&
 		         !is_unknown(change, change->after, &pairs[count]);
+	*failed |= d.failed;
 	return count;
 }
 
@@ -316,6 +321,7 @@ void kmeta_change_fields_json(struct kmeta_buffer *out, const struct kmeta_chang
 		first = false;
 	}
 	buffer_char(out, '}');
+	out->failed |= d.failed;
 }
 
 void kmeta_change_json(struct kmeta_buffer *out, const struct kmeta_change *change,
@@ -370,6 +376,7 @@ static void put_text_pairs(struct kmeta_buffer *out, struct kmeta_printer *print
 		buffer_add(out, " -> ", 4);
 		put_text_side(out, &d, &pair, true, flags);
 	}
+	out->failed |= d.failed;
 }
 
 void kmeta_change_text(struct kmeta_buffer *out, struct kmeta_printer *printer,

@@ -25,9 +25,12 @@ struct field_pair {
 /* No entity has more fields. */
 enum { CHANGE_FIELDS = 32 };
 
-/* Lists the fields that are known to differ, or that an operator has set. Returns their number. */
+/*
+ * Lists the fields that are known to differ, or that an operator has set. Returns their number.
+ * Sets `failed` if memory runs out.
+ */
 size_t change_known_fields(const struct kmeta_change *change, const char *ignored,
-                           struct field_pair pairs[CHANGE_FIELDS]);
+                           struct field_pair pairs[CHANGE_FIELDS], bool *failed);
 
 /* The rule of change_is_minor() for one field. */
 bool field_pair_is_minor(const struct field_pair *pair);

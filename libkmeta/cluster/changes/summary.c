@@ -9,13 +9,13 @@
 /* Longer names do not widen the column for all others. */
 enum { WIDEST_NAME = 26 };
 
-static bool differs_only_in_unknown(const struct summary *s, const struct kmeta_change *change)
+static bool differs_only_in_unknown(struct summary *s, const struct kmeta_change *change)
 {
 	struct field_pair pairs[CHANGE_FIELDS];
 
 	return kmeta_change_kind(change) == KMETA_CHANGED &&
 	       (change->after->unknown || change->before->unknown) &&
-	       !change_known_fields(change, s->ignored, pairs);
+	       !change_known_fields(change, s->ignored, pairs, &s->text.failed);
 }
 
 /* The configs of a resource share an entry, as do the quotas of a client. */

@@ -143,7 +143,8 @@ void summary_add_fields(struct summary *s, struct summary_entry *entry,
 	                                                  : NULL;
 	const bool has_both = change->before && change->after;
 	struct field_pair pairs[CHANGE_FIELDS];
-	const size_t count = change_known_fields(change, has_both ? s->ignored : NULL, pairs);
+	const size_t count =
+		change_known_fields(change, has_both ? s->ignored : NULL, pairs, &s->text.failed);
 
 	if (!change->after && entity->unknown && !entry->hides_configs) {
 		s->values[0].size = s->values[1].size = 0;

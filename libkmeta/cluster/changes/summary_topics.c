@@ -261,13 +261,12 @@ bool summary_is_of_topic(const struct summary *s, const struct kmeta_change *cha
 }
 
 /* A routine change counts under its most important field. */
-static enum summary_count counter_of_change(const struct summary *s,
-                                            const struct kmeta_change *change)
+static enum summary_count counter_of_change(struct summary *s, const struct kmeta_change *change)
 {
 	struct field_pair pairs[CHANGE_FIELDS];
 	enum summary_count count = COUNT_EPOCHS;
 
-	for (size_t i = change_known_fields(change, s->ignored, pairs); i-- > 0;) {
+	for (size_t i = change_known_fields(change, s->ignored, pairs, &s->text.failed); i-- > 0;) {
 		if (field_pair_is_minor(&pairs[i]))
 			continue;
 		if (!(pairs[i].schema->flags & KMETA_FIELD_ARRAY))

@@ -115,7 +115,7 @@ void plan_change(struct plan *p, struct plan_place place, enum plan_verb verb, c
 	p->failed |= !at;
 	if (p->failed)
 		return;
-	at += p->changes_count++;
+	at += p->changes_count;
 	*at = (struct plan_change){ .verb = verb,
 		                    .step = p->count - 1,
 		                    .is_optional = verb == PLAN_ASIDE && place.disk &&
@@ -124,8 +124,12 @@ void plan_change(struct plan *p, struct plan_place place, enum plan_verb verb, c
 		                    .name = strdup(name),
 		                    .other = strdup(other ? other : "") };
 	p->failed = !at->name || !at->other || !find_place(p, place, &at->place);
-	if (p->failed)
+	if (p->failed) {
+		free(at->name);
+		free(at->other);
 		return;
+	}
+	p->changes_count++;
 	step->changes++;
 	if (place.node >= 0 && !node_set_has(&step->nodes, place.node)) {
 		node_set_add(&step->nodes, place.node);
