@@ -12,7 +12,8 @@ from kit.sandbox import ROOT, show
 
 # These make a short run cheap.
 OPTIONS = ('-Xmx400m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:CompileThresholdScaling=2', '-XX:-Inline',
-           '-Xmn24m', '-XX:-UsePerfData', '-Xlog:disable')
+           '-Xmn24m', '-XX:-UsePerfData', '-Xlog:disable', '-XX:+UnlockDiagnosticVMOptions', '-XX:ArchiveRelocationMode=0',
+           '-XX:-BytecodeVerificationRemote')
 QUIET = '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'
 CALL = '''cd "${0%/*}/.."
 exec 9>lock && flock 9

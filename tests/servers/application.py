@@ -20,7 +20,7 @@ class Application:
             self.client.write(*topics, rounds=1, keys=1)
 
     def write_orders(self):
-        # If a request is refused for min.insync.replicas and the next for its sequence, librdkafka bumps its epoch.
+        # If a request is refused for min.insync.replicas and the next for its sequence, librdkafka seems to bump its epoch.
         # It then writes a record again whose answer was lost.
         producer = self.client.producer({'message.timeout.ms': 0, 'max.in.flight.requests.per.connection': 1})
         for partition in itertools.cycle(range(PARTITIONS)):
@@ -34,7 +34,7 @@ class Application:
         producer.begin_transaction()
         for partition in range(PARTITIONS):
             send(producer, 'payments', partition, written)
-        # After an abort, librdkafka reuses the sequence of an unanswered record, and the broker drops the new record.
+        # After an abort, librdkafka seems to reuse the sequence of an unanswered record, and the broker drops the new record.
         if producer.flush(10):
             raise KafkaException(KafkaError(KafkaError._TIMED_OUT))
         (producer.commit_transaction if commits else producer.abort_transaction)(10)
