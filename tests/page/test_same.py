@@ -47,6 +47,14 @@ def test_words_in_the_box(desk):
         desk.check(desk.view(view, words))
 
 
+def test_the_time_before_the_oldest_snapshot(desk, tmp_path):
+    shutil.unpack_archive(DATA / 'aged/small-week-3.9.2.tar.xz', tmp_path)
+    desk.drop(tmp_path / 'node-1')
+    assert desk.check(desk.view('Report')).status.startswith('exit status 0')
+    assert desk.check(desk.view('Image', '@end-1d')).status.startswith('exit status 2')
+    assert desk.check(desk.view('Image', '@end-1d --partial')).status.startswith('exit status 0')
+
+
 def test_local_times(desk):
     desk.drop(NODE)
     for time in '2020-07-01T12:00', '2020-01-01T12:00', '2020-03-08T02:30', '2020-03-08T03:30', '2040-01-01':
