@@ -42,6 +42,12 @@ rounds() {
 	echo $((($1 * ${SWEEP_PERCENT:-100} + 99) / 100))
 }
 
+# share [WORD...]: prints those words, or lines of standard input, that a shortened sweep takes
+share() {
+	if [ $# = 0 ]; then cat; else printf '%s\n' "$@"; fi |
+		awk -v percent="${SWEEP_PERCENT:-100}" '(NR - 1) * percent % 100 < percent'
+}
+
 # nearby PATH: prints a relative name for a path in the test data, which has no blank wherever the checkout is
 nearby() {
 	[ -e testdata ] || ln -s "$TESTDATA" testdata

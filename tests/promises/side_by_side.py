@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the commands of the latest release beside the new ones, and lists what a script would notice.
 
-usage: side_by_side.py [--only=REGEX] [--corrected=FILE] NEW OLD      (make check-released builds them, and calls it)
+usage: side_by_side.py [--inputs=KIND]... [--only=REGEX] [--corrected=FILE] NEW OLD      (make check-released calls it)
 
 NEW and OLD are directories with commands. The inputs are all that testdata stores, with its aged nodes, and damaged copies,
 which stay in NEW/side-by-side; --only chooses among questions and inputs.
@@ -65,7 +65,7 @@ def of_nodes(paths):
     return paths, OF_DISKS + (OF_ONE_LOG if len(paths) == 1 else ())
 
 
-def stored_inputs():
+def stored_inputs(_place):
     nodes = sorted({path.parent for name in (LOG, '@metadata-0', 'meta.properties') for path in TESTDATA.rglob(name)})
     for node in nodes:
         yield of_nodes([node])
@@ -159,6 +159,10 @@ def lost_mount(place):
     return [settings], OF_TEXTS
 
 
+INPUTS = {'stored': stored_inputs, 'aged': aged_inputs,
+          'damaged': lambda place: [*damaged_inputs(place), gzip_with_garbage(place), lost_mount(place)]}
+
+
 # ---- answers ----
 
 
@@ -233,13 +237,15 @@ def has_other_type(old, new):
 
 
 def changed_values(key, old, new):
+    if json.dumps(old) == json.dumps(new):
+        return
     if isinstance(old, dict) and isinstance(new, dict):
         for name, member in old.items():
             yield from changed_values(f'{key}.{name}', member, new.get(name, ABSENT))
     elif isinstance(old, list) and isinstance(new, list):
         for number, pair in aligned(old, new):
             yield from changed_values(f'{key}[{number}]', *pair)
-    elif json.dumps(old) != json.dumps(new):
+    else:
         yield f'{key} {json.dumps(old)} -> {json.dumps(new)}{OTHER_TYPE if has_other_type(old, new) else ""}'
 
 
@@ -266,6 +272,7 @@ def corrections(path):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument('--inputs', action='append', choices=INPUTS)
     parser.add_argument('--only', default='')
     parser.add_argument('--corrected', type=pathlib.Path, default=HERE / 'corrected.txt')
     parser.add_argument('new', type=pathlib.Path)
@@ -274,7 +281,8 @@ def main():
     rules = corrections(given.corrected)
     place = given.new.absolute() / 'side-by-side'
     shutil.rmtree(place, ignore_errors=True)
-    inputs = [*stored_inputs(), *aged_inputs(place), *damaged_inputs(place), gzip_with_garbage(place), lost_mount(place)]
+    place.mkdir()
+    inputs = [each for kind in given.inputs or INPUTS for each in INPUTS[kind](place)]
     asked = [(paths, question) for paths, questions in inputs for question in questions
              if any(re.search(given.only, f'{question} {path}') for path in paths)]
     known = unknown = 0

@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "files.h"
+#include "sweep.h"
 
 TestSuite(ahead, .timeout = 120, .init = scratch_begin, .fini = scratch_end);
 
@@ -268,7 +269,7 @@ static const struct {
 Test(ahead, same_as_plain_functions)
 {
 	for (size_t i = 0; i < COUNT(ways); i++)
-		for (unsigned seed = 1; seed < 6; seed++) {
+		for (unsigned seed = 1; seed < 6; seed += (unsigned)sweep_step()) {
 			struct kmeta_buffer plain = { 0 }, ahead = { 0 };
 
 			write_log(seed * 77777, ways[i].size);

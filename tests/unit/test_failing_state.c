@@ -13,6 +13,7 @@
 
 #include "failing.h"
 #include "files.h"
+#include "sweep.h"
 
 TestSuite(failing_state, .timeout = 300);
 
@@ -447,9 +448,9 @@ static struct attempt attempt(size_t work, long nth, bool once)
 static long next_to_fail(long nth)
 {
 #ifdef __SANITIZE_ADDRESS__
-	return nth + nth / 32 + 1;
+	return nth + nth / 32 + sweep_step();
 #else
-	return nth + 1;
+	return nth + sweep_step();
 #endif
 }
 

@@ -15,6 +15,7 @@
 #include "core/select/needle.h"
 #include "make.h"
 #include "rows.h"
+#include "sweep.h"
 
 enum { WORDS = 12, LONGEST = 40, FORMS = 3 };
 
@@ -195,10 +196,11 @@ static int compare_filters(const char *path, const struct stat *st, int type, st
 {
 	static const char *const none[2] = { NULL, NULL };
 	static size_t logs;
+	static int found;
 
 	(void)at;
 	if (type != FTW_F || st->st_size > 1 << 18 ||
-	    (!strstr(path, ".log") && !strstr(path, ".checkpoint")))
+	    (!strstr(path, ".log") && !strstr(path, ".checkpoint")) || found++ % sweep_step())
 		return 0;
 	for (size_t form = 0; form < FORMS; form++) {
 		char words[WORDS][LONGEST + 1] = { "" };

@@ -21,7 +21,8 @@ found() {
 	"$KMETA_BIN/kmeta-dump" --utc 00000000000000000000.log >lines
 	last=$(tail -1 lines | awk '{ print $1 }')
 	[ "$(wc -l <lines)" -gt 100000 ]
-	for start in "payments 0 \\" "after-change 100007 /" "SCRAM-SHA-512 $last /" "while-12-is $((last - 400)) \\"; do
+	mapfile -t starts < <(share "payments 0 \\" "after-change 100007 /" "SCRAM-SHA-512 $last /" "while-12-is $((last - 400)) \\")
+	for start in "${starts[@]}"; do
 		read -r word from key <<<"$start"
 		press "G:$from<Enter>$key$word<Enter>" 100x24 00000000000000000000.log
 		[ "$key" = / ] && back= || back=1
@@ -116,7 +117,7 @@ PYTHON
 }
 
 @test "damage is searched line by line" {
-	for address in "$TESTDATA"/faults/*/*.log; do
+	for address in $(share testdata/faults/*/*.log); do
 		"$KMETA_BIN/kmeta-dump" --utc "$address" >lines 2>/dev/null || true
 		word=$(grep -oE '[a-z]{5,}-[0-9a-z-]+' lines | tail -1)
 		[ -n "$word" ] || continue

@@ -14,10 +14,9 @@ load ../browse_terminal
 # The keys for each view, and for moving in it.
 steps=('' '3j<Down><Enter>' '<Tab>l' 'q' 'G<Up>' 's' 'jj<Enter>' 'zz' 'q' '20kma<PageUp>d' 't' 'q' 'E' '>' '+' 'q' '?' 'q' '/TOPIC<Enter>')
 
-# same_everywhere TERM [ADDRESS...]: the default is real logs of five releases
+# same_everywhere TERM ADDRESS...
 same_everywhere() {
 	local address step keys
-	[ $# -gt 1 ] || set -- "$1" testdata/real/*/node-1
 	python3 "$scripts/hostile_log.py" hostile.log '\x1b[2J\x1b]52;c;QUJD\x07' '\u202eevil' \
 		'日本語のトピック' '\x9b31m' 'tab\there'
 	mv hostile.log 00000000000000000000.log
@@ -36,7 +35,8 @@ same_everywhere() {
 }
 
 @test "xterm-256color: the same screens as printed" {
-	same_everywhere xterm-256color
+	mapfile -t nodes < <(share testdata/real/*/node-1)
+	same_everywhere xterm-256color "${nodes[@]}"
 }
 
 @test "screen: the same screens as printed" {
@@ -362,11 +362,12 @@ typed() {
 @test "input while the index is built has the same result as afterwards" {
 	mkdir long
 	long_log long/00000000000000000000.log
-	for keys in 'G\orders/3<Enter>' '/orders/3 .*leader=none<Enter>' ':@2026-11-24T14:15:55.049Z<Enter>' \
+	mapfile -t inputs < <(share 'G\orders/3<Enter>' '/orders/3 .*leader=none<Enter>' ':@2026-11-24T14:15:55.049Z<Enter>' \
 		':200997<Enter>' ':999999<Enter>' '&topic=orders partition=3<Enter>G' '&topic=orders partition=3<Enter>' \
 		"Gma&topic=orders partition=3<Enter>g'a" '&topic=orders partition=3<Enter>:200997<Enter>' \
 		'&topic=orders partition=3<Enter>G\isr=.11]<Enter>' '&topic=no-such<Enter>' '100%{' \
-		'Gs/^orders <Enter>' 'Gt/REGISTER_CONTROLLER<Enter>' ':200997<Enter><Enter><Tab>jl'; do
+		'Gs/^orders <Enter>' 'Gt/REGISTER_CONTROLLER<Enter>' ':200997<Enter><Enter><Tab>jl')
+	for keys in "${inputs[@]}"; do
 		echo "$keys"
 		start 100 24 "$(within xterm-256color long)"
 		sees '^ +0 .*LEADER_CHANGE'
@@ -410,8 +411,9 @@ typed() {
 @test "each key of --command waits for the result of the previous one" {
 	mkdir long
 	long_log long/00000000000000000000.log
-	for keys in '25j' 'G\orders/3<Enter>5k' '&topic=orders partition=3<Enter>G2ks/^leader=<Enter>n' \
-		'Gsma10kdjjq' '200990j5jf3k}' 'Gtj/TOPIC<Enter>k' ':@2026-11-24T14:15:55.049Z<Enter>s[jj'; do
+	mapfile -t inputs < <(share '25j' 'G\orders/3<Enter>5k' '&topic=orders partition=3<Enter>G2ks/^leader=<Enter>n' \
+		'Gsma10kdjjq' '200990j5jf3k}' 'Gtj/TOPIC<Enter>k' ':@2026-11-24T14:15:55.049Z<Enter>s[jj')
+	for keys in "${inputs[@]}"; do
 		echo "$keys"
 		start 100 24 "$(within xterm-256color --command="$(printf %q "$keys")" long)"
 		same 100x24 "$keys" long

@@ -218,6 +218,10 @@ made() {
 	refused "archives are limited to 16384 MiB per file" large-file.tgz
 	made large-other
 	refused "archives are limited to 4096 MiB of unrelated compressed files" large-other.tgz
+}
+
+@test "an archive with too many members is refused" {
+	[ "${SWEEP_PERCENT:-100}" = 100 ] || skip "takes long; SWEEP_PERCENT=100 runs it"
 	made many
 	refused "archives are limited to 4000000 members" many.tgz
 }

@@ -179,7 +179,8 @@ names() {
 
 @test "every fault: no crash, the same size, and no unreadable data in the copy" {
 	local fault file
-	for fault in "$faults"/*/; do
+	mapfile -t chosen < <(share "$faults"/*/)
+	for fault in "${chosen[@]}"; do
 		for file in "$fault"*.log "$fault"*.checkpoint; do
 			[ -s "$file" ] || continue
 			rm -f copy.log

@@ -90,7 +90,7 @@ def check_state(log, point, lossy):
 @pytest.mark.parametrize('log', COMPLETE_LOGS, ids=lambda log: log.name)
 def test_every_known_value_is_that_of_the_full_replay(log):
     offsets, counts = outside_transactions(log)[5:], []
-    for number, lot in lots(12):
+    for number, lot in lots(12, fewest=3):
         start, point, snapshot = sorted(lot.sample(offsets, 3))
         with told(number, [start, point, snapshot]):
             age(log, start, snapshot)

@@ -164,7 +164,7 @@ lacks_none() {
 	for name in $(commands); do
 		for shortest in $(table "$name" '[.options[].name] as $all |
 			def clear: . as $part | IN($all[]; $part) or ([$all[] | select(startswith($part))] | length) == 1;
-			.options[] | select(.argument and (.yields | not)).name | [range(length) as $i | .[:$i + 1] | select(clear)][0]'); do
+			.options[] | select(.argument and (.yields | not)).name | [range(length) as $i | .[:$i + 1] | select(clear)][0]' | share); do
 			refused "$name" "--$shortest needs a value" "--$shortest"
 			shorter=${shortest%?}
 			[[ -n $shorter && -z $(table "$name" ".options[] | select(.name == \"$shorter\").name") ]] || continue

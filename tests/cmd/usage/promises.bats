@@ -177,7 +177,8 @@ prototypes() {
 
 @test "the commands of each release, built from its sources, answer as they did with their own library" {
 	! is_sanitized || skip "the library needs the sanitizers' runtime"
-	for answers in "$recorded"/answers-*.txt; do
+	mapfile -t releases < <(share "$recorded"/answers-*.txt)
+	for answers in "${releases[@]}"; do
 		commit=$(basename "$answers" .txt | cut -d- -f2)
 		git -C "$project" cat-file -e "$commit" 2>/dev/null || skip "needs the history of git"
 		mkdir "$commit"

@@ -7,6 +7,7 @@ load ../support
 
 @test "kmeta-verify predicts for each directory whether the server starts" {
 	wrong=''
+	share <"$TESTDATA/boots/verdicts.tsv" >verdicts.tsv
 	"$scripts/boots.py" "$TESTDATA" directories
 	while IFS=$'\t' read -r node faults voters release verdict; do
 		configured=()
@@ -23,7 +24,7 @@ load ../support
 		fi
 		[ "$answer" = "$verdict" ] ||
 			wrong+="$node $faults $voters $release: $verdict, but: $(cat said)"$'\n'
-	done <"$TESTDATA/boots/verdicts.tsv"
+	done <verdicts.tsv
 	[ -z "$wrong" ] || { echo "$wrong" && false; }
 }
 
@@ -38,9 +39,9 @@ starting() {
 
 @test "kmeta-verify predicts for each role and release which records stop Kafka's own classes" {
 	python3 -m kit.replays logs
-	for directory in logs/*; do
+	printf '%s\n' logs/* | LC_ALL=C sort | share | while read -r directory; do
 		printf '%s\t%s\t%s\n' "${directory#logs/}" "$(starting "$directory" controller)" "$(starting "$directory" broker)"
-	done | LC_ALL=C sort | diff "$TESTDATA/boots/replays.tsv" -
+	done | diff <(share <"$TESTDATA/boots/replays.tsv") -
 }
 
 @test "a transaction directly after the newest snapshot stops a controller, and one record later it does not" {

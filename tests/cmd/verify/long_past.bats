@@ -10,7 +10,7 @@ long=$BATS_FILE_TMPDIR/long/__cluster_metadata-0
 setup_file() {
 	cd "$BATS_FILE_TMPDIR" || return
 	mkdir -p "$long"
-	"$KMETA_BIN/tests/churn" 60 "$long"
+	"$KMETA_BIN/tests/churn" 42 "$long"
 	for end in $(offsets --type=NO_OP --reverse -n 200 "$long" | sed -n '100p; 200p'); do
 		kmeta snapshot -q --exact --node-id=1 --cluster-id=test --out="at-$end" "$long@$end"
 	done

@@ -179,7 +179,7 @@ def main(what, *more):
                       ids={name: {'id': t['topicId'], 'partitions': len(t['partitions'])} for name, t in image['topics'].items()})
     else:
         lot = random.Random(int(more[0]))
-        for _ in numbers(int(more[1]), lambda: len(seen) == 3):
+        for _ in numbers(int(more[1]), lambda: len(seen) == 3, fewest=3):
             {'settings': settings_trial, 'acls': acls_trial}[what](lot)
         assert len(seen) == 3, seen
 

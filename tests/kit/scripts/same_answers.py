@@ -12,6 +12,7 @@ from functools import partial
 from pathlib import Path
 
 from kit import commands
+from kit.trials import share
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), '..', '..', '..', 'python'))
 import kmeta
@@ -156,7 +157,7 @@ def with_other_records(directories):
 
 def main(question, *directories):
     asked = different = 0
-    for directory in directories if question == 'releases' else with_other_records(directories):
+    for directory in share(directories if question == 'releases' else [*with_other_records(directories)]):
         loaded = run('image', '-o', 'json', directory)
         if loaded.returncode or loaded.stderr:
             continue
