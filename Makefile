@@ -5,7 +5,8 @@
 # and undefined behaviour sanitizers, SANITIZE=thread with that for threads, WITHOUT="snappy lz4 zstd
 # browse redact tls sasl sql archive" without codecs, the browser, kmeta-redact, TLS and SCRAM, Kerberos,
 # kmeta-sql with the extension of SQLite, and archives, ONE=1 one program with all commands inside, V=1 shows commands.
-# STRICT=DIRECTORY makes errors of warnings in that build.
+# STRICT=DIRECTORY makes errors of warnings in that build. REUSE=DIRECTORY takes the objects that WITHOUT, ONE and
+# STATIC do not change from that build, which must be up to date.
 
 # Make has built-in rules for many languages, and would try all of them for every header.
 MAKEFLAGS += --no-builtin-rules
@@ -162,8 +163,16 @@ $(OUT)/%.o: %.c $(OUT)/flags
 	@mkdir -p $(@D)
 	$(call say,CC  )$(COMPILE) -c -o $@ $<
 
+# tools/lint checks that no header tests these macros. ONE also renames the main() of each command.
+OTHER_BUILD := $(filter-out $(abspath $(OUT)),$(abspath $(REUSE)))
+ifdef OTHER_BUILD
+INVARIANT := $(shell grep -rLE --include='*.c' 'KMETA_(WITH_|ONE|STATIC)' $(ROOMS:%=libkmeta/%) cmd/*/)
+$(INVARIANT:%.c=$(OUT)/%.o): $(OUT)/%.o: $(REUSE)/%.o $(OUT)/flags
+	@mkdir -p $(@D) && cp $< $@
+endif
+
 # Every object depends on this file, which changes only when the flags do.
-FLAGS := $(subst ','\'',$(COMPILE) : $(TOOLS) : $(LDFLAGS) $(LIBS) $(LDLIBS))
+FLAGS := $(subst ','\'',$(COMPILE) : $(TOOLS) : $(LDFLAGS) $(LIBS) $(LDLIBS)$(OTHER_BUILD))
 $(OUT)/flags: FORCE
 	@$(if $(MISSING),echo "kmeta needs $(MISSING) (as Debian calls it) to be built; \
 	    tools/setup build and make demo do so" >&2; exit 1)

@@ -11,6 +11,7 @@ on:
 env:
   # A change is always tested with the same inputs, and each night with new ones.
   SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}
+  SANITIZED_PERCENT: ${{ github.event_name == 'schedule' && 100 || 20 }}
 
 jobs:
   part:
@@ -47,6 +48,7 @@ jobs:
           - check-starts JOBS=4
           - check-elections
           - portable
+          - check-static check-packages
     container:
       image: debian:13
       options: --init --privileged

@@ -128,6 +128,9 @@ add_python() {
 	run -1 env CC=no-such-cc PKG_CONFIG_LIBDIR=/nonexistent venv/bin/pip install --no-build-isolation "git+file://$tree"
 	[[ $output == *'cannot build its commands: install gcc libc6-dev zlib1g-dev libisal-dev libjansson-dev nettle-dev ('* ]]
 	[[ $output != *Traceback* ]]
+	# pip builds the last commit, so it can reuse only objects of the same sources.
+	unset REUSE
+	! git -C "$tree" diff --quiet HEAD || { ln -s "$KMETA_BIN" built && export REUSE=$PWD/built; }
 	CFLAGS=-O0 venv/bin/pip install -q --no-cache-dir --no-build-isolation "git+file://$tree"
 	does_main_job beside "$PWD/venv/bin"
 }
