@@ -153,3 +153,20 @@ void index_check_close(struct index_check *c, bool damaged)
 	close_index(c, &c->offsets, damaged, "an index entry points past the end of the segment");
 	close_index(c, &c->times, damaged, "a time index entry is past the segment's last offset");
 }
+
+bool index_ends_by(const char *segment, int64_t position)
+{
+	struct findings findings = { .limit = 1 };
+	struct index_check c;
+	bool ends;
+
+	index_check_open(&c, segment, &findings);
+	while (c.offsets.waiting && c.offsets.second <= position)
+		next_entry(&c, &c.offsets, false);
+	ends = !c.offsets.waiting && !findings.count && !findings.failed;
+	index_check_close(&c, true);
+	free(c.offsets.path);
+	free(c.times.path);
+	findings_release(&findings);
+	return ends;
+}

@@ -39,4 +39,7 @@ int64_t index_check_distance(const struct index_check *c, const struct kmeta_bat
 /* "damaged": part of the segment could not be read, so do not report entries without a batch. */
 void index_check_close(struct index_check *c, bool damaged);
 
+/* True if the segment has no offset index, or a readable one with no entry after this position. */
+bool index_ends_by(const char *segment, int64_t position);
+
 #endif

@@ -6,6 +6,7 @@
 #include "core/log/extent.h"
 #include "core/log/stream.h"
 #include "core/record/batch.h"
+#include "diagnose/check/check_index.h"
 #include "diagnose/quorum/quorum.h"
 
 /* An index of the last segment may refer to later batches. */
@@ -45,7 +46,7 @@ static int64_t end_of_torn_batch(const struct kmeta_finding *cut, int64_t base_o
 	               : -1;
 }
 
-/* The names of snapshots and indexes show how far the log has been. */
+/* The names of snapshots and indexes, and the entries of the last index, show how far the log has been. */
 static bool is_last_batch_written(const struct disk *disk, const struct kmeta_finding *cut)
 {
 	const int64_t end = end_of_torn_batch(cut, disk->info.end_offset);
@@ -53,7 +54,8 @@ static bool is_last_batch_written(const struct disk *disk, const struct kmeta_fi
 
 	extent_begin(&extent, disk->info.address);
 	extent_read_end(&extent, false);
-	return end >= 0 && extent.named_end <= end && extent.lost_segment < end;
+	return end >= 0 && extent.named_end <= end && extent.lost_segment < end &&
+	       index_ends_by(cut->file, cut->position);
 }
 
 void standing_judge_torn_end(struct standing *s, const struct disk *disk)

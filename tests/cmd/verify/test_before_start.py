@@ -2,6 +2,7 @@
 """The statuses and steps of kmeta verify --before-start. The drill of the same name compares them with real starts."""
 import os
 import shutil
+import struct
 import tarfile
 from pathlib import Path
 
@@ -196,3 +197,12 @@ def test_what_was_not_checked_has_status_2():
         assert '--before-start' in kmeta('verify', '--before-start', *words, statuses=(2,)).stderr
     (DATA / METADATA / f'{99:020}.log').symlink_to('nowhere')
     check(2, DATA, MORE)
+
+
+@pytest.mark.parametrize('distance, status', [(0, 0), (5000, 1), (-1000, 1)], ids=['torn batch', 'later batch', 'corrupt'])
+def test_a_cut_is_not_torn_if_the_index_may_have_a_later_batch(distance, status):
+    copy_node()
+    last = last_batch(DATA)
+    HARMLESS['torn batch'](DATA)
+    last.path.with_suffix('.index').write_bytes(struct.pack('>ii', last.end + distance // 100, last.end_position + distance))
+    check(status, DATA, MORE)
