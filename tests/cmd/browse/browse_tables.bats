@@ -443,6 +443,8 @@ completes() {
 	completes ':PARTITIONS last<Tab>=no<Tab>' ':PARTITIONS last-elr=no  none  no'
 	completes '&ty<Tab>' '&type='
 	completes '&type=TOPIC,PARTITION_C<Tab> to<Tab>' '&type=TOPIC,PARTITION_CHANGE topic='
+	completes '&type!=leader_c<Tab>' '&type!=LEADER_CHANGE'
+	completes '&not-type=leader_c<Tab>' '&not-type=LEADER_CHANGE'
 	completes '&type=leader_c<Tab>' '&type=LEADER_CHANGE'
 	completes 'G:topics<Enter>&le<Tab>' '&leaderless'
 	completes 'G:topics<Enter>&topic=after-change-1,or<Tab>' '&topic=after-change-1,orders  orders  orders2'

@@ -88,3 +88,10 @@ def test_the_state_lists_the_changes_of_its_last_record_only():
     for terms in [], ['--type=TOPIC']:
         after, later = (kmeta('browse', '--print', '--command=s', *terms, f'log@{end}').stdout for end in (2, 5))
         assert '+ topics/early' in after and '+ topics/early' not in later
+
+
+def test_the_statistics_lead_to_the_first_record_of_an_interval():
+    midnight = 1_700_006_400_000
+    log = b''.join(batch([made.topic(f't{n}', bytes([n + 1]) * 16)], offset=n, time=midnight + 1000 * n) for n in range(9))
+    made.write_metadata(Path('node'), f'{0:020}.log', log)
+    assert '\n offset 1 ' in kmeta('browse', '--print', '--command=t>', 'node').stdout

@@ -53,6 +53,7 @@ def test_a_negated_filter_shows_the_rest(term):
     ('leader=none', 'leader', lambda value: value == -1), ('leader=-1,12', 'leader', lambda value: value in (-1, 12)),
     ('leader!=11', 'leader', lambda value: value != 11), ('isr=12', 'isr', lambda value: 12 in value),
     ('isr=[11,12]', 'isr', lambda value: value == [11, 12]),
+    ('resourceName=[p]ay*', 'resourceName', lambda value: value[:3] == 'pay'),
     ('resourceName=pay*', 'resourceName', lambda value: value[:3] == 'pay')])
 def test_fields(term, field, test):
     wanted = [record['offset'] for record in kmeta_json('dump', NODE) if field in record['data'] and test(record['data'][field])]
@@ -85,6 +86,8 @@ def test_folds_have_exactly_the_records_of_the_filter():
     made.write_metadata(Path('node'), f'{0:020}.log', b''.join(batch([v], offset=n, time=TIME + n) for n, v in enumerate(values)))
     assert len(lines_of('not-type=TOPIC', 'node')) == len(topics)
     assert len(lines_of('type=NO_OP offset=..50', 'node')) == 50
+    for end in range(1818, 1824):
+        assert shown(f'until={end}', 'node') == [*range(end)]
     for number, lot in lots(100):
         first, last = sorted(lot.sample([*range(905, 915), *range(1818, 1824), *lot.sample(range(7000), 16)], 2))
         terms = lot.choice([f'offset={first}..{last}', f'since={first} until={last}', f'time={TIME + first}..{TIME + last}',

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 from kit import made
-from kit.batches import batch
-from kit.commands import PROJECT, environment, kmeta, kmeta_json, run
+from kit.batches import METADATA, batch
+from kit.commands import PROJECT, TESTDATA, environment, kmeta, kmeta_json, run
 
 HELD, LONGEST, UNCLEAN = str(2**63 - 2), str(2**63 - 1), 'unclean.leader.election.enable'
 LAGS = {'min.compaction.lag.ms': LONGEST, 'max.compaction.lag.ms': LONGEST}
@@ -27,10 +27,14 @@ def recover(topics, out='new', more=()):
                     *(made.config(2, name, *pair) for pair in configs.items())]
     made.write_metadata(Path('backup'), f'{0:020}.log', batch(records))
     summary = kmeta_json('recover', f'--out={out}', '--node-id=1', f'--cluster-id={made.CLUSTER}', 'backup', *more)[-1]['summary']
+    start_from(out)
+    return summary['steps']
+
+
+def start_from(out):
     Path('image.json').write_text(kmeta('image', '--json', out).stdout)
     run(sys.executable, '-B', PROJECT / 'tests/kit/scripts/alter_trials.py', 'of', 'image.json')
     change_cluster(files={'1': BROKER})
-    return summary['steps']
 
 
 def change_cluster(**members):
@@ -157,3 +161,11 @@ def test_a_hold_of_an_earlier_version_is_recognized_and_left_to_its_script():
     assert 'release.sh of the earlier recovery' in recover(topics)[-1]['text']
     assert configs() == topics
     assert 'topics-held' in kmeta('image', '--problems', '--json', 'backup', statuses=(0, 1)).stdout
+
+
+def test_the_values_of_a_rebuilt_state_have_no_age():
+    shutil.copytree(TESTDATA / 'nodes/single/data', 'node', ignore=shutil.ignore_patterns(METADATA))
+    kmeta('recover', '--voters=1', '--out=new', 'node', statuses=(0, 1))
+    start_from('new')
+    said = release(1)
+    assert 'The age of the recovered values is unknown' in said and 'values date from' not in said

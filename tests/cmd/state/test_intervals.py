@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """kmeta report --summary accounts for each interval once: in whole logs, in ranges, and before the oldest snapshot."""
+import random
 import re
 import struct
 from collections import Counter, namedtuple
@@ -260,3 +261,27 @@ def test_missing_records_are_no_pause_and_end_all_intervals():
             assert all(sum_of(entries, kind) == sum_of([last['summary']], kind) for kind in FIGURES)
             assert sum_of(entries, 'paused')[0] <= sum(each.pause for each in steps[:lost] + steps[found + 2:])
             assert not any(entry['ongoing'] for entry in entries if entry['offset'] < steps[lost].offset)
+
+
+def test_removing_a_throttle_does_not_prolong_a_rebalance():
+    c = Cluster(random.Random(1))
+    for _ in range(2):
+        node = next(node for node in BROKERS if node not in c.partitions[node % 2]['replicas'])
+        c.write([made.config(2, 't', 'leader.replication.throttled.replicas', '*')])
+        c.move(node)
+        c.move(node)
+        for record in made.config(2, 't', 'leader.replication.throttled.replicas', None), made.NO_OP:
+            for _ in range(48):
+                c.write([made.NO_OP], 25 * SECOND)
+            c.write([record])
+    write_log(Path('node'), c.steps)
+    assert [each.get('episode') for each in kmeta_json('report', '--summary', 'node')].count('rebalance') == 2
+
+
+def test_a_return_before_the_oldest_snapshot_keeps_the_known_leader():
+    steps = Cluster(random.Random(116)).run()
+    write_log(Path('whole'), steps)
+    write_log(Path('aged'), steps[2:], len(steps) - 3)
+    for log in 'whole', 'aged':
+        assert any('broker 3 fell out of sync with leader 1' in each.get('text', '')
+                   for each in kmeta_json('report', '--summary', log))
