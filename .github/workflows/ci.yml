@@ -38,8 +38,8 @@ jobs:
     name: ${{ matrix.target }}
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    # The drills may take an hour, after the downloads and the builds.
-    timeout-minutes: 80
+    # The drills may take 80 minutes, after the downloads and the builds.
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
