@@ -64,19 +64,22 @@ screen() {
 	golden "browse/$name.txt" <<<"$output"
 }
 
-# long_log FILE: makes a log whose index takes half a second: repeats the records before the first topic of
-# the quorum's log, then appends the rest. Names of topics are unknown until the index is built.
+# long_log FILE: pads the quorum's log with config records, so that its first topic is at offset 200000. Names of
+# topics are unknown until the index is built.
 long_log() {
 	python3 - "$log" "$1" <<'PYTHON'
 import sys
-from kit.batches import batches, moved
+from kit.batches import batch, batches, moved
+from kit.made import config
 
-COUNT, END = 10000, 20
-first = [batch for batch in batches(sys.argv[1]) if batch.offset < END]
-rest = [batch for batch in batches(sys.argv[1]) if batch.offset >= END]
+FIRST_TOPIC, PADDING, BROKER = 20, 199980, 4
+log = list(batches(sys.argv[1]))
+first = [each for each in log if each.offset < FIRST_TOPIC]
+padding = batch([config(BROKER, '', 'num.io.threads', '8')] * 2, time=first[-1].time)
 with open(sys.argv[2], 'wb') as out:
-    for i in range(COUNT):
-        out.write(moved(first, i * END))
-    out.write(moved(rest, (COUNT - 1) * END))
+    out.write(moved(first, 0))
+    for offset in range(FIRST_TOPIC, FIRST_TOPIC + PADDING, 2):
+        out.write(offset.to_bytes(8, 'big') + padding[8:])
+    out.write(moved(log[len(first):], PADDING))
 PYTHON
 }

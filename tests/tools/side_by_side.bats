@@ -12,7 +12,7 @@ compare_with() {
 	rm "new/kmeta-$1"
 	printf '#!/bin/sh\nreal="%s"\n%s\n' "$KMETA_BIN/kmeta-$1" "$2" >"new/kmeta-$1"
 	chmod +x "new/kmeta-$1"
-	run python3 -B "$project/tests/promises/side_by_side.py" --inputs="${inputs-stored}" \
+	run python3 "$project/tests/promises/side_by_side.py" --inputs="${inputs-stored}" \
 		--only="^$1 .*testdata/nodes/single/data\$" "${@:3}" new "$KMETA_BIN"
 }
 
@@ -52,7 +52,7 @@ compare_with() {
 }
 
 @test "the past of an aged node and of a busy week is compared" {
-	inputs=aged compare_with history '"$real" "$@" | sed "s/{\"unknown\":true}/-1/"' --only='^history -o json IN \* .*-[0-9.]+/node-1$'
+	inputs=aged compare_with history '"$real" "$@" | sed "0,/{\"unknown\":true}/s//-1/"' --only='^history -o json IN \* .*-[0-9.]+/node-1$'
 	[ "$status" -eq 1 ]
 	for node in aged-quorum-4.3.1/node-1 small-week-3.9.2/node-1; do
 		[[ $output == *"$node"*'{"unknown": true} -> -1 (another type)'* ]]

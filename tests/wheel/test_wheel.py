@@ -18,6 +18,7 @@ from pathlib import Path
 
 import pytest
 from kit.commands import CORPUS
+from kit.trials import share
 
 DATA = Path(__file__).resolve().parents[2] / 'testdata'
 NATIVE = Path(os.environ['KMETA_BIN'], 'kmeta')
@@ -82,14 +83,14 @@ def test_the_whole_corpus(same):
     """One start for all logs, since a start takes longer than a log."""
     corpus = Path(CORPUS, 'real')
     top = corpus if corpus.is_dir() else DATA
-    logs = sorted(str(path.relative_to(top)) for path in top.rglob('__cluster_metadata-0'))
+    logs = share(sorted(str(path.relative_to(top)) for path in top.rglob('__cluster_metadata-0')))
     for words in ['dump', '-o', 'json'], ['stat'], ['verify', '--skip=nodes']:
         assert same(*words, *logs, cwd=top)[1]
 
 
 def test_all_faults(same):
     """In groups, since each pair of logs is compared."""
-    faults = sorted(path.name for path in DATA.glob('faults/*/'))
+    faults = share(sorted(path.name for path in DATA.glob('faults/*/')))
     for first in range(0, len(faults), 12):
         assert same('verify', '--skip=nodes', *faults[first:first + 12], cwd=DATA / 'faults')[0]
 

@@ -92,7 +92,7 @@ found() {
 
 # packed FILE: writes the quorum's log with compressed batches
 packed() {
-	python3 -B - "$log" "$1" <<'PYTHON'
+	python3 - "$log" "$1" <<'PYTHON'
 import gzip, sys
 from kit.batches import GZIP, batches
 
@@ -158,7 +158,7 @@ kibibytes() {
 	is_sanitized && skip "the address sanitizer takes more"
 	many_records 00000000000000000000.log 1000000
 	[ "$("$KMETA_BIN/kmeta-dump" -o json 00000000000000000000.log | wc -l)" -eq 1000000 ]
-	for keys in G Gs '/no-such-word<Enter>' '&topic=none<Enter>'; do
+	for keys in $(share Gs G '/no-such-word<Enter>' '&topic=none<Enter>'); do
 		used=$(kibibytes --command "$keys" 00000000000000000000.log)
 		echo "$keys: $used KiB"
 		[ "$used" -lt 204800 ]

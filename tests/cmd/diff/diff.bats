@@ -271,7 +271,7 @@ changed/00000000000000000310.log" ]
 	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" "$log" behind
 	said 'behind is behind but has not diverged (log end @'
 	run -0 "$KMETA_BIN/kmeta-diff" "$(grep -o -- '--until=[0-9]*' <<<"$stderr")" "$log" behind
-	python3 -B "$scripts/reseal.py" behind/*.log payments paymentz
+	python3 "$scripts/reseal.py" behind/*.log payments paymentz
 	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" "$log" behind
 	silent
 }

@@ -6,7 +6,7 @@
 load ../support
 
 trials() {
-	python3 -B "$scripts/alter_trials.py" "$@"
+	python3 "$scripts/alter_trials.py" "$@"
 }
 
 script() {

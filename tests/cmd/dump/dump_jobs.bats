@@ -92,7 +92,7 @@ same() {
 
 # named_log.py writes no batch that is large enough for several threads.
 @test "a topic that was removed just before the first record" {
-	python3 -B - <<'PYTHON'
+	python3 - <<'PYTHON'
 from kit.batches import batch
 from kit.replays import topic
 

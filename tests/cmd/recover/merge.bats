@@ -153,7 +153,7 @@ remove_meanwhile() {
 }
 
 @test "--past-holes doubts a transaction that is open where the end is lost" {
-	python3 -B - >00000000000000000000.log <<-'END'
+	python3 - >00000000000000000000.log <<-'END'
 		import sys
 		from kit.batches import batch
 		from kit.replays import OLD, record

@@ -52,7 +52,7 @@ settings() {
 	take backup-deletes-records
 	writes 0 --voters=1,2,3 backup node-?
 	kmeta-image -o json new >image.json
-	python3 -B "$scripts/alter_trials.py" of image.json
+	python3 "$scripts/alter_trials.py" of image.json
 	export PATH=$PWD:$PATH BOOTSTRAP=b:1
 	gone=$(jq -r '[.topics | keys[] | select(test("^(__|audit)") | not)][0]' image.json)
 	jq --arg t "$gone" 'del(.ids[$t]) | .topics.audit["retention.bytes"] = "5" |

@@ -550,7 +550,7 @@ acts() {
 @test "the reports of real incidents have the right events, seconds and numbers" {
 	judge=$project/tests/servers/incident_judge.py
 	for incident in "$TESTDATA"/incidents/kraft-*; do
-		run python3 -B "$judge" "$incident"
+		run python3 "$judge" "$incident"
 		echo "$output"
 		[ "$status" -eq 0 ]
 		[ "${lines[-1]}" = told ]
@@ -564,7 +564,7 @@ acts() {
 		'(.totals[] | select(.event == "recovered")) |= (.least = 0 | .most = 1)' \
 		'.follow = []'; do
 		jq "$lie" "$incident/truth.json" >"$BATS_TEST_TMPDIR/lie/truth.json"
-		run -1 python3 -B "$judge" "$BATS_TEST_TMPDIR/lie"
+		run -1 python3 "$judge" "$BATS_TEST_TMPDIR/lie"
 		[[ $output == *"NOT TOLD" ]]
 	done
 }

@@ -64,7 +64,7 @@ needs_loading() {
 
 @test "a join that looks up single records finds the same as a scan" {
 	# shellcheck disable=SC2046
-	compare lookups $(directories)
+	compare lookups $(directories | share)
 	# Alternating lookups in two logs find the records of each, and a point ends both.
 	sql -o csv "$log" "select count(*), sum(a.offset) from kmeta_records('$log') a cross join
 		(select '$log@300' as path union all select '$segment') l cross join kmeta_records(l.path) b on b.offset = a.offset"

@@ -9,7 +9,7 @@ PATH=$KMETA_BIN:$PATH
 # agree QUESTION: on every log of the test data
 agree() {
 	[[ -x $KMETA_BIN/kmeta-sql && -x $KMETA_BIN/kmeta-browse ]] || skip "built without kmeta-sql or kmeta-browse"
-	find "$TESTDATA" -name '*.log' -not -path '*/typed/*' -printf '%h\0' | sort -zu | xargs -0 python3 -B "$scripts/same_answers.py" "$1"
+	find "$TESTDATA" -name '*.log' -not -path '*/typed/*' -printf '%h\0' | sort -zu | xargs -0 python3 "$scripts/same_answers.py" "$1"
 }
 
 @test "troubles of partitions, fenced brokers and counts" {

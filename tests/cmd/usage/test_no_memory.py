@@ -18,6 +18,8 @@ NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 GIST = re.compile(r'^(?:clean|at risk|damaged|lost:|first:|then:|\trun |\(status).{0,25}', re.MULTILINE)
 # The commands that print these, and unpack nothing.
 HAS_GIST = r'kmeta-(?:info (?!-o json|server.log)|snapshot -n|diff)(?!.*\.tar)'
+# As in no_memory.c.
+SLOTS = 1 << 20
 
 
 class Allocator:
@@ -28,6 +30,10 @@ class Allocator:
         self.variables = {'NO_MEMORY': self.places, 'LD_PRELOAD': home / 'no_memory.so'}
         self.places.write_bytes(bytes(1))
         run('cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', self.variables['LD_PRELOAD'], SCRIPTS / 'no_memory.c')
+
+    def shorten(self):
+        """Marks places as tried, so that a shortened sweep fails at few of them. The first byte counts the failures."""
+        self.places.write_bytes(bytes(number >= 2 * SWEEP_PERCENT for number in range(100)) * (SLOTS // 100))
 
     def results(self, attempt, *arguments, **options):
         """Yields one for each place at which no earlier attempt has had a failure."""
@@ -69,6 +75,7 @@ def check_advice(failing, questions):
 
 
 def test_a_command_fails_or_gives_the_same_advice(failing):
+    failing.shorten()
     check_advice(failing, share(QUESTIONS))
     assert failing.failures > 500 * SWEEP_PERCENT // 100
 
@@ -90,13 +97,14 @@ def test_sql_fails_or_gives_the_same_rows(failing):
 
 
 def test_a_summary_fails_or_has_the_same_lines(failing):
+    failing.shorten()
     for node in NODE, *sorted(TESTDATA.glob('stories/*/controller')), TESTDATA / 'cases/brokers-share-an-address/node':
         for words in ('report', '--summary', node), ('diff', '--summary', '--since=20', node):
             wanted = kmeta(*words, statuses=None)
             for done in failing.kmeta(*words):
                 is_same = (done.returncode, done.stdout) == (wanted.returncode, wanted.stdout)
                 assert is_same or (done.returncode == 2 and 'memory' in done.stderr), done
-    assert failing.failures > 100
+    assert failing.failures > SWEEP_PERCENT
 
 
 def test_reordered_features_are_no_change(failing):

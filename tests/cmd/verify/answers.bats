@@ -10,13 +10,13 @@ export TESTDATA
 
 # make_situation TITLE: in the directory "disks", which becomes the current one
 make_situation() {
-	python3 -B -c 'import sys, situations, pathlib; situations.make(sys.argv[1], pathlib.Path("disks"))' "$1"
+	python3 -c 'import sys, situations, pathlib; situations.make(sys.argv[1], pathlib.Path("disks"))' "$1"
 	cd disks || return
 }
 
 @test "the approved answers" {
 	grep -q KMETA_WITH_ARCHIVE "$KMETA_BIN/flags" || skip "built without libarchive"
-	python3 -B "$scripts/answers.py" "$project/tests/cmd/golden/answers.txt" >today.txt
+	python3 "$scripts/answers.py" "$project/tests/cmd/golden/answers.txt" >today.txt
 	golden answers.txt <today.txt
 	# Nobody reads more in a review.
 	[ "$(wc -l <today.txt)" -le 1800 ]
@@ -24,7 +24,7 @@ make_situation() {
 
 @test "no odd situation makes a command touch memory that is not its own" {
 	is_sanitized || skip "only a sanitizer shows it"
-	python3 -B "$scripts/answers.py" "$scripts/odd_questions.txt" >today.txt
+	python3 "$scripts/answers.py" "$scripts/odd_questions.txt" >today.txt
 	[ "$(grep -c '^(status [012])$' today.txt)" = "$(grep -c '^\$ ' "$scripts/odd_questions.txt")" ]
 	run -1 grep -B20 -A20 -E 'Sanitizer|runtime error' today.txt
 }

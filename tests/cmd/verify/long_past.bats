@@ -61,7 +61,7 @@ setup_file() {
 
 @test "--problems leaves the past of a healthy cluster out, and says so" {
 	mkdir quiet
-	python3 -B - <<-END
+	python3 - <<-END
 		import sys
 		from kit.batches import batch
 		from kit.replays import OLD, record

@@ -71,7 +71,7 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 
 # batch_of EXPRESSION: prints a batch with this list of values, which may use kit.batches
 batch_of() {
-	python3 -B -c "import struct, sys; from kit.batches import *; sys.stdout.buffer.write(batch($1))"
+	python3 -c "import struct, sys; from kit.batches import *; sys.stdout.buffer.write(batch($1))"
 }
 
 bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'

@@ -77,7 +77,7 @@ cured() {
 
 @test "a missing folder needs a recovery, and is no risk outside the ISR" {
 	rm -r data
-	python3 -B - <<-'END'
+	python3 - <<-'END'
 		from pathlib import Path
 		from kit import made
 		from kit.batches import batch
@@ -248,7 +248,7 @@ cured() {
 
 # made PYTHON: writes node 1 with these lines, which append to "log"
 made() {
-	python3 -B -c "
+	python3 -c "
 from pathlib import Path
 from kit.made import *
 from kit.batches import batch
@@ -269,7 +269,7 @@ write_metadata(Path('made'), f'{0:020}.log', b''.join(log))"
 	cp -r "$TESTDATA/situations/roles-changed/node-1" late && chmod -R u+w late
 	run -0 kmeta late
 	[[ $output == *"first: start broker 3"* ]]
-	python3 -B - late/*-0/*.log "$(kmeta -o json late | jq -r 'select(.endOffset) | "\(.endOffset) \(.lastEpoch) \(.lastTimestamp)"')" <<'PYTHON'
+	python3 - late/*-0/*.log "$(kmeta -o json late | jq -r 'select(.endOffset) | "\(.endOffset) \(.lastEpoch) \(.lastTimestamp)"')" <<'PYTHON'
 import sys
 from kit.batches import batch
 from kit.made import NO_OP
