@@ -28,6 +28,7 @@ PKG_CONFIG ?= pkg-config
 
 # A static build uses libisal.a from tools/static-isal, and has no Kerberos: Debian has only a shared library.
 # For another ARCH, the compiler is that of Debian's crossbuild-essential.
+# An empty STATIC_SSL links Debian's OpenSSL, which is larger, but need not be compiled.
 STATIC_ISAL := build/isal-$(ARCH)
 STATIC_SSL  := build/openssl-$(ARCH)
 ifdef STATIC
@@ -35,7 +36,7 @@ override PKG_CONFIG := env PKG_CONFIG_LIBDIR=$(STATIC_ISAL):/usr/lib/$(ARCH)-lin
 override WITHOUT += sasl
 ONE := 1
 # Packed relocations need a C library that knows them, and Debian 12 has a linker for those of x86 only.
-STATIC_LINK := -static-pie -L$(STATIC_SSL) -Wl,--gc-sections,-T,packaging/static.ld \
+STATIC_LINK := -static-pie $(STATIC_SSL:%=-L%) -Wl,--gc-sections,-T,packaging/static.ld \
                $(shell [ $(ARCH) = x86_64 ] && grep -qsw DT_RELR /usr/include/elf.h && echo -Wl,-z,pack-relative-relocs)
 ifneq ($(ARCH),$(shell uname -m))
 CC := $(ARCH)-linux-gnu-gcc
@@ -242,7 +243,7 @@ ifdef ONE
 $(TOOLS:%=$(OUT)/cmd/%.o): private EXTRA_CFLAGS = -Dmain=main_of_$(notdir $*) -Wno-missing-prototypes
 $(OUT)/cmd/kmeta.o: private EXTRA_CFLAGS = '-DBUILT_IN(X)=$(foreach tool,$(TOOLS),X($(tool)))'
 $(OUT)/kmeta: EXTRA_LIBS = $(foreach tool,$(TOOLS),$(libs_$(tool)))
-$(OUT)/kmeta: $(foreach tool,$(TOOLS),$(call parts_of,$(tool))) $(if $(STATIC),packaging/static.ld $(wildcard $(STATIC_SSL)/version))
+$(OUT)/kmeta: $(foreach tool,$(TOOLS),$(call parts_of,$(tool))) $(if $(STATIC),packaging/static.ld $(wildcard $(STATIC_SSL:=/version)))
 $(TOOLS:%=$(OUT)/kmeta-%): $(OUT)/kmeta
 	@ln -sf kmeta $@
 else
@@ -285,6 +286,9 @@ $(OUT)/kmeta: $(OUT)/cmd/kmeta.o $(OUT)/pages.o $(ARCHIVES)
 # ---- Tests: they link the archive, to use internal functions of the library ----
 
 $(OUT)/tests/%.o: private EXTRA_CFLAGS = $(shell $(PKG_CONFIG) --cflags criterion jansson)
+
+# Optimizing Criterion's macros takes longer than the tests run. With ASan, those that replace malloc() crash at -O0.
+$(OUT)/tests/unit/%.o: private COMPILE += $(if $(SANITIZERS),,-O0 -U_FORTIFY_SOURCE)
 
 $(OUT)/tests/unit/%: EXTRA_LIBS = $(shell $(PKG_CONFIG) --libs criterion jansson $(filter snappy,$(MODULES))) \
                                   $(NET_LIBS)

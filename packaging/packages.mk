@@ -9,7 +9,7 @@ PACKED_AT = $(or $(SOURCE_DATE_EPOCH),$(shell git log -1 --format=%ct 2>/dev/nul
 static:  ## build one program that needs no library, for ARCH (x86_64, aarch64)
 	@tools/setup static $(ARCH)
 	@tools/static-isal $(STATIC_ISAL) $(ARCH)
-	@packaging/static-openssl $(STATIC_SSL) $(ARCH)
+	@$(if $(STATIC_SSL),packaging/static-openssl $(STATIC_SSL) $(ARCH))
 	$(AGAIN) STATIC=1 ARCH=$(ARCH) commands
 
 static-tree: static

@@ -26,10 +26,18 @@ build/released/%:
 	$(AGAIN) -s -C $@.source OUT=bin CFLAGS=-O0 WITHOUT=browse commands >/dev/null
 	@mv $@.source/bin $@ && rm -rf $@.source
 
+# make lint and make races share this build.
+CLANG_BUILD := CC=clang SANITIZE=thread CFLAGS='-O0 -g1 -Werror'
+
+clang-objects:
+	$(AGAIN) $(CLANG_BUILD) objects test-objects
+
+test-objects: $(patsubst %.c,$(OUT)/%.o,$(wildcard $(patsubst %,tests/%/*.c,unit oracle helpers fuzz)))
+
 # Repeats the segments, to make a log that is large enough for several threads.
 races:  ## run code with threads under the thread sanitizer
-	@tools/setup build
-	$(AGAIN) SANITIZE=thread build/sanitize-thread/kmeta-stat build/sanitize-thread/kmeta-verify \
+	@tools/setup lint
+	$(AGAIN) $(CLANG_BUILD) build/sanitize-thread/kmeta-stat build/sanitize-thread/kmeta-verify \
 	    build/sanitize-thread/kmeta-dump build/sanitize-thread/kmeta-image build/sanitize-thread/kmeta-report \
 	    build/sanitize-thread/kmeta-diff build/sanitize-thread/tests/churn $(SQL:yes=build/sanitize-thread/kmeta-sql) \
 	    $(BROWSER:yes=build/sanitize-thread/kmeta-browse)
@@ -140,4 +148,4 @@ compile_commands.json:  ## write the flags of each file, for clangd and other ed
 	@$(MAKE) --no-print-directory --dry-run --always-make V=1 all tests | jq -Rn --arg directory '$(CURDIR)' \
 	    '[inputs | select(test(" -c -o ")) | { $$directory, command: ., file: (split(" ") | last) }]' >$@
 
-.PHONY: compile_commands.json check-html check-spark check-released races coverage mutate fuzz fuzz-long bench-tools bench figures lint generate
+.PHONY: compile_commands.json check-html check-spark check-released clang-objects test-objects races coverage mutate fuzz fuzz-long bench-tools bench figures lint generate

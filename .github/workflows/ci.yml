@@ -11,14 +11,14 @@ on:
 env:
   # A change is always tested with the same inputs, and each night with new ones.
   SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}
-  SANITIZED_PERCENT: ${{ github.event_name == 'schedule' && 100 || 20 }}
+  NIGHTLY: ${{ github.event_name == 'schedule' && 1 || 0 }}
 
 jobs:
   part:
     name: ${{ matrix.part }} on Debian ${{ matrix.debian }}
     runs-on: ubuntu-latest
-    # Each step of .ci/run has its own limit, and those of the longest part add up to 31 minutes.
-    timeout-minutes: 40
+    # Each step of .ci/run has its own limit, and those of the longest part add up to 43 minutes.
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
@@ -48,7 +48,6 @@ jobs:
           - check-starts JOBS=4
           - check-elections
           - portable
-          - check-static check-packages
     container:
       image: debian:13
       options: --init --privileged

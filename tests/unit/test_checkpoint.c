@@ -319,7 +319,7 @@ static void put_topics(struct kmeta_image *image, size_t count)
 		char name[250];
 
 		memset(name, 'n', sizeof(name));
-		snprintf(name + 230, 20, "%019zu", i);
+		snprintf(name + 230, 20, "%019u", (unsigned)i);
 		put_topic(&value, name, i + 1);
 		record.value = made_bytes(&value);
 		cr_assert_eq(kmeta_decode(&dialect, &record, &fields, &why), KMETA_OK, "%s",
