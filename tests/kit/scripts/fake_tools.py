@@ -7,13 +7,9 @@ A cluster with a "login" refuses each call that does not name this file.
 """
 import fcntl
 import itertools
+import json
+import re
 import sys
-
-# Most calls only read, and importing these would double their time.
-IS_CHANGE = not {'--describe', '--list'} & set(sys.argv)
-if IS_CHANGE:
-    import json
-    import re
 
 QUOTAS = {'users': 'user-principal', 'clients': 'client-id', 'ips': 'ip'}
 
@@ -88,7 +84,7 @@ def kafka_acls(c, words):
 
 def main(tool, *arguments):
     with open('cluster.json', encoding='utf-8') as file:
-        c = eval(file.read(), {'true': True, 'false': False, 'null': None})
+        c = json.load(file)
     words, call = {}, ' '.join((tool, *arguments))
     for word, following in zip(arguments, arguments[1:]):
         words.setdefault(word.partition('=')[0], []).append(following if word == '--config' else word.partition('=')[2])
@@ -97,7 +93,7 @@ def main(tool, *arguments):
     if any(text in call for text in c.get('ignores', ())):
         return
     {'kafka-configs': kafka_configs, 'kafka-topics': kafka_topics, 'kafka-acls': kafka_acls}[tool](c, words)
-    if IS_CHANGE:
+    if not {'--describe', '--list'} & set(words):
         for path, mode, text in ('cluster.json', 'w', json.dumps(c)), ('history', 'a', json.dumps(c)), ('calls', 'a', call):
             with open(path, mode, encoding='utf-8') as file:
                 print(text, file=file)
