@@ -56,7 +56,7 @@ extern "C" {
 #endif
 
 /*
- * Returns the release of the library that the program runs with, as "1.3.0". The string is constant
+ * Returns the release of the library that the program runs with, as "1.4.0". The string is constant
  * and never freed. Compare it with the release that the program was built for, which pkg-config
  * prints; libkmeta(3) says which releases are compatible. Any thread may call it.
  */
