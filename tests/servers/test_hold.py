@@ -97,7 +97,7 @@ def test_old_backup_with_tls(release):
     topics['corrected'] = {'retention.ms': -1}
     c.client.alter('corrected', topics['corrected'])
     listed = re.sub(' +', ' ', release_hold(c, 1, CLIENT=login)).splitlines()
-    assert {' default delete 7d unlimited', ' sized delete 7d 300B', ' now-delete compact - -',
+    assert {' default delete 7d unlimited', ' sized delete 7d 300B', ' now-delete compact - - compaction lag 0ms',
             ' bold delete 7d unlimited enables unclean elections'} <= set(listed)
     assert is_held(c)
     expect_records_to_stay(c)
@@ -200,6 +200,42 @@ def test_a_broker_refuses_the_state_of_a_lagging_voter(release):
     refusal = c.shell('sh first.sh "$DIR"', 11, statuses=(2,)).stderr
     c.shell(re.search('sh .* undo ', refusal)[0] + '"$DIR"', 3)
     restore(c, voters, 'node-3', 'node-11', status=0)
+    release_and_count(c)
+
+
+def change_after_cold_copies(c):
+    """A topic grows, a partition moves to broker 11, and the ledger's retention is raised."""
+    c.begin()
+    for topic in 'grown', 'moved':
+        c.client.create(topic, replicas=[[1]])
+    c.client.create('ledger', {'retention.ms': DAY}, replicas=[[1, 11]])
+    c.client.write('grown', 'moved')
+    for node in 11, 1:
+        c.shut_down([node])
+        c.shell(f'cp -a node-{node} cold-{node}')
+    c.start(c.settings)
+    c.client.await_isr()
+    c.kmeta('fetch', '--out=backup', c.addresses())
+    c.client.grow('grown', 3)
+    c.reassign('moved', 0, [11])
+    until(lambda: c.client.partitions()['moved', 0].replicas == [11])
+    c.client.alter('ledger', YEAR)
+    c.await_metadata()
+    c.client.write('grown', 'moved')
+    c.client.write('ledger', age=10 * DAY)
+    c.client.expect_all_records()
+
+
+@pytest.mark.parametrize(('inputs', 'cause'), [(['cold-1', 'cold-11'], 'older copy'), (['backup'], 'moved-0')], ids=['cold', 'backup'])
+def test_the_check_refuses_an_older_state_and_its_steps_keep_all_records(release, inputs, cause):
+    """The release.sh in the runbook's place is then that of the second recovery."""
+    c = Cluster(release, {**ALONE, 11: 'broker'}, SETTINGS).after(change_after_cold_copies)
+    shutil.rmtree(c.log(1))
+    steps = c.json('recover', '--out=new', '--voters=1', *inputs)['summary']['steps']
+    refusal = c.shell(next(step['command'] for step in steps if step['kind'] == 'check'), 11, statuses=(2,)).stderr
+    assert cause in refusal
+    os.rename(*re.search(r'rename this result \((.*)\) on every host.*, for example to (.*)\.', refusal).groups())
+    restore(c, '--voters=1', *inputs[:inputs == ['backup']], 'node-1', 'node-11', status=0)
     release_and_count(c)
 
 
@@ -311,5 +347,7 @@ def test_rebuilt_with_scram():
     login = write_properties('client', scram_login('SASL_PLAINTEXT', 'broker'))
     listed = release_hold(c, 1, CLIENT=login)
     assert re.search('no-changelog +compact', listed) and 'compact is a guess' in listed
+    release_hold(c, 1, CLIENT=login, MAY_DELETE='yes')
+    expect_records_to_stay(c)
     c.client.alter('no-changelog', {'cleanup.policy': 'delete'})
-    release_and_count(c, CLIENT=login)
+    release_and_count(c, CLIENT=login, ALLOW='configs/topic/prices,configs/topic/_schemas')

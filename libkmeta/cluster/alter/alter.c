@@ -68,7 +68,7 @@ static const char release_usage[] =
 	"# Without MAY_DELETE or ALLOW, it only lists the retention that will apply to each topic.\n"
 	"# It keeps any value that you have set since the recovery. A rerun continues where it stopped.\n"
 	"#\n"
-	"#   MAY_DELETE=yes            release all topics\n"
+	"#   MAY_DELETE=yes            release all topics, except those whose policy is a guess\n"
 	"#   ALLOW=configs/topic/NAME  release these topics, separated by commas\n"
 	"#   UNCLEAN=no                keep unclean elections disabled\n"
 	"#   JOBS=4                    the number of parallel calls\n"
@@ -120,10 +120,8 @@ static void put_hold_variables(struct kmeta_buffer *out, const struct alter_opti
 
 	if (options->releases_hold)
 		buffer_format(out,
-		              "held=" HELD_RETENTION "\nconfigs_time='%s'\nconfigs_second=%lld\n"
-		              "guesses_policy=%s\n",
-		              time > 0 ? time_text(time).at : "", (long long)time / 1000,
-		              options->guesses_policy ? "yes" : "no");
+		              "held=" HELD_RETENTION "\nconfigs_time='%s'\nconfigs_second=%lld\n",
+		              time > 0 ? time_text(time).at : "", (long long)time / 1000);
 	else
 		buffer_text(out, "held=''\n");
 }

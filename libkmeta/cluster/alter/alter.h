@@ -6,6 +6,7 @@
 #ifndef KMETA_ALTER_ALTER_H
 #define KMETA_ALTER_ALTER_H
 
+#include "core/base/byte_set.h"
 #include "kmeta/state.h"
 
 struct alter_options {
@@ -14,7 +15,8 @@ struct alter_options {
 	const char *log; /* it has both states, and tells when each change was made; may be NULL */
 	bool releases_hold; /* so no change is harmless, and the script lists topics instead of changes */
 	int64_t configs_time; /* of the values that such a script restores; 0 or less: unknown */
-	bool guesses_policy;  /* some of its topics are only assumed to be compacted */
+	const struct byte_set
+		*guessed;     /* its topics that are only assumed to be compacted; may be NULL */
 	bool by_name;         /* two clusters: topics of the same name are the same */
 	bool shows_secrets;   /* the script may have passwords */
 	unsigned kinds;       /* bits of the kinds of entities to change; 0: all */

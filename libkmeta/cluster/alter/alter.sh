@@ -96,7 +96,7 @@ look() {
 
 # judge cluster|widening|STAGE|all|review
 judge() {
-	rm -f "$work/pending" "$work/unapproved" "$work/unclean"
+	rm -f "$work/pending" "$work/unapproved" "$work/unclean" "$work/guessed"
 	env LC_ALL=C work="$work" mark="$mark" brokers="$brokers" declined="$declined" held="$held" awk -v question="$1" -f "$work/judge.awk" >"$work/verdicts" ||
 		fail "awk failed"
 }
@@ -124,6 +124,10 @@ has_topic() {
 
 has_elr() {
 	note has_elr "$@"
+}
+
+has_guess() {
+	note has_guess "$@"
 }
 
 has_acl() {
@@ -298,8 +302,10 @@ list_review() {
 	echo 'After the release, these values will apply:'
 	cat "$work/verdicts"
 	say_age
-	[ "$guesses_policy" = no ] ||
+	[ ! -e "$work/guessed" ] || {
 		echo 'For topics that no metadata log had, the policy compact is a guess from their names and files: verify it.'
+		echo 'A wrong compact deletes records, so MAY_DELETE=yes does not release these topics: name each in ALLOW.'
+	}
 	echo 'If a value is wrong, set the right one with kafka-configs first. The release keeps it.'
 	[ ! -e "$work/unclean" ] ||
 		echo 'To keep unclean elections disabled, add UNCLEAN=no: the script cannot see whether you set false again.'

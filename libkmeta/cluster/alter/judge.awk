@@ -217,6 +217,8 @@ function take_words(w) {
 		has_topic(w[1], w[2], w[3] == "both")
 	else if (w[0] == "has_elr")
 		has_elr(w[1])
+	else if (w[0] == "has_guess")
+		guessed[w[1]] = 1
 	else if (w[0] == "has_acl")
 		settle_wanted_acl(acl_key(w, 1), acl_key(w, 1) in present)
 	else if (w[0] == "stage")
@@ -292,9 +294,16 @@ function print_change(n, line) {
 	print line
 }
 
+# A policy that the operator has corrected on the cluster is no longer a guess.
+function is_guess(topic) {
+	return topic in guessed && (!(("topics", topic, "cleanup.policy") in value_of) ||
+		value_of["topics", topic, "cleanup.policy"] == "=compact")
+}
+
 # ALLOW has the path of the change, or one above it.
-function consent(n, risk,    above) {
-	if (risk == "" || ENVIRON["MAY_DELETE"] == "yes")
+function consent(n, risk,    above, part) {
+	split(path[n], part, "/")
+	if (risk == "" || (ENVIRON["MAY_DELETE"] == "yes" && !is_guess(part[3])))
 		return "go"
 	above = path[n]
 	do

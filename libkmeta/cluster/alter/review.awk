@@ -75,7 +75,11 @@ function review_topic(topic,    times, policy, lag, unclean, deletes) {
 	times = "d 86400000 h 3600000 min 60000 s 1000 ms 1"
 	policy = cell("cleanup.policy", "log.cleanup.policy")
 	lag = cell("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms", times)
-	if (policy ~ /compact/ && lag != "0ms")
+	if (is_guess(topic)) {
+		add_note(topic, "policy is a guess")
+		set_flag("guessed")
+	}
+	if (policy ~ /compact/)
 		add_note(topic, "compaction lag " lag)
 	unclean = "unclean.leader.election.enable"
 	unclean = (topic, unclean) in released ? tolower(cell(unclean, unclean)) : "false"

@@ -259,6 +259,10 @@ static void put_topic_checks(struct alter *a, const struct topic *topic, bool is
 		buffer_format(&a->checks, " %.*s %s\n", UUID_TEXT, id,
 		              is_in_both ? "both" : "later");
 	}
+	if (a->options->guessed && byte_set_has(a->options->guessed, name)) {
+		alter_join(a, &a->checks, "\thas_guess ", name);
+		buffer_char(&a->checks, '\n');
+	}
 	if (a->changes_min_isr && topic_has_elr(topic)) {
 		alter_join(a, &a->checks, "\thas_elr ", name);
 		buffer_char(&a->checks, '\n');

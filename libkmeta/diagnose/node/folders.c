@@ -213,6 +213,7 @@ static void read_tail_and_files(struct folder_reader *w)
 	const int64_t recovery_point = recovery_point_of(&w->all->recovery_points, folder->name);
 	const int64_t unchecked = folder_scan_close(&w->files.scan, recovery_point);
 
+	folder->recovery_point = recovery_point;
 	folder_files_read_producers(&w->files);
 	folder->end = folder->tail = folder_scan_tail(&w->files.scan, !w->all->folders->skips_gaps);
 	if (w->all->checks)
@@ -497,6 +498,18 @@ const char *folder_error_text(const struct folder *folder)
 	               ? "not archived because it was unreadable or a symbolic link (use tar -h "
 	                 "to follow links)"
 	               : strerror(folder->error);
+}
+
+struct folder_sizes folders_sizes(const struct folders *f)
+{
+	struct folder_sizes sizes = { .is_known = f->count };
+
+	for (size_t i = 0; i < f->count; i++) {
+		sizes.is_known &= f->at[i].end.offset >= 0;
+		sizes.bytes += f->at[i].end.bytes;
+		sizes.in_use += f->at[i].parts.suffix == KMETA_STRAY_NONE;
+	}
+	return sizes;
 }
 
 void folders_release(struct folders *f)

@@ -48,6 +48,7 @@ struct folder {
 	int32_t listed_epoch;                /* the highest one in its epochs file; -1: none */
 	int64_t listed_start;                /* where the small files say that it begins; -1 */
 	int64_t noted_start;                 /* its line in LOG_STARTS_FILE; -1: none */
+	int64_t recovery_point;              /* ALL_SYNCED after a clean stop */
 	struct kmeta_bytes id_file,
 		epochs_file;          /* only with "keeps_files"; data NULL: there is none */
 	struct kmeta_bytes odd_files; /* of FOLDER_FILE_ODD: names, each with a NUL */
@@ -98,6 +99,15 @@ const struct folder *folders_in_use(const struct folders *f, struct kmeta_bytes 
 
 /* True if Kafka checks batches at its next start that kmeta has not. */
 bool folders_are_unchecked(const struct folders *f);
+
+/* The size of all segments, and how many folders are in use, as the scripts of plans count them. */
+struct folder_sizes {
+	int64_t bytes;
+	size_t in_use;
+	bool is_known; /* there are folders, and each has its segments */
+};
+
+struct folder_sizes folders_sizes(const struct folders *f);
 
 void folders_release(struct folders *f);
 

@@ -63,6 +63,9 @@ struct plan {
 	/* The script refuses a directory with records of another topic than these, which are sorted. */
 	bool checks_topics;
 	struct kmeta_buffer topic_ids;
+	/* With a state, it also refuses a changed input, and a partition that this does not assign. Borrowed */
+	const struct kmeta_image *result;
+	struct disk_list inputs;
 
 	struct plan_step *steps;
 	struct plan_place *places;
@@ -166,7 +169,7 @@ extern const char *const plan_script_lines[];
 /* Appends a script for sh. "report" are lines about the plan, which become comments. */
 void plan_put_script(struct kmeta_buffer *out, const struct plan *p, struct kmeta_bytes report);
 
-/* Appends a script that only checks directories, as that one does before its first change. */
+/* Appends a script that only checks directories, exactly as that one does before its first change. */
 void plan_put_check(struct kmeta_buffer *out, const struct plan *p);
 
 #endif

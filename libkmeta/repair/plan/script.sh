@@ -102,7 +102,22 @@ may_be_at() {
 	[ ! -d "$1" ] || [ "$1" -ef "$DIR" ]
 }
 
+# The release.sh of an abandoned result would apply outdated configs to the next one.
+recover_again() {
+	fail "$1
+Nothing was changed in this directory.
+first: undo the install script on every node where it has already run:
+    sh $installer undo DIR
+  If you installed the new log by hand, move the old log back instead.
+  Otherwise the installed, older state would win the next recovery by its epoch.
+then: rename this result${NEW:+ ($NEW)} on every host that has it, for example to ${NEW:-new}.abandoned.
+  Never run its release.sh: that could delete records.
+then: run kmeta recover again with the same --out, and $2"
+}
+
 has_changed() {
+	[ -z "$RECOVERS" ] || recover_again "$DIR has changed since the plan was made, or the input was an older copy of it" \
+		"pass the current log directories of the stopped nodes."
 	fail "$DIR has changed since the plan was made: stop Kafka, undo this plan wherever it has run, and regenerate the plan"
 }
 
@@ -125,37 +140,37 @@ refuse_if_running() {
 
 # ---- what kmeta could not see ----
 
-# has_unknown_topic FOLDER: its partition.metadata has a valid ID that no input had
-has_unknown_topic() {
+# becomes_stray FOLDER: its partition.metadata has a valid ID that no input had, or the result does not assign it to $node
+becomes_stray() {
 	[ -r "$1" ] && [ -x "$1" ] || fail "$1 cannot be read: run this as root, or grant read permission"
 	[ -f "$1/partition.metadata" ] || return 1
 	[ -r "$1/partition.metadata" ] || fail "$1/partition.metadata cannot be read: run this as root, or grant read permission"
 	while IFS=$separators read -r key id _ || [ -n "$key" ]; do
 		[ "$key" != topic_id ] || break
 	done <"$1/partition.metadata"
-	case ${#id}:$id in 22:*[!A-Za-z0-9_-]*) return 1 ;; 22:*) topics_like "$id" ;; *) return 1 ;; esac
-	case $known in *"$id"*) return 1 ;; esac
+	case ${#id}:$id in 22:*[!A-Za-z0-9_-]*) return 1 ;; 22:*) find_replicas "$id" ;; *) return 1 ;; esac
+	case $1 in *.*-future) set -- "${1%.*}" ;; esac
+	case $replicas in any | *" $node:${1##*-} "*) return 1 ;; esac
+	[ "$replicas" = unknown ] || [ -n "$node" ]
 }
 
-refuse_unknown_topics() {
-	[ -n "$CHECKS_TOPICS" ] && [ "${ALLOW_STRAYS-}" != yes ] || return 0
+# The recovery has already reported the strays of an input, so $node stays empty for those.
+refuse_strays() {
+	node=''
+	has_seen_partitions || node=$(property node.id)$(property broker.id)
+	[ "${ALLOW_STRAYS-}" != yes ] || return 0
 	[ -r "$DIR" ] || fail "$DIR cannot be read: run this as root, or grant read permission"
-	unknown=0 names='' separators=$(printf ': \t\r')
+	strays=0 names='' separators=$(printf ': \t\r')
 	for partition in "$DIR"/*-* "$DIR"/.*-*; do
 		case ${partition##*/} in *[!A-Za-z0-9._-]* | __cluster_metadata-* | *-delete | *-stray) continue ;; esac
-		[ -d "$partition" ] && has_unknown_topic "$partition" && [ "$(bytes_in "$partition")" != 0 ] || continue
-		unknown=$((unknown + 1))
-		[ $unknown -gt 5 ] || names="${names:+$names, }${partition##*/}"
+		[ -d "$partition" ] && becomes_stray "$partition" && [ "$(bytes_in "$partition")" != 0 ] || continue
+		strays=$((strays + 1))
+		[ $strays -gt 5 ] || names="${names:+$names, }${partition##*/}"
 	done
-	[ $unknown != 0 ] || return 0
-	[ $unknown -le 5 ] || names="$names and $((unknown - 5)) more"
-	fail "$DIR has records of topics that the inputs of the recovery never had: $names
-Kafka would treat these partitions as strays. Nothing was changed in this directory.
-first: undo the install script on every node where it has already run:
-    sh $installer undo DIR
-  If you installed the new log by hand, move the old log back instead.
-  Otherwise the installed, older state would win the next recovery by its epoch.
-then: run kmeta recover again with a new --out, and add this node's log directories to the inputs.
+	[ $strays != 0 ] || return 0
+	[ $strays -le 5 ] || names="$names and $((strays - 5)) more"
+	recover_again "$DIR has records of partitions that the recovered metadata does not assign to this node: $names
+Kafka would treat these partitions as strays." "add this node's log directories to the inputs.
 To give up these records instead, set ALLOW_STRAYS=yes."
 }
 
@@ -372,11 +387,12 @@ check() {
 	"$@" || fail "$DIR/$2 was modified by Kafka or another plan: undo this plan, and regenerate it"
 }
 
-# Undo compares the directory with the line in "done".
+# Undo compares the directory with the line in "done", and kmeta verify --before-start with that in "recovered".
 finish() {
 	"check_$part"
 	[ -e "$aside/done" ] && return
 	echo "$(log_bytes) $(partition_sizes)" >"$aside/finishing"
+	[ -z "$RECOVERS" ] || cp "$aside/finishing" "$aside/recovered"
 	mv "$aside/finishing" "$aside/done"
 }
 
@@ -417,8 +433,10 @@ for directory; do
 		continue
 	fi
 	# After an undo, or an interruption in the first change, the directory may have been used.
-	[ -n "$part" ] && { [ "$complete" != 0 ] || [ ! -e "$aside/undone" ]; } || choose
-	[ "$complete" != 0 ] || refuse_unknown_topics
+	if [ -z "$part" ] || { [ "$complete" = 0 ] && [ -e "$aside/undone" ]; }; then
+		choose
+		[ -z "$RECOVERS" ] || refuse_strays
+	fi
 	[ "$way" = check ] || "needs_$part"
 done
 if [ "$way" = check ]; then
@@ -432,6 +450,7 @@ for directory; do
 		"change_$part"
 		finish
 	elif [ -n "$part" ]; then
+		[ ! -e "$aside/recovered" ] || : >"$aside/recovered"
 		[ ! -e "$aside/done" ] || mv "$aside/done" "$aside/finishing"
 		"undo_$part"
 		: >"$aside/undone"

@@ -198,7 +198,7 @@ static enum kmeta_status write_release(const struct holding *h, struct kmeta_fin
 		                                                     ? s->node.cluster_id
 		                                                     : NULL,
 		                               .releases_hold = true,
-		                               .guesses_policy = s->guesses_policy,
+		                               .guessed = &s->guessed,
 		                               .configs_time = s->is_rebuilt ? 0 : s->settings_time,
 		                               .kinds = 1u << KMETA_CONFIG };
 
@@ -250,7 +250,7 @@ enum kmeta_status recovery_hold(struct recovery *s, const struct witness *witnes
 	struct holding h = { s, witness, mode, .own = entities_copy_settings(s->state) };
 	enum kmeta_status status = KMETA_OK;
 
-	s->holds_all = mode == HOLD_ON && witness->lack != WITNESS_FOUND;
+	s->may_hold = mode == HOLD_ON;
 	if (h.own && witness->configs)
 		h.with_witness = alter_compare(witness->configs, h.own);
 	if (!h.own || (witness->configs && !h.with_witness) || !hold_topics(&h))

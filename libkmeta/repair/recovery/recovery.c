@@ -139,6 +139,7 @@ void recovery_release(struct recovery *s)
 	byte_set_release(&s->edit.leaders);
 	kmeta_buffer_release(&s->former.names);
 	byte_set_release(&s->brought_back);
+	byte_set_release(&s->guessed);
 	kmeta_buffer_release(&s->left_out_paths);
 	alter_release(&s->release);
 	kmeta_buffer_release(&s->check);

@@ -141,11 +141,12 @@ struct recovery {
 	struct alter_script release; /* of the hold; without calls: there is none */
 	struct name_list former; /* the configs of held topics that the release does not restore */
 	struct kmeta_buffer check; /* the script CHECK_FILE; empty: there is none */
-	bool guesses_policy;       /* a topic is compacted without a record that says so */
-	bool holds_all;            /* for lack of a witness */
-	bool was_held;             /* an earlier recovery still holds a topic */
-	bool warns_of_loss;        /* "text" says under which condition records are lost */
-	bool lost;                 /* part of the state is lost, or records are at risk */
+	struct byte_set
+		guessed;    /* names of topics that are compacted without a record that says so */
+	bool may_hold;      /* no option has turned the hold off */
+	bool was_held;      /* an earlier recovery still holds a topic */
+	bool warns_of_loss; /* "text" says under which condition records are lost */
+	bool lost;          /* part of the state is lost, or records are at risk */
 };
 
 /* ---- lines.c ---- */

@@ -128,8 +128,8 @@ static void step_check(struct plan *p)
 
 	plan_add(p, DO_CHECK, -1,
 	         "before you change any node, run this check on every node, for each of its log "
-	         "directories. It changes nothing, and fails if a directory has a topic that the "
-	         "inputs never had");
+	         "directories. It changes nothing, and fails if a directory is newer than the "
+	         "inputs");
 	command = plan_command(p);
 	buffer_text(command, "sh ");
 	plan_put_source(command, p);
@@ -411,9 +411,12 @@ static void steps_for_directory(struct planning *t)
 	if (!s->is_other_cluster) {
 		t->p->checks_topics = true;
 		recovery_list_known_topics(s, &t->p->topic_ids);
+		if (s->may_hold) {
+			t->p->result = s->state;
+			t->p->inputs = s->disks;
+		}
 		step_stop(t);
-		if (s->holds_all)
-			step_check(t->p);
+		step_check(t->p);
 		step_set_aside(t);
 	}
 	step_leave_out(t);
@@ -464,8 +467,7 @@ void recovery_make_plan(struct recovery *s)
 		steps_for_bootstrap(s, t.p);
 	} else if (s->out_kind == OUT_DIRECTORY) {
 		steps_for_directory(&t);
-		if (s->holds_all)
-			plan_put_check(&s->check, t.p);
+		plan_put_check(&s->check, t.p);
 	} else {
 		plan_add(t.p, DO_BY_HAND, -1,
 		         s->out_kind == OUT_FILE

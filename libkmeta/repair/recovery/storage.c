@@ -116,8 +116,10 @@ static bool follow_cleaner(struct storage *t, struct kmeta_bytes topic, struct s
 	if (!signs.is_cleaned && !has_name_of_compacted(topic))
 		return true;
 	name_list_add(s, &t->compacted, topic, -1);
-	s->guesses_policy = true;
-	return entities_set_topic_config(s->state, topic, POLICY_SETTING, "compact", true);
+	if (!recovery_is_kafkas_own(topic))
+		byte_set_add(&s->guessed, topic);
+	return !s->guessed.failed &&
+	       entities_set_topic_config(s->state, topic, POLICY_SETTING, "compact", true);
 }
 
 /* ---- tiered storage ---- */

@@ -42,13 +42,14 @@ same_state() {
 	diff <(records "$1") <(records "$2")
 }
 
-@test "the directory has two files, is clean, and has the state" {
+@test "the directory has three files, is clean, and has the state" {
 	snapshot --exact --voters="$own" --out=new "$node@700"
 	[ "$status" -eq 0 ]
 	silent
 	[ "$(find new -printf '%P %y %m\n' | sort)" = " d 700
 __cluster_metadata-0 d 700
 __cluster_metadata-0/00000000000000000700-0000000002.checkpoint f 600
+check.sh f 600
 meta.properties f 600" ]
 	[ "$(cat new/meta.properties)" = "version=1
 node.id=1

@@ -56,9 +56,9 @@ step() {
 	diff <(grep -v '^#' controller-1/meta.properties | sort) <(sort new/meta.properties)
 	mv new first
 	writes 0 --voters=1 broker-11 controller-1
-	diff -r first new
+	diff -r -x check.sh first new
 	writes 0 --voters=1 broker-11
-	diff -r first new
+	diff -r -x check.sh first new
 }
 
 @test "a controller alone: the brokers may be ahead" {

@@ -71,13 +71,22 @@ def test_the_list_has_one_line_for_each_topic_and_changes_nothing(awk):
     assert 'guess' not in said and not Path('calls').exists()
 
 
-def test_the_list_says_that_a_policy_is_guessed():
+@pytest.mark.parametrize('way_out', ['allow', 'delete', 'compact,delete'])
+def test_a_guessed_policy_needs_its_own_approval_or_a_correction(way_out):
     made.write_node(Path('node'), 1)
-    made.write_folder(Path('node/app-changelog-0'), b'late'.ljust(16), {0: 0})
-    Path(f'node/app-changelog-0/{0:020}.log').write_bytes(batch([b'record']))
+    for topic in 'app-changelog', 'plain', '__consumer_offsets':
+        made.write_folder(Path(f'node/{topic}-0'), topic.encode().ljust(16)[:16], {0: 0})
+        Path(f'node/{topic}-0/{0:020}.log').write_bytes(batch([b'record']))
     recover({}, more=['--voters=1', 'node'])
-    said = release(1)
-    assert rows(said)['app-changelog'][0] == 'compact' and 'compact is a guess' in said
+    said = release(1, MAY_DELETE='yes')
+    assert rows(said) == {'app-changelog': ['compact', '-', '-', 'policy is a guess; compaction lag 0ms']} and 'name each in ALLOW' in said
+    assert [topic for topic, own in configs().items() if 'min.compaction.lag.ms' in own] == ['app-changelog']
+    if way_out == 'allow':
+        release(0, ALLOW='configs/topic/app-changelog')
+    else:
+        correct('app-changelog', 'cleanup.policy', way_out)
+        release(0, MAY_DELETE='yes')
+    assert 'min.compaction.lag.ms' not in configs()['app-changelog']
 
 
 def test_a_value_that_no_broker_tells_is_unknown():
@@ -99,7 +108,7 @@ def test_a_correction_to_an_unlimited_value_survives(name, value):
 def test_the_list_shows_a_corrected_policy():
     recover(TOPICS)
     correct('ledger', 'cleanup.policy', 'compact')
-    assert rows(release(1))['ledger'] == ['compact', '-', '-']
+    assert rows(release(1))['ledger'] == ['compact', '-', '-', 'compaction lag 0ms']
 
 
 def test_an_unlimited_value_of_the_topic_stays_and_a_local_one_fits_the_hold():

@@ -435,7 +435,7 @@ def test_options_turn_the_hold_off(q, option, status):
 @pytest.mark.parametrize('inputs', [ALL[:1], ALL[:2]], ids=len)
 def test_a_mere_lack_of_proof_is_a_warning_without_the_hold(q, option, inputs):
     assert 'warning: without the retention hold' in recover(q, option, *inputs)
-    assert q.written() == q.configs and not list(q.home.glob('new/*.sh'))
+    assert q.written() == q.configs and [path.name for path in q.home.glob('new/*.sh')] == ['check.sh']
 
 
 def test_only_a_cluster_id_that_differs_turns_the_hold_off(q):
@@ -504,7 +504,7 @@ def test_a_directory_with_records_of_an_unknown_topic_is_refused_before_any_chan
     write_script(q, '--out=new', 'node-1')
     files = set(q.home.rglob('*'))
     for words in ['new/check.sh'], ['plan.sh', 'check'], ['plan.sh']:
-        assert re.search(f'{name}.*undo.*kmeta recover again.*ALLOW_STRAYS=yes', sh(q, *words, *ALL, status=2), re.DOTALL)
+        assert re.search(f'{name}.*undo.*rename this result .*/new.*kmeta recover again with the same --out.*ALLOW_STRAYS=yes', sh(q, *words, *ALL, status=2), re.DOTALL)
     sh(q, 'new/check.sh', 'node-1', 'node-3')
     sh(q, 'new/check.sh', '.', status=2)
     assert set(q.home.rglob('*')) == files
@@ -522,6 +522,42 @@ def test_the_check_passes_what_a_start_does_not_lose(q):
     sh(q, 'plan.sh', *ALL)
     add_partition(q.disk(2), 'created-since-0')
     sh(q, 'plan.sh', 'node-2')
+
+
+@pytest.mark.parametrize('name', ['ledger-1', f'ledger-1.{"a" * 32}-future'])
+@pytest.mark.parametrize('option', ['-q', '--exact', '--no-hold', '--keep-log'])
+def test_a_partition_that_the_result_does_not_assign_is_refused_outside_of_the_inputs(q, name, option):
+    add_partition(q.disk(2), name, b'ledger')
+    (q.home / 'plan.sh').write_text(q.kmeta('recover', '-o', 'sh', option, '--out=new', 'node-1').stdout)
+    for words in ['new/check.sh'], ['plan.sh', 'check']:
+        assert (name in sh(q, *words, *ALL, status=2 * (option == '-q'))) == (option == '-q')
+        sh(q, *words, *ALL, ALLOW_STRAYS='yes')
+
+
+def test_the_strays_of_an_input_are_not_refused_again(q):
+    made.write_node(q.disk(4), 4)
+    add_partition(q.disk(4), 'ledger-0', b'ledger')
+    for out, inputs, status in ('with', ['node-4'], 0), ('without', [], 2):
+        q.kmeta('recover', f'--out={out}', *ALL, *inputs, statuses=(0, 1))
+        sh(q, f'{out}/check.sh', 'node-4', status=status)
+
+
+def test_an_input_without_a_metadata_log_must_be_unchanged_too(q):
+    shutil.rmtree(q.disk(2) / METADATA)
+    write_script(q, '--out=new', *ALL)
+    sh(q, 'new/check.sh', 'node-2')
+    (q.disk(2) / f'ledger-0/{1:020}.log').write_bytes(made.message(1, 0, -1))
+    for words in ['new/check.sh'], ['plan.sh']:
+        assert 'has changed' in sh(q, *words, 'node-2', status=2)
+
+
+@pytest.mark.parametrize(('case', 'inputs', 'refusal'), [
+    ('cold-copies-have-no-hold-and-no-check', ['cold-1', 'cold-2'], 'older copy'),
+    ('check-passes-added-and-moved-partitions', ['controller'], 'grown-1, moved-0')])
+def test_a_real_broker_refuses_an_older_state(case, inputs, refusal):
+    kmeta('recover', '--voters=1', '--out=new', *(TESTDATA / 'cases' / case / name for name in inputs))
+    run('sh', 'new/check.sh', *(TESTDATA / 'cases' / case / name for name in inputs))
+    assert refusal in run('sh', 'new/check.sh', TESTDATA / 'cases' / case / 'broker-2', statuses=(2,)).stderr
 
 
 def test_the_check_comes_before_the_first_change(q):
