@@ -19,7 +19,7 @@ static void require_directories(struct common *c)
 	}
 }
 
-static void report_of_disk(struct verify *v, struct quorum *q, size_t n,
+static void report_of_disk(struct verify *v, struct quorum *q, const struct standing *s,
                            const struct findings *findings)
 {
 	q->totals.errors += findings->severities[KMETA_ERROR];
@@ -27,8 +27,7 @@ static void report_of_disk(struct verify *v, struct quorum *q, size_t n,
 	q->totals.notes += findings->severities[KMETA_NOTE];
 	q->totals.unreadable += findings->unread;
 	FOR_EACH_IN (const struct kmeta_finding, f, findings)
-		if (!v->common.quiet ||
-		    readiness_is_blocked_by(q->disks.at[n], &q->standings[n], f))
+		if (!v->common.quiet || (s && readiness_is_blocked_by(s, f)))
 			verify_report(v, f);
 }
 
@@ -37,9 +36,12 @@ static void report_of_disks(struct verify *v, struct quorum *q)
 {
 	q->totals.errors = q->totals.unreadable = (int64_t)(v->common.inputs_count - q->count);
 	q->totals.warnings = q->totals.notes = 0;
+	report_of_disk(v, q, NULL, &q->torn_batch);
 	for (size_t n = 0; n < q->count; n++) {
-		report_of_disk(v, q, n, &q->standings[n].faults);
-		report_of_disk(v, q, n, &q->standings[n].contradictions);
+		if (readiness_is_empty(q->disks.at[n]))
+			continue;
+		report_of_disk(v, q, &q->standings[n], &q->standings[n].faults);
+		report_of_disk(v, q, &q->standings[n], &q->standings[n].contradictions);
 		for (int role = 0; role < KMETA_AS_COUNT; role++)
 			v->verdict.refuses[role] |= q->standings[n].verdict.refuses[role];
 	}
@@ -83,9 +85,7 @@ enum kmeta_status verify_before_start(struct verify *v, struct kmeta_finding *wh
 	if (!v->library.roles)
 		v->library.roles = 1u << KMETA_AS_CONTROLLER | 1u << KMETA_AS_BROKER;
 	q.verifying = v->library;
-	status = quorum_read_disks(&q, c->paths, c->inputs_count, why);
-	if (status == KMETA_OK)
-		status = quorum_conclude(&q, why);
+	status = readiness_read_disks(&q, c->paths, c->inputs_count, why);
 	progress_hide(&c->progress);
 	if (status == KMETA_OK)
 		status = print_readiness(v, &q, why);

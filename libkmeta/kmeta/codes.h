@@ -752,7 +752,21 @@
 	  "The dump has no checksums, contains a partial batch, or omits data covered by a " \
 	  "checksum.", \
 	  "Verify the original files, or the output of kmeta dump --json --batch " \
-	  "--show-secrets.")
+	  "--show-secrets.") \
+	X(UNFLUSHED_RECORDS, WARNING, "unflushed-records", \
+	  "a replica has lost records that were not flushed before an unclean stop", \
+	  "Kafka acknowledges records before they are on disk, so a host reset can lose those " \
+	  "above the recovery point. The replica fetches them again if another replica in the " \
+	  "ISR has them. This finding is reported only by kmeta verify --before-start.", \
+	  "If the hosts of all replicas were reset, run kmeta on all nodes' log directories " \
+	  "before you start any node.") \
+	X(LEFTOVER_PARTITION, WARNING, "leftover-partition", \
+	  "a partition's topic is not in the metadata log, and was probably deleted", \
+	  "A broker that catches up from a snapshot does not receive the record that deleted a " \
+	  "topic. It will mark the directory as stray on startup; release 3.6 deletes it. This " \
+	  "finding is reported only by kmeta verify --before-start.", \
+	  "No action is needed if the topic was deleted. Otherwise, run kmeta on all nodes' " \
+	  "log directories.")
 /* clang-format on */
 
 /*

@@ -296,6 +296,10 @@ class Person:
         self.hosts.start(self.hosts.settings.keys() - self.hosts.with_role('controller'))
         self.after_start()
 
+    def elect_unclean(self, step):
+        self.hosts.start(self.hosts.settings.keys() - self.steps[0]['nodes'])
+        self.hosts.shell(f'SERVER=$BOOTSTRAP\n{step["command"]}')
+
     def format_and_start(self, step):
         self.run_as_kafka(step)
         self.hosts.start(step['nodes'])
@@ -360,6 +364,7 @@ ACTIONS = {
     'salvage': Person.salvage,
     'recover': Person.recover,
     'recover-if-lost': Person.recover_if_lost,
+    'elect-unclean': Person.elect_unclean,
     'stop': Person.stop,
     'start': Person.start,
     'start-recovered': Person.start_recovered,

@@ -1,18 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares the status of kmeta verify --before-start with real starts, and follows its steps."""
+import os
+import shutil
+
 import pytest
 from kit.batches import batches
 from kit.before_start import HARMFUL, HARMLESS, follow_steps
-from kit.cluster import ALONE, SNAPSHOT_BYTES, Cluster
+from kit.client import until
+from kit.cluster import ALONE, QUICK_FENCING, SNAPSHOT_BYTES, Cluster
 from kit.commands import kmeta, wait_for
+from kit.person import Person, summary_in
 from kit.sandbox import WORK
 
 TOPICS = 'orders', 'payments'
+TWO_BROKERS = {1: 'controller', 11: 'broker', 12: 'broker'}
 
 
 def check(c, release, status, node=1):
-    kmeta('verify', '--before-start', f'--release={release}', f'--config={c.write_settings(node)}', *c.directories(node),
-          statuses=(status,))
+    return summary_in(kmeta('verify', '--before-start', '--json', f'--release={release}', f'--config={c.write_settings(node)}',
+                            *c.directories(node), statuses=(status,)))
 
 
 def with_two_snapshots(c):
@@ -65,4 +71,55 @@ def test_first_start_and_a_log_that_is_fetched_again(release):
     follow_steps(c, nodes=[2])
     check(c, release, 0, node=2)
     c.start([2])
+    c.client.expect_all_records()
+
+
+def stop_in_turn(c):
+    """Broker 11 stops last, and so is the only replica in the ISR."""
+    c.begin().client.create('orders', partitions=4)
+    c.client.write('orders')
+    c.client.await_isr()
+    c.await_watermarks()
+    for node in 12, 11, 1:
+        c.shut_down([node])
+
+
+@pytest.mark.parametrize('way', ['election', 'recovery', 'no steps'])
+def test_a_replaced_disk_of_the_last_replica_in_sync(release, way):
+    c = Cluster(release, TWO_BROKERS)
+    c.add_directory([11])
+    c.after(stop_in_turn)
+    shutil.rmtree(c.directories(11)[1])
+    c.directories(11)[1].mkdir()
+    assert 'is empty' in check(c, release, 1, node=11)['verdict']
+    c.format('--ignore-formatted', nodes=[11])
+    steps = check(c, release, 1, node=11)['steps']
+    if way == 'election':
+        Person(c, [11]).follow(steps)
+        until(lambda: sum(each.leader == 12 for each in c.client.partitions().values()) >= 2)
+    elif way == 'recovery':
+        Person(c, types=True).work()
+        check(c, release, 0, node=11)
+    c.start(c.settings)
+    c.client.await_isr()
+    if way == 'no steps':
+        until(lambda: c.client.missing_in(c.client.read()))
+    else:
+        c.client.expect_all_records()
+
+
+def test_a_host_reset_loses_unflushed_records(release):
+    c = Cluster(release, TWO_BROKERS, QUICK_FENCING)
+    c.begin().client.create('orders')
+    c.client.write('orders')
+    c.client.await_isr()
+    c.await_watermarks()
+    c.kill([11])
+    for segment in c.directory(11).glob('orders-*/*.log'):
+        os.truncate(segment, segment.stat().st_size // 2)
+    assert 'not flushed' in check(c, release, 0, node=11)['verdict']
+    c.await_fencing(11)
+    c.start([11])
+    c.client.await_isr()
+    c.shut_down([12])
     c.client.expect_all_records()

@@ -150,10 +150,9 @@ static enum kmeta_status put_off(struct searcher *s, struct waiting_path **list,
 }
 
 /* Hidden directories are those of version control, or snapshots of the file system. */
-static bool is_worth_search(const struct dirent *entry)
+static bool is_skipped_name(const char *name)
 {
-	return entry->d_type != DT_REG && entry->d_name[0] != '.' &&
-	       strcmp(entry->d_name, "__MACOSX") != 0 && strcmp(entry->d_name, "lost+found") != 0;
+	return *name == '.' || !strcmp(name, "__MACOSX") || !strcmp(name, "lost+found");
 }
 
 static enum kmeta_status take_search_entry(struct searcher *s, const char *directory,
@@ -190,7 +189,7 @@ static enum kmeta_status search_directory(struct searcher *s, const char *path, 
 				"stopped searching for logs after %d directory entries; specify "
 				"a directory closer to the logs",
 				SEARCH_ENTRIES);
-		else if (is_worth_search(entry))
+		else if (entry->d_type != DT_REG && !is_skipped_name(entry->d_name))
 			status = take_search_entry(s, path, entry, depth + 1);
 	}
 	if (status == KMETA_OK && errno)
@@ -251,6 +250,36 @@ enum kmeta_status search_below(struct search_result *found, const char *path,
 	byte_set_release(&s.seen);
 	pool_release(&s.pool);
 	return status;
+}
+
+static bool is_empty_tree(const char *path, int depth)
+{
+	DIR *directory = depth <= SEARCH_DEPTH ? opendir(path) : NULL;
+	bool is_empty = directory;
+
+	for (const struct dirent *entry; is_empty && (errno = 0, entry = readdir(directory));) {
+		char *below;
+		struct stat st;
+
+		if (is_skipped_name(entry->d_name))
+			continue;
+		below = logdir_join(path, entry->d_name);
+		is_empty = below && lstat(below, &st) == 0 &&
+		           (S_ISDIR(st.st_mode) ? is_empty_tree(below, depth + 1)
+		                                : !S_ISREG(st.st_mode) && !S_ISLNK(st.st_mode));
+		free(below);
+	}
+	is_empty &= !errno;
+	if (directory)
+		closedir(directory);
+	return is_empty;
+}
+
+bool search_is_empty(const char *path)
+{
+	struct stat st;
+
+	return lstat(path, &st) < 0 ? errno == ENOENT : is_empty_tree(path, 0);
 }
 
 void search_result_release(struct search_result *found)

@@ -23,6 +23,12 @@ struct search_result {
 bool search_ends_at(const char *path);
 
 /*
+ * True for a path that does not exist, and for a tree with no regular file outside of what a search skips.
+ * A link, or a directory that cannot be read, may hold anything.
+ */
+bool search_is_empty(const char *path);
+
+/*
  * Finds log directories, and metadata directories without one; "path" may be one itself. Follows
  * links, but not upwards or to what it has seen. Skips hidden directories. FAILED: there are more
  * entries or results than the limits allow. The caller releases "found", even then.

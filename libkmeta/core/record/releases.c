@@ -2,6 +2,8 @@
 /* releases.c: the releases of Kafka, and the levels of features that each supports. */
 #include "core/record/releases.h"
 
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "core/base/buffer.h"
@@ -51,6 +53,21 @@ int release_find(const char *name)
 			return i;
 	}
 	return -1;
+}
+
+/* -1: the name does not begin with a series. */
+static int64_t number_of_series(const char *name)
+{
+	char major[4], minor[4], next = '.';
+
+	if (sscanf(name, "%3[0-9].%3[0-9]%c", major, minor, &next) < 2 || next != '.')
+		return -1;
+	return strtol(major, NULL, 10) * 1000 + strtol(minor, NULL, 10);
+}
+
+bool release_is_later(const char *name)
+{
+	return number_of_series(name) > number_of_series(releases[KAFKA_NEWEST].series);
 }
 
 struct release_range releases_range(release_set set)

@@ -43,6 +43,9 @@ const char *release_series(int release);
 /* Finds a release by its name, "4.3" or "4.3.1". -1: unknown. */
 int release_find(const char *name);
 
+/* True for a name such as "9.1" or "9.1.2" whose series comes after KAFKA_NEWEST. */
+bool release_is_later(const char *name);
+
 /* Consecutive releases. Both -1: none. */
 struct release_range {
 	int first, last;

@@ -7,12 +7,14 @@
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/log/search.h"
 #include "diagnose/check/config_verdict.h"
 #include "diagnose/node/identity.h"
 
 struct config_check {
 	const struct config *config;
 	const struct disk *disk;
+	bool skips_unformatted;
 	struct findings findings;
 };
 
@@ -85,13 +87,28 @@ static void check_configured_id(struct config_check *c, const char *directory, i
 		           c->config->node, directory, id);
 }
 
-static bool is_this_disk(const struct config_check *c, const char *directory)
+static bool is_this_disk(const struct disk *disk, const char *directory)
 {
-	char *path = c->disk->home ? realpath(directory, NULL) : NULL;
-	const bool is_same = path && !strcmp(path, c->disk->home);
+	char *path = disk->home ? realpath(directory, NULL) : NULL;
+	const bool is_same = path && !strcmp(path, disk->home);
 
 	free(path);
 	return is_same;
+}
+
+const char *config_find_disk(const struct config *config, const struct disk *disk)
+{
+	const char *own = config_next_directory(config, NULL);
+
+	while (own && !is_this_disk(disk, own))
+		own = config_next_directory(config, own);
+	return own;
+}
+
+/* A config that is an operand stands for each of its directories that has Kafka's files. */
+static bool is_judged_as_disk(const struct config *config, const char *directory)
+{
+	return search_is_empty(directory) || (config->is_operand && search_ends_at(directory));
 }
 
 static void check_further_directory(struct config_check *c, const char *directory)
@@ -100,8 +117,10 @@ static void check_further_directory(struct config_check *c, const char *director
 	struct kmeta_node node;
 
 	if (!identity_has(directory, "meta.properties")) {
-		CONTRADICT(c, KMETA_NO_PROPERTIES,
-		           "configured log directory %.300s has no meta.properties", directory);
+		if (!c->skips_unformatted || !is_judged_as_disk(c->config, directory))
+			CONTRADICT(c, KMETA_NO_PROPERTIES,
+			           "configured log directory %.300s has no meta.properties",
+			           directory);
 		return;
 	}
 	if (kmeta_node_read(directory, &node, &ignored) != KMETA_OK)
@@ -117,10 +136,8 @@ static void check_further_directory(struct config_check *c, const char *director
 static void check_configured_directories(struct config_check *c)
 {
 	const char *const first = config_next_directory(c->config, NULL);
-	const char *own = first;
+	const char *const own = config_find_disk(c->config, c->disk);
 
-	while (own && !is_this_disk(c, own))
-		own = config_next_directory(c->config, own);
 	if (!own || !c->disk->metadata)
 		return;
 	if (own != first)
@@ -274,7 +291,9 @@ static void judge_contradictions(const struct config_judge *judge, const struct 
 enum kmeta_status check_config(const struct config_judge *judge, const struct disk *disk,
                                struct kmeta_finding *why)
 {
-	struct config_check c = { .disk = disk, .findings.limit = SIZE_MAX };
+	struct config_check c = { .disk = disk,
+		                  .skips_unformatted = judge->skips_unformatted,
+		                  .findings.limit = SIZE_MAX };
 	bool failed;
 
 	c.config = judge->configs ? configs_of_address(judge->configs, disk->info.address) : NULL;

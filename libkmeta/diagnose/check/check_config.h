@@ -13,6 +13,7 @@ struct config_judge {
 	struct kmeta_verify_totals *totals;
 	kmeta_report *report;
 	void *context;
+	bool skips_unformatted; /* the caller judges the directories that are empty or have partitions */
 };
 
 /*
@@ -21,6 +22,9 @@ struct config_judge {
  */
 KMETA_CHECKED bool configs_apply(struct configs *configs, const char *const *addresses,
                                  size_t count, struct kmeta_verify_options *options);
+
+/* Returns the configured directory that is this disk. NULL: none, as for a copy. */
+const char *config_find_disk(const struct config *config, const struct disk *disk);
 
 /* Returns the host that the settings give a controller. Empty: it listens on all, or is unknown. */
 struct kmeta_bytes config_controller_host(const struct config *config);

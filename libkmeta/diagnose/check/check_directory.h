@@ -24,7 +24,8 @@ struct check_wishes {
 	struct kmeta_bytes static_voters; /* int32_t, sorted; empty: unknown */
 	bool start_alone;                 /* keep only findings about the start */
 	bool checksum_only, skips_partitions;
-	bool quick; /* see struct kmeta_verify_options */
+	bool quick;               /* see struct kmeta_verify_options */
+	const char *torn_segment; /* it ends before its incomplete last batch; may be NULL */
 	const char *dialect;
 	size_t findings_limit;
 	void (*progress)(void *context, int64_t bytes); /* called by any thread; may be NULL */

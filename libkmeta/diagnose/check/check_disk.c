@@ -253,6 +253,20 @@ static void check_space(const struct disk_use *d, const char *path, const struct
 		             (unsigned long long)fs->f_favail);
 }
 
+static void check_volume(const struct disk_use *d, const char *path)
+{
+	struct statvfs fs;
+
+	if (statvfs(path, &fs) < 0)
+		findings_add(d->findings, KMETA_NOT_CHECKED, path, -1, -1,
+		             "cannot determine the free disk space");
+	else if (fs.f_flag & ST_RDONLY)
+		findings_add(d->findings, KMETA_READ_ONLY, path, -1, -1,
+		             "the file system is mounted read-only on this host");
+	else
+		check_space(d, path, &fs);
+}
+
 void check_disk(struct disk *disk, const char *metadata, const char *log_directory,
                 struct findings *findings)
 {
@@ -263,7 +277,6 @@ void check_disk(struct disk *disk, const char *metadata, const char *log_directo
 	const char *path = !log_directory || (metadata && access(metadata, F_OK) == 0)
 	                           ? metadata
 	                           : log_directory;
-	struct statvfs fs;
 
 	visit_used_files(&d, survey_used_file);
 	/* An archive does not tell the free space, and its files here all belong to one user. */
@@ -271,14 +284,15 @@ void check_disk(struct disk *disk, const char *metadata, const char *log_directo
 		return;
 	disk->owner = (struct disk_owner){ d.user, d.group };
 	check_rights(&d);
-	if (!metadata)
+	if (metadata)
+		check_volume(&d, path);
+}
+
+void check_data_directory(struct disk *disk, struct disk_list given, struct findings *findings)
+{
+	if (!disk->home || disk->is_packed || disk->lacks_properties)
 		return;
-	if (statvfs(path, &fs) < 0)
-		findings_add(findings, KMETA_NOT_CHECKED, path, -1, -1,
-		             "cannot determine the free disk space");
-	else if (fs.f_flag & ST_RDONLY)
-		findings_add(findings, KMETA_READ_ONLY, path, -1, -1,
-		             "the file system is mounted read-only on this host");
-	else
-		check_space(&d, path, &fs);
+	if (!disk_list_main(given, disk))
+		check_disk(disk, NULL, disk_log_directory(disk), findings);
+	check_volume(&(struct disk_use){ .findings = findings }, disk_log_directory(disk));
 }

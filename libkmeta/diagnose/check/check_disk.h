@@ -13,4 +13,7 @@
 void check_disk(struct disk *disk, const char *metadata, const char *log_directory,
                 struct findings *findings);
 
+/* Adds what that leaves out for a log directory without a metadata log: whether Kafka can write there. */
+void check_data_directory(struct disk *disk, struct disk_list given, struct findings *findings);
+
 #endif

@@ -654,6 +654,9 @@ static enum kmeta_status check_stream(struct checker *c)
 			         status == KMETA_OK || (status == KMETA_DAMAGED && batch.size)
 			                 ? batch.base_offset
 			                 : lost->hole.next);
+		if (status == KMETA_DAMAGED && why.code == KMETA_TRUNCATED &&
+		    c->f->drops_torn_batch)
+			break;
 		if (status == KMETA_DAMAGED)
 			check_damage(c, &batch, &why);
 		else if (status == KMETA_FAILED)

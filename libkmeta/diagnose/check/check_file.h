@@ -36,9 +36,10 @@ struct check_file {
 	bool is_member;                  /* found in a directory: do not read a pipe or device */
 	const struct kmeta_point *until; /* where the check ends; NULL: at the end */
 	unsigned checks;
-	bool checksum_only;   /* check only the checksums of batches */
-	int64_t records_from; /* the same, with their order, for batches that end before it */
-	bool alone;           /* do not start a thread for reading ahead */
+	bool checksum_only;    /* check only the checksums of batches */
+	int64_t records_from;  /* the same, with their order, for batches that end before it */
+	bool alone;            /* do not start a thread for reading ahead */
+	bool drops_torn_batch; /* an incomplete last batch is no finding */
 	const char *dialect;
 	const struct check_observer *observer; /* NULL: none */
 	void (*progress)(void *context, int64_t bytes);

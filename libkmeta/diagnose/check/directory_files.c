@@ -16,19 +16,21 @@ static struct check_file file_of(const struct check_directory *d, const char *pa
 {
 	const struct check_wishes *wishes = d->wishes;
 
-	return (struct check_file){ .path = path,
-		                    .is_member = d->is_directory,
-		                    .until = is_checkpoint ? NULL : &d->until,
-		                    .is_checkpoint = is_checkpoint,
-		                    .checks = wishes->checksum_only ? KMETA_CHECK_BYTES
-		                                                    : wishes->checks,
-		                    .checksum_only = wishes->checksum_only,
-		                    .alone = wishes->jobs < 2,
-		                    .dialect = wishes->dialect,
-		                    .progress = wishes->progress,
-		                    .progress_context = wishes->context,
-		                    .findings = { .limit = wishes->findings_limit },
-		                    .meaning = { .limit = wishes->findings_limit } };
+	return (struct check_file){
+		.path = path,
+		.is_member = d->is_directory,
+		.until = is_checkpoint ? NULL : &d->until,
+		.is_checkpoint = is_checkpoint,
+		.checks = wishes->checksum_only ? KMETA_CHECK_BYTES : wishes->checks,
+		.checksum_only = wishes->checksum_only,
+		.alone = wishes->jobs < 2,
+		.drops_torn_batch = wishes->torn_segment && !strcmp(path, wishes->torn_segment),
+		.dialect = wishes->dialect,
+		.progress = wishes->progress,
+		.progress_context = wishes->context,
+		.findings = { .limit = wishes->findings_limit },
+		.meaning = { .limit = wishes->findings_limit }
+	};
 }
 
 /* Drops the files after an end offset. */

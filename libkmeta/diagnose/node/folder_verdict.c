@@ -63,7 +63,19 @@ static const struct verdict_row {
 	[FOLDER_ABSENT] = { KMETA_SOUND, KMETA_STRAY_MISSING, NULL,
 	                    "assigned to this broker, which will create an empty replica; the "
 	                    "replica will catch up if another broker is the leader" },
+	[FOLDER_UNFLUSHED] = { KMETA_UNFLUSHED_RECORDS, KMETA_STRAY_NONE, "shortened", NULL },
+	[FOLDER_TOPIC_UNKNOWN] = { KMETA_LEFTOVER_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
+	                           "the topic is not in the metadata log, and was probably deleted while this broker was down. " PUTS_ASIDE },
+	[FOLDER_DISK_GONE] = { KMETA_MISSING_PARTITION, KMETA_STRAY_MISSING, NULL,
+	                       "this replica was in a log directory that is gone or was not given, and no other replica is in the ISR. "
+	                       "If it becomes leader, the followers will truncate all of their records" },
 };
+
+void replica_set_verdict(struct replica *replica, enum folder_verdict verdict)
+{
+	replica->verdict = verdict;
+	replica->code = verdict_rows[verdict].code;
+}
 
 /* ---- what the state says ---- */
 
@@ -282,8 +294,7 @@ static bool look_for_folder(struct replicas *r, const struct disk *disk,
 		return true;
 	at = replicas_add_missing(r, disk, partition);
 	if (at && is_gone) {
-		at->verdict = FOLDER_GONE;
-		at->code = verdict_rows[FOLDER_GONE].code;
+		replica_set_verdict(at, FOLDER_GONE);
 		at->watermark = watermark;
 	}
 	return at;
@@ -366,6 +377,8 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 	buffer_text(
 		out,
 		replica->is_only_replica ? ", and there is no other replica"
+		: replica->verdict == FOLDER_UNFLUSHED
+			? ". They were not flushed before an unclean stop, and the broker will fetch them again from the leader"
 		: replica->folder && replica->lack.start >= replica->folder->end.start &&
 				replica->lack.end
 			? ". Consumers cannot read these records while this replica is the "

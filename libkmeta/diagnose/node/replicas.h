@@ -42,12 +42,17 @@ enum folder_verdict {
 	FOLDER_FITS,
 	FOLDER_CHANGING, /* a second look found something else */
 	FOLDER_GONE,     /* there is no folder, and it had records */
-	FOLDER_ABSENT    /* there is none, and nothing says so */
+	FOLDER_ABSENT,   /* there is none, and nothing says so */
+
+	/* Only before a start; see start_partitions.c. */
+	FOLDER_UNFLUSHED,
+	FOLDER_TOPIC_UNKNOWN,
+	FOLDER_DISK_GONE
 };
 
 struct replica {
 	const struct disk *disk;
-	const struct folder *folder; /* NULL only for FOLDER_GONE and FOLDER_ABSENT */
+	const struct folder *folder; /* NULL only for the missing ones */
 	struct kmeta_bytes topic;    /* the whole name, if Kafka has cut it and something has it */
 	int32_t partition;
 	uint8_t topic_id
@@ -70,7 +75,8 @@ struct replica {
 	struct offset_range lack;      /* of those records, if they are before its end */
 	int32_t state_epoch;
 	bool is_only_replica;
-	bool has_other_id;          /* the state has another topic or log directory for it: */
+	bool is_last_in_sync; /* before a start: it lacks records, and Kafka waits to elect it */
+	bool has_other_id;    /* the state has another topic or log directory for it: */
 	uint8_t other_id[IMAGE_ID]; /* that one */
 };
 
@@ -188,6 +194,9 @@ KMETA_CHECKED bool replicas_give_verdicts(struct replicas *r, const struct repli
 /* Returns a replica of "missing", which it adds unless the verdicts have. NULL: out of memory. */
 KMETA_CHECKED struct replica *replicas_add_missing(struct replicas *r, const struct disk *disk,
                                                    const struct partition *partition);
+
+/* Sets the code of its finding too. */
+void replica_set_verdict(struct replica *replica, enum folder_verdict verdict);
 
 /* True if it has led without the records of its witness, which drops them when it starts. */
 bool replica_has_led(const struct replica *replica);

@@ -25,7 +25,7 @@ static bool has_folders_to_judge(const struct quorum *q)
 	for (size_t n = 0; n < q->count; n++)
 		if (needs_metadata(q, q->disks.at[n]))
 			return true;
-	return q->replicas.lists_all;
+	return q->replicas.lists_all || (q->is_before_start && quorum_newest_log(q));
 }
 
 static bool has_other_voter(const struct kmeta_info_voters *voters, int32_t id)
@@ -54,6 +54,26 @@ static bool has_moved_log_aside(const struct quorum *q, const struct disk *disk)
 	return follows;
 }
 
+/* True if the install script of a recovery has finished here, and no partition has changed since. */
+static bool is_just_recovered(const struct disk *disk)
+{
+	const struct folder_sizes sizes = folders_sizes(&disk->folders);
+	struct kmeta_finding ignored; /* then the script has not run */
+	struct side_text done = { 0 };
+	char path[PATH_MAX], expected[64];
+	bool is;
+
+	if (!disk->last_aside)
+		return false;
+	snprintf(path, sizeof(path), "%s/" ASIDE_PREFIX "%d/recovered", disk->home,
+	         disk->last_aside);
+	snprintf(expected, sizeof(expected), "0 %lld %zu\n", (long long)sizes.bytes, sizes.in_use);
+	is = side_text_read(&done, path, &ignored) == KMETA_OK &&
+	     bytes_are(bytes_at(done.at, done.size), expected);
+	side_text_release(&done);
+	return is;
+}
+
 /* False: the state is unknown, and "state_doubt" says why. */
 static bool find_basis(struct quorum *q, struct replica_basis *basis)
 {
@@ -65,7 +85,8 @@ static bool find_basis(struct quorum *q, struct replica_basis *basis)
 		                         .is_cut = log->info.damage[0] };
 	for (size_t n = 0;
 	     n < q->count && q->nodes == 1 && !disk_has_records(log) && !log->info.checkpoints; n++)
-		q->awaits_log |= has_moved_log_aside(q, q->disks.at[n]);
+		q->awaits_log |= has_moved_log_aside(q, q->disks.at[n]) ||
+		                 (q->is_before_start && is_just_recovered(q->disks.at[n]));
 	if (q->awaits_log)
 		finding_set(&q->state_doubt, KMETA_MISSING_RECORDS,
 		            "the metadata log was moved aside");
@@ -127,7 +148,8 @@ static bool judge_and_guard(struct quorum *q, const struct replica_basis *basis)
 	q->has_no_whole_replica = false;
 	if (q->state)
 		guard_check(&q->replicas, q->disks, q->state, take_objection, q);
-	return !q->held_back.ids.failed;
+	return !q->held_back.ids.failed && (!q->is_before_start || !q->state ||
+	                                    !quorum_newest_log(q) || quorum_revise_for_start(q));
 }
 
 /* What no given disk has any more is no reason to wait. False: out of memory. */

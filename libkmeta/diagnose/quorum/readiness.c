@@ -7,7 +7,10 @@
 
 #include <stdio.h>
 
+#include "core/base/finding.h"
 #include "core/base/path.h"
+#include "core/log/search.h"
+#include "diagnose/check/check_config.h"
 
 /* ---- faults ---- */
 
@@ -18,46 +21,58 @@ static bool is_in_unread_snapshot(const struct standing *s, const struct kmeta_f
 	return logdir_checkpoint_name(f->file, &end, NULL) && end < s->valid_snapshot;
 }
 
-bool readiness_is_blocked_by(const struct disk *disk, const struct standing *s,
-                             const struct kmeta_finding *f)
+bool readiness_is_blocked_by(const struct standing *s, const struct kmeta_finding *f)
 {
-	const struct logdir_files *segments = &disk->files.segments;
-
-	if (is_in_unread_snapshot(s, f) ||
-	    (s->has_torn_end && f->code == KMETA_TRUNCATED &&
-	     !strcmp(f->file, segments->at[segments->count - 1].path)))
-		return false;
-	return kmeta_code_severity(f->code) == KMETA_ERROR || f->code == KMETA_CONTROLLER_ENDS;
+	return !is_in_unread_snapshot(s, f) &&
+	       (kmeta_code_severity(f->code) == KMETA_ERROR || f->code == KMETA_CONTROLLER_ENDS ||
+	        f->code == KMETA_NOT_WRITABLE || f->code == KMETA_READ_ONLY);
 }
 
-static bool has_blocking_fault(const struct quorum *q, size_t n)
+static bool has_blocking_fault(const struct standing *s)
 {
-	const struct standing *s = &q->standings[n];
-
 	FOR_EACH_IN (const struct kmeta_finding, f, &s->faults)
-		if (readiness_is_blocked_by(q->disks.at[n], s, f))
+		if (readiness_is_blocked_by(s, f))
 			return true;
-	return (s->verdict.outlook >= OUTLOOK_PARTLY && !s->has_torn_end) ||
+	return s->verdict.outlook >= OUTLOOK_PARTLY ||
 	       (s->totals.unknown_states && !s->verdict.unknown.kinds.count) || s->is_stranger ||
 	       s->is_twin || s->has_other_voters || s->leads_alone;
 }
 
+static bool has_fault(const struct standing *s, enum kmeta_code code)
+{
+	FOR_EACH_IN (const struct kmeta_finding, f, &s->faults)
+		if (f->code == code)
+			return true;
+	return false;
+}
+
 /* ---- directories ---- */
 
-static bool is_empty_volume(const struct disk *disk)
+bool readiness_is_empty(const struct disk *disk)
 {
-	bool is_empty = disk->is_directory;
-
-	FOR_EACH_FILE (entry, stream, disk->info.address)
-		is_empty &= !strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..") ||
-		            !strcmp(entry->d_name, "lost+found");
-	return is_empty;
+	return disk->is_directory && disk->node.id < 0 && search_is_empty(disk->info.address);
 }
 
 static bool has_no_kafka_files(const struct disk *disk)
 {
 	return disk->info.kind == KMETA_INFO_TOPIC ||
 	       (disk->info.kind == KMETA_INFO_NOTHING && !disk->folders.count);
+}
+
+/* Returns a directory of the node that is empty, whether it was given or only configured. NULL: none. */
+static const char *find_empty_directory(const struct quorum *q)
+{
+	FOR_EACH_DISK (disk, q->disks) {
+		const struct config *config = configs_of_address(q->configs, disk->info.address);
+
+		if (readiness_is_empty(disk))
+			return disk->info.address;
+		for (const char *at = NULL; config && config_find_disk(config, disk) &&
+		                            (at = config_next_directory(config, at));)
+			if (search_is_empty(at))
+				return at;
+	}
+	return NULL;
 }
 
 static bool is_beside_other_node(const struct quorum *q, const struct disk *disk)
@@ -89,15 +104,19 @@ static enum readiness readiness_of(const struct quorum *q, size_t n, bool accept
 
 	if (disk->info.unread.size || s->totals.unreadable || s->verdict.has_bad_disk)
 		return UNREADY_UNREAD;
-	if (has_no_kafka_files(disk) && !is_empty_volume(disk))
-		return UNREADY_FOREIGN;
+	if (readiness_is_empty(disk))
+		return READY;
 	if (has_no_kafka_files(disk))
-		return lacks_registered_directory(q) ? UNREADY_LOST_DIRECTORY : READY;
+		return UNREADY_FOREIGN;
 	if (is_beside_other_node(q, disk))
 		return UNREADY_SEVERAL_NODES;
-	if (s->verdict.needs_write_access)
+	if (has_fault(s, KMETA_READ_ONLY))
 		return UNREADY_READ_ONLY;
-	if (has_blocking_fault(q, n))
+	if (has_fault(s, KMETA_NOT_WRITABLE))
+		return UNREADY_NOT_WRITABLE;
+	if (has_fault(s, KMETA_DISK_FULL) && !s->totals.judged)
+		return UNREADY_FULL;
+	if (has_blocking_fault(s))
 		return UNREADY_FAULT;
 	if (disk->lacks_properties)
 		return UNREADY_NO_PROPERTIES;
@@ -127,6 +146,9 @@ static const struct {
 	                            false },
 	[UNREADY_READ_ONLY] = { VERDICT_CANNOT_START,
 	                        "a log directory or one of its files is read-only", false },
+	[UNREADY_NOT_WRITABLE] = { VERDICT_CANNOT_START, "is not writable for the current user",
+	                           true },
+	[UNREADY_FULL] = { VERDICT_CANNOT_START, "is on a full disk", true },
 	[UNREADY_LOST_DIRECTORY] = { VERDICT_AT_RISK,
 	                             "is empty, and one of the broker's registered log directories is missing",
 	                             true },
@@ -142,25 +164,41 @@ static const struct {
 	                         "no Kafka release can start from this log in both roles", false },
 };
 
-static void say_unready(struct quorum *q, enum readiness readiness)
+static void say_unready(struct quorum *q, enum readiness readiness, const char *directory)
 {
 	q->headline.word = unready_verdicts[readiness].word;
 	if (unready_verdicts[readiness].names_directory)
-		headline_say(&q->headline, "%s ", quote_path(q->at[q->troubled]->address).at);
+		headline_say(&q->headline, "%s ", quote_path(directory).at);
 	headline_say(&q->headline, "%s", unready_verdicts[readiness].claim);
 }
 
-static void say_tolerated(struct headline *h, const struct disk *disk, const struct standing *s)
+static void say_tolerated(struct quorum *q, const char *empty)
 {
-	if (has_no_kafka_files(disk))
+	struct headline *h = &q->headline;
+	bool has_errors = false, is_unflushed = false, has_leftover = false;
+
+	for (size_t n = 0; n < q->count; n++) {
+		has_errors |= q->standings[n].verdict.is_only_in_old_snapshots;
+		is_unflushed |= has_fault(&q->standings[n], KMETA_UNFLUSHED_RECORDS);
+		has_leftover |= has_fault(&q->standings[n], KMETA_LEFTOVER_PARTITION);
+	}
+	if (empty)
 		headline_detail(h, "%s is empty, and must be formatted before Kafka starts",
-		                quote_path(disk->info.address).at);
-	if (s->has_torn_end)
+		                quote_path(empty).at);
+	if (q->torn_batch.count)
 		headline_detail(
 			h, "Kafka will discard a torn batch at offset %lld, typical of a crash",
-			(long long)disk->info.damage_offset);
-	if (s->totals.errors > s->has_torn_end)
+			(long long)q->totals.first_lost);
+	if (has_errors)
 		headline_detail(h, "an old snapshot is corrupt, but Kafka will not read it");
+	if (has_leftover)
+		headline_detail(h, "warning: some partitions seem to belong to deleted topics");
+	if (!is_unflushed)
+		return;
+	headline_detail(h, "warning: some replicas have lost records that were not flushed");
+	headline_detail(h, "one node cannot see whether a power cut has hit all replicas");
+	headline_detail(h, "if it may have, compare all nodes before you start any: "
+	                   "kmeta DIR1 DIR2 ...");
 }
 
 static bool has_log_aside(const struct disk *disk)
@@ -180,10 +218,12 @@ static void say_ready(struct quorum *q)
 	struct headline *h = &q->headline;
 
 	h->word = VERDICT_READY;
-	if (q->awaits_log || (!quorum_newest_log(q) && has_log_aside(q->disks.at[q->troubled])))
+	if (!quorum_newest_log(q) && has_log_aside(q->disks.at[q->troubled]))
 		headline_say(
 			h,
 			"the metadata log was moved aside, and Kafka will fetch it from the leader");
+	else if (q->awaits_log)
+		headline_say(h, "Kafka will fetch the metadata log from the leader");
 	else if (!quorum_newest_log(q)) {
 		headline_say(h, s->totals.judged ? "this node is formatted, and has never started"
 		                                 : "this node has no data yet");
@@ -192,13 +232,12 @@ static void say_ready(struct quorum *q)
 		headline_say(h, "no fault was found in the records that kmeta knows");
 	else
 		verdict_say_who_starts(h, &s->verdict, &s->totals);
-	for (size_t n = 0; n < q->count; n++)
-		say_tolerated(h, q->disks.at[n], &q->standings[n]);
 }
 
 enum readiness readiness_judge(struct quorum *q, size_t given, bool accepts_unknown)
 {
 	enum readiness worst = q->count < given ? UNREADY_UNREAD : READY;
+	const char *const empty = find_empty_directory(q);
 	size_t disk = q->troubled;
 
 	for (size_t n = 0; n < q->count; n++) {
@@ -207,13 +246,60 @@ enum readiness readiness_judge(struct quorum *q, size_t given, bool accepts_unkn
 		disk = own < worst ? n : disk;
 		worst = own < worst ? own : worst;
 	}
+	if (worst > UNREADY_LOST_DIRECTORY && empty && lacks_registered_directory(q))
+		worst = UNREADY_LOST_DIRECTORY;
 	if (worst == UNREADY_FAULT)
 		return worst;
 	q->troubled = disk;
 	headline_release(&q->headline);
-	if (worst == READY)
+	if (worst == READY) {
 		say_ready(q);
-	else
-		say_unready(q, worst);
+		say_tolerated(q, empty);
+	} else {
+		say_unready(q, worst,
+		            worst == UNREADY_LOST_DIRECTORY ? empty
+		            : q->count                      ? q->at[disk]->address
+		                                            : NULL);
+	}
 	return worst;
+}
+
+/* ---- reading ---- */
+
+static const struct kmeta_finding *find_torn_batch(const struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (q->standings[n].torn_batch)
+			return q->standings[n].torn_batch;
+	return NULL;
+}
+
+/* Only all findings tell a torn batch from a lost end, so a node with such a batch is read twice. */
+enum kmeta_status readiness_read_disks(struct quorum *q, const char *const *paths, size_t count,
+                                       struct kmeta_finding *why)
+{
+	struct quorum again = { .verifying = q->verifying,
+		                .findings_context = q->findings_context,
+		                .configs = q->configs,
+		                .is_before_start = true,
+		                .torn_batch.limit = 1 };
+	struct kmeta_verify_totals totals;
+	enum kmeta_status status;
+
+	q->is_before_start = true;
+	status = quorum_read_disks(q, paths, count, why);
+	if (status == KMETA_OK && find_torn_batch(q)) {
+		totals = q->totals;
+		findings_keep_copy(&again.torn_batch, find_torn_batch(q));
+		quorum_release(q);
+		*q = again;
+		status = q->torn_batch.failed ? finding_memory(why)
+		                              : quorum_read_disks(q, paths, count, why);
+		q->totals.bytes = totals.bytes;
+		q->totals.lost_bytes = totals.lost_bytes;
+		q->totals.lost_gaps = totals.lost_gaps;
+		q->totals.first_lost = totals.first_lost;
+		q->totals.last_lost = totals.last_lost;
+	}
+	return status == KMETA_OK ? quorum_conclude(q, why) : status;
 }

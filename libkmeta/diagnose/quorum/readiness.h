@@ -11,6 +11,8 @@ enum readiness {
 	UNREADY_FOREIGN, /* it has files, but none of Kafka's */
 	UNREADY_SEVERAL_NODES,
 	UNREADY_READ_ONLY,
+	UNREADY_NOT_WRITABLE,
+	UNREADY_FULL, /* a directory without the metadata log; UNREADY_FAULT has that with it */
 	UNREADY_LOST_DIRECTORY,
 	UNREADY_FAULT, /* the quorum's verdict and steps apply */
 	UNREADY_NO_PROPERTIES,
@@ -28,13 +30,22 @@ static inline bool readiness_is_unchecked(enum readiness readiness)
 }
 
 /*
- * Call it after quorum_conclude(), with the number of paths that were given. Sets the headline, and
+ * Reads the node as Kafka has it after it has dropped a torn last batch, which "torn_batch" then has.
+ * FAILED: out of memory. Release "q" in any case.
+ */
+KMETA_CHECKED enum kmeta_status readiness_read_disks(struct quorum *q, const char *const *paths,
+                                                     size_t count, struct kmeta_finding *why);
+
+/*
+ * Call it after that, with the number of paths that were given. Sets the headline, and
  * "troubled" if there is a disk.
  */
 enum readiness readiness_judge(struct quorum *q, size_t given, bool accepts_unknown);
 
-/* True if a finding of this disk forbids the start. */
-bool readiness_is_blocked_by(const struct disk *disk, const struct standing *s,
-                             const struct kmeta_finding *finding);
+/* True for a new volume, whose findings mean nothing. */
+bool readiness_is_empty(const struct disk *disk);
+
+/* True if a finding of this standing forbids the start. */
+bool readiness_is_blocked_by(const struct standing *s, const struct kmeta_finding *finding);
 
 #endif

@@ -47,9 +47,10 @@ static int64_t end_of_torn_batch(const struct kmeta_finding *cut, int64_t base_o
 }
 
 /* The names of snapshots and indexes, and the entries of the last index, show how far the log has been. */
-static bool is_last_batch_written(const struct disk *disk, const struct kmeta_finding *cut)
+static bool is_last_batch_written(const struct disk *disk, const struct kmeta_finding *cut,
+                                  int64_t base_offset)
 {
-	const int64_t end = end_of_torn_batch(cut, disk->info.end_offset);
+	const int64_t end = end_of_torn_batch(cut, base_offset);
 	struct extent extent;
 
 	extent_begin(&extent, disk->info.address);
@@ -72,9 +73,9 @@ void standing_judge_torn_end(struct standing *s, const struct disk *disk)
 			cut = f;
 		faults += kmeta_code_severity(f->code) == KMETA_ERROR || f->code == KMETA_BAD_INDEX;
 	}
-	s->has_torn_end = cut && s->verdict.outlook == OUTLOOK_CUT && disk->info.level > 0 &&
-	                  disk->info.damage_offset == disk->info.end_offset &&
-	                  s->totals.last_offset < disk->info.end_offset &&
-	                  is_last_batch_written(disk, cut);
-	s->is_torn = s->has_torn_end && faults == 1;
+	if (cut && s->totals.last_offset < s->totals.first_lost &&
+	    is_last_batch_written(disk, cut, s->totals.first_lost))
+		s->torn_batch = cut;
+	s->is_torn = s->torn_batch && faults == 1 && s->verdict.outlook == OUTLOOK_CUT &&
+	             disk->info.level > 0 && disk->info.damage_offset == disk->info.end_offset;
 }

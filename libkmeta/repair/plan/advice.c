@@ -545,7 +545,7 @@ static void ask_for_leaders_first(struct plan *p, const struct quorum *q)
 	         "if all of these partitions now have leaders on other brokers, just start the "
 	         "node: it will fetch them again as a follower. To see the leaders, set SERVER "
 	         "to a running broker's HOST:PORT and run");
-	buffer_text(plan_command(p), "kafka-topics.sh --bootstrap-server \"$SERVER\" --describe");
+	buffer_text(plan_command(p), CURE_SHOW_LEADERS);
 	first = p->steps[p->count - 1];
 	memmove(p->steps + 1, p->steps, (p->count - 1) * sizeof(first));
 	*p->steps = first;

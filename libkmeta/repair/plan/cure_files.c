@@ -22,8 +22,7 @@ static bool is_curable(const struct quorum *q, size_t n)
 
 static void cure_full_disk(struct plan *p, const struct disk *disk)
 {
-	plan_add(p, DO_MAKE_ROOM, disk->node.id,
-	         "free up space, but do not delete anything in a metadata or partition directory");
+	plan_add(p, DO_MAKE_ROOM, disk->node.id, CURE_MAKE_ROOM);
 	buffer_text(plan_command(p), "df -h ");
 	plan_put_address(&plan_last(p)->command, disk);
 	plan_join_last(p);

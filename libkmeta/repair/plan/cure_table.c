@@ -14,6 +14,7 @@
 #define UNKNOWN      { CURE_NONE, "not an error: the log was written by a newer release or another distribution" }
 #define BY_HAND      { CURE_NONE, "cannot plan a repair for an unreadable log directory" }
 #define IF_KAFKA_DID { CURE_NONE, "the outcome depends on how Kafka is run, which kmeta cannot tell from the files" }
+#define OF_OTHER_NODES { CURE_NONE, "only the other nodes' log directories show whether records are at risk" }
 /* clang-format on */
 
 static const struct cure_row cure_rows[KMETA_CODE_COUNT] = {
@@ -124,6 +125,8 @@ static const struct cure_row cure_rows[KMETA_CODE_COUNT] = {
 	[KMETA_VOTERS_REPLACED] = HARMLESS,
 	[KMETA_RECORDED_GAP] = HARMLESS,
 	[KMETA_UNUSED_PARTITION] = HARMLESS,
+	[KMETA_UNFLUSHED_RECORDS] = OF_OTHER_NODES,
+	[KMETA_LEFTOVER_PARTITION] = OF_OTHER_NODES,
 	[KMETA_READ_ONLY] = IF_KAFKA_DID,
 	[KMETA_NOT_WRITABLE] = IF_KAFKA_DID,
 	[KMETA_NEEDS_UNSTABLE] = IF_KAFKA_DID,

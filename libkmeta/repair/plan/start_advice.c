@@ -2,6 +2,10 @@
 /* start_advice.c: the steps for a node that may not start. */
 #include "repair/plan/start_advice.h"
 
+#include "core/base/port.h"
+#include "core/base/quote.h"
+#include "core/print/scalar.h"
+
 static const struct {
 	enum plan_kind kind;
 	const char *text;
@@ -14,6 +18,9 @@ static const struct {
 	                            "check that each volume belongs to this node. To compare several nodes, omit --before-start" },
 	[UNREADY_READ_ONLY] = { DO_BY_HAND,
 	                        "mount the volume read-write, and make its files writable for the Kafka user. If the kernel has remounted it read-only, check the disk first" },
+	[UNREADY_NOT_WRITABLE] = { DO_CHANGE_OWNER,
+	                           "run this check as the Kafka user. If that is the current user, chown the files as root" },
+	[UNREADY_FULL] = { DO_MAKE_ROOM, CURE_MAKE_ROOM },
 	[UNREADY_LOST_DIRECTORY] = { DO_BY_HAND,
 	                             "check that the right volume is mounted. If the disk was replaced, format it with kafka-storage.sh format --ignore-formatted" },
 	[UNREADY_NO_PROPERTIES] = { DO_NAME_MORE, CURE_FIND_PROPERTIES },
@@ -27,12 +34,88 @@ static const struct {
 	[UNREADY_NO_RELEASE] = { DO_BY_HAND, "pass the node's roles with --role or --config" },
 };
 
+static void advise_unready(struct plan *p, const struct quorum *q, enum readiness readiness)
+{
+	plan_add(p, unready_steps[readiness].kind, -1, "%s", unready_steps[readiness].text);
+	if (readiness == UNREADY_FULL) {
+		buffer_text(plan_command(p), "df -h ");
+		plan_put_address(&plan_last(p)->command, q->disks.at[q->troubled]);
+	} else if (readiness == UNREADY_NOT_WRITABLE) {
+		buffer_format(plan_command(p), "chown -R -H %u", (unsigned)port_user());
+		FOR_EACH_DISK (disk, q->disks)
+			if (disk->home)
+				quote_after(&plan_last(p)->command, " ", bytes_of(disk->home));
+	}
+}
+
+/* ---- the last replica in sync has lost records ---- */
+
+/* The steps end with a start that skips the check, so they must leave no other error behind. */
+static bool needs_other_leaders(const struct quorum *q)
+{
+	const struct replicas *r = &q->replicas;
+	bool has_last = false;
+
+	for (size_t n = 0; n < r->count + r->missing_count; n++)
+		has_last |= replica_at(r, n)->is_last_in_sync;
+	for (size_t n = 0; n < q->count; n++)
+		FOR_EACH_IN (const struct kmeta_finding, f, &q->standings[n].faults)
+			has_last &= f->code == KMETA_MISSING_PARTITION ||
+			            !readiness_is_blocked_by(&q->standings[n], f);
+	return has_last && q->trouble == TROUBLE_PARTITIONS;
+}
+
+static void put_election(struct plan *p, const struct replicas *r)
+{
+	struct kmeta_buffer list = { 0 };
+
+	for (size_t n = 0; n < r->count + r->missing_count; n++) {
+		if (!replica_at(r, n)->is_last_in_sync)
+			continue;
+		buffer_text(&list, list.size ? ",{\"topic\":" : "{\"partitions\":[{\"topic\":");
+		scalar_string(&list, replica_at(r, n)->topic);
+		buffer_format(&list, ",\"partition\":%d}", replica_at(r, n)->partition);
+	}
+	buffer_text(&list, "]}");
+	quote_after(plan_command(p), "printf '%s\\n' ", kmeta_buffer_bytes(&list));
+	buffer_text(&plan_last(p)->command, " >election.json");
+	buffer_text(plan_command(p), "kafka-leader-election.sh --bootstrap-server \"$SERVER\" "
+	                             "--election-type unclean --path-to-json-file election.json");
+	p->failed |= !buffer_close(&list);
+}
+
+static void advise_other_leaders(struct plan *p, const struct quorum *q)
+{
+	plan_add(
+		p, DO_KEEP_STOPPED, quorum_newest_log(q)->node_id,
+		"keep this broker stopped until a complete replica leads each of these partitions. "
+		"Starting the other brokers is not enough, because Kafka waits for this one. If you "
+		"left out any of its log directories, rerun the check with all of them");
+	plan_add(
+		p, DO_ELECT_UNCLEAN, -1,
+		"start the controllers and the other brokers, and run an unclean election. Kafka "
+		"elects the first live replica, and any records that it lacks are lost. Set SERVER "
+		"to a running broker's HOST:PORT and run");
+	put_election(p, &q->replicas);
+	plan_add(
+		p, DO_NOTE, -1,
+		"alternatively, stop all nodes, and run kmeta on all nodes' log directories. It "
+		"prints a kmeta recover command that elects the most complete replicas. Do this if "
+		"the quorum has no majority without this node");
+	plan_add(p, DO_START_IF_LED, quorum_newest_log(q)->node_id,
+	         "start this node once other brokers lead all of these partitions: it will fetch "
+	         "them again as a follower. To see the leaders, run");
+	buffer_text(plan_command(p), CURE_SHOW_LEADERS);
+}
+
 void plan_advise_before_start(struct plan *p, struct quorum *q, enum readiness readiness)
 {
-	if (readiness == UNREADY_FAULT)
+	if (readiness == UNREADY_FAULT && needs_other_leaders(q))
+		advise_other_leaders(p, q);
+	else if (readiness == UNREADY_FAULT)
 		plan_advise(p, q);
 	else if (readiness != READY)
-		plan_add(p, unready_steps[readiness].kind, -1, "%s", unready_steps[readiness].text);
+		advise_unready(p, q, readiness);
 	/* Such a start changes no file beforehand, so the check would refuse it again. */
 	for (size_t n = 0; n < p->count && !p->changes_count; n++)
 		if (p->steps[n].kind == DO_START_IF_LED)

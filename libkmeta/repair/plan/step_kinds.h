@@ -43,7 +43,8 @@
 	X(WIDEN_VOTERS, "widen-voters")             \
 	X(COPY_LOG, "copy-log")                     \
 	X(RELEASE_HOLD, "release-hold")             \
-	X(CURE_CAUSE, "cure-cause")
+	X(CURE_CAUSE, "cure-cause")                 \
+	X(ELECT_UNCLEAN, "elect-unclean")
 
 #define PLAN_CONSTANT(constant, name) DO_##constant,
 enum plan_kind { PLAN_KINDS(PLAN_CONSTANT) };

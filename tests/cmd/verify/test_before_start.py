@@ -145,10 +145,11 @@ def test_a_log_that_was_moved_aside(cluster):
     logs = sorted(Path().rglob(METADATA))
     assert logs
     for log in logs:
-        check(0, log.parent)
+        disks = sorted(log.parent.parent.glob(f'{log.parent.name}*'))
+        check(0, *disks)
         flip([*batches(log)][-2])
-        shell(next(step['command'] for step in check(1, log.parent)['steps'] if step['kind'] == 'change-files'))
-        assert 'moved aside' in check(0, log.parent)['verdict']
+        shell(next(step['command'] for step in check(1, *disks)['steps'] if step['kind'] == 'change-files'))
+        assert 'moved aside' in check(0, *disks)['verdict']
 
 
 def test_release_config_and_nodes():
@@ -192,6 +193,7 @@ def test_what_was_not_checked_has_status_2():
     check(2, 'absent')
     check(2, DATA, MORE, 'absent')
     Path('other/photos').mkdir(parents=True)
+    Path('other/photos/cat.jpg').touch()
     check(2, 'other')
     for words in [f'{DATA}@5'], [last_batch(DATA).path], ['--skip=bytes', DATA], ['-o', 'prometheus', DATA]:
         assert '--before-start' in kmeta('verify', '--before-start', *words, statuses=(2,)).stderr

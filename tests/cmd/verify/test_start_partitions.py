@@ -1,0 +1,234 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What kmeta verify --before-start says about partitions, new volumes and disks that Kafka cannot write to."""
+import json
+import os
+import shutil
+import struct
+from collections import Counter, namedtuple
+from pathlib import Path
+
+import pytest
+from kit import made
+from kit.batches import METADATA, TIME, batch, batches
+from kit.commands import BIN, TESTDATA, kmeta, run
+from kit.person import summary_in
+from kit.trials import lots, told
+
+CASES = TESTDATA / 'cases'
+TOPIC, LOG_DISK, DATA_DISK = (name.ljust(16) for name in (b'orders', b'first disk', b'second disk'))
+RECORDS = 4
+
+Broker = namedtuple('Broker', 'replicas isr loss kept flushed is_clean names_disks leftover snapshot voters')
+
+
+def check(status, *words):
+    """Returns the codes of the findings that are more than notes, and the summary."""
+    done = kmeta('verify', '--before-start', '--json', *words, statuses=(status,))
+    findings = map(json.loads, done.stdout.splitlines()[:-1])
+    return {each['code'] for each in findings if each['severity'] != 'note'}, summary_in(done)
+
+
+def kinds(summary):
+    return [step['kind'] for step in summary.get('steps', ())]
+
+
+def copy_case(name):
+    shutil.copytree(CASES / name, '.', dirs_exist_ok=True)
+
+
+def tear(lot, disk):
+    segment = max((disk / METADATA).glob('*.log'))
+    whole = [*batches(segment)]
+    torn = batch([made.NO_OP], offset=whole[-1].end if whole else int(segment.stem), epoch=whole[-1].epoch if whole else 1)
+    with segment.open('ab') as file:
+        file.write(torn[:lot.randrange(1, len(torn))])
+
+
+# ---- made-up brokers ----
+
+def draw_broker(lot):
+    replicas = lot.choice([[2], [2, 3], [3, 2, 4]])
+    return Broker(replicas, lot.sample(replicas, lot.randint(1, len(replicas))), lot.choice([None, 'end', 'end', 'folder', 'disk']),
+                  lot.randrange(RECORDS), lot.randrange(RECORDS + 1), lot.random() < .3, lot.random() < .7,
+                  lot.choice([None, None, 'old', 'new']), lot.random() < .6, lot.choice([[1], [1, 2, 3], [2]]))
+
+
+def write_log(b):
+    directories = [DATA_DISK if node == 2 else bytes([node] * 16) for node in b.replicas] * b.names_disks
+    records = [made.feature('metadata.version', 25), made.broker(2, False, *[LOG_DISK, DATA_DISK] * b.names_disks),
+               *(made.broker(node, False, *[bytes([node] * 16)] * b.names_disks) for node in (3, 4)),
+               made.topic('orders', TOPIC), made.partition(TOPIC, 0, b.replicas, b.isr, 0, directories)]
+    start = 100 * b.snapshot
+    if b.snapshot:
+        made.write_metadata(Path('log'), f'{start:020}-{1:010}.checkpoint', made.checkpoint([], records, 1))
+    made.write_metadata(Path('log'), f'{start:020}.log', made.control_batch([made.leader_change(b.voters[0], b.voters)], start, 1)
+                        + batch([made.NO_OP] if b.snapshot else records, offset=start + 1))
+
+
+def write_broker(b):
+    for home, directory in ('log', LOG_DISK), ('data', b'new disk'.ljust(16) if b.loss == 'disk' else DATA_DISK):
+        shutil.rmtree(home, ignore_errors=True)
+        made.write_node(Path(home), 2, directory)
+    write_log(b)
+    if b.leftover:
+        made.write_folder(Path('log/gone-0'), b'gone'.ljust(16), {0: 0})
+        Path(f'log/gone-0/{0:020}.log').write_bytes(batch([b'message'], epoch=0, time=TIME + (b.leftover == 'new')))
+    if b.loss == 'disk':
+        return
+    made.write_offsets(Path('data/replication-offset-checkpoint'), {('orders', 0): RECORDS})
+    made.write_offsets(Path('data/recovery-point-offset-checkpoint'), {('orders', 0): b.flushed})
+    if b.is_clean:
+        Path('data/.kafka_cleanshutdown').touch()
+    if b.loss != 'folder':
+        made.write_folder(Path('data/orders-0'), TOPIC, {0: 0})
+        Path(f'data/orders-0/{0:020}.log').write_bytes(b''.join(made.message(n, 0, -1) for n in range(b.kept if b.loss else RECORDS)))
+
+
+def expected_codes(b):
+    codes = set()
+    if b.loss and b.isr == [2] and len(b.replicas) > 1:
+        codes.add('missing-partition')
+    elif b.loss == 'end' and 2 in b.isr:
+        codes.add('missing-partition' if b.is_clean or b.kept < b.flushed else 'unflushed-records')
+    if b.leftover:
+        codes.add('leftover-partition' if b.leftover == 'old' and b.snapshot and b.voters != [2] else 'stray-partition')
+    return codes
+
+
+def test_the_verdict_on_partitions_follows_the_manual_with_and_without_a_torn_batch():
+    seen = Counter()
+    for number, lot in lots(300, lambda: len(seen) == 4):
+        b = draw_broker(lot)
+        with told(number, [b]):
+            write_broker(b)
+            expected = expected_codes(b)
+            status = int(bool(expected & {'missing-partition', 'stray-partition'}))
+            codes, summary = check(status, '--release=4.0', 'log', 'data')
+            assert codes == expected
+            assert ('elect-unclean' in kinds(summary)) == (
+                bool(b.loss) and b.isr == [2] and len(b.replicas) > 1 and 'stray-partition' not in codes)
+            tear(lot, Path('log'))
+            torn_codes, torn_summary = check(status, '--release=4.0', 'log', 'data')
+            assert (torn_codes, kinds(torn_summary)) == (codes | {'truncated'}, kinds(summary))
+            seen.update(expected)
+
+
+# ---- the disks of real servers ----
+
+def test_a_replaced_disk_of_the_last_replica_in_sync_blocks():
+    _, summary = check(1, '--release=4.3', '--role=broker', CASES / 'replaced-disk-of-last-replica-is-ready')
+    assert kinds(summary) == ['keep-stopped', 'elect-unclean', 'note', 'start-if-led', 'note']
+    run('sh', '-c', summary['steps'][1]['command'].splitlines()[0])
+    assert json.loads(Path('election.json').read_text()) == {
+        'partitions': [{'topic': 'ledger', 'partition': 1}, {'topic': 'table', 'partition': 0}]}
+
+
+@pytest.mark.parametrize(('case', 'code', 'warning'), [
+    ('host-reset-blocks-the-start', 'unflushed-records', 'power cut has hit all replicas.*kmeta DIR1 DIR2'),
+    ('deleted-topic-blocks-the-start', 'leftover-partition', 'deleted topics')])
+def test_what_a_start_cures_is_a_warning_here_and_still_an_error_of_verify(case, code, warning):
+    codes, summary = check(0, CASES / case)
+    assert codes == {code} and all(part in summary['verdict'] for part in warning.split('.*'))
+    kmeta('verify', CASES / case, statuses=(1,))
+
+
+def test_a_torn_batch_hides_no_stray_partition():
+    assert check(1, CASES / 'torn-batch-hides-stray-partitions')[0] == {'truncated', 'stray-partition'}
+
+
+def test_appending_part_of_a_batch_never_changes_the_status():
+    """A log that ends before its newest snapshot is left out, since a cut there may have lost later records."""
+    logs = sorted(log for folder in ('cases', 'nodes', 'situations') for log in (TESTDATA / folder).rglob(METADATA)
+                  if any(log.glob('*.log')) and 'checkpoint-newer-than-log' not in log.parts)
+    for number, lot in lots(150):
+        log = lot.choice(logs)
+        with told(number, [log]):
+            shutil.rmtree('node', ignore_errors=True)
+            shutil.copytree(log.parent, 'node')
+            status = kmeta('verify', '--before-start', 'node', statuses=None).returncode
+            try:
+                tear(lot, Path('node'))
+            except (struct.error, ValueError):
+                assert status
+                continue
+            kmeta('verify', '--before-start', 'node', statuses=(status,))
+
+
+def test_a_broker_may_start_after_the_install_script_until_it_has_written():
+    copy_case('recovered-broker-may-not-start')
+    for node in 'node-1', 'broker-2':
+        shutil.rmtree(Path(node, METADATA))
+    Path('fix.sh').write_text(kmeta('recover', '--voters=1', '--out=new', '-o', 'sh', 'backup', 'node-1', 'broker-2').stdout)
+    check(1, 'broker-2')
+    for words, status in (['broker-2'], 0), (['undo', 'broker-2'], 1), (['broker-2'], 0):
+        run('sh', 'fix.sh', *words)
+        check(status, 'broker-2')
+    with Path(f'broker-2/ledger-0/{0:020}.log').open('ab') as segment:
+        segment.write(made.message(500, 0, -1))
+    check(1, 'broker-2')
+
+
+# ---- volumes ----
+
+def test_a_tree_without_regular_files_is_empty():
+    for name in 'lost+found/file', '.snapshot/file', 'data/.keep':
+        Path('volume', name).parent.mkdir(parents=True)
+        Path('volume', name).touch()
+    assert 'must be formatted' in check(0, 'volume')[1]['verdict']
+    Path('volume/data', METADATA).mkdir()
+    check(0, 'volume')
+    Path('volume/data', METADATA).rmdir()
+    assert 'registered log directories' in check(1, TESTDATA / 'nodes/two-disks/data', 'volume')[1]['verdict']
+    Path('volume/data/link').symlink_to('nowhere')
+    check(2, 'volume')
+
+
+@pytest.mark.parametrize('replaced', ['empty', 'absent', 'formatted'])
+def test_directories_and_their_config_give_the_same_steps(replaced):
+    copy_case('replaced-disk-of-last-replica-is-ready')
+    if replaced != 'formatted':
+        shutil.rmtree('vol1/kafka-log2')
+    if replaced == 'empty':
+        Path('vol1/kafka-log2').mkdir()
+    Path('server.properties').write_text(
+        'process.roles=broker\nnode.id=2\ncontroller.quorum.voters=1@localhost:9191\ncontroller.listener.names=C\n'
+        f'listeners=PLAINTEXT://:9092\nlog.dirs={",".join(f"{Path.cwd()}/vol{n}/kafka-log2" for n in range(3))}\n')
+    of_config, of_directories = check(1, 'server.properties')[1], check(1, '--role=broker', 'vol0', 'vol1', 'vol2')[1]
+    assert of_config['steps'] == of_directories['steps']
+    assert of_config['verdict'].split(' is empty')[-1] == of_directories['verdict'].split(' is empty')[-1]
+
+
+def test_a_newer_release_is_checked_as_the_newest():
+    node = TESTDATA / 'nodes/single/data'
+    assert 'does not know Kafka 9.1.2' in kmeta('verify', '--before-start', '-q', '--release=9.1.2', node).stderr
+    for words in ['--release=9.1'], ['--before-start', '--release=3.1'], ['--before-start', '--release=9.1x']:
+        assert 'unknown or unsupported release' in kmeta('verify', *words, node, statuses=(2,)).stderr
+
+
+def test_files_that_the_user_cannot_write_block():
+    if os.geteuid() or not shutil.which('setpriv'):
+        pytest.skip('needs root and setpriv')
+    shutil.copytree(TESTDATA / 'nodes/single/data', 'data')
+    shutil.copy(BIN / 'kmeta-verify', 'kmeta-verify')
+    run('chmod', '-R', 'a+rX', '.')
+    # The parents of this directory are closed to the user, so it gets another path.
+    as_user = ('unshare', '--mount', 'sh', '-c', 'mount --bind . /mnt && cd /mnt && exec "$@"', 'sh', 'setpriv', '--reuid=65534',
+               '--regid=65534', '--clear-groups', './kmeta-verify', '--json')
+    if run(*as_user, 'data', statuses=None).returncode:
+        pytest.skip('needs the right to mount')
+    step, = summary_in(run(*as_user, '--before-start', 'data', statuses=(1,)))['steps']
+    assert step['kind'] == 'change-owner'
+    run('sh', '-c', step['command'].replace('/mnt/', ''))
+    run(*as_user, '--before-start', 'data')
+
+
+def test_a_full_volume_beside_the_metadata_log_blocks():
+    shutil.copytree(TESTDATA / 'nodes/two-disks', 'node')
+    Path('volume').mkdir()
+    if run('unshare', '--mount', 'mount', '-t', 'tmpfs', 'disk', 'volume', statuses=None).returncode:
+        pytest.skip('needs the right to mount')
+    on_full_volume = ('unshare', '--mount', 'sh', '-c', 'mount -t tmpfs -o size=1m disk volume && cp -R node/more volume && '
+                      '! cat /dev/zero >volume/filler && exec "$@"', 'sh', BIN / 'kmeta-verify', '--json', 'node/data', 'volume/more')
+    run(*on_full_volume)
+    step, = summary_in(run(*on_full_volume, '--before-start', statuses=(1,)))['steps']
+    assert (step['kind'], step['command']) == ('make-room', 'df -h volume/more')
