@@ -26,11 +26,14 @@ static volatile bool memory_failed, fails_once;
 static volatile bool counting;
 static volatile long alive;
 
+/* AddressSanitizer allocates before its shadow memory exists, so it must not check these functions. */
+#define UNCHECKED __attribute__((no_sanitize("address")))
+
 /* dlsym() may allocate before the pointers to the real functions are set. */
 static char early[4096];
 static size_t early_used;
 
-static void *early_room(size_t size)
+UNCHECKED static void *early_room(size_t size)
 {
 	void *at = early + early_used;
 
@@ -40,12 +43,12 @@ static void *early_room(size_t size)
 	return at;
 }
 
-static bool is_of_early(const void *at)
+UNCHECKED static bool is_of_early(const void *at)
 {
 	return (const char *)at >= early && (const char *)at < early + sizeof(early);
 }
 
-static bool memory_fails(void)
+UNCHECKED static bool memory_fails(void)
 {
 	if (allocations_left < 0)
 		return false;
@@ -61,7 +64,7 @@ static bool memory_fails(void)
 }
 
 /* The libraries must call these functions too. */
-#define STANDS_IN __attribute__((visibility("default")))
+#define STANDS_IN UNCHECKED __attribute__((visibility("default")))
 
 typedef void *allocate(size_t size);
 typedef void *allocate_many(size_t count, size_t size);
@@ -139,7 +142,7 @@ STANDS_IN char *strndup(const char *text, size_t most)
 
 STANDS_IN char *strdup(const char *text)
 {
-	return strndup(text, SIZE_MAX);
+	return strndup(text, strlen(text));
 }
 
 typedef char *resolve(const char *path, char *to);

@@ -18,7 +18,6 @@ NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 GIST = re.compile(r'^(?:clean|at risk|damaged|lost:|first:|then:|\trun |\(status).{0,25}', re.MULTILINE)
 # The commands that print these, and unpack nothing.
 HAS_GIST = r'kmeta-(?:info (?!-o json|server.log)|snapshot -n|diff)(?!.*\.tar)'
-# As in no_memory.c.
 SLOTS = 1 << 20
 
 
@@ -28,12 +27,12 @@ class Allocator:
     def __init__(self, home):
         self.places, self.failures = home / 'places', 0
         self.variables = {'NO_MEMORY': self.places, 'LD_PRELOAD': home / 'no_memory.so'}
-        self.places.write_bytes(bytes(1))
+        self.places.write_bytes(bytes(SLOTS))
         run('cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', self.variables['LD_PRELOAD'], SCRIPTS / 'no_memory.c')
 
     def shorten(self):
         """Marks places as tried, so that a shortened sweep fails at few of them. The first byte counts the failures."""
-        self.places.write_bytes(bytes(number >= 2 * SWEEP_PERCENT for number in range(100)) * (SLOTS // 100))
+        self.places.write_bytes(bytes(number >= 2 * SWEEP_PERCENT for number in range(100)) * (SLOTS // 100) + bytes(SLOTS % 100))
 
     def results(self, attempt, *arguments, **options):
         """Yields one for each place at which no earlier attempt has had a failure."""

@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 /* The first frames are those of this file. */
-enum { FRAMES = 5, SLOTS = 1 << 20, PROGRAM_MOST = 1 << 26 };
+enum { FRAMES = 5, PROGRAM_MOST = 1 << 26 };
 
 /* NOLINTBEGIN(bugprone-reserved-identifier, cert-dcl37-c, cert-dcl51-cpp): the names of glibc */
 void *__libc_malloc(size_t size);
@@ -23,21 +23,24 @@ void *__libc_calloc(size_t count, size_t size);
 void *__libc_realloc(void *at, size_t size);
 /* NOLINTEND(bugprone-reserved-identifier, cert-dcl37-c, cert-dcl51-cpp) */
 
-/* The first slot counts the failures. */
+/* The bytes of the file NO_MEMORY. The first one counts the failures. */
 static uint8_t *slots;
+static size_t slots_count;
 static atomic_bool has_failed;
 
 __attribute__((constructor)) static void open_slots(void)
 {
 	const char *path = getenv("NO_MEMORY");
-	const int fd = path ? open(path, O_RDWR | O_CREAT, 0600) : -1;
+	const int fd = path ? open(path, O_RDWR) : -1;
+	const off_t size = lseek(fd, 0, SEEK_END);
 	void *frame;
 
 	/* Its first call allocates. */
 	backtrace(&frame, 1);
-	if (fd < 0 || ftruncate(fd, SLOTS) < 0)
+	if (size < 2)
 		abort();
-	slots = mmap(NULL, SLOTS, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+	slots_count = (size_t)size;
+	slots = mmap(NULL, slots_count, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 	close(fd);
 }
 
@@ -50,7 +53,7 @@ static size_t slot_of(void *const *frames, int count)
 	for (int n = 0; n < count; n++)
 		if ((uintptr_t)frames[n] - program < PROGRAM_MOST)
 			hash = hash * 1000003 + (uintptr_t)frames[n] - program;
-	return 1 + hash % (SLOTS - 1);
+	return 1 + hash % (slots_count - 1);
 }
 
 __attribute__((noinline)) static bool fails(void)
