@@ -34,6 +34,7 @@ import os
 import re
 import shutil
 import tempfile
+import urllib.parse
 import zipfile
 from dataclasses import dataclass
 from operator import itemgetter
@@ -60,12 +61,17 @@ COMMANDS = ('kmeta-dump', 'kmeta-image', 'kmeta-verify')
 _PACKED = r'(\.gz|\.zst|\.lz4)?'
 _SEGMENT = re.compile(r'\d{20}\.log' + _PACKED), '*.log*'
 _OF_STATE = re.compile(r'\d{20}(\.log|-\d{10}\.checkpoint)' + _PACKED), '{*.log*,*.checkpoint*}'
-_OF_DIRECTORY = re.compile(_OF_STATE[0].pattern + r'|\d{20}\.(snapshot|index|timeindex)|leader-epoch-checkpoint|quorum-state|partition\.metadata'), '*'
+_OF_DIRECTORY = re.compile(r'.*'), '*'
+# What Kafka reads on startup in the log directory above _METADATA.
+_METADATA = '__cluster_metadata-0'
+_BESIDE = '{meta.properties,bootstrap.checkpoint}'
 _WILD = re.compile(r'[*?\[{]')
 _PIECE = 1 << 20
 
 # Findings that say nothing about the health of a log.
 _TROUBLE = {'cannot-read', 'cannot-write', 'out-of-memory', 'bad-argument', 'stopped', 'unreadable', 'bad-codec'}
+# Findings about an executor's copy of a directory.
+_OF_COPY = {'disk-full', 'disk-nearly-full', 'other-owner', 'read-only', 'not-writable'}
 _NEWER = {'unknown-record', 'unknown-version', 'later-version'}
 
 # After corruption or a gap, the finding ends with the last point whose state is known, as kmeta(7) promises.
@@ -85,6 +91,7 @@ class _Place:
     file: str
     size: int = 0
     is_large: bool = False
+    directory: str = ''  # of the log that it belongs to
 
 
 class _Union:
@@ -187,7 +194,11 @@ def state(spark: SparkSession, path: Paths, *, kind: str = 'partition', at: Opti
 
 
 def findings(spark: SparkSession, path: Paths, *, names: Optional[Names] = None) -> DataFrame:
-    """The findings of kmeta-verify for each node, one per row: ``cluster, node, file, severity, code, position, offset, message``."""
+    """The findings of kmeta-verify for each node, one per row: ``cluster, node, file, severity, code, position, offset, message``.
+
+    Whether Kafka can start is checked too, with the ``meta.properties`` and ``bootstrap.checkpoint`` beside a directory
+    named ``__cluster_metadata-0``. Ownership, free space and the partitions of topics are not, since only copies are read.
+    """
     import pyarrow
 
     texts = ('cluster', 'node', 'file', 'severity', 'code')
@@ -198,7 +209,7 @@ def findings(spark: SparkSession, path: Paths, *, names: Optional[Names] = None)
         rows: List[Dict[str, Any]] = []
         status = pipes.DIFFERENT
         try:
-            rows.extend(pipes.lines('kmeta-verify', ['--output=json', '--skip=start'], [directory]))
+            rows.extend(pipes.lines('kmeta-verify', ['--output=json', '--skip=partitions'], [directory]))
         except KmetaError as error:
             status = error.status
             if status != pipes.TROUBLE or not rows:
@@ -208,10 +219,11 @@ def findings(spark: SparkSession, path: Paths, *, names: Optional[Names] = None)
         failures = [row['message'] for row in rows if _is_trouble(Finding(row['message'], code=row['code']))]
         if failures:
             raise KmetaError('kmeta-verify', status, [f'{place.file}: {failure}' for failure in failures])
+        rows = [row for row in rows if row['code'] not in _OF_COPY]
+        copy, original = os.path.dirname(directory), place.file.rsplit('/', 1)[0]
         for row in rows:
-            name = os.path.relpath(row.get('file') or directory, directory)
-            row.update(cluster=place.cluster, node=place.node, file=place.file if name == '.' else f'{place.file}/{name}')
-            row['message'] = row['message'].replace(directory, place.file)
+            row.update(cluster=place.cluster, node=place.node, file=(row.get('file') or directory).replace(copy, original),
+                       message=row['message'].replace(copy, original))
         yield pyarrow.RecordBatch.from_pylist(rows, schema=schema)
 
     return _by_node(spark, path, _OF_DIRECTORY, names, judge, schema)
@@ -223,14 +235,47 @@ def _listed(spark: SparkSession, path: Paths, wanted: Wanted) -> DataFrame:
     return spark.read.format('binaryFile').option('pathGlobFilter', wanted[1]).load([path] if isinstance(path, str) else list(path))
 
 
+def _literal(file: str) -> str:
+    return re.sub(r'([\\*?\[\]{}])', r'\\\1', file)
+
+
+def _sizes(spark: SparkSession, path: Paths, wanted: Wanted) -> Dict[str, int]:
+    """Spark has no row for an empty file, which may keep Kafka from starting."""
+    listed = _listed(spark, path, wanted)
+    sizes = {row.path: row.length for row in listed.select('path', 'length').collect()}
+    if wanted is not _OF_DIRECTORY:
+        return sizes
+    return {**{re.sub('^([^/]*):///', r'\1:/', urllib.parse.unquote(file)): 0 for file in listed.inputFiles()}, **sizes}
+
+
+def _find_beside(spark: SparkSession, path: Paths, places: Dict[str, _Place]) -> Dict[str, _Place]:
+    """Hadoop finds these files without listing the partitions beside them."""
+    context: Any = spark.sparkContext
+    logs = {place.directory: place for place in places.values()}
+    found = {}
+    for pattern in [path] if isinstance(path, str) else path:
+        glob = context._jvm.org.apache.hadoop.fs.Path(f'{pattern.rstrip("/").rpartition("/")[0] or "."}/{_BESIDE}')
+        for status in glob.getFileSystem(context._jsc.hadoopConfiguration()).globStatus(glob) or ():
+            file = status.getPath().toString()
+            log = logs.get(f'{file.rsplit("/", 1)[0]}/{_METADATA}')
+            if log:
+                found[file] = _Place(log.cluster, log.node, file, status.getLen(), directory=log.directory)
+    return found
+
+
 def _files(spark: SparkSession, path: Paths, wanted: Wanted, places: Dict[str, _Place]) -> DataFrame:
     """The bytes of all files. Those of one file are consecutive, in the order of ``piece``."""
     from pyspark.sql import functions
 
-    files = _listed(spark, path, wanted).where(f'length <= {_LARGE}').selectExpr('path', '0L AS start', '0L AS piece', 'content')
+    beside = [_literal(place.file) for place in places.values() if not place.file.startswith(f'{place.directory}/')]
+    files = _listed(spark, [*([path] if isinstance(path, str) else path), *beside], wanted).where(f'length <= {_LARGE}')
+    files = files.selectExpr('path', '0L AS start', '0L AS piece', 'content')
+    empty = [(place.file, 0, 0, b'') for place in places.values() if not place.size]
+    if empty:
+        files = files.union(spark.createDataFrame(empty, files.schema))
     for place in places.values():
         if place.is_large:
-            lines = spark.read.option('lineSep', _SEPARATOR).text(re.sub(r'([\\*?\[\]{}])', r'\\\1', place.file))
+            lines = spark.read.option('lineSep', _SEPARATOR).text(_literal(place.file))
             files = files.union(
                 lines.select(functions.lit(place.file).alias('path'), functions.col('_metadata.file_block_start').alias('start'),
                              functions.monotonically_increasing_id().alias('piece'), functions.col('value').cast('binary').alias('content'))
@@ -243,17 +288,17 @@ def _find(spark: SparkSession, path: Paths, wanted: Wanted, names: Optional[Name
     patterns = [path] if isinstance(path, str) else list(path)
     places = {}
     seen = set()
-    for row in sorted(_listed(spark, path, wanted).select('path', 'length').collect()):
-        directory, name = row.path.rsplit('/', 1)
+    for file, size in sorted(_sizes(spark, path, wanted).items()):
+        directory, name = file.rsplit('/', 1)
         # A file and its compressed copy have the same records.
-        plain = re.sub(_PACKED + '$', '', row.path)
+        plain = re.sub(_PACKED + '$', '', file)
         if wanted[0].fullmatch(name) and plain not in seen:
             seen.add(plain)
             cluster, node = names(directory) if names else _names(directory, patterns)
-            places[row.path] = _Place(cluster, node, row.path, row.length, row.length > _LARGE)
+            places[file] = _Place(cluster, node, file, size, size > _LARGE, directory)
     if not places:
         raise FileNotFoundError(f'no log at {path}: specify metadata directories, as in BUCKET/*/__cluster_metadata-0')
-    return places
+    return {**places, **_find_beside(spark, path, places)} if wanted is _OF_DIRECTORY else places
 
 
 def _names(directory: str, patterns: Iterable[str]) -> Tuple[str, Optional[str]]:
@@ -361,18 +406,21 @@ def _by_node(spark: SparkSession, path: Paths, wanted: Wanted, names: Optional[N
     from pyspark.sql import functions
 
     places = _find(spark, path, wanted, names)
-    directories = len({file.rsplit('/', 1)[0] for file in places})
+    directories = len({place.directory for place in places.values()})
 
     def gather(batches: Iterator[pyarrow.RecordBatch]) -> Iterator[pyarrow.RecordBatch]:
         _use_shipped()
-        for directory, files in itertools.groupby(_contents(batches, places), lambda each: each[0].rsplit('/', 1)[0]):
+        for directory, files in itertools.groupby(_contents(batches, places), lambda each: places[each[0]].directory):
+            parent, name = directory.rsplit('/', 1)
             with tempfile.TemporaryDirectory(prefix='kmeta-') as copy:
+                os.mkdir(f'{copy}/{name}')
                 for file, content in files:
-                    with open(os.path.join(copy, file.rsplit('/', 1)[1]), 'wb') as target:
+                    with open(copy + file[len(parent):], 'wb') as target:
                         target.writelines(content)
-                yield from ask(copy, _Place(places[file].cluster, places[file].node, directory))
+                yield from ask(f'{copy}/{name}', _Place(places[file].cluster, places[file].node, directory))
 
-    files = _files(spark, path, wanted, places).withColumn('directory', functions.regexp_replace('path', '/[^/]*$', ''))
+    # A metadata directory and the files beside it have the same key.
+    files = _files(spark, path, wanted, places).withColumn('directory', functions.regexp_replace('path', f'(/{_METADATA})?/[^/]*$', ''))
     together = files.repartition(directories, 'directory').sortWithinPartitions('directory', 'path', 'start', 'piece')
     return together.mapInArrow(gather, _for_spark(schema))
 

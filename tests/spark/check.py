@@ -8,6 +8,7 @@ KMETA_BIN has the commands to compare with, KMETA_SHIPPED those for the executor
 JDK. With moto[server], a bucket is read over s3a too; Spark then fetches hadoop-aws from Maven's repository.
 """
 import functools
+import json
 import logging
 import os
 import pathlib
@@ -82,7 +83,6 @@ def cluster():
 
 
 def kmeta_stat(path):
-    import json
     run = subprocess.run([f'{os.environ["KMETA_BIN"]}/kmeta-stat', '-o', 'json', str(path)], capture_output=True, check=True)
     return json.loads(run.stdout)
 
@@ -174,6 +174,27 @@ def test_what_is_damaged_is_a_finding(spark):
         assert [row['file'] for row in found if row['code'] == 'crc-mismatch'][0].endswith('00000000000000000000.log')
         states = {row['cluster'] for row in kmeta.spark.state(spark, path, kind='topic').select('cluster').distinct().collect()}
         assert 'sound' in states
+
+
+def test_findings_are_those_of_verify(spark):
+    log = '__cluster_metadata-0'
+    faults = {'sound': lambda _: None,
+              'empty-snapshot': lambda home: max(home.glob(f'{log}/*.checkpoint')).write_bytes(b''),
+              'empty-segment': lambda home: max(home.glob(f'{log}/*.log')).write_bytes(b''),
+              'no-snapshot': lambda home: [path.unlink() for path in (*home.glob(f'{log}/*.checkpoint'), min(home.glob(f'{log}/*.log')))],
+              'stray file': lambda home: (home / log / 'old copy.log').touch(),
+              'empty-properties': lambda home: (home / 'meta.properties').write_bytes(b''),
+              'bad-bootstrap': lambda home: (home / 'bootstrap.checkpoint').write_bytes(b'nonsense' * 9)}
+    with tempfile.TemporaryDirectory() as folder:
+        wanted = set()
+        for name, damage in faults.items():
+            home = pathlib.Path(shutil.copytree(testdata / 'real/kraft-4.3-full/node-1', f'{folder}/{name}/node'))
+            damage(home)
+            said = subprocess.run([f'{os.environ["KMETA_BIN"]}/kmeta-verify', '--json', home / log], capture_output=True, check=False)
+            wanted |= {(name, f'file:{row["file"]}', row['severity'], row['code']) for row in map(json.loads, said.stdout.splitlines()[:-1])}
+        found = kmeta.spark.findings(spark, f'{folder}/*/*/{log}').select('cluster', 'file', 'severity', 'code').collect()
+        assert set(map(tuple, found)) == wanted, set(map(tuple, found)) ^ wanted
+        assert {row['cluster'] for row in found if row['severity'] != 'note'} == faults.keys() - {'sound'}
 
 
 def fails(text, action):
