@@ -50,7 +50,8 @@
  *   it returns. They do not call functions of the caller, unless the call says so. The thread that
  *   reads ahead blocks all signals; those of kmeta_verify() have the signal mask of the caller.
  * - No input can crash a call: the library checks every byte before it relies on it. Memory is
- *   bounded by KMETA_BATCH_LIMIT, not by what the input claims.
+ *   bounded by KMETA_BATCH_LIMIT and KMETA_FIELDS_LIMIT, not by what the input claims: about 200 MiB
+ *   at worst for each open file, seven times a record's size to print it, and the state.
  * - The library only reads the files that it inspects. It never creates, locks or changes one.
  * - A call sets its output parameters only on success, and the finding only on failure, unless its
  *   comment says otherwise. No output parameter and no finding may be NULL.

@@ -138,9 +138,9 @@
 	  "Back up the directory before Kafka starts, and recover these records from another " \
 	  "node.") \
 	X(TOO_LARGE, ERROR, "too-large", \
-	  "decompressed records exceed the limit", \
-	  "The records decompress to more than KMETA_BATCH_LIMIT. Kafka's batches are at most " \
-	  "8 MiB.", \
+	  "decompressed records, or the fields of a record, exceed the limit", \
+	  "The records decompress to more than 64 MiB, or a record has more than 65536 fields. " \
+	  "Kafka's batches are at most 8 MiB.", \
 	  "Treat the file as malicious or corrupt; Kafka does not write such a batch.") \
 	/* ---- the records of a batch ---- */ \
 	X(BAD_COUNT, ERROR, "bad-count", \

@@ -321,6 +321,12 @@ KMETA_API bool kmeta_entity_kind_is_single(enum kmeta_entity_kind kind);
 #define KMETA_BATCH_LIMIT ((size_t)64 << 20)
 
 /*
+ * The most fields of a record that the library decodes, counting the elements of arrays of structs or
+ * strings, and unknown tags. A record with more is KMETA_TOO_LARGE. Kafka's largest have some hundred.
+ */
+#define KMETA_FIELDS_LIMIT 65536
+
+/*
  * The compression codecs, numbered as in the lowest three bits of a batch's attributes (Kafka's
  * CompressionType). The records of a batch are compressed together; its header is not.
  */

@@ -579,27 +579,26 @@ Test(encode, fields_of_a_later_layout, .timeout = 10)
 	kmeta_fields_release(&fields);
 }
 
-/* A record with millions of elements does not take gigabytes. */
-Test(decode, millions_of_elements, .timeout = 30)
+/* CLIENT_QUOTA_RECORD has four fields, and three for each entity. */
+Test(decode, the_limit_of_fields)
 {
-	enum { ELEMENTS = 3000000 };
+	enum { MOST = (KMETA_FIELDS_LIMIT - 4) / 3 };
+	static const int counts[] = { MOST, MOST + 2, 3000000 };
 	struct kmeta_fields fields = { 0 };
-	struct made m = { 0 };
 
-	/* CLIENT_QUOTA_RECORD: entities of an empty type and a null name. */
-	put_head(&m, 14, 0);
-	put_uvarint(&m, ELEMENTS + 1);
-	for (int i = 0; i < ELEMENTS; i++)
-		put_all(&m, BYTES("\x01\x00\x00"));
-	cr_expect_eq(decode_bytes(made_bytes(&m), &fields), KMETA_DAMAGED);
-	/* There are at most as many entries as the bytes can have, and twice that as capacity. */
-	cr_expect_leq(fields.capacity, 2 * 3 * (size_t)ELEMENTS);
-	/* With its other fields, it is a valid record. */
-	put_all(&m, BYTES("\x01\0\0\0\0\0\0\0\0\0\0"));
-	cr_expect_eq(decode_bytes(made_bytes(&m), &fields), KMETA_OK);
-	cr_expect_gt(fields.count, 3 * (size_t)ELEMENTS);
+	for (size_t n = 0; n < sizeof(counts) / sizeof(*counts); n++) {
+		struct made m = { 0 };
+
+		put_head(&m, 14, 0);
+		put_uvarint(&m, (uint32_t)counts[n] + 1);
+		for (int i = 0; i < counts[n]; i++)
+			put_all(&m, BYTES("\x01\x00\x00"));
+		put_all(&m, BYTES("\x01\0\0\0\0\0\0\0\0\0\0"));
+		cr_expect_eq(decode_bytes(made_bytes(&m), &fields), n ? KMETA_DAMAGED : KMETA_OK);
+		cr_expect_leq(fields.capacity, 2 * (size_t)KMETA_FIELDS_LIMIT);
+		made_release(&m);
+	}
 	kmeta_fields_release(&fields);
-	made_release(&m);
 }
 
 Test(decode, largest_string, .timeout = 10)

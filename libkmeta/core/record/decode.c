@@ -27,7 +27,7 @@ struct decoder {
 	struct wire wire;
 	struct kmeta_fields *fields;
 	bool flexible, ignores_tag_sizes;
-	bool no_memory;
+	bool no_memory, is_too_large;
 	const struct kmeta_schema_field *fault_field;
 };
 
@@ -36,10 +36,6 @@ static void decode_struct(struct decoder *d, const struct kmeta_schema_field *fi
 
 /* ---- the array of fields ---- */
 
-/*
- * The size of the record limits the number of entries: each takes at least a byte, or contains one
- * that does.
- */
 static bool grow_fields(struct decoder *d)
 {
 	struct kmeta_fields *fields = d->fields;
@@ -70,6 +66,16 @@ static inline struct kmeta_field *push_field(struct decoder *d,
 	entry->flags = 0;
 	entry->value.integer = 0;
 	return entry;
+}
+
+/* Only arrays and unknown tags can add entries without bound, and a byte may stand for each. */
+static bool has_room_for(struct decoder *d, size_t more)
+{
+	if (d->fields->count + d->fields->unknown_count + more <= KMETA_FIELDS_LIMIT)
+		return true;
+	d->is_too_large |= !d->wire.fault;
+	wire_fail(&d->wire, "too many fields");
+	return false;
 }
 
 static void close_entry(struct decoder *d, size_t index)
@@ -197,7 +203,7 @@ static void take_array_elements(struct decoder *d, const struct kmeta_schema_fie
 {
 	if (count > wire_left(&d->wire))
 		wire_fail(&d->wire, "array length exceeds the remaining record size");
-	for (size_t i = 0; i < count && !d->wire.fault; i++) {
+	for (size_t i = 0; i < count && !d->wire.fault && has_room_for(d, count - i); i++) {
 		const size_t index = d->fields->count;
 		struct kmeta_field *entry = push_field(d, field);
 
@@ -307,6 +313,8 @@ static void keep_unknown(struct decoder *d, uint32_t tag, size_t size)
 {
 	struct kmeta_fields *fields = d->fields;
 
+	if (!has_room_for(d, 1))
+		return;
 	if (!ARRAY_RESERVE(fields->unknown, fields->unknown_capacity, fields->unknown_count + 1)) {
 		d->no_memory = true;
 		wire_fail(&d->wire, "out of memory");
@@ -462,6 +470,10 @@ static enum kmeta_status decode_layout(const struct kmeta_schema *schema,
 		finding_set(why, KMETA_BAD_FIELD, "%s version %d: %s%s%s", schema->name,
 		            schema->version, d.fault_field ? d.fault_field->name : "",
 		            d.fault_field ? ": " : "", d.wire.fault);
+		if (d.is_too_large)
+			finding_set(why, KMETA_TOO_LARGE,
+			            "%s version %d: the record exceeds kmeta's limit of %d fields",
+			            schema->name, schema->version, KMETA_FIELDS_LIMIT);
 		return decode_damaged(record, (size_t)(d.wire.fault_at - d.wire.start), why);
 	}
 	if (wire_left(&d.wire)) {

@@ -52,6 +52,15 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 	[[ $output == *'topics/"(default)"  '* && $output == *'topics/""  '* ]]
 }
 
+@test "a record with millions of fields is refused in little memory" {
+	is_sanitized || ulimit -v 1000000
+	in=$cases/record-with-millions-of-fields/00000000000000000000.log
+	answers 1 verify -o json "$in"
+	[ "$(jq -r 'select(.severity == "error").code' <<<"$output")" = too-large ]
+	answers 2 image "$in"
+	[[ $stderr == *'limit of 65536 fields'* ]]
+}
+
 @test "nodes: the order of the addresses does not matter" {
 	in=$cases/nodes-compared-with-first-only
 	for order in "1 2 3" "2 3 1" "3 1 2" "3 2 1"; do
