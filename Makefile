@@ -173,7 +173,7 @@ $(INVARIANT:%.c=$(OUT)/%.o): $(OUT)/%.o: $(REUSE)/%.o $(OUT)/flags
 endif
 
 # Every object depends on this file, which changes only when the flags do.
-FLAGS := $(subst ','\'',$(COMPILE) : $(TOOLS) : $(LDFLAGS) $(LIBS) $(LDLIBS)$(OTHER_BUILD))
+FLAGS := $(subst ','\'',$(COMPILE) : $(TOOLS) : $(LDFLAGS) $(LIBS) $(LDLIBS)$(STATIC_LINK)$(OTHER_BUILD))
 $(OUT)/flags: FORCE
 	@$(if $(MISSING),echo "kmeta needs $(MISSING) (as Debian calls it) to be built; \
 	    tools/setup build and make demo do so" >&2; exit 1)
@@ -287,8 +287,8 @@ $(OUT)/kmeta: $(OUT)/cmd/kmeta.o $(OUT)/pages.o $(ARCHIVES)
 
 $(OUT)/tests/%.o: private EXTRA_CFLAGS = $(shell $(PKG_CONFIG) --cflags criterion jansson)
 
-# Optimizing Criterion's macros takes longer than the tests run. With ASan, those that replace malloc() crash at -O0.
-$(OUT)/tests/unit/%.o: private COMPILE += $(if $(SANITIZERS),,-O0 -U_FORTIFY_SOURCE)
+# Optimizing Criterion's macros takes longer than the tests run.
+$(OUT)/tests/unit/%.o: private COMPILE += -O0 -U_FORTIFY_SOURCE
 
 $(OUT)/tests/unit/%: EXTRA_LIBS = $(shell $(PKG_CONFIG) --libs criterion jansson $(filter snappy,$(MODULES))) \
                                   $(NET_LIBS)
@@ -376,11 +376,18 @@ NM      ?= nm
 OBJCOPY ?= objcopy
 STRIP   ?= strip
 
+# objcopy cannot rename what is in the compiler's intermediate code, so with -flto the library is compiled again.
+PLAIN_ARCHIVE := $(OUT)/$(if $(findstring -flto,$(CC) $(CPPFLAGS) $(CFLAGS)),no-lto/)libkmeta.a
+$(OUT)/no-lto/libkmeta.a: $(OUT)/libkmeta.a
+	@+$(MAKE) --no-print-directory OUT=$(@D) CFLAGS='$(subst ','\'',$(CFLAGS)) -fno-lto' $@
+
 # An archive cannot hide its private names, so they get a prefix that no program or other library uses.
-$(OUT)/libkmeta-prefixed.a: $(OUT)/libkmeta.a
+$(OUT)/libkmeta-prefixed.a: $(PLAIN_ARCHIVE)
 	@$(NM) -g --defined-only $< >$@.symbols
 	@awk 'NF == 3 && $$3 !~ /^(kmeta_|__)/ && !seen[$$3]++ { print $$3, "kmeta_private_" $$3 }' $@.symbols >$@.names
 	$(call say,AR  )$(OBJCOPY) --redefine-syms=$@.names $< $@
+	@$(NM) -g --defined-only $@ | awk 'NF == 3 && $$3 !~ /^(kmeta_|__)/ { name = $$3 } $$3 ~ /^kmeta_private_/ { renamed = 1 } \
+	    END { if (name || !renamed) { print "$@: " (name ? name : "every name") " lacks the prefix kmeta_"; exit 1 } }' >&2
 
 install: all $(OUT)/libkmeta.pc $(OUT)/libkmeta-prefixed.a  ## install below DESTDIR and PREFIX (/usr/local)
 	@set -e; for each in $(INSTALLED); do \

@@ -289,6 +289,14 @@ KMETA_CHECKED enum kmeta_status kmeta_reader_next(struct kmeta_reader *reader,
                                                   struct kmeta_batch *batch,
                                                   struct kmeta_finding *why);
 
+/*
+ * After END, returns how many more bytes the rest of the input needs to become a batch header or, once
+ * it has a header, the whole batch. 0: nothing is left. The checksum does not cover a batch's length,
+ * so a corrupt length makes the reader wait for up to KMETA_BATCH_LIMIT bytes. If the result is
+ * implausible, pass "is_last" to have the batch reported and skipped. Since version 1.4.0.
+ */
+KMETA_API size_t kmeta_reader_awaited(const struct kmeta_reader *reader);
+
 /* Frees a reader, with the name that batches and findings borrow. NULL is fine. */
 KMETA_API void kmeta_reader_free(struct kmeta_reader *reader);
 

@@ -133,6 +133,20 @@ KMETA_API int64_t kmeta_image_open_transaction(const struct kmeta_image *image);
 KMETA_API bool kmeta_image_topic_id(const struct kmeta_image *image, struct kmeta_bytes name,
                                     uint8_t id[16]);
 
+/*
+ * Finds an entity by its path, as kmeta_entity_path() prints it with KMETA_SHOW_SECRETS: "brokers/1",
+ * "topics/orders/3", "configs/topic/orders/retention.ms". There are no wildcards. The time does not
+ * depend on the size of the state. Since version 1.4.0.
+ *
+ * The entity is in its newest version, as with KMETA_WALK_NEWEST. What it points to belongs to the
+ * image, and is valid until the next of these calls, or until the image changes.
+ *
+ * OK: "entity" is set. END: the state has no such entity. FAILED: out of memory.
+ */
+KMETA_CHECKED enum kmeta_status kmeta_image_find(struct kmeta_image *image, const char *path,
+                                                 struct kmeta_entity *entity,
+                                                 struct kmeta_finding *why);
+
 /* ---- Loading the state at a point of a log ---- */
 
 /* Bits of "flags" in struct kmeta_load_options. */

@@ -14,16 +14,47 @@ extern "C" {
 /* ---- The image: the state of a cluster ---- */
 
 /*
- * Returns the empty state at offset 0, which a program fills with kmeta_image_apply(). The caller
+ * Returns the empty state at offset 0, which a program fills with kmeta_image_add_batch(). The caller
  * frees it with kmeta_image_free(). NULL: out of memory.
  */
 KMETA_CHECKED struct kmeta_image *kmeta_image_new(void);
 
 /*
+ * Does the same for a state that begins with a snapshot. The batches of a snapshot do not have its end
+ * offset and epoch: take them from its file name, or from the SnapshotId of a fetch response. NULL:
+ * "end_offset" is negative, or memory ran out. Since version 1.4.0.
+ */
+KMETA_CHECKED struct kmeta_image *kmeta_image_new_at(int64_t end_offset, int32_t epoch);
+
+/*
+ * Applies a batch from a reader, a source or a quorum to any image, with the code of
+ * kmeta_image_load(). Since version 1.4.0.
+ *
+ * An image from kmeta_image_new_at() first takes all batches of its snapshot. Its state is incomplete,
+ * and its moment has the timestamp -1 and the end offset 0, until it has got the footer. Pass the
+ * batches of the log after that, in order. Records below the image's end offset are skipped, so they
+ * may begin earlier. Pass only committed batches: a state cannot be truncated.
+ *
+ * The call decodes the records, holds those of a transaction back until its end, and sets the moment.
+ * "report" gets records that cannot be decoded or that Kafka would reject, as in struct
+ * kmeta_load_options; it may be NULL. The image keeps no pointer to the batch.
+ *
+ * OK: the batch was applied or skipped. FAILED with KMETA_MISSING_RECORDS: the batch begins after the
+ * image's end offset, which leaves the image unchanged, or its records are corrupt. Other codes: the
+ * batch is invalid, the snapshot is incomplete, "report" returned false, or memory ran out. Unless the
+ * batch followed a gap, free the image then: it may have part of the batch.
+ */
+KMETA_CHECKED enum kmeta_status kmeta_image_add_batch(struct kmeta_image *image,
+                                                      const struct kmeta_batch *batch,
+                                                      kmeta_report *report, void *context,
+                                                      struct kmeta_finding *why);
+
+/*
  * Applies one decoded record to an image as Kafka's MetadataDelta does. "fields" are those that
  * kmeta_decode() filled from "record", and "batch" is the batch that the record is in. The image
  * keeps no pointer to them, except as described below. Pass all records in the order of the log,
- * control records too, and call kmeta_image_reach() after each batch.
+ * control records too, and call kmeta_image_reach() after each batch. This is for programs that leave
+ * records out, and does not suit a snapshot; others call kmeta_image_add_batch().
  *
  * If Kafka's image would throw an exception on a record, the call reports an error and changes
  * nothing. If only Kafka's controller would refuse it, the call reports a warning and applies what

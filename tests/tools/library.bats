@@ -69,6 +69,48 @@ build() {
 	done
 }
 
+@test "the example leader prints the changes of a leader, from the start or after a snapshot" {
+	build leader
+	[ "$(wc -l <"$examples/leader.c")" -lt 80 ]
+	snapshot=$(find "$log" -name '*.checkpoint' | sort | sed -n 2p)
+	name=$(basename "$snapshot" .checkpoint)
+	for program in ./shared ./static; do
+		cat "$log"/*.log | $program topics/orders2/0 >whole
+		[ "$(wc -l <whole)" -gt 2 ]
+		while read -r point leader; do
+			[ "$(kmeta image --json "$log$point" topics/orders2/0 | jq '.topics.orders2.partitions["0"].leader // -1')" = "$leader" ]
+		done <whole
+		cat "$snapshot" "$log"/*.log | $program topics/orders2/0 "${name%-*}" "${name#*-}" >later
+		diff <(awk -v from="${name%-*}" 'substr($1, 2) + 0 > from + 0' whole) <(awk -v from="${name%-*}" 'substr($1, 2) + 0 > from + 0' later)
+		run -2 $program topics/orders2/0 <"$snapshot"
+		[[ $output == *kmeta_image_new_at* ]]
+		run -2 $program
+	done
+}
+
+@test "the macros have the version of the library" {
+	IFS=. read -r major minor patch < <(pkg-config --modversion libkmeta)
+	printf '#include <kmeta.h>\n#if KMETA_VERSION_NUMBER != %d\n#error\n#endif\n' $((major * 10000 + minor * 100 + patch)) |
+		cc -fsyntax-only $(pkg-config --cflags libkmeta) -x c -
+}
+
+# prefixed_archive MAKE-VARIABLE...: builds that of one small file
+prefixed_archive() {
+	rm -rf out
+	env -u MAKEFLAGS make -s -C "$BATS_TEST_DIRNAME/../.." OUT="$PWD/out" LIBRARY=core/base/table EMBEDDED= "$@" "$PWD/out/libkmeta-prefixed.a"
+}
+
+@test "the installed archive has the prefix with link-time optimization too, or the build fails" {
+	for flags in -flto '-flto -ffat-lto-objects'; do
+		prefixed_archive CFLAGS="$flags"
+		nm -g --defined-only out/libkmeta-prefixed.a | grep -q ' kmeta_private_table_'
+	done
+	# shellcheck disable=SC2016 # a script
+	printf '#!/bin/sh\ncp "$2" "$3"\n' | install /dev/stdin copy
+	run -2 prefixed_archive OBJCOPY="$PWD/copy"
+	[[ $output == *'lacks the prefix'* ]]
+}
+
 @test "every global name of the installed archive has the prefix" {
 	nm -g --defined-only "$prefix/lib/libkmeta.a" | awk 'NF == 3 { print $3 }' >names
 	grep -qx kmeta_decode names

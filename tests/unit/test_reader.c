@@ -115,6 +115,44 @@ Test(reader, the_batch_after_damage_is_found_wherever_a_piece_ends)
 	}
 }
 
+Test(reader, a_corrupt_length_hides_no_batch_wherever_a_piece_ends)
+{
+	enum { LENGTH_END = 11, BATCHES = 4 };
+	struct kmeta_bytes all = { 0 };
+
+	for (int n = 0; n < BATCHES; n++)
+		all = add_batch(TOPIC, n, KMETA_NONE);
+	bytes.at[LENGTH_END] ^= (char)0x80;
+	for (size_t cut = 0; cut < all.size; cut++) {
+		struct kmeta_bytes input = { all.data, cut };
+		enum kmeta_status status;
+		int valid = 0;
+
+		for (int piece = 0; piece < 2; piece++, input.size += all.size - cut)
+			while ((status = next(&input)) != KMETA_END)
+				valid += status == KMETA_OK;
+		cr_assert_eq(valid, BATCHES - 1, "%zu", cut);
+	}
+}
+
+Test(reader, it_tells_how_many_bytes_an_incomplete_batch_awaits)
+{
+	enum { HEADER = 61 };
+	const struct kmeta_bytes all = add_batch(TOPIC, 0, KMETA_NONE);
+	struct kmeta_bytes input = all;
+
+	for (size_t cut = 1; cut < all.size; cut++) {
+		cr_assert_eq(next(&(struct kmeta_bytes){ all.data, cut }), KMETA_END);
+		cr_assert_eq(kmeta_reader_awaited(reader),
+		             (cut < HEADER ? HEADER : all.size) - cut);
+	}
+	cr_expect(next(&input) == KMETA_OK && next(&input) == KMETA_END &&
+	          !kmeta_reader_awaited(reader));
+	bytes.at[9] ^= 1;
+	input = all;
+	cr_expect(next(&input) == KMETA_END && kmeta_reader_awaited(reader) == 1 << 16);
+}
+
 Test(reader, a_caller_may_drop_a_corrupt_piece)
 {
 	struct kmeta_bytes input = add_batch(TOPIC, 0, KMETA_NONE);

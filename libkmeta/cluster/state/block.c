@@ -173,8 +173,9 @@ static void read_batch(struct block *b, struct block_reader *r, struct stretch *
 {
 	if (!r->has_first)
 		r->batch = (struct kmeta_batch){ 0 };
-	s->status = r->has_first
-	                    ? KMETA_OK
+	s->status = r->has_first ? KMETA_OK
+	            : !r->source
+	                    ? KMETA_END
 	                    : kmeta_source_next(r->source, &r->batch, &b->whys[s - b->stretches]);
 	r->lent = r->has_first = false;
 	r->ended = s->status == KMETA_END || s->status == KMETA_FAILED;
@@ -190,7 +191,7 @@ static void read_batch(struct block *b, struct block_reader *r, struct stretch *
 static void add_no_op_run(struct block *b, struct block_reader *r, struct stretch *s)
 {
 	s->no_ops = 0;
-	if (s->batch.size != NO_OP_BATCH || s->status != KMETA_OK || r->in_batch ||
+	if (s->batch.size != NO_OP_BATCH || s->status != KMETA_OK || r->in_batch || !r->source ||
 	    b->faults_count || b->no_memory)
 		return;
 	if (!b->no_ops)
@@ -254,7 +255,8 @@ void block_fill(struct block *block, struct block_reader *reader)
 		fill_records(block, reader, s);
 		add_no_op_run(block, reader, s);
 	} while (takes_more(block, reader));
-	kmeta_source_progress(reader->source, &block->done, &block->total);
+	if (reader->source)
+		kmeta_source_progress(reader->source, &block->done, &block->total);
 }
 
 void block_reader_release(struct block_reader *reader)

@@ -64,7 +64,7 @@ struct block {
 
 /* Reads a source into blocks. */
 struct block_reader {
-	struct kmeta_source *source;
+	struct kmeta_source *source; /* NULL: there is only the batch of "has_first" */
 	struct kmeta_dialect dialect;
 	bool undecoded; /* do not decode the records */
 	bool scans;     /* read records of partitions without decoding, if possible */

@@ -92,6 +92,8 @@ void kmeta_image_free(struct kmeta_image *image)
 	if (!image)
 		return;
 	image_unwatch(image);
+	if (image->live)
+		image->release_live(image->live);
 	kmeta_image_free(image->old_settings);
 	kmeta_image_free(image->changed_users);
 	release_partitions(image);
@@ -525,12 +527,8 @@ static void key_nullable(struct kmeta_buffer *out, const struct kmeta_field *fie
 		image_key_text(out, field->value.bytes);
 }
 
-/* ENTITY_LIMIT: Kafka has only three types: user, client id and ip. */
-enum { ENTITY_LIMIT = 16 };
-
-/* Sorts the parts of a quota's entity by type, since their order in the record does not matter. */
-static void key_entity(struct kmeta_buffer *out, const struct kmeta_fields *fields,
-                       const struct kmeta_field *array)
+void image_key_entity(struct kmeta_buffer *out, const struct kmeta_fields *fields,
+                      const struct kmeta_field *array)
 {
 	const size_t start = (size_t)(array - fields->at), end = start + array->span;
 	struct kmeta_bytes last = { 0 };
@@ -567,7 +565,7 @@ bool image_key(struct kmeta_buffer *out, enum kmeta_entity_kind kind,
 		if (field->schema->flags & KMETA_FIELD_ARRAY && field->value.integer > ENTITY_LIMIT)
 			return false;
 		if (field->schema->flags & KMETA_FIELD_ARRAY)
-			key_entity(out, fields, field);
+			image_key_entity(out, fields, field);
 		else if (field->schema->kind == KMETA_STRING)
 			image_key_text(out, field->value.bytes);
 		else if (field->schema->kind == KMETA_UUID)

@@ -34,7 +34,7 @@ enum kmeta_status loader_apply_record(struct loader *l)
 	return steps_apply(l->steps, l->image, load_report_violation, l, l->why);
 }
 
-static enum kmeta_status check_whole(const struct loader *l)
+enum kmeta_status loader_check_whole(const struct loader *l)
 {
 	const char *fault = l->seam.is_whole ? "has data after its footer"
 	                    : l->seam.side == KMETA_SIDE_CHECKPOINT
@@ -82,7 +82,7 @@ enum kmeta_status loader_read_checkpoint(struct loader *l, bool is_alone)
 	}
 	if (status == KMETA_FAILED || status == KMETA_DAMAGED)
 		return status;
-	return l->is_excerpt ? KMETA_OK : check_whole(l);
+	return l->is_excerpt ? KMETA_OK : loader_check_whole(l);
 }
 
 static bool is_unsure(const struct loader *l)

@@ -34,6 +34,9 @@ bool loader_report(struct loader *l);
 
 enum kmeta_status loader_apply_record(struct loader *l);
 
+/* DAMAGED: the batches so far are not those of one complete snapshot. */
+enum kmeta_status loader_check_whole(const struct loader *l);
+
 /* DAMAGED: the offset does not follow the last batch, so records are missing or repeated. */
 enum kmeta_status loader_apply_checkpoint_batch(struct loader *l);
 

@@ -39,6 +39,21 @@ enum kmeta_status steps_open(struct steps *s, const char *path, const struct spl
 	return s->reader ? KMETA_OK : finding_memory(why);
 }
 
+enum kmeta_status steps_give(struct steps *s, const struct kmeta_batch *batch,
+                             const struct kmeta_image *image, struct kmeta_finding *why)
+{
+	const struct ahead_options reading = { .scans = true, .image = image };
+
+	if (!s->reader)
+		s->reader = ahead_open(NULL, &s->dialect, &reading);
+	if (!s->reader)
+		return finding_memory(why);
+	s->phase = PHASE_READ;
+	s->from = INT64_MIN;
+	ahead_give(s->reader, batch);
+	return KMETA_OK;
+}
+
 void steps_close(struct steps *s)
 {
 	ahead_close(s->reader);

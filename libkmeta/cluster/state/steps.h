@@ -58,6 +58,14 @@ KMETA_CHECKED enum kmeta_status steps_open(struct steps *s, const char *path,
                                            struct kmeta_source_options window,
                                            const struct kmeta_image *image,
                                            struct kmeta_finding *why);
+
+/*
+ * Instead of that, makes this batch the next one; STEP_END follows it. Each call must have the same
+ * image. FAILED: out of memory.
+ */
+KMETA_CHECKED enum kmeta_status steps_give(struct steps *s, const struct kmeta_batch *batch,
+                                           const struct kmeta_image *image,
+                                           struct kmeta_finding *why);
 void steps_close(struct steps *s);
 
 /*

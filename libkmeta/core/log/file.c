@@ -195,7 +195,8 @@ static bool find_sound(struct log_file *f)
 	bool is_found;
 
 	f->scan = (struct file_scan){ .waits = f->scan.waits };
-	is_found = size && (is_sound_at(s, size, &f->scan) || stream_need(s, size + 1) == size);
+	is_found = size && (is_sound_at(s, size, &f->scan) ||
+	                    (!f->scan.waits && stream_need(s, size + 1) == size));
 	if (is_found)
 		stream_skip(s, (int64_t)size);
 	else
