@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * measure.c: runs a command several times, its output thrown away, and prints the shortest wall
+ * measure.c: runs a command several times, its output thrown away, and prints the median wall
  * time in seconds, the largest resident memory in KiB, and the mean user time.
  *
  * usage: measure RUNS CPU COMMAND [ARGUMENT...]      (CPU: the one to run on, -1 for any)
@@ -18,6 +18,8 @@
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+
+enum { MOST_RUNS = 1000 };
 
 static double seconds_now(void)
 {
@@ -43,13 +45,20 @@ static _Noreturn void become(int cpu, char **command)
 	_exit(127);
 }
 
+static int compare_seconds(const void *a, const void *b)
+{
+	const double x = *(const double *)a, y = *(const double *)b;
+
+	return (x > y) - (x < y);
+}
+
 int main(int argc, char **argv)
 {
 	const int runs = argc > 3 ? atoi(argv[1]) : 0;
-	double best = 0, user = 0;
+	double seconds[MOST_RUNS], user = 0;
 	long memory = 0;
 
-	if (runs < 1) {
+	if (runs < 1 || runs > MOST_RUNS) {
 		fprintf(stderr, "usage: measure RUNS CPU COMMAND [ARGUMENT...]\n");
 		return 2;
 	}
@@ -57,7 +66,6 @@ int main(int argc, char **argv)
 		const double begin = seconds_now();
 		const pid_t child = fork();
 		struct rusage usage;
-		double seconds;
 		int status;
 
 		if (child == 0)
@@ -70,11 +78,11 @@ int main(int argc, char **argv)
 			fprintf(stderr, "measure: %s failed\n", argv[3]);
 			return 1;
 		}
-		seconds = seconds_now() - begin;
-		best = i == 0 || seconds < best ? seconds : best;
+		seconds[i] = seconds_now() - begin;
 		user += (double)usage.ru_utime.tv_sec + (double)usage.ru_utime.tv_usec / 1e6;
 		memory = usage.ru_maxrss > memory ? usage.ru_maxrss : memory;
 	}
-	printf("%.6f %ld %.6f\n", best, memory, user / runs);
+	qsort(seconds, (size_t)runs, sizeof(seconds[0]), compare_seconds);
+	printf("%.6f %ld %.6f\n", seconds[(runs - 1) / 2], memory, user / runs);
 	return 0;
 }

@@ -5,7 +5,7 @@
 usage: terminal.py RUNS KMETA-BROWSE DIRECTORY LAST-OFFSET
 
 Presses keys, reads the screen, and takes the time until it has the expected content. Prints a line
-for each measurement: its name, the shortest time in seconds, and the peak memory of the process so
+for each measurement: its name, the median time in seconds, and the peak memory of the process so
 far in KiB. Fails if the content never appears.
 """
 
@@ -15,6 +15,7 @@ import os
 import pty
 import re
 import select
+import statistics
 import struct
 import subprocess
 import sys
@@ -164,7 +165,7 @@ def measure(browser, directory, last, terminfo):
 
 def main():
     runs, browser, directory, last = int(sys.argv[1]), sys.argv[2], sys.argv[3], int(sys.argv[4])
-    best = {}
+    results = {}
 
     with tempfile.TemporaryDirectory() as terminfo:
         source = os.path.join(terminfo, "bench.ti")
@@ -173,10 +174,9 @@ def main():
         subprocess.run(["tic", "-o", terminfo, source], check=True)
         for _ in range(runs):
             for name, seconds, memory in measure(browser, directory, last, terminfo):
-                before = best.get(name, (seconds, memory))
-                best[name] = min(seconds, before[0]), max(memory, before[1])
-    for name, (seconds, memory) in best.items():
-        print(name, "%.6f" % seconds, memory)
+                results.setdefault(name, []).append((seconds, memory))
+    for name, own in results.items():
+        print(name, "%.6f" % statistics.median_low(seconds for seconds, _ in own), max(memory for _, memory in own))
 
 
 if len(sys.argv) != 5:
