@@ -4,8 +4,8 @@
 
 An example is a line that begins with "$ " in a block of code, and the output below it. There, a line "..." stands for any
 lines, and "..." inside a line for any text. The number of blanks and empty lines do not count, and JSON may go on in a
-line that begins with a blank. The examples of a page run in one shell, in a new directory. Those of the tutorial run on a
-terminal, as its reader types them.
+line that begins with a blank. The examples of a page run in one shell, in a new directory. Those of the README and the
+tutorial run on a terminal, as their reader types them.
 KMETA_UPDATE_GOLDEN=1 rewrites the output that differs: review the change in git.
 """
 import contextlib
@@ -24,6 +24,7 @@ HERE = Path(__file__).resolve().parent
 TESTDATA = Path(os.environ.get('TESTDATA', HERE / '../../../testdata')).resolve()
 SHOWN_HOME, WIDEST, END = '/home/you/kmeta', 124, '==== end of example'
 GAP = '...'
+ON_TERMINAL = ('README.md', 'tutorial.md')
 
 # What the text of a page assumes.
 SURVIVORS = 'cp -r testdata/cases/broker-ahead-of-the-survivor/* .'
@@ -185,7 +186,7 @@ def run_on_terminal(words, env, **options):
 def run(page, examples, controller):
     commands = [f'{{ {each.command}\n}} </dev/null\necho "{END}"' for each in examples]
     script = '\n'.join([SHELL, PRELUDES.get(page.path.name, ''), *commands])
-    execute = run_on_terminal if page.path.name == 'tutorial.md' else run_in_pipe
+    execute = run_on_terminal if page.path.name in ON_TERMINAL else run_in_pipe
     with tempfile.TemporaryDirectory() as directory:
         home = Path(directory).resolve()
         (home / 'testdata').symlink_to(TESTDATA)
