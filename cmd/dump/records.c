@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* records.c: filters and prints the records of one batch, forwards or backwards. */
 #include "core/base/buffer.h"
+#include "core/print/forms.h"
 #include "core/print/no_op_lines.h"
 #include "dump.h"
 
@@ -253,9 +254,9 @@ static bool dump_single_batch(struct dump *d, struct printed_batch *printed)
 	sound = dump_records(d, printed);
 	dump_settle_names(d);
 	if (printed->damage && printed->records < batch->count && !dump_is_done(d))
-		common_note(&d->common, "%s: byte %lld: %d of the batch's %d records can be read",
+		common_note(&d->common, "%s: byte %lld: %d of the batch's %s can be read",
 		            batch->file, (long long)batch->position, printed->records,
-		            batch->count);
+		            form_count(batch->count, "record").at);
 	return sound;
 }
 

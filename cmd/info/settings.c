@@ -32,7 +32,7 @@ static void write_settings_verdict(struct settings_answer *a)
 			&a->verdict,
 			"not checked: log directory %s was not found, and its parent directory "
 			"is empty",
-			quote_path(a->unmounted).at);
+			quoted_name(a->unmounted).at);
 		return;
 	}
 	if (!(a->taking & CONFIG_USUAL)) {
@@ -66,7 +66,7 @@ static void advise_on_settings(struct plan *p, const struct settings_answer *a)
 	}
 	plan_add(p, DO_CHECK, -1, "to check the data too, set DIR to the volume or a copy of it");
 	if (directory && !is_pipe)
-		buffer_format(&plan_last(p)->text, "; %s not found", quote_path(directory).at);
+		buffer_format(&plan_last(p)->text, "; %s not found", quoted_name(directory).at);
 	buffer_format(plan_command(p), "kmeta --config=%s \"$DIR\"",
 	              is_pipe ? "-" : quote_path(a->config->name).at);
 }

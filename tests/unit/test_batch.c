@@ -414,7 +414,7 @@ static const struct {
 	  "the batch declares a record count of 9, but contains 2", 14 },
 	{ "count, no records", 1, BYTES(""), 0, KMETA_BAD_COUNT, "the batch declares a record count of 1, but contains 0", 0 },
 	{ "count negative, no records", -1, BYTES(""), 0, KMETA_BAD_COUNT, "record count -1", 0 },
-	{ "slack", 1, BYTES(GOOD("\x00") "\0\0\0"), 1, KMETA_SLACK, "3 trailing bytes after the last of 1 records", 7 },
+	{ "slack", 1, BYTES(GOOD("\x00") "\0\0\0"), 1, KMETA_SLACK, "3 trailing bytes after the batch's last record", 7 },
 	{ "record of length 0", 1, BYTES("\x00"), 0, KMETA_BAD_RECORD, "record 1 of 1: truncated field", 0 },
 	{ "length negative", 2, BYTES(GOOD("\x00") "\x09\x00\x00\x02\x01\x01\x00"), 1, KMETA_BAD_RECORD,
 	  "record 2 of 2: negative record length", 7 },

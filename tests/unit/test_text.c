@@ -296,7 +296,7 @@ Test(text, batch_and_fold, .timeout = 10)
 	             &(struct record_plan){ .key = BYTES("\0\0\0\x04"), .value = BYTES("\0\0\0") });
 	p.batch.valid = false;
 	kmeta_text_batch(&p.out, &p.batch, 0);
-	printed_is(&p, "batch 7..7: 1 records, 75 bytes at dir/made.log:128, epoch 1, none, "
+	printed_is(&p, "batch 7..7: 1 record, 75 bytes at dir/made.log:128, epoch 1, none, "
 	               "crc 0000cafe WRONG, control\n");
 	p.out.size = 0;
 	kmeta_text_fold(&p.out, text, &fold, KMETA_SHOW_UTC);

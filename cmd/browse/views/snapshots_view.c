@@ -6,6 +6,7 @@
 #include "cluster/state/load.h"
 #include "core/base/buffer.h"
 #include "core/log/logdir.h"
+#include "core/print/forms.h"
 #include "way.h"
 
 struct snapshots_state {
@@ -45,8 +46,8 @@ static void add_snapshot_line(struct screen *s, const struct logdir_file *file)
 	                    file->epoch);
 	if (is_valid) {
 		kmeta_print_time(&made->bytes, survey.time, s->model->flags);
-		kmeta_buffer_format(&made->bytes, "  %lld records, valid",
-		                    (long long)survey.records);
+		kmeta_buffer_format(&made->bytes, "  %s, valid",
+		                    form_count(survey.records, "record").at);
 	} else {
 		kmeta_buffer_format(&made->bytes, "%s", why.message);
 	}

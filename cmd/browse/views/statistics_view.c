@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* statistics_view.c: what fills the log, and a bar of intervals to move through it. */
 #include "../../common/output/stats.h"
+#include "core/print/forms.h"
 #include "view.h"
 
 enum { TOP = 20, STRIP_ROWS = 2 };
@@ -166,8 +167,9 @@ static void draw_strip(struct screen *s, struct area area)
 	kmeta_print_time(
 		&time, stats->time_start + (int64_t)statistics_of(s)->selected * stats->time_width,
 		s->model->flags);
-	kmeta_buffer_format(&time, "  %lld records",
-	                    (long long)stats->times[statistics_of(s)->selected].records);
+	kmeta_buffer_format(
+		&time, "  %s",
+		form_count(stats->times[statistics_of(s)->selected].records, "record").at);
 	grid_put(&s->grid, area, 1, 0, kmeta_buffer_bytes(&time), 0);
 	kmeta_buffer_release(&time);
 }

@@ -82,18 +82,45 @@ void quote_after(struct kmeta_buffer *out, const char *lead, struct kmeta_bytes 
 	quote_shell(out, word);
 }
 
-struct quoted_path quote_path(const char *path)
+/* Releases "word". */
+static struct quoted_path as_expression(struct kmeta_buffer *word)
 {
 	struct quoted_path quoted = { "PATH" };
+
+	buffer_char(word, '\0');
+	if (!word->failed && word->size <= sizeof(quoted.at))
+		memcpy(quoted.at, word->at, word->size);
+	kmeta_buffer_release(word);
+	return quoted;
+}
+
+struct quoted_path quote_path(const char *path)
+{
 	struct kmeta_buffer word = { 0 };
 
 	/* A command would take it for an option. */
 	quote_after(&word, path[0] == '-' && path[1] ? "./" : "", bytes_of(path));
-	buffer_char(&word, '\0');
-	if (!word.failed && word.size <= sizeof(quoted.at))
-		memcpy(quoted.at, word.at, word.size);
-	kmeta_buffer_release(&word);
-	return quoted;
+	return as_expression(&word);
+}
+
+void quote_name(struct kmeta_buffer *out, const char *path)
+{
+	const char *end = path;
+
+	while (isalpha((unsigned char)*end) && is_unquoted((uint8_t)*end))
+		end++;
+	if (!*end || !path[strspn(path, "0123456789")])
+		buffer_format(out, "'%s'", path);
+	else
+		quote_shell(out, bytes_of(path));
+}
+
+struct quoted_path quoted_name(const char *path)
+{
+	struct kmeta_buffer word = { 0 };
+
+	quote_name(&word, path);
+	return as_expression(&word);
 }
 
 size_t quote_find(struct kmeta_bytes text, const char *marks)

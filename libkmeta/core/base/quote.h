@@ -20,6 +20,10 @@ struct quoted_path {
 };
 struct quoted_path quote_path(const char *path);
 
+/* For a path in a sentence: also quotes what could be read as a word or a number, such as 'in'. */
+void quote_name(struct kmeta_buffer *out, const char *path);
+struct quoted_path quoted_name(const char *path);
+
 /* Returns the position of the first of "marks" that is outside of quotes, or else the size. */
 size_t quote_find(struct kmeta_bytes text, const char *marks);
 

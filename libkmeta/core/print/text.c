@@ -249,9 +249,9 @@ void kmeta_text_batch(struct kmeta_buffer *out, const struct kmeta_batch *batch,
 	const char *codec = kmeta_codec_name(batch->attributes & KMETA_BATCH_CODEC);
 
 	color_put(out, flags, COLOR_DIM);
-	buffer_format(out, "batch %lld..%lld: %d records, %lld bytes at ",
+	buffer_format(out, "batch %lld..%lld: %d record%s, %lld bytes at ",
 	              (long long)batch->base_offset, (long long)batch->last_offset, batch->count,
-	              (long long)batch->size);
+	              batch->count == 1 ? "" : "s", (long long)batch->size);
 	scalar_utf8(out, bytes_of(batch->file));
 	buffer_format(out, ":%lld, epoch %d, %s, crc %08x ", (long long)batch->position,
 	              batch->epoch, codec ? codec : "unknown codec", batch->crc);

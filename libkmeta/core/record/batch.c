@@ -315,8 +315,8 @@ static enum kmeta_status look_behind_last(const struct kmeta_batch *batch,
 		return header_damaged(batch, &start, record.offset, why);
 	}
 	end_walk(batch, cursor);
-	finding_set(why, KMETA_SLACK, "%zu trailing bytes after the last of %d records", left,
-	            batch->count);
+	finding_set(why, KMETA_SLACK, "%zu trailing byte%s after the batch's last record", left,
+	            left == 1 ? "" : "s");
 	return header_damaged(batch, &start, batch->last_offset, why);
 }
 

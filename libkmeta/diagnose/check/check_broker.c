@@ -122,7 +122,7 @@ static void check_twin(const struct broker_check *b, const struct folder *folder
 		return;
 	finding_set(&finding, KMETA_PARTITION_TWICE,
 	            "%.150s also exists in %.150s: \"Duplicate log directories\"", folder->name,
-	            quote_path(other->info.address).at);
+	            quoted_name(other->info.address).at);
 	keep_about(b->findings, b->stops, b->disk, folder->name, &finding);
 }
 

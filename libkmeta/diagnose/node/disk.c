@@ -388,7 +388,7 @@ void info_put_name(struct kmeta_buffer *out, const struct kmeta_info *info)
 	if (info->node_id >= 0)
 		buffer_format(out, "node %d", info->node_id);
 	else
-		quote_shell(out, bytes_of(info->address));
+		quote_name(out, info->address);
 }
 
 enum kmeta_status disk_list_open(struct disk_list *disks, const char *const *paths, size_t count,

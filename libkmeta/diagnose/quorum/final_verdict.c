@@ -13,7 +13,7 @@ static void say_ends_of_texts(const struct quorum *q, struct headline *h)
 		if (!disk->text.files)
 			continue;
 		(h->claim.size ? headline_detail : headline_say)(
-			h, "%s ", q->opened > 1 ? quote_path(disk->info.address).at : "the text");
+			h, "%s ", q->opened > 1 ? quoted_name(disk->info.address).at : "the text");
 		if (disk->text.end_offset) {
 			headline_say(h, "ends at offset %lld",
 			             (long long)disk->text.end_offset - 1);
@@ -35,10 +35,12 @@ static void say_other_damage(const struct quorum *q, struct headline *h)
 
 		if (!disk->is_directory || !standing_is_damaged(&q->standings[n]))
 			continue;
-		if (h->directory && !strcmp(h->directory, disk->info.address))
+		if (h->directory && !strcmp(h->directory, disk->info.address)) {
 			names_one = true;
-		else if (!q->standings[n].is_torn)
-			quote_after(&others, others.size ? ", " : "", bytes_of(disk->info.address));
+		} else if (!q->standings[n].is_torn) {
+			buffer_text(&others, others.size ? ", " : "");
+			quote_name(&others, disk->info.address);
+		}
 	}
 	if (others.size && h->claim.size)
 		buffer_format(&h->claim, " (%s %s)", names_one ? "also damaged:" : "corruption in",

@@ -413,7 +413,8 @@ static void put_history(struct kmeta_buffer *out, const struct histories *h, str
 
 	for (size_t n = 0; n < disks.count; n++)
 		if (h->of[n] == number && disk_has_records(disks.at[n])) {
-			quote_after(out, between, bytes_of(disks.at[n]->info.address));
+			buffer_text(out, between);
+			quote_name(out, disks.at[n]->info.address);
 			between = ", ";
 		}
 	buffer_text(out, is_known_whole(newest) ? ": " : ": the readable part has ");
@@ -457,5 +458,5 @@ enum kmeta_status history_refuse(const struct histories *h, struct disk_list dis
 		why, KMETA_OTHER_CLUSTER, disks.at[disk]->info.address,
 		"this log shares no history with %s: the node was reformatted, or belongs to "
 		"another cluster",
-		disks.at[h->at[0].newest]->info.address);
+		quoted_name(disks.at[h->at[0].newest]->info.address).at);
 }

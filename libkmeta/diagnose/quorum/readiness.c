@@ -168,7 +168,7 @@ static void say_unready(struct quorum *q, enum readiness readiness, const char *
 {
 	q->headline.word = unready_verdicts[readiness].word;
 	if (unready_verdicts[readiness].names_directory)
-		headline_say(&q->headline, "%s ", quote_path(directory).at);
+		headline_say(&q->headline, "%s ", quoted_name(directory).at);
 	headline_say(&q->headline, "%s", unready_verdicts[readiness].claim);
 }
 
@@ -184,7 +184,7 @@ static void say_tolerated(struct quorum *q, const char *empty)
 	}
 	if (empty)
 		headline_detail(h, "%s is empty, and must be formatted before Kafka starts",
-		                quote_path(empty).at);
+		                quoted_name(empty).at);
 	if (q->torn_batch.count)
 		headline_detail(
 			h, "Kafka will discard a torn batch at offset %lld, typical of a crash",

@@ -20,7 +20,7 @@
 
 static void say_path(struct plan *p, const char *path, const char *after)
 {
-	quote_shell(&plan_last(p)->text, bytes_of(path));
+	quote_name(&plan_last(p)->text, path);
 	SAY(p, "%s", after);
 }
 
@@ -195,7 +195,7 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 		plan_add(p, DO_BY_HAND, -1,
 		         "if the majority is correct, stop the node that uses %s, and move its "
 		         "metadata directory aside",
-		         quote_path(q->at[n]->address).at);
+		         quoted_name(q->at[n]->address).at);
 	else
 		plan_add(
 			p, DO_BY_HAND, -1,

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* choice.c: says which log was taken, and in entities what that keeps and loses. */
+#include "core/base/quote.h"
 #include "core/print/forms.h"
 #include "diagnose/quorum/newest.h"
 #include "repair/merge/merge_disks.h"
@@ -221,7 +222,7 @@ static void explain_logs_left_out(struct recovery *s)
 			used++;
 		} else if (disk_has_records(disk)) {
 			buffer_text(&s->text, "left out because of --log-of: the log in ");
-			names_put_word(&s->text, disk->info.address);
+			quote_name(&s->text, disk->info.address);
 			buffer_format(&s->text, ", with %s\n",
 			              form_count((int64_t)disk->info.topics, "topic").at);
 		}

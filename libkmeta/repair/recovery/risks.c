@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* risks.c: names the disks that were not given, and the partitions that a start with the new state loses. */
+#include "core/base/quote.h"
 #include "diagnose/node/guard.h"
 #include "repair/plan/trial.h"
 #include "repair/recovery/recovery.h"
@@ -12,7 +13,7 @@ static void say_of_disk(struct recovery *s, const char *what, const struct disk 
 	if (!names->count)
 		return;
 	buffer_format(&s->text, "%s: ", what);
-	names_put_word(&s->text, disk->info.address);
+	quote_name(&s->text, disk->info.address);
 	name_list_say(s, text, names, "");
 }
 

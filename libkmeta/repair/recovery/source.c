@@ -181,7 +181,7 @@ static void disown_copy(struct recovery *s, struct disk *a, struct disk *b)
 	struct disk *copy = (order ? order : kmeta_info_compare(&a->info, &b->info)) < 0 ? a : b;
 
 	buffer_text(&s->text, "copy: ");
-	quote_terminal(&s->text, bytes_of(copy->info.address));
+	quote_name(&s->text, copy->info.address);
 	buffer_format(&s->text,
 	              " has the same directory ID as another input for node %d; only its "
 	              "metadata log is used\n",
