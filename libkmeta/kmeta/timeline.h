@@ -300,7 +300,8 @@ struct kmeta_step {
 /*
  * Finds the next change of an entity after an offset, or the last one before it if "backwards".
  * "target" is one word as in struct kmeta_history_options; it is copied. A record that changes
- * several entities of the target counts as one change.
+ * several entities of the target counts as one change. What exists at the start of the log is no
+ * change.
  *
  * The first call for a target replays the log with kmeta_history(), and "progress" may stop it;
  * later calls for the same target use its result, until kmeta_timeline_renew(). No scan is needed.

@@ -20,14 +20,14 @@ struct search {
 	bool out_of_memory;
 };
 
-/* A record that changes several things of the target is one change. */
+/* A record that changes several things of the target is one change. The first state is none. */
 static bool note_change(void *context, const struct kmeta_event *event)
 {
 	struct search *s = context;
 	struct kmeta_timeline *t = s->timeline;
 	const int64_t offset = event->record->offset;
 
-	if (t->changes_count && t->changes[t->changes_count - 1] == offset)
+	if (!event->by || (t->changes_count && t->changes[t->changes_count - 1] == offset))
 		return true;
 	s->out_of_memory = !ARRAY_APPEND(t->changes, t->changes_count, t->changes_capacity, offset);
 	return !s->out_of_memory;
