@@ -69,17 +69,17 @@ screen() {
 long_log() {
 	python3 - "$log" "$1" <<'PYTHON'
 import sys
-from kit.batches import batch, batches, moved
+from kit.batches import batch, batches, moved, split
 from kit.made import config
 
 FIRST_TOPIC, PADDING, BROKER = 20, 199980, 4
 log = list(batches(sys.argv[1]))
 first = [each for each in log if each.offset < FIRST_TOPIC]
-padding = batch([config(BROKER, '', 'num.io.threads', '8')] * 2, time=first[-1].time)
+padding = list(split(batch([config(BROKER, '', 'num.io.threads', '8')] * 2, time=first[-1].time)))
 with open(sys.argv[2], 'wb') as out:
     out.write(moved(first, 0))
     for offset in range(FIRST_TOPIC, FIRST_TOPIC + PADDING, 2):
-        out.write(offset.to_bytes(8, 'big') + padding[8:])
+        out.write(moved(padding, offset))
     out.write(moved(log[len(first):], PADDING))
 PYTHON
 }
