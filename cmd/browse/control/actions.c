@@ -123,7 +123,7 @@ void browser_settle(struct browser *b)
 	if (b->model.replaced)
 		forget_files(b);
 	open_wanted(b);
-	while (b->model.moved) {
+	while (b->model.moved && !b->is_behind) {
 		b->model.moved = false;
 		if (screen_view(s)->follow)
 			screen_view(s)->follow(s);
@@ -386,7 +386,7 @@ static const struct binding browser_keys[] = {
 	{ '\\', NULL, NULL, ask_search, BACKWARD, "search-backwards" },
 	{ 'n', "n N", "next or previous match", search_again, FORWARD, "next-match" },
 	{ 'N', NULL, NULL, search_again, BACKWARD, "previous-match" },
-	{ '&', "&", "filter lines: type=PARTITION_CHANGE topic=orders (leave blank to clear)",
+	{ '&', "&", "filter lines: topic=orders offset>100 !CONFIG (leave blank to clear)",
 	  ask_filter, 0, "filter" },
 	{ ':', ":", ":OFFSET, :@POINT, :PERCENT%, :topics and other tables, :session, :w FILE, :q",
 	  ask_command, 0, "command" },
@@ -470,10 +470,45 @@ static void act(struct browser *b, int key)
 	s->count = -1;
 }
 
+bool browser_can_skip_view(const struct browser *b, int key)
+{
+	const struct screen *s = &b->screen;
+	const struct binding *binding = browser_key(s, key);
+	screen_action *action = binding ? binding->act : NULL;
+
+	if (b->prompt.active || s->letter)
+		return key == CONTROL('c');
+	return key == CONTROL('c') || (key >= '1' && key <= '9') || action == log_step ||
+	       action == quit_at_once || (action == move_focused && s->focus == FOCUS_LOG);
+}
+
+void browser_catch_up(struct browser *b)
+{
+	if (!b->is_behind || b->quit)
+		return;
+	b->is_behind = false;
+	browser_settle(b);
+}
+
+/* A held key would start a slow load again and again, so the view then waits for a pause. */
+static void fall_behind(struct browser *b)
+{
+	enum { PAUSE = 150 };
+	const int64_t now = clock_steady();
+
+	if (task_awaited(&b->model) || now < b->behind_until)
+		b->behind_until = now + PAUSE;
+	b->is_behind = true;
+}
+
 void browser_press(struct browser *b, int key)
 {
 	if (key == PRESS_RESIZE)
 		return;
+	if (browser_can_skip_view(b, key))
+		fall_behind(b);
+	else
+		browser_catch_up(b);
 	b->seeks_damage = false;
 	b->screen.key = key;
 	b->screen.wanted = VIEWS;

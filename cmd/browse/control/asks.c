@@ -101,7 +101,7 @@ void ask_filter(struct screen *s)
 	if (!s->model->filter.text)
 		model_say(
 			s->model,
-			"a word, NAME=VALUE or NAME!=VALUE: type topic broker offset time, or a field");
+			"WORD, !WORD, or a filter or field with = != < > ~, as in topic=orders offset>100");
 }
 
 /* ---- going ---- */
@@ -131,6 +131,24 @@ static void go_to_point(struct browser *b, const char *text)
 	cursor_go_point(&b->model, window.until);
 }
 
+/* A time leads to its first record, as with --since. Anything else is a point. */
+static void go_to_time(struct browser *b, const char *text)
+{
+	struct window window = WINDOW_WHOLE;
+	struct kmeta_finding ignored; /* go_to_point() reports the same */
+	struct extent extent;
+	bool is_of_since;
+
+	if (window_resolve(&window, model_extent(&b->model, &extent), text, NULL, clock_now(),
+	                   &is_of_since, &ignored) != KMETA_OK ||
+	    window.since.kind != KMETA_POINT_TIME) {
+		go_to_point(b, text);
+		return;
+	}
+	way_push(&b->screen);
+	cursor_ask_time(&b->model, window.since.value);
+}
+
 /* Returns false unless the text is a time of day, and the cursor has a date. */
 static bool go_within_day(struct browser *b, const char *text)
 {
@@ -142,7 +160,7 @@ static bool go_within_day(struct browser *b, const char *text)
 		return false;
 	snprintf(dated, sizeof(dated), "%.*sT%s", DATE,
 	         time_text_in(time, b->model.flags & KMETA_SHOW_UTC).at, text);
-	go_to_point(b, dated);
+	go_to_time(b, dated);
 	return true;
 }
 
@@ -198,9 +216,12 @@ static void enter_command(void *browser, const char *text)
 	text += strspn(text, " ");
 	if (!*text || go_within_day(b, text))
 		return;
-	if (*text == '@' || is_snapshot_word(text) || common_is_time(text) ||
-	    (*text >= '0' && *text <= '9' && strchr(text, ':'))) {
+	if (*text == '@' || is_snapshot_word(text)) {
 		go_to_point(b, text + (*text == '@'));
+		return;
+	}
+	if (common_is_time(text) || (*text >= '0' && *text <= '9' && strchr(text, ':'))) {
+		go_to_time(b, text);
 		return;
 	}
 	if (!strcmp(text, "q") || !strcmp(text, "q!") || !strcmp(text, "quit")) {

@@ -108,12 +108,22 @@ void browser_close(struct browser *b)
 
 /* ---- the loop ---- */
 
+/* Returns true if it began to load the view again. */
+static bool follow_growth(struct screen *s)
+{
+	if (!model_follows(s->model) || job_is_running(&s->model->index->job) ||
+	    task_rest(&s->model->task) > 0 || !screen_is_old(s))
+		return false;
+	screen_view(s)->renew(s);
+	return true;
+}
+
 static bool browser_tick(struct browser *b, bool wait)
 {
 	const bool news = model_tick(&b->model, wait);
 
 	browser_settle(b);
-	return news;
+	return follow_growth(&b->screen) || news;
 }
 
 /*
@@ -123,10 +133,14 @@ static bool browser_tick(struct browser *b, bool wait)
 static bool press_next(struct browser *b)
 {
 	struct script *script = &b->script;
+	const char *rest;
 
 	if (!script->keys || !*script->keys || browser_is_busy(b))
 		return false;
 	browser_press(b, press_parse(&script->keys));
+	rest = script->keys;
+	if (!*rest || !browser_can_skip_view(b, press_parse(&rest)))
+		browser_catch_up(b);
 	return true;
 }
 
@@ -135,7 +149,7 @@ static bool tick_aside(struct browser *b, bool wait)
 {
 	struct model *m = &b->model;
 	const bool has_verdict = judge_tick(m, wait);
-	const bool has_counted = counts_tick(m, wait);
+	const bool has_counted = !b->is_behind && counts_tick(m, wait);
 
 	if (has_verdict && b->seeks_damage && judge_severity(m) == KMETA_ERROR) {
 		findings_show_first(&b->screen);
@@ -167,7 +181,7 @@ static void press_without_terminal(struct browser *b)
 		browser_tick(b, true);
 		if (waits || !b->model.judge.coming)
 			judge_tick(&b->model, waits);
-		if (!waits)
+		if (!waits && !b->is_behind)
 			counts_tick(&b->model, false);
 		browser_draw(b);
 	} while (!b->quit && (browser_is_busy(b) || press_next(b)));
@@ -212,7 +226,10 @@ static bool take_keys(struct browser *b)
 		take_key(b, key);
 		any = true;
 	}
-	return any;
+	if (!b->is_behind || script->keys || clock_steady() < b->behind_until)
+		return any;
+	browser_catch_up(b);
+	return true;
 }
 
 /* Shows what kmeta-fetch says of a running quorum, as one line. */
@@ -248,7 +265,7 @@ static void run_in_terminal(struct browser *b)
 		changed = press_next(b);
 		if (!changed)
 			terminal_wait(b->terminal, b->model.wake[0],
-			              browser_is_busy(b) || b->model.judge.coming ||
+			              browser_is_busy(b) || b->is_behind || b->model.judge.coming ||
 			                              b->model.counts.begun
 			                      ? BUSY_MILLISECONDS
 			                      : IDLE_MILLISECONDS);

@@ -28,8 +28,10 @@ struct browser {
 	struct prompt prompt;
 	struct script script;
 	struct own_keys own_keys;
-	bool seeks_damage; /* the verdict may move the cursor, since no key was pressed yet */
-	time_t hosts_said; /* when kmeta-fetch said something last */
+	bool seeks_damage;    /* the verdict may move the cursor, since no key was pressed yet */
+	time_t hosts_said;    /* when kmeta-fetch said something last */
+	bool is_behind;       /* the view waits for more keys before it follows the cursor, */
+	int64_t behind_until; /* at least until this time in ms */
 	bool quit;
 };
 
@@ -155,6 +157,12 @@ extern const struct bindings browser_bindings;
 void browser_show(struct browser *b, enum view_kind kind);
 
 void browser_press(struct browser *b, int key);
+
+/* True if the key does not depend on the view, which therefore need not be loaded before it. */
+bool browser_can_skip_view(const struct browser *b, int key);
+
+/* Lets the view follow the cursor after such keys. */
+void browser_catch_up(struct browser *b);
 
 /* True if the next key of a script has to wait for work. */
 bool browser_is_busy(struct browser *b);

@@ -69,6 +69,17 @@ static bool shows_the_past(const struct screen *s)
 	return shows_a_moment(s) && !cursor_is_at_end(s->model);
 }
 
+static void put_paused(const struct screen *s, struct kmeta_buffer *out)
+{
+	enum { SECOND = 1000 };
+	const int64_t rest = task_rest(&s->model->task);
+
+	if (!model_follows(s->model))
+		kmeta_buffer_format(out, " ─ paused (F follows)");
+	else if (rest >= SECOND)
+		kmeta_buffer_format(out, " ─ paused for %lld s", (long long)(rest / SECOND));
+}
+
 /*
  * Draws the titles of the views that led here, cut at the beginning, or only the title of the view.
  */
@@ -82,6 +93,8 @@ static void draw_title(struct browser *b, struct area area)
 	if (shows_a_moment(&b->screen))
 		kmeta_buffer_format(&text, " ─ @%lld, %s", (long long)b->model.cursor.end_offset,
 		                    shows_the_past(&b->screen) ? "IN THE PAST" : "the end");
+	if (screen_is_old(&b->screen))
+		put_paused(&b->screen, &text);
 	width = grid_text_width(kmeta_buffer_bytes(&text));
 	cut = width > inside.width - 2 ? width - (inside.width - 2) : 0;
 	for (int i = 0; i < area.width; i++)
@@ -201,6 +214,16 @@ static void put_rank(struct screen *s, struct kmeta_buffer *out)
 		kmeta_buffer_format(out, "  row %zu of %zu", v->cursor + 1, v->table.count);
 }
 
+static void put_either(const struct log_terms *terms, bool has_room, struct kmeta_buffer *out)
+{
+	if (!terms || terms->words < 2)
+		return;
+	kmeta_buffer_format(out, "  (either%s", has_room ? ": " : " word");
+	if (has_room)
+		log_terms_put_words(terms, "|", out);
+	kmeta_buffer_format(out, ")");
+}
+
 /* Without room it leaves out the time, which the line of the log has too. */
 static void put_status(struct browser *b, bool has_room, struct kmeta_buffer *text)
 {
@@ -225,6 +248,7 @@ static void put_status(struct browser *b, bool has_room, struct kmeta_buffer *te
 	put_following(&b->screen, text);
 	if (b->model.filter.text)
 		kmeta_buffer_format(text, "  & %s", b->model.filter.text);
+	put_either(b->model.filter.terms, has_room, text);
 	if (b->screen.count >= 0)
 		kmeta_buffer_format(text, "  typed %lld", (long long)b->screen.count);
 	if (selection_is_on(&b->screen))

@@ -28,14 +28,14 @@ char *session_path(const char *name)
 /* ---- writing ---- */
 
 static void put_point(struct kmeta_buffer *out, const char *name, const struct model *m,
-                      struct rows *rows, const struct spot *spot, int64_t end_offset)
+                      struct rows *rows, const struct spot *spot)
 {
 	struct line line;
 
 	/* Skip damage: there is no record to find again. */
 	if (cursor_find_spot(m, spot, rows, &line) == ROW_FOUND && !line.damage)
 		kmeta_buffer_format(out, "%s %" PRId64 " %" PRId64 " %" PRId64 "\n", name,
-		                    line.row->record.offset, end_offset,
+		                    line.row->record.offset, spot->end_offset,
 		                    line.row->record.timestamp);
 }
 
@@ -50,7 +50,7 @@ static void put_marks(struct kmeta_buffer *out, const struct model *m, struct ro
 		const char name[] = { 'm', 'a', 'r', 'k', ' ', (char)('a' + number), '\0' };
 
 		if (mark->set)
-			put_point(out, name, m, rows, &mark->spot, mark->end_offset);
+			put_point(out, name, m, rows, &mark->spot);
 	}
 }
 
@@ -119,7 +119,7 @@ static bool put_session(struct browser *b, struct kmeta_buffer *out)
 	kmeta_buffer_format(out, "%s\n", session_first_line);
 	put_session_text(out, "log", path_for_people(m->address));
 	if (m->cursor.there)
-		put_point(out, "at", m, rows, &here, m->cursor.end_offset);
+		put_point(out, "at", m, rows, &here);
 	put_marks(out, m, rows);
 	put_session_text(out, "filter", m->filter.text);
 	for (enum kmeta_entity_kind kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
@@ -226,6 +226,20 @@ static bool find_points(struct model *m, struct session *session, char *why, siz
 
 /* ---- taking it over ---- */
 
+/* A state other than the one after the record is that of a point. */
+static struct spot spot_of_point(const struct model *m, const struct point *point)
+{
+	const enum pin pin = cursor_pin_at(m, point->end_offset);
+	const bool is_pinned = pin == PIN_SNAPSHOT || point->end_offset - 1 != point->offset;
+
+	return (struct spot){ .place = point->place,
+		              .offset = point->offset,
+		              .edition = m->edition,
+		              .pin = is_pinned ? pin : PIN_NONE,
+		              .end_offset = point->end_offset,
+		              .pinned_time = -1 };
+}
+
 static void set_marks(struct model *m, const struct session *session)
 {
 	m->marks = (struct marks){ .last = -1 };
@@ -234,9 +248,7 @@ static void set_marks(struct model *m, const struct session *session)
 
 		if (point->mark < 0)
 			continue;
-		m->marks.at[point->mark] = (struct mark){
-			true, { point->place, point->offset, m->edition }, point->end_offset
-		};
+		m->marks.at[point->mark] = (struct mark){ true, spot_of_point(m, point) };
 		m->marks.last = point->mark;
 	}
 	m->marks.are_kept = true;
@@ -245,17 +257,34 @@ static void set_marks(struct model *m, const struct session *session)
 static void go_to_place(struct model *m, const struct session *session)
 {
 	for (size_t i = 0; i < session->points_count; i++)
-		if (session->points[i].mark < 0)
-			cursor_go(m, session->points[i].place);
+		if (session->points[i].mark < 0) {
+			const struct spot spot = spot_of_point(m, &session->points[i]);
+
+			cursor_go_spot(m, &spot);
+		}
 }
 
-static void use_session(struct browser *b, struct session *session)
+static bool is_valid_in_table(void *wish, const char *term, struct kmeta_finding *why)
+{
+	struct table_terms terms;
+	const bool is_valid = table_terms_parse(&terms, ((struct wish *)wish)->table, term, why);
+
+	table_terms_release(&terms);
+	return is_valid;
+}
+
+/* An earlier release may have saved terms that are not valid: they are appended to "dropped". */
+static void use_session(struct browser *b, struct session *session, struct kmeta_buffer *dropped)
 {
 	struct screen *s = &b->screen;
+	struct wish *wish = &session->wish;
 
 	search_stop(&b->model);
 	task_stop(&b->model);
-	filter_enter(&b->model, session->filter ? session->filter : "");
+	filter_restore(&b->model, session->filter ? session->filter : "", dropped);
+	if (wish->terms && wish->table != KMETA_ENTITY_KINDS)
+		string_replace(&wish->terms, terms_keep(wish->table, wish->terms, is_valid_in_table,
+		                                        wish, dropped));
 	set_marks(&b->model, session);
 	go_to_place(&b->model, session);
 	for (size_t i = 0; i < session->looks_count; i++)
@@ -273,12 +302,15 @@ static void use_session(struct browser *b, struct session *session)
 static void load_session(struct browser *b, const char *path)
 {
 	struct session session = { .wish = { .table = KMETA_ENTITY_KINDS } };
+	struct kmeta_buffer dropped = { 0 };
 	char why[200];
 
 	if (session_read(&session, path, why, sizeof(why)) &&
 	    find_points(&b->model, &session, why, sizeof(why))) {
-		use_session(b, &session);
-		if (!b->model.is_error && session.points_lost)
+		use_session(b, &session, &dropped);
+		if (dropped.size)
+			model_complain(&b->model, "session loaded%s", buffer_string(&dropped));
+		else if (!b->model.is_error && session.points_lost)
 			model_say(&b->model,
 			          "session loaded; %zu saved positions no longer exist in the log",
 			          session.points_lost);
@@ -287,6 +319,7 @@ static void load_session(struct browser *b, const char *path)
 	} else {
 		model_complain(&b->model, "%s: %s", path, why);
 	}
+	kmeta_buffer_release(&dropped);
 	session_release(&session);
 }
 

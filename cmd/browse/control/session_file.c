@@ -54,7 +54,7 @@ static bool take_point(struct session *session, int mark, const char *text)
 	if (session->points_count == POINTS ||
 	    sscanf(text, "%" SCNd64 " %" SCNd64 " %" SCNd64 "%n", &point->offset,
 	           &point->end_offset, &point->time, &end) != 3 ||
-	    text[end] || point->offset < 0 || point->end_offset <= point->offset)
+	    text[end] || point->offset < 0 || point->end_offset < 0)
 		return false;
 	point->mark = mark;
 	session->points_count++;

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* counts.c: counts what is wrong in the state at the cursor, in the background. */
+/* counts.c: counts what is wrong in the state at the cursor, and notes what its record replaced, in the background. */
 #include <stdio.h>
 
 #include "../../common.h"
 #include "../../common/output/brokers_down.h"
 #include "cluster/state/health.h"
+#include "core/base/buffer.h"
 #include "model.h"
 
 /* A larger state is not kept for the next move, since the views have one too. */
@@ -21,38 +22,59 @@ static void count_health(struct counted *c, const struct kmeta_image *image,
 	}
 }
 
-static struct counted count_image(const struct kmeta_image *image)
+static void count_image(struct counted *c, const struct kmeta_image *image)
 {
-	struct counted c = { .state = STATE_KNOWN,
-		             .topics = kmeta_image_count(image, KMETA_TOPIC),
-		             .partitions = kmeta_image_count(image, KMETA_PARTITION),
-		             .brokers = kmeta_image_count(image, KMETA_BROKER),
-		             .complete_from =
-		                     image->is_partial ? image->rewound.complete.end_offset : 0 };
 	struct kmeta_buffer down = { 0 };
 
+	c->state = STATE_KNOWN;
+	c->topics = kmeta_image_count(image, KMETA_TOPIC);
+	c->partitions = kmeta_image_count(image, KMETA_PARTITION);
+	c->brokers = kmeta_image_count(image, KMETA_BROKER);
+	c->complete_from = image->is_partial ? image->rewound.complete.end_offset : 0;
 	for (size_t i = 0; i < image->topics.capacity; i++)
 		if (image->topics.slots[i].value)
-			count_health(&c, image, image->topics.slots[i].value);
+			count_health(c, image, image->topics.slots[i].value);
 	if (brokers_down_put(&down, image, 1) && !down.failed)
-		snprintf(c.down, sizeof(c.down), "%.*s", (int)down.size, down.at);
+		snprintf(c->down, sizeof(c->down), "%.*s", (int)down.size, down.at);
 	kmeta_buffer_release(&down);
-	return c;
+}
+
+static bool note_replaced(void *counts, const struct kmeta_event *event)
+{
+	struct counts *c = counts;
+	struct kmeta_buffer text = { 0 };
+
+	if (kmeta_change_kind(&event->change) == KMETA_ADDED || c->made.replaced_count++)
+		return true;
+	kmeta_change_text(&text, NULL, &event->change, NULL, c->flags);
+	if (snprintf(c->made.replaced, sizeof(c->made.replaced), "%s", buffer_string(&text)) >=
+	    (int)sizeof(c->made.replaced))
+		memcpy(c->made.replaced + sizeof(c->made.replaced) - sizeof("..."), "...", 3);
+	kmeta_buffer_release(&text);
+	return true;
+}
+
+static bool counts_go_on(void *counts, int64_t done, int64_t total)
+{
+	return job_goes_on(&((struct counts *)counts)->job, done, total);
 }
 
 static void counts_work(struct job *job, void *context)
 {
 	struct model *m = context;
 	struct counts *c = &m->counts;
-	const struct kmeta_reach_options options = { .progress = job_goes_on, .context = job };
+	const struct kmeta_reach_options options = {
+		.seen = note_replaced, .watched = c->watched, .progress = counts_go_on, .context = c
+	};
 	struct kmeta_finding ignored; /* the view of the state says why it is unknown */
 
+	(void)job;
 	if (m->gives_way)
 		job_give_way();
 	c->made = (struct counted){ .state = STATE_UNKNOWN };
 	if (moment_load(m, c->pages, c->moment, &c->image, options, &ignored) == KMETA_OK &&
 	    moment_suppose(m, &c->image, &ignored) == KMETA_OK)
-		c->made = count_image(c->image);
+		count_image(&c->made, c->image);
 	if (c->made.partitions > PARTITIONS_KEPT)
 		image_discard(&c->image);
 }
@@ -60,7 +82,16 @@ static void counts_work(struct job *job, void *context)
 static bool counts_are_old(const struct model *m)
 {
 	return m->counts.shown.state == NOT_YET ||
-	       !moment_is_same(m->counts.moment, moment_of_cursor(m));
+	       !moment_is_same(m->counts.moment, moment_of_cursor(m)) ||
+	       m->counts.watched != moment_watched(m) || m->counts.flags != m->flags;
+}
+
+const struct counted *counts_at_cursor(const struct model *m)
+{
+	return job_is_running(&m->counts.job) || counts_are_old(m) ||
+	                       m->counts.shown.state != STATE_KNOWN
+	               ? NULL
+	               : &m->counts.shown;
 }
 
 static void counts_start(struct model *m)
@@ -68,6 +99,8 @@ static void counts_start(struct model *m)
 	struct counts *c = &m->counts;
 
 	c->moment = moment_of_cursor(m);
+	c->watched = moment_watched(m);
+	c->flags = m->flags;
 	c->begun = c->begun ? c->begun : clock_steady();
 	kmeta_pages_close(c->pages);
 	c->pages = kmeta_pages_copy(m->pages);

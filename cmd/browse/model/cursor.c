@@ -2,6 +2,8 @@
 /* cursor.c: the place of the user in the log, and moves from there. */
 #include "cursor.h"
 
+#include <sys/param.h>
+
 #include "model.h"
 
 enum { SCREENS_LIMIT = 1000 };
@@ -68,6 +70,41 @@ void cursor_refresh(struct model *m)
 	            place_compare(now->place, before.place) != 0;
 }
 
+/* An offset outside of the log leads to its first or last record. */
+static void keep_offset(struct model *m, int64_t offset)
+{
+	const int64_t last = index_is_coming(m->index) ? INT64_MAX : index_last_offset(m->index);
+
+	rows_keep(m->rows, (struct kept){ .by = KEPT_OFFSET, .offset = MAX(MIN(offset, last), 0) });
+}
+
+static void keep_place(struct model *m, struct kmeta_place place)
+{
+	rows_keep(m->rows, (struct kept){ .by = KEPT_PLACE, .place = place });
+}
+
+static void keep_nothing(struct model *m)
+{
+	rows_keep(m->rows, (struct kept){ .by = KEPT_NONE });
+}
+
+void cursor_meet_filter(struct model *m)
+{
+	m->cursor.chosen = m->cursor.place;
+	if (!m->cursor.pin)
+		keep_nothing(m);
+	cursor_refresh(m);
+}
+
+void cursor_return(struct model *m, bool is_exact)
+{
+	m->cursor.place = m->cursor.chosen;
+	if (is_exact && !m->cursor.pin)
+		keep_place(m, m->cursor.chosen);
+	cursor_refresh(m);
+	m->moved = true;
+}
+
 /* ---- jumps ---- */
 
 void cursor_jump(struct model *m, struct aim aim)
@@ -80,6 +117,8 @@ void cursor_jump(struct model *m, struct aim aim)
 	found = aim.reach(m, &aim);
 	if (found != ROW_FOUND)
 		m->cursor.pin = before;
+	else
+		m->cursor.chosen = m->cursor.place;
 	if (found != ROW_NONE || aim.follows)
 		m->follow.is_paused = !aim.follows;
 	m->cursor.has_jumped |= found == ROW_FOUND;
@@ -116,6 +155,7 @@ static enum found reach_start(struct model *m, const struct aim *aim)
 	struct line line;
 
 	(void)aim;
+	keep_nothing(m);
 	return land(m, rows_first(m->rows, &line), &line);
 }
 
@@ -124,6 +164,7 @@ static enum found reach_end(struct model *m, const struct aim *aim)
 	struct line line;
 
 	(void)aim;
+	keep_nothing(m);
 	return land(m, rows_last(m->rows, &line), &line);
 }
 
@@ -131,37 +172,56 @@ static enum found reach_place(struct model *m, const struct aim *aim)
 {
 	struct line line;
 
-	return land(m, rows_at(m->rows, aim->place, &line), &line);
+	return land(m, rows_at(m->rows, aim->spot.place, &line), &line);
 }
 
 /* Says so if the log does not have this offset, since the cursor is then at the nearest record. */
 static void say_other_offset(struct model *m, int64_t offset)
 {
 	const struct cursor *cursor = &m->cursor;
+	struct line line;
 
 	if (cursor->offset < 0)
 		return;
-	if (m->filter.terms && (offset >= cursor->end_offset || offset < cursor->offset))
-		model_say(m, "record %lld does not match the filter: showing the nearest match",
-		          (long long)offset);
-	else if (offset >= cursor->end_offset)
+	if (offset >= cursor->end_offset)
 		model_say(m, "record %lld not found: showing the previous one", (long long)offset);
 	else if (offset < cursor->offset)
 		model_say(m, "record %lld not found: showing the next one", (long long)offset);
 	else if (offset > cursor->offset && !cursor->is_damage)
 		model_say(m, "record %lld is a folded no-op: press f to unfold", (long long)offset);
+	else if (cursor_line(m, &line) && line.rank == REJECTED)
+		model_say(m, "record %lld does not match the filter", (long long)offset);
 }
 
-static enum found reach_record(struct model *m, const struct aim *aim)
+enum found cursor_reach(struct model *m, int64_t offset)
 {
 	struct line line;
-	const enum found found = rows_at_offset(m->rows, aim->value, &line);
+	enum found found;
 
+	keep_offset(m, offset);
+	found = rows_at_offset(m->rows, offset, &line);
 	if (found == ROW_FOUND)
 		cursor_take(m, &line);
 	else if (found == ROW_NONE)
 		model_say(m, "no record selected");
 	return found;
+}
+
+enum found cursor_pin(struct model *m, enum pin pin, int64_t end_offset, int64_t time)
+{
+	const enum found found = cursor_reach(m, end_offset - 1);
+
+	if (found == ROW_FOUND) {
+		m->cursor.pin = pin;
+		m->cursor.end_offset = end_offset;
+		m->cursor.pinned_time = time;
+	}
+	return found;
+}
+
+static enum found reach_record(struct model *m, const struct aim *aim)
+{
+	return cursor_reach(m, aim->value);
 }
 
 static enum found reach_asked_record(struct model *m, const struct aim *aim)
@@ -175,7 +235,8 @@ static enum found reach_asked_record(struct model *m, const struct aim *aim)
 
 void cursor_go(struct model *m, struct kmeta_place place)
 {
-	cursor_jump(m, (struct aim){ .reach = reach_place, .what = "going there", .place = place });
+	cursor_jump(m, (struct aim){
+			       .reach = reach_place, .what = "going there", .spot.place = place });
 }
 
 void cursor_go_offset(struct model *m, int64_t offset)
@@ -191,9 +252,12 @@ struct spot cursor_spot(const struct model *m)
 {
 	const struct cursor *cursor = &m->cursor;
 
-	return (struct spot){ cursor->place,
-		              cursor->offset >= 0 ? cursor->offset : cursor->end_offset,
-		              m->edition };
+	return (struct spot){ .place = cursor->place,
+		              .offset = cursor->offset >= 0 ? cursor->offset : cursor->end_offset,
+		              .edition = m->edition,
+		              .pin = cursor->pin,
+		              .end_offset = cursor->end_offset,
+		              .pinned_time = cursor->pinned_time };
 }
 
 static bool is_in_place(const struct model *m, const struct spot *spot)
@@ -201,16 +265,44 @@ static bool is_in_place(const struct model *m, const struct spot *spot)
 	return spot->edition == m->edition || spot->offset < 0;
 }
 
+/* Files that were replaced may end before the state of the spot. */
+static enum found reach_pinned_spot(struct model *m, const struct spot *spot)
+{
+	const enum found found = cursor_reach(m, spot->end_offset - 1);
+
+	return found == ROW_FOUND &&
+	                       (is_in_place(m, spot) || m->cursor.end_offset >= spot->end_offset)
+	               ? cursor_pin(m, spot->pin, spot->end_offset, spot->pinned_time)
+	               : found;
+}
+
+static enum found reach_spot(struct model *m, const struct aim *aim)
+{
+	const struct spot *spot = &aim->spot;
+	struct line line;
+	enum found found;
+
+	if (spot->pin)
+		return reach_pinned_spot(m, spot);
+	if (!is_in_place(m, spot))
+		return cursor_reach(m, spot->offset);
+	keep_place(m, spot->place);
+	found = rows_at(m->rows, spot->place, &line);
+	/* The record may have been folded since. */
+	if (found == ROW_FOUND && spot->offset >= 0 && place_compare(line.place, spot->place) != 0)
+		return cursor_reach(m, spot->offset);
+	return land(m, found, &line);
+}
+
 void cursor_go_spot(struct model *m, const struct spot *spot)
 {
-	if (is_in_place(m, spot))
-		cursor_go(m, spot->place);
-	else
-		cursor_go_offset(m, spot->offset);
+	cursor_jump(m, (struct aim){ .reach = reach_spot, .what = "going there", .spot = *spot });
 }
 
 bool cursor_is_at(const struct model *m, const struct spot *spot)
 {
+	if ((spot->pin || m->cursor.pin) && spot->end_offset != m->cursor.end_offset)
+		return false;
 	return is_in_place(m, spot) ? !place_compare(spot->place, m->cursor.place)
 	                            : spot->offset == m->cursor.offset;
 }
@@ -276,6 +368,7 @@ static void move_lines(struct model *m, bool down, int64_t count)
 		if (found == ROW_FOUND)
 			cursor_take(m, &line);
 	}
+	m->cursor.chosen = m->cursor.place;
 	if (found == ROW_UNKNOWN)
 		model_say(m, "still filtering");
 }

@@ -17,15 +17,24 @@ typedef enum found aim_reach(struct model *m, const struct aim *aim);
 
 /*
  * The state at the cursor is that after its line. A point pins its own state until the next move,
- * since a fold or the filter may hide its last record.
+ * since its last record may be inside a fold, or not in the log.
  */
 enum pin { PIN_NONE, PIN_OFFSET, PIN_SNAPSHOT };
+
+/* A line and its state, to come back to. */
+struct spot {
+	struct kmeta_place place;
+	int64_t offset; /* of its record, or of the next one; -1: unknown */
+	int edition;    /* of the files: "place" is valid only for these */
+	enum pin pin;   /* these are as in struct cursor */
+	int64_t end_offset, pinned_time;
+};
 
 /* The target of a jump. */
 struct aim {
 	aim_reach *reach; /* NULL: none */
 	const char *what; /* "going to the end", for the status line */
-	struct kmeta_place place;
+	struct spot spot;
 	int64_t value; /* an offset or a time */
 	bool down;
 	bool follows; /* it is the end; any other jump pauses following */
@@ -33,8 +42,9 @@ struct aim {
 
 struct cursor {
 	struct kmeta_place top, place; /* of the first line on the screen, and of the cursor */
-	bool there;                    /* the log has a line there: */
-	bool waiting;                  /* the filter has not reached the cursor yet */
+	struct kmeta_place chosen; /* by the user; a new filter may move the cursor from there */
+	bool there;                /* the log has a line there: */
+	bool waiting;              /* the filter has not reached the cursor yet */
 	bool is_damage;
 	int64_t offset, end_offset; /* of its record, and of the state after it; -1: unknown */
 	int64_t timestamp;          /* -1: unknown */
@@ -55,13 +65,6 @@ struct cursor {
 	} selected;
 };
 
-/* A line to come back to. */
-struct spot {
-	struct kmeta_place place;
-	int64_t offset; /* of its record, or of the next one; -1: unknown */
-	int edition;    /* of the files: "place" is valid only for these */
-};
-
 /*
  * Gets the cursor's line, borrowed until the next call on the rows. Returns false if there is none.
  */
@@ -69,6 +72,15 @@ bool cursor_line(struct model *m, struct line *line);
 
 /* Reads the cursor's line again after files, filter or folds changed. */
 void cursor_refresh(struct model *m);
+
+/* Moves to the nearest match of a new filter, unless a point is pinned. */
+void cursor_meet_filter(struct model *m);
+
+/*
+ * Goes back to the chosen place after the filter has changed by itself. With "is_exact", that is a
+ * line in any case.
+ */
+void cursor_return(struct model *m, bool is_exact);
 
 /*
  * Jumps at once, or as soon as the index and the filter have reached the target. Another move
@@ -82,7 +94,10 @@ void cursor_tick(struct model *m);
 /* Cancels a waiting jump. Returns true if there was one. */
 bool cursor_give_up(struct model *m);
 
-/* All moves except by lines and screens are jumps. */
+/*
+ * All moves except by lines and screens are jumps. Those to an offset, a spot, a time or a point are
+ * exact: their target is a line even if the filter rejects it.
+ */
 void cursor_move(struct model *m, enum motion motion, int64_t count);
 void cursor_go(struct model *m, struct kmeta_place place);
 void cursor_go_offset(struct model *m, int64_t offset);
@@ -99,8 +114,9 @@ enum found cursor_find_spot(const struct model *m, const struct spot *spot, stru
 /* The same, with a message if the log does not have this offset. */
 void cursor_ask_offset(struct model *m, int64_t offset);
 
-/* Goes to the first record that is not earlier. */
+/* Go to the first record that is not earlier; the second says so if the time is outside the log. */
 void cursor_go_time(struct model *m, int64_t time);
+void cursor_ask_time(struct model *m, int64_t time);
 
 /* Returns the time that the cursor is at, or on its way to. -1: unknown. */
 int64_t cursor_time(const struct model *m);
@@ -110,6 +126,13 @@ void cursor_go_percent(struct model *m, int64_t percent);
 
 /* Goes to the last record before a point, or the nearest, and pins the state that the commands have there. */
 void cursor_go_point(struct model *m, struct kmeta_point point);
+
+/* Returns the pin for the state at an end offset. */
+enum pin cursor_pin_at(const struct model *m, int64_t end_offset);
+
+/* For jumps: puts the cursor on a record or the nearest one, or on the last record of a pinned state. */
+enum found cursor_reach(struct model *m, int64_t offset);
+enum found cursor_pin(struct model *m, enum pin pin, int64_t end_offset, int64_t time);
 
 /* Finds the line below or above the cursor, without moving it. */
 enum found cursor_step(struct model *m, bool down, struct line *line);

@@ -97,6 +97,7 @@ static void filter_set(struct model *m, struct log_terms *filter, const char *te
 
 void filter_clear(struct model *m)
 {
+	string_replace(&m->filter.before, NULL);
 	if (m->rows)
 		filter_set(m, NULL, NULL);
 }
@@ -118,51 +119,142 @@ static void say_if_names_lack(struct model *m, const struct kmeta_filter *filter
 			(long long)start);
 }
 
-static void filter_apply(struct model *m, const char *text, enum word_syntax syntax)
+static void say_either_once(struct model *m, const struct log_terms *terms)
+{
+	struct kmeta_buffer all = { 0 };
+
+	if (terms->words < 2 || m->filter.has_told_either)
+		return;
+	m->filter.has_told_either = true;
+	log_terms_put_words(terms, " ~", &all);
+	model_say(m, "a record needs either word; for %s, type %s",
+	          terms->words > 2 ? "all" : "both", buffer_string(&all));
+	kmeta_buffer_release(&all);
+}
+
+static bool has_no_terms(const char *text)
+{
+	return !text || !text[strspn(text, " ")];
+}
+
+/* Returns false after a message, and then leaves the filter as it is. */
+static bool filter_apply(struct model *m, const char *text, const struct log_terms *tried)
 {
 	struct kmeta_finding why;
 	struct extent extent;
-	struct log_terms *terms = log_terms_parse(text, syntax, model_extent(m, &extent), &why);
+	struct log_terms *terms;
 
+	if (has_no_terms(text)) {
+		filter_clear(m);
+		return true;
+	}
+	terms = log_terms_parse(text, tried, model_extent(m, &extent), &why);
 	if (!terms) {
 		model_complain(m, "%s", why.message);
-		return;
+		return false;
 	}
 	filter_set(m, terms, text);
+	say_either_once(m, terms);
 	say_if_names_lack(m, terms->filter);
 	filter_start(m);
-	cursor_refresh(m);
+	return true;
 }
 
 void filter_enter(struct model *m, const char *text)
 {
-	if (text[strspn(text, " ")]) {
-		filter_apply(m, text, WORDS_AS_TEXT);
+	char *before = m->filter.text ? strdup(m->filter.text) : NULL;
+
+	if (!filter_apply(m, text, NULL)) {
+		free(before);
 		return;
 	}
-	filter_clear(m);
-	model_say(m, "no filter: showing all records");
-	cursor_refresh(m);
+	string_replace(&m->filter.before, before);
+	m->filter.is_stored = false;
+	if (has_no_terms(text))
+		model_say(m, "no filter: showing all records");
+	cursor_meet_filter(m);
+}
+
+static bool is_valid_in_log(void *model, const char *term, struct kmeta_finding *why)
+{
+	struct extent extent;
+	struct log_terms *terms = log_terms_parse(term, NULL, model_extent(model, &extent), why);
+	const bool is_valid = terms != NULL;
+
+	log_terms_free(terms);
+	return is_valid;
+}
+
+void filter_restore(struct model *m, const char *text, struct kmeta_buffer *dropped)
+{
+	char *valid = terms_keep(KMETA_ENTITY_KINDS, text, is_valid_in_log, m, dropped);
+
+	filter_enter(m, valid ? valid : text);
+	m->filter.is_stored = true;
+	free(valid);
 }
 
 /* ---- the result ---- */
 
+struct mistake {
+	const char *term;
+	struct kmeta_finding why;
+};
+
+static bool is_not_mistake(void *context, const char *term, struct kmeta_finding *why)
+{
+	const struct mistake *mistake = context;
+
+	*why = mistake->why;
+	return strcmp(term, mistake->term) != 0;
+}
+
+/* Goes back to the filter before. That of a session loses only the wrong term. */
+static void filter_take_back(struct model *m, struct mistake *mistake)
+{
+	struct kmeta_buffer dropped = { 0 };
+	char *text = m->filter.before;
+
+	m->filter.before = NULL;
+	if (m->filter.is_stored)
+		string_replace(&text, terms_keep(KMETA_ENTITY_KINDS, m->filter.text, is_not_mistake,
+		                                 mistake, &dropped));
+	/* Without progress, the same mistake would be found again. */
+	m->filter.is_stored = dropped.size > 0;
+	filter_apply(m, text && strcmp(text, m->filter.text) != 0 ? text : NULL, NULL);
+	if (dropped.size)
+		model_complain(m, "session loaded%s", buffer_string(&dropped));
+	else
+		model_complain(m, "%s", mistake->why.message);
+	kmeta_buffer_release(&dropped);
+	free(text);
+}
+
 /* Words that occur as text keep that meaning, on which saved sessions rely. */
 static void filter_conclude(struct model *m)
 {
+	struct mistake mistake;
 	int64_t matches;
+	bool is_mistaken;
 
 	if (!m->filter.is_new ||
 	    !index_sum_matches(m->index, OF_FILTER, kmeta_timeline_count(m->index->timeline),
 	                       &matches))
 		return;
 	m->filter.is_new = false;
-	if (!matches && m->filter.terms->expression && m->filter.terms->syntax == WORDS_AS_TEXT) {
-		search_stop(m);
-		filter_apply(m, m->filter.text, WORDS_AS_PATTERNS);
-	} else if (!matches && !(m->is_error && *m->message)) {
-		model_complain(m, "no record matches the filter: press Esc to clear it");
+	is_mistaken = !m->filter.terms->expression &&
+	              log_terms_have_mistake(m->filter.terms, &mistake.term, &mistake.why);
+	if (!is_mistaken && !log_terms_need_patterns(m->filter.terms)) {
+		if (!matches && !(m->is_error && *m->message))
+			model_complain(m, "no record matches the filter: press Esc to clear it");
+		return;
 	}
+	search_stop(m);
+	if (is_mistaken)
+		filter_take_back(m, &mistake);
+	else
+		filter_apply(m, m->filter.text, m->filter.terms);
+	cursor_return(m, is_mistaken);
 }
 
 bool filter_tick(struct model *m)
@@ -179,7 +271,8 @@ bool filter_tick(struct model *m)
 		running = job_is_running(&m->filter.job);
 	}
 	/* The log may have grown since the job was done: filter the new records too. */
-	if (!running && last && kmeta_timeline_stretch(m->index->timeline, last - 1, &page) &&
+	if (m->filter.terms && !running && last &&
+	    kmeta_timeline_stretch(m->index->timeline, last - 1, &page) &&
 	    index_matches(m->index, OF_FILTER, last - 1) == NOT_COUNTED)
 		filter_start(m);
 	if (!m->cursor.there)

@@ -11,6 +11,9 @@ struct model;
 struct filter {
 	struct log_terms *terms; /* NULL: no filter */
 	char *text;              /* as the user typed it */
+	char *before;            /* the text to go back to if this one has a mistake; may be NULL */
+	bool is_stored;          /* it comes from a session, and only loses such a term */
+	bool has_told_either;
 	struct job job;
 	struct rows *rows; /* the job's own */
 	bool is_new;       /* the job has not gone through the log yet */
@@ -22,6 +25,9 @@ struct filter {
  * stop it first.
  */
 void filter_enter(struct model *m, const char *text);
+
+/* Does the same with the terms of a session, and appends those that it drops as not valid. */
+void filter_restore(struct model *m, const char *text, struct kmeta_buffer *dropped);
 void filter_clear(struct model *m);
 
 /* Begins the job if there is a filter and the job does not run. */

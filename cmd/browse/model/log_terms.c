@@ -2,13 +2,14 @@
 /* log_terms.c: parses the terms that choose records of the log. */
 #include "log_terms.h"
 
-#include <stdio.h>
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "../../common.h"
 #include "../term/pattern.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/select/field_names.h"
 #include "core/select/filter.h"
 #include "types.h"
 
@@ -31,24 +32,6 @@ static bool is_filter_name(const char *name)
 		if (bytes_are(bytes_at(*known, strcspn(*known, "=")), name))
 			return true;
 	return false;
-}
-
-/* Cuts off the next term. A backslash before a blank keeps that in it. NULL: there is none. */
-static char *next_term(char **rest)
-{
-	char *const term = *rest + strspn(*rest, " "), *from = term, *to = term;
-
-	for (; *from && *from != ' '; from++) {
-		from += from[0] == '\\' && from[1] == ' ';
-		*to++ = *from;
-		/* A blank after a comma continues a list. */
-		if (*from == ',' && memchr(term, '=', (size_t)(to - term)) &&
-		    strncmp(term, "grep=", 5) != 0)
-			from += strspn(from + 1, " ");
-	}
-	*rest = from + (*from != '\0');
-	*to = '\0';
-	return *term ? term : NULL;
 }
 
 /* Pages are filtered in any order, so a time becomes the offset at which the log reaches it. */
@@ -81,98 +64,230 @@ static bool add_to_filter(struct term_parser *p, const char *name, const char *v
 	return filter_add(p->terms->filter, name, value, &p->clock, p->why) == KMETA_OK;
 }
 
-static bool add_text_term(struct term_parser *p, const char *text)
-{
-	return p->terms->syntax == WORDS_AS_PATTERNS || add_to_filter(p, "grep", text);
-}
+/* ---- words ---- */
 
-/* A word that is no regular expression can only be a text. */
-static bool add_bare_word(struct term_parser *p, const char *word)
+/* Returns the expression of a word, which the caller frees. NULL: the word can only be a text. */
+static char *expression_of(const struct term *word)
 {
-	char ignored[1], *expression = types_spell_out(word, true);
+	char ignored[1], *expression = word->name ? NULL : types_spell_out(word->text, true);
 	struct pattern *pattern =
 		expression ? pattern_new(expression, ignored, sizeof(ignored)) : NULL;
 
-	if (pattern)
-		buffer_format(&p->expression, "%s%s", p->expression.size ? "|" : "", expression);
+	if (!pattern)
+		string_replace(&expression, NULL);
 	pattern_free(pattern);
-	free(expression);
-	return add_text_term(p, word);
+	return expression;
 }
 
-static bool add_other_term(struct term_parser *p, const char *name, const char *value,
-                           bool is_negated)
+static bool is_unmet_word(const struct log_terms *terms, size_t i)
 {
-	struct term *term = p->terms->at + p->terms->count;
-	size_t size;
+	return terms->at[i].step == STEP_WORD && !terms->at[i].has_met;
+}
 
-	if (p->terms->count == TERMS_LIMIT) {
-		finding_set(p->why, KMETA_BAD_ARGUMENT, "too many terms (maximum %d)", TERMS_LIMIT);
-		return false;
+bool log_terms_need_patterns(const struct log_terms *terms)
+{
+	bool needs = false;
+
+	for (size_t i = 0; i < terms->list.count && !needs && !terms->expression; i++) {
+		char *expression =
+			is_unmet_word(terms, i) ? expression_of(&terms->list.at[i]) : NULL;
+
+		needs = expression != NULL;
+		free(expression);
 	}
-	p->terms->count++;
-	term->is_negated = is_negated;
-	if (is_filter_name(name))
-		return term_take_filter(term, name, value, &p->clock, p->why);
-	if (term_take_field(term, KMETA_ENTITY_KINDS, name, value, p->why))
-		return true;
-	size = strlen(p->why->message);
-	snprintf(p->why->message + size, sizeof(p->why->message) - size,
-	         " (Tab lists the filters; for text, use grep=%s=...)", name);
+	return needs;
+}
+
+/* Without patterns, the filter of kmeta-dump takes the words, since it is much faster. */
+static bool take_words(struct term_parser *p, const struct log_terms *tried)
+{
+	struct log_terms *terms = p->terms;
+
+	for (size_t i = 0; i < terms->list.count; i++) {
+		char *expression =
+			tried && is_unmet_word(tried, i) ? expression_of(&terms->list.at[i]) : NULL;
+
+		terms->words += terms->at[i].step == STEP_WORD;
+		if (expression) {
+			terms->at[i].step = STEP_PATTERN;
+			buffer_format(&p->expression, "%s%s", p->expression.size ? "|" : "",
+			              expression);
+		}
+		free(expression);
+	}
+	if (p->expression.size)
+		terms->expression = buffer_detach(&p->expression);
+	for (size_t i = 0; i < terms->list.count && !terms->expression; i++)
+		if (terms->at[i].step == STEP_WORD &&
+		    !add_to_filter(p, "grep", terms->list.at[i].text))
+			return false;
+	return true;
+}
+
+void log_terms_put_words(const struct log_terms *terms, const char *between,
+                         struct kmeta_buffer *out)
+{
+	const char *before = "";
+
+	for (size_t i = 0; i < terms->list.count; i++)
+		if (terms->at[i].step >= STEP_WORD) {
+			buffer_format(out, "%s%s", before, terms->list.at[i].text);
+			before = between;
+		}
+}
+
+/* ---- names ---- */
+
+static bool refuse_term_name(const struct term *term, struct kmeta_finding *why)
+{
+	struct kmeta_buffer similar = { 0 };
+	struct near near;
+
+	if (!*term->name)
+		return term_refuse(term, "expected a name before the operator", why);
+	near_begin(&near, term->name, strlen(term->name));
+	if (!field_name_is_known(term->name, KMETA_ENTITY_KINDS, &near))
+		near_put(&near, &similar);
+	finding_set(why, KMETA_BAD_ARGUMENT,
+	            "unknown term '%s'%s (Tab lists the filters; for text, use grep=%s)",
+	            term->name, buffer_string(&similar), term->typed);
+	kmeta_buffer_release(&similar);
 	return false;
 }
 
-static bool add_log_term(struct term_parser *p, char *name)
+bool log_terms_have_mistake(const struct log_terms *terms, const char **term,
+                            struct kmeta_finding *why)
 {
-	char *value = strchr(name, '=');
-	const bool is_negated = value && value > name && value[-1] == '!';
+	for (size_t i = 0; i < terms->list.count; i++) {
+		const struct term *word = &terms->list.at[i];
 
-	if (!value)
-		return strcmp(name, "control") != 0 ? add_bare_word(p, name)
-		                                    : add_to_filter(p, name, "");
-	*(value++ - is_negated) = '\0';
+		if (is_unmet_word(terms, i) && word->name && word->text == word->typed) {
+			*term = word->typed;
+			return !refuse_term_name(word, why);
+		}
+	}
+	return false;
+}
+
+/*
+ * A line may contain <, > and ~, so a term with an unknown name is a word at first. It keeps its name
+ * for log_terms_have_mistake(), unless it looks like an expression.
+ */
+static bool take_unknown_name(struct term *term, enum term_step *step, struct kmeta_finding *why)
+{
+	if (strchr(term->typed, '=') || *term->typed == '!')
+		return refuse_term_name(term, why);
+	*step = STEP_WORD;
+	term->text = term->typed;
+	term->is_negated = false;
+	if (strpbrk(term->typed, "\\|(*?[") ||
+	    (*term->name && !isalpha((unsigned char)*term->name)))
+		string_replace(&term->name, NULL);
+	return true;
+}
+
+/* Takes NAME=VALUE, and != for types and topics, into the filter that all terms share. */
+static bool share_filter(struct term_parser *p, const struct term *term)
+{
+	const bool is_type = !strcmp(term->name, "type");
+	char *spelled = types_spell_out(term->typed, false);
+	bool is_valid;
+
+	if (!spelled)
+		return finding_memory(p->why) == KMETA_OK;
+	is_valid = add_to_filter(p,
+	                         !term->is_negated ? term->name
+	                         : is_type         ? "not-type"
+	                                           : "not-topic",
+	                         strchr(spelled, '=') + 1);
+	free(spelled);
+	return is_valid;
+}
+
+static bool take_dump_filter(struct term_parser *p, struct term *term, enum term_step *step)
+{
+	const char *name = term->name;
+	const bool is_plain = term->compare == TERM_IS && !term->is_negated;
+
 	/* Only times need the clock of the log. */
 	if (!strcmp(name, "time") && window_clock_add(&p->clock, p->log, p->why) != KMETA_OK)
 		return false;
-	if (is_negated && (!strcmp(name, "type") || !strcmp(name, "topic")))
-		return add_to_filter(p, strcmp(name, "type") != 0 ? "not-topic" : "not-type",
-		                     value);
-	if (is_negated || !is_filter_name(name))
-		return add_other_term(p, name, value, is_negated);
 	if (!strcmp(name, "since") || !strcmp(name, "until")) {
-		p->ends[*name == 'u'] = value;
+		p->ends[*name == 'u'] = term->text;
+		return is_plain || term_refuse(term, "use =", p->why);
+	}
+	if (is_plain && !strcmp(name, "grep")) {
+		*step = STEP_WORD;
+		return term_take_values(term, TYPE_TEXT, p->why);
+	}
+	if (is_plain ||
+	    (term->compare == TERM_IS && (!strcmp(name, "type") || !strcmp(name, "topic"))))
+		return share_filter(p, term);
+	if (term->compare == TERM_HAS && (term_is_range_filter(name) || !strcmp(name, "grep"))) {
+		*step = strcmp(name, "grep") != 0 ? STEP_NUMBER : STEP_LINE;
+		return term_take_values(term, TYPE_TEXT, p->why);
+	}
+	*step = STEP_FILTER;
+	return term_take_filter(term, &p->clock, p->why);
+}
+
+static bool take_control(struct term_parser *p, struct term *term, enum term_step *step)
+{
+	term->name = strdup("control");
+	term->compare = TERM_IS;
+	*step = STEP_FILTER;
+	return term->name ? term_take_filter(term, &p->clock, p->why)
+	                  : finding_memory(p->why) == KMETA_OK;
+}
+
+static bool take_log_term(struct term_parser *p, struct term *term, enum term_step *step)
+{
+	if (!term->name && !strcmp(term->text, "control"))
+		return term->is_negated ? take_control(p, term, step)
+		                        : add_to_filter(p, "control", "");
+	if (!term->name || (!*term->name && term->compare == TERM_HAS && *term->text)) {
+		*step = term->name || term->is_negated ? STEP_LINE : STEP_WORD;
 		return true;
 	}
-	return strcmp(name, "grep") != 0 ? add_to_filter(p, name, value) : add_text_term(p, value);
+	if (is_filter_name(term->name))
+		return take_dump_filter(p, term, step);
+	if (!term_field_types(KMETA_ENTITY_KINDS, term->name))
+		return take_unknown_name(term, step, p->why);
+	*step = STEP_FIELD;
+	return term_take_field(term, KMETA_ENTITY_KINDS, p->why);
 }
 
-static bool add_log_terms(struct term_parser *p, char *text)
+static bool take_log_terms(struct term_parser *p, const char *text, const struct log_terms *tried)
 {
-	for (char *term = next_term(&text); term; term = next_term(&text))
-		if (!add_log_term(p, term))
+	struct log_terms *terms = p->terms;
+
+	if (!terms_split(&terms->list, KMETA_ENTITY_KINDS, text, p->why))
+		return false;
+	terms->at = calloc(terms->list.count + 1, sizeof(*terms->at));
+	terms->filter = kmeta_filter_new();
+	if (!terms->at || !terms->filter)
+		return finding_memory(p->why) == KMETA_OK;
+	for (size_t i = 0; i < terms->list.count; i++)
+		if (!take_log_term(p, &terms->list.at[i], &terms->at[i].step))
 			return false;
-	if (p->expression.size)
-		p->terms->expression = buffer_detach(&p->expression);
-	return set_window(p->log, p->terms->filter, p->ends, &p->terms->until, p->why);
+	return take_words(p, tried) &&
+	       set_window(p->log, terms->filter, p->ends, &terms->until, p->why);
 }
 
-struct log_terms *log_terms_parse(const char *text, enum word_syntax syntax, struct extent *log,
-                                  struct kmeta_finding *why)
+struct log_terms *log_terms_parse(const char *text, const struct log_terms *tried,
+                                  struct extent *log, struct kmeta_finding *why)
 {
-	struct term_parser p = {
-		.terms = malloc(sizeof(*p.terms)), .log = log, .clock.now = clock_now(), .why = why
-	};
-	char *copy = types_spell_out(text, false);
+	struct term_parser p = { .terms = calloc(1, sizeof(*p.terms)),
+		                 .log = log,
+		                 .clock.now = clock_now(),
+		                 .why = why };
 
 	finding_memory(why);
-	if (p.terms)
-		*p.terms = (struct log_terms){ .filter = kmeta_filter_new(), .syntax = syntax };
-	if (!copy || !p.terms || !p.terms->filter || !add_log_terms(&p, copy)) {
+	if (p.terms && !take_log_terms(&p, text, tried)) {
 		log_terms_free(p.terms);
 		p.terms = NULL;
 	}
 	kmeta_buffer_release(&p.expression);
-	free(copy);
 	return p.terms;
 }
 
@@ -180,9 +295,9 @@ void log_terms_free(struct log_terms *terms)
 {
 	if (!terms)
 		return;
-	for (size_t i = 0; i < terms->count; i++)
-		term_release(&terms->at[i]);
+	terms_release(&terms->list);
 	kmeta_filter_free(terms->filter);
+	free(terms->at);
 	free(terms->expression);
 	free(terms);
 }
@@ -191,7 +306,7 @@ void log_terms_free(struct log_terms *terms)
 
 bool log_terms_choose_content(const struct log_terms *terms)
 {
-	return terms->filter->types.any || terms->filter->greps.count || terms->expression;
+	return terms->filter->types.any || terms->words;
 }
 
 static bool has_bound_inside(const struct ranges *ranges, int64_t first, int64_t last)
@@ -212,9 +327,16 @@ static bool may_split_run(const struct kmeta_filter *f, const struct kmeta_stret
 
 bool log_terms_span(const struct log_terms *terms, const struct kmeta_stretch *stretch)
 {
-	for (size_t i = 0; i < terms->count; i++)
-		if (terms->at[i].filter && may_split_run(terms->at[i].filter, stretch))
+	for (size_t i = 0; i < terms->list.count; i++) {
+		const struct term *term = &terms->list.at[i];
+		const enum term_step step = terms->at[i].step;
+
+		/* The lines of no-ops differ only in their numbers. */
+		if ((step == STEP_FILTER && may_split_run(term->filter, stretch)) ||
+		    ((step == STEP_NUMBER || step == STEP_LINE) &&
+		     strpbrk(term->text, "0123456789")))
 			return false;
+	}
 	return !may_split_run(terms->filter, stretch) &&
 	       (terms->until.kind != KMETA_POINT_OFFSET ||
 	        terms->until.value > stretch->last_offset);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* log_terms.h: terms that choose records of the log: topic=orders leader!=none fenced. */
+/* log_terms.h: terms that choose records of the log: topic=orders leader!=none offset>100 fenced. */
 #ifndef BROWSE_MODEL_LOG_TERMS_H
 #define BROWSE_MODEL_LOG_TERMS_H
 
 #include <kmeta.h>
+#include <stdatomic.h>
 
 #include "core/log/extent.h"
 #include "terms.h"
@@ -11,23 +12,53 @@
 /* The filters of kmeta-dump, with "=" if they take a value. The last one is NULL. */
 extern const char *const filter_names[];
 
-/* How words without a name are read: as kmeta-dump's --grep, or as a search. */
-enum word_syntax { WORDS_AS_TEXT, WORDS_AS_PATTERNS };
+/* What is left to do for a term when a record has passed the filter of kmeta-dump, the cheapest first. */
+enum term_step {
+	STEP_NONE,   /* the term is a part of that filter */
+	STEP_FILTER, /* its own filter */
+	STEP_FIELD,
+	STEP_NUMBER, /* ~ on an offset, time, epoch, partition or broker */
+	STEP_LINE,   /* ~TEXT, !~TEXT or !WORD */
+	STEP_WORD,   /* a text in the line; a record needs only one of all words and patterns */
+	STEP_PATTERN /* a word that no line has as text */
+};
+
+struct log_term {
+	enum term_step step;
+	atomic_bool has_met; /* a record that passes the other terms has this word as text */
+};
 
 /* Several threads may use them at once. */
 struct log_terms {
+	struct terms list;
+	struct log_term *at; /* for each of the list */
 	struct kmeta_filter *filter;
 	struct kmeta_point until;
-	struct term at[TERMS_LIMIT]; /* what that filter cannot express */
-	size_t count;
-	enum word_syntax syntax;
-	char *expression; /* matches any of the words; NULL: there are none */
+	size_t words;     /* how many words and patterns there are */
+	char *expression; /* matches any of the patterns; NULL: there are none */
 };
 
-/* NULL: "why" has the reason. */
-struct log_terms *log_terms_parse(const char *text, enum word_syntax syntax, struct extent *log,
-                                  struct kmeta_finding *why);
+/*
+ * "tried" is NULL, or the same text as it was matched with the whole log: its words that met no line
+ * become patterns. NULL: "why" has the reason.
+ */
+struct log_terms *log_terms_parse(const char *text, const struct log_terms *tried,
+                                  struct extent *log, struct kmeta_finding *why);
 void log_terms_free(struct log_terms *terms);
+
+/* After a pass through the whole log: true if parsing again would give another result. */
+bool log_terms_need_patterns(const struct log_terms *terms);
+
+/*
+ * After such a pass: true if a word such as leeder>3 met no line, and so was meant as a comparison.
+ * "why" then says what is wrong with it, and "term" is set to the word.
+ */
+bool log_terms_have_mistake(const struct log_terms *terms, const char **term,
+                            struct kmeta_finding *why);
+
+/* Appends the words with a separator between them. */
+void log_terms_put_words(const struct log_terms *terms, const char *between,
+                         struct kmeta_buffer *out);
 
 /* True if no-ops match only if the terms ask for them, by type or text. */
 bool log_terms_choose_content(const struct log_terms *terms);

@@ -19,7 +19,7 @@ void marks_set(struct model *m, int letter)
 		model_say(m, "invalid mark: expected a-z");
 		return;
 	}
-	*mark = (struct mark){ true, cursor_spot(m), m->cursor.end_offset };
+	*mark = (struct mark){ true, cursor_spot(m) };
 	m->marks.last = letter - 'a';
 	m->marks.are_kept = false;
 	model_say(m, "mark %c set: press '%c to return, or d to diff against it", letter, letter);

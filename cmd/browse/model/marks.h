@@ -12,7 +12,6 @@ enum { MARKS = 26 };
 struct mark {
 	bool set;
 	struct spot spot;
-	int64_t end_offset;
 };
 
 struct marks {

@@ -3,6 +3,7 @@
 #include "model.h"
 
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -254,6 +255,7 @@ void model_close(struct model *m)
 	counts_forget(&m->counts);
 	judge_release(&m->judge);
 	pattern_free(m->search.pattern);
+	free(m->search.text);
 	log_terms_free(m->search.terms);
 	rows_free(m->rows);
 	index_free(m->index);

@@ -21,6 +21,13 @@ struct moment moment_of_cursor(const struct model *m)
 	                        : moment_of_offset(m->cursor.end_offset);
 }
 
+int64_t moment_watched(const struct model *m)
+{
+	return !m->cursor.is_damage && m->cursor.offset == m->cursor.end_offset - 1
+	               ? m->cursor.offset
+	               : INT64_MAX;
+}
+
 bool moment_is_same(struct moment a, struct moment b)
 {
 	return a.path == b.path && a.point.kind == b.point.kind && a.point.value == b.point.value;

@@ -17,6 +17,12 @@ struct moment moment_of_cursor(const struct model *m);
 struct moment moment_of_offset(int64_t end_offset);
 struct moment moment_of_snapshot(const struct model *m, int64_t end_offset);
 
+/*
+ * Returns the offset of the record whose changes lead to the cursor's state. INT64_MAX: the cursor is
+ * not on that record, as on a run of no-ops.
+ */
+int64_t moment_watched(const struct model *m);
+
 bool moment_is_same(struct moment a, struct moment b);
 
 /* As kmeta_timeline_state(). Any thread may call it, with pages of its own. */

@@ -2,6 +2,7 @@
 /* row_lines.c: decides which rows of a page are lines, by the filter and the folds. */
 #include "core/base/buffer.h"
 #include "core/log/file.h"
+#include "core/record/short_types.h"
 #include "row_pages.h"
 
 /* True if the matcher rejects the row by its bytes. announce_batch() has given it the batch. */
@@ -26,37 +27,119 @@ static bool row_is_past(const struct kmeta_point *until, const struct kmeta_batc
 	                                         : source_is_past(until, batch);
 }
 
-/* These print into "scratch". The caller has locked the topics. */
-static bool passes_dump_filter(struct rows *rows, const struct kmeta_filter *filter,
-                               const struct kmeta_line *line)
+/* ---- terms: these print into "scratch", and the caller has locked the topics ---- */
+
+static const char *print_line(struct rows *rows, const struct kmeta_line *line, unsigned flags)
 {
-	if (!kmeta_filter_record(filter, line->batch, line->record) ||
-	    (kmeta_filter_needs_fields(filter) &&
-	     !(line->fields && kmeta_filter_fields(filter, line->topics, line->fields))))
+	rows->scratch->size = 0;
+	kmeta_text(rows->scratch, rows->text, line, flags);
+	return term_string(rows->scratch);
+}
+
+static bool passes_dump_filter(const struct kmeta_filter *filter, const struct kmeta_line *line)
+{
+	return kmeta_filter_record(filter, line->batch, line->record) &&
+	       (!kmeta_filter_needs_fields(filter) ||
+	        (line->fields && kmeta_filter_fields(filter, line->topics, line->fields)));
+}
+
+static bool passes_own_filter(struct rows *rows, const struct kmeta_filter *filter,
+                              const struct kmeta_line *line)
+{
+	if (!passes_dump_filter(filter, line))
 		return false;
-	rows->scratch.size = 0;
 	if (kmeta_filter_needs_line(filter))
-		kmeta_text(&rows->scratch, rows->text, line, rows->options.flags & FILTERED_FLAGS);
-	return kmeta_filter_line(filter, rows->scratch.at, rows->scratch.size);
+		print_line(rows, line, rows->options.flags & FILTERED_FLAGS);
+	return kmeta_filter_line(filter, rows->scratch->at, rows->scratch->size);
 }
 
-static bool passes_term(struct rows *rows, const struct term *term, const struct kmeta_line *line)
+/* Appends the numbers that a filter of kmeta-dump with this name looks at. */
+static void put_numbers(struct kmeta_buffer *out, const char *name, const struct kmeta_line *line,
+                        unsigned flags)
 {
-	if (term->filter)
-		return passes_dump_filter(rows, term->filter, line) != term->is_negated;
-	return line->fields &&
-	       term_matches_field(term, line->fields, rows->options.flags, &rows->scratch);
+	const enum kmeta_role role =
+		strcmp(name, "broker") != 0 ? KMETA_ROLE_PARTITION : KMETA_ROLE_BROKER;
+
+	if (!strcmp(name, "offset"))
+		buffer_integer(out, line->record->offset);
+	else if (!strcmp(name, "epoch"))
+		buffer_integer(out, line->batch->epoch);
+	else if (!strcmp(name, "time"))
+		kmeta_print_time(out, line->record->timestamp, flags & KMETA_SHOW_UTC);
+	else if (line->fields)
+		FOR_EACH_IN (const struct kmeta_field, field, line->fields)
+			if (field->schema->role == role && !(field->flags & KMETA_VALUE_DEFAULT)) {
+				kmeta_field_text(out, line->fields, field, 0);
+				buffer_char(out, ' ');
+			}
 }
 
-/* The line is printed as for a search. */
-static bool passes_words(struct rows *rows, const struct kmeta_line *line)
+/* As in a search, a word with capitals keeps its case, and a type may have its short name. */
+static bool line_has(const char *line, const struct term *term)
 {
+	const bool has_capitals = strpbrk(term->text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+	const char *type = has_capitals ? type_whole_name(bytes_of(term->text)) : NULL;
+
+	if (type && strstr(line, type))
+		return true;
+	return has_capitals && !term->name ? strstr(line, term->text) != NULL
+	                                   : strcasestr(line, term->text) != NULL;
+}
+
+static bool passes_term(struct rows *rows, const struct term *term, enum term_step step,
+                        const struct kmeta_line *line)
+{
+	const unsigned flags = rows->options.flags;
+
+	switch (step) {
+	case STEP_FILTER:
+		return passes_own_filter(rows, term->filter, line) != term->is_negated;
+	case STEP_FIELD:
+		return line->fields && term_matches_field(term, line->fields, flags, rows->scratch);
+	case STEP_NUMBER:
+		rows->scratch->size = 0;
+		put_numbers(rows->scratch, term->name, line, flags);
+		return term_holds(term, &(struct operand){ .text = rows->scratch }, NULL) !=
+		       term->is_negated;
+	case STEP_LINE:
+		return line_has(print_line(rows, line, flags & (FILTERED_FLAGS | KMETA_SHOW_UTC)),
+		                term) != term->is_negated;
+	default:
+		return true;
+	}
+}
+
+/* Each thread needs a pattern of its own. The line is printed as for a search. */
+static bool passes_patterns(struct rows *rows, const char *expression,
+                            const struct kmeta_line *line)
+{
+	char ignored[1]; /* then no line matches */
 	size_t start, end;
 
-	rows->scratch.size = 0;
-	kmeta_text(&rows->scratch, rows->text, line, rows->options.flags | KMETA_SHOW_NARROW);
+	if (!rows->words || strcmp(pattern_text(rows->words), expression) != 0) {
+		pattern_free(rows->words);
+		rows->words = pattern_new(expression, ignored, sizeof(ignored));
+	}
+	print_line(rows, line, rows->options.flags | KMETA_SHOW_NARROW);
 	return rows->words &&
-	       pattern_find(rows->words, kmeta_buffer_bytes(&rows->scratch), 0, &start, &end);
+	       pattern_find(rows->words, kmeta_buffer_bytes(rows->scratch), 0, &start, &end);
+}
+
+/* Looks for every word, since each must know whether it has met a line. */
+static bool passes_words(struct rows *rows, const struct log_terms *terms,
+                         const struct kmeta_line *line)
+{
+	const char *text = NULL;
+	bool passes = !terms->words;
+
+	for (size_t i = 0; i < terms->list.count; i++) {
+		if (terms->at[i].step != STEP_WORD)
+			continue;
+		text = text ? text : print_line(rows, line, rows->options.flags & FILTERED_FLAGS);
+		if (strstr(text, terms->list.at[i].text))
+			terms->at[i].has_met = passes = true;
+	}
+	return passes || (terms->expression && passes_patterns(rows, terms->expression, line));
 }
 
 bool rows_line_meets(struct rows *rows, const struct log_terms *terms, const struct line *line)
@@ -73,13 +156,17 @@ bool rows_line_meets(struct rows *rows, const struct log_terms *terms, const str
 	else
 		whole.error = &why;
 	whole.topics = kmeta_timeline_lock_topics(rows->index->timeline);
-	passes = passes_dump_filter(rows, terms->filter, &whole);
-	for (size_t i = 0; passes && i < terms->count; i++)
-		passes = passes_term(rows, &terms->at[i], &whole);
-	passes = passes && (terms->syntax == WORDS_AS_TEXT || passes_words(rows, &whole));
+	passes = passes_dump_filter(terms->filter, &whole);
+	for (enum term_step step = STEP_FILTER; step < STEP_WORD; step++)
+		for (size_t i = 0; passes && i < terms->list.count; i++)
+			passes = terms->at[i].step != step ||
+			         passes_term(rows, &terms->list.at[i], step, &whole);
+	passes = passes && passes_words(rows, terms, &whole);
 	kmeta_timeline_unlock_topics(rows->index->timeline);
 	return passes;
 }
+
+/* ---- lines ---- */
 
 static bool is_wanted(struct rows *rows, const struct slot *slot, const struct kmeta_row *row)
 {
@@ -133,6 +220,16 @@ static bool goes_on(struct rows *rows, const struct slot *slot)
 	       row_lines_run_goes_on(rows, number);
 }
 
+static int64_t offset_before_stretch(const struct rows *rows, size_t number)
+{
+	struct kmeta_stretch page;
+
+	while (number > 0 && kmeta_timeline_stretch(rows->index->timeline, --number, &page))
+		if (page.last_offset >= 0)
+			return page.last_offset;
+	return -1;
+}
+
 int64_t row_lines_offset_before(const struct rows *rows, const struct slot *slot)
 {
 	struct kmeta_stretch page;
@@ -142,10 +239,7 @@ int64_t row_lines_offset_before(const struct rows *rows, const struct slot *slot
 	                               &number, &page) ||
 	    page.begin != slot->page.begin)
 		return -1;
-	while (number > 0 && kmeta_timeline_stretch(rows->index->timeline, --number, &page))
-		if (page.last_offset >= 0)
-			return page.last_offset;
-	return -1;
+	return offset_before_stretch(rows, number);
 }
 
 /* Counts the offsets between "last" and a valid batch, if the row is its first. */
@@ -167,11 +261,45 @@ static void announce_batch(struct rows *rows, const struct slot *slot, size_t ro
 		kmeta_matcher_begin(rows->matcher, slot->page.batches[at->batch].records);
 }
 
-/* A filter hides damage and missing offsets. */
+bool row_lines_keep_in(const struct rows *rows, size_t number, const struct kmeta_stretch *page)
+{
+	const struct kept *kept = &rows->kept;
+
+	if (!rows->options.filter || kept->by == KEPT_NONE)
+		return false;
+	if (kept->by == KEPT_OFFSET)
+		return kept->offset <= page->last_offset &&
+		       offset_before_stretch(rows, number) < kept->offset;
+	return kept->place.file == page->file && page->begin <= kept->place.position &&
+	       kept->place.position < page->end;
+}
+
+static bool has_kept_line(const struct rows *rows, const struct slot *slot)
+{
+	struct kmeta_stretch page;
+	size_t number;
+
+	return kmeta_timeline_find_place(rows->index->timeline, slot->page.file, slot->page.begin,
+	                                 &number, &page) &&
+	       row_lines_keep_in(rows, number, &page);
+}
+
+/* True if a row, or the missing offsets before it, are not before the kept line. */
+static bool reaches_kept(const struct kept *kept, const struct kmeta_row *row, bool is_gap)
+{
+	struct kmeta_place place = row->place;
+
+	place.index -= is_gap;
+	return kept->by == KEPT_OFFSET
+	               ? !is_gap && row->damage < 0 && row->record.offset >= kept->offset
+	               : place_compare(place, kept->place) >= 0;
+}
+
+/* A filter hides damage and missing offsets, unless they are kept. */
 void row_lines_choose(struct rows *rows, struct slot *slot)
 {
 	const bool is_filtered = rows->options.filter != NULL, may_fold = has_folds(rows);
-	bool in_run = goes_on(rows, slot);
+	bool in_run = goes_on(rows, slot), seeks_kept = has_kept_line(rows, slot);
 	int64_t last = row_lines_offset_before(rows, slot);
 	int32_t rank = 0;
 
@@ -181,15 +309,23 @@ void row_lines_choose(struct rows *rows, struct slot *slot)
 		const struct kmeta_row *row = &slot->page.rows[i];
 		const bool folds = may_fold && kmeta_row_is_no_op(row);
 		const int64_t missing = missing_before(slot, row, last);
+		const bool keeps_gap =
+			seeks_kept && missing && reaches_kept(&rows->kept, row, true);
+		const bool keeps_row =
+			seeks_kept && !keeps_gap && reaches_kept(&rows->kept, row, false);
 
+		seeks_kept &= !keeps_gap && !keeps_row;
 		last = row->damage < 0 ? row->record.offset : last;
 		announce_batch(rows, slot, i);
+		if (missing && (keeps_gap || !is_filtered) &&
+		    !add_visible(slot, i, keeps_gap ? REJECTED : rank, missing))
+			return;
 		if (is_filtered && (row->damage >= 0 || !is_wanted(rows, slot, row))) {
+			if (keeps_row && !add_visible(slot, i, REJECTED, 0))
+				return;
 			in_run = false;
 			continue;
 		}
-		if (missing && !is_filtered && !add_visible(slot, i, rank, missing))
-			return;
 		if ((!in_run || !folds || missing) && !add_visible(slot, i, rank, 0))
 			return;
 		rank++;

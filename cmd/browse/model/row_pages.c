@@ -161,6 +161,8 @@ static enum found worth_of(struct rows *rows, size_t number, const struct kmeta_
 {
 	const int32_t matches = index_matches(rows->index, OF_FILTER, number);
 
+	if (row_lines_keep_in(rows, number, page))
+		return ROW_FOUND;
 	if (rows->options.filter && matches <= 0)
 		return matches ? ROW_UNKNOWN : ROW_NONE;
 	if (page->flags & KMETA_STRETCH_ONLY_NO_OPS && row_lines_run_goes_on(rows, number))

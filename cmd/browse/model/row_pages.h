@@ -33,7 +33,8 @@ struct rows {
 	struct index *index;
 	struct rows_options options;
 	struct kmeta_matcher *matcher; /* of the filter, or NULL */
-	struct pattern *words;         /* of the filter, or NULL */
+	struct pattern *words;         /* of the terms that were matched last, or NULL */
+	struct kept kept;
 	struct slot slots[SLOTS];
 	uint64_t stamp;
 	struct {
@@ -47,7 +48,7 @@ struct rows {
 	struct kmeta_fields fields;
 	struct kmeta_text *text;
 	struct kmeta_printer *printer; /* for lines without colours, or NULL */
-	struct kmeta_buffer scratch;
+	struct kmeta_buffer scratch[2];
 };
 
 /* ---- row_lines.c ---- */
@@ -57,6 +58,9 @@ int64_t row_lines_offset_before(const struct rows *rows, const struct slot *slot
 
 /* True if a fold continues from the stretch before into this one. */
 bool row_lines_run_goes_on(const struct rows *rows, size_t number);
+
+/* True if the filter must let the kept line of this stretch through. */
+bool row_lines_keep_in(const struct rows *rows, size_t number, const struct kmeta_stretch *page);
 
 /* Sets "visible". */
 void row_lines_choose(struct rows *rows, struct slot *slot);

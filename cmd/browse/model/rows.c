@@ -30,7 +30,8 @@ void rows_free(struct rows *rows)
 	}
 	kmeta_pages_close(rows->pages);
 	kmeta_fields_release(&rows->fields);
-	kmeta_buffer_release(&rows->scratch);
+	kmeta_buffer_release(&rows->scratch[0]);
+	kmeta_buffer_release(&rows->scratch[1]);
 	kmeta_text_free(rows->text);
 	kmeta_matcher_free(rows->matcher);
 	pattern_free(rows->words);
@@ -55,13 +56,7 @@ static void new_printer(struct rows *rows)
 
 void rows_set(struct rows *rows, const struct rows_options *options)
 {
-	char ignored[1]; /* then no line matches */
-
 	rows->options = *options;
-	pattern_free(rows->words);
-	rows->words = options->filter && options->filter->expression
-	                      ? pattern_new(options->filter->expression, ignored, sizeof(ignored))
-	                      : NULL;
 	new_printer(rows);
 	kmeta_matcher_free(rows->matcher);
 	rows->matcher = options->filter
@@ -69,6 +64,16 @@ void rows_set(struct rows *rows, const struct rows_options *options)
 	                                            options->flags & FILTERED_FLAGS)
 	                        : NULL;
 	for (size_t i = 0; i < SLOTS; i++)
+		rows->slots[i].shown = false;
+}
+
+void rows_keep(struct rows *rows, struct kept kept)
+{
+	if (kept.by == rows->kept.by && kept.offset == rows->kept.offset &&
+	    !place_compare(kept.place, rows->kept.place))
+		return;
+	rows->kept = kept;
+	for (size_t i = 0; i < SLOTS && rows->options.filter; i++)
 		rows->slots[i].shown = false;
 }
 

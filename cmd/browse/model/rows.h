@@ -20,12 +20,25 @@ struct rows *rows_new(const struct kmeta_pages *pages, struct index *index);
 void rows_free(struct rows *rows);
 void rows_set(struct rows *rows, const struct rows_options *options);
 
+/* The target of an exact jump: the first record from an offset on, or the first line from a place on. */
+struct kept {
+	enum { KEPT_NONE, KEPT_OFFSET, KEPT_PLACE } by;
+	int64_t offset;
+	struct kmeta_place place;
+};
+
+/* Makes this a line even if the filter rejects it, instead of the one that was kept before. */
+void rows_keep(struct rows *rows, struct kept kept);
+
 /* Changes only the flags, not which rows are lines. */
 void rows_restyle(struct rows *rows, unsigned flags);
 struct rows_options rows_options(const struct rows *rows);
 
 /* Drops all pages after the files changed. Returns false if memory runs out. */
 bool rows_reload(struct rows *rows, const struct kmeta_pages *pages);
+
+/* The rank of a line that is there only because it is kept. */
+enum { REJECTED = -1 };
 
 /* One line. All but the place is borrowed until the next call. */
 struct line {
@@ -75,7 +88,7 @@ void rows_text(struct rows *rows, const struct line *line, bool styled, struct k
  */
 bool rows_decode(const struct line *line, struct kmeta_fields *fields, struct kmeta_finding *why);
 
-/* True if a line meets the terms. Only those of the rows' own filter may have patterns. */
+/* True if a line meets the terms. */
 bool rows_line_meets(struct rows *rows, const struct log_terms *terms, const struct line *line);
 
 typedef bool line_test(void *context, const struct line *line);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "core/base/buffer.h"
 #include "model.h"
 #include "passing.h"
 #include "types.h"
@@ -216,23 +217,36 @@ static bool search_start(struct model *m, struct search_job *own, const char *wh
 	return false;
 }
 
-/* True if the text of the search is NAME=VALUE, and was not yet tried as such. */
-static bool search_takes_terms(struct model *m)
+/*
+ * No line has matched: tries the text as terms, and then their words as patterns. END: there is
+ * nothing more to try. FAILED: the terms are not valid.
+ */
+static enum kmeta_status search_take_terms(struct model *m, struct kmeta_finding *why)
 {
-	const char *text = pattern_text(m->search.pattern);
-	struct kmeta_finding ignored; /* then it was only a text */
+	struct log_terms *tried = m->search.terms, *terms;
 	struct extent extent;
+	const char *word;
 
-	if (m->search.terms || !strchr(text, '='))
-		return false;
+	if (tried && log_terms_have_mistake(tried, &word, why))
+		return KMETA_FAILED;
+	if (tried ? !log_terms_need_patterns(tried) : !terms_have_operator(m->search.text))
+		return KMETA_END;
+	terms = log_terms_parse(m->search.text, tried, model_extent(m, &extent), why);
+	if (!terms)
+		return KMETA_FAILED;
 	search_count_again(m);
-	m->search.terms = log_terms_parse(text, WORDS_AS_TEXT, model_extent(m, &extent), &ignored);
-	return m->search.terms != NULL;
+	log_terms_free(tried);
+	m->search.terms = terms;
+	return KMETA_OK;
 }
 
 static void search_finish(struct model *m)
 {
-	if (!m->search.was_found && search_takes_terms(m)) {
+	struct kmeta_finding why;
+	const enum kmeta_status status =
+		m->search.was_found ? KMETA_END : search_take_terms(m, &why);
+
+	if (status == KMETA_OK) {
 		search_release(&m->search.finding);
 		search_log(m, m->search.going_back);
 		return;
@@ -241,7 +255,10 @@ static void search_finish(struct model *m)
 		cursor_go(m, m->search.found);
 		m->cursor.to_match = true;
 	}
-	search_say(m, m->search.finding.pattern, m->search.was_found, m->search.wrapped);
+	if (status == KMETA_FAILED)
+		search_refuse(m, &why);
+	else
+		search_say(m, m->search.finding.pattern, m->search.was_found, m->search.wrapped);
 	/* All lines were searched, so there is nothing to count. */
 	m->search.is_counted = m->search.was_found;
 	search_release(&m->search.finding);
@@ -285,15 +302,22 @@ void search_say(struct model *m, const struct pattern *pattern, bool found, bool
 		model_say(m, "search wrapped");
 }
 
+void search_refuse(struct model *m, const struct kmeta_finding *why)
+{
+	model_complain(m, "not found as text; %s", why->message);
+}
+
 bool search_set(struct model *m, const char *text)
 {
 	char why[128];
 	char *expression = types_spell_out(text, true);
 	struct pattern *pattern = pattern_new(expression ? expression : text, why, sizeof(why));
+	char *copy = pattern ? strdup(text) : NULL;
 
 	free(expression);
-	if (!pattern) {
-		model_complain(m, "%s: %s", text, why);
+	if (!copy) {
+		model_complain(m, "%s: %s", text, pattern ? "out of memory" : why);
+		pattern_free(pattern);
 		return false;
 	}
 	/* The old search and its pattern are no longer valid. */
@@ -303,6 +327,7 @@ bool search_set(struct model *m, const char *text)
 	log_terms_free(m->search.terms);
 	m->search.terms = NULL;
 	m->search.pattern = pattern;
+	string_replace(&m->search.text, copy);
 	m->search.is_counted = false;
 	return true;
 }
@@ -372,7 +397,8 @@ static bool matches_earlier(void *ranking, const struct line *line)
 {
 	struct ranking *r = ranking;
 
-	return place_compare(line->place, r->end) < 0 && line_matches(&r->matcher, line);
+	return line->rank != REJECTED && place_compare(line->place, r->end) < 0 &&
+	       line_matches(&r->matcher, line);
 }
 
 /* Returns the number of the cursor's line among the matches, or 0. */
@@ -390,7 +416,7 @@ static int64_t rank_of_cursor(struct model *m, enum matches_of of)
 	if (kmeta_timeline_find_place(m->index->timeline, r.end.file, r.end.position, &number,
 	                              &page) &&
 	    index_sum_matches(m->index, of, number, &before) && cursor_line(m, &line) &&
-	    (of == OF_FILTER || line_matches(&r.matcher, &line)))
+	    line.rank != REJECTED && (of == OF_FILTER || line_matches(&r.matcher, &line)))
 		rank = before + 1 +
 		       (of == OF_FILTER ? line.rank
 		                        : rows_count(m->rows, &page, matches_earlier, &r));

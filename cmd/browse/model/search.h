@@ -22,6 +22,7 @@ struct search_job {
 
 struct search {
 	struct pattern *pattern; /* NULL: none */
+	char *text;              /* as the user typed it */
 	struct log_terms *terms; /* replace it in the log if no line has its text; or NULL */
 	bool backwards;          /* as the user typed it */
 	bool is_counted;         /* the log was searched for it */
@@ -59,5 +60,8 @@ void search_put_count(struct model *m, struct kmeta_buffer *out);
 
 /* Shows a message with the result of a search for this pattern. */
 void search_say(struct model *m, const struct pattern *pattern, bool found, bool wrapped);
+
+/* Says that the text of a search was not found, and why it is not valid as terms. */
+void search_refuse(struct model *m, const struct kmeta_finding *why);
 
 #endif

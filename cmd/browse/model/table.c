@@ -75,7 +75,7 @@ static size_t list_matching_rows(struct entity_table *t, struct table_terms *ter
 	size_t count = 0;
 
 	for (size_t i = 0; order && i < all && table_goes_on(job, i, all); i++)
-		if (!terms->count ||
+		if (!terms->list.count ||
 		    (entity_row(t, i, &entity, &row) && table_terms_match(terms, &row)))
 			order[count++] = (uint32_t)i;
 	return count;
@@ -361,13 +361,16 @@ void table_look(struct entity_table *t, struct table_search *search, struct job 
 {
 	const char *text = pattern_text(search->pattern);
 	struct table_terms terms;
-	char ignored[1]; /* then it was only a text */
 
 	look_through_rows(t, search, NULL, job);
-	if (search->found || !strchr(text, '=') ||
-	    !table_terms_parse(&terms, t->kind, text, ignored, sizeof(ignored)))
+	if (search->found || !terms_have_operator(text))
+		return;
+	search->is_refused = !table_terms_parse(&terms, t->kind, text, &search->why);
+	if (search->is_refused)
 		return;
 	search->column = 0;
 	look_through_rows(t, search, &terms, job);
+	if (!search->found && table_terms_use_patterns(&terms))
+		look_through_rows(t, search, &terms, job);
 	table_terms_release(&terms);
 }

@@ -47,6 +47,8 @@ struct table_search {
 
 	bool found, wrapped;
 	size_t row, column; /* of "columns" */
+	bool is_refused;    /* no row has the text, and it is not valid as terms: */
+	struct kmeta_finding why;
 };
 
 void table_look(struct entity_table *t, struct table_search *search, struct job *job);

@@ -3,55 +3,38 @@
 #include "table_terms.h"
 
 #include <ctype.h>
-#include <fnmatch.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "cluster/state/query.h"
 #include "core/base/buffer.h"
-#include "core/base/wire.h"
+#include "core/base/finding.h"
 #include "core/select/filter.h"
 #include "table.h"
 #include "table_judge.h"
-
-/* Longer operators come first. */
-static const struct {
-	const char *sign;
-	enum term_compare compare;
-} signs[] = {
-	{ "!=", TERM_IS_NOT }, { "!~", TERM_HAS_NOT }, { "<=", TERM_UP_TO }, { ">=", TERM_FROM },
-	{ "=", TERM_IS },      { "~", TERM_HAS },      { "<", TERM_BELOW },  { ">", TERM_ABOVE },
-};
-
-enum { SIGNS = sizeof(signs) / sizeof(signs[0]) };
-
-static bool is_order(enum term_compare compare)
-{
-	return compare >= TERM_BELOW;
-}
 
 /* ---- reading ---- */
 
 void table_terms_forget(struct table_terms *terms)
 {
-	for (size_t i = 0; i < terms->count; i++) {
-		table_judge_free(terms->at[i].judge);
-		pattern_free(terms->at[i].pattern);
-		terms->at[i].judge = NULL;
-		terms->at[i].pattern = NULL;
+	for (size_t i = 0; terms->at && i < terms->list.count; i++) {
+		struct table_term *own = &terms->at[i];
+
+		table_judge_free(own->judges[0]);
+		table_judge_free(own->judges[1]);
+		pattern_free(own->pattern);
+		own->judges[0] = own->judges[1] = NULL;
+		own->pattern = NULL;
 	}
 }
 
 void table_terms_release(struct table_terms *terms)
 {
 	table_terms_forget(terms);
-	for (size_t i = 0; i < terms->count; i++) {
-		free(terms->at[i].text);
-		term_release(&terms->at[i].named);
-	}
-	kmeta_buffer_release(&terms->left);
-	kmeta_buffer_release(&terms->right);
+	terms_release(&terms->list);
+	free(terms->at);
+	kmeta_buffer_release(&terms->cells[0]);
+	kmeta_buffer_release(&terms->cells[1]);
 	*terms = (struct table_terms){ 0 };
 }
 
@@ -61,135 +44,137 @@ void table_terms_known(struct kmeta_buffer *out, const struct table_kind *kind)
 		kmeta_buffer_format(out, "%s%s", i ? ", " : "", kind->columns[i].name);
 }
 
-static bool say_unknown_column(const struct table_kind *kind, const char *name, size_t size,
-                               char *why, size_t why_size)
+static bool refuse_column(enum kmeta_entity_kind kind, const char *name, struct kmeta_finding *why)
 {
 	struct kmeta_buffer known = { 0 };
 
-	table_terms_known(&known, kind);
-	snprintf(why, why_size, "unknown column '%.*s'; expected %s", (int)size, name,
-	         buffer_string(&known));
+	table_terms_known(&known, table_kind(kind));
+	finding_set(why, KMETA_BAD_ARGUMENT, "unknown column '%s'; expected %s", name,
+	            buffer_string(&known));
 	kmeta_buffer_release(&known);
 	return false;
 }
 
-/* Returns the size of a term, which ends at a blank without a backslash or a comma before it. */
-static size_t term_size(const char *text)
-{
-	size_t size = 0;
-
-	while (text[size] && text[size] != ' ')
-		size += (text[size] == '\\' && text[size + 1]) || !strncmp(text + size, ", ", 2)
-		                ? 2
-		                : 1;
-	return size;
-}
-
-/* Finds the first operator in a word, or returns SIGNS. */
-static size_t find_sign(const char *word, size_t size, size_t *at)
-{
-	for (*at = 0; *at < size; ++*at)
-		for (size_t i = 0; i < SIGNS; i++)
-			if (!strncmp(word + *at, signs[i].sign, strlen(signs[i].sign)))
-				return i;
-	return SIGNS;
-}
-
-/* Parses the right side: another column, or a value. */
-static bool take_right_side(struct table_term *term, const struct table_kind *kind, char *why,
-                            size_t why_size)
-{
-	size_t other;
-	char *end;
-
-	if (table_column(kind, term->text, strlen(term->text), &other))
-		term->other = &kind->columns[other];
-	term->number = strtod(term->text, &end);
-	if (!is_order(term->compare) || term->other || (*term->text && !*end))
-		return true;
-	snprintf(why, why_size, "invalid operand '%s' for %s: expected a number or a column",
-	         term->text, term->column->name);
-	return false;
-}
-
-/* The name alone of a flag, or of a column of problems, chooses the rows where it is set. */
-static void take_bare_name(struct table_term *term, const struct table_kind *kind)
+static const struct column *column_named(enum kmeta_entity_kind kind, const char *name)
 {
 	size_t column;
 
-	if (!table_column(kind, term->text, strlen(term->text), &column) ||
-	    !(kind->columns[column].flags & (COLUMN_FLAG | COLUMN_WRONG_SOME)))
-		return;
-	term->column = &kind->columns[column];
-	term->compare = TERM_ABOVE;
+	return table_column(table_kind(kind), name, strlen(name), &column)
+	               ? &table_kind(kind)->columns[column]
+	               : NULL;
 }
 
-/* Takes a filter of kmeta-dump that applies to a state, or a field of the row's record. */
-static bool take_other_name(struct table_term *term, enum kmeta_entity_kind kind,
-                            struct kmeta_bytes typed)
+static unsigned types_of_column(enum kmeta_entity_kind kind, const struct column *column)
 {
-	static const char *const filters[] = { "topic", "not-topic", "partition", "broker" };
-	struct kmeta_finding ignored; /* the caller lists the columns */
-	char name[TERM_VALUE_LIMIT];
+	const unsigned types = column->field ? term_field_types(kind, column->field) : 0;
 
-	snprintf(name, sizeof(name), "%.*s", BYTES_ARGS(typed));
-	term->named.is_negated = term->compare == TERM_IS_NOT;
-	if (term->compare != TERM_IS && term->compare != TERM_IS_NOT)
-		return false;
-	for (size_t i = 0; i < COUNT(filters); i++)
-		if (!strcmp(name, filters[i]))
-			return term_take_filter(&term->named, name, term->text, NULL, &ignored);
-	return !strcmp(name, "grep") ||
-	       term_take_field(&term->named, kind, name, term->text, &ignored);
+	if (column->flags & COLUMN_FLAG)
+		return TYPE_FLAG;
+	if (types)
+		return types;
+	return column->flags & COLUMN_TEXT || column->field ? TYPE_TEXT : TYPE_NUMBER | TYPE_DIGITS;
 }
 
-static bool take_term(struct table_terms *terms, const struct table_kind *kind, const char *word,
-                      size_t size, char *why, size_t why_size)
+/* The name alone of a flag, or of a column of problems, chooses the rows where it is set. */
+static bool take_word(struct term *term, struct table_term *own, enum kmeta_entity_kind kind,
+                      struct kmeta_finding *why)
 {
-	struct table_term *term = &terms->at[terms->count];
-	size_t at, column;
-	const size_t sign = find_sign(word, size, &at);
-	const size_t cut = sign < SIGNS ? at + strlen(signs[sign].sign) : 0;
+	const struct column *column = column_named(kind, term->text);
 
-	*term = (struct table_term){ .compare = sign < SIGNS ? signs[sign].compare : TERM_HAS };
-	term->text = strndup(word + cut, size - cut);
-	if (!term->text) {
-		snprintf(why, why_size, "out of memory");
-		return false;
-	}
-	terms->count++;
-	if (sign == SIGNS) {
-		take_bare_name(term, kind);
+	if (!column || !(column->flags & (COLUMN_FLAG | COLUMN_WRONG_SOME)))
 		return true;
+	own->column = column;
+	term->compare = term->is_negated ? TERM_UP_TO : TERM_ABOVE;
+	term->is_negated = false;
+	term->text = "0";
+	return term_take_values(term, TYPE_NUMBER, why);
+}
+
+/* Returns the kinds, as bits, whose rows have what a filter of kmeta-dump looks at. 0: no such filter. */
+static unsigned kinds_of_filter(const char *name)
+{
+	if (!strcmp(name, "topic") || !strcmp(name, "not-topic"))
+		return 1 << KMETA_TOPIC | 1 << KMETA_PARTITION | 1 << KMETA_CONFIG | 1 << KMETA_ACL;
+	if (!strcmp(name, "broker"))
+		return 1 << KMETA_PARTITION | 1 << KMETA_CONFIG;
+	return !strcmp(name, "partition") ? 1 << KMETA_PARTITION : 0;
+}
+
+static bool take_term(struct term *term, struct table_term *own, enum kmeta_entity_kind kind,
+                      struct kmeta_finding *why)
+{
+	if (!term->name)
+		return take_word(term, own, kind, why);
+	own->column = column_named(kind, term->name);
+	if (own->column) {
+		own->other = term->compare == TERM_HAS ? NULL : column_named(kind, term->text);
+		term->has_other = own->other != NULL;
+		return term_take_values(term, types_of_column(kind, own->column), why);
 	}
-	if (!table_column(kind, word, at, &column))
-		return take_other_name(term, terms->kind, bytes_at(word, at)) ||
-		       say_unknown_column(kind, word, at, why, why_size);
-	term->column = &kind->columns[column];
-	if (!*term->text) {
-		snprintf(why, why_size, "%s needs a value", term->column->name);
+	if ((!*term->name && term->compare == TERM_HAS) ||
+	    (!strcmp(term->name, "grep") && term->compare <= TERM_IS))
+		return true;
+	if (kinds_of_filter(term->name) & 1u << kind)
+		return term_take_filter(term, NULL, why);
+	if (term_field_types(kind, term->name))
+		return term_take_field(term, kind, why);
+	if (kinds_of_filter(term->name))
+		return term_refuse(term, "these rows have no such value; try it in :partitions",
+		                   why);
+	return refuse_column(kind, term->name, why);
+}
+
+/* True for NAME=VALUE with plain values and a filter of kmeta-dump, of which a row has only one. */
+static bool asks_for_one_of(const struct term *term, const struct table_term *own)
+{
+	if (!term->name || term->compare != TERM_IS || term->is_negated || term->has_other ||
+	    strpbrk(term->text, "*?[") || strstr(term->text, ".."))
 		return false;
+	return !strcmp(term->name, "topic") ||
+	       (own->column && (term_is_range_filter(term->name) || !strcmp(term->name, "type")));
+}
+
+static bool share_a_value(const struct term *a, const struct term *b)
+{
+	for (struct kmeta_bytes left = bytes_of(a->text); left.size;) {
+		const struct kmeta_bytes value = bytes_take_until(&left, ',');
+
+		for (struct kmeta_bytes right = bytes_of(b->text); right.size;)
+			if (!kmeta_bytes_compare(value, bytes_take_until(&right, ',')))
+				return true;
 	}
-	return take_right_side(term, kind, why, why_size);
+	return false;
+}
+
+/* No row can match both of topic=a topic=b, which therefore mean either, as in the log. */
+static size_t first_alternative(const struct table_terms *terms, size_t number)
+{
+	const struct term *list = terms->list.at, *term = &list[number];
+
+	for (size_t i = 0; i < number && asks_for_one_of(term, &terms->at[number]); i++)
+		if (asks_for_one_of(&list[i], &terms->at[i]) && !strcmp(list[i].name, term->name) &&
+		    !share_a_value(&list[i], term))
+			return terms->at[i].first;
+	return number;
 }
 
 bool table_terms_parse(struct table_terms *terms, enum kmeta_entity_kind kind, const char *text,
-                       char *why, size_t why_size)
+                       struct kmeta_finding *why)
 {
-	*terms = (struct table_terms){ .kind = kind };
-	for (text += strspn(text, " "); *text; text += strspn(text, " ")) {
-		const size_t size = term_size(text);
+	bool is_valid;
 
-		if (terms->count == TERMS_LIMIT)
-			snprintf(why, why_size, "too many terms (maximum %d)", TERMS_LIMIT);
-		if (terms->count == TERMS_LIMIT ||
-		    !take_term(terms, table_kind(kind), text, size, why, why_size)) {
-			table_terms_release(terms);
-			return false;
-		}
-		text += size;
+	*terms = (struct table_terms){ 0 };
+	is_valid = terms_split(&terms->list, kind, text, why);
+	terms->at = calloc(terms->list.count + 1, sizeof(*terms->at));
+	if (!terms->at)
+		is_valid = finding_memory(why) == KMETA_OK;
+	for (size_t i = 0; is_valid && i < terms->list.count; i++) {
+		is_valid = take_term(&terms->list.at[i], &terms->at[i], kind, why);
+		terms->at[i].first = first_alternative(terms, i);
 	}
-	return true;
+	if (!is_valid)
+		table_terms_release(terms);
+	return is_valid;
 }
 
 bool table_terms_use_patterns(struct table_terms *terms)
@@ -198,10 +183,13 @@ bool table_terms_use_patterns(struct table_terms *terms)
 	bool has_one = false;
 
 	table_terms_forget(terms);
-	for (struct table_term *term = terms->at; term < terms->at + terms->count; term++) {
-		if (!term->column && term->compare == TERM_HAS)
-			term->pattern = pattern_new(term->text, ignored, sizeof(ignored));
-		has_one |= term->pattern != NULL;
+	for (size_t i = 0; i < terms->list.count; i++) {
+		const struct term *term = &terms->list.at[i];
+		struct table_term *own = &terms->at[i];
+
+		if (!term->name && !term->is_negated && !own->column)
+			own->pattern = pattern_new(term->text, ignored, sizeof(ignored));
+		has_one |= own->pattern != NULL;
 	}
 	return has_one;
 }
@@ -219,121 +207,84 @@ void table_terms_quote(struct kmeta_buffer *out, struct kmeta_bytes value)
 
 /* ---- matching ---- */
 
-/* True if the cell is one of the comma-separated values, which may be shell patterns. */
-static bool is_value(const struct table_term *term, const struct table_value *value,
-                     const char *cell, const char *wanted)
+static struct operand operand_of_cell(const struct table_row *row, const struct column *column,
+                                      struct kmeta_buffer *text)
 {
-	char *end;
-	const double number = strtod(wanted, &end);
-	const bool is_number = *wanted && !*end;
+	struct table_value value;
 
-	if (!strcmp(wanted, "none"))
-		return value->kind == VALUE_NONE || !strcmp(cell, "-") || !strcmp(cell, "none");
-	if (term->column->flags & COLUMN_FLAG && (!strcmp(wanted, "no") || !strcmp(wanted, "yes")))
-		return (value->number > 0) == !strcmp(wanted, "yes");
-	if (value->kind == VALUE_LIST && is_number)
-		return wire_has32(value->ids, (int32_t)number);
-	if (value->kind == VALUE_NUMBER && is_number)
-		return !(value->number < number) && !(value->number > number);
-	return !fnmatch(wanted, cell, 0);
+	text->size = 0;
+	table_cell(row, column, &value, text);
+	return (struct operand){ .kind = value.kind,
+		                 .number = value.number,
+		                 .ids = value.ids,
+		                 .is_flag = column->flags & COLUMN_FLAG,
+		                 .is_empty = bytes_are(kmeta_buffer_bytes(text), "-"),
+		                 .text = text };
 }
 
-static bool is_any_value(const struct table_term *term, const struct table_value *value,
-                         const char *cell)
+static bool any_cell_matches(struct table_judge *judge, const struct table_row *row)
 {
-	char wanted[TERM_VALUE_LIMIT];
-
-	for (const char *rest = term->text; rest;) {
-		term_next_value(&rest, wanted);
-		if (is_value(term, value, cell, wanted))
+	for (size_t i = 0; judge && i < row->table->about->count; i++)
+		if (table_judge_cell(judge, row, i))
 			return true;
-	}
 	return false;
 }
 
-static bool in_order(enum term_compare compare, double left, double right)
+static bool row_has(const struct term *term, struct table_term *own, const struct table_row *row,
+                    struct kmeta_buffer *path)
 {
-	switch (compare) {
-	case TERM_BELOW:
-		return left < right;
-	case TERM_ABOVE:
-		return left > right;
-	case TERM_UP_TO:
-		return left <= right;
-	default:
-		return left >= right;
-	}
-}
-
-static const char *cell_of(const struct table_row *row, const struct column *column,
-                           struct table_value *value, struct kmeta_buffer *text)
-{
-	text->size = 0;
-	table_cell(row, column, value, text);
-	return buffer_string(text);
-}
-
-static bool any_has(struct table_term *term, const struct table_row *row, struct kmeta_buffer *path)
-{
-	const struct table_kind *kind = row->table->about;
-
-	if (!term->judge)
-		term->judge = term->pattern ? table_judge_new(kind, term->pattern)
-		                            : table_judge_word(kind, term->text);
-	for (size_t i = 0; term->judge && i < kind->count; i++)
-		if (table_judge_cell(term->judge, row, i))
-			return true;
-	if (!term->pattern || !strchr(term->text, '/'))
+	if (!own->judges[0])
+		own->judges[0] = table_judge_word(row->table->about, term->text);
+	if (any_cell_matches(own->judges[0], row))
+		return true;
+	if (!own->pattern)
+		return false;
+	if (!own->judges[1])
+		own->judges[1] = table_judge_new(row->table->about, own->pattern);
+	if (any_cell_matches(own->judges[1], row))
+		return true;
+	if (!strchr(term->text, '/'))
 		return false;
 	path->size = 0;
 	kmeta_entity_path(path, row->entity, row->table->flags);
-	return pattern_names(term->pattern, kmeta_buffer_bytes(path));
+	return pattern_names(own->pattern, kmeta_buffer_bytes(path));
 }
 
-static bool meets_order(const struct table_term *term, const struct table_row *row)
+static bool meets(struct table_terms *terms, size_t number, const struct table_row *row)
 {
-	struct table_value left, right = { .kind = VALUE_NUMBER, .number = term->number };
+	const struct term *term = &terms->list.at[number];
+	struct table_term *own = &terms->at[number];
+	struct operand cell, other;
 
-	table_cell(row, term->column, &left, NULL);
-	if (term->other)
-		table_cell(row, term->other, &right, NULL);
-	/* Unknown and missing values match neither < nor >. */
-	return (left.kind == VALUE_NUMBER || left.kind == VALUE_LIST) &&
-	       (right.kind == VALUE_NUMBER || right.kind == VALUE_LIST) &&
-	       in_order(term->compare, left.number, right.number);
+	if (term->filter)
+		return filter_wants_entity(term->filter, row->entity,
+		                           image_topic_names(row->table->image)) !=
+		       term->is_negated;
+	if (term->is_field)
+		return !row->entity->unknown && term_matches_field(term, row->entity->fields,
+		                                                   row->table->flags, terms->cells);
+	if (!own->column)
+		return row_has(term, own, row, &terms->cells[0]) != term->is_negated;
+	cell = operand_of_cell(row, own->column, &terms->cells[0]);
+	if (own->other)
+		other = operand_of_cell(row, own->other, &terms->cells[1]);
+	return cell.kind != VALUE_UNKNOWN &&
+	       term_holds(term, &cell, own->other ? &other : NULL) != term->is_negated;
 }
 
-static bool meets(struct table_terms *terms, struct table_term *term, const struct table_row *row)
+static bool meets_an_alternative(struct table_terms *terms, size_t first,
+                                 const struct table_row *row)
 {
-	const bool wanted = term->compare == TERM_HAS || term->compare == TERM_IS;
-	struct table_value left, right;
-	const char *cell;
-
-	if (term->named.filter)
-		return filter_wants_entity(term->named.filter, row->entity,
-		                           image_topic_names(row->table->image)) == wanted;
-	if (term->named.field)
-		return !row->entity->unknown &&
-		       term_matches_field(&term->named, row->entity->fields, row->table->flags,
-		                          &terms->left);
-	if (!term->column)
-		return any_has(term, row, &terms->left) == wanted;
-	if (is_order(term->compare))
-		return meets_order(term, row);
-	cell = cell_of(row, term->column, &left, &terms->left);
-	if (left.kind == VALUE_UNKNOWN)
-		return false;
-	if (term->compare == TERM_HAS || term->compare == TERM_HAS_NOT)
-		return (strcasestr(cell, term->text) != NULL) == wanted;
-	if (term->other)
-		return !strcmp(cell, cell_of(row, term->other, &right, &terms->right)) == wanted;
-	return is_any_value(term, &left, cell) == wanted;
+	for (size_t i = first; i < terms->list.count; i++)
+		if (terms->at[i].first == first && meets(terms, i, row))
+			return true;
+	return false;
 }
 
 bool table_terms_match(struct table_terms *terms, const struct table_row *row)
 {
-	for (size_t i = 0; i < terms->count; i++)
-		if (!meets(terms, &terms->at[i], row))
+	for (size_t i = 0; i < terms->list.count; i++)
+		if (terms->at[i].first == i && !meets_an_alternative(terms, i, row))
 			return false;
 	return true;
 }

@@ -1,13 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* task.c: the long work that the user waits for. */
+#include "../../common.h"
 #include "model.h"
 
 static void task_finish(struct task *task)
 {
 	kmeta_pages_close(task->pages);
 	task->pages = NULL;
+	task->ended = clock_steady();
 	if (!job_should_stop(&task->job))
 		task->done(task->context);
+}
+
+int64_t task_rest(const struct task *task)
+{
+	return task->begun + 10 * (task->ended - task->begun) - clock_steady();
 }
 
 struct task *task_awaited(struct model *m)
@@ -52,6 +59,7 @@ void task_run(struct model *m, struct task *task, const char *what, job_work *wo
               void *context)
 {
 	task_end(task);
+	task->begun = clock_steady();
 	task->done = done;
 	task->context = context;
 	task->failed = task->is_parked = false;

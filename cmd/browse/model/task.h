@@ -18,6 +18,7 @@ struct task {
 	void *context;  /* for "done" */
 	bool is_parked; /* its view is hidden: it goes on, and its result waits */
 	bool failed;
+	int64_t begun, ended;      /* the last work, in ms */
 	struct kmeta_finding why;  /* why it failed */
 	struct kmeta_pages *pages; /* the task's own pages */
 };
@@ -35,6 +36,12 @@ bool task_end(struct task *task);
 /* Do the same with the task of the open view. */
 void task_begin(struct model *m, const char *what, job_work *work, task_done *done, void *context);
 bool task_stop(struct model *m);
+
+/*
+ * Returns for how many more milliseconds a task should rest before its work is repeated unasked, so
+ * that this takes at most a tenth of the time.
+ */
+int64_t task_rest(const struct task *task);
 
 /* Returns the task that the user waits for, or NULL. */
 struct task *task_awaited(struct model *m);

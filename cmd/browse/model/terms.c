@@ -1,121 +1,416 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* terms.c: NAME=VALUE and NAME!=VALUE for a filter of kmeta-dump, or for a record's field. */
+/* terms.c: splits a text into terms, and checks their values against the types of their names. */
 #include "terms.h"
 
-#include <fnmatch.h>
+#include <ctype.h>
+#include <math.h>
 #include <stdlib.h>
 
+#include "../../common.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
-#include "core/base/wire.h"
-#include "core/select/field_names.h"
+#include "core/base/typed.h"
+#include "core/record/kind.h"
 #include "core/select/filter.h"
 
-bool term_take_filter(struct term *term, const char *name, const char *values,
-                      const struct window_clock *clock, struct kmeta_finding *why)
-{
-	term->filter = kmeta_filter_new();
-	return (term->filter ? filter_add(term->filter, name, values, clock, why)
-	                     : finding_memory(why)) == KMETA_OK;
-}
+/* Longer operators come first. */
+static const struct {
+	const char *sign;
+	enum term_compare compare;
+} signs[] = {
+	{ "!=", TERM_IS }, { "!~", TERM_HAS }, { "<=", TERM_UP_TO }, { ">=", TERM_FROM },
+	{ "=", TERM_IS },  { "~", TERM_HAS },  { "<", TERM_BELOW },  { ">", TERM_ABOVE },
+};
 
-bool term_take_field(struct term *term, enum kmeta_entity_kind kind, const char *name,
-                     const char *values, struct kmeta_finding *why)
+static bool refuse_for_memory(struct kmeta_finding *why)
 {
-	struct kmeta_buffer similar = { 0 };
-	struct near near;
-
-	near_begin(&near, name, strlen(name));
-	term->field = strdup(name);
-	term->values = strdup(values);
-	if (!term->field || !term->values) {
-		finding_memory(why);
-	} else if (!field_name_is_known(name, kind, &near)) {
-		near_put(&near, &similar);
-		finding_set(why, KMETA_BAD_ARGUMENT, "unknown term '%s'%s", name,
-		            buffer_string(&similar));
-		kmeta_buffer_release(&similar);
-	} else if (!*values) {
-		finding_set(why, KMETA_BAD_ARGUMENT, "%s needs a value", name);
-	} else {
-		return true;
-	}
+	finding_memory(why);
 	return false;
 }
 
-void term_release(struct term *term)
+bool term_refuse(const struct term *term, const char *reason, struct kmeta_finding *why)
 {
-	kmeta_filter_free(term->filter);
-	free(term->field);
-	free(term->values);
+	finding_set(why, KMETA_BAD_ARGUMENT, "invalid term '%s': %s", term->typed, reason);
+	return false;
 }
 
-void term_next_value(const char **rest, char value[TERM_VALUE_LIMIT])
-{
-	const char *at = *rest;
-	size_t size = 0;
+/* ---- splitting ---- */
 
-	for (; *at && *at != ','; at++) {
-		if (*at == '\\' && at[1] && size + 2 < TERM_VALUE_LIMIT)
-			value[size++] = *at++;
-		if (size + 1 < TERM_VALUE_LIMIT)
-			value[size++] = *at;
+/*
+ * Appends the term at the start of a text, and returns its end. A blank after a comma continues a
+ * list, and in a table also a text.
+ */
+static const char *cut_term(enum kmeta_entity_kind kind, const char *text, struct kmeta_buffer *out)
+{
+	const bool is_grep = text_starts_with(text, "grep=");
+	bool is_list = false;
+
+	for (const char *at = text;; at++) {
+		if (!*at || *at == ' ')
+			return at;
+		at += at[0] == '\\' && at[1] == ' ';
+		buffer_char(out, *at);
+		is_list |= *at == '=' && !is_grep;
+		if (*at == ',' && is_list)
+			at += strspn(at + 1, " ");
+		else if (*at == ',' && at[1] == ' ' && kind != KMETA_ENTITY_KINDS)
+			buffer_char(out, *++at);
 	}
-	value[size] = '\0';
-	*rest = *at ? at + 1 + (at[1] == ' ') : NULL;
 }
 
-/* A number may be printed as a word, such as "none". */
-static bool field_has_number(const struct kmeta_field *field, const char *text)
+/* Splits a term at its first operator. False: out of memory. */
+static bool split_term(struct term *term)
 {
-	int64_t number;
+	term->is_negated = term->typed[0] == '!' && term->typed[1];
+	term->text = term->typed + term->is_negated;
+	for (const char *at = term->typed; *at; at++)
+		for (size_t i = 0; i < COUNT(signs); i++) {
+			if (!text_starts_with(at, signs[i].sign))
+				continue;
+			term->compare = signs[i].compare;
+			term->is_negated = *at == '!';
+			term->text = at + strlen(signs[i].sign);
+			term->name = strndup(term->typed, (size_t)(at - term->typed));
+			return term->name != NULL;
+		}
+	return true;
+}
 
-	if (field->flags & KMETA_VALUE_NULL || field->schema->kind >= KMETA_FLOAT64 ||
-	    !filter_decimal(text, strlen(text), &number))
+bool terms_split(struct terms *terms, enum kmeta_entity_kind kind, const char *text,
+                 struct kmeta_finding *why)
+{
+	while (*(text += strspn(text, " "))) {
+		struct kmeta_buffer typed = { 0 };
+		struct term *term;
+
+		if (!ARRAY_APPEND(terms->at, terms->count, terms->capacity, (struct term){ 0 }))
+			return refuse_for_memory(why);
+		term = &terms->at[terms->count - 1];
+		text = cut_term(kind, text, &typed);
+		term->typed = buffer_detach(&typed);
+		if (!term->typed || !split_term(term))
+			return refuse_for_memory(why);
+		if (term->compare == TERM_IS && *term->text == '=' &&
+		    strcmp(term->name, "grep") != 0)
+			return term_refuse(term, "use a single =", why);
+	}
+	return true;
+}
+
+void terms_release(struct terms *terms)
+{
+	FOR_EACH_IN (struct term, term, terms) {
+		FOR_EACH_IN (struct term_value, value, &term->values)
+			free(value->glob);
+		free(term->values.at);
+		kmeta_filter_free(term->filter);
+		free(term->name);
+		free(term->typed);
+	}
+	free(terms->at);
+	*terms = (struct terms){ 0 };
+}
+
+bool terms_have_operator(const char *text)
+{
+	return strpbrk(text, "=<>~") || *text == '!' || strstr(text, " !");
+}
+
+char *terms_keep(enum kmeta_entity_kind kind, const char *text, term_test *is_valid, void *context,
+                 struct kmeta_buffer *dropped)
+{
+	struct kmeta_buffer kept = { 0 }, term = { 0 };
+	struct kmeta_finding why;
+
+	while (*(text += strspn(text, " "))) {
+		const char *end = cut_term(kind, text, &term);
+
+		buffer_set(&term, bytes_at(text, (size_t)(end - text)));
+		if (is_valid(context, buffer_string(&term), &why))
+			buffer_format(&kept, "%s%s", kept.size ? " " : "", buffer_string(&term));
+		else
+			buffer_format(dropped, "; dropped %s (%s)", buffer_string(&term),
+			              why.message);
+		text = end;
+	}
+	kmeta_buffer_release(&term);
+	return buffer_detach(&kept);
+}
+
+/* ---- values ---- */
+
+static bool is_order(const struct term *term)
+{
+	return term->compare >= TERM_BELOW;
+}
+
+static bool has_operand(const struct term *term, struct kmeta_finding *why)
+{
+	if (!*term->text)
+		finding_set(why, KMETA_BAD_ARGUMENT, "%s needs a value", term->name);
+	return *term->text;
+}
+
+/* Parses N, A..B, A.. or ..B. */
+static bool parse_numbers(struct term_value *value)
+{
+	const char *dots = strstr(value->glob, "..");
+	const struct kmeta_bytes first =
+		dots ? bytes_at(value->glob, (size_t)(dots - value->glob)) : bytes_of(value->glob);
+	const struct kmeta_bytes last = dots ? bytes_of(dots + 2) : first;
+
+	value->first = -HUGE_VALL;
+	value->last = HUGE_VALL;
+	return (first.size || last.size) && (!first.size || term_number(first, &value->first)) &&
+	       (!last.size || term_number(last, &value->last)) && value->first <= value->last;
+}
+
+static bool parse_times(struct term_value *value)
+{
+	const int64_t now = clock_now();
+	const struct window_clock clock = { now, INT64_MIN, now, now, true };
+	struct kmeta_finding ignored; /* the caller says what it expects */
+	struct kmeta_range range;
+
+	if (window_parse_range(&range, "time", bytes_of(value->glob), &clock, &ignored) != KMETA_OK)
 		return false;
-	if (!(field->schema->flags & KMETA_FIELD_ARRAY))
-		return field->value.integer == number;
-	return field->schema->kind == KMETA_INT32 && number == (int32_t)number &&
-	       wire_has32(field->value.bytes, (int32_t)number);
+	value->first = range.first;
+	value->last = range.last;
+	return true;
 }
 
-static bool field_has_value(const struct kmeta_field *field, struct kmeta_buffer *printed,
-                            const char *values)
+/* Appends the next value, and advances "rest", to NULL after the last. False: out of memory. */
+static bool add_value(struct term *term, unsigned types, const char **rest)
 {
-	char value[TERM_VALUE_LIMIT];
-	const bool is_quoted = printed->size > 1 && *printed->at == '"' && !printed->failed;
-	const char *text;
+	const char *end = *rest;
+	struct term_value value;
 
-	/* The value may be typed as a line shows it, such as [1,2]. */
-	if (bytes_are(kmeta_buffer_bytes(printed), values))
+	while (*end && *end != ',')
+		end += end[0] == '\\' && end[1] ? 2 : 1;
+	value = (struct term_value){ .glob = strndup(*rest, (size_t)(end - *rest)) };
+	*rest = *end ? end + 1 : NULL;
+	if (!value.glob)
+		return false;
+	value.is_range = parse_numbers(&value) || (types & TYPE_TIME && parse_times(&value));
+	if (ARRAY_APPEND(term->values.at, term->values.count, term->values.capacity, value))
 		return true;
-	printed->size -= is_quoted;
-	text = buffer_string(printed) + is_quoted;
-	for (const char *rest = *values == '[' && *text == '[' ? NULL : values; rest;) {
-		term_next_value(&rest, value);
-		if (!fnmatch(value, text, 0) || field_has_number(field, value) ||
-		    (!strcmp(value, "none") &&
-		     (field->flags & KMETA_VALUE_NULL || !strcmp(text, "[]"))))
-			return true;
-	}
+	free(value.glob);
 	return false;
 }
 
-bool term_matches_field(const struct term *term, const struct kmeta_fields *fields, unsigned flags,
-                        struct kmeta_buffer *scratch)
+static bool value_fits(const struct term_value *value, unsigned types)
 {
-	bool has_field = false;
+	const char *glob = value->glob;
 
-	FOR_EACH_IN (const struct kmeta_field, field, fields) {
-		/* In a change, the default of a tagged field means "unchanged". */
-		if (field->flags & KMETA_VALUE_DEFAULT ||
-		    strcmp(field->schema->name, term->field) != 0)
-			continue;
-		has_field = true;
-		scratch->size = 0;
-		kmeta_field_text(scratch, fields, field, flags & KMETA_SHOW_SECRETS);
-		if (field_has_value(field, scratch, term->values))
-			return !term->is_negated;
+	if (types & (TYPE_TEXT | TYPE_ID) || strpbrk(glob, "*?[]\\") || !strcmp(glob, "none") ||
+	    !strcmp(glob, "-") || (types & TYPE_DIGITS && !glob[strspn(glob, "0123456789+- ")]))
+		return true;
+	if (types & TYPE_FLAG && (term_flag(glob) >= 0 || !strcmp(glob, "0") || !strcmp(glob, "1")))
+		return true;
+	return types & (TYPE_NUMBER | TYPE_TIME) && value->is_range;
+}
+
+static bool check_values(const struct term *term, unsigned types, struct kmeta_finding *why)
+{
+	FOR_EACH_IN (const struct term_value, value, &term->values)
+		if (!value_fits(value, types))
+			return term_refuse(term,
+			                   types & TYPE_FLAG ? "expected yes, no, true or false"
+			                   : types & TYPE_TIME
+			                           ? "expected a time or a range A..B"
+			                           : "expected a number, a range A..B or none",
+			                   why);
+	return true;
+}
+
+/* A flag is 0 or 1, so a comparison such as >0 is another way to ask for one of the two. */
+static bool tells_flags_apart(const struct term *term)
+{
+	return term_holds(term, &(struct operand){ .kind = VALUE_NUMBER, .number = 0 }, NULL) !=
+	       term_holds(term, &(struct operand){ .kind = VALUE_NUMBER, .number = 1 }, NULL);
+}
+
+static bool check_bound(const struct term *term, unsigned types, struct kmeta_finding *why)
+{
+	const bool has_bound =
+		term->values.count == 1 && term->values.at->is_range && !strstr(term->text, "..");
+
+	if (types == TYPE_FLAG && !(has_bound && tells_flags_apart(term)))
+		return term_refuse(term, "a flag has no order; use =yes or =no", why);
+	if (types == TYPE_ID)
+		return term_refuse(term, "an ID has no order; use = or ~", why);
+	if (!has_bound)
+		finding_set(why, KMETA_BAD_ARGUMENT,
+		            "invalid operand '%s' for %s: expected a %s or a %s", term->text,
+		            term->name, types & TYPE_TIME ? "time" : "number",
+		            term->is_field ? "field" : "column");
+	return has_bound;
+}
+
+bool term_take_values(struct term *term, unsigned types, struct kmeta_finding *why)
+{
+	if (!has_operand(term, why))
+		return false;
+	if (term->compare == TERM_HAS || term->has_other)
+		return true;
+	for (const char *rest = term->text; rest;)
+		if (!add_value(term, types, &rest))
+			return refuse_for_memory(why);
+	return is_order(term) ? check_bound(term, types, why) : check_values(term, types, why);
+}
+
+/* ---- fields ---- */
+
+/* Small numbers may be codes, which are printed as words. */
+static unsigned type_of_field(const struct kmeta_schema_field *field)
+{
+	switch (field->kind) {
+	case KMETA_BOOL:
+		return TYPE_FLAG;
+	case KMETA_UINT16:
+	case KMETA_INT32:
+	case KMETA_UINT32:
+	case KMETA_FLOAT64:
+		return TYPE_NUMBER;
+	case KMETA_INT64:
+		return strcasestr(field->name, "timestamp") ? TYPE_TIME : TYPE_NUMBER;
+	case KMETA_UUID:
+		return field->flags & KMETA_FIELD_ARRAY ? TYPE_TEXT : TYPE_ID;
+	default:
+		return TYPE_TEXT;
 	}
-	return has_field && term->is_negated;
+}
+
+static unsigned types_in_record(bool control, int32_t type, const char *name)
+{
+	enum { VERSIONS = 16 };
+	unsigned types = 0;
+
+	for (int32_t version = 0; version < VERSIONS; version++) {
+		const struct kmeta_schema *schema = kmeta_schema_find(control, type, version);
+
+		for (size_t i = 0; schema && i < schema->count; i++)
+			if (!strcmp(schema->fields[i].name, name))
+				types |= type_of_field(&schema->fields[i]);
+	}
+	return types;
+}
+
+unsigned term_field_types(enum kmeta_entity_kind kind, const char *name)
+{
+	const int32_t end = kmeta_types_end();
+	unsigned types = 0;
+
+	for (int32_t type = 0; type < 2 * end; type++) {
+		const struct record_kind *about = record_kind(type >= end, type % end);
+
+		if (kind == KMETA_ENTITY_KINDS ||
+		    (about && about->has_entity && about->entity == kind))
+			types |= types_in_record(type >= end, type % end, name);
+	}
+	return types;
+}
+
+/* A text may well equal the name of a field, so = compares only numbers and flags with another. */
+bool term_take_field(struct term *term, enum kmeta_entity_kind kind, struct kmeta_finding *why)
+{
+	const unsigned types = term_field_types(kind, term->name);
+
+	term->is_field = true;
+	term->has_other = (is_order(term) || !(types & (TYPE_TEXT | TYPE_ID))) &&
+	                  term_field_types(kind, term->text);
+	return term_take_values(term, types, why);
+}
+
+/* ---- filters of kmeta-dump, which know only = ---- */
+
+/* Appends a glob for all names that contain a text, in any case. */
+static void put_glob_around(struct kmeta_buffer *out, const char *text, bool has_case)
+{
+	buffer_char(out, '*');
+	for (const unsigned char *at = (const unsigned char *)text; *at; at++)
+		if (has_case && isalpha(*at))
+			buffer_format(out, "[%c%c]", tolower(*at), toupper(*at));
+		else
+			buffer_format(out, "%s%c", strchr("*?[\\", *at) ? "\\" : "", *at);
+	buffer_char(out, '*');
+}
+
+/* A time such as 14:16 stands for its first moment. */
+static bool parse_bound(const struct term *term, const struct window_clock *clock, int64_t *bound)
+{
+	struct kmeta_finding ignored; /* the caller says what it expects */
+	struct kmeta_range range;
+
+	if (!clock)
+		return typed_number(bytes_of(term->text), bound);
+	if (strstr(term->text, "..") ||
+	    window_parse_range(&range, "time", bytes_of(term->text), clock, &ignored) != KMETA_OK)
+		return false;
+	*bound = range.first;
+	return true;
+}
+
+/* Appends the range of a comparison: of times if there is a clock. */
+static bool put_range(const struct term *term, const struct window_clock *clock,
+                      struct kmeta_buffer *out, struct kmeta_finding *why)
+{
+	const bool is_upwards = term->compare == TERM_ABOVE || term->compare == TERM_FROM;
+	const int step = (term->compare == TERM_ABOVE) - (term->compare == TERM_BELOW);
+	int64_t bound;
+
+	if (!parse_bound(term, clock, &bound) || __builtin_add_overflow(bound, step, &bound))
+		return term_refuse(term,
+		                   clock ? "expected a time, such as 14:05 or -10m"
+		                         : "expected a whole number",
+		                   why);
+	buffer_text(out, is_upwards ? "" : "..");
+	if (clock)
+		kmeta_print_time(out, bound, KMETA_SHOW_UTC);
+	else
+		buffer_integer(out, bound);
+	buffer_text(out, is_upwards ? ".." : "");
+	return true;
+}
+
+/* Appends the value with which the filter's = means the same as the term. */
+static bool put_filter_value(const struct term *term, const struct window_clock *clock,
+                             struct kmeta_buffer *out, struct kmeta_finding *why)
+{
+	const bool is_topic = strstr(term->name, "topic"), is_type = strstr(term->name, "type");
+
+	if (term->compare == TERM_IS) {
+		buffer_text(out, term->text);
+		return true;
+	}
+	if (!has_operand(term, why))
+		return false;
+	if (term->compare == TERM_HAS && (is_topic || is_type)) {
+		put_glob_around(out, term->text, is_topic);
+		return true;
+	}
+	if (is_order(term) && term_is_range_filter(term->name))
+		return put_range(term, strcmp(term->name, "time") != 0 ? NULL : clock, out, why);
+	return term_refuse(term, is_topic || is_type ? "use =, !=, ~ or !~" : "use =", why);
+}
+
+bool term_is_range_filter(const char *name)
+{
+	return !strcmp(name, "offset") || !strcmp(name, "time") || !strcmp(name, "epoch") ||
+	       !strcmp(name, "partition") || !strcmp(name, "broker");
+}
+
+bool term_take_filter(struct term *term, const struct window_clock *clock,
+                      struct kmeta_finding *why)
+{
+	struct kmeta_buffer value = { 0 };
+	bool is_valid = put_filter_value(term, clock, &value, why);
+
+	term->filter = kmeta_filter_new();
+	if (is_valid)
+		is_valid = (term->filter ? filter_add(term->filter, term->name,
+		                                      buffer_string(&value), clock, why)
+		                         : finding_memory(why)) == KMETA_OK;
+	kmeta_buffer_release(&value);
+	return is_valid;
 }

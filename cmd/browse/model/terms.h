@@ -1,36 +1,118 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * terms.h: what the filters and searches of the log and the tables share: NAME=VALUE and NAME!=VALUE
- * for a filter of kmeta-dump, or for a record's field.
+ * terms.h: the one parser and matcher of terms, for the filters and searches of the log and the
+ * tables. A view splits its text into terms, and says what the name of each stands for.
  */
 #ifndef BROWSE_MODEL_TERMS_H
 #define BROWSE_MODEL_TERMS_H
 
 #include <kmeta.h>
 
+#include "../../table/table_columns.h"
 #include "core/select/window.h"
 
-enum { TERMS_LIMIT = 16, TERM_VALUE_LIMIT = 512 };
+enum term_compare { TERM_HAS, TERM_IS, TERM_BELOW, TERM_ABOVE, TERM_UP_TO, TERM_FROM };
 
-/* It has either a filter or a field. Several threads may use it at once. */
-struct term {
-	bool is_negated;
-	struct kmeta_filter *filter;
-	char *field, *values;
+/* What a name may hold, as bits: fields of different records share names. */
+enum {
+	TYPE_NUMBER = 1, /* also a list of numbers */
+	TYPE_TIME = 2,
+	TYPE_FLAG = 4,
+	TYPE_TEXT = 8,
+	TYPE_ID = 16,    /* a text that is never a number */
+	TYPE_DIGITS = 32 /* numbers with signs between them, as in 1-3 */
 };
 
-/* Each returns false with the reason in "why". Release the term in any case. */
-bool term_take_filter(struct term *term, const char *name, const char *values,
-                      const struct window_clock *clock, struct kmeta_finding *why);
-bool term_take_field(struct term *term, enum kmeta_entity_kind kind, const char *name,
-                     const char *values, struct kmeta_finding *why);
-void term_release(struct term *term);
+/* One of the values between commas. */
+struct term_value {
+	char *glob;
+	bool is_range; /* it is also a number, a time or a range of them: */
+	long double first, last;
+};
 
-/* Takes the next of the comma-separated values. "rest" is NULL after the last. */
-void term_next_value(const char **rest, char value[TERM_VALUE_LIMIT]);
+/* Several threads may match with a term at once. */
+struct term {
+	char *typed;      /* all of the term, without the backslashes before blanks */
+	char *name;       /* before the operator; NULL: the term is WORD or !WORD */
+	const char *text; /* after the operator, or the word */
+	enum term_compare compare;
+	bool is_negated;
 
-/* Judges by the field. Whatever lacks it matches neither = nor !=. */
+	struct kmeta_filter *filter; /* judges instead of the values; or NULL */
+	bool is_field;               /* the name is a field of records */
+	bool has_other;              /* the text names another field or column */
+	struct {
+		struct term_value *at;
+		size_t count, capacity;
+	} values;
+};
+
+/* Initialize it with { 0 }. */
+struct terms {
+	struct term *at;
+	size_t count, capacity;
+};
+
+/* ---- parsing: false comes with the reason in "why" ---- */
+
+/* "kind" is that of a table, or KMETA_ENTITY_KINDS for the log. Release the terms in any case. */
+bool terms_split(struct terms *terms, enum kmeta_entity_kind kind, const char *text,
+                 struct kmeta_finding *why);
+void terms_release(struct terms *terms);
+
+/* True if a search for this text may be meant as terms. */
+bool terms_have_operator(const char *text);
+
+typedef bool term_test(void *context, const char *term, struct kmeta_finding *why);
+
+/*
+ * Returns the terms that pass a test, as they were typed, and appends the others with their reasons
+ * to "dropped". The caller frees the result. NULL: out of memory.
+ */
+char *terms_keep(enum kmeta_entity_kind kind, const char *text, term_test *is_valid, void *context,
+                 struct kmeta_buffer *dropped);
+
+/* Returns the TYPE_ bits of a field in the records about a kind, or 0 if none has the field. */
+unsigned term_field_types(enum kmeta_entity_kind kind, const char *name);
+
+/* Each gives the name of a term its meaning: values of these types, a field, a filter of kmeta-dump. */
+bool term_take_values(struct term *term, unsigned types, struct kmeta_finding *why);
+bool term_take_field(struct term *term, enum kmeta_entity_kind kind, struct kmeta_finding *why);
+bool term_take_filter(struct term *term, const struct window_clock *clock,
+                      struct kmeta_finding *why);
+
+/* True for the filters of kmeta-dump that take ranges. */
+bool term_is_range_filter(const char *name);
+
+/* Returns false, with a reason that names the term. */
+bool term_refuse(const struct term *term, const char *reason, struct kmeta_finding *why);
+
+/* ---- term_match.c ---- */
+
+/* Parses all of a text as a finite number. */
+bool term_number(struct kmeta_bytes text, long double *number);
+
+/* Returns 1 for yes and true, 0 for no and false, and otherwise -1. */
+int term_flag(const char *word);
+
+/* As buffer_string(), but the NUL is not counted in the size. */
+const char *term_string(struct kmeta_buffer *text);
+
+/* A cell or a field. */
+struct operand {
+	enum value_kind kind;
+	long double number;     /* of a list: its length */
+	struct kmeta_bytes ids; /* of a list of nodes, or empty */
+	bool is_flag, is_empty;
+	struct kmeta_buffer *text; /* as printed; matching may change it */
+};
+
+/* Compares without the negation of the term. "other" is needed if the term has one. */
+bool term_holds(const struct term *term, const struct operand *operand,
+                const struct operand *other);
+
+/* Judges by the field. A record without the field matches no term, not even a negated one. */
 bool term_matches_field(const struct term *term, const struct kmeta_fields *fields, unsigned flags,
-                        struct kmeta_buffer *scratch);
+                        struct kmeta_buffer scratch[2]);
 
 #endif

@@ -7,6 +7,7 @@
 #include "cluster/changes/summary.h"
 #include "core/base/buffer.h"
 #include "core/base/port.h"
+#include "core/log/logdir.h"
 #include "core/print/names.h"
 #include "state.h"
 #include "way.h"
@@ -353,7 +354,7 @@ static bool find_other_side(struct screen *s, struct moment *side)
 
 	diff->of = OF_MARK;
 	if (m->marks.last >= 0 && !m->is_checkpoint) {
-		*side = moment_of_offset(m->marks.at[m->marks.last].end_offset);
+		*side = moment_of_offset(m->marks.at[m->marks.last].spot.end_offset);
 	} else if (model_compares_states(m)) {
 		diff->of = OF_INPUTS;
 		/* A shell lists snapshots from the oldest to the newest. */
@@ -425,18 +426,37 @@ static void diff_keep(struct screen *s, struct wish *wish)
 	wish->to = diff_of(s)->sides[1].point.value;
 }
 
+/* The name of a snapshot is too long for a title, and its offset says the same. */
+static void put_compared_inputs(const struct model *m, struct kmeta_buffer *out)
+{
+	const struct other *last = &m->others[m->others_count - 1];
+	int64_t first_end, last_end;
+	int32_t epoch;
+
+	if (logdir_checkpoint_name(m->address, &first_end, &epoch) &&
+	    logdir_checkpoint_name(last->path, &last_end, &epoch) && first_end != last_end)
+		kmeta_buffer_format(out, "snapshot @%lld to @%lld", (long long)first_end,
+		                    (long long)last_end);
+	else
+		kmeta_buffer_format(out, "%s to %s", path_for_people(m->address),
+		                    path_for_people(last->address));
+}
+
 static void diff_name(const struct screen *s, struct kmeta_buffer *out)
 {
 	const struct diff_state *diff = diff_of(s);
 
-	if (diff->of == OF_INPUTS)
-		kmeta_buffer_format(out, "changes from the first input to the %s",
-		                    s->model->others_count > 1 ? "last" : "second");
-	else if (diff->of == OF_SNAPSHOTS)
-		kmeta_buffer_format(out, "changes between two snapshots");
-	else
+	if (diff->of == OF_INPUTS) {
+		kmeta_buffer_format(out, "changes from ");
+		put_compared_inputs(s->model, out);
+	} else if (diff->of == OF_SNAPSHOTS) {
+		kmeta_buffer_format(out, "changes from snapshot @%lld to @%lld",
+		                    (long long)diff->sides[0].point.value,
+		                    (long long)diff->sides[1].point.value);
+	} else {
 		kmeta_buffer_format(out, "changes between the %s and the cursor",
 		                    diff->of == OF_MARK ? "mark" : "newest snapshot");
+	}
 }
 
 /* Expands or folds a line, or opens the entity of a change in the state. */

@@ -119,10 +119,7 @@ static void go_into_file(struct model *m, size_t file, const struct kmeta_findin
 		                           -1 };
 	struct line line;
 
-	if (m->filter.terms) {
-		search_stop(m);
-		filter_enter(m, "");
-	}
+	rows_keep(m->rows, (struct kept){ .by = KEPT_PLACE, .place = place });
 	if (finding->offset < 0 || (rows_at(m->rows, place, &line) == ROW_FOUND && line.damage))
 		cursor_go(m, place);
 	else

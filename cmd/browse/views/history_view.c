@@ -16,6 +16,7 @@ struct history_state {
 	char *path;          /* of the entity, or NULL */
 	struct stamp stamp;
 	bool is_whole;   /* the outline has the history of "path" */
+	bool is_renewed; /* the user did not ask for the task, and gets no message */
 	bool is_cramped; /* the screen was narrow when the task began */
 	size_t left_out; /* older changes that are not kept */
 };
@@ -158,10 +159,10 @@ static void history_done(void *context)
 		content_style(&h->made, STYLE_BOLD | (unsigned)RED);
 	} else if (!changes) {
 		content_line(&h->made, 0, "", "no changes found in the log");
-	} else if (h->left_out) {
+	} else if (h->left_out && !h->is_renewed) {
 		model_say(s->model, "last %zu of %zu changes; run kmeta history for all", changes,
 		          changes + h->left_out);
-	} else {
+	} else if (!h->is_renewed) {
 		model_say(s->model, changes == 1 ? "%zu change" : "%zu changes", changes);
 	}
 	h->is_whole = !s->model->task.failed;
@@ -193,8 +194,20 @@ static void history_open(struct screen *s)
 		outline_release(&h->outline);
 		h->outline = (struct outline){ 0 };
 	}
+	h->is_renewed = false;
 	history_start(s);
 	h->outline.cursor = change_at_cursor(s, &h->outline.content);
+}
+
+static bool history_is_old(const struct screen *s)
+{
+	return shown_history(s)->path && !model_has_stamp(s->model, shown_history(s)->stamp);
+}
+
+static void history_renew(struct screen *s)
+{
+	shown_history(s)->is_renewed = true;
+	history_start(s);
 }
 
 /* ---- keys ---- */
@@ -253,6 +266,8 @@ const struct view history_view = {
 	.bindings = { history_keys, sizeof(history_keys) / sizeof(history_keys[0]) },
 	.is_beside = true,
 	.open = history_open,
+	.is_old = history_is_old,
+	.renew = history_renew,
 	.draw = screen_draw_outline,
 	.choose = history_choose,
 	.keep = history_keep,

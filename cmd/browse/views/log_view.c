@@ -12,6 +12,12 @@ enum { HEAD_ROWS = 1, WRAP_INDENT = 12 };
 
 /* ---- keys ---- */
 
+void log_step(struct screen *s)
+{
+	cursor_move(s->model, s->argument == FORWARD ? LINE_DOWN : LINE_UP,
+	            s->count > 0 ? s->count : 1);
+}
+
 static void show_record(struct screen *s)
 {
 	s->model->follow.is_paused = true;
@@ -78,6 +84,8 @@ static const struct binding log_keys[] = {
 
 static unsigned style_of_line(const struct line *line)
 {
+	if (line->rank == REJECTED)
+		return STYLE_DIM | (line->damage ? (unsigned)RED : 0);
 	if (line->damage)
 		return STYLE_BOLD | (unsigned)RED;
 	if (kmeta_row_is_leader_change(line->row))
@@ -177,7 +185,8 @@ static int draw_log_line(struct screen *s, struct area area, int row, const stru
 	}
 	for (int i = row; i < row + rows; i++)
 		if (here)
-			grid_select_row(&s->grid, area, i, s->focus == FOCUS_LOG);
+			grid_select_row(&s->grid, area, i,
+			                s->focus == FOCUS_LOG && line->rank != REJECTED);
 		else if (cursor_selects(cursor, line->place))
 			grid_select_row(&s->grid, area, i, false);
 	return rows;

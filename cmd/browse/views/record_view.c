@@ -5,6 +5,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "../term/wrap.h"
+#include "core/base/batch_frame.h"
 #include "core/base/buffer.h"
 #include "core/base/path.h"
 #include "core/print/forms.h"
@@ -156,6 +158,33 @@ static void hide_all(struct record_state *r)
 		memset(r->hidden.at, 1, r->hidden.size);
 }
 
+/* Counts the signs of a batch header, of which corruption may have destroyed some. */
+static int signs_of_header(const uint8_t *at, size_t size)
+{
+	enum { MAGIC_AT = 16, MAGIC = 2, PRODUCER_AT = 43 };
+	static const uint8_t small_offset[3],
+		no_producer[] = { 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff,
+		                  0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff };
+
+	return !memcmp(at, small_offset, MIN(size, sizeof(small_offset))) +
+	       (size <= MAGIC_AT || at[MAGIC_AT] == MAGIC) +
+	       (size >= PRODUCER_AT + sizeof(no_producer) &&
+	        !memcmp(at + PRODUCER_AT, no_producer, sizeof(no_producer)));
+}
+
+/*
+ * Any corrupt byte may be a secret, except in a batch header. Corruption usually begins with a header,
+ * but begins inside a record if the length before it was wrong.
+ */
+static void hide_all_but_headers(struct record_state *r)
+{
+	hide_all(r);
+	for (size_t at = 0; at < r->value.size; at++)
+		if (signs_of_header((const uint8_t *)r->value.at + at, r->value.size - at) >=
+		    (at ? 3 : 2))
+			memset(r->hidden.at + at, 0, MIN(BATCH_HEADER, r->value.size - at));
+}
+
 /* If the value of a field is hidden, hide its bytes too. */
 static void hide_secrets(struct screen *s)
 {
@@ -261,9 +290,8 @@ static void record_build(struct screen *s)
 	record_of(s)->unnamed = false;
 	if (line.damage) {
 		take_raw(s, line.damage, line.place.file);
-		/* Hide all damaged bytes, since the secret ones are unknown. */
 		if (!(s->model->flags & KMETA_SHOW_SECRETS))
-			hide_all(record_of(s));
+			hide_all_but_headers(record_of(s));
 		put_damage_fields(&content, line.damage);
 	} else {
 		take_value(record_of(s), line.row->record.value.data, line.row->record.value.size,
@@ -503,14 +531,53 @@ static int width_of_tree(const struct screen *s, struct area area)
 	return s->focus == FOCUS_BYTES ? share : width;
 }
 
+/* Draws a note in the last rows of an area, which loses them. It gets at most a third of the rows. */
+static void draw_note(struct screen *s, struct area *area, const char *text, unsigned style)
+{
+	const struct wrapped note = {
+		.text = bytes_of(text), .plain = bytes_of(text), .style = style, .indent = 2
+	};
+	struct area rows = *area;
+
+	rows.height = MIN(wrap_height(&note, area->width), area->height / 3);
+	area->height -= rows.height;
+	rows.y += area->height;
+	if (rows.height == 1)
+		grid_put(&s->grid, rows, 0, 0, note.text, style);
+	else if (rows.height)
+		wrap_draw(&note, &s->grid, rows, 0);
+}
+
+/* The notes are outside of the tree, so that no line moves when the state becomes known. */
+static void draw_notes(struct screen *s, struct area *area)
+{
+	const struct counted *counted = counts_at_cursor(s->model);
+	const struct kmeta_buffer *hidden = &record_of(s)->hidden;
+	struct kmeta_buffer text = { 0 };
+
+	if (counted && counted->replaced_count) {
+		if (counted->replaced_count > 1)
+			buffer_format(&text,
+			              "1 of %zu changes (s lists them): ", counted->replaced_count);
+		buffer_text(&text, counted->replaced);
+		draw_note(s, area, buffer_string(&text), YELLOW);
+	}
+	if (hidden->size && memchr(hidden->at, 1, hidden->size))
+		draw_note(s, area, "** masks bytes that may be secret: press X to show them",
+		          STYLE_DIM);
+	kmeta_buffer_release(&text);
+}
+
 static void record_draw(struct screen *s, struct area area)
 {
-	struct area tree = area, bytes = area;
+	struct area tree, bytes;
 
 	if (log_draw_nothing(s, area))
 		return;
 	if (name_is_known(s))
 		show_name(s);
+	draw_notes(s, &area);
+	tree = bytes = area;
 	tree.width = width_of_tree(s, area);
 	bytes.x += tree.width + 1;
 	bytes.width -= tree.width + 1;

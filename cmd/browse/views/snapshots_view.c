@@ -5,6 +5,7 @@
 
 #include "cluster/state/load.h"
 #include "core/base/buffer.h"
+#include "core/base/table.h"
 #include "core/log/logdir.h"
 #include "core/print/forms.h"
 #include "way.h"
@@ -13,6 +14,8 @@ struct snapshots_state {
 	struct outline outline;
 	struct content made; /* built by the task; "from" is the end offset, "size" 1 if valid */
 	struct kmeta_buffer marks; /* the first character of each line */
+	uint64_t listed;           /* identifies the snapshots that were listed */
+	bool is_renewed;           /* the user did not ask for the task */
 	bool has_marked;
 	int64_t marked; /* the end offset of the one that the user has marked */
 	char *aim;      /* the path to go to afterwards, or NULL */
@@ -54,6 +57,16 @@ static void add_snapshot_line(struct screen *s, const struct logdir_file *file)
 	content_end(made);
 }
 
+/* A snapshot is never changed, so its offset stands for it. */
+static uint64_t hash_of_snapshots(const struct logdir *dir)
+{
+	uint64_t hash = 0;
+
+	FOR_EACH_IN (const struct logdir_file, file, &dir->checkpoints)
+		hash = table_hash(hash, &file->offset, sizeof(file->offset));
+	return hash;
+}
+
 static void snapshots_work(struct job *job, void *context)
 {
 	struct screen *s = context;
@@ -64,6 +77,8 @@ static void snapshots_work(struct job *job, void *context)
 	                                                    &s->model->task.why) != KMETA_OK;
 	for (size_t i = 0; i < dir.checkpoints.count && !job_should_stop(job); i++)
 		add_snapshot_line(s, &dir.checkpoints.at[i]);
+	if (!job_should_stop(job))
+		snapshots_of(s)->listed = hash_of_snapshots(&dir);
 	logdir_release(&dir);
 }
 
@@ -119,7 +134,8 @@ static void show_snapshot_marks(void *context)
 static void snapshots_done(void *context)
 {
 	struct screen *s = context;
-	const bool is_first = !snapshots_of(s)->outline.content.count;
+	const bool goes_to_newest =
+		!snapshots_of(s)->outline.content.count || snapshots_of(s)->is_renewed;
 
 	if (s->model->task.failed)
 		model_complain(s->model, "%s", s->model->task.why.message);
@@ -128,18 +144,41 @@ static void snapshots_done(void *context)
 	outline_take(&snapshots_of(s)->outline, &snapshots_of(s)->made);
 	if (snapshots_of(s)->aim)
 		outline_go(&snapshots_of(s)->outline, bytes_of(snapshots_of(s)->aim));
-	else if (is_first)
+	else if (goes_to_newest)
 		outline_move(&snapshots_of(s)->outline, TO_END, 1);
 	if (snapshots_of(s)->outline.content.count > 1)
 		task_begin(s->model, "comparing the snapshots", find_snapshot_marks,
 		           show_snapshot_marks, s);
 }
 
+static void read_snapshots(struct screen *s, char *aim, bool is_renewed)
+{
+	string_replace(&snapshots_of(s)->aim, aim);
+	snapshots_of(s)->is_renewed = is_renewed;
+	task_begin(s->model, "reading the snapshots", snapshots_work, snapshots_done, s);
+}
+
 static void snapshots_open(struct screen *s)
 {
-	string_replace(&snapshots_of(s)->aim, s->wish.path);
+	read_snapshots(s, s->wish.path, false);
 	s->wish.path = NULL;
-	task_begin(s->model, "reading the snapshots", snapshots_work, snapshots_done, s);
+}
+
+static void snapshots_renew(struct screen *s)
+{
+	read_snapshots(s, NULL, true);
+}
+
+static bool snapshots_are_old(const struct screen *s)
+{
+	struct kmeta_finding ignored; /* the list has said so */
+	struct logdir dir = { 0 };
+	const bool are_old =
+		logdir_open_for_checkpoints(&dir, s->model->address, &ignored) == KMETA_OK &&
+		hash_of_snapshots(&dir) != snapshots_of(s)->listed;
+
+	logdir_release(&dir);
+	return are_old;
 }
 
 /* Returns the snapshot under the cursor, or NULL after a message. */
@@ -243,6 +282,8 @@ const struct view snapshots_view = {
 	STATE_WITH_OUTLINE(struct snapshots_state),
 	.bindings = { snapshots_keys, sizeof(snapshots_keys) / sizeof(snapshots_keys[0]) },
 	.open = snapshots_open,
+	.is_old = snapshots_are_old,
+	.renew = snapshots_renew,
 	.draw = snapshots_draw,
 	.close = snapshots_close,
 };

@@ -132,12 +132,6 @@ static void state_refresh(struct screen *s)
 	task_begin(s->model, "loading the state", state_work, state_done, s);
 }
 
-/* False if the cursor is not on the last record of the state, as on a run of no-ops. */
-static bool is_after_line(const struct model *m)
-{
-	return !m->cursor.is_damage && m->cursor.offset == m->cursor.end_offset - 1;
-}
-
 bool state_want(struct screen *s)
 {
 	if (!s->model->cursor.there || s->model->cursor.end_offset < 0)
@@ -145,7 +139,7 @@ bool state_want(struct screen *s)
 	task_stop(s->model);
 	state_of(s)->is_shown &= moment_is_same(state_of(s)->wanted, moment_of_cursor(s->model));
 	state_of(s)->wanted = moment_of_cursor(s->model);
-	state_of(s)->watched = is_after_line(s->model) ? s->model->cursor.offset : INT64_MAX;
+	state_of(s)->watched = moment_watched(s->model);
 	return true;
 }
 

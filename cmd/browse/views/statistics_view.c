@@ -8,9 +8,10 @@ enum { TOP = 20, STRIP_ROWS = 2 };
 
 struct statistics_state {
 	struct outline outline;
-	struct stamp stamp;
-	struct kmeta_stats *stats; /* NULL: not counted */
-	size_t selected;           /* which of the times */
+	struct stamp stamp, wanted; /* of the log that was counted, and that the task counts */
+	struct kmeta_stats *stats;  /* NULL: not counted */
+	struct kmeta_stats *made;   /* by the task, shown when it is done */
+	size_t selected;            /* which of the times */
 };
 
 static struct statistics_state *statistics_of(const struct screen *s)
@@ -21,7 +22,7 @@ static struct statistics_state *statistics_of(const struct screen *s)
 static void statistics_close(struct screen *s)
 {
 	kmeta_stats_free(statistics_of(s)->stats);
-	statistics_of(s)->stats = NULL;
+	kmeta_stats_free(statistics_of(s)->made);
 }
 
 /* ---- the task ---- */
@@ -35,10 +36,11 @@ static void statistics_work(struct job *job, void *context)
 		                                    .context = s };
 
 	(void)job;
-	s->model->task.failed = kmeta_stat(&statistics_of(s)->stats, s->model->index->address,
+	kmeta_stats_free(statistics_of(s)->made);
+	s->model->task.failed = kmeta_stat(&statistics_of(s)->made, s->model->index->address,
 	                                   &options, &s->model->task.why) != KMETA_OK;
 	if (s->model->task.failed)
-		statistics_of(s)->stats = NULL;
+		statistics_of(s)->made = NULL;
 }
 
 static void put_statistics(struct screen *s, struct content *content)
@@ -80,9 +82,8 @@ static void select_time(struct screen *s)
 	statistics_of(s)->selected = at < (int64_t)count ? (size_t)at : count - 1;
 }
 
-static void statistics_done(void *context)
+static void show_statistics(struct screen *s)
 {
-	struct screen *s = context;
 	struct content content = { 0 };
 
 	if (!statistics_of(s)->stats) {
@@ -95,16 +96,34 @@ static void statistics_done(void *context)
 	outline_take(&statistics_of(s)->outline, &content);
 }
 
-/* Count the whole log, as it is when the view opens. */
+static void statistics_done(void *context)
+{
+	struct statistics_state *state = statistics_of(context);
+
+	kmeta_stats_free(state->stats);
+	state->stats = state->made;
+	state->made = NULL;
+	state->stamp = state->wanted;
+	show_statistics(context);
+}
+
+static bool statistics_are_old(const struct screen *s)
+{
+	return !model_has_stamp(s->model, statistics_of(s)->stamp);
+}
+
+static void start_counting(struct screen *s)
+{
+	statistics_of(s)->wanted = model_stamp(s->model);
+	task_begin(s->model, "counting", statistics_work, statistics_done, s);
+}
+
 static void open_statistics(struct screen *s)
 {
-	if (statistics_of(s)->stats && model_has_stamp(s->model, statistics_of(s)->stamp)) {
-		statistics_done(s);
-		return;
-	}
-	statistics_close(s);
-	statistics_of(s)->stamp = model_stamp(s->model);
-	task_begin(s->model, "counting", statistics_work, statistics_done, s);
+	if (statistics_of(s)->stats && !statistics_are_old(s))
+		show_statistics(s);
+	else
+		start_counting(s);
 }
 
 static void statistics_follow(struct screen *s)
@@ -202,6 +221,8 @@ const struct view statistics_view = {
 	.bindings = { statistics_keys, sizeof(statistics_keys) / sizeof(statistics_keys[0]) },
 	.open = open_statistics,
 	.follow = statistics_follow,
+	.is_old = statistics_are_old,
+	.renew = start_counting,
 	.draw = statistics_draw,
 	.close = statistics_close,
 };

@@ -341,7 +341,7 @@ static void draw_headline(struct screen *s, struct area area)
 	int width;
 
 	/* Put the result of the terms first, since the line may be cut. */
-	if (v->terms.count)
+	if (v->terms.list.count)
 		kmeta_buffer_format(&text, "%zu of %zu rows  ", v->table.count, all);
 	terms = text.size;
 	if (!v->table.about->counts_partitions)
@@ -416,7 +416,8 @@ static void say_why_empty(struct screen *s, struct area area)
 		            (long long)s->model->cursor.offset);
 	else
 		grid_format(&s->grid, area, 0, STYLE_DIM, "%s",
-		            v->terms.count ? "no rows match the filter" : "no rows at this offset");
+		            v->terms.list.count ? "no rows match the filter"
+		                                : "no rows at this offset");
 }
 
 /* If there is little room, leave out the line of counts. */

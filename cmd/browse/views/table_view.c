@@ -167,16 +167,16 @@ static bool set_terms(struct screen *s, const char *text)
 {
 	struct table_state *v = table_of(s);
 	struct table_terms terms;
-	char why[400];
+	struct kmeta_finding why;
 
-	if (!table_terms_parse(&terms, v->kind, text ? text : "", why, sizeof(why))) {
-		model_complain(s->model, "%s", why);
+	if (!table_terms_parse(&terms, v->kind, text ? text : "", &why)) {
+		model_complain(s->model, "%s", why.message);
 		return false;
 	}
 	task_stop(s->model);
 	table_terms_release(&v->terms);
 	v->terms = terms;
-	string_replace(&v->text, terms.count ? strdup(text) : NULL);
+	string_replace(&v->text, terms.list.count ? strdup(text) : NULL);
 	return true;
 }
 
@@ -186,6 +186,8 @@ static void take_wish(struct screen *s)
 {
 	struct table_state *v = table_of(s);
 	struct wish *wish = &s->wish;
+	const bool is_open = wish->table == v->kind && s->way.count &&
+	                     s->way.at[s->way.count - 1].kind == VIEW_TABLE;
 
 	if (wish->table == KMETA_ENTITY_KINDS)
 		return;
@@ -194,7 +196,7 @@ static void take_wish(struct screen *s)
 		v->cursor = v->top = 0;
 	}
 	v->kind = wish->table;
-	if (!set_terms(s, wish->terms))
+	if (!set_terms(s, wish->terms) && !is_open)
 		set_terms(s, NULL);
 	v->key.size = 0;
 	string_replace(&v->path, wish->path);
@@ -433,7 +435,10 @@ static void find_done(void *context)
 	if (v->search.found)
 		v->cursor = v->search.row;
 	v->to_match = v->search.found;
-	search_say(s->model, v->pattern, v->search.found, v->search.wrapped);
+	if (v->search.is_refused)
+		search_refuse(s->model, &v->search.why);
+	else
+		search_say(s->model, v->pattern, v->search.found, v->search.wrapped);
 }
 
 static void table_search(struct screen *s, bool backwards)

@@ -169,6 +169,10 @@ struct view {
 	void (*open)(struct screen *s);
 	void (*follow)(struct screen *s);
 
+	/* For a view of the whole log: true if that has grown since, and loading it again. */
+	bool (*is_old)(const struct screen *s);
+	void (*renew)(struct screen *s);
+
 	void (*draw)(struct screen *s, struct area area);
 	void (*move)(struct screen *s, enum motion motion, int64_t count);
 
@@ -227,6 +231,13 @@ static inline const struct view *screen_view(const struct screen *s)
 	return s->views[s->kind];
 }
 
+/* True if the open view lacks what was added to the log, and is not being loaded. */
+static inline bool screen_is_old(const struct screen *s)
+{
+	return screen_view(s)->is_old && !job_is_running(&s->model->task.job) &&
+	       screen_view(s)->is_old(s);
+}
+
 /* Runs the action of a binding. False: there is none. */
 static inline bool screen_act(struct screen *s, const struct binding *binding)
 {
@@ -267,11 +278,7 @@ static inline bool screen_progress(void *context, int64_t done, int64_t total)
 }
 
 /* Moves the cursor of the log while another view has the focus. */
-static inline void log_step(struct screen *s)
-{
-	cursor_move(s->model, s->argument == FORWARD ? LINE_DOWN : LINE_UP,
-	            s->count > 0 ? s->count : 1);
-}
+void log_step(struct screen *s);
 
 extern const struct view log_view, record_view, state_view, table_view, history_view, diff_view,
 	statistics_view, events_view, nodes_view, snapshots_view, findings_view, settings_view,

@@ -48,7 +48,7 @@ load ../browse_terminal
 	shows '^under-min-isr, .*, under-replicated, wrong$'
 	shows '^ offset 1173 '
 	press '&type='
-	shows "^a word, NAME=VALUE or "
+	shows "^WORD, !WORD, or a filter "
 	answers '&type='
 	press '&x=1<Enter>' 20x4
 	[ "$(wc -l <<<"$output")" -eq 4 ]

@@ -126,7 +126,7 @@ refused() {
 	done <<-'END'
 		mark a -1 0 0
 		mark A 1 2 3
-		mark a 1 1 3
+		mark a 1 -1 3
 		mark a 1 2
 		mark a 99999999999999999999999999 2 3 4
 		at 1 2 3 4

@@ -119,8 +119,8 @@ chosen() {
 	answers "invalid operand 'many' for rf: expected a number or a column"
 	press ':900<Enter>:partitions leader=<Enter>'
 	answers 'leader needs a value'
-	press ':900<Enter>:topics<Enter>&a b c d e f g h i j k l m n o p q<Enter>'
-	answers 'too many terms (maximum 16)'
+	press ':900<Enter>:topics<Enter>&rf==2<Enter>'
+	answers "invalid term 'rf==2': use a single ="
 	press ':900<Enter>:topics nothing=1<Enter>' 140x24
 	shows '^── topics ─'
 	answers "unknown column 'nothing'; expected topic, partitions, rf, leaderless, under-replicated, reassigning, overrides, id, wrong, settings"

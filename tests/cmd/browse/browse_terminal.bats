@@ -804,6 +804,40 @@ click() {
 	sees '^  [+] - < > .* to 2026-11-24T14:15:46'
 }
 
+@test "a history, the statistics and the snapshots follow a growing log, or say that they are paused" {
+	mkdir live
+	cp "$segment" live/
+	start 100 24 "$(within xterm-256color live)"
+	sees '^ offset 0  '
+	send 'G:brokers<Enter>'
+	sees 'row 1 of 2'
+	send jo
+	sees 'history of brokers/12 ──'
+	cp "${segment%/*}/00000000000000000310.log" "${segment%/*}/00000000000000000730.log" live/
+	sees 'history of brokers/12 ─ paused [(]F follows[)]'
+	send F
+	sees '^ +1131  2026.* brokers/12 '
+	send t
+	sees '1,?148 records'
+	cp "${segment%/*}/00000000000000001148.log" live/
+	sees '1,?174 records'
+	send O
+	sees 'no snapshots yet'
+	cp "${segment%/*}"/00000000000000000580-*.checkpoint live/
+	sees '@580 .* valid'
+}
+
+@test "keys that wait are all taken before the view follows" {
+	start 100 24 "$(within xterm-256color "$node")"
+	sees '^ offset 0  '
+	send ':1017<Enter>P'
+	sees 'partitions ─ @1018,'
+	raw KKKKKKKKKKKKKKKKKKKKKKKKKKKKKKJo
+	sees 'partitions > history of '
+	send '<Backspace>'
+	sees 'partitions ─ @989,'
+}
+
 # ---- the clipboard ----
 
 copied() {

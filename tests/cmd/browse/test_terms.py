@@ -14,8 +14,8 @@ NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 NO_OP = bytes([1, 20, 0, 0])
 
 
-def screen(keys, log=NODE):
-    return kmeta('browse', '--print', '--size=200x1000', f'--command={keys}', log).stdout
+def screen(keys, log=NODE, lines=1000):
+    return kmeta('browse', '--print', f'--size=200x{lines}', f'--command={keys}', log).stdout
 
 
 def lines_of(terms, log=NODE):
@@ -33,7 +33,7 @@ def dumped(*options, log=NODE):
 
 
 def rows(table, terms):
-    return screen(f'G:{table} {terms}<Enter>z').splitlines()[4:-2]
+    return screen(f'G:{table} {terms}<Enter>z', lines=160).splitlines()[4:-2]
 
 
 @pytest.mark.parametrize('word, option', [('remove_topic', '--type=REMOVE_TOPIC'), ('PART_CHANGE', '--type=PARTITION_CHANGE'),
@@ -95,3 +95,83 @@ def test_folds_have_exactly_the_records_of_the_filter():
         with told(number, [terms]):
             assert shown(terms, 'node') == dumped(*(f'--{term}' for term in terms.split()), log='node')
             assert len(lines_of(terms, 'node')) < 15
+
+
+def status(keys, log=NODE):
+    """Returns the status line, and the message."""
+    lines = screen(keys, log, 12).splitlines()
+    return '\n'.join(lines[max(n for n, line in enumerate(lines) if line.startswith(' ')):])
+
+
+def typed(terms):
+    return terms.replace('<', '<lt>')
+
+
+@pytest.mark.parametrize('terms, same', [
+    ('offset>1000', 'offset=1001..'), ('offset>100 offset<=200', 'offset=101..200'),
+    ('payments offset>1000', 'grep=payments offset=1001..'),
+    ('epoch<2', 'epoch=..1'), ('partition>=5', 'partition=5..'), ('broker>11', 'broker=12..'), ('broker~12', 'broker=12'),
+    ('offset~117', 'offset=117,1117,1170..1173'), ('time>2026-11-24T14:16Z', 'time=2026-11-24T14:16Z..'),
+    ('type~scram', 'type=*SCRAM*'), ('topic~ORD', 'topic=*ord*'), ('topic!~ord', 'topic!=*ord*'), ('!no_op', 'type!=NO_OP'),
+    ('!PART_CHANGE', 'type!=PARTITION_CHANGE'), ('!control', 'control!=yes'),
+    ('REMOVE_TOPIC CONFIG ~ORDERS', 'type=CONFIG,REMOVE_TOPIC topic=*orders*'),
+    ('leader<12', 'leader=11'), ('leader<0', 'leader=none'), ('leader=11..12', 'leader=11,12'), ('isr<1', 'isr=[]'),
+    ('isr>=replicas', 'isr>=0 replicas>=0'), ('fenced=yes', 'fenced=true'), ('operation=READ', 'operation=read')])
+def test_operators_in_the_log(terms, same):
+    def matches(keys):
+        return re.search(r'offset (\d+) .* match \d+ of (\d+)', status(keys)).groups()
+
+    for end in 'gG':
+        assert matches(f'&{typed(terms)}<Enter>{end}') == matches(f'&{same}<Enter>{end}')
+
+
+@pytest.mark.parametrize('table, terms, same', [
+    ('brokers', 'fenced=true', 'fenced'), ('brokers', 'fenced>0', 'fenced'), ('brokers', '!zk-migrating', 'zk-migrating=false'),
+    ('partitions', 'partition=0..2', 'partition=0,1,2'), ('partitions', 'replicas=[12,11]', r'replicas=12\,11'),
+    ('partitions', 'offline=12', 'replicas=12'), ('partitions', '!orders', 'topic!~orders'), ('partitions', '~orders', 'orders'),
+    ('partitions', 'broker>11', 'replicas=12'), ('partitions', 'partitionId>3', 'partition>3'),
+    ('partitions', 'topic=orders topic=tiny', 'topic=orders,tiny'), ('partitions', 'topic=o* topic=*s', 'topic=o*s'),
+    ('partitions', 'broker=11 broker=12', 'replicas=11 replicas=12'), ('configs', 'value>1000', 'value=1001..'),
+    ('configs', '(default) ^min', 'resource=(default) name=min*'), ('tokens', 'expires>2026-01-01', 'expires=2026-01-01..')])
+def test_operators_in_tables(table, terms, same):
+    assert rows(table, terms) == rows(table, same)
+    assert ' row 1 of ' in status(f'G:{table} {terms}<Enter>')
+
+
+@pytest.mark.parametrize('view, term, name', [
+    *(('R', term, term) for term in ('leader==12', 'leader=abc', 'type<3', 'offset>x', 'time>x', 'since>3', 'topicId<3', '>5')),
+    ('R', 'leeder>3', 'leeder'), ('T', 'partition=0', 'partition=0'), ('T', 'broker=12', 'broker=12'),
+    ('P', 'leaderless>3', 'leaderless>3'), ('P', 'leaderless=maybe', 'leaderless=maybe'), ('P', 'isr<x', 'isr')])
+def test_a_term_that_does_not_fit_is_named_and_changes_nothing(view, term, name):
+    before = f':900<Enter>{view}&topic=orders<Enter>'
+    *lines, message = screen(f'{before}&payments {typed(term)}<Enter>', lines=12).splitlines()
+    assert name in message and ('invalid' in message or 'unknown' in message)
+    assert lines[-2] == screen(before, lines=12).splitlines()[-2]
+    assert name in status(f':900<Enter>{view}/{typed(term)}<Enter>').partition('not found as text; ')[2]
+
+
+def test_a_text_with_an_operator_is_still_a_word():
+    values = [made.config(2, 't', 'cleanup.policy', value) for value in ('a>b', 'c')]
+    made.write_metadata(Path('node'), f'{0:020}.log', batch(values))
+    assert shown('a>b', 'node') == [0]
+
+
+def test_each_word_is_a_text_or_a_pattern_by_itself():
+    assert shown('remove_topic [11,12]') == sorted(dumped('--type=REMOVE_TOPIC') + dumped('--grep=[11,12]'))
+    said = status('&CONFIG orders<Enter>')
+    assert '& CONFIG orders  (either: CONFIG|orders)' in said and 'for both, type CONFIG ~orders' in said
+
+
+def test_a_search_takes_comparisons():
+    assert ' offset 1001 ' in status('/offset>1000<Enter>')
+    assert f' offset {dumped("--type=REMOVE_TOPIC")[0]} ' in status('/remove_topic offset>5<Enter>')
+    assert status('GP/partition>3 ^orders<Enter>') == status('GP/orders/4<Enter>')
+
+
+@pytest.mark.parametrize('line, kept', [('filter leader=abc topic=orders', '& topic=orders '),
+                                        ('filter leeder>3 orders', '& orders '),
+                                        ('view table\nof topic\nterms partition=0 topic=orders', 'row 1 of 1 ')])
+def test_a_session_loses_only_its_invalid_terms(line, kept):
+    Path('s').write_text(f'kmeta-browse session 1\n{line}\nend\n')
+    said = status('G:session load ./s<Enter>')
+    assert kept in said and f'session loaded; dropped {line.split()[-2]} (' in said

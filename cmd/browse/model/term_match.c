@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* term_match.c: compares a cell or a field with the values of a term. */
+#include <fnmatch.h>
+#include <math.h>
+#include <stdlib.h>
+
+#include "core/base/buffer.h"
+#include "core/base/wire.h"
+#include "core/select/filter.h"
+#include "terms.h"
+
+const char *term_string(struct kmeta_buffer *text)
+{
+	const char *string = buffer_string(text);
+
+	text->size -= !text->failed;
+	return string;
+}
+
+bool term_number(struct kmeta_bytes text, long double *number)
+{
+	char copy[64], *end;
+	int64_t whole;
+
+	if (filter_decimal((const char *)text.data, text.size, &whole)) {
+		*number = whole;
+		return true;
+	}
+	if (!text.size || text.size >= sizeof(copy))
+		return false;
+	memcpy(copy, text.data, text.size);
+	copy[text.size] = '\0';
+	*number = strtod(copy, &end);
+	return !*end && isfinite(*number);
+}
+
+int term_flag(const char *word)
+{
+	if (!strcasecmp(word, "yes") || !strcasecmp(word, "true"))
+		return 1;
+	return !strcasecmp(word, "no") || !strcasecmp(word, "false") ? 0 : -1;
+}
+
+/* ---- = ---- */
+
+static bool is_in_range(const struct term_value *value, long double number)
+{
+	return value->is_range && number >= value->first && number <= value->last;
+}
+
+/* Some lists exist only as text, such as the replicas +4,5 -1 of a reassignment. */
+static bool is_in_list(const struct operand *list, const struct term_value *value)
+{
+	static const char between[] = "[], ";
+	long double number;
+
+	for (size_t i = 0; i < list->ids.size / 4; i++)
+		if (is_in_range(value, wire_at32(list->ids, i)))
+			return true;
+	for (const char *at = list->ids.size ? "" : term_string(list->text);
+	     *(at += strspn(at, between)); at += strcspn(at, between)) {
+		const struct kmeta_bytes item = bytes_at(at, strcspn(at, between));
+
+		if (bytes_are(item, value->glob) ||
+		    (term_number(item, &number) &&
+		     is_in_range(value, number < 0 ? -number : number)))
+			return true;
+	}
+	return false;
+}
+
+/* A text such as 1.10 equals only itself, but may be in a range. */
+static bool has_value(const struct operand *operand, const struct term_value *value)
+{
+	long double number;
+
+	if ((operand->is_empty && !strcmp(value->glob, "none")) ||
+	    (operand->is_flag && term_flag(value->glob) == (operand->number > 0)))
+		return true;
+	if (operand->kind == VALUE_NUMBER && is_in_range(value, operand->number))
+		return true;
+	if (operand->kind == VALUE_LIST && is_in_list(operand, value))
+		return true;
+	if (operand->kind == VALUE_TEXT && value->is_range && value->first < value->last &&
+	    term_number(kmeta_buffer_bytes(operand->text), &number) && is_in_range(value, number))
+		return true;
+	/* The word for a code, such as read, has no case of its own. */
+	return !fnmatch(value->glob, term_string(operand->text),
+	                operand->kind == VALUE_NUMBER ? FNM_CASEFOLD : 0);
+}
+
+static bool has_any_value(const struct term *term, const struct operand *operand)
+{
+	FOR_EACH_IN (const struct term_value, value, &term->values)
+		if (has_value(operand, value))
+			return true;
+	return false;
+}
+
+/* Returns the text without these two characters around it, if it has them. */
+static struct kmeta_bytes inside(struct kmeta_bytes text, const char pair[2])
+{
+	const char *at = (const char *)text.data;
+
+	return text.size > 1 && at[0] == pair[0] && at[text.size - 1] == pair[1]
+	               ? bytes_at(at + 1, text.size - 2)
+	               : text;
+}
+
+static bool is_whole_list(const struct operand *list, struct kmeta_bytes items)
+{
+	return list->is_empty
+	               ? !items.size
+	               : !kmeta_bytes_compare(inside(kmeta_buffer_bytes(list->text), "[]"), items);
+}
+
+static bool is_equal(const struct term *term, const struct operand *operand)
+{
+	const struct kmeta_bytes text = kmeta_buffer_bytes(operand->text);
+	const struct kmeta_bytes unquoted = inside(text, "\"\"");
+
+	if (operand->kind == VALUE_LIST && *term->text == '[') {
+		if (is_whole_list(operand, inside(bytes_of(term->text), "[]")))
+			return true;
+		/* Other characters make it a glob. */
+		if (!term->text[strspn(term->text, "[],0123456789")] || term->is_field)
+			return false;
+	}
+	/* A field may be typed as a line shows it, even with commas. */
+	if ((term->is_field && bytes_are(text, term->text)) || has_any_value(term, operand))
+		return true;
+	if (unquoted.size == text.size)
+		return false;
+	memmove(operand->text->at, unquoted.data, unquoted.size);
+	operand->text->size = unquoted.size;
+	return has_any_value(term, operand);
+}
+
+/* ---- < and > ---- */
+
+/* False for unknown and missing values, which match neither < nor >. */
+static bool magnitude_of(const struct operand *operand, long double *number)
+{
+	*number = operand->number;
+	if (operand->kind == VALUE_TEXT)
+		return term_number(kmeta_buffer_bytes(operand->text), number);
+	return operand->kind == VALUE_NUMBER || operand->kind == VALUE_LIST;
+}
+
+static bool is_none(const struct operand *operand)
+{
+	return operand->kind == VALUE_NUMBER && operand->number < 0 &&
+	       bytes_are(kmeta_buffer_bytes(operand->text), "none");
+}
+
+static bool is_in_order(const struct term *term, const struct operand *operand,
+                        const struct operand *other)
+{
+	long double number, bound = other ? 0 : term->values.at->first;
+
+	if (!magnitude_of(operand, &number) || (other && !magnitude_of(other, &bound)))
+		return false;
+	/* "none" is stored as -1, which only a comparison with negative numbers asks for. */
+	if (is_none(operand) && (term->compare == TERM_BELOW ? bound > 0 : bound >= 0))
+		return false;
+	switch (term->compare) {
+	case TERM_BELOW:
+		return number < bound;
+	case TERM_ABOVE:
+		return number > bound;
+	case TERM_UP_TO:
+		return number <= bound;
+	default:
+		return number >= bound;
+	}
+}
+
+bool term_holds(const struct term *term, const struct operand *operand, const struct operand *other)
+{
+	if (term->compare == TERM_HAS)
+		return strcasestr(term_string(operand->text), term->text) != NULL;
+	if (term->compare != TERM_IS)
+		return is_in_order(term, operand, other);
+	return other ? !kmeta_bytes_compare(kmeta_buffer_bytes(operand->text),
+	                                    kmeta_buffer_bytes(other->text))
+	             : is_equal(term, operand);
+}
+
+/* ---- fields ---- */
+
+/* In a change, the default of a tagged field means "unchanged". */
+static const struct kmeta_field *next_field(const struct kmeta_fields *fields, const char *name,
+                                            size_t *at)
+{
+	while (*at < fields->count) {
+		const struct kmeta_field *field = &fields->at[(*at)++];
+
+		if (!(field->flags & KMETA_VALUE_DEFAULT) && !strcmp(field->schema->name, name))
+			return field;
+	}
+	return NULL;
+}
+
+static struct operand operand_of_field(const struct kmeta_fields *fields,
+                                       const struct kmeta_field *field, unsigned flags,
+                                       struct kmeta_buffer *text)
+{
+	const enum kmeta_kind kind = field->schema->kind;
+	struct operand operand = { .kind = VALUE_TEXT,
+		                   .is_flag = kind == KMETA_BOOL,
+		                   .text = text };
+
+	text->size = 0;
+	kmeta_field_text(text, fields, field, flags & KMETA_SHOW_SECRETS);
+	if (field->flags & KMETA_VALUE_NULL) {
+		operand.kind = VALUE_NONE;
+	} else if (field->schema->flags & KMETA_FIELD_ARRAY &&
+	           !(field->flags & KMETA_VALUE_ELEMENT)) {
+		operand.kind = VALUE_LIST;
+		operand.ids = kind == KMETA_INT32 ? field->value.bytes : operand.ids;
+		operand.number = kind == KMETA_INT32  ? (int64_t)(field->value.bytes.size / 4)
+		                 : kind == KMETA_UUID ? (int64_t)(field->value.bytes.size / 16)
+		                                      : field->value.integer;
+	} else if (kind <= KMETA_FLOAT64) {
+		operand.kind = VALUE_NUMBER;
+		operand.number = kind == KMETA_FLOAT64 ? (long double)field->value.real
+		                                       : (long double)field->value.integer;
+	}
+	operand.is_empty = operand.kind == VALUE_NONE || bytes_are(kmeta_buffer_bytes(text), "[]");
+	return operand;
+}
+
+bool term_matches_field(const struct term *term, const struct kmeta_fields *fields, unsigned flags,
+                        struct kmeta_buffer scratch[2])
+{
+	const struct kmeta_field *field;
+	struct operand operand, other;
+	bool has_field = false;
+	size_t at = 0;
+
+	if (term->has_other) {
+		field = next_field(fields, term->text, &at);
+		if (!field)
+			return false;
+		other = operand_of_field(fields, field, flags, &scratch[1]);
+	}
+	for (at = 0; (field = next_field(fields, term->name, &at)); has_field = true) {
+		operand = operand_of_field(fields, field, flags, &scratch[0]);
+		if (term_holds(term, &operand, term->has_other ? &other : NULL))
+			return !term->is_negated;
+	}
+	return has_field && term->is_negated;
+}
