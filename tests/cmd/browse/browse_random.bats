@@ -19,6 +19,16 @@ pressed() {
 		xargs -P 4 -n 16 python3 "$scripts/press_by_lot.py" "$seed" "$KMETA_BIN/kmeta-browse"
 }
 
+# without_topics: drops the partition directories of regular topics, which the browser refuses
+without_topics() {
+	while read -r directory; do
+		if [[ $directory == */__cluster_metadata-0 ]] ||
+			! grep -qsP 'topic_id: (?!A{21}Q)' "$directory/partition.metadata"; then
+			echo "$directory"
+		fi
+	done
+}
+
 @test "damaged logs" {
 	mapfile -t logs < <(find testdata/faults/ -name '*.log' -o -name '*.checkpoint' | sort)
 	[ ${#logs[@]} -ge 100 ]
@@ -27,7 +37,7 @@ pressed() {
 
 @test "directories of nodes, damaged and sound" {
 	mapfile -t logs < <(find testdata/faults-dir/ testdata/real/ testdata/cases/ -name '*.log' -printf '%h\n' |
-		grep -vE '/node(-[0-9]+)?/([a-z]|__(con|tra|rem))' | sort -u)
+		grep -vE '/node(-[0-9]+)?/([a-z]|__(con|tra|rem))' | sort -u | without_topics)
 	[ ${#logs[@]} -ge 40 ]
 	pressed "${logs[@]}"
 }
