@@ -21,8 +21,9 @@ static const struct command_option dump_options[] = {
 	  .help = "only these record types; --type=list shows them all",
 	  .manual = "Print only records of these types. *TYPE* is a name with or without _RECORD "
 	            "(`PARTITION_CHANGE`), a glob (`'TOPIC*'`), or a metadata record's numeric "
-	            "type ID (`5`). Control records must be specified by name. Case is ignored, "
-	            "and plurals and the short names used by kmeta-browse(1) are accepted. An "
+	            "type ID (`5`). Control records must be specified by name. Case is ignored. "
+	            "Plurals, Kafka's class names (`VotersRecord`) and the short names used by "
+	            "kmeta-browse(1) are accepted. An "
 	            "entity kind, such as `acl` or `brokers`, selects every record type that "
 	            "affects that kind. See [RECORD TYPES].\n\n"
 	            "`--type=list` describes all types, and needs no input.",
@@ -104,8 +105,10 @@ static const struct command_option dump_options[] = {
 	  .excludes = "reverse" },
 	{ .name = "salvage",
 	  .group = GROUP_READING,
-	  .help = "skip corrupt batches instead of stopping",
-	  .manual = "Skip corrupt data, and continue at the next valid batch; see [CORRUPTION].",
+	  .help = "print corrupt batches too, marked, instead of stopping",
+	  .manual =
+	          "Continue past corrupt data, and print the readable records of corrupt batches, "
+	          "marked as unreliable; see [CORRUPTION].",
 	  TO_FLAG(struct dump, salvage) },
 	{ .letter = 'j',
 	  .name = "jobs",
@@ -115,7 +118,7 @@ static const struct command_option dump_options[] = {
 	  .manual = "Use *N* threads, up to 64. The default is one per CPU, within the CPU "
 	            "quota of the cgroup. The thread count does not affect the output. "
 	            "A single thread is used for logs under 1 MiB, "
-	            "and with `--reverse` or `--fold`.",
+	            "and with `--reverse`, `--fold` or `--hex`.",
 	  TO_NUMBER(struct dump, jobs, 1, JOBS_LIMIT),
 	  .value = "number of jobs" },
 	OUTPUT_OPTION(struct dump, format, dump_formats, "OUTPUT FORMATS"),
@@ -125,6 +128,14 @@ static const struct command_option dump_options[] = {
 	  .manual =
 	          "Also print the header fields of each batch. The `kafka` format always includes them.",
 	  TO_BITS(struct dump, common.flags, KMETA_SHOW_BATCH) },
+	{ .name = "hex",
+	  .group = GROUP_OUTPUT,
+	  .help = "also print the bytes of each record, in hex",
+	  .manual =
+	          "Also print the key and value of each record in hexadecimal, and with `--batch` "
+	          "the batch header. Requires `text` or `json` output; see [BYTES].",
+	  TO_FLAG(struct dump, hex),
+	  .yields = true },
 	{ .name = "names",
 	  .group = GROUP_OUTPUT,
 	  .help = "add topic names to JSON output",
@@ -246,6 +257,8 @@ static void choose_format(struct dump *d)
 	if (d->format == DUMP_ARROW && d->tail >= 0)
 		common_usage(&d->common,
 		             "--tail cannot be used with -o arrow: use --reverse --limit=N");
+	if (d->hex && d->format != DUMP_TEXT && d->format != DUMP_JSON)
+		common_usage(&d->common, "--hex requires text or JSON output");
 	if (d->prints_data && !d->decodes && d->format == DUMP_KAFKA)
 		common_note(
 			&d->common,
@@ -255,7 +268,7 @@ static void choose_format(struct dump *d)
 		(d->skips_metadata ? 0u : DUMPLOG_METADATA) | (has_content ? DUMPLOG_CONTENT : 0u);
 	d->has_short_lines = d->format == DUMP_KAFKA && (d->skips_metadata || !has_content);
 	d->has_only_batches = !has_content && !d->is_deep;
-	if (d->has_short_lines || d->tail >= 0)
+	if (d->has_short_lines || d->tail >= 0 || d->hex)
 		d->jobs = 1;
 }
 

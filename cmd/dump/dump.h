@@ -4,6 +4,7 @@
 #define DUMP_DUMP_H
 
 #include "../common.h"
+#include "core/base/findings.h"
 #include "core/record/no_ops.h"
 
 enum dump_format {
@@ -17,7 +18,7 @@ enum dump_format {
 struct dump {
 	struct common common;
 	enum dump_format format;
-	bool reverse, follow, salvage, fold_noops, no_fold, lists_types, checkpoint;
+	bool reverse, follow, salvage, fold_noops, no_fold, lists_types, checkpoint, hex;
 	int64_t limit;           /* -1: none */
 	int64_t tail, max_bytes; /* -1: not given */
 	/* The options of kafka-dump-log, and what they leave of the line about a record. */
@@ -34,6 +35,9 @@ struct dump {
 	struct kmeta_point until;
 	int64_t tail_offset;         /* with --tail: of the first record to print */
 	bool is_counting;            /* the search for that is going on */
+	struct findings passed;      /* the damage that this search has met, until it is reported */
+	bool has_begun;              /* a valid batch was read */
+	struct kmeta_bytes header;   /* of the current batch, as stored; only with --hex */
 	int64_t bytes;               /* of its batches so far, for --max-bytes */
 	struct kmeta_topics *topics; /* NULL: no names are needed */
 	struct kmeta_dialect dialect;
@@ -94,7 +98,7 @@ bool dump_put_row(struct dump *d, const struct kmeta_line *line);
 /* True if the reader has closed the output, or the limit is reached. */
 bool dump_is_done(const struct dump *d);
 
-/* Counts a no-op to print later. False: the record is no no-op, or must not be folded. */
+/* Counts a no-op to print later. False: the record is no no-op, or no-ops are not folded. */
 bool dump_fold(struct dump *d, const struct kmeta_batch *batch, const struct kmeta_record *record);
 void dump_print_fold(struct dump *d);
 
@@ -171,6 +175,17 @@ typedef void dump_prepare(struct dump *d, int64_t offset);
 /* Sets "tail_offset", from a source that returns the newest batch first. */
 enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
                                  dump_prepare *prepare, struct kmeta_finding *why);
+
+/* ---- passed.c ---- */
+
+/* Keeps damage that the search for the tail has met, since the dump may stop before it. */
+void dump_keep_passed(struct dump *d, const struct kmeta_finding *finding);
+
+/* Reports damage of the input, once. */
+void dump_report_damage(struct dump *d, const struct kmeta_finding *finding);
+
+/* Reports the kept damage that the dump has not reached. */
+void dump_report_passed(struct dump *d);
 
 /* ---- source.c ---- */
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* lines.c: prints the lines of kmeta-dump: records, batches, and folded no-ops. */
 #include "core/print/dumplog.h"
+#include "core/print/hex.h"
 #include "dump.h"
 
 bool dump_is_done(const struct dump *d)
@@ -39,8 +40,12 @@ void dump_announce(struct dump *d, struct printed_batch *printed)
 	printed->announced = true;
 	if (d->format == DUMP_KAFKA)
 		kmeta_dumplog_batch(&d->common.out.buffer, printed->batch);
-	else if (d->format == DUMP_TEXT && d->common.flags & KMETA_SHOW_BATCH)
-		kmeta_text_batch(&d->common.out.buffer, printed->batch, d->common.flags);
+	if (d->format != DUMP_TEXT || !(d->common.flags & KMETA_SHOW_BATCH))
+		return;
+	kmeta_text_batch(&d->common.out.buffer, printed->batch, d->common.flags);
+	if (d->hex)
+		hex_header_text(&d->common.out.buffer, d->header, printed->batch->position,
+		                d->common.flags);
 }
 
 bool dump_may_part(const struct dump *d)
@@ -59,6 +64,20 @@ static void put_line(struct dump *d, const struct kmeta_line *line, unsigned fla
 		dumplog_record_parts(out, line, flags, d->parts);
 	else if (d->format != DUMP_KAFKA)
 		kmeta_text(out, d->text, line, flags);
+}
+
+/* Adds the bytes to the line that was just printed. */
+static void put_hex_of_line(struct dump *d, const struct kmeta_line *line)
+{
+	struct kmeta_buffer *out = &d->common.out.buffer;
+
+	if (d->format == DUMP_TEXT) {
+		hex_record_text(out, line, d->common.flags);
+	} else if (!out->failed) {
+		out->size -= strlen("}\n");
+		hex_record_json(out, line, d->header, d->common.flags);
+		buffer_text(out, "}\n");
+	}
 }
 
 /* Removes the line that begins at "start", and restores the batch. */
@@ -104,6 +123,8 @@ void dump_print_line(struct dump *d, struct printed_batch *printed, const struct
 		put_line(d, line,
 		         d->common.flags | (d->common.flags & SHOW_FORMS ? SHOW_SHORT_IDS : 0));
 	}
+	if (d->hex)
+		put_hex_of_line(d, line);
 	count_line(d, line->record);
 }
 
@@ -117,7 +138,7 @@ bool dump_print_usual(struct dump *d, struct printed_batch *printed,
 
 	if (d->format == DUMP_ARROW || d->fold.count ||
 	    (d->fold_noops && record->type == KMETA_NO_OP_RECORD) || printed->damage ||
-	    d->has_short_lines)
+	    d->has_short_lines || d->hex)
 		return false;
 	dump_announce(d, printed);
 	at = out->size;

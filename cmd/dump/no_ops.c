@@ -15,9 +15,8 @@ static bool refuses_no_ops(const struct kmeta_filter *filter)
 static bool treats_no_ops_alike(const struct dump *d)
 {
 	const struct kmeta_filter *filter = d->common.filter;
-	const size_t ranges = d->input->origin == ORIGIN_PIPE ? 0 : 1;
 
-	return filter->offsets.count <= ranges && filter->times.count <= ranges &&
+	return filter->offsets.count <= 1 && filter->times.count <= 1 &&
 	       filter->since_time == INT64_MIN && d->max_bytes < 0 && d->format != DUMP_KAFKA &&
 	       !(d->common.flags & KMETA_SHOW_BATCH);
 }
@@ -54,7 +53,7 @@ void dump_no_ops_after(struct dump *d, struct kmeta_source *source, const struct
 		count = (int64_t)source_take_no_ops(source, NULL);
 		d->fold.count += count;
 		d->fold.last_offset += d->reverse ? -count : count;
-	} else if (!d->reverse) {
+	} else if (!d->reverse && !d->hex) {
 		count = (int64_t)print_no_op_run(d, source, batch);
 	}
 	if (count && !d->reverse)

@@ -49,10 +49,12 @@ void dump_settle_names(struct dump *d)
 /* Reports an error in the log. A member of a crew stops instead. */
 static void dump_report(struct dump *d, const struct kmeta_finding *finding)
 {
+	if (d->is_counting && !unknown_is_code(finding->code))
+		dump_keep_passed(d, finding);
 	if (d->is_ahead)
 		d->stopped = !d->is_counting;
 	else
-		common_report(&d->common, finding);
+		dump_report_damage(d, finding);
 }
 
 static void dump_record(struct dump *d, struct printed_batch *printed,
@@ -102,7 +104,7 @@ static void dump_record(struct dump *d, struct printed_batch *printed,
 	if (kmeta_filter_needs_fields(d->common.filter) &&
 	    (!line.fields || !kmeta_filter_fields(d->common.filter, d->topics, line.fields)))
 		return;
-	if (dump_fold(d, printed->batch, record))
+	if (!line.error && dump_fold(d, printed->batch, record))
 		return;
 	dump_print_fold(d);
 	dump_print_line(d, printed, &line);
@@ -142,7 +144,7 @@ static bool meet_record(struct dump *d, struct printed_batch *printed,
 static bool may_pass(const struct dump *d, const struct printed_batch *printed)
 {
 	return d->format != DUMP_ARROW && !d->matcher && !d->fold_noops && !printed->damage &&
-	       !d->has_short_lines && d->tail < 0 && d->limit < 0 &&
+	       !d->has_short_lines && !d->hex && d->tail < 0 && d->limit < 0 &&
 	       d->until.kind != KMETA_POINT_OFFSET && dump_may_part(d);
 }
 

@@ -5,9 +5,11 @@
 
 #include "core/base/quote.h"
 #include "core/log/source.h"
+#include "core/record/batch.h"
 #include "core/select/address.h"
 #include "core/select/filter.h"
 #include "core/select/learn_names.h"
+#include "core/select/topics.h"
 #include "dump.h"
 
 enum { WAIT_MILLISECONDS = 1000, LEARN_FOR_SHOW = 64 << 20, CATCH_UP_AT = 16 << 20 };
@@ -73,6 +75,37 @@ static void dump_learn_names(struct dump *d, int64_t first_offset)
 	dump_settle_names(d);
 }
 
+static void learn_names_once(struct dump *d, const struct kmeta_batch *batch)
+{
+	if (!d->has_begun)
+		dump_learn_names(d, d->reverse ? offset_after(batch->last_offset)
+		                               : batch->base_offset);
+	d->has_begun = true;
+}
+
+/* A corrupt batch outside of the range is not reported, but may have named a topic. */
+static void doubt_names_after_loss(struct dump *d, const struct kmeta_batch *batch)
+{
+	if (d->input->origin == ORIGIN_PIPE && d->topics && d->next_offset >= 0 &&
+	    batch->base_offset > d->next_offset && crew_catch_up(d))
+		topics_doubt(d->topics, INT64_MAX);
+}
+
+/* A pipe can be read only once, so its names are learned from the batches that the reader skips. */
+static void learn_from_skipped(void *context, const struct kmeta_batch *batch)
+{
+	struct dump *d = context;
+	const struct names names = { .topics = d->topics, .dialect = &d->dialect };
+
+	if (!crew_catch_up(d))
+		return;
+	learn_names_once(d, batch);
+	doubt_names_after_loss(d, batch);
+	d->next_offset = offset_after(batch->last_offset);
+	d->common.out.buffer.failed |= !names_learn_batch(&names, batch, &d->fields);
+	dump_settle_names(d);
+}
+
 /* ---- inputs ---- */
 
 static void file_opened(void *context, const char *file)
@@ -95,14 +128,17 @@ static bool dump_meet_damage(struct dump *d, const struct kmeta_batch *batch,
                              const struct kmeta_finding *finding)
 {
 	const bool serious = kmeta_code_severity(finding->code) == KMETA_ERROR;
+	const bool is_torn_end = d->reverse && !d->has_begun && finding->code == KMETA_TRUNCATED;
 	struct printed_batch printed = { .batch = batch, .damage = finding };
 
+	if (is_torn_end && file_is_being_written(finding->file, finding))
+		return true;
 	d->skipped += batch->skipped;
 	dump_print_fold(d);
 	print_kafka_tail(d, finding);
 	output_flush(&d->common.out);
-	common_report(&d->common, finding);
-	if (!serious || finding->code == KMETA_NO_FOOTER)
+	dump_report_damage(d, finding);
+	if (!serious || is_torn_end || finding->code == KMETA_NO_FOOTER)
 		return true;
 	if (!d->salvage) {
 		dump_hint(d);
@@ -119,7 +155,7 @@ static void dump_meet_gap(struct dump *d, const struct kmeta_source *source,
 	if (!filter_wants_offsets(d->common.filter, source_sequence(source)->gap))
 		return;
 	output_flush(&d->common.out);
-	common_report(&d->common, finding);
+	dump_report_damage(d, finding);
 }
 
 /* Waits until the log grows. False: the reader has closed the output, or waiting failed. */
@@ -154,6 +190,7 @@ static bool dump_sound_batch(struct dump *d, const struct kmeta_batch *batch)
 	d->bytes += batch->size;
 	if (d->max_bytes >= 0 && d->bytes > d->max_bytes)
 		return false;
+	doubt_names_after_loss(d, batch);
 	check_order(d, batch);
 	if (!d->reverse && filter_begins_with(d->common.filter, batch) && crew_catch_up(d))
 		filter_begin_at(d->common.filter, batch->base_offset, INT64_MIN);
@@ -176,10 +213,10 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 		struct kmeta_finding finding;
 		const enum kmeta_status status = kmeta_source_next(source, &batch, &finding);
 
-		if (status == KMETA_OK && first)
-			dump_learn_names(d, d->reverse && batch.last_offset < INT64_MAX
-			                            ? batch.last_offset + 1
-			                            : batch.base_offset);
+		if (d->hex && (status == KMETA_OK || (status == KMETA_DAMAGED && batch.size)))
+			d->header = source_batch_header(source);
+		if (status == KMETA_OK)
+			learn_names_once(d, &batch);
 		if (status == KMETA_OK && first && d->input->origin == ORIGIN_PIPE)
 			input_note_start(&d->common, d->input, source_sequence(source)->first);
 		first = first && status != KMETA_OK;
@@ -235,7 +272,7 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 			&d->common,
 			"--tail cannot be used with piped input; pipe the output to tail instead");
 	/* A compressed file cannot be read backwards. */
-	status = kmeta_source_open(&source, d->common.address, &backwards, why);
+	status = source_open_asking(&source, d->common.address, &backwards, &backwards, why);
 	if (status == KMETA_OK)
 		status = dump_find_tail(d, source, dump_learn_names, why);
 	kmeta_source_close(source);
@@ -291,22 +328,24 @@ static enum kmeta_status resolve_input(struct dump *d, char **snapshot, struct k
 static enum kmeta_status open_source(struct dump *d, struct kmeta_source **source,
                                      struct kmeta_finding *why)
 {
-	const struct kmeta_source_options all = { .size = sizeof(all),
-		                                  .until = &d->until,
-		                                  .reverse = d->reverse,
-		                                  .follow = d->follow,
-		                                  .opened = file_opened,
-		                                  .context = d };
-	struct kmeta_source_options asked = all;
+	const bool is_pipe = d->input->origin == ORIGIN_PIPE && !d->reverse;
+	struct kmeta_source_options asked = { .size = sizeof(asked),
+		                              .until = &d->until,
+		                              .reverse = d->reverse,
+		                              .follow = d->follow,
+		                              .opened = file_opened,
+		                              .context = d,
+		                              .flags = (d->salvage ? SOURCE_EACH_CORRUPT : 0u) |
+		                                       (is_pipe ? SOURCE_NO_SEEKING : 0u) };
 	struct kmeta_range last;
 
 	kmeta_filter_window(d->common.filter, &asked);
-	if (d->tail >= 0 && narrow_to_tail(d, &asked, &last, why) != KMETA_OK)
+	if ((d->tail >= 0 && narrow_to_tail(d, &asked, &last, why) != KMETA_OK) ||
+	    source_open_asking(source, d->common.address, &asked, &asked, why) != KMETA_OK)
 		return KMETA_FAILED;
-	/* A pipe can be read only once, so read all of it if the names of topics are needed. */
-	return source_open_asking(
-		source, d->common.address,
-		d->input->origin == ORIGIN_PIPE && needs_topics(d) ? &all : &asked, &asked, why);
+	if (is_pipe && d->topics)
+		source_watch_skipped(*source, (struct skip_watcher){ learn_from_skipped, d });
+	return KMETA_OK;
 }
 
 void dump_input(struct dump *d, struct input *in)
@@ -319,7 +358,7 @@ void dump_input(struct dump *d, struct input *in)
 	d->input = in;
 	d->next_offset = -1;
 	d->read = d->skipped = d->bytes = 0;
-	d->crew_tried = d->ended = false;
+	d->crew_tried = d->ended = d->has_begun = false;
 	if (!kmeta_dialect_init(&d->dialect, d->common.dialect))
 		return;
 	status = resolve_input(d, &snapshot, &finding);
@@ -339,6 +378,7 @@ void dump_input(struct dump *d, struct input *in)
 	crew_dismiss(d);
 	dump_print_fold(d);
 	output_flush(&d->common.out);
+	dump_report_passed(d);
 	if (!d->reverse && d->tail < 0 &&
 	    (dump_is_done(d) || (d->max_bytes >= 0 && d->bytes > d->max_bytes)))
 		input_stop_early(in);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* tail.c: finds where the last matching records of a log begin, by reading it backwards. */
+#include "core/log/source.h"
+#include "core/select/filter.h"
 #include "dump.h"
 
 /* Like a member of a crew, a counting dump writes and reports nothing. */
@@ -20,9 +22,12 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
 	        status == KMETA_DAMAGED)) {
 		struct printed_batch whole = { .batch = &batch };
 
-		/* Reading forwards reports it. */
-		if (status != KMETA_OK)
+		if (status != KMETA_OK) {
+			if (!source_is_gap(why) ||
+			    filter_wants_offsets(d->common.filter, source_sequence(backwards)->gap))
+				dump_keep_passed(d, why);
 			continue;
+		}
 		if (is_first) {
 			d->tail_offset = batch.last_offset + (batch.last_offset < INT64_MAX);
 			prepare(d, d->tail_offset);

@@ -80,7 +80,9 @@ typedef bool kmeta_change_seen(void *context, const struct kmeta_change *change)
 /*
  * Compares two states and passes every entity that differs to "seen", in the order of a walk and in
  * the newest version. A topic that was deleted and created again has another id: the topic and its
- * partitions are both removed and added. The states may be from different logs.
+ * partitions are both removed and added. The states may be from different logs. If a state that was
+ * loaded with "partial" may have an entity without knowing it, that side has only unknown fields; a
+ * topic is then left out, apart from its partitions.
  *
  * OK: "seen" got all differences, or returned false. FAILED: out of memory.
  */
@@ -276,11 +278,11 @@ struct kmeta_logs {
 /*
  * Compares two logs batch by batch, from the first offset that both have up to the first batch that
  * differs or the end of the shorter log. Batches are the same if they have the same offsets, size,
- * epoch and checksum; their records are not decoded. Where one log is damaged, the batches of the
- * other are skipped too. "first" and "second" are addresses as for kmeta_source_open(). If a file
- * has a checkpoint and the log after it, only the log is compared. "points" has two elements:
- * compare each log up to its point. NULL: compare everything. "report" gets the damage of both
- * logs, and may be NULL.
+ * epoch and checksum; their records are not decoded. Where one log is damaged or has a gap, the
+ * batches of the other are skipped too. "first" and "second" are addresses as for
+ * kmeta_source_open(). If a file has a checkpoint and the log after it, only the log is compared.
+ * "points" has two elements: compare each log up to its point. NULL: compare everything. "report"
+ * gets the damage and the gaps of both logs, and may be NULL.
  *
  * OK: "logs" is set, even if the logs differ or have nothing in common. FAILED: a log cannot be
  * read, one is a checkpoint alone (KMETA_BAD_ARGUMENT), "report" returned false, or memory ran out.

@@ -5,10 +5,9 @@
 #include <stdio.h>
 
 #include "core/base/finding.h"
-#include "core/log/file.h"
+#include "core/log/source.h"
 #include "core/log/spool.h"
 #include "core/record/batch.h"
-#include "kmeta/changes.h"
 
 struct side {
 	struct kmeta_source *source;
@@ -21,6 +20,7 @@ struct side {
 	enum kmeta_status status;
 	struct kmeta_finding why;
 	bool lost;   /* there was damage before the current batch */
+	bool jumped; /* the current batch begins after the end of the one before it */
 	int64_t end; /* after the last batch so far */
 };
 
@@ -33,7 +33,7 @@ static void next_sound(struct side *side)
 		if (side->status != KMETA_DAMAGED)
 			continue;
 		/* Damaged batches cannot be compared. */
-		side->lost = true;
+		side->lost |= !source_is_gap(&side->why);
 		if (side->report && !side->report(side->context, &side->why))
 			side->status = KMETA_FAILED;
 	} while (side->status == KMETA_DAMAGED ||
@@ -41,14 +41,10 @@ static void next_sound(struct side *side)
 	          kmeta_seam_take(&side->seam, &side->batch) == KMETA_SIDE_CHECKPOINT));
 	if (side->status == KMETA_OK && side->until && source_is_past(side->until, &side->batch))
 		side->status = KMETA_END;
-	if (side->status == KMETA_OK)
-		side->end = offset_after(side->batch.last_offset);
-}
-
-static void skip_to(struct side *side, int64_t offset)
-{
-	while (side->status == KMETA_OK && side->batch.last_offset < offset)
-		next_sound(side);
+	if (side->status != KMETA_OK)
+		return;
+	side->jumped = side->batch.base_offset > side->end;
+	side->end = offset_after(side->batch.last_offset);
 }
 
 bool logs_same_batch(const struct kmeta_batch *a, const struct kmeta_batch *b)
@@ -94,15 +90,26 @@ static int64_t run_to_end(struct side *side)
 /* Moves both logs to their first common offset. False: there is none. */
 static bool align(struct side *a, struct side *b)
 {
-	skip_to(a, b->batch.base_offset);
-	if (a->status == KMETA_OK)
-		skip_to(b, a->batch.base_offset);
-	return a->status == KMETA_OK && b->status == KMETA_OK;
+	while (a->status == KMETA_OK && b->status == KMETA_OK) {
+		if (a->batch.last_offset < b->batch.base_offset)
+			next_sound(a);
+		else if (b->batch.last_offset < a->batch.base_offset)
+			next_sound(b);
+		else
+			return true;
+	}
+	return false;
+}
+
+/* The same checksum under a higher offset is a corrupt offset, and no gap. */
+static bool lacks_records(const struct side *side, const struct side *other)
+{
+	return side->lost || (side->jumped && side->batch.crc != other->batch.crc);
 }
 
 /*
  * After the first common batch, moves both sides one batch at a time, and compares offsets too,
- * since no checksum covers them. Aligns the sides by offset again only after damage.
+ * since no checksum covers them. Aligns the sides by offset again only after damage or a gap.
  */
 static void compare_sides(struct kmeta_logs *logs, struct side *a, struct side *b)
 {
@@ -111,7 +118,7 @@ static void compare_sides(struct kmeta_logs *logs, struct side *a, struct side *
 	next_sound(a);
 	next_sound(b);
 	while (a->status == KMETA_OK && b->status == KMETA_OK) {
-		if ((!aligned || a->lost || b->lost) && !align(a, b))
+		if ((!aligned || lacks_records(a, b) || lacks_records(b, a)) && !align(a, b))
 			break;
 		aligned = logs_same_batch(&a->batch, &b->batch);
 		if (!aligned && (may_stand_for(a, &b->batch) || may_stand_for(b, &a->batch))) {
@@ -135,14 +142,26 @@ static void compare_sides(struct kmeta_logs *logs, struct side *a, struct side *
 	logs->second_end = run_to_end(b);
 }
 
-static enum kmeta_status open_side(struct side *side, const char *path, struct kmeta_finding *why)
+/* The source reports the gaps up to the point. */
+static enum kmeta_status open_side(struct side *side, const struct compared_log *log,
+                                   struct kmeta_finding *why)
 {
-	const enum kmeta_status status = kmeta_source_open(&side->source, path, NULL, why);
+	const struct kmeta_point until = log->until ? *log->until : (struct kmeta_point){ 0 };
+	const struct kmeta_range before = { INT64_MIN,
+		                            until.value - (until.kind == KMETA_POINT_OFFSET) };
+	const struct kmeta_source_options asked = {
+		.offsets = until.kind == KMETA_POINT_OFFSET ? &before : NULL,
+		.times = until.kind == KMETA_POINT_TIME ? &before : NULL
+	};
 
-	side->text = spool_text_facts(path);
-	if (status != KMETA_OK)
-		why->file = path;
-	return status;
+	side->until = log->until;
+	side->text = spool_text_facts(log->address);
+	if (source_open_asking(&side->source, log->address, NULL, &asked, why) != KMETA_OK) {
+		why->file = log->address;
+		return KMETA_FAILED;
+	}
+	source_choose(side->source, log->choice);
+	return KMETA_OK;
 }
 
 static enum kmeta_status check_is_log(const struct side *side, const char *path,
@@ -155,18 +174,16 @@ static enum kmeta_status check_is_log(const struct side *side, const char *path,
 	                      "instead");
 }
 
-enum kmeta_status kmeta_compare_logs(const char *first, const char *second,
-                                     const struct kmeta_point *points, kmeta_report *report,
-                                     void *context, struct kmeta_logs *logs,
-                                     struct kmeta_finding *why)
+enum kmeta_status logs_compare(const struct compared_log pair[2], kmeta_report *report,
+                               void *context, struct kmeta_logs *logs, struct kmeta_finding *why)
 {
-	struct side a = { .report = report, .context = context, .until = points }, b = a;
-	enum kmeta_status status = open_side(&a, first, why);
+	const char *first = pair[0].address, *second = pair[1].address;
+	struct side a = { .report = report, .context = context }, b = a;
+	enum kmeta_status status = open_side(&a, &pair[0], why);
 
 	*logs = (struct kmeta_logs){ .first_common = -1, .last_common = -1, .last_epoch = -1 };
 	if (status == KMETA_OK)
-		status = open_side(&b, second, why);
-	b.until = points ? points + 1 : NULL;
+		status = open_side(&b, &pair[1], why);
 	if (status == KMETA_OK)
 		compare_sides(logs, &a, &b);
 	if (a.status == KMETA_FAILED || b.status == KMETA_FAILED) {
@@ -182,4 +199,15 @@ enum kmeta_status kmeta_compare_logs(const char *first, const char *second,
 	kmeta_source_close(a.source);
 	kmeta_source_close(b.source);
 	return status;
+}
+
+enum kmeta_status kmeta_compare_logs(const char *first, const char *second,
+                                     const struct kmeta_point *points, kmeta_report *report,
+                                     void *context, struct kmeta_logs *logs,
+                                     struct kmeta_finding *why)
+{
+	const struct compared_log pair[] = { { first, points, NULL },
+		                             { second, points ? points + 1 : NULL, NULL } };
+
+	return logs_compare(pair, report, context, logs, why);
 }

@@ -1,9 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* logs.h: compares batches. */
+/* logs.h: compares logs and their batches. */
 #ifndef KMETA_CHANGES_LOGS_H
 #define KMETA_CHANGES_LOGS_H
 
-#include "kmeta/log.h"
+#include "core/log/logdir.h"
+#include "kmeta/changes.h"
+
+struct compared_log {
+	const char *address;
+	const struct kmeta_point *until;    /* NULL: the end */
+	const struct logdir_choice *choice; /* of a directory; NULL: all its segments */
+};
+
+/* Does the same as kmeta_compare_logs(). */
+KMETA_CHECKED enum kmeta_status logs_compare(const struct compared_log pair[2],
+                                             kmeta_report *report, void *context,
+                                             struct kmeta_logs *logs, struct kmeta_finding *why);
 
 /*
  * True if offsets, size, epoch and checksum of two batches are the same. The checksum covers

@@ -187,6 +187,17 @@ bool file_find_sound(struct log_file *f, int64_t end)
 	return scan_forward(&f->stream, 0, &scan) && f->stream.position < end;
 }
 
+/* True if a whole batch with the next offset is there, which confirms the length before it. */
+static bool has_successor_at(struct log_file *f, size_t at)
+{
+	struct stream *s = &f->stream;
+	struct kmeta_batch next;
+
+	return stream_need(s, at + BATCH_HEADER) >= at + BATCH_HEADER &&
+	       batch_may_be_sound(&next, stream_at(s) + at) && next.base_offset == f->next_offset &&
+	       stream_need(s, at + (size_t)next.size) >= at + (size_t)next.size;
+}
+
 /* Tries the length of the damaged batch first, which is mostly intact. */
 static bool find_sound(struct log_file *f)
 {
@@ -195,7 +206,8 @@ static bool find_sound(struct log_file *f)
 	bool is_found;
 
 	f->scan = (struct file_scan){ .waits = f->scan.waits };
-	is_found = size && (is_sound_at(s, size, &f->scan) ||
+	is_found = size && ((f->tells_each_corrupt ? has_successor_at(f, size)
+	                                           : is_sound_at(s, size, &f->scan)) ||
 	                    (!f->scan.waits && stream_need(s, size + 1) == size));
 	if (is_found)
 		stream_skip(s, (int64_t)size);
@@ -482,6 +494,27 @@ static bool report_skipped_place(struct log_file *f, struct kmeta_batch *batch,
 	return true;
 }
 
+static void show_skipped(struct log_file *f, struct kmeta_batch batch)
+{
+	const size_t size = (size_t)batch.size;
+	const unsigned codec = batch.attributes & KMETA_BATCH_CODEC;
+	struct kmeta_finding ignored; /* nobody has asked for this batch */
+
+	if (stream_need(&f->stream, size) < size ||
+	    batch_crc(stream_at(&f->stream), size) != batch.crc)
+		return;
+	batch.valid = true;
+	batch.records = bytes_at(stream_at(&f->stream) + BATCH_HEADER, size - BATCH_HEADER);
+	f->unpacked.size = 0;
+	if (codec != KMETA_NONE) {
+		if (codec_unpack_with(&f->codecs, codec, batch.records, &f->unpacked,
+		                      KMETA_BATCH_LIMIT, &ignored) != KMETA_OK)
+			return;
+		batch.records = kmeta_buffer_bytes(&f->unpacked);
+	}
+	f->on_skip.take(f->on_skip.context, &batch);
+}
+
 /* A length that leads past the end may be damaged, and must not hide the batches after it. */
 static void skip_unwanted(struct stream *s, int64_t size)
 {
@@ -568,6 +601,8 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 			f->sequence->skipped_end = offset_after(batch->last_offset);
 		if (file_is_past(f) || (f->growing && s->position + batch->size > s->size))
 			return KMETA_END;
+		if (f->on_skip.take)
+			show_skipped(f, *batch);
 		skip_unwanted(s, batch->size);
 	}
 	if (stream_need(s, (size_t)batch->size) < (size_t)batch->size) {

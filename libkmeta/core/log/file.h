@@ -20,6 +20,12 @@ struct file_scan {
 	bool is_cut;   /* the last candidate was */
 };
 
+/* Gets the valid batches that are skipped as unwanted. "take" may be NULL. */
+struct skip_watcher {
+	void (*take)(void *context, const struct kmeta_batch *batch);
+	void *context;
+};
+
 struct log_file {
 	struct stream stream;
 	const struct file_window *wanted; /* batches outside of it are skipped by their headers */
@@ -30,6 +36,8 @@ struct log_file {
 	int beyond;                       /* consecutive batches past the wanted offsets */
 	bool growing;                     /* a batch cut off by the end of the file is not damage */
 	bool is_alone;                    /* the user named this file, and not its directory */
+	bool tells_each_corrupt;          /* see SOURCE_EACH_CORRUPT */
+	struct skip_watcher on_skip;
 	bool had_damage;
 	bool failure_told; /* the failure of the stream was reported */
 	bool given_up;     /* reported that the rest of the file will not be read */

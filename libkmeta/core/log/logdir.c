@@ -90,6 +90,51 @@ void logdir_release(struct logdir *dir)
 	string_replace(&dir->path, NULL);
 }
 
+/* ---- some of the files ---- */
+
+static int by_file_name(const void *a, const void *b)
+{
+	return strcmp(port_basename(*(const char *const *)a),
+	              port_basename(*(const char *const *)b));
+}
+
+void logdir_choice_sort(struct logdir_choice *choice)
+{
+	size_t kept = 0;
+
+	array_sort(choice->paths, choice->count, sizeof(*choice->paths), by_file_name);
+	for (size_t i = 0; i < choice->count; i++)
+		if (!kept || by_file_name(&choice->paths[kept - 1], &choice->paths[i]) != 0)
+			choice->paths[kept++] = choice->paths[i];
+	choice->count = kept;
+}
+
+const char *logdir_choice_find(const struct logdir_choice *choice, const char *path)
+{
+	const char *const *found =
+		bsearch(&path, choice->paths, choice->count, sizeof(*choice->paths), by_file_name);
+
+	return found ? *found : NULL;
+}
+
+bool logdir_keep_chosen(struct logdir_files *files, const struct logdir_choice *choice)
+{
+	bool has_room = true;
+	size_t kept = 0;
+
+	for (size_t i = 0; i < files->count; i++) {
+		struct logdir_file file = files->at[i];
+		const char *chosen = logdir_choice_find(choice, file.path);
+
+		string_replace(&file.path, chosen ? strdup(chosen) : NULL);
+		has_room &= file.path || !chosen;
+		if (file.path)
+			files->at[kept++] = file;
+	}
+	files->count = kept;
+	return has_room;
+}
+
 /* ---- directories ---- */
 
 static enum kmeta_status list_files(struct logdir *dir, const char *path, struct kmeta_finding *why)

@@ -16,6 +16,22 @@ struct logdir {
 	struct logdir_files segments, checkpoints;
 };
 
+/* Some segments and snapshots of one directory. The paths are borrowed. */
+struct logdir_choice {
+	const char **paths; /* sorted by logdir_choice_sort() */
+	size_t count;
+};
+
+/* Also drops repeated names. */
+void logdir_choice_sort(struct logdir_choice *choice);
+
+/* Returns the chosen path with the same file name as "path". NULL: there is none. */
+const char *logdir_choice_find(const struct logdir_choice *choice, const char *path);
+
+/* Drops the files that are not chosen, and gives the others their chosen paths. False: out of memory. */
+KMETA_CHECKED bool logdir_keep_chosen(struct logdir_files *files,
+                                      const struct logdir_choice *choice);
+
 /*
  * Lists a metadata directory, or the one inside a log directory, whatever lies beside it. NOT_A_LOG: the path is neither.
  * "empty": accept a directory without segments and checkpoints.

@@ -12,11 +12,11 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "core/base/batch_frame.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/options.h"
 #include "core/base/path.h"
-#include "core/log/file.h"
 #include "core/log/foreign.h"
 #include "core/log/reverse.h"
 #include "core/log/splice.h"
@@ -26,8 +26,10 @@ struct kmeta_source {
 	struct file_window wanted;
 	struct kmeta_point until;
 	bool backwards, follow, directory, regular;
-	bool ended;         /* at the point "until", or at an incomplete batch */
-	int64_t unfinished; /* the size of the incomplete batch; 0: none */
+	uint64_t flags;
+	const struct logdir_choice *choice; /* NULL: all segments */
+	bool ended;                         /* at the point "until", or at an incomplete batch */
+	int64_t unfinished;                 /* the size of the incomplete batch; 0: none */
 	void (*opened)(void *context, const char *file);
 	void *context;
 	char *address;
@@ -115,6 +117,8 @@ static void seek_wanted(struct kmeta_source *s)
 	const int64_t first = s->wanted.offsets.first;
 	struct kmeta_batch ignored;
 
+	if (s->flags & SOURCE_NO_SEEKING)
+		return;
 	if (s->directory && s->file.stream.seekable && s->wanted.times.first > INT64_MIN &&
 	    first <= s->first_offset)
 		skip_by_time_index(s);
@@ -172,6 +176,7 @@ static enum kmeta_status source_open_file(struct kmeta_source *s, const char *pa
 	s->open = true;
 	s->seen_size = s->file.stream.size;
 	s->told_removed = false;
+	s->file.tells_each_corrupt = s->flags & SOURCE_EACH_CORRUPT;
 	s->file.is_alone = !s->directory && !s->regular;
 	if (s->file.is_alone && !(growing && !s->file.stream.size) &&
 	    foreign_check(&s->file.stream, why) != KMETA_OK)
@@ -223,6 +228,10 @@ static enum kmeta_status open_segment(struct kmeta_source *s, struct kmeta_findi
 		enum kmeta_status status;
 
 		s->next++;
+		if (s->choice && !logdir_choice_find(s->choice, s->dir.segments.at[i].path)) {
+			sequence_lose(&s->sequence);
+			continue;
+		}
 		if (!segment_is_wanted(s, i))
 			continue;
 		s->first_offset = s->dir.segments.at[i].offset;
@@ -323,6 +332,7 @@ static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
 	s->backwards = options->reverse;
 	s->follow = options->follow;
 	s->regular = options->regular;
+	s->flags = options->flags;
 	s->opened = options->opened;
 	s->context = options->context;
 	if (!standard_input && !s->regular && path_is_directory(address))
@@ -353,6 +363,21 @@ enum kmeta_status source_open_asking(struct kmeta_source **source, const char *a
 	}
 	*source = s;
 	return KMETA_OK;
+}
+
+void source_choose(struct kmeta_source *source, const struct logdir_choice *choice)
+{
+	source->choice = choice;
+}
+
+void source_watch_skipped(struct kmeta_source *source, struct skip_watcher watcher)
+{
+	source->file.on_skip = watcher;
+}
+
+struct kmeta_bytes source_batch_header(const struct kmeta_source *source)
+{
+	return bytes_at(stream_at(&source->file.stream), BATCH_HEADER);
 }
 
 void source_end_with(struct kmeta_source *source, const struct kmeta_finding *loss)

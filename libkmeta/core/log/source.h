@@ -3,8 +3,16 @@
 #ifndef KMETA_LOG_SOURCE_H
 #define KMETA_LOG_SOURCE_H
 
-#include "core/log/sequence.h"
-#include "core/record/no_ops.h"
+#include "core/log/file.h"
+#include "core/log/logdir.h"
+
+/* Private bits for the flags of struct kmeta_source_options. */
+enum {
+	/* A corrupt batch that directly follows another is returned too, instead of being skipped. */
+	SOURCE_EACH_CORRUPT = 1 << 16,
+	/* The first wanted batch is reached by reading, even where the file could be searched. */
+	SOURCE_NO_SEEKING = 1 << 17
+};
 
 /*
  * Does the same as kmeta_source_open(). In either direction, kmeta_source_next() then also returns
@@ -16,6 +24,15 @@ KMETA_CHECKED enum kmeta_status source_open_asking(struct kmeta_source **source,
                                                    const struct kmeta_source_options *options,
                                                    const struct kmeta_source_options *asked,
                                                    struct kmeta_finding *why);
+
+/* Leaves out the other segments of a directory, which then are no gap. "choice" is borrowed. */
+void source_choose(struct kmeta_source *source, const struct logdir_choice *choice);
+
+/* For a single file that is read forwards. */
+void source_watch_skipped(struct kmeta_source *source, struct skip_watcher watcher);
+
+/* Returns the header of the batch that was returned last, as it is stored. Not for a splice. */
+struct kmeta_bytes source_batch_header(const struct kmeta_source *source);
 
 /* Has kmeta_source_next() report this before the end. */
 void source_end_with(struct kmeta_source *source, const struct kmeta_finding *loss);

@@ -112,6 +112,13 @@ static uint64_t matching_types(bool control, const char *pattern)
 	return bits;
 }
 
+/* The other classes of control records in Kafka are spelled like their types. */
+static bool is_class_of_control(const char *word, int32_t type)
+{
+	return (type == KMETA_CONTROL_KRAFT_VOTERS && !strcasecmp(word, "VotersRecord")) ||
+	       (type == KMETA_CONTROL_LEADER_CHANGE && !strcasecmp(word, "LeaderChangeMessage"));
+}
+
 /* Accepts the plural of a type, or the name of a kind of entity, which means all types about it. */
 static uint64_t types_of_word(bool control, const char *word)
 {
@@ -122,7 +129,8 @@ static uint64_t types_of_word(bool control, const char *word)
 	for (int32_t type = 0; type < FILTER_TYPES; type++) {
 		const struct record_kind *record = record_kind(control, type);
 
-		if (kind_word_is_type(word, size, control, type))
+		if (kind_word_is_type(word, size, control, type) ||
+		    (control && is_class_of_control(word, type)))
 			named |= (uint64_t)1 << type;
 		if (record && record->has_entity && record->entity == kind)
 			about |= (uint64_t)1 << type;

@@ -31,9 +31,8 @@ static void take_deletion(const struct names *n, const struct kmeta_record *reco
 	}
 }
 
-/* False: out of memory. */
-static bool learn_batch(const struct names *n, const struct kmeta_batch *batch,
-                        struct kmeta_fields *fields)
+bool names_learn_batch(const struct names *n, const struct kmeta_batch *batch,
+                       struct kmeta_fields *fields)
 {
 	struct kmeta_cursor cursor = { 0 };
 	struct kmeta_record record;
@@ -78,7 +77,7 @@ static int64_t learn_from(const struct names *n, const char *address, bool regul
 			first = batch_is_start(&batch) ? 0 : batch.base_offset;
 		bytes += status == KMETA_OK ? batch.size : 0;
 		if (status == KMETA_OK && !source_take_no_ops(source, NULL) &&
-		    !learn_batch(n, &batch, &fields))
+		    !names_learn_batch(n, &batch, &fields))
 			break;
 		is_whole &= status != KMETA_DAMAGED || why.code == KMETA_ZERO_TAIL;
 		kmeta_source_progress(source, &done, &total);
@@ -183,13 +182,29 @@ static int64_t learn_beside(const struct names *n, const char *address, const ch
 	return older;
 }
 
+/* The offsets of a snapshot are its own, and it names every topic that it has. */
+static bool learn_inside_snapshot(const struct names *n, const char *address, int64_t first_offset)
+{
+	const struct kmeta_range before = { INT64_MIN,
+		                            n->backwards ? INT64_MAX : first_offset - 1 };
+	struct extent extent;
+
+	extent_begin(&extent, address);
+	extent_read_start(&extent);
+	if (!extent.is_snapshot && !logdir_checkpoint_name(address, NULL, NULL))
+		return false;
+	if (learn_from(n, address, !extent.is_directory, before) != 0)
+		topics_doubt(n->topics, INT64_MAX);
+	return true;
+}
+
 void names_learn(const struct names *names, const char *address, int64_t first_offset)
 {
 	char *directory, of_text[SPOOL_PATH_SIZE];
 
 	if (path_for_people(address) != address && spool_find_mark(of_text, address, SPOOL_NAMES))
 		learn_checkpoint(names, of_text);
-	if (first_offset <= 0)
+	if (first_offset <= 0 || learn_inside_snapshot(names, address, first_offset))
 		return;
 	directory = path_is_read_once(address) ? NULL : directory_of(address);
 	if (directory)

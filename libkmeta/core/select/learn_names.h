@@ -20,9 +20,14 @@ struct names {
 /*
  * Reads the newest checkpoint before "first_offset", in the directory or beside the file, and the
  * records in between. Also reads the oldest checkpoint if the log begins before it, but after offset
- * 0. It reads nothing of a pipe. If names may be missing, topics_known_from() says so afterwards.
+ * 0. The names of a snapshot come from that snapshot alone. It reads nothing of a pipe. If names may be
+ * missing, topics_known_from() says so afterwards.
  */
 void names_learn(const struct names *names, const char *address, int64_t first_offset);
+
+/* Learns from one batch. "fields" is scratch space. False: out of memory. */
+KMETA_CHECKED bool names_learn_batch(const struct names *n, const struct kmeta_batch *batch,
+                                     struct kmeta_fields *fields);
 
 /* Returns the first offset of a log that has neither its beginning nor a snapshot to learn names from; or 0. */
 int64_t names_lack_before(struct extent *log);

@@ -410,7 +410,8 @@ enum window_loss window_hold(const struct window *w, struct extent *extent,
 		return WINDOW_LACKS_END;
 	}
 	end = known_end(w, extent);
-	if (end.offset >= 0 && !finding_is_fatal(extent->fault.code) &&
+	/* A compressed last segment stays unread only if no other file refers to a later offset. */
+	if (end.offset >= 0 && !extent->is_end_hidden && !finding_is_fatal(extent->fault.code) &&
 	    reaches_past(w, extent, end) && lacks_end(extent, end.offset, why))
 		return extent->fault.code != KMETA_SOUND || extent->ends_in_empty_segment
 		               ? WINDOW_MEETS_DAMAGE

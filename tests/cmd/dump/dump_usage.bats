@@ -156,3 +156,17 @@ refused() {
 @test "mistakes are found before anything is read" {
 	refused "--type: 'nothing' is not a known record type" --type=nothing nowhere
 }
+
+@test "--type takes Kafka's class names of control records" {
+	local pair
+	for pair in VotersRecord:KRAFT_VOTERS KRaftVersionRecord:KRAFT_VERSION LeaderChangeMessage:LEADER_CHANGE \
+		SnapshotHeaderRecord:SNAPSHOT_HEADER SnapshotFooterRecord:SNAPSHOT_FOOTER; do
+		"$KMETA_BIN/kmeta-dump" --json "--type=${pair%:*}" "$segment" "$checkpoint" >records
+		[ "$(jq -r .type records | sort -u)" = "${pair#*:}" ]
+	done
+}
+
+@test "-o csv points to kmeta sql" {
+	run -2 --separate-stderr "$KMETA_BIN/kmeta-dump" -o csv "$segment"
+	said "For CSV, run: kmeta sql -o csv INPUT 'SELECT * FROM records'"
+}

@@ -77,7 +77,7 @@ keys() {
 
 @test "keys of JSON" {
 	{
-		"$KMETA_BIN/kmeta-dump" -o json --batch "$node" | keys kmeta-dump
+		"$KMETA_BIN/kmeta-dump" -o json --batch --hex "$node" | keys kmeta-dump
 		"$KMETA_BIN/kmeta-dump" -o json --salvage "$TESTDATA/faults"/bad-utf8 "$TESTDATA/faults/bitflip-crc" 2>/dev/null | keys kmeta-dump
 		"$KMETA_BIN/kmeta-image" -o json "$node" | jq -c 'map_values(if type == "object" then {} else . end)' | keys kmeta-image
 		"$KMETA_BIN/kmeta-image" --problems -o json "$node" | keys kmeta-image--problems
