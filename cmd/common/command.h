@@ -73,6 +73,7 @@ struct command {
 	bool shows_state;     /* one file of a longer log gives it an old state */
 	bool compares_states;
 	bool joins_silently; /* it takes any number of segments, so that needs no note */
+	bool joins_files; /* any segments and snapshots of a directory are one log, in any order */
 	bool lists_records;  /* and needs no state, so a text gets no placeholders */
 	bool writes_records; /* to a new log or snapshot */
 	bool asks_hosts;     /* it gets HOST:PORT itself, and no copy */
@@ -98,7 +99,6 @@ struct command {
 /* The first member of every command's own struct, so that a pointer to it can be cast to that. */
 struct common {
 	const struct command *command;
-	bool has_joined_segments;     /* a directory stands for the segments that were named */
 	int64_t bad_lines;            /* of the text that is being converted */
 	struct unknown_tally unknown; /* said at the end */
 	const char *schemas;          /* may be NULL */
@@ -115,8 +115,10 @@ struct common {
 	struct kmeta_filter *filter; /* NULL before filters_prepare() */
 	char **typed;                /* the operands, as they were typed */
 	size_t typed_count;
-	size_t named_addresses; /* how many of them options have named */
-	bool has_address_list;  /* one of these options takes a list */
+	struct named_files *named; /* with "joins_files": one for each of these operands */
+	struct pool *named_pool;   /* their memory; may be NULL */
+	size_t named_addresses;    /* how many of them options have named */
+	bool has_address_list;     /* one of these options takes a list */
 	struct kmeta_buffer
 		arguments; /* as they were typed, each quoted after a blank; empty: they cannot be repeated */
 	/* After common_open_operands(): the inputs, their paths as one list, and the words that follow. */

@@ -12,7 +12,7 @@ static void require_directories(struct common *c)
 		struct stat st;
 
 		if (in->point || in->origin == ORIGIN_HOST || in->origin == ORIGIN_PIPE ||
-		    in->origin == ORIGIN_TEXT || c->has_joined_segments ||
+		    in->origin == ORIGIN_TEXT || in->files ||
 		    (stat(in->path, &st) == 0 && !S_ISDIR(st.st_mode)))
 			common_usage(c, "--before-start expects a node's log directories, got %s",
 			             in->name);

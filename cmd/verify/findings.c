@@ -48,6 +48,10 @@ bool verify_report(void *context, const struct kmeta_finding *finding)
 	progress_hide(&v->common.progress);
 	v->told++;
 	verdict_take_finding(&v->verdict, finding);
+	if (v->metered && finding_is_fatal(finding->code))
+		common_say(&v->common, finding);
+	if (v->metered)
+		return true;
 	if ((v->common.quiet || v->lists) && severity < v->fail_on)
 		return true;
 	if (v->lists) {

@@ -6,38 +6,43 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/log/search.h"
 #include "core/record/decode.h"
+#include "diagnose/check/verify.h"
 #include "verify.h"
 
 /* The result for one log. */
 struct metered {
-	const char *address;
-	const char *path;
-	struct kmeta_point point;
-	struct kmeta_verify_totals totals;
-	struct verdict verdict;
+	const struct verify *verify;
+	const struct input *input; /* NULL: it is repeated, or a further log directory of a node */
+	struct kmeta_verify_totals totals;   /* of its own checks */
+	bool has_failed;                     /* these checks */
+	int64_t severities[KMETA_ERROR + 1]; /* of all its findings, also beside other logs */
 	size_t codes[KMETA_CODE_COUNT];
 	bool is_unreadable;
 	int64_t milliseconds; /* the duration of the check */
 	int64_t checkpoint_end, checkpoint_time;
-	struct verify *verify;
-};
-
-/* The results for all logs, and of comparing them. */
-struct meter {
-	struct verify *verify;
-	struct metered *logs;
-	size_t count;
 };
 
 /* ---- values ---- */
 
+/* A log fails only if the whole run does: another input may have the records that it lacks. */
 static int64_t metered_status(const struct metered *m)
 {
-	if (m->is_unreadable || m->totals.unreadable)
+	const struct verify *v = m->verify;
+	const struct kmeta_verify_totals beside = {
+		.errors = m->severities[KMETA_ERROR] - m->totals.errors,
+		.warnings = m->severities[KMETA_WARNING] - m->totals.warnings,
+		.notes = m->severities[KMETA_NOTE] - m->totals.notes
+	};
+
+	if (m->is_unreadable)
 		return EXIT_TROUBLE;
-	return verify_is_failed(m->verify, &m->verdict, &m->totals) ? EXIT_DIFFERENT : EXIT_CLEAN;
+	return v->common.different &&
+	                       (m->has_failed ||
+	                        verify_is_failed(v, &(struct verdict){ .options = &v->library },
+	                                         &beside))
+	               ? EXIT_DIFFERENT
+	               : EXIT_CLEAN;
 }
 
 enum gauge {
@@ -59,15 +64,12 @@ enum gauge {
 static double metered_value(const struct metered *m, enum gauge gauge, size_t labelled)
 {
 	const struct kmeta_verify_totals *t = &m->totals;
-	const int64_t findings[] = {
-		[KMETA_NOTE] = t->notes, [KMETA_WARNING] = t->warnings, [KMETA_ERROR] = t->errors
-	};
 
 	switch (gauge) {
 	case GAUGE_STATUS:
 		return (double)metered_status(m);
 	case GAUGE_FINDINGS:
-		return (double)findings[labelled];
+		return (double)m->severities[labelled];
 	case GAUGE_CODE:
 		return m->codes[labelled] ? (double)m->codes[labelled] : -1;
 	case GAUGE_LOST:
@@ -159,34 +161,26 @@ static void put_sample(struct kmeta_buffer *out, const struct metric *metric,
 	if (value < 0)
 		return;
 	kmeta_buffer_format(out, "%s{log=\"", metric->name);
-	metric_put_label(out, m->address);
+	metric_put_label(out, m->input->address);
 	if (metric->label)
 		kmeta_buffer_format(out, "\",%s=\"%s", metric->label, metric->word(labelled));
 	kmeta_buffer_format(out, "\"} %.15g\n", value);
 }
 
 static void put_metric(struct kmeta_buffer *out, const struct metric *metric,
-                       const struct meter *meter)
+                       const struct verify *v)
 {
 	kmeta_buffer_format(out, "# HELP %s %s\n# TYPE %s gauge\n", metric->name, metric->help,
 	                    metric->name);
-	for (size_t i = 0; i < meter->count; i++) {
-		if (!metric->word)
-			put_sample(out, metric, &meter->logs[i], 0);
-		for (size_t n = 0; metric->word && metric->word(n); n++)
-			put_sample(out, metric, &meter->logs[i], n);
+	for (const struct metered *m = v->metered; m < v->metered + v->common.inputs_count; m++) {
+		if (m->input && !metric->word)
+			put_sample(out, metric, m, 0);
+		for (size_t n = 0; m->input && metric->word && metric->word(n); n++)
+			put_sample(out, metric, m, n);
 	}
 }
 
-/* ---- verifying ---- */
-
-static bool count_finding(void *context, const struct kmeta_finding *finding)
-{
-	struct metered *m = context;
-
-	m->codes[finding->code]++;
-	return true;
-}
+/* ---- collecting ---- */
 
 /* Returns the time in a checkpoint's header. -1: unknown. */
 static int64_t checkpoint_time(const char *file)
@@ -214,11 +208,12 @@ static int64_t checkpoint_time(const char *file)
 
 static void look_at_checkpoint(struct metered *m)
 {
-	const int64_t limit = m->point.kind == KMETA_POINT_OFFSET ? m->point.value : INT64_MAX;
+	const struct kmeta_point point = m->input->window.until;
+	const int64_t limit = point.kind == KMETA_POINT_OFFSET ? point.value : INT64_MAX;
 	struct kmeta_finding ignored; /* the check itself reports it */
 	char *file = NULL;
 
-	if (kmeta_newest_checkpoint(m->path, limit, &file, &m->checkpoint_end, &ignored) !=
+	if (kmeta_newest_checkpoint(m->input->path, limit, &file, &m->checkpoint_end, &ignored) !=
 	    KMETA_OK)
 		m->checkpoint_end = -1;
 	else
@@ -226,154 +221,67 @@ static void look_at_checkpoint(struct metered *m)
 	free(file);
 }
 
-static void meter_start(void *context, const struct kmeta_start *start)
+/* Returns the result for an input, which has samples from now on. */
+static struct metered *metered_of(struct verify *v, const struct input *in)
 {
-	struct metered *m = context;
+	struct metered *m = &v->metered[in - v->common.inputs];
 
-	verdict_take_start(&m->verdict, start);
+	if (!m->input) {
+		*m = (struct metered){
+			.verify = v, .input = in, .checkpoint_end = -1, .checkpoint_time = -1
+		};
+		verify_totals_begin(&m->totals);
+	}
+	return m;
 }
 
-/* Makes all checks of one log. "paths" are its own, and the further log directories of its node. */
-static void verify_one(struct metered *m, const char *const *paths, size_t count)
+static void meter_findings(void *context, size_t number, const struct findings *findings)
 {
-	struct verify *v = m->verify;
-	struct kmeta_verify_options options = v->library;
-	const int64_t began = clock_steady();
-	struct kmeta_finding why;
+	struct verify *v = context;
+	struct metered *m = metered_of(v, v->logs.inputs[number]);
 
-	options.checks &= ~(unsigned)KMETA_CHECK_NODES;
-	options.points = count == 1 ? &m->point : NULL;
-	options.judged = meter_start;
-	if (options.checks &&
-	    kmeta_verify(paths, count, &options, count_finding, m, &m->totals, &why) != KMETA_OK) {
-		m->is_unreadable = true;
-		common_report(&v->common, &why);
-	}
+	FOR_EACH_IN (const struct kmeta_finding, f, findings)
+		m->codes[f->code]++;
+	for (size_t severity = 0; severity <= KMETA_ERROR; severity++)
+		m->severities[severity] += findings->severities[severity];
+	m->is_unreadable |= findings->unread > 0;
+}
+
+static void meter_checked(void *context, const struct standing *s)
+{
+	struct verify *v = context;
+	struct metered *m = metered_of(v, v->logs.inputs[s->number]);
+
+	m->totals = s->totals;
+	m->has_failed = verify_is_failed(v, &s->verdict, &s->totals);
 	look_at_checkpoint(m);
-	m->milliseconds = clock_steady() - began;
+	m->milliseconds = clock_steady() - v->last_checked;
+	v->last_checked += m->milliseconds;
 }
 
-/* Finds the log that a finding about several nodes belongs to, by the path of its file. */
-static struct metered *log_of(const struct meter *meter, const struct kmeta_finding *finding)
-{
-	struct metered *found = &meter->logs[0];
-	size_t longest = 0;
-
-	for (size_t i = 0; finding->file && i < meter->count; i++) {
-		const size_t size = strlen(meter->logs[i].path);
-
-		if (size < longest || strncmp(finding->file, meter->logs[i].path, size) != 0)
-			continue;
-		found = &meter->logs[i];
-		longest = size;
-	}
-	return found;
-}
-
-static bool count_between(void *context, const struct kmeta_finding *finding)
-{
-	struct metered *m = log_of(context, finding);
-	const enum kmeta_severity severity = kmeta_code_severity(finding->code);
-
-	/* The check of the single log has counted these. */
-	if (finding->code == KMETA_CANNOT_READ || finding->code == KMETA_NOT_A_LOG)
-		return true;
-	m->codes[finding->code]++;
-	m->totals.errors += severity == KMETA_ERROR;
-	m->totals.warnings += severity == KMETA_WARNING;
-	m->totals.notes += severity == KMETA_NOTE;
-	return true;
-}
-
-static void verify_between(struct meter *meter)
-{
-	struct kmeta_verify_options options = meter->verify->library;
-	struct kmeta_point *points = calloc(meter->count, sizeof(*points));
-	const char **paths = calloc(meter->count, sizeof(*paths));
-	struct kmeta_verify_totals ignored_totals = { 0 };
-	struct kmeta_finding ignored; /* the checks of the single logs report it */
-
-	options.checks &= KMETA_CHECK_NODES;
-	options.points = points;
-	for (size_t i = 0; points && paths && i < meter->count; i++) {
-		paths[i] = meter->logs[i].path;
-		points[i] = meter->logs[i].point;
-	}
-	if (!points || !paths)
-		meter->verify->common.out.buffer.failed = true;
-	else if (meter->count > 1 && options.checks &&
-	         kmeta_verify(paths, meter->count, &options, count_between, meter, &ignored_totals,
-	                      &ignored) != KMETA_OK)
-		meter->verify->common.trouble = true;
-	free(points);
-	free(paths);
-}
-
-/* ---- all addresses ---- */
-
-static bool is_repeated(const struct common *c, size_t number)
-{
-	for (size_t i = 0; i < number; i++)
-		if (!strcmp(c->inputs[i].address, c->inputs[number].address))
-			return true;
-	return false;
-}
-
-/* Adds a log. An invalid address gets a status too, so that alarms notice it. */
-static void take_log(struct meter *meter, struct disk_list disks, size_t number)
-{
-	struct input *in = &meter->verify->common.inputs[number];
-	const char *paths[SEARCH_FOUND];
-	size_t count = 1;
-	struct metered *m = &meter->logs[meter->count];
-	struct kmeta_finding why;
-
-	*m = (struct metered){ .address = in->address,
-		               .path = in->path,
-		               .verify = meter->verify,
-		               .verdict.options = &meter->verify->library,
-		               .totals = { .last_offset = -1, .last_epoch = -1, .last_time = -1 },
-		               .checkpoint_end = -1,
-		               .checkpoint_time = -1 };
-	meter->count++;
-	if (input_resolve(&meter->verify->common, in, USE_FILES, &why) == KMETA_OK) {
-		m->point = in->window.until;
-		paths[0] = m->path;
-		for (size_t n = 0; n < disks.count && count < SEARCH_FOUND; n++)
-			if (disk_list_main(disks, disks.at[n]) == disks.at[number])
-				paths[count++] = disks.at[n]->info.address;
-		verify_one(m, paths, count);
-		return;
-	}
-	common_report(&meter->verify->common, &why);
-	m->is_unreadable = true;
-}
-
-void verify_prometheus(struct verify *v)
+struct log_watcher verify_begin_metrics(struct verify *v)
 {
 	struct common *c = &v->common;
-	struct meter meter = { .verify = v };
-	struct kmeta_finding ignored; /* the check of each log reports it */
-	struct disk_list disks;
 
-	meter.logs = common_allocated(c, calloc(c->inputs_count, sizeof(*meter.logs)));
-	if (disk_list_open(&disks, c->paths, c->inputs_count, &ignored) != KMETA_OK)
-		disk_list_release(&disks);
-	for (size_t i = 0; i < c->inputs_count; i++)
-		if (!is_repeated(c, i) && !(disks.count && disk_list_main(disks, disks.at[i])))
-			take_log(&meter, disks, i);
-	disk_list_release(&disks);
-	verify_between(&meter);
-	progress_hide(&c->progress);
+	v->metered = common_allocated(c, calloc(c->inputs_count, sizeof(*v->metered)));
+	v->last_checked = clock_steady();
+	for (size_t i = 1; i <= v->logs.invalid; i++)
+		metered_of(v, v->logs.inputs[c->inputs_count - i])->is_unreadable = true;
+	return (struct log_watcher){ meter_findings, meter_checked };
+}
+
+/* A failure without a file, such as a lack of memory, concerns all logs. */
+void verify_meter_failure(struct verify *v, const struct kmeta_finding *why)
+{
+	for (size_t n = 0; n < v->logs.count; n++)
+		if (!why->file || why->file == v->logs.paths[n])
+			metered_of(v, v->logs.inputs[n])->is_unreadable = true;
+}
+
+void verify_print_metrics(struct verify *v)
+{
 	for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++)
-		put_metric(&c->out.buffer, &metrics[i], &meter);
-	output_flush(&c->out);
-	for (size_t i = 0; i < meter.count; i++) {
-		const int64_t status = metered_status(&meter.logs[i]);
-
-		c->trouble |= status == EXIT_TROUBLE;
-		c->different |= status == EXIT_DIFFERENT;
-		verdict_release(&meter.logs[i].verdict);
-	}
-	free(meter.logs);
+		put_metric(&v->common.out.buffer, &metrics[i], v);
+	free(v->metered);
+	v->metered = NULL;
 }

@@ -15,6 +15,15 @@ struct file_list {
 	struct byte_set seen, failed;
 };
 
+/* What the library gets of each input. A repeated input counts once. */
+struct verify_logs {
+	struct input **inputs; /* the invalid ones are at the end, the first of them last */
+	const char **paths;
+	struct kmeta_point *points;
+	struct disk_scope *scopes;
+	size_t count, invalid;
+};
+
 struct verify {
 	struct common common;
 	enum verify_format format;
@@ -27,12 +36,20 @@ struct verify {
 	struct kmeta_buffer steps;  /* in the format of the output; may be empty */
 	bool may_be_copies;         /* see struct proof */
 	bool lists, before_start;
+	bool names_checks; /* by --only */
+	struct verify_logs logs;
+	struct metered *metered; /* for each input, with -o prometheus; or NULL */
+	int64_t last_checked;    /* when the check of the previous log ended */
 	struct file_list list;
 	char *grouped; /* the current file */
 };
 
 /* By enum kmeta_severity. */
 extern const struct option_word verify_severities[];
+
+/* Sets "logs". False: an input is invalid, which was reported. */
+bool verify_resolve_logs(struct verify *v);
+void verify_release_logs(struct verify_logs *logs);
 
 /* A kmeta_report for struct verify. */
 bool verify_report(void *context, const struct kmeta_finding *finding);
@@ -50,14 +67,18 @@ void verify_explain(struct verify *v);
 bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
                       const struct kmeta_verify_totals *t);
 
-/* Verifies each address, compares them, and prints metrics. */
-void verify_prometheus(struct verify *v);
+/* For -o prometheus. The context of the watcher is "v". Printing releases the metrics. */
+struct log_watcher verify_begin_metrics(struct verify *v);
+void verify_meter_failure(struct verify *v, const struct kmeta_finding *why);
+void verify_print_metrics(struct verify *v);
 
 /* A verdict or a cure that rests on some of the findings may be wrong. */
-static inline bool verify_has_all_findings(const struct verify *v)
+static inline bool verify_has_all_findings(const struct verify *v, const struct quorum *q)
 {
+	const struct kmeta_verify_totals *t = &q->totals;
+
 	return v->library.checks == KMETA_CHECK_ALL && !v->library.checksum_only &&
-	       !v->library.findings_limit;
+	       (!v->library.findings_limit || v->told == t->errors + t->warnings + t->notes);
 }
 
 /* Sets the headline of "q", and the exit status. */

@@ -11,19 +11,7 @@
 #include "core/base/quote.h"
 #include "core/log/foreign.h"
 #include "core/log/logdir.h"
-
-/* The size of a path up to its last slash, with it. */
-static size_t folder_size(const char *path)
-{
-	return (size_t)(port_basename(path) - path);
-}
-
-static void put_folder(char folder[PATH_MAX], const char *path)
-{
-	const size_t size = folder_size(path);
-
-	snprintf(folder, PATH_MAX, "%.*s", (int)(size ? size - (size > 1) : 1), size ? path : ".");
-}
+#include "folder.h"
 
 /* Counts the operands that are existing files in the directory of the first. */
 static size_t count_siblings(char *const *operands, size_t count)
@@ -79,8 +67,7 @@ static bool are_all_segments(const struct common *c, const char *path, char *con
                              size_t count)
 {
 	if (count < 2 || !c->command->joins_segments || common_has_flag(c, "partial") ||
-	    common_has_flag(c, "leaders") || common_has_flag(c, "checkpoint") ||
-	    common_has_flag(c, "checksum-only"))
+	    common_has_flag(c, "leaders") || common_has_flag(c, "checkpoint"))
 		return false;
 	for (size_t i = 0; i < count; i++)
 		if (!is_segment_name(files[i]) || (i && !strcmp(files[i], files[i - 1])))
@@ -102,7 +89,7 @@ static bool stands_for_directory(struct common *c, const char *path, char *const
 	if (!c->command->joins_silently)
 		common_note(c, "reading %zu segments as one log, equivalent to: %s %s", count,
 		            c->out.command, quote_path(path).at);
-	return c->has_joined_segments = true;
+	return true;
 }
 
 static bool has_later_file(const struct logdir_files *files, int64_t end)
@@ -142,10 +129,11 @@ void common_note_part_of_log(struct common *c, struct input *in)
 	input_begin(&directory, c, folder, "", in->origin);
 	if (logdir_open(&dir, folder, false, &ignored) == KMETA_OK &&
 	    log_goes_on(&dir, in, &directory))
-		common_note(c,
-		            "%s is not the last segment; for the latest state, run this command "
-		            "on the directory %s",
-		            name, quote_path(folder).at);
+		common_note(c, "%s %s; for the latest state, run this command on the directory %s",
+		            name,
+		            is_segment_name(name) ? "is not the last segment"
+		                                  : "is older than the end of the log",
+		            quote_path(folder).at);
 	logdir_release(&dir);
 	input_release(&directory);
 }
@@ -213,7 +201,8 @@ static void join_in_directory(struct common *c, struct input *in, size_t count)
 
 void common_join_segments(struct common *c)
 {
-	for (size_t i = 0, count; i < c->inputs_count && !c->command->compares_states;
+	for (size_t i = 0, count;
+	     i < c->inputs_count && !c->command->compares_states && !c->command->joins_files;
 	     i += count + !count) {
 		count = count_segments_in_order(&c->inputs[i], c->inputs_count - i);
 		if (count > 1)

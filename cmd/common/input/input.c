@@ -73,12 +73,22 @@ const struct log_mark *input_end(struct input *in)
 	                                                                      : NULL;
 }
 
+static struct log_mark latest_of_extent(const struct extent *e)
+{
+	return e->checkpoint.offset > e->end.offset ? e->checkpoint : e->end;
+}
+
+struct log_mark input_latest(struct input *in)
+{
+	extent_read_end(&in->extent, true);
+	return latest_of_extent(&in->extent);
+}
+
 /* ---- notes ---- */
 
 static void note_past_end(struct common *c, const struct input *in)
 {
-	const struct extent *e = &in->extent;
-	const struct log_mark end = e->checkpoint.offset > e->end.offset ? e->checkpoint : e->end;
+	const struct log_mark end = latest_of_extent(&in->extent);
 	const char *span =
 		time_is_relative(in->point, strlen(in->point)) ? strchr(in->point, '-') : NULL;
 

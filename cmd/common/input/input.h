@@ -5,6 +5,7 @@
 
 #include <kmeta.h>
 
+#include "core/log/logdir.h"
 #include "core/select/window.h"
 #include "core/text/convert.h"
 
@@ -13,6 +14,12 @@ struct common;
 /* An archive is unpacked, a text is converted and a host is copied, so their paths are temporary. */
 enum input_origin { ORIGIN_DISK, ORIGIN_PIPE, ORIGIN_ARCHIVE, ORIGIN_TEXT, ORIGIN_HOST };
 
+/* Files among the operands, for which their directory stands. */
+struct named_files {
+	bool is_joined;              /* false: the operand is as it was typed */
+	struct logdir_choice choice; /* empty if they include every segment */
+};
+
 struct input {
 	char *path;
 	char *address;       /* PATH[@POINT], for messages */
@@ -20,7 +27,8 @@ struct input {
 	const char *name;    /* the address as people know it, without a temporary directory */
 	const char *point;   /* the text after the @, or that of --until; NULL: none */
 	enum input_origin origin;
-	struct text_facts text; /* zeros for other origins */
+	struct text_facts text;          /* zeros for other origins */
+	const struct named_files *files; /* NULL: the path itself was given */
 	struct extent extent;
 	struct window window; /* see input_resolve() */
 	struct input *whole;  /* the directory, if its segments are named one by one; or NULL */
@@ -74,6 +82,9 @@ void input_before_since(struct common *c, struct input *in, struct input *earlie
 /* Each returns NULL if the input has no such batch, or cannot tell in advance. */
 const struct log_mark *input_start(struct input *in);
 const struct log_mark *input_end(struct input *in);
+
+/* Returns the moment of the latest state, even if a compressed file must be read for it. */
+struct log_mark input_latest(struct input *in);
 
 /* Notes if the window begins before the oldest record. A pipe can tell that only while it is read. */
 void input_note_start(struct common *c, const struct input *in, struct log_mark start);

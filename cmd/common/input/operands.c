@@ -13,6 +13,7 @@
 #include "core/log/search.h"
 #include "diagnose/node/identity.h"
 #include "hosts.h"
+#include "named_files.h"
 #include "peek.h"
 
 #define JOIN_TEXTS "to read several dumps as one log, concatenate them: cat DUMP... >combined.txt"
@@ -23,6 +24,7 @@ struct opener {
 	const char *point; /* of the current operand, with its @; may be empty */
 	enum input_origin origin;
 	struct text_facts text;
+	const struct named_files *files;
 	struct kmeta_finding why;
 };
 
@@ -36,6 +38,7 @@ static enum kmeta_status add_input(struct opener *o, const char *path)
 	in = &c->inputs[c->inputs_count++];
 	input_begin(in, c, path, o->point, o->origin);
 	in->text = o->text;
+	in->files = o->files;
 	if (c->command->shows_state && !*o->point)
 		common_note_part_of_log(c, in);
 	return KMETA_OK;
@@ -365,6 +368,9 @@ static void drop_second_names(struct common *c)
 			same++;
 		if (same < kept) {
 			join_names(c, at[same].address, at[i].address);
+			/* A directory says more than some of its files. */
+			if (!at[i].files)
+				at[same].files = NULL;
 			input_release(&at[i]);
 		} else {
 			at[kept++] = at[i];
@@ -390,12 +396,15 @@ void common_open_operands(struct common *c)
 
 	if (c->command->takes == TAKES_NO_PATH)
 		return;
+	if (c->command->joins_files)
+		named_files_join(c, &o.archives);
 	count = c->typed_count ? count_typed_inputs(&o) : 0;
 	c->words = (const char *const *)c->typed + count;
 	c->words_count = c->typed_count - count;
 	list_hosts(c, count);
 	for (size_t i = 0; status == KMETA_OK && i < count; i++) {
 		c->address = c->typed[i];
+		o.files = c->named && c->named[i].is_joined ? &c->named[i] : NULL;
 		status = open_operand(&o, c->typed[i]);
 	}
 	archives_release(&o.archives);
@@ -429,6 +438,7 @@ void common_release_operands(struct common *c)
 	}
 	free(c->inputs);
 	free(c->paths);
+	named_files_release(c);
 	hosts_release(c);
 	configs_release(&c->configs);
 }

@@ -7,6 +7,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/base/threads.h"
 #include "core/record/batch.h"
@@ -149,7 +150,8 @@ static enum kmeta_status begin_replay(struct check_directory *d, struct replay_c
 	m->compares = d->is_directory && d->wishes->checks & KMETA_CHECK_REPLAY_MATCH;
 	if (logdir_segment_name(path, &start) && logdir_has_start(&d->dir))
 		start = 0;
-	if (start > 0 && !d->dir.checkpoints.count) {
+	if (start > 0 && (!d->dir.checkpoints.count ||
+	                  (d->files->follows_omitted && check_directory_base(d) < start))) {
 		replay_check_give_up(m, path, start);
 		return KMETA_OK;
 	}
@@ -196,6 +198,8 @@ static enum kmeta_status replay_segments(struct check_directory *d)
 		replay.findings = &f->meaning;
 		f->records_from = d->is_quick ? check_directory_base(d) : 0;
 		f->observer = &observer;
+		if (f->follows_omitted && i)
+			replay_check_omit(&replay, f->path, d->dir.segments.at[i].offset);
 		if (check_file(f) != KMETA_OK) {
 			status = KMETA_FAILED;
 			/* For a single file, the failure is reported already. */
@@ -366,6 +370,13 @@ bool check_directory_is_judged(const struct check_directory *d)
 {
 	return d->is_directory && !is_early_access(d) && d->until.kind == KMETA_POINT_END &&
 	       d->wishes->checks & KMETA_CHECK_START && !d->wishes->checksum_only;
+}
+
+bool check_directory_is_judged_snapshot(const struct check_directory *d)
+{
+	return !d->is_directory && d->files->is_checkpoint && d->wishes->releases != RELEASES_ALL &&
+	       d->wishes->checks & KMETA_CHECK_START && !d->wishes->checksum_only &&
+	       !path_is_read_once(d->files->path);
 }
 
 /* Checks the newest checkpoint first, since a server goes on from it with the records of the segments. */

@@ -26,6 +26,7 @@ struct check_wishes {
 	bool checksum_only, skips_partitions;
 	bool quick;               /* see struct kmeta_verify_options */
 	const char *torn_segment; /* it ends before its incomplete last batch; may be NULL */
+	const struct logdir_choice *choice; /* for the current address; NULL: all its files */
 	const char *dialect;
 	size_t findings_limit;
 	void (*progress)(void *context, int64_t bytes); /* called by any thread; may be NULL */
@@ -43,7 +44,7 @@ struct check_directory {
 	char *bootstrap;          /* its path; NULL: there is none */
 	size_t count, segments;
 	struct findings findings;    /* about the directory as a whole */
-	struct findings comparisons; /* from comparing checkpoints with the log */
+	struct findings comparisons; /* of checkpoints with the log; their files apply the limit */
 	struct side_files side_files;
 	struct companions companions;
 	struct identity identity;
@@ -91,6 +92,9 @@ KMETA_CHECKED bool check_directory_begin_server(struct check_directory *d);
 
 /* True if the check of the start applies to this address. */
 bool check_directory_is_judged(const struct check_directory *d);
+
+/* True for a snapshot by itself, if a release was asked for. */
+bool check_directory_is_judged_snapshot(const struct check_directory *d);
 
 /* The end offset of the newest checkpoint. 0: there is none. */
 int64_t check_directory_base(const struct check_directory *d);

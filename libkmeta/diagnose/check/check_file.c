@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
@@ -39,6 +40,7 @@ struct checker {
 	int32_t name_epoch;     /* from the name of a checkpoint; -1: unknown */
 	struct kmeta_seam seam; /* only for a file whose name does not have Kafka's form */
 	bool lost;              /* there was damage before the current batch */
+	int64_t corrupt_size;   /* of the last corrupt batch */
 	int64_t latest;         /* the latest time of the current batch's records */
 	int64_t untold;         /* bytes of progress not reported yet */
 };
@@ -65,13 +67,13 @@ static void check_offsets(struct checker *c, const struct kmeta_batch *batch)
 	if (batch->last_offset_delta != (int64_t)batch->count - 1)
 		ADD(c, BAD_DELTA, batch, "last offset delta %d does not match %d record%s",
 		    batch->last_offset_delta, batch->count, batch->count == 1 ? "" : "s");
-	/* A gap after damage is due to the damage. */
-	if (f->first_offset < 0 || (c->lost && batch->base_offset > expected))
+	if (f->first_offset < 0 ||
+	    (batch->base_offset > expected && batch->base_offset <= f->lost_until))
 		return;
 	if (batch->base_offset > expected)
 		ADD(c, OFFSET_GAP, batch,
 		    "the batch starts at offset %lld, but the previous batch ends at %lld",
-		    (long long)batch->base_offset, (long long)f->last_offset);
+		    (long long)batch->base_offset, (long long)MAX(expected, f->lost_until) - 1);
 	else if (batch->base_offset < expected)
 		ADD(c, OFFSET_OVERLAP, batch,
 		    "the batch starts at offset %lld, but the previous batch ends at %lld",
@@ -344,6 +346,7 @@ static void note_batch(struct checker *c, const struct kmeta_batch *batch)
 		f->has_jump = true;
 	}
 	f->last_offset = batch->last_offset;
+	f->lost_until = -1;
 	f->end_time = batch->max_timestamp;
 	f->end_epoch = batch->epoch;
 	if (batch->max_timestamp > f->last_time)
@@ -526,6 +529,15 @@ static int64_t next_offset(const struct checker *c)
 	return logdir_segment_name(f->path, &named) ? named : -1;
 }
 
+/* The header of a corrupt batch tells where the batch ends only if its offsets and count agree. */
+static int64_t end_of_corrupt(const struct kmeta_batch *batch, int64_t first)
+{
+	return batch->size && batch->base_offset == first && batch->count > 0 &&
+	                       batch->last_offset_delta == batch->count - 1
+	               ? offset_after(batch->last_offset)
+	               : INT64_MAX;
+}
+
 /* Reports damage whatever the classes of checks are, since all of them miss the damaged records. */
 static void check_damage(struct checker *c, const struct kmeta_batch *batch,
                          const struct kmeta_finding *why)
@@ -546,6 +558,9 @@ static void check_damage(struct checker *c, const struct kmeta_batch *batch,
 		findings_keep(findings, why);
 	if (framed)
 		note_batch(c, batch);
+	else if (error)
+		c->f->lost_until = end_of_corrupt(batch, MAX(first, c->f->lost_until));
+	c->corrupt_size = batch->size;
 	if (error)
 		lose(c, why);
 }
@@ -576,6 +591,7 @@ static enum kmeta_status check_fail(struct checker *c, const struct kmeta_findin
 	c->f->why = *why;
 	c->f->why.file = c->f->path;
 	c->f->failed = c->f->damaged = true;
+	c->f->lost_until = INT64_MAX;
 	findings_keep(&c->f->findings, &c->f->why);
 	return KMETA_FAILED;
 }
@@ -649,6 +665,9 @@ static enum kmeta_status check_stream(struct checker *c)
 		status = check_next_batch(c, &batch, &why);
 		/* Findings outlive the source, which owns the name in the batch. */
 		batch.file = why.file = c->f->path;
+		/* The reader has skipped more than the corrupt batch. */
+		if (lost->hole.open && batch.skipped != c->corrupt_size)
+			c->f->lost_until = INT64_MAX;
 		if (lost->hole.open)
 			loss_end(lost, &c->f->findings, batch.skipped,
 			         status == KMETA_OK || (status == KMETA_DAMAGED && batch.size)
@@ -693,7 +712,7 @@ enum kmeta_status check_file(struct check_file *f)
 	enum kmeta_status status;
 
 	f->first_offset = f->last_offset = f->first_time = f->last_time = f->contained_time = -1;
-	f->lost.first = f->lost.last = f->cut_offset = f->back_offset = -1;
+	f->lost.first = f->lost.last = f->cut_offset = f->back_offset = f->lost_until = -1;
 	if (!kmeta_dialect_init(&c.dialect, f->dialect)) {
 		finding_set(&why, KMETA_BAD_ARGUMENT, "unknown release '%s'", f->dialect);
 		return check_fail(&c, &why);

@@ -34,6 +34,7 @@ struct check_file {
 	bool is_nameless;                /* only its records tell what it is */
 	bool is_joined;                  /* it is a checkpoint with a log after it */
 	bool is_member;                  /* found in a directory: do not read a pipe or device */
+	bool follows_omitted;            /* the segment before it exists, but is not checked */
 	const struct kmeta_point *until; /* where the check ends; NULL: at the end */
 	unsigned checks;
 	bool checksum_only;    /* check only the checksums of batches */
@@ -57,6 +58,8 @@ struct check_file {
 	int32_t end_epoch;      /* of the last batch, even if an earlier one has a higher one */
 	int64_t cut_offset;     /* where Kafka truncates it; -1: nowhere */
 	int64_t back_offset;    /* the offset in whose place an earlier one comes; -1: none */
+	/* Damage after the last batch may hold the offsets below this. -1: no such damage. */
+	int64_t lost_until;
 	struct kmeta_dialect learned; /* from its records */
 	struct check_epochs epochs;
 	bool damaged;    /* part of it could not be read */

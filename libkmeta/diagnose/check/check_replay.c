@@ -62,6 +62,13 @@ void replay_check_give_up(struct replay_check *m, const char *file, int64_t star
 	     (long long)start);
 }
 
+void replay_check_omit(struct replay_check *m, const char *file, int64_t start)
+{
+	if (start > m->from)
+		stop(m, file, -1, start,
+		     "replay ends here: the previous segment was not specified");
+}
+
 /* ---- continuing after missing records ---- */
 
 static enum kmeta_status watch(struct replay_check *m)

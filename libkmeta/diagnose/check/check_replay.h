@@ -43,6 +43,9 @@ KMETA_CHECKED enum kmeta_status replay_check_share(struct replay_check *m,
 /* Reports that the state is unknown because the log begins late. */
 void replay_check_give_up(struct replay_check *m, const char *file, int64_t start);
 
+/* Says that the segment before this one exists, but is not read. */
+void replay_check_omit(struct replay_check *m, const char *file, int64_t start);
+
 /* Makes the checks at the end of the log: a checkpoint there, and an open transaction. */
 void replay_check_end(struct replay_check *m, const char *file);
 

@@ -62,7 +62,7 @@ static enum stop_place place_of_finding(const struct check_directory *d,
 		return IN_BOOTSTRAP;
 	if (finding->file && !strcmp(port_basename(finding->file), PROPERTIES_FILE))
 		return IN_PROPERTIES;
-	return finding->file && newest && !strcmp(finding->file, newest->path)
+	return !d->is_directory || (finding->file && newest && !strcmp(finding->file, newest->path))
 	               ? IN_NEWEST_CHECKPOINT
 	               : ANYWHERE;
 }
@@ -509,5 +509,25 @@ enum kmeta_status start_check(struct check_directory *d)
 		start_stops_doubt(&d->stops, d->bootstrap, -1, "bootstrap.checkpoint is corrupt");
 	if (!names_release(d))
 		doubt_unknown_writer(d);
+	return d->stops.reasons.failed ? KMETA_FAILED : KMETA_OK;
+}
+
+enum kmeta_status start_check_snapshot(struct check_directory *d)
+{
+	const struct logdir_file snapshot = { .path = (char *)d->files->path };
+	struct kmeta_dialect dialect;
+
+	d->start.cut_offset = d->start.missing_offset = -1;
+	take_all_stops(d);
+	if (!kmeta_dialect_init(&dialect, d->wishes->dialect))
+		return KMETA_OK;
+	if (!check_directory_begin_server(d) ||
+	    start_replay_checkpoint(&d->server, snapshot.path, &dialect) != KMETA_OK)
+		return KMETA_FAILED;
+	start_replay_judge_checkpoint(&d->server, &snapshot);
+	if (d->stops.doubt.code == KMETA_SOUND && servers_releases(d->stops.unstable) &&
+	    (start_replay_end(&d->server, snapshot.path, &d->state) != KMETA_OK ||
+	     !start_check_settings(d)))
+		return KMETA_FAILED;
 	return d->stops.reasons.failed ? KMETA_FAILED : KMETA_OK;
 }

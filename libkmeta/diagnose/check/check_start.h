@@ -11,6 +11,9 @@
  */
 KMETA_CHECKED enum kmeta_status start_check(struct check_directory *d);
 
+/* Does the same for a snapshot by itself, as if it were the newest one of a directory. */
+KMETA_CHECKED enum kmeta_status start_check_snapshot(struct check_directory *d);
+
 /* Then completes d->start, and adds the reasons for the servers asked for to the findings. */
 void start_answer(struct check_directory *d, const char *address);
 

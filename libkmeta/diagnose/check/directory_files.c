@@ -99,6 +99,39 @@ static bool find_parent(struct check_directory *d, const char *path)
 	return d->parent;
 }
 
+/* Makes the list of files from that of the directory. False: out of memory. */
+static bool take_listed_files(struct check_directory *d)
+{
+	const struct logdir_choice *choice = d->wishes->choice;
+	struct logdir_files *segments = &d->dir.segments, *checkpoints = &d->dir.checkpoints;
+	size_t chosen = 0;
+
+	d->files = calloc(segments->count + checkpoints->count + 1, sizeof(*d->files));
+	if (!d->files)
+		return false;
+	for (size_t i = 0; choice && i < segments->count; i++) {
+		if (logdir_choice_find(choice, segments->at[i].path))
+			chosen++;
+		else
+			d->files[chosen].follows_omitted = true;
+	}
+	if (choice &&
+	    !(logdir_keep_chosen(segments, choice) && logdir_keep_chosen(checkpoints, choice)))
+		return false;
+	d->segments = segments->count;
+	for (size_t i = 0; i < segments->count; i++) {
+		const bool follows_omitted = d->files[i].follows_omitted;
+
+		d->files[d->count++] = file_of(d, segments->at[i].path, false);
+		d->files[i].follows_omitted = follows_omitted;
+	}
+	for (size_t i = 0; i < checkpoints->count; i++)
+		d->files[d->count++] = file_of(d, checkpoints->at[i].path, true);
+	if (d->bootstrap)
+		d->files[d->count++] = file_of(d, d->bootstrap, true);
+	return true;
+}
+
 static enum kmeta_status list_directory(struct check_directory *d, const char *path,
                                         struct kmeta_finding *why)
 {
@@ -126,19 +159,9 @@ static enum kmeta_status list_directory(struct check_directory *d, const char *p
 	}
 	if (!find_parent(d, path))
 		return finding_memory(why);
-	if (d->until.kind == KMETA_POINT_END)
+	if (d->until.kind == KMETA_POINT_END && !d->wishes->choice)
 		d->bootstrap = find_bootstrap(dir->path);
-	d->files = calloc(dir->segments.count + dir->checkpoints.count + 1, sizeof(*d->files));
-	if (!d->files)
-		return finding_memory(why);
-	d->segments = dir->segments.count;
-	for (size_t i = 0; i < dir->segments.count; i++)
-		d->files[d->count++] = file_of(d, dir->segments.at[i].path, false);
-	for (size_t i = 0; i < dir->checkpoints.count; i++)
-		d->files[d->count++] = file_of(d, dir->checkpoints.at[i].path, true);
-	if (d->bootstrap)
-		d->files[d->count++] = file_of(d, d->bootstrap, true);
-	return KMETA_OK;
+	return take_listed_files(d) ? KMETA_OK : finding_memory(why);
 }
 
 static enum kmeta_status list_file(struct check_directory *d, const char *path,
@@ -166,7 +189,7 @@ enum kmeta_status check_directory_open(struct check_directory *d, const struct c
 	*d = (struct check_directory){ .wishes = wishes,
 		                       .until = until,
 		                       .findings = { .limit = wishes->findings_limit },
-		                       .comparisons = { .limit = wishes->findings_limit } };
+		                       .comparisons = { .limit = SIZE_MAX } };
 	start_stops_begin(&d->stops);
 	pthread_mutex_init(&d->lock, NULL);
 	if (!strcmp(path, "-"))

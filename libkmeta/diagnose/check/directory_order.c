@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* directory_order.c: checks that a directory's segments, snapshots and other files fit together. */
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
@@ -25,7 +26,7 @@ static int64_t begin_of(const struct check_file *f)
  */
 static bool is_end_of_log(const struct check_directory *d, const struct check_file *f)
 {
-	return f->last_offset < 0 && f == &d->files[d->segments - 1] &&
+	return f->last_offset < 0 && !d->wishes->choice && f == &d->files[d->segments - 1] &&
 	       begin_of(f) > check_directory_base(d);
 }
 
@@ -40,16 +41,18 @@ static int64_t end_of_segment(const struct check_file *f, int64_t expected)
 	return f->damaged ? expected : begin_of(f);
 }
 
-/* "lost": records before the file were damaged. */
+/* "lost_until": damage before the file may hold the offsets below it. */
 static void check_succession(struct check_directory *d, int64_t expected,
-                             const struct check_file *f, bool lost)
+                             const struct check_file *f, int64_t lost_until)
 {
 	const int64_t begin = begin_of(f);
 	struct kmeta_finding why;
 
-	/* A gap after damage is due to the damage. */
-	if (begin < 0 || expected < 0 || begin == expected || (lost && begin > expected))
+	if (begin < 0 || expected < 0 || begin == expected ||
+	    (begin > expected && (begin <= lost_until || f->follows_omitted)))
 		return;
+	if (begin > expected)
+		expected = MAX(expected, lost_until);
 	finding_set(
 		&why,
 		begin < expected      ? KMETA_OFFSET_OVERLAP
@@ -91,8 +94,7 @@ static void check_epoch_order(struct check_directory *d, const struct check_file
 
 static enum kmeta_status check_segments_together(struct check_directory *d)
 {
-	int64_t expected = -1;
-	bool lost = false;
+	int64_t expected = -1, lost_until = -1;
 
 	for (size_t i = 0; i < d->segments; i++) {
 		struct check_file *f = &d->files[i];
@@ -100,13 +102,13 @@ static enum kmeta_status check_segments_together(struct check_directory *d)
 		if (check_file_ends_early(f) && !f->batches && !f->damaged)
 			break;
 		if (d->wishes->checks & KMETA_CHECK_ORDER)
-			check_succession(d, expected, f, lost);
+			check_succession(d, expected, f, lost_until);
 		if (i)
 			loss_bound(&d->files[i - 1].lost, begin_of(f));
 		check_epoch_order(d, f);
 		if (!join_epochs(d, f))
 			return KMETA_FAILED;
-		lost = f->damaged || (lost && f->last_offset < 0);
+		lost_until = f->last_offset < 0 ? MAX(lost_until, f->lost_until) : f->lost_until;
 		expected = end_of_segment(f, expected);
 		d->damaged |= f->damaged;
 	}
@@ -263,7 +265,7 @@ enum kmeta_status check_directory_together(struct check_directory *d)
 {
 	if (check_segments_together(d) != KMETA_OK)
 		return KMETA_FAILED;
-	return d->is_directory && d->wishes->checks & KMETA_CHECK_DIRECTORY &&
+	return d->is_directory && !d->wishes->choice && d->wishes->checks & KMETA_CHECK_DIRECTORY &&
 	                       !d->wishes->checksum_only
 	               ? check_directory(d)
 	               : KMETA_OK;

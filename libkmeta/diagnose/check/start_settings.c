@@ -103,7 +103,7 @@ static void judge_topic_setting(struct check_directory *d, const struct kmeta_fi
 		BYTES_ARGS(name), BYTES_ARGS(value), release_series(range.first),
 		range.first != range.last ? " to " : "",
 		range.first != range.last ? release_series(range.last) : "", nearest);
-	why.file = d->dir.path;
+	why.file = d->is_directory ? d->dir.path : d->files->path;
 	findings_keep(&d->findings, &why);
 	start_stops_add(&d->stops, (struct servers)BROKERS(refusing), &why);
 }

@@ -132,6 +132,8 @@ void verifier_report(void *context, const char *address, const struct findings *
 		verifier_fail(v, address, &memory);
 	}
 	count_findings(v->totals, findings);
+	if (v->reported)
+		v->reported(v->reported_context, address, findings);
 	if (v->share)
 		count_findings(v->share->totals, findings);
 }
@@ -249,8 +251,8 @@ static enum kmeta_status check_address(struct verifier *v, struct check_director
 	report_unknown_once(p);
 	p->disk = disk;
 	p->given = v->given;
-	if (check_directory_is_judged(p)) {
-		if (start_check(p) == KMETA_OK)
+	if (check_directory_is_judged(p) || check_directory_is_judged_snapshot(p)) {
+		if ((p->is_directory ? start_check(p) : start_check_snapshot(p)) == KMETA_OK)
 			start_answer(p, address);
 		else
 			status = KMETA_FAILED;
@@ -287,21 +289,22 @@ static void give_overview(struct verifier *v, struct check_directory *d, struct 
 		disk->state = check_directory_take_state(d);
 }
 
-bool verifier_checks_start(const struct verifier *v)
+bool verifier_checks_start(const struct verifier *v, const struct disk *disk)
 {
-	return !v->has_points && v->wishes.checks & KMETA_CHECK_START && !v->wishes.checksum_only;
+	return !v->has_points && v->wishes.checks & KMETA_CHECK_START && !v->wishes.checksum_only &&
+	       !disk->scope.skips_start;
 }
 
-bool verifier_checks_partitions(const struct verifier *v)
+bool verifier_checks_partitions(const struct verifier *v, const struct disk *disk)
 {
-	return verifier_checks_start(v) && !v->wishes.skips_partitions;
+	return verifier_checks_start(v, disk) && !v->wishes.skips_partitions;
 }
 
 void verifier_read_folders(struct verifier *v, struct disk *disk)
 {
 	struct kmeta_finding why;
 
-	if (!verifier_checks_partitions(v) || !disk->is_directory ||
+	if (!verifier_checks_partitions(v, disk) || !disk->is_directory ||
 	    disk_read(disk, DISK_FOLDERS, NULL, NULL, &why) == KMETA_OK)
 		return;
 	if (why.code == KMETA_CANNOT_READ && !check_broker_is_asked(disk))
@@ -367,6 +370,9 @@ enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta
 
 	if (disk_list_main(v->given, disk))
 		return VERIFIED_NO_LOG;
+	v->wishes.choice = disk->scope.choice;
+	if (disk->scope.skips_start)
+		v->wishes.checks &= ~(unsigned)KMETA_CHECK_START;
 	if (disk->text.files)
 		v->wishes.checks &= check_what_text_lacks(v, disk);
 	/* That mode always looks for missing footers and segments. */

@@ -15,11 +15,14 @@ struct verify_share {
 
 void verify_totals_begin(struct kmeta_verify_totals *totals);
 
-/* Set the first six members, and the rest to zero. */
+/* Set the members up to "given", and the rest to zero. */
 struct verifier {
 	kmeta_report *report;                                                /* may be NULL */
 	void (*take_file)(void *context, const char *path, bool has_errors); /* may be NULL */
 	void *report_context;
+	/* Gets each list of findings with its address, after "report". May be NULL. */
+	void (*reported)(void *context, const char *address, const struct findings *findings);
+	void *reported_context;
 	struct kmeta_verify_totals *totals;
 	struct kmeta_finding *why; /* of the first failure */
 	struct disk_list given;    /* all disks, since a node may have several */
@@ -43,9 +46,9 @@ struct verifier {
 KMETA_CHECKED enum kmeta_status verifier_begin(struct verifier *v,
                                                const struct kmeta_verify_options *options);
 
-/* False if the options leave the start out, or the partitions beside the logs. */
-bool verifier_checks_start(const struct verifier *v);
-bool verifier_checks_partitions(const struct verifier *v);
+/* False if the options or the disk's scope leave the start out, or the partitions beside the log. */
+bool verifier_checks_start(const struct verifier *v, const struct disk *disk);
+bool verifier_checks_partitions(const struct verifier *v, const struct disk *disk);
 
 /* Do so for all disks before any log is read, so that those of a running broker are never ahead of it. */
 void verifier_read_folders(struct verifier *v, struct disk *disk);

@@ -53,6 +53,12 @@ struct disk_owner {
 	gid_t group;
 };
 
+/* What the checks of one address leave out. Zeros: nothing. */
+struct disk_scope {
+	const struct logdir_choice *choice; /* only these files of a directory; borrowed */
+	bool skips_start;                   /* must be set with "choice" */
+};
+
 struct disk {
 	struct kmeta_info info; /* first, so that the public calls find the rest */
 	unsigned parts;         /* that were read */
@@ -60,6 +66,8 @@ struct disk {
 	/* Set these before DISK_LOG. */
 	const struct configs *configs; /* of all nodes; may be NULL */
 	bool keeps_state, skips_causes;
+
+	struct disk_scope scope; /* set it before a verifier gets the disk */
 
 	size_t configured; /* how many directories the settings of its node name; 0: unknown */
 

@@ -10,7 +10,6 @@
 #include "cluster/state/image.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
-#include "core/base/port.h"
 #include "core/base/quote.h"
 #include "core/base/search.h"
 #include "diagnose/check/check_quorum.h"
@@ -174,12 +173,12 @@ static void tell_difference(struct comparing *c, const char *second, const struc
  */
 static void compare_logs(struct comparing *c, struct node *a, struct node *b)
 {
-	const struct kmeta_point points[2] = { a->until, b->until };
+	const struct compared_log pair[] = { { a->address, &a->until, a->disk->scope.choice },
+		                             { b->address, &b->until, b->disk->scope.choice } };
 	struct kmeta_logs logs;
 	struct kmeta_finding why;
 
-	if (kmeta_compare_logs(a->address, b->address, points, NULL, NULL, &logs, &why) !=
-	    KMETA_OK) {
+	if (logs_compare(pair, NULL, NULL, &logs, &why) != KMETA_OK) {
 		tell_not_compared(c, b->address, a->address, why.message);
 		fail_nodes(c, b->address, &why);
 		return;
@@ -208,7 +207,7 @@ static bool has_state(const struct node *node)
 	const struct text_facts *text = &node->disk->text;
 
 	return !text->excerpt_line && !text->hidden_line && !text->changed_line &&
-	       !node->obstacle && !node->is_apart && node->end > 0;
+	       !node->obstacle && !node->is_apart && !node->disk->scope.choice && node->end > 0;
 }
 
 /* Returns the end offset of the shortest log. */
@@ -346,15 +345,6 @@ static int by_address(const void *a, const void *b)
 	return order_by((int64_t)x->cluster, (int64_t)y->cluster, strcmp(x->address, y->address));
 }
 
-static bool are_of_one_log(const char *a, const char *b)
-{
-	const ptrdiff_t folder = port_basename(a) - a;
-	int64_t first, second;
-
-	return logdir_segment_name(a, &first) && logdir_segment_name(b, &second) &&
-	       first != second && port_basename(b) - b == folder && !strncmp(a, b, (size_t)folder);
-}
-
 static void compare_all_nodes(struct comparing *c)
 {
 	struct node *nodes = c->nodes;
@@ -366,8 +356,7 @@ static void compare_all_nodes(struct comparing *c)
 			tell_not_compared(c, nodes[i].address, "the other nodes",
 			                  nodes[i].obstacle);
 		for (size_t j = 0; j < i; j++)
-			if (!nodes[i].obstacle && !nodes[j].obstacle &&
-			    !are_of_one_log(nodes[i].address, nodes[j].address))
+			if (!nodes[i].obstacle && !nodes[j].obstacle)
 				compare_logs(c, &nodes[j], &nodes[i]);
 	}
 	compare_all_states(c);

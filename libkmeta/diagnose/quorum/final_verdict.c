@@ -80,7 +80,7 @@ bool quorum_has_whole_directories(const struct quorum *q)
 	const struct kmeta_point *points = q->verifying.points;
 
 	for (size_t n = 0; n < q->opened; n++)
-		if (!q->disks.at[n]->is_directory ||
+		if (!q->disks.at[n]->is_directory || q->disks.at[n]->scope.choice ||
 		    (points && points[q->standings[n].number].kind != KMETA_POINT_END))
 			return false;
 	return q->opened && (!q->has_standings || q->count == q->opened);

@@ -126,7 +126,11 @@ same() {
 @test "a state from one file of a log that goes on gets a line, and one from the whole log none" {
 	for file in "$segment" "$checkpoint"; do
 		run -0 --separate-stderr kmeta topics "$file"
-		said "${file##*/} is not the last segment"
+		if [ "$file" = "$segment" ]; then
+			said "${file##*/} is not the last segment"
+		else
+			said "${file##*/} is older than the end of the log"
+		fi
 		mkdir "alone-${file##*.}"
 		cp "$file" "alone-${file##*.}"
 		run -0 --separate-stderr kmeta topics "alone-${file##*.}/${file##*/}"
