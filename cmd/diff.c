@@ -287,9 +287,7 @@ static enum kmeta_status diff_run(struct common *c, struct kmeta_finding *why)
 	d->load.walk_flags = KMETA_WALK_NEWEST;
 	if (diff_choose_sides(d, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (c->inputs_count > 2)
-		return diff_series(d, why);
-	return d->log ? diff_logs(d, why) : diff_states(d, why);
+	return d->log ? diff_logs(d, why) : diff_series(d, why);
 }
 
 static struct host_needs diff_needs(const struct common *c)

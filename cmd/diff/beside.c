@@ -63,9 +63,9 @@ enum kmeta_status diff_load_separately(struct diff *d, struct kmeta_finding *why
 {
 	struct load_beside second = { .input = d->sides[1], .options = d->load };
 	pthread_t thread;
-	const bool has_thread =
-		may_load_beside(second.input) && thread_start(&thread, run_load_beside, &second);
-	const enum kmeta_status status = load_side(d, 0, why);
+	const bool has_thread = !d->images[0] && may_load_beside(second.input) &&
+	                        thread_start(&thread, run_load_beside, &second);
+	const enum kmeta_status status = d->images[0] ? KMETA_OK : load_side(d, 0, why);
 
 	if (status != KMETA_OK)
 		second.is_given_up = true;

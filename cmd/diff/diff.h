@@ -30,7 +30,8 @@ struct diff {
 	struct input earlier; /* the first side, if one input gives both */
 	size_t minor;         /* partitions that are only counted; see change_is_minor() */
 	size_t unlisted;      /* partitions by which topics differ, if only topics are listed */
-	const char *prefix;   /* may be NULL */
+	bool has_other_applying_acls; /* that --topic leaves out */
+	const char *prefix;           /* may be NULL */
 	struct diff_words excluded, defaults;
 	unsigned kinds;               /* bits; 0: all */
 	int64_t limit, printed, more; /* changes; no limit: -1 */
@@ -89,7 +90,7 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 /* Finishes d->summary, and prints it. */
 enum kmeta_status diff_print_summary(struct diff *d, struct kmeta_finding *why);
 
-/* Compares each of three or more inputs with the next. */
+/* Compares each state with the next. Two keep their order, and more are sorted. */
 enum kmeta_status diff_series(struct diff *d, struct kmeta_finding *why);
 
 /* Compares the two images as different clusters. */
@@ -107,10 +108,11 @@ bool diff_compares_unknown(const struct diff *d);
 /* Compares the records of two checkpoints that kmeta does not know. */
 enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why);
 
-/* Loads the state of each side from its own input. */
+/* Loads the missing states, each from its own input. */
 enum kmeta_status diff_load_separately(struct diff *d, struct kmeta_finding *why);
 
-enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why);
+/* Loads those states of the two sides that are missing, and compares them. */
+enum kmeta_status diff_pair(struct diff *d, struct kmeta_finding *why);
 
 /* Compares logs, for --log. */
 enum kmeta_status diff_logs(struct diff *d, struct kmeta_finding *why);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* series.c: compares each of many snapshots with the next, holding two states at a time. */
+/* series.c: compares each state with the next, holding two at a time. A pair is a series of two. */
 #include <errno.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -21,62 +21,99 @@ static int by_series_position(const void *a, const void *b)
 	                order_by(x->time, y->time, order_by(x->input - y->input, 0, 0)));
 }
 
+static int by_series_time(const void *a, const void *b)
+{
+	const struct series_member *x = a, *y = b;
+
+	return order_by(x->time, y->time, by_series_position(a, b));
+}
+
 static struct series_member series_member_of(struct input *in)
 {
 	const struct kmeta_point until = in->window.until;
-	const struct extent *e = &in->extent;
 	struct series_member member = { in, -1, -1 };
 
 	if (until.kind == KMETA_POINT_TIME) {
 		member.time = until.value;
 	} else if (until.kind != KMETA_POINT_END) {
 		member.offset = until.kind == KMETA_POINT_OFFSET ? until.value : 0;
-	} else if (input_end(in) || e->is_snapshot) {
-		member.offset = e->end.offset;
-		member.time = e->end.time;
+	} else {
+		const struct log_mark end = input_latest(in);
+
+		member.offset = end.offset;
+		member.time = end.time;
 	}
-	if (until.kind == KMETA_POINT_END && member.offset < 0 &&
-	    kmeta_file_named(in->path, &member.offset) != KMETA_NAMED_CHECKPOINT)
-		member.offset = -1;
 	return member;
 }
 
-/* A renamed snapshot has no offset. Then the times decide, or else the order of the operands. */
+/* Looks a time up in the member's own log, or for a snapshot in the first directory of the series. */
+static int64_t offset_at_time_of(struct common *c, const struct series_member *member)
+{
+	struct extent *log = &member->input->extent;
+	int64_t offset;
+
+	for (size_t i = 0; i < c->inputs_count && log->is_snapshot; i++)
+		if (c->inputs[i].extent.is_directory)
+			log = &c->inputs[i].extent;
+	if (member->time < 0 || member->time == INT64_MAX || log->is_snapshot)
+		return -1;
+	if (extent_find_time(log, member->time + 1, &offset) && offset < 0)
+		return 0;
+	return offset < 0 ? -1 : offset;
+}
+
+/*
+ * Offsets decide if all points have one, and else times, as for renamed snapshots. In a mix, each
+ * time gets its offset. If even that fails, the order of the operands stays.
+ */
 static void sort_series(struct common *c, struct series_member *members)
 {
-	bool has_offsets = true, has_times = true;
+	size_t offsets = 0, times = 0, placed = 0;
 
 	for (size_t i = 0; i < c->inputs_count; i++) {
 		members[i] = series_member_of(&c->inputs[i]);
-		has_offsets &= members[i].offset >= 0;
-		has_times &= members[i].time >= 0;
+		offsets += members[i].offset >= 0;
+		times += members[i].time >= 0;
 	}
-	for (size_t i = 0; i < c->inputs_count && !has_offsets; i++)
-		members[i].offset = -1;
-	if (has_offsets || has_times)
+	for (size_t i = 0; i < c->inputs_count && offsets; i++) {
+		if (members[i].offset < 0)
+			members[i].offset = offset_at_time_of(c, &members[i]);
+		placed += members[i].offset >= 0;
+	}
+	if (offsets < c->inputs_count && times == c->inputs_count)
+		qsort(members, c->inputs_count, sizeof(*members), by_series_time);
+	else if (placed == c->inputs_count)
 		qsort(members, c->inputs_count, sizeof(*members), by_series_position);
 }
 
-/* An input that cannot be loaded is reported and skipped, so that the others are still compared. */
-static enum kmeta_status advance_series(struct diff *d, struct input *next,
-                                        struct kmeta_finding *why)
+/* Keeps the later state for the next pair, or the earlier one if the later could not be loaded. */
+static void drop_compared_state(struct diff *d)
 {
-	enum kmeta_status status = KMETA_OK;
-
-	d->sides[1] = next;
-	if (common_load(&d->common, &d->images[1], next, &d->load, why) != KMETA_OK) {
-		common_say(&d->common, why);
-		d->common.trouble = true;
-		return KMETA_OK;
-	}
-	if (d->images[0])
-		status = diff_print(d, diff_compares_unknown(d) && d->common.unknown.kinds.count,
-		                    why);
+	if (d->images[0] && !d->images[1])
+		return;
 	kmeta_image_free(d->images[0]);
 	d->images[0] = d->images[1];
 	d->images[1] = NULL;
-	d->sides[0] = next;
-	return status;
+	d->sides[0] = d->sides[1];
+}
+
+/* A pair that cannot be compared is reported and skipped, so that the others still are. */
+static bool compare_with_next(struct diff *d, struct input *next)
+{
+	struct common *c = &d->common;
+	const bool had_trouble = c->trouble;
+	struct kmeta_finding why;
+	enum kmeta_status status;
+
+	c->trouble = false;
+	d->sides[1] = next;
+	status = diff_pair(d, &why);
+	if (status != KMETA_OK && !c->out.closed) {
+		common_say(c, &why);
+		c->trouble = true;
+	}
+	c->trouble |= had_trouble;
+	return status == KMETA_OK;
 }
 
 /* A third operand that does not exist is more likely a topic than a snapshot. */
@@ -91,20 +128,35 @@ static void require_series_inputs(const struct common *c)
 enum kmeta_status diff_series(struct diff *d, struct kmeta_finding *why)
 {
 	struct common *c = &d->common;
+	const size_t count = c->inputs_count > 2 ? c->inputs_count : 2;
 	struct series_member *members;
-	enum kmeta_status status = KMETA_OK;
+	bool has_compared = false;
 
-	require_series_inputs(c);
-	members = array_new(c->inputs_count, sizeof(*members));
+	if (count > 2)
+		require_series_inputs(c);
+	members = array_new(count, sizeof(*members));
 	if (!members)
 		return finding_memory(why);
-	sort_series(c, members);
+	members[0].input = d->sides[0];
+	members[1].input = d->sides[1];
+	if (count > 2)
+		sort_series(c, members);
 	c->accepts_unknown |= diff_compares_unknown(d);
-	for (size_t i = 0; i < c->inputs_count && status == KMETA_OK && output_drain(&c->out); i++)
-		status = advance_series(d, members[i].input, why);
+	d->sides[0] = members[0].input;
+	for (size_t i = 1; i < count && output_drain(&c->out); i++) {
+		if (i > 1)
+			drop_compared_state(d);
+		has_compared |= compare_with_next(d, members[i].input);
+	}
+	/* The states that were loaded are held against their logs already. */
+	for (size_t i = 0; i < count; i++)
+		members[i].input->is_held = true;
 	free(members);
-	diff_say_unmatched(d);
-	if (status == KMETA_OK && !d->prefix)
+	c->filter->tally->applying = d->has_other_applying_acls;
+	if (has_compared)
+		diff_say_unmatched(d);
+	/* With a prefix, the topics have other names in the logs. */
+	if (has_compared && !d->prefix)
 		absent_say_terms(c);
-	return status;
+	return KMETA_OK;
 }

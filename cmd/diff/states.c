@@ -2,7 +2,6 @@
 /* states.c: loads the two states, and has them compared. */
 #include <string.h>
 
-#include "../common/output/absent.h"
 #include "cluster/state/walk.h"
 #include "diff.h"
 
@@ -54,14 +53,15 @@ static bool are_two_clusters(struct diff *d)
 	       strcmp(nodes[0].cluster_id, nodes[1].cluster_id) != 0;
 }
 
-static void note_about_sides(struct diff *d)
+static void note_about_sides(struct diff *d, size_t first_new)
 {
 	struct common *c = &d->common;
 
 	if (c->quiet)
 		return;
-	for (size_t i = 0; i < c->inputs_count; i++)
-		diff_note_named_time(c, &c->inputs[i]);
+	for (size_t i = first_new; i < 2; i++)
+		if (d->sides[i] != &d->earlier)
+			diff_note_named_time(c, d->sides[i]);
 	if (d->sides[0]->window.until.kind == KMETA_POINT_END &&
 	    d->sides[1]->window.until.kind == KMETA_POINT_END && !c->trouble)
 		diff_note_lag(d);
@@ -72,16 +72,16 @@ static void note_about_sides(struct diff *d)
 static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 {
 	struct common *c = &d->common;
-	enum kmeta_status status =
-		is_one_log(d) ? load_from_one_log(d, why) : diff_load_separately(d, why);
+	const size_t first_new = d->images[0] != NULL;
+	enum kmeta_status status = !first_new && is_one_log(d) ? load_from_one_log(d, why)
+	                                                       : diff_load_separately(d, why);
 
 	/* The later state of one log lacks all that the earlier one lacks, unless a snapshot is between them. */
-	for (size_t i = 2; i-- > 0 && status == KMETA_OK && !(diff_one_log(d) && c->trouble);) {
+	for (size_t i = 2;
+	     i-- > first_new && status == KMETA_OK && !(diff_one_log(d) && c->trouble);) {
 		input_note_state(c, d->sides[i], d->images[i]);
 		input_hold(c, d->sides[i], common_report, c);
 	}
-	for (size_t i = 0; i < 2; i++)
-		d->sides[i]->is_held = true;
 	if (status == KMETA_OK && are_two_clusters(d) && !d->by_name) {
 		if (d->format == DIFF_SH)
 			status = finding_set(
@@ -96,7 +96,7 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 	if (status == KMETA_OK)
 		status = diff_check_partial(d, why);
 	if (status == KMETA_OK)
-		note_about_sides(d);
+		note_about_sides(d, first_new);
 	return status;
 }
 
@@ -120,25 +120,16 @@ static uint64_t sum_applying_acls(const struct diff *d, const struct kmeta_image
 	return sum;
 }
 
-enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why)
+enum kmeta_status diff_pair(struct diff *d, struct kmeta_finding *why)
 {
-	const bool compares_unknown = diff_compares_unknown(d);
-	enum kmeta_status status;
+	struct common *c = &d->common;
 
-	d->common.accepts_unknown |= compares_unknown;
-	status = load_both(d, why);
-	if (status != KMETA_OK)
-		return status;
-	status = d->format == DIFF_SH
-	                 ? diff_script(d, why)
-	                 : diff_print(d, compares_unknown && d->common.unknown.kinds.count, why);
-	if (status == KMETA_OK)
-		diff_say_unmatched(d);
-	if (d->common.filter->topics.count && (!d->kinds || d->kinds >> KMETA_ACL & 1))
-		d->common.filter->tally->applying =
+	if (load_both(d, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (c->filter->topics.count && (!d->kinds || d->kinds >> KMETA_ACL & 1))
+		d->has_other_applying_acls |=
 			sum_applying_acls(d, d->images[0]) != sum_applying_acls(d, d->images[1]);
-	/* With a prefix, the topics have other names in the logs. */
-	if (status == KMETA_OK && !d->prefix)
-		absent_say_terms(&d->common);
-	return status;
+	return d->format == DIFF_SH
+	               ? diff_script(d, why)
+	               : diff_print(d, diff_compares_unknown(d) && c->unknown.kinds.count, why);
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/changes/difference.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/snapshot.h"
 #include "core/base/buffer.h"
@@ -76,8 +77,7 @@ struct diff {
 	struct partition_list old_partitions, new_partitions; /* of the current topics */
 	kmeta_change_seen *seen;
 	void *context;
-	const struct kmeta_image
-		*with_unnamed; /* has an unnamed topic that the other lacks; or NULL */
+	bool has_own_unnamed[2]; /* a state has an unnamed topic that the other lacks */
 	bool stopped;
 };
 
@@ -127,17 +127,21 @@ static bool find_items(struct diff *d)
 	}
 	FOR_EACH_VALUE (const struct item, is, &d->after.image->items)
 		if (if_written(&d->after, is) && !same_key(&d->before, is) &&
+		    !is_leftover(is, d->after.image, d->before.image) &&
 		    !add_pair(&d->items, NULL, is))
 			return false;
 	return true;
 }
 
-/* The topic with the same id and name in the other state, or NULL. */
+/* The topic with the same id in the other state, unless it has another name. May be NULL. */
 static const struct topic *same_topic(const struct snapshot *v, const struct topic *topic)
 {
 	const struct topic *other = image_topic(v->image, topic->id);
 
-	return other && bytes_equal(topic_name(other), topic_name(topic)) ? other : NULL;
+	return other && (other->is_unnamed || topic->is_unnamed ||
+	                 bytes_equal(topic_name(other), topic_name(topic)))
+	               ? other
+	               : NULL;
 }
 
 static bool same_partitions(const struct diff *d, const struct topic *a, const struct topic *b)
@@ -158,16 +162,14 @@ static bool find_topics(struct diff *d)
 	FOR_EACH_VALUE (const struct topic, was, &d->before.image->topics) {
 		const struct topic *is = same_topic(&d->after, was);
 
-		if (!is && was->is_unnamed)
-			d->with_unnamed = d->before.image;
+		d->has_own_unnamed[0] |= !is && was->is_unnamed;
 		if (!(is && same_partitions(d, was, is)) && !add_pair(&d->topics, was, is))
 			return false;
 	}
 	FOR_EACH_VALUE (const struct topic, is, &d->after.image->topics) {
 		if (same_topic(&d->before, is))
 			continue;
-		if (is->is_unnamed)
-			d->with_unnamed = d->after.image;
+		d->has_own_unnamed[1] |= is->is_unnamed;
 		if (!add_pair(&d->topics, NULL, is))
 			return false;
 	}
@@ -186,9 +188,17 @@ static int pair_by_key(const void *a, const void *b)
 	return item_order(either(a), either(b));
 }
 
+/* Returns the topic of a pair that has a name, if either does. */
+static const struct topic *named_of(const struct pair *pair)
+{
+	const struct topic *first = either(pair);
+
+	return first->is_unnamed && pair->after ? pair->after : first;
+}
+
 static int pair_by_name(const void *a, const void *b)
 {
-	return topic_order(either(a), either(b));
+	return topic_order(named_of(a), named_of(b));
 }
 
 /* ---- reporting ---- */
@@ -196,10 +206,34 @@ static int pair_by_name(const void *a, const void *b)
 static void report_pair(struct diff *d, const struct kmeta_entity *before,
                         const struct kmeta_entity *after)
 {
-	const struct kmeta_change change = { before, after };
+	struct kmeta_change change = { before, after };
+	struct kmeta_fields fields;
+	struct kmeta_entity added;
 
+	if (!before && after->unknown) {
+		fields = *after->fields;
+		fields.irregular |= CHANGE_IS_ADDITION;
+		added = *after;
+		added.fields = &fields;
+		change.after = &added;
+	}
 	if (!(before && after && kmeta_entity_same(before, after)))
 		d->stopped = !d->seen(d->context, &change);
+}
+
+/*
+ * A state without a base knows only the entities that its records are about. It lacks one for certain
+ * only if it would have seen the record that gave it to the other state. "is_created": that record
+ * has created the entity, which therefore cannot have existed earlier.
+ */
+static bool may_not_have_met(const struct diff *d, const struct kmeta_image *image, bool is_created)
+{
+	const struct kmeta_image *other =
+		image == d->before.image ? d->after.image : d->before.image;
+
+	return partial_lacks_base(image) &&
+	       !(partial_lacks_base(other) && other->partial_from >= image->partial_from &&
+	         (is_created || other->moment.end_offset <= image->moment.end_offset));
 }
 
 /* A topic that seems new may be an unnamed one that was recreated, with the same configs. */
@@ -207,7 +241,8 @@ static bool may_have_item(const struct diff *d, const struct kmeta_image *image,
                           const struct item *item)
 {
 	return partial_is_uncertain(image, item->kind, key_of_item(item)) ||
-	       (image == d->with_unnamed && partial_is_ownerless(image, item));
+	       may_not_have_met(d, image, item->kind == KMETA_ACL) ||
+	       (d->has_own_unnamed[image == d->after.image] && partial_is_ownerless(image, item));
 }
 
 /* Makes the entity of one side. END: the state certainly does not have it. */
@@ -268,16 +303,46 @@ static enum kmeta_status tell_items(struct diff *d, size_t *next, enum kmeta_ent
 	return status;
 }
 
-static bool tell_partition(struct diff *d, const struct partition *was, const struct partition *is)
+/* A state has every partition of a topic that it knows by name. */
+static bool may_have_partition(const struct diff *d, const struct kmeta_image *image,
+                               const struct topic *topic, const struct partition *other)
+{
+	if (topic && (!topic->is_unnamed || !other->topic->is_unnamed))
+		return topic->is_unnamed;
+	return may_not_have_met(d, image, !other->unknown || !other->topic->is_unnamed);
+}
+
+/* Makes the entity of one side, as entity_of_side() does. FAILED: out of memory. */
+static enum kmeta_status partition_of_side(const struct diff *d, struct snapshot *side,
+                                           const struct topic *topic, const struct partition *own,
+                                           const struct partition *other,
+                                           struct kmeta_entity *entity)
+{
+	if (!own && !may_have_partition(d, side->image, topic, other))
+		return KMETA_END;
+	if (!snapshot_partition(side, own ? own : other, entity))
+		return KMETA_FAILED;
+	if (!own) {
+		partial_hide(entity, &side->partition_fields, partial_values(KMETA_PARTITION));
+		side->is_arranged = false;
+	}
+	return KMETA_OK;
+}
+
+static bool tell_partition(struct diff *d, const struct pair *topics, const struct partition *was,
+                           const struct partition *is)
 {
 	struct kmeta_entity before, after;
+	enum kmeta_status had, has;
 
 	if (was && is && partition_same(was, is))
 		return true;
-	if ((was && !snapshot_partition(&d->before, was, &before)) ||
-	    (is && !snapshot_partition(&d->after, is, &after)))
+	had = partition_of_side(d, &d->before, topics->before, was, is, &before);
+	has = partition_of_side(d, &d->after, topics->after, is, was, &after);
+	if (had == KMETA_FAILED || has == KMETA_FAILED)
 		return false;
-	report_pair(d, was ? &before : NULL, is ? &after : NULL);
+	before.topic_name = after.topic_name = topic_name(named_of(topics));
+	report_pair(d, had == KMETA_OK ? &before : NULL, has == KMETA_OK ? &after : NULL);
 	return true;
 }
 
@@ -295,7 +360,7 @@ static bool tell_partitions(struct diff *d, const struct pair *topics)
 		const bool new =
 			j < is->count && (i == was->count || is->at[j]->id <= was->at[i]->id);
 
-		if (!tell_partition(d, old ? was->at[i] : NULL, new ? is->at[j] : NULL))
+		if (!tell_partition(d, topics, old ? was->at[i] : NULL, new ? is->at[j] : NULL))
 			return false;
 		i += old;
 		j += new;
@@ -303,14 +368,19 @@ static bool tell_partitions(struct diff *d, const struct pair *topics)
 	return true;
 }
 
+/* A topic has no field that changes, so it differs only if one state certainly lacks it. */
 static bool tell_topic(struct diff *d, const struct pair *pair)
 {
-	struct kmeta_entity before, after;
+	const struct topic *topic = either(pair);
+	const bool is_old = pair->before;
+	struct kmeta_entity entity;
 
-	if ((pair->before && !snapshot_topic(&d->before, pair->before, &before)) ||
-	    (pair->after && !snapshot_topic(&d->after, pair->after, &after)))
-		return false;
-	report_pair(d, pair->before ? &before : NULL, pair->after ? &after : NULL);
+	if (!(pair->before && pair->after) &&
+	    !may_not_have_met(d, is_old ? d->after.image : d->before.image, !topic->is_unnamed)) {
+		if (!snapshot_topic(is_old ? &d->before : &d->after, topic, &entity))
+			return false;
+		report_pair(d, is_old ? &entity : NULL, is_old ? NULL : &entity);
+	}
 	return d->stopped || tell_partitions(d, pair);
 }
 

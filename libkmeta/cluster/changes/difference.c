@@ -26,7 +26,10 @@ enum kmeta_change_kind kmeta_change_kind(const struct kmeta_change *change)
 {
 	/* An entity with unknown fields existed before: a record has changed it. */
 	if (!change->before)
-		return change->after->unknown ? KMETA_CHANGED : KMETA_ADDED;
+		return change->after->unknown &&
+		                       !(change->after->fields->irregular & CHANGE_IS_ADDITION)
+		               ? KMETA_CHANGED
+		               : KMETA_ADDED;
 	return change->after ? KMETA_CHANGED : KMETA_REMOVED;
 }
 

@@ -6,6 +6,12 @@
 #include "core/select/filter.h"
 #include "kmeta/changes.h"
 
+/*
+ * A private bit for "irregular" in the fields of an entity that kmeta_diff() knows to be added, although
+ * some of its fields are unknown. The public struct of a change has no room for that.
+ */
+enum { CHANGE_IS_ADDITION = 1 << 16 };
+
 /* True if the filter wants the entity before or after the change. */
 enum filter_answer change_judge(const struct kmeta_change *change,
                                 const struct kmeta_filter *filter, struct topic_names names);

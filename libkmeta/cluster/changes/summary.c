@@ -48,7 +48,8 @@ static struct summary_entry *assign_change(struct summary *s, const struct kmeta
 		return summary_add_partition(s, change);
 	if (entity->kind == KMETA_TOPIC || summary_is_of_topic(s, change))
 		return summary_add_topic(s, change);
-	if (entity->kind == KMETA_ACL && !entity->unknown)
+	if (entity->kind == KMETA_ACL && !entity->unknown &&
+	    !(change->before && change->before->unknown))
 		return summary_add_acl(s, change);
 	if (entity->kind == KMETA_PRODUCER_IDS)
 		return summary_counter(s, COUNT_PRODUCER_IDS);

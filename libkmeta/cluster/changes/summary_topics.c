@@ -2,6 +2,7 @@
 /* summary_topics.c: sums up the changes of partitions by topic. */
 #include "cluster/changes/summary_parts.h"
 #include "cluster/state/health.h"
+#include "cluster/state/partial.h"
 #include "cluster/state/partition_record.h"
 #include "core/print/entity.h"
 #include "core/print/text_strings.h"
@@ -170,10 +171,13 @@ static const struct topic *stored_topic(const struct summary *s, size_t side,
 	return id ? image_topic(s->images[side], id) : NULL;
 }
 
-static enum summary_sign sign_of_topic(const struct summary *s)
+static enum summary_sign sign_of_topic(const struct summary *s, const struct kmeta_change *change)
 {
 	const struct topic *was = s->topic.sides[0], *is = s->topic.sides[1];
 
+	/* A changed config does not show whether a state without a base has the topic. */
+	if (!was != !is && change->before && change->after && partial_lacks_base(s->images[!is]))
+		return SIGN_CHANGED;
 	if (!was != !is)
 		return was ? SIGN_REMOVED : SIGN_ADDED;
 	return was && !s->by_name && memcmp(was->id, is->id, IMAGE_ID) != 0 ? SIGN_RECREATED
@@ -193,7 +197,7 @@ static void open_summary_topic(struct summary *s, const struct kmeta_change *cha
 	}
 	buffer_text(&s->text, "topics/");
 	text_string(&s->text, name);
-	t->entry = summary_entry(s, KMETA_TOPIC, sign_of_topic(s));
+	t->entry = summary_entry(s, KMETA_TOPIC, sign_of_topic(s, change));
 	if (!t->entry || t->entry->changes)
 		return;
 	t->entry->partitions = t->sides[0] ? (int64_t)t->sides[0]->partitions : 0;
@@ -245,6 +249,9 @@ static void classify_change(const struct summary *s, const struct kmeta_change *
 		if (!s->ignored || !entity_ignores(s->ignored, partition_fields[i].name))
 			given |= partition_fields[i].bit;
 	transition_of(t, stored_partition(s, 0, change), stored_partition(s, 1, change), given);
+	/* A transition takes a partition with unknown fields for one that has existed before. */
+	if (!change->before)
+		t->before = NULL;
 }
 
 bool summary_is_of_topic(const struct summary *s, const struct kmeta_change *change)
@@ -284,6 +291,10 @@ struct summary_entry *summary_add_partition(struct summary *s, const struct kmet
 	struct transition t;
 	enum summary_move move;
 
+	/* A state without a base has not met this partition. */
+	if (change->before && change->after &&
+	    !(stored_partition(s, 0, change) && stored_partition(s, 1, change)))
+		return summary_counter(s, COUNT_UNKNOWN);
 	classify_change(s, change, &t);
 	entry = t.after ? summary_add_health(s, change, &t) : NULL;
 	move = move_of_transition(s, &t);
