@@ -166,7 +166,7 @@ static bool find_item(struct finder *f, size_t number, struct kmeta_bytes rest)
 
 /* ---- topics and partitions ---- */
 
-static bool find_topic(struct finder *f, struct kmeta_bytes rest)
+static bool find_under_topics(struct finder *f, struct kmeta_bytes rest)
 {
 	f->names.size = 0;
 	f->topic =
@@ -183,7 +183,7 @@ static bool find_partition(struct finder *f, struct kmeta_bytes rest)
 		size--;
 	if (size &&
 	    parse_key_number(f, "partitionId", bytes_at(rest.data + size, rest.size - size), &id) &&
-	    find_topic(f, bytes_at(rest.data, size - 1)))
+	    find_under_topics(f, bytes_at(rest.data, size - 1)))
 		f->partition = image_partition(f->image, f->topic, (int32_t)id);
 	return f->partition;
 }
@@ -199,7 +199,7 @@ static enum kmeta_status find_of_kind(struct finder *f, struct kmeta_bytes path,
 	f->key->size = 0;
 	if (!bytes_skip(&path, kinds[f->kind].group))
 		return KMETA_END;
-	if (f->kind == KMETA_TOPIC && find_topic(f, path))
+	if (f->kind == KMETA_TOPIC && find_under_topics(f, path))
 		has_room = snapshot_topic(form, f->topic, entity);
 	else if (f->kind == KMETA_PARTITION && find_partition(f, path))
 		has_room = snapshot_partition(form, f->partition, entity);

@@ -72,7 +72,7 @@ dump_offsets() {
 	[[ $output == *"error    unreadable  "*"I/O error reading bytes 4096 to 8191"* ]]
 	[[ $(verdict) == damaged*": some data is unreadable; back up whatever can be read before starting Kafka" ]]
 	on_bad_disk "$page" info node
-	[[ $output == *"node: 00000000000000000000.log: byte "*"I/O error reading bytes 4096 to 8191"* ]]
+	[[ $output == *"'node': 00000000000000000000.log: byte "*"I/O error reading bytes 4096 to 8191"* ]]
 	[[ $output != *"Kafka will truncate it"* ]]
 }
 

@@ -21,7 +21,7 @@ state_has() {
 @test "a controller that was formatted again does not beat the log with the topics" {
 	take_case reformatted-controller-wins
 	run -1 kmeta-info formatted survivor
-	[[ $output == *"metadata logs with no shared history"*"in survivor: 12 topics"*"--log-of=survivor"* ]]
+	[[ $output == *"metadata logs with no shared history"*"in 'survivor': 12 topics"*"--log-of=survivor"* ]]
 	run -2 kmeta-snapshot --voters=1 --out=new formatted survivor
 	[ ! -e new ]
 	kmeta-snapshot -q --voters=1 --out=new --log-of=survivor formatted survivor

@@ -93,7 +93,7 @@ settings() {
 	writes 0 --voters=1,2,3 node-?
 	has audit retention.ms 30000
 	writes 0 --voters=1,2,3 node-? backup
-	says "copy: backup has the same directory ID as another input for node 1"
+	says "copy: 'backup' has the same directory ID as another input for node 1"
 	has audit retention.ms $HELD
 	rm -r node-?/audit-0
 	run kmeta-snapshot --out=copies --voters=1,2,3 node-?

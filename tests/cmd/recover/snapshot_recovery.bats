@@ -149,7 +149,7 @@ step() {
 	run kmeta-snapshot -n --exact --voters=1 controller-1@50 broker-11 second
 	says "undone: rolling back from @92 to @50 discards topic late"
 	says $'strays: broker-11 has partitions that are not assigned to it in the new metadata: late-0\n'
-	says $'strays: second has partitions that are not assigned to it in the new metadata: late-1\n'
+	says $'strays: \'second\' has partitions that are not assigned to it in the new metadata: late-1\n'
 	says "not checked: broker-11 has partitions that cannot be read: early-0"
 	says "will rename these directories"
 	writes 1 --voters=static --metadata-version=3.6 broker-11@50

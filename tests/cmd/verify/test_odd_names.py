@@ -35,7 +35,7 @@ def test_punctuation_in_a_path_changes_no_line(tmp_path):
 
 
 @pytest.mark.parametrize(('name', 'shown', 'other'),
-                         [('A. B; C', "'A. B; C'", 'two'), ('backup.', 'backup.', 'two'), ('n10', 'n10', 'n1')])
+                         [('A. B; C', "'A. B; C'", 't2'), ('backup.', 'backup.', 't2'), ('n10', 'n10', 'n1')])
 def test_the_first_line_has_the_whole_path_and_the_other_damage(tmp_path, name, shown, other):
     for copy, node in (name, 'node-1'), (other, 'node-2'):
         segment = min(shutil.copytree(QUORUM / node, tmp_path / copy).glob(f'{METADATA}/*.log'))

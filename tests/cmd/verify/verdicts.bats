@@ -19,9 +19,9 @@ PATH=$KMETA_BIN:$PATH
 @test "other damaged directories never change the beginning of a verdict" {
 	cd "$cases/salvage-lost-beginning"
 	run -1 kmeta verify -o json --checksum-only a b c
-	jq -e '.summary.verdict == "damaged at offset 0; corruption in a, b, c"' <<<"${lines[-1]}"
+	jq -e '.summary.verdict == "damaged at offset 0; corruption in \u0027a\u0027, \u0027b\u0027, \u0027c\u0027"' <<<"${lines[-1]}"
 	run -1 kmeta verify a b c
-	[[ ${lines[0]} == "damaged at offset 0: "*" in directory a (also damaged: b, c)" ]]
+	[[ ${lines[0]} == "damaged at offset 0: "*" in directory 'a' (also damaged: 'b', 'c')" ]]
 }
 
 @test "--static-voters says who votes" {
