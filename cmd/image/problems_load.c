@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* problems_load.c: replays a long log before its checkpoint only if a problem began there. */
+/* problems_load.c: replays a long log before its checkpoint only if the state has problems. */
 #include <stdlib.h>
 
+#include "cluster/problems/past.h"
 #include "image.h"
 
 /* Fewer records are replayed in a moment. */
@@ -21,42 +22,44 @@ static bool has_long_past(struct input *in)
 	return has;
 }
 
-static bool stop_at_older_problem(void *context, const struct kmeta_problem *problem)
-{
-	bool *is_older = context;
-
-	if (kmeta_problem_severity(problem->code) == KMETA_NOTE)
-		return false;
-	*is_older |= problem->since_before;
-	return !*is_older;
-}
-
-enum kmeta_status image_load_for_problems(struct image *i, struct kmeta_finding *why)
+static enum kmeta_status recall_past(struct image *i, struct kmeta_finding *why)
 {
 	struct common *c = &i->common;
-	struct kmeta_load_options load = i->load;
-	bool is_older = false;
-	const struct kmeta_problem_options search = { .size = sizeof(search),
-		                                      .seen = stop_at_older_problem,
-		                                      .context = &is_older };
-	enum kmeta_status status;
+	struct kmeta_causes *causes = NULL;
+	const struct kmeta_problem_options search = { .size = sizeof(search), .causes = &causes };
+	const struct past_input input = { .path = i->input->path,
+		                          .dialect = c->dialect,
+		                          .files = &c->configs,
+		                          .progress = common_progress,
+		                          .context = c };
+	struct kmeta_image *watched = NULL;
+	enum kmeta_status status = kmeta_problems(i->state, &search, NULL, why);
 
-	load.since_checkpoint = !load.from_log && has_long_past(i->input);
-	status = common_load(c, &i->state, i->input, &load, why);
-	if (status != KMETA_OK || !load.since_checkpoint)
-		return status;
-	if (kmeta_problems(i->state, &search, NULL, why) != KMETA_OK)
-		return KMETA_FAILED;
-	if (!is_older) {
+	if (status == KMETA_OK && past_is_missing(causes))
+		common_note(
+			c,
+			"a problem may predate the newest snapshot; replaying the earlier records");
+	if (status == KMETA_OK)
+		status = past_recall(&watched, &input, &search, why);
+	if (status == KMETA_END)
 		common_note(
 			c,
 			"unclean elections and stalls before the newest snapshot are not listed; "
 			"use --from-log to include them");
-		return KMETA_OK;
+	if (watched) {
+		kmeta_image_free(i->state);
+		i->state = watched;
 	}
-	common_note(c, "a problem predates the newest snapshot; replaying the earlier records");
-	image_discard(&i->state);
-	load.since_checkpoint = false;
-	load.report = NULL; /* it was all reported */
-	return common_load(c, &i->state, i->input, &load, why);
+	kmeta_causes_free(causes);
+	return status == KMETA_FAILED ? status : KMETA_OK;
+}
+
+enum kmeta_status image_load_for_problems(struct image *i, struct kmeta_finding *why)
+{
+	struct kmeta_load_options load = i->load;
+	enum kmeta_status status;
+
+	load.since_checkpoint = !load.from_log && has_long_past(i->input);
+	status = common_load(&i->common, &i->state, i->input, &load, why);
+	return status == KMETA_OK && load.since_checkpoint ? recall_past(i, why) : status;
 }

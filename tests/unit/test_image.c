@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* test_image.c: copies of a state, and reported changes, while real logs are replayed. */
 #include <stdio.h>
+#include <stdlib.h>
 
 #include <kmeta.h>
 
@@ -192,6 +193,81 @@ ParameterizedTest(const size_t *row, image, copies_are_independent)
 			             kmeta_image_count(image, (enum kmeta_entity_kind)kind));
 		kmeta_image_free(copy);
 	}
+	kmeta_image_free(image);
+}
+
+static bool list_problem(void *text, const struct kmeta_problem *problem)
+{
+	kmeta_buffer_format(text, "%s %s %s\n", problem->path, problem->message, problem->command);
+	return true;
+}
+
+static struct kmeta_buffer problems_of(const struct kmeta_image *image)
+{
+	struct kmeta_buffer text = { 0 };
+	struct kmeta_causes *causes = NULL;
+	const struct kmeta_problem_options options = { .size = sizeof(options),
+		                                       .checkpoints = true,
+		                                       .causes = &causes,
+		                                       .seen = list_problem,
+		                                       .context = &text };
+	const struct kmeta_problem_cause *cause;
+	struct kmeta_finding why;
+
+	cr_assert_eq(kmeta_problems(image, &options, NULL, &why), KMETA_OK);
+	for (size_t n = 0; (cause = kmeta_causes_at(causes, n)); n++)
+		kmeta_buffer_format(&text, "%s %lld %s\n", cause->message,
+		                    (long long)cause->since_time, cause->next);
+	kmeta_buffer_add(&text, "", 1);
+	kmeta_causes_free(causes);
+	return text;
+}
+
+static void expect_copy_has_problems(const struct kmeta_image *image)
+{
+	struct kmeta_image *copy = copy_of(image);
+	struct kmeta_buffer own, copied;
+
+	cr_assert(copy);
+	own = problems_of(image);
+	copied = problems_of(copy);
+	cr_expect_str_eq(copied.at, own.at);
+	kmeta_buffer_release(&own);
+	kmeta_buffer_release(&copied);
+	kmeta_image_free(copy);
+}
+
+ROWS(image, copies_have_the_same_problems, logs)
+ParameterizedTest(const size_t *row, image, copies_have_the_same_problems)
+{
+	struct kmeta_image *image = kmeta_image_new();
+	struct log log;
+
+	cr_assert(image);
+	log_open(&log, *row);
+	while (log_next(&log)) {
+		apply(&log, image);
+		if (log.record.control || log.record.type != KMETA_NO_OP_RECORD)
+			expect_copy_has_problems(image);
+	}
+	log_close(&log);
+	kmeta_image_free(image);
+}
+
+/* Only a load notes the configs that a deleted topic leaves behind. */
+Test(image, copy_has_old_settings)
+{
+	struct kmeta_image *image = NULL;
+	struct kmeta_finding why;
+	const char *testdata = getenv("TESTDATA");
+	char path[600];
+
+	snprintf(path, sizeof(path), "%s/cases/one-loss-is-counted-twice/node/__cluster_metadata-0",
+	         testdata ? testdata : "testdata");
+	cr_assert_eq(kmeta_image_load(&image, path, (struct kmeta_point){ 0 }, NULL, &why),
+	             KMETA_OK);
+	cr_assert(image->old_settings);
+	expect_copy_has_problems(image);
 	kmeta_image_free(image);
 }
 

@@ -41,6 +41,9 @@ struct state_state {
 	char *aim;            /* path of the line to go to after the task, or NULL */
 	bool aim_above;       /* put that line near the top of the view */
 	unsigned long number; /* identifies the loaded state */
+	/* The same state with its past, for the problems; may be NULL. It is of this "number". */
+	struct kmeta_image *recalled;
+	unsigned long recalled_number;
 	struct steps steps;
 	struct tree_search search;
 };

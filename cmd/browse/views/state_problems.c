@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "../../common/output/cause.h"
+#include "cluster/problems/past.h"
 #include "core/base/buffer.h"
 #include "tree.h"
 
@@ -101,6 +102,39 @@ static void put_failure(struct tree *t, const struct kmeta_finding *why)
 	tree_end_line(t);
 }
 
+static const struct kmeta_image *state_with_past(const struct tree *t)
+{
+	return t->view->recalled ? t->view->recalled : t->image;
+}
+
+static bool recall_progress(void *context, int64_t done, int64_t total)
+{
+	job_progress(context, done, total);
+	return !job_should_stop(context);
+}
+
+/* Replays the past only for an unfolded branch, and once for each state. */
+static enum kmeta_status find_tree_problems(struct tree *t,
+                                            const struct kmeta_problem_options *options,
+                                            struct kmeta_finding *why)
+{
+	const struct past_input input = { .path = t->model->index->address,
+		                          .dialect = t->model->dialect,
+		                          .files = t->model->files,
+		                          .progress = recall_progress,
+		                          .context = t->job };
+	struct state_state *view = t->view;
+
+	if (view->recalled_number != view->number)
+		image_discard(&view->recalled);
+	view->recalled_number = view->number;
+	if (kmeta_problems(state_with_past(t), options, NULL, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (view->recalled || t->model->is_checkpoint || !is_unfolded(t, bytes_of(GROUP)))
+		return KMETA_OK;
+	return past_recall(&view->recalled, &input, options, why);
+}
+
 /* Adds a line for each code with the number of its problems, and the problems of unfolded codes. */
 static void put_problems(struct tree *t, const size_t *counts)
 {
@@ -114,7 +148,7 @@ static void put_problems(struct tree *t, const size_t *counts)
 		                                       .all_counts_length = KMETA_PROBLEM_COUNT };
 	struct kmeta_finding why;
 
-	if (kmeta_problems(t->image, &options, NULL, &why) != KMETA_OK)
+	if (kmeta_problems(state_with_past(t), &options, NULL, &why) != KMETA_OK)
 		put_failure(t, &why);
 	kmeta_buffer_release(&walk.key);
 }
@@ -190,8 +224,9 @@ void tree_problems(struct tree *t)
 		tree_end_line(t);
 		return;
 	}
-	if (kmeta_problems(t->image, &options, NULL, &why) != KMETA_OK) {
+	if (find_tree_problems(t, &options, &why) == KMETA_FAILED) {
 		put_failure(t, &why);
+		kmeta_causes_free(causes);
 		return;
 	}
 	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++)

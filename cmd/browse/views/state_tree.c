@@ -194,6 +194,7 @@ void state_tree_build(struct state_state *state, const struct model *m, struct t
                       struct job *job)
 {
 	struct tree t = { .view = state,
+		          .model = m,
 		          .content = &state->made,
 		          .image = state->image,
 		          .flags = m->flags,

@@ -345,7 +345,8 @@ static void state_forget(struct screen *s)
 	struct state_state *state = state_of(s);
 
 	kmeta_image_free(state->image);
-	state->image = NULL;
+	kmeta_image_free(state->recalled);
+	state->image = state->recalled = NULL;
 	state->is_shown = false;
 	free(state->steps.target);
 	state->steps = (struct steps){ 0 };

@@ -11,6 +11,7 @@ enum { PARTITION_DEPTH = 2 };
 /* The input and output of the tree. While the task runs, only the task may use them. */
 struct tree {
 	struct state_state *view;
+	const struct model *model;
 	struct content *content;
 	const struct kmeta_image *image;
 	unsigned flags;

@@ -160,8 +160,8 @@ void input_note_state(struct common *c, const struct input *in, const struct kme
 
 	if (!in->extent.is_end_hidden)
 		return;
-	if (state->has_base && state->base.end_offset == end && until.kind >= KMETA_POINT_OFFSET &&
-	    until.value != end)
+	if (state->past.has_base && state->past.base.end_offset == end &&
+	    until.kind >= KMETA_POINT_OFFSET && until.value != end)
 		common_note(c, "%s: using the state from the snapshot taken at %s",
 		            in->until_address,
 		            form_time(kmeta_image_moment(state).timestamp, c->flags).at);

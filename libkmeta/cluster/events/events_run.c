@@ -152,7 +152,7 @@ static void judge_event_harm(const struct event_runs *runs, struct open_event *o
 	struct event_harm *harm = &o->harm;
 
 	harm->is_storm = e->cause == KMETA_CAUSE_CONTROLLER_ELECTED &&
-	                 election_run_is_storm(&runs->image->elections);
+	                 election_run_is_storm(&runs->image->past.elections);
 	if (e->cause != KMETA_CAUSE_ISR_SHRUNK)
 		harm->drops.size = 0;
 	e->severity = o->is_harmless ? KMETA_NOTE : event_severity(e->cause);

@@ -235,8 +235,9 @@ static void scan_broker_service(struct turns *t, const struct kmeta_image *image
 {
 	const enum broker_service service = service_in(fields);
 	const int32_t id = (int32_t)fields_integer(fields, "brokerId", -1);
-	const bool is_new = service == SERVICE_FENCED && !item->fenced_time && !image->has_base &&
-	                    !image->is_partial && !image_has_replica(image, id);
+	const bool is_new = service == SERVICE_FENCED && !item->past.fenced_time &&
+	                    !image->past.has_base && !image->is_partial &&
+	                    !image_has_replica(image, id);
 
 	turns_note_broker(t, id, is_new ? SERVICE_NONE : SERVICE_RUNNING, service, time);
 }

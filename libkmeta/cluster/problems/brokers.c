@@ -10,21 +10,21 @@
 static void take_advertised(struct problems *p, const struct problem_broker *broker,
                             const struct kmeta_fields *fields)
 {
-	enum { HOST = 2, PORT, PROTOCOL, PLAINTEXT = 0 };
+	enum { NAME = 1, HOST, PORT, PROTOCOL, PLAINTEXT = 0 };
 	const struct kmeta_field *array = kmeta_fields_find(fields, "endPoints");
 	struct advertised_list *list = &p->addresses;
 
 	if (!array)
 		return;
 	for (const struct kmeta_field *at = array + 1; at < array + array->span; at += at->span) {
-		const struct advertised one = { at[HOST].value.bytes, at[PORT].value.integer,
-			                        broker->id };
+		const struct advertised one = { at[NAME].value.bytes, at[HOST].value.bytes,
+			                        at[PORT].value.integer, broker->id };
 
 		if (!one.host.size)
 			continue;
 		p->server.failed |= !ARRAY_APPEND(list->at, list->count, list->capacity, one);
 		if (!p->server.size && !broker->shutting_down &&
-		    at[PROTOCOL].value.integer == PLAINTEXT)
+		    !fields_integer(fields, "fenced", 1) && at[PROTOCOL].value.integer == PLAINTEXT)
 			buffer_format(&p->server,
 			              memchr(one.host.data, ':', one.host.size) ? "[%.*s]:%lld"
 			                                                        : "%.*s:%lld",
@@ -42,10 +42,9 @@ static void add_broker(struct problems *p, const struct kmeta_entity *entity)
 	broker->is_unknown = kmeta_entity_is_unknown(entity, "fenced") && !broker->shutting_down;
 	broker->of_zookeeper = fields_integer(entity->fields, "isMigratingZkBroker", 0) != 0;
 	broker->rack = fields_bytes(entity->fields, "rack");
-	broker->fenced_time = image_item(p->image, KMETA_BROKER, entity->key)->fenced_time;
+	broker->fenced_time = image_item(p->image, KMETA_BROKER, entity->key)->past.fenced_time;
 	broker->if_down = (struct blame){ .kind = BLAME_BROKER, .id = broker->id };
-	if (!fields_integer(entity->fields, "fenced", 1))
-		take_advertised(p, broker, entity->fields);
+	take_advertised(p, broker, entity->fields);
 	broker->directories = fields_bytes(entity->fields, "logDirs");
 	if (broker->id >= 0 && broker->id < NEAR_BROKERS)
 		p->brokers.near[broker->id] = (int32_t)p->brokers.count;

@@ -54,6 +54,9 @@ struct kmeta_causes {
 	struct table index;
 	struct pool pool;
 	bool are_all_shut_down; /* the brokers, and in order */
+	/* Of the state, for past.h. */
+	int64_t base_offset, end_offset;
+	bool may_lack_past;
 	bool failed;
 };
 

@@ -54,7 +54,7 @@ static void advise_start(struct problems *p, const struct problem_broker *first,
                          const struct node_set *ids)
 {
 	const bool may_set_off_storm =
-		problems_have_storm(p) && first->fenced_time <= p->image->elections.last_time;
+		problems_have_storm(p) && first->fenced_time <= p->image->past.elections.last_time;
 
 	problem_next(p, may_set_off_storm ? "keep " : "start ");
 	problem_put_brokers(&p->next, "broker", ids);

@@ -80,7 +80,7 @@ static void problems_lacking_brokers(struct problems *p)
 
 	if (!s->file || s->file->lacks_broker || !p->brokers.count || p->image->is_partial ||
 	    image_topic_named(p->image, bytes_of(topic)) || p->image->moment.timestamp < STARTING ||
-	    p->image->moment.timestamp - STARTING < p->image->joined_time)
+	    p->image->moment.timestamp - STARTING < p->image->past.joined_time)
 		return;
 	/* One broker with a lower factor is enough to create it. */
 	do {

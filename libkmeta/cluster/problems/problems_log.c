@@ -50,16 +50,17 @@ enum {
 
 static void problems_checkpoints(struct problems *p)
 {
-	const struct kmeta_moment *base = &p->image->base, *now = &p->image->moment;
+	const struct kmeta_moment *base = &p->image->past.base, *now = &p->image->moment;
 	/* Kafka counts the hour from its start. */
-	const int64_t since =
-		base->timestamp > p->image->resumed_time ? base->timestamp : p->image->resumed_time;
+	const int64_t since = base->timestamp > p->image->past.resumed_time
+	                              ? base->timestamp
+	                              : p->image->past.resumed_time;
 	const bool old = base->timestamp >= 0 && now->level >= FIRST_HOURLY_LEVEL &&
 	                 now->timestamp - since >= LONG_MILLISECONDS &&
 	                 now->end_offset > base->end_offset;
 
 	if (!p->options.checkpoints || p->image->is_partial ||
-	    (p->image->base_bytes < MANY_BYTES && !old) || !problem_begin(p))
+	    (p->image->past.base_bytes < MANY_BYTES && !old) || !problem_begin(p))
 		return;
 	if (base->end_offset)
 		problem_say(p, "the newest snapshot is @%lld, and since then ",
@@ -68,7 +69,7 @@ static void problems_checkpoints(struct problems *p)
 		problem_say(p, "there is no snapshot, although ");
 	problem_say(p, "%lld records (%s) have accumulated",
 	            (long long)(now->end_offset - base->end_offset),
-	            form_size(p->image->base_bytes).at);
+	            form_size(p->image->past.base_bytes).at);
 	if (base->timestamp >= 0)
 		problem_say(p, " over %lld hours",
 		            (long long)((now->timestamp - base->timestamp) / HOUR_MILLISECONDS));
@@ -110,7 +111,7 @@ static void problems_no_ops(struct problems *p)
 
 static void problems_storm(struct problems *p)
 {
-	const struct election_run *run = &p->image->elections;
+	const struct election_run *run = &p->image->past.elections;
 
 	if (!problems_have_storm(p) || !problem_begin(p))
 		return;

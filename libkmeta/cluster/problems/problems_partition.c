@@ -240,9 +240,42 @@ static bool has_replica_from_before(const struct problems *p, const struct suspe
 }
 
 /*
- * The first two signs outlast a checkpoint. Without a watcher, only the broker is known, and not
- * its replicas.
+ * True if the watcher has seen all replicas in sync after the loss, or the replica's directory is present.
+ * Had the replica been moved there empty, the watcher would have its own note of that.
  */
+static bool is_seen_complete(const struct suspect *s, int32_t id, int64_t loss_time)
+{
+	const struct problem_broker *broker = problem_broker(s->p, id);
+	const struct kmeta_bytes own = directory_of_replica(&s->state, id);
+	const struct since_mark *short_since =
+		s->known ? &s->known->marks[TROUBLE_UNDER_REPLICATED] : NULL;
+
+	if (short_since && short_since->offset >= 0 && short_since->time > loss_time)
+		return true;
+	return s->p->since && broker && own.size &&
+	       wire_has(broker->directories, own.data, IMAGE_ID);
+}
+
+/* A broker's past does not tell which of its replicas were in the lost directory. */
+static bool may_have_emptied_replica(const struct problems *p, const struct suspect *s, int32_t id)
+{
+	const struct item *broker = image_node(p->image, KMETA_BROKER, id);
+
+	return broker && broker->past.has_lost_directory &&
+	       !is_seen_complete(s, id, broker->past.loss_time) &&
+	       has_replica_from_before(p, s, id, broker->past.loss_time);
+}
+
+/* The records in which the broker went down are gone, so the elected replica may be empty. */
+static bool is_down_before_election(const struct problems *p, const struct suspect *s, int32_t id)
+{
+	const struct problem_broker *broker = problem_broker(p, id);
+
+	return s->state.recovery_state == RECOVERING && id != s->partition->leader && broker &&
+	       broker->fenced && !broker->fenced_time;
+}
+
+/* The first two signs outlast a checkpoint. */
 static bool may_follow_empty_replica(const struct problems *p, const struct suspect *s)
 {
 	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
@@ -251,15 +284,10 @@ static bool may_follow_empty_replica(const struct problems *p, const struct susp
 	if (!(s->partition->unknown & (1 << PARTITION_ISR | UNKNOWN_ELRS)) &&
 	    (is_passed_over(p, s) || has_last_leader_returned(s)))
 		return true;
-	for (size_t i = 0;
-	     !p->since && s->health && i < replicas.size / NUMBER && i < JUDGED_REPLICAS; i++) {
-		const int32_t id = wire_at32(replicas, i);
-		const struct item *broker = image_node(p->image, KMETA_BROKER, id);
-
-		if (broker && broker->has_lost_directory &&
-		    has_replica_from_before(p, s, id, broker->loss_time))
+	for (size_t i = 0; s->health && i < replicas.size / NUMBER && i < JUDGED_REPLICAS; i++)
+		if (may_have_emptied_replica(p, s, wire_at32(replicas, i)) ||
+		    is_down_before_election(p, s, wire_at32(replicas, i)))
 			return true;
-	}
 	return loss && loss->kind == RECORDS_OF_EMPTY_BROKER &&
 	       has_replica_from_before(p, s, loss->broker, loss->at.time);
 }

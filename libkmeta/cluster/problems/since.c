@@ -483,6 +483,21 @@ static bool move_notes(const struct kmeta_image *from, const struct topic *topic
 	return true;
 }
 
+/* Takes what a snapshot lacks from a replay of the records before it. */
+static void take_past(const struct kmeta_image *from, struct kmeta_image *to)
+{
+	to->past.elections = from->past.elections;
+	to->past.joined_time = from->past.joined_time;
+	FOR_EACH_VALUE (const struct item, item, &from->items) {
+		struct item *same = item->kind == KMETA_BROKER
+		                            ? image_item(to, KMETA_BROKER, key_of_item(item))
+		                            : NULL;
+
+		if (same)
+			same->past = item->past;
+	}
+}
+
 bool since_move(struct kmeta_image *from, struct kmeta_image *to)
 {
 	struct since *since = from->watcher.context;
@@ -491,6 +506,7 @@ bool since_move(struct kmeta_image *from, struct kmeta_image *to)
 	to->watcher = from->watcher;
 	from->watcher = (struct image_watcher){ 0 };
 	since->image = to;
+	take_past(from, to);
 	FOR_EACH_VALUE (const struct topic, topic, &from->topics)
 		if (!move_notes(from, topic, to))
 			return false;

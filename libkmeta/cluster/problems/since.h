@@ -71,7 +71,7 @@ KMETA_CHECKED enum kmeta_status since_load(struct kmeta_image **image, const cha
 /* Begins to watch an image. False: out of memory. */
 KMETA_CHECKED bool since_watch(struct kmeta_image *image);
 
-/* Moves the watcher to another image of the same moment. False: out of memory. */
+/* Moves the watcher and the past to another image of the same moment. False: out of memory. */
 KMETA_CHECKED bool since_move(struct kmeta_image *from, struct kmeta_image *to);
 
 /* Returns the watcher of an image, or NULL. */

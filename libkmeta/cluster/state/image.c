@@ -36,7 +36,7 @@ static struct kmeta_image *new_image(const uint64_t *seed)
 	image->moment = (struct kmeta_moment){ .timestamp = -1, .epoch = -1 };
 	image->quorum =
 		(struct kmeta_quorum){ .leader = -1, .leader_epoch = -1, .kraft_version = -1 };
-	image->transaction_offset = image->delta_base = -1;
+	image->transaction_offset = image->past.delta_base = -1;
 	image->directory_ids = calloc(1, sizeof(*image->directory_ids));
 	if (image->directory_ids && put_no_migration(image))
 		return image;
@@ -123,12 +123,12 @@ void kmeta_image_free(struct kmeta_image *image)
 
 void image_note_base(struct kmeta_image *image)
 {
-	image->base = image->moment;
-	image->base_bytes = 0;
-	image->has_base = true;
-	image->first_delta = ++image->delta;
+	image->past.base = image->moment;
+	image->past.base_bytes = 0;
+	image->past.has_base = true;
+	image->past.first_delta = ++image->past.delta;
 	image_discard(&image->changed_users);
-	image->joined_time = 0;
+	image->past.joined_time = 0;
 }
 
 struct kmeta_moment kmeta_image_moment(const struct kmeta_image *image)
@@ -308,7 +308,7 @@ static bool join_resource(struct kmeta_image *image, struct item *item, struct k
 		resource = pool_get(&image->pool, sizeof(*resource) + key.size);
 		if (!resource)
 			return false;
-		*resource = (struct resource){ .key_size = key.size, .delta = image->delta };
+		*resource = (struct resource){ .key_size = key.size, .delta = image->past.delta };
 		memcpy(resource->key, key.data, key.size);
 		if (!table_add(&image->resources, table_hash(image->seed, key.data, key.size),
 		               resource))
@@ -620,14 +620,14 @@ struct item *image_topic_configs(const struct kmeta_image *image, struct kmeta_b
 
 void image_next_delta(struct kmeta_image *image)
 {
-	image->delta++;
+	image->past.delta++;
 }
 
 void image_enter_batch(struct kmeta_image *image, int64_t base_offset)
 {
-	if (image->delta_base == base_offset)
+	if (image->past.delta_base == base_offset)
 		return;
-	image->delta_base = base_offset;
+	image->past.delta_base = base_offset;
 	image_next_delta(image);
 }
 
@@ -637,7 +637,7 @@ void image_enter_batch(struct kmeta_image *image, int64_t base_offset)
  */
 static bool keeps_configs(const struct kmeta_image *image, const struct resource *resource)
 {
-	return resource->delta == image->delta && image->moment.level >= FIRST_TO_KEEP_CONFIGS;
+	return resource->delta == image->past.delta && image->moment.level >= FIRST_TO_KEEP_CONFIGS;
 }
 
 static void drop_topic_configs(struct kmeta_image *image, const struct topic *topic)

@@ -93,8 +93,8 @@ enum kmeta_status load_complete(struct kmeta_image *image, const char *dialect,
 	if (status == KMETA_OK)
 		status = loader_try_checkpoint(&l, &snapshot);
 	if (status == KMETA_OK) {
-		l.image->notes_old_settings = false;
-		l.image->elections = image->elections;
+		l.image->past.notes_old_settings = false;
+		l.image->past.elections = image->past.elections;
 		image_swap(image, l.image);
 	}
 	kmeta_image_free(l.image);
@@ -139,7 +139,7 @@ enum kmeta_status load_image(struct kmeta_image **image, const char *path, struc
 		return KMETA_FAILED;
 	}
 	/* Whoever replays more does not stop at later checkpoints, as a node would. */
-	l.image->notes_old_settings = false;
+	l.image->past.notes_old_settings = false;
 	*image = l.image;
 	return KMETA_OK;
 }

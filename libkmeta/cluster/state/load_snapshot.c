@@ -129,7 +129,7 @@ enum kmeta_status loader_start_over(struct loader *l)
 	if (!l->image)
 		return finding_memory(l->why);
 	l->image->chosen = l->extras.chosen;
-	l->image->notes_old_settings = true;
+	l->image->past.notes_old_settings = true;
 	if (l->is_excerpt)
 		partial_begin(l->image, 0);
 	return KMETA_OK;

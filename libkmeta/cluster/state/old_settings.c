@@ -54,10 +54,11 @@ static struct kmeta_bytes key_of_config(struct kmeta_image *image,
 
 bool old_settings_note(struct kmeta_image *image, struct kmeta_bytes topic)
 {
-	const struct resource *all =
-		image->notes_old_settings ? image_resource(image, RESOURCE_TOPIC, topic) : NULL;
+	const struct resource *all = image->past.notes_old_settings
+	                                     ? image_resource(image, RESOURCE_TOPIC, topic)
+	                                     : NULL;
 
-	return !all || all->delta < image->first_delta ||
+	return !all || all->delta < image->past.first_delta ||
 	       keep_settings_in(&image->old_settings, all);
 }
 
@@ -82,10 +83,10 @@ bool old_settings_note_config(struct kmeta_image *image, const struct kmeta_fiel
 
 	if (image->old_settings)
 		drop_setting_from(image->old_settings, key_of_config(image, config));
-	if (!image->notes_old_settings || !image->has_base || !removes_config(config))
+	if (!image->past.notes_old_settings || !image->past.has_base || !removes_config(config))
 		return !image->scratch.failed;
 	item = image_item(image, KMETA_CONFIG, key_of_config(image, config));
-	if (item && item->resource->delta < image->first_delta &&
+	if (item && item->resource->delta < image->past.first_delta &&
 	    names_class_or_file(item_setting(item)))
 		return keep_setting_in(&image->old_settings, item);
 	return !image->scratch.failed;
@@ -117,9 +118,9 @@ static bool keep_user_in(struct kmeta_image **set, const struct kmeta_image *bef
 /* The checkpoint at offset 0 has only what the first leader writes into the log. */
 bool old_settings_note_user(struct kmeta_image *image, const struct kmeta_fields *user)
 {
-	return !image->notes_old_settings ||
+	return !image->past.notes_old_settings ||
 	       keep_user_in(&image->changed_users,
-	                    image->has_base && image->base.end_offset > 0 ? image : NULL,
+	                    image->past.has_base && image->past.base.end_offset > 0 ? image : NULL,
 	                    &image->scratch, user);
 }
 
@@ -298,7 +299,7 @@ static bool look_back_at_batch(struct look_back *k, const struct kmeta_batch *ba
 static bool has_topic_settings(const struct kmeta_image *image)
 {
 	FOR_EACH_VALUE (const struct resource, all, &image->resources)
-		if (all->delta < image->first_delta &&
+		if (all->delta < image->past.first_delta &&
 		    item_setting(all->first).type == RESOURCE_TOPIC)
 			return true;
 	return false;
@@ -321,7 +322,7 @@ static bool has_fenced_broker(struct kmeta_image *image)
 
 bool old_settings_look_back(struct kmeta_image *image, const char *directory, const char *dialect)
 {
-	const int64_t base = image->base.end_offset;
+	const int64_t base = image->past.base.end_offset;
 	const struct kmeta_range offsets = { base > RECORDS_LOOKED_BACK ? base - RECORDS_LOOKED_BACK
 		                                                        : 0,
 		                             image->moment.end_offset };
@@ -333,7 +334,7 @@ bool old_settings_look_back(struct kmeta_image *image, const char *directory, co
 	enum kmeta_status status;
 	bool room;
 
-	if (!(has_topic_settings(image) || (image->has_base && has_fenced_broker(image))) ||
+	if (!(has_topic_settings(image) || (image->past.has_base && has_fenced_broker(image))) ||
 	    !kmeta_dialect_init(&k.dialect, dialect))
 		return true;
 	k.seen = kmeta_image_new();

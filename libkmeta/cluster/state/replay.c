@@ -204,11 +204,11 @@ void kmeta_image_reach(struct kmeta_image *image, const struct kmeta_batch *batc
 	enum { LONG_PAUSE = 10 * 60 * 1000 };
 
 	if (image->moment.timestamp < 0)
-		image->base.timestamp = batch->max_timestamp;
+		image->past.base.timestamp = batch->max_timestamp;
 	else if (batch->epoch != image->moment.epoch && batch->max_timestamp > LONG_PAUSE &&
 	         batch->max_timestamp - LONG_PAUSE > image->moment.timestamp)
-		image->resumed_time = batch->max_timestamp;
-	image->base_bytes += batch->size;
+		image->past.resumed_time = batch->max_timestamp;
+	image->past.base_bytes += batch->size;
 	image->moment.end_offset = end_offset;
 	image->moment.timestamp = batch->max_timestamp;
 	image->moment.epoch = batch->epoch;

@@ -78,8 +78,8 @@ static void note_lost_directory(const struct replay *r, struct item *broker)
 {
 	if (!broker_loses_directory(&r->image->fields, r->fields))
 		return;
-	broker->has_lost_directory = true;
-	broker->loss_time = r->record->timestamp;
+	broker->past.has_lost_directory = true;
+	broker->past.loss_time = r->record->timestamp;
 }
 
 enum kmeta_status rule_put_registration(struct replay *r)
@@ -91,7 +91,7 @@ enum kmeta_status rule_put_registration(struct replay *r)
 	if (broker)
 		note_lost_directory(r, broker);
 	else if (r->kind == KMETA_BROKER)
-		r->image->joined_time = r->record->timestamp;
+		r->image->past.joined_time = r->record->timestamp;
 	image_note_software(r->image, r->fields);
 	if (!fields_copy(&r->image->fields, r->fields))
 		return finding_memory(r->why);
@@ -207,8 +207,8 @@ static struct item *registration(struct replay *r, const char *id, const char *e
 
 static enum kmeta_status change_fenced(struct replay *r, struct item *broker, bool fenced)
 {
-	if (!fenced || !broker->fenced_time)
-		broker->fenced_time = fenced ? r->record->timestamp : 0;
+	if (!fenced || !broker->past.fenced_time)
+		broker->past.fenced_time = fenced ? r->record->timestamp : 0;
 	return set_flag(r, broker, "fenced", fenced);
 }
 

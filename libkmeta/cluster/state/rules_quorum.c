@@ -83,7 +83,7 @@ enum kmeta_status rule_control(struct replay *r)
 	if (!strcmp(r->fields->schema->name, "LEADER_CHANGE")) {
 		quorum->leader = (int32_t)fields_integer(r->fields, "leaderId", -1);
 		quorum->leader_epoch = r->batch ? r->batch->epoch : -1;
-		note_election(&r->image->elections, r->record);
+		note_election(&r->image->past.elections, r->record);
 		return put_electors(r);
 	} else if (r->record->type == KMETA_CONTROL_KRAFT_VERSION) {
 		quorum->kraft_version = (int32_t)fields_integer(r->fields, "kRaftVersion", -1);

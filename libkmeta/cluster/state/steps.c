@@ -154,7 +154,7 @@ int64_t steps_skip_no_ops(struct steps *s, struct kmeta_point point, struct kmet
 	count = ahead_skip_no_ops(s->reader, limit);
 	s->end_offset += count;
 	if (image)
-		image->base_bytes += count * NO_OP_BATCH;
+		image->past.base_bytes += count * NO_OP_BATCH;
 	return count;
 }
 

@@ -19,6 +19,7 @@ enum { CHUNK = 256 << 10 };
 struct kmeta_frozen {
 	struct kmeta_image *rest;
 	struct kmeta_buffer bytes; /* topics, partitions and items, compressed */
+	struct kmeta_frozen *old_settings, *changed_users; /* may be NULL */
 };
 
 /* ---- the parts that are not compressed ---- */
@@ -27,6 +28,7 @@ static bool copy_rest(struct kmeta_image *to, const struct kmeta_image *from)
 {
 	memcpy(to->layouts, from->layouts, sizeof(to->layouts));
 	to->moment = from->moment;
+	to->past = from->past;
 	to->quorum = from->quorum;
 	to->in_transaction = from->in_transaction;
 	to->transaction_offset = from->transaction_offset;
@@ -72,13 +74,18 @@ void frozen_free(struct kmeta_frozen *frozen)
 	if (!frozen)
 		return;
 	kmeta_image_free(frozen->rest);
+	frozen_free(frozen->old_settings);
+	frozen_free(frozen->changed_users);
 	kmeta_buffer_release(&frozen->bytes);
 	free(frozen);
 }
 
 size_t frozen_memory(const struct kmeta_frozen *frozen)
 {
-	return sizeof(*frozen) + frozen->bytes.capacity + kmeta_image_memory(frozen->rest);
+	if (!frozen)
+		return 0;
+	return sizeof(*frozen) + frozen->bytes.capacity + kmeta_image_memory(frozen->rest) +
+	       frozen_memory(frozen->old_settings) + frozen_memory(frozen->changed_users);
 }
 
 /* ---- writing ---- */
@@ -154,6 +161,10 @@ static void put_item(struct writer *w, const struct item *item)
 	write_size(w, item->value_size);
 	write_bytes(w, item->key, item->key_size);
 	write_bytes(w, item->value, item->value_size);
+	if (item->kind == KMETA_BROKER)
+		write_bytes(w, &item->past, sizeof(item->past));
+	if (item->resource)
+		write_bytes(w, &item->resource->delta, sizeof(item->resource->delta));
 }
 
 /*
@@ -202,6 +213,10 @@ struct kmeta_frozen *image_freeze(const struct kmeta_image *image)
 		whole = frozen->rest && !frozen->bytes.failed;
 	}
 	free(w);
+	if (whole && image->old_settings)
+		whole = (frozen->old_settings = image_freeze(image->old_settings)) != NULL;
+	if (whole && image->changed_users)
+		whole = (frozen->changed_users = image_freeze(image->changed_users)) != NULL;
 	if (whole)
 		return frozen;
 	frozen_free(frozen);
@@ -318,9 +333,14 @@ static bool get_item(struct reader *r, struct kmeta_image *image)
 		return false;
 	value.data = key.data + key.size;
 	item = image_put_item(image, kind, key, value);
-	if (item)
-		item->unknown = unknown;
-	return item;
+	if (!item)
+		return false;
+	item->unknown = unknown;
+	if (kind == KMETA_BROKER)
+		get(r, &item->past, sizeof(item->past));
+	if (item->resource)
+		get(r, &item->resource->delta, sizeof(item->resource->delta));
+	return true;
 }
 
 static bool get_all(struct reader *r, struct kmeta_image *image)
@@ -353,6 +373,10 @@ struct kmeta_image *image_thaw(const struct kmeta_frozen *frozen)
 		kmeta_buffer_release(&r->scratch);
 	}
 	free(r);
+	if (whole && frozen->old_settings)
+		whole = (image->old_settings = image_thaw(frozen->old_settings)) != NULL;
+	if (whole && frozen->changed_users)
+		whole = (image->changed_users = image_thaw(frozen->changed_users)) != NULL;
 	if (whole)
 		return image;
 	kmeta_image_free(image);

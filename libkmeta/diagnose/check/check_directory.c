@@ -169,7 +169,7 @@ static bool was_replayed_as_server(const struct check_directory *d,
 	const struct kmeta_image *image = d->server.image;
 	bool is_same = !replay->stopped && !replay->has_skipped &&
 	               !start_replay_is_new(&d->server) && !d->comparisons.count &&
-	               image->moment.epoch >= image->base.epoch;
+	               image->moment.epoch >= image->past.base.epoch;
 
 	for (size_t i = 0; i < d->segments; i++) {
 		const struct check_file *f = &d->files[i];

@@ -145,7 +145,7 @@ static enum kmeta_status replay_beside(struct start_replay *beside, const struct
 {
 	struct ahead_record own;
 
-	if (r->record->offset < beside->image->base.end_offset)
+	if (r->record->offset < beside->image->past.base.end_offset)
 		return KMETA_OK;
 	own = *r;
 	own.topic = NULL;
@@ -181,7 +181,7 @@ static void batch_done(void *context, const struct kmeta_batch *batch)
 
 	if (!m->stopped && m->image && batch->last_offset >= m->from)
 		kmeta_image_reach(m->image, batch, offset_after(batch->last_offset));
-	if (m->beside && batch->last_offset >= m->beside->image->base.end_offset)
+	if (m->beside && batch->last_offset >= m->beside->image->past.base.end_offset)
 		kmeta_image_reach(m->beside->image, batch, offset_after(batch->last_offset));
 }
 

@@ -200,7 +200,7 @@ void start_replay_begin(struct start_replay *s, struct kmeta_image *image,
 	*s = (struct start_replay){ .image = image,
 		                    .stops = stops,
 		                    .copy_budget = FIRST_COPY_BUDGET };
-	image->notes_old_settings = true;
+	image->past.notes_old_settings = true;
 	start_rules_begin(&s->rules, stops, image->seed, NULL);
 	start_replay_share(s, NULL, NULL);
 }

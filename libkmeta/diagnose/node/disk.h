@@ -6,6 +6,7 @@
 #ifndef KMETA_NODE_DISK_H
 #define KMETA_NODE_DISK_H
 
+#include "cluster/problems/past.h"
 #include "core/log/logdir.h"
 #include "core/log/spool.h"
 #include "core/print/names.h"
@@ -104,6 +105,10 @@ struct disk {
 	struct disk_in_state in_state;
 	struct disk_owner owner;
 };
+
+/* As past_recall(), after DISK_LOG, for the disk whose causes are shown. It sets the path and files. */
+KMETA_CHECKED enum kmeta_status disk_recall_past(struct disk *disk, struct past_input input,
+                                                 struct kmeta_finding *why);
 
 /* True if a process has the lock of a log directory, as Kafka has while it runs. */
 bool disk_is_locked(const char *log_directory);

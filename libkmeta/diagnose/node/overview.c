@@ -197,6 +197,20 @@ enum kmeta_status disk_read(struct disk *disk, unsigned parts,
 	return status == KMETA_OK ? status : KMETA_FAILED;
 }
 
+static enum kmeta_status recall_info_past(struct disk *disk, const struct kmeta_info_options *given,
+                                          struct kmeta_finding *why)
+{
+	struct kmeta_info_options options;
+
+	if (OPTIONS_TAKE(options, context, given, why) != KMETA_OK)
+		return KMETA_FAILED;
+	return disk_recall_past(disk,
+	                        (struct past_input){ .dialect = options.dialect,
+	                                             .progress = options.progress,
+	                                             .context = options.context },
+	                        why);
+}
+
 enum kmeta_status kmeta_info_read(struct kmeta_info **info, const char *address,
                                   const struct kmeta_info_options *options,
                                   struct kmeta_finding *why)
@@ -204,7 +218,8 @@ enum kmeta_status kmeta_info_read(struct kmeta_info **info, const char *address,
 	struct disk *disk = NULL;
 
 	if (disk_open(&disk, address, why) != KMETA_OK ||
-	    disk_read(disk, DISK_LOG, options, NULL, why) != KMETA_OK) {
+	    disk_read(disk, DISK_LOG, options, NULL, why) != KMETA_OK ||
+	    recall_info_past(disk, options, why) == KMETA_FAILED) {
 		disk_free(disk);
 		return KMETA_FAILED;
 	}

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "cluster/problems/local_voters.h"
+#include "cluster/problems/past.h"
 #include "cluster/state/old_settings.h"
 #include "cluster/state/settings.h"
 #include "cluster/state/walk.h"
@@ -128,12 +129,27 @@ const struct kmeta_causes *kmeta_info_causes(const struct kmeta_info *info)
 	return ((const struct disk *)info)->causes;
 }
 
+static struct kmeta_problem_options search_of(struct disk *disk)
+{
+	return (struct kmeta_problem_options){ .size = sizeof(struct kmeta_problem_options),
+		                               .address = disk->info.address,
+		                               .checkpoints = disk->info.directory,
+		                               .causes = &disk->causes };
+}
+
+enum kmeta_status disk_recall_past(struct disk *disk, struct past_input input,
+                                   struct kmeta_finding *why)
+{
+	const struct kmeta_problem_options options = search_of(disk);
+
+	input.path = disk->info.directory;
+	input.files = disk->configs;
+	return input.path ? past_recall(NULL, &input, &options, why) : KMETA_END;
+}
+
 static enum kmeta_status find_info_causes(struct overview *r, struct kmeta_image *image)
 {
-	const struct kmeta_problem_options options = { .size = sizeof(options),
-		                                       .address = r->info->address,
-		                                       .checkpoints = r->info->directory,
-		                                       .causes = &r->disk->causes };
+	const struct kmeta_problem_options options = search_of(r->disk);
 
 	image_take_files(image, r->disk->configs);
 	if (r->info->directory &&
@@ -199,17 +215,17 @@ enum kmeta_status overview_take_state(struct overview *r, struct kmeta_image *im
 	info->partitions = image->counts[KMETA_PARTITION];
 	r->disk->acls = image->counts[KMETA_ACL];
 	r->disk->credentials = image->counts[KMETA_SCRAM];
-	if (info->checkpoints && image->has_base) {
+	if (info->checkpoints && image->past.has_base) {
 		info->has_checkpoint = true;
 		/*
 		 * The end offset is known from the name of the checkpoint, or from a log after it.
 		 */
-		info->checkpoint_offset = r->seam.end_offset < 0 ? -1 : image->base.end_offset;
-		info->checkpoint_time = image->base.timestamp;
+		info->checkpoint_offset = r->seam.end_offset < 0 ? -1 : image->past.base.end_offset;
+		info->checkpoint_time = image->past.base.timestamp;
 		if (r->disk->first_time < 0)
-			r->disk->first_time = image->base.timestamp;
-		info->records_behind = image->moment.end_offset - image->base.end_offset;
-		info->bytes_behind = image->base_bytes;
+			r->disk->first_time = image->past.base.timestamp;
+		info->records_behind = image->moment.end_offset - image->past.base.end_offset;
+		info->bytes_behind = image->past.base_bytes;
 	}
 	info->elected_voters.known = image->electors.size > 0;
 	if (!overview_take_ids(&info->elected_voters, &image->electors))

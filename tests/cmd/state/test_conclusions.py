@@ -236,6 +236,14 @@ def test_a_shared_address_without_a_lag_is_a_note(is_fenced, expected):
     assert [(name, each['severity']) for name, each in causes('a.checkpoint').items()] == [expected]
 
 
+def test_a_second_listener_on_localhost_is_no_shared_address():
+    assert list(causes(node_of('local-listener-takes-the-blame'))) == ['brokers/3/lag']
+
+
+def test_a_stop_does_not_hide_a_shared_address():
+    assert 'brokers 1, 2, 3 advertise the same address' in kmeta('info', node_of('stop-hides-the-shared-address')).stdout
+
+
 def test_more_than_three_brokers_keep_the_cause_that_all_are_down():
     brokers = [1, 2, 3, 4]
     found = causes(write_cluster('a.checkpoint', brokers, [(brokers, brokers)], fenced=brokers))

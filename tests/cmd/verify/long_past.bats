@@ -6,6 +6,21 @@ load ../support
 
 PATH=$KMETA_BIN:$PATH
 long=$BATS_FILE_TMPDIR/long/__cluster_metadata-0
+quiet=$BATS_FILE_TMPDIR/quiet/__cluster_metadata-0
+
+make_quiet() {
+	mkdir -p "$quiet"
+	python3 - <<-END
+		import sys
+		from kit.batches import batch
+		from kit.replays import OLD, record
+		no_ops = batch([record(20, 0)] * 1000)[8:]
+		with open('$quiet/' + '0' * 20 + '.log', 'wb') as file:
+		    file.write(batch([OLD]) + b''.join(at.to_bytes(8, 'big') + no_ops for at in range(1, 3200000, 1000)))
+	END
+	kmeta snapshot -q --exact --node-id=1 --cluster-id=test --out=made "$quiet@3199001"
+	mv made/*/*.checkpoint "$quiet"
+}
 
 setup_file() {
 	cd "$BATS_FILE_TMPDIR" || return
@@ -15,13 +30,15 @@ setup_file() {
 		kmeta snapshot -q --exact --node-id=1 --cluster-id=test --out="at-$end" "$long@$end"
 	done
 	mv at-*/*/*.checkpoint "$long"
+	make_quiet
 }
 
-@test "kmeta-info reads each file once, and says what it left out" {
+@test "kmeta-info reads each file of a healthy cluster once, and says what it left out" {
 	need_strace
-	run -0 strace -f -e trace=/^open -o opened kmeta-info "$long"
+	run -0 strace -f -e trace=/^open -o opened kmeta-info "$quiet"
+	[ "$(grep -oE '[0-9]\.(log|checkpoint)"' opened | wc -l)" = "$(find "$quiet" -type f | wc -l)" ]
+	run -0 kmeta info "$long"
 	[[ $output == *"records before the snapshot"* ]]
-	[ "$(grep -oE '[0-9]\.(log|checkpoint)"' opened | wc -l)" = "$(find "$long" -type f | wc -l)" ]
 	kmeta info -o json "$long" | head -n 1 | jq -c '[.endOffset, .lastEpoch, .topics, .partitions]' >said
 	kmeta image -o json --kind=topic,partition "$long" |
 		jq -c '[.endOffset, .epoch, (.topics | length), ([.topics[].partitions | length] | add)]' | diff said -
@@ -29,10 +46,10 @@ setup_file() {
 
 @test "kmeta-info reads the log once also if a file beside it has an error" {
 	need_strace
-	cp -r "${long%/*}" node
+	cp -r "${quiet%/*}" node
 	echo wrong >node/meta.properties
 	run -1 strace -f -e trace=/^open -o opened kmeta-info node
-	[ "$(grep -cE '[0-9]\.(log|checkpoint)"' opened)" = "$(find "$long" -type f | wc -l)" ]
+	[ "$(grep -cE '[0-9]\.(log|checkpoint)"' opened)" = "$(find "$quiet" -type f | wc -l)" ]
 }
 
 @test "kmeta-info names a gap that only the part before the checkpoint has" {
@@ -55,22 +72,11 @@ setup_file() {
 
 @test "--problems replays the past for a problem that began there" {
 	kmeta image --problems -o json "$long" 2>note | grep '"under-replicated",' >found
-	grep "predates the newest snapshot" note
+	grep "may predate the newest snapshot" note
 	kmeta image --problems -o json --from-log "$long" | grep '"under-replicated",' | diff found -
 }
 
 @test "--problems leaves the past of a healthy cluster out, and says so" {
-	mkdir quiet
-	python3 - <<-END
-		import sys
-		from kit.batches import batch
-		from kit.replays import OLD, record
-		no_ops = batch([record(20, 0)] * 1000)[8:]
-		with open('quiet/' + '0' * 20 + '.log', 'wb') as file:
-		    file.write(batch([OLD]) + b''.join(at.to_bytes(8, 'big') + no_ops for at in range(1, 300000, 1000)))
-	END
-	kmeta snapshot -q --exact --node-id=1 --cluster-id=test --out=made quiet@299001
-	mv made/*/*.checkpoint quiet
-	run -0 --separate-stderr kmeta image --problems quiet
+	run -0 --separate-stderr kmeta image --problems "$quiet"
 	said "before the newest snapshot are not listed"
 }
