@@ -168,17 +168,19 @@ static void word_events(struct kmeta_buffer *out, const struct report *r)
 void report_verdict(struct kmeta_buffer *out, const struct report *r, const char *at_end)
 {
 	struct kmeta_buffer weakness = { 0 };
+	/* A range without a record may lie inside a pause. */
+	const bool has_news = r->events || episodes_outcome(r->episodes)->failures.size;
 	bool is_wrong;
 
 	word_weakness(&weakness, r);
 	is_wrong = weakness.size || r->after.leaderless || r->offline_after;
 	if (r->is_broken)
 		word_damage(out, r);
-	if (r->events)
+	if (has_news)
 		word_events(out, r);
 	else
 		kmeta_buffer_format(out, "There is no event to report");
-	if (r->events || is_wrong) {
+	if (has_news || is_wrong) {
 		buffer_text(out, at_end);
 		word_last_state(out, r, kmeta_buffer_bytes(&weakness));
 	}

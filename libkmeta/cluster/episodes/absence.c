@@ -1,6 +1,35 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* absence.c: notes how brokers left and came back, for restarts, outages and pauses. */
+#include <sys/param.h>
+
 #include "cluster/episodes/kinds.h"
+
+int64_t absence_lead(struct episodes *s)
+{
+	const struct kmeta_story_event *e = s->event;
+	const struct silence *gap = &s->silence;
+	const struct ledger_broker *broker;
+
+	if (e->first_time >= gap->edge || !gap->until ||
+	    (e->cause != KMETA_CAUSE_BROKER_FENCED && e->cause != KMETA_CAUSE_LEADERS_LOST &&
+	     !s->harm->is_crash))
+		return 0;
+	broker = ledger_broker(&s->ledger, e->broker);
+	if (!broker || broker->return_time >= gap->until)
+		return 0;
+	return MAX(kmeta_time_span(broker->return_time > gap->first_since ? gap->since
+	                                                                  : gap->first_since,
+	                           e->first_time),
+	           0);
+}
+
+bool absence_joins(const struct episodes *s, const struct series *series)
+{
+	const struct draft *d = series->latest;
+
+	return d && d->account.of[INTERVAL_AWAY].open &&
+	       kmeta_time_span(d->account.left_time, s->event->first_time) <= TOGETHER;
+}
 
 static unsigned roles_of_restart(const struct event_harm *harm, const struct ledger_broker *broker)
 {
@@ -26,8 +55,10 @@ void absence_note(struct episodes *s, struct draft *d, struct ledger_broker *bro
 	roster_add(&d->nodes, s->event->broker, ROLE_AWAY | roles);
 	d->tallies[TALLY_RESTARTS] += is_restart;
 	/* The old process ended at some time for which there is no record. */
-	d->account.is_time_bound |=
-		s->harm->is_crash || (is_restart && d->account.of[INTERVAL_PAUSE].peak);
+	d->account.has_crash |=
+		roles & ROLE_KILLED || (is_restart && broker->away.owner && broker->away.lead);
+	if (!broker->away.owner)
+		ledger_pass_on_replicas(broker, &d->account, s->event->first_time);
 	if (roles)
 		broker->has_failed = roles == ROLE_FENCED && !s->harm->may_be_stop;
 	ledger_set_last_episode(broker, roles == ROLE_UNREGISTERED ? NULL : &d->account);

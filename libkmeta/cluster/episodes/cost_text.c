@@ -4,19 +4,68 @@
 
 #include "cluster/episodes/draft.h"
 
-/* Appends a time that holds for each of the intervals: "BEFORE2m", "BEFOREup to 2m", or a lower bound. */
-static void put_spans(struct kmeta_buffer *out, const char *before, const struct spans *spans,
-                      const struct draft *d)
-{
-	const bool are_equal = spans->longest - spans->shortest < SECOND;
-	const bool is_bound = d->account.is_time_bound || d->began_earlier;
+/* The costs of one line. */
+struct cost_text {
+	struct kmeta_buffer *out;
+	const struct draft *draft;
+	int64_t tail;
+	int64_t own;  /* the line's time; 0: it is ongoing */
+	bool is_said; /* the text has that time already */
+};
 
-	if (spans->longest < SECOND)
+/* True within 5%. */
+static bool is_near_time(int64_t time, int64_t to)
+{
+	return MAX(time, to) - MIN(time, to) <= to / 20;
+}
+
+/* The longest interval, from the start of a gap in which a broker may have crashed. */
+static int64_t longest_of(const struct draft *d, const struct spans *spans)
+{
+	const bool is_from_gap =
+		d->account.has_crash && !d->account.is_time_bound && !d->began_earlier;
+
+	return MAX(spans->longest, is_from_gap ? spans->utmost : 0);
+}
+
+/*
+ * Appends "BEFORE2m", "BEFOREup to 2m" or "BEFOREat least 2m", which holds for each of the intervals,
+ * made longer by "more". The line's own time is left out, but a bound is said once.
+ */
+static void put_spans(struct cost_text *t, const char *before, const struct spans *spans,
+                      int64_t more)
+{
+	const struct draft *d = t->draft;
+	const bool is_cut = d->account.is_time_bound || d->began_earlier;
+	const bool is_most = !is_cut && d->account.has_crash && spans->utmost;
+	const bool is_least = !is_most && (is_cut || d->account.has_crash);
+	const int64_t added = time_sum(more, d->head), shortest = time_sum(spans->shortest, added),
+		      longest = time_sum(longest_of(d, spans), added);
+	const struct form_text least = duration_text(shortest, SHOW_FORMS),
+			       most = duration_text(longest, SHOW_FORMS);
+	const bool are_equal = longest - shortest < SECOND || !strcmp(least.at, most.at);
+	const bool is_exact = are_equal && !is_least && !is_most,
+		   is_own = is_near_time(longest, t->own);
+
+	if (!spans->count || longest < SECOND || (is_own && (t->is_said || is_exact)))
 		return;
-	buffer_format(out, "%s%s", before, is_bound ? "at least " : are_equal ? "" : "up to ");
-	if (is_bound && !are_equal)
-		buffer_format(out, "%s to ", duration_text(spans->shortest, SHOW_FORMS).at);
-	phrase_span(out, "", spans->longest);
+	t->is_said |= is_own;
+	if (!is_least)
+		buffer_format(t->out, "%s%s%s", before, is_exact ? "" : "up to ", most.at);
+	else if (are_equal || is_near_time(shortest, longest))
+		buffer_format(t->out, "%sat least %s", before, least.at);
+	else
+		buffer_format(t->out, "%sat least %s to %s", before, least.at, most.at);
+}
+
+/* What is open has mostly lasted as long as the partitions that are offline, which come first. */
+static void put_lasting_spans(struct cost_text *t, const struct spans *spans)
+{
+	const struct spans *offline = &t->draft->account.of[INTERVAL_LEADERLESS].lasting;
+
+	if (spans == offline || !offline->count ||
+	    !is_near_time(time_sum(spans->longest, t->tail), time_sum(offline->longest, t->tail)))
+		put_spans(t, " after ", spans, t->tail);
 }
 
 static void put_cost_count(struct kmeta_buffer *out, const struct draft *d, int64_t count,
@@ -26,20 +75,20 @@ static void put_cost_count(struct kmeta_buffer *out, const struct draft *d, int6
 	              form_count(count, noun).at);
 }
 
-static void put_lasting_downtime(struct kmeta_buffer *out, const struct draft *d,
-                                 const struct cost *cost, const char *state)
+static void put_lasting_downtime(struct cost_text *t, const struct cost *cost, const char *state)
 {
 	if (!cost->open)
 		return;
-	put_cost_count(out, d, cost->open, "partition");
-	buffer_format(out, " still %s", state);
-	put_spans(out, " after ", &cost->lasting, d);
+	put_cost_count(t->out, t->draft, cost->open, "partition");
+	buffer_format(t->out, " still %s", state);
+	put_lasting_spans(t, &cost->lasting);
 }
 
 /* If there were more intervals than at once, some may be of the same partition. */
-static void put_ended_downtime(struct kmeta_buffer *out, const struct draft *d,
-                               const struct cost *cost, const char *state)
+static void put_ended_downtime(struct cost_text *t, const struct cost *cost, const char *state)
 {
+	struct kmeta_buffer *out = t->out;
+	const struct draft *d = t->draft;
 	const bool is_repeated =
 		cost->ended.count > 1 && cost->ended.count + cost->open > cost->peak;
 	const int64_t count = MIN(cost->ended.count, cost->peak);
@@ -51,22 +100,26 @@ static void put_ended_downtime(struct kmeta_buffer *out, const struct draft *d,
 	else
 		put_cost_count(out, d, count, "partition");
 	buffer_format(out, " %s", state);
-	put_spans(out, " for ", &cost->ended, d);
+	put_spans(t, " for ", &cost->ended, 0);
 	buffer_text(out, is_repeated ? " at a time" : "");
 }
 
 /* With eligible leader replicas, the ISR of an offline partition is empty, which is no further harm. */
-static void put_downtimes(struct kmeta_buffer *out, const struct draft *d)
+static void put_downtimes(struct cost_text *t)
 {
+	const struct draft *d = t->draft;
 	const struct cost *offline = &d->account.of[INTERVAL_LEADERLESS],
 			  *below = &d->account.of[INTERVAL_UNDER_MIN_ISR];
 
-	put_lasting_downtime(out, d, offline, "offline");
-	put_ended_downtime(out, d, offline, "offline");
+	put_lasting_downtime(t, offline, "offline");
+	put_ended_downtime(t, offline, "offline");
 	if (d->account.refuses_writes || below->open > offline->open)
-		put_lasting_downtime(out, d, below, "below " MIN_ISR_SETTING);
+		put_lasting_downtime(t, below, "below " MIN_ISR_SETTING);
+	if (draft_is_full_restart(d) && below->peak <= offline->peak &&
+	    is_near_time(longest_of(d, &below->ended), t->own))
+		return;
 	if (d->account.refuses_writes || below->ended.sum > offline->ended.sum)
-		put_ended_downtime(out, d, below, "below " MIN_ISR_SETTING);
+		put_ended_downtime(t, below, "below " MIN_ISR_SETTING);
 }
 
 static void put_record_losses(struct kmeta_buffer *out, const struct draft *d)
@@ -81,18 +134,24 @@ static void put_record_losses(struct kmeta_buffer *out, const struct draft *d)
 		buffer_text(out, "; records may be lost");
 }
 
-static void put_absences(struct kmeta_buffer *out, const struct draft *d)
+static void put_absences(struct cost_text *t)
 {
+	struct kmeta_buffer *out = t->out;
+	const struct draft *d = t->draft;
 	const struct cost *away = &d->account.of[INTERVAL_AWAY];
 
 	phrase_nodes(out, "; ", &d->nodes,
 	             (struct nodes_phrase){ ROLE_STILL_DOWN, .one = " still down" });
-	put_spans(out, " after ", &away->lasting, d);
-	put_spans(out,
+	put_lasting_spans(t, &away->lasting);
+	if (draft_is_full_restart(d) && !away->open &&
+	    is_near_time(longest_of(d, &away->ended),
+	                 longest_of(d, &d->account.of[INTERVAL_LEADERLESS].ended)))
+		return;
+	put_spans(t,
 	          !away->open             ? "; down for "
 	          : away->ended.count > 1 ? "; the other absences lasted "
 	                                  : "; the other absence lasted ",
-	          &away->ended, d);
+	          &away->ended, 0);
 }
 
 /* Each replica of one broker is of another partition. A shutdown is expected to leave some behind. */
@@ -102,8 +161,8 @@ static void put_replicas_behind(struct kmeta_buffer *out, const struct draft *d)
 	const struct cost *behind = &a->of[INTERVAL_BEHIND];
 	const int64_t below = a->of[INTERVAL_UNDER_MIN_ISR].peak;
 
-	if (!behind->open &&
-	    (d->tallies[TALLY_SHUTDOWNS] || behind->peak <= below || (below && a->has_many_behind)))
+	if (!behind->open && (d->tallies[TALLY_SHUTDOWNS] || draft_is_full_restart(d) ||
+	                      behind->peak <= below || (below && a->has_many_behind)))
 		return;
 	put_cost_count(out, d, behind->open ? behind->open : behind->peak,
 	               a->has_many_behind ? "replica" : "partition");
@@ -111,31 +170,37 @@ static void put_replicas_behind(struct kmeta_buffer *out, const struct draft *d)
 	              a->has_many_behind ? "out of sync" : "under-replicated");
 }
 
-static void put_catching_up(struct kmeta_buffer *out, const struct draft *d)
+static void put_catching_up(struct cost_text *t)
 {
-	const struct cost *away = &d->account.of[INTERVAL_AWAY],
-			  *behind = &d->account.of[INTERVAL_BEHIND];
-	const bool are_many = roster_count(&d->nodes, ROLE_AWAY, 0) > 1;
+	const struct draft *d = t->draft;
+	const struct catch_up *slowest = &d->account.slowest;
+	const bool is_open = d->account.of[INTERVAL_BEHIND].open,
+		   are_many = roster_count(&d->nodes, ROLE_AWAY, 0) > 1;
+	const int64_t away = d->account.of[INTERVAL_AWAY].ended.longest;
+	/* After the restart of a cluster, some broker is always the last by a few seconds. */
+	const int64_t least = draft_is_full_restart(d) ? MINUTE : SECOND;
 
-	if ((behind->open && !are_many) || behind->ended.longest - away->ended.longest < SECOND ||
-	    !(roster_roles(&d->nodes, behind->ended.slowest) & ROLE_RETURNED))
+	if ((is_open && !are_many) || slowest->own - away < least ||
+	    is_near_time(away, slowest->own) ||
+	    !(roster_roles(&d->nodes, slowest->broker) & ROLE_RETURNED))
 		return;
 	if (are_many)
-		buffer_format(out, "; slowest%s: broker %d, ", behind->open ? " so far" : "",
-		              behind->ended.slowest);
-	else
-		buffer_text(out, "; ");
-	phrase_span(out,
-	            d->account.is_time_bound || d->began_earlier ? "in sync after at least "
-	                                                         : "in sync after ",
-	            behind->ended.longest);
+		buffer_format(t->out, "; slowest%s: broker %d", is_open ? " so far" : "",
+		              slowest->broker);
+	/* The end of the line is when its last replica was in sync, so no bound is needed for that. */
+	t->is_said = true;
+	put_spans(t, are_many ? ", in sync after " : "; in sync after ", &slowest->time, 0);
 }
 
-void cost_put(struct kmeta_buffer *out, const struct draft *d)
+void cost_put(struct kmeta_buffer *out, const struct draft *d, int64_t tail)
 {
+	struct cost_text t = { out, d, tail,
+		               .own = d->episode.is_ongoing ? 0 : MAX(d->episode.duration, 0) };
+
+	t.is_said = is_near_time(d->account.of[INTERVAL_PAUSE].ended.sum, t.own);
 	put_record_losses(out, d);
-	put_downtimes(out, d);
-	put_absences(out, d);
+	put_downtimes(&t);
+	put_absences(&t);
 	put_replicas_behind(out, d);
-	put_catching_up(out, d);
+	put_catching_up(&t);
 }

@@ -112,6 +112,11 @@ bool draft_has_harm(const struct draft *d)
 	       d->account.of[INTERVAL_UNDER_MIN_ISR].peak || account_is_open(&d->account);
 }
 
+bool draft_is_full_restart(const struct draft *d)
+{
+	return d->brokers && 2 * roster_count(&d->nodes, ROLE_RESTARTED, 0) > d->brokers;
+}
+
 bool draft_event_has_harm(struct episodes *s)
 {
 	FOR_EACH_IN (const struct turn, turn, &s->turns)
@@ -196,12 +201,31 @@ void series_close(struct series *series)
 	*series = (struct series){ 0 };
 }
 
+struct draft *series_fold(struct series *series)
+{
+	struct draft *all = series->past ? series->past : series->latest;
+
+	series_close(series);
+	return series->past = all;
+}
+
 struct draft *series_advance(struct episodes *s, struct series *series,
                              const struct draft_kind *kind, bool goes_on)
 {
-	struct draft *past = series->past ? series->past : series->latest;
+	struct draft *past = series_fold(series);
 
-	series_close(series);
 	*series = (struct series){ goes_on ? past : NULL, draft_new(s, kind, &s->incidents) };
+	if (series->past && series->latest)
+		series->latest->account.beside = &past->account;
 	return series->latest;
+}
+
+struct draft *series_current(const struct series *series)
+{
+	struct draft *past = series->past, *latest = series->latest;
+
+	if (!past || !latest || account_is_open(&latest->account))
+		return latest;
+	return account_is_open(&past->account) || past->active_time > latest->active_time ? past
+	                                                                                  : latest;
 }

@@ -17,7 +17,11 @@ enum {
 	LONG_WAIT = 30 * MINUTE,    /* in a rolling restart, a rebalance or a broker's flapping */
 	SHORT_WAIT = 10 * MINUTE,   /* in a lag, a bulk change or a series of elections */
 	TUNING_WAIT = 120 * MINUTE, /* between the values of one config or quota */
-	PAUSE_EDGE = MINUTE,        /* before and after a pause */
+	PAUSE_LEAD = 5 * MINUTE,    /* from the start of an absence to the pause that owns it */
+	PAUSE_EDGE = MINUTE,        /* after a pause or a stall */
+	SESSION = 20 * SECOND,      /* a working controller fences a dead broker within this time */
+	TOGETHER = 2 * MINUTE,      /* between absences that a pause takes or leaves as one */
+	STALL = 5 * SECOND,         /* a gap that is longer than a failover */
 	BRIEF = 2 * MINUTE,         /* a harmless lag, or the absence of an ACL, is routine */
 	FLAPS = 3,                  /* so many brief lags are no routine */
 	SHORT_LIFE = 60 * MINUTE,   /* of a topic */
@@ -70,6 +74,8 @@ struct draft {
 	int64_t tallies[TALLIES];
 	enum record_loss loss;
 	int64_t active_time; /* of the last event that was no mere aftermath */
+	int64_t head; /* of a pause, from the start of the range to its intervals that were found open */
+	size_t brokers; /* of the cluster, if the line has a gap of the log; otherwise 0 */
 	bool is_dated, is_shown;
 	bool is_count_bound; /* unknown values may hide more intervals */
 	bool began_earlier;  /* its intervals were found open */
@@ -83,6 +89,16 @@ struct draft {
  */
 struct series {
 	struct draft *past, *latest;
+};
+
+/* The last gap of the log. Times are not clipped to the range. */
+struct silence {
+	int64_t since, until;
+	int64_t edge;        /* a broker that fails before this time may have died in the gap */
+	int64_t first_since; /* of the gaps that followed each other closely */
+	int64_t paused;      /* its length within the range, if no-ops were due */
+	struct turn stall;   /* a short gap that gets a line if a broker fails right after it */
+	bool has_stall;
 };
 
 enum routine {
@@ -119,6 +135,8 @@ struct episodes {
 	/* Each draft is in one list. The first two count towards MOST_EPISODES. */
 	struct draft_list incidents, changes, uncounted;
 	struct ledger ledger;
+	struct silence silence;
+	int64_t tail; /* of a pause, from the last record of the range to its end */
 
 	/* The drafts that events can join. Each pointer may be NULL. */
 	struct series restarts, outages, elections, pauses;
@@ -164,6 +182,12 @@ struct draft *series_advance(struct episodes *s, struct series *series,
                              const struct draft_kind *kind, bool goes_on);
 void series_close(struct series *series);
 
+/* Merges the latest incident into the past ones, and returns them. May be NULL. */
+struct draft *series_fold(struct series *series);
+
+/* Returns the part that is open, or else the one that was active last. May be NULL. */
+struct draft *series_current(const struct series *series);
+
 static inline struct draft *draft_of_account(struct account *account)
 {
 	return account ? (struct draft *)(void *)((char *)account - offsetof(struct draft, account))
@@ -184,6 +208,9 @@ struct draft *draft_of_first_end(struct episodes *s, enum interval_kind kind);
 
 /* True if partitions were unavailable, records may be lost, or something is still open. */
 bool draft_has_harm(const struct draft *d);
+
+/* True if most brokers of the cluster restarted in a gap of the log. */
+bool draft_is_full_restart(const struct draft *d);
 
 /* True if the current event would give its draft such harm. */
 bool draft_event_has_harm(struct episodes *s);
@@ -211,13 +238,18 @@ void phrase_nodes(struct kmeta_buffer *out, const char *before, const struct ros
 /* Appends "leader 1 lost its in-sync followers" and "broker 2 fell out of sync", as far as they apply. */
 void phrase_culprits(struct kmeta_buffer *out, const char *before, const struct roster *nodes);
 
-/* Appends "no metadata was written for 2h". */
+/* Appends "no metadata was written for 2h", or nothing without a pause. */
 void phrase_pauses(struct kmeta_buffer *out, const struct spans *pauses);
+
+void phrase_started_controllers(struct kmeta_buffer *out, const struct roster *nodes);
+
+/* Appends "; log writes paused for 3s", for a gap that is too short for a pause. */
+void phrase_gap(struct kmeta_buffer *out, int64_t milliseconds, bool is_longest);
 
 /* ---- cost_text.c ---- */
 
-/* Appends a clause for each cost of a closed draft, worst first. */
-void cost_put(struct kmeta_buffer *out, const struct draft *d);
+/* Appends a clause for each cost of a closed draft, worst first. "tail" prolongs what is open. */
+void cost_put(struct kmeta_buffer *out, const struct draft *d, int64_t tail);
 
 /* ---- verdict.c ---- */
 

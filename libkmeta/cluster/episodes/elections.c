@@ -20,8 +20,8 @@ static void put_election_series(struct kmeta_buffer *out, const struct draft *d)
 		              (long long)count, e->last_leader);
 	else
 		buffer_format(out, "controller %d elected", e->last_leader);
-	phrase_span(out, count > 1 ? "; log writes paused for up to " : "; log writes paused for ",
-	            e->longest_gap);
+	phrase_gap(out, e->longest_gap, count > 1);
+	phrase_started_controllers(out, &d->nodes);
 }
 
 static const struct draft_kind elections_kind = { "elections", sizeof(struct elections),
@@ -47,7 +47,7 @@ struct draft *elections_draft(struct episodes *s)
 	e = (struct elections *)series_advance(s, &s->elections, &elections_kind, goes_on);
 	if (e) {
 		e->last_leader = s->event->broker;
-		e->longest_gap = s->event->after;
+		e->longest_gap = s->silence.until == s->event->first_time ? s->silence.paused : 0;
 		roster_add(&e->draft.nodes, e->last_leader, ROLE_ELECTED);
 	}
 	return (struct draft *)e;

@@ -51,15 +51,34 @@ static bool has_room_for_incident(const struct episodes *s)
 	return s->incidents.count < MOST_EPISODES;
 }
 
+/* Intervals are measured between records, but nothing changed in a pause at an end of the range. */
+static void note_range_ends(struct episodes *s, const struct turn *pause)
+{
+	const int64_t length = pause->time - pause->gap.since;
+
+	s->tail = pause->is_last ? length : 0;
+	if (!pause->is_first || !s->earlier || !s->earlier->is_dated)
+		return;
+	s->earlier->head = pause->is_last ? 0 : length;
+	s->earlier->episode.first_time = pause->gap.since;
+	s->earlier->episode.last_time = pause->time;
+}
+
 static void book_pause(struct episodes *s, const struct turn *turn)
 {
-	struct draft *d = has_room_for_incident(s) ? pause_draft(s, turn) : rest_draft(s);
+	const bool is_pause = turn->outcome == GAP_PAUSE;
+	struct draft *d;
 
+	if (!pause_note_gap(s, turn))
+		return;
+	d = has_room_for_incident(s) ? pause_draft(s, turn) : rest_draft(s);
 	if (!d)
 		return;
-	draft_reach(d, turn->last_write.offset, turn->last_write.time);
-	draft_reach(d, turn->last_write.offset + 1, turn->time);
+	pause_reach(d, turn);
+	if (!is_pause)
+		return;
 	ledger_add_pause(&d->account, turn);
+	note_range_ends(s, turn);
 	d->is_shown |= s->is_chosen;
 }
 
@@ -121,7 +140,9 @@ bool episodes_add(struct episodes *s, const struct kmeta_story_event *event, boo
 	s->is_chosen = is_chosen;
 	s->is_filtered |= !is_chosen;
 	book_uncaused_turns(s, event->first_offset);
+	s->ledger.lead = absence_lead(s);
 	place_event(s);
+	s->ledger.lead = 0;
 	return !have_episodes_failed(s);
 }
 
@@ -129,6 +150,8 @@ bool episodes_add(struct episodes *s, const struct kmeta_story_event *event, boo
 
 static void sum_up_figures(struct episodes *s, struct draft *d)
 {
+	const bool is_time_bound = d->account.is_time_bound || d->account.has_crash;
+
 	for (size_t kind = 0; kind < EPISODE_FIGURES; kind++) {
 		const struct cost *cost = &d->account.of[kind];
 		struct episode_figure *own = &d->episode.figures[kind],
@@ -137,7 +160,7 @@ static void sum_up_figures(struct episodes *s, struct draft *d)
 		own->milliseconds = time_sum(cost->ended.sum, cost->lasting.sum);
 		own->still = cost->open;
 		own->is_bound =
-			kind != INTERVAL_PAUSE && ((cost->peak && d->account.is_time_bound) ||
+			kind != INTERVAL_PAUSE && ((cost->peak && is_time_bound) ||
 		                                   (kind != INTERVAL_FENCED && d->is_count_bound));
 		all->milliseconds = time_sum(all->milliseconds, own->milliseconds);
 		all->still += own->still;
@@ -187,7 +210,7 @@ static void describe_draft(struct episodes *s, struct draft *d)
 	text->size = 0;
 	d->kind->put_subject(text, d);
 	if (!d->episode.is_routine)
-		cost_put(text, d);
+		cost_put(text, d, s->tail);
 	if (d->kind->put_details)
 		d->kind->put_details(text, d);
 	kept = !buffer_room(text, 1) ? NULL : malloc(text->size + 1);

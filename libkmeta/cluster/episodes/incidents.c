@@ -24,7 +24,7 @@ static struct draft *newer_of(struct draft *a, struct draft *b)
 /* For an effect whose broker is unknown. */
 static struct draft *recent_absence(const struct episodes *s, int64_t wait)
 {
-	struct draft *d = newer_of(s->restarts.latest, s->outages.latest);
+	struct draft *d = newer_of(series_current(&s->restarts), series_current(&s->outages));
 
 	if (s->pauses.latest && s->pauses.latest->account.of[INTERVAL_AWAY].peak)
 		d = newer_of(d, s->pauses.latest);
@@ -47,7 +47,7 @@ static bool begins_absence(const struct episodes *s)
 }
 
 /* For a broker that is not away. One that registers for the first time is a deliberate change. */
-static struct draft *draft_of_departure(struct episodes *s)
+static struct draft *draft_of_departure(struct episodes *s, const struct ledger_broker *broker)
 {
 	const enum kmeta_cause cause = s->event->cause;
 	const bool is_restart = cause == KMETA_CAUSE_BROKER_RESTARTED && !s->harm->is_crash;
@@ -58,7 +58,7 @@ static struct draft *draft_of_departure(struct episodes *s)
 	if (cause != KMETA_CAUSE_BROKER_RESTARTED && cause != KMETA_CAUSE_BROKER_FENCED &&
 	    !begins_absence(s))
 		return NULL;
-	pause = pause_at_edge(s);
+	pause = pause_of_departure(s, broker);
 	return pause ? pause : is_restart ? restart_draft(s) : outage_draft(s);
 }
 
@@ -72,7 +72,10 @@ static struct draft *draft_of_broker(struct episodes *s)
 		return NULL;
 	if (cause == KMETA_CAUSE_DIRECTORY_LOST)
 		return directory_draft(s, broker);
-	d = broker->away.owner ? draft_of_account(broker->away.owner) : draft_of_departure(s);
+	if (cause == KMETA_CAUSE_BROKER_UNFENCED)
+		broker->return_time = s->event->first_time;
+	d = broker->away.owner ? draft_of_account(broker->away.owner)
+	                       : draft_of_departure(s, broker);
 	if (d)
 		absence_note(s, d, broker);
 	if (cause == KMETA_CAUSE_BROKER_UNREGISTERED)
@@ -152,11 +155,12 @@ static struct draft *draft_of_incident(struct episodes *s)
 	case KMETA_CAUSE_LEADERS_LOST:
 		return draft_of_lost_leaders(s);
 	case KMETA_CAUSE_CONTROLLER_ELECTED:
-		d = pause_at_edge(s);
+		d = pause_of_election(s);
 		return d ? d : elections_draft(s);
 	case KMETA_CAUSE_CONTROLLER_REGISTERED:
+		return pause_of_start(s);
 	case KMETA_CAUSE_UNCLEAN_ELECTION:
-		return pause_at_edge(s);
+		return pause_of_unclean_election(s);
 	case KMETA_CAUSE_REASSIGNMENT_BEGUN:
 	case KMETA_CAUSE_REASSIGNMENT_CHANGED:
 	case KMETA_CAUSE_REASSIGNMENT_DONE:
@@ -194,13 +198,13 @@ static bool is_aftermath(const struct episodes *s)
 
 bool incidents_take(struct episodes *s)
 {
+	const struct draft *outage = series_current(&s->outages);
 	struct draft *d;
 	int64_t active_time;
 
 	lags_close_idle(s);
 	/* By now, the brokers that returned have registered, so a rewound state knows their racks. */
-	if (s->outages.latest && !draft_is_within(s, s->outages.latest, LONG_WAIT) &&
-	    !account_is_open(&s->outages.latest->account))
+	if (outage && !draft_is_within(s, outage, LONG_WAIT) && !account_is_open(&outage->account))
 		outage_close(s);
 	d = draft_of_incident(s);
 	if (!d)
@@ -219,4 +223,5 @@ void incidents_close(struct episodes *s)
 	series_close(&s->restarts);
 	pause_close(s);
 	s->rebalance = NULL;
+	s->silence = (struct silence){ 0 };
 }

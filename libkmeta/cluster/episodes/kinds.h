@@ -11,6 +11,12 @@
 
 /* ---- absence.c: what restarts, outages and pauses share ---- */
 
+/* How much earlier the current event's broker may have failed, in a gap of the log. 0: it did not. */
+int64_t absence_lead(struct episodes *s);
+
+/* True if the latest brokers of a series have just left, so that the current one leaves with them. */
+bool absence_joins(const struct episodes *s, const struct series *series);
+
 /* Notes what the current event says about its broker. */
 void absence_note(struct episodes *s, struct draft *d, struct ledger_broker *broker);
 
@@ -42,11 +48,19 @@ void elections_close(struct episodes *s);
 
 /* ---- pause.c ---- */
 
+/* Remembers any gap. True: it is a pause, or the restart of a cluster, and needs pause_draft(). */
+bool pause_note_gap(struct episodes *s, const struct turn *turn);
+void pause_reach(struct draft *d, const struct turn *turn);
 struct draft *pause_draft(struct episodes *s, const struct turn *turn);
 void pause_close(struct episodes *s);
 
-/* Returns the last pause, if the current event is at its edge. */
-struct draft *pause_at_edge(struct episodes *s);
+/* These return the last pause, if the current event belongs to its end. */
+struct draft *pause_of_election(struct episodes *s);
+struct draft *pause_of_unclean_election(struct episodes *s);
+
+/* After a short gap, a controller's start joins the election, and a failure gives the gap a line. */
+struct draft *pause_of_start(struct episodes *s);
+struct draft *pause_of_departure(struct episodes *s, const struct ledger_broker *broker);
 
 /* ---- lags.c ---- */
 

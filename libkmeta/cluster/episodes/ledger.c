@@ -11,7 +11,7 @@ static void merge_spans(struct spans *into, const struct spans *more)
 	if (!more->count)
 		return;
 	into->shortest = into->count ? MIN(into->shortest, more->shortest) : more->shortest;
-	into->slowest = more->longest >= into->longest ? more->slowest : into->slowest;
+	into->utmost = MAX(into->utmost, more->utmost);
 	into->longest = MAX(into->longest, more->longest);
 	into->sum = time_sum(into->sum, more->sum);
 	into->count += more->count;
@@ -22,7 +22,8 @@ static void measure_interval(struct spans *into, const struct interval *i, int64
 {
 	const int64_t span = MAX(kmeta_time_span(i->since, time), 0);
 
-	merge_spans(into, &(struct spans){ count, span, span, span, i->key.broker });
+	merge_spans(into, &(struct spans){ count, span, span, span,
+	                                   i->lead ? time_sum(span, i->lead) : 0 });
 }
 
 static void set_interval_owner(struct interval *i, struct account *owner)
@@ -53,11 +54,18 @@ void account_merge(struct account *into, struct account *from)
 
 		cost->open += from->of[kind].open;
 		cost->peak = MAX(cost->open, MAX(cost->peak, from->of[kind].peak));
+		if (from->beside == into)
+			cost->peak = MAX(cost->peak, from->of[kind].joint_peak);
 		merge_spans(&cost->ended, &from->of[kind].ended);
 	}
 	while (from->first)
 		set_interval_owner(from->first, into);
+	if (from->slowest.own >= into->slowest.own)
+		into->slowest = from->slowest;
+	into->outside = time_sum(into->outside, from->outside);
+	into->left_time = MAX(into->left_time, from->left_time);
 	into->end_time = MAX(into->end_time, from->end_time);
+	into->has_crash |= from->has_crash;
 	into->refuses_writes |= from->refuses_writes;
 	into->is_time_bound |= from->is_time_bound;
 	into->has_many_behind |= from->has_many_behind;
@@ -171,24 +179,35 @@ static struct interval *interval_to_begin(struct ledger *l, const struct account
 	return i;
 }
 
+static void count_open(struct account *owner, enum interval_kind kind, int64_t more)
+{
+	struct cost *cost = &owner->of[kind];
+
+	cost->open += more;
+	cost->peak = MAX(cost->peak, cost->open);
+	if (owner->beside)
+		cost->joint_peak = MAX(cost->joint_peak, cost->open + owner->beside->of[kind].open);
+}
+
 void ledger_begin(struct ledger *l, struct account *owner, const struct turn *turn)
 {
 	struct interval *i = interval_to_begin(l, owner, turn);
-	struct cost *cost = &owner->of[turn->kind];
 
 	if (!i)
 		return;
 	if (!i->count++) {
 		i->since = turn->time;
+		i->lead = l->lead;
 		set_interval_owner(i, owner);
 		if (turn->kind == INTERVAL_BEHIND)
 			note_broker_behind(owner, turn->key.broker);
+		if (turn->kind == INTERVAL_AWAY)
+			owner->left_time = turn->time;
 		owner->refuses_writes |=
 			turn->kind == INTERVAL_UNDER_MIN_ISR && turn->leader != NO_LEADER;
 		owner->is_time_bound |= turn->kind == INTERVAL_AWAY && turn->is_late;
 	}
-	cost->open++;
-	cost->peak = MAX(cost->peak, cost->open);
+	count_open(owner, turn->kind, 1);
 }
 
 static void end_interval(struct interval *i, int64_t count, int64_t time)
@@ -205,13 +224,34 @@ static void end_interval(struct interval *i, int64_t count, int64_t time)
 	set_interval_owner(i, NULL);
 }
 
+/* A broker that is back cannot catch up on a partition whose leader is not. */
+static void note_catch_up(const struct ledger *l, const struct ledger_broker *broker,
+                          const struct interval *i, int64_t time)
+{
+	const int64_t back = broker->return_time;
+	const bool has_waited = l->leaderless.since <= back && back < l->leaderless.until;
+	struct catch_up c = { .broker = i->key.broker };
+
+	measure_interval(&c.time, i, 1, time);
+	c.own = c.time.longest - (has_waited ? kmeta_time_span(back, l->leaderless.until) : 0);
+	if (c.own >= i->owner->slowest.own)
+		i->owner->slowest = c;
+}
+
 void ledger_end(struct ledger *l, const struct turn *turn)
 {
 	const struct interval_place place = locate_interval(l, turn);
 	struct interval *i = place.in_table ? place.in_table : place.of_broker;
 
-	if (i && i->owner)
-		end_interval(i, 1, turn->time);
+	if (!i || !i->owner)
+		return;
+	if (i->kind == INTERVAL_LEADERLESS) {
+		l->leaderless.since = i->since;
+		l->leaderless.until = turn->time;
+	} else if (i->kind == INTERVAL_BEHIND && i->count == 1 && place.broker) {
+		note_catch_up(l, place.broker, i, turn->time);
+	}
+	end_interval(i, 1, turn->time);
 	if (!place.in_table)
 		return;
 	table_drop(&l->intervals, hash_of_turn(l, turn), i);
@@ -223,7 +263,9 @@ void ledger_end(struct ledger *l, const struct turn *turn)
 void ledger_add_pause(struct account *owner, const struct turn *pause)
 {
 	measure_interval(&owner->of[INTERVAL_PAUSE].ended,
-	                 &(struct interval){ .since = pause->last_write.time }, 1, pause->time);
+	                 &(struct interval){ .since = pause->gap.since }, 1, pause->time);
+	owner->outside =
+		time_sum(owner->outside, pause->gap.whole - (pause->time - pause->gap.since));
 	owner->of[INTERVAL_PAUSE].peak = 1;
 	owner->end_time = MAX(owner->end_time, pause->time);
 }
@@ -231,6 +273,21 @@ void ledger_add_pause(struct account *owner, const struct turn *pause)
 void ledger_set_last_episode(struct ledger_broker *broker, struct account *owner)
 {
 	set_interval_owner(&broker->last_episode, owner);
+}
+
+void ledger_pass_on_replicas(struct ledger_broker *broker, struct account *owner, int64_t time)
+{
+	struct interval *i = &broker->behind;
+	const int64_t count = i->count;
+
+	if (!i->owner || i->owner == owner || i->owner != broker->last_episode.owner ||
+	    !i->owner->of[INTERVAL_AWAY].peak)
+		return;
+	end_interval(i, count, time);
+	*i = (struct interval){ .key = i->key, .kind = i->kind, .since = time, .count = count };
+	set_interval_owner(i, owner);
+	note_broker_behind(owner, i->key.broker);
+	count_open(owner, INTERVAL_BEHIND, count);
 }
 
 static void cut_interval(struct interval *i, int64_t time)

@@ -8,12 +8,13 @@
 /* The durations of some intervals, in milliseconds. */
 struct spans {
 	int64_t count, sum, shortest, longest;
-	int32_t slowest; /* the broker of the longest */
+	int64_t utmost; /* the longest of those that have a lead, with it; 0: none has */
 };
 
 /* The intervals of one kind and owner. */
 struct cost {
 	int64_t open, peak;
+	int64_t joint_peak;          /* together with the account "beside" */
 	struct spans ended, lasting; /* ledger_close() measures the open ones as "lasting" */
 };
 
@@ -25,17 +26,30 @@ struct interval {
 	struct interval_key key;
 	enum interval_kind kind; /* INTERVAL_KINDS: it only remembers the owner */
 	int64_t since, count;
+	int64_t lead;          /* it may have begun so much earlier, in a gap of the log */
 	struct account *owner; /* NULL: it is not open */
 	struct interval *next, **link;
+};
+
+/* How long the replicas of a broker were out of sync. */
+struct catch_up {
+	int32_t broker;
+	struct spans time;
+	int64_t own; /* without the wait for the leader of a partition */
 };
 
 /* What an episode owns. Begin with { 0 }. */
 struct account {
 	struct cost of[INTERVAL_KINDS];
 	struct interval *first;
+	const struct account *beside; /* the one that it will be merged into; may be NULL */
+	struct catch_up slowest;
+	int64_t outside;      /* the length of its pauses outside the range */
+	int64_t left_time;    /* when its last absence began */
 	int64_t end_time;     /* of the last interval that ended, except for throttles */
 	bool refuses_writes;  /* a partition with a leader fell below its minimum ISR */
-	bool is_time_bound;   /* the intervals may have been longer */
+	bool is_time_bound;   /* the log does not show where some interval began or ended */
+	bool has_crash;       /* a broker came back as a new process, without a shutdown */
 	bool has_many_behind; /* the replicas out of sync are not all on "behind_broker" */
 	int32_t behind_broker;
 };
@@ -43,6 +57,7 @@ struct account {
 struct ledger_broker {
 	struct interval away, fenced, behind, last_episode;
 	int64_t behind_apart; /* replicas with an interval of their own */
+	int64_t return_time;  /* of its last unfencing */
 	bool has_failed;      /* it is away, and was not shut down */
 };
 
@@ -51,7 +66,11 @@ struct ledger {
 	struct table intervals, brokers;
 	struct pool pool;
 	struct ledger_broker *recent;
-	bool failed; /* out of memory */
+	int64_t lead; /* for the intervals that begin now */
+	struct {
+		int64_t since, until;
+	} leaderless; /* the last such interval that ended */
+	bool failed;  /* out of memory */
 };
 
 /* The slow part of ledger_broker(). */
@@ -74,6 +93,9 @@ void ledger_end(struct ledger *l, const struct turn *turn);
 void ledger_add_pause(struct account *owner, const struct turn *pause);
 void ledger_set_last_episode(struct ledger_broker *broker, struct account *owner);
 
+/* For a broker that leaves again: the replicas that had not caught up now belong to this absence. */
+void ledger_pass_on_replicas(struct ledger_broker *broker, struct account *owner, int64_t time);
+
 /* Ends all intervals where records are missing, and forgets the brokers. */
 void ledger_cut(struct ledger *l, int64_t time);
 
@@ -81,7 +103,7 @@ void ledger_cut(struct ledger *l, int64_t time);
 void ledger_close(struct account *account, int64_t time);
 void ledger_release(struct ledger *l);
 
-/* The peaks stay exact if one account had ended before the other began, or if nothing has ended. */
+/* The peaks stay exact if "from" began beside "into" or after its end, or if nothing has ended. */
 void account_merge(struct account *into, struct account *from);
 
 /* True if an interval other than a throttle is open. */

@@ -108,7 +108,8 @@ static struct draft *begin_outage(struct episodes *s, bool goes_on)
 	                                           : NULL;
 	struct outage *o;
 
-	name_rack(s, s->outages.latest);
+	if (!goes_on)
+		outage_close(s);
 	o = (struct outage *)series_advance(s, &s->outages, &outage_kind, goes_on);
 	if (o && doubt)
 		s->failed |= !(o->doubt = strdup(doubt));
@@ -118,18 +119,19 @@ static struct draft *begin_outage(struct episodes *s, bool goes_on)
 /* Brokers that fail while another is down or catching up share a cause, and so do the failures of one. */
 struct draft *outage_draft(struct episodes *s)
 {
-	struct draft *latest = s->outages.latest;
+	const struct draft *d;
 
-	if (!draft_is_within(s, latest, LONG_WAIT))
-		return begin_outage(s, false);
-	if (account_is_open(&latest->account) || draft_is_within(s, latest, LINE_GAP))
-		return latest;
-	return begin_outage(s,
-	                    latest->nodes.count == 1 && latest->nodes.at->id == s->event->broker);
+	if (absence_joins(s, &s->outages))
+		return s->outages.latest;
+	d = series_fold(&s->outages);
+	return begin_outage(
+		s, draft_is_within(s, d, LONG_WAIT) &&
+			   (account_is_open(&d->account) || draft_is_within(s, d, LINE_GAP) ||
+	                    (d->nodes.count == 1 && d->nodes.at->id == s->event->broker)));
 }
 
 void outage_close(struct episodes *s)
 {
-	name_rack(s, s->outages.latest);
+	name_rack(s, series_fold(&s->outages));
 	series_close(&s->outages);
 }

@@ -1,10 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* pause.c: a time in which nothing was written, with the fencings, elections and starts at its edges. */
+/*
+ * pause.c: a time in which nothing was written, with the absences that span it, and the fencings,
+ * elections and starts after it. A shorter gap gets such a line only if brokers went down with it.
+ */
+#include <sys/param.h>
+
 #include "cluster/episodes/kinds.h"
 
 struct pause {
 	struct draft draft;
 	int64_t resumed_time;
+	int64_t gap;     /* the length of the last one */
+	int64_t returns; /* the absences that had ended by then */
 };
 
 static void put_pause(struct kmeta_buffer *out, const struct draft *d)
@@ -17,6 +24,12 @@ static void put_pause(struct kmeta_buffer *out, const struct draft *d)
 	};
 
 	phrase_pauses(out, &d->account.of[INTERVAL_PAUSE].ended);
+	if (d->account.outside >= SECOND)
+		buffer_format(out, " (%s with the time outside the range)",
+		              duration_text(time_sum(d->account.of[INTERVAL_PAUSE].ended.sum,
+		                                     d->account.outside),
+		                            SHOW_FORMS)
+		                      .at);
 	for (size_t i = 0; i < COUNT(brokers); i++) {
 		phrase_nodes(out, "; ", &d->nodes, brokers[i]);
 		if (brokers[i].roles == ROLE_KILLED && d->tallies[TALLY_CRASHES])
@@ -24,18 +37,23 @@ static void put_pause(struct kmeta_buffer *out, const struct draft *d)
 	}
 }
 
+/* The restart of a cluster implies its gap, the start of its controllers, and one election. */
 static void put_pause_details(struct kmeta_buffer *out, const struct draft *d)
 {
+	const struct pause *p = (const struct pause *)d;
+	const int64_t elections = d->tallies[TALLY_ELECTIONS];
+
 	absence_put_details(out, d);
-	phrase_nodes(out, "; ", &d->nodes,
-	             (struct nodes_phrase){ ROLE_STARTED_CONTROLLER, .noun = "controller",
-	                                    .one = " started" });
-	if (d->tallies[TALLY_ELECTIONS] > 1)
-		phrase_count(out, d->tallies[TALLY_ELECTIONS], "", "controller elections");
-	else
+	if (elections > 1)
+		phrase_count(out, elections, "", "controller elections");
+	if (draft_is_full_restart(d))
+		return;
+	if (elections == 1)
 		phrase_nodes(out, "; ", &d->nodes,
 		             (struct nodes_phrase){ ROLE_ELECTED, .noun = "controller",
 		                                    .one = " elected" });
+	phrase_gap(out, d->account.of[INTERVAL_PAUSE].peak ? 0 : p->gap, false);
+	phrase_started_controllers(out, &d->nodes);
 }
 
 static const struct draft_kind pause_kind = { "pause", sizeof(struct pause), put_pause,
@@ -43,32 +61,59 @@ static const struct draft_kind pause_kind = { "pause", sizeof(struct pause), put
 
 /* ---- before the pause ---- */
 
-static void absorb_latest(struct draft *pause, struct series *series)
+/* True if its brokers left shortly before a gap, and were not all back by then. */
+static bool spans_gap(const struct draft *d, const struct turn *turn)
 {
-	draft_merge(pause, series->latest);
-	*series = (struct series){ 0 };
+	const struct account *a = d ? &d->account : NULL;
+
+	return a && a->of[INTERVAL_AWAY].peak &&
+	       (a->of[INTERVAL_AWAY].open || a->end_time > turn->time) &&
+	       kmeta_time_span(a->left_time, turn->gap.since) <= PAUSE_LEAD;
 }
 
-/* True if its brokers left just before the pause, and none has come back. */
-static bool leads_into_pause(const struct draft *d, int64_t time)
+/* The earlier absences of a series keep their line, unless they all belong to the gap. */
+static bool past_spans_gap(const struct series *series, const struct turn *turn)
 {
-	return d && d->account.of[INTERVAL_AWAY].open &&
-	       !d->account.of[INTERVAL_AWAY].ended.count &&
-	       kmeta_time_span(d->active_time, time) <= PAUSE_EDGE;
+	const struct draft *d = series->past;
+
+	return spans_gap(d, turn) && !d->account.of[INTERVAL_AWAY].ended.count &&
+	       kmeta_time_span(d->episode.first_time, turn->gap.since) <= PAUSE_LEAD;
+}
+
+static int64_t count_spanning(const struct series *series, const struct turn *turn)
+{
+	return (spans_gap(series->latest, turn) ? series->latest->account.of[INTERVAL_AWAY].open
+	                                        : 0) +
+	       (past_spans_gap(series, turn) ? series->past->account.of[INTERVAL_AWAY].open : 0);
+}
+
+static void absorb_draft(struct draft *pause, struct draft **d)
+{
+	draft_merge(pause, *d);
+	*d = NULL;
+}
+
+static void absorb_absences(struct draft *pause, struct series *series, const struct turn *turn)
+{
+	if (spans_gap(series->latest, turn))
+		absorb_draft(pause, &series->latest);
+	if (!past_spans_gap(series, turn))
+		return;
+	if (series->latest)
+		series->latest->account.beside = NULL;
+	absorb_draft(pause, &series->past);
 }
 
 /* An active controller that is shut down resigns. No series continues after a pause. */
-static void take_leading_edge(struct episodes *s, struct draft *pause, int64_t time)
+static void take_leading_edge(struct episodes *s, struct draft *pause, const struct turn *turn)
 {
 	const struct draft *election = s->elections.latest;
 
-	if (leads_into_pause(s->restarts.latest, time))
-		absorb_latest(pause, &s->restarts);
-	if (leads_into_pause(s->outages.latest, time))
-		absorb_latest(pause, &s->outages);
+	absorb_absences(pause, &s->restarts, turn);
+	absorb_absences(pause, &s->outages, turn);
 	if (election && election->episode.first_offset &&
 	    kmeta_time_span(election->active_time, pause->episode.first_time) <= LINE_GAP)
-		absorb_latest(pause, &s->elections);
+		absorb_draft(pause, &s->elections.latest);
 	series_close(&s->restarts);
 	outage_close(s);
 	elections_close(s);
@@ -92,51 +137,133 @@ void pause_close(struct episodes *s)
 	series_close(&s->pauses);
 }
 
+static size_t count_brokers(const struct episodes *s)
+{
+	return kmeta_image_count(kmeta_story_image(s->story), KMETA_BROKER);
+}
+
+bool pause_note_gap(struct episodes *s, const struct turn *turn)
+{
+	struct silence *last = &s->silence;
+	const int64_t since = turn->time - turn->gap.whole;
+	const bool is_close = last->until && kmeta_time_span(last->until, since) <= SESSION;
+	const bool is_short = turn->outcome == GAP_SHORT;
+
+	last->first_since = is_close ? last->first_since : since;
+	last->since = since;
+	last->until = turn->time;
+	last->edge = MAX(last->edge,
+	                 time_sum(turn->time, turn->gap.whole < STALL ? SESSION : PAUSE_EDGE));
+	last->paused = is_short ? turn->time - turn->gap.since : 0;
+	last->has_stall &= is_close;
+	if (is_short && turn->gap.whole >= STALL) {
+		last->stall = *turn;
+		last->has_stall = true;
+	}
+	if (!is_short)
+		return turn->outcome == GAP_PAUSE;
+	return 2 * (count_spanning(&s->restarts, turn) + count_spanning(&s->outages, turn)) >
+	       (int64_t)count_brokers(s);
+}
+
+void pause_reach(struct draft *d, const struct turn *turn)
+{
+	draft_reach(d, turn->gap.offset + turn->is_first, turn->gap.since);
+	draft_reach(d, turn->gap.offset + (turn->is_first || !turn->is_last), turn->time);
+}
+
+/* True if no broker has come back since the end of its last gap. */
+static bool is_unrelieved(const struct pause *p)
+{
+	return p->draft.account.of[INTERVAL_AWAY].ended.count == p->returns;
+}
+
 /* Pauses in quick succession share a line if the brokers were down in all of them, or in none. */
 struct draft *pause_draft(struct episodes *s, const struct turn *turn)
 {
-	const int64_t since = turn->last_write.time;
 	struct pause *p = (struct pause *)s->pauses.latest;
+	const int64_t since = turn->gap.since;
 	const bool goes_on = p && kmeta_time_span(p->resumed_time, since) <= PAUSE_EDGE;
 
-	if (!leads_into_pause(s->pauses.latest, since)) {
+	if (!p || !p->draft.account.of[INTERVAL_AWAY].open || !is_unrelieved(p) ||
+	    kmeta_time_span(p->draft.active_time, since) > PAUSE_EDGE) {
 		settle_latest_pause(&s->pauses);
 		p = (struct pause *)series_advance(s, &s->pauses, &pause_kind, goes_on);
 	}
 	if (!p)
 		return NULL;
-	draft_reach(&p->draft, turn->last_write.offset, since);
-	take_leading_edge(s, &p->draft, since);
+	pause_reach(&p->draft, turn);
+	take_leading_edge(s, &p->draft, turn);
 	p->draft.active_time = p->resumed_time = turn->time;
+	p->gap = turn->time - since;
+	p->returns = p->draft.account.of[INTERVAL_AWAY].ended.count;
+	p->draft.brokers = count_brokers(s);
+	s->silence.has_stall = false;
 	return &p->draft;
 }
 
 /* ---- after the pause ---- */
 
-struct draft *pause_at_edge(struct episodes *s)
+/* Returns the last pause if it has just ended, unless the whole cluster is back. */
+static struct pause *recent_pause(const struct episodes *s)
+{
+	struct pause *p = (struct pause *)s->pauses.latest;
+
+	if (!p || kmeta_time_span(p->resumed_time, s->event->first_time) > PAUSE_EDGE)
+		return NULL;
+	return p->draft.account.of[INTERVAL_AWAY].open || is_unrelieved(p) ||
+	                       roster_count(&p->draft.nodes, ROLE_RETURNED, 0) < p->draft.brokers
+	               ? p
+	               : NULL;
+}
+
+/* Returns the last pause while its brokers are starting. */
+static struct draft *starting_pause(const struct episodes *s)
 {
 	struct draft *d = s->pauses.latest;
-	const struct kmeta_story_event *e = s->event;
-	bool is_near, is_starting;
 
-	if (!d)
+	return draft_is_within(s, d, PAUSE_EDGE) && account_is_open(&d->account) ? d : NULL;
+}
+
+static bool follows_stall(const struct episodes *s)
+{
+	return s->silence.has_stall &&
+	       kmeta_time_span(s->silence.stall.time, s->event->first_time) <= PAUSE_EDGE;
+}
+
+struct draft *pause_of_election(struct episodes *s)
+{
+	struct pause *p = recent_pause(s);
+
+	if (!p || !is_unrelieved(p))
 		return NULL;
-	is_near = kmeta_time_span(((struct pause *)d)->resumed_time, e->first_time) <= PAUSE_EDGE;
-	is_starting = account_is_open(&d->account) && draft_is_within(s, d, PAUSE_EDGE);
-	switch (e->cause) {
-	case KMETA_CAUSE_CONTROLLER_ELECTED:
-		if (!is_near || d->account.of[INTERVAL_AWAY].ended.count)
-			return NULL;
-		roster_add(&d->nodes, e->broker, ROLE_ELECTED);
-		return d;
-	case KMETA_CAUSE_CONTROLLER_REGISTERED:
-		if (!is_near && !is_starting)
-			return NULL;
-		roster_add(&d->nodes, e->broker, ROLE_STARTED_CONTROLLER);
-		return d;
-	case KMETA_CAUSE_UNCLEAN_ELECTION:
-		return is_starting && draft_of_first_end(s, INTERVAL_LEADERLESS) == d ? d : NULL;
-	default:
-		return is_near && !(roster_roles(&d->nodes, e->broker) & ROLE_RETURNED) ? d : NULL;
-	}
+	roster_add(&p->draft.nodes, s->event->broker, ROLE_ELECTED);
+	s->silence.has_stall = false;
+	return &p->draft;
+}
+
+struct draft *pause_of_start(struct episodes *s)
+{
+	struct draft *d = follows_stall(s) ? s->elections.latest : (struct draft *)recent_pause(s);
+
+	d = d ? d : starting_pause(s);
+	if (d)
+		roster_add(&d->nodes, s->event->broker, ROLE_STARTED_CONTROLLER);
+	return d;
+}
+
+struct draft *pause_of_departure(struct episodes *s, const struct ledger_broker *broker)
+{
+	struct pause *p = recent_pause(s);
+
+	if (p && broker->return_time < p->resumed_time)
+		return &p->draft;
+	return s->ledger.lead && follows_stall(s) ? pause_draft(s, &s->silence.stall) : NULL;
+}
+
+struct draft *pause_of_unclean_election(struct episodes *s)
+{
+	struct draft *d = starting_pause(s);
+
+	return draft_of_first_end(s, INTERVAL_LEADERLESS) == d ? d : NULL;
 }

@@ -51,9 +51,24 @@ void phrase_culprits(struct kmeta_buffer *out, const char *before, const struct 
 	             (struct nodes_phrase){ ROLE_FOLLOWER, .one = " fell out of sync" });
 }
 
+void phrase_started_controllers(struct kmeta_buffer *out, const struct roster *nodes)
+{
+	phrase_nodes(out, "; ", nodes,
+	             (struct nodes_phrase){ ROLE_STARTED_CONTROLLER, .noun = "controller",
+	                                    .one = " started" });
+}
+
+void phrase_gap(struct kmeta_buffer *out, int64_t milliseconds, bool is_longest)
+{
+	phrase_span(out, is_longest ? "; log writes paused for up to " : "; log writes paused for ",
+	            milliseconds);
+}
+
 void phrase_pauses(struct kmeta_buffer *out, const struct spans *pauses)
 {
-	phrase_span(out, "no metadata was written for ", pauses->sum);
+	if (pauses->count)
+		buffer_format(out, "no metadata was written for %s",
+		              duration_text(pauses->sum, SHOW_FORMS).at);
 	if (pauses->count > 1)
 		buffer_format(out, " in %lld pauses", (long long)pauses->count);
 }

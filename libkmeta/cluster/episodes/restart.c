@@ -33,10 +33,8 @@ static const struct draft_kind restart_kind = { "restart", sizeof(struct draft),
 
 struct draft *restart_draft(struct episodes *s)
 {
-	struct draft *latest = s->restarts.latest;
-	const bool goes_on = draft_is_within(s, latest, LONG_WAIT);
-
-	return goes_on && account_is_open(&latest->account)
-	               ? latest
-	               : series_advance(s, &s->restarts, &restart_kind, goes_on);
+	if (absence_joins(s, &s->restarts))
+		return s->restarts.latest;
+	return series_advance(s, &s->restarts, &restart_kind,
+	                      draft_is_within(s, series_fold(&s->restarts), LONG_WAIT));
 }

@@ -4,25 +4,30 @@
 
 #include <sys/param.h>
 
-enum { MISSED_BEATS = 10, REGULAR_BEATS = 10 };
+enum { MISSED_BEATS = 10, REGULAR_BEATS = 10, SHORTEST_GAP = 1000 };
 
 /* Compares the gap with the median of the beats. */
-static bool misses_many_beats(const struct pulse *p, int64_t gap)
+static bool misses_beats(const struct pulse *p, int64_t gap, int count)
 {
 	const uint64_t kept = MIN(p->count, KEPT_BEATS);
 	uint64_t shorter = 0;
 
 	for (size_t i = 0; i < kept; i++)
-		shorter += p->beats[i] <= gap / MISSED_BEATS;
+		shorter += p->beats[i] <= gap / count;
 	return kept && 2 * shorter >= kept;
 }
 
 /* No-ops can be turned off, so a gap without an election needs more evidence. */
-static bool is_pause(const struct pulse *p, int64_t gap, enum kmeta_cause cause)
+static enum gap_kind kind_of_gap(const struct pulse *p, int64_t gap, enum kmeta_cause cause)
 {
-	return gap >= SHORTEST_PAUSE && misses_many_beats(p, gap) &&
-	       (cause == KMETA_CAUSE_CONTROLLER_ELECTED ||
-	        (p->has_beaten && p->count > REGULAR_BEATS));
+	const bool is_election = cause == KMETA_CAUSE_CONTROLLER_ELECTED;
+
+	if (gap >= SHORTEST_PAUSE && misses_beats(p, gap, MISSED_BEATS) &&
+	    (is_election || (p->has_beaten && p->count > REGULAR_BEATS)))
+		return GAP_PAUSE;
+	if (!is_election || gap < SHORTEST_GAP)
+		return GAP_NONE;
+	return misses_beats(p, gap, 2) ? GAP_SHORT : GAP_IDLE;
 }
 
 static void add_beats(struct pulse *p, int64_t count, int64_t beat)
@@ -31,10 +36,11 @@ static void add_beats(struct pulse *p, int64_t count, int64_t beat)
 		p->beats[p->count++ % KEPT_BEATS] = beat;
 }
 
-bool pulse_take(struct pulse *p, int64_t time, enum kmeta_cause cause)
+enum gap_kind pulse_take(struct pulse *p, int64_t time, enum kmeta_cause cause)
 {
 	const int64_t gap = p->time > 0 && time > p->time ? time - p->time : 0;
-	const bool is_no_op = cause == KMETA_CAUSE_NO_OP, ends_pause = is_pause(p, gap, cause);
+	const bool is_no_op = cause == KMETA_CAUSE_NO_OP;
+	const enum gap_kind kind = kind_of_gap(p, gap, cause);
 
 	if (is_no_op && p->was_no_op && p->time > 0)
 		add_beats(p, p->skipped + 1, gap / (p->skipped + 1));
@@ -42,5 +48,78 @@ bool pulse_take(struct pulse *p, int64_t time, enum kmeta_cause cause)
 	p->was_no_op = is_no_op;
 	p->skipped = 0;
 	p->time = time;
-	return ends_pause;
+	return kind;
+}
+
+/* Release 2.8 has another type for elections, but no no-ops, and so no pauses. */
+enum gap_kind pulse_take_record(struct pulse *p, const struct kmeta_record *record)
+{
+	const bool is_election = record->control && record->type == KMETA_CONTROL_LEADER_CHANGE;
+	const bool is_no_op = !record->control && record->type == KMETA_NO_OP_RECORD;
+
+	return pulse_take(p, record->timestamp,
+	                  is_election ? KMETA_CAUSE_CONTROLLER_ELECTED
+	                  : is_no_op  ? KMETA_CAUSE_NO_OP
+	                              : KMETA_CAUSE_OTHER);
+}
+
+/* ---- before a range ---- */
+
+/* Takes the records of a batch from "*next" up to "last", and advances "*next". */
+static void pulse_take_batch(struct pulse *p, const struct kmeta_batch *batch, int64_t *next,
+                             int64_t last)
+{
+	struct kmeta_cursor at = { 0 };
+	struct kmeta_record record;
+	struct kmeta_finding ignored;
+
+	while (kmeta_batch_next(batch, &at, &record, &ignored) == KMETA_OK &&
+	       record.offset <= last) {
+		if (record.offset < *next)
+			continue;
+		p->time = record.offset == *next ? p->time : 0;
+		pulse_take_record(p, &record);
+		*next = record.offset + 1;
+	}
+}
+
+static bool learn_pulse(struct pulse *p, const char *path, const struct splice *splice,
+                        struct kmeta_range offsets)
+{
+	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &offsets };
+	struct kmeta_source *source = NULL;
+	struct kmeta_finding why;
+	struct kmeta_batch batch;
+	int64_t next = offsets.first;
+	enum kmeta_status status =
+		splice ? source_of_splice(&source, splice_from(splice, next), NULL, &why)
+		       : kmeta_source_open(&source, path, &window, &why);
+
+	*p = (struct pulse){ 0 };
+	while (source && next <= offsets.last && (status == KMETA_OK || status == KMETA_DAMAGED)) {
+		status = kmeta_source_next(source, &batch, &why);
+		if (status == KMETA_OK && batch.base_offset > offsets.last)
+			break;
+		if (status == KMETA_OK)
+			pulse_take_batch(p, &batch, &next, offsets.last);
+	}
+	kmeta_source_close(source);
+	p->time = next > offsets.last ? p->time : 0;
+	return status != KMETA_FAILED || why.code != KMETA_OUT_OF_MEMORY;
+}
+
+/* A bulk change may precede the range, so the search widens until it has enough no-ops. */
+bool pulse_look_back(struct pulse *p, const char *path, const struct splice *splice,
+                     int64_t end_offset)
+{
+	enum { FEWEST_RECORDS = 1 << 8, GROWTH = 16, MOST_RECORDS = 1 << 20 };
+	int64_t first = end_offset;
+
+	for (int64_t count = FEWEST_RECORDS;
+	     count <= MOST_RECORDS && first > 0 && p->count < KEPT_BEATS; count *= GROWTH) {
+		first = MAX(end_offset - count, 0);
+		if (!learn_pulse(p, path, splice, (struct kmeta_range){ first, end_offset - 1 }))
+			return false;
+	}
+	return true;
 }

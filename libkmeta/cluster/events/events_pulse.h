@@ -3,6 +3,7 @@
 #ifndef KMETA_EVENTS_EVENTS_PULSE_H
 #define KMETA_EVENTS_EVENTS_PULSE_H
 
+#include "core/log/splice.h"
 #include "kmeta/events.h"
 
 enum { SHORTEST_PAUSE = 30 * 1000, KEPT_BEATS = 32 };
@@ -17,7 +18,25 @@ struct pulse {
 	bool has_beaten; /* there was a no-op since the last long gap */
 };
 
-/* Takes the time of the next record, and the cause of its event. True: it ends a pause. */
-bool pulse_take(struct pulse *pulse, int64_t time, enum kmeta_cause cause);
+/* What the time between two records means. */
+enum gap_kind {
+	GAP_NONE,
+	GAP_IDLE,  /* it ends in an election, but no record was due in it */
+	GAP_SHORT, /* it ends in an election, and no-ops were due */
+	GAP_PAUSE
+};
+
+/* Takes the time of the next record, and the cause of its event. */
+enum gap_kind pulse_take(struct pulse *pulse, int64_t time, enum kmeta_cause cause);
+
+/* The same for a record outside the story, which has no event. */
+enum gap_kind pulse_take_record(struct pulse *pulse, const struct kmeta_record *record);
+
+/*
+ * Learns from the records before an offset, in the splice if that is not NULL. Unreadable ones only
+ * leave the pulse unknown. False: out of memory.
+ */
+KMETA_CHECKED bool pulse_look_back(struct pulse *pulse, const char *path,
+                                   const struct splice *splice, int64_t end_offset);
 
 #endif

@@ -3,6 +3,7 @@
 #ifndef KMETA_EVENTS_EVENTS_TURNS_H
 #define KMETA_EVENTS_EVENTS_TURNS_H
 
+#include "cluster/events/events_pulse.h"
 #include "cluster/state/transition.h"
 
 enum interval_kind {
@@ -22,7 +23,7 @@ enum turn_way {
 	TURN_BEGIN,
 	/* No event causes the following ones. */
 	TURN_FOUND, /* a state has it, and its beginning was not seen */
-	TURN_PAUSE, /* a whole pause */
+	TURN_PAUSE, /* a whole pause or a shorter gap, clipped to the range */
 	TURN_GAP    /* records are missing, which ends all intervals */
 };
 
@@ -36,14 +37,18 @@ struct turn {
 	union {
 		struct interval_key key;
 		struct {
-			int64_t offset, time;
-		} last_write; /* before a pause */
+			int64_t offset; /* of the record before it */
+			int64_t since;
+			int64_t whole; /* its length with the parts outside the range */
+		} gap;
 	};
 	int64_t time;
 	int32_t leader; /* of the partition */
 	uint8_t kind, way;
-	uint8_t outcome; /* the enum kmeta_cause that ends a move */
+	uint8_t outcome; /* the enum kmeta_cause that ends a move, or an enum gap_kind */
 	bool is_late;    /* the previous value is unknown, so it may have begun earlier */
+	bool is_first,
+		is_last; /* the record before a gap, or that after it, is outside the range */
 };
 
 struct turn_list {

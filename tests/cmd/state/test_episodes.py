@@ -215,7 +215,7 @@ def test_a_lag_is_routine_only_if_it_is_brief_rare_harmless_and_over():
         'broker 3 fell out of sync 3 times with leader 1; 1 partition under-replicated']
     assert [entry['ongoing'] for entry in summary(*log_of(out))] == [True]
     assert texts(*log_of(made.config(2, 't0', 'min.insync.replicas', '3'), out, 1, back))[1] == (
-        'broker 3 fell out of sync with leader 1; 1 partition below min.insync.replicas for 1m')
+        'broker 3 fell out of sync with leader 1; 1 partition below min.insync.replicas')
 
 
 def test_an_incident_keeps_its_line_when_there_are_too_many():
@@ -279,26 +279,40 @@ def test_the_last_line_about_an_item_has_its_last_change():
 @pytest.mark.parametrize(('case', 'offset', 'is_ongoing', 'text'), [
     ('peak-gets-the-longest-time', 60, True,
      'brokers 2 and 3 restarted, and broker 1 shut down; 1 partition still offline after 2h10m; '
-     '24 partitions offline for 20s; *; broker 1 still down after 2h10m; *'),
+     '24 partitions offline for 20s; *; broker 1 still down; *'),
     ('brokers-share-an-address', 935, True, '*; 12 partitions still below min.insync.replicas after 2m20s; *'),
-    ('short-outage-lasts-for-days', 100, False, 'broker 1 fenced; 12 partitions offline for 2m; *'),
+    ('short-outage-lasts-for-days', 100, False, 'broker 1 fenced; 12 partitions offline for at least 2m; *'),
     ('lasting-lag-is-not-ongoing', 77, True, 'leader 3 lost its in-sync followers; 10 partitions still below *'),
     ('running-move-is-called-done', 650, True, '2 partitions of topic clicks still being reassigned to broker 2; *'),
     ('removed-throttle-is-called-left', 650, False, '2 partitions of topic clicks reassigned to broker 2 from broker 1'),
     ('no-controller-is-nothing-wrong', 119, False,
-     'no metadata was written for 2m54s; controller 1 started; controller 1 elected'),
+     'no metadata was written for 2m54s; controller 1 elected; controller 1 started'),
     ('power-cut-lasts-seconds', 213, True,
      'no metadata was written for 3m50s; brokers 2, 3 and 4 restarted without a controlled *'
-     '12 partitions offline for at least 39s; *; down for at least 39s to 45s; *'),
+     '12 partitions offline for up to 5m5s; *'),
+    ('power-cut-is-at-least-seconds', 144, False, 'no metadata was written for 1m10s; *; 2 partitions offline for up to 1m35s'),
+    ('quick-power-cut-lasts-seconds', 432, False,
+     'brokers 1, 2 and 3 restarted without a controlled shutdown; 6 partitions offline for up to 36s'),
+    ('crash-lasts-from-its-fencing', 1181, False, 'broker 2 fenced; *offline for at least 5s; down for at least 5s; *'),
+    ('clean-stop-is-a-range-of-bounds', 60, False,
+     'no metadata was written for 22h25m; brokers 1, 2 and 3 restarted; 6 partitions offline'),
+    ('next-restart-lengthens-the-line', 60, False,
+     'no metadata was written for 45s; brokers 1, 2 and 3 restarted; 6 partitions offline'),
+    ('next-restart-lengthens-the-line', 159, False, 'brokers 1, 2 and 3 restarted; 6 partitions offline'),
+    ('one-stop-takes-two-lines', 58, False, 'brokers 1 and 2 fenced; down for at least 3s; 12 replicas out of sync; restarted *'),
+    ('one-stop-takes-two-lines', 202, False,
+     'no metadata was written for 10h; brokers 1, 2 and 3 restarted; 6 partitions offline'),
+    ('slowest-broker-is-the-one-that-waited', 1124, False, 'no metadata was written for 1m11s; *offline for up to 2m33s'),
     ('stall-without-election-is-left-out', 45, False, 'no metadata was written for 2h10m'),
     ('later-restart-shifts-the-blame', 204, False, 'leader 3 lost its in-sync followers; *'),
     ('slow-catch-up-is-not-timed', 69, True, 'rolling restart of 8 *; slowest so far: broker 14, in sync after 4m31s'),
-    ('new-address-is-left-out', 46, False, 'broker 2 restarted; down for 20s; registered with a new address'),
+    ('new-address-is-left-out', 46, False, 'broker 2 restarted; registered with a new address'),
     ('bulk-line-hides-the-risky-change', 80, False, '21 topics: deleted; payments, ci-0, *'),
     ('summary-ends-with-the-undone-value', 160, False, 'topic orders: retention.ms 604800000 (7d) -> 1000 (1s)'),
     ('real-tools', 764, False,
      '4 partitions of topic clicks reassigned to broker 3 from broker 2; 4 other moves were cancelled; *'),
-    ('real-tools', 935, False, 'broker 2 fenced 3 times; *; restarted without a controlled shutdown; 2 restarts in all'),
+    ('real-tools', 935, False,
+     'broker 2 restarted without a controlled shutdown; down for up to 2m56s; *; controller 1 elected; log writes paused for 9s'),
     ('real-tools', 1417, False, 'rolling restart of brokers 1, 2 and 3; *; registered with other supported features'),
     ('real-tools', 2828, False, 'feature eligible.leader.replicas.version: featureLevel=1'),
     ('real-tools', 3228, False, 'topics payments, main.payments: retention.ms 2592000000 (30d) -> 3600000 (1h)'),
@@ -327,6 +341,20 @@ def test_what_was_wrong_before_the_range_has_its_own_line():
     entry = summary('--since=end-1h', TESTDATA / 'cases/peak-gets-the-longest-time/node')[0]
     assert (entry['episode'], entry['ongoing'], entry['events']) == ('earlier', True, {})
     assert entry['text'].startswith('broker 1 was down at the start; 1 partition still offline after at least ')
+
+
+@pytest.mark.parametrize(('first', 'last', 'time'), [
+    ('14:45', '15:16', '30m26s'), ('14:14', '14:45', '29m33s'), ('14:30', '14:45', '15m')])
+def test_a_range_has_its_part_of_a_pause(first, last, time):
+    said = kmeta('report', '--summary', f'--time=2026-09-21T{first}:00Z..2026-09-21T{last}:00.000Z',
+                 TESTDATA / 'cases/range-cuts-the-pause/node', statuses=(0, 1)).stdout
+    assert said.startswith(f'No metadata was written for {time}.') and f'{time} (1h with the time outside the range)' in said
+
+
+def test_a_range_inside_a_stop_counts_up_to_its_ends():
+    node = TESTDATA / 'cases/clean-stop-is-a-range-of-bounds/node'
+    assert '6 partitions offline for at least 38m43s;' in texts('--time=2026-09-22T12:00Z..', node)[0]
+    assert '6 partitions still offline after 21h47m;' in texts('--time=..2026-09-22T12:00Z', node)[-1]
 
 
 # ---- forms ----

@@ -4,6 +4,7 @@ import random
 import re
 import struct
 from collections import Counter, namedtuple
+from datetime import datetime, timezone
 from pathlib import Path
 
 import pytest
@@ -65,6 +66,16 @@ class Cluster:
         self.steps.append(Step(self.offset, self.time, batch(records, offset=self.offset, time=self.time), wait * is_pause,
                                *(self.steps[-1][-2:] if is_idle else (set(self.wrong()), self.snapshot()))))
         self.offset += len(records)
+
+    def elect(self, wait):
+        self.time += wait
+        data = made.control_batch([made.leader_change(1, [1])], self.offset, 1, self.time)
+        self.steps.append(self.steps[-1]._replace(offset=self.offset, time=self.time, data=data, pause=0))
+        self.offset += 1
+
+    def beat(self, time):
+        for _ in range(time // 500):
+            self.write([made.NO_OP], 500)
 
     def idle(self):
         for wait in [500] * 12 + [25 * SECOND] * self.lot.choice((0, 0, 8, 30, 80)):
@@ -172,7 +183,7 @@ def sum_of(objects, kind):
 
 
 def seconds_in(text):
-    return sum(int(count) * {'h': 3600, 'm': 60, 's': 1}[unit] for count, unit in re.findall(r'(\d+)([hms])', text))
+    return sum(int(count) * {'d': 86400, 'h': 3600, 'm': 60, 's': 1}[unit] for count, unit in re.findall(r'(\d+)([dhms])', text))
 
 
 def check_entry(entry, intervals):
@@ -180,13 +191,15 @@ def check_entry(entry, intervals):
            if entry['episode'] != 'routine' and each.first <= entry['lastOffset'] and entry['offset'] <= each.last]
     for kind in FIGURES:
         assert all(map(int.__le__, sum_of([entry], kind), figure_of(own, kind))), (kind, entry)
-    assert not entry['ongoing'] or any(each.still for each in own), entry
+    # Replicas that have not caught up pass to the next absence of their broker.
+    passed = [each for each in intervals if each.kind == 'behind' and each.first <= entry['lastOffset']]
+    assert not entry['ongoing'] or any(each.still for each in own + passed), entry
     for state, kind in ('offline', 'withoutLeader'), ('below min.insync.replicas', 'underMinIsr'):
         claims = re.findall(rf'; (\d+) partitions? (?:still )?{state} (?:for|after) (\d\w+)', entry['text'])
         assert sum(int(count) * (seconds_in(time) - 1) for count, time in claims) * SECOND <= entry[kind]['milliseconds'], entry
     for kind, words in ('withoutLeader', 'still offline'), ('underMinIsr', 'still (below|offline)'), ('fenced', 'still down'):
         assert not entry[kind]['still'] or re.search(words, entry['text']), entry
-    return own if entry['ongoing'] else []
+    return own + passed if entry['ongoing'] else []
 
 
 def write_log(home, steps, snapshot_at=None):
@@ -201,8 +214,8 @@ def test_each_interval_has_one_owner(part):
     seen = set()
     for number, lot in lots(100, lambda: seen == set(FIGURES)):
         steps, log = Cluster(lot).run(), Path(f'log-{number}')
-        # A pause is recognized by the no-ops before it.
-        starts = [at for at in range(1, len(steps) - 3) if not any(each.pause for each in steps[at:at + 25])]
+        # A pause is recognized by the no-ops before it, which a rewound log may lack.
+        starts = [at for at in range(1, len(steps) - 3) if part == 'range' or not any(each.pause for each in steps[at:at + 25])]
         first = 0 if part == 'whole' else lot.choice(starts)
         end = lot.randrange(first + 2, len(steps)) if part == 'range' else len(steps) - 1
         with told(number, [f'{log}: offsets {steps[first].offset} to {steps[end].offset}']):
@@ -248,6 +261,121 @@ def test_a_gap_is_a_pause_only_where_no_ops_were_due(waits, paused):
                  batch([record], offset=offset, time=time))
     made.write_metadata(Path('log'), f'{0:020}.log', data)
     assert kmeta_json('report', 'log')[-1]['summary']['paused'] == {'still': 0, 'milliseconds': paused}
+
+
+def clock(time):
+    return datetime.fromtimestamp(time / SECOND, timezone.utc).isoformat(timespec='milliseconds').replace('+00:00', 'Z')
+
+
+def test_a_range_of_times_clips_each_pause():
+    for number, lot in lots(25):
+        c, log = Cluster(lot), Path(f'log-{number}')
+        for _ in range(3):
+            c.write([made.config(2, 't', 'retention.ms', str(n)) for n in range(lot.choice((0, 0, 300)))])
+            c.pause(lot.randrange(1, 9))
+            c.beat(lot.choice((10, 200)) * SECOND)
+        write_log(log, c.steps)
+        pauses = [(each.time - each.pause, each.time) for each in c.steps if each.pause]
+        for _ in range(4):
+            first, last = sorted(lot.choice((lot.randint(since - 3 * SECOND, until + 3 * SECOND), since + 1, until - 1))
+                                 for since, until in lot.choices(pauses, k=2))
+            with told(number, [f'{log}: {clock(first)}..{clock(last)}']):
+                *entries, end = kmeta_json('report', '--summary', f'--time={clock(first)}..{clock(last)}', log, statuses=(0, 1))
+                paused = sum(max(min(last, until) - max(first, since), 0) for since, until in pauses)
+                assert end['summary']['paused']['milliseconds'] == sum_of(entries, 'paused')[0] == paused
+                assert end['summary']['verdict'].startswith('No metadata was written') == bool(paused)
+                assert all(first <= each['timestamp'] <= each['lastTimestamp'] <= last for each in entries)
+
+
+# ---- absences ----
+
+def absences_in(log, steps):
+    write_log(log, steps)
+    return [each for each in kmeta_json('report', '--summary', log) if each.get('episode') in ('restart', 'outage', 'pause')]
+
+
+def leading_broker(c):
+    """The fencing of a broker that leads nothing looks like its shutdown."""
+    return c.lot.choice([p['leader'] for p in c.partitions if p['leader'] >= 0])
+
+
+def test_how_a_broker_left_decides_the_words_for_its_time():
+    seen = set()
+    for number, lot in lots(40, lambda: len(seen) == 4):
+        c, way = Cluster(lot), lot.choice(('shutdown', 'crash', 'failover', 'old failover'))
+        node, gap = leading_broker(c), lot.randrange(2, 20) * SECOND
+        c.beat(20 * SECOND)
+        since = c.time
+        if 'failover' in way:
+            c.elect(gap)
+            c.beat(9 * SECOND if way == 'failover' else 70 * SECOND)
+        since = since if way == 'failover' else c.time
+        (c.stop if way == 'shutdown' else lot.choice((c.fence, c.restart)))(node)
+        fenced = c.time
+        c.beat(lot.randrange(5, 60) * SECOND)
+        c.restart(node)
+        c.fenced.remove(node)
+        c.write([c.flag(node, 0, -1)])
+        back = c.time
+        # Later than 5%, so that the time of the absence is not that of the line.
+        c.beat(20 * SECOND)
+        c.write([c.change(p, leader=node) for p in c.partitions if p['leader'] < 0])
+        c.catch_up(None)
+        with told(number, [way]):
+            line, = absences_in(Path(f'log-{number}'), c.steps)
+            words, time = re.search(r'; down for (at least |up to |)(\w+)', line['text']).groups()
+            assert words == {'shutdown': '', 'failover': 'up to '}.get(way, 'at least '), line
+            assert seconds_in(time) == (back - since) // SECOND, line
+            assert line['fenced']['milliseconds'] == back - fenced and ('unknown' in line['fenced']) == (way != 'shutdown')
+            seen.add(way)
+
+
+def test_the_restart_of_a_cluster_is_one_line_whatever_its_gap():
+    for number, lot in lots(40):
+        c, nodes = Cluster(lot), lot.sample(BROKERS, len(BROKERS))
+        gap = lot.choice((6, 29, 31, 3600, 16 * 86400)) * SECOND
+        older = nodes.pop() if lot.random() < 0.3 else None
+        stopped = nodes[:lot.choice((0, 1, len(nodes)))]
+        if older:
+            c.stop(older)
+            c.beat(6 * MINUTE)
+        c.beat(20 * SECOND)
+        for node in stopped:
+            c.stop(node)
+            c.beat(lot.choice((0, 0, 5, 40)) * SECOND)
+        since = c.time
+        c.elect(gap)
+        c.beat(9 * SECOND)
+        for node in nodes[len(stopped):]:
+            c.restart(node)
+        c.beat(2 * SECOND)
+        for node in sorted(c.fenced):
+            c.come_back(node)
+        c.catch_up(None)
+        with told(number, [f'gap {gap}, stopped {stopped}, older {older}']):
+            *others, line = absences_in(Path(f'log-{number}'), c.steps)
+            assert [each['text'].split(';')[0] for each in others] == [f'broker {older} restarted'] * bool(older), line
+            assert line['timestamp'] <= since and line['paused']['milliseconds'] == gap * (gap >= 30 * SECOND)
+            assert not re.search('at least|elected|slowest', line['text']), line
+            assert ('unknown' in line['fenced']) == (stopped != nodes)
+            for time in re.findall(r'(?:down|offline) for up to (\w+)', line['text']) if not older else ():
+                assert seconds_in(time) >= gap // SECOND, line
+            if stopped == nodes and gap > MINUTE * 60 and not older:
+                assert len(line['text']) <= 100, line
+
+
+def test_the_slowest_broker_did_not_just_wait_for_a_leader():
+    c = Cluster(random.Random(1))
+    c.write([c.change(each, replicas=[1, 2], isr=[1, 2], leader=1) for each in c.partitions])
+    c.fence(2)
+    c.fence(1)
+    for node, wait in (2, 10), (1, 60):
+        c.beat(wait * SECOND)
+        c.come_back(node)
+    c.beat(10 * SECOND)
+    c.catch_up(None)
+    line, = absences_in(Path('log'), c.steps)
+    assert 'brokers 1 and 2' in line['text'] and 'slowest' not in line['text']
 
 
 def test_missing_records_are_no_pause_and_end_all_intervals():
