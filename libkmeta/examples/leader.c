@@ -20,7 +20,7 @@ struct agent {
 	long long leader; /* -1: none */
 };
 
-static enum kmeta_status take_fetched(struct agent *a, const struct kmeta_batch *batch)
+static enum kmeta_status apply_and_print(struct agent *a, const struct kmeta_batch *batch)
 {
 	const struct kmeta_field *field = NULL;
 	struct kmeta_entity entity;
@@ -46,7 +46,7 @@ static bool take_received(struct agent *a, bool is_last)
 
 	do
 		status = kmeta_reader_next(a->reader, &input, is_last, &batch, &a->why);
-	while (status == KMETA_OK && (status = take_fetched(a, &batch)) == KMETA_OK);
+	while (status == KMETA_OK && (status = apply_and_print(a, &batch)) == KMETA_OK);
 	if (input.size < a->received.size)
 		memmove(a->received.at, input.data, input.size);
 	a->received.size = input.size;

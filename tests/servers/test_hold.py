@@ -226,7 +226,8 @@ def change_after_cold_copies(c):
     c.client.expect_all_records()
 
 
-@pytest.mark.parametrize(('inputs', 'cause'), [(['cold-1', 'cold-11'], 'older copy'), (['backup'], 'moved-0')], ids=['cold', 'backup'])
+@pytest.mark.parametrize(('inputs', 'cause'), [(['cold-1', 'cold-11'], 'older copy'), (['backup'], 'moved-0')],
+                         ids=['cold', 'backup'])
 def test_the_check_refuses_an_older_state_and_its_steps_keep_all_records(release, inputs, cause):
     """The release.sh in the runbook's place is then that of the second recovery."""
     c = Cluster(release, {**ALONE, 11: 'broker'}, SETTINGS).after(change_after_cold_copies)

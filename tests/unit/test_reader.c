@@ -146,8 +146,9 @@ Test(reader, it_tells_how_many_bytes_an_incomplete_batch_awaits)
 		cr_assert_eq(kmeta_reader_awaited(reader),
 		             (cut < HEADER ? HEADER : all.size) - cut);
 	}
-	cr_expect(next(&input) == KMETA_OK && next(&input) == KMETA_END &&
-	          !kmeta_reader_awaited(reader));
+	cr_expect_eq(next(&input), KMETA_OK);
+	cr_expect_eq(next(&input), KMETA_END);
+	cr_expect_not(kmeta_reader_awaited(reader));
 	bytes.at[9] ^= 1;
 	input = all;
 	cr_expect(next(&input) == KMETA_END && kmeta_reader_awaited(reader) == 1 << 16);

@@ -88,13 +88,6 @@ struct rows_options rows_options(const struct rows *rows)
 	return rows->options;
 }
 
-int place_compare(struct kmeta_place a, struct kmeta_place b)
-{
-	if (a.file != b.file)
-		return a.file < b.file ? -1 : 1;
-	return order_by(a.position, b.position, order_by(a.index, b.index, 0));
-}
-
 /* ---- lines ---- */
 
 /* Counts a run of no-ops, which may continue over whole pages without a line. */

@@ -3,6 +3,7 @@
 #ifndef BROWSE_ROWS_H
 #define BROWSE_ROWS_H
 
+#include "core/base/search.h"
 #include "index.h"
 #include "log_terms.h"
 
@@ -97,6 +98,11 @@ typedef bool line_test(void *context, const struct line *line);
 int32_t rows_count(struct rows *rows, const struct kmeta_stretch *page, line_test *test,
                    void *context);
 
-int place_compare(struct kmeta_place a, struct kmeta_place b);
+static inline int place_compare(struct kmeta_place a, struct kmeta_place b)
+{
+	if (a.file != b.file)
+		return a.file < b.file ? -1 : 1;
+	return order_by(a.position, b.position, order_by(a.index, b.index, 0));
+}
 
 #endif

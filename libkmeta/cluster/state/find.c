@@ -68,7 +68,7 @@ static bool parse_key_number(const struct finder *f, const char *field, struct k
 }
 
 /* Removes a name, and the separator after it, from the start of "rest". */
-static struct kmeta_bytes take_quota_word(struct kmeta_bytes *rest, char separator)
+static struct kmeta_bytes take_quota_word(struct kmeta_bytes *rest, uint8_t separator)
 {
 	size_t size = quoted_size(*rest);
 	struct kmeta_bytes word = *rest;

@@ -79,7 +79,8 @@ def test_a_guessed_policy_needs_its_own_approval_or_a_correction(way_out):
         Path(f'node/{topic}-0/{0:020}.log').write_bytes(batch([b'record']))
     recover({}, more=['--voters=1', 'node'])
     said = release(1, MAY_DELETE='yes')
-    assert rows(said) == {'app-changelog': ['compact', '-', '-', 'policy is a guess; compaction lag 0ms']} and 'name each in ALLOW' in said
+    assert rows(said) == {'app-changelog': ['compact', '-', '-', 'policy is a guess; compaction lag 0ms']}
+    assert 'name each in ALLOW' in said
     assert [topic for topic, own in configs().items() if 'min.compaction.lag.ms' in own] == ['app-changelog']
     if way_out == 'allow':
         release(0, ALLOW='configs/topic/app-changelog')

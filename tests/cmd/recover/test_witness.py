@@ -504,7 +504,8 @@ def test_a_directory_with_records_of_an_unknown_topic_is_refused_before_any_chan
     write_script(q, '--out=new', 'node-1')
     files = set(q.home.rglob('*'))
     for words in ['new/check.sh'], ['plan.sh', 'check'], ['plan.sh']:
-        assert re.search(f'{name}.*undo.*rename this result .*/new.*kmeta recover again with the same --out.*ALLOW_STRAYS=yes', sh(q, *words, *ALL, status=2), re.DOTALL)
+        assert re.search(f'{name}.*undo.*rename this result .*/new.*kmeta recover again with the same --out.*ALLOW_STRAYS=yes',
+                         sh(q, *words, *ALL, status=2), re.DOTALL)
     sh(q, 'new/check.sh', 'node-1', 'node-3')
     sh(q, 'new/check.sh', '.', status=2)
     assert set(q.home.rglob('*')) == files

@@ -48,7 +48,8 @@ def tear(lot, disk):
 
 def draw_broker(lot):
     replicas = lot.choice([[2], [2, 3], [3, 2, 4]])
-    return Broker(replicas, lot.sample(replicas, lot.randint(1, len(replicas))), lot.choice([None, 'end', 'end', 'folder', 'disk']),
+    return Broker(replicas, lot.sample(replicas, lot.randint(1, len(replicas))),
+                  lot.choice([None, 'end', 'end', 'folder', 'disk']),
                   lot.randrange(RECORDS), lot.randrange(RECORDS + 1), lot.random() < .3, lot.random() < .7,
                   lot.choice([None, None, 'old', 'new']), lot.random() < .6, lot.choice([[1], [1, 2, 3], [2]]))
 
@@ -81,7 +82,8 @@ def write_broker(b):
         Path('data/.kafka_cleanshutdown').touch()
     if b.loss != 'folder':
         made.write_folder(Path('data/orders-0'), TOPIC, {0: 0})
-        Path(f'data/orders-0/{0:020}.log').write_bytes(b''.join(made.message(n, 0, -1) for n in range(b.kept if b.loss else RECORDS)))
+        Path(f'data/orders-0/{0:020}.log').write_bytes(
+            b''.join(made.message(n, 0, -1) for n in range(b.kept if b.loss else RECORDS)))
 
 
 def expected_codes(b):
@@ -228,7 +230,8 @@ def test_a_full_volume_beside_the_metadata_log_blocks():
     if run('unshare', '--mount', 'mount', '-t', 'tmpfs', 'disk', 'volume', statuses=None).returncode:
         pytest.skip('needs the right to mount')
     on_full_volume = ('unshare', '--mount', 'sh', '-c', 'mount -t tmpfs -o size=1m disk volume && cp -R node/more volume && '
-                      '! cat /dev/zero >volume/filler && exec "$@"', 'sh', BIN / 'kmeta-verify', '--json', 'node/data', 'volume/more')
+                      '! cat /dev/zero >volume/filler && exec "$@"', 'sh',
+                      BIN / 'kmeta-verify', '--json', 'node/data', 'volume/more')
     run(*on_full_volume)
     step, = summary_in(run(*on_full_volume, '--before-start', statuses=(1,)))['steps']
     assert (step['kind'], step['command']) == ('make-room', 'df -h volume/more')
