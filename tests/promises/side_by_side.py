@@ -38,6 +38,8 @@ LOG = '__cluster_metadata-0'
 SENTENCES = {'before', 'damage', 'detail', 'effects', 'error', 'first', 'loss', 'message', 'next', 'order', 'remarks',
              'report', 'stateUnknown', 'text'}
 ABSENT = '(absent)'
+# 1.3.0 takes gigabytes and minutes for this case.
+TOO_LARGE = 'record-with-millions-of-fields'
 OTHER_TYPE = ' (another type)'
 
 # IN stands for the inputs, which otherwise come last. OUT is a new path.
@@ -73,7 +75,8 @@ def stored_inputs(_place):
         together = [node for node in nodes if node.parent == parent]
         if len(together) > 1 and parent.parent != TESTDATA:
             yield of_nodes(together)
-    files = (path for end in ('log', 'checkpoint') for path in TESTDATA.rglob(f'[0-9]*.{end}'))
+    files = (path for end in ('log', 'checkpoint') for path in TESTDATA.rglob(f'[0-9]*.{end}')
+             if TOO_LARGE not in path.parts)
     for folder in sorted({path.parent for path in files if not set(path.parents).intersection(nodes)}):
         yield of_nodes([folder])
     for text in sorted({*TESTDATA.rglob('*.properties'), *TESTDATA.glob('outputs/*.txt')}):
