@@ -115,9 +115,11 @@ fuzz-%: $(OUT)/tests/fuzz/fuzz_% $(OUT)/seeds
 	    $(if $(FUZZ_SEED),-seed=$(FUZZ_SEED)) -artifact_prefix=$(OUT)/found/$*- $(OUT)/corpus/$* $(OUT)/seeds
 
 # Uses only small files, since a fuzzer learns most from inputs that run thousands of times a second.
+# The record with millions of fields is small only while it is compressed.
 $(OUT)/seeds:
 	@mkdir -p $@
-	@find testdata -type f -size -17 \( -name '*.log' -o -name '*.checkpoint' -o -name '*.properties' -o -name '*.jks' \) | \
+	@find testdata -type f -size -17 \( -name '*.log' -o -name '*.checkpoint' -o -name '*.properties' -o -name '*.jks' \) \
+	    ! -path '*/record-with-millions-of-fields/*' | \
 	while read -r file; do \
 	    cp "$$file" "$@/$$(sha1sum <"$$file" | cut -c -40)"; done
 	@for codec in gzip zstd lz4; do head -c 4000 $(firstword $(wildcard $(DEMO_LOG)/*.log)) | $$codec >$@/segment.$$codec; done
