@@ -107,12 +107,6 @@ static const struct kmeta_image *state_with_past(const struct tree *t)
 	return t->view->recalled ? t->view->recalled : t->image;
 }
 
-static bool recall_progress(void *context, int64_t done, int64_t total)
-{
-	job_progress(context, done, total);
-	return !job_should_stop(context);
-}
-
 /* Replays the past only for an unfolded branch, and once for each state. */
 static enum kmeta_status find_tree_problems(struct tree *t,
                                             const struct kmeta_problem_options *options,
@@ -121,7 +115,7 @@ static enum kmeta_status find_tree_problems(struct tree *t,
 	const struct past_input input = { .path = t->model->index->address,
 		                          .dialect = t->model->dialect,
 		                          .files = t->model->files,
-		                          .progress = recall_progress,
+		                          .progress = job_goes_on,
 		                          .context = t->job };
 	struct state_state *view = t->view;
 

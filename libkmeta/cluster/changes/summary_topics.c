@@ -231,27 +231,27 @@ struct summary_entry *summary_add_topic(struct summary *s, const struct kmeta_ch
 
 /* ---- partitions ---- */
 
-static const struct partition *stored_partition(const struct summary *s, size_t side,
-                                                const struct kmeta_change *change)
-{
-	const struct topic *topic = stored_topic(s, side, change);
-	const int64_t id = fields_integer(kmeta_change_entity(change)->fields, "partitionId", 0);
-
-	return topic ? image_partition(s->images[side], topic, (int32_t)id) : NULL;
-}
-
-static void classify_change(const struct summary *s, const struct kmeta_change *change,
+/* False: the change has two sides, but a state without a base has not met the partition. */
+static bool classify_change(const struct summary *s, const struct kmeta_change *change,
                             struct transition *t)
 {
+	const int64_t id = fields_integer(kmeta_change_entity(change)->fields, "partitionId", 0);
+	const struct partition *stored[2];
 	unsigned given = GIVES_MANY_RECORDS;
 
+	for (size_t i = 0; i < 2; i++) {
+		const struct topic *topic = stored_topic(s, i, change);
+
+		stored[i] = topic ? image_partition(s->images[i], topic, (int32_t)id) : NULL;
+	}
 	for (size_t i = 0; i < PARTITION_FIELDS; i++)
 		if (!s->ignored || !entity_ignores(s->ignored, partition_fields[i].name))
 			given |= partition_fields[i].bit;
-	transition_of(t, stored_partition(s, 0, change), stored_partition(s, 1, change), given);
+	transition_of(t, stored[0], stored[1], given);
 	/* A transition takes a partition with unknown fields for one that has existed before. */
 	if (!change->before)
 		t->before = NULL;
+	return !(change->before && change->after) || (stored[0] && stored[1]);
 }
 
 bool summary_is_of_topic(const struct summary *s, const struct kmeta_change *change)
@@ -291,11 +291,8 @@ struct summary_entry *summary_add_partition(struct summary *s, const struct kmet
 	struct transition t;
 	enum summary_move move;
 
-	/* A state without a base has not met this partition. */
-	if (change->before && change->after &&
-	    !(stored_partition(s, 0, change) && stored_partition(s, 1, change)))
+	if (!classify_change(s, change, &t))
 		return summary_counter(s, COUNT_UNKNOWN);
-	classify_change(s, change, &t);
 	entry = t.after ? summary_add_health(s, change, &t) : NULL;
 	move = move_of_transition(s, &t);
 	if (t.before && t.after && move == SUMMARY_MOVES)
