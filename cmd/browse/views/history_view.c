@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/print/text.h"
 #include "state.h"
 #include "way.h"
 
@@ -76,6 +77,7 @@ static void put_history_line(struct history_state *h, const struct kmeta_event *
 	                    (long long)event->record->offset);
 	at = out->size;
 	kmeta_print_time(out, event->record->timestamp, flags);
+	text_mask_unknown_time(out, at, event->record->timestamp, event->batch->epoch);
 	if (h->is_cramped && out->size > at + UP_TO_SECONDS) {
 		out->size = at + UP_TO_SECONDS;
 		cut_out(out, at, YEAR);

@@ -148,17 +148,21 @@ static void text_epoch(struct kmeta_buffer *out, int32_t epoch, unsigned flags)
 	buffer_fill(out, ' ', around);
 }
 
+void text_mask_unknown_time(struct kmeta_buffer *out, size_t start, int64_t timestamp,
+                            int32_t epoch)
+{
+	for (size_t i = start; epoch <= 0 && timestamp <= 0 && i < out->size; i++)
+		if (out->at[i] >= '0' && out->at[i] <= '9')
+			out->at[i] = '?';
+}
+
 void text_moment(struct kmeta_buffer *out, struct kmeta_text *text, int64_t timestamp,
                  int32_t epoch, unsigned flags)
 {
-	/* A text dump of payloads alone has neither. The time keeps its width. */
-	const bool is_unknown = epoch <= 0 && timestamp <= 0;
 	const size_t start = out->size;
 
 	text_time(out, text, timestamp, flags);
-	for (size_t i = start; is_unknown && i < out->size; i++)
-		if (out->at[i] >= '0' && out->at[i] <= '9')
-			out->at[i] = '?';
+	text_mask_unknown_time(out, start, timestamp, epoch);
 	text_epoch(out, epoch, flags);
 }
 

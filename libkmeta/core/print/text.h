@@ -5,6 +5,13 @@
 
 #include "kmeta/print.h"
 
+/*
+ * A rewound state, and a text dump of payloads alone, have neither a time nor an epoch. This replaces
+ * the digits from "start" on by question marks, so that the time keeps its width.
+ */
+void text_mask_unknown_time(struct kmeta_buffer *out, size_t start, int64_t timestamp,
+                            int32_t epoch);
+
 void text_offset(struct kmeta_buffer *out, int64_t offset);
 void text_moment(struct kmeta_buffer *out, struct kmeta_text *text, int64_t timestamp,
                  int32_t epoch, unsigned flags);

@@ -207,6 +207,7 @@ def judge_log(log, steps, now):
 
 
 def judge_view(log, now):
+    yield 'an unknown time is not shown as a date', not re.search(r'\b19(69|70)-', now.text), now.text
     if now.view in TABLES and now.end > 0 and len(now.body) > 1:
         rows = model_rows(log, now.view, now.end, now.terms)
         count = max(0, number(r'row \d+ of (\d+)', now.status))
@@ -482,3 +483,8 @@ def test_the_last_change_of_what_is_older_than_the_log(log_of):
     """Chance rarely selects something that no record of the log has changed."""
     assert not faults(log_of(0), ('G', 'L', 'l'))
     assert 'no changes in the log' in look(log_of(0), ('G', 'L', 'l')).message
+
+
+def test_a_history_does_not_date_the_state_at_the_start_of_an_aged_log(log_of):
+    assert not faults(log_of(0), ('G', 'P', 'o'))
+    assert re.search(r'[?]{4}-[?]{2}-\S+ +[(]initial state', look(log_of(0), ('G', 'P', 'o')).text)
