@@ -56,6 +56,12 @@ def partition_leader(uuid, number, leader):
     return b'\x01\x05\x00' + struct.pack('>i', number) + uuid + b'\x01\x01\x04' + struct.pack('>i', leader)
 
 
+def partition_without_isr(uuid, number, elr):
+    tags = {0: integers([]), 1: struct.pack('>i', -1), 6: integers(elr)}
+    return b'\x01\x05\x02' + struct.pack('>i', number) + uuid + b'\x03' + b''.join(
+        bytes([tag, len(value)]) + value for tag, value in tags.items())
+
+
 def remove_topic(uuid):
     return b'\x01\x09\x00' + uuid + b'\x00'
 

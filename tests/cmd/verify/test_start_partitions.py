@@ -18,7 +18,7 @@ CASES = TESTDATA / 'cases'
 TOPIC, LOG_DISK, DATA_DISK = (name.ljust(16) for name in (b'orders', b'first disk', b'second disk'))
 RECORDS = 4
 
-Broker = namedtuple('Broker', 'replicas isr loss kept flushed is_clean names_disks leftover snapshot voters')
+Broker = namedtuple('Broker', 'replicas electable is_led loss kept flushed is_clean names_disks leftover snapshot voters')
 
 
 def check(status, *words):
@@ -48,22 +48,23 @@ def tear(lot, disk):
 
 def draw_broker(lot):
     replicas = lot.choice([[2], [2, 3], [3, 2, 4]])
-    return Broker(replicas, lot.sample(replicas, lot.randint(1, len(replicas))),
-                  lot.choice([None, 'end', 'end', 'folder', 'disk']),
+    return Broker(replicas, lot.sample(replicas, lot.randint(1, len(replicas))), lot.random() < .7,
+                  lot.choice([None, 'end', 'end', 'end', 'segment', 'folder', 'disk']),
                   lot.randrange(RECORDS), lot.randrange(RECORDS + 1), lot.random() < .3, lot.random() < .7,
-                  lot.choice([None, None, 'old', 'new']), lot.random() < .6, lot.choice([[1], [1, 2, 3], [2]]))
+                  lot.choice([None, None, None, 'old', 'old', 'new', 'untimed']), lot.random() < .6, lot.choice([[1], [1, 2, 3], [2]]))
 
 
 def write_log(b):
     directories = [DATA_DISK if node == 2 else bytes([node] * 16) for node in b.replicas] * b.names_disks
     records = [made.feature('metadata.version', 25), made.broker(2, False, *[LOG_DISK, DATA_DISK] * b.names_disks),
                *(made.broker(node, False, *[bytes([node] * 16)] * b.names_disks) for node in (3, 4)),
-               made.topic('orders', TOPIC), made.partition(TOPIC, 0, b.replicas, b.isr, 0, directories)]
+               made.topic('orders', TOPIC), made.partition(TOPIC, 0, b.replicas, b.electable, 0, directories)]
+    last = made.NO_OP if b.is_led else made.partition_without_isr(TOPIC, 0, b.electable)
     start = 100 * b.snapshot
     if b.snapshot:
         made.write_metadata(Path('log'), f'{start:020}-{1:010}.checkpoint', made.checkpoint([], records, 1))
     made.write_metadata(Path('log'), f'{start:020}.log', made.control_batch([made.leader_change(b.voters[0], b.voters)], start, 1)
-                        + batch([made.NO_OP] if b.snapshot else records, offset=start + 1))
+                        + batch([last] if b.snapshot else [*records, last], offset=start + 1))
 
 
 def write_broker(b):
@@ -73,7 +74,8 @@ def write_broker(b):
     write_log(b)
     if b.leftover:
         made.write_folder(Path('log/gone-0'), b'gone'.ljust(16), {0: 0})
-        Path(f'log/gone-0/{0:020}.log').write_bytes(batch([b'message'], epoch=0, time=TIME + (b.leftover == 'new')))
+        time = {'old': TIME, 'new': TIME + 1, 'untimed': -1}[b.leftover]
+        Path(f'log/gone-0/{0:020}.log').write_bytes(batch([b'message'], epoch=0, time=time))
     if b.loss == 'disk':
         return
     made.write_offsets(Path('data/replication-offset-checkpoint'), {('orders', 0): RECORDS})
@@ -84,13 +86,19 @@ def write_broker(b):
         made.write_folder(Path('data/orders-0'), TOPIC, {0: 0})
         Path(f'data/orders-0/{0:020}.log').write_bytes(
             b''.join(made.message(n, 0, -1) for n in range(b.kept if b.loss else RECORDS)))
+    if b.loss == 'segment':
+        Path(f'data/orders-0/{0:020}.log').rename(f'data/orders-0/{0:020}.index')
+
+
+def needs_other_leader(b):
+    return bool(b.loss) and len(b.replicas) > 1 and (b.electable == [2] if b.is_led else 2 in b.electable)
 
 
 def expected_codes(b):
     codes = set()
-    if b.loss and b.isr == [2] and len(b.replicas) > 1:
+    if needs_other_leader(b) or (b.loss == 'segment' and 2 in b.electable):
         codes.add('missing-partition')
-    elif b.loss == 'end' and 2 in b.isr:
+    elif b.loss == 'end' and 2 in b.electable:
         codes.add('missing-partition' if b.is_clean or b.kept < b.flushed else 'unflushed-records')
     if b.leftover:
         codes.add('leftover-partition' if b.leftover == 'old' and b.snapshot and b.voters != [2] else 'stray-partition')
@@ -107,8 +115,7 @@ def test_the_verdict_on_partitions_follows_the_manual_with_and_without_a_torn_ba
             status = int(bool(expected & {'missing-partition', 'stray-partition'}))
             codes, summary = check(status, '--release=4.0', 'log', 'data')
             assert codes == expected
-            assert ('elect-unclean' in kinds(summary)) == (
-                bool(b.loss) and b.isr == [2] and len(b.replicas) > 1 and 'stray-partition' not in codes)
+            assert ('elect-unclean' in kinds(summary)) == (needs_other_leader(b) and 'stray-partition' not in codes)
             tear(lot, Path('log'))
             torn_codes, torn_summary = check(status, '--release=4.0', 'log', 'data')
             assert (torn_codes, kinds(torn_summary)) == (codes | {'truncated'}, kinds(summary))
