@@ -214,7 +214,9 @@ def test_a_newer_release_is_checked_as_the_newest():
         assert 'unknown or unsupported release' in kmeta('verify', *words, node, statuses=(2,)).stderr
 
 
-def test_files_that_the_user_cannot_write_block():
+@pytest.fixture(name='as_user')
+def fixture_as_user():
+    """Copies a node of root to 'data', and returns the command that verifies it as another user."""
     if os.geteuid() or not shutil.which('setpriv'):
         pytest.skip('needs root and setpriv')
     shutil.copytree(TESTDATA / 'nodes/single/data', 'data')
@@ -225,6 +227,18 @@ def test_files_that_the_user_cannot_write_block():
                '--regid=65534', '--clear-groups', './kmeta-verify', '--json')
     if run(*as_user, 'data', statuses=None).returncode:
         pytest.skip('needs the right to mount')
+    return as_user
+
+
+def test_an_unreadable_directory_is_not_empty(as_user):
+    Path('volume/data').mkdir(parents=True)
+    run('chown', '-R', '65534', 'volume')
+    run(*as_user, '--before-start', 'volume')
+    Path('volume/data').chmod(0)
+    run(*as_user, '--before-start', 'volume', statuses=(2,))
+
+
+def test_files_that_the_user_cannot_write_block(as_user):
     step, = summary_in(run(*as_user, '--before-start', 'data', statuses=(1,)))['steps']
     assert step['kind'] == 'change-owner'
     run('sh', '-c', step['command'].replace('/mnt/', ''))
