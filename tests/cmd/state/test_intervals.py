@@ -240,6 +240,18 @@ def test_each_interval_has_one_owner(part):
     assert seen == set(FIGURES)
 
 
+@pytest.mark.parametrize(('replicas', 'still'), [([1, 2], 1), ([1], 0)])
+def test_a_broker_that_registers_in_a_rewound_log_is_new_only_without_replicas(replicas, still):
+    uuid = b'topic'.ljust(16)
+    state = [made.feature('metadata.version', 14), made.broker(1, False), made.broker(2, True), made.topic('t', uuid),
+             made.partition(uuid, 0, replicas, [1], 0)]
+    records = [made.NO_OP, made.broker(2, True), made.NO_OP, made.NO_OP]
+    made.write_metadata(Path('log'), f'{100:020}.log',
+                        b''.join(batch([each], offset=100 + n, time=TIME + n * SECOND) for n, each in enumerate(records)))
+    made.write_metadata(Path('log'), f'{103:020}-{1:010}.checkpoint', made.checkpoint([], state, 1))
+    assert kmeta_json('report', '-q', 'log')[-1]['summary']['fenced']['still'] == still
+
+
 # ---- pauses ----
 
 ELECTION, TOPIC_MADE = 'election', 'topic'
