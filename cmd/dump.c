@@ -352,6 +352,7 @@ static const struct command dump_command = {
 	.examples = "  kmeta dump --json DIR                    # all records as JSON Lines\n"
 		    "  kmeta dump --topic=orders --tail=10 DIR  # the last 10 about one topic\n"
 		    "  kmeta dump --type=REMOVE_TOPIC DIR       # topic deletions\n",
+	.csv_example = "kmeta sql -o csv INPUT 'SELECT * FROM records'",
 	.common_options =
 		" since until topic broker type limit tail follow output json fold names ",
 	.notes =

@@ -56,6 +56,7 @@ struct command {
 	const char *examples;       /* three lines */
 	const char *common_options; /* those that -h shows, each between blanks */
 	const char *own_group;      /* the title for GROUP_OWN */
+	const char *csv_example;    /* a command to use instead of -o csv; may be NULL */
 	const struct command_option *options;
 	size_t options_count;
 	const struct option_text *texts; /* may be NULL */

@@ -110,11 +110,10 @@ static int option_choice(const struct common *c, const struct command_option *op
 		                     : ">",
 		             quote_path(value).at);
 	join_words(option, all, sizeof(all));
-	common_usage(c, "--%s: expected %s, got '%s'%s", option->name, all, value,
-	             !strcmp(c->command->name, "kmeta-dump") && !strcmp(option->name, "output") &&
-	                             !strcasecmp(value, "csv")
-	                     ? ". For CSV, run: kmeta sql -o csv INPUT 'SELECT * FROM records'"
-	                     : "");
+	if (c->command->csv_example && !strcmp(option->name, "output") && !strcasecmp(value, "csv"))
+		common_usage(c, "--output: expected %s, got '%s'. For CSV, run: %s", all, value,
+		             c->command->csv_example);
+	common_usage(c, "--%s: expected %s, got '%s'", option->name, all, value);
 }
 
 static _Noreturn void refuse_item(const struct common *c, const struct command_option *option,
