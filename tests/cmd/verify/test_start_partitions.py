@@ -51,7 +51,8 @@ def draw_broker(lot):
     return Broker(replicas, lot.sample(replicas, lot.randint(1, len(replicas))), lot.random() < .7,
                   lot.choice([None, 'end', 'end', 'end', 'segment', 'folder', 'disk']),
                   lot.randrange(RECORDS), lot.randrange(RECORDS + 1), lot.random() < .3, lot.random() < .7,
-                  lot.choice([None, None, None, 'old', 'old', 'new', 'untimed']), lot.random() < .6, lot.choice([[1], [1, 2, 3], [2]]))
+                  lot.choice([None, None, None, 'old', 'old', 'new', 'untimed']), lot.random() < .6,
+                  lot.choice([[1], [1, 2, 3], [2]]))
 
 
 def write_log(b):
