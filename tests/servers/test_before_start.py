@@ -84,6 +84,17 @@ def stop_in_turn(c):
         c.shut_down([node])
 
 
+def expect_harm(c):
+    """Kafka elects the empty replicas, or nobody if it unfences broker 11 before it has assigned the new directory."""
+    def leaders():
+        return {each.leader for each in c.client.partitions().values()}
+
+    until(lambda: 11 in leaders())
+    if min(leaders()) >= 0:
+        c.client.await_isr()
+        until(lambda: c.client.missing_in(c.client.read()))
+
+
 @pytest.mark.parametrize('way', ['election', 'recovery', 'no steps'])
 def test_a_replaced_disk_of_the_last_replica_in_sync(release, way):
     c = Cluster(release, TWO_BROKERS)
@@ -101,10 +112,10 @@ def test_a_replaced_disk_of_the_last_replica_in_sync(release, way):
         Person(c, types=True).work()
         check(c, release, 0, node=11)
     c.start(c.settings)
-    c.client.await_isr()
     if way == 'no steps':
-        until(lambda: c.client.missing_in(c.client.read()))
+        expect_harm(c)
     else:
+        c.client.await_isr()
         c.client.expect_all_records()
 
 
