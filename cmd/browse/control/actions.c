@@ -64,6 +64,7 @@ void browser_show(struct browser *b, enum view_kind kind)
 	park_tasks(s);
 	s->search_waits &= s->search_in_log;
 	s->kind = kind;
+	s->blanked &= ~(1u << kind);
 	s->zoomed = s->wish.zoomed;
 	s->focus = kind == VIEW_LOG ? FOCUS_LOG : FOCUS_VIEW;
 	if (is_parked_view(s))
@@ -113,6 +114,18 @@ static void forget_files(struct browser *b)
 	b->screen.below_help.moment = moment_of_offset(-1);
 }
 
+static void reopen_view(struct screen *s)
+{
+	s->blanked &= ~(1u << s->kind);
+	if (screen_view(s)->keep)
+		screen_view(s)->keep(s, &s->wish);
+	/* Without a path, the view keeps its cursor. */
+	if (!way_hide_token(s, s->wish.path))
+		string_replace(&s->wish.path, NULL);
+	screen_view(s)->open(s);
+	wish_release(&s->wish);
+}
+
 /* A view that follows the cursor may move the cursor again. */
 void browser_settle(struct browser *b)
 {
@@ -123,6 +136,8 @@ void browser_settle(struct browser *b)
 	if (b->model.replaced)
 		forget_files(b);
 	open_wanted(b);
+	if (s->blanked & 1u << s->kind)
+		reopen_view(s);
 	while (b->model.moved && !b->is_behind) {
 		b->model.moved = false;
 		if (screen_view(s)->follow)
@@ -319,9 +334,25 @@ static void toggle_wrap(struct screen *s)
 	model_say(s->model, s->wraps ? "long lines are wrapped" : "long lines are truncated");
 }
 
+/* Loading a view takes time and can be cancelled, so its old text is erased first. */
 static void toggle_secrets(struct screen *s)
 {
+	task_stop(s->model);
+	task_end(&s->model->events);
 	model_toggle_secrets(s->model);
+	s->model->restyled++;
+	for (size_t i = 0; i < VIEWS; i++)
+		if (s->views[i]->has_outline && s->views[i]->open) {
+			outline_blank(screen_outline_of(s, i));
+			s->blanked |= 1u << i;
+		}
+	grid_release(&table_of(s)->picture);
+	s->below_help.moment = moment_of_offset(-1);
+	state_of(s)->steps.left = true;
+	FOR_EACH_IN (struct crumb, crumb, &s->way) {
+		way_hide_token(s, crumb->name);
+		way_hide_token(s, crumb->wish.path);
+	}
 }
 
 static void toggle_following(struct screen *s)

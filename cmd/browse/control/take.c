@@ -1,29 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* take.c: writes the screen, or the record under the cursor, to a file or the clipboard. */
 #include <errno.h>
-#include <stdio.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../term/user_files.h"
 #include "browser.h"
+#include "core/log/spool.h"
 
 /* Never overwrite a file, so that a typing error cannot destroy one. */
 static void save(struct browser *b, const char *path, const struct kmeta_buffer *text)
 {
 	char *typed = *path ? user_file_typed(path) : NULL;
-	FILE *file = typed ? fopen(typed, "wxe") : NULL;
+	const mode_t mode = b->model.flags & KMETA_SHOW_SECRETS ? 0600 : 0666;
+	const int file = typed ? open(typed, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode) : -1;
 	const int reason = errno;
 	bool written;
 
 	free(typed);
-	if (!file) {
+	if (file < 0) {
 		model_complain(&b->model, "%s: %s", *path ? path : "no file",
 		               *path ? strerror(reason) : "a file name is required");
 		return;
 	}
-	written = !text->failed && fwrite(text->at, 1, text->size, file) == text->size;
-	written &= fclose(file) == 0;
+	written = !text->failed && spool_write(file, text->at, text->size, 0);
+	written &= close(file) == 0;
 	if (written)
 		model_say(&b->model, "written to %s", path);
 	else

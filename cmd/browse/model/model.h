@@ -38,6 +38,7 @@ struct model {
 	size_t others_count;
 	bool is_host;        /* as in struct other */
 	unsigned flags;      /* KMETA_SHOW_ */
+	int restyled;        /* grows when they change, and views lose their text */
 	bool raw_cells;      /* copied cells get no guard against formulas */
 	bool is_interactive; /* false with --print: each key waits for all work */
 	bool gives_way;      /* verdict and counts take so long that other work must go first */
@@ -104,19 +105,19 @@ static inline int64_t model_bytes(const struct model *m)
 /* Tells whether a result about the whole log is still valid. { 0 } never is. */
 struct stamp {
 	int64_t bytes;
-	int edition;
+	int edition, restyled;
 	unsigned flags;
 };
 
 static inline struct stamp model_stamp(const struct model *m)
 {
-	return (struct stamp){ model_bytes(m), m->edition, m->flags };
+	return (struct stamp){ model_bytes(m), m->edition, m->restyled, m->flags };
 }
 
 static inline bool model_has_stamp(const struct model *m, struct stamp stamp)
 {
 	return stamp.bytes == model_bytes(m) && stamp.edition == m->edition &&
-	       stamp.flags == m->flags;
+	       stamp.restyled == m->restyled && stamp.flags == m->flags;
 }
 
 /* True if the cursor stays at the end of the log as it grows. */

@@ -199,6 +199,12 @@ void outline_take(struct outline *o, struct content *content)
 	content_release(&before);
 }
 
+void outline_blank(struct outline *o)
+{
+	for (size_t i = 0; i < o->content.count; i++)
+		o->content.lines[i].text_size = 0;
+}
+
 void outline_fold(struct outline *o)
 {
 	struct outline_line *line = &o->content.lines[o->cursor];

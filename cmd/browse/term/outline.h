@@ -103,6 +103,9 @@ void outline_release(struct outline *o);
 /* Takes over new content. The cursor stays on the line with the same key. */
 void outline_take(struct outline *o, struct content *content);
 
+/* Erases the text of all lines. Their keys stay, so that the cursor keeps its place in new content. */
+void outline_blank(struct outline *o);
+
 /* Returns the line under the cursor. NULL: there is none. */
 const struct outline_line *outline_at(const struct outline *o);
 /* Returns its key, or no bytes. */

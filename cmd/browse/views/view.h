@@ -150,6 +150,8 @@ struct screen {
 		struct kmeta_step step;
 	} sought;
 
+	unsigned blanked; /* bits of the views whose text was erased, and that must open again */
+
 	bool had_message;  /* when the key was pressed */
 	bool asked_to_end; /* the last key was q, which asked for confirmation */
 	bool is_certain;   /* the index will not change the drawn lines */
@@ -248,12 +250,17 @@ static inline bool screen_act(struct screen *s, const struct binding *binding)
 	return true;
 }
 
+static inline struct outline *screen_outline_of(const struct screen *s, size_t kind)
+{
+	return (void *)((char *)s->states[kind] + s->views[kind]->outline_offset);
+}
+
 /* Returns the outline of the open view. */
 static inline struct outline *screen_outline(struct screen *s)
 {
 	if (screen_view(s)->refresh)
 		screen_view(s)->refresh(s);
-	return (void *)((char *)s->states[s->kind] + screen_view(s)->outline_offset);
+	return screen_outline_of(s, s->kind);
 }
 
 static inline void screen_draw_outline(struct screen *s, struct area area)

@@ -79,6 +79,17 @@ void way_clear(struct way *way)
 		crumb_release(&way->at[--way->count]);
 }
 
+bool way_hide_token(const struct screen *s, char *text)
+{
+	static const char group[] = "tokens/";
+	char *at = text ? strstr(text, group) : NULL;
+
+	if (!at || (at > text && at[-1] != ' ') || s->model->flags & KMETA_SHOW_SECRETS)
+		return false;
+	at[strlen(group) - 1] = '\0';
+	return true;
+}
+
 void way_leave_views(struct screen *s)
 {
 	struct way *way = &s->way;

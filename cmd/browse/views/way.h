@@ -26,6 +26,9 @@ void way_clear(struct way *way);
  */
 void way_leave_views(struct screen *s);
 
+/* Cuts the ID off the path of a token in a text, which may be NULL. False: it has none, or secrets are shown. */
+bool way_hide_token(const struct screen *s, char *text);
+
 /* After a tab was chosen, forgets the views since the log, so that tabs do not stack. */
 void way_replace_view(struct screen *s);
 
