@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "cluster/effect/effect.h"
+#include "cluster/state/setting_values.h"
 #include "core/print/names.h"
 #include "core/print/secret.h"
 #include "core/record/settings.h"
@@ -63,6 +64,21 @@ static void ask_scopes(struct inherited *all, struct kmeta_bytes name, release_s
 	}
 }
 
+/* Each line of a key or a password that lacks its backslash is parsed as a name. */
+static void ask_for_file_entry(struct inherited *all, const struct config_entry *entry)
+{
+	size_t row = all->count;
+	char line[sizeof("(line )") + DIGITS_ROOM];
+
+	ask_scopes(all, bytes_of(entry->name), RELEASES_ALL);
+	if (all->flags & KMETA_SHOW_SECRETS || strchr(entry->name, '.') ||
+	    setting_find(SETTING_ANY, bytes_of(entry->name)) || config_meant(entry->name))
+		return;
+	snprintf(line, sizeof(line), "(line %d)", entry->line);
+	for (; row < all->count; row++)
+		all->rows[row].name = keep_inherited(all, bytes_of(line));
+}
+
 /* Listeners and plugins have settings that no release lists. */
 static void ask_for_set_names(struct inherited *all)
 {
@@ -78,7 +94,7 @@ static void ask_for_set_names(struct inherited *all)
 			ask_scopes(all, item_setting(item).name, RELEASES_ALL);
 	}
 	for (size_t i = 0; file && i < file->text.count; i++)
-		ask_scopes(all, bytes_of(file->text.at[i].name), RELEASES_ALL);
+		ask_for_file_entry(all, &file->text.at[i]);
 }
 
 /* ---- a row for each value ---- */

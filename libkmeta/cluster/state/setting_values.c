@@ -8,6 +8,7 @@
 #include "cluster/state/server_files.h"
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
+#include "core/base/near.h"
 
 struct config_shown config_shown(struct kmeta_bytes value)
 {
@@ -180,4 +181,33 @@ bool config_is_ignored(int release, struct kmeta_bytes name, struct kmeta_bytes 
 		return false;
 	snprintf(text, sizeof(text), "%.*s", BYTES_ARGS(value));
 	return !strstr(text, "${") && config_refuses_value(s, bytes_of(text), fault);
+}
+
+/* ---- names ---- */
+
+const char *config_meant(const char *name)
+{
+	/* Few short names are so near to a setting by chance. */
+	enum { LONG_NAME = 16 };
+	char plain[NEAR_BYTES];
+	size_t size = 0;
+	struct near near;
+
+	if (setting_find(SETTING_ANY, bytes_of(name)))
+		return NULL;
+	/* An editor may have put a byte order mark before the first name. */
+	for (; *name && size < sizeof(plain); name++)
+		if ((uint8_t)*name <= '~')
+			plain[size++] = (char)(*name == '_' || *name == '-' ? '.' : *name);
+	near_begin(&near, plain, size);
+	for (const struct setting *s = settings; s < settings + settings_count; s++) {
+		const size_t known = strlen(s->name);
+
+		if (known + 2 >= size && known <= size + 2 && s->resource == RESOURCE_BROKER &&
+		    release_server_setting(release_find(s->last), bytes_of(s->name)))
+			near_add(&near, s->name, known);
+	}
+	if (!near.count || near.kept->distance > 1 + (size >= LONG_NAME))
+		return NULL;
+	return setting_find(RESOURCE_BROKER, bytes_at(near.kept->text, near.kept->size))->name;
 }

@@ -29,6 +29,9 @@ bool config_refuses_value(const struct setting_rule *s, struct kmeta_bytes value
 bool config_is_ignored(int release, struct kmeta_bytes name, struct kmeta_bytes value,
                        struct config_fault *fault);
 
+/* Returns the setting that an unknown name is nearly. NULL: there is none, or it is known. */
+const char *config_meant(const char *name);
+
 /* A value in quotes for a message, cut and without controls: printf("%s", config_shown(v).at). */
 struct config_shown {
 	char at[72];

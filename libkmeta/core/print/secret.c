@@ -2,6 +2,7 @@
 /* secret.c: decides which values are secret. */
 #include "core/print/secret.h"
 
+#include <ctype.h>
 #include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -134,6 +135,46 @@ bool secret_is_setting(struct kmeta_bytes name)
 	const struct kmeta_bytes defined = kmeta_setting_defined(name);
 
 	return defined.size ? has_sensitive_word(defined) : !is_called_harmless(name);
+}
+
+/*
+ * The word may begin with the end of another value. An unknown name counts only if it is dotted like a
+ * config, unlike CN or OID.2.5.4.3 in a principal.
+ */
+static bool ends_in_secret_name(struct kmeta_bytes word)
+{
+	char name[256];
+	bool is_dotted = false;
+
+	if (word.size >= sizeof(name))
+		return true;
+	for (size_t i = 0; i < word.size; i++) {
+		name[i] = lower(word.data[i] == '_' ? '.' : word.data[i]);
+		is_dotted |= i && word.data[i - 1] == '.' && isalpha(word.data[i]);
+	}
+	if (has_sensitive_word(bytes_at(name, word.size)))
+		return true;
+	for (size_t i = 0; is_dotted && i < word.size; i++)
+		if (setting_find(RESOURCE_BROKER, bytes_at(name + i, word.size - i)))
+			return false;
+	return is_dotted;
+}
+
+struct kmeta_bytes secret_cut_embedded(struct kmeta_bytes value)
+{
+	for (size_t i = 0, start = 0, end = 0; i < value.size; i++) {
+		const uint8_t c = value.data[i];
+
+		if (c == '=' && ends_in_secret_name(bytes_at(value.data + start, end - start)))
+			return bytes_at(value.data, i + 1);
+		if (isalnum(c) || c == '.' || c == '_' || c == '-') {
+			start = end == i ? start : i;
+			end = i + 1;
+		} else if (!isblank(c)) {
+			start = end;
+		}
+	}
+	return value;
 }
 
 bool secret_is_config(const struct kmeta_fields *fields)

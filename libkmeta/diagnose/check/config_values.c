@@ -2,8 +2,6 @@
 /* config_values.c: holds each setting of a server against its type, range and words (Kafka's ConfigDef). */
 #include "diagnose/check/config_values.h"
 
-#include "core/base/near.h"
-
 /* ---- faults ---- */
 
 void config_faults_add(struct config_faults *faults, const struct config_fault *fault)
@@ -44,31 +42,4 @@ void config_check_values(const struct config_text *text, struct config_faults *f
 				config_faults_add(faults, &fault);
 		}
 	}
-}
-
-const char *config_meant(const char *name)
-{
-	/* Few short names are so near to a setting by chance. */
-	enum { LONG_NAME = 16 };
-	char plain[NEAR_BYTES];
-	size_t size = 0;
-	struct near near;
-
-	if (setting_find(SETTING_ANY, bytes_of(name)))
-		return NULL;
-	/* An editor may have put a byte order mark before the first name. */
-	for (; *name && size < sizeof(plain); name++)
-		if ((uint8_t)*name <= '~')
-			plain[size++] = (char)(*name == '_' || *name == '-' ? '.' : *name);
-	near_begin(&near, plain, size);
-	for (const struct setting *s = settings; s < settings + settings_count; s++) {
-		const size_t known = strlen(s->name);
-
-		if (known + 2 >= size && known <= size + 2 && s->resource == RESOURCE_BROKER &&
-		    release_server_setting(release_find(s->last), bytes_of(s->name)))
-			near_add(&near, s->name, known);
-	}
-	if (!near.count || near.kept->distance > 1 + (size >= LONG_NAME))
-		return NULL;
-	return setting_find(RESOURCE_BROKER, bytes_at(near.kept->text, near.kept->size))->name;
 }

@@ -25,7 +25,4 @@ bool config_faults_have(const struct config_faults *faults, const char *setting,
 
 void config_check_values(const struct config_text *text, struct config_faults *faults);
 
-/* Returns the setting that an unknown name is nearly. NULL: there is none, or it is known. */
-const char *config_meant(const char *name);
-
 #endif

@@ -9,6 +9,7 @@
 #include "core/base/chars.h"
 #include "core/base/port.h"
 #include "core/base/property.h"
+#include "core/print/secret.h"
 #include "core/record/kind.h"
 #include "core/record/settings.h"
 #include "diagnose/node/side_text.h"
@@ -120,6 +121,9 @@ static bool add_config_entry(struct config_text *text, struct config_entry entry
 	if (!ARRAY_RESERVE(text->at, text->capacity, text->count + 1))
 		return false;
 	entry.value = chars_trim(bytes_at(value, size));
+	/* Messages, tables and commands quote values, whole or in parts. */
+	if (!secret_is_setting(bytes_of(entry.name)))
+		entry.value = secret_cut_embedded(entry.value);
 	value[(const char *)entry.value.data - value + (ptrdiff_t)entry.value.size] = '\0';
 	entry.is_template = is_template(value);
 	text->at[text->count++] = entry;
