@@ -10,8 +10,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/reread.h"
-
 /* ---- options ---- */
 
 static struct option_word redact_words(size_t number)
@@ -51,7 +49,7 @@ static const struct command_option redact_options[] = {
 	  .argument = "FILE",
 	  .help = "write the pseudonym map to this new file; keep it secret",
 	  .manual = "Write each name and its pseudonym to this new file, as JSON Lines. The file "
-	            "is readable only by its owner; keep it secret.",
+	            "has no passwords or keys, but is readable only by its owner; keep it secret.",
 	  TO_TEXT(struct redact, map),
 	  .value = "new file" },
 	WRITING_OPTIONS(struct redact),
@@ -118,35 +116,6 @@ static enum kmeta_status redact_take_key(struct redact *r, struct kmeta_finding 
 	return KMETA_OK;
 }
 
-/* ---- verifying the copy ---- */
-
-/* The checks for a copy. The form of the records has not changed, so they need no check. */
-enum {
-	CHECKS = KMETA_CHECK_BYTES | KMETA_CHECK_ORDER | KMETA_CHECK_CHECKPOINT |
-	         KMETA_CHECK_DIRECTORY
-};
-
-/* Verifies the copy. Errors are fine if the source has errors too. */
-static enum kmeta_status verify_copy(struct redact *r, struct kmeta_finding *why)
-{
-	char *inside = r->is_file ? place_inside(&r->place, port_basename(r->place.target))
-	                          : strdup(r->place.work);
-	struct kmeta_finding ignored; /* the result is enough */
-	enum kmeta_status status;
-
-	if (!inside)
-		return finding_memory(why);
-	status = reread_verify(&r->common, inside, r->out, CHECKS, why);
-	free(inside);
-	/* The copy has errors where a record could not be decoded and its bytes were replaced. */
-	if (status != KMETA_OK && r->bytes_raw && why->code != KMETA_CANNOT_READ)
-		return KMETA_OK;
-	if (status != KMETA_OK &&
-	    reread_verify(&r->common, r->path, r->path, CHECKS, &ignored) != KMETA_OK)
-		return KMETA_OK;
-	return status;
-}
-
 /* ---- the command ---- */
 
 static enum kmeta_status redact_open(struct redact *r, struct kmeta_finding *why)
@@ -175,7 +144,7 @@ static enum kmeta_status make_copy(struct redact *r, struct place *map, struct k
 	if (status != KMETA_OK || r->dry_run)
 		return status;
 	if (!r->no_verify)
-		status = verify_copy(r, why);
+		status = diagnose_copy(r, why);
 	if (status == KMETA_OK && r->map)
 		status = redact_write_map(r, map, why);
 	if (status == KMETA_OK)
@@ -202,8 +171,10 @@ static enum kmeta_status redact_run(struct common *c, struct kmeta_finding *why)
 		status = redact_take_key(r, why);
 	if (status == KMETA_OK)
 		status = make_copy(r, &map, why);
-	if (status == KMETA_OK)
+	if (status == KMETA_OK) {
+		diagnose_compare(r);
 		redact_report(r);
+	}
 	place_close(&map);
 	place_close(&r->place);
 	return status;

@@ -37,6 +37,9 @@ enum kmeta_status about_read(struct fetch *f, struct kmeta_finding *why)
 		status = common_fault(why, KMETA_CANNOT_READ, f->out,
 		                      "cannot read fetch.json, so the backup's cluster ID is "
 		                      "unknown");
+	else if (json_is_true(json_object_get(about, "redacted")))
+		status = common_fault(why, KMETA_CANNOT_WRITE, f->out,
+		                      "this is a redacted copy, not a backup; nothing was changed");
 	else if (id && strlen(id) < sizeof(f->cluster))
 		memcpy(f->cluster, id, strlen(id) + 1);
 	json_decref(about);

@@ -3,17 +3,6 @@
 
 #include "redact.h"
 
-/* Replaces bytes that could not be decoded. Readable, and never the beginning of a batch. */
-static const char words[] = "kmeta-redact: not understood, and not copied. ";
-
-void redact_fill(struct redact *r, uint8_t *at, size_t size)
-{
-	for (size_t i = 0; i < size; i++)
-		at[i] = (uint8_t)words[i % (sizeof(words) - 1)];
-	r->names.places[CLASS_RAW] += size > 0;
-	r->bytes_raw += (int64_t)size;
-}
-
 /* Returns the position of bytes of the batch in the copy of its records. */
 static uint8_t *in_copy(struct redact *r, const struct kmeta_batch *batch, const uint8_t *at)
 {
@@ -52,6 +41,16 @@ static bool is_understood(const struct kmeta_fields *fields)
 	return !(fields->irregular & KMETA_IRREGULAR_REPEAT);
 }
 
+/* Returns how many bytes of an undecoded value are its frame, type and version. 0: they are implausible. */
+static size_t head_size(const struct kmeta_record *record)
+{
+	if (record->type < 0 || record->version < 0 || record->version > INT8_MAX)
+		return 0;
+	if (record->control)
+		return sizeof(int16_t);
+	return record->frame == 0 || record->frame == 1 ? record->body : 0;
+}
+
 static enum kmeta_status redact_record(struct redact *r, const struct kmeta_batch *batch,
                                        const struct kmeta_record *record, struct kmeta_finding *why)
 {
@@ -66,7 +65,7 @@ static enum kmeta_status redact_record(struct redact *r, const struct kmeta_batc
 		return KMETA_OK;
 	value = in_copy(r, batch, record->value.data);
 	if (status != KMETA_OK || !is_understood(&r->fields)) {
-		redact_fill(r, value, record->value.size);
+		redact_fill(r, value + head_size(record), record->value.size - head_size(record));
 		return KMETA_OK;
 	}
 	if (!rules_redact(r, &r->fields, value, record->value.data))
@@ -82,22 +81,24 @@ static enum kmeta_status redact_record(struct redact *r, const struct kmeta_batc
 	return KMETA_OK;
 }
 
-/*
- * Replaces the names in all records of a batch. If one cannot be read, replaces all of the batch.
- */
+/* Replaces the names in all records of a batch, and all bytes after the last readable record. */
 static enum kmeta_status redact_records(struct redact *r, const struct kmeta_batch *batch,
                                         struct kmeta_finding *why)
 {
 	struct kmeta_cursor cursor = { 0 };
 	struct kmeta_record record;
 	enum kmeta_status status;
+	size_t done = 0;
 
-	while ((status = kmeta_batch_next(batch, &cursor, &record, why)) == KMETA_OK ||
-	       (status == KMETA_DAMAGED && why->code == KMETA_BAD_OFFSET))
+	while ((status = kmeta_batch_next(batch, &cursor, &record, why)) != KMETA_END) {
+		if (status != KMETA_OK && why->code != KMETA_BAD_OFFSET)
+			continue;
 		if (redact_record(r, batch, &record, why) != KMETA_OK)
 			return KMETA_FAILED;
-	if (status == KMETA_DAMAGED)
-		redact_fill(r, (uint8_t *)r->records.at, r->records.size);
+		done = cursor.at;
+	}
+	if (done < r->records.size)
+		redact_fill(r, (uint8_t *)r->records.at + done, r->records.size - done);
 	return KMETA_OK;
 }
 

@@ -6,11 +6,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/base/batch_frame.h"
 #include "core/base/buffer.h"
+#include "core/base/file_names.h"
 #include "core/base/path.h"
+#include "core/log/gaps.h"
+#include "diagnose/node/identity.h"
 #include "redact.h"
 
 enum { CHUNK = 64 << 10, WRITE_AT = 1 << 20 };
@@ -47,27 +52,60 @@ static enum kmeta_status write_if_much(struct copying *c, struct kmeta_finding *
 
 /* ---- damaged bytes ---- */
 
-/* Copies zeros, which preallocated files end with, and replaces other bytes. */
+/* Reads the next bytes of the input to the end of the output, without adding them. NULL: see "why". */
+static uint8_t *peek_input(struct copying *c, size_t size, struct kmeta_finding *why)
+{
+	uint8_t *at = (uint8_t *)buffer_room(&c->r->buffer, size);
+
+	if (at && kmeta_pages_bytes(c->pages, c->number, c->done, at, size) == size)
+		return at;
+	if (at)
+		common_fault(why, KMETA_CANNOT_READ, c->info.name,
+		             "the file changed while being read");
+	else
+		finding_memory(why);
+	return NULL;
+}
+
+static enum kmeta_status accept_input(struct copying *c, size_t size, struct kmeta_finding *why)
+{
+	c->r->buffer.size += size;
+	c->done += (int64_t)size;
+	return write_if_much(c, why);
+}
+
+/* Replaces the bytes up to "end", which hold no valid batch. Corrupt batches may follow one another. */
 static enum kmeta_status pass_bytes(struct copying *c, int64_t end, struct kmeta_finding *why)
 {
-	uint8_t bytes[CHUNK];
+	for (int64_t header = c->done; c->done < end;) {
+		size_t size =
+			(size_t)MIN((header > c->done ? MIN(header, end) : end) - c->done, CHUNK);
+		uint8_t *at = peek_input(c, size, why);
 
-	while (c->done < end) {
-		const int64_t left = end - c->done;
-		const size_t wanted = left < CHUNK ? (size_t)left : CHUNK;
-		const size_t n = kmeta_pages_bytes(c->pages, c->number, c->done, bytes, wanted);
-
-		if (!n)
-			return common_fault(why, KMETA_CANNOT_READ, c->info.name,
-			                    "the file changed while being read");
-		if (!bytes_are_zero(bytes, n))
-			redact_fill(c->r, bytes, n);
-		kmeta_buffer_add(&c->r->buffer, bytes, n);
-		c->done += (int64_t)n;
-		if (write_if_much(c, why) != KMETA_OK)
+		if (!at)
+			return KMETA_FAILED;
+		if (c->done == header && size >= BATCH_HEADER && damage_keep_header(c->r, at)) {
+			header += batch_frame_size(at);
+			size = BATCH_HEADER;
+		} else {
+			damage_fill(c->r, at, size);
+		}
+		if (accept_input(c, size, why) != KMETA_OK)
 			return KMETA_FAILED;
 	}
 	return KMETA_OK;
+}
+
+/* Replaces a batch that has the right CRC, but cannot be decompressed. */
+static enum kmeta_status pass_payload(struct copying *c, const struct kmeta_batch *batch,
+                                      struct kmeta_finding *why)
+{
+	uint8_t *at = peek_input(c, (size_t)batch->size, why);
+
+	if (!at)
+		return KMETA_FAILED;
+	damage_fill_payload(c->r, at, (size_t)batch->size);
+	return accept_input(c, (size_t)batch->size, why);
 }
 
 /* ---- a file of batches ---- */
@@ -81,11 +119,13 @@ static enum kmeta_status copy_batches(struct copying *c, struct kmeta_finding *w
 	while ((status = kmeta_source_next(c->source, &batch, why)) != KMETA_END) {
 		if (status == KMETA_FAILED)
 			return status;
-		/* Damage is handled with the next sound batch. */
-		if (status == KMETA_DAMAGED)
+		/* Damage is handled with the next batch that has the right CRC. */
+		if (status == KMETA_DAMAGED && !(batch.size && batch.valid))
 			continue;
 		if (pass_bytes(c, batch.position, why) != KMETA_OK ||
-		    batch_redact(r, &batch, why) != KMETA_OK || write_if_much(c, why) != KMETA_OK)
+		    (status == KMETA_OK ? batch_redact(r, &batch, why)
+		                        : pass_payload(c, &batch, why)) != KMETA_OK ||
+		    write_if_much(c, why) != KMETA_OK)
 			return KMETA_FAILED;
 		c->done = batch.position + batch.size;
 		common_progress(&r->common, r->bytes + c->done, r->bytes_total);
@@ -131,6 +171,9 @@ static enum kmeta_status copy_alone(struct redact *r, const char *path, const ch
 
 	if (status == KMETA_OK && kmeta_dialect_init(&r->dialect, r->common.dialect))
 		status = copy_file(r, pages, 0, name, why);
+	/* The pages have the only copy of a pipe. */
+	if (status == KMETA_OK && path_is_read_once(path))
+		diagnose_original(r, kmeta_pages_file(pages, 0).path);
 	/* Remove the borrowed file name, since the pages are closed next. */
 	if (status != KMETA_OK && why->code != KMETA_CANNOT_WRITE)
 		why->file = NULL;
@@ -324,13 +367,50 @@ static enum kmeta_status copy_small(struct redact *r, const char *from, const ch
 	return status;
 }
 
-static enum kmeta_status copy_properties(struct redact *r, struct kmeta_finding *why)
+/* The rest of fetch.json has names of hosts. "redacted" keeps kmeta-fetch from appending real records. */
+static enum kmeta_status mark_backup(struct redact *r, const char *from, struct kmeta_finding *why)
+{
+	struct kmeta_buffer text = { 0 };
+	struct gaps gaps = { 0 };
+	const bool has_room = gaps_read(&gaps, from);
+	enum kmeta_status status;
+
+	buffer_text(&text, "{\"redacted\":true,\"gaps\":[");
+	for (size_t i = 0; i < gaps.count; i++)
+		buffer_format(&text, "%s{\"firstOffset\":%lld,\"lastOffset\":%lld}", i ? "," : "",
+		              (long long)gaps.at[i].first, (long long)gaps.at[i].last);
+	buffer_text(&text, "]}\n");
+	status = has_room && !text.failed
+	                 ? place_write_file(&r->place, "fetch.json", kmeta_buffer_bytes(&text), why)
+	                 : finding_memory(why);
+	kmeta_buffer_release(&text);
+	free(gaps.at);
+	return status;
+}
+
+/* The copy looks like a log directory that has lost meta.properties, unless a file says otherwise. */
+static enum kmeta_status mark_origin(struct redact *r, const char *from, struct kmeta_finding *why)
+{
+	static const char text[] =
+		"kmeta redact copied a metadata directory that had no meta.properties beside it.\n";
+
+	if (identity_has(from, "../fetch.json"))
+		return mark_backup(r, from, why);
+	if (!strcmp(from, r->path) || identity_has(r->path, METADATA_ONLY_FILE))
+		return place_write_file(&r->place, METADATA_ONLY_FILE, bytes_of(text), why);
+	return KMETA_OK;
+}
+
+static enum kmeta_status copy_properties(struct redact *r, const char *from,
+                                         struct kmeta_finding *why)
 {
 	struct kmeta_node node;
 	const enum kmeta_status status = kmeta_node_read(r->path, &node, why);
 
-	if (status == KMETA_END || r->dry_run)
+	if (r->dry_run)
 		return KMETA_OK;
+	if (status == KMETA_END)
+		return mark_origin(r, from, why);
 	if (status == KMETA_FAILED) {
 		common_note(&r->common, "not copied: %s", why->message);
 		r->left_out++;
@@ -396,7 +476,7 @@ static enum kmeta_status copy_directory(struct redact *r, struct kmeta_finding *
 	if (status == KMETA_OK)
 		status = copy_beside(r, from, directory, why);
 	if (status == KMETA_OK)
-		status = copy_properties(r, why);
+		status = copy_properties(r, from, why);
 	free(from);
 	return status;
 }

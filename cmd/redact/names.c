@@ -251,6 +251,15 @@ static struct name *new_pseudonym(struct names *n, const struct name *wanted)
 	return NULL;
 }
 
+/* A secret stays out of the table of names, which the map lists. */
+static bool replace_secret(struct names *n, uint8_t *at, size_t size)
+{
+	if (!names_replace_bytes(n, CLASS_SECRET, at, size))
+		return false;
+	shape_plain(at, size, plain);
+	return true;
+}
+
 bool names_replace(struct names *n, enum name_class class, uint8_t *at, size_t size)
 {
 	const struct name wanted = {
@@ -260,6 +269,8 @@ bool names_replace(struct names *n, enum name_class class, uint8_t *at, size_t s
 
 	if (!size)
 		return true;
+	if (class == CLASS_SECRET)
+		return replace_secret(n, at, size);
 	found = tfind(&wanted, &n->by_name, compare_names);
 	name = found ? *found : new_pseudonym(n, &wanted);
 	if (!name)

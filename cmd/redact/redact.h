@@ -5,6 +5,7 @@
 
 #include "../common.h"
 #include "../common/open_place.h"
+#include "core/base/buffer.h"
 
 /* ---- names.c: pseudonyms ---- */
 
@@ -43,7 +44,7 @@ struct names {
 /*
  * Overwrites a name with its pseudonym, which has the same size. The same name always gets the same
  * pseudonym, and different names get different ones. False: there are no more pseudonyms, or memory
- * ran out.
+ * ran out. A secret is not remembered, so two short ones may get the same replacement.
  */
 bool names_replace(struct names *n, enum name_class class, uint8_t *at, size_t size);
 
@@ -57,6 +58,11 @@ void names_each(const struct names *n, name_seen *seen, void *context);
 void names_release(struct names *n);
 
 /* ---- the command ---- */
+
+/* What kmeta-verify finds in a log. */
+struct diagnosis {
+	bool has[KMETA_CODE_COUNT], has_error;
+};
 
 struct redact {
 	struct common common;
@@ -75,6 +81,7 @@ struct redact {
 	struct kmeta_buffer records, buffer; /* the records of a batch, and output to write */
 	int64_t files, batches, bytes, bytes_raw, bytes_total;
 	int64_t left_out; /* files of the directory that were not copied */
+	struct diagnosis original, copy;
 };
 
 /* ---- rules.c: the content of each field ---- */
@@ -83,14 +90,40 @@ struct redact {
 bool rules_redact(struct redact *r, const struct kmeta_fields *fields, uint8_t *value,
                   const uint8_t *original);
 
+/* ---- configs.c ---- */
+
+/* True for a number, a boolean or allowed words in a config that Kafka defines with such values. */
+bool config_is_plain(struct kmeta_bytes name, struct kmeta_bytes value);
+
 /* ---- batch.c ---- */
 
 /* Appends a copy of a batch, with everything replaced that must not be shown. */
 enum kmeta_status batch_redact(struct redact *r, const struct kmeta_batch *batch,
                                struct kmeta_finding *why);
 
+/* ---- damage.c ---- */
+
 /* Overwrites bytes that cannot be decoded with a text that says so. */
 void redact_fill(struct redact *r, uint8_t *at, size_t size);
+
+/* The same, but keeps long runs of zeros, which preallocation and power failures leave. */
+void damage_fill(struct redact *r, uint8_t *at, size_t size);
+
+/* Overwrites the CRC and the implausible fields. False: it is no batch header, and is unchanged. */
+bool damage_keep_header(struct redact *r, uint8_t *header);
+
+/* Overwrites all of a batch but its header, and gives it the right CRC. */
+void damage_fill_payload(struct redact *r, uint8_t *batch, size_t size);
+
+/* ---- diagnose.c ---- */
+
+void diagnose_original(struct redact *r, const char *path);
+
+/* Also verifies the original, unless that is a pipe. FAILED: the copy was written wrongly. */
+enum kmeta_status diagnose_copy(struct redact *r, struct kmeta_finding *why);
+
+/* Names the codes that only one of the two logs has. */
+void diagnose_compare(struct redact *r);
 
 /* ---- files.c ---- */
 

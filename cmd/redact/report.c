@@ -26,9 +26,7 @@ static void put_replaced(const struct redact *r, struct kmeta_buffer *out)
 	const char *between = "replaced: ";
 
 	for (size_t i = 0; i < CLASS_RAW; i++) {
-		/* Different credentials are not counted. */
-		const int64_t distinct = i == CLASS_SECRET ? 0 : r->names.distinct[i];
-		const int64_t places = r->names.places[i];
+		const int64_t distinct = r->names.distinct[i], places = r->names.places[i];
 
 		if (!places)
 			continue;

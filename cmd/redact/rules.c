@@ -4,6 +4,8 @@
  */
 #include <string.h>
 
+#include "cluster/problems/local_voters.h"
+#include "core/print/secret.h"
 #include "core/record/decode.h"
 #include "redact.h"
 
@@ -12,7 +14,7 @@
 /* How to treat a field: an enum name_class, or one of these. */
 enum treatment {
 	TREAT_KEEP = CLASSES,
-	TREAT_PRINCIPAL,    /* User:NAME */
+	TREAT_PRINCIPAL,    /* TYPE:NAME */
 	TREAT_LISTENER,     /* replaced, except for the usual names */
 	TREAT_CONFIG_OF,    /* the resource of a config, by its type */
 	TREAT_CONFIG_NAME,  /* kept if it is Kafka's, except for a listener in it */
@@ -117,141 +119,6 @@ static bool is_usual_listener(const uint8_t *at, size_t size)
 	return IS_ANY(at, size, listeners);
 }
 
-/* Kafka's configs whose values are numbers, booleans or words of a list. */
-static const char *const plain_configs[] = {
-	"background.threads",
-	"cleanup.policy",
-	"compression.gzip.level",
-	"compression.lz4.level",
-	"compression.type",
-	"compression.zstd.level",
-	"consumer.heartbeat.interval.ms",
-	"consumer.session.timeout.ms",
-	"consumer.assignment.interval.ms",
-	"delete.retention.ms",
-	"errors.deadletterqueue.topic.replication.factor",
-	"file.delete.delay.ms",
-	"flush.messages",
-	"flush.ms",
-	"follower.replication.throttled.rate",
-	"follower.replication.throttled.replicas",
-	"group.initial.rebalance.delay.ms",
-	"index.interval.bytes",
-	"interval.ms",
-	"leader.replication.throttled.rate",
-	"leader.replication.throttled.replicas",
-	"local.retention.bytes",
-	"local.retention.ms",
-	"log.cleaner.backoff.ms",
-	"log.cleaner.dedupe.buffer.size",
-	"log.cleaner.delete.retention.ms",
-	"log.cleaner.io.buffer.load.factor",
-	"log.cleaner.io.buffer.size",
-	"log.cleaner.io.max.bytes.per.second",
-	"log.cleaner.max.compaction.lag.ms",
-	"log.cleaner.min.cleanable.ratio",
-	"log.cleaner.min.compaction.lag.ms",
-	"log.cleaner.threads",
-	"log.cleanup.policy",
-	"log.flush.interval.messages",
-	"log.flush.interval.ms",
-	"log.index.interval.bytes",
-	"log.index.size.max.bytes",
-	"log.local.retention.bytes",
-	"log.local.retention.ms",
-	"log.message.downconversion.enable",
-	"log.message.timestamp.after.max.ms",
-	"log.message.timestamp.before.max.ms",
-	"log.message.timestamp.difference.max.ms",
-	"log.message.timestamp.type",
-	"log.preallocate",
-	"log.retention.bytes",
-	"log.retention.ms",
-	"log.roll.jitter.ms",
-	"log.roll.ms",
-	"log.segment.bytes",
-	"log.segment.delete.delay.ms",
-	"max.compaction.lag.ms",
-	"max.connection.creation.rate",
-	"max.connections",
-	"max.connections.per.ip",
-	"max.message.bytes",
-	"message.downconversion.enable",
-	"message.format.version",
-	"message.max.bytes",
-	"message.timestamp.after.max.ms",
-	"message.timestamp.before.max.ms",
-	"message.timestamp.difference.max.ms",
-	"message.timestamp.type",
-	"min.cleanable.dirty.ratio",
-	"min.compaction.lag.ms",
-	"min.insync.replicas",
-	"num.io.threads",
-	"num.network.threads",
-	"num.recovery.threads.per.data.dir",
-	"num.replica.fetchers",
-	"num.standby.replicas",
-	"preallocate",
-	"producer.id.expiration.ms",
-	"remote.copy.disable",
-	"remote.log.copy.disable",
-	"remote.log.delete.on.disable",
-	"remote.log.index.file.cache.total.size.bytes",
-	"remote.log.manager.copy.max.bytes.per.second",
-	"remote.log.manager.fetch.max.bytes.per.second",
-	"remote.storage.enable",
-	"replica.alter.log.dirs.io.max.bytes.per.second",
-	"retention.bytes",
-	"retention.ms",
-	"segment.bytes",
-	"segment.index.bytes",
-	"segment.jitter.ms",
-	"segment.ms",
-	"share.auto.offset.reset",
-	"share.heartbeat.interval.ms",
-	"share.isolation.level",
-	"share.record.lock.duration.ms",
-	"share.session.timeout.ms",
-	"streams.heartbeat.interval.ms",
-	"streams.num.standby.replicas",
-	"streams.session.timeout.ms",
-	"transaction.partition.verification.enable",
-	"unclean.leader.election.enable",
-};
-
-static bool is_plain_word(const uint8_t *at, size_t size)
-{
-	static const char *const words[] = {
-		"true",           "false",
-		"compact",        "delete",
-		"producer",       "uncompressed",
-		"none",           "gzip",
-		"snappy",         "lz4",
-		"zstd",           "CreateTime",
-		"LogAppendTime",  "earliest",
-		"latest",         "*",
-		"read_committed", "read_uncommitted",
-	};
-
-	return is_of(at, size, "0123456789.-+:eE") || IS_ANY(at, size, words);
-}
-
-/* True for a list of numbers and words. */
-static bool is_plain_value(const uint8_t *at, size_t size)
-{
-	for (;;) {
-		const uint8_t *comma = memchr(at, ',', size);
-		const size_t part = comma ? (size_t)(comma - at) : size;
-
-		if (!is_plain_word(at, part))
-			return false;
-		if (!comma)
-			return true;
-		at += part + 1;
-		size -= part + 1;
-	}
-}
-
 /* ---- treatments ---- */
 
 struct treating {
@@ -262,6 +129,8 @@ struct treating {
 
 static bool replace(struct redact *r, enum name_class class, uint8_t *at, size_t size)
 {
+	if (class == CLASS_HOST && host_is_local(bytes_at(at, size)))
+		return true;
 	return r->kept & 1u << class || names_replace(&r->names, class, at, size);
 }
 
@@ -275,8 +144,8 @@ static bool replace_principal(struct redact *r, uint8_t *at, size_t size)
 	uint8_t *colon = memchr(at, ':', size);
 	const size_t type = colon ? (size_t)(colon - at) + 1 : 0;
 
-	if (type && !is_text(at, type, "User:"))
-		return replace(r, CLASS_USER, at, size);
+	if (type && !is_text(at, type, "User:") && !replace(r, CLASS_USER, at, type - 1))
+		return false;
 	return is_wildcard(at + type, size - type) ||
 	       replace(r, CLASS_USER, at + type, size - type);
 }
@@ -340,20 +209,10 @@ static bool replace_in_config_name(const struct treating *t, uint8_t *at, size_t
 
 static bool replace_config_value(const struct treating *t, uint8_t *at, size_t size)
 {
-	const struct kmeta_field *name = kmeta_fields_find(t->fields, "name");
-	const struct kmeta_field *field = &t->fields->at[t->number];
-	struct kmeta_buffer shown = { 0 };
-	bool is_secret;
-
-	if (IS_ANY(name->value.bytes.data, name->value.bytes.size, plain_configs) &&
-	    is_plain_value(at, size))
-		return true;
-	kmeta_field_json(&shown, t->fields, field, 0);
-	is_secret = shown.failed || is_text((const uint8_t *)shown.at, shown.size, "\"[hidden]\"");
-	kmeta_buffer_release(&shown);
-	if (is_secret)
-		return names_replace(&t->r->names, CLASS_SECRET, at, size);
-	return replace(t->r, CLASS_VALUE, at, size);
+	if (secret_is_config(t->fields))
+		return replace(t->r, CLASS_SECRET, at, size);
+	return config_is_plain(fields_bytes(t->fields, "name"), bytes_at(at, size)) ||
+	       replace(t->r, CLASS_VALUE, at, size);
 }
 
 /* Treats the name by the field before it, which is its type. */

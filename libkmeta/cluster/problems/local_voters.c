@@ -4,11 +4,12 @@
 
 #include <fnmatch.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "cluster/state/walk.h"
 #include "core/record/decode.h"
 
-static bool is_local_host(struct kmeta_bytes host)
+bool host_is_local(struct kmeta_bytes host)
 {
 	static const char *const patterns[] = {
 		"",   "localhost", "localhost.localdomain", "127.*.*.*[0-9]", "0.0.0.0",
@@ -19,6 +20,8 @@ static bool is_local_host(struct kmeta_bytes host)
 	if (host.size >= sizeof(name))
 		return false;
 	snprintf(name, sizeof(name), "%.*s", (int)host.size, (const char *)host.data);
+	if (strlen(name) != host.size || !fnmatch("127.*[!0-9.]*", name, 0))
+		return false;
 	for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++)
 		if (!fnmatch(patterns[i], name, FNM_CASEFOLD))
 			return true;
@@ -51,13 +54,13 @@ enum kmeta_status local_voters_find(const struct kmeta_image *image, local_voter
 			const uint8_t bit = (uint8_t)(1u << address.port % 8);
 
 			has_several_hosts |=
-				!is_local_host(address.host) || ports[address.port / 8] & bit;
+				!host_is_local(address.host) || ports[address.port / 8] & bit;
 			ports[address.port / 8] |= bit;
 		}
 	if (status != KMETA_OK || !has_several_hosts)
 		return status;
 	FOR_EACH_ENTITY (voter, image, KMETA_VOTER, &status, why)
-		if (take_voter_address(&address, voter.fields) && is_local_host(address.host))
+		if (take_voter_address(&address, voter.fields) && host_is_local(address.host))
 			seen(context, &address);
 	return status;
 }

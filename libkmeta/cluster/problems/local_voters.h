@@ -5,6 +5,9 @@
 
 #include "kmeta/state.h"
 
+/* True for a loopback or wildcard host, which is the same on every machine. */
+bool host_is_local(struct kmeta_bytes host);
+
 /* The first endpoint of a voter, which the others connect to. */
 struct voter_address {
 	int32_t id;

@@ -93,7 +93,7 @@ static bool find_parent(struct check_directory *d, const char *path)
 {
 	const bool is_given = strlen(d->dir.path) > strlen(path);
 
-	if (!is_given && d->identity.is_missing)
+	if (d->identity.is_missing && (!is_given || identity_has(path, METADATA_ONLY_FILE)))
 		return true;
 	d->parent = is_given ? strdup(path) : identity_parent(d->dir.path);
 	return d->parent;

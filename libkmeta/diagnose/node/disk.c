@@ -74,7 +74,8 @@ static bool find_log_directory(const struct disk *d, char **path)
 	*path = is_given ? strdup(d->info.address) : identity_parent(d->metadata);
 	if (!*path)
 		return false;
-	if (!is_given && !has_node_files(*path))
+	if ((!is_given || (d->metadata && identity_has(*path, METADATA_ONLY_FILE))) &&
+	    !has_node_files(*path))
 		string_replace(path, NULL);
 	return true;
 }

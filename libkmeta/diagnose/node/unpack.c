@@ -103,7 +103,7 @@ static bool is_small_file_of_kafka(const char *name)
 	static const char *const patterns[] = { "meta.properties", "*-checkpoint",
 		                                "quorum-state",    "partition.metadata",
 		                                "fetch.json",      CLEAN_STOP_FILE,
-		                                COLLECTED_FILE };
+		                                COLLECTED_FILE,    METADATA_ONLY_FILE };
 
 	for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++)
 		if (!fnmatch(patterns[i], name, 0))

@@ -338,3 +338,12 @@ count_fetches() {
 	run -1 "$KMETA_BIN/kmeta-diff" "$at" copy
 	[[ $output == *'copy is behind but has not diverged'* ]]
 }
+
+@test "the redacted copy of a host is clean, and fetch never appends to it" {
+	[ -x "$KMETA_BIN/kmeta-redact" ] || skip "built without kmeta-redact"
+	serve
+	kmeta redact --out=redacted "$at"
+	kmeta verify redacted
+	run -2 kmeta fetch --out=redacted "$at"
+	[[ $output == *"this is a redacted copy"* ]]
+}

@@ -38,7 +38,7 @@ names() {
 		(select(.type == "ACCESS_CONTROL_ENTRY_RECORD") | .data.principal | sub("^User:"; "")),
 		(select(.type == "CLIENT_QUOTA_RECORD") | .data.entity[].entityName // empty),
 		(select(.type == "DELEGATION_TOKEN_RECORD") | .data.owner | sub("^User:"; ""))' |
-		grep -E '.{4}' | grep -vE '^(__consumer_offsets|__transaction_state)$' | sort -u
+		grep -E '.{4}' | grep -vE '^(__consumer_offsets|__transaction_state|localhost|127.0.0.1)$' | sort -u
 }
 
 @test "a directory: same files, offsets, epochs, times, batches and sizes, but other names" {
@@ -166,7 +166,7 @@ names() {
 	[[ $output == *"unrecognized bytes, replaced with a placeholder"* ]]
 	[ "$(stat -c %s damaged.log)" = "$(stat -c %s copy.log)" ]
 	run -1 grep -a 'a secret' copy.log
-	grep -aq 'kmeta-redact: not understood, and not copied' copy.log
+	grep -aq 'kmeta-redact: not under' copy.log
 	diff <("$KMETA_BIN/kmeta-dump" --salvage -o json damaged.log 2>/dev/null | jq -c 'select(.batch.valid != false) | .offset' | head -n 5) \
 		<("$KMETA_BIN/kmeta-dump" --salvage -o json copy.log 2>/dev/null | jq -c .offset | head -n 5)
 	# Zeros are not secret.

@@ -1,0 +1,206 @@
+# SPDX-License-Identifier: Apache-2.0
+"""test_secrets.py: every secret has a marker, which no output and no redacted copy may contain."""
+import base64
+import json
+import re
+import shutil
+import struct
+from pathlib import Path
+
+import pytest
+from kit import made
+from kit.batches import HEADER, METADATA, batch, batch_around, compact, record, resealed, split
+from kit.commands import BIN, PROJECT, kmeta, kmeta_json
+from kit.trials import lots, told
+
+SECRET = 'QZJ' * 8
+RAW = SECRET.encode()
+MARKER = re.compile(b'|'.join([b'QZJQ|ZJQZ|JQZJ|51 ?5a ?4a ?51', *(base64.b64encode(RAW[i:i + 6]) for i in range(3))]))
+SEGMENT = f'{METADATA}/{0:020}.log'
+PASSWORD = made.config(4, '1', 'listener.name.ssl.ssl.key.password', SECRET)
+PROPERTIES = ('process.roles=broker,controller\nnode.id=1\ncontroller.quorum.voters=1@h:9093\n'
+              'listeners=PLAINTEXT://h:9092,CONTROLLER://h:9093\ncontroller.listener.names=CONTROLLER\n')
+# What a command needs besides its options; the default is the node.
+OPERANDS = {'browse': ['--print', '--size=200x40', '--command=GS', 'node'], 'diff': ['node@5', 'node'],
+            'sql': ['node', 'SELECT * FROM records; SELECT * FROM configs; SELECT * FROM tokens; SELECT * FROM scram'],
+            'snapshot': ['--out=out', '--force', 'node'], 'collect': ['--out=out.tar', 'node'],
+            'history': ['node', '*'], 'redact': ['--out=out', 'node'], 'salvage': ['--out=out', 'node']}
+# Fetch reads no files, and copies batches without decoding them.
+COMMANDS = sorted({path.stem for path in PROJECT.glob('cmd/*.c') if (BIN / f'kmeta-{path.stem}').exists()} - {'fetch'})
+needs_redact = pytest.mark.skipif('redact' not in COMMANDS, reason='built without kmeta-redact')
+needs_browse = pytest.mark.skipif('browse' not in COMMANDS, reason='built without kmeta-browse')
+
+
+def write_node(*more):
+    """Returns the bytes of the log."""
+    values = [made.feature('metadata.version', 14), made.broker(1, False), made.topic('orders', b't' * 16),
+              made.partition(b't' * 16, 0, [1], [1], 0), PASSWORD, made.config(2, 'orders', 'plugin.sas', SECRET),
+              b'\1\x0b\0' + compact(b'alice') + b'\1' + compact((RAW * 2)[:32]) * 3 + struct.pack('>i', 4096) + b'\0',
+              b'\1\x0a\0' + compact(b'User:alice') * 2 + b'\1' + struct.pack('>qqq', 1, 9, 5) + compact(RAW[:22]) + b'\0',
+              *more]
+    data = made.control_batch([made.leader_change(1, [1])], 0, 1)
+    data += b''.join(batch([value], offset=offset) for offset, value in enumerate(values, 1))
+    made.write_node(Path('node'), 1)
+    made.write_metadata(Path('node'), Path(SEGMENT).name, data)
+    return data
+
+
+def shows_secret(*words):
+    done = kmeta(*words, statuses=(0, 1, 2, 3), text=False)
+    return bool(MARKER.search(done.stdout + done.stderr))
+
+
+def codes(path):
+    return {line['code'] for line in kmeta_json('verify', path, statuses=(0, 1, 2)) if 'code' in line}
+
+
+def redact(source='node', *options):
+    shutil.rmtree('copy', ignore_errors=True)
+    done = kmeta('redact', '--out=copy', source, *options, statuses=(0, 1))
+    assert not any(MARKER.search(path.read_bytes()) for path in Path('copy').rglob('*') if path.is_file())
+    return done
+
+
+@pytest.mark.parametrize('command', COMMANDS)
+def test_no_option_or_format_shows_a_secret(command):
+    write_node()
+    operands = OPERANDS.get(command, ['node'])
+    options = {option['name']: option for option in json.loads(kmeta(command, '--print-table-of-options').stdout)['options']}
+    formats, kinds = ([f'--{name}={word}' for word, _ in options.get(name, {}).get('words', [])] for name in ('output', 'kind'))
+    flags = [f'--{name}' for name, option in options.items()
+             if 'argument' not in option and name not in ('show-secrets', 'follow', 'help', 'version')]
+    kmeta(command, *operands, statuses=(0, 1))
+    for form in formats or ['--utc']:
+        for option in flags + kinds:
+            shutil.rmtree('out', ignore_errors=True)
+            Path('out.tar').unlink(missing_ok=True)
+            assert not shows_secret(command, form, option, *operands)
+    if command in ('browse', 'diff', 'dump', 'history', 'sql'):
+        assert shows_secret(command, '--show-secrets', *operands)
+
+
+@needs_browse
+@pytest.mark.parametrize(('before', 'after'), [
+    ('So', ''), ('So?', 'q'), ('S?', 'q'), ('So<Enter>', '<Backspace>'), ('Ez', ''), ('EzT', 'Ez'), ('s', ''), ('Tc/sas<Enter>', ''),
+    (':tokens<Enter>o', ''), (':tokens<Enter>o<Enter>', ''), (':tokens<Enter><Enter>o', '<Backspace>'), (':4<Enter>maGd', '')])
+def test_x_reaches_every_view(before, after):
+    write_node()
+    browse = ('browse', '--print', '--size=200x40', 'node')
+    assert not shows_secret(*browse, f'--command=GX{before}X{after}')
+    if 'tokens' not in before:
+        screens = (kmeta(*browse, f'--command=G{keys}{after}<C-l>').stdout for keys in (f'X{before}', f'{before}X', f'X{before}XX'))
+        counts = {screen.count(SECRET[:9]) for screen in screens}
+        assert len(counts) == 1 and counts != {0}
+
+
+@needs_browse
+@pytest.mark.parametrize('key', 'YW')
+def test_saved_secrets_are_private(key):
+    write_node()
+    kmeta('browse', '--print', '--size=300x30', f'--command=G{key}hidden<Enter>X{key}shown<Enter>', 'node', umask=0o22)
+    assert MARKER.search(Path('shown').read_bytes())
+    assert [Path(name).stat().st_mode & 0o777 for name in ('hidden', 'shown')] == [0o644, 0o600]
+
+
+@pytest.mark.parametrize(('line', 'shown'), [
+    (f'num.io.threads=8ssl.key.password={SECRET}', '8ssl.key.password='),
+    (f'broker.rack=r1ssl.key.password = {SECRET}', 'r1ssl.key.password ='),
+    (f'broker.rack=r1KAFKA_SSL_KEYSTORE_KEY={SECRET}', 'KEYSTORE_KEY='),
+    (f'log.dirs=/datarsm.config.key=a,{SECRET}', '/datarsm.config.key='),
+    (f'log.cleanup.policy=deletesasl.jaas.config=a,{SECRET}', 'jaas.config='),
+    (f'ssl.keystore.key=-----BEGIN PRIVATE KEY-----\n{SECRET}==\n', '(line 7)'),
+    ('num.io.threads=8num.partitions=3', '8num.partitions=3'), ('listners=x', 'listners'),
+    ('ssl.principal.mapping.rules=RULE:^CN=(.*),OID.2.5=x/a/', 'OID.2.5=x/a/')])
+def test_broken_properties(line, shown):
+    write_node()
+    Path('server.properties').write_text(PROPERTIES + line)
+    table = ('configs', '--all', '--broker=1', '--config=server.properties', 'node')
+    assert shown in kmeta(*table).stdout
+    for words in (table, ('info', '-v', 'server.properties'), ('verify', '--config=server.properties', 'node')):
+        assert not shows_secret(*words)
+
+
+@needs_redact
+def test_the_map_has_only_names():
+    write_node()
+    redact('node', '--map=map')
+    assert {json.loads(line)['name'] for line in Path('map').read_text().splitlines()} == {'alice', 'host-1', 'orders', 'plugin.sas'}
+
+
+def flipped(data, at, bit=1):
+    return data[:at] + bytes([data[at] ^ bit]) + data[at + 1:]
+
+
+LAST = batch([PASSWORD], offset=9)
+TAILS = [('truncated', LAST[:-5]), ('crc-mismatch', flipped(LAST, 70)), ('bad-length', flipped(LAST, 8, 0x40)),
+         ('bad-magic', flipped(LAST, 16)), ('bad-length', bytes(70) + RAW), ('bad-payload', batch([PASSWORD], offset=9, attributes=1)),
+         ('bad-count', batch_around(record(PASSWORD), 2, offset=9)), ('slack', batch_around(record(PASSWORD) + RAW, 1, offset=9)),
+         ('unknown-record', batch([b'\1\x95\x4e\0' + RAW], offset=9)), ('unknown-version', batch([b'\1\4\x09' + RAW], offset=9))]
+
+
+@needs_redact
+@pytest.mark.parametrize(('code', 'tail'), TAILS, ids=[code for code, _ in TAILS])
+def test_the_copy_has_the_same_damage_but_never_the_stored_crc(code, tail):
+    data = write_node()
+    Path('node', SEGMENT).write_bytes(data + tail)
+    assert not redact().stderr
+    assert code in codes('copy') == codes('node')
+    assert not any(tail[17:21]) or tail[17:21] not in Path('copy', SEGMENT).read_bytes()
+
+
+@needs_redact
+def test_copies_of_randomly_corrupted_logs():
+    valid = write_node()
+    for number, chance in lots(200):
+        data = valid
+        for each in chance.sample(list(split(valid)), chance.randint(1, 3)):
+            at = min(each.position + chance.randrange(chance.choice([HEADER.size, len(each.data)])), len(data) - 1)
+            size = chance.randint(1, 90)
+            data = chance.choice([flipped(data, at, 1 << chance.randrange(8)), data[:at + 1], data[:at + 1] + data[at + size:],
+                                  data[:at] + bytes(size) + data[at + size:], data[:at] + RAW + data[at:]])
+        if chance.random() < 0.3:
+            data = resealed(flipped(valid, chance.randrange(len(valid)), 1 << chance.randrange(8)))
+        Path('node', SEGMENT).write_bytes(data)
+        with told(number):
+            named = set(re.findall(r'[a-z-]+', redact().stderr))
+            assert codes('node') ^ codes('copy') <= named | {'not-checked'}
+
+
+@needs_redact
+def test_a_lost_finding_is_named_and_keeps_the_status():
+    write_node()
+    Path('node/no-partition').mkdir()
+    done = redact()
+    lost = codes('node') - codes('copy')
+    assert done.returncode == 0 and lost and all(code in done.stderr for code in lost)
+
+
+@needs_redact
+def test_only_a_log_directory_needs_meta_properties():
+    write_node()
+    Path('node/meta.properties').unlink()
+    redact()
+    assert 'no-properties' in codes('copy')
+    for source in (f'node/{METADATA}', 'node'):
+        assert not redact(source).stderr
+        kmeta('verify', 'copy')
+        assert len({kmeta('info', path, statuses=(0, 1)).stdout.split(':')[0] for path in (source, 'copy')}) == 1
+        Path('node/fetch.json').write_text(json.dumps({'address': SECRET, 'gaps': [{'firstOffset': 20, 'lastOffset': 30}]}))
+    assert json.loads(Path('copy/fetch.json').read_text())['gaps'] == [{'firstOffset': 20, 'lastOffset': 30}]
+
+
+@needs_redact
+def test_values_without_names_are_kept():
+    kept = {'remote.log.reader.threads': '12', 'listener.name.ssl.max.connections': '1000', 'log.cleanup.policy': 'compact, delete',
+            'segment.bytes': '1', 'remote.storage.enable': 'TRUE', 'leader.replication.throttled.replicas': '0:1, ' * 50 + '1:1',
+            'min.cleanable.dirty.ratio': '0.5', 'share.isolation.level': 'read_committed', 'compression.type': 'zstd'}
+    replaced = {'ssl.key.password': '123456', 'plugin.timeout.ms': '123456', 'ssl.keystore.location': '123456',
+                'num.io.threads': '10.1.2.3', 'cleanup.policy': 'compact,alice', 'retention.ms': '1\0alice'}
+    hosts = ['localhost', '127.0.0.1', '::', '127.corp.example.x1']
+    write_node(*(made.config(4, '', *pair) for pair in (kept | replaced).items()),
+               *(made.acl(bytes([n]) * 16, 2, 'orders', 3, 'Group:staff', host, 3, 3) for n, host in enumerate(hosts, 1)))
+    redact()
+    data = [line['data'] for line in kmeta_json('dump', '--show-secrets', 'copy')]
+    assert {each.get('value') for each in data} & set((kept | replaced).values()) == set(kept.values())
+    assert [each['host'] in hosts for each in data[-4:]] == [True, True, True, False]
+    assert re.fullmatch('[^aeiou]{5}:[^aeiou]{5}', data[-1]['principal'])
