@@ -31,11 +31,12 @@ static enum kmeta_status recall_past(struct image *i, struct kmeta_finding *why)
 		                          .dialect = c->dialect,
 		                          .files = &c->configs,
 		                          .progress = common_progress,
-		                          .context = c };
+		                          .context = c,
+		                          .is_replayed = true };
 	struct kmeta_image *watched = NULL;
 	enum kmeta_status status = kmeta_problems(i->state, &search, NULL, why);
 
-	if (status == KMETA_OK && past_is_missing(causes))
+	if (status == KMETA_OK && past_can_be_recalled(causes, &input))
 		common_note(
 			c,
 			"a problem may predate the newest snapshot; replaying the earlier records");

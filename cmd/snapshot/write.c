@@ -97,6 +97,19 @@ static enum kmeta_status read_back(struct snapshot *s, const struct place *place
 
 /* ---- the result ---- */
 
+static enum kmeta_status write_check(const struct snapshot *s, struct place *place,
+                                     struct kmeta_finding *why)
+{
+	struct kmeta_buffer text = { 0 };
+	enum kmeta_status status;
+
+	plan_put_check(&text, &s->r.plan, place->work);
+	status = text.failed ? finding_memory(why)
+	                     : place_write_file(place, CHECK_FILE, kmeta_buffer_bytes(&text), why);
+	kmeta_buffer_release(&text);
+	return status;
+}
+
 static enum kmeta_status fill_place(struct snapshot *s, struct place *place,
                                     struct kmeta_finding *why)
 {
@@ -116,8 +129,8 @@ static enum kmeta_status fill_place(struct snapshot *s, struct place *place,
 	if (status == KMETA_OK && is_directory && s->r.release.calls)
 		status = place_write_file(place, RELEASE_FILE,
 		                          kmeta_buffer_bytes(&s->r.release.text), why);
-	if (status == KMETA_OK && s->r.check.size)
-		status = place_write_file(place, CHECK_FILE, kmeta_buffer_bytes(&s->r.check), why);
+	if (status == KMETA_OK && is_directory && !s->r.bootstrap)
+		status = write_check(s, place, why);
 	if (status == KMETA_OK && !s->no_verify)
 		status = read_back(s, place, inside, why);
 	if (status == KMETA_OK)

@@ -2,6 +2,7 @@
 /* before_start.c: kmeta-verify --before-start, for init containers and ExecStartPre. */
 #include <sys/stat.h>
 
+#include "core/log/search.h"
 #include "diagnose/check/check_config.h"
 #include "repair/plan/start_advice.h"
 #include "verify.h"
@@ -38,7 +39,7 @@ static void report_of_disks(struct verify *v, struct quorum *q)
 	q->totals.warnings = q->totals.notes = 0;
 	report_of_disk(v, q, NULL, &q->torn_batch);
 	for (size_t n = 0; n < q->count; n++) {
-		if (readiness_is_empty(q->disks.at[n]))
+		if (disk_is_empty(q->disks.at[n]))
 			continue;
 		report_of_disk(v, q, &q->standings[n], &q->standings[n].faults);
 		report_of_disk(v, q, &q->standings[n], &q->standings[n].contradictions);
@@ -75,7 +76,9 @@ enum kmeta_status verify_before_start(struct verify *v, struct kmeta_finding *wh
 	struct common *c = &v->common;
 	struct quorum q = { .report = common_report,
 		            .findings_context = v,
-		            .configs = &c->configs };
+		            .configs = &c->configs,
+		            .lists_all = v->format == VERIFY_JSON };
+	struct kmeta_buffer empty = { 0 };
 	enum kmeta_status status;
 
 	require_directories(c);
@@ -85,10 +88,15 @@ enum kmeta_status verify_before_start(struct verify *v, struct kmeta_finding *wh
 	if (!v->library.roles)
 		v->library.roles = 1u << KMETA_AS_CONTROLLER | 1u << KMETA_AS_BROKER;
 	q.verifying = v->library;
-	status = readiness_read_disks(&q, c->paths, c->inputs_count, why);
+	for (size_t n = 0; n < c->typed_count; n++)
+		search_empty_below(&empty, c->typed[n]);
+	q.empty_sibling = empty.size ? buffer_string(&empty) : NULL;
+	status = empty.failed ? finding_memory(why)
+	                      : readiness_read_disks(&q, c->paths, c->inputs_count, why);
 	progress_hide(&c->progress);
 	if (status == KMETA_OK)
 		status = print_readiness(v, &q, why);
 	quorum_release(&q);
+	kmeta_buffer_release(&empty);
 	return status;
 }

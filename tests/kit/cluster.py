@@ -307,8 +307,8 @@ class Cluster(Hosts):
     def await_watermarks(self):
         """Until the files of every broker say that all records were acknowledged."""
         def written(node):
-            return {line for directory in self.directories(node)
-                    for line in (directory / 'replication-offset-checkpoint').read_text().splitlines()}
+            return {line for directory in self.directories(node) for path in directory.glob('replication-offset-checkpoint')
+                    for line in path.read_text().splitlines()}
 
         last = {each[:2]: f'{each.topic} {each.partition} {each.offset + 1}' for each in sorted(self.client.acknowledged)}
         until(lambda: all(written(node) >= set(last.values()) for node in self.brokers))

@@ -231,7 +231,9 @@ class Person:
             chosen += offered
 
     def type_script(self):
-        self.hosts.shell_as_kafka(next(step['command'] for step in self.steps if step['kind'] == 'run-script'))
+        for step in self.steps:
+            if step['kind'] in ('check', 'run-script'):
+                self.hosts.shell_as_kafka(step['command'])
         raise AskAgain
 
     def salvage(self, step):

@@ -106,7 +106,7 @@ def test_a_replaced_disk_of_the_last_replica_in_sync(release, way):
     c.format('--ignore-formatted', nodes=[11])
     steps = check(c, release, 1, node=11)['steps']
     if way == 'election':
-        Person(c, [11]).follow(steps)
+        Person(c, [11]).follow([step for step in steps if step['kind'] != 'name-more'])
         until(lambda: sum(each.leader == 12 for each in c.client.partitions().values()) >= 2)
     elif way == 'recovery':
         Person(c, types=True).work()

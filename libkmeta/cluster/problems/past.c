@@ -26,6 +26,12 @@ static bool has_older_base(const char *path, int64_t base)
 	return has;
 }
 
+bool past_can_be_recalled(const struct kmeta_causes *causes, const struct past_input *input)
+{
+	return past_is_missing(causes) && !path_is_read_once(input->path) &&
+	       (!input->is_replayed || has_older_base(input->path, causes->base_offset));
+}
+
 /* END: the input does not lead to that state. */
 static enum kmeta_status load_watched(struct kmeta_image **image, const struct past_input *input,
                                       int64_t end_offset, struct kmeta_finding *why)
@@ -53,8 +59,7 @@ enum kmeta_status past_recall(struct kmeta_image **watched, const struct past_in
 	struct kmeta_image *image = NULL;
 	enum kmeta_status status;
 
-	if (!past_is_missing(former) || path_is_read_once(input->path) ||
-	    (input->is_replayed && !has_older_base(input->path, former->base_offset)))
+	if (!past_can_be_recalled(former, input))
 		return KMETA_END;
 	status = load_watched(&image, input, former->end_offset, why);
 	if (status == KMETA_OK)

@@ -22,6 +22,9 @@ struct past_input {
 /* True if there is a warning or an error, and the state was not watched before its base. */
 bool past_is_missing(const struct kmeta_causes *causes);
 
+/* True if the past is missing, and the input may have it. */
+bool past_can_be_recalled(const struct kmeta_causes *causes, const struct past_input *input);
+
 /*
  * Call this after kmeta_problems() with the same options, which ask for causes. If past_is_missing(),
  * it replays the retained segments with the watcher of since.h, and finds the problems again. The

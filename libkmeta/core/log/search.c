@@ -12,6 +12,7 @@
 #include "core/base/buffer.h"
 #include "core/base/byte_set.h"
 #include "core/base/finding.h"
+#include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/base/table.h"
 #include "core/log/foreign.h"
@@ -280,6 +281,31 @@ bool search_is_empty(const char *path)
 	struct stat st;
 
 	return lstat(path, &st) < 0 ? errno == ENOENT : is_empty_tree(path, 0);
+}
+
+static void find_empty_tree(struct kmeta_buffer *found, const char *path, int depth)
+{
+	if (depth > SEARCH_DEPTH || search_ends_at(path))
+		return;
+	FOR_EACH_FILE (entry, directory, path) {
+		char *below;
+		struct stat st;
+
+		if (found->size || is_skipped_name(entry->d_name))
+			continue;
+		below = logdir_join(path, entry->d_name);
+		found->failed |= !below;
+		if (below && is_empty_tree(below, depth))
+			buffer_text(found, below);
+		else if (below && lstat(below, &st) == 0 && S_ISDIR(st.st_mode))
+			find_empty_tree(found, below, depth + 1);
+		free(below);
+	}
+}
+
+void search_empty_below(struct kmeta_buffer *found, const char *path)
+{
+	find_empty_tree(found, path, 0);
 }
 
 void search_result_release(struct search_result *found)

@@ -3,6 +3,7 @@
 #ifndef KMETA_LOG_SEARCH_H
 #define KMETA_LOG_SEARCH_H
 
+#include "core/base/buffer.h"
 #include "kmeta/log.h"
 
 /* kmeta(7) states these. */
@@ -27,6 +28,12 @@ bool search_ends_at(const char *path);
  * A link, or a directory that cannot be read, may hold anything.
  */
 bool search_is_empty(const char *path);
+
+/*
+ * Finds such a tree beside the log directories below "path", which may be a new volume. Appends its
+ * path to "found", unless that has one already.
+ */
+void search_empty_below(struct kmeta_buffer *found, const char *path);
 
 /*
  * Finds log directories, and metadata directories without one; "path" may be one itself. Follows

@@ -31,6 +31,7 @@
 	"an empty directory"
 #define BIND_TO_ANY         "leave the host empty in listeners, and put the external address in " \
 	"advertised.listeners"
+#define RESTORE_THE_VOTERS  "restore the previous value: the voters of a static quorum cannot be changed"
 #define GIVE_THE_FILES      "chown the log directory and its files to the Kafka user"
 #define WRITE_THE_IDS       "recreate the file with this node's original IDs; do not format the directory"
 #define FORMAT_IF_NEW       "check log.dirs and the mount. Format the directory only if it is " \
@@ -316,7 +317,10 @@ static const struct failure failures[] = {
 	  "list that directory first in log.dirs" },
 	{ STOPS(OTHER_VOTERS, SETTINGS), "Configured voter set: *is different from the voter set read from the state file", NULL, "3.6",
 	  "controller.quorum.voters has changed",
-	  .cure = "restore the previous value: the voters of a static quorum cannot be changed" },
+	  .cure = RESTORE_THE_VOTERS },
+	{ STOPS(OTHER_VOTERS, SETTINGS), "Leader *must be in the voter set", NULL, "3.8",
+	  "controller.quorum.voters has changed, and lacks the leader that quorum-state names",
+	  .cure = RESTORE_THE_VOTERS },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "must be included in the set of voters", NULL, "3.9 4.3",
 	  "this controller is not in controller.quorum.voters",
 	  .cure = "use the same controller.quorum.voters as the other nodes, and check node.id" },

@@ -29,7 +29,7 @@ static const struct verdict_row {
 	[FOLDER_LEFT_ASIDE] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_MARKED, NULL,
 	                        "marked as stray, and not assigned to this broker" },
 	[FOLDER_WITHOUT_LOG] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
-	                         "the given directories have no metadata log. Unless the node has one elsewhere, " PUTS_ASIDE },
+	                         "the given directories have no metadata log. Unless the node has one elsewhere, or fetches one with this partition, " PUTS_ASIDE },
 	[FOLDER_COPY] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
 	                  "the topic ID belongs to a different topic: the directory was copied "
 	                  "or renamed" },
@@ -66,9 +66,10 @@ static const struct verdict_row {
 	[FOLDER_UNFLUSHED] = { KMETA_UNFLUSHED_RECORDS, KMETA_STRAY_NONE, "shortened", NULL },
 	[FOLDER_TOPIC_UNKNOWN] = { KMETA_LEFTOVER_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
 	                           "the topic is not in the metadata log, and was probably deleted while this broker was down. " PUTS_ASIDE },
+	[FOLDER_DELETED_LATER] = { KMETA_LEFTOVER_PARTITION, KMETA_STRAY_DELETED, NULL,
+	                           "marked for deletion by the broker. Its metadata log probably lost that change in the unclean stop" },
 	[FOLDER_DISK_GONE] = { KMETA_MISSING_PARTITION, KMETA_STRAY_MISSING, NULL,
-	                       "this replica was in a log directory that is gone or was not given, and no other replica is in the ISR. "
-	                       "If it becomes leader, the followers will truncate all of their records" },
+	                       "this replica may become leader, but was in a log directory that is gone or was not given" },
 };
 
 void replica_set_verdict(struct replica *replica, enum folder_verdict verdict)
@@ -388,9 +389,19 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 			: ". If this replica becomes leader, the followers will truncate the records that it lacks");
 }
 
+static const char *sentence_of_verdict(const struct replica *replica)
+{
+	if (replica->verdict != FOLDER_PUT_ASIDE ||
+	    replica->folder->parts.suffix == KMETA_STRAY_MARKED)
+		return verdict_rows[replica->verdict].sentence;
+	return replica->folder->parts.suffix == KMETA_STRAY_FUTURE
+	               ? "only this future replica is left of a move between log directories"
+	               : "marked for deletion, so the broker does not serve its records";
+}
+
 void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica)
 {
-	const char *sentence = verdict_rows[replica->verdict].sentence;
+	const char *sentence = sentence_of_verdict(replica);
 	char id[UUID_TEXT + 1];
 
 	if (replica->verdict == FOLDER_NEWER_EPOCH)
@@ -410,6 +421,8 @@ void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica
 		buffer_text(out, sentence);
 	else
 		put_missing_records(out, replica);
+	if (replica->verdict == FOLDER_DISK_GONE && replica->is_only_replica)
+		buffer_text(out, ". There is no other replica");
 	if (!replica->has_other_id)
 		return;
 	*uuid_print(id, replica->other_id) = '\0';

@@ -47,7 +47,8 @@ enum folder_verdict {
 	/* Only before a start; see start_partitions.c. */
 	FOLDER_UNFLUSHED,
 	FOLDER_TOPIC_UNKNOWN,
-	FOLDER_DISK_GONE
+	FOLDER_DELETED_LATER,
+	FOLDER_DISK_GONE /* "other_id" is that log directory, or zeros */
 };
 
 struct replica {
@@ -75,8 +76,7 @@ struct replica {
 	struct offset_range lack;      /* of those records, if they are before its end */
 	int32_t state_epoch;
 	bool is_only_replica;
-	bool is_last_in_sync; /* before a start: it lacks records, and Kafka waits to elect it */
-	bool has_other_id;    /* the state has another topic or log directory for it: */
+	bool has_other_id;          /* the state has another topic or log directory for it: */
 	uint8_t other_id[IMAGE_ID]; /* that one */
 };
 

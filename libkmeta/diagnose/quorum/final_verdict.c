@@ -32,12 +32,14 @@ static void say_other_damage(const struct quorum *q, struct headline *h)
 
 	for (size_t n = 0; q->opened > 1 && n < q->opened; n++) {
 		const struct disk *disk = q->disks.at[n];
+		const struct standing *s = &q->standings[n];
 
-		if (!disk->is_directory || !standing_is_damaged(&q->standings[n]))
+		if (!disk->is_directory || !standing_is_damaged(s) ||
+		    (q->nodes < 2 && verdict_has_only_old_election(&s->verdict, &s->totals)))
 			continue;
 		if (h->directory && !strcmp(h->directory, disk->info.address)) {
 			names_one = true;
-		} else if (!q->standings[n].is_torn) {
+		} else if (!s->is_torn) {
 			buffer_text(&others, others.size ? ", " : "");
 			quote_name(&others, disk->info.address);
 		}

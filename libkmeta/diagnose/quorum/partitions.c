@@ -300,8 +300,10 @@ void quorum_find_unseen(const struct quorum *q, const struct disk *disk, struct 
 		                 disk->in_state.directories - given, disk->in_state.directories);
 }
 
-static void add_verdicts(const struct replicas *r, const struct disk *disk, struct findings *f)
+static void add_verdicts(const struct quorum *q, const struct disk *disk, struct findings *f)
 {
+	const struct replicas *r = &q->replicas;
+	const bool groups_lost = q->is_before_start && !q->lists_all;
 	struct kmeta_partition_directory words;
 	struct kmeta_buffer text = { 0 };
 
@@ -309,11 +311,14 @@ static void add_verdicts(const struct replicas *r, const struct disk *disk, stru
 		const struct replica *replica = replica_at(r, n);
 
 		if (replica->disk == disk && replica->code != KMETA_SOUND &&
+		    !(groups_lost && replica->verdict == FOLDER_DISK_GONE) &&
 		    replica_describe(replica, &text, &words))
 			check_broker_add(f, replica->code, disk,
 			                 replica->folder ? replica->folder->name : words.name, "%s",
 			                 words.message);
 	}
+	if (groups_lost)
+		quorum_find_lost_directories(q, disk, f);
 	f->failed |= !buffer_close(&text);
 }
 
@@ -330,7 +335,7 @@ void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findi
 		                 disk->node.id, rightful);
 		return;
 	}
-	add_verdicts(&q->replicas, disk, findings);
+	add_verdicts(q, disk, findings);
 	quorum_find_unseen(q, disk, findings);
 	if (!disk->is_running && folders_are_unchecked(&disk->folders))
 		check_broker_add(findings, KMETA_NOT_CHECKED, disk, "", CHECKSUMS_UNSEEN);

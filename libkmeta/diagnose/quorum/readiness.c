@@ -9,8 +9,6 @@
 
 #include "core/base/finding.h"
 #include "core/base/path.h"
-#include "core/log/search.h"
-#include "diagnose/check/check_config.h"
 
 /* ---- faults ---- */
 
@@ -48,31 +46,10 @@ static bool has_fault(const struct standing *s, enum kmeta_code code)
 
 /* ---- directories ---- */
 
-bool readiness_is_empty(const struct disk *disk)
-{
-	return disk->is_directory && disk->node.id < 0 && search_is_empty(disk->info.address);
-}
-
 static bool has_no_kafka_files(const struct disk *disk)
 {
 	return disk->info.kind == KMETA_INFO_TOPIC ||
 	       (disk->info.kind == KMETA_INFO_NOTHING && !disk->folders.count);
-}
-
-/* Returns a directory of the node that is empty, whether it was given or only configured. NULL: none. */
-static const char *find_empty_directory(const struct quorum *q)
-{
-	FOR_EACH_DISK (disk, q->disks) {
-		const struct config *config = configs_of_address(q->configs, disk->info.address);
-
-		if (readiness_is_empty(disk))
-			return disk->info.address;
-		for (const char *at = NULL; config && config_find_disk(config, disk) &&
-		                            (at = config_next_directory(config, at));)
-			if (search_is_empty(at))
-				return at;
-	}
-	return NULL;
 }
 
 static bool is_beside_other_node(const struct quorum *q, const struct disk *disk)
@@ -83,20 +60,6 @@ static bool is_beside_other_node(const struct quorum *q, const struct disk *disk
 	return false;
 }
 
-/* Otherwise an empty directory is one that is being added. */
-static bool lacks_registered_directory(const struct quorum *q)
-{
-	size_t formatted = 0, registered = 0;
-
-	FOR_EACH_DISK (disk, q->disks) {
-		/* A broker does not register a directory that is only for the metadata log. */
-		formatted += disk->in_state.is_registered;
-		registered = disk->in_state.directories > registered ? disk->in_state.directories
-		                                                     : registered;
-	}
-	return formatted < registered;
-}
-
 static enum readiness readiness_of(const struct quorum *q, size_t n, bool accepts_unknown)
 {
 	const struct disk *disk = q->disks.at[n];
@@ -104,7 +67,7 @@ static enum readiness readiness_of(const struct quorum *q, size_t n, bool accept
 
 	if (disk->info.unread.size || s->totals.unreadable || s->verdict.has_bad_disk)
 		return UNREADY_UNREAD;
-	if (readiness_is_empty(disk))
+	if (disk_is_empty(disk))
 		return READY;
 	if (has_no_kafka_files(disk))
 		return UNREADY_FOREIGN;
@@ -182,7 +145,7 @@ static void say_tolerated(struct quorum *q, const char *empty)
 		is_unflushed |= has_fault(&q->standings[n], KMETA_UNFLUSHED_RECORDS);
 		has_leftover |= has_fault(&q->standings[n], KMETA_LEFTOVER_PARTITION);
 	}
-	if (empty)
+	if (empty && empty != q->empty_sibling)
 		headline_detail(h, "%s is empty, and must be formatted before Kafka starts",
 		                quoted_name(empty).at);
 	if (q->torn_batch.count)
@@ -192,7 +155,9 @@ static void say_tolerated(struct quorum *q, const char *empty)
 	if (has_errors)
 		headline_detail(h, "an old snapshot is corrupt, but Kafka will not read it");
 	if (has_leftover)
-		headline_detail(h, "warning: some partitions seem to belong to deleted topics");
+		headline_detail(
+			h,
+			"warning: some partitions seem to belong to deleted topics, or to have moved away");
 	if (!is_unflushed)
 		return;
 	headline_detail(h, "warning: some replicas have lost records that were not flushed");
@@ -212,6 +177,23 @@ static bool has_log_aside(const struct disk *disk)
 	return path_is_directory(path);
 }
 
+/* A wiped broker looks like a new one. */
+static void say_empty_node(struct quorum *q)
+{
+	struct headline *h = &q->headline;
+
+	headline_say(h, q->standings[q->troubled].totals.judged
+	                        ? "this node is formatted, and has never started"
+	                        : "this node has no data yet");
+	headline_detail(h, "if it is not new, check that the right volume is mounted");
+	if (q->verifying.roles == 1u << KMETA_AS_CONTROLLER)
+		return;
+	headline_detail(h, "if it has lost its data, start it " IF_OTHERS_LEAD
+	                   " all of its partitions");
+	headline_detail(h, "to see the leaders, run " SHOW_LEADERS);
+	headline_detail(h, "if any has no other leader, run kmeta on all nodes' log directories");
+}
+
 static void say_ready(struct quorum *q)
 {
 	const struct standing *s = &q->standings[q->troubled];
@@ -224,11 +206,9 @@ static void say_ready(struct quorum *q)
 			"the metadata log was moved aside, and Kafka will fetch it from the leader");
 	else if (q->awaits_log)
 		headline_say(h, "Kafka will fetch the metadata log from the leader");
-	else if (!quorum_newest_log(q)) {
-		headline_say(h, s->totals.judged ? "this node is formatted, and has never started"
-		                                 : "this node has no data yet");
-		headline_detail(h, "if it is not new, check that the right volume is mounted");
-	} else if (s->totals.unknown_states)
+	else if (!quorum_newest_log(q))
+		say_empty_node(q);
+	else if (s->totals.unknown_states)
 		headline_say(h, "no fault was found in the records that kmeta knows");
 	else
 		verdict_say_who_starts(h, &s->verdict, &s->totals);
@@ -237,7 +217,7 @@ static void say_ready(struct quorum *q)
 enum readiness readiness_judge(struct quorum *q, size_t given, bool accepts_unknown)
 {
 	enum readiness worst = q->count < given ? UNREADY_UNREAD : READY;
-	const char *const empty = find_empty_directory(q);
+	const char *const empty = quorum_find_empty_directory(q);
 	size_t disk = q->troubled;
 
 	for (size_t n = 0; n < q->count; n++) {
@@ -246,7 +226,7 @@ enum readiness readiness_judge(struct quorum *q, size_t given, bool accepts_unkn
 		disk = own < worst ? n : disk;
 		worst = own < worst ? own : worst;
 	}
-	if (worst > UNREADY_LOST_DIRECTORY && empty && lacks_registered_directory(q))
+	if (worst > UNREADY_LOST_DIRECTORY && empty && quorum_lacks_directory(q))
 		worst = UNREADY_LOST_DIRECTORY;
 	if (worst == UNREADY_FAULT)
 		return worst;
@@ -281,6 +261,8 @@ enum kmeta_status readiness_read_disks(struct quorum *q, const char *const *path
 	struct quorum again = { .verifying = q->verifying,
 		                .findings_context = q->findings_context,
 		                .configs = q->configs,
+		                .lists_all = q->lists_all,
+		                .empty_sibling = q->empty_sibling,
 		                .is_before_start = true,
 		                .torn_batch.limit = 1 };
 	struct kmeta_verify_totals totals;

@@ -42,9 +42,6 @@ KMETA_CHECKED enum kmeta_status readiness_read_disks(struct quorum *q, const cha
  */
 enum readiness readiness_judge(struct quorum *q, size_t given, bool accepts_unknown);
 
-/* True for a new volume, whose findings mean nothing. */
-bool readiness_is_empty(const struct disk *disk);
-
 /* True if a finding of this standing forbids the start. */
 bool readiness_is_blocked_by(const struct standing *s, const struct kmeta_finding *finding);
 

@@ -4,9 +4,14 @@
  * node's disks prove little, so its log decides whether another replica can supply what it lacks.
  */
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "cluster/state/health.h"
 #include "cluster/state/walk.h"
+#include "core/log/search.h"
+#include "core/print/scalar.h"
+#include "diagnose/check/check_broker.h"
+#include "diagnose/check/check_config.h"
 #include "diagnose/node/guard.h"
 #include "diagnose/node/identity.h"
 #include "diagnose/node/small_files.h"
@@ -22,25 +27,74 @@ static bool is_last_in_sync(const struct partition *partition, int32_t broker)
 	       replica_may_lead(partition, broker);
 }
 
-/* ---- partitions without a folder ---- */
+/* ---- log directories ---- */
 
-/* Before release 3.7 the log names no directory, and only a disk without anything shows a replacement. */
-static bool is_directory_gone(struct disk_list disks, const uint8_t *directory)
+bool disk_is_empty(const struct disk *disk)
 {
-	bool is_given = false, has_blank = false;
-
-	FOR_EACH_DISK (disk, disks) {
-		is_given |= directory && disk->node.has_directory_id &&
-		            !memcmp(disk->node.directory_id, directory, IMAGE_ID);
-		has_blank |= !disk->folders.count && !disk_has_records(disk);
-	}
-	return directory_is_real(directory)
-	               ? !is_given
-	               : has_blank || !health_has_directory((struct kmeta_bytes){ 0 }, directory);
+	return disk->is_directory && disk->node.id < 0 && search_is_empty(disk->info.address);
 }
 
-/* False: out of memory. */
-static bool find_lost_folder(struct quorum *q, const struct partition *partition, int32_t broker)
+const char *quorum_find_empty_directory(const struct quorum *q)
+{
+	FOR_EACH_DISK (disk, q->disks) {
+		const struct config *config = configs_of_address(q->configs, disk->info.address);
+
+		if (disk_is_empty(disk))
+			return disk->info.address;
+		for (const char *at = NULL; config && config_find_disk(config, disk) &&
+		                            (at = config_next_directory(config, at));)
+			if (search_is_empty(at))
+				return at;
+	}
+	return q->empty_sibling;
+}
+
+/* A broker does not register a directory that is only for the metadata log, nor any before 3.7. */
+static size_t count_registered(struct disk_list disks)
+{
+	size_t count = 0;
+
+	FOR_EACH_DISK (disk, disks)
+		count = MAX(count, disk->in_state.directories);
+	return count;
+}
+
+bool quorum_lacks_directory(const struct quorum *q)
+{
+	size_t given = 0;
+
+	FOR_EACH_DISK (disk, q->disks)
+		given += disk->in_state.is_registered;
+	return given < count_registered(q->disks);
+}
+
+/* Without registered directories, only a disk without anything shows a replacement. */
+static bool is_any_directory_gone(const struct quorum *q)
+{
+	if (count_registered(q->disks))
+		return quorum_lacks_directory(q);
+	FOR_EACH_DISK (disk, q->disks)
+		if (!disk->folders.count && !disk_has_records(disk))
+			return true;
+	return quorum_find_empty_directory(q);
+}
+
+static bool is_directory_gone(struct disk_list disks, const uint8_t *directory, bool is_any_gone)
+{
+	if (!directory_is_real(directory))
+		return is_any_gone || !health_has_directory((struct kmeta_bytes){ 0 }, directory);
+	FOR_EACH_DISK (disk, disks)
+		if (disk->node.has_directory_id &&
+		    !memcmp(disk->node.directory_id, directory, IMAGE_ID))
+			return false;
+	return true;
+}
+
+/* ---- partitions without a folder ---- */
+
+/* After a crash the ISR in the log is outdated, so its other members excuse no lost directory. False: out of memory. */
+static bool find_lost_folder(struct quorum *q, const struct partition *partition, int32_t broker,
+                             bool is_any_gone)
 {
 	const struct objection seen = guard_look(&q->replicas, q->disks, partition, broker);
 	struct partition_room room;
@@ -53,26 +107,30 @@ static bool find_lost_folder(struct quorum *q, const struct partition *partition
 		return true;
 	watermark = offsets_of(&seen.disk->folders.watermarks, topic_name(partition->topic),
 	                       partition->id);
-	if (watermark <= 0 && !is_directory_gone(q->disks, directory))
+	if (!is_directory_gone(q->disks, directory, is_any_gone) &&
+	    (watermark <= 0 || !is_last_in_sync(partition, broker)))
 		return true;
 	lost = replicas_add_missing(&q->replicas, seen.disk, partition);
 	if (lost && lost->verdict == FOLDER_ABSENT) {
 		replica_set_verdict(lost, watermark > 0 ? FOLDER_GONE : FOLDER_DISK_GONE);
 		lost->watermark = watermark;
+		if (directory_is_real(directory))
+			memcpy(lost->other_id, directory, IMAGE_ID);
 	}
 	return lost;
 }
 
 static bool find_lost_folders(struct quorum *q, int32_t broker)
 {
+	const bool is_any_gone = is_any_directory_gone(q);
 	size_t count;
 	const struct topic **topics = walk_topics(q->state, &count);
 	bool room = topics;
 
 	for (size_t n = 0; room && n < count; n++)
 		FOR_EACH_PARTITION (partition, topics[n])
-			room = room && (!is_last_in_sync(partition, broker) ||
-			                find_lost_folder(q, partition, broker));
+			room = room && (!replica_may_lead(partition, broker) ||
+			                find_lost_folder(q, partition, broker, is_any_gone));
 	free(topics);
 	return room;
 }
@@ -97,20 +155,39 @@ static bool may_be_of_deleted_topic(const struct quorum *q, const struct replica
 	       replica->folder->tail.time >= 0 && replica->folder->tail.time <= log->last_time;
 }
 
+static bool may_be_voter(const struct quorum *q, int32_t id)
+{
+	return q->voters ? info_is_voter_id(q->voters, id)
+	                 : q->verifying.roles != 1u << KMETA_AS_BROKER;
+}
+
+/*
+ * Only voters flush the metadata log, so a reset can undo the record for which a broker deleted a
+ * replica. A move to another log directory leaves the same name behind, so none may be missing.
+ */
+static bool may_be_deleted_later(const struct quorum *q, const struct replica *replica)
+{
+	return replica->verdict == FOLDER_PUT_ASIDE &&
+	       replica->folder->parts.suffix == KMETA_STRAY_DELETED &&
+	       !replica->disk->folders.was_shut_down && !may_be_voter(q, replica->disk->node.id) &&
+	       !quorum_lacks_directory(q);
+}
+
 static void revise_verdict(const struct quorum *q, struct replica *replica)
 {
 	const struct topic *topic = image_topic(q->state, replica->topic_id);
 	const struct partition *partition =
 		topic ? image_partition(q->state, topic, replica->partition) : NULL;
 
-	replica->is_last_in_sync = replica->code == KMETA_MISSING_PARTITION && partition &&
-	                           is_last_in_sync(partition, replica->disk->node.id);
-	if (!replica_has_error(replica) || replica->is_last_in_sync)
+	if (!replica_has_error(replica))
 		return;
-	if (lacks_only_unflushed(replica))
+	if (lacks_only_unflushed(replica) &&
+	    !(partition && is_last_in_sync(partition, replica->disk->node.id)))
 		replica_set_verdict(replica, FOLDER_UNFLUSHED);
 	else if (may_be_of_deleted_topic(q, replica))
 		replica_set_verdict(replica, FOLDER_TOPIC_UNKNOWN);
+	else if (may_be_deleted_later(q, replica))
+		replica_set_verdict(replica, FOLDER_DELETED_LATER);
 }
 
 /* A broker writes that file into each of its log directories, so no broker has run from such a copy. */
@@ -131,4 +208,58 @@ bool quorum_revise_for_start(struct quorum *q)
 	for (size_t n = 0; n < r->count + r->missing_count; n++)
 		revise_verdict(q, replica_at(r, n));
 	return true;
+}
+
+/* ---- one finding for each lost directory ---- */
+
+static int by_lost_directory(const void *one, const void *other)
+{
+	const struct replica *a = *(const struct replica *const *)one,
+			     *b = *(const struct replica *const *)other;
+	const int order = memcmp(a->other_id, b->other_id, IMAGE_ID);
+
+	return order ? order : replica_order(a, b);
+}
+
+static void add_lost_directory(const struct replica *const *lost, size_t count,
+                               struct findings *findings)
+{
+	enum { ROOM_FOR_NAMES = 100 };
+	struct kmeta_buffer names = { 0 };
+	char id[UUID_TEXT + 1] = "";
+	size_t named = 0;
+
+	if (directory_is_real(lost[0]->other_id))
+		*uuid_print(id, lost[0]->other_id) = '\0';
+	do {
+		buffer_text(&names, named ? ", " : "");
+		replica_put_name(&names, lost[named++]);
+	} while (named < count && names.size + lost[named]->topic.size < ROOM_FOR_NAMES);
+	if (named < count)
+		buffer_format(&names, " and %zu more (--json lists all)", count - named);
+	check_broker_add(
+		findings, KMETA_MISSING_PARTITION, lost[0]->disk, "",
+		"%s%s is gone or was not given. It had partitions that this broker may lead: %s",
+		*id ? "the log directory with ID " : "a log directory", id, buffer_string(&names));
+	findings->failed |= !buffer_close(&names);
+}
+
+void quorum_find_lost_directories(const struct quorum *q, const struct disk *disk,
+                                  struct findings *findings)
+{
+	const struct replicas *r = &q->replicas;
+	const struct replica **lost = array_new(r->missing_count, sizeof(struct replica *));
+	size_t count = 0;
+
+	findings->failed |= !lost;
+	for (size_t n = 0; lost && n < r->missing_count; n++)
+		if (r->missing[n].disk == disk && r->missing[n].verdict == FOLDER_DISK_GONE)
+			lost[count++] = &r->missing[n];
+	array_sort(lost, count, sizeof(struct replica *), by_lost_directory);
+	for (size_t first = 0, end = 0; first < count; first = end) {
+		while (end < count && !memcmp(lost[first]->other_id, lost[end]->other_id, IMAGE_ID))
+			end++;
+		add_lost_directory(lost + first, end - first, findings);
+	}
+	free(lost);
 }

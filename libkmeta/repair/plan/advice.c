@@ -511,7 +511,7 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 	case KMETA_INFO_FORMATTED:
 		say_all_well(p, q, DO_DISK_WELL);
 		SAY(p, "this node is formatted but empty. If the cluster is not new, rerun kmeta "
-		       "with all controllers' log directories before starting this node");
+		       "with all nodes' log directories before starting this node");
 		break;
 	case KMETA_INFO_FILE:
 		SAY(p, "run kmeta on the parent directory to identify the node");
@@ -541,11 +541,7 @@ static void ask_for_leaders_first(struct plan *p, const struct quorum *q)
 	if (!q->proof.may_follow || !p->count || p->changes_count)
 		return;
 	buffer_text(&p->steps->before, "otherwise");
-	plan_add(p, DO_START_IF_LED, -1,
-	         "if all of these partitions now have leaders on other brokers, just start the "
-	         "node: it will fetch them again as a follower. To see the leaders, set SERVER "
-	         "to a running broker's HOST:PORT and run");
-	buffer_text(plan_command(p), CURE_SHOW_LEADERS);
+	cure_by_following(p, q, "all of these partitions");
 	first = p->steps[p->count - 1];
 	memmove(p->steps + 1, p->steps, (p->count - 1) * sizeof(first));
 	*p->steps = first;

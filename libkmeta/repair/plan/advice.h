@@ -15,7 +15,6 @@
 
 #define CURE_MAKE_ROOM \
 	"free up space, but do not delete anything in a metadata or partition directory"
-#define CURE_SHOW_LEADERS "kafka-topics.sh --bootstrap-server \"$SERVER\" --describe"
 #define CURE_MIGRATE                                                                         \
 	"this log directory belongs to a ZooKeeper-mode broker. Migrate the cluster before " \
 	"starting the broker in KRaft mode, or its partitions will be treated as stray"
@@ -56,6 +55,12 @@ void cure_foreign_folders(struct plan *p, const struct disk *disk);
 
 /* Adds a step, if a folder that should be in use is put aside, or lacks its topic id. */
 void cure_folders(struct plan *p, const struct replicas *replicas);
+
+/*
+ * Adds the only step that starts a broker with lost data. "partitions" says which ones other brokers
+ * must lead.
+ */
+void cure_by_following(struct plan *p, const struct quorum *q, const char *partitions);
 
 /* ---- choices.c ---- */
 

@@ -57,9 +57,14 @@ static void put_disk(struct kmeta_buffer *out, const struct disk *disk)
 
 void cure_run_script(struct plan *p)
 {
-	put_output_name(&plan_add(p, DO_RUN_SCRIPT, -1, "%s", "")->text, p, "review ",
-	                p->recovers ? ".sh and run it on each node"
-	                            : ".sh and run it on this node");
+	if (p->recovers) {
+		put_output_name(&plan_add(p, DO_CHECK, -1, "%s", "")->text, p, "review ",
+		                ".sh, and check each node before you change any");
+		put_output_name(plan_command(p), p, "sh ", ".sh check");
+	}
+	put_output_name(&plan_add(p, DO_RUN_SCRIPT, -1, "%s", "")->text, p,
+	                p->recovers ? "run " : "review ",
+	                p->recovers ? ".sh on each node" : ".sh and run it on this node");
 	put_output_name(plan_command(p), p, "sh ", ".sh");
 	p->asks_again = true;
 }
@@ -213,10 +218,12 @@ static void ask_for_other_logs(struct plan *p, const struct quorum *q, size_t n,
 	         "log directories and on other nodes. If you find one, rerun kmeta with its "
 	         "directory included",
 	         is_bad ? "a valid metadata log" : "a metadata log with these topics");
-	if (!is_bad && may_have_quorum_elsewhere(q))
-		plan_add(p, DO_START_IF_LED, -1,
-		         "if the quorum has a leader and still has these topics, just start the "
-		         "node: it will fetch the log again");
+	if (is_bad || !may_have_quorum_elsewhere(q))
+		return;
+	cure_by_following(
+		p, q,
+		"each of its partitions that is on none of its disks. The quorum must have a leader and these topics, so that the node can fetch the log");
+	plan_add(p, DO_NAME_MORE, -1, "otherwise, run kmeta on all nodes' log directories");
 }
 
 static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)

@@ -220,6 +220,7 @@ void plan_release(struct plan *p)
 	release_step(&p->spare);
 	kmeta_buffer_release(&p->script_call);
 	kmeta_buffer_release(&p->topic_ids);
+	node_set_release(&p->followers);
 	free(p->steps);
 	free(p->places);
 	free(p->changes);

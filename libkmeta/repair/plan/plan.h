@@ -66,6 +66,8 @@ struct plan {
 	/* With a state, it also refuses a changed input, and a partition that this does not assign. Borrowed */
 	const struct kmeta_image *result;
 	struct disk_list inputs;
+	struct node_set
+		followers; /* the known nodes that get no new log, but need the script too */
 
 	struct plan_step *steps;
 	struct plan_place *places;
@@ -169,7 +171,7 @@ extern const char *const plan_script_lines[];
 /* Appends a script for sh. "report" are lines about the plan, which become comments. */
 void plan_put_script(struct kmeta_buffer *out, const struct plan *p, struct kmeta_bytes report);
 
-/* Appends a script that only checks directories, exactly as that one does before its first change. */
-void plan_put_check(struct kmeta_buffer *out, const struct plan *p);
+/* Appends the same script, limited to its check. "source" is where the new files are at present. */
+void plan_put_check(struct kmeta_buffer *out, const struct plan *p, const char *source);
 
 #endif

@@ -268,24 +268,71 @@ static void put_directory_tests(struct kmeta_buffer *out, const struct plan *p)
 
 /* ---- the script ---- */
 
+static void put_reminder(struct kmeta_buffer *out, size_t number, struct plan_place place,
+                         const char *kind)
+{
+	const char *path = place.disk && !place.disk->is_packed ? place.disk->home : place.path;
+
+	buffer_format(out, "\tremind part%zu %d %s", number + 1, place.node, kind);
+	put_argument(out, bytes_of(path ? path : ""));
+	buffer_char(out, '\n');
+}
+
+static bool has_own_place(const struct plan *p, int32_t node)
+{
+	for (size_t n = 0; n < p->places_count; n++)
+		if (p->places[n].node == node)
+			return true;
+	return false;
+}
+
+static void put_reminders(struct kmeta_buffer *out, const struct plan *p)
+{
+	size_t of_others = SIZE_MAX;
+
+	for (size_t n = 0; n < p->places_count; n++)
+		if (p->places[n].node >= 0)
+			put_reminder(out, n, p->places[n], p->places[n].disk ? "input" : "voter");
+		else if (!p->places[n].disk)
+			of_others = n;
+	for (size_t n = 0; of_others != SIZE_MAX && n < node_set_count(&p->followers); n++) {
+		const int32_t id = node_set_ids(&p->followers)[n];
+
+		if (!has_own_place(p, id))
+			put_reminder(out, of_others,
+			             (struct plan_place){ disk_list_find(p->inputs, id), id, NULL },
+			             "other");
+	}
+}
+
+/* The script itself has checked that the node is stopped, and fits the plan. */
+static bool is_left_after_script(const struct plan *p, size_t number)
+{
+	const struct plan_step *step = &p->steps[number];
+
+	return !step->changes && !(p->changes_count && number < p->changes->step &&
+	                           (step->kind == DO_STOP || step->kind == DO_CHECK));
+}
+
 static void put_what_is_left(struct kmeta_buffer *out, const struct plan *p)
 {
 	struct kmeta_buffer text = { 0 };
 	struct kmeta_bytes left, line;
 
-	buffer_text(&text, "Remaining manual steps (skip any you have already done):\n");
 	for (size_t n = 0; n < p->count; n++)
-		if (!p->steps[n].changes)
+		if (is_left_after_script(p, n))
 			plan_put_step(&text, p, n, true);
-	buffer_text(out, "\nwhat_is_left() {\n\tprintf '%s\\n'");
+	buffer_text(out, "\nwhat_is_left() {\n");
+	put_reminders(out, p);
+	buffer_text(out, "\tsay_steps");
 	for (left = kmeta_buffer_bytes(&text); side_text_line(&left, &line);)
 		quote_after(out, " \\\n\t\t", line);
-	buffer_text(out, "\n}\n");
+	buffer_text(out, "\n}\n\n");
 	out->failed |= !buffer_close(&text);
 }
 
 /* A dry run has no files, so the script then takes the sums of those that it is given. */
-static void put_sums(struct kmeta_buffer *out, const struct plan *p)
+static void put_sums(struct kmeta_buffer *out, const struct plan *p, const char *source)
 {
 	const struct plan_change *c = p->changes;
 	struct kmeta_buffer sums = { 0 };
@@ -293,8 +340,8 @@ static void put_sums(struct kmeta_buffer *out, const struct plan *p)
 
 	while (c && c < p->changes + p->changes_count && c->verb != PLAN_INSTALL)
 		c++;
-	if (p->source && c && c < p->changes + p->changes_count) {
-		path = *c->other ? logdir_join(p->source, c->other) : strdup(p->source);
+	if (source && c && c < p->changes + p->changes_count) {
+		path = *c->other ? logdir_join(source, c->other) : strdup(source);
 		out->failed |= !path;
 	}
 	buffer_text(out, "SUMS='");
@@ -314,8 +361,7 @@ static void put_variables(struct kmeta_buffer *out, const struct plan *p)
 			put_argument(&words, bytes_of(p->places[n].disk->home));
 		else if (p->places[n].path && access(p->places[n].path, F_OK) == 0)
 			put_argument(&words, bytes_of(p->places[n].path));
-	buffer_format(out, "ASIDE=%d\nHAS_CHANGES=%s\nDIRECTORIES=", p->aside,
-	              p->changes_count ? "yes" : "");
+	buffer_text(out, "DIRECTORIES=");
 	quote_shell(out, kmeta_buffer_bytes(&words));
 	buffer_text(out, "\nNEW=${NEW-}\n");
 	if (p->source) {
@@ -323,7 +369,6 @@ static void put_variables(struct kmeta_buffer *out, const struct plan *p)
 		plan_put_source(out, p);
 		buffer_char(out, '\n');
 	}
-	put_sums(out, p);
 	out->failed |= !buffer_close(&words);
 }
 
@@ -365,28 +410,35 @@ static void put_common_part(struct kmeta_buffer *out)
 		buffer_format(out, "%s\n", *line);
 }
 
-void plan_put_script(struct kmeta_buffer *out, const struct plan *p, struct kmeta_bytes report)
+/* The hash names the journal, by which both scripts recognize what this plan has installed. */
+static void put_plan_itself(struct kmeta_buffer *out, const struct plan *p, const char *source)
 {
-	size_t start;
+	const size_t start = out->size;
 
-	put_script_head(out, p, report);
-	start = out->size;
-	put_variables(out, p);
+	buffer_format(out, "ASIDE=%d\nHAS_CHANGES=%s\n", p->aside, p->changes_count ? "yes" : "");
+	put_sums(out, p, source);
 	put_directory_tests(out, p);
 	for (size_t n = 0; n < p->places_count && !p->failed; n++) {
 		put_part_needs(out, p, n);
 		put_script_part(out, p, n);
 		put_part_checks(out, p, n);
 	}
-	put_what_is_left(out, p);
 	if (out->failed)
 		return;
-	buffer_format(out, "\nPLAN=%016llx\n\n",
+	buffer_format(out, "\nPLAN=%016llx\n",
 	              (unsigned long long)table_hash(0, out->at + start, out->size - start));
+}
+
+void plan_put_script(struct kmeta_buffer *out, const struct plan *p, struct kmeta_bytes report)
+{
+	put_script_head(out, p, report);
+	put_variables(out, p);
+	put_plan_itself(out, p, p->source);
+	put_what_is_left(out, p);
 	put_common_part(out);
 }
 
-void plan_put_check(struct kmeta_buffer *out, const struct plan *p)
+void plan_put_check(struct kmeta_buffer *out, const struct plan *p, const char *source)
 {
 	buffer_text(out, "#!/bin/sh\n"
 	                 "# Generated by kmeta. Checks that a recovery fits a stopped node, and "
@@ -394,10 +446,10 @@ void plan_put_check(struct kmeta_buffer *out, const struct plan *p)
 	                 "#     sh SCRIPT DIR...    DIR: all of the node's log directories\n"
 	                 "set -eu\n\n"
 	                 "set -- check \"$@\"\n"
-	                 "ASIDE=1 HAS_CHANGES=yes DIRECTORIES='' PLAN=check\n"
+	                 "ONLY_CHECKS=yes DIRECTORIES=''\n"
 	                 "case $0 in */*) NEW=${0%/*} ;; *) NEW=. ;; esac\n"
 	                 "NEW=$(CDPATH='' cd -- \"$NEW\" && pwd)\n");
-	put_directory_tests(out, p);
+	put_plan_itself(out, p, source);
 	buffer_char(out, '\n');
 	put_common_part(out);
 }

@@ -43,9 +43,13 @@ is_of_cluster() {
 	[ "$(property cluster.id)" = "$1" ]
 }
 
+node_id() {
+	echo "$(property node.id)$(property broker.id)"
+}
+
 # is_disk NODE CLUSTER DIRECTORY-ID
 is_disk() {
-	[ "$(property node.id)$(property broker.id)" = "$1" ] && is_of_cluster "$2" &&
+	[ "$(node_id)" = "$1" ] && is_of_cluster "$2" &&
 		[ "$(property directory.id)" = "$3" ]
 }
 
@@ -73,13 +77,13 @@ bytes_in() {
 }
 
 log_bytes() {
-	bytes_in "$DIR/__cluster_metadata-0"
+	bytes_in "$1/__cluster_metadata-0"
 }
 
-# Prints the size of all partitions, and how many are in use. orders-0.bak is none.
+# Prints the size of all partitions in a directory, and how many are in use. orders-0.bak is none.
 partition_sizes() {
 	all=0 in_use=0
-	for folder in "$DIR"/*-* "$DIR"/.*-*; do
+	for folder in "$1"/*-* "$1"/.*-*; do
 		name=${folder##*/}
 		case $name in *.*-delete | *.*-future | *.*-stray) name=${name%.*} ;; esac
 		case ${name%-*}/${name##*-} in __cluster_metadata/* | @metadata/* | */ | */*[!0-9]*) continue ;; esac
@@ -92,8 +96,13 @@ partition_sizes() {
 
 # has_bytes LOG PARTITIONS: what the last two functions printed when the plan was made, or "any"
 has_bytes() {
-	[ "$1" = any ] || [ "$(log_bytes)" = "$1" ] || return 1
-	[ "$2" = any ] || [ "$(partition_sizes)" = "$2" ]
+	[ "$1" = any ] || [ "$(log_bytes "${by_hand:-$DIR}")" = "$1" ] || return 1
+	[ "$2" != any ] || return 0
+	here=$(partition_sizes "$DIR")
+	[ "$here" != "$2" ] || return 0
+	[ -n "$by_hand" ] || return 1
+	moved=$(partition_sizes "$by_hand")
+	[ $((${here% *} + ${moved% *})) = "${2% *}" ]
 }
 
 # may_be_at PATH: DIR is that directory, or this host has no such path
@@ -157,7 +166,7 @@ becomes_stray() {
 # The recovery has already reported the strays of an input, so $node stays empty for those.
 refuse_strays() {
 	node=''
-	has_seen_partitions || node=$(property node.id)$(property broker.id)
+	has_seen_partitions || node=$(node_id)
 	[ "${ALLOW_STRAYS-}" != yes ] || return 0
 	[ -r "$DIR" ] || fail "$DIR cannot be read: run this as root, or grant read permission"
 	strays=0 names='' separators=$(printf ': \t\r')
@@ -232,6 +241,14 @@ open_journal() {
 	while read -r name count; do
 		part=$name complete=$count
 	done <"$journal"
+}
+
+# The manual steps of a recovery write no journal. What they have moved aside still counts as the input.
+find_changes_by_hand() {
+	by_hand=''
+	set -- "$DIR/__cluster_metadata-$ASIDE"/journal-*
+	[ -n "$RECOVERS" ] && [ -d "${1%/*}" ] && [ ! -e "$1" ] || return 0
+	if ! exists "$DIR/__cluster_metadata-0" || is_installed __cluster_metadata-0; then by_hand=${1%/*}; fi
 }
 
 note() {
@@ -391,7 +408,7 @@ check() {
 finish() {
 	"check_$part"
 	[ -e "$aside/done" ] && return
-	echo "$(log_bytes) $(partition_sizes)" >"$aside/finishing"
+	echo "$(log_bytes "$DIR") $(partition_sizes "$DIR")" >"$aside/finishing"
 	[ -z "$RECOVERS" ] || cp "$aside/finishing" "$aside/recovered"
 	mv "$aside/finishing" "$aside/done"
 }
@@ -400,10 +417,40 @@ finish() {
 refuse_if_written() {
 	[ -e "$aside/done" ] && [ "${LOSE_WRITES-}" != yes ] || return 0
 	read -r sizes <"$aside/done"
-	[ "$sizes" != "$(log_bytes) $(partition_sizes)" ] || return 0
+	[ "$sizes" != "$(log_bytes "$DIR") $(partition_sizes "$DIR")" ] || return 0
 	fail "Kafka has written to $DIR since this script ran, and undo would lose those writes." \
 		"To change the state again, recover from the current log directories: kmeta recover --out=new DIR...;" \
 		"or set LOSE_WRITES=yes"
+}
+
+# ---- the remaining steps ----
+
+say_steps() {
+	for line; do
+		case $line in 'first: '* | 'then: '*) line="$order: ${line#*: }" order='then' ;; esac
+		printf '%s\n' "$line"
+	done
+}
+
+# finished_in PATH: prints the part and the node, if an earlier run has finished there
+finished_in() {
+	DIR=$1
+	open_journal
+	[ ! -e "$aside/done" ] || echo "$part:$(node_id)"
+}
+
+# remind PART NODE KIND PATH: names a node unless this host shows that it is done. KIND "other" shares its part.
+remind() {
+	wanted=" $1:" variables='' remark=${4:+", given as $4"}
+	case $3 in
+	voter) variables="NODE=$2 " remark=', to install the new log; DIR may be empty' ;;
+	other) wanted=" $1:$2 " remark=${remark:-', unless its disk is lost'} ;;
+	esac
+	case "$finished ${4:+$(finished_in "$4" 2>/dev/null)} " in *"$wanted"*) return ;; esac
+	[ "$order" != first ] || say_steps 'first: before you start any node, run this script on these nodes too' \
+		"  DIR is the node's log directory; for a new log, its metadata.log.dir or the first of log.dirs:"
+	case $0 in *[!A-Za-z0-9_./-]*) script=SCRIPT ;; *) script=$0 ;; esac
+	say_steps "    ${variables}sh $script \"\$DIR\"    # on node $2$(printf %s "$remark" | tr -d '\000-\037')"
 }
 
 # ---- the run: nothing changes unless every directory is right ----
@@ -413,6 +460,7 @@ prepare() {
 	DIR=$(cd -- "$1" && pwd)
 	refuse_if_running
 	open_journal
+	find_changes_by_hand
 }
 
 for tool in cat chown cksum cp id ls mkdir mv sync tr; do
@@ -421,8 +469,8 @@ done
 unset CDPATH BLOCK_SIZE LS_BLOCK_SIZE
 LC_ALL=C
 export LC_ALL
-way=change installing='' installer=$0 ways='[check|undo] '
-[ "$PLAN" != check ] || installer=SCRIPT ways=''
+way=change installing='' finished='' order=first installer=$0 ways='[check|undo] '
+[ -z "${ONLY_CHECKS-}" ] || installer=SCRIPT ways=''
 case ${1-} in check | undo) way=$1 && shift ;; esac
 [ $# != 0 ] || eval "set -- $DIRECTORIES"
 [ $# != 0 ] || [ -z "$HAS_CHANGES" ] || fail "pass the log directory of this node: sh $0 ${ways}DIR..."
@@ -440,7 +488,11 @@ for directory; do
 	[ "$way" = check ] || "needs_$part"
 done
 if [ "$way" = check ]; then
-	[ $# = 0 ] || printf '%s: check passed, nothing was changed\n' "$@"
+	for directory; do
+		prepare "$directory"
+		printf '%s: check passed, nothing was changed\n' "$directory"
+		[ ! -e "$aside/done" ] || printf '%s: this plan is already installed\n' "$directory"
+	done
 	exit 0
 fi
 for directory; do
@@ -449,6 +501,7 @@ for directory; do
 		[ -n "$part" ] || choose
 		"change_$part"
 		finish
+		finished="$finished $part:$(node_id)"
 	elif [ -n "$part" ]; then
 		[ ! -e "$aside/recovered" ] || : >"$aside/recovered"
 		[ ! -e "$aside/done" ] || mv "$aside/done" "$aside/finishing"
@@ -457,4 +510,6 @@ for directory; do
 	fi
 done
 sync
-[ "$way" = undo ] || what_is_left
+[ "$way" != undo ] || exit 0
+echo 'Remaining manual steps (skip any you have already done):'
+what_is_left

@@ -4,6 +4,7 @@
 
 #include "core/base/port.h"
 #include "core/base/quote.h"
+#include "core/print/forms.h"
 #include "core/print/scalar.h"
 
 static const struct {
@@ -19,10 +20,10 @@ static const struct {
 	[UNREADY_READ_ONLY] = { DO_BY_HAND,
 	                        "mount the volume read-write, and make its files writable for the Kafka user. If the kernel has remounted it read-only, check the disk first" },
 	[UNREADY_NOT_WRITABLE] = { DO_CHANGE_OWNER,
-	                           "run this check as the Kafka user. If that is the current user, chown the files as root" },
+	                           "if Kafka runs as the current user, chown the files as root. Otherwise, run this check as the Kafka user" },
 	[UNREADY_FULL] = { DO_MAKE_ROOM, CURE_MAKE_ROOM },
 	[UNREADY_LOST_DIRECTORY] = { DO_BY_HAND,
-	                             "check that the right volume is mounted. If the disk was replaced, format it with kafka-storage.sh format --ignore-formatted" },
+	                             "check that the right volume is mounted. If the disk was replaced, format it with kafka-storage.sh format --ignore-formatted, and rerun this check" },
 	[UNREADY_NO_PROPERTIES] = { DO_NAME_MORE, CURE_FIND_PROPERTIES },
 	[UNREADY_NO_LOG] = { DO_NAME_MORE,
 	                     "pass all of the node's directories, including metadata.log.dir. If the log is lost, run kmeta on all nodes' log directories" },
@@ -34,8 +35,21 @@ static const struct {
 	[UNREADY_NO_RELEASE] = { DO_BY_HAND, "pass the node's roles with --role or --config" },
 };
 
+/* An owner other than root is probably Kafka, which a chown would lock out. */
+static void advise_owner(struct plan *p, const struct quorum *q)
+{
+	FOR_EACH_DISK (disk, q->disks)
+		if (!p->count && disk->owner.user && disk->owner.user != port_user())
+			plan_add(
+				p, DO_MAKE_READABLE, -1,
+				"run this check as user %u, who owns the files, for example with sudo -u '#%u'",
+				(unsigned)disk->owner.user, (unsigned)disk->owner.user);
+}
+
 static void advise_unready(struct plan *p, const struct quorum *q, enum readiness readiness)
 {
+	if (readiness == UNREADY_NOT_WRITABLE)
+		advise_owner(p, q);
 	plan_add(p, unready_steps[readiness].kind, -1, "%s", unready_steps[readiness].text);
 	if (readiness == UNREADY_FULL) {
 		buffer_text(plan_command(p), "df -h ");
@@ -48,21 +62,31 @@ static void advise_unready(struct plan *p, const struct quorum *q, enum readines
 	}
 }
 
-/* ---- the last replica in sync has lost records ---- */
+/* ---- replicas that may lead have lost records ---- */
 
 /* The steps end with a start that skips the check, so they must leave no other error behind. */
-static bool needs_other_leaders(const struct quorum *q)
+static bool has_only_lost_replicas(const struct quorum *q)
 {
-	const struct replicas *r = &q->replicas;
-	bool has_last = false;
-
-	for (size_t n = 0; n < r->count + r->missing_count; n++)
-		has_last |= replica_at(r, n)->is_last_in_sync;
 	for (size_t n = 0; n < q->count; n++)
 		FOR_EACH_IN (const struct kmeta_finding, f, &q->standings[n].faults)
-			has_last &= f->code == KMETA_MISSING_PARTITION ||
-			            !readiness_is_blocked_by(&q->standings[n], f);
-	return has_last && q->trouble == TROUBLE_PARTITIONS;
+			if (f->code != KMETA_MISSING_PARTITION &&
+			    readiness_is_blocked_by(&q->standings[n], f))
+				return false;
+	return q->trouble == TROUBLE_PARTITIONS;
+}
+
+static bool is_lost_replica(const struct replica *replica, bool is_only)
+{
+	return replica->code == KMETA_MISSING_PARTITION && replica->is_only_replica == is_only;
+}
+
+static size_t count_lost_replicas(const struct replicas *r, bool is_only)
+{
+	size_t count = 0;
+
+	for (size_t n = 0; n < r->count + r->missing_count; n++)
+		count += is_lost_replica(replica_at(r, n), is_only);
+	return count;
 }
 
 static void put_election(struct plan *p, const struct replicas *r)
@@ -70,7 +94,7 @@ static void put_election(struct plan *p, const struct replicas *r)
 	struct kmeta_buffer list = { 0 };
 
 	for (size_t n = 0; n < r->count + r->missing_count; n++) {
-		if (!replica_at(r, n)->is_last_in_sync)
+		if (!is_lost_replica(replica_at(r, n), false))
 			continue;
 		buffer_text(&list, list.size ? ",{\"topic\":" : "{\"partitions\":[{\"topic\":");
 		scalar_string(&list, replica_at(r, n)->topic);
@@ -84,42 +108,59 @@ static void put_election(struct plan *p, const struct replicas *r)
 	p->failed |= !buffer_close(&list);
 }
 
-static void advise_other_leaders(struct plan *p, const struct quorum *q)
+static void advise_other_leaders(struct plan *p, const struct quorum *q, const char *partitions)
 {
+	cure_by_following(p, q, partitions);
 	plan_add(
-		p, DO_KEEP_STOPPED, quorum_newest_log(q)->node_id,
-		"keep this broker stopped until a complete replica leads each of these partitions. "
-		"Starting the other brokers is not enough, because Kafka waits for this one. If you "
-		"left out any of its log directories, rerun the check with all of them");
+		p, DO_NAME_MORE, -1,
+		"otherwise, stop all nodes, and run kmeta on all nodes' log directories. It "
+		"prints a kmeta recover command that elects the most complete replicas. Also do this if "
+		"the quorum has no majority without this node");
 	plan_add(
 		p, DO_ELECT_UNCLEAN, -1,
-		"start the controllers and the other brokers, and run an unclean election. Kafka "
-		"elects the first live replica, and any records that it lacks are lost. Set SERVER "
-		"to a running broker's HOST:PORT and run");
+		"only if you cannot stop the cluster, run an unclean election, and check the leaders again. Kafka "
+		"elects the first live replica, even the shortest, and any records that it lacks are lost");
 	put_election(p, &q->replicas);
-	plan_add(
-		p, DO_NOTE, -1,
-		"alternatively, stop all nodes, and run kmeta on all nodes' log directories. It "
-		"prints a kmeta recover command that elects the most complete replicas. Do this if "
-		"the quorum has no majority without this node");
-	plan_add(p, DO_START_IF_LED, quorum_newest_log(q)->node_id,
-	         "start this node once other brokers lead all of these partitions: it will fetch "
-	         "them again as a follower. To see the leaders, run");
-	buffer_text(plan_command(p), CURE_SHOW_LEADERS);
+}
+
+static void advise_lost_replicas(struct plan *p, const struct quorum *q)
+{
+	const size_t alone = count_lost_replicas(&q->replicas, true);
+	const bool has_others = count_lost_replicas(&q->replicas, false);
+
+	if (has_others)
+		plan_add(
+			p, DO_KEEP_STOPPED, quorum_newest_log(q)->node_id,
+			"keep this broker stopped, and start the controllers and the other brokers. "
+			"As leader, it would make the other replicas truncate the records that it lacks. "
+			"If you left out any of its log directories, rerun the check with all of them");
+	if (alone)
+		plan_add(
+			p, DO_RESTORE_PARTITIONS, quorum_newest_log(q)->node_id,
+			"attach the volume again or restore the missing files, and rerun the check with all log directories. "
+			"Otherwise, accept the loss: this broker had the only replica of %s",
+			form_count((int64_t)alone, "partition").at);
+	if (has_others)
+		advise_other_leaders(p, q,
+		                     alone ? "all of the replicated partitions among these"
+		                           : "all of these partitions");
 }
 
 void plan_advise_before_start(struct plan *p, struct quorum *q, enum readiness readiness)
 {
-	if (readiness == UNREADY_FAULT && needs_other_leaders(q))
-		advise_other_leaders(p, q);
+	bool may_start = readiness == UNREADY_FAULT && has_only_lost_replicas(q);
+
+	if (may_start)
+		advise_lost_replicas(p, q);
 	else if (readiness == UNREADY_FAULT)
 		plan_advise(p, q);
 	else if (readiness != READY)
 		advise_unready(p, q, readiness);
+	for (size_t n = 0; n < p->count; n++)
+		may_start |= p->steps[n].kind == DO_START_IF_LED;
 	/* Such a start changes no file beforehand, so the check would refuse it again. */
-	for (size_t n = 0; n < p->count && !p->changes_count; n++)
-		if (p->steps[n].kind == DO_START_IF_LED)
-			plan_add(
-				p, DO_NOTE, -1,
-				"if you start the node without changing its files, disable this check for that start");
+	if (may_start && !p->changes_count)
+		plan_add(
+			p, DO_NOTE, -1,
+			"if you start the node without changing its files, disable this check for that start");
 }

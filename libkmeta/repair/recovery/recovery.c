@@ -110,8 +110,7 @@ enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why)
 	recovery_make_plan(s);
 	if (recovery_guard(s, why) != KMETA_OK)
 		return KMETA_FAILED;
-	return s->text.failed || s->check.failed || plan_has_failed(&s->plan) ? finding_memory(why)
-	                                                                      : KMETA_OK;
+	return s->text.failed || plan_has_failed(&s->plan) ? finding_memory(why) : KMETA_OK;
 }
 
 void recovery_release(struct recovery *s)
@@ -142,7 +141,6 @@ void recovery_release(struct recovery *s)
 	byte_set_release(&s->guessed);
 	kmeta_buffer_release(&s->left_out_paths);
 	alter_release(&s->release);
-	kmeta_buffer_release(&s->check);
 	kmeta_merge_close(s->merge);
 	histories_release(&s->histories);
 	free(s->logs.at);

@@ -140,7 +140,6 @@ struct recovery {
 	struct plan plan;
 	struct alter_script release; /* of the hold; without calls: there is none */
 	struct name_list former; /* the configs of held topics that the release does not restore */
-	struct kmeta_buffer check; /* the script CHECK_FILE; empty: there is none */
 	struct byte_set
 		guessed;    /* names of topics that are compacted without a record that says so */
 	bool may_hold;      /* no option has turned the hold off */

@@ -175,11 +175,16 @@ static bool are_twins(const struct disk *a, const struct disk *b)
 }
 
 /* The copy becomes no node's, so no step changes it. */
-static void disown_copy(struct recovery *s, struct disk *a, struct disk *b)
+static enum kmeta_status disown_copy(struct recovery *s, struct disk *a, struct disk *b,
+                                     struct kmeta_finding *why)
 {
 	const int order = weigh_original(a) - weigh_original(b);
-	struct disk *copy = (order ? order : kmeta_info_compare(&a->info, &b->info)) < 0 ? a : b;
+	struct disk *copy;
 
+	if (!order && (disk_read(a, DISK_LOG, NULL, NULL, why) != KMETA_OK ||
+	               disk_read(b, DISK_LOG, NULL, NULL, why) != KMETA_OK))
+		return KMETA_FAILED;
+	copy = (order ? order : kmeta_info_compare(&a->info, &b->info)) < 0 ? a : b;
 	buffer_text(&s->text, "copy: ");
 	quote_name(&s->text, copy->info.address);
 	buffer_format(&s->text,
@@ -187,6 +192,7 @@ static void disown_copy(struct recovery *s, struct disk *a, struct disk *b)
 	              "metadata log is used\n",
 	              copy->node.id);
 	copy->node.id = -1;
+	return KMETA_OK;
 }
 
 enum kmeta_status recovery_open(struct recovery *s, const char *const *paths, size_t count,
@@ -200,8 +206,9 @@ enum kmeta_status recovery_open(struct recovery *s, const char *const *paths, si
 		return KMETA_FAILED;
 	for (size_t n = 0; n < count; n++)
 		for (size_t m = 0; m < n; m++)
-			if (are_twins(s->disks.at[m], s->disks.at[n]))
-				disown_copy(s, s->disks.at[m], s->disks.at[n]);
+			if (are_twins(s->disks.at[m], s->disks.at[n]) &&
+			    disown_copy(s, s->disks.at[m], s->disks.at[n], why) != KMETA_OK)
+				return KMETA_FAILED;
 	s->logs.at = calloc(count, sizeof(struct disk *));
 	if (!s->logs.at)
 		return finding_memory(why);

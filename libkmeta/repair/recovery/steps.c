@@ -269,6 +269,18 @@ static bool is_only_a_broker(const struct planning *t, int32_t id)
 	       (!node_set_count(&t->s->kept) || node_set_has(&t->s->kept, id));
 }
 
+/* Only a log that was moved aside, or the script's journal, tells --before-start of a recovery. */
+static bool may_lack_old_log(const struct recovery *s, const struct node_set *brokers)
+{
+	for (size_t n = 0; n < node_set_count(brokers); n++) {
+		const struct disk *disk = disk_list_find(s->disks, node_set_ids(brokers)[n]);
+
+		if (!disk || !disk_has_records(disk))
+			return true;
+	}
+	return false;
+}
+
 static void step_start(struct planning *t)
 {
 	const struct recovery *s = t->s;
@@ -296,7 +308,14 @@ static void step_start(struct planning *t)
 		buffer_text(
 			&step->text,
 			". Wait 10 seconds (broker.session.timeout.ms) before you create topics");
-	t->p->failed |= brokers.ids.failed;
+	if (may_lack_old_log(s, &brokers))
+		buffer_text(
+			&step->text,
+			". After changes by hand, skip kmeta verify --before-start once on a broker that had lost its log");
+	buffer_append(&t->p->followers.ids, &brokers.ids);
+	buffer_append(&t->p->followers.ids, &t->others.ids);
+	node_set_sort(&t->p->followers);
+	t->p->failed |= brokers.ids.failed || t->p->followers.ids.failed;
 	node_set_release(&brokers);
 }
 
@@ -467,7 +486,6 @@ void recovery_make_plan(struct recovery *s)
 		steps_for_bootstrap(s, t.p);
 	} else if (s->out_kind == OUT_DIRECTORY) {
 		steps_for_directory(&t);
-		plan_put_check(&s->check, t.p);
 	} else {
 		plan_add(t.p, DO_BY_HAND, -1,
 		         s->out_kind == OUT_FILE

@@ -2,6 +2,7 @@
 """What kmeta verify --before-start says about partitions, new volumes and disks that Kafka cannot write to."""
 import json
 import os
+import re
 import shutil
 import struct
 from collections import Counter, namedtuple
@@ -17,6 +18,8 @@ from kit.trials import lots, told
 CASES = TESTDATA / 'cases'
 TOPIC, LOG_DISK, DATA_DISK = (name.ljust(16) for name in (b'orders', b'first disk', b'second disk'))
 RECORDS = 4
+OTHERS_MUST_LEAD = ['keep-stopped', 'start-if-led', 'name-more', 'elect-unclean', 'note']
+ONLY_REPLICA = ['restore-partitions', 'note']
 
 Broker = namedtuple('Broker', 'replicas electable is_led loss kept flushed is_clean names_disks leftover snapshot voters')
 
@@ -91,13 +94,15 @@ def write_broker(b):
         Path(f'data/orders-0/{0:020}.log').rename(f'data/orders-0/{0:020}.index')
 
 
-def needs_other_leader(b):
+def has_lost_last_in_sync(b):
     return bool(b.loss) and len(b.replicas) > 1 and (b.electable == [2] if b.is_led else 2 in b.electable)
 
 
 def expected_codes(b):
     codes = set()
-    if needs_other_leader(b) or (b.loss == 'segment' and 2 in b.electable):
+    # Without directory IDs, a disk without any partition looks replaced.
+    is_disk_lost = b.loss == 'disk' or (b.loss == 'folder' and not b.names_disks)
+    if has_lost_last_in_sync(b) or ((b.loss == 'segment' or is_disk_lost) and 2 in b.electable):
         codes.add('missing-partition')
     elif b.loss == 'end' and 2 in b.electable:
         codes.add('missing-partition' if b.is_clean or b.kept < b.flushed else 'unflushed-records')
@@ -116,19 +121,103 @@ def test_the_verdict_on_partitions_follows_the_manual_with_and_without_a_torn_ba
             status = int(bool(expected & {'missing-partition', 'stray-partition'}))
             codes, summary = check(status, '--release=4.0', 'log', 'data')
             assert codes == expected
-            assert ('elect-unclean' in kinds(summary)) == (needs_other_leader(b) and 'stray-partition' not in codes)
+            if 'missing-partition' in codes and 'stray-partition' not in codes:
+                assert kinds(summary) == (OTHERS_MUST_LEAD if len(b.replicas) > 1 else ONLY_REPLICA)
+            else:
+                assert 'elect-unclean' not in kinds(summary)
             tear(lot, Path('log'))
             torn_codes, torn_summary = check(status, '--release=4.0', 'log', 'data')
             assert (torn_codes, kinds(torn_summary)) == (codes | {'truncated'}, kinds(summary))
             seen.update(expected)
 
 
+def write_config(*directories):
+    Path('server.properties').write_text(
+        'process.roles=broker\nnode.id=2\ncontroller.quorum.voters=1@localhost:9191\ncontroller.listener.names=C\n'
+        f'listeners=PLAINTEXT://:9092\nlog.dirs={",".join(str(Path(each).absolute()) for each in directories)}\n')
+
+
+def test_the_status_is_the_same_for_a_config_a_parent_and_the_directories():
+    write_config('log', 'data')
+    for number, lot in lots(100):
+        b = draw_broker(lot)._replace(loss=lot.choice(['disk', 'disk', None]), voters=[1], leftover=None)
+        with told(number, [b]):
+            write_broker(b)
+            is_empty = b.loss and lot.random() < .7
+            if is_empty:
+                Path('data/meta.properties').unlink()
+            for words in ['log', 'data'], ['server.properties'], ['.']:
+                check(int(bool(expected_codes(b) or (is_empty and b.names_disks))), '--release=4.0', *words)
+
+
+@pytest.mark.parametrize(('suffix', 'changes', 'log_disk', 'code'), [
+    ('delete', {}, LOG_DISK, 'leftover-partition'),
+    ('delete', {}, b'new disk'.ljust(16), 'partition-put-aside'),
+    ('delete', {'is_clean': True}, LOG_DISK, 'partition-put-aside'),
+    ('delete', {'voters': [1, 2, 3]}, LOG_DISK, 'partition-put-aside'),
+    ('stray', {}, LOG_DISK, 'partition-put-aside')])
+def test_only_a_broker_that_was_reset_may_be_ahead_of_its_log(suffix, changes, log_disk, code):
+    write_broker(Broker([2, 3], [2, 3], True, None, 0, 0, False, True, None, False, [1])._replace(**changes))
+    Path('data/orders-0').rename(f'data/orders-0.{"a" * 32}-{suffix}')
+    properties = Path('log/meta.properties')
+    properties.write_text(properties.read_text().replace(made.text_of(LOG_DISK), made.text_of(log_disk)))
+    assert code in check(int(code != 'leftover-partition'), '--release=4.0', 'log', 'data')[0]
+
+
 # ---- the disks of real servers ----
+
+def test_a_disk_that_died_in_a_power_cut_blocks_with_one_entry():
+    words = '--release=4.3', '--role=broker', CASES / 'disk-lost-in-a-power-cut-is-ready'
+    summary = check(1, *words)[1]
+    assert kinds(summary) == OTHERS_MUST_LEAD and summary['errors'] == 8
+    assert kmeta('verify', '--before-start', *words, statuses=(1,)).stdout.count('missing-partition') == 1
+    lines = [f'Leader: {leader}\tReplicas: 2,3\n' for leader in ('none', 3, 2, 31)]
+    assert run('sh', '-c', summary['steps'][1]['command'].split(' | ')[1], input=''.join(lines)).stdout == ''.join(lines[:2])
+
+
+def test_each_lost_directory_has_its_entry():
+    gone = [bytes([n] * 16) for n in (1, 2)]
+    made.write_node(Path('log'), 2, LOG_DISK)
+    records = [made.feature('metadata.version', 25), made.broker(2, False, *gone), made.topic('orders', TOPIC),
+               *(made.partition(TOPIC, n, [2], [2], 0, [gone[n % 2]]) for n in range(100))]
+    made.write_metadata(Path('log'), f'{0:020}.log', batch(records))
+    said = kmeta('verify', '--before-start', 'log', statuses=(1,)).stdout
+    assert re.findall(r'missing-partition.* ID (\S+) .*: orders-(\d).* and 40 more', said) == [
+        (made.text_of(each), str(n)) for n, each in enumerate(gone)]
+
+
+def test_a_dropped_volume_blocks_unless_its_partitions_were_moved():
+    assert kinds(check(1, CASES / 'dropped-volume-is-ready/node')[1]) == ONLY_REPLICA
+    check(0, CASES / 'dropped-volume-is-ready/moved')
+
+
+def test_a_broker_without_its_log_starts_only_if_others_lead():
+    summary = check(1, CASES / 'replaced-first-disk-is-told-to-just-start')[1]
+    assert summary['verdict'] == 'at risk: the node has partitions, but its metadata log is missing'
+    assert kinds(summary)[1:6] == ['start-if-led', 'name-more', 'recover', 'check', 'run-script']
+    assert 'only if other brokers lead each of its partitions that is on none' in summary['steps'][1]['text']
+    assert 'only if other brokers lead' in check(0, CASES / 'replaced-first-disk-is-told-to-just-start/vol0')[1]['verdict']
+
+
+def test_a_deletion_that_the_log_lost_in_a_reset_is_a_warning():
+    assert check(0, CASES / 'host-reset-after-a-deletion-blocks-the-start')[0] == {'unflushed-records', 'leftover-partition'}
+
+
+def test_no_loss_is_forecast_for_a_future_replica_or_an_old_quorum_state():
+    shutil.copytree(TESTDATA / 'nodes/two-disks', 'node')
+    folder = max(Path('node').glob('*/[a-z]*-0/*.log'), key=os.path.getsize).parent
+    future = folder.rename(f'{folder}.{"a" * 32}-future')
+    assert check(1, 'node')[1]['verdict'] == 'at risk: a broker has only the future replica of a partition'
+    future.rename(folder)
+    state = Path('node/data', METADATA, 'quorum-state')
+    state.write_text(json.dumps(json.loads(state.read_text()) | {'leaderEpoch': 0}))
+    assert check(1, 'node')[1]['verdict'].endswith(', but quorum-state is older than the log')
+
 
 def test_a_replaced_disk_of_the_last_replica_in_sync_blocks():
     _, summary = check(1, '--release=4.3', '--role=broker', CASES / 'replaced-disk-of-last-replica-is-ready')
-    assert kinds(summary) == ['keep-stopped', 'elect-unclean', 'note', 'start-if-led', 'note']
-    run('sh', '-c', summary['steps'][1]['command'].splitlines()[0])
+    assert kinds(summary) == ['keep-stopped', 'restore-partitions', *OTHERS_MUST_LEAD[1:]]
+    run('sh', '-c', summary['steps'][4]['command'].splitlines()[0])
     assert json.loads(Path('election.json').read_text()) == {
         'partitions': [{'topic': 'ledger', 'partition': 1}, {'topic': 'table', 'partition': 0}]}
 
@@ -200,12 +289,18 @@ def test_directories_and_their_config_give_the_same_steps(replaced):
         shutil.rmtree('vol1/kafka-log2')
     if replaced == 'empty':
         Path('vol1/kafka-log2').mkdir()
-    Path('server.properties').write_text(
-        'process.roles=broker\nnode.id=2\ncontroller.quorum.voters=1@localhost:9191\ncontroller.listener.names=C\n'
-        f'listeners=PLAINTEXT://:9092\nlog.dirs={",".join(f"{Path.cwd()}/vol{n}/kafka-log2" for n in range(3))}\n')
+    write_config(*(f'vol{n}/kafka-log2' for n in range(3)))
     of_config, of_directories = check(1, 'server.properties')[1], check(1, '--role=broker', 'vol0', 'vol1', 'vol2')[1]
     assert of_config['steps'] == of_directories['steps']
     assert of_config['verdict'].split(' is empty')[-1] == of_directories['verdict'].split(' is empty')[-1]
+
+
+def test_an_empty_data_volume_blocks_without_directory_ids():
+    copy_case('empty-data-volume-depends-on-the-operand')
+    Path('volumes/data').mkdir()
+    write_config('volumes/log', 'volumes/data')
+    for words in ['volumes/log', 'volumes/data'], ['server.properties'], ['volumes']:
+        assert check(1, *words)[0] >= {'missing-partition'}
 
 
 def test_a_newer_release_is_checked_as_the_newest():
@@ -244,6 +339,12 @@ def test_files_that_the_user_cannot_write_block(as_user):
     assert step['kind'] == 'change-owner'
     run('sh', '-c', step['command'].replace('/mnt/', ''))
     run(*as_user, '--before-start', 'data')
+
+
+def test_the_files_of_another_user_are_not_taken_from_it_first(as_user):
+    run('chown', '-R', '1234', 'data')
+    summary = summary_in(run(*as_user, '--before-start', 'data', statuses=(1,)))
+    assert kinds(summary) == ['make-readable', 'change-owner'] and 'as user 1234' in summary['steps'][0]['text']
 
 
 def test_a_full_volume_beside_the_metadata_log_blocks():

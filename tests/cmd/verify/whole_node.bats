@@ -134,9 +134,9 @@ cured() {
 @test "a disk without a log may be one of many, unless it is that of the only voter" {
 	rm -r $own
 	run -1 kmeta data
-	[[ $output == *"just start the node"*"kmeta recover"* ]]
+	[[ $output == *"start the node only if"*"kmeta recover"* ]]
 	run -1 kmeta info --static-voters=1 data
-	[[ $output != *"just start the node"* && $output == *"kmeta recover"* ]]
+	[[ $output != *"start the node only if"* && $output == *"kmeta recover"* ]]
 }
 
 @test "an edited node.id is put back" {

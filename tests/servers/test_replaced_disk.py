@@ -1,0 +1,138 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Replaces a disk of a stopped broker, types what --before-start, the first screen and the script print, and counts the records."""
+import re
+import shlex
+import shutil
+from pathlib import Path
+
+import pytest
+from kit.client import until
+from kit.cluster import Cluster
+
+VICTIM = 13
+TWO_BROKERS = {1: 'controller', 12: 'broker', VICTIM: 'broker'}
+
+
+class WithMetadataVolume(Cluster):
+    def directories(self, node):
+        own = self.settings[node].get('metadata.log.dir')
+        return [*([Path(own)] if own else []), *super().directories(node)]
+
+
+def guard(c, node, status):
+    said = c.kmeta('verify', '--before-start', f'--release={c.release}', c.write_settings(node), statuses=(status,))
+    print(said)
+    return said
+
+
+def commands_in(text, pattern=''):
+    return re.findall(rf'^    (.*{pattern}.*)', text, re.MULTILINE)
+
+
+def replace_disk(c, number):
+    """Returns what the guard says once the new disk is formatted."""
+    shutil.rmtree(c.directories(VICTIM)[number])
+    c.format('--ignore-formatted', nodes=[VICTIM])
+    return guard(c, VICTIM, 1)
+
+
+def waiting_partitions(c, said):
+    c.start(c.settings.keys() - {VICTIM})
+    c.await_fencing(VICTIM)
+    c.await_metadata()
+    command, = commands_in(said, 'kafka-topics.sh')
+    listed = c.shell(command, SERVER=c.client.addresses(), statuses=(0, 1)).stdout
+    assert len(listed.splitlines()) == sum(each.leader < 0 for each in c.client.partitions(internal=True).values())
+    return listed
+
+
+def recover_from_all_nodes(c):
+    c.shut_down(c.brokers)
+    c.shut_down(c.controllers)
+    screen = c.kmeta(*(path.name for node in c.settings for path in c.directories(node)), statuses=(1,))
+    print(screen)
+    recover, check, install = commands_in(screen)
+    c.shell_as_kafka(recover, statuses=(0, 1))
+    c.shell_as_kafka(check)
+    left = c.shell_as_kafka(install).stdout
+    print(left)
+    for command in commands_in(left, '# on node'):
+        left = c.shell_as_kafka(command, int(re.search(r'# on node (\d+)', command)[1])).stdout
+    order = [*map(int, re.findall(r'\d+', re.search(r'^first: start (.*)', left, re.MULTILINE)[1]))]
+    for node in order:
+        c.shell_as_kafka(f'sh new/check.sh {shlex.quote(str(c.directory(node)))}')
+        guard(c, node, 0)
+    c.start(order)
+    for command in commands_in(left, 'release.sh'):
+        c.shell(command, BROKER=c.client.addresses(), MAY_DELETE='yes')
+
+
+def expect_all_records(c):
+    assert c.running == set(c.settings)
+    c.client.await_isr()
+    print(len(c.client.expect_all_records()), 'records were read')
+
+
+def serve(c):
+    c.begin().client.create('orders', partitions=4)
+    c.client.write('orders')
+    c.client.await_isr()
+    c.await_watermarks()
+
+
+@pytest.mark.parametrize('way', ['steps', 'no steps'])
+def test_a_data_disk_dies_in_a_power_cut(release, way):
+    """The controller fences the highest ID last, and so waits for that broker."""
+    c = WithMetadataVolume(release, TWO_BROKERS)
+    c.set({'metadata.log.dir': c.home / 'metadata'}, [VICTIM])
+    c.after(serve)
+    said = replace_disk(c, 1)
+    c.start([1])
+    c.await_fencing(VICTIM)
+    assert waiting_partitions(c, said)
+    if way == 'steps':
+        recover_from_all_nodes(c)
+        expect_all_records(c)
+    else:
+        c.start([VICTIM])
+        c.client.await_isr()
+        assert c.client.missing_in(c.client.read()) == c.client.acknowledged
+
+
+def test_a_broker_crashes_and_loses_a_disk_while_the_others_run(release):
+    c = Cluster(release, TWO_BROKERS)
+    c.add_directory([VICTIM])
+    serve(c)
+    c.kill([VICTIM])
+    assert not waiting_partitions(c, replace_disk(c, 1))
+    c.start([VICTIM])
+    c.client.await_isr()
+    c.shut_down([12])
+    c.client.expect_all_records()
+
+
+def test_the_first_disk_is_lost_with_the_metadata_log(release):
+    c = Cluster(release, TWO_BROKERS)
+    c.add_directory([VICTIM])
+    serve(c)
+    for node in 12, VICTIM:
+        c.shut_down([node])
+    assert waiting_partitions(c, replace_disk(c, 0))
+    recover_from_all_nodes(c)
+    expect_all_records(c)
+
+
+def test_the_first_of_three_replicas_is_the_shortest(release):
+    c = Cluster(release, {**TWO_BROKERS, 11: 'broker'})
+    c.add_directory([VICTIM])
+    c.begin().client.create('orders', replicas=[[11, 12, VICTIM]] * 2)
+    for node in 11, 12:
+        c.client.await_isr()
+        c.client.write('orders')
+        c.shut_down([node])
+    until(lambda: all(each.isrs == [VICTIM] for each in c.client.partitions().values()))
+    c.shut_down([VICTIM])
+    said = replace_disk(c, 1)
+    assert waiting_partitions(c, said) and said.index('run kmeta on all nodes') < said.index('unclean election')
+    recover_from_all_nodes(c)
+    expect_all_records(c)
