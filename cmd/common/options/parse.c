@@ -23,8 +23,10 @@ enum { FIRST_NUMBER = UCHAR_MAX + 1, OPERAND = 1 };
 /* The table in the form for getopt_long(), and the options that were given. */
 struct parse {
 	const struct command_option *options[OPTIONS_LIMIT];
-	struct option longs[OPTIONS_LIMIT + 2]; /* the one after the options is an abbreviation */
+	struct option longs[OPTIONS_LIMIT +
+	                    2]; /* the one after the options is an abbreviation or an alias */
 	char abbreviation[32];
+	const char *alias_value; /* that the current word implies; NULL: none */
 	char letters[2 * OPTIONS_LIMIT + 12];
 	size_t count;
 	bool given[OPTIONS_LIMIT], repeated[OPTIONS_LIMIT];
@@ -245,7 +247,6 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 		{ " to at ", "until", "; did you mean --until?" },
 		{ " time since until from at ", "[@POINT]",
 		  "; append the offset or time to the input, as in DIR@14:05" },
-		{ " format ", "output", "; use -o to set the format, as in -o json" },
 		{ " exclude ", "not-topic", "; did you mean --not-topic?" },
 		{ " skip-noop skip-noops skip-no-op skip-no-ops no-noop no-noops no-no-ops no-op no-ops noop noops "
 		  "hide-noop hide-noops hide-no-ops exclude-noop exclude-noops ignore-noop ignore-noops without-noops ",
@@ -489,6 +490,31 @@ static void offer_abbreviation(struct parse *p, const struct command *command, c
 	}
 }
 
+/* Words that people type for an option. They match only in full, so they make no abbreviation ambiguous. */
+static const struct {
+	const char *word, *option, *value;
+} option_aliases[] = {
+	{ "--format", "output", NULL },         { "--csv", "output", "csv" },
+	{ "--batches", "batch", NULL },         { "--exclude-type", "not-type", NULL },
+	{ "--kafka-version", "release", NULL },
+};
+
+static void offer_alias(struct parse *p, const char *word)
+{
+	p->alias_value = NULL;
+	for (size_t i = 0; i < sizeof(option_aliases) / sizeof(option_aliases[0]); i++)
+		for (size_t k = 0;
+		     bytes_are(typed_name(word), option_aliases[i].word) && k < p->count; k++) {
+			if (strcmp(p->options[k]->name, option_aliases[i].option) != 0)
+				continue;
+			p->alias_value = option_aliases[i].value;
+			p->longs[p->count] =
+				(struct option){ option_aliases[i].word + strlen("--"),
+				                 p->alias_value ? no_argument : p->longs[k].has_arg,
+				                 NULL, p->longs[k].val };
+		}
+}
+
 static void insert_operand(struct common *c, size_t at, char *word)
 {
 	if (!*word)
@@ -532,7 +558,9 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 
 	p->repeated[number] = p->given[number];
 	p->given[number] = true;
-	if (option->format)
+	if (p->alias_value)
+		store_value(c, option, p->alias_value);
+	else if (option->format)
 		store_value(c, option_named(p, "output"), option->format);
 	else if (option->target == OPTION_HOST)
 		insert_operand(c, c->command->takes_words ? c->named_addresses++ : c->typed_count,
@@ -554,6 +582,7 @@ static int next_option(const struct common *c, struct parse *p, int argc, char *
 	if (c->command->needs && bytes_are(typed_name(word), "--time") && !option_named(p, "time"))
 		refuse_name(c, p, word);
 	offer_abbreviation(p, c->command, word);
+	offer_alias(p, word);
 	hide_yielding_options(p, word, optind + 1 < argc ? argv[optind + 1] : NULL);
 	id = getopt_long(argc, argv, p->letters, p->longs, NULL);
 	if (id > OPERAND && id != '?' && id != ':' && text_starts_with(word, "--"))

@@ -6,19 +6,31 @@ load ../support
 
 PATH=$KMETA_BIN:$PATH
 
-@test "--json is -o json, and --format gets a hint" {
+@test "--json and --format=json are -o json" {
 	for command in "dump -n 3 $log" "image $log topics/orders" "diff $log@100 $log@200" "history $log orders/0" \
 		"report $log@100" "stat $log" "verify $log"; do
 		# shellcheck disable=SC2086 # words
 		diff <(kmeta $command --json) <(kmeta $command -o json)
 		# shellcheck disable=SC2086
-		run -2 --separate-stderr kmeta $command --format=json
-		said "as in -o json"
+		diff <(kmeta $command --format=json) <(kmeta $command -o json)
 	done
 	for command in "$KMETA_BIN"/kmeta-*; do
 		"$command" --print-table-of-options | jq -e '.options | all(.name != "output") or
 			(any(.name == "json") and any(.name == "output" and any(.words[]; .[0] == "json")))'
 	done
+}
+
+@test "an alias works only in full, and only where its option does" {
+	[ "$(kmeta topics --csv "$log")" = "$(kmeta topics -o csv "$log")" ]
+	[ "$(kmeta dump --batches --exclude-type NO_OP "$log")" = "$(kmeta dump --batch --not-type=NO_OP "$log")" ]
+	[ "$(kmeta verify --kafka-version=4.3 "$log")" = "$(kmeta verify --release=4.3 "$log")" ]
+	for words in 'dump --forma=json' 'stat --batches' 'dump --kafka-version=4.3'; do
+		# shellcheck disable=SC2086 # words
+		run -2 --separate-stderr kmeta $words "$log"
+		said "unknown option"
+	done
+	run -2 --separate-stderr kmeta dump --csv "$log"
+	said "For CSV, run"
 }
 
 @test "--names adds the topic, and nothing else" {
