@@ -8,6 +8,7 @@
 #include "core/base/typed.h"
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 static const struct option_word diff_formats[] = {
 	[DIFF_TEXT] = { "text", "default" },
@@ -111,7 +112,7 @@ static const struct command_option diff_options[] = {
 	  .help = "with --summary, --by-name or -o sh, exclude topics or paths",
 	  .manual =
 	          "With --summary, --by-name or `-o sh`, exclude the matching topics and their configs (`'__*'`), or the matching paths (`'configs/*/retention.ms'`). "
-	          "May be repeated.",
+	          "On a terminal, it implies --summary. May be repeated.",
 	  TO_FUNCTION(take_excluded),
 	  .value = "pattern" },
 	{ .name = "prefix",
@@ -245,6 +246,8 @@ static void diff_check(struct common *c)
 	if (c->inputs_count > 2 && (d->log || d->format == DIFF_SH))
 		common_usage(c, "%s expects 2 inputs, got %zu", d->log ? "--log" : "-o sh",
 		             c->inputs_count);
+	d->wants_summary |= d->excluded.count && !d->by_name && !d->stat && !d->log &&
+	                    d->format != DIFF_SH && isatty(STDOUT_FILENO);
 	if (d->wants_summary && (d->stat || d->format == DIFF_SH))
 		common_usage(c, "--summary cannot be combined with --stat or -o sh");
 	if (d->name_only && (d->stat || d->format != DIFF_TEXT))

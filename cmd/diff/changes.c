@@ -57,25 +57,41 @@ static bool resizes_topic(const struct diff *d, const struct kmeta_change *chang
 	       image_topic(d->images[!change->after], fields_bytes(entity->fields, "topicId").data);
 }
 
+/* The line of an added or removed topic stands for its partitions and configs too. */
+static bool is_of_lasting_topic(const struct diff *d, const struct kmeta_change *change)
+{
+	const struct subject s = subject_of_entity(kmeta_change_entity(change));
+
+	return s.id ? image_topic(d->images[0], s.id) && image_topic(d->images[1], s.id)
+	            : image_topic_named(d->images[0], s.name) &&
+	                       image_topic_named(d->images[1], s.name);
+}
+
+struct comparison {
+	struct content_filter filter;
+	const struct summary *summary; /* also if it is not printed */
+};
+
 static bool see_change(void *context, const struct kmeta_change *change)
 {
-	struct content_filter *filter = context;
+	struct comparison *comparison = context;
+	struct content_filter *filter = &comparison->filter;
 	struct diff *d = filter->d;
 	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
 	const bool is_selected = !d->kinds || d->kinds >> kind & 1;
 
-	if (!(is_selected || (d->kinds >> KMETA_TOPIC & 1 &&
-	                      (d->wants_summary ? summary_is_of_topic(d->summary, change)
-	                                        : resizes_topic(d, change)))) ||
+	if (!(is_selected ||
+	      (d->kinds >> KMETA_TOPIC & 1 && summary_is_of_topic(comparison->summary, change))) ||
 	    change_judge(change, d->common.filter, diff_topic_names(d)) != FILTER_YES ||
 	    !kmeta_change_shows(change, d->ignored) ||
 	    !content_is_included(filter, kmeta_change_entity(change)))
 		return true;
-	d->common.different = true;
+	/* A terminal shows more than a pipe, but the exit status is the same. */
+	d->common.different |= is_selected || d->wants_summary || resizes_topic(d, change);
 	if (d->summary)
 		return summary_add(d->summary, change);
 	if (!is_selected) {
-		d->unlisted++;
+		d->unlisted += is_of_lasting_topic(d, change);
 		return true;
 	}
 	if ((d->stat || (lists_as_text(d) && !d->verbose)) && change_is_minor(change, d->ignored)) {
@@ -135,7 +151,7 @@ static void put_totals_of_list(struct diff *d)
 	if (d->unlisted)
 		common_note(
 			&d->common,
-			"the number of partitions changed in at least one topic; use --summary to see where");
+			"the number of partitions, the replicas or the configs changed in at least one topic; use --summary to see where");
 	memset(d->counts, 0, sizeof(d->counts));
 	d->minor = d->unlisted = 0;
 	d->printed = d->more = 0;
@@ -177,26 +193,30 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 		                   .wants_details =
 		                           d->verbose && lists_as_text(d) ? is_below_limit : NULL,
 		                   .context = d };
-	struct content_filter filter = { .d = d };
+	struct comparison comparison = { { .d = d }, &summary };
 	const bool was_different = d->common.different; /* earlier in a series */
 	enum kmeta_status status;
+	bool has_changes;
 
 	d->common.different = false;
 	if (d->wants_summary || (lists_as_text(d) && !d->verbose && isatty(STDOUT_FILENO)))
 		d->summary = &summary;
 	d->needs_heading = d->common.inputs_count > 2 || (d->summary && lists_as_text(d));
 	status = d->by_name ? diff_by_name(d, why)
-	                    : kmeta_diff(d->images[0], d->images[1], see_change, &filter, why);
-	if (!content_filter_release(&filter))
+	                    : kmeta_diff(d->images[0], d->images[1], see_change, &comparison, why);
+	if (!content_filter_release(&comparison.filter))
 		status = finding_memory(why);
 	if (status == KMETA_OK && d->summary)
 		status = diff_print_summary(d, why);
+	has_changes = summary.count || d->unlisted;
 	d->summary = NULL;
 	summary_release(&summary);
 	if (status == KMETA_OK && with_unknown)
 		status = diff_unknown(d, why);
 	put_totals_of_list(d);
 	if (status == KMETA_OK && !d->common.different)
+		diff_doubt_equality(d);
+	if (status == KMETA_OK && !d->common.different && !has_changes)
 		put_no_differences(d);
 	d->common.different |= was_different;
 	return status;

@@ -29,7 +29,7 @@ struct diff {
 	struct input *sides[2];
 	struct input earlier; /* the first side, if one input gives both */
 	size_t minor;         /* partitions that are only counted; see change_is_minor() */
-	size_t unlisted;      /* partitions by which topics differ, if only topics are listed */
+	size_t unlisted; /* changes to the partitions and configs of topics, if only topics are listed */
 	bool has_other_applying_acls; /* that --topic leaves out */
 	const char *prefix;           /* may be NULL */
 	struct diff_words excluded, defaults;
@@ -80,6 +80,9 @@ void diff_note_named_time(struct common *c, struct input *in);
 
 /* Reports unknown values in the two states. FAILED: this kind of comparison needs all values. */
 enum kmeta_status diff_check_partial(struct diff *d, struct kmeta_finding *why);
+
+/* After no difference was found: sets status 2 unless the known values prove that there is none. */
+void diff_doubt_equality(struct diff *d);
 
 /* Notes if one of two logs is the beginning of the other. */
 void diff_note_lag(struct diff *d);

@@ -97,6 +97,19 @@ static void drop_compared_state(struct diff *d)
 	d->sides[0] = d->sides[1];
 }
 
+/* Retention has deleted the start of most logs, and a dump of such a log lacks its snapshot. */
+static void suggest_snapshot_dump(struct diff *d)
+{
+	for (size_t i = 0; i < 2; i++)
+		if (d->sides[i]->origin == ORIGIN_TEXT && input_start(d->sides[i]) &&
+		    input_start(d->sides[i])->offset > 1) {
+			common_note(
+				&d->common,
+				"to compare states, dump a snapshot instead: kmeta dump --checkpoint --json DIR");
+			return;
+		}
+}
+
 /* A pair that cannot be compared is reported and skipped, so that the others still are. */
 static bool compare_with_next(struct diff *d, struct input *next)
 {
@@ -110,6 +123,7 @@ static bool compare_with_next(struct diff *d, struct input *next)
 	status = diff_pair(d, &why);
 	if (status != KMETA_OK && !c->out.closed) {
 		common_say(c, &why);
+		suggest_snapshot_dump(d);
 		c->trouble = true;
 	}
 	c->trouble |= had_trouble;

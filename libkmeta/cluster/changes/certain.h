@@ -9,4 +9,14 @@
 bool diff_is_certain(const struct kmeta_image *before, const struct kmeta_image *after,
                      unsigned wanted);
 
+struct diff_scope {
+	const char *log; /* that both states come from; NULL: they have two */
+	unsigned kinds;  /* as bits */
+	const struct kmeta_filter *filter;
+};
+
+/* True if a state has no snapshot to start from, so that an entity may differ without appearing in the diff. */
+bool diff_may_miss_entities(const struct kmeta_image *a, const struct kmeta_image *b,
+                            struct diff_scope scope);
+
 #endif

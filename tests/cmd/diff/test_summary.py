@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Checks kmeta diff --summary against the full list of changes, and a series against its pairs."""
 import re
+import shutil
 
 import pytest
 from kit import made
 from kit.batches import METADATA, batch, end_of
-from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
+from kit.commands import BIN, TESTDATA, kmeta, kmeta_json, shell
 from kit.trials import lots, told
 
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
@@ -208,3 +209,37 @@ def test_a_removal_and_an_addition_make_a_change(tmp_path):
     was, now = (snapshot(tmp_path, n, [made.config(4, '1', name, '4')])
                 for n, name in ((1, 'background.threads'), (2, 'num.io.threads')))
     assert entries(was, now)[0].startswith('~')
+
+
+def test_only_topics_hides_no_new_replica(tmp_path):
+    files = snapshot(tmp_path, 1, ORDERS), snapshot(tmp_path, 2, [ORDERS[0], made.partition(A, 0, [1, 2, 3], [1, 2, 3], 1)])
+
+    def on_terminal(options):
+        return shell(f'script -qec "kmeta diff --no-pager --color=never {options} *.checkpoint" /dev/null').stdout
+
+    piped = kmeta('diff', '--only=topics', *files)
+    assert not piped.stdout and 'use --summary' in piped.stderr
+    assert on_terminal('--only=topics').splitlines() == lines('--summary', '--only=topics', *files)
+    assert 'no differences' in on_terminal('--exclude=orders')
+    assert 'no differences' not in on_terminal('--only=topics -v')
+    assert not kmeta('diff', '--only=topics', snapshot(tmp_path, 0, []), files[0], statuses=(1,)).stderr
+
+
+def test_unknown_is_never_equal():
+    shutil.copytree(NODE / METADATA, 'late', ignore=shutil.ignore_patterns(f'{0:020}*'))
+    shutil.copytree('late', 'bare', ignore=shutil.ignore_patterns('*.checkpoint'))
+    assert 'cannot tell' in kmeta('diff', '--partial', '--only=topic', 'late@end-1d', 'late', statuses=(2,)).stderr
+    kmeta('diff', '--partial', 'bare@1173', 'bare')
+    removals = [record['offset'] for record in kmeta_json('dump', '--type=REMOVE*,CONFIG', 'bare')]
+    for number, lot in lots(100):
+        first = lot.choice(removals)
+        points = lot.sample([first, first + lot.choice([1, 30])], 2)
+        only = lot.choice(['--only=topic', '--only=config', '--only=acl', '--utc'])
+        with told(number, [only, *points]):
+            if not kmeta('diff', '--partial', only, *(f'bare@{point}' for point in points), statuses=None).returncode:
+                kmeta('diff', only, *(f'{NODE}@{point}' for point in points))
+
+
+def test_a_dump_without_its_start_names_the_way_out(tmp_path):
+    (tmp_path / 'late.json').write_text(kmeta('dump', '--json', '--since=730', NODE).stdout)
+    assert 'dump --checkpoint' in kmeta('diff', 'late.json', NODE, statuses=(2,)).stderr
