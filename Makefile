@@ -136,9 +136,9 @@ ROOMS := $(addprefix core/,base record log text net select print) \
 
 # The files of the browser. Each uses only files before it.
 term   := grid theme ask_ground keys user_files own_keys pattern wrap outline prompt input terminal
-model  := apart job index types term_match terms log_terms row_lines row_pages rows message task cursor judge jumps points marks sieve passing search moment filter counts names pair epochs table_judge table_terms table model events
+model  := apart job index types term_match terms spellings log_terms row_lines row_pages rows message task cursor judge jumps points marks sieve passing search moment filter counts names pair epochs table_judge table_terms table model events
 views  := choice way named log_head log_view record_view tree_lines state_problems state_tree state_steps state_view table_draw table_view history_view effect_view diff_view statistics_view events_view nodes_draw nodes_view snapshots_view findings_view help_view
-control := selects session_file header tabs screen take past session finds completes asks moves mouse actions browser
+control := selects session_file header tabs key_bar screen take past session finds completes asks moves mouse actions browser
 BROWSE := $(foreach layer,term model views control,$($(layer):%=$(layer)/%))
 
 # The tables of SQL, used by the command and by the extension.
@@ -297,7 +297,7 @@ $(OUT)/tests/unit/%: $(OUT)/tests/unit/%.o $(OUT)/libkmeta.a
 
 # Internal files of commands that have unit tests.
 $(OUT)/tests/unit/test_sieve: $(OUT)/cmd/browse/model/sieve.o
-$(OUT)/tests/unit/test_table_judge: $(patsubst %,$(OUT)/cmd/browse/%.o,$(filter model/table% model/term% model/job term/pattern term/grid,$(BROWSE))) \
+$(OUT)/tests/unit/test_table_judge: $(patsubst %,$(OUT)/cmd/browse/%.o,$(filter model/table% model/term% model/job model/spellings term/pattern term/grid,$(BROWSE))) \
                                     $(objects_image) $(OUT)/cmd/common/output/columns.o
 $(OUT)/tests/unit/test_table_judge: EXTRA_LIBS += $(shell $(PKG_CONFIG) --libs $(BROWSE_LIBS))
 

@@ -142,9 +142,13 @@ static void set_locale(bool print)
 
 static void put_term(struct kmeta_buffer *out, const char *name, const char *value)
 {
-	buffer_format(out, "%s%s%s", out->size ? " " : "", name, value ? "=" : "");
+	/* The shell has already taken one pair of quotes away. */
+	const char *quote = !value ? "" : strchr(value, '"') ? "'" : *value == '\'' ? "\"" : "";
+
+	buffer_format(out, "%s%s%s%s", out->size ? " " : "", name, value ? "=" : "", quote);
 	for (; value && *value; value++)
 		buffer_format(out, "%s%c", *value == ' ' ? "\\" : "", *value);
+	buffer_text(out, quote);
 }
 
 /* The options become the line that & would take, which is shown and saved like a typed one. */

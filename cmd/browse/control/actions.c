@@ -409,7 +409,7 @@ static const struct binding browser_keys[] = {
 	{ ',', NULL, NULL, events_seek_trouble, BACKWARD, "previous-trouble" },
 	{ PRESS_BACKSPACE, "Backspace", "go back to the previous position or view", go_back, 0,
 	  "back" },
-	{ '[', "[ ]", "previous or next change to the selected entity", step_by, BACKWARD,
+	{ '[', "[ ]", "previous or next change (only in the state or a table)", step_by, BACKWARD,
 	  "previous-change" },
 	{ ']', NULL, NULL, step_by, FORWARD, "next-change" },
 	{ '/', "/ \\", "search forwards or backwards (regular expression)", ask_search, FORWARD,

@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "../../common/options/tables.h"
+#include "../model/spellings.h"
 #include "browser.h"
 #include "core/base/buffer.h"
 #include "core/select/timestamp.h"
@@ -149,11 +150,44 @@ static void go_to_time(struct browser *b, const char *text)
 	cursor_ask_time(&b->model, window.since.value);
 }
 
+/* At the end of a quiet log, the cursor stands for the last time of its fold. -1: unknown. */
+static int64_t time_to_count_from(struct model *m)
+{
+	struct line line;
+
+	return !m->cursor.pin && !m->cursor.aim.reach && cursor_is_last(m) &&
+	                       cursor_line(m, &line) && line.no_ops > 1
+	               ? rows_last_time(m->rows, &line)
+	               : cursor_time(m);
+}
+
+/* Returns false unless the text is as +10m, and the cursor has a time. */
+static bool go_later(struct browser *b, const char *text)
+{
+	const int64_t time = time_to_count_from(&b->model);
+	struct kmeta_finding ignored; /* then it is another command */
+	struct kmeta_point earlier;
+	char span[MESSAGE_LIMIT];
+	int64_t later;
+
+	/* Points have spans only into the past. */
+	snprintf(span, sizeof(span), "-%s", text + 1);
+	if (*text != '+' || time < 0 ||
+	    kmeta_point_parse(span, (struct kmeta_clock){ time, time }, false, &earlier,
+	                      &ignored) != KMETA_OK ||
+	    earlier.kind != KMETA_POINT_TIME ||
+	    __builtin_add_overflow(time, time - earlier.value, &later))
+		return false;
+	way_push(&b->screen);
+	cursor_ask_time(&b->model, later);
+	return true;
+}
+
 /* Returns false unless the text is a time of day, and the cursor has a date. */
 static bool go_within_day(struct browser *b, const char *text)
 {
 	enum { DATE = sizeof("2026-11-24") - 1 };
-	const int64_t time = cursor_time(&b->model);
+	const int64_t time = time_to_count_from(&b->model);
 	char dated[MESSAGE_LIMIT];
 
 	if (time < 0 || !common_is_time(text) || !time_is_of_day(text, strlen(text)))
@@ -178,7 +212,8 @@ static bool open_path(struct browser *b, const char *text)
 	if (!text[size] || kmeta_entity_kind_find(text, size) == KMETA_ENTITY_KINDS ||
 	    kmeta_entity_word(&path, text, &why) != KMETA_OK)
 		return false;
-	way_open_path(s, VIEW_STATE, buffer_detach(&path));
+	way_open_path(s, VIEW_STATE, spellings_path(buffer_string(&path), b->model.index));
+	kmeta_buffer_release(&path);
 	return true;
 }
 
@@ -198,10 +233,13 @@ static bool open_for_topic(struct screen *s, enum view_kind kind, const char *te
 {
 	const size_t size = strcspn(text, " ");
 	const char *topic = text + size + strspn(text + size, " ");
+	char *name;
 
 	if (!bytes_are(bytes_at(text, size), session_view_names[kind]))
 		return false;
-	way_open_topic(s, kind, topic);
+	name = spellings_path(topic, s->model->index);
+	way_open_topic(s, kind, name ? name : topic);
+	free(name);
 	if (!*topic)
 		model_say(s->model, "specify a topic, as in :%s orders", session_view_names[kind]);
 	return true;
@@ -214,7 +252,7 @@ static void enter_command(void *browser, const char *text)
 	int64_t number;
 
 	text += strspn(text, " ");
-	if (!*text || go_within_day(b, text))
+	if (!*text || go_later(b, text) || go_within_day(b, text))
 		return;
 	if (*text == '@' || is_snapshot_word(text)) {
 		go_to_point(b, text + (*text == '@'));

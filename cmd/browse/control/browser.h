@@ -51,6 +51,10 @@ void tabs_draw(struct screen *s);
 /* Opens the tab in a column of the screen. */
 void tabs_click(struct screen *s, int x);
 
+/* ---- key_bar.c ---- */
+
+void key_bar_draw(struct screen *s, struct area area, const char *lead);
+
 /* ---- screen.c ---- */
 
 /* False if the screen is too low for the header and the tabs. */

@@ -6,6 +6,7 @@
 #include "../views/nodes_view.h"
 #include "../views/table_view.h"
 #include "browser.h"
+#include "core/print/text.h"
 
 enum {
 	SMALLEST_HEIGHT = 4,
@@ -216,12 +217,29 @@ static void put_rank(struct screen *s, struct kmeta_buffer *out)
 
 static void put_either(const struct log_terms *terms, bool has_room, struct kmeta_buffer *out)
 {
-	if (!terms || terms->words < 2)
+	if (!terms || !log_terms_mean_either(terms))
 		return;
 	kmeta_buffer_format(out, "  (either%s", has_room ? ": " : " word");
 	if (has_room)
 		log_terms_put_words(terms, "|", out);
 	kmeta_buffer_format(out, ")");
+}
+
+/* A fold may span days, so its first time says little about where the cursor is. */
+static void put_cursor_time(struct model *m, struct kmeta_buffer *out)
+{
+	struct line line;
+	const bool is_fold = cursor_line(m, &line) && line.no_ops > 1;
+	const bool is_asked = is_fold && m->cursor.pin && m->cursor.pinned_time >= 0;
+	const int64_t last = is_fold && !is_asked ? rows_last_time(m->rows, &line) : -1;
+
+	kmeta_buffer_format(out, "  ");
+	kmeta_print_time(out, is_asked ? m->cursor.pinned_time : m->cursor.timestamp,
+	                 m->flags & KMETA_SHOW_UTC);
+	if (last > 0) {
+		kmeta_buffer_format(out, " to ");
+		text_later_time(out, m->cursor.timestamp, last, m->flags);
+	}
 }
 
 /* Without room it leaves out the time, which the line of the log has too. */
@@ -236,10 +254,8 @@ static void put_status(struct browser *b, bool has_room, struct kmeta_buffer *te
 	if (cursor_is_last(&b->model))
 		done = total;
 	has_record = put_cursor_offset(&b->screen, text);
-	if (has_record && has_room && cursor->timestamp > 0) {
-		kmeta_buffer_format(text, "  ");
-		kmeta_print_time(text, cursor->timestamp, b->model.flags & KMETA_SHOW_UTC);
-	}
+	if (has_record && has_room && cursor->timestamp > 0)
+		put_cursor_time(&b->model, text);
 	if (cursor->there && total)
 		kmeta_buffer_format(text, "  %d%%",
 		                    done >= total ? 100
@@ -308,9 +324,7 @@ static void draw_last_lines(struct browser *b, struct area area)
 	const struct area typed = { area.y + area.height - 1, area.x, 1, area.width };
 
 	if (shows_keys(b))
-		grid_format(&s->grid, area, 0, STYLE_DIM, "%s%s",
-		            screen_has_top(s) ? "" : "? help  ",
-		            s->focus == FOCUS_LOG ? log_view.hint : screen_view(s)->hint);
+		key_bar_draw(s, area, screen_has_top(s) ? "" : "? help  ");
 	if (b->prompt.active)
 		prompt_draw(&b->prompt, &s->grid, typed);
 	area.y += shows_keys(b);

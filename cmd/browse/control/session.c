@@ -267,7 +267,8 @@ static void go_to_place(struct model *m, const struct session *session)
 static bool is_valid_in_table(void *wish, const char *term, struct kmeta_finding *why)
 {
 	struct table_terms terms;
-	const bool is_valid = table_terms_parse(&terms, ((struct wish *)wish)->table, term, why);
+	const bool is_valid =
+		table_terms_parse(&terms, ((struct wish *)wish)->table, term, NULL, why);
 
 	table_terms_release(&terms);
 	return is_valid;

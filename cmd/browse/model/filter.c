@@ -8,18 +8,24 @@
 #include "core/select/filter.h"
 #include "core/select/learn_names.h"
 #include "model.h"
+#include "passing.h"
+#include "row_pages.h"
 
 /* ---- which pages have matches: found in the background ---- */
 
-static bool match_page(struct model *m, size_t number)
+static bool match_page(struct model *m, struct passing *passing, size_t number)
 {
+	const char *text = log_terms_needed_text(m->filter.terms);
 	struct kmeta_stretch page;
 
 	if (!kmeta_timeline_stretch(m->index->timeline, number, &page))
 		return false;
 	if (index_matches(m->index, OF_FILTER, number) == NOT_COUNTED)
-		index_set_matches(m->index, OF_FILTER, number,
-		                  rows_count(m->filter.rows, &page, NULL, NULL));
+		index_set_matches(
+			m->index, OF_FILTER, number,
+			!text || passing_may_match(passing, text, !term_has_capitals(text), &page)
+				? rows_count(m->filter.rows, &page, NULL, NULL)
+				: 0);
 	return true;
 }
 
@@ -33,12 +39,13 @@ static void filter_work(struct job *job, void *context)
 	struct model *m = context;
 	const size_t from = m->filter.from;
 	size_t number = from, before = from;
+	struct passing passing = { .pages = m->filter.rows->pages, .index = m->index };
 
 	while (!job_should_stop(job)) {
-		if (match_page(m, number)) {
+		if (match_page(m, &passing, number)) {
 			number++;
 		} else if (before > 0) {
-			match_page(m, --before);
+			match_page(m, &passing, --before);
 		} else if (!atomic_load(&m->index->job.finished)) {
 			nanosleep(&nap, NULL);
 		} else if (number >= kmeta_timeline_count(m->index->timeline)) {
@@ -47,6 +54,7 @@ static void filter_work(struct job *job, void *context)
 		job_progress(job, (int64_t)(number - before),
 		             (int64_t)kmeta_timeline_count(m->index->timeline));
 	}
+	passing_release(&passing);
 }
 
 void filter_start(struct model *m)
@@ -123,10 +131,11 @@ static void say_either_once(struct model *m, const struct log_terms *terms)
 {
 	struct kmeta_buffer all = { 0 };
 
-	if (terms->words < 2 || m->filter.has_told_either)
+	if (!log_terms_mean_either(terms) || strcasestr(m->filter.text, " or ") ||
+	    m->filter.has_told_either)
 		return;
 	m->filter.has_told_either = true;
-	log_terms_put_words(terms, " ~", &all);
+	log_terms_put_words(terms, " and ", &all);
 	model_say(m, "a record needs either word; for %s, type %s",
 	          terms->words > 2 ? "all" : "both", buffer_string(&all));
 	kmeta_buffer_release(&all);
@@ -148,7 +157,7 @@ static bool filter_apply(struct model *m, const char *text, const struct log_ter
 		filter_clear(m);
 		return true;
 	}
-	terms = log_terms_parse(text, tried, model_extent(m, &extent), &why);
+	terms = log_terms_parse(text, tried, model_extent(m, &extent), m->index, &why);
 	if (!terms) {
 		model_complain(m, "%s", why.message);
 		return false;
@@ -178,7 +187,8 @@ void filter_enter(struct model *m, const char *text)
 static bool is_valid_in_log(void *model, const char *term, struct kmeta_finding *why)
 {
 	struct extent extent;
-	struct log_terms *terms = log_terms_parse(term, NULL, model_extent(model, &extent), why);
+	struct log_terms *terms = log_terms_parse(term, NULL, model_extent(model, &extent),
+	                                          ((struct model *)model)->index, why);
 	const bool is_valid = terms != NULL;
 
 	log_terms_free(terms);
@@ -242,7 +252,7 @@ static void filter_conclude(struct model *m)
 	                       &matches))
 		return;
 	m->filter.is_new = false;
-	is_mistaken = !m->filter.terms->expression &&
+	is_mistaken = !m->filter.terms->has_patterns &&
 	              log_terms_have_mistake(m->filter.terms, &mistake.term, &mistake.why);
 	if (!is_mistaken && !log_terms_need_patterns(m->filter.terms)) {
 		if (!matches && !(m->is_error && *m->message))

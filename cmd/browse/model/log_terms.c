@@ -11,6 +11,7 @@
 #include "core/base/finding.h"
 #include "core/select/field_names.h"
 #include "core/select/filter.h"
+#include "spellings.h"
 #include "types.h"
 
 const char *const filter_names[] = { "type=",   "not-type=", "topic=", "not-topic=", "partition=",
@@ -22,7 +23,7 @@ struct term_parser {
 	struct extent *log;
 	struct window_clock clock;
 	const char *ends[2]; /* of since= and until= */
-	struct kmeta_buffer expression;
+	struct index *index;
 	struct kmeta_finding *why;
 };
 
@@ -88,7 +89,7 @@ bool log_terms_need_patterns(const struct log_terms *terms)
 {
 	bool needs = false;
 
-	for (size_t i = 0; i < terms->list.count && !needs && !terms->expression; i++) {
+	for (size_t i = 0; i < terms->list.count && !needs && !terms->has_patterns; i++) {
 		char *expression =
 			is_unmet_word(terms, i) ? expression_of(&terms->list.at[i]) : NULL;
 
@@ -98,30 +99,66 @@ bool log_terms_need_patterns(const struct log_terms *terms)
 	return needs;
 }
 
-/* Without patterns, the filter of kmeta-dump takes the words, since it is much faster. */
+static bool is_wanted_word(const struct log_terms *terms, size_t i)
+{
+	return terms->at[i].step == STEP_WORD && !terms->list.at[i].is_negated;
+}
+
+/* True if a word selects the same lines as --grep. */
+static bool is_exact_text(const struct term *word)
+{
+	return !word->is_negated && !word->named &&
+	       (word->compare == TERM_IS || term_has_capitals(word->text) ||
+	        !strpbrk(word->text, "abcdefghijklmnopqrstuvwxyz"));
+}
+
+/* The filter of kmeta-dump takes the words if it can, since it is much faster. */
 static bool take_words(struct term_parser *p, const struct log_terms *tried)
 {
 	struct log_terms *terms = p->terms;
+	bool are_exact = true;
 
 	for (size_t i = 0; i < terms->list.count; i++) {
-		char *expression =
-			tried && is_unmet_word(tried, i) ? expression_of(&terms->list.at[i]) : NULL;
-
-		terms->words += terms->at[i].step == STEP_WORD;
-		if (expression) {
-			terms->at[i].step = STEP_PATTERN;
-			buffer_format(&p->expression, "%s%s", p->expression.size ? "|" : "",
-			              expression);
-		}
-		free(expression);
+		if (tried && is_unmet_word(tried, i))
+			terms->at[i].expression = expression_of(&terms->list.at[i]);
+		terms->words += is_wanted_word(terms, i);
+		terms->has_patterns |= terms->at[i].expression != NULL;
+		are_exact &= terms->at[i].step != STEP_PAIR &&
+		             (terms->at[i].step != STEP_WORD || is_exact_text(&terms->list.at[i]));
 	}
-	if (p->expression.size)
-		terms->expression = buffer_detach(&p->expression);
-	for (size_t i = 0; i < terms->list.count && !terms->expression; i++)
+	for (size_t i = 0; i < terms->list.count && are_exact && !terms->has_patterns; i++)
 		if (terms->at[i].step == STEP_WORD &&
 		    !add_to_filter(p, "grep", terms->list.at[i].text))
 			return false;
 	return true;
+}
+
+bool log_terms_mean_either(const struct log_terms *terms)
+{
+	size_t group = SIZE_MAX;
+
+	for (size_t i = 0; i < terms->list.count; i++) {
+		if (!is_wanted_word(terms, i))
+			continue;
+		if (group < terms->list.at[i].group)
+			return false;
+		group = terms->list.at[i].group;
+	}
+	return terms->words > 1;
+}
+
+const char *log_terms_needed_text(const struct log_terms *terms)
+{
+	const char *text = NULL;
+
+	for (size_t i = 0; i < terms->list.count; i++) {
+		if (terms->at[i].step < STEP_PAIR)
+			continue;
+		if (text || !is_wanted_word(terms, i) || terms->list.at[i].named)
+			return NULL;
+		text = terms->list.at[i].text;
+	}
+	return text;
 }
 
 void log_terms_put_words(const struct log_terms *terms, const char *between,
@@ -130,13 +167,18 @@ void log_terms_put_words(const struct log_terms *terms, const char *between,
 	const char *before = "";
 
 	for (size_t i = 0; i < terms->list.count; i++)
-		if (terms->at[i].step >= STEP_WORD) {
+		if (is_wanted_word(terms, i)) {
 			buffer_format(out, "%s%s", before, terms->list.at[i].text);
 			before = between;
 		}
 }
 
 /* ---- names ---- */
+
+static bool is_config_name(const char *name)
+{
+	return kmeta_setting_defined(bytes_of(name)).size;
+}
 
 static bool refuse_term_name(const struct term *term, struct kmeta_finding *why)
 {
@@ -161,7 +203,9 @@ bool log_terms_have_mistake(const struct log_terms *terms, const char **term,
 	for (size_t i = 0; i < terms->list.count; i++) {
 		const struct term *word = &terms->list.at[i];
 
-		if (is_unmet_word(terms, i) && word->name && word->text == word->typed) {
+		if (terms->at[i].step == STEP_PAIR
+		            ? !terms->at[i].has_met && !is_config_name(word->name)
+		            : is_unmet_word(terms, i) && word->name && word->text == word->typed) {
 			*term = word->typed;
 			return !refuse_term_name(word, why);
 		}
@@ -170,11 +214,16 @@ bool log_terms_have_mistake(const struct log_terms *terms, const char **term,
 }
 
 /*
- * A line may contain <, > and ~, so a term with an unknown name is a word at first. It keeps its name
+ * A line may contain <, > and ~, so such a term with an unknown name is a word at first. It keeps its name
  * for log_terms_have_mistake(), unless it looks like an expression.
  */
 static bool take_unknown_name(struct term *term, enum term_step *step, struct kmeta_finding *why)
 {
+	if (*term->name && *term->name != '!' &&
+	    (term->compare == TERM_IS || is_config_name(term->name))) {
+		*step = STEP_PAIR;
+		return term_take_values(term, TYPE_TEXT, why);
+	}
 	if (strchr(term->typed, '=') || *term->typed == '!')
 		return refuse_term_name(term, why);
 	*step = STEP_WORD;
@@ -190,9 +239,11 @@ static bool take_unknown_name(struct term *term, enum term_step *step, struct km
 static bool share_filter(struct term_parser *p, const struct term *term)
 {
 	const bool is_type = !strcmp(term->name, "type");
-	char *spelled = types_spell_out(term->typed, false);
+	char *spelled = string_format("%s=%s", term->name, term->text);
 	bool is_valid;
 
+	if (spelled)
+		string_replace(&spelled, types_spell_out(spelled, false));
 	if (!spelled)
 		return finding_memory(p->why) == KMETA_OK;
 	is_valid = add_to_filter(p,
@@ -202,6 +253,18 @@ static bool share_filter(struct term_parser *p, const struct term *term)
 	                         strchr(spelled, '=') + 1);
 	free(spelled);
 	return is_valid;
+}
+
+/*
+ * The shared filter would take a repeated name as another value, even after "and". It also does not see
+ * the epoch= in the lines of old fencing records.
+ */
+static bool needs_own_filter(const struct terms *list, const struct term *term)
+{
+	for (const struct term *earlier = list->at; earlier->group < term->group; earlier++)
+		if (earlier->name && !strcmp(earlier->name, term->name))
+			return !text_starts_with(term->name, "not-");
+	return !strcmp(term->name, "epoch");
 }
 
 static bool take_dump_filter(struct term_parser *p, struct term *term, enum term_step *step)
@@ -220,8 +283,9 @@ static bool take_dump_filter(struct term_parser *p, struct term *term, enum term
 		*step = STEP_WORD;
 		return term_take_values(term, TYPE_TEXT, p->why);
 	}
-	if (is_plain ||
-	    (term->compare == TERM_IS && (!strcmp(name, "type") || !strcmp(name, "topic"))))
+	if (is_plain
+	            ? !needs_own_filter(&p->terms->list, term)
+	            : term->compare == TERM_IS && (!strcmp(name, "type") || !strcmp(name, "topic")))
 		return share_filter(p, term);
 	if (term->compare == TERM_HAS && (term_is_range_filter(name) || !strcmp(name, "grep"))) {
 		*step = strcmp(name, "grep") != 0 ? STEP_NUMBER : STEP_LINE;
@@ -246,7 +310,7 @@ static bool take_log_term(struct term_parser *p, struct term *term, enum term_st
 		return term->is_negated ? take_control(p, term, step)
 		                        : add_to_filter(p, "control", "");
 	if (!term->name || (!*term->name && term->compare == TERM_HAS && *term->text)) {
-		*step = term->name || term->is_negated ? STEP_LINE : STEP_WORD;
+		*step = term->name ? STEP_LINE : STEP_WORD;
 		return true;
 	}
 	if (is_filter_name(term->name))
@@ -254,6 +318,9 @@ static bool take_log_term(struct term_parser *p, struct term *term, enum term_st
 	if (!term_field_types(KMETA_ENTITY_KINDS, term->name))
 		return take_unknown_name(term, step, p->why);
 	*step = STEP_FIELD;
+	p->terms->at[term - p->terms->list.at].may_be_pair =
+		term->compare == TERM_IS && term_field_types(KMETA_ENTITY_KINDS, term->name) &
+						    (TYPE_TEXT | TYPE_ID | TYPE_TIME);
 	return term_take_field(term, KMETA_ENTITY_KINDS, p->why);
 }
 
@@ -265,7 +332,8 @@ static bool take_log_terms(struct term_parser *p, const char *text, const struct
 		return false;
 	terms->at = calloc(terms->list.count + 1, sizeof(*terms->at));
 	terms->filter = kmeta_filter_new();
-	if (!terms->at || !terms->filter)
+	if (!terms->at || !terms->filter ||
+	    !spellings_resolve(&terms->list, KMETA_ENTITY_KINDS, p->index))
 		return finding_memory(p->why) == KMETA_OK;
 	for (size_t i = 0; i < terms->list.count; i++)
 		if (!take_log_term(p, &terms->list.at[i], &terms->at[i].step))
@@ -275,10 +343,12 @@ static bool take_log_terms(struct term_parser *p, const char *text, const struct
 }
 
 struct log_terms *log_terms_parse(const char *text, const struct log_terms *tried,
-                                  struct extent *log, struct kmeta_finding *why)
+                                  struct extent *log, struct index *index,
+                                  struct kmeta_finding *why)
 {
 	struct term_parser p = { .terms = calloc(1, sizeof(*p.terms)),
 		                 .log = log,
+		                 .index = index,
 		                 .clock.now = clock_now(),
 		                 .why = why };
 
@@ -287,7 +357,6 @@ struct log_terms *log_terms_parse(const char *text, const struct log_terms *trie
 		log_terms_free(p.terms);
 		p.terms = NULL;
 	}
-	kmeta_buffer_release(&p.expression);
 	return p.terms;
 }
 
@@ -295,10 +364,11 @@ void log_terms_free(struct log_terms *terms)
 {
 	if (!terms)
 		return;
+	for (size_t i = 0; terms->at && i < terms->list.count; i++)
+		free(terms->at[i].expression);
 	terms_release(&terms->list);
 	kmeta_filter_free(terms->filter);
 	free(terms->at);
-	free(terms->expression);
 	free(terms);
 }
 
@@ -333,8 +403,8 @@ bool log_terms_span(const struct log_terms *terms, const struct kmeta_stretch *s
 
 		/* The lines of no-ops differ only in their numbers. */
 		if ((step == STEP_FILTER && may_split_run(term->filter, stretch)) ||
-		    ((step == STEP_NUMBER || step == STEP_LINE) &&
-		     strpbrk(term->text, "0123456789")))
+		    (step >= STEP_NUMBER && step != STEP_PAIR &&
+		     strpbrk(term->text, "0123456789\\")))
 			return false;
 	}
 	return !may_split_run(terms->filter, stretch) &&

@@ -7,6 +7,7 @@
 #include <stdatomic.h>
 
 #include "core/log/extent.h"
+#include "index.h"
 #include "terms.h"
 
 /* The filters of kmeta-dump, with "=" if they take a value. The last one is NULL. */
@@ -18,14 +19,17 @@ enum term_step {
 	STEP_FILTER, /* its own filter */
 	STEP_FIELD,
 	STEP_NUMBER, /* ~ on an offset, time, epoch, partition or broker */
-	STEP_LINE,   /* ~TEXT, !~TEXT or !WORD */
-	STEP_WORD,   /* a text in the line; a record needs only one of all words and patterns */
-	STEP_PATTERN /* a word that no line has as text */
+	STEP_LINE,   /* ~TEXT or !~TEXT */
+	STEP_PAIR,   /* NAME=VALUE that only the line has, as for a config */
+	STEP_WORD    /* WORD or !WORD; a record needs only one WORD of each group */
 };
 
 struct log_term {
 	enum term_step step;
-	atomic_bool has_met; /* a record that passes the other terms has this word as text */
+	bool may_be_pair; /* a line may print the name or the value differently from the field */
+	atomic_bool
+		has_met; /* a record that passes the other terms has this word, or the name of this pair */
+	char *expression; /* of a word that no line has as text; or NULL */
 };
 
 /* Several threads may use them at once. */
@@ -34,8 +38,8 @@ struct log_terms {
 	struct log_term *at; /* for each of the list */
 	struct kmeta_filter *filter;
 	struct kmeta_point until;
-	size_t words;     /* how many words and patterns there are */
-	char *expression; /* matches any of the patterns; NULL: there are none */
+	size_t words; /* how many there are, without the negated ones */
+	bool has_patterns;
 };
 
 /*
@@ -43,18 +47,25 @@ struct log_terms {
  * become patterns. NULL: "why" has the reason.
  */
 struct log_terms *log_terms_parse(const char *text, const struct log_terms *tried,
-                                  struct extent *log, struct kmeta_finding *why);
+                                  struct extent *log, struct index *index,
+                                  struct kmeta_finding *why);
 void log_terms_free(struct log_terms *terms);
 
 /* After a pass through the whole log: true if parsing again would give another result. */
 bool log_terms_need_patterns(const struct log_terms *terms);
 
 /*
- * After such a pass: true if a word such as leeder>3 met no line, and so was meant as a comparison.
+ * After such a pass: true if a term such as leeder>3 met no line, and so has a misspelled name.
  * "why" then says what is wrong with it, and "term" is set to the word.
  */
 bool log_terms_have_mistake(const struct log_terms *terms, const char **term,
                             struct kmeta_finding *why);
+
+/* True if there are several words, and a record needs only one of them all. */
+bool log_terms_mean_either(const struct log_terms *terms);
+
+/* Returns the only word, if a line without that text cannot match. Otherwise NULL. */
+const char *log_terms_needed_text(const struct log_terms *terms);
 
 /* Appends the words with a separator between them. */
 void log_terms_put_words(const struct log_terms *terms, const char *between,

@@ -74,28 +74,83 @@ static void put_numbers(struct kmeta_buffer *out, const char *name, const struct
 			}
 }
 
-/* As in a search, a word with capitals keeps its case, and a type may have its short name. */
-static bool line_has(const char *line, const struct term *term)
+/* A type may have its short name. */
+static bool line_has(const char *line, const char *text)
 {
-	const bool has_capitals = strpbrk(term->text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
-	const char *type = has_capitals ? type_whole_name(bytes_of(term->text)) : NULL;
+	const char *type = term_has_capitals(text) ? type_whole_name(bytes_of(text)) : NULL;
 
-	if (type && strstr(line, type))
-		return true;
-	return has_capitals && !term->name ? strstr(line, term->text) != NULL
-	                                   : strcasestr(line, term->text) != NULL;
+	return (type && strstr(line, type)) || strcasestr(line, text);
 }
 
-static bool passes_term(struct rows *rows, const struct term *term, enum term_step step,
+/* Nearly all records are of these types, so printing them would make a filter twice as slow. */
+static bool prints_only_fields(const struct kmeta_line *line)
+{
+	const int32_t type = line->record->control ? -1 : line->record->type;
+
+	return !line->fields || (!line->fields->unknown_count &&
+	                         (type == KMETA_NO_OP_RECORD || type == KMETA_PARTITION_RECORD ||
+	                          type == KMETA_PARTITION_CHANGE_RECORD));
+}
+
+enum pair_match { PAIR_ABSENT, PAIR_DIFFERS, PAIR_HOLDS };
+
+/* Judges NAME=VALUE as the screen shows it, without the negation of the term. */
+static enum pair_match match_pair(struct rows *rows, const struct term *term,
+                                  const struct kmeta_line *line)
+{
+	const struct operand value = { .kind = VALUE_TEXT, .text = &rows->scratch[1] };
+
+	if (prints_only_fields(line) ||
+	    !term_find_pair(print_line(rows, line, rows->options.flags), term->name, value.text))
+		return PAIR_ABSENT;
+	return term_holds(term, &value, NULL) ? PAIR_HOLDS : PAIR_DIFFERS;
+}
+
+static bool passes_field(struct rows *rows, const struct term *term, bool may_be_pair,
+                         const struct kmeta_line *line)
+{
+	const bool passes = line->fields && term_matches_field(term, line->fields,
+	                                                       rows->options.flags, rows->scratch);
+
+	if (may_be_pair && passes == term->is_negated && match_pair(rows, term, line) == PAIR_HOLDS)
+		return !term->is_negated;
+	return passes;
+}
+
+static bool are_alternatives(const struct term *a, const struct term *b)
+{
+	return a == b ||
+	       (b->filter && a->compare == TERM_IS && b->compare == TERM_IS && !a->is_negated &&
+	        !b->is_negated && a->group == b->group && !strcmp(a->name, b->name));
+}
+
+static bool passes_an_own_filter(struct rows *rows, const struct terms *list,
+                                 const struct term *term, const struct kmeta_line *line)
+{
+	const bool has_field = term->compare == TERM_IS && line->fields &&
+	                       kmeta_fields_find(line->fields, term->name);
+
+	FOR_EACH_IN (const struct term, other, list)
+		if (are_alternatives(term, other) &&
+		    (passes_own_filter(rows, other->filter, line) ||
+		     (has_field && match_pair(rows, other, line) == PAIR_HOLDS)))
+			return true;
+	return false;
+}
+
+static bool passes_term(struct rows *rows, const struct log_terms *terms, size_t number,
                         const struct kmeta_line *line)
 {
+	const struct term *term = &terms->list.at[number];
+	struct log_term *own = &terms->at[number];
 	const unsigned flags = rows->options.flags;
+	enum pair_match pair;
 
-	switch (step) {
+	switch (own->step) {
 	case STEP_FILTER:
-		return passes_own_filter(rows, term->filter, line) != term->is_negated;
+		return passes_an_own_filter(rows, &terms->list, term, line) != term->is_negated;
 	case STEP_FIELD:
-		return line->fields && term_matches_field(term, line->fields, flags, rows->scratch);
+		return passes_field(rows, term, own->may_be_pair, line);
 	case STEP_NUMBER:
 		rows->scratch->size = 0;
 		put_numbers(rows->scratch, term->name, line, flags);
@@ -103,43 +158,80 @@ static bool passes_term(struct rows *rows, const struct term *term, enum term_st
 		       term->is_negated;
 	case STEP_LINE:
 		return line_has(print_line(rows, line, flags & (FILTERED_FLAGS | KMETA_SHOW_UTC)),
-		                term) != term->is_negated;
+		                term->text) != term->is_negated;
+	case STEP_PAIR:
+		pair = match_pair(rows, term, line);
+		if (pair != PAIR_ABSENT)
+			own->has_met = true;
+		return pair == (term->is_negated ? PAIR_DIFFERS : PAIR_HOLDS);
 	default:
 		return true;
 	}
 }
 
-/* Each thread needs a pattern of its own. The line is printed as for a search. */
-static bool passes_patterns(struct rows *rows, const char *expression,
-                            const struct kmeta_line *line)
+/* Each thread needs patterns of its own. NULL: out of memory. */
+static const struct pattern *pattern_of_word(struct rows *rows, const char *expression)
 {
-	char ignored[1]; /* then no line matches */
+	char ignored[1]; /* the expression has been compiled before */
+	struct pattern *pattern;
+
+	for (size_t i = 0; i < rows->words.count; i++)
+		if (!strcmp(pattern_text(rows->words.at[i].pattern), expression))
+			return rows->words.at[i].pattern;
+	pattern = pattern_new(expression, ignored, sizeof(ignored));
+	if (pattern && ARRAY_APPEND(rows->words.at, rows->words.count, rows->words.capacity,
+	                            (struct compiled_word){ pattern }))
+		return pattern;
+	pattern_free(pattern);
+	return NULL;
+}
+
+/* For an expression, the line is printed as for a search. Only grep= always keeps its case. */
+static bool line_has_word(struct rows *rows, const struct term *word, const char *expression,
+                          const struct kmeta_line *line)
+{
+	const struct pattern *pattern = expression ? pattern_of_word(rows, expression) : NULL;
+	const char *text;
 	size_t start, end;
 
-	if (!rows->words || strcmp(pattern_text(rows->words), expression) != 0) {
-		pattern_free(rows->words);
-		rows->words = pattern_new(expression, ignored, sizeof(ignored));
-	}
-	print_line(rows, line, rows->options.flags | KMETA_SHOW_NARROW);
-	return rows->words &&
-	       pattern_find(rows->words, kmeta_buffer_bytes(rows->scratch), 0, &start, &end);
+	if (word->named && passes_dump_filter(word->named, line))
+		return true;
+	text = print_line(rows, line,
+	                  pattern ? rows->options.flags | KMETA_SHOW_NARROW
+	                          : rows->options.flags & FILTERED_FLAGS);
+	if (pattern)
+		return pattern_find(pattern, kmeta_buffer_bytes(rows->scratch), 0, &start, &end);
+	return word->compare == TERM_IS ? strstr(text, word->text)
+	                                : term_find_word(text, word->text);
 }
 
 /* Looks for every word, since each must know whether it has met a line. */
 static bool passes_words(struct rows *rows, const struct log_terms *terms,
                          const struct kmeta_line *line)
 {
-	const char *text = NULL;
-	bool passes = !terms->words;
+	bool passes = true, group_passes = true;
+	size_t group = SIZE_MAX;
 
 	for (size_t i = 0; i < terms->list.count; i++) {
+		const struct term *word = &terms->list.at[i];
+		bool has;
+
 		if (terms->at[i].step != STEP_WORD)
 			continue;
-		text = text ? text : print_line(rows, line, rows->options.flags & FILTERED_FLAGS);
-		if (strstr(text, terms->list.at[i].text))
-			terms->at[i].has_met = passes = true;
+		has = line_has_word(rows, word, terms->at[i].expression, line);
+		if (has && !terms->at[i].has_met)
+			terms->at[i].has_met = true;
+		if (word->is_negated) {
+			passes &= !has;
+		} else if (word->group == group) {
+			group_passes |= has;
+		} else {
+			passes &= group_passes;
+			group_passes = has;
+			group = word->group;
+		}
 	}
-	return passes || (terms->expression && passes_patterns(rows, terms->expression, line));
+	return passes && group_passes;
 }
 
 bool rows_line_meets(struct rows *rows, const struct log_terms *terms, const struct line *line)
@@ -159,8 +251,7 @@ bool rows_line_meets(struct rows *rows, const struct log_terms *terms, const str
 	passes = passes_dump_filter(terms->filter, &whole);
 	for (enum term_step step = STEP_FILTER; step < STEP_WORD; step++)
 		for (size_t i = 0; passes && i < terms->list.count; i++)
-			passes = terms->at[i].step != step ||
-			         passes_term(rows, &terms->list.at[i], step, &whole);
+			passes = terms->at[i].step != step || passes_term(rows, terms, i, &whole);
 	passes = passes && passes_words(rows, terms, &whole);
 	kmeta_timeline_unlock_topics(rows->index->timeline);
 	return passes;

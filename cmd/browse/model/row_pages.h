@@ -33,9 +33,15 @@ struct rows {
 	struct index *index;
 	struct rows_options options;
 	struct kmeta_matcher *matcher; /* of the filter, or NULL */
-	struct pattern *words;         /* of the terms that were matched last, or NULL */
+	struct {
+		struct compiled_word {
+			struct pattern *pattern;
+		} * at;
+		size_t count, capacity;
+	} words; /* the expressions of terms */
 	struct kept kept;
 	struct slot slots[SLOTS];
+	struct kmeta_page aside; /* for row_pages_time() */
 	uint64_t stamp;
 	struct {
 		struct slot *slot; /* NULL: none yet */
@@ -73,6 +79,9 @@ bool row_pages_has(const struct rows *rows, size_t file);
 
 /* Returns the page that begins at a position, from memory or the file, or NULL. */
 struct slot *row_pages_read(struct rows *rows, size_t file, int64_t begin, int64_t end);
+
+/* Returns the time of a row, or -1. It replaces no page, so lines stay valid. */
+int64_t row_pages_time(struct rows *rows, const struct kmeta_stretch *stretch, size_t row);
 
 /* Returns the page that holds a place. UNKNOWN: it cannot be filtered yet. */
 enum found row_pages_at(struct rows *rows, struct kmeta_place place, struct slot **slot);

@@ -2,8 +2,10 @@
 /* rows.c: the log as lines. Folds and the filter hide some of its rows. */
 #include <stdlib.h>
 
+#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/search.h"
+#include "core/print/text.h"
 #include "row_pages.h"
 
 struct rows *rows_new(const struct kmeta_pages *pages, struct index *index)
@@ -34,7 +36,10 @@ void rows_free(struct rows *rows)
 	kmeta_buffer_release(&rows->scratch[1]);
 	kmeta_text_free(rows->text);
 	kmeta_matcher_free(rows->matcher);
-	pattern_free(rows->words);
+	FOR_EACH_IN (struct compiled_word, word, &rows->words)
+		pattern_free(word->pattern);
+	free(rows->words.at);
+	kmeta_page_release(&rows->aside);
 	kmeta_printer_free(rows->printer);
 	free(rows);
 }
@@ -106,11 +111,24 @@ static void count_no_ops(struct rows *rows, const struct slot *slot, struct line
 		if (!page.leading_no_ops || !row_lines_run_goes_on(rows, number))
 			return;
 		line->no_ops += page.leading_no_ops;
+		line->last_stretch = number;
 		line->last_offset = page.first_offset + page.leading_no_ops - 1;
 		if (!(page.flags & KMETA_STRETCH_ONLY_NO_OPS))
 			return;
 	}
 	line->certain &= !coming;
+}
+
+int64_t rows_last_time(struct rows *rows, const struct line *fold)
+{
+	struct kmeta_stretch page;
+
+	if (!fold->last_stretch)
+		return fold->row[fold->no_ops - 1].record.timestamp;
+	return kmeta_timeline_stretch(rows->index->timeline, fold->last_stretch, &page)
+	               ? row_pages_time(rows, &page,
+	                                (size_t)(fold->last_offset - page.first_offset))
+	               : -1;
 }
 
 /* Missing offsets are like damage before a batch. */
@@ -455,7 +473,7 @@ void rows_text(struct rows *rows, const struct line *line, bool styled, struct k
 			                         .timestamp = record->timestamp,
 			                         .epoch = line->batch->epoch };
 
-		kmeta_text_fold(out, rows->text, &fold, flags);
+		text_fold_until(out, rows->text, &fold, rows_last_time(rows, line), flags);
 	} else if (styled || !put_usual_line(rows, line, out)) {
 		whole.record = record;
 		if (rows_decode(line, &rows->fields, &why))

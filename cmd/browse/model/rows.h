@@ -50,6 +50,7 @@ struct line {
 	struct kmeta_dialect dialect;
 	int64_t no_ops;      /* how many records are folded into it; 0: none */
 	int64_t last_offset; /* before damage without an offset; -1: unknown */
+	size_t last_stretch; /* in which the fold ends; 0: in its own page */
 	int32_t rank;        /* how many earlier records of its page pass the filter */
 	bool certain;        /* its text will not change with the index */
 };
@@ -79,6 +80,9 @@ enum found rows_at_offset(struct rows *rows, int64_t offset, struct line *line);
 /* Sets "done" to the bytes of the log before a place, and "total" to all of them. */
 void rows_extent(const struct rows *rows, struct kmeta_place place, int64_t *done, int64_t *total);
 struct kmeta_place rows_at_extent(const struct rows *rows, int64_t done);
+
+/* Returns the time of the last no-op in a fold. -1: unknown. */
+int64_t rows_last_time(struct rows *rows, const struct line *fold);
 
 /* Appends the line as text without a newline. "styled": with sequences for colours. */
 void rows_text(struct rows *rows, const struct line *line, bool styled, struct kmeta_buffer *out);

@@ -7,6 +7,7 @@
 #include "core/base/buffer.h"
 #include "model.h"
 #include "passing.h"
+#include "spellings.h"
 #include "types.h"
 
 enum { PART_OF_DATE = 5 }; /* 11-24 */
@@ -231,7 +232,7 @@ static enum kmeta_status search_take_terms(struct model *m, struct kmeta_finding
 		return KMETA_FAILED;
 	if (tried ? !log_terms_need_patterns(tried) : !terms_have_operator(m->search.text))
 		return KMETA_END;
-	terms = log_terms_parse(m->search.text, tried, model_extent(m, &extent), why);
+	terms = log_terms_parse(m->search.text, tried, model_extent(m, &extent), m->index, why);
 	if (!terms)
 		return KMETA_FAILED;
 	search_count_again(m);
@@ -295,9 +296,9 @@ void search_say(struct model *m, const struct pattern *pattern, bool found, bool
 {
 	if (!found && pattern_gave_up(pattern))
 		model_complain(m, "not found (some lines were too long to search): %s",
-		               pattern_text(pattern));
+		               m->search.text);
 	else if (!found)
-		model_complain(m, "not found: %s", pattern_text(pattern));
+		model_complain(m, "not found: %s", m->search.text);
 	else if (wrapped)
 		model_say(m, "search wrapped");
 }
@@ -310,10 +311,12 @@ void search_refuse(struct model *m, const struct kmeta_finding *why)
 bool search_set(struct model *m, const char *text)
 {
 	char why[128];
-	char *expression = types_spell_out(text, true);
-	struct pattern *pattern = pattern_new(expression ? expression : text, why, sizeof(why));
-	char *copy = pattern ? strdup(text) : NULL;
+	char *expression = spellings_expression(text, m->index), *copy;
+	struct pattern *pattern;
 
+	expression = expression ? expression : types_spell_out(text, true);
+	pattern = pattern_new(expression ? expression : text, why, sizeof(why));
+	copy = pattern ? strdup(text) : NULL;
 	free(expression);
 	if (!copy) {
 		model_complain(m, "%s: %s", text, pattern ? "out of memory" : why);

@@ -86,7 +86,7 @@ bool table_choose(struct entity_table *t, struct table_terms *terms, struct job 
 	uint32_t *order = malloc((kmeta_list_count(t->list) + 1) * sizeof(*order));
 	size_t count = list_matching_rows(t, terms, order, job);
 
-	if (!count && table_terms_use_patterns(terms))
+	if (table_terms_use_patterns(terms, count))
 		count = list_matching_rows(t, terms, order, job);
 	table_terms_forget(terms);
 	if (!order || job_should_stop(job)) {
@@ -365,12 +365,12 @@ void table_look(struct entity_table *t, struct table_search *search, struct job 
 	look_through_rows(t, search, NULL, job);
 	if (search->found || !terms_have_operator(text))
 		return;
-	search->is_refused = !table_terms_parse(&terms, t->kind, text, &search->why);
+	search->is_refused = !table_terms_parse(&terms, t->kind, text, search->index, &search->why);
 	if (search->is_refused)
 		return;
 	search->column = 0;
 	look_through_rows(t, search, &terms, job);
-	if (!search->found && table_terms_use_patterns(&terms))
+	if (!search->found && table_terms_use_patterns(&terms, false))
 		look_through_rows(t, search, &terms, job);
 	table_terms_release(&terms);
 }

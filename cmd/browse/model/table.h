@@ -40,6 +40,7 @@ bool table_row_of(struct entity_table *t, struct kmeta_bytes key, size_t *row);
 /* A search through the visible rows, from a row on, and then from the other end. */
 struct table_search {
 	const struct pattern *pattern;
+	struct index *index;   /* for the names in terms */
 	const size_t *columns; /* to search */
 	size_t columns_count;
 	size_t from;

@@ -10,6 +10,7 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/select/filter.h"
+#include "spellings.h"
 #include "table.h"
 #include "table_judge.h"
 
@@ -25,6 +26,7 @@ void table_terms_forget(struct table_terms *terms)
 		pattern_free(own->pattern);
 		own->judges[0] = own->judges[1] = NULL;
 		own->pattern = NULL;
+		own->has_met = false;
 	}
 }
 
@@ -153,20 +155,20 @@ static size_t first_alternative(const struct table_terms *terms, size_t number)
 
 	for (size_t i = 0; i < number && asks_for_one_of(term, &terms->at[number]); i++)
 		if (asks_for_one_of(&list[i], &terms->at[i]) && !strcmp(list[i].name, term->name) &&
-		    !share_a_value(&list[i], term))
+		    list[i].group == term->group && !share_a_value(&list[i], term))
 			return terms->at[i].first;
 	return number;
 }
 
 bool table_terms_parse(struct table_terms *terms, enum kmeta_entity_kind kind, const char *text,
-                       struct kmeta_finding *why)
+                       struct index *index, struct kmeta_finding *why)
 {
 	bool is_valid;
 
 	*terms = (struct table_terms){ 0 };
 	is_valid = terms_split(&terms->list, kind, text, why);
 	terms->at = calloc(terms->list.count + 1, sizeof(*terms->at));
-	if (!terms->at)
+	if (!terms->at || (is_valid && index && !spellings_resolve(&terms->list, kind, index)))
 		is_valid = finding_memory(why) == KMETA_OK;
 	for (size_t i = 0; is_valid && i < terms->list.count; i++) {
 		is_valid = take_term(&terms->list.at[i], &terms->at[i], kind, why);
@@ -177,17 +179,16 @@ bool table_terms_parse(struct table_terms *terms, enum kmeta_entity_kind kind, c
 	return is_valid;
 }
 
-bool table_terms_use_patterns(struct table_terms *terms)
+bool table_terms_use_patterns(struct table_terms *terms, bool has_matched)
 {
 	char ignored[1]; /* a word that is no regular expression stays a text */
 	bool has_one = false;
 
-	table_terms_forget(terms);
 	for (size_t i = 0; i < terms->list.count; i++) {
 		const struct term *term = &terms->list.at[i];
 		struct table_term *own = &terms->at[i];
 
-		if (!term->name && !term->is_negated && !own->column)
+		if (!term->name && !own->column && !(term->is_negated ? own->has_met : has_matched))
 			own->pattern = pattern_new(term->text, ignored, sizeof(ignored));
 		has_one |= own->pattern != NULL;
 	}
@@ -235,8 +236,10 @@ static bool row_has(const struct term *term, struct table_term *own, const struc
 {
 	if (!own->judges[0])
 		own->judges[0] = table_judge_word(row->table->about, term->text);
-	if (any_cell_matches(own->judges[0], row))
+	if (any_cell_matches(own->judges[0], row)) {
+		own->has_met = true;
 		return true;
+	}
 	if (!own->pattern)
 		return false;
 	if (!own->judges[1])
@@ -256,6 +259,9 @@ static bool meets(struct table_terms *terms, size_t number, const struct table_r
 	struct table_term *own = &terms->at[number];
 	struct operand cell, other;
 
+	if (term->named &&
+	    filter_wants_entity(term->named, row->entity, image_topic_names(row->table->image)))
+		return !term->is_negated;
 	if (term->filter)
 		return filter_wants_entity(term->filter, row->entity,
 		                           image_topic_names(row->table->image)) !=

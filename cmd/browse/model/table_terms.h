@@ -5,6 +5,7 @@
 
 #include "../../table/table_columns.h"
 #include "../term/pattern.h"
+#include "index.h"
 #include "terms.h"
 
 /* What a table knows about a term. */
@@ -12,6 +13,7 @@ struct table_term {
 	const struct column *column;   /* NULL: a field, a filter, or any column */
 	const struct column *other;    /* to compare with, or NULL */
 	size_t first;                  /* of the terms that are alternatives to it; often itself */
+	bool has_met;                  /* a row has the word */
 	struct pattern *pattern;       /* of a word, if the texts matched no row; or NULL */
 	struct table_judge *judges[2]; /* for any column, by text and by pattern; or NULL */
 };
@@ -23,17 +25,20 @@ struct table_terms {
 	struct kmeta_buffer cells[2];
 };
 
-/* Returns false on failure, with the reason in "why". */
+/* Without an index, it only checks the terms. Returns false on failure, with the reason in "why". */
 bool table_terms_parse(struct table_terms *terms, enum kmeta_entity_kind kind, const char *text,
-                       struct kmeta_finding *why);
+                       struct index *index, struct kmeta_finding *why);
 void table_terms_release(struct table_terms *terms);
 
 /* All rows must be of one table, until table_terms_forget(). */
 bool table_terms_match(struct table_terms *terms, const struct table_row *row);
 void table_terms_forget(struct table_terms *terms);
 
-/* Also reads each word as a search does, until table_terms_forget(). False: there are none. */
-bool table_terms_use_patterns(struct table_terms *terms);
+/*
+ * After a pass through all rows: also reads words as a search does, until table_terms_forget(). These are
+ * the negated words that met no row, and the others if no row matched. False: there are none.
+ */
+bool table_terms_use_patterns(struct table_terms *terms, bool has_matched);
 
 /* Appends a value with backslashes before its special characters. */
 void table_terms_quote(struct kmeta_buffer *out, struct kmeta_bytes value);

@@ -41,6 +41,42 @@ int term_flag(const char *word)
 	return !strcasecmp(word, "no") || !strcasecmp(word, "false") ? 0 : -1;
 }
 
+/* ---- printed lines ---- */
+
+bool term_has_capitals(const char *word)
+{
+	return strpbrk(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+}
+
+const char *term_find_word(const char *text, const char *word)
+{
+	return term_has_capitals(word) ? strstr(text, word) : strcasestr(text, word);
+}
+
+const char *term_closing_quote(const char *at)
+{
+	for (const char *end = at + 1; *end; end += *end == '\\' && end[1] ? 2 : 1)
+		if (*end == *at)
+			return end;
+	return NULL;
+}
+
+bool term_find_pair(const char *line, const char *name, struct kmeta_buffer *value)
+{
+	const size_t size = strlen(name);
+
+	for (const char *at = line, *end; *(at += strspn(at, " \n")); at = end) {
+		for (end = at; !strchr(" \n", *end); end++)
+			if (*end == '"' && term_closing_quote(end))
+				end = term_closing_quote(end);
+		if (!strncmp(at, name, size) && at[size] == '=' && at + size < end) {
+			buffer_set(value, bytes_at(at + size + 1, (size_t)(end - at) - size - 1));
+			return true;
+		}
+	}
+	return false;
+}
+
 /* ---- = ---- */
 
 static bool is_in_range(const struct term_value *value, long double number)
@@ -126,8 +162,9 @@ static bool is_equal(const struct term *term, const struct operand *operand)
 		if (!term->text[strspn(term->text, "[],0123456789")] || term->is_field)
 			return false;
 	}
-	/* A field may be typed as a line shows it, even with commas. */
-	if ((term->is_field && bytes_are(text, term->text)) || has_any_value(term, operand))
+	/* A value may be typed as a line shows it, even with commas. */
+	if (bytes_are(text, term->text) || bytes_are(unquoted, term->text) ||
+	    has_any_value(term, operand))
 		return true;
 	if (unquoted.size == text.size)
 		return false;
@@ -160,8 +197,8 @@ static bool is_in_order(const struct term *term, const struct operand *operand,
 
 	if (!magnitude_of(operand, &number) || (other && !magnitude_of(other, &bound)))
 		return false;
-	/* "none" is stored as -1, which only a comparison with negative numbers asks for. */
-	if (is_none(operand) && (term->compare == TERM_BELOW ? bound > 0 : bound >= 0))
+	/* "none" is stored as -1, which <0 and <=0 ask for, but <12 does not. */
+	if (is_none(operand) && bound > 0)
 		return false;
 	switch (term->compare) {
 	case TERM_BELOW:
@@ -201,13 +238,23 @@ static const struct kmeta_field *next_field(const struct kmeta_fields *fields, c
 	return NULL;
 }
 
+/* A change of a broker has codes for its flags: 1 sets one, -1 clears it, and 0 leaves it. */
+static bool is_flag_field(const struct kmeta_field *field)
+{
+	const char *name = field->schema->name;
+
+	return field->schema->kind == KMETA_BOOL ||
+	       (field->schema->kind == KMETA_INT8 && field->value.integer &&
+	        (!strcmp(name, "fenced") || !strcmp(name, "inControlledShutdown")));
+}
+
 static struct operand operand_of_field(const struct kmeta_fields *fields,
                                        const struct kmeta_field *field, unsigned flags,
                                        struct kmeta_buffer *text)
 {
 	const enum kmeta_kind kind = field->schema->kind;
 	struct operand operand = { .kind = VALUE_TEXT,
-		                   .is_flag = kind == KMETA_BOOL,
+		                   .is_flag = is_flag_field(field),
 		                   .text = text };
 
 	text->size = 0;

@@ -36,6 +36,14 @@ bool term_refuse(const struct term *term, const char *reason, struct kmeta_findi
 
 /* ---- splitting ---- */
 
+/* Returns the end of the quoted part that begins at "at", or NULL. An apostrophe inside a word opens none. */
+static const char *end_of_quoted(const char *text, const char *at)
+{
+	return *at == '"' || (*at == '\'' && (at == text || strchr("=~<>!,", at[-1])))
+	               ? term_closing_quote(at)
+	               : NULL;
+}
+
 /*
  * Appends the term at the start of a text, and returns its end. A blank after a comma continues a
  * list, and in a table also a text.
@@ -46,8 +54,14 @@ static const char *cut_term(enum kmeta_entity_kind kind, const char *text, struc
 	bool is_list = false;
 
 	for (const char *at = text;; at++) {
+		const char *end = end_of_quoted(text, at);
+
 		if (!*at || *at == ' ')
 			return at;
+		for (; end && at < end; at++) {
+			at += at[0] == '\\' && at[1] == ' ' && at[-1] != '\\';
+			buffer_char(out, *at);
+		}
 		at += at[0] == '\\' && at[1] == ' ';
 		buffer_char(out, *at);
 		is_list |= *at == '=' && !is_grep;
@@ -63,7 +77,9 @@ static bool split_term(struct term *term)
 {
 	term->is_negated = term->typed[0] == '!' && term->typed[1];
 	term->text = term->typed + term->is_negated;
-	for (const char *at = term->typed; *at; at++)
+	for (const char *at = term->typed; *at; at++) {
+		if (end_of_quoted(term->typed, at))
+			at = end_of_quoted(term->typed, at);
 		for (size_t i = 0; i < COUNT(signs); i++) {
 			if (!text_starts_with(at, signs[i].sign))
 				continue;
@@ -73,8 +89,96 @@ static bool split_term(struct term *term)
 			term->name = strndup(term->typed, (size_t)(at - term->typed));
 			return term->name != NULL;
 		}
+	}
 	return true;
 }
+
+bool term_set_text(struct term *term, struct kmeta_buffer *text)
+{
+	string_replace(&term->own_text, buffer_detach(text));
+	term->text = term->own_text ? term->own_text : "";
+	return term->own_text;
+}
+
+/* Takes the quotes off each value. An empty text keeps them, as lines print it. False: out of memory. */
+static bool unquote_values(struct term *term)
+{
+	const bool is_list =
+		term->compare == TERM_IS && *term->text != '[' && strcmp(term->name, "grep") != 0;
+	struct kmeta_buffer plain = { 0 };
+
+	for (const char *at = term->text; *at; at++) {
+		const char *end = at == term->text || (is_list && at[-1] == ',')
+		                          ? end_of_quoted(at, at)
+		                          : NULL;
+
+		if (end && end > at + 1 && (!end[1] || (is_list && end[1] == ','))) {
+			buffer_add(&plain, at + 1, (size_t)(end - at) - 1);
+			at = end;
+		} else {
+			buffer_char(&plain, *at);
+		}
+	}
+	return term_set_text(term, &plain);
+}
+
+static void term_release(struct term *term)
+{
+	FOR_EACH_IN (struct term_value, value, &term->values)
+		free(value->glob);
+	free(term->values.at);
+	kmeta_filter_free(term->filter);
+	kmeta_filter_free(term->named);
+	free(term->name);
+	free(term->typed);
+	free(term->own_text);
+}
+
+/* ---- "and" and "or", which are words only when they stand alone ---- */
+
+static bool is_conjunction(const char *typed)
+{
+	return !strcasecmp(typed, "and") || !strcasecmp(typed, "or");
+}
+
+static bool is_bare_word(const struct term *term)
+{
+	return !term->name && !term->is_negated && !is_conjunction(term->typed) &&
+	       strcmp(term->text, "control") != 0;
+}
+
+static bool check_or(const struct terms *terms, enum kmeta_entity_kind kind,
+                     struct kmeta_finding *why)
+{
+	for (size_t i = 0; i < terms->count; i++)
+		if (!strcasecmp(terms->at[i].typed, "or") &&
+		    !(kind == KMETA_ENTITY_KINDS && i && i + 1 < terms->count &&
+		      is_bare_word(&terms->at[i - 1]) && is_bare_word(&terms->at[i + 1])))
+			return term_refuse(&terms->at[i],
+			                   "for either value, use a list such as topic=a,b", why);
+	return true;
+}
+
+static bool take_conjunctions(struct terms *terms, enum kmeta_entity_kind kind,
+                              struct kmeta_finding *why)
+{
+	size_t kept = 0, group = 0;
+
+	if (!check_or(terms, kind, why))
+		return false;
+	FOR_EACH_IN (struct term, term, terms) {
+		group += !strcasecmp(term->typed, "and");
+		term->group = group;
+		if (is_conjunction(term->typed))
+			term_release(term);
+		else
+			terms->at[kept++] = *term;
+	}
+	terms->count = kept;
+	return true;
+}
+
+/* ---- all terms ---- */
 
 bool terms_split(struct terms *terms, enum kmeta_entity_kind kind, const char *text,
                  struct kmeta_finding *why)
@@ -93,40 +197,42 @@ bool terms_split(struct terms *terms, enum kmeta_entity_kind kind, const char *t
 		if (term->compare == TERM_IS && *term->text == '=' &&
 		    strcmp(term->name, "grep") != 0)
 			return term_refuse(term, "use a single =", why);
+		if (!unquote_values(term))
+			return refuse_for_memory(why);
 	}
-	return true;
+	return terms->count < 2 || take_conjunctions(terms, kind, why);
 }
 
 void terms_release(struct terms *terms)
 {
-	FOR_EACH_IN (struct term, term, terms) {
-		FOR_EACH_IN (struct term_value, value, &term->values)
-			free(value->glob);
-		free(term->values.at);
-		kmeta_filter_free(term->filter);
-		free(term->name);
-		free(term->typed);
-	}
+	FOR_EACH_IN (struct term, term, terms)
+		term_release(term);
 	free(terms->at);
 	*terms = (struct terms){ 0 };
 }
 
 bool terms_have_operator(const char *text)
 {
-	return strpbrk(text, "=<>~") || *text == '!' || strstr(text, " !");
+	return strpbrk(text, "=<>~") || *text == '!' || strstr(text, " !") ||
+	       strcasestr(text, " and ") || strcasestr(text, " or ");
 }
 
 char *terms_keep(enum kmeta_entity_kind kind, const char *text, term_test *is_valid, void *context,
                  struct kmeta_buffer *dropped)
 {
 	struct kmeta_buffer kept = { 0 }, term = { 0 };
-	struct kmeta_finding why;
+	struct kmeta_finding why, of_all;
+	struct terms all = { 0 };
+	const bool keeps_or = terms_split(&all, kind, text, &of_all);
 
+	terms_release(&all);
 	while (*(text += strspn(text, " "))) {
 		const char *end = cut_term(kind, text, &term);
 
 		buffer_set(&term, bytes_at(text, (size_t)(end - text)));
-		if (is_valid(context, buffer_string(&term), &why))
+		if (!keeps_or && !strcasecmp(buffer_string(&term), "or"))
+			buffer_format(dropped, "; dropped or (%s)", of_all.message);
+		else if (is_valid(context, buffer_string(&term), &why))
 			buffer_format(&kept, "%s%s", kept.size ? " " : "", buffer_string(&term));
 		else
 			buffer_format(dropped, "; dropped %s (%s)", buffer_string(&term),

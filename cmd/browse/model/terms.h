@@ -37,8 +37,11 @@ struct term {
 	const char *text; /* after the operator, or the word */
 	enum term_compare compare;
 	bool is_negated;
+	char *own_text; /* the memory of "text" if that differs from what was typed */
+	size_t group;   /* how many times "and" comes before the term */
 
 	struct kmeta_filter *filter; /* judges instead of the values; or NULL */
+	struct kmeta_filter *named;  /* what the text names in another spelling; or NULL */
 	bool is_field;               /* the name is a field of records */
 	bool has_other;              /* the text names another field or column */
 	struct {
@@ -59,6 +62,9 @@ struct terms {
 bool terms_split(struct terms *terms, enum kmeta_entity_kind kind, const char *text,
                  struct kmeta_finding *why);
 void terms_release(struct terms *terms);
+
+/* Takes over the content of a buffer. False: out of memory. */
+bool term_set_text(struct term *term, struct kmeta_buffer *text);
 
 /* True if a search for this text may be meant as terms. */
 bool terms_have_operator(const char *text);
@@ -94,6 +100,16 @@ bool term_number(struct kmeta_bytes text, long double *number);
 
 /* Returns 1 for yes and true, 0 for no and false, and otherwise -1. */
 int term_flag(const char *word);
+
+/* A word without capitals ignores case. NULL: the text lacks it. */
+bool term_has_capitals(const char *word);
+const char *term_find_word(const char *text, const char *word);
+
+/* Returns the quote that closes the one at "at", or NULL. */
+const char *term_closing_quote(const char *at);
+
+/* Sets "value" to what follows NAME= in a printed line. False: the line lacks the name. */
+bool term_find_pair(const char *line, const char *name, struct kmeta_buffer *value);
 
 /* As buffer_string(), but the NUL is not counted in the size. */
 const char *term_string(struct kmeta_buffer *text);

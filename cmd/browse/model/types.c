@@ -34,8 +34,7 @@ char *types_spell_out(const char *text, bool is_expression)
 		text += size;
 		buffer_char(&out, *text);
 		if (*text == '=')
-			is_type = bytes_are(word, "type") || bytes_are(word, "type!") ||
-			          bytes_are(word, "not-type");
+			is_type = bytes_are(word, "type") || bytes_are(word, "not-type");
 		else if (*text == ' ' && size)
 			is_type = is_expression;
 	}

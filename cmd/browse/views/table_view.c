@@ -169,7 +169,7 @@ static bool set_terms(struct screen *s, const char *text)
 	struct table_terms terms;
 	struct kmeta_finding why;
 
-	if (!table_terms_parse(&terms, v->kind, text ? text : "", &why)) {
+	if (!table_terms_parse(&terms, v->kind, text ? text : "", s->model->index, &why)) {
 		model_complain(s->model, "%s", why.message);
 		return false;
 	}
@@ -178,6 +178,23 @@ static bool set_terms(struct screen *s, const char *text)
 	v->terms = terms;
 	string_replace(&v->text, terms.list.count ? strdup(text) : NULL);
 	return true;
+}
+
+/* The partitions of a topic stay those, unless the new terms ask for topics themselves. */
+static bool set_typed_terms(struct screen *s, const char *text)
+{
+	struct table_state *v = table_of(s);
+	const bool keeps_topic = v->is_of_topic && v->text && !text_starts_with(text, "topic=") &&
+	                         !strstr(text, " topic=");
+	char *all = keeps_topic ? string_format("%.*s%s%s", (int)strcspn(v->text, " "), v->text,
+	                                        *text ? " " : "", text)
+	                        : NULL;
+	const bool is_set = set_terms(s, all ? all : text);
+
+	if (is_set)
+		v->is_of_topic = all != NULL;
+	free(all);
+	return is_set;
 }
 
 /* ---- opening ---- */
@@ -196,6 +213,7 @@ static void take_wish(struct screen *s)
 		v->cursor = v->top = 0;
 	}
 	v->kind = wish->table;
+	v->is_of_topic = wish->is_of_topic;
 	if (!set_terms(s, wish->terms) && !is_open)
 		set_terms(s, NULL);
 	v->key.size = 0;
@@ -350,7 +368,7 @@ static void table_enter(struct screen *s, char lead, const char *text)
 {
 	if (lead == '+')
 		add_column(s, text);
-	else if (set_terms(s, text))
+	else if (set_typed_terms(s, text))
 		table_start(s, CHOOSE_ROWS);
 }
 
@@ -457,6 +475,7 @@ static void table_search(struct screen *s, bool backwards)
 	}
 	memcpy(v->searched, look->columns, sizeof(v->searched));
 	v->search = (struct table_search){ .pattern = v->pattern,
+		                           .index = s->model->index,
 		                           .columns = v->searched,
 		                           .columns_count = look->count,
 		                           .from = v->cursor,
@@ -487,6 +506,7 @@ static void table_keep(struct screen *s, struct wish *wish)
 	struct choice choice;
 
 	wish->table = v->kind;
+	wish->is_of_topic = v->is_of_topic;
 	wish->terms = v->text ? strdup(v->text) : NULL;
 	if (table_choice(s, &choice))
 		wish->path = choice_into_path(&choice);

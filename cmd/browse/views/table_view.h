@@ -29,7 +29,8 @@ struct table_state {
 	unsigned long number;      /* of the table's state */
 
 	enum kmeta_entity_kind kind;
-	char *text; /* of the terms, or NULL */
+	char *text;       /* of the terms, or NULL */
+	bool is_of_topic; /* the first term is the topic whose partitions were opened */
 	struct table_terms terms;
 	struct table_look looks[KMETA_ENTITY_KINDS];
 

@@ -67,6 +67,7 @@ struct bindings {
 struct wish {
 	enum kmeta_entity_kind table; /* kind; KMETA_ENTITY_KINDS: keep */
 	char *terms;                  /* of the table, or NULL */
+	bool is_of_topic;             /* the first of them stays in a new filter */
 	char *path;                   /* of the entity; NULL: keep */
 	bool unfolded;                /* unfold that entity */
 	bool zoomed;                  /* the view fills the screen */

@@ -223,6 +223,7 @@ void jump_to_partitions(struct screen *s)
 		kmeta_buffer_format(&terms, "topic=");
 		table_terms_quote(&terms, bytes_of(choice.topic));
 		way_open_table(s, KMETA_PARTITION, buffer_string(&terms));
+		s->wish.is_of_topic = true;
 	} else if (choice.kind == KMETA_BROKER) {
 		kmeta_buffer_format(&terms, "replicas=%lld", (long long)choice.node);
 		way_open_table(s, KMETA_PARTITION, buffer_string(&terms));

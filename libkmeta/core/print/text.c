@@ -184,8 +184,21 @@ void kmeta_text_head(struct kmeta_buffer *out, struct kmeta_text *text, int64_t 
 	buffer_add(out, text->moment.at, text->moment.size);
 }
 
-void kmeta_text_fold(struct kmeta_buffer *out, struct kmeta_text *text,
-                     const struct kmeta_fold *fold, unsigned flags)
+void text_later_time(struct kmeta_buffer *out, int64_t first, int64_t last, unsigned flags)
+{
+	const struct time_text text = time_text_in(last, flags & KMETA_SHOW_UTC);
+	const char *clock = strchr(text.at, 'T');
+
+	if (!clock)
+		buffer_text(out, text.at);
+	else if (time_is_same_day(first, last))
+		buffer_format(out, "%.8s", clock + 1);
+	else
+		buffer_format(out, "%.5s %.5s", clock - strlen("12-09"), clock + 1);
+}
+
+void text_fold_until(struct kmeta_buffer *out, struct kmeta_text *text,
+                     const struct kmeta_fold *fold, int64_t last_time, unsigned flags)
 {
 	kmeta_text_head(out, text, fold->first_offset, fold->timestamp, fold->epoch, flags);
 	color_put(out, flags, COLOR_DIM);
@@ -193,8 +206,18 @@ void kmeta_text_fold(struct kmeta_buffer *out, struct kmeta_text *text,
 	buffer_format(out, "  %lld folded, %s to offset %lld", (long long)fold->count,
 	              fold->last_offset < fold->first_offset ? "down" : "up",
 	              (long long)fold->last_offset);
+	if (last_time > 0 && fold->count > 1) {
+		buffer_text(out, " at ");
+		text_later_time(out, fold->timestamp, last_time, flags);
+	}
 	color_put(out, flags, COLOR_PLAIN);
 	buffer_char(out, '\n');
+}
+
+void kmeta_text_fold(struct kmeta_buffer *out, struct kmeta_text *text,
+                     const struct kmeta_fold *fold, unsigned flags)
+{
+	text_fold_until(out, text, fold, -1, flags);
 }
 
 struct kmeta_text *kmeta_text_new(void)

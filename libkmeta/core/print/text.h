@@ -17,4 +17,11 @@ void text_moment(struct kmeta_buffer *out, struct kmeta_text *text, int64_t time
                  int32_t epoch, unsigned flags);
 void text_type(struct kmeta_buffer *out, const struct kmeta_schema *schema, unsigned flags);
 
+/* Appends the end of a span: 19:59:30, or 12-09 19:59 if it began on another day. */
+void text_later_time(struct kmeta_buffer *out, int64_t first, int64_t last, unsigned flags);
+
+/* As kmeta_text_fold(), with the time of the last record unless that is -1. */
+void text_fold_until(struct kmeta_buffer *out, struct kmeta_text *text,
+                     const struct kmeta_fold *fold, int64_t last_time, unsigned flags);
+
 #endif

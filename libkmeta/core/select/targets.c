@@ -122,9 +122,14 @@ static bool has_topic_of(struct target *t, const struct kmeta_entity *entity,
 static bool target_has(struct target *t, const struct kmeta_entity *entity, const char *path,
                        struct topic_names names)
 {
+	char room[TOPIC_PATH_SIZE];
+	/* A config has only the name of its topic. */
+	const char *wanted =
+		entity->kind == KMETA_CONFIG ? topic_path_by_name(t->path, names, room) : t->path;
+
 	if (t->use == TARGET_AS_NAME)
-		return entity_is_called(entity, t->path);
-	if (entity_path_matches(t->path, path, matches_across(t)))
+		return entity_is_called(entity, wanted);
+	if (entity_path_matches(wanted, path, matches_across(t)))
 		return entity->kind != KMETA_PARTITION || strchr(t->path, '/');
 	return has_topic_of(t, entity, names) || entity_is_of_principal(entity, t->path) ||
 	       (entity->kind == KMETA_FEATURE && !strcmp(strchr(path, '/') + 1, t->text));

@@ -3,6 +3,7 @@
 #include "core/select/topic_word.h"
 
 #include <fnmatch.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -94,6 +95,24 @@ bool topic_word_has_prefix(const struct topic_word *word, struct kmeta_bytes pre
 
 	return bytes_begin_with(own.data ? own : plain, prefix) ||
 	       (word->is_glob && bytes_begin_with(prefix, plain));
+}
+
+const char *topic_path_by_name(const char *path, struct topic_names names,
+                               char room[TOPIC_PATH_SIZE])
+{
+	static const char configs[] = "configs/topic/";
+	const char *at =
+		text_starts_with(path, configs) ? path + strlen(configs) : entity_path_topic(path);
+	const size_t size = strcspn(at, "/");
+	struct kmeta_bytes name = { 0 };
+	uint8_t id[TOPIC_ID_SIZE];
+
+	if (names.of_id && uuid_parse(at, size, id))
+		name = names.of_id(names.context, id);
+	return name.size && snprintf(room, TOPIC_PATH_SIZE, "%.*s%.*s%s", (int)(at - path), path,
+	                             BYTES_ARGS(name), at + size) < TOPIC_PATH_SIZE
+	               ? room
+	               : path;
 }
 
 /* ---- lists ---- */

@@ -37,6 +37,12 @@ bool topic_word_has_partition(const struct topic_word *word, int64_t partition);
 bool topic_word_has_prefix(const struct topic_word *word, struct kmeta_bytes prefix,
                            struct topic_names names);
 
+enum { TOPIC_PATH_SIZE = 512 };
+
+/* Returns ID, topics/ID/... or configs/topic/ID/... with the name of that topic, in "room". Other paths stay. */
+const char *topic_path_by_name(const char *path, struct topic_names names,
+                               char room[TOPIC_PATH_SIZE]);
+
 /* A list of words, in which plain names are found by their hash. Initialize it with zeros. */
 struct topic_words {
 	struct topic_word **at;

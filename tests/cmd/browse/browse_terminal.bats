@@ -749,7 +749,7 @@ click() {
 	cp "$whole/00000000000000000000.log" live/
 	sees ': was replaced; reloaded$'
 	send G
-	sees ' up to offset 309$'
+	sees ' up to offset 309 at [0-9:]*$'
 	cp "$whole/00000000000000000310.log" live/
 	sees '^ offset 729  .*following'
 	send Q

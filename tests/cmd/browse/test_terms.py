@@ -140,6 +140,7 @@ def test_operators_in_tables(table, terms, same):
 
 @pytest.mark.parametrize('view, term, name', [
     *(('R', term, term) for term in ('leader==12', 'leader=abc', 'type<3', 'offset>x', 'time>x', 'since>3', 'topicId<3', '>5')),
+    ('R', 'or topic=a', 'topic=a,b'), ('P', 'tiny or orders', 'topic=a,b'), ('R', 'leeder=3', 'leeder'),
     ('R', 'leeder>3', 'leeder'), ('T', 'partition=0', 'partition=0'), ('T', 'broker=12', 'broker=12'),
     ('P', 'leaderless>3', 'leaderless>3'), ('P', 'leaderless=maybe', 'leaderless=maybe'), ('P', 'isr<x', 'isr')])
 def test_a_term_that_does_not_fit_is_named_and_changes_nothing(view, term, name):
@@ -159,7 +160,7 @@ def test_a_text_with_an_operator_is_still_a_word():
 def test_each_word_is_a_text_or_a_pattern_by_itself():
     assert shown('remove_topic [11,12]') == sorted(dumped('--type=REMOVE_TOPIC') + dumped('--grep=[11,12]'))
     said = status('&CONFIG orders<Enter>')
-    assert '& CONFIG orders  (either: CONFIG|orders)' in said and 'for both, type CONFIG ~orders' in said
+    assert '& CONFIG orders  (either: CONFIG|orders)' in said and 'for both, type CONFIG and orders' in said
 
 
 def test_a_search_takes_comparisons():
@@ -169,9 +170,92 @@ def test_a_search_takes_comparisons():
 
 
 @pytest.mark.parametrize('line, kept', [('filter leader=abc topic=orders', '& topic=orders '),
+                                        ('filter topic=tiny or topic=orders', '& topic=tiny topic=orders '),
                                         ('filter leeder>3 orders', '& orders '),
                                         ('view table\nof topic\nterms partition=0 topic=orders', 'row 1 of 1 ')])
 def test_a_session_loses_only_its_invalid_terms(line, kept):
     Path('s').write_text(f'kmeta-browse session 1\n{line}\nend\n')
     said = status('G:session load ./s<Enter>')
     assert kept in said and f'session loaded; dropped {line.split()[-2]} (' in said
+
+
+ORDERS = '6Iw0X54eRwa0cl6YaNpYAg'
+
+
+@pytest.mark.parametrize('terms, same', [
+    ('config', 'grep=CONFIG grep=config'), ('PartitionChangeRecord', 'type=PARTITION_CHANGE'), ('acls', 'type=acl'),
+    ('orders-3', 'topic=orders/3'), ('topic=orders-3,tiny', 'topic=orders/3,tiny'), (ORDERS, f'topic={ORDERS}'),
+    ('orders topic!=orders-3', 'orders topic!=orders/3'), ('leader<=0', 'leader=none'),
+    ('fenced=true', 'grep=fenced=true grep=fenced=fence'), ('fenced=no', 'grep=fenced=unfence'),
+    ('inControlledShutdown=true', 'inControlledShutdown=1'), ('CONFIG and orders', 'CONFIG ~orders'),
+    ('tiny OR payments and CONFIG', 'tiny payments type=CONFIG'), ('topic=o* and topic=*s topic=*2', 'topic=orders,orders2'),
+    ('epoch=1 epoch=3 TOPIC', 'epoch!=2 TOPIC'), ('topic="orders",\'tiny\'', 'topic=orders,tiny'),
+    ('"Bootstrap records"', 'offset=3'), ('min.insync.replicas="2"', 'name=min.insync.replicas value=2'),
+    ('retention.ms>5', 'name=retention.ms value>5'), ('cleanup.policy!=compact', 'name=cleanup.policy value!=compact')])
+def test_what_people_type_first(terms, same):
+    assert shown(typed(terms)) == shown(same) != []
+
+
+@pytest.mark.parametrize('word', ['PartitionChange', 'acl', 'config', 'Config', 'remove_t.*c', '[11,12]', 'orders-3', ORDERS])
+def test_a_negated_word_is_the_complement(word):
+    having = shown(f'offset=..899 {word}')
+    assert having and sorted(having + shown(f'offset=..899 !{word}')) == [*range(900)]
+
+
+@pytest.mark.parametrize('table, terms, same', [
+    ('partitions', f'topic={ORDERS}', 'topic=orders'), ('topics', f'topic!={ORDERS}', 'topic!=orders'),
+    ('configs', ORDERS, 'topic=orders'), ('partitions', 'orders-3', 'topic=orders partition=3'),
+    ('partitions', 'topic=orders-3', 'topic=orders partition=3'), ('topics', '!^ord.*s$', 'topic!=orders'),
+    ('partitions', 'topic="orders" and partition=1', 'topic=orders partition=1')])
+def test_other_spellings_in_tables(table, terms, same):
+    assert rows(table, terms) == rows(table, same) != rows(table, 'absent')
+
+
+@pytest.mark.parametrize('view, word, same', [('', 'PartitionChange', 'PARTITION_CHANGE'), ('', 'orders-3', 'orders/3'),
+                                              ('GP', 'orders-3', 'orders/3'), ('GP', ORDERS, '^orders$'),
+                                              ('Gs', 'orders-3', 'orders/3')])
+def test_other_spellings_in_searches(view, word, same):
+    assert screen(f'{view}/{word}<Enter>', lines=20) == screen(f'{view}/{same}<Enter>', lines=20) != screen(view, lines=20)
+
+
+def test_other_spellings_in_commands():
+    for command, same in ('topics/orders-3', 'topics/orders/3'), (f'access {ORDERS}', 'access orders'):
+        assert screen(f'G:{command}<Enter>', lines=20) == screen(f'G:{same}<Enter>', lines=20)
+
+
+def test_a_new_filter_keeps_the_topic_whose_partitions_were_opened():
+    opened = 'GT/^orders$<Enter><Enter>'
+    for keys, count in ('&partition=1,2<Enter>&partition=3<Enter>', 1), ('o<Backspace>&partition=1<Enter>&<Enter>', 9):
+        assert f' row 1 of {count} ' in re.sub(r'row \d+', 'row 1', status(opened + keys))
+    assert '> partitions topic=payments ' in screen(f'{opened}&topic=payments<Enter>', lines=12)
+
+
+def test_each_printed_pair_selects_its_line():
+    made.write_metadata(Path('odd'), f'{0:020}.log', batch([
+        made.fence(7), made.quota('[["user", "a b"]]'),
+        *(made.config(2, 't', 'cleanup.policy', value)
+          for value in ('a, b', '', None, 'say "x"', "it's", 'a\\ b', '[*', 'a=b'))]))
+    pairs = {}
+    for log in (NODE, TESTDATA / 'real/kraft-3.3/node-1', Path('odd')):
+        text = kmeta('browse', '--print', '--size=1000x1000', log).stdout
+        for offset, kind, details in re.findall(r'(?m)^ *(\d+) +\S+ +e\d+ +(\S+) (.*)', text):
+            for pair, name in re.findall(r' (([\w.-]+)=(?:"(?:\\.|[^"])*"|\S)+)', details):
+                pairs.setdefault((kind, pair if log.name == 'odd' else name), []).append((log, int(offset), pair))
+    assert len(pairs) > 70
+    for number, lot in lots(2, fewest=1):
+        for log, offset, pair in map(lot.choice, pairs.values()):
+            with told(number, [log, pair]):
+                assert ' match 1 of 1 ' in status(f'&offset={offset} {typed(pair)}<Enter>', log)
+
+
+def test_a_fold_shows_its_last_time(monkeypatch):
+    """The fold has a no-op a minute, from 22:14:20 to 00:12:20 two days later."""
+    monkeypatch.setenv('TZ', 'UTC')
+    values = [made.topic('a', b'a' * 16), *[NO_OP] * 1559]
+    made.write_metadata(Path('node'), f'{0:020}.log',
+                        b''.join(batch([v], offset=n, time=TIME + n * 60000) for n, v in enumerate(values)))
+    assert '1559 folded, up to offset 1559 at 11-16 00:12' in screen('G', 'node', 12)
+    assert ' to 11-16 00:12  100%' in status('G', 'node') and 'f unfold' in status('G', 'node')
+    assert '10 folded, up to offset 10 at 22:23:20' in screen('&offset=..10<Enter>', 'node', 12)
+    assert '2023-11-16T00:05:00' in status('G:00:05<Enter>', 'node')
+    assert '2023-11-15T03:20:00' in status(':2023-11-15T03:00<Enter>:+10m<Enter>:+10m<Enter>', 'node')

@@ -192,7 +192,7 @@ def judge_log(log, steps, now):
     if now.is_record:
         yield (
             'the status line names a line of the log',
-            now.offset in now.lines and now.lines[now.offset][0] in now.status,
+            now.offset in now.lines and (now.lines[now.offset][0] in now.status or 'folded' in now.lines[now.offset][1]),
             now.status,
         )
     if now.view == 'record' and now.is_record:
@@ -284,7 +284,9 @@ def judge_step(log, steps, was, now):
         yield 'a jump to an event shows its record', is_there, f'the event is at {plain.offset}; {moved}'
     elif step[0] == '&':
         shown = now.terms if was.view in TABLES else now.filter
-        yield 'a valid term is taken', shown == step[1:-7].replace('<lt>', '<'), now.message
+        terms = step[1:-7].replace('<lt>', '<')
+        topic = group(r'^(topic=\S+)', was.terms) if was.view == 'partitions' else ''
+        yield 'a valid term is taken', shown in (terms, f'{topic} {terms}'.strip()), now.message
     elif (column := group(r'^\+(.*)<Enter>', step)) and now.rows and column in now.rows[0]:
         cells = [int(r[column]) for r in now.rows if r.get(column, '').isdigit()]
         yield 'sorting', cells == sorted(cells, reverse=step[-2:] == '>>'), str(cells[:20])

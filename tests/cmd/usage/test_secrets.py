@@ -81,14 +81,16 @@ def test_no_option_or_format_shows_a_secret(command):
 
 @needs_browse
 @pytest.mark.parametrize(('before', 'after'), [
-    ('So', ''), ('So?', 'q'), ('S?', 'q'), ('So<Enter>', '<Backspace>'), ('Ez', ''), ('EzT', 'Ez'), ('s', ''), ('Tc/sas<Enter>', ''),
+    ('So', ''), ('So?', 'q'), ('S?', 'q'), ('So<Enter>', '<Backspace>'), ('Ez', ''), ('EzT', 'Ez'), ('s', ''),
+    ('Tc/sas<Enter>', ''),
     (':tokens<Enter>o', ''), (':tokens<Enter>o<Enter>', ''), (':tokens<Enter><Enter>o', '<Backspace>'), (':4<Enter>maGd', '')])
 def test_x_reaches_every_view(before, after):
     write_node()
     browse = ('browse', '--print', '--size=200x40', 'node')
     assert not shows_secret(*browse, f'--command=GX{before}X{after}')
     if 'tokens' not in before:
-        screens = (kmeta(*browse, f'--command=G{keys}{after}<C-l>').stdout for keys in (f'X{before}', f'{before}X', f'X{before}XX'))
+        screens = (kmeta(*browse, f'--command=G{keys}{after}<C-l>').stdout
+                   for keys in (f'X{before}', f'{before}X', f'X{before}XX'))
         counts = {screen.count(SECRET[:9]) for screen in screens}
         assert len(counts) == 1 and counts != {0}
 
@@ -124,7 +126,8 @@ def test_broken_properties(line, shown):
 def test_the_map_has_only_names():
     write_node()
     redact('node', '--map=map')
-    assert {json.loads(line)['name'] for line in Path('map').read_text().splitlines()} == {'alice', 'host-1', 'orders', 'plugin.sas'}
+    names = {json.loads(line)['name'] for line in Path('map').read_text().splitlines()}
+    assert names == {'alice', 'host-1', 'orders', 'plugin.sas'}
 
 
 def flipped(data, at, bit=1):
@@ -133,7 +136,8 @@ def flipped(data, at, bit=1):
 
 LAST = batch([PASSWORD], offset=9)
 TAILS = [('truncated', LAST[:-5]), ('crc-mismatch', flipped(LAST, 70)), ('bad-length', flipped(LAST, 8, 0x40)),
-         ('bad-magic', flipped(LAST, 16)), ('bad-length', bytes(70) + RAW), ('bad-payload', batch([PASSWORD], offset=9, attributes=1)),
+         ('bad-magic', flipped(LAST, 16)), ('bad-length', bytes(70) + RAW),
+         ('bad-payload', batch([PASSWORD], offset=9, attributes=1)),
          ('bad-count', batch_around(record(PASSWORD), 2, offset=9)), ('slack', batch_around(record(PASSWORD) + RAW, 1, offset=9)),
          ('unknown-record', batch([b'\1\x95\x4e\0' + RAW], offset=9)), ('unknown-version', batch([b'\1\4\x09' + RAW], offset=9))]
 
@@ -191,7 +195,8 @@ def test_only_a_log_directory_needs_meta_properties():
 
 @needs_redact
 def test_values_without_names_are_kept():
-    kept = {'remote.log.reader.threads': '12', 'listener.name.ssl.max.connections': '1000', 'log.cleanup.policy': 'compact, delete',
+    kept = {'remote.log.reader.threads': '12', 'listener.name.ssl.max.connections': '1000',
+            'log.cleanup.policy': 'compact, delete',
             'segment.bytes': '1', 'remote.storage.enable': 'TRUE', 'leader.replication.throttled.replicas': '0:1, ' * 50 + '1:1',
             'min.cleanable.dirty.ratio': '0.5', 'share.isolation.level': 'read_committed', 'compression.type': 'zstd'}
     replaced = {'ssl.key.password': '123456', 'plugin.timeout.ms': '123456', 'ssl.keystore.location': '123456',
