@@ -129,6 +129,7 @@ static enum kmeta_status write_archive_file(struct collect *c, struct kmeta_find
 	static const char name[] = "archive";
 	enum kmeta_status status;
 
+	restart_rule_out(&c->common);
 	if (place_open(&c->place, why) != KMETA_OK ||
 	    place_make_file(&c->place, &c->file, name, why) != KMETA_OK)
 		return KMETA_FAILED;

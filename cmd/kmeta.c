@@ -244,7 +244,12 @@ static int help_command(const char *typed)
 /* Returns only if the program was not called by the name of a command that is inside. */
 static void answer_to_link(int argc, char **argv)
 {
-	become_built_in(short_name(port_basename(argv[0])), argc, argv);
+	const char *repeated = getenv(SIBLING_REPEATED);
+	char name[NAME_MAX];
+
+	snprintf(name, sizeof(name), "%s", repeated ? repeated : port_basename(argv[0]));
+	unsetenv(SIBLING_REPEATED);
+	become_built_in(short_name(name), argc, argv);
 }
 
 /* Anything else is more likely a misspelled command. */

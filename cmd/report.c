@@ -336,8 +336,10 @@ static enum kmeta_status fill_file(struct report *r, struct place *place, struct
 {
 	struct kmeta_buffer *out = &r->common.out.buffer;
 	struct place_file file;
-	enum kmeta_status status = place_open(place, why);
+	enum kmeta_status status;
 
+	restart_rule_out(&r->common);
+	status = place_open(place, why);
 	if (status == KMETA_OK)
 		status = place_make_file(place, &file, "report", why);
 	if (status != KMETA_OK)

@@ -87,6 +87,7 @@ static enum kmeta_status read_query(struct asked *a, struct kmeta_finding *why)
 	char piece[65536];
 	ssize_t got;
 
+	restart_rule_out(&a->common);
 	while ((got = read(STDIN_FILENO, piece, sizeof(piece))) != 0) {
 		if (got < 0 && errno == EINTR)
 			continue;
@@ -149,6 +150,8 @@ static enum kmeta_status run_query(struct asked *a, struct kmeta_finding *why)
 		if (rows && a->format == SQL_TEXT && sqlite3_column_count(statement))
 			kmeta_buffer_add(&a->common.out.buffer, "\n", 1);
 		any = true;
+		if (!sqlite3_stmt_readonly(statement))
+			restart_rule_out(&a->common);
 		asks |= sqlite3_column_count(statement) > 0;
 		status = sql_print_rows(a, statement, &count, why);
 		rows += count;

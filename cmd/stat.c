@@ -224,6 +224,7 @@ static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **sta
 	if (kmeta_dialect_init(&dialect, c->dialect) && input_start(in) &&
 	    input_start(in)->offset > 0)
 		names_learn(&names, in->path, input_start(in)->offset);
+	common_say_denied_names(c, names.topics, in->path);
 	status = stat_chosen(
 		stats, in->path, options,
 		(struct stat_choice){ c->filter, names.topics, in->origin == ORIGIN_PIPE }, why);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "collect.h"
+#include "core/base/denied.h"
 #include "diagnose/node/collected.h"
 #include "diagnose/node/small_files.h"
 #include "repair/store/tar.h"
@@ -57,10 +58,14 @@ static void put_small_member(const struct packer *p, const char *folder, const c
 static void say_not_packed(const struct packer *p, const char *folder, const char *name, int error)
 {
 	struct kmeta_finding what;
+	char path[PATH_MAX];
 
 	common_fault(&what, KMETA_CANNOT_READ, p->disk->info.address,
 	             "%s%s%s was only partially archived: %s", folder, *folder && *name ? "/" : "",
 	             name, strerror(error));
+	snprintf(path, sizeof(path), "%s/%s/%s", p->disk->home, folder, name);
+	what.system_error = error;
+	denied_advise(&what, path);
 	common_say(&p->c->common, &what);
 	p->c->common.different = true;
 }

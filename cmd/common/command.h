@@ -11,6 +11,7 @@
 #include "core/base/unknown.h"
 #include "diagnose/node/config.h"
 #include "input/input.h"
+#include "input/restart.h"
 #include "options/filters.h"
 #include "options/option.h"
 #include "output/output.h"
@@ -80,6 +81,8 @@ struct command {
 	bool asks_hosts;     /* it gets HOST:PORT itself, and no copy */
 	/* With "takes_words": how many operands are inputs. NULL, or SIZE_MAX: the first, and further logs. */
 	size_t (*count_inputs)(const struct common *c);
+	/* True if an operand that cannot be opened does not end the command. May be NULL. */
+	bool (*keeps_failed_inputs)(const struct common *c);
 	/* Called before "check". NULL: it takes no copy of HOST:PORT. */
 	struct host_needs (*needs)(const struct common *c);
 	/* Called after parsing, for options that depend on others. May be NULL. */
@@ -136,6 +139,8 @@ struct common {
 	struct configs configs; /* of --config, and among the operands */
 
 	const char *address; /* for messages whose finding has no file; may be NULL */
+	char denial[100];    /* the last advice on permissions that was printed, or empty */
+	struct restart restart;
 	struct output out;
 	struct progress progress;
 	bool different; /* end with EXIT_DIFFERENT unless there is trouble */
@@ -153,6 +158,13 @@ _Noreturn __attribute__((format(printf, 2, 3))) void common_usage(const struct c
 
 /* Prints "kmeta-NAME: FILE: byte N (offset M): MESSAGE" on standard error. */
 void common_say(struct common *c, const struct kmeta_finding *finding);
+
+/* True if the finding only repeats the last advice on permissions, for another file. */
+bool common_repeats_denial(struct common *c, const struct kmeta_finding *finding);
+
+/* Says if topic names are missing for lack of permission. Records left out for that give status 2. */
+void common_say_denied_names(struct common *c, const struct kmeta_topics *topics,
+                             const char *address);
 
 /* Appends "byte N (offset M): MESSAGE". */
 void common_put_finding(struct kmeta_buffer *line, const struct kmeta_finding *finding);

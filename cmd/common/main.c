@@ -87,6 +87,7 @@ static void prepare_command(struct common *c, int argc, char **argv)
 	for (int i = 1; i < argc; i++)
 		is_harmless &= !strchr(argv[i], '\x1b');
 	keep_arguments(c, argc, argv);
+	restart_begin(c, argc, argv);
 	command_parse(c, argc, argv);
 	if (common_is_following(c))
 		sibling_require("--follow");
@@ -103,9 +104,27 @@ static void prepare_command(struct common *c, int argc, char **argv)
 		load_schemas(c);
 	progress_begin(&c->progress, wants_progress(c), &c->out.pager.running);
 	common_open_operands(c);
+	restart_watch(c);
 	if (command->check)
 		command->check(c);
 	common_prepare_terminal(c);
+}
+
+/* A state is complete before it is printed, so a later truncation cannot affect it. */
+static void say_truncation(struct common *c)
+{
+	const struct kmeta_finding *truncation = &c->restart.truncation;
+
+	/* Without further output, the answer stands if anything was printed, even a note. */
+	if (c->out.buffer.size || !(c->restart.is_ruled_out || c->restart.notes.size))
+		restart_if_changed(c);
+	if (truncation->code == KMETA_SOUND || c->out.closed ||
+	    (c->command->text != TEXT_RECORDS && !c->trouble))
+		return;
+	common_warn(c, truncation->code,
+	            "%s: %s; the output is incomplete, so run the command again", truncation->file,
+	            truncation->message);
+	c->trouble = true;
 }
 
 int common_main(struct common *c, int argc, char **argv)
@@ -127,6 +146,7 @@ int common_main(struct common *c, int argc, char **argv)
 	status = c->command->run(c, &why);
 	for (size_t i = 0; i < c->inputs_count && status == KMETA_OK && !c->out.closed; i++)
 		input_hold(c, &c->inputs[i], common_report, c);
+	say_truncation(c);
 	filters_say_left_out(c);
 	common_say_unknown(c);
 	progress_hide(&c->progress);
@@ -136,6 +156,7 @@ int common_main(struct common *c, int argc, char **argv)
 		c->trouble = true;
 	}
 	output_close(&c->out);
+	restart_release(c);
 	common_release_operands(c);
 	free(c->typed);
 	free(c->terms.at);

@@ -55,6 +55,20 @@ void sibling_become(const char *name, char **argv)
 	argv[0] = first;
 }
 
+void sibling_repeat(const char *name, char **argv)
+{
+	char path[PATH_MAX];
+
+#ifdef KMETA_ONE
+	if (setenv(SIBLING_REPEATED, name, 1) < 0)
+		return;
+#else
+	(void)name;
+#endif
+	if (port_own_path(path, sizeof(path)))
+		execv(path, argv);
+}
+
 /* The one program may have been copied without its links, and into a root without /proc. */
 static void become_own_command(const char *const words[SIBLING_WORDS])
 {

@@ -24,6 +24,12 @@ void sibling_require(const char *what);
  */
 void sibling_become(const char *name, char **argv);
 
+/* Names the command inside the one program, whatever argv[0] is. */
+#define SIBLING_REPEATED "KMETA_REPEATED"
+
+/* Replaces this process by a new run of its command. Returns only if that fails. */
+void sibling_repeat(const char *name, char **argv);
+
 /* A running command, and the pipe with its output. Process 0: there is none. */
 struct sibling {
 	pid_t process;

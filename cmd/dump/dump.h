@@ -34,6 +34,7 @@ struct dump {
 	struct input *input;
 	struct kmeta_point until;
 	int64_t tail_offset;         /* with --tail: of the first record to print */
+	int64_t tail_last;           /* with --tail: the highest offset that was counted */
 	bool is_counting;            /* the search for that is going on */
 	struct findings passed;      /* the damage that this search has met, until it is reported */
 	bool has_begun;              /* a valid batch was read */
@@ -172,7 +173,7 @@ void dump_no_ops_after(struct dump *d, struct kmeta_source *source,
 /* Learns the names of topics below an offset. */
 typedef void dump_prepare(struct dump *d, int64_t offset);
 
-/* Sets "tail_offset", from a source that returns the newest batch first. */
+/* Sets "tail_offset" and "tail_last", from a source that returns the newest batch first. */
 enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
                                  dump_prepare *prepare, struct kmeta_finding *why);
 

@@ -112,7 +112,7 @@ static void dump_record(struct dump *d, struct printed_batch *printed,
 
 void dump_hint(struct dump *d)
 {
-	if (!d->follow && !d->is_ahead)
+	if (!d->follow && !d->is_ahead && d->common.restart.truncation.code == KMETA_SOUND)
 		common_note(&d->common,
 		            "stopped at corrupt data; use --salvage to continue past it");
 }

@@ -72,7 +72,30 @@ static void dump_learn_names(struct dump *d, int64_t first_offset)
 	if (!d->topics || (d->is_counting && !d->matcher))
 		return;
 	names_learn(&names, d->common.address, first_offset);
+	common_say_denied_names(&d->common, d->topics, d->common.address);
+	d->common.trouble |= *d->common.denial && d->common.flags & KMETA_SHOW_NAMES;
 	dump_settle_names(d);
+}
+
+static bool needs_topics(const struct dump *d)
+{
+	return d->format == DUMP_TEXT || needs_all_names(d);
+}
+
+static void renew_names(struct dump *d)
+{
+	kmeta_topics_free(d->topics);
+	d->topics = needs_topics(d) ? kmeta_topics_new() : NULL;
+	if (d->topics && d->matcher)
+		kmeta_matcher_mark(d->matcher, d->topics);
+}
+
+/* A withdrawn record may have deleted a topic, and a fetched snapshot has new ones. */
+static void learn_names_again(struct dump *d)
+{
+	crew_dismiss(d);
+	renew_names(d);
+	d->has_begun = false;
 }
 
 static void learn_names_once(struct dump *d, const struct kmeta_batch *batch)
@@ -152,10 +175,25 @@ static bool dump_meet_damage(struct dump *d, const struct kmeta_batch *batch,
 static void dump_meet_gap(struct dump *d, const struct kmeta_source *source,
                           const struct kmeta_finding *finding)
 {
+	if (d->follow && d->input->extent.is_directory)
+		learn_names_again(d);
 	if (!filter_wants_offsets(d->common.filter, source_sequence(source)->gap))
 		return;
 	output_flush(&d->common.out);
 	dump_report_damage(d, finding);
+}
+
+/* The records that replace withdrawn ones are new, even before where --tail or a time began. */
+static void dump_withdraw(struct dump *d, struct kmeta_source *source, int64_t offset)
+{
+	struct kmeta_filter *filter = d->common.filter;
+
+	dump_print_fold(d);
+	output_flush(&d->common.out);
+	learn_names_again(d);
+	d->tail_offset = offset < d->tail_offset ? offset : d->tail_offset;
+	input_withdraw(&d->common, d->input, offset);
+	source_want_from(source, offset > filter->since.first ? offset : filter->since.first);
 }
 
 /* Waits until the log grows. False: the reader has closed the output, or waiting failed. */
@@ -169,8 +207,11 @@ static bool dump_wait(struct dump *d, struct kmeta_source *source)
 	d->holds_fold = isatty(STDOUT_FILENO);
 	if (d->arrow)
 		kmeta_arrow_flush(d->arrow, &d->common.out.buffer);
-	while (status == KMETA_END && output_flush(&d->common.out) && hosts_keep_up(&d->common))
+	while (status == KMETA_END && output_has_reader(&d->common.out) &&
+	       hosts_keep_up(&d->common))
 		status = kmeta_source_wait(source, WAIT_MILLISECONDS, &finding);
+	if (status == KMETA_DAMAGED && divergence_withdraws(&finding))
+		dump_withdraw(d, source, finding.offset);
 	if (status == KMETA_DAMAGED || status == KMETA_FAILED)
 		common_report(&d->common, &finding);
 	d->next_offset = status == KMETA_DAMAGED ? -1 : d->next_offset;
@@ -240,19 +281,6 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 	}
 }
 
-static bool needs_topics(const struct dump *d)
-{
-	return d->format == DUMP_TEXT || needs_all_names(d);
-}
-
-static void renew_names(struct dump *d)
-{
-	kmeta_topics_free(d->topics);
-	d->topics = needs_topics(d) ? kmeta_topics_new() : NULL;
-	if (d->topics && d->matcher)
-		kmeta_matcher_mark(d->matcher, d->topics);
-}
-
 /* Narrows the window to the last matching records. "range" has to live as long as it. */
 static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_options *window,
                                         struct kmeta_range *range, struct kmeta_finding *why)
@@ -285,6 +313,9 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	d->common.filter->tally->only_name = only_name;
 	*range = window->offsets ? *window->offsets : (struct kmeta_range){ INT64_MIN, INT64_MAX };
 	range->first = d->tail_offset > range->first ? d->tail_offset : range->first;
+	/* The log may have grown since its end was read. */
+	if (!d->follow && d->tail_last < range->last)
+		range->last = d->tail_last;
 	window->offsets = range;
 	return KMETA_OK;
 }

@@ -17,6 +17,7 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
 	d->is_ahead = d->is_counting = d->reverse = true;
 	d->printed = 0;
 	d->tail_offset = 0;
+	d->tail_last = INT64_MIN;
 	while ((is_first || d->printed < d->tail) &&
 	       ((status = kmeta_source_next(backwards, &batch, why)) == KMETA_OK ||
 	        status == KMETA_DAMAGED)) {
@@ -33,10 +34,14 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
 			prepare(d, d->tail_offset);
 		}
 		is_first = false;
+		d->tail_last = batch.last_offset > d->tail_last ? batch.last_offset : d->tail_last;
 		dump_records(d, &whole);
 		dump_no_ops_after(d, backwards, &batch);
 		d->common.out.buffer.size = kept;
 	}
+	/* Corrupt records after the last valid one can be salvaged. */
+	if (is_first || d->passed.count)
+		d->tail_last = INT64_MAX;
 	/* Records that are lost before the first match might have matched too. */
 	if (d->printed < d->tail)
 		d->tail_offset = 0;

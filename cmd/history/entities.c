@@ -143,7 +143,16 @@ bool history_idle(void *context)
 {
 	struct history *h = context;
 
-	return output_flush(&h->common.out) && hosts_keep_up(&h->common);
+	return output_has_reader(&h->common.out) && hosts_keep_up(&h->common);
+}
+
+bool history_report_finding(struct history *h, const struct kmeta_finding *finding)
+{
+	if (divergence_withdraws(finding)) {
+		input_withdraw(&h->common, h->input, finding->offset);
+		h->leader_offset = finding->offset - 1;
+	}
+	return common_report(&h->common, finding);
 }
 
 /* ---- the whole history ---- */
@@ -216,7 +225,7 @@ static void note_nothing(struct history *h)
 /* Without the first state, most records of a late log would look wrong. */
 static bool report_or_refuse(void *context, const struct kmeta_finding *finding)
 {
-	return finding->code != KMETA_NO_CHECKPOINT && common_report(context, finding);
+	return finding->code != KMETA_NO_CHECKPOINT && history_report_finding(context, finding);
 }
 
 static enum kmeta_status read_history(struct history *h, struct kmeta_point until,

@@ -65,6 +65,9 @@ bool history_end_line(struct history *h);
 /* Called while the log does not grow. Writes the buffer. False: the reader has gone. */
 bool history_idle(void *context);
 
+/* As common_report(), but also goes back after a truncation. */
+bool history_report_finding(struct history *h, const struct kmeta_finding *finding);
+
 /* ---- csv.c: each appends a line ---- */
 
 void history_put_csv_head(struct history *h);

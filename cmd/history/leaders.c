@@ -47,11 +47,8 @@ static bool see_leader(struct history *h, const struct kmeta_batch *batch,
 	int32_t leader;
 	bool goes_on = true;
 
-	/*
-	 * Print a record only once if the log has it twice. A followed log may be truncated, and
-	 * then grow again.
-	 */
-	if (record->offset <= h->leader_offset && !h->follow)
+	/* Print a record only once if the log has it twice. */
+	if (record->offset <= h->leader_offset)
 		return true;
 	h->leader_offset = record->offset;
 	assert(id && voters); /* every version of the record has them */
@@ -118,14 +115,10 @@ static enum kmeta_status read_leaders(struct history *h, struct kmeta_source *so
 		if (status == KMETA_OK && filter_begins_with(h->common.filter, &batch))
 			filter_begin_at(h->common.filter, batch.base_offset, INT64_MIN);
 		if (status == KMETA_OK && !look_for_leader(h, dialect, &fields, &batch))
-			status = KMETA_END;
-		if (status == KMETA_DAMAGED)
-			common_report(&h->common, why);
-		else if (status == KMETA_END && h->follow && history_idle(h))
-			status = kmeta_source_wait(source, WAIT_MILLISECONDS, why) == KMETA_FAILED
-			                 ? KMETA_FAILED
-			                 : KMETA_OK;
-		if (status == KMETA_DAMAGED)
+			break;
+		while (status == KMETA_END && h->follow && history_idle(h))
+			status = kmeta_source_wait(source, WAIT_MILLISECONDS, why);
+		if (status == KMETA_DAMAGED && history_report_finding(h, why))
 			status = KMETA_OK;
 		progress_step(&h->common.progress, source);
 	}

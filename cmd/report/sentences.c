@@ -4,6 +4,7 @@
 
 #include "../common/output/brokers_down.h"
 #include "core/base/buffer.h"
+#include "core/base/denied.h"
 #include "report.h"
 
 void report_amount(struct kmeta_buffer *out, const struct report *r)
@@ -31,7 +32,9 @@ void report_gaps(struct kmeta_buffer *out, const struct report *r)
 		                    r->gaps > 1 ? "gaps, the first" : "a gap",
 		                    (long long)r->gap_offset);
 	if (r->is_broken)
-		kmeta_buffer_format(out, "; the log has errors, so the report may be incomplete");
+		kmeta_buffer_format(out, "; %s, so the report may be incomplete",
+		                    denied_advice(&r->damage) ? "some files could not be read"
+		                                              : "the log has errors");
 }
 
 /* Appends the sum, and how much of it is the time that still goes on. */
@@ -69,6 +72,10 @@ static void word_damage(struct kmeta_buffer *out, const struct report *r)
 	if (r->common.inputs->text.excerpt_line && r->damage.code != KMETA_CRC_MISMATCH) {
 		kmeta_buffer_format(
 			out, "The text is only an excerpt, so the report may be incomplete. ");
+		return;
+	}
+	if (denied_advice(&r->damage)) {
+		buffer_text(out, "Some files could not be read, so the report may be incomplete. ");
 		return;
 	}
 	kmeta_buffer_format(out, kmeta_code_severity(r->damage.code) == KMETA_ERROR

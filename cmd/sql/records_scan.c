@@ -104,13 +104,16 @@ void records_learn_names(struct kmeta_topics *topics, struct kmeta_dialect *dial
 		names_learn(&names, path, first);
 }
 
-static void scan_learn_names(struct records_cursor *c)
+static int scan_learn_names(struct records_cursor *c)
 {
 	const int64_t first = c->wish.is_reverse && c->batch.last_offset < INT64_MAX
 	                              ? c->batch.last_offset + 1
 	                              : c->batch.base_offset;
+	struct kmeta_finding why;
 
 	records_learn_names(c->topics, &c->dialect, c->path, first, c->wish.is_reverse);
+	return c->topics && names_are_denied(c->topics, c->path, &why) ? sql_meet(&c->common, &why)
+	                                                               : SQLITE_OK;
 }
 
 /* Finds the beginnings of all records in a batch. Damage is reported when the scan gets there. */
@@ -135,8 +138,11 @@ static int scan_find_places(struct records_cursor *c)
 static int begin_batch(struct records_cursor *c)
 {
 	if (!c->has_begun && !c->is_damaged) {
+		const int code = scan_learn_names(c);
+
 		c->has_begun = true;
-		scan_learn_names(c);
+		if (code != SQLITE_OK)
+			return code;
 	}
 	c->at = (struct kmeta_cursor){ 0 };
 	c->is_in_batch = true;

@@ -2,6 +2,7 @@
 /* findings.c: prints the findings of kmeta-verify as text or JSON. */
 #include <string.h>
 
+#include "core/base/denied.h"
 #include "verify.h"
 
 const struct option_word verify_severities[] = {
@@ -66,7 +67,8 @@ bool verify_report(void *context, const struct kmeta_finding *finding)
 		common_say(&v->common, finding);
 	if (v->format == VERIFY_JSON)
 		kmeta_json_finding(&v->common.out.buffer, finding);
-	else
+	else if (!denied_advice(finding) ||
+	         (severity == KMETA_ERROR && !common_repeats_denial(&v->common, finding)))
 		put_finding_text(v, finding);
 	return v->format == VERIFY_TEXT || output_drain(&v->common.out);
 }

@@ -70,8 +70,10 @@ bool verify_resolve_logs(struct verify *v)
 		if (byte_set_has(&seen, bytes_of(in->address)))
 			continue;
 		byte_set_add(&seen, bytes_of(in->address));
-		if (input_resolve(c, in, USE_FILES, &why) != KMETA_OK) {
-			common_report(c, &why);
+		if (in->has_failed || input_resolve(c, in, USE_FILES, &why) != KMETA_OK) {
+			if (!in->has_failed)
+				common_say(c, &why);
+			c->trouble = true;
 			logs->inputs[c->inputs_count - ++logs->invalid] = in;
 			continue;
 		}

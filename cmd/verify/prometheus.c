@@ -25,7 +25,7 @@ struct metered {
 
 /* ---- values ---- */
 
-/* A log fails only if the whole run does: another input may have the records that it lacks. */
+/* A log that lacks its last records fails, even if the run passes because a peer has them. */
 static int64_t metered_status(const struct metered *m)
 {
 	const struct verify *v = m->verify;
@@ -37,10 +37,11 @@ static int64_t metered_status(const struct metered *m)
 
 	if (m->is_unreadable)
 		return EXIT_TROUBLE;
+	if (m->has_failed)
+		return EXIT_DIFFERENT;
 	return v->common.different &&
-	                       (m->has_failed ||
-	                        verify_is_failed(v, &(struct verdict){ .options = &v->library },
-	                                         &beside))
+	                       verify_is_failed(v, &(struct verdict){ .options = &v->library },
+	                                        &beside)
 	               ? EXIT_DIFFERENT
 	               : EXIT_CLEAN;
 }

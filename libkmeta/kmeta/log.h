@@ -206,8 +206,10 @@ KMETA_CHECKED enum kmeta_status kmeta_source_next(struct kmeta_source *source,
  * changes. New segments are followed as they appear.
  *
  * OK: something changed; call kmeta_source_next() again. END: nothing changed within the time.
- * DAMAGED: a file was cut, replaced or removed, as "why" says; the source goes on with the files as
- * they are now. FAILED: out of memory.
+ * DAMAGED: a file was truncated, replaced or removed, as "why" says. The source goes on after the
+ * last batch that the log still has. If why->offset is not negative, the records that were returned
+ * from that offset on are withdrawn: discard any state built from them. FAILED: out of memory, or a
+ * file cannot be opened.
  */
 KMETA_CHECKED enum kmeta_status kmeta_source_wait(struct kmeta_source *source, int milliseconds,
                                                   struct kmeta_finding *why);

@@ -42,9 +42,9 @@ KMETA_CHECKED struct kmeta_pages *kmeta_pages_copy(const struct kmeta_pages *pag
  * Checks, without waiting, whether files have grown or there are new segments. It does not change
  * pages that were read. Temporary copies never grow.
  *
- * OK: there is more to read. END: nothing changed. DAMAGED: a file was cut, replaced or removed, or
- * a new one cannot be read, as "why" says; the log may no longer have rows that were read before.
- * It never returns FAILED.
+ * OK: there is more to read. END: nothing changed. DAMAGED: a file was replaced, removed or
+ * truncated (even if it has grown again), or a new one cannot be read, as "why" says; the log may no
+ * longer have rows that were read before. It never returns FAILED.
  */
 KMETA_CHECKED enum kmeta_status kmeta_pages_refresh(struct kmeta_pages *pages,
                                                     struct kmeta_finding *why);

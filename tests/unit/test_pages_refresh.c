@@ -135,7 +135,7 @@ Test(pages_refresh, file_that_is_cut)
 	struct kmeta_pages *pages = a_directory();
 
 	cr_assert_eq(truncate("d/" FIRST, 2 * NOOPS_SIZE), 0);
-	expect_changed(pages, "d/" FIRST, "was cut");
+	expect_changed(pages, "d/" FIRST, "was truncated");
 	expect_status(pages, KMETA_END);
 	expect_rows(pages, "0..2 3..5 9..11 ");
 	kmeta_pages_close(pages);

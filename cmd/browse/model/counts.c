@@ -79,11 +79,24 @@ static void counts_work(struct job *job, void *context)
 		image_discard(&c->image);
 }
 
+/* True if the state follows a no-op, and the log has only no-ops after it. */
+static bool is_idle(const struct model *m, struct moment moment)
+{
+	return !moment.path && moment.point.kind == KMETA_POINT_OFFSET &&
+	       moment.point.value > index_idle_from(m->index);
+}
+
 static bool counts_are_old(const struct model *m)
 {
-	return m->counts.shown.state == NOT_YET ||
-	       !moment_is_same(m->counts.moment, moment_of_cursor(m)) ||
-	       m->counts.watched != moment_watched(m) || m->counts.flags != m->flags;
+	const struct counts *c = &m->counts;
+	const struct moment now = moment_of_cursor(m);
+
+	if (c->shown.state == NOT_YET || c->flags != m->flags)
+		return true;
+	if (model_follows(m) && c->shown.state == STATE_KNOWN && !c->shown.complete_from &&
+	    is_idle(m, c->moment) && is_idle(m, now))
+		return false;
+	return !moment_is_same(c->moment, now) || c->watched != moment_watched(m);
 }
 
 const struct counted *counts_at_cursor(const struct model *m)

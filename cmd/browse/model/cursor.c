@@ -110,6 +110,7 @@ void cursor_return(struct model *m, bool is_exact)
 void cursor_jump(struct model *m, struct aim aim)
 {
 	const enum pin before = m->cursor.pin;
+	const int64_t line = m->cursor.there && !m->cursor.is_damage ? m->cursor.offset : -1;
 	enum found found;
 
 	m->cursor.aim = (struct aim){ 0 };
@@ -125,7 +126,7 @@ void cursor_jump(struct model *m, struct aim aim)
 	if (found == ROW_UNKNOWN)
 		m->cursor.aim = aim;
 	else if (found == ROW_FOUND || !m->cursor.there)
-		m->moved = true;
+		m->moved |= !aim.is_by_growth || line < 0 || line != m->cursor.offset;
 }
 
 void cursor_tick(struct model *m)
@@ -355,6 +356,19 @@ bool cursor_is_at_end(struct model *m)
 	return !index_is_coming(m->index) && index_last_offset(m->index) < m->cursor.end_offset;
 }
 
+static void go_to_end(struct model *m, bool is_by_growth)
+{
+	cursor_jump(m, (struct aim){ .reach = reach_end,
+	                             .what = "going to the end",
+	                             .is_by_growth = is_by_growth,
+	                             .follows = true });
+}
+
+void cursor_follow_growth(struct model *m)
+{
+	go_to_end(m, true);
+}
+
 static void move_lines(struct model *m, bool down, int64_t count)
 {
 	struct line line;
@@ -413,9 +427,7 @@ void cursor_move(struct model *m, enum motion motion, int64_t count)
 		cursor_jump(m, (struct aim){ .reach = reach_start, .what = "going to the start" });
 		return;
 	case TO_END:
-		cursor_jump(m, (struct aim){ .reach = reach_end,
-		                             .what = "going to the end",
-		                             .follows = true });
+		go_to_end(m, false);
 		return;
 	case TO_LEFT:
 	case TO_RIGHT:

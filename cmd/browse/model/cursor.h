@@ -37,7 +37,8 @@ struct aim {
 	struct spot spot;
 	int64_t value; /* an offset or a time */
 	bool down;
-	bool follows; /* it is the end; any other jump pauses following */
+	bool is_by_growth; /* if the cursor stays on its line, that has at most gained no-ops */
+	bool follows;      /* it is the end; any other jump pauses following */
 };
 
 struct cursor {
@@ -136,6 +137,9 @@ enum found cursor_pin(struct model *m, enum pin pin, int64_t end_offset, int64_t
 
 /* Finds the line below or above the cursor, without moving it. */
 enum found cursor_step(struct model *m, bool down, struct line *line);
+
+/* Goes to the end of a log that has grown. Views are not reloaded for more no-ops. */
+void cursor_follow_growth(struct model *m);
 
 /* True if no line follows that of the cursor: the state there is the last one. */
 bool cursor_is_last(struct model *m);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/timeline/timeline.h"
 #include "core/base/finding.h"
 
 /*
@@ -86,6 +87,11 @@ int64_t index_last_offset(struct index *index)
 		if (kmeta_timeline_stretch(index->timeline, n - 1, &last) && last.last_offset >= 0)
 			return last.last_offset;
 	return -1;
+}
+
+int64_t index_idle_from(const struct index *index)
+{
+	return index->timeline->idle_from;
 }
 
 /* ---- matches ---- */

@@ -46,6 +46,9 @@ static inline bool index_is_coming(const struct index *index)
 /* Returns the offset of the last record that the scan has found, or -1. */
 int64_t index_last_offset(struct index *index);
 
+/* Returns the offset from which the scan has found only no-ops. */
+int64_t index_idle_from(const struct index *index);
+
 /*
  * Continues with pages that have grown or, if "replaced", are of other files. Returns false if
  * memory runs out.

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "../../common.h"
+#include "core/log/pages.h"
 
 /* How often to check the files for changes, in milliseconds. */
 enum { REFRESH_EVERY = 500 };
@@ -49,7 +50,9 @@ static void model_start_over(struct model *m, const struct kmeta_finding *why)
 		               why->message);
 		return;
 	}
-	model_complain(m, "%s: %s; reloaded", name_of(m, why), why->message);
+	pages_pin(pages);
+	if (!pages_have_expired(m->pages, pages))
+		model_complain(m, "%s: %s; reloaded", name_of(m, why), why->message);
 	task_stop(m);
 	task_end(&m->events);
 	search_stop(m);
@@ -86,10 +89,22 @@ static void take_more(struct model *m)
 		return;
 	}
 	filter_start(m);
-	if (model_follows(m))
-		cursor_move(m, TO_END, 1);
-	else
-		cursor_refresh(m);
+	m->has_grown = true;
+}
+
+static void settle_growth(struct model *m)
+{
+	const struct cursor before = m->cursor;
+	const bool had_moved = m->moved;
+
+	m->has_grown = false;
+	if (model_follows(m)) {
+		cursor_follow_growth(m);
+		return;
+	}
+	cursor_refresh(m);
+	if (before.there && !before.is_damage && m->cursor.offset == before.offset)
+		m->moved = had_moved;
 }
 
 static bool look_at_files(struct model *m)
@@ -142,9 +157,13 @@ bool model_tick(struct model *m, bool wait)
 
 	if (m->is_interactive)
 		news |= look_at_files(m);
-	/* Without the index, the cursor may have been on a line that is now part of another. */
-	if (job_wait(&m->index->job, wait ? -1 : 0) && (indexing || !m->cursor.there))
-		cursor_refresh(m);
+	if (job_wait(&m->index->job, wait ? -1 : 0)) {
+		if (m->has_grown)
+			settle_growth(m);
+		/* Without the index, the cursor may have been on a line that is now part of another. */
+		else if (indexing || !m->cursor.there)
+			cursor_refresh(m);
+	}
 	note_end(m);
 	news |= filter_tick(m);
 	search_tick(m, wait);
@@ -232,6 +251,7 @@ enum kmeta_status model_open(struct model *m, struct kmeta_finding *why)
 	m->wake[0] = m->wake[1] = -1;
 	if (status != KMETA_OK)
 		return status;
+	pages_pin(m->pages);
 	m->marks.last = -1;
 	m->index = index_new(m->pages, path, m->dialect, why);
 	if (!m->index)

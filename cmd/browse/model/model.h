@@ -65,6 +65,7 @@ struct model {
 		int64_t end, seen; /* the last offset of the log, now and before the pause */
 	} follow;
 	int64_t refreshed; /* when the files were checked last, in ms */
+	bool has_grown;    /* the cursor waits for the index of the new records */
 	bool moved;        /* the cursor moved: views should follow */
 	bool replaced;     /* the files were replaced: views should drop their content */
 	bool is_lost;      /* memory ran out */
@@ -104,20 +105,29 @@ static inline int64_t model_bytes(const struct model *m)
 
 /* Tells whether a result about the whole log is still valid. { 0 } never is. */
 struct stamp {
-	int64_t bytes;
+	int64_t bytes, idle_from;
 	int edition, restyled;
 	unsigned flags;
 };
 
 static inline struct stamp model_stamp(const struct model *m)
 {
-	return (struct stamp){ model_bytes(m), m->edition, m->restyled, m->flags };
+	return (struct stamp){ model_bytes(m), index_idle_from(m->index), m->edition, m->restyled,
+		               m->flags };
 }
 
 static inline bool model_has_stamp(const struct model *m, struct stamp stamp)
 {
 	return stamp.bytes == model_bytes(m) && stamp.edition == m->edition &&
 	       stamp.restyled == m->restyled && stamp.flags == m->flags;
+}
+
+/* True if the log has gained more than no-ops since. */
+static inline bool model_has_news(const struct model *m, struct stamp stamp)
+{
+	if (stamp.bytes && stamp.idle_from == index_idle_from(m->index))
+		stamp.bytes = model_bytes(m);
+	return !model_has_stamp(m, stamp);
 }
 
 /* True if the cursor stays at the end of the log as it grows. */

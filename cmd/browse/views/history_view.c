@@ -203,7 +203,7 @@ static void history_open(struct screen *s)
 
 static bool history_is_old(const struct screen *s)
 {
-	return shown_history(s)->path && !model_has_stamp(s->model, shown_history(s)->stamp);
+	return shown_history(s)->path && model_has_news(s->model, shown_history(s)->stamp);
 }
 
 static void history_renew(struct screen *s)

@@ -109,7 +109,7 @@ static void statistics_done(void *context)
 
 static bool statistics_are_old(const struct screen *s)
 {
-	return !model_has_stamp(s->model, statistics_of(s)->stamp);
+	return model_has_news(s->model, statistics_of(s)->stamp);
 }
 
 static void start_counting(struct screen *s)
@@ -120,7 +120,7 @@ static void start_counting(struct screen *s)
 
 static void open_statistics(struct screen *s)
 {
-	if (statistics_of(s)->stats && !statistics_are_old(s))
+	if (statistics_of(s)->stats && model_has_stamp(s->model, statistics_of(s)->stamp))
 		show_statistics(s);
 	else
 		start_counting(s);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/denied.h"
 #include "core/base/finding.h"
 #include "way.h"
 
@@ -107,9 +108,13 @@ static void table_done(void *context)
 {
 	struct screen *s = context;
 	struct table_state *v = table_of(s);
+	const char *advice = denied_advice(&s->model->task.why);
 
 	v->ready = !s->model->task.failed;
-	if (!v->ready)
+	/* The file's name would push the advice off a narrow screen. */
+	if (!v->ready && advice)
+		model_complain(s->model, "cannot load the table: Permission denied%s", advice);
+	else if (!v->ready)
 		model_complain(s->model, "cannot load the table: %s", s->model->task.why.message);
 	string_replace(&v->path, NULL);
 	v->key.size = 0;

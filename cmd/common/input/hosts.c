@@ -103,8 +103,8 @@ static char *new_place_of_host(struct common *c, const char *name)
 	return path;
 }
 
-/* False: the leader has deleted records meanwhile. kmeta-fetch says itself why it fails otherwise. */
-static bool try_host(struct common *c, struct host *host, bool is_latest, bool follows)
+/* END: the leader has deleted records meanwhile. FAILED: kmeta-fetch has said why. */
+static enum kmeta_status try_host(struct common *c, struct host *host, bool is_latest, bool follows)
 {
 	struct sibling fetcher;
 	char *out, byte;
@@ -118,34 +118,38 @@ static bool try_host(struct common *c, struct host *host, bool is_latest, bool f
 	free(out);
 	if (read(fetcher.output, &byte, 1) != 1) {
 		if (!sibling_end(&fetcher) || follows)
-			exit(EXIT_TROUBLE);
+			return KMETA_FAILED;
 	} else if (byte == HOST_ASK_AGAIN) {
 		sibling_end(&fetcher);
-		return false;
+		return KMETA_END;
 	} else {
 		fcntl(fetcher.output, F_SETFL, O_NONBLOCK);
 		host->follower = fetcher;
 	}
-	return true;
+	return KMETA_OK;
 }
 
+/* After a failure, which is reported, the host has no path. */
 static void fetch_host(struct common *c, struct host *host, bool is_latest, bool follows)
 {
 	enum { TRIES = 5 };
 	struct kmeta_finding gone;
 
 	for (int i = 0; i < TRIES; i++) {
-		if (try_host(c, host, is_latest, follows))
+		const enum kmeta_status status = try_host(c, host, is_latest, follows);
+
+		if (status == KMETA_OK)
 			return;
 		spool_remove(host->path);
-		free(host->path);
+		string_replace(&host->path, NULL);
+		if (status == KMETA_FAILED)
+			return;
 	}
 	common_fault(&gone, KMETA_LOG_GONE, host->name,
 	             "the leader deleted records before they could be fetched (%d attempts). Use "
 	             "kmeta fetch --over-gap to fetch the remaining records",
 	             TRIES);
 	common_say(c, &gone);
-	exit(EXIT_TROUBLE);
 }
 
 static void drop_copy(struct host *host)
@@ -185,7 +189,7 @@ static void copy_what_is_needed(struct common *c, struct host *host)
 
 	if (needs.is_about_end && !is_asked_at_a_point(c, host->name)) {
 		fetch_host(c, host, true, needs.follows);
-		if (has_last_records(c, host->path, needs.last_records))
+		if (!host->path || has_last_records(c, host->path, needs.last_records))
 			return;
 		drop_copy(host);
 	}

@@ -22,7 +22,7 @@ bool host_is_named(const char *name);
 struct sibling host_start_fetch(const struct common *c, const char *name,
                                 const char *const more[3]);
 
-/* Returns the path of the copy, which lasts as long as "c". Ends the process if there is none. */
+/* Returns the path of the copy, which lasts as long as "c". NULL: it failed, which was reported. */
 const char *hosts_open(struct common *c, const char *name);
 
 /*

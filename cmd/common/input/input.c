@@ -145,7 +145,7 @@ void input_note_start(struct common *c, const struct input *in, struct log_mark 
 
 void input_note_skipped(struct common *c, struct input *in, int64_t offset)
 {
-	if (in->extent.is_directory && in->window.until.kind != KMETA_POINT_START &&
+	if (!*c->denial && in->extent.is_directory && in->window.until.kind != KMETA_POINT_START &&
 	    input_end(in) && input_start(in) && in->extent.start.offset < offset)
 		common_note(c,
 		            "%s: skipping offsets %lld to %lld, which cannot be replayed; use "
@@ -269,6 +269,13 @@ enum kmeta_status input_resolve(struct common *c, struct input *in, enum input_u
 	if (use == USE_RECORDS && c->filter)
 		filter_begin_at(c->filter, log->first_offset, log->first_time);
 	return KMETA_OK;
+}
+
+/* The records that replace withdrawn ones are later than the time of --since. */
+void input_withdraw(struct common *c, const struct input *in, int64_t offset)
+{
+	if (in->window.since.kind == KMETA_POINT_TIME && offset < c->filter->since.first)
+		filter_begin_at(c->filter, offset, in->window.since.value);
 }
 
 enum kmeta_status input_point(struct input *in, struct kmeta_point *point,

@@ -33,6 +33,7 @@ struct input {
 	struct window window; /* see input_resolve() */
 	struct input *whole;  /* the directory, if its segments are named one by one; or NULL */
 	int64_t first_offset, first_time; /* of the records, for filter_begin_at() */
+	bool has_failed; /* it could not be opened, which was reported; see "keeps_failed_inputs" */
 	bool is_resolved;
 	bool is_held; /* against its window */
 };
@@ -65,6 +66,9 @@ bool input_is_log(const char *path);
  */
 KMETA_CHECKED enum kmeta_status input_resolve(struct common *c, struct input *in,
                                               enum input_use use, struct kmeta_finding *why);
+
+/* Tells a follower that the records from an offset on were withdrawn. */
+void input_withdraw(struct common *c, const struct input *in, int64_t offset);
 
 /* Returns only the point, without a note, and also if it is after the end of this log. */
 KMETA_CHECKED enum kmeta_status input_point(struct input *in, struct kmeta_point *point,

@@ -44,6 +44,19 @@ static enum kmeta_status add_input(struct opener *o, const char *path)
 	return KMETA_OK;
 }
 
+static bool keeps_failed_inputs(const struct common *c)
+{
+	return c->command->keeps_failed_inputs && c->command->keeps_failed_inputs(c);
+}
+
+/* Call it after the failure was reported. */
+static void add_failed_input(struct opener *o, const char *path)
+{
+	if (!keeps_failed_inputs(o->c) || add_input(o, path) != KMETA_OK)
+		exit(EXIT_TROUBLE);
+	o->c->inputs[o->c->inputs_count - 1].has_failed = true;
+}
+
 /* ---- which of the directories a command takes ---- */
 
 /* Leaves out the directories without a log. Without any log, the command says what they are. */
@@ -212,8 +225,11 @@ static enum kmeta_status open_below(struct opener *o, const char *path, bool mus
 	struct search_result found;
 	enum kmeta_status status = search_below(&found, path, &o->why);
 
-	if (status == KMETA_OK && found.unseen.code != KMETA_SOUND)
+	if (status == KMETA_OK && found.unseen.code != KMETA_SOUND) {
 		common_report(o->c, &found.unseen);
+		if (keeps_failed_inputs(o->c))
+			add_failed_input(o, path);
+	}
 	if (status == KMETA_OK && found.count)
 		status = add_found_places(o, path, &found);
 	else if (status == KMETA_OK && has_text_dump(path))
@@ -312,20 +328,27 @@ static void list_hosts(struct common *c, size_t count)
 	}
 }
 
-static enum kmeta_status open_operand(struct opener *o, const char *operand)
+static void open_operand(struct opener *o, const char *operand)
 {
 	char *path = path_of_operand(o->c, operand);
-	enum kmeta_status status;
+	const char *copy = path;
+	enum kmeta_status status = KMETA_FAILED;
 
 	o->point = operand + strlen(path);
 	o->text = (struct text_facts){ 0 };
 	o->origin = host_is_named(path) ? ORIGIN_HOST : ORIGIN_DISK;
-	if (o->origin == ORIGIN_HOST)
-		status = add_input(o, o->c->command->asks_hosts ? path : hosts_open(o->c, path));
-	else
-		status = *path ? open_operand_path(o, path) : add_input(o, path);
+	if (o->origin == ORIGIN_HOST && !o->c->command->asks_hosts)
+		copy = hosts_open(o->c, path);
+	if (copy)
+		status = *path && o->origin == ORIGIN_DISK ? open_operand_path(o, path)
+		                                           : add_input(o, copy);
+	if (status != KMETA_OK && copy)
+		common_say(o->c, &o->why);
 	free(path);
-	return status;
+	if (status != KMETA_OK) {
+		o->point = "";
+		add_failed_input(o, operand);
+	}
 }
 
 /* ---- one directory with several names ---- */
@@ -391,7 +414,6 @@ static void list_paths(struct common *c)
 void common_open_operands(struct common *c)
 {
 	struct opener o = { .c = c };
-	enum kmeta_status status = KMETA_OK;
 	size_t count;
 
 	if (c->command->takes == TAKES_NO_PATH)
@@ -402,16 +424,12 @@ void common_open_operands(struct common *c)
 	c->words = (const char *const *)c->typed + count;
 	c->words_count = c->typed_count - count;
 	list_hosts(c, count);
-	for (size_t i = 0; status == KMETA_OK && i < count; i++) {
+	for (size_t i = 0; i < count; i++) {
 		c->address = c->typed[i];
 		o.files = c->named && c->named[i].is_joined ? &c->named[i] : NULL;
-		status = open_operand(&o, c->typed[i]);
+		open_operand(&o, c->typed[i]);
 	}
 	archives_release(&o.archives);
-	if (status != KMETA_OK) {
-		common_say(c, &o.why);
-		exit(EXIT_TROUBLE);
-	}
 	c->address = NULL;
 	if (c->command->joins_segments && !c->command->joins_silently && c->inputs_count > 1 &&
 	    c->inputs[0].text.files && c->inputs[1].text.files &&

@@ -149,8 +149,14 @@ void filters_say_left_out(struct common *c)
 
 	if (!c->filter || c->out.closed)
 		return;
-	if (filter_put_unjudged(c->filter, &text))
-		common_note(c, "%.*s", (int)text.size, text.at ? text.at : "");
+	if (filter_put_unjudged(c->filter, &text)) {
+		common_note(
+			c, "%s",
+			*c->denial
+				? "matching records may be missing: topic names are in a snapshot that could not be read"
+				: buffer_string(&text));
+		c->trouble |= *c->denial != '\0';
+	}
 	if (c->filter->tally->applying)
 		common_note(c,
 		            "a prefixed or wildcard ACL also changed (not shown); see kmeta acls "

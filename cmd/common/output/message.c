@@ -7,7 +7,9 @@
 #include <stdlib.h>
 
 #include "cluster/state/image.h"
+#include "core/base/denied.h"
 #include "core/base/quote.h"
+#include "core/select/learn_names.h"
 
 void common_usage(const struct common *c, const char *format, ...)
 {
@@ -27,7 +29,7 @@ void common_usage(const struct common *c, const char *format, ...)
 }
 
 /* Prints a line with a newline. */
-static void say_line(struct common *c, struct kmeta_buffer *line)
+static void say_line(struct common *c, struct kmeta_buffer *line, bool is_note)
 {
 	struct kmeta_buffer shown = { 0 };
 
@@ -37,7 +39,7 @@ static void say_line(struct common *c, struct kmeta_buffer *line)
 	progress_hide(&c->progress);
 	if (line->failed || shown.failed)
 		fprintf(stderr, "%s: out of memory\n", c->out.command);
-	else
+	else if (restart_is_new_message(c, kmeta_buffer_bytes(&shown), is_note))
 		output_message(&c->out, kmeta_buffer_bytes(&shown));
 	kmeta_buffer_release(&shown);
 	kmeta_buffer_release(line);
@@ -61,6 +63,16 @@ void common_put_finding(struct kmeta_buffer *line, const struct kmeta_finding *f
 	buffer_text(line, finding->message);
 }
 
+bool common_repeats_denial(struct common *c, const struct kmeta_finding *finding)
+{
+	const char *advice = denied_advice(finding);
+	const bool repeats = advice && !strcmp(advice, c->denial);
+
+	if (advice)
+		snprintf(c->denial, sizeof(c->denial), "%s", advice);
+	return repeats;
+}
+
 void common_say(struct common *c, const struct kmeta_finding *found)
 {
 	char text[PATH_MAX];
@@ -68,16 +80,27 @@ void common_say(struct common *c, const struct kmeta_finding *found)
 	const char *file = finding->file ? finding->file : c->address;
 	struct kmeta_buffer line = { 0 };
 
-	/* With --quiet, still print what changes the exit status. */
+	/* With --quiet, still print what changes the exit status, or withdraws records. */
 	if (c->quiet && kmeta_code_severity(finding->code) != KMETA_ERROR &&
-	    !common_hides(finding->code))
+	    !common_hides(finding->code) && !divergence_withdraws(finding))
+		return;
+	if (common_repeats_denial(c, finding))
 		return;
 	kmeta_buffer_format(&line, "%s: ", c->out.command);
 	if (file)
 		kmeta_buffer_format(&line, "%s: ", file);
 	common_put_finding(&line, finding);
 	common_put_code(&line, finding->code);
-	say_line(c, &line);
+	say_line(c, &line, false);
+}
+
+void common_say_denied_names(struct common *c, const struct kmeta_topics *topics,
+                             const char *address)
+{
+	struct kmeta_finding why;
+
+	if (names_are_denied(topics, address, &why))
+		common_say(c, &why);
 }
 
 /* Unknown records of a newer release are no error, but could not be read either. */
@@ -87,6 +110,18 @@ bool common_hides(enum kmeta_code code)
 	       code == KMETA_UNKNOWN_VERSION || code == KMETA_LATER_VERSION;
 }
 
+/* Old bytes followed by new ones look corrupt. common_main() reports the truncation instead. */
+static bool is_due_to_truncation(struct common *c, const struct kmeta_finding *finding)
+{
+	const struct kmeta_finding *truncation = &c->restart.truncation;
+
+	if (!finding_cuts_log(finding->code))
+		return false;
+	restart_if_changed(c);
+	return truncation->code != KMETA_SOUND && finding->file &&
+	       text_starts_with(finding->file, truncation->file);
+}
+
 bool common_report(void *context, const struct kmeta_finding *finding)
 {
 	struct common *c = context;
@@ -94,7 +129,8 @@ bool common_report(void *context, const struct kmeta_finding *finding)
 	const bool is_counted = c->command->is_about_state ||
 	                        (finding->code == KMETA_UNKNOWN_RECORD && !common_is_following(c));
 
-	if (!is_counted || !unknown_count(&c->unknown, finding, 1))
+	if (!is_due_to_truncation(c, finding) &&
+	    (!is_counted || !unknown_count(&c->unknown, finding, 1)))
 		common_say(c, finding);
 	c->trouble |= common_hides(finding->code) &&
 	              !(c->accepts_unknown && unknown_is_code(finding->code));
@@ -136,7 +172,7 @@ void common_vnote(struct common *c, const char *format, va_list arguments)
 		return;
 	buffer_format(&line, "%s: ", c->out.command);
 	buffer_vformat(&line, format, arguments);
-	say_line(c, &line);
+	say_line(c, &line, true);
 }
 
 void common_note(struct common *c, const char *format, ...)
@@ -158,7 +194,7 @@ void common_warn(struct common *c, enum kmeta_code code, const char *format, ...
 	buffer_vformat(&line, format, arguments);
 	va_end(arguments);
 	common_put_code(&line, code);
-	say_line(c, &line);
+	say_line(c, &line, false);
 }
 
 void common_note_unknown_tags(struct common *c, const struct kmeta_image *state,

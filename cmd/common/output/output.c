@@ -3,6 +3,7 @@
 #include "output.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -186,20 +187,34 @@ static void begin_paging(struct output *out)
 		        strerror(error));
 }
 
-static void write_output(struct output *out, struct kmeta_bytes text)
+/* Returns 0 or an errno. The caller of kmeta may have made the descriptor non-blocking. */
+static int write_all(int fd, struct kmeta_bytes text)
 {
-	while (text.size && !out->closed && !out->failed) {
-		const ssize_t n = write(STDOUT_FILENO, text.data, text.size);
+	struct pollfd room = { .fd = fd, .events = POLLOUT };
+
+	while (text.size) {
+		const ssize_t n = write(fd, text.data, text.size);
 
 		if (n >= 0) {
 			text.data += n;
 			text.size -= (size_t)n;
-		} else if (errno == EPIPE) {
-			out->closed = true;
+		} else if (errno == EAGAIN) {
+			(void)poll(&room, 1, -1);
 		} else if (errno != EINTR) {
-			output_fail(out, "cannot write: ", strerror(errno));
+			return errno;
 		}
 	}
+	return 0;
+}
+
+static void write_output(struct output *out, struct kmeta_bytes text)
+{
+	const int error = out->failed ? 0 : write_all(STDOUT_FILENO, text);
+
+	if (error == EPIPE)
+		out->closed = true;
+	else if (error)
+		output_fail(out, "cannot write: ", strerror(error));
 }
 
 bool output_flush(struct output *out)
@@ -210,15 +225,24 @@ bool output_flush(struct output *out)
 	text = kmeta_buffer_bytes(&out->buffer);
 	if (out->buffer.failed && !out->failed)
 		output_fail(out, "out of memory", "");
-	if (text.size && may_page(out)) {
-		if (fits_screen(out, text))
-			return !out->failed;
+	if (text.size && may_page(out) && fits_screen(out, text))
+		return !out->failed;
+	if (text.size && out->before_writing)
+		out->before_writing(out->context);
+	if (text.size && may_page(out))
 		begin_paging(out);
-	}
 	out->buffer.size = out->wrapped = 0;
 	if (text.size && !out->closed && !out->failed)
 		write_output(out, as_harmless(out, text));
 	return !out->closed && !out->failed;
+}
+
+bool output_has_reader(struct output *out)
+{
+	struct pollfd reader = { .fd = STDOUT_FILENO };
+
+	out->closed |= poll(&reader, 1, 0) > 0 && reader.revents & (POLLERR | POLLHUP);
+	return output_flush(out);
 }
 
 bool output_end(struct output *out)
@@ -229,7 +253,7 @@ bool output_end(struct output *out)
 	return output_flush(out);
 }
 
-static bool is_behind_held_lines(const struct output *out)
+bool output_holds_messages(const struct output *out)
 {
 	return may_page(out) && out->buffer.size && out->buffer.at[out->buffer.size - 1] == '\n' &&
 	       isatty(STDERR_FILENO);
@@ -278,14 +302,14 @@ void output_steps(struct output *out, const struct kmeta_buffer *steps)
 
 static void write_message(struct output *out, struct kmeta_bytes message)
 {
-	if (is_behind_held_lines(out)) {
+	if (output_holds_messages(out)) {
 		while (message.size)
 			put_marked_line(out, bytes_take_until(&message, '\n'), true);
 		return;
 	}
 	if (out->pager.running)
 		output_flush(out);
-	fwrite(message.data, 1, message.size, stderr);
+	write_all(STDERR_FILENO, message);
 }
 
 void output_message(struct output *out, struct kmeta_bytes message)

@@ -34,11 +34,16 @@ struct output {
 	struct kmeta_buffer rows; /* of the lines that are being wrapped */
 	bool closed;              /* the reader has closed the pipe: stop, without an error */
 	bool failed;              /* writing failed, which was reported */
+	void (*before_writing)(void *context); /* to standard output; may be NULL */
+	void *context;
 };
 
 /* output_drain() writes the buffer if it is large, output_flush() always. False: stop. */
 bool output_drain(struct output *out);
 bool output_flush(struct output *out);
+
+/* Does the same for a follower, and notices a closed pipe even if there is nothing to write. */
+bool output_has_reader(struct output *out);
 
 /* Turns the paths of unpacked archives into their names for people. Writing and messages do this. */
 void output_hide_temporary(const struct output *out, struct kmeta_buffer *text);
@@ -59,6 +64,9 @@ void output_steps(struct output *out, const struct kmeta_buffer *steps);
 
 /* Writes a message to standard error, after all lines before it. */
 void output_message(struct output *out, struct kmeta_bytes message);
+
+/* True if a message would join the lines that wait for the pager. */
+bool output_holds_messages(const struct output *out);
 
 /* Waits for the pager, and frees the memory. */
 void output_close(struct output *out);

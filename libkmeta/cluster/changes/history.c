@@ -16,6 +16,8 @@
 #include "core/base/finding.h"
 #include "core/base/options.h"
 #include "core/base/path.h"
+#include "core/log/divergence.h"
+#include "core/log/source.h"
 #include "core/select/targets.h"
 
 enum { WAIT_MILLISECONDS = 1000 };
@@ -140,6 +142,20 @@ static bool report_late_begin(struct history *h, const struct kmeta_batch *batch
 	return history_report(h, why);
 }
 
+/* The node may have fetched a snapshot since the follower began. */
+static void list_snapshots_again(struct history *h)
+{
+	struct kmeta_finding ignored; /* the source reports it */
+	struct logdir now;
+
+	if (!h->options.follow || !h->rejoin.dir ||
+	    logdir_open(&now, h->path, true, &ignored) != KMETA_OK)
+		return;
+	logdir_release(&h->dir);
+	h->dir = now;
+	h->rejoin.next = 0;
+}
+
 /* Reports records that are missing before a batch, unless damage there was reported. */
 static bool check_gap(struct history *h, struct kmeta_finding *why)
 {
@@ -151,21 +167,11 @@ static bool check_gap(struct history *h, struct kmeta_finding *why)
 			partial_begin(h->image, batch->base_offset);
 		return h->options.partial || h->damaged || report_late_begin(h, batch, why);
 	}
+	list_snapshots_again(h);
 	rejoin_lose(&h->rejoin);
 	h->is_away = rejoin_is_ahead(&h->rejoin, batch->base_offset);
 	steps_describe_gap(&h->steps, h->is_away, why);
 	return h->damaged || batch->base_offset <= h->needed_from || history_report(h, why);
-}
-
-static bool history_wait(struct history *h, struct kmeta_finding *why)
-{
-	enum kmeta_status status = KMETA_END;
-
-	while (status == KMETA_END && (!h->options.idle || h->options.idle(h->options.context)))
-		status = kmeta_source_wait(h->steps.source, WAIT_MILLISECONDS, why);
-	if (status == KMETA_DAMAGED)
-		history_report(h, why);
-	return status == KMETA_OK || status == KMETA_DAMAGED;
 }
 
 /* ---- states from checkpoints: the oldest one, and those after lost records ---- */
@@ -272,6 +278,57 @@ static enum kmeta_status history_batch(struct history *h, struct kmeta_finding *
 	return KMETA_OK;
 }
 
+/* ---- following ---- */
+
+/*
+ * Returns to the state before withdrawn records. If a fetched snapshot has replaced the log, the
+ * change to that snapshot is reported instead. FAILED: that state cannot be loaded.
+ */
+static enum kmeta_status history_withdraw(struct history *h, int64_t offset,
+                                          struct kmeta_finding *why)
+{
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .dialect = h->options.dialect,
+		                                    .partial = h->options.partial,
+		                                    .walk_flags = KMETA_WALK_NEWEST };
+	struct kmeta_image *image = NULL;
+	enum kmeta_status status;
+
+	steps_follow(&h->steps, offset);
+	source_want_from(h->steps.source, offset);
+	list_snapshots_again(h);
+	rejoin_lose(&h->rejoin);
+	h->is_away = offset && h->dir.segments.count && h->dir.segments.at[0].offset >= offset &&
+	             rejoin_is_ahead(&h->rejoin, offset);
+	if (h->is_away)
+		return KMETA_OK;
+	if (offset)
+		status = load_image(&image, h->path, point_at_offset(offset), &options,
+		                    (struct load_extras){ .chosen = &h->filter }, why);
+	else
+		status = (image = kmeta_image_new()) != NULL ? KMETA_OK : finding_memory(why);
+	if (status != KMETA_OK)
+		return KMETA_FAILED;
+	image_swap(h->image, image);
+	kmeta_image_free(image);
+	return KMETA_OK;
+}
+
+static enum kmeta_status history_wait(struct history *h, struct kmeta_finding *why)
+{
+	enum kmeta_status status = KMETA_END;
+
+	while (status == KMETA_END && (!h->options.idle || h->options.idle(h->options.context)))
+		status = kmeta_source_wait(h->steps.source, WAIT_MILLISECONDS, why);
+	h->stopped = status == KMETA_END;
+	if (status != KMETA_DAMAGED)
+		return h->stopped ? KMETA_OK : status;
+	history_report(h, why);
+	return divergence_withdraws(why) ? history_withdraw(h, why->offset, why) : KMETA_OK;
+}
+
+/* ---- the whole history ---- */
+
 /* Reports damage and continues. Later records may not fit the state without the lost ones. */
 static enum kmeta_status history_step(struct history *h, struct kmeta_finding *why)
 {
@@ -297,14 +354,12 @@ static enum kmeta_status history_step(struct history *h, struct kmeta_finding *w
 		h->damaged = true;
 		return history_report(h, why) ? KMETA_OK : KMETA_FAILED;
 	case STEP_END:
-		h->stopped = h->steps.is_past || !h->options.follow || !history_wait(h, why);
-		return KMETA_OK;
+		h->stopped = h->steps.is_past || !h->options.follow;
+		return h->stopped ? KMETA_OK : history_wait(h, why);
 	default:
 		return KMETA_FAILED;
 	}
 }
-
-/* ---- the whole history ---- */
 
 /* Begins with the first known state: an empty one, or the oldest snapshot, possibly rewound. */
 static enum kmeta_status begin_in_directory(struct history *h, struct kmeta_finding *why)

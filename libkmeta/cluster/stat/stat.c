@@ -741,11 +741,16 @@ static bool note_newest_checkpoint(struct counter *c, const struct logdir_files 
 }
 
 /* Their sizes are listed, and the newest one tells the releases. */
-static void report_cut_checkpoints(const struct counter *c, const struct logdir_files *checkpoints)
+static void report_cut_checkpoints(const struct counter *c, const struct logdir *dir)
 {
-	for (size_t i = 0; c->options.report && i < checkpoints->count; i++) {
-		struct kmeta_finding cut;
+	const struct logdir_files *checkpoints = &dir->checkpoints;
+	struct kmeta_finding cut;
 
+	if (c->options.report && logdir_denies_snapshot(dir, &cut)) {
+		cut.code = KMETA_UNUSABLE_CHECKPOINT;
+		c->options.report(c->options.context, &cut);
+	}
+	for (size_t i = 0; c->options.report && i < checkpoints->count; i++) {
 		if (!extent_is_cut_snapshot(checkpoints->at[i].path))
 			continue;
 		finding_set(&cut, KMETA_UNUSABLE_CHECKPOINT,
@@ -777,7 +782,7 @@ static enum kmeta_status list_checkpoints(struct counter *c, const char *path,
 			dir.checkpoints.at[i].offset, dir.checkpoints.at[i].epoch,
 			stat(dir.checkpoints.at[i].path, &st) == 0 ? st.st_size : 0
 		};
-	report_cut_checkpoints(c, &dir.checkpoints);
+	report_cut_checkpoints(c, &dir);
 	if (!stats->checkpoints || !note_newest_checkpoint(c, &dir.checkpoints))
 		status = finding_memory(why);
 	logdir_release(&dir);

@@ -183,6 +183,17 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 	return KMETA_FAILED;
 }
 
+/* The records that seem to be missing may be in a snapshot that the user cannot read. */
+static void blame_permission(struct loader *l, const struct logdir *dir)
+{
+	struct kmeta_finding denied;
+
+	if (l->why->code != KMETA_MISSING_RECORDS || !logdir_denies_snapshot(dir, &denied))
+		return;
+	*l->why = denied;
+	l->why->code = KMETA_MISSING_RECORDS;
+}
+
 /* END: the directory has to be listed again. */
 static enum kmeta_status load_listed(struct loader *l, const struct logdir *dir, const char *path,
                                      bool may_list_again)
@@ -226,6 +237,8 @@ enum kmeta_status loader_read_directory(struct loader *l, const char *path)
 		l->point = point;
 		l->is_stale = false;
 		status = load_listed(l, &dir, path, listings < LISTINGS);
+		if (status == KMETA_FAILED)
+			blame_permission(l, &dir);
 		logdir_release(&dir);
 	}
 	if (status == KMETA_OK && l->options.since && !l->image->rewound.snapshot &&

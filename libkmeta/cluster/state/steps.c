@@ -29,7 +29,6 @@ enum kmeta_status steps_open(struct steps *s, const char *path, const struct spl
 	s->phase = PHASE_READ;
 	s->from = INT64_MIN;
 	s->is_ordered = s->has_read = s->is_past = false;
-	s->may_shrink = window.follow;
 	status = splice ? source_of_splice(&s->source, splice_from(splice, window.offsets->first),
 	                                   window.until, why)
 	                : source_open_asking(&s->source, path, &window, s->asked, why);
@@ -78,14 +77,13 @@ static enum kmeta_status steps_read(struct steps *s, struct kmeta_finding *why)
 	return ahead_batch(s->reader, &s->batch, why);
 }
 
-/* A followed log may be truncated, and then has other records at the same offsets. */
 static void steps_enter(struct steps *s)
 {
 	const int64_t end_offset = offset_after(s->batch.last_offset);
 
-	if (s->is_ordered && !s->may_shrink && s->end_offset > s->from)
+	if (s->is_ordered && s->end_offset > s->from)
 		s->from = s->end_offset;
-	if (s->may_shrink || end_offset > s->end_offset)
+	if (end_offset > s->end_offset)
 		s->end_offset = end_offset;
 	s->phase = PHASE_RECORDS;
 }

@@ -42,7 +42,7 @@ struct steps {
 	struct kmeta_source *source; /* NULL: closed */
 	struct ahead *reader;
 	enum steps_phase phase;
-	bool is_ordered, may_shrink, has_read;
+	bool is_ordered, has_read;
 };
 
 /* FAILED: no release has the name "dialect". */

@@ -274,7 +274,7 @@ bool extent_is_cut_snapshot(const char *path)
 	extent_begin(&e, path);
 	read_end_of_file(&e, path, false);
 	return !e.is_snapshot && !e.is_end_hidden && e.fault.system_error != ENOENT &&
-	       e.fault.code != KMETA_OUT_OF_MEMORY;
+	       e.fault.system_error != EACCES && e.fault.code != KMETA_OUT_OF_MEMORY;
 }
 
 enum kmeta_status kmeta_log_end(const char *address, int64_t *end_offset, int64_t *time,

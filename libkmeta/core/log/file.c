@@ -187,6 +187,20 @@ bool file_find_sound(struct log_file *f, int64_t end)
 	return scan_forward(&f->stream, 0, &scan) && f->stream.position < end;
 }
 
+struct file_scan file_scan_briefly(void)
+{
+	return (struct file_scan){ .cost = SCAN_START - SEEK_BUDGET };
+}
+
+bool file_scan_header(struct log_file *f, struct file_scan *scan, struct kmeta_batch *header)
+{
+	if (!scan_forward(&f->stream, 0, scan))
+		return false;
+	batch_read_header(header, stream_at(&f->stream));
+	scan->passed += (uint64_t)header->size;
+	return true;
+}
+
 /* True if a whole batch with the next offset is there, which confirms the length before it. */
 static bool has_successor_at(struct log_file *f, size_t at)
 {
@@ -348,6 +362,12 @@ static enum kmeta_status ends_early(struct log_file *f, const struct kmeta_batch
 
 /* ---- batches ---- */
 
+static void extend_trail(struct stream *s)
+{
+	if (s->trail)
+		trail_pass(s->trail, stream_at(s), s->position);
+}
+
 /* The last offset according to the number of records. */
 static int64_t last_counted(const struct kmeta_batch *batch)
 {
@@ -412,6 +432,7 @@ static enum kmeta_status trust(struct log_file *f, struct kmeta_batch *batch,
 	batch->computed_crc = batch_crc(at, (size_t)batch->size);
 	batch->valid = batch->computed_crc == batch->crc;
 	if (batch->valid) {
+		extend_trail(&f->stream);
 		status = unpack(f, batch, why);
 		if (status == KMETA_DAMAGED)
 			f->lost_size = batch->size;
@@ -601,6 +622,8 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 			f->sequence->skipped_end = offset_after(batch->last_offset);
 		if (file_is_past(f) || (f->growing && s->position + batch->size > s->size))
 			return KMETA_END;
+		if (s->position + batch->size <= s->size)
+			extend_trail(s);
 		if (f->on_skip.take)
 			show_skipped(f, *batch);
 		skip_unwanted(s, batch->size);
@@ -633,6 +656,7 @@ size_t file_take_no_ops(struct log_file *f, int64_t last_time, struct no_op *run
 		return 0;
 	/* The last batch of the run is now the pending one. */
 	stream_skip(s, (int64_t)count * NO_OP_BATCH);
+	extend_trail(s);
 	batch_read_header(&last, stream_at(s));
 	f->next_offset = offset_after(last.last_offset);
 	if (f->sequence)
@@ -664,15 +688,11 @@ void file_seek_offset(struct log_file *f, int64_t offset)
 	while (high - low > BISECT_ENOUGH) {
 		const int64_t middle = low + (high - low) / 2;
 		struct kmeta_batch batch;
-		/* Kafka writes no larger batch, so ignore headers that claim more. */
-		struct file_scan scan = { .cost = SCAN_START - SEEK_BUDGET };
-		bool found;
+		struct file_scan scan = file_scan_briefly();
 
 		stream_seek(s, middle);
-		found = scan_forward(s, 0, &scan) && s->position < high;
-		if (found)
-			batch_read_header(&batch, stream_at(s));
-		if (found && batch.base_offset <= offset)
+		if (file_scan_header(f, &scan, &batch) && s->position < high &&
+		    batch.base_offset <= offset)
 			low = s->position;
 		else
 			high = middle;
@@ -683,7 +703,7 @@ void file_seek_offset(struct log_file *f, int64_t offset)
 bool file_seek_batch(struct log_file *f, int64_t offset, struct kmeta_batch *header)
 {
 	struct stream *s = &f->stream;
-	struct file_scan scan = { .cost = SCAN_START - SEEK_BUDGET };
+	struct file_scan scan = file_scan_briefly();
 	int64_t start;
 
 	if (!s->seekable)
@@ -692,10 +712,7 @@ bool file_seek_batch(struct log_file *f, int64_t offset, struct kmeta_batch *hea
 	start = s->position;
 	scan.end = start + 2 * (int64_t)BISECT_ENOUGH;
 	header->size = 0;
-	while (scan_forward(s, 0, &scan)) {
-		struct kmeta_batch next = { 0 };
-
-		batch_read_header(&next, stream_at(s));
+	for (struct kmeta_batch next = { 0 }; file_scan_header(f, &scan, &next);) {
 		if (next.base_offset > offset)
 			break;
 		*header = next;
@@ -740,6 +757,8 @@ enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
 	status = file_take(f, batch, why);
 	if (status != KMETA_DAMAGED || !f->lost)
 		return status;
+	if (f->stream.trail && !f->stream.trail->damage.size)
+		f->stream.trail->damage = anchor_read(f->stream.fd, why->position);
 	if (f->sequence && kmeta_code_severity(why->code) == KMETA_ERROR)
 		sequence_lose(f->sequence);
 	if (why->code == KMETA_UNREADABLE)

@@ -99,6 +99,12 @@ bool file_is_past(const struct log_file *f);
 /* Moves to the next sound batch. False: none begins before "end". */
 bool file_find_sound(struct log_file *f, int64_t end);
 
+/* Returns a search that ignores headers which claim a larger batch than Kafka writes. */
+struct file_scan file_scan_briefly(void);
+
+/* Moves to the next valid batch, and reads only its header. False: there is none. */
+bool file_scan_header(struct log_file *f, struct file_scan *scan, struct kmeta_batch *header);
+
 /* True if the damaged batch is one that Kafka is still writing. May wait up to 0.1 seconds. */
 bool file_is_being_written(const char *path, const struct kmeta_finding *why);
 

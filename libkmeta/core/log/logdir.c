@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "core/base/buffer.h"
+#include "core/base/denied.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/base/search.h"
@@ -144,8 +145,11 @@ static enum kmeta_status list_files(struct logdir *dir, const char *path, struct
 	bool room = true;
 	int error;
 
-	if (!stream)
-		return finding_system(why, NULL, errno, "cannot open directory");
+	if (!stream) {
+		finding_system(why, NULL, errno, "cannot open directory");
+		denied_advise(why, path);
+		return KMETA_FAILED;
+	}
 	errno = 0;
 	while (room && (entry = readdir(stream)) != NULL) {
 		struct logdir_file file = { 0 };
@@ -205,6 +209,20 @@ int64_t logdir_first_state(const struct logdir *dir)
 	return !dir->checkpoints.count || logdir_has_start(dir) ? 0 : dir->checkpoints.at[0].offset;
 }
 
+bool logdir_denies_snapshot(const struct logdir *dir, struct kmeta_finding *why)
+{
+	for (size_t i = dir->checkpoints.count; i-- > 0;) {
+		const int fd = stream_open_member(dir->checkpoints.at[i].path, why);
+
+		close_if_open(fd);
+		if (fd < 0 && why->system_error == EACCES) {
+			finding_detach(why, dir->path);
+			return true;
+		}
+	}
+	return false;
+}
+
 bool logdir_is_of_topic(const char *path)
 {
 	static const char key[] = "\ntopic_id: ", metadata[] = "AAAAAAAAAAAAAAAAAAAAAQ";
@@ -262,6 +280,7 @@ static enum kmeta_status list_inside(struct logdir *dir, const char *path,
 			status = list_files(dir, inside, why);
 		} else if (errno != ENOENT && errno != ENOTDIR && lstat(inside, &st) < 0) {
 			status = finding_system(why, NULL, errno, "cannot access directory");
+			denied_advise(why, path);
 		}
 		free(inside);
 		if (status != KMETA_END)

@@ -65,4 +65,7 @@ bool logdir_has_start(const struct logdir *dir);
 /* Returns the end offset that @start means: that of the empty state, or of the oldest checkpoint. */
 int64_t logdir_first_state(const struct logdir *dir);
 
+/* True if the user has no permission to read a snapshot. The message then names the file. */
+bool logdir_denies_snapshot(const struct logdir *dir, struct kmeta_finding *why);
+
 #endif

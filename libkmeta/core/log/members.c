@@ -25,7 +25,8 @@
 	X(read_set_callback_data) X(read_set_read_callback) \
 	X(read_set_skip_callback) X(read_set_seek_callback) \
 	X(read_header_position) X(error_string) X(format) X(filter_bytes) X(filter_count) \
-	X(entry_pathname) X(entry_hardlink) X(entry_filetype) X(entry_size) X(entry_mtime)
+	X(entry_pathname) X(entry_hardlink) X(entry_filetype) X(entry_size) X(entry_mtime) \
+	X(read_has_encrypted_entries)
 /* clang-format on */
 
 /* NOLINTNEXTLINE(bugprone-macro-parentheses): it declares a member */
@@ -109,6 +110,12 @@ static la_int64_t skip_archive(struct archive *archive, void *context, la_int64_
 static enum kmeta_status archive_is_broken(struct members *m, const char *what,
                                            struct kmeta_finding *why)
 {
+	if (stream_failure(&m->stream) && stream_failure(&m->stream)->code == KMETA_OUT_OF_MEMORY)
+		return finding_memory(why);
+	/* libarchive crashes in this call before it has recognized a format. */
+	if (*m->last && m->call.read_has_encrypted_entries(m->archive) > 0)
+		return finding_set(why, KMETA_CANNOT_READ,
+		                   "the archive is encrypted; extract it with its password first");
 	if (m->stream.unreadable.count)
 		what = strerror(m->stream.unreadable.error);
 	else if (stream_failure(&m->stream))

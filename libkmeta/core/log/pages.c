@@ -3,13 +3,11 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/path.h"
-#include "core/log/file.h"
-#include "core/log/logdir.h"
+#include "core/log/divergence.h"
 #include "core/log/page.h"
 #include "core/log/pages.h"
 #include "core/log/spool.h"
@@ -20,15 +18,13 @@ enum { PAGE_BYTES = 2 << 20 };
 struct pages_file {
 	char *name; /* to show to people */
 	struct spool spool;
-	int64_t size; /* at the last look */
-	dev_t device; /* which file it was */
-	ino_t number;
+	struct file_end end;
 	bool told_gone; /* its removal was reported */
 };
 
 struct kmeta_pages {
 	char *address;
-	bool directory;
+	bool directory, is_pinned;
 	struct pages_file *files;
 	size_t count, capacity;
 	struct log_file open; /* the file read last */
@@ -37,17 +33,6 @@ struct kmeta_pages {
 };
 
 /* ---- files ---- */
-
-static void note_size(struct pages_file *file)
-{
-	struct stat st;
-
-	if (stat(file->spool.path, &st) < 0)
-		return;
-	file->size = st.st_size;
-	file->device = st.st_dev;
-	file->number = st.st_ino;
-}
 
 static enum kmeta_status add_file(struct kmeta_pages *p, const char *name,
                                   struct kmeta_finding *why)
@@ -65,7 +50,7 @@ static enum kmeta_status add_file(struct kmeta_pages *p, const char *name,
 		free(file.name);
 		return status;
 	}
-	note_size(&file);
+	file_end_refresh(&file.end, file.spool.path);
 	p->files[p->count++] = file;
 	return KMETA_OK;
 }
@@ -152,6 +137,7 @@ struct kmeta_pages *kmeta_pages_copy(const struct kmeta_pages *pages)
 	if (!copy)
 		return NULL;
 	copy->directory = pages->directory;
+	copy->is_pinned = pages->is_pinned;
 	copy->address = strdup(pages->address);
 	copy->files = calloc(pages->count + 1, sizeof(*copy->files));
 	copy->capacity = pages->count + 1;
@@ -171,6 +157,11 @@ struct kmeta_pages *kmeta_pages_copy(const struct kmeta_pages *pages)
 	return NULL;
 }
 
+void pages_pin(struct kmeta_pages *pages)
+{
+	pages->is_pinned = true;
+}
+
 const char *pages_directory(const struct kmeta_pages *pages)
 {
 	return pages->directory ? pages->address : NULL;
@@ -184,7 +175,7 @@ struct kmeta_pages_file kmeta_pages_file(const struct kmeta_pages *pages, size_t
 		return info;
 	info.name = pages->files[file].name;
 	info.path = pages->files[file].spool.path;
-	info.size = pages->files[file].size;
+	info.size = pages->files[file].end.size;
 	return info;
 }
 
@@ -211,32 +202,35 @@ static enum kmeta_status pages_open_file(struct kmeta_pages *p, size_t file,
 
 /* ---- refreshing ---- */
 
-static enum kmeta_status file_changed(const struct pages_file *file, struct kmeta_finding *why,
-                                      const char *message)
+/* Returns the end of the last file that has a batch. */
+static struct file_end end_of_log(const struct kmeta_pages *p)
 {
-	finding_set(why, KMETA_FILE_CHANGED, "%s", message);
-	why->file = file->name;
-	return KMETA_DAMAGED;
+	for (size_t i = p->count; i-- > 0;)
+		if (p->files[i].end.batch.size)
+			return p->files[i].end;
+	return (struct file_end){ 0 };
 }
 
-static enum kmeta_status look_at_file(struct pages_file *file, bool *grown,
-                                      struct kmeta_finding *why)
+static enum kmeta_status look_at_file(const struct kmeta_pages *p, struct pages_file *file,
+                                      bool *grown, struct kmeta_finding *why)
 {
-	const struct pages_file before = *file;
-	struct stat st;
+	static const char *const events[] = { [FILE_TRUNCATED] = "was truncated",
+		                              [FILE_REPLACED] = "was replaced",
+		                              [FILE_REMOVED] = "was removed" };
+	const struct file_end end = end_of_log(p);
+	const enum file_change change = file_end_refresh(&file->end, file->spool.path);
+	const bool is_told = file->told_gone && change == FILE_REMOVED;
+	struct divergence d = { .withdrawn = { 0, -1 } };
 
-	if (stat(file->spool.path, &st) < 0) {
-		file->told_gone = true;
-		return before.told_gone ? KMETA_OK : file_changed(file, why, "was removed");
-	}
-	note_size(file);
-	file->told_gone = false;
-	if (file->device != before.device || file->number != before.number)
-		return file_changed(file, why, "was replaced");
-	if (file->size < before.size)
-		return file_changed(file, why, "was cut");
-	*grown |= file->size > before.size;
-	return KMETA_OK;
+	file->told_gone = change == FILE_REMOVED;
+	*grown |= change == FILE_GROWN;
+	if (!events[change] || is_told)
+		return KMETA_OK;
+	if (change == FILE_TRUNCATED)
+		d = file_end_divergence(&end, p->address);
+	divergence_describe(&d, file->name, events[change], why);
+	why->position = -1;
+	return KMETA_DAMAGED;
 }
 
 /* Adds segments that are new in the directory. */
@@ -272,7 +266,7 @@ enum kmeta_status kmeta_pages_refresh(struct kmeta_pages *pages, struct kmeta_fi
 	close_open(pages);
 	for (size_t i = 0; i < pages->count && status == KMETA_OK; i++)
 		if (pages->files[i].spool.fd < 0)
-			status = look_at_file(&pages->files[i], &grown, why);
+			status = look_at_file(pages, &pages->files[i], &grown, why);
 	if (status == KMETA_OK && pages->directory)
 		status = look_at_directory(pages, &grown, why);
 	if (status == KMETA_DAMAGED || status == KMETA_FAILED)
@@ -280,7 +274,28 @@ enum kmeta_status kmeta_pages_refresh(struct kmeta_pages *pages, struct kmeta_fi
 	return grown ? KMETA_OK : KMETA_END;
 }
 
+bool pages_have_expired(const struct kmeta_pages *before, const struct kmeta_pages *now)
+{
+	struct pages_file last = before->files[before->count - 1];
+	struct kmeta_finding ignored; /* then no snapshot covers them */
+	int64_t old_start, start, covered = -1;
+	char *snapshot = NULL;
+
+	if (!logdir_segment_name(before->files[0].name, &old_start) ||
+	    !logdir_segment_name(now->files[0].name, &start) || start <= old_start ||
+	    kmeta_newest_checkpoint(now->address, INT64_MAX, &snapshot, &covered, &ignored) !=
+	            KMETA_OK)
+		return false;
+	free(snapshot);
+	return covered >= start && file_end_refresh(&last.end, last.spool.path) <= FILE_GROWN;
+}
+
 /* ---- reading ---- */
+
+static bool is_past_refresh(const struct pages_file *file, int64_t position)
+{
+	return file->spool.fd < 0 && file->end.is_known && position >= file->end.size;
+}
 
 /* Adds one batch or one piece of damage to the page. END: nothing else begins before "end". */
 static enum kmeta_status read_step(struct kmeta_pages *p, struct kmeta_page *page, int64_t end,
@@ -296,6 +311,8 @@ static enum kmeta_status read_step(struct kmeta_pages *p, struct kmeta_page *pag
 		return KMETA_END;
 	if (status != KMETA_FAILED) {
 		position = status == KMETA_OK ? batch.position : found.position;
+		if (p->is_pinned && is_past_refresh(&p->files[p->open_file], position))
+			return KMETA_END;
 		page->end = position;
 		if (position >= end || page_bytes(page) >= PAGE_BYTES)
 			return KMETA_END;

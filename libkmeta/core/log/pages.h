@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* pages.h: the directory of open pages. */
+/* pages.h: private calls for open pages. */
 #ifndef KMETA_LOG_PAGES_H
 #define KMETA_LOG_PAGES_H
 
@@ -7,5 +7,14 @@
 
 /* The directory that was opened. NULL: the address is a file. */
 const char *pages_directory(const struct kmeta_pages *pages);
+
+/*
+ * From now on, these pages and their copies end where the last refresh saw the files end. A refresh
+ * could not notice the truncation of later batches.
+ */
+void pages_pin(struct kmeta_pages *pages);
+
+/* True if ordinary retention explains the difference: a snapshot covers the segments that are gone. */
+bool pages_have_expired(const struct kmeta_pages *before, const struct kmeta_pages *now);
 
 #endif

@@ -1,13 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/*
- * source.c: reads the files of an address as one stream of batches, forwards or backwards, and
- * follows them as they grow.
- */
+/* source.c: reads the files of an address as one stream of batches, forwards or backwards. */
 #include "core/log/source.h"
 
 #include <errno.h>
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -17,196 +12,8 @@
 #include "core/base/finding.h"
 #include "core/base/options.h"
 #include "core/base/path.h"
+#include "core/log/follow.h"
 #include "core/log/foreign.h"
-#include "core/log/reverse.h"
-#include "core/log/splice.h"
-#include "core/log/watch.h"
-
-struct kmeta_source {
-	struct file_window wanted;
-	struct kmeta_point until;
-	bool backwards, follow, directory, regular;
-	uint64_t flags;
-	const struct logdir_choice *choice; /* NULL: all segments */
-	bool ended;                         /* at the point "until", or at an incomplete batch */
-	int64_t unfinished;                 /* the size of the incomplete batch; 0: none */
-	void (*opened)(void *context, const char *file);
-	void *context;
-	char *address;
-	struct logdir dir; /* the files, if the address is a directory */
-	size_t next;       /* the segment to open next */
-	char **names;      /* all files opened so far; batches and findings borrow the names */
-	size_t names_count, names_capacity;
-	bool open;            /* a file is open */
-	int64_t first_offset; /* from the name of the file */
-	struct log_file file;
-	struct reverse reverse;
-	int64_t done, total; /* bytes of the files before the current one, and of all files */
-	int64_t seen_size;   /* the size of the current file at the last wait */
-	bool told_removed;
-	bool tells_gaps;
-	struct sequence sequence;
-	struct kmeta_finding lack;     /* is told next, unless it is KMETA_SOUND */
-	struct kmeta_finding lost_end; /* is told last, unless it is KMETA_SOUND */
-	struct splice_reader spliced;  /* read instead of an address, if it has a splice */
-};
-
-/* ---- records that are missing after a file ---- */
-
-/* The name tells where a segment begins if its first batch cannot. */
-static struct log_mark begin_of_segment(const struct logdir_file *segment)
-{
-	struct log_mark mark = { segment->offset, INT64_MAX, INT32_MAX };
-	struct kmeta_finding ignored; /* whoever reads the segment reports it */
-	struct kmeta_batch first;
-	struct log_file file;
-
-	if (file_open(&file, segment->path, segment->path, &file_whole, true, false, &ignored) !=
-	    KMETA_OK)
-		return mark;
-	if (file_next(&file, &first, &ignored) == KMETA_OK)
-		mark = log_mark_before(&first);
-	file_close(&file);
-	return mark;
-}
-
-/* Call it when the sequence has reached the end of the open file. Sets "lack". */
-static void look_behind_file(struct kmeta_source *s)
-{
-	const struct logdir_files *segments = &s->dir.segments;
-	const size_t after = s->backwards ? segments->count - s->next + 1 : s->next;
-	struct sequence *sequence = &s->sequence;
-
-	if (!s->tells_gaps || file_is_past(&s->file))
-		return;
-	if (sequence->is_in_checkpoint && !sequence->is_excerpt) {
-		finding_set(&s->lack, KMETA_NO_FOOTER,
-		            "the snapshot is incomplete: it has no footer");
-		s->lack.file = s->file.stream.name;
-		sequence_lose(sequence);
-	}
-	if (after >= segments->count)
-		return;
-	if (!file_position(&s->file) && sequence->next.offset < 0)
-		sequence->next.offset = s->first_offset;
-	if (sequence->next.offset >= 0 && segments->at[after].offset > sequence->next.offset)
-		sequence_lacks(sequence, begin_of_segment(&segments->at[after]),
-		               segments->at[after].path, 0, &s->lack);
-}
-
-/* ---- opening files ---- */
-
-/*
- * The last entry of a time index says that no batch before its offset is later than its time. The index
- * may be cut or wrong, so the batch has to confirm that, and the rest of the segment is read.
- */
-static void skip_by_time_index(struct kmeta_source *s)
-{
-	struct kmeta_batch batch;
-	struct log_mark last;
-
-	if (!logdir_last_time(s->file.stream.name, &last.offset, &last.time) ||
-	    last.time >= s->wanted.times.first)
-		return;
-	if (!file_seek_batch(&s->file, last.offset, &batch) || batch.max_timestamp != last.time)
-		file_seek(&s->file, 0);
-}
-
-static void seek_wanted(struct kmeta_source *s)
-{
-	const int64_t first = s->wanted.offsets.first;
-	struct kmeta_batch ignored;
-
-	if (s->flags & SOURCE_NO_SEEKING)
-		return;
-	if (s->directory && s->file.stream.seekable && s->wanted.times.first > INT64_MIN &&
-	    first <= s->first_offset)
-		skip_by_time_index(s);
-	else if (first > s->first_offset && s->tells_gaps)
-		file_seek_batch(&s->file, first, &ignored);
-	else if (first > INT64_MIN)
-		file_seek_offset(&s->file, first);
-}
-
-static void begin_sequence(struct kmeta_source *s)
-{
-	s->file.sequence = &s->sequence;
-	if (s->backwards || file_position(&s->file))
-		sequence_lose(&s->sequence);
-	if (file_position(&s->file) && s->sequence.first.offset < 0)
-		s->sequence.first.offset = s->first_offset;
-	if (!logdir_checkpoint_name(s->file.stream.name, NULL, NULL))
-		return;
-	s->sequence.is_in_checkpoint = true;
-	s->sequence.next.offset = file_position(&s->file) ? -1 : 0;
-}
-
-static const char *keep_name(struct kmeta_source *s, const char *path)
-{
-	if (!ARRAY_RESERVE(s->names, s->names_capacity, s->names_count + 1))
-		return NULL;
-	s->names[s->names_count] = strdup(path);
-	return s->names[s->names_count] ? s->names[s->names_count++] : NULL;
-}
-
-/* Kafka renames a segment that has expired since the directory was listed, and removes it a minute later. */
-static enum kmeta_status open_renamed(struct kmeta_source *s, const char *name,
-                                      struct kmeta_finding *why)
-{
-	char path[PATH_MAX];
-
-	snprintf(path, sizeof(path), "%s.deleted", name);
-	return file_open(&s->file, path, name, &s->wanted, true, false, why);
-}
-
-static enum kmeta_status source_open_file(struct kmeta_source *s, const char *path, bool growing,
-                                          struct kmeta_finding *why)
-{
-	const char *name = keep_name(s, path);
-	enum kmeta_status status;
-
-	if (!name)
-		return finding_memory(why);
-	status = file_open(&s->file, name, name, &s->wanted, s->directory || s->regular, growing,
-	                   why);
-	if (status != KMETA_OK && s->directory && why->system_error == ENOENT)
-		status = open_renamed(s, name, why);
-	if (status != KMETA_OK)
-		return status;
-	s->open = true;
-	s->seen_size = s->file.stream.size;
-	s->told_removed = false;
-	s->file.tells_each_corrupt = s->flags & SOURCE_EACH_CORRUPT;
-	s->file.is_alone = !s->directory && !s->regular;
-	if (s->file.is_alone && !(growing && !s->file.stream.size) &&
-	    foreign_check(&s->file.stream, why) != KMETA_OK)
-		return KMETA_FAILED;
-	if ((s->backwards || s->follow) && !s->file.stream.seekable)
-		return finding_refuse(
-			why, KMETA_BAD_ARGUMENT, name,
-			"only an uncompressed regular file can be %s: decompress the input or "
-			"save it to a file first",
-			s->backwards ? "read backwards" : "followed");
-	if (s->opened)
-		s->opened(s->context, name);
-	seek_wanted(s);
-	if (s->tells_gaps)
-		begin_sequence(s);
-	if (!s->backwards)
-		return KMETA_OK;
-	status = reverse_begin(&s->reverse, &s->file, why);
-	look_behind_file(s);
-	return status;
-}
-
-static void close_file(struct kmeta_source *s)
-{
-	if (!s->open)
-		return;
-	s->done += s->file.stream.size > 0 ? s->file.stream.size : s->file.stream.taken;
-	file_close(&s->file);
-	s->open = false;
-}
 
 /* ---- which segments ---- */
 
@@ -232,11 +39,10 @@ static enum kmeta_status open_segment(struct kmeta_source *s, struct kmeta_findi
 			sequence_lose(&s->sequence);
 			continue;
 		}
+		s->first_offset = s->dir.segments.at[i].offset;
 		if (!segment_is_wanted(s, i))
 			continue;
-		s->first_offset = s->dir.segments.at[i].offset;
-		status = source_open_file(s, s->dir.segments.at[i].path,
-		                          s->follow && s->next == count, why);
+		status = source_open_file(s, s->dir.segments.at[i].path, why);
 		/*
 		 * Go on with the next segment if the disk cannot read this one, or if Kafka has
 		 * deleted it.
@@ -274,7 +80,7 @@ static enum kmeta_status open_checkpoint(struct kmeta_source *s, struct kmeta_fi
 			continue;
 		s->total = size_of(checkpoints->at[i].path);
 		s->until = (struct kmeta_point){ .kind = KMETA_POINT_END };
-		return source_open_file(s, checkpoints->at[i].path, false, why);
+		return source_open_file(s, checkpoints->at[i].path, why);
 	}
 	return finding_set(why, KMETA_NOT_A_LOG,
 	                   "the directory has no segments and no snapshot at or before @%lld",
@@ -288,6 +94,7 @@ static enum kmeta_status open_directory(struct kmeta_source *s, struct kmeta_fin
 	if (status != KMETA_OK)
 		return status;
 	s->directory = true;
+	s->first_offset = s->follow ? -1 : 0;
 	if (!s->dir.segments.count && s->dir.checkpoints.count && !s->follow)
 		return open_checkpoint(s, why);
 	for (size_t i = 0; i < s->dir.segments.count; i++)
@@ -330,7 +137,7 @@ static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
 	if (s->until.kind == KMETA_POINT_TIME && s->until.value < s->sequence.asked.times.last)
 		s->sequence.asked.times.last = s->until.value;
 	s->backwards = options->reverse;
-	s->follow = options->follow;
+	s->follow = options->follow && !options->reverse;
 	s->regular = options->regular;
 	s->flags = options->flags;
 	s->opened = options->opened;
@@ -338,7 +145,7 @@ static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
 	if (!standard_input && !s->regular && path_is_directory(address))
 		return open_directory(s, why);
 	s->total = standard_input ? -1 : size_of(address);
-	return source_open_file(s, address, s->follow, why);
+	return source_open_file(s, address, why);
 }
 
 enum kmeta_status source_open_asking(struct kmeta_source **source, const char *address,
@@ -368,6 +175,12 @@ enum kmeta_status source_open_asking(struct kmeta_source **source, const char *a
 void source_choose(struct kmeta_source *source, const struct logdir_choice *choice)
 {
 	source->choice = choice;
+}
+
+void source_want_from(struct kmeta_source *source, int64_t offset)
+{
+	if (offset < source->wanted.offsets.first)
+		source->wanted.offsets.first = source->sequence.asked.offsets.first = offset;
 }
 
 void source_watch_skipped(struct kmeta_source *source, struct skip_watcher watcher)
@@ -410,7 +223,7 @@ void kmeta_source_close(struct kmeta_source *source)
 {
 	if (!source)
 		return;
-	close_file(source);
+	source_close_file(source);
 	splice_close(&source->spliced);
 	reverse_release(&source->reverse);
 	logdir_release(&source->dir);
@@ -460,18 +273,6 @@ static bool is_unfinished(struct kmeta_source *s, const struct kmeta_finding *wh
 	return !has_sound;
 }
 
-/*
- * Removes the borrowed file name from a failure, since the caller closes the source before
- * reporting it.
- */
-static enum kmeta_status source_result(const struct kmeta_source *s, enum kmeta_status status,
-                                       struct kmeta_finding *why)
-{
-	if (status == KMETA_FAILED)
-		finding_detach(why, s->address);
-	return status;
-}
-
 static enum kmeta_status read_onwards(struct kmeta_source *source, struct kmeta_batch *batch,
                                       struct kmeta_finding *why)
 {
@@ -504,12 +305,14 @@ static enum kmeta_status read_onwards(struct kmeta_source *source, struct kmeta_
 		if (status != KMETA_END)
 			return status;
 		batch->size = 0;
+		if (source->file.growing && follow_goes_on(source))
+			continue;
 		if (source->file.growing)
 			return status;
 		if (!source->backwards)
-			look_behind_file(source);
+			source_look_behind_file(source);
 		if (source->directory)
-			close_file(source);
+			source_close_file(source);
 		else if (source->lack.code == KMETA_SOUND)
 			return status;
 	}
@@ -541,7 +344,10 @@ enum kmeta_status kmeta_source_next(struct kmeta_source *source, struct kmeta_ba
 
 	if (source->spliced.splice)
 		return read_spliced(source, batch, why);
-	status = source_result(source, read_onwards(source, batch, why), why);
+	status = read_onwards(source, batch, why);
+	/* The caller closes the source, which owns the file's name, before reporting a failure. */
+	if (status == KMETA_FAILED)
+		finding_detach(why, source->address);
 	if (status != KMETA_END || source->lost_end.code == KMETA_SOUND)
 		return status;
 	*why = source->lost_end;
@@ -592,128 +398,6 @@ enum kmeta_status kmeta_newest_checkpoint(const char *address, int64_t limit, ch
 	}
 	logdir_release(&dir);
 	return status;
-}
-
-/* ---- following ---- */
-
-static enum kmeta_status source_changed(struct kmeta_source *s, struct kmeta_finding *why,
-                                        const char *message)
-{
-	finding_set(why, KMETA_FILE_CHANGED, "%s", message);
-	why->file = s->file.stream.name;
-	why->position = s->file.stream.position;
-	sequence_lose(&s->sequence);
-	return KMETA_DAMAGED;
-}
-
-/* Lists the directory again. True: there is a new segment. */
-static bool relist(struct kmeta_source *s)
-{
-	struct logdir now;
-	struct kmeta_finding ignored; /* the next look reports it */
-
-	/* If the directory has disappeared, keep waiting for it to come back. */
-	if (!s->directory || logdir_open(&now, s->address, true, &ignored) != KMETA_OK)
-		return false;
-	logdir_release(&s->dir);
-	s->dir = now;
-	s->next = 0;
-	while (s->open && s->next < now.segments.count &&
-	       now.segments.at[s->next].offset <= s->first_offset)
-		s->next++;
-	return s->next < now.segments.count;
-}
-
-/* True if the path no longer names the file that is open. */
-static bool is_replaced(const struct kmeta_source *s, bool *removed)
-{
-	struct stat now, open;
-
-	*removed = stat(s->file.stream.name, &now) < 0;
-	return *removed || (fstat(s->file.stream.fd, &open) == 0 &&
-	                    (now.st_ino != open.st_ino || now.st_dev != open.st_dev));
-}
-
-static enum kmeta_status source_start_over(struct kmeta_source *s, struct kmeta_finding *why)
-{
-	const char *name = s->file.stream.name;
-	enum kmeta_status status = KMETA_OK;
-
-	close_file(s);
-	sequence_lose(&s->sequence);
-	if (s->directory)
-		relist(s);
-	else
-		status = source_open_file(s, name, true, why);
-	if (status != KMETA_OK)
-		return status;
-	finding_set(why, KMETA_FILE_CHANGED, "was replaced: reading the new file from the start");
-	why->file = name;
-	return KMETA_DAMAGED;
-}
-
-/* Checks what has changed since the end was reached. END: nothing. */
-static enum kmeta_status look(struct kmeta_source *s, struct kmeta_finding *why)
-{
-	struct stream *stream = &s->file.stream;
-	bool removed;
-
-	if (!s->open)
-		return relist(s) ? KMETA_OK : KMETA_END;
-	stream_refresh(stream);
-	/* Kafka may have truncated the incomplete batch in the window: read it again. */
-	stream_forget(stream);
-	if (stream->size < stream->position) {
-		file_seek(&s->file, stream->size);
-		s->seen_size = stream->size;
-		return source_changed(s, why,
-		                      "was truncated; continuing from the new end of the file");
-	}
-	if (stream->size != s->seen_size) {
-		s->seen_size = stream->size;
-		return KMETA_OK;
-	}
-	if (relist(s)) {
-		/*
-		 * Kafka has finished the segment, so an incomplete batch at its end is damage now.
-		 */
-		s->file.growing = false;
-		return KMETA_OK;
-	}
-	if (!is_replaced(s, &removed))
-		return KMETA_END;
-	if (!removed || (s->directory && s->dir.segments.count))
-		return source_start_over(s, why);
-	if (s->told_removed)
-		return KMETA_END;
-	s->told_removed = true;
-	return source_changed(s, why, "was removed: waiting for a new file");
-}
-
-/* The directory where new segments will appear. NULL: a single file is followed. */
-static const char *watched_directory(const struct kmeta_source *s)
-{
-	if (!s->directory)
-		return NULL;
-	return s->dir.path ? s->dir.path : s->address;
-}
-
-enum kmeta_status kmeta_source_wait(struct kmeta_source *source, int milliseconds,
-                                    struct kmeta_finding *why)
-{
-	struct watch watch;
-	enum kmeta_status status;
-
-	/* Begin to watch before the check, so as not to miss a change between the two. */
-	watch_open(&watch, source->open ? source->file.stream.name : NULL,
-	           watched_directory(source));
-	status = look(source, why);
-	if (status == KMETA_END) {
-		watch_wait(&watch, milliseconds);
-		status = look(source, why);
-	}
-	watch_close(&watch);
-	return source_result(source, status, why);
 }
 
 bool source_is_foreign(const char *path, struct kmeta_finding *what)

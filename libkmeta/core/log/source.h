@@ -28,6 +28,9 @@ KMETA_CHECKED enum kmeta_status source_open_asking(struct kmeta_source **source,
 /* Leaves out the other segments of a directory, which then are no gap. "choice" is borrowed. */
 void source_choose(struct kmeta_source *source, const struct logdir_choice *choice);
 
+/* Extends the wanted offsets downwards, for the records that replace withdrawn ones. */
+void source_want_from(struct kmeta_source *source, int64_t offset);
+
 /* For a single file that is read forwards. */
 void source_watch_skipped(struct kmeta_source *source, struct skip_watcher watcher);
 

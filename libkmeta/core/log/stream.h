@@ -3,7 +3,7 @@
 #ifndef KMETA_LOG_STREAM_H
 #define KMETA_LOG_STREAM_H
 
-#include "kmeta/log.h"
+#include "core/log/trail.h"
 
 struct codec_stream;
 
@@ -41,6 +41,7 @@ struct stream {
 	struct codec_stream *decoder; /* of a compressed file */
 	uint8_t *packed;              /* its input, from "packed_start" to "packed_end" */
 	size_t packed_start, packed_end;
+	struct trail *trail; /* of a followed file, which ends at a truncation; or NULL */
 };
 
 /* True for the errno values of a bad sector, or of a wrong checksum in the file system. */
@@ -56,7 +57,7 @@ KMETA_CHECKED enum kmeta_status stream_open(struct stream *s, const char *path, 
 /*
  * Opens a file that was found in a directory, without waiting in case it is a pipe. Returns the
  * descriptor, or -1 with "why". "system_error" is ENOENT only if the path does not exist, not for a
- * dangling link.
+ * dangling link. A segment or snapshot is also found under the name that retention gives it.
  */
 int stream_open_member(const char *path, struct kmeta_finding *why);
 void stream_close(struct stream *s);

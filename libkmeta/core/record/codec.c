@@ -11,6 +11,7 @@
 #endif
 #ifdef KMETA_WITH_ZSTD
 #include <zstd.h>
+#include <zstd_errors.h>
 #endif
 
 #include "core/base/buffer.h"
@@ -29,7 +30,9 @@ struct codec_stream {
 	bool is_file;
 };
 
-/* "step" returns NULL, or what is wrong with the input. */
+static const char no_memory[] = "out of memory";
+
+/* "step" returns NULL, no_memory, or what is wrong with the input. */
 struct decompressor {
 	const char *name;
 	void *(*open)(void);
@@ -80,6 +83,8 @@ static const char *gzip_step(struct codec_stream *stream, struct codec_step *ste
 	stream->complete = result == Z_STREAM_END;
 	if (result == Z_OK || result == Z_STREAM_END || result == Z_BUF_ERROR)
 		return NULL;
+	if (result == Z_MEM_ERROR)
+		return no_memory;
 	return z->msg ? z->msg : "corrupt gzip data";
 }
 
@@ -103,7 +108,8 @@ static const char *lz4_step(struct codec_stream *stream, struct codec_step *step
 	const size_t result = LZ4F_decompress(stream->state, step->out, &out, step->in, &in, NULL);
 
 	if (LZ4F_isError(result))
-		return LZ4F_getErrorName(result);
+		return strstr(LZ4F_getErrorName(result), "allocation") ? no_memory
+		                                                       : LZ4F_getErrorName(result);
 	step->in += in;
 	step->in_left -= in;
 	step->out += out;
@@ -130,6 +136,8 @@ static const char *zstd_step(struct codec_stream *stream, struct codec_step *ste
 	ZSTD_outBuffer out = { step->out, step->out_left, 0 };
 	const size_t result = ZSTD_decompressStream(stream->state, &out, &in);
 
+	if (ZSTD_getErrorCode(result) == ZSTD_error_memory_allocation)
+		return no_memory;
 	if (ZSTD_isError(result))
 		return ZSTD_getErrorName(result);
 	step->in += in.pos;
@@ -264,6 +272,8 @@ enum kmeta_status codec_stream_step(struct codec_stream *stream, struct codec_st
 		const size_t in_left = step->in_left, out_left = step->out_left;
 		const char *fault = step_or_skip_zeros(stream, step);
 
+		if (fault == no_memory)
+			return finding_memory(why);
 		if (fault)
 			return finding_set(why, KMETA_BAD_PAYLOAD, "corrupt %s data: %s",
 			                   stream->type->name, fault);

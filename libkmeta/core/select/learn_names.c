@@ -214,6 +214,21 @@ void names_learn(const struct names *names, const char *address, int64_t first_o
 	free(directory);
 }
 
+bool names_are_denied(const struct kmeta_topics *topics, const char *address,
+                      struct kmeta_finding *why)
+{
+	char *directory = topics_known_from(topics) && !path_is_read_once(address)
+	                          ? directory_of(address)
+	                          : NULL;
+	struct logdir dir = { 0 };
+	const bool is_denied = directory && logdir_open(&dir, directory, false, why) == KMETA_OK &&
+	                       logdir_denies_snapshot(&dir, why);
+
+	logdir_release(&dir);
+	free(directory);
+	return is_denied;
+}
+
 int64_t names_lack_before(struct extent *log)
 {
 	const struct kmeta_point end = { .kind = KMETA_POINT_END };

@@ -25,6 +25,10 @@ struct names {
  */
 void names_learn(const struct names *names, const char *address, int64_t first_offset);
 
+/* Call it after names_learn(). True: names are missing, and the user may not read a snapshot. */
+bool names_are_denied(const struct kmeta_topics *topics, const char *address,
+                      struct kmeta_finding *why);
+
 /* Learns from one batch. "fields" is scratch space. False: out of memory. */
 KMETA_CHECKED bool names_learn_batch(const struct names *n, const struct kmeta_batch *batch,
                                      struct kmeta_fields *fields);

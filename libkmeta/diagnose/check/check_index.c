@@ -3,12 +3,16 @@
 #include "diagnose/check/check_index.h"
 
 #include <errno.h>
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/port.h"
 #include "core/base/wire.h"
 #include "core/log/logdir.h"
+#include "diagnose/node/disk.h"
 
 enum { OFFSET_ENTRY = 8, TIME_ENTRY = 12, LAST_NUMBER = 4 };
 
@@ -21,10 +25,26 @@ static void drop_index(struct index_file *file)
 	file->open = false;
 }
 
+/*
+ * Kafka truncates the index of its active segment by lowering a count in memory, and the bytes stay.
+ * Only that index is still preallocated.
+ */
+static bool may_have_stale_entries(const struct index_file *file)
+{
+	const struct anchor end = anchor_read(file->stream.fd, file->stream.size - OFFSET_ENTRY);
+	char home[PATH_MAX];
+
+	snprintf(home, sizeof(home), "%.*s..", (int)(port_basename(file->path) - file->path),
+	         file->path);
+	return end.size && bytes_are_zero(end.bytes, end.size) && disk_is_locked(home);
+}
+
 /* Reports the first fault of an index and ignores the rest of it. */
 static void object(struct index_check *c, struct index_file *file, const char *message)
 {
-	findings_add(c->findings, KMETA_BAD_INDEX, file->path, file->position, -1, "%s", message);
+	if (!may_have_stale_entries(file))
+		findings_add(c->findings, KMETA_BAD_INDEX, file->path, file->position, -1, "%s",
+		             message);
 	drop_index(file);
 }
 

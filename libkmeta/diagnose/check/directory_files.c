@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* directory_files.c: lists the files to check, and notices if Kafka changes them meanwhile. */
 #include <errno.h>
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
+#include "core/log/listing.h"
 #include "diagnose/check/check_directory.h"
 
 static struct check_file file_of(const struct check_directory *d, const char *path,
@@ -79,15 +78,6 @@ static char *find_bootstrap(const char *directory)
 	return NULL;
 }
 
-static struct timespec election_time(const char *directory)
-{
-	char path[PATH_MAX];
-	struct stat st;
-
-	snprintf(path, sizeof(path), "%s/quorum-state", directory);
-	return stat(path, &st) == 0 ? st.st_mtim : (struct timespec){ 0 };
-}
-
 /* False: out of memory. */
 static bool find_parent(struct check_directory *d, const char *path)
 {
@@ -150,7 +140,7 @@ static enum kmeta_status list_directory(struct check_directory *d, const char *p
 	if (d->is_new && (d->identity.is_missing || !info_awaits_log(path)))
 		return KMETA_FAILED;
 	d->is_directory = true;
-	d->elected = election_time(dir->path);
+	d->elected = listing_election_time(dir->path);
 	if (d->until.kind == KMETA_POINT_OFFSET) {
 		cut_list(&d->dir.segments, d->until.value);
 		cut_list(&d->dir.checkpoints, d->until.value + 1);
@@ -213,7 +203,7 @@ int64_t check_directory_size(const struct check_directory *d)
 /* The small files are read after the log, so an election meanwhile makes them contradict it. */
 static bool has_raced_election(const struct check_directory *d)
 {
-	const struct timespec now = election_time(d->dir.path);
+	const struct timespec now = listing_election_time(d->dir.path);
 
 	return (d->findings.severities[KMETA_ERROR] || d->findings.severities[KMETA_WARNING]) &&
 	       (now.tv_sec != d->elected.tv_sec || now.tv_nsec != d->elected.tv_nsec);

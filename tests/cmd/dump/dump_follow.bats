@@ -97,12 +97,12 @@ grow_to() {
 	follow growing.log
 	followed 310
 	place=$(begin_of 30)
+	first=$("$KMETA_BIN/kmeta-dump" -o json --batch "$segment" | jq "select(.batch.position >= $place).offset" | head -n 1)
 	truncate -s "$place" growing.log
-	eventually has_said "growing.log: byte $place: was truncated; continuing from the new end of the file"
+	eventually has_said "growing.log: byte $place (offset $first): was truncated: offsets $first to 309 were withdrawn"
 	kill -0 $follower
 	grow_to 24565
 	# Only the records that were cut off are printed again.
-	first=$("$KMETA_BIN/kmeta-dump" -o json --batch "$segment" | jq "select(.batch.position >= $place).offset" | head -n 1)
 	followed $((310 + 310 - first))
 	[ "$(jq .offset out | sed -n 311p)" -eq "$first" ]
 }

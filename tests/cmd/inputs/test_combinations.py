@@ -265,7 +265,11 @@ def check_verify_format(rand, ask, got, asks_start):
     if style == '--output=prometheus':
         samples = re.findall(r'(?m)^(kmeta_.*) (\S+)$', other.text)
         assert len(dict(samples)) == len(samples)
-        assert max(int(value) for name, value in samples if 'verify_status{' in name) == other.status
+        gauges = {name.split('"')[1]: int(value) for name, value in samples if 'verify_status{' in name}
+        worst = max(gauges, key=gauges.get)
+        # A peer with the missing records lets the run pass, but not the node.
+        is_behind = not other.status and gauges[worst] == 1 and 'peer' in gauges and Answer('verify', worst).status == 1
+        assert gauges[worst] == other.status or is_behind
         assert totals == [sum(int(value) for name, value in samples if f'severity="{each}"' in name) for each in SEVERITIES]
     elif style == '--list' or (style == '--output=text' and '-q' in extra):
         assert bool('FAILED' in other.text if style == '--list' else other.raw) == bool(other.status)

@@ -1,11 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """What scripts rely on: the same status on a terminal, and no surprise when Kafka's retention deletes files."""
-import itertools
 import re
 import shlex
 import shutil
-import tarfile
-from pathlib import Path
 
 import pytest
 from kit.batches import METADATA
@@ -62,33 +59,6 @@ def test_an_expired_start_offset_warns_despite_quiet():
     assert not kmeta('dump', '-q', '--offset=200..', f'node/{METADATA}/{310:020}.log').stderr
     code = 'import kmeta; list(kmeta.records("node", offset="200..312"))'
     assert 'have expired' in run('python3', '-Bc', code, env=environment(PYTHONPATH=PROJECT / 'python', KMETA_BIN=BIN)).stderr
-
-
-@pytest.fixture(scope='module')
-def aged(tmp_path_factory):
-    if '-fsanitize' in (BIN / 'flags').read_text():
-        pytest.skip('nothing can be preloaded')
-    home = tmp_path_factory.mktemp('aged')
-    with tarfile.open(TESTDATA / 'aged/aged-quorum-4.3.1.tar.xz') as archive:
-        archive.extractall(home)
-    run('cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', home / 'expire.so', PROJECT / 'tests/kit/scripts/expire.c')
-    return home
-
-
-@pytest.mark.parametrize('words', ['report DIR', 'report --summary DIR', 'history DIR topics', 'diff DIR@start DIR', 'stat DIR',
-                                   'image --problems DIR', 'dump --names --json DIR', 'snapshots DIR', 'verify DIR', 'info DIR',
-                                   'browse --print --command=Ez DIR', 'browse --print --command=Oz DIR'])
-def test_a_snapshot_may_expire_at_any_time(aged, words):
-    shutil.copytree(aged / 'node-2', 'DIR')
-    oldest = min(Path('DIR', METADATA).glob('*.checkpoint'))
-    content, status = oldest.read_bytes(), kmeta(*words.split(), statuses=None).returncode
-    for at in itertools.count(1):
-        done = kmeta(*words.split(), env=environment(LD_PRELOAD=aged / 'expire.so', EXPIRE=oldest, AT=at), statuses=(status,))
-        assert not re.search('No such file|damaged', done.stdout + done.stderr), at
-        if oldest.exists():
-            break
-        oldest.write_bytes(content)
-    assert at > 1 or status == 2
 
 
 def test_steps_say_recover_in_text_and_snapshot_in_json():

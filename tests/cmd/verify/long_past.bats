@@ -33,10 +33,19 @@ setup_file() {
 	make_quiet
 }
 
+# The ends of the newest segment are read once more, to notice a truncation.
+has_read_once() {
+	local file bytes
+	for file in "$quiet"/*; do
+		bytes=$(grep -hF "${file##*/}>" reads.* | awk '{ sum += $NF } END { print sum }')
+		[ $((10 * bytes / $(wc -c <"$file"))) = 10 ]
+	done
+}
+
 @test "kmeta-info reads each file of a healthy cluster once, and says what it left out" {
 	need_strace
-	run -0 strace -f -e trace=/^open -o opened kmeta-info "$quiet"
-	[ "$(grep -oE '[0-9]\.(log|checkpoint)"' opened | wc -l)" = "$(find "$quiet" -type f | wc -l)" ]
+	run -0 strace -ff -y -s 0 -e trace=/read -o reads kmeta-info "$quiet"
+	has_read_once
 	run -0 kmeta info "$long"
 	[[ $output == *"records before the snapshot"* ]]
 	kmeta info -o json "$long" | head -n 1 | jq -c '[.endOffset, .lastEpoch, .topics, .partitions]' >said
@@ -48,8 +57,8 @@ setup_file() {
 	need_strace
 	cp -r "${quiet%/*}" node
 	echo wrong >node/meta.properties
-	run -1 strace -f -e trace=/^open -o opened kmeta-info node
-	[ "$(grep -cE '[0-9]\.(log|checkpoint)"' opened)" = "$(find "$quiet" -type f | wc -l)" ]
+	run -1 strace -ff -y -s 0 -e trace=/read -o reads kmeta-info node
+	has_read_once
 }
 
 @test "kmeta-info names a gap that only the part before the checkpoint has" {

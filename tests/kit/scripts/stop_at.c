@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* expire.c: preloaded, it deletes the file $EXPIRE before a log's file is opened for the $AT-th time. */
+/* stop_at.c: preloaded, it stops the process before a log's file is opened for the $AT-th time. */
 #include <dlfcn.h>
+#include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 int open(const char *path, int flags, int mode);
 
@@ -12,10 +12,10 @@ int open(const char *path, int flags, int mode)
 {
 	static atomic_long count;
 	int (*next)(const char *, int, ...) = dlsym(RTLD_NEXT, "open");
-	const char *suffix = strrchr(path, '.'), *at = getenv("AT"), *file = getenv("EXPIRE");
+	const char *suffix = strrchr(path, '.'), *at = getenv("AT");
 
-	if (at && file && suffix && (!strcmp(suffix, ".log") || !strcmp(suffix, ".checkpoint")) &&
+	if (at && suffix && (!strcmp(suffix, ".log") || !strcmp(suffix, ".checkpoint")) &&
 	    ++count == strtol(at, NULL, 10))
-		unlink(file);
+		(void)raise(SIGSTOP);
 	return next(path, flags, mode);
 }
