@@ -14,7 +14,7 @@ setup() {
 
 # browse ARGUMENT...: sets $status, $output and $stderr
 browse() {
-	run --separate-stderr timeout 20 "$KMETA_BIN/kmeta-browse" --print --utc "$@"
+	run --separate-stderr with_cpu_limit 40 "$KMETA_BIN/kmeta-browse" --print --utc "$@"
 }
 
 # press KEYS [SIZE [ARGUMENT...]]: sets $output to the screen after these keys; the address is the quorum's

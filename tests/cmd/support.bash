@@ -130,6 +130,13 @@ is_built() {
 	[ -x "$KMETA_BIN/kmeta-${1%% *}" ]
 }
 
+# with_cpu_limit SECONDS COMMAND...: a busy machine does not use up this limit; the timeout catches a deadlock
+with_cpu_limit() (
+	ulimit -t "$1"
+	shift
+	exec timeout 300 "$@"
+)
+
 # as_nobody COMMAND...: runs it without root's right to read and write everything
 as_nobody() {
 	if [ "$(id -u)" = 0 ]; then

@@ -214,7 +214,7 @@ unreadable() {
 	is_sanitized && skip "the address sanitizer takes more"
 	for fault in gzip-bomb zstd-bomb; do
 		for format in text json kafka; do
-			run --separate-stderr bash -c 'ulimit -v 262144; exec timeout 20 "$0" -o "$1" --salvage "$2"' \
+			run --separate-stderr bash -c 'ulimit -v 262144 -t 20; exec "$0" -o "$1" --salvage "$2"' \
 				"$KMETA_BIN/kmeta-dump" $format "$faults"/$fault/00000000000000000000.log
 			[ "$status" -eq 2 ]
 			said "data decompresses to more than the limit of 64 MiB"

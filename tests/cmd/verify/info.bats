@@ -412,7 +412,7 @@ of_topic() {
 		node=$(dirname "${shown//\'/}")
 		cp -r "$quorum/node-2" "$node"
 		chmod -R a+rX "$node"
-		chmod 600 "$node/meta.properties"
+		chmod 000 "$node/meta.properties"
 		run -2 as_nobody "$KMETA_BIN/kmeta-info" "$node"
 		has "$shown: cannot open: Permission denied"
 		[[ $output != *"meta.properties "@(is missing|not found)* ]]
