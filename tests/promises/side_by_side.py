@@ -7,8 +7,9 @@ usage: side_by_side.py [--inputs=KIND]... [--only=REGEX] [--corrected=FILE] NEW 
 NEW and OLD are directories with commands. The inputs are all that testdata stores, with its aged nodes, and damaged copies,
 which stay in NEW/side-by-side; --only chooses among questions and inputs.
 
-A difference is another exit status, or another value in JSON, CSV or the format of kafka-dump-log. New keys and columns
-break nothing. Sentences for people are not compared, except for the beginning of a verdict. The status is 1 if no rule in
+A difference is another exit status, or another value in JSON, CSV, metrics or the format of kafka-dump-log. New keys
+and columns break nothing.
+Sentences for people are not compared, except for the beginning of a verdict. The status is 1 if no rule in
 corrected.txt matches a difference. No rule excuses a JSON value of another type.
 """
 
@@ -44,6 +45,7 @@ OTHER_TYPE = ' (another type)'
 
 # IN stands for the inputs, which otherwise come last. OUT is a new path.
 OF_DISKS = ('verify -o json', 'verify --checksum-only -o json', 'info -o json', 'info --partitions -o json',
+            'verify -o prometheus', 'verify --before-start -o json',
             'report -o json', 'salvage -o json --out=OUT', 'snapshot -o json --out=OUT')
 OF_ONE_LOG = ('dump -o json --batch', 'image -o json', 'image --problems -o json', 'image --names --kind=topic -o json',
               'history -o json IN brokers', 'history --leaders -o json', 'diff -o json IN@start IN', 'stat -o json')
@@ -216,6 +218,9 @@ def parse_line(line):
 
 def rows(question, output):
     text = output.decode(errors='backslashreplace')
+    if '-o prometheus' in question:
+        samples = re.findall(r'(?m)^(kmeta_.*) (\S+)$', text)
+        return [{name: value for name, value in samples if not re.match(r'kmeta_verify_\w+_seconds', name)}]
     if '-o csv' in question:
         # Scripts count columns, so the position belongs to the key.
         table = list(csv.reader(io.StringIO(text.replace('\0', '\\0'), newline='')))
