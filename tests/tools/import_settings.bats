@@ -37,13 +37,22 @@ rows() {
 	[ "$status" -eq 0 ]
 	[ "$(xargs <tools/dynamic-settings.txt)" = "d old" ]
 	[ "$(rows)" = " a RESOURCE_TOPIC 4.2 4.3 
- b RESOURCE_TOPIC 4.2 4.4 
+ b RESOURCE_TOPIC 4.2 NEWEST 
  c RESOURCE_BROKER 4.2 4.2 
- d RESOURCE_BROKER 4.3 4.4 
- e RESOURCE_TOPIC 4.4 4.4 " ]
+ d RESOURCE_BROKER 4.3 NEWEST 
+ e RESOURCE_TOPIC 4.4 NEWEST " ]
 	cp libkmeta/core/record/settings.c before
 	import 4.4.0 topic b topic e dynamic d
 	cmp before libkmeta/core/record/settings.c
+}
+
+@test "the next release changes only the rows of what it has changed" {
+	import 4.4.0 topic a topic b dynamic d
+	rows >before
+	sed -i 's/$/ 4.5.0/' tools/schemas.txt
+	import 4.5.0 topic b dynamic d
+	[ "$(rows | grep -vxFf before)" = " a RESOURCE_TOPIC 4.2 4.4 " ]
+	grep -qx '#define NEWEST "4.5"' libkmeta/core/record/settings.c
 }
 
 @test "an import that would lose settings is refused" {
@@ -66,15 +75,15 @@ rows() {
 @test "each release keeps its own default, and synonyms their units" {
 	import 4.3.1 topic a dynamic d default $'a\tRESOURCE_TOPIC\t"x, y"' synonym $'a\t0\t"d"\t60000'
 	import 4.4.0 topic a dynamic d default $'a\tRESOURCE_TOPIC\tNULL' synonym $'a\t0\t"d"\t60000'
-	[ "$(rows | head -1 | xargs)" = "a RESOURCE_TOPIC 4.2 4.4 4.4 NULL" ]
-	[ "$(rows | tail -2 | xargs)" = "a RESOURCE_TOPIC x y 4.3 4.3 a 0 d 60000 4.3 4.4" ]
+	[ "$(rows | head -1 | xargs)" = "a RESOURCE_TOPIC 4.2 NEWEST 4.4 NULL" ]
+	[ "$(rows | tail -2 | xargs)" = "a RESOURCE_TOPIC x y 4.3 4.3 a 0 d 60000 4.3 NEWEST" ]
 }
 
 @test "a rule for values is written once, and the last one with its setting, and is read back" {
 	rule() { printf '%s\tSETTING_INT\t0\t%s\tINFINITY\tNULL' "$1" "$2"; }
 	import 4.3.1 topic a dynamic d broker e value "$(rule d 1)" value "$(rule e 1)"
 	import 4.4.0 topic a dynamic d broker e value "$(rule d 1)" value "$(rule e -1)"
-	[ "$(rows | tail -3 | xargs)" = "d RESOURCE_BROKER 4.3 4.4 .rule = &int_from_1_dynamic e RESOURCE_BROKER 4.3 4.4 \
+	[ "$(rows | tail -3 | xargs)" = "d RESOURCE_BROKER 4.3 NEWEST .rule = &int_from_1_dynamic e RESOURCE_BROKER 4.3 NEWEST \
 .rule = &int_from_minus_1_rule e &int_from_1_rule 4.3 4.3" ]
 	[ "$(grep -c '^static const struct setting_rule' libkmeta/core/record/settings.c)" -eq 3 ]
 }
