@@ -3,7 +3,8 @@
  * leader.c: keeps a state from standard input, and prints a partition's leader whenever it changes.
  *
  *	cc -o leader leader.c $(pkg-config --cflags --libs libkmeta)
- *	cat 00000000000000000424-0000000002.checkpoint *.log | ./leader topics/orders/3 424 2
+ *	snapshot=00000000000000000424-0000000002.checkpoint
+ *	cat $snapshot *.log | ./leader topics/orders/3 $snapshot
  */
 #include <kmeta.h>
 #include <stdio.h>
@@ -20,11 +21,29 @@ struct agent {
 	long long leader; /* -1: none */
 };
 
+/* Without this callback, a record of a newer release would be skipped silently. */
+static bool warn(void *context, const struct kmeta_finding *finding)
+{
+	fprintf(context, "warning: offset %lld: %s\n", (long long)finding->offset,
+	        finding->message);
+	return true;
+}
+
+/* Only the name of a snapshot has its end offset and epoch: END_OFFSET-EPOCH.checkpoint */
+static struct kmeta_image *image_for_snapshot(const char *path)
+{
+	int64_t end;
+
+	if (kmeta_file_named(path, &end) != KMETA_NAMED_CHECKPOINT || end < 0)
+		return NULL;
+	return kmeta_image_new_at(end, (int32_t)strtol(strrchr(path, '-') + 1, NULL, 10));
+}
+
 static enum kmeta_status apply_and_print(struct agent *a, const struct kmeta_batch *batch)
 {
 	const struct kmeta_field *field = NULL;
 	struct kmeta_entity entity;
-	enum kmeta_status status = kmeta_image_add_batch(a->image, batch, NULL, NULL, &a->why);
+	enum kmeta_status status = kmeta_image_add_batch(a->image, batch, warn, stderr, &a->why);
 	const long long end = kmeta_image_moment(a->image).end_offset; /* 0 within a snapshot */
 	const long long before = a->leader;
 
@@ -56,14 +75,14 @@ static bool take_received(struct agent *a, bool is_last)
 int main(int argc, char **argv)
 {
 	struct agent a = { kmeta_reader_new(NULL), .path = argv[argc > 1], .leader = -1 };
-	const char *const usage = "usage: leader PATH [END_OFFSET EPOCH] <LOG";
+	const char *const usage = "usage: leader PATH [SNAPSHOT] <LOG";
 	char piece[4096];
 	bool ok;
 
 	if (argc == 2)
 		a.image = kmeta_image_new();
-	else if (argc == 4)
-		a.image = kmeta_image_new_at(strtoll(argv[2], 0, 10), (int)strtol(argv[3], 0, 10));
+	else if (argc == 3)
+		a.image = image_for_snapshot(argv[2]);
 	ok = a.reader && a.image;
 	for (ssize_t size = 1; ok && size;) {
 		size = read(STDIN_FILENO, piece, sizeof(piece));

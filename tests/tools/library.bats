@@ -71,7 +71,7 @@ build() {
 
 @test "the example leader prints the changes of a leader, from the start or after a snapshot" {
 	build leader
-	[ "$(wc -l <"$examples/leader.c")" -lt 80 ]
+	[ "$(wc -l <"$examples/leader.c")" -lt 100 ]
 	snapshot=$(find "$log" -name '*.checkpoint' | sort | sed -n 2p)
 	name=$(basename "$snapshot" .checkpoint)
 	for program in ./shared ./static; do
@@ -80,10 +80,13 @@ build() {
 		while read -r point leader; do
 			[ "$(kmeta image --json "$log$point" topics/orders2/0 | jq '.topics.orders2.partitions["0"].leader // -1')" = "$leader" ]
 		done <whole
-		cat "$snapshot" "$log"/*.log | $program topics/orders2/0 "${name%-*}" "${name#*-}" >later
+		cat "$snapshot" "$log"/*.log | $program topics/orders2/0 "$snapshot" >later
 		diff <(awk -v from="${name%-*}" 'substr($1, 2) + 0 > from + 0' whole) <(awk -v from="${name%-*}" 'substr($1, 2) + 0 > from + 0' later)
 		run -2 $program topics/orders2/0 <"$snapshot"
 		[[ $output == *kmeta_image_new_at* ]]
+		run -2 $program topics/orders2/0 renamed.checkpoint <"$snapshot"
+		run -0 $program topics/orders2/0 <"$TESTDATA/faults/unknown-record-type/00000000000000000000.log"
+		[[ $output == *"warning: offset "*"unknown"* ]]
 		run -2 $program
 	done
 }
