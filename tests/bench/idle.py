@@ -43,11 +43,8 @@ def measure(view, keys):
     with Browser(f'--command={keys}', 'node') as browser:
         browser.sees('following')
         opened = settled_seconds(browser.pid)
-        # The first growth decompresses the state.
-        append_no_ops(2)
-        before = settled_seconds(browser.pid)
         append_no_ops(NO_OPS)
-        seconds = (settled_seconds(browser.pid) - before) / NO_OPS
+        seconds = (settled_seconds(browser.pid) - opened) / NO_OPS
         memory = re.search(r'VmHWM:\s*(\d+)', Path(f'/proc/{browser.pid}/status').read_text())[1]
     print(view, f'{seconds:.4f}', memory, f'{seconds / opened:.4f}')
     Path('tmux').unlink(missing_ok=True)

@@ -94,6 +94,11 @@ int64_t index_idle_from(const struct index *index)
 	return index->timeline->idle_from;
 }
 
+void index_expect_growth(struct index *index)
+{
+	index->timeline->is_growing = true;
+}
+
 /* ---- matches ---- */
 
 int32_t index_matches(struct index *index, enum matches_of of, size_t number)

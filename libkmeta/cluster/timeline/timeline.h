@@ -31,6 +31,7 @@ struct kmeta_timeline {
 	struct kept_states *kept; /* has a lock of its own */
 
 	_Atomic int64_t idle_from; /* the scan has found only no-ops from this offset on */
+	_Atomic bool is_growing;   /* the next scan comes soon, so the image is not compressed */
 
 	/* Only for the scan. */
 	struct kmeta_pages *pages;
@@ -38,7 +39,6 @@ struct kmeta_timeline {
 	struct kmeta_image *image;   /* NULL: the state is unknown here */
 	struct kmeta_frozen *frozen; /* the image between two scans */
 	int64_t left_at;             /* its offset, if a copy near it is enough; -1: none */
-	bool is_growing;             /* the next scan comes soon, so the image is not compressed */
 	bool begun;                  /* the first state was loaded, or is unknown */
 	int64_t next_offset;         /* of the next record; -1: any */
 	int64_t lost_offset;         /* the state is unknown from here on; -1: known */
