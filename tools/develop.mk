@@ -136,7 +136,7 @@ bench: bench-tools  ## measure speed and memory, compared with Kafka's own tools
 	@KMETA_BIN=$(abspath $(OUT)) BENCH_BASE=$(BASE) tests/bench/run
 
 figures: bench-tools  ## run the main parts of the benchmark, and write their table into docs/figures.md
-	@KMETA_BIN=$(abspath $(OUT)) BENCH_PARTS='aged week dump verify image browse recovery host' tests/bench/run >build/figures.table
+	@KMETA_BIN=$(abspath $(OUT)) BENCH_PARTS='aged week dump verify image browse host' tests/bench/run >build/figures.table
 	@tools/figures build/figures.table
 
 lint:  ## check format, warnings, order of includes, manual, completions, scripts

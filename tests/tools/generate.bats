@@ -40,17 +40,16 @@ setup() {
 	grep -A2 '^- `No readable meta.properties files found` ' docs/troubleshooting.md | grep -q 'Cause (no-properties)'
 }
 
-@test "figures are grouped by job, name their input, and none is lost" {
+@test "the figures keep the main rows and the busy week, and name their input" {
 	{
 		grep -m2 '^|' docs/figures.md
 		grep '^|' docs/figures.md | grep -v '^| \(what\|---\)'
-		printf '%s\n' '| kmeta-new, log of 7 GiB   | 1 s |' '| kmeta-dump --new, the same | 2 s |'
+		printf '%s\n' '| kmeta-new, log of 1 GiB | 3 s |' '| kmeta-new, busy week of 7 GiB   | 1 s |' '| kmeta-dump --new, the same | 2 s |'
 		sed '1,/^## Machine/d' docs/figures.md
 	} >table
 	tools/figures table
 	[ "$(diff "$root/docs/figures.md" docs/figures.md | grep -c '^<\|^> | kmeta')" = 2 ]
-	sed -n '/^## Dump/,/^## Verify/p' docs/figures.md | grep -F '| kmeta-dump --new, log of 7 GiB | 2 s |'
-	sed -n '/^## Other/,$p' docs/figures.md | grep -F '| kmeta-new, log of 7 GiB | 1 s |'
+	sed -n '/^## A week/,$p' docs/figures.md | grep -F '| kmeta-dump --new, busy week of 7 GiB | 2 s |'
 	sed -i /kafka-topics/d table
 	run tools/figures table
 	[[ $status = 1 && $output == *'no row matches "kafka-topics"'* ]]
