@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/base/denied.h"
 #include "diagnose/node/unpack.h"
 
 static const struct command_option collect_options[] = {
@@ -76,8 +77,11 @@ static enum kmeta_status read_disk_to_pack(struct collect *c, struct disk *disk,
 		                                    .context = &c->common };
 	const char *address = disk->info.address;
 
-	if (!disk->is_directory && access(address, F_OK) < 0)
-		return finding_system(why, address, ENOENT, "cannot open");
+	if (!disk->is_directory && access(address, F_OK) < 0) {
+		denied_or_failed(why, address, "cannot open");
+		why->file = address;
+		return KMETA_FAILED;
+	}
 	if (!disk->is_directory || !disk->home ||
 	    (!disk->info.has_properties && !disk->metadata && !info_has_partitions(disk->home)))
 		return common_fault(why, KMETA_NOT_A_LOG, address,

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "common/output/absent.h"
+#include "core/base/denied.h"
 #include "core/base/quote.h"
 #include "core/base/typed.h"
 #include "core/log/foreign.h"
@@ -174,8 +175,7 @@ static enum kmeta_status look_at_inputs(struct common *c, struct kmeta_finding *
 		if (input_resolve(c, in, USE_FILES, why) != KMETA_OK)
 			return KMETA_FAILED;
 		if (strcmp(in->path, "-") != 0 && access(in->path, R_OK) < 0)
-			return common_fault(why, KMETA_CANNOT_READ, in->address, "cannot open: %s",
-			                    strerror(errno));
+			return denied_or_failed(why, in->path, "cannot open");
 	}
 	c->address = NULL;
 	return KMETA_OK;

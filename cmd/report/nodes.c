@@ -8,6 +8,7 @@
 #include "../common/merging.h"
 #include "cluster/state/walk.h"
 #include "core/base/buffer.h"
+#include "core/base/denied.h"
 #include "core/base/search.h"
 #include "core/record/decode.h"
 #include "diagnose/quorum/history.h"
@@ -59,10 +60,9 @@ static enum kmeta_status add_node(struct report *r, struct input *in, struct dis
 	*node = (struct node_log){ .input = in, .id = -1 };
 	if (!r->common.until && input_point(in, &point, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (!node_is_pipe(node) && stat(in->path, &st) < 0)
-		return common_fault(why, KMETA_CANNOT_READ, in->address, "cannot open: %s",
-		                    strerror(errno));
-	if (!node_is_pipe(node) && disk_open(disk, in->path, why) != KMETA_OK) {
+	if (!node_is_pipe(node) &&
+	    (stat(in->path, &st) < 0 ? denied_or_failed(why, in->path, "cannot open")
+	                             : disk_open(disk, in->path, why)) != KMETA_OK) {
 		why->file = in->address;
 		return KMETA_FAILED;
 	}

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "core/base/finding.h"
 #include "core/base/port.h"
 
 #define ADVICE "; run kmeta as the file's owner, "
@@ -60,6 +61,13 @@ void denied_advise(struct kmeta_finding *why, const char *path)
 	name_user(owner, sizeof(owner), st.st_uid);
 	snprintf(why->message + used, sizeof(why->message) - used, ADVICE "%s%s", owner,
 	         st.st_uid != port_user() && st.st_mode & S_IRUSR ? "" : ", after chmod u+rX");
+}
+
+enum kmeta_status denied_or_failed(struct kmeta_finding *why, const char *path, const char *doing)
+{
+	finding_system(why, NULL, errno, doing);
+	denied_advise(why, path);
+	return KMETA_FAILED;
 }
 
 const char *denied_advice(const struct kmeta_finding *finding)

@@ -145,11 +145,8 @@ static enum kmeta_status list_files(struct logdir *dir, const char *path, struct
 	bool room = true;
 	int error;
 
-	if (!stream) {
-		finding_system(why, NULL, errno, "cannot open directory");
-		denied_advise(why, path);
-		return KMETA_FAILED;
-	}
+	if (!stream)
+		return denied_or_failed(why, path, "cannot open directory");
 	errno = 0;
 	while (room && (entry = readdir(stream)) != NULL) {
 		struct logdir_file file = { 0 };
@@ -279,8 +276,7 @@ static enum kmeta_status list_inside(struct logdir *dir, const char *path,
 			logdir_release(dir);
 			status = list_files(dir, inside, why);
 		} else if (errno != ENOENT && errno != ENOTDIR && lstat(inside, &st) < 0) {
-			status = finding_system(why, NULL, errno, "cannot access directory");
-			denied_advise(why, path);
+			status = denied_or_failed(why, path, "cannot access directory");
 		}
 		free(inside);
 		if (status != KMETA_END)

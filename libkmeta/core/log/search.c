@@ -11,6 +11,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/byte_set.h"
+#include "core/base/denied.h"
 #include "core/base/finding.h"
 #include "core/base/path.h"
 #include "core/base/port.h"
@@ -128,11 +129,17 @@ static enum kmeta_status mark_upwards(struct searcher *s, const char *top)
 
 /* ---- the walk ---- */
 
-static enum kmeta_status note_unsearched(struct searcher *s, const char *path, const char *reason)
+/* "error" is an errno, or 0 for a path that is too deep. */
+static enum kmeta_status note_unsearched(struct searcher *s, const char *path, int error)
 {
-	if (s->found->unseen.code == KMETA_SOUND)
-		finding_set(&s->found->unseen, KMETA_CANNOT_READ, "%.300s was not searched: %s",
-		            path, reason);
+	struct kmeta_finding *unseen = &s->found->unseen;
+
+	if (unseen->code == KMETA_SOUND) {
+		finding_set(unseen, KMETA_CANNOT_READ, "%.300s was not searched: %s", path,
+		            error ? strerror(error) : "nested too deeply");
+		unseen->system_error = error;
+		denied_advise(unseen, path);
+	}
 	return KMETA_OK;
 }
 
@@ -176,12 +183,12 @@ static enum kmeta_status search_directory(struct searcher *s, const char *path, 
 	DIR *directory;
 
 	if (depth > SEARCH_DEPTH)
-		return note_unsearched(s, path, "nested too deeply");
+		return note_unsearched(s, path, 0);
 	if (search_ends_at(path))
 		return take_unless_partition(s, path);
 	directory = opendir(path);
 	if (!directory)
-		return note_unsearched(s, path, strerror(errno));
+		return note_unsearched(s, path, errno);
 	for (const struct dirent *entry;
 	     status == KMETA_OK && (errno = 0, entry = readdir(directory));) {
 		if (++s->entries > SEARCH_ENTRIES)
@@ -194,7 +201,7 @@ static enum kmeta_status search_directory(struct searcher *s, const char *path, 
 			status = take_search_entry(s, path, entry, depth + 1);
 	}
 	if (status == KMETA_OK && errno)
-		note_unsearched(s, path, strerror(errno));
+		note_unsearched(s, path, errno);
 	closedir(directory);
 	return status;
 }
@@ -210,7 +217,7 @@ static enum kmeta_status search_next_waiting(struct searcher *s)
 	if (stat(waiting->path, &st) < 0)
 		return errno == ENOENT || errno == ELOOP || errno == ENOTDIR
 		               ? KMETA_OK
-		               : note_unsearched(s, waiting->path, strerror(errno));
+		               : note_unsearched(s, waiting->path, errno);
 	status = S_ISDIR(st.st_mode) ? mark_seen(s, &st) : KMETA_END;
 	if (status == KMETA_OK)
 		return search_directory(s, waiting->path, waiting->depth);

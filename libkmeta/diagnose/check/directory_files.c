@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "core/base/buffer.h"
+#include "core/base/denied.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/log/listing.h"
@@ -185,7 +186,7 @@ enum kmeta_status check_directory_open(struct check_directory *d, const struct c
 	if (!strcmp(path, "-"))
 		return list_file(d, path, why);
 	if (stat(path, &st) < 0)
-		return finding_system(why, NULL, errno, "cannot open");
+		return denied_or_failed(why, path, "cannot open");
 	return S_ISDIR(st.st_mode) ? list_directory(d, path, why) : list_file(d, path, why);
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "core/base/denied.h"
 #include "core/base/options.h"
 #include "core/base/path.h"
 #include "diagnose/node/identity.h"
@@ -166,7 +167,7 @@ static enum kmeta_status read_overview(struct overview *r)
 	struct stat st;
 
 	if (stat(info->address, &st) < 0)
-		return finding_system(r->why, NULL, errno, "cannot open");
+		return denied_or_failed(r->why, info->address, "cannot open");
 	if (!S_ISDIR(st.st_mode) && !S_ISREG(st.st_mode))
 		return finding_set(r->why, KMETA_CANNOT_READ, "not a directory or regular file");
 	status = r->disk->is_directory ? read_directory(r) : read_file(r);

@@ -140,11 +140,11 @@ def test_browse_drops_truncated_records_and_is_silent_about_retention():
 # ---- behind a slow reader ----
 
 
-def stalled(change, *words):
+def stalled(change, *words, inputs=('node',)):
     """Changes the log while dump waits to write its first lines to a non-blocking pipe."""
     reader, writer = os.pipe()
     os.set_blocking(writer, False)
-    with started('dump', '--json', '--jobs=1', *words, 'node', stdout=writer) as dump, open(reader) as pipe:
+    with started('dump', '--json', '--jobs=1', *words, *inputs, stdout=writer) as dump, open(reader) as pipe:
         os.close(writer)
         select.select([pipe], [], [], 60)
         change()
@@ -161,6 +161,8 @@ def test_expired_segments_are_read_until_they_are_removed():
     node = new_node(no_ops=4000)
     wanted = list(range(int(node.files()[0].stem), node.end))
     assert stalled(lambda: (node.expire(), node.expire())) == (wanted, 0)
+    node = new_node(no_ops=4000)
+    assert stalled(lambda: (node.expire(), node.expire()), inputs=node.files()) == (wanted, 0)
     node = new_node(no_ops=4000)
     assert stalled(lambda: (node.expire(), node.expire(), node.purge()))[1] == 2
     assert 'was removed before it could be read' in text('err')

@@ -32,6 +32,18 @@ def test_unreadable_snapshots_are_reported_once_with_their_owner(words, status):
     assert not re.search('damaged|corrupt|(valid|usable) snapshot', said)
 
 
+@pytest.mark.parametrize('words', ['dump', 'verify', 'info', 'report', 'collect --out=new.tar'])
+def test_a_closed_directory_names_its_owner(words):
+    log = RunningNode('volume/node').log
+    log.parent.chmod(0)
+    try:
+        for path in log, log.parent, 'volume':
+            done = run(*WITHOUT_RIGHTS, BIN / 'kmeta', *words.split(), path, statuses=(2,))
+            assert "run kmeta as the file's owner" in done.stdout + done.stderr and str(path) in done.stdout + done.stderr
+    finally:
+        log.parent.chmod(0o700)
+
+
 def test_a_command_that_needs_no_snapshot_says_nothing():
     for path in RunningNode('node').files('checkpoint'):
         path.chmod(0)
