@@ -278,7 +278,7 @@ static const struct command browse_command = {
 	.missing = "specify a segment, snapshot or directory",
 	.check = browse_check,
 	.takes_schemas = true,
-	.joins_segments = true,
+	.joins = JOINS_FOR_STATE,
 	.needs = browse_needs,
 	.run = browse_run,
 };

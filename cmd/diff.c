@@ -223,12 +223,25 @@ static void start_at_snapshot(struct diff *d)
 	c->since = "snapshot";
 }
 
+/* A script changes a cluster, so it takes each name only as it was typed. */
+static void prepare_diff_filter(struct diff *d)
+{
+	if (d->format == DIFF_SH || d->by_name ||
+	    (d->kinds && !(d->kinds >> KMETA_PARTITION & 1))) {
+		filters_prepare(&d->common);
+		return;
+	}
+	filters_prepare_partitions(&d->common);
+	FOR_EACH_IN (struct diff_word, word, &d->excluded)
+		filters_respell_partition(&d->common, word->text);
+}
+
 /* Without output, no pager is needed. */
 static void diff_check(struct common *c)
 {
 	struct diff *d = (struct diff *)c;
 
-	filters_prepare(c);
+	prepare_diff_filter(d);
 	if (d->format == DIFF_SH)
 		texts_refuse_hidden(c, "script");
 	if (d->log && (c->since || c->terms.count))

@@ -145,10 +145,11 @@ static const struct command_option dump_options[] = {
 	{ .name = "fold",
 	  .group = GROUP_OUTPUT,
 	  .help = "hide no-op records, and print their count",
-	  .manual = "Hide the no-op records that an idle controller writes about twice a second. "
-	            "The `text` format replaces consecutive no-ops with a count; other formats "
-	            "report the total at the end. Folding is the default for text on a terminal, "
-	            "unless `--type` or `--grep` is specified.",
+	  .manual =
+	          "Hide the no-op records that an idle controller writes about twice a second. "
+	          "The `text` format replaces consecutive no-ops with a count, and on a terminal their last time; other formats "
+	          "report the total at the end. Folding is the default for text on a terminal, "
+	          "unless `--type` or `--grep` is specified.",
 	  TO_FLAG(struct dump, fold_noops) },
 	{ .name = "no-fold",
 	  .group = GROUP_OUTPUT,
@@ -298,7 +299,7 @@ static void dump_check(struct common *c)
 	for (size_t i = 0; i < c->terms.count; i++)
 		if (c->terms.at[i].option->vocabulary == words_types)
 			dump_refuse_type(d, &c->terms.at[i]);
-	filters_prepare(c);
+	filters_prepare_partitions(c);
 	if (!dump_find_matcher(d))
 		common_usage(c, "out of memory");
 	if (d->format == DUMP_ARROW)
@@ -349,12 +350,14 @@ static const struct command dump_command = {
 	.name = "kmeta-dump",
 	.synopsis = "[options] INPUT...",
 	.about = "Prints the records of a KRaft metadata log or snapshot.",
-	.examples = "  kmeta dump --json DIR                    # all records as JSON Lines\n"
-		    "  kmeta dump --topic=orders --tail=10 DIR  # the last 10 about one topic\n"
-		    "  kmeta dump --type=REMOVE_TOPIC DIR       # topic deletions\n",
+	.examples =
+		"  kmeta dump --json DIR                    # all records as JSON Lines\n"
+		"    {\"offset\":18,\"timestamp\":...,\"type\":\"NO_OP_RECORD\",\"version\":0,\"data\":{}}\n"
+		"  kmeta dump --topic=orders --tail=10 DIR  # the last 10 about one topic\n"
+		"  kmeta dump --type=REMOVE_TOPIC DIR       # topic deletions\n",
 	.csv_example = "kmeta sql -o csv INPUT 'SELECT * FROM records'",
 	.common_options =
-		" since until topic broker type limit tail follow output json fold names ",
+		" since topic offset type limit tail follow checkpoint output fold names ",
 	.notes =
 		"The exit status is 0 on success, 1 if no record matches, and 2 if something could not be read.",
 	.own_group = "Which records",
@@ -369,8 +372,7 @@ static const struct command dump_command = {
 	.text = TEXT_RECORDS,
 	.needs = dump_needs,
 	.lists_records = true,
-	.joins_segments = true,
-	.joins_silently = true,
+	.joins = JOINS_SEGMENTS,
 	.run = dump_run,
 };
 

@@ -132,7 +132,7 @@ static void history_check(struct common *c)
 	h->kept.keeps_order = !h->reverse;
 	h->reverse |= h->tail >= 0;
 	h->limit = h->tail >= 0 ? h->tail : h->limit;
-	filters_prepare(c);
+	filters_prepare_partitions(c);
 	if (h->leaders && kmeta_filter_needs_fields(c->filter))
 		common_usage(c,
 		             "--leaders lists controllers and does not accept topics or brokers");
@@ -221,7 +221,7 @@ static const struct command history_command = {
 	.check = history_check,
 	.is_about_state = true,
 	.text = TEXT_RECORDS,
-	.joins_segments = true,
+	.joins = JOINS_FOR_STATE,
 	.needs = common_needs_all,
 	.run = history_run,
 };

@@ -399,7 +399,11 @@ static void image_check(struct common *c)
 			"compare two inputs, use kmeta diff. To read several segments, specify "
 			"their directory",
 			c->inputs[1].address);
-	filters_prepare(c);
+	/* Scripts run kmeta topics to test whether a topic exists. */
+	if (!i->all && !i->access && (!i->kinds || i->kinds >> KMETA_PARTITION & 1))
+		filters_prepare_partitions(c);
+	else
+		filters_prepare(c);
 	if (i->host && !i->access)
 		common_usage(c, "--host works only with kmeta access");
 	if (i->all || i->access)
@@ -569,7 +573,7 @@ static const struct command image_command = {
 	.check = image_check,
 	.help = image_print_help,
 	.is_about_state = true,
-	.joins_segments = true,
+	.joins = JOINS_FOR_STATE,
 	.needs = image_needs,
 	.shows_state = true,
 	.run = image_run,

@@ -151,7 +151,7 @@ static void report_check(struct common *c)
 	/* "-" means standard output, as in other commands. */
 	if (r->out && !strcmp(r->out, "-"))
 		r->out = NULL;
-	filters_prepare(c);
+	filters_prepare_partitions(c);
 	if (c->filter->brokers.hull.last < 0)
 		common_usage(c, "--broker: IDs must not be negative");
 	r->topic = filters_values(c, "topic");
@@ -400,7 +400,7 @@ static const struct command report_command = {
 	.missing = "specify a directory or segment",
 	.check = report_check,
 	.is_about_state = true,
-	.joins_segments = true,
+	.joins = JOINS_FOR_STATE,
 	.needs = common_needs_all,
 	.run = report_run,
 };

@@ -367,7 +367,7 @@ static const struct command snapshot_command = {
 	.least = 1,
 	.missing = "specify one or more directories, snapshots or segments",
 	.check = snapshot_check,
-	.joins_segments = true,
+	.joins = JOINS_FOR_STATE,
 	.shows_state = true,
 	.run = snapshot_run,
 };

@@ -265,7 +265,7 @@ static enum kmeta_status stat_run(struct common *common, struct kmeta_finding *w
 {
 	struct stat_command *c = (struct stat_command *)common;
 
-	filters_prepare(common);
+	filters_prepare_partitions(common);
 	for (size_t i = 0; i < common->inputs_count; i++)
 		count_input(c, &common->inputs[i], why);
 	absent_say_terms(common);

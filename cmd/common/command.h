@@ -41,6 +41,14 @@ enum command_takes {
 	TAKES_NO_PATH  /* its operands are not opened */
 };
 
+/* Which files of one directory are one log, if the operands name them. */
+enum command_joins {
+	JOINS_NOTHING,
+	JOINS_SEGMENTS,  /* all segments in a row, as *.log names them */
+	JOINS_FOR_STATE, /* any segments and snapshots, in any order; the command gets a directory */
+	JOINS_CHOSEN     /* the same, but it reads each named file, by struct named_files */
+};
+
 /* What the format "text" has. A terminal gets all wrapped, except a table. */
 enum command_text { TEXT_LINES, TEXT_RECORDS, TEXT_TABLE };
 
@@ -66,16 +74,14 @@ struct command {
 	const char *missing; /* the message for a wrong number of operands */
 	unsigned filters;    /* FILTER_ bits */
 	enum command_takes takes;
+	enum command_joins joins;
 	enum command_text text;
 	bool takes_words;     /* operands after the first may be no addresses */
 	bool takes_schemas;   /* it has SCHEMAS_OPTION */
 	bool judges_settings; /* also without their disk */
 	bool is_about_state;  /* it counts unknown records in one line */
-	bool joins_segments;  /* all segments of a directory, as *.log names them, are one log */
 	bool shows_state;     /* one file of a longer log gives it an old state */
 	bool compares_states;
-	bool joins_silently; /* it takes any number of segments, so that needs no note */
-	bool joins_files; /* any segments and snapshots of a directory are one log, in any order */
 	bool lists_records;  /* and needs no state, so a text gets no placeholders */
 	bool writes_records; /* to a new log or snapshot */
 	bool asks_hosts;     /* it gets HOST:PORT itself, and no copy */
@@ -119,9 +125,10 @@ struct common {
 	struct kmeta_filter *filter; /* NULL before filters_prepare() */
 	char **typed;                /* the operands, as they were typed */
 	size_t typed_count;
-	struct named_files *named; /* with "joins_files": one for each of these operands */
-	struct pool *named_pool;   /* their memory; may be NULL */
+	struct named_files *named; /* with "joins": one for each of these operands */
+	struct pool *pool;         /* of common_memory(); may be NULL */
 	size_t named_addresses;    /* how many of them options have named */
+	bool names_snapshot;       /* one of these options is --snapshot */
 	bool has_address_list;     /* one of these options takes a list */
 	struct kmeta_buffer
 		arguments; /* as they were typed, each quoted after a blank; empty: they cannot be repeated */
@@ -234,7 +241,7 @@ void command_parse(struct common *c, int argc, char **argv);
 
 /*
  * Where a shell has named every file of a Kafka directory, puts the directory in their place, since
- * indexes and small files only make sense there. Does the same for its segments: see "joins_segments".
+ * indexes and small files only make sense there.
  */
 void common_fold_directories(struct common *c);
 
@@ -278,6 +285,10 @@ void common_verify_progress(void *context, int64_t done, int64_t total);
 
 /* Returns what was allocated. Ends the process if that is NULL. */
 void *common_allocated(const struct common *c, void *memory);
+
+/* Return zeroed memory and a copy, which live until the command ends. They end the process if memory runs out. */
+void *common_memory(struct common *c, size_t size);
+char *common_text(struct common *c, const char *text);
 
 /* The operands of a command that takes any number of inputs. */
 extern const struct command_operand common_operands[];

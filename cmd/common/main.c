@@ -7,6 +7,7 @@
 
 #include "command.h"
 #include "core/base/quote.h"
+#include "core/base/table.h"
 #include "sibling.h"
 
 bool common_progress(void *context, int64_t done, int64_t total)
@@ -27,6 +28,18 @@ void *common_allocated(const struct common *c, void *memory)
 	if (memory)
 		return memory;
 	common_usage(c, "out of memory");
+}
+
+void *common_memory(struct common *c, size_t size)
+{
+	if (!c->pool)
+		c->pool = common_allocated(c, calloc(1, sizeof(*c->pool)));
+	return memset(common_allocated(c, pool_get(c->pool, size)), 0, size);
+}
+
+char *common_text(struct common *c, const char *text)
+{
+	return memcpy(common_memory(c, strlen(text) + 1), text, strlen(text) + 1);
 }
 
 const struct command_operand common_operands[] = {
@@ -159,6 +172,9 @@ int common_main(struct common *c, int argc, char **argv)
 	restart_release(c);
 	common_release_operands(c);
 	free(c->typed);
+	if (c->pool)
+		pool_release(c->pool);
+	free(c->pool);
 	free(c->terms.at);
 	free(c->client_settings.at);
 	kmeta_filter_free(c->filter);

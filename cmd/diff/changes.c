@@ -151,7 +151,7 @@ static void put_totals_of_list(struct diff *d)
 	if (d->unlisted)
 		common_note(
 			&d->common,
-			"the number of partitions, the replicas or the configs changed in at least one topic; use --summary to see where");
+			"the replicas, the configs or the number of partitions changed in at least one topic; use --summary to see where");
 	memset(d->counts, 0, sizeof(d->counts));
 	d->minor = d->unlisted = 0;
 	d->printed = d->more = 0;

@@ -48,6 +48,7 @@ struct dump {
 	struct kmeta_arrow *arrow;  /* of DUMP_ARROW */
 	struct kmeta_buffer search; /* the line of a row, to search it */
 	struct kmeta_fold fold;     /* no-ops that are not printed yet */
+	int64_t fold_time;          /* of the last of them; only a terminal shows it */
 	int64_t folded;             /* the number of all no-ops so far */
 	bool holds_fold; /* while waiting, so that an idle log does not scroll a terminal */
 	int64_t printed, next_offset;

@@ -2,6 +2,7 @@
 /* lines.c: prints the lines of kmeta-dump: records, batches, and folded no-ops. */
 #include "core/print/dumplog.h"
 #include "core/print/hex.h"
+#include "core/print/text.h"
 #include "dump.h"
 
 bool dump_is_done(const struct dump *d)
@@ -13,7 +14,8 @@ bool dump_is_done(const struct dump *d)
 void dump_print_fold(struct dump *d)
 {
 	if (d->fold.count && d->format == DUMP_TEXT)
-		kmeta_text_fold(&d->common.out.buffer, d->text, &d->fold, d->common.flags);
+		text_fold_until(&d->common.out.buffer, d->text, &d->fold,
+		                d->common.flags & SHOW_FORMS ? d->fold_time : -1, d->common.flags);
 	d->folded += d->fold.count;
 	d->fold.count = 0;
 }
@@ -30,6 +32,7 @@ bool dump_fold(struct dump *d, const struct kmeta_batch *batch, const struct kme
 			                  .epoch = batch->epoch };
 	f->last_offset = record->offset;
 	f->count++;
+	d->fold_time = record->timestamp;
 	return true;
 }
 

@@ -32,6 +32,20 @@ static size_t print_no_op_run(struct dump *d, struct kmeta_source *source,
 	return count;
 }
 
+/* Skipping is faster without the times, which only a terminal needs. */
+static int64_t fold_no_op_run(struct dump *d, struct kmeta_source *source)
+{
+	const bool needs_time = d->common.flags & SHOW_FORMS && !d->is_counting;
+	struct no_op run[NO_OPS_AT_ONCE];
+	const int64_t count = (int64_t)source_take_no_ops(source, needs_time ? run : NULL);
+
+	d->fold.count += count;
+	d->fold.last_offset += d->reverse ? -count : count;
+	if (count && needs_time)
+		d->fold_time = run[count - 1].time;
+	return count;
+}
+
 void dump_no_ops_after(struct dump *d, struct kmeta_source *source, const struct kmeta_batch *batch)
 {
 	struct kmeta_dialect dialect = d->dialect;
@@ -50,9 +64,7 @@ void dump_no_ops_after(struct dump *d, struct kmeta_source *source, const struct
 	} else if (!kmeta_filter_record(d->common.filter, batch, &record)) {
 		return;
 	} else if (d->fold.count) {
-		count = (int64_t)source_take_no_ops(source, NULL);
-		d->fold.count += count;
-		d->fold.last_offset += d->reverse ? -count : count;
+		count = fold_no_op_run(d, source);
 	} else if (!d->reverse && !d->hex) {
 		count = (int64_t)print_no_op_run(d, source, batch);
 	}

@@ -348,10 +348,12 @@ static enum kmeta_status resolve_input(struct dump *d, char **snapshot, struct k
 	d->until = in->window.until;
 	if (d->checkpoint)
 		return choose_snapshot(d, snapshot, why);
-	if (!c->until && address_names_snapshot(in->point))
+	if ((!c->until && address_names_snapshot(in->point)) ||
+	    (c->names_snapshot && in->extent.is_directory && input_end(in)))
 		common_note(c,
-		            "showing the log up to the snapshot; to dump the snapshot itself, "
+		            "showing the log%s; to dump the snapshot itself, "
 		            "run kmeta dump --checkpoint %s%s",
+		            address_names_snapshot(in->point) ? " up to the snapshot" : "",
 		            d->format == DUMP_JSON ? "--json " : "", quote_path(in->address).at);
 	return KMETA_OK;
 }

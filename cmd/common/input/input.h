@@ -17,7 +17,7 @@ enum input_origin { ORIGIN_DISK, ORIGIN_PIPE, ORIGIN_ARCHIVE, ORIGIN_TEXT, ORIGI
 /* Files among the operands, for which their directory stands. */
 struct named_files {
 	bool is_joined;              /* false: the operand is as it was typed */
-	struct logdir_choice choice; /* empty if they include every segment */
+	struct logdir_choice choice; /* empty: the whole directory */
 };
 
 struct input {

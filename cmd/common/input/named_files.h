@@ -7,6 +7,5 @@
 
 /* Puts each such directory in the place of its files among the operands, and sets "named". */
 void named_files_join(struct common *c, struct archives *archives);
-void named_files_release(struct common *c);
 
 #endif

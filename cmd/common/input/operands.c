@@ -418,7 +418,7 @@ void common_open_operands(struct common *c)
 
 	if (c->command->takes == TAKES_NO_PATH)
 		return;
-	if (c->command->joins_files)
+	if (c->command->joins)
 		named_files_join(c, &o.archives);
 	count = c->typed_count ? count_typed_inputs(&o) : 0;
 	c->words = (const char *const *)c->typed + count;
@@ -431,7 +431,7 @@ void common_open_operands(struct common *c)
 	}
 	archives_release(&o.archives);
 	c->address = NULL;
-	if (c->command->joins_segments && !c->command->joins_silently && c->inputs_count > 1 &&
+	if (c->command->joins == JOINS_FOR_STATE && c->inputs_count > 1 &&
 	    c->inputs[0].text.files && c->inputs[1].text.files &&
 	    strcmp(c->inputs[0].text.last_file, c->inputs[1].text.last_file) != 0)
 		common_note(c, JOIN_TEXTS);
@@ -456,7 +456,6 @@ void common_release_operands(struct common *c)
 	}
 	free(c->inputs);
 	free(c->paths);
-	named_files_release(c);
 	hosts_release(c);
 	configs_release(&c->configs);
 }

@@ -25,6 +25,15 @@ const struct command_option *filters_option(unsigned filters, size_t number);
 /* Makes c->filter from c->terms. A mistake ends the process. */
 void filters_prepare(struct common *c);
 
+/*
+ * The same for a command that can select partitions: orders-3 in --topic, --not-topic and c->words becomes
+ * orders/3 if the inputs say so. For a follower, each such word is appended as it was typed.
+ */
+void filters_prepare_partitions(struct common *c);
+
+/* Changes one word in that way. */
+void filters_respell_partition(struct common *c, char *word);
+
 /* Says what the filter could not judge, and which ACLs it has left out although they apply. */
 void filters_say_left_out(struct common *c);
 

@@ -558,6 +558,7 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 
 	p->repeated[number] = p->given[number];
 	p->given[number] = true;
+	c->names_snapshot |= option == option_named(p, "snapshot");
 	if (p->alias_value)
 		store_value(c, option, p->alias_value);
 	else if (option->format)
@@ -568,7 +569,7 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 	else if (option->target != OPTION_ADDRESS)
 		store_value(c, option, value);
 	else if (strchr(option->argument, ','))
-		insert_addresses(c, value);
+		insert_addresses(c, common_text(c, value));
 	else
 		insert_operand(c, c->named_addresses++, value);
 }

@@ -398,7 +398,7 @@ kmeta-history: 'brokers/13' not found; did you mean brokers/11 or brokers/12?" ]
 	said "specify an ENTITY: orders, "
 	history_of "$log" orders-3 11
 	[ "$status" -eq 1 ]
-	said "no topic named 'orders-3'; did you mean 'orders/3'?"
+	said "'orders-3' is interpreted as partition 3 of topic orders"
 	said "no topic named '11'; did you mean 'brokers/11'?"
 }
 

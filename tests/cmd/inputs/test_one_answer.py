@@ -188,6 +188,32 @@ def test_a_segment_that_is_not_named_is_no_gap_and_is_not_read():
     assert 'nodes-differ' in codes(segment(0), segment(310), PEER)
 
 
+@pytest.mark.parametrize('words', [['topics'], ['info'], ['report'], ['history', '--brokers'], ['image', '-o', 'hash']])
+def test_segments_and_snapshots_are_one_state(words):
+    files = [*LOG.glob('*.checkpoint'), *sorted(LOG.glob('*.log'), reverse=True)]
+    assert kmeta(*words, *files).stdout == kmeta(*words, LOG).stdout
+
+
+def test_a_state_has_only_the_named_segments():
+    done = kmeta('partitions', segment(310), SNAPSHOT)
+    assert done.stdout == kmeta('partitions', f'{LOG}@730').stdout and 'without 3 other segments' in done.stderr
+    assert 'missing' in kmeta('topics', segment(0), segment(730), statuses=(2,)).stderr
+    assert kmeta('info', segment(0), segment(730)).stdout.startswith('clean')
+
+
+def test_verify_reads_every_named_file_and_for_checksums_no_other():
+    copy = Path(f'{segment(310)}.gz')
+    copy.write_bytes(gzip.compress(segment(310).read_bytes()))
+    for status in 0, 1:
+        for words in ['--checksum-only', *LOG.glob('*.log*')], LOG.glob('*.log*'), LOG.iterdir():
+            assert (copy.name in kmeta('verify', '-q', *words, statuses=(status,)).stdout) == status
+        copy.write_bytes(copy.read_bytes()[:1000])
+    SNAPSHOT.write_bytes(b'corrupt')
+    kmeta('verify', '--checksum-only', *LOG.glob('*.log'))
+    lose(730)
+    assert codes('--checksum-only', *LOG.glob('*.log')) == ['offset-gap']
+
+
 def test_the_start_is_checked_for_each_log_by_itself():
     Path('node/meta.properties').unlink()
     assert codes('node', *(PEER / METADATA).glob('*.log')) == ['no-properties']

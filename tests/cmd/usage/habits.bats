@@ -33,6 +33,19 @@ PATH=$KMETA_BIN:$PATH
 	said "For CSV, run"
 }
 
+@test "--snapshot with a directory names --checkpoint" {
+	run -0 --separate-stderr kmeta dump -n 1 --snapshot "$log"
+	said "run kmeta dump --checkpoint"
+	run -0 --separate-stderr kmeta dump -n 1 --snapshot "$checkpoint"
+	silent
+}
+
+@test "only a terminal shows the last time of a fold" {
+	script -qec "kmeta dump --no-pager --color=never --utc --fold --offset=307..309 $log" /dev/null | grep 'offset 309 at 14:15:27'
+	script -qec "kmeta dump --no-pager --color=never --utc --fold --reverse --offset=307..309 $log" /dev/null | grep 'offset 307 at 14:15:26'
+	kmeta dump --fold --offset=307..309 "$log" | grep 'offset 309$'
+}
+
 @test "--names adds the topic, and nothing else" {
 	kmeta dump -o json --names "$log" >named
 	diff <(sed -E 's/,"topic":"[^"]*"\}$/}/' named) <(kmeta dump -o json "$log")

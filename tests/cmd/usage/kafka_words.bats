@@ -67,10 +67,11 @@ PATH=$KMETA_BIN:$PATH
 		"topic after-change-1 orders orders2 while-12-is-down" ]
 }
 
-@test "all segments of a directory are its log, and some of them are not" {
+@test "all segments of a directory are its log, and some of them are a part of it" {
 	diff <(kmeta image -q "$log"/*.log orders) <(kmeta image "$log" orders)
 	diff <(kmeta history -q "$log"/*.log orders) <(kmeta history "$log" orders)
 	[[ $(kmeta "$log"/*.log 2>&1) != *"CAN WIN"* ]]
-	run -2 --separate-stderr kmeta image "$log"/*0.log
+	diff <(kmeta image -q "$log"/*0.log orders) <(kmeta image "$log@1148" orders)
+	run -2 --separate-stderr kmeta image --partial "$log"/*0.log
 	said "use kmeta diff. To read several segments, specify their directory"
 }
