@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Replaces a disk of a stopped broker, types what --before-start, the first screen and the script print, and counts the records."""
+"""Replaces a broker's disk, types what --before-start, the first screen and the script print, and counts the records."""
 import re
 import shlex
 import shutil
@@ -29,16 +29,16 @@ def commands_in(text, pattern=''):
     return re.findall(rf'^    (.*{pattern}.*)', text, re.MULTILINE)
 
 
-def replace_disk(c, number):
+def replace_disk(c, number, node=VICTIM):
     """Returns what the guard says once the new disk is formatted."""
-    shutil.rmtree(c.directories(VICTIM)[number])
-    c.format('--ignore-formatted', nodes=[VICTIM])
-    return guard(c, VICTIM, 1)
+    shutil.rmtree(c.directories(node)[number])
+    c.format('--ignore-formatted', nodes=[node])
+    return guard(c, node, 1)
 
 
-def waiting_partitions(c, said):
-    c.start(c.settings.keys() - {VICTIM})
-    c.await_fencing(VICTIM)
+def waiting_partitions(c, said, node=VICTIM):
+    c.start(c.settings.keys() - {node})
+    c.await_fencing(node)
     c.await_metadata()
     command, = commands_in(said, 'kafka-topics.sh')
     listed = c.shell(command, SERVER=c.client.addresses(), statuses=(0, 1)).stdout
@@ -80,21 +80,29 @@ def serve(c):
     c.await_watermarks()
 
 
+def awaited_broker(c):
+    """Kafka waits for the broker that it happens to fence last. Kafka 3.9 fences none until the first is back."""
+    if c.release < '4':
+        return VICTIM
+    c.start([1])
+    for node in c.brokers:
+        c.await_fencing(node)
+    partition = c.json('image', c.addresses())['topics']['orders']['partitions']['0']
+    return (partition['isr'] or partition['eligibleLeaderReplicas'])[0]
+
+
 @pytest.mark.parametrize('way', ['steps', 'no steps'])
 def test_a_data_disk_dies_in_a_power_cut(release, way):
-    """The controller fences the highest ID last, and so waits for that broker."""
     c = WithMetadataVolume(release, TWO_BROKERS)
-    c.set({'metadata.log.dir': c.home / 'metadata'}, [VICTIM])
-    c.after(serve)
-    said = replace_disk(c, 1)
-    c.start([1])
-    c.await_fencing(VICTIM)
-    assert waiting_partitions(c, said)
+    for node in c.brokers:
+        c.set({'metadata.log.dir': c.home / f'metadata-{node}'}, [node])
+    last = awaited_broker(c.after(serve))
+    assert waiting_partitions(c, replace_disk(c, 1, last), last)
     if way == 'steps':
         recover_from_all_nodes(c)
         expect_all_records(c)
     else:
-        c.start([VICTIM])
+        c.start([last])
         c.client.await_isr()
         assert c.client.missing_in(c.client.read()) == c.client.acknowledged
 
