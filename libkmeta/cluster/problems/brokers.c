@@ -18,7 +18,7 @@ static void take_advertised(struct problems *p, const struct problem_broker *bro
 		return;
 	for (const struct kmeta_field *at = array + 1; at < array + array->span; at += at->span) {
 		const struct advertised one = { at[NAME].value.bytes, at[HOST].value.bytes,
-			                        at[PORT].value.integer, broker->id };
+			                        at[PORT].value.integer, broker->id, false };
 
 		if (!one.host.size)
 			continue;

@@ -296,10 +296,11 @@ static struct cause *sum_up_causes(struct kmeta_causes *causes, const struct tro
 	return group;
 }
 
-/* The followers of a suspected leader always share a line. */
+/* The followers of a suspected leader always share a line, and the cause of each names them all. */
 static void group_if_many(struct problems *p, const struct troubled_broker *at, size_t count)
 {
-	const bool is_shared = count > MOST_APART || suspected_leader(p, at->blame) != NO_LEADER;
+	const bool is_of_leader = suspected_leader(p, at->blame) != NO_LEADER,
+		   is_shared = count > MOST_APART || is_of_leader;
 	struct cause *group =
 		is_shared && at->place != SIZE_MAX ? sum_up_causes(p->causes, at, count) : NULL;
 	struct node_set ids = { 0 };
@@ -309,6 +310,10 @@ static void group_if_many(struct problems *p, const struct troubled_broker *at, 
 	for (size_t i = 0; i < count; i++)
 		node_set_add(&ids, at[i].blame.id);
 	describe_brokers_cause(p, group, &ids);
+	for (size_t i = 0; is_of_leader && i < count && at[i].place != SIZE_MAX; i++) {
+		p->causes->at[at[i].place]->shown.message = group->shown.message;
+		p->causes->at[at[i].place]->shown.next = group->shown.next;
+	}
 }
 
 /* "all" has room for each cause and each broker. Returns how many it has. */
