@@ -525,7 +525,8 @@ static void page_downtime(struct report *r, enum kmeta_downtime_kind kind, const
 		kmeta_topic_text(&text, &(struct kmeta_topic_count){ .name = d.worst[i].name });
 		page_made(r, &text);
 		PUT(r, "/%d</td><td>", d.worst[i].partition);
-		report_down(&text, &d.worst[i], SHOW_FORMS);
+		report_down(&text, &d.worst[i], episodes_doubt(r->episodes, kind, &d.worst[i]),
+		            SHOW_FORMS);
 		page_made(r, &text);
 		PUT(r, "</td></tr>\n");
 	}

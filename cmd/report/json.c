@@ -102,6 +102,8 @@ static void member_downtime(struct report *r, const char *key, enum kmeta_downti
 	member_number(out, "milliseconds", d.total);
 	if (report_downtime_is_bound(r, kind))
 		kmeta_buffer_format(out, ",\"unknown\":[\"partitions\",\"milliseconds\"]");
+	else if (episodes_outcome(r->episodes)->figures[kind].is_bound)
+		buffer_text(out, ",\"unknown\":[\"milliseconds\"]");
 	kmeta_buffer_format(out, ",\"worst\":[");
 	for (size_t i = 0; i < d.worst_count; i++) {
 		kmeta_buffer_format(out, "%s{\"topic\":", i ? "," : "");

@@ -85,7 +85,7 @@ static bool take_event(struct report *r, const struct kmeta_story_event *e)
 		return report_drain(r);
 	}
 	if (e->cause != KMETA_CAUSE_NO_OP || r->verbose || r->only_text)
-		lines_add(&r->lines, e, story_event_facts(r->story));
+		lines_add(&r->lines, e, story_event_facts(r->story), episodes_lead(r->episodes));
 	return !r->lines.failed;
 }
 

@@ -208,7 +208,8 @@ void report_amount(struct kmeta_buffer *out, const struct report *r);
 /* Appends what is unknown, if anything: "; what was before offset 1148 is unknown". */
 void report_gaps(struct kmeta_buffer *out, const struct report *r);
 /* Appends how long a partition was down: "21 s, still so". */
-void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row, unsigned flags);
+void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row,
+                 struct time_doubt doubt, unsigned flags);
 
 /* ---- formats ---- */
 

@@ -38,9 +38,10 @@ void report_gaps(struct kmeta_buffer *out, const struct report *r)
 }
 
 /* Appends the sum, and how much of it is the time that still goes on. */
-void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row, unsigned flags)
+void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row,
+                 struct time_doubt doubt, unsigned flags)
 {
-	buffer_text(out, duration_text(row->milliseconds, flags).at);
+	duration_put(out, row->milliseconds, doubt, flags);
 	if (!row->still)
 		return;
 	if (row->lasting >= row->milliseconds) {
@@ -49,7 +50,8 @@ void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row,
 	}
 	kmeta_buffer_format(out, " in total, and affected again at the end");
 	if (row->lasting)
-		buffer_format(out, " for %s", duration_text(row->lasting, flags).at);
+		buffer_format(out, " for %s%s", doubt.lead || doubt.is_least ? "at least " : "",
+		              duration_text(row->lasting, flags).at);
 }
 
 /* ---- the verdict ---- */

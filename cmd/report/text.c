@@ -350,7 +350,8 @@ static bool is_same_downtime(const struct kmeta_downtime *a, const struct kmeta_
 	return a->partitions == b->partitions && a->still == b->still && a->total == b->total;
 }
 
-static void say_down_partitions(struct report *r, const struct kmeta_downtime *d)
+static void say_down_partitions(struct report *r, enum kmeta_downtime_kind kind,
+                                const struct kmeta_downtime *d)
 {
 	struct kmeta_buffer *out = say_out(r);
 
@@ -360,7 +361,8 @@ static void say_down_partitions(struct report *r, const struct kmeta_downtime *d
 		begin_item(r);
 		kmeta_topic_text(&text, &(struct kmeta_topic_count){ .name = d->worst[i].name });
 		kmeta_buffer_format(&text, "/%d  ", d->worst[i].partition);
-		report_down(&text, &d->worst[i], r->common.flags);
+		report_down(&text, &d->worst[i], episodes_doubt(r->episodes, kind, &d->worst[i]),
+		            r->common.flags);
 		say_buffer(r, &text);
 		kmeta_buffer_format(out, "\n");
 	}
@@ -383,11 +385,12 @@ static void say_downtime(struct report *r, const char *title, enum kmeta_downtim
 		kmeta_buffer_format(out, "same partitions and durations as above\n");
 		return;
 	}
-	buffer_format(out, "%s%s, %lld still affected at the end; %s total across all partitions\n",
+	buffer_format(out, "%s%s, %lld still affected at the end; ",
 	              report_downtime_is_bound(r, kind) ? "at least " : "",
-	              form_count(d->partitions, "partition").at, (long long)d->still,
-	              duration_text(d->total, r->common.flags).at);
-	say_down_partitions(r, d);
+	              form_count(d->partitions, "partition").at, (long long)d->still);
+	duration_put(out, d->total, episodes_doubt(r->episodes, kind, NULL), r->common.flags);
+	buffer_text(out, " total across all partitions\n");
+	say_down_partitions(r, kind, d);
 }
 
 static void say_downtimes(struct report *r)

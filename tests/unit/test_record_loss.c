@@ -504,7 +504,7 @@ Test(record_loss, an_emptied_broker_loses_what_only_it_was_eligible_to_lead)
 		write_registration(&c, A, true);
 		expect_said(&c, KMETA_WARNING,
 		            others ? ". If Kafka elects the empty replica"
-		                   : "the records are lost");
+		                   : "log directory: records may be lost");
 		kmeta_image_free(c.image);
 	}
 }

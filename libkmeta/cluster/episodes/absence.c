@@ -55,10 +55,11 @@ void absence_note(struct episodes *s, struct draft *d, struct ledger_broker *bro
 	roster_add(&d->nodes, s->event->broker, ROLE_AWAY | roles);
 	d->tallies[TALLY_RESTARTS] += is_restart;
 	/* The old process ended at some time for which there is no record. */
-	d->account.has_crash |=
+	d->account.has_failure |=
 		roles & ROLE_KILLED || (is_restart && broker->away.owner && broker->away.lead);
-	if (!broker->away.owner)
-		ledger_pass_on_replicas(broker, &d->account, s->event->first_time);
+	if (!broker->away.owner && broker->behind.owner &&
+	    broker->behind.owner->of[INTERVAL_AWAY].peak)
+		broker->behind.owner->has_left_behind = true;
 	if (roles)
 		broker->has_failed = roles == ROLE_FENCED && !s->harm->may_be_stop;
 	ledger_set_last_episode(broker, roles == ROLE_UNREGISTERED ? NULL : &d->account);

@@ -23,7 +23,7 @@ static bool is_near_time(int64_t time, int64_t to)
 static int64_t longest_of(const struct draft *d, const struct spans *spans)
 {
 	const bool is_from_gap =
-		d->account.has_crash && !d->account.is_time_bound && !d->began_earlier;
+		d->account.has_failure && !d->account.is_time_bound && !d->began_earlier;
 
 	return MAX(spans->longest, is_from_gap ? spans->utmost : 0);
 }
@@ -37,8 +37,8 @@ static void put_spans(struct cost_text *t, const char *before, const struct span
 {
 	const struct draft *d = t->draft;
 	const bool is_cut = d->account.is_time_bound || d->began_earlier;
-	const bool is_most = !is_cut && d->account.has_crash && spans->utmost;
-	const bool is_least = !is_most && (is_cut || d->account.has_crash);
+	const bool is_most = !is_cut && d->account.has_failure && spans->utmost;
+	const bool is_least = !is_most && (is_cut || d->account.has_failure);
 	const int64_t added = time_sum(more, d->head), shortest = time_sum(spans->shortest, added),
 		      longest = time_sum(longest_of(d, spans), added);
 	const struct form_text least = duration_text(shortest, SHOW_FORMS),
@@ -125,8 +125,8 @@ static void put_downtimes(struct cost_text *t)
 static void put_record_losses(struct kmeta_buffer *out, const struct draft *d)
 {
 	phrase_count(out, d->tallies[TALLY_EMPTIED],
-	             "partition lost its records with a log directory",
-	             "partitions lost their records with a log directory");
+	             "partition may have lost records with a log directory",
+	             "partitions may have lost records with a log directory");
 	phrase_count(out, d->tallies[TALLY_UNCLEAN], "unclean election", "unclean elections");
 	if (d->loss == RECORDS_UNKNOWN)
 		buffer_text(out, "; data loss cannot be ruled out");
@@ -161,8 +161,9 @@ static void put_replicas_behind(struct kmeta_buffer *out, const struct draft *d)
 	const struct cost *behind = &a->of[INTERVAL_BEHIND];
 	const int64_t below = a->of[INTERVAL_UNDER_MIN_ISR].peak;
 
-	if (!behind->open && (d->tallies[TALLY_SHUTDOWNS] || draft_is_full_restart(d) ||
-	                      behind->peak <= below || (below && a->has_many_behind)))
+	if (!behind->open &&
+	    (d->tallies[TALLY_SHUTDOWNS] || draft_is_full_restart(d) || draft_has_lasting_lag(d) ||
+	     behind->peak <= below || (below && a->has_many_behind)))
 		return;
 	put_cost_count(out, d, behind->open ? behind->open : behind->peak,
 	               a->has_many_behind ? "replica" : "partition");
@@ -192,6 +193,16 @@ static void put_catching_up(struct cost_text *t)
 	put_spans(t, are_many ? ", in sync after " : "; in sync after ", &slowest->time, 0);
 }
 
+/* The line's own time includes a later absence, so this time is never left out. */
+static void put_lasting_lag(struct cost_text *t)
+{
+	struct spans longest = t->draft->account.of[INTERVAL_BEHIND].ended;
+
+	longest.shortest = longest.longest;
+	t->own = 0;
+	put_spans(t, "; replicas stayed out of sync for ", &longest, 0);
+}
+
 void cost_put(struct kmeta_buffer *out, const struct draft *d, int64_t tail)
 {
 	struct cost_text t = { out, d, tail,
@@ -202,5 +213,8 @@ void cost_put(struct kmeta_buffer *out, const struct draft *d, int64_t tail)
 	put_downtimes(&t);
 	put_absences(&t);
 	put_replicas_behind(out, d);
-	put_catching_up(&t);
+	if (draft_has_lasting_lag(d))
+		put_lasting_lag(&t);
+	else
+		put_catching_up(&t);
 }

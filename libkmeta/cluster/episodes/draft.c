@@ -79,6 +79,10 @@ static void book_beginning(struct episodes *s, struct draft *d, const struct tur
 
 	if (!owner)
 		return;
+	if (turn->kind < KMETA_DOWNTIMES &&
+	    (s->ledger.lead || s->harm->is_crash || s->event->cause == KMETA_CAUSE_BROKER_FENCED))
+		downtimes_add_doubt(story_downtimes(s->story), turn,
+		                    (struct time_doubt){ s->ledger.lead, !s->ledger.lead });
 	if (owner != d)
 		draft_reach(owner, s->event->last_offset, s->event->last_time);
 	ledger_begin(&s->ledger, &owner->account, turn);
@@ -115,6 +119,11 @@ bool draft_has_harm(const struct draft *d)
 bool draft_is_full_restart(const struct draft *d)
 {
 	return d->brokers && 2 * roster_count(&d->nodes, ROLE_RESTARTED, 0) > d->brokers;
+}
+
+bool draft_has_lasting_lag(const struct draft *d)
+{
+	return d->account.has_left_behind && d->account.of[INTERVAL_BEHIND].ended.longest > BRIEF;
 }
 
 bool draft_event_has_harm(struct episodes *s)
@@ -166,7 +175,7 @@ void draft_take(struct episodes *s, struct draft *d)
 	d->episode.severity = MAX(d->episode.severity, e->severity);
 	d->episode.events[e->cause] += s->is_chosen;
 	if (s->most_lines && s->is_chosen)
-		lines_add(&d->episode.lines, e, s->facts);
+		lines_add(&d->episode.lines, e, s->facts, s->ledger.lead);
 	else if (s->most_lines)
 		lines_pass_over(&d->episode.lines, e);
 }

@@ -14,19 +14,20 @@ enum { SECOND = 1000, MINUTE = 60 * SECOND };
 
 /* The limits of the rules. Times are milliseconds, and only decide what joins an episode. */
 enum {
-	LONG_WAIT = 30 * MINUTE,    /* in a rolling restart, a rebalance or a broker's flapping */
-	SHORT_WAIT = 10 * MINUTE,   /* in a lag, a bulk change or a series of elections */
-	TUNING_WAIT = 120 * MINUTE, /* between the values of one config or quota */
-	PAUSE_LEAD = 5 * MINUTE,    /* from the start of an absence to the pause that owns it */
-	PAUSE_EDGE = MINUTE,        /* after a pause or a stall */
-	SESSION = 20 * SECOND,      /* a working controller fences a dead broker within this time */
-	TOGETHER = 2 * MINUTE,      /* between absences that a pause takes or leaves as one */
-	STALL = 5 * SECOND,         /* a gap that is longer than a failover */
-	BRIEF = 2 * MINUTE,         /* a harmless lag, or the absence of an ACL, is routine */
-	FLAPS = 3,                  /* so many brief lags are no routine */
-	SHORT_LIFE = 60 * MINUTE,   /* of a topic */
-	MANY_SHORT_LIVES = 10,      /* so many short-lived topics are routine */
-	MOST_LAGS = 16,             /* at the same time */
+	LONG_WAIT = 30 * MINUTE,  /* in a rolling restart, a rebalance or a broker's flapping */
+	SHORT_WAIT = 10 * MINUTE, /* in a lag, a bulk change or a series of elections */
+	TUNING_WAIT =
+		120 * MINUTE,     /* between the values of one config, or the restarts of a loop */
+	PAUSE_LEAD = 5 * MINUTE,  /* from the start of an absence to the pause that owns it */
+	PAUSE_EDGE = MINUTE,      /* after a pause or a stall */
+	SESSION = 20 * SECOND,    /* a working controller fences a dead broker within this time */
+	TOGETHER = 2 * MINUTE,    /* between absences that a pause takes or leaves as one */
+	STALL = 5 * SECOND,       /* a gap that is longer than a failover */
+	BRIEF = 2 * MINUTE,       /* a harmless lag, or the absence of an ACL, is routine */
+	FLAPS = 3,                /* so many brief lags are no routine */
+	SHORT_LIFE = 60 * MINUTE, /* of a topic */
+	MANY_SHORT_LIVES = 10,    /* so many short-lived topics are routine */
+	MOST_LAGS = 16,           /* at the same time */
 	MOST_WAITING = 4096,
 	MOST_EPISODES = 10000 /* all other events share one */
 };
@@ -40,6 +41,7 @@ enum tally {
 	TALLY_LOST_LEADERS,
 	TALLY_DIRECTORIES,
 	TALLY_CRASHES,
+	TALLY_KILLS, /* restarts without a shutdown, in a line with a gap */
 	TALLY_FENCINGS,
 	TALLY_SHUTDOWNS,
 	TALLY_RESTARTS,
@@ -75,7 +77,8 @@ struct draft {
 	enum record_loss loss;
 	int64_t active_time; /* of the last event that was no mere aftermath */
 	int64_t head; /* of a pause, from the start of the range to its intervals that were found open */
-	size_t brokers; /* of the cluster, if the line has a gap of the log; otherwise 0 */
+	size_t brokers;  /* of the cluster, if the line has a gap of the log; otherwise 0 */
+	int64_t repeats; /* the similar lines that were folded into this one */
 	bool is_dated, is_shown;
 	bool is_count_bound; /* unknown values may hide more intervals */
 	bool began_earlier;  /* its intervals were found open */
@@ -211,6 +214,9 @@ bool draft_has_harm(const struct draft *d);
 
 /* True if most brokers of the cluster restarted in a gap of the log. */
 bool draft_is_full_restart(const struct draft *d);
+
+/* True if replicas stayed out of sync for long, beyond the next absence of their broker. */
+bool draft_has_lasting_lag(const struct draft *d);
 
 /* True if the current event would give its draft such harm. */
 bool draft_event_has_harm(struct episodes *s);

@@ -104,6 +104,7 @@ static void book_gap(struct episodes *s, const struct turn *turn)
 /* Books the turns that no event has caused. "offset" is where the story is. */
 static void book_uncaused_turns(struct episodes *s, int64_t offset)
 {
+	s->ledger.lead = 0;
 	FOR_EACH_IN (const struct turn, turn, &s->turns) {
 		if (turn->way == TURN_PAUSE)
 			book_pause(s, turn);
@@ -142,15 +143,19 @@ bool episodes_add(struct episodes *s, const struct kmeta_story_event *event, boo
 	book_uncaused_turns(s, event->first_offset);
 	s->ledger.lead = absence_lead(s);
 	place_event(s);
-	s->ledger.lead = 0;
 	return !have_episodes_failed(s);
+}
+
+int64_t episodes_lead(const struct episodes *s)
+{
+	return s->ledger.lead;
 }
 
 /* ---- the result ---- */
 
 static void sum_up_figures(struct episodes *s, struct draft *d)
 {
-	const bool is_time_bound = d->account.is_time_bound || d->account.has_crash;
+	const bool is_time_bound = d->account.is_time_bound || d->account.has_failure;
 
 	for (size_t kind = 0; kind < EPISODE_FIGURES; kind++) {
 		const struct cost *cost = &d->account.of[kind];
@@ -183,6 +188,7 @@ static void close_draft(struct episodes *s, struct draft *d)
 	for (const struct interval *i = d->account.first; i; i = i->next)
 		if (i->kind == INTERVAL_AWAY)
 			roster_add(&d->nodes, i->key.broker, ROLE_STILL_DOWN);
+	d->account.has_failure |= d->tallies[TALLY_FENCINGS] > 0;
 	sum_up_figures(s, d);
 	e->is_ongoing = account_is_open(&d->account);
 	e->is_incident = d->list == &s->incidents || draft_has_harm(d);
@@ -259,6 +265,8 @@ bool episodes_finish(struct episodes *s)
 	book_uncaused_turns(s, kmeta_story_image(s->story)->moment.end_offset);
 	incidents_close(s);
 	deeds_close(s);
+	pause_count_brokers(s);
+	loops_fold(s);
 	if (s->rest)
 		draft_move(s->rest, &s->incidents);
 	finish_draft_list(s, &s->incidents);
@@ -280,6 +288,16 @@ const struct episode *episodes_at(const struct episodes *s, size_t number)
 const struct episodes_outcome *episodes_outcome(const struct episodes *s)
 {
 	return &s->outcome;
+}
+
+struct time_doubt episodes_doubt(const struct episodes *s, enum kmeta_downtime_kind kind,
+                                 const struct kmeta_downtime_row *row)
+{
+	struct time_doubt doubt =
+		row ? downtime_row_doubt(row, kind) : story_downtimes(s->story)->doubts[kind];
+
+	doubt.is_least |= !row && !doubt.lead;
+	return s->outcome.figures[kind].is_bound ? doubt : (struct time_doubt){ 0 };
 }
 
 size_t episodes_limit(struct episodes *s, size_t most)

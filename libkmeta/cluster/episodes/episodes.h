@@ -53,13 +53,20 @@ void episodes_free(struct episodes *s);
 KMETA_CHECKED bool episodes_add(struct episodes *s, const struct kmeta_story_event *event,
                                 bool is_chosen);
 
-/* Call this after the last event. The story is then no longer needed. False: out of memory. */
+/* How much earlier the broker of that event may have failed, in a gap of the log. */
+int64_t episodes_lead(const struct episodes *s);
+
+/* Call this after the last event. Only episodes_doubt() then needs the story. False: out of memory. */
 KMETA_CHECKED bool episodes_finish(struct episodes *s);
 
 /* The episodes with a chosen event, in the order of the log, and then the routine. NULL: no more. */
 const struct episode *episodes_at(const struct episodes *s, size_t number);
 
 const struct episodes_outcome *episodes_outcome(const struct episodes *s);
+
+/* Says why a total of kmeta_story_downtime() may be too short, or one of its rows, if that is not NULL. */
+struct time_doubt episodes_doubt(const struct episodes *s, enum kmeta_downtime_kind kind,
+                                 const struct kmeta_downtime_row *row);
 
 /* Marks all but "most" lines as left out, changes and mild ones first. Returns their number. */
 size_t episodes_limit(struct episodes *s, size_t most);

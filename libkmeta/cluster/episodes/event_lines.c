@@ -182,7 +182,9 @@ void lines_pass_over(struct event_lines *lines, const struct kmeta_story_event *
 		    !may_have_broker(line, event->broker) || !line->absences)
 			continue;
 		line->away--;
-		line->back = MAX(line->back, event->after);
+		line->back = MAX(line->back, line->lead ? kmeta_time_span(line->event.first_time,
+		                                                          event->first_time)
+		                                        : event->after);
 		return;
 	}
 }
@@ -197,7 +199,7 @@ static struct event_line *append_line(struct event_lines *lines)
 }
 
 void lines_add(struct event_lines *lines, const struct kmeta_story_event *event,
-               const struct event_facts *facts)
+               const struct event_facts *facts, int64_t lead)
 {
 	const size_t latest = lines->latest[event->cause];
 	struct event_line *line = latest ? &lines->at[latest - 1] : NULL;
@@ -205,7 +207,7 @@ void lines_add(struct event_lines *lines, const struct kmeta_story_event *event,
 	lines_pass_over(lines, event);
 	if (lines->failed)
 		return;
-	if (line && may_fold(lines, line, event)) {
+	if (line && (!line->absences || !line->lead == !lead) && may_fold(lines, line, event)) {
 		fold_into(line, event);
 		if (!acl_rule_join(&line->acl, &facts->acl)) {
 			line->acl.operations = 0;
@@ -221,6 +223,7 @@ void lines_add(struct event_lines *lines, const struct kmeta_story_event *event,
 		                     .most_leaderless = event->leaderless,
 		                     .most_under_replicated = event->under_replicated,
 		                     .back = -1,
+		                     .lead = lead,
 		                     .absences = is_absence(event),
 		                     .away = is_absence(event),
 		                     .about = strdup(facts->acl.operations ? "" : event->about),

@@ -13,6 +13,7 @@ struct event_line {
 	int64_t count;                                  /* of events */
 	int64_t most_leaderless, most_under_replicated; /* the highest numbers of partitions */
 	int64_t back; /* milliseconds until it was over; -1: it is not over */
+	int64_t lead; /* the first fencing may be so long after the failure, because of a gap */
 	int32_t brokers[LINE_BROKERS];
 	size_t brokers_count;
 	int64_t absences, away; /* absences of brokers, and how many still go on */
@@ -47,8 +48,9 @@ static inline bool event_is_shutdown(const struct kmeta_story_event *e)
 
 /* ---- event_lines.c ---- */
 
+/* "lead" is that of struct time_doubt. */
 void lines_add(struct event_lines *lines, const struct kmeta_story_event *event,
-               const struct event_facts *facts);
+               const struct event_facts *facts, int64_t lead);
 
 /* Call this for events that are not shown: they may still end the absence of a broker in a line. */
 void lines_pass_over(struct event_lines *lines, const struct kmeta_story_event *event);
@@ -64,5 +66,9 @@ void line_put(struct kmeta_buffer *out, const struct event_line *line, unsigned 
 
 /* Returns a rounded duration. */
 struct form_text duration_text(int64_t milliseconds, unsigned flags);
+
+/* Appends such a duration, with "at least" or "up to" if it is in doubt. */
+void duration_put(struct kmeta_buffer *out, int64_t milliseconds, struct time_doubt doubt,
+                  unsigned flags);
 
 #endif

@@ -60,6 +60,20 @@ struct form_text duration_text(int64_t milliseconds, unsigned flags)
 	return text;
 }
 
+void duration_put(struct kmeta_buffer *out, int64_t milliseconds, struct time_doubt doubt,
+                  unsigned flags)
+{
+	if (!doubt.is_least) {
+		buffer_format(out, "%s%s", doubt.lead ? "up to " : "",
+		              duration_text(time_sum(milliseconds, doubt.lead), flags).at);
+		return;
+	}
+	buffer_format(out, "at least %s", duration_text(milliseconds, flags).at);
+	if (doubt.lead)
+		buffer_format(out, " (plus up to %s in gaps of the log)",
+		              duration_text(doubt.lead, flags).at);
+}
+
 static void word_brokers(struct kmeta_buffer *out, const struct event_line *line)
 {
 	const enum kmeta_cause cause = line->event.cause;
@@ -75,12 +89,22 @@ static void word_brokers(struct kmeta_buffer *out, const struct event_line *line
 		kmeta_buffer_format(out, ", ...");
 }
 
+static void word_return(struct kmeta_buffer *out, const struct event_line *line, unsigned flags)
+{
+	const bool is_fencing = line->event.cause == KMETA_CAUSE_BROKER_FENCED;
+	const struct time_doubt doubt = { line->lead, is_fencing && !line->lead };
+
+	buffer_text(out, doubt.is_least && line->absences > 1 ? "; the slowest was back after "
+	                                                      : "; back after ");
+	duration_put(out, line->back, doubt, flags);
+	buffer_text(out, !is_fencing && line->absences > 1 ? " at most" : "");
+}
+
 static void word_end(struct kmeta_buffer *out, const struct event_line *line, unsigned flags)
 {
 	if (line->absences) {
 		if (line->back >= 0)
-			buffer_format(out, "; back after %s%s", duration_text(line->back, flags).at,
-			              line->absences > 1 ? " at most" : "");
+			word_return(out, line, flags);
 		if (line->away == line->absences && line->absences > 1)
 			kmeta_buffer_format(out, "; all still down at the end");
 		else if (line->away > 0 && line->absences > 1)

@@ -54,6 +54,9 @@ void pause_reach(struct draft *d, const struct turn *turn);
 struct draft *pause_draft(struct episodes *s, const struct turn *turn);
 void pause_close(struct episodes *s);
 
+/* After the last event, makes the tallies of each such line agree with what it says of its brokers. */
+void pause_count_brokers(struct episodes *s);
+
 /* These return the last pause, if the current event belongs to its end. */
 struct draft *pause_of_election(struct episodes *s);
 struct draft *pause_of_unclean_election(struct episodes *s);
@@ -61,6 +64,11 @@ struct draft *pause_of_unclean_election(struct episodes *s);
 /* After a short gap, a controller's start joins the election, and a failure gives the gap a line. */
 struct draft *pause_of_start(struct episodes *s);
 struct draft *pause_of_departure(struct episodes *s, const struct ledger_broker *broker);
+
+/* ---- loops.c ---- */
+
+/* Call this after the last event. */
+void loops_fold(struct episodes *s);
 
 /* ---- lags.c ---- */
 

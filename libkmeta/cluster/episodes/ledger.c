@@ -65,7 +65,8 @@ void account_merge(struct account *into, struct account *from)
 	into->outside = time_sum(into->outside, from->outside);
 	into->left_time = MAX(into->left_time, from->left_time);
 	into->end_time = MAX(into->end_time, from->end_time);
-	into->has_crash |= from->has_crash;
+	into->has_failure |= from->has_failure;
+	into->has_left_behind |= from->has_left_behind;
 	into->refuses_writes |= from->refuses_writes;
 	into->is_time_bound |= from->is_time_bound;
 	into->has_many_behind |= from->has_many_behind;
@@ -273,21 +274,6 @@ void ledger_add_pause(struct account *owner, const struct turn *pause)
 void ledger_set_last_episode(struct ledger_broker *broker, struct account *owner)
 {
 	set_interval_owner(&broker->last_episode, owner);
-}
-
-void ledger_pass_on_replicas(struct ledger_broker *broker, struct account *owner, int64_t time)
-{
-	struct interval *i = &broker->behind;
-	const int64_t count = i->count;
-
-	if (!i->owner || i->owner == owner || i->owner != broker->last_episode.owner ||
-	    !i->owner->of[INTERVAL_AWAY].peak)
-		return;
-	end_interval(i, count, time);
-	*i = (struct interval){ .key = i->key, .kind = i->kind, .since = time, .count = count };
-	set_interval_owner(i, owner);
-	note_broker_behind(owner, i->key.broker);
-	count_open(owner, INTERVAL_BEHIND, count);
 }
 
 static void cut_interval(struct interval *i, int64_t time)

@@ -49,7 +49,8 @@ struct account {
 	int64_t end_time;     /* of the last interval that ended, except for throttles */
 	bool refuses_writes;  /* a partition with a leader fell below its minimum ISR */
 	bool is_time_bound;   /* the log does not show where some interval began or ended */
-	bool has_crash;       /* a broker came back as a new process, without a shutdown */
+	bool has_failure;     /* a broker left without a shutdown, some time before the record */
+	bool has_left_behind; /* a broker left again before its replicas had caught up */
 	bool has_many_behind; /* the replicas out of sync are not all on "behind_broker" */
 	int32_t behind_broker;
 };
@@ -92,9 +93,6 @@ void ledger_end(struct ledger *l, const struct turn *turn);
 
 void ledger_add_pause(struct account *owner, const struct turn *pause);
 void ledger_set_last_episode(struct ledger_broker *broker, struct account *owner);
-
-/* For a broker that leaves again: the replicas that had not caught up now belong to this absence. */
-void ledger_pass_on_replicas(struct ledger_broker *broker, struct account *owner, int64_t time);
 
 /* Ends all intervals where records are missing, and forgets the brokers. */
 void ledger_cut(struct ledger *l, int64_t time);

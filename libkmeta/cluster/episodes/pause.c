@@ -14,15 +14,25 @@ struct pause {
 	int64_t returns; /* the absences that had ended by then */
 };
 
+/* A broker that leads nothing is only fenced when it shuts down. */
+static const struct {
+	struct nodes_phrase phrase;
+	enum tally tally;
+} broker_fates[] = {
+	{ { ROLE_RESTARTED, ROLE_KILLED, .one = " restarted" }, TALLY_SHUTDOWNS },
+	{ { ROLE_KILLED, .one = " restarted without a controlled shutdown" }, TALLY_KILLS },
+	{ { ROLE_SHUT_DOWN, ROLE_RESTARTED, .one = " shut down" }, TALLY_SHUTDOWNS },
+	{ { ROLE_AWAY, ROLE_RESTARTED | ROLE_SHUT_DOWN, .one = " fenced" }, TALLY_FENCINGS },
+};
+
+static int64_t count_fate(const struct draft *d, size_t fate)
+{
+	return (int64_t)roster_count(&d->nodes, broker_fates[fate].phrase.roles,
+	                             broker_fates[fate].phrase.without);
+}
+
 static void put_pause(struct kmeta_buffer *out, const struct draft *d)
 {
-	static const struct nodes_phrase brokers[] = {
-		{ ROLE_RESTARTED, ROLE_KILLED, .one = " restarted" },
-		{ ROLE_KILLED, .one = " restarted without a controlled shutdown" },
-		{ ROLE_SHUT_DOWN, ROLE_RESTARTED, .one = " shut down" },
-		{ ROLE_AWAY, ROLE_RESTARTED | ROLE_SHUT_DOWN, .one = " fenced" },
-	};
-
 	phrase_pauses(out, &d->account.of[INTERVAL_PAUSE].ended);
 	if (d->account.outside >= SECOND)
 		buffer_format(out, " (%s with the time outside the range)",
@@ -30,9 +40,10 @@ static void put_pause(struct kmeta_buffer *out, const struct draft *d)
 		                                     d->account.outside),
 		                            SHOW_FORMS)
 		                      .at);
-	for (size_t i = 0; i < COUNT(brokers); i++) {
-		phrase_nodes(out, "; ", &d->nodes, brokers[i]);
-		if (brokers[i].roles == ROLE_KILLED && d->tallies[TALLY_CRASHES])
+	for (size_t i = 0; i < COUNT(broker_fates); i++) {
+		phrase_nodes(out, "; ", &d->nodes, broker_fates[i].phrase);
+		phrase_times(out, count_fate(d, i) ? d->repeats + 1 : 0);
+		if (broker_fates[i].tally == TALLY_KILLS && d->tallies[TALLY_CRASHES])
 			buffer_text(out, " (a crash, or a stop without a quorum)");
 	}
 }
@@ -44,9 +55,9 @@ static void put_pause_details(struct kmeta_buffer *out, const struct draft *d)
 	const int64_t elections = d->tallies[TALLY_ELECTIONS];
 
 	absence_put_details(out, d);
-	if (elections > 1)
+	if (elections > d->repeats + 1)
 		phrase_count(out, elections, "", "controller elections");
-	if (draft_is_full_restart(d))
+	if (draft_is_full_restart(d) || d->repeats)
 		return;
 	if (elections == 1)
 		phrase_nodes(out, "; ", &d->nodes,
@@ -58,6 +69,17 @@ static void put_pause_details(struct kmeta_buffer *out, const struct draft *d)
 
 static const struct draft_kind pause_kind = { "pause", sizeof(struct pause), put_pause,
 	                                      put_pause_details, NULL };
+
+void pause_count_brokers(struct episodes *s)
+{
+	for (struct draft *d = s->incidents.first; d; d = d->next) {
+		if (d->kind != &pause_kind)
+			continue;
+		d->tallies[TALLY_SHUTDOWNS] = d->tallies[TALLY_FENCINGS] = 0;
+		for (size_t i = 0; i < COUNT(broker_fates); i++)
+			d->tallies[broker_fates[i].tally] += count_fate(d, i);
+	}
+}
 
 /* ---- before the pause ---- */
 

@@ -16,7 +16,14 @@ enum gravity {
 };
 
 /* What a clause is about: an enum tally, or one of these. */
-enum { SAYS_PAUSES = TALLIES, SAYS_CULPRITS, SAYS_LEADERLESS, SAYS_UNDER_MIN_ISR, SUBJECTS };
+enum {
+	SAYS_PAUSES = TALLIES,
+	SAYS_RESTARTS,
+	SAYS_CULPRITS,
+	SAYS_LEADERLESS,
+	SAYS_UNDER_MIN_ISR,
+	SUBJECTS
+};
 
 struct verdict {
 	int64_t counts[SUBJECTS];
@@ -42,6 +49,9 @@ static const struct verdict_clause {
 	{ TALLY_DIRECTORIES, "log directory was lost", .many = "log directories were lost" },
 	{ TALLY_FENCINGS, "broker was fenced", .times = "brokers were fenced" },
 	{ TALLY_CRASHES, "broker crashed", .times = "brokers crashed" },
+	{ TALLY_KILLS, "broker restarted without a controlled shutdown",
+	  .times = "brokers restarted without a controlled shutdown" },
+	{ SAYS_RESTARTS, "broker restarted", .times = "brokers restarted" },
 	{ TALLY_SHUTDOWNS, "broker shut down", .times = "brokers shut down" },
 	{ .subject = SAYS_CULPRITS },
 	{ TALLY_DROPS, "replica fell out of sync", .times = "replicas fell out of sync" },
@@ -73,14 +83,26 @@ static void count_for_verdict(struct verdict *v, int subject, int64_t count, enu
 		v->gravities[subject] = MAX(v->gravities[subject], gravity);
 }
 
+/* A line calls a shutdown that a start follows a restart, and a crash after a gap a restart without a shutdown. */
+static void count_tallies(struct verdict *v, const struct draft *d, enum gravity gravity)
+{
+	int64_t said[SUBJECTS] = { 0 };
+
+	memcpy(said, d->tallies, sizeof(d->tallies));
+	said[SAYS_RESTARTS] = MIN(said[TALLY_SHUTDOWNS], said[TALLY_RESTARTS] - said[TALLY_KILLS]);
+	said[TALLY_SHUTDOWNS] -= said[SAYS_RESTARTS];
+	said[TALLY_CRASHES] = said[TALLY_KILLS] ? 0 : said[TALLY_CRASHES];
+	for (int subject = 0; subject < SUBJECTS; subject++)
+		count_for_verdict(v, subject, said[subject], gravity);
+}
+
 /* An election that loses records may also leave an ISR too small, which is not as grave. */
 static void add_to_verdict(struct verdict *v, const struct draft *d)
 {
 	const struct cost *of = d->account.of;
 	const enum gravity gravity = gravity_of(d);
 
-	for (int tally = 0; tally < TALLIES; tally++)
-		count_for_verdict(v, tally, d->tallies[tally], gravity);
+	count_tallies(v, d, gravity);
 	count_for_verdict(v, SAYS_LEADERLESS, of[INTERVAL_LEADERLESS].ended.count, gravity);
 	count_for_verdict(v, SAYS_UNDER_MIN_ISR, of[INTERVAL_UNDER_MIN_ISR].peak,
 	                  GRAVITY_REFUSED_WRITES);

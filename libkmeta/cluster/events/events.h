@@ -38,6 +38,8 @@ KMETA_CHECKED bool story_list_turns(struct kmeta_story *story);
 /* The turns up to the end of the last event, or the remaining ones after the end of the story. */
 struct turn_list story_turns(const struct kmeta_story *story);
 
+struct downtimes *story_downtimes(struct kmeta_story *story);
+
 /* The latest time so far, up to which open intervals count. */
 int64_t story_time(const struct kmeta_story *story);
 

@@ -13,7 +13,7 @@ enum { OTHER_ADDRESS = 1, OTHER_FEATURES = 2 };
 /* Of one event. */
 struct event_harm {
 	enum record_loss loss;     /* the worst. RECORDS_UNKNOWN: a loss cannot be ruled out */
-	int64_t emptied;           /* partitions that lost their records with a log directory */
+	int64_t emptied;           /* partitions that may have lost records with a log directory */
 	int64_t stale;             /* partitions whose ISR was reset to an out-of-sync replica */
 	bool is_crash;             /* the broker was back before it was fenced */
 	bool is_storm;             /* the election is one of many */

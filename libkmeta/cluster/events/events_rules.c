@@ -476,8 +476,9 @@ void event_harm_detail(struct kmeta_buffer *out, const struct event_harm *harm)
 	} else if (loss == RECORDS_OF_STALE_ISR) {
 		put_clause(out, "the ISR was reset to an out-of-sync replica: records may be lost");
 	} else if (loss == RECORDS_OF_EMPTY_BROKER) {
-		put_clause(out,
-		           "the last in-sync replica lost a log directory, causing data loss in ");
+		put_clause(
+			out,
+			"a log directory of the last in-sync replica is gone: records may be lost in ");
 		names_put_count(out, harm->emptied, "partition", "partitions");
 	}
 }

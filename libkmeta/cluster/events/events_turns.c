@@ -165,6 +165,16 @@ enum broker_service turns_service_of(struct turns *t, const struct kmeta_image *
 	return service;
 }
 
+bool turns_is_new_broker(const struct kmeta_image *image, int32_t id, bool is_first_registration)
+{
+	const struct item *item = image_node(image, KMETA_BROKER, id);
+	const bool has_whole_past =
+		!image->past.has_base && !image->is_partial && !image->rewound.snapshot;
+
+	return (is_first_registration || (has_whole_past && item && !item->past.fenced_time)) &&
+	       !image_has_replica(image, id);
+}
+
 /* A broker is fenced from its first registration on, but has not been in service yet. */
 void turns_note_broker(struct turns *t, int32_t id, enum broker_service before,
                        enum broker_service after, int64_t time)
@@ -230,14 +240,11 @@ void turns_note_deletion(struct turns *t, const struct kmeta_image *image,
 /* ---- a state ---- */
 
 static void scan_broker_service(struct turns *t, const struct kmeta_image *image,
-                                const struct item *item, const struct kmeta_fields *fields,
-                                int64_t time)
+                                const struct kmeta_fields *fields, int64_t time)
 {
 	const enum broker_service service = service_in(fields);
 	const int32_t id = (int32_t)fields_integer(fields, "brokerId", -1);
-	const bool is_new = service == SERVICE_FENCED && !item->past.fenced_time &&
-	                    !image->past.has_base && !image->is_partial &&
-	                    !image_has_replica(image, id);
+	const bool is_new = service == SERVICE_FENCED && turns_is_new_broker(image, id, false);
 
 	turns_note_broker(t, id, is_new ? SERVICE_NONE : SERVICE_RUNNING, service, time);
 }
@@ -248,7 +255,7 @@ void turns_scan(struct turns *t, const struct kmeta_image *image, int64_t time)
 
 	FOR_EACH_VALUE (const struct item, item, &image->items) {
 		if (item->kind == KMETA_BROKER && decode_known(t, item, &fields))
-			scan_broker_service(t, image, item, &fields, time);
+			scan_broker_service(t, image, &fields, time);
 		else if (item->kind == KMETA_CONFIG && !item->unknown &&
 		         config_is_throttle(bytes_at(item->key, item->key_size)) &&
 		         decode_known(t, item, &fields) && fields_bytes(&fields, "value").size)

@@ -86,6 +86,12 @@ enum broker_service turns_service_of(struct turns *t, const struct kmeta_image *
 void turns_note_broker(struct turns *t, int32_t id, enum broker_service before,
                        enum broker_service after, int64_t time);
 
+/*
+ * True if a fenced broker has never been in service, and so is not down: it has no replica, and the log
+ * has its first registration. That is either the current record, or in the past of the state.
+ */
+bool turns_is_new_broker(const struct kmeta_image *image, int32_t id, bool is_first_registration);
+
 bool config_is_throttle(struct kmeta_bytes name);
 
 /* Call these for each CONFIG_RECORD, and before a topic is deleted. */

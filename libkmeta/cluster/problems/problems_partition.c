@@ -440,7 +440,7 @@ static void put_lost_records(struct problems *p, const struct since_loss *loss,
 	problem_say(p, "broker %d ", loss->broker);
 	if (kind == RECORDS_OF_EMPTY_BROKER) {
 		problem_say(p, "was the last in-sync replica, and restarted without this "
-		               "partition's log directory: the records are lost");
+		               "partition's log directory: records may be lost");
 	} else if (record_loss_is_return(kind)) {
 		problem_say(p,
 		            "was the %s, and restarted after an unclean shutdown (as detected by "

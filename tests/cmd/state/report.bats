@@ -128,7 +128,7 @@ events() {
 	report_of --utc "$log"
 	[ "$status" -eq 0 ]
 	silent
-	[[ "${lines[0]}" == "1 election was unclean, partitions lost their leader 149 times, brokers shut down 4 times;"* ]]
+	[[ "${lines[0]}" == "1 election was unclean, partitions lost their leader 149 times, 1 broker restarted, brokers shut down 3 times;"* ]]
 	for part in "without a leader 0 -> 143, under-replicated 0 -> 143" \
 		"! 2026-11-24T14:15:33.348Z  @378       broker-shutting-down  broker 12: 51 leaders moved (11: 51)" \
 		"back after 10 s" "Configs changed before the first error" "compression.type=zstd" \
@@ -154,8 +154,8 @@ events() {
 	report_of "$incident"
 	# A partition without a leader also has too few replicas in sync, which is not repeated.
 	[[ $output == *$'Below min.insync.replicas\n  same partitions and durations as above\n'* ]]
-	[[ $output == *"  5 partitions, 0 still affected at the end; 56 s total across all partitions"* ]]
-	grep -qE 'broker 11: 2 leaders moved .*, 5 partitions lost their leader, 17 ISRs shrunk; back after 14 s$' <<<"$output"
+	[[ $output == *"  5 partitions, 0 still affected at the end; at least 56 s total across all partitions"* ]]
+	grep -qE 'broker 11: 2 leaders moved .*, 5 partitions lost their leader, 17 ISRs shrunk; back after at least 14 s$' <<<"$output"
 	report_of "$TESTDATA/real/kraft-3.0/node-1"
 	grep -qE 'broker 12: 30 leaders moved \(11: 30\), 1 partition lost its leader, 52 ISRs shrunk; back after 15 s$' <<<"$output"
 	grep -qE 'brokers 11, 12 \(2 events\): 86 partitions changed \(same leader and ISR\)$' <<<"$output"
@@ -271,7 +271,7 @@ acts() {
 
 @test "a broker without leaders can be away too, and return in another rack" {
 	report_of "$TESTDATA/incidents/moved-broker"/*.log
-	[[ "${lines[0]}" == "1 broker shut down; at the end there are no known leaderless partitions." ]]
+	[[ "${lines[0]}" == "1 broker restarted; at the end there are no known leaderless partitions." ]]
 	# A fenced broker was in no ISR.
 	[[ $output == *"@843       isr-grown  broker 14 (6 events): 16 ISRs grown"* ]]
 	[[ $output == *"@895       broker-stopped  broker 14: 16 ISRs shrunk; back after 47 s"* ]]

@@ -17,7 +17,7 @@ events() {
 
 @test "a loss without an unclean election is an error, and the verdict begins with it" {
 	[[ $(events "$old" 93) == "reassignment-cancelled error "*"records may be lost" ]]
-	[[ $(events "$old" 156) == "broker-restarted error "*"data loss in 2 partitions" ]]
+	[[ $(events "$old" 156) == "broker-restarted error "*"records may be lost in 2 partitions" ]]
 	run -0 "$KMETA_BIN/kmeta-report" --offset=86..193 "$old"
 	[[ ${lines[0]} == "Partitions may have lost records 3 times, "* ]]
 }
@@ -62,7 +62,7 @@ events() {
 		[[ $output == *"kmeta help recovery"* && $output != *"next: start"* ]]
 	done
 	"$KMETA_BIN/kmeta-image" --problems "$log@260" | grep -q 'stop broker 2 before another replica starts'
-	"$KMETA_BIN/kmeta-image" --problems "$log" | grep -q 'the records are lost'
+	"$KMETA_BIN/kmeta-image" --problems "$log" | grep -q 'log directory: records may be lost'
 }
 
 @test "unclean elections in the batch of a fencing are its effects" {

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from kit import made
-from kit.batches import METADATA, batch, batches
+from kit.batches import METADATA, batch, batches, compact
 from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
 from kit.trials import lots, told
 
@@ -238,6 +238,39 @@ def test_a_shared_address_without_a_lag_is_a_note(is_fenced, expected):
 
 def test_a_second_listener_on_localhost_is_no_shared_address():
     assert list(causes(node_of('local-listener-takes-the-blame'))) == ['brokers/3/lag']
+
+
+def test_a_second_listener_does_not_hide_a_shared_address():
+    node = node_of('second-listener-hides-the-shared-address')
+    assert cause_lines(node)[0] == 'warning: brokers 1, 2, 3 advertise the same address, broker-a:19092'
+
+
+def test_one_shared_listener_explains_a_lag_only_if_at_most_one_leader_has_followers():
+    def endpoint(name, host):
+        return compact(name) + compact(host) + (9092).to_bytes(2, 'big') + bytes(3)
+
+    for number, lot in lots(60):
+        shared, brokers = lot.choice((b'balancer', b'balancer', b'localhost', b'127.0.1.1')), [1, 2, 3]
+        shares_all, followed = lot.random() < .3, lot.sample(brokers, lot.randrange(4))
+        records = [made.feature('metadata.version', 14), made.topic('t', b't' * 16)]
+        for node in brokers:
+            own = endpoint(b'PLAINTEXT', b'host-%d' % node)
+            listeners = [endpoint(b'PLAINTEXT', b'all') if shares_all else own, endpoint(b'SECOND', shared)]
+            replicas = [node, node % 3 + 1]
+            records += [made.broker(node, False).replace(made.array([own]), made.array(listeners)),
+                        made.partition(b't' * 16, node - 1, replicas, replicas if node in followed else [node], 0)]
+        Path('a.checkpoint').write_bytes(made.checkpoint([], records, 1))
+        code = 'address-conflict' if len(followed) <= (2 if shares_all else 1) else 'address-shared'
+        with told(number, [shared, shares_all, followed]):
+            found = [each['problems'] for name, each in causes('a.checkpoint').items() if name.startswith('address')]
+            assert found == [{code: 1}] * (shares_all or shared == b'balancer')
+
+
+def test_every_output_times_a_power_cut_from_its_start():
+    node = node_of('full-report-times-a-power-cut-in-seconds')
+    assert re.search('(?s)back after up to 7 h.*; up to 21 h 0 min total.*orders/0  up to 7 h', kmeta('report', node).stdout)
+    assert re.search('back after up to 7h.*orders/0</td><td>up to 7h', kmeta('report', '-o', 'html', node).stdout, re.DOTALL)
+    assert report(node)[1]['withoutLeader'].items() >= {'milliseconds': 6030, 'unknown': ['milliseconds']}.items()
 
 
 def test_a_stop_does_not_hide_a_shared_address():

@@ -46,7 +46,7 @@ def test_every_emptied_partition_is_counted():
         start = dice.choice([0, *dice.sample(sorted(losses)[:40], 2)])
         events = kmeta_json('report', f'--offset={start}..', f'node-{number}')
         found = {event['offset']: int(count[1]) for event in events
-                 if (count := re.search(r'data loss in (\d+) partition', event.get('detail', '')))}
+                 if (count := re.search(r'records may be lost in (\d+) partition', event.get('detail', '')))}
         with told(number):
             assert found
             assert found == {offset: count for offset, count in losses.items() if count and offset >= start}

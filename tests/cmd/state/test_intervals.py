@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from kit import made
 from kit.batches import TIME, batch
-from kit.commands import kmeta_json
+from kit.commands import kmeta, kmeta_json
 from kit.trials import lots, told
 
 SECOND, MINUTE = 1000, 60_000
@@ -191,15 +191,13 @@ def check_entry(entry, intervals):
            if entry['episode'] != 'routine' and each.first <= entry['lastOffset'] and entry['offset'] <= each.last]
     for kind in FIGURES:
         assert all(map(int.__le__, sum_of([entry], kind), figure_of(own, kind))), (kind, entry)
-    # Replicas that have not caught up pass to the next absence of their broker.
-    passed = [each for each in intervals if each.kind == 'behind' and each.first <= entry['lastOffset']]
-    assert not entry['ongoing'] or any(each.still for each in own + passed), entry
+    assert not entry['ongoing'] or any(each.still for each in own), entry
     for state, kind in ('offline', 'withoutLeader'), ('below min.insync.replicas', 'underMinIsr'):
         claims = re.findall(rf'; (\d+) partitions? (?:still )?{state} (?:for|after) (\d\w+)', entry['text'])
         assert sum(int(count) * (seconds_in(time) - 1) for count, time in claims) * SECOND <= entry[kind]['milliseconds'], entry
     for kind, words in ('withoutLeader', 'still offline'), ('underMinIsr', 'still (below|offline)'), ('fenced', 'still down'):
         assert not entry[kind]['still'] or re.search(words, entry['text']), entry
-    return own + passed if entry['ongoing'] else []
+    return own if entry['ongoing'] else []
 
 
 def write_log(home, steps, snapshot_at=None):
@@ -228,11 +226,15 @@ def test_each_interval_has_one_owner(part):
             for kind in FIGURES:
                 (time, still), (true_time, true_still) = sum_of([totals], kind), figure_of(intervals, kind)
                 assert sum_of(entries, kind) == [time, still], kind
+                assert 'unknown' in totals[kind] or not any('unknown' in each[kind] for each in entries), kind
                 is_bound = part == 'rewound' and 'unknown' in totals[kind]
                 assert still == true_still and (time <= true_time if is_bound else time == true_time), kind
                 assert not (true_time and totals['verdict'].startswith('Nothing went wrong')), kind
                 if time and ('completeFrom' in totals) == (part == 'rewound'):
                     seen.add(kind)
+            for words in 'fenced', 'crashed', 'restart', 'shut down|still down':
+                if re.search(words, re.split('[:;]', totals['verdict'])[0]):
+                    assert any(re.search(words, each['text']) for each in entries), words
             lasting = {each for each in intervals if each.still}
             assert any(entry['ongoing'] for entry in entries) == bool(lasting)
             if part != 'rewound':
@@ -299,6 +301,19 @@ def test_a_range_of_times_clips_each_pause():
                 assert all(first <= each['timestamp'] <= each['lastTimestamp'] <= last for each in entries)
 
 
+def test_a_range_cuts_a_pause_long_after_the_last_no_op():
+    c = Cluster(random.Random(1))
+    for _ in range(70):
+        c.write([made.config(2, 't', 'retention.ms', '1')] * 1000)
+    since = c.time
+    c.pause(2)
+    c.beat(10 * SECOND)
+    write_log(Path('log'), c.steps)
+    for end, paused in ('', 9 * MINUTE), (clock(since + 3 * MINUTE), 2 * MINUTE):
+        last = kmeta_json('report', '--summary', f'--time={clock(since + MINUTE)}..{end}', 'log', statuses=(0, 1))[-1]
+        assert last['summary']['paused']['milliseconds'] == paused
+
+
 # ---- absences ----
 
 def absences_in(log, steps):
@@ -325,7 +340,8 @@ def test_how_a_broker_left_decides_the_words_for_its_time():
         (c.stop if way == 'shutdown' else lot.choice((c.fence, c.restart)))(node)
         fenced = c.time
         c.beat(lot.randrange(5, 60) * SECOND)
-        c.restart(node)
+        if way == 'shutdown' or lot.random() < 0.5:
+            c.restart(node)
         c.fenced.remove(node)
         c.write([c.flag(node, 0, -1)])
         back = c.time
@@ -339,6 +355,8 @@ def test_how_a_broker_left_decides_the_words_for_its_time():
             assert words == {'shutdown': '', 'failover': 'up to '}.get(way, 'at least '), line
             assert seconds_in(time) == (back - since) // SECOND, line
             assert line['fenced']['milliseconds'] == back - fenced and ('unknown' in line['fenced']) == (way != 'shutdown')
+            story, _, downtimes = kmeta('report', f'log-{number}').stdout.partition('affected at the end')
+            assert set(re.findall(r'back after (\D*)', story) + re.findall(r'(?:\A; |t/\d  )(\D*)', downtimes)) <= {words}
             seen.add(way)
 
 
@@ -374,6 +392,31 @@ def test_the_restart_of_a_cluster_is_one_line_whatever_its_gap():
                 assert seconds_in(time) >= gap // SECOND, line
             if stopped == nodes and gap > MINUTE * 60 and not older:
                 assert len(line['text']) <= 100, line
+
+
+def restart_cluster(c, gap=10 * SECOND):
+    for node in BROKERS:
+        c.stop(node)
+    c.elect(gap)
+    for node in BROKERS:
+        c.come_back(node)
+
+
+@pytest.mark.parametrize(('rounds', 'odd', 'lines'), [(12, None, 12), (13, None, 1), (20, 'long', 2), (20, 'lag', 2)])
+def test_a_restart_loop_is_one_line_that_hides_no_lasting_harm(rounds, odd, lines):
+    c = Cluster(random.Random(1))
+    for number in range(rounds):
+        kind = odd if number == 9 else None
+        c.beat(20 * SECOND)
+        restart_cluster(c, 30 * MINUTE if kind == 'long' else 10 * SECOND)
+        if kind == 'lag':
+            c.beat(4 * MINUTE)
+        else:
+            c.catch_up(None)
+    texts = [each['text'] for each in absences_in(Path('log'), c.steps)]
+    assert len(texts) == lines and (f'restarted {rounds - bool(odd)} times' in texts[0]) == (rounds > 12)
+    assert ('replicas stayed out of sync for 5m' in texts[-1]) == (odd == 'lag')
+    assert f'brokers restarted {rounds * len(BROKERS)} times' in kmeta_json('report', 'log')[-1]['summary']['verdict']
 
 
 def test_the_slowest_broker_did_not_just_wait_for_a_leader():
