@@ -61,6 +61,18 @@ static bool is_plausible_field(const uint8_t *header, struct header_field field)
 	return !(value >> field.bits) || value == UINT64_MAX >> (64 - 8 * field.size);
 }
 
+static void fill_implausible_fields(struct redact *r, uint8_t *header, size_t end)
+{
+	for (size_t i = 0; i < HEADER_FIELDS && header_fields[i].at < end; i++)
+		if (!is_plausible_field(header, header_fields[i]))
+			redact_fill(r, header + header_fields[i].at, header_fields[i].size);
+}
+
+void damage_check_next_header(struct redact *r, uint8_t *header)
+{
+	fill_implausible_fields(r, header, CRC_AT);
+}
+
 bool damage_keep_header(struct redact *r, uint8_t *header)
 {
 	enum { MOST_CORRUPT = 2 };
@@ -70,9 +82,7 @@ bool damage_keep_header(struct redact *r, uint8_t *header)
 		corrupt += !is_plausible_field(header, header_fields[i]);
 	if (corrupt > MOST_CORRUPT || bytes_are_zero(header, BATCH_HEADER))
 		return false;
-	for (size_t i = 0; i < HEADER_FIELDS; i++)
-		if (!is_plausible_field(header, header_fields[i]))
-			redact_fill(r, header + header_fields[i].at, header_fields[i].size);
+	fill_implausible_fields(r, header, BATCH_HEADER);
 	/* The stored CRC could confirm a guessed password. */
 	redact_fill(r, header + CRC_AT, CRC_SIZE);
 	return true;

@@ -67,13 +67,6 @@ static uint8_t *peek_input(struct copying *c, size_t size, struct kmeta_finding 
 	return NULL;
 }
 
-static enum kmeta_status accept_input(struct copying *c, size_t size, struct kmeta_finding *why)
-{
-	c->r->buffer.size += size;
-	c->done += (int64_t)size;
-	return write_if_much(c, why);
-}
-
 /* Replaces the bytes up to "end", which hold no valid batch. Corrupt batches may follow one another. */
 static enum kmeta_status pass_bytes(struct copying *c, int64_t end, struct kmeta_finding *why)
 {
@@ -90,7 +83,9 @@ static enum kmeta_status pass_bytes(struct copying *c, int64_t end, struct kmeta
 		} else {
 			damage_fill(c->r, at, size);
 		}
-		if (accept_input(c, size, why) != KMETA_OK)
+		c->r->buffer.size += size;
+		c->done += (int64_t)size;
+		if (write_if_much(c, why) != KMETA_OK)
 			return KMETA_FAILED;
 	}
 	return KMETA_OK;
@@ -105,10 +100,30 @@ static enum kmeta_status pass_payload(struct copying *c, const struct kmeta_batc
 	if (!at)
 		return KMETA_FAILED;
 	damage_fill_payload(c->r, at, (size_t)batch->size);
-	return accept_input(c, (size_t)batch->size, why);
+	c->r->buffer.size += (size_t)batch->size;
+	return KMETA_OK;
 }
 
 /* ---- a file of batches ---- */
+
+/* Copies a batch with the right CRC, and the damage before it. */
+static enum kmeta_status copy_batch(struct copying *c, const struct kmeta_batch *batch,
+                                    bool has_records, struct kmeta_finding *why)
+{
+	const bool follows_damage = c->done < batch->position;
+	size_t start;
+
+	if (pass_bytes(c, batch->position, why) != KMETA_OK)
+		return KMETA_FAILED;
+	start = c->r->buffer.size;
+	if ((has_records ? batch_redact(c->r, batch, why) : pass_payload(c, batch, why)) !=
+	    KMETA_OK)
+		return KMETA_FAILED;
+	if (follows_damage)
+		damage_check_next_header(c->r, (uint8_t *)c->r->buffer.at + start);
+	c->done = batch->position + batch->size;
+	return write_if_much(c, why);
+}
 
 static enum kmeta_status copy_batches(struct copying *c, struct kmeta_finding *why)
 {
@@ -122,12 +137,8 @@ static enum kmeta_status copy_batches(struct copying *c, struct kmeta_finding *w
 		/* Damage is handled with the next batch that has the right CRC. */
 		if (status == KMETA_DAMAGED && !(batch.size && batch.valid))
 			continue;
-		if (pass_bytes(c, batch.position, why) != KMETA_OK ||
-		    (status == KMETA_OK ? batch_redact(r, &batch, why)
-		                        : pass_payload(c, &batch, why)) != KMETA_OK ||
-		    write_if_much(c, why) != KMETA_OK)
+		if (copy_batch(c, &batch, status == KMETA_OK, why) != KMETA_OK)
 			return KMETA_FAILED;
-		c->done = batch.position + batch.size;
 		common_progress(&r->common, r->bytes + c->done, r->bytes_total);
 	}
 	return pass_bytes(c, c->info.size, why);

@@ -26,16 +26,18 @@ const struct option_word name_classes[] = {
 /* ---- forms of names ---- */
 
 /*
- * A pseudonym has the form of its name. The form does not depend on the class, so that a name has
+ * A pseudonym has the form of its name. Most classes share one form, so that a name has
  * the same pseudonym everywhere.
  */
-enum form { FORM_PLAIN, FORM_DOTTED, FORM_IPV4, FORM_IPV6 };
+enum form { FORM_PLAIN, FORM_LETTERS, FORM_DOTTED, FORM_IPV4, FORM_IPV6 };
 
 static enum form form_of(enum name_class class, const uint8_t *at, size_t size)
 {
 	char text[INET6_ADDRSTRLEN + 1];
 	struct in6_addr address;
 
+	if (class == CLASS_PRINCIPAL_TYPE)
+		return FORM_LETTERS;
 	if (class != CLASS_HOST)
 		return FORM_PLAIN;
 	if (size < sizeof(text)) {
@@ -174,6 +176,9 @@ static void shape(enum form form, const uint8_t *name, uint8_t *at, size_t size,
 	switch (form) {
 	case FORM_PLAIN:
 		shape_plain(at, size, is_late ? wide : plain);
+		break;
+	case FORM_LETTERS:
+		shape_plain(at, size, is_late ? wide : letters);
 		break;
 	case FORM_DOTTED:
 		shape_dotted(name, at, size);

@@ -22,8 +22,9 @@ enum name_class {
 	CLASS_VALUE,
 	CLASS_SECRET,
 	CLASS_ID,
-	CLASS_TEXT, /* free text, and unknown fields */
-	CLASS_RAW,  /* bytes that cannot be decoded */
+	CLASS_PRINCIPAL_TYPE, /* Group in Group:staff; it is kept with the users */
+	CLASS_TEXT,           /* free text, and unknown fields */
+	CLASS_RAW,            /* bytes that cannot be decoded */
 	CLASSES
 };
 
@@ -111,6 +112,9 @@ void damage_fill(struct redact *r, uint8_t *at, size_t size);
 
 /* Overwrites the CRC and the implausible fields. False: it is no batch header, and is unchanged. */
 bool damage_keep_header(struct redact *r, uint8_t *header);
+
+/* Damage may reach into the offset and epoch of the next batch, which no CRC covers. Overwrites implausible ones. */
+void damage_check_next_header(struct redact *r, uint8_t *header);
 
 /* Overwrites all of a batch but its header, and gives it the right CRC. */
 void damage_fill_payload(struct redact *r, uint8_t *batch, size_t size);

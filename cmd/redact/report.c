@@ -18,6 +18,7 @@ static const struct {
 	[CLASS_VALUE] = { "config value", "config values" },
 	[CLASS_SECRET] = { "credential", "credentials" },
 	[CLASS_ID] = { "id", "ids" },
+	[CLASS_PRINCIPAL_TYPE] = { "principal type", "principal types" },
 	[CLASS_TEXT] = { "other text", "other texts" },
 };
 

@@ -144,7 +144,8 @@ static bool replace_principal(struct redact *r, uint8_t *at, size_t size)
 	uint8_t *colon = memchr(at, ':', size);
 	const size_t type = colon ? (size_t)(colon - at) + 1 : 0;
 
-	if (type && !is_text(at, type, "User:") && !replace(r, CLASS_USER, at, type - 1))
+	if (type && !is_text(at, type, "User:") && !(r->kept & 1u << CLASS_USER) &&
+	    !replace(r, CLASS_PRINCIPAL_TYPE, at, type - 1))
 		return false;
 	return is_wildcard(at + type, size - type) ||
 	       replace(r, CLASS_USER, at + type, size - type);

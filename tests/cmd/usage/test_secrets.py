@@ -166,7 +166,7 @@ def test_copies_of_randomly_corrupted_logs():
             data = resealed(flipped(valid, chance.randrange(len(valid)), 1 << chance.randrange(8)))
         Path('node', SEGMENT).write_bytes(data)
         with told(number):
-            named = set(re.findall(r'[a-z-]+', redact().stderr))
+            named = set(re.findall(r'[a-z0-9-]+', redact().stderr))
             assert codes('node') ^ codes('copy') <= named | {'not-checked'}
 
 
@@ -203,9 +203,10 @@ def test_values_without_names_are_kept():
                 'num.io.threads': '10.1.2.3', 'cleanup.policy': 'compact,alice', 'retention.ms': '1\0alice'}
     hosts = ['localhost', '127.0.0.1', '::', '127.corp.example.x1']
     write_node(*(made.config(4, '', *pair) for pair in (kept | replaced).items()),
-               *(made.acl(bytes([n]) * 16, 2, 'orders', 3, 'Group:staff', host, 3, 3) for n, host in enumerate(hosts, 1)))
+               *(made.acl(bytes([n]) * 16, 2, 'orders', 3, 'GroupOfTheDirectoryService:staff', host, 3, 3)
+                 for n, host in enumerate(hosts, 1)))
     redact()
     data = [line['data'] for line in kmeta_json('dump', '--show-secrets', 'copy')]
     assert {each.get('value') for each in data} & set((kept | replaced).values()) == set(kept.values())
     assert [each['host'] in hosts for each in data[-4:]] == [True, True, True, False]
-    assert re.fullmatch('[^aeiou]{5}:[^aeiou]{5}', data[-1]['principal'])
+    assert re.fullmatch('[b-z]{26}:[^aeiou]{5}', data[-1]['principal'])
