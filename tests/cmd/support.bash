@@ -26,6 +26,11 @@ scripts=$project/tests/kit/scripts
 export PYTHONPATH=$project/tests:$scripts
 unset NO_COLOR
 
+# The newest release of Kafka that kmeta knows, without its patch level. Approved output has NEWEST in its place.
+while read -r newest && [[ $newest != 'releases '* ]]; do :; done <"$project/tools/schemas.txt"
+newest=${newest##* }
+newest=${newest%.*}
+
 # A quorum of 4.3, with four segments and a checkpoint in the middle.
 log=$TESTDATA/real/kraft-4.3-full/node-1/__cluster_metadata-0
 segment=$log/00000000000000000000.log
@@ -119,7 +124,7 @@ is_counted() {
 # review the change in git.
 golden() {
 	local file=$project/tests/cmd/golden/$1
-	if [ "${KMETA_UPDATE_GOLDEN-}" = 1 ]; then
+	sed -E "s/(Kafka [0-9.]+ to )$newest/\1NEWEST/g" | if [ "${KMETA_UPDATE_GOLDEN-}" = 1 ]; then
 		cat >"$file"
 	else
 		diff "$file" -

@@ -2,6 +2,7 @@
 """commands.py: runs the commands under test, and waits for conditions."""
 import json
 import os
+import re
 import subprocess
 import time
 from pathlib import Path
@@ -10,6 +11,7 @@ PROJECT = Path(__file__).resolve().parents[2]
 TESTDATA = Path(os.environ.get('TESTDATA', PROJECT / 'testdata')).absolute()
 CORPUS = os.path.abspath(os.environ.get('CORPUS', os.path.join(PROJECT, '..', 'shared', 'corpus')))
 BIN = Path(os.environ.get('KMETA_BIN', PROJECT / 'build/release')).absolute()
+NEWEST = re.search(r'(?m)^releases .* (\d+\.\d+)\.\d+$', (PROJECT / 'tools/schemas.txt').read_text())[1]
 
 
 def environment(**variables):

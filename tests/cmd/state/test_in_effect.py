@@ -11,7 +11,7 @@ from pathlib import Path
 
 from kit import commands
 from kit.batches import batch, compact
-from kit.commands import BIN, TESTDATA
+from kit.commands import BIN, NEWEST, TESTDATA
 from kit.made import (
     NO_OP,
     TIME,
@@ -181,7 +181,7 @@ def test_brokers_files_and_releases_that_differ_each_get_a_row():
     assert setting('segment.ms', file(1, 'log.roll.hours=${env:H}')) == [('${env:H}', 'file')]
     write([feature('metadata.version', 21), topic('orders', ORDERS)])
     assert setting('message.timestamp.after.max.ms') == [
-        ('3600000', 'default in Kafka 4.0 to 4.4'),
+        ('3600000', f'default in Kafka 4.0 to {NEWEST}'),
         (str(2**63 - 1), 'default in Kafka 3.9'),
     ]
 

@@ -148,7 +148,6 @@ lacks_none() {
 
 @test "values that functions parse" {
 	refused kmeta-image "--on-directory: expected a 22-character ID, got 'short'" --on-directory=short "$log"
-	refused kmeta-dump "unknown release '5.7': use 2.8 to 4.4.0, or auto" --dialect=5.7 "$segment"
 	refused kmeta-history "--leaders takes no ENTITY (unexpected argument 'orders')" --leaders "$log" orders
 }
 
@@ -236,7 +235,7 @@ offers() {
 	offers "kafka" kmeta-dump --output = k
 	offers "--output=kafka" kmeta-dump --output=k
 	offers "always auto" kmeta-stat --color = a
-	offers "4.0 4.1 4.2 4.3 4.4" kmeta-diff --dialect = 4
+	offers "$(echo 3.{0..9})" kmeta-diff --dialect = 3
 	offers "" kmeta-dump --limit = ''
 	offers "" kmeta-image --on-broker ''
 }
@@ -316,4 +315,9 @@ press_keys() {
 	refused kmeta-image "unknown option '--time'; append the offset or time to the input, as in DIR@14:05" --time 14:00 "$log"
 	refused kmeta-image "unknown option '--list': use kmeta topics DIR to list topics, or kmeta topics DIR NAME to describe one" --list "$log"
 	refused kmeta-history "unknown option '--exclude'; did you mean --not-topic?" --exclude orders "$log"
+}
+
+@test "the newest release of Kafka, which no other test spells out" {
+	[ "$newest" = 4.4 ]
+	refused kmeta-dump "unknown release '5.7': use 2.8 to 4.4.0, or auto" --dialect=5.7 "$segment"
 }

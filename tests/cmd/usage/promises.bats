@@ -183,7 +183,7 @@ prototypes() {
 		git -C "$project" cat-file -e "$commit" 2>/dev/null || skip "needs the history of git"
 		mkdir "$commit"
 		(cd "$commit" && "$recorded/old_commands" "$commit" "$KMETA_BIN/libkmeta.so.0") |
-			diff <(sed -f "$recorded/corrected-answers.sed" "$answers") -
+			diff <(sed -f "$recorded/corrected-answers.sed" -e "s/,\"4\.4\"/,\"$newest\"/" "$answers") -
 	done
 }
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from kit import made
 from kit.batches import METADATA, TIME, batch
-from kit.commands import TESTDATA, environment, kmeta, kmeta_json
+from kit.commands import NEWEST, TESTDATA, environment, kmeta, kmeta_json
 
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 NO_OP = bytes([1, 20, 0, 0])
@@ -125,7 +125,7 @@ def test_a_time_of_day_in_a_lost_end_is_not_the_day_before():
 
 
 def test_a_release_that_is_too_old_is_told_the_ones_that_start(aged):
-    assert 'first: run Kafka 4.3 to 4.4\n' in kmeta('verify', '--release=3.9', aged, statuses=(1,)).stdout
+    assert f'first: run Kafka 4.3 to {NEWEST}\n' in kmeta('verify', '--release=3.9', aged, statuses=(1,)).stdout
 
 
 @pytest.mark.parametrize('words, hints', [

@@ -336,9 +336,9 @@ first() {
 
 @test "the releases that start on a directory" {
 	run --separate-stderr "$KMETA_BIN/kmeta-info" -v "$TESTDATA/real/kraft-4.3-full/node-2"
-	[[ $output == *"starts on     Kafka 4.2 to 4.4"* ]]
+	[[ $output == *"starts on     Kafka 4.2 to $newest"* ]]
 	run --separate-stderr "$KMETA_BIN/kmeta-info" -o json "$TESTDATA/real/kraft-4.3-full/node-2"
-	jq -es '.[0] | [.starts, .firstRelease, .lastRelease] == [true, "4.2", "4.4"]' <<<"$output"
+	jq -es --arg newest "$newest" '.[0] | [.starts, .firstRelease, .lastRelease] == [true, "4.2", $newest]' <<<"$output"
 	cp -r "$TESTDATA/real/kraft-4.3-full/node-2" a
 	chmod -R u+w a
 	echo nonsense >a/__cluster_metadata-0/leader-epoch-checkpoint

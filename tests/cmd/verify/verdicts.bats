@@ -93,7 +93,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a level that is unstable in a release stops it by default" {
 	directory=$cases/features-of-4x-on-3.9/group.version
 	run -0 kmeta verify "$directory"
-	[ "${lines[0]}" = "clean: Kafka 4.0 to 4.4 can start from this directory" ]
+	[ "${lines[0]}" = "clean: Kafka 4.0 to $newest can start from this directory" ]
 	run -1 kmeta verify --only=start --release=3.9.2 "$directory"
 	run -1 kmeta verify --release=4.4 "$TESTDATA/real/kraft-4.4/node-1"
 	[[ ${lines[0]} == *unstable.feature.versions.enable* ]]
@@ -175,7 +175,7 @@ on_small_disk() {
 	directory=$cases/stat-names-releases-that-do-not-start
 	[ "$(kmeta stat -o json "$directory" | jq -r .lowestRelease)" = 4.4.0 ]
 	run -0 kmeta verify "$directory"
-	[ "${lines[0]}" = "clean: Kafka 4.4 can start from this directory" ]
+	[ "${lines[0]/ to $newest/}" = "clean: Kafka 4.4 can start from this directory" ]
 }
 
 @test "--checksum-only has the steps too" {

@@ -120,6 +120,8 @@ def is_run(example):
 # ---- comparing ----
 
 def pattern_of(line):
+    # Lint checks that pages name the newest release.
+    line = re.sub(r'(Kafka [\d.]+ to )[\d.]+( can)', rf'\1{GAP}\2', line)
     return '.*'.join(map(re.escape, ' '.join(line.split()).split(GAP)))
 
 
