@@ -54,7 +54,8 @@ OF_ONE_LOG += ('dump -o kafka', 'history -o csv IN *', 'image -o csv --checkpoin
 # Most of an aged node's log precedes its oldest snapshot, where values are unknown.
 OF_THE_PAST = ('history -o json IN *', 'history --elections -o json', 'image --partial -o json IN@start',
                'image --partial -o json IN@end-1d', 'image --partial --problems -o json IN@end-1d',
-               'diff --partial -o json IN@start IN', 'diff --partial --summary -o json IN@end-1d IN')
+               'diff --partial -o json IN@start IN', 'diff --partial --summary -o json IN@end-1d IN',
+               'diff --partial --only=topic -o json IN@end-1d IN')
 OF_TEXTS = ('verify -o json', 'info -o json')
 
 # One node of each is damaged. The questions are about that node, and about all.
