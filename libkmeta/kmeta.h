@@ -2,14 +2,15 @@
 /*
  * kmeta.h: read, replay, compare and check the metadata log of a Kafka KRaft quorum.
  *
- * This header includes one header for each room of the library, lowest first. Each documents
- * its calls; those that few programs need are in kmeta/ROOM_extra.h.
+ * This header includes one header for each layer of the library, lowest first. Each documents
+ * its calls; those that few programs need are in kmeta/LAYER_extra.h.
  *
  * - kmeta/base.h: how a call ends, findings, bytes and buffers
  * - kmeta/record.h: batches, records, and their fields; batches to write
  * - kmeta/log.h: a log as a stream of batches, or as pages
  * - kmeta/net.h: the log of a live quorum, and its checkpoints
- * - kmeta/print.h: records, values and entities as text and JSON; filters; addresses
+ * - kmeta/select.h: addresses, times and filters
+ * - kmeta/print.h: records, values and entities as text and JSON
  * - kmeta/state.h: the cluster's state at any point of a log: load, search and write it
  * - kmeta/changes.h: differences between states, and the history of entities
  * - kmeta/problems.h: what is wrong with a state
@@ -40,30 +41,15 @@
  *	kmeta_fields_release(&fields);
  *	kmeta_source_close(source);
  *
- * These rules hold for every function:
+ * libkmeta(3) has the rules for options, ownership and threads, and kmeta(7) the memory bound. Also,
+ * for every function:
  *
- * - The library prints nothing, handles no signal, ends no process, and has no globals
- *   except what kmeta_schemas_load() reads.
- * - An object belongs to one thread at a time. Any number of objects may be used in parallel.
- *   Functions that take no object, such as kmeta_code_name(), may be called by any thread.
- * - A call that reads a large log (load, history, stat, verify) may have threads of its own until
- *   it returns. They do not call functions of the caller, unless the call says so. The thread that
- *   reads ahead blocks all signals; those of kmeta_verify() have the signal mask of the caller.
- * - No input can crash a call: the library checks every byte before it relies on it. Memory is
- *   bounded by KMETA_BATCH_LIMIT and KMETA_FIELDS_LIMIT, not by what the input claims: about 200 MiB
- *   at worst for each open file, seven times a record's size to print it, and the state.
- * - The library only reads the files that it inspects. It never creates, locks or changes one.
+ * - The library never creates, locks or changes a file that it inspects.
  * - A call sets its output parameters only on success, and the finding only on failure, unless its
  *   comment says otherwise. No output parameter and no finding may be NULL.
- * - An object that a call makes belongs to the caller, who passes it to the _free or _close of its
- *   type. A string that a call sets through char ** is freed with free(). Every other pointer is
- *   borrowed; the call says from which object, and until when it is valid.
- * - Functions that free or close take NULL.
+ * - A pointer is borrowed unless the call says otherwise.
+ * - Functions that take no object, such as kmeta_code_name(), may be called by any thread.
  * - Offsets count records, sizes and positions are bytes, times are milliseconds since 1970 UTC.
- * - Structs of options begin with their size. Set it to sizeof the struct. Members that a later
- *   release adds are zero for programs that were built before. NULL stands for a struct of zeros. A
- *   size of 0 stands for the members of release 1.0.0. A call fails with KMETA_BAD_ARGUMENT if the
- *   program sets a member that an older library does not have.
  * - Formats are Kafka's: batches are DefaultRecordBatch with magic 2 (KIP-98), metadata records and
  *   control records follow the message definitions in Kafka's source, and records change the state
  *   as in MetadataDelta and the classes that it calls.

@@ -59,7 +59,7 @@ extern "C" {
  * image with a state, kmeta_image_new() an empty one. The caller frees each with
  * kmeta_image_free().
  *
- * Partitions are packed and take some 140 bytes each. Every other entity is kept as the bytes of
+ * Partitions are packed; docs/figures.md has their size. Every other entity is kept as the bytes of
  * its record, in the newest version that the library knows, so no field is lost when a cluster
  * lowers its metadata.version.
  */

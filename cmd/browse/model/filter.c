@@ -240,7 +240,10 @@ static void filter_take_back(struct model *m, struct mistake *mistake)
 	free(text);
 }
 
-/* Words that occur as text keep that meaning, on which saved sessions rely. */
+/*
+ * Words that occur as text keep that meaning, on which saved sessions rely. Only a pass through the
+ * log shows that, so this may apply the filter again, or take it back.
+ */
 static void filter_conclude(struct model *m)
 {
 	struct mistake mistake;

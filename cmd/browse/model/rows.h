@@ -21,7 +21,10 @@ struct rows *rows_new(const struct kmeta_pages *pages, struct index *index);
 void rows_free(struct rows *rows);
 void rows_set(struct rows *rows, const struct rows_options *options);
 
-/* The target of an exact jump: the first record from an offset on, or the first line from a place on. */
+/*
+ * The target of an exact jump: the first record from an offset on, or the first line from a place on.
+ * Only the rows on the screen have it, so no job counts it.
+ */
 struct kept {
 	enum { KEPT_NONE, KEPT_OFFSET, KEPT_PLACE } by;
 	int64_t offset;
