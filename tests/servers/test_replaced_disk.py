@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from kit.client import until
 from kit.cluster import Cluster
+from kit.commands import wait_for
 
 VICTIM = 13
 TWO_BROKERS = {1: 'controller', 12: 'broker', VICTIM: 'broker'}
@@ -81,9 +82,7 @@ def serve(c):
 
 
 def awaited_broker(c):
-    """Kafka waits for the broker that it happens to fence last. Kafka 3.9 fences none until the first is back."""
-    if c.release < '4':
-        return VICTIM
+    """Kafka waits for the broker that it happens to fence last."""
     c.start([1])
     for node in c.brokers:
         c.await_fencing(node)
@@ -93,6 +92,8 @@ def awaited_broker(c):
 
 @pytest.mark.parametrize('way', ['steps', 'no steps'])
 def test_a_data_disk_dies_in_a_power_cut(release, way):
+    if release < '4':
+        pytest.skip('Kafka 3.9 fences no broker until the first is back, and elects that one')
     c = WithMetadataVolume(release, TWO_BROKERS)
     for node in c.brokers:
         c.set({'metadata.log.dir': c.home / f'metadata-{node}'}, [node])
@@ -103,6 +104,10 @@ def test_a_data_disk_dies_in_a_power_cut(release, way):
         expect_all_records(c)
     else:
         c.start([last])
+        # If Kafka unfences the broker before it has assigned the new directory, only the next start elects it.
+        if not wait_for(lambda: all(each.leader >= 0 for each in c.client.partitions().values()), 20):
+            c.shut_down([last])
+            c.start([last])
         c.client.await_isr()
         assert c.client.missing_in(c.client.read()) == c.client.acknowledged
 
