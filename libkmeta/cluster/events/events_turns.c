@@ -171,7 +171,8 @@ bool turns_is_new_broker(const struct kmeta_image *image, int32_t id, bool is_fi
 	const bool has_whole_past =
 		!image->past.has_base && !image->is_partial && !image->rewound.snapshot;
 
-	return (is_first_registration || (has_whole_past && item && !item->past.fenced_time)) &&
+	return (is_first_registration ||
+	        (has_whole_past && item && !item->past.fenced_time && !item->past.was_unfenced)) &&
 	       !image_has_replica(image, id);
 }
 

@@ -88,10 +88,12 @@ enum kmeta_status rule_put_registration(struct replay *r)
 
 	if (broker && item_decode(broker, &r->image->fields, r->why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (broker)
+	if (broker) {
 		note_lost_directory(r, broker);
-	else if (r->kind == KMETA_BROKER)
+		broker->past.was_unfenced |= !fields_integer(&r->image->fields, "fenced", 1);
+	} else if (r->kind == KMETA_BROKER) {
 		r->image->past.joined_time = r->record->timestamp;
+	}
 	image_note_software(r->image, r->fields);
 	if (!fields_copy(&r->image->fields, r->fields))
 		return finding_memory(r->why);

@@ -254,6 +254,13 @@ def test_a_broker_that_registers_in_a_rewound_log_is_new_only_without_replicas(r
     assert kmeta_json('report', '-q', 'log')[-1]['summary']['fenced']['still'] == still
 
 
+@pytest.mark.parametrize(('was_fenced', 'still'), [(False, 1), (True, 0)])
+def test_a_broker_without_replicas_that_crashed_before_the_range_is_not_new(was_fenced, still):
+    records = [made.feature('metadata.version', 14), made.broker(2, was_fenced), made.broker(2, True), made.NO_OP, made.NO_OP]
+    made.write_metadata(Path('log'), f'{0:020}.log', b''.join(batch([each], offset=n) for n, each in enumerate(records)))
+    assert kmeta_json('report', '--since=3', 'log')[-1]['summary']['fenced']['still'] == still
+
+
 # ---- pauses ----
 
 ELECTION, TOPIC_MADE = 'election', 'topic'
