@@ -347,3 +347,17 @@ count_fetches() {
 	run -2 kmeta fetch --out=redacted "$at"
 	[[ $output == *"this is a redacted copy"* ]]
 }
+
+@test "the manual's pipeline resumes without a gap or a repeated record" {
+	serve --high-watermark hw
+	recipe=$(sed -n "/^touch records.jsonl/,/>>records.jsonl/{ s/^kmeta /exec &/; s/controller-1:9093/$at/; p; }" "$project/man/kmeta-dump.1")
+	for end in 580 1174; do
+		echo $end >hw
+		PATH=$KMETA_BIN:$PATH sh -c "$recipe" 3>&- &
+		follower=$!
+		soon grep -qs "^{\"offset\":$((end - 1))," records.jsonl
+		kill "$follower"
+		wait "$follower" || true
+	done
+	kmeta dump --json "$log" | cmp - records.jsonl
+}
