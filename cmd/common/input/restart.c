@@ -104,7 +104,8 @@ bool restart_is_new_message(struct common *c, struct kmeta_bytes line, bool is_n
 {
 	struct restart *r = &c->restart;
 
-	restart_if_changed(c);
+	if (!r->is_ruled_out)
+		restart_if_changed(c);
 	if (r->earlier && memmem(r->notes.at, r->earlier, line.data, line.size))
 		return false;
 	/* A message that waits for the pager is lost with the attempt. */
