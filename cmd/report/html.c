@@ -5,10 +5,9 @@
  */
 #include <string.h>
 
-#include <nettle/sha2.h>
-
 #include "../common/output/cause.h"
 #include "core/base/chars.h"
+#include "core/base/sha.h"
 #include "core/select/timestamp.h"
 #include "report.h"
 
@@ -103,7 +102,7 @@ static void page_hash(struct report *r, const char *part)
 
 	sha256_init(&state);
 	sha256_update(&state, strlen(part), (const uint8_t *)part);
-	sha256_digest(&state, sizeof(digest), digest);
+	SHA_FINISH(sha256, &state, digest);
 	PUT(r, "'sha256-");
 	kmeta_base64(say_out(r), (struct kmeta_bytes){ digest, sizeof(digest) });
 	PUT(r, "'");

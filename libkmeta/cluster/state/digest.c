@@ -2,12 +2,11 @@
 /* digest.c: computes the digest of a state in several threads. */
 #include <string.h>
 
-#include <nettle/sha2.h>
-
 #include "cluster/state/image.h"
 #include "cluster/state/walk.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
+#include "core/base/sha.h"
 #include "core/base/threads.h"
 #include "core/record/kind.h"
 
@@ -43,11 +42,7 @@ static void hash_line(const struct kmeta_buffer *line, uint8_t digest[SHA256_DIG
 
 	sha256_init(&sha);
 	sha256_update(&sha, line->size, (const uint8_t *)line->at);
-#if NETTLE_VERSION_MAJOR >= 4
-	sha256_digest(&sha, digest);
-#else
-	sha256_digest(&sha, SHA256_DIGEST_SIZE, digest);
-#endif
+	SHA_FINISH(sha256, &sha, digest);
 }
 
 static void *add_share(void *argument)

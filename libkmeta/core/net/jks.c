@@ -2,11 +2,10 @@
 /* jks.c: reads Java's own key stores, JKS and JCEKS (sun.security.provider.JavaKeyStore). */
 #include "core/net/jks.h"
 
-#include <nettle/sha1.h>
-
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
 #include "core/base/port.h"
+#include "core/base/sha.h"
 
 static const uint32_t jks_magic = 0xfeedfeed, jceks_magic = 0xcececece;
 
@@ -84,7 +83,7 @@ static void jks_digest(const char *password, const char *phrase, const uint8_t *
 	}
 	sha1_update(&hash, strlen(phrase), (const uint8_t *)phrase);
 	sha1_update(&hash, size, data);
-	sha1_digest(&hash, SHA1_DIGEST_SIZE, digest);
+	SHA_FINISH(sha1, &hash, digest);
 	explicit_bzero(&hash, sizeof(hash));
 }
 
