@@ -305,3 +305,14 @@ compiles() {
 	[ "$status" -eq 0 ]
 	[[ $output == usage:* && $output == *--accept-redefinitions* && $output == *--store* ]]
 }
+
+@test "a new string or bytes field is a secret, even if another record has a public field of that name" {
+	topic 3.0.0 0 "$name"
+	topic 3.1.0 0-1 "$name" '{ "name": "Password", "type": "string", "versions": "1+" }' \
+		'{ "name": "Key", "type": "bytes", "versions": "1+" }'
+	imported 3.0.0
+	imported 3.1.0
+	[[ ${lines[1]} == 'field Key of TOPIC_RECORD is hidden'*PUBLIC_TEXTS ]]
+	[[ ${lines[2]} == 'field Password of TOPIC_RECORD is hidden'* ]]
+	[ "$(sed -n 's/.*FIELD("\([a-z]*\)".*KMETA_ROLE_SECRET.*/\1/p' schema.c | xargs)" = 'password key' ]
+}

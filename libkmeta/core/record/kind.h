@@ -38,7 +38,6 @@ struct record_kind {
 	bool has_entity;               /* otherwise "entity" means nothing */
 	const char *number; /* the field with the entity's number; NULL: the keys of the kind */
 	const char *lead;   /* what text output prints first, with slots; NULL: nothing */
-	bool holds_secrets; /* its undecoded bytes may hold credentials */
 	/*
 	 * The metadata.version from which Kafka writes version 0, 1, ... of the record (Kafka's
 	 * MetadataVersion). 0 means always for version 0, and never for later ones.
