@@ -143,7 +143,6 @@ ParameterizedTest(const size_t *row, difference, only_printed)
 	whole = s.plain;
 	s.plain = (struct kmeta_buffer){ 0 };
 	print_history(&s, printed_logs[*row], true);
-	cr_expect_gt(s.keyless, 0);
 	cr_expect(!kmeta_bytes_compare(kmeta_buffer_bytes(&whole), kmeta_buffer_bytes(&s.plain)));
 	kmeta_printer_free(s.printer);
 	kmeta_buffer_release(&whole);

@@ -66,10 +66,9 @@ char *quick_text(char *at, const struct scan_plan *plan, const struct quick_text
                  const struct scanned *scanned, const struct kmeta_topics *topics);
 
 /*
- * Write a decoded number, uuid, or array of either, as JSON or as text. They need room for
- * QUICK_ROOM bytes, and seven for each byte of an array.
+ * Writes a decoded number, uuid, or array of either as text. Needs room for QUICK_ROOM bytes,
+ * and seven for each byte of an array.
  */
-char *quick_json_value(char *at, const struct kmeta_field *value);
 char *quick_text_value(char *at, const struct quick_field *field, const struct kmeta_field *value);
 
 /*

@@ -68,22 +68,6 @@ static inline char *put_json_value(char *at, const struct scan_step *step, struc
 	return digits_small(at, scan_number(step, value.data));
 }
 
-char *quick_json_value(char *at, const struct kmeta_field *value)
-{
-	const struct kmeta_schema_field *schema = value->schema;
-
-	if (value->flags & KMETA_VALUE_NULL)
-		return PUT(at, "null");
-	if (schema->flags & KMETA_FIELD_ARRAY)
-		return schema->kind == KMETA_UUID ? put_id_array(at, value->value.bytes)
-		                                  : put_number_array(at, value->value.bytes);
-	if (schema->kind == KMETA_UUID)
-		return uuid_print_quoted(at, value->value.bytes.data);
-	if (schema->kind == KMETA_BOOL)
-		return value->value.integer ? PUT(at, "true") : PUT(at, "false");
-	return digits_small(at, value->value.integer);
-}
-
 /* Each key begins with a comma; the first one becomes the brace. */
 char *quick_json(char *at, const struct scan_plan *plan, const struct scanned *scanned)
 {
