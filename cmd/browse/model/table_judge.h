@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * table_judge.h: finds whether cells match a pattern or contain a word, and prints only new cells
+ * table_judge.h: finds whether cells match a pattern or contain a word, and prints only cells
  * that may match.
  */
 #ifndef BROWSE_MODEL_TABLE_JUDGE_H
