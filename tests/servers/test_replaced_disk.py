@@ -41,18 +41,27 @@ def waiting_partitions(c, said, node=VICTIM):
     c.start(c.settings.keys() - {node})
     c.await_fencing(node)
     c.await_metadata()
-    command, = commands_in(said, 'kafka-topics.sh')
-    listed = c.shell(command, SERVER=c.client.addresses(), statuses=(0, 1)).stdout
+    everything, listed = (c.shell(command, SERVER=c.client.addresses(), statuses=(0, 1)).stdout
+                          for command in commands_in(said, 'kafka-topics.sh'))
+    assert everything.count('Leader: ') == len(c.client.partitions(internal=True))
     assert len(listed.splitlines()) == sum(each.leader < 0 for each in c.client.partitions(internal=True).values())
     return listed
 
 
-def recover_from_all_nodes(c):
+def all_directories(c):
+    return [path.name for node in c.settings for path in c.directories(node)]
+
+
+def ask_about_all_nodes(c, *more, status=1):
     c.shut_down(c.brokers)
     c.shut_down(c.controllers)
-    screen = c.kmeta(*(path.name for node in c.settings for path in c.directories(node)), statuses=(1,))
+    screen = c.kmeta(*all_directories(c), *more, statuses=(status,))
     print(screen)
-    recover, check, install = commands_in(screen)
+    return screen
+
+
+def recover_from_all_nodes(c, *more):
+    recover, check, install = commands_in(ask_about_all_nodes(c, *more))
     c.shell_as_kafka(recover, statuses=(0, 1))
     c.shell_as_kafka(check)
     left = c.shell_as_kafka(install).stdout
@@ -90,7 +99,7 @@ def awaited_broker(c):
     return (partition['isr'] or partition['eligibleLeaderReplicas'])[0]
 
 
-@pytest.mark.parametrize('way', ['steps', 'no steps'])
+@pytest.mark.parametrize('way', ['steps', 'first screen', 'no steps'])
 def test_a_data_disk_dies_in_a_power_cut(release, way):
     if release < '4':
         pytest.skip('Kafka 3.9 fences no broker until the first is back, and elects that one')
@@ -98,8 +107,12 @@ def test_a_data_disk_dies_in_a_power_cut(release, way):
     for node in c.brokers:
         c.set({'metadata.log.dir': c.home / f'metadata-{node}'}, [node])
     last = awaited_broker(c.after(serve))
-    assert waiting_partitions(c, replace_disk(c, 1, last), last)
-    if way == 'steps':
+    said = replace_disk(c, 1, last)
+    if way == 'first screen':
+        said = c.kmeta(*c.directories(last), statuses=(1,))
+        assert 'include the log directories of other brokers' in said
+    assert waiting_partitions(c, said, last)
+    if way != 'no steps':
         recover_from_all_nodes(c)
         expect_all_records(c)
     else:
@@ -124,12 +137,42 @@ def test_a_broker_crashes_and_loses_a_disk_while_the_others_run(release):
     c.client.expect_all_records()
 
 
-def test_the_first_disk_is_lost_with_the_metadata_log(release):
-    c = Cluster(release, TWO_BROKERS)
-    c.add_directory([VICTIM])
+def stop_victim_last(c):
     serve(c)
     for node in 12, VICTIM:
         c.shut_down([node])
+
+
+def stopped_with_two_disks(release):
+    c = Cluster(release, TWO_BROKERS)
+    c.add_directory([VICTIM])
+    return c.after(stop_victim_last)
+
+
+def test_a_volume_is_dropped_from_the_config(release):
+    c = stopped_with_two_disks(release)
+    shutil.rmtree(c.directories(VICTIM)[1])
+    c.set({'log.dirs': c.directory(VICTIM)}, [VICTIM])
+    assert waiting_partitions(c, guard(c, VICTIM, 1))
+    assert re.search(f'^first: before you start broker {VICTIM}.*--config', ask_about_all_nodes(c, status=0), re.MULTILINE)
+    recover_from_all_nodes(c, f'--config={c.write_settings(VICTIM).name}')
+    expect_all_records(c)
+
+
+def test_the_backup_of_a_replaced_disk_is_among_the_inputs(release):
+    c = stopped_with_two_disks(release)
+    shutil.copytree(c.directory(VICTIM), c.home / 'backup')
+    replace_disk(c, 0)
+    config = f'--config={c.write_settings(VICTIM).name}'
+    assert f'first: before you start broker {VICTIM}' in ask_about_all_nodes(c, 'backup', status=0)
+    assert 'first: rerun kmeta without the backups' in ask_about_all_nodes(c, 'backup', config)
+    c.kmeta('recover', '--voters=1', '--out=new', config, *all_directories(c), 'backup', statuses=(2,))
+    recover_from_all_nodes(c, config)
+    expect_all_records(c)
+
+
+def test_the_first_disk_is_lost_with_the_metadata_log(release):
+    c = stopped_with_two_disks(release)
     assert waiting_partitions(c, replace_disk(c, 0))
     recover_from_all_nodes(c)
     expect_all_records(c)

@@ -44,7 +44,7 @@ enum folder_verdict {
 	FOLDER_GONE,     /* there is no folder, and it had records */
 	FOLDER_ABSENT,   /* there is none, and nothing says so */
 
-	/* Only before a start; see start_partitions.c. */
+	/* From start_partitions.c. The first three are only for --before-start. */
 	FOLDER_UNFLUSHED,
 	FOLDER_TOPIC_UNKNOWN,
 	FOLDER_DELETED_LATER,
@@ -160,8 +160,19 @@ struct topic_storage replicas_storage(const struct kmeta_image *state, const str
 /* True if the folder's partition.metadata does not have the id of its topic. */
 bool replica_lacks_id(const struct replica *replica);
 
+/* Returns the ids of the log directories that a broker has registered, in "fields". None before 3.7. */
+struct kmeta_bytes broker_find_directories(const struct kmeta_image *image, int32_t id,
+                                           struct kmeta_fields *fields);
+
 /* Sets "shown". False: out of memory. */
 KMETA_CHECKED bool replicas_find_shown(struct replicas *r, const struct kmeta_image *image);
+
+/* True if all brokers of the partition are in "shown". */
+bool replicas_are_shown(const struct replicas *r, const struct partition *partition);
+
+/* True for a folder that a start deletes, although it has records that no replica has. */
+bool replica_is_last_copy(const struct replicas *r, const struct kmeta_image *state,
+                          const struct replica *replica);
 
 /* True if the state gives the partition to the node of the folder, or if that node is unknown. */
 bool replica_is_in(const struct replica *replica, const struct partition *partition);
@@ -191,7 +202,9 @@ KMETA_CHECKED bool replicas_name_topics(struct replicas *r, const struct kmeta_i
 /* Sets the verdict of each folder, and finds the missing ones. False: out of memory. */
 KMETA_CHECKED bool replicas_give_verdicts(struct replicas *r, const struct replica_basis *basis);
 
-/* Returns a replica of "missing", which it adds unless the verdicts have. NULL: out of memory. */
+void replicas_sort_missing(struct replicas *r);
+
+/* Returns a replica of "missing", which it adds unless the sorted ones have it. NULL: out of memory. */
 KMETA_CHECKED struct replica *replicas_add_missing(struct replicas *r, const struct disk *disk,
                                                    const struct partition *partition);
 

@@ -179,13 +179,9 @@ static void make_up_namesake(struct judging *j)
 
 static bool are_all_replicas_shown(const struct judging *j)
 {
-	FOR_EACH_PARTITION (partition, j->topic) {
-		const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
-
-		for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++)
-			if (!node_set_has(&j->r->shown, wire_at32(brokers, at)))
-				return false;
-	}
+	FOR_EACH_PARTITION (partition, j->topic)
+		if (!replicas_are_shown(j->r, partition))
+			return false;
 	return true;
 }
 

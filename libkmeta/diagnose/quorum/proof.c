@@ -76,10 +76,22 @@ static bool explains_partitions(const struct quorum *q,
 	return has_error;
 }
 
+static bool is_lost_only_replica(const struct quorum *q, const struct replica *replica)
+{
+	(void)q;
+	return replica->verdict == FOLDER_DISK_GONE && replica->is_only_replica;
+}
+
+bool proof_has_lost_only_replicas(const struct quorum *q)
+{
+	return explains_partitions(q, is_lost_only_replica);
+}
+
 void proof_judge_trouble(struct quorum *q)
 {
 	if (q->trouble == TROUBLE_PARTITIONS) {
-		q->proof.may_follow = explains_partitions(q, is_cured_by_leader);
+		q->proof.may_follow = explains_partitions(q, is_cured_by_leader) &&
+		                      !proof_has_lost_only_replicas(q);
 		q->proof.may_be_copies = explains_partitions(q, may_be_of_other_moment);
 	} else if (q->trouble == TROUBLE_ORDER || q->trouble == TROUBLE_NO_SAFE_ORDER) {
 		q->proof.may_be_copies = q->loss > LOSS_UNCOMMITTED;

@@ -344,6 +344,21 @@ bool cure_files(struct plan *p, const struct quorum *q, const struct disk *repla
 	return true;
 }
 
+static const char *how_to_restore(const struct quorum *q)
+{
+	FOR_EACH_IN (const struct replica, at, &q->replicas)
+		if (replica_is_last_copy(&q->replicas, q->state, at))
+			return "back up the -delete directories before you start any broker, because "
+			       "the start deletes them. Restore the partition directories from "
+			       "those copies, or from a backup";
+	if (node_set_count(&q->unseen))
+		return "restore these directories if you can, or rerun kmeta and include the log "
+		       "directories of other brokers that have the records. Otherwise, this broker "
+		       "may serve incomplete partitions";
+	return "restore the partition directories if you can. Otherwise, the missing records are "
+	       "lost, because none of the given directories has them";
+}
+
 void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struct disk *replaced)
 {
 	for (size_t n = 0; n < q->count; n++)
@@ -359,15 +374,7 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 	for (size_t n = 0; !node_set_count(&q->held_back) && n < q->count; n++) {
 		if (!is_curable(q, n) || !cure_is_needed(&q->standings[n], CURE_REPLICA))
 			continue;
-		plan_add(
-			p, DO_RESTORE_PARTITIONS, q->at[n]->node_id,
-			node_set_count(&q->unseen)
-				? "restore these directories if you can, or rerun kmeta and "
-				  "include the log directories of other brokers that have the "
-				  "records. Otherwise, this broker may serve incomplete "
-				  "partitions"
-				: "restore the partition directories if you can. Otherwise, the "
-				  "missing records are lost, because none of the given directories has them");
+		plan_add(p, DO_RESTORE_PARTITIONS, q->at[n]->node_id, "%s", how_to_restore(q));
 		plan_join_last(p);
 	}
 }

@@ -235,14 +235,16 @@ void cure_by_following(struct plan *p, const struct quorum *q, const char *parti
 	struct plan_step *step = plan_add(
 		p, DO_START_IF_LED, -1,
 		"start the node " IF_OTHERS_LEAD " %s. "
-		"To list the partitions that no other broker leads, set SERVER to a running broker's HOST:PORT and run",
+		"You must see another leader for each: no output is not a pass, since an ACL can hide a topic. "
+		"Set SERVER to a running broker's HOST:PORT, and list all partitions, then those that no other broker leads",
 		partitions);
 
 	for (size_t n = 0; n < q->count; n++)
 		if ((n == q->troubled || q->standings[n].is_at_risk) && q->at[n]->node_id >= 0)
 			node_set_add(&step->nodes, q->at[n]->node_id);
 	node_set_sort(&step->nodes);
-	buffer_text(&step->command, SHOW_LEADERS " | grep -Ew 'Error|Leader: (none|-1");
+	buffer_text(&step->command,
+	            SHOW_LEADERS "\n" SHOW_LEADERS " | grep -Ew 'Error|Leader: (none|-1");
 	for (size_t n = 0; n < node_set_count(&step->nodes); n++)
 		buffer_format(&step->command, "|%d", node_set_ids(&step->nodes)[n]);
 	buffer_text(&step->command, ")'");

@@ -163,7 +163,7 @@ bool plan_has_failed(const struct plan *p)
 		    s->command.failed || s->setting.failed || s->variables.failed ||
 		    s->details.failed)
 			return true;
-	return p->failed;
+	return p->failed || p->warnings.failed;
 }
 
 static void release_step(struct plan_step *step)
@@ -219,6 +219,7 @@ void plan_release(struct plan *p)
 	plan_clear(p);
 	release_step(&p->spare);
 	kmeta_buffer_release(&p->script_call);
+	kmeta_buffer_release(&p->warnings);
 	kmeta_buffer_release(&p->topic_ids);
 	node_set_release(&p->followers);
 	free(p->steps);

@@ -13,6 +13,9 @@
 #include "diagnose/node/disk.h"
 #include "repair/plan/step_kinds.h"
 
+/* Kafka truncates segments in place, which also changes their hard links. */
+#define COPY_VOLUMES "snapshot or copy every node's volumes (hard links are not enough)"
+
 struct plan_step {
 	enum plan_kind kind;
 	struct node_set nodes;         /* where to do it; empty: the sentence says where */
@@ -53,12 +56,13 @@ struct plan_change {
 struct plan {
 	const char *preface; /* a line before the steps; may be NULL */
 	struct kmeta_buffer
-		script_call;    /* the command that prints it as a script; empty: none does */
-	const char *cluster_id; /* of places without a disk. Borrowed */
-	const char *source;     /* the new files; NULL: "$NEW". Borrowed */
-	int32_t aside;          /* the number after ASIDE_PREFIX */
-	bool recovers;          /* a step runs kmeta-snapshot */
-	bool asks_again;        /* its last step is to run kmeta again, or should be */
+		script_call;          /* the command that prints it as a script; empty: none does */
+	struct kmeta_buffer warnings; /* lines that its scripts print whenever they run */
+	const char *cluster_id;       /* of places without a disk. Borrowed */
+	const char *source;           /* the new files; NULL: "$NEW". Borrowed */
+	int32_t aside;                /* the number after ASIDE_PREFIX */
+	bool recovers;                /* a step runs kmeta-snapshot */
+	bool asks_again;              /* its last step is to run kmeta again, or should be */
 
 	/* The script refuses a directory with records of another topic than these, which are sorted. */
 	bool checks_topics;

@@ -404,6 +404,16 @@ static void put_script_head(struct kmeta_buffer *out, const struct plan *p,
 	out->failed |= !buffer_close(&text);
 }
 
+static void put_script_warnings(struct kmeta_buffer *out, const struct plan *p)
+{
+	struct kmeta_bytes left = kmeta_buffer_bytes(&p->warnings);
+
+	for (struct kmeta_bytes line; side_text_line(&left, &line);) {
+		quote_after(out, "printf '%s\\n' ", line);
+		buffer_text(out, " >&2\n");
+	}
+}
+
 static void put_common_part(struct kmeta_buffer *out)
 {
 	for (const char *const *line = plan_script_lines; *line; line++)
@@ -432,6 +442,7 @@ static void put_plan_itself(struct kmeta_buffer *out, const struct plan *p, cons
 void plan_put_script(struct kmeta_buffer *out, const struct plan *p, struct kmeta_bytes report)
 {
 	put_script_head(out, p, report);
+	put_script_warnings(out, p);
 	put_variables(out, p);
 	put_plan_itself(out, p, p->source);
 	put_what_is_left(out, p);
@@ -449,6 +460,7 @@ void plan_put_check(struct kmeta_buffer *out, const struct plan *p, const char *
 	                 "ONLY_CHECKS=yes DIRECTORIES=''\n"
 	                 "case $0 in */*) NEW=${0%/*} ;; *) NEW=. ;; esac\n"
 	                 "NEW=$(CDPATH='' cd -- \"$NEW\" && pwd)\n");
+	put_script_warnings(out, p);
 	put_plan_itself(out, p, source);
 	buffer_char(out, '\n');
 	put_common_part(out);

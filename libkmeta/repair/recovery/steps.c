@@ -119,6 +119,7 @@ static void step_stop(struct planning *t)
 		            "treat their partitions as stray. To avoid this, list all voters in "
 		            "--voters");
 	}
+	buffer_text(&plan_last(t->p)->text, ". Then " COPY_VOLUMES);
 }
 
 /* A refusal after the first change would leave an outdated log with the highest epoch. */

@@ -171,6 +171,8 @@ def test_a_disk_that_died_in_a_power_cut_blocks_with_one_entry():
     summary = check(1, *words)[1]
     assert kinds(summary) == OTHERS_MUST_LEAD and summary['errors'] == 8
     assert kmeta('verify', '--before-start', *words, statuses=(1,)).stdout.count('missing-partition') == 1
+    assert 'no output is not a pass' in summary['steps'][1]['text']
+    assert summary['steps'][1]['command'].splitlines()[0].endswith(' --describe')
     lines = [f'Leader: {leader}\tReplicas: 2,3\n' for leader in ('none', 3, 2, 31)]
     assert run('sh', '-c', summary['steps'][1]['command'].split(' | ')[1], input=''.join(lines)).stdout == ''.join(lines[:2])
 
@@ -184,6 +186,16 @@ def test_each_lost_directory_has_its_entry():
     said = kmeta('verify', '--before-start', 'log', statuses=(1,)).stdout
     assert re.findall(r'missing-partition.* ID (\S+) .*: orders-(\d).* and 40 more', said) == [
         (made.text_of(each), str(n)) for n, each in enumerate(gone)]
+
+
+@pytest.mark.parametrize(('given', 'codes'), [(DATA_DISK, set()), (b'new disk'.ljust(16), {'missing-partition'})])
+def test_a_replica_without_an_assigned_directory_may_have_been_on_any_lost_one(given, codes):
+    made.write_node(Path('log'), 2, LOG_DISK)
+    made.write_node(Path('data'), 2, given)
+    records = [made.feature('metadata.version', 25), made.broker(2, False, LOG_DISK, DATA_DISK), made.topic('orders', TOPIC),
+               made.partition(TOPIC, 0, [2], [2], 0, [bytes(16)])]
+    made.write_metadata(Path('log'), f'{0:020}.log', batch(records))
+    assert check(len(codes), 'log', 'data')[0] == codes
 
 
 def test_a_dropped_volume_blocks_unless_its_partitions_were_moved():
