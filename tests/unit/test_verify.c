@@ -127,7 +127,7 @@ static const struct {
 	{ "d/leader-epoch-checkpoint", "0\nmany\n", "invalid header: expected version 0 and an entry count" },
 	{ "d/leader-epoch-checkpoint", "0\n-1\n", "invalid header: expected version 0 and an entry count" },
 	{ "d/leader-epoch-checkpoint", "0\n2\n1 0\n1 3\n", "entries out of order: epoch 1 at offset 3 follows epoch 1 at offset 0" },
-	{ "d/leader-epoch-checkpoint", "0\n1\n1 zero\n", "line 1 of 1 is malformed: expected an epoch and a start offset" },
+	{ "d/leader-epoch-checkpoint", "0\n1\n1 zero\n", "entry 1 of 1 is malformed: expected an epoch and a start offset" },
 	{ "d/leader-epoch-checkpoint", "0\n1\n1 0\n2 3\n", "the file declares 1 line, but has 2" },
 	{ "d/quorum-state",
 	  "{\"data_version\":1,\"leaderId\":1,\"leaderEpoch\":1,\"votedId\":1,\"votedDirectoryId\":\"a\"}", NULL },

@@ -65,12 +65,27 @@ static void say_of_config(struct config_speaker *s, enum kmeta_code code)
 	s->text.size = 0;
 }
 
+/* Kafka reads the mark as three characters of ISO-8859-1, which become a part of the first name. */
+static bool has_byte_order_mark(const struct config_entry *entry)
+{
+	struct kmeta_bytes name = bytes_of(entry->name);
+
+	return bytes_skip(&name, "\u00ef\u00bb\u00bf");
+}
+
 static void put_misspelling(struct config_speaker *s, const char *setting)
 {
 	for (struct misspelt *m = s->misspelt; m < s->misspelt + s->misspelt_count; m++)
 		if (!strcmp(m->meant, setting)) {
-			buffer_format(&s->text, "; it is misspelled on line %d as %s",
-			              m->entry->line, config_shown(bytes_of(m->entry->name)).at);
+			if (has_byte_order_mark(m->entry))
+				buffer_format(
+					&s->text,
+					"; a byte order mark hides it on line %d, so save the file without one",
+					m->entry->line);
+			else
+				buffer_format(&s->text, "; it is misspelled on line %d as %s",
+				              m->entry->line,
+				              config_shown(bytes_of(m->entry->name)).at);
 			m->is_said = true;
 		}
 }
@@ -115,8 +130,14 @@ static void say_misspelt_names(struct config_speaker *s)
 	for (const struct misspelt *m = s->misspelt; m < s->misspelt + s->misspelt_count; m++)
 		if (!m->is_said) {
 			put_config_place(s, m->entry);
-			buffer_format(&s->text, "Kafka ignores %s; did you mean %s?",
-			              config_shown(bytes_of(m->entry->name)).at, m->meant);
+			if (has_byte_order_mark(m->entry))
+				buffer_format(
+					&s->text,
+					"a byte order mark hides %s from Kafka, so save the file without one",
+					m->meant);
+			else
+				buffer_format(&s->text, "Kafka ignores %s; did you mean %s?",
+				              config_shown(bytes_of(m->entry->name)).at, m->meant);
 			say_of_config(s, KMETA_ODD_SETTINGS);
 		}
 }

@@ -270,3 +270,13 @@ recorded_releases() {
 	run -0 "$KMETA_BIN/kmeta-info" zero.properties
 	[[ $output != *3.9.0* ]]
 }
+
+@test "a byte order mark is not called a misspelling" {
+	file=$BATS_TEST_TMPDIR/server.properties
+	printf '\xef\xbb\xbf' | cat - "$TESTDATA/cases/backup-counts-as-a-live-disk/2.properties" >"$file"
+	run "$KMETA_BIN/kmeta-info" "$file"
+	[[ $output == *'a byte order mark hides it on line 1'* ]]
+	printf '\xef\xbb\xbfnum.io.threads=3\n' | cat - "$TESTDATA/cases/backup-counts-as-a-live-disk/2.properties" >"$file"
+	run "$KMETA_BIN/kmeta-info" "$file"
+	[[ $output == *'a byte order mark hides num.io.threads'* ]]
+}
