@@ -45,8 +45,10 @@ def follow(c, name, keys, *nodes):
 
 
 def is_well(c, *nodes):
+    """After a crash of all replicas, Kafka elects the last leader uncleanly. No step can cure that warning."""
     person = person_at(c, nodes)
-    return [step['kind'] for step in person.ask(statuses=None)] in (['all-well'], ['disk-well']) and not person.status
+    steps = [step.get('cause', step['kind']) for step in person.ask(statuses=None)]
+    return bool(steps) and set(steps) <= {'all-well', 'disk-well', 'unclean-election'} and not person.status
 
 
 def await_health(c, *nodes):
