@@ -10,12 +10,14 @@ which stay in NEW/side-by-side; --only chooses among questions and inputs.
 A difference is another exit status, or another value in JSON, CSV, metrics or the format of kafka-dump-log. New keys
 and columns break nothing.
 Sentences for people are not compared, except for the beginning of a verdict. The status is 1 if no rule in
-corrected.txt matches a difference. No rule excuses a JSON value of another type.
+corrected.txt excuses a difference, or if a rule excuses another number of them than it states. No rule excuses a JSON
+value of another type, or another status for the healthy quorum.
 """
 
 import argparse
 import concurrent.futures
 import csv
+import dataclasses
 import difflib
 import gzip
 import io
@@ -25,6 +27,7 @@ import os
 import pathlib
 import random
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -42,6 +45,7 @@ ABSENT = '(absent)'
 # 1.3.0 takes gigabytes and minutes for this case.
 TOO_LARGE = 'record-with-millions-of-fields'
 OTHER_TYPE = ' (another type)'
+HEALTHY = TESTDATA / 'situations/healthy-quorum'
 
 # IN stands for the inputs, which otherwise come last. OUT is a new path.
 OF_DISKS = ('verify -o json', 'verify --checksum-only -o json', 'info -o json', 'info --partitions -o json',
@@ -51,12 +55,20 @@ OF_ONE_LOG = ('dump -o json --batch', 'image -o json', 'image --problems -o json
               'history -o json IN brokers', 'history --leaders -o json', 'diff -o json IN@start IN', 'stat -o json')
 OF_ONE_LOG += ('dump -o kafka', 'history -o csv IN *', 'image -o csv --checkpoints',
                *(f'image -o csv --kind={kind}' for kind in ('topic', 'partition', 'broker', 'config', 'acl', 'quota')))
+OF_SQL = ('sql -o json IN "select * from topics"', 'sql -o csv IN "select * from partitions"',
+          'sql -o json IN "select topic, type, count(*), max(offset) from records group by 1, 2"')
+OF_ONE_LOG += OF_SQL
+OF_FILES = ('verify -o json', 'info -o json', 'report -o json', 'salvage -o json --out=OUT', 'snapshot -o json --out=OUT',
+            'dump -o json --names', 'image -o json', 'image -o csv --kind=topic', 'history -o json IN brokers',
+            'diff -o json', 'stat -o json', 'sql -o json IN "select log, count(*) from records group by 1"', *OF_SQL)
 # Most of an aged node's log precedes its oldest snapshot, where values are unknown.
 OF_THE_PAST = ('history -o json IN *', 'history --elections -o json', 'image --partial -o json IN@start',
                'image --partial -o json IN@end-1d', 'image --partial --problems -o json IN@end-1d',
                'diff --partial -o json IN@start IN', 'diff --partial --summary -o json IN@end-1d IN',
                'diff --partial --only=topic -o json IN@end-1d IN')
 OF_TEXTS = ('verify -o json', 'info -o json')
+
+NAMED = ('real/kraft-4.3-full/node-1', 'cases/ghost-config-by-kafka', 'situations/healthy-quorum/node-1')
 
 # One node of each is damaged. The questions are about that node, and about all.
 CLUSTERS = ('real/kraft-4.3-full/node-[123]', 'situations/healthy-quorum/node-*', 'real/upgrade-chain/final/node-1',
@@ -94,6 +106,18 @@ def aged_inputs(place):
             packed.extractall(folder)
         for log in sorted(folder.glob(f'*/{LOG}')):
             yield [log.parent], OF_DISKS + OF_ONE_LOG + OF_THE_PAST
+
+
+def named_inputs(place):
+    """Several files of a node, in its directory and as loose copies."""
+    for node in NAMED:
+        logs, snapshots = (sorted((TESTDATA / node / LOG).glob(pattern)) for pattern in ('*.log', '*.checkpoint'))
+        forms = logs, snapshots, logs + snapshots, logs[:2], logs[-2:], logs[::2], snapshots[:1] + logs, snapshots[-1:] + logs[-2:]
+        for number, files in enumerate(dict.fromkeys(tuple(form) for form in forms if len(form) > 1)):
+            folder = place / f'loose-{node.replace("/", "-")}-{number}'
+            folder.mkdir()
+            yield files, OF_FILES
+            yield [pathlib.Path(shutil.copy(file, folder)) for file in files], OF_FILES
 
 
 def flip(path, lot):
@@ -165,7 +189,7 @@ def lost_mount(place):
     return [settings], OF_TEXTS
 
 
-INPUTS = {'stored': stored_inputs, 'aged': aged_inputs,
+INPUTS = {'stored': stored_inputs, 'aged': aged_inputs, 'named': named_inputs,
           'damaged': lambda place: [*damaged_inputs(place), gzip_with_garbage(place), lost_mount(place)]}
 
 
@@ -175,7 +199,7 @@ INPUTS = {'stored': stored_inputs, 'aged': aged_inputs,
 def ask(commands, question, paths):
     """Returns the status, the output, and whether the command line was refused."""
     with tempfile.TemporaryDirectory() as scratch:
-        name, *words = (question if 'IN' in question else question + ' IN').split()
+        name, *words = shlex.split(question if 'IN' in question else question + ' IN')
         line = [commands / f'kmeta-{name}']
         for word in words:
             if 'IN' in word:
@@ -269,14 +293,41 @@ def value_differences(question, old, new):
 
 
 def compare(new, old, paths, question):
-    """Returns the lines of differences, with paths that are the same in every checkout."""
-    found = value_differences(question, ask(old, question, paths), ask(new, question, paths))
-    lines = [f'{question} {" ".join(map(str, paths))}: {difference}' for difference in found]
-    return [line.replace(f'{new.absolute()}/', '').replace(f'{TESTDATA.parent}/', '') for line in lines]
+    """Returns each difference as a line, with its inputs and whether a rule may excuse it."""
+    def portable(text):
+        return str(text).replace(f'{new.absolute()}/', '').replace(f'{TESTDATA.parent}/', '')
+
+    inputs = [portable(path) for path in paths]
+    is_healthy = all(HEALTHY in path.parents for path in paths)
+    return [(f'{question} {" ".join(inputs)}: {portable(found)}', inputs,
+             not found.endswith(OTHER_TYPE) and not (is_healthy and found.startswith('status ')))
+            for found in value_differences(question, ask(old, question, paths), ask(new, question, paths))]
+
+
+# ---- corrections ----
+
+
+@dataclasses.dataclass
+class Rule:
+    scope: str  # a number of differences, or inputs with commas between them
+    pattern: re.Pattern
+    excused: int = 0
+
+    def matches(self, line: str, inputs: list[str]) -> bool:
+        return (self.scope.isdigit() or set(inputs) <= set(self.scope.split(','))) and bool(self.pattern.search(line))
+
+    def is_miscounted(self, asked_all: bool) -> bool:
+        if not self.scope.isdigit():
+            return asked_all and not self.excused
+        return self.excused != int(self.scope) if asked_all else self.excused > int(self.scope)
 
 
 def corrections(path):
-    return [re.compile(line) for line in path.read_text().splitlines() if line and line[0] != '#']
+    for number, line in enumerate(path.read_text().splitlines(), 1):
+        if found := re.fullmatch(r'(\d+|(?:testdata|side-by-side)/\S+) +(.+)', line):
+            yield Rule(found[1], re.compile(found[2]))
+        elif line and line[0] != '#':
+            sys.exit(f'{path}:{number}: a rule must begin with its inputs, or with the number of differences that it excuses')
 
 
 def main():
@@ -287,24 +338,27 @@ def main():
     parser.add_argument('new', type=pathlib.Path)
     parser.add_argument('old', type=pathlib.Path)
     given = parser.parse_args()
-    rules = corrections(given.corrected)
+    rules = list(corrections(given.corrected))
     place = given.new.absolute() / 'side-by-side'
     shutil.rmtree(place, ignore_errors=True)
     place.mkdir()
     inputs = [each for kind in given.inputs or INPUTS for each in INPUTS[kind](place)]
     asked = [(paths, question) for paths, questions in inputs for question in questions
              if any(re.search(given.only, f'{question} {path}') for path in paths)]
-    known = unknown = 0
+    unknown = 0
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         for lines in pool.map(lambda each: compare(given.new, given.old, *each), asked):
-            for line in lines:
-                if not line.endswith(OTHER_TYPE) and any(rule.search(line) for rule in rules):
-                    known += 1
+            for line, names, is_excusable in lines:
+                if rule := next((rule for rule in rules if is_excusable and rule.matches(line, names)), None):
+                    rule.excused += 1
                 else:
                     unknown += 1
                     print(line, flush=True)
-    print(f'{len(asked)} questions: {known} corrected results, {unknown} other differences')
-    return 1 if unknown or not asked else 0
+    miscounted = [rule for rule in rules if rule.is_miscounted(not given.inputs and not given.only)]
+    for rule in miscounted:
+        print(f'{given.corrected.name}: {rule.excused} differences match the rule: {rule.scope} {rule.pattern.pattern}')
+    print(f'{len(asked)} questions: {sum(rule.excused for rule in rules)} corrected results, {unknown} other differences')
+    return 1 if unknown or miscounted or not asked else 0
 
 
 if __name__ == '__main__':

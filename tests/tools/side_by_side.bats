@@ -42,7 +42,7 @@ compare_with() {
 }
 
 @test "a correction excuses another value, but not another type" {
-	echo '^stat ' >rules
+	echo 'testdata/nodes/single/data ^stat ' >rules
 	compare_with stat '"$real" "$@" | sed -E "s/(\"records\":)[0-9]+/\17/"' --corrected=rules
 	[ "$status" -eq 0 ]
 	[[ $output != *' 0 corrected results'* ]]
@@ -57,4 +57,31 @@ compare_with() {
 	for node in aged-quorum-4.3.1/node-1 small-week-3.9.2/node-1; do
 		[[ $output == *"$node"*'{"unknown": true} -> -1 (another type)'* ]]
 	done
+}
+
+@test "a rule excuses only its inputs, or its number of differences" {
+	for rule in '0 1 ^stat' '1 0 ^stat' '1 testdata/nodes ^stat' '1 ^stat .*status'; do
+		echo "${rule#* }" >rules
+		compare_with stat '"$real" "$@"; exit 1' --corrected=rules
+		[ "$status" -eq "${rule%% *}" ]
+	done
+	[[ $output == 'rules:1: a rule must begin with its inputs'* ]]
+	PYTHONPATH=$project/tests/promises python3 -Bc '
+from side_by_side import Rule
+assert [Rule("2", None, n).is_miscounted(True) for n in (1, 2, 3)] == [True, False, True]
+assert [Rule("testdata/a", None, n).is_miscounted(True) for n in (0, 1)] == [True, False]'
+}
+
+@test "no rule excuses a guard that blocks the healthy quorum" {
+	echo '100 ^verify --before-start' >rules
+	compare_with verify '"$real" "$@"; exit 1' --corrected=rules --only='^verify --before-start .*healthy-quorum'
+	[ "$status" -eq 1 ]
+	[[ $output == *'healthy-quorum/node-1: status 0 -> 1'* ]]
+}
+
+@test "SQL is asked about several named files" {
+	is_built sql || skip "built without kmeta-sql"
+	inputs=named compare_with sql '"$real" "$@" | sed "s/\"log\":/\"other\":/"' --only='^sql .*select log.*/kraft-4.3-full/'
+	[ "$status" -eq 1 ]
+	[[ $output == *'.log testdata/'*'.log: [0].log '*' -> "(absent)"'* ]]
 }
