@@ -4,7 +4,7 @@
 
 usage: idle.py NODE
 
-Prints a line for each view: its name, the seconds, the peak memory in KiB, and the ratio to opening the log.
+Prints a line for each view: its name, the seconds, and the peak memory in KiB.
 """
 import fcntl
 import os
@@ -46,7 +46,7 @@ def measure(view, keys):
         append_no_ops(NO_OPS)
         seconds = (settled_seconds(browser.pid) - opened) / NO_OPS
         memory = re.search(r'VmHWM:\s*(\d+)', Path(f'/proc/{browser.pid}/status').read_text())[1]
-    print(view, f'{seconds:.4f}', memory, f'{seconds / opened:.4f}')
+    print(view, f'{seconds:.4f}', memory)
     Path('tmux').unlink(missing_ok=True)
 
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * measure.c: runs a command several times, its output thrown away, and prints the median wall
- * time in seconds, the largest resident memory in KiB, and the mean user time.
+ * time in seconds, the largest resident memory in KiB, and the mean user time and CPU time.
  *
  * usage: measure RUNS CPU COMMAND [ARGUMENT...]      (CPU: the one to run on, -1 for any)
  *
@@ -55,7 +55,7 @@ static int compare_seconds(const void *a, const void *b)
 int main(int argc, char **argv)
 {
 	const int runs = argc > 3 ? atoi(argv[1]) : 0;
-	double seconds[MOST_RUNS], user = 0;
+	double seconds[MOST_RUNS], user = 0, kernel = 0;
 	long memory = 0;
 
 	if (runs < 1 || runs > MOST_RUNS) {
@@ -80,9 +80,11 @@ int main(int argc, char **argv)
 		}
 		seconds[i] = seconds_now() - begin;
 		user += (double)usage.ru_utime.tv_sec + (double)usage.ru_utime.tv_usec / 1e6;
+		kernel += (double)usage.ru_stime.tv_sec + (double)usage.ru_stime.tv_usec / 1e6;
 		memory = usage.ru_maxrss > memory ? usage.ru_maxrss : memory;
 	}
 	qsort(seconds, (size_t)runs, sizeof(seconds[0]), compare_seconds);
-	printf("%.6f %ld %.6f\n", seconds[(runs - 1) / 2], memory, user / runs);
+	printf("%.6f %ld %.6f %.6f\n", seconds[(runs - 1) / 2], memory, user / runs,
+	       (user + kernel) / runs);
 	return 0;
 }

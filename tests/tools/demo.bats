@@ -12,7 +12,16 @@ setup() {
 	ln -s "$TESTDATA" testdata
 	ln -s "$KMETA_BIN" build/release
 	printf '#!/bin/sh\n' >tools/setup
-	printf '#!/bin/sh\ncase $1 in -s) seq 60 ;; all) seq -f "  CC   %%g.o" 60 ;; *) echo "no compiler"; exit 1 ;; esac\n' >./make
+	cat >./make <<-'END'
+		#!/bin/sh
+		case $* in
+		*show-*) seq 60 ;;
+		*left-out) [ -z "$LACKS" ] || echo "built without $LACKS" ;;
+		dump-only) seq -f '  CC   %g.o' 8 && ln -s "$KMETA_BIN" build/release ;;
+		all) seq -f '  CC   %g.o' 60 ;;
+		*) echo 'no compiler' && exit 1 ;;
+		esac
+	END
 	chmod +x tools/setup make
 }
 
@@ -30,4 +39,20 @@ setup() {
 @test "a failed build shows its last lines, and no demo" {
 	run -1 "$demo" screen build/release ./make broken
 	[[ $output == *'no compiler'*'build/demo.log has it all' ]]
+}
+
+@test "a first build shows records as JSON before it builds the other commands" {
+	rm build/release
+	run -0 "$demo" screen build/release ./make
+	[[ $output == *'{"offset":'*'building: 1 of 52 files'*'Try next'* ]]
+}
+
+@test "the demo ends with the features that were left out, and what they need" {
+	LACKS=sql run -0 "$demo" screen build/release ./make
+	[ "${lines[-1]}" = 'built without sql' ]
+	printf '#!/bin/sh\ncase $* in *"sqlite3 >="* | *snappy*) exit 1 ;; esac\n' >old-pkg-config
+	run -0 env -u MAKEFLAGS -u WITHOUT make -s -C "${demo%/*}/.." PKG_CONFIG="sh $BATS_TEST_TMPDIR/old-pkg-config" left-out
+	[[ ${lines[0]} == 'built without snappy: it needs libsnappy-dev'* ]]
+	[[ ${lines[1]} == 'built without sql: it needs libsqlite3-dev (3.38 or later)'* ]]
+	[ ${#lines[@]} = 2 ]
 }

@@ -14,3 +14,9 @@ load ../cmd/support
 	run -0 env -u MAKEFLAGS -u SANITIZE make -C "$project" --dry-run --always-make OUT=out tests TESTS='test_kind fuzz_net'
 	[ "$(grep -o 'LD   [^"]*' <<<"$output")" = $'LD   out/tests/unit/test_kind\nLD   out/tests/fuzz/replay_net' ]
 }
+
+@test "the benchmark marks a row that takes a quarter more CPU time or memory than its base" {
+	for turns in 'WORSE|1.25 10 1 10' 'WORSE|1 13 1 10' '1.20 times|9 10 1 10\n1.2 12 2 10' 'not measured|1 10'; do
+		[[ $(printf '%b\n' "${turns#*|}" | awk -f "$project/tests/bench/base.awk") == "${turns%|*}"* ]]
+	done
+}
