@@ -8,7 +8,7 @@
 #include "common/output/stats.h"
 #include "core/log/source.h"
 #include "core/select/filter.h"
-#include "core/select/learn_names.h"
+#include "core/select/given_names.h"
 
 enum stat_format { STAT_TEXT, STAT_JSON };
 
@@ -223,7 +223,7 @@ static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **sta
 		return finding_memory(why);
 	if (kmeta_dialect_init(&dialect, c->dialect) && input_start(in) &&
 	    input_start(in)->offset > 0)
-		names_learn(&names, in->path, input_start(in)->offset);
+		given_names_learn(c->given, &names, in->path, input_start(in)->offset);
 	common_say_denied_names(c, names.topics, in->path);
 	status = stat_chosen(
 		stats, in->path, options,

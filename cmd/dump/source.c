@@ -8,7 +8,7 @@
 #include "core/record/batch.h"
 #include "core/select/address.h"
 #include "core/select/filter.h"
-#include "core/select/learn_names.h"
+#include "core/select/given_names.h"
 #include "core/select/topics.h"
 #include "dump.h"
 
@@ -71,7 +71,7 @@ static void dump_learn_names(struct dump *d, int64_t first_offset)
 	/* The search for the tail prints nothing, so only a filter can need names. */
 	if (!d->topics || (d->is_counting && !d->matcher))
 		return;
-	names_learn(&names, d->common.address, first_offset);
+	given_names_learn(d->common.given, &names, d->common.address, first_offset);
 	common_say_denied_names(&d->common, d->topics, d->common.address);
 	d->common.trouble |= *d->common.denial && d->common.flags & KMETA_SHOW_NAMES;
 	dump_settle_names(d);

@@ -153,6 +153,19 @@ static void report_input(struct salvage *s, size_t number)
 		            (long long)in->last + 1, addresses[number]);
 }
 
+/* Neither --quiet nor a redirected script may hide this loss. */
+static void report_omitted_end(struct salvage *s)
+{
+	struct kmeta_finding loss;
+
+	if (!common_loses_end(&s->common, &loss))
+		return;
+	s->is_lost = s->omits_end = true;
+	report_line(s, "lost", "%s", loss.message);
+	if (s->common.quiet || s->format == PLAN_AS_SCRIPT)
+		common_say(&s->common, &loss);
+}
+
 void report_losses(struct salvage *s)
 {
 	const struct kmeta_merged *m = s->merged;
@@ -163,6 +176,7 @@ void report_losses(struct salvage *s)
 		            "these records in a snapshot",
 		            (long long)s->step.batch.base_offset, (long long)m->last);
 	report_holes_before(s, INT64_MAX);
+	report_omitted_end(s);
 	if (m->first >= 0 && m->last < m->usable.first)
 		report_line(s, "dropped",
 		            "the log up to offset %lld, which is covered by a newer snapshot",

@@ -42,6 +42,7 @@ struct salvage {
 	struct plan plan;
 	struct kmeta_buffer report; /* its lines, until they go into a script */
 	bool is_lost;               /* something was lost */
+	bool omits_end;             /* the directory of the named files has later records */
 	size_t checkpoints_count;
 	int64_t newest_copied; /* the end offset of the newest of these */
 	char state_name[48];   /* the checkpoint of past_holes.c */

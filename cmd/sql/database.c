@@ -155,6 +155,7 @@ enum kmeta_status sql_open_database(struct asked *a, struct kmeta_finding *why)
 		.note = say_assumption,
 		.inputs = c->inputs,
 		.inputs_count = a->common.inputs_count,
+		.given = c->given,
 		.report = common_report,
 		.progress = c->progress.wanted ? common_progress : NULL,
 		.context = c

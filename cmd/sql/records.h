@@ -155,8 +155,9 @@ void records_close_log(struct records_cursor *c);
 int records_step(struct records_cursor *c);
 
 /* Learns the names of topics from before the first record. "topics" may be NULL. */
-void records_learn_names(struct kmeta_topics *topics, struct kmeta_dialect *dialect,
-                         const char *path, int64_t first, bool is_reverse);
+void records_learn_names(const struct records_cursor *c, struct kmeta_topics *topics,
+                         struct kmeta_dialect *dialect, const char *path, int64_t first,
+                         bool is_reverse);
 
 /* Decodes the record, unless it is decoded already. Sets its error if that fails. */
 int records_decode(struct records_cursor *c);

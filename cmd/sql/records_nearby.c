@@ -39,7 +39,7 @@ static bool begin_names(struct records_cursor *c)
 	n->known = first;
 	if (!n->topics || !kmeta_dialect_init(&n->dialect, c->common.sql->options.dialect))
 		return false;
-	records_learn_names(n->topics, &n->dialect, n->path, first, false);
+	records_learn_names(c, n->topics, &n->dialect, n->path, first, false);
 	return true;
 }
 

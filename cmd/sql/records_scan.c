@@ -6,7 +6,7 @@
 #include "core/base/path.h"
 #include "core/log/source.h"
 #include "core/select/filter.h"
-#include "core/select/learn_names.h"
+#include "core/select/given_names.h"
 #include "records.h"
 
 /* ---- opening ---- */
@@ -93,15 +93,16 @@ void records_close_log(struct records_cursor *c)
 
 /* ---- batches ---- */
 
-void records_learn_names(struct kmeta_topics *topics, struct kmeta_dialect *dialect,
-                         const char *path, int64_t first, bool is_reverse)
+void records_learn_names(const struct records_cursor *c, struct kmeta_topics *topics,
+                         struct kmeta_dialect *dialect, const char *path, int64_t first,
+                         bool is_reverse)
 {
 	const struct names names = {
 		.topics = topics, .dialect = dialect, .backwards = is_reverse, .limit = INT64_MAX
 	};
 
 	if (topics)
-		names_learn(&names, path, first);
+		given_names_learn(c->common.sql->options.given, &names, path, first);
 }
 
 static int scan_learn_names(struct records_cursor *c)
@@ -111,7 +112,7 @@ static int scan_learn_names(struct records_cursor *c)
 	                              : c->batch.base_offset;
 	struct kmeta_finding why;
 
-	records_learn_names(c->topics, &c->dialect, c->path, first, c->wish.is_reverse);
+	records_learn_names(c, c->topics, &c->dialect, c->path, first, c->wish.is_reverse);
 	return c->topics && names_are_denied(c->topics, c->path, &why) ? sql_meet(&c->common, &why)
 	                                                               : SQLITE_OK;
 }

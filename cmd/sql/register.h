@@ -18,6 +18,7 @@ struct sql_options {
 	const struct configs *files; /* of the servers; may be NULL */
 	const struct input *inputs;  /* a query may call them by their names */
 	size_t inputs_count;
+	struct given_names *given; /* of these inputs; may be NULL */
 	/* Gets findings that do not end the statement. Its result is ignored. May be NULL. */
 	kmeta_report *report;
 	kmeta_progress *progress;                            /* may be NULL */

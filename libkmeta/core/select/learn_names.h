@@ -25,6 +25,9 @@ struct names {
  */
 void names_learn(const struct names *names, const char *address, int64_t first_offset);
 
+/* Learns from all records of one file. True: it starts at offset 0, and was read completely. */
+bool names_learn_file(const struct names *n, const char *path);
+
 /* Call it after names_learn(). True: names are missing, and the user may not read a snapshot. */
 bool names_are_denied(const struct kmeta_topics *topics, const char *address,
                       struct kmeta_finding *why);
@@ -33,7 +36,7 @@ bool names_are_denied(const struct kmeta_topics *topics, const char *address,
 KMETA_CHECKED bool names_learn_batch(const struct names *n, const struct kmeta_batch *batch,
                                      struct kmeta_fields *fields);
 
-/* Returns the first offset of a log that has neither its beginning nor a snapshot to learn names from; or 0. */
+/* Returns the first offset of a log that has neither its beginning nor a snapshot to learn names from, even beside it; or 0. */
 int64_t names_lack_before(struct extent *log);
 
 /* Topics that were created before the segments and deleted before the oldest snapshot. */

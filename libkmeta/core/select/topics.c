@@ -230,6 +230,21 @@ static bool add_topic(struct kmeta_topics *t, const struct lesson *l)
 	return true;
 }
 
+void topics_merge(struct kmeta_topics *into, const struct kmeta_topics *from, bool overrides)
+{
+	FOR_EACH_VALUE (const struct topic, topic, &from->names->table) {
+		const uint64_t hash = topic_hash(into, topic->id);
+		const struct lesson l = { topic->id,
+			                  topic->is_acl ? ~hash : hash,
+			                  { topic->name, topic->size },
+			                  topic->is_acl };
+
+		if ((overrides || !find_id(&into->names->table, l.hash, l.id)) &&
+		    !add_topic(into, &l))
+			topics_doubt(into, INT64_MAX);
+	}
+}
+
 bool kmeta_topics_wants(const struct kmeta_record *record)
 {
 	return !record->control && (uint32_t)record->type < 64 &&

@@ -19,6 +19,9 @@ struct kmeta_bytes topics_simple_name(const struct kmeta_topics *topics, const u
 uint64_t topics_fetch(const struct kmeta_topics *topics, const uint8_t *id);
 void topics_fetch_name(const struct kmeta_topics *topics, uint64_t fetched);
 
+/* Adds the names and ACLs of "from". Those that are known stay, unless it "overrides". */
+void topics_merge(struct kmeta_topics *into, const struct kmeta_topics *from, bool overrides);
+
 /* Says that records before an offset may be about topics whose names were not learned. It is 0 at first. */
 void topics_doubt(struct kmeta_topics *topics, int64_t known_from);
 int64_t topics_known_from(const struct kmeta_topics *topics);
