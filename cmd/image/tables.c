@@ -12,7 +12,7 @@ struct entity_sheet {
 	const struct kmeta_bytes *only_of; /* the topic whose partitions are wanted; may be NULL */
 };
 
-static enum kmeta_status open_rows(const struct entity_sheet *s, struct kmeta_walk **walk,
+static enum kmeta_status open_rows(struct entity_sheet *s, struct kmeta_walk **walk,
                                    struct kmeta_finding *why)
 {
 	const unsigned flags = s->sheet.i->walk_flags | KMETA_WALK_ALL;
@@ -21,13 +21,15 @@ static enum kmeta_status open_rows(const struct entity_sheet *s, struct kmeta_wa
 
 	if (s->table.kind == KMETA_PARTITION && !topic)
 		return kmeta_walk_open(walk, s->sheet.i->state, flags, why);
-	return kmeta_walk_open_kind(walk, s->sheet.i->state, s->table.kind,
+	if (!table_rows_state(&s->table))
+		return finding_memory(why);
+	return kmeta_walk_open_kind(walk, table_rows_state(&s->table), s->table.kind,
 	                            topic ? topic->id : NULL, flags, why);
 }
 
 static enum kmeta_status each_entity_row(struct sheet *sheet, struct kmeta_finding *why)
 {
-	const struct entity_sheet *s = (const struct entity_sheet *)sheet;
+	struct entity_sheet *s = (struct entity_sheet *)sheet;
 	struct kmeta_walk *walk = NULL;
 	struct kmeta_entity entity;
 	struct table_place places[TABLE_PLACES] = { 0 };
@@ -73,7 +75,7 @@ static enum kmeta_status print_sheet(struct image *i, enum kmeta_entity_kind kin
 		s.sheet.then_by = order[1];
 	}
 	status = is_counted ? sheet_print(&s.sheet, why) : finding_memory(why);
-	table_release_tallies(&s.table);
+	table_release_derived(&s.table);
 	if (is_the_only && kind == KMETA_VOTER && !s.table.count)
 		common_note(&i->common,
 		            "the voters of a static quorum are not stored in the metadata. Use "

@@ -30,7 +30,8 @@ bool table_open(struct entity_table *t, const struct kmeta_image *image,
 		                    .about = table_kind(kind),
 		                    .image = image,
 		                    .flags = flags & ~(unsigned)KMETA_SHOW_COLOR };
-	if (kmeta_list_open(&t->list, image, kind, KMETA_WALK_ALL, &why) == KMETA_OK) {
+	if (table_rows_state(t) && kmeta_list_open(&t->list, table_rows_state(t), kind,
+	                                           KMETA_WALK_ALL, &why) == KMETA_OK) {
 		t->count = kmeta_list_count(t->list);
 		if (t->count < UINT32_MAX &&
 		    (!t->about->counts_partitions || table_tally(t, job_goes_on, job)) &&
@@ -45,7 +46,7 @@ void table_close(struct entity_table *t)
 {
 	kmeta_list_close(t->list);
 	free(t->order);
-	table_release_tallies(t);
+	table_release_derived(t);
 	*t = (struct entity_table){ 0 };
 }
 

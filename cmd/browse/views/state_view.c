@@ -91,6 +91,10 @@ static bool take_aim(struct screen *s)
 	found = outline_go(o, key);
 	if (found && state->aim_above)
 		o->top = o->cursor > AIM_ROW ? o->cursor - AIM_ROW : 0;
+	else if (!strcmp(aim, "features/kraft.version"))
+		model_say(
+			s->model,
+			"a control record sets kraft.version: filter the log by type=KRAFT_VERSION");
 	else if (state->aim_above && key_set_has(&state->changed, key))
 		model_say(s->model, "this record removed %s: press K for the previous state", aim);
 	else if (state->aim_above && cursor_is_last(s->model))

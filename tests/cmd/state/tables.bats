@@ -157,3 +157,13 @@ tables="topics partitions brokers controllers voters features acls configs quota
 	kmeta brokers -o json "$TESTDATA/generated/gen-3.6.2" |
 		jq -e '[.rows[].features | length] == [.brokers[].features | length] and (.rows | length > 8)'
 }
+
+@test "kraft.version is a row of the features, but no entity of the state" {
+	"$KMETA_BIN/kmeta" features --json "$log" |
+		jq -e '.rows[2].feature == "kraft.version" and .rows[2].level == 1 and .features["kraft.version"] == null'
+	run -0 "$KMETA_BIN/kmeta" features -o csv --no-headers "$log" kraft.version
+	[[ $output == 'kraft.version,1,'* ]]
+	"$KMETA_BIN/kmeta" features --json "$TESTDATA/real/kraft-3.3/node-1" | jq -e '[.rows[].feature] == ["metadata.version"]'
+	is_built browse || return 0
+	"$KMETA_BIN/kmeta-browse" --print --command=GL "$log" | grep -E '^kraft.version +1'
+}
