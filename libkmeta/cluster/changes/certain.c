@@ -6,6 +6,7 @@
 
 #include "cluster/state/partial.h"
 #include "core/base/buffer.h"
+#include "core/base/path.h"
 #include "core/record/kind.h"
 #include "core/select/filter.h"
 
@@ -74,24 +75,54 @@ static unsigned kinds_removed_by(const struct kmeta_record *record)
 	return 0;
 }
 
-static unsigned kinds_removed_in(const char *log, struct kmeta_range offsets)
+struct record_survey {
+	bool is_complete;
+	unsigned removed; /* kinds, as bits */
+	uint64_t hash;
+};
+
+static struct record_survey survey_records(const char *log, struct kmeta_range offsets)
 {
 	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &offsets };
 	struct kmeta_finding ignored; /* then nothing is proven */
 	struct kmeta_source *source = NULL;
 	struct kmeta_batch batch;
 	struct kmeta_record record;
-	enum kmeta_status status = kmeta_source_open(&source, log, &window, &ignored);
-	unsigned removed = 0;
+	enum kmeta_status status = path_is_read_once(log)
+	                                   ? KMETA_FAILED
+	                                   : kmeta_source_open(&source, log, &window, &ignored);
+	struct record_survey found = { 0 };
 
 	while (status == KMETA_OK &&
 	       (status = kmeta_source_next(source, &batch, &ignored)) == KMETA_OK)
 		for (struct kmeta_cursor cursor = { 0 };
-		     kmeta_batch_next(&batch, &cursor, &record, &ignored) == KMETA_OK;)
-			if (record.offset >= offsets.first && record.offset <= offsets.last)
-				removed |= kinds_removed_by(&record);
+		     kmeta_batch_next(&batch, &cursor, &record, &ignored) == KMETA_OK;) {
+			const int64_t head[] = { record.offset, record.timestamp, batch.epoch };
+
+			if (record.offset < offsets.first || record.offset > offsets.last)
+				continue;
+			found.removed |= kinds_removed_by(&record);
+			found.hash = table_hash(table_hash(found.hash, head, sizeof(head)),
+			                        record.value.data, record.value.size);
+		}
 	kmeta_source_close(source);
-	return status == KMETA_END ? removed : ~0U;
+	found.is_complete = status == KMETA_END;
+	return found;
+}
+
+static bool have_same_records(struct diff_scope scope, struct kmeta_range offsets)
+{
+	const struct record_survey a = survey_records(scope.logs[0], offsets),
+				   b = survey_records(scope.logs[1], offsets);
+
+	return a.is_complete && b.is_complete && a.hash == b.hash;
+}
+
+static bool may_remove_entities(struct diff_scope scope, struct kmeta_range offsets)
+{
+	const struct record_survey found = survey_records(scope.logs[0], offsets);
+
+	return !found.is_complete || found.removed & scope.kinds;
 }
 
 /* Two states from the same records lack the same entities, until a record removes one that neither has met. */
@@ -106,9 +137,10 @@ bool diff_may_miss_entities(const struct kmeta_image *a, const struct kmeta_imag
 		return false;
 	if (!partial_lacks_base(a) || !partial_lacks_base(b) || a->partial_from != b->partial_from)
 		return true;
+	if (strcmp(scope.logs[0], scope.logs[1]) != 0)
+		return first < end ||
+		       !have_same_records(scope, (struct kmeta_range){ a->partial_from, end - 1 });
 	return first < end &&
-	       (!scope.log ||
-	        kinds_removed_in(scope.log,
-	                         (struct kmeta_range){ MAX(first, a->partial_from), end - 1 }) &
-	                scope.kinds);
+	       may_remove_entities(scope,
+	                           (struct kmeta_range){ MAX(first, a->partial_from), end - 1 });
 }

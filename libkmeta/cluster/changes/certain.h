@@ -10,8 +10,8 @@ bool diff_is_certain(const struct kmeta_image *before, const struct kmeta_image 
                      unsigned wanted);
 
 struct diff_scope {
-	const char *log; /* that both states come from; NULL: they have two */
-	unsigned kinds;  /* as bits */
+	const char *logs[2]; /* that the states come from */
+	unsigned kinds;      /* as bits */
 	const struct kmeta_filter *filter;
 };
 

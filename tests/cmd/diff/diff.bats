@@ -295,3 +295,11 @@ changed/00000000000000000310.log" ]
 	"$KMETA_BIN/kmeta-snapshot" -q --voters=1 --keep-log --out=kept "$node"
 	"$KMETA_BIN/kmeta-dump" kept | grep -q tag100
 }
+
+@test "two partial logs with the same offsets are equal only if their records are" {
+	in=$TESTDATA/cases/diverged-partial-logs-compare-equal
+	run -2 "$KMETA_BIN/kmeta-diff" --partial "$in/a" "$in/b"
+	[[ $output == *'cannot tell whether the states are equal'* ]]
+	cp -r "$in/a" copy
+	run -0 "$KMETA_BIN/kmeta-diff" --partial "$in/a" copy
+}
