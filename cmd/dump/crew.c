@@ -124,6 +124,7 @@ static bool equip(struct member *member, struct crew *crew, const struct dump *d
 		                                  .filter = d->common.filter,
 		                                  .quiet = true },
 		                      .format = d->format,
+		                      .prints_count = d->prints_count,
 		                      .limit = -1,
 		                      .until = d->until,
 		                      .tail = d->tail,

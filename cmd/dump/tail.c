@@ -9,7 +9,7 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
                                  dump_prepare *prepare, struct kmeta_finding *why)
 {
 	const size_t kept = d->common.out.buffer.size;
-	const int64_t printed = d->printed;
+	const int64_t printed = d->printed, folded = d->folded;
 	struct kmeta_batch batch;
 	enum kmeta_status status = KMETA_OK;
 	bool is_first = true;
@@ -48,5 +48,6 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
 	d->is_ahead = d->is_counting = d->reverse = false;
 	d->fold.count = 0;
 	d->printed = printed;
+	d->folded = folded;
 	return status == KMETA_FAILED ? status : KMETA_OK;
 }

@@ -6,6 +6,7 @@
 
 #include "core/base/typed.h"
 #include "core/record/kind.h"
+#include "core/select/type_notes.h"
 #include "dump.h"
 
 enum { LISTED_NAME = 64 };
@@ -80,4 +81,17 @@ void dump_refuse_type(const struct dump *d, const struct option_value *term)
 	for (struct kmeta_bytes list = bytes_of(term->value), item; typed_item(&list, &item);)
 		if (!is_some_type((const char *)item.data, item.size))
 			refuse_word(d, term->option, (const char *)item.data, item.size);
+}
+
+void dump_note_types(struct dump *d)
+{
+	struct kmeta_buffer notes = { 0 };
+
+	type_notes_put(&notes, d->common.filter, d->unmet);
+	for (struct kmeta_bytes rest = kmeta_buffer_bytes(&notes); rest.size;) {
+		const struct kmeta_bytes line = bytes_take_until(&rest, '\n');
+
+		common_note(&d->common, "%.*s", BYTES_ARGS(line));
+	}
+	kmeta_buffer_release(&notes);
 }

@@ -95,9 +95,12 @@ Test(subject, topic)
 		const char *id = json_string_value(json_object_get(data, "topicId"));
 		const char *resource = json_string_value(json_object_get(data, "resourceName"));
 		const json_int_t type = json_integer_value(json_object_get(data, "resourceType"));
-		const bool has = kmeta_fields_topic(&r.fields, r.topics, &known);
+		const bool has = kmeta_fields_topic(&r.fields, NULL, &unknown);
+		/* Only the learned ACLs give the topic of a removal. */
+		const bool removes_acl = r.record.type == KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD;
 
-		cr_assert_eq(has, kmeta_fields_topic(&r.fields, NULL, &unknown));
+		cr_assert_eq(has || removes_acl, kmeta_fields_topic(&r.fields, r.topics, &known));
+		cr_assert(!removes_acl || is_text(&known, "pay"));
 		cr_assert_eq(has, id || json_object_get(data, "topicName") ||
 		                          (resource && type == RESOURCE_OF_TOPIC));
 		if (has && id && r.record.type != KMETA_TOPIC_RECORD) {

@@ -247,6 +247,7 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 		{ " to at ", "until", "; did you mean --until?" },
 		{ " time since until from at ", "[@POINT]",
 		  "; append the offset or time to the input, as in DIR@14:05" },
+		{ " exclude ", "not-type", "; did you mean --not-type or --not-topic?" },
 		{ " exclude ", "not-topic", "; did you mean --not-topic?" },
 		{ " skip-noop skip-noops skip-no-op skip-no-ops no-noop no-noops no-no-ops no-op no-ops noop noops "
 		  "hide-noop hide-noops hide-no-ops exclude-noop exclude-noops ignore-noop ignore-noops without-noops ",
@@ -496,7 +497,7 @@ static const struct {
 } option_aliases[] = {
 	{ "--format", "output", NULL },         { "--csv", "output", "csv" },
 	{ "--batches", "batch", NULL },         { "--exclude-type", "not-type", NULL },
-	{ "--kafka-version", "release", NULL },
+	{ "--kafka-version", "release", NULL }, { "--html", "output", "html" },
 };
 
 static void offer_alias(struct parse *p, const char *word)

@@ -36,6 +36,9 @@ struct output {
 	bool failed;              /* writing failed, which was reported */
 	void (*before_writing)(void *context); /* to standard output; may be NULL */
 	void *context;
+	/* Appends what is written instead of some whole lines. May be NULL. */
+	void (*rewrite)(void *rewriter, struct kmeta_buffer *to, struct kmeta_bytes lines);
+	void *rewriter;
 };
 
 /* output_drain() writes the buffer if it is large, output_flush() always. False: stop. */

@@ -241,7 +241,8 @@ static inline char *put_topic_key(char *at, const struct line_plan *plan,
 	struct kmeta_bytes name = { 0 };
 	bool is_known;
 
-	if (plan->subjects.topic_names || plan->subjects.has_resource || (ids && !plan->topic_at))
+	if (plan->subjects.topic_names || plan->subjects.has_resource || (ids && !plan->topic_at) ||
+	    plan->type == KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD)
 		return NULL;
 	if (!ids)
 		return at;

@@ -165,6 +165,16 @@ static enum kmeta_status add_grep(struct kmeta_filter *f, const char *word,
 	return KMETA_OK;
 }
 
+static unsigned kind_of_plural(const char *word)
+{
+	const size_t size = strlen(word);
+	const enum kmeta_entity_kind kind = kmeta_entity_kind_find(word, size);
+
+	return kind < KMETA_ENTITY_KINDS && size == strlen(kinds[kind].name) + strlen("s")
+	               ? 1U << kind
+	               : 0;
+}
+
 static enum kmeta_status parse_type(struct types *types, const char *term, struct kmeta_bytes value,
                                     struct kmeta_finding *why)
 {
@@ -193,6 +203,7 @@ static enum kmeta_status parse_type(struct types *types, const char *term, struc
 	if (!metadata && !control) {
 		metadata = types_of_word(false, pattern);
 		control = types_of_word(true, pattern);
+		types->plurals |= kind_of_plural(pattern);
 	}
 	/* ACL, SCRAM and TOKEN are also kinds of entities, which take precedence. */
 	whole = metadata || control ? NULL : type_whole_name(bytes_of(pattern));

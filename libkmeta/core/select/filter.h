@@ -22,6 +22,7 @@ struct ranges {
 struct types {
 	uint64_t metadata, control;
 	struct ranges others;
+	unsigned plurals; /* the kinds of entities that were named in the plural, as bits */
 	bool any;
 };
 

@@ -9,6 +9,7 @@
 #include "core/record/acl.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
+#include "core/select/topics.h"
 
 const struct kmeta_field *subject_field(const struct kmeta_fields *fields, enum kmeta_role role)
 {
@@ -33,6 +34,7 @@ bool subject_topic(const struct kmeta_fields *fields, const struct kmeta_topics 
 {
 	const struct kmeta_field *id = subject_field(fields, KMETA_ROLE_TOPIC_ID);
 	const struct kmeta_field *name = subject_field(fields, KMETA_ROLE_TOPIC_NAME);
+	struct kmeta_fields acl = { 0 };
 
 	*text = (struct kmeta_bytes){ 0 };
 	if (name)
@@ -40,7 +42,9 @@ bool subject_topic(const struct kmeta_fields *fields, const struct kmeta_topics 
 	else if (id && topics)
 		*text = kmeta_topics_name(topics, id->value.bytes.data);
 	else if (!id)
-		*text = resource_of(fields, RESOURCE_TOPIC);
+		*text = resource_of(topics_removed_acl(topics, fields, &acl) ? &acl : fields,
+		                    RESOURCE_TOPIC);
+	kmeta_fields_release(&acl);
 	return text->data || id;
 }
 

@@ -47,7 +47,7 @@ struct converter {
 	struct pieces pieces;
 	struct text_batch batch;
 	int64_t batch_line, told_line, lines_in_batch;
-	bool has_record, has_json;
+	bool has_record, has_json, has_pieces;
 	bool is_told_empty;        /* no record of that batch was added yet */
 	bool is_told_later;        /* its position follows that of the batch before it */
 	int64_t log_end;           /* of the segments so far; 0: there was none */
@@ -547,6 +547,7 @@ static enum kmeta_status convert_pieces(struct converter *c)
 	while ((status = pieces_next(&c->pieces, &piece, c->why)) == KMETA_OK) {
 		struct text_item item;
 
+		c->has_pieces = true;
 		c->has_json |= *piece.data == '{';
 		status = text_item_parse(&item, piece, c->why);
 		if (status != KMETA_OK)
@@ -585,9 +586,10 @@ enum kmeta_status text_convert(struct text_conversion *conversion, struct kmeta_
 	    !(c.facts->failure_line && c.facts->files))
 		status = finding_refuse(
 			why, KMETA_NOT_A_LOG, NULL,
-			c.has_json ? "the dump has no valid records"
-				   : "the dump has no decoded records; rerun kafka-dump-log "
-				     "with --cluster-metadata-decoder");
+			c.has_json || !c.has_pieces
+				? "the dump has no valid records"
+				: "the dump has no decoded records; rerun kafka-dump-log "
+				  "with --cluster-metadata-decoder");
 	close_if_open(c.file.fd);
 	kmeta_buffer_release(&c.file.bytes);
 	kmeta_buffer_release(&c.file.lines);

@@ -7,6 +7,7 @@
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
 #include "core/base/finding.h"
+#include "core/base/typed.h"
 
 #define WRONG_ITEM(why, ...) finding_refuse(why, KMETA_BAD_FIELD, NULL, __VA_ARGS__)
 
@@ -39,11 +40,17 @@ static bool has_record_object(struct kmeta_bytes start)
 	       (text_has(start, "\"data\"") || text_has(start, "\"offset\""));
 }
 
+/* What kmeta dump --pretty prints without a match. */
+static bool is_empty_array(struct kmeta_bytes text)
+{
+	return bytes_are(typed_trim(text), "[]");
+}
+
 bool text_has_items(struct kmeta_bytes start)
 {
 	return (text_has(start, "| offset: ") && text_has(start, " headerKeys: ")) ||
 	       (text_has(start, "Dumping ") && text_has(start, " offset: ")) ||
-	       has_record_object(start);
+	       has_record_object(start) || is_empty_array(start);
 }
 
 void text_file_name(char name[LOGDIR_NAME_SIZE], struct kmeta_bytes path)

@@ -214,6 +214,9 @@ def check_dump(node, rand):
     if rand.random() < .4:
         check_hex(node, q, got)
     check_follow(node, q)
+    shape = rand.choice(['--pretty', '--count'])
+    other = q.ask('--json', shape)
+    assert (other.status, json.loads(other.raw)) == (got.status, got.objects if shape == '--pretty' else len(got.objects))
 
 
 # ---- verify ----

@@ -716,3 +716,7 @@ acts() {
 	run "$KMETA_BIN/kmeta-report" acls.log
 	[[ $output == *'acl-removed (2 events)  User:bob allow read, write on topic orders'* ]]
 }
+
+@test "--html is -o html" {
+	cmp <("$KMETA_BIN/kmeta-report" --html "$log" | head -n 1) <(echo '<!doctype html>')
+}
