@@ -2,6 +2,7 @@
 /* pretty.c: turns the lines of JSON into the elements of one indented array, just before they are written. */
 #include <limits.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "core/base/buffer.h"
 #include "core/base/wire.h"
@@ -23,6 +24,7 @@ struct element {
 	const uint8_t *line;
 	size_t line_size;   /* with its newline; 0: the element cannot be repeated */
 	size_t start, size; /* in the output */
+	size_t varying; /* since it was indented, only so many bytes at the start of the lines have changed */
 	struct shift {
 		size_t end,
 			by; /* the line's bytes before "end" are so much further in the element */
@@ -87,6 +89,7 @@ static void indent_element(struct kmeta_buffer *out, struct element *e, struct k
 		buffer_wrote(out, to);
 	}
 	e->line = line.data;
+	e->varying = 0;
 	e->line_size = count <= MOST_SHIFTS ? line.size + 1 : 0;
 	e->size = out->size - e->start;
 }
@@ -98,18 +101,22 @@ static bool repeat_element(struct kmeta_buffer *out, struct element *e, struct k
 	const uint8_t *const line = text->data, *const before = e->line;
 	const size_t size = e->line_size;
 	const struct shift *shift = e->shifts;
+	size_t checked;
 	char *to;
 
 	if (size < STRIDE || size > text->size || line[size - 1] != '\n' ||
 	    !(to = buffer_room(out, e->size)))
 		return false;
 	memcpy(to, out->at + e->start, e->size);
-	for (size_t next = 0; next < size; next += STRIDE) {
+	checked = memcmp(line + e->varying, before + e->varying, size - e->varying) ? size
+	                                                                            : e->varying;
+	for (size_t next = 0; next < checked; next += STRIDE) {
 		const size_t from = next + STRIDE <= size ? next : size - STRIDE;
 		uint64_t differ = (uint64_t)(wire_get64(line + from) ^ wire_get64(before + from));
 
 		if (!differ)
 			continue;
+		e->varying = MAX(e->varying, from + STRIDE);
 		/* The last word overlaps the word before it. */
 		differ <<= CHAR_BIT * (next - from);
 		while (differ) {
