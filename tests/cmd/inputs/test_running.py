@@ -222,6 +222,21 @@ def test_a_command_answers_for_one_moment(disturbed):
             assert got in (None, before, undisturbed(words))
 
 
+@pytest.mark.skipif(not (BIN / 'kmeta-sql').exists(), reason='built without kmeta-sql')
+def test_a_query_from_standard_input_survives_a_change():
+    """The query cannot be read a second time, so the command must not restart."""
+    node = new_node()
+    node.create()
+    with started('sql', '-o', 'csv', 'node', stdin=subprocess.PIPE) as process:
+        # This exceeds the capacity of a pipe, so the command has listed the files once it is written.
+        process.stdin.write(b' ' * (2 << 20))
+        process.stdin.flush()
+        node.replace_tail()
+        node.snapshot()
+        process.communicate(b'select 42 as answer')
+    assert (process.returncode, text().split()) == (0, ['answer', '42']), text('err')
+
+
 @pytest.fixture(scope='module')
 def aged(tmp_path_factory):
     home = tmp_path_factory.mktemp('aged')
