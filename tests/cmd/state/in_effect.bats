@@ -130,3 +130,8 @@ with() {
 	echo '[main] INFO Created log for partition __consumer_offsets-0' >>server.log
 	run -0 kmeta server.log
 }
+
+@test "a topic inherits a config that a patch release has added" {
+	"$KMETA_BIN/kmeta" configs -q --all "$TESTDATA/cases/config-of-a-patch-release-is-not-inherited/node" orders \
+		max.decompressed.message.bytes | grep -E ' 200000 .*cluster$'
+}
