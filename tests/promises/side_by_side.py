@@ -56,7 +56,7 @@ OF_ONE_LOG = ('dump -o json --batch', 'image -o json', 'image --problems -o json
 OF_ONE_LOG += ('dump -o kafka', 'history -o csv IN *', 'image -o csv --checkpoints',
                *(f'image -o csv --kind={kind}' for kind in ('topic', 'partition', 'broker', 'config', 'acl', 'quota')))
 OF_SQL = ('sql -o json IN "select * from topics"', 'sql -o csv IN "select * from partitions"',
-          'sql -o json IN "select topic, type, count(*), max(offset) from records group by 1, 2"')
+          'sql -o json IN "select type, count(*), max(offset), sum(length(topic)) as names from records group by 1"')
 OF_ONE_LOG += OF_SQL
 OF_FILES = ('verify -o json', 'info -o json', 'report -o json', 'salvage -o json --out=OUT', 'snapshot -o json --out=OUT',
             'dump -o json --names', 'image -o json', 'image -o csv --kind=topic', 'history -o json IN brokers',
