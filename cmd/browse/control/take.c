@@ -15,10 +15,12 @@ static void save(struct browser *b, const char *path, const struct kmeta_buffer 
 {
 	char *typed = *path ? user_file_typed(path) : NULL;
 	const mode_t mode = b->model.flags & KMETA_SHOW_SECRETS ? 0600 : 0666;
-	const int file = typed ? open(typed, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode) : -1;
-	const int reason = errno;
+	int file, reason;
 	bool written;
 
+	restart_rule_out(&b->common);
+	file = typed ? open(typed, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode) : -1;
+	reason = errno;
 	free(typed);
 	if (file < 0) {
 		model_complain(&b->model, "%s: %s", *path ? path : "no file",

@@ -8,15 +8,14 @@
 #include "core/log/divergence.h"
 
 struct listing {
-	struct logdir dir; /* without a path: the directory could not be listed */
-	struct timespec elected;
+	struct logdir dir;   /* without a path: the directory could not be listed */
 	struct file_end end; /* of the newest segment */
 };
 
 void listing_take(struct listing *listing, const char *path);
 void listing_release(struct listing *listing);
 
-/* False after an election, and if a segment or snapshot has come or gone. */
+/* False if a segment or snapshot has come or gone. */
 bool listing_is_current(const struct listing *listing);
 
 /* True if the newest segment was truncated since the last call. "why" then names the offsets. */

@@ -183,20 +183,20 @@ def test_a_truncation_under_the_reader_is_no_corruption(follows):
 
 @pytest.fixture(scope='module')
 def disturbed(tmp_path_factory):
-    """Runs a command, and the change before its Nth open. Returns None if there are fewer."""
+    """Runs a command, and the change before the Nth open of so many attempts. Returns None if there are fewer."""
     if '-fsanitize' in (BIN / 'flags').read_text():
         pytest.skip('nothing can be preloaded')
     shim = tmp_path_factory.mktemp('shim') / 'stop_at.so'
     run('cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', shim, PROJECT / 'tests/kit/scripts/stop_at.c')
 
-    def answer(words, at, change):
-        pending = [change]
+    def answer(words, at, change, times=1):
+        pending = [change] * times
         with started(*words.split(), env=environment(LD_PRELOAD=shim, AT=at)) as process:
             while os.waitid(os.P_PID, process.pid, os.WEXITED | os.WSTOPPED | os.WNOWAIT).si_code == os.CLD_STOPPED:
                 if pending:
                     pending.pop()()
                 process.send_signal(signal.SIGCONT)
-            return None if pending else (process.wait(), text(), text('err'))
+            return None if len(pending) == times else (process.wait(), text(), text('err'))
     return answer
 
 
@@ -235,6 +235,33 @@ def test_a_query_from_standard_input_survives_a_change():
         node.snapshot()
         process.communicate(b'select 42 as answer')
     assert (process.returncode, text().split()) == (0, ['answer', '42']), text('err')
+
+
+def test_a_vote_does_not_repeat_a_command(disturbed):
+    node = new_node()
+    for at in itertools.count(1):
+        votes = []
+
+        def vote(votes=votes, at=at):
+            votes.append(at)
+            (node.log / 'quorum-state').write_text(str(at))
+        if not disturbed('report node', at, vote, times=2):
+            break
+        assert votes == [at]
+    assert at > 1
+
+
+def test_browse_does_not_start_again_after_writing_a_file(disturbed):
+    node = new_node()
+    for at in itertools.count(1):
+        Path('saved').unlink(missing_ok=True)
+        node.idle()
+        if not (got := disturbed('browse --print --command=Ysaved<Enter>EYevents<Enter> node', at, node.roll)):
+            break
+        assert 'written to events' in got[1], at
+        Path('events').unlink()
+        node.files()[-1].unlink()
+    assert at > 1
 
 
 @pytest.fixture(scope='module')
