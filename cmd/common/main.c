@@ -126,13 +126,13 @@ static void prepare_command(struct common *c, int argc, char **argv)
 /* A state is complete before it is printed, so a later truncation cannot affect it. */
 static void say_truncation(struct common *c)
 {
-	const struct kmeta_finding *truncation = &c->restart.truncation;
+	const struct kmeta_finding *truncation;
 
 	/* Without further output, the answer stands if anything was printed, even a note. */
 	if (c->out.buffer.size || !(c->restart.is_ruled_out || c->restart.notes.size))
 		restart_if_changed(c);
-	if (truncation->code == KMETA_SOUND || c->out.closed ||
-	    (c->command->text != TEXT_RECORDS && !c->trouble))
+	truncation = restart_harmful_truncation(c);
+	if (!truncation || c->out.closed)
 		return;
 	common_warn(c, truncation->code,
 	            "%s: %s; the output is incomplete, so run the command again", truncation->file,

@@ -277,6 +277,8 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 		}
 		if (status == KMETA_OK && going)
 			dump_no_ops_after(d, source, &batch);
+		if (status == KMETA_OK)
+			restart_note_records(&d->common, d->input, batch.epoch, d->next_offset);
 		progress_step(&d->common.progress, source);
 	}
 }
@@ -306,6 +308,8 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	kmeta_source_close(source);
 	if (status != KMETA_OK)
 		return KMETA_FAILED;
+	/* The count rests on the last records, whatever their epoch. */
+	restart_note_records(&d->common, d->input, 0, offset_after(d->tail_last));
 	renew_names(d);
 	d->dialect = dialect;
 	/* Only the records from the first printed one on count. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/log/source.h"
+#include "core/record/batch.h"
 #include "core/select/filter.h"
 #include "history.h"
 
@@ -60,6 +61,8 @@ static bool see_leader(struct history *h, const struct kmeta_batch *batch,
 			history_put_csv_leader(h, batch, record, fields, leader, voters);
 		else
 			put_leader_text(h, batch, record, fields, leader, voters);
+		restart_note_records(&h->common, h->input, batch->epoch,
+		                     offset_after(record->offset));
 		goes_on = history_end_line(h);
 	}
 	h->leader = leader;

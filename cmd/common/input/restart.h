@@ -9,6 +9,7 @@
 #include "core/log/listing.h"
 
 struct common;
+struct input;
 
 struct restart {
 	char **argv;                     /* as it was before parsing */
@@ -31,6 +32,12 @@ void restart_if_changed(struct common *c);
 
 /* Does the same for the last time, before work that cannot be repeated, such as creating a file. */
 void restart_rule_out(struct common *c);
+
+/* For a command that prints while it reads: its output has reached an end offset in an epoch. */
+void restart_note_records(struct common *c, const struct input *in, int32_t epoch, int64_t end);
+
+/* Returns a truncation that has withdrawn such records, or may have caused trouble; or NULL. */
+const struct kmeta_finding *restart_harmful_truncation(const struct common *c);
 
 /* Call it before printing a message. Notes do not rule out a restart, and are not printed twice. */
 bool restart_is_new_message(struct common *c, struct kmeta_bytes line, bool is_note);

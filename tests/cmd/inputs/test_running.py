@@ -178,6 +178,23 @@ def test_a_truncation_under_the_reader_is_no_corruption(follows):
     assert (status, offsets.count(node.committed[0])) == ((0, 2) if follows else (2, 1))
 
 
+@pytest.mark.parametrize('words', [['--limit=5000'], []])
+def test_a_truncation_of_unread_records_leaves_the_dump_complete(words):
+    node = new_node(no_ops=4000)
+    node.create()
+    offsets, status = stalled(node.replace_tail, *words)
+    assert offsets == list(range(int(node.files()[0].stem), node.end))[:5000 if words else None]
+    assert (status, text('err')) == (0, '')
+
+
+@pytest.mark.parametrize('words', ['--reverse', '--tail=8000'])
+def test_a_truncation_of_the_end_that_was_read_first_is_reported(words):
+    node = new_node(no_ops=4000)
+    node.create()
+    assert stalled(node.replace_tail, words)[1] == 2
+    assert 'withdrawn; the output is incomplete' in text('err')
+
+
 # ---- one moment ----
 
 
