@@ -107,10 +107,10 @@ class RunningNode:
         self.create()
         self.idle(9)
 
-    def fetch_snapshot(self):
+    def fetch_snapshot(self, ahead=10000):
         """The snapshot has a topic that no record of this node creates."""
         old = self.files() + self.files('checkpoint')
-        self.end += 10000
+        self.end += ahead
         self.new_name()
         self.snapshot()
         for path in old:

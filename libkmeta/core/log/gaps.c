@@ -48,6 +48,15 @@ bool gaps_read(struct gaps *gaps, const char *directory)
 	return has_room;
 }
 
+bool gaps_is_backup(const char *directory)
+{
+	json_t *about = load_about(directory);
+	const bool is_backup = about != NULL;
+
+	json_decref(about);
+	return is_backup;
+}
+
 bool gaps_add(struct gaps *gaps, struct kmeta_range offsets)
 {
 	if (gaps->count && gaps->at[gaps->count - 1].first == offsets.first)

@@ -17,6 +17,9 @@ struct gaps {
  */
 KMETA_CHECKED bool gaps_read(struct gaps *gaps, const char *directory);
 
+/* True if kmeta-fetch has made the metadata directory, which then has only committed records. */
+bool gaps_is_backup(const char *directory);
+
 /* Adds a gap after all others, in place of one that begins at the same offset. False: out of memory. */
 KMETA_CHECKED bool gaps_add(struct gaps *gaps, struct kmeta_range offsets);
 

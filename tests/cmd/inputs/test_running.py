@@ -97,6 +97,28 @@ def test_a_fetched_snapshot_after_a_truncation_leaves_a_gap(words, looks_between
         await_output('topic-6')
     assert f'offsets {first} to {first + 1} were withdrawn' in text('err')
     assert f'records {first} to {first + 9999} are missing' in text('err')
+    assert 'may never have been committed' not in text('err')
+
+
+@pytest.mark.parametrize('words', FOLLOWERS)
+@pytest.mark.parametrize('ahead', [500, 0, -3])
+def test_a_fetched_snapshot_of_a_later_epoch_puts_the_last_records_in_doubt(words, ahead):
+    node = new_node()
+    node.create()
+    node.idle(5)
+    node.create()
+    with started(*words.split(), '--follow', '-q') as follower:
+        await_output('topic-6')
+        with stopped(follower.pid):
+            del node.topics[-2:]
+            node.epoch += 1
+            node.fetch_snapshot(ahead)
+            node.change()
+        await_output('topic-7')
+    assert 'the last records of epoch 1 may never have been committed' in text('err')
+    assert text('err').count('snapshot of epoch 2') == 1
+    if words.startswith('history'):
+        assert any('topic-5' in line and '"removed"' in line for line in text().splitlines())
 
 
 def test_replacements_before_the_tail_are_printed():
