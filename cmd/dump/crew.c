@@ -40,7 +40,7 @@ struct piece {
 struct member {
 	struct crew *crew;
 	struct dump dump; /* its own copy */
-	pthread_t thread;
+	struct thread thread;
 };
 
 /* Pieces form a ring: printed <= taken by members <= filled. */
@@ -187,7 +187,7 @@ void crew_dismiss(struct dump *d)
 	pthread_mutex_unlock(&crew->lock);
 	for (size_t i = 0; i < crew->members_count; i++) {
 		if (i)
-			pthread_join(crew->members[i].thread, NULL);
+			thread_join(&crew->members[i].thread);
 		release_member(&crew->members[i]);
 	}
 	for (size_t i = 0; i < crew->pieces_count; i++) {

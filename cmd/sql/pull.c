@@ -73,7 +73,7 @@ void pull_end(struct pull *pull)
 		if (!pull->is_done)
 			take_turns(pull, true);
 		pthread_mutex_unlock(&pull->lock);
-		pthread_join(pull->thread, NULL);
+		thread_join(&pull->thread);
 	}
 	pthread_cond_destroy(&pull->turned);
 	pthread_mutex_destroy(&pull->lock);

@@ -8,6 +8,7 @@
 
 #include <pthread.h>
 
+#include "core/base/threads.h"
 #include "sql.h"
 
 /* Makes the call and adds its rows. Returns false if it failed. */
@@ -16,7 +17,7 @@ typedef bool pull_run(void *context, struct kmeta_finding *why);
 struct pull {
 	pull_run *run;
 	void *context;
-	pthread_t thread;
+	struct thread thread;
 	pthread_mutex_t lock;
 	pthread_cond_t turned;
 	bool is_started, is_making, is_done, is_stopped, has_failed;

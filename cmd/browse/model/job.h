@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "core/base/threads.h"
+
 struct job;
 
 /* The work of a job, in a thread of its own, until it is done or asked to stop. */
@@ -21,7 +23,7 @@ struct job {
 	const char *what; /* "searching", for the status line */
 	job_work *work;
 	void *context;
-	pthread_t thread;
+	struct thread thread;
 	bool started; /* and not joined yet */
 	atomic_bool stop, finished;
 	atomic_llong done, total; /* progress; total 0: unknown */

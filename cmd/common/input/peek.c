@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <pthread.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -14,6 +13,7 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
+#include "core/base/threads.h"
 #include "core/base/typed.h"
 #include "core/log/foreign.h"
 #include "core/text/item.h"
@@ -106,9 +106,8 @@ static void *relay_rest(void *context)
 /* The thread gets no signals, so nothing interrupts its calls. Returns 0, or an errno. */
 static int start_relay(struct relay *r, int fd)
 {
-	sigset_t all, before;
-	pthread_t thread;
-	int ends[2], error;
+	struct thread thread;
+	int ends[2];
 
 	r->from = fcntl(fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
 	if (r->from < 0 || !buffer_room(&r->bytes, RELAY_PIECE) || port_pipe(ends, 0) < 0)
@@ -116,13 +115,10 @@ static int start_relay(struct relay *r, int fd)
 	r->to = ends[1];
 	dup2(ends[0], fd);
 	close(ends[0]);
-	sigfillset(&all);
-	pthread_sigmask(SIG_BLOCK, &all, &before);
-	error = pthread_create(&thread, NULL, relay_rest, r);
-	pthread_sigmask(SIG_SETMASK, &before, NULL);
-	if (!error)
-		pthread_detach(thread);
-	return error;
+	if (!thread_start(&thread, relay_rest, r))
+		return EAGAIN;
+	pthread_detach(thread.id);
+	return 0;
 }
 
 static enum kmeta_status peek_into_pipe(int fd, enum guess *guess, struct kmeta_finding *why)

@@ -17,7 +17,7 @@ enum { MOST_SHARES = 8, WORTH_A_SHARE = 500 };
 struct share {
 	const struct kmeta_image *image;
 	size_t number, count; /* every count-th entity, from this number on */
-	pthread_t thread;
+	struct thread thread;
 	bool threaded;
 	uint8_t sum[SHA256_DIGEST_SIZE];
 	enum kmeta_status status;
@@ -106,7 +106,7 @@ enum kmeta_status kmeta_image_hash(const struct kmeta_image *image, uint8_t hash
 	}
 	for (size_t i = 0; i < count; i++) {
 		if (shares[i].threaded)
-			pthread_join(shares[i].thread, NULL);
+			thread_join(&shares[i].thread);
 		if (shares[i].status != KMETA_END && status == KMETA_OK) {
 			status = shares[i].status;
 			*why = shares[i].why;

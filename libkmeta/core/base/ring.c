@@ -25,7 +25,7 @@ void ring_end(struct ring *ring)
 		ring->stop = true;
 		pthread_cond_signal(&ring->turned);
 		pthread_mutex_unlock(&ring->lock);
-		pthread_join(ring->thread, NULL);
+		thread_join(&ring->thread);
 	}
 	pthread_mutex_destroy(&ring->lock);
 	pthread_cond_destroy(&ring->turned);

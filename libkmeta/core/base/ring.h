@@ -7,12 +7,13 @@
 
 #include <pthread.h>
 
+#include "core/base/threads.h"
 #include "kmeta/base.h"
 
 /* The ring only counts. The user has the array: place N is element N modulo its length. */
 struct ring {
 	bool threaded; /* false: no thread, the caller must fill places itself */
-	pthread_t thread;
+	struct thread thread;
 	pthread_mutex_t lock; /* guards the next four */
 	pthread_cond_t turned;
 	size_t filled, taken; /* only one thread writes each; it may read it without the lock */
