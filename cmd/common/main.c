@@ -9,6 +9,7 @@
 #include "core/base/quote.h"
 #include "core/base/table.h"
 #include "sibling.h"
+#include "signals.h"
 
 bool common_progress(void *context, int64_t done, int64_t total)
 {
@@ -147,6 +148,7 @@ int common_main(struct common *c, int argc, char **argv)
 
 	/* Let writing to a closed pipe fail instead of killing the process. */
 	signal(SIGPIPE, SIG_IGN);
+	signals_catch_as_first_process();
 	c->out.command = argc && text_starts_with(argv[0], SIBLING_TYPED) && !strchr(argv[0], '/')
 	                         ? argv[0]
 	                         : c->command->name;

@@ -7,6 +7,7 @@
 #include "command.h"
 #include "input/scratch.h"
 #include "sibling.h"
+#include "signals.h"
 
 mode_t place_parse_mode(const struct common *c, const char *text)
 {
@@ -26,7 +27,7 @@ static void remove_and_die(int signal_number)
 {
 	for (const struct place *p = places_at_work; p; p = p->next)
 		place_remove_made(p);
-	raise(signal_number);
+	signals_end_process(signal_number);
 }
 
 /* Installs the handler, except for signals that are ignored, as with nohup. */

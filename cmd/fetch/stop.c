@@ -7,6 +7,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include "../common/signals.h"
 #include "fetch.h"
 
 /* For the signal handler, which has no parameters. */
@@ -16,7 +17,8 @@ static void tell_to_stop(int signal_number)
 {
 	const int saved = errno;
 
-	(void)signal_number;
+	/* A second signal of the same kind ends the process. */
+	signal(signal_number, signals_end_process);
 	if (write(stop_pipe[1], "", 1) < 0) {
 		/* The pipe is full, so the reader will stop anyway. */
 	}
@@ -26,9 +28,7 @@ static void tell_to_stop(int signal_number)
 int stop_on_signals(void)
 {
 	static const int signals[] = { SIGINT, SIGTERM, SIGHUP };
-	/* A second signal of the same kind ends the process. */
-	struct sigaction action = { .sa_handler = tell_to_stop, .sa_flags = (int)SA_RESETHAND },
-			 old;
+	struct sigaction action = { .sa_handler = tell_to_stop }, old;
 
 	if (port_pipe(stop_pipe, O_NONBLOCK) < 0)
 		return -1;

@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../signals.h"
 #include "core/base/port.h"
 #include "core/log/spool.h"
 
@@ -36,7 +37,7 @@ static void wait_for_remover(void)
 static void end_behind_remover(int number)
 {
 	wait_for_remover();
-	(void)raise(number);
+	signals_end_process(number);
 }
 
 /* Its signals stay blocked. It must not keep open the pipes of the command, which have low numbers. */
@@ -131,5 +132,6 @@ bool scratch_signal_is_free(int number)
 
 	(void)sigaction(number, NULL, &now);
 	/* The remover also works without its handler, only a moment later. */
-	return now.sa_handler == SIG_DFL || now.sa_handler == end_behind_remover;
+	return now.sa_handler == SIG_DFL || now.sa_handler == signals_end_process ||
+	       now.sa_handler == end_behind_remover;
 }
