@@ -10,6 +10,7 @@
 #include "core/base/table.h"
 #include "sibling.h"
 #include "signals.h"
+#include "time_zone.h"
 
 bool common_progress(void *context, int64_t done, int64_t total)
 {
@@ -91,6 +92,20 @@ static void keep_arguments(struct common *c, int argc, char **argv)
 	}
 }
 
+static void note_missing_zone(struct common *c)
+{
+	const char *zone = getenv("TZ");
+
+	if (!time_zone_is_missing(zone))
+		return;
+	common_note(
+		c,
+		"cannot load the time zone '%s', so times are in UTC. Check its name, install tzdata, or set TZ to a rule such as EST5",
+		zone);
+	/* A kmeta-fetch that this command starts would repeat the note. */
+	setenv("TZ", "UTC0", 1);
+}
+
 static void prepare_command(struct common *c, int argc, char **argv)
 {
 	const struct command *command = c->command;
@@ -103,6 +118,7 @@ static void prepare_command(struct common *c, int argc, char **argv)
 	keep_arguments(c, argc, argv);
 	restart_begin(c, argc, argv);
 	command_parse(c, argc, argv);
+	note_missing_zone(c);
 	if (common_is_following(c))
 		sibling_require("--follow");
 	common_fold_directories(c);
