@@ -330,6 +330,12 @@ static enum kmeta_status fetch_run(struct common *c, struct kmeta_finding *why)
 		status = open_quorum(f, why);
 	if (status == KMETA_OK)
 		status = f->show_status ? status_run(f, why) : copy_run(f, why);
+	/* The temporary copy is shown under the controller's name, whose disk is not at fault. */
+	if (status == KMETA_FAILED && why->code == KMETA_CANNOT_WRITE && why->system_error &&
+	    (f->has_reader || f->to_stdout)) {
+		spool_fault(why, NULL, why->system_error, "cannot write a temporary file");
+		why->code = KMETA_CANNOT_WRITE;
+	}
 	return status;
 }
 

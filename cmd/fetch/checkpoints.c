@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "../common/reread.h"
+#include "core/log/spool.h"
 #include "fetch.h"
 
 enum { CHECKPOINT_TRIES = 3 };
@@ -92,9 +93,7 @@ static enum kmeta_status pass_on(struct fetch *f, const struct copy_part *part,
 /* Fetches a checkpoint to a temporary file, and prints it when it is complete. */
 static enum kmeta_status fetch_to_stdout(struct arriving *a, struct kmeta_finding *why)
 {
-	const char *directory = getenv("TMPDIR");
-	char *path =
-		logdir_join(directory && *directory ? directory : "/tmp", "kmeta-fetch-XXXXXX");
+	char *path = logdir_join(spool_directory(), "kmeta-fetch-XXXXXX");
 	struct copy_part part = { .path = path };
 	enum kmeta_status status;
 

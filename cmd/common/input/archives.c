@@ -34,12 +34,12 @@ static bool make_directories_below(char *path, size_t existing)
 enum kmeta_status archives_new_place(struct common *c, const char *name, char **directory,
                                      struct kmeta_finding *why)
 {
-	static const char doing[] = "cannot create a temporary directory in TMPDIR";
+	static const char doing[] = "cannot create a temporary directory";
 	struct kmeta_buffer path = { 0 };
 
 	c->out.temporary = scratch_directory();
 	if (!c->out.temporary)
-		return finding_system(why, NULL, errno, doing);
+		return spool_fault(why, NULL, errno, doing);
 	buffer_format(&path, "%s/%zu", c->out.temporary, c->places++);
 	for (const char *up = name; (up = strstr(up, "../")); up++)
 		buffer_text(&path, "/0");
@@ -49,7 +49,7 @@ enum kmeta_status archives_new_place(struct common *c, const char *name, char **
 		return finding_memory(why);
 	return make_directories_below(path.at, strlen(c->out.temporary))
 	               ? KMETA_OK
-	               : finding_system(why, NULL, errno, doing);
+	               : spool_fault(why, NULL, errno, doing);
 }
 
 /* Returns the start of a path up to the first thing that is no directory. The caller frees it. */

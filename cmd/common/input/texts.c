@@ -113,7 +113,7 @@ enum kmeta_status texts_convert(struct common *c, const char *name, const char *
 		return KMETA_FAILED;
 	if (!spool_mark(directory, SPOOL_TEXT, facts, sizeof(*facts)) ||
 	    (facts->gap_line && !spool_mark(directory, SPOOL_EXCERPT, NULL, 0)))
-		return finding_system(why, NULL, errno, "cannot create a temporary file");
+		return spool_fault(why, NULL, errno, "cannot create a temporary file");
 	c->out.prints_file_names = c->command->lists_records;
 	if (facts->files == 1)
 		kmeta_buffer_format(&c->out.texts, "%s/%s%c", directory, facts->last_file, '\0');

@@ -55,7 +55,7 @@ static struct pending_file *new_file(struct kmeta_finding *why)
 	file->fd = spool_new_file();
 	if (file->fd >= 0)
 		return file;
-	finding_system(why, NULL, errno, "cannot create a temporary file for a transaction");
+	spool_fault(why, NULL, errno, "cannot create a temporary file for a transaction");
 	free(file);
 	return NULL;
 }
@@ -65,7 +65,7 @@ static enum kmeta_status write_at(const struct pending_file *file, const void *d
 {
 	if (spool_write(file->fd, data, size, at))
 		return KMETA_OK;
-	return finding_system(why, NULL, errno, "cannot write a transaction to a temporary file");
+	return spool_fault(why, NULL, errno, "cannot write a transaction to a temporary file");
 }
 
 static enum kmeta_status read_at(const struct pending_file *file, void *data, size_t size,

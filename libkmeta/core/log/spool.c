@@ -19,12 +19,28 @@
 
 enum { SPOOL_CHUNK = 1 << 20, OPEN_DIRECTORIES = 32 };
 
-bool spool_template(char path[PATH_MAX])
+const char *spool_directory(void)
 {
 	const char *directory = getenv("TMPDIR");
 
-	if (snprintf(path, PATH_MAX, "%s/kmeta-XXXXXX",
-	             directory && *directory ? directory : "/tmp") < PATH_MAX)
+	return directory && *directory ? directory : "/tmp";
+}
+
+enum kmeta_status spool_fault(struct kmeta_finding *why, const char *file, int error,
+                              const char *doing)
+{
+	if (error == ENOMEM)
+		return finding_memory(why);
+	finding_refuse(why, KMETA_CANNOT_READ, file,
+	               "%s in %.120s: %s; set TMPDIR to another directory", doing,
+	               spool_directory(), strerror(error));
+	why->system_error = error;
+	return KMETA_FAILED;
+}
+
+bool spool_template(char path[PATH_MAX])
+{
+	if (snprintf(path, PATH_MAX, "%s/kmeta-XXXXXX", spool_directory()) < PATH_MAX)
 		return true;
 	errno = ENAMETOOLONG;
 	return false;
@@ -79,11 +95,11 @@ static enum kmeta_status spool_content(struct spool *spool, struct stream *strea
 
 	spool->fd = spool_new_file();
 	if (spool->fd < 0)
-		return finding_system(why, stream->name, errno, "cannot create a temporary file");
+		return spool_fault(why, stream->name, errno, "cannot create a temporary file");
 	while ((have = stream_need(stream, SPOOL_CHUNK)) > 0) {
 		if (!spool_write(spool->fd, stream_at(stream), have, stream->position))
-			return finding_system(why, stream->name, errno,
-			                      "cannot write a temporary file");
+			return spool_fault(why, stream->name, errno,
+			                   "cannot write a temporary file");
 		stream_skip(stream, (int64_t)have);
 	}
 	if (stream_failure(stream))

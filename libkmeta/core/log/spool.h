@@ -7,6 +7,13 @@
 
 #include "core/log/names.h"
 
+/* Returns TMPDIR, or /tmp. */
+const char *spool_directory(void);
+
+/* Does the same as finding_system() for a temporary file, and names its directory. */
+enum kmeta_status spool_fault(struct kmeta_finding *why, const char *file, int error,
+                              const char *doing);
+
 /* Writes a template for mkstemp() or mkdtemp(), in TMPDIR or /tmp. False: errno is set. */
 KMETA_CHECKED bool spool_template(char path[PATH_MAX]);
 

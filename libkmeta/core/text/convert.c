@@ -101,7 +101,7 @@ static enum kmeta_status create_made_file(struct converter *c)
 			c->why, KMETA_NOT_A_LOG, NULL,
 			"%s appears twice in the dump: dump each node's files separately", f->name);
 	if (f->fd < 0)
-		return finding_system(c->why, NULL, errno, "cannot create a temporary file");
+		return spool_fault(c->why, NULL, errno, "cannot create a temporary file");
 	c->facts->files++;
 	memcpy(c->facts->last_file, f->name, sizeof(f->name));
 	return KMETA_OK;
@@ -121,7 +121,7 @@ static enum kmeta_status write_made_bytes(struct converter *c)
 		return KMETA_FAILED;
 	if (!spool_write(f->fd, f->bytes.at, f->bytes.size, f->size) ||
 	    !spool_mark(conversion->directory, mark, f->lines.at, f->lines.size))
-		return finding_system(c->why, NULL, errno, "cannot write a temporary file");
+		return spool_fault(c->why, NULL, errno, "cannot write a temporary file");
 	f->size += (int64_t)f->bytes.size;
 	f->bytes.size = f->lines.size = 0;
 	if (conversion->progress &&
@@ -326,7 +326,7 @@ static enum kmeta_status keep_topic_name(struct converter *c, const json_t *reco
 	c->written += (int64_t)out.size;
 	if (status == KMETA_OK &&
 	    !spool_mark(c->conversion->directory, SPOOL_NAMES, out.at, out.size))
-		status = finding_system(c->why, NULL, errno, "cannot write a temporary file");
+		status = spool_fault(c->why, NULL, errno, "cannot write a temporary file");
 	json_decref(topic);
 	batch_writer_release(&w);
 	kmeta_buffer_release(&encoded.value);

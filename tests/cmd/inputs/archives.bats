@@ -189,7 +189,7 @@ refused() {
 	tar cf other.tar -C "$project" LICENSE
 	refused "other.tar: no log directory" other.tar
 	refused "--follow requires a live log, but other.tar is an archive" dump -f other.tar
-	TMPDIR=nowhere refused "cannot create a temporary directory in TMPDIR" other.tar
+	TMPDIR=nowhere refused "cannot create a temporary directory in nowhere: No such file or directory; set TMPDIR" other.tar
 }
 
 made() {
