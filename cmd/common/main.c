@@ -8,6 +8,7 @@
 #include "command.h"
 #include "core/base/quote.h"
 #include "core/base/table.h"
+#include "memory_limit.h"
 #include "sibling.h"
 #include "signals.h"
 #include "time_zone.h"
@@ -119,6 +120,9 @@ static void prepare_command(struct common *c, int argc, char **argv)
 	restart_begin(c, argc, argv);
 	command_parse(c, argc, argv);
 	note_missing_zone(c);
+	/* Before a start, no Kafka needs protection, and a failure would keep it down. */
+	if (!common_has_flag(c, "before-start"))
+		memory_limit_begin(c->out.command);
 	if (common_is_following(c))
 		sibling_require("--follow");
 	common_fold_directories(c);
@@ -186,6 +190,7 @@ int common_main(struct common *c, int argc, char **argv)
 		common_say(c, &why);
 		c->trouble = true;
 	}
+	c->trouble |= memory_limit_explain();
 	output_close(&c->out);
 	restart_release(c);
 	common_release_operands(c);

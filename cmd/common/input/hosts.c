@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "../memory_limit.h"
 #include "archives.h"
 #include "core/base/buffer.h"
 
@@ -80,7 +81,9 @@ struct sibling host_start_fetch(const struct common *c, const char *name, const 
 	for (size_t i = 0; i < sizeof(optional) / sizeof(optional[0]); i++)
 		if (optional[i])
 			*end++ = optional[i];
+	memory_limit_suspend();
 	fetcher = sibling_start(words);
+	memory_limit_resume();
 	if (!fetcher.process)
 		common_usage(c, "cannot run kmeta-fetch: %s", strerror(errno));
 	return fetcher;

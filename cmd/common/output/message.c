@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "../memory_limit.h"
 #include "cluster/state/image.h"
 #include "core/base/denied.h"
 #include "core/base/quote.h"
@@ -20,6 +21,7 @@ void common_usage(const struct common *c, const char *format, ...)
 	va_start(arguments, format);
 	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
+	memory_limit_take_message(text);
 	quote_terminal(&shown, bytes_of(text));
 	output_hide_temporary(&c->out, &shown);
 	fprintf(stderr, "%s: %.*s (%s --help)\n", c->out.command, (int)shown.size,
@@ -37,6 +39,8 @@ static void say_line(struct common *c, struct kmeta_buffer *line, bool is_note)
 	quote_terminal(&shown, kmeta_buffer_bytes(line));
 	buffer_char(&shown, '\n');
 	progress_hide(&c->progress);
+	memory_limit_take_message(line->failed || shown.failed ? "out of memory"
+	                                                       : buffer_string(line));
 	if (line->failed || shown.failed)
 		fprintf(stderr, "%s: out of memory\n", c->out.command);
 	else if (restart_is_new_message(c, kmeta_buffer_bytes(&shown), is_note))

@@ -15,7 +15,7 @@
 #include <sys/mman.h>
 #include <sys/syscall.h>
 
-#include "core/base/cpu_quota.h"
+#include "core/base/cgroup.h"
 
 /* A container sees all processors of its host, whatever its quota. */
 size_t port_processors(void)
@@ -23,7 +23,8 @@ size_t port_processors(void)
 	cpu_set_t ours;
 	const size_t count =
 		sched_getaffinity(0, sizeof(ours), &ours) == 0 ? (size_t)CPU_COUNT(&ours) : 1;
-	const size_t quota = count > 1 ? cpu_quota("/proc/self/cgroup", "/sys/fs/cgroup") : 1;
+	const size_t quota =
+		count > 1 ? cgroup_cpu_quota("/proc/self/cgroup", "/sys/fs/cgroup") : 1;
 
 	return quota < count ? quota : count;
 }
