@@ -105,10 +105,11 @@ def test_saved_secrets_are_private(key):
 
 
 @pytest.mark.parametrize(('line', 'shown'), [
-    (f'num.io.threads=8ssl.key.password={SECRET}', '8ssl.key.password='),
+    (f'num.io.threads=8ssl.key.password={SECRET}', '8ssl.key.password=[hidden]'),
     (f'broker.rack=r1ssl.key.password = {SECRET}', 'r1ssl.key.password ='),
     (f'broker.rack=r1KAFKA_SSL_KEYSTORE_KEY={SECRET}', 'KEYSTORE_KEY='),
     (f'log.dirs=/datarsm.config.key=a,{SECRET}', '/datarsm.config.key='),
+    (f'log.dirs=/,/datarsm.config.key=,{SECRET}', '/,/datarsm.config.key=[hidden]'),
     (f'log.cleanup.policy=deletesasl.jaas.config=a,{SECRET}', 'jaas.config='),
     (f'ssl.keystore.key=-----BEGIN PRIVATE KEY-----\n{SECRET}==\n', '(line 7)'),
     ('num.io.threads=8num.partitions=3', '8num.partitions=3'), ('listners=x', 'listners'),
@@ -120,6 +121,16 @@ def test_broken_properties(line, shown):
     assert shown in kmeta(*table).stdout
     for words in (table, ('info', '-v', 'server.properties'), ('verify', '--config=server.properties', 'node')):
         assert not shows_secret(*words)
+
+
+def test_the_path_of_an_existing_log_directory_is_not_cut():
+    write_node()
+    node = Path('node').rename('app.name=kafka').resolve()
+    Path('server.properties').write_text(f'{PROPERTIES}log.dirs={node}')
+    kmeta('verify', '--checksum-only', 'server.properties')
+    Path('server.properties').write_text(f'{PROPERTIES}log.dirs={node},/datassl.key.password={SECRET}')
+    table = kmeta('configs', '--all', '--broker=1', '--config=server.properties', node).stdout
+    assert f'{node},/datassl.key.password=[hidden]' in table
 
 
 @needs_redact
