@@ -259,3 +259,9 @@ def test_a_fold_shows_its_last_time(monkeypatch):
     assert '10 folded, up to offset 10 at 22:23:20' in screen('&offset=..10<Enter>', 'node', 12)
     assert '2023-11-16T00:05:00' in status('G:00:05<Enter>', 'node')
     assert '2023-11-15T03:20:00' in status(':2023-11-15T03:00<Enter>:+10m<Enter>:+10m<Enter>', 'node')
+
+
+def test_a_list_that_no_line_has_is_no_character_class():
+    assert shown('offset=..899 ![19]') == [*range(900)]
+    assert shown('[19]') == []
+    assert rows('partitions', '![19]') == rows('partitions', '')
