@@ -67,6 +67,9 @@ bool log_terms_mean_either(const struct log_terms *terms);
 /* Returns the only word, if a line without that text cannot match. Otherwise NULL. */
 const char *log_terms_needed_text(const struct log_terms *terms);
 
+/* True if only lines with one of the words matter, and the filter of kmeta-dump has not taken them. */
+bool log_terms_need_own_text(const struct log_terms *terms);
+
 /* Appends the words with a separator between them. */
 void log_terms_put_words(const struct log_terms *terms, const char *between,
                          struct kmeta_buffer *out);

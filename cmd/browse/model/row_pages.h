@@ -32,7 +32,8 @@ struct rows {
 	struct kmeta_pages *pages;
 	struct index *index;
 	struct rows_options options;
-	struct kmeta_matcher *matcher; /* of the filter, or NULL */
+	struct kmeta_matcher *matcher;      /* of the filter, or NULL */
+	struct kmeta_printer *word_printer; /* if the matcher lacks the filter's words; or NULL */
 	struct {
 		struct compiled_word {
 			struct pattern *pattern;

@@ -41,6 +41,7 @@ void rows_free(struct rows *rows)
 	free(rows->words.at);
 	kmeta_page_release(&rows->aside);
 	kmeta_printer_free(rows->printer);
+	kmeta_printer_free(rows->word_printer);
 	free(rows);
 }
 
@@ -68,6 +69,11 @@ void rows_set(struct rows *rows, const struct rows_options *options)
 	                        ? kmeta_matcher_new(options->filter->filter, KMETA_LINE_TEXT,
 	                                            options->flags & FILTERED_FLAGS)
 	                        : NULL;
+	kmeta_printer_free(rows->word_printer);
+	rows->word_printer =
+		options->filter && log_terms_need_own_text(options->filter)
+			? kmeta_printer_new(KMETA_LINE_TEXT, options->flags & FILTERED_FLAGS)
+			: NULL;
 	for (size_t i = 0; i < SLOTS; i++)
 		rows->slots[i].shown = false;
 }
