@@ -83,8 +83,7 @@ static void take_more(struct model *m)
 	/* Stop the jobs, which still use the old log. */
 	search_count_stop(m);
 	filter_stop(m);
-	if (!rows_reload(m->rows, m->pages) ||
-	    !index_renew(m->index, m->pages, false, m->wake[1])) {
+	if (!rows_grow(m->rows, m->pages) || !index_renew(m->index, m->pages, false, m->wake[1])) {
 		model_complain(m, "out of memory");
 		return;
 	}
@@ -260,6 +259,7 @@ enum kmeta_status model_open(struct model *m, struct kmeta_finding *why)
 	if (!m->rows || port_pipe(m->wake, O_NONBLOCK) < 0)
 		return finding_memory(why);
 	rows_set(m->rows, &options);
+	rows_serve_screen(m->rows);
 	m->is_checkpoint = tell_checkpoint(m);
 	if (!index_start(m->index, m->wake[1]))
 		model_complain(m, "cannot index the log: failed to start a thread");

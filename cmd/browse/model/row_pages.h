@@ -7,7 +7,10 @@
 #include "rows.h"
 
 /* FILTERED_FLAGS: how to print lines for a filter, independent of the screen's width. */
-enum { SLOTS = 12, FILTERED_FLAGS = KMETA_SHOW_SECRETS };
+enum { FILTERED_FLAGS = KMETA_SHOW_SECRETS };
+
+/* How many pages are cached. With a filter, each line of the screen may have a page of its own. */
+enum { FEW_SLOTS = 12, SLOTS = 80 };
 
 struct visible {
 	uint32_t row;
@@ -42,6 +45,7 @@ struct rows {
 	} words; /* the expressions of terms */
 	struct kept kept;
 	struct slot slots[SLOTS];
+	bool is_for_screen;
 	struct kmeta_page aside; /* for row_pages_time() */
 	uint64_t stamp;
 	struct {

@@ -5,6 +5,7 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/search.h"
+#include "core/log/page.h"
 #include "core/print/text.h"
 #include "row_pages.h"
 
@@ -52,6 +53,41 @@ bool rows_reload(struct rows *rows, const struct kmeta_pages *pages)
 	for (size_t i = 0; i < SLOTS; i++)
 		rows->slots[i].used = false;
 	return rows->pages != NULL;
+}
+
+/* The index reads its last stretch again, and damage may be a batch that was incomplete. */
+static bool is_final_page(const struct rows *rows, const struct slot *slot)
+{
+	struct kmeta_stretch stretch;
+	size_t number;
+
+	return slot->known && !slot->page.damage_count &&
+	       slot->page.end < row_pages_size(rows, slot->page.file) &&
+	       kmeta_timeline_find_place(rows->index->timeline, slot->page.file, slot->page.begin,
+	                                 &number, &stretch) &&
+	       number + 1 < kmeta_timeline_count(rows->index->timeline);
+}
+
+bool rows_grow(struct rows *rows, const struct kmeta_pages *pages)
+{
+	struct kmeta_pages *copy = kmeta_pages_copy(pages);
+
+	if (!copy)
+		return false;
+	for (struct slot *slot = rows->slots; slot < rows->slots + SLOTS; slot++) {
+		slot->used = slot->used && is_final_page(rows, slot);
+		if (slot->used)
+			page_move_file_name(&slot->page,
+			                    kmeta_pages_file(copy, slot->page.file).name);
+	}
+	kmeta_pages_close(rows->pages);
+	rows->pages = copy;
+	return true;
+}
+
+void rows_serve_screen(struct rows *rows)
+{
+	rows->is_for_screen = true;
 }
 
 static void new_printer(struct rows *rows)

@@ -68,6 +68,12 @@ size_t page_bytes(const struct kmeta_page *page)
 	return page->memory->bytes.size;
 }
 
+void page_move_file_name(struct kmeta_page *page, const char *name)
+{
+	for (size_t i = 0; i < page->batches_count; i++)
+		page->memory->batches[i].file = name;
+}
+
 /* ---- batches and damage ---- */
 
 /* "batch" is the number of the batch that contains the damage or follows it. */

@@ -18,4 +18,7 @@ KMETA_CHECKED bool page_add_batch(struct kmeta_page *page, const struct kmeta_ba
 /* Makes the rows. Call it after all batches and damage were added. False: out of memory. */
 KMETA_CHECKED bool page_add_rows(struct kmeta_page *page);
 
+/* Lets the batches borrow another copy of the name of their file. */
+void page_move_file_name(struct kmeta_page *page, const char *name);
+
 #endif
