@@ -21,9 +21,10 @@ def stopped(pid):
 class Browser(contextlib.AbstractContextManager):
     """Keeps its files in the current directory."""
 
-    def __init__(self, *words):
+    def __init__(self, *words, name='browser'):
+        self.name = name
         # tmux continues a child that was stopped, so the browser is its grandchild.
-        self.tmux('new', '-d', '-x140', '-y40', 'sh', '-c', '''sh -c 'echo $$ >browser.pid; exec "$@"' sh "$@"; :''', 'sh',
+        self.tmux('new', '-d', '-x140', '-y40', 'sh', '-c', '''sh -c 'echo $$ >$0.pid; exec "$@"' "$0" "$@"; :''', name,
                   BIN / 'kmeta-browse', *words)
 
     def __exit__(self, *_):
@@ -31,10 +32,10 @@ class Browser(contextlib.AbstractContextManager):
 
     @property
     def pid(self):
-        return int(Path('browser.pid').read_text())
+        return int(Path(f'{self.name}.pid').read_text())
 
     def tmux(self, *words):
-        return run('tmux', '-S', 'tmux', '-f', os.devnull, *words, env=environment(HOME=Path.cwd(), SHELL='/bin/sh')).stdout
+        return run('tmux', '-S', self.name, '-f', os.devnull, *words, env=environment(HOME=Path.cwd(), SHELL='/bin/sh')).stdout
 
     def screen(self):
         return self.tmux('capture-pane', '-p')

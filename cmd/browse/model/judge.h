@@ -17,8 +17,10 @@ struct judgement {
 	const char *dialect; /* an argument of the process */
 	bool has_pipe;       /* the first path is kmeta's copy of it, from which no server starts */
 	bool gives_way;
-	int edition;   /* of the files, */
-	int64_t bytes; /* their size, */
+	int edition;       /* of the files, */
+	int64_t bytes;     /* their size, */
+	int64_t idle_from; /* and where their last no-ops begin */
+	uint64_t others_hash;
 	int64_t begun, ended;
 
 	char verdict[400]; /* the first line of kmeta-verify */
@@ -38,6 +40,9 @@ bool judge_has_work(const struct model *m);
 /* Takes a result, and verifies again if the files have changed. True if a result has just come. */
 bool judge_tick(struct model *m, bool wait);
 void judge_release(struct judge *judge);
+
+/* True if the log has gained more than no-ops since the verdict, or another input has changed. */
+bool judge_is_old(const struct model *m);
 
 /* KMETA_NOTE also while there is no verdict. */
 enum kmeta_severity judge_severity(const struct model *m);

@@ -5,9 +5,11 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "../../common.h"
+#include "core/base/table.h"
 #include "core/log/pages.h"
 
 /* How often to check the files for changes, in milliseconds. */
@@ -106,6 +108,40 @@ static void settle_growth(struct model *m)
 		m->moved = had_moved;
 }
 
+static uint64_t hash_of_file_end(uint64_t hash, const char *path)
+{
+	struct stat st;
+
+	if (stat(path, &st) < 0)
+		return hash;
+	return table_hash(table_hash(hash, &st.st_size, sizeof(st.st_size)), &st.st_mtim,
+	                  sizeof(st.st_mtim));
+}
+
+/* Kafka writes only to the newest segment. */
+static uint64_t hash_of_input(uint64_t hash, const char *path)
+{
+	struct kmeta_finding ignored; /* the comparison reports it */
+	struct logdir dir;
+
+	if (!path_is_directory(path) || logdir_open(&dir, path, true, &ignored) != KMETA_OK)
+		return hash_of_file_end(hash, path);
+	FOR_EACH_IN (const struct logdir_file, file, &dir.checkpoints)
+		hash = table_hash(hash, &file->offset, sizeof(file->offset));
+	hash = table_hash(hash, &dir.segments.count, sizeof(dir.segments.count));
+	if (dir.segments.count)
+		hash = hash_of_file_end(hash, dir.segments.at[dir.segments.count - 1].path);
+	logdir_release(&dir);
+	return hash;
+}
+
+static void look_at_others(struct model *m)
+{
+	m->others_hash = 0;
+	for (size_t i = 0; i < m->others_count; i++)
+		m->others_hash = hash_of_input(m->others_hash, m->others[i].path);
+}
+
 static bool look_at_files(struct model *m)
 {
 	const int64_t now = clock_steady();
@@ -117,6 +153,7 @@ static bool look_at_files(struct model *m)
 	    job_is_running(&m->search.finding.job))
 		return false;
 	m->refreshed = now;
+	look_at_others(m);
 	switch (kmeta_pages_refresh(m->pages, &why)) {
 	case KMETA_OK:
 		take_more(m);
@@ -251,6 +288,7 @@ enum kmeta_status model_open(struct model *m, struct kmeta_finding *why)
 	if (status != KMETA_OK)
 		return status;
 	pages_pin(m->pages);
+	look_at_others(m);
 	m->marks.last = -1;
 	m->index = index_new(m->pages, path, m->dialect, why);
 	if (!m->index)

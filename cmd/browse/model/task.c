@@ -17,6 +17,13 @@ int64_t task_rest(const struct task *task)
 	return task->begun + 10 * (task->ended - task->begun) - clock_steady();
 }
 
+int64_t task_long_rest(int64_t begun, int64_t ended)
+{
+	enum { LEAST_PAUSE = 2000, PAUSE_FACTOR = 100 };
+
+	return ended + LEAST_PAUSE + PAUSE_FACTOR * (ended - begun) - clock_steady();
+}
+
 struct task *task_awaited(struct model *m)
 {
 	if (job_is_running(&m->task.job) && !m->task.is_parked)

@@ -43,6 +43,9 @@ bool task_stop(struct model *m);
  */
 int64_t task_rest(const struct task *task);
 
+/* The same for work that few new records affect, which may take a hundredth of the time. */
+int64_t task_long_rest(int64_t begun, int64_t ended);
+
 /* Returns the task that the user waits for, or NULL. */
 struct task *task_awaited(struct model *m);
 

@@ -17,6 +17,8 @@ enum diff_of { OF_MARK, OF_NEWEST_SNAPSHOT, OF_SNAPSHOTS, OF_INPUTS };
 struct diff_state {
 	enum diff_of of;
 	struct moment sides[2];
+	int64_t newest_snapshot; /* its end offset, when the sides were chosen */
+	uint64_t others_hash;    /* at that time */
 	struct outline outline;
 	struct content
 		made; /* built by the task; "size" is 1 if a line's details match the search */
@@ -343,15 +345,28 @@ static void diff_start(struct screen *s)
 	task_begin(s->model, "comparing", diff_work, diff_done, s);
 }
 
+/* -1: there is no snapshot. */
+static int64_t end_of_newest_snapshot(const struct model *m)
+{
+	struct kmeta_finding ignored; /* the log itself says if its directory cannot be read */
+	char *path = NULL;
+	int64_t end;
+
+	if (kmeta_newest_checkpoint(m->index->address, INT64_MAX, &path, &end, &ignored) !=
+	    KMETA_OK)
+		return -1;
+	free(path);
+	return end;
+}
+
 /* Finds what the cursor is compared with. False: nothing, and the view says why. */
 static bool find_other_side(struct screen *s, struct moment *side)
 {
 	const struct model *m = s->model;
 	struct diff_state *diff = diff_of(s);
-	struct kmeta_finding ignored; /* the log itself says if its directory cannot be read */
-	char *path = NULL;
-	int64_t end;
 
+	diff->newest_snapshot = end_of_newest_snapshot(m);
+	diff->others_hash = m->others_hash;
 	diff->of = OF_MARK;
 	if (m->marks.last >= 0 && !m->is_checkpoint) {
 		*side = moment_of_offset(m->marks.at[m->marks.last].spot.end_offset);
@@ -365,11 +380,9 @@ static bool find_other_side(struct screen *s, struct moment *side)
 		             "A snapshot contains only one state. To compare two, run kmeta browse "
 		             "OLD NEW");
 		return false;
-	} else if (kmeta_newest_checkpoint(m->index->address, INT64_MAX, &path, &end, &ignored) ==
-	           KMETA_OK) {
+	} else if (diff->newest_snapshot >= 0) {
 		diff->of = OF_NEWEST_SNAPSHOT;
-		*side = moment_of_snapshot(m, end);
-		free(path);
+		*side = moment_of_snapshot(m, diff->newest_snapshot);
 	} else {
 		diff_explain(s, "No mark or snapshot to compare with. In the log, press m and a "
 		                "letter to set a mark,\n"
@@ -401,6 +414,17 @@ static void diff_follow(struct screen *s)
 {
 	if (diff_of(s)->of != OF_SNAPSHOTS)
 		compare_with_cursor(s);
+}
+
+/* The other side may change while the cursor stays. */
+static bool diff_is_old(const struct screen *s)
+{
+	const struct diff_state *diff = diff_of(s);
+
+	if (diff->of == OF_INPUTS)
+		return diff->others_hash != s->model->others_hash;
+	return diff->of != OF_SNAPSHOTS && s->model->marks.last < 0 &&
+	       diff->newest_snapshot != end_of_newest_snapshot(s->model);
 }
 
 static void diff_begin(struct screen *s)
@@ -492,6 +516,8 @@ const struct view diff_view = {
 	.keep = diff_keep,
 	.name = diff_name,
 	.follow = diff_follow,
+	.is_old = diff_is_old,
+	.renew = compare_with_cursor,
 	.draw = screen_draw_outline,
 	.search = diff_search,
 	.close = diff_close,

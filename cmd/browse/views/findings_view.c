@@ -189,6 +189,16 @@ void findings_show_first(struct screen *s)
 	model_complain(s->model, "%s", j->verdict);
 }
 
+static bool findings_are_old(const struct screen *s)
+{
+	return judge_is_old(s->model);
+}
+
+static int64_t findings_rest(const struct screen *s)
+{
+	return task_long_rest(s->model->judge.known->begun, s->model->judge.known->ended);
+}
+
 static const struct binding findings_keys[] = {
 	{ '\n', "Enter", "go to the record or snapshot", open_finding, 0, "open" },
 };
@@ -199,6 +209,8 @@ const struct view findings_view = {
 	STATE_WITH_OUTLINE(struct findings_state),
 	.bindings = { findings_keys, sizeof(findings_keys) / sizeof(findings_keys[0]) },
 	.log_share = 25,
+	.is_old = findings_are_old,
+	.rest = findings_rest,
 	.draw = findings_draw,
 	.refresh = findings_refresh,
 };

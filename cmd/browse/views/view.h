@@ -155,6 +155,7 @@ struct screen {
 
 	bool had_message;  /* when the key was pressed */
 	bool asked_to_end; /* the last key was q, which asked for confirmation */
+	bool was_old;      /* the open view, at the last look */
 	bool is_certain;   /* the index will not change the drawn lines */
 
 	bool search_waits; /* a search cannot begin yet: */
@@ -174,7 +175,10 @@ struct view {
 
 	/* For a view of the whole log: true if that has grown since, and loading it again. */
 	bool (*is_old)(const struct screen *s);
-	void (*renew)(struct screen *s);
+	void (*renew)(struct screen *s); /* NULL: the model does so by itself */
+
+	/* Returns the milliseconds until an old view may be loaded again. NULL: as its task says. */
+	int64_t (*rest)(const struct screen *s);
 
 	void (*draw)(struct screen *s, struct area area);
 	void (*move)(struct screen *s, enum motion motion, int64_t count);
@@ -237,8 +241,12 @@ static inline const struct view *screen_view(const struct screen *s)
 /* True if the open view lacks what was added to the log, and is not being loaded. */
 static inline bool screen_is_old(const struct screen *s)
 {
-	return screen_view(s)->is_old && !job_is_running(&s->model->task.job) &&
-	       screen_view(s)->is_old(s);
+	return screen_view(s)->is_old && !task_awaited(s->model) && screen_view(s)->is_old(s);
+}
+
+static inline int64_t screen_rest(const struct screen *s)
+{
+	return screen_view(s)->rest ? screen_view(s)->rest(s) : task_rest(&s->model->task);
 }
 
 /* Runs the action of a binding. False: there is none. */
