@@ -180,6 +180,49 @@ def same(shown, whole):
     return whole.lstrip("'") in (shown, shown.partition(' (')[0]) or (shown == '-' and whole in ('', 'no'))
 
 
+def last_time(log, first, last):
+    """The end of a fold as browse prints it: with the date if the fold began on another day."""
+    began, ended = (datetime.datetime.fromtimestamp(log.records[o]['timestamp'] // 1000, datetime.timezone.utc)
+                    for o in (first, last))
+    return ended.strftime('%H:%M:%S' if began.date() == ended.date() else '%m-%d %H:%M')
+
+
+def asked_time(step):
+    """`:14:05` asks for the start of that minute, and `:@14:05` for its end."""
+    time = group(r'^:@?(\d\d:[\d:]+)<', step)
+    return time and time + ('00:00:59.999' if step[1] == '@' else '00:00:00.000')[len(time):]
+
+
+def status_times(log, steps, now):
+    """Returns the times that the status line may show for the line under the cursor."""
+    first = now.lines[now.offset][0]
+    if now.last == now.offset:
+        return {first}
+    if asked_time(steps[-1]) and not now.filter and first < asked_time(steps[-1]) <= clock(log.records[now.last]):
+        return {asked_time(steps[-1])}
+    led_here = {asked_time(step) for n, step in enumerate(steps, 1)
+                if asked_time(step) and now.is_on(look(log, steps[:n]).offset)}
+    return {f'{first} to {last_time(log, now.offset, now.last)}', *led_here}
+
+
+def opened_topic(log, steps):
+    """Returns `topic=NAME` if the screen has the partitions that were opened from that topic."""
+    if not steps or (now := look(log, steps)).view != 'partitions' or not now.terms.startswith('topic='):
+        return ''
+    was, step = look(log, steps[:-1]), steps[-1]
+    if step in ('p', '<Enter>') and (step == 'p' or was.view == 'topics') and ' ' not in now.terms and now.title != was.title:
+        return now.terms
+    if step[0] == '&':
+        return '' if re.search('[& ]topic=', step) and now.terms == typed(step) else opened_topic(log, steps[:-1])
+    earlier = (steps[:n] for n in reversed(range(len(steps))))
+    alike = (e for e in earlier if (look(log, e).view, look(log, e).terms) == (now.view, now.terms))
+    return opened_topic(log, next(alike, ()))
+
+
+def typed(step):
+    return step[1:-7].replace('<lt>', '<')
+
+
 def judge_log(log, steps, now):
     wrong = [
         o
@@ -190,11 +233,15 @@ def judge_log(log, steps, now):
     ]
     yield 'the lines of the log are those of dump', not wrong, f'offsets {wrong[:3]}'
     if now.is_record:
+        time = group(r'\dT(\S+Z(?: to (?:\d\d-\d\d )?[\d:]+)?)', now.status).replace('Z', '')
         yield (
             'the status line names a line of the log',
-            now.offset in now.lines and (now.lines[now.offset][0] in now.status or 'folded' in now.lines[now.offset][1]),
+            now.offset in now.lines and time in status_times(log, steps, now),
             now.status,
         )
+    for offset, (_, rest) in now.lines.items():
+        if (last := number(r'folded, up to offset (\d+)', rest)) > offset and offset in log.records:
+            yield 'a fold shows its last time', last in log.records and rest.endswith(f' at {last_time(log, offset, last)}'), rest
     if now.view == 'record' and now.is_record:
         yield 'the record shown is at the cursor', number(r'offset (\d+)', now.body[0]) == now.offset, now.body[0]
     count = max(0, number(r'match \d+ of (\d+)', now.status), number(r'(\d+) match', now.status))
@@ -284,9 +331,8 @@ def judge_step(log, steps, was, now):
         yield 'a jump to an event shows its record', is_there, f'the event is at {plain.offset}; {moved}'
     elif step[0] == '&':
         shown = now.terms if was.view in TABLES else now.filter
-        terms = step[1:-7].replace('<lt>', '<')
-        topic = group(r'^(topic=\S+)', was.terms) if was.view == 'partitions' else ''
-        yield 'a valid term is taken', shown in (terms, f'{topic} {terms}'.strip()), now.message
+        topic = '' if re.search('[& ]topic=', step) else opened_topic(log, steps[:-1])
+        yield 'a valid term is taken, and only an opened topic is kept', shown == f'{topic} {typed(step)}'.strip(), now.text
     elif (column := group(r'^\+(.*)<Enter>', step)) and now.rows and column in now.rows[0]:
         cells = [int(r[column]) for r in now.rows if r.get(column, '').isdigit()]
         yield 'sorting', cells == sorted(cells, reverse=step[-2:] == '>>'), str(cells[:20])
