@@ -2,6 +2,7 @@
 /* actions.c: the keys that work in every part of the screen. Views add their own. */
 #include <stdlib.h>
 
+#include "../../common/memory_limit.h"
 #include "../views/table_view.h"
 #include "browser.h"
 
@@ -131,7 +132,7 @@ void browser_settle(struct browser *b)
 {
 	struct screen *s = &b->screen;
 
-	if (b->model.is_lost)
+	if (b->model.is_lost || memory_limit_is_reached())
 		b->quit = true;
 	if (b->model.replaced)
 		forget_files(b);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../../common/memory_limit.h"
 #include "cluster/timeline/timeline.h"
 #include "core/base/finding.h"
 
@@ -53,10 +54,10 @@ void index_free(struct index *index)
 static void scan(struct job *job, void *context)
 {
 	struct index *index = context;
-	struct kmeta_finding ignored; /* without a scan, finding places only takes longer */
+	struct kmeta_finding why = { 0 }; /* without a scan, finding places only takes longer */
 
-	if (kmeta_timeline_scan(index->timeline, job_goes_on, job, &ignored) != KMETA_OK)
-		return;
+	if (kmeta_timeline_scan(index->timeline, job_goes_on, job, &why) != KMETA_OK)
+		memory_limit_take_message(why.message);
 }
 
 bool index_start(struct index *index, int wake)

@@ -3,12 +3,17 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "../../common/memory_limit.h"
+#include "core/base/buffer.h"
 #include "model.h"
 
 static void set_message(struct model *m, bool is_error, const char *format, va_list arguments)
 {
 	vsnprintf(m->message, sizeof(m->message), format, arguments);
 	m->is_error = is_error;
+	/* Later words may be the user's own. */
+	if (text_starts_with(m->message, "out of memory"))
+		memory_limit_take_message(m->message);
 }
 
 void model_hush(struct model *m)

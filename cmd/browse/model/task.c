@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* task.c: the long work that the user waits for. */
 #include "../../common.h"
+#include "../../common/memory_limit.h"
 #include "model.h"
 
 static void task_finish(struct task *task)
@@ -8,6 +9,8 @@ static void task_finish(struct task *task)
 	kmeta_pages_close(task->pages);
 	task->pages = NULL;
 	task->ended = clock_steady();
+	if (task->failed)
+		memory_limit_take_message(task->why.message);
 	if (!job_should_stop(&task->job))
 		task->done(task->context);
 }
