@@ -29,12 +29,32 @@ static bool has_directory_id(const void *value, const void *id)
 	return !memcmp(value, id, DIRECTORY_ID);
 }
 
+/* Reserving all at once would count against RLIMIT_DATA, for each state that a timeline keeps. */
+static bool make_room_for_id(struct directory_ids *ids)
+{
+	enum { FIRST_IDS = 1024 };
+	uint8_t(*at)[DIRECTORY_ID];
+
+	if (ids->at && ids->count != FIRST_IDS)
+		return true;
+	at = malloc((ids->count ? DIRECTORY_IDS : FIRST_IDS) * sizeof(*at));
+	if (!at)
+		return false;
+	if (ids->at)
+		memcpy(at, ids->at, ids->count * sizeof(*at));
+	for (size_t i = 0; i < ids->table.capacity; i++)
+		if (ids->table.slots[i].value)
+			ids->table.slots[i].value =
+				at +
+				((uint8_t(*)[DIRECTORY_ID])ids->table.slots[i].value - ids->at);
+	free(ids->at);
+	ids->at = at;
+	return true;
+}
+
 static bool add_directory(struct directory_ids *ids, const uint8_t *id, uint64_t hash)
 {
-	/* The system gives memory only to the pages in use. */
-	if (!ids->at)
-		ids->at = malloc(DIRECTORY_IDS * sizeof(*ids->at));
-	if (!ids->at || !table_add(&ids->table, hash, ids->at[ids->count]))
+	if (!make_room_for_id(ids) || !table_add(&ids->table, hash, ids->at[ids->count]))
 		return false;
 	memcpy(ids->at[ids->count++], id, DIRECTORY_ID);
 	return true;

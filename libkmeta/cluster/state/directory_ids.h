@@ -14,7 +14,7 @@ enum { DIRECTORY_ID = 16, DIRECTORY_IDS = UINT16_MAX + 1, DIRECTORY_RECENT = 102
 struct directory_ids {
 	size_t count;
 	struct table table;          /* of pointers into "at" */
-	uint8_t (*at)[DIRECTORY_ID]; /* room for DIRECTORY_IDS, once there is one */
+	uint8_t (*at)[DIRECTORY_ID]; /* may move when an id is added */
 	/* Recently found numbers, by the last bits of the id. */
 	uint16_t recent[DIRECTORY_RECENT];
 };
