@@ -182,8 +182,9 @@ void compare_checkpoint(const struct checkpoint_comparison *c)
 	if (status == KMETA_OK)
 		status = compare_all_of_it(&w, &why);
 	if (status != KMETA_OK)
-		findings_add(c->findings, KMETA_NOT_CHECKED, c->checkpoint->path, -1, -1,
-		             "not compared with the log: %s", why.message);
+		findings_add(
+			c->findings, why.code == KMETA_OUT_OF_MEMORY ? why.code : KMETA_NOT_CHECKED,
+			c->checkpoint->path, -1, -1, "not compared with the log: %s", why.message);
 	left_behind_release(&w.left_behind);
 	kmeta_buffer_release(&w.path);
 	kmeta_image_free(image);
