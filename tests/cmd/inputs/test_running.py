@@ -194,7 +194,7 @@ def test_expired_segments_are_read_until_they_are_removed():
 def test_a_truncation_under_the_reader_is_no_corruption(follows):
     node = new_node()
     node.idle(8000)
-    offsets, status = stalled(lambda: (node.replace_tail(), node.idle(9000)), *['--follow', '--limit=8500'] * follows)
+    offsets, status = stalled(lambda: (node.replace_tail(), node.idle(9000)), *['-q', '--follow', '--limit=8500'] * follows)
     [message] = text('err').splitlines()
     assert f': offsets {node.committed[0]} to ' in message
     assert (status, offsets.count(node.committed[0])) == ((0, 2) if follows else (2, 1))
