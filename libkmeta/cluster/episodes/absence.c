@@ -35,6 +35,7 @@ static unsigned roles_of_restart(const struct event_harm *harm, const struct led
 {
 	return ROLE_RESTARTED | (harm->is_crash || broker->has_failed ? ROLE_KILLED : 0U) |
 	       (harm->registration & OTHER_ADDRESS ? ROLE_NEW_ADDRESS : 0U) |
+	       (harm->registration & OTHER_DIRECTORY ? ROLE_LOST_DIRECTORY : 0U) |
 	       (harm->registration & OTHER_FEATURES ? ROLE_NEW_FEATURES : 0U);
 }
 
@@ -54,6 +55,10 @@ void absence_note(struct episodes *s, struct draft *d, struct ledger_broker *bro
 
 	roster_add(&d->nodes, s->event->broker, ROLE_AWAY | roles);
 	d->tallies[TALLY_RESTARTS] += is_restart;
+	if (cause == KMETA_CAUSE_BROKER_FENCED && s->harm->stall) {
+		d->tallies[TALLY_STALLED]++;
+		d->stall = MAX(d->stall, s->harm->stall);
+	}
 	/* The old process ended at some time for which there is no record. */
 	d->account.has_failure |=
 		roles & ROLE_KILLED || (is_restart && broker->away.owner && broker->away.lead);
@@ -78,8 +83,24 @@ static void put_about_some(struct kmeta_buffer *out, const struct draft *d, unsi
 		             (struct nodes_phrase){ roles, without, .one = words });
 }
 
+/* A controller that has stalled fences healthy brokers, whose heartbeats it has not handled. */
+static void put_stall(struct kmeta_buffer *out, const struct draft *d)
+{
+	const int64_t stalled = d->tallies[TALLY_STALLED];
+
+	if (!stalled)
+		return;
+	phrase_span(out, "; nothing was written for ", d->stall);
+	buffer_text(out, stalled == d->tallies[TALLY_FENCINGS] &&
+	                                 stalled == d->account.of[INTERVAL_AWAY].peak
+	                         ? " before the fencing"
+	                         : " before one of the fencings");
+}
+
 void absence_put_details(struct kmeta_buffer *out, const struct draft *d)
 {
+	put_stall(out, d);
+	put_about_some(out, d, ROLE_LOST_DIRECTORY, 0, " returned without a former log directory");
 	put_about_some(out, d, ROLE_NEW_ADDRESS, 0, " registered with a new address");
 	put_about_some(out, d, ROLE_NEW_FEATURES, 0, " registered with other supported features");
 	put_about_some(out, d, ROLE_UNREGISTERED, 0, " unregistered while down");

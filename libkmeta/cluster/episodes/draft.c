@@ -194,6 +194,7 @@ void draft_merge(struct draft *into, struct draft *from)
 		into->tallies[i] += from->tallies[i];
 	for (size_t cause = 0; cause < KMETA_CAUSE_COUNT; cause++)
 		into->episode.events[cause] += from->episode.events[cause];
+	into->stall = MAX(into->stall, from->stall);
 	into->loss = MAX(into->loss, from->loss);
 	into->is_shown |= from->is_shown;
 	into->is_count_bound |= from->is_count_bound;

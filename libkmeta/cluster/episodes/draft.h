@@ -43,6 +43,7 @@ enum tally {
 	TALLY_CRASHES,
 	TALLY_KILLS, /* restarts without a shutdown, in a line with a gap */
 	TALLY_FENCINGS,
+	TALLY_STALLED, /* fencings right after a stall of the log */
 	TALLY_SHUTDOWNS,
 	TALLY_RESTARTS,
 	TALLY_ELECTIONS,
@@ -78,6 +79,7 @@ struct draft {
 	int64_t active_time; /* of the last event that was no mere aftermath */
 	int64_t head; /* of a pause, from the start of the range to its intervals that were found open */
 	size_t brokers;  /* of the cluster, if the line has a gap of the log; otherwise 0 */
+	int64_t stall;   /* the longest before a fencing */
 	int64_t repeats; /* the similar lines that were folded into this one */
 	bool is_dated, is_shown;
 	bool is_count_bound; /* unknown values may hide more intervals */

@@ -27,7 +27,9 @@ enum {
 	ROLE_LOSER = 1 << 14,
 
 	ROLE_ELECTED = 1 << 15,
-	ROLE_STARTED_CONTROLLER = 1 << 16
+	ROLE_STARTED_CONTROLLER = 1 << 16,
+
+	ROLE_LOST_DIRECTORY = 1 << 17 /* it registered without a log directory that it had */
 };
 
 /* Begin with { 0 }, and free "at". */

@@ -8,13 +8,14 @@
 #include "kmeta/events.h"
 
 /* What differs from the previous registration of a broker, as bits. */
-enum { OTHER_ADDRESS = 1, OTHER_FEATURES = 2 };
+enum { OTHER_ADDRESS = 1, OTHER_FEATURES = 2, OTHER_DIRECTORY = 4 /* a former one is gone */ };
 
 /* Of one event. */
 struct event_harm {
 	enum record_loss loss;     /* the worst. RECORDS_UNKNOWN: a loss cannot be ruled out */
 	int64_t emptied;           /* partitions that may have lost records with a log directory */
 	int64_t stale;             /* partitions whose ISR was reset to an out-of-sync replica */
+	int64_t stall;             /* for how long nothing was written just before it; or 0 */
 	bool is_crash;             /* the broker was back before it was fenced */
 	bool is_storm;             /* the election is one of many */
 	bool may_be_stop;          /* a fenced broker may have been stopped on purpose */

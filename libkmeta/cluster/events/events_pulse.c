@@ -4,7 +4,7 @@
 
 #include <sys/param.h>
 
-enum { MISSED_BEATS = 10, REGULAR_BEATS = 10, SHORTEST_GAP = 1000 };
+enum { MISSED_BEATS = 10, REGULAR_BEATS = 10, SHORTEST_GAP = 1000, AFTER_STALL = 2000 };
 
 /* Compares the gap with the median of the beats. */
 static bool misses_beats(const struct pulse *p, int64_t gap, int count)
@@ -42,6 +42,11 @@ enum gap_kind pulse_take(struct pulse *p, int64_t time, enum kmeta_cause cause)
 	const bool is_no_op = cause == KMETA_CAUSE_NO_OP;
 	const enum gap_kind kind = kind_of_gap(p, gap, cause);
 
+	if (kind == GAP_NONE && gap >= SHORTEST_STALL && p->has_beaten &&
+	    misses_beats(p, gap, MISSED_BEATS)) {
+		p->stall = gap;
+		p->stall_end = time;
+	}
 	if (is_no_op && p->was_no_op && p->time > 0)
 		add_beats(p, p->skipped + 1, gap / (p->skipped + 1));
 	p->has_beaten = is_no_op || (p->has_beaten && gap < SHORTEST_PAUSE);
@@ -49,6 +54,11 @@ enum gap_kind pulse_take(struct pulse *p, int64_t time, enum kmeta_cause cause)
 	p->skipped = 0;
 	p->time = time;
 	return kind;
+}
+
+int64_t pulse_recent_stall(const struct pulse *p)
+{
+	return p->time >= p->stall_end && p->time - p->stall_end <= AFTER_STALL ? p->stall : 0;
 }
 
 /* Release 2.8 has another type for elections, but no no-ops, and so no pauses. */

@@ -6,14 +6,16 @@
 #include "core/log/splice.h"
 #include "kmeta/events.h"
 
-enum { SHORTEST_PAUSE = 30 * 1000, KEPT_BEATS = 32 };
+/* SHORTEST_STALL is the default of broker.session.timeout.ms. */
+enum { SHORTEST_STALL = 9 * 1000, SHORTEST_PAUSE = 30 * 1000, KEPT_BEATS = 32 };
 
 /* Begin with { 0 }. A beat is the time between two consecutive no-ops. */
 struct pulse {
 	int64_t beats[KEPT_BEATS]; /* the latest ones, as a ring */
 	uint64_t count;
 	int64_t time;    /* of the previous record; not positive: unknown, or records are missing */
-	int64_t skipped; /* no-ops since that record, all within SHORTEST_PAUSE of it */
+	int64_t skipped; /* no-ops since that record, all within SHORTEST_STALL of it */
+	int64_t stall, stall_end; /* the last long gap that has no gap_kind */
 	bool was_no_op;
 	bool has_beaten; /* there was a no-op since the last long gap */
 };
@@ -29,7 +31,10 @@ enum gap_kind {
 /* Takes the time of the next record, and the cause of its event. */
 enum gap_kind pulse_take(struct pulse *pulse, int64_t time, enum kmeta_cause cause);
 
-/* The same for a record outside the story, which has no event. */
+/* Returns the length of a stall that ended just before the last record, or 0. */
+int64_t pulse_recent_stall(const struct pulse *pulse);
+
+/* Does the same as pulse_take() for a record outside the story, which has no event. */
 enum gap_kind pulse_take_record(struct pulse *pulse, const struct kmeta_record *record);
 
 /*

@@ -394,10 +394,25 @@ static bool has_other_entries(const struct event_record *r, const char *name, bo
 	return differs;
 }
 
+/* A registration without any directory is that of an older release, and says nothing. */
+static bool lacks_former_directory(const struct event_record *r)
+{
+	enum { MOST_DIRECTORIES = 256 };
+	const struct kmeta_bytes are = fields_bytes(r->fields, "logDirs");
+	const struct kmeta_bytes were = r->known && are.size ? fields_bytes(r->known, "logDirs")
+	                                                     : (struct kmeta_bytes){ 0 };
+
+	for (size_t i = 0; i < were.size / IMAGE_ID && i < MOST_DIRECTORIES; i++)
+		if (!wire_has(are, were.data + i * IMAGE_ID, IMAGE_ID))
+			return true;
+	return false;
+}
+
 unsigned event_registration_changes(const struct event_record *r, bool *failed)
 {
 	return (has_other_entries(r, "endPoints", failed) ? OTHER_ADDRESS : 0U) |
-	       (has_other_entries(r, "features", failed) ? OTHER_FEATURES : 0U);
+	       (has_other_entries(r, "features", failed) ? OTHER_FEATURES : 0U) |
+	       (lacks_former_directory(r) ? OTHER_DIRECTORY : 0U);
 }
 
 static void put_registration(struct kmeta_buffer *out, const struct event_record *r)
