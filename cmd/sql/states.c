@@ -7,6 +7,7 @@
 #include "../common/input/input.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/settings.h"
+#include "core/base/directory.h"
 #include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/log/logdir.h"
@@ -41,7 +42,7 @@ static uint64_t mark_of_directory(const char *path)
 	uint64_t sum = 0;
 	struct stat st;
 
-	FOR_EACH_FILE (entry, directory, path)
+	FOR_EACH_FILE (entry, directory, path, NULL)
 		if (fstatat(dirfd(directory), entry->d_name, &st, 0) == 0 && !S_ISDIR(st.st_mode))
 			sum += mark_of_file(entry->d_name, &st);
 	return sum;

@@ -9,6 +9,7 @@
 #include "../memory_limit.h"
 #include "cluster/state/image.h"
 #include "core/base/denied.h"
+#include "core/base/directory.h"
 #include "core/base/quote.h"
 #include "core/select/learn_names.h"
 
@@ -84,9 +85,12 @@ void common_say(struct common *c, const struct kmeta_finding *found)
 	const char *file = finding->file ? finding->file : c->address;
 	struct kmeta_buffer line = { 0 };
 
+	/* A command may do without a file, but a failing disk must not go unnoticed. */
+	c->different |= is_read_error(finding->system_error) && finding->position < 0;
 	/* With --quiet, still print what changes the exit status, or withdraws records. */
-	if (c->quiet && kmeta_code_severity(finding->code) != KMETA_ERROR &&
-	    !common_hides(finding->code) && !divergence_withdraws(finding))
+	if (c->quiet && !is_read_error(finding->system_error) &&
+	    kmeta_code_severity(finding->code) != KMETA_ERROR && !common_hides(finding->code) &&
+	    !divergence_withdraws(finding))
 		return;
 	if (common_repeats_denial(c, finding))
 		return;
@@ -103,8 +107,10 @@ void common_say_denied_names(struct common *c, const struct kmeta_topics *topics
 {
 	struct kmeta_finding why;
 
-	if (names_are_denied(topics, address, &why))
-		common_say(c, &why);
+	if (!names_are_denied(topics, address, &why))
+		return;
+	common_say(c, &why);
+	c->trouble |= is_read_error(why.system_error);
 }
 
 /* Unknown records of a newer release are no error, but could not be read either. */

@@ -3,24 +3,23 @@
 #ifndef KMETA_BASE_PATH_H
 #define KMETA_BASE_PATH_H
 
-#include <dirent.h>
 #include <stdbool.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#include "core/base/directory.h"
+
+/* After a read error, only opening the path can tell. Its reader reports an error that lasts. */
 static inline bool path_is_directory(const char *path)
 {
 	struct stat st;
+	DIR *stream;
 
-	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+	if (stat(path, &st) == 0)
+		return S_ISDIR(st.st_mode);
+	stream = is_read_error(errno) ? opendir(path) : NULL;
+	return stream && closedir(stream) == 0;
 }
-
-/* Loops over a directory, if it can be read. The body may break; a return would leak the stream. */
-/* NOLINTBEGIN(bugprone-macro-parentheses): it declares the names */
-#define FOR_EACH_FILE(entry, stream, path)                                         \
-	for (DIR *stream = opendir(path); stream; closedir(stream), stream = NULL) \
-		for (const struct dirent *entry; (entry = readdir(stream));)
-/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* True for "-", a pipe or a device. A second reader would take bytes away from the first. */
 static inline bool path_is_read_once(const char *path)

@@ -6,7 +6,8 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
-#include "core/base/path.h"
+#include "core/base/directory.h"
+#include "core/base/finding.h"
 
 static bool add_if_companion(struct companion_files *files, const char *directory, const char *name)
 {
@@ -32,18 +33,22 @@ static int by_companion_path(const void *a, const void *b)
 	              ((const struct companion_file *)b)->path);
 }
 
-bool companion_files_list(struct companion_files *files, const char *directory)
+enum kmeta_status companion_files_list(struct companion_files *files, const char *directory,
+                                       struct kmeta_finding *why)
 {
 	bool has_room = true;
+	int error;
 
 	*files = (struct companion_files){ 0 };
-	FOR_EACH_FILE (entry, stream, directory) {
+	FOR_EACH_FILE (entry, stream, directory, &error) {
 		has_room = has_room && add_if_companion(files, directory, entry->d_name);
 		files->has_run |= !strcmp(entry->d_name, "quorum-state");
 	}
-	if (has_room)
-		array_sort(files->at, files->count, sizeof(*files->at), by_companion_path);
-	return has_room;
+	if (!has_room)
+		return finding_memory(why);
+	array_sort(files->at, files->count, sizeof(*files->at), by_companion_path);
+	return is_read_error(error) ? finding_system(why, NULL, error, "cannot read directory")
+	                            : KMETA_OK;
 }
 
 void companion_files_release(struct companion_files *files)

@@ -15,8 +15,10 @@ struct companion_files {
 	bool has_run; /* Kafka writes quorum-state after its first segment, and always keeps a segment */
 };
 
-/* A directory that cannot be read has none. False: out of memory. Release the list in any case. */
-KMETA_CHECKED bool companion_files_list(struct companion_files *files, const char *directory);
+/* A missing or forbidden directory has none. Release the list even if the call fails. */
+KMETA_CHECKED enum kmeta_status companion_files_list(struct companion_files *files,
+                                                     const char *directory,
+                                                     struct kmeta_finding *why);
 void companion_files_release(struct companion_files *files);
 
 /*

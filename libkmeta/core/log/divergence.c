@@ -7,12 +7,18 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/base/directory.h"
 #include "core/base/finding.h"
 #include "core/record/batch.h"
 
 static struct divergence nothing_in_common(const struct trail *trail, int64_t first_offset)
 {
 	return (struct divergence){ .withdrawn = { first_offset, MAX(trail->end_offset, 0) - 1 } };
+}
+
+static struct divergence unknown_divergence(int error)
+{
+	return (struct divergence){ .withdrawn = { 0, -1 }, .error = error };
 }
 
 struct divergence divergence_in_file(const struct trail *trail, struct log_file *file)
@@ -38,20 +44,20 @@ struct divergence divergence_in_file(const struct trail *trail, struct log_file 
 		d.withdrawn.first = offset_after(batch.last_offset);
 		stream_skip(s, batch.size);
 	}
-	return d;
+	return s->unreadable.count ? unknown_divergence(s->unreadable.error) : d;
 }
 
 static struct divergence divergence_at_path(const struct trail *trail, const char *path,
                                             int64_t first_offset)
 {
 	struct divergence d = nothing_in_common(trail, first_offset);
-	struct kmeta_finding ignored; /* whoever reads the file reports it */
+	struct kmeta_finding why;
 	struct log_file file;
 
-	if (file_open(&file, path, path, &file_whole, true, true, &ignored) == KMETA_OK) {
-		d = divergence_in_file(trail, &file);
-		file_close(&file);
-	}
+	if (file_open(&file, path, path, &file_whole, true, true, &why) != KMETA_OK)
+		return is_read_error(why.system_error) ? unknown_divergence(why.system_error) : d;
+	d = divergence_in_file(trail, &file);
+	file_close(&file);
 	return d;
 }
 
@@ -60,7 +66,7 @@ struct divergence divergence_in_segments(const struct trail *trail,
 {
 	struct divergence d = { 0 };
 
-	for (size_t i = segments->count; !d.common.size && i-- > 0;) {
+	for (size_t i = segments->count; !d.common.size && !d.error && i-- > 0;) {
 		d = divergence_at_path(trail, segments->at[i].path, segments->at[i].offset);
 		d.segment = i;
 	}
@@ -135,7 +141,7 @@ enum file_change file_end_refresh(struct file_end *end, const char *path)
 	bool is_same_file;
 
 	if (stat(path, &st) < 0)
-		return FILE_REMOVED;
+		return is_read_error(errno) ? FILE_UNREADABLE : FILE_REMOVED;
 	is_same_file = before.is_known && st.st_dev == before.device && st.st_ino == before.inode;
 	if (is_same_file && st.st_size == before.size && has_last_batch(&before, path))
 		return FILE_SAME;

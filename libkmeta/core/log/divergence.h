@@ -12,6 +12,7 @@ struct divergence {
 	size_t segment;               /* in which reading continues */
 	struct anchor common;         /* the last common batch there; size 0: none */
 	struct kmeta_range withdrawn; /* empty if the log has all that was read */
+	int error; /* a read error that has ended the search, with nothing withdrawn; or 0 */
 };
 
 /* Searches an open file, which must not have a trail. Its position is undefined afterwards. */
@@ -43,7 +44,15 @@ struct file_end {
 	struct anchor batch; /* the last valid one */
 };
 
-enum file_change { FILE_SAME, FILE_GROWN, FILE_TRUNCATED, FILE_REPLACED, FILE_REMOVED };
+/* UNREADABLE: a read error, in errno, hides whether the file has changed. */
+enum file_change {
+	FILE_UNREADABLE,
+	FILE_SAME,
+	FILE_GROWN,
+	FILE_TRUNCATED,
+	FILE_REPLACED,
+	FILE_REMOVED
+};
 
 /* Returns how the file has changed since the last call, and notes its present end. */
 enum file_change file_end_refresh(struct file_end *end, const char *path);

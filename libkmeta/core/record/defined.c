@@ -2,13 +2,13 @@
 /* defined.c: holds the definitions that kmeta_schemas_load() has read. */
 #include "core/record/defined.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "core/base/directory.h"
 #include "core/base/finding.h"
 #include "core/record/schema.h"
 
@@ -79,13 +79,16 @@ static enum kmeta_status add_definitions(struct definitions *all, DIR *directory
                                          struct kmeta_finding *why)
 {
 	struct kmeta_finding fault;
+	int error;
 
-	for (const struct dirent *file; (file = readdir(directory));)
+	for (const struct dirent *file; (file = directory_next(directory, &error));)
 		if (fnmatch("*.json", file->d_name, FNM_PERIOD) == 0 &&
 		    (read_definition_file(dirfd(directory), file->d_name, text, &fault) !=
 		             KMETA_OK ||
 		     add_definition(all, text, &fault) != KMETA_OK))
 			return finding_set(why, fault.code, "%s: %s", file->d_name, fault.message);
+	if (error)
+		return finding_system(why, NULL, error, "cannot read directory");
 	return all->end
 	               ? KMETA_OK
 	               : finding_set(

@@ -28,7 +28,7 @@ void names_learn(const struct names *names, const char *address, int64_t first_o
 /* Learns from all records of one file. True: it starts at offset 0, and was read completely. */
 bool names_learn_file(const struct names *n, const char *path);
 
-/* Call it after names_learn(). True: names are missing, and the user may not read a snapshot. */
+/* Call it after names_learn(). True: names are missing, and the user may not read a snapshot, or a read has failed. */
 bool names_are_denied(const struct kmeta_topics *topics, const char *address,
                       struct kmeta_finding *why);
 

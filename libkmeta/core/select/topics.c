@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "core/base/chars.h"
+#include "core/base/directory.h"
 #include "core/base/table.h"
 #include "core/record/decode.h"
 #include "core/record/encode.h"
@@ -36,6 +37,7 @@ struct names {
 	const void *context;
 	uint64_t seed;
 	int64_t known_from;
+	int read_error;
 	uint64_t end; /* the place after the last learned name */
 };
 
@@ -390,6 +392,17 @@ void topics_doubt(struct kmeta_topics *topics, int64_t known_from)
 int64_t topics_known_from(const struct kmeta_topics *topics)
 {
 	return topics->names->known_from;
+}
+
+void topics_note_error(struct kmeta_topics *topics, int error)
+{
+	if (is_read_error(error))
+		topics->names->read_error = error;
+}
+
+int topics_read_error(const struct kmeta_topics *topics)
+{
+	return topics->names->read_error;
 }
 
 /* ---- marks ---- */

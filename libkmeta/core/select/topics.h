@@ -26,6 +26,10 @@ void topics_merge(struct kmeta_topics *into, const struct kmeta_topics *from, bo
 void topics_doubt(struct kmeta_topics *topics, int64_t known_from);
 int64_t topics_known_from(const struct kmeta_topics *topics);
 
+/* Keeps the errno of a file that could not be read for its names, if is_read_error(). It is 0 at first. */
+void topics_note_error(struct kmeta_topics *topics, int error);
+int topics_read_error(const struct kmeta_topics *topics);
+
 /*
  * Calls "judge" for each name learned from now on, and keeps the bits that it returns. "context" is
  * borrowed as long as the names exist.

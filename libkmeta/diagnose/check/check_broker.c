@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/directory.h"
 #include "core/base/finding.h"
 #include "core/base/quote.h"
 #include "diagnose/node/identity.h"
@@ -132,7 +133,7 @@ static void check_partition_files(const struct broker_check *b)
 	const struct folders *folders = &b->disk->folders;
 
 	for (const struct folder *at = folders->at; at && at < folders->at + folders->count; at++) {
-		if (at->error && check_broker_is_asked(b->disk))
+		if (is_read_error(at->error) || (at->error && check_broker_is_asked(b->disk)))
 			check_broker_add(b->findings, KMETA_CANNOT_READ, b->disk, at->name,
 			                 "cannot read the partition: %s", folder_error_text(at));
 		check_partition_file(b, at, TOPIC_ID_FILE, at->id_fault);

@@ -4,6 +4,7 @@
 
 #include "cluster/state/rejoin.h"
 #include "cluster/state/walk.h"
+#include "core/base/directory.h"
 #include "core/base/finding.h"
 #include "core/base/quote.h"
 #include "core/record/decode.h"
@@ -182,9 +183,13 @@ void compare_checkpoint(const struct checkpoint_comparison *c)
 	if (status == KMETA_OK)
 		status = compare_all_of_it(&w, &why);
 	if (status != KMETA_OK)
-		findings_add(
-			c->findings, why.code == KMETA_OUT_OF_MEMORY ? why.code : KMETA_NOT_CHECKED,
-			c->checkpoint->path, -1, -1, "not compared with the log: %s", why.message);
+		findings_add(c->findings,
+		             why.code == KMETA_OUT_OF_MEMORY || (why.code == KMETA_CANNOT_READ &&
+		                                                 is_read_error(why.system_error))
+		                     ? why.code
+		                     : KMETA_NOT_CHECKED,
+		             c->checkpoint->path, -1, -1, "not compared with the log: %s",
+		             why.message);
 	left_behind_release(&w.left_behind);
 	kmeta_buffer_release(&w.path);
 	kmeta_image_free(image);

@@ -2,12 +2,12 @@
 /* config_verdict.c: turns the faults of the settings of a server into findings. */
 #include "diagnose/check/config_verdict.h"
 
-#include <dirent.h>
 #include <libgen.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "core/base/buffer.h"
+#include "core/base/directory.h"
 #include "core/base/path.h"
 #include "diagnose/check/config_rules.h"
 #include "diagnose/check/verdict.h"
@@ -221,15 +221,14 @@ release_set config_verdict(const struct config *config, release_set possible, bo
 
 static bool is_empty_directory(const char *path)
 {
-	DIR *stream = opendir(path);
-	const struct dirent *entry = NULL;
+	bool has_entry = false;
+	int error;
 
-	while (stream && (entry = readdir(stream)) &&
-	       (!strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..")))
-		continue;
-	if (stream)
-		closedir(stream);
-	return stream && !entry;
+	FOR_EACH_FILE (entry, stream, path, &error)
+		if ((has_entry =
+		             strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0))
+			break;
+	return !has_entry && !error;
 }
 
 /* A mount point stays, and is empty. The paths of a pipe are those of another host or a container. */

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "core/base/directory.h"
 #include "core/base/port.h"
 
 enum {
@@ -212,6 +213,7 @@ bool folder_files_open(struct folder_files *f, int log_directory, const char *na
 {
 	const int fd = openat(log_directory, name, OPEN_FLAGS | O_DIRECTORY);
 	const struct dirent *entry;
+	int error;
 
 	f->stream = fd < 0 ? NULL : fdopendir(fd);
 	f->error = f->stream ? 0 : errno;
@@ -223,9 +225,9 @@ bool folder_files_open(struct folder_files *f, int log_directory, const char *na
 	f->scan.read = read_segment_file;
 	f->scan.context = f;
 	f->producers = -1;
-	while (errno = 0, (entry = readdir(f->stream)) != NULL)
+	while ((entry = directory_next(f->stream, &error)) != NULL)
 		take_folder_file(f, entry->d_name);
-	note_file_error(f, errno);
+	note_file_error(f, error);
 	return true;
 }
 

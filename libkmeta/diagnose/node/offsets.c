@@ -47,6 +47,7 @@ bool offsets_read(struct offsets *o, const char *log_directory, const char *name
 	struct kmeta_finding why;
 	const enum kmeta_status status = side_text_read_in(&o->text, log_directory, name, &why);
 
+	o->error = status == KMETA_FAILED ? why.system_error : 0;
 	if (status != KMETA_OK)
 		return status == KMETA_END || why.code != KMETA_OUT_OF_MEMORY;
 	for (struct kmeta_bytes left = side_text_bytes(&o->text), line;

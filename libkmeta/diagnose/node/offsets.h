@@ -17,6 +17,7 @@ struct offsets {
 	size_t count, capacity;
 	struct side_text text;
 	bool is_whole; /* the file has entries, and as many as it says */
+	int error;     /* errno if it cannot be read; or 0 */
 };
 
 /* Leaves out what cannot be read or parsed, which check_broker_disk() reports. False: out of memory. */

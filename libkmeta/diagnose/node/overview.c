@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "core/base/denied.h"
+#include "core/base/directory.h"
 #include "core/base/options.h"
 #include "core/base/path.h"
 #include "diagnose/node/identity.h"

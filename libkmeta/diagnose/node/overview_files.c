@@ -5,6 +5,7 @@
 
 #include "cluster/state/settings.h"
 #include "core/base/buffer.h"
+#include "core/base/directory.h"
 #include "core/base/path.h"
 #include "diagnose/node/identity.h"
 #include "diagnose/node/overview.h"
@@ -63,11 +64,13 @@ bool info_has_partitions(const char *directory)
 {
 	struct info_name parts;
 	bool has = false;
+	int error;
 
-	FOR_EACH_FILE (entry, stream, directory)
+	FOR_EACH_FILE (entry, stream, directory, &error)
 		if ((has = info_take_name(&parts, entry->d_name) && !folder_is_of_metadata(&parts)))
 			break;
-	return has;
+	/* Reading the partitions reports an error that lasts. */
+	return has || is_read_error(error);
 }
 
 bool disk_list_has_partitions(struct disk_list disks)

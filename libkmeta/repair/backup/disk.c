@@ -2,7 +2,6 @@
 /* disk.c: writes a copy of a metadata log, so that a crash loses nothing. */
 #include "repair/backup/disk.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -13,6 +12,7 @@
 #include <unistd.h>
 
 #include "core/base/buffer.h"
+#include "core/base/directory.h"
 #include "core/base/file_names.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
@@ -359,16 +359,13 @@ typedef enum kmeta_status file_visit(struct copy *c, const char *name, struct km
 
 static enum kmeta_status visit_files(struct copy *c, file_visit *visit, struct kmeta_finding *why)
 {
-	DIR *directory = opendir(c->directory);
 	enum kmeta_status status = KMETA_OK;
-	const struct dirent *entry;
+	int error;
 
-	if (!directory)
-		return copy_fault(why, c->directory, "cannot read", errno);
-	while (status == KMETA_OK && (entry = readdir(directory)))
-		status = visit(c, entry->d_name, why);
-	closedir(directory);
-	return status;
+	FOR_EACH_FILE (entry, directory, c->directory, &error)
+		if ((status = visit(c, entry->d_name, why)) != KMETA_OK)
+			break;
+	return error ? copy_fault(why, c->directory, "cannot read", error) : status;
 }
 
 /* The end of the sound part of a segment. */

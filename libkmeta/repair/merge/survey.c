@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "core/base/buffer.h"
+#include "core/base/directory.h"
 #include "core/base/file_names.h"
 #include "core/base/finding.h"
 #include "diagnose/check/check_companions.h"
@@ -74,6 +75,7 @@ static enum kmeta_status survey_checkpoint(struct kmeta_merge *m, struct copy *c
 		return finding_memory(why);
 	if (first.code != KMETA_SOUND) {
 		finding_set(why, KMETA_UNUSABLE_CHECKPOINT, "discarded: %s", first.message);
+		why->system_error = first.system_error;
 		return copy_report(m, c, path, why);
 	}
 	c->checkpoint = (struct epoch_start){ end, epoch };
@@ -185,6 +187,8 @@ enum kmeta_status survey_copy(struct kmeta_merge *m, struct copy *c, struct kmet
 	struct stat st;
 	const bool exists = strcmp(c->path, "-") != 0 && stat(c->path, &st) == 0;
 
+	if (!exists && strcmp(c->path, "-") != 0 && is_read_error(errno))
+		return finding_system(why, c->path, errno, "cannot access");
 	/* A node may have lost all its files. */
 	if (exists && S_ISDIR(st.st_mode) &&
 	    logdir_open(&c->dir, c->path,
@@ -218,18 +222,20 @@ enum kmeta_status survey_end(struct copy *c, struct kmeta_finding *why)
 		                      .end_offset = c->facts->end_offset,
 		                      .is_empty = c->facts->last < 0,
 		                      .findings = &ignored };
-	bool room;
+	enum kmeta_status status;
 
 	if (!c->dir.path || c->is_running || c->facts->is_being_written)
 		return KMETA_OK;
-	room = companion_files_list(&verdict.files, c->dir.path);
-	if (room)
+	status = companion_files_list(&verdict.files, c->dir.path, why);
+	if (status == KMETA_OK)
 		companions_check_end(&verdict);
+	else
+		why->file = c->path;
 	c->least_end = verdict.least_end;
 	/* A corrupt snapshot still shows how far the log went. */
 	if (snapshots->count && snapshots->at[snapshots->count - 1].offset > c->facts->end_offset)
 		c->least_end = MAX(c->least_end, snapshots->at[snapshots->count - 1].offset);
 	companion_files_release(&verdict.files);
 	findings_release(&ignored);
-	return room ? KMETA_OK : finding_memory(why);
+	return status;
 }
