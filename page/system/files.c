@@ -19,14 +19,12 @@ char *page_realpath(const char *path, char *resolved)
 {
 	char real[PATH_MAX] = "";
 
-	if (resolved) {
-		errno = EINVAL;
-		return NULL;
-	}
 	if (access(path, F_OK) < 0)
 		return NULL;
 	errno = host_real_path(path, strlen(path), real, sizeof(real) - 1);
-	return errno ? NULL : strdup(real);
+	if (errno)
+		return NULL;
+	return resolved ? memcpy(resolved, real, strlen(real) + 1) : strdup(real);
 }
 
 bool page_has_backslashes(void)
