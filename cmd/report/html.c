@@ -16,9 +16,10 @@ enum { ROWS = 1200, EPISODES = 400, EPISODE_LINES = 800 };
 enum { CELL = 600, WIDTH = 960, LEFT = 90, CHART = 90, LANE = 16, AXIS = 16 };
 
 static const char style[] =
-	":root{color-scheme:light dark;--e:#c62828;--w:#b26a00;--n:#5b7fa6;--ok:#2e7d32;--line:#8884}"
+	":root{color-scheme:light dark;--e:#c62828;--w:#9c5d00;--n:#5b7fa6;--ok:#2e7d32;--line:#8884}"
+	"@media screen and (prefers-color-scheme:dark){:root{--e:#ff8a80;--w:#d9a035;--ok:#4c9a51}}"
 	"body{font:15px/1.45 system-ui,sans-serif;max-width:1000px;margin:1.5em auto;padding:0 1em}"
-	"h1{font-size:1.25em}h2{font-size:1.1em;margin-top:1.6em}"
+	"h1{font-size:1.25em}h2{font-size:1.1em;margin:1.2em 0 .4em}h3{font-size:1em;margin:.6em 0 .2em}"
 	"table{border-collapse:collapse;width:100%}"
 	"th,td{text-align:left;vertical-align:top;padding:.2em .5em;border-bottom:1px solid var(--line)}"
 	"td:nth-child(-n+2){white-space:nowrap;font-variant-numeric:tabular-nums}"
@@ -31,6 +32,7 @@ static const char style[] =
 	".key{margin:0 0 .4em}.key svg{display:inline;width:.8em;margin:0 .3em 0 1em}"
 	"details{border-bottom:1px solid var(--line);padding:.2em 0;overflow-wrap:anywhere}summary{cursor:pointer}"
 	"summary time{font-variant-numeric:tabular-nums}details ul{margin:.3em 0;font-size:.9em}"
+	"@media screen{#problems{max-height:16em;overflow:auto}}"
 	"td.what{overflow-wrap:anywhere}code{overflow-wrap:anywhere}.tools{display:none}"
 	"@media print{@page{size:A4;margin:12mm}body{font-size:10px;max-width:none}.tools{display:none!important}"
 	"tr{break-inside:avoid}}";
@@ -123,7 +125,7 @@ static void page_head(struct report *r)
 	PUT(r, "</title>\n<style>%s</style></head><body><main>\n", style);
 }
 
-/* ---- the head of the page ---- */
+/* ---- the verdict and the cluster ---- */
 
 static void page_row(struct report *r, const char *what, enum state_total total, int64_t before,
                      int64_t after)
@@ -158,22 +160,29 @@ static enum kmeta_status page_nodes(struct report *r, struct kmeta_finding *why)
 	return status;
 }
 
-static enum kmeta_status page_frame(struct report *r, struct kmeta_finding *why)
+static void page_verdict(struct report *r)
 {
 	struct kmeta_buffer verdict = { 0 };
-	enum kmeta_status status;
 
 	report_verdict(&verdict, r, "; at the end ");
 	PUT(r, "<h1>");
 	page_made(r, &verdict);
 	PUT(r, "</h1>\n<p>");
-	status = page_nodes(r, why);
 	if (r->records)
 		PUT(r, "offsets %lld to %lld, %s to %s<br>", (long long)r->first_offset,
 		    (long long)r->last_offset, page_time(r, r->first_time).at,
 		    page_time(r, r->last_time).at);
 	report_amount(say_out(r), r);
 	report_gaps(say_out(r), r);
+	PUT(r, "</p>\n");
+}
+
+static enum kmeta_status page_cluster(struct report *r, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	PUT(r, "<h2>Cluster</h2>\n<p>");
+	status = page_nodes(r, why);
 	PUT(r, "</p>\n");
 	PUT(r,
 	    "<table><thead><tr><th></th><th scope=\"col\">before</th><th scope=\"col\">after</th>"
@@ -446,18 +455,33 @@ static void page_episode(struct report *r, const struct episode *e, size_t most_
 	PUT(r, "</details>\n");
 }
 
+static void page_episodes(struct report *r, bool are_incidents, size_t count)
+{
+	size_t shown = 0;
+
+	for (size_t n = 0; n < count; n++) {
+		const struct episode *e = episodes_at(r->episodes, n);
+
+		if (e->is_left_out || (e->is_incident && !e->is_routine) != are_incidents)
+			continue;
+		if (!shown++)
+			PUT(r, "<h3>%s</h3>\n",
+			    are_incidents ? "Incidents" : "Changes and routine");
+		page_episode(r, e, EPISODE_LINES / count);
+	}
+}
+
+/* Incidents come first, since days of changes may precede them. */
 static void page_summary(struct report *r)
 {
 	const size_t left_out = episodes_limit(r->episodes, EPISODES);
 	size_t count = 0;
-	const struct episode *e;
 
 	while (episodes_at(r->episodes, count))
 		count++;
 	PUT(r, "<h2 id=\"summary\">Summary</h2>\n");
-	for (size_t n = 0; (e = episodes_at(r->episodes, n)); n++)
-		if (!e->is_left_out)
-			page_episode(r, e, EPISODE_LINES / count);
+	page_episodes(r, true, count);
+	page_episodes(r, false, count);
 	if (left_out)
 		PUT(r, "<p>%zu more lines are not shown.</p>\n", left_out);
 }
@@ -557,25 +581,39 @@ static void page_cause(struct report *r, const struct kmeta_problem_cause *cause
 	struct kmeta_buffer text = { 0 };
 
 	cause_put(&text, cause, r->common.flags & ~(unsigned)KMETA_SHOW_COLOR);
-	PUT(r, "<tr><td>%s</td><td>", kmeta_severity_name(cause->severity));
+	PUT(r, "<tr><td class=\"%s\">%s</td><td>", kmeta_severity_name(cause->severity),
+	    kmeta_severity_name(cause->severity));
 	page_text(r, cause->name);
 	PUT(r, "</td><td class=\"what\">");
 	page_made(r, &text);
 	PUT(r, "</td></tr>\n");
 }
 
+/* A long list scrolls, so that the chart and the first incidents stay on the first screen. */
 static enum kmeta_status page_problems(struct report *r, struct kmeta_finding *why)
 {
 	struct kmeta_causes *causes = NULL;
 	const enum kmeta_status status = report_causes(r, &causes, why);
+	size_t count = 0;
 
-	PUT(r, "<h2>Problems at the end</h2>\n<table><thead><tr><th scope=\"col\">Severity</th>"
-	       "<th scope=\"col\">Cause</th><th scope=\"col\">What</th></tr></thead><tbody>\n");
-	for (size_t n = 0; kmeta_causes_at(causes, n); n++)
-		if (cause_in_text(kmeta_causes_at(causes, n)))
-			page_cause(r, cause_in_text(kmeta_causes_at(causes, n)));
+	PUT(r, "<h2>Problems at the end</h2>\n<div id=\"problems\">");
+	for (size_t n = 0; kmeta_causes_at(causes, n); n++) {
+		const struct kmeta_problem_cause *cause = cause_in_text(kmeta_causes_at(causes, n));
+
+		if (!cause)
+			continue;
+		if (!count++)
+			PUT(r,
+			    "<table><thead><tr><th scope=\"col\">Severity</th>"
+			    "<th scope=\"col\">Cause</th><th scope=\"col\">What</th></tr></thead><tbody>\n");
+		page_cause(r, cause);
+	}
 	kmeta_causes_free(causes);
-	PUT(r, "</tbody></table>\n");
+	if (count)
+		PUT(r, "</tbody></table>");
+	else
+		PUT(r, "%s", status == KMETA_OK ? "none" : "not checked");
+	PUT(r, "</div>\n");
 	return status;
 }
 
@@ -584,14 +622,16 @@ enum kmeta_status report_html(struct report *r, struct kmeta_finding *why)
 	enum kmeta_status status;
 
 	page_head(r);
-	status = page_frame(r, why);
-	if (status != KMETA_OK)
-		return status;
+	page_verdict(r);
+	status = page_problems(r, why);
+	if (r->bins.is_begun)
+		page_bars(r);
 	page_summary(r);
+	if (status == KMETA_OK)
+		status = page_cluster(r, why);
 	if (r->bins.is_begun) {
 		lanes_sort(&r->brokers);
 		lanes_sort(&r->controllers);
-		page_bars(r);
 		page_kinds(r);
 		page_counts(r);
 		page_lanes(r, &r->brokers, "Brokers", broker_key);
@@ -602,7 +642,6 @@ enum kmeta_status report_html(struct report *r, struct kmeta_finding *why)
 	page_settings(r);
 	page_downtime(r, KMETA_DOWNTIME_LEADERLESS, "Without leader");
 	page_downtime(r, KMETA_DOWNTIME_UNDER_MIN_ISR, "Below min.insync.replicas");
-	status = page_problems(r, why);
 	PUT(r, "</main><script>%s</script></body></html>\n", script);
 	return status;
 }

@@ -37,10 +37,10 @@ def check(page, name, failures):
 
     expect('rows', total > 0)
     expect('all rows are shown at first', visible.count() == total)
-    page.fill('#q', 'topic-made')
+    page.fill('#q', 'topic created')
     texts = visible.all_inner_texts()
     expect('the filter leaves rows that hold the word',
-           0 < len(texts) < total + 1 and all('topic-made' in text for text in texts))
+           0 < len(texts) < total + 1 and all('topic created' in text for text in texts))
     page.fill('#q', '')
     page.select_option('#s', '2')
     errors = page.locator('#events tbody td.error').count()
@@ -60,7 +60,7 @@ def main():
     browser_path = os.environ.get('CHROMIUM') or shutil.which('chromium')
     with tempfile.TemporaryDirectory() as directory, sync_playwright() as playwright:
         hostile = Path(directory) / '00000000000000000000.log'
-        run(sys.executable, PROJECT / 'tests' / 'cmd' / 'hostile_log.py', hostile, *HOSTILE)
+        run(sys.executable, PROJECT / 'tests' / 'kit' / 'scripts' / 'hostile_log.py', hostile, *HOSTILE)
         browser = playwright.chromium.launch(executable_path=browser_path, args=['--no-sandbox'])
         for number, address in enumerate([*LOGS, hostile]):
             path = Path(directory) / f'{number}.html'
