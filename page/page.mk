@@ -23,14 +23,15 @@ page:  ## write build/kmeta.html, which reads logs in a browser
 	@echo "Open $(PAGE) in a browser, or send it to somebody."
 
 $(PAGE_OUT)/kmeta $(PAGE_OUT)/helper: $(patsubst %.c,$(PAGE_OUT)/%.o,$(wildcard page/system/*.c)) $(filter %.a,$(WASM_LIBS))
-$(PAGE_OUT)/helper: $(PAGE_OUT)/page/helper.o $(PAGE_OUT)/libkmeta.a
+$(PAGE_OUT)/helper: $(PAGE_OUT)/page/helper.o $(PAGE_OUT)/common.a $(PAGE_OUT)/libkmeta.a
 	$(call say,LD  )$(LINK)
 
+# By default, the file with the fewest tests would start last, and test_large.py takes longest.
 check-page:  ## drive the page in headless Chromium, and compare it with the commands; PAGE_TESTS selects as pytest -k
 	@tools/setup check-page
 	$(AGAIN) page commands $(OUT)/tests/churn
 	@KMETA_BIN=$(abspath $(OUT)) KMETA_PAGE=$(abspath $(PAGE)) \
 	    build/playwright/bin/python -B -m pytest -q -p no:cacheprovider --confcutdir=tests --timeout=180 --timeout-method=thread \
-	    --numprocesses=2 --dist=loadfile -k "$(PAGE_TESTS)" tests/page
+	    --numprocesses=2 --dist=loadfile --no-loadscope-reorder -k "$(PAGE_TESTS)" tests/page
 
 .PHONY: page check-page

@@ -7,6 +7,9 @@ const COLOR = /\x1b\[([\d;]*)m/; // eslint-disable-line no-control-regex
 // The browser lays out only the groups that are in sight; page.css guesses the height of the others.
 const GROUP_OF_LINES = /(?:[^\n]*\n|[^\n]+$){1,200}/g;
 
+export const $ = (id) => document.getElementById(id);
+export const withoutColors = (text) => text.replace(new RegExp(COLOR, 'g'), '');
+
 export function element(tag, properties) {
   return Object.assign(document.createElement(tag), properties);
 }

@@ -2,45 +2,61 @@
 // views.js: the command line of each view.
 
 // "takes": every address, every one with a log, only one, or two states. "typed" is what the box has at first.
-// The lines of a wide view are rows, and so are not wrapped.
+// The lines of a wide view are rows, and so are not wrapped. The command lines of pages are in queries.js.
 export const VIEWS = [
+  { name: 'Records', takes: 'one', isWide: true, hasPages: true,
+    hint: 'a topic or a text   --type=CONFIG   --time=14:00..15:00   --since=start' },
+  { name: 'Image', command: ['image'], takes: 'one', hint: 'topics/orders   brokers   --leaderless   @14:05', isWide: true },
+  { name: 'Difference', command: ['diff'], takes: 'two', isWide: true, hasSummary: true,
+    hint: '@14:00 @14:05   @snapshot-1 @snapshot   --topic=orders   -v   --stat   --by-name' },
+  { name: 'Verify', command: ['verify'], takes: 'all', hint: '--only=start --release=4.3.1' },
   { name: 'Overview', command: ['info'], takes: 'all', hint: '--verbose   --static-voters=1,2,3' },
   { name: 'Report', command: ['report', '--output=html'], takes: 'logs', hint: '--time=14:00..15:00   --topic=orders' },
   { name: 'Problems', command: ['image', '--problems'], takes: 'one', hint: '--verbose   @14:05   --without=3' },
-  { name: 'Verify', command: ['verify'], takes: 'all', hint: '--only=start --release=4.3.1' },
   { name: 'Topics', command: ['topics'], takes: 'one', isWide: true,
     hint: 'orders   --sort=-partitions   --under-replicated   @14:05' },
   { name: 'Partitions', command: ['partitions'], takes: 'one', isWide: true, hint: 'orders   --leaderless   --broker=3   @14:05' },
   { name: 'Brokers', command: ['brokers'], takes: 'one', isWide: true, hint: '--sort=rack   @14:05' },
-  { name: 'Records', command: ['dump'], takes: 'one', isWide: true, canSave: true, opensOnEnd: true,
-    hint: '--topic=orders   --type=CONFIG   --time=14:00..15:00   --grep=TEXT   --since=start' },
-  { name: 'Difference', command: ['diff'], takes: 'two', isWide: true, hasSummary: true,
-    hint: '@14:00 @14:05   @snapshot-1 @snapshot   --topic=orders   -v   --stat   --by-name' },
-  { name: 'Image', command: ['image'], takes: 'one', hint: 'topics/orders   brokers   --leaderless   @14:05', isWide: true },
+  { name: 'Configs', command: ['configs'], takes: 'one', isWide: true, hint: 'orders   --broker=3   @14:05' },
+  { name: 'ACLs', command: ['acls'], takes: 'one', isWide: true, hint: '--topic=orders   --sort=resource   @14:05' },
   { name: 'History', command: ['history'], takes: 'one', hint: 'orders   orders/3   brokers/11', typed: '--brokers', isWide: true },
 ];
 
 const OTHER_FORM = /^(--stat|--summary|--name-only|-v|--verbose|-o|--output|--json|--log|-h|--help)/;
 const DETAILS_PER_LINE = 200;
 
-// The paths that a view can take.
-export function pathsFor(view, { addresses, snapshots }) {
-  const logs = addresses.filter(({ hasLog }) => hasLog);
-  const paths = (view.takes === 'all' || !logs.length ? addresses : logs).map(({ path }) => path);
+export const viewNamed = (name) => VIEWS.find((view) => view.name === name);
 
-  return view.takes === 'two' ? [...new Set([...paths, ...snapshots])] : paths;
+// A further disk of a broker has no log.
+const withLog = (addresses) => (addresses.some(({ hasLog }) => hasLog) ? addresses.filter(({ hasLog }) => hasLog) : addresses);
+
+// The addresses that a view can take. The first is the default: a log, or else the newest snapshot.
+export function choicesFor(view, { addresses, snapshots }) {
+  if (view.takes === 'all') return addresses;
+  if (view.takes === 'logs') return withLog(addresses);
+  const others = withLog(addresses).filter(({ isSnapshot, isDirectory }) => !isSnapshot || (isDirectory && !view.hasPages));
+  const choices = [...others, ...snapshots.toReversed()];
+
+  return choices.length ? choices : addresses;
 }
 
-// What to compare at first: two snapshots that were dropped by themselves, two logs, or a log with its own past.
-export function firstPair(paths, snapshots) {
-  const dropped = snapshots.filter((path) => !path.includes('/'));
-  const [older, newer = older] = dropped.length > 1 ? dropped : paths.filter((path, index) => !index || !snapshots.includes(path));
+// What to compare at first: two logs, a snapshot with a log, a log with its own past, or the two newest snapshots.
+export function firstPair({ addresses, snapshots }) {
+  const all = withLog(addresses);
+  const logs = all.filter(({ isSnapshot }) => !isSnapshot);
 
-  return [older, newer];
+  if (logs.length > 1) return logs.slice(0, 2);
+  if (all.length > 1) return all.length - logs.length > 1 ? all.slice(-2) : [all[1], logs[0]];
+  return all[0].past || snapshots.length < 2 ? [all[0], all[0]] : snapshots.slice(-2);
 }
+
+export const isOneState = ([older, newer]) => older.path === newer.path && !older.past;
+
+// Loose files are passed by name, but only their directory can have a point.
+export const operandsOf = ({ path, files }, point = '') => (files && !point ? files : [path + point]);
 
 // Quotes keep blanks, as in a shell.
-function splitWords(text) {
+export function splitWords(text) {
   return (text.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? []).map((word) => word.replace(/'([^']*)'|"([^"]*)"/g, '$1$2'));
 }
 
@@ -50,24 +66,27 @@ function takePoint(words) {
   return index < 0 ? undefined : words.splice(index, 1)[0];
 }
 
-function firstPoint(path, snapshots) {
-  return snapshots.some((snapshot) => path === '.' || snapshot.startsWith(`${path}/`)) ? '@snapshot' : '@start';
+// Two states each have their own point.
+function takeSides([older, newer], words) {
+  const isSame = older.path === newer.path;
+
+  if (isSame && words.some((word) => word.startsWith('--since'))) return [older.path + (takePoint(words) ?? '')];
+  return [older.path + (takePoint(words) ?? (isSame ? older.past : '')), newer.path + (takePoint(words) ?? '')];
 }
 
-// Without words, a log shows its end. A snapshot has no news there, and a compressed file cannot be read backwards.
-export function openingWords(view, path) {
-  return view.opensOnEnd && !/\.(checkpoint|gz|zst|lz4)$/.test(path) ? '--fold --tail=100' : '';
+function takeOperands(chosen, words) {
+  const point = takePoint(words);
+
+  return chosen.flatMap((address) => operandsOf(address, point));
 }
 
-// A word that begins with @ is a point, and so belongs to the addresses. Two states each have their own.
-export function commandOf(view, chosen, typed, snapshots) {
+// A word that begins with @ is a point, and so belongs to the addresses.
+export function commandOf(view, chosen, typed) {
   const words = splitWords(typed);
-  const paths = words.some((word) => word.startsWith('--since')) ? [...new Set(chosen)] : chosen;
-  const point = takePoint(words) ?? (view.takes === 'two' && paths[0] === paths[1] ? firstPoint(paths[0], snapshots) : '');
-  const later = view.takes === 'two' ? (takePoint(words) ?? '') : point;
+  const operands = (view.takes === 'two' ? takeSides : takeOperands)(chosen, words);
 
   if (view.hasSummary && !words.some((word) => OTHER_FORM.test(word))) words.push('--summary');
-  return ['kmeta', ...view.command, ...paths.map((path, index) => path + (index ? later : point)), ...words];
+  return ['kmeta', ...view.command, ...operands, ...words];
 }
 
 // The command that prints a summary again with the changes under each line, if the output is a summary.
@@ -77,6 +96,7 @@ export function detailsCommand(command) {
   return forms.join() === '--summary' ? [...command, '--verbose', `--limit=${DETAILS_PER_LINE}`] : undefined;
 }
 
+// splitWords() reads this back.
 export function forShell(words) {
-  return words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(' ');
+  return words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`)).join(' ');
 }

@@ -8,7 +8,7 @@ from desk import Desk, launch  # noqa: E402
 
 
 def pytest_configure(config):
-    config.addinivalue_line('markers', 'only_drops: types nothing, so it can share a tab; a new one costs more than such a test')
+    config.addinivalue_line('markers', 'own_tab: changes its tab for good; the others share one, since a new one is slow')
 
 
 @pytest.fixture(scope='package')
@@ -24,12 +24,14 @@ def shared_desk(browser):
 
 @pytest.fixture
 def desk(request, browser):
-    is_shared = request.node.get_closest_marker('only_drops')
+    is_shared = not request.node.get_closest_marker('own_tab')
     desk = request.getfixturevalue('shared_desk') if is_shared else Desk(browser)
     desk.page.bring_to_front()
     yield desk
     title = desk.page.title()
-    if not is_shared:
+    if is_shared:
+        desk.close_all()
+    else:
         desk.page.close()
     complaints, desk.complaints = desk.complaints, []
     assert (title, complaints) == ('kmeta', [])

@@ -20,8 +20,10 @@ DATA = PROJECT / 'testdata'
 NODE = DATA / 'real/kraft-4.3-full/node-1'
 QUORUM = DATA / 'situations/healthy-quorum'
 METADATA = '__cluster_metadata-0'
+SNAPSHOTS = sorted((NODE / METADATA).glob('*.checkpoint'))
+SEGMENTS = sorted((NODE / METADATA).glob('*.log'))
 SEGMENT = '00000000000000000000.log'
-VIEWS = ['Overview', 'Report', 'Problems', 'Verify', 'Topics', 'Partitions', 'Brokers',
+VIEWS = ['Overview', 'Report', 'Problems', 'Verify', 'Topics', 'Partitions', 'Brokers', 'Configs', 'ACLs',
          'Records', 'Difference', 'Image', 'History']
 # It has summer time, and half hours.
 ZONE = 'America/St_Johns'
@@ -34,6 +36,10 @@ RESULT = '''async () => {
     return [...['command', 'status', 'notes', 'messages'].map((id) => $(id).textContent),
             $('report')?.srcdoc ?? $('output').textContent];
 }'''
+
+# One request, where a locator makes several.
+PRESS = '''(name) => [...document.querySelectorAll('button')]
+    .find((button) => button.textContent === name && button.checkVisibility()).click()'''
 
 PAINTED = '''async () => {
     for (let frames = 0; frames < 3; frames++) await new Promise(requestAnimationFrame);
@@ -81,8 +87,15 @@ class Desk:
         self.begin_drop(*paths)
         return self.shown()
 
+    def close_all(self):
+        self.page.evaluate("document.getElementById('close-all').click()")
+
+    def press(self, name):
+        self.page.evaluate(PRESS, name)
+        return self.shown()
+
     def view(self, name, words=None):
-        self.page.locator('#views button', has_text=name).dispatch_event('click')
+        self.page.evaluate(PRESS, name)
         if words is not None:
             self.page.fill('#words', words)
             self.page.keyboard.press('Enter')
@@ -113,16 +126,21 @@ class Desk:
             assert shown.status.startswith(f'exit status {status},'), shown.command
         return shown
 
-    def check_download(self):
-        """Returns the number of records."""
+    def download(self):
         with self.page.expect_download(timeout=120_000) as saved:
             self.page.click('#save')
+        return Path(saved.value.path()).read_bytes()
+
+    def check_download(self):
+        """Returns the number of records."""
+        content = self.download()
         words = shlex.split(self.shown().command)[1:]
-        content = Path(saved.value.path()).read_bytes()
         is_same = content == kmeta(*words, cwd=self.directory, text=False).stdout
         assert is_same and content.startswith(b'{"offset":')
         return content.count(b'\n')
 
     def check_views(self, views=VIEWS):
         for name in views:
-            self.check(self.view(name))
+            shown = self.view(name)
+            if (name, shown.status) != ('Difference', 'nothing to compare'):
+                self.check(shown)

@@ -11,8 +11,6 @@ import tarfile
 import pytest
 from desk import METADATA, NODE, QUORUM, SEGMENT
 
-pytestmark = pytest.mark.only_drops
-
 LONG = 'var/' + 'größe-' * 9 + '/kafka data'
 
 

@@ -27,6 +27,7 @@ def test_choosing_one_of_several_nodes(desk):
     assert desk.view('Image').command == 'kmeta image healthy-quorum/node-2'
 
 
+@pytest.mark.own_tab
 def test_a_page_that_is_not_on_the_disk(desk):
     """It lists folders as Firefox and Safari do. Playwright answers the request itself."""
     desk.page.route('https://kmeta.invalid/', lambda route: route.fulfill(path=PAGE))
@@ -35,7 +36,6 @@ def test_a_page_that_is_not_on_the_disk(desk):
     desk.check(desk.drop(QUORUM))
 
 
-@pytest.mark.only_drops
 def test_folders_with_the_same_name(desk):
     """Chromium may number them itself."""
     shown = desk.drop(*QUORUM.glob(f'*/{METADATA}'))
@@ -46,13 +46,12 @@ def test_the_report_has_charts_and_its_filter_and_takes_a_drop(desk):
     desk.drop(NODE)
     desk.view('Report')
     report = desk.page.frame_locator('#report')
-    report.locator('#q').fill('topic-made')
+    report.locator('#q').fill('topic created')
     assert report.locator('svg rect').count() and report.locator('#events tr[hidden]').count()
     assert report.locator('body').evaluate('() => origin') == 'null'
     assert desk.drop(QUORUM / 'node-2').command == 'kmeta info node-2'
 
 
-@pytest.mark.only_drops
 def test_names_stay_text(desk, tmp_path):
     names = [f'<!doctype html>{MARKUP}', '--help', '__proto__', 'größe@1 日本']
     for name in names:
@@ -67,6 +66,7 @@ def test_names_stay_text(desk, tmp_path):
     assert '<img src>' in desk.view('Image', 'topics').output
 
 
+@pytest.mark.own_tab
 def test_the_policy_refuses_requests_and_foreign_scripts(desk):
     """Without the policy, a fetch of data: would succeed on any machine."""
     attempt = "fetch('data:,').then(() => 'sent', () => 'refused')"
@@ -85,7 +85,6 @@ def test_what_a_page_cannot_do(desk):
     assert '--out is not available in this build' in desk.view('Report', '--out=new.html').messages
 
 
-@pytest.mark.only_drops
 def test_a_changed_file_is_no_bad_sector(desk, tmp_path):
     segment = shutil.copytree(NODE, tmp_path / 'node') / METADATA / SEGMENT
     desk.drop(tmp_path / 'node')
@@ -94,7 +93,6 @@ def test_a_changed_file_is_no_bad_sector(desk, tmp_path):
     assert 'has changed since it was dropped' in shown.messages and not shown.output
 
 
-@pytest.mark.only_drops
 def test_licences(desk):
     text = desk.page.text_content('#licences')
     for name in 'kmeta', 'zlib', 'libisal', 'jansson', 'nettle', 'snappy', 'lz4', 'libzstd', 'wasi-libc', 'llvm':

@@ -29,11 +29,13 @@ def write_sparse(path, parts):
     return path
 
 
+@pytest.mark.own_tab
 def test_100_mib(desk, busy):
     desk.check(desk.drop(busy))
     desk.page.evaluate(NOTE_PAUSES)
-    desk.check_views(VIEWS[2:])
-    assert desk.view('Records', '--since=start').status.startswith('only the first 2 MiB')
+    desk.check_views([view for view in VIEWS[2:] if view not in ('Configs', 'ACLs')])
+    assert desk.view('Records', '--since=start --limit=9999999').status.startswith('only the first 2 MiB')
+    desk.page.fill('#words', '--since=start')
     assert desk.check_download() > 1_000_000
     assert desk.page.evaluate('pause') < 2000
     desk.check(desk.view('Report', '--offset=0..20000'))
@@ -48,7 +50,6 @@ def test_progress_and_stopping(desk, tmp_path):
     desk.check(desk.drop(NODE))
 
 
-@pytest.mark.only_drops
 def test_the_first_batch_after_48_mib_of_damage(desk, tmp_path):
     """There the budget of the search passes 2^32."""
     (tmp_path / SEGMENT).write_bytes(BATCHES + b'\xff' * ((48 << 20) + 1) + BATCHES)

@@ -13,6 +13,7 @@ def test_filters_and_the_download(desk):
     assert desk.check_download() > 1
 
 
+@pytest.mark.own_tab
 def test_nothing_is_downloaded_after_a_mistake(desk):
     desk.drop(NODE)
     desk.page.on('download', lambda download: desk.complaints.append(download.url))
@@ -36,7 +37,6 @@ def test_two_moments(desk):
         assert desk.check(desk.view('Difference', words)).command == f'kmeta diff {sides}'
 
 
-@pytest.mark.only_drops
 def test_two_dropped_snapshots(desk, tmp_path):
     for number, checkpoint in enumerate(sorted((NODE / METADATA).glob('*.checkpoint'))[-2:]):
         shutil.copy(checkpoint, tmp_path / f'{number}.checkpoint')
@@ -52,7 +52,6 @@ def test_two_dropped_snapshots(desk, tmp_path):
     assert desk.check(desk.shown()).command == 'kmeta diff 1.checkpoint 0.checkpoint --summary'
 
 
-@pytest.mark.only_drops
 def test_two_nodes(desk):
     desk.drop(QUORUM)
     first, second = desk.check(desk.view('Difference')).command.split()[2:4]

@@ -17,7 +17,6 @@ NAMED = [Path(path).resolve() for pattern in os.environ.get('PAGE_LOGS', '').spl
 SAMPLE = [*sorted(DATA.glob('real/*/'))[::3], *sorted(DATA.glob('situations/*/'))[::3], *sorted(DATA.glob('faults/*/'))[::25]]
 
 
-@pytest.mark.only_drops
 @pytest.mark.parametrize('path', NAMED or SAMPLE, ids=lambda path: f'{path.parent.name}/{path.name}')
 def test_every_view(desk, path):
     desk.check(desk.drop(path))
@@ -31,7 +30,6 @@ def test_all_faults_and_codecs(desk, bombs, least):
     assert len(desk.check(desk.view('Verify', '--skip=nodes')).command.split()) >= 3 + least
 
 
-@pytest.mark.only_drops
 def test_aborted_transactions(desk):
     """Only they make kmeta-verify compress a state."""
     desk.drop(DATA / 'generated/history-4.3.1-12')
@@ -61,7 +59,6 @@ def test_local_times(desk):
         desk.check(desk.view('Image', f'@{time}'))
 
 
-@pytest.mark.only_drops
 @pytest.mark.parametrize('options', [['-o', 'kafka', '--show-secrets'], ['--json']], ids=['kafka', 'json'])
 def test_a_dump_in_text(desk, tmp_path, options):
     (tmp_path / 'dump.txt').write_text(kmeta('dump', *options, *sorted((NODE / METADATA).glob('*.log'))).stdout)
@@ -70,7 +67,6 @@ def test_a_dump_in_text(desk, tmp_path, options):
     assert desk.check(desk.view('Report')).status.startswith('exit status 0')
 
 
-@pytest.mark.only_drops
 def test_compressed_segments_of_several_nodes(desk, tmp_path):
     """Merging needs temporary files."""
     for segment in list(shutil.copytree(QUORUM, tmp_path / 'nodes').rglob(SEGMENT)):
@@ -80,15 +76,14 @@ def test_compressed_segments_of_several_nodes(desk, tmp_path):
     assert desk.check(desk.view('Report')).status.startswith('exit status 0')
 
 
-@pytest.mark.only_drops
 @pytest.mark.parametrize('paths, addresses', [
     ([NODE / METADATA], METADATA),
     ([NODE / METADATA / SEGMENT], SEGMENT),
     ([NODE / 'bootstrap.checkpoint'], 'bootstrap.checkpoint'),
-    (list((NODE / METADATA).glob('*')), '.'),
+    (list((NODE / METADATA).glob('*')), ' '.join(sorted(os.listdir(NODE / METADATA)))),
     (list(QUORUM.glob('*')), 'node-1 node-2 node-3'),
     ([DATA / 'README.md'], 'README.md'),
-])
+], ids=['directory', 'segment', 'bootstrap', 'all files', 'nodes', 'text'])
 def test_addresses(desk, tmp_path, paths, addresses):
     copies = [(shutil.copytree if path.is_dir() else shutil.copy)(path, tmp_path / path.name) for path in paths]
     assert desk.check(desk.drop(*copies)).command == f'kmeta info {addresses}'
