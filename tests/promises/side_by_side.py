@@ -83,18 +83,20 @@ def of_nodes(paths):
 
 
 def stored_inputs(_place):
-    nodes = sorted({path.parent for name in (LOG, '@metadata-0', 'meta.properties') for path in TESTDATA.rglob(name)})
+    paths = [pathlib.Path(top, name) for top, folders, files in os.walk(TESTDATA) for name in folders + files
+             if name.endswith(('metadata-0', '.properties', '.log', '.checkpoint'))]
+    nodes = sorted({path.parent for path in paths if path.name in (LOG, '@metadata-0', 'meta.properties')})
     for node in nodes:
         yield of_nodes([node])
-    for parent in sorted({node.parent for node in nodes}):
-        together = [node for node in nodes if node.parent == parent]
+    for parent, group in itertools.groupby(sorted(nodes, key=lambda node: node.parent), lambda node: node.parent):
+        together = list(group)
         if len(together) > 1 and parent.parent != TESTDATA:
             yield of_nodes(together)
-    files = (path for end in ('log', 'checkpoint') for path in TESTDATA.rglob(f'[0-9]*.{end}')
-             if TOO_LARGE not in path.parts)
-    for folder in sorted({path.parent for path in files if not set(path.parents).intersection(nodes)}):
+    folders = {path.parent for path in paths if re.fullmatch(r'\d.*\.(log|checkpoint)', path.name) and TOO_LARGE not in path.parts}
+    known = set(nodes)
+    for folder in sorted(each for each in folders if known.isdisjoint((each, *each.parents))):
         yield of_nodes([folder])
-    for text in sorted({*TESTDATA.rglob('*.properties'), *TESTDATA.glob('outputs/*.txt')}):
+    for text in sorted({*(path for path in paths if path.suffix == '.properties'), *TESTDATA.glob('outputs/*.txt')}):
         if text.name != 'meta.properties':
             yield [text], OF_TEXTS
 
