@@ -92,7 +92,8 @@ def stored_inputs(_place):
         together = list(group)
         if len(together) > 1 and parent.parent != TESTDATA:
             yield of_nodes(together)
-    folders = {path.parent for path in paths if re.fullmatch(r'\d.*\.(log|checkpoint)', path.name) and TOO_LARGE not in path.parts}
+    folders = {path.parent for path in paths
+               if re.fullmatch(r'\d.*\.(log|checkpoint)', path.name) and TOO_LARGE not in path.parts}
     known = set(nodes)
     for folder in sorted(each for each in folders if known.isdisjoint((each, *each.parents))):
         yield of_nodes([folder])
@@ -114,7 +115,8 @@ def named_inputs(place):
     """Several files of a node, in its directory and as loose copies."""
     for node in NAMED:
         logs, snapshots = (sorted((TESTDATA / node / LOG).glob(pattern)) for pattern in ('*.log', '*.checkpoint'))
-        forms = logs, snapshots, logs + snapshots, logs[:2], logs[-2:], logs[::2], snapshots[:1] + logs, snapshots[-1:] + logs[-2:]
+        forms = (logs, snapshots, logs + snapshots, logs[:2], logs[-2:], logs[::2], snapshots[:1] + logs,
+                 snapshots[-1:] + logs[-2:])
         for number, files in enumerate(dict.fromkeys(tuple(form) for form in forms if len(form) > 1)):
             folder = place / f'loose-{node.replace("/", "-")}-{number}'
             folder.mkdir()

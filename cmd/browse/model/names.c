@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "core/base/path.h"
 #include "core/select/learn_names.h"
 #include "core/select/topics.h"
 
@@ -59,16 +60,14 @@ struct kmeta_topics *names_read(const char *path, int64_t from, const struct kme
 	struct pupil p = { .topics = kmeta_topics_new() };
 	char *checkpoint = NULL;
 	int64_t end_offset;
-	struct extent extent;
 
 	if (!p.topics || !kmeta_dialect_init(&p.dialect, NULL))
 		return p.topics;
-	extent_begin(&extent, path);
-	if (!extent.is_directory && extent_read_start(&extent))
-		names_learn(&(struct names){ .topics = p.topics,
-		                             .dialect = &p.dialect,
-		                             .limit = INT64_MAX },
-		            path, extent.start.offset);
+	if (!path_is_directory(path))
+		names_learn_at_start(&(struct names){ .topics = p.topics,
+		                                      .dialect = &p.dialect,
+		                                      .limit = INT64_MAX },
+		                     path);
 	if (!from && kmeta_newest_checkpoint(path, INT64_MAX, &checkpoint, &end_offset, &ignored) ==
 	                     KMETA_OK)
 		names_in_log(&p, checkpoint, &whole, job);

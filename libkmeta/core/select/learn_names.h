@@ -25,6 +25,9 @@ struct names {
  */
 void names_learn(const struct names *names, const char *address, int64_t first_offset);
 
+/* The same for the first offset of the log. */
+void names_learn_at_start(const struct names *names, const char *address);
+
 /* Learns from all records of one file. True: it starts at offset 0, and was read completely. */
 bool names_learn_file(const struct names *n, const char *path);
 
