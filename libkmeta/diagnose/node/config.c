@@ -274,7 +274,7 @@ bool configs_use(struct configs *configs, size_t config, const char *address)
 
 const struct config *configs_of_address(const struct configs *configs, const char *address)
 {
-	for (size_t i = 0; i < configs->uses_count; i++)
+	for (size_t i = 0; configs && i < configs->uses_count; i++)
 		if (!strcmp(configs->uses[i].address, address))
 			return &configs->at[configs->uses[i].config];
 	return NULL;

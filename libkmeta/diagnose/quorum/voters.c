@@ -216,8 +216,7 @@ static bool find_configured(struct quorum *q)
 /* Returns the ids, as int32_t, that controller.quorum.voters has for a disk. Empty: unknown. */
 static struct kmeta_bytes quorum_set_voters(const struct quorum *q, size_t n)
 {
-	const struct config *config =
-		q->configs ? configs_of_address(q->configs, q->at[n]->address) : NULL;
+	const struct config *config = configs_of_address(q->configs, q->at[n]->address);
 
 	if (config && config->voters.size)
 		return kmeta_buffer_bytes(&config->voters);
@@ -275,8 +274,7 @@ static void find_role(struct quorum *q, const struct kmeta_info *info, struct st
 
 static bool voter_has_moved(const struct quorum *q, const struct kmeta_info *info)
 {
-	const struct config *config =
-		q->configs ? configs_of_address(q->configs, info->address) : NULL;
+	const struct config *config = configs_of_address(q->configs, info->address);
 	const struct kmeta_info_voter *voter =
 		q->is_dynamic && q->voters ? voter_of(q->voters, info->node_id) : NULL;
 

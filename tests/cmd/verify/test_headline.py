@@ -50,6 +50,19 @@ def test_a_lost_segment_is_named_instead_of_the_record_that_needs_it(words):
     assert re.match('  records are missing: .* 730, .* 309', kmeta(*words, 'live', statuses=(1,)).stdout.splitlines()[1])
 
 
+def test_browse_has_the_verdict_of_verify_for_every_broker():
+    disks = {path.parents[1] for path in TESTDATA.rglob('partition.metadata') if path.parent.name != METADATA}
+    with_log = [disk for disk in sorted(disks) if any(path.stat().st_size for path in disk.glob(f'{METADATA}/*.log'))]
+    assert len(with_log) > 20
+    # Before Kafka 3.7, a broker registers no directories.
+    shutil.copytree(TESTDATA / 'real/kraft-3.3/node-1', 'old')
+    Path('old/orders-0').mkdir()
+    for disk in [*with_log, 'old']:
+        verdict = kmeta('verify', disk, statuses=(0, 1, 2)).stdout
+        screen = kmeta('browse', '--print', disk, statuses=(0, 1)).stdout
+        assert re.search(r'\w+', screen)[0] == re.search(r'\w+', verdict)[0], disk
+
+
 def test_a_corrupt_old_snapshot_is_harmless_beside_other_nodes():
     copy('live', 'second', 'third')
     corrupt(min(Path('live', METADATA).glob('*.checkpoint')))
