@@ -223,8 +223,10 @@ enum kmeta_status quorum_hold_election(struct quorum *q, struct kmeta_finding *w
 {
 	bool has_rival = false;
 
+	/* A running node may have been elected since its quorum-state was read. */
 	for (size_t n = 0; n < q->count; n++)
-		q->standings[n].forgot_lead = has_forgotten_lead(q, q->at[n]);
+		q->standings[n].forgot_lead =
+			!q->disks.at[n]->is_running && has_forgotten_lead(q, q->at[n]);
 	q->newest = next_voter(q, -1);
 	q->worst = -1;
 	if (quorum_find_differences(q, why) != KMETA_OK)
