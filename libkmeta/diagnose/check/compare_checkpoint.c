@@ -183,14 +183,17 @@ void compare_checkpoint(const struct checkpoint_comparison *c)
 	if (status == KMETA_OK)
 		status = compare_all_of_it(&w, &why);
 	if (status != KMETA_OK)
-		findings_add(c->findings,
-		             why.code == KMETA_OUT_OF_MEMORY || (why.code == KMETA_CANNOT_READ &&
-		                                                 is_read_error(why.system_error))
-		                     ? why.code
-		                     : KMETA_NOT_CHECKED,
-		             c->checkpoint->path, -1, -1, "not compared with the log: %s",
-		             why.message);
+		findings_add(c->findings, code_of_unchecked_snapshot(&why), c->checkpoint->path, -1,
+		             -1, "not compared with the log: %s", why.message);
 	left_behind_release(&w.left_behind);
 	kmeta_buffer_release(&w.path);
 	kmeta_image_free(image);
+}
+
+enum kmeta_code code_of_unchecked_snapshot(const struct kmeta_finding *why)
+{
+	if (why->code == KMETA_OUT_OF_MEMORY ||
+	    (why->code == KMETA_CANNOT_READ && is_read_error(why->system_error)))
+		return why->code;
+	return KMETA_NOT_CHECKED;
 }

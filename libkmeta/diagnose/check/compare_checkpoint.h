@@ -21,4 +21,7 @@ void compare_checkpoint(const struct checkpoint_comparison *c);
 /* True for a setting that some release drops when it replays this state (KAFKA-19851). */
 bool setting_may_be_dropped(const struct kmeta_image *image, const struct kmeta_entity *entity);
 
+/* A read error or a lack of memory keeps its code. Any other failure becomes KMETA_NOT_CHECKED. */
+enum kmeta_code code_of_unchecked_snapshot(const struct kmeta_finding *why);
+
 #endif
