@@ -13,38 +13,6 @@
 #include "signals.h"
 #include "time_zone.h"
 
-bool common_progress(void *context, int64_t done, int64_t total)
-{
-	struct common *c = context;
-
-	progress_show(&c->progress, done, total);
-	return true;
-}
-
-void common_verify_progress(void *context, int64_t done, int64_t total)
-{
-	common_progress(context, done, total);
-}
-
-void *common_allocated(const struct common *c, void *memory)
-{
-	if (memory)
-		return memory;
-	common_usage(c, "out of memory");
-}
-
-void *common_memory(struct common *c, size_t size)
-{
-	if (!c->pool)
-		c->pool = common_allocated(c, calloc(1, sizeof(*c->pool)));
-	return memset(common_allocated(c, pool_get(c->pool, size)), 0, size);
-}
-
-char *common_text(struct common *c, const char *text)
-{
-	return memcpy(common_memory(c, strlen(text) + 1), text, strlen(text) + 1);
-}
-
 const struct command_operand common_operands[] = {
 	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
 };

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* help.c: prints -h and --help, wrapped to the width of the terminal. */
+#include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../command.h"
+#include "../version.h"
 
 enum { HELP_WIDTH = 80, HELP_COLUMN = 27 };
 
@@ -158,4 +161,21 @@ void command_print_help(const struct command *command, bool is_short)
 	else
 		print_full_help(command);
 	printf("\nExamples:\n%s", command->examples);
+}
+
+void command_exit_after_help(const struct common *c)
+{
+	struct command as_typed = *c->command;
+
+	as_typed.name = c->out.command;
+	if (c->wants_version)
+		version_print(c->command->name);
+	else if (c->command->help)
+		c->command->help(c);
+	else
+		command_print_help(&as_typed, c->wants_short_help);
+	if ((fflush(stdout) == 0 && !ferror(stdout)) || errno == EPIPE)
+		exit(EXIT_CLEAN);
+	fprintf(stderr, "%s: cannot write: %s\n", c->out.command, strerror(errno));
+	exit(EXIT_TROUBLE);
 }

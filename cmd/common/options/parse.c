@@ -55,15 +55,6 @@ static void list_options(struct parse *p, const struct command *command)
 
 /* ---- values ---- */
 
-struct option_word option_word(const struct command_option *option, size_t number)
-{
-	static const struct option_word end;
-
-	if (option->vocabulary)
-		return option->vocabulary(number);
-	return option->words ? option->words[number] : end;
-}
-
 /* Writes "a, b or c". */
 static void join_words(const struct command_option *option, char *text, size_t size)
 {
@@ -615,6 +606,8 @@ void command_parse(struct common *c, int argc, char **argv)
 			refuse_option(c, &p, argv[optind - 1]);
 		c->wants_short_help = id == 'h';
 		take_option(c, &p, option_index(&p, id), optarg);
+		if (c->wants_help || c->wants_version)
+			command_exit_after_help(c);
 	}
 	for (size_t i = 0; i < p.count; i++)
 		if (p.typed[i])

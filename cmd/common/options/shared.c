@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* shared.c: the options of all commands, and of all that have --output. */
-#include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "../command.h"
-#include "../version.h"
 
 static const char *last_known_release(void)
 {
@@ -36,35 +33,6 @@ static void take_utc(struct common *c, const struct command_option *option, cons
 	c->flags |= KMETA_SHOW_UTC;
 	setenv("TZ", "UTC0", 1);
 	tzset();
-}
-
-/* Ends after --help or --version. Fails if they could not be written to somebody who reads. */
-static _Noreturn void finish_printing(const struct common *c)
-{
-	if ((fflush(stdout) == 0 && !ferror(stdout)) || errno == EPIPE)
-		exit(EXIT_CLEAN);
-	fprintf(stderr, "%s: cannot write: %s\n", c->out.command, strerror(errno));
-	exit(EXIT_TROUBLE);
-}
-
-static void take_help(struct common *c, const struct command_option *option, const char *value)
-{
-	struct command as_typed = *c->command;
-
-	(void)option, (void)value;
-	as_typed.name = c->out.command;
-	if (c->command->help)
-		c->command->help(c);
-	else
-		command_print_help(&as_typed, c->wants_short_help);
-	finish_printing(c);
-}
-
-static void take_version(struct common *c, const struct command_option *option, const char *value)
-{
-	(void)option, (void)value;
-	version_print(c->command->name);
-	finish_printing(c);
 }
 
 static const struct command_option printing_options[] = {
@@ -194,13 +162,13 @@ static const struct command_option shared_options[] = {
 	  .help = "print this help; -h prints a short version",
 	  .manual =
 	          "`-h` prints the common options and three examples. `--help` prints all options.",
-	  TO_FUNCTION(take_help) },
+	  TO_FLAG(struct common, wants_help) },
 	{ .letter = 'V',
 	  .name = "version",
 	  .group = GROUP_GENERAL,
 	  .help = "print the version",
 	  .manual = "Print the version.",
-	  TO_FUNCTION(take_version) },
+	  TO_FLAG(struct common, wants_version) },
 };
 
 const struct command_option *command_option_at(const struct command *command, size_t number)
@@ -250,4 +218,13 @@ struct option_text command_text(const struct command *command, const struct comm
 		text.manual = t->manual ? t->manual : text.manual;
 	}
 	return text;
+}
+
+struct option_word option_word(const struct command_option *option, size_t number)
+{
+	static const struct option_word end;
+
+	if (option->vocabulary)
+		return option->vocabulary(number);
+	return option->words ? option->words[number] : end;
 }

@@ -13,24 +13,6 @@
 #include "core/base/quote.h"
 #include "core/select/learn_names.h"
 
-void common_usage(const struct common *c, const char *format, ...)
-{
-	struct kmeta_buffer shown = { 0 };
-	va_list arguments;
-	char text[4096];
-
-	va_start(arguments, format);
-	vsnprintf(text, sizeof(text), format, arguments);
-	va_end(arguments);
-	memory_limit_take_message(text);
-	quote_terminal(&shown, bytes_of(text));
-	output_hide_temporary(&c->out, &shown);
-	fprintf(stderr, "%s: %.*s (%s --help)\n", c->out.command, (int)shown.size,
-	        shown.at ? shown.at : "", c->out.command);
-	kmeta_buffer_release(&shown);
-	exit(EXIT_TROUBLE);
-}
-
 /* Prints a line with a newline. */
 static void say_line(struct common *c, struct kmeta_buffer *line, bool is_note)
 {

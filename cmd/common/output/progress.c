@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../command.h"
+
 enum { CALLS_A_LOOK = 16, FIRST_AFTER = 1000, AGAIN_AFTER = 200, BAR_WIDTH = 24 };
 
 void progress_begin(struct progress *p, bool wanted, const bool *held)
@@ -67,4 +69,17 @@ void progress_hide(struct progress *p)
 	if (p->visible)
 		fputs("\r\x1b[K", stderr);
 	p->visible = false;
+}
+
+bool common_progress(void *context, int64_t done, int64_t total)
+{
+	struct common *c = context;
+
+	progress_show(&c->progress, done, total);
+	return true;
+}
+
+void common_verify_progress(void *context, int64_t done, int64_t total)
+{
+	common_progress(context, done, total);
 }

@@ -6,19 +6,22 @@
 #include "diagnose/node/replicas.h"
 
 /* A broker may have several of these. */
-enum directories_misfit {
-	DIRECTORIES_MISSING = 1,  /* one is gone, or was not given */
-	DIRECTORIES_SURPLUS = 2,  /* two have one ID, or there are more than the config names */
-	DIRECTORIES_DOUBTFUL = 4, /* one with partitions may be a copy */
-	DIRECTORIES_COPIED = 8,   /* the config proves that one with partitions is a copy */
-	DIRECTORIES_ANY = 15
+enum misfit {
+	MISFIT_MISSING,  /* a directory is gone, or was not given */
+	MISFIT_SURPLUS,  /* two have the same ID, or there are more than the config names */
+	MISFIT_DOUBTFUL, /* a directory with partitions may be a copy */
+	MISFIT_COPIED,   /* the config proves such a copy */
+	MISFIT_ANY,
+	MISFITS
 };
 
-/*
- * Adds the brokers that have any of these misfits, and sorts them. Call it after replicas_judge().
- * "state" and "configs" may be NULL.
- */
-void directories_find(const struct replicas *r, const struct kmeta_image *state,
-                      const struct configs *configs, unsigned misfits, struct node_set *brokers);
+struct misfits {
+	struct node_set brokers[MISFITS]; /* sorted */
+};
+
+/* Call it after replicas_judge(). "state" and "configs" may be NULL. False: out of memory. */
+KMETA_CHECKED bool misfits_find(struct misfits *m, const struct replicas *r, const struct kmeta_image *state,
+                      const struct configs *configs);
+void misfits_release(struct misfits *m);
 
 #endif
