@@ -249,6 +249,7 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 {
 	bool first = true, going = true;
 
+	source_retry_read_errors(source);
 	while (going && !dump_is_done(d)) {
 		struct kmeta_batch batch;
 		struct kmeta_finding finding;

@@ -107,6 +107,7 @@ static enum kmeta_status read_leaders(struct history *h, struct kmeta_source *so
 	const int64_t printed = h->events;
 	enum kmeta_status status = KMETA_OK;
 
+	source_retry_read_errors(source);
 	while (status == KMETA_OK) {
 		struct kmeta_batch batch;
 

@@ -34,7 +34,8 @@ MORE = {'zookeeper.connect': 'zk:2181', 'broker.id': '1', 'security.inter.broker
         'log.segment.bytes': '100000', 'log.cleaner.threads': '200', 'replica.fetch.wait.max.ms': '40000',
         'queued.max.request.bytes': '1000', 'log.cleanup.policy': 'compact,delete', 'compression.type': 'lz4',
         'compression.gzip.level': '9', 'log.cleaner.min.cleanable.ratio': '5e-1', 'delete.topic.enable': 'TRUE',
-        'offsets.topic.replication.factor': '3', 'ssl.client.auth': 'required', 'log.retention.bytes': '+10'}
+        'offsets.topic.replication.factor': '3', 'ssl.client.auth': 'required', 'log.retention.bytes': '+10',
+        'cordoned.log.dirs': '*', 'group.coordinator.rebalance.protocols': 'classic,consumer'}
 
 # KafkaConfig takes these, but no server gets far with them.
 LATER = re.compile(r"the only voter|:99999|'process.roles': ' *'|bootstrap.servers': '[^']*;")

@@ -14,6 +14,7 @@ struct rewound_note {
  * Does the same as kmeta_history(), for the entities that the filter wants too. Records that are lost before those that the filter wants are not
  * reported if a checkpoint in between has the state. "filter" may be NULL.
  * If the history starts before the oldest snapshot, "rewound" says from when the state is complete.
+ * A follower retries after a read error.
  */
 KMETA_CHECKED enum kmeta_status history_chosen(
 	const char *path, const struct kmeta_history_options *options, struct kmeta_filter *filter,

@@ -327,10 +327,11 @@ static void count_change(struct open_event *o, const struct event_record *r)
 static void note_lost_records(const struct event_runs *runs, struct open_event *o,
                               const struct transition *change)
 {
-	const bool is_empty = record_loss_is_return(change->loss) &&
-	                      broker_has_lost_directory(runs->image, change->leader);
+	const enum record_loss loss =
+		record_loss_of_return(runs->image, change->loss, change->leader,
+	                              downtimes_offline_since(runs->downtimes, change->after));
 
-	o->harm.loss = MAX(o->harm.loss, is_empty ? RECORDS_OF_DOUBTED_LEADER : change->loss);
+	o->harm.loss = MAX(o->harm.loss, loss);
 	o->harm.stale += change->loss == RECORDS_OF_STALE_ISR;
 }
 

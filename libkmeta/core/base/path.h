@@ -40,6 +40,19 @@ static inline bool path_is_absolute(const char *path)
 	return *path == '/';
 }
 
+/* True if the last component is the directory that fsck keeps at the top of a volume. */
+static inline bool path_is_lost_and_found(const char *path)
+{
+	static const char name[] = "lost+found";
+	size_t end = strlen(path), start;
+
+	while (end && path[end - 1] == '/')
+		end--;
+	for (start = end; start && path[start - 1] != '/';)
+		start--;
+	return end - start == strlen(name) && !memcmp(path + start, name, strlen(name));
+}
+
 static inline const char *path_pipe_name(const char *path)
 {
 	return strcmp(path, "-") != 0 ? "a pipe" : "standard input";

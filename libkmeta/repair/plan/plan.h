@@ -61,6 +61,7 @@ struct plan {
 	const char *cluster_id;       /* of places without a disk. Borrowed */
 	const char *source;           /* the new files; NULL: "$NEW". Borrowed */
 	int32_t aside;                /* the number after ASIDE_PREFIX */
+	bool is_text;                 /* see plan_advise() */
 	bool recovers;                /* a step runs kmeta-snapshot */
 	bool asks_again;              /* its last step is to run kmeta again, or should be */
 

@@ -280,3 +280,28 @@ recorded_releases() {
 	run "$KMETA_BIN/kmeta-info" "$file"
 	[[ $output == *'a byte order mark hides num.io.threads'* ]]
 }
+
+@test "cordoned directories must be in log.dirs, and the rebalance protocols must include classic" {
+	for value in '*' '*,*' /b '/b, /a' ''; do
+		changed broker log.dirs=/a,/b "cordoned.log.dirs=$value" >server.properties
+		run -0 kmeta server.properties
+		[[ $output != *cordoned* ]]
+	done
+	for value in /c '*,/a'; do
+		changed broker log.dirs=/a,/b "cordoned.log.dirs=$value" >server.properties
+		run kmeta server.properties
+		[[ $output == *"which is not in log.dirs"* ]]
+	done
+	changed broker group.coordinator.rebalance.protocols=consumer >server.properties
+	run kmeta server.properties
+	[[ $output == *"must include classic"* ]]
+	changed broker 'group.coordinator.rebalance.protocols=consumer, classic' >server.properties
+	run -0 kmeta server.properties
+	[[ $output != *"must include classic"* ]]
+}
+
+@test "a password in a URL is hidden" {
+	changed controller listeners=CONTROLLER://user:hunter2@host:1 >server.properties
+	run -1 kmeta server.properties
+	[[ $output == *"//user:"*"[hidden]"* && $output != *hunter2* ]]
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* clock_step.c: finds out whether a log passes a time twice. */
+#include "core/log/clock_step.h"
+
+#include "core/log/source.h"
+
+enum {
+	LEAST_STEP = 60 * 1000, /* milliseconds; controllers' clocks often differ by less */
+	NEAR_OFFSETS = 7200     /* the no-ops of an hour */
+};
+
+/* Returns the first valid batch with one of these offsets and times. */
+static struct log_mark find_batch(const char *path, struct kmeta_range offsets,
+                                  struct kmeta_range times)
+{
+	const struct kmeta_source_options wanted = { .size = sizeof(wanted),
+		                                     .offsets = &offsets,
+		                                     .times = &times,
+		                                     .flags = SOURCE_BY_INDEX };
+	struct kmeta_finding ignored; /* whoever reads the records reports it */
+	struct kmeta_source *source = NULL;
+	struct kmeta_batch batch;
+	enum kmeta_status status = source_open_asking(&source, path, &wanted, NULL, &ignored);
+
+	while (source && (status = kmeta_source_next(source, &batch, &ignored)) == KMETA_DAMAGED)
+		continue;
+	kmeta_source_close(source);
+	return status == KMETA_OK ? log_mark_before(&batch) : LOG_MARK_UNKNOWN;
+}
+
+bool clock_step_find(struct clock_step *step, struct extent *log, int64_t time)
+{
+	struct kmeta_range rest = { 0, INT64_MAX }, later;
+
+	if (time <= 0 || time == INT64_MAX || !extent_read_start(log) || log->has_snapshot_first)
+		return false;
+	later = (struct kmeta_range){ time + 1, INT64_MAX };
+	step->passed = find_batch(log->path, rest, later);
+	if (step->passed.time <= time)
+		return false;
+	rest.first = step->passed.offset;
+	if ((step->passed.time - time < LEAST_STEP || time < log->start.time) &&
+	    rest.first < INT64_MAX - NEAR_OFFSETS)
+		rest.last = rest.first + NEAR_OFFSETS;
+	step->back = find_batch(log->path, rest,
+	                        (struct kmeta_range){ 1, step->passed.time - LEAST_STEP });
+	if (step->back.offset < 0)
+		return false;
+	step->again =
+		find_batch(log->path, (struct kmeta_range){ step->back.offset, INT64_MAX }, later);
+	return true;
+}

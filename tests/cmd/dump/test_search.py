@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: Apache-2.0
+"""--grep beside --fold and --count, and the hints of commands that lack these options."""
+import re
+
+import pytest
+from kit.commands import TESTDATA, kmeta, kmeta_json
+from kit.running_node import RunningNode
+
+LOG = TESTDATA / 'real/kraft-4.3-full/node-1'
+
+
+@pytest.mark.parametrize('text', ['zzzz', 'NO_OP', 'topic-', '99', '"offset":20', '1700000000000'])
+@pytest.mark.parametrize('more', [(), ('--reverse',)])
+def test_a_fold_counts_only_the_no_ops_that_match(text, more):
+    RunningNode('node', no_ops=700)
+    words, statuses = (f'--grep={text}', *more, 'node'), (1 if text == 'zzzz' else 0,)
+    done = kmeta('dump', '--json', '--fold', *words, statuses=statuses)
+    folded = sum(map(int, re.findall(r'(\d+) no-op records? folded', done.stderr)))
+    assert folded + done.stdout.count('\n') == len(kmeta_json('dump', *words, statuses=statuses))
+
+
+def test_count_says_that_it_searches_json():
+    done = kmeta('dump', '--count', '--grep=leader=none', LOG, statuses=(1,))
+    assert done.stdout == '0\n' and '--grep searches JSON; to count lines of text, use | wc -l' in done.stderr
+    assert not kmeta('dump', '--count', '--json', '--grep=TOPIC_RECORD', LOG).stderr + kmeta('dump', '--count', LOG).stderr
+
+
+@pytest.mark.parametrize(('words', 'hint'), [('diff --pretty', 'use --json | jq .'), ('topics --count', 'use --no-headers | wc -l'),
+                                             ('report --count', 'use | wc -l'), ('report --grep=x', 'use | grep'),
+                                             ('collect --count', 'an option of kmeta dump')])
+def test_other_commands_say_what_to_use(words, hint):
+    assert hint in kmeta(*words.split(), LOG, statuses=(2,)).stderr

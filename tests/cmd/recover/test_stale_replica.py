@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The only in-sync replica of orders-0 is on broker 1's second disk. Broker 2 has an out-of-sync replica."""
+import shutil
+from pathlib import Path
+
+import pytest
+from kit import made
+from kit.commands import TESTDATA, kmeta, kmeta_json
+
+WARNING = 'warning: an out-of-sync replica that may be missing records will become leader of orders-0'
+
+
+@pytest.mark.parametrize('producer', [-1, 1], ids=['current state', 'outdated state'])
+@pytest.mark.parametrize(('records', 'pattern', 'is_elected'), [(0, 'node-*', False), (3, 'node-*', True), (3, '*', False)])
+def test_a_stale_replica_leads_only_with_records_and_a_warning(records, pattern, is_elected, producer):
+    shutil.copytree(TESTDATA / 'cases/recover-elects-an-empty-stale-replica/in', 'in')
+    Path(f'in/node-2/orders-0/{0:020}.log').write_bytes(b''.join(made.message(offset, 0, producer) for offset in range(records)))
+    done = kmeta('recover', '--quiet', '--out=new', *sorted(Path('in').glob(pattern)))
+    assert (kmeta_json('image', 'new')[0]['topics']['orders']['partitions']['0']['leader'] == 2) == is_elected
+    assert (WARNING in done.stdout + done.stderr) == is_elected
