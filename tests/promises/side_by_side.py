@@ -8,7 +8,7 @@ NEW and OLD are directories with commands. The inputs are all that testdata stor
 which stay in NEW/side-by-side; --only chooses among questions and inputs.
 
 A difference is another exit status, or another value in JSON, CSV, metrics or the format of kafka-dump-log. New keys
-and columns break nothing.
+and columns break nothing, and where an answer replaces a failure, only the status is compared.
 Sentences for people are not compared, except for the beginning of a verdict. The status is 1 if no rule in
 corrected.txt excuses a difference, or if a rule excuses another number of them than it states. No rule excuses a JSON
 value of another type, or another status for the healthy quorum.
@@ -45,6 +45,7 @@ ABSENT = '(absent)'
 # 1.3.0 takes gigabytes and minutes for this case.
 TOO_LARGE = 'record-with-millions-of-fields'
 OTHER_TYPE = ' (another type)'
+DEAD = 'dead-disk'
 HEALTHY = TESTDATA / 'situations/healthy-quorum'
 
 # IN stands for the inputs, which otherwise come last. OUT is a new path.
@@ -112,12 +113,12 @@ def aged_inputs(place):
 
 
 def named_inputs(place):
-    """Several files of a node, in its directory and as loose copies."""
+    """One or several files of a node, in its directory and as loose copies."""
     for node in NAMED:
         logs, snapshots = (sorted((TESTDATA / node / LOG).glob(pattern)) for pattern in ('*.log', '*.checkpoint'))
         forms = (logs, snapshots, logs + snapshots, logs[:2], logs[-2:], logs[::2], snapshots[:1] + logs,
-                 snapshots[-1:] + logs[-2:])
-        for number, files in enumerate(dict.fromkeys(tuple(form) for form in forms if len(form) > 1)):
+                 snapshots[-1:] + logs[-2:], *([file] for file in logs + snapshots))
+        for number, files in enumerate(dict.fromkeys(tuple(form) for form in forms if form)):
             folder = place / f'loose-{node.replace("/", "-")}-{number}'
             folder.mkdir()
             yield files, OF_FILES
@@ -193,25 +194,62 @@ def lost_mount(place):
     return [settings], OF_TEXTS
 
 
-INPUTS = {'stored': stored_inputs, 'aged': aged_inputs, 'named': named_inputs,
+def corrupt_snapshot_inputs(place):
+    """A node whose only segment starts after offset 0, beside a valid and beside a corrupt snapshot."""
+    source = TESTDATA / NAMED[0]
+    for name in 'valid-snapshot', 'corrupt-snapshot':
+        node = shutil.copytree(source, place / name, ignore=shutil.ignore_patterns('0*'))
+        later = sorted(source.glob(f'{LOG}/*.log'))[1:]
+        segment = node / LOG / later[0].name
+        segment.write_bytes(b''.join(path.read_bytes() for path in later))
+        snapshot = pathlib.Path(shutil.copy(max(source.glob(f'{LOG}/*.checkpoint')), node / LOG))
+        if name == 'corrupt-snapshot':
+            flip(snapshot, random.Random(name))
+        yield of_nodes([node])
+        for files in [segment], [snapshot], [snapshot, segment], [segment, source]:
+            yield files, OF_FILES
+
+
+def unreadable_inputs(place):
+    """A node with two disks, of which one fails with EIO. Root could read a directory without permissions."""
+    for name in 'data', 'more':
+        node = shutil.copytree(TESTDATA / 'nodes/two-disks', place / f'unreadable-{name}')
+        (node / name).rename(node / DEAD)
+        subprocess.run(['cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', node.with_suffix('.so'),
+                        HERE.parent / 'kit/scripts/read_error.c'], check=True)
+        yield of_nodes([node])
+        yield of_nodes(sorted(node.iterdir()))
+
+
+INPUTS = {'stored': stored_inputs, 'aged': aged_inputs, 'named': named_inputs, 'snapshot': corrupt_snapshot_inputs,
+          'unreadable': unreadable_inputs,
           'damaged': lambda place: [*damaged_inputs(place), gzip_with_garbage(place), lost_mount(place)]}
 
 
 # ---- answers ----
 
 
+def surroundings(path, scratch):
+    """Returns the environment and the working directory of a command."""
+    for node in path, path.parent:
+        if (node / DEAD).is_dir():
+            pathlib.Path(scratch, 'failing').touch()
+            return {'env': {'TZ': 'UTC', 'LD_PRELOAD': node.with_suffix('.so'), 'BAD_PATH': DEAD}, 'cwd': scratch}
+    return {'env': {'TZ': 'UTC'}}
+
+
 def ask(commands, question, paths):
     """Returns the status, the output, and whether the command line was refused."""
     with tempfile.TemporaryDirectory() as scratch:
         name, *words = shlex.split(question if 'IN' in question else question + ' IN')
-        line = [commands / f'kmeta-{name}']
+        line = [commands.absolute() / f'kmeta-{name}']
         for word in words:
             if 'IN' in word:
                 line += [word.replace('IN', str(path)) for path in paths]
             else:
                 line.append(word.replace('OUT', f'{scratch}/out'))
         try:
-            done = subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, timeout=120, env={'TZ': 'UTC'})
+            done = subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, timeout=120, **surroundings(paths[0], scratch))
         except subprocess.TimeoutExpired:
             return 'none', b'', False
     done.stdout = done.stdout.replace(scratch.encode(), b'SCRATCH')
@@ -262,6 +300,10 @@ def aligned(old, new):
     if len(old) == len(new):
         yield from enumerate(zip(old, new))
         return
+    if all(rows and isinstance(rows[-1], dict) and 'summary' in rows[-1] for rows in (old, new)):
+        yield from aligned(old[:-1], new[:-1])
+        yield len(old) - 1, (old[-1], new[-1])
+        return
     matcher = difflib.SequenceMatcher(None, list(map(json.dumps, old)), list(map(json.dumps, new)))
     for _, old_start, old_end, new_start, new_end in matcher.get_opcodes():
         yield from enumerate(itertools.zip_longest(old[old_start:old_end], new[new_start:new_end], fillvalue=ABSENT), old_start)
@@ -283,7 +325,7 @@ def changed_values(key, old, new):
         for number, pair in aligned(old, new):
             yield from changed_values(f'{key}[{number}]', *pair)
     else:
-        yield f'{key} {json.dumps(old)} -> {json.dumps(new)}{OTHER_TYPE if has_other_type(old, new) else ""}'
+        yield key, old, new
 
 
 def value_differences(question, old, new):
@@ -291,34 +333,46 @@ def value_differences(question, old, new):
     if old[2]:
         return
     if old[0] != new[0]:
-        yield f'status {old[0]} -> {new[0]}'
-    if old[1] != new[1]:
+        yield 'status', old[0], new[0]
+    is_new_answer = old[0] == 2 and (new[0] != 2 or not old[1])
+    if old[1] != new[1] and not is_new_answer:
         yield from changed_values('', rows(question, old[1]), rows(question, new[1]))
 
 
 def compare(new, old, paths, question):
-    """Returns each difference as a line, with its inputs and whether a rule may excuse it."""
+    """Returns each difference as its place, its new value in JSON, its inputs, and whether a rule may excuse it."""
     def portable(text):
         return str(text).replace(f'{new.absolute()}/', '').replace(f'{TESTDATA.parent}/', '')
 
     inputs = [portable(path) for path in paths]
     is_healthy = all(HEALTHY in path.parents for path in paths)
-    return [(f'{question} {" ".join(inputs)}: {portable(found)}', inputs,
-             not found.endswith(OTHER_TYPE) and not (is_healthy and found.startswith('status ')))
-            for found in value_differences(question, ask(old, question, paths), ask(new, question, paths))]
+    return [(portable(f'{question} {" ".join(inputs)}: {key} {json.dumps(before)}'),
+             portable(json.dumps(after)) + OTHER_TYPE * has_other_type(before, after), inputs,
+             not has_other_type(before, after) and not (is_healthy and key == 'status'))
+            for key, before, after in value_differences(question, ask(old, question, paths), ask(new, question, paths))]
 
 
 # ---- corrections ----
+
+
+def is_stated(value: object, stated: object) -> bool:
+    if isinstance(stated, dict) and stated:
+        return isinstance(value, dict) and all(is_stated(value.get(key, ABSENT), each) for key, each in stated.items())
+    if isinstance(stated, str) and stated.endswith(' ...'):
+        return isinstance(value, str) and value.startswith(stated.removesuffix('...'))
+    return value == stated
 
 
 @dataclasses.dataclass
 class Rule:
     scope: str  # a number of differences, or inputs with commas between them
     pattern: re.Pattern
+    values: list[object]
     excused: int = 0
 
-    def matches(self, line: str, inputs: list[str]) -> bool:
-        return (self.scope.isdigit() or set(inputs) <= set(self.scope.split(','))) and bool(self.pattern.search(line))
+    def matches(self, where: str, value: str, inputs: list[str]) -> bool:
+        return ((self.scope.isdigit() or set(inputs) <= set(self.scope.split(','))) and bool(self.pattern.search(where))
+                and any(is_stated(json.loads(value), stated) for stated in self.values))
 
     def is_miscounted(self, asked_all: bool) -> bool:
         if not self.scope.isdigit():
@@ -328,10 +382,15 @@ class Rule:
 
 def corrections(path):
     for number, line in enumerate(path.read_text().splitlines(), 1):
-        if found := re.fullmatch(r'(\d+|(?:testdata|side-by-side)/\S+) +(.+)', line):
-            yield Rule(found[1], re.compile(found[2]))
-        elif line and line[0] != '#':
+        if not line or line[0] == '#':
+            continue
+        found = re.fullmatch(r'(\d+|(?:testdata|side-by-side)/\S+) +(.+?)(?: -> (.+))?', line)
+        if not found:
             sys.exit(f'{path}:{number}: a rule must begin with its inputs, or with the number of differences that it excuses')
+        try:
+            yield Rule(found[1], re.compile(found[2]), json.loads(f'[{found[3]}]' if found[3] else ''))
+        except ValueError:
+            sys.exit(f'{path}:{number}: a rule must end with " -> " and its new values in JSON')
 
 
 def main():
@@ -352,12 +411,12 @@ def main():
     unknown = 0
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         for lines in pool.map(lambda each: compare(given.new, given.old, *each), asked):
-            for line, names, is_excusable in lines:
-                if rule := next((rule for rule in rules if is_excusable and rule.matches(line, names)), None):
+            for where, value, names, is_excusable in lines:
+                if rule := next((rule for rule in rules if is_excusable and rule.matches(where, value, names)), None):
                     rule.excused += 1
                 else:
                     unknown += 1
-                    print(line, flush=True)
+                    print(f'{where} -> {value}', flush=True)
     miscounted = [rule for rule in rules if rule.is_miscounted(not given.inputs and not given.only)]
     for rule in miscounted:
         print(f'{given.corrected.name}: {rule.excused} differences match the rule: {rule.scope} {rule.pattern.pattern}')

@@ -41,8 +41,13 @@ compare_with() {
 	[ "$status" -eq 0 ]
 }
 
-@test "a correction excuses another value, but not another type" {
+@test "a correction excuses the value that it states, but no other value or type" {
 	echo 'testdata/nodes/single/data ^stat ' >rules
+	compare_with stat 'exec "$real" "$@"' --corrected=rules
+	[[ $output == 'rules:1: a rule must end with '* ]]
+	echo 'testdata/nodes/single/data ^stat -> 7, {"unknown": true}' >rules
+	compare_with stat '"$real" "$@" | sed -E "s/(\"records\":)[0-9]+/\18/"' --corrected=rules
+	[ "$status" -eq 1 ]
 	compare_with stat '"$real" "$@" | sed -E "s/(\"records\":)[0-9]+/\17/"' --corrected=rules
 	[ "$status" -eq 0 ]
 	[[ $output != *' 0 corrected results'* ]]
@@ -61,19 +66,19 @@ compare_with() {
 
 @test "a rule excuses only its inputs, or its number of differences" {
 	for rule in '0 1 ^stat' '1 0 ^stat' '1 testdata/nodes ^stat' '1 ^stat .*status'; do
-		echo "${rule#* }" >rules
+		echo "${rule#* } -> 1" >rules
 		compare_with stat '"$real" "$@"; exit 1' --corrected=rules
 		[ "$status" -eq "${rule%% *}" ]
 	done
 	[[ $output == 'rules:1: a rule must begin with its inputs'* ]]
 	PYTHONPATH=$project/tests/promises python3 -Bc '
 from side_by_side import Rule
-assert [Rule("2", None, n).is_miscounted(True) for n in (1, 2, 3)] == [True, False, True]
-assert [Rule("testdata/a", None, n).is_miscounted(True) for n in (0, 1)] == [True, False]'
+assert [Rule("2", None, [], n).is_miscounted(True) for n in (1, 2, 3)] == [True, False, True]
+assert [Rule("testdata/a", None, [], n).is_miscounted(True) for n in (0, 1)] == [True, False]'
 }
 
 @test "no rule excuses a guard that blocks the healthy quorum" {
-	echo '100 ^verify --before-start' >rules
+	echo '100 ^verify --before-start -> 1' >rules
 	compare_with verify '"$real" "$@"; exit 1' --corrected=rules --only='^verify --before-start .*healthy-quorum'
 	[ "$status" -eq 1 ]
 	[[ $output == *'healthy-quorum/node-1: status 0 -> 1'* ]]
@@ -84,4 +89,12 @@ assert [Rule("testdata/a", None, n).is_miscounted(True) for n in (0, 1)] == [Tru
 	inputs=named compare_with sql '"$real" "$@" | sed "s/\"log\":/\"other\":/"' --only='^sql .*select log.*/kraft-4.3-full/'
 	[ "$status" -eq 1 ]
 	[[ $output == *'.log testdata/'*'.log: [0].log '*' -> "(absent)"'* ]]
+}
+
+@test "a single file beside a corrupt snapshot, and a node with a dead disk, are compared" {
+	is_sanitized && skip "nothing can be preloaded"
+	inputs=snapshot compare_with report '"$real" "$@"; exit 2' --only='^report .*corrupt-snapshot'
+	[[ $output == *'-o json side-by-side/corrupt-snapshot/__cluster_metadata-0/00000000000000000310.log: status 0 -> 2'* ]]
+	inputs=unreadable compare_with info '"$real" "$@"; exit 0' --only='^info '
+	[[ $output == *'side-by-side/unreadable-more: status 2 -> 0'* ]]
 }
