@@ -10,8 +10,8 @@ enum {
 };
 
 /* Returns the first valid batch with one of these offsets and times. */
-static struct log_mark find_batch(const char *path, struct kmeta_range offsets,
-                                  struct kmeta_range times)
+static struct log_mark find_timed_batch(const char *path, struct kmeta_range offsets,
+                                        struct kmeta_range times)
 {
 	const struct kmeta_source_options wanted = { .size = sizeof(wanted),
 		                                     .offsets = &offsets,
@@ -35,18 +35,18 @@ bool clock_step_find(struct clock_step *step, struct extent *log, int64_t time)
 	if (time <= 0 || time == INT64_MAX || !extent_read_start(log) || log->has_snapshot_first)
 		return false;
 	later = (struct kmeta_range){ time + 1, INT64_MAX };
-	step->passed = find_batch(log->path, rest, later);
+	step->passed = find_timed_batch(log->path, rest, later);
 	if (step->passed.time <= time)
 		return false;
 	rest.first = step->passed.offset;
 	if ((step->passed.time - time < LEAST_STEP || time < log->start.time) &&
 	    rest.first < INT64_MAX - NEAR_OFFSETS)
 		rest.last = rest.first + NEAR_OFFSETS;
-	step->back = find_batch(log->path, rest,
-	                        (struct kmeta_range){ 1, step->passed.time - LEAST_STEP });
+	step->back = find_timed_batch(log->path, rest,
+	                              (struct kmeta_range){ 1, step->passed.time - LEAST_STEP });
 	if (step->back.offset < 0)
 		return false;
-	step->again =
-		find_batch(log->path, (struct kmeta_range){ step->back.offset, INT64_MAX }, later);
+	step->again = find_timed_batch(log->path,
+	                               (struct kmeta_range){ step->back.offset, INT64_MAX }, later);
 	return true;
 }

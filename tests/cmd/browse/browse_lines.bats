@@ -186,3 +186,10 @@ load ../browse_terminal
 	shows '^ +290 .* User:bob deny '
 	shows '^ offset 290 '
 }
+
+@test "the line of a huge record is not wrapped to its end" {
+	grep -q -e -O2 "$KMETA_BIN/flags" || skip "the limit is for an optimized build"
+	run -0 with_cpu_limit 7 "$KMETA_BIN/kmeta-browse" --print --command=G \
+		"$TESTDATA/cases/record-with-millions-of-fields/00000000000000000000.log"
+	[[ $output == *"!! CLIENT_QUOTA_RECORD"* ]]
+}

@@ -361,3 +361,15 @@ count_fetches() {
 	done
 	kmeta dump --json "$log" | cmp - records.jsonl
 }
+
+@test "the first screen of a host names a recent loss, and a recovery's retention hold" {
+	served=$TESTDATA/cases/all-is-well-after-every-record-is-lost/node-1/__cluster_metadata-0 serve
+	run kmeta "$at"
+	[[ $output == *"(records-lost)"*"kmeta history --unclean $at "* ]]
+	kmeta recover -q --out=new "$TESTDATA"/cases/guard-blocks-a-recovered-voter/node-? --voters=1,2,3
+	python3 -c 'import sys; from kit import made
+sys.stdout.buffer.write(made.control_batch([made.leader_change(1, [1, 2, 3])], 107, 102))' >new/__cluster_metadata-0/00000000000000000107.log
+	served=new/__cluster_metadata-0 serve --log-start=107
+	run kmeta "$at"
+	[[ $output == *"(topics-held)"* ]]
+}

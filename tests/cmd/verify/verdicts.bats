@@ -165,6 +165,8 @@ on_small_disk() {
 	run -0 on_small_disk true
 	run -1 on_small_disk 'cat /dev/zero >filler'
 	[[ ${lines[0]} == "cannot start: "*"the disk is full"*"Kafka needs 21 MiB"* ]]
+	run on_small_disk 'head -c 20m /dev/zero >filler; kmeta node; exit'
+	[[ $output == *"the disk is nearly full"* ]]
 	run -1 on_small_disk 'seq 99 | xargs touch'
 	[[ ${lines[0]} == "cannot start: "*"0 inodes are free"* ]]
 	run -1 on_small_disk 'mount -o remount,ro .'
