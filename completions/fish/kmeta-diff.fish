@@ -53,6 +53,6 @@ complete -c kmeta-diff -s q -l quiet -d 'Print nothing; only set the exit status
 complete -c kmeta-diff -l bootstrap-server -x -d 'Broker to connect to (Kafka 3.9+)'
 complete -c kmeta-diff -l bootstrap-controller -x -d 'Controller to connect to'
 complete -c kmeta-diff -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'
-complete -c kmeta-diff -l directory -x -d 'Same as --snapshot'
+complete -c kmeta-diff -l directory -x -d 'Read this directory'
 complete -c kmeta-diff -s h -l help -d 'Print this help; -h prints a short version'
 complete -c kmeta-diff -s V -l version -d 'Print the version'

@@ -49,6 +49,6 @@ complete -c kmeta-verify -s q -l quiet -d 'Print only findings that affect the e
 complete -c kmeta-verify -l bootstrap-server -x -d 'Broker to connect to (Kafka 3.9+)'
 complete -c kmeta-verify -l bootstrap-controller -x -d 'Controller to connect to'
 complete -c kmeta-verify -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'
-complete -c kmeta-verify -l directory -x -d 'Same as --snapshot'
+complete -c kmeta-verify -l directory -x -d 'Read this directory'
 complete -c kmeta-verify -s h -l help -d 'Print this help; -h prints a short version'
 complete -c kmeta-verify -s V -l version -d 'Print the version'

@@ -65,8 +65,8 @@ static const struct command_option input_options[] = {
 	{ .name = "directory",
 	  .argument = "DIR",
 	  .group = GROUP_KAFKA,
-	  .help = "same as --snapshot",
-	  .manual = "The same as `--snapshot`.",
+	  .help = "read this directory",
+	  .manual = "Read this directory, as if it were an operand.",
 	  .target = OPTION_ADDRESS,
 	  .value = "directory" },
 };
