@@ -250,3 +250,42 @@ is_gone() {
 		is_gone
 	done
 }
+
+@test "a zip with a compression method that libarchive lacks is not called corrupt" {
+	# Stored blocks are the same in Deflate and in Deflate64, which is method 9.
+	python3 - "$node"/*/00000000000000000000.log <<-'END'
+		import pathlib, sys, zipfile
+		with zipfile.ZipFile('a.zip', 'w', zipfile.ZIP_DEFLATED, compresslevel=0) as archive:
+		    archive.write(sys.argv[1], '__cluster_metadata-0/00000000000000000000.log')
+		data = bytearray(pathlib.Path('a.zip').read_bytes())
+		data[8] = data[data.rindex(b'PK\1\2') + 10] = 9
+		pathlib.Path('a.zip').write_bytes(data)
+	END
+	for input in a.zip -; do
+		run -2 kmeta verify $input < <(cat a.zip)
+		[[ $output == *': Unsupported ZIP compression method ('*'); extract the archive first' ]]
+	done
+}
+
+@test "no part of a split zip is read as a segment" {
+	python3 -m zipfile -c whole.zip "$node"
+	for marker in PK00 'PK\007\010'; do
+		{ printf %b "$marker" && cat whole.zip; } >one.zip
+		run -2 kmeta verify one.zip
+		[[ $output == *'this is a split zip archive; extract it first: 7z x one.zip'* ]]
+	done
+	split -n 3 --numeric-suffixes=1 one.zip parts.z
+	mv parts.z03 parts.zip
+	for part in parts.z01 parts.z02 parts.zip; do
+		run -2 kmeta verify $part
+		[[ $output == *'this is part of a split zip archive; extract it first: 7z x parts.zip'* ]]
+	done
+	cp whole.zip parts.zip
+	run -0 kmeta verify parts.zip
+}
+
+@test "an empty zip has no log" {
+	python3 -m zipfile -c empty.zip
+	run -2 kmeta verify empty.zip
+	[[ $output == *'not a metadata or log directory'* ]]
+}
