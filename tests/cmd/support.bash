@@ -142,6 +142,14 @@ with_cpu_limit() (
 	exec timeout 300 "$@"
 )
 
+# as_cron MANUAL BIN SED-SCRIPT: runs the crontab of a manual in cron's environment. BIN stands for /usr/local/bin.
+as_cron() {
+	local table
+	table=$(grep -B 1 '^[0-9]* \* \* \* \* ' "$project/man/$1") || return
+	env -i HOME="$PWD" PATH=/usr/bin:/bin sh -c \
+		"$(sed "/^\./d; s/^[0-9]*[ *]*//; s|/usr/local/bin|'$2'|; $3" <<<"$table")"
+}
+
 # as_nobody COMMAND...: runs it without root's right to read and write everything
 as_nobody() {
 	if [ "$(id -u)" = 0 ]; then

@@ -497,3 +497,10 @@ restarted() {
 	same_log
 	run -1 grep connection "$advertised"
 }
+
+@test "the cron line in the manual makes a backup, and prints nothing" {
+	serve
+	run -0 as_cron kmeta-fetch.1 "$KMETA_BIN" "s/controller-1:9093/$at/"
+	[ -z "$output" ]
+	same_log
+}

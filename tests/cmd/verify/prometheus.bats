@@ -115,16 +115,13 @@ as_json() {
 }
 
 @test "the cron line in the manual keeps the last metrics if the command fails" {
-	manual=$project/man/kmeta-verify.1
 	mkdir collected bin
-	line=$(sed -n 's/^17 \* \* \* \* \(cd .*prometheus.*\)/\1/p' "$manual" |
-		sed "s|/var/lib/node_exporter|$PWD/collected|; s|/var/lib/kafka/data|$TESTDATA/real/kraft-4.3-full/node-1|")
-	[ -n "$line" ]
-	PATH=$KMETA_BIN:$PATH sh -c "$line"
+	paths="s|/var/lib/node_exporter|$PWD/collected|; s|/var/lib/kafka/data|$TESTDATA/real/kraft-4.3-full/node-1|"
+	as_cron kmeta-verify.1 "$KMETA_BIN" "$paths"
 	grep -q '^kmeta_verify_timestamp_seconds{' collected/kmeta.prom
 	cp collected/kmeta.prom before
 	printf '#!/bin/sh\nexit 127\n' >bin/kmeta
 	chmod +x bin/kmeta
-	PATH=$PWD/bin:$PATH run sh -c "$line"
+	run -1 as_cron kmeta-verify.1 "$PWD/bin" "$paths"
 	cmp before collected/kmeta.prom
 }
