@@ -25,10 +25,20 @@ setup() {
 	chmod +x tools/setup make
 }
 
-@test "the demo counts the files, and ends with records, a difference and the verdict on one screen" {
+@test "the demo counts the files, and ends with the main jobs on one screen" {
 	run -0 "$demo" screen build/release ./make
-	[[ $output == *'building: 51 of 60 files'*'{"offset":'*'missing broker 11'*'clean: '*'Try next'* ]]
-	[ "$(sed -n '/^\$ PATH/,$p' <<<"$output" | fold -w 80 | wc -l)" -lt 24 ]
+	[[ $output == *'building: 51 of 60 files'*'# Dump'*'{"offset":'*'"brokerId":11,'*'"fenced":1}'*'# Diff'* ]]
+	[[ $output == *'# Diff'*'1 partition on broker 11'*'4 partitions missing broker 11'*'fenced'*'# Verify'* ]]
+	[ ! -e "$KMETA_BIN/kmeta-browse" ] || [[ $output == *'# Browse'*'broker 11 down'*'100%'*'# Verify'* ]]
+	[[ $output == *'# Verify'*'/00000000000000000000.log'*'crc-mismatch'*'byte 3690'*'# Try next'*'kmeta DIR'* ]]
+	[ "$(sed -n '/^\$ PATH/,$p' <<<"$output" | fold -w 80 | wc -l)" -le 50 ]
+}
+
+@test "the demo neither runs nor suggests a terminal UI that was not built" {
+	mkdir build/bare
+	ln -s "$KMETA_BIN"/kmeta{,-dump,-diff,-verify} build/bare
+	run -0 "$demo" screen build/bare ./make
+	[ "$(grep -oE '^[$ ] kmeta [a-z]+' <<<"$output" | cut -c 9- | paste -sd ' ')" = 'dump diff verify' ]
 }
 
 @test "the tour runs to its end" {
