@@ -43,6 +43,11 @@ deb:  ## build Debian packages of the committed tree in build/deb
 	@tools/setup deb
 	@packaging/deb $(VERSION)
 
+ARCHES ?= $(ARCH)
+
+release:  ## put all packages of the committed tree in build/kmeta-VERSION-release, the static ones for ARCHES
+	+@MAKE='$(MAKE)' packaging/release $(VERSION) $(ARCHES)
+
 check-static: static  ## run the static program in an empty root directory
 	$(AGAIN) all
 	@tests/static/run build/static-$(ARCH) $(OUT) $(ARCH)
@@ -62,4 +67,4 @@ check-wine:  ## the same with Python for Windows under Wine; needs micromamba
 	@tools/setup wine
 	$(AGAIN) check-wheel-any KMETA_WINDOWS=$(abspath build/windows)
 
-.PHONY: static static-tree dist-static rpm wheel wheel-any deb check-static check-packages check-wheel-any check-wine
+.PHONY: static static-tree dist-static rpm wheel wheel-any deb release check-static check-packages check-wheel-any check-wine
