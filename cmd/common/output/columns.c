@@ -9,6 +9,7 @@
 #include <wchar.h>
 
 #include "core/base/chars.h"
+#include "core/base/port.h"
 
 enum {
 	DEFAULT_WIDTH = 80,
@@ -93,7 +94,7 @@ static size_t width_at(wchar_t c, size_t column)
 bool columns_open(struct columns *c, bool color)
 {
 	/* The text is UTF-8 in any locale, and containers mostly have none. */
-	c->locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+	c->locale = newlocale(LC_CTYPE_MASK, PORT_UTF8_LOCALE, (locale_t)0);
 	if (!c->locale)
 		c->locale = newlocale(LC_CTYPE_MASK, "", (locale_t)0);
 	if (!c->locale)

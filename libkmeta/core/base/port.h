@@ -26,14 +26,14 @@
 #define htole64 OSSwapHostToLittleInt64
 #define st_mtim st_mtimespec
 
-#define PORT_LIBSNAPPY  "libsnappy.1.dylib"
-#define PORT_LIBARCHIVE "libarchive.13.dylib"
-#define PORT_LIBGSSAPI  "libgssapi_krb5.2.2.dylib"
+/* With a bare name, dlopen() would also search the current directory. */
+#define PORT_LIBSNAPPY  "@rpath/libsnappy.1.dylib"
+#define PORT_LIBARCHIVE "@rpath/libarchive.13.dylib"
+#define PORT_LIBGSSAPI  "@rpath/libgssapi_krb5.2.2.dylib"
 
 #define program_invocation_name (**_NSGetArgv())
 
 extern char **environ;
-
 void explicit_bzero(void *at, size_t size);
 void *memrchr(const void *at, int byte, size_t size);
 
@@ -120,5 +120,12 @@ static inline void close_if_open(int fd)
 	if (fd >= 0)
 		close(fd);
 }
+
+/* A UTF-8 locale that needs no installation. Not every release of macOS has C.UTF-8. */
+#ifdef __APPLE__
+#define PORT_UTF8_LOCALE "en_US.UTF-8"
+#else
+#define PORT_UTF8_LOCALE "C.UTF-8"
+#endif
 
 #endif

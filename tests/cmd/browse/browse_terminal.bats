@@ -920,3 +920,14 @@ answered() {
 	send ,
 	sees ' offset 610 '
 }
+
+@test "keys work where poll() rejects /dev/tty, as on macOS" {
+	! is_sanitized || skip "nothing can be preloaded"
+	cc -D_GNU_SOURCE -shared -fPIC -o macos_poll.so "$scripts/macos_poll.c"
+	start 100 30 "$(within "xterm-256color LD_PRELOAD=$PWD/macos_poll.so" "$node")"
+	same 100x30 '' "$node"
+	send 3j
+	same 100x30 3j "$node"
+	send q
+	sees 'status 0'
+}
