@@ -108,7 +108,8 @@ def missing_packages() -> list[str]:
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: str | None = None) -> str:
     """The hook of PEP 517."""
     if missing := missing_packages():
-        raise SystemExit(f'kmeta cannot build its commands: install {" ".join(missing)} (as Debian calls them), '
+        source = 'Homebrew' if sys.platform == 'darwin' else 'Debian'
+        raise SystemExit(f'kmeta cannot build its commands: install {" ".join(missing)} (as {source} calls them), '
                          'or take the wheel of "make wheel", which needs nothing.')
     run('make', f'-j{os.cpu_count() or 1}', 'ONE=1', f'CFLAGS={os.environ.get("CFLAGS", "-O2")}', 'commands')
     return pack(ROOT / 'build/one', [re.sub(r'[-.]', '_', sysconfig.get_platform())], [], wheel_directory)

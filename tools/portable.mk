@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# portable.mk: builds for musl and for macOS, on Debian. The Makefile includes it.
+# portable.mk: builds for musl, for macOS and with other releases of the libraries, on Debian. The Makefile includes it.
 
 # ---- Other people's libraries, also for the page ----
 
@@ -29,9 +29,22 @@ objects: $(PRODUCT_OBJECTS)
 compile-musl: their-headers
 	$(AGAIN) OUT=build/portable/musl CC=musl-gcc CFLAGS='-O0 -Werror' $(THEIR_HEADERS) objects
 
-compile-macos: their-headers
-	$(AGAIN) OUT=build/portable/macos CC='$(ZIG) cc -target aarch64-macos.13.0' COPIES= \
-	    CFLAGS='-O0 -g0 -fno-sanitize=all -Werror' $(THEIR_HEADERS) objects
+compile-versions:
+	@tools/library-versions build/portable/versions $(CC) -std=c17 -Ilibkmeta $(DEFINES) $(WARNINGS)
+
+# ---- Linking: what make install does on a Mac, with stubs in the place of Homebrew ----
+
+CROSS_MACOS := build/portable/macos
+ZIG_FILES    = $(wildcard build/ziglang/lib/*/site-packages/ziglang/lib)
+
+link-macos:
+	@tools/homebrew-stubs $(CROSS_MACOS)/opt $(FORMULAE)
+	@for name in System m dl pthread; do install -C -D -m 644 $(ZIG_FILES)/libc/darwin/libSystem.tbd $(CROSS_MACOS)/sdk/lib$$name.tbd; done
+	$(AGAIN) OUT=$(CROSS_MACOS) MACOS=1 KEGS=$(CROSS_MACOS)/opt PKG_CONFIG='PKG_CONFIG_LIBDIR= pkg-config' \
+	    CC='$(ZIG) clang -target arm64-apple-macos13' AR='$(ZIG) ar' CFLAGS='-O0 -Werror' \
+	    CPPFLAGS='-nostdinc -isystem $(ZIG_FILES)/include -isystem $(ZIG_FILES)/libc/include/any-darwin-any' \
+	    LDFLAGS='-fuse-ld=lld -B$(dir $(realpath $(shell command -v ld.lld))) -L$(CROSS_MACOS)/sdk' \
+	    TOOLS='$(TOOLS)' DESTDIR=$(CROSS_MACOS)/root install
 
 # ---- Running: the commands that need no more libraries than libkmeta ----
 
@@ -47,9 +60,9 @@ musl: their-sources
 	    LIBS='$(MUSL_LIBS)' EXTRA_LIBS= commands $(HELPERS:%=$(MUSL)/%) \
 	    $(patsubst %,$(MUSL)/tests/fuzz/replay_%,$(filter-out archive,$(FUZZERS)))
 
-portable:  ## compile all files for musl and for macOS, and test a build with musl
+portable:  ## compile with old and new libraries, link for macOS, and test a build with musl
 	@tools/setup portable
-	$(AGAIN) compile-musl compile-macos musl
+	$(AGAIN) compile-versions compile-musl link-macos musl
 	@tests/run $(MUSL) $(MUSL_TESTS)
 
-.PHONY: their-headers their-sources objects compile-musl compile-macos musl portable
+.PHONY: their-headers their-sources objects compile-musl compile-versions link-macos musl portable

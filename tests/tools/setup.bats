@@ -58,3 +58,25 @@ set_up() {
 	PATH=$PWD/bin:$PATH run -0 env -u SKIPPED_IN "$project/tests/run" "$PWD/build" state/sql.bats absent_phrases
 	[[ $output == *'skip  tests/cmd/state/sql.bats: '*' (needs '*' skipped, as named above'*'1 passed, 0 failed' ]]
 }
+
+@test "a linter of another release is named" {
+	rm bin/dpkg-query bin/apt-get
+	ln -s "$(command -v grep)" "$(command -v head)" bin
+	for program in cc make python3 gzip xz gcc clang ruff mandoc; do
+		fake $program :
+	done
+	fake clang-format 'echo Debian clang-format version 14.0.6'
+	fake clang-tidy 'echo Debian LLVM version 14.0.6'
+	fake shellcheck 'echo ShellCheck; echo version: 0.9.0'
+	fake mypy 'echo mypy 1.0.1'
+	run -0 env PATH="$PWD/bin" "$project/tools/setup" lint
+	[ -z "$output" ]
+	fake mypy 'echo mypy 1.15.0'
+	run -0 env PATH="$PWD/bin" "$project/tools/setup" lint
+	[[ $output == 'tools/setup: make lint expects mypy 1.0, as in Debian 12; 1.15.0 may '* ]]
+}
+
+@test "without micromamba, the check of other library releases says that it was skipped" {
+	run -0 env PATH="$PWD/bin" "$project/tools/library-versions" versions cc
+	[[ $output == 'skipped: '*micromamba ]]
+}
