@@ -37,9 +37,12 @@ compile-versions:
 CROSS_MACOS := build/portable/macos
 ZIG_FILES    = $(wildcard build/ziglang/lib/*/site-packages/ziglang/lib)
 
+# Debian's lld does not know the architecture arm64e.x1. With TOOLS, a library that is not found fails the build.
 link-macos:
 	@tools/homebrew-stubs $(CROSS_MACOS)/opt $(FORMULAE)
-	@for name in System m dl pthread; do install -C -D -m 644 $(ZIG_FILES)/libc/darwin/libSystem.tbd $(CROSS_MACOS)/sdk/lib$$name.tbd; done
+	@mkdir -p $(CROSS_MACOS)/sdk
+	@sed 's/arm64e\.x1-/arm64-/g' $(ZIG_FILES)/libc/darwin/libSystem.tbd >$(CROSS_MACOS)/sdk/libSystem.tbd
+	@for name in m dl pthread; do ln -sf libSystem.tbd $(CROSS_MACOS)/sdk/lib$$name.tbd; done
 	$(AGAIN) OUT=$(CROSS_MACOS) MACOS=1 KEGS=$(CROSS_MACOS)/opt PKG_CONFIG='PKG_CONFIG_LIBDIR= pkg-config' \
 	    CC='$(ZIG) clang -target arm64-apple-macos13' AR='$(ZIG) ar' CFLAGS='-O0 -Werror' \
 	    CPPFLAGS='-nostdinc -isystem $(ZIG_FILES)/include -isystem $(ZIG_FILES)/libc/include/any-darwin-any' \
