@@ -267,6 +267,21 @@ is_gone() {
 	done
 }
 
+@test "a zip with LZMA and an empty file is called corrupt only if it is cut" {
+	python3 - "$node"/*/00000000000000000000.log <<-'END'
+		import sys, zipfile
+		with zipfile.ZipFile('a.zip', 'w', zipfile.ZIP_LZMA) as archive:
+		    archive.write(sys.argv[1], '__cluster_metadata-0/00000000000000000000.log')
+		    archive.writestr('__cluster_metadata-0/00000000000000000000.index', '')
+	END
+	run kmeta dump a.zip
+	# Whether it can be read depends on the release of libarchive.
+	[[ $status:$output == 0:*TOPIC* || $status:$output == 2:*'; extract the archive first' ]]
+	truncate -s 1000 a.zip
+	run -2 kmeta dump a.zip
+	[[ $output == *'truncated or corrupt'* ]]
+}
+
 @test "no part of a split zip is read as a segment" {
 	python3 -m zipfile -c whole.zip "$node"
 	for marker in PK00 'PK\007\010'; do
