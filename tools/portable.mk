@@ -46,7 +46,7 @@ link-macos:
 	$(AGAIN) OUT=$(CROSS_MACOS) MACOS=1 KEGS=$(CROSS_MACOS)/opt PKG_CONFIG='PKG_CONFIG_LIBDIR= pkg-config' \
 	    CC='$(ZIG) clang -target arm64-apple-macos13' AR='$(ZIG) ar' CFLAGS='-O0 -Werror' \
 	    CPPFLAGS='-nostdinc -isystem $(ZIG_FILES)/include -isystem $(ZIG_FILES)/libc/include/any-darwin-any' \
-	    LDFLAGS='-fuse-ld=lld -B$(dir $(realpath $(shell command -v ld.lld))) -L$(CROSS_MACOS)/sdk' \
+	    LDFLAGS='-fuse-ld=lld -B$(dir $(realpath $(shell command -v ld.lld 2>/dev/null))) -L$(CROSS_MACOS)/sdk' \
 	    TOOLS='$(TOOLS)' DESTDIR=$(CROSS_MACOS)/root install
 
 # ---- Running: the commands that need no more libraries than libkmeta ----
