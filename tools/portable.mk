@@ -63,9 +63,10 @@ musl: their-sources
 	    LIBS='$(MUSL_LIBS)' EXTRA_LIBS= commands $(HELPERS:%=$(MUSL)/%) \
 	    $(patsubst %,$(MUSL)/tests/fuzz/replay_%,$(filter-out archive,$(FUZZERS)))
 
+# tests/optional.txt would skip most of MUSL_TESTS, only because they mention a feature that this build lacks.
 portable:  ## compile with old and new libraries, link for macOS, and test a build with musl
 	@tools/setup portable
 	$(AGAIN) compile-versions compile-musl link-macos musl
-	@tests/run $(MUSL) $(MUSL_TESTS)
+	@OPTIONAL_TESTS=/dev/null tests/run $(MUSL) $(MUSL_TESTS)
 
 .PHONY: their-headers their-sources objects compile-musl compile-versions link-macos musl portable
