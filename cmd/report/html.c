@@ -18,8 +18,9 @@ enum { CELL = 600, WIDTH = 960, LEFT = 90, CHART = 90, LANE = 16, AXIS = 16 };
 static const char style[] =
 	":root{color-scheme:light dark;--e:#c62828;--w:#9c5d00;--n:#5b7fa6;--ok:#2e7d32;--line:#8884}"
 	"@media screen and (prefers-color-scheme:dark){:root{--e:#ff8a80;--w:#d9a035;--ok:#4c9a51}}"
-	"body{font:15px/1.45 system-ui,sans-serif;max-width:1000px;margin:1.5em auto;padding:0 1em}"
-	"h1{font-size:1.25em}h2{font-size:1.1em;margin:1.2em 0 .4em}h3{font-size:1em;margin:.6em 0 .2em}"
+	"body{font:15px/1.45 system-ui,sans-serif;max-width:1000px;margin:1em auto;padding:0 1em}"
+	"h1{font-size:1.25em;overflow-wrap:anywhere}"
+	"h2{font-size:1.1em;margin:1.2em 0 .4em}h3{font-size:1em;margin:.6em 0 .2em}"
 	"table{border-collapse:collapse;width:100%}"
 	"th,td{text-align:left;vertical-align:top;padding:.2em .5em;border-bottom:1px solid var(--line)}"
 	"td:nth-child(-n+2){white-space:nowrap;font-variant-numeric:tabular-nums}"
@@ -30,9 +31,15 @@ static const char style[] =
 	".f0{fill:var(--n)}.f1{fill:var(--w)}.f2{fill:var(--e)}.ok{fill:var(--ok)}"
 	".stop{fill:var(--w)}.fence{fill:var(--e)}.axis{stroke:var(--line)}"
 	".key{margin:0 0 .4em}.key svg{display:inline;width:.8em;margin:0 .3em 0 1em}"
-	"details{border-bottom:1px solid var(--line);padding:.2em 0;overflow-wrap:anywhere}summary{cursor:pointer}"
-	"summary time{font-variant-numeric:tabular-nums}details ul{margin:.3em 0;font-size:.9em}"
-	"@media screen{#problems{max-height:16em;overflow:auto}}"
+	"details{border-bottom:1px solid var(--line);padding:.2em 0;overflow-wrap:anywhere}"
+	"summary,details li{display:flex}summary{cursor:pointer}"
+	"summary::before{content:'\\25b8';flex:0 0 1rem}[open]>summary::before{content:'\\25be'}"
+	"time{flex:0 0 19ch;white-space:nowrap;font-variant-numeric:tabular-nums}"
+	"details ul{margin:.3em 0;padding-left:2.1rem;font-size:.9em}"
+	"h1 small{display:inline-block;font-weight:normal}h1,#verdict,#verdict+p{margin:.4rem 0}"
+	"#verdict+p{font-size:.85em}"
+	"#verdict{border-left:4px solid var(--n);padding-left:.8em;overflow-wrap:anywhere}"
+	"@media screen{#problems{max-height:14em;overflow:auto}}"
 	"td.what{overflow-wrap:anywhere}code{overflow-wrap:anywhere}.tools{display:none}"
 	"@media print{@page{size:A4;margin:12mm}body{font-size:10px;max-width:none}.tools{display:none!important}"
 	"tr{break-inside:avoid}}";
@@ -110,6 +117,19 @@ static void page_hash(struct report *r, const char *part)
 	PUT(r, "'");
 }
 
+/* Writes the cluster and the period, which tell the tabs and bookmarks of reports apart. */
+static void page_title(struct report *r, const char *before_period, const char *after_period)
+{
+	const char *const id = r->log.nodes[0].cluster_id;
+	const unsigned flags = r->common.flags | SHOW_FORMS;
+
+	PUT(r, "What happened in %s", *id ? "cluster " : "");
+	page_text(r, *id ? id : r->common.address);
+	if (r->records)
+		PUT(r, "%s%s to %s%s", before_period, form_time(r->first_time, flags).at,
+		    form_time(r->last_time, flags).at, after_period);
+}
+
 static void page_head(struct report *r)
 {
 	PUT(r,
@@ -120,9 +140,11 @@ static void page_head(struct report *r)
 	page_hash(r, style);
 	PUT(r, "; base-uri 'none'; form-action 'none'\">\n"
 	       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
-	       "<title>What happened: ");
-	page_text(r, r->common.address);
-	PUT(r, "</title>\n<style>%s</style></head><body><main>\n", style);
+	       "<title>");
+	page_title(r, ", ", "");
+	PUT(r, "</title>\n<style>%s</style></head><body><main>\n<h1>", style);
+	page_title(r, " <small>", "</small>");
+	PUT(r, "</h1>\n");
 }
 
 /* ---- the verdict and the cluster ---- */
@@ -164,10 +186,10 @@ static void page_verdict(struct report *r)
 {
 	struct kmeta_buffer verdict = { 0 };
 
-	report_verdict(&verdict, r, "; at the end ");
-	PUT(r, "<h1>");
+	report_verdict(&verdict, r, ". At the end, ");
+	PUT(r, "<p id=\"verdict\">");
 	page_made(r, &verdict);
-	PUT(r, "</h1>\n<p>");
+	PUT(r, "</p>\n<p>");
 	if (r->records)
 		PUT(r, "offsets %lld to %lld, %s to %s<br>", (long long)r->first_offset,
 		    (long long)r->last_offset, page_time(r, r->first_time).at,
@@ -425,12 +447,10 @@ static void page_lines(struct report *r, const struct event_lines *lines, size_t
 		left_out += i < most ? 0 : lines->at[i].count;
 		if (i >= most)
 			continue;
-		kmeta_buffer_format(
-			&text, "%s @%lld ",
-			form_time(lines->at[i].event.first_time, r->common.flags | SHOW_FORMS).at,
-			(long long)lines->at[i].event.first_offset);
 		line_put(&text, &lines->at[i], SHOW_FORMS);
-		PUT(r, "<li>");
+		PUT(r, "<li><time>%s</time> @%lld ",
+		    form_time(lines->at[i].event.first_time, r->common.flags | SHOW_FORMS).at,
+		    (long long)lines->at[i].event.first_offset);
 		page_made(r, &text);
 		PUT(r, "</li>\n");
 	}
@@ -443,14 +463,14 @@ static void page_episode(struct report *r, const struct episode *e, size_t most_
 {
 	const struct form_text span = episode_duration(e);
 
-	PUT(r, "<details><summary><time>%s</time> <span class=\"%s\">",
+	PUT(r, "<details><summary><time>%s</time> <span><span class=\"%s\">",
 	    e->is_routine ? "routine:" : form_time(e->first_time, r->common.flags | SHOW_FORMS).at,
 	    kmeta_severity_name(e->severity));
 	page_bytes(r, kmeta_buffer_bytes(&e->text));
 	PUT(r, "</span>");
 	if (*span.at)
 		PUT(r, " (%s)", span.at);
-	PUT(r, "</summary>\n");
+	PUT(r, "</span></summary>\n");
 	page_lines(r, &e->lines, most_lines);
 	PUT(r, "</details>\n");
 }
