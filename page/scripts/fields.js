@@ -3,7 +3,8 @@
 import { fieldsCommand, pointAfter } from './queries.js';
 import { runner } from './result.js';
 import { $, element, harmless, showText } from './text.js';
-import { forShell, operandsOf } from './views.js';
+import { operandsOf } from './views.js';
+import { forShell, isPlainName } from './words.js';
 
 let work = new AbortController();
 
@@ -26,6 +27,8 @@ function openPane(row, offset) {
   row.setAttribute('aria-current', true);
   row.focus({ preventScroll: true });
   Object.assign($('record'), { hidden: false, ariaBusy: true });
+  $('record').dataset.offset = offset;
+  row.scrollIntoView({ block: 'nearest' });
   $('record-title').textContent = `Record ${offset}`;
   $('links').replaceChildren();
   showText($('fields'), 'reading');
@@ -37,7 +40,7 @@ async function offerState({ entries, address, goTo }, point, signal) {
   const what = /\d/.test(point) ? 'State after this record' : 'State of this snapshot';
 
   if (signal.aborted) return;
-  if (status < 2) addLink(what, () => goTo('Image', address, point));
+  if (status < 2) addLink(what, () => goTo('Image', point || '@end'));
   else $('links').append(element('span', { className: 'dim', textContent: `${what}: unknown`, title: failure ?? messages }));
 }
 
@@ -48,11 +51,12 @@ export async function showFields(source, query, row, offset, pageSignal) {
   const { output = '', messages, failure, isCut } = await runner(source.entries, signal)(fieldsCommand(query, offset));
 
   if (signal.aborted) return;
-  const topic = output && !isCut && JSON.parse(output)[0]?.topic;
+  const { topic, data } = (output && !isCut && JSON.parse(output)[0]) || {};
+  const word = topic && (isPlainName(topic) ? topic : data?.topicId);
   const point = pointAfter(query, offset);
 
   showText($('fields'), failure ?? output + (isCut ? '\n(truncated; download the record to see all of it)' : messages));
-  if (topic) addLink(`History of ${topic}`, () => source.goTo('History', source.log, forShell([`--topic=${topic}`])));
+  if (word) addLink(`History of ${topic}`, () => source.goTo('History', forShell([`--topic=${word}`])));
   if (point !== undefined) await offerState(source, point, signal);
   if (!signal.aborted) $('record').ariaBusy = false;
 }

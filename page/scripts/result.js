@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // result.js: shows the work in progress, and its result. New work ends the earlier one.
 import { doJob } from './jobs.js';
-import { MEBIBYTE, OUTPUT_LIMIT } from './limits.js';
+import { statusOf } from './status.js';
 import { $, element, harmless, showText } from './text.js';
 
 let work = new AbortController();
 let began = 0;
 
 export function showStatus(text, isBusy = false) {
-  $('status').textContent = text;
+  Object.assign($('status'), { textContent: text, title: '' });
   $('busy').hidden = !isBusy;
   $('result').setAttribute('aria-busy', isBusy);
 }
@@ -23,19 +23,16 @@ export function showCommand(line) {
 export function showOutput({ output = '', messages = '', failure = '', isReport }) {
   showText($('messages'), failure || messages);
   showText($('output'), isReport ? '' : output);
+  $('count').textContent = '';
   $('report')?.remove();
   if (isReport) $('panes').append(element('iframe', { id: 'report', title: 'Report', sandbox: 'allow-scripts', srcdoc: output }));
-}
-
-function statusOf({ failure, isCut, status }) {
-  if (failure) return 'failed';
-  if (isCut) return `only the first ${OUTPUT_LIMIT / MEBIBYTE} MiB of output: add a filter`;
-  return `exit status ${status}, ${((performance.now() - began) / 1000).toFixed(1)} s`;
 }
 
 export function showResult(result) {
   showOutput(result);
   showStatus(statusOf(result));
+  if (!result.failure && !result.isCut)
+    $('status').title = `exit status ${result.status}, ${((performance.now() - began) / 1000).toFixed(1)} s`;
 }
 
 // Returns the signal that ends the new work.
@@ -45,8 +42,9 @@ export function beginWork() {
   began = performance.now();
   $('record').hidden = true;
   showCommand('');
-  showOutput({});
+  // An empty output is hidden, and would come back with its old position.
   $('output').scrollTo(0, 0);
+  showOutput({});
   showProgress('reading');
   return work.signal;
 }
@@ -56,9 +54,10 @@ export function stopWork() {
   showStatus('stopped');
 }
 
-// Returns a function that runs a command line on the entries; "how" is for run() of worker.js.
+// Returns a function that runs a command line on the entries; "how" is for run() of worker.js. Its result also has the "command".
 export function runner(entries, signal, onProgress = () => {}) {
-  return (words, how) => doJob({ job: 'run', program: 'kmeta', entries, words, ...how }, signal, onProgress);
+  return async (words, how) =>
+    ({ ...(await doJob({ job: 'run', program: 'kmeta', entries, words, ...how }, signal, onProgress)), command: words });
 }
 
 export const colored = (command) => command.toSpliced(2, 0, '--color=always');

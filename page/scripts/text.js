@@ -21,13 +21,18 @@ function restyle(styles, codes) {
   }
 }
 
+// Returns pieces as { textContent, className }. "styles" are those in effect, before the call and after it.
+export function styled(text, styles = new Set()) {
+  return text.split(COLOR).flatMap((part, index) => {
+    if (index % 2) restyle(styles, part);
+    return index % 2 || !part ? [] : { textContent: part, className: [...styles].join(' ') };
+  });
+}
+
 function groupOf(text, styles) {
   const group = element('div');
 
-  text.split(COLOR).forEach((part, index) => {
-    if (index % 2) restyle(styles, part);
-    else if (part) group.append(styles.size ? element('span', { className: [...styles].join(' '), textContent: part }) : part);
-  });
+  for (const piece of styled(text, styles)) group.append(piece.className ? element('span', piece) : piece.textContent);
   return group;
 }
 

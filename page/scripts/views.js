@@ -1,24 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 // views.js: the command line of each view.
+import { forShell, splitWords } from './words.js';
+
+const TABLE = { takes: 'one', isWide: true, hasMoment: true, isTable: true };
 
 // "takes": every address, every one with a log, only one, or two states. "typed" is what the box has at first.
-// The lines of a wide view are rows, and so are not wrapped. The command lines of pages are in queries.js.
+// The lines of a wide view are rows, and so are not wrapped. The command lines of pages are in queries.js, and those of
+// tables in tables.js. All views with a moment show the state at the same point.
 export const VIEWS = [
   { name: 'Records', takes: 'one', isWide: true, hasPages: true,
     hint: 'a topic or a text   --type=CONFIG   --time=14:00..15:00   --since=start' },
-  { name: 'Image', command: ['image'], takes: 'one', hint: 'topics/orders   brokers   --leaderless   @14:05', isWide: true },
+  { name: 'Image', command: ['image'], takes: 'one', isWide: true, hasMoment: true,
+    hint: 'topics/orders   brokers   --leaderless   @14:05' },
   { name: 'Difference', command: ['diff'], takes: 'two', isWide: true, hasSummary: true,
     hint: '@14:00 @14:05   @snapshot-1 @snapshot   --topic=orders   -v   --stat   --by-name' },
   { name: 'Verify', command: ['verify'], takes: 'all', hint: '--only=start --release=4.3.1' },
   { name: 'Overview', command: ['info'], takes: 'all', hint: '--verbose   --static-voters=1,2,3' },
   { name: 'Report', command: ['report', '--output=html'], takes: 'logs', hint: '--time=14:00..15:00   --topic=orders' },
-  { name: 'Problems', command: ['image', '--problems'], takes: 'one', hint: '--verbose   @14:05   --without=3' },
-  { name: 'Topics', command: ['topics'], takes: 'one', isWide: true,
-    hint: 'orders   --sort=-partitions   --under-replicated   @14:05' },
-  { name: 'Partitions', command: ['partitions'], takes: 'one', isWide: true, hint: 'orders   --leaderless   --broker=3   @14:05' },
-  { name: 'Brokers', command: ['brokers'], takes: 'one', isWide: true, hint: '--sort=rack   @14:05' },
-  { name: 'Configs', command: ['configs'], takes: 'one', isWide: true, hint: 'orders   --broker=3   @14:05' },
-  { name: 'ACLs', command: ['acls'], takes: 'one', isWide: true, hint: '--topic=orders   --sort=resource   @14:05' },
+  { name: 'Problems', command: ['image', '--problems'], takes: 'one', hasMoment: true, hint: '--verbose   @14:05   --without=3' },
+  { name: 'Topics', command: ['topics'], ...TABLE, findsParts: true,
+    hint: 'a name, or a part of it   --under-replicated   @14:05' },
+  { name: 'Partitions', command: ['partitions'], ...TABLE, hint: 'orders   --leaderless   --broker=3   @14:05' },
+  { name: 'Brokers', command: ['brokers'], ...TABLE, hint: '--sort=rack   @14:05' },
+  { name: 'Configs', command: ['configs'], ...TABLE, hint: 'orders   --broker=3   @14:05' },
+  { name: 'ACLs', command: ['acls'], ...TABLE, hint: '--topic=orders   --sort=resource   @14:05' },
   { name: 'History', command: ['history'], takes: 'one', hint: 'orders   orders/3   brokers/11', typed: '--brokers', isWide: true },
 ];
 
@@ -55,15 +60,20 @@ export const isOneState = ([older, newer]) => older.path === newer.path && !olde
 // Loose files are passed by name, but only their directory can have a point.
 export const operandsOf = ({ path, files }, point = '') => (files && !point ? files : [path + point]);
 
-// Quotes keep blanks, as in a shell.
-export function splitWords(text) {
-  return (text.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? []).map((word) => word.replace(/'([^']*)'|"([^"]*)"/g, '$1$2'));
-}
-
 function takePoint(words) {
   const index = words.findIndex((word) => word.startsWith('@'));
 
   return index < 0 ? undefined : words.splice(index, 1)[0];
+}
+
+// Separates the point from the rest of the box. A command refuses --until beside a point, so that counts as one.
+export function splitMoment(typed) {
+  const words = splitWords(typed);
+  const index = words.findIndex((word) => /^--until(=|$)/.test(word));
+  const point = index < 0 ? takePoint(words)
+    : words.splice(index, words[index] === '--until' ? 2 : 1).join('=').replace(/^--until=?@?/, '@');
+
+  return point ? { point: point === '@end' ? '' : point, rest: forShell(words) } : { rest: typed };
 }
 
 // Two states each have their own point.
@@ -74,16 +84,16 @@ function takeSides([older, newer], words) {
   return [older.path + (takePoint(words) ?? (isSame ? older.past : '')), newer.path + (takePoint(words) ?? '')];
 }
 
-function takeOperands(chosen, words) {
-  const point = takePoint(words);
+function takeOperands(chosen, words, moment) {
+  const point = moment || takePoint(words);
 
   return chosen.flatMap((address) => operandsOf(address, point));
 }
 
 // A word that begins with @ is a point, and so belongs to the addresses.
-export function commandOf(view, chosen, typed) {
+export function commandOf(view, chosen, typed, moment) {
   const words = splitWords(typed);
-  const operands = (view.takes === 'two' ? takeSides : takeOperands)(chosen, words);
+  const operands = (view.takes === 'two' ? takeSides : takeOperands)(chosen, words, moment);
 
   if (view.hasSummary && !words.some((word) => OTHER_FORM.test(word))) words.push('--summary');
   return ['kmeta', ...view.command, ...operands, ...words];
@@ -94,9 +104,4 @@ export function detailsCommand(command) {
   const forms = command.filter((word) => OTHER_FORM.test(word));
 
   return forms.join() === '--summary' ? [...command, '--verbose', `--limit=${DETAILS_PER_LINE}`] : undefined;
-}
-
-// splitWords() reads this back.
-export function forShell(words) {
-  return words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`)).join(' ');
 }

@@ -9,6 +9,7 @@ from desk import Desk, launch  # noqa: E402
 
 def pytest_configure(config):
     config.addinivalue_line('markers', 'own_tab: changes its tab for good; the others share one, since a new one is slow')
+    config.addinivalue_line('markers', 'webkit: for make check-page-webkit')
 
 
 @pytest.fixture(scope='package')
@@ -31,6 +32,7 @@ def desk(request, browser):
     title = desk.page.title()
     if is_shared:
         desk.close_all()
+        desk.page.set_viewport_size({'width': 1280, 'height': 720})
     else:
         desk.page.close()
     complaints, desk.complaints = desk.complaints, []

@@ -60,7 +60,7 @@ def test_a_folder_with_an_archive_of_each_node_in_several_gzip_members(desk, tmp
         plain = archive_of(node)
         (tmp_path / f'{node.name}.TGZ').write_bytes(gzip.compress(plain[:9000]) + gzip.compress(plain[9000:]))
     shown = desk.drop(tmp_path)
-    assert shown.command.count('.TGZ/node') == 3 and shown.status.startswith('exit status 0') and not shown.notes
+    assert shown.command.count('.TGZ/node') == 3 and shown.tooltip.startswith('exit status 0') and not shown.notes
 
 
 def test_files_of_macos_and_topics_are_passed_over(desk, tmp_path):
@@ -94,7 +94,7 @@ HOSTILE = {
 @pytest.mark.parametrize('name', HOSTILE)
 def test_hostile_members(desk, tmp_path, name):
     shown = drop_bytes(desk, tmp_path, HOSTILE[name][0] + archive_of(NODE))
-    assert HOSTILE[name][1] in shown.notes and shown.status.startswith('exit status')
+    assert HOSTILE[name][1] in shown.notes and shown.tooltip.startswith('exit status')
 
 
 def test_random_headers_with_right_checksums(desk, tmp_path):
@@ -107,7 +107,7 @@ def test_random_headers_with_right_checksums(desk, tmp_path):
             content[at + place] = chance.choice(b'\0\x80\xff 0157SxLK\n')
         content[at + 148:at + 156] = b'%06o\0 ' % tarfile.calc_chksums(content[at:at + 512])[0]
         (tmp_path / f'{number}.tar').write_bytes(content)
-    assert desk.drop(tmp_path).status.startswith('exit status')
+    assert desk.drop(tmp_path).tooltip.startswith('exit status')
 
 
 def test_too_many_members(desk, tmp_path):
@@ -116,4 +116,5 @@ def test_too_many_members(desk, tmp_path):
 
 def test_a_bomb(desk, tmp_path):
     bomb = gzip.compress(member(SEGMENT, size=1 << 36)) + gzip.compress(bytes(1 << 24)) * 4096
-    assert 'Extract it, and drop the folder' in drop_bytes(desk, tmp_path, bomb).notes
+    notes = drop_bytes(desk, tmp_path, bomb).notes
+    assert 'Extract it, and drop the folder' in notes and 'tar --sparse' in notes

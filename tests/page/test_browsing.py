@@ -88,6 +88,29 @@ def test_no_ops_are_folded_unless_asked_for_and_always_downloaded(desk):
     assert desk.check_download() == 1174
 
 
+def test_a_search_folds_only_the_no_ops_that_it_matches(desk):
+    desk.drop(NODE)
+    assert all('10:45:40' in line for line in desk.view('Records', '10:45:40').output.splitlines())
+    assert desk.view('Records', '23:59:59').status == 'no match'
+
+
+def test_one_press_of_tab_passes_all_records(desk):
+    desk.drop(NODE)
+    desk.view('Records')
+    desk.page.focus('#output')
+    for key, text in ('Tab', '1173 '), ('ArrowUp', '1172 '), ('Tab', 'First'), ('Shift+Tab', '1172 '):
+        desk.page.keyboard.press(key)
+        assert desk.in_sight(':focus')[0].startswith(text)
+
+
+def test_the_open_pane_follows_the_arrow_keys(desk):
+    desk.drop(NODE)
+    desk.view('Records')
+    click_record(desk, 27)
+    desk.page.keyboard.press('ArrowDown')
+    assert fields(desk)['offset'] == 28
+
+
 def test_a_bare_word_is_a_topic_or_a_text(desk):
     desk.drop(NODE)
     for words, meaning in [('leader=none', '--grep=leader=none'), ('--grep orders', '--grep=orders'),

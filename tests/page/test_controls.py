@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 import pytest
-from desk import METADATA, NODE, PAGE, PROJECT, QUORUM, SEGMENT, VIEWS
+from desk import DATA, METADATA, NODE, PAGE, PROJECT, QUORUM, SEGMENT, VIEWS
 
 MARKUP = '"><img src=x onerror=top.document.title=\'taken\'>&lt;'
 
@@ -17,7 +17,7 @@ def test_choosing_a_folder_and_files(desk):
             desk.page.get_by_role('button', name=button).click()
         chooser.value.set_files(path)
         desk.page.get_by_text(f'kmeta info {path.name}', exact=True).wait_for()
-        assert desk.shown().status.startswith('exit status 0')
+        assert desk.shown().tooltip.startswith('exit status 0')
 
 
 def test_choosing_one_of_several_nodes(desk):
@@ -77,6 +77,19 @@ def test_the_policy_refuses_requests_and_foreign_scripts(desk):
     desk.page.evaluate("document.body.append(Object.assign(document.createElement('script'), { text: 'document.title = 1' }))")
     assert desk.page.title() == 'kmeta'
     desk.complaints[:] = [text for text in desk.complaints if 'Content Security Policy' not in text]
+
+
+def test_the_status_is_in_words_and_its_number_in_a_tooltip(desk):
+    for path, cases in {
+        NODE: [('Difference', None, 'differences found', 1), ('Difference', '@500 @500', 'no differences', 0),
+               ('Difference', '--help', 'done', 0), ('Problems', '--strict', 'problems found', 1),
+               ('Topics', 'zzz', 'no match', 1), ('Verify', '--nonsense', 'failed', 2)],
+        DATA / 'faults/bitflip-crc': [('Verify', None, 'problems found', 1), ('Report', None, 'finished with errors', 2)],
+    }.items():
+        desk.drop(path)
+        for view, words, status, number in cases:
+            assert desk.view(view, words).tooltip.startswith(f'exit status {number},')
+            assert desk.in_sight('#status') == [status]
 
 
 def test_what_a_page_cannot_do(desk):

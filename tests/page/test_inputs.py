@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is open after several drops, and which question the page asks about it."""
+import re
 import shutil
 
 import pytest
@@ -30,6 +31,13 @@ def test_two_snapshots_one_after_the_other_and_closing_them(desk):
     assert desk.shown().command == f'kmeta info {OLD.name}'
     desk.page.get_by_label(f'Close {OLD.name}').click()
     assert desk.page.is_visible('#welcome')
+
+
+def test_the_list_tells_snapshots_apart_by_their_local_time(desk):
+    desk.drop(OLD, NEW)
+    times = [re.fullmatch(r'2026-11-24 (10:45:\d\d) .*checkpoint', label)[1]
+             for label in desk.page.locator('#address option').all_text_contents()]
+    assert times[0] > times[1]
 
 
 def test_the_same_name_is_another_input_and_a_folder_starts_afresh(desk):
@@ -69,7 +77,7 @@ def test_a_log_that_ends_at_its_snapshot_is_compared_with_an_earlier_state(desk,
 def test_valid_segments_from_the_middle_of_a_log(desk):
     desk.drop(SEGMENTS[2])
     shown = desk.drop(SEGMENTS[1])
-    assert 'offsets 310 to 1147' in shown.output and shown.status.startswith('exit status 0')
+    assert 'offsets 310 to 1147' in shown.output and shown.tooltip.startswith('exit status 0')
     assert desk.view('Verify').output.startswith('clean')
     desk.drop(NEW)
     assert '@900' in desk.view('Image', '@900').output

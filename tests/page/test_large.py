@@ -5,14 +5,12 @@ import subprocess
 import tarfile
 
 import pytest
-from desk import BIN, METADATA, NODE, SEGMENT, VIEWS
+from desk import BIN, METADATA, NODE, PAINTED, SEGMENT, VIEWS
 
 BATCHES = (NODE / METADATA / SEGMENT).read_bytes()
-NOTE_PAUSES = """() => {
-    let last = performance.now();
-    window.pause = 0;
-    setInterval(() => ([pause, last] = [Math.max(pause, performance.now() - last), performance.now()]), 20);
-}"""
+# Laying out text is what blocks a page, so the browser must skip most of a huge output.
+LAID_OUT = """() => [...document.querySelectorAll('#output span')]
+    .filter((span) => span.checkVisibility({ contentVisibilityAuto: true })).length"""
 
 
 @pytest.fixture(scope='module')
@@ -29,15 +27,14 @@ def write_sparse(path, parts):
     return path
 
 
-@pytest.mark.own_tab
 def test_100_mib(desk, busy):
     desk.check(desk.drop(busy))
-    desk.page.evaluate(NOTE_PAUSES)
     desk.check_views([view for view in VIEWS[2:] if view not in ('Configs', 'ACLs')])
     assert desk.view('Records', '--since=start --limit=9999999').status.startswith('only the first 2 MiB')
+    desk.evaluate(PAINTED)
+    assert 0 < desk.evaluate(LAID_OUT) < desk.page.locator('#output span').count() / 4
     desk.page.fill('#words', '--since=start')
     assert desk.check_download() > 1_000_000
-    assert desk.page.evaluate('pause') < 2000
     desk.check(desk.view('Report', '--offset=0..20000'))
     assert desk.view('Image', '-o records').status.startswith('only the first 2 MiB')
 

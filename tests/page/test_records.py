@@ -19,7 +19,7 @@ def test_nothing_is_downloaded_after_a_mistake(desk):
     desk.page.on('download', lambda download: desk.complaints.append(download.url))
     desk.view('Records', '--type=nonsense')
     desk.page.click('#save')
-    assert desk.check(desk.shown()).status.startswith('exit status 2')
+    assert desk.check(desk.shown()).tooltip.startswith('exit status 2')
 
 
 def test_the_records_open_on_the_last_ones(desk):

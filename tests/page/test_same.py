@@ -48,9 +48,9 @@ def test_words_in_the_box(desk):
 def test_the_time_before_the_oldest_snapshot(desk, tmp_path):
     shutil.unpack_archive(DATA / 'aged/small-week-3.9.2.tar.xz', tmp_path)
     desk.drop(tmp_path / 'node-1')
-    assert desk.check(desk.view('Report')).status.startswith('exit status 0')
-    assert desk.check(desk.view('Image', '@end-1d')).status.startswith('exit status 2')
-    assert desk.check(desk.view('Image', '@end-1d --partial')).status.startswith('exit status 0')
+    assert desk.check(desk.view('Report')).tooltip.startswith('exit status 0')
+    assert desk.check(desk.view('Image', '@end-1d')).tooltip.startswith('exit status 2')
+    assert desk.check(desk.view('Image', '@end-1d --partial')).tooltip.startswith('exit status 0')
 
 
 def test_local_times(desk):
@@ -64,7 +64,7 @@ def test_a_dump_in_text(desk, tmp_path, options):
     (tmp_path / 'dump.txt').write_text(kmeta('dump', *options, *sorted((NODE / METADATA).glob('*.log'))).stdout)
     desk.drop(tmp_path / 'dump.txt')
     desk.check_views(['Verify', 'Image'])
-    assert desk.check(desk.view('Report')).status.startswith('exit status 0')
+    assert desk.check(desk.view('Report')).tooltip.startswith('exit status 0')
 
 
 def test_compressed_segments_of_several_nodes(desk, tmp_path):
@@ -73,7 +73,7 @@ def test_compressed_segments_of_several_nodes(desk, tmp_path):
         segment.with_suffix('.log.gz').write_bytes(gzip.compress(segment.read_bytes()))
         segment.unlink()
     desk.drop(tmp_path / 'nodes')
-    assert desk.check(desk.view('Report')).status.startswith('exit status 0')
+    assert desk.check(desk.view('Report')).tooltip.startswith('exit status 0')
 
 
 @pytest.mark.parametrize('paths, addresses', [

@@ -2,11 +2,12 @@
 """Zip archives as various programs write them, and broken ones."""
 import io
 import random
+import shutil
 import struct
 import zipfile
 
 import pytest
-from desk import METADATA, NODE, SEGMENT, SEGMENTS
+from desk import METADATA, NODE, SEGMENT, SEGMENTS, running_broker
 
 FILES = {f'größe/{path.relative_to(NODE)}': path.read_bytes() for path in NODE.rglob('*') if path.is_file()}
 ONE = {SEGMENT: SEGMENTS[3].read_bytes()}
@@ -64,6 +65,31 @@ def test_it_opens(desk, tmp_path, writer):
     assert shown.output.startswith('clean') and desk.view('Records', '--count').output == '1174\n'
 
 
+@pytest.mark.parametrize(('deleted', 'verdict'), [([], 'clean'), (['*.log', '*.snapshot', 'leader-*'], 'at risk')])
+def test_a_running_broker_has_the_verdict_of_its_folder(desk, tmp_path, deleted, verdict):
+    """The archive only claims that the indexes are huge, since compressing them would take long."""
+    home = running_broker(tmp_path / 'unpacked/a.zip/data', 1 << 16)
+    for path in [path for pattern in deleted for path in home.glob(f'orders-0/{pattern}')]:
+        path.unlink()
+    with zipfile.ZipFile(tmp_path / 'a.zip', 'w', zipfile.ZIP_DEFLATED) as archive:
+        for path in home.rglob('*'):
+            archive.write(path, path.relative_to(home.parent))
+            if path.name.endswith('index'):
+                archive.infolist()[-1].file_size = 1 << 30
+    shown = desk.drop(tmp_path / 'a.zip')
+    assert shown.output.startswith(verdict) and not shown.notes
+    assert desk.drop(home).output.splitlines()[0] == shown.output.splitlines()[0]
+
+
+@pytest.mark.parametrize('folder', [METADATA, 'node-1'])
+def test_the_indexes_of_the_metadata_log_are_checked_under_any_name(desk, tmp_path, folder):
+    log = shutil.copytree(NODE / METADATA, tmp_path / 'unpacked' / folder)
+    (log / SEGMENT).with_suffix('.index').write_bytes(struct.pack('>ii', 50, 7))
+    shutil.make_archive(tmp_path / 'a', 'zip', log.parent)
+    desk.drop(tmp_path / 'a.zip')
+    assert 'bad-index' in desk.view('Verify', '--json').output
+
+
 def test_an_encrypted_one_says_what_to_do(desk, tmp_path):
     shown = drop_zip(desk, tmp_path, changed(FLAGS, 1, '<H'))
     assert 'is encrypted. Extract it' in shown.notes and shown.status == 'failed'
@@ -97,4 +123,4 @@ def test_random_damage(desk, tmp_path):
         for _ in range(3):
             content[chance.randrange(4, len(content))] = chance.choice(b'\0\1\x80\xff')
         (tmp_path / f'{number}.zip').write_bytes(content)
-    assert desk.drop(tmp_path).status.startswith('exit status')
+    assert desk.drop(tmp_path).tooltip.startswith('exit status')
