@@ -26,12 +26,21 @@ $(PAGE_OUT)/kmeta $(PAGE_OUT)/helper: $(patsubst %.c,$(PAGE_OUT)/%.o,$(wildcard 
 $(PAGE_OUT)/helper: $(PAGE_OUT)/page/helper.o $(PAGE_OUT)/common.a $(PAGE_OUT)/libkmeta.a
 	$(call say,LD  )$(LINK)
 
+# The drivers of Firefox and WebKit listen on a port, so the tests get a network of their own where the system allows that.
+OWN_NETWORK = unshare --net $(if $(filter 0,$(shell id -u)),,--map-root-user) sh -c 'ip link set lo up && exec "$$@"' -
+PAGE_PYTEST = KMETA_BIN=$(abspath $(OUT)) KMETA_PAGE=$(abspath $(PAGE)) \
+    $(if $(shell $(OWN_NETWORK) echo works 2>/dev/null),$(OWN_NETWORK)) build/playwright/bin/python -B -m pytest -q \
+    -p no:cacheprovider --confcutdir=tests --timeout=180 --timeout-method=thread -k "$(PAGE_TESTS)"
+
 # By default, the file with the fewest tests would start last, and test_large.py takes longest.
-check-page:  ## drive the page in headless Chromium, and compare it with the commands; PAGE_TESTS selects as pytest -k
+check-page:  ## drive the page in headless Chromium and Firefox, and compare it with the commands; PAGE_TESTS selects as pytest -k
 	@tools/setup check-page
 	$(AGAIN) page commands $(OUT)/tests/churn
-	@KMETA_BIN=$(abspath $(OUT)) KMETA_PAGE=$(abspath $(PAGE)) \
-	    build/playwright/bin/python -B -m pytest -q -p no:cacheprovider --confcutdir=tests --timeout=180 --timeout-method=thread \
-	    --numprocesses=2 --dist=loadfile --no-loadscope-reorder -k "$(PAGE_TESTS)" tests/page
+	@$(PAGE_PYTEST) --numprocesses=2 --dist=loadfile --no-loadscope-reorder -m 'not webkit' tests/page
 
-.PHONY: page check-page
+check-page-webkit:  ## drive the page in WebKitGTK
+	@tools/setup check-page-webkit
+	$(AGAIN) page commands
+	@$(PAGE_PYTEST) -m webkit tests/page
+
+.PHONY: page check-page check-page-webkit
