@@ -25,7 +25,8 @@ function openPane(row, offset) {
   closeFields();
   work = new AbortController();
   row.setAttribute('aria-current', true);
-  row.focus({ preventScroll: true });
+  // The pane also opens by itself on the return to Records, when the user may be typing.
+  if (!document.activeElement.matches('input')) row.focus({ preventScroll: true });
   Object.assign($('record'), { hidden: false, ariaBusy: true });
   $('record').dataset.offset = offset;
   row.scrollIntoView({ block: 'nearest' });

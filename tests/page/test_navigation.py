@@ -25,7 +25,10 @@ def test_records_keeps_its_page_its_position_and_its_pane(desk):
         desk.view('Topics')
         come_back()
         assert desk.in_sight('.row, #record-title') == place
-    desk.press('Run')
+    desk.page.focus('#words')
+    desk.view('Records')
+    desk.page.keyboard.press('Enter')
+    desk.shown()
     assert desk.in_sight('.row')[-1].startswith('1173')
 
 
