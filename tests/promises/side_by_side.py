@@ -249,7 +249,8 @@ def ask(commands, question, paths):
             else:
                 line.append(word.replace('OUT', f'{scratch}/out'))
         try:
-            done = subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, timeout=120, **surroundings(paths[0], scratch))
+            done = subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, timeout=120,
+                                  **surroundings(paths[0], scratch))
         except subprocess.TimeoutExpired:
             return 'none', b'', False
     done.stdout = done.stdout.replace(scratch.encode(), b'SCRATCH')

@@ -20,8 +20,8 @@ struct misfits {
 };
 
 /* Call it after replicas_judge(). "state" and "configs" may be NULL. False: out of memory. */
-KMETA_CHECKED bool misfits_find(struct misfits *m, const struct replicas *r, const struct kmeta_image *state,
-                      const struct configs *configs);
+KMETA_CHECKED bool misfits_find(struct misfits *m, const struct replicas *r,
+                                const struct kmeta_image *state, const struct configs *configs);
 void misfits_release(struct misfits *m);
 
 #endif

@@ -25,7 +25,8 @@ def test_count_says_that_it_searches_json():
     assert not kmeta('dump', '--count', '--json', '--grep=TOPIC_RECORD', LOG).stderr + kmeta('dump', '--count', LOG).stderr
 
 
-@pytest.mark.parametrize(('words', 'hint'), [('diff --pretty', 'use --json | jq .'), ('topics --count', 'use --no-headers | wc -l'),
+@pytest.mark.parametrize(('words', 'hint'), [('diff --pretty', 'use --json | jq .'),
+                                             ('topics --count', 'use --no-headers | wc -l'),
                                              ('report --count', 'use | wc -l'), ('report --grep=x', 'use | grep'),
                                              ('collect --count', 'an option of kmeta dump')])
 def test_other_commands_say_what_to_use(words, hint):

@@ -32,7 +32,7 @@ def test_a_controller_that_never_becomes_active():
 
 
 def test_a_broker_that_assigns_its_replica_before_it_registers_a_new_disk():
-    node = CASES / 'wiped-broker-returns-within-its-session/node'
+    node = CASES / 'wiped-broker-returns-before-fencing/node'
     assert MAY_BE_EMPTY in kmeta('info', node).stdout
     for since in 0, 138:
         assert MAY_BE_EMPTY in report(f'--since={since}', node)

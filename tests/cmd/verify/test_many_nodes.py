@@ -59,7 +59,8 @@ def test_all_nodes_together_have_the_differences_of_each_pair():
                          ids=['equal', 'longer', 'shorter', 'torn'])
 def test_the_bytes_read_grow_with_the_number_of_nodes(command, growth, tail):
     def bytes_read(pattern):
-        return int(re.search(r'rchar: (\d+)', shell(f'kmeta {command} {pattern} >/dev/null || [ $? = 1 ]; cat /proc/$$/io').stdout)[1])
+        counts = shell(f'kmeta {command} {pattern} >/dev/null || [ $? = 1 ]; cat /proc/$$/io').stdout
+        return int(re.search(r'rchar: (\d+)', counts)[1])
 
     if not Path('/proc/self/io').exists():
         pytest.skip('the kernel does not count the bytes read')
