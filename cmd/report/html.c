@@ -32,9 +32,11 @@ static const char style[] =
 	".stop{fill:var(--w)}.fence{fill:var(--e)}.axis{stroke:var(--line)}"
 	".key{margin:0 0 .4em}.key svg{display:inline;width:.8em;margin:0 .3em 0 1em}"
 	"details{border-bottom:1px solid var(--line);padding:.2em 0;overflow-wrap:anywhere}"
-	"summary,details li{display:flex}summary{cursor:pointer}"
-	"summary::before{content:'\\25b8';flex:0 0 1rem}[open]>summary::before{content:'\\25be'}"
-	"time{flex:0 0 19ch;white-space:nowrap;font-variant-numeric:tabular-nums}"
+	"summary,details li{display:block;padding-left:var(--i);text-indent:calc(0px - var(--i))}"
+	"summary{cursor:pointer;--i:calc(12em + 1rem)}details li{--i:12em}"
+	"summary::before,time{display:inline-block;text-indent:0}"
+	"summary::before{content:'\\25b8';width:1rem}[open]>summary::before{content:'\\25be'}"
+	"time{min-width:12em;white-space:pre;font-variant-numeric:tabular-nums}"
 	"details ul{margin:.3em 0;padding-left:2.1rem;font-size:.9em}"
 	"h1 small{display:inline-block;font-weight:normal}h1,#verdict,#verdict+p{margin:.4rem 0}"
 	"#verdict+p{font-size:.85em}"
@@ -120,9 +122,11 @@ static void page_hash(struct report *r, const char *part)
 /* Writes the cluster and the period, which tell the tabs and bookmarks of reports apart. */
 static void page_title(struct report *r, const char *before_period, const char *after_period)
 {
-	const char *const id = r->log.nodes[0].cluster_id;
 	const unsigned flags = r->common.flags | SHOW_FORMS;
+	const char *id = "";
 
+	for (size_t n = 0; !*id && n < r->log.nodes_count; n++)
+		id = r->log.nodes[n].cluster_id;
 	PUT(r, "What happened in %s", *id ? "cluster " : "");
 	page_text(r, *id ? id : r->common.address);
 	if (r->records)
@@ -448,7 +452,7 @@ static void page_lines(struct report *r, const struct event_lines *lines, size_t
 		if (i >= most)
 			continue;
 		line_put(&text, &lines->at[i], SHOW_FORMS);
-		PUT(r, "<li><time>%s</time> @%lld ",
+		PUT(r, "<li><time>%s </time>@%lld ",
 		    form_time(lines->at[i].event.first_time, r->common.flags | SHOW_FORMS).at,
 		    (long long)lines->at[i].event.first_offset);
 		page_made(r, &text);
@@ -463,14 +467,14 @@ static void page_episode(struct report *r, const struct episode *e, size_t most_
 {
 	const struct form_text span = episode_duration(e);
 
-	PUT(r, "<details><summary><time>%s</time> <span><span class=\"%s\">",
+	PUT(r, "<details><summary><time>%s </time><span class=\"%s\">",
 	    e->is_routine ? "routine:" : form_time(e->first_time, r->common.flags | SHOW_FORMS).at,
 	    kmeta_severity_name(e->severity));
 	page_bytes(r, kmeta_buffer_bytes(&e->text));
 	PUT(r, "</span>");
 	if (*span.at)
 		PUT(r, " (%s)", span.at);
-	PUT(r, "</span></summary>\n");
+	PUT(r, "</summary>\n");
 	page_lines(r, &e->lines, most_lines);
 	PUT(r, "</details>\n");
 }

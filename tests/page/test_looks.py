@@ -98,6 +98,7 @@ def test_the_report_has_a_title_a_plain_verdict_and_a_column_of_times(browser, t
             assert re.fullmatch(rf'What happened in {name}, 2026-11-24T14:15:\d\d to 2026-11-24T14:\d\d:\d\d', page.title())
             assert page.inner_text('h1').split() == page.title().replace(',', '').split()
         assert page.get_by_text('At the end, ').evaluate('(node) => getComputedStyle(node).fontWeight') == '400'
+        assert not any('\n' in line for line in page.locator('summary').all_inner_texts())
         right, lefts = page.evaluate(EDGES)
         assert len(lefts) > page.locator('summary').count() and right < min(lefts) == max(lefts)
 
