@@ -295,6 +295,9 @@ is_gone() {
 		run -2 kmeta verify $part
 		[[ $output == *'this is part of a split zip archive; extract it first: 7z x parts.zip'* ]]
 	done
+	{ head -c -18 parts.zip && printf '\002' && tail -c 17 parts.zip; } >last.zip
+	run -2 kmeta verify last.zip
+	[[ $output == *'this is part of a split zip archive'* ]]
 	cp whole.zip parts.zip
 	run -0 kmeta verify parts.zip
 }
