@@ -9,7 +9,7 @@ from kit.running_node import RunningNode
 LOG = TESTDATA / 'real/kraft-4.3-full/node-1'
 
 
-@pytest.mark.parametrize('text', ['zzzz', 'NO_OP', 'topic-', '99', '"offset":20', '1700000000000'])
+@pytest.mark.parametrize('text', ['zzzz', 'NO_OP', 'topic-', 'topic-4', '99', '"offset":20', '1700000000000'])
 @pytest.mark.parametrize('more', [(), ('--reverse',)])
 def test_a_fold_counts_only_the_no_ops_that_match(text, more):
     RunningNode('node', no_ops=700)
