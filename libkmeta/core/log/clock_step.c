@@ -2,6 +2,8 @@
 /* clock_step.c: finds out whether a log passes a time twice. */
 #include "core/log/clock_step.h"
 
+#include <sys/param.h>
+
 #include "core/log/source.h"
 
 enum {
@@ -42,8 +44,9 @@ bool clock_step_find(struct clock_step *step, struct extent *log, int64_t time)
 	if ((step->passed.time - time < LEAST_STEP || time < log->start.time) &&
 	    rest.first < INT64_MAX - NEAR_OFFSETS)
 		rest.last = rest.first + NEAR_OFFSETS;
-	step->back = find_timed_batch(log->path, rest,
-	                              (struct kmeta_range){ 1, step->passed.time - LEAST_STEP });
+	step->back = find_timed_batch(
+		log->path, rest,
+		(struct kmeta_range){ 1, MIN(time, step->passed.time - LEAST_STEP) });
 	if (step->back.offset < 0)
 		return false;
 	step->again = find_timed_batch(log->path,

@@ -7,7 +7,7 @@
 
 struct clock_step {
 	struct log_mark passed; /* the first batch after the time */
-	struct log_mark back;   /* the next batch that is at least a minute older than "passed" */
+	struct log_mark back;   /* the next batch before the time, and a minute before "passed" */
 	struct log_mark again;  /* the first batch after the time from there on; may be unknown */
 };
 

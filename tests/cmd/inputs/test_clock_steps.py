@@ -38,9 +38,16 @@ def test_only_a_time_within_a_large_step_is_ambiguous():
         if dice.random() < 0.7:
             made.write_metadata(home, f'{0:020}.timeindex', time_index(times) + bytes(dice.choice([0, 1200])))
         asked = TIME + 10_000 * dice.randrange(300) + 5000
-        is_ambiguous = ahead > 60_000 and times[first - 1] < asked < times[first + 2]
+        is_ambiguous = ahead > 60_000 and times[first + 3] < asked < times[first + 2]
         when = datetime.fromtimestamp(asked // 1000, timezone.utc).isoformat()
         with told(number):
             assert ('is ambiguous' in kmeta('dump', '--count', f'--until={when}', home).stderr) == is_ambiguous
         seen.add(is_ambiguous)
     assert len(seen) == 2
+
+
+def test_a_step_after_an_outage_does_not_concern_a_time_in_the_outage():
+    log = [batch([NO_OP], offset=n, time=TIME + minutes * 60_000) for n, minutes in enumerate((0, 1, 300, 298, 299))]
+    made.write_metadata(Path('node'), f'{0:020}.log', b''.join(log))
+    done = kmeta('dump', '-q', '--count', '--until=2023-11-15T00:00Z', 'node')
+    assert (done.stdout, done.stderr) == ('2\n', '')

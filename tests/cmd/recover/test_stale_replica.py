@@ -18,3 +18,16 @@ def test_a_stale_replica_leads_only_with_records_and_a_warning(records, pattern,
     done = kmeta('recover', '--quiet', '--out=new', *sorted(Path('in').glob(pattern)))
     assert (kmeta_json('image', 'new')[0]['topics']['orders']['partitions']['0']['leader'] == 2) == is_elected
     assert (WARNING in done.stdout + done.stderr) == is_elected
+
+
+@pytest.mark.parametrize('is_new', [False, True])
+def test_an_empty_stale_replica_leads_only_if_the_broker_has_none_of_its_disks(is_new):
+    shutil.copytree(TESTDATA / 'cases/recover-elects-an-empty-stale-replica/in', 'in')
+    shutil.rmtree('in/node-1/audit-0')
+    shutil.rmtree(f'in/node-1/{made.METADATA}')
+    if is_new:
+        shutil.rmtree('in/node-1')
+        made.write_node(Path('in/node-1'), 1, b'new'.ljust(16))
+    done = kmeta('recover', '--out=new', *sorted(Path('in').glob('node-*')))
+    assert (kmeta_json('image', 'new')[0]['topics']['orders']['partitions']['0']['leader'] == 2) == is_new
+    assert (WARNING in done.stdout) == is_new

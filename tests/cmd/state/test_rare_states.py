@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Problems and reports of states that Kafka's own tests produce, and ordinary clusters rarely do."""
 import shutil
+from pathlib import Path
 
 import pytest
+from kit import made
+from kit.batches import TIME
 from kit.commands import TESTDATA, kmeta, kmeta_json
 
 CASES = TESTDATA / 'cases'
@@ -29,6 +32,14 @@ def test_a_controller_that_never_becomes_active():
     shutil.copytree(CASES / 'controller-that-never-activates-is-well/node', 'node')
     assert 'none wrote metadata.version' in problems('node')['election-storm']
     assert 'election-storm' not in problems('node@2')
+
+
+def test_the_records_of_a_dynamic_quorum_do_not_count_as_elections():
+    election = made.leader_change(1, [1])
+    log = made.control_batch([election, *made.dynamic_voters({1: b'1' * 16})], 0, 1)
+    log += b''.join(made.control_batch([election], epoch + 1, epoch, TIME + epoch * 3600_000) for epoch in (2, 3))
+    made.write_metadata(Path('node'), f'{0:020}.log', log)
+    assert 'election-storm' in problems('node') and 'election-storm' not in problems('node@4')
 
 
 def test_a_broker_that_assigns_its_replica_before_it_registers_a_new_disk():

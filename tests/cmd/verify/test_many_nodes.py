@@ -54,6 +54,13 @@ def test_all_nodes_together_have_the_differences_of_each_pair():
     assert counts >= {0, 1, 2}
 
 
+@pytest.mark.parametrize('instead', [b'', no_op(1)[:-1] + b'\xff'], ids=['gap', 'corrupt'])
+def test_a_log_without_a_batch_does_not_vouch_for_it(instead):
+    for number, middles in enumerate(itertools.permutations([no_op(1), no_op(1, 1), instead])):
+        assert differences([write_log(Path(f'{number}-{node}'), node, 0, no_op(0) + middle + no_op(2))
+                            for node, middle in enumerate(middles)]) == {1}
+
+
 @pytest.mark.parametrize('command', ['verify', 'info'])
 @pytest.mark.parametrize(('growth', 'tail'), [(0, b''), (1, b''), (-1, b''), (0, no_op(2000)[:30])],
                          ids=['equal', 'longer', 'shorter', 'torn'])
