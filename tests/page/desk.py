@@ -186,6 +186,13 @@ class Desk(Person):
         self.begin_drop(*paths)
         return self.shown()
 
+    def copy_output(self):
+        self.page.locator('#output').select_text()
+        self.page.keyboard.press('Control+C')
+        area = self.page.evaluate_handle("document.body.appendChild(document.createElement('textarea'))")
+        area.press('Control+V')
+        return area.evaluate('(node) => (node.remove(), node.value)')
+
     def download(self):
         with self.page.expect_download(timeout=120_000) as saved:
             self.page.click('#save')

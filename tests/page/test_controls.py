@@ -83,6 +83,7 @@ def test_the_status_is_in_words_and_its_number_in_a_tooltip(desk):
     for path, cases in {
         NODE: [('Difference', None, 'differences found', 1), ('Difference', '@500 @500', 'no differences', 0),
                ('Difference', '--help', 'done', 0), ('Problems', '--strict', 'problems found', 1),
+               ('Difference', '@500 @500 --topic=zzz', 'name not found', 1),
                ('Topics', 'zzz', 'no match', 1), ('Verify', '--nonsense', 'failed', 2)],
         DATA / 'faults/bitflip-crc': [('Verify', None, 'problems found', 1), ('Report', None, 'finished with errors', 2)],
     }.items():

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The five tables: their headers, links, search and size."""
 import pytest
-from desk import NODE, SEGMENT, TABLES
+from desk import DATA, NODE, SEGMENT, SEGMENTS, TABLES
 from kit import made
 from kit.batches import batch
 from kit.replays import level, uuid
@@ -111,3 +111,40 @@ def test_200_000_partitions(desk, tmp_path):
     assert desk.in_sight('#count')[0].startswith('The first 1,000 of 200,000 rows.')
     assert desk.press('partition').rows[1][:5] == ['a', '199999', '2', '2,3,4', '2,3,4']
     assert len(desk.view('Partitions', '-n 6000').output.splitlines()) == 6001
+
+
+def test_one_topic_is_described_with_all_its_partitions(desk, tmp_path):
+    drop_records(desk, tmp_path, [made.topic('a', uuid(0)), *(made.partition(uuid(0), n, [1], [1], 0) for n in range(1001))])
+    assert '1000' in desk.check(desk.view('Topics', 'a')).output.splitlines()[-1].split()
+    assert '996 more' in desk.view('Topics', 'a -n 5').messages
+
+
+def test_a_copied_table_has_only_its_cells(desk):
+    desk.drop(NODE)
+    rows = desk.view('Topics').rows
+    assert [line.strip().split('\t') for line in desk.copy_output().strip().splitlines()] == rows
+
+
+def test_links_keep_the_options_that_the_state_depends_on(desk):
+    desk.drop(NODE)
+    desk.view('Topics', '@500 --without=11')
+    assert '11' not in column(follow(desk, 0, 'partitions'), 'leader')
+    desk.close_all()
+    desk.drop(SEGMENTS[2])
+    desk.view('Topics', '--partial')
+    assert follow(desk, 0, 'records').status == 'done'
+    desk.go(-1)
+    assert follow(desk, 0, 'partitions').rows and 'leader 12 -> none' in follow(desk, 0, 'history').output
+
+
+@pytest.mark.own_tab
+def test_a_search_reads_a_corrupt_log_once(desk):
+    desk.drop(DATA / 'faults/bitflip-crc')
+    desk.view('Topics')
+    desk.evaluate('''() => {
+        const post = Worker.prototype.postMessage;
+        window.jobs = 0;
+        Worker.prototype.postMessage = function (...all) { jobs++; post.apply(this, all); };
+    }''')
+    desk.enter('orders')
+    assert (desk.shown().status, desk.evaluate('jobs')) == ('failed', 1)
