@@ -2,6 +2,7 @@
 // fields.js: the pane with all fields of one record, which leads to the history of its topic and to the state after it.
 import { fieldsCommand, pointAfter } from './queries.js';
 import { runner } from './result.js';
+import { revealRow } from './rows.js';
 import { $, element, harmless, showText } from './text.js';
 import { operandsOf } from './views.js';
 import { forShell, isPlainName } from './words.js';
@@ -29,7 +30,7 @@ function openPane(row, offset) {
   if (!document.activeElement.matches('input')) row.focus({ preventScroll: true });
   Object.assign($('record'), { hidden: false, ariaBusy: true });
   $('record').dataset.offset = offset;
-  row.scrollIntoView({ block: 'nearest' });
+  revealRow(row);
   $('record-title').textContent = `Record ${offset}`;
   $('links').replaceChildren();
   showText($('fields'), 'reading');

@@ -44,6 +44,23 @@ function markOmitted(pieces, ranges) {
   }).filter(({ textContent }) => textContent);
 }
 
+// scrollIntoView() also scrolls sideways, away from the fields that are being read.
+export function revealRow(row) {
+  const { scrollLeft } = $('output');
+
+  row.scrollIntoView({ block: 'nearest' });
+  $('output').scrollLeft = scrollLeft;
+}
+
+// A browser would copy neither the omitted ranges nor the headings, and so no date.
+export function copyRows(event) {
+  const range = getSelection().rangeCount === 1 && getSelection().getRangeAt(0);
+
+  if (!range || !$('output').contains(range.commonAncestorContainer) || !range.cloneContents().querySelector('.long')) return;
+  event.clipboardData.setData('text/plain', range.toString());
+  event.preventDefault();
+}
+
 function pressOnRow(event) {
   const rows = [...$('output').querySelectorAll('.row')];
   const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
@@ -51,7 +68,7 @@ function pressOnRow(event) {
   if (event.key === 'Enter' || event.key === ' ') event.target.click();
   else if (step) rows[rows.indexOf(event.target) + step]?.[$('record').hidden ? 'focus' : 'click']();
   else return;
-  document.activeElement.scrollIntoView({ block: 'nearest' });
+  revealRow(document.activeElement);
   event.preventDefault();
 }
 
@@ -66,12 +83,14 @@ export function showRows(lines, { isWide, isBackward, onOpen }) {
   const clickable = lines.slice(0, CLICKABLE_LINES);
   const offsetWidth = Math.max(...clickable.map(({ first = '' }) => String(first).length));
   const add = (properties) => $('output').appendChild(element('section', properties));
+  // The last heading would stay above the plain lines, whatever their date.
+  const isLong = isWide || lines.length > CLICKABLE_LINES;
   const rows = new Map();
   let lastHeading;
 
   $('output').replaceChildren();
   for (const { text, isRow, first } of clickable) {
-    const { heading = lastHeading, omitted } = isWide ? { omitted: [] } : shortFormOf(text, offsetWidth);
+    const { heading = lastHeading, omitted } = isLong ? { omitted: [] } : shortFormOf(text, offsetWidth);
 
     if (heading !== lastHeading) add({ className: 'heading dim' }).dataset.text = lastHeading = heading;
     const row = add(isRow && {

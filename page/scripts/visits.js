@@ -14,7 +14,9 @@ let count = 0;
 let shown = {};
 
 function notePlace() {
-  const { scrollTop: top, scrollLeft: left } = $('output');
+  const { scrollTop, scrollLeft: left, scrollHeight, clientHeight } = $('output');
+  // After Stop or a download, the rows are gone, and 0 would not be their position.
+  const top = scrollHeight > clientHeight ? scrollTop : undefined;
 
   if ($('result').ariaBusy === 'false')
     Object.assign(shown, { top, left, record: !$('record').hidden && $('record').dataset.offset });

@@ -113,3 +113,15 @@ def test_the_report_is_readable_and_begins_with_what_went_wrong(browser, log):
         assert bottoms == sorted(bottoms) and bottoms[-1] <= 900
         assert page.locator('h3').all_text_contents() == ['Incidents', 'Changes and routine']
         check_contrast(page)
+
+
+def test_copied_records_have_their_date(desk):
+    desk.drop(NODE)
+    assert desk.view('Records', 'orders').output.strip() == desk.copy_output().strip()
+
+
+def test_no_heading_stays_above_the_plain_lines_of_a_long_page(desk):
+    desk.drop(NODE)
+    desk.view('Records', '--limit=1200 --no-fold')
+    desk.scroll(100_000)
+    assert not desk.page.locator('.heading:visible').count()

@@ -78,3 +78,23 @@ def test_a_typed_point_holds_until_the_input_changes(desk):
     desk.view('Image', '@50')
     desk.drop(NODE)
     assert desk.view('Image').command == 'kmeta image node-1'
+
+
+def test_records_returns_to_its_end_after_a_download(desk):
+    desk.drop(NODE)
+    desk.view('Records')
+    desk.download()
+    desk.view('Records')
+    assert desk.in_sight('.row')[-1].startswith('1173')
+
+
+@pytest.mark.parametrize('left', [0, 100])
+def test_opening_a_record_does_not_scroll_sideways(desk, left):
+    desk.drop(NODE)
+    desk.view('Records')
+    output = desk.page.locator('#output')
+    output.evaluate('(node, left) => node.scrollTo({ left })', left)
+    desk.page.mouse.click(100, 590)
+    for _ in range(5):
+        desk.page.keyboard.press('ArrowUp')
+    assert desk.page.is_visible('#record') and output.evaluate('(node) => node.scrollLeft') == left
