@@ -95,6 +95,12 @@ def test_an_encrypted_one_says_what_to_do(desk, tmp_path):
     assert 'is encrypted. Extract it' in shown.notes and shown.status == 'failed'
 
 
+@pytest.mark.parametrize('start', [0, 100])
+def test_the_last_part_of_a_split_one_says_what_to_do(desk, tmp_path, start):
+    last = zipped(ONE, zipfile.ZIP_STORED)[start:].replace(b'PK\5\6\0\0\0\0', b'PK\5\6\1\0\1\0')
+    assert 'is split into parts. Extract it' in drop_zip(desk, tmp_path, last).notes
+
+
 def test_broken_ones(desk, tmp_path):
     cases = {
         'cut': (zipped(ONE)[:-40], 'truncated or corrupt'),
