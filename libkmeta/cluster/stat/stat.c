@@ -74,6 +74,7 @@ struct counter {
 	struct kmeta_batch
 		wanted; /* the current batch, with the offsets and the count of wanted records */
 	bool has_begun, has_start; /* a batch has come; the log has offset 0 */
+	bool has_metadata;         /* a batch other than a control batch */
 	struct new_leader waiting[WAITING_LEADERS];
 	size_t waiting_count;
 	struct steps steps;
@@ -527,6 +528,7 @@ static void begin_counted_batch(struct counter *c, const struct kmeta_batch *bat
 	c->has_begun = true;
 	c->batch_bytes = batch->size;
 	c->has_start |= !batch->base_offset;
+	c->has_metadata |= !(batch->attributes & KMETA_BATCH_CONTROL);
 	if (!c->choice.filter)
 		count_batch(c, batch);
 }
@@ -849,10 +851,10 @@ void kmeta_stats_free(struct kmeta_stats *stats)
 	free(stats);
 }
 
-/* True if a whole log has no metadata.version. */
+/* True if a whole log has metadata, but no metadata.version. */
 static bool is_without_level(const struct counter *c)
 {
-	return !c->has_level && (c->replayed || c->has_start);
+	return !c->has_level && (c->replayed || (c->has_start && c->has_metadata));
 }
 
 static void name_releases(struct counter *c)

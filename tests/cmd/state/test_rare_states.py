@@ -32,6 +32,7 @@ def test_a_controller_that_never_becomes_active():
     shutil.copytree(CASES / 'controller-that-never-activates-is-well/node', 'node')
     assert 'none wrote metadata.version' in problems('node')['election-storm']
     assert 'election-storm' not in problems('node@2')
+    assert kmeta_json('stat', 'node')[0]['highestRelease'] is None
 
 
 def test_the_records_of_a_dynamic_quorum_do_not_count_as_elections():

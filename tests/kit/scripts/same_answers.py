@@ -126,7 +126,8 @@ def releases(directory, state):
     stat = objects('stat', directory)[0]
     # Verdicts leave out the releases before 3.3, in which KRaft was not for production.
     first = max(stat['lowestRelease'][:3], '3.3')
-    if 'quorum-state needs' not in run('verify', f'--release={first}', directory).stdout:
+    # Stat reads neither of these files.
+    if not re.search(r'quorum-state needs|bootstrap\.checkpoint\n +error', run('verify', f'--release={first}', directory).stdout):
         yield 'first release by stat', first, verify['firstRelease']
     yield 'last release by stat', (stat['highestRelease'] or verify['lastRelease'])[:3], verify['lastRelease']
     problems = objects('image', '--problems', directory)[-1]['summary']['problems']
