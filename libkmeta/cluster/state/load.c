@@ -24,8 +24,8 @@ enum kmeta_status load_survey(struct checkpoint_survey *survey, const char *path
                               const struct kmeta_load_options *options, struct kmeta_finding *why)
 {
 	const struct kmeta_source_options plain = { .regular = true };
-	struct steps steps = { 0 };
-	struct loader l = { .steps = &steps, .why = why, .only_reads = true };
+	struct steps steps = { .undecoded = true };
+	struct loader l = { .steps = &steps, .why = why };
 	enum kmeta_status status = begin_loader(&l, options);
 
 	if (status == KMETA_OK)

@@ -61,7 +61,7 @@ enum kmeta_status loader_apply_checkpoint_batch(struct loader *l)
 
 		l->has_migration |=
 			!record->control && record->type == KMETA_ZK_MIGRATION_STATE_RECORD;
-		if (!l->only_reads && loader_apply_record(l) != KMETA_OK)
+		if (!l->steps->undecoded && loader_apply_record(l) != KMETA_OK)
 			return KMETA_FAILED;
 	}
 	return steps_status(step);

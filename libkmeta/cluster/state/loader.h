@@ -17,8 +17,7 @@ struct loader {
 	struct kmeta_finding *why;
 	const struct kmeta_image *completed; /* see load_complete(); may be NULL */
 	bool stopped;                        /* the report asked to stop */
-	bool is_stale;   /* Kafka has deleted a checkpoint since it was listed */
-	bool only_reads; /* the records of a checkpoint are not applied */
+	bool is_stale; /* Kafka has deleted a checkpoint since it was listed */
 	/* About the checkpoint that is being read. */
 	const char *snapshot; /* its path in a directory */
 	bool is_excerpt;      /* of a text, with the option "partial": its gaps are skipped */

@@ -20,6 +20,7 @@ enum kmeta_status steps_open(struct steps *s, const char *path, const struct spl
                              struct kmeta_finding *why)
 {
 	const struct ahead_options reading = { .scans = true,
+		                               .undecoded = s->undecoded,
 		                               .alone = window.follow,
 		                               .image = image,
 		                               .drops_left_out = s->drops_left_out };

@@ -29,8 +29,8 @@ struct steps {
 	struct kmeta_point until;    /* see steps_follow() */
 	struct kmeta_filter *filter; /* learns at which batch its first time is reached */
 	const struct kmeta_source_options
-		*asked;      /* see source_open_asking(); not for steps_follow() */
-	bool drops_left_out; /* see struct ahead_options */
+		*asked;                 /* see source_open_asking(); not for steps_follow() */
+	bool drops_left_out, undecoded; /* see struct ahead_options */
 
 	struct kmeta_batch batch;
 	struct ahead_record record;
