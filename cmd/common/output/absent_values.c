@@ -5,6 +5,7 @@
 #include "absent.h"
 #include "core/base/entity_path.h"
 #include "core/base/typed.h"
+#include "core/base/uuid.h"
 #include "core/log/source.h"
 #include "core/select/filter.h"
 
@@ -40,7 +41,7 @@ static void sought_add(struct seeking *s, const char *term, struct kmeta_bytes v
 	at += s->count++;
 	at->text = strndup((const char *)value.data, value.size);
 	at->filter = kmeta_filter_new();
-	at->is_id = !s->of_topics || (at->text && kmeta_uuid_parse(at->text, id));
+	at->is_id = !s->of_topics || (at->text && uuid_parse(at->text, strcspn(at->text, "/"), id));
 	near_begin(&at->near, (const char *)value.data, value.size);
 	s->is_unsure |= !at->text || !at->filter ||
 	                kmeta_filter_add(at->filter, term, at->text, (struct kmeta_clock){ 0 },

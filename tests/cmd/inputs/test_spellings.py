@@ -61,3 +61,10 @@ def test_a_follower_also_matches_a_later_topic(command, word):
         finally:
             follower.kill()
     assert 'no topic named' not in Path('err').read_text()
+
+
+@pytest.mark.parametrize(('topic_id', 'status'), [('YWFhYWFhYWFhYWFhYWFhYQ', 0), ('YmJiYmJiYmJiYmJiYmJiYg', 1)])
+def test_a_partition_of_a_topic_without_a_name(topic_id, status):
+    Path('part.log').write_bytes(batch([made.partition(A, 0, [1], [1], 0)], offset=10))
+    done = ask('history --partial --topic={}/0', topic_id, 'part.log')
+    assert (done.returncode, 'no topic named' in done.stderr) == (status, bool(status))
