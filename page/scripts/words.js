@@ -33,12 +33,13 @@ function takeOption(words, known) {
   const begun = known.filter(({ long }) => long.startsWith(name));
   const option = known.find(({ short, long }) => name === short || name === long) ?? (begun.length === 1 && begun[0]);
 
-  if (!option) return word;
+  // -h prints less than --help.
+  if (!option || word === '-h') return word;
   if (!option.hasValue) return attached ? word : option.long;
   return `${option.long}=${word === name ? (words.shift() ?? '') : attached}`;
 }
 
-// Returns the words, with each option of the command as --name or --name=value. "run" runs a command line.
+// Returns the words, with each option of the command but -h as --name or --name=value. "run" runs a command line.
 export async function longForms(typed, command, run) {
   const words = splitWords(typed);
   const long = [];

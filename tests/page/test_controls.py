@@ -114,3 +114,9 @@ def test_licences(desk):
     for name in 'kmeta', 'zlib', 'libisal', 'jansson', 'nettle', 'snappy', 'lz4', 'libzstd', 'wasi-libc', 'llvm':
         assert f'==== {name}' in text
     assert 'GNU LESSER GENERAL PUBLIC LICENSE' in text
+
+
+def test_the_short_help_stays_short(desk):
+    desk.drop(NODE)
+    for view in 'Topics', 'Records':
+        assert desk.check(desk.view(view, '-h')).command.endswith(' node-1 -h')
