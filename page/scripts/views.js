@@ -67,11 +67,12 @@ function takePoint(words) {
 }
 
 // Separates the point from the rest of the box. A command refuses --until beside a point, so that counts as one.
+// Without a value it stays, for the command to explain.
 export function splitMoment(typed) {
   const words = splitWords(typed);
-  const index = words.findIndex((word) => /^--until(=|$)/.test(word));
+  const index = words.findIndex((word, at) => /^--until=./.test(word) || (word === '--until' && words[at + 1]));
   const point = index < 0 ? takePoint(words)
-    : words.splice(index, words[index] === '--until' ? 2 : 1).join('=').replace(/^--until=?@?/, '@');
+    : words.splice(index, words[index] === '--until' ? 2 : 1).join('=').replace(/^--until=@?/, '@');
 
   return point ? { point: point === '@end' ? '' : point, rest: forShell(words) } : { rest: typed };
 }
@@ -95,7 +96,8 @@ export function commandOf(view, chosen, typed, moment) {
   const words = splitWords(typed);
   const operands = (view.takes === 'two' ? takeSides : takeOperands)(chosen, words, moment);
 
-  if (view.hasSummary && !words.some((word) => OTHER_FORM.test(word))) words.push('--summary');
+  // At the end, it would become the value of an option that lacks one.
+  if (view.hasSummary && !words.some((word) => OTHER_FORM.test(word))) words.unshift('--summary');
   return ['kmeta', ...view.command, ...operands, ...words];
 }
 

@@ -120,3 +120,9 @@ def test_the_short_help_stays_short(desk):
     desk.drop(NODE)
     for view in 'Topics', 'Records':
         assert desk.check(desk.view(view, '-h')).command.endswith(' node-1 -h')
+
+
+def test_an_option_without_its_value_is_named(desk):
+    desk.drop(NODE)
+    for view, option in ('Image', '--until'), ('Topics', '--until'), ('ACLs', '--sort'), ('Difference', '--topic'):
+        assert f': {option} needs a value' in desk.view(view, option).messages

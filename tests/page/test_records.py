@@ -31,7 +31,7 @@ def test_the_records_open_on_the_last_ones(desk):
 
 def test_two_moments(desk):
     desk.drop(NODE)
-    for words, sides in [('', 'node-1@snapshot node-1 --summary'), ('--since=900', 'node-1 --since=900 --summary'),
+    for words, sides in [('', 'node-1@snapshot node-1 --summary'), ('--since=900', 'node-1 --summary --since=900'),
                          ('@500 -v', 'node-1@500 node-1 -v'),
                          ('@500 --stat @900', 'node-1@500 node-1@900 --stat')]:
         assert desk.check(desk.view('Difference', words)).command == f'kmeta diff {sides}'
