@@ -98,3 +98,17 @@ def test_opening_a_record_does_not_scroll_sideways(desk, left):
     for _ in range(5):
         desk.page.keyboard.press('ArrowUp')
     assert desk.page.is_visible('#record') and output.evaluate('(node) => node.scrollLeft') == left
+
+
+@pytest.mark.parametrize('view', ['Image', 'Topics'])
+def test_a_mistyped_point_stays_in_the_box(desk, view):
+    def box_and_bar():
+        return desk.page.input_value('#words'), *desk.in_sight('#moment span')
+
+    desk.drop(NODE)
+    desk.view(view, '@500')
+    assert desk.view(view, '@snapsot --utc').status == 'failed' and box_and_bar() == ('@snapsot --utc', 'State at @500')
+    assert ' node-1@500 ' in desk.view('Brokers').command
+    assert desk.go(-1).status == 'failed' and box_and_bar() == ('@snapsot --utc', 'State at @500')
+    desk.enter('@snapshot --utc')
+    assert desk.shown().status == 'done' and box_and_bar() == ('--utc', 'State at @snapshot')
