@@ -148,3 +148,8 @@ def test_a_search_reads_a_corrupt_log_once(desk):
     }''')
     desk.enter('orders')
     assert (desk.shown().status, desk.evaluate('jobs')) == ('failed', 1)
+
+
+def test_names_with_blanks_stay_in_their_columns(desk, tmp_path):
+    drop_records(desk, tmp_path, [made.acl(uuid(0), 3, 'my  group', 3, 'User:CN=Jo D, O="A,  B"', '', 3, 3)])
+    assert desk.view('ACLs').rows[1] == [r'"User:CN=Jo D, O=\"A,  B\""', 'allow', 'read', 'group', '"my  group"', 'literal', '""']
