@@ -24,7 +24,8 @@ SANDBOXED = $(if $(filter 0,$(shell id -u)),,sudo) $(UNSHARE) \
             env PATH="$$PATH:/usr/sbin" XDG_CACHE_HOME="$${XDG_CACHE_HOME:-$$HOME/.cache}" PYTHONPATH='$(CURDIR)/tests' \
             KMETA_BIN='$(abspath $(OUT))' KEEP='$(abspath $(KEEP))' RELEASES='$(RELEASES)' OLDER_RELEASES='$(OLDER_RELEASES)' \
             SEED=$(SEED) TRIALS=$(TRIALS) PYTHONDONTWRITEBYTECODE=1
-SPEED_UP   = $(SANDBOXED) build/servers/bin/python -m kit.speed_up $(RELEASES)
+# Make exports a JVMS from its command line, but only the drills have a directory for the locks of that limit.
+SPEED_UP   = $(SANDBOXED) JVMS= build/servers/bin/python -m kit.speed_up $(RELEASES)
 RUN_DRILLS = $(SANDBOXED) JVMS=$(JVMS) build/servers/bin/python -m pytest -p no:cacheprovider -v -rfEs --tb=short --instafail --timeout=1500 --durations=10 \
              --dist=load --tx='$(JOBS)*popen//python=$(UNSHARE) build/servers/bin/python' --maxschedchunk=1 -k '$(DRILLS)'
 
