@@ -129,6 +129,10 @@ def test_links_keep_the_options_that_the_state_depends_on(desk):
     desk.drop(NODE)
     desk.view('Topics', '@500 --without=11')
     assert '11' not in column(follow(desk, 0, 'partitions'), 'leader')
+    for view, link in ('Topics', 'configs'), ('Partitions', 'history'):
+        desk.view(view, '--accept-unknown')
+        shown = follow(desk, 0, link)
+        assert '--accept-unknown' in shown.command and shown.status != 'failed'
     desk.close_all()
     desk.drop(SEGMENTS[2])
     desk.view('Topics', '--partial')
