@@ -62,7 +62,9 @@ def test_cut_and_deleted_segments(release):
     os.truncate(max(c.directory(11).glob('orders-0/*.log')), 20)
     step = Person(c, [11]).ask(statuses=(1,))[0]
     assert step['kind'] == 'start-if-led'
-    c.shell(step['command'] + ' | grep "Partition: 0.*Leader: 12"', SERVER=broker_address(12))
+    list_all, list_unled = step['command'].splitlines()
+    assert 'Partition: 0\tLeader: 12' in c.shell(list_all, SERVER=broker_address(12)).stdout
+    assert not c.shell(list_unled, SERVER=broker_address(12), statuses=(1,)).stdout
     start_in_turn(c)
     c.client.expect_all_records()
 
