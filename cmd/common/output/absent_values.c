@@ -5,14 +5,12 @@
 #include "absent.h"
 #include "core/base/entity_path.h"
 #include "core/base/typed.h"
-#include "core/base/uuid.h"
 #include "core/log/source.h"
 #include "core/select/filter.h"
 
 struct sought {
 	char *text;
 	struct kmeta_filter *filter;
-	bool is_id;
 	struct near near;
 };
 
@@ -32,7 +30,6 @@ static void sought_add(struct seeking *s, const char *term, struct kmeta_bytes v
 {
 	struct sought *at = array_room(s->at, &s->capacity, s->count + 1, sizeof(*at));
 	struct kmeta_finding ignored; /* the command has checked the list */
-	uint8_t id[16];
 
 	s->is_unsure |= !at;
 	if (!at)
@@ -41,7 +38,6 @@ static void sought_add(struct seeking *s, const char *term, struct kmeta_bytes v
 	at += s->count++;
 	at->text = strndup((const char *)value.data, value.size);
 	at->filter = kmeta_filter_new();
-	at->is_id = !s->of_topics || (at->text && uuid_parse(at->text, strcspn(at->text, "/"), id));
 	near_begin(&at->near, (const char *)value.data, value.size);
 	s->is_unsure |= !at->text || !at->filter ||
 	                kmeta_filter_add(at->filter, term, at->text, (struct kmeta_clock){ 0 },
@@ -81,7 +77,7 @@ static void seek_in_batch(struct seeking *s, const struct kmeta_batch *batch)
 	bool wants_ids = false;
 
 	for (size_t i = 0; i < s->count; i++)
-		wants_ids |= s->at[i].is_id;
+		wants_ids |= !s->of_topics || s->at[i].filter->topics.at[0]->is_id;
 	/* Nearly all records are about partitions, and have no names. */
 	while (s->count && kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK)
 		if (wants_ids || (record.type != KMETA_PARTITION_RECORD &&
