@@ -19,6 +19,8 @@ void sorting_keep(struct sheet *s, const struct table_row *row)
 	                     ? table_sort_key_of_text(
 				       buffer_slice(&s->kept, key.text, s->kept.size - key.text))
 	                     : table_sort_key(&value);
+	if (value.kind == VALUE_TEXT && value.number > 0)
+		key.number = (uint64_t)value.number;
 	if (s->then_by) {
 		buffer_char(&s->kept, '\0');
 		table_cell(row, s->then_by, &value, &s->kept);

@@ -274,6 +274,17 @@ enum prompt_end prompt_press(struct prompt *prompt, int key)
 	case CONTROL('u'):
 		prompt->size = prompt->cursor = 0;
 		break;
+	case CONTROL('k'):
+		prompt->size = prompt->cursor;
+		break;
+	case CONTROL('w'):
+		while (prompt->cursor && prompt->text[prompt->cursor - 1] == ' ')
+			prompt->cursor--;
+		while (prompt->cursor && prompt->text[prompt->cursor - 1] != ' ')
+			prompt->cursor--;
+		wmemmove(prompt->text + prompt->cursor, at, after);
+		prompt->size = prompt->cursor + after;
+		break;
 	case PRESS_UP:
 		recall_older(prompt);
 		break;

@@ -23,6 +23,9 @@ void terminal_redraw(void);
 /* Returns the next key, or PRESS_NONE. */
 int terminal_key(struct terminal *t);
 
+/* True if the last key is a part of pasted text. */
+bool terminal_is_pasting(const struct terminal *t);
+
 /* Waits for a key, for a byte from the descriptor "wake", or until the time is over. */
 void terminal_wait(struct terminal *t, int wake, int milliseconds);
 

@@ -77,6 +77,7 @@ void common_prepare_terminal(struct common *c)
 		return;
 	c->out.width = is_fitted && text != TEXT_TABLE ? columns_of_terminal() : 0;
 	c->out.has_records = text == TEXT_RECORDS;
-	if (!c->no_pager && !common_is_following(c))
+	/* "kubectl exec -t" makes a terminal without a size if its own output is redirected. */
+	if (!c->no_pager && !common_is_following(c) && columns_of_terminal())
 		pager_choose(&c->out.pager, is_fitted && text == TEXT_TABLE);
 }

@@ -234,13 +234,11 @@ said_by() {
 	[ "$(cat told)" = "FRX -c" ]
 }
 
-@test "a terminal that does not know its size has 24 rows" {
+@test "a terminal without a size gets no pager" {
 	pager 'cat >paged'
-	on_terminal 0 0 'kmeta-dump --no-fold --limit=23 "$log"'
-	[ "${#lines[@]}" -eq 23 ]
+	on_terminal 0 0 'kmeta-dump --no-fold --limit=50 "$log"'
+	[ "${#lines[@]}" -eq 50 ]
 	[ ! -e paged ]
-	on_terminal 0 0 'kmeta-dump --no-fold --limit=24 "$log"'
-	[ "$(wc -l <paged)" -eq 24 ]
 }
 
 @test "lines that are not wrapped may take several rows" {
