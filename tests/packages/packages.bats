@@ -84,11 +84,11 @@ add_python() {
 
 @test "the RPM needs no other package, and leaves no file behind" {
 	rpm() { command rpm --root="$PWD/root" --dbpath=/rpmdb "$@"; }
-	rpm --force-debian -i "$tree/build/${packed%-linux-*}-1.$(uname -m).rpm"
+	rpm -i "$tree/build/${packed%-linux-*}-1.$(uname -m).rpm"
 	does_main_job inside
 	[ -s root/usr/share/man/man1/kmeta.1 ]
 	[ -s root/usr/share/bash-completion/completions/kmeta-dump ]
-	rpm --force-debian -e kmeta
+	rpm -e kmeta
 	[ -z "$(find root/usr ! -type d)" ]
 }
 
