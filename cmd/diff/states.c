@@ -5,40 +5,6 @@
 #include "cluster/state/walk.h"
 #include "diff.h"
 
-/* Loads two states of one log with a timeline, which replays from the first to the second. */
-static enum kmeta_status load_from_one_log(struct diff *d, struct kmeta_finding *why)
-{
-	const struct kmeta_timeline_options options = { .size = sizeof(options),
-		                                        .dialect = d->load.dialect,
-		                                        .load_flags = d->load.flags };
-	struct kmeta_reach_options reach = { .size = sizeof(reach),
-		                             .report = d->load.report,
-		                             .progress = d->load.progress,
-		                             .context = d->load.context,
-		                             .walk_flags = d->load.walk_flags };
-	struct kmeta_timeline *timeline = NULL;
-	struct kmeta_pages *pages = NULL;
-	enum kmeta_status status = kmeta_pages_open(&pages, d->sides[0]->path, why);
-
-	if (status == KMETA_OK)
-		status = kmeta_timeline_open(&timeline, pages, &options, why);
-	for (size_t i = 0; i < 2 && status == KMETA_OK; i++) {
-		d->common.address = d->sides[i]->address;
-		reach.keeps_nothing = i == 1;
-		status = kmeta_timeline_state(timeline, pages, d->sides[i]->window.until,
-		                              &d->images[i], &reach, why);
-	}
-	kmeta_timeline_close(timeline);
-	kmeta_pages_close(pages);
-	return status;
-}
-
-static bool is_one_log(const struct diff *d)
-{
-	return !d->load.from_log && !d->load.partial && diff_one_log(d) &&
-	       d->sides[0]->extent.is_directory;
-}
-
 /* Also keeps the id of the first. */
 static bool are_two_clusters(struct diff *d)
 {
@@ -73,8 +39,7 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 {
 	struct common *c = &d->common;
 	const size_t first_new = d->images[0] != NULL;
-	enum kmeta_status status = !first_new && is_one_log(d) ? load_from_one_log(d, why)
-	                                                       : diff_load_separately(d, why);
+	enum kmeta_status status = diff_load_separately(d, why);
 
 	/* The later state of one log lacks all that the earlier one lacks, unless a snapshot is between them. */
 	for (size_t i = 2;

@@ -256,10 +256,26 @@ static bool is_item(const void *value, const void *wanted)
 	return item->kind == key->kind && bytes_equal(key_of_item(item), key->key);
 }
 
+/* The highest byte of an item's hash is its kind, so that a walk need not load other items. */
+enum { KIND_SHIFT = 56 };
+
 static uint64_t item_hash(const struct kmeta_image *image, enum kmeta_entity_kind kind,
                           struct kmeta_bytes key)
 {
-	return table_hash(image->seed + kind, key.data, key.size);
+	return table_hash(image->seed + kind, key.data, key.size) >> (64 - KIND_SHIFT) |
+	       (uint64_t)(kind + 1) << KIND_SHIFT;
+}
+
+size_t image_gather(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                    const struct item **items)
+{
+	const struct table_slot *s = image->items.slots, *end = s + image->items.capacity;
+	size_t count = 0;
+
+	for (; s < end && count < image->counts[kind]; s++)
+		if (s->hash >> KIND_SHIFT == kind + 1 && s->value)
+			items[count++] = s->value;
+	return count;
 }
 
 struct item *image_item(const struct kmeta_image *image, enum kmeta_entity_kind kind,

@@ -164,6 +164,10 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 	if (!end_offset || !dir->segments.count || l->options.since_checkpoint ||
 	    l->image->is_partial)
 		return KMETA_OK;
+	/* The oldest base would be the loaded one. */
+	if (!is_followed(dir, 0) && dir->checkpoints.count &&
+	    dir->checkpoints.at[0].offset >= end_offset)
+		return KMETA_OK;
 	older.options.report = NULL;
 	older.options.strict = older.options.partial = false;
 	status = load_oldest_base(&older, dir);

@@ -256,20 +256,6 @@ uint64_t partial_registration(void)
 	return partial_values(KMETA_BROKER) & ~kind_field_bit(KMETA_BROKER, "brokerEpoch");
 }
 
-uint64_t partial_fields_of(const struct partition *partition)
-{
-	unsigned left = partition->unknown;
-	uint64_t fields = 0;
-
-	/* Unassigned directories are not stored, but derived from the number of replicas. */
-	if (left & 1u << PARTITION_REPLICAS && !partition->counts[PARTITION_DIRECTORIES])
-		left |= 1u << PARTITION_DIRECTORIES;
-	for (size_t i = 0; left && i < PARTITION_FIELDS; i++)
-		if (left & partition_fields[i].bit)
-			fields |= kind_field_bit(KMETA_PARTITION, partition_fields[i].name);
-	return fields;
-}
-
 unsigned partial_bits_of(const struct kmeta_entity *partition)
 {
 	unsigned bits = 0;

@@ -100,10 +100,7 @@ uint64_t partial_values(enum kmeta_entity_kind kind);
 /* The same for a broker, without the epoch, which all of its records have. */
 uint64_t partial_registration(void);
 
-/* Converts the unknown fields of a partition to bits of kind_field_bit(). */
-uint64_t partial_fields_of(const struct partition *partition);
-
-/* The reverse, for its entity. */
+/* Converts the unknown fields of an entity to the bits of its partition. */
 unsigned partial_bits_of(const struct kmeta_entity *partition);
 
 /* Removes unknown fields. */

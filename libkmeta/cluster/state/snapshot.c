@@ -97,9 +97,13 @@ static void use_schema(struct snapshot *s, const struct kmeta_schema *schema)
 	s->partition_schema = schema;
 	s->is_arranged = false;
 	s->tagged = 0;
-	for (size_t i = 0; i < schema->count; i++)
+	for (size_t i = 0; i < schema->count; i++) {
+		s->attributes[i] = partition_attribute_of(schema->fields[i].name);
 		if (schema->fields[i].flags & KMETA_FIELD_TAGGED)
-			s->tagged |= 1u << partition_attribute_of(schema->fields[i].name);
+			s->tagged |= 1u << s->attributes[i];
+	}
+	for (size_t i = 0; i < PARTITION_FIELDS; i++)
+		s->bits[i] = kind_field_bit(KMETA_PARTITION, partition_fields[i].name);
 }
 
 /* Returns the attributes whose tagged fields are left out, as bits. Most have their defaults. */
@@ -128,9 +132,10 @@ static void arrange_fields(struct snapshot *s, unsigned silent)
 
 	memset(s->places, SNAPSHOT_FIELDS, sizeof(s->places));
 	for (size_t i = 0; i < schema->count; i++) {
-		const uint8_t attribute = partition_attribute_of(schema->fields[i].name);
+		const uint8_t attribute = s->attributes[i];
 
-		if (schema->fields[i].flags & KMETA_FIELD_TAGGED && silent >> attribute & 1)
+		if (silent >> attribute & 1 &&
+		    (attribute != ATTRIBUTE_OTHER || schema->fields[i].flags & KMETA_FIELD_TAGGED))
 			continue;
 		if (attribute != ATTRIBUTE_OTHER)
 			s->places[attribute] = (uint8_t)count;
@@ -167,7 +172,25 @@ static const struct kmeta_schema *partition_schema(const struct snapshot *s)
 	                                                           : schema_of(s, KMETA_PARTITION);
 }
 
-static bool fill_partition(struct snapshot *s, const struct partition *p)
+/* Returns the unknown attributes as bits, and sets those of their fields. */
+static unsigned unknown_attributes(const struct snapshot *s, const struct partition *p,
+                                   uint64_t *fields)
+{
+	unsigned unknown = p->unknown, attributes = 0;
+
+	/* Unassigned directories are not stored, but derived from the number of replicas. */
+	if (unknown & 1u << PARTITION_REPLICAS && !p->counts[PARTITION_DIRECTORIES])
+		unknown |= 1u << PARTITION_DIRECTORIES;
+	*fields = 0;
+	for (size_t i = 0; unknown && i < PARTITION_FIELDS; i++)
+		if (unknown & partition_fields[i].bit) {
+			attributes |= 1u << partition_fields[i].attribute;
+			*fields |= s->bits[i];
+		}
+	return attributes;
+}
+
+static bool fill_partition(struct snapshot *s, const struct partition *p, uint64_t *unknown)
 {
 	struct partition_state state;
 	unsigned silent;
@@ -176,7 +199,7 @@ static bool fill_partition(struct snapshot *s, const struct partition *p)
 	use_schema(s, partition_schema(s));
 	if (!pad_directories(s, &state))
 		return false;
-	silent = silent_attributes(s, &state);
+	silent = silent_attributes(s, &state) | unknown_attributes(s, p, unknown);
 	if (!s->is_arranged || silent != s->silent)
 		arrange_fields(s, silent);
 	take_values(s, p, &state);
@@ -263,29 +286,21 @@ bool snapshot_partition(struct snapshot *s, const struct partition *p, struct km
 {
 	const struct kmeta_bytes name = { p->topic->name, p->topic->name_size };
 
-	if (!fill_partition(s, p))
-		return false;
 	s->key.size = 0;
 	image_key_text(&s->key, name);
 	buffer_add(&s->key, p->topic->id, IMAGE_ID);
 	image_key_number(&s->key, p->id);
 	*entity = (struct kmeta_entity){ KMETA_PARTITION, kmeta_buffer_bytes(&s->key), name,
 		                         &s->partition_fields, 0 };
-	if (p->unknown) {
-		partial_hide(entity, &s->partition_fields, partial_fields_of(p));
-		s->is_arranged = false;
-	}
-	return !s->key.failed;
+	return !s->key.failed && fill_partition(s, p, &entity->unknown);
 }
 
 bool snapshot_partition_like(struct snapshot *s, const struct partition *p,
                              const struct kmeta_entity *like, struct kmeta_entity *entity)
 {
-	if (p->unknown)
-		return snapshot_partition(s, p, entity);
 	*entity = *like;
 	entity->fields = &s->partition_fields;
-	return fill_partition(s, p);
+	return fill_partition(s, p, &entity->unknown);
 }
 
 enum kmeta_status snapshot_item(struct snapshot *s, const struct item *item,

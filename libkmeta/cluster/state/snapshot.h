@@ -19,6 +19,8 @@ struct snapshot {
 	bool with_elr, is_arranged;
 	/* attributes of partitions as bits: tagged fields, and fields to leave out */
 	unsigned tagged, silent;
+	uint8_t attributes[SNAPSHOT_FIELDS];  /* of each field of the schema */
+	uint64_t bits[PARTITION_FIELDS];      /* kind_field_bit() of each of partition_fields */
 	uint8_t places[PARTITION_ATTRIBUTES]; /* the index of the field for each attribute */
 	/*
 	 * the fields of the last partition; the last one is for attributes that the layout does not

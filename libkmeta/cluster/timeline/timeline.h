@@ -24,7 +24,7 @@ struct kmeta_timeline {
 	bool complete; /* the scan has reached the end of the log */
 	struct kmeta_topics *topics;
 	struct rewinding {
-		bool is_running, has_run;
+		bool is_running;
 		int64_t done, total;
 	} rewinding;
 

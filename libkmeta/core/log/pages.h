@@ -14,6 +14,9 @@ const char *pages_directory(const struct kmeta_pages *pages);
  */
 void pages_pin(struct kmeta_pages *pages);
 
+/* From now on, a page of these has only the first and the last batch of a run of no-ops. */
+void pages_omit_no_ops(struct kmeta_pages *pages, bool omits);
+
 /* True if ordinary retention explains the difference: a snapshot covers the segments that are gone. */
 bool pages_have_expired(const struct kmeta_pages *before, const struct kmeta_pages *now);
 
