@@ -121,6 +121,22 @@ void kmeta_image_free(struct kmeta_image *image)
 	free(image);
 }
 
+void image_forget_format(struct kmeta_image *image)
+{
+	size_t slot = 0;
+
+	/* No format has these: it is a later snapshot under another name. */
+	if (image->counts[KMETA_TOPIC] || image->counts[KMETA_BROKER])
+		return;
+	image->moment.level = 0;
+	image->past_zookeeper = false;
+	for (struct item *item; (item = table_next(&image->items, &slot)) != NULL;)
+		if (item->kind != KMETA_VOTER && item->kind != KMETA_ZK_MIGRATION) {
+			image_drop_item(image, item);
+			slot = 0;
+		}
+}
+
 void image_note_base(struct kmeta_image *image)
 {
 	image->past.base = image->moment;

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "core/record/batch.h"
 #include "core/record/dialect.h"
 
 static void release_live(struct live *live)
@@ -81,6 +82,8 @@ static enum kmeta_status add_live_batch(struct live *live, const struct kmeta_ba
 	if (live->snapshot.offset < 0 && begins_snapshot(batch))
 		return finding_set(l->why, KMETA_BAD_ARGUMENT,
 		                   "a snapshot needs a new image from kmeta_image_new_at()");
+	if (l->image->past.has_base && !l->image->moment.end_offset && batch_is_start(batch))
+		image_forget_format(l->image);
 	if (steps_give(l->steps, batch, l->image, l->why) != KMETA_OK)
 		return KMETA_FAILED;
 	return live->snapshot.offset < 0 ? loader_read_segments(l) : add_snapshot_batch(live);

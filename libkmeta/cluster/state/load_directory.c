@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* load_directory.c: chooses the snapshot from which a directory's state is loaded. */
+#include <sys/stat.h>
+
 #include "cluster/state/loader.h"
 #include "cluster/state/old_settings.h"
 #include "cluster/state/rewind.h"
@@ -32,6 +34,14 @@ static enum kmeta_status load_oldest_base(struct loader *l, const struct logdir 
 	return status == KMETA_END ? loader_start_over(l) : status;
 }
 
+static bool has_log_bytes(const struct logdir *dir)
+{
+	struct stat st;
+
+	return is_followed(dir, 0) &&
+	       (!dir->segments.at->path || (!stat(dir->segments.at->path, &st) && st.st_size));
+}
+
 /* Loads the newest usable checkpoint, or an empty image at offset 0 if there is none. */
 static enum kmeta_status load_base(struct loader *l, const struct logdir *dir)
 {
@@ -42,6 +52,9 @@ static enum kmeta_status load_base(struct loader *l, const struct logdir *dir)
 	for (size_t i = dir->checkpoints.count; status == KMETA_END && i-- > 0;)
 		if (!is_past(l, &dir->checkpoints.at[i]))
 			status = loader_try_checkpoint(l, &dir->checkpoints.at[i]);
+	if (status == KMETA_OK && !l->image->moment.end_offset && !l->keeps_format &&
+	    has_log_bytes(dir))
+		image_forget_format(l->image);
 	return status == KMETA_END ? loader_start_over(l) : status;
 }
 
@@ -224,7 +237,14 @@ enum kmeta_status loader_read_splice(struct loader *l, const char *path)
 	struct logdir_file all = { .offset = s->count ? s->extents[0].base : INT64_MAX };
 	const struct logdir dir = { .segments = { .at = &all, .count = s->count || s->gaps_count },
 		                    .checkpoints = s->checkpoints };
+	const enum kmeta_status status = load_listed(l, &dir, path, false);
 
+	if (status != KMETA_OK || l->image->moment.level || !dir.checkpoints.count ||
+	    dir.checkpoints.at->offset)
+		return status;
+	/* If the first records of the log are lost, the format options are the best guess for a repair. */
+	l->keeps_format = true;
+	l->options.report = NULL;
 	return load_listed(l, &dir, path, false);
 }
 

@@ -78,6 +78,8 @@ static enum kmeta_status read_first_checkpoint(struct loader *l, const char *pat
 		end_offset = l->seam.end_offset;
 		epoch = l->seam.epoch;
 	}
+	if (!is_alone && status == KMETA_OK && !l->seam.end_offset)
+		image_forget_format(l->image);
 	loader_place_at_checkpoint(l, end_offset, epoch);
 	return status;
 }

@@ -17,7 +17,8 @@ struct loader {
 	struct kmeta_finding *why;
 	const struct kmeta_image *completed; /* see load_complete(); may be NULL */
 	bool stopped;                        /* the report asked to stop */
-	bool is_stale; /* Kafka has deleted a checkpoint since it was listed */
+	bool is_stale;     /* Kafka has deleted a checkpoint since it was listed */
+	bool keeps_format; /* see image_forget_format() */
 	/* About the checkpoint that is being read. */
 	const char *snapshot; /* its path in a directory */
 	bool is_excerpt;      /* of a text, with the option "partial": its gaps are skipped */
