@@ -34,7 +34,8 @@ void info_put_headline(struct info *i, const char *more);
 void info_put_sentences(struct info *i, struct kmeta_bytes line);
 
 /* These print the verdict, a block of facts, and what is wrong. */
-void info_print_live(struct info *i, const char *address, const char *cluster_id);
+void info_print_live(struct info *i, const char *address, const char *cluster_id,
+                     const struct kmeta_info *state);
 void info_print_screen(struct info *i, const struct kmeta_info *info);
 void info_print_table(struct info *i);
 

@@ -8,11 +8,17 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* True for EIO, ESTALE and the like. False for 0, a missing or odd file, a dangling link or a denied permission. */
-static inline bool is_read_error(int error)
+/* True if a file may exist, but its content is unknown. False for 0, a missing or odd file, or a dangling link. */
+static inline bool is_unread(int error)
 {
 	return error && error != ENOENT && error != ENOTDIR && error != EISDIR && error != EFBIG &&
-	       error != ELOOP && error != ENAMETOOLONG && error != EACCES && error != EPERM;
+	       error != ELOOP && error != ENAMETOOLONG;
+}
+
+/* True for EIO, ESTALE and the like. Code that judges or writes uses is_unread(), since a denial hides as much. */
+static inline bool is_read_error(int error)
+{
+	return is_unread(error) && error != EACCES && error != EPERM;
 }
 
 /* Both set "error" to 0 or an errno. It may be NULL only if no result depends on a complete listing. */

@@ -39,7 +39,7 @@ bool finding_cuts_log(enum kmeta_code code);
 enum kmeta_status finding_system(struct kmeta_finding *why, const char *file, int error,
                                  const char *doing);
 
-/* Fills in "cannot read NAME: ERROR", if is_read_error() is true of the errno. Returns that. */
+/* Fills in "cannot read NAME: ERROR", if is_unread() is true of the errno. Returns that. */
 bool finding_read_error(struct kmeta_finding *why, const char *name, int error);
 
 enum kmeta_status finding_memory(struct kmeta_finding *why);

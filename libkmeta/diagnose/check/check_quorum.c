@@ -253,6 +253,7 @@ bool quorum_check_end(struct quorum_check *q, const struct kmeta_image *image, i
 	buffer_add(&end->voters, q->named.at, q->named.size);
 	if (node_id >= 0)
 		status = print_directory(image, node_id, end->voter_directory);
+	end->observer = status == KMETA_END && image->voters.size ? node_id : -1;
 	if (status != KMETA_FAILED && image->voters.size == sizeof(end->only_voter)) {
 		memcpy(&end->only_voter, image->voters.at, sizeof(end->only_voter));
 		status = print_directory(image, end->only_voter, end->only_directory);

@@ -24,6 +24,7 @@ struct quorum_end {
 	int32_t only_voter;         /* the only voter, if its directory is known */
 	char only_directory[32];    /* its directory; "": there is no such voter */
 	bool has_voters;            /* the log has a record of voters */
+	int32_t observer;           /* this node, if the log's voters lack it; otherwise -1 */
 };
 
 /* "image" is the state before the record. */

@@ -24,6 +24,28 @@ static void say_ends_of_texts(const struct quorum *q, struct headline *h)
 	}
 }
 
+/* A file that an archive omits looks like damage. */
+static bool omits_files(const struct disk *disk)
+{
+	return disk->is_packed && disk->folders.unread.code != KMETA_SOUND;
+}
+
+static void withdraw_damage(const struct quorum *q, struct headline *h)
+{
+	bool omits = false;
+
+	for (size_t n = 0; n < q->opened; n++)
+		if (omits_files(q->disks.at[n]))
+			omits = true;
+		else if (standing_is_damaged(&q->standings[n]))
+			return;
+	if (!omits || h->word != VERDICT_DAMAGED)
+		return;
+	headline_release(h);
+	*h = (struct headline){ .word = VERDICT_NOT_CHECKED };
+	headline_say(h, "a file or directory could not be read");
+}
+
 /* "Also" needs a damaged directory that the line has named. */
 static void say_other_damage(const struct quorum *q, struct headline *h)
 {
@@ -34,7 +56,7 @@ static void say_other_damage(const struct quorum *q, struct headline *h)
 		const struct disk *disk = q->disks.at[n];
 		const struct standing *s = &q->standings[n];
 
-		if (!disk->is_directory || !standing_is_damaged(s) ||
+		if (!disk->is_directory || !standing_is_damaged(s) || omits_files(disk) ||
 		    (q->nodes < 2 && verdict_has_only_old_election(&s->verdict, &s->totals)))
 			continue;
 		if (h->directory && !strcmp(h->directory, disk->info.address)) {
@@ -71,6 +93,7 @@ void quorum_complete_headline(struct quorum *q)
 {
 	if (!headline_is_set(&q->headline))
 		return;
+	withdraw_damage(q, &q->headline);
 	say_other_damage(q, &q->headline);
 	if (q->nodes > 1 && node_set_count(&q->held_back))
 		say_held_back(q, &q->headline);
@@ -106,7 +129,7 @@ static bool agrees_with_backup(const struct quorum *q)
 static bool quorum_says_more(const struct quorum *q)
 {
 	return q->tops_verdicts && headline_is_set(&q->headline) && q->trouble != TROUBLE_TWIN &&
-	       q->trouble != TROUBLE_UNREAD &&
+	       (q->trouble != TROUBLE_UNREAD || (q->unread && q->totals.unreadable)) &&
 	       !(q->trouble == TROUBLE_NO_MAJORITY && agrees_with_backup(q));
 }
 

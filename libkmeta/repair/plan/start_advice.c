@@ -51,7 +51,10 @@ static void advise_unready(struct plan *p, const struct quorum *q, enum readines
 	if (readiness == UNREADY_NOT_WRITABLE)
 		advise_owner(p, q);
 	plan_add(p, unready_steps[readiness].kind, -1, "%s", unready_steps[readiness].text);
-	if (readiness == UNREADY_FULL) {
+	if (readiness == UNREADY_UNREAD && q->unread) {
+		buffer_text(&plan_last(p)->text, ". Name each log directory, and leave out any "
+		                                 "directory that is unrelated to Kafka");
+	} else if (readiness == UNREADY_FULL) {
 		buffer_text(plan_command(p), "df -h ");
 		plan_put_address(&plan_last(p)->command, q->disks.at[q->troubled]);
 	} else if (readiness == UNREADY_NOT_WRITABLE) {

@@ -242,9 +242,47 @@ static void say_doubtful_names(struct recovery *s)
 	name_list_say(s, "left out because their topic ID belongs to another topic: ", &copies, "");
 }
 
+struct factors {
+	size_t least, most;
+};
+
+/* A restored partition gets one replica for each kept broker that has a copy. */
+static void count_copies(const struct recovery *s, size_t first, size_t end, struct factors *f)
+{
+	while (first < end) {
+		const size_t after = replicas_of_partition(&s->replicas, first);
+		size_t copies = 0;
+
+		for (; first < after; first++)
+			copies += s->replicas.at[first].is_used &&
+			          (!node_set_count(&s->kept) ||
+			           node_set_has(&s->kept, s->replicas.at[first].disk->node.id));
+		if (copies && (!f->least || copies < f->least))
+			f->least = copies;
+		if (copies > f->most)
+			f->most = copies;
+	}
+}
+
+static void say_restored_topics(struct recovery *s, struct name_list *added, struct factors f)
+{
+	if (!added->count)
+		return;
+	name_list_put(s, &s->text, "restored from disk (missing from the metadata): topics ",
+	              added);
+	if (f.least)
+		buffer_format(&s->text, ". Their replication factor is now %zu", f.least);
+	if (f.most > f.least)
+		buffer_format(&s->text, " to %zu", f.most);
+	buffer_text(&s->text,
+	            ". Their configs are unknown, so these topics will retain all records "
+	            "until you set retention.ms, retention.bytes and cleanup.policy\n");
+}
+
 enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *why)
 {
 	struct name_list added = { 0 }, internal = { 0 }, deleted = { 0 }, hidden = { 0 };
+	struct factors factors = { 0 };
 	bool room = true;
 
 	for (size_t first = 0, end; first < s->replicas.count; first = end)
@@ -264,13 +302,13 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 		if (!used || used->fate == TOPIC_KNOWN)
 			continue;
 		name_list_add(s, recovery_is_kafkas_own(name) ? &internal : &added, name, -1);
+		if (!recovery_is_kafkas_own(name))
+			count_copies(s, first, end, &factors);
 		byte_set_add(&s->brought_back, name);
 		room = restore_topic(s->state, used) && !s->brought_back.failed;
 	}
 	s->lost |= hidden.count > 0;
-	name_list_say(s, "restored from disk (missing from the metadata): topics ", &added,
-	              ". Their configs are unknown, so these topics will retain all records "
-	              "until you set retention.ms, retention.bytes and cleanup.policy");
+	say_restored_topics(s, &added, factors);
 	name_list_say(s,
 	              "restored with the configs that Kafka gives its internal topics: ", &internal,
 	              "");
