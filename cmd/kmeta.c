@@ -226,6 +226,7 @@ static int help_command(const char *typed)
 		                             "../share/man/man1/kmeta-%s.1.gz",
 		                             "../../man/kmeta-%s.1" };
 	const char *const name = !strcmp(typed, "recover") ? "snapshot" : typed;
+	const char *const manual = !strcmp(typed, "snapshot") ? "recover" : typed;
 	char program[] = "kmeta", option[] = "--help";
 	char *with_help[] = { program, option, NULL };
 	char path[PATH_MAX];
@@ -235,7 +236,7 @@ static int help_command(const char *typed)
 			return show_help_page(page);
 	become_table(name, 2, with_help);
 	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
-		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], name, R_OK))
+		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], manual, R_OK))
 			execlp("man", "man", path, NULL);
 	become_command(name, typed, 2, with_help);
 	return refuse_command(name);

@@ -87,6 +87,10 @@ kmeta() {
 	command -v man >/dev/null || skip "needs man"
 	MANPAGER='col -b' run script -qc "'$KMETA_BIN/kmeta' help stat" /dev/null
 	[[ $output == *DESCRIPTION* ]]
+	for name in recover snapshot; do
+		MANPAGER='col -b' run script -qc "'$KMETA_BIN/kmeta' help $name" /dev/null
+		[[ $output == *KMETA-RECOVER*OPTIONS* ]]
+	done
 }
 
 @test "recover is another name of snapshot" {

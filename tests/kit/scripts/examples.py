@@ -37,7 +37,7 @@ PRELUDES = {
     'kmeta-questions.7': 'LOG=$FULL/node-1/__cluster_metadata-0',
     'kmeta-image.1': 'cp $FULL/node-1/__cluster_metadata-0/*0310.log .',
     'kmeta-salvage.1': DAMAGED,
-    'kmeta-snapshot.1': SURVIVORS,
+    'kmeta-recover.1': SURVIVORS,
     'recovery.md': SURVIVORS,
     'kmeta-collect.1': f'{SURVIVORS} && cp -r testdata/messages/* broker-11',
 }
