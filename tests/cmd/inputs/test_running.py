@@ -43,6 +43,13 @@ def await_output(word):
     assert wait_for(lambda: word in text() and text().endswith('\n'), 60), text()[-2000:] + text('err')
 
 
+def preloadable(name, directory):
+    if '-fsanitize' in (BIN / 'flags').read_text():
+        pytest.skip('nothing can be preloaded')
+    run('cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', directory / f'{name}.so', PROJECT / f'tests/kit/scripts/{name}.c')
+    return directory / f'{name}.so'
+
+
 # ---- followers ----
 
 FOLLOWERS = ['dump --json --names node', 'dump --json --names --topic=topic-* node', 'history -o json node topics *']
@@ -119,6 +126,50 @@ def test_a_fetched_snapshot_of_a_later_epoch_puts_the_last_records_in_doubt(word
     assert text('err').count('snapshot of epoch 2') == 1
     if words.startswith('history'):
         assert any('topic-5' in line and '"removed"' in line for line in text().splitlines())
+
+
+def assert_continues_at(node, first):
+    """The log was replaced from this offset on, which withdraws three records."""
+    node.create()
+    await_output(f'{node.topics[-1]}"')
+    lines = text().splitlines()
+    printed = [json.loads(line) for line in standing(lines)]
+    assert [each['offset'] for each in printed if each['epoch'] == node.epoch][:1] == [first], lines[-6:]
+    [message] = [line for line in lines if not line.startswith('{')]
+    assert 'snapshot of epoch 2' in message and f'offsets {first} to {first + 2} were withdrawn' in message
+
+
+def test_a_shorter_log_may_replace_the_old_one_at_any_call(tmp_path):
+    shim = preloadable('stop_waiting', tmp_path)
+    for at in range(1, 31):
+        node = new_node()
+        node.idle(5)
+        with told(at), started(*FOLLOWERS[0].split(), '--follow', '-q', stderr=subprocess.STDOUT,
+                               env=environment(LD_PRELOAD=shim, AT=at)) as follower:
+            os.waitid(os.P_PID, follower.pid, os.WEXITED | os.WSTOPPED | os.WNOWAIT)
+            node.epoch += 1
+            node.fetch_snapshot(-3)
+            node.change()
+            follower.send_signal(signal.SIGCONT)
+            assert_continues_at(node, node.end - 1)
+
+
+@pytest.mark.parametrize('words', FOLLOWERS)
+def test_a_shorter_log_may_begin_before_the_old_one_is_gone(words):
+    node = new_node()
+    node.idle(5)
+    node.create()
+    with started(*words.split(), '--follow', '-q', stderr=subprocess.STDOUT) as follower:
+        await_output('topic-5')
+        active = node.files()[-1]
+        with stopped(follower.pid):
+            node.topics.pop()
+            node.epoch += 1
+            node.fetch_snapshot(-3)
+            Path(f'{active}.deleted').rename(active)
+        await_output('snapshot of epoch 2')
+        active.unlink()
+        assert_continues_at(node, node.end)
 
 
 def test_replacements_before_the_tail_are_printed():
@@ -223,10 +274,7 @@ def test_a_truncation_of_the_end_that_was_read_first_is_reported(words):
 @pytest.fixture(scope='module')
 def disturbed(tmp_path_factory):
     """Runs a command, and the change before the Nth open of so many attempts. Returns None if there are fewer."""
-    if '-fsanitize' in (BIN / 'flags').read_text():
-        pytest.skip('nothing can be preloaded')
-    shim = tmp_path_factory.mktemp('shim') / 'stop_at.so'
-    run('cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', shim, PROJECT / 'tests/kit/scripts/stop_at.c')
+    shim = preloadable('stop_at', tmp_path_factory.mktemp('shim'))
 
     def answer(words, at, change, times=1):
         pending = [change] * times
