@@ -303,3 +303,8 @@ changed/00000000000000000310.log" ]
 	cp -r "$in/a" copy
 	run -0 "$KMETA_BIN/kmeta-diff" --partial "$in/a" copy
 }
+
+@test "a series that includes offset 0 is sorted" {
+	run -1 "$KMETA_BIN/kmeta-diff" --stat "$log@700" "$log@0" "$log@300"
+	[ "$(grep '^@' <<<"$output" | grep -o '@[0-9]*' | xargs)" = "@0 @300 @300 @700" ]
+}

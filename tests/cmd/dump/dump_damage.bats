@@ -235,3 +235,11 @@ unreadable() {
 	bash -c 'ulimit -v 32768; exec "$0" -q -' "$KMETA_BIN/kmeta-dump" <large.log >out
 	[ "$(wc -l <out)" -eq 93000 ]
 }
+
+@test "--salvage counts the readable records of a batch only if some are not" {
+	dump --salvage "$faults"/bitflip-count/*.log
+	said "7 of the batch's 1073741831 records can be read"
+	dump --salvage "$faults"/bitflip-crc/*.log
+	said "CRC-32C mismatch"
+	[[ $stderr != *"records can be read"* ]]
+}
