@@ -289,7 +289,8 @@ first() {
 	has "A new topic with this name has ID uExfqA6ecJufAoppHWSDcg"
 	info --partitions -o json "$cases/stray-partition-directories/in"
 	jq -se 'length == 2 and .[1].is == "other-topic-id"' <<<"$output" >/dev/null
-	info --partitions "$cases" 
+	info --partitions "$cases/diverged-partial-logs-compare-equal"
+	said "--partitions expects log directories"
 	[ "$status" -eq 2 ]
 }
 

@@ -17,24 +17,22 @@ value() {
 	grep -F "$1" <<<"$output" | awk 'NR > 1 { exit 1 } { print $NF }'
 }
 
-# as_json JQ-EXPRESSION ADDRESS: applies it to the summary
-as_json() {
-	"$KMETA_BIN/kmeta-verify" -o json --skip=nodes "$2" | tail -n 1 | jq -r ".summary | $1"
-}
-
 @test "samples have the numbers of the summary" {
 	local address
 	for address in "$node" "$log" "$checkpoint" "$faults"/{bitflip-crc,offset-gap,garbage-at-end,epoch-backwards,empty}/*.log; do
 		metrics "$address"
 		[ "$(value "kmeta_verify_status{log=\"$address\"}")" = "$status" ]
-		for severity in error warning note; do
-			[ "$(value "kmeta_verify_findings{log=\"$address\",severity=\"$severity\"}")" = "$(as_json ".${severity}s" "$address")" ]
+		"$KMETA_BIN/kmeta-verify" -o json --skip=nodes "$address" >json || true
+		read -r errors warnings notes lost bytes end < <(jq -sr 'last.summary |
+			[.errors, .warnings, .notes, .lostBytes, .bytes, (.lastOffset // empty) + 1] | @tsv' json)
+		for each in "error=$errors" "warning=$warnings" "note=$notes"; do
+			[ "$(value "kmeta_verify_findings{log=\"$address\",severity=\"${each%=*}\"}")" = "${each#*=}" ]
 		done
-		[ "$(value "kmeta_verify_lost_bytes{log=\"$address\"}")" = "$(as_json .lostBytes "$address")" ]
-		[ "$(value "kmeta_log_bytes{log=\"$address\"}")" = "$(as_json .bytes "$address")" ]
-		[ "$(value "kmeta_log_end_offset{log=\"$address\"}")" = "$(as_json 'if .lastOffset then .lastOffset + 1 else "" end' "$address")" ]
+		[ "$(value "kmeta_verify_lost_bytes{log=\"$address\"}")" = "$lost" ]
+		[ "$(value "kmeta_log_bytes{log=\"$address\"}")" = "$bytes" ]
+		[ "$(value "kmeta_log_end_offset{log=\"$address\"}")" = "$end" ]
 		diff <(grep '^kmeta_verify_findings_by_code{' <<<"$output" | sed 's/.*code="//; s/"} / /' | sort) \
-			<("$KMETA_BIN/kmeta-verify" -o json --skip=nodes "$address" | jq -r 'select(.code).code' | sort | uniq -c | awk '{ print $2, $1 }' | sort)
+			<(jq -r 'select(.code).code' json | sort | uniq -c | awk '{ print $2, $1 }' | sort)
 	done
 }
 
