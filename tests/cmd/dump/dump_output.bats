@@ -270,9 +270,15 @@ load ../support
 
 # The line appears after a second of work, so a slow reader or writer must delay the command.
 
+# Progress appears a second after the command has begun, so the pauses below wait until it has written or read.
+is_pipe_empty() {
+	! read -rt 0 </dev/stdout
+}
+
 @test "--progress=always prints the percentage of a file, and erases it at the end" {
 	for ((i = 0; i < 100; i++)); do cat "$segment"; done >long.log
 	"$KMETA_BIN/kmeta-dump" -o json --quiet --progress=always long.log 2>err | {
+		read -rn 1
 		sleep 1.2
 		wc -l
 	} >count
@@ -284,6 +290,7 @@ load ../support
 @test "--progress=always numbers the passes after the first" {
 	for ((i = 0; i < 100; i++)); do cat "$segment"; done >long.log
 	"$KMETA_BIN/kmeta-dump" -o json --quiet --progress=always "$segment" long.log 2>err | {
+		read -rn 1
 		sleep 1.2
 		cat
 	} >/dev/null
@@ -293,6 +300,7 @@ load ../support
 @test "--progress=always for a pipe, whose size is unknown" {
 	{
 		head -c 12000 "$segment"
+		eventually is_pipe_empty
 		sleep 1.2
 		tail -c +12001 "$segment"
 	} | "$KMETA_BIN/kmeta-dump" -o json --progress=always - >out 2>err
@@ -303,6 +311,7 @@ load ../support
 @test "messages do not mix with the line of progress" {
 	{
 		head -c 12000 "$segment"
+		eventually is_pipe_empty
 		sleep 1.2
 		tail -c +12001 "$segment"
 		cat "$faults"/bitflip-crc/*.log

@@ -50,7 +50,11 @@ PATH=$KMETA_BIN:$PATH
 		done
 	done
 	diff <(kmeta history --tail=4 "$log" orders) <(kmeta history "$log" orders | tail -n 4)
-	[ "$(timeout 1 kmeta dump --json --tail=2 --follow "$log" | jq .offset | xargs)" = "1172 1173" ]
+	"$KMETA_BIN/kmeta" dump --json --tail=2 --follow "$log" >followed 3>&- &
+	follower=$!
+	eventually grep -q '^{"offset":1173,' followed
+	eventually is_waiting "$follower"
+	[ "$(jq .offset followed | xargs)" = "1172 1173" ]
 	run -2 kmeta dump --tail=1 - </dev/null
 	gzip <"$segment" >segment.gz
 	run -2 --separate-stderr kmeta dump --tail=1 segment.gz
