@@ -2,6 +2,7 @@
 /* source.c: turns the command line into the source of a recovery. */
 
 #include "../common/merging.h"
+#include "core/base/quote.h"
 #include "snapshot.h"
 
 /* A point is one of the merged log, so it may be after the end of the disk that it is written at. */
@@ -57,6 +58,37 @@ static void watch_recovery(struct snapshot *s)
 	s->r.flags = s->common.flags & ~(unsigned)KMETA_SHOW_COLOR;
 }
 
+/* --keep-log cannot be combined with --keep-brokers, and the inputs that options name are operands too. */
+static bool is_option_repeated(const struct command_option *option)
+{
+	static const char *const replaced[] = { "out",   "output",       "dry-run",
+		                                "quiet", "keep-brokers", "keep-log" };
+
+	for (size_t n = 0; n < sizeof(replaced) / sizeof(*replaced); n++)
+		if (!strcmp(option->name, replaced[n]))
+			return false;
+	return !option->format && option->target != OPTION_ADDRESS && option->target != OPTION_HOST;
+}
+
+static void put_other_arguments(struct kmeta_buffer *out, const struct common *c)
+{
+	const struct parsed_word *end = c->parsed + c->parsed_count;
+	bool has_dash = false;
+
+	for (const struct parsed_word *at = c->parsed; at < end; at++) {
+		has_dash |= !at->option && *at->value == '-';
+		if (!at->option || !is_option_repeated(at->option))
+			continue;
+		buffer_format(out, " --%s", at->option->name);
+		if (at->option->argument && at->value)
+			quote_after(out, "=", bytes_of(at->value));
+	}
+	buffer_text(out, has_dash ? " --" : "");
+	for (const struct parsed_word *at = c->parsed; at < end; at++)
+		if (!at->option)
+			quote_after(out, " ", bytes_of(at->value));
+}
+
 /* The voters of the call may be those of another log, so each choice gets its own. */
 static enum kmeta_status open_recovery(struct snapshot *s, struct kmeta_finding *why)
 {
@@ -80,6 +112,8 @@ static enum kmeta_status open_recovery(struct snapshot *s, struct kmeta_finding 
 enum kmeta_status snapshot_open(struct snapshot *s, struct kmeta_finding *why)
 {
 	watch_recovery(s);
+	put_other_arguments(&s->r.other_arguments, &s->common);
+	s->r.prints_script = s->format == PLAN_AS_SCRIPT;
 	s->r.point.kind = KMETA_POINT_END;
 	for (size_t i = 0; i < s->common.inputs_count; i++)
 		if (take_disk_point(s, &s->common.inputs[i], why) != KMETA_OK)

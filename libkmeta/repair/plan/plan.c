@@ -222,6 +222,7 @@ void plan_release(struct plan *p)
 	kmeta_buffer_release(&p->warnings);
 	kmeta_buffer_release(&p->topic_ids);
 	node_set_release(&p->followers);
+	node_set_release(&p->awaited);
 	free(p->steps);
 	free(p->places);
 	free(p->changes);

@@ -73,6 +73,8 @@ struct plan {
 	struct disk_list inputs;
 	struct node_set
 		followers; /* the known nodes that get no new log, but need the script too */
+	/* Brokers that need their original disks. If there are any, the scripts begin by printing the first step. */
+	struct node_set awaited;
 
 	struct plan_step *steps;
 	struct plan_place *places;

@@ -286,13 +286,20 @@ static bool has_own_place(const struct plan *p, int32_t node)
 	return false;
 }
 
+static const char *kind_of_reminder(const struct plan *p, struct plan_place place)
+{
+	if (node_set_has(&p->awaited, place.node))
+		return "awaited";
+	return place.disk ? "input" : "voter";
+}
+
 static void put_reminders(struct kmeta_buffer *out, const struct plan *p)
 {
 	size_t of_others = SIZE_MAX;
 
 	for (size_t n = 0; n < p->places_count; n++)
 		if (p->places[n].node >= 0)
-			put_reminder(out, n, p->places[n], p->places[n].disk ? "input" : "voter");
+			put_reminder(out, n, p->places[n], kind_of_reminder(p, p->places[n]));
 		else if (!p->places[n].disk)
 			of_others = n;
 	for (size_t n = 0; of_others != SIZE_MAX && n < node_set_count(&p->followers); n++) {
@@ -310,6 +317,8 @@ static bool is_left_after_script(const struct plan *p, size_t number)
 {
 	const struct plan_step *step = &p->steps[number];
 
+	if (!number && node_set_count(&p->awaited))
+		return false;
 	return !step->changes && !(p->changes_count && number < p->changes->step &&
 	                           (step->kind == DO_STOP || step->kind == DO_CHECK));
 }
@@ -406,12 +415,17 @@ static void put_script_head(struct kmeta_buffer *out, const struct plan *p,
 
 static void put_script_warnings(struct kmeta_buffer *out, const struct plan *p)
 {
-	struct kmeta_bytes left = kmeta_buffer_bytes(&p->warnings);
+	struct kmeta_buffer text = { 0 };
+	struct kmeta_bytes left, line;
 
-	for (struct kmeta_bytes line; side_text_line(&left, &line);) {
+	buffer_append(&text, &p->warnings);
+	if (node_set_count(&p->awaited))
+		plan_put_step(&text, p, 0, true);
+	for (left = kmeta_buffer_bytes(&text); side_text_line(&left, &line);) {
 		quote_after(out, "printf '%s\\n' ", line);
 		buffer_text(out, " >&2\n");
 	}
+	out->failed |= !buffer_close(&text);
 }
 
 static void put_common_part(struct kmeta_buffer *out)

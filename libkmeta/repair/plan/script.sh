@@ -444,6 +444,7 @@ remind() {
 	wanted=" $1:" variables='' remark=${4:+", given as $4"}
 	case $3 in
 	voter) variables="NODE=$2 " remark=', to install the new log; DIR may be empty' ;;
+	awaited) remark="$remark, only with its original disks" ;;
 	other) wanted=" $1:$2 " remark=${remark:-', unless its disk is lost'} ;;
 	esac
 	case "$finished ${4:+$(finished_in "$4" 2>/dev/null)} " in *"$wanted"*) return ;; esac

@@ -126,6 +126,7 @@ void recovery_release(struct recovery *s)
 	node_set_release(&s->brokers);
 	node_set_release(&s->kept);
 	kmeta_buffer_release(&s->text);
+	kmeta_buffer_release(&s->other_arguments);
 	kmeta_buffer_release(&s->unsettled.names);
 	plan_release(&s->plan);
 	replicas_release(&s->replicas);

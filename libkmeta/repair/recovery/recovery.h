@@ -85,6 +85,9 @@ struct recovery {
 	unsigned flags;                 /* KMETA_SHOW_ */
 	struct kmeta_load_options load; /* its "report" gets the faults of the state */
 	struct kmeta_merge_options merging;
+	/* The inputs and options to repeat in a call with --keep-brokers, each quoted after a blank. */
+	struct kmeta_buffer other_arguments;
+	bool prints_script;
 	/* Gets a sentence before work that takes long, with the context of "load". May be NULL. */
 	void (*announce)(void *context, const char *sentence);
 
@@ -142,6 +145,7 @@ struct recovery {
 	struct name_list former; /* the configs of held topics that the release does not restore */
 	struct byte_set
 		guessed;    /* names of topics that are compacted without a record that says so */
+	bool cuts_replicas; /* --keep-brokers has lowered a replication factor */
 	bool may_hold;      /* no option has turned the hold off */
 	bool was_held;      /* an earlier recovery still holds a topic */
 	bool warns_of_loss; /* "text" says under which condition records are lost */
@@ -359,6 +363,14 @@ enum kmeta_status recovery_make_bootstrap(struct recovery *s, struct kmeta_findi
 
 /* Fills an empty buffer with the sorted ids of all topics that an input has or had. */
 void recovery_list_known_topics(const struct recovery *s, struct kmeta_buffer *ids);
+
+/* ---- awaited.c ---- */
+
+/* Sets the plan's "awaited". If there are any, adds the step about them, which must be the first. */
+void recovery_await_brokers(struct recovery *s);
+
+/* Says in the last step that the awaited ones among these nodes need their original disks. */
+void recovery_repeat_condition(struct plan *p, const struct node_set *nodes);
 
 /* ---- steps.c ---- */
 

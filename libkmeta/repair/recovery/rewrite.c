@@ -129,6 +129,7 @@ enum kmeta_status recovery_rewrite(struct recovery *s, struct kmeta_finding *why
 	if (s->level && status == KMETA_OK)
 		status = lower_state(s, &rolls, why);
 	s->lost |= rolls.of[KMETA_REWRITE_NO_COPY].all > 0;
+	s->cuts_replicas = rolls.of[KMETA_REWRITE_CUT].all > 0;
 	s->warns_of_loss |= rolls.of[KMETA_REWRITE_UNCLEAN].all > 0;
 	for (size_t i = 0; i < REWRITES; i++) {
 		if (rolls.of[i].all) {

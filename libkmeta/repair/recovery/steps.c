@@ -204,10 +204,11 @@ static void step_new_log(struct planning *t, const struct kmeta_voter *voter)
 {
 	const struct recovery *s = t->s;
 	const struct plan_place place = place_of_node(s, voter->id);
+	struct plan_step *step = plan_add(t->p, DO_CHANGE_FILES, voter->id,
+	                                  "on node %d, install the new log", voter->id);
 
+	recovery_repeat_condition(t->p, &step->nodes);
 	if (place.disk) {
-		plan_add(t->p, DO_CHANGE_FILES, voter->id, "on node %d, install the new log",
-		         voter->id);
 		/* An earlier plan or a start may have left one since. */
 		if (!has_old_log(place.disk))
 			move_old_files(t, place);
@@ -215,10 +216,8 @@ static void step_new_log(struct planning *t, const struct kmeta_voter *voter)
 		    memcmp(s->node.directory_id, place.disk->node.directory_id, IMAGE_ID) != 0)
 			put_properties_of(t, place, voter, PLAN_WRITE);
 	} else {
-		plan_add(t->p, DO_CHANGE_FILES, voter->id,
-		         "on node %d, install the new log. DIR may be empty, and must be owned "
-		         "by the Kafka user",
-		         voter->id);
+		buffer_format(&step->text, ". DIR %smust be owned by the Kafka user",
+		              node_set_has(&t->p->awaited, voter->id) ? "" : "may be empty, and ");
 		move_old_files(t, place);
 		put_properties_of(t, place, voter, s->is_dynamic ? PLAN_WRITE : PLAN_SUPPLY);
 	}
@@ -295,9 +294,11 @@ static void step_start(struct planning *t)
 		if (s->disks.at[n]->folders.count && is_only_a_broker(t, s->disks.at[n]->node.id))
 			node_set_add(&brokers, s->disks.at[n]->node.id);
 	node_set_sort(&brokers);
+	recovery_repeat_condition(t->p, &s->voter_ids);
 	if (node_set_count(&brokers) || s->is_other_cluster) {
 		buffer_text(&step->text, s->is_other_cluster ? ", then the brokers" : ", then ");
 		node_set_put(&step->text, s->is_other_cluster ? NULL : "broker", &brokers);
+		recovery_repeat_condition(t->p, &brokers);
 	}
 	if (node_set_count(&t->others)) {
 		buffer_text(&step->text, ". Leave ");
@@ -330,6 +331,7 @@ static void steps_add_dynamic(struct planning *t)
 	add_step_for(t, DO_FORMAT_AND_START,
 	             "to restore the other voters, run this as the Kafka user on ", &t->others,
 	             ", then start Kafka there");
+	recovery_repeat_condition(t->p, &t->others);
 	plan_format_node(t->p, t->s->node.cluster_id, true);
 	add_step_for(t, DO_ADD_VOTER, "run this on ", &t->others,
 	             ", one node at a time, once that node has started");
@@ -358,6 +360,7 @@ static void steps_add_static(struct planning *t)
 	         "copy the last leader's " METADATA_DIRECTORY
 	         " to each of the other voters. On each one, set COPY to the copied directory "
 	         "and run this as the Kafka user");
+	recovery_repeat_condition(t->p, &t->p->awaited);
 	plan_format_node(t->p, s->node.cluster_id, false);
 	/* A kept log may have the snapshot at offset 0, which 4.4 has just written read-only. */
 	buffer_format(plan_command(t->p),
@@ -366,6 +369,7 @@ static void steps_add_static(struct planning *t)
 	              " \"$DIR\"/" METADATA_DIRECTORY,
 	              s->keep_log ? " -f" : "");
 	plan_add(t->p, DO_START, -1, "start all voters");
+	recovery_repeat_condition(t->p, &t->p->awaited);
 }
 
 /* ---- the hold ---- */
@@ -486,6 +490,7 @@ void recovery_make_plan(struct recovery *s)
 	if (s->bootstrap) {
 		steps_for_bootstrap(s, t.p);
 	} else if (s->out_kind == OUT_DIRECTORY) {
+		recovery_await_brokers(s);
 		steps_for_directory(&t);
 	} else {
 		plan_add(t.p, DO_BY_HAND, -1,
@@ -499,6 +504,12 @@ void recovery_make_plan(struct recovery *s)
 	step_release(s, t.p);
 	if (s->was_held)
 		step_earlier_release(s, t.p);
+	if (s->cuts_replicas && s->out_kind == OUT_DIRECTORY)
+		plan_add(
+			t.p, DO_NOTE, -1,
+			"restore the replication factor with kafka-reassign-partitions.sh, once "
+			"the replaced brokers are running. Until then, partitions have replicas "
+			"only on the kept brokers, and may reject writes because of min.insync.replicas");
 	t.p->failed |= t.others.ids.failed || t.p->topic_ids.failed;
 	node_set_release(&t.others);
 }

@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * awaited.c: finds the brokers for which partitions of the result wait, and which were not given.
+ *
+ * Kafka elects such a broker even if it comes back empty, and the given replicas then delete their
+ * records. Only the operator knows whether its disks still exist, so the steps have a condition.
+ */
+#include "core/base/quote.h"
+#include "diagnose/node/guard.h"
+#include "repair/recovery/recovery.h"
+
+/* ---- which brokers ---- */
+
+static bool has_given_partitions(const struct recovery *s, int32_t broker)
+{
+	FOR_EACH_DISK (disk, s->disks)
+		if (disk->node.id == broker && disk->folders.count)
+			return true;
+	return false;
+}
+
+static bool has_only_empty_disks(const struct recovery *s, int32_t broker)
+{
+	FOR_EACH_DISK (disk, s->disks)
+		if (disk->node.id == broker && (disk->folders.count || disk_has_records(disk)))
+			return false;
+	return disk_list_find(s->disks, broker);
+}
+
+/* Returns the partition of these replicas, if one has records and none may lead. Otherwise NULL. */
+static const struct partition *find_waiting_partition(const struct kmeta_image *state,
+                                                      const struct replica *first,
+                                                      const struct replica *end)
+{
+	const struct topic *topic = image_topic_named(state, first->topic);
+	const struct partition *partition =
+		topic ? image_partition(state, topic, first->partition) : NULL;
+	bool has_records = false;
+
+	for (const struct replica *at = first; partition && at < end; at++) {
+		if (!at->is_used)
+			continue;
+		if (replica_may_lead(partition, at->disk->node.id))
+			return NULL;
+		has_records |= folder_has_records(at->folder);
+	}
+	return has_records ? partition : NULL;
+}
+
+/* --keep-brokers would drop the given replicas of a broker that lacks one disk, so risks.c warns of that. */
+static void add_awaited_brokers(struct recovery *s, const struct partition *partition)
+{
+	const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
+
+	for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++) {
+		const int32_t broker = wire_at32(brokers, at);
+
+		if (replica_may_lead(partition, broker) && !has_given_partitions(s, broker) &&
+		    guard_look(&s->replicas, s->disks, partition, broker).is_unseen)
+			node_set_insert(&s->plan.awaited, broker);
+	}
+}
+
+static void find_awaited_brokers(struct recovery *s)
+{
+	const struct replicas *all = &s->replicas;
+
+	for (size_t first = 0, end; first < all->count; first = end) {
+		const struct partition *partition;
+
+		end = replicas_of_partition(all, first);
+		partition = find_waiting_partition(s->state, all->at + first, all->at + end);
+		if (partition)
+			add_awaited_brokers(s, partition);
+	}
+	node_set_sort(&s->plan.awaited);
+	s->plan.failed |= s->plan.awaited.ids.failed;
+}
+
+/* ---- the steps ---- */
+
+static void put_brokers_to_keep(struct kmeta_buffer *out, const struct recovery *s)
+{
+	const struct node_set *registered = recovery_brokers(s);
+	size_t count = 0;
+
+	for (size_t n = 0; n < node_set_count(registered); n++) {
+		const int32_t broker = node_set_ids(registered)[n];
+
+		if (!node_set_has(&s->plan.awaited, broker) && !has_only_empty_disks(s, broker))
+			buffer_format(out, "%s%d", count++ ? "," : "", broker);
+	}
+	buffer_text(out, count ? "" : "\"$IDS\"");
+}
+
+static void put_next_result(struct kmeta_buffer *out, const char *before, const struct recovery *s)
+{
+	struct kmeta_bytes name = bytes_of(s->out ? s->out : "new");
+
+	while (name.size > 1 && name.data[name.size - 1] == '/')
+		name.size--;
+	quote_after(out, before, name);
+	buffer_text(out, "-kept");
+}
+
+static void put_call_without_awaited(struct kmeta_buffer *out, const struct recovery *s)
+{
+	put_next_result(out, "kmeta snapshot --out=", s);
+	buffer_text(out, s->prints_script ? " -o sh --keep-brokers=" : " --keep-brokers=");
+	put_brokers_to_keep(out, s);
+	buffer_append(out, &s->other_arguments);
+	if (!s->prints_script)
+		return;
+	put_next_result(out, " >", s);
+	buffer_text(out, ".sh");
+}
+
+static void put_original_disks(struct kmeta_buffer *out, const struct node_set *brokers)
+{
+	node_set_put(out, "broker", brokers);
+	buffer_format(out, " may start only with %s original disks",
+	              node_set_count(brokers) == 1 ? "its" : "their");
+}
+
+void recovery_await_brokers(struct recovery *s)
+{
+	struct plan *p = &s->plan;
+	struct plan_step *step;
+
+	if (!(s->left_out_kinds & 1u << KMETA_PARTITION))
+		find_awaited_brokers(s);
+	if (!node_set_count(&p->awaited))
+		return;
+	step = plan_add(p, DO_KEEP_STOPPED, -1, "%s", "");
+	buffer_append(&step->nodes.ids, &p->awaited.ids);
+	put_original_disks(&step->text, &p->awaited);
+	buffer_text(
+		&step->text,
+		". Partitions wait for those disks: an empty one may become leader, and the other "
+		"replicas would delete their records. "
+		"If the disks are permanently lost, discard this result and its script, and undo "
+		"any change already made. "
+		"A broker that is not listed in --keep-brokers loses all its replicas. "
+		"If an awaited broker still has its disks, add it to that list, and its log "
+		"directories to the inputs. "
+		"Only for permanently lost disks, run this instead");
+	put_call_without_awaited(plan_command(p), s);
+}
+
+void recovery_repeat_condition(struct plan *p, const struct node_set *nodes)
+{
+	struct node_set awaited = { 0 };
+
+	for (size_t n = 0; n < node_set_count(nodes); n++)
+		if (node_set_has(&p->awaited, node_set_ids(nodes)[n]))
+			node_set_add(&awaited, node_set_ids(nodes)[n]);
+	if (node_set_count(&awaited)) {
+		buffer_text(&plan_last(p)->text, " (");
+		put_original_disks(&plan_last(p)->text, &awaited);
+		buffer_char(&plan_last(p)->text, ')');
+	}
+	p->failed |= awaited.ids.failed;
+	node_set_release(&awaited);
+}
