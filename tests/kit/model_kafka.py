@@ -93,7 +93,7 @@ def read_node(home, settings):
     named = [parse_voters(value) for batch in everything for key, value in batch.controls if key[3] == made.VOTERS]
     static = dict.fromkeys(map(int, re.findall(r'(\d+)@', settings.get('controller.quorum.voters', ''))))
     newness = (records[-1].epoch, records[-1].end) if records else (epoch, start)
-    values = [value for batch in everything for value in batch.values]
+    values = [value for batch in (records if records and not start else everything) for value in batch.values]
     return Node(int(settings['node.id']), home, uuid_of(properties(home / 'meta.properties').get('directory.id', '')),
                 named[-1] if named else static, 'broker' in settings['process.roles'], max(int(election[1]), newness[0]), newness,
                 values, values)

@@ -30,6 +30,7 @@ import org.apache.kafka.snapshot.SnapshotReader;
 public class Judge {
     private static final int NODE = 1, MAX_BATCH_BYTES = 8 << 20;
     private static final int LENGTH_AT = 8, COUNTED_FROM = 12, LAST_DELTA_AT = 23;
+    private static final String BOOTSTRAP = "handleLoadBootstrap";
 
     private final Path directory;
     private final List<String> controllerFaults = new CopyOnWriteArrayList<>(), brokerFaults = new CopyOnWriteArrayList<>();
@@ -148,7 +149,12 @@ public class Judge {
         endOffset = end;
         Object id = find("OffsetAndEpoch", "raft", "server.common").getConstructor(long.class, int.class).newInstance(end, epoch);
         Object bytes = call(find("FileRawSnapshotReader", "snapshot"), "open", directory, id);
-        listener.handleLoadSnapshot((SnapshotReader) reader(find("RecordsSnapshotReader", "snapshot"), bytes, end));
+        SnapshotReader snapshot = (SnapshotReader) reader(find("RecordsSnapshotReader", "snapshot"), bytes, end);
+        // From 4.4 on, the snapshot at offset 0 has format options, which are not state.
+        if (end == 0 && Stream.of(RaftClient.Listener.class.getMethods()).anyMatch(each -> each.getName().equals(BOOTSTRAP)))
+            call(listener, BOOTSTRAP, snapshot);
+        else
+            listener.handleLoadSnapshot(snapshot);
         return end;
     }
 

@@ -133,7 +133,8 @@ void image_forget_format(struct kmeta_image *image)
 	for (struct item *item; (item = table_next(&image->items, &slot)) != NULL;)
 		if (item->kind != KMETA_VOTER && item->kind != KMETA_ZK_MIGRATION) {
 			image_drop_item(image, item);
-			slot = 0;
+			/* A later item may have moved into its slot. */
+			slot--;
 		}
 }
 

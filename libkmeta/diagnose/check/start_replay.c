@@ -280,11 +280,22 @@ static enum kmeta_status apply_malformed(struct start_replay *s, const struct km
 	return s->rewritten.failed ? finding_memory(why) : apply_decoded(s, batch, site, &r, why);
 }
 
+/* A log without bootstrap records is from a release before 4.4, which loads that checkpoint as state. */
+static void begin_log_after_format(struct start_replay *s, int32_t first_type)
+{
+	if (first_type == KMETA_BEGIN_TRANSACTION_RECORD ||
+	    first_type == KMETA_FEATURE_LEVEL_RECORD)
+		image_forget_format(s->image);
+	s->has_format = false;
+}
+
 enum kmeta_status start_replay_record(struct start_replay *s, const struct kmeta_batch *batch,
                                       const struct ahead_record *r, struct kmeta_finding *why)
 {
 	const struct site site = { batch->file, r->record->position, r->record->offset };
 
+	if (s->has_format && !r->record->control)
+		begin_log_after_format(s, r->record->type);
 	s->copy_budget += COPIES_PER_RECORD;
 	if (still_starting(s) & ~record_sure_readers(r) && !judge_layout(s, site, r))
 		return finding_memory(why);
@@ -352,6 +363,7 @@ enum kmeta_status start_replay_checkpoint(struct start_replay *s, const char *pa
 void start_replay_judge_checkpoint(struct start_replay *s, const struct logdir_file *checkpoint)
 {
 	s->checkpoint_end = checkpoint->offset;
+	s->has_format = !checkpoint->offset && !start_replay_is_new(s);
 	if (!s->image->moment.level && s->image->counts[KMETA_FEATURE])
 		start_stops_doubt(s->stops, checkpoint->path, -1,
 		                  "the snapshot has features, but no metadata.version");

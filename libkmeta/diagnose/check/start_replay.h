@@ -22,7 +22,8 @@ struct start_replay {
 	struct kmeta_buffer rewritten;
 	bool in_checkpoint;
 	int64_t checkpoint_end; /* 0: the replay began with the log */
-	int64_t copy_budget;    /* in entities: see try_transaction() */
+	bool has_format; /* the image has only the format options of the checkpoint at offset 0 */
+	int64_t copy_budget; /* in entities: see try_transaction() */
 };
 
 /* Begins to watch an empty image, which it borrows. "s" must not move. */
