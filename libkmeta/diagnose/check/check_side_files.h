@@ -13,6 +13,7 @@
 /* What is known from the segments, to compare the small files with. */
 struct side_files {
 	const char *directory;
+	const char *directory_id;          /* in meta.properties; "": unknown */
 	const struct check_epochs *epochs; /* of all segments, in order */
 	int64_t first_offset;              /* -1: no batch */
 	const struct logdir_files *checkpoints;

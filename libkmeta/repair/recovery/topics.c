@@ -264,25 +264,23 @@ static void count_copies(const struct recovery *s, size_t first, size_t end, str
 	}
 }
 
-static void say_restored_topics(struct recovery *s, struct name_list *added, struct factors f)
+static void say_restored_topics(struct recovery *s, const char *before, struct name_list *topics,
+                                struct factors f, const char *after)
 {
-	if (!added->count)
+	if (!topics->count)
 		return;
-	name_list_put(s, &s->text, "restored from disk (missing from the metadata): topics ",
-	              added);
+	name_list_put(s, &s->text, before, topics);
 	if (f.least)
 		buffer_format(&s->text, ". Their replication factor is now %zu", f.least);
 	if (f.most > f.least)
 		buffer_format(&s->text, " to %zu", f.most);
-	buffer_text(&s->text,
-	            ". Their configs are unknown, so these topics will retain all records "
-	            "until you set retention.ms, retention.bytes and cleanup.policy\n");
+	buffer_format(&s->text, "%s\n", after);
 }
 
 enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *why)
 {
 	struct name_list added = { 0 }, internal = { 0 }, deleted = { 0 }, hidden = { 0 };
-	struct factors factors = { 0 };
+	struct factors factors = { 0 }, internal_factors = { 0 };
 	bool room = true;
 
 	for (size_t first = 0, end; first < s->replicas.count; first = end)
@@ -302,16 +300,18 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 		if (!used || used->fate == TOPIC_KNOWN)
 			continue;
 		name_list_add(s, recovery_is_kafkas_own(name) ? &internal : &added, name, -1);
-		if (!recovery_is_kafkas_own(name))
-			count_copies(s, first, end, &factors);
+		count_copies(s, first, end,
+		             recovery_is_kafkas_own(name) ? &internal_factors : &factors);
 		byte_set_add(&s->brought_back, name);
 		room = restore_topic(s->state, used) && !s->brought_back.failed;
 	}
 	s->lost |= hidden.count > 0;
-	say_restored_topics(s, &added, factors);
-	name_list_say(s,
-	              "restored with the configs that Kafka gives its internal topics: ", &internal,
-	              "");
+	say_restored_topics(s, "restored from disk (missing from the metadata): topics ", &added,
+	                    factors,
+	                    ". Their configs are unknown, so these topics will retain all records "
+	                    "until you set retention.ms, retention.bytes and cleanup.policy");
+	say_restored_topics(s, "restored with the configs that Kafka gives its internal topics: ",
+	                    &internal, internal_factors, "");
 	name_list_say(s, "left as deleted (data still on disk): topics ", &deleted,
 	              "; use --topics=NAME to restore a topic");
 	name_list_say(s,

@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Accidents of a dynamic quorum, from the disks and archives of Kafka 4.4.0."""
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from kit.batches import METADATA
+from kit.cases import unpack, unpack_case
+from kit.commands import PROJECT, kmeta, shell
+from kit.person import summary_in
+
+NODES = 'node-1', 'node-2', 'node-3'
+
+
+def summary(*inputs):
+    return summary_in(kmeta('info', '--json', *inputs, statuses=(0, 1)))
+
+
+def change_json(path, changes):
+    path.write_text(json.dumps(json.loads(path.read_text()) | changes))
+
+
+def test_the_guard_names_standalone_on_a_formatted_volume():
+    unpack_case('guard-passes-a-reformatted-volume-silently')
+    said = kmeta('verify', '--before-start', 'node-1').stdout
+    assert all(words in said for words in ('if it is not new', '--standalone', '--no-initial-controllers', 'all nodes'))
+
+
+def test_the_directories_of_a_takeover_lead_to_all_topics():
+    unpack_case('takeover-hides-the-stray-partitions')
+    step, = (step for step in summary(*NODES)['steps'] if step['kind'] == 'recover')
+    assert 'no log has the topics' in step['text']
+    assert 'Their replication factor is now 2' in shell(step['command'], statuses=(0, 1)).stderr
+    assert 'ledger' in kmeta('topics', 'new').stdout
+
+
+def test_a_running_quorum_shows_its_counts():
+    unpack_case('takeover-hides-the-stray-partitions')
+    with subprocess.Popen([sys.executable, PROJECT / 'tests/kit/scripts/fake_controller.py', f'node-1/{METADATA}'],
+                          stdout=subprocess.PIPE) as controller:
+        try:
+            said = kmeta('info', f'127.0.0.1:{int(controller.stdout.readline())}', statuses=(0, 1)).stdout
+        finally:
+            controller.kill()
+    assert 'topics 0, with 0 partitions' in ' '.join(said.split())
+
+
+def test_restored_internal_topics_have_a_replication_factor():
+    unpack('clusters/combined-3.9.2.tar.gz')
+    shell(f'rm -r crash/*/{METADATA}')
+    shell('for folder in crash/*/orders-?; do mv $folder ${folder%/*}/__share_group_state-${folder##*-}; done')
+    said = kmeta('snapshot', '-n', '--voters=1,2,3', 'crash', statuses=(0, 1)).stdout
+    assert '__share_group_state. Their replication factor is now ' in said
+
+
+@pytest.mark.parametrize(('pattern', 'changes', 'waits'), [
+    ('node-1*/collect.json', {}, True), ('node-1*/collect.json', {'stopped': True}, True),
+    ('node-[12]*/collect.json', {'stopped': True}, False), ('node-1*/*/quorum-state', {'leaderId': 1}, False)])
+def test_a_running_majority_without_a_leader_is_waiting(pattern, changes, waits):
+    unpack_case('running-voters-without-a-leader-are-well')
+    shell('for archive in ?.tar; do tar --no-same-owner -xf $archive; done')
+    for path in Path().glob(pattern):
+        change_json(path, changes)
+    told = summary(*sorted(Path().glob('node-*')))
+    assert told['verdict'].startswith('waiting') == waits
+    assert not waits or '--config' in told['steps'][1]['text']
+
+
+def test_the_recovery_names_the_controllers_that_survive_the_only_voter():
+    unpack_case('recovery-names-only-the-dead-voter')
+    assert '--voters=1,2,3 ' in str(summary('node-2', 'node-3')['steps'])
+
+
+def test_a_former_leader_has_a_tail():
+    unpack_case('diff-is-silent-on-diverged-logs')
+    assert 'the logs diverge at offset 3' in kmeta('diff', 'node-1', 'node-2', statuses=(1,)).stderr
+    assert 'diverge' not in kmeta('diff', 'node-1@30', 'node-2', statuses=(0, 1)).stderr
+    assert summary('node-1', 'node-2')['verdict'].startswith('at risk: node 2 has the newest log')
+
+
+def test_a_later_epoch_does_not_hide_committed_records():
+    unpack_case('later-epoch-hides-committed-records')
+    said = kmeta('info', 'node-1', 'node-2', statuses=(1,)).stdout
+    assert said.startswith('at risk') and 'not replicated to a majority' not in said
+
+
+@pytest.mark.parametrize(('changes', 'status'), [
+    ({}, 1), ({'votedDirectoryId': 'OldOldOldOldOldOldOldA'}, 0), ({'votedId': 3}, 0)])
+def test_only_its_own_vote_blocks_a_removed_voter(changes, status):
+    unpack_case('removed-controller-voted-for-itself')
+    change_json(Path('node', METADATA, 'quorum-state'), changes)
+    assert ('bad-quorum-state' in kmeta('verify', '--before-start', 'node', statuses=(status,)).stdout) == bool(status)
+    assert 'bad-quorum-state' not in kmeta('verify', 'node@5', statuses=(0, 1)).stdout
+
+
+def test_the_error_of_a_removed_voter_is_explained():
+    unpack_case('removed-controller-voted-for-itself')
+    line = next(line for line in Path('server.log').read_text().splitlines() if 'must be in the set of voters' in line)
+    assert 'vote for itself' in ' '.join(kmeta('verify', f'--explain={line}').stdout.split())
+    assert 'quorum-state' in kmeta('info', 'server.log', statuses=(1,)).stdout
