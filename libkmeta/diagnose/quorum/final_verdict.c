@@ -2,6 +2,7 @@
 /* final_verdict.c: chooses between the quorum's verdict and the disks', and completes it. */
 #include <sys/param.h>
 
+#include "diagnose/node/collected.h"
 #include "diagnose/quorum/quorum.h"
 
 /* Nothing in a text shows whether the log went on. */
@@ -24,18 +25,12 @@ static void say_ends_of_texts(const struct quorum *q, struct headline *h)
 	}
 }
 
-/* A file that an archive omits looks like damage. */
-static bool omits_files(const struct disk *disk)
-{
-	return disk->is_packed && disk->folders.unread.code != KMETA_SOUND;
-}
-
 static void withdraw_damage(const struct quorum *q, struct headline *h)
 {
 	bool omits = false;
 
 	for (size_t n = 0; n < q->opened; n++)
-		if (omits_files(q->disks.at[n]))
+		if (q->disks.at[n]->folders.is_incomplete)
 			omits = true;
 		else if (standing_is_damaged(&q->standings[n]))
 			return;
@@ -56,7 +51,7 @@ static void say_other_damage(const struct quorum *q, struct headline *h)
 		const struct disk *disk = q->disks.at[n];
 		const struct standing *s = &q->standings[n];
 
-		if (!disk->is_directory || !standing_is_damaged(s) || omits_files(disk) ||
+		if (!disk->is_directory || !standing_is_damaged(s) || disk->folders.is_incomplete ||
 		    (q->nodes < 2 && verdict_has_only_old_election(&s->verdict, &s->totals)))
 			continue;
 		if (h->directory && !strcmp(h->directory, disk->info.address)) {
@@ -89,6 +84,16 @@ static void say_held_back(const struct quorum *q, struct headline *h)
 }
 
 /* What nobody may miss goes into the claim, since each detail is printed on its own line. */
+void quorum_describe_disk(const struct quorum *q, size_t n, struct headline *h)
+{
+	if (!q->disks.at[n]->folders.is_incomplete) {
+		verdict_describe(h, &q->standings[n].verdict, &q->standings[n].totals);
+		return;
+	}
+	h->word = VERDICT_NOT_CHECKED;
+	headline_say(h, "the archive is incomplete; " COLLECT_AGAIN);
+}
+
 void quorum_complete_headline(struct quorum *q)
 {
 	if (!headline_is_set(&q->headline))
