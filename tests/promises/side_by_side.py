@@ -15,6 +15,7 @@ value of another type, or another status for the healthy quorum.
 """
 
 import argparse
+import atexit
 import concurrent.futures
 import csv
 import dataclasses
@@ -46,6 +47,8 @@ ABSENT = '(absent)'
 TOO_LARGE = 'record-with-millions-of-fields'
 OTHER_TYPE = ' (another type)'
 DEAD = 'dead-disk'
+DENIED = 'no-access-to-'
+AS_PLAIN_USER = [] if os.geteuid() else ['setpriv', '--bounding-set=-dac_override,-dac_read_search', '--inh-caps=-all']
 HEALTHY = TESTDATA / 'situations/healthy-quorum'
 
 # IN stands for the inputs, which otherwise come last. OUT is a new path.
@@ -211,7 +214,7 @@ def corrupt_snapshot_inputs(place):
 
 
 def unreadable_inputs(place):
-    """A node with two disks, of which one fails with EIO. Root could read a directory without permissions."""
+    """A node with two disks, of which one fails with EIO."""
     for name in 'data', 'more':
         node = shutil.copytree(TESTDATA / 'nodes/two-disks', place / f'unreadable-{name}')
         (node / name).rename(node / DEAD)
@@ -221,8 +224,26 @@ def unreadable_inputs(place):
         yield of_nodes(sorted(node.iterdir()))
 
 
+def denied_inputs(place):
+    """Real permissions hide one thing at a time."""
+    two, full = TESTDATA / 'nodes/two-disks', TESTDATA / NAMED[0]
+    for name, source, pattern in (('disk', two, 'more'), ('folder', two, 'private'), ('lost-and-found', two, 'lost+found'),
+                                  ('partition', two, '*/orders-1'), ('offsets', two, 'more/replication-offset-checkpoint'),
+                                  ('snapshots', full, f'{LOG}/*.checkpoint')):
+        node = shutil.copytree(source, place / f'{DENIED}{name}', ignore=shutil.ignore_patterns('*.dump.txt', 'expected-*'))
+        if not any(node.glob(pattern)):
+            (node / pattern).mkdir()
+        for path in node.glob(pattern):
+            # Otherwise a user could not delete the build directory.
+            atexit.register(path.chmod, path.stat().st_mode)
+            path.chmod(0)
+        yield of_nodes([node])
+        if source == two:
+            yield of_nodes([node / 'data', node / 'more'])
+
+
 INPUTS = {'stored': stored_inputs, 'aged': aged_inputs, 'named': named_inputs, 'snapshot': corrupt_snapshot_inputs,
-          'unreadable': unreadable_inputs,
+          'unreadable': unreadable_inputs, 'denied': denied_inputs,
           'damaged': lambda place: [*damaged_inputs(place), gzip_with_garbage(place), lost_mount(place)]}
 
 
@@ -242,7 +263,7 @@ def ask(commands, question, paths):
     """Returns the status, the output, and whether the command line was refused."""
     with tempfile.TemporaryDirectory() as scratch:
         name, *words = shlex.split(question if 'IN' in question else question + ' IN')
-        line = [commands.absolute() / f'kmeta-{name}']
+        line = [*(AS_PLAIN_USER if DENIED in str(paths[0]) else ()), commands.absolute() / f'kmeta-{name}']
         for word in words:
             if 'IN' in word:
                 line += [word.replace('IN', str(path)) for path in paths]
