@@ -111,8 +111,8 @@ bool diff_compares_unknown(const struct diff *d);
 /* Compares the records of two checkpoints that kmeta does not know. */
 enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why);
 
-/* Loads the missing states, each from its own input. */
-enum kmeta_status diff_load_separately(struct diff *d, struct kmeta_finding *why);
+/* Loads the missing states. A later state of the same log may continue from the first. */
+enum kmeta_status diff_load_states(struct diff *d, struct kmeta_finding *why);
 
 /* Loads those states of the two sides that are missing, and compares them. */
 enum kmeta_status diff_pair(struct diff *d, struct kmeta_finding *why);

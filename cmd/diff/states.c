@@ -39,7 +39,7 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 {
 	struct common *c = &d->common;
 	const size_t first_new = d->images[0] != NULL;
-	enum kmeta_status status = diff_load_separately(d, why);
+	enum kmeta_status status = diff_load_states(d, why);
 
 	/* The later state of one log lacks all that the earlier one lacks, unless a snapshot is between them. */
 	for (size_t i = 2;
