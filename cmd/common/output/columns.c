@@ -36,6 +36,13 @@ size_t columns_rows_of_terminal(void)
 	                                                                   : DEFAULT_ROWS;
 }
 
+bool columns_terminal_has_size(void)
+{
+	struct winsize size;
+
+	return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_row || size.ws_col;
+}
+
 size_t columns_of_terminal(void)
 {
 	const size_t given = width_of_environment();

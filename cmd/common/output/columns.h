@@ -8,11 +8,17 @@
 
 #include "core/base/port.h"
 
+/* A name with more columns than this gives way to the rest of its line. */
+enum { LONG_NAME = 34 };
+
 /*
  * Returns the width of the terminal at standard output, or else COLUMNS, or else 80. 0: a terminal
  * whose width is unknown.
  */
 size_t columns_of_terminal(void);
+
+/* False if the terminal reports neither rows nor columns. */
+bool columns_terminal_has_size(void);
 
 /* Returns the rows of the terminal, or 24. */
 size_t columns_rows_of_terminal(void);

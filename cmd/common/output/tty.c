@@ -78,6 +78,6 @@ void common_prepare_terminal(struct common *c)
 	c->out.width = is_fitted && text != TEXT_TABLE ? columns_of_terminal() : 0;
 	c->out.has_records = text == TEXT_RECORDS;
 	/* "kubectl exec -t" makes a terminal without a size if its own output is redirected. */
-	if (!c->no_pager && !common_is_following(c) && columns_of_terminal())
+	if (!c->no_pager && !common_is_following(c) && columns_terminal_has_size())
 		pager_choose(&c->out.pager, is_fitted && text == TEXT_TABLE);
 }
