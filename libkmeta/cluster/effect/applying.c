@@ -6,6 +6,7 @@
 #include "cluster/state/walk.h"
 #include "core/print/text_words.h"
 #include "core/record/decode.h"
+#include "core/select/entity_words.h"
 
 /* ---- ACLs ---- */
 
@@ -108,7 +109,8 @@ static void learn_part(struct applying *a, const struct kmeta_entity *entity)
 {
 	const struct quota_facts f = facts_of_quota(a, entity);
 
-	a->is_key |= !kmeta_bytes_compare(fields_bytes(entity->fields, "key"), a->resource.name);
+	a->is_key |= !kmeta_bytes_compare(fields_bytes(entity->fields, "key"), a->resource.name) ||
+	             entity_is_printed_quota(entity, (const char *)a->resource.name.data);
 	a->is_principal |= f.has_name[OF_USER];
 	if (a->is_principal || f.has_name[OF_CLIENT])
 		a->part = a->is_principal ? OF_USER : OF_CLIENT;

@@ -141,9 +141,9 @@ struct applying {
 	struct acl_resource resource;
 	unsigned types; /* of resources, as bits */
 	bool is_principal;
-	bool is_unknown;              /* no topic or ACL has it, so it may be misspelled */
-	bool is_key;                  /* it is the name of a quota, to which nothing applies */
-	int part;                     /* of a quota's entity */
+	bool is_unknown; /* no topic or ACL has it, so it may be misspelled */
+	bool is_key;     /* it is the key or entity of a quota, to which nothing applies */
+	int part;        /* of a quota's entity */
 	int least_ranks[QUOTA_KINDS]; /* quotas of a lower rank never count */
 };
 

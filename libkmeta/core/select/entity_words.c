@@ -34,6 +34,36 @@ static bool is_name_matched(const char *glob, struct kmeta_bytes name)
 	return fnmatch(glob, text, 0) == 0;
 }
 
+static struct kmeta_bytes name_of_quota_part(const struct kmeta_field *part)
+{
+	return part[2].flags & KMETA_VALUE_NULL ? bytes_of(DEFAULT_NAME) : part[2].value.bytes;
+}
+
+/* Ignores quotes and backslashes, since a shell may or may not have removed the printed ones. */
+static bool skip_printed(const char **word, struct kmeta_bytes text)
+{
+	static const char quoting[] = "\"\\";
+
+	for (size_t i = 0; i < text.size; i++) {
+		*word += strspn(*word, quoting);
+		if (!strchr(quoting, text.data[i]) && (uint8_t) * (*word)++ != text.data[i])
+			return false;
+	}
+	*word += strspn(*word, quoting);
+	return true;
+}
+
+bool entity_is_printed_quota(const struct kmeta_entity *quota, const char *word)
+{
+	const struct kmeta_field *parts = fields_must_have(quota->fields, "entity");
+
+	for (const struct kmeta_field *p = parts + 1; p < parts + parts->span; p += p->span)
+		if ((p > parts + 1 && *word++ != ',') || !skip_printed(&word, p[1].value.bytes) ||
+		    *word++ != ':' || !skip_printed(&word, name_of_quota_part(p)))
+			return false;
+	return !*word;
+}
+
 /* "type" NULL: any part of the quota's entity. */
 static bool is_quota_of(const struct kmeta_entity *quota, const char *type, const char *glob)
 {
@@ -41,8 +71,7 @@ static bool is_quota_of(const struct kmeta_entity *quota, const char *type, cons
 
 	for (const struct kmeta_field *p = parts + 1; p < parts + parts->span; p += p->span)
 		if ((!type || bytes_are(p[1].value.bytes, type)) &&
-		    is_name_matched(glob, p[2].flags & KMETA_VALUE_NULL ? bytes_of(DEFAULT_NAME)
-		                                                        : p[2].value.bytes))
+		    is_name_matched(glob, name_of_quota_part(p)))
 			return true;
 	return false;
 }
@@ -87,7 +116,8 @@ bool entity_is_called(const struct kmeta_entity *entity, const char *glob)
 			return is_name_matched(glob, bytes_of(digits));
 		}
 	return is_of_user(entity, glob) || entity_is_of_principal(entity, glob) ||
-	       (entity->kind == KMETA_QUOTA && is_quota_of(entity, NULL, glob));
+	       (entity->kind == KMETA_QUOTA &&
+	        (is_quota_of(entity, NULL, glob) || entity_is_printed_quota(entity, glob)));
 }
 
 /* True for a number or a glob of numbers. */

@@ -11,4 +11,7 @@ bool entity_is_of_principal(const struct kmeta_entity *entity, const char *princ
 /* True if a glob matches one of the entity's names, such as the resource of an ACL, or its user. */
 bool entity_is_called(const struct kmeta_entity *entity, const char *glob);
 
+/* True if the word is the entity of a quota as tables print it: client-id:app,user:alice. */
+bool entity_is_printed_quota(const struct kmeta_entity *quota, const char *word);
+
 #endif
