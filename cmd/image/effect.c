@@ -58,9 +58,10 @@ static enum value_kind cell_of_config(const struct table_cell *c)
 }
 
 /* What users have named is quoted unless it is one word. */
-#define NAMED(name, cell)                                                              \
-	{                                                                              \
-		name, cell_of_effect, NULL, cell, 0, COLUMN_TEXT | COLUMN_KEY, 0, NULL \
+#define NAMED(name, cell)                                                                       \
+	{                                                                                       \
+		name, cell_of_effect, NULL, cell, 0, COLUMN_TEXT | COLUMN_KEY | COLUMN_NAME, 0, \
+			NULL                                                                    \
 	}
 #define WORDED(name, cell)                                                \
 	{                                                                 \
@@ -70,7 +71,7 @@ static enum value_kind cell_of_config(const struct table_cell *c)
 static const struct column setting_columns[] = {
 	WORDED("type", SETTINGS_TYPE),
 	NAMED("resource", SETTINGS_RESOURCE),
-	NAMED("name", SETTINGS_NAME),
+	{ "name", cell_of_effect, NULL, SETTINGS_NAME, 0, COLUMN_TEXT | COLUMN_KEY, 0, NULL },
 	{ "value", cell_of_config, NULL, SETTINGS_VALUE, 0, COLUMN_TEXT | COLUMN_KEY, 0, NULL },
 	WORDED("source", SETTINGS_SOURCE),
 };
@@ -269,6 +270,16 @@ static void take_resource_word(struct effect_sheet *s, const char *word)
 	add_asked(s, resource);
 }
 
+/* A pattern is not refused, since CN=*.example.com is a real name. */
+static void note_literal_principal(struct common *c, const char *principal)
+{
+	if (principal && strpbrk(principal, "*?[") && strcmp(principal, ACL_EVERYBODY) != 0)
+		common_note(
+			c,
+			"the principal '%s' is taken literally, not as a pattern; use kmeta acls to find the principals that match it",
+			principal);
+}
+
 static enum kmeta_status choose_access(struct effect_sheet *s, struct kmeta_finding *why)
 {
 	const struct image *i = s->sheet.i;
@@ -284,6 +295,7 @@ static enum kmeta_status choose_access(struct effect_sheet *s, struct kmeta_find
 		else
 			take_resource_word(s, word);
 	}
+	note_literal_principal(&s->sheet.i->common, principal);
 	names_resources = s->names_resources;
 	for (size_t w = 0; w < topics->count && !names_resources; w++)
 		take_resource_word(s, topics->at[w]->text);

@@ -12,6 +12,9 @@ enum { COLUMN_GAP = 2, NARROWEST_CUT = 12, WIDTH_IF_UNKNOWN = 80 };
 /* No name of a topic is longer. One huge cell must not pad all other rows. */
 enum { WIDEST_COLUMN = 249 };
 
+/* A longer text is a list or a huge value, whose end matters less than a name. */
+enum { LONGEST_FACT = 48 };
+
 /* After so many rows, the first partition of a topic stands for the others. */
 enum { MEASURED_ROWS = 10000 };
 
@@ -123,7 +126,17 @@ static void measure_row(struct sheet *s, const struct table_row *row)
 
 		if (width > s->widths[c] && width <= WIDEST_COLUMN)
 			s->widths[c] = width;
+		if (width <= LONG_NAME)
+			s->short_widths[c] = MAX(s->short_widths[c], width);
+		else if (s->columns[c]->flags & COLUMN_NAME && s->width != SIZE_MAX)
+			s->long_names |= 1u << c;
 	}
+}
+
+static bool has_long_names(const struct sheet *s, size_t c)
+{
+	_Static_assert(TABLE_COLUMNS <= 32, "each column needs a bit");
+	return s->long_names >> c & 1;
 }
 
 static size_t width_of_sheet(const struct sheet *s)
@@ -140,17 +153,25 @@ static const char *heading_of(const struct sheet *s, size_t c)
 	return s->i->common.flags & SHOW_FORMS ? table_title(s->columns[c]) : s->columns[c]->name;
 }
 
+/* Long names lose nothing above their rows, so they give way before any fact does. */
+static size_t weight_of(const struct sheet *s, size_t c)
+{
+	if (has_long_names(s, c) && s->widths[c] > s->short_widths[c])
+		return s->widths[c] + WIDEST_COLUMN;
+	return s->widths[c] + (s->widths[c] > LONGEST_FACT ? 2 * WIDEST_COLUMN : 0);
+}
+
 /* Returns the widest column that may lose a character, or s->count. Numbers and times are never cut. */
 static size_t column_to_narrow(const struct sheet *s, bool is_key)
 {
 	size_t widest = s->count;
 
 	for (size_t c = 0; c < s->count; c++) {
-		const unsigned flags = s->columns[c]->flags;
+		const unsigned flags = has_long_names(s, c) ? 0 : s->columns[c]->flags;
 
 		if (!(flags & (COLUMN_RIGHT | COLUMN_WHOLE)) && !!(flags & COLUMN_KEY) == is_key &&
 		    s->widths[c] > MAX(NARROWEST_CUT, strlen(heading_of(s, c))) &&
-		    (widest == s->count || s->widths[c] >= s->widths[widest]))
+		    (widest == s->count || weight_of(s, c) >= weight_of(s, widest)))
 			widest = c;
 	}
 	return widest;
@@ -175,18 +196,25 @@ static void fit_sheet(struct sheet *s)
 	}
 }
 
-/* On a terminal, cuts a cell that is wider than its column. The last one may take the rest of the line. */
+/* The last column may take the rest of the line. */
+static size_t room_of(const struct sheet *s, size_t c, size_t edge)
+{
+	return c + 1 < s->count || edge + s->widths[c] > s->width ? s->widths[c] : s->width - edge;
+}
+
+/* On a terminal, cuts a cell that is wider than its column. */
 static struct kmeta_bytes fitted_cell(struct sheet *s, const struct table_row *row, size_t c,
                                       size_t edge)
 {
-	const size_t room =
-		c + 1 < s->count || edge + s->widths[c] > s->width ? s->widths[c] : s->width - edge;
+	const size_t room = room_of(s, c, edge);
 	struct table_value value;
 	const struct kmeta_bytes text = sheet_cell(s, row, c, &value);
 
 	if (s->width == SIZE_MAX || s->columns[c]->flags & COLUMN_RIGHT || !room ||
 	    width_of_cell(s, text) <= room)
 		return text;
+	if (has_long_names(s, c))
+		return bytes_of("↑");
 	s->has_cut = true;
 	s->cell.size = columns_cut(&s->measure, text, room - 1).size;
 	buffer_text(&s->cell, "…");
@@ -211,6 +239,26 @@ static void put_table_row(struct sheet *s, const struct table_row *row)
 		at = start + width;
 	}
 	buffer_char(out, '\n');
+}
+
+static void put_row_below_names(struct sheet *s, const struct table_row *row)
+{
+	const size_t start = s->i->common.out.buffer.size;
+
+	for (size_t c = 0, edge = 0; c < s->count; edge += s->widths[c++] + s->gap) {
+		struct table_value value;
+		struct kmeta_bytes name;
+		size_t width;
+
+		if (!has_long_names(s, c))
+			continue;
+		name = sheet_cell(s, row, c, &value);
+		width = width_of_cell(s, name);
+		names_above_put(s, width > room_of(s, c, edge) ? name : bytes_of(""), width, edge);
+	}
+	put_table_row(s, row);
+	if (!s->sorted_by)
+		names_above_finish(s, start);
 }
 
 /* Only a terminal gets cut rows, and not if the user chose the columns. */
@@ -238,7 +286,8 @@ static enum kmeta_status put_sheet_table(struct sheet *s, struct kmeta_finding *
 	buffer_text(&i->common.out.buffer, i->printed++ ? "\n" : "");
 	if (!i->no_headers)
 		put_table_row(s, NULL);
-	status = see_sheet_rows(s, put_table_row, why);
+	status = see_sheet_rows(s, s->long_names ? put_row_below_names : put_table_row, why);
+	kmeta_buffer_release(&s->row_before);
 	if (s->has_cut && output_flush(&i->common.out))
 		common_note(&i->common, "the table was cut to fit; --wide prints all of it");
 	return status;

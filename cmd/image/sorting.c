@@ -63,8 +63,11 @@ void sorting_print(struct sheet *s)
 		port_sort(keys, (size_t)count, sizeof(*keys), by_sort_key, s);
 	s->more = limit >= 0 && limit < count ? count - limit : 0;
 	for (int64_t n = 0; n < count - s->more && !out->buffer.failed && output_drain(out); n++) {
+		const size_t start = out->buffer.size;
+
 		buffer_text(&out->buffer, n && s->i->format == IMAGE_JSON ? "," : "");
 		buffer_add(&out->buffer, s->kept.at + keys[n].row, keys[n].end - keys[n].row);
+		names_above_finish(s, start);
 	}
 	kmeta_buffer_release(&s->kept);
 	kmeta_buffer_release(&s->keys);

@@ -183,7 +183,7 @@ static int header_put(struct header h, const struct model *m)
 		header_liveness(&h);
 	if (judge_has_work(m))
 		header_verdict(&h, m);
-	if (m->cursor.there)
+	if (moment_exists(m))
 		header_counts(&h, &m->counts);
 	return h.x - 1;
 }

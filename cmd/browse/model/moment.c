@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* moment.c: says where a state comes from, and loads it. */
 #include "cluster/state/settings.h"
+#include "core/log/pages.h"
 #include "model.h"
 
 struct moment moment_of_offset(int64_t end_offset)
@@ -13,8 +14,21 @@ struct moment moment_of_snapshot(const struct model *m, int64_t end_offset)
 	return (struct moment){ m->index->address, moment_of_offset(end_offset).point };
 }
 
+/* A node that has just fetched a snapshot has a state, but no record to put the cursor on. */
+static bool has_only_empty_segments(const struct model *m)
+{
+	return !m->cursor.there && pages_directory(m->pages) && !model_bytes(m);
+}
+
+bool moment_exists(const struct model *m)
+{
+	return m->cursor.there || has_only_empty_segments(m);
+}
+
 struct moment moment_of_cursor(const struct model *m)
 {
+	if (has_only_empty_segments(m))
+		return (struct moment){ m->index->address, { .kind = KMETA_POINT_END } };
 	if (m->cursor.pin == PIN_SNAPSHOT)
 		return moment_of_snapshot(m, m->cursor.end_offset);
 	return m->is_checkpoint ? (struct moment){ .point.kind = KMETA_POINT_END }

@@ -12,6 +12,9 @@ struct moment {
 	struct kmeta_point point;
 };
 
+/* False if no line is shown, so that the cursor has no state. */
+bool moment_exists(const struct model *m);
+
 /* Return the moments of the cursor, of an end offset in the log, and of the snapshot there. */
 struct moment moment_of_cursor(const struct model *m);
 struct moment moment_of_offset(int64_t end_offset);

@@ -17,7 +17,8 @@ enum {
 	STYLE_REVERSE = 0x20,
 	STYLE_UNDERLINE = 0x40,
 	STYLE_SELECTED = 0x80, /* the cursor's line in a part without the focus */
-	STYLE_BAR = 0x100      /* the colour is the background */
+	STYLE_BAR = 0x100,     /* the colour is the background */
+	STYLE_MATCH = STYLE_BOLD | STYLE_UNDERLINE
 };
 
 enum { RED = 1, GREEN, YELLOW, BLUE, MAGENTA, CYAN };

@@ -308,7 +308,8 @@ static struct wrapped wrapped_of(const struct outline *o, const struct outline_l
 		                 .plain = text,
 		                 .style = line->style,
 		                 .indent = o->indent ? o->indent : INDENT,
-		                 .pattern = pattern };
+		                 .pattern = pattern,
+		                 .first_column = o->first_column };
 }
 
 static bool wraps_line(const struct outline *o, size_t at)
@@ -389,10 +390,10 @@ bool outline_click(struct outline *o, int y)
 }
 
 static int draw_line(const struct outline *o, struct grid *grid, struct area area, int row,
-                     size_t at, const struct pattern *pattern)
+                     size_t at, bool focused, const struct pattern *pattern)
 {
 	const struct outline_line *line = &o->content.lines[at];
-	const struct wrapped wrapped = wrapped_of(o, line, pattern);
+	struct wrapped wrapped = wrapped_of(o, line, pattern);
 	const struct area inside = inside_of(line, area);
 	const struct area sign = { area.y, inside.x - INDENT, area.height, INDENT };
 	const bool wraps = wraps_line(o, at);
@@ -400,12 +401,9 @@ static int draw_line(const struct outline *o, struct grid *grid, struct area are
 	if (line->foldable && (wraps || o->shift < INDENT))
 		grid_format(grid, sign, row, line->style, "%c",
 		            (o->has_signs ? ">v" : "+-")[line->open]);
-	if (wraps)
-		return wrap_draw(&wrapped, grid, inside, row);
-	grid_put(grid, inside, row, o->shift, wrapped.text, line->style);
-	if (pattern)
-		pattern_mark(pattern, grid, inside, row, o->shift, wrapped.text);
-	return 1;
+	wrapped.has_cursor = focused && at == o->cursor && !wraps;
+	return long_names_draw_line(o->names, &wrapped, wraps,
+	                            (struct row_place){ grid, inside, row, o->shift });
 }
 
 /*
@@ -451,7 +449,7 @@ void outline_draw(struct outline *o, struct grid *grid, struct area area, bool f
 		show_match(o, pattern);
 	scroll(o, area.height);
 	for (at = o->top; at < o->content.count && row < area.height; at++) {
-		const int end = row + draw_line(o, grid, area, row, at, pattern);
+		const int end = row + draw_line(o, grid, area, row, at, focused, pattern);
 
 		for (; row < end; row++)
 			if (at == o->cursor)

@@ -4,7 +4,7 @@
 #define BROWSE_OUTLINE_H
 
 #include "grid.h"
-#include "wrap.h"
+#include "long_names.h"
 
 /* One line. Its text and its key are in the content's bytes. There may be millions of them. */
 struct outline_line {
@@ -96,6 +96,8 @@ struct outline {
 	bool wraps;     /* long lines continue in the next row, */
 	int indent;     /* which has this indent; 0: a default */
 	struct selected selected;
+	struct long_names *names; /* of the screen; NULL: its lines have no names */
+	int first_column;         /* as in struct wrapped */
 };
 
 void outline_release(struct outline *o);

@@ -162,7 +162,7 @@ void pattern_mark(const struct pattern *pattern, struct grid *grid, struct area 
 
 		column += columns(text, done, start);
 		width = columns(text, start, end);
-		grid_mark(grid, area, row, column, width, STYLE_BOLD | STYLE_UNDERLINE);
+		grid_mark(grid, area, row, column, width, STYLE_MATCH);
 		column += width;
 		done = end;
 		/* An empty match marks nothing: step on, or the loop never ends. */

@@ -6,12 +6,19 @@
 #include "grid.h"
 #include "pattern.h"
 
+struct column_range {
+	int from, end;
+};
+
 /* A line to draw. Its text may have sequences for colours, "plain" is the same without them. */
 struct wrapped {
 	struct kmeta_bytes text, plain;
 	unsigned style;
 	int indent;                    /* of the rows after the first one */
 	const struct pattern *pattern; /* matches to mark, or NULL */
+	struct column_range marked;    /* like a match, unless the line wraps */
+	int first_column;              /* its width, if the line is a row of a table; otherwise 0 */
+	bool has_cursor;
 };
 
 /* Returns how many rows the line takes in an area of this width, at least one. */
@@ -21,8 +28,8 @@ int wrap_height(const struct wrapped *line, int width);
 bool wrap_leaves_room(const struct wrapped *line, struct area area);
 
 /*
- * Returns true if the line has to wrap to make its first match visible. If it is too long for that,
- * "shift", the number of hidden columns on the left, is changed instead.
+ * Returns true if the line has to wrap to make its first match visible, which may be in a long name.
+ * If it is too long for that, "shift", the number of hidden columns on the left, is changed instead.
  */
 bool wrap_shows_match(const struct wrapped *line, struct area area, int *shift);
 

@@ -402,7 +402,7 @@ static void compare_with_cursor(struct screen *s)
 	task_stop(s->model);
 	diff->pending = SEARCH_IDLE;
 	diff->changes = 0;
-	if (!find_other_side(s, &other) || !s->model->cursor.there || here.point.value < 0)
+	if (!find_other_side(s, &other) || !moment_exists(s->model) || here.point.value < 0)
 		return;
 	is_later = diff->of == OF_INPUTS || other.point.value > here.point.value;
 	diff->sides[is_later] = other;
@@ -510,6 +510,7 @@ const struct view diff_view = {
 	.title = "changes",
 	.hint = "Enter details  Tab switch to the log  / search  q close",
 	STATE_WITH_OUTLINE(struct diff_state),
+	.shortens_names = true,
 	.bindings = { diff_keys, sizeof(diff_keys) / sizeof(diff_keys[0]) },
 	.is_beside = true,
 	.open = diff_begin,

@@ -7,6 +7,7 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/quote.h"
+#include "core/print/text_strings.h"
 #include "state.h"
 
 /* The cells that a view shows; the title has the topic. */
@@ -24,6 +25,9 @@ static const struct effect_column shown_access[] = { { "principal", ACCESS_PRINC
 	                                             { "decision", ACCESS_DECISION },
 	                                             { "by", ACCESS_BY },
 	                                             { NULL, 0 } };
+
+/* A wider cell does not pad the other rows. */
+enum { WIDEST = 40 };
 
 struct effect_state {
 	struct outline outline;
@@ -43,7 +47,6 @@ static struct effect_state *effect_of(const struct screen *s)
 
 static bool add_effect_line(void *context, const struct kmeta_bytes *cells)
 {
-	enum { WIDEST = 40 };
 	struct effect_state *e = context;
 	struct outline_line *line = content_begin(&e->made, 0, bytes_of(""));
 
@@ -56,7 +59,11 @@ static bool add_effect_line(void *context, const struct kmeta_bytes *cells)
 		int *width = &e->widths[c->cell];
 
 		*width = size > *width ? size : *width;
-		quote_terminal(&e->made.bytes, text);
+		/* The quotes tell the screen where a long principal ends. */
+		if (c == shown_access && text.size > WIDEST)
+			text_string(&e->made.bytes, text);
+		else
+			quote_terminal(&e->made.bytes, text);
 		if (c[1].name)
 			buffer_format(&e->made.bytes, "%*s", *width - size + 2, "");
 	}
@@ -140,6 +147,7 @@ static void effect_open(struct screen *s)
 	e->screen = s;
 	e->columns = s->kind == VIEW_ACCESS ? shown_access : shown_settings;
 	e->outline.unfurls = true;
+	e->outline.first_column = WIDEST;
 	if (s->wish.path) {
 		string_replace(&e->topic, s->wish.path);
 		s->wish.path = NULL;
@@ -190,4 +198,5 @@ static const struct binding effect_keys[] = {
 
 const struct view settings_view = { EFFECT_VIEW, .title = "configs in effect",
 	                            .close = close_settings_view };
-const struct view access_view = { EFFECT_VIEW, .title = "access", .close = close_access_view };
+const struct view access_view = { EFFECT_VIEW, .title = "access", .shortens_names = true,
+	                          .close = close_access_view };

@@ -265,6 +265,7 @@ const struct view history_view = {
 	.title = "history",
 	.hint = "Enter record  b broker  p partitions  / search  Backspace back",
 	STATE_WITH_OUTLINE(struct history_state),
+	.shortens_names = true,
 	.bindings = { history_keys, sizeof(history_keys) / sizeof(history_keys[0]) },
 	.is_beside = true,
 	.open = history_open,

@@ -278,9 +278,8 @@ static const char *missing_text(enum relation relation, int log)
 	return (relation == RELATION_ONLY_FIRST) == (log == 1) ? "is missing" : "";
 }
 
-/* Marks the part in which two lines differ. */
-static void mark_difference(struct grid *g, struct area area, int row, int shift,
-                            struct kmeta_bytes text, struct kmeta_bytes other)
+/* Returns the part in which two lines differ. */
+static struct column_range difference_of(struct kmeta_bytes text, struct kmeta_bytes other)
 {
 	const size_t least = text.size < other.size ? text.size : other.size;
 	size_t from = 0, tail = 0;
@@ -290,8 +289,7 @@ static void mark_difference(struct grid *g, struct area area, int row, int shift
 	while (tail < least - from &&
 	       text.data[text.size - 1 - tail] == other.data[other.size - 1 - tail])
 		tail++;
-	grid_mark(g, area, row, (int)from - shift, (int)(text.size - tail - from),
-	          STYLE_BOLD | STYLE_UNDERLINE);
+	return (struct column_range){ (int)from, (int)(text.size - tail) };
 }
 
 /* Returns how many rows of the screen it takes. */
@@ -319,11 +317,15 @@ static int draw_pair_row(struct screen *s, struct area area, int row, const stru
 	            relations[at->relation].mark);
 	for (int log = 0; log < PAIR; log++) {
 		const struct area half = half_of(area, log);
-		const struct wrapped line = { .text = texts[log],
-			                      .plain = texts[log],
-			                      .style = log && !style ? (unsigned)STYLE_DIM : style,
-			                      .indent = 2,
-			                      .pattern = s->model->search.pattern };
+		struct wrapped line = { .text = texts[log],
+			                .plain = texts[log],
+			                .style = log && !style ? (unsigned)STYLE_DIM : style,
+			                .indent = 2,
+			                .pattern = s->model->search.pattern,
+			                .has_cursor = s->focus == FOCUS_VIEW &&
+			                              at->first == v->at &&
+			                              (!log || at->relation != RELATION_SAME) };
+		int taken;
 
 		if (texts[log].size && at->last > at->first) {
 			grid_format(&s->grid, half, row, STYLE_DIM | style,
@@ -336,17 +338,11 @@ static int draw_pair_row(struct screen *s, struct area area, int row, const stru
 			            missing_text(at->relation, log));
 			continue;
 		}
-		if (s->wraps) {
-			const int taken = wrap_draw(&line, &s->grid, half, row);
-
-			rows = taken > rows ? taken : rows;
-			continue;
-		}
-		grid_put(&s->grid, half, row, shift, line.text, line.style);
-		if (line.pattern)
-			pattern_mark(line.pattern, &s->grid, half, row, shift, line.plain);
 		if (at->relation == RELATION_OTHER)
-			mark_difference(&s->grid, half, row, shift, texts[log], texts[!log]);
+			line.marked = difference_of(texts[log], texts[!log]);
+		taken = long_names_draw_line(&s->names, &line, s->wraps,
+		                             (struct row_place){ &s->grid, half, row, shift });
+		rows = taken > rows ? taken : rows;
 	}
 	for (int log = 0; log < PAIR; log++)
 		kmeta_buffer_release(&lines[log]);

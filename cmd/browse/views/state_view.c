@@ -138,7 +138,7 @@ static void state_refresh(struct screen *s)
 
 bool state_want(struct screen *s)
 {
-	if (!s->model->cursor.there || s->model->cursor.end_offset < 0)
+	if (!moment_exists(s->model) || moment_of_cursor(s->model).point.value < 0)
 		return false;
 	task_stop(s->model);
 	state_of(s)->is_shown &= moment_is_same(state_of(s)->wanted, moment_of_cursor(s->model));
@@ -371,7 +371,7 @@ static void state_close(struct screen *s)
 static void state_draw(struct screen *s, struct area area)
 {
 	state_of(s)->outline.unfurls = s->grid.width < CRAMPED;
-	if (!log_draw_nothing(s, area))
+	if (moment_exists(s->model) || !log_draw_nothing(s, area))
 		screen_draw_outline(s, area);
 }
 
@@ -379,6 +379,7 @@ const struct view state_view = {
 	.title = "state",
 	.hint = "Enter open  [ ] changes  o history  J K record  / search  q close",
 	STATE_WITH_OUTLINE(struct state_state),
+	.shortens_names = true,
 	.bindings = { state_keys, sizeof(state_keys) / sizeof(state_keys[0]) },
 	.is_beside = true,
 	.open = state_open,

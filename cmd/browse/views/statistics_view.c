@@ -93,6 +93,7 @@ static void show_statistics(struct screen *s)
 		put_statistics(s, &content);
 		select_time(s);
 	}
+	statistics_of(s)->outline.first_column = STATS_NAME_WIDTH;
 	outline_take(&statistics_of(s)->outline, &content);
 }
 
@@ -218,6 +219,7 @@ const struct view statistics_view = {
 	.title = "statistics",
 	.hint = "< > select interval  Enter jump  z full  q close",
 	STATE_WITH_OUTLINE(struct statistics_state),
+	.shortens_names = true,
 	.bindings = { statistics_keys, sizeof(statistics_keys) / sizeof(statistics_keys[0]) },
 	.open = open_statistics,
 	.follow = statistics_follow,

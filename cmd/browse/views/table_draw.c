@@ -3,12 +3,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
+#include "../../common/output/columns.h"
 #include "core/base/buffer.h"
 #include "core/base/quote.h"
 #include "table_view.h"
 
 enum { HEAD_LINE = 1, TABLE_HEAD = 2, GAP = 2, WORTH_CUTTING = 6 };
+
+/* Long names may take the columns that a screen has beyond these. */
+enum { BESIDE_NAMES = 72 };
 
 /* If a cell is shifted to show a match, 1/BEFORE_MATCH of it shows the text before the match. */
 enum { BEFORE_MATCH = 3 };
@@ -97,14 +102,20 @@ static int wanted_width(const struct table_state *v, size_t at)
 	return cell > head ? cell : head;
 }
 
+static bool has_long_names(const struct table_state *v, size_t at)
+{
+	return column_at(v, at)->flags & COLUMN_NAME && wanted_width(v, at) > LONG_NAME;
+}
+
 /* Returns the width of a column if others need room too. */
 static int modest_width(const struct table_state *v, size_t at)
 {
 	const int wanted = wanted_width(v, at);
 	const int head = (int)strlen(table_title(column_at(v, at)));
-	const int most = column_at(v, at)->width > head ? column_at(v, at)->width : head;
+	const bool may_grow = column_at(v, at)->flags & COLUMN_IN_ORDER && has_long_names(v, at);
+	const int most = MAX(column_at(v, at)->width, may_grow ? v->rows.width - BESIDE_NAMES : 0);
 
-	return wanted < most ? wanted : most;
+	return MIN(wanted, MAX(most, head));
 }
 
 static size_t keys_in_front(const struct table_state *v)
@@ -231,10 +242,14 @@ static void draw_table_cell(struct screen *s, struct area rows, int y,
 	const int indent = right && width < slot->width ? slot->width - width : 0;
 	const struct area inside = { rows.y, rows.x + slot->x + indent, rows.height,
 		                     slot->width - indent };
+	const struct wrapped cell = { .text = text,
+		                      .plain = text,
+		                      .style = style,
+		                      .pattern = pattern,
+		                      .has_cursor = here && s->focus == FOCUS_VIEW };
 
-	grid_put(&s->grid, inside, y, shift, text, style);
-	if (pattern)
-		pattern_mark(pattern, &s->grid, inside, y, shift, text);
+	long_names_draw_cell(has_long_names(table_of(s), slot->at) ? &s->names : NULL, &cell,
+	                     (struct row_place){ &s->grid, inside, y, shift });
 	if (shift > 0)
 		grid_format(&s->grid, (struct area){ inside.y, inside.x, inside.height, 1 }, y,
 		            style, "…");
@@ -410,7 +425,7 @@ static void say_why_empty(struct screen *s, struct area area)
 	const struct table_state *v = table_of(s);
 
 	if (!kmeta_list_count(v->table.list) && !s->model->is_checkpoint &&
-	    !cursor_is_last(s->model))
+	    s->model->cursor.there && !cursor_is_last(s->model))
 		grid_format(&s->grid, area, 0, STYLE_BOLD,
 		            "no rows yet at offset %lld; type :100%% to go to the end",
 		            (long long)s->model->cursor.offset);
@@ -447,7 +462,7 @@ static void draw_rows(struct screen *s, struct area area)
 
 void table_draw(struct screen *s, struct area area)
 {
-	if (log_draw_nothing(s, area))
+	if (!moment_exists(s->model) && log_draw_nothing(s, area))
 		return;
 	if (table_is_free(s)) {
 		draw_rows(s, area);

@@ -120,6 +120,7 @@ struct parked_view {
 struct screen {
 	struct model *model;
 	struct grid grid;
+	struct long_names names;         /* of the last drawing */
 	const struct view *const *views; /* by kind */
 	struct bindings everywhere;      /* the keys of all views */
 	const struct own_keys *own;      /* the user's own keys */
@@ -215,6 +216,9 @@ struct view {
 
 	/* True if a wide screen shows the view next to the log, not below it. */
 	bool is_beside;
+
+	/* True if long names in the lines of its outline give way. */
+	bool shortens_names;
 
 	/* Whether and where the state has an outline, which the browser releases. */
 	bool has_outline;

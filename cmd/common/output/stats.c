@@ -54,9 +54,9 @@ static struct form_text size_in_column(const struct stats_text *c, int64_t bytes
 static void put_row(const struct stats_text *c, const char *name, struct kmeta_count count,
                     int64_t most)
 {
-	enum { NAME = 38, USED = NAME + 32 };
+	enum { USED = STATS_NAME_WIDTH + 32 };
 
-	SAY(c, "  %-*s %9lld %11s %4.0f%%", NAME, name, (long long)count.records,
+	SAY(c, "  %-*s %9lld %11s %4.0f%%", STATS_NAME_WIDTH, name, (long long)count.records,
 	    size_in_column(c, count.bytes).at,
 	    100 * (double)count.bytes / (double)(c->stats->bytes ? c->stats->bytes : 1));
 	put_bar(c, USED, count.bytes, most);

@@ -5,6 +5,9 @@
 
 #include <kmeta.h>
 
+/* The column with the names of types and topics. */
+enum { STATS_NAME_WIDTH = 38 };
+
 /* The statistics to print, and how to print them. */
 struct stats_text {
 	struct kmeta_buffer *out;
