@@ -4,6 +4,12 @@ import { $, element } from './text.js';
 
 // More rows would block the page for seconds.
 const MOST_ROWS = 5000;
+// A longer name wraps, so that it does not push the facts under the links.
+const LONG_NAME = 34;
+const NAME_COLUMNS = ['topic', 'principal', 'resource'];
+// The end of a longer text may need scrolling.
+const LONGEST_FACT = 48;
+const PADDING = 3;
 const HEADER = /^ *[a-z][a-z-]*( {2,}[a-z][a-z-]*)*$/;
 // Two blanks end a cell, except inside a quoted value.
 const CELL = /(?:(?<![^ =])"(?:[^"\\]|\\.)*"(?![^ ])|[^ ]| (?<! {2})(?! ))+/g;
@@ -50,10 +56,23 @@ function pressOnLink(event) {
   event.preventDefault();
 }
 
+// Returns the CSS width of each column with long names: what the links and the columns up to "problems" leave.
+function widthsOfNames(columns, rows, links) {
+  const widths = columns.map((name, column) => Math.max(name.length, ...rows.map((cells) => cells[column].length)));
+  const isLong = columns.map((name, column) => NAME_COLUMNS.includes(name) && widths[column] > LONG_NAME);
+  const facts = widths.slice(0, columns.indexOf('problems') + 1 || undefined).map((width, column) => (isLong[column] ? 0 : width));
+  const used = [...facts, ...links.map((link) => link.length)].reduce((sum, width) => sum + Math.min(width, LONGEST_FACT) + PADDING, 0);
+  const share = `(100cqi - ${used}ch) / ${isLong.filter(Boolean).length}`;
+
+  return widths.map((width, column) => (isLong[column] ? `clamp(20ch, ${share}, ${width + PADDING}ch)` : ''));
+}
+
 // "actions" has the value of --sort, onSort(value), the "links" of each row, and onLink(link, index of the row).
 export function showGrid({ columns, rows }, actions) {
   const isWhole = (cells) => cells.length === columns.length;
+  const nameWidths = widthsOfNames(columns, rows.filter(isWhole), actions.links);
   const classes = columns.map((_, column) => {
+    if (nameWidths[column]) return 'wrapped';
     const texts = rows.filter(isWhole).map((cells) => cells[column]).filter((text) => !/^(-|\?|none)$/.test(text));
 
     return texts.length && texts.every((text) => /^\d+$/.test(text)) ? 'number' : '';
@@ -66,6 +85,7 @@ export function showGrid({ columns, rows }, actions) {
     : [element('td', { textContent: cells[0], colSpan: columns.length + 1 })]);
   const headings = columns.map((name, column) => headingOf(name, classes[column], actions));
 
+  headings.forEach((heading, column) => { heading.firstChild.style.minWidth = nameWidths[column]; });
   $('output').replaceChildren(holding('table', {}, [
     holding('thead', {}, [holding('tr', {}, [...headings, element('td', { className: 'links' })])]),
     holding('tbody', { onkeydown: pressOnLink }, rows.map(rowOf)),

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The five tables: their headers, links, search and size."""
+import shutil
+
 import pytest
 from desk import DATA, NODE, SEGMENT, SEGMENTS, TABLES
 from kit import made
@@ -45,6 +47,15 @@ def test_sorting_keeps_the_filter_and_the_header_stays_in_sight(desk):
     desk.scroll(100_000)
     assert desk.in_sight('th') == shown.rows[0] and desk.in_sight('tbody tr:last-child')
     assert not desk.in_sight('tbody tr:first-child')
+
+
+def test_long_names_do_not_push_problems_under_the_links(desk, tmp_path):
+    shutil.unpack_archive(DATA / 'names/production-names-4.3.1.tar.xz', tmp_path)
+    desk.drop(tmp_path / 'node-9990')
+    for view in 'Topics', 'Partitions':
+        assert max(map(len, column(desk.view(view), 'topic'))) == 249
+        problems, links = (desk.page.locator(each).first.bounding_box() for each in ('th:has-text("problems")', 'tbody .links'))
+        assert problems['x'] + problems['width'] <= links['x'] + 1
 
 
 def test_other_output_stays_text(desk):
