@@ -11,9 +11,11 @@ struct info {
 	struct common common;
 	enum plan_format format;
 	bool partitions, verbose;
-	struct kmeta_buffer static_voters; /* the memory of q.verifying.static_voters */
-	const char **paths;                /* of the inputs that are no output of Kafka */
+	struct kmeta_verify_options verifying; /* has only the static voters */
+	struct kmeta_buffer static_voters;     /* their memory */
+	const char **paths;                    /* of the inputs that are no output of Kafka */
 
+	struct quorum_question question;
 	struct quorum q;
 	struct plan plan;
 	size_t disk_steps;   /* the first steps; each later one is for a cause */

@@ -14,11 +14,11 @@ static void report_risk(struct verify *v, struct quorum *q)
 	risk.file = q->at[q->troubled]->address;
 	verify_report(v, &risk);
 	q->totals.warnings++;
-	if (q->each_log.take_findings)
-		q->each_log.take_findings(v, q->standings[q->troubled].number,
-		                          &(struct findings){ .at = &risk,
-		                                              .count = 1,
-		                                              .severities[KMETA_WARNING] = 1 });
+	if (q->asked->each_log.take_findings)
+		q->asked->each_log.take_findings(
+			v, q->standings[q->troubled].number,
+			&(struct findings){
+				.at = &risk, .count = 1, .severities[KMETA_WARNING] = 1 });
 }
 
 static void say_what_hosts_gave(const struct verify *v, struct headline *headline)

@@ -11,9 +11,10 @@ static struct disk_scope scope_of_input(const struct verify *v, const struct inp
 {
 	if (in->files && in->files->choice.count)
 		return (struct disk_scope){ &in->files->choice, true };
-	return (struct disk_scope){ .skips_start = (in->files || in->origin == ORIGIN_HOST) &&
-		                                   !v->names_checks &&
-		                                   !verdict_is_about_start(&v->verdict) };
+	return (struct disk_scope){
+		.skips_start = (in->files || in->origin == ORIGIN_HOST) && !v->names_checks &&
+		               !verdict_is_about_start(&(struct verdict){ .options = &v->library })
+	};
 }
 
 /* Returns what an input is, if no start can be judged from it. The checks report a missing path. */

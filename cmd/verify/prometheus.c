@@ -40,8 +40,9 @@ static int64_t metered_status(const struct metered *m)
 	if (m->has_failed)
 		return EXIT_DIFFERENT;
 	return v->common.different &&
-	                       verify_is_failed(v, &(struct verdict){ .options = &v->library },
-	                                        &beside)
+	                       verify_is_failed(
+				       v, &(struct verdict){ .options = &v->question.verifying },
+				       &beside)
 	               ? EXIT_DIFFERENT
 	               : EXIT_CLEAN;
 }

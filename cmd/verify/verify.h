@@ -28,7 +28,8 @@ struct verify {
 	struct common common;
 	enum verify_format format;
 	enum kmeta_severity fail_on;
-	struct kmeta_verify_options library;
+	struct kmeta_verify_options library; /* from the options alone */
+	struct quorum_question question;
 	struct verdict verdict;
 	const char *explain;        /* the code to explain, and check nothing; or NULL */
 	struct kmeta_buffer voters; /* of --static-voters, as int32_t */
@@ -91,7 +92,7 @@ enum kmeta_status verify_before_start(struct verify *v, struct kmeta_finding *wh
 void verify_put_plan(struct verify *v, const struct quorum *q, struct plan *plan);
 
 /* Reads the disks again only if the options have left something out. */
-void verify_find_steps(struct verify *v, struct quorum *q, const char *const *paths, size_t count);
+void verify_find_steps(struct verify *v, struct quorum *q);
 void verify_print_summary(struct verify *v, const struct quorum *q);
 
 #endif

@@ -99,8 +99,9 @@ enum kmeta_status quorum_find_differences(struct quorum *q, struct kmeta_finding
 		if (q->newest >= 0 && q->standings[n].is_node)
 			find_end_in_batch(q, n);
 	}
-	status = q->are_alike ? KMETA_OK
-	                      : compare_nodes(nodes, count, q->verifying.dialect, &watcher, why);
+	status = q->are_alike
+	                 ? KMETA_OK
+	                 : compare_nodes(nodes, count, q->asked->verifying.dialect, &watcher, why);
 	free(nodes);
 	/* The standing of a disk says what cannot be read of it. */
 	return status == KMETA_OK || why->code != KMETA_OUT_OF_MEMORY ? KMETA_OK : KMETA_FAILED;

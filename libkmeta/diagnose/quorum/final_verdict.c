@@ -107,7 +107,7 @@ void quorum_complete_headline(struct quorum *q)
 
 bool quorum_has_whole_directories(const struct quorum *q)
 {
-	const struct kmeta_point *points = q->verifying.points;
+	const struct kmeta_point *points = q->asked->verifying.points;
 
 	for (size_t n = 0; n < q->opened; n++)
 		if (!q->disks.at[n]->is_directory || q->disks.at[n]->scope.choice ||

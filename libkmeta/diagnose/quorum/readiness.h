@@ -31,16 +31,12 @@ static inline bool readiness_is_unchecked(enum readiness readiness)
 
 /*
  * Reads the node as Kafka has it after it has dropped a torn last batch, which "torn_batch" then has.
- * FAILED: out of memory. Release "q" in any case.
+ * The question must have "is_before_start". FAILED: out of memory. Release "q" in any case.
  */
-KMETA_CHECKED enum kmeta_status readiness_read_disks(struct quorum *q, const char *const *paths,
-                                                     size_t count, struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status readiness_read_disks(struct quorum *q, struct kmeta_finding *why);
 
-/*
- * Call it after that, with the number of paths that were given. Sets the headline, and
- * "troubled" if there is a disk.
- */
-enum readiness readiness_judge(struct quorum *q, size_t given, bool accepts_unknown);
+/* Call it after that. Sets the headline, and "troubled" if there is a disk. */
+enum readiness readiness_judge(struct quorum *q, bool accepts_unknown);
 
 /* True if a finding of this standing forbids the start. */
 bool readiness_is_blocked_by(const struct standing *s, const struct kmeta_finding *finding);

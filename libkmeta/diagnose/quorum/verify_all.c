@@ -13,13 +13,13 @@ static bool ignore_finding(void *context, const struct kmeta_finding *finding)
 /* The caller owns these overviews from now on. */
 static void hand_over_infos(struct quorum *q)
 {
-	for (size_t n = 0; q->verifying.infos && n < q->opened; n++) {
+	for (size_t n = 0; q->asked->verifying.infos && n < q->opened; n++) {
 		struct disk *disk = q->disks.at[n];
 
 		if (!disk->is_directory || !(disk->parts & DISK_LOG))
 			continue;
 		image_discard(&disk->state);
-		q->verifying.infos[q->standings[n].number] = &disk->info;
+		q->asked->verifying.infos[q->standings[n].number] = &disk->info;
 		q->disks.at[n] = NULL;
 	}
 }
@@ -29,16 +29,19 @@ enum kmeta_status kmeta_verify(const char *const *addresses, size_t count,
                                void *context, struct kmeta_verify_totals *totals,
                                struct kmeta_finding *why)
 {
-	struct quorum q = { .take_finding = report ? report : ignore_finding,
-		            .findings_context = context };
-	enum kmeta_status status = OPTIONS_TAKE(q.verifying, context, options, why);
+	struct quorum_question asked = { .paths = addresses,
+		                         .count = count,
+		                         .take_finding = report ? report : ignore_finding,
+		                         .findings_context = context };
+	struct quorum q = { .asked = &asked };
+	enum kmeta_status status = OPTIONS_TAKE(asked.verifying, context, options, why);
 
 	verify_totals_begin(&q.totals);
 	/* It tells the release that the caller was built for. */
-	q.verifying.size =
+	asked.verifying.size =
 		options && options->size < sizeof(*options) ? options->size : sizeof(*options);
 	if (status == KMETA_OK)
-		status = quorum_read_disks(&q, addresses, count, why);
+		status = quorum_read_disks(&q, why);
 	*totals = q.totals;
 	hand_over_infos(&q);
 	quorum_release(&q);

@@ -199,14 +199,14 @@ static void assume_configured(struct quorum *q)
 
 static bool find_configured(struct quorum *q)
 {
-	const size_t named = q->verifying.static_voters_count;
+	const size_t named = q->asked->verifying.static_voters_count;
 
 	q->configured.at = calloc(named + q->count + (q->recorded ? q->recorded->count : 0),
 	                          sizeof(*q->configured.at));
 	if (!q->configured.at)
 		return false;
 	for (size_t v = 0; v < named; v++)
-		configure_voter(q, q->verifying.static_voters[v]);
+		configure_voter(q, q->asked->verifying.static_voters[v]);
 	if (!named)
 		assume_configured(q);
 	qsort(q->configured.at, q->configured.count, sizeof(*q->configured.at), numbers_order);
@@ -216,12 +216,12 @@ static bool find_configured(struct quorum *q)
 /* Returns the ids, as int32_t, that controller.quorum.voters has for a disk. Empty: unknown. */
 static struct kmeta_bytes quorum_set_voters(const struct quorum *q, size_t n)
 {
-	const struct config *config = configs_of_address(q->configs, q->at[n]->address);
+	const struct config *config = configs_of_address(q->asked->configs, q->at[n]->address);
 
 	if (config && config->voters.size)
 		return kmeta_buffer_bytes(&config->voters);
-	return bytes_at(q->verifying.static_voters,
-	                q->verifying.static_voters_count * sizeof(int32_t));
+	return bytes_at(q->asked->verifying.static_voters,
+	                q->asked->verifying.static_voters_count * sizeof(int32_t));
 }
 
 static bool is_set_voter(struct kmeta_bytes ids, int32_t id)
@@ -261,7 +261,7 @@ static void find_role(struct quorum *q, const struct kmeta_info *info, struct st
 		info->log_voters.known ? &info->log_voters : &q->configured;
 
 	s->electors = info_is_among(own, info) ? own : NULL;
-	s->own_voters = info->log_voters.known || !q->verifying.static_voters_count
+	s->own_voters = info->log_voters.known || !q->asked->verifying.static_voters_count
 	                        ? info_named_voters(info)
 	                        : NULL;
 	s->own_voters = s->own_voters ? s->own_voters : q->voters;
@@ -274,7 +274,7 @@ static void find_role(struct quorum *q, const struct kmeta_info *info, struct st
 
 static bool voter_has_moved(const struct quorum *q, const struct kmeta_info *info)
 {
-	const struct config *config = configs_of_address(q->configs, info->address);
+	const struct config *config = configs_of_address(q->asked->configs, info->address);
 	const struct kmeta_info_voter *voter =
 		q->is_dynamic && q->voters ? voter_of(q->voters, info->node_id) : NULL;
 

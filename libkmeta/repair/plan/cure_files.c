@@ -88,7 +88,7 @@ static struct kmeta_node rightful_node(const struct quorum *q, const struct disk
 static bool find_cluster_id(const struct quorum *q, const struct disk *disk, char *to, size_t room)
 {
 	const char *found = disk->node.id >= 0 ? disk->node.cluster_id : cure_cluster_id(q);
-	const int64_t seed = quorum_newest_log(q) ? quorum_newest_log(q)->last_time : q->now;
+	const int64_t seed = quorum_newest_log(q) ? quorum_newest_log(q)->last_time : q->asked->now;
 	uint8_t id[IMAGE_ID];
 
 	if (!found && kmeta_uuid_parse(disk->info.cluster_id, id))
