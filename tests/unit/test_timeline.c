@@ -562,6 +562,37 @@ Test(timeline, kept_states_are_thinned_out)
 	kept_states_free(few);
 }
 
+static int64_t kept_before(struct kept_states *kept, int64_t offset)
+{
+	struct kmeta_image *image = NULL;
+
+	kept_states_take(kept, offset, &image);
+	offset = image ? kmeta_image_moment(image).end_offset : -1;
+	kmeta_image_free(image);
+	return offset;
+}
+
+Test(timeline, recent_places_stay_within_the_memory)
+{
+	enum { FAR = 100000 };
+
+	for (size_t has_memory = 0; has_memory < 2; has_memory++) {
+		struct kept_states *kept = kept_states_new(has_memory << 30);
+		struct kmeta_image *image = image_new_seeded(1);
+
+		cr_assert(kept && image);
+		for (int64_t place = 1; place <= 4; place++) {
+			image->moment.end_offset = place * FAR;
+			kept_states_put_near(kept, image);
+			cr_expect_eq(kept_before(kept, FAR), has_memory || place == 1 ? FAR : -1);
+		}
+		cr_expect_eq(kept_before(kept, 2 * FAR), has_memory ? FAR : -1);
+		cr_expect_eq(kept_before(kept, 3 * FAR), has_memory ? 3 * FAR : -1);
+		kmeta_image_free(image);
+		kept_states_free(kept);
+	}
+}
+
 Test(timeline, memory_is_bounded)
 {
 	const struct kmeta_timeline_options options = { .size = sizeof(options), .memory = 1 };

@@ -14,6 +14,9 @@ enum {
 	SPACING_PER_ENTITY = 8    /* records for each entity of the state, at least */
 };
 
+/* The user often goes back and forth between a few places. */
+enum { NEAR_COPIES = 3 };
+
 struct copy {
 	struct kmeta_frozen *frozen;
 	int64_t end_offset;
@@ -25,7 +28,8 @@ struct kept_states {
 	struct copy *copies; /* in order of their offsets */
 	size_t count, capacity, bytes, memory;
 	int64_t spacing;
-	struct copy near, rewound;
+	struct copy near[NEAR_COPIES]; /* the most recently used first */
+	struct copy rewound;
 };
 
 struct kept_states *kept_states_new(size_t memory)
@@ -40,14 +44,20 @@ struct kept_states *kept_states_new(size_t memory)
 	return kept;
 }
 
+static void drop_copy(struct copy *copy)
+{
+	frozen_free(copy->frozen);
+	*copy = (struct copy){ 0 };
+}
+
 void kept_states_clear(struct kept_states *kept)
 {
 	pthread_mutex_lock(&kept->lock);
 	for (size_t i = 0; i < kept->count; i++)
 		frozen_free(kept->copies[i].frozen);
-	frozen_free(kept->near.frozen);
-	frozen_free(kept->rewound.frozen);
-	kept->near = kept->rewound = (struct copy){ 0 };
+	for (size_t i = 0; i < NEAR_COPIES; i++)
+		drop_copy(&kept->near[i]);
+	drop_copy(&kept->rewound);
 	kept->count = kept->bytes = 0;
 	kept->spacing = FIRST_SPACING;
 	pthread_mutex_unlock(&kept->lock);
@@ -80,6 +90,25 @@ static void thin_out(struct kept_states *kept)
 	}
 	kept->count = left;
 	kept->spacing *= 2;
+}
+
+/* Earlier places get only the memory that the copies of the scan leave. */
+static void trim_near(struct kept_states *kept)
+{
+	size_t bytes = kept->bytes;
+
+	for (size_t i = 1; i < NEAR_COPIES; i++)
+		if ((bytes += kept->near[i].bytes) > kept->memory)
+			drop_copy(&kept->near[i]);
+}
+
+static void move_to_front(struct kept_states *kept, size_t number)
+{
+	const struct copy used = kept->near[number];
+
+	memmove(&kept->near[1], &kept->near[0], number * sizeof(used));
+	kept->near[0] = used;
+	trim_near(kept);
 }
 
 int64_t kept_states_worth(const struct kmeta_image *image)
@@ -119,6 +148,7 @@ static void keep_copy(struct kept_states *kept, const struct kmeta_image *image)
 	kept->bytes += copy.bytes;
 	while (kept->bytes > kept->memory && kept->count > 1)
 		thin_out(kept);
+	trim_near(kept);
 }
 
 void kept_states_offer(struct kept_states *kept, const struct kmeta_image *image)
@@ -129,23 +159,31 @@ void kept_states_offer(struct kept_states *kept, const struct kmeta_image *image
 	pthread_mutex_unlock(&kept->lock);
 }
 
-static void replace_copy(struct kept_states *kept, struct copy *copy,
-                         const struct kmeta_image *image)
+static bool is_close(const struct copy *copy, const struct kmeta_image *image)
 {
-	pthread_mutex_lock(&kept->lock);
-	frozen_free(copy->frozen);
-	*copy = copy_of(image);
-	pthread_mutex_unlock(&kept->lock);
+	return copy->frozen && llabs(copy->end_offset - kmeta_image_moment(image).end_offset) <=
+	                               kept_states_worth(image);
 }
 
 void kept_states_put_near(struct kept_states *kept, const struct kmeta_image *image)
 {
-	replace_copy(kept, &kept->near, image);
+	size_t replaced = 0;
+
+	pthread_mutex_lock(&kept->lock);
+	while (replaced + 1 < NEAR_COPIES && !is_close(&kept->near[replaced], image))
+		replaced++;
+	drop_copy(&kept->near[replaced]);
+	move_to_front(kept, replaced);
+	kept->near[0] = copy_of(image);
+	pthread_mutex_unlock(&kept->lock);
 }
 
 void kept_states_put_rewound(struct kept_states *kept, const struct kmeta_image *image)
 {
-	replace_copy(kept, &kept->rewound, image);
+	pthread_mutex_lock(&kept->lock);
+	drop_copy(&kept->rewound);
+	kept->rewound = copy_of(image);
+	pthread_mutex_unlock(&kept->lock);
 }
 
 /* ---- taking ---- */
@@ -156,12 +194,13 @@ static const struct copy *nearest(const struct kept_states *kept, int64_t end_of
 
 	for (size_t i = 0; i < kept->count && kept->copies[i].end_offset <= end_offset; i++)
 		best = &kept->copies[i];
-	if (kept->near.frozen && kept->near.end_offset <= end_offset &&
-	    (!best || kept->near.end_offset > best->end_offset))
-		best = &kept->near;
-	if (kept->rewound.frozen && kept->rewound.end_offset <= end_offset &&
-	    (!best || kept->rewound.end_offset > best->end_offset))
-		best = &kept->rewound;
+	for (size_t i = 0; i <= NEAR_COPIES; i++) {
+		const struct copy *copy = i < NEAR_COPIES ? &kept->near[i] : &kept->rewound;
+
+		if (copy->frozen && copy->end_offset <= end_offset &&
+		    (!best || copy->end_offset > best->end_offset))
+			best = copy;
+	}
 	return best;
 }
 
@@ -193,6 +232,9 @@ void kept_states_take(struct kept_states *kept, int64_t end_offset, struct kmeta
 		kmeta_image_free(*image);
 		*image = best ? image_thaw(best->frozen) : NULL;
 	}
+	for (size_t i = 1; i < NEAR_COPIES; i++)
+		if (best == &kept->near[i])
+			move_to_front(kept, i);
 	pthread_mutex_unlock(&kept->lock);
 }
 
@@ -201,7 +243,9 @@ size_t kept_states_memory(struct kept_states *kept)
 	size_t bytes;
 
 	pthread_mutex_lock(&kept->lock);
-	bytes = kept->bytes + kept->near.bytes + kept->rewound.bytes;
+	bytes = kept->bytes + kept->rewound.bytes;
+	for (size_t i = 0; i < NEAR_COPIES; i++)
+		bytes += kept->near[i].bytes;
 	pthread_mutex_unlock(&kept->lock);
 	return bytes;
 }

@@ -31,7 +31,10 @@ void kept_states_offer(struct kept_states *kept, const struct kmeta_image *image
 /* True if the last copy is so near before this state that replaying from it is fast. */
 bool kept_states_lead_to(struct kept_states *kept, const struct kmeta_image *image);
 
-/* Keeps one more copy, shortly before the current state of the user, who may step back from it. */
+/*
+ * Keeps one more copy, shortly before the current state of the user, who may step back from it. The
+ * copies of the two places before stay too, as far as "memory" allows.
+ */
 void kept_states_put_near(struct kept_states *kept, const struct kmeta_image *image);
 
 /* Keeps the earliest state that a rewind has made, so that later ones need none. */
