@@ -126,6 +126,8 @@ Test(shorten, gaps_are_between_words_and_differences_stay)
 {
 	const char *name = "cdc.prod.eu-central.postgres-shard_01.public,orders";
 
+	expect_first("__KafkaCruiseControlPartitionMetricSamples", "other", 21,
+	             "__KafkaCrui…icSamples");
 	expect_first(name, "other", 24, "cdc.prod…public,orders");
 	expect_first(name, "cdc.prod.eu-central.postgres-shard_02.public,orders", 24,
 	             "cdc.prod…shard_01…orders");

@@ -118,6 +118,9 @@ static struct short_name keep_only_ends(struct kmeta_bytes name, int room)
 
 	narrow_gap(&s, 0, RIGHT, step_character, room);
 	narrow_gap(&s, 0, LEFT, step_character, room);
+	/* The underscores of an internal topic are no start to recognize it by. */
+	for (size_t at = 0; at < strlen("__") && name.data[at] == '_'; at++)
+		narrow_gap(&s, 0, RIGHT, step_character, room);
 	return s;
 }
 
