@@ -65,11 +65,6 @@ static void report_corrupt(const struct broker_check *b, enum kmeta_code code, c
 	keep_about(b->findings, b->disk->metadata ? b->stops : NULL, b->disk, name, &finding);
 }
 
-static bool is_reported_as_unread(const struct disk *disk, const char *name)
-{
-	return disk->folders.unread_offsets && !strcmp(disk->folders.unread_offsets, name);
-}
-
 /* True if the file exists. */
 static bool check_offsets_file(const struct broker_check *b, const char *name)
 {
@@ -189,7 +184,7 @@ void check_broker_disk(const struct disk *disk, struct disk_list given, bool is_
 	if (!disk->home)
 		return;
 	for (const char *const *name = offsets_files; *name; name++)
-		has_run |= is_reported_as_unread(disk, *name) || check_offsets_file(&b, *name);
+		has_run |= check_offsets_file(&b, *name);
 	is_log_dir |= disk->folders.count || (has_run && !disk->in_state.is_copy);
 	check_partition_files(&b);
 	if (is_log_dir || check_broker_is_asked(disk))

@@ -28,6 +28,13 @@ def test_an_archive_without_the_snapshots_must_be_collected_again():
             assert 'again as the Kafka user' in done.stdout + done.stderr and 'damaged:' not in done.stdout, words
 
 
+def test_the_partitions_of_an_incomplete_archive_are_no_all_clear():
+    shutil.copytree(TESTDATA / 'nodes/two-disks', 'mnt')
+    Path('mnt/more/replication-offset-checkpoint').chmod(0)
+    ask('collect --out=new.tar mnt', 1)
+    assert 'had to omit' in ask('info --partitions new.tar', 2).stderr
+
+
 def test_a_denied_leftover_beside_the_log_leaves_the_archive_complete():
     shutil.copytree(TESTDATA / 'nodes/two-disks', 'mnt')
     Path('mnt/data', METADATA, 'quorum-state.bak').touch(0)
@@ -43,6 +50,10 @@ def test_each_denied_offsets_file_counts_once(disk):
         said = ask('verify mnt', 2).stdout
         assert said.startswith(f'not checked: {count} file') and "as the file's owner" in said
         assert f'first: make sure that mnt/{disk} is readable' in ask('info mnt', 2).stdout
+        assert f'\n{count} error' in ask('verify --before-start mnt', 2).stdout
+        assert '"clean' not in ask('info --json mnt', 2).stdout
+        ask('info --partitions mnt', 2)
+        assert ask(f'verify mnt/{disk}', 2).stdout.startswith('not checked')
 
 
 def test_a_denied_folder_makes_no_log_damaged():
