@@ -53,6 +53,11 @@ share() {
 		awk -v percent="${SWEEP_PERCENT:-100}" '(NR - 1) * percent % 100 < percent'
 }
 
+# long_test: leaves a test with a large input or a long loop out of the shortest runs
+long_test() {
+	[ "${SWEEP_PERCENT:-100}" -ge 10 ] || skip "long test"
+}
+
 # nearby PATH: prints a relative name for a path in the test data, which has no blank wherever the checkout is
 nearby() {
 	[ -e testdata ] || ln -s "$TESTDATA" testdata

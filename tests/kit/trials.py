@@ -6,7 +6,8 @@ import random
 
 SEED = int(os.environ.get('SEED') or 1)
 SWEEP_PERCENT = int(os.environ.get('SWEEP_PERCENT') or 100)
-FEWEST = 12
+IS_BRIEF = SWEEP_PERCENT < 10
+FEWEST = 3 if IS_BRIEF else 12
 
 
 def numbers(count, is_covered=lambda: True, fewest=FEWEST):

@@ -8,7 +8,7 @@ from kit import made
 from kit.batches import HEADER, TIME, batch
 from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
 
-pytestmark = pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without the browser')
+pytestmark = [pytest.mark.sweep, pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without the browser')]
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 FLIPPED = TESTDATA / 'faults/bitflip-payload-0'
 

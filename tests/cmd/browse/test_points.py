@@ -11,7 +11,7 @@ from kit.batches import METADATA, batch
 from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
 from kit.trials import lots, told
 
-pytestmark = pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without kmeta-browse')
+pytestmark = [pytest.mark.sweep, pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without kmeta-browse')]
 
 
 def time_text(milliseconds, unit):

@@ -9,7 +9,7 @@ from kit.batches import TIME, batch
 from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
 from kit.trials import lots, told
 
-pytestmark = pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without the browser')
+pytestmark = [pytest.mark.sweep, pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without the browser')]
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 NO_OP = bytes([1, 20, 0, 0])
 
@@ -230,6 +230,7 @@ def test_a_new_filter_keeps_the_topic_whose_partitions_were_opened():
     assert '> partitions topic=payments ' in screen(f'{opened}&topic=payments<Enter>', lines=12)
 
 
+@pytest.mark.long
 def test_each_printed_pair_selects_its_line():
     made.write_metadata(Path('odd'), f'{0:020}.log', batch([
         made.fence(7), made.quota('[["user", "a b"]]'),

@@ -67,6 +67,7 @@ def test_runs_give_the_same_answers(tmp_path):
 
 
 @pytest.mark.parametrize('zone', ['UTC', 'IST-5:30', 'ODD-0:00:17'])
+@pytest.mark.long
 def test_printed_runs_are_the_same_in_any_zone_and_with_threads(tmp_path, zone):
     """The configs are enough to start threads."""
     for name, body in BODIES.items():
@@ -76,6 +77,7 @@ def test_printed_runs_are_the_same_in_any_zone_and_with_threads(tmp_path, zone):
         assert fast.split('\n') == plain.split('\n')
 
 
+@pytest.mark.long
 def test_a_long_segment_is_read_backwards_in_blocks(tmp_path):
     made.write_node(tmp_path / 'n', 1)
     write_log(tmp_path / 'n', NO_OP, ([None] + [500] * 4999) * 10, None, 0, 0)

@@ -6,6 +6,7 @@ import pytest
 from kit.commands import TESTDATA, kmeta, kmeta_json
 from kit.running_node import RunningNode
 
+pytestmark = pytest.mark.sweep
 LOG = TESTDATA / 'real/kraft-4.3-full/node-1'
 
 

@@ -531,7 +531,7 @@ def check_history_and_stat(node, rand):
 CHECKS = [check_dump] * 8 + [check_diff] * 3 + [check_verify] * 4 + [check_state] * 3 + [check_history_and_stat] * 2
 
 
-@pytest.mark.parametrize('number', list(trials.numbers(ROUNDS, fewest=4)))
+@pytest.mark.parametrize('number', list(trials.numbers(ROUNDS, fewest=trials.FEWEST // 3)))
 def test_one_answer(number):
     node = Node(random.Random(f'{trials.SEED} {number}'))
     with trials.told(number, [node.source, *node.traits]):

@@ -10,6 +10,7 @@ import pytest
 from kit.batches import METADATA, resealed
 from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
 
+pytestmark = pytest.mark.sweep
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 EMPTY, SNAPSHOT = sorted(path.name for path in (NODE / METADATA).glob('*.checkpoint'))
 A, B, C, D = SEGMENTS = sorted(path.name for path in (NODE / METADATA).glob('*.log'))

@@ -10,6 +10,7 @@ from kit import made
 from kit.batches import batch
 from kit.commands import BIN, environment, kmeta
 
+pytestmark = pytest.mark.sweep
 HOUR = 3600
 NOW = int(time.time())
 # In this zone it is now about 12:15, far from the change of the day.

@@ -17,7 +17,7 @@ from kit.batches import METADATA
 from kit.browser import Browser, stopped
 from kit.commands import BIN, PROJECT, TESTDATA, environment, kmeta, run, wait_for
 from kit.running_node import RunningNode
-from kit.trials import lots, told
+from kit.trials import FEWEST, lots, told
 
 
 def new_node(**options):
@@ -298,7 +298,7 @@ COMMANDS = ['report node', 'report .', 'history node topics', 'diff node@snapsho
 
 
 def test_a_command_answers_for_one_moment(disturbed):
-    for number, lot in lots(200, fewest=66):
+    for number, lot in lots(200, fewest=FEWEST // 2 * len(COMMANDS)):
         node, words = new_node(), COMMANDS[number % len(COMMANDS)]
         node.create()
         steps = lot.choice([['expire'], ['expire', 'purge'], ['snapshot'], ['roll', 'create'], ['replace_tail']])

@@ -12,6 +12,7 @@ from kit.batches import METADATA, batches
 from kit.commands import BIN, TESTDATA, kmeta
 from kit.trials import lots
 
+pytestmark = pytest.mark.sweep
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 LOG = NODE / METADATA
 SEGMENT, SNAPSHOT = LOG / f'{0:020}.log', LOG / '00000000000000000580-0000000002.checkpoint'

@@ -11,16 +11,27 @@ from functools import cache
 
 from kit import accidents
 from kit.accidents import replicas_on
-from kit.batches import METADATA, batches
+from kit.batches import METADATA, batches, split
 from kit.commands import TESTDATA, kmeta, run
 from kit.hosts import Hosts, NoPlan
 from kit.person import Person
 from kit.trials import lots, told
 
 
+@cache
+def spans_in(segment):
+    return [(batch.epoch, batch.offset, batch.end) for batch in split(segment)]
+
+
+def spans(folder):
+    """Yields the epoch, first offset and end of each batch. Most segments are the same in every trial."""
+    for path in folder.glob('*.log'):
+        yield from spans_in(path.read_bytes())
+
+
 def newness(home):
     checkpoints = (path.stem.split('-') for path in home.glob(f'{METADATA}/*.checkpoint'))
-    return max([(0, 0), *((batch.epoch, batch.end) for batch in batches(home / METADATA)),
+    return max([(0, 0), *((epoch, end) for epoch, _, end in spans(home / METADATA)),
                 *((int(epoch), int(end)) for end, epoch in checkpoints)])
 
 
@@ -61,7 +72,7 @@ class Cluster(Hosts):
     def offsets_on(self, node, name, number):
         return {offset for folder in replicas_on(self.disks[node]) if folder.name == f'{name}-{number}' and
                 self.topics[name]['topicId'] in (folder / 'partition.metadata').read_text()
-                for batch in batches(folder) for offset in range(batch.offset, batch.end)}
+                for _, first, end in spans(folder) for offset in range(first, end)}
 
     def replicas_of(self, name, number):
         return self.topics[name]['partitions'][str(number)]['replicas']

@@ -14,6 +14,7 @@ from kit.batches import METADATA, TIME, batch, split
 from kit.commands import TESTDATA, kmeta, kmeta_json
 from kit.trials import lots, told
 
+pytestmark = pytest.mark.sweep
 MINUTE = 60_000
 RANKS = ('note', 'warning', 'error')
 FULL = TESTDATA / 'real/kraft-4.3-full'

@@ -13,6 +13,7 @@ from kit.batches import TIME, batch
 from kit.commands import kmeta, kmeta_json
 from kit.trials import lots, told
 
+pytestmark = pytest.mark.sweep
 SECOND, MINUTE = 1000, 60_000
 FIGURES = ('withoutLeader', 'underMinIsr', 'fenced', 'paused')
 TAGS = ('isr', 'leader', 'replicas', 'removing', 'adding')

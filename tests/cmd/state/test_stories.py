@@ -7,6 +7,7 @@ import re
 import pytest
 from kit import commands
 from kit.commands import BIN, TESTDATA
+from kit.trials import share
 
 # Events, and the names of the actions that may have them.
 ONLY_IF = {'reassignment-done': '^(?!cancel|only reorder)', 'reassignment-cancelled': 'cancel|other targets',
@@ -106,15 +107,15 @@ class Action:
 @pytest.mark.parametrize('release', ['4.3', '3.9'])
 def test_a_cluster_action_by_action(release):
     run = TESTDATA / f'stories/kraft-{release}'
-    truth, log, before = json.loads((run / 'truth.json').read_text()), f'{run}/controller', {}
+    truth, log = json.loads((run / 'truth.json').read_text()), f'{run}/controller'
+    actions = truth['actions']
     whole = {'report': lines('report', log), 'history': lines('history', '--unclean', log), 'verify': lines('verify', log)}
     if (BIN / 'kmeta-sql').exists():
         whole['sql'] = lines('sql', log, 'select "offset" from history where unclean')
     # The meter of 3.9 also counts the end of a reassignment, but its controller has a line for each unclean election.
     meter = 'uncleanMeter' if truth['elr'] else 'uncleanLogLines'
-    for each in truth['actions']:
+    for before, each in share([*zip([{}, *(each['kafka'] for each in actions[:-1])], actions, strict=True)]):
         action = Action(log, each, before, whole)
         for question, expected, got in (*action.losses(meter), *action.counts(), *action.tables(), *action.events()):
             assert got == expected, f'{each["first"]}..{each["last"]} {action.name}: {question}'
-        before = action.kafka
-    assert before
+    assert actions[-1]['kafka']

@@ -10,6 +10,7 @@ from kit import made
 from kit.batches import METADATA, TIME, batch
 from kit.commands import NEWEST, TESTDATA, environment, kmeta, kmeta_json
 
+pytestmark = pytest.mark.sweep
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 NO_OP = bytes([1, 20, 0, 0])
 

@@ -79,6 +79,7 @@ def test_a_command_fails_or_gives_the_same_advice(failing):
     assert failing.failures > 500 * SWEEP_PERCENT // 100
 
 
+@pytest.mark.long
 def test_an_incomplete_change_is_no_part_of_a_plan(failing):
     """With --config, the commands of a step are searched for variables. In the sweep, another question may come first."""
     check_advice(failing, [each for each in QUESTIONS if each[0].startswith('cluster 437:')])
@@ -86,6 +87,7 @@ def test_an_incomplete_change_is_no_part_of_a_plan(failing):
 
 
 @pytest.mark.skipif(not (BIN / 'kmeta-sql').exists(), reason='built without kmeta-sql')
+@pytest.mark.long
 def test_sql_fails_or_gives_the_same_rows(failing):
     Path('node').symlink_to(NODE)
     query = 'sql', 'node', "select typeof(rowid), leader from kmeta_partitions('node') order by leader"
@@ -106,6 +108,7 @@ def test_a_summary_fails_or_has_the_same_lines(failing):
     assert failing.failures > SWEEP_PERCENT
 
 
+@pytest.mark.long
 def test_reordered_features_are_no_change(failing):
     words = 'diff', '--summary', '--since=20', NODE
     assert {done.stdout for done in failing.kmeta(*words) if done.returncode != 2} <= {kmeta(*words, statuses=(1,)).stdout}
@@ -118,6 +121,7 @@ def test_a_message_that_cannot_be_allocated_is_replaced(failing):
     assert failing.failures > 2
 
 
+@pytest.mark.long
 def test_a_directory_that_cannot_be_listed_is_named_whole(failing):
     shutil.copytree(NODE, 'A. B; C')
     message = "'A. B; C/__cluster_metadata-0': Cannot allocate memory"

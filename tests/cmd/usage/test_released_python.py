@@ -6,6 +6,7 @@ import sys
 import pytest
 from kit.commands import BIN, PROJECT, TESTDATA, environment, run, shell
 
+pytestmark = pytest.mark.sweep
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 RELEASES = {'1.0.0': '4bfb5dc9', '1.1.0': '2d2f3efb', '1.2.0': '5bc0dd61', '1.3.0': 'deb748f9', '1.4.0': '9f67e296',
             '1.5.0': 'ca543153'}

@@ -10,6 +10,7 @@ from kit.commands import BIN, PROJECT, TESTDATA, environment, kmeta, run
 from kit.person import summary_in
 from kit.trials import lots, told
 
+pytestmark = pytest.mark.sweep
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 FILTERS = ['', '--topic=orders', '--topic=absent', '--not-topic=orders', '--broker=12']
 OPTIONS = {

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from kit.commands import PROJECT, TESTDATA, kmeta
 from kit.running_node import RunningNode
+from kit.trials import share
 
 # The other rules depend on the time of day.
 RULES = re.findall(r'(?:expr:| or) (kmeta_\w+)(?:\{(.*?)\})? (>|==) (\d+)', (PROJECT / 'man/kmeta-verify.1').read_text())
@@ -28,7 +29,7 @@ def statuses(*inputs):
 
 
 def test_the_sample_nodes():
-    for node in sorted(path.parent for path in TESTDATA.rglob('meta.properties')):
+    for node in share(sorted(path.parent for path in TESTDATA.rglob('meta.properties'))):
         assert bool(alerted(node)) == bool(kmeta('verify', node, statuses=None).returncode), node
 
 

@@ -9,6 +9,7 @@ import pytest
 from kit.batches import METADATA, batches
 from kit.commands import TESTDATA, kmeta
 
+pytestmark = pytest.mark.sweep
 CLUSTER = TESTDATA / 'real/kraft-4.3-full'
 ORIGINS = {'live': CLUSTER / 'node-1', 'saved': CLUSTER / 'node-1', 'second': CLUSTER / 'node-2', 'third': CLUSTER / 'node-3',
            'data': TESTDATA / 'nodes/two-disks/data', 'more': TESTDATA / 'nodes/two-disks/more'}

@@ -4,11 +4,11 @@
 They print what those of Kafka 4.3 print. Each change adds its words to "calls", and the cluster after it to "history".
 A call with one of the texts in "refuses" fails, and one with a text in "ignores" succeeds without an effect.
 A cluster with a "login" refuses each call that does not name this file.
+
+Importing json and re takes longer than all the rest, so calls that only describe do without them.
 """
 import fcntl
 import itertools
-import json
-import re
 import sys
 
 QUOTAS = {'users': 'user-principal', 'clients': 'client-id', 'ips': 'ip'}
@@ -44,6 +44,7 @@ def kafka_configs(c, words):
     kind = words['--entity-type'][0]
     if '--describe' in words:
         return describe_inherited(c) if '--all' in words else describe_settings(c, '+'.join(words['--entity-type']))
+    import re
     own = c.setdefault(kind, {}).setdefault(''.join(words.get('--entity-name', '')), {})
     pairs = [re.sub(r'[][]', '', pair) for pair in re.split(r',(?![^[]*])', ''.join(words.get('--add-config', '')))]
     for path in words.get('--add-config-file', ()):
@@ -84,7 +85,7 @@ def kafka_acls(c, words):
 
 def main(tool, *arguments):
     with open('cluster.json', encoding='utf-8') as file:
-        c = json.load(file)
+        c = eval(file.read(), {'true': True, 'false': False, 'null': None})
     words, call = {}, ' '.join((tool, *arguments))
     for word, following in zip(arguments, arguments[1:]):
         words.setdefault(word.partition('=')[0], []).append(following if word == '--config' else word.partition('=')[2])
@@ -94,6 +95,7 @@ def main(tool, *arguments):
         return
     {'kafka-configs': kafka_configs, 'kafka-topics': kafka_topics, 'kafka-acls': kafka_acls}[tool](c, words)
     if not {'--describe', '--list'} & set(words):
+        import json
         for path, mode, text in ('cluster.json', 'w', json.dumps(c)), ('history', 'a', json.dumps(c)), ('calls', 'a', call):
             with open(path, mode, encoding='utf-8') as file:
                 print(text, file=file)
