@@ -53,9 +53,13 @@ share() {
 		awk -v percent="${SWEEP_PERCENT:-100}" '(NR - 1) * percent % 100 < percent'
 }
 
+is_brief() {
+	[ "${SWEEP_PERCENT:-100}" -lt 10 ]
+}
+
 # long_test: leaves a test with a large input or a long loop out of the shortest runs
 long_test() {
-	[ "${SWEEP_PERCENT:-100}" -ge 10 ] || skip "long test"
+	! is_brief || skip "long test"
 }
 
 # nearby PATH: prints a relative name for a path in the test data, which has no blank wherever the checkout is

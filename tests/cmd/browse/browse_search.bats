@@ -155,6 +155,7 @@ kibibytes() {
 }
 
 @test "a small batch of a million records takes at most 200 MiB, and is reported as incomplete" {
+	long_test
 	is_sanitized && skip "the address sanitizer takes more"
 	many_records 00000000000000000000.log 1000000
 	[ "$("$KMETA_BIN/kmeta-dump" -o json 00000000000000000000.log | wc -l)" -eq 1000000 ]

@@ -104,6 +104,7 @@ refused() {
 }
 
 @test "a damaged session, or one of another log, changes nothing" {
+	long_test
 	press '20jma:partitions leader=none<Enter>:session save ./good<Enter>' 100x30
 	: >empty
 	refused empty 'the file is truncated'

@@ -363,6 +363,7 @@ changes() {
 }
 
 @test "from a record to the entity that it names" {
+	long_test
 	# Offset 900 is of after-change-2/2, 323 a new partition of brokers 12 and 11.
 	press ':900<Enter><Enter>e' 100x24
 	shows '^── record @900 > state ─'

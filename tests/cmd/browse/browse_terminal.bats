@@ -40,15 +40,18 @@ same_everywhere() {
 }
 
 @test "screen: the same screens as printed" {
+	long_test
 	same_everywhere screen testdata/real/kraft-4.3-full/node-1
 }
 
 @test "linux: the same screens as printed" {
+	long_test
 	# Here ncurses uses libgpm for the mouse, whose leaks are not ours.
 	ASAN_OPTIONS=${ASAN_OPTIONS:+$ASAN_OPTIONS:}detect_leaks=0 same_everywhere linux testdata/real/kraft-4.3-full/node-1
 }
 
 @test "vt100: the same screens as printed" {
+	long_test
 	same_everywhere vt100 testdata/real/kraft-4.3-full/node-1
 }
 
@@ -142,6 +145,7 @@ readable() {
 }
 
 @test "themes: the colours are readable on dark and on light backgrounds" {
+	long_test
 	screens_in xterm-256color dark
 	readable 0 5
 	screens_in xterm-256color light
@@ -360,6 +364,7 @@ typed() {
 }
 
 @test "input while the index is built has the same result as afterwards" {
+	long_test
 	mkdir long
 	long_log long/00000000000000000000.log
 	mapfile -t inputs < <(share 'G\orders/3<Enter>' '/orders/3 .*leader=none<Enter>' ':@2026-11-24T14:15:55.049Z<Enter>' \
@@ -409,6 +414,7 @@ typed() {
 # ---- --command ----
 
 @test "each key of --command waits for the result of the previous one" {
+	long_test
 	mkdir long
 	long_log long/00000000000000000000.log
 	mapfile -t inputs < <(share '25j' 'G\orders/3<Enter>5k' '&topic=orders partition=3<Enter>G2ks/^leader=<Enter>n' \

@@ -79,6 +79,7 @@ def test_a_search_takes_terms():
     assert screen('GP/topic=orders partition=3<Enter>') == screen('GP/orders/3<Enter>') != screen('GP')
 
 
+@pytest.mark.long
 def test_folds_have_exactly_the_records_of_the_filter():
     """The runs are longer than a page of the index."""
     topics = {0: 'a', 2500: 'b', 2503: 'c', 5000: 'd'}

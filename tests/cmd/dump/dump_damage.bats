@@ -211,6 +211,7 @@ unreadable() {
 # ---- memory ----
 
 @test "decompression bombs take at most 256 MiB" {
+	long_test
 	is_sanitized && skip "the address sanitizer takes more"
 	for fault in gzip-bomb zstd-bomb; do
 		for format in text json kafka; do

@@ -38,6 +38,7 @@ same() {
 }
 
 @test "a sound log in each format" {
+	long_test
 	cd "$BATS_FILE_TMPDIR"
 	for format in text json kafka; do
 		same -o $format 00000000000000000000.log
@@ -55,6 +56,7 @@ same() {
 }
 
 @test "a limit, filters, and --dialect" {
+	long_test
 	cd "$BATS_FILE_TMPDIR"
 	same -o json -n 1 00000000000000000000.log
 	same -o json -n 29000 00000000000000000000.log

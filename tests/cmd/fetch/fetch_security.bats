@@ -198,6 +198,7 @@ pki=$TESTDATA/pki
 }
 
 @test "properties are read like java.util.Properties" {
+	long_test
 	command -v javac >/dev/null || skip "there is no JDK"
 	java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$scripts/CompareProperties.java" "$KMETA_BIN/tests/properties" 50000
 }

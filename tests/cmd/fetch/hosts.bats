@@ -206,6 +206,7 @@ count_fetches() {
 }
 
 @test "a copy that is followed drops its oldest records" {
+	long_test
 	mkdir busy
 	"$KMETA_BIN/tests/churn" 75 busy
 	echo 3000 >hw

@@ -65,6 +65,7 @@ same_screens() {
 }
 
 @test "four platforms: volume, archive and stream give the same screen" {
+	long_test
 	for platform in strimzi bitnami confluent apache; do
 		directory=$(lay_out $platform)
 		tar czf volume.tgz -C volume .
@@ -94,6 +95,7 @@ same_screens() {
 }
 
 @test "each format, by name, from a file and from a pipe" {
+	long_test
 	put "$node" 'größe/my node'
 	truncate -s 10M größe/*/*/00000000000000000000.index
 	tar cf a.tar --format=pax größe

@@ -10,7 +10,7 @@ PATH=$KMETA_BIN:$PATH
 busy=$BATS_FILE_TMPDIR/00000000000000000000.log
 
 setup_file() {
-	"$KMETA_BIN/tests/churn" 40 "$BATS_FILE_TMPDIR"
+	"$KMETA_BIN/tests/churn" "$(rounds 40)" "$BATS_FILE_TMPDIR"
 }
 
 # piped COMMAND...: runs it with the log in the pipe /dev/fd/5

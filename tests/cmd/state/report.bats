@@ -259,6 +259,7 @@ acts() {
 }
 
 @test "a broker was stopped if it is fenced again within a minute: random logs, alone and merged" {
+	long_test
 	for seed in 1 2 3; do
 		"$scripts/stopped_brokers.py" log "$seed" >stopped
 		[ "$(wc -l <stopped)" -gt 50 ]
@@ -548,6 +549,7 @@ acts() {
 }
 
 @test "the reports of real incidents have the right events, seconds and numbers" {
+	long_test
 	judge=$project/tests/servers/incident_judge.py
 	for incident in "$TESTDATA"/incidents/kraft-*; do
 		run python3 "$judge" "$incident"
@@ -618,6 +620,7 @@ acts() {
 }
 
 @test "records without a meaning in their place do not end the report" {
+	long_test
 	for directory in "$TESTDATA"/generated/*/ "$TESTDATA"/faults-dir/*/; do
 		report_of -q -o json "$directory"
 		[ "$status" -le 2 ] || { echo "$directory: $status" && false; }
@@ -632,6 +635,7 @@ acts() {
 }
 
 @test "several threads make the same report as one" {
+	long_test
 	cd "$BATS_TEST_TMPDIR"
 	"$KMETA_BIN/tests/churn" 36 .
 	"$KMETA_BIN/kmeta-report" --verbose 00000000000000000000.log | sed -n '/^Story$/,/^More details$/p' >several

@@ -58,11 +58,13 @@ needs_loading() {
 }
 
 @test "conditions on records mean the same as the options of kmeta-dump" {
+	long_test
 	# shellcheck disable=SC2046
 	compare conditions $(directories)
 }
 
 @test "a join that looks up single records finds the same as a scan" {
+	long_test
 	# shellcheck disable=SC2046
 	compare lookups $(directories | share)
 	# Alternating lookups in two logs find the records of each, and a point ends both.
@@ -105,12 +107,14 @@ needs_loading() {
 }
 
 @test "entities are those of kmeta-image, with all fields" {
+	long_test
 	# shellcheck disable=SC2046
 	compare entities $(directories) $(find testdata/generated -name '*.checkpoint' -path '*image-*' | head -n 5) \
 		"$TESTDATA"/generated/history-*/__cluster_metadata-0
 }
 
 @test "history is that of kmeta-history, and differences are those of kmeta-diff" {
+	long_test
 	# shellcheck disable=SC2046
 	compare history $(directories)
 	# shellcheck disable=SC2046

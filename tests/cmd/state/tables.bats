@@ -23,6 +23,7 @@ need_terminal() {
 tables="topics partitions brokers controllers voters features acls configs quotas users snapshots"
 
 @test "the tables fit a terminal" {
+	long_test
 	need_terminal
 	for table in $tables "topics payments"; do
 		read -r table name <<<"$table"
@@ -104,6 +105,7 @@ tables="topics partitions brokers controllers voters features acls configs quota
 }
 
 @test "a history as CSV has the changes of its JSON" {
+	long_test
 	for options in "" --reverse --tail=3 --elections; do
 		diff <(kmeta history -o csv $options "$log" orders brokers acls | csv_as_json | jq -r '[.offset, .epoch, .by, .change, .entity] | @tsv') \
 			<(kmeta history -o json $options "$log" orders brokers acls | jq -r '[.offset, .epoch, .by, .change, .entity] | @tsv')

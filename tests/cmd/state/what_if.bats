@@ -14,6 +14,7 @@ filled() {
 }
 
 @test "each prediction is what Kafka's controller then did" {
+	long_test
 	is_built sql || skip "built without kmeta-sql"
 	run -0 python3 -m kit.departures "$new" "$old" "$TESTDATA"/incidents/{kraft*,early} \
 		"$TESTDATA"/real/kraft-{3.0,3.3,4.3-full}/node-1
@@ -98,6 +99,7 @@ filled() {
 }
 
 @test "--restart agrees with --without, for random sets of brokers and racks" {
+	long_test
 	run -0 python3 "$scripts/restarts_random.py" 1 12 "$(filled "$new")" "$(filled "$old")" "$log@900" "$log" \
 		"$TESTDATA/cases/restart-of-all-replicas/node"
 	jq -e '.safe and .unsafe and .racks and .loseLeader and .belowMinimum and .cannotSpare' <<<"$output"

@@ -217,6 +217,7 @@ offers() {
 }
 
 @test "bash: the words of every option that has some" {
+	long_test
 	local name option words
 	for name in $(commands); do
 		while read -r option words; do

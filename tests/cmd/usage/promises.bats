@@ -151,6 +151,7 @@ prototypes() {
 }
 
 @test "columns of Arrow" {
+	long_test
 	{
 		"$KMETA_BIN/kmeta-dump" -o arrow "$node" | python3 "$recorded/arrow_columns.py" records
 		for type in $("$KMETA_BIN/kmeta-dump" -o json "$node" | jq -r .type | sort -u); do
@@ -176,6 +177,7 @@ prototypes() {
 }
 
 @test "the commands of each release, built from its sources, answer as they did with their own library" {
+	long_test
 	! is_sanitized || skip "the library needs the sanitizers' runtime"
 	mapfile -t releases < <(share "$recorded"/answers-*.txt)
 	for answers in "${releases[@]}"; do

@@ -13,6 +13,7 @@ agree() {
 }
 
 @test "troubles of partitions, fenced brokers and counts" {
+	long_test
 	agree partitions
 }
 
@@ -21,6 +22,7 @@ agree() {
 }
 
 @test "printed paths are accepted" {
+	long_test
 	agree paths
 }
 

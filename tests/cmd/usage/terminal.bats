@@ -72,6 +72,7 @@ pager() {
 }
 
 @test "every command wraps its text, loses nothing, and leaves commands whole" {
+	long_test
 	cp -r "$TESTDATA"/real/kraft-4.3-full/node-{1,11} "$TESTDATA"/situations/controller-damaged/node-3 .
 	printf '%s\n' 'kmeta-image node-1 "topics/orders/*"' 'kmeta-diff --summary --only=broker,config node-1@580 node-1' 'kmeta-verify node-3' \
 		'kmeta-image --problems -v node-1' 'kmeta-image --restart node-1@800' 'kmeta-report --summary node-1' \

@@ -115,6 +115,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 	'image -o records LOG@{}' 'sql LOG@{} select*from(state)')
 
 @test "lists may have blanks and line ends" {
+	long_test
 	while read -r a b line; do
 		same "$line" "$a,$b" "$a, $b" " $a ,$b, " "$a"$'\r\n'"$b" "$a,"$'\xc2\xa0'"$b"
 	done <<<"$lists"

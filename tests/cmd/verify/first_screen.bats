@@ -19,7 +19,7 @@ PATH=$KMETA_BIN:$PATH
 @test "no screen of one disk has more than 24 lines, and a healthy one has the facts" {
 	while read -r disk; do
 		[ "$(kmeta "$disk" | grep -cv '^  [^ ]')" -le 24 ]
-	done < <(find "$TESTDATA/" -name meta.properties -printf '%h\n')
+	done < <(find "$TESTDATA/" -name meta.properties -printf '%h\n' | sort | share)
 	run -0 kmeta "$TESTDATA/situations/healthy-controller/node-1"
 	[ "$(cut -d' ' -f1 <<<"$output" | paste -sd' ')" = 'clean:  cluster version brokers topics quorum history  all ' ]
 }

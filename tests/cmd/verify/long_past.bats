@@ -22,7 +22,13 @@ make_quiet() {
 	mv made/*/*.checkpoint "$quiet"
 }
 
+setup() {
+	long_test
+	cd "$BATS_TEST_TMPDIR" || return
+}
+
 setup_file() {
+	! is_brief || return 0
 	cd "$BATS_FILE_TMPDIR" || return
 	mkdir -p "$long"
 	"$KMETA_BIN/tests/churn" 42 "$long"

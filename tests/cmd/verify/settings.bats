@@ -168,6 +168,7 @@ recorded_releases() {
 }
 
 @test "the releases that take settings are those that Kafka's own classes named, in a file and as variables" {
+	long_test
 	cat "$TESTDATA"/settings/{verdicts,bounds}.txt >verdicts
 	awk -F '\t' -v from="$TESTDATA/settings" '{
 		file = sprintf("%04d", NR); split("", set)
