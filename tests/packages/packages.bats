@@ -49,6 +49,8 @@ add_python() {
 	library=$(/usr/bin/python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')
 	ldd /usr/bin/python3 "$library"/lib-dynload/*.so | grep -o '/[^ ]* (' | tr -d ' (' | sort -u | xargs cp -L --parents -t root
 	cp -rL --parents /usr/bin/python3 "$library" /usr/share/python-wheels root
+	# Debian 13's pip loads these when it starts.
+	cp --parents /etc/ssl/certs/ca-certificates.crt root
 	mkdir root/tmp root/dev
 	: >root/dev/null
 }
