@@ -5,6 +5,7 @@
 load ../cmd/support
 
 @test "a phrase that is asserted absent needs a twin in code, not in a comment" {
+	long_test
 	phrase=$(tr - ' ' <<<reworded-sentence)
 	printf '# %s\nassert "%s" not in said\n' "$phrase" "$phrase" >test_a.py
 	printf '[[ $output !%s *"%s"* ]]\n' = "$phrase" >b.bats

@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # import_schema.bats: runs tools/import-schema on small test releases, and on the project's own store.
 
+load ../cmd/support
+
 setup() {
 	root=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
 	cd "$BATS_TEST_TMPDIR" || return
@@ -188,6 +190,7 @@ compiles() {
 }
 
 @test "another name, null, tag or default of a known field is a redefinition" {
+	long_test
 	tagged='"type": "int8", "versions": "0+", "taggedVersions": "0+"'
 	topic 3.0.0 0 "$name" "{ \"name\": \"Tagged\", $tagged, \"tag\": 0 }"
 	imported 3.0.0
@@ -245,6 +248,7 @@ compiles() {
 }
 
 @test "schemas that the tables cannot express are refused" {
+	long_test
 	refused_field "TOPIC_RECORD version 0, field F: unknown type records" \
 		'{ "name": "F", "type": "records", "versions": "0+" }'
 	refused_field "unknown type [][]int8" '{ "name": "F", "type": "[][]int8", "versions": "0+" }'
@@ -273,6 +277,7 @@ compiles() {
 }
 
 @test "missing, mixed or broken jars are refused" {
+	long_test
 	refused "nowhere: no such file or directory" nowhere
 	mkdir empty
 	refused "empty: no kafka-clients-RELEASE.jar" empty
@@ -286,6 +291,7 @@ compiles() {
 }
 
 @test "a missing, foreign or edited store is refused" {
+	long_test
 	refused "store.txt: no release in the store" --generate
 	echo foreign >store.txt
 	refused "store.txt: not a store of this tool" --generate

@@ -32,6 +32,7 @@ build() {
 }
 
 @test "the example isr prints the types and ISRs of kmeta dump" {
+	long_test
 	build isr
 	kmeta dump --json "$log" |
 		jq -r '"\(.offset) \(.type)" + (.data.isr // [] | if . == [] then "" else " isr=" + (map(tostring) | join(",")) end)' >wanted
@@ -104,6 +105,7 @@ prefixed_archive() {
 }
 
 @test "the installed archive has the prefix with link-time optimization too, or the build fails" {
+	long_test
 	for flags in -flto '-flto -ffat-lto-objects'; do
 		prefixed_archive CFLAGS="$flags"
 		nm -g --defined-only out/libkmeta-prefixed.a | grep -q ' kmeta_private_table_'
