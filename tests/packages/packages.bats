@@ -141,7 +141,8 @@ add_python() {
 	unshare --mount true || skip 'buildah needs a namespace for mounts'
 	buildah() { command buildah --root="$PWD/images" --runroot="$PWD/running" --storage-driver=vfs "$@"; }
 	buildah build -q --isolation=chroot --pull=never --build-arg="ARCH=$(uname -m)" -t kmeta "$tree"
-	container=$(buildah from --pull=never kmeta)
+	# By default, newer releases ask for higher limits than a container may have.
+	container=$(buildah from --pull=never --ulimit=nofile=1024:1024 --ulimit=nproc=1024:1024 kmeta)
 	[ "$(find "$(buildah mount "$container")/bin" -type f | wc -l)" = 1 ]
 	contained() { buildah run --isolation=chroot -v "$PWD/root/node-1:/node-1" "$container" "$@" 2> >(grep -v '^\(Error: \|subprocess exited\)'); }
 	does_main_job contained
