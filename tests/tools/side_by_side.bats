@@ -57,6 +57,7 @@ compare_with() {
 }
 
 @test "the past of an aged node and of a busy week is compared" {
+	long_test
 	inputs=aged compare_with history '"$real" "$@" | sed "0,/{\"unknown\":true}/s//-1/"' --only='^history -o json IN \* .*-[0-9.]+/node-1$'
 	[ "$status" -eq 1 ]
 	for node in aged-quorum-4.3.1/node-1 small-week-3.9.2/node-1; do
