@@ -66,6 +66,7 @@ compare_with() {
 }
 
 @test "a rule excuses only its inputs, or its number of differences" {
+	long_test
 	for rule in '0 1 ^stat' '1 0 ^stat' '1 testdata/nodes ^stat' '1 ^stat .*status'; do
 		echo "${rule#* } -> 1" >rules
 		compare_with stat '"$real" "$@"; exit 1' --corrected=rules

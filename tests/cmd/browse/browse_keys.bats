@@ -16,6 +16,7 @@ names() {
 }
 
 @test "every action has a unique name, and is in the help" {
+	long_test
 	names >names
 	[ "$(wc -l <names)" -gt 60 ]
 	[ -z "$(sort names | uniq -d)" ]

@@ -72,6 +72,7 @@ load ../browse_terminal
 }
 
 @test "the cursor stays on the screen when lines wrap, whatever moves it" {
+	long_test
 	local size keys
 	for size in 40x12 80x24 100x9; do
 		for keys in G 'Gk' '<PageDown><PageDown>' 'G<PageUp>' ':1016<Enter>' ':1016<Enter>30k' '100j' '100j50k' '<C-d><C-d><C-u>'; do

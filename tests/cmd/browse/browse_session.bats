@@ -19,6 +19,7 @@ without_message() {
 }
 
 @test "a session restores marks, filter, place, and open views" {
+	long_test
 	while read -r keys; do
 		echo "$keys"
 		press "$keys:session save it<Enter>" 100x30
@@ -170,6 +171,7 @@ refused() {
 }
 
 @test "the content of a session cannot harm a terminal or a file" {
+	long_test
 	printf '%s\n' 'kmeta-browse session 1' $'filter \e]52;c;QUJD\a' 'view table' 'of topic' $'terms \e[2J' \
 		$'path topics/\u202e../../x' end >hostile
 	press ':session load ./hostile<Enter>' 100x30

@@ -12,6 +12,7 @@ rows() {
 }
 
 @test "the tables of a log" {
+	long_test
 	for table in topics partitions brokers controllers voters configs acls quotas features scram tokens producer-ids; do
 		screen "table-$table" ":900<Enter>:$table<Enter>" 80x24
 	done
@@ -19,6 +20,7 @@ rows() {
 }
 
 @test "a table has every entity that kmeta-image has" {
+	long_test
 	for offset in 20 640 900 1173; do
 		"$KMETA_BIN/kmeta-image" -o json "$node@$((offset + 1))" >image
 		for kind in topics brokers acls; do
@@ -98,6 +100,7 @@ chosen() {
 }
 
 @test "the name of a column with problems chooses the rows that have the problem" {
+	long_test
 	for term in leaderless:leaderless=yes under-replicated:missing'>'0 'offline topic~orders:offline!=none topic~orders'; do
 		press ":1000<Enter>:partitions ${term%%:*}<Enter>" 120x200
 		sed '/^── /d;/[0-9] rows/d' <<<"$output" >short
@@ -340,6 +343,7 @@ changes() {
 }
 
 @test "a file and standard input may be a checkpoint with its log after it" {
+	long_test
 	local directory=testdata/real/kraft-4.3-full/node-1/__cluster_metadata-0
 	cat "$directory"/*0-0000000000.checkpoint "$directory"/*.log >both
 	mkdir copies

@@ -164,6 +164,7 @@ readable() {
 }
 
 @test "themes: by COLORFGBG, by the option, and none" {
+	long_test
 	while IFS='|' read -r environment options color; do
 		echo "$environment, $options: $color"
 		# The selected line has no other colours.
@@ -198,6 +199,7 @@ row_of() {
 }
 
 @test "the cursor is also visible in the part without the focus" {
+	long_test
 	for place in 'xterm-256color dark 48;5;237' 'xterm-256color light 48;5;254' 'xterm light 4' 'xterm none 4' 'vt100 dark 4'; do
 		read -r term theme style <<<"$place"
 		echo "$place"
@@ -335,6 +337,7 @@ ended() {
 }
 
 @test "^G stops a long search, and the browser continues" {
+	long_test
 	# Repeats the first segment with continuous offsets.
 	python3 - "$segment" 00000000000000000000.log <<'PYTHON'
 import sys
@@ -391,6 +394,7 @@ typed() {
 }
 
 @test "Esc and ^G cancel a waiting search or jump, and --command" {
+	long_test
 	mkdir long
 	long_log long/00000000000000000000.log
 	for key in $'\e' $'\007'; do
@@ -435,6 +439,7 @@ typed() {
 # ---- Esc ----
 
 @test "Esc never quits, and a key whose bytes arrive slowly is still that key" {
+	long_test
 	start 80 24 "$(within xterm-256color "$node")"
 	same 80x24 '' "$node"
 	for _ in 1 2 3; do
@@ -902,6 +907,7 @@ answered() {
 }
 
 @test "the browser asks the terminal whether its background is light" {
+	long_test
 	local second='\x1b[?1;2c'
 	# ^L draws all of it again.
 	answered '\x1b]11;rgb:ffff/ffff/ffff\x07'"$second" $'8j\f' | grep -qF '38;5;90'

@@ -517,6 +517,7 @@ def faults(log, steps):
     return [f'{rule}: {said}' for rule, holds, said in judge(log, steps) if not holds]
 
 
+@pytest.mark.long
 def test_walks(log_of):
     for number, lot in lots(WALKS, fewest=len(LOGS) + 2):
         log = log_of(number % (len(LOGS) + 2))

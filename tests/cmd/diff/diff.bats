@@ -67,6 +67,7 @@ diff_states() {
 }
 
 @test "the changes, applied to the records of the first state, make the second" {
+	long_test
 	local here=$TESTDATA/real
 	for pair in "$log@start $log@end" "$log@end $log@start" "$log@100 $log@200" "$log@300 $log@900" \
 		"$here/kraft-3.0/node-1@start $here/kraft-3.0/node-1" \
@@ -241,6 +242,7 @@ changed/00000000000000000310.log" ]
 # ---- what matters ----
 
 @test "text counts the partitions that differ only in epochs or order, and lists all others" {
+	long_test
 	minor='.entity == "partition" and .change == "changed" and (.fields | del(.leaderEpoch, .partitionEpoch) | to_entries |
 		all((.key | IN("isr", "eligibleLeaderReplicas")) and (.value[0] // [] | sort) == (.value[1] // [] | sort)))'
 	RANDOM=1 folded=0

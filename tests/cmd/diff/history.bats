@@ -30,6 +30,7 @@ history_of() {
 }
 
 @test "all changes together make the state" {
+	long_test
 	local here=$TESTDATA/real everything=('*' topics brokers controllers features configs quotas acls scram tokens producer-ids zk-migration)
 	for address in "$log" "$here/kraft-3.0/node-1" "$here/kraft-3.3/node-1" "$here/upgrade-chain/final"; do
 		{

@@ -112,6 +112,7 @@ refused() {
 }
 
 @test "--type=list: every type with number and purpose, without an address" {
+	long_test
 	for address in "" "$segment" nowhere; do
 		# shellcheck disable=SC2086 # none or one
 		dump --type=list $address

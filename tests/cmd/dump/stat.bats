@@ -75,6 +75,7 @@ sums() {
 
 # Logs of many lengths, which begin at a time that is not round in any zone.
 @test "times are in round buckets of the time zone" {
+	long_test
 	python3 - <<-'END'
 		import timed_log
 		from kit.commands import kmeta_json

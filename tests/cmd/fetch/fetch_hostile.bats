@@ -30,6 +30,7 @@ load ../fetch
 }
 
 @test "hostile responses: lengths, counts, garbage, wrong ids, endless epochs" {
+	long_test
 	local fault
 	for fault in huge negative garbage counts correlation epochs cut gap flip-always; do
 		serve --faults "$fault"

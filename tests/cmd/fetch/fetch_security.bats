@@ -9,6 +9,7 @@ load ../fetch
 pki=$TESTDATA/pki
 
 @test "PLAIN, SCRAM and OAUTHBEARER" {
+	long_test
 	need_tls
 	serve --login 'PLAIN:alice:p"=, \word'
 	properties security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN \
@@ -105,6 +106,7 @@ pki=$TESTDATA/pki
 }
 
 @test "unusable certificates and stores: reported, without a retry" {
+	long_test
 	need_tls
 	serve --tls "$pki/server.pem"
 	properties security.protocol=SSL "ssl.truststore.location=$pki/other.pem"

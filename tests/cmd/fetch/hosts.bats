@@ -46,6 +46,7 @@ count_fetches() {
 }
 
 @test "a host gives what its directory gives" {
+	long_test
 	# Such a leader names its snapshot, on which the problems of the next start depend.
 	serve --faults withholds
 	log=$(nearby "$log")
@@ -236,6 +237,7 @@ count_fetches() {
 }
 
 @test "a broker leads to the controllers, also by Kafka's options" {
+	long_test
 	serve
 	serve --faults broker --leader-port "$port"
 	for words in "$at orders" "orders --bootstrap-server $at" "--bootstrap-controller=$at orders"; do
@@ -280,6 +282,7 @@ count_fetches() {
 }
 
 @test "the controller behind a broker gets the login of the file, or nothing" {
+	long_test
 	properties security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN "$(jaas plain.PlainLoginModule alice one)"
 	for login in '' PLAIN:alice:two; do
 		serve --login "$login"

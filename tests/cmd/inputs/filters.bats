@@ -26,6 +26,7 @@ same() {
 }
 
 @test "the matrix: each filter means the same in every command" {
+	long_test
 	for command in dump history report; do
 		same "$command --json --since=700 LOG" "$command --json --offset=700.. LOG"
 		same "$command --json --since=snapshot --until=901 LOG" "$command --json --offset=580..900 LOG"

@@ -129,7 +129,7 @@ def hold_state(c, written, released, kind):
 
 
 def test_no_topic_of_random_clusters_keeps_less_than_before_and_the_release_gives_its_values_back():
-    for number, lot in lots(8):
+    for number, lot in lots(8, fewest=8):
         c = Cluster(lot, Path(f'cluster-{number}'))
         disks, whole = [f'node-{node}' for node in NODES], [f'whole-{node}' for node in NODES]
         hold_state(c, *c.recover('old', 'backup', *disks), 'backup')
@@ -157,7 +157,7 @@ def test_an_unregistered_leader_is_removed_only_where_no_unclean_election_can_fo
 
 
 def test_no_topic_keeps_less_whatever_shapes_the_result():
-    for number, lot in lots(6):
+    for number, lot in lots(6, fewest=6):
         c = Cluster(lot, Path(f'cluster-{number}'))
         paths = [f'configs/topic/{topic}/{name}' if topic else f'configs/broker/(default)/{name}'
                  for topic, own in c.settings.items() for name in own if name != TIERED]

@@ -121,7 +121,7 @@ def hold_state(cluster, recovered, given, has_backup, absent=frozenset()):
 
 
 def test_only_the_most_advanced_of_random_replicas_may_lead():
-    for number, lot in lots(8):
+    for number, lot in lots(8, fewest=8):
         cluster = Cluster(lot, Path(f'cluster-{number}'))
         everyone, some = set(cluster.brokers), cluster.brokers[:-1]
         disks = [f'node-{node}' for node in cluster.brokers]

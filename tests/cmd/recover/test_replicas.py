@@ -151,7 +151,7 @@ def hold(partitions, answer, unchecked):
 
 
 def test_the_best_replicas_lead_whatever_is_harmed_in_every_form_of_the_disks():
-    for number, lot in lots(5):
+    for number, lot in lots(5, fewest=5):
         home = Path(f'cluster-{number}')
         partitions = make_cluster(lot, home)
         disks = {form: [pack(lot, home, form, node) for node in NODES] for form in ('directory', 'tar', 'collect')}

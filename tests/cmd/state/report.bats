@@ -46,6 +46,7 @@ events() {
 }
 
 @test "every record of every real log belongs to one event" {
+	long_test
 	count=0
 	while read -r directory; do
 		told=$("$KMETA_BIN/kmeta-report" -q -o json "$directory" |

@@ -14,6 +14,7 @@ PATH=$KMETA_BIN:$PATH
 }
 
 @test "a path names the same as that of kmeta, in a state and in a history" {
+	long_test
 	while read -r shell own; do
 		read -ra own <<<"$own"
 		for command in image history; do

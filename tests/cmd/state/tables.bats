@@ -64,6 +64,7 @@ tables="topics partitions brokers controllers voters features acls configs quota
 }
 
 @test "in a pipe each row is one line, and JSON has as many rows and columns as CSV" {
+	long_test
 	for table in $tables; do
 		kmeta "$table" -o csv "$log" >all.csv
 		[ "$(COLUMNS=40 kmeta "$table" "$log" | wc -l)" -eq "$(wc -l <all.csv)" ]

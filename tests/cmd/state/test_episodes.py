@@ -219,6 +219,7 @@ def test_a_lag_is_routine_only_if_it_is_brief_rare_harmless_and_over():
         'broker 3 fell out of sync with leader 1; 1 partition below min.insync.replicas')
 
 
+@pytest.mark.long
 def test_an_incident_keeps_its_line_when_there_are_too_many():
     log = log_of(*(made.config(4, '1', f'key{n}', '1') for n in range(10005)), made.partition_leader(uuid(0), 0, -1),
                  made.fence(3))
@@ -230,6 +231,7 @@ def test_an_incident_keeps_its_line_when_there_are_too_many():
         assert 'broker 3 still down' in kmeta('report', '--summary', '-o', form, *log).stdout
 
 
+@pytest.mark.long
 def test_incidents_beyond_the_limit_still_show_their_harm():
     flaps = [step for _ in range(10001) for step in (made.fence(3), 1, made.unfence(3), 31)]
     entries = summary(*log_of(*flaps, made.partition_leader(uuid(0), 0, -1)))

@@ -9,6 +9,7 @@ import struct
 from collections import defaultdict
 from pathlib import Path
 
+import pytest
 from kit import commands
 from kit.batches import batch, compact
 from kit.commands import BIN, NEWEST, TESTDATA
@@ -83,6 +84,7 @@ def file(node, *lines):
     return f'--config={node}.properties'
 
 
+@pytest.mark.long
 def test_settings_acls_and_rights_are_those_of_a_real_broker_and_its_authorizer():
     top = DATA / 'random-4.1'
     sources = {'DYNAMIC_TOPIC': 'topic', 'DYNAMIC_BROKER': 'broker', 'DYNAMIC_DEFAULT_BROKER': 'cluster', 'STATIC_BROKER': 'file'}

@@ -88,6 +88,7 @@ def check_state(log, point, lossy):
 
 
 @pytest.mark.parametrize('log', COMPLETE_LOGS, ids=lambda log: log.name)
+@pytest.mark.sweep
 def test_every_known_value_is_that_of_the_full_replay(log):
     offsets, counts = outside_transactions(log)[5:], []
     for number, lot in lots(12, fewest=3):
@@ -102,6 +103,7 @@ def test_every_known_value_is_that_of_the_full_replay(log):
 
 
 @pytest.mark.parametrize('log', COMPLETE_LOGS, ids=lambda log: log.name)
+@pytest.mark.sweep
 def test_every_view_copes_with_unknown_values_of_every_kind(log):
     offsets = outside_transactions(log)
     start = offsets[len(offsets) // 2]

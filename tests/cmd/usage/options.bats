@@ -48,6 +48,7 @@ refused() {
 }
 
 @test "--help lists the options below the titles of their groups" {
+	long_test
 	local name
 	for name in $(commands); do
 		diff <(table "$name" '[.options[].group] | map(. + ":") | reduce .[] as $g ([]; if last == $g then . else . + [$g] end) | .[]') \
@@ -205,6 +206,7 @@ offers() {
 }
 
 @test "bash: each option is completed, with = if it takes a value" {
+	long_test
 	local name
 	for name in $(commands); do
 		diff <(table "$name" '.options[] | "--\(.name)\(if .argument then "=" else "" end)"' | sort) \

@@ -324,6 +324,7 @@ said_by() {
 }
 
 @test "the exit status is that of the command, and leaving the pager early ends it quietly" {
+	long_test
 	pager 'head -n 1 >paged'
 	for ((i = 0; i < 300; i++)); do cat "$segment"; done >long.log
 	on_terminal 999 10 'kmeta-dump -o json long.log 2>/dev/null'

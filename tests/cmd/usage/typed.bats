@@ -157,6 +157,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 }
 
 @test "times as logs and programs print them" {
+	long_test
 	for line in "${times[@]}"; do
 		same "$line" 2026-11-24T14:15:30.123Z '2026-11-24 14:15:30,123' '[2026-11-24 14:15:30,123]' 14:15:30,123 \
 			'2026-11-24 15:15:30.123 +0100' @1795529730123 @1795529730.123 @1795529730123456 @1795529730123456789
@@ -214,6 +215,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 }
 
 @test "files that are no log are named as what they are" {
+	long_test
 	printf '7z\274\257\047\034' >node.7z
 	python3 -c 'import lzma, sys; sys.stdout.buffer.write(lzma.compress(sys.stdin.buffer.read()))' <"$segment" >segment.xz
 	kmeta dump -o kafka "$segment" >00000000000000000001.log
@@ -331,6 +333,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 }
 
 @test "no control or direction character reaches the terminal" {
+	long_test
 	wild=$'n\e[31m\e]0;x\a\xc2\x9b\xe2\x80\xae'
 	cp -r "$cases/escapes-reach-the-terminal" node
 	cp -r node "$wild"

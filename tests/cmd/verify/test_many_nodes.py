@@ -42,6 +42,7 @@ def differences(nodes):
     return {each['offset'] for each in findings('nodes-differ', nodes)}
 
 
+@pytest.mark.long
 def test_all_nodes_together_have_the_differences_of_each_pair():
     counts = set()
     for number, dice in lots(150, lambda: counts >= {0, 1, 2}, fewest=40):

@@ -34,14 +34,14 @@ int poll(void *events, unsigned long count, int milliseconds)
 	return next(events, count, milliseconds > 5 ? 5 : milliseconds);
 }
 
-#define COUNTED(type, name, parameters, ...)                                                       \
-	type name parameters;                                                                      \
-	type name parameters                                                                       \
-	{                                                                                          \
-		__typeof__(name) *next = dlsym(RTLD_NEXT, #name);                                  \
-                                                                                                   \
-		count_call();                                                                      \
-		return next(__VA_ARGS__);                                                          \
+#define COUNTED(type, name, parameters, ...)                      \
+	type name parameters;                                     \
+	type name parameters                                      \
+	{                                                         \
+		__typeof__(name) *next = dlsym(RTLD_NEXT, #name); \
+                                                                  \
+		count_call();                                     \
+		return next(__VA_ARGS__);                         \
 	}
 
 COUNTED(int, stat, (const char *path, void *status), path, status)
