@@ -28,7 +28,7 @@ static bool has_one_of(struct kmeta_bytes text, const char *set)
 }
 
 /* A field ends at a colour sequence, or at a blank outside of quotes. */
-static struct kmeta_bytes take_field(struct kmeta_bytes *text)
+static struct kmeta_bytes take_line_field(struct kmeta_bytes *text)
 {
 	bool is_quoted = false;
 	size_t size = 0;
@@ -119,11 +119,11 @@ static bool is_key_or_value(struct kmeta_bytes before, struct kmeta_bytes after)
 struct line_names find_long_names(struct kmeta_bytes line)
 {
 	struct kmeta_bytes rest = bytes_at(line.data, MIN(line.size, SEARCHED_BYTES));
-	struct kmeta_bytes before = { 0 }, field = line.size ? take_field(&rest) : line;
+	struct kmeta_bytes before = { 0 }, field = line.size ? take_line_field(&rest) : line;
 	struct line_names names = { 0 };
 
 	while (field.size && names.count < NAMES_IN_LINE) {
-		const struct kmeta_bytes after = take_field(&rest);
+		const struct kmeta_bytes after = take_line_field(&rest);
 		const struct kmeta_bytes name =
 			field.size > LONG_NAME ? name_in(field) : bytes_of("");
 

@@ -76,7 +76,7 @@ static void draw_part(const struct wrapped *line, struct row_place place)
 	          line->marked.end - line->marked.from, STYLE_MATCH);
 }
 
-static void advance(struct row_place *place, int columns)
+static void move_right(struct row_place *place, int columns)
 {
 	place->area.x += columns;
 	place->area.width -= columns;
@@ -93,7 +93,7 @@ static void draw_up_to_gap(const struct wrapped *line, struct row_place *place, 
 	if (line->pattern && pattern_columns(line->pattern, line->plain, &match, &match_end) &&
 	    match < end && match_end > from)
 		grid_mark(part.grid, part.area, part.row, part.area.width - 1, 1, STYLE_MATCH);
-	advance(place, part.area.width);
+	move_right(place, part.area.width);
 	place->shift = end;
 }
 
@@ -115,7 +115,7 @@ static void draw_shortened(const struct long_names *names, const struct wrapped 
 	snprintf(number, sizeof(number), NAME_NUMBER_FORMAT, s.number);
 	grid_put(place->grid, place->area, place->row, 0, bytes_of(number),
 	         line->style | STYLE_DIM);
-	advance(place, grid_text_width(bytes_of(number)));
+	move_right(place, grid_text_width(bytes_of(number)));
 }
 
 /*
@@ -149,7 +149,7 @@ static void draw_in_column(const struct long_names *names, const struct wrapped 
 	if (!part.shift)
 		return;
 	draw_part(&head, part);
-	advance(place, start + line->first_column);
+	move_right(place, start + line->first_column);
 	place->shift = start + grid_text_width(name);
 }
 

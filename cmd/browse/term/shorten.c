@@ -77,7 +77,7 @@ static int short_width(const struct short_name *s)
 }
 
 /* A gap of one character would save nothing. False: there are too many gaps. */
-static bool add_gap(struct short_name *s, size_t from, size_t end)
+static bool add_name_gap(struct short_name *s, size_t from, size_t end)
 {
 	if (step_character(s->name, from, RIGHT) >= end)
 		return true;
@@ -93,8 +93,8 @@ static bool keep_range(struct short_name *s, size_t from, size_t end, int room)
 	struct short_name more = { .name = s->name, .number = s->number };
 
 	for (const struct name_gap *gap = s->gaps; gap < s->gaps + s->count; gap++)
-		if (!add_gap(&more, gap->from, MIN(gap->end, from)) ||
-		    !add_gap(&more, MAX(gap->from, end), gap->end))
+		if (!add_name_gap(&more, gap->from, MIN(gap->end, from)) ||
+		    !add_name_gap(&more, MAX(gap->from, end), gap->end))
 			return false;
 	if (short_width(&more) > room)
 		return false;
@@ -146,7 +146,7 @@ static bool could_mean(const struct short_name *s, struct kmeta_bytes other)
 	return at;
 }
 
-static size_t first_difference(struct kmeta_bytes name, struct kmeta_bytes other)
+static size_t common_prefix_size(struct kmeta_bytes name, struct kmeta_bytes other)
 {
 	size_t at = 0;
 
@@ -163,10 +163,10 @@ static const struct kmeta_bytes *most_similar(const struct short_name *s, struct
 
 	FOR_EACH_IN (const struct kmeta_bytes, other, &screen) {
 		if (!could_mean(s, *other) || bytes_equal(*other, s->name) ||
-		    (best && first_difference(s->name, *other) <= most))
+		    (best && common_prefix_size(s->name, *other) <= most))
 			continue;
 		best = other;
-		most = first_difference(s->name, *other);
+		most = common_prefix_size(s->name, *other);
 	}
 	return best;
 }
@@ -174,7 +174,7 @@ static const struct kmeta_bytes *most_similar(const struct short_name *s, struct
 /* Keeps the first difference, and as much around it as is necessary. */
 static bool exclude(struct short_name *s, struct kmeta_bytes other, int room)
 {
-	size_t from = first_difference(s->name, other), end = from;
+	size_t from = common_prefix_size(s->name, other), end = from;
 
 	for (enum direction to = RIGHT; could_mean(s, other); to = to == LEFT ? RIGHT : LEFT) {
 		size_t *edge = to == LEFT ? &from : &end;

@@ -279,7 +279,7 @@ static const char *missing_text(enum relation relation, int log)
 }
 
 /* Returns the part in which two lines differ. */
-static struct column_range difference_of(struct kmeta_bytes text, struct kmeta_bytes other)
+static struct column_range differing_columns(struct kmeta_bytes text, struct kmeta_bytes other)
 {
 	const size_t least = text.size < other.size ? text.size : other.size;
 	size_t from = 0, tail = 0;
@@ -339,7 +339,7 @@ static int draw_pair_row(struct screen *s, struct area area, int row, const stru
 			continue;
 		}
 		if (at->relation == RELATION_OTHER)
-			line.marked = difference_of(texts[log], texts[!log]);
+			line.marked = differing_columns(texts[log], texts[!log]);
 		taken = long_names_draw_line(&s->names, &line, s->wraps,
 		                             (struct row_place){ &s->grid, half, row, shift });
 		rows = taken > rows ? taken : rows;

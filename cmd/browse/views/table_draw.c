@@ -102,7 +102,7 @@ static int wanted_width(const struct table_state *v, size_t at)
 	return cell > head ? cell : head;
 }
 
-static bool has_long_names(const struct table_state *v, size_t at)
+static bool column_has_long_names(const struct table_state *v, size_t at)
 {
 	return column_at(v, at)->flags & COLUMN_NAME && wanted_width(v, at) > LONG_NAME;
 }
@@ -112,7 +112,8 @@ static int modest_width(const struct table_state *v, size_t at)
 {
 	const int wanted = wanted_width(v, at);
 	const int head = (int)strlen(table_title(column_at(v, at)));
-	const bool may_grow = column_at(v, at)->flags & COLUMN_IN_ORDER && has_long_names(v, at);
+	const bool may_grow =
+		column_at(v, at)->flags & COLUMN_IN_ORDER && column_has_long_names(v, at);
 	const int most = MAX(column_at(v, at)->width, may_grow ? v->rows.width - BESIDE_NAMES : 0);
 
 	return MIN(wanted, MAX(most, head));
@@ -248,7 +249,7 @@ static void draw_table_cell(struct screen *s, struct area rows, int y,
 		                      .pattern = pattern,
 		                      .has_cursor = here && s->focus == FOCUS_VIEW };
 
-	long_names_draw_cell(has_long_names(table_of(s), slot->at) ? &s->names : NULL, &cell,
+	long_names_draw_cell(column_has_long_names(table_of(s), slot->at) ? &s->names : NULL, &cell,
 	                     (struct row_place){ &s->grid, inside, y, shift });
 	if (shift > 0)
 		grid_format(&s->grid, (struct area){ inside.y, inside.x, inside.height, 1 }, y,
