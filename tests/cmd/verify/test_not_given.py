@@ -109,8 +109,12 @@ def test_lost_and_found_blocks_a_broker_only_in_log_dirs(config):
         ask(f'verify --before-start {config} meta data', status)
 
 
-def test_lost_and_found_blocks_a_new_combined_node():
+@pytest.mark.parametrize('lines', ['log.dirs=data', 'log.dirs=data/ metadata.log.dir=data',
+                                   'log.dirs=data metadata.log.dir=data/', 'log.dir=data metadata.log.dir=data'])
+def test_lost_and_found_blocks_a_new_combined_node(lines):
     unpack_case('new-combined-node-with-lost-found-is-ready')
+    config = Path('server.properties')
+    config.write_text(config.read_text().replace('log.dirs=data', lines.replace(' ', '\n')))
     ask('verify --before-start --config=server.properties data', 0)
     Path('data/lost+found').mkdir()
     assert 'lost+found' in ask('verify --before-start --config=server.properties data', 1).stdout
