@@ -10,7 +10,7 @@ PATH=$KMETA_BIN:$PATH
 busy=$BATS_FILE_TMPDIR/00000000000000000000.log
 
 setup_file() {
-	"$KMETA_BIN/tests/churn" "$(rounds 40)" "$BATS_FILE_TMPDIR"
+	"$KMETA_BIN/tests/churn" "$(is_brief && echo 1 || echo 40)" "$BATS_FILE_TMPDIR"
 }
 
 # piped COMMAND...: runs it with the log in the pipe /dev/fd/5
@@ -50,6 +50,7 @@ events() {
 }
 
 @test "a report opens a file at most four times, however many brokers are fenced" {
+	long_test
 	need_strace
 	strace -f -e trace=/^open -o opened kmeta-report -o json "$busy" >told
 	[ "$(grep -c broker-fenced told)" -gt 10 ]
