@@ -9,7 +9,8 @@ enum kmeta_status since_load(struct kmeta_image **image, const char *path,
 {
 	const struct load_extras extras = { .splice = splice,
 		                            .watch = since_watch,
-		                            .hand_over = since_move };
+		                            .hand_over = since_move,
+		                            .is_for_repair = splice != NULL };
 
 	return load_image(image, path, point, options, extras, why);
 }

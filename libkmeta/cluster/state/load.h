@@ -49,6 +49,8 @@ struct load_extras {
 	bool (*hand_over)(struct kmeta_image *from, struct kmeta_image *to);
 	/* With KMETA_LOAD_REWIND, the start is that of the segments, not the oldest snapshot. */
 	bool starts_with_log;
+	/* The format options count if the log yields no metadata.version. */
+	bool is_for_repair;
 };
 
 /* Does the work of kmeta_image_load(), which is in problems/since_load.c. */

@@ -231,21 +231,28 @@ static enum kmeta_status load_listed(struct loader *l, const struct logdir *dir,
 	return KMETA_OK;
 }
 
+/* If the first records of the log are lost, the format options are the best guess for a repair. */
+static enum kmeta_status load_or_guess(struct loader *l, const struct logdir *dir, const char *path,
+                                       bool may_list_again)
+{
+	const enum kmeta_status status = load_listed(l, dir, path, may_list_again);
+
+	if (status != KMETA_OK || !l->extras.is_for_repair || l->image->moment.level ||
+	    !dir->checkpoints.count || dir->checkpoints.at->offset)
+		return status;
+	l->keeps_format = true;
+	l->options.report = NULL;
+	return load_listed(l, dir, path, false);
+}
+
 enum kmeta_status loader_read_splice(struct loader *l, const char *path)
 {
 	const struct splice *s = l->extras.splice;
 	struct logdir_file all = { .offset = s->count ? s->extents[0].base : INT64_MAX };
 	const struct logdir dir = { .segments = { .at = &all, .count = s->count || s->gaps_count },
 		                    .checkpoints = s->checkpoints };
-	const enum kmeta_status status = load_listed(l, &dir, path, false);
 
-	if (status != KMETA_OK || l->image->moment.level || !dir.checkpoints.count ||
-	    dir.checkpoints.at->offset)
-		return status;
-	/* If the first records of the log are lost, the format options are the best guess for a repair. */
-	l->keeps_format = true;
-	l->options.report = NULL;
-	return load_listed(l, &dir, path, false);
+	return load_or_guess(l, &dir, path, false);
 }
 
 enum kmeta_status loader_read_directory(struct loader *l, const char *path)
@@ -260,7 +267,7 @@ enum kmeta_status loader_read_directory(struct loader *l, const char *path)
 			return KMETA_FAILED;
 		l->point = point;
 		l->is_stale = false;
-		status = load_listed(l, &dir, path, listings < LISTINGS);
+		status = load_or_guess(l, &dir, path, listings < LISTINGS);
 		if (status == KMETA_FAILED)
 			blame_permission(l, &dir);
 		logdir_release(&dir);
