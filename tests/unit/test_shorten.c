@@ -153,6 +153,7 @@ Test(shorten, names_are_found_but_no_keys_values_or_files)
 		{ "topic/a/follower.replication.throttled.replicas  value=" LONG, "" },
 		{ "broker/1/listener.name.internal.ssl.keystore.password", "" },
 		{ "\x1b[2mkey=\x1b[0m" LONG " " LONG "=1", "" },
+		{ "topic/a/" LONG "  super.users=User:a;User:" LONG, "" },
 		{ "key " LONG " -> " LONG, "" },
 		{ "00000000000000000633-0000000001.checkpoint \x1b", "" },
 	};

@@ -13,10 +13,15 @@
 
 enum { TYPED_LIMIT = 64 };
 
+struct typed_key {
+	int key;
+	bool is_pasted;
+};
+
 /* The keys of --command, and keys that the user typed meanwhile. */
 struct script {
 	const char *keys;
-	int typed[TYPED_LIMIT];
+	struct typed_key typed[TYPED_LIMIT];
 	size_t typed_count;
 };
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* moment.c: says where a state comes from, and loads it. */
+#include <stdlib.h>
+
 #include "cluster/state/settings.h"
-#include "core/log/pages.h"
 #include "model.h"
 
 struct moment moment_of_offset(int64_t end_offset)
@@ -14,20 +15,39 @@ struct moment moment_of_snapshot(const struct model *m, int64_t end_offset)
 	return (struct moment){ m->index->address, moment_of_offset(end_offset).point };
 }
 
-/* A node that has just fetched a snapshot has a state, but no record to put the cursor on. */
-static bool has_only_empty_segments(const struct model *m)
+int64_t moment_newest_snapshot(const struct model *m)
 {
-	return !m->cursor.there && pages_directory(m->pages) && !model_bytes(m);
+	struct kmeta_finding ignored; /* the log itself says if its directory cannot be read */
+	char *path = NULL;
+	int64_t end;
+
+	if (kmeta_newest_checkpoint(m->index->address, INT64_MAX, &path, &end, &ignored) !=
+	    KMETA_OK)
+		return -1;
+	free(path);
+	return end;
+}
+
+/* A node that has just fetched a snapshot has a state, but no record to put the cursor on. */
+static bool ends_in_snapshot(const struct model *m)
+{
+	int64_t start = -1;
+
+	if (m->cursor.there || model_bytes(m))
+		return false;
+	for (size_t n = 0; kmeta_pages_file(m->pages, n).name; n++)
+		kmeta_file_named(kmeta_pages_file(m->pages, n).name, &start);
+	return start >= 0 && moment_newest_snapshot(m) >= start;
 }
 
 bool moment_exists(const struct model *m)
 {
-	return m->cursor.there || has_only_empty_segments(m);
+	return m->cursor.there || ends_in_snapshot(m);
 }
 
 struct moment moment_of_cursor(const struct model *m)
 {
-	if (has_only_empty_segments(m))
+	if (ends_in_snapshot(m))
 		return (struct moment){ m->index->address, { .kind = KMETA_POINT_END } };
 	if (m->cursor.pin == PIN_SNAPSHOT)
 		return moment_of_snapshot(m, m->cursor.end_offset);

@@ -12,6 +12,9 @@ struct moment {
 	struct kmeta_point point;
 };
 
+/* Returns the end offset of the newest snapshot. -1: there is none. */
+int64_t moment_newest_snapshot(const struct model *m);
+
 /* False if no line is shown, so that the cursor has no state. */
 bool moment_exists(const struct model *m);
 

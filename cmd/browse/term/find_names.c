@@ -84,6 +84,15 @@ static bool is_file_name(struct kmeta_bytes word)
 	return bytes_begin_with(word, bytes_of("0000000"));
 }
 
+/* The path of a config ends in a key, which may be that of a plugin. */
+static struct kmeta_bytes without_config_key(struct kmeta_bytes path)
+{
+	bytes_skip(&path, "configs/");
+	if (bytes_skip(&path, "topic/") || bytes_skip(&path, "broker/"))
+		return bytes_take_until(&path, '/');
+	return path;
+}
+
 /* Returns the first long part of a path such as topics/NAME/3, or an empty text. */
 static struct kmeta_bytes long_part_of(struct kmeta_bytes path)
 {
@@ -102,10 +111,13 @@ static struct kmeta_bytes name_in(struct kmeta_bytes field)
 
 	while (field.size && is_one_of(field.data[field.size - 1], ":,;)]"))
 		field.size--;
+	/* The value of super.users is a list, which a gap would turn into another one. */
+	if (memmem(field.data, field.size, ";User:", strlen(";User:")))
+		return bytes_of("");
 	principal = principal_in(field);
 	if (principal.size || has_one_of(field, "=[{,"))
 		return principal;
-	return has_one_of(field, "@\"") ? field : long_part_of(field);
+	return has_one_of(field, "@\"") ? field : long_part_of(without_config_key(field));
 }
 
 /* Keys and values stand beside "=", which may have its own colour, or beside the arrow of a change. */

@@ -13,7 +13,7 @@ struct line_names {
 	size_t count;
 };
 
-/* The line may have colour sequences. Config keys, values and file names do not count as names. */
+/* The line may have colour sequences. Known config keys, values and file names are no names. */
 struct line_names find_long_names(struct kmeta_bytes line);
 
 #endif

@@ -345,27 +345,13 @@ static void diff_start(struct screen *s)
 	task_begin(s->model, "comparing", diff_work, diff_done, s);
 }
 
-/* -1: there is no snapshot. */
-static int64_t end_of_newest_snapshot(const struct model *m)
-{
-	struct kmeta_finding ignored; /* the log itself says if its directory cannot be read */
-	char *path = NULL;
-	int64_t end;
-
-	if (kmeta_newest_checkpoint(m->index->address, INT64_MAX, &path, &end, &ignored) !=
-	    KMETA_OK)
-		return -1;
-	free(path);
-	return end;
-}
-
 /* Finds what the cursor is compared with. False: nothing, and the view says why. */
 static bool find_other_side(struct screen *s, struct moment *side)
 {
 	const struct model *m = s->model;
 	struct diff_state *diff = diff_of(s);
 
-	diff->newest_snapshot = end_of_newest_snapshot(m);
+	diff->newest_snapshot = moment_newest_snapshot(m);
 	diff->others_hash = m->others_hash;
 	diff->of = OF_MARK;
 	if (m->marks.last >= 0 && !m->is_checkpoint) {
@@ -424,7 +410,7 @@ static bool diff_is_old(const struct screen *s)
 	if (diff->of == OF_INPUTS)
 		return diff->others_hash != s->model->others_hash;
 	return diff->of != OF_SNAPSHOTS && s->model->marks.last < 0 &&
-	       diff->newest_snapshot != end_of_newest_snapshot(s->model);
+	       diff->newest_snapshot != moment_newest_snapshot(s->model);
 }
 
 static void diff_begin(struct screen *s)

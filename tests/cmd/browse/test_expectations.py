@@ -34,18 +34,30 @@ def test_pasted_text_goes_only_into_a_prompt_and_the_keypad_types_digits():
         browser.sees('offset 125 ')
 
 
+def test_a_paste_reaches_a_prompt_that_was_typed_during_a_command():
+    with Browser('--command=' + 'jk' * 300, NODE) as browser:
+        browser.sees('offset ')
+        browser.tmux('send-keys', ':')
+        paste(browser, '123\nX')
+        browser.sees('offset 123 ')
+        assert 'secrets shown' not in browser.screen()
+
+
 def test_the_status_line_says_when_secrets_are_shown():
     assert 'secrets shown' in screen('Xj', NODE).splitlines()[-2]
     assert 'secrets shown' in screen('T', '--show-secrets', NODE)
     assert 'secrets shown' not in screen('XXj', NODE)
 
 
-@pytest.mark.parametrize(('keys', 'text'), [('T', 'row 1 of 32'), ('s', 'state @580'), ('Tc', 'cleanup.policy'), ('R', ' topics  1')])
+@pytest.mark.parametrize(('keys', 'text'),
+                         [('T', 'row 1 of 32'), ('s', 'state @580'), ('Tc', 'cleanup.policy'), ('R', ' topics  1')])
 def test_a_snapshot_beside_an_empty_segment_has_a_state(keys, text):
     Path(METADATA).mkdir()
     shutil.copy(NODE / METADATA / f'{580:020}-{2:010}.checkpoint', METADATA)
     Path(METADATA, f'{580:020}.log').touch()
     assert text in screen(keys, METADATA)
+    Path(METADATA, f'{580:020}.log').rename(f'{METADATA}/{600:020}.log')
+    assert text not in screen(keys, METADATA)
 
 
 @pytest.mark.parametrize('table', ['topics', 'partitions'])

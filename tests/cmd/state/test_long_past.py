@@ -24,8 +24,10 @@ def node(tmp_path_factory):
     topics = [made.topic(f'topic-{n}', uuid(n)) for n in range(TOPICS)]
     made.write_metadata(home, f'{FIRST:020}.log', b''.join(
         batch([NO_OP if n % EVERY else topics[n // EVERY]], offset=FIRST + n, time=TIME + 1000 * n) for n in range(END - FIRST)))
-    made.write_metadata(home, f'{FIRST:020}.timeindex', b''.join(struct.pack('>qi', TIME + 1000 * n, n) for n in range(50, END - FIRST, 50)))
-    made.write_metadata(home, f'{END:020}-{1:010}.checkpoint', made.checkpoint([], [made.feature('metadata.version', 20), *topics], 1))
+    made.write_metadata(home, f'{FIRST:020}.timeindex',
+                        b''.join(struct.pack('>qi', TIME + 1000 * n, n) for n in range(50, END - FIRST, 50)))
+    made.write_metadata(home, f'{END:020}-{1:010}.checkpoint',
+                        made.checkpoint([], [made.feature('metadata.version', 20), *topics], 1))
     return home
 
 
