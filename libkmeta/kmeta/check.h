@@ -2,8 +2,8 @@
 /*
  * kmeta/check.h: verifies logs, and compares nodes.
  *
- * These functions read whole logs and return totals and findings (kmeta/base.h), which kmeta(7)
- * explains. Kafka may be writing to the directories meanwhile.
+ * These functions read whole logs and return totals and findings (kmeta/base.h), which
+ * kmeta-verify(1) lists. Kafka may be writing to the directories meanwhile.
  *
  * A program that verifies the directories of three nodes and prints what it finds:
  *

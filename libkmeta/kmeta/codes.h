@@ -5,7 +5,7 @@
 
 /*
  * Every fault that the library knows: identifier, severity, name, and what it means. Names, and
- * identifiers never change; a release adds new ones at the end. kmeta(7) lists them for users.
+ * identifiers never change; a release adds new ones at the end. kmeta-verify(1) lists them.
  * KMETA_CODES(X) calls X(IDENTIFIER, SEVERITY, "name", "meaning", "cause", "advice") for each, so
  * that a program can build tables of its own:
  *
