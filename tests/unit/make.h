@@ -127,16 +127,19 @@ static inline void put_record(struct made *m, const struct record_plan *plan)
 
 enum { MADE_HEADER = 61, MADE_TIME = 1730000000 };
 
-/* Computes CRC-32C bit by bit, to compare the library's result with it. */
+/* Computes CRC-32C without the library, to compare the library's result with it. */
 static inline uint32_t reference_crc32c(const uint8_t *at, size_t size)
 {
+	static _Thread_local uint32_t table[256];
 	uint32_t crc = 0xffffffff;
 
-	for (size_t i = 0; i < size; i++) {
-		crc ^= at[i];
+	for (uint32_t byte = 0; byte < 256 && !table[255]; byte++) {
+		table[byte] = byte;
 		for (int bit = 0; bit < 8; bit++)
-			crc = crc >> 1 ^ (crc & 1 ? 0x82f63b78 : 0);
+			table[byte] = table[byte] >> 1 ^ (table[byte] & 1 ? 0x82f63b78 : 0);
 	}
+	for (size_t i = 0; i < size; i++)
+		crc = crc >> 8 ^ table[(crc ^ at[i]) & 0xff];
 	return ~crc;
 }
 

@@ -17,6 +17,23 @@ ReportHook(PRE_ALL)(struct criterion_test_set *tests)
 }
 
 /*
+ * Criterion starts libgit2 for each test, which parses all of the system's certificates. Only the
+ * assertions of <criterion/new/assert.h> need libgit2, so do not use those with this header.
+ */
+__attribute__((visibility("default"))) int git_libgit2_init(void);
+__attribute__((visibility("default"))) int git_libgit2_shutdown(void);
+
+int git_libgit2_init(void)
+{
+	return 1;
+}
+
+int git_libgit2_shutdown(void)
+{
+	return 0;
+}
+
+/*
  * Runs ParameterizedTest(const size_t *row, suite, name) for each row of "table". Each run is a
  * process of its own, which cannot use pointers of the parent: so it gets the number of the row.
  */
