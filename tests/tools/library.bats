@@ -46,6 +46,7 @@ build() {
 }
 
 @test "the example memory prints the JSON of kmeta dump" {
+	long_test
 	build memory
 	for program in ./shared ./static; do
 		for file in "$log"/*.log "$log"/*.checkpoint; do
@@ -71,6 +72,7 @@ build() {
 }
 
 @test "the example leader prints the changes of a leader, from the start or after a snapshot" {
+	long_test
 	build leader
 	[ "$(wc -l <"$examples/leader.c")" -lt 100 ]
 	snapshot=$(find "$log" -name '*.checkpoint' | sort | sed -n 2p)
@@ -144,6 +146,7 @@ prefixed_archive() {
 }
 
 @test "install-strip leaves no symbol table in programs and shared libraries" {
+	long_test
 	for file in "$prefix"/bin/* "$prefix/lib/libkmeta.so"; do
 		[[ $(nm "$file" 2>&1) == *'no symbols' ]]
 	done

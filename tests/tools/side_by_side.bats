@@ -30,6 +30,7 @@ compare_with() {
 }
 
 @test "a column of CSV may be added only at the end" {
+	long_test
 	compare_with image '[ "$2" = csv ] || exec "$real" "$@"; "$real" "$@" | sed "s/^/new,/"'
 	[ "$status" -eq 1 ]
 	compare_with image '[ "$2" = csv ] || exec "$real" "$@"; "$real" "$@" | sed "s/\$/,new/"'
@@ -42,6 +43,7 @@ compare_with() {
 }
 
 @test "a correction excuses the value that it states, but no other value or type" {
+	long_test
 	echo 'testdata/nodes/single/data ^stat ' >rules
 	compare_with stat 'exec "$real" "$@"' --corrected=rules
 	[[ $output == 'rules:1: a rule must end with '* ]]
@@ -94,6 +96,7 @@ assert [Rule("testdata/a", None, [], n).is_miscounted(True) for n in (0, 1)] == 
 }
 
 @test "a single file beside a corrupt snapshot, and a node with a dead disk, are compared" {
+	long_test
 	is_sanitized && skip "nothing can be preloaded"
 	inputs=snapshot compare_with report '"$real" "$@"; exit 2' --only='^report .*corrupt-snapshot'
 	[[ $output == *'-o json side-by-side/corrupt-snapshot/__cluster_metadata-0/00000000000000000310.log: status 0 -> 2'* ]]

@@ -302,7 +302,7 @@ Test(ahead, skips_records_that_are_not_taken)
 Test(ahead, can_be_closed_before_the_end)
 {
 	write_log(99, 3 * LARGE);
-	for (int batches = 0; batches < 200; batches += 7) {
+	for (int batches = 0; batches < 200; batches += 6 + sweep_step()) {
 		struct reading reading;
 		struct kmeta_batch batch;
 		struct kmeta_finding why;

@@ -11,6 +11,7 @@
 
 #include "apply.h"
 #include "rows.h"
+#include "sweep.h"
 
 TestSuite(image, .timeout = 60);
 
@@ -245,8 +246,10 @@ ParameterizedTest(const size_t *row, image, copies_have_the_same_problems)
 
 	cr_assert(image);
 	log_open(&log, *row);
-	while (log_next(&log)) {
+	for (int n = 0; log_next(&log); n++) {
 		apply(&log, image);
+		if (n % sweep_step() != 0)
+			continue;
 		if (log.record.control || log.record.type != KMETA_NO_OP_RECORD)
 			expect_copy_has_problems(image);
 	}

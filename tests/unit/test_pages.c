@@ -5,6 +5,7 @@
 #include <kmeta.h>
 
 #include "files.h"
+#include "sweep.h"
 
 TestSuite(pages, .init = scratch_begin, .fini = scratch_end, .timeout = 300);
 
@@ -275,7 +276,7 @@ Test(pages, rows_are_those_of_a_source)
 	static const int64_t steps[] = { 1, 1000, 1 << 20 };
 
 	gather_all();
-	for (size_t i = 0; i < addresses_count; i++) {
+	for (size_t i = 0; i < addresses_count; i += (size_t)sweep_step()) {
 		struct kmeta_pages *pages = open_pages(addresses[i]);
 		struct seen_list wanted = read_source(addresses[i], pages);
 

@@ -12,6 +12,7 @@
 #include <kmeta.h>
 
 #include "core/print/printer.h"
+#include "sweep.h"
 
 enum { DAMAGES = 4, LONGEST = 512 };
 
@@ -190,6 +191,7 @@ static void compare_passes(struct walk *w, size_t form, const struct kmeta_filte
 
 static void compare_batch(struct walk *w, const struct kmeta_batch *batch)
 {
+	const size_t step = (size_t)sweep_step();
 	struct kmeta_cursor cursor = { 0 };
 	struct kmeta_record record;
 	struct kmeta_finding why;
@@ -200,7 +202,8 @@ static void compare_batch(struct walk *w, const struct kmeta_batch *batch)
 		for (size_t form = 0; form < FORMS; form++)
 			quick[form] += compare(w, form, batch, &record);
 		quick_fields += compare_fields(w, &record);
-		compare_damaged(w, batch, &record);
+		if (records % step == 0)
+			compare_damaged(w, batch, &record);
 		records++;
 		if (kmeta_decode(&w->dialect, &record, &w->fields, &why) == KMETA_OK)
 			cr_assert(kmeta_topics_learn(w->topics, &record, &w->fields));

@@ -20,6 +20,7 @@ load ../browse_terminal
 }
 
 @test "wrapped lines are complete at any width" {
+	long_test
 	"$KMETA_BIN/kmeta-dump" -o text --utc --offset=11 "$node" | tr -s ' ' '\n' | grep '=' >words
 	[ "$(wc -l <words)" -ge 5 ]
 	for width in 20 21 37 60 80 119; do
@@ -64,6 +65,7 @@ load ../browse_terminal
 }
 
 @test "the hints in the last line fit into 80 columns" {
+	long_test
 	local keys
 	for keys in '' '<Enter>' s d mad t = E '?' 'G:topics<Enter>' 'G:topics<Enter>o'; do
 		press "$keys"
@@ -160,6 +162,7 @@ load ../browse_terminal
 }
 
 @test "a selection that is too large for the clipboard, or too large at all" {
+	long_test
 	long_log 00000000000000000000.log
 	start 100 24 "$(within xterm-256color 00000000000000000000.log)"
 	sees '^ offset 0 '
@@ -189,6 +192,7 @@ load ../browse_terminal
 }
 
 @test "the line of a huge record is not wrapped to its end" {
+	long_test
 	grep -q -e -O2 "$KMETA_BIN/flags" || skip "the limit is for an optimized build"
 	run -0 with_cpu_limit 7 "$KMETA_BIN/kmeta-browse" --print --command=G \
 		"$TESTDATA/cases/record-with-millions-of-fields/00000000000000000000.log"

@@ -137,6 +137,7 @@ column() {
 }
 
 @test "sorting by numbers, lists and text, in both directions; equal rows keep their order" {
+	long_test
 	press ':900<Enter>:partitions<Enter><Right><lt>z' 200x160
 	column 2 | sort -n -c
 	[ "$(column 2 | sort -u | wc -l)" -gt 3 ]
@@ -437,6 +438,7 @@ completes() {
 }
 
 @test "Tab completes commands, columns, terms, types, topics, paths and files" {
+	long_test
 	completes ':par<Tab>' ':partitions'
 	completes ':qu<Tab>' ':qu  quotas  quit-at-once  quit'
 	completes ':qu<Tab><Tab>' ':quotas  quotas  quit-at-once  quit'

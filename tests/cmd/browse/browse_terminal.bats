@@ -217,6 +217,7 @@ row_of() {
 }
 
 @test "tiny screens, huge ones, and back" {
+	long_test
 	start 80 24 "$(within xterm-256color "$node")"
 	same 80x24 '' "$node"
 	send 's'
@@ -385,6 +386,7 @@ typed() {
 }
 
 @test "another key that moves the cursor cancels the jump to the end" {
+	long_test
 	mkdir long
 	long_log long/00000000000000000000.log
 	start 100 24 "$(within xterm-256color long)"
@@ -555,6 +557,7 @@ click() {
 
 # At this width no line wraps, so each row is one record.
 @test "the mouse: the bytes of its clicks may arrive together or separately" {
+	long_test
 	start 100 24 "$(within xterm-256color "$node")"
 	same 100x24 '' "$node"
 	# Two clicks and a turn of the wheel in one piece.
@@ -602,6 +605,7 @@ click() {
 # ---- tables and jumps ----
 
 @test "each key of tables and jumps" {
+	long_test
 	local way=':900<Enter>:partitions<Enter>'
 	start 100 30 "$(within xterm-256color "$node")"
 	same 100x30 '' "$node"
@@ -784,6 +788,7 @@ click() {
 }
 
 @test "a filter also finds new records" {
+	long_test
 	mkdir live
 	head -c 2300 "$segment" >live/00000000000000000000.log
 	start 100 24 "$(within xterm-256color live)"

@@ -45,6 +45,7 @@ def test_a_word_is_a_text_if_it_occurs_and_otherwise_a_search(word, option):
 
 @pytest.mark.parametrize('term', ['type=CONFIG', 'topic=orders', 'broker=12', 'partition=3', 'offset=700..800', 'epoch=2',
                                   'grep=isr'])
+@pytest.mark.long
 def test_a_negated_filter_shows_the_rest(term):
     assert shown(f'offset=300.. {term.replace("=", "!=")}') == sorted(set(dumped('--offset=300..')) - set(dumped(f'--{term}')))
 
@@ -198,6 +199,7 @@ def test_what_people_type_first(terms, same):
 
 
 @pytest.mark.parametrize('word', ['PartitionChange', 'acl', 'config', 'Config', 'remove_t.*c', '[11,12]', 'orders-3', ORDERS])
+@pytest.mark.long
 def test_a_negated_word_is_the_complement(word):
     having = shown(f'offset=..899 {word}')
     assert having and sorted(having + shown(f'offset=..899 !{word}')) == [*range(900)]
@@ -263,6 +265,7 @@ def test_a_fold_shows_its_last_time(monkeypatch):
     assert '2023-11-15T03:20:00' in status(':2023-11-15T03:00<Enter>:+10m<Enter>:+10m<Enter>', 'node')
 
 
+@pytest.mark.long
 def test_a_list_that_no_line_has_is_no_character_class():
     assert shown('offset=..899 ![19]') == [*range(900)]
     assert shown('[19]') == []

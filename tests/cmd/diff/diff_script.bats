@@ -45,6 +45,7 @@ lists() {
 }
 
 @test "ACLs share calls" {
+	long_test
 	[ "$(trials many)" -le 40 ]
 }
 
@@ -269,6 +270,7 @@ lists() {
 }
 
 @test "the script runs with BusyBox, and with the awk of BSD" {
+	long_test
 	command -v busybox && command -v original-awk || skip "needs busybox and original-awk"
 	mkdir busybox bsd
 	busybox --install -s busybox

@@ -49,7 +49,7 @@ same() {
 
 @test "a damaged log: up to the damage, or with --salvage" {
 	cd "$BATS_FILE_TMPDIR"
-	for format in text json kafka; do
+	for format in $(share text json kafka); do
 		same -o $format damaged.log
 		same -o $format --salvage damaged.log
 	done
@@ -71,6 +71,7 @@ same() {
 }
 
 @test "topics that are created, renamed and deleted" {
+	long_test
 	cd "$BATS_TEST_TMPDIR"
 	"$scripts/named_log.py" named.log 2200000
 	same named.log

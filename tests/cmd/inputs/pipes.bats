@@ -27,6 +27,7 @@ events() {
 }
 
 @test "a point in time does not take the first bytes" {
+	long_test
 	piped kmeta image -o hash /dev/fd/5@-1h | cut -d' ' -f1 >state
 	kmeta image -o hash "$busy" | cut -d' ' -f1 | diff state -
 	piped kmeta stat /dev/fd/5@-1h

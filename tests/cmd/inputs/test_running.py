@@ -358,6 +358,7 @@ def aged(tmp_path_factory):
     return home / 'node-2'
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('words', ['report DIR', 'report --summary DIR', 'history DIR topics', 'diff DIR@start DIR', 'stat DIR',
                                    'image --problems DIR', 'dump --names --json DIR', 'image --checkpoints DIR', 'verify DIR',
                                    'info DIR', 'browse --print --command=Ez DIR', 'browse --print --command=Oz DIR'])

@@ -95,6 +95,7 @@ events() {
 }
 
 @test "the unclean elections are those of kmeta-history, in every log" {
+	long_test
 	found=0
 	while read -r directory; do
 		told=$("$KMETA_BIN/kmeta-report" -q -o json "$directory" | jq -s '[.[] | .effects.unclean // 0] | add')

@@ -436,6 +436,7 @@ python_with_extensions() {
 }
 
 @test "data of long logs is the same with and without a second thread" {
+	long_test
 	once=$TESTDATA/real/kraft-4.3-full/node-1/__cluster_metadata-0
 	cat "$TESTDATA"/real/kraft-3.0/node-1/*/*.log "$once"/*.log "$TESTDATA"/generated/gen-{3.5.2,4.1.2,3.9.2}/*.log >mixed
 	while [ "$(stat -c %s mixed)" -lt 1800000 ]; do

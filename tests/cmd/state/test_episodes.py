@@ -397,6 +397,7 @@ def test_markdown_has_a_duration_only_for_what_lasted():
 
 
 @pytest.mark.parametrize('node', ['whole', 'node-1'])
+@pytest.mark.long
 def test_among_many_brokers_that_fell_out_of_sync_the_verdict_names_the_one_that_flapped(week, node):
     home, truth = week
     that_day, all_days = (kmeta_json('report', '-q', *words, home / node, statuses=(0, 1))[-1]['summary']['verdict']

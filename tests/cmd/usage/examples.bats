@@ -15,6 +15,7 @@ export KMETA_BIN TESTDATA
 }
 
 @test "-h fits one screen, and has three examples that work" {
+	long_test
 	while read -r name; do
 		[[ " sql redact browse " != *" $name "* || -x $KMETA_BIN/kmeta-$name ]] || continue
 		"$KMETA_BIN/kmeta" "$name" -h | tee short

@@ -74,6 +74,7 @@ lacks_none() {
 }
 
 @test "every option is in the help, the manual and the completions of three shells" {
+	long_test
 	local name
 	for name in $(commands); do
 		table "$name" '.options[].name' | sort >options
@@ -160,6 +161,7 @@ lacks_none() {
 }
 
 @test "long options may be shortened if unambiguous" {
+	long_test
 	local name shortest shorter
 	for name in $(commands); do
 		for shortest in $(table "$name" '[.options[].name] as $all |

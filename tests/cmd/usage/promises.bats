@@ -251,5 +251,5 @@ prototypes() {
 		[ "$("$KMETA_BIN/$command" "--$short" 2>&1 </dev/null | sed "s/--$short needs/--$name needs/")" = \
 			"$("$KMETA_BIN/$command" "--$name" 2>&1 </dev/null)" ] ||
 			{ echo "add to abbreviations in cmd/common/options/parse.c: $command $short $name" && false; }
-	done <ambiguous
+	done < <(share <ambiguous)
 }

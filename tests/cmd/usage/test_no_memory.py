@@ -79,7 +79,6 @@ def test_a_command_fails_or_gives_the_same_advice(failing):
     assert failing.failures > 500 * SWEEP_PERCENT // 100
 
 
-@pytest.mark.long
 def test_an_incomplete_change_is_no_part_of_a_plan(failing):
     """With --config, the commands of a step are searched for variables. In the sweep, another question may come first."""
     check_advice(failing, [each for each in QUESTIONS if each[0].startswith('cluster 437:')])
