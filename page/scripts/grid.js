@@ -61,7 +61,8 @@ function widthsOfNames(columns, rows, links) {
   const widths = columns.map((name, column) => Math.max(name.length, ...rows.map((cells) => cells[column].length)));
   const isLong = columns.map((name, column) => NAME_COLUMNS.includes(name) && widths[column] > LONG_NAME);
   const facts = widths.slice(0, columns.indexOf('problems') + 1 || undefined).map((width, column) => (isLong[column] ? 0 : width));
-  const used = [...facts, ...links.map((link) => link.length)].reduce((sum, width) => sum + Math.min(width, LONGEST_FACT) + PADDING, 0);
+  const used = [...facts, ...links.map((link) => link.length)]
+    .reduce((sum, width) => sum + Math.min(width, LONGEST_FACT) + PADDING, 0);
   const share = `(100cqi - ${used}ch) / ${isLong.filter(Boolean).length}`;
 
   return widths.map((width, column) => (isLong[column] ? `clamp(20ch, ${share}, ${width + PADDING}ch)` : ''));

@@ -131,7 +131,8 @@ static bool could_mean(const struct short_name *s, struct kmeta_bytes other)
 	const struct kmeta_bytes head = kept_part(s, 0), tail = kept_part(s, s->count);
 	const uint8_t *at, *end;
 
-	if (other.size < head.size + tail.size || !bytes_begin_with(other, head))
+	if (other.size < head.size + tail.size ||
+	    !bytes_equal(bytes_at(other.data, head.size), head))
 		return false;
 	at = other.data + head.size;
 	end = other.data + other.size - tail.size;

@@ -44,7 +44,7 @@ struct kept_states *kept_states_new(size_t memory)
 	return kept;
 }
 
-static void drop_copy(struct copy *copy)
+static void forget_copy(struct copy *copy)
 {
 	frozen_free(copy->frozen);
 	*copy = (struct copy){ 0 };
@@ -56,8 +56,8 @@ void kept_states_clear(struct kept_states *kept)
 	for (size_t i = 0; i < kept->count; i++)
 		frozen_free(kept->copies[i].frozen);
 	for (size_t i = 0; i < NEAR_COPIES; i++)
-		drop_copy(&kept->near[i]);
-	drop_copy(&kept->rewound);
+		forget_copy(&kept->near[i]);
+	forget_copy(&kept->rewound);
 	kept->count = kept->bytes = 0;
 	kept->spacing = FIRST_SPACING;
 	pthread_mutex_unlock(&kept->lock);
@@ -99,7 +99,7 @@ static void trim_near(struct kept_states *kept)
 
 	for (size_t i = 1; i < NEAR_COPIES; i++)
 		if ((bytes += kept->near[i].bytes) > kept->memory)
-			drop_copy(&kept->near[i]);
+			forget_copy(&kept->near[i]);
 }
 
 static void move_to_front(struct kept_states *kept, size_t number)
@@ -172,7 +172,7 @@ void kept_states_put_near(struct kept_states *kept, const struct kmeta_image *im
 	pthread_mutex_lock(&kept->lock);
 	while (replaced + 1 < NEAR_COPIES && !is_close(&kept->near[replaced], image))
 		replaced++;
-	drop_copy(&kept->near[replaced]);
+	forget_copy(&kept->near[replaced]);
 	move_to_front(kept, replaced);
 	kept->near[0] = copy_of(image);
 	pthread_mutex_unlock(&kept->lock);
@@ -181,7 +181,7 @@ void kept_states_put_near(struct kept_states *kept, const struct kmeta_image *im
 void kept_states_put_rewound(struct kept_states *kept, const struct kmeta_image *image)
 {
 	pthread_mutex_lock(&kept->lock);
-	drop_copy(&kept->rewound);
+	forget_copy(&kept->rewound);
 	kept->rewound = copy_of(image);
 	pthread_mutex_unlock(&kept->lock);
 }
