@@ -67,6 +67,6 @@ musl: their-sources
 portable:  ## compile with old and new libraries, link for macOS, and test a build with musl
 	@tools/setup portable
 	$(AGAIN) compile-versions compile-musl link-macos musl
-	@OPTIONAL_TESTS=/dev/null tests/run $(MUSL) $(MUSL_TESTS)
+	@SWEEP_PERCENT=$${SWEEP_PERCENT:-100} OPTIONAL_TESTS=/dev/null tests/run $(MUSL) $(MUSL_TESTS)
 
 .PHONY: their-headers their-sources objects compile-musl compile-versions link-macos musl portable
