@@ -56,6 +56,11 @@ def test_enter_shows_the_whole_name(node, keys):
     assert screen(node, keys + '<Enter>', height=24).splitlines()[-1] == TOPIC
 
 
+def test_enter_in_a_tree_names_only_the_topic_at_the_cursor(node):
+    keys = 'Gsz/^topics<Enter><Enter>/v2-KSTREAM-JOINTHIS<Enter>k<Enter>'
+    assert screen(node, keys, 100, 24).splitlines()[-1] == TOPIC
+
+
 def test_search_filter_and_copy_use_the_whole_name(node):
     assert TOPIC not in screen(node, 'G', 120, 24)
     assert TOPIC in screen(node, ':690<Enter>/v2-KSTREAM-JOINOTHER<Enter>', 120, 24)

@@ -128,15 +128,16 @@ def test_a_fetched_snapshot_of_a_later_epoch_puts_the_last_records_in_doubt(word
         assert any('topic-5' in line and '"removed"' in line for line in text().splitlines())
 
 
-def assert_continues_at(node, first):
-    """The log was replaced from this offset on, which withdraws three records."""
+def assert_continues_at(node, first, count=3):
+    """The log was replaced from this offset on, which withdraws so many records."""
     node.create()
     await_output(f'{node.topics[-1]}"')
     lines = text().splitlines()
     printed = [json.loads(line) for line in standing(lines)]
     assert [each['offset'] for each in printed if each['epoch'] == node.epoch][:1] == [first], lines[-6:]
     [message] = [line for line in lines if not line.startswith('{')]
-    assert 'snapshot of epoch 2' in message and f'offsets {first} to {first + 2} were withdrawn' in message
+    withdrawn = f'offsets {first} to {first + count - 1} were' if count > 1 else f'offset {first} was'
+    assert 'snapshot of epoch 2' in message and f'{withdrawn} withdrawn' in message
 
 
 def test_a_shorter_log_may_replace_the_old_one_at_any_call(tmp_path):
@@ -154,8 +155,8 @@ def test_a_shorter_log_may_replace_the_old_one_at_any_call(tmp_path):
             assert_continues_at(node, node.end - 1)
 
 
-@pytest.mark.parametrize('words', FOLLOWERS)
-def test_a_shorter_log_may_begin_before_the_old_one_is_gone(words):
+@pytest.mark.parametrize(('words', 'count'), [*((words, 3) for words in FOLLOWERS), (FOLLOWERS[0], 1)])
+def test_a_shorter_log_may_begin_before_the_old_one_is_gone(words, count):
     node = new_node()
     node.idle(5)
     node.create()
@@ -165,11 +166,11 @@ def test_a_shorter_log_may_begin_before_the_old_one_is_gone(words):
         with stopped(follower.pid):
             node.topics.pop()
             node.epoch += 1
-            node.fetch_snapshot(-3)
+            node.fetch_snapshot(-count)
             Path(f'{active}.deleted').rename(active)
         await_output('snapshot of epoch 2')
         active.unlink()
-        assert_continues_at(node, node.end)
+        assert_continues_at(node, node.end, count)
 
 
 def test_replacements_before_the_tail_are_printed():

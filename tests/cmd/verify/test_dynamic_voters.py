@@ -66,6 +66,7 @@ def test_a_running_majority_without_a_leader_is_waiting(pattern, changes, waits)
     told = summary(*sorted(Path().glob('node-*')))
     assert told['verdict'].startswith('waiting') == waits
     assert not waits or '--config' in told['steps'][1]['text']
+    assert not waits or ['://' in each for each in told['steps'][0]['text'].split(' at ')[1].split(',')] == [True] * 3
 
 
 def test_the_recovery_names_the_controllers_that_survive_the_only_voter():
