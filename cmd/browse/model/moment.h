@@ -15,7 +15,7 @@ struct moment {
 /* Returns the end offset of the newest snapshot. -1: there is none. */
 int64_t moment_newest_snapshot(const struct model *m);
 
-/* False if no line is shown, so that the cursor has no state. */
+/* True if the cursor is on a line, or if the log is empty and a snapshot has its state. */
 bool moment_exists(const struct model *m);
 
 /* Return the moments of the cursor, of an end offset in the log, and of the snapshot there. */

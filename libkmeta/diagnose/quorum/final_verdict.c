@@ -83,7 +83,6 @@ static void say_held_back(const struct quorum *q, struct headline *h)
 	kmeta_buffer_release(&later);
 }
 
-/* What nobody may miss goes into the claim, since each detail is printed on its own line. */
 void quorum_describe_disk(const struct quorum *q, size_t n, struct headline *h)
 {
 	if (!q->disks.at[n]->folders.is_incomplete) {
@@ -94,6 +93,7 @@ void quorum_describe_disk(const struct quorum *q, size_t n, struct headline *h)
 	headline_say(h, "the archive is incomplete; " COLLECT_AGAIN);
 }
 
+/* What nobody may miss goes into the claim, since each detail is printed on its own line. */
 void quorum_complete_headline(struct quorum *q)
 {
 	if (!headline_is_set(&q->headline))
