@@ -36,6 +36,8 @@ bool long_names_complete(struct long_names *names)
 	struct kmeta_bytes rest = kmeta_buffer_bytes(&names->text);
 	size_t all = 0;
 
+	if (!names->needs_shortening)
+		return false;
 	while (rest.size && ARRAY_RESERVE(names->at, names->capacity, all + 1))
 		names->at[all++] = bytes_take_until(&rest, '\n');
 	array_sort(names->at, all, sizeof(*names->at), bytes_order);
@@ -98,13 +100,16 @@ static void draw_up_to_gap(const struct wrapped *line, struct row_place *place, 
 }
 
 /* Draws the line up to the last gap of a name. */
-static void draw_shortened(const struct long_names *names, const struct wrapped *line,
+static void draw_shortened(struct long_names *names, const struct wrapped *line,
                            struct row_place *place, struct kmeta_bytes name, int room)
 {
 	struct short_name s;
 	char number[32];
 
-	if (!names->count || room < SHORTEST_NAME)
+	if (room < SHORTEST_NAME || grid_text_width(name) <= room)
+		return;
+	names->needs_shortening = true;
+	if (!names->count)
 		return;
 	s = shorten_name(name, room, (struct name_list){ names->at, names->count });
 	for (const struct name_gap *gap = s.gaps; gap < s.gaps + s.count; gap++)
@@ -136,7 +141,7 @@ static int room_for_name(struct kmeta_bytes line, const struct line_names *found
 }
 
 /* Draws the line up to the end of a name, and pads that to the width of its column. */
-static void draw_in_column(const struct long_names *names, const struct wrapped *line,
+static void draw_in_column(struct long_names *names, const struct wrapped *line,
                            struct row_place *place, struct kmeta_bytes name)
 {
 	const int start = columns_between(line->text.data, name.data);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * long_names.h: draws lines and cells whose long names give way to the rest. The short form of a name
- * depends on the other names, so a screen with long names is drawn twice: first to collect them.
+ * depends on the other names, so a screen that needs a short form is drawn twice: first to collect
+ * the names.
  */
 #ifndef BROWSE_TERM_LONG_NAMES_H
 #define BROWSE_TERM_LONG_NAMES_H
@@ -14,6 +15,7 @@ struct long_names {
 	struct kmeta_bytes *at;   /* the different names, once all are collected */
 	size_t count, capacity;
 	struct kmeta_buffer at_cursor; /* the names of the cursor's line, if that does not fit */
+	bool needs_shortening;
 };
 
 /* Where a line or a cell is drawn. */
@@ -23,7 +25,7 @@ struct row_place {
 	int row, shift;
 };
 
-/* Ends the first drawing. Returns true if the screen has long names, and must be drawn again. */
+/* Ends the first drawing. Returns true if a name did not fit, so the screen must be drawn again. */
 bool long_names_complete(struct long_names *names);
 void long_names_release(struct long_names *names);
 
