@@ -37,6 +37,7 @@ struct browser {
 	time_t hosts_said;    /* when kmeta-fetch said something last */
 	bool is_behind;       /* the view waits for more keys before it follows the cursor, */
 	int64_t behind_until; /* at least until this time in ms */
+	bool took_paste;      /* the last key that was pressed came from a paste */
 	bool quit;
 };
 

@@ -34,6 +34,18 @@ def test_pasted_text_goes_only_into_a_prompt_and_the_keypad_types_digits():
         browser.sees('offset 125 ')
 
 
+def test_a_stray_paste_replaces_a_message_but_not_the_answer_to_its_first_line():
+    with Browser(NODE) as browser:
+        browser.sees('100%')
+        browser.tmux('send-keys', '~')
+        browser.sees('is not bound here')
+        paste(browser, 'X')
+        browser.sees('pasted text was ignored')
+        browser.tmux('send-keys', ':')
+        paste(browser, 'nowhere\nX')
+        browser.sees("'nowhere'")
+
+
 def test_a_paste_reaches_a_prompt_that_was_typed_during_a_command():
     with Browser('--command=' + 'jk' * 300, NODE) as browser:
         browser.sees('offset ')
