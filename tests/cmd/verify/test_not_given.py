@@ -49,7 +49,8 @@ def test_each_denied_offsets_file_counts_once(disk):
         Path('mnt', disk, f'{name}-offset-checkpoint').chmod(0)
         said = ask('verify mnt', 2).stdout
         assert said.startswith(f'not checked: {count} file') and "as the file's owner" in said
-        assert f'first: make sure that mnt/{disk} is readable' in ask('info mnt', 2).stdout
+        said = ask('info mnt', 2).stdout
+        assert f'first: make sure that mnt/{disk} is readable' in said and "as the file's owner" in said
         assert f'\n{count} error' in ask('verify --before-start mnt', 2).stdout
         assert '"clean' not in ask('info --json mnt', 2).stdout
         ask('info --partitions mnt', 2)
