@@ -45,6 +45,7 @@ struct config {
 
 	/* Each with a NUL. The first one is for the metadata log. Empty: unknown. */
 	struct kmeta_buffer directories;
+	bool may_keep_log_apart; /* metadata.log.dir is set, and not known to be in log.dirs */
 
 	bool lacks_voters;             /* controller.quorum.voters is not set */
 	struct kmeta_buffer voters;    /* their ids as int32_t, sorted. Empty: none, or unknown */

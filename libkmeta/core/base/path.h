@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "core/base/buffer.h"
 #include "core/base/directory.h"
 
 /* After a read error, only opening the path can tell. Its reader reports an error that lasts. */
@@ -40,17 +41,28 @@ static inline bool path_is_absolute(const char *path)
 	return *path == '/';
 }
 
+/* The root directory keeps its slash. */
+static inline struct kmeta_bytes path_trim_slashes(struct kmeta_bytes path)
+{
+	while (path.size > 1 && path.data[path.size - 1] == '/')
+		path.size--;
+	return path;
+}
+
+static inline struct kmeta_bytes path_last_component(const char *path)
+{
+	const size_t end = path_trim_slashes(bytes_of(path)).size;
+	size_t start = end;
+
+	while (start && path[start - 1] != '/')
+		start--;
+	return bytes_at(path + start, end - start);
+}
+
 /* True if the last component is the directory that fsck keeps at the top of a volume. */
 static inline bool path_is_lost_and_found(const char *path)
 {
-	static const char name[] = "lost+found";
-	size_t end = strlen(path), start;
-
-	while (end && path[end - 1] == '/')
-		end--;
-	for (start = end; start && path[start - 1] != '/';)
-		start--;
-	return end - start == strlen(name) && !memcmp(path + start, name, strlen(name));
+	return bytes_are(path_last_component(path), "lost+found");
 }
 
 static inline const char *path_pipe_name(const char *path)

@@ -176,9 +176,7 @@ void names_put_absolute(struct kmeta_buffer *out, const char *path)
 	if (here)
 		buffer_format(&whole, "%s/", here[1] ? here : "");
 	buffer_text(&whole, path);
-	while (whole.size > 1 && whole.at[whole.size - 1] == '/')
-		whole.size--;
-	kmeta_shell_word(out, kmeta_buffer_bytes(&whole));
+	kmeta_shell_word(out, path_trim_slashes(kmeta_buffer_bytes(&whole)));
 	out->failed |= !buffer_close(&whole);
 	free(here);
 }

@@ -47,8 +47,6 @@ const char *config_next_directory(const struct config *config, const char *previ
 
 static void add_configured_directory(struct config *config, struct kmeta_bytes path)
 {
-	while (path.size > 1 && path.data[path.size - 1] == '/')
-		path.size--;
 	if (!path.size || config->directories.failed)
 		return;
 	for (const char *at = NULL; (at = config_next_directory(config, at));)
@@ -58,22 +56,32 @@ static void add_configured_directory(struct config *config, struct kmeta_bytes p
 	buffer_char(&config->directories, '\0');
 }
 
-/* An image has a default of its own. A node that is only a controller needs them all too. */
+/* An image has a default of its own. */
+static struct kmeta_bytes configured_log_dirs(const struct config *config)
+{
+	if (config_has(config, "log.dirs"))
+		return config_value(&config->text, "log.dirs");
+	if (config_has(config, "log.dir") || config->text.form != CONFIG_PROPERTIES)
+		return config_value(&config->text, "log.dir");
+	return bytes_of("/tmp/kafka-logs");
+}
+
+/* A node that is only a controller needs all directories too. */
 static void take_configured_directories(struct config *config)
 {
-	struct kmeta_bytes list = config_value(&config->text, "metadata.log.dir");
+	const struct kmeta_bytes metadata =
+		path_trim_slashes(config_value(&config->text, "metadata.log.dir"));
 
-	if (config_has(config, "metadata.log.dir") && !list.size)
+	config->may_keep_log_apart = config_has(config, "metadata.log.dir");
+	if (config->may_keep_log_apart && !metadata.size)
 		return;
-	add_configured_directory(config, list);
-	if (config_has(config, "log.dirs"))
-		list = config_value(&config->text, "log.dirs");
-	else if (config_has(config, "log.dir") || config->text.form != CONFIG_PROPERTIES)
-		list = config_value(&config->text, "log.dir");
-	else
-		list = bytes_of("/tmp/kafka-logs");
-	while (list.size)
-		add_configured_directory(config, config_part(&list, ','));
+	add_configured_directory(config, metadata);
+	for (struct kmeta_bytes list = configured_log_dirs(config); list.size;) {
+		const struct kmeta_bytes path = path_trim_slashes(config_part(&list, ','));
+
+		config->may_keep_log_apart &= !bytes_equal(path, metadata);
+		add_configured_directory(config, path);
+	}
 }
 
 static void take_configured_voters(struct config *config)

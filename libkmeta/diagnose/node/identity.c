@@ -10,6 +10,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/file_names.h"
+#include "core/base/path.h"
 
 /* ---- paths ---- */
 
@@ -21,21 +22,10 @@ bool identity_has(const char *directory, const char *name)
 	       access(path, F_OK) == 0;
 }
 
-static struct kmeta_bytes last_name(const char *path)
-{
-	size_t end = strlen(path), begin;
-
-	while (end && path[end - 1] == '/')
-		end--;
-	for (begin = end; begin && path[begin - 1] != '/';)
-		begin--;
-	return bytes_at(path + begin, end - begin);
-}
-
 bool identity_is_metadata(const char *path)
 {
-	return bytes_are(last_name(path), METADATA_DIRECTORY) ||
-	       bytes_are(last_name(path), OLD_METADATA_DIRECTORY);
+	return bytes_are(path_last_component(path), METADATA_DIRECTORY) ||
+	       bytes_are(path_last_component(path), OLD_METADATA_DIRECTORY);
 }
 
 char *identity_metadata(const char *directory)
@@ -47,7 +37,8 @@ char *identity_metadata(const char *directory)
 /* Cuts the name off where it can, since ".." leads elsewhere after a link. */
 char *identity_parent(const char *directory)
 {
-	const size_t before = (size_t)((const char *)last_name(directory).data - directory);
+	const size_t before =
+		(size_t)((const char *)path_last_component(directory).data - directory);
 
 	if (!identity_is_metadata(directory))
 		return logdir_join(directory, "..");

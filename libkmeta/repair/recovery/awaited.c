@@ -5,6 +5,7 @@
  * Kafka elects such a broker even if it comes back empty, and the given replicas then delete their
  * records. Only the operator knows whether its disks still exist, so the steps have a condition.
  */
+#include "core/base/path.h"
 #include "core/base/quote.h"
 #include "diagnose/node/guard.h"
 #include "repair/recovery/recovery.h"
@@ -95,11 +96,7 @@ static void put_brokers_to_keep(struct kmeta_buffer *out, const struct recovery 
 
 static void put_next_result(struct kmeta_buffer *out, const char *before, const struct recovery *s)
 {
-	struct kmeta_bytes name = bytes_of(s->out ? s->out : "new");
-
-	while (name.size > 1 && name.data[name.size - 1] == '/')
-		name.size--;
-	quote_after(out, before, name);
+	quote_after(out, before, path_trim_slashes(bytes_of(s->out ? s->out : "new")));
 	buffer_text(out, "-kept");
 }
 

@@ -12,6 +12,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/log/logdir.h"
 #include "diagnose/node/identity.h"
@@ -61,12 +62,9 @@ void place_restore_signals(const sigset_t *before)
 
 static bool split_path(struct place *p)
 {
-	size_t size = strlen(p->path);
 	const char *slash;
 
-	while (size > 1 && p->path[size - 1] == '/')
-		size--;
-	p->target = strndup(p->path, size);
+	p->target = strndup(p->path, path_trim_slashes(bytes_of(p->path)).size);
 	if (!p->target)
 		return false;
 	slash = strrchr(p->target, '/');

@@ -111,7 +111,8 @@ def test_lost_and_found_blocks_a_broker_only_in_log_dirs(config):
 
 
 @pytest.mark.parametrize('lines', ['log.dirs=data', 'log.dirs=data/ metadata.log.dir=data',
-                                   'log.dirs=data metadata.log.dir=data/', 'log.dir=data metadata.log.dir=data'])
+                                   'log.dirs=data metadata.log.dir=data/', 'log.dir=data metadata.log.dir=data',
+                                   'log.dirs=data metadata.log.dir='])
 def test_lost_and_found_blocks_a_new_combined_node(lines):
     unpack_case('new-combined-node-with-lost-found-is-ready')
     config = Path('server.properties')
