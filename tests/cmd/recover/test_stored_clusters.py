@@ -15,7 +15,7 @@ from kit.batches import METADATA, batches, split
 from kit.commands import TESTDATA, kmeta, run
 from kit.hosts import Hosts, NoPlan
 from kit.person import Person
-from kit.trials import IS_BRIEF, lots, told
+from kit.trials import lots, told
 
 
 @cache
@@ -197,8 +197,6 @@ def test_no_start_loses_records_that_a_disk_has(tmp_path, without_sync):
         run('tar', '-xf', archive, '-C', sources[-1])
     situations = {'saved', 'ordered', 'asked', 'crash', 'in-turn', 'expire_log', 'expire_records', 'delete_first_segment',
                   'delete_middle_segment', 'lose_watermarks'}
-    if IS_BRIEF:
-        situations = {'saved', 'crash', 'in-turn'}
     for number, lot in lots(100, lambda: set(seen) >= situations):
         cluster = Cluster(lot, sources[number % len(sources)], tmp_path / f'trial-{number}')
         with told(number, cluster.story):
