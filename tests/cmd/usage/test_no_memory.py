@@ -30,9 +30,16 @@ class Allocator:
         self.places.write_bytes(bytes(SLOTS))
         run('cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', self.variables['LD_PRELOAD'], SCRIPTS / 'no_memory.c')
 
-    def shorten(self):
-        """Marks places as tried, so that a shortened sweep fails at few of them. The first byte counts the failures."""
-        self.places.write_bytes(bytes(number >= 2 * SWEEP_PERCENT for number in range(100)) * (SLOTS // 100) + bytes(SLOTS % 100))
+    def rounds(self, more_than):
+        """Each round tries another share of the places, until enough have failed. A share's size depends on the build."""
+        for first in range(0, 100, 2 * SWEEP_PERCENT):
+            tried = bytes(not first <= number < first + 2 * SWEEP_PERCENT for number in range(100))
+            # The first byte counts the failures.
+            self.places.write_bytes(bytes([self.failures % 256]) + (tried * (SLOTS // 100 + 1))[1:SLOTS])
+            yield
+            if self.failures > more_than:
+                break
+        assert self.failures > more_than
 
     def results(self, attempt, *arguments, **options):
         """Yields one for each place at which no earlier attempt has had a failure."""
@@ -74,9 +81,8 @@ def check_advice(failing, questions):
 
 
 def test_a_command_fails_or_gives_the_same_advice(failing):
-    failing.shorten()
-    check_advice(failing, share(QUESTIONS))
-    assert failing.failures > 500 * SWEEP_PERCENT // 100
+    for _ in failing.rounds(more_than=500 * SWEEP_PERCENT // 100):
+        check_advice(failing, share(QUESTIONS))
 
 
 def test_an_incomplete_change_is_no_part_of_a_plan(failing):
@@ -96,15 +102,18 @@ def test_sql_fails_or_gives_the_same_rows(failing):
     assert failing.failures > 20
 
 
-def test_a_summary_fails_or_has_the_same_lines(failing):
-    failing.shorten()
+def check_summaries(failing):
     for node in NODE, *sorted(TESTDATA.glob('stories/*/controller')), TESTDATA / 'cases/brokers-share-an-address/node':
         for words in ('report', '--summary', node), ('diff', '--summary', '--since=20', node):
             wanted = kmeta(*words, statuses=None)
             for done in failing.kmeta(*words):
                 is_same = (done.returncode, done.stdout) == (wanted.returncode, wanted.stdout)
                 assert is_same or (done.returncode == 2 and 'memory' in done.stderr), done
-    assert failing.failures > SWEEP_PERCENT
+
+
+def test_a_summary_fails_or_has_the_same_lines(failing):
+    for _ in failing.rounds(more_than=SWEEP_PERCENT):
+        check_summaries(failing)
 
 
 @pytest.mark.long
