@@ -29,6 +29,8 @@ class Browser(contextlib.AbstractContextManager):
 
     def __exit__(self, *_):
         self.tmux('kill-server')
+        # The server exits a moment later, and the next browser must not connect to it.
+        Path(self.name).unlink(missing_ok=True)
 
     @property
     def pid(self):
