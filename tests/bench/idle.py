@@ -6,6 +6,7 @@ usage: idle.py NODE
 
 Prints a line for each view: its name, the seconds, and the peak memory in KiB.
 """
+import ctypes
 import fcntl
 import os
 import re
@@ -24,11 +25,15 @@ NO_OPS = 20
 
 
 def settled_seconds(pid):
+    """Uses the CPU clock of the process, since all no-ops together take only a few of the ticks in /proc."""
+    clock = ctypes.c_int()
+    if error := ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)):
+        raise OSError(error, os.strerror(error))
     before, now = -9, 0
-    while now > before + 1:
+    while now > before + .015:
         time.sleep(1)
-        before, now = now, sum(map(int, Path(f'/proc/{pid}/stat').read_text().split()[13:15]))
-    return now / os.sysconf('SC_CLK_TCK')
+        before, now = now, time.clock_gettime(clock.value)
+    return now
 
 
 def append_no_ops(count):
@@ -47,7 +52,6 @@ def measure(view, keys):
         seconds = (settled_seconds(browser.pid) - opened) / NO_OPS
         memory = re.search(r'VmHWM:\s*(\d+)', Path(f'/proc/{browser.pid}/status').read_text())[1]
     print(view, f'{seconds:.4f}', memory)
-    Path('tmux').unlink(missing_ok=True)
 
 
 if len(sys.argv) != 2:
