@@ -93,8 +93,8 @@ def test_a_gap_of_one_record_is_reported():
 
 
 def test_an_answer_is_whole_or_names_what_is_missing():
-    outcomes = set()
-    for number, dice in lots(250):
+    outcomes, expected = set(), {(True, False), (False, True)}
+    for number, dice in lots(250, lambda: expected <= outcomes):
         firsts = [0, *sorted(dice.sample(range(10, END, 5), 3))]
         write_log(firsts)
         lost = lose(dice, firsts)
@@ -118,7 +118,7 @@ def test_an_answer_is_whole_or_names_what_is_missing():
             elif is_outside:
                 assert done.returncode == 0, done.stderr
             outcomes.add((is_needed, is_outside))
-    assert {(True, False), (False, True)} <= outcomes
+    assert expected <= outcomes
 
 
 def test_a_state_is_whole_or_the_status_is_2():

@@ -91,15 +91,19 @@ def check_state(log, point, lossy):
 @pytest.mark.sweep
 def test_every_known_value_is_that_of_the_full_replay(log):
     offsets, counts = outside_transactions(log)[5:], []
-    for number, lot in lots(12, fewest=3):
+
+    def knows_enough():
+        known, total = map(sum, zip(*counts))
+        return known > total / 4
+
+    for number, lot in lots(12, knows_enough, fewest=3):
         start, point, snapshot = sorted(lot.sample(offsets, 3))
         with told(number, [start, point, snapshot]):
             age(log, start, snapshot)
             # The generated logs also have values that no snapshot at their metadata.version holds.
             lossy = set(map(key_of, differences(f'aged@{snapshot}', f'{log}@{snapshot}')))
             counts += [check_state(log, start, lossy), check_state(log, point, lossy)]
-    known, total = map(sum, zip(*counts))
-    assert known > total / 4
+    assert knows_enough()
 
 
 @pytest.mark.parametrize('log', COMPLETE_LOGS, ids=lambda log: log.name)
@@ -285,8 +289,8 @@ def test_history_covers_the_segments_and_prints_a_state_only_for_a_name(node):
 @pytest.mark.parametrize('log', COMPLETE_LOGS[-2:], ids=lambda log: log.name)
 def test_the_history_of_one_topic_is_its_part_of_all(log):
     """The records of the other topics are dropped unread."""
-    offsets, compared = outside_transactions(log)[5:], 0
-    for number, lot in lots(6):
+    offsets, compared = outside_transactions(log)[5:], set()
+    for number, lot in lots(6, lambda: compared):
         start, snapshot = sorted(lot.sample(offsets, 2))
         age(log, start, snapshot)
         changes = [each for each in kmeta_json('history', 'aged', 'topics', statuses=None) if each['entity'] == 'partition']
@@ -295,7 +299,7 @@ def test_the_history_of_one_topic_is_its_part_of_all(log):
                 own = kmeta_json('history', 'aged', f'topics/{topic}', statuses=None)
                 assert [each for each in own if each['entity'] == 'partition' and each.get('by')] == [
                     each for each in changes if each['key']['topic'] == topic and each.get('by')]
-                compared += 1
+                compared.add(topic)
     assert compared
 
 

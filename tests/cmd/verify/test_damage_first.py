@@ -32,8 +32,8 @@ def first_lines(home, words):
 
 
 def test_whatever_else_is_given_a_wrong_checksum_is_in_the_first_line_with_its_node(tmp_path):
-    home, tried = tmp_path / 'trial', 0
-    for number, lot in lots(60):
+    home, tried, needed = tmp_path / 'trial', set(), len([*numbers(60)]) / 2
+    for number, lot in lots(60, lambda: len(tried) >= needed):
         shutil.rmtree(home, ignore_errors=True)
         cluster = Cluster(lot, home)
         name, node = lot.choice(MORE), lot.choice([*cluster.disks])
@@ -44,10 +44,10 @@ def test_whatever_else_is_given_a_wrong_checksum_is_in_the_first_line_with_its_n
         disks = [path.name for path in sorted(home.glob('node-*'))]
         if len(disks) < 2 or not (damaged := spoil_checksum(lot, home)):
             continue
-        tried += 1
+        tried.add(number)
         lot.shuffle(disks)
         own = re.search(r'node.id=(\d+)|$', (home / damaged / 'meta.properties').read_text())[1]
         for line in first_lines(home, disks):
             assert 'damage' in line and re.search(rf'\b{damaged}\b|^node {own}: ', line), \
                 f'trial {number}: {damaged}, beside {cluster.accidents or (name, node)}'
-    assert 2 * tried >= len([*numbers(60)])
+    assert len(tried) >= needed
