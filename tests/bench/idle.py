@@ -51,7 +51,7 @@ def measure(view, keys):
         append_no_ops(NO_OPS)
         seconds = (settled_seconds(browser.pid) - opened) / NO_OPS
         memory = re.search(r'VmHWM:\s*(\d+)', Path(f'/proc/{browser.pid}/status').read_text())[1]
-    print(view, f'{seconds:.4f}', memory)
+    print(view, f'{seconds:.5f}', memory)
 
 
 if len(sys.argv) != 2:
