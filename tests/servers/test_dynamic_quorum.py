@@ -129,6 +129,11 @@ def find_survivor(c):
     return pytest.skip('this time, Kafka waited for no broker')
 
 
+def steps_left(c, *inputs):
+    ask(c, *inputs)
+    return [step.get('cause', step['kind']) for step in c.json('info', *inputs, statuses=(0,))['summary']['steps']]
+
+
 def test_the_survivor_may_not_lead(c):
     survivor = find_survivor(c)
     lost = sorted(c.settings.keys() - {survivor})
@@ -147,6 +152,7 @@ def test_the_survivor_may_not_lead(c):
         c.reassign(topic, partition, [survivor, *lost])
     until(lambda: all(len(each.isrs) == 3 for each in c.client.partitions(internal=True).values()))
     expect_service(c)
-    for inputs in [c.addresses()], all_directories(c):
-        ask(c, *inputs)
-        assert [step['kind'] for step in c.json('info', *inputs, statuses=(0,))['summary']['steps']] == ['all-well']
+    # Kafka elects the killed survivor uncleanly. kmeta warns of that, unless the recovery kept no other replica.
+    warned = ['unclean-election'] if len(c.json('image', 'new-kept')['brokers']) > 1 else []
+    assert steps_left(c, c.addresses()) == (warned or ['all-well'])
+    assert steps_left(c, *all_directories(c)) == ['all-well', *warned]
