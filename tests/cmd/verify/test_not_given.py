@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What was denied, mistyped or not given is not called missing, damaged or well."""
 import fcntl
+import re
 import shutil
 from pathlib import Path
 
@@ -54,6 +55,7 @@ def test_each_denied_offsets_file_counts_once(disk):
         assert f'\n{count} error' in ask('verify --before-start mnt', 2).stdout
         assert '"clean' not in ask('info --json mnt', 2).stdout
         ask('info --partitions mnt', 2)
+        assert re.search(rf"^at risk: .*mnt/{disk}.*as the file's owner, [^;]*$", ask('recover -n --voters=1 mnt', 1).stdout, re.M)
         assert ask(f'verify mnt/{disk}', 2).stdout.startswith('not checked')
 
 
