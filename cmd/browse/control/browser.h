@@ -15,7 +15,7 @@ enum { TYPED_LIMIT = 64 };
 
 struct typed_key {
 	int key;
-	bool is_pasted;
+	unsigned paste; /* see terminal_paste() */
 };
 
 /* The keys of --command, and keys that the user typed meanwhile. */
@@ -37,7 +37,7 @@ struct browser {
 	time_t hosts_said;    /* when kmeta-fetch said something last */
 	bool is_behind;       /* the view waits for more keys before it follows the cursor, */
 	int64_t behind_until; /* at least until this time in ms */
-	bool took_paste;      /* the last key that was pressed came from a paste */
+	unsigned taken_paste; /* the paste of the last key that was pressed; 0: none */
 	bool quit;
 };
 

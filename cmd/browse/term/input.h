@@ -28,6 +28,7 @@ struct inputs {
 	int click_y, click_x; /* of the last click, or turn of the wheel */
 	struct input ahead;   /* read too early */
 
+	unsigned pastes;       /* how many have begun */
 	int64_t pasting_until; /* a limit, in case the end of a paste is lost */
 	struct {
 		/* The state of an incomplete sequence: of a key, the mouse, or a late answer. */

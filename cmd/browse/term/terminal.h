@@ -23,8 +23,8 @@ void terminal_redraw(void);
 /* Returns the next key, or PRESS_NONE. */
 int terminal_key(struct terminal *t);
 
-/* True if the last key is a part of pasted text. */
-bool terminal_is_pasting(const struct terminal *t);
+/* Returns the number of the paste that the last key is a part of, from 1 on. 0: it was typed. */
+unsigned terminal_paste(const struct terminal *t);
 
 /* Waits for a key, for a byte from the descriptor "wake", or until the time is over. */
 void terminal_wait(struct terminal *t, int wake, int milliseconds);

@@ -44,6 +44,8 @@ def test_a_stray_paste_replaces_a_message_but_not_the_answer_to_its_first_line()
         browser.tmux('send-keys', ':')
         paste(browser, 'nowhere\nX')
         browser.sees("'nowhere'")
+        paste(browser, 'X')
+        browser.sees('pasted text was ignored')
 
 
 def test_a_paste_reaches_a_prompt_that_was_typed_during_a_command():
