@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include "core/base/path.h"
 #include "core/base/quote.h"
 #include "core/print/scalar.h"
 
@@ -18,7 +19,7 @@ void common_offer_script(const struct common *c, struct plan *p, const char *out
 	buffer_text(call, " -o sh");
 	if (!out)
 		return;
-	quote_after(call, " --out=", bytes_at(out, strlen(out) - (out[strlen(out) - 1] == '/')));
+	quote_after(call, " --out=", path_trim_slashes(bytes_of(out)));
 	buffer_text(call, "-again");
 }
 

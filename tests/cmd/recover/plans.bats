@@ -20,6 +20,11 @@ make_script() {
 	kmeta-snapshot -q -o sh --voters=1 --out=new controller-1 broker-11 >plan.sh
 }
 
+@test "the offered script writes beside the result, however many slashes end --out" {
+	run -0 kmeta recover --voters=1 --out=new// "$TESTDATA/cases/data-in-strays"
+	[[ $output == *' -o sh --out=new-again >plan.sh'* ]]
+}
+
 @test "a script exchanges the log, can run again, and takes everything back" {
 	local shell
 	make_script
