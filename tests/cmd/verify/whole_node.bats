@@ -303,3 +303,15 @@ PYTHON
 	run -1 kmeta data
 	[[ $output == *"orders-1 is owned by user 0"*"chown -R -H 4321:4321 $PWD/data"$'\n'* ]]
 }
+
+@test "a file of root that Kafka's user may not read is named in the verdict" {
+	[ "$(id -u)" = 0 ] || skip "needs root"
+	need_nobody
+	open_directory
+	cp -r data "$public"
+	chown -R 65534:65534 "$public/data"
+	chown 0:0 "$public/$own/quorum-state"
+	chmod 600 "$public/$own/quorum-state"
+	run -2 --separate-stderr as_nobody "$KMETA_BIN/kmeta-info" "$public/data"
+	[[ ${lines[0]} == "not checked: Kafka cannot start"*"quorum-state is owned by user 0"* && ${lines[1]} == *chown* ]]
+}
