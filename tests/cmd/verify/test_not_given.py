@@ -39,8 +39,17 @@ def test_the_partitions_of_an_incomplete_archive_are_no_all_clear():
 def test_a_denied_leftover_beside_the_log_leaves_the_archive_complete():
     shutil.copytree(TESTDATA / 'nodes/two-disks', 'mnt')
     Path('mnt/data', METADATA, 'quorum-state.bak').touch(0)
+    Path('mnt/data', METADATA, 'backup').mkdir(0)
     ask('collect --out=new.tar mnt', 1)
     ask('info new.tar', 0)
+
+
+@pytest.mark.parametrize('name', ['quorum-state', 'leader-epoch-checkpoint', 'partition.metadata'])
+def test_a_denied_file_of_kafka_beside_the_log_makes_the_archive_incomplete(name):
+    shutil.copytree(TESTDATA / 'nodes/two-disks', 'mnt')
+    Path('mnt/data', METADATA, name).chmod(0)
+    ask('collect --out=new.tar mnt', 1)
+    assert ask('info new.tar', 2).stdout.startswith('not checked')
 
 
 @pytest.mark.parametrize('disk', ['data', 'more'])
@@ -110,6 +119,15 @@ def test_lost_and_found_blocks_a_broker_only_in_log_dirs(config):
     for status, disk in enumerate(('meta', 'data')):
         Path(disk, 'lost+found').mkdir()
         ask(f'verify --before-start {config} meta data', status)
+
+
+def test_lost_and_found_blocks_a_broker_whose_partitions_have_all_left_that_disk():
+    unpack('clusters/jbod-4.3.1.tar.gz')
+    for partition in Path('first/node-3').glob('[a-z]*-[0-9]*'):
+        partition.rename(Path('first/node-3b', partition.name))
+    Path('first/node-3/lost+found').mkdir()
+    said = ask('verify --before-start --role=broker first/node-3 first/node-3b', 1).stdout
+    assert said.startswith('cannot start') and 'lost+found' in said
 
 
 @pytest.mark.parametrize('lines', ['log.dirs=data', 'log.dirs=data/ metadata.log.dir=data',
