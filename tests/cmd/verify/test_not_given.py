@@ -64,7 +64,8 @@ def test_each_denied_offsets_file_counts_once(disk):
         assert f'\n{count} error' in ask('verify --before-start mnt', 2).stdout
         assert '"clean' not in ask('info --json mnt', 2).stdout
         ask('info --partitions mnt', 2)
-        assert re.search(rf"^at risk: .*mnt/{disk}.*as the file's owner, [^;]*$", ask('recover -n --voters=1 mnt', 1).stdout, re.M)
+        said = ask('recover -n --voters=1 mnt', 1).stdout
+        assert re.search(rf"^at risk: .*mnt/{disk}.*as the file's owner, [^;\n]*$", said, re.M)
         assert ask(f'verify mnt/{disk}', 2).stdout.startswith('not checked')
 
 
@@ -125,6 +126,7 @@ def test_lost_and_found_blocks_a_broker_whose_partitions_have_all_left_that_disk
     unpack('clusters/jbod-4.3.1.tar.gz')
     for partition in Path('first/node-3').glob('[a-z]*-[0-9]*'):
         partition.rename(Path('first/node-3b', partition.name))
+    Path('first/node-3/recovery-point-offset-checkpoint').unlink()
     Path('first/node-3/lost+found').mkdir()
     said = ask('verify --before-start --role=broker first/node-3 first/node-3b', 1).stdout
     assert said.startswith('cannot start') and 'lost+found' in said
