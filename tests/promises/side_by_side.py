@@ -43,6 +43,7 @@ LOG = '__cluster_metadata-0'
 SENTENCES = {'before', 'damage', 'detail', 'effects', 'error', 'first', 'loss', 'message', 'next', 'order', 'remarks',
              'report', 'stateUnknown', 'text'}
 ABSENT = '(absent)'
+TIMEOUT = 120
 # 1.3.0 takes gigabytes and minutes for this case.
 TOO_LARGE = 'record-with-millions-of-fields'
 OTHER_TYPE = ' (another type)'
@@ -259,23 +260,32 @@ def surroundings(path, scratch):
     return {'env': {'TZ': 'UTC'}}
 
 
+def command_line(commands: pathlib.Path, question: str, paths: list[pathlib.Path], scratch: str) -> list[object]:
+    """A question begins with the name of a command's own program, or else with "kmeta"."""
+    name, *words = shlex.split(question if 'IN' in question else question + ' IN')
+    line = [*(AS_PLAIN_USER if any(DENIED in str(path) for path in paths) else ()),
+            commands.absolute() / (name if name == 'kmeta' else f'kmeta-{name}')]
+    for word in words:
+        if 'IN' in word:
+            line += [word.replace('IN', str(path)) for path in paths]
+        else:
+            line.append(word.replace('OUT', f'{scratch}/out'))
+    return line
+
+
+def run_in_pipe(line: list[object], **options: object) -> tuple[object, bytes, bytes]:
+    try:
+        done = subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, timeout=TIMEOUT, **options)
+    except subprocess.TimeoutExpired:
+        return 'none', b'', b''
+    return done.returncode, done.stdout, done.stderr
+
+
 def ask(commands, question, paths):
     """Returns the status, the output, and whether the command line was refused."""
     with tempfile.TemporaryDirectory() as scratch:
-        name, *words = shlex.split(question if 'IN' in question else question + ' IN')
-        line = [*(AS_PLAIN_USER if DENIED in str(paths[0]) else ()), commands.absolute() / f'kmeta-{name}']
-        for word in words:
-            if 'IN' in word:
-                line += [word.replace('IN', str(path)) for path in paths]
-            else:
-                line.append(word.replace('OUT', f'{scratch}/out'))
-        try:
-            done = subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, timeout=120,
-                                  **surroundings(paths[0], scratch))
-        except subprocess.TimeoutExpired:
-            return 'none', b'', False
-    done.stdout = done.stdout.replace(scratch.encode(), b'SCRATCH')
-    return done.returncode, done.stdout, done.stderr.endswith(b' --help)\n')
+        status, output, errors = run_in_pipe(command_line(commands, question, paths, scratch), **surroundings(paths[0], scratch))
+    return status, output.replace(scratch.encode(), b'SCRATCH'), errors.endswith(b' --help)\n')
 
 
 def beginning(verdict):

@@ -1,0 +1,151 @@
+# SPDX-License-Identifier: Apache-2.0
+"""questions.py: what changes.py asks. It adds texts, screens and inputs to those of side_by_side.py."""
+import gzip
+import math
+import random
+import shlex
+import shutil
+import tarfile
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import NamedTuple
+
+import side_by_side as released
+from side_by_side import LOG, TESTDATA
+
+PIPE = ''
+SIZES = '80x24', '160x45'
+SAMPLE = TESTDATA / released.NAMED[0]
+
+Input = tuple[list[Path], tuple[str, ...]]
+
+
+class Question(NamedTuple):
+    words: str
+    terminal: str  # PIPE, or one of SIZES
+    paths: tuple[Path, ...]
+
+
+def screens(*keys: str) -> tuple[str, ...]:
+    return tuple(f'browse --print --size=SIZE {shlex.quote("--command=" + each)}' for each in keys)
+
+
+COMMANDS = ('dump', 'verify', 'image', 'diff', 'history', 'stat', 'info', 'report', 'snapshot', 'recover', 'salvage', 'collect',
+            'fetch', 'sql', 'redact', 'browse')
+TABLES = ('topics', 'partitions', 'brokers', 'controllers', 'voters', 'features', 'acls', 'access', 'configs', 'quotas', 'users',
+          'snapshots')
+
+OF_ANYTHING = 'kmeta IN', 'verify'
+OF_DISKS = ('info -v', 'info --partitions', 'verify --before-start', 'report', 'report --summary', 'salvage --out=OUT',
+            'kmeta recover --out=OUT')
+OF_ONE_LOG = ('dump --tail=40', 'kmeta topics', 'image --problems -v', 'diff --summary IN@start IN', *screens('G'))
+
+# An input gets all of these if it is an example. The many other inputs take turns.
+MORE_OF_DISKS = ('info -o sh', 'verify --release=3.9', 'report -v', 'report -o html', 'report -o markdown',
+                 'report --summary -o json', 'snapshot -n -v --voters=1 --out=OUT', 'snapshot -o sh --out=OUT',
+                 'snapshot -n --keep-brokers=1,11 --out=OUT', 'collect --out=OUT.tar', *screens('G=', 'G=n<Enter>', 'G!'))
+MORE_OF_ONE_LOG = (
+    'dump -n 1000', 'dump --pretty -n 40', 'dump --hex -n 20', 'dump --reverse --color=always -n 200', 'dump --topic=orders',
+    'dump --topic=orders-0,nothing', 'dump --topic=ordres', 'dump --broker=1,977 -n 200', 'dump --grep=orders', 'dump --count',
+    'dump --since=end-5s', 'dump --snapshot -n 200', 'dump -o arrow', 'stat', 'image', 'image --restart',
+    'image --without=1,11 --problems', 'image -o hash', 'image -o records', 'image IN orders-0', 'kmeta topics IN@145',
+    'kmeta topics IN orders', 'kmeta topics --wide --sort=-partitions', 'kmeta configs --all IN orders',
+    *(f'kmeta {table}' for table in TABLES[1:]),
+    'history -n 300 IN *', 'history --leaders -n 300', 'history --elections', 'history --brokers', 'history IN nothing',
+    'history IN features', 'history IN orders', 'report --summary --since=end-20s',
+    'diff IN@start IN', 'diff --stat IN@start IN', 'diff --by-name IN@start IN', 'diff -o sh IN IN@40', 'diff -o sh IN@40 IN',
+    'diff --partial IN@40 IN@90', 'diff --log IN@40 IN', 'diff --since=14:15:23', 'diff --partial --since=end-1d',
+    'diff --summary -o json IN@40 IN', 'diff IN@40 IN@90 IN', 'snapshot --out=OUT IN@90',
+    'snapshot --metadata-version=3.6 --out=OUT',
+    *(f'sql IN "select * from {table} limit 50"' for table in ('history', 'findings', 'brokers', 'records', 'events')),
+    'redact --key-file=KEY --out=OUT',
+    *screens('G<PageUp>', 'Gw', 'G<Enter>', 'Gs', 'Gszjjj<Enter>j<Enter>', 'GT', 'GTz<PageDown>', 'GP', 'GB', 'GC', 'GS', 'GA',
+             'GU', 'GL', 'GBo', 'Gd', '50%maGdz', 'Gt', 'GE', 'GE<Enter>', 'GO', 'GOd', 'GTc', 'GTa', '50%s', 'GT[', '}})', 'G,',
+             '&topic=orders<Enter>G', '&offset>10 !CONFIG<Enter>', '/orders<Enter>n', 'GP&leader=1<Enter>', 'GA/read<Enter>',
+             'GP<Right>>b', ':to<Tab>', ':@end-5s<Enter>', 'Gvkky', 'G?'))
+TURNS = 12
+
+USAGE = (*(f'kmeta {command} {option}' for command in (*COMMANDS, TABLES[0]) for option in ('--help', '--no-such-option')),
+         'kmeta --help', 'kmeta dmup', 'verify --list', 'dump --type=TOPICS', 'dump --since=never', 'kmeta topics --sort=size')
+OF_A_NODE = released.OF_DISKS + released.OF_ONE_LOG
+
+
+# ---- inputs ----
+
+
+def unpacked(archive: Path, folder: Path) -> Path:
+    with tarfile.open(archive) as packed:
+        packed.extractall(folder)
+    return folder
+
+
+def long_names(place: Path) -> Iterator[Input]:
+    for archive in sorted(TESTDATA.glob('names/*.tar.xz')):
+        yield sorted(unpacked(archive, place / 'names').iterdir()), OF_A_NODE
+
+
+def sample(_place: Path) -> Iterator[Input]:
+    yield [SAMPLE], OF_A_NODE + USAGE
+
+
+def archives(place: Path) -> Iterator[Input]:
+    for name, top in ('node', SAMPLE), ('log', SAMPLE / LOG), ('quorum', released.HEALTHY):
+        for form in 'gztar', 'zip':
+            archive = Path(shutil.make_archive(str(place / name), form, top.parent, top.name))
+            yield [archive], OF_A_NODE
+    whole = (place / 'node.tar.gz').read_bytes()
+    for name, content in (('truncated', whole[:len(whole) // 2]), ('joined', whole * 2), ('twice', gzip.compress(whole)),
+                          ('through-a-terminal', whole.replace(b'\n', b'\r\n'))):
+        (place / f'{name}.tar.gz').write_bytes(content)
+        yield [place / f'{name}.tar.gz'], OF_A_NODE
+    for archive in sorted(TESTDATA.glob('cases/*/*.tar*')):
+        yield [archive], OF_A_NODE if archive.name.startswith('node') else released.OF_DISKS
+
+
+def text_dumps(_place: Path) -> Iterator[Input]:
+    for text in sorted((*TESTDATA.glob('sample-answers/*.dump.txt'), *TESTDATA.glob('real/kraft-[34].[34]/**/*.dump.txt'))):
+        yield [text], OF_A_NODE
+
+
+def wrong_inputs(place: Path) -> Iterator[Input]:
+    (place / 'empty').mkdir()
+    for path in place / 'missing', place / 'empty', TESTDATA.parent / 'LICENSE':
+        yield [path], OF_A_NODE
+
+
+# A group of differences shows its first input, so the most readable come first.
+INPUTS = {'sample': sample, 'names': long_names, **released.INPUTS, 'archives': archives, 'texts': text_dumps,
+          'wrong': wrong_inputs}
+EXAMPLES = 'names', 'sample', 'aged'
+
+
+# ---- questions ----
+
+
+def forms(words: str) -> list[tuple[str, str]]:
+    """Returns the words and the terminal of each way to ask."""
+    if 'SIZE' in words:
+        return [(words.replace('SIZE', size), PIPE) for size in SIZES]
+    return [(words, terminal) for terminal in ((PIPE,) if ' -o ' in words else (PIPE, *SIZES))]
+
+
+def questions_of(kind: str, inputs: Iterable[Input]) -> Iterator[Question]:
+    for paths, own in inputs:
+        has_disks, is_one_log = (set(each) <= set(own) for each in (released.OF_DISKS, released.OF_ONE_LOG))
+        always = own + OF_ANYTHING + OF_DISKS * has_disks + OF_ONE_LOG * is_one_log
+        lot = random.Random(repr([path.parts[-3:] for path in paths]))
+        for words in always + MORE_OF_DISKS * has_disks + MORE_OF_ONE_LOG * is_one_log:
+            if kind in EXAMPLES or words in OF_ANYTHING:
+                yield from (Question(*form, tuple(paths)) for form in forms(words))
+            elif words in always or not lot.randrange(TURNS):
+                yield Question(*lot.choice(forms(words)), tuple(paths))
+
+
+def sampled(questions: Iterable[Question], percent: int, seed: str) -> Iterator[Question]:
+    """Every question keeps at least one input."""
+    by_form = defaultdict(list)
+    for question in questions:
+        by_form[question.words, question.terminal].append(question)
+    for form, alike in by_form.items():
+        yield from random.Random(f'{seed} {form}').sample(alike, math.ceil(len(alike) * percent / 100))
