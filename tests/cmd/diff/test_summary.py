@@ -49,6 +49,7 @@ def check_is_named(change, summary):
 def test_every_change_is_on_a_line_or_in_a_count():
     logs = [NODE / METADATA, *sorted(TESTDATA.glob(f'stories/*/**/{METADATA}'))]
     ends = {log: end_of(log) for log in logs}
+    kinds = set()
     for number, lot in lots(60):
         log = lot.choice(logs)
         words = [f'{log}@{lot.randrange(ends[log])}' for _ in range(2)]
@@ -56,6 +57,7 @@ def test_every_change_is_on_a_line_or_in_a_count():
         with told(number, words):
             changes, summary = objects(*words), objects('--summary', *words)
             assert sum(each['changes'] for each in summary) == len(changes)
+            kinds |= {change['entity'] for change in changes}
             assert all(each['text'] for each in summary if each['change'] == 'changed')
             if '--by-name' in words:
                 continue
@@ -65,6 +67,7 @@ def test_every_change_is_on_a_line_or_in_a_count():
                 check_is_named(change, summary)
             offline = sum(change['fields'].get('leader', [0, 0])[1] == -1 for change in changes)
             assert offline == sum(each['fields']['partitions'] for each in summary if each['name'] == 'offline')
+    assert 'partition' in kinds
 
 
 @pytest.mark.parametrize(('before', 'after', 'expected'), [
@@ -243,3 +246,14 @@ def test_unknown_is_never_equal():
 def test_a_dump_without_its_start_names_the_way_out(tmp_path):
     (tmp_path / 'late.json').write_text(kmeta('dump', '--json', '--since=730', NODE).stdout)
     assert 'dump --checkpoint' in kmeta('diff', 'late.json', NODE, statuses=(2,)).stderr
+
+
+def test_a_partition_without_replicas_counts_wherever_it_is(tmp_path):
+    before = snapshot(tmp_path, 10, [])
+    found = set()
+    for empty in range(3):
+        replicas = [[] if number == empty else [1, 2] for number in range(3)]
+        partitions = [made.partition(A, number, each, [1], 0) for number, each in enumerate(replicas)]
+        after = snapshot(tmp_path, 20, [made.topic('orders', A), *partitions])
+        found |= {line for line in lines('--summary', before, after) if '3 partitions' in line}
+    assert len(found) == 1
