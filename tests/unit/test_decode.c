@@ -242,7 +242,7 @@ Test(decode, any_byte_changed, .timeout = 120)
 	kmeta_fields_release(&fields);
 }
 
-/* ---- hand-made records ---- */
+/* ---- constructed records ---- */
 
 #define ID       "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\x09"
 #define ID_LATER "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\x0a"

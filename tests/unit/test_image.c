@@ -303,7 +303,7 @@ Test(image, copy_has_place_and_quorum)
 	kmeta_image_free(copy);
 }
 
-/* ---- states made by hand ---- */
+/* ---- constructed states ---- */
 
 static void apply_topic(struct kmeta_image *image, const char *name, uint64_t number)
 {

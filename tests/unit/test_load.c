@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* test_load.c: the state of hand-made directories, or the reason why it cannot be loaded. */
+/* test_load.c: the state of constructed directories, or the reason why it cannot be loaded. */
 #include <kmeta.h>
 
 #include "checkpoints.h"

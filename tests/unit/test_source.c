@@ -22,7 +22,7 @@ TestSuite(source, .init = scratch_begin, .fini = scratch_end, .timeout = 60);
 		                 wanted);                                                   \
 	} while (0)
 
-/* ---- one file, damaged by hand ---- */
+/* ---- one file, damaged on purpose ---- */
 
 /*
  * A file of five batches, offsets 0 to 14, of 94 bytes each: how it is damaged, and what is read.

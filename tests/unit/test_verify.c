@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* test_verify.c: the findings in hand-made directories. */
+/* test_verify.c: the findings in constructed directories. */
 #include <kmeta.h>
 
 #include "checkpoints.h"
