@@ -34,7 +34,9 @@ def plain(item):
 
 @pytest.mark.parametrize('log', logs, ids=lambda log: str(log.relative_to(testdata)))
 def test_records_of_real_logs(log):
-    assert [plain(record) for record in kmeta.records(log)] == printed('dump', log)
+    records = [plain(record) for record in kmeta.records(log)]
+    assert records == printed('dump', log)
+    assert 'LEADER_CHANGE' in {record['type'] for record in records}
 
 
 def test_report_yields_the_entries_of_the_summary():

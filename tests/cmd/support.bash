@@ -62,6 +62,40 @@ long_test() {
 	! is_brief || skip "long test"
 }
 
+# compare_nonempty PROGRAM ARGUMENT...: refuses an empty first input, since two commands that fail print the same.
+# To compare what may be empty, write "command diff".
+compare_nonempty() {
+	local words=("$@") first=1 copy=$BATS_RUN_TMPDIR/compared-$BASHPID
+	until ((first == $# - 1)) || [[ ${words[first]} == - || -e ${words[first]} ]]; do
+		first=$((first + 1))
+	done
+	if [[ ${words[first]} == - || -p ${words[first]} ]]; then
+		cat "${words[first]}" >"$copy"
+		words[first]=$copy
+	fi
+	[[ -s ${words[first]} || -d ${words[first]} ]] || {
+		echo "$*: the first input is empty" >&2
+		return 2
+	}
+	builtin command "${words[@]}"
+}
+
+diff() {
+	compare_nonempty diff "$@"
+}
+
+cmp() {
+	compare_nonempty cmp "$@"
+}
+
+# same_text TEXT TEXT: they are equal, and not empty
+same_text() {
+	[[ -n $1 && $1 == "$2" ]] || {
+		printf 'these are empty or differ:\n%s\n--\n%s\n' "$1" "$2"
+		return 1
+	}
+}
+
 # nearby PATH: prints a relative name for a path in the test data, which has no blank wherever the checkout is
 nearby() {
 	[ -e testdata ] || ln -s "$TESTDATA" testdata
@@ -121,7 +155,8 @@ is_sanitized() {
 # The leak sanitizer does not work in a traced process.
 need_strace() {
 	command -v strace >/dev/null || skip "needs strace"
-	export ASAN_OPTIONS=detect_leaks=0
+	# With a log file, ASan begins with calls of mkdir, which would use up an injected fault.
+	export ASAN_OPTIONS=${ASAN_OPTIONS:+$ASAN_OPTIONS:}detect_leaks=0:log_path=stderr UBSAN_OPTIONS=${UBSAN_OPTIONS-}:log_path=stderr
 }
 
 # A build with --coverage writes its own files, beside its objects.
@@ -205,7 +240,7 @@ records_of() {
 	"$KMETA_BIN/kmeta-image" --show-secrets --newest -o records "$1"
 }
 
-# fold: prints each entity as the records and changes on standard input leave it
+# fold: prints each entity as the records and changes on standard input leave it; "{}" if there is none
 fold() {
 	jq -nS -f "$scripts/fold.jq"
 }

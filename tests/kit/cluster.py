@@ -231,7 +231,7 @@ class Cluster(Hosts):
         self.change_voters(node, 'remove-controller', '--controller-id', node, '--controller-directory-id', directory_id(node))
 
     def kmeta(self, *words, statuses=(0,)):
-        return kmeta(*words, cwd=self.home, statuses=statuses).stdout
+        return kmeta(*words, cwd=self.home, statuses=statuses, may_be_silent=True).stdout
 
     def json(self, *words, statuses=(0, 1)):
         """Returns the last object that a command of kmeta prints, if any."""

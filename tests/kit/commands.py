@@ -9,7 +9,8 @@ from pathlib import Path
 
 PROJECT = Path(__file__).resolve().parents[2]
 TESTDATA = Path(os.environ.get('TESTDATA', PROJECT / 'testdata')).absolute()
-CORPUS = os.path.abspath(os.environ.get('CORPUS', os.path.join(PROJECT, '..', 'shared', 'corpus')))
+# A directory with more inputs, laid out like testdata, or ''.
+CORPUS = os.path.abspath(os.environ['CORPUS']) if os.environ.get('CORPUS') else ''
 BIN = Path(os.environ.get('KMETA_BIN', PROJECT / 'build/release')).absolute()
 NEWEST = re.search(r'(?m)^releases .* (\d+\.\d+)\.\d+$', (PROJECT / 'tools/schemas.txt').read_text())[1]
 
@@ -33,11 +34,20 @@ def shell(script, **options):
     return run('sh', '-ec', script, **{'env': environment(), **options})
 
 
-def kmeta(*words, **options):
-    """Starts a command's own program, which saves a process, or else kmeta."""
+def kmeta(*words, may_be_silent=False, **options):
+    """Starts a command's own program, which saves a process, or else kmeta.
+
+    Refuses a crash, and a success without any output, since two such answers would be equal.
+    """
+    if options.get('statuses', ()) is None:
+        options['statuses'] = 0, 1, 2
     if words and (program := BIN / f'kmeta-{words[0]}').exists():
-        return run(program, *words[1:], **options)
-    return run(BIN / 'kmeta', *words, **options)
+        done = run(program, *words[1:], **options)
+    else:
+        done = run(BIN / 'kmeta', *words, **options)
+    if not (may_be_silent or words[:1] == ('diff',) or '-q' in words or '--quiet' in words or done.stdout is None):
+        assert done.returncode or done.stdout or done.stderr, f'{done.args}: status 0 without output'
+    return done
 
 
 def kmeta_json(command, *words, **options):

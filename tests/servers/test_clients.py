@@ -139,7 +139,8 @@ def fetch(configuration, *options, status=0, timeout=60):
     """Returns its messages."""
     shutil.rmtree('copy', ignore_errors=True)
     Path('client.properties').write_text(configuration[0], encoding='latin-1')
-    return kmeta('fetch', '--command-config=client.properties', '--out=copy', configuration[1], *options, statuses=(status,),
+    return kmeta('fetch', '--command-config=client.properties', '--out=copy', configuration[1], *options,
+                 may_be_silent=True, statuses=(status,),
                  timeout=timeout).stderr
 
 

@@ -20,3 +20,26 @@ load ../cmd/support
 		[[ $(printf '%b\n' "${turns#*|}" | awk -f "$project/tests/bench/base.awk") == "${turns%|*}"* ]]
 	done
 }
+
+@test "diff and cmp refuse an empty first input, and still compare" {
+	touch empty
+	for program in diff cmp; do
+		run -2 $program empty empty
+		run -2 $program <(true) <(true)
+		run -2 $program - empty <empty
+		run -1 $program <(echo a) <(echo b)
+		echo a | $program - <(echo a)
+	done
+}
+
+@test "a sanitizer's report fails a test that loses the status in a pipe" {
+	long_test
+	echo 'int main(int count, char **words) { return count + 0x7fffffff + !words; }' >overflow.c
+	cc -fsanitize=undefined -o overflow overflow.c || skip "needs the sanitizer's library"
+	mkdir -p build/tests/results/sanitizers
+	touch build/tests/results/missing
+	printf '#!/bin/sh\n"%s/overflow" | cat\necho 1 passed, 0 failed\n' "$PWD" >piped
+	chmod +x piped
+	run -0 "$project/tests/run" "$PWD/build" --one script "$PWD/piped"
+	[[ $output == *'FAIL: a sanitizer wrote '*'signed integer overflow'*'piped: 1 of 2 '* ]]
+}

@@ -259,14 +259,21 @@ Test(jaas, wrong_text)
 Test(jaas, truncated_text)
 {
 	static const char all[] = "M required a=\"b\\\"c\" d='e' f = g;";
+	static const char *const options[][2] = { { "a", "b\"c" }, { "d", "e" }, { "f", "g" } };
 
 	for (size_t size = 0; size < sizeof(all); size++) {
 		char *text = strndup(all, size), *name, *value;
 		struct jaas j;
+		size_t count = 0;
 
 		if (jaas_begin(&j, text))
-			while (jaas_next(&j, &name, &value))
-				;
+			for (; jaas_next(&j, &name, &value); count++) {
+				cr_assert_lt(count, 3);
+				cr_assert_str_eq(name, options[count][0], "at %zu", size);
+				cr_assert(!*value || *value == options[count][1][0]);
+				cr_assert_leq(strlen(value), strlen(options[count][1]));
+			}
+		cr_assert(count == 3 || size < sizeof(all) - 1);
 		free(text);
 	}
 }

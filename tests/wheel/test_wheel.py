@@ -82,7 +82,7 @@ def test_every_command(same, path):
 def test_the_whole_corpus(same):
     """One start for all logs, since a start takes longer than a log."""
     corpus = Path(CORPUS, 'real')
-    top = corpus if corpus.is_dir() else DATA
+    top = corpus if CORPUS and corpus.is_dir() else DATA
     logs = share(sorted(str(path.relative_to(top)) for path in top.rglob('__cluster_metadata-0')))
     for words in ['dump', '-o', 'json'], ['stat'], ['verify', '--skip=nodes']:
         assert same(*words, *logs, cwd=top)[1]

@@ -70,6 +70,7 @@ load ../browse_terminal
 	for keys in '' '<Enter>' s d mad t = E '?' 'G:topics<Enter>' 'G:topics<Enter>o'; do
 		press "$keys"
 		[[ $output != *… ]]
+		[[ ${lines[-1]} =~ /\ search|q\ close|differences|changes ]]
 	done
 }
 

@@ -117,13 +117,16 @@ PYTHON
 }
 
 @test "damage is searched line by line" {
-	for address in $(share testdata/faults/*/*.log); do
+	local searched=0
+	for address in testdata/faults/garbage-at-end/*.log $(share testdata/faults/*/*.log); do
 		"$KMETA_BIN/kmeta-dump" --utc "$address" >lines 2>/dev/null || true
 		word=$(grep -oE '[a-z]{5,}-[0-9a-z-]+' lines | tail -1)
 		[ -n "$word" ] || continue
 		press "G/$word<Enter>" 100x24 "$address"
 		shows_no "^not found"
+		searched=$((searched + 1))
 	done
+	[ "$searched" -gt 0 ]
 }
 
 # ---- memory ----

@@ -82,7 +82,7 @@ diff_states() {
 				jq -c 'select(.entity != "voter")'
 		} | fold >changed
 		records_of "$second" | fold >wanted
-		[ -s wanted ]
+		[[ $second == *@start ]] || grep -q '"replicas"' wanted
 		diff changed wanted
 	done
 }

@@ -38,7 +38,7 @@ history_of() {
 			"$KMETA_BIN/kmeta-history" --show-secrets -o json "$address" "${everything[@]}"
 		} | fold >told
 		records_of "$address" | fold >wanted
-		[ -s wanted ]
+		grep -q '"replicas"' wanted
 		diff told wanted
 	done
 }
@@ -366,6 +366,7 @@ kmeta-history: 'brokers/13' not found; did you mean brokers/11 or brokers/12?" ]
 	from_file=$("$KMETA_BIN/kmeta-history" -o json "$segment" '*')
 	[ "$(gzip -c "$segment" | "$KMETA_BIN/kmeta-history" -o json - '*')" = "$from_file" ]
 	[ "$("$KMETA_BIN/kmeta-history" -o json - '*' <"$segment")" = "$from_file" ]
+	[[ $from_file == *'"topic":"orders"'* ]]
 }
 
 @test "a stream or file may be a checkpoint with its log after it" {

@@ -41,6 +41,7 @@ unreadable() {
 	dump only
 	[ "$status" -eq 0 ]
 	[ "$output" = "$("$KMETA_BIN/kmeta-dump" "$checkpoint")" ]
+	[[ $output == *SNAPSHOT_HEADER*SNAPSHOT_FOOTER* ]]
 }
 
 @test "a file and a directory without permission to read" {

@@ -73,12 +73,12 @@ orders=6Iw0X54eRwa0cl6YaNpYAg
 @test "--time: ranges, zones, relative" {
 	same_as_jq '.timestamp >= 1795529730000 and .timestamp < 1795529740000' \
 		--time=2026-11-24T14:15:30..2026-11-24T14:15:39
-	same_as_jq '.timestamp >= 1795529730000 and .timestamp < 1795529731000' --time=2026-11-24T14:15:30Z
-	same_as_jq '.timestamp >= 1795529730000 and .timestamp < 1795529731000' --time=2026-11-24T16:15:30+02:00
+	same_as_jq '.timestamp >= 1795529735000 and .timestamp < 1795529736000' --time=2026-11-24T14:15:35Z
+	same_as_jq '.timestamp >= 1795529735000 and .timestamp < 1795529736000' --time=2026-11-24T16:15:35+02:00
 	same_as_jq '.timestamp < 1795529722000' --time=..2026-11-24T14:15:21
 	same_as_jq '.timestamp >= 1795529760000' --time=2026-11-24T14:16..
 	same_as_jq 'true' --time=2026-11-24
-	TZ=EST5 same_as_jq '.timestamp >= 1795529730000 and .timestamp < 1795529731000' --time=2026-11-24T09:15:30
+	TZ=EST5 same_as_jq '.timestamp >= 1795529735000 and .timestamp < 1795529736000' --time=2026-11-24T09:15:35
 	[ "$(offsets --time=..-20000d "$log" | wc -l)" -eq 0 ]
 }
 
@@ -120,7 +120,7 @@ names_orders='(.type == "TOPIC_RECORD" and .data.name == "orders") or (.data.top
 	cp "$log"/00000000000000000310.log copy
 	wanted=$(offsets --topic=orders "$log" | awk '$1 >= 310')
 	[ "$(offsets --topic=orders copy)" = "$wanted" ]
-	[ "$(offsets --topic=orders --reverse copy | tac)" = "$wanted" ]
+	same_text "$(offsets --topic=orders --reverse copy | tac)" "$wanted"
 }
 
 @test "--topic finds a topic whose removal was aborted" {
@@ -184,7 +184,8 @@ names_orders='(.type == "TOPIC_RECORD" and .data.name == "orders") or (.data.top
 
 @test "filters, --limit and --reverse: the newest records first" {
 	wanted=$(offsets --type=topic "$log" | tail -n 3 | tac)
-	[ "$(offsets --type=topic --reverse --limit=3 "$log")" = "$wanted" ]
+	[ "$(wc -l <<<"$wanted")" -eq 3 ]
+	same_text "$(offsets --type=topic --reverse --limit=3 "$log")" "$wanted"
 	wanted=$(offsets --topic=orders "$log" | tac)
 	[ "$(offsets --topic=orders --reverse "$log")" = "$wanted" ]
 }

@@ -33,7 +33,7 @@ same() {
 	for jobs in 2 5; do
 		"$KMETA_BIN/kmeta-dump" -j$jobs "$@" >several 2>several.said || echo $? >>several.said
 		cmp one several
-		cmp one.said several.said
+		command cmp one.said several.said
 	done
 }
 
@@ -71,7 +71,6 @@ same() {
 }
 
 @test "topics that are created, renamed and deleted" {
-	long_test
 	cd "$BATS_TEST_TMPDIR"
 	"$scripts/named_log.py" named.log 2200000
 	same named.log

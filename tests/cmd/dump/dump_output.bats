@@ -40,7 +40,9 @@ load ../support
 }
 
 @test "text is the default" {
-	[ "$("$KMETA_BIN/kmeta-dump" "$log" | md5sum)" = "$("$KMETA_BIN/kmeta-dump" -o text "$log" | md5sum)" ]
+	"$KMETA_BIN/kmeta-dump" "$log" >default
+	grep -q ' TOPIC  *orders ' default
+	cmp default <("$KMETA_BIN/kmeta-dump" -o text "$log")
 }
 
 @test "text has one line for each record, whatever it contains" {
@@ -122,7 +124,9 @@ load ../support
 }
 
 @test "json does not depend on the time zone" {
-	[ "$(TZ=EST5 "$KMETA_BIN/kmeta-dump" -o json "$segment" | md5sum)" = "$("$KMETA_BIN/kmeta-dump" -o json "$segment" | md5sum)" ]
+	TZ=EST5 "$KMETA_BIN/kmeta-dump" -o json "$segment" >eastern
+	grep -q '"offset":8,"timestamp":1795529721540,' eastern
+	cmp eastern <("$KMETA_BIN/kmeta-dump" -o json "$segment")
 }
 
 # ---- kafka ----
@@ -261,11 +265,24 @@ load ../support
 	said "unknown record type 9999"
 }
 
+# dump_slowly OPTION...: dumps into a pipe that stalls until progress is due. Standard error is in "err".
+dump_slowly() {
+	local copies=() i
+	for ((i = 0; i < 100; i++)); do copies+=("$segment"); done
+	cat "${copies[@]}" >long.log
+	"$KMETA_BIN/kmeta-dump" -o json "$@" long.log 2>err | {
+		read -rn 1
+		sleep 1.2
+		wc -l
+	} >count
+	[ "$(cat count)" -eq 31000 ]
+}
+
 @test "no progress if standard error is not a terminal" {
-	dump --progress=auto "$log"
-	silent
-	dump --progress=never "$log"
-	silent
+	for when in auto never; do
+		dump_slowly --progress=$when
+		run -1 grep $'\r' err
+	done
 }
 
 # The line appears after a second of work, so a slow reader or writer must delay the command.
@@ -276,13 +293,7 @@ is_pipe_empty() {
 }
 
 @test "--progress=always prints the percentage of a file, and erases it at the end" {
-	for ((i = 0; i < 100; i++)); do cat "$segment"; done >long.log
-	"$KMETA_BIN/kmeta-dump" -o json --quiet --progress=always long.log 2>err | {
-		read -rn 1
-		sleep 1.2
-		wc -l
-	} >count
-	[ "$(cat count)" -eq 31000 ]
+	dump_slowly --quiet --progress=always
 	tr '\r' '\n' <err | grep -qE $'^kmeta-dump: \\[[#.]{24}\\] +[0-9]+ % of 2 MiB, [0-9]+ s left\x1b\\[K$'
 	[ "$(tail -c 4 err | od -An -tx1)" = " 0d 1b 5b 4b" ]
 }

@@ -71,6 +71,7 @@ sums() {
 	stat_of -o json "$log"
 	[ "$(jq '[.times[].records] | add' <<<"$output")" = "$(jq .records <<<"$output")" ]
 	[ "$(jq '[.batchSizes[].batches] | add' <<<"$output")" = "$(jq .batches <<<"$output")" ]
+	[ "$(jq .records <<<"$output")" -eq 1174 ]
 }
 
 # Logs of many lengths, which begin at a time that is not round in any zone.

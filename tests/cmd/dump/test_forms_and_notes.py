@@ -18,8 +18,8 @@ def indented(lines):
 @pytest.mark.parametrize('words', [[LOG], ['--batch', '--hex', '--names', LOG, LOG], ['--grep=nowhere', LOG], ['-n0', LOG],
                                    [TESTDATA / 'faults/bitflip-crc', LOG], ['--fold', '--tail=3', LOG], [LOG, 'missing']])
 def test_pretty_and_count_agree_with_json(words):
-    plain = kmeta('dump', '--json', *words, statuses=None)
-    assert kmeta('dump', '--pretty', *words, statuses=(plain.returncode,)).stdout == indented(plain.stdout)
+    plain, pretty = (kmeta('dump', form, *words, statuses=None, may_be_silent='-n0' in words) for form in ('--json', '--pretty'))
+    assert (pretty.returncode, pretty.stdout) == (plain.returncode, indented(plain.stdout))
     assert kmeta('dump', '--count', *words, statuses=(plain.returncode,)).stdout == f'{len(plain.stdout.splitlines())}\n'
 
 

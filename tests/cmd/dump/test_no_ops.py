@@ -57,7 +57,7 @@ def test_runs_give_the_same_answers(tmp_path):
             write_log(tmp_path / f'{number}{name}/n', body, pauses, fault, place, bit)
         a, b = sorted(lot.sample(range(count), 2))
         for question in ['dump --json --salvage n', 'dump --fold --salvage n', 'dump --fold --reverse --salvage n',
-                         f'dump --fold --tail=2 n@{b}', f'dump --fold --offset=..{a},{b}.. n', f'dump -n {a} n',
+                         f'dump --fold --tail=2 n@{b}', f'dump --fold --offset=..{a},{b}.. n', f'dump -n {a + 1} n',
                          'dump --topic=orders n', 'dump --json --since=end-60s --until=end-9s n',
                          'dump --fold --time=end-60s..end-9s n', 'stat --json n', f'stat --json --since={a} n@{b}',
                          'report --json n', f'report --json --since={a} n@end-9s', f'image n@{b}', 'image n@end-20s',

@@ -148,6 +148,7 @@ same_screens() {
 	mkdir -p empty/lost+found
 	run kmeta "$quorum"/node-{1,2} empty
 	expected=${lines[0]}
+	[[ $expected == "at risk: "* ]]
 	run --separate-stderr kmeta <(tar cf - -C "$quorum/node-1" .) <(tar czf - -C "$quorum/node-2" .) <(tar cf - -C empty .)
 	[ "${lines[0]}" = "$expected" ]
 }

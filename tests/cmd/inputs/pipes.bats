@@ -19,11 +19,11 @@ piped() {
 }
 
 events() {
-	kmeta report -o json "$1" | grep '^{"event' | cksum
+	kmeta report -o json "$1" | grep '^{"event' >events && cksum <events
 }
 
 @test "a report of a pipe is that of the file" {
-	[ "$(piped events /dev/fd/5)" = "$(events "$busy")" ]
+	same_text "$(piped events /dev/fd/5)" "$(events "$busy")"
 }
 
 @test "a point in time does not take the first bytes" {

@@ -37,7 +37,7 @@ class Answer:
         print(f'cat {stdin} | ' * bool(stdin) + 'kmeta', shlex.join(words))
         data = b''.join(Path(path).read_bytes() for path in expand(stdin)) if stdin else b''
         done = kmeta(*(each for word in words for each in expand(word)), input=data, text=False, statuses=(0, 1, 2),
-                     timeout=120)
+                     timeout=120, may_be_silent='text' in words)
         self.status, self.raw, self.messages = done.returncode, done.stdout, done.stderr
         self.text = self.raw.decode(errors='replace')
         assert self.status != 2 or self.messages or words[0] == 'verify', 'status 2 comes with a message'

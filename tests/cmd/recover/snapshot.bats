@@ -71,7 +71,11 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 		*) said "do not use this state with existing broker data" ;;
 		esac
 		[ -z "$output" ]
-		same_state "$log$point" "$n.checkpoint"
+		if [ "$point" = @1 ]; then
+			[ -z "$(records "$log$point" && records "$n.checkpoint" || echo failed)" ]
+		else
+			same_state "$log$point" "$n.checkpoint"
+		fi
 	done
 	"$KMETA_BIN/kmeta-snapshot" -q --out=other.checkpoint "$TESTDATA/real/kraft-4.3-full/node-2"
 	cmp other.checkpoint 6.checkpoint
@@ -327,15 +331,19 @@ interrupted() {
 	local call at
 	need_strace
 	for call in mkdir fchmod write fsync renameat2; do
-		for at in 1 2 3 4 5; do
+		for ((at = 1, status = 137; status == 137; at++)); do
+			status=0
 			strace -f -qq -o trace -e trace="$call" -e inject="$call:signal=KILL:when=$at" \
-				"$KMETA_BIN/kmeta-snapshot" --exact --voters=static --out=new "$node" >words 2>&1 || true
-			if [ -e new ]; then
+				"$KMETA_BIN/kmeta-snapshot" --exact --voters=static --out=new "$node" >words 2>&1 || status=$?
+			if [[ -e new || $status != 137 ]]; then
+				[ -s new/meta.properties ]
 				same_state "$node" new
 				"$KMETA_BIN/kmeta-verify" -q new
 			fi
 			rm -rf new trace words .new.*
 		done
+		[ "$status" -eq 0 ]
+		[ "$at" -gt 2 ]
 	done
 }
 

@@ -178,6 +178,7 @@ step() {
 @test "the steps for another cluster do not touch the old one" {
 	writes 0 --voters=static --cluster-id=other controller-1
 	[[ $output != *controller-1* && $output != *"stop every"* && $output != *20303* ]]
+	[[ $output == *"then: "*start* ]]
 }
 
 # ---- rewriting ----

@@ -154,7 +154,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 
 @test "the questions about partitions have the same answers as jq" {
 	all() {
-		"$KMETA_BIN/kmeta-image" -o records "$log@1000" 'topics/*/*'
+		"$KMETA_BIN/kmeta-image" -o records "$state" 'topics/*/*'
 	}
 	asked() {
 		"$KMETA_BIN/kmeta-image" -o records "$@"
@@ -162,7 +162,9 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	for option in leaderless:'.data.leader == -1' under-replicated:'(.data.isr | length) < (.data.replicas | length)' \
 		on-broker=12:'.data.replicas | index(12)' on-directory=7VThuQKOwuHl6ei_nVsZnQ:'.data.directories | index("7VThuQKOwuHl6ei_nVsZnQ")' \
 		reassigning:'(.data.addingReplicas + .data.removingReplicas) != []'; do
-		diff <(asked "--${option%%:*}" "$log@1000") <(all | jq -c "select(${option#*:})")
+		state=$log@1000
+		[[ $option != reassigning:* ]] || state=$TESTDATA/cases/under-replicated-while-moving
+		diff <(asked "--${option%%:*}" "$state") <(all | jq -c "select(${option#*:})")
 	done
 	[ "$(asked --under-replicated "$log@1000" | wc -l)" -gt 0 ]
 	[ "$(asked --on-broker=12 "$log@1000" | wc -l)" -gt 0 ]
@@ -177,7 +179,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 				| ($state[0].configs.topic[$names[.data.topicId]]["min.insync.replicas"]
 					// $state[0].configs.broker[""]["min.insync.replicas"] // "1" | tonumber) as $least
 				| select((.data.isr | length) < $least)' >wanted
-		diff wanted <("$KMETA_BIN/kmeta-image" -o records --under-min-isr "$log@$at")
+		command diff wanted <("$KMETA_BIN/kmeta-image" -o records --under-min-isr "$log@$at")
 	done
 	# At 500 a topic requires two replicas. A partition without any replica in sync is below every
 	# setting.
@@ -324,7 +326,9 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 		'orders/*=topics/orders/*' orders=topics/orders partition/orders/3=topics/orders/3 \
 		'partitions=topics/*/*' PARTITION_RECORD/tiny=topics/tiny producer-id=producer-ids; do
 		echo "$words"
-		diff <("$KMETA_BIN/kmeta-image" "$log" "${words%=*}") <("$KMETA_BIN/kmeta-image" "$log" "${words#*=}")
+		at=end
+		[[ $words != */tiny ]] || at=300
+		diff <("$KMETA_BIN/kmeta-image" "$log@$at" "${words%=*}") <("$KMETA_BIN/kmeta-image" "$log@$at" "${words#*=}")
 	done
 	[ -n "$("$KMETA_BIN/kmeta-image" "$log" orders/3)" ]
 	[ -n "$("$KMETA_BIN/kmeta-image" "$log" partitions)" ]

@@ -62,7 +62,9 @@ draw_address() {
 		} | fold >made
 		records_of "$second" | fold >wanted
 		diff made wanted
+		cat wanted >>compared
 	done
+	grep -qE '"(featureLevel|replicas)"' compared
 }
 
 # untold_since ADDRESS: prints the offset where the open transaction began; its records are not part of the

@@ -394,8 +394,11 @@ acts() {
 }
 
 @test "secrets are hidden" {
-	run "$KMETA_BIN/kmeta-report" -o json "$log"
-	run ! grep -qE 'carol-pw|"tokens/[^[]' <<<"$output"
+	"$KMETA_BIN/kmeta-dump" --show-secrets -o json "$log" | jq -r '.data | .salt, .storedKey, .serverKey, .tokenId | values' >secrets
+	[ "$(sort -u secrets | wc -l)" -eq 13 ]
+	run -0 "$KMETA_BIN/kmeta-report" -o json "$log"
+	[[ $output == *'"scram/carol"'*'"tokens/[hidden]"'* ]]
+	run -1 grep -Ff secrets <<<"$output"
 }
 
 @test "markdown has 60 lines at most" {

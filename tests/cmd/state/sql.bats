@@ -332,6 +332,7 @@ needs_loading() {
 	run --separate-stderr bash -c "'$KMETA_BIN/kmeta-sql' -o json '$log' 'select * from records a, records b' | head -n 1"
 	[ "$status" -eq 0 ]
 	silent
+	[[ $output == '{"'*'"LEADER_CHANGE"'* ]]
 }
 
 @test "a missing address is reported, whatever the query is" {

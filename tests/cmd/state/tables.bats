@@ -77,7 +77,7 @@ tables="topics partitions brokers controllers voters features acls configs quota
 
 @test "one huge cell does not pad the other rows" {
 	python3 "$scripts/hostile_log.py" odd.log short "$(printf 'x%.0s' {1..3000})"
-	[ "$(kmeta topics odd.log | grep short | wc -c)" -lt 80 ]
+	kmeta topics odd.log | grep -xE 'short .{1,72}'
 }
 
 @test "the rows of JSON have types, beside the keys of the state" {

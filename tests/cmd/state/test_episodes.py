@@ -369,7 +369,9 @@ def test_a_range_inside_a_stop_counts_up_to_its_ends():
 # ---- forms ----
 
 def test_several_nodes_give_the_summary_of_their_merged_log():
-    assert summary(FULL / 'node-1', FULL / 'node-2') == summary(FULL / 'node-2')
+    merged = summary(FULL / 'node-1', FULL / 'node-2')
+    assert merged == summary(FULL / 'node-2')
+    assert 'orders' in str(merged)
 
 
 def test_verbose_lists_the_events_under_their_line():

@@ -374,6 +374,9 @@ def test_the_restart_of_a_cluster_is_one_line_whatever_its_gap():
         gap = lot.choice((6, 29, 31, 3600, 16 * 86400)) * SECOND
         older = nodes.pop() if lot.random() < 0.3 else None
         stopped = nodes[:lot.choice((0, 1, len(nodes)))]
+        if not number:
+            # Only a long, planned stop of all brokers has a limit on its line.
+            gap, older, nodes, stopped = 16 * 86400 * SECOND, None, [*BROKERS], [*BROKERS]
         if older:
             c.stop(older)
             c.beat(6 * MINUTE)

@@ -14,7 +14,6 @@ filled() {
 }
 
 @test "each prediction is what Kafka's controller then did" {
-	long_test
 	is_built sql || skip "built without kmeta-sql"
 	run -0 python3 -m kit.departures "$new" "$old" "$TESTDATA"/incidents/{kraft*,early} \
 		"$TESTDATA"/real/kraft-{3.0,3.3,4.3-full}/node-1

@@ -48,6 +48,7 @@ kmeta() {
 	kmeta help stat
 	[ "$status" -eq 0 ]
 	[ "$output" = "$("$KMETA_BIN/kmeta-stat" --help | sed '1s/kmeta-stat/kmeta stat/')" ]
+	[[ ${lines[0]} == *"kmeta stat "* ]]
 }
 
 @test "a command calls itself by the name that was typed" {
@@ -77,6 +78,7 @@ kmeta() {
 @test "the full name of a command works too, as in the manuals" {
 	kmeta kmeta-dump --limit=3 "$log"
 	[ "$status" -eq 0 ]
+	[ "${#lines[@]}" -eq 3 ]
 	[ "$output" = "$("$KMETA_BIN/kmeta-dump" --limit=3 "$log")" ]
 	kmeta help kmeta-stat
 	[ "$output" = "$("$KMETA_BIN/kmeta-stat" --help | sed '1s/kmeta-stat/kmeta stat/')" ]

@@ -43,7 +43,9 @@ refused() {
 @test "--help fits a terminal of 80 columns" {
 	local name
 	for name in $(commands); do
-		run -1 grep -E '.{81}' <("$KMETA_BIN/$name" --help)
+		"$KMETA_BIN/$name" --help >help
+		grep -qe --version help
+		run -1 grep -E '.{81}' help
 	done
 }
 
@@ -70,7 +72,7 @@ refused() {
 
 # lacks_none WHERE PERL-REGEX: standard input has a match for each line of the file "options"
 lacks_none() {
-	diff <(comm -23 options <(grep -oP -- "$2" | sort -u)) /dev/null || { echo "not in $1" && false; }
+	diff options <(comm -12 options <(grep -oP -- "$2" | sort -u)) || { echo "not in $1" && false; }
 }
 
 @test "every option is in the help, the manual and the completions of three shells" {
@@ -93,6 +95,7 @@ lacks_none() {
 	local name
 	for name in $(commands); do
 		"$KMETA_BIN/$name" --help | sed 's/\[=/ /' >help
+		grep -qe '-h, --help ' help
 		table "$name" '.options[] | "\(if .letter then "-\(.letter), " else "    " end)--\(.name)\(if .argument then "=\(.argument)" else " " end)"' |
 			awk 'NR == FNR { help = help $0 " \n"; next } !index(help, $0) { print FILENAME ": " $0; lacks = 1 } END { exit lacks }' help -
 	done
@@ -101,8 +104,7 @@ lacks_none() {
 @test "the tables are complete: each option has help, a sentence for the manual, and its values" {
 	local name
 	for name in $(commands); do
-		table "$name" '.options[] | select((.help and (.manual | endswith(".")) and (.argument == null or .value)) | not) | .name' >lacking
-		diff /dev/null lacking
+		same_text '[]' "$(table "$name" '.options | map(select((.help and (.manual | endswith(".")) and (.argument == null or .value)) | not).name)')"
 	done
 }
 
@@ -163,6 +165,7 @@ lacks_none() {
 @test "long options may be shortened if unambiguous" {
 	long_test
 	local name shortest shorter
+	refused kmeta-dump "--lim needs a value" --lim
 	for name in $(commands); do
 		for shortest in $(table "$name" '[.options[].name] as $all |
 			def clear: . as $part | IN($all[]; $part) or ([$all[] | select(startswith($part))] | length) == 1;

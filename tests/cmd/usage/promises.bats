@@ -229,11 +229,11 @@ prototypes() {
 @test "a stored copy of kmeta-fetch opens, and is continued" {
 	load ../fetch
 	cp -r "$recorded/stored/copy" .
-	[ "$("$KMETA_BIN/kmeta-image" -o hash copy | cut -d" " -f1)" = "$("$KMETA_BIN/kmeta-image" -o hash "$node@600" | cut -d" " -f1)" ]
+	same_text "$("$KMETA_BIN/kmeta-image" -o hash copy | cut -d" " -f1)" "$("$KMETA_BIN/kmeta-image" -o hash "$node@600" | cut -d" " -f1)"
 	serve
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
-	[ "$("$KMETA_BIN/kmeta-image" -o hash copy | cut -d" " -f1)" = "$("$KMETA_BIN/kmeta-image" -o hash "$node" | cut -d" " -f1)" ]
+	same_text "$("$KMETA_BIN/kmeta-image" -o hash copy | cut -d" " -f1)" "$("$KMETA_BIN/kmeta-image" -o hash "$node" | cut -d" " -f1)"
 }
 
 @test "abbreviations of options that worked in a release still mean the same" {

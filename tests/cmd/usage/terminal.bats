@@ -83,7 +83,7 @@ pager() {
 			echo "$width: $command"
 			COLUMNS=$width bash -c "$command" >whole 2>/dev/null || true
 			on_terminal $width 0 "$command --no-pager 2>/dev/null"
-			[ "$(squeezed <whole)" = "$(squeezed <<<"$output")" ]
+			same_text "$(squeezed <whole)" "$(squeezed <<<"$output")"
 			grep -E "$is_command" whole >to_copy || true
 			[ "$(grep -Fxf to_copy <<<"$output")" = "$(cat to_copy)" ]
 			[ "$(grep -vFxf to_copy <<<"$output" | wc -L)" -le $width ]
@@ -152,6 +152,7 @@ said_by() {
 	wrapped=$output
 	on_terminal 80 10 'kmeta-dump --offset=11,12 "$log"'
 	[ "$(cat paged)" = "$wrapped" ]
+	[ "$(wc -l <paged)" -gt 10 ]
 }
 
 @test "a line that just fits is not wrapped" {

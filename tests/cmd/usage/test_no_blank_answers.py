@@ -34,13 +34,14 @@ def write_log(name, values):
     return name
 
 
-@pytest.mark.parametrize('terms', [[], ['--topic=orders'], ['--since=700']])
 @pytest.mark.parametrize('log', [NODE, *sorted(TESTDATA.glob('generated/gen-4.*'))], ids=lambda path: path.name)
-def test_the_types_of_stat_add_up_to_the_log(log, terms):
-    whole = kmeta_json('stat', *terms, log, statuses=None)[0]
-    rows = rows_of(kmeta('stat', *terms, log, statuses=None).stdout, 'by type')
-    assert (sum(row[1] for row in rows), sum(row[2] for row in rows)) == (whole['records'], whole['bytes'])
-    assert [row[2] for row in rows] == sorted((row[2] for row in rows), reverse=True)
+def test_the_types_of_stat_add_up_to_the_log(log):
+    for terms in [], ['--topic=orders'], ['--since=700']:
+        whole = kmeta_json('stat', *terms, log, statuses=None)[0]
+        rows = rows_of(kmeta('stat', *terms, log, statuses=None).stdout, 'by type')
+        assert len(rows) > 1 or terms and log != NODE
+        assert (sum(row[1] for row in rows), sum(row[2] for row in rows)) == (whole['records'], whole['bytes'])
+        assert [row[2] for row in rows] == sorted((row[2] for row in rows), reverse=True)
 
 
 def test_no_ops_get_the_bytes_of_their_batches():

@@ -47,3 +47,4 @@ def test_spark_does_not_raise_for_corruption(python, tmp_path):
     (tmp_path / 'log').mkdir()
     (tmp_path / 'log/00000000000000000000.log').write_bytes(data)
     assert not is_trouble_for_spark(python, 'kmeta.image("log")')
+    assert 'CRC-32C mismatch' in python('try: kmeta.image("log")\nexcept kmeta.KmetaError as error: print(error)').stdout

@@ -26,11 +26,14 @@ def on_terminal(*words):
 
 
 def expect_same_status(*words):
-    assert on_terminal(*words).returncode == kmeta(*words, statuses=None).returncode, words
+    status = kmeta(*words, statuses=None, may_be_silent=True).returncode
+    assert on_terminal(*words).returncode == status, words
+    return status
 
 
 @pytest.mark.parametrize('command', OPTIONS)
 def test_a_terminal_keeps_the_status_of_a_range(command):
+    assert expect_same_status(command, '--since=100', f'{NODE}@200', '--topic=absent', *OPTIONS[command][0].split()) == 1
     for number, lot in lots(40 * len(OPTIONS[command])):
         first = lot.randrange(1170)
         with told(number):
@@ -40,10 +43,12 @@ def test_a_terminal_keeps_the_status_of_a_range(command):
 
 @pytest.mark.parametrize('log', [NODE, TESTDATA / 'situations/broker-damaged/node-11'], ids=['valid', 'corrupt'])
 def test_a_terminal_keeps_the_status_of_each_command(log):
+    assert on_terminal('verify', log).stdout.count('clean' if log == NODE else 'damaged')
     for words in ('info', 'verify', 'verify --before-start', 'image', 'image --problems', 'topics', 'partitions --leaderless',
-                  'brokers', 'configs --topic=absent', 'acls', 'quotas', 'tokens', 'snapshots', 'dump', 'diff', 'stat', 'report',
-                  'history --leaders', 'browse --print', 'recover --dry-run --out=new', 'salvage --dry-run --out=new'):
-        expect_same_status(*words.split(), log)
+                  'brokers', 'configs --topic=absent', 'acls', 'quotas', 'users', 'snapshots', 'dump', 'diff', 'stat', 'report',
+                  'history --leaders', 'browse --print', 'recover --dry-run --voters=1 --out=new',
+                  'salvage --dry-run --out=new'):
+        assert expect_same_status(*words.split(), log) < 2 or log != NODE, words
 
 
 def test_only_topics_selects_no_config_on_a_terminal():

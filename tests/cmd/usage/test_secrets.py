@@ -46,7 +46,7 @@ def write_node(*more):
 
 
 def shows_secret(*words):
-    done = kmeta(*words, statuses=(0, 1, 2, 3), text=False)
+    done = kmeta(*words, statuses=(0, 1, 2, 3), text=False, may_be_silent=True)
     return bool(MARKER.search(done.stdout + done.stderr))
 
 

@@ -243,7 +243,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 @test "every file of a directory is the directory" {
 	for command in verify dump image stat; do
 		run -0 --separate-stderr kmeta $command "$log"/*
-		[ "$output" = "$(kmeta $command "$log")" ]
+		same_text "$output" "$(kmeta $command "$log")"
 	done
 }
 

@@ -31,7 +31,7 @@ value() {
 		[ "$(value "kmeta_verify_lost_bytes{log=\"$address\"}")" = "$lost" ]
 		[ "$(value "kmeta_log_bytes{log=\"$address\"}")" = "$bytes" ]
 		[ "$(value "kmeta_log_end_offset{log=\"$address\"}")" = "$end" ]
-		diff <(grep '^kmeta_verify_findings_by_code{' <<<"$output" | sed 's/.*code="//; s/"} / /' | sort) \
+		command diff <(grep '^kmeta_verify_findings_by_code{' <<<"$output" | sed 's/.*code="//; s/"} / /' | sort) \
 			<(jq -r 'select(.code).code' json | sort | uniq -c | awk '{ print $2, $1 }' | sort)
 	done
 }

@@ -103,6 +103,7 @@ def test_less_evidence_gives_no_better_verdict(errors):
     for name in CLUSTERS:
         Path(name).mkdir()
         unpack(f'clusters/{name}.tar.gz', name)
+    assert 'clean' in command('verify', [Path(CLUSTERS[0], 'in-turn')], environment()).stdout
     for number, lot in lots(9, fewest=3):
         with told(number, story := []):
             try_cluster(lot, Path(CLUSTERS[number % len(CLUSTERS)]), errors, story)

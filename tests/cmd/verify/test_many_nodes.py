@@ -75,7 +75,7 @@ def test_the_bytes_read_grow_with_the_number_of_nodes(command, growth, tail):
     log = [no_op(offset) for offset in range(2100)]
     for node in range(10, 40):
         write_log(Path(str(node)), node, 0, b''.join(log[:2000 + growth * node]) + tail)
-    assert bytes_read('??') < 15 * bytes_read('1[012]')
+    assert 30 * len(b''.join(log[:1900])) < bytes_read('??') < 15 * bytes_read('1[012]')
 
 
 def test_a_node_id_is_a_duplicate_only_on_two_metadata_directories():

@@ -4,7 +4,6 @@ import json
 import os
 import re
 import shutil
-import struct
 from collections import Counter, namedtuple
 from pathlib import Path
 
@@ -257,11 +256,7 @@ def test_appending_part_of_a_batch_never_changes_the_status():
             shutil.rmtree('node', ignore_errors=True)
             shutil.copytree(log.parent, 'node')
             status = kmeta('verify', '--before-start', 'node', statuses=None).returncode
-            try:
-                tear(lot, Path('node'))
-            except (struct.error, ValueError):
-                assert status
-                continue
+            tear(lot, Path('node'))
             kmeta('verify', '--before-start', 'node', statuses=(status,))
 
 

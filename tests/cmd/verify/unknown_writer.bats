@@ -147,7 +147,7 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 	local jar=${XDG_CACHE_HOME:-$HOME/.cache}/kmeta/kafka-4.4.0/libs/kafka-metadata-4.4.0.jar
 	[ -e "$jar" ] || skip "needs the jars of tools/kafka-jars 4.4.0"
 	python3 -m zipfile -e "$jar" jar
-	kmeta dump -q -n 1 --schemas=jar/common/metadata "$log"
+	kmeta dump -q -n 1 --schemas=jar/common/metadata "$log" | grep LEADER_CHANGE
 	mapfile -t logs < <(find "$TESTDATA"/{real,generated} ${CORPUS:+"$CORPUS"} -name '*.log' -o -name '*.checkpoint')
 	for file in jar/common/metadata/*.json; do
 		"$KMETA_BIN/tests/by_definition" "${logs[@]}" <"$file"

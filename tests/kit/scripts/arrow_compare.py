@@ -22,7 +22,7 @@ HEADS = ("offset", "timestamp", "epoch", "version", "error", "code", "value")
 
 
 def run(command):
-    done = kmeta(*command, text=False, statuses=None)
+    done = kmeta(*command, text=False, statuses=None, may_be_silent=True)
     return done.returncode, done.stdout
 
 

@@ -103,7 +103,8 @@ def moments(directory, end):
 
 def partitions(directory, last):
     # The browser and the report follow the records, so these must reach the state.
-    if [record['offset'] + 1 for record in objects('dump', '--reverse', '-n1', directory)] != [last['endOffset']]:
+    newest = objects('dump', '--reverse', '-n1', directory, may_be_silent=not last['endOffset'])
+    if [record['offset'] + 1 for record in newest] != [last['endOffset']]:
         return
     for end in moments(directory, last['endOffset']):
         state = kmeta.image(directory, end)

@@ -123,7 +123,7 @@ def take_checkpoint(lot, disk):
     data, found = path.read_bytes(), [*batches(path)]
     cut, new = (lot.choice(found[1:]) for _ in range(2))
     name = f'{cut.offset:020}-{found[found.index(cut) - 1].epoch:010}.checkpoint'
-    kmeta('snapshot', '--exact', f'--out={path.with_name(name)}', f'{disk}@{cut.offset}', statuses=None)
+    kmeta('snapshot', '-q', '--exact', f'--out={path.with_name(name)}', f'{disk}@{cut.offset}', statuses=None)
     new = lot.choice((cut, cut, new))
     path.write_bytes(data[:new.position])
     path.with_name(f'{new.offset:020}.log').write_bytes(data[new.position:])

@@ -4,7 +4,7 @@
 
 usage: sql_compare.py records|conditions|lookups|entities|history|diff|findings ADDRESS...
 
-Prints each difference, and the number of questions. The exit status is 1 if there is a difference.
+Prints each difference, and the number of questions. The exit status is 1 if there is a difference, or no row.
 """
 
 import json
@@ -16,7 +16,7 @@ from kit.trials import share
 
 class Commands:
     def lines(self, name, *arguments):
-        done = kmeta(name, *arguments, text=False, statuses=(0, 1, 2))
+        done = kmeta(name, *arguments, text=False, statuses=(0, 1, 2), may_be_silent=True)
         # Only a newline ends a line: texts may contain other line separators.
         return done.returncode, [json.loads(line) for line in done.stdout.decode().split('\n')[:-1]]
 
@@ -161,10 +161,11 @@ def main(what, *addresses):
     commands = Commands()
     ask = {'records': records, 'conditions': conditions, 'lookups': lookups, 'entities': entities, 'history': history,
            'diff': diff, 'findings': findings}[what]
-    asked = differing = 0
+    asked = differing = rows = 0
     for address in share(addresses):
         for question, wanted, answer in ask(commands, address):
             asked += 1
+            rows += len(wanted) if isinstance(wanted, (list, dict)) else 0
             if wanted != answer:
                 differing += 1
                 print(f'{address}: {question}')
@@ -173,8 +174,8 @@ def main(what, *addresses):
                     print(f'  {len(wanted)} and {len(answer)}, first other: {other[:1]}')
                 else:
                     print(f'  {wanted}\n  {answer}')
-    print(f'{asked} questions, {differing} other answers')
-    return 1 if differing or not asked else 0
+    print(f'{asked} questions, {rows} rows, {differing} other answers')
+    return 1 if differing or not rows else 0
 
 
 if __name__ == '__main__':
