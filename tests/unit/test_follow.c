@@ -487,9 +487,9 @@ Test(follow, only_plain_files)
 	struct kmeta_finding why = { 0 };
 
 	/* One byte of zero, compressed. */
-	write_file("packed",
+	write_file("packed.log.gz",
 	           BYTES("\x1f\x8b\x08\0\0\0\0\0\0\x03\x63\0\0\x8d\xef\x02\xd2\x01\0\0\0"));
-	cr_expect_eq(kmeta_source_open(&source, "packed", &options, &why), KMETA_FAILED);
+	cr_expect_eq(kmeta_source_open(&source, "packed.log.gz", &options, &why), KMETA_FAILED);
 	cr_expect_eq(why.code, KMETA_BAD_ARGUMENT);
 	cr_expect(strstr(why.message, "only an uncompressed regular file can be followed"), "%s",
 	          why.message);

@@ -446,10 +446,10 @@ Test(pages, compressed_file_that_is_cut)
 		struct seen_list wanted, have;
 		char what[40];
 
-		write_file("cut.gz", (struct kmeta_bytes){ packed.at, size });
+		write_file("cut.log.gz", (struct kmeta_bytes){ packed.at, size });
 		snprintf(what, sizeof(what), "cut to %zu bytes", size);
-		pages = open_pages("cut.gz");
-		wanted = read_source("cut.gz", pages);
+		pages = open_pages("cut.log.gz");
+		wanted = read_source("cut.log.gz", pages);
 		cr_assert_gt(wanted.count, 0);
 		cr_expect_eq(wanted.at[wanted.count - 1].code, KMETA_BAD_PAYLOAD, "%s", what);
 		have = read_pages(pages, 1);

@@ -126,19 +126,23 @@ ROWS(source, file_backwards, files)
 ParameterizedTest(const size_t *row, source, file_backwards, .timeout = 10)
 {
 	struct made m = { 0 };
+	char name[200];
 
 	spoil(&m, *row);
-	write_file(files[*row].name, made_bytes(&m));
-	expect_reversed(files[*row].name, NULL);
+	snprintf(name, sizeof(name), "%s.log", files[*row].name);
+	write_file(name, made_bytes(&m));
+	expect_reversed(name, NULL);
 	made_release(&m);
 }
 
-/* A pipe has the same result as a file, as standard input and as a named pipe. */
+/* A pipe has the same result as a file, except that no name shows that it has a log. */
 ROWS(source, pipe, files)
 ParameterizedTest(const size_t *row, source, pipe, .timeout = 10)
 {
 	const char *what = files[*row].name;
 	struct made m = { 0 };
+	const bool lacks_header =
+		!strcmp(what, "no log") || !strcmp(what, "cut to a byte, which is 0");
 	int ends[2];
 
 	spoil(&m, *row);
@@ -147,7 +151,7 @@ ParameterizedTest(const size_t *row, source, pipe, .timeout = 10)
 	close(ends[1]);
 	cr_assert_eq(dup2(ends[0], STDIN_FILENO), STDIN_FILENO);
 	close(ends[0]);
-	expect_story("-", NULL, files[*row].story);
+	expect_story("-", NULL, lacks_header ? "failed: not-a-log" : files[*row].story);
 	made_release(&m);
 }
 
@@ -369,9 +373,9 @@ Test(source, holes, .timeout = 20)
 	write_file("tail", made_bytes(&m));
 	cr_assert_eq(truncate("tail", (off_t)1 << 42), 0);
 	expect_story("tail", NULL, "0..2 !zero-tail@94 ");
-	write_file("hole", (struct kmeta_bytes){ NULL, 0 });
-	cr_assert_eq(truncate("hole", (off_t)1 << 42), 0);
-	expect_story("hole", NULL, "!bad-length@0 ");
+	write_file("hole.log", (struct kmeta_bytes){ NULL, 0 });
+	cr_assert_eq(truncate("hole.log", (off_t)1 << 42), 0);
+	expect_story("hole.log", NULL, "!bad-length@0 ");
 	put_all(&m, BYTES("no batch, but some bytes, sixty-one of them and so a header's size"));
 	write_file("damage", made_bytes(&m));
 	cr_assert_eq(truncate("damage", (off_t)1 << 42), 0);
@@ -578,8 +582,8 @@ ParameterizedTest(const size_t *row, source, packed_file_cut, .timeout = 60)
 		struct story s;
 		const char *damage;
 
-		write_file("cut", made_bytes(&packed));
-		s = story_of("cut", NULL);
+		write_file("cut.log", made_bytes(&packed));
+		s = story_of("cut.log", NULL);
 		damage = strchr(s.text, '!');
 		cr_assert(damage && strstr(damage, "!bad-payload@") == damage &&
 		                  !strchr(damage + 1, '!'),

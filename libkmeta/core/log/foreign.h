@@ -5,9 +5,11 @@
 
 #include "core/log/stream.h"
 
+#define FOREIGN_COPY_AGAIN "Copy it again (do not use -t with kubectl exec or ssh)"
+
 /*
- * Looks at the start of a file that the user has named. FAILED with NOT_A_LOG: it is certainly something
- * else. A file that may be a damaged log is OK.
+ * Looks at the start of a file that the user has named. FAILED with NOT_A_LOG: it is something else, or
+ * has neither the suffix of a log nor a batch header.
  */
 KMETA_CHECKED enum kmeta_status foreign_check(struct stream *s, struct kmeta_finding *why);
 
@@ -15,6 +17,7 @@ KMETA_CHECKED enum kmeta_status foreign_check(struct stream *s, struct kmeta_fin
 enum { FOREIGN_ARCHIVE_START = 1024 };
 bool foreign_may_be_archive(struct kmeta_bytes start);
 
+bool foreign_is_xz_or_bzip2(struct kmeta_bytes start);
 bool foreign_is_text(struct kmeta_bytes start);
 
 /* True if the first batch is among these bytes, and is one as a controller writes it. */
