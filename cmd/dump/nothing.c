@@ -4,7 +4,20 @@
 #include <string.h>
 
 #include "../common/output/absent.h"
+#include "core/select/filter.h"
 #include "dump.h"
+
+/*
+ * A record about all topics matches any word, so it does not show that the topic exists. A pipe
+ * cannot be searched for an ID whose records other filters have skipped.
+ */
+static bool has_printed_its_topic(const struct dump *d)
+{
+	const struct topic_words *words = &d->common.filter->topics;
+
+	return d->printed && (!words->count || words->at[0]->has_met ||
+	                      (words->has_ids && d->common.inputs->origin == ORIGIN_PIPE));
+}
 
 /*
  * A single value needs no search: it has matched, or nothing has. Only a topic is then searched, for
@@ -14,7 +27,7 @@ static void say_absent_of_term(struct dump *d, const char *term)
 {
 	char *list = filters_values(&d->common, term);
 
-	if (list && (strpbrk(list, ",\n") || (!d->printed && !strcmp(term, "topic"))))
+	if (list && (strpbrk(list, ",\n") || (!strcmp(term, "topic") && !has_printed_its_topic(d))))
 		absent_say_values(&d->common, term, list,
 		                  dump_is_done(d) ? NULL : d->common.filter);
 	free(list);

@@ -10,6 +10,7 @@
 #include "cluster/state/health.h"
 #include "cluster/state/partial.h"
 #include "core/base/entity_path.h"
+#include "core/base/uuid.h"
 #include "core/base/wire.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
@@ -142,6 +143,15 @@ static bool is_bare_name(const struct image *i, const char *text)
 	       !(!strncmp(text, group, strlen(group)) && text[strlen(group)] == '/');
 }
 
+/* A topic ID may have slashes of its own. */
+static bool is_path_of_partition(const char *path)
+{
+	const char *topic = entity_path_topic(path);
+	uint8_t id[TOPIC_ID_SIZE];
+
+	return strchr(topic, '/') && !uuid_parse_typed(topic, strlen(topic), id);
+}
+
 static void add_image_word(struct image *i, const char *text)
 {
 	const enum kmeta_entity_kind kind = image_the_kind(i);
@@ -158,7 +168,7 @@ static void add_image_word(struct image *i, const char *text)
 		common_usage(&i->common, "%s", why.message);
 	free(of_topic);
 	if (i->takes_names && kind == KMETA_TOPIC &&
-	    strchr(entity_path_topic(i->words.at[i->words.count - 1].path), '/'))
+	    is_path_of_partition(i->words.at[i->words.count - 1].path))
 		i->kinds = 1u << KMETA_PARTITION;
 }
 
@@ -215,7 +225,7 @@ static unsigned kinds_of_glob(const char *glob)
 {
 	const enum kmeta_entity_kind kind = kmeta_entity_kind_find(glob, strcspn(glob, "/"));
 
-	if (kind == KMETA_TOPIC && strchr(entity_path_topic(glob), '/'))
+	if (kind == KMETA_TOPIC && is_path_of_partition(glob))
 		return 1u << KMETA_PARTITION;
 	return kind < KMETA_ENTITY_KINDS ? 1u << kind : (1u << KMETA_ENTITY_KINDS) - 1;
 }

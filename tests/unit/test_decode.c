@@ -271,7 +271,7 @@ static const struct {
 	{ "type that was never used", BYTES("\x01\x0d\x00"), KMETA_UNKNOWN_RECORD, "unknown record type 13", 3 },
 	{ "version unknown", BYTES("\x01\x02\x4d"), KMETA_UNKNOWN_VERSION, "unknown version 77 of TOPIC_RECORD", 3 },
 	{ "version too new, the newest layout fits", BYTES("\x01\x14\x09\x00"), KMETA_LATER_VERSION,
-	  "unknown version 9 of NO_OP_RECORD; decoded with the newest known layout", 3 },
+	  "unknown version 9 of NO_OP_RECORD; its bytes fit the newest known layout", 3 },
 	{ "version too new, with elements", BYTES("\x01\x0e\x09\x01\x02" "a" "\0\0\0\0\0\0\0\0\0\0"),
 	  KMETA_UNKNOWN_VERSION, "unknown version 9 of CLIENT_QUOTA_RECORD", 3 },
 	{ "type that 2.8 did not have", BYTES("\x00\x14\x00\x00"), KMETA_UNKNOWN_VERSION,

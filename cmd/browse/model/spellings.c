@@ -71,7 +71,7 @@ static void put_other_spellings(struct kmeta_buffer *out, const struct term *ter
 	for (struct kmeta_bytes list = bytes_of(term->text), item; typed_item(&list, &item);)
 		if (has_partitions && put_named_partition(out, item, index))
 			buffer_char(out, ',');
-		else if (uuid_parse((const char *)item.data, item.size, id) ||
+		else if (uuid_parse_typed((const char *)item.data, item.size, id) ||
 		         (has_partitions && term->name && memchr(item.data, '/', item.size)))
 			buffer_format(out, "%.*s,", BYTES_ARGS(item));
 }

@@ -9,7 +9,9 @@
 #include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
+#include "core/base/uuid.h"
 #include "core/select/learn_names.h"
+#include "core/select/topic_word.h"
 
 static const char topics[] = "topics/";
 
@@ -17,8 +19,10 @@ void absent_check_word(const struct common *c, const char *word)
 {
 	struct kmeta_buffer path = { 0 };
 	struct kmeta_finding why;
+	uint8_t id[TOPIC_ID_SIZE];
 
-	if (kmeta_entity_word(&path, word, &why) != KMETA_OK)
+	if (!topic_path_begins_with_id(word, id) &&
+	    kmeta_entity_word(&path, word, &why) != KMETA_OK)
 		common_usage(c, "%s", why.message);
 	kmeta_buffer_release(&path);
 }
@@ -163,8 +167,8 @@ void absent_put_span(struct kmeta_buffer *out, const struct common *c, struct in
 /* "path" is topics/NAME or topics/NAME/NUMBER. True: the topic exists, but not the partition. */
 static bool lacks_partition(struct kmeta_buffer *out, const struct kmeta_image *state, char *name)
 {
-	char *slash = strchr(name, '/');
 	uint8_t id[16];
+	char *slash = strchr(name + (topic_path_begins_with_id(name, id) ? UUID_TEXT : 0), '/');
 
 	if (!slash)
 		return false;
@@ -313,9 +317,12 @@ static void say_absent_path(struct common *c, const struct kmeta_image *state, c
 void absent_say(struct common *c, const struct kmeta_image *state, const char *word)
 {
 	struct kmeta_buffer path = { 0 };
-	struct kmeta_finding ignored; /* the word was checked before */
+	struct kmeta_finding why;
 
-	if (kmeta_entity_word(&path, word, &ignored) == KMETA_OK) {
+	/* Only a word that might have been a topic ID was not checked before. */
+	if (kmeta_entity_word(&path, word, &why) != KMETA_OK) {
+		common_report(c, &why);
+	} else {
 		kmeta_buffer_add(&path, "", 1);
 		if (path.failed)
 			absent_nothing(c, "'%s' not found", word);

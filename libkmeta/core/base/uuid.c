@@ -90,3 +90,14 @@ bool uuid_parse(const char *text, size_t size, uint8_t uuid[16])
 	return uuid_parse_as_java(text, size, uuid) && size == UUID_TEXT &&
 	       strchr("AQgw", text[UUID_TEXT - 1]);
 }
+
+bool uuid_parse_typed(const char *text, size_t size, uint8_t uuid[16])
+{
+	char as_kafka[UUID_TEXT];
+
+	if (size != UUID_TEXT || memchr(text, '-', size) || memchr(text, '_', size))
+		return uuid_parse(text, size, uuid);
+	for (size_t i = 0; i < size; i++)
+		as_kafka[i] = text[i] == '+' ? '-' : text[i] == '/' ? '_' : text[i];
+	return uuid_parse(as_kafka, size, uuid);
+}

@@ -25,6 +25,9 @@ int uuid_digit(char c);
 /* Parses a uuid in that form. False: the text is no uuid. */
 bool uuid_parse(const char *text, size_t size, uint8_t uuid[16]);
 
+/* The same for a topic ID that a person gives. librdkafka prints + and / in place of - and _. */
+bool uuid_parse_typed(const char *text, size_t size, uint8_t uuid[16]);
+
 /* The same for a file that Kafka reads: Java takes padding, and ignores the last four bits. */
 bool uuid_parse_as_java(const char *text, size_t size, uint8_t uuid[16]);
 

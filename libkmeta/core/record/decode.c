@@ -579,7 +579,7 @@ static enum kmeta_status unknown(const struct kmeta_record *record, struct kmeta
 	fields->count = fields->unknown_count = 0;
 	if (fits)
 		finding_set(why, KMETA_LATER_VERSION,
-		            "unknown version %d of %s; decoded with the newest known layout",
+		            "unknown version %d of %s; its bytes fit the newest known layout",
 		            record->version, name);
 	else if (!name)
 		finding_set(why, KMETA_UNKNOWN_RECORD, "unknown %s type %d",

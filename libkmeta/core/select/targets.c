@@ -10,12 +10,26 @@
 #include "core/base/finding.h"
 #include "core/select/entity_words.h"
 
+/* Returns the word for the topics that a target may mean, or NULL. */
+static const char *topic_of_target(const struct target *t, bool may_be_id)
+{
+	if (t->use == TARGET_AS_NAME)
+		return NULL;
+	if (t->use == TARGET_OF_CHANGES && (!strcmp(t->path, "topics") || !strcmp(t->path, "*")))
+		return "*";
+	if (entity_path_topic(t->path) != t->path)
+		return t->path;
+	return may_be_id ? t->text : NULL;
+}
+
 enum kmeta_status targets_add(struct targets *t, const char *text, const char *path,
                               enum target_use use, struct kmeta_finding *why)
 {
+	uint8_t id[TOPIC_ID_SIZE];
+	const bool may_be_id = topic_path_begins_with_id(text, id);
 	struct kmeta_buffer meant = { 0 };
 	struct target *target;
-	bool is_of_topics;
+	const char *topic;
 
 	if (!ARRAY_RESERVE(t->at, t->capacity, t->count + 1))
 		return finding_memory(why);
@@ -23,20 +37,18 @@ enum kmeta_status targets_add(struct targets *t, const char *text, const char *p
 		buffer_text(&meant, path);
 	else if (kmeta_entity_word(&meant, text, why) != KMETA_OK) {
 		kmeta_buffer_release(&meant);
-		return KMETA_FAILED;
+		if (!may_be_id)
+			return KMETA_FAILED;
+		buffer_format(&meant, "topics/%s", text);
 	}
 	buffer_char(&meant, '\0');
 	target = &t->at[t->count++];
 	*target = (struct target){ .text = strdup(text), .path = meant.at, .use = use };
 	if (meant.failed || !target->text)
 		return finding_memory(why);
-	is_of_topics =
-		use == TARGET_OF_CHANGES && (!strcmp(meant.at, "topics") || !strcmp(meant.at, "*"));
-	if (use == TARGET_AS_NAME || (!is_of_topics && entity_path_topic(meant.at) == meant.at))
-		return KMETA_OK;
-	return topic_word_parse(&target->topic, bytes_of(is_of_topics ? "*" : meant.at))
-	               ? KMETA_OK
-	               : finding_memory(why);
+	topic = topic_of_target(target, may_be_id);
+	return !topic || topic_word_parse(&target->topic, bytes_of(topic)) ? KMETA_OK
+	                                                                   : finding_memory(why);
 }
 
 void targets_release(struct targets *t)

@@ -31,7 +31,7 @@ bool topic_word_parse(struct topic_word *word, struct kmeta_bytes text)
 		word->number = strtoll(word->partition, NULL, 10);
 	word->plain = strcspn(word->text, wildcards);
 	word->is_glob = word->text[word->plain];
-	word->is_id = uuid_parse(word->text, strlen(word->text), word->id);
+	word->is_id = uuid_parse_typed(word->text, strlen(word->text), word->id);
 	return true;
 }
 
@@ -97,20 +97,25 @@ bool topic_word_has_prefix(const struct topic_word *word, struct kmeta_bytes pre
 	       (word->is_glob && bytes_begin_with(prefix, plain));
 }
 
+bool topic_path_begins_with_id(const char *path, uint8_t id[TOPIC_ID_SIZE])
+{
+	return uuid_parse_typed(path, strnlen(path, UUID_TEXT), id) &&
+	       (!path[UUID_TEXT] || path[UUID_TEXT] == '/');
+}
+
 const char *topic_path_by_name(const char *path, struct topic_names names,
                                char room[TOPIC_PATH_SIZE])
 {
 	static const char configs[] = "configs/topic/";
 	const char *at =
 		text_starts_with(path, configs) ? path + strlen(configs) : entity_path_topic(path);
-	const size_t size = strcspn(at, "/");
 	struct kmeta_bytes name = { 0 };
 	uint8_t id[TOPIC_ID_SIZE];
 
-	if (names.of_id && uuid_parse(at, size, id))
+	if (names.of_id && topic_path_begins_with_id(at, id))
 		name = names.of_id(names.context, id);
 	return name.size && snprintf(room, TOPIC_PATH_SIZE, "%.*s%.*s%s", (int)(at - path), path,
-	                             BYTES_ARGS(name), at + size) < TOPIC_PATH_SIZE
+	                             BYTES_ARGS(name), at + UUID_TEXT) < TOPIC_PATH_SIZE
 	               ? room
 	               : path;
 }

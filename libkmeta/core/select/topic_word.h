@@ -37,6 +37,9 @@ bool topic_word_has_partition(const struct topic_word *word, int64_t partition);
 bool topic_word_has_prefix(const struct topic_word *word, struct kmeta_bytes prefix,
                            struct topic_names names);
 
+/* True for ID and ID/.... The ID itself may have slashes, so a path can have this shape too. */
+bool topic_path_begins_with_id(const char *path, uint8_t id[TOPIC_ID_SIZE]);
+
 enum { TOPIC_PATH_SIZE = 512 };
 
 /* Returns ID, topics/ID/... or configs/topic/ID/... with the name of that topic, in "room". Other paths stay. */

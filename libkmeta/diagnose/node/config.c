@@ -239,6 +239,15 @@ static enum kmeta_status read_config(struct config *config, struct stream *s,
 	return config->directories.failed || config->voters.failed ? finding_memory(why) : KMETA_OK;
 }
 
+static void release_config(struct config *config)
+{
+	free(config->name);
+	free(config->path);
+	config_text_release(&config->text);
+	kmeta_buffer_release(&config->directories);
+	kmeta_buffer_release(&config->voters);
+}
+
 enum kmeta_status configs_take(struct configs *configs, struct stream *s, bool is_operand,
                                struct kmeta_finding *why)
 {
@@ -246,12 +255,17 @@ enum kmeta_status configs_take(struct configs *configs, struct stream *s, bool i
 
 	if (!ARRAY_RESERVE(configs->at, configs->capacity, configs->count + 1))
 		return finding_memory(why);
-	config = &configs->at[configs->count++];
+	config = &configs->at[configs->count];
 	*config = (struct config){ .name = strdup(s->name),
 		                   .is_operand = is_operand,
 		                   .voter_port = -1,
 		                   .controller_port = -1 };
-	return config->name ? read_config(config, s, why) : finding_memory(why);
+	if ((config->name ? read_config(config, s, why) : finding_memory(why)) != KMETA_OK) {
+		release_config(config);
+		return KMETA_FAILED;
+	}
+	configs->count++;
+	return KMETA_OK;
 }
 
 enum kmeta_status configs_read(struct configs *configs, const char *path, bool is_operand,
@@ -300,13 +314,8 @@ size_t configs_count_directories(const struct configs *configs, int32_t node)
 
 void configs_release(struct configs *configs)
 {
-	for (size_t i = 0; i < configs->count; i++) {
-		free(configs->at[i].name);
-		free(configs->at[i].path);
-		config_text_release(&configs->at[i].text);
-		kmeta_buffer_release(&configs->at[i].directories);
-		kmeta_buffer_release(&configs->at[i].voters);
-	}
+	for (size_t i = 0; i < configs->count; i++)
+		release_config(&configs->at[i]);
 	for (size_t i = 0; i < configs->uses_count; i++)
 		free(configs->uses[i].address);
 	free(configs->at);
