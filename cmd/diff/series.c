@@ -62,6 +62,37 @@ static int64_t offset_at_time_of(struct common *c, const struct series_member *m
 	return offset < 0 ? -1 : offset;
 }
 
+/* Returns the first member of a sorted series whose time is before an earlier member's, or NULL. */
+static const struct input *find_time_going_back(const struct series_member *members, size_t count)
+{
+	int64_t latest = 0;
+
+	for (size_t i = 0; i < count; i++) {
+		if (members[i].time > 0 && members[i].time < latest)
+			return members[i].input;
+		if (members[i].time > latest)
+			latest = members[i].time;
+	}
+	return NULL;
+}
+
+/* Offsets begin again in a cluster that was formatted again, and clocks go back, so neither is trusted alone. */
+static void sort_by_position(struct common *c, struct series_member *members)
+{
+	const struct input *older;
+
+	qsort(members, c->inputs_count, sizeof(*members), by_series_position);
+	older = find_time_going_back(members, c->inputs_count);
+	if (!older)
+		return;
+	common_note(c,
+	            "comparing the inputs in the given order, because their offsets and times "
+	            "disagree: %s is older than an input with a lower offset",
+	            older->name);
+	for (size_t i = 0; i < c->inputs_count; i++)
+		members[i].input = &c->inputs[i];
+}
+
 /*
  * Offsets decide if all points have one, and else times, as for renamed snapshots. In a mix, each
  * time gets its offset. If even that fails, the order of the operands stays.
@@ -83,7 +114,7 @@ static void sort_series(struct common *c, struct series_member *members)
 	if (offsets < c->inputs_count && times == c->inputs_count)
 		qsort(members, c->inputs_count, sizeof(*members), by_series_time);
 	else if (placed == c->inputs_count)
-		qsort(members, c->inputs_count, sizeof(*members), by_series_position);
+		sort_by_position(c, members);
 }
 
 /* Keeps the later state for the next pair, or the earlier one if the later could not be loaded. */

@@ -75,6 +75,7 @@ static enum kmeta_status unpack_to(struct common *c, const char *name, struct un
 	struct unpack unpack = { .archive = name,
 		                 .directory = place->path,
 		                 .limits = UNPACK_LIMITS,
+		                 .is_volume = common_has_flag(c, "before-start"),
 		                 .progress = common_progress,
 		                 .context = c };
 	const enum kmeta_status status = unpack_archive(&unpack, why);

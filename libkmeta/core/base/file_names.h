@@ -23,7 +23,7 @@
 /* Says where the partitions end, in a log directory that was packed without their messages. */
 #define COLLECTED_FILE "collect.json"
 
-/* Marks the redacted copy of a metadata directory, which stands for that directory alone. */
+/* Marks the redacted or unpacked copy of a metadata directory, which stands for that directory alone. */
 #define METADATA_ONLY_FILE "metadata-only.txt"
 
 #endif

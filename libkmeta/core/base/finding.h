@@ -35,6 +35,9 @@ bool finding_is_fatal(enum kmeta_code code);
 /* True for faults of a segment at which Kafka truncates the log when it starts (LogLoader). */
 bool finding_cuts_log(enum kmeta_code code);
 
+/* True for errors within the bytes of one file, which no other file or its lack can explain. */
+bool finding_is_corruption(enum kmeta_code code);
+
 /* Fills in CANNOT_READ with the text of the errno, or OUT_OF_MEMORY for ENOMEM. */
 enum kmeta_status finding_system(struct kmeta_finding *why, const char *file, int error,
                                  const char *doing);

@@ -79,7 +79,8 @@ struct disk {
 	bool lacks_properties;        /* false if the file exists but cannot be read */
 	bool is_backup;               /* kmeta-fetch made it */
 	bool is_packed;               /* it came in an archive, so Kafka runs somewhere else */
-	bool is_running;              /* a process has its lock, as Kafka has */
+	bool is_incomplete; /* kmeta-collect had to omit files, whose lack looks like damage */
+	bool is_running;    /* a process has its lock, as Kafka has */
 	bool is_directory;
 	struct text_facts text; /* zeros, unless it was converted from a text */
 	struct logdir files;

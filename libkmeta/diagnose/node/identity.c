@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "core/base/buffer.h"
+#include "core/base/directory.h"
 #include "core/base/file_names.h"
 #include "core/base/path.h"
 
@@ -35,6 +36,20 @@ char *identity_metadata(const char *directory)
 }
 
 /* Cuts the name off where it can, since ".." leads elsewhere after a link. */
+bool identity_has_only_metadata(const char *directory)
+{
+	size_t logs = 0, others = 0;
+	int error;
+
+	FOR_EACH_FILE (entry, stream, directory, &error) {
+		if (identity_is_metadata(entry->d_name))
+			logs++;
+		else if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
+			others++;
+	}
+	return logs && !others && !error;
+}
+
 char *identity_parent(const char *directory)
 {
 	const size_t before =

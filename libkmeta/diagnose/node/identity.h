@@ -21,6 +21,9 @@ bool identity_has(const char *directory, const char *name);
 /* True if a path ends in the name that Kafka gives to the metadata directory. */
 bool identity_is_metadata(const char *path);
 
+/* True if a directory has the metadata directory, and nothing else. */
+bool identity_has_only_metadata(const char *directory);
+
 /* Returns the log directory above a metadata directory. NULL: out of memory. */
 char *identity_parent(const char *directory);
 

@@ -8,6 +8,7 @@
 #include "core/base/directory.h"
 #include "core/base/options.h"
 #include "core/base/path.h"
+#include "diagnose/node/collected.h"
 #include "diagnose/node/identity.h"
 #include "diagnose/node/overview.h"
 #include "diagnose/node/small_files.h"
@@ -196,6 +197,8 @@ enum kmeta_status disk_read(struct disk *disk, unsigned parts,
 	if (status == KMETA_OK && wanted & (DISK_FOLDERS | DISK_CHECKSUMS) && disk->home)
 		status = folders_read(&disk->folders, home, wanted & DISK_CHECKSUMS,
 		                      r.options.progress, r.options.context, why);
+	if (disk->is_incomplete)
+		collected_describe_lack(&disk->folders.unread);
 	return status == KMETA_OK ? status : KMETA_FAILED;
 }
 

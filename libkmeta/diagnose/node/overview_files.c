@@ -1,73 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* overview_files.c: tells Kafka's files in a log directory from others, by their names. */
+/* overview_files.c: lists what a log directory has besides the metadata log. */
 #include <errno.h>
 #include <stdlib.h>
 
-#include "cluster/state/settings.h"
 #include "core/base/buffer.h"
 #include "core/base/directory.h"
 #include "core/base/path.h"
 #include "diagnose/node/identity.h"
+#include "diagnose/node/kafka_files.h"
 #include "diagnose/node/overview.h"
 #include "diagnose/node/small_files.h"
 
-static const char *const metadata_suffixes[] = { ".log",      ".index",           ".timeindex",
-	                                         ".txnindex", ".snapshot",        ".checkpoint",
-	                                         ".deleted",  ".checkpoint.part", ".cleaned",
-	                                         ".swap",     ".snapshot.tmp" };
-static const char *const metadata_files[] = { "leader-epoch-checkpoint", "quorum-state",
-	                                      "partition.metadata" };
-static const char *const log_directory_files[] = { PROPERTIES_FILE, "bootstrap.checkpoint",
-	                                           ".lock",         CLEAN_STOP_FILE,
-	                                           "lost+found",    "fetch.json",
-	                                           COLLECTED_FILE,  REMOTE_INDEXES_FOLDER,
-	                                           RELEASE_FILE,    CHECK_FILE };
-
-/* Kafka writes each small file under a temporary name first. */
-static bool is_file_or_its_draft(const char *name, const char *file)
-{
-	const size_t size = strlen(file);
-
-	return !strncmp(name, file, size) && (!name[size] || !strcmp(name + size, ".tmp"));
-}
-
-static bool is_among(const char *name, const char *const *names, size_t count)
-{
-	for (size_t i = 0; i < count; i++)
-		if (is_file_or_its_draft(name, names[i]))
-			return true;
-	return false;
-}
-
-static bool belongs_to_metadata(const char *name)
-{
-	for (size_t i = 0; i < COUNT(metadata_suffixes); i++)
-		if (name[0] >= '0' && name[0] <= '9' && text_ends_with(name, metadata_suffixes[i]))
-			return true;
-	return is_among(name, metadata_files, COUNT(metadata_files));
-}
-
-static bool belongs_to_log_directory(struct kmeta_info *info, const char *name)
+static bool is_partition_of_topic(const char *name)
 {
 	struct info_name parts;
 
-	for (const char *const *file = offsets_files; *file; file++)
-		if (is_file_or_its_draft(name, *file))
-			return true;
-	if (!info_take_name(&parts, name))
-		return is_among(name, log_directory_files, COUNT(log_directory_files));
-	info->partition_directories += !folder_is_of_metadata(&parts);
-	return true;
+	return info_take_name(&parts, name) && !folder_is_of_metadata(&parts);
 }
 
 bool info_has_partitions(const char *directory)
 {
-	struct info_name parts;
 	bool has = false;
 	int error;
 
 	FOR_EACH_FILE (entry, stream, directory, &error)
-		if ((has = info_take_name(&parts, entry->d_name) && !folder_is_of_metadata(&parts)))
+		if ((has = is_partition_of_topic(entry->d_name)))
 			break;
 	/* Reading the partitions reports an error that lasts. */
 	return has || is_read_error(error);
@@ -109,8 +66,9 @@ void overview_list_others(struct kmeta_info *info, const char *directory, bool m
 	for (int n = 0; n < count; n++) {
 		const char *name = names[n]->d_name;
 
+		info->partition_directories += !metadata && is_partition_of_topic(name);
 		if (strcmp(name, ".") != 0 && strcmp(name, "..") != 0 &&
-		    !(metadata ? belongs_to_metadata(name) : belongs_to_log_directory(info, name)))
+		    !(metadata ? belongs_to_metadata(name) : belongs_to_log_directory(name)))
 			add_other(info, name);
 		free(names[n]);
 	}

@@ -20,6 +20,7 @@ struct unpack {
 	const char *archive;   /* its path, or "-" */
 	const char *directory; /* exists, is empty, and only this user can write there */
 	struct unpack_limits limits;
+	bool is_volume;           /* Kafka is to start from exactly these files */
 	kmeta_progress *progress; /* may be NULL */
 	void *context;
 

@@ -2,6 +2,8 @@
 /* final_verdict.c: chooses between the quorum's verdict and the disks', and completes it. */
 #include <sys/param.h>
 
+#include "core/base/finding.h"
+#include "core/base/port.h"
 #include "diagnose/node/collected.h"
 #include "diagnose/quorum/quorum.h"
 
@@ -25,20 +27,57 @@ static void say_ends_of_texts(const struct quorum *q, struct headline *h)
 	}
 }
 
+static const struct kmeta_finding *find_corruption(const struct standing *s)
+{
+	FOR_EACH_IN (const struct kmeta_finding, fault, &s->faults)
+		if (fault->file && finding_is_corruption(fault->code))
+			return fault;
+	return NULL;
+}
+
+/* An omitted file excuses missing records, but never corrupt bytes. */
+static bool is_certainly_damaged(const struct quorum *q, size_t n)
+{
+	return q->disks.at[n]->is_incomplete ? find_corruption(&q->standings[n]) != NULL
+	                                     : standing_is_damaged(&q->standings[n]);
+}
+
+/* What Kafka would do on startup depends on the omitted files, so this names only the corruption. */
+static void describe_incomplete(const struct quorum *q, size_t n, struct headline *h)
+{
+	const struct kmeta_finding *corrupt = find_corruption(&q->standings[n]);
+
+	h->word = corrupt ? VERDICT_DAMAGED : VERDICT_NOT_CHECKED;
+	if (corrupt) {
+		h->directory = q->disks.at[n]->info.address;
+		h->has_offset = corrupt->offset >= 0 && logdir_segment_name(corrupt->file, NULL);
+		h->offset = corrupt->offset;
+		headline_say(
+			h, "%s is corrupt",
+			quoted_name(q->opened > 1 ? corrupt->file : port_basename(corrupt->file))
+				.at);
+		headline_detail(h, "%s", corrupt->message);
+	}
+	(corrupt ? headline_detail : headline_say)(h, "the archive is incomplete; " COLLECT_AGAIN);
+}
+
+/* Replaces a verdict of damage that only incomplete archives support. */
 static void withdraw_damage(const struct quorum *q, struct headline *h)
 {
-	bool omits = false;
+	size_t chosen = q->opened;
 
-	for (size_t n = 0; n < q->opened; n++)
-		if (q->disks.at[n]->folders.is_incomplete)
-			omits = true;
-		else if (standing_is_damaged(&q->standings[n]))
+	for (size_t n = q->opened; n-- > 0;) {
+		if (!q->disks.at[n]->is_incomplete && is_certainly_damaged(q, n))
 			return;
-	if (!omits || h->word != VERDICT_DAMAGED)
+		if (q->disks.at[n]->is_incomplete &&
+		    (chosen == q->opened || is_certainly_damaged(q, n)))
+			chosen = n;
+	}
+	if (chosen == q->opened || h->word != VERDICT_DAMAGED)
 		return;
 	headline_release(h);
-	*h = (struct headline){ .word = VERDICT_NOT_CHECKED };
-	headline_say(h, "a file or directory could not be read");
+	*h = (struct headline){ 0 };
+	describe_incomplete(q, chosen, h);
 }
 
 /* "Also" needs a damaged directory that the line has named. */
@@ -51,7 +90,7 @@ static void say_other_damage(const struct quorum *q, struct headline *h)
 		const struct disk *disk = q->disks.at[n];
 		const struct standing *s = &q->standings[n];
 
-		if (!disk->is_directory || !standing_is_damaged(s) || disk->folders.is_incomplete ||
+		if (!disk->is_directory || !is_certainly_damaged(q, n) ||
 		    (q->nodes < 2 && verdict_has_only_old_election(&s->verdict, &s->totals)))
 			continue;
 		if (h->directory && !strcmp(h->directory, disk->info.address)) {
@@ -85,12 +124,10 @@ static void say_held_back(const struct quorum *q, struct headline *h)
 
 void quorum_describe_disk(const struct quorum *q, size_t n, struct headline *h)
 {
-	if (!q->disks.at[n]->folders.is_incomplete) {
+	if (q->disks.at[n]->is_incomplete)
+		describe_incomplete(q, n, h);
+	else
 		verdict_describe(h, &q->standings[n].verdict, &q->standings[n].totals);
-		return;
-	}
-	h->word = VERDICT_NOT_CHECKED;
-	headline_say(h, "the archive is incomplete; " COLLECT_AGAIN);
 }
 
 /* What nobody may miss goes into the claim, since each detail is printed on its own line. */

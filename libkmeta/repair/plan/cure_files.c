@@ -8,6 +8,7 @@
 #include "core/base/quote.h"
 #include "core/print/scalar.h"
 #include "diagnose/check/check_broker.h"
+#include "diagnose/node/identity.h"
 #include "diagnose/node/properties.h"
 #include "diagnose/node/small_files.h"
 #include "repair/plan/advice.h"
@@ -113,6 +114,15 @@ static bool may_be_clone(const struct quorum *q, const struct disk *disk, int32_
 	         !disk_list_find(q->disks, rightful) && !disk->configured);
 }
 
+static void ask_for_properties(struct plan *p, const struct quorum *q, const struct disk *disk)
+{
+	plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
+	if (!q->asked->is_before_start && disk->metadata &&
+	    identity_has_only_metadata(disk->info.address))
+		buffer_format(&plan_last(p)->text, ". To check only the log, pass %s",
+		              quoted_name(disk->metadata).at);
+}
+
 static bool cure_properties(struct plan *p, const struct quorum *q, const struct disk *disk)
 {
 	const struct kmeta_info *log = quorum_newest_log(q);
@@ -136,7 +146,7 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 		return false;
 	}
 	if (is_copy)
-		plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
+		ask_for_properties(p, q, disk);
 	if (!has_id && q->voters && log && !is_only_node(q, log, node.id)) {
 		plan_add(
 			p, DO_NAME_MORE, -1,
