@@ -158,8 +158,8 @@ int common_main(struct common *c, int argc, char **argv)
 		common_say(c, &why);
 		c->trouble = true;
 	}
-	c->trouble |= memory_limit_explain();
 	output_close(&c->out);
+	c->trouble |= memory_limit_explain();
 	restart_release(c);
 	common_release_operands(c);
 	free(c->typed);

@@ -7,6 +7,7 @@
 #define PAGE_LACKING_H
 
 #include <errno.h>
+#include <fcntl.h>
 #include <ftw.h>
 #include <poll.h>
 #include <signal.h>
@@ -80,6 +81,10 @@ static inline int page_answer(int answer, ...)
 #define chmod(...)           page_fail(EROFS, __VA_ARGS__)
 #define fchmod(...)          page_fail(EROFS, __VA_ARGS__)
 #define mkdtemp(path)        (page_fail(EROFS, path), (char *)NULL)
+
+#ifndef F_DUPFD_CLOEXEC
+#define F_DUPFD_CLOEXEC (-1) /* fcntl() rejects it */
+#endif
 
 #define program_invocation_name "kmeta"
 

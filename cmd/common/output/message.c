@@ -14,7 +14,7 @@
 #include "core/select/learn_names.h"
 
 /* Prints a line with a newline. */
-static void say_line(struct common *c, struct kmeta_buffer *line, bool is_note)
+static void say_line(struct common *c, struct kmeta_buffer *line, enum kmeta_severity severity)
 {
 	struct kmeta_buffer shown = { 0 };
 
@@ -24,9 +24,10 @@ static void say_line(struct common *c, struct kmeta_buffer *line, bool is_note)
 	progress_hide(&c->progress);
 	memory_limit_take_message(line->failed || shown.failed ? "out of memory"
 	                                                       : buffer_string(line));
+	output_keep_message(&c->out, kmeta_buffer_bytes(&shown), severity);
 	if (line->failed || shown.failed)
 		fprintf(stderr, "%s: out of memory\n", c->out.command);
-	else if (restart_is_new_message(c, kmeta_buffer_bytes(&shown), is_note))
+	else if (restart_is_new_message(c, kmeta_buffer_bytes(&shown), severity == KMETA_NOTE))
 		output_message(&c->out, kmeta_buffer_bytes(&shown));
 	kmeta_buffer_release(&shown);
 	kmeta_buffer_release(line);
@@ -81,7 +82,7 @@ void common_say(struct common *c, const struct kmeta_finding *found)
 		kmeta_buffer_format(&line, "%s: ", file);
 	common_put_finding(&line, finding);
 	common_put_code(&line, finding->code);
-	say_line(c, &line, false);
+	say_line(c, &line, common_hides(finding->code) ? KMETA_ERROR : KMETA_WARNING);
 }
 
 void common_say_denied_names(struct common *c, const struct kmeta_topics *topics,
@@ -164,7 +165,7 @@ void common_vnote(struct common *c, const char *format, va_list arguments)
 		return;
 	buffer_format(&line, "%s: ", c->out.command);
 	buffer_vformat(&line, format, arguments);
-	say_line(c, &line, true);
+	say_line(c, &line, KMETA_NOTE);
 }
 
 void common_note(struct common *c, const char *format, ...)
@@ -186,7 +187,7 @@ void common_warn(struct common *c, enum kmeta_code code, const char *format, ...
 	buffer_vformat(&line, format, arguments);
 	va_end(arguments);
 	common_put_code(&line, code);
-	say_line(c, &line, false);
+	say_line(c, &line, KMETA_WARNING);
 }
 
 void common_note_unknown_tags(struct common *c, const struct kmeta_image *state,

@@ -11,6 +11,12 @@
 #include "pager.h"
 #include "record_lines.h"
 
+/* Messages that a pager would hide. Only the first few have their text. */
+struct kept_messages {
+	struct kmeta_buffer text;
+	size_t count;
+};
+
 /*
  * The buffer collects whole lines until there are enough to write. If there is a pager, it waits
  * for more lines than fit on the screen, and keeps messages in between. The pager starts only then.
@@ -23,9 +29,10 @@ struct output {
 		texts;          /* the files there that are named by their text, each with a NUL */
 	bool prints_file_names; /* as data, so only messages are changed that way */
 	struct pager pager;
-	bool is_for_people;           /* characters that are not harmless become escapes */
-	bool has_colors;              /* except for those of our own colours */
-	struct kmeta_buffer harmless; /* the text to write, if it needed escapes */
+	struct kept_messages early, repeated; /* for the top of the pager, and for after its end */
+	bool is_for_people;                   /* characters that are not harmless become escapes */
+	bool has_colors;                      /* except for those of our own colours */
+	struct kmeta_buffer harmless;         /* the text to write, if it needed escapes */
 	struct columns columns;
 	size_t width;     /* at which lines are wrapped; 0: they stay as they are */
 	bool has_records; /* some lines are those of records */
@@ -68,10 +75,13 @@ void output_steps(struct output *out, const struct kmeta_buffer *steps);
 /* Writes a message to standard error, after all lines before it. */
 void output_message(struct output *out, struct kmeta_bytes message);
 
+/* Call this before output_message(). It keeps a copy, in case a pager hides the message. */
+void output_keep_message(struct output *out, struct kmeta_bytes line, enum kmeta_severity severity);
+
 /* True if a message would join the lines that wait for the pager. */
 bool output_holds_messages(const struct output *out);
 
-/* Waits for the pager, and frees the memory. */
+/* Waits for the pager, repeats the errors, and frees the memory. */
 void output_close(struct output *out);
 
 /* Returns a size: with a unit if "flags" has SHOW_FORMS, and otherwise exactly. */

@@ -11,11 +11,11 @@ struct pager {
 	bool is_named;         /* the user chose it */
 	bool scrolls_sideways; /* the output is a table, whose rows must not be broken */
 	bool running;          /* standard output goes to it */
-	bool takes_errors;     /* standard error too */
+	int errors; /* meanwhile, the terminal of standard error; -1: that does not go to it */
 	pid_t process;
 };
 
-/* Chooses a pager, and sets LESS and LV for it. */
+/* Chooses a pager, and sets LESS, LESSCHARSET and LV for it. */
 void pager_choose(struct pager *p, bool is_table);
 
 /*
@@ -24,7 +24,7 @@ void pager_choose(struct pager *p, bool is_table);
  */
 int pager_start(struct pager *p);
 
-/* Ends the output, and waits until the user quits the pager. */
+/* Ends the output, waits until the user quits the pager, and restores standard error. */
 void pager_finish(struct pager *p);
 
 #endif

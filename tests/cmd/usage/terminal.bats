@@ -308,12 +308,32 @@ said_by() {
 	pager 'cat >paged'
 	on_terminal 999 10 'kmeta-dump --no-fold "$TESTDATA"/faults/trailing-bytes/*.log "$log"'
 	[ "$status" -eq 2 ]
-	[ -z "$output" ]
+	[ "$output" = "$(sed -n 2p paged)" ]
 	[[ $(sed -n 2p paged) == "kmeta-dump: "*"2 trailing bytes after the last field" ]]
 	on_terminal 999 10 'kmeta-dump --no-fold "$TESTDATA"/faults/trailing-bytes/*.log "$log" 2>messages'
 	[ "$status" -eq 2 ]
 	diff <(unwrapped 'kmeta-dump --no-fold "$TESTDATA"/faults/trailing-bytes/*.log "$log" 2>/dev/null') paged
 	[[ $(cat messages) == "kmeta-dump: "*"2 trailing bytes after the last field" ]]
+}
+
+@test "a warning before the output is at the top of the pager, and counts as a line of the screen" {
+	pager 'cat >paged' 'echo "$LESSCHARSET" >told'
+	cp -r "$log" expired
+	rm -f expired/00000000000000000000*
+	on_terminal 999 999 'kmeta topics expired@500'
+	[[ ${lines[0]} == 'kmeta topics: '* && ! -e paged ]]
+	whole=$output
+	on_terminal 999 "${#lines[@]}" 'env -u LESSCHARSET kmeta topics expired@500'
+	[ "$(cat paged)" = "$whole" ]
+	[ "$(cat told)" = utf-8 ]
+}
+
+@test "an error follows a pager that was quit before it" {
+	pager 'head -n 1 >paged' 'cat >/dev/null'
+	on_terminal 999 10 'kmeta-dump "$segment" "$TESTDATA"/faults/trailing-bytes/*.log'
+	[[ -s paged && $output == "kmeta-dump: "*"2 trailing bytes after the last field" ]]
+	on_terminal 999 10 'kmeta-dump --count "$TESTDATA"/faults/trailing-bytes/*.log'
+	[[ $output == *"2 trailing bytes after the last field"* ]]
 }
 
 @test "a command without output prints its messages on the terminal" {
