@@ -7,6 +7,8 @@
 #include <curses.h>
 #include <stdint.h>
 
+#include "core/base/chars.h"
+
 enum { MOUSE_LIMIT = 16 };
 
 /* The three numbers in a mouse sequence. */
@@ -27,6 +29,10 @@ struct mouse {
 struct inputs {
 	int click_y, click_x; /* of the last click, or turn of the wheel */
 	struct input ahead;   /* read too early */
+
+	bool lacks_locale;
+	uint8_t partial[UTF8_MOST]; /* then: the bytes of a character so far */
+	size_t partial_size;
 
 	unsigned pastes;       /* how many have begun */
 	int64_t pasting_until; /* a limit, in case the end of a paste is lost */

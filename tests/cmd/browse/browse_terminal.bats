@@ -55,8 +55,24 @@ same_everywhere() {
 	same_everywhere vt100 testdata/real/kraft-4.3-full/node-1
 }
 
-@test "an unsuitable or unknown terminal is refused in one line" {
-	for term in dumb no-such-terminal ''; do
+@test "it starts on an unknown terminal, with a stale size, and without a controlling terminal" {
+	for before in TERM=no-such-terminal 'COLUMNS=200 LINES=50' "$(command -v setsid >/dev/null && echo setsid -w)"; do
+		start 80 24 "$before $KMETA_BIN/kmeta-browse --utc --command= $node"
+		sees 'R log'
+		send jj
+		same 80x24 jj "$node"
+	done
+}
+
+@test "the keypad works without a mouse, and a paste without a locale" {
+	start 80 24 "LC_ALL=C $(within vt100 "$node")"
+	sees 'R log'
+	mux send-keys -t browse / KP8 KP7 \; set-buffer München-app \; paste-buffer -p -t browse
+	sees '^/87M.nchen-app$'
+}
+
+@test "an unsuitable terminal is refused in one line" {
+	for term in dumb ''; do
 		start 80 24 "TERM='$term' $KMETA_BIN/kmeta-browse $node 2>err; echo \"status \$?\"; sleep 30"
 		sees '^status 2$'
 		[ "$(captured)" = 'status 2' ]
