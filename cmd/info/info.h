@@ -18,9 +18,10 @@ struct info {
 	struct quorum_question question;
 	struct quorum q;
 	struct plan plan;
-	size_t disk_steps;   /* the first steps; each later one is for a cause */
-	size_t screen_start; /* in the buffer, after what is about outputs */
-	size_t outputs;      /* of servers, and settings, that were printed */
+	size_t disk_steps;              /* the first steps; each later one is for a cause */
+	bool omits_facts, omits_errors; /* to fit the screen */
+	size_t screen_start;            /* in the buffer, after what is about outputs */
+	size_t outputs;                 /* of servers, and settings, that were printed */
 };
 
 /* ---- json.c ---- */

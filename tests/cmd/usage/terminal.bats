@@ -56,6 +56,19 @@ pager() {
 	done
 }
 
+@test "the first screen drops facts before errors, and says so" {
+	tar -xf "$TESTDATA"/names/*.tar.xz
+	on_terminal 80 24 'kmeta --no-pager node-9990'
+	[[ ${lines[1]} == 'the cluster has 3 problems, including: broker 1003 is down; broker 1004 is down' ]]
+	[[ $output == *'error: broker 1003 '*'error: broker 1004 '*'use -v'* ]]
+	[ "${#lines[@]}" -le 24 ]
+	printf X | dd of=node-9990/__cluster_metadata-0/00000000000000000000.log bs=1 seek=75100 conv=notrunc
+	on_terminal 80 24 'kmeta --no-pager node-9990'
+	[[ $output == *'use -v for more details'* ]]
+	on_terminal 80 60 'kmeta --no-pager node-9990'
+	[[ $output == *', directory BF4OI4WgnNWiwvL4Habw2g'* ]]
+}
+
 @test "report prints its summary on a terminal, and with -v the events" {
 	on_terminal 200 0 'kmeta-report --no-pager "$log"'
 	[[ $output == *"44 topics: created"* && $output != *"topic created  topics/orders"* ]]
