@@ -193,6 +193,7 @@ static void print_statistics(struct stat_command *c)
 		                         .stats = c->stats,
 		                         .top = c->top,
 		                         .width = c->width,
+		                         .is_fitted = c->common.out.width,
 		                         .flags = c->common.flags };
 	const size_t start = c->common.out.buffer.size;
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/log/source.h"
+#include "core/print/line_parts.h"
 #include "core/record/batch.h"
 #include "core/select/filter.h"
 #include "history.h"
@@ -31,6 +32,7 @@ static void put_leader_text(struct history *h, const struct kmeta_batch *batch,
 
 	kmeta_text_head(out, h->text, record->offset, record->timestamp, batch->epoch,
 	                h->common.flags);
+	line_mark(out, h->common.flags, LINE_BODY);
 	kmeta_buffer_format(out, "leader ");
 	if (h->leader >= 0)
 		kmeta_buffer_format(out, "%d -> ", h->leader);

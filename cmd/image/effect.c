@@ -71,8 +71,10 @@ static enum value_kind cell_of_config(const struct table_cell *c)
 static const struct column setting_columns[] = {
 	WORDED("type", SETTINGS_TYPE),
 	NAMED("resource", SETTINGS_RESOURCE),
-	{ "name", cell_of_effect, NULL, SETTINGS_NAME, 0, COLUMN_TEXT | COLUMN_KEY, 0, NULL },
-	{ "value", cell_of_config, NULL, SETTINGS_VALUE, 0, COLUMN_TEXT | COLUMN_KEY, 0, NULL },
+	{ "name", cell_of_effect, NULL, SETTINGS_NAME, 0, COLUMN_TEXT | COLUMN_KEY | COLUMN_ANSWER,
+	  0, NULL },
+	{ "value", cell_of_config, NULL, SETTINGS_VALUE, 0,
+	  COLUMN_TEXT | COLUMN_KEY | COLUMN_ANSWER, 0, NULL },
 	WORDED("source", SETTINGS_SOURCE),
 };
 

@@ -32,7 +32,7 @@ void names_above_finish(struct sheet *s, size_t start)
 	struct kmeta_bytes before = kmeta_buffer_bytes(&s->row_before), row;
 	bool repeats = before.size;
 
-	if (!s->long_names || out->failed)
+	if (!s->name_columns || out->failed)
 		return;
 	buffer_set(&s->cell, buffer_slice(out, start, out->size - start));
 	out->size = start;

@@ -13,7 +13,7 @@ enum { COLUMN_GAP = 2, NARROWEST_CUT = 12, WIDTH_IF_UNKNOWN = 80 };
 enum { WIDEST_COLUMN = 249 };
 
 /* A longer text is a list or a huge value, whose end matters less than a name. */
-enum { LONGEST_FACT = 48 };
+enum { LONGEST_ANSWER = 48, LONGEST_FACT = 20 };
 
 /* After so many rows, the first partition of a topic stands for the others. */
 enum { MEASURED_ROWS = 10000 };
@@ -112,6 +112,11 @@ static size_t width_of_cell(const struct sheet *s, struct kmeta_bytes text)
 	return bits >= 0x80 && s->measure.locale ? columns_of_line(&s->measure, text) : text.size;
 }
 
+static bool is_name_column(const struct sheet *s, size_t c)
+{
+	return s->name_columns >> c & 1;
+}
+
 static void measure_row(struct sheet *s, const struct table_row *row)
 {
 	struct table_value value;
@@ -124,19 +129,11 @@ static void measure_row(struct sheet *s, const struct table_row *row)
 	for (size_t c = 0; c < s->count; c++) {
 		const size_t width = width_of_cell(s, sheet_cell(s, row, c, &value));
 
-		if (width > s->widths[c] && width <= WIDEST_COLUMN)
+		if (is_name_column(s, c))
+			name_widths_add(&s->names, c, width);
+		else if (width > s->widths[c] && width <= WIDEST_COLUMN)
 			s->widths[c] = width;
-		if (width <= LONG_NAME)
-			s->short_widths[c] = MAX(s->short_widths[c], width);
-		else if (s->columns[c]->flags & COLUMN_NAME && s->width != SIZE_MAX)
-			s->long_names |= 1u << c;
 	}
-}
-
-static bool has_long_names(const struct sheet *s, size_t c)
-{
-	_Static_assert(TABLE_COLUMNS <= 32, "each column needs a bit");
-	return s->long_names >> c & 1;
 }
 
 static size_t width_of_sheet(const struct sheet *s)
@@ -153,23 +150,48 @@ static const char *heading_of(const struct sheet *s, size_t c)
 	return s->i->common.flags & SHOW_FORMS ? table_title(s->columns[c]) : s->columns[c]->name;
 }
 
-/* Long names lose nothing above their rows, so they give way before any fact does. */
-static size_t weight_of(const struct sheet *s, size_t c)
+/* Returns how much of a column a name must leave. */
+static size_t width_beside_name(const struct sheet *s, size_t c, bool is_long)
 {
-	if (has_long_names(s, c) && s->widths[c] > s->short_widths[c])
-		return s->widths[c] + WIDEST_COLUMN;
-	return s->widths[c] + (s->widths[c] > LONGEST_FACT ? 2 * WIDEST_COLUMN : 0);
+	const unsigned flags = s->columns[c]->flags;
+	const size_t longest = flags & COLUMN_ANSWER ? LONGEST_ANSWER : LONGEST_FACT;
+	/* Half of an ISR is no answer. */
+	const bool is_list = (flags & (COLUMN_ANSWER | COLUMN_TEXT)) == COLUMN_ANSWER;
+
+	if (flags & (COLUMN_RIGHT | COLUMN_WHOLE | COLUMN_NAME))
+		return s->widths[c];
+	return MIN(s->widths[c],
+	           MAX(is_long || is_list ? longest : NARROWEST_CUT, strlen(heading_of(s, c))));
 }
 
-/* Returns the widest column that may lose a character, or s->count. Numbers and times are never cut. */
+static size_t spare_for_names(const struct sheet *s, bool are_long)
+{
+	size_t used = s->count - 1;
+
+	for (size_t c = 0; c < s->count; c++)
+		used += width_beside_name(s, c, are_long);
+	return s->width - MIN(used, s->width);
+}
+
+/* A column first loses what it would lose to a name. */
+static size_t weight_of(const struct sheet *s, size_t c)
+{
+	const size_t width = s->widths[c];
+
+	return width + (width > width_beside_name(s, c, true) ? WIDEST_COLUMN : 0) +
+	       (width > width_beside_name(s, c, false) ? WIDEST_COLUMN : 0);
+}
+
+/* Returns the widest column that may lose a character, or s->count. Numbers, times and names are never cut. */
 static size_t column_to_narrow(const struct sheet *s, bool is_key)
 {
 	size_t widest = s->count;
 
 	for (size_t c = 0; c < s->count; c++) {
-		const unsigned flags = has_long_names(s, c) ? 0 : s->columns[c]->flags;
+		const unsigned flags = s->columns[c]->flags;
 
-		if (!(flags & (COLUMN_RIGHT | COLUMN_WHOLE)) && !!(flags & COLUMN_KEY) == is_key &&
+		if (!(flags & (COLUMN_RIGHT | COLUMN_WHOLE | COLUMN_NAME)) &&
+		    !!(flags & COLUMN_KEY) == is_key &&
 		    s->widths[c] > MAX(NARROWEST_CUT, strlen(heading_of(s, c))) &&
 		    (widest == s->count || weight_of(s, c) >= weight_of(s, widest)))
 			widest = c;
@@ -177,9 +199,12 @@ static size_t column_to_narrow(const struct sheet *s, bool is_key)
 	return widest;
 }
 
-/* A row takes one line: long texts give way, then the names of the rows, then the last columns. */
+/* A row takes one line: long texts give way, then the keys of the rows, then the last columns. */
 static void fit_sheet(struct sheet *s)
 {
+	name_widths_grow(&s->names, s->widths, NARROWEST_CUT, s->width);
+	name_widths_grow(&s->names, s->widths, LONG_NAME, spare_for_names(s, false));
+	name_widths_grow(&s->names, s->widths, WIDEST_COLUMN, spare_for_names(s, true));
 	s->gap = COLUMN_GAP;
 	while (width_of_sheet(s) > s->width && s->count > 1) {
 		const size_t text = column_to_narrow(s, false);
@@ -213,8 +238,8 @@ static struct kmeta_bytes fitted_cell(struct sheet *s, const struct table_row *r
 	if (s->width == SIZE_MAX || s->columns[c]->flags & COLUMN_RIGHT || !room ||
 	    width_of_cell(s, text) <= room)
 		return text;
-	if (has_long_names(s, c))
-		return bytes_of("↑");
+	if (is_name_column(s, c))
+		return bytes_of(NAME_ABOVE);
 	s->has_cut = true;
 	s->cell.size = columns_cut(&s->measure, text, room - 1).size;
 	buffer_text(&s->cell, "…");
@@ -250,7 +275,7 @@ static void put_row_below_names(struct sheet *s, const struct table_row *row)
 		struct kmeta_bytes name;
 		size_t width;
 
-		if (!has_long_names(s, c))
+		if (!is_name_column(s, c))
 			continue;
 		name = sheet_cell(s, row, c, &value);
 		width = width_of_cell(s, name);
@@ -277,8 +302,11 @@ static enum kmeta_status put_sheet_table(struct sheet *s, struct kmeta_finding *
 	enum kmeta_status status;
 
 	s->width = width_for_sheet(i);
-	for (size_t c = 0; c < s->count; c++)
+	for (size_t c = 0; c < s->count; c++) {
 		s->widths[c] = strlen(heading_of(s, c));
+		if (s->columns[c]->flags & COLUMN_NAME && s->width != SIZE_MAX)
+			s->name_columns |= 1u << c;
+	}
 	status = see_sheet_rows(s, measure_row, why);
 	if (status != KMETA_OK || (!s->rows && !s->may_be_empty))
 		return status;
@@ -286,7 +314,7 @@ static enum kmeta_status put_sheet_table(struct sheet *s, struct kmeta_finding *
 	buffer_text(&i->common.out.buffer, i->printed++ ? "\n" : "");
 	if (!i->no_headers)
 		put_table_row(s, NULL);
-	status = see_sheet_rows(s, s->long_names ? put_row_below_names : put_table_row, why);
+	status = see_sheet_rows(s, s->name_columns ? put_row_below_names : put_table_row, why);
 	kmeta_buffer_release(&s->row_before);
 	if (s->has_cut && output_flush(&i->common.out))
 		common_note(&i->common, "the table was cut to fit; --wide prints all of it");

@@ -3,6 +3,7 @@
 #ifndef IMAGE_SHEET_H
 #define IMAGE_SHEET_H
 
+#include "../table/name_widths.h"
 #include "../table/table_columns.h"
 #include "image.h"
 
@@ -26,9 +27,10 @@ struct sheet {
 	const struct column *sorted_by; /* may be NULL */
 	const struct column *then_by;   /* among equal rows; may be NULL */
 	struct kmeta_buffer kept, keys; /* for sorting: the printed rows, and where each is */
-	uint32_t long_names; /* on a terminal: the bits of the columns that have a long name */
-	size_t short_widths[TABLE_COLUMNS]; /* of the cells up to LONG_NAME columns */
-	struct kmeta_buffer row_before;     /* with all the names above it */
+	uint32_t
+		name_columns; /* on a terminal: the bits of those whose cells may stand above a row */
+	struct name_widths names;
+	struct kmeta_buffer row_before; /* with all the names above it */
 	row_seen *seen;
 	int64_t rows, more;
 	const uint8_t *measured; /* the name of the topic in the last measured row */
@@ -47,7 +49,7 @@ enum kmeta_status sheet_print(struct sheet *s, struct kmeta_finding *why);
 
 /* ---- names_above.c ---- */
 
-/* Call this before a row, for each column with long names. "name" is empty if it fits its column. */
+/* Call this before a row, for each column of names. "name" is empty if it fits its column. */
 void names_above_put(const struct sheet *s, struct kmeta_bytes name, size_t width, size_t edge);
 
 /* Removes the names that it shares with the row before from the row that ends the output. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* what_if.c: answers --without and --restart, and says what the answers assume. */
+#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "../common/output/cause.h"
 #include "cluster/problems/rule.h"
@@ -10,20 +12,36 @@
 /* In the order of the table. */
 static const struct effect {
 	enum kmeta_restart_effect effect;
-	const char *head, *key, *sentence; /* "sentence" NULL: its partitions are not named */
+	const char *head[2], *key, *sentence; /* "sentence" NULL: its partitions are not named */
 } effects[KMETA_RESTART_EFFECTS] = {
-	{ KMETA_RESTART_MOVES_LEADER, "LEADERS MOVE", "leadersMove", NULL },
-	{ KMETA_RESTART_LOSES_LEADER, "LOSE LEADER", "loseLeader", "would have no in-sync leader" },
-	{ KMETA_RESTART_BELOW_MINIMUM, "BELOW MIN", "belowMinimum",
+	{ KMETA_RESTART_MOVES_LEADER, { "LEADERS", "MOVE" }, "leadersMove", NULL },
+	{ KMETA_RESTART_LOSES_LEADER,
+	  { "LOSE", "LEADER" },
+	  "loseLeader",
+	  "would have no in-sync leader" },
+	{ KMETA_RESTART_BELOW_MINIMUM,
+	  { "BELOW", "MIN" },
+	  "belowMinimum",
 	  "would be below min.insync.replicas" },
-	{ KMETA_RESTART_AT_MINIMUM, "AT MIN", "atMinimum", NULL },
-	{ KMETA_RESTART_CANNOT_SPARE, "CANNOT SPARE", "cannotSpare",
+	{ KMETA_RESTART_AT_MINIMUM, { "AT", "MIN" }, "atMinimum", NULL },
+	{ KMETA_RESTART_CANNOT_SPARE,
+	  { "CANNOT", "SPARE" },
+	  "cannotSpare",
 	  "would reject writes during any restart (too few replicas)" }
+};
+
+struct restart_row {
+	size_t name, name_size; /* in "names" */
+	const char *verdict;
+	size_t counts[KMETA_RESTART_EFFECTS]; /* in the order of the table */
 };
 
 struct restart_output {
 	struct image *i;
 	struct kmeta_buffer who, reasons; /* the reasons follow the table */
+	struct kmeta_buffer names;
+	struct restart_row *rows;
+	size_t count, capacity;
 	bool has_unsafe;
 };
 
@@ -130,31 +148,85 @@ static const char *restart_verdict(const struct kmeta_restart *r)
 	return r->effects[KMETA_RESTART_CANNOT_SPARE].count ? "yes, but" : "yes";
 }
 
-static void put_restart_head(struct kmeta_buffer *out)
+static void keep_restart_row(struct restart_output *o, const struct kmeta_restart *r)
 {
-	buffer_format(out, "%-12s %-9s", "RESTART", "SAFE NOW");
-	for (size_t e = 0; e < KMETA_RESTART_EFFECTS; e++)
-		buffer_format(out, "%s%s", e ? "  " : "", effects[e].head);
-	buffer_char(out, '\n');
-}
+	struct restart_row row = { .name = o->names.size, .verdict = restart_verdict(r) };
 
-static void put_restart_row(struct restart_output *o, const struct kmeta_restart *r)
-{
-	enum { WHO_WIDTH = 12 };
-	struct kmeta_buffer *out = &o->i->common.out.buffer;
-	const size_t start = out->size;
-
-	kmeta_shell_word(out, bytes_of(o->who.at));
-	buffer_format(out, "%*s %-9s",
-	              out->size - start < WHO_WIDTH ? (int)(WHO_WIDTH - (out->size - start)) : 0,
-	              "", restart_verdict(r));
+	kmeta_shell_word(&o->names, bytes_of(o->who.at));
+	row.name_size = o->names.size - row.name;
 	for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS; e++) {
-		buffer_format(out, "%s%*zu", e > effects ? "  " : "", (int)strlen(e->head),
-		              r->effects[e->effect].count);
+		row.counts[e - effects] = r->effects[e->effect].count;
 		if (e->sentence && r->effects[e->effect].count)
 			put_restart_reason(&o->reasons, o->who.at, e, &r->effects[e->effect]);
 	}
+	o->names.failed |= !ARRAY_RESERVE(o->rows, o->capacity, o->count + 1);
+	if (!o->names.failed)
+		o->rows[o->count++] = row;
+}
+
+/* The first column, and the rest of a row with headings of one line and of two. */
+enum { WHO_WIDTH = 12, BESIDE_WHO = 68, BESIDE_WHO_STACKED = 48, STACKED_WIDTH = 6 };
+
+struct restart_layout {
+	int who;
+	bool is_stacked;
+};
+
+static struct restart_layout fit_restarts(const struct restart_output *o, size_t width)
+{
+	size_t who = WHO_WIDTH;
+
+	for (size_t n = 0; n < o->count; n++)
+		if (o->rows[n].name_size + BESIDE_WHO_STACKED <= width)
+			who = MAX(who, o->rows[n].name_size);
+	return (struct restart_layout){ (int)who, width && who + BESIDE_WHO > width };
+}
+
+static void put_restart_head(struct kmeta_buffer *out, struct restart_layout layout)
+{
+	if (layout.is_stacked) {
+		buffer_fill(out, ' ', (size_t)layout.who + strlen("SAFE NOW"));
+		for (size_t e = 0; e < KMETA_RESTART_EFFECTS; e++)
+			buffer_format(out, "%*s", STACKED_WIDTH + 2, effects[e].head[0]);
+		buffer_char(out, '\n');
+	}
+	buffer_format(out, "%-*s %-9s", layout.who, "RESTART", "SAFE NOW");
+	for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS; e++) {
+		buffer_text(out, e > effects ? "  " : "");
+		if (layout.is_stacked)
+			buffer_format(out, "%*s", STACKED_WIDTH, e->head[1]);
+		else
+			buffer_format(out, "%s %s", e->head[0], e->head[1]);
+	}
 	buffer_char(out, '\n');
+}
+
+static void put_restart_row(const struct restart_output *o, const struct restart_row *row,
+                            struct restart_layout layout)
+{
+	const struct kmeta_bytes name = buffer_slice(&o->names, row->name, row->name_size);
+	struct kmeta_buffer *out = &o->i->common.out.buffer;
+
+	buffer_format(out, "%-*.*s", layout.who, BYTES_ARGS(name));
+	if (o->i->common.out.width && name.size > (size_t)layout.who)
+		buffer_format(out, "\n" NAME_ABOVE "%*s", layout.who - 1, "");
+	buffer_format(out, " %-9s", row->verdict);
+	for (size_t e = 0; e < KMETA_RESTART_EFFECTS; e++) {
+		const size_t head = strlen(effects[e].head[0]) + 1 + strlen(effects[e].head[1]);
+
+		buffer_format(out, "%s%*zu", e ? "  " : "",
+		              layout.is_stacked ? STACKED_WIDTH : (int)head, row->counts[e]);
+	}
+	buffer_char(out, '\n');
+}
+
+static void put_restart_table(const struct restart_output *o)
+{
+	const struct restart_layout layout = fit_restarts(o, o->i->common.out.width);
+
+	put_restart_head(&o->i->common.out.buffer, layout);
+	for (size_t n = 0; n < o->count; n++)
+		put_restart_row(o, &o->rows[n], layout);
 }
 
 static void see_restart(void *context, const struct kmeta_restart *r)
@@ -162,8 +234,6 @@ static void see_restart(void *context, const struct kmeta_restart *r)
 	struct restart_output *o = context;
 	struct image *i = o->i;
 
-	if (!o->who.size && i->format == IMAGE_TEXT)
-		put_restart_head(&i->common.out.buffer);
 	o->who.size = 0;
 	if (i->restarted)
 		buffer_text(&o->who, i->restarted);
@@ -179,7 +249,7 @@ static void see_restart(void *context, const struct kmeta_restart *r)
 	if (i->format == IMAGE_JSON)
 		put_restart_json(i, o->who.at, r);
 	else
-		put_restart_row(o, r);
+		keep_restart_row(o, r);
 }
 
 /* JSON has a line for each restart, so there they go to standard error. */
@@ -227,6 +297,8 @@ enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *wh
 	struct restart_output o = { .i = i };
 	enum kmeta_status status = kmeta_restarts(i->state, i->restarted, see_restart, &o, why);
 
+	if (o.count)
+		put_restart_table(&o);
 	if (status == KMETA_OK && o.has_unsafe && i->format == IMAGE_TEXT)
 		status = put_lagging_brokers(&o, why);
 	if (status == KMETA_OK)
@@ -237,6 +309,8 @@ enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *wh
 		put_assumptions(out, i);
 		buffer_char(out, '\n');
 	}
+	free(o.rows);
+	out->failed |= !buffer_close(&o.names);
 	out->failed |= !buffer_close(&o.who);
 	out->failed |= !buffer_close(&o.reasons);
 	return status;

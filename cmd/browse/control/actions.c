@@ -478,17 +478,6 @@ static void press_prompt(struct browser *b, int key)
 		prompt_finish(&b->prompt);
 }
 
-/* The view that Enter opens may not have the name, or not have room for it either. */
-static void say_whole_names(struct browser *b)
-{
-	const struct kmeta_buffer *names = &b->screen.names.at_cursor;
-
-	/* Keys that were typed ahead may have moved the cursor since the last drawing. */
-	browser_draw(b);
-	if (names->size)
-		model_say(&b->model, "%.*s", (int)names->size, names->at);
-}
-
 static void act(struct browser *b, int key)
 {
 	struct screen *s = &b->screen;
@@ -503,8 +492,6 @@ static void act(struct browser *b, int key)
 		s->count = -1;
 		return;
 	}
-	if (key == '\n' && !action)
-		say_whole_names(b);
 	if (action)
 		action(s);
 	else if (take_count(s, key))

@@ -169,6 +169,16 @@ struct kmeta_bytes pair_text(const struct pair_rows *rows, const struct pair_row
 	                       : none;
 }
 
+/* They follow the text, since most rows are only counted, and have none. */
+struct line_parts pair_parts(const struct pair_rows *rows, const struct pair_row *row, int log)
+{
+	struct line_parts parts = { 0 };
+
+	if (row->sizes[log] && !rows->bytes.failed)
+		memcpy(&parts, rows->bytes.at + row->texts[log] + row->sizes[log], sizeof(parts));
+	return parts;
+}
+
 /* "topics" has the names that only this log has, or is NULL. */
 static void print_record(const struct pair_printer *p, const struct reader *r,
                          const struct kmeta_topics *topics, struct kmeta_buffer *out)
@@ -183,7 +193,7 @@ static void print_record(const struct pair_printer *p, const struct reader *r,
 	else
 		line.error = &why;
 	line.topics = names_for(&fields, topics, kmeta_timeline_lock_topics(p->timeline));
-	kmeta_text(out, p->text, &line, p->flags);
+	kmeta_text(out, p->text, &line, p->flags | SHOW_MARKS);
 	kmeta_timeline_unlock_topics(p->timeline);
 	kmeta_fields_release(&fields);
 }
@@ -192,13 +202,17 @@ static void print_row(const struct pair_printer *p, const struct reader readers[
                       const bool there[PAIR], struct kmeta_buffer *out, struct pair_row *row)
 {
 	for (int i = 0; i < PAIR && p->text; i++) {
+		struct line_parts parts;
+
 		if (!there[i])
 			continue;
 		row->texts[i] = out->size;
 		print_record(p, &readers[i], i ? p->topics : NULL, out);
 		while (out->size > row->texts[i] && out->at[out->size - 1] == '\n')
 			out->size--;
+		parts = line_parts_take(out, row->texts[i]);
 		row->sizes[i] = out->size - row->texts[i];
+		buffer_add(out, &parts, sizeof(parts));
 	}
 }
 

@@ -5,6 +5,8 @@
 
 #include <kmeta.h>
 
+#include "core/print/line_parts.h"
+
 #include "job.h"
 
 enum { PAIR = 2 };
@@ -49,6 +51,7 @@ struct pair_printer {
 
 void pair_rows_release(struct pair_rows *rows);
 struct kmeta_bytes pair_text(const struct pair_rows *rows, const struct pair_row *row, int log);
+struct line_parts pair_parts(const struct pair_rows *rows, const struct pair_row *row, int log);
 
 /*
  * Reads up to "limit" rows from an offset on, below "end". If "printer->text" is NULL, they have no

@@ -497,9 +497,9 @@ static bool put_usual_line(struct rows *rows, const struct line *line, struct km
 	return printed;
 }
 
-void rows_text(struct rows *rows, const struct line *line, bool styled, struct kmeta_buffer *out)
+void rows_text(struct rows *rows, const struct line *line, unsigned more, struct kmeta_buffer *out)
 {
-	const unsigned flags = rows->options.flags | (styled ? (unsigned)KMETA_SHOW_COLOR : 0);
+	const unsigned flags = rows->options.flags | more;
 	struct kmeta_line whole = { .batch = line->batch };
 	struct kmeta_finding why;
 	const struct kmeta_record *record = &line->row->record;
@@ -516,7 +516,7 @@ void rows_text(struct rows *rows, const struct line *line, bool styled, struct k
 			                         .epoch = line->batch->epoch };
 
 		text_fold_until(out, rows->text, &fold, rows_last_time(rows, line), flags);
-	} else if (styled || !put_usual_line(rows, line, out)) {
+	} else if (more || !put_usual_line(rows, line, out)) {
 		whole.record = record;
 		if (rows_decode(line, &rows->fields, &why))
 			whole.fields = &rows->fields;

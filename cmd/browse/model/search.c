@@ -46,7 +46,7 @@ static bool line_matches(void *matcher, const struct line *line)
 	if (l->terms)
 		return rows_line_meets(l->rows, l->terms, line);
 	l->text.size = 0;
-	rows_text(l->rows, line, false, &l->text);
+	rows_text(l->rows, line, 0, &l->text);
 	return pattern_find(l->pattern, kmeta_buffer_bytes(&l->text), 0, &start, &end) ||
 	       time_matches(l, line);
 }

@@ -71,6 +71,8 @@ static wchar_t tame(wchar_t c, int *width)
 		return L'-';
 	case 0x2502:
 		return L'|';
+	case 0x2191:
+		return L'^';
 	case CUT_MARK:
 		return L'~';
 	default:

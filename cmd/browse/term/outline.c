@@ -6,9 +6,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "core/base/buffer.h"
 #include "core/base/search.h"
+#include "pane.h"
 
 enum { INDENT = 2, SHIFT = 16, LINE_LIMIT = 1024 };
 
@@ -78,6 +80,12 @@ void content_style(struct content *content, unsigned style)
 {
 	if (content->count)
 		content->lines[content->count - 1].style = style;
+}
+
+void content_wrap(struct content *content)
+{
+	if (content->count)
+		content->lines[content->count - 1].has_names = true;
 }
 
 static struct kmeta_bytes part(const struct content *content, size_t at, size_t size)
@@ -245,19 +253,6 @@ int shift_by(int shift, enum motion motion, int64_t count)
 	return shift + by < 0 ? 0 : shift + (int)by;
 }
 
-void outline_move(struct outline *o, enum motion motion, int64_t count)
-{
-	const int64_t lines = count * motion_lines(motion, o->height);
-
-	/* Scroll with the cursor, so that it stays in its row of the screen. */
-	if (motion_scrolls(motion))
-		o->top = line_after(o->top, lines, SIZE_MAX);
-	if (motion == TO_LEFT || motion == TO_RIGHT)
-		o->shift = shift_by(o->shift, motion, count);
-	else
-		o->cursor = line_after(o->cursor, lines, o->content.count);
-}
-
 bool outline_search(struct outline *o, const struct pattern *pattern, bool backwards)
 {
 	const size_t count = o->content.count;
@@ -308,8 +303,7 @@ static struct wrapped wrapped_of(const struct outline *o, const struct outline_l
 		                 .plain = text,
 		                 .style = line->style,
 		                 .indent = o->indent ? o->indent : INDENT,
-		                 .pattern = pattern,
-		                 .first_column = o->first_column };
+		                 .pattern = pattern };
 }
 
 static bool wraps_line(const struct outline *o, size_t at)
@@ -317,7 +311,7 @@ static bool wraps_line(const struct outline *o, size_t at)
 	const struct outline_line *line = &o->content.lines[at];
 	const struct wrapped wrapped = wrapped_of(o, line, NULL);
 
-	return o->wraps || (o->is_prose && !o->shift && (at == o->cursor || o->has_room)) ||
+	return o->wraps || ((o->has_names || line->has_names) && !o->shift) ||
 	       (at == o->cursor && o->unfurled == at + 1) ||
 	       (o->unfurls && !o->shift && (at == o->cursor || line->unfurls) &&
 	        wrap_leaves_room(&wrapped, inside_of(line, o->area)));
@@ -331,15 +325,15 @@ static int height_of(const struct outline *o, size_t at)
 	return wraps_line(o, at) ? wrap_height(&wrapped, inside_of(line, o->area).width) : 1;
 }
 
-static void find_room(struct outline *o)
+static int height_in_pane(const void *outline, size_t at, bool is_top)
 {
-	int used = 0;
+	(void)is_top;
+	return height_of(outline, at);
+}
 
-	o->has_room = o->is_prose;
-	for (size_t i = 0; o->has_room && i < o->content.count; i++) {
-		used += height_of(o, i);
-		o->has_room = used <= o->area.height;
-	}
+static struct pane pane_of_outline(const struct outline *o)
+{
+	return (struct pane){ o->content.count, o->area.height, height_in_pane, o };
 }
 
 /* Returns the last line that should be visible together with that of the cursor. */
@@ -356,44 +350,56 @@ static size_t last_to_show(const struct outline *o, size_t rows)
 static void scroll(struct outline *o, int height)
 {
 	const size_t rows = height > 0 ? (size_t)height : 1;
-	int used = 0;
+	const struct pane pane = pane_of_outline(o);
+	size_t least, most;
 
 	o->height = height;
-	if (o->cursor < o->top)
-		o->top = o->cursor;
-	if (o->cursor >= o->top + rows)
-		o->top = o->cursor - rows + 1;
-	if (o->top + rows > o->content.count)
-		o->top = o->content.count > rows ? o->content.count - rows : 0;
-	/* If lines take several rows, the cursor's line may not fit any more. */
-	for (size_t i = o->top, last = last_to_show(o, rows); i <= last && i < o->content.count;
-	     i++)
-		used += height_of(o, i);
-	while (used > height && o->top < o->cursor)
-		used -= height_of(o, o->top++);
+	if (o->cursor >= pane.count) {
+		o->top = 0;
+		return;
+	}
+	least = pane_top_for(&pane, last_to_show(o, rows), height);
+	/* Do not show empty rows below the last line. */
+	most = o->top + rows > pane.count ? pane_top_for(&pane, pane.count - 1, height) : o->top;
+	o->top = MIN(MAX(MIN(o->top, most), least), o->cursor);
+}
+
+void outline_move(struct outline *o, enum motion motion, int64_t count)
+{
+	const int64_t lines = count * motion_lines(motion, o->height);
+	const struct pane pane = pane_of_outline(o);
+
+	if (count == 1 && (motion == PAGE_DOWN || motion == PAGE_UP)) {
+		/* Keys that were typed ahead may have moved the cursor since the last drawing. */
+		scroll(o, o->area.height);
+		pane_turn(&pane, motion == PAGE_DOWN, &o->top, &o->cursor);
+		return;
+	}
+	/* Scroll with the cursor, so that it stays in its row of the screen. */
+	if (motion_scrolls(motion))
+		o->top = line_after(o->top, lines, SIZE_MAX);
+	if (motion == TO_LEFT || motion == TO_RIGHT)
+		o->shift = shift_by(o->shift, motion, count);
+	else
+		o->cursor = line_after(o->cursor, lines, o->content.count);
 }
 
 bool outline_click(struct outline *o, int y)
 {
-	int row = o->area.y;
+	const struct pane pane = pane_of_outline(o);
+	const size_t line = pane_line_at(&pane, o->top, y - o->area.y);
 
-	if (y < row || y >= row + o->area.height)
+	if (y < o->area.y || y >= o->area.y + o->area.height || line == pane.count)
 		return false;
-	for (size_t i = o->top; i < o->content.count; i++) {
-		row += height_of(o, i);
-		if (y >= row)
-			continue;
-		o->cursor = i;
-		return true;
-	}
-	return false;
+	o->cursor = line;
+	return true;
 }
 
 static int draw_line(const struct outline *o, struct grid *grid, struct area area, int row,
-                     size_t at, bool focused, const struct pattern *pattern)
+                     size_t at, const struct pattern *pattern)
 {
 	const struct outline_line *line = &o->content.lines[at];
-	struct wrapped wrapped = wrapped_of(o, line, pattern);
+	const struct wrapped wrapped = wrapped_of(o, line, pattern);
 	const struct area inside = inside_of(line, area);
 	const struct area sign = { area.y, inside.x - INDENT, area.height, INDENT };
 	const bool wraps = wraps_line(o, at);
@@ -401,9 +407,10 @@ static int draw_line(const struct outline *o, struct grid *grid, struct area are
 	if (line->foldable && (wraps || o->shift < INDENT))
 		grid_format(grid, sign, row, line->style, "%c",
 		            (o->has_signs ? ">v" : "+-")[line->open]);
-	wrapped.has_cursor = focused && at == o->cursor && !wraps;
-	return long_names_draw_line(o->names, &wrapped, wraps,
-	                            (struct row_place){ grid, inside, row, o->shift });
+	if (wraps)
+		return wrap_draw(&wrapped, grid, inside, row);
+	wrap_draw_cut(&wrapped, grid, inside, row, o->shift);
+	return 1;
 }
 
 /*
@@ -427,7 +434,7 @@ static void show_match(struct outline *o, const struct pattern *pattern)
 	o->to_match = false;
 	o->top = top_for_middle(o->cursor, o->area.height);
 	o->unfurled = 0;
-	if (!line)
+	if (!line || (wraps_line(o, o->cursor) && height_of(o, o->cursor) <= o->area.height))
 		return;
 	wrapped = wrapped_of(o, line, pattern);
 	if (wrap_shows_match(&wrapped, inside_of(line, o->area), &o->shift))
@@ -443,13 +450,12 @@ void outline_draw(struct outline *o, struct grid *grid, struct area area, bool f
 	int row = 0;
 
 	o->area = area;
-	find_room(o);
 	leave_match(o);
 	if (o->to_match)
 		show_match(o, pattern);
 	scroll(o, area.height);
 	for (at = o->top; at < o->content.count && row < area.height; at++) {
-		const int end = row + draw_line(o, grid, area, row, at, focused, pattern);
+		const int end = row + draw_line(o, grid, area, row, at, pattern);
 
 		for (; row < end; row++)
 			if (at == o->cursor)
@@ -457,8 +463,8 @@ void outline_draw(struct outline *o, struct grid *grid, struct area area, bool f
 			else if (selected_has(&o->selected, o->cursor, at))
 				grid_select_row(grid, area, row, false);
 	}
-	/* PageUp and PageDown move by the lines that are visible. */
-	if (o->wraps)
+	/* Half a page is half of the lines that are visible. */
+	if (row >= area.height)
 		o->height = (int)(at - o->top);
 	if (row && grid_shift_back(grid, area, &o->shift))
 		outline_draw(o, grid, area, focused, pattern);

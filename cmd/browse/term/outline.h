@@ -4,7 +4,7 @@
 #define BROWSE_OUTLINE_H
 
 #include "grid.h"
-#include "long_names.h"
+#include "wrap.h"
 
 /* One line. Its text and its key are in the content's bytes. There may be millions of them. */
 struct outline_line {
@@ -12,7 +12,8 @@ struct outline_line {
 	uint32_t text_size, key_size;
 	int16_t depth;
 	bool foldable : 1, open : 1;
-	bool unfurls : 1; /* as if the cursor were on it */
+	bool unfurls : 1;   /* as if the cursor were on it */
+	bool has_names : 1; /* it wraps, so that they are whole */
 	unsigned style;
 	int64_t from, size; /* for the view: a byte, an offset, a time */
 };
@@ -42,6 +43,9 @@ __attribute__((format(printf, 4, 5))) struct outline_line *content_line(struct c
 
 /* Sets the style of the line that was added last. */
 void content_style(struct content *content, unsigned style);
+
+/* Lets the line that was added last wrap, since it has names. */
+void content_wrap(struct content *content);
 
 /* Adds every line of a text that ends in a newline. */
 void content_text(struct content *content, struct kmeta_bytes text);
@@ -90,14 +94,12 @@ struct outline {
 	size_t shifted;    /* the line for which the shift was changed, or 0 */
 	size_t unfurled;   /* line that wraps while the cursor is there, counted from 1; 0: none */
 	bool unfurls;      /* the line of the cursor wraps, if that leaves room for others */
-	bool is_prose; /* it always wraps, its children are kept in view, and spare rows go to others */
-	bool has_room;  /* all lines fit if they wrap */
-	bool has_signs; /* its lines start with + and -, so folds need other marks */
-	bool wraps;     /* long lines continue in the next row, */
-	int indent;     /* which has this indent; 0: a default */
+	bool has_names;    /* each of its lines may */
+	bool is_prose;     /* the children of the cursor's line are kept in view */
+	bool has_signs;    /* its lines start with + and -, so folds need other marks */
+	bool wraps;        /* long lines continue in the next row, */
+	int indent;        /* which has this indent; 0: a default */
 	struct selected selected;
-	struct long_names *names; /* of the screen; NULL: its lines have no names */
-	int first_column;         /* as in struct wrapped */
 };
 
 void outline_release(struct outline *o);

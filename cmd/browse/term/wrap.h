@@ -3,6 +3,7 @@
 #ifndef BROWSE_TERM_WRAP_H
 #define BROWSE_TERM_WRAP_H
 
+#include "../../common/output/columns.h"
 #include "grid.h"
 #include "pattern.h"
 
@@ -16,9 +17,7 @@ struct wrapped {
 	unsigned style;
 	int indent;                    /* of the rows after the first one */
 	const struct pattern *pattern; /* matches to mark, or NULL */
-	struct column_range marked;    /* like a match, unless the line wraps */
-	int first_column;              /* its width, if the line is a row of a table; otherwise 0 */
-	bool has_cursor;
+	struct column_range marked;    /* like a match */
 };
 
 /* Returns how many rows the line takes in an area of this width, at least one. */
@@ -28,12 +27,16 @@ int wrap_height(const struct wrapped *line, int width);
 bool wrap_leaves_room(const struct wrapped *line, struct area area);
 
 /*
- * Returns true if the line has to wrap to make its first match visible, which may be in a long name.
+ * Returns true if the line has to wrap to make its first match visible.
  * If it is too long for that, "shift", the number of hidden columns on the left, is changed instead.
  */
 bool wrap_shows_match(const struct wrapped *line, struct area area, int *shift);
 
 /* Draws the line from a row of the area on. Returns how many of the remaining rows it took. */
 int wrap_draw(const struct wrapped *line, struct grid *grid, struct area area, int row);
+
+/* Draws it in one row, without its first "shift" columns. */
+void wrap_draw_cut(const struct wrapped *line, struct grid *grid, struct area area, int row,
+                   int shift);
 
 #endif

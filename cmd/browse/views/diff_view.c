@@ -324,7 +324,7 @@ static void diff_done(void *context)
 	} else if (!diff->pending) {
 		model_say(s->model, "%.*s", (int)diff->title.size, diff->title.at);
 	}
-	o->unfurls = o->has_signs = diff->has_matches = true;
+	o->has_names = o->has_signs = diff->has_matches = true;
 	outline_take(o, &diff->made);
 	if (diff->pending && place < o->content.count) {
 		o->cursor = place;
@@ -496,7 +496,6 @@ const struct view diff_view = {
 	.title = "changes",
 	.hint = "Enter details  Tab switch to the log  / search  q close",
 	STATE_WITH_OUTLINE(struct diff_state),
-	.shortens_names = true,
 	.bindings = { diff_keys, sizeof(diff_keys) / sizeof(diff_keys[0]) },
 	.is_beside = true,
 	.open = diff_begin,

@@ -26,6 +26,13 @@ static const struct effect_column shown_access[] = { { "principal", ACCESS_PRINC
 	                                             { "by", ACCESS_BY },
 	                                             { NULL, 0 } };
 
+/* Long principals wrap, so the answer comes before them, where it stays in its columns. */
+static const struct effect_column answer_first[] = { { "operation", ACCESS_OPERATION },
+	                                             { "decision", ACCESS_DECISION },
+	                                             { "principal", ACCESS_PRINCIPAL },
+	                                             { "by", ACCESS_BY },
+	                                             { NULL, 0 } };
+
 /* A wider cell does not pad the other rows. */
 enum { WIDEST = 40 };
 
@@ -49,18 +56,22 @@ static bool add_effect_line(void *context, const struct kmeta_bytes *cells)
 {
 	struct effect_state *e = context;
 	struct outline_line *line = content_begin(&e->made, 0, bytes_of(""));
+	const bool is_access = e->columns == shown_access;
+	const bool has_long_names = is_access && e->widths[ACCESS_PRINCIPAL] == WIDEST;
 
 	if (!line)
 		return false;
+	line->has_names = has_long_names;
 	line->style = cells ? 0 : STYLE_BOLD;
-	for (const struct effect_column *c = e->columns; c->name; c++) {
+	for (const struct effect_column *c = has_long_names ? answer_first : e->columns; c->name;
+	     c++) {
 		const struct kmeta_bytes text = cells ? cells[c->cell] : bytes_of(c->name);
 		const int size = text.size < WIDEST ? (int)text.size : WIDEST;
 		int *width = &e->widths[c->cell];
 
 		*width = size > *width ? size : *width;
-		/* The quotes tell the screen where a long principal ends. */
-		if (c == shown_access && text.size > WIDEST)
+		/* The quotes show where a long principal ends. */
+		if (is_access && c->cell == ACCESS_PRINCIPAL && text.size > WIDEST)
 			text_string(&e->made.bytes, text);
 		else
 			quote_terminal(&e->made.bytes, text);
@@ -147,7 +158,6 @@ static void effect_open(struct screen *s)
 	e->screen = s;
 	e->columns = s->kind == VIEW_ACCESS ? shown_access : shown_settings;
 	e->outline.unfurls = true;
-	e->outline.first_column = WIDEST;
 	if (s->wish.path) {
 		string_replace(&e->topic, s->wish.path);
 		s->wish.path = NULL;
@@ -194,9 +204,9 @@ static const struct binding effect_keys[] = {
 	STATE_WITH_OUTLINE(struct effect_state),                                   \
 	.bindings = { effect_keys, sizeof(effect_keys) / sizeof(effect_keys[0]) }, \
 	.log_share = 20, .open = effect_open, .follow = effect_follow,             \
-	.draw = screen_draw_outline, .keep = effect_keep, .name = effect_name
+	.draw = screen_draw_outline, .keep = effect_keep, .name = effect_name,     \
+	.is_of_one_entity = true
 
 const struct view settings_view = { EFFECT_VIEW, .title = "configs in effect",
 	                            .close = close_settings_view };
-const struct view access_view = { EFFECT_VIEW, .title = "access", .shortens_names = true,
-	                          .close = close_access_view };
+const struct view access_view = { EFFECT_VIEW, .title = "access", .close = close_access_view };

@@ -44,6 +44,7 @@ static bool drop_older(struct history_state *h)
 			return false;
 		}
 		copy->style = line->style;
+		copy->has_names = line->has_names;
 		copy->from = line->from;
 		kmeta_buffer_add(&kept.bytes, text.data, text.size);
 		content_end(&kept);
@@ -98,11 +99,14 @@ static bool see_history(void *context, const struct kmeta_event *event)
 	struct history_state *h = shown_history(s);
 	struct kmeta_buffer key = { 0 };
 	struct outline_line *line;
+	size_t path_size;
 
 	if (h->made.count == 2 * CHANGES_KEPT && !drop_older(h))
 		return false;
 	kmeta_buffer_format(&key, "%lld ", (long long)event->record->offset);
+	path_size = key.size;
 	kmeta_entity_path(&key, kmeta_change_entity(&event->change), s->model->flags);
+	path_size = key.size - path_size;
 	line = content_begin(&h->made, 0, kmeta_buffer_bytes(&key));
 	kmeta_buffer_release(&key);
 	if (!line)
@@ -110,6 +114,8 @@ static bool see_history(void *context, const struct kmeta_event *event)
 	/* A change without a record in the log has no offset to go to. */
 	line->from = event->by ? event->record->offset : -1;
 	line->style = event->by ? colors[kmeta_change_kind(&event->change)] : STYLE_DIM;
+	line->has_names = path_size > LONG_NAME + (h->is_cramped ? strlen(h->path) : 0) ||
+	                  has_names_in_fields(kmeta_change_entity(&event->change)->kind);
 	put_history_line(h, event, s->model->flags);
 	content_end(&h->made);
 	return !job_should_stop(&s->model->task.job);
@@ -265,7 +271,6 @@ const struct view history_view = {
 	.title = "history",
 	.hint = "Enter record  b broker  p partitions  / search  Backspace back",
 	STATE_WITH_OUTLINE(struct history_state),
-	.shortens_names = true,
 	.bindings = { history_keys, sizeof(history_keys) / sizeof(history_keys[0]) },
 	.is_beside = true,
 	.open = history_open,
@@ -275,5 +280,6 @@ const struct view history_view = {
 	.choose = history_choose,
 	.keep = history_keep,
 	.name = history_name,
+	.is_of_one_entity = true,
 	.close = history_close,
 };

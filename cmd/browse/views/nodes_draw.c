@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "log_line.h"
 #include "nodes_view.h"
 
 enum {
@@ -292,6 +293,18 @@ static struct column_range differing_columns(struct kmeta_bytes text, struct kme
 	return (struct column_range){ (int)from, (int)(text.size - tail) };
 }
 
+static bool pair_wraps(const struct screen *s, const struct pair_row *row)
+{
+	for (int log = 0; log < PAIR && !s->model->cursor.shift; log++) {
+		const struct line_parts parts = pair_parts(&nodes_of(s)->rows, row, log);
+
+		for (size_t part = LINE_FIRST_NAME; part < LINE_PARTS; part++)
+			if (parts.at[part].size > LONG_NAME)
+				return true;
+	}
+	return s->wraps;
+}
+
 /* Returns how many rows of the screen it takes. */
 static int draw_pair_row(struct screen *s, struct area area, int row, const struct pair_row *at)
 {
@@ -305,10 +318,14 @@ static int draw_pair_row(struct screen *s, struct area area, int row, const stru
 
 	for (int log = 0; log < PAIR; log++) {
 		const struct kmeta_bytes text = pair_text(&v->rows, at, log);
+		const struct line_parts parts = pair_parts(&v->rows, at, log);
+		const struct kmeta_bytes body = line_part(text, &parts, LINE_BODY);
 
-		kmeta_buffer_add(&lines[log], text.data, text.size);
-		if (!s->wraps)
-			log_cut_type(&lines[log], NARROW_TYPE, s->model->search.pattern);
+		if (text.size)
+			log_put_head(&lines[log], text, &parts,
+			             pair_wraps(s, at) ? SIZE_MAX : NARROW_TYPE,
+			             s->model->search.pattern);
+		buffer_add(&lines[log], body.data, body.size);
 		texts[log] =
 			line_in_half(kmeta_buffer_bytes(&lines[log]), half_of(area, log).width);
 	}
@@ -321,11 +338,8 @@ static int draw_pair_row(struct screen *s, struct area area, int row, const stru
 			                .plain = texts[log],
 			                .style = log && !style ? (unsigned)STYLE_DIM : style,
 			                .indent = 2,
-			                .pattern = s->model->search.pattern,
-			                .has_cursor = s->focus == FOCUS_VIEW &&
-			                              at->first == v->at &&
-			                              (!log || at->relation != RELATION_SAME) };
-		int taken;
+			                .pattern = s->model->search.pattern };
+		int taken = 1;
 
 		if (texts[log].size && at->last > at->first) {
 			grid_format(&s->grid, half, row, STYLE_DIM | style,
@@ -340,8 +354,10 @@ static int draw_pair_row(struct screen *s, struct area area, int row, const stru
 		}
 		if (at->relation == RELATION_OTHER)
 			line.marked = differing_columns(texts[log], texts[!log]);
-		taken = long_names_draw_line(&s->names, &line, s->wraps,
-		                             (struct row_place){ &s->grid, half, row, shift });
+		if (pair_wraps(s, at))
+			taken = wrap_draw(&line, &s->grid, half, row);
+		else
+			wrap_draw_cut(&line, &s->grid, half, row, shift);
 		rows = taken > rows ? taken : rows;
 	}
 	for (int log = 0; log < PAIR; log++)
@@ -415,12 +431,15 @@ static bool find_rows(struct screen *s, int height)
 	return read_rows(s, height);
 }
 
-static int pair_height(const struct screen *s, struct area area, const struct pair_row *at)
+static int pair_height(const void *screen, size_t row, bool is_top)
 {
+	const struct screen *s = screen;
+	const struct pair_row *at = &nodes_of(s)->rows.at[row];
 	int height = 1;
 
-	for (int log = 0; log < PAIR && s->wraps; log++) {
-		const int width = half_of(area, log).width;
+	(void)is_top;
+	for (int log = 0; log < PAIR && pair_wraps(s, at); log++) {
+		const int width = half_of(nodes_of(s)->area, log).width;
 		const struct wrapped line = {
 			.text = line_in_half(pair_text(&nodes_of(s)->rows, at, log), width),
 			.indent = 2
@@ -432,11 +451,17 @@ static int pair_height(const struct screen *s, struct area area, const struct pa
 	return height;
 }
 
+struct pane nodes_pane(const struct screen *s)
+{
+	return (struct pane){ nodes_of(s)->rows.count, nodes_of(s)->area.height, pair_height, s };
+}
+
 static void draw_pairs(struct screen *s, struct area area)
 {
 	struct nodes_state *v = nodes_of(s);
-	size_t first = 0, cursor;
-	int used = 0, row = 0;
+	struct pane pane;
+	size_t cursor;
+	int row = 0;
 
 	v->area = area;
 	if (area.height < 1)
@@ -446,11 +471,11 @@ static void draw_pairs(struct screen *s, struct area area)
 		return;
 	}
 	cursor = row_of_cursor(v);
-	for (size_t i = 0; s->wraps && i <= cursor && i < v->rows.count; i++)
-		used += pair_height(s, area, &v->rows.at[i]);
-	while (used > area.height && first < cursor)
-		used -= pair_height(s, area, &v->rows.at[first++]);
-	for (size_t i = first; i < v->rows.count && row < area.height; i++) {
+	pane = nodes_pane(s);
+	v->first = pane.count ? pane_top_for(&pane, MIN(cursor, pane.count - 1), area.height) : 0;
+	if (v->first)
+		v->top = v->rows.at[v->first].first;
+	for (size_t i = v->first; i < v->rows.count && row < area.height; i++) {
 		const int end = row + draw_pair_row(s, area, row, &v->rows.at[i]);
 
 		for (; row < end; row++)

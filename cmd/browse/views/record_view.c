@@ -133,6 +133,8 @@ static void put_record_fields(struct screen *s, struct content *content, size_t 
 			return;
 		line->foldable = has_children(field);
 		line->open = open;
+		line->has_names = field->schema->kind == KMETA_STRING ||
+		                  field->schema->role == KMETA_ROLE_TOPIC_ID;
 		line->from = field->at;
 		line->size = field->size;
 		if (field->flags & KMETA_VALUE_ELEMENT)

@@ -73,6 +73,12 @@ struct kmeta_image **state_lend(struct screen *s);
 void state_tree_build(struct state_state *state, const struct model *m, struct tree_search *search,
                       struct job *job);
 
+/* The path of such an entity has only an ID. */
+static inline bool has_names_in_fields(enum kmeta_entity_kind kind)
+{
+	return kind == KMETA_ACL || kind == KMETA_TOKEN;
+}
+
 /* Returns the path of the entity that has a problem, by the key of the problem's line, or NULL. */
 const char *state_problem_path(const char *key);
 

@@ -164,6 +164,7 @@ static void put_cause_lines(struct tree *t, const struct kmeta_causes *causes)
 		cause_put(&t->content->bytes, cause, t->flags);
 		if (*cause->next)
 			kmeta_buffer_format(&t->content->bytes, "; next: %s", cause->next);
+		content_wrap(t->content);
 		tree_end_line(t);
 	}
 	kmeta_buffer_release(&key);

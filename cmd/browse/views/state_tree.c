@@ -24,6 +24,8 @@ static void put_entity_fields(struct tree *t, int depth, const struct kmeta_enti
 		kmeta_buffer_add(&t->content->bytes, name, strlen(name));
 		kmeta_buffer_add(&t->content->bytes, "=", 1);
 		kmeta_field_text(&t->content->bytes, fields, &fields->at[i], t->flags);
+		if (fields->at[i].schema->kind == KMETA_STRING)
+			content_wrap(t->content);
 		tree_end_line(t);
 	}
 }
@@ -61,6 +63,8 @@ static void put_state_entity(struct tree *t, int depth, const struct kmeta_entit
 		tree_color(t, alarm_of(t, entity));
 	kmeta_buffer_format(&t->content->bytes, "  ");
 	kmeta_entity_text(&t->content->bytes, entity, t->flags);
+	if (has_names_in_fields(entity->kind))
+		content_wrap(t->content);
 	tree_end_line(t);
 	if (!open || tree_is_enough(t))
 		return;
@@ -172,7 +176,7 @@ static void put_changes(struct tree *t)
 	content_text(t->content, text);
 	for (size_t i = before; i < t->content->count; i++) {
 		t->content->lines[i].style = (unsigned)CYAN;
-		t->content->lines[i].unfurls = i == before;
+		t->content->lines[i].has_names = i == before;
 	}
 }
 

@@ -379,7 +379,6 @@ const struct view state_view = {
 	.title = "state",
 	.hint = "Enter open  [ ] changes  o history  J K record  / search  q close",
 	STATE_WITH_OUTLINE(struct state_state),
-	.shortens_names = true,
 	.bindings = { state_keys, sizeof(state_keys) / sizeof(state_keys[0]) },
 	.is_beside = true,
 	.open = state_open,

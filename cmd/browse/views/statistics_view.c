@@ -49,6 +49,7 @@ static void put_statistics(struct screen *s, struct content *content)
 	const struct stats_text print = { .out = &text,
 		                          .stats = statistics_of(s)->stats,
 		                          .top = TOP,
+		                          .is_fitted = true,
 		                          .width = (size_t)(s->grid.width > 4 ? s->grid.width - 4
 		                                                              : 1),
 		                          .flags = s->model->flags };
@@ -93,7 +94,7 @@ static void show_statistics(struct screen *s)
 		put_statistics(s, &content);
 		select_time(s);
 	}
-	statistics_of(s)->outline.first_column = STATS_NAME_WIDTH;
+	statistics_of(s)->outline.has_names = true;
 	outline_take(&statistics_of(s)->outline, &content);
 }
 
@@ -219,7 +220,6 @@ const struct view statistics_view = {
 	.title = "statistics",
 	.hint = "< > select interval  Enter jump  z full  q close",
 	STATE_WITH_OUTLINE(struct statistics_state),
-	.shortens_names = true,
 	.bindings = { statistics_keys, sizeof(statistics_keys) / sizeof(statistics_keys[0]) },
 	.open = open_statistics,
 	.follow = statistics_follow,

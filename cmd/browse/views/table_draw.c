@@ -5,15 +5,13 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "../../common/output/columns.h"
+#include "../term/heading.h"
+#include "../term/pane.h"
 #include "core/base/buffer.h"
 #include "core/base/quote.h"
 #include "table_view.h"
 
-enum { HEAD_LINE = 1, TABLE_HEAD = 2, GAP = 2, WORTH_CUTTING = 6 };
-
-/* Long names may take the columns that a screen has beyond these. */
-enum { BESIDE_NAMES = 72 };
+enum { HEAD_LINE = 1, TABLE_HEAD = 2 };
 
 /* If a cell is shifted to show a match, 1/BEFORE_MATCH of it shows the text before the match. */
 enum { BEFORE_MATCH = 3 };
@@ -25,11 +23,13 @@ struct cell_text {
 	unsigned style;
 };
 
-/* The rows on the screen. */
+/* The rows that may come onto the screen. They are numbered from "first" on. */
 struct cells {
-	struct kmeta_buffer text;
-	struct cell_text *at; /* of each column of the look, row by row */
-	size_t rows;
+	struct kmeta_buffer text, headings;
+	struct cell_text *at;   /* of each column of the look, row by row */
+	size_t *heading_starts; /* of each row, and the end */
+	size_t first, rows;
+	struct area area;
 };
 
 /* ---- cells ---- */
@@ -64,158 +64,156 @@ static void make_row(struct table_state *v, struct cells *cells, size_t number,
 		if (cells->text.failed)
 			return;
 		cell->width = grid_text_width(buffer_slice(&cells->text, cell->start, cell->size));
-		if (cell->width > look->widths[look->columns[i]])
+		if (column->flags & COLUMN_NAME)
+			name_widths_add(&v->names[v->kind], look->columns[i], (size_t)cell->width);
+		else if (cell->width > look->widths[look->columns[i]])
 			look->widths[look->columns[i]] = cell->width;
 	}
 }
 
-/* False: out of memory. */
-static bool make_cells(struct table_state *v, struct cells *cells, int rows)
+static bool stands_above(const struct table_state *v, const struct table_slot *slot,
+                         const struct cell_text *cell)
+{
+	return cell->width > slot->width && table_moves_cells(v, slot);
+}
+
+static void make_headings(struct table_state *v, struct cells *cells)
+{
+	const struct table_slot *end = v->slots + v->slots_count;
+	size_t names = 0;
+
+	for (const struct table_slot *slot = v->slots; slot < end; slot++)
+		names += table_moves_cells(v, slot);
+	for (size_t row = 0; row < cells->rows; row++) {
+		for (const struct table_slot *slot = v->slots; slot < end; slot++) {
+			const struct cell_text *cell =
+				&cells->at[row * look_of(v)->count + slot->at];
+
+			if (stands_above(v, slot, cell))
+				heading_add(&cells->headings,
+				            names > 1 ? table_title(column_at(v, slot->at)) : NULL,
+				            buffer_slice(&cells->text, cell->start, cell->size));
+		}
+		cells->heading_starts[row + 1] = cells->headings.size;
+	}
+}
+
+/* Prints the rows before "end", and arranges the columns for them. False: out of memory. */
+static bool make_cells(struct table_state *v, struct cells *cells, size_t first, size_t end)
 {
 	struct table_row row;
 
-	*cells = (struct cells){ 0 };
-	if (rows < 0 || v->top >= v->table.count)
-		return true;
-	cells->rows = v->table.count - v->top;
-	cells->rows = cells->rows < (size_t)rows ? cells->rows : (size_t)rows;
+	end = MIN(end, v->table.count);
+	*cells = (struct cells){ .first = first, .rows = end - MIN(first, end), .area = v->rows };
 	cells->at = calloc(cells->rows * look_of(v)->count + 1, sizeof(*cells->at));
+	cells->heading_starts = calloc(cells->rows + 1, sizeof(*cells->heading_starts));
 	for (size_t i = 0; cells->at && i < cells->rows; i++)
-		if (table_row(&v->table, v->top + i, &row))
+		if (table_row(&v->table, first + i, &row))
 			make_row(v, cells, i, &row);
-	return cells->at && !cells->text.failed;
-}
-
-/* ---- columns ---- */
-
-static const struct column *column_at(const struct table_state *v, size_t at)
-{
-	return &v->table.about->columns[v->looks[v->kind].columns[at]];
-}
-
-/* Returns the width for the head and the widest cell of a column. */
-static int wanted_width(const struct table_state *v, size_t at)
-{
-	const int head = (int)strlen(table_title(column_at(v, at)));
-	const int cell = v->looks[v->kind].widths[v->looks[v->kind].columns[at]];
-
-	return cell > head ? cell : head;
-}
-
-static bool column_has_long_names(const struct table_state *v, size_t at)
-{
-	return column_at(v, at)->flags & COLUMN_NAME && wanted_width(v, at) > LONG_NAME;
-}
-
-/* Returns the width of a column if others need room too. */
-static int modest_width(const struct table_state *v, size_t at)
-{
-	const int wanted = wanted_width(v, at);
-	const int head = (int)strlen(table_title(column_at(v, at)));
-	const bool may_grow =
-		column_at(v, at)->flags & COLUMN_IN_ORDER && column_has_long_names(v, at);
-	const int most = MAX(column_at(v, at)->width, may_grow ? v->rows.width - BESIDE_NAMES : 0);
-
-	return MIN(wanted, MAX(most, head));
-}
-
-static size_t keys_in_front(const struct table_state *v)
-{
-	const struct table_look *look = &v->looks[v->kind];
-	size_t keys = 0;
-
-	while (keys < look->count && column_at(v, keys)->flags & COLUMN_KEY)
-		keys++;
-	return keys;
-}
-
-/* Adds a column, cut if necessary. Returns false if there is no room. */
-static bool take_column(struct table_state *v, size_t at, int width, int *x)
-{
-	const int room = width - *x, modest = modest_width(v, at);
-	const int given = modest < room ? modest : room;
-
-	if (given < modest && given < WORTH_CUTTING)
+	if (!cells->at || !cells->heading_starts || cells->text.failed)
 		return false;
-	v->slots[v->slots_count++] = (struct table_slot){ at, *x, given };
-	*x += given + GAP;
-	return given == modest;
+	table_arrange(v);
+	make_headings(v, cells);
+	return !cells->headings.failed;
 }
 
-/*
- * Adds the columns of the key, then as many others as fit. Returns true if the chosen one fits
- * completely.
- */
-static bool take_columns(struct table_state *v, size_t keys, int width)
+static void release_cells(struct cells *cells)
 {
-	const struct table_look *look = look_of(v);
-	bool fits = true;
-	int x = 0;
+	free(cells->at);
+	free(cells->heading_starts);
+	kmeta_buffer_release(&cells->text);
+	kmeta_buffer_release(&cells->headings);
+}
 
-	v->slots_count = 0;
-	for (size_t i = 0; fits && i < keys; i++)
-		fits = take_column(v, i, width, &x);
-	for (size_t i = look->first; fits && i < look->count; i++) {
-		fits = take_column(v, i, width, &x);
-		if (fits && i == look->chosen)
-			return true;
+/* ---- rows of varying height ---- */
+
+static struct kmeta_bytes heading_of_row(const struct cells *cells, size_t row)
+{
+	const size_t start = cells->heading_starts[row], end = cells->heading_starts[row + 1];
+
+	return start < end ? buffer_slice(&cells->headings, start, end - start) : bytes_of("");
+}
+
+static struct kmeta_bytes names_above_row(const struct cells *cells, size_t row, bool is_top)
+{
+	return heading_after(heading_of_row(cells, row),
+	                     is_top ? bytes_of("") : heading_of_row(cells, row - 1));
+}
+
+static int height_of_row(const void *context, size_t row, bool is_top)
+{
+	const struct cells *cells = context;
+
+	return 1 + heading_height(names_above_row(cells, row, is_top), cells->area);
+}
+
+static struct pane pane_of_cells(const struct cells *cells)
+{
+	return (struct pane){ cells->rows, cells->area.height, height_of_row, cells };
+}
+
+static size_t most_rows(const struct table_state *v)
+{
+	return (size_t)MAX(v->rows.height, 1);
+}
+
+/* Brings the cursor into sight, and makes the cells of the screen. False: out of memory. */
+static bool scroll_rows(struct table_state *v, struct cells *cells)
+{
+	const size_t rows = most_rows(v), last_page = v->table.count - MIN(rows, v->table.count);
+	size_t top, least;
+	struct pane pane;
+
+	v->cursor = line_after(v->cursor, 0, v->table.count);
+	top = v->to_match ? top_for_middle(v->cursor, v->rows.height) : MIN(v->top, v->cursor);
+	top = MAX(top, v->cursor - MIN(rows - 1, v->cursor));
+	if (!make_cells(v, cells, MIN(top, last_page), top + rows + (v->to_match ? rows / 2 : 0)))
+		return false;
+	v->top = 0;
+	if (!cells->rows)
+		return true;
+	pane = pane_of_cells(cells);
+	least = pane_top_for(&pane, v->cursor - cells->first,
+	                     v->to_match ? (pane.height + 1) / 2 : pane.height);
+	/* Do not show empty lines below the last row. */
+	v->top = cells->first + pane_top_for(&pane, pane.count - 1, pane.height);
+	v->top = MIN(v->top, MAX(top, cells->first + least));
+	return true;
+}
+
+void table_turn_page(struct table_state *v, bool is_down)
+{
+	const size_t rows = most_rows(v);
+	struct cells cells;
+	size_t first;
+
+	/* Keys that were typed ahead may have moved the cursor since the last drawing. */
+	scroll_rows(v, &cells);
+	release_cells(&cells);
+	first = v->top - (is_down ? 0 : MIN(rows, v->top));
+	if (make_cells(v, &cells, first, v->top + (is_down ? 2 * rows : rows))) {
+		const struct pane pane = pane_of_cells(&cells);
+		size_t top = v->top - first, cursor = v->cursor - first;
+
+		pane_turn(&pane, is_down, &top, &cursor);
+		v->top = first + top;
+		v->cursor = first + cursor;
 	}
-	return look->chosen < keys || (fits && look->chosen >= look->first);
+	release_cells(&cells);
 }
 
-static void spread_room(struct table_state *v, int width)
+size_t table_row_at(struct table_state *v, int y)
 {
-	const struct table_slot *last = &v->slots[v->slots_count - 1];
-	int spare = width - last->x - last->width, moved = 0;
+	size_t row = v->table.count;
+	struct cells cells;
 
-	for (size_t i = 0; i < v->slots_count; i++) {
-		const int wanted = wanted_width(v, v->slots[i].at) - v->slots[i].width;
-		const int more = wanted < 0 ? 0 : wanted < spare ? wanted : spare;
+	if (make_cells(v, &cells, v->top, v->top + most_rows(v)) && y >= v->rows.y) {
+		const struct pane pane = pane_of_cells(&cells);
 
-		v->slots[i].x += moved;
-		v->slots[i].width += more;
-		moved += more;
-		spare -= more;
+		row = v->top + pane_line_at(&pane, 0, y - v->rows.y);
 	}
-}
-
-static void arrange_columns(struct table_state *v, int width)
-{
-	struct table_look *look = look_of(v);
-	const size_t keys = keys_in_front(v);
-
-	if (look->first < keys || look->first >= look->count || look->chosen < keys)
-		look->first = keys;
-	if (look->chosen >= keys && look->chosen < look->first)
-		look->first = look->chosen;
-	while (!take_columns(v, keys, width) && look->first < look->chosen)
-		look->first++;
-	/* The loop ends at the chosen column, so add the columns after it. */
-	if (v->slots_count) {
-		const struct table_slot *last = &v->slots[v->slots_count - 1];
-		int x = last->x + last->width + GAP;
-		bool fits = last->width == modest_width(v, last->at);
-
-		for (size_t i = last->at + 1; fits && i < look->count; i++)
-			if (i >= keys && i >= look->first)
-				fits = take_column(v, i, width, &x);
-		spread_room(v, width);
-	}
-}
-
-/* Chooses the column of a match, so that it is visible. */
-static void table_show_match(struct table_state *v, int width)
-{
-	const size_t found = v->search.column;
-	bool shown = !v->to_match || found >= look_of(v)->count;
-
-	v->to_match = false;
-	for (size_t i = 0; !shown && i < v->slots_count; i++)
-		shown = v->slots[i].at == found && v->slots[i].width >= wanted_width(v, found);
-	if (shown)
-		return;
-	look_of(v)->chosen = found;
-	arrange_columns(v, width);
+	release_cells(&cells);
+	return row;
 }
 
 /* ---- drawing ---- */
@@ -233,49 +231,56 @@ static int shift_to_match(const struct pattern *pattern, struct kmeta_bytes text
 	return shift < most ? shift : most;
 }
 
-static void draw_table_cell(struct screen *s, struct area rows, int y,
-                            const struct table_slot *slot, struct kmeta_bytes text, int width,
-                            bool right, unsigned style)
-{
-	const bool here = table_of(s)->top + (size_t)y == table_of(s)->cursor;
-	const struct pattern *pattern = s->model->search.pattern;
-	const int shift = here ? shift_to_match(pattern, text, width, slot->width) : 0;
-	const int indent = right && width < slot->width ? slot->width - width : 0;
-	const struct area inside = { rows.y, rows.x + slot->x + indent, rows.height,
-		                     slot->width - indent };
-	const struct wrapped cell = { .text = text,
-		                      .plain = text,
-		                      .style = style,
-		                      .pattern = pattern,
-		                      .has_cursor = here && s->focus == FOCUS_VIEW };
-
-	long_names_draw_cell(column_has_long_names(table_of(s), slot->at) ? &s->names : NULL, &cell,
-	                     (struct row_place){ &s->grid, inside, y, shift });
-	if (shift > 0)
-		grid_format(&s->grid, (struct area){ inside.y, inside.x, inside.height, 1 }, y,
-		            style, "…");
-}
-
-static void draw_cells(struct screen *s, const struct cells *cells, struct area rows)
+static void draw_table_cell(struct screen *s, const struct cells *cells, size_t row,
+                            const struct table_slot *slot, int y)
 {
 	struct table_state *v = table_of(s);
+	const struct cell_text *cell = &cells->at[row * look_of(v)->count + slot->at];
+	const struct kmeta_bytes text = buffer_slice(&cells->text, cell->start, cell->size);
+	const struct pattern *pattern = s->model->search.pattern;
+	const int shift = cells->first + row == v->cursor
+	                          ? shift_to_match(pattern, text, cell->width, slot->width)
+	                          : 0;
+	const int indent = column_at(v, slot->at)->flags & COLUMN_RIGHT
+	                           ? MAX(slot->width - cell->width, 0)
+	                           : 0;
+	const struct area inside = { v->rows.y, v->rows.x + slot->x + indent, v->rows.height,
+		                     slot->width - indent };
+	const struct wrapped line = {
+		.text = text, .plain = text, .style = cell->style, .pattern = pattern
+	};
 
-	for (size_t row = 0; row < cells->rows; row++) {
-		for (size_t i = 0; i < v->slots_count; i++) {
-			const struct table_slot *slot = &v->slots[i];
-			const struct cell_text *cell =
-				&cells->at[row * look_of(v)->count + slot->at];
-
-			draw_table_cell(s, rows, (int)row, slot,
-			                buffer_slice(&cells->text, cell->start, cell->size),
-			                cell->width, column_at(v, slot->at)->flags & COLUMN_RIGHT,
-			                cell->style);
-		}
-		if (v->top + row == v->cursor)
-			grid_select_row(&s->grid, rows, (int)row, s->focus == FOCUS_VIEW);
-		else if (selected_has(&v->selected, v->cursor, v->top + row))
-			grid_select_row(&s->grid, rows, (int)row, false);
+	if (stands_above(v, slot, cell)) {
+		grid_put(&s->grid, inside, y, 0, bytes_of(NAME_ABOVE), NAME_COLOR);
+		return;
 	}
+	wrap_draw_cut(&line, &s->grid, inside, y, shift);
+	if (shift > 0)
+		grid_put(&s->grid, inside, y, 0, bytes_of("…"), cell->style);
+}
+
+static void draw_cells(struct screen *s, const struct cells *cells)
+{
+	struct table_state *v = table_of(s);
+	size_t row = v->top - cells->first;
+	int y = 0;
+
+	for (v->visible = 0; row < cells->rows; row++, y++, v->visible++) {
+		const struct kmeta_bytes names = names_above_row(cells, row, !y);
+		const int above = heading_height(names, v->rows);
+
+		if (y + above >= v->rows.height)
+			return;
+		heading_draw(names, s->model->search.pattern, &s->grid, v->rows, y);
+		y += above;
+		for (size_t i = 0; i < v->slots_count; i++)
+			draw_table_cell(s, cells, row, &v->slots[i], y);
+		if (cells->first + row == v->cursor)
+			grid_select_row(&s->grid, v->rows, y, s->focus == FOCUS_VIEW);
+		else if (selected_has(&v->selected, v->cursor, cells->first + row))
+			grid_select_row(&s->grid, v->rows, y, false);
+	}
+	v->visible += v->rows.height - y;
 }
 
 /*
@@ -365,7 +370,7 @@ static void draw_headline(struct screen *s, struct area area)
 	width = (int)text.size;
 	if (v->table.about->counts_partitions)
 		width += put_totals(&v->table, false, &text);
-	if (v->table.about->counts_partitions && width - GAP > area.width) {
+	if (v->table.about->counts_partitions && width - TABLE_GAP > area.width) {
 		text.size = terms;
 		width = (int)terms + put_totals(&v->table, true, &text);
 	}
@@ -377,21 +382,6 @@ static void draw_headline(struct screen *s, struct area area)
 		         0, 0, kmeta_buffer_bytes(&note), 0);
 	kmeta_buffer_release(&note);
 	kmeta_buffer_release(&text);
-}
-
-static void scroll_rows(struct table_state *v, int height)
-{
-	const size_t rows = height > 0 ? (size_t)height : 1;
-
-	v->cursor = line_after(v->cursor, 0, v->table.count);
-	if (v->to_match)
-		v->top = top_for_middle(v->cursor, height);
-	if (v->cursor < v->top)
-		v->top = v->cursor;
-	if (v->cursor >= v->top + rows)
-		v->top = v->cursor - rows + 1;
-	if (v->top + rows > v->table.count)
-		v->top = v->table.count > rows ? v->table.count - rows : 0;
 }
 
 /* ---- the picture ---- */
@@ -445,20 +435,17 @@ static void draw_rows(struct screen *s, struct area area)
 	struct cells cells;
 
 	v->rows = (struct area){ area.y + above, area.x, area.height - above, area.width };
-	scroll_rows(v, v->rows.height);
-	if (make_cells(v, &cells, v->rows.height)) {
-		arrange_columns(v, area.width);
-		table_show_match(v, area.width);
+	if (scroll_rows(v, &cells)) {
 		if (counts)
 			draw_headline(s, area);
 		if (area.height > counts)
 			draw_columns(s, head);
 		if (!cells.rows)
 			say_why_empty(s, v->rows);
-		draw_cells(s, &cells, v->rows);
+		draw_cells(s, &cells);
 	}
-	free(cells.at);
-	kmeta_buffer_release(&cells.text);
+	v->to_match = false;
+	release_cells(&cells);
 }
 
 void table_draw(struct screen *s, struct area area)

@@ -403,11 +403,15 @@ static const struct binding table_keys[] = {
 static void table_move(struct screen *s, enum motion motion, int64_t count)
 {
 	struct table_state *v = table_of(s);
-	const int64_t rows = count * motion_lines(motion, v->rows.height);
+	const int64_t rows = count * motion_lines(motion, v->visible);
 
 	if (!table_is_free(s))
 		return;
 	state_of(s)->steps.left |= motion != TO_LEFT && motion != TO_RIGHT;
+	if (count == 1 && (motion == PAGE_DOWN || motion == PAGE_UP)) {
+		table_turn_page(v, motion == PAGE_DOWN);
+		return;
+	}
 	/* Scroll with the cursor, so that it stays in its row of the screen. */
 	if (motion == PAGE_DOWN || motion == PAGE_UP)
 		v->top = line_after(v->top, rows, SIZE_MAX);
@@ -422,11 +426,13 @@ static void table_click(struct screen *s, int y, int x)
 {
 	struct table_state *v = table_of(s);
 	struct table_look *look = look_of(v);
+	size_t row;
 
 	if (!table_is_free(s))
 		return;
-	if (y >= v->rows.y && v->top + (size_t)(y - v->rows.y) < v->table.count)
-		v->cursor = v->top + (size_t)(y - v->rows.y);
+	row = table_row_at(v, y);
+	if (row < v->table.count)
+		v->cursor = row;
 	state_of(s)->steps.left = true;
 	for (size_t i = 0; i < v->slots_count && y <= v->rows.y; i++) {
 		const struct table_slot *slot = &v->slots[i];

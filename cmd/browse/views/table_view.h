@@ -3,6 +3,7 @@
 #ifndef BROWSE_VIEWS_TABLE_VIEW_H
 #define BROWSE_VIEWS_TABLE_VIEW_H
 
+#include "../../table/name_widths.h"
 #include "../model/table.h"
 #include "state.h"
 
@@ -11,9 +12,9 @@ struct table_look {
 	size_t columns[TABLE_COLUMNS]; /* the visible ones, in order */
 	size_t count;                  /* 0: the default columns */
 	size_t chosen;                 /* one of them */
-	size_t first;                  /* the first one drawn after the key */
-	int widths[TABLE_COLUMNS];     /* of the widest cell that was drawn, by column */
-	size_t by;                     /* the column to sort by */
+	size_t first;                  /* the first one drawn of those that scroll */
+	int widths[TABLE_COLUMNS]; /* of the widest cell that was drawn, by column; 0 for names */
+	size_t by;                 /* the column to sort by */
 	bool sorted, down;
 };
 
@@ -43,9 +44,11 @@ struct table_state {
 	struct pattern *pattern;        /* the search's own */
 	size_t searched[TABLE_COLUMNS]; /* the columns to search */
 
-	struct area rows; /* as drawn last */
+	struct name_widths names[KMETA_ENTITY_KINDS]; /* that were drawn, by column */
+	struct area rows;                             /* as drawn last */
 	struct table_slot slots[TABLE_COLUMNS];
 	size_t slots_count;
+	int visible;         /* rows of the table on a full page */
 	struct grid picture; /* the last drawing, shown while the task runs */
 };
 
@@ -66,7 +69,26 @@ static inline bool table_is_free(const struct screen *s)
 	       table_of(s)->number == state_of(s)->number;
 }
 
+static inline const struct column *column_at(const struct table_state *v, size_t at)
+{
+	return &v->table.about->columns[v->looks[v->kind].columns[at]];
+}
+
+/* ---- table_layout.c ---- */
+
+enum { TABLE_GAP = 2 };
+
+/* Fills the slots for the cells that were measured. After a search, it chooses the column of the match. */
+void table_arrange(struct table_state *v);
+
+/* True if a cell that is too wide stands above its row: a name, or the key of a config. Others are cut. */
+bool table_moves_cells(const struct table_state *v, const struct table_slot *slot);
+
 /* ---- table_draw.c ---- */
+
+/* These two need a table that is free. */
+void table_turn_page(struct table_state *v, bool is_down);
+size_t table_row_at(struct table_state *v, int y); /* table.count: none */
 
 void table_draw(struct screen *s, struct area area);
 

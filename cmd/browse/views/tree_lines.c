@@ -110,6 +110,7 @@ bool tree_branch(struct tree *t, int depth, struct kmeta_bytes path, const char 
 
 	if (!line)
 		return false;
+	line->has_names = name_size > LONG_NAME;
 	line->foldable = foldable;
 	line->open = foldable && is_open(t, path);
 	if (is_changed(t, path))

@@ -120,7 +120,6 @@ struct parked_view {
 struct screen {
 	struct model *model;
 	struct grid grid;
-	struct long_names names;         /* of the last drawing */
 	const struct view *const *views; /* by kind */
 	struct bindings everywhere;      /* the keys of all views */
 	const struct own_keys *own;      /* the user's own keys */
@@ -129,10 +128,9 @@ struct screen {
 	enum view_kind kind, kind_before_help;
 	struct hidden_view below_help;
 	struct parked_view parked;
-	struct area log_area, view_area;  /* where they are drawn */
-	int log_rows_lent;                /* to a message; jumps land as if there were none */
-	int log_rows_before;              /* its rows with those, at the last drawing */
-	struct kmeta_buffer log_texts[2]; /* the line being drawn, with and without colours */
+	struct area log_area, view_area; /* where they are drawn */
+	int log_rows_lent;               /* to a message; jumps land as if there were none */
+	int log_rows_before;             /* its rows with those, at the last drawing */
 	enum focus focus;
 	bool zoomed; /* the part with the focus fills the screen */
 	bool wraps;  /* long lines continue in the next row */
@@ -217,8 +215,8 @@ struct view {
 	/* True if a wide screen shows the view next to the log, not below it. */
 	bool is_beside;
 
-	/* True if long names in the lines of its outline give way. */
-	bool shortens_names;
+	/* True if only "name" says what its lines are about. */
+	bool is_of_one_entity;
 
 	/* Whether and where the state has an outline, which the browser releases. */
 	bool has_outline;
@@ -309,15 +307,6 @@ void events_seek_trouble(struct screen *s);
 
 /* Goes to the first error that was found, and says the verdict. */
 void findings_show_first(struct screen *s);
-
-/* How many columns the name of a type has in the line of a record. */
-enum { NARROW_TYPE = 16, WIDE_TYPE = 26 };
-
-/*
- * Shortens a long name of a type so that the rest of the line stays in its column, unless that
- * hides a match.
- */
-void log_cut_type(struct kmeta_buffer *text, size_t width, const struct pattern *pattern);
 
 /* If the log has no record at its cursor, draws the reason and returns true. */
 bool log_draw_nothing(struct screen *s, struct area area);

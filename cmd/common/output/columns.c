@@ -5,9 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <unistd.h>
 #include <wchar.h>
 
+#include "core/base/buffer.h"
 #include "core/base/chars.h"
 #include "core/base/port.h"
 
@@ -144,61 +146,132 @@ struct kmeta_bytes columns_cut(const struct columns *c, struct kmeta_bytes text,
 
 /* ---- wrapping ---- */
 
-/* Where a row may end. A later kind is better. */
-enum row_end { END_ANYWHERE, END_EARLY, END_AT_COMMA, END_AT_BLANK, END_AT_CHANGE, ROW_ENDS };
+/* Text that stays in one row. */
+struct piece {
+	size_t size, columns;
+	wchar_t last;
+	bool is_split; /* it was too long */
+};
 
-/* The kind of an end between two characters. An early one leaves most of the row empty. */
-static enum row_end end_between(wchar_t last, wchar_t c, bool is_early, bool has_changes)
+static bool is_any_of(wchar_t c, const char *characters)
 {
-	if (is_early)
-		return c == L' ' && last && last != L' ' ? END_EARLY : END_ANYWHERE;
-	if (c == L' ')
-		return last == L',' && has_changes ? END_AT_CHANGE : END_AT_BLANK;
-	return last == L',' ? END_AT_COMMA : END_ANYWHERE;
+	while (*characters && c != (wchar_t)*characters)
+		characters++;
+	return *characters;
 }
 
-/* Returns how many bytes of a text go into a row: at least one character. */
-static size_t row_that_fits(struct kmeta_bytes text, size_t width, bool has_changes)
+static size_t width_in_row(const struct wrapping *w, wchar_t c, size_t column)
 {
-	size_t ends[ROW_ENDS] = { 0 }, column = 0;
-	struct kmeta_bytes rest = text;
-	wchar_t last = 0;
+	if (c >= L' ' && c <= L'~')
+		return 1;
+	return w->has_cells ? 1 + (size_t)(wcwidth(c) == 2) : width_at(c, column);
+}
 
-	while (rest.size) {
-		const size_t before = text.size - rest.size;
+/* Measures up to a blank or through one of "ends", but at most "room" columns or one character. */
+static struct piece measure_piece(const struct wrapping *w, const char *ends, size_t room)
+{
+	struct kmeta_bytes rest = w->rest;
+	struct piece p = { 0 };
+
+	for (; rest.size; p.size = w->rest.size - rest.size) {
+		const bool is_sign = p.columns == 1 && is_any_of(p.last, "+-~!,;/");
 		wchar_t c;
+		size_t columns;
 
 		if (columns_skip_escape(&rest))
 			continue;
 		c = columns_next_character(&rest);
-		ends[end_between(last, c, column <= width / 3, has_changes)] = before;
-		column += width_at(c, column);
-		for (size_t kind = ROW_ENDS; column > width && last && kind-- > 0;)
-			if (ends[kind])
-				return ends[kind];
-		last = c;
+		if (!is_sign && (c == L' ' || is_any_of(p.last, ends)))
+			break;
+		columns = p.columns + width_in_row(w, c, p.columns);
+		p.is_split = columns > room && p.columns;
+		if (p.is_split)
+			break;
+		p.columns = columns;
+		p.last = c;
 	}
-	return text.size;
+	return p;
+}
+
+/* Returns the largest that fits a row: a word, an item of a list, or a part of a path. */
+static struct piece largest_piece(const struct wrapping *w)
+{
+	struct piece p = { .is_split = true };
+
+	if (w->last == L' ')
+		p = measure_piece(w, "", w->width - w->indent);
+	if (p.is_split && is_any_of(w->last, " ,"))
+		p = measure_piece(w, ",", w->width);
+	return p.is_split ? measure_piece(w, ",/=:", w->width) : p;
+}
+
+static void pass_piece(struct wrapping *w, struct piece p)
+{
+	w->rest = bytes_at(w->rest.data + p.size, w->rest.size - p.size);
+	w->column += p.columns;
+	w->last = p.last;
+	w->is_split = p.is_split;
+}
+
+static void pass_blanks(struct wrapping *w)
+{
+	while (w->rest.size && *w->rest.data == ' ')
+		pass_piece(w, (struct piece){ .size = 1, .columns = 1, .last = L' ' });
+}
+
+/* Returns the indent of the first row. */
+static size_t begin_wrapping(struct wrapping *w)
+{
+	w->has_changes = w->rest.size && memmem(w->rest.data, w->rest.size, " -> ", strlen(" -> "));
+	w->indent = w->indent < w->width / 2 ? w->indent : 0;
+	w->last = L' ';
+	pass_blanks(w);
+	return w->column;
+}
+
+struct wrapped_row columns_next_row(struct wrapping *w)
+{
+	/* Indented, the rest of a split piece would look like a word. */
+	const size_t indent = !w->rows++ ? begin_wrapping(w) : w->is_split ? 0 : w->indent;
+	struct piece p = largest_piece(w);
+	const size_t spare = w->width - MIN(p.columns, w->width);
+	struct wrapped_row row = { { w->rest.data, 0 }, MIN(indent, spare), w->column, 0 };
+	struct wrapped_row up_to_change = { 0 };
+	struct wrapping after_change = *w;
+
+	while (w->rest.size) {
+		pass_piece(w, p);
+		row.text.size = (size_t)(w->rest.data - row.text.data);
+		row.columns = w->column - row.from;
+		pass_blanks(w);
+		/* In a list of changes, the old and the new value stay together. */
+		if (w->has_changes && p.last == L',' && w->last == L' ' &&
+		    row.columns > (w->width - row.indent) / 3) {
+			up_to_change = row;
+			after_change = *w;
+		}
+		p = largest_piece(w);
+		if (p.columns && row.indent + w->column - row.from + p.columns > w->width)
+			break;
+	}
+	if (!w->rest.size || !up_to_change.columns)
+		return row;
+	*w = after_change;
+	return up_to_change;
 }
 
 void columns_wrap(const struct columns *c, size_t width, size_t indent, struct kmeta_bytes line,
                   struct kmeta_buffer *out)
 {
+	struct wrapping w = { .rest = line, .width = width, .indent = indent };
 	const locale_t before = uselocale(c->locale);
-	const bool has_changes = line.size && memmem(line.data, line.size, " -> ", strlen(" -> "));
 
-	indent = indent < width / 2 ? indent : 0;
-	for (size_t room = width; line.size; room = width - indent) {
-		size_t size = row_that_fits(line, room, has_changes), shown = size;
+	while (w.rest.size) {
+		const struct wrapped_row row = columns_next_row(&w);
 
-		while (shown && size < line.size && line.data[shown - 1] == ' ')
-			shown--;
-		kmeta_buffer_add(out, line.data, shown);
-		while (size < line.size && line.data[size] == ' ')
-			size++;
-		line = (struct kmeta_bytes){ line.data + size, line.size - size };
-		if (line.size)
-			kmeta_buffer_format(out, "\n%*s", (int)indent, "");
+		buffer_fill(out, ' ', row.indent);
+		buffer_add(out, row.text.data, row.text.size);
+		buffer_text(out, w.rest.size ? "\n" : "");
 	}
 	uselocale(before);
 }

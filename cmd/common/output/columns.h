@@ -11,6 +11,9 @@
 /* A name with more columns than this gives way to the rest of its line. */
 enum { LONG_NAME = 34 };
 
+/* Stands in a row for a name that is on a line above it. */
+#define NAME_ABOVE "↑"
+
 /*
  * Returns the width of the terminal at standard output, or else COLUMNS, or else 80. 0: a terminal
  * whose width is unknown.
@@ -31,6 +34,30 @@ struct columns {
 /* False: the width of text cannot be measured. */
 bool columns_open(struct columns *c, bool color);
 void columns_close(struct columns *c);
+
+/* A line that is being wrapped. Set the first group, and the rest to 0. */
+struct wrapping {
+	struct kmeta_bytes rest;
+	size_t width, indent;
+	bool has_cells; /* every character takes one or two columns, even a tab or an accent */
+
+	size_t rows, column; /* taken so far */
+	wchar_t last;        /* before the rest */
+	bool is_split;       /* the rest begins inside a piece */
+	bool has_changes;
+};
+
+struct wrapped_row {
+	struct kmeta_bytes text;
+	size_t indent;
+	size_t from, columns; /* of the line */
+};
+
+/*
+ * Takes the next row, measured in the thread's locale. A row ends at a blank or, in a word that is too
+ * long, after one of , / = and :. A piece gives up its indent before it is split, and keeps its sign.
+ */
+struct wrapped_row columns_next_row(struct wrapping *w);
 
 /* Appends a line as rows of at most "width" columns, which end between words if they can. */
 void columns_wrap(const struct columns *c, size_t width, size_t indent, struct kmeta_bytes line,

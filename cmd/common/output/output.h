@@ -35,7 +35,7 @@ struct output {
 	struct kmeta_buffer harmless;         /* the text to write, if it needed escapes */
 	struct columns columns;
 	size_t width;     /* at which lines are wrapped; 0: they stay as they are */
-	bool has_records; /* some lines are those of records */
+	bool has_records; /* some lines have the marks of records */
 	struct record_lines records;
 	size_t wrapped;           /* so many bytes of the buffer are as they are shown */
 	struct kmeta_buffer rows; /* of the lines that are being wrapped */

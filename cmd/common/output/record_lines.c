@@ -7,8 +7,11 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
-#include "core/base/buffer.h"
+#include "core/base/chars.h"
+#include "core/print/color.h"
+#include "core/print/line_parts.h"
 
 enum {
 	WHOLE_HEADS_FROM = 180, /* columns of the terminal */
@@ -18,120 +21,85 @@ enum {
 	CLOCK = sizeof("14:05:00.000") - 1
 };
 
-static const char dim[] = "\x1b[2m", plain[] = "\x1b[0m";
-
-struct line_start {
-	struct kmeta_bytes offset, date, clock, zone, epoch;
-	struct kmeta_bytes type_color, type; /* may be empty */
-	struct kmeta_bytes rest;
-};
-
-static struct kmeta_bytes take_front(struct kmeta_bytes *text, size_t size)
+void record_lines_head(struct kmeta_buffer *out, struct kmeta_bytes line,
+                       const struct line_parts *parts, struct kmeta_bytes type,
+                       struct short_head head)
 {
-	const struct kmeta_bytes taken = { text->data, size < text->size ? size : text->size };
+	const struct kmeta_bytes offset = chars_trim(line_part(line, parts, LINE_OFFSET));
+	const struct kmeta_bytes clock = line_part(line, parts, LINE_CLOCK);
+	const struct kmeta_bytes color = line_part(line, parts, LINE_TYPE_COLOR);
+	const bool has_body = parts->at[LINE_BODY].size;
 
-	*text = (struct kmeta_bytes){ text->data + taken.size, text->size - taken.size };
-	return taken;
+	color_put(out, head.flags, COLOR_DIM);
+	buffer_format(out, "%*.*s %-*.*s", head.offset, BYTES_ARGS(offset), head.clock,
+	              MIN(head.clock, (int)clock.size), (const char *)clock.data);
+	color_put(out, head.flags, COLOR_PLAIN);
+	buffer_char(out, ' ');
+	if (!head.type || !type.size)
+		return;
+	buffer_format(out, "%.*s%-*.*s", BYTES_ARGS(color), has_body ? head.type : 0,
+	              BYTES_ARGS(type));
+	color_put(out, head.flags, COLOR_PLAIN);
+	buffer_text(out, has_body ? " " : "");
 }
 
-static struct kmeta_bytes take_any_of(struct kmeta_bytes *text, const char *characters)
+static void put_heading(struct record_lines *r, const struct line_parts *parts, unsigned flags,
+                        struct kmeta_buffer *out)
 {
-	size_t size = 0;
-
-	while (size < text->size && text->data[size] && strchr(characters, text->data[size]))
-		size++;
-	return take_front(text, size);
-}
-
-static struct kmeta_bytes take_colors(struct kmeta_bytes *text)
-{
-	const uint8_t *start = text->data;
-
-	while (columns_skip_escape(text))
-		continue;
-	return (struct kmeta_bytes){ start, (size_t)(text->data - start) };
-}
-
-/* False: the line is not that of a record. */
-static bool split_line_start(struct kmeta_bytes text, struct line_start *s)
-{
-	static const char number[] = "-0123456789?";
-
-	take_colors(&text);
-	take_any_of(&text, " ");
-	s->offset = take_any_of(&text, number);
-	take_any_of(&text, " ");
-	s->date = take_any_of(&text, "+-0123456789?");
-	if (!s->offset.size || !bytes_skip(&text, "T"))
-		return false;
-	s->clock = take_front(&text, CLOCK);
-	s->zone = take_any_of(&text, "Z+-:0123456789?");
-	take_any_of(&text, " ");
-	if (!bytes_skip(&text, "e"))
-		return false;
-	s->epoch = take_any_of(&text, number);
-	take_any_of(&text, " ");
-	s->type_color = take_colors(&text);
-	s->type = take_any_of(&text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_()0123456789");
-	take_any_of(&text, " ");
-	bytes_skip(&text, plain);
-	take_any_of(&text, " ");
-	s->rest = text;
-	return true;
-}
-
-static void put_heading(struct record_lines *r, const struct columns *columns,
-                        const struct line_start *s, struct kmeta_buffer *out)
-{
+	const struct kmeta_bytes line = kmeta_buffer_bytes(&r->whole);
+	const struct kmeta_bytes date = line_part(line, parts, LINE_DATE);
+	const struct kmeta_bytes zone = line_part(line, parts, LINE_ZONE);
+	const struct kmeta_bytes epoch = line_part(line, parts, LINE_EPOCH);
 	char heading[sizeof(r->heading)];
 
-	snprintf(heading, sizeof(heading), "%.*s (%.*s), epoch %.*s", BYTES_ARGS(s->date),
-	         BYTES_ARGS(s->zone), BYTES_ARGS(s->epoch));
-	if (!strcmp(heading, r->heading))
+	snprintf(heading, sizeof(heading), "%.*s (%.*s)%s%.*s", BYTES_ARGS(date), BYTES_ARGS(zone),
+	         epoch.size ? ", epoch " : "", BYTES_ARGS(epoch));
+	if (!date.size || !strcmp(heading, r->heading))
 		return;
 	memcpy(r->heading, heading, sizeof(heading));
-	buffer_format(out, "%s%s%s\n", columns->color ? dim : "", heading,
-	              columns->color ? plain : "");
+	color_put(out, flags, COLOR_DIM);
+	buffer_text(out, heading);
+	color_put(out, flags, COLOR_PLAIN);
+	buffer_char(out, '\n');
 }
 
 /* Makes the short line, and returns the column after its time. */
-static size_t shorten_line(struct record_lines *r, size_t width, bool has_colors,
-                           const struct line_start *s)
+static size_t shorten_line(struct record_lines *r, const struct line_parts *parts, unsigned flags,
+                           size_t width)
 {
-	const bool has_type = s->type.size && (!r->may_drop_type || width >= TYPES_FROM);
-	struct kmeta_buffer *line = &r->line;
+	const struct kmeta_bytes line = kmeta_buffer_bytes(&r->whole);
+	const struct kmeta_bytes origin = line_part(line, parts, LINE_ORIGIN);
+	const struct kmeta_bytes body = line_part(line, parts, LINE_BODY);
+	const int digits = (int)chars_trim(line_part(line, parts, LINE_OFFSET)).size;
+	const bool has_type = origin.size || !r->may_drop_type || width >= TYPES_FROM;
 
-	if (r->offset_width < LEAST_OFFSET)
-		r->offset_width = LEAST_OFFSET;
-	if (r->offset_width < (int)s->offset.size)
-		r->offset_width = (int)s->offset.size;
-	line->size = 0;
-	buffer_format(line, "%s%*.*s %.*s%s ", has_colors ? dim : "", r->offset_width,
-	              BYTES_ARGS(s->offset), BYTES_ARGS(s->clock), has_colors ? plain : "");
-	if (has_type)
-		buffer_format(line, "%.*s%-*.*s%s%s", BYTES_ARGS(s->type_color),
-		              s->rest.size ? TYPE_WIDTH : 0, BYTES_ARGS(s->type),
-		              has_colors ? plain : "", s->rest.size ? " " : "");
-	else if (!s->type.size)
-		buffer_add(line, s->type_color.data, s->type_color.size);
-	buffer_add(line, s->rest.data, s->rest.size);
+	r->offset_width = MAX(r->offset_width, MAX(digits, LEAST_OFFSET));
+	r->line.size = 0;
+	record_lines_head(
+		&r->line, line, parts, origin.size ? origin : line_part(line, parts, LINE_TYPE),
+		(struct short_head){ r->offset_width, CLOCK, has_type ? TYPE_WIDTH : 0, flags });
+	buffer_add(&r->line, body.data, body.size);
 	return (size_t)r->offset_width + 1 + CLOCK + 1;
 }
 
 bool record_lines_put(struct record_lines *r, const struct columns *columns, size_t width,
                       struct kmeta_bytes line, struct kmeta_buffer *out)
 {
-	struct line_start s;
+	const unsigned flags = columns->color ? KMETA_SHOW_COLOR : 0;
+	struct line_parts parts;
 	size_t indent;
 
-	if (!split_line_start(line, &s))
+	buffer_set(&r->whole, line);
+	parts = line_parts_take(&r->whole, 0);
+	out->failed |= r->whole.failed;
+	if (!parts.at[LINE_OFFSET].size)
 		return false;
 	if (width >= WHOLE_HEADS_FROM) {
-		indent = columns_of_line(
-			columns, (struct kmeta_bytes){ line.data, line.size - s.rest.size });
+		line = kmeta_buffer_bytes(&r->whole);
+		indent = columns_of_line(columns, bytes_at(line.data, parts.at[LINE_BODY].from));
 	} else {
-		put_heading(r, columns, &s, out);
-		indent = shorten_line(r, width, columns->color, &s) + 2;
+		put_heading(r, &parts, flags, out);
+		indent = shorten_line(r, &parts, flags, width) + 2;
 		out->failed |= r->line.failed;
 		line = kmeta_buffer_bytes(&r->line);
 	}

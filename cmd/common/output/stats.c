@@ -3,14 +3,19 @@
 #include "stats.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "../../common.h"
 #include "cluster/stat/stat.h"
 #include "core/base/buffer.h"
 #include "core/base/levels.h"
+#include "core/print/color.h"
 #include "core/record/releases.h"
 
 enum { SMALLEST_BAR = 8 };
+
+/* The column with the names of types and topics, and the rest of such a row without its bar. */
+enum { USUAL_NAME = 38, NARROWEST_NAME = 8, BESIDE_NAME = 30 };
 
 static const char *const migration_states[] = { "none", "migration", "pre-migration",
 	                                        "post-migration", "zk" };
@@ -31,7 +36,8 @@ static void put_title(const struct stats_text *c, const char *title)
  */
 static void put_bar(const struct stats_text *c, size_t used, int64_t part, int64_t whole)
 {
-	const size_t room = c->width > used + SMALLEST_BAR ? c->width - used : SMALLEST_BAR;
+	const size_t least = c->is_fitted ? 0 : SMALLEST_BAR;
+	const size_t room = c->width > used + least ? c->width - used : least;
 	const size_t filled =
 		whole > 0 ? (size_t)((double)part / (double)whole * (double)room + 0.5) : 0;
 
@@ -51,22 +57,54 @@ static struct form_text size_in_column(const struct stats_text *c, int64_t bytes
 	return form;
 }
 
-static void put_row(const struct stats_text *c, const char *name, struct kmeta_count count,
-                    int64_t most)
+static int room_for_names(const struct stats_text *c)
 {
-	enum { USED = STATS_NAME_WIDTH + 32 };
+	return c->is_fitted ? MAX((int)c->width - BESIDE_NAME, NARROWEST_NAME) : USUAL_NAME;
+}
 
-	SAY(c, "  %-*s %9lld %11s %4.0f%%", STATS_NAME_WIDTH, name, (long long)count.records,
-	    size_in_column(c, count.bytes).at,
+static int width_of_topics(const struct stats_text *c)
+{
+	const struct space *s = stat_space(c->stats);
+	int width = MIN(room_for_names(c), USUAL_NAME);
+	struct kmeta_buffer name = { 0 };
+
+	for (size_t i = 0; i < s->topics_count && i < c->top; i++) {
+		name.size = 0;
+		kmeta_topic_text(&name, &s->topics[i]->topic);
+		if (name.size <= (size_t)room_for_names(c))
+			width = MAX(width, (int)name.size);
+	}
+	kmeta_buffer_release(&name);
+	return width;
+}
+
+static void put_shares_title(const struct stats_text *c, const char *title, int width)
+{
+	buffer_char(c->out, '\n');
+	color_put(c->out, c->flags, COLOR_BOLD);
+	SAY(c, "%-*s   records       bytes share", width + 2, title);
+	color_put(c->out, c->flags, COLOR_PLAIN);
+	buffer_char(c->out, '\n');
+}
+
+static void put_row(const struct stats_text *c, const char *name, int width,
+                    struct kmeta_count count, int64_t most)
+{
+	if (c->is_fitted && strlen(name) > (size_t)width)
+		SAY(c, "  %s\n  " NAME_ABOVE "%*s", name, width - 1, "");
+	else
+		SAY(c, "  %-*s", width, name);
+	SAY(c, " %9lld %11s %4.0f%%", (long long)count.records, size_in_column(c, count.bytes).at,
 	    100 * (double)count.bytes / (double)(c->stats->bytes ? c->stats->bytes : 1));
-	put_bar(c, USED, count.bytes, most);
+	put_bar(c, (size_t)width + BESIDE_NAME + 2, count.bytes, most);
 }
 
 static void put_types(const struct stats_text *c)
 {
 	const struct space *s = stat_space(c->stats);
+	const int width = MIN(room_for_names(c), USUAL_NAME);
 
-	put_title(c, "by type                                    records       bytes share");
+	put_shares_title(c, "by type", width);
 	for (const struct type_share *t = s->types; t < s->types + s->types_count; t++) {
 		char name[64] = "(not decoded)";
 
@@ -74,22 +112,23 @@ static void put_types(const struct stats_text *c)
 			snprintf(name, sizeof(name), "%s v%d", t->schema->name, t->schema->version);
 		else if (t->type >= 0)
 			snprintf(name, sizeof(name), "unknown type %d v%d", t->type, t->version);
-		put_row(c, name, t->share.count, s->types->share.count.bytes);
+		put_row(c, name, width, t->share.count, s->types->share.count.bytes);
 	}
 }
 
 static void put_topics(const struct stats_text *c)
 {
 	const struct space *s = stat_space(c->stats);
+	const int width = width_of_topics(c);
 
 	if (!s->topics_count)
 		return;
-	put_title(c, "by topic                                   records       bytes share");
+	put_shares_title(c, "by topic", width);
 	for (size_t i = 0; i < s->topics_count && i < c->top; i++) {
 		struct kmeta_buffer name = { 0 };
 
 		kmeta_topic_text(&name, &s->topics[i]->topic);
-		put_row(c, buffer_string(&name), s->topics[i]->share.count,
+		put_row(c, buffer_string(&name), width, s->topics[i]->share.count,
 		        s->topics[0]->share.count.bytes);
 		kmeta_buffer_release(&name);
 	}

@@ -5,15 +5,13 @@
 
 #include <kmeta.h>
 
-/* The column with the names of types and topics. */
-enum { STATS_NAME_WIDTH = 38 };
-
 /* The statistics to print, and how to print them. */
 struct stats_text {
 	struct kmeta_buffer *out;
 	const struct kmeta_stats *stats;
 	size_t top;     /* how many topics and brokers to print */
 	size_t width;   /* of the screen, in columns */
+	bool is_fitted; /* no row may be wider */
 	unsigned flags; /* KMETA_SHOW_ */
 };
 

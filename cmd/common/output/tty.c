@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "../command.h"
+#include "core/print/line_parts.h"
 
 static const struct command_option *own_option(const struct command *command, const char *name)
 {
@@ -76,7 +77,9 @@ void common_prepare_terminal(struct common *c)
 	if (!columns_open(&c->out.columns, c->flags & KMETA_SHOW_COLOR))
 		return;
 	c->out.width = is_fitted && text != TEXT_TABLE ? columns_of_terminal() : 0;
-	c->out.has_records = text == TEXT_RECORDS;
+	c->out.has_records = c->out.width && text == TEXT_RECORDS;
+	if (c->out.has_records)
+		c->flags |= SHOW_MARKS;
 	/* "kubectl exec -t" makes a terminal without a size if its own output is redirected. */
 	if (!c->no_pager && !common_is_following(c) && columns_terminal_has_size())
 		pager_choose(&c->out.pager, is_fitted && text == TEXT_TABLE);

@@ -2,6 +2,7 @@
 /* acl_text.c: describes an ACL by its content instead of its ID. */
 #include "core/print/acl_text.h"
 
+#include "core/print/line_parts.h"
 #include "core/print/text_strings.h"
 #include "core/print/text_words.h"
 #include "core/record/decode.h"
@@ -24,14 +25,17 @@ static const char *acl_enum_name(const char *field, int value)
 	return word ? word : "unknown";
 }
 
-void acl_put_rule(struct kmeta_buffer *out, const struct acl_entry *acl, unsigned operations)
+static void put_marked_rule(struct kmeta_buffer *out, const struct acl_entry *acl,
+                            unsigned operations, unsigned flags)
 {
 	buffer_text(out, acl_enum_name("permissionType", acl->permission));
 	for (unsigned left = operations; left; left &= left - 1)
 		buffer_format(out, "%s %s", left == operations ? "" : ",",
 		              acl_enum_name("operation", __builtin_ctz(left)));
 	buffer_format(out, " on %s ", acl_enum_name("resourceType", acl->resource.type));
+	line_mark(out, flags, LINE_NAME);
 	text_string(out, acl->resource.name);
+	line_mark(out, flags, LINE_PADDING);
 	if (acl->pattern != ACL_LITERAL)
 		buffer_format(out, " (%s)", acl_enum_name("patternType", acl->pattern));
 	if (!bytes_are(acl->host, "*")) {
@@ -40,13 +44,20 @@ void acl_put_rule(struct kmeta_buffer *out, const struct acl_entry *acl, unsigne
 	}
 }
 
-void acl_put_record(struct kmeta_buffer *out, const struct kmeta_fields *fields)
+void acl_put_rule(struct kmeta_buffer *out, const struct acl_entry *acl, unsigned operations)
+{
+	put_marked_rule(out, acl, operations, 0);
+}
+
+void acl_put_record(struct kmeta_buffer *out, const struct kmeta_fields *fields, unsigned flags)
 {
 	const struct acl_entry acl = acl_of_fields(fields);
 
+	line_mark(out, flags, LINE_PRINCIPAL);
 	text_string(out, acl.principal);
+	line_mark(out, flags, LINE_PADDING);
 	buffer_char(out, ' ');
-	acl_put_rule(out, &acl, acl_operation_bit(&acl));
+	put_marked_rule(out, &acl, acl_operation_bit(&acl), flags);
 }
 
 void acl_put_json(struct kmeta_buffer *out, const struct acl_entry *acl, unsigned operations)

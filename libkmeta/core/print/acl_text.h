@@ -25,7 +25,7 @@ static inline bool acl_is_record(const struct kmeta_fields *fields)
 }
 
 /* Appends "User:alice allow read on topic orders" for the fields of such a record. */
-void acl_put_record(struct kmeta_buffer *out, const struct kmeta_fields *fields);
+void acl_put_record(struct kmeta_buffer *out, const struct kmeta_fields *fields, unsigned flags);
 
 /* Appends the same as acl_put_rule(), and the principal as members of a JSON object. */
 void acl_put_json(struct kmeta_buffer *out, const struct acl_entry *acl, unsigned operations);

@@ -262,7 +262,7 @@ static void put_entity_text(struct kmeta_buffer *out, const struct kmeta_entity 
 		if (entity->unknown)
 			buffer_text(out, "details unknown");
 		else
-			acl_put_record(out, fields);
+			acl_put_record(out, fields, 0);
 		return;
 	}
 	for (size_t i = 0; i < fields->count; i += fields->at[i].span) {

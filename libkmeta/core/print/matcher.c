@@ -5,7 +5,7 @@
  */
 #include <stdlib.h>
 
-#include "core/print/forms.h"
+#include "core/print/line_parts.h"
 #include "core/print/printer.h"
 #include "core/print/scalar.h"
 #include "core/record/batch.h"
@@ -24,7 +24,7 @@ enum { MARK_WANTED = 1, MARK_TELLING = 2, MARK_LEFT_OUT = 4 };
  * other words, for which the matcher cannot search.
  */
 enum {
-	NO_MATTER = KMETA_SHOW_COLOR | SHOW_FORMS,
+	NO_MATTER = SHOW_FOR_TERMINAL,
 	OTHER_LINES = KMETA_SHOW_BATCH | KMETA_SHOW_NARROW | KMETA_SHOW_NAMES,
 	PLANS_KNOWN = 64
 };

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 
 #include "core/print/dumplog.h"
-#include "core/print/forms.h"
 #include "core/print/json.h"
+#include "core/print/line_parts.h"
 #include "core/print/printer.h"
 #include "core/print/text.h"
 #include "core/record/usual_record.h"
@@ -440,7 +440,7 @@ const struct quick_text *printer_entity_plan(struct kmeta_printer *printer,
 struct kmeta_printer *kmeta_printer_new(enum kmeta_line_format format, unsigned flags)
 {
 	const unsigned unusual = format == KMETA_LINE_JSON   ? KMETA_SHOW_BATCH
-	                         : format == KMETA_LINE_TEXT ? KMETA_SHOW_COLOR | SHOW_FORMS
+	                         : format == KMETA_LINE_TEXT ? SHOW_FOR_TERMINAL
 	                                                     : 0;
 	struct kmeta_printer *p = calloc(1, sizeof(*p));
 

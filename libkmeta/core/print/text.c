@@ -8,6 +8,7 @@
 
 #include "core/base/buffer.h"
 #include "core/print/color.h"
+#include "core/print/line_parts.h"
 #include "core/print/scalar.h"
 #include "core/print/secret.h"
 #include "core/print/text_values.h"
@@ -44,6 +45,7 @@ static void text_time(struct kmeta_buffer *out, struct kmeta_text *text, int64_t
 {
 	const int64_t second = milliseconds / 1000 - (milliseconds % 1000 < 0);
 	const int rest = (int)(milliseconds % 1000 + (milliseconds % 1000 < 0 ? 1000 : 0));
+	struct kmeta_bytes clock, date;
 
 	if (second != text->second || !text->time_size) {
 		text->time_size = (uint8_t)(time_print(text->time, second, flags & KMETA_SHOW_UTC,
@@ -51,18 +53,22 @@ static void text_time(struct kmeta_buffer *out, struct kmeta_text *text, int64_t
 		                            text->time);
 		text->second = second;
 	}
+	clock = bytes_at(text->time, text->time_size);
+	date = memchr(clock.data, 'T', clock.size) ? bytes_take_until(&clock, 'T') : bytes_of("");
 	buffer_add(out, "  ", 2);
-	if (flags & KMETA_SHOW_NARROW) {
-		const char *clock = memchr(text->time, 'T', text->time_size);
-		const size_t date = clock ? (size_t)(clock + 1 - text->time) : 0;
-
-		buffer_add(out, text->time + date, text->time_size - date);
-		put_fraction(out, rest);
-		return;
+	if (date.size && !(flags & KMETA_SHOW_NARROW)) {
+		line_mark(out, flags, LINE_DATE);
+		buffer_add(out, date.data, date.size);
+		line_mark(out, flags, LINE_PADDING);
+		buffer_char(out, 'T');
 	}
-	buffer_add(out, text->time, text->time_size);
+	line_mark(out, flags, LINE_CLOCK);
+	buffer_add(out, clock.data, clock.size);
 	put_fraction(out, rest);
-	buffer_text(out, text->zone);
+	line_mark(out, flags, LINE_ZONE);
+	if (!(flags & KMETA_SHOW_NARROW))
+		buffer_text(out, text->zone);
+	line_mark(out, flags, LINE_PADDING);
 }
 
 static size_t type_width(unsigned flags)
@@ -70,19 +76,24 @@ static size_t type_width(unsigned flags)
 	return flags & KMETA_SHOW_NARROW ? 16 : 26;
 }
 
-static void put_padded(struct kmeta_buffer *out, const char *text, size_t size, size_t width)
+static void put_padded(struct kmeta_buffer *out, enum line_part part, struct kmeta_bytes text,
+                       size_t width, unsigned flags)
 {
-	buffer_add(out, text, size);
-	buffer_fill(out, ' ', size < width ? width - size : 0);
+	line_mark(out, flags, part);
+	buffer_add(out, text.data, text.size);
+	line_mark(out, flags, LINE_PADDING);
+	buffer_fill(out, ' ', text.size < width ? width - text.size : 0);
 }
 
 static void put_type(struct kmeta_buffer *out, bool control, int type, const char *name,
                      unsigned flags)
 {
+	line_mark(out, flags, LINE_TYPE_COLOR);
 	color_put(out, flags, color_of_type(control, type));
-	put_padded(out, name, kind_type_size(name), type_width(flags));
+	put_padded(out, LINE_TYPE, bytes_at(name, kind_type_size(name)), type_width(flags), flags);
 	color_put(out, flags, COLOR_PLAIN);
 	buffer_text(out, "  ");
+	line_mark(out, flags, LINE_BODY);
 }
 
 void text_type(struct kmeta_buffer *out, const struct kmeta_schema *schema, unsigned flags)
@@ -140,18 +151,24 @@ static void text_epoch(struct kmeta_buffer *out, int32_t epoch, unsigned flags)
 	const size_t size = (size_t)(digits_signed(digits, epoch) - digits);
 
 	buffer_fill(out, ' ', around);
-	buffer_char(out, 'e');
-	if (epoch == -1)
-		put_padded(out, "?", 1, 3);
-	else
-		put_padded(out, digits, size, 3);
+	if (epoch == -1) {
+		buffer_text(out, flags & SHOW_MARKS ? "    " : "e?  ");
+	} else {
+		buffer_char(out, 'e');
+		put_padded(out, LINE_EPOCH, bytes_at(digits, size), 3, flags);
+	}
 	buffer_fill(out, ' ', around);
+}
+
+static bool lacks_time(int64_t timestamp, int32_t epoch)
+{
+	return epoch <= 0 && timestamp <= 0;
 }
 
 void text_mask_unknown_time(struct kmeta_buffer *out, size_t start, int64_t timestamp,
                             int32_t epoch)
 {
-	for (size_t i = start; epoch <= 0 && timestamp <= 0 && i < out->size; i++)
+	for (size_t i = start; lacks_time(timestamp, epoch) && i < out->size; i++)
 		if (out->at[i] >= '0' && out->at[i] <= '9')
 			out->at[i] = '?';
 }
@@ -161,8 +178,14 @@ void text_moment(struct kmeta_buffer *out, struct kmeta_text *text, int64_t time
 {
 	const size_t start = out->size;
 
-	text_time(out, text, timestamp, flags);
-	text_mask_unknown_time(out, start, timestamp, epoch);
+	if (flags & SHOW_MARKS && lacks_time(timestamp, epoch)) {
+		text_time(out, text, timestamp, flags & ~(unsigned)SHOW_MARKS);
+		if (out->size > start)
+			memset(out->at + start, ' ', out->size - start);
+	} else {
+		text_time(out, text, timestamp, flags);
+		text_mask_unknown_time(out, start, timestamp, epoch);
+	}
 	text_epoch(out, epoch, flags);
 }
 
@@ -170,7 +193,9 @@ void kmeta_text_head(struct kmeta_buffer *out, struct kmeta_text *text, int64_t 
                      int64_t timestamp, int32_t epoch, unsigned flags)
 {
 	color_put(out, flags, COLOR_DIM);
+	line_mark(out, flags, LINE_OFFSET);
 	text_offset(out, offset);
+	line_mark(out, flags, LINE_PADDING);
 	if (!text->moment.size || timestamp != text->timestamp || epoch != text->epoch ||
 	    flags != text->flags) {
 		text->timestamp = timestamp;
@@ -201,9 +226,13 @@ void text_fold_until(struct kmeta_buffer *out, struct kmeta_text *text,
                      const struct kmeta_fold *fold, int64_t last_time, unsigned flags)
 {
 	kmeta_text_head(out, text, fold->first_offset, fold->timestamp, fold->epoch, flags);
+	line_mark(out, flags, LINE_TYPE_COLOR);
 	color_put(out, flags, COLOR_DIM);
-	put_padded(out, "NO_OP", 5, type_width(flags));
-	buffer_format(out, "  %lld folded, %s to offset %lld", (long long)fold->count,
+	put_padded(out, LINE_TYPE, bytes_of("NO_OP"), type_width(flags) + 2, flags);
+	line_mark(out, flags, LINE_BODY);
+	if (flags & SHOW_MARKS)
+		color_put(out, flags, COLOR_DIM);
+	buffer_format(out, "%lld folded, %s to offset %lld", (long long)fold->count,
 	              fold->last_offset < fold->first_offset ? "down" : "up",
 	              (long long)fold->last_offset);
 	if (last_time > 0 && fold->count > 1) {

@@ -9,7 +9,7 @@
 #include "core/base/levels.h"
 #include "core/print/acl_text.h"
 #include "core/print/color.h"
-#include "core/print/forms.h"
+#include "core/print/line_parts.h"
 #include "core/print/scalar.h"
 #include "core/print/secret.h"
 #include "core/print/text_strings.h"
@@ -211,6 +211,39 @@ static void text_scalar(struct printer *p, const struct kmeta_field *field)
 	}
 }
 
+static bool is_subject_name(const struct printer *p, const struct kmeta_field *field)
+{
+	static const struct {
+		int type;
+		const char *field;
+	} names[] = {
+		{ KMETA_CONFIG_RECORD, "resourceName" },
+		{ KMETA_DELEGATION_TOKEN_RECORD, "owner" },
+		{ KMETA_USER_SCRAM_CREDENTIAL_RECORD, "name" },
+		{ KMETA_REMOVE_USER_SCRAM_CREDENTIAL_RECORD, "name" },
+	};
+
+	if (field->schema->depth || field->flags & KMETA_VALUE_ELEMENT)
+		return false;
+	for (size_t i = 0; i < COUNT(names); i++)
+		if (names[i].type == p->line->fields->schema->type)
+			return !strcmp(names[i].field, field->schema->name);
+	return field->schema->role == KMETA_ROLE_TOPIC_ID ||
+	       field->schema->role == KMETA_ROLE_TOPIC_NAME;
+}
+
+/* Returns the mark of a name, or LINE_PADDING. In a quota, each name follows its type. */
+static enum line_part part_of_field(const struct printer *p, size_t i)
+{
+	if (!i || strcmp(p->at[i].schema->name, "entityName") != 0 ||
+	    p->at[i - 1].schema->kind != KMETA_STRING ||
+	    p->at[i - 1].schema->flags & KMETA_FIELD_ARRAY)
+		return is_subject_name(p, &p->at[i]) ? LINE_NAME : LINE_PADDING;
+	if (bytes_are(p->at[i - 1].value.bytes, "user"))
+		return LINE_USER;
+	return bytes_are(p->at[i - 1].value.bytes, "client-id") ? LINE_CLIENT : LINE_NAME;
+}
+
 static void text_value(struct printer *p, size_t i)
 {
 	const struct kmeta_field *field = &p->at[i];
@@ -218,7 +251,11 @@ static void text_value(struct printer *p, size_t i)
 		field->schema->flags & KMETA_FIELD_ARRAY && !(field->flags & KMETA_VALUE_ELEMENT);
 	const enum kmeta_kind kind = (enum kmeta_kind)field->schema->kind;
 	const size_t start = p->out->size;
+	const enum line_part part =
+		p->flags & SHOW_MARKS && p->plan ? part_of_field(p, i) : LINE_PADDING;
 
+	if (part != LINE_PADDING)
+		line_mark(p->out, p->flags, part);
 	if (field->flags & KMETA_VALUE_NULL)
 		buffer_text(p->out, "null");
 	else if (p->hide && secret_is_hidden(field, p->config))
@@ -231,7 +268,9 @@ static void text_value(struct printer *p, size_t i)
 		text_struct(p, i);
 	else
 		text_scalar(p, field);
-	if (p->plan)
+	if (part != LINE_PADDING)
+		line_mark(p->out, p->flags, LINE_PADDING);
+	else if (p->plan)
 		form_add_unit_of(p->out, start, p->line->fields, field, p->flags);
 }
 
@@ -403,7 +442,7 @@ static void put_fields_in_words(struct printer *p)
 	const size_t start = p->out->size;
 
 	if (p->flags & SHOW_FORMS && acl_is_record(fields))
-		acl_put_record(p->out, fields);
+		acl_put_record(p->out, fields, p->flags);
 	else if (p->plan->lead)
 		put_lead(p, p->plan->lead, 0, fields->count);
 	for (size_t i = 0; i < fields->count; i += fields->at[i].span) {

@@ -45,7 +45,7 @@ found() {
 	press 'Gs/h1J0c9G<Enter>'
 	shows '^ +directories=.*h1J0c9G'
 	press 'G:partitions<Enter>/h1J0c9G<Enter>'
-	shows '^topic +partition +directories '
+	shows '^topic +partition +leader +isr +directories '
 	# The screen does not scroll for a visible match.
 	press 'G:partitions<Enter>/orders2<Enter>'
 	shows '^topic +partition +leader +isr '

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Names as long and as similar as in production, in browse and in the tables."""
+"""Names as long and as similar as in production, and what a terminal shows of them."""
+import itertools
 import re
 import shlex
 import tarfile
@@ -8,7 +9,9 @@ from pathlib import Path
 import pytest
 from kit import made
 from kit.batches import batch
+from kit.browser import Browser
 from kit.commands import TESTDATA, environment, kmeta, kmeta_json, run
+from kit.trials import lots, told
 
 TOPIC = 'acme-order-enrichment-prod-v2-KSTREAM-JOINOTHER-0000000025-store-changelog'
 
@@ -27,42 +30,175 @@ def screen(node, keys, width=80, height=150):
 
 def on_terminal(width, *words):
     command = f'stty cols {width} rows 9000; {shlex.join(["kmeta", *map(str, words)])} 2>/dev/null'
-    return run('script', '-qec', command, '/dev/null', env=environment(NO_COLOR=1, SHELL='/bin/sh')).stdout.splitlines()
+    return run('script', '-qec', command, '/dev/null', statuses=(0, 1),
+               env=environment(NO_COLOR=1, SHELL='/bin/sh')).stdout.splitlines()
 
 
-@pytest.mark.parametrize('width', [80, 120])
-@pytest.mark.parametrize(('keys', 'row'), [
-    ('&type=PARTITION_CHANGE,NO_OP<Enter>G', r'_CHANGE +(\S+)(/\d+ (?:isr|leader)=[^ ,…]{2})'),
-    ('&type=ACCESS_CONTROL_ENTRY,NO_OP<Enter>G', r' ACL +(.+?) ((?:allow|deny) \w+)'),
-    ('Gsz/^configs<Enter><Enter>', r'\+ topic/(\S+)/([\w.]{12})'),
-    (':370<Enter>maGdz', r'> [-+~] ((?:acme|cdc)\S+)  (\w+)'),
-    ('GPz', r'\n(\S+) +(\d+) +(?:\d{4}|none) '),
-    ('GAz', r'\n(.*?\S) +(allow|deny) '),
-    ('GUz', r'\n(.*?\S) +(\w+_rate) '),
-    ('GTzGaz', r'\n  ("?User.*?\S)  +[a-z-]+ +(allow|deny)'),
-    ('Gtz', r'\n +((?:acme|cdc)\S+) +(\d+) '),
-])
-def test_each_row_has_its_fact_and_names_differ(node, keys, row, width):
-    shown, whole = (re.findall(row, screen(node, keys, each)) for each in (width, 450))
-    assert whole and [fact for _, fact in shown] == [fact for _, fact in whole]
-    meanings = {}
-    for (short, _), (name, _) in zip(shown, whole):
-        assert meanings.setdefault(short, name) == name
-        assert re.fullmatch('.+'.join(map(re.escape, short.split('…'))), name)
+def bare(text):
+    return re.sub(r'[\s"\\]', '', str(text))
 
 
-@pytest.mark.parametrize('keys', [':696<Enter>', 'GP&JOINOTHER<Enter>G', 'GT&JOINOTHER<Enter>G'])
-def test_enter_shows_the_whole_name(node, keys):
-    assert screen(node, keys + '<Enter>', height=24).splitlines()[-1] == TOPIC
+def rows_below_names(lines, is_row):
+    """Yields each row with the names that its arrows stand for, by their labels."""
+    names, label = {}, None
+    for line in lines:
+        if is_row(line):
+            yield line, dict(names)
+            label = None
+        elif labelled := re.match(r'(principal|resource|name):(.*)', line):
+            label = labelled[1]
+            names[label] = bare(labelled[2])
+        elif label is not None:
+            names[label] += bare(line)
+        elif not line.startswith('   '):
+            label, names[''] = '', bare(line)
 
 
-def test_enter_in_a_tree_names_only_the_topic_at_the_cursor(node):
-    keys = 'Gsz/^topics<Enter><Enter>/v2-KSTREAM-JOINTHIS<Enter>k<Enter>'
-    assert screen(node, keys, 100, 24).splitlines()[-1] == TOPIC
+def is_shown(value, row, names):
+    return bare(value) in map(bare, re.split(r' {2,}', row)) or ('↑' in row and bare(value) in names.values())
+
+
+def log_rows(text):
+    rows = rows_below_names(text.splitlines()[3:-2], re.compile(r' +\d+ +\d\d:').match)
+    return {int(row.split()[0]): (row, names) for row, names in rows}
+
+
+def table_rows(text):
+    lines = itertools.takewhile(lambda line: not line.startswith(' offset '), text.splitlines()[5:])
+    return list(rows_below_names(lines, re.compile(r'\S {2,}\S').search))
+
+
+def random_keys(lot):
+    return ''.join(lot.choices(['j', 'k', '7j', '<PageDown>', '<PageDown>', '<PageUp>', '<C-d>', '<C-u>', 'g', 'G'], k=6))
+
+
+def test_each_record_shows_its_whole_name_after_random_keys(node):
+    records = kmeta_json('dump', '--names', node)
+    true = {each['offset']: each['data'].get('principal') or each.get('topic') for each in records}
+    for number, lot in lots(40):
+        keys = f':{lot.randrange(len(records))}<Enter>{random_keys(lot)}'
+        text = screen(node, keys, lot.choice([60, 80, 120]), lot.choice([16, 24, 45]))
+        with told(number, [keys, text]):
+            rows = log_rows(text)
+            assert int(re.search(r'\n offset (\d+)', text)[1]) in rows
+            for offset, (row, names) in rows.items():
+                assert not true[offset] or is_shown(true[offset], row, names) or bare(true[offset]) in bare(row)
+
+
+@pytest.mark.parametrize(('key', 'columns'), [('T', 'topic leaderless under-replicated'), ('P', 'topic partition leader isr'),
+                                              ('S', 'resource name'), ('A', 'principal permission operation resource'),
+                                              ('U', 'entity quota')])
+def test_a_table_keeps_names_and_answers_after_random_keys(node, key, columns):
+    screen(node, f'G{key}vGYcopied<Enter>')
+    head, *copied = (line.split('\t') for line in Path('copied').read_text().splitlines())
+    true = [[row[head.index(column)].lstrip("'") for column in columns.split()] for row in copied]
+    for number, lot in lots(12):
+        keys = f'G{key}z{random_keys(lot)}' + lot.choice(['', '/orders<Enter>', '<Right>' * lot.randrange(9)])
+        text = screen(node, keys, lot.choice([60, 80, 120]), lot.choice([20, 24, 45]))
+        with told(number, [keys, text]):
+            rows, cursor = table_rows(text), int(re.search(r' row (\d+) of', text)[1]) - 1
+            tops = range(max(cursor - len(rows) + 1, 0), min(cursor, len(true) - len(rows)) + 1)
+            assert any(all(is_shown(value, *row) for row, values in zip(rows, true[top:]) for value in values) for top in tops)
+
+
+@pytest.mark.parametrize(('start', 'key'), [('g', '<PageDown>'), ('G', '<PageUp>')])
+def test_turning_pages_skips_nothing(node, start, key):
+    topics, offsets = set(), set()
+    for pages in range(12):
+        topics |= {names[''] if '↑' in row else row.split()[0]
+                   for row, names in table_rows(screen(node, f'GTz{start}' + key * pages, height=24))}
+        offsets |= set(log_rows(screen(node, 'f:330<Enter>' + key * pages, height=24)))
+    assert topics == {row['topic'] for row in kmeta_json('topics', node)[0]['rows']}
+    assert len(offsets) == max(offsets) - min(offsets) + 1 > 60
+
+
+@pytest.mark.parametrize('keys', [':393<Enter>', 'GUz'])
+def test_a_click_on_a_heading_goes_to_its_row(node, keys):
+    with Browser(f'--command={keys}', node) as browser:
+        browser.sees('row 1 of' if 'U' in keys else 'offset 393')
+        lines = browser.screen().splitlines()
+        rows = [y for y, line in enumerate(lines) if '↑' in line]
+        y = [y for y in rows if re.match(r' {0,2}[^ ↑]', lines[y - 1])][2]
+        # The terminal counts its lines from 1.
+        browser.tmux('send-keys', '-l', f'\x1b[<0;5;{y}M\x1b[<0;5;{y}m')
+        browser.sees(f'row {rows.index(y) + 1} of' if 'U' in keys else f'offset {lines[y].split()[0]} ')
+
+
+@pytest.mark.parametrize('keys', ['Gsz/^topics<Enter><Enter>', 'Gsz/^configs<Enter><Enter>', ':20<Enter>maGdz', 'GEz', 'Gtz',
+                                  ':393<Enter><Enter>z', *(f'GT/JOINOTHER<Enter>{key}z' for key in 'oca')])
+def test_the_other_views_wrap(node, keys):
+    names = re.findall(r'[\w.-]{40,}', screen(node, keys, 450, 600))
+    shown = bare(screen(node, keys, 80, 600))
+    assert names and [name for name in names if name not in shown] == []
+
+
+def test_a_terminal_loses_and_splits_no_name(node):
+    for number, lot in lots(30, fewest=6):
+        start, width = lot.randrange(30, 300), lot.choice([60, 80, 120, 200])
+        words = [['dump', f'--offset={start}..{start + 60}', node], ['diff', '-v', f'{node}@{start}', node], ['stat', node],
+                 ['history', f'--offset={start}..{start + 60}', node, 'configs', 'topics'], ['image', '--restart', node],
+                 ['topics', f'{node}@{start + 60}']][number % 6]
+        with told(number, [width, words]):
+            lines = on_terminal(width, *words)
+            names = set(re.findall(r'(?:acme|cdc|com|_)[\w.-]{35,}', kmeta(*words, statuses=(0, 1)).stdout))
+            text, joined = '\n'.join(lines), bare(''.join(lines))
+            assert names and max(map(len, lines)) <= width
+            assert [name for name in names if name not in (text if len(name) <= width - 2 else joined)] == []
+            assert [line for line in lines if re.search(r'^[ \d:.A-Z_]* [-+~]$|\\x00|\?\?', line)] == []
+
+
+@pytest.mark.parametrize('width', [60, 80, 120])
+@pytest.mark.parametrize(('words', 'numbers'), [(['stat'], r' (\d+) +[\d.]+(?: KiB)? +(\d+)%'),
+                                                (['image', '--restart'], r'(?:wait|down)' + r' +(\d+)' * 5)])
+def test_a_row_keeps_its_numbers_on_one_line(node, words, numbers, width):
+    piped, shown = kmeta(*words, node).stdout, '\n'.join(on_terminal(width, *words, node))
+    assert re.findall(numbers, shown) == re.findall(numbers, piped) != []
+    assert set(piped.partition('\n')[0].split()) <= set(shown.split()) or words == ['stat']
+
+
+def write_log(*values):
+    Path(f'{0:020}.log').write_bytes(batch([made.feature('metadata.version', 20), *values]))
+    return f'{0:020}.log'
+
+
+def test_only_its_own_length_moves_a_name():
+    names = ['a' * 31, 'b' * 70, 'c' * 28]
+    log = write_log(*(made.topic(name, bytes([n + 2]) * 16) for n, name in enumerate(names)),
+                    *(made.config(2, name, 'cleanup.policy', 'compact,delete') for name in names))
+    for lines in on_terminal(80, 'topics', log)[1:5], screen(log, 'GTz').splitlines()[5:9]:
+        assert [line.split()[0] for line in lines] == [names[0], names[1], '↑', names[2]]
+
+
+def test_following_keeps_the_newest_record_below_its_name():
+    log = Path(write_log())
+    with Browser('--command=F', log) as browser:
+        browser.sees('following')
+        with log.open('ab') as file:
+            file.write(batch([made.topic(f'{TOPIC}-{n}', bytes([n + 2]) * 16) for n in range(1, 41)], offset=1))
+        browser.sees(f'\n{TOPIC}-40\n        40 ')
+
+
+def test_a_saved_place_and_a_selection_count_rows_and_not_headings(node):
+    before = screen(node, 'GTz<PageDown>vjjYcopied<Enter>:session save ./saved<Enter>', height=24)
+    after = screen(node, ':session load ./saved<Enter>', height=24)
+    row = int(re.search(r' row (\d+) of', before)[1])
+    topics = [each['topic'] for each in kmeta_json('topics', node)[0]['rows']]
+    assert [line.split()[0] for line in Path('copied').read_text().splitlines()[1:]] == topics[row - 3:row]
+    assert f' row {row} of' in after and topics[row - 1] in bare(after)
+
+
+def test_no_name_passes_for_a_mark():
+    name = 'x\0by\n\0!z\0k'
+    log = write_log(made.topic(name, b'2' * 16), made.config(2, name, 'cleanup.policy', name),
+                    made.acl(b'3' * 16, 2, name, 3, name, name, 3, 3))
+    for words in ['dump', log], ['history', log, 'topics', 'configs', 'acls']:
+        piped = re.findall(r'x\S+?k', kmeta(*words).stdout)
+        assert len(piped) == 6 and re.findall(r'x\S+?k', ' '.join(on_terminal(170, *words))) == piped
+    assert screen(log, 'G', 400).count(r'"x\u0000by\n\u0000!z\u0000k"') == 6
 
 
 def test_search_filter_and_copy_use_the_whole_name(node):
-    assert TOPIC not in screen(node, 'G', 120, 24)
+    assert f'{TOPIC}/1' in screen(node, ':690<Enter>/v2-KSTREAM-JOINOTHER.*/1 isr<Enter>', 100, 24)
     assert TOPIC in screen(node, ':690<Enter>/v2-KSTREAM-JOINOTHER<Enter>', 120, 24)
     assert '1 of 50 rows' in screen(node, 'GT&v2-KSTREAM-JOINOTHER<Enter>vYcopied<Enter>')
     assert f'\n{TOPIC}\t' in Path('copied').read_text()

@@ -37,9 +37,9 @@ def test_events_have_a_date_only_where_it_changes():
     assert [date for date in dates if date.strip()] == ['12-07', '12-08'] != dates
 
 
-def test_events_are_not_cut_while_there_is_room():
-    assert '…\n' in screen('Ez').split('── events')[1]
-    assert '…\n' not in screen('Ez', size='80x120').split('── events')[1]
+def test_events_wrap_on_a_full_screen_too():
+    events = screen('Ez').split('── events')[1]
+    assert re.search(r'\n {4}\w', events) and '…\n' not in events
 
 
 def test_an_expanded_event_is_scrolled_into_view():

@@ -34,7 +34,8 @@ tables="topics partitions brokers controllers voters features acls configs quota
 		for width in 60 80; do
 			on_terminal $width "$table" "$log" | grep -v "^kmeta $table: " >rows
 			[ "$(wc -L <rows)" -le $width ]
-			[ "$(wc -l <rows)" -eq "$(kmeta "$table" "$log" | wc -l)" ]
+			# Only this name has no room in its row.
+			[ "$(grep -cvx ' *kafka-cluster' rows)" -eq "$(kmeta "$table" "$log" | wc -l)" ]
 		done
 	done
 }

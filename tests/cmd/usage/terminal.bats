@@ -94,6 +94,8 @@ pager() {
 	while read -r command; do
 		for width in 60 80 120; do
 			echo "$width: $command"
+			# Its headings take two lines there, which test_long_names.py checks.
+			[[ $width:$command != 60:*--restart* ]] || continue
 			COLUMNS=$width bash -c "$command" >whole 2>/dev/null || true
 			on_terminal $width 0 "$command --no-pager 2>/dev/null"
 			same_text "$(squeezed <whole)" "$(squeezed <<<"$output")"
@@ -136,6 +138,15 @@ said_by() {
 	unset NO_COLOR
 	on_terminal 80 0 'kmeta-history --no-pager "$log" orders/3'
 	[[ $output == *$'\e['* && $(sed 's/\x1b\[[0-9;]*m//g' <<<"$output") = "$plain" ]]
+}
+
+@test "a state without a time gets no heading, and says that it is the initial one" {
+	cp -r "$log" expired
+	rm -f expired/00000000000000000000*
+	for width in 80 200; do
+		on_terminal $width 0 'kmeta-history --no-pager expired topics/payments/0 --until=311 2>/dev/null'
+		[[ ${lines[0]} =~ ^\ +[0-9]+\ +'(initial state)'\ +'+ topics/payments' ]]
+	done
 }
 
 @test "a terminal gets ACLs, configs and times in the form of the diff summary" {
