@@ -5,7 +5,7 @@
 
 static enum kmeta_status check_keeping(const struct snapshot *s, struct kmeta_finding *why)
 {
-	if (s->r.point.kind != KMETA_POINT_END)
+	if (s->asked.point.kind != KMETA_POINT_END)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
 		                    "--keep-log copies the whole log, so @POINT is not supported");
 	if (s->r.voters_choice == VOTERS_STATIC && kmeta_image_quorum(s->r.state).kraft_version > 0)
@@ -21,18 +21,19 @@ enum kmeta_status snapshot_check_understood(struct snapshot *s, struct kmeta_fin
 	const bool has_records = s->common.unknown.kinds.count;
 
 	common_say_unknown(&s->common);
-	if (s->r.keep_log)
+	if (s->asked.keep_log)
 		return check_keeping(s, why);
 	if (!has_records && kmeta_image_is_understood(s->r.state))
 		return KMETA_OK;
-	s->r.lost = true;
-	return s->r.force ? KMETA_OK
-	                  : common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-	                                 "%s. Use --keep-log to copy the log as is, or --force to "
-	                                 "write only the recognized data",
-	                                 has_records ? "a snapshot would omit these records"
-	                                             : UNKNOWN_WRITER
-	                                         ", with an unknown feature level");
+	recovery_note(&s->r, HAZARD_LOST_METADATA);
+	return s->asked.force
+	               ? KMETA_OK
+	               : common_fault(why, KMETA_BAD_ARGUMENT, NULL,
+	                              "%s. Use --keep-log to copy the log as is, or --force to "
+	                              "write only the recognized data",
+	                              has_records ? "a snapshot would omit these records"
+	                                          : UNKNOWN_WRITER
+	                                      ", with an unknown feature level");
 }
 
 /* ---- the copy ---- */
@@ -59,16 +60,17 @@ static enum kmeta_status copy_kept_batches(struct snapshot *s, struct new_log *l
 static enum kmeta_status add_kept_election(const struct snapshot *s, struct new_log *log,
                                            struct kmeta_finding *why)
 {
-	const struct kmeta_voter own = { .id = s->r.node.id };
-	const bool has_voters = s->r.voters && s->r.voters->count;
-	const struct voters *listed = s->r.endpoints.count ? &s->r.endpoints : s->r.voters;
+	const struct kmeta_voter own = { .id = s->r.result.node.id };
+	const bool has_voters = s->r.result.voters && s->r.result.voters->count;
+	const struct voters *listed =
+		s->r.result.endpoints.count ? &s->r.result.endpoints : s->r.result.voters;
 	const struct kmeta_checkpoint_options options = {
 		.size = sizeof(options),
-		.epoch = s->r.epoch_written,
+		.epoch = s->r.result.epoch_written,
 		.voters = has_voters ? listed->at : &own,
 		.voters_count = has_voters ? listed->count : 1,
 		.static_voters =
-			!has_voters || !s->r.is_dynamic || s->r.voters_choice == VOTERS_KEEP
+			!has_voters || !s->r.result.is_dynamic || s->r.voters_choice == VOTERS_KEEP
 	};
 	struct kmeta_buffer batch = { 0 };
 	enum kmeta_status status = kmeta_write_election(s->r.state, &options, &batch, why);

@@ -32,7 +32,7 @@ void snapshot_take_ignored(struct common *c, const struct command_option *option
 {
 	struct snapshot *s = (struct snapshot *)c;
 	struct kmeta_buffer kinds = { 0 };
-	const size_t paths_before = s->r.left_out_paths.size;
+	const size_t paths_before = s->asked.left_out_paths.size;
 
 	for (const char *item = value; *(item += strspn(item, ", ")); item += size_of_item(item)) {
 		const bool is_path = strcspn(item, "/") < size_of_item(item);
@@ -42,16 +42,16 @@ void snapshot_take_ignored(struct common *c, const struct command_option *option
 			             "--ignore expects a path under configs, acls, quotas, scram, "
 			             "tokens or controllers, got '%.*s'",
 			             (int)size_of_item(item), item);
-		buffer_add(is_path ? &s->r.left_out_paths : &kinds, item, size_of_item(item));
-		buffer_char(is_path ? &s->r.left_out_paths : &kinds, is_path ? '\0' : ',');
+		buffer_add(is_path ? &s->asked.left_out_paths : &kinds, item, size_of_item(item));
+		buffer_char(is_path ? &s->asked.left_out_paths : &kinds, is_path ? '\0' : ',');
 	}
 	buffer_char(&kinds, '\0');
-	if (kinds.failed || s->r.left_out_paths.failed)
+	if (kinds.failed || s->asked.left_out_paths.failed)
 		common_usage(c, "out of memory");
 	if (*kinds.at && s->ignored)
 		common_note(c,
 		            "only the last --ignore is used; use --ignore=A,B for multiple values");
-	if (*kinds.at || s->r.left_out_paths.size == paths_before)
+	if (*kinds.at || s->asked.left_out_paths.size == paths_before)
 		s->ignored = option_set(c, option, kinds.at);
 	kmeta_buffer_release(&kinds);
 }
@@ -64,7 +64,8 @@ void snapshot_take_kinds(struct snapshot *s)
 	if ((s->only | s->ignored) & kind_bit(KMETA_VOTER))
 		common_usage(&s->common,
 		             "--only and --ignore do not apply to voters: use --voters");
-	s->r.left_out_kinds = out & kind_bit(KMETA_TOPIC) ? out | kind_bit(KMETA_PARTITION) : out;
+	s->asked.left_out_kinds =
+		out & kind_bit(KMETA_TOPIC) ? out | kind_bit(KMETA_PARTITION) : out;
 }
 
 /* ConfigResource.Type. */
@@ -103,11 +104,11 @@ static void count_references(struct snapshot *s, const struct kmeta_entity *enti
 bool snapshot_wants(void *context, const struct kmeta_entity *entity)
 {
 	struct snapshot *s = context;
-	const unsigned out = s->r.left_out_kinds;
+	const unsigned out = s->r.result.omitted_kinds;
 	bool wanted;
 
 	/* bootstrap.c has chosen. The first leader writes the state of the migration itself. */
-	if (s->r.bootstrap)
+	if (s->asked.bootstrap)
 		return entity->kind != KMETA_ZK_MIGRATION;
 	if (!out)
 		return true;

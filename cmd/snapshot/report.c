@@ -18,10 +18,10 @@ static bool any_count(const int64_t counts[KMETA_ENTITY_KINDS])
 
 static const char *out_name(const struct snapshot *s)
 {
-	return s->r.out_kind == OUT_STREAM ? "standard output"
-	       : s->r.out                  ? s->r.out
-	       : s->r.bootstrap            ? "a file"
-	                                   : "a directory";
+	return s->asked.out_kind == OUT_STREAM ? "standard output"
+	       : s->asked.out                  ? s->asked.out
+	       : s->asked.bootstrap            ? "a file"
+	                                       : "a directory";
 }
 
 static void say_kept(struct snapshot *s, struct kmeta_buffer *out)
@@ -34,23 +34,23 @@ static void say_kept(struct snapshot *s, struct kmeta_buffer *out)
 		"%s %s: a copy of the log, with a leader change appended at offset %lld, epoch "
 		"%d\n",
 		s->dry_run ? "would write" : "wrote", out_name(s),
-		(long long)s->r.moment.end_offset, s->r.epoch_written);
+		(long long)s->r.moment.end_offset, s->r.result.epoch_written);
 }
 
 static void say_made(const struct snapshot *s, struct kmeta_buffer *out)
 {
 	kmeta_buffer_format(out, "%s %s", s->dry_run ? "would write" : "wrote", out_name(s));
-	if (s->r.out_kind == OUT_DIRECTORY)
-		kmeta_buffer_format(out, " with __cluster_metadata-0/%s", s->r.name);
-	if (s->r.bootstrap)
+	if (s->asked.out_kind == OUT_DIRECTORY)
+		kmeta_buffer_format(out, " with __cluster_metadata-0/%s", s->r.result.name);
+	if (s->asked.bootstrap)
 		buffer_text(out, ": bootstrap metadata for a new cluster, ");
 	else
 		kmeta_buffer_format(out, ": the state @%lld, epoch %d, ",
-		                    (long long)s->r.moment.end_offset, s->r.epoch_written);
+		                    (long long)s->r.moment.end_offset, s->r.result.epoch_written);
 	buffer_format(out, "%s in %s", form_count(s->totals.records, "record").at,
 	              form_count(s->totals.bytes, "byte").at);
 	if (!s->dry_run)
-		kmeta_buffer_format(out, s->no_verify || s->r.out_kind == OUT_STREAM
+		kmeta_buffer_format(out, s->no_verify || s->asked.out_kind == OUT_STREAM
 		                                 ? ", not verified"
 		                                 : ", read back and verified");
 	kmeta_buffer_format(out, "\nholds: ");
@@ -88,16 +88,16 @@ static void say_left_out(const struct snapshot *s, struct kmeta_buffer *out)
 static void say_voters(const struct snapshot *s, struct kmeta_buffer *out)
 {
 	const bool starts_quorum =
-		s->r.out_kind == OUT_DIRECTORY || s->r.voters_choice != VOTERS_KEEP;
+		s->asked.out_kind == OUT_DIRECTORY || s->r.voters_choice != VOTERS_KEEP;
 
-	if (s->r.voters->count > 1 && starts_quorum) {
+	if (s->r.result.voters->count > 1 && starts_quorum) {
 		buffer_text(out, "warning: the voters are ");
-		node_set_put(out, NULL, &s->r.voter_ids);
+		node_set_put(out, NULL, &s->r.result.voter_ids);
 		buffer_format(out, "; %zu of them must be running to elect a leader\n",
-		              s->r.voters->count / 2 + 1);
+		              s->r.result.voters->count / 2 + 1);
 	}
-	if (starts_quorum && !s->r.is_other_cluster && recovery_changes_voters(&s->r) &&
-	    s->r.epoch_written <= s->r.highest_epoch)
+	if (starts_quorum && !s->r.result.is_other_cluster && recovery_changes_voters(&s->r) &&
+	    s->r.result.epoch_written <= s->r.highest_epoch)
 		buffer_format(out,
 		              "warning: other voters may have elected a leader since epoch %d; "
 		              "use --epoch %lld to stay ahead of that leader's epoch\n",
@@ -119,7 +119,7 @@ static void say_release(const struct snapshot *s, struct kmeta_buffer *out)
 		              "warning: metadata.version %s is unstable; set "
 		              "unstable.feature.versions.enable=true\n",
 		              name);
-	if (s->r.level)
+	if (s->asked.level)
 		buffer_text(
 			out,
 			"warning: the older release may be unable to read __consumer_offsets and "
@@ -130,9 +130,9 @@ static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
 {
 	const int64_t open = kmeta_image_open_transaction(s->r.state);
 	const int64_t *entities = s->totals.entities;
-	const bool is_exposed = s->r.out_kind == OUT_STREAM || s->mode & (S_IRGRP | S_IROTH);
+	const bool is_exposed = s->asked.out_kind == OUT_STREAM || s->mode & (S_IRGRP | S_IROTH);
 
-	if (!s->r.bootstrap)
+	if (!s->asked.bootstrap)
 		say_voters(s, out);
 	say_release(s, out);
 	if (open >= 0)
@@ -140,7 +140,7 @@ static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
 		              "warning: a transaction has been open since offset %lld; its "
 		              "records are not included\n",
 		              (long long)open);
-	if (entities[KMETA_TOKEN] && s->r.is_other_cluster)
+	if (entities[KMETA_TOKEN] && s->r.result.is_other_cluster)
 		buffer_text(out, "warning: delegation tokens need the old cluster's "
 		                 "delegation.token.secret.key (before 3.8: master.key)\n");
 	if (is_exposed &&
@@ -166,7 +166,7 @@ static void say_lost(struct snapshot *s, struct kmeta_buffer *out)
 				s->totals.entities[i] - s->left_out[i];
 	if (!any_count(lost))
 		return;
-	s->r.lost = true;
+	recovery_note(&s->r, HAZARD_LOST_METADATA);
 	kmeta_buffer_format(out, "lost: ");
 	names_put_counts(out, lost);
 	kmeta_buffer_format(out, " (not supported by metadata.version %s)\n",
@@ -182,55 +182,56 @@ void snapshot_print(struct snapshot *s, bool is_about_loss)
 
 	if (s->format != PLAN_AS_TEXT)
 		return;
-	if ((!c->quiet || is_about_loss) && s->r.text.size) {
+	if ((!c->quiet || is_about_loss) && s->r.result.text.size) {
 		progress_hide(&c->progress);
-		if (s->r.out_kind == OUT_STREAM || c->quiet)
-			output_message(&c->out, kmeta_buffer_bytes(&s->r.text));
+		if (s->asked.out_kind == OUT_STREAM || c->quiet)
+			output_message(&c->out, kmeta_buffer_bytes(&s->r.result.text));
 		else
-			output_steps(&c->out, &s->r.text);
+			output_steps(&c->out, &s->r.result.text);
 		output_flush(&c->out);
 	}
-	s->r.text.size = 0;
+	s->r.result.text.size = 0;
 }
 
 static void put_snapshot_json(const struct snapshot *s, struct kmeta_buffer *out)
 {
 	buffer_text(out, "{\"summary\":{\"out\":");
-	if (s->r.out)
-		kmeta_string_json(out, s->r.out);
+	if (s->asked.out)
+		kmeta_string_json(out, s->asked.out);
 	else
 		buffer_text(out, "null");
 	buffer_format(out, ",\"endOffset\":%lld,\"epoch\":%d,\"lost\":%s,\"report\":",
-	              (long long)s->r.moment.end_offset, s->r.epoch_written,
-	              s->r.lost ? "true" : "false");
-	output_lines_as_json(out, kmeta_buffer_bytes(&s->r.text));
+	              (long long)s->r.moment.end_offset, s->r.result.epoch_written,
+	              recovery_has_loss(&s->r) ? "true" : "false");
+	output_lines_as_json(out, kmeta_buffer_bytes(&s->r.result.text));
 	buffer_text(out, ",\"steps\":");
-	plan_put_json(out, &s->r.plan);
+	plan_put_json(out, &s->r.result.plan);
 	buffer_text(out, "}}\n");
 }
 
 void snapshot_report(struct snapshot *s)
 {
-	if (s->r.keep_log) {
-		say_kept(s, &s->r.text);
+	if (s->asked.keep_log) {
+		say_kept(s, &s->r.result.text);
 	} else {
-		say_lost(s, &s->r.text);
+		say_lost(s, &s->r.result.text);
 		snapshot_print(s, true);
-		s->left_out[KMETA_CONFIG] += s->r.configs_left_out;
-		say_left_out(s, &s->r.text);
-		say_made(s, &s->r.text);
+		s->left_out[KMETA_CONFIG] += s->r.result.configs_left_out;
+		say_left_out(s, &s->r.result.text);
+		say_made(s, &s->r.result.text);
 	}
-	say_beware(s, &s->r.text);
-	if (s->r.out_kind == OUT_DIRECTORY && s->r.out && !s->dry_run)
-		common_offer_script(&s->common, &s->r.plan, s->r.out);
-	plan_set_variables(&s->r.plan, &s->common.configs);
-	s->common.different |= s->r.lost;
+	say_beware(s, &s->r.result.text);
+	if (s->asked.out_kind == OUT_DIRECTORY && s->asked.out && !s->dry_run)
+		common_offer_script(&s->common, &s->r.result.plan, s->asked.out);
+	plan_set_variables(&s->r.result.plan, &s->common.configs);
+	s->common.different |= recovery_has_loss(&s->r);
 	progress_hide(&s->common.progress);
 	if (s->format == PLAN_AS_JSON)
 		put_snapshot_json(s, &s->common.out.buffer);
 	else if (s->format == PLAN_AS_SCRIPT)
-		common_print_script(&s->common, &s->r.plan, kmeta_buffer_bytes(&s->r.text));
+		common_print_script(&s->common, &s->r.result.plan,
+		                    kmeta_buffer_bytes(&s->r.result.text));
 	else
-		plan_put_text(&s->r.text, &s->r.plan, s->r.verbose);
+		plan_put_text(&s->r.result.text, &s->r.result.plan, s->asked.verbose);
 	snapshot_print(s, false);
 }

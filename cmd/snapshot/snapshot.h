@@ -10,6 +10,7 @@
 
 struct snapshot {
 	struct common common;
+	struct recovery_question asked;
 	struct recovery r;
 
 	/* what was asked for */

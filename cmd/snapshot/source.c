@@ -17,14 +17,14 @@ static enum kmeta_status take_disk_point(struct snapshot *s, struct input *in,
 	point = in->window.until;
 	if (point.kind == KMETA_POINT_END)
 		return KMETA_OK;
-	if (s->r.point.kind != KMETA_POINT_END &&
-	    (s->r.point.kind != point.kind || s->r.point.value != point.value))
+	if (s->asked.point.kind != KMETA_POINT_END &&
+	    (s->asked.point.kind != point.kind || s->asked.point.value != point.value))
 		return common_fault(why, KMETA_BAD_ARGUMENT, in->address,
 		                    "the inputs are merged into one log, so append @POINT to "
 		                    "only one input");
 	if (s->common.inputs_count > 1 && point.kind == KMETA_POINT_TIME)
 		input_warn_of_clock(&s->common, in, point.value);
-	s->r.point = point;
+	s->asked.point = point;
 	return KMETA_OK;
 }
 
@@ -36,7 +36,8 @@ static bool report_loading(void *context, const struct kmeta_finding *finding)
 	if (unknown_count(&s->common.unknown, finding, 1))
 		return true;
 	common_say(&s->common, finding);
-	s->r.lost |= common_hides(finding->code);
+	if (common_hides(finding->code))
+		recovery_note(&s->r, HAZARD_LOST_METADATA);
 	return true;
 }
 
@@ -47,15 +48,15 @@ static void announce_reading(void *snapshot, const char *sentence)
 
 static void watch_recovery(struct snapshot *s)
 {
-	s->r.load.size = sizeof(s->r.load);
-	s->r.load.dialect = s->common.dialect;
-	s->r.load.report = report_loading;
-	s->r.load.progress = common_progress;
-	s->r.load.context = s;
-	s->r.announce = announce_reading;
-	s->r.configs = &s->common.configs;
-	s->r.merging = common_merge_options(&s->common);
-	s->r.flags = s->common.flags & ~(unsigned)KMETA_SHOW_COLOR;
+	s->asked.load.size = sizeof(s->asked.load);
+	s->asked.load.dialect = s->common.dialect;
+	s->asked.load.report = report_loading;
+	s->asked.load.progress = common_progress;
+	s->asked.load.context = s;
+	s->asked.announce = announce_reading;
+	s->asked.configs = &s->common.configs;
+	s->asked.merging = common_merge_options(&s->common);
+	s->asked.flags = s->common.flags & ~(unsigned)KMETA_SHOW_COLOR;
 }
 
 /* --keep-log cannot be combined with --keep-brokers, and the inputs that options name are operands too. */
@@ -96,7 +97,7 @@ static enum kmeta_status open_recovery(struct snapshot *s, struct kmeta_finding 
 	enum kmeta_status status;
 
 	buffer_format(&command, "kmeta %s --out=", s->common.out.command + strlen("kmeta-"));
-	names_put_word(&command, s->r.out ? s->r.out : "new");
+	names_put_word(&command, s->asked.out ? s->asked.out : "new");
 	buffer_char(&command, '\0');
 	status = command.failed ? finding_memory(why)
 	                        : recovery_open(&s->r, s->common.paths, s->common.inputs_count,
@@ -104,17 +105,17 @@ static enum kmeta_status open_recovery(struct snapshot *s, struct kmeta_finding 
 	kmeta_buffer_release(&command);
 	if (status != KMETA_OK)
 		common_print_choices(&s->common,
-		                     s->r.out_kind == OUT_STREAM ? PLAN_AS_TEXT : s->format,
-		                     &s->r.plan, &s->r.text);
+		                     s->asked.out_kind == OUT_STREAM ? PLAN_AS_TEXT : s->format,
+		                     &s->r.result.plan, &s->r.result.text);
 	return status;
 }
 
 enum kmeta_status snapshot_open(struct snapshot *s, struct kmeta_finding *why)
 {
 	watch_recovery(s);
-	put_other_arguments(&s->r.other_arguments, &s->common);
-	s->r.prints_script = s->format == PLAN_AS_SCRIPT;
-	s->r.point.kind = KMETA_POINT_END;
+	put_other_arguments(&s->asked.other_arguments, &s->common);
+	s->asked.prints_script = s->format == PLAN_AS_SCRIPT;
+	s->asked.point.kind = KMETA_POINT_END;
 	for (size_t i = 0; i < s->common.inputs_count; i++)
 		if (take_disk_point(s, &s->common.inputs[i], why) != KMETA_OK)
 			return KMETA_FAILED;

@@ -58,7 +58,7 @@ static void add_awaited_brokers(struct recovery *s, const struct partition *part
 
 		if (replica_may_lead(partition, broker) && !has_given_partitions(s, broker) &&
 		    guard_look(&s->replicas, s->disks, partition, broker).is_unseen)
-			node_set_insert(&s->plan.awaited, broker);
+			node_set_insert(&s->result.plan.awaited, broker);
 	}
 }
 
@@ -74,8 +74,8 @@ static void find_awaited_brokers(struct recovery *s)
 		if (partition)
 			add_awaited_brokers(s, partition);
 	}
-	node_set_sort(&s->plan.awaited);
-	s->plan.failed |= s->plan.awaited.ids.failed;
+	node_set_sort(&s->result.plan.awaited);
+	s->result.plan.failed |= s->result.plan.awaited.ids.failed;
 }
 
 /* ---- the steps ---- */
@@ -88,7 +88,8 @@ static void put_brokers_to_keep(struct kmeta_buffer *out, const struct recovery 
 	for (size_t n = 0; n < node_set_count(registered); n++) {
 		const int32_t broker = node_set_ids(registered)[n];
 
-		if (!node_set_has(&s->plan.awaited, broker) && !has_only_empty_disks(s, broker))
+		if (!node_set_has(&s->result.plan.awaited, broker) &&
+		    !has_only_empty_disks(s, broker))
 			buffer_format(out, "%s%d", count++ ? "," : "", broker);
 	}
 	buffer_text(out, count ? "" : "\"$IDS\"");
@@ -96,17 +97,18 @@ static void put_brokers_to_keep(struct kmeta_buffer *out, const struct recovery 
 
 static void put_next_result(struct kmeta_buffer *out, const char *before, const struct recovery *s)
 {
-	quote_after(out, before, path_trim_slashes(bytes_of(s->out ? s->out : "new")));
+	quote_after(out, before,
+	            path_trim_slashes(bytes_of(s->asked->out ? s->asked->out : "new")));
 	buffer_text(out, "-kept");
 }
 
 static void put_call_without_awaited(struct kmeta_buffer *out, const struct recovery *s)
 {
 	put_next_result(out, "kmeta snapshot --out=", s);
-	buffer_text(out, s->prints_script ? " -o sh --keep-brokers=" : " --keep-brokers=");
+	buffer_text(out, s->asked->prints_script ? " -o sh --keep-brokers=" : " --keep-brokers=");
 	put_brokers_to_keep(out, s);
-	buffer_append(out, &s->other_arguments);
-	if (!s->prints_script)
+	buffer_append(out, &s->asked->other_arguments);
+	if (!s->asked->prints_script)
 		return;
 	put_next_result(out, " >", s);
 	buffer_text(out, ".sh");
@@ -121,10 +123,10 @@ static void put_original_disks(struct kmeta_buffer *out, const struct node_set *
 
 void recovery_await_brokers(struct recovery *s)
 {
-	struct plan *p = &s->plan;
+	struct plan *p = &s->result.plan;
 	struct plan_step *step;
 
-	if (!(s->left_out_kinds & 1u << KMETA_PARTITION))
+	if (!(s->asked->left_out_kinds & 1u << KMETA_PARTITION))
 		find_awaited_brokers(s);
 	if (!node_set_count(&p->awaited))
 		return;

@@ -17,18 +17,18 @@ struct transfer {
 
 static enum kmeta_status find_bootstrap_file(struct recovery *s, struct kmeta_finding *why)
 {
-	if (disk_open(&s->bootstrap_disk, s->bootstrap, why) != KMETA_OK)
+	if (disk_open(&s->bootstrap_disk, s->asked->bootstrap, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (s->bootstrap_disk->is_directory && disk_has_records(s->bootstrap_disk))
 		return finding_refuse(
-			why, KMETA_BAD_ARGUMENT, s->bootstrap,
+			why, KMETA_BAD_ARGUMENT, s->asked->bootstrap,
 			"the node already has a log; Kafka reads bootstrap metadata only for a "
 			"new cluster");
 	s->bootstrap_name = recovery_find_first_records(s->bootstrap_disk->home);
 	if (s->bootstrap_name)
 		return KMETA_OK;
 	return finding_refuse(
-		why, KMETA_BAD_ARGUMENT, s->bootstrap,
+		why, KMETA_BAD_ARGUMENT, s->asked->bootstrap,
 		"bootstrap.checkpoint not found: --bootstrap expects a controller directory "
 		"created by kafka-storage.sh format");
 }
@@ -47,7 +47,7 @@ static enum kmeta_status load_bootstrap(const struct recovery *s, struct kmeta_i
 			"%s is not valid bootstrap metadata: metadata.version is missing",
 			s->bootstrap_name);
 	if (status != KMETA_OK)
-		why->file = s->bootstrap;
+		why->file = s->asked->bootstrap;
 	return status == KMETA_OK ? status : KMETA_FAILED;
 }
 
@@ -60,7 +60,7 @@ static bool transfer_entity(void *context, const struct kmeta_change *change)
 
 	if (!old ||
 	    (old->kind != KMETA_SCRAM && old->kind != KMETA_ACL && old->kind != KMETA_QUOTA) ||
-	    t->s->left_out_kinds & 1u << old->kind)
+	    t->s->asked->left_out_kinds & 1u << old->kind)
 		return true;
 	record = (struct kmeta_record){ .type = old->fields->schema->type,
 		                        .version = old->fields->schema->version };
@@ -77,9 +77,9 @@ static bool transfer_entity(void *context, const struct kmeta_change *change)
 static void say_passed_over(struct recovery *s, const char *reason, struct roll *roll)
 {
 	if (roll->all) {
-		buffer_format(&s->text, "left out because the new cluster %s: ", reason);
-		roll_put(&s->text, "", roll);
-		buffer_char(&s->text, '\n');
+		buffer_format(&s->result.text, "left out because the new cluster %s: ", reason);
+		roll_put(&s->result.text, "", roll);
+		buffer_char(&s->result.text, '\n');
 	}
 	roll_release(roll);
 }
@@ -103,6 +103,6 @@ enum kmeta_status recovery_make_bootstrap(struct recovery *s, struct kmeta_findi
 	if (t.status != KMETA_OK)
 		return KMETA_FAILED;
 	s->moment = kmeta_image_moment(s->state);
-	snprintf(s->name, sizeof(s->name), "%s", port_basename(s->bootstrap_name));
+	snprintf(s->result.name, sizeof(s->result.name), "%s", port_basename(s->bootstrap_name));
 	return recovery_check_acls(s, s->moment.level, why);
 }

@@ -63,8 +63,8 @@ static void end_with_differences(struct kmeta_buffer *out, struct differences *d
 
 static void begin_disk_line(struct recovery *s, const char *what, size_t n)
 {
-	buffer_format(&s->text, "%s: ", what);
-	names_put_word(&s->text, s->logs.at[n]->info.address);
+	buffer_format(&s->result.text, "%s: ", what);
+	names_put_word(&s->result.text, s->logs.at[n]->info.address);
 }
 
 /* A damaged disk has no state of its own, and the merged log may have none that early. */
@@ -78,12 +78,12 @@ static enum kmeta_status explain_behind(struct recovery *s, size_t n, struct kme
 	own = own ? own : source_other_state(s, s->logs.at[n]->info.address, end);
 	begin_disk_line(s, "behind", n);
 	if (!own) {
-		buffer_text(&s->text, " cannot be compared: it has no usable metadata\n");
+		buffer_text(&s->result.text, " cannot be compared: it has no usable metadata\n");
 		return KMETA_OK;
 	}
 	status = kmeta_diff(own, s->state, roll_change, &d, why);
-	buffer_text(&s->text, " lacks ");
-	end_with_differences(&s->text, &d);
+	buffer_text(&s->result.text, " lacks ");
+	end_with_differences(&s->result.text, &d);
 	kmeta_image_free(own);
 	return status;
 }
@@ -100,15 +100,16 @@ static enum kmeta_status explain_branch(struct recovery *s, size_t n, struct kme
 	const enum kmeta_status status =
 		own ? kmeta_diff(fork, own, roll_change, &d, why) : KMETA_OK;
 
-	s->lost |= !own || d.all;
+	if (!own || d.all)
+		recovery_note(s, HAZARD_LOST_METADATA);
 	s->has_lost_records |= !own || d.all;
 	begin_disk_line(s, !own || d.all ? "lost" : "dropped", n);
-	buffer_format(&s->text, " diverges at offset %lld; its branch contains ",
+	buffer_format(&s->result.text, " diverges at offset %lld; its branch contains ",
 	              (long long)copy->differs_from);
 	if (own)
-		end_with_differences(&s->text, &d);
+		end_with_differences(&s->result.text, &d);
 	else
-		buffer_text(&s->text, "records that cannot be replayed\n");
+		buffer_text(&s->result.text, "records that cannot be replayed\n");
 	kmeta_image_free(fork);
 	kmeta_image_free(own);
 	return status;
@@ -130,13 +131,13 @@ static void list_disks(struct recovery *s)
 
 		begin_disk_line(s, "disk", n);
 		if (copy->node.id >= 0)
-			buffer_format(&s->text, " (node %d)", copy->node.id);
+			buffer_format(&s->result.text, " (node %d)", copy->node.id);
 		if (copy->end_offset)
-			buffer_format(&s->text, " ends in epoch %d at offset %lld",
+			buffer_format(&s->result.text, " ends in epoch %d at offset %lld",
 			              copy->last_epoch, (long long)copy->end_offset - 1);
 		else
-			buffer_text(&s->text, " has no metadata records");
-		buffer_format(&s->text, "%s%s\n",
+			buffer_text(&s->result.text, " has no metadata records");
+		buffer_format(&s->result.text, "%s%s\n",
 		              copy->damage.code == KMETA_SOUND ? "" : " (corrupt)",
 		              is_most_advanced(s, copy) ? ": the most up-to-date log" : "");
 	}
@@ -165,23 +166,25 @@ static enum kmeta_status explain_disks(struct recovery *s, struct kmeta_finding 
 static void explain_doubts(struct recovery *s)
 {
 	const struct kmeta_merged *m = kmeta_merge_outcome(s->merge);
-	const size_t before = s->text.size;
+	const size_t before = s->result.text.size;
 
-	if (s->point.kind == KMETA_POINT_END && merge_has_lost_end(s->merge))
-		buffer_format(&s->text, LOST_END, (long long)m->gaps[m->gaps_count - 1].first);
+	if (s->asked->point.kind == KMETA_POINT_END && merge_has_lost_end(s->merge))
+		buffer_format(&s->result.text, LOST_END,
+		              (long long)m->gaps[m->gaps_count - 1].first);
 	for (size_t i = 0; i < m->checkpoints_count; i++)
 		if (m->checkpoints[i].contradicts) {
-			quote_after(&s->text, "dropped: ", bytes_of(m->checkpoints[i].path));
-			buffer_text(&s->text, " is inconsistent with the log\n");
+			quote_after(&s->result.text, "dropped: ", bytes_of(m->checkpoints[i].path));
+			buffer_text(&s->result.text, " is inconsistent with the log\n");
 		}
 	for (size_t i = 0; i < m->doubts_count; i++) {
-		buffer_format(&s->text, "doubtful: offset %lld in ",
+		buffer_format(&s->result.text, "doubtful: offset %lld in ",
 		              (long long)m->doubts[i].offset);
-		names_put_word(&s->text, m->doubts[i].file);
-		buffer_format(&s->text, ": %s\n", m->doubts[i].message);
+		names_put_word(&s->result.text, m->doubts[i].file);
+		buffer_format(&s->result.text, ": %s\n", m->doubts[i].message);
 	}
-	s->lost |= s->text.size > before;
-	s->has_lost_records |= s->text.size > before;
+	if (s->result.text.size > before)
+		recovery_note(s, HAZARD_LOST_METADATA);
+	s->has_lost_records |= s->result.text.size > before;
 }
 
 static enum kmeta_status explain_going_back(struct recovery *s, struct kmeta_finding *why)
@@ -191,22 +194,22 @@ static enum kmeta_status explain_going_back(struct recovery *s, struct kmeta_fin
 	enum kmeta_status status;
 
 	if (end <= s->moment.end_offset) {
-		buffer_format(&s->text, "undone: nothing, since the log ends @%lld\n", end);
+		buffer_format(&s->result.text, "undone: nothing, since the log ends @%lld\n", end);
 		return KMETA_OK;
 	}
 	d.only_undone = recovery_follows_disks(s);
 	status = kmeta_diff(s->state, s->latest, roll_change, &d, why);
-	buffer_format(&s->text, "undone: rolling back from @%lld to @%lld discards ", end,
+	buffer_format(&s->result.text, "undone: rolling back from @%lld to @%lld discards ", end,
 	              (long long)s->moment.end_offset);
-	end_with_differences(&s->text, &d);
+	end_with_differences(&s->result.text, &d);
 	buffer_format(
-		&s->text,
+		&s->result.text,
 		"if the quorum is still running, you can revert configs, ACLs and quotas without "
 		"downtime: kmeta diff -o sh DIR@AFTER DIR@%lld (AFTER is the offset or time just "
 		"after the unwanted change)\n",
 		(long long)s->moment.end_offset);
 	if (d.only_undone)
-		buffer_text(&s->text,
+		buffer_text(&s->result.text,
 		            "kept at their latest values, because broker data is not rolled "
 		            "back: topics, partitions, brokers, features and producer IDs. Use "
 		            "--topics=NAME to restore a deleted topic\n");
@@ -215,15 +218,15 @@ static enum kmeta_status explain_going_back(struct recovery *s, struct kmeta_fin
 
 static void explain_logs_left_out(struct recovery *s)
 {
-	for (size_t n = 0, used = 0; s->log_of && n < s->disks.count; n++) {
+	for (size_t n = 0, used = 0; s->asked->log_of && n < s->disks.count; n++) {
 		const struct disk *disk = s->disks.at[n];
 
 		if (used < s->logs.count && s->logs.at[used] == disk) {
 			used++;
 		} else if (disk_has_records(disk)) {
-			buffer_text(&s->text, "left out because of --log-of: the log in ");
-			quote_name(&s->text, disk->info.address);
-			buffer_format(&s->text, ", with %s\n",
+			buffer_text(&s->result.text, "left out because of --log-of: the log in ");
+			quote_name(&s->result.text, disk->info.address);
+			buffer_format(&s->result.text, ", with %s\n",
 			              form_count((int64_t)disk->info.topics, "topic").at);
 		}
 	}
@@ -234,9 +237,9 @@ static bool say_edit(void *context, const struct kmeta_change *change)
 	struct differences *d = context;
 
 	if (d->all++ < recovery_names_shown(d->s)) {
-		buffer_text(&d->s->text, "differs from the metadata on disk: ");
-		kmeta_change_text(&d->s->text, NULL, change, NULL, 0);
-		buffer_char(&d->s->text, '\n');
+		buffer_text(&d->s->result.text, "differs from the metadata on disk: ");
+		kmeta_change_text(&d->s->result.text, NULL, change, NULL, 0);
+		buffer_char(&d->s->result.text, '\n');
 	}
 	return true;
 }
@@ -250,9 +253,9 @@ static enum kmeta_status explain_edit(struct recovery *s, struct kmeta_finding *
 	if (kmeta_diff(s->edit.on_disks, s->state, say_edit, &d, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (!d.all)
-		buffer_text(&s->text, "the dump matches the metadata on disk\n");
+		buffer_text(&s->result.text, "the dump matches the metadata on disk\n");
 	if (d.all > recovery_names_shown(s))
-		buffer_format(&s->text, "and %lld more differences (use -v to show all)\n",
+		buffer_format(&s->result.text, "and %lld more differences (use -v to show all)\n",
 		              (long long)(d.all - recovery_names_shown(s)));
 	return KMETA_OK;
 }
@@ -268,8 +271,8 @@ enum kmeta_status recovery_explain_choice(struct recovery *s, struct kmeta_findi
 		explain_doubts(s);
 	if (s->latest)
 		return explain_going_back(s, why);
-	if (s->point.kind != KMETA_POINT_END && s->out_kind == OUT_DIRECTORY)
-		buffer_text(&s->text,
+	if (s->asked->point.kind != KMETA_POINT_END && s->asked->out_kind == OUT_DIRECTORY)
+		buffer_text(&s->result.text,
 		            "undone: all records after that point; kmeta cannot replay them, so it "
 		            "cannot list what they changed\n");
 	return KMETA_OK;

@@ -6,10 +6,10 @@
 
 const struct config *recovery_broker_config(const struct recovery *s, const struct config *previous)
 {
-	for (size_t n = previous ? (size_t)(previous - s->configs->at) + 1 : 0;
-	     s->configs && n < s->configs->count; n++)
-		if (s->configs->at[n].roles & 1u << KMETA_AS_BROKER)
-			return &s->configs->at[n];
+	for (size_t n = previous ? (size_t)(previous - s->asked->configs->at) + 1 : 0;
+	     s->asked->configs && n < s->asked->configs->count; n++)
+		if (s->asked->configs->at[n].roles & 1u << KMETA_AS_BROKER)
+			return &s->asked->configs->at[n];
 	return NULL;
 }
 

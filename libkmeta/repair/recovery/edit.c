@@ -69,10 +69,10 @@ static enum kmeta_status end_edit_walk(struct edit_walk *w, enum kmeta_status st
 static enum kmeta_status refuse_edit(struct recovery *s, struct kmeta_finding *why)
 {
 	why->file = s->edit.text->info.address;
-	if (!s->force)
+	if (!s->asked->force)
 		return KMETA_FAILED;
-	buffer_format(&s->text, "at risk: %s\n", why->message);
-	s->lost = true;
+	buffer_format(&s->result.text, "at risk: %s\n", why->message);
+	recovery_note(s, HAZARD_LOST_METADATA);
 	return KMETA_OK;
 }
 
@@ -83,7 +83,7 @@ static enum kmeta_status compare_with_disks(struct recovery *s, struct disk_list
 {
 	struct edit *e = &s->edit;
 	const struct kmeta_image *newest = s->latest ? s->latest : s->state;
-	struct kmeta_merge_options silent = s->merging;
+	struct kmeta_merge_options silent = s->asked->merging;
 	struct kmeta_merge *merge = NULL;
 	struct kmeta_image *original = NULL;
 	struct edit_walk w = { .edit = e };

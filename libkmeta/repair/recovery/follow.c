@@ -36,7 +36,7 @@ static bool judge_state(struct recovery *s)
 	bool puts_back = false;
 
 	s->is_old |= !s->merge || s->has_lost_records || is_from_backup(s);
-	s->is_current = s->merge && !s->has_lost_records && !s->past_holes &&
+	s->is_current = s->merge && !s->has_lost_records && !s->asked->past_holes &&
 	                s->logs.count == s->disks.count &&
 	                merge_is_final(s->merge, s->logs, &s->old_voter_ids, recovery_brokers(s));
 	s->trust = s->is_current ? STATE_CURRENT : STATE_DOUBTED;
@@ -48,7 +48,7 @@ static bool judge_state(struct recovery *s)
 		puts_back |= at->is_used && (at->fate != TOPIC_KNOWN ||
 		                             at->folder->parts.suffix != KMETA_STRAY_NONE);
 	}
-	if (!s->is_current || (!s->is_old && !puts_back && !s->topics))
+	if (!s->is_current || (!s->is_old && !puts_back && !s->asked->topics))
 		return true;
 	s->trust = STATE_DOUBTED;
 	/* What a current state has deleted stays deleted. */
@@ -59,7 +59,7 @@ static bool judge_state(struct recovery *s)
 
 static bool take_named_topics(const struct recovery *s)
 {
-	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
+	struct kmeta_bytes list = bytes_of(s->asked->topics ? s->asked->topics : ""), name;
 	int32_t partitions;
 
 	while (recovery_next_topic(&list, &name, &partitions)) {
@@ -74,11 +74,12 @@ static bool take_named_topics(const struct recovery *s)
 
 static bool go_back_in_settings(struct recovery *s)
 {
-	if (s->point.kind == KMETA_POINT_END)
+	if (s->asked->point.kind == KMETA_POINT_END)
 		return true;
 	/* Topics and replicas then go back too, and nothing tells which of them had records. */
 	if (!s->latest) {
-		s->lost = s->has_lost_records = true;
+		s->has_lost_records = true;
+		recovery_note(s, HAZARD_LOST_METADATA);
 		return true;
 	}
 	if (!take_named_topics(s) || !earlier_take_settings(s->latest, s->state))
@@ -94,7 +95,7 @@ static bool go_back_in_settings(struct recovery *s)
 
 static bool chooses_leaders(const struct recovery *s)
 {
-	return recovery_follows_disks(s) || (!s->exact && node_set_count(&s->kept));
+	return recovery_follows_disks(s) || (!s->asked->exact && node_set_count(&s->asked->kept));
 }
 
 /* A broker's log without partitions is a copy if it gives the broker some. False: out of memory. */
@@ -104,7 +105,7 @@ static bool take_signs_of_age(struct recovery *s, struct disk *disk)
 	struct kmeta_image *own;
 	bool room;
 
-	disk->configured = configs_count_directories(s->configs, disk->node.id);
+	disk->configured = configs_count_directories(s->asked->configs, disk->node.id);
 	if (disk->folders.count || !disk_has_records(disk) ||
 	    !node_set_has(&s->brokers, disk->node.id))
 		return true;
@@ -117,16 +118,16 @@ static bool take_signs_of_age(struct recovery *s, struct disk *disk)
 static enum kmeta_status read_partitions(struct recovery *s, struct kmeta_finding *why)
 {
 	const struct kmeta_info_options options = { .size = sizeof(options),
-		                                    .progress = s->merging.progress,
-		                                    .context = s->merging.context };
-	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
+		                                    .progress = s->asked->merging.progress,
+		                                    .context = s->asked->merging.context };
+	struct kmeta_bytes list = bytes_of(s->asked->topics ? s->asked->topics : ""), name;
 	int32_t partitions;
-	const bool checks = chooses_leaders(s) && !s->skips_checksums;
+	const bool checks = chooses_leaders(s) && !s->asked->skips_checksums;
 	struct kmeta_finding notice;
 	bool room;
 
-	if (checks && disk_list_measure(s->disks, &notice) && s->announce)
-		s->announce(s->load.context, notice.message);
+	if (checks && disk_list_measure(s->disks, &notice) && s->asked->announce)
+		s->asked->announce(s->asked->load.context, notice.message);
 	for (size_t n = 0; n < s->disks.count; n++)
 		if (disk_read(s->disks.at[n], checks ? DISK_CHECKSUMS : DISK_FOLDERS, &options,
 		              NULL, why) != KMETA_OK)
@@ -148,7 +149,7 @@ static bool raise_producer_ids(struct recovery *s)
 		if (s->replicas.at[i].folder->end.producer_id > next)
 			next = s->replicas.at[i].folder->end.producer_id;
 	buffer_text(
-		&s->text,
+		&s->result.text,
 		s->is_old ? "raised, to stay ahead of the brokers: leader epochs, partition epochs "
 			    "and the next producer ID\n"
 			  : "raised, in case the brokers are ahead: leader epochs, partition "
@@ -175,26 +176,27 @@ static void say_age(struct recovery *s)
 	for (size_t n = 0; n < s->replicas.count; n++)
 		if (s->replicas.at[n].folder->tail.time > newest)
 			newest = s->replicas.at[n].folder->tail.time;
-	buffer_format(&s->text, "old: the configs date from %s",
+	buffer_format(&s->result.text, "old: the configs date from %s",
 	              s->settings_time > 0 ? time_text(s->settings_time).at : "an unknown time");
 	if (s->settings_time > 0 && newest > s->settings_time) {
-		buffer_text(&s->text, ", ");
-		names_put_span(&s->text, newest - s->settings_time);
-		buffer_text(&s->text, " before the newest record on disk");
+		buffer_text(&s->result.text, ", ");
+		names_put_span(&s->result.text, newest - s->settings_time);
+		buffer_text(&s->result.text, " before the newest record on disk");
 	}
-	buffer_text(&s->text,
+	buffer_text(&s->result.text,
 	            "; configs, ACLs, users and quotas will revert to their values at that time\n");
 }
 
 static bool needs_partitions(const struct recovery *s)
 {
-	return !s->is_other_cluster &&
-	       (s->out_kind == OUT_DIRECTORY || recovery_follows_disks(s) || recovery_is_shaped(s));
+	return !s->result.is_other_cluster && (s->asked->out_kind == OUT_DIRECTORY ||
+	                                       recovery_follows_disks(s) || recovery_is_shaped(s));
 }
 
 enum kmeta_status recovery_read_partitions(struct recovery *s, struct kmeta_finding *why)
 {
-	if ((s->tiered || s->not_tiered || s->users_of) && !recovery_follows_disks(s))
+	if ((s->asked->tiered || s->asked->not_tiered || s->asked->users_of) &&
+	    !recovery_follows_disks(s))
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
 			"--tiered, --not-tiered and --users-of require the brokers' log "

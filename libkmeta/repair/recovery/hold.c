@@ -66,7 +66,7 @@ static bool may_stall_followers(const struct recovery *s, const struct partition
 	return releases_of_level(s->state->moment.level).stable & RELEASES_UNTIL(KAFKA_3_9) &&
 	       partition->leader != NO_LEADER &&
 	       partition_numbers(partition, PARTITION_REPLICAS).size > sizeof(int32_t) &&
-	       (s->left_out_kinds & 1u << KMETA_BROKER ||
+	       (s->asked->left_out_kinds & 1u << KMETA_BROKER ||
 	        !image_has_node(s->state, KMETA_BROKER, partition->leader));
 }
 
@@ -110,7 +110,7 @@ static void list_former_values(const struct holding *h, struct kmeta_bytes topic
 	}
 	if (line.size)
 		name_list_add(s, &s->former, kmeta_buffer_bytes(&line), -1);
-	s->text.failed |= !buffer_close(&line);
+	s->result.text.failed |= !buffer_close(&line);
 }
 
 static bool is_unlimited(struct kmeta_bytes value)
@@ -169,7 +169,7 @@ static bool hold_topic(struct holding *h, const struct topic *topic)
 	if (is_witnessed(h, topic))
 		list_former_values(h, name);
 	if (remove_unregistered_leaders(s, name) || suspends ||
-	    topic_elects_unclean(h->own, s->configs, name))
+	    topic_elects_unclean(h->own, s->asked->configs, name))
 		room = entities_set_topic_config(s->state, name, UNCLEAN_SETTING, "false", true);
 	return room && (!suspends || suspend_cleanup(h, name));
 }
@@ -194,22 +194,22 @@ static enum kmeta_status write_release(const struct holding *h, struct kmeta_fin
 {
 	struct recovery *s = h->s;
 	const struct alter_options options = { .title = "Re-enables retention after a recovery.",
-		                               .cluster_id = *s->node.cluster_id
-		                                                     ? s->node.cluster_id
+		                               .cluster_id = *s->result.node.cluster_id
+		                                                     ? s->result.node.cluster_id
 		                                                     : NULL,
 		                               .releases_hold = true,
 		                               .guessed = &s->guessed,
 		                               .configs_time = s->is_rebuilt ? 0 : s->settings_time,
 		                               .kinds = 1u << KMETA_CONFIG };
 
-	return alter_write(&s->release, s->state, h->own, &options, why);
+	return alter_write(&s->result.release, s->state, h->own, &options, why);
 }
 
 /* ---- words ---- */
 
 static void say_unheld(struct recovery *s, const char *label, struct name_list *topics)
 {
-	buffer_text(&s->text, topics->count ? label : "");
+	buffer_text(&s->result.text, topics->count ? label : "");
 	name_list_say(s, "without the retention hold, Kafka may delete records from topics ",
 	              topics, " on first startup");
 }
@@ -220,10 +220,13 @@ static void say_hold(struct holding *h)
 	const bool is_at_risk = h->mode == HOLD_OFF || h->is_known_to_keep_less;
 	const bool has_topics = h->held.count || h->unproven.count;
 
-	s->lost |= (h->mode != HOLD_ON && is_at_risk && h->held.count) || h->untiered.count;
-	s->warns_of_loss |= h->mode != HOLD_ON && has_topics;
+	if ((h->mode != HOLD_ON && is_at_risk && h->held.count) || h->untiered.count)
+		recovery_note(s, HAZARD_UNSAFE_CONFIG);
+	if (h->mode != HOLD_ON && has_topics)
+		recovery_note(s, HAZARD_CONDITION);
 	if (has_topics && h->witness->lack != WITNESS_FOUND)
-		buffer_format(&s->text, "warning: the topic configs may be outdated, because %s\n",
+		buffer_format(&s->result.text,
+		              "warning: the topic configs may be outdated, because %s\n",
 		              witness_lack_text(h->witness).at);
 	name_list_say(s,
 	              "at risk: unless you restore " TIERED_SETTING

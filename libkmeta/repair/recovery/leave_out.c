@@ -44,7 +44,7 @@ static bool leave_out_entity(struct rewriter *r)
 /* Paths may overlap, so a first pass only checks them. */
 static enum kmeta_status pass_paths(struct leaving *l, struct kmeta_finding *why)
 {
-	const struct kmeta_buffer *paths = &l->s->left_out_paths;
+	const struct kmeta_buffer *paths = &l->s->asked->left_out_paths;
 
 	for (size_t at = 0; at < paths->size; at += strlen(l->wanted) + 1) {
 		const size_t before = l->gone.count;
@@ -80,10 +80,11 @@ enum kmeta_status recovery_leave_out(struct recovery *s, struct kmeta_finding *w
 	if (status == KMETA_OK)
 		status = pass_paths(&l, why);
 	name_list_say(s, "left out: ", &l.gone, "");
-	if (status == KMETA_OK && s->left_out_kinds & 1u << KMETA_CONFIG && !s->bootstrap) {
+	if (status == KMETA_OK && s->asked->left_out_kinds & 1u << KMETA_CONFIG &&
+	    !s->asked->bootstrap) {
 		l.wanted = NULL;
-		s->configs_left_out = (int64_t)s->state->counts[KMETA_CONFIG];
-		s->left_out_kinds &= ~(1u << KMETA_CONFIG);
+		s->result.configs_left_out = (int64_t)s->state->counts[KMETA_CONFIG];
+		s->result.omitted_kinds &= ~(1u << KMETA_CONFIG);
 		if (!rewriter_each(&l.r, KMETA_CONFIG, leave_out_entity))
 			status = finding_memory(why);
 	}

@@ -5,7 +5,7 @@
 
 int64_t recovery_names_shown(const struct recovery *s)
 {
-	return s->verbose ? INT64_MAX : 10;
+	return s->asked->verbose ? INT64_MAX : 10;
 }
 
 void name_list_add(const struct recovery *s, struct name_list *list, struct kmeta_bytes name,
@@ -37,6 +37,6 @@ void name_list_say(struct recovery *s, const char *before, struct name_list *lis
 {
 	if (!list->count)
 		return;
-	name_list_put(s, &s->text, before, list);
-	buffer_format(&s->text, "%s\n", after);
+	name_list_put(s, &s->result.text, before, list);
+	buffer_format(&s->result.text, "%s\n", after);
 }

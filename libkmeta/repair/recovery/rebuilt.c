@@ -21,7 +21,7 @@ static void say_features(struct recovery *s)
 {
 	const char *level = kmeta_metadata_version_name(s->moment.level);
 
-	buffer_format(&s->text,
+	buffer_format(&s->result.text,
 	              "rebuilt from the partitions alone, with metadata.version %s and %s\n",
 	              level ? level : "unknown",
 	              s->has_first_records
@@ -30,7 +30,7 @@ static void say_features(struct recovery *s)
 	                      : "no other features. Enable features such as group.version and "
 	                        "transaction.version with kafka-features.sh upgrade");
 	if (s->had_elr)
-		buffer_text(&s->text,
+		buffer_text(&s->result.text,
 		            "left out: the feature " ELR_FEATURE
 		            ", which would prevent partition leader election on first startup. "
 		            "Enable the feature once all brokers are running\n");
@@ -42,20 +42,21 @@ static void say_rights(struct recovery *s)
 	const enum configured allows =
 		recovery_configured_switch(s, "allow.everyone.if.no.acl.found");
 
-	buffer_format(&s->text, "lost: configs, ACLs, quotas and %susers. ",
+	buffer_format(&s->result.text, "lost: configs, ACLs, quotas and %susers. ",
 	              s->state->counts[KMETA_SCRAM] ? "all non-bootstrap " : "");
 	if (authorizer.data && !authorizer.size)
-		buffer_text(&s->text,
+		buffer_text(&s->result.text,
 		            "No ACLs are needed, because the brokers have no authorizer\n");
 	else if (allows == CONFIGURED_UNKNOWN)
-		buffer_text(&s->text,
+		buffer_text(&s->result.text,
 		            "If the brokers use an authorizer, only super.users will have access "
 		            "until you add ACLs. If allow.everyone.if.no.acl.found=true, "
 		            "everyone will have full access instead\n");
 	else if (allows == CONFIGURED_OFF)
-		buffer_text(&s->text, "Only super.users will have access until you add ACLs\n");
+		buffer_text(&s->result.text,
+		            "Only super.users will have access until you add ACLs\n");
 	else
-		buffer_text(&s->text,
+		buffer_text(&s->result.text,
 		            "Everyone will have full access, because "
 		            "allow.everyone.if.no.acl.found is true. Block clients until you "
 		            "have added ACLs\n");
@@ -69,11 +70,11 @@ static void say_users(struct recovery *s)
 		value_of_brokers(s, "sasl.mechanism.inter.broker.protocol");
 	const char *mechanism = mechanisms[bytes_are(value, mechanisms[1])];
 
-	buffer_text(&s->text, "  To recreate a user: kafka-configs.sh --alter --add-config "
-	                      "'SCRAM-SHA-256=[password=...]' --user NAME\n");
-	if (s->users_of || (value.data && !bytes_are(value, mechanism)))
+	buffer_text(&s->result.text, "  To recreate a user: kafka-configs.sh --alter --add-config "
+	                             "'SCRAM-SHA-256=[password=...]' --user NAME\n");
+	if (s->asked->users_of || (value.data && !bytes_are(value, mechanism)))
 		return;
-	buffer_format(&s->text,
+	buffer_format(&s->result.text,
 	              "warning: %s with SCRAM, %sthey need their SCRAM user on first startup. %s "
 	              "a spare directory with that user, and run this again with "
 	              "--users-of=spare:\n"
@@ -93,11 +94,11 @@ static void say_users(struct recovery *s)
 
 void recovery_explain_rebuilt(struct recovery *s)
 {
-	s->lost = true;
+	recovery_note(s, HAZARD_LOST_METADATA);
 	say_features(s);
 	say_rights(s);
 	say_users(s);
-	buffer_text(&s->text,
+	buffer_text(&s->result.text,
 	            "warning: include every log directory of every broker. An omitted directory "
 	            "may have newer records, and its partitions will be treated as stray\n");
 }

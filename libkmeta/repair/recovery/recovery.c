@@ -21,7 +21,7 @@ static bool has_copied_log(const struct recovery *s)
 /* Returns a lack that the logs of the stopped nodes do not show. */
 static enum witness_lack lack_of_recovery(const struct recovery *s)
 {
-	if (s->has_lost_records || s->past_holes || s->logs.count != s->disks.count)
+	if (s->has_lost_records || s->asked->past_holes || s->logs.count != s->disks.count)
 		return WITNESS_INCOMPLETE;
 	return recovery_restarts_cluster(s) && has_copied_log(s) ? WITNESS_COPY : WITNESS_FOUND;
 }
@@ -33,16 +33,16 @@ static enum kmeta_status find_recovery_witness(struct recovery *s, struct kmeta_
 	const struct witness_inputs inputs = {
 		.disks = s->logs,
 		.merge = s->merge,
-		.end = s->point.kind == KMETA_POINT_END ? s->state : s->latest,
-		.load = &s->load,
+		.end = s->asked->point.kind == KMETA_POINT_END ? s->state : s->latest,
+		.load = &s->asked->load,
 		.wants_configs = true,
-		.needs_brokers = restarts || s->out_kind == OUT_DIRECTORY,
+		.needs_brokers = restarts || s->asked->out_kind == OUT_DIRECTORY,
 		.voters = restarts ? &s->old_voter_ids : NULL,
 		.brokers = recovery_brokers(s),
 	};
 	struct witness *w = &s->witness;
 
-	if (s->is_other_cluster)
+	if (s->result.is_other_cluster)
 		return KMETA_OK;
 	if (witness_find(w, &inputs, why) != KMETA_OK)
 		return KMETA_FAILED;
@@ -50,7 +50,8 @@ static enum kmeta_status find_recovery_witness(struct recovery *s, struct kmeta_
 		w->lack = lack_of_recovery(s);
 		w->seems_current = false;
 	}
-	s->warns_of_loss |= s->edit.text && !w->seems_current;
+	if (s->edit.text && !w->seems_current)
+		recovery_note(s, HAZARD_CONDITION);
 	if (w->configs || !recovery_is_shaped(s))
 		return KMETA_OK;
 	w->configs = entities_copy_settings(s->edit.on_disks ? s->edit.on_disks
@@ -61,18 +62,18 @@ static enum kmeta_status find_recovery_witness(struct recovery *s, struct kmeta_
 
 static enum hold_mode mode_of_hold(const struct recovery *s)
 {
-	const bool is_conversion = s->out_kind != OUT_DIRECTORY && !recovery_restarts_cluster(s) &&
-	                           !recovery_is_shaped(s);
-	const bool is_unchanged = s->exact || s->keep_log || is_conversion;
+	const bool is_conversion = s->asked->out_kind != OUT_DIRECTORY &&
+	                           !recovery_restarts_cluster(s) && !recovery_is_shaped(s);
+	const bool is_unchanged = s->asked->exact || s->asked->keep_log || is_conversion;
 
-	if (s->no_hold || (is_unchanged && s->edit.text))
+	if (s->asked->no_hold || (is_unchanged && s->edit.text))
 		return HOLD_OFF;
 	return is_unchanged ? HOLD_WARNS : HOLD_ON;
 }
 
 static enum kmeta_status hold_result(struct recovery *s, struct kmeta_finding *why)
 {
-	if (s->is_other_cluster || s->left_out_kinds & 1u << KMETA_PARTITION)
+	if (s->result.is_other_cluster || s->asked->left_out_kinds & 1u << KMETA_PARTITION)
 		return KMETA_OK;
 	return recovery_hold(s, &s->witness, mode_of_hold(s), why);
 }
@@ -105,30 +106,39 @@ enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why)
 	if (recovery_find_edit(s, why) != KMETA_OK ||
 	    recovery_check_edit(s, false, why) != KMETA_OK ||
 	    recovery_explain_choice(s, why) != KMETA_OK ||
-	    (s->bootstrap ? decide_on_bootstrap(s, why) : decide_on_state(s, why)) != KMETA_OK)
+	    (s->asked->bootstrap ? decide_on_bootstrap(s, why) : decide_on_state(s, why)) !=
+	            KMETA_OK)
 		return KMETA_FAILED;
 	recovery_make_plan(s);
 	if (recovery_guard(s, why) != KMETA_OK)
 		return KMETA_FAILED;
-	return s->text.failed || plan_has_failed(&s->plan) ? finding_memory(why) : KMETA_OK;
+	return s->result.text.failed || plan_has_failed(&s->result.plan) ? finding_memory(why)
+	                                                                 : KMETA_OK;
+}
+
+void recovery_question_release(struct recovery_question *asked)
+{
+	node_set_release(&asked->kept);
+	kmeta_buffer_release(&asked->other_arguments);
+	kmeta_buffer_release(&asked->left_out_paths);
 }
 
 void recovery_release(struct recovery *s)
 {
-	struct voters *const lists[] = { &s->voters_of_state,     &s->controllers,  &s->elected,
-		                         &s->more_of_state,       &s->voters_given, &s->endpoints,
-		                         &s->more_of_controllers, &s->configured };
+	struct voters *const lists[] = {
+		&s->voters_of_state,     &s->controllers,  &s->elected,
+		&s->more_of_state,       &s->voters_given, &s->result.endpoints,
+		&s->more_of_controllers, &s->configured
+	};
 
 	for (size_t n = 0; n < sizeof(lists) / sizeof(lists[0]); n++)
 		voters_release(lists[n]);
-	node_set_release(&s->voter_ids);
+	node_set_release(&s->result.voter_ids);
 	node_set_release(&s->old_voter_ids);
 	node_set_release(&s->brokers);
-	node_set_release(&s->kept);
-	kmeta_buffer_release(&s->text);
-	kmeta_buffer_release(&s->other_arguments);
+	kmeta_buffer_release(&s->result.text);
 	kmeta_buffer_release(&s->unsettled.names);
-	plan_release(&s->plan);
+	plan_release(&s->result.plan);
 	replicas_release(&s->replicas);
 	kmeta_image_free(s->state);
 	kmeta_image_free(s->latest);
@@ -140,8 +150,7 @@ void recovery_release(struct recovery *s)
 	kmeta_buffer_release(&s->former.names);
 	byte_set_release(&s->brought_back);
 	byte_set_release(&s->guessed);
-	kmeta_buffer_release(&s->left_out_paths);
-	alter_release(&s->release);
+	alter_release(&s->result.release);
 	kmeta_merge_close(s->merge);
 	histories_release(&s->histories);
 	free(s->logs.at);

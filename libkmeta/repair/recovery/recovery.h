@@ -14,6 +14,7 @@
 #include "kmeta/merge.h"
 #include "kmeta/rewrite.h"
 #include "repair/plan/advice.h"
+#include "repair/recovery/question.h"
 #include "repair/recovery/witness.h"
 
 /* Lost voters may have held elections that no given disk knows of, and each takes one epoch. */
@@ -26,7 +27,6 @@ enum { MOST_PARTITIONS = 1000000 };
 #define LOST_END \
 	"lost: records from offset %lld onward were written, but no input has a valid copy\n"
 
-enum out_kind { OUT_DIRECTORY, OUT_FILE, OUT_STREAM };
 enum voters_choice { VOTERS_KEEP, VOTERS_STATIC, VOTERS_BY_ID, VOTERS_GIVEN };
 
 /* A list of voters, each with its first endpoint. An unknown host is empty. */
@@ -62,41 +62,45 @@ struct edit {
 	bool is_snapshot, is_dropped;
 };
 
-/* Begin with { 0 }, and set what is asked for. */
+/* What the report warns of. status.c decides which of these count as a loss. */
+enum hazard {
+	HAZARD_LOST_METADATA,  /* the result lacks records or entities that the logs had */
+	HAZARD_LOST_RECORDS,   /* partitions have records that Kafka will not serve */
+	HAZARD_UNREAD_INPUT,   /* a file that cannot be read might change the result */
+	HAZARD_UNSAFE_CONFIG,  /* a topic may keep less than it did */
+	HAZARD_UNSEEN_REPLICA, /* one that was not given may have more than the new leader */
+	HAZARD_SHORT_LEADER,   /* a replica that may lead lacks acknowledged records */
+	HAZARD_CONDITION       /* the report says under which condition records are lost */
+};
+
+/* What to write with the state, and what to print. */
+struct recovery_result {
+	struct kmeta_node node;
+	const struct voters *voters;
+	struct voters endpoints; /* of these voters, one element for each */
+	struct node_set voter_ids;
+	bool is_dynamic;       /* the checkpoint has the voters */
+	bool is_other_cluster; /* so the nodes of the source stay as they are */
+	int32_t epoch_written;
+	char name[48];          /* of the checkpoint */
+	unsigned omitted_kinds; /* bits; the state still has these, so the writer must skip them */
+	int64_t configs_left_out; /* by their kind */
+	struct kmeta_buffer text; /* lines that are not printed yet */
+	struct plan plan;
+	struct alter_script release; /* of the hold; without calls: there is none */
+	unsigned hazards;            /* bits */
+};
+
+/* The working state. Begin with { 0 }, and set "asked". */
 struct recovery {
-	/* what was asked for */
-	const char *out; /* may be NULL */
-	enum out_kind out_kind;
-	enum voters_choice voters_choice;
-	int32_t epoch, node_id; /* -1: not given */
-	const char *cluster_id, *directory_id;
-	unsigned left_out_kinds;            /* bits */
-	struct kmeta_buffer left_out_paths; /* each with a NUL */
-	int64_t level;                      /* 0: that of the state */
-	struct node_set kept;               /* brokers; empty: all */
-	const char *bootstrap; /* the new node that gets users, ACLs and quotas; may be NULL */
-	const char *log_of;    /* the disk whose log counts, if there is a choice; may be NULL */
-	const char *topics;    /* NAME[:PARTITIONS],... that must exist, or ids; may be NULL */
-	const char *tiered,
-		*not_tiered;  /* NAME,... that are so, whatever the disks show; may be NULL */
-	const char *users_of; /* the first records of a spare directory; may be NULL */
-	bool force, keep_log, exact, no_hold, past_holes, skips_checksums, verbose;
-	const struct configs *configs;  /* of the servers; may be NULL. Borrowed */
-	unsigned flags;                 /* KMETA_SHOW_ */
-	struct kmeta_load_options load; /* its "report" gets the faults of the state */
-	struct kmeta_merge_options merging;
-	/* The inputs and options to repeat in a call with --keep-brokers, each quoted after a blank. */
-	struct kmeta_buffer other_arguments;
-	bool prints_script;
-	/* Gets a sentence before work that takes long, with the context of "load". May be NULL. */
-	void (*announce)(void *context, const char *sentence);
+	const struct recovery_question *asked; /* borrowed */
+	struct recovery_result result;
 
 	/* the source */
 	struct disk_list disks;
 	struct disk_list logs; /* those that make the state; borrowed */
 	struct histories histories;
 	const char *cluster_of_disks; /* NULL: unknown */
-	struct kmeta_point point;
 	struct kmeta_merge *merge; /* NULL: one address, read as Kafka reads it, or no log at all */
 	struct kmeta_image *state;
 	struct kmeta_image *latest; /* at the end, if the point is earlier; NULL: not loaded */
@@ -124,33 +128,29 @@ struct recovery {
 	bool is_old;                  /* the state is known to be older than the cluster */
 	bool is_current;              /* the logs prove that no other is newer */
 	struct byte_set brought_back; /* names of the topics whose settings are unknown */
-	int64_t configs_left_out;     /* by their kind */
 	struct name_list unsettled;   /* partitions that only a disk that is not given can settle */
 
-	/* the result */
-	struct kmeta_node node;
+	/* the new voters */
+	enum voters_choice voters_choice;
 	struct voters voters_given;
-	const struct voters *voters;
-	struct voters endpoints; /* of these voters, one element for each */
-	struct node_set voter_ids;
-	bool is_dynamic;       /* the checkpoint has the voters */
-	bool is_other_cluster; /* so the nodes of the source stay as they are */
-	int32_t epoch_written;
-	char name[48];               /* of the checkpoint */
+
+	/* for the steps */
 	struct disk *bootstrap_disk; /* of "bootstrap" */
 	const char *bootstrap_name;  /* the file in it that the result replaces */
-	struct kmeta_buffer text;    /* lines that are not printed yet */
-	struct plan plan;
-	struct alter_script release; /* of the hold; without calls: there is none */
 	struct name_list former; /* the configs of held topics that the release does not restore */
 	struct byte_set
 		guessed;    /* names of topics that are compacted without a record that says so */
 	bool cuts_replicas; /* --keep-brokers has lowered a replication factor */
 	bool may_hold;      /* no option has turned the hold off */
 	bool was_held;      /* an earlier recovery still holds a topic */
-	bool warns_of_loss; /* "text" says under which condition records are lost */
-	bool lost;          /* part of the state is lost, or records are at risk */
 };
+
+/* ---- status.c ---- */
+
+void recovery_note(struct recovery *s, enum hazard hazard);
+
+/* True if part of the state is lost, or records are at risk: the exit status is then 1. */
+bool recovery_has_loss(const struct recovery *s);
 
 /* ---- lines.c ---- */
 
@@ -222,7 +222,7 @@ struct plan_place recovery_place_of(const struct recovery *s, int32_t id);
 /* Returns the brokers that the result is for. */
 static inline const struct node_set *recovery_brokers(const struct recovery *s)
 {
-	return node_set_count(&s->kept) ? &s->kept : &s->brokers;
+	return node_set_count(&s->asked->kept) ? &s->asked->kept : &s->brokers;
 }
 
 /* Loads a state to compare with, without messages. "path" NULL: of the merge. NULL: it is unknown. */
@@ -380,6 +380,7 @@ void recovery_make_plan(struct recovery *s);
 
 /* Makes "state" what is to be written, and the plan. */
 KMETA_CHECKED enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why);
+void recovery_question_release(struct recovery_question *asked);
 void recovery_release(struct recovery *s);
 
 static inline const struct kmeta_merge_copy *copy_of_log(const struct recovery *s, size_t n)

@@ -70,7 +70,7 @@ static bool note_misread(struct rewriter *r)
 	              rewriter_integer(r, "permissionType") == ACL_DENY ? &m->denying
 	                                                                : &m->allowing,
 	              kmeta_buffer_bytes(&name), -1);
-	m->s->text.failed |= !buffer_close(&name);
+	m->s->result.text.failed |= !buffer_close(&name);
 	return true;
 }
 
@@ -79,16 +79,18 @@ enum kmeta_status recovery_check_acls(struct recovery *s, int64_t level, struct 
 	struct misread m = { .r.image = s->state, .s = s, .level = level };
 	enum kmeta_status status = KMETA_OK;
 
-	if (!(s->left_out_kinds & 1u << KMETA_ACL) && !rewriter_each(&m.r, KMETA_ACL, note_misread))
+	if (!(s->asked->left_out_kinds & 1u << KMETA_ACL) &&
+	    !rewriter_each(&m.r, KMETA_ACL, note_misread))
 		status = finding_memory(why);
-	else if (m.denying.count && !s->force)
+	else if (m.denying.count && !s->asked->force)
 		status = finding_set(
 			why, KMETA_BAD_ARGUMENT,
 			MISREAD
 			"ACLs would no longer apply, and denied users would gain access (use "
 			"--force to override): %.*s",
 			(int)m.denying.names.size, m.denying.names.at);
-	s->lost |= m.denying.count || m.allowing.count;
+	if (m.denying.count || m.allowing.count)
+		recovery_note(s, HAZARD_LOST_METADATA);
 	name_list_say(s, "lost: " MISREAD "DENY ACLs will no longer apply: ", &m.denying, "");
 	name_list_say(s, "lost: " MISREAD "ALLOW ACLs will no longer apply: ", &m.allowing, "");
 	return status;
@@ -101,18 +103,19 @@ static enum kmeta_status lower_state(struct recovery *s, struct rewrites *rolls,
 {
 	const bool had_voters = kmeta_image_quorum(s->state).kraft_version > 0;
 
-	if (kmeta_image_lower(s->state, s->level, note_rewrite, rolls, why) != KMETA_OK ||
-	    recovery_check_acls(s, s->level, why) != KMETA_OK)
+	if (kmeta_image_lower(s->state, s->asked->level, note_rewrite, rolls, why) != KMETA_OK ||
+	    recovery_check_acls(s, s->asked->level, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (s->level != s->moment.level)
-		buffer_format(&s->text, "changed: metadata.version %s becomes %s (level %lld)\n",
-		              kmeta_metadata_version_name(s->moment.level),
-		              kmeta_metadata_version_name(s->level), (long long)s->level);
+	if (s->asked->level != s->moment.level)
+		buffer_format(
+			&s->result.text, "changed: metadata.version %s becomes %s (level %lld)\n",
+			kmeta_metadata_version_name(s->moment.level),
+			kmeta_metadata_version_name(s->asked->level), (long long)s->asked->level);
 	if (had_voters && !kmeta_image_quorum(s->state).kraft_version)
-		buffer_text(&s->text,
+		buffer_text(&s->result.text,
 		            "changed: the quorum becomes static, since kraft.version 1 requires "
 		            "Kafka 3.9\n");
-	s->moment.level = s->level;
+	s->moment.level = s->asked->level;
 	return KMETA_OK;
 }
 
@@ -122,20 +125,22 @@ enum kmeta_status recovery_rewrite(struct recovery *s, struct kmeta_finding *why
 	enum kmeta_status status = KMETA_OK;
 
 	/* The brokers come first, since the choice of their leaders needs the ELR. */
-	if (node_set_count(&s->kept))
-		status = kmeta_image_keep_brokers(s->state, node_set_ids(&s->kept),
-		                                  node_set_count(&s->kept), note_rewrite, &rolls,
-		                                  why);
-	if (s->level && status == KMETA_OK)
+	if (node_set_count(&s->asked->kept))
+		status = kmeta_image_keep_brokers(s->state, node_set_ids(&s->asked->kept),
+		                                  node_set_count(&s->asked->kept), note_rewrite,
+		                                  &rolls, why);
+	if (s->asked->level && status == KMETA_OK)
 		status = lower_state(s, &rolls, why);
-	s->lost |= rolls.of[KMETA_REWRITE_NO_COPY].all > 0;
+	if (rolls.of[KMETA_REWRITE_NO_COPY].all > 0)
+		recovery_note(s, HAZARD_LOST_RECORDS);
 	s->cuts_replicas = rolls.of[KMETA_REWRITE_CUT].all > 0;
-	s->warns_of_loss |= rolls.of[KMETA_REWRITE_UNCLEAN].all > 0;
+	if (rolls.of[KMETA_REWRITE_UNCLEAN].all > 0)
+		recovery_note(s, HAZARD_CONDITION);
 	for (size_t i = 0; i < REWRITES; i++) {
 		if (rolls.of[i].all) {
-			buffer_text(&s->text, rewrite_lines[i].before);
-			roll_put(&s->text, "", &rolls.of[i]);
-			buffer_format(&s->text, "%s\n", rewrite_lines[i].after);
+			buffer_text(&s->result.text, rewrite_lines[i].before);
+			roll_put(&s->result.text, "", &rolls.of[i]);
+			buffer_format(&s->result.text, "%s\n", rewrite_lines[i].after);
 		}
 		roll_release(&rolls.of[i]);
 	}

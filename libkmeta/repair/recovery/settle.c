@@ -12,46 +12,49 @@
 /* No node may take a recovered or rewritten state for a part of the log that it knows. */
 static enum kmeta_status settle_higher_epoch(struct recovery *s, struct kmeta_finding *why)
 {
-	if (s->epoch >= 0 && s->epoch <= s->highest_epoch && !s->force)
+	if (s->asked->epoch >= 0 && s->asked->epoch <= s->highest_epoch && !s->asked->force)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
 			"--epoch %d must be greater than epoch %d found on disk (use --force to "
 			"override)",
-			s->epoch, s->highest_epoch);
-	if (s->epoch < 0 && s->highest_epoch >= INT32_MAX - EPOCH_MARGIN)
+			s->asked->epoch, s->highest_epoch);
+	if (s->asked->epoch < 0 && s->highest_epoch >= INT32_MAX - EPOCH_MARGIN)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
 			"epoch %d found on disk is close to overflowing: specify the epoch with "
 			"--epoch",
 			s->highest_epoch);
-	s->epoch_written = s->epoch >= 0 ? s->epoch : s->highest_epoch + EPOCH_MARGIN;
+	s->result.epoch_written =
+		s->asked->epoch >= 0 ? s->asked->epoch : s->highest_epoch + EPOCH_MARGIN;
 	return KMETA_OK;
 }
 
 static enum kmeta_status settle_epoch(struct recovery *s, struct kmeta_finding *why)
 {
-	if (s->epoch >= 0 && s->epoch < s->moment.epoch)
+	if (s->asked->epoch >= 0 && s->asked->epoch < s->moment.epoch)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "--epoch %d is below the last batch's epoch %d: epochs in the "
 		                   "log would go backwards",
-		                   s->epoch, s->moment.epoch);
-	if (s->epoch < 0 && s->moment.epoch < 0 && s->moment.end_offset > 0)
+		                   s->asked->epoch, s->moment.epoch);
+	if (s->asked->epoch < 0 && s->moment.epoch < 0 && s->moment.end_offset > 0)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "cannot determine the epoch; specify it with --epoch");
-	if (s->merge || s->is_rebuilt || s->level || node_set_count(&s->kept) ||
-	    s->left_out_paths.size || (s->edit.state && s->out_kind == OUT_DIRECTORY))
+	if (s->merge || s->is_rebuilt || s->asked->level || node_set_count(&s->asked->kept) ||
+	    s->asked->left_out_paths.size || (s->edit.state && s->asked->out_kind == OUT_DIRECTORY))
 		return settle_higher_epoch(s, why);
-	s->epoch_written = s->epoch >= 0 ? s->epoch : s->moment.epoch > 0 ? s->moment.epoch : 0;
+	s->result.epoch_written = s->asked->epoch >= 0  ? s->asked->epoch
+	                          : s->moment.epoch > 0 ? s->moment.epoch
+	                                                : 0;
 	return KMETA_OK;
 }
 
 static bool names_another_state(const struct recovery *s)
 {
-	const char *file = port_basename(s->out);
+	const char *file = port_basename(s->asked->out);
 	int64_t end_offset;
 
 	kmeta_file_named(file, &end_offset);
-	return end_offset >= 0 && strcmp(file, s->name) != 0;
+	return end_offset >= 0 && strcmp(file, s->result.name) != 0;
 }
 
 /* The name of a checkpoint must have the end offset. */
@@ -62,13 +65,13 @@ static enum kmeta_status settle_name(struct recovery *s, struct kmeta_finding *w
 		                   "Kafka cannot start from a snapshot at offset 0: choose a "
 		                   "later point, or restore the end offset in the snapshot's "
 		                   "file name");
-	snprintf(s->name, sizeof(s->name), CHECKPOINT_NAME, (long long)s->moment.end_offset,
-	         s->epoch_written);
-	if (s->out_kind == OUT_FILE && names_another_state(s))
-		return finding_refuse(why, KMETA_BAD_ARGUMENT, s->out,
+	snprintf(s->result.name, sizeof(s->result.name), CHECKPOINT_NAME,
+	         (long long)s->moment.end_offset, s->result.epoch_written);
+	if (s->asked->out_kind == OUT_FILE && names_another_state(s))
+		return finding_refuse(why, KMETA_BAD_ARGUMENT, s->asked->out,
 		                      "the file name does not match the snapshot's offset and "
 		                      "epoch: expected %s",
-		                      s->name);
+		                      s->result.name);
 	return KMETA_OK;
 }
 
@@ -76,12 +79,12 @@ static enum kmeta_status settle_name(struct recovery *s, struct kmeta_finding *w
 
 static void settle_directory_id(struct recovery *s)
 {
-	const struct kmeta_voter *own = voters_find(s->voters, s->node.id);
+	const struct kmeta_voter *own = voters_find(s->result.voters, s->result.node.id);
 
-	if (!own || !s->is_dynamic || s->node.has_directory_id)
+	if (!own || !s->result.is_dynamic || s->result.node.has_directory_id)
 		return;
-	memcpy(s->node.directory_id, own->directory, sizeof(own->directory));
-	s->node.has_directory_id = true;
+	memcpy(s->result.node.directory_id, own->directory, sizeof(own->directory));
+	s->result.node.has_directory_id = true;
 }
 
 /*
@@ -98,14 +101,14 @@ static bool is_plain_id(const char *id)
 /* Prefers a voter whose disk is given. Of equals the lowest id wins, whatever their order. -1: none. */
 static int32_t choose_node(const struct recovery *s)
 {
-	const int32_t *named = node_set_ids(&s->voter_ids);
-	const size_t count = named           ? node_set_count(&s->voter_ids)
+	const int32_t *named = node_set_ids(&s->result.voter_ids);
+	const size_t count = named           ? node_set_count(&s->result.voter_ids)
 	                     : s->old_voters ? s->old_voters->count
 	                                     : 0;
 	int32_t lowest = -1;
 
-	if (s->node_id >= 0)
-		return s->node_id;
+	if (s->asked->node_id >= 0)
+		return s->asked->node_id;
 	if (s->disks.count == 1 && s->voters_choice != VOTERS_BY_ID &&
 	    s->old_voters != &s->configured)
 		return s->disks.at[0]->node.id;
@@ -127,9 +130,9 @@ static int32_t choose_node(const struct recovery *s)
 enum kmeta_status recovery_check_node(const struct recovery *s, struct kmeta_finding *why)
 {
 	const bool lacks_node = choose_node(s) < 0,
-		   lacks_cluster = !s->cluster_id && !s->cluster_of_disks;
+		   lacks_cluster = !s->asked->cluster_id && !s->cluster_of_disks;
 
-	if (s->out_kind != OUT_DIRECTORY || (!lacks_node && !lacks_cluster))
+	if (s->asked->out_kind != OUT_DIRECTORY || (!lacks_node && !lacks_cluster))
 		return KMETA_OK;
 	if (s->disks.at[0]->fault.code != KMETA_SOUND) {
 		*why = s->disks.at[0]->fault;
@@ -145,17 +148,18 @@ static enum kmeta_status settle_node(struct recovery *s, struct kmeta_finding *w
 {
 	const int32_t id = choose_node(s);
 	const struct disk *own = recovery_place_of(s, id).disk;
-	struct kmeta_node *node = &s->node;
+	struct kmeta_node *node = &s->result.node;
 
 	*node = own ? own->node : (struct kmeta_node){ .id = id };
-	if (s->out_kind != OUT_DIRECTORY)
+	if (s->asked->out_kind != OUT_DIRECTORY)
 		return KMETA_OK;
 	if (recovery_check_node(s, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (s->directory_id)
-		node->has_directory_id = kmeta_uuid_parse(s->directory_id, node->directory_id);
+	if (s->asked->directory_id)
+		node->has_directory_id =
+			kmeta_uuid_parse(s->asked->directory_id, node->directory_id);
 	snprintf(node->cluster_id, sizeof(node->cluster_id), "%s",
-	         s->cluster_id ? s->cluster_id : s->cluster_of_disks);
+	         s->asked->cluster_id ? s->asked->cluster_id : s->cluster_of_disks);
 	if (!is_plain_id(node->cluster_id))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "the input's cluster.id is invalid; specify a valid ID with "
@@ -171,14 +175,14 @@ static enum kmeta_status check_leadership(struct recovery *s, struct kmeta_findi
 	enum kmeta_status status = KMETA_OK;
 
 	recovery_put_obstacle(s, &obstacle);
-	if (obstacle.size && (s->force || s->out_kind != OUT_DIRECTORY))
-		buffer_format(&s->text,
+	if (obstacle.size && (s->asked->force || s->asked->out_kind != OUT_DIRECTORY))
+		buffer_format(&s->result.text,
 		              "warning: no node can be elected with this snapshot: %.*s\n",
 		              (int)obstacle.size, obstacle.at);
 	else if (obstacle.size)
 		status = finding_set(why, KMETA_BAD_ARGUMENT, "%.*s (use --force to override)",
 		                     (int)obstacle.size, obstacle.at);
-	s->text.failed |= !buffer_close(&obstacle);
+	s->result.text.failed |= !buffer_close(&obstacle);
 	return status;
 }
 

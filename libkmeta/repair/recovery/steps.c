@@ -52,15 +52,15 @@ static void put_listed_voter(const struct planning *t, const char *before,
 	struct kmeta_buffer *out = &plan_last(t->p)->setting;
 
 	buffer_text(out, before);
-	if (!t->s->is_dynamic)
+	if (!t->s->result.is_dynamic)
 		buffer_format(out, "%d@", voter->id);
 	put_voter_address(out, voter);
 }
 
 static void say_listener(const struct planning *t)
 {
-	if (t->s->endpoints.count > t->s->voters->count)
-		plan_name_listener(t->p, bytes_of(t->s->voters->at->listener));
+	if (t->s->result.endpoints.count > t->s->result.voters->count)
+		plan_name_listener(t->p, bytes_of(t->s->result.voters->at->listener));
 }
 
 static void put_quorum_setting(const struct planning *t, bool with_others)
@@ -68,10 +68,10 @@ static void put_quorum_setting(const struct planning *t, bool with_others)
 	const struct recovery *s = t->s;
 
 	say_listener(t);
-	buffer_format(&plan_last(t->p)->setting,
-	              "controller.quorum.%s=", s->is_dynamic ? "bootstrap.servers" : "voters");
-	for (size_t i = 0; i < s->voters->count; i++)
-		put_listed_voter(t, i ? "," : "", &s->voters->at[i]);
+	buffer_format(&plan_last(t->p)->setting, "controller.quorum.%s=",
+	              s->result.is_dynamic ? "bootstrap.servers" : "voters");
+	for (size_t i = 0; i < s->result.voters->count; i++)
+		put_listed_voter(t, i ? "," : "", &s->result.voters->at[i]);
 	for (size_t i = 0; with_others && i < s->old_voters->count; i++)
 		if (node_set_has(&t->others, s->old_voters->at[i].id))
 			put_listed_voter(t, ",", &s->old_voters->at[i]);
@@ -79,7 +79,8 @@ static void put_quorum_setting(const struct planning *t, bool with_others)
 
 static struct plan_place place_of_node(const struct recovery *s, int32_t id)
 {
-	return s->is_other_cluster ? (struct plan_place){ .node = id } : recovery_place_of(s, id);
+	return s->result.is_other_cluster ? (struct plan_place){ .node = id }
+	                                  : recovery_place_of(s, id);
 }
 
 /* ---- old files ---- */
@@ -96,7 +97,7 @@ static void move_old_files(const struct planning *t, struct plan_place place)
 	            place.disk && place.disk->metadata_name ? place.disk->metadata_name
 	                                                    : METADATA_DIRECTORY,
 	            NULL);
-	if (t->s->level && (!place.disk || identity_has(place.disk->home, FIRST_RECORDS)))
+	if (t->s->asked->level && (!place.disk || identity_has(place.disk->home, FIRST_RECORDS)))
 		plan_change(t->p, place, PLAN_ASIDE, FIRST_RECORDS, NULL);
 }
 
@@ -158,7 +159,7 @@ static void step_set_aside(struct planning *t)
 	         "elected",
 	         has_one ? "other " : "");
 	move_old_files(t, (struct plan_place){ .node = -1 });
-	if (s->level)
+	if (s->asked->level)
 		plan_add(t->p, DO_CHANGE_RELEASE, -1, "on every node, install the older release");
 }
 
@@ -184,12 +185,12 @@ static void step_leave_out(const struct planning *t)
 static void put_properties_of(const struct planning *t, struct plan_place place,
                               const struct kmeta_voter *voter, enum plan_verb verb)
 {
-	struct kmeta_node node = t->s->node;
+	struct kmeta_node node = t->s->result.node;
 	struct kmeta_buffer text = { 0 };
 
 	if (voter->id != node.id) {
 		node.id = voter->id;
-		node.has_directory_id = t->s->is_dynamic;
+		node.has_directory_id = t->s->result.is_dynamic;
 		memcpy(node.directory_id, voter->directory, sizeof(node.directory_id));
 	}
 	properties_put(&text, &node);
@@ -212,14 +213,15 @@ static void step_new_log(struct planning *t, const struct kmeta_voter *voter)
 		/* An earlier plan or a start may have left one since. */
 		if (!has_old_log(place.disk))
 			move_old_files(t, place);
-		if (voter->id == s->node.id && s->node.has_directory_id &&
-		    memcmp(s->node.directory_id, place.disk->node.directory_id, IMAGE_ID) != 0)
+		if (voter->id == s->result.node.id && s->result.node.has_directory_id &&
+		    memcmp(s->result.node.directory_id, place.disk->node.directory_id, IMAGE_ID) !=
+		            0)
 			put_properties_of(t, place, voter, PLAN_WRITE);
 	} else {
 		buffer_format(&step->text, ". DIR %smust be owned by the Kafka user",
 		              node_set_has(&t->p->awaited, voter->id) ? "" : "may be empty, and ");
 		move_old_files(t, place);
-		put_properties_of(t, place, voter, s->is_dynamic ? PLAN_WRITE : PLAN_SUPPLY);
+		put_properties_of(t, place, voter, s->result.is_dynamic ? PLAN_WRITE : PLAN_SUPPLY);
 	}
 	plan_change(t->p, place, PLAN_INSTALL, METADATA_DIRECTORY, METADATA_DIRECTORY);
 }
@@ -229,7 +231,7 @@ static void step_new_log(struct planning *t, const struct kmeta_voter *voter)
 /* The records that name dynamic voters may be in a hole, which quorum-state shows. The new quorum is static. */
 static bool has_lost_voters(const struct recovery *s)
 {
-	for (size_t n = 0; s->past_holes && !s->was_dynamic && n < s->logs.count; n++)
+	for (size_t n = 0; s->asked->past_holes && !s->was_dynamic && n < s->logs.count; n++)
 		if (s->logs.at[n]->election.version > 0)
 			return true;
 	return s->is_rebuilt;
@@ -238,24 +240,24 @@ static bool has_lost_voters(const struct recovery *s)
 /* Other nodes find the leader among the old static voters, so they need no change. */
 static bool keeps_static_setting(const struct recovery *s)
 {
-	return !s->was_dynamic && !s->is_other_cluster && !has_lost_voters(s) &&
-	       (!s->old_voters->count || voters_find(s->old_voters, s->node.id));
+	return !s->was_dynamic && !s->result.is_other_cluster && !has_lost_voters(s) &&
+	       (!s->old_voters->count || voters_find(s->old_voters, s->result.node.id));
 }
 
 static void step_configure(struct planning *t)
 {
 	const struct recovery *s = t->s;
 
-	if (s->is_dynamic || has_lost_voters(s)) {
+	if (s->result.is_dynamic || has_lost_voters(s)) {
 		plan_add(t->p, DO_SET_QUORUM, -1,
 		         "set this config on every node, and remove controller.quorum.%s",
-		         s->is_dynamic ? "voters" : "bootstrap.servers");
+		         s->result.is_dynamic ? "voters" : "bootstrap.servers");
 		put_quorum_setting(t, true);
 		return;
 	}
 	if (keeps_static_setting(s) && !recovery_changes_voters(s))
 		return;
-	add_step_for(t, DO_SET_VOTERS, "on ", &s->voter_ids, ", set this config");
+	add_step_for(t, DO_SET_VOTERS, "on ", &s->result.voter_ids, ", set this config");
 	put_quorum_setting(t, false);
 	if (keeps_static_setting(s))
 		return;
@@ -265,8 +267,9 @@ static void step_configure(struct planning *t)
 
 static bool is_only_a_broker(const struct planning *t, int32_t id)
 {
-	return id >= 0 && !node_set_has(&t->s->voter_ids, id) && !node_set_has(&t->others, id) &&
-	       (!node_set_count(&t->s->kept) || node_set_has(&t->s->kept, id));
+	return id >= 0 && !node_set_has(&t->s->result.voter_ids, id) &&
+	       !node_set_has(&t->others, id) &&
+	       (!node_set_count(&t->s->asked->kept) || node_set_has(&t->s->asked->kept, id));
 }
 
 /* Only a log that was moved aside, or the script's journal, tells --before-start of a recovery. */
@@ -284,20 +287,22 @@ static bool may_lack_old_log(const struct recovery *s, const struct node_set *br
 static void step_start(struct planning *t)
 {
 	const struct recovery *s = t->s;
-	struct plan_step *step = add_step_for(t, DO_START_RECOVERED, "start ", &s->voter_ids, "");
+	struct plan_step *step =
+		add_step_for(t, DO_START_RECOVERED, "start ", &s->result.voter_ids, "");
 	struct node_set brokers = { 0 };
 
-	for (size_t b = 0; b < node_set_count(&s->brokers) && !s->is_other_cluster; b++)
+	for (size_t b = 0; b < node_set_count(&s->brokers) && !s->result.is_other_cluster; b++)
 		if (is_only_a_broker(t, node_set_ids(&s->brokers)[b]))
 			node_set_add(&brokers, node_set_ids(&s->brokers)[b]);
-	for (size_t n = 0; n < s->disks.count && !s->is_other_cluster; n++)
+	for (size_t n = 0; n < s->disks.count && !s->result.is_other_cluster; n++)
 		if (s->disks.at[n]->folders.count && is_only_a_broker(t, s->disks.at[n]->node.id))
 			node_set_add(&brokers, s->disks.at[n]->node.id);
 	node_set_sort(&brokers);
-	recovery_repeat_condition(t->p, &s->voter_ids);
-	if (node_set_count(&brokers) || s->is_other_cluster) {
-		buffer_text(&step->text, s->is_other_cluster ? ", then the brokers" : ", then ");
-		node_set_put(&step->text, s->is_other_cluster ? NULL : "broker", &brokers);
+	recovery_repeat_condition(t->p, &s->result.voter_ids);
+	if (node_set_count(&brokers) || s->result.is_other_cluster) {
+		buffer_text(&step->text,
+		            s->result.is_other_cluster ? ", then the brokers" : ", then ");
+		node_set_put(&step->text, s->result.is_other_cluster ? NULL : "broker", &brokers);
 		recovery_repeat_condition(t->p, &brokers);
 	}
 	if (node_set_count(&t->others)) {
@@ -306,7 +311,8 @@ static void step_start(struct planning *t)
 		buffer_text(&step->text, " stopped for now");
 	}
 	/* Until they time out, Kafka puts new partitions on brokers that do not run. */
-	if (kmeta_image_count(s->state, KMETA_BROKER) && !(s->left_out_kinds & 1u << KMETA_BROKER))
+	if (kmeta_image_count(s->state, KMETA_BROKER) &&
+	    !(s->asked->left_out_kinds & 1u << KMETA_BROKER))
 		buffer_text(
 			&step->text,
 			". Wait 10 seconds (broker.session.timeout.ms) before you create topics");
@@ -325,14 +331,14 @@ static void step_start(struct planning *t)
 
 static void steps_add_dynamic(struct planning *t)
 {
-	const struct kmeta_voter *leader = &t->s->voters->at[0];
+	const struct kmeta_voter *leader = &t->s->result.voters->at[0];
 	struct kmeta_buffer address = { 0 };
 
 	add_step_for(t, DO_FORMAT_AND_START,
 	             "to restore the other voters, run this as the Kafka user on ", &t->others,
 	             ", then start Kafka there");
 	recovery_repeat_condition(t->p, &t->others);
-	plan_format_node(t->p, t->s->node.cluster_id, true);
+	plan_format_node(t->p, t->s->result.node.cluster_id, true);
 	add_step_for(t, DO_ADD_VOTER, "run this on ", &t->others,
 	             ", one node at a time, once that node has started");
 	put_voter_address(&address, leader);
@@ -349,7 +355,7 @@ static void steps_add_static(struct planning *t)
 	const struct recovery *s = t->s;
 
 	buffer_format(&add_step_for(t, DO_WIDEN_VOTERS, "to restore the other voters, stop ",
-	                            &s->voter_ids, ". Then, on each stopped node, ")
+	                            &s->result.voter_ids, ". Then, on each stopped node, ")
 	                       ->text,
 	              "set controller.quorum.voters %s, and rename the quorum-state file",
 	              keeps_static_setting(s) ? "to its previous value"
@@ -361,13 +367,13 @@ static void steps_add_static(struct planning *t)
 	         " to each of the other voters. On each one, set COPY to the copied directory "
 	         "and run this as the Kafka user");
 	recovery_repeat_condition(t->p, &t->p->awaited);
-	plan_format_node(t->p, s->node.cluster_id, false);
+	plan_format_node(t->p, s->result.node.cluster_id, false);
 	/* A kept log may have the snapshot at offset 0, which 4.4 has just written read-only. */
 	buffer_format(plan_command(t->p),
 	              "mkdir -p \"$DIR\"/" METADATA_DIRECTORY
 	              " && cp%s \"$COPY\"/*.* \"$COPY\"/" EPOCHS_FILE
 	              " \"$DIR\"/" METADATA_DIRECTORY,
-	              s->keep_log ? " -f" : "");
+	              s->asked->keep_log ? " -f" : "");
 	plan_add(t->p, DO_START, -1, "start all voters");
 	recovery_repeat_condition(t->p, &t->p->awaited);
 }
@@ -379,9 +385,9 @@ static void step_release(struct recovery *s, struct plan *p)
 	struct plan_step *step;
 	struct kmeta_buffer *command;
 
-	if (!s->release.calls)
+	if (!s->result.release.calls)
 		return;
-	if (s->out_kind != OUT_DIRECTORY) {
+	if (s->asked->out_kind != OUT_DIRECTORY) {
 		plan_add(p, DO_BY_HAND, -1,
 		         "before starting Kafka, run the recovery again with --no-hold. Then run "
 		         "kmeta diff -o sh on the two outputs, with the --no-hold output second, "
@@ -411,8 +417,8 @@ static void step_earlier_release(const struct recovery *s, struct plan *p)
 		"%s, run the " RELEASE_FILE
 		" of the earlier recovery that still holds some topics. "
 		"Only that script has their original configs. If it is lost, see kmeta help recovery",
-		s->release.calls ? "only after that script has released all of its topics"
-				 : "once the cluster is serving clients");
+		s->result.release.calls ? "only after that script has released all of its topics"
+					: "once the cluster is serving clients");
 }
 
 /* ---- all steps ---- */
@@ -421,8 +427,8 @@ static void steps_for_directory(struct planning *t)
 {
 	const struct recovery *s = t->s;
 
-	for (size_t i = 0; i < s->old_voters->count && !s->is_other_cluster; i++)
-		if (!node_set_has(&s->voter_ids, s->old_voters->at[i].id))
+	for (size_t i = 0; i < s->old_voters->count && !s->result.is_other_cluster; i++)
+		if (!node_set_has(&s->result.voter_ids, s->old_voters->at[i].id))
 			node_set_add(&t->others, s->old_voters->at[i].id);
 	node_set_sort(&t->others);
 	t->p->preface =
@@ -432,7 +438,7 @@ static void steps_for_directory(struct planning *t)
 		"the node's real DIR.\n"
 		"  Use -o sh to generate a script that checks and applies the file changes, and "
 		"can undo them.";
-	if (!s->is_other_cluster) {
+	if (!s->result.is_other_cluster) {
 		t->p->checks_topics = true;
 		recovery_list_known_topics(s, &t->p->topic_ids);
 		if (s->may_hold) {
@@ -446,17 +452,17 @@ static void steps_for_directory(struct planning *t)
 	step_leave_out(t);
 	if (s->trust != STATE_EXACT)
 		cure_folders(t->p, &s->replicas);
-	for (size_t n = 0; !s->is_other_cluster && n < s->disks.count; n++)
+	for (size_t n = 0; !s->result.is_other_cluster && n < s->disks.count; n++)
 		if (s->disks.at[n]->folders.count && s->disks.at[n]->node.id >= 0)
 			cure_foreign_folders(t->p, s->disks.at[n]);
-	for (size_t i = 0; i < s->voters->count; i++)
-		step_new_log(t, &s->voters->at[i]);
+	for (size_t i = 0; i < s->result.voters->count; i++)
+		step_new_log(t, &s->result.voters->at[i]);
 	step_configure(t);
 	step_start(t);
 	/* Before release 3.7, controllers do not register: there may be others. */
-	if (s->is_dynamic && s->voters->count && node_set_count(&t->others))
+	if (s->result.is_dynamic && s->result.voters->count && node_set_count(&t->others))
 		steps_add_dynamic(t);
-	else if (!s->is_dynamic && !s->is_other_cluster && !has_lost_voters(s) &&
+	else if (!s->result.is_dynamic && !s->result.is_other_cluster && !has_lost_voters(s) &&
 	         (node_set_count(&t->others) || !s->old_voters->count))
 		steps_add_static(t);
 }
@@ -482,29 +488,29 @@ static void steps_for_bootstrap(const struct recovery *s, struct plan *p)
 
 void recovery_make_plan(struct recovery *s)
 {
-	struct planning t = { .s = s, .p = &s->plan };
+	struct planning t = { .s = s, .p = &s->result.plan };
 
-	t.p->source = s->out_kind == OUT_STREAM ? NULL : s->out;
-	t.p->cluster_id = s->node.cluster_id;
-	plan_choose_aside(t.p, s->disks, s->epoch_written);
-	if (s->bootstrap) {
+	t.p->source = s->asked->out_kind == OUT_STREAM ? NULL : s->asked->out;
+	t.p->cluster_id = s->result.node.cluster_id;
+	plan_choose_aside(t.p, s->disks, s->result.epoch_written);
+	if (s->asked->bootstrap) {
 		steps_for_bootstrap(s, t.p);
-	} else if (s->out_kind == OUT_DIRECTORY) {
+	} else if (s->asked->out_kind == OUT_DIRECTORY) {
 		recovery_await_brokers(s);
 		steps_for_directory(&t);
 	} else {
 		plan_add(t.p, DO_BY_HAND, -1,
-		         s->out_kind == OUT_FILE
+		         s->asked->out_kind == OUT_FILE
 		                 ? "put the snapshot in an otherwise empty " METADATA_DIRECTORY
 		                   " and name the file %s. The parent log directory must contain "
 		                   "meta.properties"
 		                 : "the file must be named %s for Kafka to load it",
-		         s->name);
+		         s->result.name);
 	}
 	step_release(s, t.p);
 	if (s->was_held)
 		step_earlier_release(s, t.p);
-	if (s->cuts_replicas && s->out_kind == OUT_DIRECTORY)
+	if (s->cuts_replicas && s->asked->out_kind == OUT_DIRECTORY)
 		plan_add(
 			t.p, DO_NOTE, -1,
 			"restore the replication factor with kafka-reassign-partitions.sh, once "

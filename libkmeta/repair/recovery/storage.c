@@ -223,7 +223,7 @@ static void settle_age(const struct storage *t)
 static bool follow_stored_topics(struct storage *t)
 {
 	const struct replicas *all = &t->s->replicas;
-	struct kmeta_bytes list = bytes_of(t->s->tiered ? t->s->tiered : ""), topic;
+	struct kmeta_bytes list = bytes_of(t->s->asked->tiered ? t->s->asked->tiered : ""), topic;
 
 	for (size_t first = 0, end; first < all->count; first = end) {
 		topic = all->at[first].topic;
@@ -245,8 +245,10 @@ static void say_storage(struct storage *t)
 	struct recovery *s = t->s;
 	const bool is_refused = t->refuses_tiers && (t->tiered.count || t->doubted.count);
 
-	s->lost |= t->doubted.count || is_refused;
-	s->warns_of_loss |= t->cleaned.count || t->compacted.count;
+	if (t->doubted.count || is_refused)
+		recovery_note(s, HAZARD_UNSAFE_CONFIG);
+	if (t->cleaned.count || t->compacted.count)
+		recovery_note(s, HAZARD_CONDITION);
 	name_list_say(s, "tiered: " TIERED_SETTING "=true will be set for topics ", &t->tiered,
 	              ". A broker without " TIERED_SYSTEM
 	              "=true will reject these topics. Use --not-tiered=NAME to leave the config "
@@ -259,8 +261,9 @@ static void say_storage(struct storage *t)
 		"If you set " TIERED_SETTING
 		" after startup, Kafka will delete the remote segments");
 	if (is_refused)
-		buffer_text(&s->text, "warning: a broker's configuration is missing " TIERED_SYSTEM
-		                      "=true, so that broker will reject tiered topics\n");
+		buffer_text(&s->result.text,
+		            "warning: a broker's configuration is missing " TIERED_SYSTEM
+		            "=true, so that broker will reject tiered topics\n");
 	name_list_say(s,
 	              "compacted topics (inferred from their names or cleaner-offset-checkpoint): ",
 	              &t->compacted, "; verify this list before the log cleaner runs");
@@ -276,10 +279,11 @@ enum kmeta_status recovery_follow_storage(struct recovery *s, struct kmeta_findi
 {
 	struct storage t = { .s = s };
 	enum kmeta_status status =
-		take_storage_names(&t, "--tiered", s->tiered, &t.named_tiered, why);
+		take_storage_names(&t, "--tiered", s->asked->tiered, &t.named_tiered, why);
 
 	if (status == KMETA_OK)
-		status = take_storage_names(&t, "--not-tiered", s->not_tiered, &t.named_local, why);
+		status = take_storage_names(&t, "--not-tiered", s->asked->not_tiered,
+		                            &t.named_local, why);
 	find_tiered_system(&t);
 	settle_age(&t);
 	if (status == KMETA_OK && !follow_stored_topics(&t))

@@ -175,7 +175,7 @@ static enum kmeta_status check_decided(const struct recovery *s, size_t first, s
 	for (const struct replica *at = s->replicas.at + first; at < s->replicas.at + end; at++)
 		if (at->is_undecided)
 			*(at->is_wanted ? &chosen : &other) = at;
-	if (s->force || (!other && !chosen))
+	if (s->asked->force || (!other && !chosen))
 		return KMETA_OK;
 	*uuid_print(ids[0], chosen ? chosen->topic_id : known ? known->id : other->topic_id) = '\0';
 	*uuid_print(ids[1], other ? other->topic_id : known ? known->id : chosen->topic_id) = '\0';
@@ -206,7 +206,7 @@ static const struct replica *look_at_name(const struct replicas *all, size_t fir
 
 static enum kmeta_status check_named_topics(const struct recovery *s, struct kmeta_finding *why)
 {
-	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
+	struct kmeta_bytes list = bytes_of(s->asked->topics ? s->asked->topics : ""), name;
 	int32_t partitions;
 	uint8_t id[IMAGE_ID];
 
@@ -231,7 +231,8 @@ static void say_doubtful_names(struct recovery *s)
 			name_list_add(s, &cut, bytes_of(at->folder->name), -1);
 		else if (at->is_copy)
 			name_list_add(s, &copies, bytes_of(at->folder->name), -1);
-	s->lost |= cut.count > 0;
+	if (cut.count > 0)
+		recovery_note(s, HAZARD_LOST_RECORDS);
 	name_list_say(
 		s,
 		"warning: these topics cannot be told apart, because Kafka has shortened their "
@@ -255,8 +256,9 @@ static void count_copies(const struct recovery *s, size_t first, size_t end, str
 
 		for (; first < after; first++)
 			copies += s->replicas.at[first].is_used &&
-			          (!node_set_count(&s->kept) ||
-			           node_set_has(&s->kept, s->replicas.at[first].disk->node.id));
+			          (!node_set_count(&s->asked->kept) ||
+			           node_set_has(&s->asked->kept,
+			                        s->replicas.at[first].disk->node.id));
 		if (copies && (!f->least || copies < f->least))
 			f->least = copies;
 		if (copies > f->most)
@@ -269,12 +271,12 @@ static void say_restored_topics(struct recovery *s, const char *before, struct n
 {
 	if (!topics->count)
 		return;
-	name_list_put(s, &s->text, before, topics);
+	name_list_put(s, &s->result.text, before, topics);
 	if (f.least)
-		buffer_format(&s->text, ". Their replication factor is now %zu", f.least);
+		buffer_format(&s->result.text, ". Their replication factor is now %zu", f.least);
 	if (f.most > f.least)
-		buffer_format(&s->text, " to %zu", f.most);
-	buffer_format(&s->text, "%s\n", after);
+		buffer_format(&s->result.text, " to %zu", f.most);
+	buffer_format(&s->result.text, "%s\n", after);
 }
 
 enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *why)
@@ -305,7 +307,8 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 		byte_set_add(&s->brought_back, name);
 		room = restore_topic(s->state, used) && !s->brought_back.failed;
 	}
-	s->lost |= hidden.count > 0;
+	if (hidden.count > 0)
+		recovery_note(s, HAZARD_LOST_RECORDS);
 	say_restored_topics(s, "restored from disk (missing from the metadata): topics ", &added,
 	                    factors,
 	                    ". Their configs are unknown, so these topics will retain all records "
@@ -326,7 +329,7 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 
 static int32_t named_partitions(const struct recovery *s, struct kmeta_bytes topic)
 {
-	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
+	struct kmeta_bytes list = bytes_of(s->asked->topics ? s->asked->topics : ""), name;
 	int32_t partitions;
 
 	while (recovery_next_topic(&list, &name, &partitions))
@@ -385,7 +388,7 @@ static enum kmeta_status check_coordinators(struct recovery *s, const struct top
 			topic->partitions,
 			kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)topic->partitions),
 			kind->name, kind->partitions, kind->name);
-	buffer_format(&s->text,
+	buffer_format(&s->result.text,
 	              "warning: %s will be restored with the %d partitions found on disk. If %s "
 	              "(default: %d) was set higher, use --topics=%s:NUMBER\n",
 	              kind->name, count, kind->partitions, USUAL, kind->name);
@@ -432,7 +435,8 @@ enum kmeta_status recovery_fill_topics(struct recovery *s, struct kmeta_finding 
 		if (used)
 			status = fill_topic(s, used, &missing, why);
 	}
-	s->lost |= missing.count > 0;
+	if (missing.count > 0)
+		recovery_note(s, HAZARD_LOST_RECORDS);
 	name_list_say(s, "missing from all inputs: ", &missing,
 	              ", so these partitions will start empty. Add the other brokers' log "
 	              "directories to the command, or those brokers will treat the partitions as "

@@ -134,7 +134,7 @@ static enum kmeta_status take_given_voter(struct recovery *s, struct kmeta_bytes
 	if (voters_find(v, v->at[v->count - 1].id) != &v->at[v->count - 1])
 		return finding_set(why, KMETA_BAD_ARGUMENT, "--voters lists node %d twice",
 		                   v->at[v->count - 1].id);
-	node_set_add(&s->voter_ids, v->at[v->count - 1].id);
+	node_set_add(&s->result.voter_ids, v->at[v->count - 1].id);
 	return KMETA_OK;
 }
 
@@ -143,15 +143,15 @@ enum kmeta_status recovery_take_voters(struct recovery *s, const char *text,
 {
 	if (!text || !strcmp(text, "keep"))
 		return KMETA_OK;
-	s->voters_choice = !strcmp(text, "static")               ? VOTERS_STATIC
-	                   : node_set_parse(&s->voter_ids, text) ? VOTERS_BY_ID
-	                                                         : VOTERS_GIVEN;
+	s->voters_choice = !strcmp(text, "static")                      ? VOTERS_STATIC
+	                   : node_set_parse(&s->result.voter_ids, text) ? VOTERS_BY_ID
+	                                                                : VOTERS_GIVEN;
 	for (struct kmeta_bytes list = bytes_of(text), item = list;
 	     s->voters_choice == VOTERS_GIVEN &&
 	     (typed_item(&list, &item) || !s->voters_given.count);)
 		if (take_given_voter(s, item, why) != KMETA_OK)
 			return KMETA_FAILED;
-	node_set_sort(&s->voter_ids);
+	node_set_sort(&s->result.voter_ids);
 	return KMETA_OK;
 }
 
@@ -278,16 +278,16 @@ static bool keep_listed_voters(struct recovery *s, const struct config *config)
 
 static bool keep_configured_controllers(struct recovery *s)
 {
-	const size_t count = s->configs ? s->configs->count : 0;
+	const size_t count = s->asked->configs ? s->asked->configs->count : 0;
 	bool room = true;
 
 	for (size_t n = 0; room && n < count; n++)
-		room = keep_listed_voters(s, &s->configs->at[n]);
+		room = keep_listed_voters(s, &s->asked->configs->at[n]);
 	for (size_t n = 0; room && n < count; n++)
-		if (s->configs->at[n].node >= 0 &&
-		    s->configs->at[n].roles & 1u << KMETA_AS_CONTROLLER)
-			room = keep_configured(s, s->configs->at[n].node,
-			                       s->configs->at[n].controller);
+		if (s->asked->configs->at[n].node >= 0 &&
+		    s->asked->configs->at[n].roles & 1u << KMETA_AS_CONTROLLER)
+			room = keep_configured(s, s->asked->configs->at[n].node,
+			                       s->asked->configs->at[n].controller);
 	return room;
 }
 
@@ -296,8 +296,8 @@ static bool are_all_configured(const struct recovery *s)
 {
 	size_t servers = 0;
 
-	for (size_t n = 0; s->configured.count && n < s->configs->count; n++) {
-		const struct config *config = &s->configs->at[n];
+	for (size_t n = 0; s->configured.count && n < s->asked->configs->count; n++) {
+		const struct config *config = &s->asked->configs->at[n];
 		struct kmeta_bytes list = config_value(&config->text,
 		                                       "controller.quorum.bootstrap.servers"),
 				   item;
@@ -371,7 +371,9 @@ static enum kmeta_status add_voter_by_id(struct recovery *s, int32_t id, struct 
 	const struct kmeta_voter *known = find_known_voter(s, id);
 	const struct kmeta_voter *configured = voters_find(&s->configured, id);
 	const struct disk *disk = recovery_place_of(s, id).disk;
-	const struct kmeta_node *node = id == s->node.id ? &s->node : disk ? &disk->node : NULL;
+	const struct kmeta_node *node = id == s->result.node.id ? &s->result.node
+	                                : disk                  ? &disk->node
+	                                                        : NULL;
 	const uint8_t *directory = node && node->has_directory_id ? node->directory_id
 	                           : old                          ? old->directory
 	                                                          : NULL;
@@ -380,7 +382,8 @@ static enum kmeta_status add_voter_by_id(struct recovery *s, int32_t id, struct 
 	if (!voter)
 		return finding_memory(why);
 	voter->id = id;
-	voter->host = known && (s->is_dynamic || !s->is_other_cluster) ? known->host : "";
+	voter->host =
+		known && (s->result.is_dynamic || !s->result.is_other_cluster) ? known->host : "";
 	voter->port = known ? known->port : 0;
 	if (configured && !voters_has_address(voter)) {
 		voter->host = configured->host;
@@ -388,7 +391,7 @@ static enum kmeta_status add_voter_by_id(struct recovery *s, int32_t id, struct 
 	}
 	if (directory)
 		memcpy(voter->directory, directory, sizeof(voter->directory));
-	if (s->is_dynamic && (!directory || !voters_has_address(voter)))
+	if (s->result.is_dynamic && (!directory || !voters_has_address(voter)))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "the log has no %s for controller %d: specify it as "
 		                   "--voters=%d@DIRECTORYID@HOST:PORT",
@@ -404,16 +407,17 @@ static enum kmeta_status add_voter_by_id(struct recovery *s, int32_t id, struct 
 
 static enum kmeta_status settle_kind_of_quorum(struct recovery *s, struct kmeta_finding *why)
 {
-	const bool is_too_old = s->level && s->level < kmeta_metadata_version_find("3.9");
+	const bool is_too_old =
+		s->asked->level && s->asked->level < kmeta_metadata_version_find("3.9");
 
 	if (s->voters_choice == VOTERS_GIVEN && is_too_old)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
 			"a dynamic quorum needs Kafka 3.9 or later: pass only node IDs to "
 			"--voters");
-	s->is_dynamic = s->voters_choice == VOTERS_GIVEN ||
-	                (s->voters_choice != VOTERS_STATIC &&
-	                 kmeta_image_quorum(s->state).kraft_version > 0);
+	s->result.is_dynamic = s->voters_choice == VOTERS_GIVEN ||
+	                       (s->voters_choice != VOTERS_STATIC &&
+	                        kmeta_image_quorum(s->state).kraft_version > 0);
 	return KMETA_OK;
 }
 
@@ -432,7 +436,7 @@ static bool add_endpoints(struct recovery *s, const struct kmeta_voter *voter)
 		          !strcmp(other->listener, voter->listener) ||
 		          (n == 1 && !voters_find(more, voter->id))))
 			continue;
-		added = add_voter(&s->endpoints);
+		added = add_voter(&s->result.endpoints);
 		if (!added)
 			return false;
 		*added = *voter;
@@ -448,45 +452,48 @@ static bool add_endpoints(struct recovery *s, const struct kmeta_voter *voter)
 static void take_voters_as_they_are(struct recovery *s, const struct voters *voters)
 {
 	for (size_t i = 0; i < voters->count; i++)
-		node_set_add(&s->voter_ids, voters->at[i].id);
-	node_set_sort(&s->voter_ids);
+		node_set_add(&s->result.voter_ids, voters->at[i].id);
+	node_set_sort(&s->result.voter_ids);
 }
 
 enum kmeta_status recovery_settle_voters(struct recovery *s, struct kmeta_finding *why)
 {
 	enum kmeta_status status = settle_kind_of_quorum(s, why);
 
-	s->voters = &s->voters_given;
-	if (s->voters_choice == VOTERS_KEEP && s->is_dynamic) {
-		s->voters = &s->voters_of_state;
-		take_voters_as_they_are(s, s->voters);
+	s->result.voters = &s->voters_given;
+	if (s->voters_choice == VOTERS_KEEP && s->result.is_dynamic) {
+		s->result.voters = &s->voters_of_state;
+		take_voters_as_they_are(s, s->result.voters);
 	} else if (s->voters_choice != VOTERS_GIVEN) {
 		if (s->voters_choice == VOTERS_KEEP && recovery_restarts_cluster(s) &&
-		    voters_find(s->old_voters, s->node.id))
+		    voters_find(s->old_voters, s->result.node.id))
 			take_voters_as_they_are(s, s->old_voters);
 		else if (s->voters_choice != VOTERS_BY_ID)
-			node_set_add(&s->voter_ids, s->node.id);
-		for (size_t i = 0; i < node_set_count(&s->voter_ids) && status == KMETA_OK; i++)
-			status = add_voter_by_id(s, node_set_ids(&s->voter_ids)[i], why);
+			node_set_add(&s->result.voter_ids, s->result.node.id);
+		for (size_t i = 0; i < node_set_count(&s->result.voter_ids) && status == KMETA_OK;
+		     i++)
+			status = add_voter_by_id(s, node_set_ids(&s->result.voter_ids)[i], why);
 	}
 	settle_listeners(s);
-	for (size_t i = 0; i < s->voters->count && status == KMETA_OK; i++)
-		if (!add_endpoints(s, &s->voters->at[i]))
+	for (size_t i = 0; i < s->result.voters->count && status == KMETA_OK; i++)
+		if (!add_endpoints(s, &s->result.voters->at[i]))
 			status = finding_memory(why);
-	return s->voter_ids.ids.failed ? finding_memory(why) : status;
+	return s->result.voter_ids.ids.failed ? finding_memory(why) : status;
 }
 
 bool recovery_changes_voters(const struct recovery *s)
 {
-	if (s->voters == s->old_voters)
+	if (s->result.voters == s->old_voters)
 		return false;
-	if (s->was_dynamic != s->is_dynamic || s->old_voters->count != s->voters->count)
+	if (s->was_dynamic != s->result.is_dynamic ||
+	    s->old_voters->count != s->result.voters->count)
 		return true;
-	for (size_t i = 0; i < s->voters->count; i++) {
-		const struct kmeta_voter *same = voters_find(s->old_voters, s->voters->at[i].id);
+	for (size_t i = 0; i < s->result.voters->count; i++) {
+		const struct kmeta_voter *same =
+			voters_find(s->old_voters, s->result.voters->at[i].id);
 
-		if (!same ||
-		    (s->is_dynamic && memcmp(same->directory, s->voters->at[i].directory, 16) != 0))
+		if (!same || (s->result.is_dynamic &&
+		              memcmp(same->directory, s->result.voters->at[i].directory, 16) != 0))
 			return true;
 	}
 	return false;
@@ -494,24 +501,25 @@ bool recovery_changes_voters(const struct recovery *s)
 
 void recovery_put_obstacle(const struct recovery *s, struct kmeta_buffer *out)
 {
-	const struct kmeta_voter *own = voters_find(s->voters, s->node.id);
+	const struct kmeta_voter *own = voters_find(s->result.voters, s->result.node.id);
 
-	if (!s->voters->count) {
+	if (!s->result.voters->count) {
 		kmeta_buffer_format(out,
 		                    "kraft.version is %d, but there are no voters: specify them "
 		                    "with --voters, or use --voters=static",
 		                    kmeta_image_quorum(s->state).kraft_version);
-	} else if (s->out_kind != OUT_DIRECTORY) {
+	} else if (s->asked->out_kind != OUT_DIRECTORY) {
 		return;
 	} else if (!own) {
-		kmeta_buffer_format(out, "node %d is not among the voters (", s->node.id);
-		node_set_put(out, NULL, &s->voter_ids);
+		kmeta_buffer_format(out, "node %d is not among the voters (", s->result.node.id);
+		node_set_put(out, NULL, &s->result.voter_ids);
 		kmeta_buffer_format(out, "): change --voters or --node-id");
-	} else if (s->is_dynamic && memcmp(own->directory, s->node.directory_id, 16) != 0) {
+	} else if (s->result.is_dynamic &&
+	           memcmp(own->directory, s->result.node.directory_id, 16) != 0) {
 		kmeta_buffer_format(out, "voter %d has directory ID ", own->id);
 		properties_put_uuid(out, own->directory);
 		kmeta_buffer_format(out, ", but directory.id in meta.properties is ");
-		properties_put_uuid(out, s->node.directory_id);
+		properties_put_uuid(out, s->result.node.directory_id);
 		kmeta_buffer_format(out, ", so Kafka will treat them as different nodes. Use the "
 		                         "same ID for --voters and --directory-id");
 	}
