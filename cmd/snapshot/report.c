@@ -226,6 +226,8 @@ void snapshot_report(struct snapshot *s)
 	plan_set_variables(&s->r.result.plan, &s->common.configs);
 	s->common.different |= recovery_has_loss(&s->r);
 	progress_hide(&s->common.progress);
+	if (s->format == PLAN_AS_SCRIPT)
+		buffer_append(&s->r.result.text, &s->r.result.plan.reminder);
 	if (s->format == PLAN_AS_JSON)
 		put_snapshot_json(s, &s->common.out.buffer);
 	else if (s->format == PLAN_AS_SCRIPT)

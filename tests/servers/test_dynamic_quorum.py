@@ -114,19 +114,30 @@ def test_all_voters_have_moved(c):
     expect_service(c)
 
 
-def find_survivor(c):
-    """Kafka waits for the brokers that it fences last, so each stays off in turn. Returns a node that may lead nothing."""
+def waiting_states(c, past):
+    """Kafka waits for the brokers that it fences last, so each stays off in turn. Yields it, the others, and the partitions."""
     for off in 3, 2, 1:
-        if not start_survivors(c.after(three_voters), off):
-            continue
-        ran = set(c.running)
-        c.kill(ran)
-        partitions = c.json('image', c.directory(min(ran)))['topics']['orders']['partitions'].values()
-        ran -= {node for each in partitions for key in ('isr', 'eligibleLeaderReplicas', 'lastKnownElr')
-                for node in each.get(key) or ()}
-        if ran:
-            return min(ran)
+        if start_survivors(c.after(past), off):
+            ran = set(c.running)
+            c.kill(ran)
+            yield off, ran, c.json('image', c.directory(min(ran)))['topics']['orders']['partitions'].values()
+
+
+def find_survivor(c, past=three_voters):
+    """Returns a node that may lead nothing, the one that stayed off, and the third."""
+    for off, ran, partitions in waiting_states(c, past):
+        if stale := ran - {node for each in partitions for key in ('isr', 'eligibleLeaderReplicas', 'lastKnownElr')
+                           for node in each.get(key) or ()}:
+            return min(stale), off, min(ran - {min(stale)})
     return pytest.skip('this time, Kafka waited for no broker')
+
+
+def find_last_leader(c):
+    for off, ran, partitions in waiting_states(c, three_voters):
+        for node in ran:
+            if all((each.get('eligibleLeaderReplicas'), each.get('lastKnownElr')) == ([off], [node]) for each in partitions):
+                return node
+    return pytest.skip('this time, Kafka waited only for the last leader')
 
 
 def steps_left(c, *inputs):
@@ -134,9 +145,16 @@ def steps_left(c, *inputs):
     return [step.get('cause', step['kind']) for step in c.json('info', *inputs, statuses=(0,))['summary']['steps']]
 
 
+def restore_replicas(c, left, brokers):
+    assert 'restore the replication factor' in left.rpartition('then: ')[2]
+    for topic, partition in c.client.partitions(internal=True):
+        c.reassign(topic, partition, brokers)
+    until(lambda: all(len(each.isrs) == 3 for each in c.client.partitions(internal=True).values()))
+    expect_service(c)
+
+
 def test_the_survivor_may_not_lead(c):
-    survivor = find_survivor(c)
-    lost = sorted(c.settings.keys() - {survivor})
+    survivor, *lost = find_survivor(c)
     replace_volumes(c, *lost)
     c.shell_as_kafka(f'kmeta recover --out=new -o sh --voters={survivor} node-{survivor} >new.sh')
     said = c.shell_as_kafka('sh new.sh check').stderr
@@ -147,12 +165,81 @@ def test_the_survivor_may_not_lead(c):
     start_checked(c, survivor)
     add_voters(c, left, lost)
     finish(c, left)
-    assert 'restore the replication factor' in left.rpartition('then: ')[2]
-    for topic, partition in c.client.partitions(internal=True):
-        c.reassign(topic, partition, [survivor, *lost])
-    until(lambda: all(len(each.isrs) == 3 for each in c.client.partitions(internal=True).values()))
-    expect_service(c)
+    restore_replicas(c, left, [survivor, *lost])
     # Kafka elects the killed survivor uncleanly. kmeta warns of that, unless the recovery kept no other replica.
     warned = ['unclean-election'] if len(c.json('image', 'new-kept')['brokers']) > 1 else []
     assert steps_left(c, c.addresses()) == (warned or ['all-well'])
     assert steps_left(c, *all_directories(c)) == ['all-well', *warned]
+
+
+def recover(c, words, status=0):
+    c.shell_as_kafka(f'rm -rf new && kmeta recover --out=new -o sh {words} >new.sh', statuses=(status,))
+
+
+def install(c, voter):
+    """Follows the steps up to the release of the hold, and returns them."""
+    c.shell_as_kafka('sh new.sh check')
+    left = c.shell_as_kafka('sh new.sh').stdout
+    start_checked(c, voter)
+    add_voters(c, left, sorted(c.settings.keys() - {voter}))
+    finish(c, left)
+    return left
+
+
+def test_the_last_leader_survives_the_only_eligible_broker(c):
+    """Nobody is awaited: the empty broker leaves the ELR when it registers, and Kafka elects the last leader."""
+    last_leader = find_last_leader(c)
+    replace_volumes(c, *c.settings.keys() - {last_leader})
+    recover(c, f'--voters={last_leader} node-{last_leader}')
+    assert not c.shell_as_kafka('sh new.sh check').stderr
+    install(c, last_leader)
+    expect_service(c)
+
+
+def test_a_forgotten_disk(c):
+    c.add_directory(c.settings)
+    c.after(three_voters)
+    for path in *c.directories(2), *c.directories(3):
+        c.shell(f'find {path.name} -mindepth 1 -delete')
+    first, second = (path.name for path in c.directories(1))
+    recover(c, f'--voters=1 {first}', status=1)
+    assert "all of this broker's" in c.shell_as_kafka(f'sh new.sh check {first} {second}', statuses=(2,)).stderr
+    recover(c, f'--voters=1 {first} {second}')
+    install(c, 1)
+    expect_service(c)
+
+
+def one_is_behind(c):
+    c.after(three_voters).start(c.settings)
+    c.client.await_isr()
+    c.kill([1])
+    c.await_fencing(1)
+    c.client.write('orders', rounds=20)
+    c.await_metadata()
+
+
+def test_the_command_for_lost_disks_is_pasted_beside_a_healthy_broker(c):
+    survivor, healthy, lost = find_survivor(c, one_is_behind)
+    replace_volumes(c, lost)
+    recover(c, f'--voters={survivor} node-{survivor}')
+    type_commands(c, c.shell_as_kafka('sh new.sh check').stderr)
+    assert '--keep-brokers' in c.shell_as_kafka(f'sh new-kept.sh check node-{healthy}', statuses=(2,)).stderr
+    words = f'--voters={survivor} node-{survivor} node-{healthy} --keep-brokers={survivor}'
+    recover(c, words, status=1)
+    assert f'add {healthy} to --keep-brokers' in c.shell_as_kafka('sh new.sh check', statuses=(2,)).stderr
+    recover(c, f'{words},{healthy}')
+    restore_replicas(c, install(c, survivor), [healthy, survivor, lost])
+
+
+def test_an_awaited_broker_has_an_empty_disk(c):
+    survivor, *lost = find_survivor(c)
+    replace_volumes(c, *lost)
+    recover(c, f'--voters=1,2,3 node-{survivor}')
+    said = c.shell_as_kafka('sh new.sh check "$DIR"', lost[0], NODE=str(lost[0]), statuses=(2,)).stderr
+    c.shell_as_kafka(*commands_in(said, 'kmeta recover'))
+    for way in 'check', '':
+        for node in c.settings:
+            left = c.shell_as_kafka(f'sh new-kept.sh {way} "$DIR"', node, NODE=str(node)).stdout
+    start_checked(c, 1, 2, 3)
+    finish(c, left)
+    restore_replicas(c, left, [survivor, *lost])

@@ -70,7 +70,13 @@ def c(release, dynamic):
     return Cluster(release, SEPARATE, dynamic=dynamic).after(live)
 
 
-def test_current_survivor(c):
+@pytest.fixture
+def giving_up_no_ops(monkeypatch):
+    """The nodes that are no inputs may be a few NO_OP records ahead, which the check cannot tell from changes."""
+    monkeypatch.setenv('LOSE_WRITES', 'yes')
+
+
+def test_current_survivor(c, giving_up_no_ops):
     """Controller 1 comes back with its old disk."""
     c.lose(3)
     report = recover(c, '--voters=2', 'node-2')
@@ -97,14 +103,14 @@ def test_brokers_only(c):
     recover(c, '--voters=1', *BROKERS)
 
 
-def test_backup_only(c):
+def test_backup_only(c, giving_up_no_ops):
     c.lose(1, 2, 3)
     recover(c, '--voters=3', 'backup')
 
 
 def before_late(c):
     created = c.json('dump', '--type=TOPIC', '--topic=late', 'node-11')['offset']
-    return '--voters=1,2,3', f'node-1@{created}', 'node-2', *BROKERS
+    return '--voters=1,2,3', f'node-1@{created}', 'node-2', 'node-3', *BROKERS
 
 
 def test_earlier_point(c):
@@ -123,14 +129,14 @@ def test_fewer_brokers():
     c = Cluster(NEWEST, SEPARATE, dynamic=True).after(live_and_stop)
     c.lose(12)
     c.format(nodes=[12])
-    recover(c, '--keep-brokers=11', 'node-2', 'node-11')
+    recover(c, '--keep-brokers=11', 'node-2', 'node-3', 'node-11')
 
 
 @pytest.mark.parametrize('older', [release for release in EARLIER if release >= '3.7'])
 def test_to_older_release(older):
     c = Cluster(NEWEST, SEPARATE, dynamic=True).after(live_and_stop)
     c.next_release = older
-    report = recover(c, '--voters=1', f'--metadata-version={older}', 'node-1', 'node-2')
+    report = recover(c, '--voters=1', f'--metadata-version={older}', 'node-1', 'node-2', 'node-3')
     assert c.release == older and ('ELR' in report) == (older < '4' < NEWEST)
 
 

@@ -46,6 +46,16 @@ void plan_await_leader(struct plan *p, int32_t node)
 	              node);
 }
 
+void plan_make_condition(struct plan *p)
+{
+	p->conditions = p->count;
+	if (p->reminder.size)
+		return;
+	buffer_text(&p->reminder, "warning: ");
+	buffer_append(&p->reminder, &plan_last(p)->text);
+	buffer_text(&p->reminder, " (first step)\n");
+}
+
 struct kmeta_buffer *plan_command(struct plan *p)
 {
 	struct kmeta_buffer *command = &plan_last(p)->command;
@@ -161,9 +171,9 @@ bool plan_has_failed(const struct plan *p)
 	for (const struct plan_step *s = p->steps; s && s < p->steps + p->count; s++)
 		if (s->nodes.ids.failed || s->before.failed || s->text.failed ||
 		    s->command.failed || s->setting.failed || s->variables.failed ||
-		    s->details.failed)
+		    s->details.failed || s->cases.failed)
 			return true;
-	return p->failed || p->warnings.failed;
+	return p->failed || p->warnings.failed || p->reminder.failed;
 }
 
 static void release_step(struct plan_step *step)
@@ -171,6 +181,7 @@ static void release_step(struct plan_step *step)
 	node_set_release(&step->nodes);
 	kmeta_buffer_release(&step->before);
 	kmeta_buffer_release(&step->text);
+	kmeta_buffer_release(&step->cases);
 	kmeta_buffer_release(&step->variables);
 	kmeta_buffer_release(&step->command);
 	kmeta_buffer_release(&step->setting);
@@ -222,7 +233,12 @@ void plan_release(struct plan *p)
 	kmeta_buffer_release(&p->warnings);
 	kmeta_buffer_release(&p->topic_ids);
 	node_set_release(&p->followers);
+	node_set_release(&p->dropped);
+	node_set_release(&p->partial);
 	node_set_release(&p->awaited);
+	kmeta_buffer_release(&p->awaited_disks);
+	kmeta_buffer_release(&p->reminder);
+	free(p->end.at);
 	free(p->steps);
 	free(p->places);
 	free(p->changes);

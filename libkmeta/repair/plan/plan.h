@@ -18,9 +18,10 @@
 
 struct plan_step {
 	enum plan_kind kind;
-	struct node_set nodes;         /* where to do it; empty: the sentence says where */
-	struct kmeta_buffer before;    /* what must be true: "when the quorum has a leader" */
-	struct kmeta_buffer text;      /* the sentence, without any command */
+	struct node_set nodes;      /* where to do it; empty: the sentence says where */
+	struct kmeta_buffer before; /* what must be true: "when the quorum has a leader" */
+	struct kmeta_buffer text;   /* the sentence, without any command */
+	struct kmeta_buffer cases;  /* lines after it, one for each; the command is for the last */
 	struct kmeta_buffer variables; /* lines that set what the commands use */
 	struct kmeta_buffer command;   /* lines for a shell, if it has no changes */
 	struct kmeta_buffer setting;   /* a line for the configuration of the server */
@@ -52,6 +53,18 @@ struct plan_change {
 	char *name, *other; /* names are relative to the log directory */
 };
 
+/* The bytes of a metadata log from the segment that begins at "offset" to its end. */
+struct plan_tail {
+	int64_t offset, bytes;
+};
+
+struct plan_log_end {
+	int32_t epoch;
+	int64_t offset;
+	struct plan_tail *at; /* sorted; the first one of an offset counts */
+	size_t count, capacity;
+};
+
 /* Begin with { 0 }. After a lack of memory, calls do nothing, and plan_has_failed() says so. */
 struct plan {
 	const char *preface; /* a line before the steps; may be NULL */
@@ -72,9 +85,17 @@ struct plan {
 	const struct kmeta_image *result;
 	struct disk_list inputs;
 	struct node_set
-		followers; /* the known nodes that get no new log, but need the script too */
-	/* Brokers that need their original disks. If there are any, the scripts begin by printing the first step. */
-	struct node_set awaited;
+		followers;       /* the known nodes that get no new log, but need the script too */
+	struct plan_log_end end; /* of the inputs; the script refuses any other log that is newer */
+	bool keeps_some;         /* --keep-brokers was used */
+	struct node_set dropped; /* by that, with records that no kept broker has */
+	struct node_set partial; /* brokers that were given with only some of their disks */
+	struct node_set
+		awaited; /* brokers that need their original disks; the last condition is theirs */
+	struct kmeta_buffer awaited_disks; /* the directory IDs that these have registered */
+
+	size_t conditions; /* so many first steps say whether to take the others; scripts print them */
+	struct kmeta_buffer reminder; /* the first of them as the line that ends the output */
 
 	struct plan_step *steps;
 	struct plan_place *places;
@@ -98,6 +119,9 @@ struct plan_step *plan_last(struct plan *p);
 
 /* Lets the last step wait until the other nodes have elected a leader. */
 void plan_await_leader(struct plan *p, int32_t node);
+
+/* Makes the last step one of the "conditions". Its text so far must state that in a line. */
+void plan_make_condition(struct plan *p);
 
 /* Takes all steps away. */
 void plan_clear(struct plan *p);
@@ -155,7 +179,10 @@ void plan_put_changes(struct kmeta_buffer *out, const struct plan *p, size_t ste
 
 /* ---- plan_print.c ---- */
 
-/* Appends what must be true, and the sentence. */
+/* Appends the command of a step for people. */
+void plan_put_command(struct kmeta_buffer *out, const struct plan_step *step);
+
+/* Appends what must be true, the sentence, and its cases. */
 void plan_put_sentence(struct kmeta_buffer *out, const struct plan_step *step);
 
 /* Appends the lines of a step. Without "is_whole" it has three commands at most, or the call of a script. */

@@ -7,11 +7,25 @@ enum { COMMANDS_SHOWN = 3 };
 
 /* ---- text ---- */
 
-void plan_put_sentence(struct kmeta_buffer *out, const struct plan_step *step)
+static void put_step_text(struct kmeta_buffer *out, const struct plan_step *step)
 {
 	buffer_add(out, step->before.at, step->before.size);
 	buffer_text(out, step->before.size ? ", " : "");
 	buffer_add(out, step->text.at, step->text.size);
+}
+
+static void put_step_cases(struct kmeta_buffer *out, const struct plan_step *step,
+                           const char *before)
+{
+	for (struct kmeta_bytes left = kmeta_buffer_bytes(&step->cases), line;
+	     side_text_line(&left, &line);)
+		buffer_format(out, "%s%.*s", before, BYTES_ARGS(line));
+}
+
+void plan_put_sentence(struct kmeta_buffer *out, const struct plan_step *step)
+{
+	put_step_text(out, step);
+	put_step_cases(out, step, ". ");
 }
 
 static void put_indented(struct kmeta_buffer *out, const struct kmeta_buffer *lines, size_t most)
@@ -58,17 +72,26 @@ static bool needs_script(const struct plan *p)
 	return is_long && p->script_call.size;
 }
 
+void plan_put_command(struct kmeta_buffer *out, const struct plan_step *step)
+{
+	struct kmeta_bytes command = kmeta_buffer_bytes(&step->command);
+
+	if (bytes_skip(&command, "kmeta snapshot "))
+		buffer_text(out, "kmeta recover ");
+	buffer_add(out, command.data, command.size);
+}
+
 /* Scripts may match the released name of the command, so JSON keeps it. */
 static void put_step_commands(struct kmeta_buffer *out, const struct plan *p, size_t number,
                               bool is_short, bool is_json)
 {
 	const struct plan_step *step = &p->steps[number];
-	struct kmeta_bytes command = kmeta_buffer_bytes(&step->command);
 
 	buffer_add(out, step->variables.at, step->variables.size);
-	if (!is_json && bytes_skip(&command, "kmeta snapshot "))
-		buffer_text(out, "kmeta recover ");
-	buffer_add(out, command.data, command.size);
+	if (is_json)
+		buffer_append(out, &step->command);
+	else
+		plan_put_command(out, step);
 	plan_put_changes(out, p, number, is_short);
 }
 
@@ -80,7 +103,7 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 
 	if (!step->is_verdict)
 		buffer_text(out, number ? "then: " : "first: ");
-	plan_put_sentence(out, step);
+	put_step_text(out, step);
 	if (is_whole || !step->changes || !needs_script(p)) {
 		if (number == first_step_that_moves_aside(p))
 			buffer_format(out,
@@ -96,6 +119,7 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 		buffer_text(&lines, " >plan.sh\nsh plan.sh");
 	}
 	names_split_facts(out, start, step->is_verdict ? CLAUSE_ENDS : SENTENCE_ENDS);
+	put_step_cases(out, step, "\n  - ");
 	buffer_text(out, lines.size || step->setting.size ? ":\n" : "\n");
 	put_indented(out, &step->setting, SIZE_MAX);
 	put_indented(out, &lines,
@@ -109,6 +133,7 @@ void plan_put_text(struct kmeta_buffer *out, const struct plan *p, bool is_whole
 		buffer_format(out, "next: %s\n", p->preface);
 	for (size_t n = 0; n < p->count; n++)
 		plan_put_step(out, p, n, is_whole);
+	buffer_append(out, &p->reminder);
 	out->failed |= plan_has_failed(p);
 }
 

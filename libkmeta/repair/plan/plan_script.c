@@ -198,7 +198,7 @@ static void put_choice(struct kmeta_buffer *out, const struct plan *p)
 /* Unchanged inputs come first, since directories from before release 3.7 have the same IDs. */
 static void put_inputs(struct kmeta_buffer *out, const struct plan *p)
 {
-	buffer_text(out, "\nhas_seen_partitions() {\n");
+	buffer_text(out, "\nfind_input() {\n\tinput=none\n");
 	FOR_EACH_DISK (disk, p->inputs) {
 		if (!disk->home || (disk->node.id < 0 && !disk->folders.count))
 			continue;
@@ -208,16 +208,17 @@ static void put_inputs(struct kmeta_buffer *out, const struct plan *p)
 			buffer_text(out, " && ");
 		}
 		put_bytes_test(out, disk);
-		buffer_format(out, "; then return %d; fi\n", !disk->folders.count);
+		buffer_format(out, "; then input=%s && return; fi\n",
+		              disk->folders.count ? "partitions" : "log");
 	}
 	FOR_EACH_DISK (disk, p->inputs) {
-		if (!disk->home || disk->node.id < 0)
+		if (!p->result || !disk->home || disk->node.id < 0)
 			continue;
 		buffer_text(out, "\tif ");
 		put_ids_test(out, disk);
 		buffer_text(out, "; then has_changed; fi\n");
 	}
-	buffer_text(out, "\treturn 1\n}\n");
+	buffer_text(out, "}\n");
 }
 
 static void put_replicas(struct kmeta_buffer *out, const struct topic *topic)
@@ -256,14 +257,53 @@ static void put_known_topics(struct kmeta_buffer *out, const struct plan *p)
 	buffer_format(out, "%s\tesac\n}\n", first ? "\tesac ;;\n" : "");
 }
 
+static void put_log_end(struct kmeta_buffer *out, const struct plan_log_end *end)
+{
+	buffer_format(out, "\nEND_EPOCH=%d END_OFFSET=%lld\n", end->epoch, (long long)end->offset);
+	buffer_text(out, "\nfind_tail() {\n\tcase $1 in\n");
+	for (size_t n = 0; n < end->count; n++)
+		if (!n || end->at[n].offset != end->at[n - 1].offset)
+			buffer_format(out, "\t%020lld) room=%lld ;;\n",
+			              (long long)end->at[n].offset, (long long)end->at[n].bytes);
+	buffer_text(out, "\tesac\n}\n");
+}
+
+static void put_nodes_variable(struct kmeta_buffer *out, const char *name,
+                               const struct node_set *nodes)
+{
+	buffer_format(out, "%s='", name);
+	for (size_t n = 0; n < node_set_count(nodes); n++)
+		buffer_format(out, "%s%d", n ? " " : "", node_set_ids(nodes)[n]);
+	buffer_text(out, "'\n");
+}
+
+static void put_brokers_to_check(struct kmeta_buffer *out, const struct plan *p)
+{
+	const struct kmeta_bytes ids = kmeta_buffer_bytes(&p->awaited_disks);
+	char text[UUID_TEXT + 1];
+
+	buffer_format(out, "KEEPS_SOME=%s\n", p->keeps_some ? "yes" : "");
+	put_nodes_variable(out, "DROPPED", &p->dropped);
+	put_nodes_variable(out, "PARTIAL", &p->partial);
+	put_nodes_variable(out, "AWAITED", &p->awaited);
+	buffer_text(out, "AWAITED_DISKS='");
+	for (size_t at = 0; at + IMAGE_ID <= ids.size; at += IMAGE_ID) {
+		*uuid_print(text, ids.data + at) = '\0';
+		buffer_format(out, "%s%s", at ? " " : "", text);
+	}
+	buffer_text(out, "'\n");
+}
+
 static void put_directory_tests(struct kmeta_buffer *out, const struct plan *p)
 {
 	put_choice(out, p);
 	buffer_format(out, "\nRECOVERS=%s\n", p->checks_topics ? "yes" : "");
 	if (!p->checks_topics)
 		return;
+	put_brokers_to_check(out, p);
 	put_inputs(out, p);
 	put_known_topics(out, p);
+	put_log_end(out, &p->end);
 }
 
 /* ---- the script ---- */
@@ -286,20 +326,13 @@ static bool has_own_place(const struct plan *p, int32_t node)
 	return false;
 }
 
-static const char *kind_of_reminder(const struct plan *p, struct plan_place place)
-{
-	if (node_set_has(&p->awaited, place.node))
-		return "awaited";
-	return place.disk ? "input" : "voter";
-}
-
 static void put_reminders(struct kmeta_buffer *out, const struct plan *p)
 {
 	size_t of_others = SIZE_MAX;
 
 	for (size_t n = 0; n < p->places_count; n++)
 		if (p->places[n].node >= 0)
-			put_reminder(out, n, p->places[n], kind_of_reminder(p, p->places[n]));
+			put_reminder(out, n, p->places[n], p->places[n].disk ? "input" : "voter");
 		else if (!p->places[n].disk)
 			of_others = n;
 	for (size_t n = 0; of_others != SIZE_MAX && n < node_set_count(&p->followers); n++) {
@@ -317,7 +350,7 @@ static bool is_left_after_script(const struct plan *p, size_t number)
 {
 	const struct plan_step *step = &p->steps[number];
 
-	if (!number && node_set_count(&p->awaited))
+	if (number < p->conditions)
 		return false;
 	return !step->changes && !(p->changes_count && number < p->changes->step &&
 	                           (step->kind == DO_STOP || step->kind == DO_CHECK));
@@ -413,19 +446,34 @@ static void put_script_head(struct kmeta_buffer *out, const struct plan *p,
 	out->failed |= !buffer_close(&text);
 }
 
+static void put_printer(struct kmeta_buffer *out, const char *name, const struct kmeta_buffer *text)
+{
+	buffer_format(out, "%s() {\n\t:\n", name);
+	for (struct kmeta_bytes left = kmeta_buffer_bytes(text), line;
+	     side_text_line(&left, &line);) {
+		quote_after(out, "\tprintf '%s\\n' ", line);
+		buffer_char(out, '\n');
+	}
+	buffer_text(out, "}\n\n");
+	out->failed |= text->failed;
+}
+
 static void put_script_warnings(struct kmeta_buffer *out, const struct plan *p)
 {
-	struct kmeta_buffer text = { 0 };
-	struct kmeta_bytes left, line;
+	struct kmeta_buffer conditions = { 0 }, command = { 0 };
 
-	buffer_append(&text, &p->warnings);
-	if (node_set_count(&p->awaited))
-		plan_put_step(&text, p, 0, true);
-	for (left = kmeta_buffer_bytes(&text); side_text_line(&left, &line);) {
-		quote_after(out, "printf '%s\\n' ", line);
-		buffer_text(out, " >&2\n");
-	}
-	out->failed |= !buffer_close(&text);
+	if (!p->checks_topics)
+		return;
+	for (size_t n = 0; n < p->conditions; n++)
+		plan_put_step(&conditions, p, n, true);
+	if (p->conditions && node_set_count(&p->awaited))
+		plan_put_command(&command, &p->steps[p->conditions - 1]);
+	put_printer(out, "say_warnings", &p->warnings);
+	put_printer(out, "say_conditions", &conditions);
+	put_printer(out, "say_call_for_lost_disks", &command);
+	put_printer(out, "say_reminder", &p->reminder);
+	kmeta_buffer_release(&conditions);
+	kmeta_buffer_release(&command);
 }
 
 static void put_common_part(struct kmeta_buffer *out)

@@ -5,6 +5,9 @@
 # shellcheck disable=SC2154,SC2317,SC2329 # the plan sets the variables, and calls the functions
 # ---- the same in every plan ----
 
+TEN_DIGITS='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]'
+TWENTY_DIGITS=$TEN_DIGITS$TEN_DIGITS
+
 fail() {
 	printf '%s: %s\n' "$0" "$*" >&2
 	exit 2
@@ -12,6 +15,11 @@ fail() {
 
 exists() {
 	[ -e "$1" ] || [ -L "$1" ]
+}
+
+# is_among WORD LIST
+is_among() {
+	case " $2 " in *" ${1:-none} "*) ;; *) return 1 ;; esac
 }
 
 # Every system has another stat, so these three read what ls prints.
@@ -64,12 +72,12 @@ is_node() {
 
 # bytes_in FOLDER...: the size of their segments
 bytes_in() {
-	sum=0 five='[0-9][0-9][0-9][0-9][0-9]'
+	sum=0
 	for folder; do
 		# shellcheck disable=SC2086 # a pattern
-		set -- "$folder"/$five$five$five$five.log
+		set -- "$folder"/$TWENTY_DIGITS.log
 		[ -f "$1" ] || continue
-		for size in $(sizes_in "$folder" "$five$five$five$five.log"); do
+		for size in $(sizes_in "$folder" "$TWENTY_DIGITS.log"); do
 			sum=$((sum + size))
 		done
 	done
@@ -124,6 +132,13 @@ then: rename this result${NEW:+ ($NEW)} on every host that has it, for example t
 then: run kmeta recover again with the same --out, and $2"
 }
 
+# ask_for_node REASON DIRECTORIES ADVICE
+ask_for_node() {
+	recover_again "$1" "add $2 to the inputs.${KEEPS_SOME:+
+  If this node is a broker, --keep-brokers must list it too, or it loses all its replicas.}
+$3"
+}
+
 has_changed() {
 	[ -z "$RECOVERS" ] || recover_again "$DIR has changed since the plan was made, or the input was an older copy of it" \
 		"pass the current log directories of the stopped nodes."
@@ -166,7 +181,7 @@ becomes_stray() {
 # The recovery has already reported the strays of an input, so $node stays empty for those.
 refuse_strays() {
 	node=''
-	has_seen_partitions || node=$(node_id)
+	[ "$input" = partitions ] || node=$(node_id)
 	[ "${ALLOW_STRAYS-}" != yes ] || return 0
 	[ -r "$DIR" ] || fail "$DIR cannot be read: run this as root, or grant read permission"
 	strays=0 names='' separators=$(printf ': \t\r')
@@ -178,9 +193,142 @@ refuse_strays() {
 	done
 	[ $strays != 0 ] || return 0
 	[ $strays -le 5 ] || names="$names and $((strays - 5)) more"
-	recover_again "$DIR has records of partitions that the recovered metadata does not assign to this node: $names
-Kafka would treat these partitions as strays." "add this node's log directories to the inputs.
+	ask_for_node "$DIR has records of partitions that the recovered metadata does not assign to this node: $names
+Kafka would treat these partitions as strays." "this node's log directories" \
+		"To give up these records instead, set ALLOW_STRAYS=yes."
+}
+
+has_partitions() {
+	[ "$(partition_sizes "$DIR")" != '0 0' ]
+}
+
+refuse_forgotten_disk() {
+	is_among "$owner" "$PARTIAL" || return 0
+	case $input in partitions) return ;; log) has_partitions || return 0 ;; esac
+	ask_for_node "$DIR was not among the inputs, which had only some of broker $owner's log directories
+An empty replica may become leader, and the others then delete their records." "all of this broker's log directories" \
+		"  If a disk is lost, format only its replacement, and add that."
+}
+
+refuse_dropped_broker() {
+	is_among "$owner" "$DROPPED" && [ "${ALLOW_STRAYS-}" != yes ] || return 0
+	recover_again "$DIR belongs to broker $owner, which --keep-brokers drops
+It has records that no kept broker among the inputs has." "add $owner to --keep-brokers.
 To give up these records instead, set ALLOW_STRAYS=yes."
+}
+
+# find_snapshot LOG: sets the end offset and epoch of the newest one, or -1
+find_snapshot() {
+	snapshot_end=-1 snapshot_epoch=-1
+	# shellcheck disable=SC2231 # a pattern
+	for file in "$1"/$TWENTY_DIGITS-$TEN_DIGITS.checkpoint; do
+		[ -f "$file" ] || continue
+		name=${file##*/} && name=${name%.*}
+		snapshot_end=$(decimal "${name%-*}") snapshot_epoch=$(decimal "${name#*-}")
+	done
+}
+
+# Some shells take a number with leading zeros for octal.
+decimal() {
+	set -- "${1#"${1%%[!0]*}"}"
+	echo "${1:-0}"
+}
+
+# --initial-controllers formats a new disk with the old ID, but leaves a snapshot without any record after it.
+may_be_original_disk() {
+	! has_partitions || return 0
+	[ -n "$by_hand" ] || ! is_installed __cluster_metadata-0 || return 1
+	find_snapshot "${by_hand:-$DIR}/__cluster_metadata-0"
+	[ "$(log_bytes "${by_hand:-$DIR}")" = 0 ] && [ "$snapshot_end" -le 0 ] || return 0
+	[ "$snapshot_end" != 0 ] && ! is_installed __cluster_metadata-0 && is_among "$(property directory.id)" "$AWAITED_DISKS"
+}
+
+# A separate metadata.log.dir is never registered, and Kafka before 3.7 has no IDs: the data may be elsewhere.
+refuse_empty_disk() {
+	is_among "$owner" "$AWAITED" || return 0
+	[ -r "$DIR" ] || fail "$DIR cannot be read: run this as root, or grant read permission"
+	! may_be_original_disk || return 0
+	ask_for_node "$DIR has no records, but partitions wait for broker $owner's original disks
+An empty replica may become leader, and the others then delete their records." "this broker's other log directories, if any exist," \
+		"Only if its disks are permanently lost, run the command below instead.
+  If another awaited broker has its disks, add them, and list it in --keep-brokers:
+    $(say_call_for_lost_disks)"
+}
+
+# find_last_epoch LOG: leaves $epoch empty if it is unknown
+find_last_epoch() {
+	epoch=''
+	[ -f "$1/leader-epoch-checkpoint" ] && [ -r "$1/leader-epoch-checkpoint" ] || return 0
+	while read -r first second || [ -n "$first" ]; do
+		case $first:$second in *[!0-9]*:* | ???????????*:* | *:) ;; *) epoch=$first ;; esac
+	done <"$1/leader-epoch-checkpoint"
+}
+
+# compare_segments LOG: sets $age. $room is how many more bytes the inputs have, from a segment that both begin.
+compare_segments() {
+	room='' base=0 size=0
+	# shellcheck disable=SC2231 # a pattern
+	for file in "$1"/$TWENTY_DIGITS.log; do
+		[ -f "$file" ] || continue
+		name=${file##*/} && base=${name%.*} size=$(sizes_in "$1" "$name")
+		find_tail "$base"
+		[ -z "$room" ] || room=$((room - size))
+	done
+	if [ "$(decimal "$base")" -gt "$END_OFFSET" ] || [ "${room:-0}" -lt 0 ]; then
+		age=newer
+	elif [ -z "$epoch" ] || { [ -z "$room" ] && [ "$size" != 0 ]; }; then
+		age=unknown
+	fi
+}
+
+# compare_log LOG: sets $age to newer or unknown, unless the inputs reach as far
+compare_log() {
+	age=''
+	[ -r "$1" ] && [ -x "$1" ] || { age=unknown && return; }
+	find_snapshot "$1"
+	find_last_epoch "$1"
+	[ -n "$epoch" ] || [ "$(bytes_in "$1")" != 0 ] || epoch=$snapshot_epoch
+	[ "$snapshot_epoch" -le "${epoch:-$END_EPOCH}" ] || epoch=$snapshot_epoch
+	[ "${epoch:-$END_EPOCH}" -ge "$END_EPOCH" ] || return 0
+	if [ "${epoch:-$END_EPOCH}" -gt "$END_EPOCH" ] || [ "$snapshot_end" -gt "$END_OFFSET" ]; then
+		age=newer
+	else
+		compare_segments "$1"
+	fi
+}
+
+# After the manual steps, which write no journal, any log here comes from this recovery.
+has_new_log() {
+	set -- "$DIR/__cluster_metadata-$ASIDE"/journal-*
+	{ [ ! -e "$1" ] && [ -d "${1%/*}/__cluster_metadata-0" ]; } || is_installed __cluster_metadata-0
+}
+
+refuse_newer_log() {
+	[ "$input" = none ] && [ "${LOSE_WRITES-}" != yes ] && [ -d "$DIR/__cluster_metadata-0" ] && ! has_new_log || return 0
+	compare_log "$DIR/__cluster_metadata-0"
+	[ "$age" != unknown ] || printf '%s\n' >&2 \
+		"not checked: the metadata log in $DIR cannot be compared with the inputs" \
+		"  It is newer if its last epoch is above $END_EPOCH, or is $END_EPOCH with offsets above $((END_OFFSET - 1))" \
+		"  If so, recover again with this node in the inputs${KEEPS_SOME:+ and, for a broker, in --keep-brokers}" \
+		"  This shows its epoch and offsets:" \
+		"    kmeta info -v \"\$DIR\""
+	[ "$age" = newer ] || return 0
+	ask_for_node "$DIR has a newer metadata log than the inputs
+A start could lose metadata changes, and records of partitions." "this node's log directories" \
+		"  If it was formatted again, also pass --log-of=INPUT for the cluster's own log.
+To give up the newer writes instead, set LOSE_WRITES=yes."
+}
+
+# Sets $part. An empty directory is that of the node in $NODE.
+choose_for_recovery() {
+	owner=$(node_id) && owner=${owner:-${NODE-}}
+	refuse_empty_disk
+	choose
+	find_input
+	refuse_forgotten_disk
+	refuse_dropped_broker
+	refuse_strays
+	refuse_newer_log
 }
 
 # ---- what must be at hand ----
@@ -444,9 +592,9 @@ remind() {
 	wanted=" $1:" variables='' remark=${4:+", given as $4"}
 	case $3 in
 	voter) variables="NODE=$2 " remark=', to install the new log; DIR may be empty' ;;
-	awaited) remark="$remark, only with its original disks" ;;
 	other) wanted=" $1:$2 " remark=${remark:-', unless its disk is lost'} ;;
 	esac
+	! is_among "$2" "${AWAITED-}" || variables='' remark="${4:+", given as $4"}, only with its original disks"
 	case "$finished ${4:+$(finished_in "$4" 2>/dev/null)} " in *"$wanted"*) return ;; esac
 	[ "$order" != first ] || say_steps 'first: before you start any node, run this script on these nodes too' \
 		"  DIR is the node's log directory; for a new log, its metadata.log.dir or the first of log.dirs:"
@@ -464,6 +612,7 @@ prepare() {
 	find_changes_by_hand
 }
 
+[ -z "$RECOVERS" ] || say_warnings >&2
 for tool in cat chown cksum cp id ls mkdir mv sync tr; do
 	command -v $tool >/dev/null || fail "this script needs $tool, which is not on the PATH; nothing was changed"
 done
@@ -483,17 +632,18 @@ for directory; do
 	fi
 	# After an undo, or an interruption in the first change, the directory may have been used.
 	if [ -z "$part" ] || { [ "$complete" = 0 ] && [ -e "$aside/undone" ]; }; then
-		choose
-		[ -z "$RECOVERS" ] || refuse_strays
+		if [ -n "$RECOVERS" ]; then choose_for_recovery; else choose; fi
 	fi
 	[ "$way" = check ] || "needs_$part"
 done
+[ -z "$RECOVERS" ] || say_conditions >&2
 if [ "$way" = check ]; then
 	for directory; do
 		prepare "$directory"
 		printf '%s: check passed, nothing was changed\n' "$directory"
 		[ ! -e "$aside/done" ] || printf '%s: this plan is already installed\n' "$directory"
 	done
+	[ -z "$RECOVERS" ] || say_reminder
 	exit 0
 fi
 for directory; do
@@ -514,3 +664,4 @@ sync
 [ "$way" != undo ] || exit 0
 echo 'Remaining manual steps (skip any you have already done):'
 what_is_left
+[ -z "$RECOVERS" ] || say_reminder

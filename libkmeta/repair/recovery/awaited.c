@@ -48,7 +48,7 @@ static const struct partition *find_waiting_partition(const struct kmeta_image *
 	return has_records ? partition : NULL;
 }
 
-/* --keep-brokers would drop the given replicas of a broker that lacks one disk, so risks.c warns of that. */
+/* --keep-brokers would drop the given replicas of a broker that lacks one disk, so partial.c has that case. */
 static void add_awaited_brokers(struct recovery *s, const struct partition *partition)
 {
 	const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
@@ -62,7 +62,7 @@ static void add_awaited_brokers(struct recovery *s, const struct partition *part
 	}
 }
 
-static void find_awaited_brokers(struct recovery *s)
+void recovery_find_awaited_brokers(struct recovery *s)
 {
 	const struct replicas *all = &s->replicas;
 
@@ -121,29 +121,43 @@ static void put_original_disks(struct kmeta_buffer *out, const struct node_set *
 	              node_set_count(brokers) == 1 ? "its" : "their");
 }
 
+static void list_registered_disks(struct kmeta_buffer *ids, const struct recovery *s)
+{
+	const struct node_set *awaited = &s->result.plan.awaited;
+	struct kmeta_fields fields = { 0 };
+
+	for (size_t n = 0; n < node_set_count(awaited); n++) {
+		const struct kmeta_bytes own =
+			broker_find_directories(s->state, node_set_ids(awaited)[n], &fields);
+
+		buffer_add(ids, own.data, own.size);
+	}
+	kmeta_fields_release(&fields);
+}
+
 void recovery_await_brokers(struct recovery *s)
 {
 	struct plan *p = &s->result.plan;
 	struct plan_step *step;
 
-	if (!(s->asked->left_out_kinds & 1u << KMETA_PARTITION))
-		find_awaited_brokers(s);
 	if (!node_set_count(&p->awaited))
 		return;
 	step = plan_add(p, DO_KEEP_STOPPED, -1, "%s", "");
 	buffer_append(&step->nodes.ids, &p->awaited.ids);
 	put_original_disks(&step->text, &p->awaited);
+	plan_make_condition(p);
 	buffer_text(
 		&step->text,
-		". Partitions wait for those disks: an empty one may become leader, and the other "
-		"replicas would delete their records. "
-		"If the disks are permanently lost, discard this result and its script, and undo "
-		"any change already made. "
-		"A broker that is not listed in --keep-brokers loses all its replicas. "
-		"If an awaited broker still has its disks, add it to that list, and its log "
-		"directories to the inputs. "
-		"Only for permanently lost disks, run this instead");
+		". Partitions wait for those disks. " EMPTY_LEADER ". "
+		"The command below replaces this result and its script. "
+		"A broker that is not listed in --keep-brokers loses all its replicas. " UNDO_FIRST);
+	buffer_text(&step->cases,
+	            "All those disks exist: skip the command, and follow the next steps\n"
+	            "Some exist: add them to its inputs, and their brokers to --keep-brokers\n"
+	            "All are permanently lost: run the command as it is");
 	put_call_without_awaited(plan_command(p), s);
+	list_registered_disks(&p->awaited_disks, s);
+	p->failed |= p->awaited_disks.failed;
 }
 
 void recovery_repeat_condition(struct plan *p, const struct node_set *nodes)

@@ -86,6 +86,18 @@ static enum kmeta_status decide_on_bootstrap(struct recovery *s, struct kmeta_fi
 	                                              : KMETA_FAILED;
 }
 
+static void find_missing_disks(struct recovery *s)
+{
+	const bool has_steps = s->asked->out_kind == OUT_DIRECTORY;
+
+	if (!s->replicas.count || s->asked->left_out_kinds & 1u << KMETA_PARTITION)
+		return;
+	if (has_steps)
+		recovery_find_awaited_brokers(s);
+	if (has_steps || recovery_restarts_cluster(s) || node_set_count(&s->asked->kept))
+		recovery_find_partial_brokers(s);
+}
+
 static enum kmeta_status decide_on_state(struct recovery *s, struct kmeta_finding *why)
 {
 	if (recovery_read_nodes(s, why) != KMETA_OK ||
@@ -97,6 +109,7 @@ static enum kmeta_status decide_on_state(struct recovery *s, struct kmeta_findin
 	    recovery_rewrite(s, why) != KMETA_OK || recovery_settle(s, why) != KMETA_OK ||
 	    hold_result(s, why) != KMETA_OK)
 		return KMETA_FAILED;
+	find_missing_disks(s);
 	recovery_explain_risks(s);
 	return KMETA_OK;
 }

@@ -26,6 +26,8 @@ enum { MOST_PARTITIONS = 1000000 };
 #define REMOTE_METADATA_TOPIC "__remote_log_metadata"
 #define LOST_END \
 	"lost: records from offset %lld onward were written, but no input has a valid copy\n"
+#define EMPTY_LEADER "An empty replica may become leader, and the others then delete their records"
+#define UNDO_FIRST   "Before you recover again, undo any change already made: sh SCRIPT undo DIR"
 
 enum voters_choice { VOTERS_KEEP, VOTERS_STATIC, VOTERS_BY_ID, VOTERS_GIVEN };
 
@@ -67,6 +69,7 @@ enum hazard {
 	HAZARD_LOST_METADATA,  /* the result lacks records or entities that the logs had */
 	HAZARD_LOST_RECORDS,   /* partitions have records that Kafka will not serve */
 	HAZARD_UNREAD_INPUT,   /* a file that cannot be read might change the result */
+	HAZARD_MISSING_DISK,   /* a broker was given with only some of its disks */
 	HAZARD_UNSAFE_CONFIG,  /* a topic may keep less than it did */
 	HAZARD_UNSEEN_REPLICA, /* one that was not given may have more than the new leader */
 	HAZARD_SHORT_LEADER,   /* a replica that may lead lacks acknowledged records */
@@ -225,6 +228,11 @@ static inline const struct node_set *recovery_brokers(const struct recovery *s)
 	return node_set_count(&s->asked->kept) ? &s->asked->kept : &s->brokers;
 }
 
+static inline bool recovery_keeps_broker(const struct recovery *s, int32_t broker)
+{
+	return !node_set_count(&s->asked->kept) || node_set_has(&s->asked->kept, broker);
+}
+
 /* Loads a state to compare with, without messages. "path" NULL: of the merge. NULL: it is unknown. */
 struct kmeta_image *source_other_state(struct recovery *s, const char *path,
                                        struct kmeta_point point);
@@ -316,6 +324,11 @@ KMETA_CHECKED enum kmeta_status recovery_read_partitions(struct recovery *s,
 KMETA_CHECKED enum kmeta_status recovery_follow_disks(struct recovery *s,
                                                       struct kmeta_finding *why);
 
+/* ---- dropped.c ---- */
+
+/* Sets the plan's "dropped", and says in "text" which partitions lose records with them. */
+void recovery_explain_dropped_brokers(struct recovery *s);
+
 /* ---- risks.c: says in "text" which disks are missing, and which partitions become strays ---- */
 
 void recovery_explain_risks(struct recovery *s);
@@ -366,11 +379,27 @@ void recovery_list_known_topics(const struct recovery *s, struct kmeta_buffer *i
 
 /* ---- awaited.c ---- */
 
-/* Sets the plan's "awaited". If there are any, adds the step about them, which must be the first. */
+/* Sets the plan's "awaited". */
+void recovery_find_awaited_brokers(struct recovery *s);
+
+/* If there are any, adds the step about them. Only another condition may precede it. */
 void recovery_await_brokers(struct recovery *s);
 
 /* Says in the last step that the awaited ones among these nodes need their original disks. */
 void recovery_repeat_condition(struct plan *p, const struct node_set *nodes);
+
+/* ---- partial.c ---- */
+
+/* Sets the plan's "partial", once it has "awaited". */
+void recovery_find_partial_brokers(struct recovery *s);
+
+/* If there are any, adds the step about them, which must be the first. */
+void recovery_ask_for_disks(struct recovery *s);
+
+/* ---- input_end.c ---- */
+
+/* Sets the plan's "end". */
+void recovery_measure_inputs(struct recovery *s);
 
 /* ---- steps.c ---- */
 

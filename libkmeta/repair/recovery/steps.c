@@ -128,10 +128,11 @@ static void step_check(struct plan *p)
 {
 	struct kmeta_buffer *command;
 
-	plan_add(p, DO_CHECK, -1,
-	         "before you change any node, run this check on every node, for each of its log "
-	         "directories. It changes nothing, and fails if a directory is newer than the "
-	         "inputs");
+	plan_add(
+		p, DO_CHECK, -1,
+		"before you change any node, run this check on every node, for each of its log "
+		"directories. It changes nothing. It fails if an input has changed, or if it finds a newer metadata log. "
+		"If it cannot compare a log, it prints the comparison for you to make");
 	command = plan_command(p);
 	buffer_text(command, "sh ");
 	plan_put_source(command, p);
@@ -268,8 +269,7 @@ static void step_configure(struct planning *t)
 static bool is_only_a_broker(const struct planning *t, int32_t id)
 {
 	return id >= 0 && !node_set_has(&t->s->result.voter_ids, id) &&
-	       !node_set_has(&t->others, id) &&
-	       (!node_set_count(&t->s->asked->kept) || node_set_has(&t->s->asked->kept, id));
+	       !node_set_has(&t->others, id) && recovery_keeps_broker(t->s, id);
 }
 
 /* Only a log that was moved aside, or the script's journal, tells --before-start of a recovery. */
@@ -441,10 +441,9 @@ static void steps_for_directory(struct planning *t)
 	if (!s->result.is_other_cluster) {
 		t->p->checks_topics = true;
 		recovery_list_known_topics(s, &t->p->topic_ids);
-		if (s->may_hold) {
-			t->p->result = s->state;
-			t->p->inputs = s->disks;
-		}
+		t->p->result = s->may_hold ? s->state : NULL;
+		t->p->inputs = s->disks;
+		t->p->keeps_some = node_set_count(&s->asked->kept) > 0;
 		step_stop(t);
 		step_check(t->p);
 		step_set_aside(t);
@@ -496,6 +495,8 @@ void recovery_make_plan(struct recovery *s)
 	if (s->asked->bootstrap) {
 		steps_for_bootstrap(s, t.p);
 	} else if (s->asked->out_kind == OUT_DIRECTORY) {
+		recovery_measure_inputs(s);
+		recovery_ask_for_disks(s);
 		recovery_await_brokers(s);
 		steps_for_directory(&t);
 	} else {

@@ -102,7 +102,7 @@ def test_a_recovery_names_denied_replicas_and_a_forgotten_disk():
     shell('chmod 0 crash/node-2b/*-[0-9]/*.log')
     assert 'at risk: cannot read' in ask('recover -n crash', 1).stdout
     shutil.rmtree('crash/node-2b')
-    assert 'not all log directories of broker 2' in ask('recover -n crash', 0).stdout
+    assert 'not all log directories of broker 2' in ask('recover -n crash', 1).stdout
 
 
 def test_the_data_directory_of_a_running_broker_is_not_at_risk():
