@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from kit.batches import batches
 from kit.client import until
 from kit.cluster import COMBINED, Cluster
 from kit.hosts import SERVERS, port
@@ -243,3 +244,16 @@ def test_an_awaited_broker_has_an_empty_disk(c):
     start_checked(c, 1, 2, 3)
     finish(c, left)
     restore_replicas(c, left, [survivor, *lost])
+
+
+def test_a_batch_is_corrupt_before_the_other_voters_were_added(c):
+    c.after(three_voters).start([2, 3])
+    early = list(batches(c.log(1)))[3]
+    with open(early.path, 'r+b') as segment:
+        segment.seek(early.position + len(early.data) - 1)
+        segment.write(b'\xff')
+    c.shell_as_kafka('\n'.join(commands_in(ask(c, 'node-1'), '&&')))
+    assert steps_left(c, 'node-1') == ['start-if-led']
+    start_checked(c, 1)
+    c.await_voters()
+    expect_service(c)

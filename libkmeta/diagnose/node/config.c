@@ -283,6 +283,12 @@ enum kmeta_status configs_read(struct configs *configs, const char *path, bool i
 
 /* ---- several files, and their disks ---- */
 
+bool config_is_for_dynamic_quorum(const struct config *config)
+{
+	return config && config->lacks_voters &&
+	       config_entry(&config->text, "controller.quorum.bootstrap.servers");
+}
+
 bool configs_use(struct configs *configs, size_t config, const char *address)
 {
 	const bool room =

@@ -24,6 +24,9 @@ KMETA_CHECKED enum kmeta_status configs_read(struct configs *configs, const char
 /* Returns the directory after "previous", or the first one for NULL. NULL: there are no more. */
 const char *config_next_directory(const struct config *config, const char *previous);
 
+/* True if it has controller.quorum.bootstrap.servers in place of the voters. "config" may be NULL. */
+bool config_is_for_dynamic_quorum(const struct config *config);
+
 /* Notes that an address is a disk of a config. False: out of memory. */
 KMETA_CHECKED bool configs_use(struct configs *configs, size_t config, const char *address);
 

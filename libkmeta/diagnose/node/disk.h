@@ -94,6 +94,8 @@ struct disk {
 	int64_t first_time;                               /* -1: unknown */
 	struct kmeta_buffer nodes[KMETA_NODE_FACT_COUNT]; /* ids as int32_t, sorted */
 	struct kmeta_buffer topic_ids;                    /* sorted */
+	/* Known if "log_voters" come from beyond the damage: the node itself would start with these. */
+	struct kmeta_info_voters voters_at_damage;
 	size_t credentials, acls;
 	struct kmeta_causes *causes;
 	struct kmeta_image

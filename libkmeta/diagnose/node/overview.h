@@ -25,6 +25,12 @@ enum kmeta_status overview_measure_log(struct overview *r, const char *path);
 enum kmeta_status overview_take_extent(struct overview *r);
 enum kmeta_status overview_begin_at_snapshot(struct overview *r, const struct logdir_file *newest);
 
+/* ---- overview_later.c ---- */
+
+/* Applies a directory's intact records about voters and controllers, from an offset on. */
+enum kmeta_status overview_replay_later(struct overview *r, int64_t from,
+                                        struct kmeta_image *image);
+
 /* ---- overview_state.c ---- */
 
 /* "ids" are int32_t. False: out of memory. */

@@ -255,10 +255,12 @@ static bool has_other_voters(const struct quorum *q, size_t n)
 }
 
 /* Each node believes its own log, and its configuration if that log names no voters. */
-static void find_role(struct quorum *q, const struct kmeta_info *info, struct standing *s)
+static void find_role(struct quorum *q, const struct disk *disk, struct standing *s)
 {
-	const struct kmeta_info_voters *own =
-		info->log_voters.known ? &info->log_voters : &q->configured;
+	const struct kmeta_info *info = &disk->info;
+	const struct kmeta_info_voters *own = disk->voters_at_damage.known ? &disk->voters_at_damage
+	                                      : info->log_voters.known     ? &info->log_voters
+	                                                                   : &q->configured;
 
 	s->electors = info_is_among(own, info) ? own : NULL;
 	s->own_voters = info->log_voters.known || !q->asked->verifying.static_voters_count
@@ -305,7 +307,7 @@ bool quorum_find_voters(struct quorum *q)
 	q->majority = q->voters ? q->voters->count / 2 + 1 : 0;
 	for (size_t n = 0; n < q->count; n++)
 		if (q->standings[n].is_node) {
-			find_role(q, q->at[n], &q->standings[n]);
+			find_role(q, q->disks.at[n], &q->standings[n]);
 			q->standings[n].has_other_voters = has_other_voters(q, n);
 			q->standings[n].has_moved = voter_has_moved(q, q->at[n]);
 		}

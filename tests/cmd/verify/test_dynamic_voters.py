@@ -6,7 +6,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from kit.batches import METADATA
+from kit.batches import METADATA, batches
 from kit.cases import unpack, unpack_case
 from kit.commands import PROJECT, kmeta, shell
 from kit.person import summary_in
@@ -101,3 +101,39 @@ def test_the_error_of_a_removed_voter_is_explained():
     line = next(line for line in Path('server.log').read_text().splitlines() if 'must be in the set of voters' in line)
     assert 'vote for itself' in ' '.join(kmeta('verify', f'--explain={line}').stdout.split())
     assert 'quorum-state' in kmeta('info', 'server.log', statuses=(1,)).stdout
+
+
+def kinds_of(told):
+    return [step['kind'] for step in told['steps']]
+
+
+def test_voters_beyond_the_damage_spare_the_cluster():
+    unpack_case('damage-before-add-controller-stops-the-cluster')
+    told = summary('node-1')
+    assert [voter['id'] for voter in told['voters']] == [1, 2, 3]
+    assert kinds_of(told) == ['change-files', 'ask-again'] and told['steps'][0]['needsLeader']
+    assert 'a sole voter elects itself' in str(told) and 'add-controller' not in str(told)
+
+
+@pytest.mark.parametrize('is_early', [False, True], ids=['registered before', 'registered after'])
+def test_a_damaged_lone_voter_asks_for_the_other_controllers(is_early):
+    unpack_case('damage-before-add-controller-stops-the-cluster')
+    kept = [each for each in batches(f'node-1/{METADATA}') if each.offset <= 62]
+    data = bytearray(b''.join(each.data for each in kept))
+    data[kept[3].position - 1] ^= is_early
+    kept[0].path.write_bytes(data)
+    told = summary('node-1')
+    assert kinds_of(told)[:2] == ['name-more', 'recover'] and 'controllers 2 and 3' in told['steps'][0]['text']
+    assert 'add-controller' not in str(told)
+
+
+def test_a_controller_starts_once_its_log_is_aside():
+    unpack_case('damage-before-add-controller-stops-the-cluster')
+    Path('server.properties').write_text(
+        'process.roles=controller\nnode.id=1\nlog.dirs=node-1\nlisteners=CONTROLLER://127.0.0.1:9191\n'
+        'controller.listener.names=CONTROLLER\ncontroller.quorum.bootstrap.servers=127.0.0.1:9192\n')
+    shell(summary('node-1')['steps'][0]['command'])
+    assert kinds_of(summary('node-1')) == kinds_of(summary('server.properties')) == ['start-if-led']
+    said = kmeta('verify', '--before-start', 'server.properties').stdout
+    assert said.startswith('ready') and 'controller.quorum.voters' not in said
+    assert 'controller.quorum.voters' in kmeta('verify', '--release=3.8', 'server.properties', statuses=(1,)).stdout
