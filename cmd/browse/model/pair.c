@@ -274,7 +274,7 @@ int64_t pair_before(const struct pair *pair, const struct pair_printer *printer,
 	struct pair_rows rows = { 0 };
 	int64_t found = offset;
 
-	for (int64_t step = FIRST_STEP;;
+	for (int64_t step = FIRST_STEP; count;
 	     step = step < INT64_MAX / STEPS ? step * STEPS : INT64_MAX) {
 		const int64_t from = offset > step ? offset - step : 0;
 

@@ -240,3 +240,9 @@ def test_quotas_accepts_each_entity_as_it_prints_it(node):
 def test_access_says_that_a_principal_is_no_pattern(node):
     for principal, has_note in ('User:*OU=Staging*', True), ('User:*', False), ('User:alice', False):
         assert ('kmeta acls' in kmeta('access', node, principal, statuses=(0, 1)).stderr) == has_note
+
+
+def test_logs_side_by_side_show_the_cursor_in_a_single_row(node):
+    for height in range(12, 16):
+        text = kmeta('browse', '--print', f'--size=130x{height}', '--command=R:340<Enter>=', node, node).stdout
+        assert re.search(r'\n +340 .* = ', text), text
