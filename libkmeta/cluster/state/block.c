@@ -142,6 +142,8 @@ static void fill_records(struct block *b, struct block_reader *r, struct stretch
 				: kmeta_batch_next(&r->batch, &r->cursor, &r->record, &why);
 
 		r->in_batch = status != KMETA_END;
+		if (status == KMETA_OK && offset_set_has(&r->skipped, r->record.offset))
+			continue;
 		if (!r->in_batch || !has_room_for_entry(b))
 			break;
 		if (fill_entry(b, r, status, &r->record, &why))

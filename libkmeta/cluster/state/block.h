@@ -5,6 +5,7 @@
 
 #include "cluster/state/expect.h"
 #include "cluster/state/partition_record.h"
+#include "core/base/offset_set.h"
 #include "core/record/no_ops.h"
 
 enum { BLOCK_BATCHES = 256, BLOCK_NO_OPS = 3 * NO_OPS_AT_ONCE };
@@ -75,6 +76,7 @@ struct block_reader {
 	bool one_batch; /* one batch a block, without copying it */
 	/* The 64-bit hashes of the topics whose partition records are dropped unread; no values. */
 	struct table left_out;
+	struct offset_set skipped; /* these records are dropped too; borrowed */
 
 	struct partition_scanner scanner;
 	struct kmeta_record record;

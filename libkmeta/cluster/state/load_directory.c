@@ -91,8 +91,27 @@ static enum kmeta_status load_next_snapshot(struct loader *l, const struct logdi
 	return status;
 }
 
-/* END: the loaded snapshot cannot be rewound as far as the point, and is unchanged. */
-static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struct kmeta_point point)
+/* Its findings were reported by the first load. FAILED also if Kafka has deleted the snapshot since. */
+static enum kmeta_status reload_snapshot(struct loader *l, struct kmeta_moment moment)
+{
+	const struct logdir_file file = { .path = (char *)l->snapshot,
+		                          .offset = moment.end_offset,
+		                          .epoch = moment.epoch };
+	const struct kmeta_point wanted = l->point;
+	kmeta_report *const report = l->options.report;
+	enum kmeta_status status;
+
+	l->point = (struct kmeta_point){ .kind = KMETA_POINT_END };
+	l->options.report = NULL;
+	status = loader_try_checkpoint(l, &file);
+	l->point = wanted;
+	l->options.report = report;
+	return status == KMETA_OK ? status : KMETA_FAILED;
+}
+
+/* As rewind_snapshot(). */
+static enum kmeta_status try_rewind(struct loader *l, const char *path, struct kmeta_point point,
+                                    struct shortcut *shortcut)
 {
 	const struct kmeta_range all = { 0, INT64_MAX };
 	const struct kmeta_source_options window = { .offsets = &all };
@@ -106,11 +125,32 @@ static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struc
 	steps.drops_left_out = true;
 	status = steps_open(&steps, path, l->extras.splice, window, l->image, l->why);
 	if (status == KMETA_OK)
-		status = rewind_snapshot(l->image, l->snapshot, &steps, point, l->why);
+		status = rewind_snapshot(l->image, l->snapshot, &steps, point, shortcut, l->why);
 	if (status == KMETA_FAILED)
 		finding_detach(l->why, path);
 	steps_close(&steps);
 	return status;
+}
+
+/* Only a replay that nothing watches, of all partitions, may skip records. */
+static bool allows_shortcut(const struct loader *l, struct kmeta_point point)
+{
+	return point.kind != KMETA_POINT_START && !l->options.since && !l->extras.chosen;
+}
+
+/* END: the loaded snapshot cannot be rewound as far as the point, and is unchanged. */
+static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struct kmeta_point point)
+{
+	const struct kmeta_moment moment = l->image->moment;
+	enum kmeta_status status;
+
+	l->shortcut.point = point;
+	status = try_rewind(l, path, point, allows_shortcut(l, point) ? &l->shortcut : NULL);
+	if (status != KMETA_DAMAGED)
+		return status;
+	shortcut_release(&l->shortcut);
+	status = reload_snapshot(l, moment);
+	return status == KMETA_OK ? try_rewind(l, path, point, NULL) : status;
 }
 
 static enum kmeta_status report_nearest(struct loader *l, const struct logdir *dir)
@@ -211,18 +251,30 @@ static void blame_permission(struct loader *l, const struct logdir *dir)
 	l->why->code = KMETA_MISSING_RECORDS;
 }
 
+static enum kmeta_status replay_to_point(struct loader *l, const struct logdir *dir,
+                                         const char *path)
+{
+	enum kmeta_status status = l->options.since ? watch_from_oldest(l, dir, path) : KMETA_OK;
+
+	l->steps->skipped = l->shortcut.applied;
+	if (status == KMETA_OK && dir->segments.count)
+		status = loader_replay_path(l, path);
+	l->steps->skipped = (struct offset_set){ 0 };
+	return status;
+}
+
 /* END: the directory has to be listed again. */
 static enum kmeta_status load_listed(struct loader *l, const struct logdir *dir, const char *path,
                                      bool may_list_again)
 {
 	enum kmeta_status status = choose_base(l, dir, path);
+	const bool is_outdated = l->is_stale && may_list_again;
 
-	if (l->is_stale && may_list_again)
+	if (status == KMETA_OK && !is_outdated)
+		status = replay_to_point(l, dir, path);
+	shortcut_release(&l->shortcut);
+	if (is_outdated)
 		return KMETA_END;
-	if (status == KMETA_OK && l->options.since)
-		status = watch_from_oldest(l, dir, path);
-	if (status == KMETA_OK && dir->segments.count)
-		status = loader_replay_path(l, path);
 	if (status != KMETA_OK && status != KMETA_END) {
 		finding_detach(l->why, path);
 		return status;

@@ -4,6 +4,7 @@
 #define KMETA_STATE_LOADER_H
 
 #include "cluster/state/load.h"
+#include "cluster/state/shortcut.h"
 #include "core/base/finding.h"
 #include "core/log/logdir.h"
 #include "core/select/timestamp.h"
@@ -14,6 +15,7 @@ struct loader {
 	struct kmeta_image *image;
 	struct load_extras extras;
 	struct steps *steps;
+	struct shortcut shortcut; /* between a rewind and the end of its replay */
 	struct kmeta_finding *why;
 	const struct kmeta_image *completed; /* see load_complete(); may be NULL */
 	bool stopped;                        /* the report asked to stop */

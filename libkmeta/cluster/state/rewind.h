@@ -7,6 +7,7 @@
 #define KMETA_STATE_REWIND_H
 
 #include "cluster/state/partial.h"
+#include "cluster/state/shortcut.h"
 #include "cluster/state/steps.h"
 
 /*
@@ -15,9 +16,12 @@
  * unknown or invalid record, or the end of a transaction whose beginning is missing.
  *
  * END: that place is after "point" or leaves no record, and the image is unchanged.
+ *
+ * "shortcut" may be NULL. DAMAGED: the shortcut has modified the image, but cannot be completed.
  */
 KMETA_CHECKED enum kmeta_status rewind_snapshot(struct kmeta_image *image, const char *snapshot,
                                                 struct steps *steps, struct kmeta_point point,
+                                                struct shortcut *shortcut,
                                                 struct kmeta_finding *why);
 
 /* Declares a rewound state complete if the replay has left nothing unknown. */

@@ -23,7 +23,8 @@ enum kmeta_status steps_open(struct steps *s, const char *path, const struct spl
 		                               .undecoded = s->undecoded,
 		                               .alone = window.follow,
 		                               .image = image,
-		                               .drops_left_out = s->drops_left_out };
+		                               .drops_left_out = s->drops_left_out,
+		                               .skipped = s->skipped };
 	enum kmeta_status status;
 
 	window.size = sizeof(window);

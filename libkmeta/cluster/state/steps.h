@@ -31,6 +31,7 @@ struct steps {
 	const struct kmeta_source_options
 		*asked;                 /* see source_open_asking(); not for steps_follow() */
 	bool drops_left_out, undecoded; /* see struct ahead_options */
+	struct offset_set skipped;      /* the same */
 
 	struct kmeta_batch batch;
 	struct ahead_record record;
