@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/log/log_walk.h"
 #include "core/record/decode.h"
 #include "diagnose/check/verify.h"
 #include "verify.h"
@@ -187,24 +188,14 @@ static void put_metric(struct kmeta_buffer *out, const struct metric *metric,
 /* Returns the time in a checkpoint's header. -1: unknown. */
 static int64_t checkpoint_time(const char *file)
 {
-	const struct kmeta_source_options options = { .size = sizeof(options), .regular = true };
-	struct kmeta_source *source = NULL;
-	struct kmeta_fields fields = { 0 };
-	struct kmeta_cursor cursor = { 0 };
-	struct kmeta_dialect dialect;
-	struct kmeta_record record;
-	struct kmeta_batch batch;
-	struct kmeta_finding ignored; /* the check itself reports it */
+	struct log_walk w = {
+		.path = file, .window.regular = true, .stops_at_damage = true, .wants_control = true
+	};
 	int64_t time = -1;
 
-	if (kmeta_dialect_init(&dialect, NULL) &&
-	    kmeta_source_open(&source, file, &options, &ignored) == KMETA_OK &&
-	    kmeta_source_next(source, &batch, &ignored) == KMETA_OK &&
-	    kmeta_batch_next(&batch, &cursor, &record, &ignored) == KMETA_OK &&
-	    kmeta_decode(&dialect, &record, &fields, &ignored) == KMETA_OK)
-		time = fields_integer(&fields, "lastContainedLogTimestamp", -1);
-	kmeta_fields_release(&fields);
-	kmeta_source_close(source);
+	if (log_walk_batch(&w) && log_walk_decoded(&w, 0))
+		time = fields_integer(&w.fields, "lastContainedLogTimestamp", -1);
+	log_walk_close(&w);
 	return time;
 }
 

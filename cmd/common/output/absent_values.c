@@ -5,7 +5,7 @@
 #include "absent.h"
 #include "core/base/entity_path.h"
 #include "core/base/typed.h"
-#include "core/log/source.h"
+#include "core/log/log_walk.h"
 #include "core/select/filter.h"
 
 struct sought {
@@ -21,8 +21,6 @@ struct seeking {
 	size_t count, capacity;
 	bool is_unsure; /* a part of a log could not be read */
 	bool has_pipe;  /* which cannot be read again */
-	struct kmeta_dialect dialect;
-	struct kmeta_fields fields;
 	struct kmeta_buffer name;
 };
 
@@ -51,58 +49,44 @@ static void sought_remove(struct seeking *s, size_t i)
 	memmove(s->at + i, s->at + i + 1, (--s->count - i) * sizeof(*s->at));
 }
 
-static void seek_in_record(struct seeking *s, const struct kmeta_record *record)
+static void seek_in_record(struct seeking *s, const struct log_walk *w)
 {
-	struct kmeta_finding ignored; /* the command has reported it */
-
-	if (kmeta_decode(&s->dialect, record, &s->fields, &ignored) != KMETA_OK)
-		return;
 	s->name.size = 0;
 	/* A record about all topics has an empty name, and would match every word. */
-	if (s->of_topics && (!kmeta_fields_topic(&s->fields, NULL, &s->name) || !s->name.size))
+	if (s->of_topics && (!kmeta_fields_topic(&w->fields, NULL, &s->name) || !s->name.size))
 		return;
 	for (size_t i = s->count; i-- > 0;)
-		if (kmeta_filter_fields(s->at[i].filter, NULL, &s->fields) ||
+		if (kmeta_filter_fields(s->at[i].filter, NULL, &w->fields) ||
 		    (s->of_topics && s->at[i].filter->topics.at[0]->has_met))
 			sought_remove(s, i);
-		else if (record->type == KMETA_TOPIC_RECORD)
+		else if (w->record.type == KMETA_TOPIC_RECORD)
 			near_add(&s->at[i].near, s->name.at, s->name.size);
 }
 
-static void seek_in_batch(struct seeking *s, const struct kmeta_batch *batch)
+/* Nearly all records are about partitions, and have no names. */
+static uint64_t sought_types(const struct seeking *s)
 {
-	struct kmeta_cursor cursor = { 0 };
-	struct kmeta_record record;
-	struct kmeta_finding ignored; /* the command has reported it */
-	bool wants_ids = false;
-
 	for (size_t i = 0; i < s->count; i++)
-		wants_ids |= !s->of_topics || s->at[i].filter->topics.at[0]->is_id;
-	/* Nearly all records are about partitions, and have no names. */
-	while (s->count && kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK)
-		if (wants_ids || (record.type != KMETA_PARTITION_RECORD &&
-		                  record.type != KMETA_PARTITION_CHANGE_RECORD))
-			seek_in_record(s, &record);
+		if (!s->of_topics || s->at[i].filter->topics.at[0]->is_id)
+			return UINT64_MAX;
+	return ~(TYPE_BIT(PARTITION) | TYPE_BIT(PARTITION_CHANGE));
 }
 
 static void seek_in_path(struct seeking *s, const char *path)
 {
-	struct kmeta_source *source = NULL;
-	struct kmeta_batch batch;
-	struct kmeta_finding why;
-	enum kmeta_status status;
+	struct log_walk w = { .path = path,
+		              .release = s->common->dialect,
+		              .stops_at_damage = true,
+		              .wants_control = true };
 
-	if (!s->count || s->is_unsure || !kmeta_dialect_init(&s->dialect, s->common->dialect))
+	if (s->is_unsure)
 		return;
-	status = kmeta_source_open(&source, path, NULL, &why);
-	while (s->count && status == KMETA_OK &&
-	       (status = kmeta_source_next(source, &batch, &why)) == KMETA_OK)
-		if (!source_take_no_ops(source, NULL))
-			seek_in_batch(s, &batch);
+	while (s->count && log_walk_next(&w, sought_types(s)))
+		seek_in_record(s, &w);
 	/* A log may end in zeros, or in a batch that is being written. */
-	s->is_unsure |= s->count && status != KMETA_END && why.code != KMETA_ZERO_TAIL &&
-	                why.code != KMETA_TRUNCATED;
-	kmeta_source_close(source);
+	s->is_unsure = s->count && w.status != KMETA_END && w.why.code != KMETA_ZERO_TAIL &&
+	               w.why.code != KMETA_TRUNCATED;
+	log_walk_close(&w);
 }
 
 /* Begins with the checkpoints, newest first, which mostly end the search. */
@@ -158,7 +142,6 @@ void absent_say_values(struct common *c, const char *term, const char *list,
 	while (s.count)
 		sought_remove(&s, s.count - 1);
 	free(s.at);
-	kmeta_fields_release(&s.fields);
 	kmeta_buffer_release(&s.name);
 }
 

@@ -7,6 +7,7 @@
 #include "cluster/state/partial.h"
 #include "core/base/buffer.h"
 #include "core/base/path.h"
+#include "core/log/log_walk.h"
 #include "core/record/kind.h"
 #include "core/select/filter.h"
 
@@ -83,30 +84,24 @@ struct record_survey {
 
 static struct record_survey survey_records(const char *log, struct kmeta_range offsets)
 {
-	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &offsets };
-	struct kmeta_finding ignored; /* then nothing is proven */
-	struct kmeta_source *source = NULL;
-	struct kmeta_batch batch;
-	struct kmeta_record record;
-	enum kmeta_status status = path_is_read_once(log)
-	                                   ? KMETA_FAILED
-	                                   : kmeta_source_open(&source, log, &window, &ignored);
+	struct log_walk w = { .path = log, .window.offsets = &offsets, .stops_at_damage = true };
 	struct record_survey found = { 0 };
 
-	while (status == KMETA_OK &&
-	       (status = kmeta_source_next(source, &batch, &ignored)) == KMETA_OK)
-		for (struct kmeta_cursor cursor = { 0 };
-		     kmeta_batch_next(&batch, &cursor, &record, &ignored) == KMETA_OK;) {
-			const int64_t head[] = { record.offset, record.timestamp, batch.epoch };
+	if (path_is_read_once(log))
+		return found;
+	while (log_walk_batch(&w))
+		while (log_walk_record(&w)) {
+			const int64_t head[] = { w.record.offset, w.record.timestamp,
+				                 w.batch.epoch };
 
-			if (record.offset < offsets.first || record.offset > offsets.last)
+			if (w.record.offset < offsets.first || w.record.offset > offsets.last)
 				continue;
-			found.removed |= kinds_removed_by(&record);
+			found.removed |= kinds_removed_by(&w.record);
 			found.hash = table_hash(table_hash(found.hash, head, sizeof(head)),
-			                        record.value.data, record.value.size);
+			                        w.record.value.data, w.record.value.size);
 		}
-	kmeta_source_close(source);
-	found.is_complete = status == KMETA_END;
+	found.is_complete = w.status == KMETA_END;
+	log_walk_close(&w);
 	return found;
 }
 

@@ -4,6 +4,8 @@
 
 #include <sys/param.h>
 
+#include "core/log/log_walk.h"
+
 enum { MISSED_BEATS = 10, REGULAR_BEATS = 10, SHORTEST_GAP = 1000, AFTER_STALL = 2000 };
 
 /* Compares the gap with the median of the beats. */
@@ -75,47 +77,23 @@ enum gap_kind pulse_take_record(struct pulse *p, const struct kmeta_record *reco
 
 /* ---- before a range ---- */
 
-/* Takes the records of a batch from "*next" up to "last", and advances "*next". */
-static void pulse_take_batch(struct pulse *p, const struct kmeta_batch *batch, int64_t *next,
-                             int64_t last)
-{
-	struct kmeta_cursor at = { 0 };
-	struct kmeta_record record;
-	struct kmeta_finding ignored;
-
-	while (kmeta_batch_next(batch, &at, &record, &ignored) == KMETA_OK &&
-	       record.offset <= last) {
-		if (record.offset < *next)
-			continue;
-		p->time = record.offset == *next ? p->time : 0;
-		pulse_take_record(p, &record);
-		*next = record.offset + 1;
-	}
-}
-
 static bool learn_pulse(struct pulse *p, const char *path, const struct splice *splice,
                         struct kmeta_range offsets)
 {
-	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &offsets };
-	struct kmeta_source *source = NULL;
-	struct kmeta_finding why;
-	struct kmeta_batch batch;
+	struct log_walk w = { .path = path, .splice = splice, .window.offsets = &offsets };
 	int64_t next = offsets.first;
-	enum kmeta_status status =
-		splice ? source_of_splice(&source, splice_from(splice, next), NULL, &why)
-		       : kmeta_source_open(&source, path, &window, &why);
 
 	*p = (struct pulse){ 0 };
-	while (source && next <= offsets.last && (status == KMETA_OK || status == KMETA_DAMAGED)) {
-		status = kmeta_source_next(source, &batch, &why);
-		if (status == KMETA_OK && batch.base_offset > offsets.last)
-			break;
-		if (status == KMETA_OK)
-			pulse_take_batch(p, &batch, &next, offsets.last);
-	}
-	kmeta_source_close(source);
+	while (next <= offsets.last && log_walk_batch(&w) && w.batch.base_offset <= offsets.last)
+		while (log_walk_record(&w) && w.record.offset <= offsets.last) {
+			if (w.record.offset < next)
+				continue;
+			p->time = w.record.offset == next ? p->time : 0;
+			pulse_take_record(p, &w.record);
+			next = w.record.offset + 1;
+		}
 	p->time = next > offsets.last ? p->time : 0;
-	return status != KMETA_FAILED || why.code != KMETA_OUT_OF_MEMORY;
+	return log_walk_close(&w);
 }
 
 /* A bulk change may precede the range, so the search widens until it has enough no-ops. */

@@ -3,7 +3,7 @@
 #include "cluster/state/old_settings.h"
 
 #include "core/base/buffer.h"
-#include "core/log/source.h"
+#include "core/log/log_walk.h"
 #include "core/record/decode.h"
 #include "core/record/encode.h"
 #include "core/record/kind.h"
@@ -136,13 +136,12 @@ struct look_back {
 		*missed; /* the settings of topics that were deleted while one was fenced */
 	struct kmeta_image *users; /* as "changed_users", for a broker without a checkpoint */
 	bool misses_user;          /* one was deleted in such a time too */
-	struct kmeta_dialect dialect;
-	struct kmeta_fields fields;
+	const struct kmeta_fields *fields; /* of the current record */
 };
 
 static bool look_back_at_config(struct look_back *k)
 {
-	const struct kmeta_bytes key = key_of_config(k->image, &k->fields);
+	const struct kmeta_bytes key = key_of_config(k->image, k->fields);
 	const struct item *item = image_item(k->image, KMETA_CONFIG, key);
 
 	if (!item)
@@ -150,13 +149,13 @@ static bool look_back_at_config(struct look_back *k)
 	drop_setting_from(k->image->old_settings, key);
 	drop_setting_from(k->recorded, key);
 	byte_set_add(&k->fresh, key);
-	return kmeta_bytes_compare(item_setting(item).value, fields_bytes(&k->fields, "value")) ||
+	return kmeta_bytes_compare(item_setting(item).value, fields_bytes(k->fields, "value")) ||
 	       keep_setting_in(&k->recorded, item);
 }
 
 static bool look_back_at_topic(struct look_back *k)
 {
-	const struct kmeta_bytes name = fields_bytes(&k->fields, "name");
+	const struct kmeta_bytes name = fields_bytes(k->fields, "name");
 	const struct resource *all =
 		k->recorded ? image_resource(k->recorded, RESOURCE_TOPIC, name) : NULL;
 
@@ -175,14 +174,14 @@ static bool look_back_at_topic(struct look_back *k)
 static bool see_config(struct look_back *k)
 {
 	struct kmeta_buffer *scratch = &k->image->scratch;
-	const size_t size = key_of_config(k->image, &k->fields).size;
+	const size_t size = key_of_config(k->image, k->fields).size;
 
 	drop_setting_from(k->missed, kmeta_buffer_bytes(scratch));
 	drop_setting_from(k->seen, kmeta_buffer_bytes(scratch));
-	if (fields_integer(&k->fields, "resourceType", 0) != RESOURCE_TOPIC ||
-	    removes_config(&k->fields))
+	if (fields_integer(k->fields, "resourceType", 0) != RESOURCE_TOPIC ||
+	    removes_config(k->fields))
 		return true;
-	encode_fields(scratch, kind_newest_schema(KMETA_CONFIG), &k->fields);
+	encode_fields(scratch, kind_newest_schema(KMETA_CONFIG), k->fields);
 	return !scratch->failed &&
 	       image_put_item(
 		       k->seen, KMETA_CONFIG, (struct kmeta_bytes){ (uint8_t *)scratch->at, size },
@@ -191,15 +190,15 @@ static bool see_config(struct look_back *k)
 
 static bool see_creation(struct look_back *k)
 {
-	const uint8_t *id = fields_bytes(&k->fields, "topicId").data;
+	const uint8_t *id = fields_bytes(k->fields, "topicId").data;
 
 	return image_topic(k->seen, id) ||
-	       image_add_topic(k->seen, id, fields_bytes(&k->fields, "name"));
+	       image_add_topic(k->seen, id, fields_bytes(k->fields, "name"));
 }
 
 static bool see_deletion(struct look_back *k)
 {
-	struct topic *topic = image_topic(k->seen, fields_bytes(&k->fields, "topicId").data);
+	struct topic *topic = image_topic(k->seen, fields_bytes(k->fields, "topicId").data);
 
 	byte_set_release(&k->fresh);
 	k->fresh = (struct byte_set){ .seed = k->image->seed };
@@ -215,7 +214,7 @@ static bool see_deletion(struct look_back *k)
 /* "fenced" is 1, -1 for the opposite, or 0 for no change. */
 static bool see_fencing(struct look_back *k, const char *field, int64_t fenced)
 {
-	const int64_t id = fields_integer(&k->fields, field, -1);
+	const int64_t id = fields_integer(k->fields, field, -1);
 	const struct kmeta_bytes key = bytes_at(&id, sizeof(id));
 
 	if (fenced < 0)
@@ -238,35 +237,21 @@ static bool look_back_at_fields(struct look_back *k, int type)
 	case KMETA_UNFENCE_BROKER_RECORD:
 		return see_fencing(k, "id", type == KMETA_FENCE_BROKER_RECORD ? 1 : -1);
 	case KMETA_BROKER_REGISTRATION_CHANGE_RECORD:
-		return see_fencing(k, "brokerId", fields_integer(&k->fields, "fenced", 0));
+		return see_fencing(k, "brokerId", fields_integer(k->fields, "fenced", 0));
 	case KMETA_UNREGISTER_BROKER_RECORD:
 		return see_fencing(k, "brokerId", -1);
 	default:
 		k->misses_user |= type == KMETA_REMOVE_USER_SCRAM_CREDENTIAL_RECORD &&
 		                  k->seen->counts[KMETA_BROKER];
-		return keep_user_in(&k->users, NULL, &k->image->scratch, &k->fields);
+		return keep_user_in(&k->users, NULL, &k->image->scratch, k->fields);
 	}
 }
 
-static bool look_back_at_record(struct look_back *k, const struct kmeta_record *r)
-{
-	static const int types[] = { KMETA_CONFIG_RECORD,
-		                     KMETA_TOPIC_RECORD,
-		                     KMETA_REMOVE_TOPIC_RECORD,
-		                     KMETA_FENCE_BROKER_RECORD,
-		                     KMETA_UNFENCE_BROKER_RECORD,
-		                     KMETA_BROKER_REGISTRATION_CHANGE_RECORD,
-		                     KMETA_UNREGISTER_BROKER_RECORD,
-		                     KMETA_USER_SCRAM_CREDENTIAL_RECORD,
-		                     KMETA_REMOVE_USER_SCRAM_CREDENTIAL_RECORD };
-	struct kmeta_finding ignored; /* the checks of the log report damage */
-
-	for (size_t i = 0; i < sizeof(types) / sizeof(*types); i++)
-		if (r->type == types[i])
-			return kmeta_decode(&k->dialect, r, &k->fields, &ignored) != KMETA_OK ||
-			       look_back_at_fields(k, types[i]);
-	return true;
-}
+static const uint64_t looked_back_types =
+	TYPE_BIT(CONFIG) | TYPE_BIT(TOPIC) | TYPE_BIT(REMOVE_TOPIC) | TYPE_BIT(FENCE_BROKER) |
+	TYPE_BIT(UNFENCE_BROKER) | TYPE_BIT(BROKER_REGISTRATION_CHANGE) |
+	TYPE_BIT(UNREGISTER_BROKER) | TYPE_BIT(USER_SCRAM_CREDENTIAL) |
+	TYPE_BIT(REMOVE_USER_SCRAM_CREDENTIAL);
 
 static bool take_what_was_missed(struct look_back *k)
 {
@@ -281,19 +266,6 @@ static bool take_what_was_missed(struct look_back *k)
 		k->users = own;
 	}
 	return room;
-}
-
-static bool look_back_at_batch(struct look_back *k, const struct kmeta_batch *batch)
-{
-	struct kmeta_finding ignored;
-	struct kmeta_cursor cursor = { 0 };
-	struct kmeta_record r;
-
-	while (kmeta_batch_next(batch, &cursor, &r, &ignored) == KMETA_OK)
-		if (!r.control && r.offset < k->image->moment.end_offset &&
-		    !look_back_at_record(k, &r))
-			return false;
-	return true;
 }
 
 static bool has_topic_settings(const struct kmeta_image *image)
@@ -326,31 +298,22 @@ bool old_settings_look_back(struct kmeta_image *image, const char *directory, co
 	const struct kmeta_range offsets = { base > RECORDS_LOOKED_BACK ? base - RECORDS_LOOKED_BACK
 		                                                        : 0,
 		                             image->moment.end_offset };
-	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &offsets };
-	struct look_back k = { .image = image, .fresh.seed = image->seed };
-	struct kmeta_source *source = NULL;
-	struct kmeta_finding why;
-	struct kmeta_batch batch;
-	enum kmeta_status status;
+	struct log_walk w = { .path = directory, .window.offsets = &offsets, .release = dialect };
+	struct look_back k = { .image = image, .fresh.seed = image->seed, .fields = &w.fields };
 	bool room;
 
-	if (!(has_topic_settings(image) || (image->past.has_base && has_fenced_broker(image))) ||
-	    !kmeta_dialect_init(&k.dialect, dialect))
+	if (!has_topic_settings(image) && !(image->past.has_base && has_fenced_broker(image)))
 		return true;
 	k.seen = kmeta_image_new();
 	room = k.seen;
-	status = kmeta_source_open(&source, directory, &window, &why);
-	while (room && status != KMETA_FAILED &&
-	       (status = kmeta_source_next(source, &batch, &why)) != KMETA_END)
-		if (status == KMETA_OK && !source_take_no_ops(source, NULL))
-			room = look_back_at_batch(&k, &batch);
-	room = room && take_what_was_missed(&k);
-	kmeta_source_close(source);
+	while (room && log_walk_next(&w, looked_back_types))
+		if (w.record.offset < image->moment.end_offset)
+			room = look_back_at_fields(&k, w.record.type);
+	room = log_walk_close(&w) && room && take_what_was_missed(&k);
 	kmeta_image_free(k.seen);
 	kmeta_image_free(k.missed);
 	kmeta_image_free(k.users);
-	kmeta_fields_release(&k.fields);
 	kmeta_image_free(k.recorded);
 	byte_set_release(&k.fresh);
-	return room && (status != KMETA_FAILED || why.code != KMETA_OUT_OF_MEMORY);
+	return room;
 }

@@ -4,6 +4,7 @@
 
 #include <sys/param.h>
 
+#include "core/log/log_walk.h"
 #include "core/log/source.h"
 
 enum {
@@ -15,19 +16,15 @@ enum {
 static struct log_mark find_timed_batch(const char *path, struct kmeta_range offsets,
                                         struct kmeta_range times)
 {
-	const struct kmeta_source_options wanted = { .size = sizeof(wanted),
-		                                     .offsets = &offsets,
-		                                     .times = &times,
-		                                     .flags = SOURCE_BY_INDEX };
-	struct kmeta_finding ignored; /* whoever reads the records reports it */
-	struct kmeta_source *source = NULL;
-	struct kmeta_batch batch;
-	enum kmeta_status status = source_open_asking(&source, path, &wanted, NULL, &ignored);
+	struct log_walk w = {
+		.path = path,
+		.window = { .offsets = &offsets, .times = &times, .flags = SOURCE_BY_INDEX }
+	};
+	const struct log_mark mark =
+		log_walk_batch(&w) ? log_mark_before(&w.batch) : LOG_MARK_UNKNOWN;
 
-	while (source && (status = kmeta_source_next(source, &batch, &ignored)) == KMETA_DAMAGED)
-		continue;
-	kmeta_source_close(source);
-	return status == KMETA_OK ? log_mark_before(&batch) : LOG_MARK_UNKNOWN;
+	log_walk_close(&w);
+	return mark;
 }
 
 bool clock_step_find(struct clock_step *step, struct extent *log, int64_t time)

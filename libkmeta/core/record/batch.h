@@ -41,6 +41,8 @@ static inline bool batch_is_start(const struct kmeta_batch *batch)
 	       (batch->base_offset == 1 && !(batch->attributes & KMETA_BATCH_CONTROL));
 }
 
+#define TYPE_BIT(name) ((uint64_t)1 << KMETA_##name##_RECORD)
+
 /* Moves the cursor past usual metadata records before byte "end" whose types are among these bits. */
 void batch_skip_types(const struct kmeta_batch *batch, struct kmeta_cursor *cursor, size_t end,
                       uint64_t types);

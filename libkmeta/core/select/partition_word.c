@@ -9,9 +9,8 @@
 #include "core/base/port.h"
 #include "core/base/table.h"
 #include "core/base/typed.h"
+#include "core/log/log_walk.h"
 #include "core/log/logdir.h"
-#include "core/log/source.h"
-#include "core/record/batch.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
 #include "kmeta/select.h"
@@ -44,8 +43,6 @@ struct name_search {
 	size_t open;                    /* how many words may still be partitions */
 	struct kmeta_topics *topics;    /* only those of "by_topic" */
 	bool has_topics;
-	struct kmeta_dialect dialect;
-	struct kmeta_fields fields;
 	struct kmeta_buffer word;
 };
 
@@ -93,73 +90,49 @@ static void meet_topic_name(struct name_search *s, struct kmeta_bytes topic)
 	}
 }
 
-static void meet_partition_record(struct name_search *s)
+static void meet_partition_record(struct name_search *s, const struct kmeta_fields *fields)
 {
 	const struct kmeta_bytes topic =
-		kmeta_topics_name(s->topics, fields_bytes(&s->fields, "topicId").data);
+		kmeta_topics_name(s->topics, fields_bytes(fields, "topicId").data);
 	struct partition_word *name;
 
 	if (!topic.data)
 		return;
 	buffer_set(&s->word, topic);
-	buffer_label(&s->word, "-", fields_integer(&s->fields, "partitionId", -1));
+	buffer_label(&s->word, "-", fields_integer(fields, "partitionId", -1));
 	name = name_with_word(s, kmeta_buffer_bytes(&s->word));
 	if (name)
 		name->exists = true;
 }
 
 /* A config may be the only trace of a topic that was deleted before the oldest snapshot. */
-static void search_record_for_names(struct name_search *s, const struct kmeta_record *record)
+static void search_record_for_names(struct name_search *s, const struct kmeta_record *record,
+                                    const struct kmeta_fields *fields)
 {
-	struct kmeta_finding ignored; /* the command reports it */
-
-	if (record->control || kmeta_decode(&s->dialect, record, &s->fields, &ignored) != KMETA_OK)
-		return;
 	if (record->type == KMETA_TOPIC_RECORD) {
-		const struct kmeta_bytes topic = fields_bytes(&s->fields, "name");
+		const struct kmeta_bytes topic = fields_bytes(fields, "name");
 
 		meet_topic_name(s, topic);
 		if (topic.size && is_sought_topic(s, topic))
-			s->has_topics |= kmeta_topics_learn(s->topics, record, &s->fields);
+			s->has_topics |= kmeta_topics_learn(s->topics, record, fields);
 	} else if (record->type == KMETA_PARTITION_RECORD) {
-		meet_partition_record(s);
+		meet_partition_record(s, fields);
 	} else if (record->type == KMETA_CONFIG_RECORD &&
-	           fields_integer(&s->fields, "resourceType", 0) == RESOURCE_TOPIC) {
-		meet_topic_name(s, fields_bytes(&s->fields, "resourceName"));
-	}
-}
-
-static void search_batch_for_names(struct name_search *s, const struct kmeta_batch *batch)
-{
-	enum { NAMING = 1 << KMETA_TOPIC_RECORD | 1 << KMETA_CONFIG_RECORD };
-	struct kmeta_finding ignored; /* the command reports it */
-	struct kmeta_cursor cursor = { 0 };
-	struct kmeta_record record;
-
-	for (;;) {
-		batch_skip_types(batch, &cursor, batch->records.size,
-		                 ~(NAMING | (uint64_t)s->has_topics << KMETA_PARTITION_RECORD));
-		if (kmeta_batch_next(batch, &cursor, &record, &ignored) != KMETA_OK)
-			return;
-		search_record_for_names(s, &record);
+	           fields_integer(fields, "resourceType", 0) == RESOURCE_TOPIC) {
+		meet_topic_name(s, fields_bytes(fields, "resourceName"));
 	}
 }
 
 static void search_path_for_names(struct name_search *s, const char *path)
 {
-	struct kmeta_finding ignored; /* the command reports it */
-	struct kmeta_source *source = NULL;
-	struct kmeta_batch batch;
-	enum kmeta_status status = KMETA_END;
+	const uint64_t naming = TYPE_BIT(TOPIC) | TYPE_BIT(CONFIG);
+	struct log_walk w = { .path = path };
 
-	if (s->open && !path_is_read_once(path) && kmeta_dialect_init(&s->dialect, NULL))
-		status = kmeta_source_open(&source, path, NULL, &ignored);
-	while (s->open && (status == KMETA_OK || status == KMETA_DAMAGED)) {
-		status = kmeta_source_next(source, &batch, &ignored);
-		if (status == KMETA_OK && !source_take_no_ops(source, NULL))
-			search_batch_for_names(s, &batch);
-	}
-	kmeta_source_close(source);
+	if (path_is_read_once(path))
+		return;
+	while (s->open && log_walk_next(&w, naming | (s->has_topics ? TYPE_BIT(PARTITION) : 0)))
+		search_record_for_names(s, &w.record, &w.fields);
+	log_walk_close(&w);
 }
 
 /* The newest snapshot mostly ends the search. The log has the topics of those after the oldest. */
@@ -202,6 +175,5 @@ void partition_words_look_up(struct partition_word *names, size_t count, const c
 	table_release(&s.by_word);
 	table_release(&s.by_topic);
 	kmeta_topics_free(s.topics);
-	kmeta_fields_release(&s.fields);
 	kmeta_buffer_release(&s.word);
 }

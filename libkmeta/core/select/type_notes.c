@@ -3,10 +3,9 @@
 #include "core/select/type_notes.h"
 
 #include "core/base/buffer.h"
+#include "core/record/batch.h"
 #include "core/record/kind.h"
 #include "core/select/filter.h"
-
-#define TYPE_BIT(name) ((uint64_t)1 << KMETA_##name##_RECORD)
 
 static const struct {
 	uint64_t replaced, successor;

@@ -5,6 +5,7 @@
 #include "cluster/state/image.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/log/log_walk.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
 
@@ -40,56 +41,28 @@ static enum kmeta_status note_setting(struct left_behind *l, const struct kmeta_
 	return kmeta_image_apply(l->set, batch, record, fields, NULL, NULL, why);
 }
 
-struct look {
-	struct left_behind *l;
-	struct kmeta_range offsets;
-	struct kmeta_dialect dialect;
-	struct kmeta_fields fields;
-	struct kmeta_buffer key;
-};
-
 /* Ignores damage, which the check of the log has reported. */
-static enum kmeta_status look_at_batch(struct look *k, const struct kmeta_batch *batch,
-                                       struct kmeta_finding *why)
-{
-	struct kmeta_cursor cursor = { 0 };
-	struct kmeta_record record;
-	enum kmeta_status status;
-
-	while ((status = kmeta_batch_next(batch, &cursor, &record, why)) == KMETA_OK) {
-		if (record.control || record.type != KMETA_CONFIG_RECORD ||
-		    record.offset < k->offsets.first || record.offset > k->offsets.last ||
-		    kmeta_decode(&k->dialect, &record, &k->fields, why) != KMETA_OK)
-			continue;
-		status = note_setting(k->l, batch, &record, &k->fields, &k->key, why);
-		if (status != KMETA_OK)
-			return status;
-	}
-	return status == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
-}
-
 enum kmeta_status left_behind_look(struct left_behind *l, const char *directory,
                                    struct kmeta_range offsets, const char *dialect,
                                    struct kmeta_finding *why)
 {
-	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &offsets };
-	struct look k = { .l = l, .offsets = offsets };
-	struct kmeta_source *source = NULL;
-	struct kmeta_batch batch;
-	enum kmeta_status status;
+	struct log_walk w = { .path = directory, .window.offsets = &offsets, .release = dialect };
+	struct kmeta_buffer key = { 0 };
+	enum kmeta_status status = KMETA_OK;
 
 	l->set = kmeta_image_new();
-	if (!l->set || !kmeta_dialect_init(&k.dialect, dialect))
+	if (!l->set)
 		return finding_memory(why);
-	status = kmeta_source_open(&source, directory, &window, why);
-	while (status != KMETA_FAILED &&
-	       (status = kmeta_source_next(source, &batch, why)) != KMETA_END)
-		if (status == KMETA_OK)
-			status = look_at_batch(&k, &batch, why);
-	kmeta_source_close(source);
-	kmeta_fields_release(&k.fields);
-	kmeta_buffer_release(&k.key);
-	return status == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
+	while (status != KMETA_FAILED && log_walk_next(&w, TYPE_BIT(CONFIG)))
+		if (w.record.offset >= offsets.first && w.record.offset <= offsets.last)
+			status = note_setting(l, &w.batch, &w.record, &w.fields, &key, why);
+	if (w.status == KMETA_FAILED) {
+		*why = w.why;
+		finding_detach(why, directory);
+	}
+	log_walk_close(&w);
+	kmeta_buffer_release(&key);
+	return status == KMETA_FAILED || w.status == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
 }
 
 bool left_behind_is(const struct left_behind *l, const struct kmeta_entity *entity)

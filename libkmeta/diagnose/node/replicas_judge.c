@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* replicas_judge.c: decides which topic has each name, and which of its folders are used. */
+#include "core/log/log_walk.h"
 #include "core/print/scalar.h"
 #include "core/record/batch.h"
 #include "core/record/decode.h"
@@ -7,44 +8,20 @@
 
 /* ---- deletions that the logs show ---- */
 
-static void take_removals(struct replicas *r, const struct kmeta_batch *batch,
-                          struct kmeta_dialect *dialect, struct kmeta_fields *fields)
-{
-	struct kmeta_cursor cursor = { 0 };
-	struct kmeta_record record;
-	struct kmeta_finding ignored; /* the load of the state reports it */
-
-	while (kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK)
-		if (!record.control && record.type == KMETA_REMOVE_TOPIC_RECORD &&
-		    kmeta_decode(dialect, &record, fields, &ignored) == KMETA_OK)
-			byte_set_add(&r->removed, fields_bytes(fields, "topicId"));
-}
-
 static void read_removals(struct replicas *r, const struct disk *log, int64_t state_end)
 {
-	struct kmeta_source *source = NULL;
-	struct kmeta_fields fields = { 0 };
-	struct kmeta_finding why = { 0 }; /* then the history is not complete */
-	struct kmeta_dialect dialect;
-	struct kmeta_batch batch;
-	enum kmeta_status status = KMETA_FAILED;
+	struct log_walk w = { .path = log->info.address };
 	int64_t next = 0;
 
-	if (log->files.segments.count && kmeta_dialect_init(&dialect, NULL))
-		status = kmeta_source_open(&source, log->info.address, NULL, &why);
-	while (status == KMETA_OK || status == KMETA_DAMAGED) {
-		status = kmeta_source_next(source, &batch, &why);
-		if (status != KMETA_OK)
-			continue;
-		next = batch.base_offset == next || (!next && batch_is_start(&batch))
-		               ? offset_after(batch.last_offset)
+	while (log->files.segments.count && log_walk_batch(&w)) {
+		next = w.batch.base_offset == next || (!next && batch_is_start(&w.batch))
+		               ? offset_after(w.batch.last_offset)
 		               : -1;
-		take_removals(r, &batch, &dialect, &fields);
+		while (log_walk_decoded(&w, TYPE_BIT(REMOVE_TOPIC)))
+			byte_set_add(&r->removed, fields_bytes(&w.fields, "topicId"));
 	}
-	r->has_all_history |= status == KMETA_END && next > 0 && next >= state_end;
-	r->removed.failed |= status == KMETA_FAILED && why.code == KMETA_OUT_OF_MEMORY;
-	kmeta_source_close(source);
-	kmeta_fields_release(&fields);
+	r->has_all_history |= w.status == KMETA_END && next > 0 && next >= state_end;
+	r->removed.failed |= !log_walk_close(&w);
 }
 
 /* A node that was away still has the topics whose removal the others have dropped with their old segments. */

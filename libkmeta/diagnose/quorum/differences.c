@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "core/base/finding.h"
+#include "core/log/log_walk.h"
 #include "diagnose/quorum/check_nodes.h"
 #include "diagnose/quorum/quorum.h"
 
@@ -13,15 +14,13 @@
 static bool read_batch_at(const struct kmeta_info *info, int64_t offset, struct kmeta_batch *batch)
 {
 	const struct kmeta_range only = { offset, offset };
-	const struct kmeta_source_options options = { .size = sizeof(options), .offsets = &only };
-	struct kmeta_source *source = NULL;
-	struct kmeta_finding ignored; /* the verdict has it */
-	const bool has =
-		info->segments && offset >= info->start_offset &&
-		kmeta_source_open(&source, info->address, &options, &ignored) == KMETA_OK &&
-		kmeta_source_next(source, batch, &ignored) == KMETA_OK;
+	struct log_walk w = { .path = info->address,
+		              .window.offsets = &only,
+		              .stops_at_damage = true };
+	const bool has = info->segments && offset >= info->start_offset && log_walk_batch(&w);
 
-	kmeta_source_close(source);
+	*batch = w.batch;
+	log_walk_close(&w);
 	return has;
 }
 

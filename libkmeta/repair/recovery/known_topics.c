@@ -7,13 +7,13 @@
 
 #include "cluster/state/walk.h"
 #include "core/base/path.h"
+#include "core/log/log_walk.h"
 #include "core/record/decode.h"
 #include "repair/recovery/recovery.h"
 
 struct known_topics {
 	struct byte_set seen;
 	struct kmeta_buffer *ids;
-	struct kmeta_fields fields;
 };
 
 static void know_topic(struct known_topics *k, struct kmeta_bytes id)
@@ -24,39 +24,16 @@ static void know_topic(struct known_topics *k, struct kmeta_bytes id)
 	buffer_add(k->ids, id.data, id.size);
 }
 
-static void know_topics_of_batch(struct known_topics *k, const struct kmeta_batch *batch,
-                                 struct kmeta_dialect *dialect)
-{
-	struct kmeta_cursor cursor = { 0 };
-	struct kmeta_record record;
-	struct kmeta_finding ignored;
-
-	while (kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK)
-		if (!record.control &&
-		    (record.type == KMETA_TOPIC_RECORD ||
-		     record.type == KMETA_REMOVE_TOPIC_RECORD) &&
-		    kmeta_decode(dialect, &record, &k->fields, &ignored) == KMETA_OK)
-			know_topic(k, fields_bytes(&k->fields, "topicId"));
-}
-
 /* A topic that cannot be read stays unknown, which errs towards a refusal. */
 static void know_topics_of_path(struct known_topics *k, const char *path)
 {
-	struct kmeta_source *source = NULL;
-	struct kmeta_finding why = { 0 };
-	struct kmeta_dialect dialect;
-	struct kmeta_batch batch;
-	enum kmeta_status status = KMETA_END;
+	struct log_walk w = { .path = path };
 
-	if (!path_is_read_once(path) && kmeta_dialect_init(&dialect, NULL))
-		status = kmeta_source_open(&source, path, NULL, &why);
-	while (status == KMETA_OK || status == KMETA_DAMAGED) {
-		status = kmeta_source_next(source, &batch, &why);
-		if (status == KMETA_OK)
-			know_topics_of_batch(k, &batch, &dialect);
-	}
-	k->ids->failed |= status == KMETA_FAILED && why.code == KMETA_OUT_OF_MEMORY;
-	kmeta_source_close(source);
+	if (path_is_read_once(path))
+		return;
+	while (log_walk_next(&w, TYPE_BIT(TOPIC) | TYPE_BIT(REMOVE_TOPIC)))
+		know_topic(k, fields_bytes(&w.fields, "topicId"));
+	k->ids->failed |= !log_walk_close(&w);
 }
 
 static void know_topics_of_disk(struct known_topics *k, const struct disk *disk)
@@ -88,6 +65,5 @@ void recovery_list_known_topics(const struct recovery *s, struct kmeta_buffer *i
 	array_sort(ids->at, ids->size / IMAGE_ID, IMAGE_ID, known_id_order);
 	ids->failed |= !topics || k.seen.failed;
 	free(topics);
-	kmeta_fields_release(&k.fields);
 	byte_set_release(&k.seen);
 }
