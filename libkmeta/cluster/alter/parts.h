@@ -7,6 +7,7 @@
 #include "cluster/state/image.h"
 #include "core/base/buffer.h"
 #include "core/base/byte_set.h"
+#include "core/base/map.h"
 
 enum alter_tool { ALTER_TOPICS, ALTER_CONFIGS, ALTER_ACLS, ALTER_TOOLS };
 
@@ -16,7 +17,7 @@ struct alter {
 	struct alter_script *script;
 	struct kmeta_buffer calls, checks; /* the bodies of the script's two functions */
 	struct kmeta_buffer summary;       /* the list of changes in its head */
-	struct table times;                /* of the changes that it takes back, by path */
+	struct map times;                  /* of the changes that it takes back, by path */
 	struct kmeta_buffer scratch;
 	struct pool texts;
 	struct byte_set touched; /* the names of the existing topics that calls change */

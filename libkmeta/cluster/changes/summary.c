@@ -141,7 +141,7 @@ void summary_release(struct summary *s)
 	kmeta_buffer_release(&s->text);
 	kmeta_buffer_release(&s->data);
 	table_release(&s->by_key);
-	table_release(&s->acls);
+	map_release(&s->acls);
 	pool_release(&s->pool);
 	free(s->entries);
 }

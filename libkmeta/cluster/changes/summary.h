@@ -6,6 +6,7 @@
 #include "cluster/changes/difference.h"
 #include "cluster/changes/group.h"
 #include "cluster/state/lag.h"
+#include "core/base/map.h"
 
 /* The first three match enum kmeta_change_kind. */
 enum summary_sign {
@@ -109,7 +110,7 @@ struct summary {
 	struct pool pool;
 	struct kmeta_buffer text, data,
 		values[2]; /* scratch; text.failed stands for all failures */
-	struct table acls; /* all ACLs by content, once one has changed */
+	struct map acls;   /* all ACLs by content, once one has changed */
 	struct summary_entry *counts[SUMMARY_COUNTS];
 	struct summary_topic {
 		struct summary_entry *entry;

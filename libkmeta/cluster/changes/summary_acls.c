@@ -6,28 +6,17 @@
 
 /* How many IDs have the same content in each state. */
 struct acl_copies {
-	struct kmeta_bytes content;
 	size_t counts[2];
 };
-
-static bool has_acl_content(const void *copies, const void *content)
-{
-	return !kmeta_bytes_compare(((const struct acl_copies *)copies)->content,
-	                            *(const struct kmeta_bytes *)content);
-}
 
 /* NULL: out of memory. */
 static struct acl_copies *copies_of_acl(struct summary *s, const struct item *acl)
 {
 	const struct kmeta_bytes content = { acl->value + IMAGE_FRAME + IMAGE_ID,
 		                             acl->value_size - IMAGE_FRAME - IMAGE_ID };
-	const uint64_t hash = table_hash(s->images[0]->seed, content.data, content.size);
-	struct acl_copies *copies = table_find(&s->acls, hash, has_acl_content, &content);
+	struct acl_copies *copies = map_get(&s->acls, content, sizeof(*copies));
 
-	if (!copies && (copies = summary_allocate(s, sizeof(*copies)))) {
-		*copies = (struct acl_copies){ .content = content };
-		s->text.failed |= !table_add(&s->acls, hash, copies);
-	}
+	s->text.failed |= !copies;
 	return copies;
 }
 
@@ -85,7 +74,7 @@ struct summary_entry *summary_add_acl(struct summary *s, const struct kmeta_chan
 {
 	struct summary_entry *removal;
 
-	if (!s->acls.count && !s->by_name)
+	if (!s->acls.table.count && !s->by_name)
 		count_acl_copies(s);
 	removal = change->before ? add_acl_side(s, 0, change->before) : NULL;
 	if (!change->after)

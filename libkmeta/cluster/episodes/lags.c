@@ -160,7 +160,8 @@ static struct lag_draft *find_lag(struct episodes *s, struct lag_drop drop)
 	struct lag_draft *unsure = newest_lag(s, true);
 
 	/* The first known shrink tells who the unknown ones just before it were about. */
-	if (unsure && !unsure->lag.links.count && draft_is_within(s, &unsure->draft, LINE_GAP))
+	if (unsure && !unsure->lag.links.table.count &&
+	    draft_is_within(s, &unsure->draft, LINE_GAP))
 		unsure->shared = drop;
 	for (size_t i = 0; i < s->lags_count; i++) {
 		const struct lag_drop shared = shared_by_drops(s->lags[i]->shared, drop);
@@ -230,7 +231,7 @@ static void note_unsure_growth(const struct episodes *s, struct lag_draft *l)
 
 	l->unsure -= MIN(l->unsure, count_unsure_changes(s));
 	l->was_unsure_long |= kmeta_time_span(l->unsure_since, s->event->last_time) > BRIEF;
-	if (l->lag.links.count || drop.follower < 0)
+	if (l->lag.links.table.count || drop.follower < 0)
 		return;
 	l->shared = drop;
 	lag_add(&l->lag, drop);

@@ -13,6 +13,7 @@
 #include "cluster/state/steps.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/base/map.h"
 #include "core/base/options.h"
 #include "core/base/path.h"
 #include "core/base/search.h"
@@ -81,14 +82,14 @@ struct counter {
 	const struct kmeta_fields *fields; /* of the current record */
 	struct kmeta_fields trial;
 	struct partition_layout layouts[2];
-	struct table topics, brokers, controllers;
+	struct table topics;
+	struct map brokers, controllers;
 	struct pool pool;                      /* of their values */
 	struct broker *recent[RECENT_BROKERS]; /* by the low bits of the id */
 	struct kmeta_seam seam;
 	struct release_support releases; /* that support the records from "replayed" on */
 	int64_t replayed;                /* the end offset of the newest checkpoint */
 	bool has_level;                  /* these set a metadata.version */
-	uint64_t seed;
 	struct stat_times times;
 	size_t types_capacity, last_type; /* the index of the last record's type */
 	struct kmeta_finding *why;
@@ -240,27 +241,15 @@ static bool count_topic(struct counter *c, const struct kmeta_record *record)
 
 /* ---- brokers ---- */
 
-static bool has_node_id(const void *value, const void *id)
-{
-	return *(const int32_t *)value == *(const int32_t *)id;
-}
-
 /*
  * Finds a broker or controller by its id, or adds one of "size" bytes, all zero. NULL: out of
  * memory.
  */
-static void *node_of(struct counter *c, struct table *nodes, int32_t id, size_t size)
+static void *node_of(struct map *nodes, int32_t id, size_t size)
 {
-	const uint64_t hash = table_hash(c->seed, &id, sizeof(id));
-	void *node = table_find(nodes, hash, has_node_id, &id);
+	void *node = map_get(nodes, MAP_KEY(id), size);
 
-	if (node)
-		return node;
-	node = pool_get(&c->pool, size);
-	if (!node)
-		return NULL;
-	memcpy(memset(node, 0, size), &id, sizeof(id));
-	return table_add(nodes, hash, node) ? node : NULL;
+	return node ? memcpy(node, &id, sizeof(id)) : NULL;
 }
 
 /* Returns the field with the broker that the record is about, or NULL. */
@@ -280,7 +269,7 @@ static struct broker *counter_of_broker(struct counter *c, int64_t id)
 	struct broker **recent = &c->recent[(size_t)id % RECENT_BROKERS];
 
 	if (!*recent || (*recent)->count.broker != id)
-		*recent = node_of(c, &c->brokers, (int32_t)id, sizeof(struct broker));
+		*recent = node_of(&c->brokers, (int32_t)id, sizeof(struct broker));
 	return *recent;
 }
 
@@ -315,7 +304,7 @@ static bool note_controller(struct counter *c, const struct kmeta_record *record
 	    record->type != KMETA_UNREGISTER_CONTROLLER_RECORD)
 		return true;
 	controller =
-		node_of(c, &c->controllers, (int32_t)fields_integer(c->fields, "controllerId", -1),
+		node_of(&c->controllers, (int32_t)fields_integer(c->fields, "controllerId", -1),
 	                sizeof(*controller));
 	if (controller)
 		controller->is_unready = !fields_integer(c->fields, "zkMigrationReady", 1);
@@ -669,15 +658,15 @@ static bool list_migration(struct counter *c)
 {
 	struct kmeta_stats *stats = c->stats;
 
-	stats->migrating_brokers = calloc(c->brokers.count + 1, sizeof(int32_t));
-	stats->unready_controllers = calloc(c->controllers.count + 1, sizeof(int32_t));
+	stats->migrating_brokers = calloc(c->brokers.table.count + 1, sizeof(int32_t));
+	stats->unready_controllers = calloc(c->controllers.table.count + 1, sizeof(int32_t));
 	if (!stats->migrating_brokers || !stats->unready_controllers)
 		return false;
-	FOR_EACH_VALUE (const struct broker, broker, &c->brokers)
+	FOR_EACH_VALUE (const struct broker, broker, &c->brokers.table)
 		if (broker->is_migrating)
 			stats->migrating_brokers[stats->migrating_brokers_count++] =
 				broker->count.broker;
-	FOR_EACH_VALUE (const struct controller, controller, &c->controllers)
+	FOR_EACH_VALUE (const struct controller, controller, &c->controllers.table)
 		if (controller->is_unready)
 			stats->unready_controllers[stats->unready_controllers_count++] =
 				controller->id;
@@ -690,10 +679,10 @@ static bool list_brokers(struct counter *c)
 {
 	struct kmeta_stats *stats = c->stats;
 
-	stats->brokers = calloc(c->brokers.count + 1, sizeof(*stats->brokers));
+	stats->brokers = calloc(c->brokers.table.count + 1, sizeof(*stats->brokers));
 	if (!stats->brokers)
 		return false;
-	FOR_EACH_VALUE (const struct broker, broker, &c->brokers)
+	FOR_EACH_VALUE (const struct broker, broker, &c->brokers.table)
 		if (broker_records(&broker->count))
 			stats->brokers[stats->brokers_count++] = broker->count;
 	qsort(stats->brokers, stats->brokers_count, sizeof(*stats->brokers), by_broker_records);
@@ -825,8 +814,8 @@ static void release_counter(struct counter *c)
 	}
 	pool_release(&c->pool);
 	table_release(&c->topics);
-	table_release(&c->brokers);
-	table_release(&c->controllers);
+	map_release(&c->brokers);
+	map_release(&c->controllers);
 	kmeta_fields_release(&c->trial);
 }
 
@@ -901,7 +890,6 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 	if (!c.stats)
 		return finding_memory(why);
 	c.space = &((struct whole_stats *)c.stats)->space;
-	c.seed = (uint64_t)(uintptr_t)c.stats;
 	*c.stats = (struct kmeta_stats){ .first_offset = -1,
 		                         .last_offset = -1,
 		                         .first_time = -1,

@@ -32,48 +32,24 @@ struct lag_link {
 
 /* ---- brokers and links. NULL: there is none, or memory ran out ---- */
 
-static uint64_t lag_hash(const struct lag *lag, const void *key, size_t size)
-{
-	return table_hash((uintptr_t)lag, key, size);
-}
-
-static bool is_lag_broker(const void *broker, const void *id)
-{
-	return ((const struct lag_broker *)broker)->id == *(const int32_t *)id;
-}
-
-static bool is_lag_link(const void *link, const void *drop)
-{
-	return !memcmp(&((const struct lag_link *)link)->drop, drop, sizeof(struct lag_drop));
-}
-
 static struct lag_broker *find_lag_broker(const struct lag *lag, int32_t id)
 {
-	return table_find(&lag->brokers, lag_hash(lag, &id, sizeof(id)), is_lag_broker, &id);
+	return map_find(&lag->brokers, MAP_KEY(id));
 }
 
 static struct lag_link *find_lag_link(const struct lag *lag, struct lag_drop drop)
 {
-	return table_find(&lag->links, lag_hash(lag, &drop, sizeof(drop)), is_lag_link, &drop);
-}
-
-/* Adds zeroed memory that begins with its key. */
-static void *add_keyed(struct lag *lag, struct table *table, size_t size, const void *key,
-                       size_t key_size)
-{
-	void *value = pool_get(&lag->pool, size);
-
-	if (value && table_add(table, lag_hash(lag, key, key_size), value))
-		return memcpy(memset(value, 0, size), key, key_size);
-	lag->failed = true;
-	return NULL;
+	return map_find(&lag->links, MAP_KEY(drop));
 }
 
 static struct lag_broker *get_lag_broker(struct lag *lag, int32_t id)
 {
-	struct lag_broker *broker = find_lag_broker(lag, id);
+	struct lag_broker *broker = map_get(&lag->brokers, MAP_KEY(id), sizeof(*broker));
 
-	return broker ? broker : add_keyed(lag, &lag->brokers, sizeof(*broker), &id, sizeof(id));
+	if (broker)
+		broker->id = id;
+	lag->failed |= !broker;
+	return broker;
 }
 
 bool lag_add(struct lag *lag, struct lag_drop drop)
@@ -85,9 +61,12 @@ bool lag_add(struct lag *lag, struct lag_drop drop)
 		struct lag_broker *leader = get_lag_broker(lag, drop.leader),
 				  *follower = get_lag_broker(lag, drop.follower);
 
-		if (!leader || !follower ||
-		    !(link = add_keyed(lag, &lag->links, sizeof(*link), &drop, sizeof(drop))))
+		link = leader && follower ? map_get(&lag->links, MAP_KEY(drop), sizeof(*link))
+		                          : NULL;
+		lag->failed |= !link;
+		if (!link)
 			return false;
+		link->drop = drop;
 		link->leader = leader;
 		link->follower = follower;
 		leader->lost_followers++;
@@ -149,7 +128,7 @@ void lag_observe(struct lag *lag, const struct kmeta_image *image)
 	size_t wanted = 0;
 	bool has_suspect = false;
 
-	FOR_EACH_VALUE (const struct lag_broker, broker, &lag->brokers) {
+	FOR_EACH_VALUE (const struct lag_broker, broker, &lag->brokers.table) {
 		wanted += broker->leaders_ahead && !broker->is_in_sync;
 		has_suspect |= broker->lost_followers > 1;
 	}
@@ -163,11 +142,11 @@ void lag_observe(struct lag *lag, const struct kmeta_image *image)
 
 void lag_judge(struct lag *lag)
 {
-	FOR_EACH_VALUE (struct lag_broker, broker, &lag->brokers)
+	FOR_EACH_VALUE (struct lag_broker, broker, &lag->brokers.table)
 		broker->lost_running = broker->lost_healthy = 0;
-	FOR_EACH_VALUE (const struct lag_link, link, &lag->links)
+	FOR_EACH_VALUE (const struct lag_link, link, &lag->links.table)
 		link->leader->lost_running += !is_restarting(link);
-	FOR_EACH_VALUE (const struct lag_link, link, &lag->links)
+	FOR_EACH_VALUE (const struct lag_link, link, &lag->links.table)
 		link->leader->lost_healthy += does_well_elsewhere(link);
 }
 
@@ -233,7 +212,7 @@ static void note_keeping_up(struct lag *lag, const struct partition *p)
 /* It takes a pass over all partitions, which a clear case does not need. */
 static bool needs_to_know_who_keeps_up(const struct lag *lag)
 {
-	FOR_EACH_VALUE (const struct lag_link, link, &lag->links)
+	FOR_EACH_VALUE (const struct lag_link, link, &lag->links.table)
 		if (is_main_lag(link) && !blames_leader(link))
 			return true;
 	return false;
@@ -322,7 +301,7 @@ int32_t lag_other_suspect(const struct lag *lag, int32_t follower)
 
 void lag_list_culprits(const struct lag *lag, struct node_set *leaders, struct node_set *followers)
 {
-	FOR_EACH_VALUE (const struct lag_link, link, &lag->links)
+	FOR_EACH_VALUE (const struct lag_link, link, &lag->links.table)
 		if (link->drop.leader != NO_LEADER && blames_leader(link))
 			node_set_add(leaders, link->drop.leader);
 		else if (link->drop.leader != NO_LEADER ||
@@ -335,8 +314,7 @@ void lag_list_culprits(const struct lag *lag, struct node_set *leaders, struct n
 
 void lag_release(struct lag *lag)
 {
-	table_release(&lag->brokers);
-	table_release(&lag->links);
-	pool_release(&lag->pool);
+	map_release(&lag->brokers);
+	map_release(&lag->links);
 	*lag = (struct lag){ 0 };
 }

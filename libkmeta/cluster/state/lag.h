@@ -15,6 +15,7 @@
 #define KMETA_STATE_LAG_H
 
 #include "cluster/state/image.h"
+#include "core/base/map.h"
 #include "core/print/names.h"
 
 /* A running follower that is missing from the ISR of one of a leader's partitions. */
@@ -24,8 +25,7 @@ struct lag_drop {
 
 /* Begin with { 0 }. Its size depends only on the number of brokers. */
 struct lag {
-	struct table brokers, links;
-	struct pool pool;
+	struct map brokers, links;
 	bool failed; /* out of memory */
 };
 
