@@ -16,7 +16,7 @@ page:  ## write build/kmeta.html, which reads logs in a browser
 	@tools/setup page
 	$(AGAIN) their-sources
 	$(AGAIN) $(LIBRARIES) OUT=$(PAGE_OUT)/libraries CC='clang $(WASM)' CXX='clang++ $(WASM)' AR=llvm-ar CFLAGS='$(WASM_CFLAGS)'
-	$(AGAIN) OUT=$(PAGE_OUT) ONE=1 TOOLS='$(PAGE_TOOLS)' ROOMS='$(filter-out core/net repair/backup,$(ROOMS))' \
+	$(AGAIN) OUT=$(PAGE_OUT) ONE=1 TOOLS='$(PAGE_TOOLS)' ROOMS='$(filter-out live/%,$(ROOMS))' \
 	    CC='clang $(WASM)' AR=llvm-ar CFLAGS='$(WASM_CFLAGS) -fno-PIC' CPPFLAGS='$(WASM_SYSTEM)' LDFLAGS=$(WASM_LINK) \
 	    $(THEIR_HEADERS) $(WITHOUT_OTHER) LIBS='$(WASM_LIBS)' $(PAGE_OUT)/kmeta $(PAGE_OUT)/helper
 	@page/assemble $(PAGE_OUT) $(PAGE) "$(VERSION) $$(tools/commit)" $(FROM_SOURCE)

@@ -6,7 +6,7 @@
 #include "../common.h"
 #include "core/log/gaps.h"
 #include "core/log/logdir.h"
-#include "repair/backup/disk.h"
+#include "live/backup/disk.h"
 
 enum fetch_format { FETCH_TEXT, FETCH_JSON };
 

@@ -7,7 +7,7 @@
 
 #include "core/base/search.h"
 #include "fetch.h"
-#include "repair/backup/past.h"
+#include "live/backup/past.h"
 
 enum {
 	STEPS = 16,            /* the beginning of the copy moves by this part of --retain */

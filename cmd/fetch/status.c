@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "core/net/quorum.h"
 #include "core/print/scalar.h"
 #include "diagnose/node/properties.h"
 #include "fetch.h"
+#include "live/net/quorum.h"
 
 /*
  * A voter is in step if it had all of the log within this time, which is five times the fetch

@@ -6,9 +6,9 @@
  */
 #include "input.h"
 
-#include "core/net/jks.h"
-#include "core/net/responses.h"
-#include "core/net/settings.h"
+#include "live/net/jks.h"
+#include "live/net/responses.h"
+#include "live/net/settings.h"
 
 /* Reads the bytes, which must be part of the response. */
 static void check_inside(const struct wire *w, struct kmeta_bytes bytes)

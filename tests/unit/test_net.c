@@ -6,12 +6,12 @@
 #include <string.h>
 
 #include "core/base/property.h"
-#include "core/net/endpoints.h"
-#include "core/net/jaas.h"
-#include "core/net/packet.h"
-#include "core/net/responses.h"
-#include "core/net/scram.h"
-#include "core/net/settings.h"
+#include "live/net/endpoints.h"
+#include "live/net/jaas.h"
+#include "live/net/packet.h"
+#include "live/net/responses.h"
+#include "live/net/scram.h"
+#include "live/net/settings.h"
 
 #define BYTES(text) ((struct kmeta_bytes){ (const uint8_t *)(text), strlen(text) })
 
