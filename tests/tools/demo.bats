@@ -17,7 +17,7 @@ setup() {
 		case $* in
 		*show-*) seq 60 ;;
 		*left-out) [ -z "$LACKS" ] || echo "built without $LACKS" ;;
-		dump-only) seq -f '  CC   %g.o' 8 && ln -s "$KMETA_BIN" build/release ;;
+		kmeta-dump) seq -f '  CC   %g.o' 8 && ln -s "$KMETA_BIN" build/release ;;
 		all) seq -f '  CC   %g.o' 60 ;;
 		*) echo 'no compiler' && exit 1 ;;
 		esac

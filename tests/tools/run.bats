@@ -43,3 +43,11 @@ load ../cmd/support
 	run -0 "$project/tests/run" "$PWD/build" --one script "$PWD/piped"
 	[[ $output == *'FAIL: a sanitizer wrote '*'signed integer overflow'*'piped: 1 of 2 '* ]]
 }
+
+@test "make lib builds no command, and make kmeta-dump only the layers that dump links" {
+	run -0 env -u MAKEFLAGS -u SANITIZE make -C "$project" --dry-run OUT=out lib
+	[[ $output == *'AR   out/libkmeta.a'* && $output != *'CC   out/cmd/'* ]]
+	run -0 env -u MAKEFLAGS -u SANITIZE make -C "$project" --dry-run OUT=out kmeta-dump
+	[ "$(grep -o 'LD   [^"]*' <<<"$output")" = 'LD   out/kmeta-dump' ]
+	[ "$(grep -oP 'CC   out/libkmeta/\K\w+' <<<"$output" | sort -u | xargs)" = 'cluster core diagnose' ]
+}

@@ -80,3 +80,17 @@ set_up() {
 	run -0 env PATH="$PWD/bin" "$project/tools/library-versions" versions cc
 	[[ $output == 'skipped: '*micromamba ]]
 }
+
+@test "two runs take turns, and the second installs only what is still missing" {
+	command -v flock >/dev/null || skip "needs flock"
+	fake dpkg-query '[ "$4" = nettle-dev ] && [ ! -e installed ] || echo installed'
+	fake sudo 'exec "$@"'
+	fake apt-get 'echo "$5" >>calls; sleep 0.2; [ "$5" = update ] || touch installed'
+	# The lock is on the script, which a real run may hold meanwhile.
+	mkdir tools
+	cp "$project/tools/setup" tools
+	project=$PWD set_up build &
+	project=$PWD set_up build
+	wait $!
+	[ "$(xargs <calls)" = "update install" ]
+}
