@@ -7,6 +7,7 @@
 #include "common/output/absent.h"
 #include "common/output/stats.h"
 #include "core/log/source.h"
+#include "core/print/json_writer.h"
 #include "core/select/filter.h"
 #include "core/select/given_names.h"
 
@@ -48,120 +49,117 @@ static const struct command_option stat_options[] = {
 	ACCEPT_UNKNOWN_OPTION,
 };
 
-#define PUT(c, ...) kmeta_buffer_format(&(c)->common.out.buffer, __VA_ARGS__)
-
 /* ---- JSON ---- */
 
-static void put_json_lists(struct stat_command *c)
+static void put_json_rankings(struct kmeta_buffer *out, const struct kmeta_stats *s, size_t top)
 {
-	const struct kmeta_stats *s = c->stats;
+	IN_ARRAY (out, "types")
+		for (size_t i = 0; i < s->types_count; i++)
+			IN_OBJECT (out, NULL) {
+				const struct kmeta_schema *schema = s->types[i].schema;
 
-	PUT(c, ",\"types\":[");
-	for (size_t i = 0; i < s->types_count; i++) {
-		const struct kmeta_schema *schema = s->types[i].schema;
-
-		PUT(c, "%s{\"type\":", i ? "," : "");
-		if (schema)
-			PUT(c, "\"%s\",\"version\":%d", schema->name, schema->version);
-		else
-			PUT(c, "null,\"version\":null");
-		PUT(c, ",\"records\":%lld,\"bytes\":%lld}", (long long)s->types[i].count.records,
-		    (long long)s->types[i].count.bytes);
-	}
-	PUT(c, "],\"topics\":[");
-	for (size_t i = 0; i < s->topics_count && i < c->top; i++) {
-		PUT(c, "%s{\"topic\":", i ? "," : "");
-		kmeta_topic_json(&c->common.out.buffer, &s->topics[i]);
-		PUT(c, ",\"records\":%lld,\"bytes\":%lld}", (long long)s->topics[i].count.records,
-		    (long long)s->topics[i].count.bytes);
-	}
-	PUT(c, "],\"brokers\":[");
-	for (size_t i = 0; i < s->brokers_count && i < c->top; i++)
-		PUT(c,
-		    "%s{\"broker\":%d,\"registrations\":%lld,\"changes\":%lld,\"leaderships\":%lld}",
-		    i ? "," : "", s->brokers[i].broker, (long long)s->brokers[i].registrations,
-		    (long long)s->brokers[i].changes, (long long)s->brokers[i].leaderships);
-	PUT(c, "],\"checkpoints\":[");
-	for (size_t i = 0; i < s->checkpoints_count; i++)
-		PUT(c, "%s{\"endOffset\":%lld,\"epoch\":%d,\"bytes\":%lld}", i ? "," : "",
-		    (long long)s->checkpoints[i].end_offset, s->checkpoints[i].epoch,
-		    (long long)s->checkpoints[i].bytes);
-	PUT(c, "],\"batchSizes\":[");
-	for (size_t i = 0, n = 0; i < KMETA_STAT_SIZES; i++)
-		if (s->batch_sizes[i])
-			PUT(c, "%s{\"from\":%lld,\"batches\":%lld}", n++ ? "," : "", 1LL << i,
-			    (long long)s->batch_sizes[i]);
-	PUT(c, "],\"times\":[");
-	for (size_t i = 0, n = 0; i < KMETA_STAT_TIMES; i++)
-		if (s->times[i].records)
-			PUT(c, "%s{\"from\":%lld,\"records\":%lld,\"bytes\":%lld}", n++ ? "," : "",
-			    (long long)(s->time_start + (int64_t)i * s->time_width),
-			    (long long)s->times[i].records, (long long)s->times[i].bytes);
-	PUT(c, "]}\n");
+				member_text_or_null(out, "type", schema ? schema->name : NULL);
+				member_number_or_null(out, "version",
+				                      schema ? schema->version : -1);
+				member_number(out, "records", s->types[i].count.records);
+				member_number(out, "bytes", s->types[i].count.bytes);
+			}
+	IN_ARRAY (out, "topics")
+		for (size_t i = 0; i < s->topics_count && i < top; i++)
+			IN_OBJECT (out, NULL) {
+				kmeta_topic_json(member_key(out, "topic"), &s->topics[i]);
+				member_number(out, "records", s->topics[i].count.records);
+				member_number(out, "bytes", s->topics[i].count.bytes);
+			}
+	IN_ARRAY (out, "brokers")
+		for (size_t i = 0; i < s->brokers_count && i < top; i++)
+			IN_OBJECT (out, NULL) {
+				member_number(out, "broker", s->brokers[i].broker);
+				member_number(out, "registrations", s->brokers[i].registrations);
+				member_number(out, "changes", s->brokers[i].changes);
+				member_number(out, "leaderships", s->brokers[i].leaderships);
+			}
 }
 
-static void put_json_ids(struct stat_command *c, const char *key, const int32_t *ids, size_t count)
+static void put_json_lists(struct kmeta_buffer *out, const struct kmeta_stats *s)
 {
-	PUT(c, ",\"%s\":[", key);
-	for (size_t i = 0; i < count; i++)
-		PUT(c, "%s%d", i ? "," : "", ids[i]);
-	PUT(c, "]");
+	IN_ARRAY (out, "checkpoints")
+		for (size_t i = 0; i < s->checkpoints_count; i++)
+			IN_OBJECT (out, NULL) {
+				member_number(out, "endOffset", s->checkpoints[i].end_offset);
+				member_number(out, "epoch", s->checkpoints[i].epoch);
+				member_number(out, "bytes", s->checkpoints[i].bytes);
+			}
+	IN_ARRAY (out, "batchSizes")
+		for (size_t i = 0; i < KMETA_STAT_SIZES; i++)
+			if (s->batch_sizes[i])
+				IN_OBJECT (out, NULL) {
+					member_number(out, "from", INT64_C(1) << i);
+					member_number(out, "batches", s->batch_sizes[i]);
+				}
+	IN_ARRAY (out, "times")
+		for (size_t i = 0; i < KMETA_STAT_TIMES; i++)
+			if (s->times[i].records)
+				IN_OBJECT (out, NULL) {
+					member_number(out, "from",
+					              s->time_start + (int64_t)i * s->time_width);
+					member_number(out, "records", s->times[i].records);
+					member_number(out, "bytes", s->times[i].bytes);
+				}
 }
 
-static void put_json_migration(struct stat_command *c)
+static void put_json_migration(struct kmeta_buffer *out, const struct kmeta_stats *s)
 {
-	const struct kmeta_stats *s = c->stats;
-
 	if (s->migration_state < 0)
 		return;
-	PUT(c,
-	    ",\"zkMigration\":{\"state\":\"%s\",\"offset\":%lld,\"timestamp\":%lld,\"migratingBrokers\":%zu",
-	    stats_migration(s->migration_state), (long long)s->migration_offset,
-	    (long long)s->migration_time, s->migrating_brokers_count);
-	put_json_ids(c, "migratingBrokerIds", s->migrating_brokers, s->migrating_brokers_count);
-	put_json_ids(c, "unreadyControllerIds", s->unready_controllers,
-	             s->unready_controllers_count);
-	PUT(c, "}");
-}
-
-/* Returns the name of a release as JSON, or null if there is no such bound. */
-static const char *release_json(char text[32], size_t release, bool is_bound)
-{
-	const char *name = is_bound ? kmeta_release_name(release) : NULL;
-
-	if (name)
-		snprintf(text, 32, "\"%s\"", name);
-	return name ? text : "null";
+	IN_OBJECT (out, "zkMigration") {
+		member_text(out, "state", stats_migration(s->migration_state));
+		member_number(out, "offset", s->migration_offset);
+		member_number(out, "timestamp", s->migration_time);
+		member_count(out, "migratingBrokers", s->migrating_brokers_count);
+		member_ids(out, "migratingBrokerIds", s->migrating_brokers,
+		           s->migrating_brokers_count);
+		member_ids(out, "unreadyControllerIds", s->unready_controllers,
+		           s->unready_controllers_count);
+	}
 }
 
 static void put_json(struct stat_command *c)
 {
 	const struct kmeta_stats *s = c->stats;
 	const bool any = s->lowest_release <= s->highest_release;
-	char low[32], high[32];
-	const char *lowest = release_json(low, s->lowest_release, any);
-	const char *highest = release_json(high, s->highest_release,
-	                                   any && kmeta_release_name(s->highest_release + 1));
+	const bool has_highest = any && kmeta_release_name(s->highest_release + 1);
+	struct kmeta_buffer *out = &c->common.out.buffer;
 
-	PUT(c, "{\"address\":");
-	kmeta_string_json(&c->common.out.buffer, c->common.address);
-	PUT(c,
-	    ",\"files\":%lld,\"bytes\":%lld,\"batches\":%lld,\"compressedBatches\":%lld,\"records\":%lld,"
-	    "\"controlRecords\":%lld,\"firstOffset\":%lld,\"lastOffset\":%lld,\"firstTimestamp\":%lld,"
-	    "\"lastTimestamp\":%lld,\"firstEpoch\":%d,\"lastEpoch\":%d,\"leaderChanges\":%lld,"
-	    "\"metadataVersion\":%lld,\"lowestRelease\":%s,\"highestRelease\":%s,"
-	    "\"lowestMetadataVersion\":%lld,"
-	    "\"openTransaction\":%lld,\"largestBatch\":%lld,\"timeWidth\":%lld",
-	    (long long)s->files, (long long)s->bytes, (long long)s->batches,
-	    (long long)s->compressed_batches, (long long)s->records, (long long)s->control_records,
-	    (long long)s->first_offset, (long long)s->last_offset, (long long)s->first_time,
-	    (long long)s->last_time, s->first_epoch, s->last_epoch, (long long)s->leader_changes,
-	    (long long)s->metadata_version, lowest, highest, (long long)s->lowest_level,
-	    (long long)s->open_transaction, (long long)s->largest_batch, (long long)s->time_width);
-	if (s->needs_unstable)
-		PUT(c, ",\"needsUnstable\":true");
-	put_json_migration(c);
-	put_json_lists(c);
+	IN_JSON_LINE (out) {
+		member_text(out, "address", c->common.address);
+		member_number(out, "files", s->files);
+		member_number(out, "bytes", s->bytes);
+		member_number(out, "batches", s->batches);
+		member_number(out, "compressedBatches", s->compressed_batches);
+		member_number(out, "records", s->records);
+		member_number(out, "controlRecords", s->control_records);
+		member_number(out, "firstOffset", s->first_offset);
+		member_number(out, "lastOffset", s->last_offset);
+		member_number(out, "firstTimestamp", s->first_time);
+		member_number(out, "lastTimestamp", s->last_time);
+		member_number(out, "firstEpoch", s->first_epoch);
+		member_number(out, "lastEpoch", s->last_epoch);
+		member_number(out, "leaderChanges", s->leader_changes);
+		member_number(out, "metadataVersion", s->metadata_version);
+		member_text_or_null(out, "lowestRelease",
+		                    any ? kmeta_release_name(s->lowest_release) : NULL);
+		member_text_or_null(out, "highestRelease",
+		                    has_highest ? kmeta_release_name(s->highest_release) : NULL);
+		member_number(out, "lowestMetadataVersion", s->lowest_level);
+		member_number(out, "openTransaction", s->open_transaction);
+		member_number(out, "largestBatch", s->largest_batch);
+		member_number(out, "timeWidth", s->time_width);
+		member_if_true(out, "needsUnstable", s->needs_unstable);
+		put_json_migration(out, s);
+		put_json_rankings(out, s, c->top);
+		put_json_lists(out, s);
+	}
 }
 
 /* ---- the command line ---- */
@@ -202,7 +200,8 @@ static void print_statistics(struct stat_command *c)
 		return;
 	}
 	if (c->common.inputs_count > 1)
-		PUT(c, "%s%s:\n", c->sections++ ? "\n" : "", c->common.address);
+		buffer_format(&c->common.out.buffer, "%s%s:\n", c->sections++ ? "\n" : "",
+		              c->common.address);
 	stats_print_head(&text);
 	output_wrap(&c->common.out, start, STATS_LABEL);
 	stats_print_tables(&text);

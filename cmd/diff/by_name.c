@@ -4,6 +4,7 @@
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
 #include "core/print/entity.h"
+#include "core/print/json_writer.h"
 
 struct difference {
 	enum kmeta_change_kind change;
@@ -30,24 +31,31 @@ static void put_difference_text(struct kmeta_buffer *out, const struct differenc
 	buffer_char(out, '\n');
 }
 
+static void put_different_field(struct kmeta_buffer *out, const struct difference *x, int i)
+{
+	const char *name = x->after->fields[i].name;
+
+	if (x->change != KMETA_CHANGED) {
+		member_json(out, name, bytes_of(x->after->fields[i].json));
+		return;
+	}
+	IN_ARRAY (out, name) {
+		member_json(out, NULL, bytes_of(x->before->fields[i].json));
+		member_json(out, NULL, bytes_of(x->after->fields[i].json));
+	}
+}
+
 static void put_difference_json(struct kmeta_buffer *out, const struct difference *x)
 {
-	buffer_format(out, "{\"change\":\"%s\",\"entity\":\"%s\",\"key\":{\"path\":",
-	              kmeta_change_kind_name(x->change), kmeta_entity_kind_name(x->after->kind));
-	kmeta_string_json(out, x->after->path);
-	buffer_text(out, "},\"fields\":{");
-	for (unsigned left = x->fields; left; left &= left - 1) {
-		const int i = __builtin_ctz(left);
-
-		buffer_format(out, "%s\"%s\":", left == x->fields ? "" : ",",
-		              x->after->fields[i].name);
-		if (x->change == KMETA_CHANGED)
-			buffer_format(out, "[%s,%s]", x->before->fields[i].json,
-			              x->after->fields[i].json);
-		else
-			buffer_text(out, x->after->fields[i].json);
+	IN_JSON_LINE (out) {
+		member_text(out, "change", kmeta_change_kind_name(x->change));
+		member_text(out, "entity", kmeta_entity_kind_name(x->after->kind));
+		IN_OBJECT (out, "key")
+			member_text(out, "path", x->after->path);
+		IN_OBJECT (out, "fields")
+			for (unsigned left = x->fields; left; left &= left - 1)
+				put_different_field(out, x, __builtin_ctz(left));
 	}
-	buffer_text(out, "}}\n");
 }
 
 static void summarize_rows(struct diff *d, const struct difference *x)

@@ -7,6 +7,7 @@
 #include "cluster/changes/difference.h"
 #include "content.h"
 #include "core/base/wire.h"
+#include "core/print/json_writer.h"
 #include "core/record/decode.h"
 
 /* True if the other state has a topic of the same name with another id. */
@@ -27,9 +28,10 @@ static void put_change(struct diff *d, const struct kmeta_change *change)
 	struct kmeta_buffer *out = &d->common.out.buffer;
 
 	if (d->format == DIFF_JSON) {
-		kmeta_buffer_format(out, "{");
-		kmeta_change_json(out, change, d->ignored, d->common.flags);
-		kmeta_buffer_format(out, recreated ? ",\"recreated\":true}\n" : "}\n");
+		IN_JSON_LINE (out) {
+			kmeta_change_json(out, change, d->ignored, d->common.flags);
+			member_if_true(out, "recreated", recreated);
+		}
 		return;
 	}
 	if (d->name_only) {
@@ -103,6 +105,20 @@ static bool see_change(void *context, const struct kmeta_change *change)
 	return output_drain(&d->common.out);
 }
 
+static void put_counts_json(struct diff *d, const char *name, size_t kind)
+{
+	struct kmeta_buffer *out = &d->common.out.buffer;
+
+	IN_JSON_LINE (out) {
+		member_text(out, "entity", name);
+		member_count(out, "added", d->counts[kind][KMETA_ADDED]);
+		member_count(out, "removed", d->counts[kind][KMETA_REMOVED]);
+		member_count(out, "changed", d->counts[kind][KMETA_CHANGED]);
+		if (kind == KMETA_PARTITION)
+			member_count(out, "onlyEpochsOrOrder", d->minor);
+	}
+}
+
 static void put_stat(struct diff *d)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
@@ -116,22 +132,17 @@ static void put_stat(struct diff *d)
 		if (!counts[KMETA_ADDED] && !counts[KMETA_REMOVED] && !counts[KMETA_CHANGED])
 			continue;
 		diff_heading(d);
-		if (d->format == DIFF_JSON)
-			kmeta_buffer_format(
-				out,
-				"{\"entity\":\"%s\",\"added\":%zu,\"removed\":%zu,\"changed\":%zu",
-				name, counts[KMETA_ADDED], counts[KMETA_REMOVED],
-				counts[KMETA_CHANGED]);
-		else
-			kmeta_buffer_format(out, "%-13s %zu added, %zu removed, %zu changed", name,
-			                    counts[KMETA_ADDED], counts[KMETA_REMOVED],
-			                    counts[KMETA_CHANGED]);
-		if (k == KMETA_PARTITION && d->format == DIFF_JSON)
-			kmeta_buffer_format(out, ",\"onlyEpochsOrOrder\":%zu", d->minor);
-		else if (k == KMETA_PARTITION && d->minor)
+		if (d->format == DIFF_JSON) {
+			put_counts_json(d, name, k);
+			continue;
+		}
+		kmeta_buffer_format(out, "%-13s %zu added, %zu removed, %zu changed", name,
+		                    counts[KMETA_ADDED], counts[KMETA_REMOVED],
+		                    counts[KMETA_CHANGED]);
+		if (k == KMETA_PARTITION && d->minor)
 			kmeta_buffer_format(out, " (%zu only in epochs or ISR/ELR order)",
 			                    d->minor);
-		kmeta_buffer_format(out, d->format == DIFF_JSON ? "}\n" : "\n");
+		buffer_char(out, '\n');
 	}
 }
 

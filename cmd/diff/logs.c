@@ -3,37 +3,41 @@
 
 #include <sys/param.h>
 
+#include "core/print/json_writer.h"
 #include "diff.h"
 
 static void put_place_json(struct diff *d, const char *name, const struct kmeta_batch *batch)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
 
-	kmeta_buffer_format(out, ",\"%s\":{\"file\":", name);
-	kmeta_string_json(out, batch->file);
-	kmeta_buffer_format(
-		out,
-		",\"position\":%lld,\"baseOffset\":%lld,\"lastOffset\":%lld,\"epoch\":%d,\"crc\":%u}",
-		(long long)batch->position, (long long)batch->base_offset,
-		(long long)batch->last_offset, batch->epoch, batch->crc);
+	IN_OBJECT (out, name) {
+		member_text(out, "file", batch->file);
+		member_number(out, "position", batch->position);
+		member_number(out, "baseOffset", batch->base_offset);
+		member_number(out, "lastOffset", batch->last_offset);
+		member_number(out, "epoch", batch->epoch);
+		member_number(out, "crc", batch->crc);
+	}
 }
 
 static void put_logs_json(struct diff *d, const struct kmeta_logs *logs)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
 
-	kmeta_buffer_format(
-		out,
-		"{\"firstCommonOffset\":%lld,\"lastCommonOffset\":%lld,\"lastCommonEpoch\":%d,"
-		"\"endOffsets\":[%lld,%lld],\"differ\":%s",
-		(long long)logs->first_common, (long long)logs->last_common, logs->last_epoch,
-		(long long)logs->first_end, (long long)logs->second_end,
-		logs->differ ? "true" : "false");
-	if (logs->differ) {
-		put_place_json(d, "first", &logs->first);
-		put_place_json(d, "second", &logs->second);
+	IN_JSON_LINE (out) {
+		member_number(out, "firstCommonOffset", logs->first_common);
+		member_number(out, "lastCommonOffset", logs->last_common);
+		member_number(out, "lastCommonEpoch", logs->last_epoch);
+		IN_ARRAY (out, "endOffsets") {
+			member_number(out, NULL, logs->first_end);
+			member_number(out, NULL, logs->second_end);
+		}
+		member_bool(out, "differ", logs->differ);
+		if (logs->differ) {
+			put_place_json(d, "first", &logs->first);
+			put_place_json(d, "second", &logs->second);
+		}
 	}
-	kmeta_buffer_format(out, "}\n");
 }
 
 static void put_logs_text(struct diff *d, const struct kmeta_logs *logs)

@@ -2,6 +2,7 @@
 /* summary.c: prints the heading of a diff, and its summary. */
 #include "core/base/path.h"
 #include "core/print/color.h"
+#include "core/print/json_writer.h"
 #include "core/select/timestamp.h"
 #include "diff.h"
 
@@ -39,14 +40,6 @@ static void put_heading_side(struct diff *d, size_t side)
 	int64_t offset;
 	int32_t epoch;
 
-	if (d->format == DIFF_JSON) {
-		buffer_text(out, side ? ",\"to\":{\"input\":" : "{\"from\":{\"input\":");
-		kmeta_string_json(out, d->sides[side]->name);
-		buffer_format(out, ",\"offset\":%lld,\"timestamp\":%lld}%s",
-		              (long long)moment.end_offset, (long long)moment.timestamp,
-		              side ? "}" : "");
-		return;
-	}
 	buffer_text(out, side ? " -> " : "");
 	path += shared_directories(path, path_for_people(d->sides[!side]->path));
 	/* The file name of a snapshot would only repeat its offset. */
@@ -63,6 +56,22 @@ static void put_heading_side(struct diff *d, size_t side)
 		              form_time(moment.timestamp, d->common.flags | SHOW_FORMS).at);
 }
 
+static void put_heading_json(struct diff *d)
+{
+	struct kmeta_buffer *out = &d->common.out.buffer;
+
+	IN_JSON_LINE (out)
+		for (size_t side = 0; side < 2; side++)
+			IN_OBJECT (out, side ? "to" : "from") {
+				const struct kmeta_moment moment =
+					kmeta_image_moment(d->images[side]);
+
+				member_text(out, "input", d->sides[side]->name);
+				member_number(out, "offset", moment.end_offset);
+				member_number(out, "timestamp", moment.timestamp);
+			}
+}
+
 void diff_heading(struct diff *d)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
@@ -72,6 +81,10 @@ void diff_heading(struct diff *d)
 	d->needs_heading = false;
 	if (d->headings++ && d->format == DIFF_TEXT)
 		buffer_char(out, '\n');
+	if (d->format == DIFF_JSON) {
+		put_heading_json(d);
+		return;
+	}
 	put_heading_side(d, 0);
 	put_heading_side(d, 1);
 	buffer_char(out, '\n');

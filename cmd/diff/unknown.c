@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "core/base/entity_path.h"
+#include "core/print/json_writer.h"
 #include "diff.h"
 
 struct unknown_record {
@@ -52,26 +53,37 @@ static enum kmeta_status list_unknown_records(struct unknown_records *all, const
 	                             : KMETA_FAILED;
 }
 
+static void put_unknown_json(struct kmeta_buffer *out, const struct unknown_record *r, bool came,
+                             const char *raw)
+{
+	IN_JSON_LINE (out) {
+		member_text(out, "change", came ? "added" : "removed");
+		member_text(out, "entity", "unknown");
+		IN_OBJECT (out, "key")
+			member_number(out, "type", r->type);
+		IN_OBJECT (out, "fields") {
+			member_number(out, "version", r->version);
+			member_text(out, "raw", raw);
+		}
+	}
+}
+
 static void put_unknown_record(struct diff *d, const struct unknown_record *r, bool came)
 {
-	struct kmeta_buffer *out = &d->common.out.buffer;
+	struct kmeta_buffer *out = &d->common.out.buffer, raw = { 0 };
 
 	if (!diff_count(d, KMETA_ENTITY_KINDS, came ? KMETA_ADDED : KMETA_REMOVED))
 		return;
-	if (d->format == DIFF_JSON)
-		buffer_format(
-			out,
-			"{\"change\":\"%s\",\"entity\":\"unknown\",\"key\":{\"type\":%d},\"fields\":{\"version\":%d,\"raw\":\"",
-			came ? "added" : "removed", r->type, r->version);
-	else
-		buffer_format(out,
-		              "%c unknown record of type %d  version=%d raw=", came ? '+' : '-',
-		              r->type, r->version);
 	if (d->common.flags & KMETA_SHOW_SECRETS)
-		kmeta_base64(out, r->value);
+		kmeta_base64(&raw, r->value);
 	else
-		buffer_text(out, SECRET_HIDDEN);
-	buffer_text(out, d->format == DIFF_JSON ? "\"}}\n" : "\n");
+		buffer_text(&raw, SECRET_HIDDEN);
+	if (d->format == DIFF_JSON)
+		put_unknown_json(out, r, came, buffer_string(&raw));
+	else
+		buffer_format(out, "%c unknown record of type %d  version=%d raw=%s\n",
+		              came ? '+' : '-', r->type, r->version, buffer_string(&raw));
+	out->failed |= !buffer_close(&raw);
 	output_drain(&d->common.out);
 }
 

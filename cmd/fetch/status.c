@@ -3,7 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "core/print/scalar.h"
+#include "core/base/uuid.h"
+#include "core/print/json_writer.h"
 #include "diagnose/node/properties.h"
 #include "fetch.h"
 #include "live/net/quorum.h"
@@ -109,38 +110,39 @@ static void put_replica_json(struct fetch *f, const struct kmeta_quorum_status *
                              const struct kmeta_quorum_replica *r)
 {
 	struct kmeta_buffer *out = &f->common.out.buffer;
+	char directory[UUID_TEXT + 1] = "";
 
-	SAY(f, "{\"id\":%d,\"voter\":%s,\"leader\":%s,\"inStep\":%s", r->id,
-	    r->is_voter ? "true" : "false", r->is_voter && r->id == s->leader ? "true" : "false",
-	    is_in_step(s, r) ? "true" : "false");
+	if (knows_directory(r))
+		uuid_print(directory, r->directory);
+	member_number(out, "id", r->id);
+	member_bool(out, "voter", r->is_voter);
+	member_bool(out, "leader", r->is_voter && r->id == s->leader);
+	member_bool(out, "inStep", is_in_step(s, r));
 	member_number_or_null(out, "endOffset", r->end_offset);
 	member_number_or_null(out, "lag", lag_of(s, r));
 	member_number_or_null(out, "lastFetchTimestamp", r->last_fetch);
 	member_number_or_null(out, "lastCaughtUpTimestamp", r->last_caught_up);
-	if (knows_directory(r)) {
-		SAY(f, ",\"directoryId\":\"");
-		properties_put_uuid(out, r->directory);
-		SAY(f, "\"");
-	} else {
-		SAY(f, ",\"directoryId\":null");
-	}
+	member_text_or_null(out, "directoryId", directory);
 	member_text_or_null(out, "endpoints", r->endpoints);
-	SAY(f, "}");
 }
 
 static void print_status_json(struct fetch *f, const struct kmeta_quorum_status *s)
 {
-	SAY(f, "{\"leader\":%d,\"epoch\":%d", s->leader, s->epoch);
-	member_text_or_null(&f->common.out.buffer, "clusterId", s->cluster_id);
-	member_number_or_null(&f->common.out.buffer, "highWatermark", s->high_watermark);
-	member_number_or_null(&f->common.out.buffer, "leaderTimestamp", s->leader_time);
-	SAY(f, ",\"voters\":%zu,\"votersInStep\":%zu,\"replicas\":[", count_voters(s, false),
-	    count_voters(s, true));
-	for (size_t i = 0; i < s->count; i++) {
-		SAY(f, "%s", i ? "," : "");
-		put_replica_json(f, s, &s->replicas[i]);
+	struct kmeta_buffer *out = &f->common.out.buffer;
+
+	IN_JSON_LINE (out) {
+		member_number(out, "leader", s->leader);
+		member_number(out, "epoch", s->epoch);
+		member_text_or_null(out, "clusterId", s->cluster_id);
+		member_number_or_null(out, "highWatermark", s->high_watermark);
+		member_number_or_null(out, "leaderTimestamp", s->leader_time);
+		member_count(out, "voters", count_voters(s, false));
+		member_count(out, "votersInStep", count_voters(s, true));
+		IN_ARRAY (out, "replicas")
+			for (size_t i = 0; i < s->count; i++)
+				IN_OBJECT (out, NULL)
+					put_replica_json(f, s, &s->replicas[i]);
 	}
-	SAY(f, "]}\n");
 }
 
 /* ---- no leader ---- */
@@ -158,10 +160,11 @@ static void put_tried_addresses(struct fetch *f)
 			            : reason);
 			continue;
 		}
-		SAY(f, "%s{\"answers\":%s", n ? "," : "", answers ? "true" : "false");
-		member_text_or_null(&f->common.out.buffer, "address", address);
-		member_text_or_null(&f->common.out.buffer, "reason", reason);
-		SAY(f, "}");
+		IN_OBJECT (&f->common.out.buffer, NULL) {
+			member_bool(&f->common.out.buffer, "answers", answers);
+			member_text_or_null(&f->common.out.buffer, "address", address);
+			member_text_or_null(&f->common.out.buffer, "reason", reason);
+		}
 	}
 }
 
@@ -169,39 +172,60 @@ static const char logins_need_leader[] =
 	"authentication may be failing because there is no leader. A restarted controller loads "
 	"SCRAM users and ACLs only after an election";
 
+/* "message" is about the leader that a follower names, or NULL. */
+static void print_leaderless_json(struct fetch *f, const char *verdict, int32_t named,
+                                  const char *message)
+{
+	struct kmeta_buffer *out = &f->common.out.buffer;
+
+	IN_JSON_LINE (out) {
+		member_null(out, "leader");
+		member_text(out, "verdict", verdict);
+		if (message) {
+			member_number_or_null(out, "namedLeader", named);
+			member_text_or_null(out, "message", message);
+		}
+		IN_ARRAY (out, "addresses")
+			put_tried_addresses(f);
+	}
+}
+
 /* A follower may name a leader that has died, so this is no all-clear. */
 static void print_unreached_leader(struct fetch *f, int32_t leader, const char *message)
 {
+	char verdict[120];
+
 	f->common.different = true;
 	if (f->format != FETCH_JSON) {
 		SAY(f, "not checked: %s\n", message);
 		return;
 	}
-	SAY(f,
-	    "{\"leader\":null,\"verdict\":\"not checked: a follower names controller %d as the leader, which may be out of reach or down\"",
-	    leader);
-	member_number_or_null(&f->common.out.buffer, "namedLeader", leader);
-	member_text_or_null(&f->common.out.buffer, "message", message);
-	SAY(f, ",\"addresses\":[");
-	put_tried_addresses(f);
-	SAY(f, "]}\n");
+	snprintf(
+		verdict, sizeof(verdict),
+		"not checked: a follower names controller %d as the leader, which may be out of reach or down",
+		leader);
+	print_leaderless_json(f, verdict, leader, message);
 }
 
 static void print_no_leader(struct fetch *f, struct endpoints_tally t)
 {
-	if (f->format == FETCH_JSON)
-		SAY(f, "{\"leader\":null,\"verdict\":\"");
-	SAY(f, "no leader: %zu of %zu controllers responded; %s", t.answering, t.count,
-	    t.answering * 2 > t.count
-	            ? "an election is in progress, or the address list does not include all voters"
-	            : "a majority of voters is down or unreachable from this "
-	              "host");
+	struct kmeta_buffer verdict = { 0 };
+
+	buffer_format(
+		&verdict, "no leader: %zu of %zu controllers responded; %s", t.answering, t.count,
+		t.answering * 2 > t.count
+			? "an election is in progress, or the address list does not include all voters"
+			: "a majority of voters is down or unreachable from this host");
 	if (t.denying)
-		SAY(f, "%s%s", f->format == FETCH_JSON ? "; " : "\n", logins_need_leader);
-	SAY(f, f->format == FETCH_JSON ? "\",\"addresses\":[" : "\n");
-	put_tried_addresses(f);
-	if (f->format == FETCH_JSON)
-		SAY(f, "]}\n");
+		buffer_format(&verdict, "%s%s", f->format == FETCH_JSON ? "; " : "\n",
+		              logins_need_leader);
+	if (f->format == FETCH_JSON) {
+		print_leaderless_json(f, buffer_string(&verdict), -1, NULL);
+	} else {
+		SAY(f, "%s\n", buffer_string(&verdict));
+		put_tried_addresses(f);
+	}
+	f->common.out.buffer.failed |= !buffer_close(&verdict);
 	f->common.different = true;
 }
 

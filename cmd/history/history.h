@@ -56,7 +56,7 @@ enum kmeta_status history_leaders(struct history *h, struct kmeta_finding *why);
 
 /* ---- entities.c: functions that leaders.c uses as well ---- */
 
-/* Appends {"offset":5, and before that the address if there are several. */
+/* Appends the member "offset", and before that the address if there are several. */
 void history_put_json_offset(struct history *h, int64_t offset);
 
 /* Prints or keeps the line in the output's buffer. False: it was the last one. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/log/source.h"
+#include "core/print/json_writer.h"
 #include "core/print/line_parts.h"
 #include "core/record/batch.h"
 #include "core/select/filter.h"
@@ -17,11 +18,13 @@ static void put_leader_json(struct history *h, const struct kmeta_batch *batch,
 {
 	struct kmeta_buffer *out = &h->common.out.buffer;
 
-	history_put_json_offset(h, record->offset);
-	kmeta_buffer_format(out, "\"timestamp\":%lld,\"epoch\":%d,\"leader\":[%d,%d],\"voters\":",
-	                    (long long)record->timestamp, batch->epoch, h->leader, leader);
-	kmeta_field_json(out, fields, voters, 0);
-	kmeta_buffer_format(out, "}\n");
+	IN_JSON_LINE (out) {
+		history_put_json_offset(h, record->offset);
+		member_number(out, "timestamp", record->timestamp);
+		member_number(out, "epoch", batch->epoch);
+		member_ids(out, "leader", (const int32_t[]){ h->leader, leader }, 2);
+		kmeta_field_json(member_key(out, "voters"), fields, voters, 0);
+	}
 }
 
 static void put_leader_text(struct history *h, const struct kmeta_batch *batch,

@@ -5,7 +5,7 @@
 #include "../common/output/cause.h"
 #include "cluster/state/partial.h"
 #include "core/print/color.h"
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 #include "image.h"
 
 /* How many problems of one kind to print without --limit. */
@@ -165,19 +165,18 @@ static void put_problem_json(struct image *i, const struct kmeta_problem *proble
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
 
-	kmeta_buffer_format(out, "{\"severity\":\"%s\",\"code\":\"%s\",\"entity\":",
-	                    kmeta_severity_name(kmeta_problem_severity(problem->code)),
-	                    kmeta_problem_name(problem->code));
-	if (problem->path[0])
-		kmeta_string_json(out, problem->path);
-	else
-		kmeta_buffer_format(out, "null");
-	member_known(out, problem->since_before ? "sinceBefore" : "since", problem->since_offset);
-	member_known(out, "sinceTimestamp", problem->since_time);
-	member_text(out, "message", problem->message);
-	member_text(out, "next", problem->command);
-	member_text(out, "cause", kmeta_problem_cause_name(problem));
-	kmeta_buffer_format(out, "}\n");
+	IN_JSON_LINE (out) {
+		member_text(out, "severity",
+		            kmeta_severity_name(kmeta_problem_severity(problem->code)));
+		member_text(out, "code", kmeta_problem_name(problem->code));
+		member_text_or_null(out, "entity", problem->path);
+		member_known(out, problem->since_before ? "sinceBefore" : "since",
+		             problem->since_offset);
+		member_known(out, "sinceTimestamp", problem->since_time);
+		member_text(out, "message", problem->message);
+		member_text(out, "next", problem->command);
+		member_text(out, "cause", kmeta_problem_cause_name(problem));
+	}
 }
 
 static void put_json_summary(struct image *i, const size_t of[], const struct kmeta_causes *causes)
@@ -185,14 +184,16 @@ static void put_json_summary(struct image *i, const size_t of[], const struct km
 	struct kmeta_buffer *out = &i->common.out.buffer;
 	const struct kmeta_moment moment = kmeta_image_moment(i->state);
 
-	kmeta_buffer_format(out,
-	                    "{\"summary\":{\"endOffset\":%lld,\"timestamp\":%lld,\"errors\":%zu,"
-	                    "\"warnings\":%zu,\"notes\":%zu",
-	                    (long long)moment.end_offset, (long long)moment.timestamp,
-	                    of[KMETA_ERROR], of[KMETA_WARNING], of[KMETA_NOTE]);
-	cause_put_counts_json(out, i->counts);
-	causes_put_json(out, causes);
-	kmeta_buffer_format(out, "}}\n");
+	IN_JSON_LINE (out)
+		IN_OBJECT (out, "summary") {
+			member_number(out, "endOffset", moment.end_offset);
+			member_number(out, "timestamp", moment.timestamp);
+			member_count(out, "errors", of[KMETA_ERROR]);
+			member_count(out, "warnings", of[KMETA_WARNING]);
+			member_count(out, "notes", of[KMETA_NOTE]);
+			cause_put_counts_json(out, i->counts);
+			causes_put_json(out, causes);
+		}
 }
 
 /* ---- both formats ---- */

@@ -6,7 +6,7 @@
 
 #include "../common/output/cause.h"
 #include "cluster/problems/rule.h"
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 #include "image.h"
 
 /* In the order of the table. */
@@ -97,11 +97,12 @@ static void put_restart_paths(struct kmeta_buffer *out, const struct kmeta_resta
 		out->failed |= path.failed;
 		if (path.failed)
 			break;
-		buffer_text(out, !json ? " " : n ? "," : "");
-		if (json)
-			kmeta_string_json(out, path.at);
-		else
+		if (json) {
+			member_text(out, NULL, path.at);
+		} else {
+			buffer_char(out, ' ');
 			kmeta_shell_word(out, bytes_of(path.at));
+		}
 	}
 	kmeta_buffer_release(&path);
 }
@@ -110,22 +111,23 @@ static void put_restart_json(struct image *i, const char *who, const struct kmet
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
 
-	buffer_text(out, "{\"who\":");
-	kmeta_string_json(out, who);
-	member_known(out, "broker", r->broker);
-	if (r->rack)
-		member_text(out, "rack", r->rack);
-	buffer_format(out, ",\"safe\":%s,\"down\":%s", r->is_safe ? "true" : "false",
-	              r->is_down ? "true" : "false");
-	for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS; e++) {
-		buffer_format(out, ",\"%s\":{\"count\":%zu,\"first\":[", e->key,
-		              r->effects[e->effect].count);
-		put_restart_paths(out, &r->effects[e->effect], true);
-		buffer_text(out, "]}");
+	IN_JSON_LINE (out) {
+		member_text(out, "who", who);
+		member_known(out, "broker", r->broker);
+		if (r->rack)
+			member_text(out, "rack", r->rack);
+		member_bool(out, "safe", r->is_safe);
+		member_bool(out, "down", r->is_down);
+		for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS; e++)
+			IN_OBJECT (out, e->key) {
+				member_count(out, "count", r->effects[e->effect].count);
+				IN_ARRAY (out, "first")
+					put_restart_paths(out, &r->effects[e->effect], true);
+			}
+		member_number(out, "endOffset", kmeta_image_moment(i->state).end_offset);
+		member_number(out, "age", age_of_state(i));
+		member_number(out, "assumedMinIsr", i->min_isr);
 	}
-	buffer_format(out, ",\"endOffset\":%lld,\"age\":%lld,\"assumedMinIsr\":%d}\n",
-	              (long long)kmeta_image_moment(i->state).end_offset,
-	              (long long)age_of_state(i), i->min_isr);
 }
 
 static void put_restart_reason(struct kmeta_buffer *out, const char *who, const struct effect *e,

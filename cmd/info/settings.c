@@ -2,7 +2,7 @@
 /* settings.c: prints whether Kafka takes settings, where no disk is judged with them. */
 #include "core/base/path.h"
 #include "core/base/quote.h"
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 #include "diagnose/check/config_verdict.h"
 #include "info.h"
 
@@ -87,26 +87,21 @@ static void print_settings_text(struct info *i, const struct settings_answer *a)
 static void print_settings_json(struct info *i, const struct settings_answer *a)
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
-	const char *comma = "";
 
-	scalar_after(out, "{\"settings\":{\"file\":", bytes_of(a->config->name));
-	buffer_format(out, ",\"accepted\":%s,\"releases\":[", a->obstacle ? "false" : "true");
-	for (int release = KAFKA_PRODUCTION; release < KAFKA_RELEASES; release++)
-		if (a->taking & RELEASE_ONLY(release)) {
-			buffer_format(out, "%s\"%s\"", comma, release_series(release));
-			comma = ",";
-		}
-	buffer_text(out, "],\"findings\":[");
-	for (size_t n = 0; n < a->findings.count; n++) {
-		buffer_format(out, "%s{\"code\":\"%s\",\"message\":", n ? "," : "",
-		              kmeta_code_name(a->findings.at[n].code));
-		scalar_string(out, bytes_of(a->findings.at[n].message));
-		buffer_char(out, '}');
-	}
-	scalar_after(out, "],\"verdict\":", kmeta_buffer_bytes(&a->verdict));
-	buffer_text(out, ",\"steps\":");
+	member_text(out, "file", a->config->name);
+	member_bool(out, "accepted", !a->obstacle);
+	IN_ARRAY (out, "releases")
+		for (int release = KAFKA_PRODUCTION; release < KAFKA_RELEASES; release++)
+			if (a->taking & RELEASE_ONLY(release))
+				member_text(out, NULL, release_series(release));
+	IN_ARRAY (out, "findings")
+		for (size_t n = 0; n < a->findings.count; n++)
+			IN_OBJECT (out, NULL) {
+				member_text(out, "code", kmeta_code_name(a->findings.at[n].code));
+				member_text(out, "message", a->findings.at[n].message);
+			}
+	member_bytes(out, "verdict", kmeta_buffer_bytes(&a->verdict));
 	plan_put_json(out, &i->plan);
-	buffer_text(out, "}}\n");
 }
 
 static void print_settings_alone(struct info *i, const struct config *config, bool only_refusal)
@@ -121,7 +116,12 @@ static void print_settings_alone(struct info *i, const struct config *config, bo
 	    (!only_refusal || a.unmounted || a.findings.severities[KMETA_ERROR])) {
 		write_settings_verdict(&a);
 		advise_on_settings(&i->plan, &a);
-		(i->format == PLAN_AS_JSON ? print_settings_json : print_settings_text)(i, &a);
+		if (i->format == PLAN_AS_JSON)
+			IN_JSON_LINE (&i->common.out.buffer)
+				IN_OBJECT (&i->common.out.buffer, "settings")
+					print_settings_json(i, &a);
+		else
+			print_settings_text(i, &a);
 		i->outputs++;
 	}
 	i->common.different |= a.obstacle != NULL;

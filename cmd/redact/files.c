@@ -15,6 +15,7 @@
 #include "core/base/file_names.h"
 #include "core/base/path.h"
 #include "core/log/gaps.h"
+#include "core/print/json_writer.h"
 #include "diagnose/node/identity.h"
 #include "redact.h"
 
@@ -386,11 +387,15 @@ static enum kmeta_status mark_backup(struct redact *r, const char *from, struct 
 	const bool has_room = gaps_read(&gaps, from);
 	enum kmeta_status status;
 
-	buffer_text(&text, "{\"redacted\":true,\"gaps\":[");
-	for (size_t i = 0; i < gaps.count; i++)
-		buffer_format(&text, "%s{\"firstOffset\":%lld,\"lastOffset\":%lld}", i ? "," : "",
-		              (long long)gaps.at[i].first, (long long)gaps.at[i].last);
-	buffer_text(&text, "]}\n");
+	IN_JSON_LINE (&text) {
+		member_bool(&text, "redacted", true);
+		IN_ARRAY (&text, "gaps")
+			for (size_t i = 0; i < gaps.count; i++)
+				IN_OBJECT (&text, NULL) {
+					member_number(&text, "firstOffset", gaps.at[i].first);
+					member_number(&text, "lastOffset", gaps.at[i].last);
+				}
+	}
 	status = has_room && !text.failed
 	                 ? place_write_file(&r->place, "fetch.json", kmeta_buffer_bytes(&text), why)
 	                 : finding_memory(why);

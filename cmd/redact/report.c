@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* report.c: prints what was replaced and what cannot be hidden, and writes the map of names. */
 
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 #include "redact.h"
 
 static const struct {
@@ -94,10 +94,11 @@ static void write_pair(void *context, enum name_class class, struct kmeta_bytes 
 {
 	struct map_writer *w = context;
 
-	kmeta_buffer_format(&w->line, "{\"class\":\"%s\",\"pseudonym\":", words[class].one);
-	scalar_string(&w->line, pseudonym);
-	scalar_after(&w->line, ",\"name\":", name);
-	buffer_text(&w->line, "}\n");
+	IN_JSON_LINE (&w->line) {
+		member_text(&w->line, "class", words[class].one);
+		member_bytes(&w->line, "pseudonym", pseudonym);
+		member_bytes(&w->line, "name", name);
+	}
 	place_drain(w->file, &w->line);
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* json.c: prints each event as a line of JSON, and a summary at the end. */
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 #include "report.h"
 
 static void end_object(struct report *r)
@@ -31,10 +31,11 @@ void report_json_episodes(struct report *r)
 
 static void member_damage(struct kmeta_buffer *out, const struct kmeta_finding *damage)
 {
-	kmeta_buffer_format(out, ",\"damage\":{\"code\":\"%s\"", kmeta_code_name(damage->code));
-	member_known(out, "position", damage->position);
-	member_known(out, "offset", damage->offset);
-	kmeta_buffer_format(out, "}");
+	IN_OBJECT (out, "damage") {
+		member_text(out, "code", kmeta_code_name(damage->code));
+		member_known(out, "position", damage->position);
+		member_known(out, "offset", damage->offset);
+	}
 }
 
 static void member_copy(struct kmeta_buffer *out, const struct kmeta_merge_copy *copy)
@@ -52,18 +53,16 @@ static void member_nodes(struct kmeta_buffer *out, const struct story_log *log)
 {
 	if (*log->nodes[0].cluster_id)
 		member_text(out, "cluster", log->nodes[0].cluster_id);
-	kmeta_buffer_format(out, ",\"nodes\":[");
-	for (size_t i = 0; i < log->nodes_count; i++) {
-		const struct node_log *node = &log->nodes[i];
+	IN_ARRAY (out, "nodes")
+		for (size_t i = 0; i < log->nodes_count; i++)
+			IN_OBJECT (out, NULL) {
+				const struct node_log *node = &log->nodes[i];
 
-		kmeta_buffer_format(out, "%s{\"address\":", i ? "," : "");
-		kmeta_string_json(out, node->input->address);
-		member_known(out, "node", node->id);
-		if (node->copy)
-			member_copy(out, node->copy);
-		kmeta_buffer_format(out, "}");
-	}
-	kmeta_buffer_format(out, "]");
+				member_text(out, "address", node->input->address);
+				member_known(out, "node", node->id);
+				if (node->copy)
+					member_copy(out, node->copy);
+			}
 }
 
 static void member_counts(struct kmeta_buffer *out, const char *key,
@@ -75,20 +74,36 @@ static void member_counts(struct kmeta_buffer *out, const char *key,
 		[TOTAL_BROKERS] = "brokers",       [TOTAL_FENCED] = "fenced",
 		[TOTAL_OFFLINE] = "offline"
 	};
-	size_t listed = 0;
 
-	kmeta_buffer_format(out, ",\"%s\":{\"brokers\":%lld", key, (long long)c->brokers);
-	member_number(out, "fenced", c->fenced);
-	member_number(out, "topics", c->topics);
-	member_number(out, "partitions", c->partitions);
-	member_number(out, "leaderless", c->leaderless);
-	member_number(out, "offline", offline);
-	member_number(out, "underReplicated", c->under_replicated);
 	for (size_t i = 0; i < STATE_TOTALS; i++)
-		if (keys[i] && unknown >> i & 1)
-			kmeta_buffer_format(out, "%s\"%s\"", listed++ ? "," : ",\"unknown\":[",
-			                    keys[i]);
-	kmeta_buffer_format(out, listed ? "]}" : "}");
+		if (!keys[i])
+			unknown &= ~(1U << i);
+	IN_OBJECT (out, key) {
+		member_number(out, "brokers", c->brokers);
+		member_number(out, "fenced", c->fenced);
+		member_number(out, "topics", c->topics);
+		member_number(out, "partitions", c->partitions);
+		member_number(out, "leaderless", c->leaderless);
+		member_number(out, "offline", offline);
+		member_number(out, "underReplicated", c->under_replicated);
+		if (unknown & ((1U << STATE_TOTALS) - 1))
+			IN_ARRAY (out, "unknown")
+				for (size_t i = 0; i < STATE_TOTALS; i++)
+					if (unknown >> i & 1)
+						member_text(out, NULL, keys[i]);
+	}
+}
+
+static void put_worst_partition(struct kmeta_buffer *out, const struct kmeta_downtime_row *row)
+{
+	IN_OBJECT (out, NULL) {
+		kmeta_topic_json(member_key(out, "topic"),
+		                 &(struct kmeta_topic_count){ .name = row->name });
+		member_number(out, "partition", row->partition);
+		member_number(out, "milliseconds", row->milliseconds);
+		member_bool(out, "still", row->still);
+		member_number(out, "lasting", row->lasting);
+	}
 }
 
 static void member_downtime(struct report *r, const char *key, enum kmeta_downtime_kind kind)
@@ -97,24 +112,18 @@ static void member_downtime(struct report *r, const char *key, enum kmeta_downti
 	struct kmeta_downtime d;
 
 	kmeta_story_downtime(r->story, kind, &d);
-	kmeta_buffer_format(out, ",\"%s\":{\"partitions\":%lld", key, (long long)d.partitions);
-	member_number(out, "still", d.still);
-	member_number(out, "milliseconds", d.total);
-	if (report_downtime_is_bound(r, kind))
-		kmeta_buffer_format(out, ",\"unknown\":[\"partitions\",\"milliseconds\"]");
-	else if (episodes_outcome(r->episodes)->figures[kind].is_bound)
-		buffer_text(out, ",\"unknown\":[\"milliseconds\"]");
-	kmeta_buffer_format(out, ",\"worst\":[");
-	for (size_t i = 0; i < d.worst_count; i++) {
-		kmeta_buffer_format(out, "%s{\"topic\":", i ? "," : "");
-		kmeta_topic_json(out, &(struct kmeta_topic_count){ .name = d.worst[i].name });
-		kmeta_buffer_format(out, ",\"partition\":%d,\"milliseconds\":%lld,\"still\":%s",
-		                    d.worst[i].partition, (long long)d.worst[i].milliseconds,
-		                    d.worst[i].still ? "true" : "false");
-		member_number(out, "lasting", d.worst[i].lasting);
-		kmeta_buffer_format(out, "}");
+	IN_OBJECT (out, key) {
+		member_number(out, "partitions", d.partitions);
+		member_number(out, "still", d.still);
+		member_number(out, "milliseconds", d.total);
+		if (report_downtime_is_bound(r, kind))
+			member_words(out, "unknown", "partitions milliseconds");
+		else if (episodes_outcome(r->episodes)->figures[kind].is_bound)
+			member_words(out, "unknown", "milliseconds");
+		IN_ARRAY (out, "worst")
+			for (size_t i = 0; i < d.worst_count; i++)
+				put_worst_partition(out, &d.worst[i]);
 	}
-	kmeta_buffer_format(out, "]}");
 }
 
 static void member_range(struct kmeta_buffer *out, const struct report *r)
@@ -135,12 +144,12 @@ static void member_fenced_and_paused(struct kmeta_buffer *out, const struct repo
 	episode_put_figure(out, INTERVAL_PAUSE, figures[INTERVAL_PAUSE]);
 }
 
-void report_json_summary(struct report *r)
+static void put_summary_members(struct report *r)
 {
 	struct kmeta_buffer *out = &r->common.out.buffer, verdict = { 0 };
 
 	report_verdict(&verdict, r, "; at the end ");
-	kmeta_buffer_format(out, "{\"summary\":{\"events\":%lld", (long long)r->chosen_events);
+	member_number(out, "events", r->chosen_events);
 	if (r->clusters > 1)
 		member_text(out, "address", r->common.address);
 	member_nodes(out, &r->log);
@@ -155,9 +164,15 @@ void report_json_summary(struct report *r)
 	member_downtime(r, "withoutLeader", KMETA_DOWNTIME_LEADERLESS);
 	member_downtime(r, "underMinIsr", KMETA_DOWNTIME_UNDER_MIN_ISR);
 	member_fenced_and_paused(out, r);
-	kmeta_buffer_format(out, ",\"complete\":%s", r->is_broken || r->gaps ? "false" : "true");
+	member_bool(out, "complete", !r->is_broken && !r->gaps);
 	if (r->is_broken)
 		member_damage(out, &r->damage);
-	kmeta_buffer_format(out, "}}\n");
 	out->failed |= !buffer_close(&verdict);
+}
+
+void report_json_summary(struct report *r)
+{
+	IN_JSON_LINE (&r->common.out.buffer)
+		IN_OBJECT (&r->common.out.buffer, "summary")
+			put_summary_members(r);
 }

@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "core/print/json_writer.h"
 #include "salvage.h"
 
 static struct kmeta_buffer *lines(struct salvage *s)
@@ -33,9 +34,10 @@ void report_line(struct salvage *s, const char *what, const char *format, ...)
 	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
 	if (is_json(s)) {
-		kmeta_buffer_format(lines(s), "{\"what\":\"%s\",\"message\":", what);
-		kmeta_string_json(lines(s), text);
-		kmeta_buffer_add(lines(s), "}", 1);
+		IN_OBJECT (lines(s), NULL) {
+			member_text(lines(s), "what", what);
+			member_text(lines(s), "message", text);
+		}
 	} else {
 		kmeta_buffer_format(lines(s), "%s: %s", what, text);
 	}
@@ -51,13 +53,14 @@ static void end_stretch(struct salvage *s)
 	if (!t->batches)
 		return;
 	if (is_json(s)) {
-		kmeta_buffer_format(lines(s),
-		                    "{\"what\":\"stretch\",\"first\":%lld,\"last\":%lld,"
-		                    "\"batches\":%lld,\"bytes\":%lld,\"from\":",
-		                    (long long)t->first, (long long)t->last, (long long)t->batches,
-		                    (long long)t->bytes);
-		kmeta_string_json(lines(s), s->common.paths[t->input]);
-		kmeta_buffer_add(lines(s), "}", 1);
+		IN_OBJECT (lines(s), NULL) {
+			member_text(lines(s), "what", "stretch");
+			member_number(lines(s), "first", t->first);
+			member_number(lines(s), "last", t->last);
+			member_number(lines(s), "batches", t->batches);
+			member_number(lines(s), "bytes", t->bytes);
+			member_text(lines(s), "from", s->common.paths[t->input]);
+		}
 	} else {
 		kmeta_buffer_format(lines(s), "%lld..%lld from %s, %s in %s", (long long)t->first,
 		                    (long long)t->last, s->common.paths[t->input],
@@ -255,19 +258,18 @@ static void say_next_steps(struct salvage *s)
 
 static void put_summary(struct salvage *s)
 {
-	kmeta_buffer_format(lines(s),
-	                    "{\"summary\":{\"first\":%lld,\"last\":%lld,\"segments\":%zu,"
-	                    "\"checkpoints\":%zu,\"lost\":%s,\"out\":",
-	                    (long long)(s->log.segments ? s->merged->usable.first : -1),
-	                    (long long)(s->log.segments ? s->merged->usable.last : -1),
-	                    s->log.segments, s->checkpoints_count, s->is_lost ? "true" : "false");
-	if (s->out)
-		kmeta_string_json(lines(s), s->out);
-	else
-		kmeta_buffer_format(lines(s), "null");
-	buffer_text(lines(s), ",\"steps\":");
-	plan_put_json(lines(s), &s->plan);
-	kmeta_buffer_format(lines(s), "}}");
+	struct kmeta_buffer *out = lines(s);
+
+	IN_OBJECT (out, NULL)
+		IN_OBJECT (out, "summary") {
+			member_number(out, "first", s->log.segments ? s->merged->usable.first : -1);
+			member_number(out, "last", s->log.segments ? s->merged->usable.last : -1);
+			member_count(out, "segments", s->log.segments);
+			member_count(out, "checkpoints", s->checkpoints_count);
+			member_bool(out, "lost", s->is_lost);
+			member_text_or_null(out, "out", s->out);
+			plan_put_json(out, &s->plan);
+		}
 	end_line(s);
 }
 

@@ -2,6 +2,7 @@
 /* report.c: prints what was written, and the warnings that apply. */
 #include <sys/stat.h>
 
+#include "core/print/json_writer.h"
 #include "repair/plan/advice.h"
 #include "snapshot.h"
 
@@ -195,18 +196,15 @@ void snapshot_print(struct snapshot *s, bool is_about_loss)
 
 static void put_snapshot_json(const struct snapshot *s, struct kmeta_buffer *out)
 {
-	buffer_text(out, "{\"summary\":{\"out\":");
-	if (s->asked.out)
-		kmeta_string_json(out, s->asked.out);
-	else
-		buffer_text(out, "null");
-	buffer_format(out, ",\"endOffset\":%lld,\"epoch\":%d,\"lost\":%s,\"report\":",
-	              (long long)s->r.moment.end_offset, s->r.result.epoch_written,
-	              recovery_has_loss(&s->r) ? "true" : "false");
-	output_lines_as_json(out, kmeta_buffer_bytes(&s->r.result.text));
-	buffer_text(out, ",\"steps\":");
-	plan_put_json(out, &s->r.result.plan);
-	buffer_text(out, "}}\n");
+	IN_JSON_LINE (out)
+		IN_OBJECT (out, "summary") {
+			member_text_or_null(out, "out", s->asked.out);
+			member_number(out, "endOffset", s->r.moment.end_offset);
+			member_number(out, "epoch", s->r.result.epoch_written);
+			member_bool(out, "lost", recovery_has_loss(&s->r));
+			output_lines_as_json(out, "report", kmeta_buffer_bytes(&s->r.result.text));
+			plan_put_json(out, &s->r.result.plan);
+		}
 }
 
 void snapshot_report(struct snapshot *s)

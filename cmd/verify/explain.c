@@ -4,7 +4,7 @@
 
 #include "../common/output/plan_output.h"
 #include "cluster/problems/rule.h"
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 #include "repair/plan/advice.h"
 #include "verify.h"
 
@@ -133,35 +133,37 @@ static void put_explanation(struct verify *v, size_t number)
 
 /* ---- JSON ---- */
 
-/* "only" may be NULL. */
-static void put_explanation_json(struct kmeta_buffer *out, size_t number,
-                                 const struct failure *only)
+static void put_failure_json(struct kmeta_buffer *out, const struct failure *failure)
 {
-	const struct explanation e = explanation_at(number);
-	const struct failure *failure;
-	const char *before = "{";
-
-	buffer_format(out, "{\"code\":\"%s\"", e.name);
-	member_text(out, "severity", kmeta_severity_name(e.severity));
-	member_text(out, "meaning", e.meaning);
-	member_text(out, "cause", e.cause);
-	member_text(out, "advice", e.advice);
-	buffer_text(out, ",\"kafkaSays\":[");
-	for (size_t row = 0; (failure = next_failure(number, &row));) {
-		if (only && failure != only)
-			continue;
-		buffer_format(out, "%s\"words\":", before);
-		kmeta_string_json(out, failure->words);
+	IN_OBJECT (out, NULL) {
+		member_text(out, "words", failure->words);
 		member_text(out, "releases", failure->releases);
 		member_text(out, "cause", failure->cause);
 		member_text(out, "cure", failure->cure);
 		member_text(out, "area", area_facts(failure->area)->name);
 		if (failure->with)
 			member_text(out, "with", failure->with);
-		buffer_char(out, '}');
-		before = ",{";
 	}
-	buffer_text(out, "]}\n");
+}
+
+/* "only" may be NULL. */
+static void put_explanation_json(struct kmeta_buffer *out, size_t number,
+                                 const struct failure *only)
+{
+	const struct explanation e = explanation_at(number);
+	const struct failure *failure;
+
+	IN_JSON_LINE (out) {
+		member_text(out, "code", e.name);
+		member_text(out, "severity", kmeta_severity_name(e.severity));
+		member_text(out, "meaning", e.meaning);
+		member_text(out, "cause", e.cause);
+		member_text(out, "advice", e.advice);
+		IN_ARRAY (out, "kafkaSays")
+			for (size_t row = 0; (failure = next_failure(number, &row));)
+				if (!only || failure == only)
+					put_failure_json(out, failure);
+	}
 }
 
 /* ---- a line of Kafka ---- */

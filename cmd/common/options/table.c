@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "../command.h"
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 
 static void table_put_string(struct kmeta_buffer *out, const char *name, const char *text)
 {
@@ -11,29 +11,18 @@ static void table_put_string(struct kmeta_buffer *out, const char *name, const c
 		member_text(out, name, text);
 }
 
-static void table_put_true(struct kmeta_buffer *out, const char *name, bool value)
-{
-	if (value)
-		kmeta_buffer_format(out, ",\"%s\":true", name);
-}
-
-static void table_put_word(struct kmeta_buffer *out, const struct option_word *word, size_t number)
-{
-	kmeta_buffer_format(out, "%s[", number ? "," : ",\"words\":[");
-	kmeta_string_json(out, word->word);
-	kmeta_buffer_format(out, ",");
-	kmeta_string_json(out, word->about ? word->about : "");
-	kmeta_buffer_format(out, "]");
-}
-
 static void table_put_words(struct kmeta_buffer *out, const struct command_option *option)
 {
 	struct option_word word;
-	size_t i;
 
-	for (i = 0; *(word = option_word(option, i)).word; i++)
-		table_put_word(out, &word, i);
-	kmeta_buffer_format(out, i ? "]" : "");
+	if (!*option_word(option, 0).word)
+		return;
+	IN_ARRAY (out, "words")
+		for (size_t i = 0; *(word = option_word(option, i)).word; i++)
+			IN_ARRAY (out, NULL) {
+				member_text(out, NULL, word.word);
+				member_text(out, NULL, word.about ? word.about : "");
+			}
 }
 
 static void put_option(struct kmeta_buffer *out, const struct command *command,
@@ -42,8 +31,7 @@ static void put_option(struct kmeta_buffer *out, const struct command *command,
 	const struct option_text text = command_text(command, option);
 	const char letter[] = { option->letter, '\0' };
 
-	kmeta_buffer_format(out, "{\"name\":");
-	kmeta_string_json(out, option->name);
+	member_text(out, "name", option->name);
 	table_put_string(out, "letter", option->letter ? letter : NULL);
 	table_put_string(out, option->is_optional ? "optionalArgument" : "argument",
 	                 option->argument);
@@ -52,12 +40,11 @@ static void put_option(struct kmeta_buffer *out, const struct command *command,
 	table_put_string(out, "manual", text.manual);
 	table_put_string(out, "value", option->value);
 	table_put_words(out, option);
-	table_put_true(out, "yields", option->yields);
-	table_put_true(out, "isList", option->is_list);
-	table_put_true(out, "anyCase", option->any_case);
-	table_put_true(out, "repeatable", option->target == OPTION_LIST && option->argument);
+	member_if_true(out, "yields", option->yields);
+	member_if_true(out, "isList", option->is_list);
+	member_if_true(out, "anyCase", option->any_case);
+	member_if_true(out, "repeatable", option->target == OPTION_LIST && option->argument);
 	table_put_string(out, "excludes", option->excludes);
-	kmeta_buffer_format(out, "}");
 }
 
 static void put_operands(struct kmeta_buffer *out, const struct command_operand *operand)
@@ -65,31 +52,40 @@ static void put_operands(struct kmeta_buffer *out, const struct command_operand 
 	for (size_t i = 0; operand[i].title; i++) {
 		const struct command_option words = { .vocabulary = operand[i].vocabulary };
 
-		kmeta_buffer_format(out, "%s{\"title\":", i ? "," : "");
-		kmeta_string_json(out, operand[i].title);
-		table_put_words(out, &words);
-		table_put_true(out, "many", operand[i].many);
-		kmeta_buffer_format(out, "}");
+		IN_OBJECT (out, NULL) {
+			member_text(out, "title", operand[i].title);
+			table_put_words(out, &words);
+			member_if_true(out, "many", operand[i].many);
+		}
 	}
+}
+
+/* Each option has a line of its own. */
+static void put_options(struct kmeta_buffer *out, const struct command *command)
+{
+	const struct command_option *option;
+
+	for (size_t group = 0; group < OPTION_GROUPS; group++)
+		for (size_t i = 0; (option = command_option_at(command, i)); i++)
+			if (option->group == group) {
+				buffer_char(member_key(out, NULL), '\n');
+				IN_OBJECT (out, NULL)
+					put_option(out, command, option);
+			}
+	buffer_char(out, '\n');
 }
 
 void command_print_table(const struct command *command)
 {
-	const struct command_option *option;
 	struct kmeta_buffer out = { 0 };
 
-	kmeta_buffer_format(&out, "{\"name\":");
-	kmeta_string_json(&out, command->name);
-	kmeta_buffer_format(&out, ",\"operands\":[");
-	put_operands(&out, command->operands);
-	kmeta_buffer_format(&out, "],\"options\":[\n");
-	for (size_t group = 0, count = 0; group < OPTION_GROUPS; group++)
-		for (size_t i = 0; (option = command_option_at(command, i)); i++)
-			if (option->group == group) {
-				kmeta_buffer_format(&out, count++ ? ",\n" : "");
-				put_option(&out, command, option);
-			}
-	kmeta_buffer_format(&out, "\n]}\n");
+	IN_JSON_LINE (&out) {
+		member_text(&out, "name", command->name);
+		IN_ARRAY (&out, "operands")
+			put_operands(&out, command->operands);
+		IN_ARRAY (&out, "options")
+			put_options(&out, command);
+	}
 	fwrite(out.at, 1, out.size, stdout);
 	kmeta_buffer_release(&out);
 }

@@ -4,7 +4,7 @@
 
 #include "core/base/buffer.h"
 #include "core/print/forms.h"
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 
 void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause, unsigned flags)
 {
@@ -17,7 +17,7 @@ void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause
 
 static void put_cause_json(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause)
 {
-	buffer_format(out, "{\"severity\":\"%s\"", kmeta_severity_name(cause->severity));
+	member_text(out, "severity", kmeta_severity_name(cause->severity));
 	member_text(out, "cause", cause->name);
 	member_text(out, "message", cause->message);
 	member_text(out, "effects", cause->effects);
@@ -25,26 +25,20 @@ static void put_cause_json(struct kmeta_buffer *out, const struct kmeta_problem_
 	member_text(out, "command", cause->command);
 	member_known(out, "sinceTimestamp", cause->since_time);
 	cause_put_counts_json(out, cause->counts);
-	buffer_char(out, '}');
 }
 
 void cause_put_counts_json(struct kmeta_buffer *out, const size_t *counts)
 {
-	buffer_text(out, ",\"problems\":{");
-	for (int code = 0, n = 0; code < KMETA_PROBLEM_COUNT; code++)
-		if (counts[code])
-			buffer_format(out, "%s\"%s\":%zu", n++ ? "," : "",
-			              kmeta_problem_name((enum kmeta_problem_code)code),
-			              counts[code]);
-	buffer_char(out, '}');
+	IN_OBJECT (out, "problems")
+		for (enum kmeta_problem_code code = 0; code < KMETA_PROBLEM_COUNT; code++)
+			if (counts[code])
+				member_count(out, kmeta_problem_name(code), counts[code]);
 }
 
 void causes_put_json(struct kmeta_buffer *out, const struct kmeta_causes *causes)
 {
-	buffer_text(out, ",\"causes\":[");
-	for (size_t n = 0; kmeta_causes_at(causes, n); n++) {
-		buffer_text(out, n ? "," : "");
-		put_cause_json(out, kmeta_causes_at(causes, n));
-	}
-	buffer_char(out, ']');
+	IN_ARRAY (out, "causes")
+		for (size_t n = 0; kmeta_causes_at(causes, n); n++)
+			IN_OBJECT (out, NULL)
+				put_cause_json(out, kmeta_causes_at(causes, n));
 }

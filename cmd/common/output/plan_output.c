@@ -6,7 +6,7 @@
 
 #include "core/base/path.h"
 #include "core/base/quote.h"
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 
 void common_offer_script(const struct common *c, struct plan *p, const char *out)
 {
@@ -32,14 +32,11 @@ void output_step(struct output *out, const struct plan *p, size_t number, bool i
 	kmeta_buffer_release(&lines);
 }
 
-void output_lines_as_json(struct kmeta_buffer *out, struct kmeta_bytes lines)
+void output_lines_as_json(struct kmeta_buffer *out, const char *key, struct kmeta_bytes lines)
 {
-	const char *between = "";
-
-	buffer_char(out, '[');
-	for (struct kmeta_bytes line; side_text_line(&lines, &line); between = ",")
-		scalar_after(out, between, line);
-	buffer_char(out, ']');
+	IN_ARRAY (out, key)
+		for (struct kmeta_bytes line; side_text_line(&lines, &line);)
+			member_bytes(out, NULL, line);
 }
 
 void common_print_script(struct common *c, const struct plan *p, struct kmeta_bytes report)
@@ -55,11 +52,12 @@ void common_print_choices(struct common *c, enum plan_format format, const struc
 	if (!p->count)
 		return;
 	if (format == PLAN_AS_JSON) {
-		buffer_text(&c->out.buffer, "{\"refusal\":{\"report\":");
-		output_lines_as_json(&c->out.buffer, kmeta_buffer_bytes(report));
-		buffer_text(&c->out.buffer, ",\"steps\":");
-		plan_put_json(&c->out.buffer, p);
-		buffer_text(&c->out.buffer, "}}\n");
+		IN_JSON_LINE (&c->out.buffer)
+			IN_OBJECT (&c->out.buffer, "refusal") {
+				output_lines_as_json(&c->out.buffer, "report",
+				                     kmeta_buffer_bytes(report));
+				plan_put_json(&c->out.buffer, p);
+			}
 		return;
 	}
 	plan_put_text(report, p, true);

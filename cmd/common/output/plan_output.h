@@ -28,7 +28,7 @@ void common_offer_script(const struct common *c, struct plan *p, const char *out
 void output_step(struct output *out, const struct plan *p, size_t number, bool is_whole);
 
 /* Appends an array of strings. */
-void output_lines_as_json(struct kmeta_buffer *out, struct kmeta_bytes lines);
+void output_lines_as_json(struct kmeta_buffer *out, const char *key, struct kmeta_bytes lines);
 
 /* Prints the script. People redirect it to a file, so "report" also goes to standard error. */
 void common_print_script(struct common *c, const struct plan *p, struct kmeta_bytes report);

@@ -2,7 +2,7 @@
 /* summary_entry.c: stores and prints the entries of a summary. */
 #include "cluster/changes/summary_parts.h"
 #include "core/print/color.h"
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 
 static const struct {
 	const char *name;
@@ -148,10 +148,7 @@ void summary_put_ids(struct summary *s, const char *key, struct node_set *broker
 {
 	node_set_sort(brokers);
 	s->text.failed |= brokers->ids.failed;
-	buffer_format(&s->data, ",\"%s\":[", key);
-	for (size_t i = 0; i < node_set_count(brokers); i++)
-		buffer_format(&s->data, "%s%d", i ? "," : "", node_set_ids(brokers)[i]);
-	buffer_char(&s->data, ']');
+	member_ids(&s->data, key, node_set_ids(brokers), node_set_count(brokers));
 }
 
 /* ---- printing ---- */
@@ -193,22 +190,19 @@ void summary_entry_text(struct kmeta_buffer *out, const struct summary *s,
 void summary_entry_json(struct kmeta_buffer *out, const struct summary_entry *entry)
 {
 	struct kmeta_buffer text = { 0 };
-	const char *separator = "";
 
-	buffer_format(
-		out, "{\"change\":\"%s\",\"entity\":\"%s\",\"name\":", signs[entry->sign].name,
-		entry->kind < KMETA_ENTITY_KINDS ? kmeta_entity_kind_name(entry->kind) : "unknown");
-	kmeta_string_json(out, entry->name);
-	buffer_text(out, ",\"text\":");
 	summary_put_clauses(&text, entry);
-	scalar_string(out, text.size ? kmeta_buffer_bytes(&text) : bytes_of(""));
-	buffer_text(out, ",\"fields\":{");
-	for (const struct summary_item *c = entry->clauses.first; c; c = c->next) {
-		if (!*c->data)
-			continue;
-		buffer_format(out, "%s%s", separator, c->data);
-		separator = ",";
+	IN_OBJECT (out, NULL) {
+		member_text(out, "change", signs[entry->sign].name);
+		member_text(out, "entity",
+		            entry->kind < KMETA_ENTITY_KINDS ? kmeta_entity_kind_name(entry->kind)
+		                                             : "unknown");
+		member_text(out, "name", entry->name);
+		member_bytes(out, "text", text.size ? kmeta_buffer_bytes(&text) : bytes_of(""));
+		IN_OBJECT (out, "fields")
+			for (const struct summary_item *c = entry->clauses.first; c; c = c->next)
+				member_json(out, NULL, bytes_of(c->data));
+		member_count(out, "changes", entry->changes);
 	}
-	buffer_format(out, "},\"changes\":%zu}", entry->changes);
 	out->failed |= !buffer_close(&text);
 }

@@ -4,6 +4,7 @@
 #include "cluster/state/health.h"
 #include "cluster/state/totals.h"
 #include "core/print/entity.h"
+#include "core/print/json_writer.h"
 
 enum { NAMED_PARTITIONS = 3, WATCHED_HEALTH = HEALTH_LEADERLESS | HEALTH_UNDER_REPLICATED };
 
@@ -149,13 +150,12 @@ void summary_finish_health(struct summary *s)
 			continue;
 		group->entry->number = health;
 		put_health_text(s, health);
-		buffer_format(&s->data, "\"partitions\":%lld", (long long)group->roll.all);
+		member_number(&s->data, "partitions", group->roll.all);
 		summary_put_ids(s, "brokers", &group->brokers);
 		if (node_set_count(&group->leaders))
 			summary_put_ids(s, "leaders", &group->leaders);
 		if (open)
-			buffer_text(&s->data,
-			            ",\"unknown\":[\"partitions\",\"brokers\",\"leaders\"]");
+			member_words(&s->data, "unknown", "partitions brokers leaders");
 		summary_append(s, &group->entry->clauses);
 	}
 }

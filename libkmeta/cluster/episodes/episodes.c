@@ -5,7 +5,7 @@
 
 #include "cluster/episodes/kinds.h"
 #include "core/base/search.h"
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 
 struct episodes *episodes_new(struct kmeta_story *story, size_t most_lines)
 {
@@ -331,33 +331,31 @@ void episode_put_figure(struct kmeta_buffer *out, enum interval_kind kind,
 	static const char *const keys[EPISODE_FIGURES] = { "withoutLeader", "underMinIsr", "fenced",
 		                                           "paused" };
 
-	buffer_format(out, ",\"%s\":{\"still\":%lld,\"milliseconds\":%lld%s}", keys[kind],
-	              (long long)figure.still, (long long)figure.milliseconds,
-	              figure.is_bound ? ",\"unknown\":[\"milliseconds\"]" : "");
+	IN_OBJECT (out, keys[kind]) {
+		member_number(out, "still", figure.still);
+		member_number(out, "milliseconds", figure.milliseconds);
+		if (figure.is_bound)
+			member_words(out, "unknown", "milliseconds");
+	}
 }
 
 void episode_put_json(struct kmeta_buffer *out, const struct episode *e)
 {
-	const char *between = "";
-
-	buffer_format(out,
-	              "{\"episode\":\"%s\",\"severity\":\"%s\",\"offset\":%lld,\"lastOffset\":%lld,"
-	              "\"timestamp\":%lld,\"lastTimestamp\":%lld,\"ongoing\":%s,\"text\":",
-	              e->kind, kmeta_severity_name(e->severity), (long long)e->first_offset,
-	              (long long)e->last_offset, (long long)e->first_time, (long long)e->last_time,
-	              e->is_ongoing ? "true" : "false");
-	scalar_string(out, kmeta_buffer_bytes(&e->text));
-	buffer_text(out, ",\"events\":{");
-	for (size_t cause = 0; cause < KMETA_CAUSE_COUNT; cause++) {
-		if (!e->events[cause])
-			continue;
-		buffer_format(out, "%s\"%s\":%lld", between,
-		              kmeta_cause_name((enum kmeta_cause)cause),
-		              (long long)e->events[cause]);
-		between = ",";
+	IN_OBJECT (out, NULL) {
+		member_text(out, "episode", e->kind);
+		member_text(out, "severity", kmeta_severity_name(e->severity));
+		member_number(out, "offset", e->first_offset);
+		member_number(out, "lastOffset", e->last_offset);
+		member_number(out, "timestamp", e->first_time);
+		member_number(out, "lastTimestamp", e->last_time);
+		member_bool(out, "ongoing", e->is_ongoing);
+		member_bytes(out, "text", kmeta_buffer_bytes(&e->text));
+		IN_OBJECT (out, "events")
+			for (enum kmeta_cause cause = 0; cause < KMETA_CAUSE_COUNT; cause++)
+				if (e->events[cause])
+					member_number(out, kmeta_cause_name(cause),
+					              e->events[cause]);
+		for (size_t kind = 0; kind < EPISODE_FIGURES; kind++)
+			episode_put_figure(out, (enum interval_kind)kind, e->figures[kind]);
 	}
-	buffer_char(out, '}');
-	for (size_t kind = 0; kind < EPISODE_FIGURES; kind++)
-		episode_put_figure(out, (enum interval_kind)kind, e->figures[kind]);
-	buffer_char(out, '}');
 }

@@ -74,7 +74,7 @@ size_t episodes_limit(struct episodes *s, size_t most);
 /* Returns "ongoing", "2h1m", or nothing for less than a second. */
 struct form_text episode_duration(const struct episode *episode);
 
-/* Appends a member of an object, with a comma before it. */
+/* Appends a member of an object. */
 void episode_put_figure(struct kmeta_buffer *out, enum interval_kind kind,
                         struct episode_figure figure);
 

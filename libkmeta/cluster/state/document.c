@@ -7,6 +7,7 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/print/entity.h"
+#include "core/print/json_writer.h"
 #include "core/print/scalar.h"
 #include "core/print/secret.h"
 #include "core/print/text_words.h"
@@ -126,11 +127,10 @@ static void add_name(struct document *d, struct kmeta_buffer *name,
 static void put_members(struct document *d, const struct kmeta_entity *entity,
                         const char *const members[KIND_MEMBERS])
 {
-	for (size_t i = 0; i < KIND_MEMBERS && members[i]; i++) {
-		buffer_format(d->out, "%c\"%s\":", i ? ',' : '{', members[i]);
-		entity_member_json(d->out, entity, members[i], d->flags);
-	}
-	buffer_char(d->out, '}');
+	IN_OBJECT (d->out, NULL)
+		for (size_t i = 0; i < KIND_MEMBERS && members[i]; i++)
+			entity_member_json(member_key(d->out, members[i]), entity, members[i],
+			                   d->flags);
 }
 
 static void put_content(struct document *d, const struct kmeta_entity *entity)
@@ -180,18 +180,24 @@ static void document_head(struct document *d, const struct kmeta_image *image)
 	const struct kmeta_quorum quorum = image->quorum;
 	const char *name = kmeta_metadata_version_name(moment.level);
 
-	buffer_format(d->out, "{\"endOffset\":%lld,\"epoch\":%d,\"timestamp\":%lld",
-	              (long long)moment.end_offset, moment.epoch, (long long)moment.timestamp);
+	buffer_char(d->out, '{');
+	member_number(d->out, "endOffset", moment.end_offset);
+	member_number(d->out, "epoch", moment.epoch);
+	member_number(d->out, "timestamp", moment.timestamp);
 	if (image->is_partial)
 		member_number(d->out, "partialFrom", image->partial_from);
 	if (partial_is_rewound(image))
 		member_number(d->out, "completeFrom", image->rewound.complete.end_offset);
 	if (moment.level)
-		buffer_format(d->out, ",\"metadataVersion\":{\"level\":%lld,\"name\":%s%s%s}",
-		              (long long)moment.level, name ? "\"" : "", name ? name : "null",
-		              name ? "\"" : "");
-	buffer_format(d->out, ",\"quorum\":{\"leader\":%d,\"leaderEpoch\":%d,\"kraftVersion\":%d}",
-	              quorum.leader, quorum.leader_epoch, quorum.kraft_version);
+		IN_OBJECT (d->out, "metadataVersion") {
+			member_number(d->out, "level", moment.level);
+			member_text_or_null(d->out, "name", name);
+		}
+	IN_OBJECT (d->out, "quorum") {
+		member_number(d->out, "leader", quorum.leader);
+		member_number(d->out, "leaderEpoch", quorum.leader_epoch);
+		member_number(d->out, "kraftVersion", quorum.kraft_version);
+	}
 	d->comma = true;
 }
 

@@ -2,6 +2,7 @@
 /* acl_text.c: describes an ACL by its content instead of its ID. */
 #include "core/print/acl_text.h"
 
+#include "core/print/json_writer.h"
 #include "core/print/line_parts.h"
 #include "core/print/text_strings.h"
 #include "core/print/text_words.h"
@@ -62,15 +63,13 @@ void acl_put_record(struct kmeta_buffer *out, const struct kmeta_fields *fields,
 
 void acl_put_json(struct kmeta_buffer *out, const struct acl_entry *acl, unsigned operations)
 {
-	scalar_after(out, "\"principal\":", acl->principal);
-	buffer_format(out, ",\"permissionType\":\"%s\",\"operations\":[",
-	              acl_enum_name("permissionType", acl->permission));
-	for (unsigned left = operations; left; left &= left - 1)
-		buffer_format(out, "%s\"%s\"", left == operations ? "" : ",",
-		              acl_enum_name("operation", __builtin_ctz(left)));
-	buffer_format(out, "],\"resourceType\":\"%s\",\"patternType\":\"%s\",\"resourceName\":",
-	              acl_enum_name("resourceType", acl->resource.type),
-	              acl_enum_name("patternType", acl->pattern));
-	scalar_string(out, acl->resource.name);
-	scalar_after(out, ",\"host\":", acl->host);
+	member_bytes(out, "principal", acl->principal);
+	member_text(out, "permissionType", acl_enum_name("permissionType", acl->permission));
+	IN_ARRAY (out, "operations")
+		for (unsigned left = operations; left; left &= left - 1)
+			member_text(out, NULL, acl_enum_name("operation", __builtin_ctz(left)));
+	member_text(out, "resourceType", acl_enum_name("resourceType", acl->resource.type));
+	member_text(out, "patternType", acl_enum_name("patternType", acl->pattern));
+	member_bytes(out, "resourceName", acl->resource.name);
+	member_bytes(out, "host", acl->host);
 }

@@ -122,12 +122,6 @@ void scalar_string(struct kmeta_buffer *out, struct kmeta_bytes text)
 	buffer_char(out, '"');
 }
 
-void scalar_after(struct kmeta_buffer *out, const char *lead, struct kmeta_bytes text)
-{
-	buffer_text(out, lead);
-	scalar_string(out, text);
-}
-
 void scalar_utf8(struct kmeta_buffer *out, struct kmeta_bytes text)
 {
 	copy_text(out, text, false);
@@ -266,37 +260,4 @@ void kmeta_print_time(struct kmeta_buffer *out, int64_t milliseconds, unsigned f
 		buffer_text(out, form_time(milliseconds, flags).at);
 	else
 		time_put(out, milliseconds, flags & KMETA_SHOW_UTC);
-}
-
-void member_text(struct kmeta_buffer *out, const char *key, const char *text)
-{
-	buffer_format(out, ",\"%s\":", key);
-	scalar_string(out, bytes_of(text));
-}
-
-void member_text_or_null(struct kmeta_buffer *out, const char *key, const char *text)
-{
-	if (text && *text)
-		member_text(out, key, text);
-	else
-		buffer_format(out, ",\"%s\":null", key);
-}
-
-void member_number(struct kmeta_buffer *out, const char *key, int64_t number)
-{
-	buffer_format(out, ",\"%s\":%lld", key, (long long)number);
-}
-
-void member_known(struct kmeta_buffer *out, const char *key, int64_t number)
-{
-	if (number >= 0)
-		member_number(out, key, number);
-}
-
-void member_number_or_null(struct kmeta_buffer *out, const char *key, int64_t number)
-{
-	if (number >= 0)
-		member_number(out, key, number);
-	else
-		buffer_format(out, ",\"%s\":null", key);
 }

@@ -7,6 +7,7 @@
  * majority that includes the newest log of all elects that log.
  */
 #include "core/base/finding.h"
+#include "core/print/json_writer.h"
 #include "diagnose/quorum/quorum.h"
 
 /* All empty logs are equally old, however they were formatted. */
@@ -301,11 +302,10 @@ static void put_node_list(const struct quorum *q, node_test *is, struct kmeta_bu
 static void put_nodes_member(const struct quorum *q, const char *key, node_test *is,
                              struct kmeta_buffer *out)
 {
-	kmeta_buffer_format(out, ",\"%s\":[", key);
-	for (size_t n = 0, count = 0; n < q->count; n++)
-		if (is(q, n))
-			kmeta_buffer_format(out, "%s%d", count++ ? "," : "", q->at[n]->node_id);
-	kmeta_buffer_format(out, "]");
+	IN_ARRAY (out, key)
+		for (size_t n = 0; n < q->count; n++)
+			if (is(q, n))
+				member_number(out, NULL, q->at[n]->node_id);
 }
 
 void quorum_put_order_json(const struct quorum *q, struct kmeta_buffer *out)

@@ -2,6 +2,7 @@
 /* loss.c: finds out which records are lost if a node is elected, and whether they were committed. */
 #include <sys/param.h>
 
+#include "core/print/json_writer.h"
 #include "diagnose/quorum/quorum.h"
 
 bool standing_is_intact(const struct standing *s)
@@ -125,11 +126,10 @@ static bool loses_records(const struct quorum *q, size_t winner, size_t n)
 
 void quorum_put_loss_json(const struct quorum *q, size_t winner, struct kmeta_buffer *out)
 {
-	kmeta_buffer_format(out, ",\"losingRecords\":[");
-	for (size_t n = 0, count = 0; n < q->count; n++)
-		if (loses_records(q, winner, n))
-			kmeta_buffer_format(out, "%s%d", count++ ? "," : "", q->at[n]->node_id);
-	kmeta_buffer_format(out, "]");
+	IN_ARRAY (out, "losingRecords")
+		for (size_t n = 0; n < q->count; n++)
+			if (loses_records(q, winner, n))
+				member_number(out, NULL, q->at[n]->node_id);
 }
 
 void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer *out)

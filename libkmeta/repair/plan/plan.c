@@ -7,6 +7,7 @@
 
 #include "core/base/path.h"
 #include "core/base/quote.h"
+#include "core/print/json_writer.h"
 
 /* ---- steps ---- */
 
@@ -67,8 +68,7 @@ struct kmeta_buffer *plan_command(struct plan *p)
 
 struct kmeta_buffer *plan_detail(struct plan *p, const char *key)
 {
-	buffer_format(&plan_last(p)->details, ",\"%s\":", key);
-	return &plan_last(p)->details;
+	return member_key(&plan_last(p)->details, key);
 }
 
 /* ---- paths ---- */

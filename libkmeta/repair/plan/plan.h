@@ -189,7 +189,7 @@ void plan_put_sentence(struct kmeta_buffer *out, const struct plan_step *step);
 void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number, bool is_whole);
 void plan_put_text(struct kmeta_buffer *out, const struct plan *p, bool is_whole);
 
-/* Appends an array of objects. */
+/* Appends the member "steps". */
 void plan_put_json(struct kmeta_buffer *out, const struct plan *p);
 
 /* ---- plan_sums.c ---- */

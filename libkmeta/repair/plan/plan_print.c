@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* plan_print.c: prints a plan as text, and as JSON. */
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 #include "repair/plan/plan.h"
 
 enum { COMMANDS_SHOWN = 3 };
@@ -142,47 +142,37 @@ void plan_put_text(struct kmeta_buffer *out, const struct plan *p, bool is_whole
 #define PLAN_NAME(constant, name) name,
 static const char *const step_names[] = { PLAN_KINDS(PLAN_NAME) };
 
-static void put_step_member(struct kmeta_buffer *out, const char *key,
-                            const struct kmeta_buffer *value)
+static void put_step_json(struct kmeta_buffer *out, const struct plan *p, size_t n)
 {
-	buffer_format(out, ",\"%s\":", key);
-	if (value->size)
-		scalar_string(out, kmeta_buffer_bytes(value));
-	else
-		buffer_text(out, "null");
-}
+	const struct plan_step *step = &p->steps[n];
+	struct kmeta_buffer text = { 0 };
 
-static void put_step_nodes(struct kmeta_buffer *out, const struct node_set *nodes)
-{
-	for (size_t n = 0; n < node_set_count(nodes); n++)
-		buffer_format(out, "%s%d", n ? "," : ",\"nodes\":[", node_set_ids(nodes)[n]);
-	buffer_text(out, node_set_count(nodes) ? "]" : "");
+	plan_put_sentence(&text, step);
+	member_bytes(out, "text", kmeta_buffer_bytes(&text));
+	text.size = 0;
+	put_step_commands(&text, p, n, false, true);
+	if (text.size)
+		member_bytes(out, "command", kmeta_buffer_bytes(&text));
+	else
+		member_null(out, "command");
+	if (node_set_count(&step->nodes))
+		member_ids(out, "nodes", node_set_ids(&step->nodes), node_set_count(&step->nodes));
+	if (step->before.size)
+		member_bytes(out, "before", kmeta_buffer_bytes(&step->before));
+	if (step->setting.size)
+		member_bytes(out, "setting", kmeta_buffer_bytes(&step->setting));
+	member_text(out, "kind", step_names[step->kind]);
+	member_json(out, NULL, kmeta_buffer_bytes(&step->details));
+	member_if_true(out, "needsLeader", step->needs_leader);
+	member_if_true(out, "inScript", step->changes);
+	out->failed |= !buffer_close(&text);
 }
 
 void plan_put_json(struct kmeta_buffer *out, const struct plan *p)
 {
-	struct kmeta_buffer sentence = { 0 };
-
-	buffer_char(out, '[');
-	for (size_t n = 0; n < p->count; n++) {
-		const struct plan_step *step = &p->steps[n];
-
-		sentence.size = 0;
-		plan_put_sentence(&sentence, step);
-		scalar_after(out, n ? ",{\"text\":" : "{\"text\":", kmeta_buffer_bytes(&sentence));
-		sentence.size = 0;
-		put_step_commands(&sentence, p, n, false, true);
-		put_step_member(out, "command", &sentence);
-		put_step_nodes(out, &step->nodes);
-		if (step->before.size)
-			put_step_member(out, "before", &step->before);
-		if (step->setting.size)
-			put_step_member(out, "setting", &step->setting);
-		buffer_format(out, ",\"kind\":\"%s\"", step_names[step->kind]);
-		buffer_add(out, step->details.at, step->details.size);
-		buffer_text(out, step->needs_leader ? ",\"needsLeader\":true" : "");
-		buffer_text(out, step->changes ? ",\"inScript\":true}" : "}");
-	}
-	buffer_char(out, ']');
-	out->failed |= !buffer_close(&sentence) || plan_has_failed(p);
+	IN_ARRAY (out, "steps")
+		for (size_t n = 0; n < p->count; n++)
+			IN_OBJECT (out, NULL)
+				put_step_json(out, p, n);
+	out->failed |= plan_has_failed(p);
 }

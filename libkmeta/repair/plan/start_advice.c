@@ -5,7 +5,7 @@
 #include "core/base/port.h"
 #include "core/base/quote.h"
 #include "core/print/forms.h"
-#include "core/print/scalar.h"
+#include "core/print/json_writer.h"
 
 static const struct {
 	enum plan_kind kind;
@@ -92,18 +92,23 @@ static size_t count_lost_replicas(const struct replicas *r, bool is_only)
 	return count;
 }
 
+static void put_lost_partitions(struct kmeta_buffer *out, const struct replicas *r)
+{
+	for (size_t n = 0; n < r->count + r->missing_count; n++)
+		if (is_lost_replica(replica_at(r, n), false))
+			IN_OBJECT (out, NULL) {
+				member_bytes(out, "topic", replica_at(r, n)->topic);
+				member_number(out, "partition", replica_at(r, n)->partition);
+			}
+}
+
 static void put_election(struct plan *p, const struct replicas *r)
 {
 	struct kmeta_buffer list = { 0 };
 
-	for (size_t n = 0; n < r->count + r->missing_count; n++) {
-		if (!is_lost_replica(replica_at(r, n), false))
-			continue;
-		buffer_text(&list, list.size ? ",{\"topic\":" : "{\"partitions\":[{\"topic\":");
-		scalar_string(&list, replica_at(r, n)->topic);
-		buffer_format(&list, ",\"partition\":%d}", replica_at(r, n)->partition);
-	}
-	buffer_text(&list, "]}");
+	IN_OBJECT (&list, NULL)
+		IN_ARRAY (&list, "partitions")
+			put_lost_partitions(&list, r);
 	quote_after(plan_command(p), "printf '%s\\n' ", kmeta_buffer_bytes(&list));
 	buffer_text(&plan_last(p)->command, " >election.json");
 	buffer_text(plan_command(p), "kafka-leader-election.sh --bootstrap-server \"$SERVER\" "
