@@ -45,6 +45,7 @@ struct member {
 
 /* Pieces form a ring: printed <= taken by members <= filled. */
 struct crew {
+	struct dump_options options; /* of the members, who know no limit and stop at damage */
 	struct member members[JOBS_LIMIT]; /* the first is the main thread */
 	size_t members_count;
 	struct piece pieces[JOBS_LIMIT + SPARE];
@@ -61,27 +62,27 @@ struct crew {
 /* Moves to the names of topics as they were before a batch. */
 static void go_to_names(const struct dump *d, const struct printed_batch *printed)
 {
-	if (d->topics)
-		kmeta_topics_go(d->topics, printed->names);
+	if (d->in.topics)
+		kmeta_topics_go(d->in.topics, printed->names);
 }
 
 static void print_piece(struct dump *d, struct piece *piece)
 {
-	d->dialect = piece->before;
-	d->stopped = false;
+	d->in.dialect = piece->before;
+	d->threads.stopped = false;
 	d->printed = 0;
 	d->common.out.buffer = piece->out;
 	d->common.out.buffer.size = 0;
-	for (size_t i = 0; i < piece->count && !d->stopped; i++) {
+	for (size_t i = 0; i < piece->count && !d->threads.stopped; i++) {
 		struct printed_batch printed = piece->batches[i];
 
 		go_to_names(d, &printed);
 		dump_batch(d, &printed);
 	}
 	piece->out = d->common.out.buffer;
-	piece->after = d->dialect;
+	piece->after = d->in.dialect;
 	piece->printed = d->printed;
-	piece->is_usable = !d->stopped && !piece->out.failed;
+	piece->is_usable = !d->threads.stopped && !piece->out.failed;
 }
 
 /* Call it with the lock, which it releases meanwhile. False: no piece is waiting. */
@@ -119,23 +120,20 @@ static void *work(void *argument)
 static bool equip(struct member *member, struct crew *crew, const struct dump *d)
 {
 	member->crew = crew;
-	member->dump = (struct dump){ .common = { .command = d->common.command,
-		                                  .flags = d->common.flags,
-		                                  .filter = d->common.filter,
-		                                  .quiet = true },
-		                      .format = d->format,
-		                      .prints_count = d->prints_count,
-		                      .limit = -1,
-		                      .until = d->until,
-		                      .tail = d->tail,
-		                      .parts = d->parts,
-		                      .topics = d->topics ? kmeta_topics_reader(d->topics) : NULL,
-		                      .is_ahead = true };
+	member->dump =
+		(struct dump){ .common = { .command = d->common.command,
+		                           .flags = d->common.flags,
+		                           .filter = d->common.filter,
+		                           .quiet = true },
+		               .options = &crew->options,
+		               .in.until = d->in.until,
+		               .in.topics = d->in.topics ? kmeta_topics_reader(d->in.topics) : NULL,
+		               .threads.is_ahead = true };
 	member->dump.text = kmeta_text_new();
 	member->dump.printer =
-		kmeta_printer_new((enum kmeta_line_format)d->format, d->common.flags);
-	return member->dump.text && member->dump.printer && (member->dump.topics || !d->topics) &&
-	       dump_find_matcher(&member->dump);
+		kmeta_printer_new((enum kmeta_line_format)d->options->format, d->common.flags);
+	return member->dump.text && member->dump.printer &&
+	       (member->dump.in.topics || !d->in.topics) && dump_find_matcher(&member->dump);
 }
 
 static void release_member(struct member *member)
@@ -143,7 +141,7 @@ static void release_member(struct member *member)
 	kmeta_text_free(member->dump.text);
 	kmeta_printer_free(member->dump.printer);
 	kmeta_matcher_free(member->dump.matcher);
-	kmeta_topics_free(member->dump.topics);
+	kmeta_topics_free(member->dump.in.topics);
 	kmeta_fields_release(&member->dump.fields);
 }
 
@@ -152,15 +150,18 @@ static void start_crew(struct dump *d)
 {
 	struct crew *crew = calloc(1, sizeof(*crew));
 
-	d->crew_tried = true;
+	d->threads.crew_tried = true;
 	if (!crew)
 		return;
-	crew->pieces_count = d->jobs + SPARE;
+	crew->options = *d->options;
+	crew->options.limit = -1;
+	crew->options.salvage = false;
+	crew->pieces_count = d->options->jobs + SPARE;
 	pthread_mutex_init(&crew->lock, NULL);
 	pthread_cond_init(&crew->filled_more, NULL);
 	pthread_cond_init(&crew->done_more, NULL);
-	d->crew = crew;
-	while (crew->members_count < d->jobs) {
+	d->threads.crew = crew;
+	while (crew->members_count < d->options->jobs) {
 		struct member *member = &crew->members[crew->members_count];
 
 		if (!equip(member, crew, d) ||
@@ -176,9 +177,9 @@ static void start_crew(struct dump *d)
 
 void crew_dismiss(struct dump *d)
 {
-	struct crew *crew = d->crew;
+	struct crew *crew = d->threads.crew;
 
-	d->crew = NULL;
+	d->threads.crew = NULL;
 	if (!crew)
 		return;
 	pthread_mutex_lock(&crew->lock);
@@ -209,13 +210,13 @@ void crew_dismiss(struct dump *d)
 static bool print_in_place(struct dump *d, struct printed_batch *printed)
 {
 	go_to_names(d, printed);
-	return dump_batch(d, printed) || d->follow;
+	return dump_batch(d, printed) || d->options->follow;
 }
 
 static bool is_as_foreseen(const struct dump *d, const struct piece *piece)
 {
-	return piece->is_usable && !memcmp(&piece->before, &d->dialect, sizeof(d->dialect)) &&
-	       (d->limit < 0 || piece->printed < d->limit - d->printed);
+	return piece->is_usable && !memcmp(&piece->before, &d->in.dialect, sizeof(d->in.dialect)) &&
+	       (d->options->limit < 0 || piece->printed < d->options->limit - d->printed);
 }
 
 static bool print_turn(struct dump *d, struct piece *piece)
@@ -230,7 +231,7 @@ static bool print_turn(struct dump *d, struct piece *piece)
 				return false;
 		return true;
 	}
-	d->dialect = piece->after;
+	d->in.dialect = piece->after;
 	d->printed += piece->printed;
 	if (output_flush(out) && !out->buffer.size) {
 		const struct kmeta_buffer empty = out->buffer;
@@ -248,7 +249,7 @@ static bool print_turn(struct dump *d, struct piece *piece)
 /* Writes the oldest piece. Until that is done, the main thread works as a member. */
 static void take_turn(struct dump *d)
 {
-	struct crew *crew = d->crew;
+	struct crew *crew = d->threads.crew;
 	struct piece *piece = &crew->pieces[crew->printed % crew->pieces_count];
 
 	pthread_mutex_lock(&crew->lock);
@@ -256,7 +257,7 @@ static void take_turn(struct dump *d)
 		if (!print_next_piece(crew->members))
 			pthread_cond_wait(&crew->done_more, &crew->lock);
 	pthread_mutex_unlock(&crew->lock);
-	d->ended = d->ended || !print_turn(d, piece);
+	d->threads.ended = d->threads.ended || !print_turn(d, piece);
 	piece->done = false;
 	piece->count = 0;
 	piece->bytes.size = piece->runs.size = 0;
@@ -267,13 +268,13 @@ static void take_turn(struct dump *d)
 
 static struct piece *next_piece(const struct dump *d)
 {
-	return &d->crew->pieces[d->crew->filled % d->crew->pieces_count];
+	return &d->threads.crew->pieces[d->threads.crew->filled % d->threads.crew->pieces_count];
 }
 
 /* Passes the current piece to the crew, and makes room for the next one. */
 static void hand_over(struct dump *d)
 {
-	struct crew *crew = d->crew;
+	struct crew *crew = d->threads.crew;
 	struct piece *piece = next_piece(d);
 	const uint8_t *at = (const uint8_t *)piece->bytes.at;
 	const struct no_op *run = (const void *)piece->runs.at;
@@ -292,7 +293,7 @@ static void hand_over(struct dump *d)
 		batch->records.data = at;
 		at += batch->records.size;
 	}
-	piece->before = d->dialect;
+	piece->before = d->in.dialect;
 	pthread_mutex_lock(&crew->lock);
 	crew->filled++;
 	pthread_cond_signal(&crew->filled_more);
@@ -328,14 +329,14 @@ static void add_batch(struct dump *d, const struct kmeta_batch *batch,
 
 bool crew_catch_up(struct dump *d)
 {
-	if (d->crew) {
+	if (d->threads.crew) {
 		hand_over(d);
-		while (d->crew->printed < d->crew->filled)
+		while (d->threads.crew->printed < d->threads.crew->filled)
 			take_turn(d);
-		if (d->topics)
-			kmeta_topics_go(d->topics, kmeta_topics_end(d->topics));
+		if (d->in.topics)
+			kmeta_topics_go(d->in.topics, kmeta_topics_end(d->in.topics));
 	}
-	return !d->ended && !dump_is_done(d);
+	return !d->threads.ended && !dump_is_done(d);
 }
 
 /* ---- collecting batches ---- */
@@ -348,13 +349,13 @@ bool crew_catch_up(struct dump *d)
  */
 static bool foresee_name(struct dump *d, const struct kmeta_record *record)
 {
-	struct kmeta_dialect dialect = d->dialect;
+	struct kmeta_dialect dialect = d->in.dialect;
 	struct kmeta_finding ignored; /* printing the batch reports it */
 
-	return !d->topics || !kmeta_topics_wants(record) ||
-	       (d->until.kind != KMETA_POINT_OFFSET &&
+	return !d->in.topics || !kmeta_topics_wants(record) ||
+	       (d->in.until.kind != KMETA_POINT_OFFSET &&
 	        kmeta_decode(&dialect, record, &d->fields, &ignored) == KMETA_OK &&
-	        kmeta_topics_foresee(d->topics, record, &d->fields));
+	        kmeta_topics_foresee(d->in.topics, record, &d->fields));
 }
 
 /*
@@ -386,7 +387,7 @@ static bool foresee_names(struct dump *d, const struct kmeta_batch *batch)
 {
 	struct kmeta_cursor cursor = { 0 };
 
-	while (d->topics && cursor.at < batch->records.size)
+	while (d->in.topics && cursor.at < batch->records.size)
 		if (!foresee_part(d, batch, &cursor))
 			return false;
 	return true;
@@ -395,13 +396,13 @@ static bool foresee_names(struct dump *d, const struct kmeta_batch *batch)
 /* Prints a batch in the main thread, after all earlier pieces. */
 static bool print_alone(struct dump *d, struct printed_batch *printed)
 {
-	d->ended = !crew_catch_up(d) || !print_in_place(d, printed);
-	return !d->ended;
+	d->threads.ended = !crew_catch_up(d) || !print_in_place(d, printed);
+	return !d->threads.ended;
 }
 
 static uint64_t end_of_names(const struct dump *d)
 {
-	return d->topics ? kmeta_topics_end(d->topics) : 0;
+	return d->in.topics ? kmeta_topics_end(d->in.topics) : 0;
 }
 
 /*
@@ -413,7 +414,7 @@ static bool take_large(struct dump *d, const struct kmeta_batch *batch)
 	struct kmeta_cursor cursor = { 0 };
 
 	crew_catch_up(d);
-	while (cursor.at < batch->records.size && !d->ended && !dump_is_done(d)) {
+	while (cursor.at < batch->records.size && !d->threads.ended && !dump_is_done(d)) {
 		struct printed_batch part = { .batch = batch,
 			                      .from = cursor,
 			                      .names = end_of_names(d) };
@@ -433,17 +434,18 @@ static bool take_large(struct dump *d, const struct kmeta_batch *batch)
 
 static bool is_worth_a_crew(struct dump *d, const struct kmeta_batch *batch)
 {
-	if (d->crew_tried || d->format == DUMP_ARROW || d->jobs < 2 || d->reverse || d->fold_noops)
+	if (d->threads.crew_tried || d->options->format == DUMP_ARROW || d->options->jobs < 2 ||
+	    d->in.is_backwards || d->options->fold_noops)
 		return false;
-	d->read += batch->size;
-	return d->read >= START_AT;
+	d->threads.read += batch->size;
+	return d->threads.read >= START_AT;
 }
 
 /* The filter counts the records that it cannot judge, and a member may have to do its part again. */
 static bool may_lack_names(const struct dump *d, const struct kmeta_batch *batch)
 {
 	return kmeta_filter_needs_topics(d->common.filter) &&
-	       batch->base_offset < topics_known_from(d->topics);
+	       batch->base_offset < topics_known_from(d->in.topics);
 }
 
 static void add_copy(struct dump *d, const struct printed_batch *printed)
@@ -462,13 +464,13 @@ bool crew_take(struct dump *d, const struct kmeta_batch *batch)
 
 	if (is_worth_a_crew(d, batch))
 		start_crew(d);
-	if (!d->crew || may_lack_names(d, batch) || (large && !dump_may_part(d)) ||
+	if (!d->threads.crew || may_lack_names(d, batch) || (large && !dump_may_part(d)) ||
 	    (!large && !foresee_names(d, batch)))
 		return print_alone(d, &whole);
 	if (large)
 		return take_large(d, batch);
 	add_copy(d, &whole);
-	return !d->ended;
+	return !d->threads.ended;
 }
 
 /* A run alone is faster to print than to pass on, so it starts no crew. */
@@ -479,7 +481,7 @@ void crew_take_no_ops(struct dump *d, const struct kmeta_batch *batch, const str
 		.batch = batch, .names = end_of_names(d), .run = run, .run_count = count
 	};
 
-	if (d->crew)
+	if (d->threads.crew)
 		add_copy(d, &all);
 	else
 		print_alone(d, &all);

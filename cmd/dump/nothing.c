@@ -45,10 +45,10 @@ void dump_say_nothing(struct dump *d)
 {
 	struct kmeta_buffer text = { 0 };
 
-	if (!d->was_opened || !d->limit || kmeta_filter_is_empty(d->common.filter) ||
+	if (!d->was_opened || !d->options->limit || kmeta_filter_is_empty(d->common.filter) ||
 	    d->common.out.closed || d->common.out.failed)
 		return;
-	if (!d->common.trouble && !d->follow) {
+	if (!d->common.trouble && !d->options->follow) {
 		say_absent_of_term(d, "topic");
 		say_absent_of_term(d, "broker");
 	}

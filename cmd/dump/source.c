@@ -21,19 +21,20 @@ static bool sees_all(const struct dump *d)
 	struct kmeta_source_options window = { .size = sizeof(window) };
 
 	kmeta_filter_window(d->common.filter, &window);
-	return d->tail < 0 && !window.offsets && !window.times && !window.epochs && !d->reverse;
+	return d->options->tail < 0 && !window.offsets && !window.times && !window.epochs &&
+	       !d->in.is_backwards;
 }
 
 /* Notes where the offsets go on after damage, and where they go back. */
 static void check_order(struct dump *d, const struct kmeta_batch *batch)
 {
-	const int64_t expected = d->next_offset, skipped = d->skipped + batch->skipped;
+	const int64_t expected = d->in.next_offset, skipped = d->in.skipped + batch->skipped;
 
-	d->skipped = 0;
+	d->in.skipped = 0;
 	/* After a checkpoint, the log has other offsets. */
-	d->next_offset = batch->last_offset < INT64_MAX && !kmeta_batch_is_footer(batch)
-	                         ? batch->last_offset + 1
-	                         : -1;
+	d->in.next_offset = batch->last_offset < INT64_MAX && !kmeta_batch_is_footer(batch)
+	                            ? batch->last_offset + 1
+	                            : -1;
 	if (expected < 0 || batch->base_offset == expected || !sees_all(d) || !crew_catch_up(d))
 		return;
 	if (skipped && batch->base_offset > expected)
@@ -43,7 +44,7 @@ static void check_order(struct dump *d, const struct kmeta_batch *batch)
 			"offsets %lld to %lld",
 			batch->file, (long long)batch->position, (long long)batch->base_offset,
 			(long long)skipped, (long long)expected, (long long)batch->base_offset - 1);
-	else if (d->format != DUMP_KAFKA && batch->base_offset < expected)
+	else if (d->options->format != DUMP_KAFKA && batch->base_offset < expected)
 		common_note(&d->common, "%s: byte %lld (offset %lld): the previous offset was %lld",
 		            batch->file, (long long)batch->position, (long long)batch->base_offset,
 		            (long long)expected - 1);
@@ -61,33 +62,33 @@ static bool needs_all_names(const struct dump *d)
  */
 static void dump_learn_names(struct dump *d, int64_t first_offset)
 {
-	const struct names names = { .topics = d->topics,
-		                     .dialect = &d->dialect,
-		                     .backwards = d->reverse,
+	const struct names names = { .topics = d->in.topics,
+		                     .dialect = &d->in.dialect,
+		                     .backwards = d->in.is_backwards,
 		                     .limit = needs_all_names(d) ? INT64_MAX : LEARN_FOR_SHOW,
 		                     .progress = d->common.progress.wanted ? common_progress : NULL,
 		                     .context = &d->common };
 
 	/* The search for the tail prints nothing, so only a filter can need names. */
-	if (!d->topics || (d->is_counting && !d->matcher))
+	if (!d->in.topics || (d->in.is_counting && !d->matcher))
 		return;
 	given_names_learn(d->common.given, &names, d->common.address, first_offset);
-	common_say_denied_names(&d->common, d->topics, d->common.address);
+	common_say_denied_names(&d->common, d->in.topics, d->common.address);
 	d->common.trouble |= *d->common.denial && d->common.flags & KMETA_SHOW_NAMES;
 	dump_settle_names(d);
 }
 
 static bool needs_topics(const struct dump *d)
 {
-	return d->format == DUMP_TEXT || needs_all_names(d);
+	return d->options->format == DUMP_TEXT || needs_all_names(d);
 }
 
 static void renew_names(struct dump *d)
 {
-	kmeta_topics_free(d->topics);
-	d->topics = needs_topics(d) ? kmeta_topics_new() : NULL;
-	if (d->topics && d->matcher)
-		kmeta_matcher_mark(d->matcher, d->topics);
+	kmeta_topics_free(d->in.topics);
+	d->in.topics = needs_topics(d) ? kmeta_topics_new() : NULL;
+	if (d->in.topics && d->matcher)
+		kmeta_matcher_mark(d->matcher, d->in.topics);
 }
 
 /* A withdrawn record may have deleted a topic, and a fetched snapshot has new ones. */
@@ -95,36 +96,36 @@ static void learn_names_again(struct dump *d)
 {
 	crew_dismiss(d);
 	renew_names(d);
-	d->has_begun = false;
+	d->in.has_begun = false;
 }
 
 static void learn_names_once(struct dump *d, const struct kmeta_batch *batch)
 {
-	if (!d->has_begun)
-		dump_learn_names(d, d->reverse ? offset_after(batch->last_offset)
-		                               : batch->base_offset);
-	d->has_begun = true;
+	if (!d->in.has_begun)
+		dump_learn_names(d, d->in.is_backwards ? offset_after(batch->last_offset)
+		                                       : batch->base_offset);
+	d->in.has_begun = true;
 }
 
 /* A corrupt batch outside of the range is not reported, but may have named a topic. */
 static void doubt_names_after_loss(struct dump *d, const struct kmeta_batch *batch)
 {
-	if (d->input->origin == ORIGIN_PIPE && d->topics && d->next_offset >= 0 &&
-	    batch->base_offset > d->next_offset && crew_catch_up(d))
-		topics_doubt(d->topics, INT64_MAX);
+	if (d->in.input->origin == ORIGIN_PIPE && d->in.topics && d->in.next_offset >= 0 &&
+	    batch->base_offset > d->in.next_offset && crew_catch_up(d))
+		topics_doubt(d->in.topics, INT64_MAX);
 }
 
 /* A pipe can be read only once, so its names are learned from the batches that the reader skips. */
 static void learn_from_skipped(void *context, const struct kmeta_batch *batch)
 {
 	struct dump *d = context;
-	const struct names names = { .topics = d->topics, .dialect = &d->dialect };
+	const struct names names = { .topics = d->in.topics, .dialect = &d->in.dialect };
 
 	if (!crew_catch_up(d))
 		return;
 	learn_names_once(d, batch);
 	doubt_names_after_loss(d, batch);
-	d->next_offset = offset_after(batch->last_offset);
+	d->in.next_offset = offset_after(batch->last_offset);
 	d->common.out.buffer.failed |= !names_learn_batch(&names, batch, &d->fields);
 	dump_settle_names(d);
 }
@@ -135,14 +136,15 @@ static void file_opened(void *context, const char *file)
 {
 	struct dump *d = context;
 
-	if (d->format == DUMP_KAFKA && crew_catch_up(d))
+	if (d->options->format == DUMP_KAFKA && crew_catch_up(d))
 		kmeta_dumplog_file(&d->common.out.buffer, file);
 }
 
 /* kafka-dump-log prints this on standard output. */
 static void print_kafka_tail(struct dump *d, const struct kmeta_finding *finding)
 {
-	if (d->format == DUMP_KAFKA && d->max_bytes < 0 && finding->code == KMETA_TRUNCATED)
+	if (d->options->format == DUMP_KAFKA && d->options->max_bytes < 0 &&
+	    finding->code == KMETA_TRUNCATED)
 		kmeta_dumplog_tail(&d->common.out.buffer, finding->file, finding->size);
 }
 
@@ -151,21 +153,22 @@ static bool dump_meet_damage(struct dump *d, const struct kmeta_batch *batch,
                              const struct kmeta_finding *finding)
 {
 	const bool serious = kmeta_code_severity(finding->code) == KMETA_ERROR;
-	const bool is_torn_end = d->reverse && !d->has_begun && finding->code == KMETA_TRUNCATED;
+	const bool is_torn_end =
+		d->in.is_backwards && !d->in.has_begun && finding->code == KMETA_TRUNCATED;
 	struct printed_batch printed = { .batch = batch, .damage = finding };
 
 	if (is_torn_end && file_is_being_written(finding->file, finding))
 		return true;
-	d->skipped += batch->skipped;
+	d->in.skipped += batch->skipped;
 	dump_print_fold(d);
 	print_kafka_tail(d, finding);
 	output_flush(&d->common.out);
 	dump_report_damage(d, finding);
 	if (!serious || is_torn_end || finding->code == KMETA_NO_FOOTER)
 		return true;
-	if (!d->salvage) {
+	if (!d->options->salvage) {
 		dump_hint(d);
-		return d->follow;
+		return d->options->follow;
 	}
 	if (batch->size)
 		dump_batch(d, &printed);
@@ -175,7 +178,7 @@ static bool dump_meet_damage(struct dump *d, const struct kmeta_batch *batch,
 static void dump_meet_gap(struct dump *d, const struct kmeta_source *source,
                           const struct kmeta_finding *finding)
 {
-	if (d->follow && d->input->extent.is_directory)
+	if (d->options->follow && d->in.input->extent.is_directory)
 		learn_names_again(d);
 	if (!filter_wants_offsets(d->common.filter, source_sequence(source)->gap))
 		return;
@@ -191,8 +194,8 @@ static void dump_withdraw(struct dump *d, struct kmeta_source *source, int64_t o
 	dump_print_fold(d);
 	output_flush(&d->common.out);
 	learn_names_again(d);
-	d->tail_offset = offset < d->tail_offset ? offset : d->tail_offset;
-	input_withdraw(&d->common, d->input, offset);
+	d->in.tail_offset = offset < d->in.tail_offset ? offset : d->in.tail_offset;
+	input_withdraw(&d->common, d->in.input, offset);
 	source_want_from(source, offset > filter->since.first ? offset : filter->since.first);
 }
 
@@ -214,7 +217,7 @@ static bool dump_wait(struct dump *d, struct kmeta_source *source)
 		dump_withdraw(d, source, finding.offset);
 	if (status == KMETA_DAMAGED || status == KMETA_FAILED)
 		common_report(&d->common, &finding);
-	d->next_offset = status == KMETA_DAMAGED ? -1 : d->next_offset;
+	d->in.next_offset = status == KMETA_DAMAGED ? -1 : d->in.next_offset;
 	return status == KMETA_OK || status == KMETA_DAMAGED;
 }
 
@@ -228,20 +231,20 @@ static bool is_batch_refused(const struct dump *d, const struct kmeta_batch *bat
 
 static bool dump_sound_batch(struct dump *d, const struct kmeta_batch *batch)
 {
-	d->bytes += batch->size;
-	if (d->max_bytes >= 0 && d->bytes > d->max_bytes)
+	d->in.bytes += batch->size;
+	if (d->options->max_bytes >= 0 && d->in.bytes > d->options->max_bytes)
 		return false;
 	doubt_names_after_loss(d, batch);
 	check_order(d, batch);
-	if (!d->reverse && filter_begins_with(d->common.filter, batch) && crew_catch_up(d))
+	if (!d->in.is_backwards && filter_begins_with(d->common.filter, batch) && crew_catch_up(d))
 		filter_begin_at(d->common.filter, batch->base_offset, INT64_MIN);
-	if (d->ended || !is_batch_refused(d, batch))
-		return !d->ended && crew_take(d, batch);
+	if (d->threads.ended || !is_batch_refused(d, batch))
+		return !d->threads.ended && crew_take(d, batch);
 	/* Lines must not wait for more wanted records, which may never come. */
-	d->refused += batch->size;
-	if (d->refused < CATCH_UP_AT)
+	d->threads.refused += batch->size;
+	if (d->threads.refused < CATCH_UP_AT)
 		return true;
-	d->refused = 0;
+	d->threads.refused = 0;
 	return crew_catch_up(d);
 }
 
@@ -255,12 +258,13 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 		struct kmeta_finding finding;
 		const enum kmeta_status status = kmeta_source_next(source, &batch, &finding);
 
-		if (d->hex && (status == KMETA_OK || (status == KMETA_DAMAGED && batch.size)))
-			d->header = source_batch_header(source);
+		if (d->options->hex &&
+		    (status == KMETA_OK || (status == KMETA_DAMAGED && batch.size)))
+			d->in.header = source_batch_header(source);
 		if (status == KMETA_OK)
 			learn_names_once(d, &batch);
-		if (status == KMETA_OK && first && d->input->origin == ORIGIN_PIPE)
-			input_note_start(&d->common, d->input, source_sequence(source)->first);
+		if (status == KMETA_OK && first && d->in.input->origin == ORIGIN_PIPE)
+			input_note_start(&d->common, d->in.input, source_sequence(source)->first);
 		first = first && status != KMETA_OK;
 		if (status == KMETA_OK)
 			going = dump_sound_batch(d, &batch);
@@ -271,7 +275,7 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 		else if (status == KMETA_DAMAGED)
 			going = dump_meet_damage(d, &batch, &finding);
 		else if (status == KMETA_END)
-			going = d->follow && dump_wait(d, source);
+			going = d->options->follow && dump_wait(d, source);
 		else {
 			common_report(&d->common, &finding);
 			going = false;
@@ -279,7 +283,8 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 		if (status == KMETA_OK && going)
 			dump_no_ops_after(d, source, &batch);
 		if (status == KMETA_OK)
-			restart_note_records(&d->common, d->input, batch.epoch, d->next_offset);
+			restart_note_records(&d->common, d->in.input, batch.epoch,
+			                     d->in.next_offset);
 		progress_step(&d->common.progress, source);
 	}
 }
@@ -288,7 +293,7 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_options *window,
                                         struct kmeta_range *range, struct kmeta_finding *why)
 {
-	const struct kmeta_dialect dialect = d->dialect;
+	const struct kmeta_dialect dialect = d->in.dialect;
 	const int64_t only_id = d->common.filter->tally->only_id,
 		      only_name = d->common.filter->tally->only_name;
 	struct kmeta_source_options backwards = *window;
@@ -298,7 +303,7 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	backwards.reverse = true;
 	backwards.follow = false;
 	backwards.opened = NULL;
-	if (d->input->origin == ORIGIN_PIPE)
+	if (d->in.input->origin == ORIGIN_PIPE)
 		common_usage(
 			&d->common,
 			"--tail cannot be used with piped input; pipe the output to tail instead");
@@ -310,17 +315,17 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	if (status != KMETA_OK)
 		return KMETA_FAILED;
 	/* The count rests on the last records, whatever their epoch. */
-	restart_note_records(&d->common, d->input, 0, offset_after(d->tail_last));
+	restart_note_records(&d->common, d->in.input, 0, offset_after(d->in.tail_last));
 	renew_names(d);
-	d->dialect = dialect;
+	d->in.dialect = dialect;
 	/* Only the records from the first printed one on count. */
 	d->common.filter->tally->only_id = only_id;
 	d->common.filter->tally->only_name = only_name;
 	*range = window->offsets ? *window->offsets : (struct kmeta_range){ INT64_MIN, INT64_MAX };
-	range->first = d->tail_offset > range->first ? d->tail_offset : range->first;
+	range->first = d->in.tail_offset > range->first ? d->in.tail_offset : range->first;
 	/* The log may have grown since its end was read. */
-	if (!d->follow && d->tail_last < range->last)
-		range->last = d->tail_last;
+	if (!d->options->follow && d->in.tail_last < range->last)
+		range->last = d->in.tail_last;
 	window->offsets = range;
 	return KMETA_OK;
 }
@@ -328,30 +333,31 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 /* Finds the newest snapshot of a directory up to the point. The caller frees its path. */
 static enum kmeta_status choose_snapshot(struct dump *d, char **path, struct kmeta_finding *why)
 {
-	const bool has_offset = d->until.kind == KMETA_POINT_OFFSET;
+	const bool has_offset = d->in.until.kind == KMETA_POINT_OFFSET;
 	enum kmeta_status status;
 	int64_t end;
 
-	if (!d->input->extent.is_directory || (!has_offset && d->until.kind != KMETA_POINT_END))
+	if (!d->in.input->extent.is_directory ||
+	    (!has_offset && d->in.until.kind != KMETA_POINT_END))
 		common_usage(&d->common, "--checkpoint expects DIR, DIR@snapshot-N or DIR@OFFSET");
-	status = kmeta_newest_checkpoint(d->input->path, has_offset ? d->until.value : INT64_MAX,
-	                                 path, &end, why);
+	status = kmeta_newest_checkpoint(
+		d->in.input->path, has_offset ? d->in.until.value : INT64_MAX, path, &end, why);
 	if (status == KMETA_END)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
 		                    "no snapshot at or before this point");
-	d->until = (struct kmeta_point){ .kind = KMETA_POINT_END };
+	d->in.until = (struct kmeta_point){ .kind = KMETA_POINT_END };
 	return status;
 }
 
 static enum kmeta_status resolve_input(struct dump *d, char **snapshot, struct kmeta_finding *why)
 {
 	struct common *c = &d->common;
-	struct input *in = d->input;
+	struct input *in = d->in.input;
 
-	if (input_resolve(c, in, d->checkpoint ? USE_FILES : USE_RECORDS, why) != KMETA_OK)
+	if (input_resolve(c, in, d->options->checkpoint ? USE_FILES : USE_RECORDS, why) != KMETA_OK)
 		return KMETA_FAILED;
-	d->until = in->window.until;
-	if (d->checkpoint)
+	d->in.until = in->window.until;
+	if (d->options->checkpoint)
 		return choose_snapshot(d, snapshot, why);
 	if ((!c->until && address_names_snapshot(in->point)) ||
 	    (c->names_snapshot && in->extent.is_directory && input_end(in)))
@@ -359,29 +365,31 @@ static enum kmeta_status resolve_input(struct dump *d, char **snapshot, struct k
 		            "showing the log%s; to dump the snapshot itself, "
 		            "run kmeta dump --checkpoint %s%s",
 		            address_names_snapshot(in->point) ? " up to the snapshot" : "",
-		            d->format == DUMP_JSON ? "--json " : "", quote_path(in->address).at);
+		            d->options->format == DUMP_JSON ? "--json " : "",
+		            quote_path(in->address).at);
 	return KMETA_OK;
 }
 
 static enum kmeta_status open_source(struct dump *d, struct kmeta_source **source,
                                      struct kmeta_finding *why)
 {
-	const bool is_pipe = d->input->origin == ORIGIN_PIPE && !d->reverse;
+	const bool is_pipe = d->in.input->origin == ORIGIN_PIPE && !d->in.is_backwards;
 	struct kmeta_source_options asked = { .size = sizeof(asked),
-		                              .until = &d->until,
-		                              .reverse = d->reverse,
-		                              .follow = d->follow,
+		                              .until = &d->in.until,
+		                              .reverse = d->in.is_backwards,
+		                              .follow = d->options->follow,
 		                              .opened = file_opened,
 		                              .context = d,
-		                              .flags = (d->salvage ? SOURCE_EACH_CORRUPT : 0u) |
+		                              .flags = (d->options->salvage ? SOURCE_EACH_CORRUPT
+		                                                            : 0u) |
 		                                       (is_pipe ? SOURCE_NO_SEEKING : 0u) };
 	struct kmeta_range last;
 
 	kmeta_filter_window(d->common.filter, &asked);
-	if ((d->tail >= 0 && narrow_to_tail(d, &asked, &last, why) != KMETA_OK) ||
+	if ((d->options->tail >= 0 && narrow_to_tail(d, &asked, &last, why) != KMETA_OK) ||
 	    source_open_asking(source, d->common.address, &asked, &asked, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (is_pipe && d->topics)
+	if (is_pipe && d->in.topics)
 		source_watch_skipped(*source, (struct skip_watcher){ learn_from_skipped, d });
 	return KMETA_OK;
 }
@@ -393,18 +401,19 @@ void dump_input(struct dump *d, struct input *in)
 	char *snapshot = NULL;
 	enum kmeta_status status;
 
-	d->input = in;
-	d->next_offset = -1;
-	d->read = d->skipped = d->bytes = 0;
-	d->crew_tried = d->ended = d->has_begun = false;
-	if (!kmeta_dialect_init(&d->dialect, d->common.dialect))
+	d->in.input = in;
+	d->in.is_backwards = d->options->reverse;
+	d->in.next_offset = -1;
+	d->threads.read = d->in.skipped = d->in.bytes = 0;
+	d->threads.crew_tried = d->threads.ended = d->in.has_begun = false;
+	if (!kmeta_dialect_init(&d->in.dialect, d->common.dialect))
 		return;
 	status = resolve_input(d, &snapshot, &finding);
 	if (status == KMETA_OK) {
 		d->common.address = snapshot ? snapshot : in->path;
 		renew_names(d);
 		/* It has no end at which to say so. */
-		if (d->follow)
+		if (d->options->follow)
 			input_hold(&d->common, in, common_report, &d->common);
 		status = open_source(d, &source, &finding);
 	}
@@ -417,13 +426,14 @@ void dump_input(struct dump *d, struct input *in)
 	dump_print_fold(d);
 	output_flush(&d->common.out);
 	dump_report_passed(d);
-	if (!d->reverse && d->tail < 0 &&
-	    (dump_is_done(d) || (d->max_bytes >= 0 && d->bytes > d->max_bytes)))
+	if (!d->in.is_backwards && d->options->tail < 0 &&
+	    (dump_is_done(d) ||
+	     (d->options->max_bytes >= 0 && d->in.bytes > d->options->max_bytes)))
 		input_stop_early(in);
 	input_hold(&d->common, in, common_report, &d->common);
 	kmeta_source_close(source);
-	kmeta_topics_free(d->topics);
-	d->topics = NULL;
+	kmeta_topics_free(d->in.topics);
+	d->in.topics = NULL;
 	d->common.address = NULL;
 	free(snapshot);
 }

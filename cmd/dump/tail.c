@@ -14,11 +14,11 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
 	enum kmeta_status status = KMETA_OK;
 	bool is_first = true;
 
-	d->is_ahead = d->is_counting = d->reverse = true;
+	d->threads.is_ahead = d->in.is_counting = d->in.is_backwards = true;
 	d->printed = 0;
-	d->tail_offset = 0;
-	d->tail_last = INT64_MIN;
-	while ((is_first || d->printed < d->tail) &&
+	d->in.tail_offset = 0;
+	d->in.tail_last = INT64_MIN;
+	while ((is_first || d->printed < d->options->tail) &&
 	       ((status = kmeta_source_next(backwards, &batch, why)) == KMETA_OK ||
 	        status == KMETA_DAMAGED)) {
 		struct printed_batch whole = { .batch = &batch };
@@ -30,22 +30,23 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
 			continue;
 		}
 		if (is_first) {
-			d->tail_offset = batch.last_offset + (batch.last_offset < INT64_MAX);
-			prepare(d, d->tail_offset);
+			d->in.tail_offset = batch.last_offset + (batch.last_offset < INT64_MAX);
+			prepare(d, d->in.tail_offset);
 		}
 		is_first = false;
-		d->tail_last = batch.last_offset > d->tail_last ? batch.last_offset : d->tail_last;
+		d->in.tail_last =
+			batch.last_offset > d->in.tail_last ? batch.last_offset : d->in.tail_last;
 		dump_records(d, &whole);
 		dump_no_ops_after(d, backwards, &batch);
 		d->common.out.buffer.size = kept;
 	}
 	/* Corrupt records after the last valid one can be salvaged. */
-	if (is_first || d->passed.count)
-		d->tail_last = INT64_MAX;
+	if (is_first || d->in.passed.count)
+		d->in.tail_last = INT64_MAX;
 	/* Records that are lost before the first match might have matched too. */
-	if (d->printed < d->tail)
-		d->tail_offset = 0;
-	d->is_ahead = d->is_counting = d->reverse = false;
+	if (d->printed < d->options->tail)
+		d->in.tail_offset = 0;
+	d->threads.is_ahead = d->in.is_counting = d->in.is_backwards = false;
 	d->fold.count = 0;
 	d->printed = printed;
 	d->folded = folded;
