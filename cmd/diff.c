@@ -194,7 +194,7 @@ static const struct command_option diff_options[] = {
 };
 
 static const struct option_text diff_texts[] = {
-	{ "quiet", "print nothing; only set the exit status",
+	{ "quiet", "print only errors, --stat and the -o sh script",
 	  "Print only errors, and set the exit status. `--stat` and the `-o sh` script are still "
 	  "printed." },
 	{ NULL, NULL, NULL }

@@ -49,7 +49,7 @@ complete -c kmeta-diff -l color -x -a 'auto\t"on a terminal" always never' -d 'U
 complete -c kmeta-diff -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-diff -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-diff -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-diff -s q -l quiet -d 'Print nothing; only set the exit status'
+complete -c kmeta-diff -s q -l quiet -d 'Print only errors, --stat and the -o sh script'
 complete -c kmeta-diff -l bootstrap-server -x -d 'Broker to connect to (Kafka 3.9+)'
 complete -c kmeta-diff -l bootstrap-controller -x -d 'Controller to connect to'
 complete -c kmeta-diff -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'

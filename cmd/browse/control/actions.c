@@ -332,7 +332,11 @@ static void toggle_wrap(struct screen *s)
 {
 	s->wraps = !s->wraps;
 	s->model->cursor.shift = 0;
-	model_say(s->model, s->wraps ? "long lines are wrapped" : "long lines are truncated");
+	if (s->wraps && s->kind == VIEW_TABLE)
+		model_say(s->model, "long lines are wrapped in the log; Right scrolls the table");
+	else
+		model_say(s->model,
+		          s->wraps ? "long lines are wrapped" : "long lines are truncated");
 }
 
 /* Loading a view takes time and can be cancelled, so its old text is erased first. */

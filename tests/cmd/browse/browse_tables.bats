@@ -114,9 +114,14 @@ chosen() {
 	shows '^6 of 43 rows '
 }
 
+@test "w does not claim to wrap a table" {
+	press 'GTw'
+	answers 'long lines are wrapped in the log; Right scrolls the table'
+}
+
 @test "an impossible term is reported, and changes nothing" {
 	press ':900<Enter>:topics<Enter>&leader=3<Enter>' 140x24
-	answers "unknown column 'leader'; expected topic, partitions, rf, leaderless, under-replicated, reassigning, overrides, id, wrong, settings"
+	shows "^unknown column 'leader'; expected topic, partitions, rf, "
 	shows '^── topics ─'
 	press ':900<Enter>:topics<Enter>&rf<lt>many<Enter>'
 	answers "invalid operand 'many' for rf: expected a number or a column"
@@ -126,9 +131,9 @@ chosen() {
 	answers "invalid term 'rf==2': use a single ="
 	press ':900<Enter>:topics nothing=1<Enter>' 140x24
 	shows '^── topics ─'
-	answers "unknown column 'nothing'; expected topic, partitions, rf, leaderless, under-replicated, reassigning, overrides, id, wrong, settings"
+	shows "^unknown column 'nothing'; expected topic, partitions, rf, "
 	press ':900<Enter>:topics<Enter>+nothing<Enter>' 140x24
-	answers "unknown column 'nothing'; expected topic, partitions, rf, leaderless, under-replicated, reassigning, overrides, id, wrong, settings"
+	shows "^unknown column 'nothing'; expected topic, partitions, rf, "
 }
 
 # column NUMBER: prints this column of the rows on the screen

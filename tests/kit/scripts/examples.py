@@ -50,7 +50,8 @@ kmeta() {
     *" --follow "*) timeout 60 kmeta "${@//controller-?:9093/$CONTROLLER}" >followed 2>&1 &
         while [ ! -s followed ] && kill -0 $!; do sleep 0.1; done
         sleep 0.2; kill $!; wait; cat followed ;;
-    " browse "*) command kmeta "$@" --print ;;
+    " browse "*--command*) command kmeta "$@" --print ;;
+    " browse "*) command kmeta "$@" --print --command=G ;; # a terminal starts at the end
     *) command kmeta "${@//controller-?:9093/$CONTROLLER}" ;;
     esac
 }
