@@ -396,14 +396,21 @@ static bool read_rows(struct screen *s, int height)
 	return pair_read(&pair, &printer, v->top, INT64_MAX, (size_t)height, &v->rows);
 }
 
-/* Returns the row with the cursor, or the number of rows. */
-static size_t row_of_cursor(const struct nodes_state *v)
+/* Returns the row with an offset, or the number of rows. */
+static size_t pair_row_of(const struct nodes_state *v, int64_t offset)
 {
 	size_t i = 0;
 
-	while (i < v->rows.count && v->rows.at[i].last < v->at)
+	while (i < v->rows.count && v->rows.at[i].last < offset)
 		i++;
 	return i;
+}
+
+static bool rows_fill_pane(const struct screen *s)
+{
+	const struct pane pane = nodes_pane(s);
+
+	return pane_line_at(&pane, 0, pane.height - 1) < pane.count;
 }
 
 /* Reads the rows around the cursor. Returns false on failure. */
@@ -419,10 +426,10 @@ static bool find_rows(struct screen *s, int height)
 	v->top = MIN(v->top, v->at);
 	if (!read_rows(s, height))
 		return false;
-	if (row_of_cursor(v) < v->rows.count && (v->rows.count == (size_t)height || !v->top))
+	if (pair_row_of(v, v->at) < v->rows.count && (rows_fill_pane(s) || !v->top))
 		return true;
 	/* The cursor is after the rows, or they do not fill the screen. */
-	if (row_of_cursor(v) == v->rows.count)
+	if (pair_row_of(v, v->at) == v->rows.count)
 		v->top = pair_before(&pair, &printer, v->at, (size_t)height / 2);
 	if (!read_rows(s, height))
 		return false;
@@ -456,6 +463,28 @@ struct pane nodes_pane(const struct screen *s)
 	return (struct pane){ nodes_of(s)->rows.count, nodes_of(s)->area.height, pair_height, s };
 }
 
+int64_t nodes_turn_page(struct screen *s, bool is_down)
+{
+	struct nodes_state *v = nodes_of(s);
+	const struct pair pair = nodes_pair(s);
+	const struct pair_printer printer = nodes_printer(s);
+	const int64_t old_top = v->top;
+	struct pane pane;
+	size_t top, cursor;
+
+	/* The heights of the pages before and after this one decide how far to turn. */
+	v->top = pair_before(&pair, &printer, old_top, (size_t)v->area.height);
+	if (!read_rows(s, 3 * v->area.height) || !v->rows.count)
+		return v->at;
+	pane = nodes_pane(s);
+	top = pair_row_of(v, old_top);
+	cursor = pair_row_of(v, v->at);
+	pane_turn(&pane, is_down, &top, &cursor);
+	v->first = top;
+	v->top = v->rows.at[top].first;
+	return v->rows.at[cursor].first;
+}
+
 static void draw_pairs(struct screen *s, struct area area)
 {
 	struct nodes_state *v = nodes_of(s);
@@ -470,7 +499,7 @@ static void draw_pairs(struct screen *s, struct area area)
 		grid_format(&s->grid, area, 0, RED, "the logs cannot be read");
 		return;
 	}
-	cursor = row_of_cursor(v);
+	cursor = pair_row_of(v, v->at);
 	pane = nodes_pane(s);
 	v->first = pane.count ? pane_top_for(&pane, MIN(cursor, pane.count - 1), area.height) : 0;
 	if (v->first)

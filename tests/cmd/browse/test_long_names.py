@@ -2,6 +2,7 @@
 """Names as long and as similar as in production, and what a terminal shows of them."""
 import itertools
 import re
+import shutil
 import shlex
 import tarfile
 from pathlib import Path
@@ -110,6 +111,16 @@ def test_turning_pages_skips_nothing(node, start, key):
         offsets |= set(log_rows(screen(node, 'f:330<Enter>' + key * pages, height=24)))
     assert topics == {row['topic'] for row in kmeta_json('topics', node)[0]['rows']}
     assert len(offsets) == max(offsets) - min(offsets) + 1 > 60
+
+
+@pytest.mark.parametrize(('start', 'key'), [(':20<Enter>', '<PageDown>'), (':70<Enter>', '<PageUp>'), ('G', '<PageUp>')])
+def test_turning_pages_of_two_logs_skips_nothing(node, start, key):
+    shutil.copytree(node, 'other')
+    offsets = set()
+    for pages in range(12):
+        text = kmeta('browse', '--print', f'--command=Rf{start}={key * pages}', node, 'other').stdout
+        offsets |= set(map(int, re.findall(r'^ {,9}(\d+) ', text.rpartition('OFFSET')[2], re.MULTILINE)))
+    assert len(offsets) == max(offsets) - min(offsets) + 1 > 12
 
 
 @pytest.mark.parametrize('keys', [':393<Enter>', 'GUz'])
