@@ -360,6 +360,12 @@ said_by() {
 	[[ $output == *"2 trailing bytes after the last field"* ]]
 }
 
+@test "a note in the pager is not repeated after it" {
+	pager 'cat >paged'
+	on_terminal 80 10 'kmeta topics "$log"'
+	[[ $(tail -n 1 paged) == *'the table was cut to fit'* && -z $output ]]
+}
+
 @test "a command without output prints its messages on the terminal" {
 	pager 'cat >paged'
 	on_terminal 999 10 'kmeta-dump nowhere'
