@@ -32,13 +32,15 @@ from typing import NamedTuple
 
 import shapes
 import side_by_side as released
-from questions import INPUTS, Question, questions_of, sampled
+from questions import INPUTS, PIPE, Question, questions_of, sampled
 from shapes import Hunk
 
 PARTS = 'status', 'output', 'standard error'
 MASKS = (
     re.compile(rb'(?<=\.id=)[\w-]{22}'),
     re.compile(rb'(?m)^(kmeta_verify_\w+_seconds\S* )\S+$'),
+    # A log without records ends now.
+    re.compile(rb'(?<=@)[-\d]{10}T[\d:.]{12}(?=\+00:00: formatted)'),
     # A progress bar appears after a second.
     re.compile(rb'(?:\r[^\r\n]*\x1b\[K)+'),
 )
@@ -131,8 +133,15 @@ def known_words(builds: tuple[Path, Path]) -> frozenset[str]:
     return shapes.vocabulary(*builds)
 
 
-def differences_in(part: str, old: str, new: str, question: Question, known: frozenset[str]) -> Iterator[Difference]:
-    command = command_of(question)
+def words_in_pipe(builds: tuple[Path, Path], question: Question) -> frozenset[str]:
+    """Returns the words of the old build's longer answers, as changed_words() names them if they are added."""
+    piped = (question._replace(terminal=PIPE, words=question.words + more) for more in ('', ' -v'))
+    text = '\n'.join(part for each in piped for part in answers(builds[:1], each)[0])
+    return shapes.changed_words('', text, known_words(builds))
+
+
+def differences_in(part: str, old: str, new: str, question: Question, builds: tuple[Path, Path]) -> Iterator[Difference]:
+    command, known = command_of(question), known_words(builds)
     if part == 'status':
         yield Difference(f'status of {command}, from {old} to {new}', frozenset(), Hunk([], [old], [new]))
         return
@@ -146,18 +155,23 @@ def differences_in(part: str, old: str, new: str, question: Question, known: fro
     medium = 'a terminal' if question.terminal else 'a pipe'
     # Words that only moved to another hunk are no change of wording.
     changed = shapes.changed_words(old, new, known)
+    # A terminal that shows more of the old text would otherwise give a group for each message.
+    piped = words_in_pipe(builds, question) if changed and question.terminal else frozenset()
     for hunk in hunks:
         before, after = '\n'.join(hunk.old), '\n'.join(hunk.new)
-        if words := changed and changed & shapes.changed_words(before, after, known):
-            yield Difference('wording', words, hunk)
+        kind = shapes.wordless_change(before, after)
+        # The halves of a word that is wrapped elsewhere may be words too.
+        words = changed & shapes.changed_words(before, after, known) if changed and kind != 'layout' else frozenset()
+        if words - piped:
+            yield Difference('wording', words - piped, hunk)
         else:
-            kind = shapes.wordless_change(before, after)
+            kind = 'more of the piped text' if words else kind
             yield Difference(f'{kind} in the {part} of {command}, on {medium}', frozenset(), hunk)
 
 
 def compare(builds: tuple[Path, Path], question: Question) -> list[Difference]:
     return [each for part, old, new in zip(PARTS, *answers(builds, question)) if old != new
-            for each in differences_in(part, old, new, question, known_words(builds))]
+            for each in differences_in(part, old, new, question, builds)]
 
 
 def is_alike(one: Difference, other: Difference) -> bool:

@@ -48,7 +48,7 @@ MORE_OF_DISKS = ('info -o sh', 'verify --release=3.9', 'report -v', 'report -o h
 MORE_OF_ONE_LOG = (
     'dump -n 1000', 'dump --pretty -n 40', 'dump --hex -n 20', 'dump --reverse --color=always -n 200', 'dump --topic=orders',
     'dump --topic=orders-0,nothing', 'dump --topic=ordres', 'dump --broker=1,977 -n 200', 'dump --grep=orders', 'dump --count',
-    'dump --since=end-5s', 'dump --snapshot -n 200', 'dump -o arrow', 'stat', 'image', 'image --restart',
+    'dump --since=end-5s', 'dump --checkpoint -n 200', 'dump -o arrow', 'stat', 'image', 'image --restart',
     'image --without=1,11 --problems', 'image -o hash', 'image -o records', 'image IN orders-0', 'kmeta topics IN@145',
     'kmeta topics IN orders', 'kmeta topics --wide --sort=-partitions', 'kmeta configs --all IN orders',
     *(f'kmeta {table}' for table in TABLES[1:]),
