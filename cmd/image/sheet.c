@@ -13,7 +13,7 @@ enum { COLUMN_GAP = 2, NARROWEST_CUT = 12, WIDTH_IF_UNKNOWN = 80 };
 enum { WIDEST_COLUMN = 249 };
 
 /* A longer text is a list or a huge value, whose end matters less than a name. */
-enum { LONGEST_ANSWER = 48, LONGEST_FACT = 20 };
+enum { LONGEST_FACT = 48 };
 
 /* After so many rows, the first partition of a topic stands for the others. */
 enum { MEASURED_ROWS = 10000 };
@@ -154,14 +154,13 @@ static const char *heading_of(const struct sheet *s, size_t c)
 static size_t width_beside_name(const struct sheet *s, size_t c, bool is_long)
 {
 	const unsigned flags = s->columns[c]->flags;
-	const size_t longest = flags & COLUMN_ANSWER ? LONGEST_ANSWER : LONGEST_FACT;
 	/* Half of an ISR is no answer. */
 	const bool is_list = (flags & (COLUMN_ANSWER | COLUMN_TEXT)) == COLUMN_ANSWER;
 
 	if (flags & (COLUMN_RIGHT | COLUMN_WHOLE | COLUMN_NAME))
 		return s->widths[c];
-	return MIN(s->widths[c],
-	           MAX(is_long || is_list ? longest : NARROWEST_CUT, strlen(heading_of(s, c))));
+	return MIN(s->widths[c], MAX(is_long || is_list ? LONGEST_FACT : NARROWEST_CUT,
+	                             strlen(heading_of(s, c))));
 }
 
 static size_t spare_for_names(const struct sheet *s, bool are_long)
@@ -178,8 +177,7 @@ static size_t weight_of(const struct sheet *s, size_t c)
 {
 	const size_t width = s->widths[c];
 
-	return width + (width > width_beside_name(s, c, true) ? WIDEST_COLUMN : 0) +
-	       (width > width_beside_name(s, c, false) ? WIDEST_COLUMN : 0);
+	return width + (width > width_beside_name(s, c, false) ? WIDEST_COLUMN : 0);
 }
 
 /* Returns the widest column that may lose a character, or s->count. Numbers, times and names are never cut. */

@@ -19,7 +19,7 @@ struct info {
 	struct quorum q;
 	struct plan plan;
 	size_t disk_steps;              /* the first steps; each later one is for a cause */
-	bool omits_facts, omits_errors; /* to fit the screen */
+	bool omits_facts, omits_faults; /* to fit the screen */
 	size_t screen_start;            /* in the buffer, after what is about outputs */
 	size_t outputs;                 /* of servers, and settings, that were printed */
 };

@@ -56,12 +56,14 @@ pager() {
 	done
 }
 
-@test "the first screen drops facts before errors, and says so" {
+@test "the first screen drops facts before faults, and says so" {
 	tar -xf "$TESTDATA"/names/*.tar.xz
 	on_terminal 80 24 'kmeta --no-pager node-9990'
 	[[ ${lines[1]} == 'the cluster has 3 problems, including: broker 1003 is down; broker 1004 is down' ]]
 	[[ $output == *'error: broker 1003 '*'error: broker 1004 '*'use -v'* ]]
-	[ "${#lines[@]}" -le 24 ]
+	[ "$(wc -l <<<"$output")" -lt 24 ]
+	on_terminal 80 24 'kmeta --no-pager "$TESTDATA/cases/unclean-elections/in"'
+	[[ $output == *'records on other replicas may be lost'* ]]
 	printf X | dd of=node-9990/__cluster_metadata-0/00000000000000000000.log bs=1 seek=75100 conv=notrunc
 	on_terminal 80 24 'kmeta --no-pager node-9990'
 	[[ $output == *'use -v for more details'* ]]
@@ -358,6 +360,11 @@ said_by() {
 	[[ -s paged && $output == "kmeta-dump: "*"2 trailing bytes after the last field" ]]
 	on_terminal 999 10 'kmeta-dump --count "$TESTDATA"/faults/trailing-bytes/*.log'
 	[[ $output == *"2 trailing bytes after the last field"* ]]
+}
+
+@test "a table leaves room for a whole config" {
+	on_terminal 80 24 'kmeta topics "$TESTDATA/cases/point-uncompacts-consumer-offsets/node"'
+	[[ ${lines[3]} == prices*' cleanup.policy=compact' ]]
 }
 
 @test "a note in the pager is not repeated after it" {
