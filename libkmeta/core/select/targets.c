@@ -44,7 +44,7 @@ enum kmeta_status targets_add(struct targets *t, const char *text, const char *p
 	buffer_char(&meant, '\0');
 	target = &t->at[t->count++];
 	*target = (struct target){ .text = strdup(text), .path = meant.at, .use = use };
-	if (meant.failed || !target->text)
+	if (meant.failed || !target->path || !target->text)
 		return finding_memory(why);
 	topic = topic_of_target(target, may_be_id);
 	return !topic || topic_word_parse(&target->topic, bytes_of(topic)) ? KMETA_OK

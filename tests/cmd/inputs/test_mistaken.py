@@ -41,7 +41,8 @@ def test_a_topic_id_as_librdkafka_prints_it_is_that_id():
         for words in ('topics node ID', 'partitions node ID/0', 'image node ID', 'history node ID', 'configs node ID',
                       'configs --all node ID', 'dump --topic=ID node', 'diff --topic=ID node@start node'):
             with told(number, [typed, words]):
-                ours, kafkas = (kmeta(*words.replace('ID', each).split(), statuses=(0, 1)) for each in (typed, made.text_of(uuid)))
+                ours, kafkas = (kmeta(*words.replace('ID', each).split(), statuses=(0, 1))
+                                for each in (typed, made.text_of(uuid)))
                 assert (ours.returncode, ours.stdout) == (kafkas.returncode, kafkas.stdout)
                 assert 'orders' in ours.stdout or 'retention.ms' in ours.stdout
 
