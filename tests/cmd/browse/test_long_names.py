@@ -113,7 +113,8 @@ def test_turning_pages_skips_nothing(node, start, key):
     assert len(offsets) == max(offsets) - min(offsets) + 1 > 60
 
 
-@pytest.mark.parametrize(('start', 'key'), [(':20<Enter>', '<PageDown>'), (':70<Enter>', '<PageUp>'), ('G', '<PageUp>')])
+@pytest.mark.parametrize(('start', 'key'), [(':20<Enter>', '<PageDown>'), ('G', '<PageUp>'), ('G', '<C-u>'),
+                                            ('g', 'j<C-d>')])
 def test_turning_pages_of_two_logs_skips_nothing(node, start, key):
     shutil.copytree(node, 'other')
     offsets = set()
