@@ -367,8 +367,10 @@ said_by() {
 	[[ ${lines[3]} == prices*' cleanup.policy=compact' ]]
 }
 
-@test "a note in the pager is not repeated after it" {
+@test "a note in the pager is repeated only after an error" {
 	pager 'cat >paged'
+	on_terminal 80 10 'kmeta dump --salvage "$TESTDATA/faults/magic-is--1"'
+	[[ $output == *'magic byte'*'resuming after'* ]]
 	on_terminal 80 10 'kmeta topics "$log"'
 	[[ $(tail -n 1 paged) == *'the table was cut to fit'* && -z $output ]]
 }
