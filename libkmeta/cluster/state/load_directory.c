@@ -38,8 +38,8 @@ static bool has_log_bytes(const struct logdir *dir)
 {
 	struct stat st;
 
-	return is_followed(dir, 0) &&
-	       (!dir->segments.at->path || (!stat(dir->segments.at->path, &st) && st.st_size));
+	return is_followed(dir, 0) && (dir->segments.count > 1 || !dir->segments.at->path ||
+	                               (!stat(dir->segments.at->path, &st) && st.st_size));
 }
 
 /* Loads the newest usable checkpoint, or an empty image at offset 0 if there is none. */

@@ -83,3 +83,11 @@ def test_bootstrap_acls_are_not_applied_twice():
 def test_the_guard_passes_a_log_without_bootstrap_records():
     make_node([LEVEL], [made.topic('later', b'l' * 16)])
     kmeta('verify', '--before-start', '--release=4.3', 'node')
+
+
+def test_an_emptied_first_segment_does_not_bring_the_options_back():
+    make_node([LEVEL], [LEVEL])
+    made.write_metadata(Path('node'), SEGMENT, b'')
+    assert 'metadata.version' in features('node@start')
+    made.write_metadata(Path('node'), f'{2:020}.log', batch([LEVEL], offset=2, epoch=1))
+    assert 'metadata.version' not in features('node@start')
