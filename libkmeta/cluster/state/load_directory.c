@@ -109,7 +109,31 @@ static enum kmeta_status reload_snapshot(struct loader *l, struct kmeta_moment m
 	return status == KMETA_OK ? status : KMETA_FAILED;
 }
 
-/* As rewind_snapshot(). */
+/* Only a replay that nothing watches, of all partitions, may skip records. */
+static bool allows_shortcut(const struct loader *l, struct kmeta_point point)
+{
+	return point.kind != KMETA_POINT_START && !l->options.since && !l->extras.chosen;
+}
+
+/* As rewind_snapshot(), but restores the snapshot. DAMAGED: the shortcut has refused a record. */
+static enum kmeta_status rewind_along(struct loader *l, struct steps *steps,
+                                      struct kmeta_point point, struct shortcut *shortcut)
+{
+	const struct kmeta_moment moment = l->image->moment;
+	const enum kmeta_status status =
+		rewind_snapshot(l->image, l->snapshot, steps, point, shortcut, l->why);
+	const bool continues = status == KMETA_DAMAGED && !l->shortcut.has_refused;
+
+	if (status == KMETA_OK || status == KMETA_FAILED || !l->shortcut.snapshot)
+		return status;
+	shortcut_release(&l->shortcut);
+	if (reload_snapshot(l, moment) != KMETA_OK ||
+	    steps_begin(l->steps, l->options.dialect, l->why) != KMETA_OK)
+		return KMETA_FAILED;
+	return continues ? rewind_snapshot(l->image, l->snapshot, steps, point, NULL, l->why)
+	                 : status;
+}
+
 static enum kmeta_status try_rewind(struct loader *l, const char *path, struct kmeta_point point,
                                     struct shortcut *shortcut)
 {
@@ -124,33 +148,23 @@ static enum kmeta_status try_rewind(struct loader *l, const char *path, struct k
 	steps = *l->steps;
 	steps.drops_left_out = true;
 	status = steps_open(&steps, path, l->extras.splice, window, l->image, l->why);
+	steps_follow(&steps, 0);
 	if (status == KMETA_OK)
-		status = rewind_snapshot(l->image, l->snapshot, &steps, point, shortcut, l->why);
+		status = rewind_along(l, &steps, point, shortcut);
 	if (status == KMETA_FAILED)
 		finding_detach(l->why, path);
 	steps_close(&steps);
 	return status;
 }
 
-/* Only a replay that nothing watches, of all partitions, may skip records. */
-static bool allows_shortcut(const struct loader *l, struct kmeta_point point)
-{
-	return point.kind != KMETA_POINT_START && !l->options.since && !l->extras.chosen;
-}
-
 /* END: the loaded snapshot cannot be rewound as far as the point, and is unchanged. */
 static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struct kmeta_point point)
 {
-	const struct kmeta_moment moment = l->image->moment;
 	enum kmeta_status status;
 
 	l->shortcut.point = point;
 	status = try_rewind(l, path, point, allows_shortcut(l, point) ? &l->shortcut : NULL);
-	if (status != KMETA_DAMAGED)
-		return status;
-	shortcut_release(&l->shortcut);
-	status = reload_snapshot(l, moment);
-	return status == KMETA_OK ? try_rewind(l, path, point, NULL) : status;
+	return status == KMETA_DAMAGED ? try_rewind(l, path, point, NULL) : status;
 }
 
 static enum kmeta_status report_nearest(struct loader *l, const struct logdir *dir)

@@ -15,9 +15,10 @@
  * the log. The rewind stops at the last place where a write could be hidden: a gap, corruption, an
  * unknown or invalid record, or the end of a transaction whose beginning is missing.
  *
- * END: that place is after "point" or leaves no record, and the image is unchanged.
+ * END: that place is after "point" or leaves no record. Only the shortcut has modified the image.
  *
  * "shortcut" may be NULL. DAMAGED: the shortcut has modified the image, but cannot be completed.
+ * Unless it has refused a record, a call with the snapshot loaded again can continue these steps.
  */
 KMETA_CHECKED enum kmeta_status rewind_snapshot(struct kmeta_image *image, const char *snapshot,
                                                 struct steps *steps, struct kmeta_point point,
