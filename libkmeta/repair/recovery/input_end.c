@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "core/base/search.h"
+#include "core/log/log_walk.h"
 #include "repair/merge/merge_disks.h"
 #include "repair/recovery/recovery.h"
 
@@ -15,20 +16,14 @@
 static int64_t find_end_position(const char *segment, const struct plan_log_end *end)
 {
 	const struct kmeta_range last = { end->offset - 1, end->offset - 1 };
-	const struct kmeta_source_options options = { .size = sizeof(options), .offsets = &last };
-	struct kmeta_finding ignored; /* then the check says that it cannot compare */
-	struct kmeta_source *source = NULL;
-	struct kmeta_batch batch;
-	enum kmeta_status status = kmeta_source_open(&source, segment, &options, &ignored);
+	struct log_walk w = { .path = segment, .window.offsets = &last };
 	int64_t position = -1;
 
-	while (position < 0 && (status == KMETA_OK || status == KMETA_DAMAGED)) {
-		status = kmeta_source_next(source, &batch, &ignored);
-		if (status == KMETA_OK && batch.last_offset == last.last &&
-		    batch.epoch == end->epoch)
-			position = batch.position + batch.size;
-	}
-	kmeta_source_close(source);
+	while (position < 0 && log_walk_batch(&w))
+		if (w.batch.last_offset == last.last && w.batch.epoch == end->epoch)
+			position = w.batch.position + w.batch.size;
+	/* After a failure, the check says that it cannot compare. */
+	log_walk_close(&w);
 	return position;
 }
 

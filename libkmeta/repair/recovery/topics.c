@@ -256,9 +256,7 @@ static void count_copies(const struct recovery *s, size_t first, size_t end, str
 
 		for (; first < after; first++)
 			copies += s->replicas.at[first].is_used &&
-			          (!node_set_count(&s->asked->kept) ||
-			           node_set_has(&s->asked->kept,
-			                        s->replicas.at[first].disk->node.id));
+			          recovery_keeps_broker(s, s->replicas.at[first].disk->node.id);
 		if (copies && (!f->least || copies < f->least))
 			f->least = copies;
 		if (copies > f->most)
