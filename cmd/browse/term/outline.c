@@ -10,7 +10,6 @@
 
 #include "core/base/buffer.h"
 #include "core/base/search.h"
-#include "pane.h"
 
 enum { INDENT = 2, SHIFT = 16, LINE_LIMIT = 1024 };
 
@@ -226,17 +225,6 @@ void outline_fold(struct outline *o)
 	o->selected.is_on = false;
 }
 
-int64_t motion_lines(enum motion motion, int height)
-{
-	const int page = height > 1 ? height - 1 : 1, half = page / 2 + 1;
-	const int lines[] = { [LINE_DOWN] = 1,         [LINE_UP] = -1,       [HALF_DOWN] = half,
-		              [HALF_UP] = -half,       [PAGE_DOWN] = page,   [PAGE_UP] = -page,
-		              [TO_START] = -INT32_MAX, [TO_END] = INT32_MAX, [TO_LEFT] = 0,
-		              [TO_RIGHT] = 0 };
-
-	return lines[motion];
-}
-
 size_t line_after(size_t line, int64_t by, size_t count)
 {
 	const int64_t to = (int64_t)line + by;
@@ -369,10 +357,10 @@ void outline_move(struct outline *o, enum motion motion, int64_t count)
 	const int64_t lines = count * motion_lines(motion, o->height);
 	const struct pane pane = pane_of_outline(o);
 
-	if (count == 1 && (motion == PAGE_DOWN || motion == PAGE_UP)) {
+	if (count == 1 && motion_scrolls(motion)) {
 		/* Keys that were typed ahead may have moved the cursor since the last drawing. */
 		scroll(o, o->area.height);
-		pane_turn(&pane, motion == PAGE_DOWN, &o->top, &o->cursor);
+		pane_turn(&pane, motion, &o->top, &o->cursor);
 		return;
 	}
 	/* Scroll with the cursor, so that it stays in its row of the screen. */
@@ -463,7 +451,7 @@ void outline_draw(struct outline *o, struct grid *grid, struct area area, bool f
 			else if (selected_has(&o->selected, o->cursor, at))
 				grid_select_row(grid, area, row, false);
 	}
-	/* Half a page is half of the lines that are visible. */
+	/* A count of pages goes by the lines that are visible. */
 	if (row >= area.height)
 		o->height = (int)(at - o->top);
 	if (row && grid_shift_back(grid, area, &o->shift))

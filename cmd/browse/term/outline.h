@@ -4,6 +4,7 @@
 #define BROWSE_OUTLINE_H
 
 #include "grid.h"
+#include "pane.h"
 #include "wrap.h"
 
 /* One line. Its text and its key are in the content's bytes. There may be millions of them. */
@@ -114,27 +115,6 @@ void outline_blank(struct outline *o);
 const struct outline_line *outline_at(const struct outline *o);
 /* Returns its key, or no bytes. */
 struct kmeta_bytes outline_key(const struct outline *o);
-
-enum motion {
-	LINE_DOWN,
-	LINE_UP,
-	HALF_DOWN,
-	HALF_UP,
-	PAGE_DOWN,
-	PAGE_UP,
-	TO_START,
-	TO_END,
-	TO_LEFT,
-	TO_RIGHT
-};
-
-static inline bool motion_scrolls(enum motion motion)
-{
-	return motion >= HALF_DOWN && motion <= PAGE_UP;
-}
-
-/* Returns how many lines a motion goes down in a pane of this height. Negative: up. */
-int64_t motion_lines(enum motion motion, int height);
 
 /* Returns the line that is "by" further down, but at most the last of "count". */
 size_t line_after(size_t line, int64_t by, size_t count);

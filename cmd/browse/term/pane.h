@@ -5,6 +5,28 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
+
+enum motion {
+	LINE_DOWN,
+	LINE_UP,
+	HALF_DOWN,
+	HALF_UP,
+	PAGE_DOWN,
+	PAGE_UP,
+	TO_START,
+	TO_END,
+	TO_LEFT,
+	TO_RIGHT
+};
+
+static inline bool motion_scrolls(enum motion motion)
+{
+	return motion >= HALF_DOWN && motion <= PAGE_UP;
+}
+
+/* Returns how many lines a motion goes down in a pane of this height. Negative: up. */
+int64_t motion_lines(enum motion motion, int height);
 
 struct pane {
 	size_t count;
@@ -23,7 +45,7 @@ size_t pane_top_for(const struct pane *p, size_t line, int rows);
 /* Returns the last whole line, or "top" if there is none. */
 size_t pane_last(const struct pane *p, size_t top);
 
-/* Turns a page, so that no line is skipped. The cursor moves as far, but stays on the page. */
-void pane_turn(const struct pane *p, bool is_down, size_t *top, size_t *cursor);
+/* Turns a page or half of one, and skips no line. The cursor moves as far, but stays on the page. */
+void pane_turn(const struct pane *p, enum motion motion, size_t *top, size_t *cursor);
 
 #endif

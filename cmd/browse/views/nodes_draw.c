@@ -463,14 +463,14 @@ struct pane nodes_pane(const struct screen *s)
 	return (struct pane){ nodes_of(s)->rows.count, nodes_of(s)->area.height, pair_height, s };
 }
 
-int64_t nodes_turn_page(struct screen *s, enum motion motion, int64_t lines)
+int64_t nodes_turn_page(struct screen *s, enum motion motion)
 {
 	struct nodes_state *v = nodes_of(s);
 	const struct pair pair = nodes_pair(s);
 	const struct pair_printer printer = nodes_printer(s);
 	const int64_t old_top = v->top;
 	struct pane pane;
-	size_t top, cursor, half_top, half_cursor;
+	size_t top, cursor;
 
 	/* The heights of the pages before and after this one decide how far to turn. */
 	v->top = pair_before(&pair, &printer, old_top, (size_t)v->area.height);
@@ -479,13 +479,7 @@ int64_t nodes_turn_page(struct screen *s, enum motion motion, int64_t lines)
 	pane = nodes_pane(s);
 	top = pair_row_of(v, old_top);
 	cursor = pair_row_of(v, v->at);
-	half_top = line_after(top, lines, pane.count);
-	half_cursor = line_after(cursor, lines, pane.count);
-	pane_turn(&pane, lines > 0, &top, &cursor);
-	if (motion == HALF_DOWN || motion == HALF_UP) {
-		top = lines > 0 ? half_top : MAX(top, half_top);
-		cursor = MIN(MAX(half_cursor, top), pane_last(&pane, top));
-	}
+	pane_turn(&pane, motion, &top, &cursor);
 	v->first = top;
 	v->top = v->rows.at[top].first;
 	return v->rows.at[cursor].first;

@@ -181,8 +181,9 @@ static bool scroll_rows(struct table_state *v, struct cells *cells)
 	return true;
 }
 
-void table_turn_page(struct table_state *v, bool is_down)
+void table_turn_page(struct table_state *v, enum motion motion)
 {
+	const bool is_down = motion == HALF_DOWN || motion == PAGE_DOWN;
 	const size_t rows = most_rows(v);
 	struct cells cells;
 	size_t first;
@@ -195,7 +196,7 @@ void table_turn_page(struct table_state *v, bool is_down)
 		const struct pane pane = pane_of_cells(&cells);
 		size_t top = v->top - first, cursor = v->cursor - first;
 
-		pane_turn(&pane, is_down, &top, &cursor);
+		pane_turn(&pane, motion, &top, &cursor);
 		v->top = first + top;
 		v->cursor = first + cursor;
 	}

@@ -408,12 +408,12 @@ static void table_move(struct screen *s, enum motion motion, int64_t count)
 	if (!table_is_free(s))
 		return;
 	state_of(s)->steps.left |= motion != TO_LEFT && motion != TO_RIGHT;
-	if (count == 1 && (motion == PAGE_DOWN || motion == PAGE_UP)) {
-		table_turn_page(v, motion == PAGE_DOWN);
+	if (count == 1 && motion_scrolls(motion)) {
+		table_turn_page(v, motion);
 		return;
 	}
 	/* Scroll with the cursor, so that it stays in its row of the screen. */
-	if (motion == PAGE_DOWN || motion == PAGE_UP)
+	if (motion_scrolls(motion))
 		v->top = line_after(v->top, rows, SIZE_MAX);
 	if (motion == TO_LEFT || motion == TO_RIGHT)
 		choose_column(s, motion == TO_RIGHT);

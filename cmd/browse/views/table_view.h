@@ -87,7 +87,7 @@ bool table_moves_cells(const struct table_state *v, const struct table_slot *slo
 /* ---- table_draw.c ---- */
 
 /* These two need a table that is free. */
-void table_turn_page(struct table_state *v, bool is_down);
+void table_turn_page(struct table_state *v, enum motion motion);
 size_t table_row_at(struct table_state *v, int y); /* table.count: none */
 
 void table_draw(struct screen *s, struct area area);

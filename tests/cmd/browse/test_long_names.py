@@ -173,6 +173,16 @@ def write_log(*values):
     return f'{0:020}.log'
 
 
+@pytest.mark.parametrize(('start', 'key'), [('G', '<C-u>'), ('GTzG', '<C-u>'), ('GTz15j', '<C-d>'),
+                                            ('Gsz/^topics<Enter><Enter>G', '<C-u>')])
+def test_half_a_page_of_short_rows_skips_no_tall_row(start, key):
+    names = [f't{n:02}x' + 'y' * (240 if 17 <= n < 28 else 0) for n in range(52)]
+    log = write_log(*(made.topic(name, bytes([n + 2]) * 16) for n, name in enumerate(names)))
+    shown = ''.join(screen(log, start + key * turns, height=24) for turns in range(5))
+    numbers = {int(number) for number in re.findall(r't(\d\d)x', shown)}
+    assert len(numbers) == max(numbers) - min(numbers) + 1 > 20
+
+
 def test_only_its_own_length_moves_a_name():
     names = ['a' * 31, 'b' * 70, 'c' * 28]
     log = write_log(*(made.topic(name, bytes([n + 2]) * 16) for n, name in enumerate(names)),
