@@ -9,6 +9,9 @@
 
 enum { COLUMN_GAP = 2, NARROWEST_CUT = 12, WIDTH_IF_UNKNOWN = 80 };
 
+/* Kafka generated IDs from 1001 on, and the beginning of an ID would read as another broker. */
+enum { THREE_BROKERS = sizeof("1001,1002,1003") - 1 };
+
 /* No name of a topic is longer. One huge cell must not pad all other rows. */
 enum { WIDEST_COLUMN = 249 };
 
@@ -156,11 +159,12 @@ static size_t width_beside_name(const struct sheet *s, size_t c, bool is_long)
 	const unsigned flags = s->columns[c]->flags;
 	/* Half of an ISR is no answer. */
 	const bool is_list = (flags & (COLUMN_ANSWER | COLUMN_TEXT)) == COLUMN_ANSWER;
+	const size_t least = flags & COLUMN_TEXT ? NARROWEST_CUT : THREE_BROKERS;
 
 	if (flags & (COLUMN_RIGHT | COLUMN_WHOLE | COLUMN_NAME))
 		return s->widths[c];
-	return MIN(s->widths[c], MAX(is_long || is_list ? LONGEST_FACT : NARROWEST_CUT,
-	                             strlen(heading_of(s, c))));
+	return MIN(s->widths[c],
+	           MAX(is_long || is_list ? LONGEST_FACT : least, strlen(heading_of(s, c))));
 }
 
 static size_t spare_for_names(const struct sheet *s, bool are_long)

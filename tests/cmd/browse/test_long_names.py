@@ -242,6 +242,11 @@ def test_a_name_that_does_not_fit_stands_once_above_its_rows(node, words, width)
     assert rows == [line.split()[:4] for line in kmeta('partitions', '--no-headers', node, *words).stdout.splitlines()]
 
 
+def test_a_name_leaves_room_for_three_replicas(node):
+    rows = [line.split() for line in on_terminal(80, 'partitions', '--no-headers', node, '__Cruise*', '_confluent*')]
+    assert {len(row[4]) for row in rows if len(row) > 1} == {len('1001,1002,1003')}
+
+
 def test_a_row_may_have_two_names_above_it(node):
     *names, row = on_terminal(100, 'acls', '--no-headers', '--sort=-permission', '--limit=1', node)
     assert row.split() == ['↑', 'deny', 'write', 'topic', '↑', 'literal', '*']
