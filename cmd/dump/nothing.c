@@ -9,14 +9,15 @@
 
 /*
  * A record about all topics matches any word, so it does not show that the topic exists. A pipe
- * cannot be searched for an ID whose records other filters have skipped.
+ * cannot be searched for an ID whose records other filters have skipped, nor beyond a range.
  */
 static bool has_printed_its_topic(const struct dump *d)
 {
-	const struct topic_words *words = &d->common.filter->topics;
+	const struct kmeta_filter *f = d->common.filter;
+	const bool needs_search = f->topics.has_ids || f->offsets.count || f->times.count;
 
-	return d->printed && (!words->count || words->at[0]->has_met ||
-	                      (words->has_ids && d->common.inputs->origin == ORIGIN_PIPE));
+	return d->printed && (!f->topics.count || f->topics.at[0]->has_met ||
+	                      (needs_search && d->common.inputs->origin == ORIGIN_PIPE));
 }
 
 /*

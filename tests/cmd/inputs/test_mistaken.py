@@ -31,6 +31,13 @@ def test_a_record_about_all_topics_does_not_hide_a_mistyped_name():
                 assert b'CLEAR_ELR' in done.stdout and b'no topic named' not in done.stderr
 
 
+def test_a_pipe_may_create_the_topic_after_the_range():
+    records = [made.feature('metadata.version', 25), CLEAR_ALL_ELR, made.broker(1, False), made.topic('orders', b'x' * 16)]
+    log = b''.join(batch([each], offset=offset) for offset, each in enumerate(records))
+    done = kmeta('dump', '--topic=orders', '--offset=0..1', '-', input=log, text=False)
+    assert b'CLEAR_ELR' in done.stdout and b'no topic named' not in done.stderr
+
+
 def test_a_topic_id_as_librdkafka_prints_it_is_that_id():
     starts = ['/', 'acls/', 'ab+', 'a/1/', 'ab//+']
     for number, lot in lots(20, fewest=len(starts)):
