@@ -61,6 +61,9 @@ void output_hide_temporary(const struct output *out, struct kmeta_buffer *text);
 /* Writes the rest at the end, without a pager if everything fits on the screen. */
 bool output_end(struct output *out);
 
+/* True if so many rows of the terminal hold the earlier messages, the text, and the shell's prompt. */
+bool output_fits(const struct output *out, struct kmeta_bytes text, size_t rows);
+
 /* Begins a line that is not wrapped: people copy commands and paths. */
 void output_keep_whole(struct output *out);
 

@@ -71,6 +71,14 @@ pager() {
 	[[ $output == *', directory BF4OI4WgnNWiwvL4Habw2g'* ]]
 }
 
+@test "the first screen leaves room for an earlier message, and for a command wider than the terminal" {
+	cp -R "$TESTDATA"/situations/{controller-damaged,voter-formatted} .
+	for parent in controller-damaged voter-formatted; do
+		on_terminal 80 24 "KMETA_PAGER='echo paged' kmeta $parent"
+		[[ ${lines[0]} == 'kmeta info: found '* && $output == *'first: '* && $output != *paged* ]]
+	done
+}
+
 @test "report prints its summary on a terminal, and with -v the events" {
 	on_terminal 200 0 'kmeta-report --no-pager "$log"'
 	[[ $output == *"44 topics: created"* && $output != *"topic created  topics/orders"* ]]
