@@ -18,7 +18,20 @@ if [ "${BATS_TRACE_LEVEL:-0}" = 0 ] && declare -F bats_capture_stack_trace bats_
 	}
 fi
 
-project=$(cd "${BASH_SOURCE[0]%/*}/../.." && pwd)
+# Bats also starts date for each test, and mktemp for each "run --separate-stderr". The shell can do both itself.
+[ -z "${EPOCHREALTIME-}" ] || get_mills_since_epoch() {
+	echo $((${EPOCHREALTIME//[!0-9]/} / 1000))
+}
+
+mktemp() {
+	if [[ ${1-} == */separate-stderr-XXXXXX ]]; then
+		: >"${1%XXXXXX}$BASHPID" && echo "${1%XXXXXX}$BASHPID"
+	else
+		builtin command mktemp "$@"
+	fi
+}
+
+cd "${BASH_SOURCE[0]%/*}/../.." && project=$PWD && cd "$OLDPWD" || return
 : "${KMETA_BIN:=$project/build/release}"
 : "${TESTDATA:=$project/testdata}"
 export KMETA_BIN TESTDATA TZ=UTC LC_ALL=C.UTF-8
