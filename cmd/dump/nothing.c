@@ -7,6 +7,11 @@
 #include "core/select/filter.h"
 #include "dump.h"
 
+static bool has_end(const struct ranges *ranges)
+{
+	return ranges->count && ranges->hull.last < INT64_MAX;
+}
+
 /*
  * A record about all topics matches any word, so it does not show that the topic exists. A pipe
  * cannot be searched for an ID whose records other filters have skipped, nor beyond a range.
@@ -14,7 +19,8 @@
 static bool has_printed_its_topic(const struct dump *d)
 {
 	const struct kmeta_filter *f = d->common.filter;
-	const bool needs_search = f->topics.has_ids || f->offsets.count || f->times.count;
+	const bool needs_search =
+		f->topics.has_ids || d->common.until || has_end(&f->offsets) || has_end(&f->times);
 
 	return d->printed && (!f->topics.count || f->topics.at[0]->has_met ||
 	                      (needs_search && d->common.inputs->origin == ORIGIN_PIPE));

@@ -34,8 +34,10 @@ def test_a_record_about_all_topics_does_not_hide_a_mistyped_name():
 def test_a_pipe_may_create_the_topic_after_the_range():
     records = [made.feature('metadata.version', 25), CLEAR_ALL_ELR, made.broker(1, False), made.topic('orders', b'x' * 16)]
     log = b''.join(batch([each], offset=offset) for offset, each in enumerate(records))
-    done = kmeta('dump', '--topic=orders', '--offset=0..1', '-', input=log, text=False)
-    assert b'CLEAR_ELR' in done.stdout and b'no topic named' not in done.stderr
+    for option in '--offset=0..1', '--until=2':
+        done = kmeta('dump', '--topic=orders', option, '-', input=log, text=False)
+        assert b'CLEAR_ELR' in done.stdout and b'no topic named' not in done.stderr
+    assert b'no topic named' in kmeta('dump', '--topic=ordres', '--offset=0..', '-', input=log, text=False, statuses=(1,)).stderr
 
 
 def test_a_topic_id_as_librdkafka_prints_it_is_that_id():
