@@ -76,6 +76,7 @@ pager() {
 	for parent in controller-damaged voter-formatted; do
 		on_terminal 80 24 "KMETA_PAGER='echo paged' kmeta $parent"
 		[[ ${lines[0]} == 'kmeta info: found '* && $output == *'first: '* && $output != *paged* ]]
+		[[ $output == *'cluster       a1B2c3D4e5F6g7H8i9J0kQ'* ]]
 	done
 }
 
