@@ -124,7 +124,6 @@ static void share_with_names(struct column_widths *w)
 	const struct table_look *look = w->look;
 	int reserved = 0;
 
-	widen_column(w, look->chosen, MIN(modest_width(w->view, look->chosen), MEDIUM_TEXT));
 	widen_names(w, LONG_NAME, w->room);
 	widen_column(w, look->chosen, modest_width(w->view, look->chosen));
 	for (size_t i = 0, others = 0; i < look->count; i++) {

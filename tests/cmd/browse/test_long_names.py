@@ -191,6 +191,11 @@ def test_only_its_own_length_moves_a_name():
         assert [line.split()[0] for line in lines] == [names[0], names[1], '↑', names[2]]
 
 
+def test_a_search_moves_no_short_name():
+    text = screen(TESTDATA / 'real/kraft-4.3-full/node-1', 'GSz/compact<Enter>', height=24)
+    assert re.search(r'\ntopic +after-change-1 +retention.ms ', text)
+
+
 def test_following_keeps_the_newest_record_below_its_name():
     log = Path(write_log())
     with Browser('--command=F', log) as browser:
