@@ -6,6 +6,9 @@ NEW and OLD are directories with commands; make changes BASE=COMMIT builds both.
 standard error are compared byte for byte, in a pipe and on terminals. Only scratch paths, random IDs and the time of
 the run are masked. Files that a command writes are not compared. Generated inputs stay in NEW/changes.
 
+A group of wording shows the lines with phrases that no other group has shown, so a message appears once. Any other
+group shows the beginning of its first difference. Run a group's command with both builds to see the rest.
+
 SWEEP_PERCENT (10) is the share of the inputs that each question gets, and SEED (1) chooses them.
 Differences are there to be read, and are no failure. The status is 1 if a build does not repeat its own answer, or if
 nothing was asked.
@@ -26,16 +29,17 @@ import sys
 import tempfile
 import termios
 import time
+from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, Optional
 
 import shapes
 import side_by_side as released
 from questions import INPUTS, PIPE, Question, questions_of, sampled
 from shapes import Hunk
 
-PARTS = 'status', 'output', 'standard error'
+OUTPUTS = 'output', 'standard error'
 MASKS = (
     re.compile(rb'(?<=\.id=)[\w-]{22}'),
     re.compile(rb'(?m)^(kmeta_verify_\w+_seconds\S* )\S+$'),
@@ -45,21 +49,27 @@ MASKS = (
     re.compile(rb'(?:\r[^\r\n]*\x1b\[K)+'),
 )
 PAGER = 'echo "(pager)"; cat'
-SCREEN = 'screen of '
+WORDING = 'wording of COMMANDS'
 REPEATS = 3
-SHOWN_LINES, SHOWN_COLUMNS = 6, 170
+# Of each side of a hunk.
+SHOWN_LINES = 2
+
+# The status, and the OUTPUTS.
+Answer = tuple[str, ...]
 
 
 class Difference(NamedTuple):
     subject: str
-    words: frozenset[str]
     hunk: Hunk
+    # For wording, the phrases that changed. Any other difference joins the group of the first trait that has one.
+    traits: tuple[object, ...]
 
 
 @dataclasses.dataclass
 class Group:
+    subject: str
     example: Question
-    difference: Difference
+    lines: list[str] = dataclasses.field(default_factory=list)
     questions: set[Question] = dataclasses.field(default_factory=set)
 
 
@@ -97,7 +107,7 @@ def masked(output: bytes, scratch: str) -> str:
     return output.decode(errors='backslashreplace').replace(scratch, 'SCRATCH')
 
 
-def answer(build: Path, question: Question, scratch: str) -> tuple[str, ...]:
+def answer(build: Path, question: Question, scratch: str) -> Answer:
     os.mkdir(scratch)
     Path(scratch, 'KEY').write_text('a fixed key gives fixed pseudonyms')
     line = released.command_line(build, question.words, question.paths, scratch)
@@ -109,7 +119,7 @@ def answer(build: Path, question: Question, scratch: str) -> tuple[str, ...]:
     return str(status), *(masked(output, scratch) for output in outputs)
 
 
-def answers(builds: Iterable[Path], question: Question) -> list[tuple[str, ...]]:
+def answers(builds: Iterable[Path], question: Question) -> list[Answer]:
     """All builds get the same scratch path, since a terminal may wrap it."""
     with tempfile.TemporaryDirectory() as parent:
         return [answer(build, question, f'{parent}/s') for build in builds]
@@ -120,7 +130,7 @@ def is_repeatable(builds: tuple[Path, Path], question: Question) -> bool:
     return found[0] != found[1] and found == found[:2] * REPEATS
 
 
-# ---- groups ----
+# ---- differences ----
 
 
 def command_of(question: Question) -> str:
@@ -128,105 +138,163 @@ def command_of(question: Question) -> str:
     return words[0] if words[0] != 'kmeta' or words[1] == 'IN' else words[1]
 
 
-@functools.cache
-def known_words(builds: tuple[Path, Path]) -> frozenset[str]:
-    return shapes.vocabulary(*builds)
-
-
-def words_in_pipe(builds: tuple[Path, Path], question: Question) -> frozenset[str]:
-    """Returns the words of the old build's longer answers, as changed_words() names them if they are added."""
+def piped_text(build: Path, question: Question) -> str:
     piped = (question._replace(terminal=PIPE, words=question.words + more) for more in ('', ' -v'))
-    text = '\n'.join(part for each in piped for part in answers(builds[:1], each)[0])
-    return shapes.changed_words('', text, known_words(builds))
+    return '\n'.join(part for each in piped for part in answers([build], each)[0])
 
 
-def differences_in(part: str, old: str, new: str, question: Question, builds: tuple[Path, Path]) -> Iterator[Difference]:
-    command, known = command_of(question), known_words(builds)
-    if part == 'status':
-        yield Difference(f'status of {command}, from {old} to {new}', frozenset(), Hunk([], [old], [new]))
-        return
-    hunks = list(shapes.hunks(old, new))
-    if command == 'browse' and part == 'output':
-        # A row more or less scrolls any words into view, so a screen's shape is its keys, or the frame around the view.
-        for hunk in hunks:
-            is_header = not hunk.context and len(hunk.old) == 1
-            yield Difference('header of browse' if is_header else SCREEN + shlex.split(question.words)[-1], frozenset(), hunk)
-        return
-    medium = 'a terminal' if question.terminal else 'a pipe'
-    # Words that only moved to another hunk are no change of wording.
-    changed = shapes.changed_words(old, new, known)
-    # A terminal that shows more of the old text would otherwise give a group for each message.
-    piped = words_in_pipe(builds, question) if changed and question.terminal else frozenset()
+def wordless(subject: str, hunk: Hunk, question: Question, *causes: object) -> Difference:
+    """Each command has a group for the subject, unless another has shown the same cause."""
+    return Difference(subject, hunk, (*causes, (subject, command_of(question))))
+
+
+def with_phrases(reworded: set[str], hunks: Iterable[Hunk]) -> Iterator[tuple[Hunk, tuple[str, ...]]]:
+    """A long hunk comes again without its reworded lines, so that a message does not hide a changed table beside it."""
     for hunk in hunks:
-        before, after = '\n'.join(hunk.old), '\n'.join(hunk.new)
-        kind = shapes.wordless_change(before, after)
-        # The halves of a word that is wrapped elsewhere may be words too.
-        words = changed & shapes.changed_words(before, after, known) if changed and kind != 'layout' else frozenset()
-        if words - piped:
-            yield Difference('wording', words - piped, hunk)
+        phrases = shapes.phrases_among(reworded, hunk)
+        yield hunk, phrases
+        if phrases and min(map(len, rest := shapes.without(phrases, hunk))) > SHOWN_LINES and rest.old != rest.new:
+            yield rest, ()
+
+
+def screen_differences(old: str, new: str, question: Question, builds: tuple[Path, Path]) -> Iterator[Difference]:
+    old_known, new_known = map(shapes.vocabulary, builds)
+    # A row more or less scrolls any text into view, so only what one build cannot print is wording. A single word may be
+    # in a program by chance.
+    reworded = {each for each in shapes.changed_phrases(old, new, old_known, new_known)
+                if ' ' in each and each[1:] not in (new_known if each[0] == '-' else old_known)}
+    hunks = list(shapes.hunks(old, new))
+    # Empty rows only make up for the others.
+    for hunk, phrases in with_phrases(reworded, [each for each in hunks if ''.join(each.old + each.new).strip()] or hunks):
+        if phrases:
+            yield Difference(WORDING, hunk, phrases)
+        elif hunk.old == old.split('\n')[:1]:
+            yield wordless('header of browse', hunk, question)
+        elif shapes.wordless_change(hunk) == 'layout':
+            yield wordless('layout of a screen', hunk, question)
         else:
-            kind = 'more of the piped text' if words else kind
-            yield Difference(f'{kind} in the {part} of {command}, on {medium}', frozenset(), hunk)
+            # Many keys lead to the same view, and most screens have the log above it.
+            yield wordless(f'screen of {shlex.split(question.words)[-1]}', hunk, question, shapes.opening(hunk, old_known))
+
+
+def text_differences(part: str, old: str, new: str, question: Question, builds: tuple[Path, Path]) -> Iterator[Difference]:
+    reworded, from_pipe = shapes.changed_phrases(old, new, *map(shapes.vocabulary, builds)), set()
+    if question.terminal and any(each[0] == '+' for each in reworded):
+        # A terminal that shows more of the old text would otherwise list every message.
+        from_pipe = reworded & shapes.signed_phrases('+ ' + piped_text(builds[0], question))
+    # Lines that are wrapped anew may be split into hunks at the wrong places.
+    whole = shapes.wordless_change(Hunk([old], [new]))
+    for hunk, phrases in with_phrases(reworded - from_pipe, shapes.hunks(old, new)):
+        if phrases:
+            yield Difference(WORDING, hunk, phrases)
+            continue
+        kind = whole if whole == 'layout' else shapes.wordless_change(hunk)
+        kind = 'more of the piped text' if not hunk.old and shapes.phrases_among(from_pipe, hunk) else kind
+        subject = f'{kind} in the {part} of COMMANDS, on {"a terminal" if question.terminal else "a pipe"}'
+        # All commands share the code for terminals, and these kinds of change lose no text.
+        is_shared = question.terminal and kind in ('colors', 'layout', 'more of the piped text')
+        yield Difference(subject, hunk, (subject,)) if is_shared else wordless(subject, hunk, question)
+
+
+def refusal(old: str, new: str, builds: tuple[Path, Path]) -> Optional[Difference]:
+    """If a new message is the whole answer, what each command no longer prints is no further change."""
+    if not re.fullmatch(r'kmeta.*\n', new):
+        return None
+    hunk = Hunk(shapes.lines_of(old), shapes.lines_of(new))
+    gained = shapes.phrases_among(shapes.changed_phrases(old, new, frozenset(), shapes.vocabulary(builds[1])), hunk)
+    return Difference(WORDING, hunk, gained) if gained else None
+
+
+def differences(old: Answer, new: Answer, question: Question, builds: tuple[Path, Path]) -> Iterator[Difference]:
+    if old[0] != new[0]:
+        cause = old[0], new[0], question.paths
+        yield wordless(f'status of COMMANDS, from {old[0]} to {new[0]}', Hunk([], []), question, cause)
+    if old != new and (refused := refusal(''.join(old[1:]), ''.join(new[1:]), builds)):
+        yield refused
+        return
+    for part, before, after in zip(OUTPUTS, old[1:], new[1:]):
+        if before != after and part == 'output' and question.words.startswith('browse --print'):
+            yield from screen_differences(before, after, question, builds)
+        elif before != after:
+            yield from text_differences(part, before, after, question, builds)
 
 
 def compare(builds: tuple[Path, Path], question: Question) -> list[Difference]:
-    return [each for part, old, new in zip(PARTS, *answers(builds, question)) if old != new
-            for each in differences_in(part, old, new, question, builds)]
+    return list(differences(*answers(builds, question), question, builds))
 
 
-def is_alike(one: Difference, other: Difference) -> bool:
-    """The optional clauses of a message would otherwise give a group for each combination."""
-    return one.subject == other.subject and 3 * len(one.words & other.words) >= 2 * len(one.words | other.words)
+# ---- groups ----
+
+
+def excerpt(hunk: Hunk) -> list[str]:
+    """Starts at the first lines that differ in more than their spaces, if there are any."""
+    same = len(os.path.commonprefix([list(map(shapes.squeezed, side)) for side in hunk]))
+    start = same if same < min(map(len, hunk)) else 0
+    return shapes.signed_lines(Hunk(*(side[start:start + SHOWN_LINES] for side in hunk)))
+
+
+def telling_lines(hunk: Hunk, phrases: set[str]) -> Iterator[str]:
+    """Yields the first line of each side, and the first line with each phrase."""
+    for number, line in enumerate(shapes.signed_lines(hunk)):
+        rest = phrases - shapes.signed_phrases(line)
+        if rest != phrases or number in (0, len(hunk.old)):
+            yield line
+        phrases = rest
+
+
+def wording_groups(found: dict[Question, list[Difference]]) -> list[Group]:
+    """Shows each changed phrase once, and not again for each command, width and combination of optional clauses."""
+    unseen = {question: {phrase for each in own for phrase in each.traits} for question, own in found.items()}
+    groups, by_phrase = [], {}
+    while unseen := {question: rest for question, phrases in unseen.items() if (rest := phrases - by_phrase.keys())}:
+        # Pipes come first, because their messages are not wrapped.
+        example = max(unseen, key=lambda question: (not question.terminal, len(unseen[question])))
+        groups.append(group := Group(WORDING, example, questions={example}))
+        for _, hunk, phrases in found[example]:
+            if rest := phrases - by_phrase.keys():
+                by_phrase.update(dict.fromkeys(rest, group))
+                group.lines += telling_lines(hunk, rest)
+    for question, own in found.items():
+        for each in own:
+            by_phrase[each.traits[0]].questions.add(question)
+    # The changes for one input often have one cause.
+    return sorted(groups, key=lambda group: group.example.paths)
 
 
 def grouped(found: Iterable[tuple[Question, Difference]]) -> list[Group]:
-    groups, by_shape, by_row = [], {}, {}
+    groups, by_trait, reworded = [], {}, defaultdict(list)
     for question, difference in found:
-        shape = difference.subject, difference.words
-        # Most screens have the log above their view, and its changed rows belong to the first such screen.
-        rows = difference.hunk.new if difference.subject.startswith(SCREEN) else []
-        group = by_row[rows[0]] if rows and all(row in by_row for row in rows) else by_shape.get(shape)
+        subject, hunk, traits = difference
+        if subject == WORDING:
+            reworded[question].append(difference)
+            continue
+        group = next((by_trait[trait] for trait in traits if trait in by_trait), None)
         if not group:
-            group = next((each for each in groups if is_alike(each.difference, difference)), None)
-            if not group:
-                groups.append(group := Group(question, difference))
-            by_shape[shape] = group
-        by_row.update(dict.fromkeys(rows, group))
+            groups.append(group := Group(subject, question, excerpt(hunk)))
+            by_trait[traits[-1]] = group
+        # A command that joins another's group for one cause still needs its own for the next.
+        by_trait.setdefault(traits[0], group)
         group.questions.add(question)
-    return sorted(groups, key=lambda group: (group.difference.subject, -len(group.questions)))
+    return sorted(groups, key=lambda group: group.subject) + wording_groups(reworded)
 
 
 # ---- the report ----
 
 
 def visible(line: str) -> str:
-    return re.sub(r'[\x00-\x1f\x7f-\x9f]', lambda found: f'\\x{ord(found[0]):02x}', line)
-
-
-def diff_lines(difference: Difference) -> Iterator[str]:
-    """Long lines are shown from shortly before their first difference."""
-    has_colors = difference.subject.startswith('colors')
-    context, old, new = ([visible(line if has_colors else shapes.COLOR.sub('', line)).replace(f'{Path.cwd()}/', '')
-                          for line in lines] for lines in difference.hunk)
-    same = len(os.path.commonprefix([old[0], new[0]])) if old and new else 0
-    for sign, lines in (' ', context), ('-', old), ('+', new):
-        for number, line in enumerate(lines[:SHOWN_LINES]):
-            if sign != ' ' and not number and len(line) > SHOWN_COLUMNS and same > SHOWN_COLUMNS // 2:
-                line = '[...]' + line[same - SHOWN_COLUMNS // 4:]
-            yield f'{sign} {line[:SHOWN_COLUMNS]}{"[...]" * (len(line) > SHOWN_COLUMNS)}'
-        if len(lines) > SHOWN_LINES:
-            yield f'{sign} [{len(lines) - SHOWN_LINES} more]'
+    return re.sub(r'[\x00-\x08\x0a-\x1f\x7f-\x9f]', lambda found: f'\\x{ord(found[0]):02x}', line.replace(f'{Path.cwd()}/', ''))
 
 
 def print_group(group: Group, new: Path, repeats: bool) -> None:
     question = group.example
     line = released.command_line(new, question.words, question.paths, 'SCRATCH')
     commands = ', '.join(sorted({command_of(each) for each in group.questions}))
-    print(f'==== {len(group.questions)} x {group.difference.subject}' + f' of {commands}' * bool(group.difference.words)
-          + ': NOT REPEATABLE' * (not repeats))
-    print('$', shlex.join(str(word).replace(f'{Path.cwd()}/', '') for word in line)
+    print(f'==== {len(group.questions)} x {group.subject.replace("COMMANDS", commands)}' + ': NOT REPEATABLE' * (not repeats))
+    print('$', shlex.join(visible(str(word)) for word in line)
           + f'    # on a terminal of {question.terminal}' * bool(question.terminal))
-    print(*diff_lines(group.difference), '', sep='\n')
+    for text in group.lines:
+        print(visible(text if group.subject.startswith('colors') else shapes.COLOR.sub('', text)))
+    print()
 
 
 def with_progress(questions: list[Question]) -> Iterator[Question]:

@@ -45,3 +45,8 @@ changes() {
 	changes 1 '^verify --list'
 	[[ $output == *': NOT REPEATABLE'* ]]
 }
+
+@test "alike differences share a group, and no changed message is lost among them" {
+	PYTHONPATH=$project/tests/promises run -0 python3 "$project/tests/tools/changes_groups.py"
+	[[ $output == *'Ran '[1-9]* ]]
+}
