@@ -53,6 +53,7 @@ WORDING = 'wording of COMMANDS'
 REPEATS = 3
 # Of each side of a hunk.
 SHOWN_LINES = 2
+SHOWN_INPUTS = 8
 
 # The status, and the OUTPUTS.
 Answer = tuple[str, ...]
@@ -229,7 +230,7 @@ def compare(builds: tuple[Path, Path], question: Question) -> list[Difference]:
 def excerpt(hunk: Hunk) -> list[str]:
     """Starts at the first lines that differ in more than their spaces, if there are any."""
     same = len(os.path.commonprefix([list(map(shapes.squeezed, side)) for side in hunk]))
-    start = same if same < min(map(len, hunk)) else 0
+    start = same if same < max(map(len, hunk)) else 0
     return shapes.signed_lines(Hunk(*(side[start:start + SHOWN_LINES] for side in hunk)))
 
 
@@ -285,6 +286,13 @@ def visible(line: str) -> str:
     return re.sub(r'[\x00-\x08\x0a-\x1f\x7f-\x9f]', lambda found: f'\\x{ord(found[0]):02x}', line.replace(f'{Path.cwd()}/', ''))
 
 
+def other_inputs(group: Group) -> list[str]:
+    """A status has no diff, and whether it is wanted depends on the input."""
+    others = sorted({each.paths for each in group.questions} - {group.example.paths})
+    lines = [f'  also for {shlex.join(map(str, paths))}' for paths in others[:SHOWN_INPUTS]]
+    return lines + [f'  and for {len(others) - len(lines)} more'] * (len(others) > len(lines))
+
+
 def print_group(group: Group, new: Path, repeats: bool) -> None:
     question = group.example
     line = released.command_line(new, question.words, question.paths, 'SCRATCH')
@@ -292,7 +300,7 @@ def print_group(group: Group, new: Path, repeats: bool) -> None:
     print(f'==== {len(group.questions)} x {group.subject.replace("COMMANDS", commands)}' + ': NOT REPEATABLE' * (not repeats))
     print('$', shlex.join(visible(str(word)) for word in line)
           + f'    # on a terminal of {question.terminal}' * bool(question.terminal))
-    for text in group.lines:
+    for text in group.lines or other_inputs(group):
         print(visible(text if group.subject.startswith('colors') else shapes.COLOR.sub('', text)))
     print()
 

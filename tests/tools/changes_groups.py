@@ -79,6 +79,11 @@ class Groups(unittest.TestCase):
             ('status of COMMANDS, from 0 to 2', 2, []), ('status of COMMANDS, from 0 to 2', 1, []),
             (changes.WORDING, 2, ['- a snapshot is missing', '+ kmeta-stat: this is no log'])]
 
+    def test_a_status_names_its_other_inputs(self) -> None:
+        questions = [Question('stat', PIPE, (Path(name),)) for name in 'abcdefghijk']
+        lines = changes.other_inputs(changes.Group('status', questions[0], questions=set(questions)))
+        assert lines[0] == '  also for b' and lines[-1] == '  and for 2 more'
+
 
 if __name__ == '__main__':
     unittest.main()
