@@ -80,6 +80,12 @@ pager() {
 	done
 }
 
+@test "the first screen starts the pager rather than hide a warning" {
+	cp "$TESTDATA/cases/check-passes-a-newer-node/disks.tar.gz" .
+	on_terminal 80 24 "KMETA_PAGER='sed s/^/paged:/' kmeta disks.tar.gz"
+	[[ $output == *'paged:warning: broker 1 is down'*'(unclean-election)'*'kmeta history --unclean'* ]]
+}
+
 @test "report prints its summary on a terminal, and with -v the events" {
 	on_terminal 200 0 'kmeta-report --no-pager "$log"'
 	[[ $output == *"44 topics: created"* && $output != *"topic created  topics/orders"* ]]
