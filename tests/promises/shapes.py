@@ -51,6 +51,9 @@ def lines_of(text: str) -> list[str]:
 
 def hunks(old: str, new: str) -> Iterator[Hunk]:
     before, after = lines_of(old), lines_of(new)
+    # A line may have come to end just where it is split.
+    if before == after:
+        before, after = old.split('\n'), new.split('\n')
     first = next((number for number, pair in enumerate(zip(before, after)) if pair[0] != pair[1]), min(len(before), len(after)))
     last = first + MOST_ALIGNED
     aligned = Hunk(before[first:last], after[first:last])

@@ -61,6 +61,10 @@ class Groups(unittest.TestCase):
         old, new = ('the log is sound. ' * 20 + step + '; a voter is down' for step in ('start the node', 'stop the node'))
         assert self.report(case('info', old, new)) == [(changes.WORDING, 1, ['- start the node; ', '+ stop the node; '])]
 
+    def test_a_line_end_between_the_pieces_of_a_long_line_is_a_change(self) -> None:
+        old, new = (f'{{"a":"{"x" * 100}",{end}"b":"{"y" * 100}"}}' for end in ('', '\n'))
+        assert [each[:2] for each in self.report(case('dump', old, new))] == [('layout in the output of COMMANDS, on a pipe', 1)]
+
     def test_commands_share_a_group_for_wrapping_but_not_for_other_values(self) -> None:
         wrapped = [case(words, 'the log is\nsound 12', 'the log\nis sound 12', '80x24') for words in ('info', 'stat')]
         swapped = [case(words, 'the log is\nsound 12', 'the log\nis sound 21', '80x24') for words in ('dump', 'diff')]
