@@ -76,7 +76,8 @@ class Terminal:
         at = 0
         while at < len(text):
             if text[at] == "\x1b":
-                match = re.compile(r"\x1b\[([0-9;]*)([A-Za-z])").match(text, at)
+                # The modes of pasting and of the keypad are set on any terminal, and draw nothing.
+                match = re.compile(r"\x1b(?:\[([0-9;]*)([A-Za-z])|\[\?2004[hl]|[=>])").match(text, at)
                 if not match:
                     if len(text) - at > 16:
                         sys.exit("terminal.py: unknown sequence %r" % text[at:at + 16])
