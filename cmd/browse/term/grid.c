@@ -56,13 +56,19 @@ void grid_add_character(struct kmeta_buffer *out, wchar_t c)
 	kmeta_buffer_add(out, bytes, utf8_put(bytes, (int32_t)c));
 }
 
+/* Nearly all text is ASCII, for which wcwidth() is needlessly slow. */
+static bool is_plain(wchar_t c)
+{
+	return c >= L' ' && c <= L'~';
+}
+
 /*
  * Replaces characters that would not stay in their cell, or would change the direction of text. Our
  * own lines and bars have a plain form for terminals that cannot show them.
  */
 static wchar_t tame(wchar_t c, int *width)
 {
-	*width = wcwidth(c);
+	*width = is_plain(c) ? 1 : wcwidth(c);
 	if (*width == 1 || *width == 2)
 		return c;
 	*width = 1;
@@ -80,12 +86,19 @@ static wchar_t tame(wchar_t c, int *width)
 	}
 }
 
+int grid_take_width(struct kmeta_bytes *text)
+{
+	const wchar_t c = columns_next_character(text);
+
+	return !is_plain(c) && wcwidth(c) == 2 ? 2 : 1;
+}
+
 int grid_text_width(struct kmeta_bytes text)
 {
 	int width = 0;
 
 	while (text.size)
-		width += wcwidth(columns_next_character(&text)) == 2 ? 2 : 1;
+		width += grid_take_width(&text);
 	return width;
 }
 

@@ -81,7 +81,7 @@ static int columns_up_to(struct kmeta_bytes text, int most)
 
 	while (text.size && width < most)
 		if (!columns_skip_escape(&text))
-			width += wcwidth(columns_next_character(&text)) == 2 ? 2 : 1;
+			width += grid_take_width(&text);
 	return width;
 }
 

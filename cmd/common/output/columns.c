@@ -60,9 +60,14 @@ size_t columns_of_terminal(void)
 wchar_t columns_next_character(struct kmeta_bytes *text)
 {
 	const uint8_t *first = text->data;
-	const int32_t character = utf8_take(text);
 	const int announced = *first < 0xe0 || *first > 0xf4 ? 0 : *first < 0xf0 ? 3 : 4;
+	int32_t character;
 
+	if (*first < 0x80) {
+		*text = bytes_at(first + 1, text->size - 1);
+		return *first;
+	}
+	character = utf8_take(text);
 	/* An overlong or too large sequence is one unknown character, not one for each byte. */
 	while (text->size && text->data - first < announced && (*text->data & 0xc0) == 0x80) {
 		text->data++;
