@@ -56,19 +56,13 @@ void grid_add_character(struct kmeta_buffer *out, wchar_t c)
 	kmeta_buffer_add(out, bytes, utf8_put(bytes, (int32_t)c));
 }
 
-/* Nearly all text is ASCII, for which wcwidth() is needlessly slow. */
-static bool is_plain(wchar_t c)
-{
-	return c >= L' ' && c <= L'~';
-}
-
 /*
  * Replaces characters that would not stay in their cell, or would change the direction of text. Our
  * own lines and bars have a plain form for terminals that cannot show them.
  */
 static wchar_t tame(wchar_t c, int *width)
 {
-	*width = is_plain(c) ? 1 : wcwidth(c);
+	*width = columns_is_plain(c) ? 1 : wcwidth(c);
 	if (*width == 1 || *width == 2)
 		return c;
 	*width = 1;
@@ -86,19 +80,12 @@ static wchar_t tame(wchar_t c, int *width)
 	}
 }
 
-int grid_take_width(struct kmeta_bytes *text)
-{
-	const wchar_t c = columns_next_character(text);
-
-	return !is_plain(c) && wcwidth(c) == 2 ? 2 : 1;
-}
-
 int grid_text_width(struct kmeta_bytes text)
 {
 	int width = 0;
 
 	while (text.size)
-		width += grid_take_width(&text);
+		width += columns_of_cell(columns_next_character(&text));
 	return width;
 }
 
@@ -149,6 +136,9 @@ static void put_cell(struct grid *g, struct area area, int row, int column, wcha
 	if (y < 0 || y >= g->height || x < 0 || x + width > g->width)
 		return;
 	cell = &g->cells[y * g->width + x];
+	/* Without its right half, a wide character is a blank. */
+	if (x > 0 && cell[-1].width == 2)
+		cell[-1] = (struct cell){ L' ', 1, cell[-1].style };
 	*cell = (struct cell){ c, (uint8_t)width, (uint16_t)style };
 	if (width == 2)
 		cell[1] = (struct cell){ L' ', 0, (uint16_t)style };
@@ -170,17 +160,11 @@ static bool says_more(struct kmeta_bytes text)
 	return false;
 }
 
-/* If the mark replaces the right half of a wide character, blank the left half too. */
 static void put_cut_mark(struct grid *g, struct area area, int row, unsigned style)
 {
-	const int y = area.y + row, x = area.x + area.width - 1;
 	int width;
 	const wchar_t mark = tame(CUT_MARK, &width);
 
-	if (area.width <= 0 || y < 0 || y >= g->height)
-		return;
-	if (x > area.x && !g->cells[y * g->width + x].width)
-		put_cell(g, area, row, area.width - 2, L' ', 1, style);
 	put_cell(g, area, row, area.width - 1, mark, width,
 	         (style & ~(unsigned)STYLE_BOLD) | STYLE_DIM);
 }

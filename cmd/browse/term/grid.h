@@ -89,9 +89,6 @@ void grid_select_row(struct grid *g, struct area area, int row, bool focused);
 /* Appends the text of the rows from "from" to before "end", without blanks at the ends of lines. */
 void grid_print(const struct grid *g, int from, int end, struct kmeta_buffer *out);
 
-/* Takes the next character, and returns its columns. */
-int grid_take_width(struct kmeta_bytes *text);
-
 /* Returns how many columns a text without colour sequences takes. */
 int grid_text_width(struct kmeta_bytes text);
 

@@ -81,7 +81,7 @@ static int columns_up_to(struct kmeta_bytes text, int most)
 
 	while (text.size && width < most)
 		if (!columns_skip_escape(&text))
-			width += grid_take_width(&text);
+			width += columns_of_cell(columns_next_character(&text));
 	return width;
 }
 

@@ -7,7 +7,6 @@
 #include <sys/ioctl.h>
 #include <sys/param.h>
 #include <unistd.h>
-#include <wchar.h>
 
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
@@ -167,9 +166,8 @@ static bool is_any_of(wchar_t c, const char *characters)
 
 static size_t width_in_row(const struct wrapping *w, wchar_t c, size_t column)
 {
-	if (c >= L' ' && c <= L'~')
-		return 1;
-	return w->has_cells ? 1 + (size_t)(wcwidth(c) == 2) : width_at(c, column);
+	return w->has_cells || columns_is_plain(c) ? (size_t)columns_of_cell(c)
+	                                           : width_at(c, column);
 }
 
 /* Measures up to a blank or through one of "ends", but at most "room" columns or one character. */

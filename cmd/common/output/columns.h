@@ -5,6 +5,7 @@
 
 #include <kmeta.h>
 #include <locale.h>
+#include <wchar.h>
 
 #include "core/base/port.h"
 
@@ -34,6 +35,18 @@ struct columns {
 /* False: the width of text cannot be measured. */
 bool columns_open(struct columns *c, bool color);
 void columns_close(struct columns *c);
+
+/* Nearly all text is printable ASCII, for which wcwidth() is needlessly slow. */
+static inline bool columns_is_plain(wchar_t c)
+{
+	return c >= L' ' && c <= L'~';
+}
+
+/* In a grid of cells, every character takes one column or two. */
+static inline int columns_of_cell(wchar_t c)
+{
+	return !columns_is_plain(c) && wcwidth(c) == 2 ? 2 : 1;
+}
 
 /* A line that is being wrapped. Set the first group, and the rest to 0. */
 struct wrapping {

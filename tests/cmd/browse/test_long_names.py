@@ -191,6 +191,12 @@ def test_only_its_own_length_moves_a_name():
         assert [line.split()[0] for line in lines] == [names[0], names[1], '↑', names[2]]
 
 
+def test_the_mark_of_a_cut_name_replaces_a_whole_wide_character():
+    log = write_log(made.topic('日' * 300, b'2' * 16))
+    [cut] = re.findall(r'.*日.*…\n', screen(log, 'G', 60, 12))
+    assert len(cut.rstrip()) + cut.count('日') == 60
+
+
 def test_a_search_moves_no_short_name():
     text = screen(TESTDATA / 'real/kraft-4.3-full/node-1', 'GSz/compact<Enter>', height=24)
     assert re.search(r'\ntopic +after-change-1 +retention.ms ', text)
