@@ -3,13 +3,11 @@
 import sys
 from pathlib import Path
 
-import pytest
 from kit import made
 from kit.batches import batch
 from kit.commands import BIN, PROJECT, run
 
 
-@pytest.mark.long
 def test_the_benchmark_reads_each_screen():
     records = [made.feature('metadata.version', 20), *(made.topic(f't{n:03}', n.to_bytes(16)) for n in range(2, 401))]
     made.write_metadata(Path('node'), f'{0:020}.log', b''.join(batch([each], offset=n) for n, each in enumerate(records)))
