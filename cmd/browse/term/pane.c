@@ -44,11 +44,10 @@ size_t pane_last(const struct pane *p, size_t top)
 /* Half a page is half of the lines that are visible. */
 static int64_t most_lines(const struct pane *p, enum motion motion, size_t top)
 {
-	const size_t bottom = pane_line_at(p, top, p->height - 1);
 	const bool is_half = motion == HALF_DOWN || motion == HALF_UP;
+	const size_t bottom = is_half ? pane_line_at(p, top, p->height - 1) : p->count;
 
-	return motion_lines(motion,
-	                    is_half && bottom < p->count ? (int)(bottom - top + 1) : p->height);
+	return motion_lines(motion, bottom < p->count ? (int)(bottom - top + 1) : p->height);
 }
 
 void pane_turn(const struct pane *p, enum motion motion, size_t *top, size_t *cursor)

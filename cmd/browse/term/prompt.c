@@ -325,7 +325,7 @@ void prompt_draw(const struct prompt *prompt, struct grid *grid, struct area are
 	column = end = (int)text.size;
 	for (size_t i = 0; i < prompt->size; i++) {
 		grid_add_character(&text, prompt->text[i]);
-		end += wcwidth(prompt->text[i]) == 2 ? 2 : 1;
+		end += columns_of_cell(prompt->text[i]);
 		if (i < prompt->cursor)
 			column = end;
 	}

@@ -183,7 +183,7 @@ static bool scroll_rows(struct table_state *v, struct cells *cells)
 
 void table_turn_page(struct table_state *v, enum motion motion)
 {
-	const bool is_down = motion == HALF_DOWN || motion == PAGE_DOWN;
+	const bool is_down = motion_lines(motion, 1) > 0;
 	const size_t rows = most_rows(v);
 	struct cells cells;
 	size_t first;
