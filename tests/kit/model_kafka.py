@@ -7,11 +7,12 @@ import io
 import re
 from collections import namedtuple
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from itertools import combinations
 from math import inf
 
 from kit import made
-from kit.batches import CONTROL, batches, read_unsigned
+from kit.batches import CONTROL, read_unsigned, split
 
 Batch = namedtuple('Batch', 'end epoch controls values')
 Partition = namedtuple('Partition', 'isr epoch')
@@ -36,8 +37,14 @@ def parse_batch(batch):
     return Batch(batch.end, batch.epoch, [], [record.value for record in batch.records()])
 
 
+@lru_cache(maxsize=1024)
+def parse_file(data):
+    """Every order of starts reads the same files again."""
+    return [parse_batch(batch) for batch in split(data)]
+
+
 def batches_in(paths):
-    return [parse_batch(batch) for path in sorted(paths) for batch in batches(path)]
+    return [batch for path in sorted(paths) for batch in parse_file(path.read_bytes())]
 
 
 def loaded(paths):

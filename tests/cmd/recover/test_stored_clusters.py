@@ -70,7 +70,8 @@ class Cluster(Hosts):
         self.acknowledged = {(name, number): offset + 1 for name, number, offset, *_ in sorted(truth['records'][self.ending])}
 
     def offsets_on(self, node, name, number):
-        return {offset for folder in replicas_on(self.disks[node]) if folder.name == f'{name}-{number}' and
+        folders = (disk / f'{name}-{number}' for disk in self.disks[node])
+        return {offset for folder in folders if any(spans(folder)) and
                 self.topics[name]['topicId'] in (folder / 'partition.metadata').read_text()
                 for _, first, end in spans(folder) for offset in range(first, end)}
 
@@ -117,12 +118,12 @@ class Cluster(Hosts):
     # ---- what a start can lose ----
 
     def can_win(self, node, up):
-        own = self.disks[node][0]
+        own, ends = self.disks[node][0], {voter: newness(self.disks[voter][0]) for voter in up}
         named = {int(voter): entry['voterDirectoryId'] for voter, entry in (state_of(own).get('voters') or {}).items()}
-        votes = [voter for voter in up if newness(self.disks[voter][0]) <= newness(own) and
+        votes = [voter for voter in up if ends[voter] <= ends[node] and
                  (not named or named.get(voter, '?') in (self.disks[voter][0] / 'meta.properties').read_text())]
         return (node in votes and 2 * len(votes) > len(named or self.voters) and
-                bool(named or newness(own)[1] or not self.is_dynamic))
+                bool(named or ends[node][1] or not self.is_dynamic))
 
     def losses(self, wanted, first=None):
         """`first` start before the others; None: in any order. No order decides which replica leads."""
