@@ -114,13 +114,16 @@ static bool may_be_clone(const struct quorum *q, const struct disk *disk, int32_
 	         !disk_list_find(q->disks, rightful) && !disk->configured);
 }
 
+/* Either wording takes two rows, since a third would displace a fault from the first screen. */
 static void ask_for_properties(struct plan *p, const struct quorum *q, const struct disk *disk)
 {
-	plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
 	if (!q->asked->is_before_start && disk->metadata &&
 	    identity_has_only_metadata(disk->info.address))
-		buffer_format(&plan_last(p)->text, ". To check only the log, pass %s",
-		              quoted_name(disk->metadata).at);
+		plan_add(p, DO_NAME_MORE, -1,
+		         LOCATE_PROPERTIES ". To check only the log, pass the %.*s subdirectory",
+		         BYTES_ARGS(path_last_component(disk->metadata)));
+	else
+		plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
 }
 
 static bool cure_properties(struct plan *p, const struct quorum *q, const struct disk *disk)

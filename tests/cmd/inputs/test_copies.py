@@ -70,7 +70,7 @@ def test_an_archive_of_the_log_alone_is_that_directory():
     shutil.copytree(NODE / METADATA, f'folder/{METADATA}')
     unpacked = kmeta('verify', f'folder/{METADATA}').stdout
     assert unpacked.startswith('clean') and verify('log.tar', tar_of(NODE, METADATA), 0) == unpacked.replace('folder', 'log.tar')
-    assert f'only the log, pass folder/{METADATA}' in kmeta('verify', 'folder', statuses=(1,)).stdout
+    assert f'only the log, pass the {METADATA} subdirectory' in kmeta('verify', 'folder', statuses=(1,)).stdout
     guarded = [kmeta('verify', '--before-start', each, statuses=(1,)).stdout.split('\n')[0] for each in ('folder', 'log.tar')]
     assert guarded[0] == guarded[1]
 

@@ -80,6 +80,12 @@ pager() {
 	done
 }
 
+@test "the hint for a copy of the log alone does not displace its corruption" {
+	cp -r "$TESTDATA/faults-dir/segments-swapped" copy-of-the-metadata-log-of-a-broken-node
+	on_terminal 80 24 'KMETA_PAGER=cat kmeta copy-of-the-metadata-log-of-a-broken-node'
+	[[ $output == *'the log is corrupt'*'To check only the log'* ]]
+}
+
 @test "the first screen starts the pager rather than hide a warning" {
 	cp "$TESTDATA/cases/check-passes-a-newer-node/disks.tar.gz" .
 	on_terminal 80 24 "KMETA_PAGER='sed s/^/paged:/' kmeta disks.tar.gz"
