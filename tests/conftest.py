@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """conftest.py: what all tests under pytest share. pytest puts this directory on sys.path, so they find the kit."""
+import gc
 import os
 from pathlib import Path
 
@@ -7,6 +8,8 @@ import pytest
 
 pytest.register_assert_rewrite('kit')
 os.environ.update(PYTHONPATH=str(Path(__file__).parent), TZ='UTC', LC_ALL='C.UTF-8')
+# Each file of tests has its own process, in which the collector would search pytest's modules again and again.
+gc.freeze()
 
 
 def pytest_unconfigure(config):

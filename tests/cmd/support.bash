@@ -31,6 +31,15 @@ mktemp() {
 	fi
 }
 
+# Bats splits the output of "run" with read, which makes a system call for each byte since bash 5.1.
+# shellcheck disable=SC2034,SC2206 # the caller's array gets the lines
+((BASH_VERSINFO[0] < 5)) || bats_separate_lines() {
+	local - IFS=$'\n'
+	local -n separated=$1
+	set -f
+	if [[ -n ${keep_empty_lines-} && -n ${!2} ]]; then mapfile -t separated <<<"${!2}"; else separated=(${!2}); fi
+}
+
 cd "${BASH_SOURCE[0]%/*}/../.." && project=$PWD && cd "$OLDPWD" || return
 : "${KMETA_BIN:=$project/build/release}"
 : "${TESTDATA:=$project/testdata}"
