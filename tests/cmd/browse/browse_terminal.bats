@@ -11,8 +11,8 @@ load ../browse_terminal
 
 # ---- the same everywhere ----
 
-# The keys for each view, and for moving in it.
-steps=('' '3j<Down><Enter>' '<Tab>l' 'q' 'G<Up>' 's' 'jj<Enter>' 'zz' 'q' '20kma<PageUp>d' 't' 'q' 'E' '>' '+' 'q' '?' 'q' '/TOPIC<Enter>')
+# The keys for each view, and for moving in it. A page is as high as the log was last drawn, so PageUp begins a step.
+steps=('' '3j<Down><Enter>' '<Tab>l' 'q' 'G<Up>' 's' 'jj<Enter>' 'zz' 'q' '20kma' '<PageUp>d' 't' 'q' 'E' '>' '+' 'q' '?' 'q' '/TOPIC<Enter>')
 
 # same_everywhere TERM ADDRESS...
 same_everywhere() {
@@ -353,6 +353,9 @@ ended() {
 	same 80x24 '<F1>' "$node"
 }
 
+# Takes seconds in a long log. A search for a plain word may end at once, and leave nothing to stop.
+slow_search='/(.*[0-9]){2}[@~]'
+
 @test "^G stops a long search, and the browser continues" {
 	long_test
 	# Repeats the first segment with continuous offsets.
@@ -365,7 +368,7 @@ with open(sys.argv[2], 'wb') as out:
 PYTHON
 	start 80 24 "$(within xterm-256color 00000000000000000000.log)"
 	sees '^ +0 .*LEADER_CHANGE'
-	mux send-keys -t browse / n o - s u c h Enter C-g
+	raw "$slow_search"$'\r\007'
 	sees '^stopped$'
 	send '5j'
 	sees '^ offset 5  '
@@ -411,26 +414,28 @@ typed() {
 	same 100x24 '&type=TOPIC,LEADER_CHANGE<Enter>' long
 }
 
-@test "Esc and ^G cancel a waiting search or jump, and --command" {
+@test "Esc and ^G cancel a waiting search or jump, and Esc cancels --command" {
 	long_test
 	mkdir long
 	long_log long/00000000000000000000.log
 	for key in $'\e' $'\007'; do
-		for keys in '/no-such<Enter>' '&topic=orders<Enter>/no-such<Enter>' ':@2026-11-24T14:15:55.049Z<Enter>'; do
+		for keys in "$slow_search<Enter>" "&type=CONFIG<Enter>$slow_search<Enter>" ':@2026-11-24T14:15:55.049Z<Enter>'; do
 			echo "$keys"
 			start 100 24 "$(ESCDELAY=20 within xterm-256color long)"
 			sees '^ +0 .*LEADER_CHANGE'
 			typed "$keys$key"
 			# The jump does not wait if the index was finished before the test.
 			sees '^(stopped|press q to quit)$'
+			[[ $keys == :* ]] || says '^stopped$'
 			run ! says ' (searching|going) '
 		done
-		start 100 24 "$(ESCDELAY=20 within xterm-256color --command=jjj long)"
-		sees '^ +0 .*LEADER_CHANGE'
-		raw "$key"
-		sees '^press q to quit$'
-		sees '^ offset [03]  '
 	done
+	start 100 24 "$(ESCDELAY=20 within xterm-256color --command="$(printf %q "$slow_search<Enter>nnnnnnnnjjj")" long)"
+	sees ' searching '
+	raw $'\e'
+	sees '^(stopped|press q to quit)$'
+	send 5j
+	sees '^ offset 5  '
 }
 
 # ---- --command ----

@@ -124,10 +124,11 @@ def test_turning_pages_of_two_logs_skips_nothing(node, start, key):
     assert len(offsets) == max(offsets) - min(offsets) + 1 > 12
 
 
-@pytest.mark.parametrize('keys', [':393<Enter>', 'GUz'])
+@pytest.mark.parametrize('keys', [':393<Enter>', 'GUzj'])
 def test_a_click_on_a_heading_goes_to_its_row(node, keys):
     with Browser(f'--command={keys}', node) as browser:
-        browser.sees('row 1 of' if 'U' in keys else 'offset 393')
+        # The screen is drawn after each key, so wait for the effect of the last.
+        browser.sees('row 2 of' if 'U' in keys else 'offset 393')
         lines = browser.screen().splitlines()
         rows = [y for y, line in enumerate(lines) if '↑' in line]
         y = [y for y in rows if re.match(r' {0,2}[^ ↑]', lines[y - 1])][2]

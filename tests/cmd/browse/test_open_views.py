@@ -43,12 +43,14 @@ def test_every_view_follows_the_log():
                 await_new_view(browser, words[view])
 
 
-@pytest.mark.parametrize('keys', ['RgE', 'Rg='])
+@pytest.mark.parametrize('keys', ['RgjE', 'Rgj='])
 def test_a_view_that_does_not_follow_says_so(keys):
     node, other = RunningNode('node'), RunningNode('other')
     with Browser(f'--command={keys}', 'node', 'other') as browser:
+        # Two inputs open side by side before any key is pressed, so only the moved cursor shows that the keys have run.
+        browser.sees(' offset 17 ')
         await_new_view(browser, [f'--command={keys}', 'node', 'other'])
-        (node if keys == 'RgE' else other).create()
+        (node if keys == 'RgjE' else other).create()
         browser.sees('─ paused (F follows)')
 
 
