@@ -339,6 +339,16 @@ ended() {
 	same 80x24 '' "$node"
 }
 
+@test "a terminal that shrank and grew back between two draws gets the whole screen again" {
+	start 80 24 "sh -c 'echo \$\$ >pid; TERM=xterm-256color exec $KMETA_BIN/kmeta-browse --utc --command= $node@start'"
+	same 80x24 '' "$node"
+	# The browser notices only this: the signal arrives, and the size is the same.
+	printf '\e[2J' >"$(mux display -p -t browse '#{pane_tty}')"
+	eventually is_captured ''
+	kill -WINCH "$(cat pid)"
+	same 80x24 '' "$node"
+}
+
 @test "F1 is help, in all its codes" {
 	start 80 24 "$(within vt100 "$node")"
 	same 80x24 '' "$node"
