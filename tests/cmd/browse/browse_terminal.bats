@@ -274,6 +274,11 @@ row_of() {
 	sees '^42 in between'
 }
 
+# with_pid: prints the command line of a browser whose process ID is in the file "pid"
+with_pid() {
+	echo "TERM=xterm-256color sh -c 'echo \$\$ >pid; exec $KMETA_BIN/kmeta-browse --utc --command= $node@start'"
+}
+
 # The earlier settings are restored.
 left_as_it_was() {
 	[ -s after ] && cmp -s before after &&
@@ -283,7 +288,7 @@ left_as_it_was() {
 @test "the terminal is restored, however the browser ends" {
 	for end in q TERM HUP QUIT INT SEGV ABRT; do
 		rm -f before after status pid
-		start 80 24 "ulimit -c 0; echo before it; stty -g >before; TERM=xterm-256color sh -c 'echo \$\$ >pid; exec $KMETA_BIN/kmeta-browse --utc --command= $node@start'; echo \$? >status; stty -g >after; sleep 30"
+		start 80 24 "ulimit -c 0; echo before it; stty -g >before; $(with_pid); echo \$? >status; stty -g >after; sleep 30"
 		same 80x24 '' "$node"
 		[ "$(mux display-message -p -t browse '#{alternate_on} #{mouse_any_flag}')" = '1 1' ]
 		if [ "$end" = q ]; then
@@ -305,7 +310,7 @@ ended() {
 }
 
 @test "the browser ends if its terminal goes away" {
-	start 80 24 "sh -c 'echo \$\$ >pid; TERM=xterm-256color exec $KMETA_BIN/kmeta-browse --utc --command= $node@start'"
+	start 80 24 "$(with_pid)"
 	same 80x24 '' "$node"
 	run ! ended
 	mux kill-ses -t browse
@@ -340,7 +345,7 @@ ended() {
 }
 
 @test "a terminal that shrank and grew back between two draws gets the whole screen again" {
-	start 80 24 "sh -c 'echo \$\$ >pid; TERM=xterm-256color exec $KMETA_BIN/kmeta-browse --utc --command= $node@start'"
+	start 80 24 "$(with_pid)"
 	same 80x24 '' "$node"
 	# The browser notices only this: the signal arrives, and the size is the same.
 	printf '\e[2J' >"$(mux display -p -t browse '#{pane_tty}')"
