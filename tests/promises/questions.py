@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """questions.py: what changes.py asks. It adds texts, screens and inputs to those of side_by_side.py."""
 import gzip
+import itertools
 import math
 import random
 import shlex
@@ -69,6 +70,19 @@ TURNS = 12
 USAGE = (*(f'kmeta {command} {option}' for command in (*COMMANDS, TABLES[0]) for option in ('--help', '--no-such-option')),
          'kmeta --help', 'kmeta dmup', 'verify --list', 'dump --type=TOPICS', 'dump --since=never', 'kmeta topics --sort=size')
 OF_A_NODE = released.OF_DISKS + released.OF_ONE_LOG
+# These open the throttled configs, the ACLs and the access view of the node with ordinary names.
+OF_ORDINARY_NAMES = (
+    'kmeta acls --topic=orders.created.v1', 'kmeta access IN orders.created.v1', 'kmeta configs IN clickstream-raw',
+    'diff IN@start IN --only=config', 'history IN clickstream-raw',
+    *screens('GA&topic=orders.created.v1<Enter>', 'GA&orders.created.v1<Enter>', 'GA&principal=User:*<Enter>',
+             'GT&orders.created.v1<Enter>a', 'GT&orders.created.v1<Enter>aj<Enter>', 'GT&clickstream-raw<Enter>c',
+             'GC&throttled<Enter>', 'GC&throttled<Enter><Enter>', 'GC&throttled<Enter>O', '/throttled<Enter>s',
+             '/throttled<Enter>kkkmaGd', '/clickstream-raw<Enter>T', 'GP&offline<Enter>'))
+OF_DAMAGE = ('dump --count', 'dump --salvage --count', 'dump --salvage --reverse --count', 'salvage --dry-run', *screens('!'))
+OF_A_DAMAGED_FILE = ('verify -o json', 'dump --count', 'dump --salvage --count')
+
+SECTOR, BLOCK = 512, 4096
+SERVER_LOG = b'[2026-11-24 14:15:40,123] INFO [LogLoader partition=orders-2] Loading producer state till offset 12\n'
 
 
 # ---- inputs ----
@@ -81,8 +95,8 @@ def unpacked(archive: Path, folder: Path) -> Path:
 
 
 def long_names(place: Path) -> Iterator[Input]:
-    for archive in sorted(TESTDATA.glob('names/*.tar.xz')):
-        yield sorted(unpacked(archive, place / 'names').iterdir()), OF_A_NODE
+    for name, own in ('production-names-4.3.1', ()), ('ordinary-names', OF_ORDINARY_NAMES):
+        yield sorted(unpacked(TESTDATA / f'names/{name}.tar.xz', place / name).iterdir()), OF_A_NODE + own
 
 
 def sample(_place: Path) -> Iterator[Input]:
@@ -94,6 +108,10 @@ def archives(place: Path) -> Iterator[Input]:
         for form in 'gztar', 'zip':
             archive = Path(shutil.make_archive(str(place / name), form, top.parent, top.name))
             yield [archive], OF_A_NODE
+    # A volume with only the log has no meta.properties, and so cannot start.
+    shutil.copytree(SAMPLE / LOG, place / 'volume' / LOG)
+    for name, top in ('node', SAMPLE), ('log', SAMPLE / LOG), ('volume', place / 'volume'), ('quorum', released.HEALTHY):
+        yield [Path(shutil.make_archive(str(place / f'dot-{name}'), 'tar', top, '.'))], OF_A_NODE
     whole = (place / 'node.tar.gz').read_bytes()
     for name, content in (('truncated', whole[:len(whole) // 2]), ('joined', whole * 2), ('twice', gzip.compress(whole)),
                           ('through-a-terminal', whole.replace(b'\n', b'\r\n'))):
@@ -101,6 +119,21 @@ def archives(place: Path) -> Iterator[Input]:
         yield [place / f'{name}.tar.gz'], OF_A_NODE
     for archive in sorted(TESTDATA.glob('cases/*/*.tar*')):
         yield [archive], OF_A_NODE if archive.name.startswith('node') else released.OF_DISKS
+
+
+def overwritten_sectors(place: Path) -> Iterator[Input]:
+    """The first, a middle and the last part of a file get other bytes, also valid batches from elsewhere."""
+    segments, snapshot = sorted(SAMPLE.glob(f'{LOG}/*.log')), max(SAMPLE.glob(f'{LOG}/*.checkpoint'))
+    fills = {'zeros': bytes(SECTOR), 'random': random.Random(1).randbytes(SECTOR), 'text': (SERVER_LOG * 50)[:BLOCK],
+             'segment': segments[0].read_bytes()[:BLOCK], 'snapshot': snapshot.read_bytes()[:BLOCK]}
+    for file, (name, fill) in itertools.product((segments[1], segments[-1], snapshot), fills.items()):
+        data = file.read_bytes()
+        last = (len(data) - 1) // len(fill)
+        for start in sorted({number * len(fill) for number in (0, last // 2, last)}):
+            node = shutil.copytree(SAMPLE, place / f'{name}-at-{start}-of-{file.name.lstrip("0")}')
+            (node / LOG / file.name).write_bytes((data[:start] + fill + data[start + len(fill):])[:len(data)])
+            yield [node], OF_A_NODE + OF_DAMAGE
+            yield [node / LOG / file.name], OF_A_DAMAGED_FILE
 
 
 def text_dumps(_place: Path) -> Iterator[Input]:
@@ -115,8 +148,8 @@ def wrong_inputs(place: Path) -> Iterator[Input]:
 
 
 # A group of differences shows its first input, so the most readable come first.
-INPUTS = {'sample': sample, 'names': long_names, **released.INPUTS, 'archives': archives, 'texts': text_dumps,
-          'wrong': wrong_inputs}
+INPUTS = {'sample': sample, 'names': long_names, **released.INPUTS, 'sectors': overwritten_sectors, 'archives': archives,
+          'texts': text_dumps, 'wrong': wrong_inputs}
 EXAMPLES = 'names', 'sample', 'aged'
 
 

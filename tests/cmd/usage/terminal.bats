@@ -57,7 +57,7 @@ pager() {
 }
 
 @test "the first screen drops facts before faults, and says so" {
-	tar -xf "$TESTDATA"/names/*.tar.xz
+	tar -xf "$TESTDATA"/names/production-names-*.tar.xz
 	on_terminal 80 24 'kmeta --no-pager node-9990'
 	[[ ${lines[1]} == 'the cluster has 3 problems, including: broker 1003 is down; broker 1004 is down' ]]
 	[[ $output == *'error: broker 1003 '*'error: broker 1004 '*'use -v'* ]]
