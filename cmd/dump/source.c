@@ -25,12 +25,30 @@ static bool sees_all(const struct dump *d)
 	       !d->in.is_backwards;
 }
 
+static void note_resumption(struct dump *d, const struct kmeta_batch *batch, int64_t skipped,
+                            int64_t first_lost)
+{
+	if (first_lost < 0)
+		common_note(&d->common, "%s: byte %lld: resuming after %lld corrupt bytes",
+		            batch->file, (long long)batch->position, (long long)skipped);
+	else
+		common_note(
+			&d->common,
+			"%s: byte %lld (offset %lld): resuming after %lld corrupt bytes covering "
+			"offsets %lld to %lld",
+			batch->file, (long long)batch->position, (long long)batch->base_offset,
+			(long long)skipped, (long long)first_lost,
+			(long long)batch->base_offset - 1);
+}
+
 /* Notes where the offsets go on after damage, and where they go back. */
-static void check_order(struct dump *d, const struct kmeta_batch *batch)
+static void check_order(struct dump *d, const struct kmeta_batch *batch, bool is_doubted)
 {
 	const int64_t expected = d->in.next_offset, skipped = d->in.skipped + batch->skipped;
+	const bool has_range = !is_doubted && !d->in.doubts_next_offset;
 
 	d->in.skipped = 0;
+	d->in.doubts_next_offset = is_doubted;
 	/* After a checkpoint, the log has other offsets. */
 	d->in.next_offset = batch->last_offset < INT64_MAX && !kmeta_batch_is_footer(batch)
 	                            ? batch->last_offset + 1
@@ -38,12 +56,7 @@ static void check_order(struct dump *d, const struct kmeta_batch *batch)
 	if (expected < 0 || batch->base_offset == expected || !sees_all(d) || !crew_catch_up(d))
 		return;
 	if (skipped && batch->base_offset > expected)
-		common_note(
-			&d->common,
-			"%s: byte %lld (offset %lld): resuming after %lld corrupt bytes covering "
-			"offsets %lld to %lld",
-			batch->file, (long long)batch->position, (long long)batch->base_offset,
-			(long long)skipped, (long long)expected, (long long)batch->base_offset - 1);
+		note_resumption(d, batch, skipped, has_range ? expected : -1);
 	else if (d->options->format != DUMP_KAFKA && batch->base_offset < expected)
 		common_note(&d->common, "%s: byte %lld (offset %lld): the previous offset was %lld",
 		            batch->file, (long long)batch->position, (long long)batch->base_offset,
@@ -229,13 +242,13 @@ static bool is_batch_refused(const struct dump *d, const struct kmeta_batch *bat
 	return cursor.index && cursor.index == batch->count && cursor.at == batch->records.size;
 }
 
-static bool dump_sound_batch(struct dump *d, const struct kmeta_batch *batch)
+static bool dump_sound_batch(struct dump *d, const struct kmeta_batch *batch, enum belief belief)
 {
 	d->in.bytes += batch->size;
 	if (d->options->max_bytes >= 0 && d->in.bytes > d->options->max_bytes)
 		return false;
 	doubt_names_after_loss(d, batch);
-	check_order(d, batch);
+	check_order(d, batch, belief != BELIEVED);
 	if (!d->in.is_backwards && filter_begins_with(d->common.filter, batch) && crew_catch_up(d))
 		filter_begin_at(d->common.filter, batch->base_offset, INT64_MIN);
 	if (d->threads.ended || !is_batch_refused(d, batch))
@@ -267,7 +280,7 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 			input_note_start(&d->common, d->in.input, source_sequence(source)->first);
 		first = first && status != KMETA_OK;
 		if (status == KMETA_OK)
-			going = dump_sound_batch(d, &batch);
+			going = dump_sound_batch(d, &batch, source_belief(source));
 		else if (!crew_catch_up(d))
 			going = false;
 		else if (status == KMETA_DAMAGED && source_is_gap(&finding))

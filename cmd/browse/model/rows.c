@@ -5,6 +5,7 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/search.h"
+#include "core/log/belief.h"
 #include "core/log/page.h"
 #include "core/print/text.h"
 #include "row_pages.h"
@@ -182,13 +183,19 @@ static struct kmeta_place place_of_line(const struct slot *slot, size_t number)
 	return place;
 }
 
-static void tell_gap(struct rows *rows, int64_t missing, struct line *line)
+static void tell_gap(struct rows *rows, const struct kmeta_page *page, int64_t missing,
+                     struct line *line)
 {
 	struct kmeta_finding *finding = &rows->gap.finding;
 	const int64_t next = line->row->record.offset;
 
-	finding_set(finding, KMETA_OFFSET_GAP, "offsets %lld to %lld are not in the log",
-	            (long long)(next - missing), (long long)(next - 1));
+	if (page_believes_jump(page, line->row->batch)) {
+		finding_set(finding, KMETA_OFFSET_GAP, "offsets %lld to %lld are not in the log",
+		            (long long)(next - missing), (long long)(next - 1));
+	} else {
+		belief_describe_jump(finding, KMETA_OFFSET_GAP, next - missing, next, false);
+		finding->position = line->batch->position;
+	}
 	finding->file = line->batch->file;
 	finding->offset = next - missing;
 	rows->gap.row = (struct kmeta_row){ .place = line->place };
@@ -216,7 +223,7 @@ static enum found give(struct rows *rows, struct slot *slot, size_t number, stru
 	if (row->damage >= 0)
 		line->damage = &slot->page.damage[row->damage].finding;
 	if (visible->missing)
-		tell_gap(rows, visible->missing, line);
+		tell_gap(rows, &slot->page, visible->missing, line);
 	else if (line->damage && line->damage->offset < 0)
 		line->last_offset = row->batch ? slot->page.batches[row->batch - 1].last_offset
 		                               : row_lines_offset_before(rows, slot);

@@ -254,6 +254,7 @@ void block_fill(struct block *block, struct block_reader *reader)
 		else
 			read_batch(block, reader, s);
 		s->batch = reader->batch;
+		s->belief = (uint8_t)(reader->source ? source_belief(reader->source) : BELIEVED);
 		fill_records(block, reader, s);
 		add_no_op_run(block, reader, s);
 	} while (takes_more(block, reader));

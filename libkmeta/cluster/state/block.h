@@ -6,6 +6,7 @@
 #include "cluster/state/expect.h"
 #include "cluster/state/partition_record.h"
 #include "core/base/offset_set.h"
+#include "core/log/belief.h"
 #include "core/record/no_ops.h"
 
 enum { BLOCK_BATCHES = 256, BLOCK_NO_OPS = 3 * NO_OPS_AT_ONCE };
@@ -38,7 +39,8 @@ struct block_entry {
 /* The result of one call to the source: a batch, and its records in this block. */
 struct stretch {
 	enum kmeta_status status;
-	bool goes_on; /* the batch continues in the next block */
+	bool goes_on;   /* the batch continues in the next block */
+	uint8_t belief; /* an enum belief */
 	struct kmeta_batch batch;
 	size_t begin, end;            /* of its entries in the block */
 	uint32_t first_no_op, no_ops; /* the batches that repeat this no-op, in the block's array */

@@ -40,17 +40,16 @@ static enum kmeta_status missing(struct loader *l, int64_t offset)
 {
 	const int64_t have = kmeta_image_moment(l->image).end_offset;
 
-	if (have)
-		finding_set(l->why, KMETA_MISSING_RECORDS,
-		            "records %lld to %lld are missing; the state is known up to @%lld",
-		            (long long)have, (long long)offset - 1, (long long)have);
-	else
+	if (!have)
 		finding_set(l->why, KMETA_MISSING_RECORDS,
 		            "the log starts at offset %lld, and no usable snapshot covers the "
 		            "earlier records",
 		            (long long)offset);
+	else
+		belief_describe_jump(l->why, KMETA_MISSING_RECORDS, have, offset,
+		                     ahead_belief(l->steps->reader) == BELIEVED);
 	l->why->offset = offset;
-	return KMETA_FAILED;
+	return have ? loader_fail_at_damage(l) : KMETA_FAILED;
 }
 
 bool loader_is_reached(const struct loader *l)

@@ -160,9 +160,10 @@ int64_t steps_skip_no_ops(struct steps *s, struct kmeta_point point, struct kmet
 
 void steps_describe_gap(const struct steps *s, bool has_state_after, struct kmeta_finding *why)
 {
-	finding_set(why, KMETA_MISSING_RECORDS, "records %lld to %lld are missing%s",
-	            (long long)s->end_offset, (long long)s->batch.base_offset - 1,
-	            has_state_after ? ", but a later snapshot covers them" : "");
+	belief_describe_jump(why, KMETA_MISSING_RECORDS, s->end_offset, s->batch.base_offset,
+	                     ahead_belief(s->reader) == BELIEVED);
+	if (has_state_after)
+		finding_append(why, ", but a later snapshot covers them");
 	finding_locate(why, s->batch.file, s->batch.position, s->end_offset);
 	if (has_state_after)
 		gaps_excuse(why, s->end_offset, s->batch.base_offset - 1);

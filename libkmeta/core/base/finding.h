@@ -26,6 +26,10 @@ __attribute__((format(printf, 4, 5))) enum kmeta_status finding_refuse(struct km
                                                                        const char *file,
                                                                        const char *format, ...);
 
+/* Appends to the message, as far as it has room. */
+__attribute__((format(printf, 2, 3))) void finding_append(struct kmeta_finding *why,
+                                                          const char *format, ...);
+
 /* Says where a finding is. */
 void finding_locate(struct kmeta_finding *why, const char *file, int64_t position, int64_t offset);
 

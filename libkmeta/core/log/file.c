@@ -38,7 +38,9 @@ enum kmeta_status file_open(struct log_file *f, const char *path, const char *na
                             const struct file_window *wanted, bool member, bool growing,
                             struct kmeta_finding *why)
 {
-	*f = (struct log_file){ .wanted = wanted, .growing = growing, .next_offset = -1 };
+	*f = (struct log_file){ .wanted = wanted, .growing = growing };
+	beliefs_begin(&f->beliefs, name);
+	f->next_offset = f->beliefs.first;
 	return stream_open(&f->stream, path, name, member, why);
 }
 
@@ -61,6 +63,8 @@ void file_seek(struct log_file *f, int64_t position)
 	f->beyond = 0;
 	f->lost = f->failure_told = f->given_up = f->is_found = false;
 	f->named_end = 0;
+	beliefs_forget(&f->beliefs);
+	f->next_offset = position ? -1 : f->beliefs.first;
 }
 
 bool file_is_past(const struct log_file *f)
@@ -233,6 +237,7 @@ static bool find_sound(struct log_file *f)
 
 /* ---- damage ---- */
 
+/* "batch" NULL: there is no header that passed its check. */
 static enum kmeta_status file_damaged(struct log_file *f, const struct kmeta_batch *batch,
                                       int64_t size, struct kmeta_finding *why)
 {
@@ -433,7 +438,10 @@ static enum kmeta_status trust(struct log_file *f, struct kmeta_batch *batch,
 	batch->valid = batch->computed_crc == batch->crc;
 	if (batch->valid) {
 		extend_trail(&f->stream);
+		beliefs_pass(&f->beliefs, batch);
 		status = unpack(f, batch, why);
+		if (beliefs_end_with(&f->beliefs, batch))
+			f->next_offset = f->beliefs.end = -1;
 		if (status == KMETA_DAMAGED)
 			f->lost_size = batch->size;
 		if (status == KMETA_OK)
@@ -556,20 +564,22 @@ static bool meets_gap(struct log_file *f, const struct kmeta_batch *header,
 		LARGEST_FRAME = 64 * 1024
 	}; /* the batch of a checkpoint's header has the voters too */
 	const size_t size = (size_t)header->size;
+	const bool is_doubted = f->beliefs.last != BELIEVED;
+	struct log_mark before = log_mark_before(header);
 	struct kmeta_batch batch;
 
-	if (sequence_lacks(f->sequence, log_mark_before(header), header->file, header->position,
-	                   why))
+	before.is_doubted = is_doubted;
+	if (sequence_lacks(f->sequence, before, header->file, header->position, why))
 		return true;
 	if (!(header->attributes & KMETA_BATCH_CONTROL) || size > LARGEST_FRAME ||
 	    stream_need(&f->stream, size) < size) {
-		sequence_pass(f->sequence, header);
+		sequence_pass(f->sequence, header, is_doubted);
 		return false;
 	}
 	batch = *header;
 	batch.records =
 		(struct kmeta_bytes){ stream_at(&f->stream) + BATCH_HEADER, size - BATCH_HEADER };
-	sequence_pass(f->sequence, &batch);
+	sequence_pass(f->sequence, &batch, is_doubted);
 	return false;
 }
 
@@ -593,6 +603,8 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 		if (report_skipped_place(f, batch, why))
 			return KMETA_DAMAGED;
 		skipped = s->position - f->lost_from;
+		f->beliefs.follows_damage = true;
+		f->beliefs.was_searched |= skipped != f->lost_size;
 	}
 	for (;;) {
 		const size_t have = stream_need(s, BATCH_HEADER);
@@ -607,11 +619,10 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 			return zeros(f, why);
 		batch_read_header(batch, stream_at(s));
 		if (batch_check_header(batch, why) != KMETA_OK) {
-			const struct kmeta_batch wrong = *batch;
-
 			batch->size = 0;
-			return file_damaged(f, &wrong, BATCH_HEADER, why);
+			return file_damaged(f, NULL, BATCH_HEADER, why);
 		}
+		beliefs_judge(&f->beliefs, s, batch, f->next_offset, f->growing);
 		if (f->sequence && meets_gap(f, batch, why)) {
 			batch->size = 0;
 			return KMETA_DAMAGED;
@@ -626,6 +637,11 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 			extend_trail(s);
 		if (f->on_skip.take)
 			show_skipped(f, *batch);
+		/* The checksum of a skipped batch is not computed, so its end is not believed. */
+		f->next_offset =
+			batch_has_sound_count(batch) ? offset_after(batch->last_offset) : -1;
+		f->beliefs.end = -1;
+		f->beliefs.was_searched = false;
 		skip_unwanted(s, batch->size);
 	}
 	if (stream_need(s, (size_t)batch->size) < (size_t)batch->size) {
@@ -640,7 +656,9 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 
 size_t file_take_no_ops(struct log_file *f, int64_t last_time, struct no_op *run)
 {
-	const struct no_op_limit limit = { f->wanted->offsets.last,
+	/* A run that goes back ends where its offsets may be believed again. */
+	const int64_t last_alike = f->beliefs.last == BELIEVED ? INT64_MAX : f->beliefs.end - 1;
+	const struct no_op_limit limit = { MIN(f->wanted->offsets.last, last_alike),
 		                           last_time < f->wanted->times.last
 		                                   ? last_time
 		                                   : f->wanted->times.last };
@@ -659,9 +677,9 @@ size_t file_take_no_ops(struct log_file *f, int64_t last_time, struct no_op *run
 	extend_trail(s);
 	batch_read_header(&last, stream_at(s));
 	f->next_offset = offset_after(last.last_offset);
+	beliefs_pass(&f->beliefs, &last);
 	if (f->sequence)
-		f->sequence->next =
-			(struct log_mark){ f->next_offset, last.max_timestamp, last.epoch };
+		f->sequence->next = log_mark_after(&last, f->beliefs.last != BELIEVED);
 	return count;
 }
 
@@ -778,8 +796,9 @@ enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
 void file_open_pieces(struct log_file *f, const char *name)
 {
 	*f = (struct log_file){ .stream = { .name = name, .fd = -1, .size = -1 },
-		                .wanted = &file_whole,
-		                .next_offset = -1 };
+		                .wanted = &file_whole };
+	beliefs_begin(&f->beliefs, name);
+	f->next_offset = f->beliefs.first;
 }
 
 /* True if the piece decides nothing. Only what follows a run of zeros tells whether it is a tail. */

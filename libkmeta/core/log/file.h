@@ -3,6 +3,7 @@
 #ifndef KMETA_LOG_FILE_H
 #define KMETA_LOG_FILE_H
 
+#include "core/log/belief.h"
 #include "core/log/sequence.h"
 #include "core/log/stream.h"
 #include "core/record/codec.h"
@@ -32,11 +33,12 @@ struct log_file {
 	struct sequence *sequence;        /* gaps are damage; NULL: they are not looked for */
 	struct kmeta_buffer unpacked;     /* the records of a compressed batch */
 	int64_t pending;                  /* bytes of the batch that was returned last */
-	int64_t next_offset;              /* the offset after the last batch; -1: no batch yet */
-	int beyond;                       /* consecutive batches past the wanted offsets */
-	bool growing;                     /* a batch cut off by the end of the file is not damage */
-	bool is_alone;                    /* the user named this file, and not its directory */
-	bool tells_each_corrupt;          /* see SOURCE_EACH_CORRUPT */
+	int64_t next_offset;              /* after the last batch, as it is stored; -1: unknown */
+	struct beliefs beliefs;
+	int beyond;              /* consecutive batches past the wanted offsets */
+	bool growing;            /* a batch cut off by the end of the file is not damage */
+	bool is_alone;           /* the user named this file, and not its directory */
+	bool tells_each_corrupt; /* see SOURCE_EACH_CORRUPT */
 	struct skip_watcher on_skip;
 	bool had_damage;
 	bool failure_told; /* the failure of the stream was reported */

@@ -6,6 +6,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/base/search.h"
 #include "core/record/batch.h"
 
 /*
@@ -21,7 +22,8 @@ struct kmeta_page_memory {
 	struct kmeta_page_damage *damage;
 	struct kmeta_row *rows;
 	size_t batches_capacity, damage_capacity, rows_capacity;
-	struct kmeta_buffer bytes; /* records of the batches */
+	struct kmeta_buffer bytes;   /* records of the batches */
+	struct kmeta_buffer doubted; /* the numbers of batches that are not believed, as int64_t */
 };
 
 void kmeta_page_release(struct kmeta_page *page)
@@ -33,6 +35,7 @@ void kmeta_page_release(struct kmeta_page *page)
 		free(m->batches);
 		free(m->damage);
 		kmeta_buffer_release(&m->bytes);
+		kmeta_buffer_release(&m->doubted);
 		free(m);
 	}
 	*page = (struct kmeta_page){ 0 };
@@ -44,7 +47,8 @@ size_t kmeta_page_memory(const struct kmeta_page *page)
 
 	return m ? m->batches_capacity * sizeof(*m->batches) +
 	                       m->damage_capacity * sizeof(*m->damage) +
-	                       m->rows_capacity * sizeof(*m->rows) + m->bytes.capacity
+	                       m->rows_capacity * sizeof(*m->rows) + m->bytes.capacity +
+	                       m->doubted.capacity
 	         : 0;
 }
 
@@ -57,7 +61,7 @@ bool page_begin(struct kmeta_page *page, size_t file, int64_t position)
 	if (!page->memory)
 		return false;
 	page->batches_count = page->damage_count = page->rows_count = 0;
-	page->memory->bytes.size = 0;
+	page->memory->bytes.size = page->memory->doubted.size = 0;
 	page->file = file;
 	page->begin = page->end = position;
 	return true;
@@ -85,7 +89,7 @@ static bool add_damage_to(struct kmeta_page *page, size_t batch,
 	if (!ARRAY_RESERVE(m->damage, m->damage_capacity, page->damage_count + 1))
 		return false;
 	m->damage[page->damage_count] = (struct kmeta_page_damage){ batch, *finding };
-	/* These bytes are no batch, so what was read as its offset means nothing. */
+	/* These bytes are no batch, so their row has no offset. */
 	if (finding->code == KMETA_BAD_MAGIC)
 		m->damage[page->damage_count].finding.offset = -1;
 	page->damage_count++;
@@ -115,18 +119,31 @@ static struct kmeta_bytes bytes_for_rows(const struct kmeta_batch *batch)
 	return bytes;
 }
 
-bool page_add_batch(struct kmeta_page *page, const struct kmeta_batch *batch)
+bool page_add_batch(struct kmeta_page *page, const struct kmeta_batch *batch, bool is_believed)
 {
 	const struct kmeta_bytes bytes = bytes_for_rows(batch);
 	struct kmeta_page_memory *m = page->memory;
 
 	if (!ARRAY_RESERVE(m->batches, m->batches_capacity, page->batches_count + 1))
 		return false;
+	if (!is_believed)
+		buffer_add(&m->doubted, &(int64_t){ (int64_t)page->batches_count },
+		           sizeof(int64_t));
 	m->batches[page->batches_count++] = *batch;
 	page->batches = m->batches;
 	m->batches[page->batches_count - 1].records = bytes;
 	kmeta_buffer_add(&m->bytes, bytes.data, bytes.size);
-	return !m->bytes.failed;
+	return !m->bytes.failed && !m->doubted.failed;
+}
+
+bool page_believes_jump(const struct kmeta_page *page, size_t batch)
+{
+	const struct kmeta_buffer *doubted = &page->memory->doubted;
+	const int64_t *numbers = (const void *)doubted->at;
+	const size_t count = count_up_to(numbers, doubted->size / sizeof(*numbers),
+	                                 sizeof(*numbers), (int64_t)batch);
+
+	return !count || numbers[count - 1] < (int64_t)batch - 1;
 }
 
 /* ---- rows ---- */

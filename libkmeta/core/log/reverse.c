@@ -11,9 +11,10 @@
 
 enum { STRETCH = 1 << 20 };
 
-static bool add_position(struct places *places, const struct log_file *f, int64_t position)
+static bool add_position(struct places *places, const struct log_file *f, int64_t position,
+                         int64_t next_offset)
 {
-	const struct batch_place place = { position,
+	const struct batch_place place = { position, next_offset,
 		                           f->sequence ? f->sequence->before : LOG_MARK_UNKNOWN,
 		                           0 };
 
@@ -26,6 +27,8 @@ static void go_to_batch_place(struct log_file *f, struct batch_place place)
 	file_seek(f, place.position);
 	if (f->sequence)
 		f->sequence->next = place.before;
+	if (place.position)
+		f->next_offset = place.next_offset;
 }
 
 /*
@@ -39,6 +42,7 @@ static enum kmeta_status find_places(struct places *places, struct log_file *f, 
 	int64_t last = -1;
 
 	for (;;) {
+		const int64_t next_offset = f->next_offset;
 		struct kmeta_batch batch;
 		const enum kmeta_status status = file_next(f, &batch, why);
 		const int64_t position = status == KMETA_DAMAGED ? why->position : batch.position;
@@ -52,7 +56,7 @@ static enum kmeta_status find_places(struct places *places, struct log_file *f, 
 		no_ops = (int64_t)file_take_no_ops(f, INT64_MAX, NULL);
 		if (last >= 0 && position - last < apart)
 			continue;
-		if (!add_position(places, f, position))
+		if (!add_position(places, f, position, next_offset))
 			return finding_memory(why);
 		places->at[places->count - 1].no_ops =
 			(size_t)MIN(no_ops, (end - position - 1) / NO_OP_BATCH);
@@ -74,7 +78,7 @@ static enum kmeta_status search_last_stretch(struct reverse *r, struct log_file 
 
 	if (end < 2 * STRETCH)
 		return KMETA_END;
-	go_to_batch_place(f, (struct batch_place){ end - STRETCH, LOG_MARK_UNKNOWN, 0 });
+	go_to_batch_place(f, (struct batch_place){ end - STRETCH, -1, LOG_MARK_UNKNOWN, 0 });
 	status = file_find_sound(f, end) ? file_next(f, &first, why) : KMETA_END;
 	if (status == KMETA_OK)
 		status = find_places(&r->batches, f, r->end, 0, why);
@@ -101,7 +105,7 @@ static enum kmeta_status search_or_divide(struct reverse *r, struct log_file *f,
 
 	if (status != KMETA_END)
 		return status;
-	go_to_batch_place(f, (struct batch_place){ 0, LOG_MARK_UNKNOWN, 0 });
+	go_to_batch_place(f, (struct batch_place){ 0, -1, LOG_MARK_UNKNOWN, 0 });
 	return divide_file(r, f, why);
 }
 
@@ -147,13 +151,12 @@ enum kmeta_status reverse_next(struct reverse *r, struct log_file *f, struct kme
 	if (r->is_in_run) {
 		place.position +=
 			(int64_t)r->batches.at[r->batches.count - 1].no_ops-- * NO_OP_BATCH;
+		place.next_offset = -1;
 		place.before = LOG_MARK_UNKNOWN;
 	} else {
 		r->batches.count--;
 	}
 	go_to_batch_place(f, place);
-	/* The batch that was read last is not the one before this. */
-	f->next_offset = -1;
 	return file_next(f, batch, why);
 }
 

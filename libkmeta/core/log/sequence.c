@@ -3,9 +3,9 @@
 #include "core/log/sequence.h"
 
 #include "core/base/finding.h"
+#include "core/log/belief.h"
 #include "core/log/gaps.h"
 #include "core/log/spool.h"
-#include "core/record/batch.h"
 
 void sequence_begin(struct sequence *s, struct file_window asked)
 {
@@ -36,14 +36,14 @@ bool sequence_lacks(struct sequence *s, struct log_mark at, const char *file, in
 	if (s->is_excerpt)
 		return false;
 	s->gap = (struct kmeta_range){ from.offset, at.offset - 1 };
-	finding_set(why, KMETA_OFFSET_GAP, "records %lld to %lld are missing",
-	            (long long)s->gap.first, (long long)s->gap.last);
+	belief_describe_jump(why, KMETA_OFFSET_GAP, from.offset, at.offset,
+	                     !from.is_doubted && !at.is_doubted);
 	finding_locate(why, file, position, at.offset);
 	gaps_excuse(why, s->gap.first, s->gap.last);
 	return true;
 }
 
-void sequence_pass(struct sequence *s, const struct kmeta_batch *batch)
+void sequence_pass(struct sequence *s, const struct kmeta_batch *batch, bool is_doubted)
 {
 	struct kmeta_seam seam = { 0 };
 	const bool is_control = batch->records.size > 0;
@@ -52,8 +52,7 @@ void sequence_pass(struct sequence *s, const struct kmeta_batch *batch)
 		s->is_in_checkpoint |= kmeta_seam_take(&seam, batch) == KMETA_SIDE_CHECKPOINT;
 	if (s->first.offset < 0 && !s->is_in_checkpoint)
 		s->first = log_mark_before(batch);
-	s->next = (struct log_mark){ offset_after(batch->last_offset), batch->max_timestamp,
-		                     batch->epoch };
+	s->next = log_mark_after(batch, is_doubted);
 	/* A log may follow a checkpoint, and has other offsets. */
 	if (is_control && kmeta_batch_is_footer(batch))
 		sequence_lose(s);

@@ -3,6 +3,7 @@
 #ifndef KMETA_LOG_SEQUENCE_H
 #define KMETA_LOG_SEQUENCE_H
 
+#include "core/record/batch.h"
 #include "kmeta/log.h"
 
 /* The wanted part of a file. */
@@ -15,9 +16,10 @@ struct log_mark {
 	int64_t offset; /* -1: unknown */
 	int64_t time;
 	int32_t epoch;
+	bool is_doubted; /* the reader does not believe the offset of that batch */
 };
 
-#define LOG_MARK_UNKNOWN ((struct log_mark){ -1, INT64_MIN, INT32_MIN })
+#define LOG_MARK_UNKNOWN ((struct log_mark){ -1, INT64_MIN, INT32_MIN, false })
 
 struct sequence {
 	struct file_window asked; /* gaps outside of it are not told */
@@ -34,20 +36,26 @@ void sequence_begin(struct sequence *s, struct file_window asked);
 
 /*
  * True if records that may be asked for are missing before this place of a file; "why" then names
- * them. Either way the sequence goes on from there.
+ * them, unless an offset is doubted. Either way the sequence goes on from there.
  */
 bool sequence_lacks(struct sequence *s, struct log_mark at, const char *file, int64_t position,
                     struct kmeta_finding *why);
 
 /* Takes the header of a batch. Only a control batch needs its records. */
-void sequence_pass(struct sequence *s, const struct kmeta_batch *batch);
+void sequence_pass(struct sequence *s, const struct kmeta_batch *batch, bool is_doubted);
 
 /* After damage nobody knows which offset comes next, and the damage itself is reported. */
 void sequence_lose(struct sequence *s);
 
 static inline struct log_mark log_mark_before(const struct kmeta_batch *batch)
 {
-	return (struct log_mark){ batch->base_offset, batch->base_timestamp, batch->epoch };
+	return (struct log_mark){ batch->base_offset, batch->base_timestamp, batch->epoch, false };
+}
+
+static inline struct log_mark log_mark_after(const struct kmeta_batch *batch, bool is_doubted)
+{
+	return (struct log_mark){ offset_after(batch->last_offset), batch->max_timestamp,
+		                  batch->epoch, is_doubted };
 }
 
 #endif

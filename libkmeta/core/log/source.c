@@ -193,6 +193,12 @@ struct kmeta_bytes source_batch_header(const struct kmeta_source *source)
 	return bytes_at(stream_at(&source->file.stream), BATCH_HEADER);
 }
 
+/* A splice has no open file, and its offsets were decided by a vote. */
+enum belief source_belief(const struct kmeta_source *source)
+{
+	return source->file.beliefs.last;
+}
+
 void source_end_with(struct kmeta_source *source, const struct kmeta_finding *loss)
 {
 	source->lost_end = *loss;

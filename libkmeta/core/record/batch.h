@@ -53,6 +53,12 @@ static inline int64_t offset_after(int64_t last_offset)
 	return last_offset < INT64_MAX ? last_offset + 1 : INT64_MAX;
 }
 
+/* The header of a corrupt batch tells its number of records only if its offsets agree with that. */
+static inline bool batch_has_sound_count(const struct kmeta_batch *batch)
+{
+	return batch->count > 0 && batch->last_offset_delta == batch->count - 1;
+}
+
 /* The sequence number of a record. As in Kafka, 0 follows the largest. */
 int32_t batch_sequence(const struct kmeta_batch *batch, int32_t delta);
 

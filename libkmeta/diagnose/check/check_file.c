@@ -12,7 +12,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
-#include "core/log/file.h"
+#include "core/log/source.h"
 #include "core/log/truncation.h"
 #include "core/print/scalar.h"
 #include "core/record/batch.h"
@@ -37,12 +37,13 @@ struct checker {
 	struct index_check index;
 	bool has_footer;
 	int64_t header_time;
-	int32_t name_epoch;     /* from the name of a checkpoint; -1: unknown */
-	struct kmeta_seam seam; /* only for a file whose name does not have Kafka's form */
-	bool lost;              /* there was damage before the current batch */
-	int64_t corrupt_size;   /* of the last corrupt batch */
-	int64_t latest;         /* the latest time of the current batch's records */
-	int64_t untold;         /* bytes of progress not reported yet */
+	int32_t name_epoch;        /* from the name of a checkpoint; -1: unknown */
+	struct kmeta_seam seam;    /* only for a file whose name does not have Kafka's form */
+	bool lost;                 /* there was damage before the current batch */
+	struct loss_edge believed; /* after the last believed batch, if later ones are doubted */
+	int64_t corrupt_size;      /* of the last corrupt batch */
+	int64_t latest;            /* the latest time of the current batch's records */
+	int64_t untold;            /* bytes of progress not reported yet */
 };
 
 #define ADD(c, code, batch, ...)                                                       \
@@ -89,17 +90,14 @@ static bool keep_epoch(struct check_epochs *epochs, int32_t epoch, int64_t offse
 static void check_epoch(struct checker *c, const struct kmeta_batch *batch)
 {
 	struct check_epochs *epochs = &c->f->epochs;
-	const bool first = !epochs->count;
-	const int32_t last = first ? -1 : epochs->at[epochs->count - 1].epoch;
+	const int32_t highest = epochs->count ? epochs->at[epochs->count - 1].epoch : -1;
+	/* After one flipped bit, all later batches would be below the highest epoch. */
+	const int32_t previous = epochs->count ? c->f->end_epoch : -1;
 
-	if (batch->epoch < 0 || (!first && batch->epoch < last)) {
-		if (wants(c, KMETA_CHECK_ORDER))
-			ADD(c, EPOCH_BACK, batch,
-			    "leader epoch %d is lower than the previous epoch %d", batch->epoch,
-			    last);
-		return;
-	}
-	if ((first || batch->epoch > last) && !keep_epoch(epochs, batch->epoch, batch->base_offset))
+	if ((batch->epoch < 0 || batch->epoch < previous) && wants(c, KMETA_CHECK_ORDER))
+		ADD(c, EPOCH_BACK, batch, "leader epoch %d is lower than the previous epoch %d",
+		    batch->epoch, previous);
+	if (batch->epoch > highest && !keep_epoch(epochs, batch->epoch, batch->base_offset))
 		c->f->findings.failed = true;
 }
 
@@ -376,6 +374,7 @@ static void begin_log(struct checker *c)
 	f->is_checkpoint = false;
 	f->is_joined = true;
 	f->first_offset = f->last_offset = f->first_time = f->last_time = -1;
+	f->offsets = (struct kmeta_range){ -1, -1 };
 	f->epochs.count = 0;
 }
 
@@ -402,6 +401,11 @@ static void take_side(struct checker *c, const struct kmeta_batch *batch)
 		c->f->observer->turned(c->f->observer->context, &c->seam, batch);
 }
 
+static bool trusts_batches(const struct checker *c)
+{
+	return !c->f->damaged && c->f->doubt_position < 0;
+}
+
 static enum kmeta_status check_batch(struct checker *c, const struct kmeta_batch *batch,
                                      struct kmeta_finding *why)
 {
@@ -417,7 +421,8 @@ static enum kmeta_status check_batch(struct checker *c, const struct kmeta_batch
 	check_epoch(c, batch);
 	if (c->f->is_checkpoint && wants(c, KMETA_CHECK_CHECKPOINT))
 		check_name_epoch(c, batch);
-	if (wants(c, KMETA_CHECK_DIRECTORY))
+	/* After damage, an index entry may be right and its batch gone. */
+	if (wants(c, KMETA_CHECK_DIRECTORY) && trusts_batches(c))
 		index_check_batch(&c->index, batch);
 	c->lost = false;
 	c->latest = INT64_MIN;
@@ -500,13 +505,15 @@ static void end_file(struct checker *c)
 {
 	struct check_file *f = c->f;
 
+	if (f->lost.awaits_offset)
+		loss_resume(&f->lost, -1);
 	/* The checksums of a cut snapshot are all right, so this goes with them. */
 	if (f->is_checkpoint && !f->failed &&
 	    (wants(c, KMETA_CHECK_CHECKPOINT) || (f->checksum_only && !f->damaged)))
 		check_end_of_checkpoint(c);
 	check_name(c);
 	if (!f->is_checkpoint && wants(c, KMETA_CHECK_DIRECTORY))
-		index_check_close(&c->index, f->damaged || check_file_ends_early(f));
+		index_check_close(&c->index, !trusts_batches(c) || check_file_ends_early(f));
 	f->index_paths[0] = c->index.offsets.path;
 	f->index_paths[1] = c->index.times.path;
 }
@@ -529,17 +536,37 @@ static int64_t next_offset(const struct checker *c)
 	return logdir_segment_name(f->path, &named) ? named : -1;
 }
 
-/* The header of a corrupt batch tells where the batch ends only if its offsets and count agree. */
+/* Takes the reader's decision on a batch with a valid checksum, before note_batch(). */
+static void take_belief(struct checker *c, const struct kmeta_batch *batch, enum belief belief)
+{
+	struct check_file *f = c->f;
+
+	if (belief == BELIEVED && f->lost.awaits_offset)
+		loss_resume(&f->lost, batch->base_offset);
+	if (belief != BELIEVED && !c->believed.is_doubted)
+		c->believed.offset = next_offset(c);
+	c->believed.is_doubted = belief != BELIEVED;
+	if (belief != BELIEVED && f->doubt_position < 0) {
+		f->doubt_position = batch->position;
+		f->doubt_offset = c->believed.offset;
+	}
+	if (belief == CONTRADICTED)
+		return;
+	if (f->offsets.first < 0 || batch->base_offset < f->offsets.first)
+		f->offsets.first = batch->base_offset;
+	f->offsets.last = batch->last_offset;
+}
+
+/* Returns where a corrupt batch ends, if its header can tell. */
 static int64_t end_of_corrupt(const struct kmeta_batch *batch, int64_t first)
 {
-	return batch->size && batch->base_offset == first && batch->count > 0 &&
-	                       batch->last_offset_delta == batch->count - 1
+	return batch->size && batch->base_offset == first && batch_has_sound_count(batch)
 	               ? offset_after(batch->last_offset)
 	               : INT64_MAX;
 }
 
 /* Reports damage whatever the classes of checks are, since all of them miss the damaged records. */
-static void check_damage(struct checker *c, const struct kmeta_batch *batch,
+static void check_damage(struct checker *c, const struct kmeta_batch *batch, enum belief belief,
                          const struct kmeta_finding *why)
 {
 	struct findings *findings = &c->f->findings;
@@ -551,8 +578,13 @@ static void check_damage(struct checker *c, const struct kmeta_batch *batch,
 	if (c->f->cut_offset < 0 && finding_cuts_log(why->code) && !truncation_spares(why))
 		c->f->cut_offset = first;
 	c->f->lost_start |= error && !c->f->batches;
-	if (error)
-		loss_begin(&c->f->lost, findings, framed ? batch->base_offset : first,
+	if (framed)
+		take_belief(c, batch, belief);
+	if (error && c->believed.is_doubted)
+		loss_begin(&c->f->lost, findings, c->believed, -1);
+	else if (error)
+		loss_begin(&c->f->lost, findings,
+		           (struct loss_edge){ .offset = framed ? batch->base_offset : first },
 		           framed ? offset_after(batch->last_offset) : -1);
 	if (error || wants(c, KMETA_CHECK_BYTES))
 		findings_keep(findings, why);
@@ -643,10 +675,10 @@ static void pass_checked_no_ops(struct checker *c, const struct kmeta_batch *bat
 	int64_t count;
 
 	if (batch->size != NO_OP_BATCH || batch->last_offset < 0 || !c->ahead || f->is_checkpoint ||
-	    f->is_nameless || !f->epochs.count ||
-	    f->epochs.at[f->epochs.count - 1].epoch != batch->epoch)
+	    f->is_nameless || batch->epoch < 0)
 		return;
-	limit.offset += index_check_distance(&c->index, batch);
+	limit.offset = trusts_batches(c) ? limit.offset + index_check_distance(&c->index, batch)
+	                                 : INT64_MAX;
 	count = f->observer ? f->observer->skip_no_ops(f->observer->context, batch, c->ahead, limit)
 	                    : ahead_skip_no_ops(c->ahead, limit);
 	f->last_offset += count;
@@ -654,30 +686,44 @@ static void pass_checked_no_ops(struct checker *c, const struct kmeta_batch *bat
 	f->records += decodes(f) ? count : 0;
 }
 
-static enum kmeta_status check_stream(struct checker *c)
+/* "next" is what the reader has returned after damage. */
+static void end_hole(struct checker *c, const struct kmeta_batch *next, bool is_batch,
+                     enum belief belief)
 {
 	struct loss *lost = &c->f->lost;
+	const struct loss_edge edge = { is_batch ? next->base_offset : lost->hole.next,
+		                        is_batch && belief != BELIEVED };
+
+	/* The reader has skipped more than the corrupt batch. */
+	if (next->skipped != c->corrupt_size)
+		c->f->lost_until = INT64_MAX;
+	loss_end(lost, &c->f->findings, next->skipped, edge);
+}
+
+static enum kmeta_status check_stream(struct checker *c)
+{
 	struct kmeta_batch batch = { 0 };
 	struct kmeta_finding why;
 	enum kmeta_status status = KMETA_OK;
 
 	while (status != KMETA_END) {
+		enum belief belief;
+
 		status = check_next_batch(c, &batch, &why);
+		belief = status == KMETA_FAILED ? BELIEVED
+		         : c->ahead             ? ahead_belief(c->ahead)
+		                                : source_belief(c->source);
 		/* Findings outlive the source, which owns the name in the batch. */
 		batch.file = why.file = c->f->path;
-		/* The reader has skipped more than the corrupt batch. */
-		if (lost->hole.open && batch.skipped != c->corrupt_size)
-			c->f->lost_until = INT64_MAX;
-		if (lost->hole.open)
-			loss_end(lost, &c->f->findings, batch.skipped,
-			         status == KMETA_OK || (status == KMETA_DAMAGED && batch.size)
-			                 ? batch.base_offset
-			                 : lost->hole.next);
+		if (c->f->lost.hole.open)
+			end_hole(c, &batch,
+			         status == KMETA_OK || (status == KMETA_DAMAGED && batch.size),
+			         belief);
 		if (status == KMETA_DAMAGED && why.code == KMETA_TRUNCATED &&
 		    c->f->drops_torn_batch)
 			break;
 		if (status == KMETA_DAMAGED)
-			check_damage(c, &batch, &why);
+			check_damage(c, &batch, belief, &why);
 		else if (status == KMETA_FAILED)
 			return check_fail(c, &why);
 		else if (status == KMETA_OK) {
@@ -686,6 +732,7 @@ static enum kmeta_status check_stream(struct checker *c)
 				c->has_footer = kmeta_batch_is_footer(&batch);
 			if (ends_before(c, &batch))
 				break;
+			take_belief(c, &batch, belief);
 			if (check_batch(c, &batch, &why) != KMETA_OK)
 				return check_fail(c, &why);
 			pass_checked_no_ops(c, &batch);
@@ -713,6 +760,7 @@ enum kmeta_status check_file(struct check_file *f)
 
 	f->first_offset = f->last_offset = f->first_time = f->last_time = f->contained_time = -1;
 	f->lost.first = f->lost.last = f->cut_offset = f->back_offset = f->lost_until = -1;
+	f->offsets.first = f->offsets.last = f->doubt_position = f->doubt_offset = -1;
 	if (!kmeta_dialect_init(&c.dialect, f->dialect)) {
 		finding_set(&why, KMETA_BAD_ARGUMENT, "unknown release '%s'", f->dialect);
 		return check_fail(&c, &why);
@@ -730,6 +778,17 @@ enum kmeta_status check_file(struct check_file *f)
 bool check_file_ends_early(const struct check_file *f)
 {
 	return f->until && f->until->kind != KMETA_POINT_END;
+}
+
+int64_t check_file_doubted_damage(const struct check_file *f)
+{
+	if (f->is_checkpoint || f->doubt_position < 0)
+		return -1;
+	FOR_EACH_IN (const struct kmeta_finding, finding, &f->findings)
+		if (kmeta_code_severity(finding->code) == KMETA_ERROR && finding->offset >= 0 &&
+		    finding->position < f->doubt_position)
+			return -1;
+	return f->doubt_offset;
 }
 
 void check_file_release(struct check_file *f)

@@ -51,7 +51,10 @@ struct check_file {
 	char *index_paths[2];              /* findings borrow them */
 	int64_t batches, records, bytes;
 	struct loss lost;
-	int64_t first_offset, last_offset; /* -1: no batch */
+	int64_t first_offset, last_offset; /* as stored, and so as Kafka takes them; -1: no batch */
+	struct kmeta_range offsets;        /* the same without contradicted batches */
+	/* The first batch that is not believed, and the offset that was due there. -1: none. */
+	int64_t doubt_position, doubt_offset;
 	int64_t first_time, last_time;
 	int64_t contained_time; /* lastContainedLogTimestamp of a checkpoint; -1: unknown */
 	int64_t end_time;       /* of the last batch */
@@ -75,6 +78,9 @@ KMETA_CHECKED enum kmeta_status check_file(struct check_file *f);
 
 /* True if part of the file may be after the point where the check ends. */
 bool check_file_ends_early(const struct check_file *f);
+
+/* The offset at which errors begin, if the first one is at a batch that is not believed. Otherwise -1. */
+int64_t check_file_doubted_damage(const struct check_file *f);
 void check_file_release(struct check_file *f);
 
 #endif

@@ -2,9 +2,7 @@
 /* loss.c: measures how many bytes and which offsets are lost by damage. */
 #include "diagnose/check/loss.h"
 
-#include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
+#include "core/base/finding.h"
 
 /* Ignores a negative offset from a damaged header. */
 static int64_t known(int64_t offset)
@@ -12,49 +10,53 @@ static int64_t known(int64_t offset)
 	return offset < 0 ? -1 : offset;
 }
 
-void loss_begin(struct loss *loss, const struct findings *findings, int64_t first, int64_t next)
+void loss_begin(struct loss *loss, const struct findings *findings, struct loss_edge first,
+                int64_t next)
 {
+	first.offset = known(first.offset);
 	loss->hole = (struct hole){
-		.open = true, .first = known(first), .next = known(next), .finding = findings->count
+		.open = true, .first = first, .next = known(next), .finding = findings->count
 	};
 }
 
-__attribute__((format(printf, 2, 3))) static void add(struct kmeta_finding *told,
-                                                      const char *format, ...)
+static void describe_range(struct kmeta_finding *told, int64_t first, int64_t next)
 {
-	const size_t used = strlen(told->message);
-	va_list arguments;
-
-	va_start(arguments, format);
-	vsnprintf(told->message + used, sizeof(told->message) - used, format, arguments);
-	va_end(arguments);
-}
-
-static void describe_loss(struct kmeta_finding *told, int64_t bytes, int64_t first, int64_t next)
-{
-	add(told, "; %lld byte%s lost", (long long)bytes, bytes == 1 ? "" : "s");
 	if (first < 0 && next >= 0)
-		add(told, " (offsets below %lld)", (long long)next);
+		finding_append(told, " (offsets below %lld)", (long long)next);
 	else if (first >= 0 && next < 0)
-		add(told, " (offsets %lld and later)", (long long)first);
-	else if (first >= 0 && next <= first)
-		add(told, ", but no records are missing");
+		finding_append(told, " (offsets %lld and later)", (long long)first);
+	else if (first >= 0 && next == first)
+		finding_append(told, ", but no records are missing");
 	else if (first >= 0 && next - 1 == first)
-		add(told, " (offset %lld)", (long long)first);
-	else if (first >= 0)
-		add(told, " (offsets %lld..%lld)", (long long)first, (long long)next - 1);
+		finding_append(told, " (offset %lld)", (long long)first);
+	else if (first >= 0 && next > first)
+		finding_append(told, " (offsets %lld..%lld)", (long long)first,
+		               (long long)next - 1);
 }
 
-void loss_end(struct loss *loss, struct findings *findings, int64_t bytes, int64_t next)
+void loss_end(struct loss *loss, struct findings *findings, int64_t bytes, struct loss_edge next)
 {
-	const int64_t first = loss->hole.first;
+	const struct hole *hole = &loss->hole;
+	struct kmeta_finding *told =
+		hole->finding < findings->count ? &findings->at[hole->finding] : NULL;
 
-	next = known(next);
 	loss->hole.open = false;
+	loss->awaits_offset = true;
 	loss->bytes += bytes;
 	loss->gaps++;
-	if (loss->hole.finding < findings->count)
-		describe_loss(&findings->at[loss->hole.finding], bytes, first, next);
+	if (told)
+		finding_append(told, "; %lld byte%s lost", (long long)bytes, bytes == 1 ? "" : "s");
+	if (told && !hole->first.is_doubted && !next.is_doubted)
+		describe_range(told, hole->first.offset, known(next.offset));
+	if (!next.is_doubted)
+		loss_resume(loss, known(next.offset));
+}
+
+void loss_resume(struct loss *loss, int64_t next)
+{
+	const int64_t first = loss->hole.first.offset;
+
+	loss->awaits_offset = false;
 	if (first < 0 || (next >= 0 && next <= first))
 		return;
 	if (loss->first < 0)

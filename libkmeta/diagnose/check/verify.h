@@ -4,6 +4,7 @@
 #define KMETA_CHECK_VERIFY_H
 
 #include "diagnose/check/check_directory.h"
+#include "diagnose/check/verdict.h"
 
 /* The part of one disk. */
 struct verify_share {
@@ -11,6 +12,7 @@ struct verify_share {
 	void (*judged)(void *context, const struct kmeta_start *start);
 	void *context;
 	struct kmeta_verify_totals *totals; /* begin them with verify_totals_begin() */
+	struct verdict *verdict;            /* see struct verifier */
 };
 
 void verify_totals_begin(struct kmeta_verify_totals *totals);
@@ -20,6 +22,8 @@ struct verifier {
 	kmeta_report *report;                                                /* may be NULL */
 	void (*take_file)(void *context, const char *path, bool has_errors); /* may be NULL */
 	void *report_context;
+	/* Gets the offsets of damage that the findings do not have. May be NULL. */
+	struct verdict *verdict;
 	/* Gets each list of findings with its address, after "report". May be NULL. */
 	void (*reported)(void *context, const char *address, const struct findings *findings);
 	void *reported_context;

@@ -9,6 +9,7 @@
 
 struct findings;
 struct standing;
+struct verdict;
 
 /*
  * Gets the same findings as "take_finding", by the number of their address. A node's further log
@@ -40,6 +41,7 @@ struct quorum_question {
 
 	/* Gets all findings in order, and then every address is verified in full. May be NULL. */
 	kmeta_report *take_finding;
+	struct verdict *verdict; /* that "take_finding" builds; may be NULL */
 	/* Without that, this gets what cannot be read, with the context of "verifying". May be NULL. */
 	kmeta_report *report;
 	void (*take_file)(void *context, const char *path, bool has_errors); /* may be NULL */

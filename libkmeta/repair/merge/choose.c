@@ -18,13 +18,16 @@ static int order_in_raft(const struct kmeta_merge_copy *a, const struct kmeta_me
 	return order ? order : then;
 }
 
-/* Where Raft sees no difference between copies, the later leader wins, then the one with more twins. */
+/*
+ * Stale and unconfirmed pieces come last. Where Raft sees no difference between copies, the later
+ * leader wins, then the piece with more twins.
+ */
 static int order_of_choice(const struct piece *x, const struct piece *y, int then)
 {
 	then = order_by(y->epoch.value, x->epoch.value, order_by(y->twins, x->twins, then));
 	then = order_in_raft(x->copy->facts, y->copy->facts,
 	                     order_by(x->base.value, y->base.value, then));
-	return order_by(y->is_confirmed, x->is_confirmed, then);
+	return order_by(x->is_stale, y->is_stale, order_by(y->is_confirmed, x->is_confirmed, then));
 }
 
 static int by_choice(const void *a, const void *b)

@@ -18,8 +18,9 @@ struct copy_file {
 	struct copy *copy;
 	const char *name;
 	struct spool spool;
-	int64_t named; /* the offset in its name; -1: none */
-	int64_t size;  /* without zeros or an unfinished batch at its end */
+	int64_t named;      /* the offset in its name; -1: none */
+	int64_t size;       /* without zeros or an unfinished batch at its end */
+	bool confirms_name; /* it has a believed batch at or after the offset in its name */
 };
 
 struct epoch_start {
@@ -59,9 +60,11 @@ struct piece {
 	int64_t position, end_position, records;
 	int64_t headers; /* how many in a row agree with it, also beyond cuts */
 	struct label base, epoch;
-	bool opens_epoch;  /* it begins with a leader change */
-	bool was_moved;    /* its copy has another piece for its place */
-	bool is_confirmed; /* more than its own header speaks for its offset */
+	bool opens_epoch;     /* it begins with a leader change */
+	bool was_moved;       /* its copy has another piece for its place */
+	bool is_confirmed;    /* more than its own header speaks for its offset */
+	bool is_contradicted; /* the reader found the offset of its last batch impossible there */
+	bool is_stale;        /* that, and it adjoins damage, as a block with old bytes does */
 	int64_t twins;
 	struct piece *first_twin; /* NULL until the offsets are decided */
 	struct piece *next;       /* in the merged log */

@@ -131,6 +131,7 @@ static enum kmeta_status cut_piece(struct kmeta_merge *m, const struct piece *wh
 		if (pieces_add(m, whole->file, &batch, is_cut, why) != KMETA_OK)
 			return KMETA_FAILED;
 		m->pieces[m->pieces_count - 1].headers = whole->headers;
+		m->pieces[m->pieces_count - 1].is_stale = whole->is_stale;
 		last_doubted = doubted;
 	}
 	return status == KMETA_END ? KMETA_OK : status;

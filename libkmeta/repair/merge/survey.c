@@ -10,6 +10,7 @@
 #include "core/base/directory.h"
 #include "core/base/file_names.h"
 #include "core/base/finding.h"
+#include "core/log/source.h"
 #include "diagnose/check/check_companions.h"
 #include "diagnose/node/identity.h"
 #include "diagnose/node/side_text.h"
@@ -86,24 +87,56 @@ static enum kmeta_status survey_checkpoint(struct kmeta_merge *m, struct copy *c
 
 /* ---- segments ---- */
 
+static enum kmeta_status survey_batch(struct kmeta_merge *m, struct copy_file *file,
+                                      const struct kmeta_batch *batch, enum belief belief,
+                                      struct kmeta_finding *why)
+{
+	if (pieces_add(m, file, batch, false, why) != KMETA_OK)
+		return KMETA_FAILED;
+	m->pieces[m->pieces_count - 1].is_contradicted = belief == CONTRADICTED;
+	file->confirms_name |= belief == BELIEVED && batch->base_offset >= file->named;
+	return KMETA_OK;
+}
+
+/* Swapped, moved and repeated batches are contradicted too, but no damage adjoins them. */
+static void mark_stale(struct kmeta_merge *m, size_t first, int64_t size)
+{
+	for (size_t i = first; i < m->pieces_count; i++) {
+		struct piece *p = &m->pieces[i];
+
+		p->is_stale = p->is_contradicted &&
+		              (i == first ? p->position > 0
+		                          : p[-1].is_stale || p[-1].end_position < p->position);
+	}
+	for (size_t i = m->pieces_count; i-- > first;) {
+		struct piece *p = &m->pieces[i];
+
+		p->is_stale |= p->is_contradicted &&
+		               (i + 1 == m->pieces_count
+		                        ? p->end_position < size
+		                        : p[1].is_stale || p->end_position < p[1].position);
+	}
+}
+
 static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy_file *file,
                                         struct kmeta_source *source, struct kmeta_finding *why)
 {
 	struct copy *c = file->copy;
+	const size_t first_piece = m->pieces_count;
 	struct kmeta_seam seam = { 0 };
 	struct kmeta_batch batch;
 	enum kmeta_status status;
 	int64_t used = 0;
 
 	while ((status = kmeta_source_next(source, &batch, why)) != KMETA_END) {
-		if (status == KMETA_OK &&
-		    (batch.count <= 0 || batch.last_offset_delta != batch.count - 1)) {
+		if (status == KMETA_OK && !batch_has_sound_count(&batch)) {
 			status = finding_set(why, KMETA_BAD_BASE, "invalid batch header");
 			why->position = batch.position;
 		}
 		if (status == KMETA_OK && kmeta_seam_take(&seam, &batch) == KMETA_SIDE_CHECKPOINT)
 			c->facts->is_mixed = true;
-		else if (status == KMETA_OK && pieces_add(m, file, &batch, false, why) != KMETA_OK)
+		else if (status == KMETA_OK &&
+		         survey_batch(m, file, &batch, source_belief(source), why) != KMETA_OK)
 			return KMETA_FAILED;
 		if (status == KMETA_FAILED)
 			return status;
@@ -112,6 +145,7 @@ static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy_file 
 		if (status == KMETA_OK || why->code != KMETA_ZERO_TAIL)
 			used = status == KMETA_OK ? batch.position + batch.size : file->size;
 	}
+	mark_stale(m, first_piece, file->size);
 	file->size = used;
 	c->facts->is_being_written = batch.size > 0;
 	return seam.is_whole && seam.end_offset >= 0

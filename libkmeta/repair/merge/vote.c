@@ -245,6 +245,22 @@ static void sum_up_piece(const struct kmeta_merge *m, const struct piece *p)
 	}
 }
 
+/* Takes the pieces in the order on their disks, once the offsets are decided. */
+static void place_on_disk(const struct kmeta_merge *m, struct piece *p)
+{
+	/* Damage may have reached only the offset field, which the vote has corrected. */
+	p->is_stale &= p->base.value == p->base.stored;
+	if (!p->base.lead) {
+		p->base.value = -1;
+		blame_piece(m, p, "batch skipped: cannot determine its base offset");
+	} else if (p->is_stale && p->file->confirms_name && p->base.value < p->file->named) {
+		p->base = (struct label){ p->base.stored, -1, 0 };
+		blame_piece(m, p, "batch skipped: it belongs to another file");
+	} else if (!p->is_stale) {
+		p->copy->tail = p;
+	}
+}
+
 enum kmeta_status vote_on_pieces(struct kmeta_merge *m, struct kmeta_finding *why)
 {
 	m->sorted = calloc(m->pieces_count + 1, sizeof(struct piece *));
@@ -255,12 +271,7 @@ enum kmeta_status vote_on_pieces(struct kmeta_merge *m, struct kmeta_finding *wh
 		struct piece *p = &m->pieces[i];
 
 		p->first_twin = p;
-		if (!p->base.lead) {
-			p->base.value = -1;
-			blame_piece(m, p, "batch skipped: cannot determine its base offset");
-		} else {
-			p->copy->tail = p;
-		}
+		place_on_disk(m, p);
 	}
 	hold_rounds(m, decide_epoch);
 	for (size_t i = 0; i < m->pieces_count; i++)

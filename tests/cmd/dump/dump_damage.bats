@@ -240,7 +240,12 @@ unreadable() {
 
 @test "--salvage counts the readable records of a batch only if some are not" {
 	dump --salvage "$faults"/bitflip-count/*.log
-	said "7 of the batch's 1073741831 records can be read"
+	said "7 of the batch's records can be read"
+	cp "$faults"/bitflip-crc/*.log cut.log
+	chmod u+w cut.log
+	printf '\377' | dd of=cut.log bs=1 seek=$((3058 + 61)) conv=notrunc status=none
+	dump --salvage cut.log
+	said "0 of the batch's 7 records can be read"
 	dump --salvage "$faults"/bitflip-crc/*.log
 	said "CRC-32C mismatch"
 	[[ $stderr != *"records can be read"* ]]

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* belief.c: decides which offsets of a file to believe. */
+#include "core/log/belief.h"
+
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/log/logdir.h"
+
+/* The usual block of a file system, which may have the bytes of another file after a crash. */
+enum { BLOCK = 4096 };
+
+/* How far valid batches continue from a header. */
+enum run {
+	RUN_BROKEN,
+	RUN_ALONE,    /* the batch is the last of the file */
+	RUN_CONFIRMED /* beyond a block, or with several batches to the end of the file */
+};
+
+void beliefs_begin(struct beliefs *b, const char *name)
+{
+	if (!logdir_segment_name(name, &b->first))
+		b->first = logdir_is_named(name) ? 0 : -1;
+	beliefs_forget(b);
+}
+
+/* Reads the batch that begins "at" bytes ahead, and gives it its records. */
+static bool is_valid_at(struct stream *s, size_t at, struct kmeta_batch *batch)
+{
+	const size_t size = (size_t)batch->size;
+
+	if (stream_need(s, at + size) < at + size)
+		return false;
+	batch->records = bytes_at(stream_at(s) + at + BATCH_HEADER, size - BATCH_HEADER);
+	return batch_crc(stream_at(s) + at, size) == batch->crc;
+}
+
+/* A look-ahead from the stream's position. */
+struct look {
+	bool is_growing;
+	bool allows_gaps;
+	size_t at; /* the distance of the first batch that does not belong to the run */
+};
+
+static enum run follow_run(const struct beliefs *b, struct stream *s, struct kmeta_batch batch,
+                           struct look *look)
+{
+	enum run at_end = RUN_ALONE;
+
+	for (; is_valid_at(s, look->at, &batch); at_end = RUN_CONFIRMED) {
+		const int64_t next = offset_after(batch.last_offset);
+		const size_t at = look->at += (size_t)batch.size;
+		const size_t left =
+			beliefs_end_with(b, &batch) ? 0 : stream_need(s, at + BATCH_HEADER) - at;
+
+		if (left < BATCH_HEADER)
+			return !left || look->is_growing ? at_end : RUN_BROKEN;
+		if (!batch_may_be_sound(&batch, stream_at(s) + at) || batch.base_offset < next ||
+		    (batch.base_offset > next && !look->allows_gaps))
+			return RUN_BROKEN;
+		if (at >= BLOCK)
+			return RUN_CONFIRMED;
+	}
+	/* Kafka may be writing the last batch. */
+	return look->at && look->is_growing && stream_need(s, 0) < look->at + (size_t)batch.size
+	               ? RUN_CONFIRMED
+	               : RUN_BROKEN;
+}
+
+/* Kafka's indexes have 32 bits for the distance of an offset from the start of its segment. */
+static bool is_possible(int64_t offset, int64_t lowest)
+{
+	return offset >= 0 && (lowest < 0 || (offset >= lowest && offset - lowest <= INT32_MAX));
+}
+
+enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
+                               const struct kmeta_batch *header, int64_t expected, bool is_growing)
+{
+	const int64_t offset = header->base_offset, lowest = b->end < 0 ? b->first : b->end;
+	/* If a jump forward is a wrong offset, the next batch goes back. Another gap does not refute it. */
+	struct look look = { .is_growing = is_growing,
+		             .allows_gaps = b->last == BELIEVED && !b->follows_damage &&
+		                            expected >= 0 && offset > expected };
+	enum run run = RUN_BROKEN;
+
+	/* A renamed segment goes back from its name, so only a believed batch rules out a run. */
+	if (offset >= 0 && offset >= b->end && s->position >= b->refuted_until)
+		run = follow_run(b, s, *header, &look);
+	if (run == RUN_BROKEN && look.at)
+		b->refuted_until = s->position + (int64_t)look.at;
+	/* Damage explains the jump to a last batch. Without damage, a flipped bit is as likely. */
+	if (run == RUN_CONFIRMED || (run == RUN_ALONE && is_possible(offset, lowest) &&
+	                             (b->follows_damage || offset == lowest)))
+		return BELIEVED;
+	if (b->last == CONTRADICTED && offset == expected)
+		return CONTRADICTED;
+	return is_possible(offset, lowest) ? UNCONFIRMED : CONTRADICTED;
+}
+
+void belief_describe_jump(struct kmeta_finding *why, enum kmeta_code code, int64_t expected,
+                          int64_t found, bool is_believed)
+{
+	if (is_believed)
+		finding_set(why, code, "records %lld to %lld are missing", (long long)expected,
+		            (long long)found - 1);
+	else
+		finding_set(
+			why, code,
+			"expected offset %lld, found %lld: a batch has a wrong offset, or records are "
+			"missing",
+			(long long)expected, (long long)found);
+}

@@ -1,0 +1,213 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Damages a real node, and holds the printed offsets and ranges against what was damaged."""
+import os
+import re
+import shutil
+import struct
+from pathlib import Path
+
+import pytest
+from kit.batches import METADATA, batches
+from kit.commands import TESTDATA, kmeta, kmeta_json
+from kit.trials import lots, told
+
+FULL = TESTDATA / 'real/kraft-4.3-full/node-1'
+FIRST, SECOND, THIRD, LAST = sorted(FULL.glob(f'{METADATA}/*.log'))
+SECTOR, BLOCK = 512, 4096
+SERVER_LOG = b'[2026-11-24 14:15:40,123] INFO [LogLoader partition=orders-2] Loading producer state till offset 12\n' * 50
+RANGE = re.compile(r'(?:\(offsets? |covering offsets |records |MISSING: offsets )(-?\d+)(?:\.\.| to )(-?\d+)')
+
+
+def node_with(segment, data, alone=False):
+    """Returns a copy of the node, in which the segment has these bytes."""
+    shutil.rmtree('node', ignore_errors=True)
+    if alone:
+        Path('node', METADATA).mkdir(parents=True)
+        shutil.copy(FULL / 'meta.properties', 'node')
+    else:
+        shutil.copytree(FULL, 'node', copy_function=shutil.copyfile)
+    path = Path('node', METADATA, segment.name)
+    path.write_bytes(data)
+    os.utime(path, (1.7e9, 1.7e9))
+    return path
+
+
+def overwritten(segment, at, fill):
+    data = segment.read_bytes()
+    return (data[:at] + fill + data[at + len(fill):])[:len(data)]
+
+
+def touched(segment, data):
+    """Returns the first and last offset of the batches whose bytes differ."""
+    changed = [each for each in batches(segment) if data[each.position:each.end_position] != each.data]
+    return changed[0].offset, changed[-1].end - 1
+
+
+def verified(path):
+    *findings, last = kmeta_json('verify', path, statuses=(1,))
+    return findings, last['summary']
+
+
+def ranges_in(*texts):
+    return [(int(first), int(last)) for text in texts for first, last in RANGE.findall(text)]
+
+
+def other_answers(path):
+    """Returns what the other commands say about damage."""
+    dumps = [kmeta('dump', '--salvage', '--count', *more, path, statuses=(2,)).stderr for more in ((), ('--reverse',))]
+    piped = kmeta('dump', '--salvage', '--count', '-', input=path.read_bytes(), text=False, statuses=(2,)).stderr.decode()
+    return *dumps, piped, kmeta('browse', '--print', '--size=200x600', '--command=g', path).stdout
+
+
+def test_every_figure_of_an_overwritten_block_is_true():
+    kinds = set()
+    for number, lot in lots(150, lambda: len(kinds) == 5):
+        segment, other = lot.sample((FIRST, SECOND, THIRD), 2)
+        size = lot.choice((SECTOR, BLOCK))
+        at, source = (lot.randrange(1, 5 * BLOCK // size) * size for _ in range(2))
+        fills = {'zeros': bytes(size), 'ones': b'\xff' * size, 'random': lot.randbytes(size), 'text': SERVER_LOG[:size],
+                 'other': other.read_bytes()[source:source + size]}
+        kind = lot.choice(sorted(fills))
+        kinds.add(kind)
+        data = overwritten(segment, at, fills[kind])
+        first, last = touched(segment, data)
+        path = node_with(segment, data)
+        with told(number, [f'{kind} at {at}+{size} of {segment.name} touches {first}..{last}']):
+            findings, summary = verified('node')
+            assert (summary['firstLostOffset'], summary['lastLostOffset']) == (first, last)
+            assert (summary['firstOffset'], summary['lastOffset']) == (0, 1173)
+            assert summary['verdict'].startswith(f'damaged at offset {first}:')
+            messages = [each['message'] for each in findings]
+            assert not any('no records are missing' in each for each in messages)
+            assert not [each for each in findings if each['code'] == 'bad-index' or each.get('offset', 0) > 1 << 32]
+            assert all(first <= a <= b <= last for a, b in ranges_in(*messages, *other_answers(path)))
+            if kind != 'other' and not any(each.position < at + size <= each.position + 16 for each in batches(segment)):
+                assert [each['offset'] for each in findings if each['severity'] == 'error'] == [first]
+                assert re.search(rf'\(offsets? {first}(\.\.{last})?\)', messages[0] + messages[1])
+
+
+@pytest.mark.parametrize('fill', [bytes(BLOCK), SERVER_LOG], ids=['zeros', 'text'])
+@pytest.mark.parametrize('number', [7, -2, -1])
+def test_damage_that_ends_in_an_offset_field_loses_the_records_before_it(fill, number):
+    every = list(batches(SECOND))
+    hit, lost = every[number], every[number - 1]
+    path = node_with(SECOND, overwritten(SECOND, lost.position, fill[:len(lost.data) + 8]))
+    findings, summary = verified('node')
+    assert (summary['firstLostOffset'], summary['lastLostOffset']) == (lost.offset, hit.end - 1)
+    assert (summary['firstOffset'], summary['lastOffset']) == (0, 1173)
+    damage = next(each for each in findings if each['severity'] == 'error')
+    assert damage['offset'] == lost.offset and damage['message'].endswith(f'; {len(lost.data)} bytes lost')
+    assert ranges_in(*other_answers(path)) == []
+
+
+def test_inserted_bytes_lose_no_records():
+    at = list(batches(SECOND))[7].position
+    data = SECOND.read_bytes()
+    findings, summary = verified(node_with(SECOND, data[:at] + SERVER_LOG[:100] + data[at:]))
+    assert 'firstLostOffset' not in summary and findings[-1]['message'].endswith('; 100 bytes lost, but no records are missing')
+
+
+def test_a_flipped_offset_bit_is_no_loss():
+    every = list(batches(SECOND))
+    for number, lot in lots(60):
+        hit, bit = lot.choice(every[1:-1]), lot.randrange(63)
+        path = node_with(SECOND, overwritten(SECOND, hit.position, struct.pack('>q', hit.offset ^ 1 << bit)))
+        with told(number, [f'bit {bit} of offset {hit.offset}']):
+            findings, summary = verified('node')
+            assert 'firstLostOffset' not in summary and summary['lastOffset'] == 1173
+            assert next(each for each in findings if each['severity'] == 'error')['offset'] == hit.offset ^ 1 << bit
+            assert re.match(rf'damaged( at offset {hit.offset})?:', summary['verdict'])
+            answers = other_answers(path)
+            assert ranges_in(*answers) == [] and all('a batch has a wrong offset, or records' in each for each in answers)
+
+
+def test_a_wrong_offset_is_neither_the_verdicts_nor_a_gap_in_the_state():
+    hit = list(batches(FIRST))[-1]
+    node_with(FIRST, overwritten(FIRST, hit.position, struct.pack('>q', hit.offset + 1024)), alone=True)
+    assert verified('node')[1]['verdict'].startswith(f'damaged at offset {hit.offset}:')
+    for words in ('image', 'node'), ('history', 'node', 'orders'), ('dump', '--count', 'node'):
+        assert f'expected offset {hit.offset}, found {hit.offset + 1024}: ' in kmeta(*words, statuses=(2,)).stderr
+
+
+def test_a_gap_that_later_batches_confirm_has_its_range():
+    every = list(batches(SECOND))
+    gone = every[7], every[9]
+    path = node_with(SECOND, b''.join(each.data for each in every if each not in gone))
+    for answer in other_answers(path):
+        assert sorted(ranges_in(answer)) == [(each.offset, each.end - 1) for each in gone]
+
+
+@pytest.mark.parametrize('fault, offset', [('zeros-at-end', 310), ('garbage-at-end', 310), ('bitflip-magic', 283)])
+def test_damage_has_the_same_offset_in_both_directions(fault, offset):
+    for more in (), ('--reverse',):
+        assert f' (offset {offset}): ' in kmeta('dump', '--salvage', '--count', *more, TESTDATA / 'faults' / fault / FIRST.name,
+                                                statuses=(0, 2)).stderr
+
+
+def test_a_wrong_last_offset_delta_does_not_discredit_later_batches():
+    every = list(batches(FIRST))
+    node_with(FIRST, overwritten(FIRST, every[5].position, every[5].changed(last_delta=1 << 30)), alone=True)
+    assert verified('node')[1]['lastOffset'] == every[-1].end - 1
+    assert salvaged(1)[0][0][:2] == (0, every[5].offset - 1)
+
+
+def test_a_flipped_epoch_bit_gives_one_finding_about_epochs():
+    hit = list(batches(FIRST))[5]
+    node_with(FIRST, overwritten(FIRST, hit.position + 12, struct.pack('>i', hit.epoch + 64)))
+    assert [each['offset'] for each in verified('node')[0] if each['code'] == 'epoch-back'] == [hit.end]
+    # The epochs within a segment are not compared here, so the next segment has to show the fault.
+    findings = kmeta_json('verify', '--checksum-only', 'node', statuses=(1,))[:-1]
+    assert [(each['code'], each['offset']) for each in findings] == [('epoch-back', 310)]
+
+
+def test_a_segment_that_begins_with_a_server_log_is_still_read():
+    path = node_with(THIRD, overwritten(THIRD, 0, SERVER_LOG[:BLOCK]))
+    intact = sum(each.count for each in batches(THIRD) if each.position >= BLOCK)
+    assert kmeta('dump', '--salvage', '--count', path, statuses=(2,)).stdout == f'{intact}\n'
+    path.write_bytes(SERVER_LOG)
+    assert 'this is a server log' in kmeta('dump', path, statuses=(2,)).stderr
+
+
+def salvaged(status):
+    *rows, last = kmeta_json('salvage', '--dry-run', 'node', statuses=(status,))
+    return [(row['first'], row['last'], row['bytes']) for row in rows if row['what'] == 'stretch'], last['summary']
+
+
+@pytest.mark.parametrize('at', [4 * BLOCK, list(batches(FIRST))[22].position], ids=['inside a batch', 'between batches'])
+def test_salvage_reports_an_end_that_has_old_bytes(at):
+    data = FIRST.read_bytes()
+    node_with(FIRST, data[:at] + data[:BLOCK - 110], alone=True)
+    kept = [each for each in batches(FIRST) if each.end_position <= at][-1]
+    stretches, summary = salvaged(1)
+    assert summary['lost'] and stretches == [(0, kept.end - 1, kept.end_position)]
+
+
+@pytest.mark.parametrize('segment', [FIRST, SECOND], ids=['same segment', 'later segment'])
+def test_salvage_prefers_the_log_to_a_block_of_a_snapshot(segment):
+    snapshot = min(FULL.glob(f'{METADATA}/*580*.checkpoint'))
+    block = b''.join(each.changed(epoch=7) for each in batches(snapshot) if len(each.data) < BLOCK).ljust(BLOCK, b'\0')
+    data = overwritten(segment, 4 * BLOCK, block)
+    node_with(segment, data, alone=True)
+    if segment != FIRST:
+        shutil.copy(FIRST, Path('node', METADATA))
+    first_lost = touched(segment, data)[0]
+    kept = [each for file in dict.fromkeys((FIRST, segment)) for each in batches(file) if each.end <= first_lost]
+    assert salvaged(1)[0][0] == (0, first_lost - 1, sum(len(each.data) for each in kept))
+
+
+def test_salvage_takes_no_old_block_from_before_the_log():
+    """Retention has deleted the first segment, but one of its blocks comes back in the second."""
+    data = overwritten(SECOND, 3 * BLOCK, FIRST.read_bytes()[:BLOCK])
+    node_with(SECOND, data)
+    Path('node', METADATA, FIRST.name).unlink()
+    rows = kmeta_json('salvage', '--dry-run', 'node', statuses=(1,))
+    lost = [found for row in rows if row.get('what') == 'lost' for found in re.findall(r'^offsets (\d+)\.\.(\d+)', row['message'])]
+    assert [tuple(map(int, each)) for each in lost] == [touched(SECOND, data)]
+
+
+def test_salvage_keeps_a_renamed_segment_that_has_early_damage():
+    every = list(batches(FIRST))
+    data = bytearray(FIRST.read_bytes())
+    data[every[3].end_position - 1] ^= 1
+    node_with(SECOND, data, alone=True)
+    assert salvaged(1)[0][0][:2] == (0, every[3].offset - 1)
