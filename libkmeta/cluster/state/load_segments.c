@@ -39,17 +39,18 @@ static int64_t end_of(const struct loader *l, const struct kmeta_batch *batch)
 static enum kmeta_status missing(struct loader *l, int64_t offset)
 {
 	const int64_t have = kmeta_image_moment(l->image).end_offset;
+	const bool is_believed = ahead_belief(l->steps->reader) == BELIEVED;
+	const bool is_start = !have && is_believed;
 
-	if (!have)
+	if (is_start)
 		finding_set(l->why, KMETA_MISSING_RECORDS,
 		            "the log starts at offset %lld, and no usable snapshot covers the "
 		            "earlier records",
 		            (long long)offset);
 	else
-		belief_describe_jump(l->why, KMETA_MISSING_RECORDS, have, offset,
-		                     ahead_belief(l->steps->reader) == BELIEVED);
+		belief_describe_jump(l->why, KMETA_MISSING_RECORDS, have, offset, is_believed);
 	l->why->offset = offset;
-	return have ? loader_fail_at_damage(l) : KMETA_FAILED;
+	return is_start ? KMETA_FAILED : loader_fail_at_damage(l);
 }
 
 bool loader_is_reached(const struct loader *l)

@@ -5,6 +5,7 @@
 
 #include "core/base/buffer.h"
 #include "core/log/gaps.h"
+#include "core/log/source.h"
 #include "core/log/truncation.h"
 #include "core/record/batch.h"
 #include "diagnose/node/overview.h"
@@ -40,6 +41,35 @@ static void note_damage(struct overview *r, bool is_cut, const char *message)
 	info->is_cut = is_cut;
 }
 
+/* "due": the offset in whose place the reader began to doubt the batches; -1: it believes this jump. */
+static void note_jump(struct overview *r, const struct kmeta_batch *batch, int64_t due)
+{
+	struct kmeta_info *info = r->info;
+
+	if (info->damage[0])
+		return;
+	note_damage(r, false,
+	            due >= 0 && batch->base_offset > info->end_offset
+	                    ? "a batch has a wrong offset, or records are missing"
+	            : batch->base_offset > info->end_offset
+	                    ? "records are missing between two batches"
+	                    : "the next batch repeats earlier offsets");
+	if (due < 0)
+		return;
+	info->damage_offset = due;
+	/* Only the first batch of the log has been read, and its offset is wrong. */
+	if (r->disk->files.segments.count && due == r->disk->files.segments.at->offset)
+		info->start_offset = due;
+}
+
+static int64_t offset_due(const struct kmeta_info *info, const struct kmeta_batch *batch)
+{
+	int64_t named;
+
+	return info->end_offset < 0 && logdir_segment_name(batch->file, &named) ? named
+	                                                                        : info->end_offset;
+}
+
 static bool go_on(struct overview *r, const struct kmeta_source *source)
 {
 	int64_t done, total;
@@ -64,6 +94,7 @@ static enum kmeta_status measure(struct overview *r, struct kmeta_source *source
 	struct kmeta_info *info = r->info;
 	struct kmeta_batch batch;
 	size_t capacity = 0;
+	int64_t due = -1;
 	bool has_zeros = false;
 	enum kmeta_status status;
 
@@ -89,11 +120,13 @@ static enum kmeta_status measure(struct overview *r, struct kmeta_source *source
 		}
 		if (kmeta_seam_take(&r->seam, &batch) == KMETA_SIDE_CHECKPOINT)
 			continue;
-		if (info->end_offset >= 0 && batch.base_offset > info->end_offset &&
-		    !follows_recorded_gap(&batch, info->end_offset))
-			note_damage(r, false, "records are missing between two batches");
-		if (batch.base_offset < info->end_offset)
-			note_damage(r, false, "the next batch repeats earlier offsets");
+		if (due < 0 && source_belief(source) != BELIEVED)
+			due = offset_due(info, &batch);
+		if (batch.base_offset < info->end_offset ||
+		    (info->end_offset >= 0 && batch.base_offset > info->end_offset &&
+		     !follows_recorded_gap(&batch, info->end_offset)))
+			note_jump(r, &batch, due);
+		due = source_belief(source) == BELIEVED ? -1 : due;
 		if (r->disk->first_time < 0)
 			r->disk->first_time = batch.max_timestamp;
 		take_batch(info, &batch);

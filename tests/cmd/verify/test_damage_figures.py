@@ -129,6 +129,15 @@ def test_a_wrong_offset_is_neither_the_verdicts_nor_a_gap_in_the_state():
         assert f'expected offset {hit.offset}, found {hit.offset + 1024}: ' in kmeta(*words, statuses=(2,)).stderr
 
 
+@pytest.mark.parametrize('number, wrong', [(0, 1 << 56), (0, 2), (9, 1 << 56), (9, 0)])
+def test_the_first_screen_names_the_offset_that_was_due(number, wrong):
+    hit = list(batches(FIRST))[number]
+    node_with(FIRST, overwritten(FIRST, hit.position, struct.pack('>q', wrong)), alone=True)
+    said = kmeta('info', 'node', statuses=(1,)).stdout
+    assert f'the log is corrupt at offset {hit.offset},' in said and 'between two batches' not in said
+    assert kmeta_json('info', 'node', statuses=(1,))[0]['startOffset'] == 0
+
+
 def test_a_gap_that_later_batches_confirm_has_its_range():
     every = list(batches(SECOND))
     gone = every[7], every[9]
