@@ -69,21 +69,43 @@ static char *outer_file_of(const char *path)
 
 #ifdef KMETA_WITH_ARCHIVE
 
+/* Returns the number of operands that lead into the archive, and sets their paths inside it. */
+static size_t list_named_members(struct common *c, const char *archive, const char **paths)
+{
+	const size_t size = strlen(archive);
+	size_t count = 0;
+
+	for (size_t i = 0; i < c->typed_count; i++) {
+		char *path =
+			common_allocated(c, strndup(c->typed[i], input_path_size(c->typed[i])));
+
+		if (!strncmp(path, archive, size) && (!path[size] || path[size] == '/'))
+			paths[count++] = common_text(c, path + size);
+		free(path);
+	}
+	return count;
+}
+
 static enum kmeta_status unpack_to(struct common *c, const char *name, struct unpacked *place,
                                    struct kmeta_finding *why)
 {
+	const char **named = common_allocated(c, calloc(c->typed_count + 1, sizeof(*named)));
 	struct unpack unpack = { .archive = name,
 		                 .directory = place->path,
 		                 .limits = UNPACK_LIMITS,
+		                 .named = named,
+		                 .named_count = list_named_members(c, path_for_people(name), named),
 		                 .is_volume = common_has_flag(c, "before-start"),
 		                 .progress = common_progress,
 		                 .context = c };
 	const enum kmeta_status status = unpack_archive(&unpack, why);
 
+	free(named);
 	progress_hide(&c->progress);
 	if (status == KMETA_OK && unpack.left_out.code != KMETA_SOUND)
 		common_note(c, "%s: %s", name, unpack.left_out.message);
 	place->has_files = unpack.has_files;
+	place->lone_metadata = unpack.lone_metadata;
 	return status;
 }
 
@@ -102,11 +124,11 @@ static enum kmeta_status add_place(struct archives *archives, struct common *c, 
 	if (!ARRAY_RESERVE(archives->at, archives->capacity, archives->count + 1))
 		return finding_memory(why);
 	if (guess == GUESS_TEXT &&
-	    (status = archives_new_place(c, name, &place.path, why)) == KMETA_OK)
+	    (status = archives_new_place(c, path_for_people(name), &place.path, why)) == KMETA_OK)
 		status = texts_convert(c, name, place.path, &place.text, why);
 #ifdef KMETA_WITH_ARCHIVE
 	if (guess == GUESS_ARCHIVE &&
-	    (status = archives_new_place(c, name, &place.path, why)) == KMETA_OK)
+	    (status = archives_new_place(c, path_for_people(name), &place.path, why)) == KMETA_OK)
 		status = unpack_to(c, name, &place, why);
 #endif
 	why->file = NULL;
@@ -117,20 +139,21 @@ static enum kmeta_status add_place(struct archives *archives, struct common *c, 
 	return status;
 }
 
-/* The text of one file stands for that file, and not for a directory that has nothing else. */
+/* The text of one file stands for that file, and a metadata directory packed alone for that directory. */
 static enum kmeta_status find_in_place(const struct unpacked *place, const char *rest,
                                        struct unpacked *now, struct kmeta_finding *why)
 {
-	const bool is_one_file = !*rest && place->text.files == 1;
+	const char *only = place->text.files == 1 ? place->text.last_file : place->lone_metadata;
 
 	*now = *place;
-	now->path = string_format("%s%s%s", place->path, is_one_file ? "/" : rest,
-	                          is_one_file ? place->text.last_file : "");
+	now->path = only && !rest[strspn(rest, "/")] ? string_format("%s/%s", place->path, only)
+	                                             : string_format("%s%s", place->path, rest);
 	return now->path ? KMETA_OK : finding_memory(why);
 }
 
-enum kmeta_status archives_open(struct archives *archives, struct common *c, const char *path,
-                                struct unpacked *now, struct kmeta_finding *why)
+/* Opens the first archive or text in the path. */
+static enum kmeta_status open_outer(struct archives *archives, struct common *c, const char *path,
+                                    struct unpacked *now, struct kmeta_finding *why)
 {
 	char *name = outer_file_of(path);
 	enum kmeta_status status = KMETA_OK;
@@ -139,7 +162,8 @@ enum kmeta_status archives_open(struct archives *archives, struct common *c, con
 
 	if (!name)
 		return finding_memory(why);
-	while (n < archives->count && strcmp(path_for_people(archives->at[n].path), name) != 0)
+	while (n < archives->count &&
+	       strcmp(path_for_people(archives->at[n].path), path_for_people(name)) != 0)
 		n++;
 	if (n == archives->count && (status = peek_into(name, &guess, why)) == KMETA_OK)
 		status = guess == GUESS_NEITHER ? KMETA_END
@@ -147,6 +171,23 @@ enum kmeta_status archives_open(struct archives *archives, struct common *c, con
 	if (status == KMETA_OK)
 		status = find_in_place(&archives->at[n], path + strlen(name), now, why);
 	free(name);
+	return status;
+}
+
+/* A member is opened as it would be after unpacking. Each level takes a part of the path, so this ends. */
+enum kmeta_status archives_open(struct archives *archives, struct common *c, const char *path,
+                                struct unpacked *now, struct kmeta_finding *why)
+{
+	enum kmeta_status status = open_outer(archives, c, path, now, why);
+	struct unpacked inner = { 0 };
+
+	if (status != KMETA_OK || now->text.files || path_is_directory(now->path))
+		return status;
+	status = archives_open(archives, c, now->path, &inner, why);
+	if (status == KMETA_END)
+		return KMETA_OK;
+	free(now->path);
+	*now = inner;
 	return status;
 }
 

@@ -6,9 +6,10 @@
 #include "../command.h"
 
 struct unpacked {
-	char *path;             /* its name for people is the one that the user gave */
-	bool has_files;         /* the archive has more than directories */
-	struct text_facts text; /* without files, if it is an archive */
+	char *path;                /* its name for people is the one that the user gave */
+	bool has_files;            /* the archive has more than directories */
+	const char *lone_metadata; /* see struct unpack */
+	struct text_facts text;    /* without files, if it is an archive */
 };
 
 struct archives {
@@ -21,7 +22,7 @@ enum kmeta_status archives_new_place(struct common *c, const char *name, char **
                                      struct kmeta_finding *why);
 
 /*
- * Takes ARCHIVE or ARCHIVE/DIRECTORY, and says where that is now; the caller frees that path. END: the
+ * Takes ARCHIVE or ARCHIVE/PATH, and says where that is now; the caller frees that path. END: the
  * path leads to no archive and no text.
  */
 enum kmeta_status archives_open(struct archives *archives, struct common *c, const char *path,

@@ -17,6 +17,7 @@ KMETA_CHECKED enum kmeta_status foreign_check(struct stream *s, struct kmeta_fin
 enum { FOREIGN_ARCHIVE_START = 1024 };
 bool foreign_may_be_archive(struct kmeta_bytes start);
 
+bool foreign_is_named_like_archive(const char *name);
 bool foreign_is_xz_or_bzip2(struct kmeta_bytes start);
 bool foreign_is_text(struct kmeta_bytes start);
 

@@ -37,9 +37,15 @@ KMETA_CHECKED enum kmeta_status members_next(struct members *m, struct member *m
 /* True if the archive is compressed as a whole, so that a small one may take long to pass over. */
 bool members_are_packed(const struct members *m);
 
-/* Reads the next piece of the current member; all but the last have MEMBERS_PIECE bytes. END: no more. */
+/* All but the last piece of a member have MEMBERS_PIECE bytes. */
 enum { MEMBERS_PIECE = 256 << 10 };
-KMETA_CHECKED enum kmeta_status members_read(struct members *m, struct kmeta_bytes *piece,
+struct member_piece {
+	struct kmeta_bytes bytes;
+	int64_t zeros; /* that follow the bytes, if these end in a hole of a sparse file */
+};
+
+/* Reads the next piece of the current member, which has at least its stated size. END: no more. */
+KMETA_CHECKED enum kmeta_status members_read(struct members *m, struct member_piece *piece,
                                              struct kmeta_finding *why);
 
 void members_close(struct members *m);

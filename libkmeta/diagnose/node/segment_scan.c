@@ -3,7 +3,9 @@
 #include "diagnose/node/segment_scan.h"
 
 #include <string.h>
+#include <sys/param.h>
 
+#include "core/base/buffer.h"
 #include "core/record/batch.h"
 
 /* The checksum covers what follows it. A message with magic 0 or 1 may be shorter than a header. */
@@ -148,6 +150,21 @@ void segment_scan_take(struct segment_scan *scan, struct kmeta_bytes bytes)
 	for (size_t at = 0; at < bytes.size;)
 		at += scan->left ? take_batch_body(scan, bytes.data + at, bytes.size - at)
 		                 : take_batch_header(scan, bytes.data + at, bytes.size - at);
+}
+
+void segment_scan_take_zeros(struct segment_scan *scan, int64_t count)
+{
+	static const uint8_t zeros[4096];
+
+	while (count > 0 &&
+	       (scan->left || !scan->garbage || !bytes_are_zero(scan->header, scan->filled))) {
+		const size_t size = (size_t)MIN(count, (int64_t)sizeof(zeros));
+
+		segment_scan_take(scan, bytes_at(zeros, size));
+		count -= (int64_t)size;
+	}
+	scan->garbage += count;
+	scan->position += count;
 }
 
 int64_t segment_scan_skip(struct segment_scan *scan)

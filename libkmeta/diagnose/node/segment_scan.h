@@ -55,6 +55,9 @@ void segment_scan_begin(struct segment_scan *scan, struct segment *segment, int6
                         bool checks);
 void segment_scan_take(struct segment_scan *scan, struct kmeta_bytes bytes);
 
+/* Does the same for so many zeros, and skips those that are part of no batch. */
+void segment_scan_take_zeros(struct segment_scan *scan, int64_t count);
+
 /* Passes over what the scan does not need, and returns the position of the next byte to give it. */
 int64_t segment_scan_skip(struct segment_scan *scan);
 

@@ -20,11 +20,19 @@ struct unpack {
 	const char *archive;   /* its path, or "-" */
 	const char *directory; /* exists, is empty, and only this user can write there */
 	struct unpack_limits limits;
+	/*
+	 * The paths inside the archive that will be read; none: all of it. Members that they name or lead
+	 * through are unpacked in any case.
+	 */
+	const char *const *named;
+	size_t named_count;
 	bool is_volume;           /* Kafka is to start from exactly these files */
 	kmeta_progress *progress; /* may be NULL */
 	void *context;
 
 	bool has_files; /* not only directories */
+	/* The name of the metadata directory, if that was packed without its parent; or NULL. */
+	const char *lone_metadata;
 	struct kmeta_finding
 		left_out; /* the first member whose name cannot be used; or KMETA_SOUND */
 };
