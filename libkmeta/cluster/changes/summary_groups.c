@@ -171,7 +171,10 @@ static void describe_group(struct summary *s, struct summary_entry *group)
 	struct change_group sum = { .seed = (uintptr_t)s };
 
 	sum_up_members(&sum, group);
-	if (group->kind == KMETA_ACL)
+	/* Of an ACL from before the oldest snapshot, only the ID is known. */
+	if (group->kind == KMETA_ACL && !group->members.first->entry->acl)
+		names_put_count(&s->text, (int64_t)sum.entities, "ACL", "ACLs");
+	else if (group->kind == KMETA_ACL)
 		names_put_count(&s->text, (int64_t)sum.entities, "principal", "principals");
 	else
 		buffer_format(&s->text, "%zu %s", sum.changes,

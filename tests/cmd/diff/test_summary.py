@@ -257,3 +257,10 @@ def test_a_partition_without_replicas_counts_wherever_it_is(tmp_path):
         after = snapshot(tmp_path, 20, [made.topic('orders', A), *partitions])
         found |= {line for line in lines('--summary', before, after) if '3 partitions' in line}
     assert len(found) == 1
+
+
+def test_acls_of_which_only_the_ids_are_known_are_not_counted_as_principals(tmp_path):
+    removals = [b'\x01\x13\x00' + bytes([n]) * 16 + b'\x00' for n in range(1, 25)]
+    (tmp_path / f'{1000:020}.log').write_bytes(batch([made.NO_OP], offset=1000) + batch(removals, offset=1001))
+    snapshot(tmp_path, 1025, [])
+    assert [each.split(':')[0] for each in entries('--partial', f'{tmp_path}@1001', tmp_path)] == ['- 24 ACLs details unknown']
