@@ -9,9 +9,11 @@
 
 /*
  * Looks at the start of a file that the user has named. FAILED with NOT_A_LOG: it is something else, or
- * has neither the suffix of a log nor a batch header.
+ * has neither the suffix of a log nor a batch header. A followed file that is still shorter than a
+ * header is refused only by its name.
  */
-KMETA_CHECKED enum kmeta_status foreign_check(struct stream *s, struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status foreign_check(struct stream *s, bool is_followed,
+                                              struct kmeta_finding *why);
 
 /* True if these first bytes are those of tar or zip, or of xz or bzip2, which may hold a tar archive. */
 enum { FOREIGN_ARCHIVE_START = 1024 };

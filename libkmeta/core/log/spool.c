@@ -119,7 +119,7 @@ enum kmeta_status spool_open(struct spool *spool, const char *name, bool member,
 	if (stream_open(&stream, name, name, member, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (!member && (stream.regular || !stream_need(&stream, 1)))
-		status = foreign_check(&stream, why);
+		status = foreign_check(&stream, false, why);
 	if (status == KMETA_OK && (is_input || !stream.seekable))
 		status = spool_content(spool, &stream, why);
 	stream_close(&stream);

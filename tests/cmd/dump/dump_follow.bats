@@ -92,6 +92,16 @@ grow_to() {
 	followed 310
 }
 
+@test "a short or empty index is refused instead of awaited" {
+	: >00000000000000000000.timeindex
+	printf '\0\0\0\1\0\0\20\0' >00000000000000000000.index
+	for file in 00000000000000000000.{timeindex,index}; do
+		run timeout 20 "$KMETA_BIN/kmeta-dump" --follow "$file"
+		[ "$status" -eq 2 ]
+		[[ $output == *"not a log file (contains a"*" index)"* ]]
+	done
+}
+
 @test "truncation" {
 	cp "$segment" growing.log
 	follow growing.log
