@@ -210,7 +210,7 @@ static int show_help_page(const struct help_page *page)
 		pager_choose(&pager, false);
 	/* Without a pager the terminal gets the text itself. */
 	if (pager.command)
-		pager_start(&pager);
+		pager_start(&pager, "kmeta");
 	for (const char *const *line = page->lines; *line; line++)
 		puts(*line);
 	is_written = (fflush(stdout) == 0 && !ferror(stdout)) || errno == EPIPE;

@@ -190,8 +190,10 @@ static void print_statistics(struct stat_command *c)
 	const struct stats_text text = { .out = &c->common.out.buffer,
 		                         .stats = c->stats,
 		                         .top = c->top,
-		                         .width = c->width,
+		                         .width = c->common.out.width ? c->common.out.width
+		                                                      : c->width,
 		                         .is_fitted = c->common.out.width,
+		                         .is_ascii = c->common.out.pager.is_busybox,
 		                         .flags = c->common.flags };
 	const size_t start = c->common.out.buffer.size;
 

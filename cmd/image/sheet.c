@@ -241,10 +241,10 @@ static struct kmeta_bytes fitted_cell(struct sheet *s, const struct table_row *r
 	    width_of_cell(s, text) <= room)
 		return text;
 	if (is_name_column(s, c))
-		return bytes_of(NAME_ABOVE);
+		return bytes_of(columns_name_above(s->i->common.out.pager.is_busybox));
 	s->has_cut = true;
 	s->cell.size = columns_cut(&s->measure, text, room - 1).size;
-	buffer_text(&s->cell, "…");
+	buffer_text(&s->cell, columns_cut_sign(s->i->common.out.pager.is_busybox));
 	return kmeta_buffer_bytes(&s->cell);
 }
 
@@ -292,7 +292,7 @@ static void put_row_below_names(struct sheet *s, const struct table_row *row)
 static size_t width_for_sheet(const struct image *i)
 {
 	const size_t width = isatty(STDOUT_FILENO) && !i->common.wide && !i->columns
-	                             ? columns_of_terminal()
+	                             ? output_terminal_width(&i->common.out)
 	                             : SIZE_MAX;
 
 	return width ? width : WIDTH_IF_UNKNOWN;

@@ -211,7 +211,8 @@ static void put_restart_row(const struct restart_output *o, const struct restart
 
 	buffer_format(out, "%-*.*s", layout.who, BYTES_ARGS(name));
 	if (o->i->common.out.width && name.size > (size_t)layout.who)
-		buffer_format(out, "\n" NAME_ABOVE "%*s", layout.who - 1, "");
+		buffer_format(out, "\n%s%*s", columns_name_above(o->i->common.out.pager.is_busybox),
+		              layout.who - 1, "");
 	buffer_format(out, " %-9s", row->verdict);
 	for (size_t e = 0; e < KMETA_RESTART_EFFECTS; e++) {
 		const size_t head = strlen(effects[e].head[0]) + 1 + strlen(effects[e].head[1]);

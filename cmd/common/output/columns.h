@@ -15,6 +15,17 @@ enum { LONG_NAME = 34 };
 /* Stands in a row for a name that is on a line above it. */
 #define NAME_ABOVE "↑"
 
+static inline const char *columns_name_above(bool is_ascii)
+{
+	return is_ascii ? "^" : NAME_ABOVE;
+}
+
+/* Ends a text that was cut, in one column. */
+static inline const char *columns_cut_sign(bool is_ascii)
+{
+	return is_ascii ? ">" : "…";
+}
+
 /*
  * Returns the width of the terminal at standard output, or else COLUMNS, or else 80. 0: a terminal
  * whose width is unknown.

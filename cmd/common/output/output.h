@@ -61,6 +61,9 @@ void output_hide_temporary(const struct output *out, struct kmeta_buffer *text);
 /* Writes the rest at the end, without a pager if everything fits on the screen. */
 bool output_end(struct output *out);
 
+/* Does the same as columns_of_terminal(), but leaves out a column that the pager cannot fill. */
+size_t output_terminal_width(const struct output *out);
+
 /* True if so many rows of the terminal hold the earlier messages, the text, and the shell's prompt. */
 bool output_fits(const struct output *out, struct kmeta_bytes text, size_t rows);
 

@@ -9,6 +9,7 @@
 struct pager {
 	const char *command;   /* NULL: none */
 	bool is_named;         /* the user chose it */
+	bool is_busybox;       /* it takes bytes for columns, and adds a row after a full one */
 	bool scrolls_sideways; /* the output is a table, whose rows must not be broken */
 	bool running;          /* standard output goes to it */
 	int errors; /* meanwhile, the terminal of standard error; -1: that does not go to it */
@@ -20,9 +21,9 @@ void pager_choose(struct pager *p, bool is_table);
 
 /*
  * Starts the pager, and connects standard output to it, and standard error if that is a terminal
- * too. Returns 0 or the errno.
+ * too. False: it cannot be started; if the user chose it, "program" has then printed a warning.
  */
-int pager_start(struct pager *p);
+bool pager_start(struct pager *p, const char *program);
 
 /* Ends the output, waits until the user quits the pager, and restores standard error. */
 void pager_finish(struct pager *p);

@@ -91,7 +91,7 @@ static void put_row(const struct stats_text *c, const char *name, int width,
                     struct kmeta_count count, int64_t most)
 {
 	if (c->is_fitted && strlen(name) > (size_t)width)
-		SAY(c, "  %s\n  " NAME_ABOVE "%*s", name, width - 1, "");
+		SAY(c, "  %s\n  %s%*s", name, columns_name_above(c->is_ascii), width - 1, "");
 	else
 		SAY(c, "  %-*s", width, name);
 	SAY(c, " %9lld %11s %4.0f%%", (long long)count.records, size_in_column(c, count.bytes).at,

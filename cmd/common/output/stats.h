@@ -12,6 +12,7 @@ struct stats_text {
 	size_t top;     /* how many topics and brokers to print */
 	size_t width;   /* of the screen, in columns */
 	bool is_fitted; /* no row may be wider */
+	bool is_ascii;  /* for a pager that takes bytes for columns */
 	unsigned flags; /* KMETA_SHOW_ */
 };
 

@@ -76,11 +76,11 @@ void common_prepare_terminal(struct common *c)
 		return;
 	if (!columns_open(&c->out.columns, c->flags & KMETA_SHOW_COLOR))
 		return;
-	c->out.width = is_fitted && text != TEXT_TABLE ? columns_of_terminal() : 0;
-	c->out.has_records = c->out.width && text == TEXT_RECORDS;
-	if (c->out.has_records)
-		c->flags |= SHOW_MARKS;
 	/* "kubectl exec -t" makes a terminal without a size if its own output is redirected. */
 	if (!c->no_pager && !common_is_following(c) && columns_terminal_has_size())
 		pager_choose(&c->out.pager, is_fitted && text == TEXT_TABLE);
+	c->out.width = is_fitted && text != TEXT_TABLE ? output_terminal_width(&c->out) : 0;
+	c->out.has_records = c->out.width && text == TEXT_RECORDS;
+	if (c->out.has_records)
+		c->flags |= SHOW_MARKS;
 }

@@ -340,7 +340,44 @@ said_by() {
 @test "the settings of the user for less and lv are kept" {
 	pager 'cat >paged' 'echo "$LESS $LV" >told'
 	on_terminal 999 10 'LESS=R LV= kmeta-dump --no-fold "$log"'
-	[ "$(cat told)" = "R " ]
+	[ "$(cat told)" = "-R R " ]
+	on_terminal 999 10 'LESS=-i LV=-a kmeta-dump --no-fold "$log"'
+	[ "$(cat told)" = "-R -i -a" ]
+	[ -x "$KMETA_BIN/kmeta-sql" ] || return 0
+	on_terminal 80 24 'LESS=-+S LV= kmeta-sql "$log" "SELECT * FROM partitions LIMIT 2"'
+	[ "$(cat told)" = "-RS -+S " ]
+}
+
+@test "the less of BusyBox gets ASCII, and no row that fills the terminal" {
+	pager 'cat >paged' 'echo "$LESS" >told'
+	tar -xf "$TESTDATA"/names/production-names-*.tar.xz
+	on_terminal 80 5 'kmeta topics node-9990'
+	grep -q '↑' paged
+	grep -q '…' paged
+	[ "$(LC_ALL=C.UTF-8 wc -L <paged)" -ge 80 ]
+	mv bin/less bin/busybox
+	ln -s busybox bin/less
+	for command in 'kmeta topics' 'PAGER="less -N" kmeta topics' 'PAGER=bin/less kmeta-stat' 'kmeta-dump -n 100'; do
+		on_terminal 80 5 "$command node-9990"
+		on_terminal 79 0 "$command --no-pager node-9990"
+		diff paged <(sed 's/…/>/g; s/↑/^/g' <<<"$output")
+	done
+	[ -x "$KMETA_BIN/kmeta-sql" ] || return 0
+	on_terminal 80 5 'kmeta-sql "$log" "SELECT * FROM partitions"'
+	[ "$(cat told)" = FRX ]
+}
+
+@test "the output is printed if the shell cannot start the pager, but not if the pager fails later" {
+	unwrapped 'kmeta-dump --no-fold --limit=30 "$log"' >whole
+	touch not-executable
+	for command in 'no-such-pager --style=plain' './not-executable --style=plain'; do
+		on_terminal 999 10 "PAGER='$command' kmeta-dump --no-fold --limit=30 \"\$log\""
+		[ "$status" -eq 0 ]
+		[ "${lines[1]}" = "kmeta-dump: cannot start the pager '$command'" ]
+		diff whole <(tail -n +3 <<<"$output")
+	done
+	on_terminal 999 10 'PAGER="echo failed; false" kmeta-dump --no-fold --limit=30 "$log"'
+	[ "$output" = failed ]
 }
 
 @test "a pager that cannot be started is reported, and the output is printed" {
@@ -423,6 +460,14 @@ said_by() {
 	on_terminal 999 10 '(cat 00000000000000000000.log; sleep 3) | kmeta-dump -o json - ; echo "status $?" >ended'
 	[ "$(tail -n 1 paged)" = left ]
 	[ "$(cat ended)" = "status 130" ]
+	[ "$(tail -n 1 rest)" = "kmeta: interrupted; the output is incomplete" ]
+}
+
+@test "a signal adds no line to a complete text" {
+	pager 'trap "" INT' 'cat >paged' 'kill -INT $PPID' 'sleep 0.2' 'cat >>paged'
+	on_terminal 999 10 'kmeta-dump -o json "$log"; echo "status $?" >ended'
+	[ "$(cat ended)" = "status 130" ]
+	kmeta-dump -o json "$log" | cmp - paged
 }
 
 @test "no line of progress while the pager runs" {
