@@ -12,4 +12,9 @@
 size_t no_op_lines_repeat(struct kmeta_buffer *out, size_t start, const struct kmeta_batch *batch,
                           const struct no_op *run, size_t count);
 
+/* Does the same for the two lines that kafka-dump-log prints for the batch and its record. */
+size_t no_op_lines_repeat_kafka(struct kmeta_buffer *out, size_t start,
+                                const struct kmeta_batch *batch, const struct no_op *run,
+                                size_t count);
+
 #endif

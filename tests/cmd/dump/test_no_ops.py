@@ -8,7 +8,7 @@ import struct
 
 import pytest
 from kit import made
-from kit.batches import METADATA, TIME, batch, batch_around, record
+from kit.batches import METADATA, TIME, batch, batch_around, record, split
 from kit.commands import environment, kmeta, kmeta_json
 from kit.trials import lots, told
 
@@ -75,6 +75,47 @@ def test_printed_runs_are_the_same_in_any_zone_and_with_threads(tmp_path, zone):
     for options in '-j1', '-j2', '-j3 --json', '-j2 -n 15000', '-j2 --tail=5000', '-j2 --grep=:59.':
         fast, plain = (kmeta('dump', *options.split(), tmp_path / name, env=environment(TZ=zone)).stdout for name in BODIES)
         assert fast.split('\n') == plain.split('\n')
+
+
+def write_run(path, body, first, time, pauses):
+    """A large batch comes first, so that the positions of the run reach the next million."""
+    log = bytearray(batch([made.config(2, 'orders', 'padding', 'x' * 20000)] * 99, offset=first - 99, time=time))
+    for offset, pause in enumerate(pauses, first):
+        time += pause
+        log += batch_around(body, 1, time, offset=offset)
+    path.parent.mkdir(exist_ok=True)
+    path.write_bytes(log)
+    return log
+
+
+def test_the_kafka_format_of_runs_is_that_of_single_no_ops(tmp_path):
+    """The twins differ in their checksums, so those of the runs are compared with the file's."""
+    options = ['', '-j2', '--cluster-metadata-decoder', '--print-data-log', '--deep-iteration', '--skip-record-metadata --print-data-log',
+               '--print-data-log --deep-iteration --max-message-size=100', '--print-data-log --max-bytes=2000000', '-n 700', '--count',
+               '--tail=5', '--reverse', '--fold', '--type=NO_OP']
+    for number, lot in lots(2 * len(options), fewest=5):
+        first = max(99, 10 ** lot.randint(2, 18) - lot.randrange(1500))
+        time = lot.choice([TIME, 0, 10 ** lot.randint(6, 18) - lot.randrange(600_000)])
+        pauses = lot.choices([0, 1, 500, 999_999], [5, 5, 300, 1], k=1500)
+        words = options[number % len(options)].split()
+        words = words if any(word.startswith(('--cluster', '--print', '--deep')) for word in words) else ['-o', 'kafka', *words]
+        logs = {name: write_run(tmp_path / name / 'x.log', body, first, time, pauses) for name, body in BODIES.items()}
+        fast, plain = (kmeta('dump', *words, 'x.log', cwd=tmp_path / name).stdout for name in BODIES)
+        with told(number, [' '.join(words), f'offset {first}, time {time}']):
+            crcs = {each.position: each.crc for each in split(logs['fast'])}
+            expected = re.sub(r'(position: (\d+) .* crc: )\d+', lambda found: f'{found[1]}{crcs[int(found[2])]}', plain)
+            assert fast.split('\n') == expected.split('\n')
+
+
+def test_a_run_has_checksums_of_each_length(tmp_path):
+    """The checksum is linear in the bits of the time, so these times were solved for. Each follows a no-op to copy from."""
+    times = (1099522598116, 1099607867171, 1099708580113, 1099761974313, 1099884996731, 1100689690124, 1100702643875,
+             1100836498525, 1100946099278, 1101401428801)
+    pauses = [pause for before, time in zip((times[0] - 9, *times), times) for pause in (time - before - 2, 1, 1)]
+    log = write_run(tmp_path / 'x.log', NO_OP, 5000, times[0] - 9, pauses)
+    crcs = [str(each.crc) for each in split(log)]
+    assert {len(crc) for crc in crcs} == set(range(1, 11))
+    assert re.findall(r' crc: (\d+) isvalid: true\n\| ', kmeta('dump', '-o', 'kafka', tmp_path / 'x.log').stdout) == crcs
 
 
 @pytest.mark.long
