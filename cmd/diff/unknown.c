@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "core/base/entity_path.h"
+#include "core/log/log_walk.h"
 #include "core/print/json_writer.h"
 #include "diff.h"
 
@@ -35,22 +36,19 @@ static void keep_unknown_record(struct unknown_records *all, const struct kmeta_
 static enum kmeta_status list_unknown_records(struct unknown_records *all, const char *path,
                                               int balance, struct kmeta_finding *why)
 {
-	struct kmeta_source *source = NULL;
-	struct kmeta_batch batch;
-	struct kmeta_record record;
-	enum kmeta_status status = kmeta_source_open(&source, path, NULL, why);
+	struct log_walk w = { .path = path, .stops_at_damage = true };
 
-	while (status == KMETA_OK && (status = kmeta_source_next(source, &batch, why)) == KMETA_OK)
-		for (struct kmeta_cursor cursor = { 0 };
-		     kmeta_batch_next(&batch, &cursor, &record, why) == KMETA_OK;)
-			if (!record.control && record.type >= 0 &&
-			    !kmeta_schema_find(false, record.type, record.version))
-				keep_unknown_record(all, &record, balance);
-	kmeta_source_close(source);
+	while (log_walk_batch(&w))
+		while (log_walk_record(&w))
+			if (!w.record.control && w.record.type >= 0 &&
+			    !kmeta_schema_find(false, w.record.type, w.record.version))
+				keep_unknown_record(all, &w.record, balance);
+	log_walk_close(&w);
+	*why = w.why;
 	why->file = path;
-	return all->list.failed      ? finding_memory(why)
-	       : status == KMETA_END ? KMETA_OK
-	                             : KMETA_FAILED;
+	return all->list.failed        ? finding_memory(why)
+	       : w.status == KMETA_END ? KMETA_OK
+	                               : KMETA_FAILED;
 }
 
 static void put_unknown_json(struct kmeta_buffer *out, const struct unknown_record *r, bool came,

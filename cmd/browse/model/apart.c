@@ -12,6 +12,7 @@
 #include "core/base/buffer.h"
 #include "core/base/file_names.h"
 #include "core/base/port.h"
+#include "core/log/log_walk.h"
 #include "core/log/spool.h"
 
 enum { COPY_CHUNK = 1 << 16 };
@@ -27,21 +28,17 @@ struct begin {
  */
 static bool find_begin(const char *path, struct kmeta_seam *seam, struct begin *begin)
 {
-	struct kmeta_source *source = NULL;
-	struct kmeta_batch batch;
-	struct kmeta_finding ignored; /* reading the parts reports the same damage */
-	enum kmeta_status status = kmeta_source_open(&source, path, NULL, &ignored);
+	struct log_walk w = { .path = path };
 
 	*seam = (struct kmeta_seam){ 0 };
-	while ((status == KMETA_OK || status == KMETA_DAMAGED) &&
-	       (!seam->is_whole || seam->end_offset < 0) && seam->side != KMETA_SIDE_LOG) {
+	while ((!seam->is_whole || seam->end_offset < 0) && seam->side != KMETA_SIDE_LOG &&
+	       log_walk_batch(&w)) {
 		const enum kmeta_side before = seam->side;
 
-		status = kmeta_source_next(source, &batch, &ignored);
-		if (status == KMETA_OK && kmeta_seam_take(seam, &batch) != before)
-			*begin = (struct begin){ batch.position, batch.base_offset };
+		if (kmeta_seam_take(seam, &w.batch) != before)
+			*begin = (struct begin){ w.batch.position, w.batch.base_offset };
 	}
-	kmeta_source_close(source);
+	log_walk_close(&w);
 	return seam->is_whole && seam->end_offset >= 0;
 }
 

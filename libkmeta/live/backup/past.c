@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "core/base/search.h"
+#include "core/log/log_walk.h"
 #include "core/log/logdir.h"
 
 /* ---- reading ---- */
@@ -21,24 +22,21 @@ static enum kmeta_status find_batch(const struct copy *c, const char *name, int6
                                     int64_t position, struct kmeta_batch *batch,
                                     struct kmeta_finding *why)
 {
-	const struct kmeta_source_options options = { .size = sizeof(options), .regular = true };
-	struct kmeta_source *source = NULL;
 	char *path = logdir_join(c->directory, name);
-	enum kmeta_status status = path ? kmeta_source_open(&source, path, &options, why)
-	                                : copy_fault(why, name, "cannot read", ENOMEM);
+	/* The walk skips damage: in what is about to be deleted, that must not keep the disk full. */
+	struct log_walk w = { .path = path, .window.regular = true };
 
-	/* Damage in what is about to be deleted must not keep the disk full. */
-	while (status == KMETA_OK || status == KMETA_DAMAGED) {
-		status = kmeta_source_next(source, batch, why);
-		if (status == KMETA_OK && batch->last_offset >= offset &&
-		    batch->position + batch->size >= position)
-			break;
-	}
-	if (status == KMETA_FAILED)
-		why->file = c->root;
-	kmeta_source_close(source);
+	if (!path)
+		w.status = copy_fault(&w.why, name, "cannot read", ENOMEM);
+	while (log_walk_batch(&w) &&
+	       (w.batch.last_offset < offset || w.batch.position + w.batch.size < position))
+		continue;
+	log_walk_close(&w);
 	free(path);
-	return status;
+	*batch = w.batch;
+	*why = w.why;
+	why->file = c->root;
+	return w.status;
 }
 
 int64_t copy_checkpoint_time(const struct copy *c, const struct copy_file *checkpoint)
