@@ -9,6 +9,7 @@
 #include "cluster/episodes/ledger.h"
 #include "cluster/episodes/roster.h"
 #include "core/base/buffer.h"
+#include "core/base/map.h"
 
 enum { SECOND = 1000, MINUTE = 60 * SECOND };
 
@@ -151,7 +152,7 @@ struct episodes {
 	struct table moved; /* hashes of the partitions that the latest rebalance has moved */
 
 	/* Changes. */
-	struct table families;
+	struct map families;
 	struct pool items;
 	struct waiting_changes topics, acls;
 	struct change *short_lives[MANY_SHORT_LIVES];

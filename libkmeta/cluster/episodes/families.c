@@ -3,7 +3,6 @@
  * families.c: puts similar changes on one line, by the rules of group.h. Unlike in a diff, an item
  * may change several times here, and its last line must show its last change.
  */
-#include <stdlib.h>
 #include <sys/param.h>
 
 #include "cluster/episodes/kinds.h"
@@ -27,7 +26,6 @@ struct family {
 	bool is_mixed; /* the first side has all changes */
 	struct table items;
 	int64_t active_time;
-	char name[];
 };
 
 /* ---- lines ---- */
@@ -117,28 +115,15 @@ static void empty_family(struct episodes *s, struct family *f)
 	f->is_mixed = false;
 }
 
-static bool is_family_named(const void *family, const void *name)
-{
-	return !strcmp(((const struct family *)family)->name, name);
-}
-
 /* A family begins anew after a quiet time. NULL: out of memory. */
 static struct family *family_of_change(struct episodes *s, const struct change *c)
 {
-	const size_t size = strlen(c->family) + 1;
-	const uint64_t hash = table_hash((uintptr_t)s, c->family, size);
-	struct family *f = table_find(&s->families, hash, is_family_named, c->family);
+	struct family *f = map_get(&s->families, bytes_of(c->family), sizeof(*f));
 
 	if (f && kmeta_time_span(f->active_time, c->draft.episode.first_time) >
 	                 (*c->key ? TUNING_WAIT : SHORT_WAIT))
 		empty_family(s, f);
-	if (f || !(f = calloc(1, sizeof(*f) + size)))
-		return f;
-	memcpy(f->name, c->family, size);
-	if (table_add(&s->families, hash, f))
-		return f;
-	free(f);
-	return NULL;
+	return f;
 }
 
 /* Items are told apart by their hash alone: a collision costs at most a line. NULL: out of memory. */
@@ -216,11 +201,9 @@ void families_add(struct episodes *s, struct change *c)
 
 void families_close(struct episodes *s)
 {
-	FOR_EACH_VALUE (struct family, family, &s->families) {
+	FOR_EACH_VALUE (struct family, family, &s->families.table)
 		empty_family(s, family);
-		free(family);
-	}
-	table_release(&s->families);
+	map_release(&s->families);
 }
 
 void families_make_room(struct episodes *s)

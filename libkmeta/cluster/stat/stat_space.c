@@ -86,30 +86,22 @@ void space_end_batch(struct space *s, int64_t bytes)
 	s->weight = 0;
 }
 
-static bool has_topic_name(const void *share, const void *name)
-{
-	return bytes_equal(((const struct topic_share *)share)->topic.name,
-	                   *(const struct kmeta_bytes *)name);
-}
-
 struct share *space_of_topic(struct space *s, const struct kmeta_topic_count *topic)
 {
 	const struct kmeta_bytes name = topic->name;
-	const uint64_t hash = name.data ? table_hash((uintptr_t)s, name.data, name.size) : 0;
-	struct topic_share *found =
-		name.data ? table_find(&s->by_name, hash, has_topic_name, &name) : NULL;
+	struct topic_share *found = name.data ? map_find(&s->by_name, name) : NULL;
 
 	if (found)
 		return &found->share;
-	found = pool_get(&s->pool, sizeof(*found) + name.size);
+	/* A topic without a name has no namesakes, and so needs no key. */
+	found = name.data ? map_get(&s->by_name, name, sizeof(*found))
+	                  : pool_get(&s->by_name.pool, sizeof(*found));
 	if (!found || !ARRAY_RESERVE(s->topics, s->topics_capacity, s->topics_count + 1))
 		return NULL;
 	*found = (struct topic_share){ .topic = *topic };
+	found->topic.name = name.data ? map_key(found) : name;
 	s->topics[s->topics_count++] = found;
-	if (!name.data)
-		return &found->share;
-	found->topic.name.data = memcpy(found + 1, name.data, name.size);
-	return table_add(&s->by_name, hash, found) ? &found->share : NULL;
+	return &found->share;
 }
 
 /* Differs for all types and versions, since not every qsort() is stable. */
@@ -155,6 +147,5 @@ void space_finish(struct space *s)
 void space_release(struct space *s)
 {
 	free(s->topics);
-	table_release(&s->by_name);
-	pool_release(&s->pool);
+	map_release(&s->by_name);
 }

@@ -3,7 +3,7 @@
 #ifndef KMETA_STAT_STAT_SPACE_H
 #define KMETA_STAT_STAT_SPACE_H
 
-#include "core/base/table.h"
+#include "core/base/map.h"
 #include "kmeta/stat.h"
 
 /* Unlike in struct kmeta_stats, the bytes are those in the file: with headers, and compressed. */
@@ -35,8 +35,7 @@ struct space {
 
 	struct share *open_types, *open_topics;
 	int64_t weight; /* of the current batch */
-	struct table by_name;
-	struct pool pool;
+	struct map by_name;
 };
 
 /* Counts a record of the current batch for its type, and returns that. */

@@ -201,7 +201,7 @@ static bool see_deletion(struct look_back *k)
 	struct topic *topic = image_topic(k->seen, fields_bytes(k->fields, "topicId").data);
 
 	byte_set_release(&k->fresh);
-	k->fresh = (struct byte_set){ .seed = k->image->seed };
+	k->fresh = (struct byte_set){ 0 };
 	if (topic && k->seen->counts[KMETA_BROKER] &&
 	    !keep_settings_in(&k->missed,
 	                      image_resource(k->seen, RESOURCE_TOPIC, topic_name(topic))))
@@ -299,7 +299,7 @@ bool old_settings_look_back(struct kmeta_image *image, const char *directory, co
 		                                                        : 0,
 		                             image->moment.end_offset };
 	struct log_walk w = { .path = directory, .window.offsets = &offsets, .release = dialect };
-	struct look_back k = { .image = image, .fresh.seed = image->seed, .fields = &w.fields };
+	struct look_back k = { .image = image, .fields = &w.fields };
 	bool room;
 
 	if (!has_topic_settings(image) && !(image->past.has_base && has_fenced_broker(image)))

@@ -79,10 +79,7 @@ static struct byte_set *uncertain_keys(struct kmeta_image *image, enum kmeta_ent
 
 	if (!r->uncertain)
 		r->uncertain = calloc(KMETA_ENTITY_KINDS, sizeof(*r->uncertain));
-	if (!r->uncertain)
-		return NULL;
-	r->uncertain[kind].seed = image->seed;
-	return &r->uncertain[kind];
+	return r->uncertain ? &r->uncertain[kind] : NULL;
 }
 
 bool partial_copy(struct kmeta_image *to, const struct kmeta_image *from)

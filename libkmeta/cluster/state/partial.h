@@ -75,7 +75,7 @@ bool partial_is_uncertain(const struct kmeta_image *image, enum kmeta_entity_kin
 static inline size_t partial_uncertain_count(const struct kmeta_image *image,
                                              enum kmeta_entity_kind kind)
 {
-	return image->rewound.uncertain ? image->rewound.uncertain[kind].table.count : 0;
+	return image->rewound.uncertain ? byte_set_count(&image->rewound.uncertain[kind]) : 0;
 }
 
 /* ---- for the rules. False: out of memory ---- */

@@ -1,27 +1,47 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* byte_set.h: a set of byte strings. */
+/* byte_set.h: a set of byte strings, as a map without values. */
 #ifndef KMETA_BASE_BYTE_SET_H
 #define KMETA_BASE_BYTE_SET_H
 
-#include "core/base/table.h"
+#include "core/base/map.h"
 
-/* Begin with { 0 }, and set the seed for table_hash(). */
+/* Zeros are an empty set. */
 struct byte_set {
-	struct table table;
-	struct pool pool;
-	uint64_t seed;
+	struct map map;
 	bool failed; /* out of memory */
 };
 
-bool byte_set_has(const struct byte_set *set, struct kmeta_bytes bytes);
+static inline size_t byte_set_count(const struct byte_set *set)
+{
+	return set->map.table.count;
+}
+
+static inline bool byte_set_has(const struct byte_set *set, struct kmeta_bytes bytes)
+{
+	return map_find(&set->map, bytes);
+}
 
 /* Adds a copy, unless the set has it. */
-void byte_set_add(struct byte_set *set, struct kmeta_bytes bytes);
-void byte_set_add_all(struct byte_set *set, const struct byte_set *other);
+static inline void byte_set_add(struct byte_set *set, struct kmeta_bytes bytes)
+{
+	set->failed |= !map_get(&set->map, bytes, 0);
+}
+
+static inline void byte_set_add_all(struct byte_set *set, const struct byte_set *other)
+{
+	FOR_EACH_VALUE (const void, member, &other->map.table)
+		byte_set_add(set, map_key(member));
+}
 
 /* False: the set did not have it. */
-bool byte_set_remove(struct byte_set *set, struct kmeta_bytes bytes);
+static inline bool byte_set_remove(struct byte_set *set, struct kmeta_bytes bytes)
+{
+	return map_remove(&set->map, bytes, 0);
+}
 
-void byte_set_release(struct byte_set *set);
+static inline void byte_set_release(struct byte_set *set)
+{
+	map_release(&set->map);
+}
 
 #endif

@@ -6,8 +6,7 @@
 
 static bool has_map_key(const void *value, const void *key)
 {
-	return bytes_equal(((const struct kmeta_bytes *)value)[-1],
-	                   *(const struct kmeta_bytes *)key);
+	return bytes_equal(map_key(value), *(const struct kmeta_bytes *)key);
 }
 
 void *map_find(const struct map *map, struct kmeta_bytes key)
@@ -35,6 +34,17 @@ void *map_get(struct map *map, struct kmeta_bytes key, size_t size)
 		map->seed = (uintptr_t)entry;
 	return table_add(&map->table, table_hash(map->seed, key.data, key.size), value) ? value
 	                                                                                : NULL;
+}
+
+bool map_remove(struct map *map, struct kmeta_bytes key, size_t size)
+{
+	struct kmeta_bytes *value = map_find(map, key);
+
+	if (!value)
+		return false;
+	table_drop(&map->table, table_hash(map->seed, key.data, key.size), value);
+	pool_put(&map->pool, value - 1, sizeof(*value) + size + key.size);
+	return true;
 }
 
 void map_release(struct map *map)

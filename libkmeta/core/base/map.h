@@ -21,6 +21,15 @@ void *map_find(const struct map *map, struct kmeta_bytes key);
 /* Adds a value of "size" zeros if the map lacks this key. NULL: out of memory. */
 void *map_get(struct map *map, struct kmeta_bytes key, size_t size);
 
+/* Returns the key of a value, which the map owns. */
+static inline struct kmeta_bytes map_key(const void *value)
+{
+	return ((const struct kmeta_bytes *)value)[-1];
+}
+
+/* "size" is that of the value. False: the map lacks this key. */
+bool map_remove(struct map *map, struct kmeta_bytes key, size_t size);
+
 void map_release(struct map *map);
 
 #endif

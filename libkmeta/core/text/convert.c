@@ -308,7 +308,7 @@ static enum kmeta_status keep_topic_name(struct converter *c, const json_t *reco
 	json_t *name = json_object_get(record, "topic"), *id = json_object_get(data, "topicId"),
 	       *topic;
 	struct json_record encoded = { .release = schema_releases_count - 1 };
-	struct batch_writer w = { .batch.base_offset = (int64_t)c->topic_ids.table.count };
+	struct batch_writer w = { .batch.base_offset = (int64_t)byte_set_count(&c->topic_ids) };
 	struct kmeta_buffer out = { 0 };
 	enum kmeta_status status = KMETA_OK;
 

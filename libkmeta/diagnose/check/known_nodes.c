@@ -67,7 +67,6 @@ bool known_nodes_begin(struct known_nodes *k, const struct kmeta_image *image)
 	enum kmeta_status status = KMETA_OK;
 
 	known_nodes_release(k);
-	k->keys.seed = (uint64_t)(uintptr_t)k;
 	for (size_t i = 0; status == KMETA_OK && i < COUNT(nodes); i++)
 		FOR_EACH_ENTITY (node, image, nodes[i], &status, &why)
 			if (!known_nodes_learn(k, node.fields))

@@ -127,7 +127,7 @@ static enum kmeta_status try_transaction(struct start_replay *s, struct site sit
 	frozen_free(frozen);
 	if (!copy)
 		return finding_memory(why);
-	start_rules_begin(&rules, s->stops, ~copy->seed, &s->rules);
+	start_rules_begin(&rules, s->stops, &s->rules);
 	copy->watcher = (struct image_watcher){ .before = start_rules_before, .context = &rules };
 	status = image_try_pending(copy, start_rules_violated, &rules, why);
 	kmeta_image_free(copy);
@@ -201,7 +201,7 @@ void start_replay_begin(struct start_replay *s, struct kmeta_image *image,
 		                    .stops = stops,
 		                    .copy_budget = FIRST_COPY_BUDGET };
 	image->past.notes_old_settings = true;
-	start_rules_begin(&s->rules, stops, image->seed, NULL);
+	start_rules_begin(&s->rules, stops, NULL);
 	start_replay_share(s, NULL, NULL);
 }
 

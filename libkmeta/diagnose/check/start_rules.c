@@ -91,7 +91,7 @@ static const char *isr_index_holds(struct start_rules *s, const struct replay *r
 	for (size_t at = sizeof(int32_t); at < isr.size; at += sizeof(int32_t))
 		if (wire_has((struct kmeta_bytes){ isr.data, at }, isr.data + at, sizeof(int32_t)))
 			byte_set_add(&s->doubled, isr_key(s, r, isr.data + at));
-	return s->doubled.table.count && doubled_member_leaves(s, r, isr)
+	return byte_set_count(&s->doubled) && doubled_member_leaves(s, r, isr)
 	               ? "the change removes a broker that is listed twice in the ISR"
 	               : NULL;
 }
@@ -249,12 +249,10 @@ static const struct {
 
 /* ---- applying them ---- */
 
-void start_rules_begin(struct start_rules *s, struct start_stops *stops, uint64_t seed,
+void start_rules_begin(struct start_rules *s, struct start_stops *stops,
                        const struct start_rules *from)
 {
-	*s = (struct start_rules){
-		.stops = stops, .directories.seed = seed, .acls.seed = seed, .doubled.seed = seed
-	};
+	*s = (struct start_rules){ .stops = stops };
 	if (!from)
 		return;
 	byte_set_add_all(&s->directories, &from->directories);

@@ -21,7 +21,7 @@ struct start_rules {
 };
 
 /* Begins with an empty state, or with a copy of "from". */
-void start_rules_begin(struct start_rules *s, struct start_stops *stops, uint64_t seed,
+void start_rules_begin(struct start_rules *s, struct start_stops *stops,
                        const struct start_rules *from);
 
 /* An image_watch for struct start_rules: judges a record before the image applies it. */
@@ -38,7 +38,7 @@ static inline bool start_rules_may_object(struct start_rules *s, const struct re
 	struct kmeta_bytes isr;
 
 	s->type = r->record->type;
-	if (!r->partition || s->doubled.table.count)
+	if (!r->partition || byte_set_count(&s->doubled))
 		return true;
 	if (!(r->partition->state.given & 1u << PARTITION_ISR))
 		return false;

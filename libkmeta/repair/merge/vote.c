@@ -188,7 +188,7 @@ static void hold_rounds(const struct kmeta_merge *m,
 /* False: out of memory. */
 static bool find_moved(struct kmeta_merge *m)
 {
-	struct byte_set claims = { .seed = (uintptr_t)m };
+	struct byte_set claims = { 0 };
 
 	for (size_t i = 0; i < m->pieces_count; i++)
 		byte_set_add(&claims, CLAIM(&m->pieces[i], m->pieces[i].base.stored));

@@ -279,14 +279,14 @@ static void cure_needless_files(struct plan *p, const struct quorum *q, const st
 			if (cure_of(&q->standings[n], &faults->at[i]) != CURE_FILE ||
 			    is_in_log_of(replaced, path) || byte_set_has(&moved, bytes_of(path)))
 				continue;
-			if (!moved.table.count)
+			if (!byte_set_count(&moved))
 				plan_add(p, DO_CHANGE_FILES, -1, "%s", "");
 			byte_set_add(&moved, bytes_of(path));
 			move_file_aside(p, q, n, path);
 			has_starts |= !strcmp(port_basename(path), LOG_STARTS_FILE);
 		}
 	}
-	if (moved.table.count)
+	if (byte_set_count(&moved))
 		buffer_format(&plan_last(p)->text, "%s%s",
 		              p->changes_count > before + 1
 		                      ? "move the following files aside (Kafka does not need them)"

@@ -54,7 +54,7 @@ static int known_id_order(const void *a, const void *b)
 
 void recovery_list_known_topics(const struct recovery *s, struct kmeta_buffer *ids)
 {
-	struct known_topics k = { .seen.seed = s->state->seed, .ids = ids };
+	struct known_topics k = { .ids = ids };
 	size_t count;
 	const struct topic **topics = walk_topics(s->state, &count);
 
