@@ -13,7 +13,7 @@ static void hide_under_help(struct screen *s)
 {
 	s->kind_before_help = s->kind;
 	s->below_help = (struct hidden_view){ s->focus, s->zoomed, task_awaited(s->model),
-		                              moment_of_cursor(s->model) };
+		                              screen_moment(s) };
 }
 
 static void return_from_help(struct screen *s)
@@ -25,7 +25,7 @@ static void return_from_help(struct screen *s)
 	s->zoomed = below->zoomed;
 	if (below->task)
 		below->task->is_parked = false;
-	s->model->moved |= !moment_is_same(below->moment, moment_of_cursor(s->model));
+	s->model->moved |= !moment_is_same(below->moment, screen_moment(s));
 }
 
 /* The task of a hidden view goes on, until another view needs it. These views never do. */
@@ -39,7 +39,7 @@ static void park_tasks(struct screen *s)
 	struct model *m = s->model;
 
 	if (!m->task.is_parked)
-		s->parked = (struct parked_view){ m->moved ? VIEWS : s->kind, moment_of_cursor(m),
+		s->parked = (struct parked_view){ m->moved ? VIEWS : s->kind, screen_moment(s),
 			                          model_stamp(m) };
 	m->task.is_parked = m->events.is_parked = true;
 }
@@ -50,7 +50,7 @@ static bool is_parked_view(const struct screen *s)
 	const struct wish *w = &s->wish;
 
 	return job_is_running(&s->model->task.job) && s->kind == s->parked.kind &&
-	       moment_is_same(s->parked.moment, moment_of_cursor(s->model)) &&
+	       moment_is_same(s->parked.moment, screen_moment(s)) &&
 	       model_has_stamp(s->model, s->parked.stamp) && !w->path && !w->to && !w->input &&
 	       (s->kind != VIEW_TABLE ||
 	        (w->table == table_of(s)->kind && !(w->terms && *w->terms)));

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* header.c: the first row: the verdict on all inputs, and the counts at the cursor. */
+/* header.c: the first row: the verdict on all inputs, and the counts after the cursor's batch. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -163,6 +163,12 @@ static bool take_wrap(struct session *session, const char *text)
 	return !*text;
 }
 
+static bool take_exact(struct session *session, const char *text)
+{
+	session->is_exact = true;
+	return !*text;
+}
+
 /* The address of the log is only for people to read. */
 static bool take_address(struct session *session, const char *text)
 {
@@ -177,7 +183,7 @@ static const struct {
 	{ "log", take_address },   { "at", take_place },    { "mark", take_mark },
 	{ "filter", take_filter }, { "table", take_look },  { "view", take_view },
 	{ "of", take_kind },       { "terms", take_terms }, { "path", take_path },
-	{ "zoomed", take_zoom },   { "wraps", take_wrap },
+	{ "zoomed", take_zoom },   { "wraps", take_wrap },  { "exact", take_exact },
 };
 
 static bool take_session_line(struct session *session, const char *line)

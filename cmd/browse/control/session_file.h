@@ -33,6 +33,7 @@ struct session {
 	enum view_kind view; /* VIEW_LOG: none */
 	struct wish wish;
 	bool zoomed, wraps;
+	bool is_exact; /* the cursor is at a point inside a batch */
 	struct kept_look looks[KMETA_ENTITY_KINDS];
 	size_t looks_count;
 };

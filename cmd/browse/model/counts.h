@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* counts.h: counts what is wrong in the state at the cursor, and notes what its record replaced, in the background. */
+/* counts.h: counts what is wrong at the end of the cursor's batch, and notes what its record replaced, in the background. */
 #ifndef BROWSE_MODEL_COUNTS_H
 #define BROWSE_MODEL_COUNTS_H
 
@@ -11,8 +11,13 @@ struct counted {
 	size_t topics, partitions, leaderless, under_replicated, brokers;
 	int64_t complete_from; /* if the state is partial; otherwise 0 */
 	char down[32];         /* "broker 19", "5 brokers", or empty */
-	char replaced[400];    /* the first entity that the record changed or removed, or empty */
-	size_t replaced_count;
+};
+
+/* What a record changed or removed. */
+struct replaced {
+	bool is_known;
+	char first[400]; /* of these entities */
+	size_t count;
 };
 
 struct counts {
@@ -22,18 +27,24 @@ struct counts {
 	/* The job's own while it runs. */
 	struct job job;
 	struct kmeta_pages *pages;
-	struct moment moment;
+	struct kmeta_image *image;
+	bool has_to_count, has_to_note;
+	struct moment counted_at;
+	struct counted made;
+	struct moment noted_at;
 	int64_t watched; /* see moment_watched() */
 	unsigned flags;  /* KMETA_SHOW_ */
-	struct kmeta_image *image;
-	struct counted made;
+	struct replaced replaced;
 };
 
-/* Takes the result of the job, and begins another if the cursor has moved. True if one ran. */
-bool counts_tick(struct model *m, bool wait);
+/*
+ * Takes the result of the job, and begins another if the cursor has left its batch or, with
+ * "wants_replaced", its record. True if a job ran.
+ */
+bool counts_tick(struct model *m, bool wants_replaced, bool wait);
 
-/* Returns the result for the cursor as it is now, or NULL if that is not known yet. */
-const struct counted *counts_at_cursor(const struct model *m);
+/* Returns what the record under the cursor replaced, or NULL if that is not known yet. */
+const struct replaced *counts_replaced(const struct model *m);
 
 /* Stops the job, and drops all. */
 void counts_forget(struct counts *counts);

@@ -6,7 +6,7 @@
 
 #include "model.h"
 
-enum { SCREENS_LIMIT = 1000 };
+enum { SCREENS_LIMIT = 1000, BATCHES_LIMIT = 10000 };
 
 bool cursor_line(struct model *m, struct line *line)
 {
@@ -44,6 +44,21 @@ void cursor_take(struct model *m, const struct line *line)
 	log->offset = line->damage ? line->damage->offset : line->row->record.offset;
 	log->end_offset = log->pin ? log->end_offset : end_of_line(line);
 	log->timestamp = line->damage ? -1 : line->row->record.timestamp;
+	log->batch = rows_last_batch(m->rows, line);
+}
+
+bool cursor_is_inside_batch(const struct model *m)
+{
+	const struct cursor *cursor = &m->cursor;
+
+	return cursor->there && !m->is_checkpoint && cursor->batch.first < cursor->end_offset &&
+	       cursor->end_offset <= cursor->batch.last;
+}
+
+int64_t cursor_batch_end(const struct model *m)
+{
+	return cursor_is_inside_batch(m) && !m->cursor.pin ? m->cursor.batch.last + 1
+	                                                   : m->cursor.end_offset;
 }
 
 static void cursor_find(struct model *m, enum found found, const struct line *line)
@@ -356,6 +371,21 @@ bool cursor_is_at_end(struct model *m)
 	return !index_is_coming(m->index) && index_last_offset(m->index) < m->cursor.end_offset;
 }
 
+bool cursor_batch_is_at_end(struct model *m)
+{
+	const struct kmeta_place behind = { m->cursor.place.file, m->cursor.place.position,
+		                            INT32_MAX };
+	const int64_t end = cursor_batch_end(m);
+	struct line line;
+
+	if (end == m->cursor.end_offset)
+		return cursor_is_at_end(m);
+	/* A fold begins in an earlier batch than it ends in. */
+	if (!m->filter.terms && m->cursor.offset >= m->cursor.batch.first)
+		return rows_next(m->rows, behind, &line) == ROW_NONE;
+	return !index_is_coming(m->index) && index_last_offset(m->index) < end;
+}
+
 static void go_to_end(struct model *m, bool is_by_growth)
 {
 	cursor_jump(m, (struct aim){ .reach = reach_end,
@@ -369,7 +399,8 @@ void cursor_follow_growth(struct model *m)
 	go_to_end(m, true);
 }
 
-static void move_lines(struct model *m, bool down, int64_t count)
+/* With "by_batch", only the steps into another batch count. */
+static void move_lines(struct model *m, bool down, int64_t count, bool by_batch)
 {
 	struct line line;
 	enum found found = ROW_FOUND;
@@ -377,10 +408,14 @@ static void move_lines(struct model *m, bool down, int64_t count)
 	m->follow.is_paused = true;
 	m->cursor.pin = PIN_NONE;
 	cursor_refresh(m);
-	for (int64_t i = 0; i < count && found == ROW_FOUND; i++) {
+	while (count > 0 && found == ROW_FOUND) {
+		const struct kmeta_range batch = m->cursor.batch;
+
 		found = cursor_step(m, down, &line);
 		if (found == ROW_FOUND)
 			cursor_take(m, &line);
+		count -= !by_batch || m->cursor.is_damage || m->cursor.batch.first != batch.first ||
+		         m->cursor.batch.last != batch.last;
 	}
 	m->cursor.chosen = m->cursor.place;
 	if (found == ROW_UNKNOWN)
@@ -400,7 +435,14 @@ static void move_screens(struct model *m, bool down, int64_t lines)
 			break;
 		m->cursor.top = line.place;
 	}
-	move_lines(m, down, lines);
+	move_lines(m, down, lines, false);
+}
+
+void cursor_move_batches(struct model *m, bool down, int64_t count)
+{
+	cursor_give_up(m);
+	move_lines(m, down, MIN(count, BATCHES_LIMIT), true);
+	m->moved = true;
 }
 
 void cursor_move(struct model *m, enum motion motion, int64_t count)
@@ -415,7 +457,7 @@ void cursor_move(struct model *m, enum motion motion, int64_t count)
 	switch (motion) {
 	case LINE_DOWN:
 	case LINE_UP:
-		move_lines(m, motion == LINE_DOWN, count);
+		move_lines(m, motion == LINE_DOWN, count, false);
 		break;
 	case HALF_DOWN:
 	case HALF_UP:

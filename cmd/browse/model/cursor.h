@@ -49,6 +49,7 @@ struct cursor {
 	bool is_damage;
 	int64_t offset, end_offset; /* of its record, and of the state after it; -1: unknown */
 	int64_t timestamp;          /* -1: unknown */
+	struct kmeta_range batch;   /* the offsets of the batch in which its line ends */
 	enum pin pin;
 	int64_t pinned_time; /* of that point, which may be days into a fold; -1: it has none */
 	bool has_jumped;     /* the next drawing puts its line in the middle */
@@ -103,6 +104,9 @@ void cursor_move(struct model *m, enum motion motion, int64_t count);
 void cursor_go(struct model *m, struct kmeta_place place);
 void cursor_go_offset(struct model *m, int64_t offset);
 
+/* Goes to the nearest line of the next or previous batch, so many times. */
+void cursor_move_batches(struct model *m, bool down, int64_t count);
+
 /* Return the cursor's place, and go back to it, even if the files were replaced since. */
 struct spot cursor_spot(const struct model *m);
 void cursor_go_spot(struct model *m, const struct spot *spot);
@@ -146,6 +150,15 @@ bool cursor_is_last(struct model *m);
 
 /* True if no record follows the cursor, not even one that the filter hides. */
 bool cursor_is_at_end(struct model *m);
+
+/* True if the state at the cursor has only a part of a batch, so that the cluster never had it. */
+bool cursor_is_inside_batch(const struct model *m);
+
+/* Returns the end offset of the cursor's batch, or that of a pinned state. */
+int64_t cursor_batch_end(const struct model *m);
+
+/* As cursor_is_at_end(), for the state at cursor_batch_end(). */
+bool cursor_batch_is_at_end(struct model *m);
 
 /* True if the line at a place is selected. */
 bool cursor_selects(const struct cursor *cursor, struct kmeta_place place);

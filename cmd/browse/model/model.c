@@ -104,7 +104,8 @@ static void settle_growth(struct model *m)
 		return;
 	}
 	cursor_refresh(m);
-	if (before.there && !before.is_damage && m->cursor.offset == before.offset)
+	if (before.there && !before.is_damage && m->cursor.offset == before.offset &&
+	    (!cursor_is_inside_batch(m) || m->cursor.batch.last == before.batch.last))
 		m->moved = had_moved;
 }
 

@@ -55,6 +55,13 @@ struct moment moment_of_cursor(const struct model *m)
 	                        : moment_of_offset(m->cursor.end_offset);
 }
 
+struct moment moment_of_batch(const struct model *m)
+{
+	const int64_t end = cursor_batch_end(m);
+
+	return end == m->cursor.end_offset ? moment_of_cursor(m) : moment_of_offset(end);
+}
+
 int64_t moment_watched(const struct model *m)
 {
 	return !m->cursor.is_damage && m->cursor.offset == m->cursor.end_offset - 1

@@ -23,6 +23,9 @@ struct moment moment_of_cursor(const struct model *m);
 struct moment moment_of_offset(int64_t end_offset);
 struct moment moment_of_snapshot(const struct model *m, int64_t end_offset);
 
+/* Returns the moment at the end of the cursor's batch, which Kafka applies whole. A point stays exact. */
+struct moment moment_of_batch(const struct model *m);
+
 /*
  * Returns the offset of the record whose changes lead to the cursor's state. INT64_MAX: the cursor is
  * not on that record, as on a run of no-ops.

@@ -46,7 +46,7 @@ struct rows {
 	struct kept kept;
 	struct slot slots[SLOTS];
 	bool is_for_screen;
-	struct kmeta_page aside; /* for row_pages_time() */
+	struct kmeta_page aside; /* for row_pages_aside() */
 	uint64_t stamp;
 	struct {
 		struct slot *slot; /* NULL: none yet */
@@ -85,8 +85,8 @@ bool row_pages_has(const struct rows *rows, size_t file);
 /* Returns the page that begins at a position, from memory or the file, or NULL. */
 struct slot *row_pages_read(struct rows *rows, size_t file, int64_t begin, int64_t end);
 
-/* Returns the time of a row, or -1. It replaces no page, so lines stay valid. */
-int64_t row_pages_time(struct rows *rows, const struct kmeta_stretch *stretch, size_t row);
+/* Returns the page of a stretch until the next call, or NULL. It replaces no page, so lines stay valid. */
+const struct kmeta_page *row_pages_aside(struct rows *rows, const struct kmeta_stretch *stretch);
 
 /* Returns the page that holds a place. UNKNOWN: it cannot be filtered yet. */
 enum found row_pages_at(struct rows *rows, struct kmeta_place place, struct slot **slot);

@@ -162,16 +162,48 @@ static void count_no_ops(struct rows *rows, const struct slot *slot, struct line
 	line->certain &= !coming;
 }
 
+/* Finds the last record of a line, and its batch. NULL: the page cannot be read. */
+static const struct kmeta_row *last_row_of(struct rows *rows, const struct line *line,
+                                           const struct kmeta_batch **batch)
+{
+	const struct kmeta_row *last;
+	const struct kmeta_page *page;
+	struct kmeta_stretch stretch;
+
+	if (!line->last_stretch) {
+		last = line->row + (line->no_ops ? line->no_ops - 1 : 0);
+		*batch = line->batch + (last->batch - line->row->batch);
+		return last;
+	}
+	if (!kmeta_timeline_stretch(rows->index->timeline, line->last_stretch, &stretch))
+		return NULL;
+	page = row_pages_aside(rows, &stretch);
+	if (!page || (size_t)(line->last_offset - stretch.first_offset) >= page->rows_count)
+		return NULL;
+	last = &page->rows[line->last_offset - stretch.first_offset];
+	if (last->damage >= 0)
+		return NULL;
+	*batch = &page->batches[last->batch];
+	return last;
+}
+
 int64_t rows_last_time(struct rows *rows, const struct line *fold)
 {
-	struct kmeta_stretch page;
+	const struct kmeta_batch *batch;
+	const struct kmeta_row *last = last_row_of(rows, fold, &batch);
 
-	if (!fold->last_stretch)
-		return fold->row[fold->no_ops - 1].record.timestamp;
-	return kmeta_timeline_stretch(rows->index->timeline, fold->last_stretch, &page)
-	               ? row_pages_time(rows, &page,
-	                                (size_t)(fold->last_offset - page.first_offset))
-	               : -1;
+	return last ? last->record.timestamp : -1;
+}
+
+struct kmeta_range rows_last_batch(struct rows *rows, const struct line *line)
+{
+	const struct kmeta_batch *batch;
+
+	if (line->damage || !last_row_of(rows, line, &batch) || batch->base_offset < 0 ||
+	    batch->base_offset > line->last_offset || batch->last_offset < line->last_offset ||
+	    batch->last_offset == INT64_MAX || batch->last_offset_delta >= batch->count)
+		return (struct kmeta_range){ line->last_offset, line->last_offset };
+	return (struct kmeta_range){ batch->base_offset, batch->last_offset };
 }
 
 /* Missing offsets are like damage before a batch. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* effect_view.c: a topic's settings in effect, and who may use it, at the log's cursor. */
+/* effect_view.c: a topic's settings in effect, and who may use it, at the end of the cursor's batch. */
 #include <stdlib.h>
 
 #include "cluster/effect/effect.h"
@@ -195,17 +195,17 @@ static void close_access_view(struct screen *s)
 }
 
 static const struct binding effect_keys[] = {
-	{ 'J', "J K", "step to the next or previous record", log_step, FORWARD, "next-record" },
+	{ 'J', "J K", "step to the next or previous batch", log_step, FORWARD, "next-record" },
 	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },
 };
 
 #define EFFECT_VIEW                                                                \
-	.hint = "J K next, previous record  / search  Esc back",                   \
+	.hint = "J K next, previous batch  / search  Esc back",                    \
 	STATE_WITH_OUTLINE(struct effect_state),                                   \
 	.bindings = { effect_keys, sizeof(effect_keys) / sizeof(effect_keys[0]) }, \
 	.log_share = 20, .open = effect_open, .follow = effect_follow,             \
 	.draw = screen_draw_outline, .keep = effect_keep, .name = effect_name,     \
-	.is_of_one_entity = true
+	.is_of_one_entity = true, .shows_batch_end = true
 
 const struct view settings_view = { EFFECT_VIEW, .title = "configs in effect",
 	                            .close = close_settings_view };

@@ -553,15 +553,14 @@ static void draw_note(struct screen *s, struct area *area, const char *text, uns
 /* The notes are outside of the tree, so that no line moves when the state becomes known. */
 static void draw_notes(struct screen *s, struct area *area)
 {
-	const struct counted *counted = counts_at_cursor(s->model);
+	const struct replaced *replaced = counts_replaced(s->model);
 	const struct kmeta_buffer *hidden = &record_of(s)->hidden;
 	struct kmeta_buffer text = { 0 };
 
-	if (counted && counted->replaced_count) {
-		if (counted->replaced_count > 1)
-			buffer_format(&text,
-			              "1 of %zu changes (s lists them): ", counted->replaced_count);
-		buffer_text(&text, counted->replaced);
+	if (replaced && replaced->count) {
+		if (replaced->count > 1)
+			buffer_format(&text, "1 of %zu changes (s lists them): ", replaced->count);
+		buffer_text(&text, replaced->first);
 		draw_note(s, area, buffer_string(&text), YELLOW);
 	}
 	if (hidden->size && memchr(hidden->at, 1, hidden->size))

@@ -55,7 +55,7 @@ static inline struct state_state *state_of(const struct screen *s)
 
 /* ---- for other views, which share the state at the log's cursor ---- */
 
-/* Requests the state at the log's cursor. Returns false if there is none. */
+/* Requests the state that the open view shows. Returns false if there is none. */
 bool state_want(struct screen *s);
 
 /* In a task: loads that state if necessary. Returns false if it is unknown, or not loaded yet. */

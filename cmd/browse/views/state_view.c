@@ -138,12 +138,17 @@ static void state_refresh(struct screen *s)
 
 bool state_want(struct screen *s)
 {
-	if (!moment_exists(s->model) || moment_of_cursor(s->model).point.value < 0)
+	struct state_state *state = state_of(s);
+	const struct moment moment = screen_moment(s);
+	const int64_t end = screen_end_offset(s);
+
+	if (!moment_exists(s->model) || moment.point.value < 0)
 		return false;
 	task_stop(s->model);
-	state_of(s)->is_shown &= moment_is_same(state_of(s)->wanted, moment_of_cursor(s->model));
-	state_of(s)->wanted = moment_of_cursor(s->model);
-	state_of(s)->watched = moment_watched(s->model);
+	state->is_shown &= moment_is_same(state->wanted, moment);
+	state->wanted = moment;
+	/* The tree may take this state over on the batch's last record, and then lists its changes. */
+	state->watched = end == s->model->cursor.end_offset ? moment_watched(s->model) : end - 1;
 	return true;
 }
 

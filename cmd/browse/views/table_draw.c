@@ -417,7 +417,8 @@ static void say_why_empty(struct screen *s, struct area area)
 	const struct table_state *v = table_of(s);
 
 	if (!kmeta_list_count(v->table.list) && !s->model->is_checkpoint &&
-	    s->model->cursor.there && !cursor_is_last(s->model))
+	    s->model->cursor.there && !cursor_is_last(s->model) &&
+	    !cursor_batch_is_at_end(s->model))
 		grid_format(&s->grid, area, 0, STYLE_BOLD,
 		            "no rows yet at offset %lld; type :100%% to go to the end",
 		            (long long)s->model->cursor.offset);

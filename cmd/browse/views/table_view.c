@@ -260,6 +260,7 @@ static bool table_choice(struct screen *s, struct choice *choice)
 
 static void open_entity(struct screen *s)
 {
+	const int64_t end = screen_end_offset(s);
 	struct choice choice;
 
 	if (!table_of(s)->ready && !job_is_running(&s->model->task.job)) {
@@ -270,8 +271,12 @@ static void open_entity(struct screen *s)
 		jump_to_partitions(s);
 		return;
 	}
-	if (have_table(s) && table_choice(s, &choice))
-		way_open_path(s, VIEW_STATE, choice_into_path(&choice));
+	if (!have_table(s) || !table_choice(s, &choice))
+		return;
+	way_open_path(s, VIEW_STATE, choice_into_path(&choice));
+	/* The tree shows a single record's state, and a later record may create the entity. */
+	if (end != s->model->cursor.end_offset)
+		cursor_go_offset(s->model, end - 1);
 }
 
 static void choose_column(struct screen *s, bool right)
@@ -393,7 +398,7 @@ static const struct binding table_keys[] = {
 	  "add-column" },
 	{ '&', "&", "filter rows: leader=none rf<3 topic~svc isr<replicas", ask_in_table, '&',
 	  "filter" },
-	{ 'J', "J K", "show the table at the next/previous record", log_step, FORWARD,
+	{ 'J', "J K", "show the table at the next/previous batch", log_step, FORWARD,
 	  "next-record" },
 	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },
 };
@@ -548,6 +553,7 @@ const struct view table_view = {
 	.state_size = sizeof(struct table_state),
 	.bindings = { table_keys, sizeof(table_keys) / sizeof(table_keys[0]) },
 	.log_share = 20,
+	.shows_batch_end = true,
 	.open = table_view_open,
 	.follow = table_follow,
 	.draw = table_draw,

@@ -26,7 +26,7 @@ struct table_slot {
 
 struct table_state {
 	struct entity_table table; /* the task's own while it runs */
-	bool ready;                /* it is the table of "kind" at the log's cursor */
+	bool ready;                /* it is the table of "kind" at the end of the cursor's batch */
 	unsigned long number;      /* of the table's state */
 
 	enum kmeta_entity_kind kind;

@@ -106,7 +106,7 @@ struct hidden_view {
 	enum focus focus;
 	bool zoomed;
 	struct task *task;    /* that it waits for; may be NULL */
-	struct moment moment; /* of the cursor */
+	struct moment moment; /* that it shows */
 };
 
 /* The view that the parked task belongs to, and what it loads. */
@@ -146,6 +146,7 @@ struct screen {
 
 	struct {            /* the record that changed an entity last */
 		char *path; /* of the entity */
+		int64_t before;
 		enum kmeta_status found;
 		struct kmeta_step step;
 	} sought;
@@ -215,6 +216,9 @@ struct view {
 	/* True if a wide screen shows the view next to the log, not below it. */
 	bool is_beside;
 
+	/* True if it shows the state at the end of the cursor's batch, not that after its record. */
+	bool shows_batch_end;
+
 	/* True if only "name" says what its lines are about. */
 	bool is_of_one_entity;
 
@@ -238,6 +242,20 @@ struct view {
 static inline const struct view *screen_view(const struct screen *s)
 {
 	return s->views[s->kind];
+}
+
+/* Returns the moment of the state that the open view shows. */
+static inline struct moment screen_moment(const struct screen *s)
+{
+	return screen_view(s)->shows_batch_end ? moment_of_batch(s->model)
+	                                       : moment_of_cursor(s->model);
+}
+
+/* Returns the end offset of that state in the log. */
+static inline int64_t screen_end_offset(const struct screen *s)
+{
+	return screen_view(s)->shows_batch_end ? cursor_batch_end(s->model)
+	                                       : s->model->cursor.end_offset;
 }
 
 /* True if the open view lacks what was added to the log, and is not being loaded. */
@@ -295,7 +313,7 @@ static inline bool screen_progress(void *context, int64_t done, int64_t total)
 	return job_goes_on(&s->model->task.job, done, total);
 }
 
-/* Moves the cursor of the log while another view has the focus. */
+/* Moves the cursor of the log to the next or previous state of the view that has the focus. */
 void log_step(struct screen *s);
 
 extern const struct view log_view, record_view, state_view, table_view, history_view, diff_view,

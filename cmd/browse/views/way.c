@@ -263,9 +263,8 @@ static void change_work(struct job *job, void *context)
 	struct model *m = s->model;
 
 	(void)job;
-	/* Include the record under the cursor, since the state is that after it. */
 	s->sought.found =
-		kmeta_timeline_next_change(m->index->timeline, s->sought.path, m->cursor.end_offset,
+		kmeta_timeline_next_change(m->index->timeline, s->sought.path, s->sought.before,
 	                                   true, screen_progress, s, &s->sought.step, &m->task.why);
 }
 
@@ -295,5 +294,6 @@ void jump_to_change(struct screen *s)
 		return;
 	task_stop(s->model);
 	string_replace(&s->sought.path, choice_into_path(&choice));
+	s->sought.before = screen_end_offset(s);
 	task_begin(s->model, "finding the last change", change_work, change_done, s);
 }

@@ -196,7 +196,9 @@ refused() {
 
 @test "a session that the first release saved is loaded whole" {
 	install -D -m 600 "$project/tests/promises/stored/browser" state/kmeta/sessions/it
-	press ':20<Enter>ma:1016<Enter>:partitions leader=none<Enter><Right><Right>>' 100x30
+	press ':20<Enter>ma:1016<Enter>:partitions leader=none<Enter><Right><Right>>j' 100x30
+	# At the end of the batch, the saved partition is in the second row.
+	shows ' row 2 of 142 '
 	cat <<<"$output" >before
 	press ':session load it<Enter>' 100x30
 	answers 'session loaded'

@@ -14,9 +14,9 @@ rows() {
 @test "the tables of a log" {
 	long_test
 	for table in topics partitions brokers controllers voters configs acls quotas features scram tokens producer-ids; do
-		screen "table-$table" ":900<Enter>:$table<Enter>" 80x24
+		screen "table-$table" ":@901<Enter>:$table<Enter>" 80x24
 	done
-	screen table-wide ':900<Enter>:partitions<Enter>' 250x40
+	screen table-wide ':@901<Enter>:partitions<Enter>' 250x40
 }
 
 @test "a table has every entity that kmeta-image has" {
@@ -42,7 +42,7 @@ rows() {
 }
 
 @test "the headline has the counts of kmeta-image" {
-	press ':900<Enter>:partitions<Enter>' 120x24
+	press ':@901<Enter>:partitions<Enter>' 120x24
 	for what in leaderless under-replicated; do
 		count=$("$KMETA_BIN/kmeta-image" "--$what" "$node@901" | grep -c '^topics/')
 		shows "^topics .*  $what $count  "
@@ -62,7 +62,7 @@ rows() {
 
 # chosen TERMS: prints how many partitions match at offset 900
 chosen() {
-	press ":900<Enter>:partitions $1<Enter>" 200x24
+	press ":@901<Enter>:partitions $1<Enter>" 200x24
 	sed -nE 's/^([0-9]+) of 142 rows .*/\1/p' <<<"$output"
 }
 
@@ -90,11 +90,11 @@ chosen() {
 	[ "$(chosen topic!~bulk)" = "$(grep -vc ulk all)" ]
 	[ "$(chosen bulk)" = "$(grep -c ulk all)" ]
 	[ "$(chosen 'topic~bulk partition=0 isr<lt>replicas')" = "$(awk '/^bulk/ && $2 == 0 && $4 < $5' all | wc -l)" ]
-	press ':900<Enter>:partitions topic=no-such<Enter>'
+	press ':@901<Enter>:partitions topic=no-such<Enter>'
 	shows '^0 of 142 rows '
 	shows '^no rows match the filter$'
 	# Empty input shows all rows again.
-	press ':900<Enter>:partitions leader=none<Enter>&<Enter>'
+	press ':@901<Enter>:partitions leader=none<Enter>&<Enter>'
 	shows '^topics 43 '
 	shows '^── partitions ─'
 }
@@ -102,15 +102,15 @@ chosen() {
 @test "the name of a column with problems chooses the rows that have the problem" {
 	long_test
 	for term in leaderless:leaderless=yes under-replicated:missing'>'0 'offline topic~orders:offline!=none topic~orders'; do
-		press ":1000<Enter>:partitions ${term%%:*}<Enter>" 120x200
+		press ":@1001<Enter>:partitions ${term%%:*}<Enter>" 120x200
 		sed '/^── /d;/[0-9] rows/d' <<<"$output" >short
 		[ "$(rows)" -gt 0 ]
-		press ":1000<Enter>:partitions ${term#*:}<Enter>" 120x200
+		press ":@1001<Enter>:partitions ${term#*:}<Enter>" 120x200
 		diff short <(sed '/^── /d;/[0-9] rows/d' <<<"$output")
 	done
 	press ':1017<Enter>:brokers fenced<Enter>'
 	shows '^1 of 2 rows '
-	press ':1000<Enter>:topics leaderless<Enter>'
+	press ':@1001<Enter>:topics leaderless<Enter>'
 	shows '^6 of 43 rows '
 }
 
@@ -120,19 +120,19 @@ chosen() {
 }
 
 @test "an impossible term is reported, and changes nothing" {
-	press ':900<Enter>:topics<Enter>&leader=3<Enter>' 140x24
+	press ':@901<Enter>:topics<Enter>&leader=3<Enter>' 140x24
 	shows "^unknown column 'leader'; expected topic, partitions, rf, "
 	shows '^── topics ─'
-	press ':900<Enter>:topics<Enter>&rf<lt>many<Enter>'
+	press ':@901<Enter>:topics<Enter>&rf<lt>many<Enter>'
 	answers "invalid operand 'many' for rf: expected a number or a column"
-	press ':900<Enter>:partitions leader=<Enter>'
+	press ':@901<Enter>:partitions leader=<Enter>'
 	answers 'leader needs a value'
-	press ':900<Enter>:topics<Enter>&rf==2<Enter>'
+	press ':@901<Enter>:topics<Enter>&rf==2<Enter>'
 	answers "invalid term 'rf==2': use a single ="
-	press ':900<Enter>:topics nothing=1<Enter>' 140x24
+	press ':@901<Enter>:topics nothing=1<Enter>' 140x24
 	shows '^── topics ─'
 	shows "^unknown column 'nothing'; expected topic, partitions, rf, "
-	press ':900<Enter>:topics<Enter>+nothing<Enter>' 140x24
+	press ':@901<Enter>:topics<Enter>+nothing<Enter>' 140x24
 	shows "^unknown column 'nothing'; expected topic, partitions, rf, "
 }
 
@@ -143,75 +143,75 @@ column() {
 
 @test "sorting by numbers, lists and text, in both directions; equal rows keep their order" {
 	long_test
-	press ':900<Enter>:partitions<Enter><Right><lt>z' 200x160
+	press ':@901<Enter>:partitions<Enter><Right><lt>z' 200x160
 	column 2 | sort -n -c
 	[ "$(column 2 | sort -u | wc -l)" -gt 3 ]
 	# Rows with the same number are sorted by name.
 	[ "$(column 1 | head -n 5)" = "$(column 1 | head -n 5 | sort)" ]
-	press ':900<Enter>:partitions<Enter><Right>>z' 200x160
+	press ':@901<Enter>:partitions<Enter><Right>>z' 200x160
 	column 2 | sort -rn -c
-	press ':900<Enter>:partitions<Enter><Right><lt>rz' 200x160
+	press ':@901<Enter>:partitions<Enter><Right><lt>rz' 200x160
 	column 2 | sort -rn -c
 	# Sorted by leader, and then by partition.
-	press ':900<Enter>:partitions<Enter><Right><lt><Right><lt>z' 200x160
+	press ':@901<Enter>:partitions<Enter><Right><lt><Right><lt>z' 200x160
 	column 3 | sed 's/none/-1/' | paste - <(column 2) | sort -c -k1,1n -k2,2n
 	# Lists are sorted by their length.
-	press ':900<Enter>:partitions<Enter>3<Right>>z' 200x160
+	press ':@901<Enter>:partitions<Enter>3<Right>>z' 200x160
 	column 4 | awk -F, '{ print $0 == "-" ? 0 : NF }' | sort -rn -c
-	press ':900<Enter>:configs<Enter>2<Right><lt>z' 200x160
+	press ':@901<Enter>:configs<Enter>2<Right><lt>z' 200x160
 	column 3 | LC_ALL=C sort -c
-	press ':900<Enter>:configs<Enter>2<Right>>z' 200x160
+	press ':@901<Enter>:configs<Enter>2<Right>>z' 200x160
 	column 3 | LC_ALL=C sort -r -c
 	# Without a chosen column, r reverses the order by name.
-	press ':900<Enter>:topics<Enter>rz' 200x160
+	press ':@901<Enter>:topics<Enter>rz' 200x160
 	column 1 | LC_ALL=C sort -r -c
 }
 
 @test "columns: hidden, and shown again as before" {
-	press ':900<Enter>:topics<Enter><Right>HH' 140x24
+	press ':@901<Enter>:topics<Enter><Right>HH' 140x24
 	shows '^topic  +leaderless '
-	press ':900<Enter>:topics<Enter><Right>HH+rf<Enter>' 140x24
+	press ':@901<Enter>:topics<Enter><Right>HH+rf<Enter>' 140x24
 	shows '^topic  +leaderless  rf  under'
-	press ':900<Enter>:topics<Enter><Right>HH+<Enter>' 140x24
+	press ':@901<Enter>:topics<Enter><Right>HH+<Enter>' 140x24
 	shows '^topic  +partitions  rf  leaderless '
-	press ':900<Enter>:topics<Enter>20H' 140x24
-	press ":900<Enter>:topics<Enter>$(printf 'H%.0s' {1..20})" 140x24
+	press ':@901<Enter>:topics<Enter>20H' 140x24
+	press ":@901<Enter>:topics<Enter>$(printf 'H%.0s' {1..20})" 140x24
 	answers 'cannot hide the only column'
-	press ':900<Enter>:partitions<Enter>+rf<Enter>' 140x24
+	press ':@901<Enter>:partitions<Enter>+rf<Enter>' 140x24
 	shows '^topic +rf  partition  leader '
 	# The column with the name stays when the others scroll.
-	press ':900<Enter>:partitions<Enter>20<Right>'
+	press ':@901<Enter>:partitions<Enter>20<Right>'
 	shows '^topic +partition +.*topic-id$'
-	press ':900<Enter>:partitions<Enter>20<Right>20<Left>'
+	press ':@901<Enter>:partitions<Enter>20<Right>20<Left>'
 	shows '^topic +partition +leader '
 }
 
 @test "search goes through the rows, past the end, and backwards" {
-	press ':900<Enter>:partitions<Enter>/^orders<Enter>o'
+	press ':@901<Enter>:partitions<Enter>/^orders<Enter>o'
 	shows 'history of topics/orders/0 ─'
-	press ':900<Enter>:partitions<Enter>/^orders<Enter>nno'
+	press ':@901<Enter>:partitions<Enter>/^orders<Enter>nno'
 	shows 'history of topics/orders/2 ─'
-	press ':900<Enter>:partitions<Enter>/^orders<Enter>nnNo'
+	press ':@901<Enter>:partitions<Enter>/^orders<Enter>nnNo'
 	shows 'history of topics/orders/1 ─'
-	press ':900<Enter>:partitions<Enter>/__trans<Enter>n'
+	press ':@901<Enter>:partitions<Enter>/__trans<Enter>n'
 	answers 'search wrapped'
-	press ':900<Enter>:partitions<Enter>G/after-change-0<Enter>o'
+	press ':@901<Enter>:partitions<Enter>G/after-change-0<Enter>o'
 	shows 'history of topics/after-change-0/0 ─'
-	press ':900<Enter>:partitions<Enter>/no-such<Enter>'
+	press ':@901<Enter>:partitions<Enter>/no-such<Enter>'
 	answers 'not found: no-such'
 	# The search covers only visible columns and filtered rows.
-	press ':900<Enter>:partitions topic=orders<Enter>/bulk<Enter>'
+	press ':@901<Enter>:partitions topic=orders<Enter>/bulk<Enter>'
 	answers 'not found: bulk'
 }
 
 @test "a table follows the cursor of the log, and stays on its entity" {
-	press ':880<Enter>:partitions<Enter>/^orders<Enter>nn20J'
-	shows '^ offset 900  '
-	press ':880<Enter>:partitions<Enter>/^orders<Enter>nn20Jo'
+	press ':880<Enter>:partitions<Enter>/^orders<Enter>nn2K'
+	shows '^ offset 833  '
+	press ':880<Enter>:partitions<Enter>/^orders<Enter>nn2Ko'
 	shows 'history of topics/orders/2 ─'
 	press ':880<Enter>:partitions leader=none<Enter>'
 	before=$(sed -nE 's/^([0-9]+) of.*/\1/p' <<<"$output")
-	press ':880<Enter>:partitions leader=none<Enter>300J'
+	press ':880<Enter>:partitions leader=none<Enter>10J'
 	after=$(sed -nE 's/^([0-9]+) of.*/\1/p' <<<"$output")
 	[ "$after" -gt "$before" ]
 	press ':partitions leader=none<Enter>'
@@ -221,11 +221,11 @@ column() {
 	press 'G:scram mechanism=x<Enter>'
 	shows '^no rows match the filter$'
 	press ':partitions<Enter>G900J'
-	shows 'partitions 142 '
+	shows 'partitions 143 '
 }
 
 @test "jumps: to the leader, to partitions, to the last change, to the history, and back" {
-	local way='900' keys=':900<Enter>:partitions<Enter>/^orders<Enter>'
+	local way='900' keys=':@901<Enter>:partitions<Enter>/^orders<Enter>'
 	press "$keys" 100x24
 	shows '^── partitions ─'
 	leader=$(grep '^orders  *0 ' <<<"$output" | awk '{ print $3 }')
@@ -259,11 +259,11 @@ column() {
 	shows "^  - $leader  "
 	press ':900<Enter>s/^topics<Enter><Enter>/^orders<Enter>p' 100x24
 	shows '^── state > partitions topic=orders ─'
-	press ':900<Enter>:configs<Enter>b'
+	press ':@901<Enter>:configs<Enter>b'
 	answers "select a partition to go to its leader"
-	press ':900<Enter>:configs<Enter>p'
+	press ':@901<Enter>:configs<Enter>p'
 	answers 'select a broker or topic to list its partitions'
-	press ':900<Enter>:partitions leader=none<Enter>b'
+	press ':@901<Enter>:partitions leader=none<Enter>b'
 	answers "$(column 1 | head -n 1 | sed 's/^/topics\//')/$(column 2 | head -n 1) has no leader"
 }
 
@@ -274,14 +274,14 @@ changes() {
 }
 
 @test "the history of an entity is that of kmeta-history, and links to its records" {
-	screen history ':900<Enter>:partitions<Enter>/^orders<Enter>o' 120x30
+	screen history ':@901<Enter>:partitions<Enter>/^orders<Enter>o' 120x30
 	"$KMETA_BIN/kmeta-history" -o json "$node" orders/0 | jq .offset >offsets
 	answers "$(wc -l <offsets) changes"
 	sed -n '/^── /,/^ offset /p' <<<"$output" | sed '1d;$d' | awk 'NF { print $1 }' | diff offsets -
-	press ':900<Enter>:partitions<Enter>/^orders<Enter>og<Enter>'
+	press ':@901<Enter>:partitions<Enter>/^orders<Enter>og<Enter>'
 	shows "^ offset $(head -n 1 offsets)  "
 	shows '^── partitions > history of topics/orders/0 > record ─'
-	press ':900<Enter>:partitions<Enter>/^orders<Enter>og<Enter><Backspace><Backspace>'
+	press ':@901<Enter>:partitions<Enter>/^orders<Enter>og<Enter><Backspace><Backspace>'
 	shows '^── partitions ─'
 	shows '^ offset 900  '
 	# This log does not have its first records.
@@ -300,11 +300,11 @@ changes() {
 }
 
 @test "secrets are hidden in tables, and shown on request" {
-	press ':900<Enter>:tokens<Enter>' 200x24
+	press ':@901<Enter>:tokens<Enter>' 200x24
 	shows '\[hidden\]'
-	press ':900<Enter>:scram<Enter>+stored-key<Enter>' 200x24
+	press ':@901<Enter>:scram<Enter>+stored-key<Enter>' 200x24
 	shows '\[hidden\]'
-	press ':900<Enter>:scram<Enter>+stored-key<Enter>X' 200x24
+	press ':@901<Enter>:scram<Enter>+stored-key<Enter>X' 200x24
 	shows_no '\[hidden\]'
 }
 
@@ -354,7 +354,7 @@ changes() {
 	cat "$directory"/*0-0000000000.checkpoint "$directory"/*.log >both
 	mkdir copies
 	export TMPDIR=$PWD/copies
-	for keys in 's' ':900<Enter>s' 'G:partitions<Enter>' ':900<Enter>:brokers<Enter>o' 'E>>'; do
+	for keys in 's' ':900<Enter>s' 'G:partitions<Enter>' ':@901<Enter>:brokers<Enter>o' 'E>>'; do
 		press "$keys" 100x30 "$directory"
 		wanted=$output
 		for file in - both; do
@@ -408,14 +408,14 @@ changes() {
 }
 
 @test "sorting moves to the first row, choosing rows keeps the entity" {
-	press ':900<Enter>:partitions<Enter>/^orders<Enter><Right>>o' 100x24
+	press ':@901<Enter>:partitions<Enter>/^orders<Enter><Right>>o' 100x24
 	shows 'history of topics/orders/8 ─'
-	press ':900<Enter>:partitions<Enter>/^orders<Enter>nn&topic~o<Enter>o' 100x24
+	press ':@901<Enter>:partitions<Enter>/^orders<Enter>nn&topic~o<Enter>o' 100x24
 	shows 'history of topics/orders/2 ─'
 }
 
 @test "[ and ] step through the changes of a row, and stay on it" {
-	local keys=':900<Enter>:partitions<Enter>/^orders<Enter>' offset
+	local keys=':@901<Enter>:partitions<Enter>/^orders<Enter>' offset
 	"$KMETA_BIN/kmeta-history" -o json "$node" orders/0 | jq .offset | sort -nu >offsets
 	offset=$(awk '$1 < 900' offsets | tail -n 1)
 	press "${keys}["

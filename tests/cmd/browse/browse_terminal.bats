@@ -883,11 +883,11 @@ click() {
 	start 100 24 "$(within xterm-256color "$node")"
 	sees '^ offset 0  '
 	send ':1017<Enter>P'
-	sees 'partitions ─ @1018,'
-	raw KKKKKKKKKKKKKKKKKKKKKKKKKKKKKKJo
+	sees 'partitions ─ @1130,'
+	raw KKKKKKKJJJJo
 	sees 'partitions > history of '
 	send '<Backspace>'
-	sees 'partitions ─ @989,'
+	sees 'partitions ─ @985,'
 }
 
 # ---- the clipboard ----

@@ -65,7 +65,7 @@ class Log:
 
     def __init__(self, path):
         self.path, self.known = str(path), {}
-        self.records = {r['offset']: r for r in objects('dump', '--salvage', '--names', self.path) if 'type' in r}
+        self.records = {r['offset']: r for r in objects('dump', '--salvage', '--names', '--batch', self.path) if 'type' in r}
         self.text = {int(o): t for o, t in re.findall(r'(?m)^ *(\d+) +\S+ +e\d+ +(.*)', kmeta('dump', '--salvage', self.path))}
         self.busy = [o for o, r in self.records.items() if r['type'] != 'NO_OP_RECORD']
         self.changes = [
@@ -74,6 +74,9 @@ class Log:
 
     def details(self, offset):
         return self.text[offset].partition(' ')[2].strip()
+
+    def batch_end(self, offset):
+        return self.records[offset]['batch']['lastOffset'] + 1 if offset in self.records else offset + 1
 
     def table(self, kind, end, *options):
         return list(csv.DictReader(kmeta(kind, f'{self.path}@{end}', '--partial', '-o', 'csv', *options).splitlines()))
@@ -268,7 +271,11 @@ def judge_view(log, now):
             f'{count} rows; the model has {len(rows)} {strange[:1] or ""}',
         )
     if now.view in ('state', *TABLES) and now.end > 0 and (topics := number(r'(\d+) topics?\b', now.header)) >= 0:
-        yield 'the header counts the state shown', topics == len(log.table('topics', now.end)), now.header
+        ends = {now.end, log.batch_end(now.end - 1)} if 'inside a batch' in now.title else {now.end}
+        yield 'the header counts the state shown', topics in {len(log.table('topics', end)) for end in ends}, now.header
+    if now.view in ('state', *TABLES) and now.is_record and now.end - 1 in log.records:
+        is_inside = log.batch_end(now.end - 1) > now.end
+        yield 'a state inside a batch says so', ('inside a batch' in now.title) == is_inside, now.title
     if (
         now.view == 'state'
         and now.end == now.offset + 1
@@ -322,7 +329,9 @@ def judge_step(log, steps, was, now):
     elif step in ('J', 'K') and was.view in ('record', 'state', *TABLES) and was.is_record and now.is_record:
         low, high = sorted((was.offset, now.offset))
         is_right = (now.offset >= was.offset) == (step == 'J') or low == high
-        yield 'J and K step one line', is_right and not any(low < o < high for o in now.lines), moved
+        passed = {log.batch_end(o) for o in now.lines if low < o < high}
+        own = {log.batch_end(was.last)} if was.view in TABLES else set()
+        yield 'J and K step one line, or in a table one batch', is_right and passed <= own, moved
     elif step == '<Enter>' and was.view == 'history' and now.view == 'record':
         yield 'Enter in a history shows its record', now.offset in history(log, was.terms[3:]), moved
     elif step[0] in 'E,.' and was.is_record and was.offset in log.busy and not any(s[0] == 'E' for s in steps[:-1]):
@@ -340,7 +349,7 @@ def judge_step(log, steps, was, now):
     if now.view in ('state', *TABLES) and now.end > 0 and not any(s[:2] in (':@', 'Og') or re.match(r':\d\d:', s) for s in steps):
         yield (
             'the state is the one after the cursor',
-            now.end == now.last + 1 or not now.is_record,
+            now.end == (now.last + 1 if now.view == 'state' else log.batch_end(now.last)) or not now.is_record,
             f'{now.title} at offset {now.offset}',
         )
     is_jump = step[0] in ":'" or (step in ('o', 'l', 'p', 'b', '<Enter>') and now.title != was.title)
