@@ -223,9 +223,11 @@ static bool open_table(struct browser *b, const char *text)
 	const size_t size = strcspn(text, " ");
 	const enum kmeta_entity_kind kind = named_table_kind(text, size);
 
-	if (kind != KMETA_ENTITY_KINDS)
-		way_open_table(&b->screen, kind, text + size + strspn(text + size, " "));
-	return kind != KMETA_ENTITY_KINDS;
+	if (kind == KMETA_ENTITY_KINDS)
+		return false;
+	way_open_table(&b->screen, kind, text + size + strspn(text + size, " "));
+	b->screen.wish.are_typed = true;
+	return true;
 }
 
 /* Returns false unless the text is as "access orders". */

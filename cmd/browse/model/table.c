@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/finding.h"
 #include "core/base/port.h"
 #include "table_judge.h"
 
@@ -84,7 +85,9 @@ static size_t list_matching_rows(struct entity_table *t, struct table_terms *ter
 
 bool table_choose(struct entity_table *t, struct table_terms *terms, struct job *job)
 {
-	uint32_t *order = malloc((kmeta_list_count(t->list) + 1) * sizeof(*order));
+	uint32_t *order = table_terms_begin(terms, t)
+	                          ? malloc((kmeta_list_count(t->list) + 1) * sizeof(*order))
+	                          : NULL;
 	size_t count = list_matching_rows(t, terms, order, job);
 
 	if (table_terms_use_patterns(terms, count))
@@ -370,8 +373,11 @@ void table_look(struct entity_table *t, struct table_search *search, struct job 
 	if (search->is_refused)
 		return;
 	search->column = 0;
-	look_through_rows(t, search, &terms, job);
-	if (!search->found && table_terms_use_patterns(&terms, false))
+	if (table_terms_begin(&terms, t))
+		look_through_rows(t, search, &terms, job);
+	else
+		search->is_refused = finding_memory(&search->why) != KMETA_OK;
+	if (!search->found && !search->is_refused && table_terms_use_patterns(&terms, false))
 		look_through_rows(t, search, &terms, job);
 	table_terms_release(&terms);
 }

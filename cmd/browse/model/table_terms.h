@@ -5,6 +5,7 @@
 
 #include "../../table/table_columns.h"
 #include "../term/pattern.h"
+#include "cluster/effect/effect.h"
 #include "index.h"
 #include "terms.h"
 
@@ -14,6 +15,7 @@ struct table_term {
 	const struct column *other;    /* to compare with, or NULL */
 	size_t first;                  /* of the terms that are alternatives to it; often itself */
 	bool has_met;                  /* a row has the word */
+	struct applying applying;      /* to what the word names; without an image: nothing */
 	struct pattern *pattern;       /* of a word, if the texts matched no row; or NULL */
 	struct table_judge *judges[2]; /* for any column, by text and by pattern; or NULL */
 };
@@ -30,7 +32,8 @@ bool table_terms_parse(struct table_terms *terms, enum kmeta_entity_kind kind, c
                        struct index *index, struct kmeta_finding *why);
 void table_terms_release(struct table_terms *terms);
 
-/* All rows must be of one table, until table_terms_forget(). */
+/* Prepares the terms for the rows of a table, until table_terms_forget(). False: out of memory. */
+bool table_terms_begin(struct table_terms *terms, const struct entity_table *table);
 bool table_terms_match(struct table_terms *terms, const struct table_row *row);
 void table_terms_forget(struct table_terms *terms);
 
@@ -39,6 +42,14 @@ void table_terms_forget(struct table_terms *terms);
  * the negated words that met no row, and the others if no row matched. False: there are none.
  */
 bool table_terms_use_patterns(struct table_terms *terms, bool has_matched);
+
+/* After a pass through all rows: appends what a person who typed the terms may have meant, if anything. */
+void table_terms_hint(const struct table_terms *terms, const struct entity_table *table,
+                      struct kmeta_buffer *out);
+
+/* For a text that was refused: appends how to look for its NAME=VALUE, if NAME is unknown. */
+void table_terms_hint_at_grep(enum kmeta_entity_kind kind, const char *text,
+                              struct kmeta_buffer *out);
 
 /* Appends a value with backslashes before its special characters. */
 void table_terms_quote(struct kmeta_buffer *out, struct kmeta_bytes value);

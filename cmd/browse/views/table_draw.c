@@ -71,7 +71,7 @@ static void make_row(struct table_state *v, struct cells *cells, size_t number,
 	}
 }
 
-static bool stands_above(const struct table_state *v, const struct table_slot *slot,
+static bool stands_above(const struct table_state *v, const struct column_slot *slot,
                          const struct cell_text *cell)
 {
 	return cell->width > slot->width && table_moves_cells(v, slot);
@@ -79,13 +79,13 @@ static bool stands_above(const struct table_state *v, const struct table_slot *s
 
 static void make_headings(struct table_state *v, struct cells *cells)
 {
-	const struct table_slot *end = v->slots + v->slots_count;
+	const struct column_slot *end = v->slots + v->slots_count;
 	size_t names = 0;
 
-	for (const struct table_slot *slot = v->slots; slot < end; slot++)
+	for (const struct column_slot *slot = v->slots; slot < end; slot++)
 		names += table_moves_cells(v, slot);
 	for (size_t row = 0; row < cells->rows; row++) {
-		for (const struct table_slot *slot = v->slots; slot < end; slot++) {
+		for (const struct column_slot *slot = v->slots; slot < end; slot++) {
 			const struct cell_text *cell =
 				&cells->at[row * look_of(v)->count + slot->at];
 
@@ -233,7 +233,7 @@ static int shift_to_match(const struct pattern *pattern, struct kmeta_bytes text
 }
 
 static void draw_table_cell(struct screen *s, const struct cells *cells, size_t row,
-                            const struct table_slot *slot, int y)
+                            const struct column_slot *slot, int y)
 {
 	struct table_state *v = table_of(s);
 	const struct cell_text *cell = &cells->at[row * look_of(v)->count + slot->at];
@@ -294,7 +294,7 @@ static void draw_columns(struct screen *s, struct area area)
 	const struct table_look *look = look_of(v);
 
 	for (size_t i = 0; i < v->slots_count; i++) {
-		const struct table_slot *slot = &v->slots[i];
+		const struct column_slot *slot = &v->slots[i];
 		const struct column *column = column_at(v, slot->at);
 		const bool sorts = look->sorted && look->by == look->columns[slot->at];
 		const int width = (int)strlen(table_title(column));

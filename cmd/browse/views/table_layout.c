@@ -50,7 +50,7 @@ static bool is_free_text(const struct column *column)
 	return column->width > LONGEST_ANSWER;
 }
 
-bool table_moves_cells(const struct table_state *v, const struct table_slot *slot)
+bool table_moves_cells(const struct table_state *v, const struct column_slot *slot)
 {
 	const struct column *column = column_at(v, slot->at);
 	const bool is_word = column->flags & COLUMN_ANSWER && column->flags & COLUMN_TEXT &&
@@ -169,7 +169,7 @@ static bool fill_slots(struct table_state *v, unsigned pins)
 
 		if (!width)
 			continue;
-		v->slots[v->slots_count++] = (struct table_slot){ i, x, width };
+		v->slots[v->slots_count++] = (struct column_slot){ i, x, width };
 		x += width + TABLE_GAP;
 		fits |= i == w.look->chosen &&
 		        width >= (is_pinned ? given_width(&w, i) : modest_width(v, i));

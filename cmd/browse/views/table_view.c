@@ -104,6 +104,17 @@ static void sort_rows_work(struct job *job, void *context)
 	run_table(context, job, SORT_ROWS);
 }
 
+static void say_hint(struct screen *s)
+{
+	const struct table_state *v = table_of(s);
+	struct kmeta_buffer hint = { 0 };
+
+	table_terms_hint(&v->terms, &v->table, &hint);
+	if (hint.size)
+		model_say(s->model, "%s", buffer_string(&hint));
+	kmeta_buffer_release(&hint);
+}
+
 static void table_done(void *context)
 {
 	struct screen *s = context;
@@ -116,6 +127,9 @@ static void table_done(void *context)
 		model_complain(s->model, "cannot load the table: Permission denied%s", advice);
 	else if (!v->ready)
 		model_complain(s->model, "cannot load the table: %s", s->model->task.why.message);
+	else if (v->wants_hint)
+		say_hint(s);
+	v->wants_hint = false;
 	string_replace(&v->path, NULL);
 	v->key.size = 0;
 }
@@ -168,19 +182,30 @@ static void table_follow(struct screen *s)
 
 /* ---- terms ---- */
 
-static bool set_terms(struct screen *s, const char *text)
+static void refuse_terms(struct screen *s, const char *typed, const struct kmeta_finding *why)
+{
+	struct kmeta_buffer hint = { 0 };
+
+	if (typed)
+		table_terms_hint_at_grep(table_of(s)->kind, typed, &hint);
+	model_complain(s->model, "%s%s", why->message, buffer_string(&hint));
+	kmeta_buffer_release(&hint);
+}
+
+static bool set_terms(struct screen *s, const char *text, bool is_typed)
 {
 	struct table_state *v = table_of(s);
 	struct table_terms terms;
 	struct kmeta_finding why;
 
 	if (!table_terms_parse(&terms, v->kind, text ? text : "", s->model->index, &why)) {
-		model_complain(s->model, "%s", why.message);
+		refuse_terms(s, is_typed ? text : NULL, &why);
 		return false;
 	}
 	task_stop(s->model);
 	table_terms_release(&v->terms);
 	v->terms = terms;
+	v->wants_hint = is_typed;
 	string_replace(&v->text, terms.list.count ? strdup(text) : NULL);
 	return true;
 }
@@ -194,7 +219,7 @@ static bool set_typed_terms(struct screen *s, const char *text)
 	char *all = keeps_topic ? string_format("%.*s%s%s", (int)strcspn(v->text, " "), v->text,
 	                                        *text ? " " : "", text)
 	                        : NULL;
-	const bool is_set = set_terms(s, all ? all : text);
+	const bool is_set = set_terms(s, all ? all : text, true);
 
 	if (is_set)
 		v->is_of_topic = all != NULL;
@@ -219,8 +244,8 @@ static void take_wish(struct screen *s)
 	}
 	v->kind = wish->table;
 	v->is_of_topic = wish->is_of_topic;
-	if (!set_terms(s, wish->terms) && !is_open)
-		set_terms(s, NULL);
+	if (!set_terms(s, wish->terms, wish->are_typed) && !is_open)
+		set_terms(s, NULL, false);
 	v->key.size = 0;
 	string_replace(&v->path, wish->path);
 	wish->path = NULL;
@@ -440,7 +465,7 @@ static void table_click(struct screen *s, int y, int x)
 		v->cursor = row;
 	state_of(s)->steps.left = true;
 	for (size_t i = 0; i < v->slots_count && y <= v->rows.y; i++) {
-		const struct table_slot *slot = &v->slots[i];
+		const struct column_slot *slot = &v->slots[i];
 		const size_t column = look->columns[slot->at];
 
 		if (x < slot->x || x >= slot->x + slot->width + 1)

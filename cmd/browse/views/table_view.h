@@ -19,7 +19,7 @@ struct table_look {
 };
 
 /* A column as it was drawn last. */
-struct table_slot {
+struct column_slot {
 	size_t at; /* in look.columns */
 	int x, width;
 };
@@ -32,6 +32,7 @@ struct table_state {
 	enum kmeta_entity_kind kind;
 	char *text;       /* of the terms, or NULL */
 	bool is_of_topic; /* the first term is the topic whose partitions were opened */
+	bool wants_hint;  /* the terms were typed, and their rows are not shown yet */
 	struct table_terms terms;
 	struct table_look looks[KMETA_ENTITY_KINDS];
 
@@ -46,7 +47,7 @@ struct table_state {
 
 	struct name_widths names[KMETA_ENTITY_KINDS]; /* that were drawn, by column */
 	struct area rows;                             /* as drawn last */
-	struct table_slot slots[TABLE_COLUMNS];
+	struct column_slot slots[TABLE_COLUMNS];
 	size_t slots_count;
 	int visible;         /* rows of the table on a full page */
 	struct grid picture; /* the last drawing, shown while the task runs */
@@ -82,7 +83,7 @@ enum { TABLE_GAP = 2 };
 void table_arrange(struct table_state *v);
 
 /* True if a cell that is too wide stands above its row: a name, or the key of a config. Others are cut. */
-bool table_moves_cells(const struct table_state *v, const struct table_slot *slot);
+bool table_moves_cells(const struct table_state *v, const struct column_slot *slot);
 
 /* ---- table_draw.c ---- */
 

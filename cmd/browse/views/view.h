@@ -67,6 +67,7 @@ struct bindings {
 struct wish {
 	enum kmeta_entity_kind table; /* kind; KMETA_ENTITY_KINDS: keep */
 	char *terms;                  /* of the table, or NULL */
+	bool are_typed;               /* just now, so that they may get a hint */
 	bool is_of_topic;             /* the first of them stays in a new filter */
 	char *path;                   /* of the entity; NULL: keep */
 	bool unfolded;                /* unfold that entity */

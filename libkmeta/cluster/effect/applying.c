@@ -147,6 +147,7 @@ enum kmeta_status applying_find(struct applying *a, const struct kmeta_image *im
 	}
 	if (resource_of_word(word, &a->resource)) {
 		a->types = 1u << a->resource.type;
+		a->is_known = true;
 		return KMETA_OK;
 	}
 	FOR_EACH_ENTITY (acl, image, kind, &status, why)
@@ -154,6 +155,7 @@ enum kmeta_status applying_find(struct applying *a, const struct kmeta_image *im
 	if (image_topic_named(image, a->resource.name))
 		a->types |= 1u << ON_TOPIC;
 	a->is_unknown = !a->types && !a->is_principal;
+	a->is_known = a->types >> ON_TOPIC || a->is_principal;
 	if (!a->is_principal && strcmp(word, ACL_CLUSTER) != 0)
 		a->types |= 1u << ON_TOPIC |
 		            (a->is_unknown ? 1u << ON_GROUP | 1u << ON_TRANSACTION : 0);

@@ -46,7 +46,8 @@ load ../browse_terminal
 @test "a long message is complete, with the prompt below it" {
 	press 'G:partitions<Enter>&nocol=3<Enter>'
 	shows "^unknown column 'nocol'; expected topic, "
-	shows '^under-min-isr, .*, under-replicated, wrong$'
+	shows '^under-min-isr, .*, under-replicated, wrong;$'
+	shows '^for text, use grep=nocol=3$'
 	shows '^ offset 1173 '
 	press '&type='
 	shows "^WORD, !WORD, or a filter "

@@ -102,7 +102,7 @@ chosen() {
 @test "the name of a column with problems chooses the rows that have the problem" {
 	long_test
 	for term in leaderless:leaderless=yes under-replicated:missing'>'0 'offline topic~orders:offline!=none topic~orders'; do
-		press ":@1001<Enter>:partitions ${term%%:*}<Enter>" 120x200
+		press ":@1001<Enter>:partitions ${term%%:*}<Enter><C-l>" 120x200
 		sed '/^── /d;/[0-9] rows/d' <<<"$output" >short
 		[ "$(rows)" -gt 0 ]
 		press ":@1001<Enter>:partitions ${term#*:}<Enter>" 120x200
