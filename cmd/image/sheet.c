@@ -61,7 +61,10 @@ static struct kmeta_bytes sheet_cell(struct sheet *s, const struct table_row *ro
                                      struct table_value *value)
 {
 	s->cell.size = 0;
-	table_shown_cell(row, s->columns[column], value, &s->cell);
+	if (s->joining >> column & 1)
+		table_joined_cell(row, s->columns[column], value, &s->cell);
+	else
+		table_shown_cell(row, s->columns[column], value, &s->cell);
 	return kmeta_buffer_bytes(&s->cell);
 }
 
@@ -204,9 +207,13 @@ static size_t column_to_narrow(const struct sheet *s, bool is_key)
 /* A row takes one line: long texts give way, then the keys of the rows, then the last columns. */
 static void fit_sheet(struct sheet *s)
 {
-	name_widths_grow(&s->names, s->widths, NARROWEST_CUT, s->width);
-	name_widths_grow(&s->names, s->widths, LONG_NAME, spare_for_names(s, false));
-	name_widths_grow(&s->names, s->widths, WIDEST_COLUMN, spare_for_names(s, true));
+	const uint32_t first = s->joining ? s->joining : ALL_NAMES;
+
+	name_widths_grow(&s->names, ALL_NAMES, s->widths, NARROWEST_CUT, s->width);
+	/* An ACL's resource comes first. Its principal cuts no cell, since a heading serves several rows. */
+	name_widths_grow(&s->names, first, s->widths, LONG_NAME, spare_for_names(s, false));
+	name_widths_grow(&s->names, first, s->widths, WIDEST_COLUMN, spare_for_names(s, true));
+	name_widths_grow(&s->names, ~first, s->widths, WIDEST_COLUMN, spare_for_names(s, true));
 	s->gap = COLUMN_GAP;
 	while (width_of_sheet(s) > s->width && s->count > 1) {
 		const size_t text = column_to_narrow(s, false);
@@ -298,12 +305,27 @@ static size_t width_for_sheet(const struct image *i)
 	return width ? width : WIDTH_IF_UNKNOWN;
 }
 
+static void join_columns(struct sheet *s)
+{
+	size_t kept = 0;
+
+	for (size_t c = 0; c < s->count; c++) {
+		if (s->columns[c]->flags & COLUMN_JOINS)
+			s->joining = 1u << kept;
+		if (!(s->columns[c]->flags & COLUMN_JOINED))
+			s->columns[kept++] = s->columns[c];
+	}
+	s->count = kept;
+}
+
 static enum kmeta_status put_sheet_table(struct sheet *s, struct kmeta_finding *why)
 {
 	struct image *i = s->i;
 	enum kmeta_status status;
 
 	s->width = width_for_sheet(i);
+	if (s->width != SIZE_MAX)
+		join_columns(s);
 	for (size_t c = 0; c < s->count; c++) {
 		s->widths[c] = strlen(heading_of(s, c));
 		if (s->columns[c]->flags & COLUMN_NAME && s->width != SIZE_MAX)

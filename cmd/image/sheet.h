@@ -29,6 +29,7 @@ struct sheet {
 	struct kmeta_buffer kept, keys; /* for sorting: the printed rows, and where each is */
 	uint32_t
 		name_columns; /* on a terminal: the bits of those whose cells may stand above a row */
+	uint32_t joining; /* on a terminal: the bit of the column that stands for several, or 0 */
 	struct name_widths names;
 	struct kmeta_buffer row_before; /* with all the names above it */
 	row_seen *seen;

@@ -11,13 +11,13 @@ void name_widths_add(struct name_widths *names, size_t column, size_t width)
 		names->columns[width] |= 1u << column;
 }
 
-size_t name_widths_grow(const struct name_widths *names, size_t *widths, size_t longest,
-                        size_t room)
+size_t name_widths_grow(const struct name_widths *names, uint32_t columns, size_t *widths,
+                        size_t longest, size_t room)
 {
 	size_t used = 0;
 
 	for (size_t width = 1; width <= longest; width++)
-		for (uint32_t left = names->columns[width]; left; left &= left - 1) {
+		for (uint32_t left = names->columns[width] & columns; left; left &= left - 1) {
 			size_t *column = &widths[__builtin_ctz(left)];
 
 			if (*column && *column < width && width - *column <= room - used) {

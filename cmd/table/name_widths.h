@@ -8,6 +8,8 @@
 
 enum { WIDEST_NAME = 511 };
 
+#define ALL_NAMES UINT32_MAX
+
 /* For each width, the bits of the columns that have such a name. Begin with { 0 }. */
 struct name_widths {
 	uint32_t columns[WIDEST_NAME + 1];
@@ -16,10 +18,10 @@ struct name_widths {
 void name_widths_add(struct name_widths *names, size_t column, size_t width);
 
 /*
- * Widens the columns for names of up to "longest", by at most "room" in all, and returns by how much.
+ * Widens the "columns", as bits, for names of up to "longest", by at most "room" in all, and returns by how much.
  * Shorter names come first, so a long name never displaces one. A column of width 0 is not shown.
  */
-size_t name_widths_grow(const struct name_widths *names, size_t *widths, size_t longest,
-                        size_t room);
+size_t name_widths_grow(const struct name_widths *names, uint32_t columns, size_t *widths,
+                        size_t longest, size_t room);
 
 #endif

@@ -313,25 +313,47 @@ bool table_row_of(struct entity_table *t, struct kmeta_bytes key, size_t *row)
 	return false;
 }
 
+/* A cell that stands for several columns is searched as it is drawn, and before them. */
+static bool joined_cell_matches(struct table_search *search, const struct table_row *row,
+                                struct kmeta_buffer *text)
+{
+	struct table_value value;
+	size_t start, end;
+
+	for (size_t i = 0; i < search->columns_count; i++) {
+		const struct column *column = &row->table->about->columns[search->columns[i]];
+
+		if (!(column->flags & COLUMN_JOINS))
+			continue;
+		search->column = i;
+		text->size = 0;
+		table_joined_cell(row, column, &value, text);
+		return pattern_find(search->pattern, kmeta_buffer_bytes(text), 0, &start, &end);
+	}
+	return false;
+}
+
 static bool row_matches(struct entity_table *t, struct table_search *search, size_t number,
-                        struct table_judge *judge, struct kmeta_buffer *path)
+                        struct table_judge *judge, bool looks_at_path, struct kmeta_buffer *text)
 {
 	struct table_row row;
 
 	if (!table_row(t, number, &row))
 		return false;
+	if (t->kind == KMETA_ACL && joined_cell_matches(search, &row, text))
+		return true;
 	for (size_t i = 0; i < search->columns_count; i++) {
 		search->column = i;
 		if (table_judge_cell(judge, &row, search->columns[i]))
 			return true;
 	}
 	/* Also match "orders/3", which is in two columns here but one name in the log. */
-	if (!path)
+	if (!looks_at_path)
 		return false;
 	search->column = 0;
-	path->size = 0;
-	kmeta_entity_path(path, row.entity, t->flags);
-	return pattern_names(search->pattern, kmeta_buffer_bytes(path));
+	text->size = 0;
+	kmeta_entity_path(text, row.entity, t->flags);
+	return pattern_names(search->pattern, kmeta_buffer_bytes(text));
 }
 
 /* "terms" replace the pattern, unless they are NULL. */
@@ -341,7 +363,7 @@ static void look_through_rows(struct entity_table *t, struct table_search *searc
 	const bool looks_at_paths =
 		t->kind == KMETA_PARTITION && strchr(pattern_text(search->pattern), '/');
 	struct table_judge *judge = table_judge_new(t->about, search->pattern);
-	struct kmeta_buffer path = { 0 };
+	struct kmeta_buffer text = { 0 };
 	struct table_row row;
 
 	search->found = search->wrapped = false;
@@ -351,13 +373,12 @@ static void look_through_rows(struct entity_table *t, struct table_search *searc
 
 		if (!table_goes_on(job, i, t->count))
 			break;
-		search->found =
-			terms ? table_row(t, at, &row) && table_terms_match(terms, &row)
-			      : row_matches(t, search, at, judge, looks_at_paths ? &path : NULL);
+		search->found = terms ? table_row(t, at, &row) && table_terms_match(terms, &row)
+		                      : row_matches(t, search, at, judge, looks_at_paths, &text);
 		search->row = at;
 		search->wrapped = search->backwards ? at >= search->from : at <= search->from;
 	}
-	kmeta_buffer_release(&path);
+	kmeta_buffer_release(&text);
 	table_judge_free(judge);
 }
 

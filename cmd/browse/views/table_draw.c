@@ -58,7 +58,7 @@ static void make_row(struct table_state *v, struct cells *cells, size_t number,
 		struct table_value value;
 
 		cell->start = cells->text.size;
-		table_shown_cell(row, column, &value, &cells->text);
+		table_joined_cell(row, column, &value, &cells->text);
 		cell->size = cells->text.size - cell->start;
 		cell->style = wrong_of(column, &value);
 		if (cells->text.failed)
@@ -284,6 +284,16 @@ static void draw_cells(struct screen *s, const struct cells *cells)
 	v->visible += v->rows.height - y;
 }
 
+/* Counts the columns from "first" on that a screen without a limit would show. */
+static size_t columns_from(const struct table_state *v, size_t first)
+{
+	size_t count = 0;
+
+	for (size_t i = first; i < v->looks[v->kind].count; i++)
+		count += !table_omits_column(v, i);
+	return count;
+}
+
 /*
  * The mark after the name of the sorted column is the key for this order. It fits into the gap
  * between columns.
@@ -313,7 +323,7 @@ static void draw_columns(struct screen *s, struct area area)
 			          STYLE_BOLD | (s->focus == FOCUS_VIEW ? STYLE_REVERSE : 0u));
 	}
 	/* Show that there are more columns on the right. */
-	if (v->slots_count && v->slots[v->slots_count - 1].at + 1 < look->count)
+	if (v->slots_count && columns_from(v, v->slots[v->slots_count - 1].at + 1))
 		grid_format(&s->grid, (struct area){ area.y, area.x + area.width - 1, 1, 1 }, 0,
 		            STYLE_BOLD, "…");
 	grid_mark_row(&s->grid, area, 0, STYLE_UNDERLINE);
@@ -357,7 +367,7 @@ static int put_totals(const struct entity_table *t, bool briefly, struct kmeta_b
 static void draw_headline(struct screen *s, struct area area)
 {
 	const struct table_state *v = table_of(s);
-	const size_t all = kmeta_list_count(v->table.list), count = look_of(table_of(s))->count;
+	const size_t all = kmeta_list_count(v->table.list), count = columns_from(v, 0);
 	struct kmeta_buffer text = { 0 }, note = { 0 };
 	size_t terms;
 	int width;

@@ -61,6 +61,30 @@ bool table_moves_cells(const struct table_state *v, const struct column_slot *sl
 	        (is_word && v->rows.width >= TINY && wanted_width(v, slot->at) > slot->width));
 }
 
+/* Returns the bit of the column whose cell stands for several, or 0 if the user has hidden it. */
+static uint32_t joining_column(const struct table_state *v)
+{
+	const struct table_look *look = &v->looks[v->kind];
+
+	for (size_t i = 0; i < look->count; i++)
+		if (column_at(v, i)->flags & COLUMN_JOINS)
+			return 1u << look->columns[i];
+	return 0;
+}
+
+static bool is_joined(const struct table_state *v, size_t at)
+{
+	return column_at(v, at)->flags & COLUMN_JOINED && joining_column(v);
+}
+
+bool table_omits_column(const struct table_state *v, size_t at)
+{
+	const struct table_look *look = &v->looks[v->kind];
+
+	return is_joined(v, at) && at != look->chosen &&
+	       !(look->sorted && look->by == look->columns[at]);
+}
+
 static int pinned_width(const struct table_state *v, size_t at)
 {
 	const struct column *column = column_at(v, at);
@@ -87,9 +111,9 @@ static void widen_column(struct column_widths *w, size_t at, int width)
 		give_width(w, at, MIN(width, given_width(w, at) + w->room));
 }
 
-static void widen_names(struct column_widths *w, size_t longest, int room)
+static void widen_names(struct column_widths *w, uint32_t columns, size_t longest, int room)
 {
-	w->room -= (int)name_widths_grow(&w->view->names[w->view->kind], w->of, longest,
+	w->room -= (int)name_widths_grow(&w->view->names[w->view->kind], columns, w->of, longest,
 	                                 (size_t)MAX(room, 0));
 }
 
@@ -109,14 +133,16 @@ static void pin_columns(struct column_widths *w, unsigned pins)
 
 	for (size_t i = 0; i < w->look->count; i++)
 		if (column_at(w->view, i)->flags & pinned ||
+		    (pins & PINS_ANSWER && is_joined(w->view, i) &&
+		     !table_omits_column(w->view, i)) ||
 		    (pins & PINS_CHOSEN && i == w->look->chosen))
 			give_width(w, i, pinned_width(w->view, i));
 	narrow_pinned(w, COLUMN_RIGHT | COLUMN_NAME | COLUMN_KEY | COLUMN_ANSWER);
 	narrow_pinned(w, COLUMN_RIGHT | COLUMN_NAME);
 	if (pins & PINS_SHORT_NAMES)
-		widen_names(w, LONG_NAME, w->view->rows.width);
+		widen_names(w, ALL_NAMES, LONG_NAME, w->view->rows.width);
 	else
-		widen_names(w, SHORT_TEXT, w->room);
+		widen_names(w, ALL_NAMES, SHORT_TEXT, w->room);
 }
 
 static void share_with_names(struct column_widths *w)
@@ -124,14 +150,17 @@ static void share_with_names(struct column_widths *w)
 	const struct table_look *look = w->look;
 	int reserved = 0;
 
-	widen_names(w, LONG_NAME, w->room);
+	/* An ACL's resource comes first, since the heading of a principal serves several rows. */
+	widen_names(w, joining_column(w->view), WIDEST_NAME, w->room);
+	widen_names(w, ALL_NAMES, LONG_NAME, w->room);
 	widen_column(w, look->chosen, modest_width(w->view, look->chosen));
 	for (size_t i = 0, others = 0; i < look->count; i++) {
 		widen_column(w, i, MIN(modest_width(w->view, i), MEDIUM_TEXT));
-		if (i >= look->first && !given_width(w, i) && others++ < BESIDE_LONG_NAME)
+		if (i >= look->first && !given_width(w, i) && !table_omits_column(w->view, i) &&
+		    others++ < BESIDE_LONG_NAME)
 			reserved += modest_width(w->view, i) + TABLE_GAP;
 	}
-	widen_names(w, WIDEST_NAME, w->room - reserved);
+	widen_names(w, ALL_NAMES, WIDEST_NAME, w->room - reserved);
 }
 
 /* The last one may be cut. */
@@ -140,7 +169,7 @@ static void add_other_columns(struct column_widths *w)
 	for (size_t i = w->look->first; i < w->look->count; i++) {
 		const int modest = modest_width(w->view, i), room = w->room - TABLE_GAP;
 
-		if (given_width(w, i))
+		if (given_width(w, i) || table_omits_column(w->view, i))
 			continue;
 		if (room < MIN(modest, WORTH_CUTTING))
 			break;

@@ -82,6 +82,9 @@ enum { TABLE_GAP = 2 };
 /* Fills the slots for the cells that were measured. After a search, it chooses the column of the match. */
 void table_arrange(struct table_state *v);
 
+/* True if a column is not drawn because another's cell says the same. Choosing it or sorting by it shows it. */
+bool table_omits_column(const struct table_state *v, size_t at);
+
 /* True if a cell that is too wide stands above its row: a name, or the key of a config. Others are cut. */
 bool table_moves_cells(const struct table_state *v, const struct column_slot *slot);
 

@@ -9,7 +9,6 @@ from kit.batches import batch
 from kit.commands import BIN, kmeta
 
 pytestmark = pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without kmeta-browse')
-NO_OP = bytes([1, 20, 0, 0])
 TOPIC, LITERAL, READ, ALLOW = 2, 3, 3, 3
 
 
@@ -93,7 +92,8 @@ def test_a_session_returns_to_its_state(three_topics, keys, is_exact):
 
 @pytest.mark.parametrize('no_ops', [2, 3000], ids=['in one page', 'over several pages'])
 def test_a_fold_that_ends_inside_a_batch(no_ops):
-    write_log([made.feature('metadata.version', 20), made.broker(1, False)], *[[NO_OP]] * no_ops, [NO_OP, *created('first', 1)])
+    write_log([made.feature('metadata.version', 20), made.broker(1, False)], *[[made.NO_OP]] * no_ops,
+              [made.NO_OP, *created('first', 1)])
     expected = (2, 3, f'@{no_ops + 7}, the end')
     assert place(':2<Enter>T:session save ./saved<Enter>') == expected
     assert place(':session load ./saved<Enter>') == expected

@@ -92,6 +92,9 @@ def test_each_record_shows_its_whole_name_after_random_keys(node):
 def test_a_table_keeps_names_and_answers_after_random_keys(node, key, columns):
     screen(node, f'G{key}vGYcopied<Enter>')
     head, *copied = (line.split('\t') for line in Path('copied').read_text().splitlines())
+    for row in copied * (key == 'A'):
+        kind, name, pattern, host = row[3:7]
+        row[4] = f'{kind} {"prefix " * (pattern == "prefixed")}{name}' + f' from {host}' * (host != '*')
     true = [[row[head.index(column)].lstrip("'") for column in columns.split()] for row in copied]
     for number, lot in lots(12):
         keys = f'G{key}z{random_keys(lot)}' + lot.choice(['', '/orders<Enter>', '<Right>' * lot.randrange(9)])
@@ -261,8 +264,8 @@ def test_a_name_leaves_room_for_three_replicas(node):
 
 def test_a_row_may_have_two_names_above_it(node):
     *names, row = on_terminal(100, 'acls', '--no-headers', '--sort=-permission', '--limit=1', node)
-    assert row.split() == ['↑', 'deny', 'write', 'topic', '↑', 'literal', '*']
-    assert 'OU=Staging' in names[0] and names[-1].strip() == 'cdc.prod.eu-central-1.acme-postgres-shard-01.public.payments'
+    assert row.split() == ['↑', 'deny', 'write', '↑']
+    assert 'OU=Staging' in names[0] and names[-1].strip() == 'topic cdc.prod.eu-central-1.acme-postgres-shard-01.public.payments'
 
 
 def test_quotas_accepts_each_entity_as_it_prints_it(node):

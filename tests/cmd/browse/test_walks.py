@@ -256,11 +256,18 @@ def judge_log(log, steps, now):
     yield 'the matches are counted', not is_counted or count == len(chosen), f'{count}; the model has {len(chosen)}'
 
 
+def joined_resource(acl):
+    name = f'{acl["type"]} {"prefix " * (acl["pattern"] == "prefixed")}{acl["resource"]}'
+    return name if acl['host'] == '*' else f'{name} from {acl["host"]}'
+
+
 def judge_view(log, now):
     yield 'an unknown time is not shown as a date', not re.search(r'\b19(69|70)-', now.text), now.text
     if now.view in TABLES and now.end > 0 and len(now.body) > 1:
         rows = model_rows(log, now.view, now.end, now.terms)
         count = max(0, number(r'row \d+ of (\d+)', now.status))
+        if now.view == 'acls':
+            rows = [dict(r, resource=joined_resource(r)) for r in rows]
         key = list(now.rows[0])[:2] if now.rows else []
         strange = [
             s for s in now.rows if not any(all(same(s[c], r[c]) for c in s if c in r) for r in rows if same(s[key[0]], r[key[0]]))

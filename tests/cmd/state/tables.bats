@@ -35,7 +35,7 @@ tables="topics partitions brokers controllers voters features acls configs quota
 			on_terminal $width "$table" "$log" | grep -v "^kmeta $table: " >rows
 			[ "$(wc -L <rows)" -le $width ]
 			# Only this name has no room in its row.
-			[ "$(grep -cvx ' *kafka-cluster' rows)" -eq "$(kmeta "$table" "$log" | wc -l)" ]
+			[ "$(grep -cvx ' *transactional-id prefix tx-' rows)" -eq "$(kmeta "$table" "$log" | wc -l)" ]
 		done
 	done
 }

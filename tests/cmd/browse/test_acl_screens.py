@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: Apache-2.0
+"""ACLs on a screen: no two grants look alike."""
+import re
+import shlex
+from pathlib import Path
+
+import pytest
+from kit import made
+from kit.batches import batch
+from kit.commands import BIN, environment, kmeta, run
+
+pytestmark = pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without kmeta-browse')
+TOPIC, GROUP, LITERAL, PREFIXED, READ, WRITE, DESCRIBE, DENY, ALLOW = 2, 3, 3, 4, 3, 4, 8, 2, 3
+IMPORTER = 'User:legacy-order-importer-batch'
+ACLS = [(TOPIC, 'orders.', PREFIXED, 'User:*', '*', DESCRIBE, ALLOW),
+        (TOPIC, 'inventory-updates', LITERAL, IMPORTER, '192.0.2.17', READ, ALLOW),
+        (TOPIC, 'orders.', PREFIXED, IMPORTER, '*', WRITE, DENY),
+        (TOPIC, 'orders.eu', LITERAL, IMPORTER, '*', WRITE, ALLOW),
+        (GROUP, 'orders.eu', LITERAL, 'User:shop', '*', READ, ALLOW),
+        (TOPIC, 'orders.eu', LITERAL, 'User:shop', '*', READ, ALLOW)]
+CELLS = ['topic prefix orders.', 'topic inventory-updates from 192.0.2.17', 'topic prefix orders.', 'topic orders.eu',
+         'group orders.eu', 'topic orders.eu']
+
+
+def write_acls(acls):
+    values = [made.feature('metadata.version', 20), made.topic('orders.eu', bytes([99]) * 16),
+              *(made.acl(bytes([number]) * 16, *fields) for number, fields in enumerate(acls, 1))]
+    made.write_metadata(Path('node'), f'{0:020}.log', batch(values))
+
+
+@pytest.fixture(autouse=True)
+def node():
+    write_acls(ACLS)
+
+
+def view(keys, size='80x24', address='node'):
+    """Returns the lines below the title."""
+    text = kmeta('browse', '--print', f'--size={size}', f'--command=G{keys}', address).stdout
+    return re.search(r'\n──[^\n]*\n(.*?)\n+ offset ', text, re.DOTALL)[1].splitlines()
+
+
+def on_terminal(*words):
+    command = f'stty cols 80 rows 100; {shlex.join(["kmeta", "acls", "node", *words])}'
+    return run('script', '-qec', command, '/dev/null', env=environment(NO_COLOR=1, SHELL='/bin/sh')).stdout.splitlines()
+
+
+def resources(lines):
+    return [found[1] for line in lines if (found := re.search(r' (?:allow|deny) +\S+ +(.*)', line))]
+
+
+def test_the_resource_has_its_type_prefix_and_host():
+    assert resources(view('A')) == resources(on_terminal()) == CELLS
+    assert view('A')[0] == 'acls 6  4 of 5 columns'
+
+
+@pytest.mark.parametrize(('keys', 'heads'), [
+    ('', 'resource id'), ('3<Right>', 'type resource id'), ('5<Right>', 'resource pattern id'),
+    ('+host<Enter>', 'resource host id'), ('6<Right><lt>6<Left>', 'resource host< id'),
+    ('4<Right>H3<Left>', 'type pattern host id'), ('/group ord<Enter>', 'resource id')])
+def test_a_joined_column_is_drawn_while_it_is_chosen_or_sorted_by(keys, heads):
+    assert view(f'A{keys}', '200x24')[1].split()[3:] == heads.split()
+
+
+def test_a_principal_stands_above_its_row_rather_than_cut_the_operation():
+    describe_configs = 10
+    write_acls([(TOPIC, 'orders.created.v1', LITERAL, IMPORTER, '*', describe_configs, ALLOW)])
+    name, row = on_terminal('--no-headers')
+    assert (name, row.split()) == (IMPORTER, ['↑', 'allow', 'describe-configs', 'topic', 'orders.created.v1'])
+
+
+def test_a_search_finds_the_cell_as_it_is_drawn():
+    assert ' row 5 of 6 ' in kmeta('browse', '--print', '--command=GA/group orders<Enter>', 'node').stdout
+
+
+def test_programs_and_chosen_columns_get_separate_cells():
+    view('AvYrows<Enter>')
+    assert Path('rows').read_text().splitlines()[1].split('\t')[3:7] == ['topic', 'orders.', 'prefixed', '*']
+    for lines in on_terminal('--wide'), kmeta('acls', 'node').stdout.splitlines():
+        assert lines[0].split()[3:7] == ['type', 'resource', 'pattern', 'host']
+    assert on_terminal('--columns=resource')[:2] == ['resource', 'orders.']
+
+
+def test_an_unknown_acl_has_one_question_mark():
+    """The log begins after the ACL was created, and only removes it."""
+    removal = b'\x01\x13\x00' + bytes([7]) * 16 + b'\x00'
+    made.write_metadata(Path('cut'), f'{5:020}.log', batch([made.NO_OP], offset=5) + batch([removal], offset=6))
+    snapshot = made.checkpoint([], [made.feature('metadata.version', 20)], 1)
+    made.write_metadata(Path('cut'), f'{7:020}-{1:010}.checkpoint', snapshot)
+    assert view(':5<Enter>A', address='cut')[2].split()[:4] == ['?'] * 4
+    assert view(':5<Enter>A', address='cut')[2].count('?') == 4
