@@ -105,6 +105,23 @@ struct kmeta_bytes content_key_of(const struct content *content, const struct ou
 	return part(content, line->key, line->key_size);
 }
 
+struct outline_line *content_copy_line(struct content *content, const struct content *from,
+                                       const struct outline_line *line)
+{
+	const struct kmeta_bytes text = content_text_of(from, line);
+	const size_t start = content->bytes.size;
+	struct outline_line *copy = content_begin(content, line->depth, content_key_of(from, line));
+
+	if (!copy)
+		return NULL;
+	*copy = *line;
+	copy->key = start;
+	copy->text = content->bytes.size;
+	kmeta_buffer_add(&content->bytes, text.data, text.size);
+	content_end(content);
+	return copy;
+}
+
 int content_width_of(const struct content *content, const struct outline_line *line)
 {
 	return (line->depth + 1) * INDENT + grid_text_width(content_text_of(content, line));

@@ -42,6 +42,10 @@ __attribute__((format(printf, 4, 5))) struct outline_line *content_line(struct c
                                                                         int depth, const char *key,
                                                                         const char *format, ...);
 
+/* Appends a line of another content. NULL: out of memory. */
+struct outline_line *content_copy_line(struct content *content, const struct content *from,
+                                       const struct outline_line *line);
+
 /* Sets the style of the line that was added last. */
 void content_style(struct content *content, unsigned style);
 

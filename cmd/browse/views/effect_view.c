@@ -2,47 +2,33 @@
 /* effect_view.c: a topic's settings in effect, and who may use it, at the end of the cursor's batch. */
 #include <stdlib.h>
 
+#include "access_lines.h"
 #include "cluster/effect/effect.h"
 #include "cluster/state/partial.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/quote.h"
-#include "core/print/text_strings.h"
 #include "state.h"
 
-/* The cells that a view shows; the title has the topic. */
-struct effect_column {
-	const char *name; /* NULL after the last */
+/* The cells of the configs that are shown; the title has the topic. */
+static const struct {
+	const char *name;
 	int cell;
-};
-
-static const struct effect_column shown_settings[] = { { "name", SETTINGS_NAME },
-	                                               { "value", SETTINGS_VALUE },
-	                                               { "source", SETTINGS_SOURCE },
-	                                               { NULL, 0 } };
-static const struct effect_column shown_access[] = { { "principal", ACCESS_PRINCIPAL },
-	                                             { "operation", ACCESS_OPERATION },
-	                                             { "decision", ACCESS_DECISION },
-	                                             { "by", ACCESS_BY },
-	                                             { NULL, 0 } };
-
-/* Long principals wrap, so the answer comes before them, where it stays in its columns. */
-static const struct effect_column answer_first[] = { { "operation", ACCESS_OPERATION },
-	                                             { "decision", ACCESS_DECISION },
-	                                             { "principal", ACCESS_PRINCIPAL },
-	                                             { "by", ACCESS_BY },
-	                                             { NULL, 0 } };
+} shown_settings[] = { { "name", SETTINGS_NAME },
+	               { "value", SETTINGS_VALUE },
+	               { "source", SETTINGS_SOURCE } };
 
 /* A wider cell does not pad the other rows. */
 enum { WIDEST = 40 };
 
 struct effect_state {
-	struct outline outline;
-	struct content made; /* built by the task, shown when it is done */
-	char *topic;         /* NULL: none was chosen */
+	struct outline outline; /* of the access: "from" is the number of a line in "all" */
+	struct content all;     /* of the access, with the folded lines */
+	struct content made;    /* built by the task, shown when it is done */
+	char *topic;            /* NULL: none was chosen */
 	struct screen *screen;
-	const struct effect_column *columns;
-	int widths[ACCESS_CELLS]; /* of the widest cell so far */
+	bool is_access;
+	int widths[COUNT(shown_settings)]; /* of the widest cell so far */
 };
 
 static struct effect_state *effect_of(const struct screen *s)
@@ -52,69 +38,56 @@ static struct effect_state *effect_of(const struct screen *s)
 
 /* ---- the task ---- */
 
-static bool add_effect_line(void *context, const struct kmeta_bytes *cells)
+static bool add_setting_line(void *context, const struct kmeta_bytes *cells)
 {
 	struct effect_state *e = context;
 	struct outline_line *line = content_begin(&e->made, 0, bytes_of(""));
-	const bool is_access = e->columns == shown_access;
-	const bool has_long_names = is_access && e->widths[ACCESS_PRINCIPAL] == WIDEST;
 
 	if (!line)
 		return false;
-	line->has_names = has_long_names;
 	line->style = cells ? 0 : STYLE_BOLD;
-	for (const struct effect_column *c = has_long_names ? answer_first : e->columns; c->name;
-	     c++) {
-		const struct kmeta_bytes text = cells ? cells[c->cell] : bytes_of(c->name);
+	for (size_t i = 0; i < COUNT(shown_settings); i++) {
+		const struct kmeta_bytes text =
+			cells ? cells[shown_settings[i].cell] : bytes_of(shown_settings[i].name);
 		const int size = text.size < WIDEST ? (int)text.size : WIDEST;
-		int *width = &e->widths[c->cell];
+		int *width = &e->widths[i];
 
 		*width = size > *width ? size : *width;
-		/* The quotes show where a long principal ends. */
-		if (is_access && c->cell == ACCESS_PRINCIPAL && text.size > WIDEST)
-			text_string(&e->made.bytes, text);
-		else
-			quote_terminal(&e->made.bytes, text);
-		if (c[1].name)
+		quote_terminal(&e->made.bytes, text);
+		if (i + 1 < COUNT(shown_settings))
 			buffer_format(&e->made.bytes, "%*s", *width - size + 2, "");
 	}
 	content_end(&e->made);
 	return !job_should_stop(&e->screen->model->task.job);
 }
 
-static enum kmeta_status add_effect_lines(struct effect_state *e, const struct kmeta_image *image,
-                                          struct kmeta_finding *why)
+static enum kmeta_status add_setting_lines(struct effect_state *e, const struct kmeta_image *image,
+                                           struct kmeta_finding *why)
 {
-	const struct acl_resource topic = { ON_TOPIC, bytes_of(e->topic) };
-	const struct row_taker to = { add_effect_line, e };
-	const bool is_access = e->columns == shown_access;
-	enum kmeta_status status = KMETA_OK;
 	struct inherited settings = { 0 };
-	struct access access = { 0 };
+	const bool is_open = inherited_open(&settings, image, e->screen->model->flags);
 
-	if (partial_refuse(image, why) != KMETA_OK)
-		return KMETA_FAILED;
-	if (is_access)
-		status = access_open(&access, image, NULL, NULL, why);
-	else if (!inherited_open(&settings, image, e->screen->model->flags))
-		status = finding_memory(why);
+	memset(e->widths, 0, sizeof(e->widths));
 	/* The first pass finds the widths. */
-	for (int pass = 0; status == KMETA_OK && pass < 2; pass++) {
-		const char *assumption =
-			is_access ? access_assumption(&access) : inherited_assumption(&settings);
-
+	for (int pass = 0; is_open && pass < 2; pass++) {
 		content_clear(&e->made);
-		if (assumption)
-			content_line(&e->made, 0, "", "%s", assumption);
-		add_effect_line(e, NULL);
-		if (is_access)
-			access_rows(&access, topic, to);
-		else
-			inherited_rows(&settings, topic.name, SOURCE_DEFAULT, to);
+		if (inherited_assumption(&settings))
+			content_line(&e->made, 0, "", "%s", inherited_assumption(&settings));
+		add_setting_line(e, NULL);
+		inherited_rows(&settings, bytes_of(e->topic), SOURCE_DEFAULT,
+		               (struct row_taker){ add_setting_line, e });
 	}
 	inherited_release(&settings);
-	access_release(&access);
-	return status;
+	return is_open ? KMETA_OK : finding_memory(why);
+}
+
+static enum kmeta_status add_effect_lines(struct effect_state *e, const struct kmeta_image *image,
+                                          struct job *job, struct kmeta_finding *why)
+{
+	if (partial_refuse(image, why) != KMETA_OK)
+		return KMETA_FAILED;
+	return e->is_access ? access_lines_add(&e->made, image, e->topic, job, why)
+	                    : add_setting_lines(e, image, why);
 }
 
 static void effect_work(struct job *job, void *context)
@@ -124,14 +97,93 @@ static void effect_work(struct job *job, void *context)
 	struct task *task = &s->model->task;
 
 	content_clear(&e->made);
-	memset(e->widths, 0, sizeof(e->widths));
 	if (!state_have(s, job))
 		return;
 	if (image_topic_named(state_of(s)->image, bytes_of(e->topic)))
-		task->failed = add_effect_lines(e, state_of(s)->image, &task->why) != KMETA_OK;
+		task->failed = add_effect_lines(e, state_of(s)->image, job, &task->why) != KMETA_OK;
 	else
 		content_line(&e->made, 0, "", "the topic does not exist at this offset");
 }
+
+/* ---- folding ---- */
+
+/* Gives the outline the lines that are not folded away. */
+static void show_lines(struct effect_state *e)
+{
+	struct content shown = { 0 };
+	bool is_open = false;
+
+	for (size_t i = 0; i < e->all.count; i++) {
+		const struct outline_line *line = &e->all.lines[i];
+		struct outline_line *copy;
+
+		if (!line->depth)
+			is_open = line->foldable &&
+			          key_set_has(&e->outline.toggled, content_key_of(&e->all, line));
+		else if (!is_open)
+			continue;
+		copy = content_copy_line(&shown, &e->all, line);
+		if (!copy) {
+			model_complain(e->screen->model, "out of memory");
+			break;
+		}
+		copy->open = is_open;
+		copy->from = (int64_t)i;
+	}
+	outline_take(&e->outline, &shown);
+}
+
+/* Goes to a line of "all", or to the line into which it is folded. */
+static void go_to_access_line(struct outline *o, size_t number)
+{
+	for (size_t i = 0; i < o->content.count && o->content.lines[i].from <= (int64_t)number; i++)
+		o->cursor = i;
+}
+
+/* Folds or unfolds the principal of a line in "all". The cursor goes there. */
+static void set_open(struct effect_state *e, size_t number, bool is_open)
+{
+	struct outline *o = &e->outline;
+	size_t above = number;
+	struct kmeta_bytes key;
+
+	while (e->all.lines[above].depth)
+		above--;
+	key = content_key_of(&e->all, &e->all.lines[above]);
+	if (key_set_has(&o->toggled, key) != is_open && !key_set_toggle(&o->toggled, key))
+		model_complain(e->screen->model, "out of memory");
+	show_lines(e);
+	go_to_access_line(o, number);
+}
+
+static void toggle_principal(struct screen *s)
+{
+	struct effect_state *e = effect_of(s);
+	const struct outline_line *line = outline_at(&e->outline);
+
+	if (line && (line->foldable || line->depth))
+		set_open(e, (size_t)line->from, !line->open);
+}
+
+/* Searches the folded lines too, and unfolds a match. */
+static void access_search(struct screen *s, bool backwards)
+{
+	struct effect_state *e = effect_of(s);
+	const struct outline_line *line = outline_at(&e->outline);
+	const size_t from = line ? (size_t)line->from : 0;
+	struct outline all = { .content = e->all, .cursor = from };
+	const bool found = outline_search(&all, s->model->search.pattern, backwards);
+
+	if (found && e->all.lines[all.cursor].depth)
+		set_open(e, all.cursor, true);
+	else if (found)
+		go_to_access_line(&e->outline, all.cursor);
+	e->outline.to_match = found;
+	search_say(s->model, s->model->search.pattern, found,
+	           backwards ? all.cursor >= from : all.cursor <= from);
+}
+
+/* ---- the views ---- */
 
 static void effect_done(void *context)
 {
@@ -140,10 +192,16 @@ static void effect_done(void *context)
 
 	if (task->failed)
 		content_line(&e->made, 0, "", "unknown: %s", task->why.message);
-	outline_take(&e->outline, &e->made);
+	/* The configs have no folds, and no second copy may keep their secrets. */
+	if (!e->is_access) {
+		outline_take(&e->outline, &e->made);
+		return;
+	}
+	content_release(&e->all);
+	e->all = e->made;
+	e->made = (struct content){ 0 };
+	show_lines(e);
 }
-
-/* ---- the views ---- */
 
 static void effect_follow(struct screen *s)
 {
@@ -156,12 +214,14 @@ static void effect_open(struct screen *s)
 	struct effect_state *e = effect_of(s);
 
 	e->screen = s;
-	e->columns = s->kind == VIEW_ACCESS ? shown_access : shown_settings;
+	e->is_access = e->outline.has_names = s->kind == VIEW_ACCESS;
 	e->outline.unfurls = true;
 	if (s->wish.path) {
 		string_replace(&e->topic, s->wish.path);
 		s->wish.path = NULL;
 		content_clear(&e->outline.content);
+		content_clear(&e->all);
+		key_set_release(&e->outline.toggled);
 		e->outline.cursor = e->outline.top = 0;
 	}
 	effect_follow(s);
@@ -181,6 +241,7 @@ static void effect_keep(struct screen *s, struct wish *wish)
 static void release_effect(struct effect_state *e)
 {
 	free(e->topic);
+	content_release(&e->all);
 	content_release(&e->made);
 }
 
@@ -194,19 +255,32 @@ static void close_access_view(struct screen *s)
 	release_effect(s->states[VIEW_ACCESS]);
 }
 
+/* The configs have all but the first. */
 static const struct binding effect_keys[] = {
+	{ '\n', "Enter", "show or hide the ACLs that decide", toggle_principal, 0, "open" },
 	{ 'J', "J K", "step to the next or previous batch", log_step, FORWARD, "next-record" },
 	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },
 };
 
-#define EFFECT_VIEW                                                                \
-	.hint = "J K next, previous batch  / search  Esc back",                    \
-	STATE_WITH_OUTLINE(struct effect_state),                                   \
-	.bindings = { effect_keys, sizeof(effect_keys) / sizeof(effect_keys[0]) }, \
-	.log_share = 20, .open = effect_open, .follow = effect_follow,             \
-	.draw = screen_draw_outline, .keep = effect_keep, .name = effect_name,     \
-	.is_of_one_entity = true, .shows_batch_end = true
+#define EFFECT_VIEW                                                                    \
+	STATE_WITH_OUTLINE(struct effect_state),                                       \
+		.log_share = 20, .open = effect_open, .follow = effect_follow,         \
+		.draw = screen_draw_outline, .keep = effect_keep, .name = effect_name, \
+		.is_of_one_entity = true, .shows_batch_end = true
 
-const struct view settings_view = { EFFECT_VIEW, .title = "configs in effect",
-	                            .close = close_settings_view };
-const struct view access_view = { EFFECT_VIEW, .title = "access", .close = close_access_view };
+const struct view settings_view = {
+	EFFECT_VIEW,
+	.title = "configs in effect",
+	.hint = "J K next, previous batch  / search  Esc back",
+	.bindings = { effect_keys + 1, COUNT(effect_keys) - 1 },
+	.close = close_settings_view,
+};
+
+const struct view access_view = {
+	EFFECT_VIEW,
+	.title = "access",
+	.hint = "Enter ACLs  J K next, previous batch  / search  Esc back",
+	.bindings = { effect_keys, COUNT(effect_keys) },
+	.search = access_search,
+	.close = close_access_view,
+};

@@ -34,21 +34,11 @@ static bool drop_older(struct history_state *h)
 {
 	struct content kept = { 0 };
 
-	for (size_t i = h->made.count - CHANGES_KEPT; i < h->made.count; i++) {
-		const struct outline_line *line = &h->made.lines[i];
-		const struct kmeta_bytes text = content_text_of(&h->made, line);
-		struct outline_line *copy = content_begin(&kept, 0, content_key_of(&h->made, line));
-
-		if (!copy) {
+	for (size_t i = h->made.count - CHANGES_KEPT; i < h->made.count; i++)
+		if (!content_copy_line(&kept, &h->made, &h->made.lines[i])) {
 			content_release(&kept);
 			return false;
 		}
-		copy->style = line->style;
-		copy->has_names = line->has_names;
-		copy->from = line->from;
-		kmeta_buffer_add(&kept.bytes, text.data, text.size);
-		content_end(&kept);
-	}
 	h->left_out += h->made.count - CHANGES_KEPT;
 	content_release(&h->made);
 	h->made = kept;

@@ -284,7 +284,7 @@ struct question {
 };
 
 struct decision {
-	enum { DENIED, ALLOWED, BY_HOST, INDIRECTLY } result;
+	enum access_result result;
 	const struct access_entry *acl; /* NULL: "reason" decides */
 	const char *reason;
 };
@@ -325,33 +325,33 @@ static struct decision decide_right(const struct access *a, const struct questio
 	const struct access_entry *allow, *deny;
 
 	if (by->is_off)
-		return (struct decision){ ALLOWED, NULL, "no " AUTHORIZER };
+		return (struct decision){ ACCESS_ALLOWED, NULL, "no " AUTHORIZER };
 	if (is_super_user(by, q->principal))
-		return (struct decision){ ALLOWED, NULL, SUPER_USERS };
+		return (struct decision){ ACCESS_ALLOWED, NULL, SUPER_USERS };
 	deny = first_deciding(q, false, &a->client);
 	if (deny)
-		return (struct decision){ DENIED, deny, NULL };
+		return (struct decision){ ACCESS_DENIED, deny, NULL };
 	allow = first_deciding(q, true, &a->client);
 	/* Release 3.2 does not ask whether others have ACLs for the resource. */
 	if (allow ||
 	    (by->allows_everyone && (!q->has_acls || !(a->releases & RELEASES_FROM(KAFKA_3_3))))) {
 		deny = first_deciding(q, false, NULL);
-		return (struct decision){ deny ? BY_HOST : ALLOWED, deny ? deny : allow,
-			                  ALLOW_EVERYONE };
+		return (struct decision){ deny ? ACCESS_BY_HOST : ACCESS_ALLOWED,
+			                  deny ? deny : allow, ALLOW_EVERYONE };
 	}
 	for (size_t at = 0, tried = 0; (allow = next_deciding(q, true, NULL, &at)); tried++) {
 		deny = first_deciding(q, false, &allow->hosts);
 		if (!deny || tried == TRIED_HOSTS)
-			return (struct decision){ BY_HOST, allow, NULL };
+			return (struct decision){ ACCESS_BY_HOST, allow, NULL };
 	}
-	return (struct decision){ DENIED, deny, "no ACL allows it" };
+	return (struct decision){ ACCESS_DENIED, deny, WITHOUT_ACL };
 }
 
 /* Create on the cluster is for all topics, and Write on any topic is enough for idempotent writes. */
 static struct decision decide_through_other(const struct access *a, struct question q)
 {
 	enum { TRIED_TOPICS = 64 };
-	struct decision d = { DENIED, NULL, NULL };
+	struct decision d = { ACCESS_DENIED, NULL, NULL };
 
 	q.has_acls = q.other_has_acls;
 	if (q.resource.type == ON_TOPIC && q.operation == OP_CREATE) {
@@ -361,7 +361,7 @@ static struct decision decide_through_other(const struct access *a, struct quest
 	} else if (q.resource.type == ON_CLUSTER && q.operation == OP_IDEMPOTENT_WRITE) {
 		q.operation = OP_WRITE;
 		for (size_t at = 0, tried = 0; at < q.own.count + q.common.count &&
-		                               tried < TRIED_TOPICS && d.result != ALLOWED;
+		                               tried < TRIED_TOPICS && d.result != ACCESS_ALLOWED;
 		     at++) {
 			const struct acl_entry *acl = &entry_at(&q, at)->acl;
 			struct decision one;
@@ -371,14 +371,22 @@ static struct decision decide_through_other(const struct access *a, struct quest
 			tried++;
 			q.resource = acl->resource;
 			one = decide_right(a, &q);
-			d = one.result == DENIED ? d : one;
+			d = one.result == ACCESS_DENIED ? d : one;
 		}
 	}
-	d.result = d.result == ALLOWED ? INDIRECTLY : d.result;
+	d.result = d.result == ACCESS_ALLOWED ? ACCESS_INDIRECTLY : d.result;
 	return d;
 }
 
 /* ---- rows ---- */
+
+const char *access_result_word(enum access_result result)
+{
+	static const char *const words[] = { "deny", "allow", "depends-on-host",
+		                             "allow-indirectly" };
+
+	return words[result];
+}
 
 static struct kmeta_bytes acl_word(const struct text_words *words, int value)
 {
@@ -398,8 +406,9 @@ static struct kmeta_bytes describe_acl(struct access *a, const struct access_ent
 	if (a->described != e) {
 		a->described = e;
 		a->by.size = 0;
-		put_after(&a->by, e->acl.permission == ACL_ALLOW ? "allow " : "deny ",
-		          e->acl.principal);
+		buffer_text(&a->by, e->acl.permission == ACL_ALLOW ? "allow" : "deny");
+		if (!a->longest_named || e->acl.principal.size <= a->longest_named)
+			put_after(&a->by, " ", e->acl.principal);
 		put_after(&a->by, " ", acl_word(a->operations, e->acl.operation));
 		put_after(&a->by, e->acl.pattern == ACL_LITERAL ? " on " : " on prefix ",
 		          e->acl.resource.name);
@@ -424,8 +433,6 @@ static unsigned possible_operations(const struct access *a, const struct questio
 
 static bool pass_operations(struct access *a, struct question *q, struct row_taker to)
 {
-	static const char *const results[] = { "deny", "allow", "depends-on-host",
-		                               "allow-indirectly" };
 	const unsigned operations = acl_operations(q->resource.type, a->releases) &
 	                            (q->hides_denied ? possible_operations(a, q) : ~0u);
 	struct kmeta_bytes cells[ACCESS_CELLS] = { q->principal,
@@ -438,12 +445,13 @@ static bool pass_operations(struct access *a, struct question *q, struct row_tak
 		if (!(operations >> q->operation & 1))
 			continue;
 		d = decide_right(a, q);
-		if (d.result == DENIED && (other = decide_through_other(a, *q)).result != DENIED)
+		if (d.result == ACCESS_DENIED &&
+		    (other = decide_through_other(a, *q)).result != ACCESS_DENIED)
 			d = other;
-		if (d.result == DENIED && q->hides_denied)
+		if (d.result == ACCESS_DENIED && q->hides_denied)
 			continue;
 		cells[ACCESS_OPERATION] = acl_word(a->operations, q->operation);
-		cells[ACCESS_DECISION] = bytes_of(results[d.result]);
+		cells[ACCESS_DECISION] = bytes_of(access_result_word(d.result));
 		cells[ACCESS_BY] = d.acl ? describe_acl(a, d.acl) : bytes_of(d.reason);
 		if (!to.take(to.context, cells))
 			return false;

@@ -83,6 +83,14 @@ void inherited_release(struct inherited *all);
 
 /* ---- access.c ---- */
 
+enum access_result { ACCESS_DENIED, ACCESS_ALLOWED, ACCESS_BY_HOST, ACCESS_INDIRECTLY };
+
+/* Returns the text of a result in the cell ACCESS_DECISION. */
+const char *access_result_word(enum access_result result);
+
+/* The cell ACCESS_BY of an operation that no ACL decides. */
+#define WITHOUT_ACL "no ACL allows it"
+
 /* What the files of one role say. */
 struct authorizer {
 	bool is_off, allows_everyone;
@@ -105,7 +113,8 @@ struct access {
 	const struct topic **topics;         /* sorted; NULL: not yet */
 	size_t topics_count;
 	const struct text_words *types, *operations;
-	struct kmeta_buffer by;               /* "failed" is set if memory ran out for any rows */
+	struct kmeta_buffer by; /* "failed" is set if memory ran out for any rows */
+	size_t longest_named;   /* "by" omits a longer principal, which is the row's; 0: none */
 	const struct access_entry *described; /* what "by" has */
 };
 
@@ -142,9 +151,9 @@ struct applying {
 	unsigned types; /* of resources, as bits */
 	bool is_principal;
 	bool is_unknown; /* no topic or ACL has it, so it may be misspelled */
-	bool is_known;   /* as !is_unknown, but an ACL whose own resource is unknown does not count */
-	bool is_key;     /* it is the key or entity of a quota, to which nothing applies */
-	int part;        /* of a quota's entity */
+	bool is_known; /* as !is_unknown, but an ACL whose own resource is unknown does not count */
+	bool is_key;   /* it is the key or entity of a quota, to which nothing applies */
+	int part;      /* of a quota's entity */
 	int least_ranks[QUOTA_KINDS]; /* quotas of a lower rank never count */
 };
 

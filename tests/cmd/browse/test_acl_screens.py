@@ -88,3 +88,40 @@ def test_an_unknown_acl_has_one_question_mark():
     made.write_metadata(Path('cut'), f'{7:020}-{1:010}.checkpoint', snapshot)
     assert view(':5<Enter>A', address='cut')[2].split()[:4] == ['?'] * 4
     assert view(':5<Enter>A', address='cut')[2].count('?') == 4
+
+
+# ---- access ----
+
+ACCESS = ':access orders.eu<Enter>'
+FOLDED = ['+ User:legacy-order-importer-batch  allow: describe  deny: write',
+          '+ User:shop                         allow: read, describe',
+          '+ User:*                            allow: describe']
+
+
+def test_access_has_one_line_for_each_principal():
+    assert view(ACCESS) == ['  no --config=FILE specified; assuming StandardAuthorizer, no super.users, and',
+                            '    allow.everyone.if.no.acl.found=false',
+                            '  no ACL allows an operation that is not listed', *FOLDED]
+
+
+def test_enter_unfolds_the_deciding_acls_and_folds_them_again():
+    assert view(f'{ACCESS}jj<Enter>', '120x40')[2:6] == [
+        '-' + FOLDED[0][1:], f'    write             deny {IMPORTER} write on prefix orders.',
+        f'    describe          allow {IMPORTER} write on orders.eu', FOLDED[1]]
+    assert view(f'{ACCESS}jj<Enter><Enter>')[3:] == view(f'{ACCESS}jj<Enter>jj<Enter>')[3:] == FOLDED
+
+
+@pytest.mark.parametrize(('keys', 'signs'), [('/on prefix<Enter>', '-++'), ('/on prefix<Enter>n', '-+-'),
+                                             ('\\on prefix<Enter>', '++-'), ('/allow: read<Enter>', '+++')])
+def test_a_search_unfolds_its_match(keys, signs):
+    assert ''.join(line[0] for line in view(ACCESS + keys) if line.startswith(('+', '-'))) == signs
+
+
+def test_all_decisions_are_groups_and_a_long_principal_is_named_once():
+    cluster, create, long_name = 4, 5, 'User:CN=order-enrichment.apps.example.com,O=Example'
+    write_acls([(TOPIC, 'orders.eu', LITERAL, long_name, '192.0.2.17', READ, ALLOW),
+                (cluster, 'kafka-cluster', LITERAL, long_name, '*', create, ALLOW)])
+    lines = view(f'{ACCESS}jj<Enter>', '160x40')[2:]
+    assert lines[0] == f'- {long_name}  allow-indirectly: create  depends-on-host: read, describe'
+    assert lines[1] == '    read              allow read on orders.eu from 192.0.2.17'
+    assert lines[4:] == ['  User:*  nothing is allowed']

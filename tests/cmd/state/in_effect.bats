@@ -107,8 +107,8 @@ with() {
 	}
 	screen 'G:topics topic=orders.eu<Enter>c' | grep -E 'retention.ms +3600000 +cluster'
 	screen 'G:topics topic=orders.eu<Enter>a' >access
-	grep -E 'User:eve +write +deny' access
-	grep -E 'User:admin +write +allow +super.users' access
+	grep -E 'User:eve +deny: read, write' access
+	screen 'G:access orders.eu<Enter>/User:admin<Enter><Enter>' | grep -A2 -E '^- User:admin +allow: read, write' | grep -E '^ +write +super.users$'
 	screen 'G:access orders.eu<Enter>:5<Enter>' | grep 'does not exist at this offset'
 }
 
