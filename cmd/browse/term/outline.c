@@ -11,7 +11,7 @@
 #include "core/base/buffer.h"
 #include "core/base/search.h"
 
-enum { INDENT = 2, SHIFT = 16, LINE_LIMIT = 1024 };
+enum { INDENT = 2, SHIFT = 16, LINE_LIMIT = 1024, LATEST_CUT = (1 << 12) - 1 };
 
 /* ---- content ---- */
 
@@ -103,6 +103,22 @@ struct kmeta_bytes content_text_of(const struct content *content, const struct o
 struct kmeta_bytes content_key_of(const struct content *content, const struct outline_line *line)
 {
 	return part(content, line->key, line->key_size);
+}
+
+void content_cut(const struct content *content, struct outline_line *line, size_t from,
+                 size_t characters)
+{
+	const struct kmeta_bytes text = content_text_of(content, line);
+	struct kmeta_bytes rest;
+
+	if (!from || from > text.size)
+		return;
+	rest = (struct kmeta_bytes){ text.data + from, text.size - from };
+	while (characters-- && rest.size)
+		columns_next_character(&rest);
+	line->has_names = true;
+	if (rest.size && text.size - rest.size <= LATEST_CUT)
+		line->enough = (text.size - rest.size) & LATEST_CUT;
 }
 
 struct outline_line *content_copy_line(struct content *content, const struct content *from,
@@ -299,16 +315,23 @@ static struct area inside_of(const struct outline_line *line, struct area area)
 	return (struct area){ area.y, area.x + indent, area.height, area.width - indent };
 }
 
+static bool is_unfurled(const struct outline *o, size_t at)
+{
+	return o->wraps || (at == o->cursor && o->unfurled == at + 1);
+}
+
 static struct wrapped wrapped_of(const struct outline *o, const struct outline_line *line,
                                  const struct pattern *pattern)
 {
+	const bool is_whole = is_unfurled(o, (size_t)(line - o->content.lines));
 	const struct kmeta_bytes text = content_text_of(&o->content, line);
 
 	return (struct wrapped){ .text = text,
 		                 .plain = text,
 		                 .style = line->style,
 		                 .indent = o->indent ? o->indent : INDENT,
-		                 .pattern = pattern };
+		                 .pattern = pattern,
+		                 .enough = is_whole ? 0 : line->enough };
 }
 
 static bool wraps_line(const struct outline *o, size_t at)
@@ -316,10 +339,23 @@ static bool wraps_line(const struct outline *o, size_t at)
 	const struct outline_line *line = &o->content.lines[at];
 	const struct wrapped wrapped = wrapped_of(o, line, NULL);
 
-	return o->wraps || ((o->has_names || line->has_names) && !o->shift) ||
-	       (at == o->cursor && o->unfurled == at + 1) ||
+	return is_unfurled(o, at) || ((o->has_names || line->has_names) && !o->shift) ||
 	       (o->unfurls && !o->shift && (at == o->cursor || line->unfurls) &&
 	        wrap_leaves_room(&wrapped, inside_of(line, o->area)));
+}
+
+bool outline_uncut(struct outline *o)
+{
+	const struct outline_line *line = outline_at(o);
+	struct wrapped wrapped;
+
+	if (!line)
+		return false;
+	wrapped = wrapped_of(o, line, NULL);
+	if (!wrap_is_cut(&wrapped, inside_of(line, o->area).width))
+		return false;
+	o->unfurled = o->cursor + 1;
+	return true;
 }
 
 static int height_of(const struct outline *o, size_t at)
@@ -439,9 +475,13 @@ static void show_match(struct outline *o, const struct pattern *pattern)
 	o->to_match = false;
 	o->top = top_for_middle(o->cursor, o->area.height);
 	o->unfurled = 0;
-	if (!line || (wraps_line(o, o->cursor) && height_of(o, o->cursor) <= o->area.height))
+	if (!line)
 		return;
 	wrapped = wrapped_of(o, line, pattern);
+	if (wraps_line(o, o->cursor) && height_of(o, o->cursor) <= o->area.height &&
+	    wrap_keeps_match(&wrapped, inside_of(line, o->area).width))
+		return;
+	wrapped.enough = 0;
 	if (wrap_shows_match(&wrapped, inside_of(line, o->area), &o->shift))
 		o->unfurled = o->cursor + 1;
 	if (o->shift != shift)

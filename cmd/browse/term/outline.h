@@ -13,8 +13,9 @@ struct outline_line {
 	uint32_t text_size, key_size;
 	int16_t depth;
 	bool foldable : 1, open : 1;
-	bool unfurls : 1;   /* as if the cursor were on it */
-	bool has_names : 1; /* it wraps, so that they are whole */
+	bool unfurls : 1;     /* as if the cursor were on it */
+	bool has_names : 1;   /* it wraps, so that they are whole */
+	unsigned enough : 12; /* it is cut after the row with so many of its bytes; 0: never */
 	unsigned style;
 	int64_t from, size; /* for the view: a byte, an offset, a time */
 };
@@ -51,6 +52,13 @@ void content_style(struct content *content, unsigned style);
 
 /* Lets the line that was added last wrap, since it has names. */
 void content_wrap(struct content *content);
+
+/*
+ * Lets a finished line wrap until it shows so many characters from the byte "from" of its text on, and
+ * cuts it at the end of that row. If "from" is 0, the line stays as it is.
+ */
+void content_cut(const struct content *content, struct outline_line *line, size_t from,
+                 size_t characters);
 
 /* Adds every line of a text that ends in a newline. */
 void content_text(struct content *content, struct kmeta_bytes text);
@@ -127,6 +135,9 @@ void outline_move(struct outline *o, enum motion motion, int64_t count);
 
 /* Folds the line under the cursor, and drops the lines below it. */
 void outline_fold(struct outline *o);
+
+/* Shows the rest of the cursor's line while the cursor is there. False: content_cut() took nothing off it. */
+bool outline_uncut(struct outline *o);
 
 /* Goes to the line with a key. Returns false if there is none. */
 bool outline_go(struct outline *o, struct kmeta_bytes key);

@@ -18,10 +18,17 @@ struct wrapped {
 	int indent;                    /* of the rows after the first one */
 	const struct pattern *pattern; /* matches to mark, or NULL */
 	struct column_range marked;    /* like a match */
+	size_t enough; /* it is cut after the row with so many of its bytes; 0: never */
 };
 
 /* Returns how many rows the line takes in an area of this width, at least one. */
 int wrap_height(const struct wrapped *line, int width);
+
+/* True if the line loses rows to "enough". */
+bool wrap_is_cut(const struct wrapped *line, int width);
+
+/* True if the first match of the line is not in the rows that it loses to "enough". */
+bool wrap_keeps_match(const struct wrapped *line, int width);
 
 /* True if the wrapped line takes at most half of the area. */
 bool wrap_leaves_room(const struct wrapped *line, struct area area);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cluster/alter/alter.h"
+#include "cluster/changes/difference.h"
 #include "cluster/changes/summary.h"
 #include "core/base/buffer.h"
 #include "core/base/port.h"
@@ -103,6 +104,7 @@ static void list_entry_details(struct content *content, struct outline_line *lin
 	     c && (line = content_begin(content, depth, bytes_of(c->data))); c = c->next) {
 		buffer_text(&content->bytes, c->text);
 		end_diff_line(content, line);
+		content_cut(content, line, c->value_at, SHOWN_OF_VALUE);
 	}
 }
 
@@ -482,7 +484,9 @@ static void diff_open(struct screen *s)
 		toggle_diff_line(s);
 		return;
 	}
-	way_open_path(s, VIEW_STATE, strndup((const char *)key.data, key.size));
+	/* The state has neither an old value nor a removed one, so the first Enter shows them here. */
+	if (!outline_uncut(o))
+		way_open_path(s, VIEW_STATE, strndup((const char *)key.data, key.size));
 }
 
 /* ---- the view ---- */

@@ -2,7 +2,9 @@
 /* history_view.c: every change of an entity as a list, with jumps to the records. */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
+#include "cluster/changes/difference.h"
 #include "core/base/buffer.h"
 #include "core/print/text.h"
 #include "state.h"
@@ -51,9 +53,12 @@ static void cut_out(struct kmeta_buffer *text, size_t from, size_t size)
 	text->size -= size;
 }
 
-/* The title has the path, so a narrow screen shows only what follows it. */
-static void put_history_line(struct history_state *h, const struct kmeta_event *event,
-                             unsigned flags)
+/*
+ * The title has the path, so a narrow screen shows only what follows it. Returns the length that the
+ * text of the change has without that cut.
+ */
+static size_t put_history_line(struct history_state *h, const struct kmeta_event *event,
+                               unsigned flags)
 {
 	enum {
 		YEAR = sizeof("2026-") - 1,
@@ -62,7 +67,7 @@ static void put_history_line(struct history_state *h, const struct kmeta_event *
 	};
 	const size_t size = strlen(h->path);
 	struct kmeta_buffer *out = &h->made.bytes;
-	size_t at;
+	size_t at, length;
 
 	kmeta_buffer_format(out, h->is_cramped ? "%7lld " : "%10lld  ",
 	                    (long long)event->record->offset);
@@ -76,8 +81,10 @@ static void put_history_line(struct history_state *h, const struct kmeta_event *
 	kmeta_buffer_format(out, "  %s", event->by ? "" : "(initial state) ");
 	at = out->size + SIGN;
 	kmeta_change_text(out, NULL, &event->change, NULL, flags);
+	length = out->size + SIGN - at;
 	if (h->is_cramped && out->size > at + size + 1 && !memcmp(out->at + at, h->path, size))
 		cut_out(out, at, size + (out->at[at + size] == ' ' ? 2 : 0));
+	return length;
 }
 
 static bool see_history(void *context, const struct kmeta_event *event)
@@ -89,7 +96,7 @@ static bool see_history(void *context, const struct kmeta_event *event)
 	struct history_state *h = shown_history(s);
 	struct kmeta_buffer key = { 0 };
 	struct outline_line *line;
-	size_t path_size;
+	size_t path_size, length, value_at;
 
 	if (h->made.count == 2 * CHANGES_KEPT && !drop_older(h))
 		return false;
@@ -106,8 +113,12 @@ static bool see_history(void *context, const struct kmeta_event *event)
 	line->style = event->by ? colors[kmeta_change_kind(&event->change)] : STYLE_DIM;
 	line->has_names = path_size > LONG_NAME + (h->is_cramped ? strlen(h->path) : 0) ||
 	                  has_names_in_fields(kmeta_change_entity(&event->change)->kind);
-	put_history_line(h, event, s->model->flags);
+	length = put_history_line(h, event, s->model->flags);
 	content_end(&h->made);
+	value_at = change_value_at(&event->change, path_size);
+	if (value_at)
+		content_cut(&h->made, line, line->text_size - (length - MIN(value_at, length)),
+		            SHOWN_OF_VALUE);
 	return !job_should_stop(&s->model->task.job);
 }
 

@@ -34,6 +34,7 @@ struct state_state {
 	struct content made;         /* built by the task, shown when it is done */
 	struct key_set changed;      /* paths that the record under the cursor changed */
 	struct kmeta_buffer changes; /* the same changes as lines */
+	size_t first_value_at;       /* in the first of them; see change_value_at() */
 	struct moment wanted;
 	bool is_shown;        /* the image is that of "wanted" */
 	int64_t watched;      /* the offset of the record whose changes are listed */

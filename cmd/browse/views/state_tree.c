@@ -2,6 +2,7 @@
 /* state_tree.c: builds the tree of a state, without folded branches. */
 #include <string.h>
 
+#include "cluster/changes/difference.h"
 #include "core/print/names.h"
 #include "tree.h"
 
@@ -43,6 +44,16 @@ static unsigned alarm_of(const struct tree *t, const struct kmeta_entity *partit
 	return kmeta_query_matches(&behind, t->image, partition) ? (unsigned)YELLOW : 0;
 }
 
+static void cut_value(struct tree *t, size_t value_at)
+{
+	struct content *content = t->content;
+
+	if (t->search || !content->count)
+		return;
+	content_end(content);
+	content_cut(content, &content->lines[content->count - 1], value_at, SHOWN_OF_VALUE);
+}
+
 static void put_state_entity(struct tree *t, int depth, const struct kmeta_entity *entity,
                              const char *group)
 {
@@ -65,6 +76,8 @@ static void put_state_entity(struct tree *t, int depth, const struct kmeta_entit
 	kmeta_entity_text(&t->content->bytes, entity, t->flags);
 	if (has_names_in_fields(entity->kind))
 		content_wrap(t->content);
+	if (entity->kind == KMETA_CONFIG)
+		cut_value(t, name.size + strlen("  value="));
 	tree_end_line(t);
 	if (!open || tree_is_enough(t))
 		return;
@@ -178,6 +191,9 @@ static void put_changes(struct tree *t)
 		t->content->lines[i].style = (unsigned)CYAN;
 		t->content->lines[i].has_names = i == before;
 	}
+	if (before < t->content->count)
+		content_cut(t->content, &t->content->lines[before], t->view->first_value_at,
+		            SHOWN_OF_VALUE);
 }
 
 static void put_tree(struct tree *t)

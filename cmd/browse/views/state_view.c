@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/changes/difference.h"
 #include "core/base/buffer.h"
 #include "state.h"
 #include "way.h"
@@ -20,6 +21,8 @@ static bool see_change_of_record(void *context, const struct kmeta_event *event)
 	kmeta_entity_path(&path, kmeta_change_entity(&event->change), s->model->flags);
 	if (!path.failed && !key_set_has(&state_of(s)->changed, kmeta_buffer_bytes(&path)))
 		path.failed = !key_set_toggle(&state_of(s)->changed, kmeta_buffer_bytes(&path));
+	if (!state_of(s)->changes.size)
+		state_of(s)->first_value_at = change_value_at(&event->change, path.size);
 	kmeta_change_text(&state_of(s)->changes, NULL, &event->change, NULL, s->model->flags);
 	kmeta_buffer_add(&state_of(s)->changes, "\n", 1);
 	kmeta_buffer_release(&path);
@@ -239,15 +242,22 @@ static bool leads_to(struct kmeta_bytes change, const char *path)
 	       (change.size == size + 2 || change.data[size + 2] == ' ');
 }
 
-static void go_to_changed(struct screen *s, struct kmeta_bytes change)
+/* A value that is cut becomes whole: in its line, since the entity may be gone, and below the entity. */
+static void go_to_changed(struct screen *s, const struct outline_line *line)
 {
+	struct outline *o = &state_of(s)->outline;
+	const struct kmeta_bytes change = content_text_of(&o->content, line);
 	const struct key_set *changed = &state_of(s)->changed;
 	size_t i = 0;
 
 	while (i < changed->count && !leads_to(change, changed->keys[i]))
 		i++;
-	if (i < changed->count)
-		state_go(s, changed->keys[i], 0);
+	if (i == changed->count)
+		return;
+	if (outline_uncut(o) && !key_set_has(&o->toggled, bytes_of(changed->keys[i])) &&
+	    !key_set_toggle(&o->toggled, bytes_of(changed->keys[i])))
+		model_complain(s->model, "out of memory");
+	state_go(s, changed->keys[i], 0);
 }
 
 /* Goes from a problem to its entity. */
@@ -274,7 +284,7 @@ static void state_toggle(struct screen *s)
 		if (line->key_size)
 			go_to_entity(s, content_key_of(&o->content, line));
 		else
-			go_to_changed(s, content_text_of(&o->content, line));
+			go_to_changed(s, line);
 		return;
 	}
 	if (key_set_toggle(&o->toggled, content_key_of(&o->content, line)))

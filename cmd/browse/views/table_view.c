@@ -578,6 +578,7 @@ const struct view table_view = {
 	.state_size = sizeof(struct table_state),
 	.bindings = { table_keys, sizeof(table_keys) / sizeof(table_keys[0]) },
 	.log_share = 20,
+	.needs_rows = true,
 	.shows_batch_end = true,
 	.open = table_view_open,
 	.follow = table_follow,

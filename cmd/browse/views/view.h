@@ -214,6 +214,9 @@ struct view {
 	/* The share of the log above the view, in percent of the screen. 0: the default. */
 	int log_share;
 
+	/* True if a short screen has the log above it only while the log has the focus. */
+	bool needs_rows;
+
 	/* True if a wide screen shows the view next to the log, not below it. */
 	bool is_beside;
 

@@ -22,6 +22,15 @@ enum filter_answer change_judge(const struct kmeta_change *change,
  */
 bool change_is_minor(const struct kmeta_change *change, const char *ignored);
 
+/* A screen that cuts the value of a config shows at least so many of its characters. */
+enum { SHOWN_OF_VALUE = 48 };
+
+/*
+ * Returns where the value begins in kmeta_change_text() of a config, without colours, or 0 for other
+ * entities. It skips an old value that is short, so that a cut does not hide the new one.
+ */
+size_t change_value_at(const struct kmeta_change *change, size_t path_size);
+
 /* A field of an entity before and after. NULL: it is absent and has its default. */
 struct field_pair {
 	const struct kmeta_schema_field *schema;

@@ -28,6 +28,7 @@ struct summary_item {
 	const char *family;         /* see group.h; NULL: it has none */
 	const char *value, *former; /* of a config or quota; otherwise NULL */
 	enum change_risk risk;
+	uint32_t value_at;           /* of a change; see change_value_at() */
 	struct summary_entry *entry; /* the shape of a clause; a member itself */
 };
 

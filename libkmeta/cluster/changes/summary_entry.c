@@ -110,12 +110,18 @@ struct summary_item *summary_append(struct summary *s, struct summary_items *ite
 void summary_relate(struct summary *s, struct summary_entry *entry,
                     const struct kmeta_change *change)
 {
+	struct summary_item *item;
+	size_t value_at;
+
 	entry->related++;
 	if (!s->wants_details || !s->wants_details(s->context, entry, change))
 		return;
 	kmeta_change_text(&s->text, NULL, change, s->ignored, s->flags);
 	kmeta_entity_path(&s->data, kmeta_change_entity(change), s->flags);
-	summary_append(s, &entry->details);
+	value_at = change_value_at(change, s->data.size);
+	item = summary_append(s, &entry->details);
+	if (item)
+		item->value_at = (uint32_t)value_at;
 }
 
 /* ---- sets of brokers ---- */

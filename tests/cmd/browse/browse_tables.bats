@@ -332,7 +332,7 @@ changes() {
 	press ':topics<Enter>' 100x24 "$faults/bitflip-crc/00000000000000000000.log"
 	shows '^── topics ─'
 	: >00000000000000000000.log
-	press ':topics<Enter>' 100x24 00000000000000000000.log
+	press ':topics<Enter>' 100x27 00000000000000000000.log
 	shows '^── topics ─'
 	[ "$(grep -c '^  no records$' <<<"$output")" -eq 2 ]
 	press ':topics<Enter><Enter>jkblpo<lt>>rH' 100x24 00000000000000000000.log
