@@ -14,8 +14,8 @@ bool recovery_has_loss(const struct recovery *s)
 	/* A current state knows which replicas are complete. */
 	if (!s->is_old)
 		warnings |= 1u << HAZARD_UNSEEN_REPLICA;
-	/* The guard then lets it pass only for --exact or --keep-brokers, which ask for it. */
-	if (!s->asked->force && !s->edit.text)
+	/* --exact asks for the state's own leaders. */
+	if (s->asked->exact && !s->asked->force && !s->edit.text)
 		warnings |= 1u << HAZARD_SHORT_LEADER;
 	return s->result.hazards & ~warnings;
 }

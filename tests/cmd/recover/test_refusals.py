@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Where the disks show that a recovery loses records, its status is 1, or its check refuses the node."""
+import re
 import shutil
 from pathlib import Path
 
@@ -94,6 +95,29 @@ def test_strays_name_the_list_of_kept_brokers():
     unpack_case('kept-list-drops-a-given-broker')
     recover('--voters=1 --keep-brokers=1 node-1')
     assert '--keep-brokers must list it' in refusal('node-2')
+
+
+@pytest.mark.parametrize(('options', 'status'), [('--keep-brokers=1,2', 1), ('--force', 1), ('--keep-brokers=1,2 node-2', 0)])
+def test_a_list_of_kept_brokers_excuses_no_emptied_leader(options, status):
+    unpack_case('kept-list-excuses-an-emptied-leader')
+    said = recover(f'--voters=1 {options} node-1', status)
+    assert said['lost'] == any(line.startswith('at risk:') for line in said['report']) == bool(status)
+
+
+# ---- partitions that start empty ----
+
+def empty_partitions(words, status):
+    return [line for line in recover(words, status)['report'] if re.search('will (start|be created) empty', line)]
+
+
+def test_the_partitions_of_a_lost_disk_are_named():
+    unpack_case('lost-disk-empties-partitions-silently')
+    absent = [name for name in (f'{topic}-{n}' for topic in ('idle', 'ledger', 'unwritten') for n in range(3))
+              if not Path('disk-a', name).exists()]
+    assert empty_partitions('--voters=1 --keep-brokers=1 disk-a disk-b', 1) == [
+        f'lost: no kept broker has {", ".join(absent)}. These partitions will start empty']
+    assert not empty_partitions('--voters=1 --keep-brokers=1 --exact disk-a disk-b', 0)
+    assert not empty_partitions('--voters=1 --keep-brokers=1,2 disk-a disk-b', 1)
 
 
 # ---- a log that was no input ----
