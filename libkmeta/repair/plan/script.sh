@@ -70,6 +70,11 @@ is_node() {
 	fi
 }
 
+# A directory that cannot be listed may hold anything.
+is_empty() {
+	entries=$(ls -A -- "$DIR/" 2>/dev/null) && [ "${entries:-lost+found}" = lost+found ]
+}
+
 # bytes_in FOLDER...: the size of their segments
 bytes_in() {
 	sum=0
@@ -119,10 +124,13 @@ may_be_at() {
 	[ ! -d "$1" ] || [ "$1" -ef "$DIR" ]
 }
 
+# recover_again REASON ADVICE [ACTION]: ACTION is for a node that returns after the cluster has started.
 # The release.sh of an abandoned result would apply outdated configs to the next one.
 recover_again() {
 	fail "$1
 Nothing was changed in this directory.
+If the recovered cluster has already started, do not undo it. ${3:-Keep this node stopped, and see kmeta help recovery.}
+Otherwise:
 first: undo the install script on every node where it has already run:
     sh $installer undo DIR
   If you installed the new log by hand, move the old log back instead.
@@ -132,20 +140,33 @@ then: rename this result${NEW:+ ($NEW)} on every host that has it, for example t
 then: run kmeta recover again with the same --out, and $2"
 }
 
-# ask_for_node REASON DIRECTORIES ADVICE
+# ask_for_node REASON DIRECTORIES ADVICE [ACTION]
 ask_for_node() {
 	recover_again "$1" "add $2 to the inputs.${KEEPS_SOME:+
   If this node is a broker, --keep-brokers must list it too, or it loses all its replicas.}
-$3"
+$3" "${4-}"
+}
+
+# A broker was given with only some of its disks. Only a recovery sets $PARTIAL; otherwise it is the caller's.
+is_partial_result() {
+	[ -n "$RECOVERS" ] && [ -n "$PARTIAL" ]
+}
+
+refuse_result() {
+	say_conditions >&2
+	fail "do not install this result: follow the first step above. Nothing was changed"
 }
 
 has_changed() {
+	! is_partial_result || refuse_result
 	[ -z "$RECOVERS" ] || recover_again "$DIR has changed since the plan was made, or the input was an older copy of it" \
 		"pass the current log directories of the stopped nodes."
 	fail "$DIR has changed since the plan was made: stop Kafka, undo this plan wherever it has run, and regenerate the plan"
 }
 
 is_unknown() {
+	[ -z "${NODE-}" ] || ! is_empty ||
+		fail "$DIR is empty, and this plan has nothing to install there for node $NODE. If this node still has its disk, mount it and pass that"
 	fail "$DIR is not a directory that this plan was generated for (if it is empty, set NODE=ID)"
 }
 
@@ -203,11 +224,23 @@ has_partitions() {
 }
 
 refuse_forgotten_disk() {
-	is_among "$owner" "$PARTIAL" || return 0
+	is_among "$owner" "$PARTIAL" && ! is_empty || return 0
+	find_input
 	case $input in partitions) return ;; log) has_partitions || return 0 ;; esac
 	ask_for_node "$DIR was not among the inputs, which had only some of broker $owner's log directories
 An empty replica may become leader, and the others then delete their records." "all of this broker's log directories" \
 		"  If a disk is lost, format only its replacement, and add that."
+}
+
+# refuse_partial_result DIRECTORY...: no variable overrides this, since each would also hide another loss
+refuse_partial_result() {
+	for directory; do
+		[ -d "$directory" ] || continue
+		open_directory "$directory"
+		find_owner
+		[ -n "$part" ] || refuse_forgotten_disk
+	done
+	refuse_result
 }
 
 refuse_dropped_broker() {
@@ -281,9 +314,8 @@ compare_segments() {
 	fi
 }
 
-# compare_log LOG: sets $age to newer or unknown, unless the inputs reach as far
+# compare_log LOG: sets the empty $age to newer or unknown, unless the inputs reach as far
 compare_log() {
-	age=''
 	[ -r "$1" ] && [ -x "$1" ] || { age=unknown && return; }
 	find_snapshot "$1"
 	find_last_epoch "$1"
@@ -316,16 +348,34 @@ refuse_newer_log() {
 	ask_for_node "$DIR has a newer metadata log than the inputs
 A start could lose metadata changes, and records of partitions." "this node's log directories" \
 		"  If it was formatted again, also pass --log-of=INPUT for the cluster's own log.
-To give up the newer writes instead, set LOSE_WRITES=yes."
+To give up the newer writes instead, set LOSE_WRITES=yes." \
+		"Copy this node's volumes, and move only its log aside. Its newer writes are lost:
+    cd \"\${DIR:?}\" && mkdir -p __cluster_metadata-$ASIDE && mv -n __cluster_metadata-0 __cluster_metadata-$ASIDE/"
 }
 
-# Sets $part. An empty directory is that of the node in $NODE.
-choose_for_recovery() {
+say_uncompared() {
+	[ -n "$uncompared" ] || return 0
+	printf 'not checked: the metadata log in %s. Recover again if its last epoch is above %s\n' \
+		"$(printf %s "$uncompared" | tr -d '\000-\037')" "$END_EPOCH, or is $END_EPOCH with offsets above $((END_OFFSET - 1))"
+}
+
+# An empty directory is that of the node in $NODE.
+find_owner() {
 	owner=$(node_id) && owner=${owner:-${NODE-}}
+}
+
+# Only an awaited broker must not start empty. The install still needs $NODE, or a voter could be left without a log.
+needs_no_check() {
+	[ "$way" = check ] && [ -n "$RECOVERS" ] && is_empty || return 1
+	case ${NODE-} in '' | *[!0-9]* | 0?*) [ -z "$AWAITED" ] ;; *) ! is_among "$NODE" "$AWAITED" ;; esac
+}
+
+# Sets $part, and $age if the directory has a log that was no input.
+choose_for_recovery() {
+	find_owner
 	refuse_empty_disk
 	choose
 	find_input
-	refuse_forgotten_disk
 	refuse_dropped_broker
 	refuse_strays
 	refuse_newer_log
@@ -604,12 +654,32 @@ remind() {
 
 # ---- the run: nothing changes unless every directory is right ----
 
-prepare() {
-	[ -d "$1" ] || fail "$1 is not a directory"
+open_directory() {
 	DIR=$(cd -- "$1" && pwd)
-	refuse_if_running
 	open_journal
 	find_changes_by_hand
+}
+
+prepare() {
+	[ -d "$1" ] || fail "$1 is not a directory"
+	open_directory "$1"
+	refuse_if_running
+}
+
+# report_check DIRECTORY POSITION
+report_check() {
+	prepare "$1"
+	if needs_no_check; then
+		printf '%s: empty, so there is nothing to check. If this node still has its disk, mount it and check that\n' "$1"
+	elif ! is_among "$2" "$uncompared_positions"; then
+		printf '%s: check passed, nothing was changed\n' "$1"
+	fi
+	[ ! -e "$aside/done" ] || printf '%s: this plan is already installed\n' "$1"
+}
+
+say_last_warnings() {
+	[ -z "$RECOVERS" ] || say_reminder
+	say_uncompared
 }
 
 [ -z "$RECOVERS" ] || say_warnings >&2
@@ -623,27 +693,33 @@ way=change installing='' finished='' order=first installer=$0 ways='[check|undo]
 [ -z "${ONLY_CHECKS-}" ] || installer=SCRIPT ways=''
 case ${1-} in check | undo) way=$1 && shift ;; esac
 [ $# != 0 ] || eval "set -- $DIRECTORIES"
+[ "$way" = undo ] || ! is_partial_result || refuse_partial_result "$@"
 [ $# != 0 ] || [ -z "$HAS_CHANGES" ] || fail "pass the log directory of this node: sh $0 ${ways}DIR..."
+position=0 uncompared='' uncompared_positions=''
 for directory; do
+	position=$((position + 1)) age=''
 	prepare "$directory"
 	if [ "$way" = undo ]; then
 		refuse_if_written
 		continue
 	fi
+	! needs_no_check || continue
 	# After an undo, or an interruption in the first change, the directory may have been used.
 	if [ -z "$part" ] || { [ "$complete" = 0 ] && [ -e "$aside/undone" ]; }; then
 		if [ -n "$RECOVERS" ]; then choose_for_recovery; else choose; fi
 	fi
+	[ "$age" != unknown ] ||
+		uncompared="${uncompared:+$uncompared, }$directory" uncompared_positions="$uncompared_positions $position"
 	[ "$way" = check ] || "needs_$part"
 done
 [ -z "$RECOVERS" ] || say_conditions >&2
 if [ "$way" = check ]; then
+	position=0
 	for directory; do
-		prepare "$directory"
-		printf '%s: check passed, nothing was changed\n' "$directory"
-		[ ! -e "$aside/done" ] || printf '%s: this plan is already installed\n' "$directory"
+		position=$((position + 1))
+		report_check "$directory" "$position"
 	done
-	[ -z "$RECOVERS" ] || say_reminder
+	say_last_warnings
 	exit 0
 fi
 for directory; do
@@ -664,4 +740,4 @@ sync
 [ "$way" != undo ] || exit 0
 echo 'Remaining manual steps (skip any you have already done):'
 what_is_left
-[ -z "$RECOVERS" ] || say_reminder
+say_last_warnings

@@ -82,7 +82,8 @@ void recovery_ask_for_disks(struct recovery *s)
 	                         "Discard this result, and recover again as follows");
 	buffer_text(&step->cases,
 	            "The disk exists: add it to the inputs\n"
-	            "It was retired or replaced: pass the current config as --config=FILE\n"
+	            "It was retired or replaced: pass the current config as --config=FILE. "
+	            "A file with only node.id and log.dirs is enough\n"
 	            "It is lost: format only its replacement, as the Kafka user, and add that");
 	plan_format_node(p, s->result.node.cluster_id, s->was_dynamic);
 }

@@ -42,7 +42,7 @@ def test_a_missing_disk_is_asked_for(options):
     first = recover(f'{options} disk-1a', 1)['steps'][0]
     assert (first['kind'], first['nodes']) == ('name-more', [1]) and '--ignore-formatted' in first['command']
     assert all(case in first['text'] for case in ('exists', 'retired', 'lost'))
-    assert passes('disk-1a').count('\n  - ') >= 3
+    assert refusal('disk-1a').count('\n  - ') >= 3
     said = refusal('disk-1a disk-1b', 'ALLOW_STRAYS=yes LOSE_WRITES=yes')
     assert 'disk-1b was not among the inputs' in said and ('--keep-brokers' in said) == ('--keep-brokers' in options)
 
@@ -138,8 +138,9 @@ def write_segments(folder, log, *bounds):
 
 def age_of_second():
     done = run(*WITHOUT_RIGHTS, 'sh', 'new/check.sh', 'node-2', statuses=(0, 2))
-    assert 'has a newer metadata log' in done.stderr if done.returncode else 'check passed' in done.stdout
-    return 'newer' if done.returncode else 'unknown' if 'kmeta info -v' in done.stderr else 'known'
+    age = 'newer' if done.returncode else 'unknown' if 'kmeta info -v' in done.stderr else 'known'
+    assert ('has a newer metadata log' in done.stderr) == (age == 'newer') and ('check passed' in done.stdout) == (age == 'known')
+    return age
 
 
 @pytest.mark.parametrize('options', ['--voters=1', '', '--voters=1 --no-hold', '--voters=1 --keep-log'])
