@@ -29,21 +29,22 @@ static bool take_digits(const char **name, int digits, int64_t largest, int64_t 
 	return true;
 }
 
-/* "command" unpacks a file. NULL: kmeta reads it as it is. */
+/* "command" unpacks a file. Without -m, lz4 before 1.10 writes to a standard output that is no terminal. */
 static const struct compression {
 	const char *suffix, *command;
-} compressions[] = { { "", NULL },
-	             { ".gz", NULL },
-	             { ".zst", NULL },
-	             { ".lz4", NULL },
-	             { ".xz", "xz -dk" },
-	             { ".lzma", "xz -dk" },
-	             { ".bz2", "bzip2 -dk" },
-	             { ".lz", "lzip -dk" },
-	             { ".lzo", "lzop -d" },
-	             { ".br", "brotli -d" },
-	             { ".Z", "uncompress" },
-	             { ".7z", "7z x" } };
+	bool is_readable;
+} compressions[] = { { "", NULL, true },
+	             { ".gz", "gzip -dk", true },
+	             { ".zst", "zstd -dk", true },
+	             { ".lz4", "lz4 -dkm", true },
+	             { ".xz", "xz -dk", false },
+	             { ".lzma", "xz -dk", false },
+	             { ".bz2", "bzip2 -dk", false },
+	             { ".lz", "lzip -dk", false },
+	             { ".lzo", "lzop -d", false },
+	             { ".br", "brotli -d", false },
+	             { ".Z", "uncompress", false },
+	             { ".7z", "7z x", false } };
 enum { COMPRESSIONS = sizeof(compressions) / sizeof(compressions[0]) };
 
 /*
@@ -93,6 +94,12 @@ bool logdir_segment_name(const char *path, int64_t *first_offset)
 	return true;
 }
 
+bool logdir_extends_segment_name(const char *name, int64_t *first_offset)
+{
+	return take_digits(&name, OFFSET_DIGITS, INT64_MAX, first_offset) &&
+	       !strncmp(name, ".log", strlen(".log")) && name[strlen(".log")];
+}
+
 enum kmeta_named kmeta_file_named(const char *path, int64_t *offset)
 {
 	static const char *const suffixes[] = {
@@ -119,14 +126,26 @@ bool logdir_is_named(const char *path)
 	       logdir_is_bootstrap(path);
 }
 
-const char *logdir_unpacking_command(const char *path)
+static const struct compression *find_compression(const char *path)
 {
 	const char *suffix = strrchr(path, '.');
 
 	for (size_t i = 0; suffix && i < COMPRESSIONS; i++)
 		if (!strcmp(suffix, compressions[i].suffix) && logdir_is_named(path))
-			return compressions[i].command;
-	return NULL;
+			return &compressions[i];
+	return compressions;
+}
+
+const char *logdir_decompressing_command(const char *path)
+{
+	return find_compression(path)->command;
+}
+
+const char *logdir_unpacking_command(const char *path)
+{
+	const struct compression *compression = find_compression(path);
+
+	return compression->is_readable ? NULL : compression->command;
 }
 
 bool logdir_has_offset(const char *name)

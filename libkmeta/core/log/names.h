@@ -26,6 +26,9 @@ bool logdir_checkpoint_name(const char *path, int64_t *end_offset, int32_t *epoc
 /* Reads the first offset from the name of a segment. False: the name does not have Kafka's form. */
 bool logdir_segment_name(const char *path, int64_t *first_offset);
 
+/* The same for such a name with any suffix after it, as in .log.1. It needs "first_offset". */
+bool logdir_extends_segment_name(const char *name, int64_t *first_offset);
+
 /*
  * True if the file is bootstrap.checkpoint, which kafka-storage format writes beside
  * meta.properties.
@@ -37,7 +40,10 @@ bool logdir_is_bootstrap(const char *path);
  */
 bool logdir_is_named(const char *path);
 
-/* For a segment or checkpoint whose name shows a compression that kmeta does not read; otherwise NULL. */
+/* For a segment or checkpoint whose name shows a compression; otherwise NULL. */
+const char *logdir_decompressing_command(const char *path);
+
+/* The same, but only for a compression that kmeta does not read. */
 const char *logdir_unpacking_command(const char *path);
 
 /* True if the name begins with an offset, as those of segments, indexes and checkpoints do. */

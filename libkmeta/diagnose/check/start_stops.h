@@ -7,6 +7,9 @@
 #include "core/record/releases.h"
 #include "kmeta/check.h"
 
+/* The message of a doubt that is the whole verdict. */
+#define START_IGNORES_COMPRESSED "Kafka ignores compressed files, so decompress them before a start"
+
 /* A set of servers: the releases of each role. */
 struct servers {
 	release_set controllers, brokers;

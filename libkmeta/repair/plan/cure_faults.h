@@ -50,6 +50,20 @@ bool cure_files(struct plan *p, const struct quorum *q, const struct disk *repla
 /* Adds those of CURE_VOTE and CURE_REPLICA, which a recovery does not need. */
 void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struct disk *replaced);
 
+/* ---- cure_segments.c ---- */
+
+/* For the step whose command cure_put_rotated_segments() has added to. */
+#define LEAVE_OUT_FOREIGN ". Leave out a file that is not from this cluster"
+
+/*
+ * Appends the renamed or copied segments of a disk to the command of the last step, unless they are
+ * among "disks". False: there are none.
+ */
+bool cure_put_rotated_segments(struct plan *p, struct disk_list disks, const struct disk *disk);
+
+/* Adds a step for each disk with files that kmeta reads compressed in place of Kafka's. False: none has. */
+bool cure_compressed_files(struct plan *p, const struct quorum *q);
+
 /* ---- cure_log.c ---- */
 
 /* Adds the call that recovers from all disks to the last step. "log" counts if there is a choice. */

@@ -7,6 +7,7 @@
 #include "diagnose/node/identity.h"
 #include "diagnose/node/small_files.h"
 #include "repair/plan/advice.h"
+#include "repair/plan/cure_faults.h"
 
 /* ---- files ---- */
 
@@ -58,8 +59,10 @@ static bool needs_recovery(struct disk_list disks, struct salvage_loss loss)
 	       (loss.misses_end && !have_others_a_majority(disks));
 }
 
-static void recover_instead(struct plan *p, struct disk_list disks)
+static void recover_instead(struct plan *p, struct disk_list disks, struct salvage_loss loss)
 {
+	bool has_rotated = false;
+
 	plan_add(p, DO_KEEP_STOPPED, -1,
 	         "do not start a node with this log: brokers would drop any partitions whose "
 	         "metadata records were lost, and apply outdated retention configs");
@@ -72,6 +75,9 @@ static void recover_instead(struct plan *p, struct disk_list disks)
 		buffer_char(&plan_last(p)->command, ' ');
 		plan_put_address(&plan_last(p)->command, disks.at[n]);
 	}
+	for (size_t n = 0; n < disks.count && (loss.has_holes || loss.misses_end); n++)
+		has_rotated |= cure_put_rotated_segments(p, disks, disks.at[n]);
+	buffer_text(&plan_last(p)->text, has_rotated ? LEAVE_OUT_FOREIGN : "");
 }
 
 void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *source,
@@ -84,7 +90,7 @@ void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *so
 	*p = (struct plan){ .source = source, .cluster_id = disk->node.cluster_id };
 	plan_choose_aside(p, disks, 1);
 	if (needs_recovery(disks, loss)) {
-		recover_instead(p, disks);
+		recover_instead(p, disks, loss);
 		return;
 	}
 	if (id < 0) {

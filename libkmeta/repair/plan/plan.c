@@ -73,13 +73,24 @@ struct kmeta_buffer *plan_detail(struct plan *p, const char *key)
 
 /* ---- paths ---- */
 
-void plan_put_address(struct kmeta_buffer *out, const struct disk *disk)
+void plan_put_path(struct kmeta_buffer *out, const char *path)
 {
-	const char *address = path_for_people(disk->info.address);
+	const char *address = path_for_people(path);
 
 	/* A command would take it for an option. */
-	buffer_text(out, *address == '-' && address == disk->info.address ? "./" : "");
+	buffer_text(out, *address == '-' && address == path ? "./" : "");
 	quote_shell(out, bytes_of(address));
+}
+
+void plan_put_address(struct kmeta_buffer *out, const struct disk *disk)
+{
+	plan_put_path(out, disk->info.address);
+}
+
+void plan_put_archive_comment(struct kmeta_buffer *out, const struct disk *disk)
+{
+	buffer_text(out, "# DIR is the log directory that was archived as ");
+	plan_put_address(out, disk);
 }
 
 void plan_put_source(struct kmeta_buffer *out, const struct plan *p)

@@ -27,8 +27,9 @@ struct plan_step {
 	struct kmeta_buffer setting;   /* a line for the configuration of the server */
 	struct kmeta_buffer details;   /* what the sentence names, as members for JSON */
 	size_t changes;
-	bool needs_leader; /* "before" asks for a leader without its nodes */
-	bool is_verdict;   /* it says that there is nothing to do, so it is not "first" */
+	bool needs_leader;       /* "before" asks for a leader without its nodes */
+	bool shows_all_commands; /* even in the short form */
+	bool is_verdict;         /* it says that there is nothing to do, so it is not "first" */
 };
 
 /* A log directory that the plan changes. */
@@ -149,11 +150,15 @@ bool plan_changes_disk(const struct plan *p, const struct disk *disk);
 /* True if a change of the disk needs a leader among the other nodes. */
 bool plan_makes_wait(const struct plan *p, const struct disk *disk);
 
-/* Appends an address as one word of a command. */
+/* Append a path, or an address, as one word of a command. */
+void plan_put_path(struct kmeta_buffer *out, const char *path);
 void plan_put_address(struct kmeta_buffer *out, const struct disk *disk);
 
 /* Appends the log directory on its own host as one word. Its disk needs a "home". */
 void plan_put_place(struct kmeta_buffer *out, struct plan_place place);
+
+/* Appends a comment that says what "$DIR" is for a disk in an archive, without the end of the line. */
+void plan_put_archive_comment(struct kmeta_buffer *out, const struct disk *disk);
 
 /* Appends the path of the new files as one word. */
 void plan_put_source(struct kmeta_buffer *out, const struct plan *p);

@@ -103,8 +103,7 @@ static void put_place_head(const struct change_words *w)
 	const struct disk *disk = w->place.disk;
 
 	if (disk && disk->is_packed) {
-		buffer_text(w->out, "# DIR is the log directory that was archived as ");
-		plan_put_address(w->out, disk);
+		plan_put_archive_comment(w->out, disk);
 		buffer_char(w->out, '\n');
 	}
 	if (!w->is_short)

@@ -123,7 +123,9 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 	buffer_text(out, lines.size || step->setting.size ? ":\n" : "\n");
 	put_indented(out, &step->setting, SIZE_MAX);
 	put_indented(out, &lines,
-	             is_whole || step->changes || step->variables.size ? SIZE_MAX : COMMANDS_SHOWN);
+	             is_whole || step->changes || step->variables.size || step->shows_all_commands
+	                     ? SIZE_MAX
+	                     : COMMANDS_SHOWN);
 	kmeta_buffer_release(&lines);
 }
 

@@ -1,0 +1,209 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The printed steps use the metadata files that Kafka does not see, because logrotate or gzip has renamed them."""
+import gzip
+import re
+import shlex
+import shutil
+from pathlib import Path
+
+import pytest
+from kit.batches import METADATA, batch, batches
+from kit.cases import unpack_case
+from kit.commands import TESTDATA, environment, kmeta, kmeta_json, run, shell
+from kit.made import NO_OP
+from kit.person import summary_in
+
+pytestmark = pytest.mark.usefixtures('without_sync')
+SEGMENT = Path('node', METADATA, f'{0:020}.log')
+CAUTION = 'Leave out a file that is not from this cluster'
+IGNORED = 'Kafka ignores compressed files, so decompress them before a start'
+
+
+def steps_of(*inputs):
+    return summary_in(kmeta('info', '--json', *inputs, statuses=(0, 1)))['steps']
+
+
+def files_in_recovery(*inputs):
+    """Returns what follows .log in the names of the files that the printed recovery reads."""
+    step, = (step for step in steps_of(*inputs) if step['kind'] == 'recover')
+    found = [word.rpartition('.log')[2] for word in shlex.split(step['command']) if METADATA in word]
+    assert (CAUTION in step['text']) == bool(found)
+    return found
+
+
+def salvage_advice(*inputs):
+    return summary_in(kmeta('salvage', '-n', '--json', *inputs, statuses=(1,)))['steps'][-1]
+
+
+def follow(*inputs):
+    """Returns the recovered state. No step may rename or change a file before the recovery has read it."""
+    steps = [step for step in steps_of(*inputs) if step['command']]
+    assert [step['kind'] for step in steps] == ['recover', 'check', 'run-script']
+    for step in steps:
+        shell(step['command'], statuses=(0, 1))
+    return kmeta_json('image', 'new')[0]
+
+
+def end_of_result():
+    snapshot, = Path('new', METADATA).glob('*.checkpoint')
+    return int(snapshot.name[:20])
+
+
+def beside(suffix, data):
+    Path(f'{SEGMENT}{suffix}').write_bytes(data)
+
+
+@pytest.fixture
+def log(own_directory):
+    """The batches of a single node, whose segment is empty. They end at offset 42."""
+    unpack_case('rotated-segment-is-passed-over')
+    Path(f'{SEGMENT}.1').rename(SEGMENT)
+    found = [each.data for each in batches(SEGMENT.parent)]
+    SEGMENT.write_bytes(b'')
+    return found
+
+
+# ---- rotated segments ----
+
+@pytest.mark.parametrize(('suffix', 'pack'), [
+    ('.1', bytes), ("-it's $old", bytes), ('.1.gz', gzip.compress), ('.gz', gzip.compress)])
+def test_a_renamed_segment_is_recovered(log, suffix, pack):
+    beside(suffix, pack(b''.join(log)))
+    assert files_in_recovery('node') == [suffix]
+    follow('node')
+    assert end_of_result() == 42 and all(user in kmeta('acls', 'node').stdout for user in ('orders-app', 'payments-app'))
+
+
+def test_a_copied_and_truncated_segment_keeps_the_records_of_both_files():
+    unpack_case('copied-and-truncated-segment-is-passed-over')
+    follow('node')
+    assert end_of_result() == 26 and 'orders-app' in kmeta('acls', 'node').stdout
+    assert Path('new/release.sh').exists()
+
+
+@pytest.mark.parametrize('zeros', [1, 700, 17 << 20])
+def test_a_second_copytruncate_leaves_zeros_in_the_copy(log, zeros):
+    beside('.2', b''.join(log[:8]))
+    beside('.1', bytes(zeros) + b''.join(log[8:-2]))
+    SEGMENT.write_bytes(bytes(4000) + b''.join(log[-2:]))
+    assert files_in_recovery('node') == ['.1', '.2']
+    follow('node')
+    assert end_of_result() == 42 and 'payments-app' in kmeta('acls', 'node').stdout
+
+
+def test_the_empty_logs_of_crashed_voters_have_no_finding():
+    unpack_case('rotated-segments-of-crashed-voters')
+    assert files_in_recovery('node-1', 'node-2', 'node-3') == ['.1'] * 3
+    assert follow('node-1', 'node-2', 'node-3')['brokers'].keys() == {'1', '2', '3'}
+
+
+def test_only_a_file_that_begins_like_the_segment_counts(log):
+    whole = b''.join(log)
+    for suffix, data in {'.deleted': whole, '.swap': whole, '.later': b''.join(log[1:]), '.text': b'rotated\n' * 20,
+                         '.zeros': bytes(9000), '.garbage': b'\0\1' + whole, '.corrupt': log[0][:-1] + b'x' + whole,
+                         '.empty': b'', '.torn': log[0][:-1]}.items():
+        beside(suffix, data)
+    Path(f'{SEGMENT}.d').mkdir()
+    SEGMENT.with_name(f'{9:020}.log.1').write_bytes(bytes(100) + whole)
+    SEGMENT.with_name('old.log.1').write_bytes(whole)
+    assert files_in_recovery('node') == []
+
+
+def test_a_copy_of_another_log_does_not_count(log):
+    SEGMENT.write_bytes(b''.join(log[:8]))
+    beside('.same', b''.join(log))
+    beside('.other', batch([NO_OP], offset=0) + b''.join(log[1:]))
+    beside('.middle', bytes(100) + b''.join(log[10:]))
+    assert files_in_recovery('node') == ['.same']
+
+
+def test_a_file_is_not_read_twice(log):
+    SEGMENT.unlink()
+    beside('.gz', gzip.compress(b''.join(log[:8]) + bytes(99) + b''.join(log[10:])))
+    assert files_in_recovery('node') == []
+    beside('.1', b''.join(log[:8] + log[10:]))
+    assert salvage_advice('node', f'{SEGMENT}.1')['command'].count(f'{SEGMENT}.1') == 1
+
+
+def test_the_backup_of_a_sound_log_gets_no_step(log):
+    SEGMENT.write_bytes(b''.join(log))
+    beside('.bak', b''.join(log[:8]))
+    assert [step['kind'] for step in steps_of('node')] == ['all-well']
+    shutil.copytree('node/orders-0', 'node/unknown-0')
+    Path('node/unknown-0/partition.metadata').write_text('version: 0\ntopic_id: UnknownUnknownUnknownA')
+    assert files_in_recovery('node') == []
+
+
+def test_an_archive_has_its_rotated_segments(log):
+    beside('.1', b''.join(log))
+    kmeta('collect', '--out=node.tar', 'node')
+    shell(next(step['command'] for step in steps_of('node.tar') if step['kind'] == 'recover'))
+    assert end_of_result() == 42
+
+
+def test_salvage_passes_them_to_its_recovery(log):
+    SEGMENT.write_bytes(b''.join(log[:8] + log[10:]))
+    beside('.1', b''.join(log))
+    step = salvage_advice('node')
+    assert step['command'].endswith(f' node {SEGMENT}.1') and CAUTION in step['text']
+
+
+# ---- compressed files ----
+
+def decompressions(said):
+    return re.findall(r'(?m)^    (\w+ -dk.*)', said)
+
+
+@pytest.mark.parametrize('compress', ['gzip', 'zstd -q --rm', 'lz4 -qm --rm'])
+def test_each_compressed_file_has_a_command(compress):
+    home = Path("-it's a node")
+    shutil.copytree(TESTDATA / 'real/kraft-4.3-full/node-1', home)
+    plain = {path: path.read_bytes() for pattern in ('*.log', '*.checkpoint') for path in (home / METADATA).glob(pattern)}
+    run(*compress.split(), *(path.absolute() for path in plain))
+    packed = set(home.rglob('*'))
+    assert kmeta('verify', '--', home).stdout.startswith(f'clean: {IGNORED}\n')
+    said = kmeta('info', '--', home, statuses=(1,)).stdout
+    assert said.startswith(f'clean: {IGNORED}\n') and said.endswith('then: run kmeta again\n')
+    assert len(decompressions(said)) == len(plain) > 3
+    shell('\n'.join(decompressions(said)))
+    assert set(home.rglob('*')) == packed | plain.keys() and all(path.read_bytes() == plain[path] for path in plain)
+    assert IGNORED not in kmeta('info', '--', home).stdout
+
+
+def test_every_node_and_archive_gets_the_step():
+    nodes = [f'node-{number}' for number in (1, 2, 3)]
+    for node in nodes:
+        shutil.copytree(TESTDATA / 'real/kraft-4.3-full' / node, node)
+    shell(f'gzip node-[23]/{METADATA}/{0:020}.log && tar cf 3.tar node-3')
+    second, third, again = steps_of('node-1', 'node-2', '3.tar')
+    assert (second['nodes'], third['nodes'], again['kind']) == ([2], [3], 'ask-again')
+    shell(f'{second["command"]}\n{third["command"]}', env=environment(DIR='node-3'))
+    assert all(Path(node, METADATA, SEGMENT.name).exists() for node in nodes)
+
+
+@pytest.mark.parametrize('words', [['info'], ['verify', '--before-start']])
+@pytest.mark.parametrize('tail', [b'', batch([NO_OP], offset=42)[:-3]], ids=['whole', 'torn'])
+def test_no_start_is_advised_before_decompressing(log, words, tail):
+    SEGMENT.unlink()
+    beside('.gz', gzip.compress(b''.join(log) + tail))
+    said = kmeta(*words, 'node', statuses=(1,)).stdout
+    assert 'first: start' not in said and (tail or decompressions(said))
+
+
+def test_a_fault_that_stops_kafka_is_fixed_first(log):
+    SEGMENT.unlink()
+    beside('.gz', gzip.compress(b''.join(log)))
+    Path('node/backup').mkdir()
+    for kind in 'change-files', 'by-hand':
+        step, _ = steps_of('node')
+        assert step['kind'] == kind
+        shell(step['command'])
+    assert steps_of('node')[0]['kind'] == 'all-well'
+
+
+def test_a_torn_segment_after_a_compressed_one_is_no_reason_to_start(log):
+    SEGMENT.unlink()
+    beside('.gz', gzip.compress(b''.join(log)))
+    SEGMENT.with_name(f'{42:020}.log').write_bytes(batch([NO_OP], offset=42) + batch([NO_OP], offset=43)[:-3])
+    for words in ['info'], ['verify', '--before-start']:
+        assert len(decompressions(kmeta(*words, 'node', statuses=(1,)).stdout)) == 1
