@@ -69,7 +69,7 @@ static void take_voter_ids(struct kmeta_node *node, const struct kmeta_info *inf
 }
 
 /* What the log knows comes before what is left of the file. */
-static struct kmeta_node rightful_node(const struct quorum *q, const struct disk *disk)
+static struct kmeta_node known_node(const struct quorum *q, const struct disk *disk)
 {
 	const struct kmeta_info *info = &disk->info;
 	struct kmeta_node node = disk->in_state.node;
@@ -82,6 +82,50 @@ static struct kmeta_node rightful_node(const struct quorum *q, const struct disk
 	if (!node.has_directory_id)
 		node.has_directory_id = kmeta_uuid_parse(info->directory_id, node.directory_id);
 	take_voter_ids(&node, info);
+	return node;
+}
+
+/* True if another disk has this directory ID, or has partitions and may be of the same node. */
+static bool has_rival_disk(const struct quorum *q, const struct disk *disk, int32_t id,
+                           const uint8_t *directory)
+{
+	FOR_EACH_DISK (other, q->disks) {
+		const struct kmeta_node node = known_node(q, other);
+
+		if (other == disk)
+			continue;
+		if (node.has_directory_id && !memcmp(node.directory_id, directory, IMAGE_ID))
+			return true;
+		if (other->folders.count && (node.id < 0 || node.id == id || other->node.id == id))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Under a new directory ID, the broker's partitions have no leader for minutes. A disk without
+ * partitions may be a replacement or a separate metadata.log.dir, and must not pass for the old one.
+ */
+static void take_registered_directory(struct kmeta_node *node, const struct quorum *q,
+                                      const struct disk *disk)
+{
+	struct kmeta_fields fields = { 0 };
+	const struct kmeta_bytes ids = broker_find_directories(q->state, node->id, &fields);
+
+	node->has_directory_id = ids.size == IMAGE_ID && directory_is_real(ids.data) &&
+	                         disk->folders.count &&
+	                         !has_rival_disk(q, disk, node->id, ids.data);
+	if (node->has_directory_id)
+		memcpy(node->directory_id, ids.data, IMAGE_ID);
+	kmeta_fields_release(&fields);
+}
+
+static struct kmeta_node rightful_node(const struct quorum *q, const struct disk *disk)
+{
+	struct kmeta_node node = known_node(q, disk);
+
+	if (!node.has_directory_id && node.id >= 0 && q->state)
+		take_registered_directory(&node, q, disk);
 	return node;
 }
 
