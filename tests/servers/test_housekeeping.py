@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: Apache-2.0
+"""logrotate, gzip and systemd-tmpfiles reach into a single node's log directory. Each drill types what kmeta prints."""
+import pytest
+from kit.batches import METADATA
+from kit.client import until
+from kit.cluster import ALONE, AUTHORIZER, Cluster
+from recoveries import expect_service
+
+EACH_SEGMENT = f'for file in "$DIR"/{METADATA}/*.log; do {{}}; done'
+
+
+@pytest.fixture
+def c(release):
+    c = Cluster(release, ALONE, AUTHORIZER).begin()
+    c.client.create('orders')
+    c.client.write('orders')
+    c.client.add_acl('User:early', 'orders')
+    return c
+
+
+def repair_and_start(c):
+    for _ in range(3):
+        for step in c.json('info', 'node-1')['summary']['steps']:
+            if step['command']:
+                c.shell_as_kafka(step['command'], statuses=(0, 1))
+    c.kmeta('node-1')
+    c.start([1])
+    expect_service(c)
+    assert [acl.principal for acl in c.client.acls()] == ['User:early']
+
+
+def test_copytruncate(c):
+    """Kafka writes on at its old position, until it reads the zeros before that and exits."""
+    c.shell_as_kafka(EACH_SEGMENT.format('cp "$file" "$file.1" && : >"$file"'))
+    until(lambda: max(c.log(1).glob('*.log')).stat().st_size)
+    c.kill([1])
+    repair_and_start(c)
+
+
+def test_gzip(c):
+    c.shut_down([1])
+    c.shell_as_kafka(EACH_SEGMENT.format('gzip "$file"'))
+    repair_and_start(c)
+
+
+def test_files_that_were_written_once_are_removed(c):
+    c.shut_down([1])
+    c.shell_as_kafka('rm "$DIR"/meta.properties "$DIR"/*/partition.metadata')
+    repair_and_start(c)
