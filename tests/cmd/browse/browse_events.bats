@@ -23,6 +23,16 @@ load ../browse
 	screen help-events 'E?' 120x60
 }
 
+@test "the number beside a lane is its total at any width, and is omitted after a zoom" {
+	total=$("$KMETA_BIN/kmeta-report" --json "$node" | jq -s 'map(.records // 0) | add')
+	for size in 60x60 80x60 200x60; do
+		press GEz $size
+		shows "^  records .* $total\$"
+	done
+	press GEz+ 80x60
+	shows '^  records [^0-9]*$'
+}
+
 @test "the lines are those of kmeta-report --summary" {
 	press Ez 600x100
 	"$KMETA_BIN/kmeta-report" --utc --wide --summary "$node" | tr -s ' ' >report
