@@ -105,6 +105,9 @@ int term_flag(const char *word);
 bool term_has_capitals(const char *word);
 const char *term_find_word(const char *text, const char *word);
 
+/* True if the text has the word in any case, also beyond ASCII, and also if the word has capitals. */
+bool term_contains(const char *text, const char *word);
+
 /* True for a word such as [13], which is a list as lines print it, and never an expression. */
 bool term_is_printed_list(const char *word);
 

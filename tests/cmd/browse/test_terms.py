@@ -270,3 +270,14 @@ def test_a_list_that_no_line_has_is_no_character_class():
     assert shown('offset=..899 ![19]') == [*range(900)]
     assert shown('[19]') == []
     assert rows('partitions', '![19]') == rows('partitions', '')
+
+
+@pytest.mark.parametrize('word', ['überweisung', 'ÜBERWEISUNG', 'σοφος'])
+def test_contains_ignores_case_beyond_ascii(word):
+    principals = 'User:Überweisung-ΣΟΦΟΣ', 'User:uberweisung'
+    acls = [made.acl(bytes([n]) * 16, 2, 'orders', 3, name, '*', 3, 3) for n, name in enumerate(principals, 1)]
+    log = Path(f'{0:020}.log')
+    log.write_bytes(batch([made.feature('metadata.version', 20), *acls]))
+    for term in f'principal~{word}', f'~{word}':
+        assert '1 of 2 rows' in screen(f'GAz&{term}<Enter>', log, 20)
+        assert shown(term, log) == [1]
