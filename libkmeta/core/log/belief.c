@@ -67,7 +67,7 @@ static enum run follow_run(const struct beliefs *b, struct stream *s, struct kme
 }
 
 /* Kafka's indexes have 32 bits for the distance of an offset from the start of its segment. */
-static bool is_possible(int64_t offset, int64_t lowest)
+static bool is_possible_offset(int64_t offset, int64_t lowest)
 {
 	return offset >= 0 && (lowest < 0 || (offset >= lowest && offset - lowest <= INT32_MAX));
 }
@@ -88,12 +88,12 @@ enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
 	if (run == RUN_BROKEN && look.at)
 		b->refuted_until = s->position + (int64_t)look.at;
 	/* Damage explains the jump to a last batch. Without damage, a flipped bit is as likely. */
-	if (run == RUN_CONFIRMED || (run == RUN_ALONE && is_possible(offset, lowest) &&
+	if (run == RUN_CONFIRMED || (run == RUN_ALONE && is_possible_offset(offset, lowest) &&
 	                             (b->follows_damage || offset == lowest)))
 		return BELIEVED;
 	if (b->last == CONTRADICTED && offset == expected)
 		return CONTRADICTED;
-	return is_possible(offset, lowest) ? UNCONFIRMED : CONTRADICTED;
+	return is_possible_offset(offset, lowest) ? UNCONFIRMED : CONTRADICTED;
 }
 
 void belief_describe_jump(struct kmeta_finding *why, enum kmeta_code code, int64_t expected,
