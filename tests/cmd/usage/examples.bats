@@ -10,6 +10,15 @@ export KMETA_BIN TESTDATA
 	python3 "$scripts/examples.py" "$project"/README.md "$project"/docs/*.md
 }
 
+@test "the tables of format.md explain every byte of a real batch header and record" {
+	local segment=$TESTDATA/real/kraft-4.3-full/node-1/__cluster_metadata-0/00000000000000000730.log
+	sed -nE 's/^\| ([0-9]+) \| `([0-9a-f ]+)` .*/\1 \2/p' "$project/docs/format.md" |
+		awk '{ for (n = 2; n <= NF; n++) print $1 + n - 2, $n }' >explained
+	od -v -A d -t x1 -w1 -j 8556 -N 61 "$segment" >stored
+	od -v -A d -t x1 -w1 -j 9783 -N 44 "$segment" >>stored
+	awk 'NF == 2 { print $1 + 0, $2 }' stored | diff - explained
+}
+
 @test "manuals" {
 	python3 "$scripts/examples.py" "$project"/man/*.[137]
 }
