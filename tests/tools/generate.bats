@@ -6,7 +6,8 @@ setup() {
 	root=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
 	: "${KMETA_BIN:=$root/build/release}"
 	cd "$BATS_TEST_TMPDIR" || return
-	mkdir -p libkmeta/kmeta
+	mkdir -p libkmeta/kmeta debian
+	cp "$root/debian/changelog" debian
 	cp -r "$root/tools" "$root/completions" "$root/man" "$root/docs" .
 	cp "$root/libkmeta/kmeta/types.h" libkmeta/kmeta
 }
@@ -62,6 +63,15 @@ setup() {
 	[ "$status" -eq 0 ]
 	tools/generate "$KMETA_BIN"
 	grep -qx '.Sh SOME EXAMPLES' man/kmeta-dump.1
+}
+
+@test "every manual gets the date of the newest release" {
+	sed -i '0,/^ -- /s/>  .*/>  Tue, 02 Mar 2027 23:30:00 -0800/' debian/changelog
+	run tools/generate --check "$KMETA_BIN"
+	[ "$status" -eq 1 ]
+	[[ $output == *man/libkmeta.3* ]]
+	tools/generate "$KMETA_BIN"
+	[ "$(grep -h '^\.Dd' man/*.[1-8] | sort -u)" = '.Dd March 2, 2027' ]
 }
 
 @test "a manual without the comments is an error" {
