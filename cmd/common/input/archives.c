@@ -181,7 +181,7 @@ enum kmeta_status archives_open(struct archives *archives, struct common *c, con
 	enum kmeta_status status = open_outer(archives, c, path, now, why);
 	struct unpacked inner = { 0 };
 
-	if (status != KMETA_OK || now->text.files || path_is_directory(now->path))
+	if (!now->path || now->text.files || path_is_directory(now->path))
 		return status;
 	status = archives_open(archives, c, now->path, &inner, why);
 	if (status == KMETA_END)

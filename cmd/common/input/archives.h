@@ -22,7 +22,7 @@ enum kmeta_status archives_new_place(struct common *c, const char *name, char **
                                      struct kmeta_finding *why);
 
 /*
- * Takes ARCHIVE or ARCHIVE/PATH, and says where that is now; the caller frees that path. END: the
+ * Takes ARCHIVE or ARCHIVE/PATH, and says where that is now; the caller frees that path, which must begin as NULL. END: the
  * path leads to no archive and no text.
  */
 enum kmeta_status archives_open(struct archives *archives, struct common *c, const char *path,

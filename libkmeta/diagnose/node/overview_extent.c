@@ -62,7 +62,7 @@ static void note_jump(struct overview *r, const struct kmeta_batch *batch, int64
 		info->start_offset = due;
 }
 
-static int64_t offset_due(const struct kmeta_info *info, const struct kmeta_batch *batch)
+static int64_t expected_offset(const struct kmeta_info *info, const struct kmeta_batch *batch)
 {
 	int64_t named;
 
@@ -121,7 +121,7 @@ static enum kmeta_status measure(struct overview *r, struct kmeta_source *source
 		if (kmeta_seam_take(&r->seam, &batch) == KMETA_SIDE_CHECKPOINT)
 			continue;
 		if (due < 0 && source_belief(source) != BELIEVED)
-			due = offset_due(info, &batch);
+			due = expected_offset(info, &batch);
 		if (batch.base_offset < info->end_offset ||
 		    (info->end_offset >= 0 && batch.base_offset > info->end_offset &&
 		     !follows_recorded_gap(&batch, info->end_offset)))

@@ -88,11 +88,16 @@ def write_run(path, body, first, time, pauses):
     return log
 
 
+def with_checksums_of(log, text):
+    crcs = {each.position: each.crc for each in split(log)}
+    return re.sub(r'(position: (\d+) .* crc: )\d+', lambda found: f'{found[1]}{crcs[int(found[2])]}', text)
+
+
 def test_the_kafka_format_of_runs_is_that_of_single_no_ops(tmp_path):
     """The twins differ in their checksums, so those of the runs are compared with the file's."""
-    options = ['', '-j2', '--cluster-metadata-decoder', '--print-data-log', '--deep-iteration', '--skip-record-metadata --print-data-log',
-               '--print-data-log --deep-iteration --max-message-size=100', '--print-data-log --max-bytes=2000000', '-n 700', '--count',
-               '--tail=5', '--reverse', '--fold', '--type=NO_OP']
+    options = ['', '-j2', '--cluster-metadata-decoder', '--print-data-log', '--deep-iteration', '-n 700', '--count',
+               '--skip-record-metadata --print-data-log', '--print-data-log --deep-iteration --max-message-size=100',
+               '--print-data-log --max-bytes=2000000', '--tail=5', '--reverse', '--fold', '--type=NO_OP']
     for number, lot in lots(2 * len(options), fewest=5):
         first = max(99, 10 ** lot.randint(2, 18) - lot.randrange(1500))
         time = lot.choice([TIME, 0, 10 ** lot.randint(6, 18) - lot.randrange(600_000)])
@@ -102,9 +107,7 @@ def test_the_kafka_format_of_runs_is_that_of_single_no_ops(tmp_path):
         logs = {name: write_run(tmp_path / name / 'x.log', body, first, time, pauses) for name, body in BODIES.items()}
         fast, plain = (kmeta('dump', *words, 'x.log', cwd=tmp_path / name).stdout for name in BODIES)
         with told(number, [' '.join(words), f'offset {first}, time {time}']):
-            crcs = {each.position: each.crc for each in split(logs['fast'])}
-            expected = re.sub(r'(position: (\d+) .* crc: )\d+', lambda found: f'{found[1]}{crcs[int(found[2])]}', plain)
-            assert fast.split('\n') == expected.split('\n')
+            assert fast.split('\n') == with_checksums_of(logs['fast'], plain).split('\n')
 
 
 def test_a_run_has_checksums_of_each_length(tmp_path):

@@ -210,7 +210,7 @@ def test_salvage_takes_no_old_block_from_before_the_log():
     node_with(SECOND, data)
     Path('node', METADATA, FIRST.name).unlink()
     rows = kmeta_json('salvage', '--dry-run', 'node', statuses=(1,))
-    lost = [found for row in rows if row.get('what') == 'lost' for found in re.findall(r'^offsets (\d+)\.\.(\d+)', row['message'])]
+    lost = re.findall(r'(?m)^offsets (\d+)\.\.(\d+)', '\n'.join(row['message'] for row in rows if row.get('what') == 'lost'))
     assert [tuple(map(int, each)) for each in lost] == [touched(SECOND, data)]
 
 
