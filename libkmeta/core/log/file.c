@@ -38,9 +38,8 @@ enum kmeta_status file_open(struct log_file *f, const char *path, const char *na
                             const struct file_window *wanted, bool member, bool growing,
                             struct kmeta_finding *why)
 {
-	*f = (struct log_file){ .wanted = wanted, .growing = growing };
+	*f = (struct log_file){ .wanted = wanted, .growing = growing, .next_offset = -1 };
 	beliefs_begin(&f->beliefs, name);
-	f->next_offset = f->beliefs.first;
 	return stream_open(&f->stream, path, name, member, why);
 }
 
@@ -64,7 +63,7 @@ void file_seek(struct log_file *f, int64_t position)
 	f->lost = f->failure_told = f->given_up = f->is_found = false;
 	f->named_end = 0;
 	beliefs_forget(&f->beliefs);
-	f->next_offset = position ? -1 : f->beliefs.first;
+	f->next_offset = -1;
 }
 
 bool file_is_past(const struct log_file *f)
@@ -617,6 +616,8 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 		if (batch_frame_size(stream_at(s)) == BATCH_OVERHEAD &&
 		    bytes_are_zero(stream_at(s), BATCH_HEADER))
 			return zeros(f, why);
+		if (!s->position)
+			f->next_offset = f->beliefs.first;
 		batch_read_header(batch, stream_at(s));
 		if (batch_check_header(batch, why) != KMETA_OK) {
 			batch->size = 0;
@@ -796,9 +797,9 @@ enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
 void file_open_pieces(struct log_file *f, const char *name)
 {
 	*f = (struct log_file){ .stream = { .name = name, .fd = -1, .size = -1 },
-		                .wanted = &file_whole };
+		                .wanted = &file_whole,
+		                .next_offset = -1 };
 	beliefs_begin(&f->beliefs, name);
-	f->next_offset = f->beliefs.first;
 }
 
 /* True if the piece decides nothing. Only what follows a run of zeros tells whether it is a tail. */

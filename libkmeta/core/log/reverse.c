@@ -27,8 +27,7 @@ static void go_to_batch_place(struct log_file *f, struct batch_place place)
 	file_seek(f, place.position);
 	if (f->sequence)
 		f->sequence->next = place.before;
-	if (place.position)
-		f->next_offset = place.next_offset;
+	f->next_offset = place.next_offset;
 }
 
 /*

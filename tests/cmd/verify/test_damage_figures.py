@@ -177,6 +177,11 @@ def test_a_segment_that_begins_with_a_server_log_is_still_read():
     assert 'this is a server log' in kmeta('dump', path, statuses=(2,)).stderr
 
 
+def test_a_zeroed_log_has_an_unknown_state_and_not_an_empty_one():
+    node_with(FIRST, bytes(BLOCK), alone=True)
+    assert 'state unknown' in kmeta('browse', '--print', '--command=GT', 'node').stdout.split('\n')[0]
+
+
 def salvaged(status):
     *rows, last = kmeta_json('salvage', '--dry-run', 'node', statuses=(status,))
     return [(row['first'], row['last'], row['bytes']) for row in rows if row['what'] == 'stretch'], last['summary']
