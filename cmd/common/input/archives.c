@@ -139,7 +139,7 @@ static enum kmeta_status add_place(struct archives *archives, struct common *c, 
 	return status;
 }
 
-/* The text of one file stands for that file, and a metadata directory packed alone for that directory. */
+/* The text of one file stands for that file, and a lone metadata directory for that directory. */
 static enum kmeta_status find_in_place(const struct unpacked *place, const char *rest,
                                        struct unpacked *now, struct kmeta_finding *why)
 {

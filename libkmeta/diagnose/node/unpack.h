@@ -31,7 +31,7 @@ struct unpack {
 	void *context;
 
 	bool has_files; /* not only directories */
-	/* The name of the metadata directory, if that was packed without its parent; or NULL. */
+	/* The name of the metadata directory, if that was packed without its parent and has no log; or NULL. */
 	const char *lone_metadata;
 	struct kmeta_finding
 		left_out; /* the first member whose name cannot be used; or KMETA_SOUND */

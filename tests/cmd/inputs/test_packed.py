@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from kit.batches import METADATA, batch
-from kit.commands import TESTDATA, kmeta, run
+from kit.commands import TESTDATA, kmeta, kmeta_json, run
 from kit.trials import lots, told
 
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
@@ -110,6 +110,12 @@ def test_the_member_dot_shows_that_the_volume_was_packed():
     copy(NODE / METADATA, f'node/{METADATA}')
     pack('.')
     assert assert_same('verify', '--json', 'node.tar') == 1
+
+
+def test_a_log_that_was_packed_alone_has_the_name_of_its_archive():
+    copy(NODE / METADATA, f'node/{METADATA}')
+    pack(METADATA)
+    assert kmeta_json('info', 'node.tar')[0]['address'] == 'node.tar'
 
 
 def test_a_log_that_was_packed_alone_has_no_file_of_kmeta():
