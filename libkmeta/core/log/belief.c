@@ -2,12 +2,15 @@
 /* belief.c: decides which offsets of a file to believe. */
 #include "core/log/belief.h"
 
+#include <sys/param.h>
+
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/log/logdir.h"
+#include "core/log/spool.h"
 
 /* The usual block of a file system, which may have the bytes of another file after a crash. */
-enum { BLOCK = 4096 };
+enum { BLOCK = 4096, ZERO_TAIL = 16 * BLOCK };
 
 /* How far valid batches continue from a header. */
 enum run {
@@ -34,6 +37,14 @@ static bool is_valid_at(struct stream *s, size_t at, struct kmeta_batch *batch)
 	return batch_crc(stream_at(s) + at, size) == batch->crc;
 }
 
+/* True for the zeros of a preallocated file. A zeroed block within a log is followed by data. */
+static bool is_zero_tail_at(struct stream *s, size_t at)
+{
+	const size_t size = MIN(stream_need(s, at + ZERO_TAIL) - at, (size_t)ZERO_TAIL);
+
+	return bytes_are_zero(stream_at(s) + at, size);
+}
+
 /* A look-ahead from the stream's position. */
 struct look {
 	bool is_growing;
@@ -54,8 +65,9 @@ static enum run follow_run(const struct beliefs *b, struct stream *s, struct kme
 
 		if (left < BATCH_HEADER)
 			return !left || look->is_growing ? at_end : RUN_BROKEN;
-		if (!batch_may_be_sound(&batch, stream_at(s) + at) || batch.base_offset < next ||
-		    (batch.base_offset > next && !look->allows_gaps))
+		if (!batch_may_be_sound(&batch, stream_at(s) + at))
+			return is_zero_tail_at(s, at) ? at_end : RUN_BROKEN;
+		if (batch.base_offset < next || (batch.base_offset > next && !look->allows_gaps))
 			return RUN_BROKEN;
 		if (at >= BLOCK)
 			return RUN_CONFIRMED;
@@ -72,6 +84,15 @@ static bool is_possible_offset(int64_t offset, int64_t lowest)
 	return offset >= 0 && (lowest < 0 || (offset >= lowest && offset - lowest <= INT32_MAX));
 }
 
+/* An excerpt lacks records on purpose. */
+static bool is_excerpt(struct beliefs *b, const struct stream *s)
+{
+	if (!b->knows_excerpt)
+		b->is_excerpt = spool_has_mark(s->name, SPOOL_EXCERPT);
+	b->knows_excerpt = true;
+	return b->is_excerpt;
+}
+
 enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
                                const struct kmeta_batch *header, int64_t expected, bool is_growing)
 {
@@ -82,6 +103,8 @@ enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
 		                            expected >= 0 && offset > expected };
 	enum run run = RUN_BROKEN;
 
+	if (look.allows_gaps && is_excerpt(b, s))
+		return BELIEVED;
 	/* A renamed segment goes back from its name, so only a believed batch rules out a run. */
 	if (offset >= 0 && offset >= b->end && s->position >= b->refuted_until)
 		run = follow_run(b, s, *header, &look);

@@ -25,6 +25,7 @@ struct beliefs {
 	int64_t refuted_until; /* a look-ahead has failed at this position */
 	bool follows_damage;   /* since the last believed batch */
 	bool was_searched;     /* a search found the next batch, so nothing vouches for its place */
+	bool knows_excerpt, is_excerpt; /* see SPOOL_EXCERPT */
 };
 
 void beliefs_begin(struct beliefs *b, const char *name);

@@ -403,7 +403,8 @@ static void take_side(struct checker *c, const struct kmeta_batch *batch)
 
 static bool trusts_batches(const struct checker *c)
 {
-	return !c->f->damaged && c->f->doubt_position < 0;
+	/* Without the check of the order, only the index reveals a wrong offset. */
+	return !c->f->damaged && (c->f->doubt_position < 0 || !wants(c, KMETA_CHECK_ORDER));
 }
 
 static enum kmeta_status check_batch(struct checker *c, const struct kmeta_batch *batch,
@@ -575,8 +576,9 @@ static void check_damage(struct checker *c, const struct kmeta_batch *batch, enu
 	const bool framed = batch->size && why->code != KMETA_CRC_MISMATCH;
 	const int64_t first = next_offset(c);
 
+	/* Old batches before the damage do not move the truncation back. */
 	if (c->f->cut_offset < 0 && finding_cuts_log(why->code) && !truncation_spares(why))
-		c->f->cut_offset = first;
+		c->f->cut_offset = c->believed.is_doubted ? MAX(first, c->believed.offset) : first;
 	c->f->lost_start |= error && !c->f->batches;
 	if (framed)
 		take_belief(c, batch, belief);

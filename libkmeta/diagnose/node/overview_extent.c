@@ -2,6 +2,7 @@
 /* overview_extent.c: reads the extent of a disk's log, as Kafka keeps it on startup. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "core/base/buffer.h"
 #include "core/log/gaps.h"
@@ -116,6 +117,8 @@ static enum kmeta_status measure(struct overview *r, struct kmeta_source *source
 		}
 		if (status == KMETA_DAMAGED) {
 			note_damage(r, true, r->why->message);
+			/* Old batches before the damage do not move the truncation back. */
+			info->damage_offset = MAX(info->damage_offset, due);
 			return KMETA_OK;
 		}
 		if (kmeta_seam_take(&r->seam, &batch) == KMETA_SIDE_CHECKPOINT)

@@ -20,7 +20,7 @@ struct copy_file {
 	struct spool spool;
 	int64_t named;      /* the offset in its name; -1: none */
 	int64_t size;       /* without zeros or an unfinished batch at its end */
-	bool confirms_name; /* it has a believed batch at or after the offset in its name */
+	bool confirms_name; /* its first batch has the offset in its name */
 };
 
 struct epoch_start {

@@ -94,7 +94,7 @@ static enum kmeta_status survey_batch(struct kmeta_merge *m, struct copy_file *f
 	if (pieces_add(m, file, batch, false, why) != KMETA_OK)
 		return KMETA_FAILED;
 	m->pieces[m->pieces_count - 1].is_contradicted = belief == CONTRADICTED;
-	file->confirms_name |= belief == BELIEVED && batch->base_offset >= file->named;
+	file->confirms_name |= !batch->position && batch->base_offset == file->named;
 	return KMETA_OK;
 }
 
@@ -145,7 +145,7 @@ static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy_file 
 		if (status == KMETA_OK || why->code != KMETA_ZERO_TAIL)
 			used = status == KMETA_OK ? batch.position + batch.size : file->size;
 	}
-	mark_stale(m, first_piece, file->size);
+	mark_stale(m, first_piece, used);
 	file->size = used;
 	c->facts->is_being_written = batch.size > 0;
 	return seam.is_whole && seam.end_offset >= 0

@@ -225,3 +225,42 @@ def test_salvage_keeps_a_renamed_segment_that_has_early_damage():
     data[every[3].end_position - 1] ^= 1
     node_with(SECOND, data, alone=True)
     assert salvaged(1)[0][0][:2] == (0, every[3].offset - 1)
+
+
+def test_salvage_keeps_the_start_of_a_segment_that_was_renamed_to_a_later_offset():
+    every = list(batches(LAST))
+    data = bytearray(LAST.read_bytes())
+    data[every[3].end_position - 1] ^= 1
+    node_with(LAST, data).rename(Path('node', METADATA, f'{every[5].offset:020}.log'))
+    assert salvaged(1)[0][0][:2] == (0, every[3].offset - 1)
+
+
+def test_a_zero_tail_is_the_end_of_the_file():
+    every = list(batches(LAST))
+    data = overwritten(LAST, SECTOR, bytes(SECTOR))
+    node_with(LAST, data + bytes(BLOCK))
+    findings, summary = verified('node')
+    assert ranges_in(findings[0]['message']) == [touched(LAST, data)] == [(summary['firstLostOffset'], summary['lastLostOffset'])]
+    node_with(LAST, LAST.read_bytes() + every[-1].data + bytes(BLOCK))
+    assert not salvaged(0)[1]['lost']
+
+
+def test_an_old_block_does_not_move_the_truncation_back():
+    node_with(SECOND, overwritten(SECOND, 0, FIRST.read_bytes()[:BLOCK]))
+    summary = verified('node')[1]
+    assert summary['truncatesAt'] == 310 and summary['verdict'].startswith('damaged at offset 310:')
+    assert 'the log is corrupt at offset 310,' in kmeta('info', 'node', statuses=(1,)).stdout
+
+
+def test_the_index_reveals_a_wrong_offset_if_the_order_is_not_checked():
+    hit = list(batches(SECOND))[5]
+    node_with(SECOND, overwritten(SECOND, hit.position, struct.pack('>q', hit.offset ^ 1 << 16)))
+    assert 'bad-index' in [each.get('code') for each in kmeta_json('verify', '--skip=order', 'node', statuses=(1,))]
+
+
+def test_the_gaps_of_an_excerpt_are_believed():
+    lines = kmeta('dump', '--json', FIRST).stdout.splitlines(keepends=True)
+    last = list(batches(FIRST))[-1]
+    Path('excerpt.json').write_text(''.join(lines[:3] + lines[last.offset:]))
+    screen = kmeta('browse', '--print', '--size=200x40', '--command=g', 'excerpt.json').stdout
+    assert ranges_in(screen) == [(3, last.offset - 1)] and 'wrong offset' not in screen
