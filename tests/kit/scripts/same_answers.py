@@ -75,7 +75,7 @@ def ask_sql(address, _right):
 def ask_browser(address, _right):
     directory, _, end = address.rpartition('@')
     for trouble in ('under-replicated', 'under-min-isr'):
-        keys = f':{int(end) - 1}<Enter>:partitions {trouble}=yes<Enter>'
+        keys = f':@{end}<Enter>:partitions {trouble}=yes<Enter>'
         screen = run('browse', '--print', '--size=200x12', f'--command={keys}', directory).stdout
         headline = re.search(r'^(\d+) of \d+ rows?  .*|$(?!\n)', screen, re.MULTILINE)
         yield trouble, int(headline[1] or 0)
