@@ -76,7 +76,7 @@ static const char *find_segment(const struct disk *disk, int64_t offset)
 	return found ? found->path : NULL;
 }
 
-/* A segment that begins with another batch was written anew, so the two have no common history. */
+/* If the segment and its rotated copy start with different batches, they belong to different logs. */
 static bool is_rotated_segment(const struct disk *disk, const char *path)
 {
 	struct first_batch own, of_segment = { 0 };
