@@ -57,13 +57,13 @@ extern "C" {
 
 /* The release of these headers, for #if. Earlier releases than 1.4.0 do not define them. */
 #define KMETA_VERSION_MAJOR 1
-#define KMETA_VERSION_MINOR 10
+#define KMETA_VERSION_MINOR 11
 #define KMETA_VERSION_PATCH 0
 #define KMETA_VERSION_NUMBER \
 	(KMETA_VERSION_MAJOR * 10000 + KMETA_VERSION_MINOR * 100 + KMETA_VERSION_PATCH)
 
 /*
- * Returns the release of the library that the program runs with, as "1.10.0". The string is constant
+ * Returns the release of the library that the program runs with, as "1.11.0". The string is constant
  * and never freed. Compare it with the release that the program was built for, which pkg-config
  * prints; libkmeta(3) says which releases are compatible. Any thread may call it.
  */
