@@ -27,7 +27,8 @@ struct line_head {
 struct history {
 	struct common common;
 	enum history_format format;
-	struct rewound_note rewound; /* see history_chosen() */
+	struct history_notes notes;
+	bool has_noted_stale;
 	bool leaders, brokers, elections, unclean, follow, reverse, partial;
 	int64_t tail;        /* negative: not given */
 	int64_t limit;       /* the most lines to print; negative: no limit */

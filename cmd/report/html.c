@@ -190,7 +190,7 @@ static void page_verdict(struct report *r)
 {
 	struct kmeta_buffer verdict = { 0 };
 
-	report_verdict(&verdict, r, ". At the end, ");
+	report_verdict(&verdict, r, " ");
 	PUT(r, "<p id=\"verdict\">");
 	page_made(r, &verdict);
 	PUT(r, "</p>\n<p>");

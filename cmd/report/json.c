@@ -148,7 +148,7 @@ static void put_summary_members(struct report *r)
 {
 	struct kmeta_buffer *out = &r->common.out.buffer, verdict = { 0 };
 
-	report_verdict(&verdict, r, "; at the end ");
+	report_verdict(&verdict, r, NULL);
 	member_number(out, "events", r->chosen_events);
 	if (r->clusters > 1)
 		member_text(out, "address", r->common.address);

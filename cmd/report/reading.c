@@ -115,11 +115,10 @@ bool report_finding(void *context, const struct kmeta_finding *finding)
 	if (is_gap && !r->gaps++)
 		r->gap_offset = finding->offset;
 	r->has_unknown_record |= finding->code == KMETA_UNKNOWN_RECORD;
-	r->has_leapt |= is_gap || finding->code == KMETA_MISSING_RECORDS;
 	return common_report(&r->common, finding);
 }
 
-/* Begins a lane for each broker in the first state, or in that after a gap. */
+/* Begins a lane for each broker in the first state, or in that after a hole. */
 static enum kmeta_status begin_lanes(struct report *r, struct kmeta_finding *why)
 {
 	const struct kmeta_image *image = kmeta_story_image(r->story);
@@ -130,7 +129,9 @@ static enum kmeta_status begin_lanes(struct report *r, struct kmeta_finding *why
 		                           .broker = quorum.leader };
 	enum kmeta_status status;
 
-	r->has_leapt = false;
+	r->leaps = story_leaps(r->story);
+	if (!r->complete_from && image->is_partial)
+		r->complete_from = image->rewound.complete.end_offset;
 	if (quorum.leader >= 0)
 		lanes_add(&r->brokers, &r->controllers, &event);
 	FOR_EACH_WALKED (entity, image, KMETA_BROKER, 0, &status, why) {
@@ -187,11 +188,10 @@ static size_t lines_of_episode(const struct report *r)
 enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 {
 	struct kmeta_story_event event;
-	const struct kmeta_image *first = kmeta_story_image(r->story);
 	enum kmeta_status status =
 		count_state(r, &r->before, &r->offline_before, &r->unknown_before, why);
 
-	r->complete_from = partial_is_rewound(first) ? first->rewound.complete.end_offset : 0;
+	r->complete_from = 0;
 	if (!(r->episodes = episodes_new(r->story, lines_of_episode(r))))
 		return finding_memory(why);
 	if (status == KMETA_OK)
@@ -200,7 +200,7 @@ enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 	       (status = kmeta_story_next(r->story, &event, why)) == KMETA_OK) {
 		if (!take_event(r, &event))
 			break;
-		if (r->has_leapt)
+		if (r->leaps != story_leaps(r->story))
 			status = begin_lanes(r, why);
 	}
 	progress_hide(&r->common.progress);

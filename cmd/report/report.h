@@ -118,14 +118,14 @@ struct report {
 	int64_t worst_leaderless; /* the highest number of partitions */
 	struct kmeta_story_counts before, after;
 	unsigned unknown_before, unknown_after; /* see totals_unknown() */
-	int64_t complete_from;                  /* the snapshot that was rewound; 0: none */
+	int64_t complete_from;                  /* the first snapshot that was rewound; 0: none */
 	int64_t offline_before, offline_after;  /* partitions whose leader is offline */
 	struct place_file *file;                /* NULL: standard output */
 	bool is_broken;                         /* the log has errors: "damage" is the first */
 	struct kmeta_finding damage;
 	bool has_unknown_record;
 	int64_t gaps, gap_offset; /* how many gaps the copy records, and where the first begins */
-	bool has_leapt;           /* over a gap, since the lanes began */
+	int64_t leaps;            /* story_leaps() when the lanes began */
 };
 
 static inline struct kmeta_buffer *say_out(struct report *r)
@@ -201,8 +201,8 @@ void lanes_add(struct lanes *brokers, struct lanes *controllers,
 
 /* ---- text ---- */
 
-/* "at_end" leads from what happened to the last state: "; at the end ". */
-void report_verdict(struct kmeta_buffer *out, const struct report *r, const char *at_end);
+/* "breaks" is NULL for one sentence, or separates the last state as a sentence of its own. */
+void report_verdict(struct kmeta_buffer *out, const struct report *r, const char *breaks);
 /* Appends "1174 records in 155 events", and how many of them are shown. */
 void report_amount(struct kmeta_buffer *out, const struct report *r);
 /* Appends what is unknown, if anything: "; what was before offset 1148 is unknown". */

@@ -85,8 +85,7 @@ static void say_verdict(struct report *r)
 {
 	struct kmeta_buffer text = { 0 };
 
-	report_verdict(&text, r,
-	               r->wants_summary && !is_markdown(r) ? ".\nAt the end, " : "; at the end ");
+	report_verdict(&text, r, r->wants_summary && !is_markdown(r) ? "\n" : NULL);
 	for (struct kmeta_bytes left = kmeta_buffer_bytes(&text); left.size && !text.failed;) {
 		say_safely(r, bytes_take_until(&left, '\n'));
 		buffer_text(say_out(r), left.size ? "\n" : "");

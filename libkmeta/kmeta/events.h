@@ -274,9 +274,10 @@ KMETA_CHECKED enum kmeta_status kmeta_story_open(struct kmeta_story **story, con
 KMETA_API void kmeta_story_close(struct kmeta_story *story);
 
 /*
- * Reads the next event. OK: "event" is set. END: there are no more. The story ends before damage
- * and missing records, since the events after them would be wrong; "report" gets the reason before
- * the last event is returned. In a directory, it goes on with a checkpoint after missing records.
+ * Reads the next event. OK: "event" is set. END: there are no more. "report" gets damage and missing
+ * records before the last event in front of them is returned. The story continues after damage if no
+ * record is missing. Otherwise it resumes with the directory's next checkpoint, which
+ * KMETA_LOAD_REWIND rewinds to the first record after the damage, or ends if there is none.
  * FAILED: reading failed, memory ran out, or a function of the caller returned false.
  */
 KMETA_CHECKED enum kmeta_status kmeta_story_next(struct kmeta_story *story,

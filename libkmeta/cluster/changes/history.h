@@ -3,21 +3,29 @@
 #ifndef KMETA_CHANGES_HISTORY_H
 #define KMETA_CHANGES_HISTORY_H
 
+#include "core/base/byte_set.h"
 #include "kmeta/changes.h"
 
-struct rewound_note {
-	unsigned flags; /* for its time */
-	struct kmeta_finding finding;
+/* What a history says beside its changes. Set the first group, and the rest to 0. */
+struct history_notes {
+	unsigned flags;   /* for the time in "rewound" */
+	bool skips_early; /* begin after a hole that precedes the oldest snapshot */
+
+	struct kmeta_finding rewound; /* from when the state is complete; KMETA_SOUND: always */
+	int64_t resumed_at;           /* after such a hole; 0: there is none in the range */
+	int64_t stale_from; /* the state lacks records before this offset; 0: it does not */
+	struct byte_set
+		deleted; /* named topics that were deleted before that snapshot. Release it */
 };
 
 /*
- * Does the same as kmeta_history(), for the entities that the filter wants too. Records that are lost before those that the filter wants are not
- * reported if a checkpoint in between has the state. "filter" may be NULL.
- * If the history starts before the oldest snapshot, "rewound" says from when the state is complete.
- * A follower retries after a read error.
+ * Does the same as kmeta_history(), for the entities that the filter wants too. Records that are lost
+ * before those that the filter wants are not reported if a checkpoint in between has the state.
+ * "filter" may be NULL. It also reads the records before a hole that precedes the oldest snapshot,
+ * and then reports a second initial state. A follower retries after a read error.
  */
 KMETA_CHECKED enum kmeta_status history_chosen(
 	const char *path, const struct kmeta_history_options *options, struct kmeta_filter *filter,
-	struct kmeta_history_span *span, struct rewound_note *rewound, struct kmeta_finding *why);
+	struct kmeta_history_span *span, struct history_notes *notes, struct kmeta_finding *why);
 
 #endif

@@ -40,6 +40,12 @@ struct turn_list story_turns(const struct kmeta_story *story);
 
 struct downtimes *story_downtimes(struct kmeta_story *story);
 
+/* How often the story has resumed with another state after a hole. */
+int64_t story_leaps(const struct kmeta_story *story);
+
+/* The offset of a hole at which the story has ended, although valid records follow. 0: none. */
+int64_t story_stop_offset(const struct kmeta_story *story);
+
 /* The latest time so far, up to which open intervals count. */
 int64_t story_time(const struct kmeta_story *story);
 

@@ -143,3 +143,20 @@ enum kmeta_status load_image(struct kmeta_image **image, const char *path, struc
 	*image = l.image;
 	return KMETA_OK;
 }
+
+enum kmeta_status load_after_hole(struct kmeta_image **image, const char *path, int64_t offset,
+                                  struct kmeta_load_options options,
+                                  const struct changes_filter *chosen, struct kmeta_finding *why)
+{
+	const struct load_extras extras = { .chosen = chosen, .follows_hole = true };
+
+	options.report = NULL;
+	options.flags &= KMETA_LOAD_REWIND;
+	if (load_image(image, path, point_at_offset(offset), &options, extras, why) != KMETA_OK)
+		return why->code == KMETA_OUT_OF_MEMORY || why->code == KMETA_STOPPED ? KMETA_FAILED
+		                                                                      : KMETA_END;
+	if ((*image)->rewound.snapshot)
+		(*image)->moment.timestamp = (*image)->past.base.timestamp =
+			(*image)->rewound.first_time;
+	return KMETA_OK;
+}

@@ -49,6 +49,10 @@ struct load_extras {
 	bool (*hand_over)(struct kmeta_image *from, struct kmeta_image *to);
 	/* With KMETA_LOAD_REWIND, the start is that of the segments, not the oldest snapshot. */
 	bool starts_with_log;
+	/* The same, and the state may be an early one: see rewind_snapshot(). */
+	bool takes_early;
+	/* Set by load_after_hole(). */
+	bool follows_hole;
 	/* The format options count if the log yields no metadata.version. */
 	bool is_for_repair;
 };
@@ -58,6 +62,16 @@ KMETA_CHECKED enum kmeta_status load_image(struct kmeta_image **image, const cha
                                            struct kmeta_point point,
                                            const struct kmeta_load_options *options,
                                            struct load_extras extras, struct kmeta_finding *why);
+
+/*
+ * Loads the state with which a replay of a directory resumes after a hole that ends at "offset": the
+ * next usable snapshot. With KMETA_LOAD_REWIND it is rewound as far towards that offset as possible,
+ * and has the time of its first batch. END: there is no such snapshot. FAILED: out of memory, or stopped.
+ */
+KMETA_CHECKED enum kmeta_status load_after_hole(struct kmeta_image **image, const char *path,
+                                                int64_t offset, struct kmeta_load_options options,
+                                                const struct changes_filter *chosen,
+                                                struct kmeta_finding *why);
 
 /*
  * Reads the checkpoint at the beginning of a file or stream into an empty image. Call it at the first

@@ -5,6 +5,7 @@
 #include "cluster/state/loader.h"
 #include "cluster/state/old_settings.h"
 #include "cluster/state/rewind.h"
+#include "core/record/batch.h"
 
 static bool is_past(const struct loader *l, const struct logdir_file *checkpoint)
 {
@@ -77,15 +78,16 @@ static bool precedes_snapshots(const struct loader *l, const struct logdir *dir,
 	       (!loaded || (from_start && loaded > dir->segments.at[0].offset));
 }
 
-/* Loads the first usable snapshot after the point. END: there is none. */
-static enum kmeta_status load_next_snapshot(struct loader *l, const struct logdir *dir)
+/* Loads the first usable snapshot that ends at or after an offset. END: there is none. */
+static enum kmeta_status load_next_snapshot(struct loader *l, const struct logdir *dir,
+                                            int64_t offset)
 {
 	const struct kmeta_point wanted = l->point;
 	enum kmeta_status status = KMETA_END;
 
 	l->point = (struct kmeta_point){ .kind = KMETA_POINT_END };
 	for (size_t i = 0; i < dir->checkpoints.count && status == KMETA_END; i++)
-		if (wanted.kind == KMETA_POINT_TIME || dir->checkpoints.at[i].offset > wanted.value)
+		if (dir->checkpoints.at[i].offset >= offset)
 			status = loader_try_checkpoint(l, &dir->checkpoints.at[i]);
 	l->point = wanted;
 	return status;
@@ -117,11 +119,10 @@ static bool allows_shortcut(const struct loader *l, struct kmeta_point point)
 
 /* As rewind_snapshot(), but restores the snapshot. DAMAGED: the shortcut has refused a record. */
 static enum kmeta_status rewind_along(struct loader *l, struct steps *steps,
-                                      struct kmeta_point point, struct shortcut *shortcut)
+                                      struct rewind_request request)
 {
 	const struct kmeta_moment moment = l->image->moment;
-	const enum kmeta_status status =
-		rewind_snapshot(l->image, l->snapshot, steps, point, shortcut, l->why);
+	const enum kmeta_status status = rewind_snapshot(l->image, steps, request, l->why);
 	const bool continues = status == KMETA_DAMAGED && !l->shortcut.has_refused;
 
 	if (status == KMETA_OK || status == KMETA_FAILED || !l->shortcut.snapshot)
@@ -130,15 +131,17 @@ static enum kmeta_status rewind_along(struct loader *l, struct steps *steps,
 	if (reload_snapshot(l, moment) != KMETA_OK ||
 	    steps_begin(l->steps, l->options.dialect, l->why) != KMETA_OK)
 		return KMETA_FAILED;
-	return continues ? rewind_snapshot(l->image, l->snapshot, steps, point, NULL, l->why)
-	                 : status;
+	request.shortcut = NULL;
+	request.takes_early = false;
+	return continues ? rewind_snapshot(l->image, steps, request, l->why) : status;
 }
 
-static enum kmeta_status try_rewind(struct loader *l, const char *path, struct kmeta_point point,
-                                    struct shortcut *shortcut)
+static enum kmeta_status try_rewind(struct loader *l, const char *path,
+                                    struct rewind_request request)
 {
-	const struct kmeta_range all = { 0, INT64_MAX };
-	const struct kmeta_source_options window = { .offsets = &all };
+	const struct kmeta_range rest = { l->extras.follows_hole ? request.first_offset : 0,
+		                          INT64_MAX };
+	const struct kmeta_source_options window = { .offsets = &rest };
 	struct steps steps;
 	enum kmeta_status status;
 
@@ -150,7 +153,7 @@ static enum kmeta_status try_rewind(struct loader *l, const char *path, struct k
 	status = steps_open(&steps, path, l->extras.splice, window, l->image, l->why);
 	steps_follow(&steps, 0);
 	if (status == KMETA_OK)
-		status = rewind_along(l, &steps, point, shortcut);
+		status = rewind_along(l, &steps, request);
 	if (status == KMETA_FAILED)
 		finding_detach(l->why, path);
 	steps_close(&steps);
@@ -158,13 +161,38 @@ static enum kmeta_status try_rewind(struct loader *l, const char *path, struct k
 }
 
 /* END: the loaded snapshot cannot be rewound as far as the point, and is unchanged. */
-static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struct kmeta_point point)
+static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struct kmeta_point point,
+                                       int64_t first_offset)
 {
+	struct rewind_request request = { .snapshot = l->snapshot,
+		                          .first_offset = first_offset,
+		                          .point = point,
+		                          .shortcut =
+		                                  allows_shortcut(l, point) ? &l->shortcut : NULL,
+		                          .takes_early = l->extras.takes_early };
 	enum kmeta_status status;
 
 	l->shortcut.point = point;
-	status = try_rewind(l, path, point, allows_shortcut(l, point) ? &l->shortcut : NULL);
-	return status == KMETA_DAMAGED ? try_rewind(l, path, point, NULL) : status;
+	status = try_rewind(l, path, request);
+	request.shortcut = NULL;
+	return status == KMETA_DAMAGED ? try_rewind(l, path, request) : status;
+}
+
+/* Loads the state for load_after_hole(), whose offset is the point. END: it is loaded. */
+static enum kmeta_status load_base_after_hole(struct loader *l, const struct logdir *dir,
+                                              const char *path)
+{
+	const struct kmeta_point start = { .kind = KMETA_POINT_START };
+	const int64_t offset = l->point.value;
+	enum kmeta_status status = load_next_snapshot(l, dir, offset);
+
+	if (status == KMETA_END)
+		return finding_refuse(l->why, KMETA_NO_CHECKPOINT, NULL,
+		                      "no usable snapshot follows offset %lld", (long long)offset);
+	if (status == KMETA_OK && l->options.flags & KMETA_LOAD_REWIND &&
+	    l->image->moment.end_offset > offset)
+		status = rewind_loaded(l, path, start, offset);
+	return status == KMETA_OK ? KMETA_END : status;
 }
 
 static enum kmeta_status report_nearest(struct loader *l, const struct logdir *dir)
@@ -197,10 +225,13 @@ static enum kmeta_status choose_base(struct loader *l, const struct logdir *dir,
 	    !precedes_snapshots(l, dir, is_start && rewinds))
 		return status;
 	has_base = l->image->moment.end_offset > 0;
-	status = has_base ? KMETA_OK : load_next_snapshot(l, dir);
+	if (!has_base)
+		status = load_next_snapshot(
+			l, dir,
+			l->point.kind == KMETA_POINT_TIME ? 0 : offset_after(l->point.value));
 	if (status != KMETA_OK)
 		return status == KMETA_END ? loader_start_over(l) : status;
-	status = rewinds ? rewind_loaded(l, path, wanted) : KMETA_END;
+	status = rewinds ? rewind_loaded(l, path, wanted, dir->segments.at[0].offset) : KMETA_END;
 	if (status != KMETA_END)
 		return status == KMETA_OK && is_start ? KMETA_END : status;
 	if (has_base)
@@ -281,7 +312,8 @@ static enum kmeta_status replay_to_point(struct loader *l, const struct logdir *
 static enum kmeta_status load_listed(struct loader *l, const struct logdir *dir, const char *path,
                                      bool may_list_again)
 {
-	enum kmeta_status status = choose_base(l, dir, path);
+	enum kmeta_status status = l->extras.follows_hole ? load_base_after_hole(l, dir, path)
+	                                                  : choose_base(l, dir, path);
 	const bool is_outdated = l->is_stale && may_list_again;
 
 	if (status == KMETA_OK && !is_outdated)

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "cluster/state/loader.h"
-#include "cluster/state/partial.h"
+#include "cluster/state/rewind.h"
 #include "core/record/batch.h"
 
 static bool tells_software(const struct kmeta_record *record)
@@ -115,6 +115,8 @@ enum kmeta_status loader_read_segments(struct loader *l)
 	enum log_step step;
 
 	steps_follow(l->steps, l->image->moment.end_offset);
+	if (rewind_is_at_start(l->image))
+		steps_resume(l->steps);
 	while ((step = steps_next(l->steps, l->why)) != STEP_END) {
 		enum kmeta_status status = steps_status(step);
 

@@ -30,7 +30,7 @@ enum kmeta_status steps_open(struct steps *s, const char *path, const struct spl
 	window.size = sizeof(window);
 	s->phase = PHASE_READ;
 	s->from = INT64_MIN;
-	s->is_ordered = s->has_read = s->is_past = false;
+	s->is_ordered = s->has_read = s->is_past = s->is_seeking = false;
 	status = splice ? source_of_splice(&s->source, splice_from(splice, window.offsets->first),
 	                                   window.until, why)
 	                : source_open_asking(&s->source, path, &window, s->asked, why);
@@ -73,10 +73,16 @@ void steps_follow(struct steps *s, int64_t end_offset)
 
 static enum kmeta_status steps_read(struct steps *s, struct kmeta_finding *why)
 {
-	if (s->has_read && !ahead_go_on(s->reader, s->progress, s->context))
-		return finding_stopped(why);
-	s->has_read = true;
-	return ahead_batch(s->reader, &s->batch, why);
+	enum kmeta_status status;
+
+	do {
+		if (s->has_read && !ahead_go_on(s->reader, s->progress, s->context))
+			return finding_stopped(why);
+		s->has_read = true;
+		status = ahead_batch(s->reader, &s->batch, why);
+	} while (s->is_seeking && status == KMETA_DAMAGED);
+	s->is_seeking = s->is_seeking && status == KMETA_OK && s->batch.last_offset < s->from;
+	return status;
 }
 
 static void steps_enter(struct steps *s)

@@ -44,6 +44,7 @@ struct steps {
 	struct ahead *reader;
 	enum steps_phase phase;
 	bool is_ordered, has_read;
+	bool is_seeking; /* see steps_resume() */
 };
 
 /* FAILED: no release has the name "dialect". */
@@ -74,6 +75,15 @@ void steps_close(struct steps *s);
  * that came before, and ends at the first batch past "until". A batch that just began comes again.
  */
 void steps_follow(struct steps *s, int64_t end_offset);
+
+/*
+ * Call it after steps_follow() if the state is known to follow any hole before its offset. The seek
+ * may meet that damage again, which then causes no step.
+ */
+static inline void steps_resume(struct steps *s)
+{
+	s->is_seeking = true;
+}
 
 /* The part of steps_next() between batches. */
 KMETA_CHECKED enum log_step steps_between(struct steps *s, struct kmeta_finding *why);

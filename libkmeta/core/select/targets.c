@@ -98,6 +98,21 @@ bool targets_have_topic(struct targets *t, struct kmeta_bytes name, const uint8_
 	return has;
 }
 
+bool targets_name_topic(const struct targets *t, struct kmeta_bytes name)
+{
+	static const char configs[] = "configs/topic/";
+
+	FOR_EACH_IN (const struct target, target, t) {
+		const char *word = text_starts_with(target->path, configs)
+		                           ? target->path + strlen(configs)
+		                           : target->topic.text;
+
+		if (word && bytes_equal(name, bytes_at(word, strcspn(word, "/"))))
+			return true;
+	}
+	return false;
+}
+
 bool targets_have_number(const struct targets *t, int32_t partition)
 {
 	for (size_t i = 0; i < t->count; i++)

@@ -39,6 +39,9 @@ bool targets_have(struct targets *t, const struct kmeta_entity *entity, const ch
 bool targets_have_topic(struct targets *t, struct kmeta_bytes name, const uint8_t *id,
                         int64_t partition);
 
+/* True if a target has the very name of the topic, for the topic or its configs. */
+bool targets_name_topic(const struct targets *t, struct kmeta_bytes name);
+
 /* False if no target can match a partition with this number. A fast test for most partitions. */
 bool targets_have_number(const struct targets *t, int32_t partition);
 

@@ -282,7 +282,8 @@ restarted() {
 	cmp copy/$name/00000000000000000310.log <(cat "$log"/*{0310,0730,1148}.log)
 	[ "$(jq .gaps[].lastOffset copy/fetch.json)" = 309 ]
 	"$KMETA_BIN/kmeta-verify" -q copy
-	"$KMETA_BIN/kmeta-report" copy 2>&1 | grep "the report resumes at offset 1160"
+	"$KMETA_BIN/kmeta-report" -o json copy >events
+	[ "$(jq -s 'map(.offset | select(. >= 200)) | min' events)" = 310 ]
 }
 
 @test "a directory that is not a copy, and one that another run is writing" {

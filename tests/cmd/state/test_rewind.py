@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from kit import made
+from kit.aging import age
 from kit.batches import METADATA, TIME, batch, batches
 from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
 from kit.trials import lots, told
@@ -20,16 +21,6 @@ COMPLETE_LOGS = [*sorted(TESTDATA.glob('generated/history-*')), TESTDATA / 'gene
 UNKNOWN = {'unknown': True}
 NO_OP, BEGIN, END, ABORT, FUTURE = (bytes([1, kind, 0, 0]) for kind in (20, 23, 24, 25, 99))
 KEPT, GONE, AGAIN, ACL = (bytes([number]) * 16 for number in range(1, 5))
-
-
-def age(whole, start, snapshot):
-    """Writes the directory `aged`, whose segment and only snapshot start at these offsets."""
-    shutil.rmtree('aged', ignore_errors=True)
-    log = list(batches(Path(whole, METADATA)))
-    made.write_metadata(Path('aged'), f'{start:020}.log', b''.join(each.data for each in log if each.offset >= start))
-    epoch = next(each.epoch for each in log if each.end == snapshot)
-    kmeta('snapshot', '--exact', '--force', f'{whole}@{snapshot}',
-          f'--out=aged/{METADATA}/{snapshot:020}-{epoch:010}.checkpoint', statuses=(0, 1))
 
 
 def state(point):
@@ -364,8 +355,9 @@ def test_the_rewind_crosses_nothing_that_could_hide_a_write(obstacle):
     Path(log[0].path).write_bytes(b''.join(instead if each.offset == 102 else each.data for each in log))
     assert kmeta_json('image', 'aged@101', statuses=(2,))[0]['endOffset'] == 200
     assert state(103)['configs']['topic']['kept']['retention.ms'] == '8'
-    assert [each['offset'] for each in kmeta_json('history', 'aged', 'kept')] == [104]
-    assert 'skipping offsets 100 to 102' in kmeta('report', 'aged').stderr
+    is_hole = obstacle in ('gap', 'corruption')
+    assert [each['offset'] for each in kmeta_json('history', 'aged', 'kept', statuses=(2 * is_hole,))] == [104]
+    assert ('offset 102' if is_hole else 'skipping offsets 100 to 102') in kmeta('report', 'aged', statuses=(2 * is_hole,)).stderr
 
 
 # ---- three real nodes after Kafka's own retention ----

@@ -1,0 +1,266 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Report and history at a hole, which is corruption or a gap, and what partial states do not prove."""
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+from kit import made
+from kit.aging import age
+from kit.batches import METADATA, TIME, batch, batches
+from kit.commands import TESTDATA, kmeta, kmeta_json
+from kit.made import NO_OP
+from kit.trials import lots, told
+
+SAMPLE = TESTDATA / 'real/kraft-4.3-full/node-1'
+UNKNOWN = {'unknown': True}
+KEPT, CALM, GONE, INSIDE, AGAIN = (bytes([number]) * 16 for number in range(1, 6))
+START, HOLE, SNAPSHOT, END = 100, 120, 200, 250
+FAULTS = {'gap': lambda _: b'', 'checksum': lambda data: data[:-1] + b'!', 'zeros': lambda data: bytes(len(data))}
+FIRST = [made.feature('metadata.version', 20), made.broker(1, False), made.broker(2, False), made.topic('kept', KEPT),
+         *(made.partition(KEPT, number, [1, 2], [1, 2], 5) for number in range(4)),
+         made.topic('calm', CALM), made.partition(CALM, 0, [1], [1], 0),
+         made.topic('gone', GONE), made.partition(GONE, 0, [1], [1], 0), made.config(2, 'kept', 'retention.ms', '7')]
+RECORDS = {101: made.partition_leader(KEPT, 2, 2), 102: made.config(2, 'kept', 'retention.ms', None), 110: made.fence(2),
+           HOLE: made.topic('inside', INSIDE), 130: made.unfence(2), 131: made.partition_leader(KEPT, 0, 2),
+           210: made.config(2, 'kept', 'segment.ms', '5')}
+
+
+def write_logs(records=None):
+    """Writes `whole`, with one record each second, and `aged`."""
+    values = {**dict(enumerate(FIRST)), **(RECORDS if records is None else records)}
+    made.write_metadata(Path('whole'), f'{0:020}.log', b''.join(
+        batch([values.get(offset, NO_OP)], offset=offset, time=TIME + 1000 * offset) for offset in range(END)))
+    age('whole', START, SNAPSHOT)
+
+
+def spoil(node, fault, *offsets):
+    log = list(batches(Path(node, METADATA)))
+    for path in {each.path for each in log}:
+        Path(path).write_bytes(b''.join(fault(each.data) if each.offset in offsets else each.data
+                                        for each in log if each.path == path))
+
+
+def report(*words, status=2):
+    *events, last = kmeta_json('report', *words, statuses=(status,))
+    return [each for each in events if each['event'] != 'no-op'], last['summary']
+
+
+def offsets_of(rows):
+    return [each['offset'] for each in rows]
+
+
+@pytest.fixture(params=FAULTS)
+def early(request):
+    write_logs()
+    spoil('aged', FAULTS[request.param], HOLE)
+    return 'aged'
+
+
+# ---- a hole before the oldest snapshot ----
+
+
+def test_the_report_has_the_events_on_both_sides(early):
+    events, summary = report(early)
+    assert offsets_of(events) == [101, 102, 110, 130, 131, 210]
+    assert events[0]['about'] == 'topics/kept/2'
+    assert summary['completeFrom'] == SNAPSHOT
+    assert not summary['complete']
+    assert 'at the end' in summary['verdict']
+
+
+def test_one_message_says_where_report_and_history_resume():
+    write_logs()
+    spoil('aged', FAULTS['zeros'], HOLE)
+    for words in ('report', 'aged'), ('history', 'aged', 'calm'):
+        errors = [line for line in kmeta(*words, statuses=(2,)).stderr.splitlines() if 'offset 120' in line or '--partial' in line]
+        assert len(errors) == 1
+        assert errors[0].endswith(f'; the {words[0]} resumes at offset 121')
+
+
+def test_the_history_has_first_changes_and_removals_by_name(early):
+    rows = kmeta_json('history', early, 'kept', statuses=(2,))
+    assert [(each['offset'], each['change']) for each in rows] == [(101, 'changed'), (102, 'removed'), (131, 'changed'), (210, 'added')]
+    assert rows[0]['fields']['leader'] == [UNKNOWN, 2]
+
+
+@pytest.mark.parametrize(('option', 'offsets'), [('--until=115', [101, 102]), ('--since=121', [131, 210]), ('--since=125', [131, 210])])
+def test_a_range_beside_the_hole_is_complete(early, option, offsets):
+    assert offsets_of(kmeta_json('history', option, early, 'kept')) == offsets
+    events, summary = report(option, early, status=0)
+    assert [each['offset'] for each in events if 'kept' in each['about']] == offsets
+    assert summary['complete']
+
+
+def test_a_range_that_begins_before_the_hole_has_names(early):
+    events, _ = report('--since=101', early)
+    assert (events[0]['about'], events[-1]['offset']) == ('topics/kept/2', 210)
+
+
+def test_the_early_state_has_lower_partitions_but_no_topic_of_the_hole(early):
+    _, summary = report('--until=115', early, status=0)
+    assert (summary['after']['topics'], summary['after']['partitions']) == (1, 3)
+
+
+def test_an_unchanged_topic_is_printed_from_the_later_state_unless_that_is_too_late(early):
+    assert offsets_of(kmeta_json('history', early, 'calm', statuses=(2,))) == [121, 121]
+    before = kmeta('history', '--until=115', early, 'calm')
+    assert (before.stdout, 'no change between offsets 100 and 115' in before.stderr) == ('', True)
+    kmeta('history', '--until=115', early, 'never', statuses=(1,))
+
+
+def test_a_table_shows_a_point_after_the_hole(early):
+    assert 'inside' in kmeta('topics', '--partial', f'{early}@125').stdout
+
+
+def test_downtime_excludes_the_hole():
+    write_logs()
+    spoil('aged', FAULTS['zeros'], *range(112, 128))
+    assert 0 < report('aged')[1]['fenced']['milliseconds'] <= 4000
+
+
+def test_a_hole_at_the_first_batch_counts():
+    write_logs()
+    spoil('aged', FAULTS['checksum'], START)
+    assert offsets_of(report('aged')[0]) == [101, 102, 110, 120, 130, 131, 210]
+    assert offsets_of(kmeta_json('history', 'aged', 'kept', statuses=(2,))) == [101, 102, 131, 210]
+
+
+def test_the_records_between_two_holes_are_skipped():
+    write_logs()
+    spoil('aged', FAULTS['checksum'], 105, HOLE)
+    assert offsets_of(report('aged')[0]) == [101, 102, 130, 131, 210]
+    assert 'the report resumes at offset 121' in kmeta('report', 'aged', statuses=(2,)).stderr
+
+
+def test_a_hole_that_spans_the_snapshot_ends_the_early_part():
+    write_logs()
+    spoil('aged', FAULTS['zeros'], 199, 200)
+    events, summary = report('aged')
+    assert offsets_of(events) == [101, 102, 110, 120, 130, 131]
+    assert 'The report stops at offset 199. ' in summary['verdict']
+    assert offsets_of(kmeta_json('history', 'aged', 'kept', statuses=(2,))) == [101, 102, 131, 210]
+
+
+# ---- later holes ----
+
+
+@pytest.mark.parametrize('fault', FAULTS)
+def test_a_whole_log_resumes_with_the_rewound_snapshot(fault):
+    write_logs()
+    shutil.copy(next(Path('aged', METADATA).glob('*.checkpoint')), Path('whole', METADATA))
+    spoil('whole', FAULTS[fault], HOLE)
+    assert offsets_of(report('whole')[0])[-6:] == [101, 102, 110, 130, 131, 210]
+
+
+@pytest.mark.parametrize('fault', FAULTS)
+def test_without_a_later_snapshot_the_verdict_and_a_note_name_the_offset(fault):
+    write_logs()
+    spoil('whole', FAULTS[fault], HOLE)
+    verdict = report('whole')[1]['verdict']
+    assert 'The report stops at offset 120. ' in verdict
+    assert verdict.endswith('; at that offset 1 partition has an offline leader; broker 2 is down.')
+    assert '.\nAt that offset, 1 partition' in kmeta('report', '--summary', 'whole', statuses=(2,)).stdout
+    notes = kmeta('history', 'whole', 'kept', statuses=(2,)).stderr
+    assert notes.count('old values and epochs from offset 121 on may be wrong, because records before it are missing') == 1
+
+
+def test_a_torn_last_batch_is_the_end():
+    write_logs()
+    spoil('aged', lambda data: data[:-3], END - 1)
+    verdict = report('aged')[1]['verdict']
+    assert ('at the end' in verdict, 'stops' in verdict) == (True, False)
+
+
+@pytest.mark.parametrize(('filler', 'status'), [(bytes(4096), 0), (b'!' * 100, 2)])
+def test_the_report_continues_if_no_record_is_missing(filler, status):
+    write_logs()
+    log = list(batches(Path('whole', METADATA)))
+    made.write_metadata(Path('whole'), f'{0:020}.log', b''.join(each.data for each in log[:HOLE]) + filler)
+    made.write_metadata(Path('whole'), f'{HOLE:020}.log', b''.join(each.data for each in log[HOLE:]))
+    events, summary = report('whole', status=status)
+    assert offsets_of(events)[-4:] == [120, 130, 131, 210]
+    assert summary['fenced']['milliseconds'] == 20000
+
+
+# ---- excerpts ----
+
+
+def excerpt(log, *filters):
+    Path('log.json').write_text(kmeta('dump', '--json', *filters, log).stdout)
+    return 'log.json'
+
+
+def test_a_dump_without_no_ops_has_every_event():
+    events, summary = report(excerpt(SAMPLE, '--not-type=NO_OP'))
+    assert summary['verdict'].startswith('The text is only an excerpt')
+    assert 'at the end 143 partitions have no leader' in summary['verdict']
+    assert 'leaderless' in summary['after']['unknown']
+    errors = [[(each['offset'], each['event']) for each in rows if each['severity'] == 'error']
+              for rows in (events, report(SAMPLE, status=0)[0])]
+    assert errors[0] == errors[1] != []
+    assert kmeta('report', 'log.json', statuses=(2,)).stderr.count('are missing\n') == 1
+    assert 'may be wrong' not in kmeta('history', 'log.json', 'orders', statuses=(2,)).stderr
+
+
+def test_a_gap_that_is_too_short_for_no_ops_stops_the_report():
+    assert 'The report stops at offset' in report(excerpt(SAMPLE, '--not-type=PARTITION'))[1]['verdict']
+
+
+def test_a_fencing_after_a_passed_gap_is_not_called_a_stop():
+    write_logs({110: made.fence(2)})
+    assert 'stopped on purpose' in report('whole', status=0)[0][-1]['detail']
+    assert report(excerpt('whole', '--not-type=NO_OP'))[0][-1]['detail'] == ''
+
+
+# ---- what a rewound state does not prove ----
+
+DELETED = "topic 'gone' was deleted before the oldest snapshot"
+
+
+@pytest.mark.parametrize('word', ['gone', 'configs/topic/gone', '--topic=gone'])
+def test_the_history_of_a_nameless_topic_says_that_it_was_deleted(word):
+    write_logs({101: made.config(2, 'gone', 'retention.ms', '1'), 102: made.remove_topic(GONE)})
+    notes = kmeta('history', 'aged', word).stderr
+    assert DELETED in notes
+    assert '1 topic with an unknown name was deleted at' in notes
+    assert DELETED not in kmeta('history', 'aged', '*').stderr
+
+
+def test_neither_a_recreated_topic_nor_one_of_an_early_state_is_called_deleted():
+    write_logs({101: made.config(2, 'gone', 'retention.ms', '1'), 102: made.remove_topic(GONE), 220: made.topic('gone', AGAIN),
+                103: made.config(2, 'calm', 'retention.ms', '1')})
+    assert 'was deleted before' not in kmeta('history', 'aged', 'configs/topic/gone').stderr
+    spoil('aged', FAULTS['gap'], HOLE)
+    assert 'was deleted before' not in kmeta('history', 'aged', 'calm', statuses=(2,)).stderr
+
+
+# ---- any hole in a real log ----
+
+
+def changed_fields(rows):
+    """Returns the pair of each changed field of a partition. The key omits the topic's name, which may be unknown."""
+    return {(each['offset'], json.dumps([value for name, value in each['key'].items() if name != 'topic']), name): pair
+            for each in rows if each['by'] and each['entity'] == 'partition' for name, pair in each['fields'].items()}
+
+
+@pytest.mark.sweep
+def test_every_answer_beside_a_hole_is_that_of_the_whole_log():
+    busy = [each for each in batches(SAMPLE / METADATA) if len(each.data) > 72 and each.offset > 20]
+    truth = changed_fields(kmeta_json('history', SAMPLE, 'topics'))
+    true_errors = [each for each in report(SAMPLE, status=0)[0] if each['severity'] == 'error']
+    for number, lot in lots(60):
+        start, hole, snapshot = (busy[index] for index in sorted(lot.sample(range(len(busy)), 3)))
+        fault = lot.choice(sorted(FAULTS))
+        with told(number, [start.offset, hole.offset, snapshot.offset, fault]):
+            age(SAMPLE, start.offset, snapshot.offset)
+            wanted = {key[0] for key in changed_fields(kmeta_json('history', 'aged', 'topics')) if key in truth}
+            spoil('aged', FAULTS[fault], hole.offset)
+            known = changed_fields(kmeta_json('history', 'aged', 'topics', statuses=(2,)))
+            assert {key[0] for key in known} >= {each for each in wanted if each < hole.offset or each >= snapshot.offset}
+            for key, pair in known.items():
+                assert UNKNOWN in pair or pair == truth.get(key), key
+            events, summary = report('aged')
+            assert summary['after']['leaderless'] == 143
+            for error in (each for each in true_errors if each['offset'] >= hole.end or start.offset <= each['offset'] <= each['lastOffset'] < hole.offset):
+                assert any(each['offset'] <= error['lastOffset'] and error['offset'] <= each['lastOffset'] for each in events), error
