@@ -235,6 +235,12 @@ def test_neither_a_recreated_topic_nor_one_of_an_early_state_is_called_deleted()
     assert 'was deleted before' not in kmeta('history', 'aged', 'calm', statuses=(2,)).stderr
 
 
+def test_the_history_of_a_lone_segment_has_the_first_change_of_a_topic():
+    write_logs()
+    rows = kmeta_json('history', '--partial', Path('aged', METADATA, f'{START:020}.log'), 'topics')
+    assert offsets_of(rows) == [101, 120, 131, 210]
+
+
 # ---- any hole in a real log ----
 
 
