@@ -6,6 +6,7 @@ import math
 import random
 import shlex
 import shutil
+import subprocess
 import tarfile
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
@@ -78,6 +79,12 @@ OF_ORDINARY_NAMES = (
              'GT&orders.created.v1<Enter>a', 'GT&orders.created.v1<Enter>aj<Enter>', 'GT&clickstream-raw<Enter>c',
              'GC&throttled<Enter>', 'GC&throttled<Enter><Enter>', 'GC&throttled<Enter>O', '/throttled<Enter>s',
              '/throttled<Enter>kkkmaGd', '/clickstream-raw<Enter>T', 'GP&offline<Enter>'))
+BEFORE_THE_SNAPSHOT = (
+    *(f'diff --partial {options} IN@EARLY {second}' for options in ('', '--summary', '--stat', '--summary -o json')
+      for second in ('IN@LATE', 'IN')),
+    'diff --partial --summary IN IN@EARLY', 'report --summary --until=EARLY', 'report --summary --since=LATE',
+    'history --until=EARLY IN *', 'history --since=LATE IN configs', 'kmeta topics --partial IN@LATE',
+    *screens('GTo', 'GTjo', 'GTjjo', ':EARLY<Enter>Co', ':EARLY<Enter>maGd', 'Ez'))
 OF_DAMAGE = ('dump --count', 'dump --salvage --count', 'dump --salvage --reverse --count', 'salvage --dry-run', *screens('!'))
 OF_A_DAMAGED_FILE = ('verify -o json', 'dump --count', 'dump --salvage --count')
 
@@ -97,6 +104,25 @@ def unpacked(archive: Path, folder: Path) -> Path:
 def long_names(place: Path) -> Iterator[Input]:
     for name, own in ('production-names-4.3.1', ()), ('ordinary-names', OF_ORDINARY_NAMES):
         yield sorted(unpacked(TESTDATA / f'names/{name}.tar.xz', place / name).iterdir()), OF_A_NODE + own
+
+
+def partly_known(place: Path) -> Iterator[Input]:
+    """Aged nodes, also with a zeroed sector before the oldest snapshot, and as dumps by the build that has the place."""
+    for archive, name in ('aged-quorum-4.3.1', 'node-2'), ('small-week-3.9.2', 'node-1'):
+        node = unpacked(TESTDATA / f'aged/{archive}.tar.xz', place / f'partly-{archive}') / name
+        segment = min(node.glob(f'{LOG}/*.log'))
+        first, oldest = (int(file.name[:20]) for file in (segment, min(node.glob(f'{LOG}/*.checkpoint'))))
+        early, late = first + (oldest - first) // 8, oldest - (oldest - first) // 8
+        own = tuple(each.replace('EARLY', str(early)).replace('LATE', str(late)) for each in BEFORE_THE_SNAPSHOT)
+        damaged = shutil.copytree(node, node.with_name('zeroed-sector'))
+        with (damaged / LOG / segment.name).open('r+b') as file:
+            file.seek(segment.stat().st_size // 4 // SECTOR * SECTOR)
+            file.write(bytes(SECTOR))
+        excerpt = node.with_name('without-no-ops.json')
+        excerpt.write_bytes(subprocess.check_output([place.parent / 'kmeta-dump', '--json', '--not-type=NO_OP', node]))
+        yield [node], own
+        yield [damaged], OF_A_NODE + own
+        yield [excerpt], OF_A_NODE + own
 
 
 def sample(_place: Path) -> Iterator[Input]:
@@ -148,9 +174,9 @@ def wrong_inputs(place: Path) -> Iterator[Input]:
 
 
 # A group of differences shows its first input, so the most readable come first.
-INPUTS = {'sample': sample, 'names': long_names, **released.INPUTS, 'sectors': overwritten_sectors, 'archives': archives,
+INPUTS = {'sample': sample, 'names': long_names, **released.INPUTS, 'partly': partly_known, 'sectors': overwritten_sectors, 'archives': archives,
           'texts': text_dumps, 'wrong': wrong_inputs}
-EXAMPLES = 'names', 'sample', 'aged'
+EXAMPLES = 'names', 'sample', 'aged', 'partly'
 
 
 # ---- questions ----
