@@ -96,6 +96,7 @@ static bool see_change(void *context, const struct kmeta_change *change)
 		d->unlisted += is_of_lasting_topic(d, change);
 		return true;
 	}
+	d->unproven[kind] += change_is_unproven(change);
 	if ((d->stat || (lists_as_text(d) && !d->verbose)) && change_is_minor(change, d->ignored)) {
 		d->counts[kind][KMETA_CHANGED]++;
 		d->minor++;
@@ -114,6 +115,8 @@ static void put_counts_json(struct diff *d, const char *name, size_t kind)
 		member_count(out, "added", d->counts[kind][KMETA_ADDED]);
 		member_count(out, "removed", d->counts[kind][KMETA_REMOVED]);
 		member_count(out, "changed", d->counts[kind][KMETA_CHANGED]);
+		if (d->unproven[kind])
+			member_count(out, "possiblyRemoved", d->unproven[kind]);
 		if (kind == KMETA_PARTITION)
 			member_count(out, "onlyEpochsOrOrder", d->minor);
 	}
@@ -137,8 +140,10 @@ static void put_stat(struct diff *d)
 			continue;
 		}
 		kmeta_buffer_format(out, "%-13s %zu added, %zu removed, %zu changed", name,
-		                    counts[KMETA_ADDED], counts[KMETA_REMOVED],
+		                    counts[KMETA_ADDED], counts[KMETA_REMOVED] - d->unproven[k],
 		                    counts[KMETA_CHANGED]);
+		if (d->unproven[k])
+			kmeta_buffer_format(out, ", %zu possibly removed", d->unproven[k]);
 		if (k == KMETA_PARTITION && d->minor)
 			kmeta_buffer_format(out, " (%zu only in epochs or ISR/ELR order)",
 			                    d->minor);
@@ -164,6 +169,7 @@ static void put_totals_of_list(struct diff *d)
 			&d->common,
 			"the replicas, the configs or the number of partitions changed in at least one topic; use --summary to see where");
 	memset(d->counts, 0, sizeof(d->counts));
+	memset(d->unproven, 0, sizeof(d->unproven));
 	d->minor = d->unlisted = 0;
 	d->printed = d->more = 0;
 }
@@ -200,6 +206,7 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 		                   .ignored = d->ignored,
 		                   .flags = d->common.flags,
 		                   .by_name = d->by_name,
+		                   .is_for_json = d->format == DIFF_JSON,
 		                   .may_delete = lists_as_text(d) ? alter_may_delete : NULL,
 		                   .wants_details =
 		                           d->verbose && lists_as_text(d) ? is_below_limit : NULL,

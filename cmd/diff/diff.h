@@ -43,6 +43,7 @@ struct diff {
 		((struct kmeta_node *)0)->cluster_id)]; /* of the first; empty: unknown */
 	size_t counts[KMETA_ENTITY_KINDS + 1]
 		     [3]; /* by enum kmeta_change_kind; last, unknown records */
+	size_t unproven[KMETA_ENTITY_KINDS + 1]; /* of the removals; see change_is_unproven() */
 };
 
 /* Names the two states, if that is still due. */

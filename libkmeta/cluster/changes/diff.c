@@ -259,6 +259,11 @@ static enum kmeta_status entity_of_side(const struct diff *d, struct snapshot *s
 	return KMETA_OK;
 }
 
+static bool is_unproven(const struct diff *d, const struct item *was)
+{
+	return was && partial_is_uncertain(d->before.image, was->kind, key_of_item(was));
+}
+
 static enum kmeta_status tell_item(struct diff *d, const struct pair *pair,
                                    struct kmeta_finding *why)
 {
@@ -267,9 +272,15 @@ static enum kmeta_status tell_item(struct diff *d, const struct pair *pair,
 		entity_of_side(d, &d->before, pair->before, pair->after, &before, why);
 	const enum kmeta_status is =
 		entity_of_side(d, &d->after, pair->after, pair->before, &after, why);
+	struct kmeta_fields unproven;
 
 	if (was == KMETA_FAILED || is == KMETA_FAILED)
 		return KMETA_FAILED;
+	if (is == KMETA_END && is_unproven(d, pair->before)) {
+		unproven = *before.fields;
+		unproven.irregular |= CHANGE_IS_UNPROVEN;
+		before.fields = &unproven;
+	}
 	if (was != KMETA_OK || is != KMETA_OK ||
 	    !differ_only_in_hidden(before.fields, after.fields))
 		report_pair(d, was == KMETA_OK ? &before : NULL, is == KMETA_OK ? &after : NULL);

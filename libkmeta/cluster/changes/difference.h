@@ -7,10 +7,16 @@
 #include "kmeta/changes.h"
 
 /*
- * A private bit for "irregular" in the fields of an entity that kmeta_diff() knows to be added, although
- * some of its fields are unknown. The public struct of a change has no room for that.
+ * Private bits for "irregular" in the fields of an entity with unknown values, since the public struct of
+ * a change has no room for them: kmeta_diff() knows it to be added, or does not know that it existed.
  */
-enum { CHANGE_IS_ADDITION = 1 << 16 };
+enum { CHANGE_IS_ADDITION = 1 << 16, CHANGE_IS_UNPROVEN = 1 << 17 };
+
+/* True for the removal of a config or quota that may not have been set. */
+static inline bool change_is_unproven(const struct kmeta_change *change)
+{
+	return !change->after && change->before->fields->irregular & CHANGE_IS_UNPROVEN;
+}
 
 /* True if the filter wants the entity before or after the change. */
 enum filter_answer change_judge(const struct kmeta_change *change,

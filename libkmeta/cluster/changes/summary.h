@@ -96,9 +96,10 @@ struct summary_moves {
 /* Set the first group of members, and zero the rest. */
 struct summary {
 	const struct kmeta_image *images[2];
-	const char *ignored;           /* as for kmeta_change_shows() */
-	unsigned flags;                /* KMETA_SHOW_ */
-	bool by_name;                  /* two clusters, whose IDs and salts always differ */
+	const char *ignored; /* as for kmeta_change_shows() */
+	unsigned flags;      /* KMETA_SHOW_ */
+	bool by_name;        /* two clusters, whose IDs and salts always differ */
+	bool is_for_json;
 	config_may_delete *may_delete; /* NULL: equal changes form no groups */
 	summary_wants *wants_details;  /* may be NULL */
 	void *context;

@@ -174,8 +174,13 @@ void summary_add_fields(struct summary *s, struct summary_entry *entry,
 		s->values[0].size = s->values[1].size = 0;
 		if (label)
 			text_string(&s->text, fields_bytes(entity->fields, label));
-		buffer_text(&s->text,
-		            label ? " removed, previous value unknown" : "details unknown");
+		buffer_text(&s->text, !label ? "details unknown"
+		                      : change_is_unproven(change)
+		                              ? " possibly removed"
+		                              : " removed, previous value unknown");
+		/* The clause has no fields, so only its text tells a program that values are unknown. */
+		if (change_is_unproven(change) && s->is_for_json)
+			buffer_text(&s->text, ", previous value unknown");
 		end_clause(s, entry, change,
 		           label ? fields_bytes(entity->fields, label) : bytes_of(""));
 	}

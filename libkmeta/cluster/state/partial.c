@@ -199,8 +199,7 @@ bool partial_learn(struct kmeta_image *image, struct item *item)
 	struct rewound *r = &image->rewound;
 
 	item->unknown = 0;
-	if (r->uncertain)
-		byte_set_remove(&r->uncertain[item->kind], key_of_item(item));
+	partial_set_certain(image, item->kind, key_of_item(item));
 	if (r->snapshot && partial_is_ownerless(image, item)) {
 		buffer_add(&r->ownerless, &item->key_size, sizeof(item->key_size));
 		buffer_add(&r->ownerless, item->key, item->key_size);

@@ -65,12 +65,20 @@ KMETA_CHECKED bool partial_put_item(struct kmeta_image *image, const struct item
 
 /*
  * An item is uncertain if a later record either adds or replaces it. It is neither listed nor
- * counted, and that record is not reported as an addition.
+ * counted, and that record is not reported as an addition. An uncertain config or quota also has an
+ * item with an unknown value, so that the tables do not show a default in its place.
  */
 KMETA_CHECKED bool partial_set_uncertain(struct kmeta_image *image, enum kmeta_entity_kind kind,
                                          struct kmeta_bytes key);
 bool partial_is_uncertain(const struct kmeta_image *image, enum kmeta_entity_kind kind,
                           struct kmeta_bytes key);
+
+static inline void partial_set_certain(struct kmeta_image *image, enum kmeta_entity_kind kind,
+                                       struct kmeta_bytes key)
+{
+	if (image->rewound.uncertain)
+		byte_set_remove(&image->rewound.uncertain[kind], key);
+}
 
 static inline size_t partial_uncertain_count(const struct kmeta_image *image,
                                              enum kmeta_entity_kind kind)

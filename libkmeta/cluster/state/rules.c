@@ -115,9 +115,11 @@ static void drop_config(struct replay *r, int64_t type)
 
 	key->size = 0;
 	field->value.integer = type;
-	if (image_key(key, KMETA_CONFIG, own))
+	if (image_key(key, KMETA_CONFIG, own)) {
+		partial_set_certain(r->image, KMETA_CONFIG, kmeta_buffer_bytes(key));
 		image_drop_item(r->image,
 		                image_item(r->image, KMETA_CONFIG, kmeta_buffer_bytes(key)));
+	}
 	field->value.integer = before;
 }
 

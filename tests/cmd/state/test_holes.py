@@ -235,6 +235,25 @@ def test_neither_a_recreated_topic_nor_one_of_an_early_state_is_called_deleted()
     assert 'was deleted before' not in kmeta('history', 'aged', 'calm', statuses=(2,)).stderr
 
 
+def test_a_removal_is_unproven_unless_the_first_record_proves_the_value():
+    quota = made.quota('[["user", "a"]]')
+    write_logs({20: made.quota('[["user", "b"]]'), 101: made.config(2, 'kept', 'throttle', '1'), 102: made.config(2, 'kept', 'throttle', None),
+                103: made.config(2, 'kept', 'retention.ms', None), 104: made.config(4, '1', 'rate', None), 105: quota,
+                106: quota[:-2] + b'\x01\x00', 107: made.quota('[["user", "b"]]')[:-2] + b'\x01\x00', 150: made.config(4, '1', 'rate', '1')})
+    points = '--partial', 'aged@100', 'aged@110'
+    rows = kmeta_json('diff', *points, statuses=(1,))
+    assert [(each['change'], each.get('unknown')) for each in rows] == [
+        ('removed', None), ('removed', ['change']), ('removed', ['change']), ('removed', ['change']), ('removed', None)]
+    assert kmeta('diff', *points, statuses=(1,)).stdout.count('  (may not have been set)\n') == 3
+    assert '0 added, 1 removed, 0 changed, 2 possibly removed' in kmeta('diff', '--stat', *points, statuses=(1,)).stdout
+    assert [(each['removed'], each['possiblyRemoved']) for each in kmeta_json('diff', '--stat', *points, statuses=(1,))] == [(3, 2), (2, 1)]
+    assert 'retention.ms removed, previous value unknown; throttle possibly removed' in kmeta(
+        'diff', '--summary', *points, statuses=(1,)).stdout
+    assert kmeta_json('diff', '--summary', *points, statuses=(1,))[0]['text'].endswith('possibly removed, previous value unknown')
+    # After its removal, the broker's config is known to be unset.
+    assert [each['change'] for each in kmeta_json('diff', '--partial', 'aged@110', 'aged@160', statuses=(1,))] == ['added']
+
+
 def test_the_history_of_a_lone_segment_has_the_first_change_of_a_topic():
     write_logs()
     rows = kmeta_json('history', '--partial', Path('aged', METADATA, f'{START:020}.log'), 'topics')
