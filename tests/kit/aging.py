@@ -4,7 +4,7 @@ import shutil
 from pathlib import Path
 
 from kit import made
-from kit.batches import METADATA, batches
+from kit.batches import METADATA, TIME, batch, batches
 from kit.commands import kmeta
 
 
@@ -16,3 +16,10 @@ def age(whole, start, snapshot):
     epoch = next(each.epoch for each in log if each.end == snapshot)
     kmeta('snapshot', '--exact', '--force', f'{whole}@{snapshot}',
           f'--out=aged/{METADATA}/{snapshot:020}-{epoch:010}.checkpoint', statuses=(0, 1))
+
+
+def write_logs(values, start, snapshot, end):
+    """Writes `whole`, with one record each second, and `aged`. `values` maps offsets to what is not a no-op."""
+    made.write_metadata(Path('whole'), f'{0:020}.log', b''.join(
+        batch([values.get(offset, made.NO_OP)], offset=offset, time=TIME + 1000 * offset) for offset in range(end)))
+    age('whole', start, snapshot)

@@ -122,6 +122,16 @@ static const struct phrase *phrase_of_credential(const struct kmeta_change *chan
 	               : &again;
 }
 
+/* A new epoch is that of a restart, unless the incarnation is known to be the same. */
+static bool is_restart(const struct kmeta_change *change, const struct field_pair *previous)
+{
+	static const char field[] = "incarnationId";
+
+	return (previous && !strcmp(previous->schema->name, field)) ||
+	       kmeta_entity_is_unknown(change->before, field) ||
+	       kmeta_entity_is_unknown(change->after, field);
+}
+
 /* A node that was added or removed is described without its IDs, epoch and unset flags. */
 static bool is_worth_a_clause(const struct kmeta_field *field, const struct phrase *phrase)
 {
@@ -199,9 +209,8 @@ void summary_add_fields(struct summary *s, struct summary_entry *entry,
 		buffer_char(&s->data, ',');
 		describe_side(s, 1, change->after, p->after, name);
 		buffer_char(&s->data, ']');
-		/* A restart implies a new epoch. */
-		if (p > pairs && !strcmp(p[-1].schema->name, "incarnationId") &&
-		    bytes_are(name, "brokerEpoch"))
+		if (has_both && bytes_are(name, "brokerEpoch") &&
+		    is_restart(change, p > pairs ? p - 1 : NULL))
 			phrase = phrase_of_field("incarnationId");
 		if (phrase && entity->kind == KMETA_SCRAM && has_both)
 			phrase = phrase_of_credential(change, phrase);

@@ -5,11 +5,9 @@ import shutil
 from pathlib import Path
 
 import pytest
-from kit import made
-from kit.aging import age
-from kit.batches import METADATA, TIME, batch, batches
+from kit import aging, made
+from kit.batches import METADATA, batches
 from kit.commands import TESTDATA, kmeta, kmeta_json
-from kit.made import NO_OP
 from kit.trials import lots, told
 
 SAMPLE = TESTDATA / 'real/kraft-4.3-full/node-1'
@@ -27,11 +25,7 @@ RECORDS = {101: made.partition_leader(KEPT, 2, 2), 102: made.config(2, 'kept', '
 
 
 def write_logs(records=None):
-    """Writes `whole`, with one record each second, and `aged`."""
-    values = {**dict(enumerate(FIRST)), **(RECORDS if records is None else records)}
-    made.write_metadata(Path('whole'), f'{0:020}.log', b''.join(
-        batch([values.get(offset, NO_OP)], offset=offset, time=TIME + 1000 * offset) for offset in range(END)))
-    age('whole', START, SNAPSHOT)
+    aging.write_logs({**dict(enumerate(FIRST)), **(RECORDS if records is None else records)}, START, SNAPSHOT, END)
 
 
 def spoil(node, fault, *offsets):
@@ -278,7 +272,7 @@ def test_every_answer_beside_a_hole_is_that_of_the_whole_log():
         start, hole, snapshot = (busy[index] for index in sorted(lot.sample(range(len(busy)), 3)))
         fault = lot.choice(sorted(FAULTS))
         with told(number, [start.offset, hole.offset, snapshot.offset, fault]):
-            age(SAMPLE, start.offset, snapshot.offset)
+            aging.age(SAMPLE, start.offset, snapshot.offset)
             wanted = {key[0] for key in changed_fields(kmeta_json('history', 'aged', 'topics')) if key in truth}
             spoil('aged', FAULTS[fault], hole.offset)
             known = changed_fields(kmeta_json('history', 'aged', 'topics', statuses=(2,)))

@@ -1,0 +1,34 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Each line of diff's summary is true, also if a state precedes the oldest snapshot."""
+from kit import aging, made
+from kit.commands import kmeta
+
+A, B = (bytes([number]) * 16 for number in (1, 2))
+FIRST = [made.feature('metadata.version', 20), *(made.broker(node, False) for node in (1, 2, 3, 4)), made.topic('orders', A),
+         *(made.partition(A, number, [1, 2, 3], [1, 2, 3], 0) for number in range(3))]
+BEFORE, AFTER = 100, 150
+
+
+def write_logs(earlier, between, later=()):
+    """The records precede BEFORE, lie between the two points, and follow AFTER. The snapshot follows them all."""
+    values = {**dict(enumerate([*FIRST, *earlier])), **dict(enumerate(between, BEFORE)), **dict(enumerate(later, AFTER))}
+    aging.write_logs(values, BEFORE, 200, 210)
+
+
+def words_for(node, options, is_reversed):
+    points = [f'{node}@{BEFORE}', f'{node}@{AFTER}']
+    return '--summary', '--partial', *options, *(reversed(points) if is_reversed else points)
+
+
+def summary(node, *options, is_reversed=False):
+    lines = kmeta('diff', *words_for(node, options, is_reversed), statuses=(0, 1)).stdout.splitlines()
+    return [' '.join(line.split()) for line in lines if line.startswith(('  ', 'not'))]
+
+
+# ---- a state before the oldest snapshot ----
+
+
+def test_a_new_epoch_is_a_restart_unless_the_incarnation_is_known_to_be_the_same():
+    write_logs([], [made.fence(1), made.broker(1, False, incarnation=8, epoch=101), made.broker(2, False, epoch=102)])
+    assert summary('whole') == ['~ 1 restarted', '~ 2 registered again']
+    assert summary('aged')[0] == summary('aged', is_reversed=True)[0] == '~ 1 restarted'
