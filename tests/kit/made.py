@@ -56,6 +56,14 @@ def partition_leader(uuid, number, leader):
     return b'\x01\x05\x00' + struct.pack('>i', number) + uuid + b'\x01\x01\x04' + struct.pack('>i', leader)
 
 
+def partition_change(uuid, number, **fields):
+    """`fields` are a leader, and lists of brokers."""
+    tags = {tag: struct.pack('>i', fields[name]) if name == 'leader' else integers(fields[name])
+            for tag, name in enumerate(('isr', 'leader', 'replicas', 'removing', 'adding')) if name in fields}
+    return b'\x01\x05\x00' + struct.pack('>i', number) + uuid + bytes([len(tags)]) + b''.join(
+        bytes([tag, len(value)]) + value for tag, value in tags.items())
+
+
 def partition_without_isr(uuid, number, elr):
     tags = {0: integers([]), 1: struct.pack('>i', -1), 6: integers(elr)}
     return b'\x01\x05\x02' + struct.pack('>i', number) + uuid + b'\x03' + b''.join(

@@ -32,3 +32,9 @@ def test_a_new_epoch_is_a_restart_unless_the_incarnation_is_known_to_be_the_same
     write_logs([], [made.fence(1), made.broker(1, False, incarnation=8, epoch=101), made.broker(2, False, epoch=102)])
     assert summary('whole') == ['~ 1 restarted', '~ 2 registered again']
     assert summary('aged')[0] == summary('aged', is_reversed=True)[0] == '~ 1 restarted'
+
+
+def test_a_change_from_an_unknown_leader_is_no_epoch_change():
+    """The ISR of partition 1 is unknown at both points, so it did not change."""
+    write_logs([], [made.partition_leader(A, 0, 2), made.partition_change(A, 1)], [made.partition_change(A, 1, isr=[1, 2])])
+    assert summary('aged') == ['not listed: 1 epoch change, 1 entity with unknown values (-v lists everything)']
