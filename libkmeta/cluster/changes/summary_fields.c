@@ -142,7 +142,8 @@ static bool is_worth_a_clause(const struct kmeta_field *field, const struct phra
 
 /*
  * Ends a clause. For a config or quota, which has a "name", the same new value is the same change,
- * whatever the old ones were. Throttles list each topic's own replicas.
+ * whatever the old ones were. Throttles list each topic's own replicas. Without any value, only the
+ * same words are the same change.
  */
 static void end_clause(struct summary *s, struct summary_entry *entry,
                        const struct kmeta_change *change, struct kmeta_bytes name)
@@ -155,6 +156,8 @@ static void end_clause(struct summary *s, struct summary_entry *entry,
 	if (!clause || !*clause->text || !name.size || !s->may_delete)
 		return;
 	clause->risk = risk_of_value(s->may_delete, was, is);
+	if (!s->values[0].size && !s->values[1].size)
+		return;
 	text_string(&s->text, name);
 	key = summary_keep(s, &s->text);
 	if (strstr(key, "throttled.replicas")) {

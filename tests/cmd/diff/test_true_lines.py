@@ -38,3 +38,12 @@ def test_a_change_from_an_unknown_leader_is_no_epoch_change():
     """The ISR of partition 1 is unknown at both points, so it did not change."""
     write_logs([], [made.partition_leader(A, 0, 2), made.partition_change(A, 1)], [made.partition_change(A, 1, isr=[1, 2])])
     assert summary('aged') == ['not listed: 1 epoch change, 1 entity with unknown values (-v lists everything)']
+
+
+def test_groups_keep_the_mark_of_an_unproven_removal():
+    key, names = 'leader.replication.throttled.replicas', [f'topic-{number}' for number in range(8)]
+    topics = [made.topic(name, bytes([number + 10]) * 16) for number, name in enumerate(names)]
+    write_logs([*topics, *(made.config(2, name, key, '0:1') for name in names[:4])],
+               [*(made.config(2, name, key, '0:1') for name in names[4:]), *(made.config(2, name, key, None) for name in names)])
+    assert summary('aged') == [f'~ 4 topics {key} possibly removed: topic-4, topic-5, topic-6, ...',
+                               f'~ 4 topics {key} removed, previous value unknown: topic-0, topic-1, topic-2, ...']
