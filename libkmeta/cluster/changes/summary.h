@@ -51,7 +51,7 @@ struct summary_entry {
 	const struct acl_entry *acl; /* the first ACL of the entry, or NULL */
 	unsigned operations;         /* of all its ACLs, as bits */
 	int64_t partitions;          /* that a topic had before */
-	bool hides_configs;
+	bool hides_configs, is_unnamed;
 	bool is_marked; /* for the caller */
 };
 

@@ -171,6 +171,24 @@ static void end_clause(struct summary *s, struct summary_entry *entry,
 	clause->shape = summary_keep(s, &s->text);
 }
 
+/* For an entity with unknown values that only one state has. */
+static void add_unknown_clause(struct summary *s, struct summary_entry *entry,
+                               const struct kmeta_change *change, struct kmeta_bytes name,
+                               bool is_named)
+{
+	s->values[0].size = s->values[1].size = 0;
+	if (is_named)
+		text_string(&s->text, name);
+	buffer_text(&s->text, !is_named                    ? "details unknown"
+	                      : change->after              ? " may be set, value unknown"
+	                      : change_is_unproven(change) ? " possibly removed"
+	                                                   : " removed, previous value unknown");
+	/* The clause has no fields, so only its text tells a program that values are unknown. */
+	if (change_is_unproven(change) && s->is_for_json)
+		buffer_text(&s->text, ", previous value unknown");
+	end_clause(s, entry, change, name);
+}
+
 void summary_add_fields(struct summary *s, struct summary_entry *entry,
                         const struct kmeta_change *change)
 {
@@ -183,20 +201,10 @@ void summary_add_fields(struct summary *s, struct summary_entry *entry,
 	const size_t count =
 		change_known_fields(change, has_both ? s->ignored : NULL, pairs, &s->text.failed);
 
-	if (!change->after && entity->unknown && !entry->hides_configs) {
-		s->values[0].size = s->values[1].size = 0;
-		if (label)
-			text_string(&s->text, fields_bytes(entity->fields, label));
-		buffer_text(&s->text, !label ? "details unknown"
-		                      : change_is_unproven(change)
-		                              ? " possibly removed"
-		                              : " removed, previous value unknown");
-		/* The clause has no fields, so only its text tells a program that values are unknown. */
-		if (change_is_unproven(change) && s->is_for_json)
-			buffer_text(&s->text, ", previous value unknown");
-		end_clause(s, entry, change,
-		           label ? fields_bytes(entity->fields, label) : bytes_of(""));
-	}
+	if (!has_both && entity->unknown && !entry->hides_configs)
+		add_unknown_clause(s, entry, change,
+		                   label ? fields_bytes(entity->fields, label) : bytes_of(""),
+		                   label);
 	for (const struct field_pair *p = pairs; p < pairs + count; p++) {
 		const struct kmeta_bytes name =
 			label ? fields_bytes(entity->fields, label) : bytes_of(p->schema->name);

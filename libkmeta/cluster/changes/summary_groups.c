@@ -21,7 +21,7 @@ static void unite_clauses(struct summary *s, struct summary_entry *entry)
 		clause->risk = risk_of_acl(entry->acl, entry->sign == SIGN_ADDED);
 		clause->family = "ACLs";
 	} else if (entry->kind == KMETA_TOPIC && entry->sign == SIGN_ADDED) {
-		clause->family = "created";
+		clause->family = entry->is_unnamed ? NULL : "created";
 	} else if (entry->kind == KMETA_TOPIC) {
 		clause->risk = RISK_SOME;
 		clause->shape = entry->sign == SIGN_REMOVED ? "deleted" : "deleted and recreated";
