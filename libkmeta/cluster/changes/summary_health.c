@@ -48,15 +48,23 @@ static bool is_due_to_leader(struct summary *s, size_t side, const struct partit
 	return lag_is_due_to_leader(&s->lags[side], p);
 }
 
+/* A partition also recovers if the missing replica is moved away. "recovered" may be NULL. */
+static bool is_still_out(const struct partition *recovered, int32_t broker)
+{
+	return recovered && !(recovered->unknown & 1 << PARTITION_ISR) &&
+	       !wire_has32(partition_numbers(recovered, PARTITION_ISR), broker);
+}
+
 /* Adds all replicas of an offline partition, and else those out of sync that are not being added. */
 static void add_missing_replicas(struct node_set *to, const struct kmeta_image *image,
-                                 const struct partition *p)
+                                 const struct partition *p, const struct partition *recovered)
 {
 	const struct kmeta_bytes replicas = partition_numbers(p, PARTITION_REPLICAS);
 	const bool is_offline = health_of_partition(image, p) & HEALTH_LEADERLESS;
 
 	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < JUDGED_REPLICAS; i++)
-		if (is_offline || partition_misses(p, wire_at32(replicas, i)))
+		if ((is_offline || partition_misses(p, wire_at32(replicas, i))) &&
+		    !is_still_out(recovered, wire_at32(replicas, i)))
 			node_set_insert(to, wire_at32(replicas, i));
 }
 
@@ -66,7 +74,8 @@ static struct summary_entry *add_to_health(struct summary *s, enum summary_healt
 {
 	struct summary_partitions *group = &s->health[health];
 	const size_t side = health != CAME_BACK; /* on which it is unhealthy */
-	const struct partition *p = side ? t->after : t->before;
+	const struct partition *p = side ? t->after : t->before,
+			       *recovered = side ? NULL : t->after;
 
 	if (!group->entry) {
 		buffer_text(&s->text, health_words[health].name);
@@ -88,11 +97,11 @@ static struct summary_entry *add_to_health(struct summary *s, enum summary_healt
 	}
 	group->under_min_isr += health == WENT_UNDER_REPLICATED &&
 	                        health_of_partition(s->images[1], p) & HEALTH_UNDER_MIN_ISR;
-	add_missing_replicas(&group->brokers, s->images[side], p);
-	if (is_due_to_leader(s, side, p))
+	add_missing_replicas(&group->brokers, s->images[side], p, recovered);
+	if (!is_due_to_leader(s, side, p))
+		add_missing_replicas(&group->blamed, s->images[side], p, recovered);
+	else if (!is_still_out(recovered, p->leader))
 		node_set_insert(&group->leaders, p->leader);
-	else
-		add_missing_replicas(&group->blamed, s->images[side], p);
 	return group->entry;
 }
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Each line of diff's summary is true, also if a state precedes the oldest snapshot."""
 from kit import aging, made
-from kit.commands import kmeta
+from kit.commands import kmeta, kmeta_json
 
 A, B = (bytes([number]) * 16 for number in (1, 2))
 FIRST = [made.feature('metadata.version', 20), *(made.broker(node, False) for node in (1, 2, 3, 4)), made.topic('orders', A),
@@ -58,3 +58,26 @@ def test_an_addition_with_unknown_values_says_so():
     assert lines[0] == '~ orders segment.ms may be set, value unknown'
     assert lines[1].startswith('+ 14 topics name unknown: ?')
     assert lines[2:] == [f'+ {made.text_of(B)} details unknown']
+
+
+# ---- health ----
+
+
+def entry(node, name, *options):
+    return next(each for each in kmeta_json('diff', *words_for(node, options, False), statuses=(1,)) if each['name'] == name)
+
+
+def test_only_a_broker_that_is_back_in_the_isr_has_recovered():
+    moved = made.partition_change(A, 0, isr=[1, 2, 4], replicas=[1, 2, 4])
+    write_logs([made.partition_change(A, 0, isr=[1, 2])], [moved])
+    assert summary('whole')[0] == '~ recovered 1 partition: orders/0'
+    assert entry('whole', 'recovered')['fields']['brokers'] == []
+    write_logs([made.partition_change(A, 0, isr=[], leader=-1)], [moved, made.partition_leader(A, 0, 1)])
+    assert entry('whole', 'recovered')['fields']['brokers'] == [1, 2]
+
+
+def test_an_unknown_isr_omits_no_broker():
+    """The leader is known at both points, since the second one comes first."""
+    write_logs([], [made.partition_leader(A, 0, 1), made.partition_leader(A, 0, -1)], [made.partition_change(A, 0, isr=[1])])
+    points = f'aged@{BEFORE + 2}', f'aged@{BEFORE + 1}'
+    assert kmeta_json('diff', '--summary', '--partial', *points, statuses=(1,))[0]['fields']['brokers'] == [1, 2, 3]
