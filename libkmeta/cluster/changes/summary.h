@@ -126,7 +126,7 @@ struct summary {
 		struct node_set brokers;         /* whose replicas are affected */
 		struct node_set blamed, leaders; /* of these, or instead of them: see lag.h */
 		size_t unsure;                   /* partitions with unknown values */
-		int64_t under_min_isr;
+		int64_t under_min_isr, led_again;
 		struct roll roll;
 	} health[SUMMARY_HEALTHS];
 	struct lag lags[2]; /* of the images, once they are needed */

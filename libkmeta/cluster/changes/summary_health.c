@@ -95,6 +95,8 @@ static struct summary_entry *add_to_health(struct summary *s, enum summary_healt
 			node_set_insert(&group->brokers, p->leader);
 		return group->entry;
 	}
+	group->led_again += health == WENT_UNDER_REPLICATED && t->found &&
+	                    !entity_ignores(s->ignored, "leader");
 	group->under_min_isr += health == WENT_UNDER_REPLICATED &&
 	                        health_of_partition(s->images[1], p) & HEALTH_UNDER_MIN_ISR;
 	add_missing_replicas(&group->brokers, s->images[side], p, recovered);
@@ -121,6 +123,14 @@ struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_c
 	return add_to_health(s, WENT_UNCLEAN, change, t);
 }
 
+static void put_part(struct summary *s, int64_t count, const char *one, const char *many)
+{
+	if (!count)
+		return;
+	buffer_text(&s->text, "; ");
+	names_put_count(&s->text, count, one, many);
+}
+
 static void put_health_text(struct summary *s, enum summary_health health)
 {
 	struct summary_partitions *group = &s->health[health];
@@ -140,11 +150,9 @@ static void put_health_text(struct summary *s, enum summary_health health)
 	buffer_text(&s->text, group->roll.all > NAMED_PARTITIONS ? ", ..." : "");
 	if (group->unsure)
 		buffer_format(&s->text, " (%zu with unknown values)", group->unsure);
-	if (!group->under_min_isr)
-		return;
-	buffer_text(&s->text, "; ");
-	names_put_count(&s->text, group->under_min_isr, "is below min.insync.replicas",
-	                "are below min.insync.replicas");
+	put_part(s, group->under_min_isr, "is below " MIN_ISR_SETTING,
+	         "are below " MIN_ISR_SETTING);
+	put_part(s, group->led_again, "has a leader again", "have a leader again");
 }
 
 void summary_finish_health(struct summary *s)

@@ -81,3 +81,10 @@ def test_an_unknown_isr_omits_no_broker():
     write_logs([], [made.partition_leader(A, 0, 1), made.partition_leader(A, 0, -1)], [made.partition_change(A, 0, isr=[1])])
     points = f'aged@{BEFORE + 2}', f'aged@{BEFORE + 1}'
     assert kmeta_json('diff', '--summary', '--partial', *points, statuses=(1,))[0]['fields']['brokers'] == [1, 2, 3]
+
+
+def test_the_end_of_an_outage_is_told():
+    write_logs([made.partition_change(A, number, isr=[1], leader=-1) for number in (0, 1)],
+               [made.partition_leader(A, 0, 1), made.partition_leader(A, 1, 1), made.partition_change(A, 2, isr=[1])])
+    assert summary('whole')[0].endswith('orders/2; 2 have a leader again')
+    assert summary('whole', '--ignore=leader')[0].endswith('orders/2')
