@@ -106,6 +106,17 @@ static bool see_change(void *context, const struct kmeta_change *change)
 	return output_drain(&d->common.out);
 }
 
+static bool wants_unchanged(void *context, const struct kmeta_entity *partition)
+{
+	struct content_filter *filter = context;
+	const struct diff *d = filter->d;
+
+	return (!d->kinds || d->kinds >> KMETA_PARTITION & 1) &&
+	       filter_judge_entity(d->common.filter, partition, diff_topic_names(d)) ==
+	               FILTER_YES &&
+	       content_is_included(filter, partition);
+}
+
 static void put_counts_json(struct diff *d, const char *name, size_t kind)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
@@ -210,22 +221,24 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 		                   .may_delete = lists_as_text(d) ? alter_may_delete : NULL,
 		                   .wants_details =
 		                           d->verbose && lists_as_text(d) ? is_below_limit : NULL,
-		                   .context = d };
+		                   .context = d,
+		                   .wants_unchanged = wants_unchanged };
 	struct comparison comparison = { { .d = d }, &summary };
 	const bool was_different = d->common.different; /* earlier in a series */
 	enum kmeta_status status;
 	bool has_changes;
 
+	summary.wanted_context = &comparison.filter;
 	d->common.different = false;
 	if (d->wants_summary || (lists_as_text(d) && !d->verbose && isatty(STDOUT_FILENO)))
 		d->summary = &summary;
 	d->needs_heading = d->common.inputs_count > 2 || (d->summary && lists_as_text(d));
 	status = d->by_name ? diff_by_name(d, why)
 	                    : kmeta_diff(d->images[0], d->images[1], see_change, &comparison, why);
-	if (!content_filter_release(&comparison.filter))
-		status = finding_memory(why);
 	if (status == KMETA_OK && d->summary)
 		status = diff_print_summary(d, why);
+	if (!content_filter_release(&comparison.filter))
+		status = finding_memory(why);
 	has_changes = summary.count || d->unlisted;
 	d->summary = NULL;
 	summary_release(&summary);

@@ -25,8 +25,10 @@ export function showSummary(place, text, load) {
     const parts = (result.parts ??= splitDetails(result));
     const isCounts = !line.startsWith(' ');
     const details = isCounts ? !result.isCut && parts.findLast(Boolean) : parts[index];
+    const absence = details === '' ? 'these partitions did not change, but their min.insync.replicas did'
+      : 'too many changes to show; filter with --topic or --only';
 
-    showText(body, details || `      ${result.failure ?? 'too many changes to show; filter with --topic or --only'}`);
+    showText(body, details || `      ${result.failure ?? absence}`);
   }
 
   place.replaceChildren();

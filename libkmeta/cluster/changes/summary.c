@@ -5,6 +5,7 @@
 #include "cluster/changes/summary_parts.h"
 #include "core/base/finding.h"
 #include "core/print/entity.h"
+#include "core/record/decode.h"
 
 /* Longer names do not widen the column for all others. */
 enum { WIDEST_NAME = 26 };
@@ -56,12 +57,21 @@ static struct summary_entry *assign_change(struct summary *s, const struct kmeta
 	return add_by_path(s, change);
 }
 
+/* The partitions of a new or deleted topic are changes themselves. */
+static bool is_new_minimum(const struct summary_entry *entry, const struct kmeta_entity *entity)
+{
+	return entity->kind == KMETA_CONFIG &&
+	       (entry->kind == KMETA_CONFIG || entry->sign == SIGN_CHANGED) &&
+	       bytes_are(fields_bytes(entity->fields, "name"), MIN_ISR_SETTING);
+}
+
 bool summary_add(struct summary *s, const struct kmeta_change *change)
 {
 	struct summary_entry *entry = s->text.failed ? NULL : assign_change(s, change);
 
 	if (entry) {
 		entry->changes++;
+		s->has_new_minimum |= is_new_minimum(entry, kmeta_change_entity(change));
 		summary_relate(s, entry, change);
 	}
 	return !s->text.failed;

@@ -103,6 +103,8 @@ struct summary {
 	config_may_delete *may_delete; /* NULL: equal changes form no groups */
 	summary_wants *wants_details;  /* may be NULL */
 	void *context;
+	kmeta_wanted *wants_unchanged; /* chooses among partitions that did not change; NULL: all */
+	void *wanted_context;
 
 	struct summary_entry **entries; /* sorted by summary_finish() */
 	size_t count, capacity, name_width;
@@ -131,6 +133,7 @@ struct summary {
 	} health[SUMMARY_HEALTHS];
 	struct lag lags[2]; /* of the images, once they are needed */
 	bool has_lag[2];
+	bool has_new_minimum; /* a listed change sets or removes min.insync.replicas */
 };
 
 /* Takes the changes in the order of kmeta_diff(). False: out of memory. */

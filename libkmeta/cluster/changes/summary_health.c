@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* summary_health.c: sums up the partitions whose health changed, and names the brokers at fault. */
+#include <stdlib.h>
+
 #include "cluster/changes/summary_parts.h"
 #include "cluster/state/health.h"
+#include "cluster/state/partition_record.h"
+#include "cluster/state/snapshot.h"
 #include "cluster/state/totals.h"
+#include "cluster/state/walk.h"
 #include "core/print/entity.h"
 #include "core/print/json_writer.h"
 
@@ -17,6 +22,27 @@ static const struct {
 	[CAME_BACK] = { "recovered", " on " },
 };
 
+void summary_transition(const struct summary *s, struct transition *t,
+                        const struct partition *before, const struct partition *after)
+{
+	unsigned given = GIVES_MANY_RECORDS;
+
+	for (size_t i = 0; i < PARTITION_FIELDS; i++)
+		if (!s->ignored || !entity_ignores(s->ignored, partition_fields[i].name))
+			given |= partition_fields[i].bit;
+	transition_of(t, before, after, given);
+}
+
+static bool ignores_replication(const struct summary *s)
+{
+	return entity_ignores(s->ignored, "isr") || entity_ignores(s->ignored, "replicas");
+}
+
+static bool is_unclean_election(const struct summary *s, const struct transition *t)
+{
+	return t->loss > RECORDS_UNKNOWN && !entity_ignores(s->ignored, "leader");
+}
+
 /* Returns SUMMARY_HEALTHS if there is nothing to report. */
 static enum summary_health change_of_health(const struct summary *s, const struct transition *t)
 {
@@ -29,7 +55,7 @@ static enum summary_health change_of_health(const struct summary *s, const struc
 	mask &= ~health_unknown(s->images[1], t->after);
 	if (entity_ignores(s->ignored, "leader"))
 		mask &= HEALTH_UNDER_REPLICATED;
-	if (entity_ignores(s->ignored, "isr") || entity_ignores(s->ignored, "replicas"))
+	if (ignores_replication(s))
 		mask &= HEALTH_LEADERLESS;
 	if (after & mask & HEALTH_LEADERLESS)
 		return before & HEALTH_LEADERLESS ? SUMMARY_HEALTHS : WENT_OFFLINE;
@@ -111,7 +137,7 @@ struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_c
                                          const struct transition *t)
 {
 	const enum summary_health health = change_of_health(s, t);
-	const bool is_unclean = t->loss > RECORDS_UNKNOWN && !entity_ignores(s->ignored, "leader");
+	const bool is_unclean = is_unclean_election(s, t);
 	struct summary_entry *entry = NULL;
 
 	if (health != SUMMARY_HEALTHS && !(is_unclean && health == CAME_BACK))
@@ -122,6 +148,64 @@ struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_c
 		summary_relate(s, entry, change);
 	return add_to_health(s, WENT_UNCLEAN, change, t);
 }
+
+/* ---- partitions that a new min.insync.replicas leaves below it ---- */
+
+/* True if the partition has a leader and has fallen below its minimum, but is on no line yet. */
+static bool has_fallen_unlisted(const struct summary *s, const struct partition *p,
+                                struct transition *t)
+{
+	enum { BELOW = HEALTH_UNDER_REPLICATED | HEALTH_UNDER_MIN_ISR };
+	const struct kmeta_image *earlier = s->images[0];
+	const struct topic *topic;
+	const struct partition *was;
+
+	if ((health_of_partition(s->images[1], p) & (BELOW | HEALTH_LEADERLESS)) != BELOW ||
+	    p->unknown & UNKNOWN_LEADER)
+		return false;
+	topic = image_topic(earlier, p->topic->id);
+	was = topic ? image_partition(earlier, topic, p->id) : NULL;
+	if (!was ||
+	    (health_if_known(earlier, was) | health_unknown(earlier, was)) & HEALTH_UNDER_MIN_ISR)
+		return false;
+	summary_transition(s, t, was, p);
+	return change_of_health(s, t) == SUMMARY_HEALTHS && !is_unclean_election(s, t);
+}
+
+static void add_if_fallen(struct summary *s, struct snapshot *from, const struct partition *p)
+{
+	struct kmeta_entity entity;
+	struct transition t;
+
+	if (!has_fallen_unlisted(s, p, &t))
+		return;
+	if (!snapshot_partition(from, p, &entity))
+		s->text.failed = true;
+	else if (!s->wants_unchanged || s->wants_unchanged(s->wanted_context, &entity))
+		add_to_health(s, WENT_UNDER_REPLICATED, &(struct kmeta_change){ .after = &entity },
+		              &t);
+}
+
+/* The order decides which partitions the line names. */
+static void add_fallen(struct summary *s)
+{
+	struct snapshot from = { .image = s->images[1], .flags = KMETA_WALK_NEWEST };
+	struct partition_list list = { 0 };
+	size_t count;
+	const struct topic **topics = walk_topics(s->images[1], &count);
+
+	s->text.failed |= !topics;
+	for (size_t i = 0; !s->text.failed && i < count; i++) {
+		s->text.failed = !partition_list_fill(&list, topics[i]);
+		for (size_t n = 0; !s->text.failed && n < list.count; n++)
+			add_if_fallen(s, &from, list.at[n]);
+	}
+	free(list.at);
+	free(topics);
+	snapshot_release(&from);
+}
+
+/* ---- the lines ---- */
 
 static void put_part(struct summary *s, int64_t count, const char *one, const char *many)
 {
@@ -160,6 +244,8 @@ void summary_finish_health(struct summary *s)
 	const unsigned open = (totals_unknown(s->images[0]) | totals_unknown(s->images[1])) &
 	                      (1U << TOTAL_LEADERLESS | 1U << TOTAL_UNDER_REPLICATED);
 
+	if (s->has_new_minimum && !s->by_name && !ignores_replication(s))
+		add_fallen(s);
 	for (enum summary_health health = 0; health < SUMMARY_HEALTHS; health++) {
 		struct summary_partitions *group = &s->health[health];
 

@@ -49,6 +49,10 @@ struct summary_entry *summary_add_topic(struct summary *s, const struct kmeta_ch
 struct summary_entry *summary_add_partition(struct summary *s, const struct kmeta_change *change);
 struct summary_entry *summary_add_acl(struct summary *s, const struct kmeta_change *change);
 
+/* Compares two states of a partition, without the ignored fields. Either may be NULL. */
+void summary_transition(const struct summary *s, struct transition *t,
+                        const struct partition *before, const struct partition *after);
+
 /* Returns the entry about the health of the partition. NULL: that did not change. */
 struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_change *change,
                                          const struct transition *transition);

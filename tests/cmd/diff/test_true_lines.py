@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Each line of diff's summary is true, also if a state precedes the oldest snapshot."""
+import pytest
 from kit import aging, made
 from kit.commands import kmeta, kmeta_json
 
@@ -88,3 +89,28 @@ def test_the_end_of_an_outage_is_told():
                [made.partition_leader(A, 0, 1), made.partition_leader(A, 1, 1), made.partition_change(A, 2, isr=[1])])
     assert summary('whole')[0].endswith('orders/2; 2 have a leader again')
     assert summary('whole', '--ignore=leader')[0].endswith('orders/2')
+
+
+RAISED = '! under-replicated 3 partitions missing broker 3: orders/2, orders/0, orders/1; 3 are below min.insync.replicas'
+
+
+@pytest.mark.parametrize('resource', [(2, 'orders'), (4, '')])
+def test_a_higher_minimum_shows_the_partitions_that_fell_below_it(resource):
+    write_logs([made.partition_change(A, number, isr=[1, 2]) for number in (0, 1)],
+               [made.config(*resource, 'min.insync.replicas', '3'), made.partition_change(A, 2, isr=[1, 2])])
+    assert summary('whole')[0] == RAISED
+    assert entry('whole', 'under-replicated')['changes'] == 1
+    assert sum('topics/orders/' in line for line in summary('whole', '-v')) == 1
+    assert summary('whole', '--exclude=topics/orders/0')[0].startswith('! under-replicated 2 partitions')
+    assert summary('whole', '--only=partitions')[0].startswith('! under-replicated 1 partition ')
+    for option in '--only=configs', '--ignore=isr', '--by-name':
+        assert [line[0] for line in summary('whole', option) if 'min.insync' in line] in (['~'], ['+'])
+    assert all(not line.startswith('!') for line in summary('aged')[1:])
+
+
+def test_a_partition_that_was_below_its_minimum_or_has_no_leader_has_not_fallen():
+    write_logs([made.config(2, 'orders', 'min.insync.replicas', '2'), made.partition_change(A, 0, isr=[1]),
+                made.partition_change(A, 1, isr=[1, 2], leader=-1), made.partition_change(A, 2, isr=[1, 2])],
+               [made.config(2, 'orders', 'min.insync.replicas', '3')])
+    assert summary('whole')[0] == '! under-replicated 1 partition missing broker 3: orders/2; 1 is below min.insync.replicas'
+    assert summary('aged') == ['~ orders min.insync.replicas=3, previous value unknown']
