@@ -40,7 +40,8 @@ static bool ignores_replication(const struct summary *s)
 
 static bool is_unclean_election(const struct summary *s, const struct transition *t)
 {
-	return t->loss > RECORDS_UNKNOWN && !entity_ignores(s->ignored, "leader");
+	return (t->loss > RECORDS_UNKNOWN || (!t->before && t->after->recovery_state)) &&
+	       !entity_ignores(s->ignored, "leader");
 }
 
 /* Returns SUMMARY_HEALTHS if there is nothing to report. */

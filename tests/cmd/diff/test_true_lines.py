@@ -114,3 +114,8 @@ def test_a_partition_that_was_below_its_minimum_or_has_no_leader_has_not_fallen(
                [made.config(2, 'orders', 'min.insync.replicas', '3')])
     assert summary('whole')[0] == '! under-replicated 1 partition missing broker 3: orders/2; 1 is below min.insync.replicas'
     assert summary('aged') == ['~ orders min.insync.replicas=3, previous value unknown']
+
+
+def test_a_new_partition_in_recovery_had_an_unclean_election():
+    write_logs([], [made.partition(A, 3, [1], [1], 0)[:-1] + b'\x01\x00\x01\x01', made.partition(A, 4, [1], [1], 0)])
+    assert summary('whole')[0] == '! unclean-election 1 partition with possible data loss on broker 1: orders/3'
