@@ -119,3 +119,31 @@ def test_a_partition_that_was_below_its_minimum_or_has_no_leader_has_not_fallen(
 def test_a_new_partition_in_recovery_had_an_unclean_election():
     write_logs([], [made.partition(A, 3, [1], [1], 0)[:-1] + b'\x01\x00\x01\x01', made.partition(A, 4, [1], [1], 0)])
     assert summary('whole')[0] == '! unclean-election 1 partition with possible data loss on broker 1: orders/3'
+
+
+# ---- the replication factor ----
+
+
+def test_a_lower_factor_shows_beside_a_partition_that_had_it_already():
+    write_logs([made.partition_change(A, 0, isr=[1], replicas=[1])],
+               [made.partition_change(A, number, isr=[1], replicas=[1]) for number in (1, 2)])
+    assert summary('whole')[0].startswith('~ orders RF 1-3 -> 1; 2 partitions reassigned')
+    assert summary('whole', '--by-name') == ['~ orders RF 1-3 -> 1']
+    assert entry('whole', 'orders')['fields']['replicationFactor'] == [1, 1]
+    points = '--by-name', f'whole@{BEFORE}', f'whole@{AFTER}'
+    assert kmeta('diff', *points, statuses=(1,)).stdout == '~ topics/orders  replicationFactor 1-3 -> 1\n'
+    assert kmeta_json('diff', *points, statuses=(1,))[0]['fields'] == {'replicationFactor': [1, 1]}
+
+
+def test_a_partition_whose_move_is_unknown_does_not_lower_the_highest_factor():
+    write_logs([made.partition_change(A, number, isr=[1], replicas=[1]) for number in (0, 1)],
+               [made.partition_change(A, 0, replicas=[1]), made.partition_change(A, 0, isr=[2], replicas=[2]),
+                made.partition_change(A, 2, removing=[], adding=[])])
+    lines = kmeta_json('diff', '--summary', '--partial', f'aged@{BEFORE + 1}', f'aged@{AFTER}', statuses=(1,))
+    assert [list(each['fields']) for each in lines if each['name'] == 'orders'] == [['reassigned']]
+
+
+def test_a_move_that_got_another_target_keeps_the_factor():
+    write_logs([], [made.partition_change(A, 0, replicas=[1, 2, 5, 3, 4], removing=[3, 4], adding=[5])])
+    assert 'RF' not in entry('whole', 'orders')['text']
+    assert entry('whole', 'orders')['fields']['reassigning']['partitions'] == 1
