@@ -82,6 +82,10 @@ def unfence(node):
     return b'\x01\x08' + fence(node)[2:]
 
 
+def unregister(node):
+    return b'\x01\x01' + fence(node)[2:]
+
+
 def producer_ids(node, next_id):
     return b'\x01\x0f\x00' + struct.pack('>iqq', node, 0, next_id) + b'\x00'
 

@@ -11,7 +11,6 @@
 #include <sys/param.h>
 
 #include "core/base/buffer.h"
-#include "core/base/wire.h"
 
 enum { DETAIL_SIZE = 160 };
 
@@ -67,16 +66,27 @@ static void lines_make_room(struct event_lines *lines)
 	memset(lines->latest, 0, sizeof(lines->latest));
 }
 
-static bool line_has_broker(const struct event_line *line, int32_t broker)
+_Static_assert(LINE_BROKERS <= 32, "a line has one bit for each broker");
+
+/* 0: the line does not list the broker. */
+static uint32_t bit_of_broker(const struct event_line *line, int32_t broker)
 {
-	return wire_has(bytes_at(line->brokers, line->brokers_count * sizeof(broker)), &broker,
-	                sizeof(broker));
+	for (size_t i = 0; i < line->brokers_count; i++)
+		if (line->brokers[i] == broker)
+			return UINT32_C(1) << i;
+	return 0;
 }
 
-static void note_broker(struct event_line *line, int32_t broker)
+static void note_broker(struct event_line *line, const struct kmeta_story_event *event)
 {
-	if (broker >= 0 && line->brokers_count < LINE_BROKERS && !line_has_broker(line, broker))
+	const int32_t broker = event->broker;
+
+	if (broker >= 0 && line->brokers_count < LINE_BROKERS && !bit_of_broker(line, broker))
 		line->brokers[line->brokers_count++] = broker;
+	if (is_absence(event)) {
+		line->absent |= bit_of_broker(line, broker);
+		line->unregistered &= ~bit_of_broker(line, broker);
+	}
 }
 
 static void sum_effects(struct kmeta_effects *sum, const struct kmeta_effects *more)
@@ -138,7 +148,7 @@ static void fold_into(struct event_line *line, const struct kmeta_story_event *e
 	line->count++;
 	line->absences += is_absence(event);
 	line->away += is_absence(event);
-	note_broker(line, event->broker);
+	note_broker(line, event);
 	line->most_leaderless = MAX(line->most_leaderless, event->leaderless);
 	line->most_under_replicated = MAX(line->most_under_replicated, event->under_replicated);
 }
@@ -167,11 +177,25 @@ static bool may_fold(const struct event_lines *lines, const struct event_line *l
 /* False if the line has no room for another broker. */
 static bool may_have_broker(const struct event_line *line, int32_t broker)
 {
-	return line->brokers_count == LINE_BROKERS || line_has_broker(line, broker);
+	return line->brokers_count == LINE_BROKERS || bit_of_broker(line, broker);
+}
+
+/* The broker is no longer down, but it is not back either. */
+static void note_unregistration(struct event_lines *lines, int32_t broker)
+{
+	FOR_EACH_IN (struct event_line, line, lines) {
+		const uint32_t bit = line->absent ? line->absent & bit_of_broker(line, broker) : 0;
+
+		line->away -= bit != 0;
+		line->absent &= ~bit;
+		line->unregistered |= bit;
+	}
 }
 
 void lines_pass_over(struct event_lines *lines, const struct kmeta_story_event *event)
 {
+	if (event->cause == KMETA_CAUSE_BROKER_UNREGISTERED)
+		note_unregistration(lines, event->broker);
 	if (event->cause != KMETA_CAUSE_BROKER_UNFENCED || event->ends_offset < 0)
 		return;
 	for (size_t i = lines->count; i-- > 0;) {
@@ -181,7 +205,8 @@ void lines_pass_over(struct event_lines *lines, const struct kmeta_story_event *
 		    line->event.last_offset < event->ends_offset ||
 		    !may_have_broker(line, event->broker) || !line->absences)
 			continue;
-		line->away--;
+		line->away -= !(line->unregistered & bit_of_broker(line, event->broker));
+		line->absent &= ~bit_of_broker(line, event->broker);
 		line->back = MAX(line->back, line->lead ? kmeta_time_span(line->event.first_time,
 		                                                          event->first_time)
 		                                        : event->after);
@@ -231,7 +256,7 @@ void lines_add(struct event_lines *lines, const struct kmeta_story_event *event,
 	if (facts->acl.operations)
 		acl_rule_set(&line->acl, &facts->acl.entry, facts->acl.operations);
 	lines->failed |= !line->about || !line->detail || line->acl.texts.failed;
-	note_broker(line, event->broker);
+	note_broker(line, event);
 	lines->latest[event->cause] = lines->count;
 }
 

@@ -17,6 +17,8 @@ struct event_line {
 	int32_t brokers[LINE_BROKERS];
 	size_t brokers_count;
 	int64_t absences, away; /* absences of brokers, and how many still go on */
+	uint32_t absent,
+		unregistered; /* a bit for each of "brokers"; both are of its last absence */
 	char *about, *detail;
 	struct acl_rule acl; /* of all its events, if it has operations */
 	bool is_of_several;  /* it is about several entities */
