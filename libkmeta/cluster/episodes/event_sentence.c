@@ -17,25 +17,43 @@ static void word_receivers(struct kmeta_buffer *out, const struct kmeta_effects 
 		kmeta_buffer_format(out, ")");
 }
 
-/* Appends the effects of an event: "71 leaders moved (12: 40, 13: 31), 141 ISRs shrunk". */
-static void word_effects(struct kmeta_buffer *out, const struct kmeta_effects *e)
+/* True if the line may have several changes of one partition. */
+static bool may_repeat_partitions(const struct event_line *line)
 {
+	const enum kmeta_cause cause = line->event.cause;
+
+	return cause == KMETA_CAUSE_DIRECTORIES_ASSIGNED ||
+	       (line->count > 1 &&
+	        (cause < KMETA_CAUSE_TOPIC_MADE || cause > KMETA_CAUSE_TOPIC_DELETED));
+}
+
+/* Appends the effects of a line: "71 leaders moved (12: 40, 13: 31), 141 ISRs shrunk". */
+static void word_effects(struct kmeta_buffer *out, const struct event_line *line)
+{
+	const struct kmeta_effects *e = &line->event.effects;
+	/* With one event for each broker, a partition loses or gains its leader only once. */
+	const bool repeats = line->count > 1 && line->count > (int64_t)line->brokers_count;
 	const size_t start = out->size;
 
 	names_list_count(out, start, e->moved, "leader moved", "leaders moved");
 	if (e->moved && !e->found)
 		word_receivers(out, e);
-	names_list_count(out, start, e->lost, "partition lost its leader",
-	                 "partitions lost their leader");
-	names_list_count(out, start, e->found, "partition gained a leader",
-	                 "partitions gained a leader");
+	names_list_count(out, start, e->lost, repeats ? "leader lost" : "partition lost its leader",
+	                 repeats ? "leaders lost" : "partitions lost their leader");
+	names_list_count(out, start, e->found,
+	                 repeats ? "leader elected" : "partition gained a leader",
+	                 repeats ? "leaders elected" : "partitions gained a leader");
 	if (e->found)
 		word_receivers(out, e);
 	names_list_count(out, start, e->unclean, "unclean election", "unclean elections");
 	names_list_count(out, start, e->shrunk, "ISR shrunk", "ISRs shrunk");
 	names_list_count(out, start, e->grown, "ISR grown", "ISRs grown");
-	if (out->size == start)
-		names_list_count(out, start, e->partitions, "partition", "partitions");
+	if (out->size > start)
+		return;
+	if (may_repeat_partitions(line))
+		names_put_count(out, e->partitions, "partition change", "partition changes");
+	else
+		names_put_count(out, e->partitions, "partition", "partitions");
 }
 
 struct form_text duration_text(int64_t milliseconds, unsigned flags)
@@ -218,9 +236,10 @@ void line_put(struct kmeta_buffer *out, const struct event_line *line, unsigned 
 	}
 	if (e->effects.partitions && !(counts_partitions && line->detail[0])) {
 		kmeta_buffer_format(out, ": ");
-		word_effects(out, &e->effects);
+		word_effects(out, line);
 		if (is_of_broker && is_minor(&e->effects))
-			kmeta_buffer_format(out, " changed (same leader and ISR)");
+			buffer_format(out, "%s (same leader and ISR)",
+			              may_repeat_partitions(line) ? "" : " changed");
 		if (e->cause == KMETA_CAUSE_TOPIC_GROWN)
 			buffer_text(out, " added");
 	}

@@ -160,7 +160,7 @@ events() {
 	grep -qE 'broker 11: 2 leaders moved .*, 5 partitions lost their leader, 17 ISRs shrunk; back after at least 14 s$' <<<"$output"
 	report_of "$TESTDATA/real/kraft-3.0/node-1"
 	grep -qE 'broker 12: 30 leaders moved \(11: 30\), 1 partition lost its leader, 52 ISRs shrunk; back after 15 s$' <<<"$output"
-	grep -qE 'brokers 11, 12 \(2 events\): 86 partitions changed \(same leader and ISR\)$' <<<"$output"
+	grep -qE 'brokers 11, 12 \(2 events\): 86 partition changes \(same leader and ISR\)$' <<<"$output"
 	report_of "$TESTDATA/real/kraft-2.8-early-access/node-1"
 	grep -qE '^  bulk-0/0  [0-9]+ ms, until the end$' <<<"$output"
 	run ! grep -qE '[^0-9]0\.0 s' <<<"$output"

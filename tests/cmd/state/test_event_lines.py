@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """The lines of a report's events say only what is true."""
+import struct
+from pathlib import Path
+
 from kit import aging, made
+from kit.batches import batch
 from kit.commands import kmeta
 
 A = bytes([1]) * 16
@@ -28,3 +32,27 @@ def test_an_unregistered_broker_is_neither_still_down_nor_back():
 def test_a_broker_that_returns_after_its_unregistration_is_counted_once():
     write_logs(made.fence(2), made.fence(3), made.unregister(2), made.broker(2, True), made.unfence(2))
     assert line_of('broker-fenced').endswith('back after at least 4.0 s; 1 of 2 still down at the end')
+
+
+def test_a_merged_line_counts_changes():
+    write_logs(*(made.partition_leader(A, 0, leader) for leader in (-1, 1, -1, 1, -1)),
+               *(made.partition_change(A, 1, replicas=order) for order in ([2, 1, 3], [1, 2, 3], [2, 1, 3])))
+    assert ': 3 leaders lost' in line_of('leaders-lost')
+    assert line_of('replicas-reordered').endswith(': 3 partition changes')
+    assert ': 1 partition lost its leader' in line_of('leaders-lost', '-v')
+    assert line_of('replicas-reordered', '-v').endswith(': 1 partition')
+
+
+def test_created_topics_count_partitions():
+    topics = [bytes([number]) * 16 for number in (2, 3)]
+    values = [[made.topic(f'new-{each[0]}', each), made.partition(each, 0, [1], [1], 0)] for each in topics]
+    made.write_metadata(Path('whole'), f'{START:020}.log', b''.join(batch(each, offset=START + 2 * at) for at, each in enumerate(values)))
+    assert line_of('topic-made').endswith(': 2 partitions')
+
+
+def test_one_assignment_of_directories_counts_changes():
+    def assign(*directories):
+        value = made.array(directories)
+        return b'\x01\x05\x01' + struct.pack('>i', 0) + A + bytes([1, 8, len(value)]) + value
+    write_logs(assign(*[A] * 3))
+    assert ': 1 partition change' in line_of('directories-assigned')
