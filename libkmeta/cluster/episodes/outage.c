@@ -30,7 +30,12 @@ static void put_outage(struct kmeta_buffer *out, const struct draft *d)
 		if (o->rack)
 			buffer_format(out, " of rack %s", o->rack);
 	}
-	buffer_text(out, !crashes ? " fenced" : crashes < all ? " fenced or crashed" : " crashed");
+	if (!all && !o->doubt)
+		buffer_text(out, " registered");
+	else
+		buffer_text(out, !crashes        ? " fenced"
+		                 : crashes < all ? " fenced or crashed"
+		                                 : " crashed");
 	phrase_times(out, all > (int64_t)brokers ? all : 0);
 	if (all <= 1 && brokers == 1 && o->doubt)
 		buffer_format(out, " (%s)", o->doubt);

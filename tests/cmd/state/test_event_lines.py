@@ -5,7 +5,7 @@ from pathlib import Path
 
 from kit import aging, made
 from kit.batches import batch
-from kit.commands import kmeta
+from kit.commands import TESTDATA, kmeta
 
 A = bytes([1]) * 16
 FIRST = [made.feature('metadata.version', 20), *(made.broker(node, False) for node in (1, 2, 3)), made.topic('orders', A),
@@ -56,3 +56,7 @@ def test_one_assignment_of_directories_counts_changes():
         return b'\x01\x05\x01' + struct.pack('>i', 0) + A + bytes([1, 8, len(value)]) + value
     write_logs(assign(*[A] * 3))
     assert ': 1 partition change' in line_of('directories-assigned')
+
+
+def test_an_outage_without_a_fencing_begins_with_a_registration():
+    assert 'broker 2 registered' in kmeta('report', '--summary', TESTDATA / 'cases/registration-before-the-snapshot').stdout
