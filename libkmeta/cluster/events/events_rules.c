@@ -459,6 +459,41 @@ static void put_clause(struct kmeta_buffer *out, const char *text)
 	buffer_format(out, "%s%s", out->size ? "; " : "", text);
 }
 
+/* Appends "voter 7 left;" for those in "all" that are not in "except". */
+static void put_other_voters(struct kmeta_buffer *out, const struct node_set *all,
+                             const struct node_set *except, const char *verb)
+{
+	struct node_set others = { 0 };
+
+	for (size_t i = 0; i < node_set_count(all); i++)
+		if (!node_set_has(except, node_set_ids(all)[i]))
+			node_set_add(&others, node_set_ids(all)[i]);
+	if (node_set_count(&others)) {
+		buffer_text(out, out->size ? " " : "");
+		node_set_put(out, "voter", &others);
+		buffer_format(out, " %s;", verb);
+	}
+	out->failed |= others.ids.failed;
+	node_set_release(&others);
+}
+
+static void put_changed_voters(struct kmeta_buffer *out, const struct event_record *r)
+{
+	struct node_set were = { 0 }, are = { 0 };
+	struct kmeta_fields voter;
+
+	buffer_append(&were.ids, &r->image->voters);
+	for (size_t at = 0; decode_next_voter(r->fields, &at, &voter);)
+		node_set_add(&are, (int32_t)fields_integer(&voter, "voterId", -1));
+	node_set_sort(&were);
+	node_set_sort(&are);
+	put_other_voters(out, &were, &are, "left");
+	put_other_voters(out, &are, &were, "joined");
+	out->failed |= were.ids.failed || are.ids.failed;
+	node_set_release(&were);
+	node_set_release(&are);
+}
+
 /* Several followers that leave an ISR together have no broker to name but their leader. */
 static void put_dropping_leader(struct kmeta_buffer *out, const struct event_harm *harm)
 {
@@ -556,6 +591,11 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 		break;
 	case KMETA_CAUSE_FEATURE:
 		put_levels(out, r);
+		break;
+	case KMETA_CAUSE_VOTERS_CHANGED:
+		if (r->image->voters.size)
+			put_changed_voters(out, r);
+		put_event_fields(out, r->fields, listed[rule->cause], r->flags);
 		break;
 	default:
 		put_event_fields(out, r->fields, listed[rule->cause], r->flags);

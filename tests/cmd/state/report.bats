@@ -171,7 +171,7 @@ events() {
 	grep -qE ' setting  configs/topic/payments .*\(2 events\)  min.insync.replicas=1, min.insync.replicas=\(removed\)$' <<<"$output"
 	report_of "$TESTDATA/cases/voters-over-time/in"
 	[ "$(grep -oE 'voters-changed .*' <<<"$output" | tr -s ' ' | tr '\n' ';')" = \
-		'voters-changed voters=[1,2,3];voters-changed voters=[1,2];voters-changed voters=[1,2,3];' ]
+		'voters-changed voters=[1,2,3];voters-changed voter 3 left; voters=[1,2];voters-changed voter 3 joined; voters=[1,2,3];' ]
 	# The event has an end.
 	python3 "$scripts/hostile_log.py" 00000000000000000000.log a=1 a=2 a=3 a=4 a=5 "a=$(printf '%0150d' 6)" a=7 a=8
 	KMETA_HARMLESS_SETTINGS=a report_of 00000000000000000000.log

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from kit import aging, made
 from kit.batches import batch
-from kit.commands import TESTDATA, kmeta
+from kit.commands import TESTDATA, kmeta, kmeta_json
 
 A = bytes([1]) * 16
 FIRST = [made.feature('metadata.version', 20), *(made.broker(node, False) for node in (1, 2, 3)), made.topic('orders', A),
@@ -60,3 +60,13 @@ def test_one_assignment_of_directories_counts_changes():
 
 def test_an_outage_without_a_fencing_begins_with_a_registration():
     assert 'broker 2 registered' in kmeta('report', '--summary', TESTDATA / 'cases/registration-before-the-snapshot').stdout
+
+
+def test_a_change_of_voters_names_those_that_left_or_joined():
+    sets = [9, 7, 1], [9, 1], [9, 1, 5], [5, 3]
+    records = [made.dynamic_voters({node: bytes([node]) * 16 for node in each})[1] for each in sets]
+    made.write_metadata(Path('node'), f'{0:020}.log', b''.join(
+        made.control_batch([record], offset, 1) for offset, record in enumerate(records)))
+    assert [each['detail'] for each in kmeta_json('report', 'node')[:-1]] == [
+        'voters=[9,7,1]', 'voter 7 left; voters=[9,1]', 'voter 5 joined; voters=[9,1,5]',
+        'voters 1 and 9 left; voter 3 joined; voters=[5,3]']
