@@ -95,7 +95,7 @@ static void put_row(const struct stats_text *c, const char *name, int width,
 	else
 		SAY(c, "  %-*s", width, name);
 	SAY(c, " %9lld %11s %4.0f%%", (long long)count.records, size_in_column(c, count.bytes).at,
-	    100 * (double)count.bytes / (double)(c->stats->bytes ? c->stats->bytes : 1));
+	    100 * (double)count.bytes / (double)MAX(stat_space(c->stats)->bytes, 1));
 	put_bar(c, (size_t)width + BESIDE_NAME + 2, count.bytes, most);
 }
 

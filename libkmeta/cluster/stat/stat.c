@@ -552,6 +552,8 @@ static enum kmeta_status count_log(struct counter *c)
 
 	ahead_prefetch_in(c->steps.reader, &c->topics);
 	while ((step = steps_next(&c->steps, c->why)) != STEP_END && step != STEP_FAILED) {
+		if (step == STEP_RECORD)
+			space_weigh(c->space, c->steps.record.record);
 		if (step == STEP_RECORD && !steps_is_past(&c->steps) &&
 		    !count_record(c, &c->steps.record))
 			return finding_memory(c->why);

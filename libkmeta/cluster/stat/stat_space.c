@@ -8,16 +8,13 @@
 #include "core/base/buffer.h"
 #include "core/base/search.h"
 
-/* The usual bytes of a record beside its value. */
-enum { RECORD_FRAME = 7 };
-
 static void share_take(struct share **open, struct share *share, const struct kmeta_record *record)
 {
 	if (!share->weight) {
 		share->next = *open;
 		*open = share;
 	}
-	share->weight += (int64_t)record->value.size + RECORD_FRAME;
+	share->weight += space_weight_of(record);
 	share->count.records++;
 }
 
@@ -54,7 +51,6 @@ struct share *space_count_type(struct space *s, const struct kmeta_schema *schem
 	else if (i == s->types_count)
 		s->types[s->types_count++] = wanted;
 	s->last_type = i;
-	s->weight += (int64_t)record->value.size + RECORD_FRAME;
 	share_take(&s->open_types, &s->types[i].share, record);
 	return &s->types[i].share;
 }
@@ -140,6 +136,8 @@ static int by_topic_share(const void *a, const void *b)
 
 void space_finish(struct space *s)
 {
+	for (size_t i = 0; i < s->types_count; i++)
+		s->bytes += s->types[i].share.count.bytes;
 	array_sort(s->types, s->types_count, sizeof(*s->types), by_type_share);
 	array_sort(s->topics, s->topics_count, sizeof(struct topic_share *), by_topic_share);
 }

@@ -32,11 +32,25 @@ struct space {
 	size_t types_count, last_type;
 	struct topic_share **topics; /* after space_finish() */
 	size_t topics_count, topics_capacity;
+	int64_t bytes; /* of all counted records; after space_finish() */
 
 	struct share *open_types, *open_topics;
 	int64_t weight; /* of the current batch */
 	struct map by_name;
 };
+
+static inline int64_t space_weight_of(const struct kmeta_record *record)
+{
+	enum { RECORD_FRAME = 7 }; /* the usual bytes of a record beside its value */
+
+	return (int64_t)record->value.size + RECORD_FRAME;
+}
+
+/* Call this for every record of the batch, since those that are not counted take their part too. */
+static inline void space_weigh(struct space *s, const struct kmeta_record *record)
+{
+	s->weight += space_weight_of(record);
+}
 
 /* Counts a record of the current batch for its type, and returns that. */
 struct share *space_count_type(struct space *s, const struct kmeta_schema *schema,

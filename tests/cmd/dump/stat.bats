@@ -198,3 +198,18 @@ sums() {
 	said cut.log
 	[ "$(jq .batches <<<"$output")" -eq $(($("$KMETA_BIN/kmeta-stat" -o json "$segment" | jq .batches) - 1)) ]
 }
+
+@test "a chosen topic has its own bytes, and not those of its neighbours in a batch" {
+	local node=$TESTDATA/real/kraft-4.3-full/node-1 all chosen
+	all=$("$KMETA_BIN/kmeta-stat" "$node" | awk '$1 == "orders" { print $3; exit }')
+	read -r _ _ chosen share _ < <("$KMETA_BIN/kmeta-stat" --topic=orders "$node" | grep '^  orders ')
+	((all > 4000 && chosen > all - 50 && chosen < all + 50))
+	[ "$share" = 97% ]
+}
+
+@test "the records after a point inside a batch keep their bytes" {
+	local node=$TESTDATA/real/kraft-4.3-full/node-1
+	[ "$("$KMETA_BIN/kmeta-stat" --offset=379..379 "$node" | grep PARTITION_CHANGE)" = \
+		"$("$KMETA_BIN/kmeta-stat" --offset=379.. "$node@380" | grep PARTITION_CHANGE)" ]
+	"$KMETA_BIN/kmeta-stat" --offset=379.. "$node@380" | grep -E 'PARTITION_CHANGE.* 1 +[0-9]{2} +100%'
+}
