@@ -2,6 +2,8 @@
 /* summary_groups.c: gives a change that many entities share one line. group.h has the rules. */
 #include "cluster/changes/summary_parts.h"
 
+enum { NAMED_BROKERS = 12 };
+
 /* So many entities with the same change keep their own lines. */
 static size_t most_apart(const struct summary_item *clause)
 {
@@ -163,6 +165,12 @@ static void put_shared_change(struct summary *s, const struct summary_entry *gro
 		buffer_text(&s->text, model->shape ? model->shape : model->family);
 }
 
+static void put_all_members(struct summary *s, const struct summary_entry *group)
+{
+	for (const struct summary_item *m = group->members.first; m; m = m->next)
+		buffer_format(&s->text, "%s%s", m->entry->name, m->next ? ", " : "");
+}
+
 static void describe_group(struct summary *s, struct summary_entry *group)
 {
 	static const char *const owners[KMETA_ENTITY_KINDS] = {
@@ -183,7 +191,9 @@ static void describe_group(struct summary *s, struct summary_entry *group)
 	group->name = summary_keep(s, &s->text);
 	put_shared_change(s, group, &sum);
 	buffer_text(&s->text, ": ");
-	if (group_put_members(&s->text, &sum) < sum.changes)
+	if (group->kind == KMETA_BROKER && sum.changes <= NAMED_BROKERS)
+		put_all_members(s, group);
+	else if (group_put_members(&s->text, &sum) < sum.changes)
 		buffer_text(&s->text, ", ...");
 	group->clauses.first->text = summary_keep(s, &s->text);
 	group->changes = group->related = 0;

@@ -125,7 +125,7 @@ def names(count):
     ([], topics(4), ['+ 4 topics 1 partition, RF 1: t000, t001, t002, ...']),
     (topics(12), [], [f'- t{n:03} 1 partition, RF 1' for n in range(12)]),
     (topics(300), [], [f'- 300 topics 1 partition, RF 1: {names(198)}, ...']),
-    ([made.broker(n, False) for n in range(4)], [made.broker(n, True) for n in range(4)], ['~ 4 brokers fenced: 0, 1, 2, ...']),
+    ([made.broker(n, False) for n in range(4)], [made.broker(n, True) for n in range(4)], ['~ 4 brokers fenced: 0, 1, 2, 3']),
     ([made.acl(bytes([n + 1]) * 16, TOPIC, 'a', LITERAL, f'User:{n}', '*', READ, ALLOW) for n in range(4)], [],
      ['- 4 principals allow read on topic a: User:0, User:1, User:2, ...']),
     ([], [made.acl(bytes([n + 1]) * 16, TOPIC, 'a', LITERAL, f'User:{n}', '*', READ, ALLOW) for n in range(4)],

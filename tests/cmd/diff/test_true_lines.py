@@ -147,3 +147,13 @@ def test_a_move_that_got_another_target_keeps_the_factor():
     write_logs([], [made.partition_change(A, 0, replicas=[1, 2, 5, 3, 4], removing=[3, 4], adding=[5])])
     assert 'RF' not in entry('whole', 'orders')['text']
     assert entry('whole', 'orders')['fields']['reassigning']['partitions'] == 1
+
+
+# ---- groups ----
+
+
+@pytest.mark.parametrize(('count', 'named'), [(12, ', '.join(map(str, range(11, 23)))), (13, '11, 12, 13, ...')])
+def test_a_small_group_of_brokers_names_all(count, named):
+    nodes = range(11, 11 + count)
+    write_logs([made.broker(node, False) for node in nodes], [made.fence(node) for node in nodes])
+    assert summary('whole') == [f'~ {count} brokers fenced: {named}']
