@@ -90,6 +90,9 @@ bool selection_is_on(struct screen *s);
 /* Ends the selection. Returns false if there was none. */
 bool selection_end(struct screen *s);
 
+/* True if a new selection could go from the first line to the last, and would not be too long. */
+bool selection_can_take_all(struct screen *s);
+
 /*
  * Appends the selected lines: records as JSON, other lines as they are. FAILED: "why" says the
  * reason. END: nothing is selected.

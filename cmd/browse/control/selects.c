@@ -53,6 +53,38 @@ bool selection_end(struct screen *s)
 	return was_on;
 }
 
+/* Counts the lines that pass the filter, with folds open. 0: not known yet. */
+static int64_t count_log_lines(const struct model *m)
+{
+	const size_t stretches = kmeta_timeline_count(m->index->timeline);
+	struct kmeta_stretch stretch;
+	int64_t count = 0;
+
+	if (index_is_coming(m->index))
+		return 0;
+	if (m->filter.terms)
+		return index_sum_matches(m->index, OF_FILTER, stretches, &count) ? count : 0;
+	for (size_t i = 0; kmeta_timeline_stretch(m->index->timeline, i, &stretch); i++)
+		count += stretch.rows;
+	return count;
+}
+
+static int64_t count_view_lines(struct screen *s)
+{
+	return screen_view(s)->count_lines ? screen_view(s)->count_lines(s)
+	                                   : (int64_t)screen_outline(s)->content.count;
+}
+
+bool selection_can_take_all(struct screen *s)
+{
+	int64_t count;
+
+	if (s->focus == FOCUS_BYTES || selection_is_on(s))
+		return false;
+	count = s->focus == FOCUS_LOG ? count_log_lines(s->model) : count_view_lines(s);
+	return count > 0 && count <= SELECTED_LIMIT;
+}
+
 /* ---- as text ---- */
 
 void selection_print_line(struct model *m, const struct line *line, struct kmeta_buffer *out)

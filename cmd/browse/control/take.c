@@ -10,8 +10,8 @@
 #include "browser.h"
 #include "core/log/spool.h"
 
-/* Never overwrite a file, so that a typing error cannot destroy one. */
-static void save(struct browser *b, const char *path, const struct kmeta_buffer *text)
+/* Returns false after a message. Never overwrites a file, so that a typing error cannot destroy one. */
+static bool save(struct browser *b, const char *path, const struct kmeta_buffer *text)
 {
 	char *typed = *path ? user_file_typed(path) : NULL;
 	const mode_t mode = b->model.flags & KMETA_SHOW_SECRETS ? 0600 : 0666;
@@ -25,14 +25,13 @@ static void save(struct browser *b, const char *path, const struct kmeta_buffer 
 	if (file < 0) {
 		model_complain(&b->model, "%s: %s", *path ? path : "no file",
 		               *path ? strerror(reason) : "a file name is required");
-		return;
+		return false;
 	}
 	written = !text->failed && spool_write(file, text->at, text->size, 0);
 	written &= close(file) == 0;
-	if (written)
-		model_say(&b->model, "written to %s", path);
-	else
+	if (!written)
 		model_complain(&b->model, "%s: %s", path, strerror(errno));
+	return written;
 }
 
 /* Takes the part of the screen that has the focus. */
@@ -45,10 +44,12 @@ void take_screen(void *browser, const char *path)
 
 	browser_draw(b);
 	grid_print(&b->screen.grid, area->y, area->y + area->height, &text);
-	if (text.size)
-		save(b, path, &text);
-	else
+	if (!text.size)
 		model_complain(&b->model, "nothing to save: the screen is too small");
+	else if (save(b, path, &text))
+		model_say(&b->model, "screen written to %s%s", path,
+		          selection_can_take_all(&b->screen) ? "; for all lines, press g v G Y"
+		                                             : "");
 	kmeta_buffer_release(&text);
 }
 
@@ -81,8 +82,8 @@ void take_record(void *browser, const char *path)
 	struct browser *b = browser;
 	struct kmeta_buffer text = { 0 };
 
-	if (put_chosen(b, &text))
-		save(b, path, &text);
+	if (put_chosen(b, &text) && save(b, path, &text))
+		model_say(&b->model, "written to %s", path);
 	kmeta_buffer_release(&text);
 }
 

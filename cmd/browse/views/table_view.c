@@ -532,6 +532,11 @@ static struct selected *table_selected(struct screen *s, size_t *cursor)
 	return &table_of(s)->selected;
 }
 
+static int64_t table_count_lines(const struct screen *s)
+{
+	return table_is_free(s) ? (int64_t)table_of(s)->table.count : 0;
+}
+
 static void table_name(const struct screen *s, struct kmeta_buffer *out)
 {
 	const struct table_state *v = table_of(s);
@@ -593,6 +598,7 @@ const struct view table_view = {
 	.click = table_click,
 	.selected = table_selected,
 	.print = table_print,
+	.count_lines = table_count_lines,
 	.forget = table_forget,
 	.close = table_view_close,
 };

@@ -211,6 +211,9 @@ struct view {
 	struct selected *(*selected)(struct screen *s, size_t *cursor);
 	void (*print)(struct screen *s, size_t from, size_t last, struct kmeta_buffer *out);
 
+	/* Counts the lines that can be selected; 0 if that is not known yet. NULL: the outline's. */
+	int64_t (*count_lines)(const struct screen *s);
+
 	/* The share of the log above the view, in percent of the screen. 0: the default. */
 	int log_share;
 

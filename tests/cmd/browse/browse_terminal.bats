@@ -692,7 +692,7 @@ click() {
 	send ':20<Enter>/TOPIC<Enter>:30<Enter>:30<Enter>/with 日本<Enter>'
 	sees '^not found: with 日本$'
 	send 'Y<Esc>Wx.txt<Enter>'
-	sees '^written to x.txt$'
+	sees '^screen written to x.txt; for all lines, press g v G Y$'
 	send Q
 	sees '^status 0$'
 	# Each input is a line with its prompt; without repetitions and names of files.
