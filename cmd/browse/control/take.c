@@ -77,13 +77,35 @@ static bool put_chosen(struct browser *b, struct kmeta_buffer *out)
 	return true;
 }
 
+/* True if the cursor is on a row of a view, but put_chosen() takes the log's line, which may be hidden. */
+static bool passes_over_row(struct screen *s)
+{
+	return s->focus == FOCUS_VIEW && !selection_is_on(s) &&
+	       (s->kind == VIEW_TABLE || s->kind == VIEW_ACCESS || s->kind == VIEW_SETTINGS);
+}
+
+static void say_line_of_log(struct model *m, const char *done, const char *path)
+{
+	static const char advice[] = "to take this row, press v first";
+
+	if (m->cursor.is_damage)
+		model_say(m, "the log's finding %s%s; %s", done, path, advice);
+	else
+		model_say(m, "record %lld %s%s; %s", (long long)m->cursor.offset, done, path,
+		          advice);
+}
+
 void take_record(void *browser, const char *path)
 {
 	struct browser *b = browser;
 	struct kmeta_buffer text = { 0 };
 
-	if (put_chosen(b, &text) && save(b, path, &text))
-		model_say(&b->model, "written to %s", path);
+	if (put_chosen(b, &text) && save(b, path, &text)) {
+		if (passes_over_row(&b->screen))
+			say_line_of_log(&b->model, "written to ", path);
+		else
+			model_say(&b->model, "written to %s", path);
+	}
 	kmeta_buffer_release(&text);
 }
 
@@ -103,6 +125,8 @@ void copy_record(struct screen *s)
 		model_complain(&b->model,
 		               "%zu KiB is too large for the clipboard: press Y to save to a file",
 		               text.size >> 10);
+	} else if (passes_over_row(s)) {
+		say_line_of_log(&b->model, "copied to the clipboard", "");
 	} else {
 		selection_end(s);
 		model_say(&b->model,

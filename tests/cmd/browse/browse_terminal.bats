@@ -902,6 +902,10 @@ copied() {
 	send y
 	sees '^copied the record as JSON'
 	eventually copied "$("$KMETA_BIN/kmeta-dump" -o json --utc --offset=1017 "$node")"
+	send T
+	sees '^topic  +partitions '
+	send y
+	sees '^record 1017 copied to the clipboard; to take this row, press v first$'
 }
 
 @test "user-defined keys work in a terminal, which also shows a mistake in them" {

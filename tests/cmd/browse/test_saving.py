@@ -40,3 +40,20 @@ def test_no_advice_for_more_lines_than_can_be_selected(records, keys, advice):
                             b''.join(moved(no_ops, at) for at in range(0, 99000, 1000)) + batch(topics, offset=99000))
     assert message(f'R{keys}Wpart<Enter>', 'a', 'b') == f'screen written to part{advice}'
     assert message(f'R{keys}gvGYall<Enter>', 'a', 'b').startswith('written to all' if advice else 'more than 100000 lines')
+
+
+@pytest.mark.parametrize('keys', ['T', 'Ta', 'Tc'])
+def test_saving_on_a_row_names_the_record_that_it_took(keys):
+    assert message(f':870<Enter>{keys}Yone<Enter>') == 'record 870 written to one; to take this row, press v first'
+    assert Path('one').read_text() == kmeta('dump', '--json', '--offset=870', NODE).stdout
+
+
+@pytest.mark.parametrize('keys', ['Tv', 'T<Tab>', 's'])
+def test_saving_what_is_under_the_cursor_needs_no_advice(keys):
+    assert message(f':870<Enter>{keys}Yone<Enter>') == 'written to one'
+
+
+def test_saving_on_a_row_does_not_call_corruption_a_record():
+    said = message(')TYone<Enter>', TESTDATA / 'faults/bitflip-crc')
+    assert said == "the log's finding written to one; to take this row, press v first"
+    assert 'crc' in Path('one').read_text()
