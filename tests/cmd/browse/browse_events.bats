@@ -23,14 +23,32 @@ load ../browse
 	screen help-events 'E?' 120x60
 }
 
-@test "the number beside a lane is its total at any width, and is omitted after a zoom" {
+@test "the number beside a lane is its total at any width, and an upper bound after a zoom" {
 	total=$("$KMETA_BIN/kmeta-report" --json "$node" | jq -s 'map(.records // 0) | add')
 	for size in 60x60 80x60 200x60; do
 		press GEz $size
 		shows "^  records .* $total\$"
 	done
 	press GEz+ 80x60
-	shows '^  records [^0-9]*$'
+	shows '^  records .* <=[0-9]+$'
+	bound=$(sed -n 's/^  records .* <=//p' <<<"$output")
+	[ "$bound" -gt 0 ]
+	[ "$bound" -lt "$total" ]
+}
+
+@test "the chart makes room for a long total" {
+	long_test
+	python3 - <<-'END'
+		from kit.batches import TIME, batch, moved, split
+		from kit.made import NO_OP, feature, fence
+		early = list(split(batch([fence(1)] * 1000)))
+		with open('00000000000000000000.log', 'wb') as out:
+		    out.write(batch([feature('metadata.version', 20)]))
+		    out.writelines(moved(early, at) for at in range(1, 1000001, 1000))
+		    out.write(batch([NO_OP], offset=1000001, time=TIME + 60000))
+	END
+	press Ez+ 80x24 00000000000000000000.log
+	shows '^  records .* <=100000[0-9]$'
 }
 
 @test "the lines are those of kmeta-report --summary" {
