@@ -83,6 +83,7 @@ struct crumb {
 	enum focus focus;
 	bool zoomed, there; /* the log had a line there: */
 	struct spot spot;
+	int64_t batch_end; /* see cursor_batch_end() */
 	char *name;
 	struct wish wish;
 };

@@ -59,6 +59,7 @@ void way_push(struct screen *s)
 		                 .zoomed = s->zoomed,
 		                 .there = s->model->cursor.there,
 		                 .spot = cursor_spot(s->model),
+		                 .batch_end = cursor_batch_end(s->model),
 		                 .name = name_of_place(s),
 		                 .wish = { .table = KMETA_ENTITY_KINDS } };
 	if (screen_view(s)->keep)
@@ -90,10 +91,21 @@ bool way_hide_token(const struct screen *s, char *text)
 	return true;
 }
 
+/* Enter on a row moves the cursor to the last record of its batch, which the user did not ask for. */
+static bool was_moved_by_table(const struct screen *s, const struct crumb *crumb)
+{
+	const struct cursor *cursor = &s->model->cursor;
+
+	return s->kind == VIEW_STATE && crumb->kind == VIEW_TABLE && crumb->there && !cursor->pin &&
+	       crumb->spot.end_offset < crumb->batch_end && cursor->end_offset == crumb->batch_end;
+}
+
 void way_leave_views(struct screen *s)
 {
 	struct way *way = &s->way;
 
+	if (way->count && was_moved_by_table(s, &way->at[way->count - 1]))
+		cursor_go_spot(s->model, &way->at[way->count - 1].spot);
 	while (way->count && way->at[way->count - 1].kind != VIEW_LOG)
 		crumb_release(&way->at[--way->count]);
 	while (way->count && s->model->cursor.there && way->at[way->count - 1].kind == VIEW_LOG &&

@@ -23,6 +23,7 @@ void way_clear(struct way *way);
 
 /*
  * When this view closes, forgets the views that led to it, but not the earlier places in the log.
+ * If a table moved the cursor to open this state, and it is still there, moves it back.
  */
 void way_leave_views(struct screen *s);
 

@@ -64,6 +64,15 @@ def test_the_state_of_a_view(three_topics, keys, expected):
     assert place(keys) == expected
 
 
+@pytest.mark.parametrize(('keys', 'offset'), [
+    (':8<Enter>P<Enter>q', 8), (':8<Enter>P<Enter>R', 8), (':8<Enter>T<Enter><Enter>q', 8),
+    ('&type=TOPIC<Enter>:8<Enter>P<Enter>q', 8), (':8<Enter>P<Enter>Jq', 12), (':8<Enter>P<Enter>Kq', 10),
+    (':8<Enter>P<Enter>:11<Enter>q', 11), (':8<Enter>P<Enter>:@12<Enter>q', 11), (':10<Enter>sJq', 11),
+    (':@11<Enter>P<Enter>Jq', 11)])
+def test_closing_the_state_of_a_row_takes_back_only_the_move_of_enter(three_topics, keys, offset):
+    assert re.search(r'\n offset (\d+)', screen(keys))[1] == str(offset)
+
+
 def test_a_new_topic_has_its_partitions_configs_and_acls(three_topics):
     assert re.search(r'\nfirst +3 +1 ', screen(':2<Enter>T'))
     assert re.search(r'retention.ms +12345', screen(':2<Enter>Tc/^retention.ms<Enter>'))
