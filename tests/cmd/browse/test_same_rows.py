@@ -76,8 +76,8 @@ def test_other_terms_do_not_select_what_applies(terms, resources):
 
 
 @pytest.mark.parametrize(('table', 'terms', 'hint'), [
-    ('acls', 'principal=User:eve', 'exact matches only; the name alone also lists the prefixed and * ACLs that apply'),
-    ('acls', 'resource=stock', 'exact matches only;'),
+    ('acls', 'principal=User:eve', 'a name alone also lists the prefixed and * ACLs that apply'),
+    ('acls', 'resource=stock', 'a name alone also lists'),
     ('partitions', 'offline', 'these have an offline replica; leaderless selects those without a leader'),
     ('topics', 'under-min-isr', "no topic has the text 'under-min-isr'; try it in :partitions"),
     ('acls', 'CN=billing', '; for text, use grep=CN=billing'),
@@ -89,6 +89,10 @@ def test_only_typed_terms_get_a_hint(table, terms, hint):
     Path('saved').write_text(f'kmeta-browse session 1\nview table\nof {table[:-1]}\nterms {terms}\nend\n')
     loaded = screen(':session load ./saved<Enter>')
     assert 'session loaded' in loaded and hint not in loaded
+
+
+def test_the_hint_for_a_glob_does_not_call_it_exact():
+    assert screen('A&principal=User:e*<Enter>').splitlines()[-1] == 'a name alone also lists the prefixed and * ACLs that apply'
 
 
 @pytest.mark.parametrize('keys', ['P&!offline', 'A&principal!=User:eve', 'T&leaderless', 'T&nothing'])
