@@ -3,23 +3,10 @@
 #include <stdlib.h>
 
 #include "access_lines.h"
-#include "cluster/effect/effect.h"
 #include "cluster/state/partial.h"
 #include "core/base/buffer.h"
-#include "core/base/finding.h"
-#include "core/base/quote.h"
+#include "setting_lines.h"
 #include "state.h"
-
-/* The cells of the configs that are shown; the title has the topic. */
-static const struct {
-	const char *name;
-	int cell;
-} shown_settings[] = { { "name", SETTINGS_NAME },
-	               { "value", SETTINGS_VALUE },
-	               { "source", SETTINGS_SOURCE } };
-
-/* A wider cell does not pad the other rows. */
-enum { WIDEST = 40 };
 
 struct effect_state {
 	struct outline outline; /* of the access: "from" is the number of a line in "all" */
@@ -28,7 +15,6 @@ struct effect_state {
 	char *topic;            /* NULL: none was chosen */
 	struct screen *screen;
 	bool is_access;
-	int widths[COUNT(shown_settings)]; /* of the widest cell so far */
 };
 
 static struct effect_state *effect_of(const struct screen *s)
@@ -38,56 +24,14 @@ static struct effect_state *effect_of(const struct screen *s)
 
 /* ---- the task ---- */
 
-static bool add_setting_line(void *context, const struct kmeta_bytes *cells)
-{
-	struct effect_state *e = context;
-	struct outline_line *line = content_begin(&e->made, 0, bytes_of(""));
-
-	if (!line)
-		return false;
-	line->style = cells ? 0 : STYLE_BOLD;
-	for (size_t i = 0; i < COUNT(shown_settings); i++) {
-		const struct kmeta_bytes text =
-			cells ? cells[shown_settings[i].cell] : bytes_of(shown_settings[i].name);
-		const int size = text.size < WIDEST ? (int)text.size : WIDEST;
-		int *width = &e->widths[i];
-
-		*width = size > *width ? size : *width;
-		quote_terminal(&e->made.bytes, text);
-		if (i + 1 < COUNT(shown_settings))
-			buffer_format(&e->made.bytes, "%*s", *width - size + 2, "");
-	}
-	content_end(&e->made);
-	return !job_should_stop(&e->screen->model->task.job);
-}
-
-static enum kmeta_status add_setting_lines(struct effect_state *e, const struct kmeta_image *image,
-                                           struct kmeta_finding *why)
-{
-	struct inherited settings = { 0 };
-	const bool is_open = inherited_open(&settings, image, e->screen->model->flags);
-
-	memset(e->widths, 0, sizeof(e->widths));
-	/* The first pass finds the widths. */
-	for (int pass = 0; is_open && pass < 2; pass++) {
-		content_clear(&e->made);
-		if (inherited_assumption(&settings))
-			content_line(&e->made, 0, "", "%s", inherited_assumption(&settings));
-		add_setting_line(e, NULL);
-		inherited_rows(&settings, bytes_of(e->topic), SOURCE_DEFAULT,
-		               (struct row_taker){ add_setting_line, e });
-	}
-	inherited_release(&settings);
-	return is_open ? KMETA_OK : finding_memory(why);
-}
-
 static enum kmeta_status add_effect_lines(struct effect_state *e, const struct kmeta_image *image,
                                           struct job *job, struct kmeta_finding *why)
 {
 	if (partial_refuse(image, why) != KMETA_OK)
 		return KMETA_FAILED;
-	return e->is_access ? access_lines_add(&e->made, image, e->topic, job, why)
-	                    : add_setting_lines(e, image, why);
+	return e->is_access
+	               ? access_lines_add(&e->made, image, e->topic, job, why)
+	               : setting_lines_add(&e->made, image, e->topic, e->screen->model->flags, why);
 }
 
 static void effect_work(struct job *job, void *context)
