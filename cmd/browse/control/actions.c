@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "../../common/memory_limit.h"
+#include "../views/named.h"
 #include "../views/table_view.h"
 #include "browser.h"
 
@@ -257,6 +258,8 @@ static void show_view(struct screen *s)
 static void show_table(struct screen *s)
 {
 	way_open_table(s, (enum kmeta_entity_kind)s->argument, "");
+	if (s->argument == KMETA_TOPIC && search_take_match(s->model) && s->focus == FOCUS_LOG)
+		named_topic_at_cursor(s->model, &s->wish);
 	way_replace_view(s);
 }
 

@@ -254,7 +254,7 @@ static void search_finish(struct model *m)
 	}
 	if (m->search.was_found) {
 		cursor_go(m, m->search.found);
-		m->cursor.to_match = true;
+		m->cursor.to_match = m->search.has_new_match = true;
 	}
 	if (status == KMETA_FAILED)
 		search_refuse(m, &why);
@@ -270,7 +270,7 @@ void search_log(struct model *m, bool back)
 	search_stop(m);
 	m->search.going_back = back;
 	m->search.start = m->cursor.place;
-	m->search.was_found = m->search.wrapped = false;
+	m->search.was_found = m->search.wrapped = m->search.has_new_match = false;
 	if (search_start(m, &m->search.finding, "searching", search_work) &&
 	    job_wait(&m->search.finding.job, m->is_interactive ? JOB_AT_ONCE : -1))
 		search_finish(m);
@@ -290,6 +290,14 @@ void search_tick(struct model *m, bool wait)
 	if (job_is_running(&m->search.finding.job) &&
 	    job_wait(&m->search.finding.job, wait ? -1 : 0))
 		search_finish(m);
+}
+
+bool search_take_match(struct model *m)
+{
+	const bool is_new = m->search.has_new_match;
+
+	m->search.has_new_match = false;
+	return is_new && m->cursor.there && !place_compare(m->cursor.place, m->search.found);
 }
 
 void search_say(struct model *m, const struct pattern *pattern, bool found, bool wrapped)

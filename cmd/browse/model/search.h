@@ -31,6 +31,7 @@ struct search {
 	bool going_back;
 	struct kmeta_place start, found;
 	bool was_found, wrapped;
+	bool has_new_match; /* see search_take_match(); never set while "finding" runs */
 };
 
 /* Sets another pattern. Returns false, after a message, if it is wrong. */
@@ -47,6 +48,9 @@ bool search_stop(struct model *m);
 
 /* Shows the result if the search has ended. With "wait" it waits for the end. */
 void search_tick(struct model *m, bool wait);
+
+/* True if the cursor is on the match of the last search. Only the first call after a search can be. */
+bool search_take_match(struct model *m);
 
 /* Begins or ends the job that counts the matches. Returns true if it ran. */
 bool search_count_tick(struct model *m, bool wait);

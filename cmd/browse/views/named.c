@@ -75,6 +75,17 @@ static bool named_topic(const struct kmeta_fields *fields, bool with_partition,
 	return wish->path != NULL;
 }
 
+void named_topic_at_cursor(struct model *m, struct wish *wish)
+{
+	struct kmeta_fields fields = { 0 };
+	struct kmeta_finding ignored; /* the log shows why a line cannot be decoded */
+	struct line line;
+
+	if (cursor_line(m, &line) && rows_decode(&line, &fields, &ignored))
+		named_topic(&fields, false, m->index->timeline, m->flags, wish);
+	kmeta_fields_release(&fields);
+}
+
 /* ---- all of them ---- */
 
 /* Finds the entity of a record by its type. */

@@ -13,4 +13,7 @@ bool named_find(const struct kmeta_fields *fields, const struct kmeta_field *fie
                 struct kmeta_timeline *timeline, unsigned flags, struct wish *wish,
                 enum view_kind *view);
 
+/* Sets the path of a wish to the topic whose name or ID is in the record at the cursor, if there is one. */
+void named_topic_at_cursor(struct model *m, struct wish *wish);
+
 #endif

@@ -88,6 +88,14 @@ def test_a_row_leads_to_its_entity_and_its_last_change(three_topics):
     assert '\n offset 11 ' in screen(':8<Enter>PGl')
 
 
+@pytest.mark.parametrize(('keys', 'topic'), [
+    ('/third<Enter>T', 'third'), ('/third/1<Enter>T', 'third'), ('/TOPIC<Enter>nT', 'second'), ('/third<Enter>PqT', 'third'),
+    ('/third<Enter>TkqT', 'second'), ('/third<Enter>jT', 'first'), ('/third<Enter>sT', 'first'), (':12<Enter>T', 'first'),
+    ('/third<Enter>/no-such<Enter>T', 'first'), ('/retention<Enter>T', 'first')])
+def test_the_topics_open_once_on_the_match_of_a_search(three_topics, keys, topic):
+    assert f'> partitions topic={topic} ' in screen(f'{keys}<Enter>')
+
+
 def test_a_mark_keeps_its_record(three_topics):
     assert '7 differences between @9 and @16' in screen(':8<Enter>maGd')
 
