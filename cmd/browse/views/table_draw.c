@@ -9,6 +9,7 @@
 #include "../term/pane.h"
 #include "core/base/buffer.h"
 #include "core/base/quote.h"
+#include "core/record/acl.h"
 #include "table_view.h"
 
 enum { HEAD_LINE = 1, TABLE_HEAD = 2 };
@@ -34,12 +35,20 @@ struct cells {
 
 /* ---- cells ---- */
 
-/* Returns the colour of a cell that shows a problem, or 0. */
-static unsigned wrong_of(const struct column *column, const struct table_value *value)
+static bool is_denying_cell(const struct column *column, const struct table_value *value)
+{
+	return !strcmp(column->name, "permission") && value->kind == VALUE_NUMBER &&
+	       (int)value->number == ACL_DENY;
+}
+
+/* Problems and denials have a colour. Plain red would be fainter than "allow" in xterm's palette. */
+static unsigned style_of_cell(const struct column *column, const struct table_value *value)
 {
 	const bool some =
 		(value->kind == VALUE_NUMBER || value->kind == VALUE_LIST) && value->number > 0;
 
+	if (is_denying_cell(column, value))
+		return STYLE_BOLD | (unsigned)RED;
 	if (column->flags & COLUMN_WRONG_SOME && some)
 		return column->color;
 	if (column->flags & COLUMN_WRONG_NONE && value->kind == VALUE_NUMBER && value->number < 0)
@@ -60,7 +69,7 @@ static void make_row(struct table_state *v, struct cells *cells, size_t number,
 		cell->start = cells->text.size;
 		table_joined_cell(row, column, &value, &cells->text);
 		cell->size = cells->text.size - cell->start;
-		cell->style = wrong_of(column, &value);
+		cell->style = style_of_cell(column, &value);
 		if (cells->text.failed)
 			return;
 		cell->width = grid_text_width(buffer_slice(&cells->text, cell->start, cell->size));

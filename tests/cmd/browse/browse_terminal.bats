@@ -214,6 +214,13 @@ row_of() {
 	captured -e -N | grep -E -e "$1"
 }
 
+@test "deny is bold and red among the ACLs, and allow is plain" {
+	start 100 24 "$(within xterm --theme=dark --command=A "$node@290")"
+	sees ' deny '
+	row_of 'deny' | grep -qE $'\e\\[1m\e\\[31mdeny|\e\\[1;31mdeny'
+	row_of ' allow ' | grep -qv $'\e\\[31m'
+}
+
 @test "the cursor is also visible in the part without the focus" {
 	long_test
 	for place in 'xterm-256color dark 48;5;237' 'xterm-256color light 48;5;254' 'xterm light 4' 'xterm none 4' 'vt100 dark 4'; do
