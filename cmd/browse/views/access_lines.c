@@ -146,6 +146,14 @@ static bool close_access_lines(struct access_lines *a)
 	return has_room;
 }
 
+/* Without an authorizer, nothing is denied. */
+static const char *note_on_unlisted(const struct access *access)
+{
+	return access->of_brokers.is_off || access->of_controllers.is_off
+	               ? "no ACL allows an operation that is not listed"
+	               : "operations that are not listed are denied";
+}
+
 enum kmeta_status access_lines_add(struct content *content, const struct kmeta_image *image,
                                    const char *topic, struct job *job, struct kmeta_finding *why)
 {
@@ -158,7 +166,7 @@ enum kmeta_status access_lines_add(struct content *content, const struct kmeta_i
 		access.longest_named = LONG_PRINCIPAL;
 		if (access_assumption(&access))
 			content_line(content, 0, "", "%s", access_assumption(&access));
-		content_line(content, 0, "", "no ACL allows an operation that is not listed");
+		content_line(content, 0, "", "%s", note_on_unlisted(&access));
 		access_rows(&access, resource, (struct row_taker){ measure_principal, &lines });
 		access_rows(&access, resource, (struct row_taker){ take_access_row, &lines });
 		end_principal(&lines);

@@ -84,6 +84,16 @@ static void go_to_access_line(struct outline *o, size_t number)
 		o->cursor = i;
 }
 
+/* The notes above the principals have no key, and Enter does nothing there. */
+static void go_to_first_principal(struct outline *o)
+{
+	for (size_t i = 0; i < o->content.count; i++)
+		if (o->content.lines[i].key_size) {
+			o->cursor = i;
+			return;
+		}
+}
+
 /* Folds or unfolds the principal of a line in "all". The cursor goes there. */
 static void set_open(struct effect_state *e, size_t number, bool is_open)
 {
@@ -133,6 +143,7 @@ static void effect_done(void *context)
 {
 	struct effect_state *e = context;
 	const struct task *task = &e->screen->model->task;
+	const bool is_first = !e->all.count;
 
 	if (task->failed)
 		content_line(&e->made, 0, "", "unknown: %s", task->why.message);
@@ -145,6 +156,8 @@ static void effect_done(void *context)
 	e->all = e->made;
 	e->made = (struct content){ 0 };
 	show_lines(e);
+	if (is_first)
+		go_to_first_principal(&e->outline);
 }
 
 static void effect_follow(struct screen *s)

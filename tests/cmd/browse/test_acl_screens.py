@@ -101,14 +101,29 @@ FOLDED = ['+ User:legacy-order-importer-batch  allow: describe  deny: write',
 def test_access_has_one_line_for_each_principal():
     assert view(ACCESS) == ['  no --config=FILE specified; assuming StandardAuthorizer, no super.users, and',
                             '    allow.everyone.if.no.acl.found=false',
-                            '  no ACL allows an operation that is not listed', *FOLDED]
+                            '  operations that are not listed are denied', *FOLDED]
+
+
+def test_without_an_authorizer_nothing_is_called_denied():
+    Path('server.properties').write_text('process.roles=broker,controller\nnode.id=1\n')
+    text = kmeta('browse', '--print', '--config=server.properties', f'--command=G{ACCESS}', 'node').stdout
+    assert 'so everything is allowed' in text and '\n  no ACL allows an operation that is not listed\n' in text
+
+
+@pytest.mark.parametrize(('keys', 'line'), [('', IMPORTER), ('J', IMPORTER), ('jJ', 'User:shop'), ('gJ', 'no --config'),
+                                            (f'G{ACCESS}', IMPORTER)])
+def test_only_opening_moves_the_cursor_to_the_first_principal(keys, line):
+    segment, = Path('node').glob('*/*.log')
+    segment.write_bytes(segment.read_bytes() + batch([made.fence(1)], offset=2 + len(ACLS)))
+    assert FOLDED[0] in view(f'g{ACCESS}{keys}vYline<Enter>')
+    assert Path('line').read_text().startswith(line)
 
 
 def test_enter_unfolds_the_deciding_acls_and_folds_them_again():
-    assert view(f'{ACCESS}jj<Enter>', '120x40')[2:6] == [
+    assert view(f'{ACCESS}<Enter>', '120x40')[2:6] == [
         '-' + FOLDED[0][1:], f'    write             deny {IMPORTER} write on prefix orders.',
         f'    describe          allow {IMPORTER} write on orders.eu', FOLDED[1]]
-    assert view(f'{ACCESS}jj<Enter><Enter>')[3:] == view(f'{ACCESS}jj<Enter>jj<Enter>')[3:] == FOLDED
+    assert view(f'{ACCESS}<Enter><Enter>')[3:] == view(f'{ACCESS}<Enter>jj<Enter>')[3:] == FOLDED
 
 
 @pytest.mark.parametrize(('keys', 'signs'), [('/on prefix<Enter>', '-++'), ('/on prefix<Enter>n', '-+-'),
@@ -121,7 +136,7 @@ def test_all_decisions_are_groups_and_a_long_principal_is_named_once():
     cluster, create, long_name = 4, 5, 'User:CN=order-enrichment.apps.example.com,O=Example'
     write_acls([(TOPIC, 'orders.eu', LITERAL, long_name, '192.0.2.17', READ, ALLOW),
                 (cluster, 'kafka-cluster', LITERAL, long_name, '*', create, ALLOW)])
-    lines = view(f'{ACCESS}jj<Enter>', '160x40')[2:]
+    lines = view(f'{ACCESS}<Enter>', '160x40')[2:]
     assert lines[0] == f'- {long_name}  allow-indirectly: create  depends-on-host: read, describe'
     assert lines[1] == '    read              allow read on orders.eu from 192.0.2.17'
     assert lines[4:] == ['  User:*  nothing is allowed']
