@@ -367,6 +367,24 @@ said_by() {
 	[ "$(cat told)" = FRX ]
 }
 
+@test "BusyBox is recognized by a hard link, and by a symbolic one outside PATH, but not by its mere presence" {
+	pager 'cat >paged'
+	tar -xf "$TESTDATA"/names/production-names-*.tar.xz
+	cp bin/less bin/busybox
+	on_terminal 80 5 'kmeta topics node-9990'
+	grep -q '…' paged
+	on_terminal 79 0 'kmeta topics --no-pager node-9990'
+	sed 's/…/>/g; s/↑/^/g' <<<"$output" >ascii
+	ln -f bin/busybox bin/less
+	on_terminal 80 5 'kmeta topics node-9990'
+	diff ascii paged
+	mv bin/busybox .
+	ln -sf ../busybox bin/less
+	rm paged
+	on_terminal 80 5 'kmeta topics node-9990'
+	diff ascii paged
+}
+
 @test "the output is printed if the shell cannot start the pager, but not if the pager fails later" {
 	unwrapped 'kmeta-dump --no-fold --limit=30 "$log"' >whole
 	touch not-executable
