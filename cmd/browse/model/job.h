@@ -42,7 +42,10 @@ bool job_start(struct job *job, const char *what, job_work *work, void *context,
  */
 bool job_wait(struct job *job, int milliseconds);
 
-/* For work that no key waits for: lets other threads go first. Linux has a priority for each. */
+/*
+ * Lets other threads go first; Linux has a priority for each. Only for work that shares no lock and no
+ * result with a view: beside busy processes it hardly advances, and a user cannot raise it again.
+ */
 void job_give_way(void);
 
 /* A kmeta_progress for a job. */

@@ -355,8 +355,6 @@ static void count_work(struct job *job, void *context)
 	struct passing passing = { .pages = own->pages, .index = m->index };
 	struct kmeta_stretch page;
 
-	if (m->gives_way)
-		job_give_way();
 	for (size_t n = 0;
 	     !job_should_stop(job) && kmeta_timeline_stretch(m->index->timeline, n, &page); n++) {
 		int32_t count = 0;

@@ -76,3 +76,22 @@ start_blocked() {
 	rm blocks
 	sees 'by type'
 }
+
+@test "in a large log, the verdict lowers its priority, but the counts of the header and of matches do not" {
+	long_test
+	! is_sanitized || skip "nothing can be preloaded"
+	cc -D_GNU_SOURCE -shared -fPIC -o note_priority.so "$scripts/note_priority.c"
+	python3 - <<-'END'
+		from kit.batches import batch, moved, split
+		from kit.made import config, feature
+		large = list(split(batch([config(4, '', 'metric.reporters', 'x' * 30000)] * 2)))
+		with open('00000000000000000000.log', 'wb') as out:
+		    out.write(batch([feature('metadata.version', 20)]))
+		    out.writelines(moved(large, at) for at in range(1, 2400, 2))
+	END
+	start 100 30 "$(within "xterm-256color LD_PRELOAD=$PWD/note_priority.so" 00000000000000000000.log)"
+	sees '^ clean  0 topics'
+	send '/metric.reporters<Enter>'
+	sees ' match 1 of 2400 '
+	[ "$(cat lowered)" = x ]
+}
