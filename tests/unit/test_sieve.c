@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * test_sieve.c: the stretches that the browser skips in a search have no match. Searches the bytes
+ * test_sieve.c: the records that the browser skips in a search or filter have no match. Searches the bytes
  * for words from the printed lines of testdata. CORPUS names more logs.
  */
 #include <ctype.h>
@@ -43,7 +43,7 @@ static void take_part(struct kmeta_bytes line, bool caseless, char *word)
 static size_t made, refused;
 
 static void expect_held(struct kmeta_timeline *timeline, struct kmeta_bytes line,
-                        struct kmeta_bytes bytes, const char *where)
+                        const struct kmeta_record *record, const char *where)
 {
 	const bool caseless = next_random() % 2;
 	struct sieve sieve;
@@ -55,8 +55,8 @@ static void expect_held(struct kmeta_timeline *timeline, struct kmeta_bytes line
 	if (!sieve_make(&sieve, word, caseless, timeline))
 		return;
 	made++;
-	cr_expect(sieve_may_hold(&sieve, bytes), "%s: '%s' of %.*s", where, word, (int)line.size,
-	          (const char *)line.data);
+	cr_expect(sieve_may_hold_record(&sieve, record), "%s: '%s' of %.*s", where, word,
+	          (int)line.size, (const char *)line.data);
 	refused += !sieve_may_hold(&sieve, (struct kmeta_bytes){ (const uint8_t *)word, 4 });
 }
 
@@ -82,7 +82,7 @@ static void look_at_page(const struct kmeta_page *page, struct kmeta_timeline *t
 		out.size = 0;
 		kmeta_text(&out, text, &line, next_random() % 2 ? (unsigned)KMETA_SHOW_SECRETS : 0);
 		kmeta_timeline_unlock_topics(timeline);
-		expect_held(timeline, kmeta_buffer_bytes(&out), line.batch->records, path);
+		expect_held(timeline, kmeta_buffer_bytes(&out), line.record, path);
 	}
 	kmeta_fields_release(&fields);
 	kmeta_buffer_release(&out);
@@ -158,15 +158,16 @@ Test(sieve, odd_strings, .timeout = 60)
 	struct kmeta_pages *pages;
 	struct kmeta_timeline *timeline = open_timeline(&pages);
 	struct kmeta_buffer out = { 0 };
-	uint8_t bytes[64];
+	uint8_t bytes[1 + 64] = { 0 };
 
 	made = 0;
 	for (int i = 0; i < 20000; i++) {
-		const struct kmeta_bytes text = { bytes, make_string(bytes) };
+		const struct kmeta_bytes text = { bytes + 1, make_string(bytes + 1) };
 
 		out.size = 0;
 		text_string(&out, text);
-		expect_held(timeline, kmeta_buffer_bytes(&out), text, "string");
+		expect_held(timeline, kmeta_buffer_bytes(&out),
+		            &(struct kmeta_record){ .value = text }, "string");
 	}
 	cr_expect(made > 1500, "%zu", made);
 	kmeta_buffer_release(&out);
@@ -189,6 +190,53 @@ Test(sieve, folded_letters, .timeout = 10)
 	cr_expect(!sieve_may_hold(&sieve, BYTES("\xc5\xbfy-\xe2\x84\xaaite\xc5\xbf.")));
 	cr_assert(sieve_make(&sieve, "sky-Kites", false, timeline));
 	cr_expect(!sieve_may_hold(&sieve, BYTES("sky-kites")));
+	kmeta_timeline_close(timeline);
+	kmeta_pages_close(pages);
+}
+
+/* ---- names that share a word ---- */
+
+Test(sieve, shared_words, .timeout = 10)
+{
+	static const struct {
+		const char *expression;
+		size_t topics;
+	} rows[] = { { "after-change-1/0", 1 }, { "after-change.1", 1 }, { "x after-change-1", 1 },
+		     { "after-change.x", 0 },   { "xx.er-change-1", 0 }, { "af.er-change-1", 1 } };
+	struct kmeta_pages *pages;
+	struct kmeta_timeline *timeline = open_timeline(&pages);
+	struct kmeta_finding why;
+	struct sieve sieve;
+
+	cr_assert_eq(kmeta_timeline_scan(timeline, NULL, NULL, &why), KMETA_OK);
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		cr_assert(sieve_make(&sieve, rows[i].expression, true, timeline), "%s",
+		          rows[i].expression);
+		cr_expect_eq(sieve.ids_count, rows[i].topics, "%s: %zu", rows[i].expression,
+		             sieve.ids_count);
+	}
+	/* Outside ASCII, a byte of the expression is not one of the name. */
+	cr_assert(sieve_make(&sieve, "\xc5\xbf.er-change-1", true, timeline));
+	cr_expect_eq(sieve.ids_count, 1);
+	kmeta_timeline_close(timeline);
+	kmeta_pages_close(pages);
+}
+
+Test(sieve, keys_and_headers, .timeout = 10)
+{
+	static const uint8_t bytes[] = "\x0c"
+				       "orders";
+	const struct kmeta_bytes value = { bytes + 1, 6 };
+	struct kmeta_pages *pages;
+	struct kmeta_timeline *timeline = open_timeline(&pages);
+	struct sieve sieve;
+
+	cr_assert(sieve_make(&sieve, "payments", true, timeline));
+	cr_expect(!sieve_may_hold_record(&sieve, &(struct kmeta_record){ .value = value }));
+	cr_expect(sieve_may_hold_record(&sieve,
+	                                &((struct kmeta_record){ .value = value, .key = value })));
+	cr_expect(sieve_may_hold_record(
+		&sieve, &((struct kmeta_record){ .value = value, .header_count = 1 })));
 	kmeta_timeline_close(timeline);
 	kmeta_pages_close(pages);
 }

@@ -81,6 +81,11 @@ bool passing_may_match(struct passing *p, const char *expression, bool caseless,
 	return !have_sieve(p, expression, caseless) || may_match(p, stretch);
 }
 
+const struct sieve *passing_sieve(const struct passing *p, const struct kmeta_stretch *stretch)
+{
+	return p->has_sieve && !(stretch->flags & KMETA_STRETCH_DAMAGE) ? &p->sieve : NULL;
+}
+
 bool passing_find(struct passing *p, const char *expression, bool caseless, bool back,
                   struct kmeta_place place, struct kmeta_place start, struct job *job,
                   size_t *number)

@@ -31,6 +31,9 @@ bool passing_find(struct passing *p, const char *expression, bool caseless, bool
 bool passing_may_match(struct passing *p, const char *expression, bool caseless,
                        const struct kmeta_stretch *stretch);
 
+/* Returns the sieve for the single records of a stretch, after passing_may_match(). NULL: none. */
+const struct sieve *passing_sieve(const struct passing *p, const struct kmeta_stretch *stretch);
+
 void passing_release(struct passing *p);
 
 #endif

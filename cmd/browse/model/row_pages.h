@@ -42,7 +42,8 @@ struct rows {
 			struct pattern *pattern;
 		} * at;
 		size_t count, capacity;
-	} words; /* the expressions of terms */
+	} words;                   /* the expressions of terms */
+	const struct sieve *sieve; /* of the filter's word; borrowed, or NULL */
 	struct kept kept;
 	struct slot slots[SLOTS];
 	bool is_for_screen;

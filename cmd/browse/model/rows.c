@@ -91,6 +91,11 @@ void rows_serve_screen(struct rows *rows)
 	rows->is_for_screen = true;
 }
 
+void rows_lend_sieve(struct rows *rows, const struct sieve *sieve)
+{
+	rows->sieve = sieve;
+}
+
 static void new_printer(struct rows *rows)
 {
 	kmeta_printer_free(rows->printer);
@@ -578,5 +583,8 @@ int32_t rows_count(struct rows *rows, const struct kmeta_stretch *page, line_tes
 
 	for (size_t i = 0; slot && i < slot->count; i++)
 		count += !test || (give(rows, slot, i, &line) == ROW_FOUND && test(context, &line));
+	/* A job counts each page once, so the next page can have its memory. */
+	if (slot && !rows->is_for_screen)
+		slot->used = false;
 	return count;
 }

@@ -12,6 +12,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/print/scalar.h"
 
 enum {
@@ -60,6 +61,7 @@ static bool sieve_take_word(struct sieve *s, const char *expression)
 		if (size > s->size && sieve_is_telling(at, size)) {
 			best = at;
 			s->size = size;
+			s->word_from = (size_t)(at - expression);
 		}
 		at += size ? size : 1;
 	}
@@ -207,26 +209,58 @@ static bool word_is_at(const struct sieve *s, const uint8_t *bytes, size_t from,
 	return true;
 }
 
-/* True if a name may contain the word when printed, which may differ from its bytes. */
-static bool name_may_hold(const struct sieve *s, struct kmeta_bytes name)
+/* True if each byte of a name is printed as it is, and each byte of an expression matches one of them. */
+static bool can_overlap(struct kmeta_bytes expression, struct kmeta_bytes name)
+{
+	for (size_t i = 0; i < expression.size; i++)
+		if (expression.data[i] >= 0x80)
+			return false;
+	for (size_t i = 0; i < name.size; i++)
+		if (!is_word_character((char)name.data[i]) && name.data[i] != '.')
+			return false;
+	return true;
+}
+
+/* Lays the expression over a name that has the word at this place, and compares where they overlap. */
+static bool overlap_fits(const struct sieve *s, struct kmeta_bytes expression,
+                         struct kmeta_bytes name, size_t at)
+{
+	const size_t before = at < s->word_from ? at : s->word_from;
+
+	for (size_t i = at - before, j = s->word_from - before;
+	     i < name.size && j < expression.size; i++, j++) {
+		const uint8_t have = name.data[i], wanted = expression.data[j];
+
+		if (wanted != '.' && have != wanted &&
+		    !(s->caseless && tolower(have) == tolower(wanted)))
+			return false;
+	}
+	return true;
+}
+
+/* True if a match may have its word in this name when printed, which may differ from its bytes. */
+static bool name_may_hold(const struct sieve *s, struct kmeta_bytes expression,
+                          struct kmeta_bytes name)
 {
 	for (size_t i = 0; i < name.size; i++)
 		if (name.data[i] <= ' ' || name.data[i] >= 0x7f || name.data[i] == '\\')
 			return true;
 	for (size_t i = 0; i + s->size <= name.size; i++)
-		if (word_is_at(s, name.data + i, 0, s->size))
+		if (word_is_at(s, name.data + i, 0, s->size) &&
+		    (overlap_fits(s, expression, name, i) || !can_overlap(expression, name)))
 			return true;
 	return false;
 }
 
 /* Returns false if there are too many such topics for the sieve to be useful. */
-static bool take_topics(struct sieve *s, const struct kmeta_topics *topics)
+static bool take_topics(struct sieve *s, struct kmeta_bytes expression,
+                        const struct kmeta_topics *topics)
 {
 	struct kmeta_bytes id, name;
 	size_t at = 0;
 
 	while (kmeta_topics_next(topics, &at, &id, &name)) {
-		if (!name_may_hold(s, name))
+		if (!name_may_hold(s, expression, name))
 			continue;
 		if (s->ids_count == SIEVE_IDS)
 			return false;
@@ -252,7 +286,7 @@ bool sieve_make(struct sieve *sieve, const char *expression, bool caseless,
 	allow_ids(sieve);
 	allow_folded(sieve);
 	allow_bytes(sieve, LANE_REMOVED_ACL, removed_acl);
-	good = take_topics(sieve, kmeta_timeline_lock_topics(timeline));
+	good = take_topics(sieve, bytes_of(expression), kmeta_timeline_lock_topics(timeline));
 	kmeta_timeline_unlock_topics(timeline);
 	return good;
 }
@@ -427,4 +461,13 @@ bool sieve_may_hold(const struct sieve *s, struct kmeta_bytes bytes)
 		from = end;
 	}
 	return false;
+}
+
+/* The lane of removed ACLs begins with the byte before the value, which is its size. */
+bool sieve_may_hold_record(const struct sieve *s, const struct kmeta_record *record)
+{
+	const struct kmeta_bytes value = record->value;
+
+	return record->key.data || record->header_count || !value.data ||
+	       sieve_may_hold(s, (struct kmeta_bytes){ value.data - 1, value.size + 1 });
 }
