@@ -111,8 +111,9 @@ void content_cut(const struct content *content, struct outline_line *line, size_
 	const struct kmeta_bytes text = content_text_of(content, line);
 	struct kmeta_bytes rest;
 
-	if (!from || from > text.size)
+	if (!from)
 		return;
+	from = MIN(from, text.size);
 	rest = (struct kmeta_bytes){ text.data + from, text.size - from };
 	while (characters-- && rest.size)
 		columns_next_character(&rest);

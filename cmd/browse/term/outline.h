@@ -55,7 +55,7 @@ void content_wrap(struct content *content);
 
 /*
  * Lets a finished line wrap until it shows so many characters from the byte "from" of its text on, and
- * cuts it at the end of that row. If "from" is 0, the line stays as it is.
+ * cuts it at the end of that row. If "from" is 0, the line stays as it is; beyond its end, all of it wraps.
  */
 void content_cut(const struct content *content, struct outline_line *line, size_t from,
                  size_t characters);

@@ -33,7 +33,8 @@ enum { SHOWN_OF_VALUE = 48 };
 
 /*
  * Returns where the value begins in kmeta_change_text() of a config, without colours, or 0 for other
- * entities. It skips an old value that is short, so that a cut does not hide the new one.
+ * entities. It skips an old value that is short, so that a cut does not hide the new one. If
+ * both values are to be shown whole, it returns UINT32_MAX, which is beyond the end of the text.
  */
 size_t change_value_at(const struct kmeta_change *change, size_t path_size);
 

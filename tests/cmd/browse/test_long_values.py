@@ -73,6 +73,19 @@ def test_a_short_old_value_does_not_hide_the_new_one():
     assert f'{replicas(11)}->{replicas(10, 5)}' in view('GSoz', '60x24')
 
 
+CHANGES = {'record in the state': ':3<Enter>sz', 'history': 'GSoz', 'diff': ':2<Enter>maGdzj<Enter>j'}
+
+
+@needs_browse
+@pytest.mark.parametrize(('name', 'size', 'is_whole'), [('cleanup.policy', 300, True), ('cleanup.policy', 301, False),
+                                                        (THROTTLE, 300, False)])
+@pytest.mark.parametrize('place', CHANGES)
+def test_a_change_of_up_to_600_bytes_shows_both_values(place, name, size, is_whole):
+    old, new = 'a' * 300, 'b' * size
+    write_configs(old, new, name=name)
+    assert re.search(f'value{old}->{new}(?!…)' if is_whole else r'valuea{47,130}…', view(CHANGES[place]))
+
+
 @needs_browse
 @pytest.mark.parametrize('keys', ['GT', 'GTa', 'GTc'])
 def test_the_log_stands_above_a_table_from_27_lines_on(keys):
