@@ -19,6 +19,17 @@ rows() {
 	screen table-wide ':@901<Enter>:partitions<Enter>' 250x40
 }
 
+@test "a table after :OFFSET is the one at the end of that batch" {
+	for table in topics partitions brokers; do
+		press ":@985<Enter>:$table<Enter>"
+		grep -v '^ offset ' <<<"$output" >wanted
+		press ":900<Enter>:$table<Enter>"
+		shows "^── $table ─ @985, "
+		shows '^ offset 900 '
+		grep -v '^ offset ' <<<"$output" | diff wanted -
+	done
+}
+
 @test "a table has every entity that kmeta-image has" {
 	long_test
 	for offset in 20 640 900 1173; do
@@ -42,12 +53,12 @@ rows() {
 }
 
 @test "the headline has the counts of kmeta-image" {
-	press ':@901<Enter>:partitions<Enter>' 120x24
+	press ':900<Enter>:partitions<Enter>' 120x24
 	for what in leaderless under-replicated; do
-		count=$("$KMETA_BIN/kmeta-image" "--$what" "$node@901" | grep -c '^topics/')
+		count=$("$KMETA_BIN/kmeta-image" "--$what" "$node@985" | grep -c '^topics/')
 		shows "^topics .*  $what $count  "
 	done
-	count=$("$KMETA_BIN/kmeta-image" -o json "$node@901" | jq '[.topics[].partitions | length] | add')
+	count=$("$KMETA_BIN/kmeta-image" -o json "$node@985" | jq '[.topics[].partitions | length] | add')
 	shows "^topics 43  partitions $count  "
 }
 
@@ -62,12 +73,12 @@ rows() {
 
 # chosen TERMS: prints how many partitions match at offset 900
 chosen() {
-	press ":@901<Enter>:partitions $1<Enter>" 200x24
+	press ":900<Enter>:partitions $1<Enter>" 200x24
 	sed -nE 's/^([0-9]+) of 142 rows .*/\1/p' <<<"$output"
 }
 
 @test "terms choose rows" {
-	"$KMETA_BIN/kmeta-image" -o json "$node@901" |
+	"$KMETA_BIN/kmeta-image" -o json "$node@985" |
 		jq -r '.topics | to_entries[] | .key as $t | .value.partitions[] |
 			[$t, .partitionId, .leader, (.isr | length), (.replicas | length), (.replicas | index(12) != null)] | @tsv' >all
 	[ "$(wc -l <all)" -eq 142 ]
@@ -90,11 +101,11 @@ chosen() {
 	[ "$(chosen topic!~bulk)" = "$(grep -vc ulk all)" ]
 	[ "$(chosen bulk)" = "$(grep -c ulk all)" ]
 	[ "$(chosen 'topic~bulk partition=0 isr<lt>replicas')" = "$(awk '/^bulk/ && $2 == 0 && $4 < $5' all | wc -l)" ]
-	press ':@901<Enter>:partitions topic=no-such<Enter>'
+	press ':900<Enter>:partitions topic=no-such<Enter>'
 	shows '^0 of 142 rows '
 	shows '^no rows match the filter$'
 	# Empty input shows all rows again.
-	press ':@901<Enter>:partitions leader=none<Enter>&<Enter>'
+	press ':900<Enter>:partitions leader=none<Enter>&<Enter>'
 	shows '^topics 43 '
 	shows '^── partitions ─'
 }
@@ -120,19 +131,19 @@ chosen() {
 }
 
 @test "an impossible term is reported, and changes nothing" {
-	press ':@901<Enter>:topics<Enter>&leader=3<Enter>' 140x24
+	press ':900<Enter>:topics<Enter>&leader=3<Enter>' 140x24
 	shows "^unknown column 'leader'; expected topic, partitions, rf, "
 	shows '^── topics ─'
-	press ':@901<Enter>:topics<Enter>&rf<lt>many<Enter>'
+	press ':900<Enter>:topics<Enter>&rf<lt>many<Enter>'
 	answers "invalid operand 'many' for rf: expected a number or a column"
-	press ':@901<Enter>:partitions leader=<Enter>'
+	press ':900<Enter>:partitions leader=<Enter>'
 	answers 'leader needs a value'
-	press ':@901<Enter>:topics<Enter>&rf==2<Enter>'
+	press ':900<Enter>:topics<Enter>&rf==2<Enter>'
 	answers "invalid term 'rf==2': use a single ="
-	press ':@901<Enter>:topics nothing=1<Enter>' 140x24
+	press ':900<Enter>:topics nothing=1<Enter>' 140x24
 	shows '^── topics ─'
 	shows "^unknown column 'nothing'; expected topic, partitions, rf, "
-	press ':@901<Enter>:topics<Enter>+nothing<Enter>' 140x24
+	press ':900<Enter>:topics<Enter>+nothing<Enter>' 140x24
 	shows "^unknown column 'nothing'; expected topic, partitions, rf, "
 }
 
@@ -143,64 +154,64 @@ column() {
 
 @test "sorting by numbers, lists and text, in both directions; equal rows keep their order" {
 	long_test
-	press ':@901<Enter>:partitions<Enter><Right><lt>z' 200x160
+	press ':900<Enter>:partitions<Enter><Right><lt>z' 200x160
 	column 2 | sort -n -c
 	[ "$(column 2 | sort -u | wc -l)" -gt 3 ]
 	# Rows with the same number are sorted by name.
 	[ "$(column 1 | head -n 5)" = "$(column 1 | head -n 5 | sort)" ]
-	press ':@901<Enter>:partitions<Enter><Right>>z' 200x160
+	press ':900<Enter>:partitions<Enter><Right>>z' 200x160
 	column 2 | sort -rn -c
-	press ':@901<Enter>:partitions<Enter><Right><lt>rz' 200x160
+	press ':900<Enter>:partitions<Enter><Right><lt>rz' 200x160
 	column 2 | sort -rn -c
 	# Sorted by leader, and then by partition.
-	press ':@901<Enter>:partitions<Enter><Right><lt><Right><lt>z' 200x160
+	press ':900<Enter>:partitions<Enter><Right><lt><Right><lt>z' 200x160
 	column 3 | sed 's/none/-1/' | paste - <(column 2) | sort -c -k1,1n -k2,2n
 	# Lists are sorted by their length.
-	press ':@901<Enter>:partitions<Enter>3<Right>>z' 200x160
+	press ':900<Enter>:partitions<Enter>3<Right>>z' 200x160
 	column 4 | awk -F, '{ print $0 == "-" ? 0 : NF }' | sort -rn -c
-	press ':@901<Enter>:configs<Enter>2<Right><lt>z' 200x160
+	press ':900<Enter>:configs<Enter>2<Right><lt>z' 200x160
 	column 3 | LC_ALL=C sort -c
-	press ':@901<Enter>:configs<Enter>2<Right>>z' 200x160
+	press ':900<Enter>:configs<Enter>2<Right>>z' 200x160
 	column 3 | LC_ALL=C sort -r -c
 	# Without a chosen column, r reverses the order by name.
-	press ':@901<Enter>:topics<Enter>rz' 200x160
+	press ':900<Enter>:topics<Enter>rz' 200x160
 	column 1 | LC_ALL=C sort -r -c
 }
 
 @test "columns: hidden, and shown again as before" {
-	press ':@901<Enter>:topics<Enter><Right>HH' 140x24
+	press ':900<Enter>:topics<Enter><Right>HH' 140x24
 	shows '^topic  +leaderless '
-	press ':@901<Enter>:topics<Enter><Right>HH+rf<Enter>' 140x24
+	press ':900<Enter>:topics<Enter><Right>HH+rf<Enter>' 140x24
 	shows '^topic  +leaderless  rf  under'
-	press ':@901<Enter>:topics<Enter><Right>HH+<Enter>' 140x24
+	press ':900<Enter>:topics<Enter><Right>HH+<Enter>' 140x24
 	shows '^topic  +partitions  rf  leaderless '
-	press ':@901<Enter>:topics<Enter>20H' 140x24
-	press ":@901<Enter>:topics<Enter>$(printf 'H%.0s' {1..20})" 140x24
+	press ':900<Enter>:topics<Enter>20H' 140x24
+	press ":900<Enter>:topics<Enter>$(printf 'H%.0s' {1..20})" 140x24
 	answers 'cannot hide the only column'
-	press ':@901<Enter>:partitions<Enter>+rf<Enter>' 140x24
+	press ':900<Enter>:partitions<Enter>+rf<Enter>' 140x24
 	shows '^topic +rf  partition  leader '
 	# The column with the name stays when the others scroll.
-	press ':@901<Enter>:partitions<Enter>20<Right>'
+	press ':900<Enter>:partitions<Enter>20<Right>'
 	shows '^topic +partition +.*topic-id$'
-	press ':@901<Enter>:partitions<Enter>20<Right>20<Left>'
+	press ':900<Enter>:partitions<Enter>20<Right>20<Left>'
 	shows '^topic +partition +leader '
 }
 
 @test "search goes through the rows, past the end, and backwards" {
-	press ':@901<Enter>:partitions<Enter>/^orders<Enter>o'
+	press ':900<Enter>:partitions<Enter>/^orders<Enter>o'
 	shows 'history of topics/orders/0 ─'
-	press ':@901<Enter>:partitions<Enter>/^orders<Enter>nno'
+	press ':900<Enter>:partitions<Enter>/^orders<Enter>nno'
 	shows 'history of topics/orders/2 ─'
-	press ':@901<Enter>:partitions<Enter>/^orders<Enter>nnNo'
+	press ':900<Enter>:partitions<Enter>/^orders<Enter>nnNo'
 	shows 'history of topics/orders/1 ─'
-	press ':@901<Enter>:partitions<Enter>/__trans<Enter>n'
+	press ':900<Enter>:partitions<Enter>/__trans<Enter>n'
 	answers 'search wrapped'
-	press ':@901<Enter>:partitions<Enter>G/after-change-0<Enter>o'
+	press ':900<Enter>:partitions<Enter>G/after-change-0<Enter>o'
 	shows 'history of topics/after-change-0/0 ─'
-	press ':@901<Enter>:partitions<Enter>/no-such<Enter>'
+	press ':900<Enter>:partitions<Enter>/no-such<Enter>'
 	answers 'not found: no-such'
 	# The search covers only visible columns and filtered rows.
-	press ':@901<Enter>:partitions topic=orders<Enter>/bulk<Enter>'
+	press ':900<Enter>:partitions topic=orders<Enter>/bulk<Enter>'
 	answers 'not found: bulk'
 }
 
@@ -225,7 +236,7 @@ column() {
 }
 
 @test "jumps: to the leader, to partitions, to the last change, to the history, and back" {
-	local way='900' keys=':@901<Enter>:partitions<Enter>/^orders<Enter>'
+	local way='900' keys=':900<Enter>:partitions<Enter>/^orders<Enter>'
 	press "$keys" 100x24
 	shows '^── partitions ─'
 	leader=$(grep '^orders  *0 ' <<<"$output" | awk '{ print $3 }')
@@ -241,7 +252,7 @@ column() {
 	press "${keys}bp<Backspace><Backspace>o" 100x24
 	shows '^── partitions > history of topics/orders/0 ─'
 	press "${keys}l" 100x24
-	shows "^ offset $("$KMETA_BIN/kmeta-history" -o json "$node@901" orders/0 | jq .offset | tail -n 1)  "
+	shows "^ offset $("$KMETA_BIN/kmeta-history" -o json "$node@985" orders/0 | jq .offset | tail -n 1)  "
 	shows '^── partitions > record ─'
 	press "${keys}l<Backspace>" 100x24
 	shows '^ offset 900  '
@@ -259,11 +270,11 @@ column() {
 	shows "^  - $leader  "
 	press ':900<Enter>s/^topics<Enter><Enter>/^orders<Enter>p' 100x24
 	shows '^── state > partitions topic=orders ─'
-	press ':@901<Enter>:configs<Enter>b'
+	press ':900<Enter>:configs<Enter>b'
 	answers "select a partition to go to its leader"
-	press ':@901<Enter>:configs<Enter>p'
+	press ':900<Enter>:configs<Enter>p'
 	answers 'select a broker or topic to list its partitions'
-	press ':@901<Enter>:partitions leader=none<Enter>b'
+	press ':900<Enter>:partitions leader=none<Enter>b'
 	answers "$(column 1 | head -n 1 | sed 's/^/topics\//')/$(column 2 | head -n 1) has no leader"
 }
 
@@ -278,10 +289,10 @@ changes() {
 	"$KMETA_BIN/kmeta-history" -o json "$node" orders/0 | jq .offset >offsets
 	answers "$(wc -l <offsets) changes"
 	sed -n '/^── /,/^ offset /p' <<<"$output" | sed '1d;$d' | awk 'NF { print $1 }' | diff offsets -
-	press ':@901<Enter>:partitions<Enter>/^orders<Enter>og<Enter>'
+	press ':900<Enter>:partitions<Enter>/^orders<Enter>og<Enter>'
 	shows "^ offset $(head -n 1 offsets)  "
 	shows '^── partitions > history of topics/orders/0 > record ─'
-	press ':@901<Enter>:partitions<Enter>/^orders<Enter>og<Enter><Backspace><Backspace>'
+	press ':900<Enter>:partitions<Enter>/^orders<Enter>og<Enter><Backspace><Backspace>'
 	shows '^── partitions ─'
 	shows '^ offset 900  '
 	# This log does not have its first records.
@@ -300,11 +311,11 @@ changes() {
 }
 
 @test "secrets are hidden in tables, and shown on request" {
-	press ':@901<Enter>:tokens<Enter>' 200x24
+	press ':900<Enter>:tokens<Enter>' 200x24
 	shows '\[hidden\]'
-	press ':@901<Enter>:scram<Enter>+stored-key<Enter>' 200x24
+	press ':900<Enter>:scram<Enter>+stored-key<Enter>' 200x24
 	shows '\[hidden\]'
-	press ':@901<Enter>:scram<Enter>+stored-key<Enter>X' 200x24
+	press ':900<Enter>:scram<Enter>+stored-key<Enter>X' 200x24
 	shows_no '\[hidden\]'
 }
 
@@ -354,7 +365,7 @@ changes() {
 	cat "$directory"/*0-0000000000.checkpoint "$directory"/*.log >both
 	mkdir copies
 	export TMPDIR=$PWD/copies
-	for keys in 's' ':900<Enter>s' 'G:partitions<Enter>' ':@901<Enter>:brokers<Enter>o' 'E>>'; do
+	for keys in 's' ':900<Enter>s' 'G:partitions<Enter>' ':900<Enter>:brokers<Enter>o' 'E>>'; do
 		press "$keys" 100x30 "$directory"
 		wanted=$output
 		for file in - both; do
@@ -408,14 +419,14 @@ changes() {
 }
 
 @test "sorting moves to the first row, choosing rows keeps the entity" {
-	press ':@901<Enter>:partitions<Enter>/^orders<Enter><Right>>o' 100x24
+	press ':900<Enter>:partitions<Enter>/^orders<Enter><Right>>o' 100x24
 	shows 'history of topics/orders/8 ─'
-	press ':@901<Enter>:partitions<Enter>/^orders<Enter>nn&topic~o<Enter>o' 100x24
+	press ':900<Enter>:partitions<Enter>/^orders<Enter>nn&topic~o<Enter>o' 100x24
 	shows 'history of topics/orders/2 ─'
 }
 
 @test "[ and ] step through the changes of a row, and stay on it" {
-	local keys=':@901<Enter>:partitions<Enter>/^orders<Enter>' offset
+	local keys=':900<Enter>:partitions<Enter>/^orders<Enter>' offset
 	"$KMETA_BIN/kmeta-history" -o json "$node" orders/0 | jq .offset | sort -nu >offsets
 	offset=$(awk '$1 < 900' offsets | tail -n 1)
 	press "${keys}["

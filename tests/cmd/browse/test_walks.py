@@ -261,7 +261,18 @@ def joined_resource(acl):
     return name if acl['host'] == '*' else f'{name} from {acl["host"]}'
 
 
-def judge_view(log, now):
+def has_point(steps):
+    return any(s[:2] in (':@', 'Og') or re.match(r':\d\d:', s) for s in steps)
+
+
+def counted_end(log, steps, now):
+    """Inside a batch, the header counts the batch's end. Only a table tells whether a point still holds it inside."""
+    if now.view != 'state' or 'inside a batch' not in now.title:
+        return now.end
+    return look(log, (*steps, 'T')).end if has_point(steps) else log.batch_end(now.end - 1)
+
+
+def judge_view(log, steps, now):
     yield 'an unknown time is not shown as a date', not re.search(r'\b19(69|70)-', now.text), now.text
     if now.view in TABLES and now.end > 0 and len(now.body) > 1:
         rows = model_rows(log, now.view, now.end, now.terms)
@@ -278,8 +289,8 @@ def judge_view(log, now):
             f'{count} rows; the model has {len(rows)} {strange[:1] or ""}',
         )
     if now.view in ('state', *TABLES) and now.end > 0 and (topics := number(r'(\d+) topics?\b', now.header)) >= 0:
-        ends = {now.end, log.batch_end(now.end - 1)} if 'inside a batch' in now.title else {now.end}
-        yield 'the header counts the state shown', topics in {len(log.table('topics', end)) for end in ends}, now.header
+        counted = log.table('topics', counted_end(log, steps, now))
+        yield 'the header counts the state of the tables', topics == len(counted), now.header
     if now.view in ('state', *TABLES) and now.is_record and now.end - 1 in log.records:
         is_inside = log.batch_end(now.end - 1) > now.end
         yield 'a state inside a batch says so', ('inside a batch' in now.title) == is_inside, now.title
@@ -353,7 +364,7 @@ def judge_step(log, steps, was, now):
         cells = [int(r[column]) for r in now.rows if r.get(column, '').isdigit()]
         yield 'sorting', cells == sorted(cells, reverse=step[-2:] == '>>'), str(cells[:20])
     yield from judge_search(log, steps, was, now)
-    if now.view in ('state', *TABLES) and now.end > 0 and not any(s[:2] in (':@', 'Og') or re.match(r':\d\d:', s) for s in steps):
+    if now.view in ('state', *TABLES) and now.end > 0 and not has_point(steps):
         yield (
             'the state is the one after the cursor',
             now.end == (now.last + 1 if now.view == 'state' else log.batch_end(now.last)) or not now.is_record,
@@ -406,7 +417,7 @@ def judge(log, steps):
     was, now = look(log, steps[:-1]), look(log, steps)
     if not now.status:
         return [('browse prints a screen', False, now.text[:80])]
-    return [*judge_log(log, steps, now), *judge_view(log, now), *judge_step(log, steps, was, now)]
+    return [*judge_log(log, steps, now), *judge_view(log, steps, now), *judge_step(log, steps, was, now)]
 
 
 def invent_terms(lot, log, view):
