@@ -399,7 +399,8 @@ said_by() {
 }
 
 @test "a pager that cannot be started is reported, and the output is printed" {
-	on_terminal 999 10 'PAGER=no-such-pager kmeta-dump --no-fold --limit=30 "$log"'
+	# A denied directory in PATH, as su leaves one, would change the reason.
+	on_terminal 999 10 'PATH=$KMETA_BIN PAGER=no-such-pager kmeta-dump --no-fold --limit=30 "$log"'
 	[ "$status" -eq 0 ]
 	[ "${lines[0]}" = "kmeta-dump: cannot start the pager 'no-such-pager': No such file or directory" ]
 	unwrapped 'kmeta-dump --no-fold --limit=30 "$log"' >whole
