@@ -26,7 +26,7 @@ void *__libc_realloc(void *at, size_t size);
 /* The bytes of the file NO_MEMORY. The first one counts the failures. */
 static uint8_t *slots;
 static size_t slots_count;
-static atomic_bool has_failed;
+static atomic_bool is_over, stops_at_exit;
 
 __attribute__((constructor)) static void open_slots(void)
 {
@@ -44,8 +44,8 @@ __attribute__((constructor)) static void open_slots(void)
 	close(fd);
 }
 
-/* Only frames in the program count, since libraries lie elsewhere in each run. */
-static size_t slot_of(void *const *frames, int count)
+/* Only frames in the program count, since libraries lie elsewhere in each run. 0: there is none. */
+static size_t hash_of_callers(void *const *frames, int count)
 {
 	const uintptr_t program = getauxval(AT_PHDR);
 	size_t hash = 0;
@@ -53,18 +53,28 @@ static size_t slot_of(void *const *frames, int count)
 	for (int n = 0; n < count; n++)
 		if ((uintptr_t)frames[n] - program < PROGRAM_MOST)
 			hash = hash * 1000003 + (uintptr_t)frames[n] - program;
-	return 1 + hash % (slots_count - 1);
+	return hash;
+}
+
+/* The destructor that writes the counters of a build for coverage does not check its allocations. */
+static void stop_failing(void)
+{
+	is_over = true;
 }
 
 __attribute__((noinline)) static bool fails(void)
 {
 	void *frames[FRAMES];
-	size_t slot;
+	size_t hash, slot;
 
-	if (!slots || has_failed)
+	if (!slots || is_over)
 		return false;
-	slot = slot_of(frames, backtrace(frames, FRAMES));
-	if (slots[slot] || atomic_exchange(&has_failed, true))
+	hash = hash_of_callers(frames, backtrace(frames, FRAMES));
+	/* A handler runs before the destructors only if it is added after the program has started. */
+	if (hash && !atomic_exchange(&stops_at_exit, true) && atexit(stop_failing) != 0)
+		abort();
+	slot = 1 + hash % (slots_count - 1);
+	if (slots[slot] || atomic_exchange(&is_over, true))
 		return false;
 	slots[slot] = 1;
 	slots[0]++;
