@@ -18,6 +18,9 @@ static inline bool change_is_unproven(const struct kmeta_change *change)
 	return !change->after && change->before->fields->irregular & CHANGE_IS_UNPROVEN;
 }
 
+/* True for the name of a *.throttled.replicas config. */
+bool config_lists_throttled(struct kmeta_bytes name);
+
 /* True if the filter wants the entity before or after the change. */
 enum filter_answer change_judge(const struct kmeta_change *change,
                                 const struct kmeta_filter *filter, struct topic_names names);

@@ -39,14 +39,6 @@ static void count_throttled(struct kmeta_buffer *value)
 	buffer_format(value, "(%zu replicas)", count);
 }
 
-static bool is_throttle_list(const struct kmeta_entity *entity, struct kmeta_bytes name)
-{
-	static const char end[] = ".throttled.replicas";
-
-	return entity->kind == KMETA_CONFIG && name.size >= strlen(end) &&
-	       !memcmp(name.data + name.size - strlen(end), end, strlen(end));
-}
-
 /* Writes one side of a field to s->values, and appends its JSON to s->data. */
 static void describe_side(struct summary *s, size_t side, const struct kmeta_entity *entity,
                           const struct kmeta_field *field, struct kmeta_bytes name)
@@ -70,7 +62,7 @@ static void describe_side(struct summary *s, size_t side, const struct kmeta_ent
 		kmeta_field_json(&s->data, entity->fields, field, s->flags);
 	if (entity->kind == KMETA_FEATURE)
 		level_put_name(value, fields_bytes(entity->fields, "name"), field->value.integer);
-	else if (is_throttle_list(entity, name))
+	else if (entity->kind == KMETA_CONFIG && config_lists_throttled(name))
 		count_throttled(value);
 	else
 		form_add_unit(value, 0, name);

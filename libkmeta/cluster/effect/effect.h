@@ -151,7 +151,7 @@ struct applying {
 	unsigned types; /* of resources, as bits */
 	bool is_principal;
 	bool is_unknown; /* no topic or ACL has it, so it may be misspelled */
-	bool is_known; /* as !is_unknown, but an ACL whose own resource is unknown does not count */
+	bool is_known; /* neither this nor "is_unknown": only an ACL of unknown content may have it */
 	bool is_key;   /* it is the key or entity of a quota, to which nothing applies */
 	int part;      /* of a quota's entity */
 	int least_ranks[QUOTA_KINDS]; /* quotas of a lower rank never count */
