@@ -229,6 +229,13 @@ def test_neither_a_recreated_topic_nor_one_of_an_early_state_is_called_deleted()
     assert 'was deleted before' not in kmeta('history', 'aged', 'calm', statuses=(2,)).stderr
 
 
+def test_a_topic_whose_name_is_lost_in_a_hole_does_not_seem_alive():
+    write_logs({101: made.topic('brief', INSIDE), 130: made.remove_topic(INSIDE)})
+    spoil('aged', FAULTS['gap'], HOLE)
+    assert "topic 'brief' was deleted before the oldest snapshot" in kmeta('history', 'aged', 'brief', statuses=(2,)).stderr
+    assert 'was deleted before' not in kmeta('history', '--until=115', 'aged', 'brief').stderr
+
+
 def test_a_removal_is_unproven_unless_the_first_record_proves_the_value():
     quota = made.quota('[["user", "a"]]')
     write_logs({20: made.quota('[["user", "b"]]'), 101: made.config(2, 'kept', 'throttle', '1'), 102: made.config(2, 'kept', 'throttle', None),
