@@ -5,6 +5,8 @@ import shutil
 
 import pytest
 from desk import METADATA, NODE, QUORUM
+from kit import made
+from kit.batches import batch
 
 
 def test_filters_and_the_download(desk):
@@ -50,6 +52,18 @@ def test_two_dropped_snapshots(desk, tmp_path):
     desk.page.select_option('#other', '0.checkpoint')
     desk.page.select_option('#address', '1.checkpoint')
     assert desk.check(desk.shown()).command == 'kmeta diff 1.checkpoint 0.checkpoint --summary'
+
+
+def test_a_line_without_changes_says_so(desk, tmp_path):
+    topic = bytes([1]) * 16
+    values = [made.feature('metadata.version', 20), made.topic('orders', topic), made.partition(topic, 0, [1, 2], [1], 0),
+              made.config(2, 'orders', 'min.insync.replicas', '2')]
+    made.write_metadata(tmp_path / 'node', f'{0:020}.log', b''.join(batch([each], offset=at) for at, each in enumerate(values)))
+    desk.drop(tmp_path / 'node')
+    assert '1 is below min.insync.replicas' in desk.check(desk.view('Difference', '@3')).output
+    details = desk.page.locator('#output details', has_text='under-replicated')
+    details.locator('summary').click()
+    details.get_by_text('these partitions did not change').wait_for()
 
 
 def test_two_nodes(desk):
