@@ -5,6 +5,9 @@
 
 #include "diagnose/node/side_text.h"
 
+/* The steps that restore static voters after a recovery give the file this name. */
+#define FORMER_QUORUM_STATE "quorum-state.before"
+
 /* Numbers that the file lacks are -1. */
 struct quorum_state {
 	bool is_object;

@@ -232,26 +232,48 @@ static bool is_set_voter(struct kmeta_bytes ids, int32_t id)
 	return false;
 }
 
+/* The renamed file stays forever, so only its epoch shows that no election has followed. */
+static bool is_prepared_for_more_voters(const struct disk *disk)
+{
+	struct kmeta_finding ignored; /* then nothing shows that it is prepared */
+	struct quorum_state former = { 0 };
+	struct side_text text = { 0 };
+	const bool is_prepared = disk->metadata &&
+	                         side_text_read_in(&text, disk->metadata, FORMER_QUORUM_STATE,
+	                                           &ignored) == KMETA_OK &&
+	                         quorum_state_parse(&former, &text) && !*former.fault &&
+	                         former.epoch >= disk->info.last_epoch;
+
+	quorum_state_release(&former);
+	side_text_release(&text);
+	return is_prepared;
+}
+
 /*
  * Holds the settings against the disks, or else against those of the first node. The last step of a
- * recovery adds voters too, but gives each a copy of the log.
+ * recovery adds voters too, but gives each a copy of the log. The guard sees only one of these copies.
  */
 static bool has_other_voters(const struct quorum *q, size_t n)
 {
 	const struct kmeta_info_voters *known = q->recorded ? q->recorded : q->voters;
 	const struct kmeta_bytes ids = quorum_set_voters(q, n);
 	const size_t count = ids.size / sizeof(int32_t);
-	size_t kept = 0, with_log = 0;
+	size_t kept = 0, given = 0, with_log = 0;
 
 	if (q->is_dynamic || !known || !is_set_voter(ids, q->at[n]->node_id))
 		return false;
 	for (size_t v = 0; v < known->count; v++)
 		kept += is_set_voter(ids, known->at[v].id);
-	for (size_t k = 0; q->recorded && k < q->count; k++)
-		with_log += q->standings[k].is_node && is_set_voter(ids, q->at[k]->node_id) &&
-		            !q->at[k]->file_voters.count && quorum_newest_log(q) &&
+	for (size_t k = 0; k < q->count; k++) {
+		if (!q->standings[k].is_node || !is_set_voter(ids, q->at[k]->node_id))
+			continue;
+		given++;
+		with_log += q->recorded && !q->at[k]->file_voters.count && quorum_newest_log(q) &&
 		            !kmeta_info_compare(q->at[k], quorum_newest_log(q));
-	return kept < known->count || (kept < count && with_log < count);
+	}
+	return kept < known->count ||
+	       (kept < count &&
+	        with_log < (is_prepared_for_more_voters(q->disks.at[n]) ? given : count));
 }
 
 /* Each node believes its own log, and its configuration if that log names no voters. */

@@ -360,8 +360,8 @@ static void steps_add_static(struct planning *t)
 	              "set controller.quorum.voters %s, and rename the quorum-state file",
 	              keeps_static_setting(s) ? "to its previous value"
 	                                      : "to match the other nodes");
-	buffer_text(plan_command(t->p),
-	            "(cd \"$DIR\"/" METADATA_DIRECTORY " && mv quorum-state quorum-state.before)");
+	buffer_text(plan_command(t->p), "(cd \"$DIR\"/" METADATA_DIRECTORY
+	                                " && mv quorum-state " FORMER_QUORUM_STATE ")");
 	plan_add(t->p, DO_COPY_LOG, -1,
 	         "copy the last leader's " METADATA_DIRECTORY
 	         " to each of the other voters. On each one, set COPY to the copied directory "
