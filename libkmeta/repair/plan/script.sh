@@ -345,12 +345,17 @@ refuse_newer_log() {
 		"  This shows its epoch and offsets:" \
 		"    kmeta info -v \"\$DIR\""
 	[ "$age" = newer ] || return 0
+	command="LOSE_WRITES=yes sh $installer \"\${DIR:?}\""
+	# A recovery by hand has no install script.
+	[ -z "${ONLY_CHECKS-}" ] ||
+		command="cd \"\${DIR:?}\" && mkdir -p __cluster_metadata-$ASIDE && mv -n __cluster_metadata-0 __cluster_metadata-$ASIDE/"
 	ask_for_node "$DIR has a newer metadata log than the inputs
 A start could lose metadata changes, and records of partitions." "this node's log directories" \
 		"  If it was formatted again, also pass --log-of=INPUT for the cluster's own log.
 To give up the newer writes instead, set LOSE_WRITES=yes." \
-		"Copy this node's volumes, and move only its log aside. Its newer writes are lost:
-    cd \"\${DIR:?}\" && mkdir -p __cluster_metadata-$ASIDE && mv -n __cluster_metadata-0 __cluster_metadata-$ASIDE/"
+		"Copy this node's volumes, and run the command below. Its newer writes are lost.
+  Then keep the node stopped until the recovery's remaining steps start it:
+    $command"
 }
 
 say_uncompared() {
@@ -648,8 +653,7 @@ remind() {
 	case "$finished ${4:+$(finished_in "$4" 2>/dev/null)} " in *"$wanted"*) return ;; esac
 	[ "$order" != first ] || say_steps 'first: before you start any node, run this script on these nodes too' \
 		"  DIR is the node's log directory; for a new log, its metadata.log.dir or the first of log.dirs:"
-	case $0 in *[!A-Za-z0-9_./-]*) script=SCRIPT ;; *) script=$0 ;; esac
-	say_steps "    ${variables}sh $script \"\$DIR\"    # on node $2$(printf %s "$remark" | tr -d '\000-\037')"
+	say_steps "    ${variables}sh $installer \"\$DIR\"    # on node $2$(printf %s "$remark" | tr -d '\000-\037')"
 }
 
 # ---- the run: nothing changes unless every directory is right ----
@@ -689,12 +693,14 @@ done
 unset CDPATH BLOCK_SIZE LS_BLOCK_SIZE
 LC_ALL=C
 export LC_ALL
-way=change installing='' finished='' order=first installer=$0 ways='[check|undo] '
+# A name that needs quotes would break the printed commands.
+case $0 in *[!A-Za-z0-9_./-]*) script=SCRIPT ;; *) script=$0 ;; esac
+way=change installing='' finished='' order=first installer=$script ways='[check|undo] '
 [ -z "${ONLY_CHECKS-}" ] || installer=SCRIPT ways=''
 case ${1-} in check | undo) way=$1 && shift ;; esac
 [ $# != 0 ] || eval "set -- $DIRECTORIES"
 [ "$way" = undo ] || ! is_partial_result || refuse_partial_result "$@"
-[ $# != 0 ] || [ -z "$HAS_CHANGES" ] || fail "pass the log directory of this node: sh $0 ${ways}DIR..."
+[ $# != 0 ] || [ -z "$HAS_CHANGES" ] || fail "pass the log directory of this node: sh $script ${ways}DIR..."
 position=0 uncompared='' uncompared_positions=''
 for directory; do
 	position=$((position + 1)) age=''

@@ -141,18 +141,26 @@ def test_the_install_never_passes_over_an_empty_directory(sh):
 
 # ---- a node that returns after the start ----
 
-def test_a_returned_controller_moves_only_its_log_aside(sh):
+@pytest.mark.parametrize('script', ['new.sh', 'new/check.sh'])
+def test_a_returned_controller_moves_only_its_log_aside(sh, script):
     recover('returned-controller-is-told-to-undo-the-recovery', '--voters=2 node-2 node-4')
     sh('new.sh')
     log = {path.name: data for path, data in files_in(f'node-1/{METADATA}').items()}
-    lines = sh('new.sh', 'node-1', status=2).stderr.splitlines()
-    condition, command, otherwise, first = lines[3:7]
-    assert condition == STARTED + "Copy this node's volumes, and move only its log aside. Its newer writes are lost:"
+    lines = sh(script, 'node-1', status=2).stderr.splitlines()
+    condition, stopped, command, otherwise, first = lines[3:8]
+    assert condition == STARTED + "Copy this node's volumes, and run the command below. Its newer writes are lost."
+    assert stopped == "  Then keep the node stopped until the recovery's remaining steps start it:"
     assert otherwise == 'Otherwise:' and first.startswith('first: undo')
-    sh('-c', command, DIR='node-1')
+    assert ('Remaining manual steps' in sh('-c', command, DIR='node-1').stdout) == (script == 'new.sh')
     assert {path.name: data for path, data in files_in(f'node-1/__cluster_metadata-103/{METADATA}').items()} == log
     assert not Path('node-1', METADATA).exists() and Path('node-2/__cluster_metadata-103').exists()
     assert 'check passed' in sh('new/check.sh', 'node-1').stdout
+
+
+def test_a_script_whose_name_needs_quotes_is_not_named_in_commands(sh):
+    recover('returned-controller-is-told-to-undo-the-recovery', '--voters=2 node-2 node-4')
+    said = sh(Path('new.sh').rename('a $b.sh'), 'node-1', status=2).stderr
+    assert '\n    LOSE_WRITES=yes sh SCRIPT "${DIR:?}"\n' in said and '\n    sh SCRIPT undo DIR\n' in said
 
 
 @pytest.mark.parametrize(('case', 'words', 'status', 'directory'), [
