@@ -338,12 +338,6 @@ has_new_log() {
 refuse_newer_log() {
 	[ "$input" = none ] && [ "${LOSE_WRITES-}" != yes ] && [ -d "$DIR/__cluster_metadata-0" ] && ! has_new_log || return 0
 	compare_log "$DIR/__cluster_metadata-0"
-	[ "$age" != unknown ] || printf '%s\n' >&2 \
-		"not checked: the metadata log in $DIR cannot be compared with the inputs" \
-		"  It is newer if its last epoch is above $END_EPOCH, or is $END_EPOCH with offsets above $((END_OFFSET - 1))" \
-		"  If so, recover again with this node in the inputs${KEEPS_SOME:+ and, for a broker, in --keep-brokers}" \
-		"  This shows its epoch and offsets:" \
-		"    kmeta info -v \"\$DIR\""
 	[ "$age" = newer ] || return 0
 	command="LOSE_WRITES=yes sh $installer \"\${DIR:?}\""
 	# A recovery by hand has no install script.
@@ -356,6 +350,19 @@ To give up the newer writes instead, set LOSE_WRITES=yes." \
 		"Copy this node's volumes, and run the command below. Its newer writes are lost.
   Then keep the node stopped until the recovery's remaining steps start it:
     $command"
+}
+
+# Names the place where the log is when the script ends.
+ask_for_comparison() {
+	place=''
+	[ "$way" = check ] && [ ! -d "$aside/__cluster_metadata-0" ] || place=/${aside##*/}/__cluster_metadata-0
+	printf '%s\n' >&2 \
+		"not checked: the metadata log in $DIR cannot be compared with the inputs" \
+		"  It is newer if its last epoch is above $END_EPOCH, or is $END_EPOCH with offsets above $((END_OFFSET - 1))" \
+		"  If so, and the recovered cluster has not started, undo the install on every node that has it" \
+		"  Then recover again with this node in the inputs${KEEPS_SOME:+ and, for a broker, in --keep-brokers}" \
+		"  This shows its epoch and offsets:" \
+		"    kmeta info -v \"\$DIR\"$place"
 }
 
 say_uncompared() {
@@ -460,12 +467,18 @@ note() {
 	complete=$1
 }
 
+# Once the log is moved, only this note shows that it was not compared. It must follow the journal, which claims the folder.
+begin_journal() {
+	note 0
+	! is_among "$position" "$uncompared_positions" || echo yes >"$aside/uncompared"
+}
+
 # step NUMBER CHANGE...: each change may be repeated, as long as no later one has begun
 step() {
 	[ "$1" -gt "$complete" ] || return 0
 	number=$1
 	shift
-	[ "$complete" != 0 ] || note 0
+	[ "$complete" != 0 ] || begin_journal
 	printf '%s: %s\n' "$DIR" "$1 ${2-}"
 	"$@"
 	note "$number"
@@ -714,13 +727,20 @@ for directory; do
 	if [ -z "$part" ] || { [ "$complete" = 0 ] && [ -e "$aside/undone" ]; }; then
 		if [ -n "$RECOVERS" ]; then choose_for_recovery; else choose; fi
 	fi
-	[ "$age" != unknown ] ||
+	[ "$age" != unknown ] && [ ! -s "$aside/uncompared" ] ||
 		uncompared="${uncompared:+$uncompared, }$directory" uncompared_positions="$uncompared_positions $position"
 	[ "$way" = check ] || "needs_$part"
 done
+position=0
+for directory; do
+	position=$((position + 1))
+	is_among "$position" "$uncompared_positions" || continue
+	open_directory "$directory"
+	ask_for_comparison
+done
 [ -z "$RECOVERS" ] || say_conditions >&2
+position=0
 if [ "$way" = check ]; then
-	position=0
 	for directory; do
 		position=$((position + 1))
 		report_check "$directory" "$position"
@@ -729,6 +749,7 @@ if [ "$way" = check ]; then
 	exit 0
 fi
 for directory; do
+	position=$((position + 1))
 	prepare "$directory"
 	if [ "$way" = change ]; then
 		[ -n "$part" ] || choose
@@ -739,6 +760,7 @@ for directory; do
 		[ ! -e "$aside/recovered" ] || : >"$aside/recovered"
 		[ ! -e "$aside/done" ] || mv "$aside/done" "$aside/finishing"
 		"undo_$part"
+		[ ! -e "$aside/uncompared" ] || : >"$aside/uncompared"
 		: >"$aside/undone"
 	fi
 done

@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """A recovery's scripts pass only what they have checked, and their refusals fit the moment. Each test runs in every shell."""
 import os
+import re
 import shutil
 from pathlib import Path
 
 import pytest
 from kit.batches import METADATA
 from kit.cases import WITHOUT_RIGHTS, unpack_case
-from kit.commands import environment, kmeta, run
+from kit.commands import environment, kmeta, run, shell
 
 SCRIPTS = ['new/check.sh'], ['new.sh', 'check'], ['new.sh']
 NOTHING_TO_CHECK = '{}: empty, so there is nothing to check. If this node still has its disk, mount it and check that'
@@ -50,6 +51,28 @@ def test_an_uncompared_log_does_not_pass(sh):
             'node-1: check passed, nothing was changed', last.format('node-2, a *')]
     assert sh('new.sh', 'node-2').stdout.splitlines()[-1] == last.format('node-2')
     assert not Path('node-2', METADATA).exists()
+
+
+def compared_log(done):
+    """Returns the extent that the printed comparison shows."""
+    command, = (line for line in done.stderr.splitlines() if line.startswith('    kmeta info'))
+    assert 'undo the install on every node that has it\n  Then recover again' in done.stderr
+    assert 'check passed' not in done.stdout and done.stdout.splitlines()[-1].startswith('not checked: ')
+    extent, = re.findall(r'(?m)^log .*', shell(command, env=environment(DIR='node-2'), statuses=(0, 1)).stdout)
+    return extent
+
+
+def test_an_uncompared_log_can_be_compared_until_the_install_is_undone(sh):
+    recover('check-passes-a-newer-log-that-began-at-a-snapshot', '--voters=1 --keep-brokers=1,2 node-1')
+    aside, = re.findall(r'(?m)^ASIDE=(\d+)$', Path('new.sh').read_text())
+    Path(f'node-2/__cluster_metadata-{aside}').mkdir()
+    extent = compared_log(sh('new.sh', 'check', 'node-2'))
+    assert compared_log(sh('new.sh', 'node-1', 'node-2')) == extent
+    assert [compared_log(sh(*script, 'node-2')) for script in SCRIPTS] == [extent] * 3
+    assert sh('new.sh', 'check', 'node-1').stdout.startswith('node-1: check passed')
+    sh('new.sh', 'undo', 'node-2')
+    assert compared_log(sh('new.sh', 'check', 'node-2')) == extent
+    assert 'check passed' in sh('new.sh', 'check', 'node-2', LOSE_WRITES='yes').stdout
 
 
 def test_an_uncompared_log_comes_after_the_reminder_of_awaited_brokers(sh):
