@@ -96,7 +96,8 @@ struct plan {
 	struct kmeta_buffer awaited_disks; /* the directory IDs that these have registered */
 
 	size_t conditions; /* so many first steps say whether to take the others; scripts print them */
-	struct kmeta_buffer reminder; /* the first of them as the line that ends the output */
+	struct kmeta_buffer
+		reminder; /* the lines that end the output: the first of them, then risks */
 
 	struct plan_step *steps;
 	struct plan_place *places;

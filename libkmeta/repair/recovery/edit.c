@@ -71,7 +71,7 @@ static enum kmeta_status refuse_edit(struct recovery *s, struct kmeta_finding *w
 	why->file = s->edit.text->info.address;
 	if (!s->asked->force)
 		return KMETA_FAILED;
-	buffer_format(&s->result.text, "at risk: %s\n", why->message);
+	buffer_format(&s->result.text, AT_RISK "%s\n", why->message);
 	recovery_note(s, HAZARD_LOST_METADATA);
 	return KMETA_OK;
 }

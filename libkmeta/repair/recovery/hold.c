@@ -229,7 +229,8 @@ static void say_hold(struct holding *h)
 		              "warning: the topic configs may be outdated, because %s\n",
 		              witness_lack_text(h->witness).at);
 	name_list_say(s,
-	              "at risk: unless you restore " TIERED_SETTING
+	              AT_RISK
+	              "unless you restore " TIERED_SETTING
 	              ", Kafka will ignore the retention hold and delete the remote segments of "
 	              "topics ",
 	              &h->untiered, "");
@@ -241,7 +242,7 @@ static void say_hold(struct holding *h)
 			&h->held,
 			". Retention, compaction and unclean elections are disabled for these "
 			"topics, and disk usage will grow until you run the last step");
-	say_unheld(s, is_at_risk ? "at risk: " : "warning: ", &h->held);
+	say_unheld(s, is_at_risk ? AT_RISK : "warning: ", &h->held);
 	say_unheld(s, "warning: ", &h->unproven);
 }
 

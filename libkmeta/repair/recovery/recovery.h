@@ -23,6 +23,9 @@ enum { EPOCH_MARGIN = 100 };
 /* Of one topic, so that the name of one folder cannot ask for all memory. */
 enum { MOST_PARTITIONS = 1000000 };
 
+/* Begins a line of the report that the steps and the scripts repeat at their end. */
+#define AT_RISK "at risk: "
+
 #define REMOTE_METADATA_TOPIC "__remote_log_metadata"
 #define LOST_END \
 	"lost: records from offset %lld onward were written, but no input has a valid copy\n"

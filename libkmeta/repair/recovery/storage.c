@@ -255,7 +255,7 @@ static void say_storage(struct storage *t)
 	              "unset for a topic");
 	name_list_say(
 		s,
-		"at risk: cannot determine whether tiered storage holds older records for topics ",
+		AT_RISK "cannot determine whether tiered storage holds older records for topics ",
 		&t->doubted,
 		". Rerun with --tiered=NAME,... or --not-tiered=NAME,... before starting Kafka. "
 		"If you set " TIERED_SETTING

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from kit.batches import METADATA
 from kit.cases import WITHOUT_RIGHTS, unpack_case
-from kit.commands import environment, kmeta, run, shell
+from kit.commands import BIN, environment, kmeta, run, shell
 
 SCRIPTS = ['new/check.sh'], ['new.sh', 'check'], ['new.sh']
 NOTHING_TO_CHECK = '{}: empty, so there is nothing to check. If this node still has its disk, mount it and check that'
@@ -82,6 +82,28 @@ def test_an_uncompared_log_comes_after_the_reminder_of_awaited_brokers(sh):
     Path('node-3', METADATA, 'leader-epoch-checkpoint').unlink()
     reminder, last = sh('new/check.sh', 'node-3', ALLOW_STRAYS='yes').stdout.splitlines()
     assert 'original disks' in reminder and last.startswith('not checked: the metadata log in node-3.')
+
+
+# ---- a result that is at risk ----
+
+def test_the_steps_and_the_scripts_end_with_the_risk(sh):
+    words = '--voters=1 --keep-brokers=1,2 node-1'
+    recover('kept-list-excuses-an-emptied-leader', words, 1)
+    last = kmeta('recover', '-n', '--out=other', *words.split(), statuses=(1,)).stdout.splitlines()[-1]
+    assert last.startswith('at risk: a replica that may become leader has lost records')
+    assert [sh(*script, 'node-1').stdout.splitlines()[-1] for script in SCRIPTS] == [last] * 3
+
+
+def test_only_three_certain_risks_are_repeated():
+    unpack_case('check-passes-a-newer-node')
+    words = *WITHOUT_RIGHTS, BIN / 'kmeta', 'recover', '-n', '--force', '--out=new', '--voters=1', 'node-1'
+    report, _, steps = run(*words).stdout.partition('\nnext: ')
+    assert '\nat risk if ' in report and '\nat risk' not in steps
+    for number in range(5):
+        Path(f'node-1/denied-{number}').mkdir(0)
+    report, _, steps = run(*words, statuses=(1,)).stdout.partition('\nnext: ')
+    risks = re.findall(r'(?m)^at risk: .*', report)
+    assert len(risks) > 3 and re.findall(r'(?m)^at risk.*', steps) == risks[:3] == steps.splitlines()[-3:]
 
 
 # ---- a result that lacks a disk ----
