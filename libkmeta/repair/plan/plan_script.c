@@ -476,6 +476,27 @@ static void put_script_warnings(struct kmeta_buffer *out, const struct plan *p)
 	kmeta_buffer_release(&command);
 }
 
+/* A voter whose metadata.log.dir was no input gets its log in an empty directory. */
+static bool takes_empty_directory(const struct plan *p, int32_t node)
+{
+	for (size_t n = 0; n < p->places_count; n++)
+		if (p->places[n].node == node && !p->places[n].disk)
+			return true;
+	return false;
+}
+
+static void put_nodes_with_disks(struct kmeta_buffer *out, const struct plan *p)
+{
+	struct node_set nodes = { 0 };
+
+	FOR_EACH_DISK (disk, p->inputs)
+		if (disk->home && disk->node.id >= 0 && !takes_empty_directory(p, disk->node.id))
+			node_set_add(&nodes, disk->node.id);
+	put_nodes_variable(out, "WITH_DISKS", &nodes);
+	out->failed |= nodes.ids.failed;
+	node_set_release(&nodes);
+}
+
 static void put_common_part(struct kmeta_buffer *out)
 {
 	for (const char *const *line = plan_script_lines; *line; line++)
@@ -499,6 +520,8 @@ static void put_plan_itself(struct kmeta_buffer *out, const struct plan *p, cons
 		return;
 	buffer_format(out, "\nPLAN=%016llx\n",
 	              (unsigned long long)table_hash(0, out->at + start, out->size - start));
+	if (p->checks_topics)
+		put_nodes_with_disks(out, p);
 }
 
 void plan_put_script(struct kmeta_buffer *out, const struct plan *p, struct kmeta_bytes report)

@@ -376,10 +376,11 @@ find_owner() {
 	owner=$(node_id) && owner=${owner:-${NODE-}}
 }
 
-# Only an awaited broker must not start empty. The install still needs $NODE, or a voter could be left without a log.
+# An awaited broker must not start empty, and an input's volume is just not mounted.
+# The install still needs $NODE, or a voter could be left without a log.
 needs_no_check() {
 	[ "$way" = check ] && [ -n "$RECOVERS" ] && is_empty || return 1
-	case ${NODE-} in '' | *[!0-9]* | 0?*) [ -z "$AWAITED" ] ;; *) ! is_among "$NODE" "$AWAITED" ;; esac
+	case ${NODE-} in '' | *[!0-9]* | 0?*) [ -z "$AWAITED" ] ;; *) ! is_among "$NODE" "$AWAITED $WITH_DISKS" ;; esac
 }
 
 # Sets $part, and $age if the directory has a log that was no input.

@@ -153,6 +153,13 @@ def test_an_empty_directory_needs_no_check(sh):
                 NOTHING_TO_CHECK.format('empty'), 'node-1: check passed, nothing was changed']
 
 
+def test_the_unmounted_volume_of_an_input_fails_the_check_like_the_install(sh):
+    recover('check-passes-a-newer-node', '--voters=1,3 node-1')
+    Path('empty').mkdir()
+    for script in SCRIPTS:
+        assert 'for node 1. If this node still has its disk, mount it' in sh(*script, 'empty', status=2, NODE=1).stderr
+
+
 @pytest.mark.parametrize('make', [lambda: Path('other/..data').touch(), lambda: Path('other/*').symlink_to('absent'),
                                   lambda: Path('other').chmod(0o100)], ids=['hidden', 'link', 'denied'])
 def test_a_directory_with_anything_else_is_not_empty(sh, make):
