@@ -207,8 +207,10 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 			p, DO_NOTE, -1,
 			"look for the original cluster ID in the CLUSTER_ID environment variable, in server.log or on another node. The command below uses a new ID, so substitute the original if you find it");
 	if (node.id < 0) {
-		plan_add(p, DO_CHANGE_FILES, -1, "move " PROPERTIES_FILE " aside");
-		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, PROPERTIES_FILE, NULL);
+		if (!disk->lacks_properties) {
+			plan_add(p, DO_CHANGE_FILES, -1, "move " PROPERTIES_FILE " aside");
+			plan_change(p, plan_on_disk(disk), PLAN_ASIDE, PROPERTIES_FILE, NULL);
+		}
 		plan_add(p, DO_FORMAT, -1,
 		         "recreate meta.properties as the Kafka user (CONFIG is the node's "
 		         "server.properties)");
