@@ -93,10 +93,22 @@ static bool is_excerpt(struct beliefs *b, const struct stream *s)
 	return b->is_excerpt;
 }
 
+/* Every record takes bytes, so the skipped ones cannot have held that many. */
+static void note_leap(struct beliefs *b, int64_t offset, int64_t position)
+{
+	const int64_t from = b->end < 0 ? b->first : b->end,
+		      skipped = position - (b->end < 0 ? 0 : b->end_position);
+
+	if (from >= 0 && offset - from > MAX(skipped, b->leap.to - b->leap.from))
+		b->leap = (struct offset_leap){ from, offset };
+}
+
 enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
                                const struct kmeta_batch *header, int64_t expected, bool is_growing)
 {
-	const int64_t offset = header->base_offset, lowest = b->end < 0 ? b->first : b->end;
+	const int64_t offset = header->base_offset;
+	const int64_t end = offset < b->leap.to ? beliefs_floor(b) : b->end;
+	const int64_t lowest = end < 0 ? b->first : end;
 	/* If a jump forward is a wrong offset, the next batch goes back. Another gap does not refute it. */
 	struct look look = { .is_growing = is_growing,
 		             .allows_gaps = b->last == BELIEVED && !b->follows_damage &&
@@ -106,14 +118,16 @@ enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
 	if (look.allows_gaps && is_excerpt(b, s))
 		return BELIEVED;
 	/* A renamed segment goes back from its name, so only a believed batch rules out a run. */
-	if (offset >= 0 && offset >= b->end && s->position >= b->refuted_until)
+	if (offset >= 0 && offset >= end && s->position >= b->refuted_until)
 		run = follow_run(b, s, *header, &look);
 	if (run == RUN_BROKEN && look.at)
 		b->refuted_until = s->position + (int64_t)look.at;
 	/* Damage explains the jump to a last batch. Without damage, a flipped bit is as likely. */
 	if (run == RUN_CONFIRMED || (run == RUN_ALONE && is_possible_offset(offset, lowest) &&
-	                             (b->follows_damage || offset == lowest)))
+	                             (b->follows_damage || offset == lowest))) {
+		note_leap(b, offset, s->position);
 		return BELIEVED;
+	}
 	if (b->last == CONTRADICTED && offset == expected)
 		return CONTRADICTED;
 	return is_possible_offset(offset, lowest) ? UNCONFIRMED : CONTRADICTED;

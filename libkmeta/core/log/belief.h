@@ -5,6 +5,9 @@
  * A batch's checksum does not cover its offset, and a block of another file has valid checksums too.
  * After damage or a jump, an offset is therefore believed only if it does not go back, and valid
  * batches continue from it for over 4 KiB or to the end of the file. Other batches are still read.
+ *
+ * Several blocks of another file pass that test. They mostly show as a leap: a jump over more offsets
+ * than bytes were skipped. After damage, a run inside the widest leap therefore does not go back.
  */
 #ifndef KMETA_LOG_BELIEF_H
 #define KMETA_LOG_BELIEF_H
@@ -19,9 +22,14 @@ enum belief {
 };
 
 struct beliefs {
-	enum belief last;      /* of the last header that was judged */
-	int64_t first;         /* the first offset according to the file's name; -1: unknown */
-	int64_t end;           /* after the last believed batch; -1: none */
+	enum belief last;     /* of the last header that was judged */
+	int64_t first;        /* the first offset according to the file's name; -1: unknown */
+	int64_t end;          /* after the last believed batch; -1: none */
+	int64_t end_position; /* in the file, after that batch */
+	struct offset_leap {
+		int64_t from,
+			to; /* the end before the leap, and the offset after it; equal: none */
+	} leap;
 	int64_t refuted_until; /* a look-ahead has failed at this position */
 	bool follows_damage;   /* since the last believed batch */
 	bool was_searched;     /* a search found the next batch, so nothing vouches for its place */
@@ -34,6 +42,14 @@ void beliefs_begin(struct beliefs *b, const char *name);
 static inline void beliefs_forget(struct beliefs *b)
 {
 	*b = (struct beliefs){ .first = b->first, .end = -1 };
+}
+
+/* No run that begins below this offset is believed. */
+static inline int64_t beliefs_floor(const struct beliefs *b)
+{
+	return b->follows_damage && b->leap.from < b->leap.to && b->leap.from < b->end
+	               ? b->leap.from
+	               : b->end;
 }
 
 /* The slow part of beliefs_judge(). */
@@ -61,6 +77,7 @@ static inline void beliefs_pass(struct beliefs *b, const struct kmeta_batch *bat
 		return;
 	b->end = batch_has_sound_count(batch) ? offset_after(batch->last_offset)
 	                                      : batch->base_offset;
+	b->end_position = batch->position + batch->size;
 	b->follows_damage = false;
 }
 

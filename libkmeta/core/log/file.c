@@ -658,7 +658,8 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 size_t file_take_no_ops(struct log_file *f, int64_t last_time, struct no_op *run)
 {
 	/* A run that goes back ends where its offsets may be believed again. */
-	const int64_t last_alike = f->beliefs.last == BELIEVED ? INT64_MAX : f->beliefs.end - 1;
+	const int64_t last_alike =
+		f->beliefs.last == BELIEVED ? INT64_MAX : beliefs_floor(&f->beliefs) - 1;
 	const struct no_op_limit limit = { MIN(f->wanted->offsets.last, last_alike),
 		                           last_time < f->wanted->times.last
 		                                   ? last_time
@@ -677,6 +678,7 @@ size_t file_take_no_ops(struct log_file *f, int64_t last_time, struct no_op *run
 	stream_skip(s, (int64_t)count * NO_OP_BATCH);
 	extend_trail(s);
 	batch_read_header(&last, stream_at(s));
+	last.position = s->position;
 	f->next_offset = offset_after(last.last_offset);
 	beliefs_pass(&f->beliefs, &last);
 	if (f->sequence)

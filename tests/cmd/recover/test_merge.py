@@ -15,7 +15,10 @@ import struct
 from pathlib import Path
 from typing import NamedTuple
 
+import pytest
+from kit import made
 from kit.batches import METADATA, batches, split
+from kit.batches import batch as made_batch
 from kit.commands import TESTDATA, kmeta
 from kit.trials import SEED, numbers
 
@@ -168,3 +171,25 @@ def test_random_faults_and_branches_in_every_order_of_the_arguments():
     for number in numbers(60):
         print(f'trial {number}')
         trial(random.Random(f'{SEED}/{number}'), TESTDATA / 'real/kraft-4.3-full/node-1')
+
+
+def salvaged_lines(*parts):
+    made.write_metadata(Path('node'), f'{0:020}.log', b''.join(parts))
+    return kmeta('salvage', '--dry-run', 'node', statuses=(1,)).stdout
+
+
+def no_ops(first, end):
+    return b''.join(made_batch([made.NO_OP], offset=offset, epoch=2) for offset in range(first, end))
+
+
+@pytest.mark.parametrize('offset', [5000, 2000000])
+def test_blocks_of_a_topic_do_not_displace_the_later_records(offset):
+    topic = b''.join(made.message(each, 1, -1) for each in range(offset, offset + 120))
+    said = salvaged_lines(no_ops(0, 100)[:-30], topic[20:8212], no_ops(200, 400)[30:])
+    assert 'lost: offsets 201..399 (after the gap)' in said and 'and later' not in said
+
+
+@pytest.mark.parametrize('hole_end', [20, 250])
+def test_old_blocks_at_the_end_are_a_lost_end_after_an_early_bad_sector(hole_end):
+    said = salvaged_lines(no_ops(0, 10), bytes(len(no_ops(10, hole_end))), no_ops(hole_end, 400)[:-30], no_ops(100, 220))
+    assert 'lost: offsets 399 and later' in said
