@@ -4,9 +4,11 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "core/base/file_names.h"
 #include "core/base/finding.h"
+#include "core/log/file.h"
 #include "diagnose/node/properties.h"
 
 /* Kafka's default for metadata.log.segment.bytes. Positions in a segment have 31 bits. */
@@ -43,6 +45,22 @@ enum kmeta_status new_log_add(struct new_log *log, int64_t offset, struct kmeta_
 	               : new_log_end_segment(log, why);
 }
 
+/* Kafka exits on zeros after a checkpoint. The reader tells them from bytes that cannot be read. */
+static int64_t size_without_zeros(struct kmeta_pages_file checkpoint)
+{
+	struct kmeta_finding why;
+	struct kmeta_batch batch;
+	struct log_file f;
+	enum kmeta_status status =
+		file_open(&f, checkpoint.path, checkpoint.name, &file_whole, false, false, &why);
+
+	while (status == KMETA_OK)
+		status = file_next(&f, &batch, &why);
+	file_close(&f);
+	return status == KMETA_DAMAGED && why.code == KMETA_ZERO_TAIL ? why.position
+	                                                              : checkpoint.size;
+}
+
 enum kmeta_status new_log_copy_checkpoint(struct new_log *log,
                                           const struct kmeta_merge_checkpoint *checkpoint,
                                           struct kmeta_finding *why)
@@ -51,7 +69,7 @@ enum kmeta_status new_log_copy_checkpoint(struct new_log *log,
 	struct kmeta_pages *pages;
 	struct place_file file;
 	enum kmeta_status status = kmeta_pages_open(&pages, checkpoint->path, why);
-	int64_t at = 0;
+	int64_t at = 0, size;
 	size_t n;
 
 	if (status != KMETA_OK) {
@@ -60,12 +78,15 @@ enum kmeta_status new_log_copy_checkpoint(struct new_log *log,
 	}
 	snprintf(name, sizeof(name), METADATA_DIRECTORY "/" CHECKPOINT_NAME,
 	         (long long)checkpoint->end_offset, checkpoint->epoch);
+	size = size_without_zeros(kmeta_pages_file(pages, 0));
 	status = place_make_file(log->place, &file, name, why);
-	while (status == KMETA_OK && (n = kmeta_pages_bytes(pages, 0, at, bytes, sizeof(bytes))) &&
+	while (status == KMETA_OK &&
+	       (n = kmeta_pages_bytes(pages, 0, at, bytes,
+	                              MIN(sizeof(bytes), (size_t)(size - at)))) &&
 	       place_write(&file, bytes, n))
 		at += (int64_t)n;
 	status = place_close_after(&file, status, why);
-	if (status == KMETA_OK && at < kmeta_pages_file(pages, 0).size)
+	if (status == KMETA_OK && at < size)
 		status = finding_system(why, checkpoint->path, EIO, "cannot read");
 	kmeta_pages_close(pages);
 	return status;

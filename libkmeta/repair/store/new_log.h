@@ -20,7 +20,7 @@ enum kmeta_status new_log_add(struct new_log *log, int64_t offset, struct kmeta_
                               struct kmeta_finding *why);
 enum kmeta_status new_log_end_segment(struct new_log *log, struct kmeta_finding *why);
 
-/* Copies a checkpoint, unpacked. If it cannot be opened, the file of "why" is its path. */
+/* Copies a checkpoint, unpacked and without trailing zeros. If it cannot be opened, "why" has its path. */
 enum kmeta_status new_log_copy_checkpoint(struct new_log *log,
                                           const struct kmeta_merge_checkpoint *checkpoint,
                                           struct kmeta_finding *why);
