@@ -132,6 +132,23 @@ void quorum_put_loss_json(const struct quorum *q, size_t winner, struct kmeta_bu
 				member_number(out, NULL, q->at[n]->node_id);
 }
 
+/* A log with a hole can end as late as any other. */
+static void put_no_loss(const struct quorum *q, const struct kmeta_info *winner,
+                        struct kmeta_buffer *out)
+{
+	const int64_t damage = MAX(winner->damage_offset, 0);
+
+	if (quorum_may_lack_records(q))
+		buffer_text(out,
+		            "nothing in the given logs is lost; a voter with an empty, corrupt or "
+		            "missing log may have had newer records");
+	else if (winner->damage[0] && damage >= winner->checkpoint_offset)
+		buffer_format(out, "its log is damaged at offset %lld, so records may be lost",
+		              (long long)damage);
+	else
+		buffer_text(out, "nothing is lost");
+}
+
 void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer *out)
 {
 	static const char *const words[] = { [LOSS_UNCOMMITTED] = "not replicated to a majority",
@@ -169,11 +186,7 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 			                             q->standings[winner].apart_at));
 	}
 	if (!count)
-		kmeta_buffer_format(
-			out,
-			quorum_may_lack_records(q)
-				? "nothing in the given logs is lost; a voter with an empty, corrupt or missing log may have had newer records"
-				: "nothing is lost");
+		put_no_loss(q, q->at[winner], out);
 }
 
 bool standing_is_in_old_snapshot(const struct standing *s, const struct kmeta_finding *finding)
