@@ -117,6 +117,26 @@ def test_a_copy_of_another_log_does_not_count(log):
     assert files_in_recovery('node') == ['.same']
 
 
+@pytest.mark.parametrize('zeroed', [lambda log: 200, lambda log: len(b''.join(log[:8])) + 8], ids=['a part', 'an offset'])
+def test_a_copy_of_another_log_does_not_count_beside_a_zeroed_start(log, zeroed):
+    whole = b''.join(log)
+    SEGMENT.write_bytes(bytes(zeroed(log)) + whole[zeroed(log):])
+    beside('.same', whole)
+    beside('.before', log[0])
+    beside('.after', bytes(100) + log[-1])
+    beside('.other', b''.join(batch([NO_OP], offset=offset) for offset in range(42)))
+    beside('.other-batches', batch([NO_OP] * 42, offset=0))
+    assert files_in_recovery('node') == ['.after', '.before', '.same']
+
+
+def test_the_zeros_of_many_rotations_are_read_once(log):
+    late = bytes(250000) + b''.join(log[8:])
+    SEGMENT.write_bytes(late)
+    for number in range(30):
+        beside(f'.{number}', late)
+    assert shell('ulimit -t 4; kmeta node', statuses=(1,)).stdout.count(f'{SEGMENT}.') == 30
+
+
 def test_a_file_is_not_read_twice(log):
     SEGMENT.unlink()
     beside('.gz', gzip.compress(b''.join(log[:8]) + bytes(99) + b''.join(log[10:])))

@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* rotated.c: finds the segments that Kafka does not see, because logrotate has renamed or copied them. */
+#include "diagnose/node/rotated.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "core/base/buffer.h"
+#include "core/base/directory.h"
+#include "core/base/port.h"
+#include "core/base/search.h"
+#include "core/log/file.h"
+#include "diagnose/node/kafka_files.h"
+
+/* ---- names ---- */
+
+static bool is_candidate(const char *name, int64_t *offset)
+{
+	return logdir_extends_segment_name(name, offset) && !belongs_to_metadata(name);
+}
+
+static int by_candidate_path(const void *a, const void *b)
+{
+	return strcmp(((const struct logdir_file *)a)->path, ((const struct logdir_file *)b)->path);
+}
+
+bool rotated_list(struct logdir_files *candidates, const char *directory)
+{
+	bool has_room = true;
+	int ignored; /* whoever reads the segments reports it */
+
+	*candidates = (struct logdir_files){ 0 };
+	FOR_EACH_FILE (entry, stream, directory, &ignored) {
+		struct logdir_file file = { 0 };
+
+		if (has_room && is_candidate(entry->d_name, &file.offset))
+			has_room = logdir_files_add(candidates, file, directory, entry->d_name);
+	}
+	array_sort(candidates->at, candidates->count, sizeof(*candidates->at), by_candidate_path);
+	return has_room;
+}
+
+/* ---- contents ---- */
+
+/* Reads the headers of the valid batches in a file. */
+struct header_scan {
+	struct log_file file;
+	struct file_scan scan;
+	struct kmeta_batch header;
+};
+
+static bool header_scan_open(struct header_scan *h, const char *path)
+{
+	struct kmeta_finding ignored; /* a recovery could not read the file either */
+
+	*h = (struct header_scan){ 0 };
+	return file_open(&h->file, path, path, &file_whole, true, false, &ignored) == KMETA_OK;
+}
+
+static bool header_scan_next(struct header_scan *h)
+{
+	stream_skip(&h->file.stream, h->header.size);
+	return file_scan_header(&h->file, &h->scan, &h->header);
+}
+
+/* The batch of a segment by which a copy is recognized. */
+struct known_batch {
+	bool is_known, is_first;
+	struct kmeta_batch header;
+};
+
+/* Zeros may have reached the offset of the first valid batch after them, which no checksum covers. */
+static struct known_batch find_known_batch(const char *segment)
+{
+	struct known_batch known = { 0 };
+	struct header_scan h;
+
+	if (!segment || !header_scan_open(&h, segment))
+		return known;
+	if (header_scan_next(&h)) {
+		known.is_first = !h.file.stream.position;
+		known.is_known = known.is_first || header_scan_next(&h);
+		known.header = h.header;
+	}
+	file_close(&h.file);
+	return known;
+}
+
+/*
+ * Moves to the first valid batch, if the file begins with that or with zeros. A batch itself begins
+ * with zeros, but fewer than BATCH_OVERHEAD.
+ */
+static bool begins_like_segment(struct header_scan *h, int64_t offset)
+{
+	struct stream *s = &h->file.stream;
+	int64_t zeros = 0;
+
+	if (stream_need(s, BATCH_HEADER) < BATCH_HEADER)
+		return false;
+	while (zeros < BATCH_OVERHEAD && !stream_at(s)[zeros])
+		zeros++;
+	/* A text or another foreign file is not searched. */
+	if (!zeros || !header_scan_next(h) || zeros < MIN(s->position, BATCH_OVERHEAD))
+		return false;
+	return s->position ? h->header.base_offset >= offset : h->header.base_offset == offset;
+}
+
+/* Compares by offset, since a second copytruncate leaves the batches at any position. */
+static bool is_of_other_log(struct header_scan *h, const struct known_batch *known)
+{
+	const struct kmeta_batch *own = &h->header, *theirs = &known->header;
+
+	if (known->is_first)
+		return own->base_offset != theirs->base_offset || own->epoch != theirs->epoch ||
+		       own->crc != theirs->crc;
+	while (known->is_known && own->last_offset < theirs->base_offset)
+		if (!header_scan_next(h))
+			return false;
+	return known->is_known && own->base_offset <= theirs->base_offset &&
+	       own->crc != theirs->crc;
+}
+
+static int compare_with_segment(const void *offset, const void *segment)
+{
+	return order_by(*(const int64_t *)offset, ((const struct logdir_file *)segment)->offset, 0);
+}
+
+/* Returns the file that kmeta reads as the segment at this offset, or NULL. */
+static const char *find_segment(const struct logdir_files *all, int64_t offset)
+{
+	const struct logdir_file *found = all->count
+	                                          ? bsearch(&offset, all->at, all->count,
+	                                                    sizeof(*all->at), compare_with_segment)
+	                                          : NULL;
+
+	return found ? found->path : NULL;
+}
+
+bool rotated_is_segment(const char *path, const struct logdir_files *segments)
+{
+	const char *name = port_basename(path), *segment;
+	struct header_scan h;
+	int64_t offset;
+	bool is_own;
+
+	if (!is_candidate(name, &offset))
+		return false;
+	segment = find_segment(segments, offset);
+	if ((segment && !strcmp(port_basename(segment), name)) || !header_scan_open(&h, path))
+		return false;
+	is_own = begins_like_segment(&h, offset);
+	if (is_own) {
+		const struct known_batch known = find_known_batch(segment);
+
+		is_own = !is_of_other_log(&h, &known);
+	}
+	file_close(&h.file);
+	return is_own;
+}

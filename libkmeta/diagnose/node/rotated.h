@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* rotated.h: finds the segments that Kafka does not see, because logrotate has renamed or copied them. */
+#ifndef KMETA_NODE_ROTATED_H
+#define KMETA_NODE_ROTATED_H
+
+#include "core/log/logdir.h"
+
+/*
+ * Lists the candidates of a directory in the order of their names: the files that are named after a
+ * segment, but not by Kafka. An unreadable directory has none. False: out of memory. Release the
+ * list in any case.
+ */
+KMETA_CHECKED bool rotated_list(struct logdir_files *candidates, const char *directory);
+
+/* True if a file is a candidate, and has batches of the log with these segments. */
+bool rotated_is_segment(const char *path, const struct logdir_files *segments);
+
+#endif
