@@ -96,8 +96,8 @@ bool logdir_segment_name(const char *path, int64_t *first_offset)
 
 bool logdir_extends_segment_name(const char *name, int64_t *first_offset)
 {
-	return take_digits(&name, OFFSET_DIGITS, INT64_MAX, first_offset) &&
-	       !strncmp(name, ".log", strlen(".log")) && name[strlen(".log")];
+	return take_digits(&name, OFFSET_DIGITS, INT64_MAX, first_offset) && strstr(name, ".log") &&
+	       strcmp(name, ".log") != 0;
 }
 
 enum kmeta_named kmeta_file_named(const char *path, int64_t *offset)

@@ -26,7 +26,7 @@ bool logdir_checkpoint_name(const char *path, int64_t *end_offset, int32_t *epoc
 /* Reads the first offset from the name of a segment. False: the name does not have Kafka's form. */
 bool logdir_segment_name(const char *path, int64_t *first_offset);
 
-/* The same for such a name with any suffix after it, as in .log.1. It needs "first_offset". */
+/* The same for such a name with any addition, as in .log.1 or .1.log. It needs "first_offset". */
 bool logdir_extends_segment_name(const char *name, int64_t *first_offset);
 
 /*

@@ -14,9 +14,11 @@
 
 /* ---- names ---- */
 
+/* logrotate can keep the extension, but Kafka puts nothing between it and the offset. */
 static bool is_candidate(const char *name, int64_t *offset)
 {
-	return logdir_extends_segment_name(name, offset) && !belongs_to_metadata(name);
+	return logdir_extends_segment_name(name, offset) &&
+	       (text_ends_with(name, ".log") || !belongs_to_metadata(name));
 }
 
 static int by_candidate_path(const void *a, const void *b)
@@ -156,4 +158,17 @@ bool rotated_is_segment(const char *path, const struct logdir_files *segments)
 	}
 	file_close(&h.file);
 	return is_own;
+}
+
+bool rotated_has_batch(const char *path)
+{
+	struct header_scan h;
+	int64_t ignored;
+	bool has_batch;
+
+	if (!is_candidate(port_basename(path), &ignored) || !header_scan_open(&h, path))
+		return false;
+	has_batch = header_scan_next(&h);
+	file_close(&h.file);
+	return has_batch;
 }

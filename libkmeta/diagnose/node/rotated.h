@@ -15,4 +15,7 @@ KMETA_CHECKED bool rotated_list(struct logdir_files *candidates, const char *dir
 /* True if a file is a candidate, and has batches of the log with these segments. */
 bool rotated_is_segment(const char *path, const struct logdir_files *segments);
 
+/* True if a file is a candidate, and has a valid batch of any log. */
+bool rotated_has_batch(const char *path);
+
 #endif

@@ -39,6 +39,10 @@ enum cure cure_of(const struct standing *s, const struct kmeta_finding *finding)
 /* True if a finding of the disk has this cure. */
 bool cure_is_needed(const struct standing *s, enum cure cure);
 
+/* True if the metadata log of the disk needs a cure; in the second, for any other finding. */
+bool cure_log_is_bad(const struct standing *s);
+bool cure_log_has_fault_but(const struct standing *s, enum kmeta_code excused);
+
 /* ---- cure_files.c ---- */
 
 /*

@@ -10,6 +10,7 @@
 #include "diagnose/check/check_broker.h"
 #include "diagnose/node/identity.h"
 #include "diagnose/node/properties.h"
+#include "diagnose/node/rotated.h"
 #include "diagnose/node/small_files.h"
 #include "repair/plan/advice.h"
 #include "repair/plan/cure_faults.h"
@@ -310,33 +311,52 @@ static bool is_in_log_of(const struct disk *disk, const char *path)
 	return is_in;
 }
 
+/* A recovery reads such a file where it is, and every cure of a log moves the whole directory. */
+static bool is_for_cure_of_log(const struct plan *p, const struct disk *disk, bool is_bad,
+                               const char *path)
+{
+	return (is_bad || p->recovers) && is_in_log_of(disk, path) &&
+	       rotated_is_segment(path, &disk->files.segments);
+}
+
+static const char *words_for_moved_files(bool are_several, bool have_records)
+{
+	if (have_records)
+		return are_several
+		               ? "move the following files aside, and keep them: some have records"
+		               : "move the following file aside, and keep it: it has records";
+	return are_several ? "move the following files aside (Kafka does not need them)"
+	                   : "move the following file aside (Kafka does not need it)";
+}
+
 static void cure_needless_files(struct plan *p, const struct quorum *q, const struct disk *replaced)
 {
 	struct byte_set moved = { 0 };
 	const size_t before = p->changes_count;
-	bool has_starts = false;
+	bool has_starts = false, has_records = false;
 
 	for (size_t n = 0; n < q->count; n++) {
 		const struct findings *faults = &q->standings[n].faults;
+		const bool is_bad = cure_log_is_bad(&q->standings[n]);
 
 		for (size_t i = 0; is_curable(q, n) && i < faults->count; i++) {
 			const char *path = faults->at[i].file;
 
 			if (cure_of(&q->standings[n], &faults->at[i]) != CURE_FILE ||
-			    is_in_log_of(replaced, path) || byte_set_has(&moved, bytes_of(path)))
+			    is_in_log_of(replaced, path) || byte_set_has(&moved, bytes_of(path)) ||
+			    is_for_cure_of_log(p, q->disks.at[n], is_bad, path))
 				continue;
 			if (!byte_set_count(&moved))
 				plan_add(p, DO_CHANGE_FILES, -1, "%s", "");
 			byte_set_add(&moved, bytes_of(path));
 			move_file_aside(p, q, n, path);
 			has_starts |= !strcmp(port_basename(path), LOG_STARTS_FILE);
+			has_records = has_records || rotated_has_batch(path);
 		}
 	}
 	if (byte_set_count(&moved))
 		buffer_format(&plan_last(p)->text, "%s%s",
-		              p->changes_count > before + 1
-		                      ? "move the following files aside (Kafka does not need them)"
-		                      : "move the following file aside (Kafka does not need it)",
+		              words_for_moved_files(p->changes_count > before + 1, has_records),
 		              has_starts ? "; without " LOG_STARTS_FILE
 		                           ", deleted records may reappear"
 		                         : "");

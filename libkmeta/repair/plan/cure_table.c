@@ -190,3 +190,25 @@ bool cure_is_needed(const struct standing *s, enum cure cure)
 			return true;
 	return false;
 }
+
+/* Zeros after the last batch are harmless, unless records are lost, or Kafka must load that snapshot. */
+static bool is_harmless_tail(const struct standing *s, const struct kmeta_finding *f)
+{
+	return f->code == KMETA_ZERO_TAIL && !s->verdict.has_lost_end &&
+	       !(s->verdict.refuses[KMETA_AS_CONTROLLER] &&
+	         logdir_checkpoint_name(f->file, NULL, NULL));
+}
+
+bool cure_log_has_fault_but(const struct standing *s, enum kmeta_code excused)
+{
+	FOR_EACH_IN (const struct kmeta_finding, f, &s->faults)
+		if ((cure_of(s, f) == CURE_BYTES || cure_of(s, f) == CURE_STATE) && !s->is_torn &&
+		    f->code != excused && !is_harmless_tail(s, f))
+			return true;
+	return false;
+}
+
+bool cure_log_is_bad(const struct standing *s)
+{
+	return cure_log_has_fault_but(s, KMETA_SOUND);
+}

@@ -76,7 +76,7 @@ struct plan {
 	const char *source;           /* the new files; NULL: "$NEW". Borrowed */
 	int32_t aside;                /* the number after ASIDE_PREFIX */
 	bool is_text;                 /* see plan_advise() */
-	bool recovers;                /* a step runs kmeta-snapshot */
+	bool recovers;                /* a step runs kmeta-snapshot, or prepares for that */
 	bool asks_again;              /* its last step is to run kmeta again, or should be */
 
 	/* The script refuses a directory with records of another topic than these, which are sorted. */

@@ -74,6 +74,25 @@ def test_a_renamed_segment_is_recovered(log, suffix, pack):
     assert end_of_result() == 42 and all(user in kmeta('acls', 'node').stdout for user in ('orders-app', 'payments-app'))
 
 
+@pytest.mark.parametrize('ending', ['.1.log', '-20270104.log'])
+def test_a_renamed_segment_that_kept_its_extension_is_recovered(log, ending):
+    SEGMENT.with_name(SEGMENT.stem + ending).write_bytes(b''.join(log))
+    follow('node')
+    assert end_of_result() == 42 and 'payments-app' in kmeta('acls', 'node').stdout
+
+
+@pytest.mark.parametrize('folder', [METADATA, 'orders-0'])
+def test_a_copy_whose_name_stops_kafka_is_moved_but_not_called_needless(log, folder):
+    SEGMENT.write_bytes(b''.join(log))
+    copy = Path('node', folder, f'{SEGMENT.stem}-copy.log')
+    for data, words in (b'rotated\n' * 20, 'Kafka does not need it'), (log[3], 'keep it: it has records'):
+        copy.write_bytes(data)
+        step, _ = steps_of('node')
+        assert words in step['text']
+    shell(step['command'])
+    assert not copy.exists() and steps_of('node')[0]['kind'] == 'all-well'
+
+
 def test_a_copied_and_truncated_segment_keeps_the_records_of_both_files():
     unpack_case('copied-and-truncated-segment-is-passed-over')
     follow('node')
