@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 
 #include "core/base/buffer.h"
 #include "core/base/directory.h"
@@ -171,4 +172,16 @@ bool rotated_has_batch(const char *path)
 	has_batch = header_scan_next(&h);
 	file_close(&h.file);
 	return has_batch;
+}
+
+/* logrotate also compresses empty files. */
+const char *rotated_unpacker(const char *candidate)
+{
+	const char *command = logdir_printing_command(candidate);
+	struct stat st;
+
+	return command && stat(candidate, &st) == 0 && S_ISREG(st.st_mode) &&
+	                       st.st_size > BATCH_HEADER
+	               ? command
+	               : NULL;
 }

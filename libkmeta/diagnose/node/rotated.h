@@ -18,4 +18,10 @@ bool rotated_is_segment(const char *path, const struct logdir_files *segments);
 /* True if a file is a candidate, and has a valid batch of any log. */
 bool rotated_has_batch(const char *path);
 
+/*
+ * Returns logdir_printing_command() for a candidate that may have batches, in a compression that
+ * kmeta cannot read. NULL for any other.
+ */
+const char *rotated_unpacker(const char *candidate);
+
 #endif

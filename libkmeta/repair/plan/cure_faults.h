@@ -65,6 +65,12 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
  */
 bool cure_put_rotated_segments(struct plan *p, struct disk_list disks, const struct disk *disk);
 
+/* True if a recovery should read those of disk "n". */
+bool cure_needs_rotated_segments(const struct quorum *q, size_t n);
+
+/* Adds steps for those in a compression that kmeta cannot read. True: the recovery must wait for them. */
+bool cure_packed_segments(struct plan *p, const struct quorum *q);
+
 /* Adds a step for each disk with files that kmeta reads compressed in place of Kafka's. False: none has. */
 bool cure_compressed_files(struct plan *p, const struct quorum *q);
 

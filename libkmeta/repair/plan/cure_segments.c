@@ -6,6 +6,7 @@
  * an old backup would pass for the whole log. A recovery keeps both files, and holds retention.
  */
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "core/base/quote.h"
 #include "diagnose/node/rotated.h"
@@ -45,6 +46,92 @@ bool cure_put_rotated_segments(struct plan *p, struct disk_list disks, const str
 		}
 	logdir_files_release(&candidates);
 	return has_any;
+}
+
+/* After a crash, no finding may show that an empty log was longer. */
+bool cure_needs_rotated_segments(const struct quorum *q, size_t n)
+{
+	return !q->standings[n].is_stranger &&
+	       (cure_log_is_bad(&q->standings[n]) || !q->disks.at[n]->log_bytes);
+}
+
+/* ---- rotated segments that kmeta cannot read ---- */
+
+/* Under its plain name, the result could collide with the segment. */
+#define UNPACKED ".unpacked"
+
+/* A corrupt file leaves an empty result, and must not be asked for again. */
+static bool awaits_unpacking(struct plan *p, const struct disk *disk, const char *path)
+{
+	char *result, *plain;
+	bool awaits;
+
+	if (!rotated_unpacker(path))
+		return false;
+	result = string_format("%s" UNPACKED, path);
+	plain = strndup(path, (size_t)(strrchr(path, '.') - path));
+	p->failed |= !result || !plain;
+	awaits = result && plain && access(result, F_OK) != 0 &&
+	         !rotated_is_segment(plain, &disk->files.segments);
+	free(result);
+	free(plain);
+	return awaits;
+}
+
+static void ask_to_unpack(struct plan *p, const struct disk *disk, const char *path)
+{
+	struct kmeta_buffer *out;
+
+	plan_add(p, DO_BY_HAND, disk->node.id,
+	         "decompress the rotated segments, which may have records that the log lacks")
+		->shows_all_commands = true;
+	out = plan_command(p);
+	buffer_format(out, "%s -c ", rotated_unpacker(path));
+	plan_put_path(out, path);
+	buffer_text(out, " >");
+	plan_put_path(out, path);
+	buffer_text(out, UNPACKED);
+	plan_join_last(p);
+}
+
+static void name_packed(struct plan *p, const struct disk *disk, const char *path)
+{
+	plan_add(p, DO_NOTE, disk->node.id,
+	         "decompress a copy of %s, and add it to the inputs of the recovery. It may have "
+	         "records that the log lacks",
+	         quoted_name(path).at);
+}
+
+typedef void packed_step(struct plan *p, const struct disk *disk, const char *path);
+
+static void add_packed_steps(struct plan *p, const struct quorum *q, bool if_writable,
+                             packed_step *add_step)
+{
+	for (size_t n = 0; n < q->count; n++) {
+		const struct disk *disk = q->disks.at[n];
+		struct logdir_files candidates = { 0 };
+
+		if (cure_needs_rotated_segments(q, n))
+			candidates = list_candidates(p, disk);
+		FOR_EACH_IN (const struct logdir_file, file, &candidates)
+			if (awaits_unpacking(p, disk, file->path) &&
+			    if_writable == (!disk->is_packed && access(disk->metadata, W_OK) == 0))
+				add_step(p, disk, file->path);
+		logdir_files_release(&candidates);
+	}
+}
+
+bool cure_packed_segments(struct plan *p, const struct quorum *q)
+{
+	const size_t before = p->count;
+
+	add_packed_steps(p, q, true, ask_to_unpack);
+	if (p->count > before) {
+		p->asks_again = true;
+		return true;
+	}
+	add_packed_steps(p, q, false, name_packed);
+	return false;
 }
 
 /* ---- compressed files ---- */

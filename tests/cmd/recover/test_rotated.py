@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The printed steps use the metadata files that Kafka does not see, because logrotate or gzip has renamed them."""
+import bz2
 import gzip
+import lzma
 import re
 import shlex
 import shutil
@@ -8,8 +10,8 @@ from pathlib import Path
 
 import pytest
 from kit.batches import METADATA, batch, batches
-from kit.cases import unpack_case
-from kit.commands import TESTDATA, environment, kmeta, kmeta_json, run, shell
+from kit.cases import WITHOUT_RIGHTS, unpack_case
+from kit.commands import BIN, TESTDATA, environment, kmeta, kmeta_json, run, shell
 from kit.made import NO_OP
 from kit.person import summary_in
 
@@ -185,6 +187,41 @@ def test_salvage_passes_them_to_its_recovery(log):
     beside('.1', b''.join(log))
     step = salvage_advice('node')
     assert step['command'].endswith(f' node {SEGMENT}.1') and CAUTION in step['text']
+
+
+# ---- rotated segments that kmeta cannot read ----
+
+@pytest.mark.parametrize(('suffix', 'pack'), [('.xz', lzma.compress), ("-it's.xz", lzma.compress), ('.1.bz2', bz2.compress)])
+def test_an_unreadable_compression_is_undone_before_the_recovery(log, suffix, pack):
+    beside(suffix, pack(b''.join(log)))
+    step, again = steps_of('node')
+    assert (step['kind'], again['kind']) == ('by-hand', 'ask-again')
+    if not shutil.which(step['command'].split()[0]):
+        pytest.skip('needs bzip2')
+    shell(step['command'])
+    assert files_in_recovery('node') == [f'{suffix}.unpacked']
+    follow('node')
+    assert end_of_result() == 42
+
+
+def test_an_unreadable_compression_is_no_dead_end(log):
+    beside('.1', b''.join(log))
+    beside('.1.xz', lzma.compress(b''.join(log)))
+    beside('.2.xz', b'corrupt' * 20)
+    step, _ = steps_of('node')
+    assert step['command'] == f'xz -dk -c {SEGMENT}.2.xz >{SEGMENT}.2.xz.unpacked'
+    shell(step['command'], statuses=(1,))
+    assert files_in_recovery('node') == ['.1']
+
+
+def test_an_unreadable_compression_is_only_named_where_nothing_can_be_written(log):
+    beside('.1.xz', lzma.compress(b''.join(log)))
+    run('tar', 'cf', 'node.tar', 'node')
+    SEGMENT.parent.chmod(0o555)
+    for address in 'node', 'node.tar':
+        said = run(*WITHOUT_RIGHTS, BIN / 'kmeta', address, statuses=(1,)).stdout
+        assert re.search(rf'(?s)decompress a copy of [^\n]*{SEGMENT}.1.xz.*\n    kmeta recover ', said)
+    SEGMENT.parent.chmod(0o755)
 
 
 # ---- compressed files ----
