@@ -424,10 +424,10 @@
 	  "Copy the file from another node. If it is meta.properties, change node.id and " \
 	  "directory.id to this node's own values.") \
 	X(WAS_LONGER, NOTE, "log-was-longer", \
-	  "a producer snapshot's offset is past the end of the log", \
+	  "a producer snapshot or a rotated segment shows that the log was longer", \
 	  "Kafka writes a producer snapshot when it rolls a segment and on shutdown. An offset " \
 	  "past the log end means that the last segment is missing, or that the log was " \
-	  "truncated.", \
+	  "truncated. So does a renamed copy of the newest segment, if that segment is empty.", \
 	  "Check whether a segment is missing. If the node rejoined or truncated its log, no " \
 	  "action is needed.") \
 	X(BAD_PRODUCERS, WARNING, "bad-producer-state", \

@@ -4,10 +4,13 @@
 
 #include <stdlib.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 
+#include "core/base/finding.h"
 #include "core/base/wire.h"
 #include "core/record/batch.h"
 #include "diagnose/node/disk.h"
+#include "diagnose/node/rotated.h"
 #include "diagnose/node/side_text.h"
 
 enum {
@@ -89,6 +92,36 @@ static void check_any_segment(struct companions *c)
 	             "run before");
 }
 
+static void report_rotated(struct companions *c, const char *path)
+{
+	struct kmeta_finding finding;
+
+	c->was_longer = true;
+	finding_set(&finding, KMETA_WAS_LONGER,
+	            "the newest segment is empty, and Kafka ignores this rotated copy of it");
+	finding_locate(&finding, path, -1, c->end_offset);
+	findings_keep_copy(c->findings, &finding);
+}
+
+/* Kafka writes on to a renamed segment. After a crash, no producer snapshot shows how far. */
+static void check_rotated(struct companions *c)
+{
+	const struct logdir_file *newest =
+		c->segments->count ? &c->segments->at[c->segments->count - 1] : NULL;
+	struct logdir_files candidates;
+	struct stat st;
+
+	if (c->was_longer || c->end_offset < 0 || !newest || stat(newest->path, &st) < 0 ||
+	    st.st_size)
+		return;
+	c->findings->failed |= !rotated_list(&candidates, c->directory);
+	FOR_EACH_IN (const struct logdir_file, file, &candidates)
+		if (!c->was_longer && file->offset == newest->offset &&
+		    (rotated_unpacker(file->path) || rotated_is_segment(file->path, c->segments)))
+			report_rotated(c, file->path);
+	logdir_files_release(&candidates);
+}
+
 void companions_check_end(struct companions *c)
 {
 	const size_t count = c->files.count;
@@ -97,6 +130,7 @@ void companions_check_end(struct companions *c)
 	for (size_t i = 0; i < count; i++)
 		check_offset(c, &c->files.at[c->is_empty ? count - 1 - i : i]);
 	check_any_segment(c);
+	check_rotated(c);
 	if (c->was_longer && c->least_end <= c->end_offset && c->end_offset < INT64_MAX)
 		c->least_end = c->end_offset + 1;
 }

@@ -22,7 +22,7 @@ struct companions {
 
 void companions_check(struct companions *c);
 
-/* The part of that which sets "was_longer". It reads no file. */
+/* The part of that which sets "was_longer". It reads no producer snapshot. */
 void companions_check_end(struct companions *c);
 
 #endif

@@ -265,6 +265,8 @@ enum kmeta_status survey_end(struct copy *c, struct kmeta_finding *why)
 		companions_check_end(&verdict);
 	else
 		why->file = c->path;
+	if (ignored.failed)
+		status = finding_memory(why);
 	c->least_end = verdict.least_end;
 	/* A corrupt snapshot still shows how far the log went. */
 	if (snapshots->count && snapshots->at[snapshots->count - 1].offset > c->facts->end_offset)

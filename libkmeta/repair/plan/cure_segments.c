@@ -48,7 +48,7 @@ bool cure_put_rotated_segments(struct plan *p, struct disk_list disks, const str
 	return has_any;
 }
 
-/* After a crash, no finding may show that an empty log was longer. */
+/* An empty log has no finding if only earlier segments were rotated. */
 bool cure_needs_rotated_segments(const struct quorum *q, size_t n)
 {
 	return !q->standings[n].is_stranger &&

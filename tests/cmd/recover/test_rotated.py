@@ -9,7 +9,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from kit.batches import METADATA, batch, batches
+from kit.batches import METADATA, batch, batches, end_of
 from kit.cases import WITHOUT_RIGHTS, unpack_case
 from kit.commands import BIN, TESTDATA, environment, kmeta, kmeta_json, run, shell
 from kit.made import NO_OP
@@ -187,6 +187,39 @@ def test_salvage_passes_them_to_its_recovery(log):
     beside('.1', b''.join(log))
     step = salvage_advice('node')
     assert step['command'].endswith(f' node {SEGMENT}.1') and CAUTION in step['text']
+
+
+# ---- a rotated segment behind a snapshot ----
+
+def guard_status():
+    return kmeta('verify', '--before-start', 'node', statuses=(0, 1)).returncode
+
+
+def test_a_crashed_node_does_not_start_from_the_snapshot_before_its_rotated_segment():
+    unpack_case('rotated-segment-behind-a-snapshot')
+    assert guard_status() == 1 and 'log-was-longer' in kmeta('verify', 'node', statuses=(1,)).stdout
+    words = 'recover', '-n', '--out=new', '--voters=1', 'node'
+    assert 'lost: records from offset 251 onward' in kmeta(*words, statuses=(1,)).stdout
+    kmeta(*words, f'{SEGMENT}.1')
+    follow('node')
+    assert re.search(r'ledger +retention.ms +-1', kmeta('configs', 'node').stdout)
+    shutil.copy(next(Path('node').glob(f'*/{METADATA}/*.log.1')), SEGMENT.parent)
+    assert guard_status() == 0
+
+
+@pytest.mark.parametrize(('suffix', 'pack'), [('.1', bytes), ('.1.gz', gzip.compress), ('.1.xz', lzma.compress)])
+def test_only_a_copy_with_records_beside_an_empty_segment_shows_a_loss(suffix, pack):
+    unpack_case('rotated-segment-behind-a-snapshot')
+    whole = Path(f'{SEGMENT}.1').read_bytes()
+    Path(f'{SEGMENT}.1').unlink()
+    beside(suffix, pack(b''))
+    assert guard_status() == 0
+    beside(suffix, pack(whole))
+    assert guard_status() == 1
+    SEGMENT.write_bytes(whole)
+    assert guard_status() == 0
+    SEGMENT.with_name(f'{end_of(SEGMENT):020}.log').touch()
+    assert guard_status() == 0
 
 
 # ---- rotated segments that kmeta cannot read ----
