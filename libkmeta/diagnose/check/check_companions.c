@@ -108,7 +108,7 @@ static void check_rotated(struct companions *c)
 {
 	const struct logdir_file *newest =
 		c->segments->count ? &c->segments->at[c->segments->count - 1] : NULL;
-	struct logdir_files candidates;
+	struct logdir_files candidates = { 0 };
 	struct stat st;
 
 	if (c->was_longer || c->end_offset < 0 || !newest || stat(newest->path, &st) < 0 ||

@@ -27,19 +27,82 @@ static int by_candidate_path(const void *a, const void *b)
 	return strcmp(((const struct logdir_file *)a)->path, ((const struct logdir_file *)b)->path);
 }
 
-bool rotated_list(struct logdir_files *candidates, const char *directory)
+static bool add_candidates(struct logdir_files *candidates, const char *directory)
 {
 	bool has_room = true;
 	int ignored; /* whoever reads the segments reports it */
 
-	*candidates = (struct logdir_files){ 0 };
 	FOR_EACH_FILE (entry, stream, directory, &ignored) {
 		struct logdir_file file = { 0 };
 
 		if (has_room && is_candidate(entry->d_name, &file.offset))
 			has_room = logdir_files_add(candidates, file, directory, entry->d_name);
 	}
+	return has_room;
+}
+
+static void sort_candidates(struct logdir_files *candidates)
+{
 	array_sort(candidates->at, candidates->count, sizeof(*candidates->at), by_candidate_path);
+}
+
+bool rotated_list(struct logdir_files *candidates, const char *directory)
+{
+	const bool has_room = add_candidates(candidates, directory);
+
+	sort_candidates(candidates);
+	return has_room;
+}
+
+bool rotated_is_listed(const struct logdir_files *candidates, const char *path)
+{
+	const struct logdir_file wanted = { .path = (char *)path };
+
+	return candidates->count && bsearch(&wanted, candidates->at, candidates->count,
+	                                    sizeof(wanted), by_candidate_path);
+}
+
+/* ---- partitions ---- */
+
+static bool is_served(const struct replica *replica)
+{
+	return replica->folder->parts.suffix == KMETA_STRAY_NONE && !replica->is_deleted;
+}
+
+/* "first" to "end" are the replicas of its partition. After copytruncate, zeros replace the old records. */
+static bool has_lost_last_copy(const struct replica *replica, const struct replica *first,
+                               const struct replica *end)
+{
+	const int64_t watermark =
+		offsets_of(&replica->disk->folders.watermarks, replica->topic, replica->partition);
+
+	for (const struct replica *at = first; at < end; at++)
+		if (is_served(at) && at->folder->end.offset >= watermark &&
+		    !at->folder->end.has_hole)
+			return false;
+	return is_served(replica) && watermark > 0;
+}
+
+static bool add_candidates_of(struct logdir_files *candidates, const struct replica *replica)
+{
+	char *folder = logdir_join(disk_log_directory(replica->disk), replica->folder->name);
+	const bool has_room = folder && add_candidates(candidates, folder);
+
+	free(folder);
+	return has_room;
+}
+
+bool rotated_list_of_replicas(struct logdir_files *candidates, const struct replicas *r)
+{
+	bool has_room = true;
+
+	for (size_t first = 0, end; first < r->count; first = end) {
+		end = replicas_of_partition(r, first);
+		for (size_t n = first; has_room && n < end; n++)
+			if (has_lost_last_copy(&r->at[n], &r->at[first], &r->at[end]))
+				has_room = add_candidates_of(candidates, &r->at[n]);
+	}
+	sort_candidates(candidates);
 	return has_room;
 }
 

@@ -3,14 +3,20 @@
 #ifndef KMETA_NODE_ROTATED_H
 #define KMETA_NODE_ROTATED_H
 
-#include "core/log/logdir.h"
+#include "diagnose/node/replicas.h"
 
 /*
- * Lists the candidates of a directory in the order of their names: the files that are named after a
- * segment, but not by Kafka. An unreadable directory has none. False: out of memory. Release the
- * list in any case.
+ * Fills an empty list with the candidates of a directory, sorted by path: the files that are named
+ * after a segment, but not by Kafka. An unreadable directory has none. False: out of memory. Release
+ * the list in any case.
  */
 KMETA_CHECKED bool rotated_list(struct logdir_files *candidates, const char *directory);
+
+/* Does the same for each replica whose high watermark no given replica reaches. */
+KMETA_CHECKED bool rotated_list_of_replicas(struct logdir_files *candidates,
+                                            const struct replicas *r);
+
+bool rotated_is_listed(const struct logdir_files *candidates, const char *path);
 
 /* True if a file is a candidate, and has batches of the log with these segments. */
 bool rotated_is_segment(const char *path, const struct logdir_files *segments);

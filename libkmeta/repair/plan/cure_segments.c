@@ -134,6 +134,42 @@ bool cure_packed_segments(struct plan *p, const struct quorum *q)
 	return false;
 }
 
+/* ---- rotated segments of partitions ---- */
+
+bool cure_put_rotated_partitions(struct plan *p, const struct quorum *q, struct kmeta_buffer *out,
+                                 const char *before)
+{
+	enum { FILES_NAMED = 2 };
+	struct logdir_files files = { 0 };
+	bool has_any;
+
+	p->failed |= !rotated_list_of_replicas(&files, &q->replicas);
+	has_any = files.count > 0;
+	for (size_t n = 0; n < files.count && n < FILES_NAMED; n++) {
+		buffer_text(out, n ? ", " : before);
+		quote_name(out, files.at[n].path);
+	}
+	if (files.count > FILES_NAMED)
+		buffer_format(out, " and %zu more", files.count - FILES_NAMED);
+	if (has_any)
+		buffer_text(out, ", which Kafka ignores; see 'kmeta help recovery'");
+	logdir_files_release(&files);
+	return has_any;
+}
+
+void cure_rotated_partitions(struct plan *p, const struct quorum *q)
+{
+	struct kmeta_buffer text = { 0 };
+
+	for (size_t n = 0; n < p->count; n++)
+		if (p->steps[n].kind == DO_RESTORE_PARTITIONS)
+			return;
+	if (cure_put_rotated_partitions(p, q, &text,
+	                                "restore the missing records of partitions from "))
+		plan_add(p, DO_RESTORE_PARTITIONS, -1, "%s", buffer_string(&text));
+	p->failed |= !buffer_close(&text);
+}
+
 /* ---- compressed files ---- */
 
 static void put_decompression(struct plan *p, const struct disk *disk, const char *path)

@@ -257,6 +257,54 @@ def test_an_unreadable_compression_is_only_named_where_nothing_can_be_written(lo
     SEGMENT.parent.chmod(0o755)
 
 
+# ---- rotated segments of partitions ----
+
+@pytest.fixture
+def partition(log):
+    """The segment of a single node's partition, after logrotate has renamed it. The metadata log is valid."""
+    SEGMENT.write_bytes(b''.join(log))
+    segment = Path('node/orders-0', SEGMENT.name)
+    segment.rename(f'{segment}.1')
+    segment.touch()
+    return segment
+
+
+def recovery_of(*inputs):
+    return kmeta('recover', '-n', '--out=new', '--voters=1', *inputs, statuses=(0, 1))
+
+
+@pytest.mark.parametrize('ending', ['.log.1', '-20270104.log'])
+def test_a_rotated_partition_is_not_called_lost(partition, ending):
+    rotated = Path(f'{partition}.1').rename(partition.with_name(partition.stem + ending))
+    for words in ['info'], ['verify', '--before-start']:
+        said = kmeta(*words, 'node', statuses=(1,)).stdout
+        assert f'The missing records may be in {rotated}, which Kafka ignores' in said and '\n    ' not in said
+        assert 'records are lost, because' not in said
+    done = recovery_of('node')
+    assert done.returncode == 1
+    assert done.stdout.splitlines()[-1].startswith(f'at risk: acknowledged records that no replica has may be in {rotated},')
+    rotated.unlink()
+    assert 'records are lost, because' in kmeta('node', statuses=(1,)).stdout
+
+
+def test_a_rotated_partition_is_named_before_a_printed_recovery(partition):
+    beside('.1', SEGMENT.read_bytes())
+    SEGMENT.write_bytes(b'')
+    restore, recover, *_ = steps_of('node')
+    assert f'{partition}.1' in restore['text'] and not restore['command'] and recover['kind'] == 'recover'
+
+
+def test_the_zeros_of_a_copied_and_truncated_partition_do_not_reach_its_watermark(partition):
+    older = Path(f'{partition}.1').read_bytes()
+    partition.write_bytes(bytes(len(older)) + batch([b'newer'], offset=10, epoch=0))
+    assert f'no replica has may be in {partition}.1,' in recovery_of('node').stdout
+
+
+def test_a_copy_beside_a_complete_partition_is_no_risk(partition):
+    shutil.copy(f'{partition}.1', partition)
+    assert recovery_of('node').returncode == 0 and steps_of('node')[0]['kind'] == 'all-well'
+
+
 # ---- compressed files ----
 
 def decompressions(said):
