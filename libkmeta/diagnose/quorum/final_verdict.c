@@ -112,7 +112,10 @@ static void say_held_back(const struct quorum *q, struct headline *h)
 {
 	struct kmeta_buffer later = h->details;
 
-	buffer_text(&h->claim, ", so do not start ");
+	/* The verdict on compressed files has a conclusion of its own. */
+	buffer_text(&h->claim, q->standings[q->troubled].verdict.has_compressed_files
+	                               ? ", and do not start "
+	                               : ", so do not start ");
 	node_set_put(&h->claim, "node", &q->held_back);
 	if (!q->is_loss_past)
 		return;
