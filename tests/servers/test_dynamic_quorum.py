@@ -187,6 +187,20 @@ def install(c, voter):
     return left
 
 
+def test_the_survivor_leads_partitions_that_were_never_written(c):
+    c.after(three_voters)
+    replace_volumes(c, 1, 3)
+    recover(c, '--voters=2 node-2')
+    assert {tuple(each['isr']) for each in c.json('image', 'new')['topics']['unwritten']['partitions'].values()} == {(2,)}
+    left = c.shell_as_kafka('sh new.sh').stdout
+    start_checked(c, 2)
+    c.client.await_isr()
+    add_voters(c, left, [1, 3])
+    finish(c, left)
+    c.client.write('unwritten')
+    expect_service(c)
+
+
 def test_the_last_leader_survives_the_only_eligible_broker(c):
     """Nobody is awaited: the empty broker leaves the ELR when it registers, and Kafka elects the last leader."""
     last_leader = find_last_leader(c)

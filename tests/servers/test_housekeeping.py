@@ -37,6 +37,20 @@ def test_copytruncate(c):
     repair_and_start(c)
 
 
+@pytest.mark.parametrize(('rotate', 'restore'), [
+    ('mv $X $X.1 && touch $X', 'mv $X.1 $X'), ('cp $X $X.1 && : >$X', 'dd if=$X.1 of=$X conv=notrunc')
+], ids=['create', 'copytruncate'])
+def test_a_rotated_partition_is_restored_as_the_runbook_says(c, rotate, restore):
+    in_partition = f'cd "$DIR"/orders-0 && X={0:020}.log && '
+    c.shell_as_kafka(in_partition + rotate)
+    c.client.write('orders')
+    c.await_watermarks()
+    c.shut_down([1])
+    assert f'orders-0/{0:020}.log.1' in c.kmeta('recover', '-n', '--out=new', '--voters=1', 'node-1', statuses=(1,))
+    c.shell_as_kafka(in_partition + restore)
+    repair_and_start(c)
+
+
 def test_gzip(c):
     c.shut_down([1])
     c.shell_as_kafka(EACH_SEGMENT.format('gzip "$file"'))
