@@ -174,8 +174,8 @@ def wrong_inputs(place: Path) -> Iterator[Input]:
 
 
 # A group of differences shows its first input, so the most readable come first.
-INPUTS = {'sample': sample, 'names': long_names, **released.INPUTS, 'partly': partly_known, 'sectors': overwritten_sectors, 'archives': archives,
-          'texts': text_dumps, 'wrong': wrong_inputs}
+INPUTS = {'sample': sample, 'names': long_names, **released.INPUTS, 'partly': partly_known,
+          'sectors': overwritten_sectors, 'archives': archives, 'texts': text_dumps, 'wrong': wrong_inputs}
 EXAMPLES = 'names', 'sample', 'aged', 'partly'
 
 

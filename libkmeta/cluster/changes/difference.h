@@ -15,7 +15,7 @@ enum { CHANGE_IS_ADDITION = 1 << 16, CHANGE_IS_UNPROVEN = 1 << 17 };
 /* True for the removal of a config or quota that may not have been set. */
 static inline bool change_is_unproven(const struct kmeta_change *change)
 {
-	return !change->after && change->before->fields->irregular & CHANGE_IS_UNPROVEN;
+	return kmeta_change_entity(change)->fields->irregular & CHANGE_IS_UNPROVEN;
 }
 
 /* True for the name of a *.throttled.replicas config. */

@@ -7,7 +7,8 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 
-static enum kmeta_status report_hole(const struct holes *h, const struct kmeta_finding *finding)
+static enum kmeta_status report_to_caller(const struct holes *h,
+                                          const struct kmeta_finding *finding)
 {
 	return !h->options->report || h->options->report(h->options->context, finding)
 	               ? KMETA_OK
@@ -64,7 +65,7 @@ static enum kmeta_status pass_gap(struct holes *h, const struct steps *steps,
 		return KMETA_OK;
 	h->has_passed_gap = true;
 	steps_describe_gap(steps, false, why);
-	return report_hole(h, why);
+	return report_to_caller(h, why);
 }
 
 static enum kmeta_status meet_gap(struct holes *h, const struct steps *steps,
@@ -126,7 +127,7 @@ static enum kmeta_status meet_corruption(struct holes *h, struct steps *steps,
 	if (step == STEP_END || step == STEP_FAILED)
 		return KMETA_DAMAGED;
 	if (step == STEP_BATCH && !is_inside_batch && !image->rewound.is_early)
-		return report_hole(h, why);
+		return report_to_caller(h, why);
 	if (load_after(h, steps->batch.base_offset, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (h->after)
@@ -143,7 +144,7 @@ enum kmeta_status holes_meet(struct holes *h, struct steps *steps, enum log_step
 		return meet_gap(h, steps, image, why);
 	/* If trailing zeros have replaced records, a gap follows them. */
 	return kmeta_code_severity(why->code) == KMETA_ERROR ? meet_corruption(h, steps, image, why)
-	                                                     : report_hole(h, why);
+	                                                     : report_to_caller(h, why);
 }
 
 void holes_release(struct holes *h)

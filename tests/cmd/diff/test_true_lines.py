@@ -53,8 +53,8 @@ def test_groups_keep_the_mark_of_an_unproven_removal():
 def test_an_addition_with_unknown_values_says_so():
     topics = [bytes([number + 10]) * 16 for number in range(14)]
     write_logs([made.acl(B, 2, 'orders', 3, 'User:a', '*', 3, 3), *(made.topic(f'gone-{each[0]}', each) for each in topics)],
-               [made.config(2, 'orders', 'segment.ms', '1'), made.config(2, 'orders', 'segment.ms', None), b'\x01\x13\x00' + B + b'\x00',
-                *map(made.remove_topic, topics)])
+               [made.config(2, 'orders', 'segment.ms', '1'), made.config(2, 'orders', 'segment.ms', None),
+                b'\x01\x13\x00' + B + b'\x00', *map(made.remove_topic, topics)])
     lines = summary('aged', is_reversed=True)
     assert lines[0] == '~ orders segment.ms may be set, value unknown'
     assert lines[1].startswith('+ 14 topics name unknown: ?')

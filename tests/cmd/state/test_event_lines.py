@@ -46,7 +46,8 @@ def test_a_merged_line_counts_changes():
 def test_created_topics_count_partitions():
     topics = [bytes([number]) * 16 for number in (2, 3)]
     values = [[made.topic(f'new-{each[0]}', each), made.partition(each, 0, [1], [1], 0)] for each in topics]
-    made.write_metadata(Path('whole'), f'{START:020}.log', b''.join(batch(each, offset=START + 2 * at) for at, each in enumerate(values)))
+    made.write_metadata(Path('whole'), f'{START:020}.log',
+                        b''.join(batch(each, offset=START + 2 * at) for at, each in enumerate(values)))
     assert line_of('topic-made').endswith(': 2 partitions')
 
 

@@ -67,18 +67,21 @@ def test_one_message_says_where_report_and_history_resume():
     write_logs()
     spoil('aged', FAULTS['zeros'], HOLE)
     for words in ('report', 'aged'), ('history', 'aged', 'calm'):
-        errors = [line for line in kmeta(*words, statuses=(2,)).stderr.splitlines() if 'offset 120' in line or '--partial' in line]
+        lines = kmeta(*words, statuses=(2,)).stderr.splitlines()
+        errors = [line for line in lines if 'offset 120' in line or '--partial' in line]
         assert len(errors) == 1
         assert errors[0].endswith(f'; the {words[0]} resumes at offset 121')
 
 
 def test_the_history_has_first_changes_and_removals_by_name(early):
     rows = kmeta_json('history', early, 'kept', statuses=(2,))
-    assert [(each['offset'], each['change']) for each in rows] == [(101, 'changed'), (102, 'removed'), (131, 'changed'), (210, 'added')]
+    assert [(each['offset'], each['change']) for each in rows] == [
+        (101, 'changed'), (102, 'removed'), (131, 'changed'), (210, 'added')]
     assert rows[0]['fields']['leader'] == [UNKNOWN, 2]
 
 
-@pytest.mark.parametrize(('option', 'offsets'), [('--until=115', [101, 102]), ('--since=121', [131, 210]), ('--since=125', [131, 210])])
+@pytest.mark.parametrize(('option', 'offsets'), [
+    ('--until=115', [101, 102]), ('--since=121', [131, 210]), ('--since=125', [131, 210])])
 def test_a_range_beside_the_hole_is_complete(early, option, offsets):
     assert offsets_of(kmeta_json('history', option, early, 'kept')) == offsets
     events, summary = report(option, early, status=0)
@@ -237,17 +240,18 @@ def test_a_topic_whose_name_is_lost_in_a_hole_does_not_seem_alive():
 
 
 def test_a_removal_is_unproven_unless_the_first_record_proves_the_value():
-    quota = made.quota('[["user", "a"]]')
-    write_logs({20: made.quota('[["user", "b"]]'), 101: made.config(2, 'kept', 'throttle', '1'), 102: made.config(2, 'kept', 'throttle', None),
-                103: made.config(2, 'kept', 'retention.ms', None), 104: made.config(4, '1', 'rate', None), 105: quota,
-                106: quota[:-2] + b'\x01\x00', 107: made.quota('[["user", "b"]]')[:-2] + b'\x01\x00', 150: made.config(4, '1', 'rate', '1')})
+    new, old = (made.quota(f'[["user", "{name}"]]') for name in 'ab')
+    write_logs({20: old, 101: made.config(2, 'kept', 'throttle', '1'), 102: made.config(2, 'kept', 'throttle', None),
+                103: made.config(2, 'kept', 'retention.ms', None), 104: made.config(4, '1', 'rate', None), 105: new,
+                106: new[:-2] + b'\x01\x00', 107: old[:-2] + b'\x01\x00', 150: made.config(4, '1', 'rate', '1')})
     points = '--partial', 'aged@100', 'aged@110'
     rows = kmeta_json('diff', *points, statuses=(1,))
     assert [(each['change'], each.get('unknown')) for each in rows] == [
         ('removed', None), ('removed', ['change']), ('removed', ['change']), ('removed', ['change']), ('removed', None)]
     assert kmeta('diff', *points, statuses=(1,)).stdout.count('  (may not have been set)\n') == 3
     assert '0 added, 1 removed, 0 changed, 2 possibly removed' in kmeta('diff', '--stat', *points, statuses=(1,)).stdout
-    assert [(each['removed'], each['possiblyRemoved']) for each in kmeta_json('diff', '--stat', *points, statuses=(1,))] == [(3, 2), (2, 1)]
+    counts = kmeta_json('diff', '--stat', *points, statuses=(1,))
+    assert [(each['removed'], each['possiblyRemoved']) for each in counts] == [(3, 2), (2, 1)]
     assert 'retention.ms removed, previous value unknown; throttle possibly removed' in kmeta(
         'diff', '--summary', *points, statuses=(1,)).stdout
     assert kmeta_json('diff', '--summary', *points, statuses=(1,))[0]['text'].endswith('possibly removed, previous value unknown')
@@ -288,5 +292,7 @@ def test_every_answer_beside_a_hole_is_that_of_the_whole_log():
                 assert UNKNOWN in pair or pair == truth.get(key), key
             events, summary = report('aged')
             assert summary['after']['leaderless'] == 143
-            for error in (each for each in true_errors if each['offset'] >= hole.end or start.offset <= each['offset'] <= each['lastOffset'] < hole.offset):
-                assert any(each['offset'] <= error['lastOffset'] and error['offset'] <= each['lastOffset'] for each in events), error
+            for error in true_errors:
+                first, last = error['offset'], error['lastOffset']
+                if first >= hole.end or start.offset <= first <= last < hole.offset:
+                    assert any(each['offset'] <= last and first <= each['lastOffset'] for each in events), error
