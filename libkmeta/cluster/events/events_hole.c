@@ -15,8 +15,9 @@ static enum kmeta_status report_to_caller(const struct holes *h,
 	               : KMETA_FAILED;
 }
 
-/* Sets "after", if a snapshot has the state for an offset that is not after the range. */
-static enum kmeta_status load_after(struct holes *h, int64_t offset, struct kmeta_finding *why)
+/* Sets "after", if a snapshot has a state after the hole and within the range. */
+static enum kmeta_status load_after(struct holes *h, const struct kmeta_image *image,
+                                    struct log_hole hole, struct kmeta_finding *why)
 {
 	const struct kmeta_load_options options = { .size = sizeof(options),
 		                                    .dialect = h->options->dialect,
@@ -26,12 +27,14 @@ static enum kmeta_status load_after(struct holes *h, int64_t offset, struct kmet
 		                                    .flags = h->options->load_flags };
 	struct kmeta_finding failure;
 
-	if (h->directory && load_after_hole(&h->after, h->directory, offset, options, NULL,
+	if (h->directory && load_after_hole(&h->after, h->directory, hole, options, NULL,
 	                                    &failure) == KMETA_FAILED) {
 		*why = failure;
 		return KMETA_FAILED;
 	}
-	if (h->after && moment_is_past(h->after->moment, h->options->until))
+	/* A state that is not later would meet the same hole forever. */
+	if (h->after && (moment_is_past(h->after->moment, h->options->until) ||
+	                 (h->after->moment.end_offset <= hole.first && !image->rewound.is_early)))
 		image_discard(&h->after);
 	return KMETA_OK;
 }
@@ -73,12 +76,13 @@ static enum kmeta_status meet_gap(struct holes *h, const struct steps *steps,
 {
 	if (h->is_excerpt && !image->rewound.is_early && may_be_no_ops(steps, image))
 		return pass_gap(h, steps, image, why);
-	if (load_after(h, steps->batch.base_offset, why) != KMETA_OK)
+	if (load_after(h, image, (struct log_hole){ steps->end_offset, steps->batch.base_offset },
+	               why) != KMETA_OK)
 		return KMETA_FAILED;
 	steps_describe_gap(steps, h->after, why);
 	if (!h->after)
 		h->stop_offset = steps->end_offset;
-	else if (h->after->moment.end_offset > steps->batch.base_offset)
+	else if (h->after->moment.end_offset != steps->batch.base_offset)
 		say_where_it_resumes(h, why);
 	return KMETA_DAMAGED;
 }
@@ -128,7 +132,8 @@ static enum kmeta_status meet_corruption(struct holes *h, struct steps *steps,
 		return KMETA_DAMAGED;
 	if (step == STEP_BATCH && !is_inside_batch && !image->rewound.is_early)
 		return report_to_caller(h, why);
-	if (load_after(h, steps->batch.base_offset, why) != KMETA_OK)
+	if (load_after(h, image, (struct log_hole){ end_offset, steps->batch.base_offset }, why) !=
+	    KMETA_OK)
 		return KMETA_FAILED;
 	if (h->after)
 		say_where_it_resumes(h, why);

@@ -144,15 +144,15 @@ enum kmeta_status load_image(struct kmeta_image **image, const char *path, struc
 	return KMETA_OK;
 }
 
-enum kmeta_status load_after_hole(struct kmeta_image **image, const char *path, int64_t offset,
-                                  struct kmeta_load_options options,
+enum kmeta_status load_after_hole(struct kmeta_image **image, const char *path,
+                                  struct log_hole hole, struct kmeta_load_options options,
                                   const struct changes_filter *chosen, struct kmeta_finding *why)
 {
-	const struct load_extras extras = { .chosen = chosen, .follows_hole = true };
+	const struct load_extras extras = { .chosen = chosen, .hole = &hole };
 
 	options.report = NULL;
 	options.flags &= KMETA_LOAD_REWIND;
-	if (load_image(image, path, point_at_offset(offset), &options, extras, why) != KMETA_OK)
+	if (load_image(image, path, point_at_offset(hole.first), &options, extras, why) != KMETA_OK)
 		return why->code == KMETA_OUT_OF_MEMORY || why->code == KMETA_STOPPED ? KMETA_FAILED
 		                                                                      : KMETA_END;
 	if ((*image)->rewound.snapshot)

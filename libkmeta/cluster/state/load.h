@@ -37,6 +37,11 @@ KMETA_CHECKED enum kmeta_status load_survey(struct checkpoint_survey *survey, co
                                             const struct kmeta_load_options *options,
                                             struct kmeta_finding *why);
 
+/* Corruption or a gap. No checksum covers the offset of the batch after it, so that may be too high. */
+struct log_hole {
+	int64_t first, next;
+};
+
 /* What the library may ask of a load, beyond its public options. All members may be NULL. */
 struct load_extras {
 	/* The partitions to load. It is borrowed as long as the image may change. */
@@ -52,7 +57,7 @@ struct load_extras {
 	/* The same, and the state may be an early one: see rewind_snapshot(). */
 	bool takes_early;
 	/* Set by load_after_hole(). */
-	bool follows_hole;
+	const struct log_hole *hole;
 	/* The format options count if the log yields no metadata.version. */
 	bool is_for_repair;
 };
@@ -64,12 +69,13 @@ KMETA_CHECKED enum kmeta_status load_image(struct kmeta_image **image, const cha
                                            struct load_extras extras, struct kmeta_finding *why);
 
 /*
- * Loads the state with which a replay of a directory resumes after a hole that ends at "offset": the
- * next usable snapshot. With KMETA_LOAD_REWIND it is rewound as far towards that offset as possible,
+ * Loads the state with which a replay of a directory resumes after a hole: the next usable
+ * snapshot. With KMETA_LOAD_REWIND it is rewound as far towards the hole as possible,
  * and has the time of its first batch. END: there is no such snapshot. FAILED: out of memory, or stopped.
  */
 KMETA_CHECKED enum kmeta_status load_after_hole(struct kmeta_image **image, const char *path,
-                                                int64_t offset, struct kmeta_load_options options,
+                                                struct log_hole hole,
+                                                struct kmeta_load_options options,
                                                 const struct changes_filter *chosen,
                                                 struct kmeta_finding *why);
 

@@ -5,7 +5,9 @@
 #include "cluster/state/loader.h"
 #include "cluster/state/old_settings.h"
 #include "cluster/state/rewind.h"
-#include "core/record/batch.h"
+#include "core/base/buffer.h"
+#include "core/log/log_walk.h"
+#include "core/log/source.h"
 
 static bool is_past(const struct loader *l, const struct logdir_file *checkpoint)
 {
@@ -139,8 +141,7 @@ static enum kmeta_status rewind_along(struct loader *l, struct steps *steps,
 static enum kmeta_status try_rewind(struct loader *l, const char *path,
                                     struct rewind_request request)
 {
-	const struct kmeta_range rest = { l->extras.follows_hole ? request.first_offset : 0,
-		                          INT64_MAX };
+	const struct kmeta_range rest = { l->extras.hole ? request.first_offset : 0, INT64_MAX };
 	const struct kmeta_source_options window = { .offsets = &rest };
 	struct steps steps;
 	enum kmeta_status status;
@@ -151,7 +152,7 @@ static enum kmeta_status try_rewind(struct loader *l, const char *path,
 	steps = *l->steps;
 	steps.drops_left_out = true;
 	status = steps_open(&steps, path, l->extras.splice, window, l->image, l->why);
-	steps_follow(&steps, 0);
+	steps_follow(&steps, rest.first);
 	if (status == KMETA_OK)
 		status = rewind_along(l, &steps, request);
 	if (status == KMETA_FAILED)
@@ -178,13 +179,37 @@ static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struc
 	return status == KMETA_DAMAGED ? try_rewind(l, path, request) : status;
 }
 
-/* Loads the state for load_after_hole(), whose offset is the point. END: it is loaded. */
+static bool has_batch_at(const char *path, int64_t offset)
+{
+	const struct kmeta_range offsets = { offset, INT64_MAX };
+	struct log_walk w = { .path = path, .window.offsets = &offsets };
+	bool has = false;
+
+	/* A seek may begin at the damage, and meet a few batches with wrong offsets. */
+	while (!has && log_walk_batch(&w) &&
+	       (w.batch.base_offset <= offset || source_belief(w.source) != BELIEVED))
+		has = w.batch.base_offset == offset;
+	return log_walk_close(&w) && has;
+}
+
+/* A snapshot that the log continues shows that the hole is shorter than it seems. */
+static int64_t end_of_hole(const struct log_hole *hole, const struct logdir *dir, const char *path)
+{
+	FOR_EACH_IN (const struct logdir_file, file, &dir->checkpoints)
+		if (file->offset > hole->first && file->offset < hole->next &&
+		    has_batch_at(path, file->offset))
+			return file->offset;
+	return hole->next;
+}
+
+/* Loads the state for load_after_hole(). END: it is loaded. */
 static enum kmeta_status load_base_after_hole(struct loader *l, const struct logdir *dir,
                                               const char *path)
 {
 	const struct kmeta_point start = { .kind = KMETA_POINT_START };
-	const int64_t offset = l->point.value;
-	enum kmeta_status status = load_next_snapshot(l, dir, offset);
+	const int64_t offset = l->extras.hole->first;
+	enum kmeta_status status =
+		load_next_snapshot(l, dir, end_of_hole(l->extras.hole, dir, path));
 
 	if (status == KMETA_END)
 		return finding_refuse(l->why, KMETA_NO_CHECKPOINT, NULL,
@@ -312,8 +337,8 @@ static enum kmeta_status replay_to_point(struct loader *l, const struct logdir *
 static enum kmeta_status load_listed(struct loader *l, const struct logdir *dir, const char *path,
                                      bool may_list_again)
 {
-	enum kmeta_status status = l->extras.follows_hole ? load_base_after_hole(l, dir, path)
-	                                                  : choose_base(l, dir, path);
+	enum kmeta_status status =
+		l->extras.hole ? load_base_after_hole(l, dir, path) : choose_base(l, dir, path);
 	const bool is_outdated = l->is_stale && may_list_again;
 
 	if (status == KMETA_OK && !is_outdated)

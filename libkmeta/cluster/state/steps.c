@@ -73,16 +73,39 @@ void steps_follow(struct steps *s, int64_t end_offset)
 
 static enum kmeta_status steps_read(struct steps *s, struct kmeta_finding *why)
 {
+	if (s->has_read && !ahead_go_on(s->reader, s->progress, s->context))
+		return finding_stopped(why);
+	s->has_read = true;
+	return ahead_batch(s->reader, &s->batch, why);
+}
+
+/* A batch with a wrong offset is a part of the damage. */
+static bool precedes_wanted(const struct steps *s)
+{
+	return s->batch.last_offset < s->from ||
+	       (s->batch.base_offset > s->from && ahead_belief(s->reader) != BELIEVED);
+}
+
+/* Reads the first wanted batch. Damage counts only if no valid batch follows it. */
+static enum kmeta_status steps_seek(struct steps *s, struct kmeta_finding *why)
+{
+	struct kmeta_finding last = { .code = KMETA_SOUND };
 	enum kmeta_status status;
 
-	do {
-		if (s->has_read && !ahead_go_on(s->reader, s->progress, s->context))
-			return finding_stopped(why);
-		s->has_read = true;
-		status = ahead_batch(s->reader, &s->batch, why);
-	} while (s->is_seeking && status == KMETA_DAMAGED);
-	s->is_seeking = s->is_seeking && status == KMETA_OK && s->batch.last_offset < s->from;
-	return status;
+	s->is_seeking = false;
+	while ((status = steps_read(s, why)) == KMETA_DAMAGED ||
+	       (status == KMETA_OK && precedes_wanted(s))) {
+		if (status == KMETA_OK && s->batch.last_offset < s->from)
+			last.code = KMETA_SOUND;
+		else if (status == KMETA_OK)
+			steps_describe_gap(s, false, &last);
+		else if (last.code == KMETA_SOUND)
+			last = *why;
+	}
+	if (status != KMETA_END || last.code == KMETA_SOUND)
+		return status;
+	*why = last;
+	return KMETA_DAMAGED;
 }
 
 static void steps_enter(struct steps *s)
@@ -116,7 +139,9 @@ enum log_step steps_between(struct steps *s, struct kmeta_finding *why)
 
 	if (s->phase == PHASE_READ) {
 		s->is_past = has_reached_until(s);
-		status = s->is_past ? KMETA_END : steps_read(s, why);
+		status = s->is_past      ? KMETA_END
+		         : s->is_seeking ? steps_seek(s, why)
+		                         : steps_read(s, why);
 	}
 	if (status != KMETA_OK)
 		return status == KMETA_END       ? STEP_END

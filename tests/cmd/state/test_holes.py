@@ -14,7 +14,8 @@ SAMPLE = TESTDATA / 'real/kraft-4.3-full/node-1'
 UNKNOWN = {'unknown': True}
 KEPT, CALM, GONE, INSIDE, AGAIN = (bytes([number]) * 16 for number in range(1, 6))
 START, HOLE, SNAPSHOT, END = 100, 120, 200, 250
-FAULTS = {'gap': lambda _: b'', 'checksum': lambda data: data[:-1] + b'!', 'zeros': lambda data: bytes(len(data))}
+FAULTS = {'gap': lambda _: b'', 'checksum': lambda data: data[:-1] + b'!', 'zeros': lambda data: bytes(len(data)),
+          'offset': lambda data: data[:2] + b'\x01' + data[3:]}
 FIRST = [made.feature('metadata.version', 20), made.broker(1, False), made.broker(2, False), made.topic('kept', KEPT),
          *(made.partition(KEPT, number, [1, 2], [1, 2], 5) for number in range(4)),
          made.topic('calm', CALM), made.partition(CALM, 0, [1], [1], 0),
@@ -121,6 +122,7 @@ def test_a_hole_at_the_first_batch_counts():
     spoil('aged', FAULTS['checksum'], START)
     assert offsets_of(report('aged')[0]) == [101, 102, 110, 120, 130, 131, 210]
     assert offsets_of(kmeta_json('history', 'aged', 'kept', statuses=(2,))) == [101, 102, 131, 210]
+    assert 'the history starts at offset 101,' in kmeta('history', 'aged', 'kept', statuses=(2,)).stderr
 
 
 def test_the_records_between_two_holes_are_skipped():
@@ -159,7 +161,23 @@ def test_without_a_later_snapshot_the_verdict_and_a_note_name_the_offset(fault):
     assert verdict.endswith('; at that offset 1 partition has an offline leader; broker 2 is down.')
     assert '.\nAt that offset, 1 partition' in kmeta('report', '--summary', 'whole', statuses=(2,)).stdout
     notes = kmeta('history', 'whole', 'kept', statuses=(2,)).stderr
-    assert notes.count('old values and epochs from offset 121 on may be wrong, because records before it are missing') == 1
+    first = HOLE if fault == 'offset' else HOLE + 1
+    assert notes.count(f'old values and epochs from offset {first} on may be wrong, because records before it') == 1
+
+
+def test_a_block_from_later_in_the_log_does_not_skip_the_next_snapshot():
+    write_logs()
+    shutil.copy(next(Path('aged', METADATA).glob('*.checkpoint')), Path('whole', METADATA))
+    log = list(batches(Path('whole', METADATA)))
+    spoil('whole', lambda _: b'!' * 72 + log[240].data, HOLE)
+    assert offsets_of(report('whole')[0])[-1] == 210
+
+
+@pytest.mark.parametrize('fault', ['checksum', 'offset'])
+def test_a_range_that_begins_at_a_bad_last_batch_is_incomplete(fault):
+    write_logs()
+    spoil('whole', FAULTS[fault], END - 1)
+    assert not report(f'--since={END - 1}', 'whole')[1]['complete']
 
 
 def test_a_torn_last_batch_is_the_end():
@@ -233,8 +251,10 @@ def test_neither_a_recreated_topic_nor_one_of_an_early_state_is_called_deleted()
 
 
 def test_a_topic_whose_name_is_lost_in_a_hole_does_not_seem_alive():
-    write_logs({101: made.topic('brief', INSIDE), 130: made.remove_topic(INSIDE)})
+    write_logs({101: made.topic('brief', INSIDE), 102: made.config(2, 'gone', 'retention.ms', '1'),
+                130: made.remove_topic(INSIDE), 131: made.remove_topic(GONE)})
     spoil('aged', FAULTS['gap'], HOLE)
+    assert DELETED in kmeta('history', 'aged', 'gone', statuses=(2,)).stderr
     assert "topic 'brief' was deleted before the oldest snapshot" in kmeta('history', 'aged', 'brief', statuses=(2,)).stderr
     assert 'was deleted before' not in kmeta('history', '--until=115', 'aged', 'brief').stderr
 
