@@ -130,6 +130,7 @@ static enum kmeta_status begin_lanes(struct report *r, struct kmeta_finding *why
 	enum kmeta_status status;
 
 	r->leaps = story_leaps(r->story);
+	lines_note_hole(&r->lines);
 	if (!r->complete_from && image->is_partial)
 		r->complete_from = image->rewound.complete.end_offset;
 	if (quorum.leader >= 0)

@@ -98,6 +98,8 @@ static void book_gap(struct episodes *s, const struct turn *turn)
 {
 	ledger_cut(&s->ledger, turn->time);
 	incidents_close(s);
+	for (struct draft *d = s->incidents.first; d; d = d->next)
+		lines_note_hole(&d->episode.lines);
 	earlier_prepare(s, "after the missing records");
 }
 

@@ -260,6 +260,15 @@ void lines_add(struct event_lines *lines, const struct kmeta_story_event *event,
 	lines->latest[event->cause] = lines->count;
 }
 
+void lines_note_hole(struct event_lines *lines)
+{
+	FOR_EACH_IN (struct event_line, line, lines) {
+		line->precedes_hole = true;
+		line->absent = 0;
+	}
+	memset(lines->latest, 0, sizeof(lines->latest));
+}
+
 void lines_move(struct event_lines *to, struct event_lines *from)
 {
 	for (size_t i = 0; i < from->count; i++) {

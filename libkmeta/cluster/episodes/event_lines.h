@@ -22,6 +22,7 @@ struct event_line {
 	char *about, *detail;
 	struct acl_rule acl; /* of all its events, if it has operations */
 	bool is_of_several;  /* it is about several entities */
+	bool precedes_hole;  /* which may hide the end of its absences */
 	bool is_left_out;    /* there is no room to print it */
 };
 
@@ -56,6 +57,9 @@ void lines_add(struct event_lines *lines, const struct kmeta_story_event *event,
 
 /* Call this for events that are not shown: they may still end the absence of a broker in a line. */
 void lines_pass_over(struct event_lines *lines, const struct kmeta_story_event *event);
+
+/* Call this when the story resumes after a hole. */
+void lines_note_hole(struct event_lines *lines);
 
 /* Appends all lines of "from", which is then empty. */
 void lines_move(struct event_lines *to, struct event_lines *from);

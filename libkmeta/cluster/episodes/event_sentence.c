@@ -118,18 +118,25 @@ static void word_return(struct kmeta_buffer *out, const struct event_line *line,
 	buffer_text(out, !is_fencing && line->absences > 1 ? " at most" : "");
 }
 
+static void word_still_down(struct kmeta_buffer *out, const struct event_line *line)
+{
+	buffer_text(out, "; ");
+	if (line->absences > 1 && line->away == line->absences)
+		buffer_text(out, "all ");
+	else if (line->absences > 1)
+		buffer_format(out, "%lld of %lld ", (long long)line->away,
+		              (long long)line->absences);
+	buffer_format(out, "still down %s",
+	              line->precedes_hole ? "before the missing records" : "at the end");
+}
+
 static void word_end(struct kmeta_buffer *out, const struct event_line *line, unsigned flags)
 {
 	if (line->absences) {
 		if (line->back >= 0)
 			word_return(out, line, flags);
-		if (line->away == line->absences && line->absences > 1)
-			kmeta_buffer_format(out, "; all still down at the end");
-		else if (line->away > 0 && line->absences > 1)
-			kmeta_buffer_format(out, "; %lld of %lld still down at the end",
-			                    (long long)line->away, (long long)line->absences);
-		else if (line->away > 0)
-			kmeta_buffer_format(out, "; still down at the end");
+		if (line->away > 0)
+			word_still_down(out, line);
 	} else if (line->event.cause == KMETA_CAUSE_CONTROLLER_ELECTED && line->event.after >= 0) {
 		buffer_format(out, "; log writes paused for %s%s",
 		              duration_text(line->event.after, flags).at,

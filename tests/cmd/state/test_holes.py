@@ -117,6 +117,13 @@ def test_downtime_excludes_the_hole():
     assert 0 < report('aged')[1]['fenced']['milliseconds'] <= 4000
 
 
+def test_an_absence_does_not_last_to_the_end_across_a_hole():
+    write_logs()
+    spoil('aged', FAULTS['gap'], 130)
+    for options in (), ('--summary', '-v'):
+        assert '; still down before the missing records\n' in kmeta('report', *options, 'aged', statuses=(2,)).stdout
+
+
 def test_a_hole_at_the_first_batch_counts():
     write_logs()
     spoil('aged', FAULTS['checksum'], START)
@@ -216,6 +223,16 @@ def test_a_dump_without_no_ops_has_every_event():
     assert errors[0] == errors[1] != []
     assert kmeta('report', 'log.json', statuses=(2,)).stderr.count('are missing\n') == 1
     assert 'may be wrong' not in kmeta('history', 'log.json', 'orders', statuses=(2,)).stderr
+
+
+def test_missing_records_are_no_pause_before_an_election():
+    def pauses(path, status):
+        return {each['offset']: each.get('after') for each in report(path, status=status)[0]
+                if each['event'] == 'controller-elected'}
+    assert pauses(SAMPLE, 0)[317] > 0
+    assert pauses(excerpt(SAMPLE, '--not-type=NO_OP'), 2)[317] is None
+    spoil(shutil.copytree(SAMPLE, 'node'), FAULTS['checksum'], 316)
+    assert pauses('node', 2)[317] is None
 
 
 def test_a_gap_that_is_too_short_for_no_ops_stops_the_report():
