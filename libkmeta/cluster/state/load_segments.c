@@ -116,7 +116,7 @@ enum kmeta_status loader_read_segments(struct loader *l)
 
 	steps_follow(l->steps, l->image->moment.end_offset);
 	if (rewind_is_at_start(l->image))
-		steps_resume(l->steps);
+		steps_resume(l->steps, true);
 	while ((step = steps_next(l->steps, l->why)) != STEP_END) {
 		enum kmeta_status status = steps_status(step);
 
@@ -148,7 +148,7 @@ enum kmeta_status loader_read_segments(struct loader *l)
 
 enum kmeta_status loader_replay_path(struct loader *l, const char *path)
 {
-	const struct kmeta_range from = { kmeta_image_moment(l->image).end_offset, INT64_MAX };
+	const struct kmeta_range from = { rewind_seek_offset(l->image), INT64_MAX };
 	const struct kmeta_source_options window = { .offsets = &from };
 	enum kmeta_status status =
 		steps_open(l->steps, path, l->extras.splice, window, l->image, l->why);

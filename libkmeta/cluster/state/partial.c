@@ -100,6 +100,7 @@ bool partial_copy(struct kmeta_image *to, const struct kmeta_image *from)
 		return true;
 	to->rewound.snapshot = strdup(r->snapshot);
 	to->rewound.complete = r->complete;
+	to->rewound.scan_from = r->scan_from;
 	to->rewound.clearings = r->clearings;
 	buffer_add(&to->rewound.ownerless, r->ownerless.at, r->ownerless.size);
 	return to->rewound.snapshot && !to->rewound.ownerless.failed;

@@ -44,6 +44,15 @@ static inline bool rewind_is_at_start(const struct kmeta_image *image)
 	return image->rewound.snapshot && image->moment.end_offset == image->partial_from;
 }
 
+/*
+ * Returns where to open the log for a replay with steps_resume(). A seek trusts the lengths of the
+ * batches that it skips, so only a reader that repeats the rewind's scan is sure to find its first batch.
+ */
+static inline int64_t rewind_seek_offset(const struct kmeta_image *image)
+{
+	return rewind_is_at_start(image) ? image->rewound.scan_from : image->moment.end_offset;
+}
+
 /* True if a replay up to this offset has brought a rewound state to its snapshot. */
 static inline bool rewind_is_over(const struct kmeta_image *image, int64_t end_offset)
 {

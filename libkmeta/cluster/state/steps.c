@@ -83,7 +83,8 @@ static enum kmeta_status steps_read(struct steps *s, struct kmeta_finding *why)
 static bool precedes_wanted(const struct steps *s)
 {
 	return s->batch.last_offset < s->from ||
-	       (s->batch.base_offset > s->from && ahead_belief(s->reader) != BELIEVED);
+	       (s->batch.base_offset > s->from &&
+	        (s->has_exact_batch || ahead_belief(s->reader) != BELIEVED));
 }
 
 /* Reads the first wanted batch. Damage counts only if no valid batch follows it. */

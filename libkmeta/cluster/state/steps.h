@@ -44,7 +44,7 @@ struct steps {
 	struct ahead *reader;
 	enum steps_phase phase;
 	bool is_ordered, has_read;
-	bool is_seeking; /* see steps_resume() */
+	bool is_seeking, has_exact_batch; /* see steps_resume() */
 };
 
 /* FAILED: no release has the name "dialect". */
@@ -78,10 +78,12 @@ void steps_follow(struct steps *s, int64_t end_offset);
 
 /*
  * Call it after steps_follow() if the state is known to follow any hole before its offset. The seek
- * may meet that damage again, which then causes no step.
+ * may meet that damage again, which then causes no step. "has_exact_batch": a valid batch is known to
+ * begin at that offset, so any later one in front of it is misplaced.
  */
-static inline void steps_resume(struct steps *s)
+static inline void steps_resume(struct steps *s, bool has_exact_batch)
 {
+	s->has_exact_batch = has_exact_batch;
 	s->is_seeking = true;
 }
 
