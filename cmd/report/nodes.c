@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "../common/merging.h"
+#include "cluster/state/partial.h"
 #include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/denied.h"
@@ -222,6 +223,6 @@ enum kmeta_status report_members(struct kmeta_buffer *out, const struct report *
 	if (status == KMETA_OK)
 		status = put_member_ids(out, image, KMETA_BROKER, "brokerId", "brokers ", why);
 	if (!kmeta_image_count(image, KMETA_BROKER))
-		kmeta_buffer_format(out, "no brokers");
+		buffer_text(out, partial_lacks_base(image) ? "brokers unknown" : "no brokers");
 	return status;
 }

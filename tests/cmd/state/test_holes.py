@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Report and history at a hole, which is corruption or a gap, and what partial states do not prove."""
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -15,7 +16,8 @@ UNKNOWN = {'unknown': True}
 KEPT, CALM, GONE, INSIDE, AGAIN = (bytes([number]) * 16 for number in range(1, 6))
 START, HOLE, SNAPSHOT, END = 100, 120, 200, 250
 FAULTS = {'gap': lambda _: b'', 'checksum': lambda data: data[:-1] + b'!', 'zeros': lambda data: bytes(len(data)),
-          'offset': lambda data: data[:2] + b'\x01' + data[3:]}
+          'offset': lambda data: data[:2] + b'\x01' + data[3:],
+          'length': lambda data: data[:10] + bytes([data[10] ^ 1]) + data[11:]}
 FIRST = [made.feature('metadata.version', 20), made.broker(1, False), made.broker(2, False), made.topic('kept', KEPT),
          *(made.partition(KEPT, number, [1, 2], [1, 2], 5) for number in range(4)),
          made.topic('calm', CALM), made.partition(CALM, 0, [1], [1], 0),
@@ -107,6 +109,16 @@ def test_an_unchanged_topic_is_printed_from_the_later_state_unless_that_is_too_l
     kmeta('history', '--until=115', early, 'never', statuses=(1,))
 
 
+def test_a_mistyped_topic_gets_a_suggestion():
+    write_logs()
+    spoil('aged', FAULTS['checksum'], HOLE)
+    assert 'did you mean calm' in kmeta('history', 'aged', 'clam', statuses=(2,)).stderr
+
+
+def test_an_early_state_without_brokers_does_not_deny_them(early):
+    assert 'cluster: brokers unknown' in kmeta('report', '--until=105', early).stdout
+
+
 def test_a_table_shows_a_point_after_the_hole(early):
     assert 'inside' in kmeta('topics', '--partial', f'{early}@125').stdout
 
@@ -120,8 +132,9 @@ def test_downtime_excludes_the_hole():
 def test_an_absence_does_not_last_to_the_end_across_a_hole():
     write_logs()
     spoil('aged', FAULTS['gap'], 130)
-    for options in (), ('--summary', '-v'):
-        assert '; still down before the missing records\n' in kmeta('report', *options, 'aged', statuses=(2,)).stdout
+    for form in 'text', 'html':
+        lines = kmeta('report', '-o', form, 'aged', statuses=(2,)).stdout
+        assert set(re.findall('; still down (before the missing records|at the end)', lines)) == {'before the missing records'}
 
 
 def test_a_hole_at_the_first_batch_counts():
@@ -178,6 +191,13 @@ def test_a_block_from_later_in_the_log_does_not_skip_the_next_snapshot():
     log = list(batches(Path('whole', METADATA)))
     spoil('whole', lambda _: b'!' * 72 + log[240].data, HOLE)
     assert offsets_of(report('whole')[0])[-1] == 210
+
+
+def test_a_seek_after_a_hole_passes_a_long_block_from_later_in_the_log():
+    write_logs()
+    later = b''.join(each.data for each in batches(Path('whole', METADATA)) if each.offset >= 135)
+    spoil('aged', lambda _: b'!' * 72 + later[:6000], HOLE)
+    assert offsets_of(report('aged')[0])[-1] == 210
 
 
 @pytest.mark.parametrize('fault', ['checksum', 'offset'])
