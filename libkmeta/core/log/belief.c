@@ -6,6 +6,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/log/foreign.h"
 #include "core/log/logdir.h"
 #include "core/log/spool.h"
 
@@ -93,13 +94,21 @@ static bool is_excerpt(struct beliefs *b, const struct stream *s)
 	return b->is_excerpt;
 }
 
-/* Every record takes bytes, so the skipped ones cannot have held that many. */
-static void note_leap(struct beliefs *b, int64_t offset, int64_t position)
+/*
+ * Takes a believed run, whose first batch is in the window. Every record takes bytes, so the skipped
+ * ones cannot have held more records than that. Metadata never leaps: by their offsets, a real gap and
+ * old blocks after it look like foreign blocks and the log's own, and a lost end must not be missed.
+ */
+static void note_leap(struct beliefs *b, const struct stream *s, const struct kmeta_batch *header)
 {
-	const int64_t from = b->end < 0 ? b->first : b->end,
-		      skipped = position - (b->end < 0 ? 0 : b->end_position);
+	const int64_t offset = header->base_offset, from = b->end < 0 ? b->first : b->end,
+		      skipped = s->position - (b->end < 0 ? 0 : b->end_position);
 
-	if (from >= 0 && offset - from > MAX(skipped, b->leap.to - b->leap.from))
+	if (foreign_begins_with_metadata(bytes_at(stream_at(s), (size_t)header->size)))
+		b->leap = (struct offset_leap){ 0 };
+	else if (offset < b->leap.to)
+		b->leap.to = offset;
+	else if (from >= 0 && offset - from > MAX(skipped, b->leap.to - b->leap.from))
 		b->leap = (struct offset_leap){ from, offset };
 }
 
@@ -125,7 +134,7 @@ enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
 	/* Damage explains the jump to a last batch. Without damage, a flipped bit is as likely. */
 	if (run == RUN_CONFIRMED || (run == RUN_ALONE && is_possible_offset(offset, lowest) &&
 	                             (b->follows_damage || offset == lowest))) {
-		note_leap(b, offset, s->position);
+		note_leap(b, s, header);
 		return BELIEVED;
 	}
 	if (b->last == CONTRADICTED && offset == expected)

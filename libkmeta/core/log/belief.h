@@ -6,8 +6,8 @@
  * After damage or a jump, an offset is therefore believed only if it does not go back, and valid
  * batches continue from it for over 4 KiB or to the end of the file. Other batches are still read.
  *
- * Several blocks of another file pass that test. They mostly show as a leap: a jump over more offsets
- * than bytes were skipped. After damage, a run inside the widest leap therefore does not go back.
+ * Several blocks of a topic pass that test, but mostly leap over more offsets than bytes were skipped.
+ * After damage, a run inside the widest leap therefore does not go back, until the log has resumed.
  */
 #ifndef KMETA_LOG_BELIEF_H
 #define KMETA_LOG_BELIEF_H

@@ -182,10 +182,13 @@ def no_ops(first, end):
     return b''.join(made_batch([made.NO_OP], offset=offset, epoch=2) for offset in range(first, end))
 
 
+def blocks_of_a_topic(offset):
+    return b''.join(made.message(each, 1, -1) for each in range(offset, offset + 120))[20:8212]
+
+
 @pytest.mark.parametrize('offset', [5000, 2000000])
 def test_blocks_of_a_topic_do_not_displace_the_later_records(offset):
-    topic = b''.join(made.message(each, 1, -1) for each in range(offset, offset + 120))
-    said = salvaged_lines(no_ops(0, 100)[:-30], topic[20:8212], no_ops(200, 400)[30:])
+    said = salvaged_lines(no_ops(0, 100)[:-30], blocks_of_a_topic(offset), no_ops(200, 400)[30:])
     assert 'lost: offsets 201..399 (after the gap)' in said and 'and later' not in said
 
 
@@ -193,3 +196,14 @@ def test_blocks_of_a_topic_do_not_displace_the_later_records(offset):
 def test_old_blocks_at_the_end_are_a_lost_end_after_an_early_bad_sector(hole_end):
     said = salvaged_lines(no_ops(0, 10), bytes(len(no_ops(10, hole_end))), no_ops(hole_end, 400)[:-30], no_ops(100, 220))
     assert 'lost: offsets 399 and later' in said
+
+
+@pytest.mark.parametrize('old', [110, 250])
+def test_old_blocks_at_the_end_are_a_lost_end_after_blocks_of_a_topic(old):
+    said = salvaged_lines(no_ops(0, 100)[:-30], blocks_of_a_topic(5000), no_ops(200, 500)[30:-30], no_ops(old, old + 80))
+    assert 'lost: offsets 499 and later' in said
+
+
+def test_old_blocks_at_the_end_are_a_lost_end_after_a_real_gap():
+    said = salvaged_lines(no_ops(0, 100)[:-30], no_ops(1000, 1300)[:-30], no_ops(500, 620))
+    assert 'lost: offsets 1299 and later' in said
