@@ -9,6 +9,7 @@
 #include "core/base/buffer.h"
 #include "core/base/directory.h"
 #include "core/base/port.h"
+#include "core/base/quote.h"
 #include "core/base/search.h"
 #include "core/log/file.h"
 #include "diagnose/node/kafka_files.h"
@@ -60,6 +61,31 @@ bool rotated_is_listed(const struct logdir_files *candidates, const char *path)
 
 	return candidates->count && bsearch(&wanted, candidates->at, candidates->count,
 	                                    sizeof(wanted), by_candidate_path);
+}
+
+/* Kafka parses the name of every .log file as an offset, up to the first dot. */
+static bool stops_broker(const char *path)
+{
+	const char *name = port_basename(path);
+
+	return text_ends_with(name, ".log") && name[strspn(name, "0123456789")] != '.';
+}
+
+const char *rotated_find_blocking(const struct logdir_files *candidates)
+{
+	FOR_EACH_IN (const struct logdir_file, file, candidates)
+		if (stops_broker(file->path))
+			return file->path;
+	return NULL;
+}
+
+void rotated_put_blocking(struct kmeta_buffer *out, const char *path)
+{
+	buffer_text(out, ". The broker fails on startup on a name such as ");
+	quote_name(out, port_basename(path));
+	buffer_text(
+		out,
+		". Even if you restore nothing, move such files out of the log directory, and keep them");
 }
 
 /* ---- partitions ---- */

@@ -18,6 +18,12 @@ KMETA_CHECKED bool rotated_list_of_replicas(struct logdir_files *candidates,
 
 bool rotated_is_listed(const struct logdir_files *candidates, const char *path);
 
+/* Returns the first candidate whose name stops a broker. NULL: Kafka ignores them all. */
+const char *rotated_find_blocking(const struct logdir_files *candidates);
+
+/* Continues a sentence with what to do about that file. A printed mv would hide its records from the next run. */
+void rotated_put_blocking(struct kmeta_buffer *out, const char *path);
+
 /* True if a file is a candidate, and has batches of the log with these segments. */
 bool rotated_is_segment(const char *path, const struct logdir_files *segments);
 

@@ -141,10 +141,12 @@ bool cure_put_rotated_partitions(struct plan *p, const struct quorum *q, struct 
 {
 	enum { FILES_NAMED = 2 };
 	struct logdir_files files = { 0 };
+	const char *blocking;
 	bool has_any;
 
 	p->failed |= !rotated_list_of_replicas(&files, &q->replicas);
 	has_any = files.count > 0;
+	blocking = rotated_find_blocking(&files);
 	for (size_t n = 0; n < files.count && n < FILES_NAMED; n++) {
 		buffer_text(out, n ? ", " : before);
 		quote_name(out, files.at[n].path);
@@ -152,7 +154,10 @@ bool cure_put_rotated_partitions(struct plan *p, const struct quorum *q, struct 
 	if (files.count > FILES_NAMED)
 		buffer_format(out, " and %zu more", files.count - FILES_NAMED);
 	if (has_any)
-		buffer_text(out, ", which Kafka ignores; see 'kmeta help recovery'");
+		buffer_format(out, "%s; see 'kmeta help recovery'",
+		              blocking ? "" : ", which Kafka ignores");
+	if (blocking)
+		rotated_put_blocking(out, blocking);
 	logdir_files_release(&files);
 	return has_any;
 }

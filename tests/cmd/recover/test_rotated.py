@@ -273,16 +273,19 @@ def recovery_of(*inputs):
     return kmeta('recover', '-n', '--out=new', '--voters=1', *inputs, statuses=(0, 1))
 
 
-@pytest.mark.parametrize('ending', ['.log.1', '-20270104.log'])
-def test_a_rotated_partition_is_not_called_lost(partition, ending):
+@pytest.mark.parametrize('ending, blocks', [('.log.1', False), ('.1.log', False), ('-20270104.log', True)])
+def test_a_rotated_partition_is_not_called_lost(partition, ending, blocks):
     rotated = Path(f'{partition}.1').rename(partition.with_name(partition.stem + ending))
     for words in ['info'], ['verify', '--before-start']:
         said = kmeta(*words, 'node', statuses=(1,)).stdout
-        assert f'The missing records may be in {rotated}, which Kafka ignores' in said and '\n    ' not in said
+        assert f'The missing records may be in {rotated}' in said and '\n    ' not in said
+        assert ('which Kafka ignores' in said) != blocks == ('move such files out of the log directory' in said)
         assert 'records are lost, because' not in said
     done = recovery_of('node')
     assert done.returncode == 1
-    assert done.stdout.splitlines()[-1].startswith(f'at risk: acknowledged records that no replica has may be in {rotated},')
+    risk = done.stdout.splitlines()[-1]
+    assert risk.startswith(f'at risk: acknowledged records that no replica has may be in {rotated}')
+    assert ('which Kafka ignores' in risk) != blocks == ('move such files out of the log directory' in risk)
     rotated.unlink()
     assert 'records are lost, because' in kmeta('node', statuses=(1,)).stdout
 
