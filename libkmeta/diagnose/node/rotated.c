@@ -28,6 +28,17 @@ static int by_candidate_path(const void *a, const void *b)
 	return strcmp(((const struct logdir_file *)a)->path, ((const struct logdir_file *)b)->path);
 }
 
+/* logrotate also rotates empty files. */
+static bool is_too_small_for_batch(const char *directory, const char *name)
+{
+	char *path = logdir_join(directory, name);
+	struct stat st;
+	const bool is_small = path && stat(path, &st) == 0 && st.st_size < BATCH_HEADER;
+
+	free(path);
+	return is_small;
+}
+
 static bool add_candidates(struct logdir_files *candidates, const char *directory)
 {
 	bool has_room = true;
@@ -36,7 +47,8 @@ static bool add_candidates(struct logdir_files *candidates, const char *director
 	FOR_EACH_FILE (entry, stream, directory, &ignored) {
 		struct logdir_file file = { 0 };
 
-		if (has_room && is_candidate(entry->d_name, &file.offset))
+		if (has_room && is_candidate(entry->d_name, &file.offset) &&
+		    !is_too_small_for_batch(directory, entry->d_name))
 			has_room = logdir_files_add(candidates, file, directory, entry->d_name);
 	}
 	return has_room;

@@ -7,8 +7,8 @@
 
 /*
  * Fills an empty list with the candidates of a directory, sorted by path: the files that are named
- * after a segment, but not by Kafka. An unreadable directory has none. False: out of memory. Release
- * the list in any case.
+ * after a segment, but not by Kafka, and have room for a batch. An unreadable directory has none.
+ * False: out of memory. Release the list in any case.
  */
 KMETA_CHECKED bool rotated_list(struct logdir_files *candidates, const char *directory);
 

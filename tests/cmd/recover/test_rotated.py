@@ -290,6 +290,14 @@ def test_a_rotated_partition_is_not_called_lost(partition, ending, blocks):
     assert 'records are lost, because' in kmeta('node', statuses=(1,)).stdout
 
 
+@pytest.mark.parametrize('size', [0, 60])
+def test_a_rotated_file_without_room_for_a_batch_has_no_records(partition, size):
+    rotated = Path(f'{partition}.1')
+    rotated.write_bytes(rotated.read_bytes()[:size])
+    assert rotated.name not in recovery_of('node').stdout
+    assert 'records are lost, because' in kmeta('node', statuses=(1,)).stdout
+
+
 def test_a_rotated_partition_is_named_before_a_printed_recovery(partition):
     beside('.1', SEGMENT.read_bytes())
     SEGMENT.write_bytes(b'')
