@@ -284,6 +284,7 @@ def test_a_rotated_partition_is_not_called_lost(partition, ending, blocks):
     done = recovery_of('node')
     assert done.returncode == 1
     risk = done.stdout.splitlines()[-1]
+    assert 'Restore them, and then recover again' in risk
     assert risk.startswith(f'at risk: acknowledged records that no replica has may be in {rotated}')
     assert ('which Kafka ignores' in risk) != blocks == ('move such files out of the log directory' in risk)
     rotated.unlink()
