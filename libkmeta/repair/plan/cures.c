@@ -33,7 +33,9 @@ bool cure_merge_keeps_state(const struct kmeta_merge *merge)
 {
 	const struct kmeta_merged *m = kmeta_merge_outcome(merge);
 
-	return m->last >= m->newest_checkpoint && !m->lacks_start && !m->doubts_count &&
+	/* A snapshot is named after the offset that follows its last record. */
+	return m->last >= 0 && m->last >= m->newest_checkpoint - 1 && !m->lacks_start &&
+	       !m->doubts_count &&
 	       (!m->gaps_count || m->gaps[m->gaps_count - 1].last < m->newest_checkpoint);
 }
 
