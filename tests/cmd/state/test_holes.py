@@ -339,6 +339,8 @@ def test_every_answer_beside_a_hole_is_that_of_the_whole_log():
     for number, lot in lots(60):
         start, hole, snapshot = (busy[index] for index in sorted(lot.sample(range(len(busy)), 3)))
         fault = lot.choice(sorted(FAULTS))
+        if fault == 'length' and hole.end == snapshot.offset:
+            fault = 'checksum'  # the known limit that the next test covers
         with told(number, [start.offset, hole.offset, snapshot.offset, fault]):
             aging.age(SAMPLE, start.offset, snapshot.offset)
             wanted = {key[0] for key in changed_fields(kmeta_json('history', 'aged', 'topics')) if key in truth}
@@ -353,3 +355,12 @@ def test_every_answer_beside_a_hole_is_that_of_the_whole_log():
                 first, last = error['offset'], error['lastOffset']
                 if first >= hole.end or start.offset <= first <= last < hole.offset:
                     assert any(each['offset'] <= last and first <= each['lastOffset'] for each in events), error
+
+
+def test_a_corrupt_length_just_before_the_snapshot_stops_the_report_as_it_stops_the_tables():
+    aging.age(SAMPLE, 274, 282)
+    spoil('aged', FAULTS['length'], 281)
+    assert 'known up to @282' in kmeta('topics', 'aged', statuses=(2,)).stderr
+    events, summary = report('aged')
+    assert offsets_of(events)[0] == 274
+    assert 'The report stops at offset 282' in summary['verdict']
