@@ -148,6 +148,9 @@ def paths(directory, _state):
     events = {each['about'] for each in objects('report', directory)[:-1]
               if each['about'] and not re.search('controllers/|features/kraft|removed|Level=0|producer-ids', json.dumps(each))}
     complaints = run('history', directory, *events, *now).stderr if now else ''
+    # If the cluster's first records are corrupt, the report rewinds a snapshot, but the history does not.
+    if re.search(rf'{0:020}\.log: byte 0:', complaints):
+        complaints = run('history', '--partial', directory, *events, *now).stderr
     yield 'paths in history', re.findall('.*(?:not found|nothing matches|no topic named|invalid path).*', complaints), []
 
 
