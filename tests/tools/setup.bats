@@ -62,7 +62,7 @@ set_up() {
 @test "a linter of another release is named" {
 	rm bin/dpkg-query bin/apt-get
 	ln -s "$(command -v grep)" "$(command -v head)" bin
-	for program in cc make python3 gzip xz gcc clang ruff mandoc; do
+	for program in cc make python3 gzip xz gcc clang ruff mandoc zsh; do
 		fake $program :
 	done
 	fake clang-format 'echo Debian clang-format version 14.0.6'

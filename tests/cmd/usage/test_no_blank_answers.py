@@ -40,7 +40,10 @@ def test_the_types_of_stat_add_up_to_the_log(log):
         whole = kmeta_json('stat', *terms, log, statuses=None)[0]
         rows = rows_of(kmeta('stat', *terms, log, statuses=None).stdout, 'by type')
         assert len(rows) > 1 or terms and log != NODE
-        assert (sum(row[1] for row in rows), sum(row[2] for row in rows)) == (whole['records'], whole['bytes'])
+        assert sum(row[1] for row in rows) == whole['records']
+        size = sum(row[2] for row in rows)
+        # JSON counts whole batches, which also hold records that a filter leaves out.
+        assert min(whole['records'], 1) <= size <= whole['bytes'] if terms else size == whole['bytes']
         assert [row[2] for row in rows] == sorted((row[2] for row in rows), reverse=True)
 
 

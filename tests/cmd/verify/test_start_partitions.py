@@ -39,7 +39,7 @@ def copy_case(name):
 
 
 def tear(lot, disk):
-    segment = max((disk / METADATA).glob('*.log'))
+    segment = max((disk / METADATA).glob('[0-9]' * 20 + '.log'))
     whole = [*batches(segment)]
     torn = batch([made.NO_OP], offset=whole[-1].end if whole else int(segment.stem), epoch=whole[-1].epoch if whole else 1)
     with segment.open('ab') as file:
