@@ -116,6 +116,12 @@ KMETA_CHECKED enum kmeta_status disk_recall_past(struct disk *disk, struct past_
 /* True if a process has the lock of a log directory, as Kafka has while it runs. */
 bool disk_is_locked(const char *log_directory);
 
+/* True if its quorum-state names a leader other than node "id". */
+static inline bool disk_has_followed(const struct disk *disk, int32_t id)
+{
+	return disk->info.leader_id >= 0 && disk->info.leader_id != id;
+}
+
 /* True if its partitions are those of one moment in the life of a running broker. */
 static inline bool disk_may_move_on(const struct disk *disk)
 {
