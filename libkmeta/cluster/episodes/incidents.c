@@ -78,8 +78,12 @@ static struct draft *draft_of_broker(struct episodes *s)
 	                       : draft_of_departure(s, broker);
 	if (d)
 		absence_note(s, d, broker);
-	if (cause == KMETA_CAUSE_BROKER_UNREGISTERED)
+	if (cause == KMETA_CAUSE_BROKER_UNREGISTERED) {
+		/* The unregistration is a change of its own, but it ends an absence in this incident. */
+		if (d)
+			lines_pass_over(&d->episode.lines, s->event);
 		return NULL;
+	}
 	if (d || cause == KMETA_CAUSE_BROKER_CHANGED || cause == KMETA_CAUSE_BROKER_REGISTERED)
 		return d;
 	return recent_episode_of(s, s->event->broker, SHORT_WAIT);

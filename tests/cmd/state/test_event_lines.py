@@ -29,6 +29,11 @@ def test_an_unregistered_broker_is_neither_still_down_nor_back():
     assert line_of('broker-fenced').endswith('; 1 of 2 still down at the end')
 
 
+def test_an_incident_that_goes_on_does_not_call_an_unregistered_broker_still_down():
+    write_logs(made.fence(2), made.fence(3), made.unregister(2))
+    assert line_of('broker-fenced', '--summary', '--verbose').endswith('; 1 of 2 still down at the end')
+
+
 def test_a_broker_that_returns_after_its_unregistration_is_counted_once():
     write_logs(made.fence(2), made.fence(3), made.unregister(2), made.broker(2, True), made.unfence(2))
     assert line_of('broker-fenced').endswith('back after at least 4.0 s; 1 of 2 still down at the end')
