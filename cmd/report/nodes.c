@@ -224,5 +224,7 @@ enum kmeta_status report_members(struct kmeta_buffer *out, const struct report *
 		status = put_member_ids(out, image, KMETA_BROKER, "brokerId", "brokers ", why);
 	if (!kmeta_image_count(image, KMETA_BROKER))
 		buffer_text(out, partial_lacks_base(image) ? "brokers unknown" : "no brokers");
+	else if (partial_lacks_base(image))
+		buffer_text(out, " and possibly others");
 	return status;
 }

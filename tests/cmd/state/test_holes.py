@@ -119,6 +119,13 @@ def test_an_early_state_without_brokers_does_not_deny_them(early):
     assert 'cluster: brokers unknown' in kmeta('report', '--until=105', early).stdout
 
 
+def test_an_early_state_with_some_brokers_does_not_list_them_as_all():
+    write_logs({110: made.broker(3, False), 130: made.broker(4, False)})
+    spoil('aged', FAULTS['zeros'], HOLE)
+    assert 'cluster: brokers 3 and possibly others\n' in kmeta('report', '--until=115', 'aged').stdout
+    assert 'cluster: brokers 1, 2, 3\n' in kmeta('report', '--until=115', 'whole').stdout
+
+
 def test_a_table_shows_a_point_after_the_hole(early):
     assert 'inside' in kmeta('topics', '--partial', f'{early}@125').stdout
 
