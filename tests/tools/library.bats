@@ -22,6 +22,7 @@ setup() {
 # Leaves out OpenSSL, which a program that only decodes must not need.
 static_flags() {
 	pkg-config --static --cflags --libs libkmeta | sed -E 's/-lkmeta/-l:libkmeta.a/; s/-l(ssl|crypto)\b//g'
+	! is_counted || echo --coverage
 }
 
 # build NAME: as ./shared and ./static
