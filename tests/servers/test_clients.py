@@ -175,7 +175,8 @@ def back_up(c):
     copied, stored = ([batch.data for batch in batches(log)] for log in (f'copy/{METADATA}', c.log(1)))
     assert copied == stored[1:len(copied) + 1]
     c.remove_bootstrap_snapshot(1)
-    for question in ('history', '-o', 'json', '{}', 'orders', 'features'), ('image', '-o', 'records', '{}@9'):
+    # The state is empty until the bootstrap transaction ends, near offset 9.
+    for question in ('history', '-o', 'json', '{}', 'orders', 'features'), ('image', '-o', 'records', '{}@12'):
         assert len({kmeta(*(word.format(log) for word in question)).stdout for log in ('copy', c.directory(1))}) == 1
     kmeta('verify', 'copy')
 
