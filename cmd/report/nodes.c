@@ -195,6 +195,7 @@ static enum kmeta_status put_member_ids(struct kmeta_buffer *out, const struct k
 {
 	enum { SHOWN = 12 };
 	const size_t count = kmeta_image_count(image, kind);
+	const bool is_partial = kind == KMETA_BROKER && partial_lacks_base(image);
 	enum kmeta_status status;
 	size_t listed = 0;
 
@@ -203,7 +204,10 @@ static enum kmeta_status put_member_ids(struct kmeta_buffer *out, const struct k
 			kmeta_buffer_format(out, "%s%lld", listed++ ? ", " : title,
 			                    (long long)fields_integer(node.fields, field, -1));
 	if (count > SHOWN)
-		kmeta_buffer_format(out, " and %zu more", count - SHOWN);
+		kmeta_buffer_format(out, " and %s%zu more", is_partial ? "at least " : "",
+		                    count - SHOWN);
+	else if (count && is_partial)
+		buffer_text(out, " and possibly others");
 	return status;
 }
 
@@ -224,7 +228,5 @@ enum kmeta_status report_members(struct kmeta_buffer *out, const struct report *
 		status = put_member_ids(out, image, KMETA_BROKER, "brokerId", "brokers ", why);
 	if (!kmeta_image_count(image, KMETA_BROKER))
 		buffer_text(out, partial_lacks_base(image) ? "brokers unknown" : "no brokers");
-	else if (partial_lacks_base(image))
-		buffer_text(out, " and possibly others");
 	return status;
 }

@@ -126,6 +126,13 @@ def test_an_early_state_with_some_brokers_does_not_list_them_as_all():
     assert 'cluster: brokers 1, 2, 3\n' in kmeta('report', '--until=115', 'whole').stdout
 
 
+def test_an_early_state_with_many_brokers_counts_the_rest_as_a_minimum():
+    write_logs({101 + number: made.broker(3 + number, False) for number in range(14)})
+    spoil('aged', FAULTS['zeros'], HOLE)
+    assert '13, 14 and at least 2 more\n' in kmeta('report', '--until=115', 'aged').stdout
+    assert '11, 12 and 4 more\n' in kmeta('report', '--until=115', 'whole').stdout
+
+
 def test_a_table_shows_a_point_after_the_hole(early):
     assert 'inside' in kmeta('topics', '--partial', f'{early}@125').stdout
 
