@@ -3,10 +3,33 @@
 #include "diagnose/quorum/newest.h"
 
 #include "core/base/search.h"
+#include "core/log/source.h"
+#include "core/record/batch.h"
 
 int log_end_order(struct log_end a, struct log_end b)
 {
 	return order_by(a.epoch, b.epoch, order_by(a.offset, b.offset, 0));
+}
+
+struct log_end log_end_past_damage(const struct kmeta_info *info, const char *path)
+{
+	struct log_end newest = { info->last_epoch, info->end_offset };
+	struct kmeta_finding ignored; /* then the log ends where reading stopped */
+	struct kmeta_source *source = NULL;
+	struct kmeta_batch batch;
+	enum kmeta_status status =
+		*info->damage ? kmeta_source_open(&source, path, NULL, &ignored) : KMETA_END;
+
+	while (status == KMETA_OK || status == KMETA_DAMAGED) {
+		status = kmeta_source_next(source, &batch, &ignored);
+		if (status == KMETA_OK && source_belief(source) != CONTRADICTED) {
+			const struct log_end end = { batch.epoch, offset_after(batch.last_offset) };
+
+			newest = log_end_order(end, newest) > 0 ? end : newest;
+		}
+	}
+	kmeta_source_close(source);
+	return newest;
 }
 
 int kmeta_info_compare(const struct kmeta_info *a, const struct kmeta_info *b)
