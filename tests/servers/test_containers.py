@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from choices import NEWEST
 from kit.cluster import CLUSTER_ID, COMBINED, SEPARATE, USER, Cluster
-from kit.commands import PROJECT, run, wait_for
+from kit.commands import PROJECT, kmeta_json, run, wait_for
 from kit.sandbox import WORK
 from recoveries import expect_service, offered_recoveries
 
@@ -96,9 +96,17 @@ def recover(c, *words):
     expect_service(c)
 
 
+def last_epoch(c, node):
+    return kmeta_json('info', c.directory(node), statuses=(0, 1))[0]['lastEpoch'] or 0
+
+
 def test_pods_came_back(c):
     """The two elect each other with empty logs, and the brokers meet that leader."""
     c.start(LOST)
+    # In the old leader's epoch, the logs would diverge, and kmeta would first ask which is correct.
+    while not wait_for(lambda: last_epoch(c, LOST[0]) > last_epoch(c, 1), 10):
+        c.kill(LOST)
+        c.start(LOST)
     brokers = c.launch(c.settings.keys() - c.controllers)
     wait_for(lambda: all(server.has_ended() or server.has_started() for server in brokers), 60)
     c.kill(c.settings)
