@@ -34,8 +34,8 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple, Optional
 
+import inputs
 import shapes
-import side_by_side as released
 from questions import INPUTS, PIPE, Question, questions_of, sampled
 from shapes import Hunk
 
@@ -79,7 +79,7 @@ class Group:
 
 def read_terminal(terminal: int) -> Iterator[bytes]:
     try:
-        while select.select([terminal], [], [], released.TIMEOUT)[0] and (chunk := os.read(terminal, 1 << 16)):
+        while select.select([terminal], [], [], inputs.TIMEOUT)[0] and (chunk := os.read(terminal, 1 << 16)):
             yield chunk
     except OSError:
         # Linux reports the end of the last writer as EIO.
@@ -96,7 +96,7 @@ def run_on_terminal(line: list[object], size: str, **options: object) -> tuple[o
         shown = b''.join(read_terminal(ours))
         os.close(ours)
         try:
-            process.wait(released.TIMEOUT)
+            process.wait(inputs.TIMEOUT)
         except subprocess.TimeoutExpired:
             process.kill()
     return process.returncode, shown.replace(b'\r\n', b'\n'), b''
@@ -111,10 +111,10 @@ def masked(output: bytes, scratch: str) -> str:
 def answer(build: Path, question: Question, scratch: str) -> Answer:
     os.mkdir(scratch)
     Path(scratch, 'KEY').write_text('a fixed key gives fixed pseudonyms')
-    line = released.command_line(build, question.words, question.paths, scratch)
-    variables = {**released.surroundings(question.paths[0], scratch)['env'], 'LC_ALL': 'C.UTF-8', 'TERM': 'xterm-256color',
+    line = inputs.command_line(build, question.words, question.paths, scratch)
+    variables = {**inputs.surroundings(question.paths[0], scratch)['env'], 'LC_ALL': 'C.UTF-8', 'TERM': 'xterm-256color',
                  'KMETA_PAGER': PAGER, 'PATH': os.defpath}
-    run = functools.partial(run_on_terminal, size=question.terminal) if question.terminal else released.run_in_pipe
+    run = functools.partial(run_on_terminal, size=question.terminal) if question.terminal else inputs.run_in_pipe
     status, *outputs = run(line, env=variables, cwd=scratch)
     shutil.rmtree(scratch)
     return str(status), *(masked(output, scratch) for output in outputs)
@@ -295,7 +295,7 @@ def other_inputs(group: Group) -> list[str]:
 
 def print_group(group: Group, new: Path, repeats: bool) -> None:
     question = group.example
-    line = released.command_line(new, question.words, question.paths, 'SCRATCH')
+    line = inputs.command_line(new, question.words, question.paths, 'SCRATCH')
     commands = ', '.join(sorted({command_of(each) for each in group.questions}))
     print(f'==== {len(group.questions)} x {group.subject.replace("COMMANDS", commands)}' + ': NOT REPEATABLE' * (not repeats))
     print('$', shlex.join(visible(str(word)) for word in line)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""questions.py: what changes.py asks. It adds texts, screens and inputs to those of side_by_side.py."""
+"""questions.py: what changes.py asks. It adds texts, screens and inputs to those of inputs.py."""
 import gzip
 import itertools
 import math
@@ -13,12 +13,12 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-import side_by_side as released
-from side_by_side import LOG, TESTDATA
+import inputs
+from inputs import LOG, TESTDATA
 
 PIPE = ''
 SIZES = '80x24', '160x45'
-SAMPLE = TESTDATA / released.NAMED[0]
+SAMPLE = TESTDATA / inputs.NAMED[0]
 
 Input = tuple[list[Path], tuple[str, ...]]
 
@@ -70,7 +70,7 @@ TURNS = 12
 
 USAGE = (*(f'kmeta {command} {option}' for command in (*COMMANDS, TABLES[0]) for option in ('--help', '--no-such-option')),
          'kmeta --help', 'kmeta dmup', 'verify --list', 'dump --type=TOPICS', 'dump --since=never', 'kmeta topics --sort=size')
-OF_A_NODE = released.OF_DISKS + released.OF_ONE_LOG
+OF_A_NODE = inputs.OF_DISKS + inputs.OF_ONE_LOG
 # These open the throttled configs, the ACLs and the access view of the node with ordinary names.
 OF_ORDINARY_NAMES = (
     'kmeta acls --topic=orders.created.v1', 'kmeta access IN orders.created.v1', 'kmeta configs IN clickstream-raw',
@@ -130,13 +130,13 @@ def sample(_place: Path) -> Iterator[Input]:
 
 
 def archives(place: Path) -> Iterator[Input]:
-    for name, top in ('node', SAMPLE), ('log', SAMPLE / LOG), ('quorum', released.HEALTHY):
+    for name, top in ('node', SAMPLE), ('log', SAMPLE / LOG), ('quorum', inputs.HEALTHY):
         for form in 'gztar', 'zip':
             archive = Path(shutil.make_archive(str(place / name), form, top.parent, top.name))
             yield [archive], OF_A_NODE
     # A volume with only the log has no meta.properties, and so cannot start.
     shutil.copytree(SAMPLE / LOG, place / 'volume' / LOG)
-    for name, top in ('node', SAMPLE), ('log', SAMPLE / LOG), ('volume', place / 'volume'), ('quorum', released.HEALTHY):
+    for name, top in ('node', SAMPLE), ('log', SAMPLE / LOG), ('volume', place / 'volume'), ('quorum', inputs.HEALTHY):
         yield [Path(shutil.make_archive(str(place / f'dot-{name}'), 'tar', top, '.'))], OF_A_NODE
     whole = (place / 'node.tar.gz').read_bytes()
     for name, content in (('truncated', whole[:len(whole) // 2]), ('joined', whole * 2), ('twice', gzip.compress(whole)),
@@ -144,7 +144,7 @@ def archives(place: Path) -> Iterator[Input]:
         (place / f'{name}.tar.gz').write_bytes(content)
         yield [place / f'{name}.tar.gz'], OF_A_NODE
     for archive in sorted(TESTDATA.glob('cases/*/*.tar*')):
-        yield [archive], OF_A_NODE if archive.name.startswith('node') else released.OF_DISKS
+        yield [archive], OF_A_NODE if archive.name.startswith('node') else inputs.OF_DISKS
 
 
 def overwritten_sectors(place: Path) -> Iterator[Input]:
@@ -174,7 +174,7 @@ def wrong_inputs(place: Path) -> Iterator[Input]:
 
 
 # A group of differences shows its first input, so the most readable come first.
-INPUTS = {'sample': sample, 'names': long_names, **released.INPUTS, 'partly': partly_known,
+INPUTS = {'sample': sample, 'names': long_names, **inputs.INPUTS, 'partly': partly_known,
           'sectors': overwritten_sectors, 'archives': archives, 'texts': text_dumps, 'wrong': wrong_inputs}
 EXAMPLES = 'names', 'sample', 'aged', 'partly'
 
@@ -189,9 +189,9 @@ def forms(words: str) -> list[tuple[str, str]]:
     return [(words, terminal) for terminal in ((PIPE,) if ' -o ' in words else (PIPE, *SIZES))]
 
 
-def questions_of(kind: str, inputs: Iterable[Input]) -> Iterator[Question]:
-    for paths, own in inputs:
-        has_disks, is_one_log = (set(each) <= set(own) for each in (released.OF_DISKS, released.OF_ONE_LOG))
+def questions_of(kind: str, given: Iterable[Input]) -> Iterator[Question]:
+    for paths, own in given:
+        has_disks, is_one_log = (set(each) <= set(own) for each in (inputs.OF_DISKS, inputs.OF_ONE_LOG))
         always = own + OF_ANYTHING + OF_DISKS * has_disks + OF_ONE_LOG * is_one_log
         lot = random.Random(repr([path.parts[-3:] for path in paths]))
         for words in always + MORE_OF_DISKS * has_disks + MORE_OF_ONE_LOG * is_one_log:

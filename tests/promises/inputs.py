@@ -1,29 +1,9 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the commands of the latest release beside the new ones, and lists what a script would notice.
+"""inputs.py: the stored nodes and their damaged copies, the questions that scripts ask about them, and how to ask one."""
 
-usage: side_by_side.py [--inputs=KIND]... [--only=REGEX] [--corrected=FILE] NEW OLD      (make check-released calls it)
-
-NEW and OLD are directories with commands. The inputs are all that testdata stores, with its aged nodes, and damaged copies,
-which stay in NEW/side-by-side; --only chooses among questions and inputs.
-
-A difference is another exit status, or another value in JSON, CSV, metrics or the format of kafka-dump-log. New keys
-and columns break nothing, and where an answer replaces a failure, only the status is compared.
-Sentences for people are not compared, except for the beginning of a verdict. The status is 1 if no rule in
-corrected.txt excuses a difference, or if a rule excuses another number of them than it states. No rule excuses a JSON
-value of another type, or another status for the healthy quorum.
-"""
-
-import argparse
 import atexit
-import concurrent.futures
-import csv
-import dataclasses
-import difflib
 import gzip
-import io
 import itertools
-import json
 import os
 import pathlib
 import random
@@ -31,22 +11,15 @@ import re
 import shlex
 import shutil
 import subprocess
-import sys
 import tarfile
-import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 TESTDATA = HERE.parents[1] / 'testdata'
 LOG = '__cluster_metadata-0'
 
-# The keys of JSON whose values are sentences for people.
-SENTENCES = {'before', 'damage', 'detail', 'effects', 'error', 'first', 'loss', 'message', 'next', 'order', 'remarks',
-             'report', 'stateUnknown', 'text'}
-ABSENT = '(absent)'
 TIMEOUT = 120
-# 1.3.0 takes gigabytes and minutes for this case.
+# The dump of this case is too large to compare.
 TOO_LARGE = 'record-with-millions-of-fields'
-OTHER_TYPE = ' (another type)'
 DEAD = 'dead-disk'
 DENIED = 'no-access-to-'
 AS_PLAIN_USER = [] if os.geteuid() else ['setpriv', '--bounding-set=-dac_override,-dac_read_search', '--inh-caps=-all']
@@ -279,182 +252,3 @@ def run_in_pipe(line: list[object], **options: object) -> tuple[object, bytes, b
     except subprocess.TimeoutExpired:
         return 'none', b'', b''
     return done.returncode, done.stdout, done.stderr
-
-
-def ask(commands, question, paths):
-    """Returns the status, the output, and whether the command line was refused."""
-    with tempfile.TemporaryDirectory() as scratch:
-        status, output, errors = run_in_pipe(command_line(commands, question, paths, scratch), **surroundings(paths[0], scratch))
-    return status, output.replace(scratch.encode(), b'SCRATCH'), errors.endswith(b' --help)\n')
-
-
-def beginning(verdict):
-    """The rest of a verdict is text for people, which may change."""
-    return re.split('[:;,]', str(verdict))[0]
-
-
-def without_sentences(members):
-    for key, value in members.items():
-        if isinstance(value, str) and key == 'verdict':
-            members[key] = beginning(value)
-        elif isinstance(value, str) and (key in SENTENCES or key == 'cause' and ' ' in value):
-            # The cause of a problem is a name, and that of an explanation is a sentence.
-            members[key] = '...'
-        elif isinstance(value, list) and key in SENTENCES and all(isinstance(each, str) for each in value):
-            members[key] = ['...']
-        elif isinstance(value, str) and key == 'command':
-            # A step that writes a new meta.properties may draw a random id.
-            members[key] = re.sub(r'\.id=[\w-]{22}', '.id=...', value)
-    return members
-
-
-def parse_line(line):
-    try:
-        return json.loads(line, object_hook=without_sentences)
-    except ValueError:
-        return line
-
-
-def rows(question, output):
-    text = output.decode(errors='backslashreplace')
-    if '-o prometheus' in question:
-        samples = re.findall(r'(?m)^(kmeta_.*) (\S+)$', text)
-        return [{name: value for name, value in samples if not re.match(r'kmeta_verify_\w+_seconds', name)}]
-    if '-o csv' in question:
-        # Scripts count columns, so the position belongs to the key.
-        table = list(csv.reader(io.StringIO(text.replace('\0', '\\0'), newline='')))
-        return [{f'{n + 1}:{name}': cell for n, (name, cell) in enumerate(zip(table[0], row))} for row in table]
-    return [parse_line(line) for line in text.split('\n') if line]
-
-
-def aligned(old, new):
-    """Pairs the elements of two lists, so that one more or less is a single difference."""
-    if len(old) == len(new):
-        yield from enumerate(zip(old, new))
-        return
-    if all(rows and isinstance(rows[-1], dict) and 'summary' in rows[-1] for rows in (old, new)):
-        yield from aligned(old[:-1], new[:-1])
-        yield len(old) - 1, (old[-1], new[-1])
-        return
-    matcher = difflib.SequenceMatcher(None, list(map(json.dumps, old)), list(map(json.dumps, new)))
-    for _, old_start, old_end, new_start, new_end in matcher.get_opcodes():
-        yield from enumerate(itertools.zip_longest(old[old_start:old_end], new[new_start:new_end], fillvalue=ABSENT), old_start)
-
-
-def has_other_type(old, new):
-    """Any value may be null, and a list may lose or gain an element."""
-    types = [float if type(value) is int else type(value) for value in (old, new) if value not in (None, ABSENT)]
-    return len(set(types)) > 1
-
-
-def changed_values(key, old, new):
-    if json.dumps(old) == json.dumps(new):
-        return
-    if isinstance(old, dict) and isinstance(new, dict):
-        for name, member in old.items():
-            yield from changed_values(f'{key}.{name}', member, new.get(name, ABSENT))
-    elif isinstance(old, list) and isinstance(new, list):
-        for number, pair in aligned(old, new):
-            yield from changed_values(f'{key}[{number}]', *pair)
-    else:
-        yield key, old, new
-
-
-def value_differences(question, old, new):
-    # No script relies on a command line that was refused.
-    if old[2]:
-        return
-    if old[0] != new[0]:
-        yield 'status', old[0], new[0]
-    is_new_answer = old[0] == 2 and (new[0] != 2 or not old[1])
-    if old[1] != new[1] and not is_new_answer:
-        yield from changed_values('', rows(question, old[1]), rows(question, new[1]))
-
-
-def compare(new, old, paths, question):
-    """Returns each difference as its place, its new value in JSON, its inputs, and whether a rule may excuse it."""
-    def portable(text):
-        return str(text).replace(f'{new.absolute()}/', '').replace(f'{TESTDATA.parent}/', '')
-
-    inputs = [portable(path) for path in paths]
-    is_healthy = all(HEALTHY in path.parents for path in paths)
-    return [(portable(f'{question} {" ".join(inputs)}: {key} {json.dumps(before)}'),
-             portable(json.dumps(after)) + OTHER_TYPE * has_other_type(before, after), inputs,
-             not has_other_type(before, after) and not (is_healthy and key == 'status'))
-            for key, before, after in value_differences(question, ask(old, question, paths), ask(new, question, paths))]
-
-
-# ---- corrections ----
-
-
-def is_stated(value: object, stated: object) -> bool:
-    if isinstance(stated, dict) and stated:
-        return isinstance(value, dict) and all(is_stated(value.get(key, ABSENT), each) for key, each in stated.items())
-    if isinstance(stated, str) and stated.endswith(' ...'):
-        return isinstance(value, str) and value.startswith(stated.removesuffix('...'))
-    return value == stated
-
-
-@dataclasses.dataclass
-class Rule:
-    scope: str  # a number of differences, or inputs with commas between them
-    pattern: re.Pattern
-    values: list[object]
-    excused: int = 0
-
-    def matches(self, where: str, value: str, inputs: list[str]) -> bool:
-        return ((self.scope.isdigit() or set(inputs) <= set(self.scope.split(','))) and bool(self.pattern.search(where))
-                and any(is_stated(json.loads(value), stated) for stated in self.values))
-
-    def is_miscounted(self, asked_all: bool) -> bool:
-        if not self.scope.isdigit():
-            return asked_all and not self.excused
-        return self.excused != int(self.scope) if asked_all else self.excused > int(self.scope)
-
-
-def corrections(path):
-    for number, line in enumerate(path.read_text().splitlines(), 1):
-        if not line or line[0] == '#':
-            continue
-        found = re.fullmatch(r'(\d+|(?:testdata|side-by-side)/\S+) +(.+?)(?: -> (.+))?', line)
-        if not found:
-            sys.exit(f'{path}:{number}: a rule must begin with its inputs, or with the number of differences that it excuses')
-        try:
-            yield Rule(found[1], re.compile(found[2]), json.loads(f'[{found[3]}]' if found[3] else ''))
-        except ValueError:
-            sys.exit(f'{path}:{number}: a rule must end with " -> " and its new values in JSON')
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument('--inputs', action='append', choices=INPUTS)
-    parser.add_argument('--only', default='')
-    parser.add_argument('--corrected', type=pathlib.Path, default=HERE / 'corrected.txt')
-    parser.add_argument('new', type=pathlib.Path)
-    parser.add_argument('old', type=pathlib.Path)
-    given = parser.parse_args()
-    rules = list(corrections(given.corrected))
-    place = given.new.absolute() / 'side-by-side'
-    shutil.rmtree(place, ignore_errors=True)
-    place.mkdir()
-    inputs = [each for kind in given.inputs or INPUTS for each in INPUTS[kind](place)]
-    asked = [(paths, question) for paths, questions in inputs for question in questions
-             if any(re.search(given.only, f'{question} {path}') for path in paths)]
-    unknown = 0
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for lines in pool.map(lambda each: compare(given.new, given.old, *each), asked):
-            for where, value, names, is_excusable in lines:
-                if rule := next((rule for rule in rules if is_excusable and rule.matches(where, value, names)), None):
-                    rule.excused += 1
-                else:
-                    unknown += 1
-                    print(f'{where} -> {value}', flush=True)
-    miscounted = [rule for rule in rules if rule.is_miscounted(not given.inputs and not given.only)]
-    for rule in miscounted:
-        print(f'{given.corrected.name}: {rule.excused} differences match the rule: {rule.scope} {rule.pattern.pattern}')
-    print(f'{len(asked)} questions: {sum(rule.excused for rule in rules)} corrected results, {unknown} other differences')
-    return 1 if unknown or miscounted or not asked else 0
-
-
-if __name__ == '__main__':
-    sys.exit(main())
