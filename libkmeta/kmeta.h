@@ -76,7 +76,6 @@
 #include <kmeta/check.h>
 #include <kmeta/merge.h>
 #include <kmeta/rewrite.h>
-#include <kmeta/deprecated.h>
 /* clang-format on */
 
 #endif

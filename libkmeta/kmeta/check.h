@@ -255,8 +255,6 @@ struct kmeta_verify_totals {
 	 * The oldest and the newest Kafka release that starts on all the directories in the
 	 * roles asked for, as "3.9". NULL: none does, or KMETA_CHECK_START checked no directory.
 	 * Constant. They do not depend on the option "release": "judged" has the answer for that.
-	 * But if the "size" of the options ends before "roles", they are NULL unless it starts,
-	 * and "release" implies "unstable".
 	 */
 	const char *first_release, *last_release;
 

@@ -255,7 +255,7 @@ struct kmeta_story_options {
 	const struct kmeta_story_part *parts;
 	size_t parts_count;
 
-	/* KMETA_LOAD_REWIND to include the records before the oldest snapshot. Since version 1.1.0. */
+	/* KMETA_LOAD_REWIND to include the records before the oldest snapshot. */
 	uint64_t load_flags;
 };
 

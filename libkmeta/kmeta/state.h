@@ -136,7 +136,7 @@ KMETA_API bool kmeta_image_topic_id(const struct kmeta_image *image, struct kmet
 /*
  * Finds an entity by its path, as kmeta_entity_path() prints it with KMETA_SHOW_SECRETS: "brokers/1",
  * "topics/orders/3", "configs/topic/orders/retention.ms". There are no wildcards. The time does not
- * depend on the size of the state. Since version 1.4.0.
+ * depend on the size of the state.
  *
  * The entity is in its newest version, as with KMETA_WALK_NEWEST. What it points to belongs to the
  * image, and is valid until the next of these calls, or until the image changes.
@@ -249,7 +249,7 @@ struct kmeta_load_options {
 	/* With "since": watch only the records after the loaded checkpoint, which is much faster. */
 	bool since_checkpoint;
 
-	/* KMETA_LOAD_ bits. Since version 1.1.0. */
+	/* KMETA_LOAD_ bits. */
 	uint64_t flags;
 };
 

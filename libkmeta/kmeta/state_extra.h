@@ -22,13 +22,13 @@ KMETA_CHECKED struct kmeta_image *kmeta_image_new(void);
 /*
  * Does the same for a state that begins with a snapshot. The batches of a snapshot do not have its end
  * offset and epoch: take them from its file name, or from the SnapshotId of a fetch response. NULL:
- * "end_offset" is negative, or memory ran out. Since version 1.4.0.
+ * "end_offset" is negative, or memory ran out.
  */
 KMETA_CHECKED struct kmeta_image *kmeta_image_new_at(int64_t end_offset, int32_t epoch);
 
 /*
  * Applies a batch from a reader, a source or a quorum to any image, with the code of
- * kmeta_image_load(). Since version 1.4.0.
+ * kmeta_image_load().
  *
  * An image from kmeta_image_new_at() first takes all batches of its snapshot. Its state is incomplete,
  * and its moment has the timestamp -1 and the end offset 0, until it has got the footer. Pass the

@@ -59,7 +59,7 @@ struct kmeta_timeline_options {
 	 */
 	size_t memory;
 
-	/* KMETA_LOAD_REWIND to include the records before the oldest snapshot. Since version 1.1.0. */
+	/* KMETA_LOAD_REWIND to include the records before the oldest snapshot. */
 	uint64_t load_flags;
 };
 

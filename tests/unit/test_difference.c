@@ -99,14 +99,13 @@ static bool print_event(void *context, const struct kmeta_event *event)
 	return !out->failed;
 }
 
-static void print_history(struct seen *s, const char *log, bool only_printed)
+static void print_history(struct seen *s, const char *log)
 {
 	static const char *const targets[] = { "topics" };
 	const struct kmeta_history_options options = {
 		.size = sizeof(options),
 		.targets = targets,
 		.targets_count = COUNT(targets),
-		.only_printed = only_printed,
 		.seen = print_event,
 		.context = s,
 	};
@@ -131,21 +130,15 @@ static const char *const printed_logs[] = {
 	"generated/image-4.3.1/__cluster_metadata-0",
 };
 
-ROWS(difference, only_printed, printed_logs)
-ParameterizedTest(const size_t *row, difference, only_printed)
+ROWS(difference, every_change_has_a_key, printed_logs)
+ParameterizedTest(const size_t *row, difference, every_change_has_a_key)
 {
 	struct seen s = { .printer = kmeta_printer_new(KMETA_LINE_TEXT, 0) };
-	struct kmeta_buffer whole;
 
 	cr_assert(s.printer);
-	print_history(&s, printed_logs[*row], false);
-	cr_expect_eq(s.keyless, 0);
-	whole = s.plain;
-	s.plain = (struct kmeta_buffer){ 0 };
-	print_history(&s, printed_logs[*row], true);
-	cr_expect(!kmeta_bytes_compare(kmeta_buffer_bytes(&whole), kmeta_buffer_bytes(&s.plain)));
+	print_history(&s, printed_logs[*row]);
+	cr_expect(s.plain.size > 0 && s.keyless == 0);
 	kmeta_printer_free(s.printer);
-	kmeta_buffer_release(&whole);
 	kmeta_buffer_release(&s.plain);
 }
 

@@ -23,7 +23,7 @@ static enum kmeta_status take(struct today *own, const void *given)
 	enum kmeta_status status;
 
 	memset(own, 0xff, sizeof(*own));
-	status = OPTIONS_TAKE(*own, first, given, &why);
+	status = OPTIONS_TAKE(*own, given, &why);
 	cr_expect(status == KMETA_OK || why.code == KMETA_BAD_ARGUMENT);
 	return status;
 }
@@ -59,12 +59,12 @@ Test(options, newer_program, .timeout = 5)
 	cr_assert(take(&own, &given) == KMETA_FAILED);
 }
 
-/* Only the members of the first release are read. */
+/* A program that forgets the size loses no option. */
 Test(options, without_a_size, .timeout = 5)
 {
 	struct today given = { .first = 1, .second = 2 }, own;
 
-	cr_assert(take(&own, &given) == KMETA_OK && own.first == 1 && own.second == 0);
+	cr_assert(take(&own, &given) == KMETA_OK && own.first == 1 && own.second == 2);
 	given.size = 1;
 	cr_assert(take(&own, &given) == KMETA_FAILED);
 }

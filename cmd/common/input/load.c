@@ -27,7 +27,6 @@ void common_say_rewound(struct common *c, const struct kmeta_image *state, bool 
 	if (!partial_is_rewound(state))
 		return;
 	partial_describe(state, "", c->flags, &why);
-	/* The Spark reader of 1.0.0 recognizes the first five words. */
 	finding_set(&refusal, why.code,
 	            "the state @%lld is unknown in part: %s; use --partial to accept that",
 	            (long long)kmeta_image_moment(state).end_offset, why.message);

@@ -37,18 +37,12 @@ void absent_nothing(struct common *c, const char *format, ...)
 	c->different = true;
 }
 
-/*
- * Prints a message about an unknown name, with its code. The Python package of 1.0.0 asks for
- * codes, but warns only of a line that starts with "there is no", so it gets one too.
- */
-static void say_unknown_name(struct common *c, const char *name, const char *message)
+/* Prints a message about an unknown name, with its code. */
+static void say_unknown_name(struct common *c, const char *message)
 {
-	const char *hints = strstr(message, "; ");
 	struct kmeta_buffer code = { 0 };
 
 	common_put_code(&code, KMETA_BAD_ARGUMENT);
-	if (code.size)
-		common_note(c, "there is no '%s'%s", name, hints ? hints : "");
 	absent_nothing(c, "%s%s", message, buffer_string(&code));
 	kmeta_buffer_release(&code);
 }
@@ -58,7 +52,7 @@ void absent_name(struct common *c, const char *noun, const char *name, const cha
 	struct kmeta_buffer text = { 0 };
 
 	buffer_format(&text, "no %s named '%s'%s", noun, name, hint);
-	say_unknown_name(c, name, buffer_string(&text));
+	say_unknown_name(c, buffer_string(&text));
 	kmeta_buffer_release(&text);
 }
 
@@ -303,7 +297,7 @@ static void say_absent_path(struct common *c, const struct kmeta_image *state, c
 	if (strpbrk(word, "*?["))
 		absent_nothing(c, "%s", buffer_string(&text));
 	else
-		say_unknown_name(c, word, buffer_string(&text));
+		say_unknown_name(c, buffer_string(&text));
 	if (deletion.offset >= 0)
 		common_note(
 			c,

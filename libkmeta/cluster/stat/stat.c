@@ -884,7 +884,7 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 	const struct kmeta_source_options asked = { .until = &c.options.until,
 		                                    .offsets = &offsets,
 		                                    .times = &times };
-	enum kmeta_status status = OPTIONS_TAKE(c.options, context, options, why);
+	enum kmeta_status status = OPTIONS_TAKE(c.options, options, why);
 
 	if (status != KMETA_OK)
 		return status;

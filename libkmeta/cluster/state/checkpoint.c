@@ -262,7 +262,7 @@ enum kmeta_status kmeta_write_checkpoint(const struct kmeta_image *image,
 	struct checkpoint c = {
 		.image = image, .drain = drain, .out = out, .totals = totals, .why = why
 	};
-	enum kmeta_status status = OPTIONS_TAKE(c.options, context, options, why);
+	enum kmeta_status status = OPTIONS_TAKE(c.options, options, why);
 
 	*totals = (struct kmeta_checkpoint_totals){ 0 };
 	if (status == KMETA_OK)
@@ -320,7 +320,7 @@ enum kmeta_status kmeta_write_election(const struct kmeta_image *image,
 		                .why = why,
 		                .timestamp =
 		                        image->moment.timestamp > 0 ? image->moment.timestamp : 0 };
-	enum kmeta_status status = OPTIONS_TAKE(c.options, context, options, why);
+	enum kmeta_status status = OPTIONS_TAKE(c.options, options, why);
 
 	if (status != KMETA_OK)
 		return status;

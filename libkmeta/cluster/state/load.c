@@ -13,7 +13,7 @@
 
 static enum kmeta_status begin_loader(struct loader *l, const struct kmeta_load_options *options)
 {
-	const enum kmeta_status status = OPTIONS_TAKE(l->options, walk_flags, options, l->why);
+	const enum kmeta_status status = OPTIONS_TAKE(l->options, options, l->why);
 
 	l->steps->progress = l->options.progress;
 	l->steps->context = l->options.context;

@@ -9,17 +9,17 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 
-enum kmeta_status options_take(void *own, size_t size, size_t first_size, const void *given,
+enum kmeta_status options_take(void *own, size_t size, const void *given,
                                struct kmeta_finding *why)
 {
-	size_t given_size = size;
+	size_t given_size;
 
 	memset(own, 0, size);
 	if (!given)
 		return KMETA_OK;
 	memcpy(&given_size, given, sizeof(given_size));
 	if (!given_size)
-		given_size = first_size;
+		given_size = size;
 	if (given_size < sizeof(given_size))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "invalid options size: set \"size\" to the size of the struct");

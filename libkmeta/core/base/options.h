@@ -10,14 +10,13 @@
 /*
  * Copies a struct of options, which begins with its own size in bytes, to "own" of "size" bytes.
  * Members that an older caller does not have become zero. BAD_ARGUMENT: the caller sets a member
- * that this release does not have. "given" NULL: all zero. A size of 0 stands for "first_size".
+ * that this release does not have. "given" NULL: all zero.
+ *
+ * A size of 0 stands for "size". A struct that grows must keep its present size for such callers.
  */
-KMETA_CHECKED enum kmeta_status options_take(void *own, size_t size, size_t first_size,
-                                             const void *given, struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status options_take(void *own, size_t size, const void *given,
+                                             struct kmeta_finding *why);
 
-/* "last" is the last member that the struct had when it was first released. */
-#define OPTIONS_TAKE(own, last, given, why) \
-	options_take(&(own), sizeof(own),   \
-	             (size_t)((const char *)(&(own).last + 1) - (const char *)&(own)), given, why)
+#define OPTIONS_TAKE(own, given, why) options_take(&(own), sizeof(own), given, why)
 
 #endif

@@ -154,7 +154,7 @@ enum kmeta_status source_open_asking(struct kmeta_source **source, const char *a
                                      struct kmeta_finding *why)
 {
 	struct kmeta_source_options own;
-	enum kmeta_status status = OPTIONS_TAKE(own, context, options, why);
+	enum kmeta_status status = OPTIONS_TAKE(own, options, why);
 	struct kmeta_source *s;
 
 	if (status != KMETA_OK)

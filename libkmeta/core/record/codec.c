@@ -204,7 +204,6 @@ unsigned codec_of_file(const uint8_t *start, size_t size)
 
 static enum kmeta_status left_out(unsigned codec, struct kmeta_finding *why)
 {
-	/* The Spark reader of 1.0.0 recognizes these words. */
 	return finding_set(why, KMETA_BAD_CODEC, "compressed with %s, which is not in this build",
 	                   decompressors[codec].name);
 }

@@ -25,7 +25,7 @@ enum kmeta_status kmeta_source_open(struct kmeta_source **source, const char *ad
                                     struct kmeta_finding *why)
 {
 	struct kmeta_source_options own;
-	enum kmeta_status status = OPTIONS_TAKE(own, context, options, why);
+	enum kmeta_status status = OPTIONS_TAKE(own, options, why);
 	const bool reports = own.flags & KMETA_SOURCE_REPORT_MISSING;
 
 	if (status == KMETA_OK)

@@ -36,7 +36,6 @@ struct verifier {
 
 	struct kmeta_verify_options options;
 	struct check_wishes wishes;
-	bool is_of_first_release; /* the caller knows neither "judged" nor "unstable" */
 	bool has_points;          /* some address is checked only in part; the caller sets it */
 	bool failed, lacks_memory;
 	bool stopped;               /* "report" returned false */

@@ -189,7 +189,7 @@ enum kmeta_status disk_read(struct disk *disk, unsigned parts,
 	const unsigned wanted =
 		(parts | (parts & DISK_CHECKSUMS ? DISK_FOLDERS : 0)) & ~disk->parts;
 	const char *home = disk_log_directory(disk);
-	enum kmeta_status status = OPTIONS_TAKE(r.options, context, options, why);
+	enum kmeta_status status = OPTIONS_TAKE(r.options, options, why);
 
 	disk->parts |= wanted;
 	if (status == KMETA_OK && wanted & DISK_LOG)
@@ -207,7 +207,7 @@ static enum kmeta_status recall_info_past(struct disk *disk, const struct kmeta_
 {
 	struct kmeta_info_options options;
 
-	if (OPTIONS_TAKE(options, context, given, why) != KMETA_OK)
+	if (OPTIONS_TAKE(options, given, why) != KMETA_OK)
 		return KMETA_FAILED;
 	return disk_recall_past(disk,
 	                        (struct past_input){ .dialect = options.dialect,

@@ -34,12 +34,9 @@ enum kmeta_status kmeta_verify(const char *const *addresses, size_t count,
 		                         .take_finding = report ? report : ignore_finding,
 		                         .findings_context = context };
 	struct quorum q = { .asked = &asked };
-	enum kmeta_status status = OPTIONS_TAKE(asked.verifying, context, options, why);
+	enum kmeta_status status = OPTIONS_TAKE(asked.verifying, options, why);
 
 	verify_totals_begin(&q.totals);
-	/* It tells the release that the caller was built for. */
-	asked.verifying.size =
-		options && options->size < sizeof(*options) ? options->size : sizeof(*options);
 	if (status == KMETA_OK)
 		status = quorum_read_disks(&q, why);
 	*totals = q.totals;

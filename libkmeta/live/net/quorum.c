@@ -121,7 +121,7 @@ static enum kmeta_status prepare_quorum(struct quorum *q, const char *addresses,
                                         const struct kmeta_quorum_options *options,
                                         struct kmeta_finding *why)
 {
-	enum kmeta_status status = OPTIONS_TAKE(q->options, context, options, why);
+	enum kmeta_status status = OPTIONS_TAKE(q->options, options, why);
 
 	if (status != KMETA_OK)
 		return status;

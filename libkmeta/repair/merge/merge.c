@@ -239,7 +239,7 @@ static enum kmeta_status open_merge(struct kmeta_merge **merge, const char *cons
 		return finding_memory(why);
 	m->doubts.limit = DOUBTS_KEPT;
 	m->reader.splice = &m->splice;
-	if (OPTIONS_TAKE(m->options, context, options, why) != KMETA_OK ||
+	if (OPTIONS_TAKE(m->options, options, why) != KMETA_OK ||
 	    list_copies(m, paths, disks, why) != KMETA_OK || run_merge(m, why) != KMETA_OK) {
 		kmeta_merge_close(m);
 		return KMETA_FAILED;
