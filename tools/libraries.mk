@@ -15,7 +15,7 @@ ZLIB    := $(call of,zlib1g-dev,adler32.c crc32.c deflate.c inffast.c inflate.c 
 ISAL    := $(call of,libisal-dev,crc/crc*_base*.c $(addprefix igzip/,*_base*.c encode_df.c flatten_ll.c huff_codes.c \
              hufftables_c.c igzip.c igzip_inflate.c))
 JANSSON := $(call of,libjansson-dev,src/*.c)
-NETTLE  := $(call of,nettle-dev,sha1.c sha1-compress.c sha256.c sha256-compress*.c write-be32.c)
+NETTLE  := $(call of,nettle-dev,base64-decode.c base64-encode.c sha1.c sha1-compress.c sha256.c sha256-compress*.c write-be32.c)
 SNAPPY  := $(call of,libsnappy-dev,snappy.cc snappy-c.cc snappy-sinksource.cc)
 LZ4     := $(call of,liblz4-dev,lib/lz4.c lib/lz4frame.c lib/lz4hc.c lib/xxhash.c)
 ZSTD    := $(call of,libzstd-dev,lib/common/*.c lib/compress/*.c lib/decompress/*.c)

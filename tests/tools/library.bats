@@ -19,9 +19,9 @@ setup() {
 	PATH=$prefix/bin:$PATH
 }
 
-# Leaves out OpenSSL, which a program that only decodes must not need.
+# Leaves out OpenSSL and Kerberos, which a program that only decodes must not need.
 static_flags() {
-	pkg-config --static --cflags --libs libkmeta | sed -E 's/-lkmeta/-l:libkmeta.a/; s/-l(ssl|crypto)\b//g'
+	pkg-config --static --cflags --libs libkmeta | sed -E 's/-lkmeta/-l:libkmeta.a/; s/-l(ssl|crypto|gssapi_krb5)\b//g'
 	! is_counted || echo --coverage
 }
 

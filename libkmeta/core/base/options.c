@@ -9,8 +9,7 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 
-enum kmeta_status options_take(void *own, size_t size, const void *given,
-                               struct kmeta_finding *why)
+enum kmeta_status options_take(void *own, size_t size, const void *given, struct kmeta_finding *why)
 {
 	size_t given_size;
 

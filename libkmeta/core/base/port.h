@@ -27,9 +27,7 @@
 #define st_mtim st_mtimespec
 
 /* With a bare name, dlopen() would also search the current directory. */
-#define PORT_LIBSNAPPY  "@rpath/libsnappy.1.dylib"
 #define PORT_LIBARCHIVE "@rpath/libarchive.13.dylib"
-#define PORT_LIBGSSAPI  "@rpath/libgssapi_krb5.2.2.dylib"
 
 #define program_invocation_name (**_NSGetArgv())
 
@@ -43,9 +41,7 @@ char *port_strchrnul(const char *text, int byte);
 #else
 #include <endian.h>
 
-#define PORT_LIBSNAPPY  "libsnappy.so.1"
 #define PORT_LIBARCHIVE "libarchive.so.13"
-#define PORT_LIBGSSAPI  "libgssapi_krb5.so.2"
 #endif
 
 /* Errors of damaged file systems and disks. */

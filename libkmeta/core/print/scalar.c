@@ -3,6 +3,7 @@
 #include "core/print/scalar.h"
 
 #include <math.h>
+#include <nettle/base64.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -129,36 +130,15 @@ void scalar_utf8(struct kmeta_buffer *out, struct kmeta_bytes text)
 
 /* ---- base64 ---- */
 
-static const char standard[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-static char *three_to_four(char *out, const uint8_t *at)
-{
-	const uint32_t bits = (uint32_t)at[0] << 16 | (uint32_t)at[1] << 8 | at[2];
-
-	out[0] = standard[bits >> 18];
-	out[1] = standard[bits >> 12 & 63];
-	out[2] = standard[bits >> 6 & 63];
-	out[3] = standard[bits & 63];
-	return out + 4;
-}
-
 void kmeta_base64(struct kmeta_buffer *out, struct kmeta_bytes bytes)
 {
-	char *room = buffer_room(out, bytes.size / 3 * 4 + 4);
-	const size_t rest = bytes.size % 3;
-	uint8_t tail[3] = { 0 };
-	size_t i;
+	const size_t size = BASE64_ENCODE_RAW_LENGTH(bytes.size);
+	char *room = size ? buffer_room(out, size) : NULL;
 
 	if (!room)
 		return;
-	for (i = 0; i + 3 <= bytes.size; i += 3)
-		room = three_to_four(room, bytes.data + i);
-	if (rest) {
-		memcpy(tail, bytes.data + i, rest);
-		room = three_to_four(room, tail);
-		memset(room - (3 - rest), '=', 3 - rest);
-	}
-	buffer_wrote(out, room);
+	base64_encode_raw(room, bytes.size, bytes.data);
+	buffer_wrote(out, room + size);
 }
 
 /* ---- doubles ---- */

@@ -6,6 +6,9 @@
 #include <string.h>
 
 #include <zlib.h>
+#ifdef KMETA_WITH_SNAPPY
+#include <snappy-c.h>
+#endif
 #ifdef KMETA_WITH_LZ4
 #include <lz4frame.h>
 #endif
@@ -17,9 +20,6 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/wire.h"
-#ifdef KMETA_WITH_SNAPPY
-#include "core/record/snappy.h"
-#endif
 
 /* ---- decompressors ---- */
 
@@ -336,39 +336,25 @@ static enum kmeta_status unpack_stream(struct codec_stream *stream, unsigned cod
 }
 
 #ifdef KMETA_WITH_SNAPPY
-static enum kmeta_status unpack_snappy_block(const struct snappy *snappy, struct kmeta_bytes block,
-                                             struct kmeta_buffer *out, size_t limit,
-                                             struct kmeta_finding *why)
+static enum kmeta_status unpack_snappy_block(struct kmeta_bytes block, struct kmeta_buffer *out,
+                                             size_t limit, struct kmeta_finding *why)
 {
 	const char *data = (const char *)block.data;
 	size_t size;
 	char *room;
 
-	if (snappy->uncompressed_length(data, block.size, &size) != SNAPPY_OK)
+	if (snappy_uncompressed_length(data, block.size, &size) != SNAPPY_OK)
 		return finding_set(why, KMETA_BAD_PAYLOAD, "corrupt snappy data: missing length");
 	if (size > limit - out->size)
 		return too_large(KMETA_SNAPPY, limit, why);
-	if (snappy->validate_compressed_buffer(data, block.size) != SNAPPY_OK)
+	if (snappy_validate_compressed_buffer(data, block.size) != SNAPPY_OK)
 		return finding_set(why, KMETA_BAD_PAYLOAD, "corrupt snappy data");
 	room = buffer_room(out, size);
 	if (!room)
 		return finding_memory(why);
-	if (snappy->uncompress(data, block.size, room, &size) != SNAPPY_OK)
+	if (snappy_uncompress(data, block.size, room, &size) != SNAPPY_OK)
 		return finding_set(why, KMETA_BAD_PAYLOAD, "corrupt snappy data");
 	out->size += size;
-	return KMETA_OK;
-}
-
-static enum kmeta_status keep_snappy(struct codec_cache *cache, struct kmeta_finding *why)
-{
-	struct snappy snappy;
-
-	if (snappy_find(&snappy, why) != KMETA_OK)
-		return KMETA_FAILED;
-	cache->snappy = malloc(sizeof(snappy));
-	if (!cache->snappy)
-		return finding_memory(why);
-	*cache->snappy = snappy;
 	return KMETA_OK;
 }
 
@@ -376,17 +362,14 @@ static enum kmeta_status keep_snappy(struct codec_cache *cache, struct kmeta_fin
  * Reads the format of snappy-java's SnappyOutputStream, which is a header and then blocks with
  * their sizes, or a single block without a header.
  */
-static enum kmeta_status unpack_snappy(struct codec_cache *cache, struct kmeta_bytes packed,
-                                       struct kmeta_buffer *out, size_t limit,
-                                       struct kmeta_finding *why)
+static enum kmeta_status unpack_snappy(struct kmeta_bytes packed, struct kmeta_buffer *out,
+                                       size_t limit, struct kmeta_finding *why)
 {
 	static const uint8_t magic[8] = { 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0 };
 	struct wire w = wire_over(packed.data, packed.size);
 
-	if (!cache->snappy && keep_snappy(cache, why) != KMETA_OK)
-		return KMETA_FAILED;
 	if (packed.size < sizeof(magic) || memcmp(packed.data, magic, sizeof(magic)) != 0)
-		return unpack_snappy_block(cache->snappy, packed, out, limit, why);
+		return unpack_snappy_block(packed, out, limit, why);
 	while (wire_left(&w)) {
 		struct kmeta_bytes block;
 		enum kmeta_status status;
@@ -399,7 +382,7 @@ static enum kmeta_status unpack_snappy(struct codec_cache *cache, struct kmeta_b
 		block.data = wire_take(&w, block.size);
 		if (!block.data)
 			return finding_set(why, KMETA_BAD_PAYLOAD, "snappy data is truncated");
-		status = unpack_snappy_block(cache->snappy, block, out, limit, why);
+		status = unpack_snappy_block(block, out, limit, why);
 		if (status != KMETA_OK)
 			return status;
 	}
@@ -420,7 +403,7 @@ enum kmeta_status codec_unpack_with(struct codec_cache *cache, unsigned codec,
 		                   decompressors[codec].name);
 	if (codec == KMETA_SNAPPY) {
 #ifdef KMETA_WITH_SNAPPY
-		return unpack_snappy(cache, packed, out, limit, why);
+		return unpack_snappy(packed, out, limit, why);
 #else
 		return left_out(codec, why);
 #endif
@@ -449,6 +432,5 @@ void codec_cache_release(struct codec_cache *cache)
 {
 	for (size_t codec = 0; codec <= KMETA_ZSTD; codec++)
 		codec_stream_close(cache->streams[codec]);
-	free(cache->snappy);
 	*cache = (struct codec_cache){ 0 };
 }

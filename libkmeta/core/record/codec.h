@@ -16,7 +16,6 @@ KMETA_CHECKED enum kmeta_status codec_unpack(unsigned codec, struct kmeta_bytes 
 /* Decompressors that are kept from one batch to the next. Begin with { 0 }. */
 struct codec_cache {
 	struct codec_stream *streams[KMETA_ZSTD + 1];
-	struct snappy *snappy;
 };
 
 /* Does the same as codec_unpack(), without an allocation for each batch. */

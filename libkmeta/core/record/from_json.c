@@ -3,6 +3,7 @@
 #include "core/record/from_json.h"
 
 #include <math.h>
+#include <nettle/base64.h>
 
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
@@ -43,16 +44,18 @@ static int64_t size_of_base64(const json_t *text)
 	return (int64_t)(count * 3 / 4);
 }
 
+/* The text has passed size_of_base64(). */
 static void add_from_base64(struct kmeta_buffer *out, const json_t *text)
 {
-	unsigned bits = 0, count = 0;
+	const char *digits = json_string_value(text);
+	const size_t count = strcspn(digits, "=");
+	size_t size = BASE64_DECODE_LENGTH(count);
+	uint8_t *room = count ? (uint8_t *)buffer_room(out, size) : NULL;
+	struct base64_decode_ctx decoder;
 
-	for (const char *at = json_string_value(text); *at && *at != '='; at++) {
-		bits = bits << 6 | (unsigned)uuid_digit(*at == '+' ? '-' : *at == '/' ? '_' : *at);
-		count += 6;
-		if (count >= 8)
-			buffer_char(out, (char)(bits >> (count -= 8)));
-	}
+	base64_decode_init(&decoder);
+	if (room && base64_decode_update(&decoder, &size, room, count, digits))
+		out->size += size;
 }
 
 /* -1: null. */

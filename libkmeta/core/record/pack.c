@@ -3,6 +3,9 @@
 #include "core/record/pack.h"
 
 #include <zlib.h>
+#ifdef KMETA_WITH_SNAPPY
+#include <snappy-c.h>
+#endif
 #ifdef KMETA_WITH_LZ4
 #include <lz4frame.h>
 #endif
@@ -12,9 +15,6 @@
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
-#ifdef KMETA_WITH_SNAPPY
-#include "core/record/snappy.h"
-#endif
 
 /* The records are smaller than KMETA_BATCH_LIMIT, so casts of their size are safe. */
 typedef enum kmeta_status packer(struct kmeta_bytes records, struct kmeta_buffer *out,
@@ -53,17 +53,14 @@ static enum kmeta_status pack_snappy(struct kmeta_bytes records, struct kmeta_bu
 	enum { BLOCK = 32 << 10 };
 	static const uint8_t header[16] = { 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0,
 		                            0,    0,   0,   1,   0,   0,   0,   1 };
-	struct snappy snappy;
 
-	if (snappy_find(&snappy, why) != KMETA_OK)
-		return KMETA_FAILED;
 	buffer_add(out, header, sizeof(header));
 	for (size_t at = 0; at < records.size; at += BLOCK) {
 		const size_t size = records.size - at < BLOCK ? records.size - at : BLOCK;
-		size_t packed = snappy.max_compressed_length(size);
+		size_t packed = snappy_max_compressed_length(size);
 		char *room = buffer_room(out, packed + 4);
 
-		if (!room || snappy.compress((const char *)records.data + at, size, room + 4,
+		if (!room || snappy_compress((const char *)records.data + at, size, room + 4,
 		                             &packed) != SNAPPY_OK)
 			return finding_memory(why);
 		buffer_big_endian(out, packed, 4);

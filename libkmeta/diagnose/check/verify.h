@@ -36,7 +36,7 @@ struct verifier {
 
 	struct kmeta_verify_options options;
 	struct check_wishes wishes;
-	bool has_points;          /* some address is checked only in part; the caller sets it */
+	bool has_points; /* some address is checked only in part; the caller sets it */
 	bool failed, lacks_memory;
 	bool stopped;               /* "report" returned false */
 	release_set releases;       /* that start from all directories so far */

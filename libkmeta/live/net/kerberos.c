@@ -15,32 +15,11 @@
 #include <unistd.h>
 
 #include "core/base/finding.h"
-#include "core/base/library.h"
-#include "core/base/port.h"
 #include "live/net/packet.h"
 
 enum { NO_SECURITY_LAYER = 1, LAYER_MESSAGE = 4 };
 
-/* clang-format off */
-#define GSSAPI_SYMBOLS(X) \
-	X(gss_import_name) X(gss_display_name) X(gss_release_name) \
-	X(gss_acquire_cred_from) X(gss_store_cred_into) X(gss_inquire_cred) X(gss_release_cred) \
-	X(gss_init_sec_context) X(gss_delete_sec_context) X(gss_wrap) X(gss_unwrap) \
-	X(gss_display_status) X(gss_release_buffer) \
-	X(GSS_C_NT_HOSTBASED_SERVICE) X(GSS_KRB5_NT_PRINCIPAL_NAME)
-/* clang-format on */
-
-/* NOLINTNEXTLINE(bugprone-macro-parentheses): it declares a member */
-#define GSSAPI_MEMBER(name) __typeof__(name) *name;
-#define GSSAPI_NAME(name)   #name,
-
-/* Kerberos is seven libraries, so only a login with it loads them. */
-struct gssapi {
-	GSSAPI_SYMBOLS(GSSAPI_MEMBER)
-};
-
 struct kerberos {
-	struct gssapi use;
 	gss_cred_id_t credential;
 	gss_ctx_id_t context;
 	gss_name_t service;
@@ -55,21 +34,20 @@ static gss_buffer_desc gss_text(const char *text)
 }
 
 /* Reports a failure with the messages of GSSAPI and Kerberos. */
-static enum kmeta_status refuse_ticket(const struct kerberos *k, struct kmeta_finding *why,
-                                       OM_uint32 major, OM_uint32 minor, const char *failure,
-                                       const char *name)
+static enum kmeta_status refuse_ticket(struct kmeta_finding *why, OM_uint32 major, OM_uint32 minor,
+                                       const char *failure, const char *name)
 {
 	const bool by_kerberos = minor != 0;
 	gss_buffer_desc text = GSS_C_EMPTY_BUFFER;
 	OM_uint32 ignored, more = 0;
 	char shown[300] = "";
 
-	if (!GSS_ERROR(k->use.gss_display_status(&ignored, by_kerberos ? minor : major,
-	                                         by_kerberos ? GSS_C_MECH_CODE : GSS_C_GSS_CODE,
-	                                         GSS_C_NO_OID, &more, &text)))
+	if (!GSS_ERROR(gss_display_status(&ignored, by_kerberos ? minor : major,
+	                                  by_kerberos ? GSS_C_MECH_CODE : GSS_C_GSS_CODE,
+	                                  GSS_C_NO_OID, &more, &text)))
 		packet_text(shown, sizeof(shown),
 		            (struct kmeta_bytes){ .data = text.value, .size = text.length });
-	k->use.gss_release_buffer(&ignored, &text);
+	gss_release_buffer(&ignored, &text);
 	return finding_set(why, KMETA_ACCESS_REFUSED, "Kerberos: %s %s: %s", failure, name, shown);
 }
 
@@ -93,9 +71,8 @@ static const char *chosen_keytab(const struct client_settings *s)
 }
 
 /* "cache" NULL: the default one. "keytab" may be NULL. */
-static OM_uint32 acquire_from(const struct kerberos *k, gss_cred_id_t *credential,
-                              gss_name_t principal, const char *cache, const char *keytab,
-                              OM_uint32 *minor)
+static OM_uint32 acquire_from(gss_cred_id_t *credential, gss_name_t principal, const char *cache,
+                              const char *keytab, OM_uint32 *minor)
 {
 	gss_key_value_element_desc places[2];
 	gss_key_value_set_desc store = { .count = 0, .elements = places };
@@ -104,8 +81,8 @@ static OM_uint32 acquire_from(const struct kerberos *k, gss_cred_id_t *credentia
 		places[store.count++] = (gss_key_value_element_desc){ "ccache", cache };
 	if (keytab)
 		places[store.count++] = (gss_key_value_element_desc){ "client_keytab", keytab };
-	return k->use.gss_acquire_cred_from(minor, principal, GSS_C_INDEFINITE, GSS_C_NO_OID_SET,
-	                                    GSS_C_INITIATE, &store, credential, NULL, NULL);
+	return gss_acquire_cred_from(minor, principal, GSS_C_INDEFINITE, GSS_C_NO_OID_SET,
+	                             GSS_C_INITIATE, &store, credential, NULL, NULL);
 }
 
 /* Works with a copy of the user's cache, since Kerberos would add the tickets of services to it. */
@@ -118,15 +95,14 @@ static OM_uint32 acquire_by_cache(struct kerberos *k, const struct client_settin
 	gss_cred_id_t own = GSS_C_NO_CREDENTIAL;
 	OM_uint32 major, ignored;
 
-	major = acquire_from(k, &own, principal, cache ? without_type(cache) : NULL,
+	major = acquire_from(&own, principal, cache ? without_type(cache) : NULL,
 	                     chosen_keytab(s) ? "MEMORY:kmeta-fetch-none" : NULL, minor);
 	if (!GSS_ERROR(major))
-		major = k->use.gss_store_cred_into(minor, own, GSS_C_INITIATE, GSS_C_NO_OID, 1, 0,
-		                                   &store, NULL, NULL);
-	k->use.gss_release_cred(&ignored, &own);
-	return GSS_ERROR(major)
-	               ? major
-	               : acquire_from(k, &k->credential, principal, copy.value, NULL, minor);
+		major = gss_store_cred_into(minor, own, GSS_C_INITIATE, GSS_C_NO_OID, 1, 0, &store,
+		                            NULL, NULL);
+	gss_release_cred(&ignored, &own);
+	return GSS_ERROR(major) ? major
+	                        : acquire_from(&k->credential, principal, copy.value, NULL, minor);
 }
 
 /* As Java's Krb5LoginModule: the ticket cache first, and the keytab if that has no valid ticket. */
@@ -145,11 +121,11 @@ static enum kmeta_status acquire_tickets(struct kerberos *k, const struct client
 			return finding_set(why, KMETA_BAD_ARGUMENT, "cannot read the keytab %s: %s",
 			                   keytab, strerror(errno));
 		snprintf(typed, sizeof(typed), "FILE:%s", keytab);
-		major = acquire_from(k, &k->credential, principal, "MEMORY:kmeta-fetch", typed,
+		major = acquire_from(&k->credential, principal, "MEMORY:kmeta-fetch", typed,
 		                     &minor);
 	}
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "no tickets (run kinit) for",
+		return refuse_ticket(why, major, minor, "no tickets (run kinit) for",
 		                     s->principal ? s->principal : "this user");
 	return KMETA_OK;
 }
@@ -161,18 +137,17 @@ static void note_principal(struct kerberos *k)
 	gss_name_t name = GSS_C_NO_NAME;
 	OM_uint32 ignored;
 
-	if (!GSS_ERROR(k->use.gss_inquire_cred(&ignored, k->credential, &name, NULL, NULL, NULL)) &&
-	    !GSS_ERROR(k->use.gss_display_name(&ignored, name, &text, NULL)))
+	if (!GSS_ERROR(gss_inquire_cred(&ignored, k->credential, &name, NULL, NULL, NULL)) &&
+	    !GSS_ERROR(gss_display_name(&ignored, name, &text, NULL)))
 		packet_text(k->principal, sizeof(k->principal),
 		            (struct kmeta_bytes){ .data = text.value, .size = text.length });
-	k->use.gss_release_buffer(&ignored, &text);
-	k->use.gss_release_name(&ignored, &name);
+	gss_release_buffer(&ignored, &text);
+	gss_release_name(&ignored, &name);
 }
 
 enum kmeta_status kerberos_begin(struct kerberos **kerberos, const struct client_settings *settings,
                                  const char *host, struct kmeta_finding *why)
 {
-	static const char *const symbols[] = { GSSAPI_SYMBOLS(GSSAPI_NAME) NULL };
 	struct kerberos *k = calloc(1, sizeof(*k));
 	gss_name_t principal = GSS_C_NO_NAME;
 	gss_buffer_desc text;
@@ -182,30 +157,22 @@ enum kmeta_status kerberos_begin(struct kerberos **kerberos, const struct client
 	*kerberos = NULL;
 	if (!k)
 		return finding_memory(why);
-	if (!library_load(PORT_LIBGSSAPI, symbols, &k->use)) {
-		free(k);
-		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "GSSAPI requires MIT Kerberos, but " PORT_LIBGSSAPI
-		                   " (Debian package libgssapi-krb5-2) is not installed");
-	}
 	*kerberos = k;
 	snprintf(k->target, sizeof(k->target), "%s@%s",
 	         settings->service ? settings->service : "kafka", host);
 	text = gss_text(k->target);
-	major = k->use.gss_import_name(&minor, &text, *k->use.GSS_C_NT_HOSTBASED_SERVICE,
-	                               &k->service);
+	major = gss_import_name(&minor, &text, GSS_C_NT_HOSTBASED_SERVICE, &k->service);
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "invalid service name", k->target);
+		return refuse_ticket(why, major, minor, "invalid service name", k->target);
 	if (settings->principal) {
 		text = gss_text(settings->principal);
-		major = k->use.gss_import_name(&minor, &text, *k->use.GSS_KRB5_NT_PRINCIPAL_NAME,
-		                               &principal);
+		major = gss_import_name(&minor, &text, GSS_KRB5_NT_PRINCIPAL_NAME, &principal);
 		if (GSS_ERROR(major))
-			return refuse_ticket(k, why, major, minor, "unknown principal",
+			return refuse_ticket(why, major, minor, "unknown principal",
 			                     settings->principal);
 	}
 	status = acquire_tickets(k, settings, principal, why);
-	k->use.gss_release_name(&ignored, &principal);
+	gss_release_name(&ignored, &principal);
 	if (status == KMETA_OK)
 		note_principal(k);
 	return status;
@@ -217,9 +184,9 @@ void kerberos_end(struct kerberos *k)
 
 	if (!k)
 		return;
-	k->use.gss_delete_sec_context(&ignored, &k->context, GSS_C_NO_BUFFER);
-	k->use.gss_release_cred(&ignored, &k->credential);
-	k->use.gss_release_name(&ignored, &k->service);
+	gss_delete_sec_context(&ignored, &k->context, GSS_C_NO_BUFFER);
+	gss_release_cred(&ignored, &k->credential);
+	gss_release_name(&ignored, &k->service);
 	free(k);
 }
 
@@ -234,15 +201,15 @@ static enum kmeta_status prove(struct kerberos *k, gss_buffer_desc *challenge,
 {
 	gss_buffer_desc token = GSS_C_EMPTY_BUFFER;
 	OM_uint32 minor, ignored;
-	const OM_uint32 major = k->use.gss_init_sec_context(
+	const OM_uint32 major = gss_init_sec_context(
 		&minor, k->credential, &k->context, k->service, GSS_C_NO_OID,
 		GSS_C_MUTUAL_FLAG | GSS_C_SEQUENCE_FLAG | GSS_C_INTEG_FLAG, 0,
 		GSS_C_NO_CHANNEL_BINDINGS, challenge, NULL, &token, NULL, NULL);
 
 	kmeta_buffer_add(out, token.value, token.length);
-	k->use.gss_release_buffer(&ignored, &token);
+	gss_release_buffer(&ignored, &token);
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "cannot authenticate to", k->target);
+		return refuse_ticket(why, major, minor, "cannot authenticate to", k->target);
 	k->proved = major == GSS_S_COMPLETE;
 	return KMETA_OK;
 }
@@ -257,23 +224,23 @@ static enum kmeta_status choose_layer(struct kerberos *k, gss_buffer_desc *chall
 	OM_uint32 minor, ignored, major;
 	bool can_do_without;
 
-	major = k->use.gss_unwrap(&minor, k->context, challenge, &offer, NULL, NULL);
+	major = gss_unwrap(&minor, k->context, challenge, &offer, NULL, NULL);
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "cannot negotiate a security layer with",
+		return refuse_ticket(why, major, minor, "cannot negotiate a security layer with",
 		                     k->target);
 	can_do_without = offer.length == LAYER_MESSAGE &&
 	                 (((const uint8_t *)offer.value)[0] & NO_SECURITY_LAYER);
-	k->use.gss_release_buffer(&ignored, &offer);
+	gss_release_buffer(&ignored, &offer);
 	if (!can_do_without)
 		return finding_set(why, KMETA_ACCESS_REFUSED,
 		                   "Kerberos: %s requires a security layer, which Kafka does not "
 		                   "support",
 		                   k->target);
-	major = k->use.gss_wrap(&minor, k->context, 0, GSS_C_QOP_DEFAULT, &choice, NULL, &token);
+	major = gss_wrap(&minor, k->context, 0, GSS_C_QOP_DEFAULT, &choice, NULL, &token);
 	kmeta_buffer_add(out, token.value, token.length);
-	k->use.gss_release_buffer(&ignored, &token);
+	gss_release_buffer(&ignored, &token);
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "cannot authenticate to", k->target);
+		return refuse_ticket(why, major, minor, "cannot authenticate to", k->target);
 	return KMETA_OK;
 }
 

@@ -7,6 +7,7 @@
 
 #ifdef KMETA_WITH_TLS
 
+#include <nettle/base64.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
@@ -87,16 +88,13 @@ static bool take_attribute(struct kmeta_bytes *message, char *name, struct kmeta
 /* False: the text is no base64, or too long. */
 static bool take_base64(struct kmeta_bytes text, uint8_t *out, size_t room, size_t *size)
 {
-	int n;
+	struct base64_decode_ctx decoder;
 
-	if (!text.size || text.size % 4 || text.size / 4 * 3 > room)
-		return false;
-	n = EVP_DecodeBlock(out, text.data, (int)text.size);
-	if (n < 0)
-		return false;
-	*size = (size_t)n - (text.data[text.size - 1] == '=') -
-	        (text.size > 1 && text.data[text.size - 2] == '=');
-	return true;
+	*size = room;
+	base64_decode_init(&decoder);
+	return text.size % 4 == 0 && BASE64_DECODE_LENGTH(text.size) <= room &&
+	       base64_decode_update(&decoder, size, out, text.size, (const char *)text.data) &&
+	       base64_decode_final(&decoder) && *size;
 }
 
 static bool read_challenge(struct kmeta_bytes message, struct challenge *c)

@@ -187,17 +187,6 @@ krb5() {
 	[ "$(grep -c connection "$errors")" -eq 3 ]
 }
 
-@test "only a login with Kerberos needs its library" {
-	need_kerberos
-	run -1 grep krb5 <(ldd "$KMETA_BIN/kmeta-fetch" "$KMETA_BIN"/libkmeta.so.*)
-	mkdir libraries
-	: >libraries/libgssapi_krb5.so.2
-	serve --login "GSSAPI:alice@$realm:"
-	krb5 useKeyTab=true "keyTab=\"$PWD/alice.keytab\""
-	LD_LIBRARY_PATH=$PWD/libraries fetch "$at" --out copy --command-config client.properties
-	refused "libgssapi_krb5.so.2 (Debian package libgssapi-krb5-2) is not installed"
-}
-
 @test "a refused login: the message names the principal" {
 	need_kerberos
 	serve --login "GSSAPI:carol@$realm:" --faults control
