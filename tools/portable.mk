@@ -4,13 +4,13 @@
 # ---- Other people's libraries, also for the page ----
 
 SOURCES      := build/sources
-FROM_SOURCE  := $(PACKAGES) $(OPTIONAL:%=lib%-dev)
-ONLY_HEADERS := $(BROWSE_PACKAGES) $(TLS_PACKAGES) $(ARCHIVE_PACKAGES) $(firstword $(SQL_PACKAGES)) krb5-multidev comerr-dev
+FROM_SOURCE  := $(PACKAGES) $(foreach name,$(CODECS),$(packages_$(name)))
+ONLY_HEADERS := $(packages_browse) $(packages_tls) $(packages_archive) $(firstword $(packages_sql)) krb5-multidev comerr-dev
 
 # Arguments of make: to build the libraries, and to build kmeta with their headers and without what needs others.
 LIBRARIES     := -f tools/libraries.mk SOURCES=$(SOURCES)
 THEIR_HEADERS := LIB_CFLAGS='-isystem $(SOURCES)/include'
-WITHOUT_OTHER := WITHOUT='browse redact tls sasl sql archive'
+WITHOUT_OTHER := WITHOUT='$(filter-out $(CODECS),$(FEATURES))'
 
 their-headers:
 	@tools/debian-headers $(SOURCES)/include $(FROM_SOURCE) $(ONLY_HEADERS)
