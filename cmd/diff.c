@@ -166,15 +166,13 @@ static const struct command_option diff_options[] = {
 	  .help = "one line per operation (the default on a terminal)",
 	  .manual = "Group the changes by name; see [SUMMARY]. This is the default on a terminal.",
 	  TO_FLAG(struct diff, wants_summary),
-	  .excludes = "log",
-	  .yields = true },
+	  .excludes = "log" },
 	{ .name = "name-only",
 	  .group = GROUP_OUTPUT,
 	  .help = "print only the changed paths",
 	  .manual = "Print only the changed paths.",
 	  TO_FLAG(struct diff, name_only),
-	  .excludes = "log",
-	  .yields = true },
+	  .excludes = "log" },
 	{ .name = "stat",
 	  .group = GROUP_OUTPUT,
 	  .help = "print only the number of changes of each kind",
@@ -188,8 +186,7 @@ static const struct command_option diff_options[] = {
 	  .help = "list every change",
 	  .manual = "List every change. With `--summary`, changes are listed under each summary "
 	            "line, and `--limit` applies to each line.",
-	  TO_FLAG(struct diff, verbose),
-	  .yields = true },
+	  TO_FLAG(struct diff, verbose) },
 	ACCEPT_UNKNOWN_OPTION,
 };
 

@@ -27,7 +27,6 @@ static size_t size_of_item(const char *item)
 	return size;
 }
 
-/* Paths add up. Of several lists of kinds only the last counts, as for every such option. */
 void snapshot_take_ignored(struct common *c, const struct command_option *option, const char *value)
 {
 	struct snapshot *s = (struct snapshot *)c;
@@ -48,11 +47,8 @@ void snapshot_take_ignored(struct common *c, const struct command_option *option
 	buffer_char(&kinds, '\0');
 	if (kinds.failed || s->asked.left_out_paths.failed)
 		common_usage(c, "out of memory");
-	if (*kinds.at && s->ignored)
-		common_note(c,
-		            "only the last --ignore is used; use --ignore=A,B for multiple values");
 	if (*kinds.at || s->asked.left_out_paths.size == paths_before)
-		s->ignored = option_set(c, option, kinds.at);
+		s->ignored |= option_set(c, option, kinds.at);
 	kmeta_buffer_release(&kinds);
 }
 

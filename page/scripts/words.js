@@ -30,8 +30,7 @@ async function optionsOf(command, run) {
 // Removes an option and its value from the words, and returns it as one word in the long form.
 function takeOption(words, known) {
   const [word, name, attached] = /^(--[^=]*|-.?)=?(.*)$/s.exec(words.shift());
-  const begun = known.filter(({ long }) => long.startsWith(name));
-  const option = known.find(({ short, long }) => name === short || name === long) ?? (begun.length === 1 && begun[0]);
+  const option = known.find(({ short, long }) => name === short || name === long);
 
   // -h prints less than --help.
   if (!option || word === '-h') return word;

@@ -85,7 +85,7 @@ def test_the_status_is_in_words_and_its_number_in_a_tooltip(desk):
                ('Difference', '--help', 'done', 0), ('Problems', '--strict', 'problems found', 1),
                ('Difference', '@500 @500 --topic=zzz', 'name not found', 1), ('Difference', '-q', 'differences found', 1),
                *(('Difference', f'@500 @500 {words}', 'differences or an unknown name: remove -q to see which', 1)
-                 for words in ('--topic=zzz -q', '--quiet --broker 99', '-vq --top zzz')),
+                 for words in ('--topic=zzz -q', '--quiet --broker 99', '-vq --topic zzz')),
                ('Topics', 'zzz', 'no match', 1), ('Verify', '--nonsense', 'failed', 2)],
         DATA / 'faults/bitflip-crc': [('Verify', None, 'problems found', 1), ('Report', None, 'finished with errors', 2)],
     }.items():

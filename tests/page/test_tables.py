@@ -60,7 +60,7 @@ def test_long_names_do_not_push_problems_under_the_links(desk, tmp_path):
 
 def test_other_output_stays_text(desk):
     desk.drop(NODE)
-    for words in 'orders', '--columns=topic -o csv', '--columns=topic -qo csv', '--columns=topic --no-head "pay*"', '--json':
+    for words in 'orders', '--columns=topic -o csv', '--columns=topic -qo csv', '--columns=topic --no-headers "pay*"', '--json':
         shown = desk.check(desk.view('Topics', words))
         assert shown.output and not shown.rows and ('--limit' in shown.command) == (words == 'orders')
 

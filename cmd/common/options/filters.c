@@ -12,51 +12,44 @@ static const struct command_option filter_options[] = {
 	  .help = "start at this point: 1500, 14:05, -1h or snapshot",
 	  .manual = "Start at this offset, time or `snapshot`.",
 	  TO_TEXT(struct common, since),
-	  .value = "point (1500, 14:05, -1h, snapshot)",
-	  .yields = true },
+	  .value = "point (1500, 14:05, -1h, snapshot)" },
 	{ .name = "until",
 	  .argument = "POINT",
 	  .help = "stop at this point, like INPUT@POINT",
 	  .manual = "Stop at this point; equivalent to appending `@POINT` to an input.",
 	  TO_TEXT(struct common, until),
-	  .value = "point (1500, 14:05, -1h, snapshot)",
-	  .yields = true },
+	  .value = "point (1500, 14:05, -1h, snapshot)" },
 	{ .name = "topic",
 	  .argument = "TOPIC,...",
 	  .help = "only these topics (name, glob or ID)",
 	  .manual = "Only these topics, by name, pattern or ID, with their partitions, configs and "
 	            "ACLs.",
 	  TO_LIST(struct common, terms),
-	  .value = "topic (name, glob or ID)",
-	  .yields = true },
+	  .value = "topic (name, glob or ID)" },
 	{ .name = "not-topic",
 	  .argument = "TOPIC,...",
 	  .help = "exclude these topics",
 	  .manual = "Exclude these topics.",
 	  TO_LIST(struct common, terms),
-	  .value = "topic (name, glob or ID)",
-	  .yields = true },
+	  .value = "topic (name, glob or ID)" },
 	{ .name = "broker",
 	  .argument = "RANGE,...",
 	  .help = "only these brokers (IDs or ranges)",
 	  .manual = "Only these brokers, their configs and their partitions.",
 	  TO_LIST(struct common, terms),
-	  .value = "brokers (number or range)",
-	  .yields = true },
+	  .value = "brokers (number or range)" },
 	{ .name = "offset",
 	  .argument = "RANGE,...",
 	  .help = "only these offsets: A, A..B, A.. or ..B (inclusive)",
 	  .manual = "Only records with these offsets.",
 	  TO_LIST(struct common, terms),
-	  .value = "offsets (A..B)",
-	  .yields = true },
+	  .value = "offsets (A..B)" },
 	{ .name = "time",
 	  .argument = "RANGE,...",
 	  .help = "only these times: 14:00..15:00, -10m.., 2026-11-24",
 	  .manual = "Only records in this time range, according to the controller's clock.",
 	  TO_LIST(struct common, terms),
-	  .value = "times (A..B, as in 2026-11-24T14:05Z, 14:05, -10m, now)",
-	  .yields = true },
+	  .value = "times (A..B, as in 2026-11-24T14:05Z, 14:05, -10m, now)" },
 };
 
 const struct command_option *filters_option(unsigned filters, size_t number)
@@ -127,7 +120,10 @@ void filters_add(struct common *c, const char *name, const char *value, bool is_
 	if ((is_list ? filter_add(c->filter, name, value, &clock, &why)
 	             : filter_add_value(c->filter, name, bytes_of(value), &clock, &why)) !=
 	    KMETA_OK)
-		common_usage(c, "%s%s", why.code == KMETA_BAD_ARGUMENT ? "--" : "", why.message);
+		common_usage(c, "%s%s%s", why.code == KMETA_BAD_ARGUMENT ? "--" : "", why.message,
+		             !strcmp(name, "partition") && strpbrk(value, "-/")
+		                     ? "; for a partition of one topic, use --topic=TOPIC-N"
+		                     : "");
 	if (is_list && !strcmp(name, "offset") && may_have_thousands(value))
 		common_note(c,
 		            "--offset=%s is parsed as a list; remove the commas if you meant a "

@@ -60,7 +60,6 @@ struct command_option {
 	const char *name;     /* without dashes */
 	const char *argument; /* "TYPE,..."; NULL: the option takes no value */
 	bool is_optional;     /* the value may be left out; only after "=" is it one */
-	bool yields;          /* an abbreviation that fits another option too means that one */
 	enum option_group group;
 	const char *help; /* a few words, for --help and the shells */
 	/*
@@ -170,6 +169,9 @@ struct option_word option_word(const struct command_option *option, size_t numbe
 int64_t option_number(const struct common *c, const struct command_option *option,
                       const char *value);
 unsigned option_set(const struct common *c, const struct command_option *option, const char *value);
+
+/* Returns two lists as one, which lives as long as the command. Either may be NULL. */
+const char *option_join(struct common *c, const char *earlier, const char *value);
 
 /* As option_set(), for any number of words: sets the element of "chosen" for each. */
 void option_choose(const struct common *c, const struct command_option *option, const char *value,

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <unistd.h>
 
 #include "../command.h"
 #include "core/base/near.h"
@@ -23,14 +22,13 @@ enum { FIRST_NUMBER = UCHAR_MAX + 1, OPERAND = 1 };
 /* The table in the form for getopt_long(), and the options that were given. */
 struct parse {
 	const struct command_option *options[OPTIONS_LIMIT];
-	struct option longs[OPTIONS_LIMIT +
-	                    2]; /* the one after the options is an abbreviation or an alias */
-	char abbreviation[32];
+	/* Only the name in the current word, since getopt_long() would accept prefixes of others. */
+	struct option longs[2];
 	const char *alias_value; /* that the current word implies; NULL: none */
 	char letters[2 * OPTIONS_LIMIT + 12];
 	size_t count;
-	bool given[OPTIONS_LIMIT], repeated[OPTIONS_LIMIT];
-	const char *typed[OPTIONS_LIMIT]; /* the word that named each; NULL: none */
+	bool given[OPTIONS_LIMIT];
+	const char *lists[OPTIONS_LIMIT]; /* the values of each list so far; NULL: none */
 };
 
 static void list_options(struct parse *p, const struct command *command)
@@ -41,11 +39,6 @@ static void list_options(struct parse *p, const struct command *command)
 	for (; (o = command_option_at(command, p->count)); p->count++) {
 		assert(p->count < OPTIONS_LIMIT);
 		p->options[p->count] = o;
-		p->longs[p->count] = (struct option){ o->name,
-			                              o->is_optional ? optional_argument
-			                              : o->argument  ? required_argument
-			                                             : no_argument,
-			                              NULL, FIRST_NUMBER + (int)p->count };
 		if (o->letter)
 			p->letters[at++] = o->letter;
 		if (o->letter && o->argument)
@@ -163,6 +156,19 @@ int64_t option_number(const struct common *c, const struct command_option *optio
 	common_usage(c, "--%s: expected a %s, got '%s'", option->name, option->value, value);
 }
 
+const char *option_join(struct common *c, const char *earlier, const char *value)
+{
+	size_t size;
+	char *both;
+
+	if (!earlier || !value)
+		return earlier ? earlier : value;
+	size = strlen(earlier) + strlen(value) + sizeof(",");
+	both = common_memory(c, size);
+	snprintf(both, size, "%s,%s", earlier, value);
+	return both;
+}
+
 /* ---- targets ---- */
 
 static void store_number(void *target, size_t size, int64_t number)
@@ -226,9 +232,7 @@ static const struct command_option *option_named(const struct parse *p, const ch
 	return NULL;
 }
 
-/*
- * For an unknown option that another command has: returns what does the same in this one, or NULL.
- */
+/* For an unknown option that people expect: returns what does the same in this command, or NULL. */
 static const char *same_elsewhere(const struct common *c, const struct parse *p, const char *word)
 {
 	static const struct {
@@ -238,6 +242,17 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 		{ " to at ", "until", "; did you mean --until?" },
 		{ " time since until from at ", "[@POINT]",
 		  "; append the offset or time to the input, as in DIR@14:05" },
+		{ " time ", "partitions",
+		  "; for an earlier time, use kmeta image --problems with --until=TIME or INPUT@TIME" },
+		{ " top ", "sort",
+		  "; use --limit=N (-n N) for the first rows; --sort=-partitions puts the largest topics first" },
+		{ " top ", "limit", "; did you mean --limit?" },
+		{ " topics ", "topic", "; did you mean --topic?" },
+		{ " leader ", "leaderless",
+		  "; use --broker=ID to select a broker's partitions, or --sort=leader to sort by leader" },
+		{ " skip ", "not-type", "; use --not-type=TYPE to exclude records" },
+		{ " principal ", "access",
+		  "; name it after the input, as in kmeta acls DIR User:bob" },
 		{ " exclude ", "not-type", "; did you mean --not-type or --not-topic?" },
 		{ " exclude ", "not-topic", "; did you mean --not-topic?" },
 		{ " skip-noop skip-noops skip-no-op skip-no-ops no-noop no-noops no-no-ops no-op no-ops noop noops "
@@ -287,54 +302,11 @@ static _Noreturn void refuse_name(const struct common *c, const struct parse *p,
 	common_usage(c, "unknown option '%s'%s", word, buffer_string(&nearest));
 }
 
-#define FIRST_ROWS \
-	"use --limit=N (-n N) for the first rows or records; --sort=-partitions puts the largest topics first"
-
-/* Abbreviations that people type when they mean something else. */
-static const struct {
-	const char *word, *option, *hint;
-} misleading_words[] = {
-	{ "--exclude", "exclude-internal", "use --not-topic=TOPIC to exclude topics" },
-	{ "--topics", "topics-with-overrides", "use --topic=TOPIC,... to select topics" },
-	{ "--leader", "leaderless",
-	  "use --broker=ID to select a broker's partitions, or --sort=leader to sort by leader" },
-	{ "--time", "timeout",
-	  "for an earlier time, use kmeta image --problems with --until=TIME or INPUT@TIME" },
-	{ "--broker", "brokers", "use --broker=ID to select a broker" },
-	{ "--to", "topic", "use --until=POINT to stop at an offset or time" },
-	{ "--to", "top", "use --until=POINT to stop at an offset or time" },
-	{ "--top", "topic", FIRST_ROWS },
-	{ "--top", "topics", FIRST_ROWS },
-	{ "--top", "topics-with-overrides", FIRST_ROWS },
-	{ "--skip", "skip-record-metadata", "use --not-type=TYPE to exclude records" },
-	{ "--from", "from-log", "use kmeta diff --since=POINT to start at an offset or time" },
-};
-
-/* Returns an option as it was typed, without its value. */
-static struct kmeta_bytes typed_name(const char *word)
+static _Noreturn void refuse_option(const struct common *c, const char *word)
 {
-	return bytes_at(word, strcspn(word, "="));
-}
-
-static void note_misleading_word(struct common *c, const struct command_option *option,
-                                 const char *word)
-{
-	for (size_t i = 0; i < sizeof(misleading_words) / sizeof(misleading_words[0]); i++)
-		if (!strcmp(option->name, misleading_words[i].option) &&
-		    bytes_are(typed_name(word), misleading_words[i].word))
-			common_note(c, "%s is interpreted as --%s; %s", misleading_words[i].word,
-			            option->name, misleading_words[i].hint);
-}
-
-static _Noreturn void refuse_option(struct common *c, const struct parse *p, const char *word)
-{
-	if (optopt && optopt < FIRST_NUMBER && !strchr(p->letters, optopt))
+	if (optopt < FIRST_NUMBER)
 		common_usage(c, "unknown option -%c", optopt);
-	if (optopt >= FIRST_NUMBER)
-		note_misleading_word(c, p->options[optopt - FIRST_NUMBER], word);
-	if (optopt)
-		common_usage(c, "'%s' does not take a value", word);
-	refuse_name(c, p, word);
+	common_usage(c, "'%s' does not take a value", word);
 }
 
 static size_t option_index(const struct parse *p, int id)
@@ -370,147 +342,40 @@ static void check_excluded(const struct common *c, const struct parse *p,
 	}
 }
 
-/* The lists of kmeta-dump add up, so people expect that of the others. */
-static void note_replaced_lists(struct common *c, const struct parse *p)
-{
-	for (size_t i = 0; i < p->count; i++) {
-		const struct command_option *o = p->options[i];
-
-		if (p->repeated[i] && (o->target == OPTION_SET || o->target == OPTION_TEXT) &&
-		    strchr(o->argument, ','))
-			common_note(c,
-			            "only the last --%s is used; use --%s=A,B for multiple values",
-			            o->name, o->name);
-	}
-}
-
-/* --broker was released as short for --brokers, which it stays unless ids follow. */
-static bool lacks_broker_ids(const char *word, const char *next)
-{
-	return !strcmp(word, "--broker") &&
-	       (!next || next[strspn(next, "0123456789,. ")] || access(next, F_OK) == 0);
-}
-
-/* Hides the options that yield from getopt_long(), if the word abbreviates another one. */
-static void hide_yielding_options(struct parse *p, const char *word, const char *next)
-{
-	const struct kmeta_bytes name = typed_name(word + strspn(word, "-"));
-	bool fits_other = false;
-
-	for (size_t i = 0; i < p->count; i++)
-		fits_other |= !p->options[i]->yields &&
-		              bytes_begin_with(bytes_of(p->options[i]->name), name);
-	for (size_t i = 0; i < p->count; i++) {
-		const struct command_option *o = p->options[i];
-		const bool is_named = bytes_are(name, o->name) && !lacks_broker_ids(word, next);
-
-		p->longs[i].name = o->yields && fits_other && !is_named ? "" : o->name;
-	}
-}
-
-/* Later options have made these ambiguous. Each keeps the meaning that it had in a release. */
-static const struct {
-	const char *command; /* NULL: all that have --directory */
-	const char *shortest, *option;
-} abbreviations[] = {
-	{ NULL, "d", "dialect" },
-	{ "kmeta-browse", "com", "command" },
-	{ "kmeta-browse", "t", "theme" },
-	{ "kmeta-collect", "s", "show-secrets" },
-	{ "kmeta-diff", "c", "color" },
-	{ "kmeta-diff", "l", "log" },
-	{ "kmeta-diff", "p", "progress" },
-	{ "kmeta-dump", "j", "jobs" },
-	{ "kmeta-dump", "n", "not-type" },
-	{ "kmeta-dump", "pr", "progress" },
-	{ "kmeta-dump", "ti", "time" },
-	{ "kmeta-history", "c", "color" },
-	{ "kmeta-history", "l", "leaders" },
-	{ "kmeta-history", "p", "progress" },
-	{ "kmeta-history", "u", "utc" },
-	{ "kmeta-report", "s", "show-secrets" },
-	{ "kmeta-image", "a", "accept-unknown" },
-	{ "kmeta-image", "c", "color" },
-	{ "kmeta-image", "l", "leaderless" },
-	{ "kmeta-image", "n", "newest" },
-	{ "kmeta-image", "p", "progress" },
-	{ "kmeta-image", "r", "reassigning" },
-	{ "kmeta-image", "under-m", "under-min-isr" },
-	{ "kmeta-image", "under-r", "under-replicated" },
-	{ "kmeta-image", "v", "version" },
-	{ "kmeta-image", "w", "wide" },
-	{ "kmeta-info", "c", "color" },
-	{ "kmeta-info", "s", "show-secrets" },
-	{ "kmeta-info", "v", "version" },
-	{ "kmeta-redact", "c", "color" },
-	{ "kmeta-report", "b", "broker" },
-	{ "kmeta-report", "c", "color" },
-	{ "kmeta-report", "ti", "time" },
-	{ "kmeta-snapshot", "co", "color" },
-	{ "kmeta-snapshot", "e", "epoch" },
-	{ "kmeta-snapshot", "m", "mode" },
-	{ "kmeta-snapshot", "no-", "no-verify" },
-	{ "kmeta-snapshot", "ou", "out" },
-	{ "kmeta-snapshot", "p", "progress" },
-	{ "kmeta-snapshot", "s", "show-secrets" },
-	{ "kmeta-snapshot", "t", "topics" },
-	{ "kmeta-snapshot", "u", "utc" },
-	{ "kmeta-snapshot", "ve", "version" },
-	{ "kmeta-sql", "c", "color" },
-	{ "kmeta-sql", "w", "wide" },
-	{ "kmeta-stat", "c", "color" },
-	{ "kmeta-stat", "s", "show-secrets" },
-	{ "kmeta-stat", "t", "top" },
-	{ "kmeta-verify", "co", "color" },
-	{ "kmeta-verify", "j", "jobs" },
-	{ "kmeta-verify", "r", "release" },
-	{ "kmeta-verify", "u", "utc" },
-};
-
-/* Makes the next word a name of its option, if it is such an abbreviation. */
-static void offer_abbreviation(struct parse *p, const struct command *command, const char *word)
-{
-	const size_t size = !strncmp(word, "--", 2) ? strcspn(word + 2, "=") : 0;
-
-	p->longs[p->count] = (struct option){ 0 };
-	for (size_t i = 0; size && i < sizeof(abbreviations) / sizeof(abbreviations[0]); i++) {
-		const char *name = abbreviations[i].option, *only = abbreviations[i].command;
-
-		if ((only ? strcmp(only, command->name) != 0 : command_writes(command)) ||
-		    size < strlen(abbreviations[i].shortest) || size >= strlen(name) ||
-		    strncmp(word + 2, name, size) != 0)
-			continue;
-		snprintf(p->abbreviation, sizeof(p->abbreviation), "%.*s", (int)size, name);
-		for (size_t k = 0; k < p->count; k++)
-			if (!strcmp(p->options[k]->name, name))
-				p->longs[p->count] = p->longs[k];
-		p->longs[p->count].name = p->abbreviation;
-	}
-}
-
-/* Words that people type for an option. They match only in full, so they make no abbreviation ambiguous. */
+/* Words that people type for an option. */
 static const struct {
 	const char *word, *option, *value;
 } option_aliases[] = {
-	{ "--format", "output", NULL },         { "--csv", "output", "csv" },
-	{ "--batches", "batch", NULL },         { "--exclude-type", "not-type", NULL },
-	{ "--kafka-version", "release", NULL }, { "--html", "output", "html" },
+	{ "format", "output", NULL },         { "csv", "output", "csv" },
+	{ "batches", "batch", NULL },         { "exclude-type", "not-type", NULL },
+	{ "kafka-version", "release", NULL }, { "html", "output", "html" },
 };
 
-static void offer_alias(struct parse *p, const char *word)
+/* Gives getopt_long() the option that a word such as --name=value names in full. */
+static void offer_name(const struct common *c, struct parse *p, const char *word)
 {
-	p->alias_value = NULL;
+	const struct kmeta_bytes typed = bytes_at(word + 2, strcspn(word + 2, "="));
+	const char *alias = NULL, *meant = NULL;
+
 	for (size_t i = 0; i < sizeof(option_aliases) / sizeof(option_aliases[0]); i++)
-		for (size_t k = 0;
-		     bytes_are(typed_name(word), option_aliases[i].word) && k < p->count; k++) {
-			if (strcmp(p->options[k]->name, option_aliases[i].option) != 0)
-				continue;
+		if (bytes_are(typed, option_aliases[i].word)) {
+			alias = option_aliases[i].word;
+			meant = option_aliases[i].option;
 			p->alias_value = option_aliases[i].value;
-			p->longs[p->count] =
-				(struct option){ option_aliases[i].word + strlen("--"),
-				                 p->alias_value ? no_argument : p->longs[k].has_arg,
-				                 NULL, p->longs[k].val };
 		}
+	for (size_t i = 0; i < p->count; i++) {
+		const struct command_option *o = p->options[i];
+
+		if (!bytes_are(meant ? bytes_of(meant) : typed, o->name))
+			continue;
+		p->longs[0] = (struct option){ alias ? alias : o->name,
+			                       p->alias_value || !o->argument ? no_argument
+			                       : o->is_optional               ? optional_argument
+			                                                      : required_argument,
+			                       NULL, FIRST_NUMBER + (int)i };
+		return;
+	}
+	refuse_name(c, p, word);
 }
 
 static void keep_parsed_word(struct common *c, const struct command_option *option,
@@ -559,12 +424,21 @@ static void insert_addresses(struct common *c, char *list)
 	}
 }
 
+/* A list that is given again adds to the earlier ones. The other targets collect by themselves. */
+static const char *join_list(struct common *c, struct parse *p, size_t number, const char *value)
+{
+	const struct command_option *o = p->options[number];
+
+	if ((o->target != OPTION_SET && o->target != OPTION_TEXT) || !strchr(o->argument, ','))
+		return value;
+	return p->lists[number] = option_join(c, p->lists[number], value);
+}
+
 static void take_option(struct common *c, struct parse *p, size_t number, char *value)
 {
 	const struct command_option *option = p->options[number];
 
 	keep_parsed_word(c, option, p->alias_value ? p->alias_value : value);
-	p->repeated[number] = p->given[number];
 	p->given[number] = true;
 	c->names_snapshot |= option == option_named(p, "snapshot");
 	if (p->alias_value)
@@ -575,7 +449,7 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 		insert_operand(c, c->command->takes_words ? c->named_addresses++ : c->typed_count,
 		               value);
 	else if (option->target != OPTION_ADDRESS)
-		store_value(c, option, value);
+		store_value(c, option, join_list(c, p, number, value));
 	else if (strchr(option->argument, ','))
 		insert_addresses(c, common_text(c, value));
 	else
@@ -585,18 +459,11 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 static int next_option(const struct common *c, struct parse *p, int argc, char **argv)
 {
 	const char *word = optind < argc ? argv[optind] : "";
-	int id;
 
-	/* Whoever knows --time of kmeta-dump does not mean --timeout. */
-	if (c->command->needs && bytes_are(typed_name(word), "--time") && !option_named(p, "time"))
-		refuse_name(c, p, word);
-	offer_abbreviation(p, c->command, word);
-	offer_alias(p, word);
-	hide_yielding_options(p, word, optind + 1 < argc ? argv[optind + 1] : NULL);
-	id = getopt_long(argc, argv, p->letters, p->longs, NULL);
-	if (id > OPERAND && id != '?' && id != ':' && text_starts_with(word, "--"))
-		p->typed[option_index(p, id)] = word;
-	return id;
+	p->alias_value = NULL;
+	if (text_starts_with(word, "--") && word[2])
+		offer_name(c, p, word);
+	return getopt_long(argc, argv, p->letters, p->longs, NULL);
 }
 
 void command_parse(struct common *c, int argc, char **argv)
@@ -619,19 +486,15 @@ void command_parse(struct common *c, int argc, char **argv)
 		if (id == ':')
 			common_usage(c, "%s needs a value", argv[argc - 1]);
 		if (id == '?')
-			refuse_option(c, &p, argv[optind - 1]);
+			refuse_option(c, argv[optind - 1]);
 		c->wants_short_help = id == 'h';
 		take_option(c, &p, option_index(&p, id), optarg);
 		if (c->wants_help || c->wants_version)
 			command_exit_after_help(c);
 	}
 	for (size_t i = 0; i < p.count; i++)
-		if (p.typed[i])
-			note_misleading_word(c, p.options[i], p.typed[i]);
-	for (size_t i = 0; i < p.count; i++)
 		if (p.given[i] && p.options[i]->excludes)
 			check_excluded(c, &p, p.options[i]);
-	note_replaced_lists(c, &p);
 	while (optind < argc)
 		insert_operand(c, c->typed_count, argv[optind++]);
 }

@@ -78,16 +78,14 @@ static const struct command_option bootstrap_options[] = {
 	  .help = "broker to connect to (Kafka 3.9+)",
 	  .manual = "Connect to the cluster through this broker. Requires Kafka 3.9 or later.",
 	  .target = OPTION_HOST,
-	  .value = "host and port",
-	  .yields = true },
+	  .value = "host and port" },
 	{ .name = "bootstrap-controller",
 	  .argument = "ADDRESS",
 	  .group = GROUP_KAFKA,
 	  .help = "controller to connect to",
 	  .manual = "Connect to the quorum through this controller.",
 	  .target = OPTION_HOST,
-	  .value = "host and port",
-	  .yields = true },
+	  .value = "host and port" },
 };
 
 static const struct command_option host_options[] = {

@@ -10,7 +10,6 @@
 void static_voters_take(const struct common *c, const char *value, struct kmeta_buffer *ids,
                         struct kmeta_verify_options *options)
 {
-	ids->size = options->static_voters_count = 0;
 	for (struct kmeta_bytes list = bytes_of(value), item; typed_item(&list, &item);) {
 		const char *digits = (const char *)item.data;
 		char *end;

@@ -40,7 +40,6 @@ static void put_option(struct kmeta_buffer *out, const struct command *command,
 	table_put_string(out, "manual", text.manual);
 	table_put_string(out, "value", option->value);
 	table_put_words(out, option);
-	member_if_true(out, "yields", option->yields);
 	member_if_true(out, "isList", option->is_list);
 	member_if_true(out, "anyCase", option->any_case);
 	member_if_true(out, "repeatable", option->target == OPTION_LIST && option->argument);

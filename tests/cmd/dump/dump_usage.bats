@@ -141,8 +141,8 @@ refused() {
 	refused "--follow accepts only one input" -f "$segment" "$segment"
 }
 
-@test "options anywhere, and shortened if unambiguous" {
-	dump "$segment" --lim=2 -o json
+@test "options anywhere" {
+	dump "$segment" --limit=2 -o json
 	[ "$status" -eq 0 ]
 	[ "${#lines[@]}" -eq 2 ]
 }

@@ -90,25 +90,51 @@ same() {
 	same 'diff --by-name --not-topic=bulk* LOG@5 LOG' 'diff --by-name --exclude=bulk* LOG@5 LOG'
 }
 
-@test "a misleading abbreviation keeps its meaning, and a message names the option that was meant" {
-	while read -r word read_as meant line; do
-		run --separate-stderr kmeta ${line/WORD/$read_as}
-		whole=$status$output
-		run --separate-stderr kmeta ${line/WORD/$word}
-		[ "$status$output" = "$whole" ]
-		said "$word is interpreted as $read_as; "
-		said "$meant="
+@test "a word that begins another option is refused with the option that was meant" {
+	while read -r word meant line; do
+		run -2 --separate-stderr kmeta ${line/WORD/$word}
+		[ -z "$output" ]
+		[[ $stderr == *"unknown option '$word'; "*"$meant"* ]]
 	done <<-END
-		--exclude --exclude-internal --not-topic topics LOG WORD bulk*
-		--topics --topics-with-overrides --topic topics LOG WORD orders
-		--leader --leaderless --broker partitions LOG WORD 11
-		--time --timeout --until info LOG WORD 14:15
-		--broker --brokers --broker history WORD LOG
-		--to --topic --until report LOG WORD 520
-		--top --topic --limit dump LOG WORD 3
-		--skip --skip-record-metadata --not-type dump -n 2 LOG WORD NO_OP
-		--from --from-log --since diff WORD LOG@5 LOG
+		--exclude --not-topic topics LOG WORD bulk*
+		--topics --topic? topics LOG WORD orders
+		--leader --broker= partitions LOG WORD 11
+		--time --until= info LOG WORD 14:15
+		--to --until? report LOG WORD 520
+		--top --limit? dump LOG WORD 3
+		--top --sort= topics LOG WORD 3
+		--skip --not-type= dump -n 2 LOG WORD NO_OP
+		--from --since? diff WORD 5 LOG
+		--principal User:bob acls WORD User:alice LOG
 	END
+	run -2 kmeta dump --partition orders-3 LOG
+	[[ $output == *'use --topic=TOPIC-N'* ]]
+}
+
+@test "the values of a repeated list add up" {
+	while read -r option first second line; do
+		echo "$option: $line"
+		run --separate-stderr kmeta ${line/LIST/$option=$second}
+		last=$status$output
+		run --separate-stderr kmeta ${line/LIST/$option=$first,$second}
+		both=$status$output$stderr
+		[[ $status -le 1 && $status$output != "$last" ]]
+		run --separate-stderr kmeta ${line/LIST/$option=$first $option=$second}
+		[ "$status$output$stderr" = "$both" ]
+	done <<-END
+		--without 11 12 image LOG@370 LIST
+		--restart 11 12 image LOG LIST
+		--kind topic acl image LOG LIST
+		--columns topic rf topics LOG LIST
+		--only topic acl diff LOG@5 LOG LIST
+		--only topic-made broker-registered report LOG LIST
+		--only start order verify -o json LOG LIST
+		--static-voters 1 2 info $TESTDATA/cases/empty-voters-outvote-the-log LIST
+		--voters 1 2 recover -n --out=new LOG LIST
+		--keep-brokers 11 12 recover -n --voters=1 --out=new LOG LIST
+	END
+	kmeta recover --voters=1 --out=new.checkpoint --ignore=acls --ignore=quotas LOG
+	[ "$(kmeta dump --json new.checkpoint | jq -r .type | grep -E 'ACCESS|QUOTA|^TOPIC' | sort -u)" = TOPIC_RECORD ]
 }
 
 @test "tables sort before the limit, choose columns, and drop their head" {

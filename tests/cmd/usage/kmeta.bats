@@ -111,7 +111,7 @@ kmeta() {
 
 @test "a directory or a command in PATH that is named recover keeps its meaning" {
 	cp -r "$log/.." recover
-	for more in -v --out=json '--out sh' "-o json"; do
+	for more in -v "-o json"; do
 		read -ra words <<<"$more"
 		diff <("$KMETA_BIN/kmeta" recover "${words[@]}" 2>&1) <("$KMETA_BIN/kmeta-info" recover "${words[@]}" 2>&1)
 	done

@@ -140,14 +140,10 @@ lacks_none() {
 		--skip=, "$log"
 }
 
-@test "the last value of a repeated option counts" {
+@test "the last value of a repeated option counts, if it is no list" {
 	command kmeta-dump --limit=9 -o kafka --limit=2 -o json "$segment"
 	[ "$status" -eq 0 ]
 	[ "$(jq -s length <<<"$output")" -eq 2 ]
-	command kmeta-diff --only=topic --stat --only=config "$log@580" "$log"
-	[ "$status" -eq 1 ]
-	[[ $output == config* ]]
-	[ "${#lines[@]}" -eq 1 ]
 }
 
 @test "values that functions parse" {
@@ -162,24 +158,15 @@ lacks_none() {
 	refused kmeta-verify "--checksum-only and --skip cannot be combined" --skip=bytes --checksum-only "$log"
 }
 
-@test "long options may be shortened if unambiguous" {
-	long_test
-	local name shortest shorter
-	refused kmeta-dump "--lim needs a value" --lim
+@test "no prefix of an option is accepted, and the refusal names an option" {
+	local name short
+	refused kmeta-dump "unknown option '--lim'; did you mean --limit or --time?" --lim 2 "$segment"
+	refused kmeta-verify "unknown option '--check'; did you mean --checksum-only?" --check "$log"
 	for name in $(commands); do
-		for shortest in $(table "$name" '[.options[].name] as $all |
-			def clear: . as $part | IN($all[]; $part) or ([$all[] | select(startswith($part))] | length) == 1;
-			.options[] | select(.argument and (.yields | not)).name | [range(length) as $i | .[:$i + 1] | select(clear)][0]' | share); do
-			refused "$name" "--$shortest needs a value" "--$shortest"
-			shorter=${shortest%?}
-			[[ -n $shorter && -z $(table "$name" ".options[] | select(.name == \"$shorter\").name") ]] || continue
-			[ "$(table "$name" "[.options[] | select((.yields | not) and (.name | startswith(\"$shorter\")))] | length")" -gt 1 ] || continue
-			# What a release took keeps its meaning: see promises.bats.
-			awk -v name="$name" -v word="$shorter" '$1 == name && index(word, $2) == 1 && index($3, word) == 1 { found = 1 }
-				END { exit found }' "$project/tests/promises/abbreviations.txt" || continue
-			command "$name" "--$shorter"
+		for short in $(table "$name" '[.options[].name] | map(.[:-1]) - . | .[]' | share); do
+			command "$name" "--$short"
 			[ "$status" -eq 2 ]
-			[[ $stderr == "$name: unknown option '--$shorter'; did you mean --"* ]]
+			[[ $stderr == "$name: unknown option '--$short'; "*--* ]]
 		done
 	done
 }

@@ -205,21 +205,3 @@ prototypes() {
 	[ "$status" -eq 0 ]
 	same_text "$("$KMETA_BIN/kmeta-image" -o hash copy | cut -d" " -f1)" "$("$KMETA_BIN/kmeta-image" -o hash "$node" | cut -d" " -f1)"
 }
-
-@test "abbreviations of options that worked in a release still mean the same" {
-	local command short name
-	commands_with_options() {
-		for command in "$KMETA_BIN"/kmeta-*; do
-			"$command" --print-table-of-options | jq -r '.name + " " + .options[].name'
-		done
-	}
-	# Only what is ambiguous by now needs a run.
-	commands_with_options | awk 'NR == FNR { names[$1] = names[$1] " " $2; next }
-		split(names[$1], parts, " " $2) > 2' - "$recorded/abbreviations.txt" >ambiguous
-	[ -s ambiguous ]
-	while read -r command short name; do
-		[ "$("$KMETA_BIN/$command" "--$short" 2>&1 </dev/null | sed "s/--$short needs/--$name needs/")" = \
-			"$("$KMETA_BIN/$command" "--$name" 2>&1 </dev/null)" ] ||
-			{ echo "add to abbreviations in cmd/common/options/parse.c: $command $short $name" && false; }
-	done < <(share <ambiguous)
-}

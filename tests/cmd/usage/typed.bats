@@ -153,7 +153,6 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		ends 1 'separate names with spaces' "$line" orders,payments
 	done
 	same 'image LOG topics -o {}' json JSON
-	ends 0 'only the last --kind is used' 'image LOG --kind=topic --kind=acl'
 }
 
 @test "times as logs and programs print them" {
