@@ -97,8 +97,8 @@ static void say_voters(const struct snapshot *s, struct kmeta_buffer *out)
 		buffer_format(out, "; %zu of them must be running to elect a leader\n",
 		              s->r.result.voters->count / 2 + 1);
 	}
-	if (starts_quorum && !s->r.result.is_other_cluster && recovery_changes_voters(&s->r) &&
-	    s->r.result.epoch_written <= s->r.highest_epoch)
+	if (s->r.voters_choice != VOTERS_KEEP && !s->r.result.is_other_cluster &&
+	    recovery_changes_voters(&s->r) && s->r.result.epoch_written <= s->r.highest_epoch)
 		buffer_format(out,
 		              "warning: other voters may have elected a leader since epoch %d; "
 		              "use --epoch %lld to stay ahead of that leader's epoch\n",

@@ -190,7 +190,7 @@ static void explain_dropped_edit(const struct recovery *s, const struct edit_wal
 		finding_set(why, KMETA_BAD_ARGUMENT,
 		            "later log records would override your edit to %.*s. Create an "
 		            "up-to-date snapshot and edit that instead: kmeta recover "
-		            "--out=latest %s",
+		            "--exact --out=latest %s",
 		            (int)w->dropped.size, w->dropped.at,
 		            quote_path(path_for_people(s->edit.newest_disk)).at);
 }

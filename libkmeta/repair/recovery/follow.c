@@ -148,22 +148,31 @@ static bool raise_producer_ids(struct recovery *s)
 	for (size_t i = 0; i < s->replicas.count; i++)
 		if (s->replicas.at[i].folder->end.producer_id > next)
 			next = s->replicas.at[i].folder->end.producer_id;
-	buffer_text(
-		&s->result.text,
-		s->is_old ? "raised, to stay ahead of the brokers: leader epochs, partition epochs "
-			    "and the next producer ID\n"
-			  : "raised, in case the brokers are ahead: leader epochs, partition "
-			    "epochs and the next producer ID\n");
+	buffer_format(&s->result.text, "raised, %s: %sthe next producer ID\n",
+	              s->is_old ? "to stay ahead of the brokers" : "in case the brokers are ahead",
+	              s->asked->exact ? "" : "leader epochs, partition epochs and ");
 	return next > INT64_MAX - 2 * PRODUCER_ID_MARGIN ||
 	       entities_set_next_producer_id(s->state,
 	                                     next - next % PRODUCER_IDS_BLOCK + PRODUCER_ID_MARGIN);
+}
+
+/* New voters from a backup are how a quorum returns beside brokers that keep running. */
+static bool may_join_running_brokers(const struct recovery *s)
+{
+	bool has_backup = false;
+
+	FOR_EACH_DISK (disk, s->disks)
+		has_backup |= disk->is_backup;
+	return has_backup && s->asked->exact && !s->asked->keep_log &&
+	       s->asked->out_kind == OUT_DIRECTORY && s->voters_choice != VOTERS_KEEP;
 }
 
 /* Without a recovery, the disks only choose among the brokers that are kept. */
 static bool take_state_as_it_is(struct recovery *s)
 {
 	s->trust = STATE_EXACT;
-	return judge_replicas(s) && (!chooses_leaders(s) || recovery_choose_leaders(s));
+	return judge_replicas(s) && (!chooses_leaders(s) || recovery_choose_leaders(s)) &&
+	       (!may_join_running_brokers(s) || raise_producer_ids(s));
 }
 
 /* Producers choose the times of their records, so the age is only a hint. */

@@ -29,6 +29,13 @@ static enum kmeta_status settle_higher_epoch(struct recovery *s, struct kmeta_fi
 	return KMETA_OK;
 }
 
+/* Lost voters may have elected a leader since. The name of a single file is the caller's choice. */
+static bool starts_other_quorum(const struct recovery *s)
+{
+	return s->asked->out_kind == OUT_DIRECTORY && !s->result.is_other_cluster &&
+	       s->voters_choice != VOTERS_KEEP;
+}
+
 static enum kmeta_status settle_epoch(struct recovery *s, struct kmeta_finding *why)
 {
 	if (s->asked->epoch >= 0 && s->asked->epoch < s->moment.epoch)
@@ -39,8 +46,9 @@ static enum kmeta_status settle_epoch(struct recovery *s, struct kmeta_finding *
 	if (s->asked->epoch < 0 && s->moment.epoch < 0 && s->moment.end_offset > 0)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "cannot determine the epoch; specify it with --epoch");
-	if (s->merge || s->is_rebuilt || s->asked->level || node_set_count(&s->asked->kept) ||
-	    s->asked->left_out_paths.size || (s->edit.state && s->asked->out_kind == OUT_DIRECTORY))
+	if (s->merge || s->is_rebuilt || starts_other_quorum(s) || s->asked->level ||
+	    node_set_count(&s->asked->kept) || s->asked->left_out_paths.size ||
+	    (s->edit.state && s->asked->out_kind == OUT_DIRECTORY))
 		return settle_higher_epoch(s, why);
 	s->result.epoch_written = s->asked->epoch >= 0  ? s->asked->epoch
 	                          : s->moment.epoch > 0 ? s->moment.epoch

@@ -153,8 +153,8 @@ state_has() {
 	kmeta-snapshot -q --voters=1,2,3 --out=new node-1@238 node-2 node-3
 	state_has new 'tostring | contains("mistake") | not'
 	state_has new '.topics.orders.partitions | all(.isr | index(3) | not) and .["2"].leaderEpoch >= 1'
-	run -0 kmeta-snapshot -n --out=alone node-1@238
-	[[ $output == *"do not use this state with existing broker data"*"--voters=1,2,3 node-1@238"* ]]
+	run kmeta-snapshot -n --exact --out=alone node-1@238
+	[[ $output == *"do not use this state with existing broker data"*"without --exact"* ]]
 }
 
 @test "voters keep all controller listeners" {

@@ -48,7 +48,7 @@ same_state() {
 	silent
 	[ "$(find new -printf '%P %y %m\n' | sort)" = " d 700
 __cluster_metadata-0 d 700
-__cluster_metadata-0/00000000000000000700-0000000002.checkpoint f 600
+__cluster_metadata-0/00000000000000000700-0000000103.checkpoint f 600
 check.sh f 600
 meta.properties f 600" ]
 	[ "$(cat new/meta.properties)" = "version=1
@@ -119,11 +119,13 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 	refused "DIRECTORYID is the directory.id in the node's meta.properties)" --voters=1@kafka1:9093 --out=new "$node"
 }
 
-@test "other voters may have had another leader: a message suggests an epoch" {
-	snapshot --voters="$own" --out=new "$node"
+@test "other voters may have had another leader: a directory gets a higher epoch, and a file a hint" {
+	snapshot --exact --voters="$own" --out=new "$node"
+	[[ $output == *", epoch 103, "* && $output != *"use --epoch"* ]]
+	snapshot --voters="$own" --out=new.checkpoint "$node"
 	[ "$status" -eq 0 ]
 	[[ $output == *"since epoch 3"*"use --epoch 103"* ]]
-	snapshot --voters="$own" --epoch=103 --out=newer "$node"
+	snapshot --voters="$own" --epoch=103 --out=newer.checkpoint "$node"
 	[[ $output != *"use --epoch"* ]]
 	snapshot --out=same "$TESTDATA/real/kraft-4.3-full/node-2"
 	[[ $output != *"use --epoch"* ]]
@@ -150,12 +152,12 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 	# The message comes before the log is read, which may take long, or find damage.
 	snapshot --out=new "$faults/bitflip-payload-1/00000000000000000000.log"
 	said "meta.properties not found"
-	snapshot -q --voters="$own" --node-id=1 --cluster-id=x:y --out=new copy
+	snapshot -q --exact --voters="$own" --node-id=1 --cluster-id=x:y --out=new copy
 	[ "$status" -eq 0 ]
 	[ "$(tail -n 3 new/meta.properties)" = 'node.id=1
 cluster.id=x\:y
 directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A' ]
-	"$KMETA_BIN/kmeta-snapshot" -q --voters=static --node-id=9 --out=nine "$node"
+	"$KMETA_BIN/kmeta-snapshot" -q --exact --voters=static --node-id=9 --out=nine "$node"
 	[ "$(cat nine/meta.properties)" = "version=1
 node.id=9
 cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
@@ -276,7 +278,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	refused "--directory-id: expected a" --directory-id=x --out=new "$node"
 	refused "--cluster-id: invalid" --cluster-id= --out=new "$node"
 	refused "No such file" --out=new nowhere
-	refused "Kafka cannot start from a snapshot at offset 0" --voters=static --out=new "$node@0"
+	refused "Kafka cannot start from a snapshot at offset 0" --exact --voters=static --out=new "$node@0"
 }
 
 @test "lost records are reported, and the status is 1" {

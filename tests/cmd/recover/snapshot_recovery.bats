@@ -152,7 +152,7 @@ step() {
 	says $'strays: \'second\' has partitions that are not assigned to it in the new metadata: late-1\n'
 	says "not checked: broker-11 has partitions that cannot be read: early-0"
 	says "will rename these directories"
-	writes 1 --voters=static --metadata-version=3.6 broker-11@50
+	writes 1 --exact --voters=static --metadata-version=3.6 broker-11@50
 	says "discards topic late"
 	says "earlier will delete these directories"
 	refused "append @POINT to only one" controller-1@40 broker-11@50
@@ -222,14 +222,14 @@ step() {
 }
 
 @test "fewer brokers: replicas, ISR, leaders, epochs and directories" {
-	writes 0 --keep-brokers=3,1 "$TESTDATA/cases/one-third-of-the-brokers/in"
+	writes 0 --exact --keep-brokers=3,1 "$TESTDATA/cases/one-third-of-the-brokers/in"
 	[ "$(fields REGISTER_BROKER .brokerId)" = "1 3" ]
 	[ "$(fields PARTITION '[.replicas, .isr, .leader, .leaderEpoch, .partitionEpoch]')" = '[[1,3],[1,3],1,1,1] [[1,3],[1,3],1,1,1]' ]
 	[ "$(fields PARTITION '.directories | map(.[-2:])')" = '["AQ","AQ"] ["AQ","AQ"]' ]
 	kmeta-verify new
-	writes 0 --no-hold --keep-brokers=11,12 "$full/node-2"
+	writes 0 --exact --keep-brokers=11,12 "$full/node-2"
 	same_state new "$full/node-2"
-	writes 1 --keep-brokers=11 "$full/node-2"
+	writes 1 --exact --keep-brokers=11 "$full/node-2"
 	says $'no leader for partition __transaction_state/0\n'
 	says "may be missing records will become leader of partitions after-change-0/0, "
 	refused "cannot keep broker 4" --keep-brokers=11,4 controller-1
@@ -249,7 +249,7 @@ step() {
 	for history in "$TESTDATA"/generated/{history-4.3.1-12,history-4.4.0-13e,image-4.3.1}; do
 		kept=$(kmeta-image -o records "$history" brokers | jq .data.brokerId | sed -n 'p;n' | paste -sd,)
 		rm -rf new
-		kmeta-snapshot -q --node-id=1 --cluster-id=x --force --metadata-version=3.7 --keep-brokers="$kept" --out=new "$history" || [ $? = 1 ]
+		kmeta-snapshot -q --node-id=1 --cluster-id=x --exact --force --metadata-version=3.7 --keep-brokers="$kept" --out=new "$history" || [ $? = 1 ]
 		fields PARTITION . | jq -se --argjson kept "[$kept]" --slurpfile old <(kmeta-image -o records "$history") '
 			[., [$old[] | select(.type == "PARTITION_RECORD").data]] | transpose | length > 0 and all(
 			.[1] as $was | ($was.replicas - $kept) as $gone | .[0] |

@@ -25,7 +25,7 @@ def edit(log, change):
 
 
 def edit_latest(change):
-    kmeta('recover', '--out=latest', NODE)
+    kmeta('recover', '--exact', '--out=latest', NODE)
     edit('latest', change)
 
 
@@ -64,7 +64,7 @@ def test_a_harmless_edit_needs_no_hold():
 
 def test_without_the_disks_all_topics_are_held_and_quiet_says_so():
     edit_latest(is_config)
-    assert 'may be outdated' in recover('-q', *ALONE)
+    assert 'may be outdated' in recover('-q', *ALONE, status=1)
     assert held() == {'ledger', 'prices', '__consumer_offsets'}
 
 
@@ -139,7 +139,7 @@ def test_config_values_are_validated(name, value, status):
 
 def test_an_edit_of_an_older_snapshot_names_the_newest():
     nodes = sorted(FULL.glob('node-*'))
-    kmeta('recover', '--out=older', f'{nodes[0]}@310', statuses=(0, 1))
+    kmeta('recover', '--exact', '--out=older', f'{nodes[0]}@310', statuses=(0, 1))
     edit('older', lambda _, data: data.get('name') == 'max.message.bytes')
     assert max(path.name for path in FULL.glob('node-*/*/*.checkpoint')) in recover(*nodes, status=2)
     assert 'at risk: a newer snapshot' in recover('--force', *nodes, status=1)
@@ -180,7 +180,7 @@ def test_an_edited_leader_is_not_dropped_silently():
 
 
 def test_an_edit_is_not_dropped_when_retention_has_deleted_its_original():
-    kmeta('recover', '--out=older', f'{FULL}/node-1@310', statuses=(0, 1))
+    kmeta('recover', '--exact', '--out=older', f'{FULL}/node-1@310', statuses=(0, 1))
     edit('older', lambda _, data: data.get('name') == 'max.message.bytes')
     log = Path(shutil.copytree(FULL / 'node-1', 'node')) / '__cluster_metadata-0'
     for path in log.glob(f'{0:020}*'):

@@ -26,7 +26,8 @@ def recover(topics, out='new', more=()):
         records += [made.topic(name, name.encode().ljust(16)), made.partition(name.encode().ljust(16), 0, [1], [1], 0),
                     *(made.config(2, name, *pair) for pair in configs.items())]
     made.write_metadata(Path('backup'), f'{0:020}.log', batch(records))
-    summary = kmeta_json('recover', f'--out={out}', '--node-id=1', f'--cluster-id={made.CLUSTER}', 'backup', *more)[-1]['summary']
+    summary = kmeta_json('recover', f'--out={out}', '--node-id=1', f'--cluster-id={made.CLUSTER}', 'backup', *more,
+                         statuses=(0, 1))[-1]['summary']
     start_from(out)
     return summary['steps']
 

@@ -330,7 +330,7 @@ def test_a_lagging_voter_is_no_witness(q, voters):
 
 @pytest.mark.parametrize('save', ['save_backup', 'save_snapshot'])
 def test_a_copy_is_no_witness_even_if_it_is_current(q, save):
-    recover(q, '--node-id=1', f'--cluster-id={made.CLUSTER}', getattr(q, save)(q.end))
+    recover(q, '--node-id=1', f'--cluster-id={made.CLUSTER}', getattr(q, save)(q.end), status=1)
     assert q.held() == USER_TOPICS
 
 
@@ -359,7 +359,7 @@ def test_logs_that_end_before_another_input_are_no_witness(q):
 
 def test_a_log_that_is_older_than_the_partitions_is_no_witness(q):
     (q.disk(1) / f'ledger-0/{0:020}.log').write_bytes(made.message(0, 7, -1))
-    assert 'partitions on disk are newer' in recover(q, 'node-1')
+    assert 'partitions on disk are newer' in recover(q, 'node-1', status=1)
     assert q.held() == USER_TOPICS
     assert 'partitions on disk are newer' in q.kmeta('salvage', '-n', 'node-1', statuses=(1,)).stdout
 
@@ -407,9 +407,9 @@ def test_only_what_keeps_less_than_the_witness_is_held(q):
 
 def test_a_partition_with_records_that_loses_its_replica_gives_status_1(q):
     made.write_folder(q.disk(1) / 'late-0', b'late'.ljust(16), {0: 0})
-    assert 'strays: ' in q.kmeta('recover', '-n', 'node-1').stdout
+    assert 'strays: ' in q.kmeta('recover', '-n', '--exact', 'node-1').stdout
     (q.disk(1) / f'late-0/{0:020}.log').write_bytes(made.message(0, 0, -1))
-    assert 'strays: ' in recover(q, 'node-1', status=1)
+    assert 'strays: ' in recover(q, '--exact', 'node-1', status=1)
 
 
 def test_an_earlier_point_gives_status_1_if_the_later_topics_are_unknown(q):
@@ -434,7 +434,8 @@ def test_options_turn_the_hold_off(q, option, status):
 @pytest.mark.parametrize('option', ['--exact', '--keep-log', '--no-hold'])
 @pytest.mark.parametrize('inputs', [ALL[:1], ALL[:2]], ids=len)
 def test_a_mere_lack_of_proof_is_a_warning_without_the_hold(q, option, inputs):
-    assert 'warning: without the retention hold' in recover(q, option, *inputs)
+    is_outdated = option == '--no-hold' and len(inputs) == 1
+    assert 'without the retention hold' in recover(q, option, *inputs, status=int(is_outdated))
     assert q.written() == q.configs and [path.name for path in q.home.glob('new/*.sh')] == ['check.sh']
 
 
@@ -529,7 +530,7 @@ def test_the_check_passes_what_a_start_does_not_lose(q):
 @pytest.mark.parametrize('option', ['-q', '--exact', '--no-hold', '--keep-log'])
 def test_a_partition_that_the_result_does_not_assign_is_refused_outside_of_the_inputs(q, name, option):
     add_partition(q.disk(2), name, b'ledger')
-    (q.home / 'plan.sh').write_text(q.kmeta('recover', '-o', 'sh', option, '--out=new', 'node-1').stdout)
+    (q.home / 'plan.sh').write_text(q.kmeta('recover', '-o', 'sh', option, '--out=new', 'node-1', statuses=(0, 1)).stdout)
     for words in ['new/check.sh'], ['plan.sh', 'check']:
         assert (name in sh(q, *words, *ALL, status=2 * (option == '-q'))) == (option == '-q')
         sh(q, *words, *ALL, ALLOW_STRAYS='yes')

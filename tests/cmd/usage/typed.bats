@@ -311,7 +311,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		report|LOG|LOG --topic=nonesuch
 		sql|LOG .tables|LOG select*from(topics)where(0)
 		browse|--print LOG|
-		snapshot|-n --out=new LOG@300|
+		snapshot|-n --out=new.checkpoint LOG@300|-n --exact --out=new LOG@300
 		salvage|-n --out=new LOG|-n --out=new BAD
 		redact|-n LOG/__cluster_metadata-0/00000000000000000000.log|-n BAD
 	END
