@@ -45,7 +45,6 @@ static const struct {
 	{ "Repair and recover", "salvage",
 	  "rebuild a valid log from corrupt copies on several nodes" },
 	{ NULL, "recover", "rebuild a lost quorum, or restore a backup or an earlier state" },
-	{ NULL, "snapshot", "alias for recover; to list snapshots, use kmeta snapshots" },
 	{ NULL, "collect", "archive one node's recovery data as a tar file" },
 };
 
@@ -58,6 +57,7 @@ static const struct {
 	  "use kmeta salvage to repair a corrupt log; run 'kmeta DIR...' first to see if that is "
 	  "needed" },
 	{ "backup", "use kmeta fetch to back up the log of a running quorum" },
+	{ "snapshot", "use kmeta recover to write a snapshot, or kmeta snapshots to list them" },
 	{ "checkpoints", "use kmeta snapshots to list the snapshots in a directory" },
 	{ "quorum",
 	  "use 'kmeta DIR...' with the directories of all controllers, or 'kmeta HOST:PORT'" },
@@ -220,13 +220,11 @@ static int show_help_page(const struct help_page *page)
 }
 
 /* Shows the manual page installed or built with this program, or else the output of --help. */
-static int help_command(const char *typed)
+static int help_command(const char *name)
 {
 	static const char *const pages[] = { "../share/man/man1/kmeta-%s.1",
 		                             "../share/man/man1/kmeta-%s.1.gz",
 		                             "../../man/kmeta-%s.1" };
-	const char *const name = !strcmp(typed, "recover") ? "snapshot" : typed;
-	const char *const manual = !strcmp(typed, "snapshot") ? "recover" : typed;
 	char program[] = "kmeta", option[] = "--help";
 	char *with_help[] = { program, option, NULL };
 	char path[PATH_MAX];
@@ -236,9 +234,9 @@ static int help_command(const char *typed)
 			return show_help_page(page);
 	become_table(name, 2, with_help);
 	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
-		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], manual, R_OK))
+		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], name, R_OK))
 			execlp("man", "man", path, NULL);
-	become_command(name, typed, 2, with_help);
+	become_command(name, name, 2, with_help);
 	return refuse_command(name);
 }
 
@@ -257,27 +255,6 @@ static void answer_to_link(int argc, char **argv)
 static bool is_for_info(const char *word)
 {
 	return *word == '-' || strpbrk(word, "/:") || access(word, F_OK) == 0;
-}
-
-/*
- * A directory named "recover" stays an input of kmeta-info, unless an option asks for a recovery.
- * For kmeta-info, --out=json is short for --output=json.
- */
-static bool is_for_snapshot(char **argv)
-{
-	for (char **word = argv + 2; *word; word++) {
-		const char *out = !strcmp(*word, "--out") ? word[1] : NULL;
-
-		if (!strncmp(*word, "--out=", strlen("--out=")))
-			out = *word + strlen("--out=");
-		if (out && strcasecmp(out, "text") != 0 && strcasecmp(out, "json") != 0 &&
-		    strcasecmp(out, "sh") != 0)
-			return true;
-		if (!strcmp(*word, "--dry-run") || !strcmp(*word, "-n") ||
-		    !strcmp(*word, "--help") || !strcmp(*word, "-h"))
-			return true;
-	}
-	return !is_for_info(argv[1]);
 }
 
 /* As in: kafka-metadata-shell --snapshot FILE ls /image/topics */
@@ -305,8 +282,6 @@ int main(int argc, char **argv)
 	}
 	become_table(name, argc - 1, argv + 1);
 	become_command(name, argv[1], argc - 1, argv + 1);
-	if (!strcmp(name, "recover") && is_for_snapshot(argv))
-		become_command("snapshot", name, argc - 1, argv + 1);
 	if (!strncmp(name, "--explain", strlen("--explain")))
 		become_command("verify", "verify", argc, argv);
 	if (is_for_shell(argc, argv))

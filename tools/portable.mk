@@ -55,7 +55,7 @@ MUSL := build/musl
 # Debian has no C++ library for musl. Of that, the used parts of snappy need little more than new and delete.
 MUSL_LIBS := $(MUSL)/libraries/libraries.a \
              -Wl,--gc-sections,--defsym=_Znwm=malloc,--defsym=_ZdlPv=free,--defsym=__cxa_pure_virtual=abort
-MUSL_TESTS ?= oracle/ faults/ dump_usage dump_input image.bats info.bats report_nodes snapshot_recovery
+MUSL_TESTS ?= oracle/ faults/ dump_usage dump_input image.bats info.bats report_nodes recover/options
 
 musl: their-sources
 	$(AGAIN) $(LIBRARIES) OUT=$(MUSL)/libraries CC=musl-gcc CXX='$(ZIG) c++ -target $(ARCH)-linux-musl' CFLAGS=-O1

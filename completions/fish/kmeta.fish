@@ -2,14 +2,12 @@
 # fish completion for kmeta: the names of the commands, then what kmeta-NAME completes
 
 function __kmeta_names
-    echo recover
     complete -C kmeta- | string replace -rf '^kmeta-(\S+).*' '$1'
 end
 
 function __kmeta_rest
     set -l tokens (commandline -opc) (commandline -ct)
     contains -- $tokens[2] topics partitions brokers controllers voters features acls access configs quotas users snapshots; and set tokens[2] image
-    test $tokens[2] = recover; and set tokens[2] snapshot
     complete -C "kmeta-"(string join ' ' -- $tokens[2..-1])
 end
 

@@ -271,7 +271,7 @@ fold() {
 # it
 make_stream() {
 	mkdir late
-	"$KMETA_BIN/kmeta-snapshot" -q --out=late/00000000000000000730-0000000002.checkpoint "$log@730"
+	"$KMETA_BIN/kmeta-recover" -q --out=late/00000000000000000730-0000000002.checkpoint "$log@730"
 	cp "$log"/*0730.log "$log"/*1148.log late
 	cat late/*.checkpoint late/*.log >stream
 }

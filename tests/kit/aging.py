@@ -14,7 +14,7 @@ def age(whole, start, snapshot):
     log = list(batches(Path(whole, METADATA)))
     made.write_metadata(Path('aged'), f'{start:020}.log', b''.join(each.data for each in log if each.offset >= start))
     epoch = next(each.epoch for each in log if each.end == snapshot)
-    kmeta('snapshot', '--exact', '--force', f'{whole}@{snapshot}',
+    kmeta('recover', '--exact', '--force', f'{whole}@{snapshot}',
           f'--out=aged/{METADATA}/{snapshot:020}-{epoch:010}.checkpoint', statuses=(0, 1))
 
 

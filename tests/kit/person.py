@@ -93,7 +93,7 @@ class Person:
         raise AssertionError('the same advice comes again')
 
     def carry_out(self, command, *words):
-        """Runs kmeta snapshot or kmeta salvage, and follows its steps. Returns its summary."""
+        """Runs kmeta recover or kmeta salvage, and follows its steps. Returns its summary."""
         summary = summary_in(kmeta(command, '-n', '-o', 'json', *words, cwd=self.hosts.home, statuses=(0, 1)))
         script = kmeta(command, '-q', '-o', 'sh', *words, cwd=self.hosts.home, statuses=(0, 1)).stdout
         (self.hosts.home / 'plan.sh').write_text(script)

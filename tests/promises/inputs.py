@@ -28,7 +28,7 @@ HEALTHY = TESTDATA / 'situations/healthy-quorum'
 # IN stands for the inputs, which otherwise come last. OUT is a new path.
 OF_DISKS = ('verify -o json', 'verify --checksum-only -o json', 'info -o json', 'info --partitions -o json',
             'verify -o prometheus', 'verify --before-start -o json',
-            'report -o json', 'salvage -o json --out=OUT', 'snapshot -o json --out=OUT')
+            'report -o json', 'salvage -o json --out=OUT', 'recover -o json --out=OUT')
 OF_ONE_LOG = ('dump -o json --batch', 'image -o json', 'image --problems -o json', 'image --names --kind=topic -o json',
               'history -o json IN brokers', 'history --leaders -o json', 'diff -o json IN@start IN', 'stat -o json')
 OF_ONE_LOG += ('dump -o kafka', 'history -o csv IN *', 'image -o csv --checkpoints',
@@ -36,7 +36,7 @@ OF_ONE_LOG += ('dump -o kafka', 'history -o csv IN *', 'image -o csv --checkpoin
 OF_SQL = ('sql -o json IN "select * from topics"', 'sql -o csv IN "select * from partitions"',
           'sql -o json IN "select type, count(*), max(offset), sum(length(topic)) as names from records group by 1"')
 OF_ONE_LOG += OF_SQL
-OF_FILES = ('verify -o json', 'info -o json', 'report -o json', 'salvage -o json --out=OUT', 'snapshot -o json --out=OUT',
+OF_FILES = ('verify -o json', 'info -o json', 'report -o json', 'salvage -o json --out=OUT', 'recover -o json --out=OUT',
             'dump -o json --names', 'image -o json', 'image -o csv --kind=topic', 'history -o json IN brokers',
             'diff -o json', 'stat -o json', 'sql -o json IN "select log, count(*) from records group by 1"', *OF_SQL)
 # Most of an aged node's log precedes its oldest snapshot, where values are unknown.
@@ -237,7 +237,8 @@ def command_line(commands: pathlib.Path, question: str, paths: list[pathlib.Path
     """A question begins with the name of a command's own program, or else with "kmeta"."""
     name, *words = shlex.split(question if 'IN' in question else question + ' IN')
     line = [*(AS_PLAIN_USER if any(DENIED in str(path) for path in paths) else ()),
-            commands.absolute() / (name if name == 'kmeta' else f'kmeta-{name}')]
+            commands.absolute() / ('kmeta' if name in ('kmeta', 'recover') else f'kmeta-{name}'),
+            *['recover'] * (name == 'recover')]  # a base of release 1 has no kmeta-recover
     for word in words:
         if 'IN' in word:
             line += [word.replace('IN', str(path)) for path in paths]

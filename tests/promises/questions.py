@@ -33,7 +33,7 @@ def screens(*keys: str) -> tuple[str, ...]:
     return tuple(f'browse --print --size=SIZE {shlex.quote("--command=" + each)}' for each in keys)
 
 
-COMMANDS = ('dump', 'verify', 'image', 'diff', 'history', 'stat', 'info', 'report', 'snapshot', 'recover', 'salvage', 'collect',
+COMMANDS = ('dump', 'verify', 'image', 'diff', 'history', 'stat', 'info', 'report', 'recover', 'salvage', 'collect',
             'fetch', 'sql', 'redact', 'browse')
 TABLES = ('topics', 'partitions', 'brokers', 'controllers', 'voters', 'features', 'acls', 'access', 'configs', 'quotas', 'users',
           'snapshots')
@@ -45,8 +45,8 @@ OF_ONE_LOG = ('dump --tail=40', 'kmeta topics', 'image --problems -v', 'diff --s
 
 # An input gets all of these if it is an example. The many other inputs take turns.
 MORE_OF_DISKS = ('info -o sh', 'verify --release=3.9', 'report -v', 'report -o html', 'report -o markdown',
-                 'report --summary -o json', 'snapshot -n -v --voters=1 --out=OUT', 'snapshot -o sh --out=OUT',
-                 'snapshot -n --keep-brokers=1,11 --out=OUT', 'collect --out=OUT.tar', *screens('G=', 'G=n<Enter>', 'G!'))
+                 'report --summary -o json', 'recover -n -v --voters=1 --out=OUT', 'recover -o sh --out=OUT',
+                 'recover -n --keep-brokers=1,11 --out=OUT', 'collect --out=OUT.tar', *screens('G=', 'G=n<Enter>', 'G!'))
 MORE_OF_ONE_LOG = (
     'dump -n 1000', 'dump --pretty -n 40', 'dump --hex -n 20', 'dump --reverse --color=always -n 200', 'dump --topic=orders',
     'dump --topic=orders-0,nothing', 'dump --topic=ordres', 'dump --broker=1,977 -n 200', 'dump --grep=orders', 'dump --count',
@@ -58,8 +58,8 @@ MORE_OF_ONE_LOG = (
     'history IN features', 'history IN orders', 'report --summary --since=end-20s',
     'diff IN@start IN', 'diff --stat IN@start IN', 'diff --by-name IN@start IN', 'diff -o sh IN IN@40', 'diff -o sh IN@40 IN',
     'diff --partial IN@40 IN@90', 'diff --log IN@40 IN', 'diff --since=14:15:23', 'diff --partial --since=end-1d',
-    'diff --summary -o json IN@40 IN', 'diff IN@40 IN@90 IN', 'snapshot --out=OUT IN@90',
-    'snapshot --metadata-version=3.6 --out=OUT',
+    'diff --summary -o json IN@40 IN', 'diff IN@40 IN@90 IN', 'recover --out=OUT IN@90',
+    'recover --metadata-version=3.6 --out=OUT',
     *(f'sql IN "select * from {table} limit 50"' for table in ('history', 'findings', 'brokers', 'records', 'events')),
     'redact --key-file=KEY --out=OUT',
     *screens('G<PageUp>', 'Gw', 'G<Enter>', 'Gs', 'Gszjjj<Enter>j<Enter>', 'GT', 'GTz<PageDown>', 'GP', 'GB', 'GC', 'GS', 'GA',

@@ -10,13 +10,13 @@ HELD = str(2**63 - 2)
 
 
 def follow_plan(c, *words):
-    """Returns the report of kmeta snapshot."""
+    """Returns the report of kmeta recover."""
     def write_between():
         """The steps after the first start must keep these records too."""
         c.client.create('between')
         c.client.write('between')
 
-    summary = Person(c, after_start=write_between).carry_out('snapshot', '--out=new', *words)
+    summary = Person(c, after_start=write_between).carry_out('recover', '--out=new', *words)
     c.await_voters()
     return '\n'.join(summary['report'])
 
@@ -43,9 +43,9 @@ def release_hold(c, status, result='new', **variables):
 
 
 def offered_recoveries(c, *addresses):
-    """Returns the arguments of each kmeta snapshot on the first screen, without those that say what it writes."""
+    """Returns the arguments of each kmeta recover on the first screen, without those that say what it writes."""
     steps = c.json('info', *addresses, statuses=(1,))['summary']['steps']
-    lines = [line for step in steps for line in (step['command'] or '').splitlines() if line.startswith('kmeta snapshot ')]
+    lines = [line for step in steps for line in (step['command'] or '').splitlines() if line.startswith('kmeta recover ')]
     return [[word for word in shlex.split(line.replace(' -o sh', ''))[2:] if not word.startswith(('--out=', '>'))]
             for line in lines]
 

@@ -81,7 +81,7 @@ def test_old_backup(release, shape):
         c.kmeta('fetch', '--out=backup', c.addresses())
         lose_all_metadata(c, app)
         words = all_voters(c), 'backup', *collect_brokers(c)
-        c.kmeta('snapshot', '--dry-run', *words, statuses=(0,))
+        c.kmeta('recover', '--dry-run', *words, statuses=(0,))
         assert 'late' in named_in(follow_plan(c, *words), 'restored')
         assert c.client.configs('orders')['retention.ms'] == HELD
         assert f'={HELD} ={RETENTION}' in (c.home / 'new/release.sh').read_text()

@@ -83,7 +83,7 @@ def c(request):
 
 
 def recover(c, *words):
-    (c.home / 'plan.sh').write_text(c.kmeta('snapshot', '--voters=1,2,3', '--out=new', '-o', 'sh', *words, statuses=(0, 1)))
+    (c.home / 'plan.sh').write_text(c.kmeta('recover', '--voters=1,2,3', '--out=new', '-o', 'sh', *words, statuses=(0, 1)))
     for node in c.settings:
         for path in c.home / 'plan.sh', *c.home.glob('new/*/*'):
             c.put(node, path, path.relative_to(c.home))

@@ -12,7 +12,7 @@ NO_OP, PAYMENTS = record(20, 0), topic(b'payments', 1)
 LOG = [batch(values, offset=offset) for offset, values in
        ((0, [OLD]), (1, [ORDERS, partition(5)]), (3, [NO_OP, NO_OP]), (5, [PAYMENTS]), (6, [NO_OP]), (7, [NO_OP]))]
 WITH_TOPIC_TWICE = [*LOG[:3], batch([topic(b'orders', 1)], offset=5), *LOG[4:]]
-CHECKPOINT = 'kmeta snapshot -q --exact .@{0} --out ../new && mv ../new/$M/*.checkpoint $M && chown -R $U .'
+CHECKPOINT = 'kmeta recover -q --exact .@{0} --out ../new && mv ../new/$M/*.checkpoint $M && chown -R $U .'
 
 # name: (the batches of each segment, a command in the log directory). Brokers follow a controller that has LOG.
 CASES = {

@@ -48,7 +48,7 @@ def await_copy(c):
 
 def restore_first_controller(c, about):
     c.lose(*CONTROLLERS)
-    c.kmeta('snapshot', '--node-id=1', f'--cluster-id={about["clusterId"]}', f'--directory-id={directory_id(1)}',
+    c.kmeta('recover', '--node-id=1', f'--cluster-id={about["clusterId"]}', f'--directory-id={directory_id(1)}',
             f'--voters=1@{directory_id(1)}@{controller_address(1)}', '--out=node-1', COPY)
     c.give_to_kafka(c.directory(1))
     c.start([1])

@@ -53,8 +53,8 @@ def expect_records_to_stay(c):
 
 
 def restore(c, *words, status):
-    c.kmeta('snapshot', '--dry-run', *words, statuses=(status,))
-    summary = Person(c).carry_out('snapshot', '--out=new', *words)
+    c.kmeta('recover', '--dry-run', *words, statuses=(status,))
+    summary = Person(c).carry_out('recover', '--out=new', *words)
     c.kmeta('verify', 'new')
     c.client.await_isr()
     expect_records_to_stay(c)
@@ -335,7 +335,7 @@ def test_rebuilt_with_scram():
     for node in c.settings:
         (c.directory(node) / 'bootstrap.checkpoint').unlink(missing_ok=True)
     words = ('--config=1.properties', *lose_metadata(c))
-    c.shell(re.search(r'--users-of=spare:\n((?: +.*\n)+)', c.kmeta('snapshot', '-n', *words, statuses=(1,)))[1],
+    c.shell(re.search(r'--users-of=spare:\n((?: +.*\n)+)', c.kmeta('recover', '-n', *words, statuses=(1,)))[1],
             NAME='broker', PASSWORD=PASSWORD)
     restore(c, '--users-of=spare', *words, status=1)
     assert voters in (c.home / 'plan.sh').read_text()

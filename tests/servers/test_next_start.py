@@ -53,7 +53,7 @@ def put_into_file(c, text):
 
 
 def recover(c, command, *disks):
-    Person(c).carry_out('snapshot', *shlex.split(command)[2:], *disks)
+    Person(c).carry_out('recover', *shlex.split(command)[2:], *disks)
 
 
 def test_raised_thread_count(release):

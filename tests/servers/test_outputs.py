@@ -38,7 +38,7 @@ def appended(*values):
 def transaction_after_checkpoint(c):
     *_, last = batches(c.log(1))
     c.shell_as_kafka(f'cd "$DIR"; C={METADATA}/{last.end:020}-{last.epoch:010}.checkpoint; '
-                     f'[ -e $C ] || kmeta snapshot {METADATA} --out=$C')
+                     f'[ -e $C ] || kmeta recover {METADATA} --out=$C')
     appended(BEGIN, END)(c)
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Breaks real clusters, follows the steps of kmeta snapshot, and reads every acknowledged record."""
+"""Breaks real clusters, follows the steps of kmeta recover, and reads every acknowledged record."""
 import json
 import shutil
 
@@ -54,7 +54,7 @@ def test_brokers_start_one_by_one_after_a_rebuild(release, holds):
     c.shut_down([11])
     c.client.write('orders')
     c.lose_metadata()
-    c.shell(f'kmeta snapshot --voters=1 --out=new -o sh {"" if holds else "--no-hold"} node-11 node-12 >plan.sh', statuses=(1,))
+    c.shell(f'kmeta recover --voters=1 --out=new -o sh {"" if holds else "--no-hold"} node-11 node-12 >plan.sh', statuses=(1,))
     Person(c).run_script('plan.sh', c.settings)
     for node in c.settings:
         c.start([node])
@@ -120,7 +120,7 @@ def test_earlier_point(c):
 def test_combined_nodes(release, dynamic):
     c = Cluster(release, COMBINED, dynamic=dynamic).after(live)
     c.lose(2, 3)
-    assert '--keep-brokers' in c.kmeta('snapshot', '-n', '--voters=1', 'node-1')
+    assert '--keep-brokers' in c.kmeta('recover', '-n', '--voters=1', 'node-1')
     recover(c, '--voters=1', '--keep-brokers=1', 'node-1')
 
 
@@ -155,7 +155,7 @@ def test_strays(older):
 def test_new_cluster(release):
     c, old = Cluster(release, COMBINED, AUTHORIZER, dynamic=release > '4'), TESTDATA / 'real/kraft-4.3-full/node-1'
     c.format(add_scram('founder'))
-    Person(c).follow(c.json('snapshot', '--bootstrap=node-1', '--out=bootstrap.checkpoint', old)['summary']['steps'])
+    Person(c).follow(c.json('recover', '--bootstrap=node-1', '--out=bootstrap.checkpoint', old)['summary']['steps'])
     expect_service(c)
     users = c.client.ask(lambda admin: admin.describe_user_scram_credentials().result())
     assert 'founder' in users

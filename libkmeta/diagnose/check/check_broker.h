@@ -17,7 +17,7 @@ void check_broker_disk(const struct disk *disk, struct disk_list given, bool is_
 /* The findings about what was not looked at begin with these words. */
 #define PARTITIONS_UNSEEN "partitions were not checked"
 
-/* Kafka checks them after a crash, and so do kmeta-collect and kmeta-snapshot. */
+/* Kafka checks them after a crash, and so do kmeta-collect and kmeta-recover. */
 #define CHECKSUMS_UNSEEN "partition checksums were not checked"
 
 /* True if the address is that of the log directory, and not just that of its metadata log. */

@@ -72,7 +72,7 @@ static void recover_instead(struct plan *p, struct disk_list disks, struct salva
 	         "if no leader has the complete log, rebuild the log from the partitions. "
 	         "Include every broker's log directories in the command");
 	p->recovers = true;
-	buffer_text(plan_command(p), "kmeta snapshot --out=recovered --past-holes");
+	buffer_text(plan_command(p), "kmeta recover --out=recovered --past-holes");
 	for (size_t n = 0; n < disks.count; n++) {
 		buffer_char(&plan_last(p)->command, ' ');
 		plan_put_address(&plan_last(p)->command, disks.at[n]);

@@ -76,7 +76,7 @@ struct plan {
 	const char *source;           /* the new files; NULL: "$NEW". Borrowed */
 	int32_t aside;                /* the number after ASIDE_PREFIX */
 	bool is_text;                 /* see plan_advise() */
-	bool recovers;                /* a step runs kmeta-snapshot, or prepares for that */
+	bool recovers;                /* a step runs kmeta-recover, or prepares for that */
 	bool asks_again;              /* its last step is to run kmeta again, or should be */
 
 	/* The script refuses a directory with records of another topic than these, which are sorted. */
@@ -184,9 +184,6 @@ void plan_change_voters(struct plan *p, struct kmeta_bytes controllers, int prot
 void plan_put_changes(struct kmeta_buffer *out, const struct plan *p, size_t step, bool is_short);
 
 /* ---- plan_print.c ---- */
-
-/* Appends the command of a step for people. */
-void plan_put_command(struct kmeta_buffer *out, const struct plan_step *step);
 
 /* Appends what must be true, the sentence, and its cases. */
 void plan_put_sentence(struct kmeta_buffer *out, const struct plan_step *step);

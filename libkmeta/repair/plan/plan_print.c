@@ -72,26 +72,11 @@ static bool needs_script(const struct plan *p)
 	return is_long && p->script_call.size;
 }
 
-void plan_put_command(struct kmeta_buffer *out, const struct plan_step *step)
-{
-	struct kmeta_bytes command = kmeta_buffer_bytes(&step->command);
-
-	if (bytes_skip(&command, "kmeta snapshot "))
-		buffer_text(out, "kmeta recover ");
-	buffer_add(out, command.data, command.size);
-}
-
-/* Scripts may match the released name of the command, so JSON keeps it. */
 static void put_step_commands(struct kmeta_buffer *out, const struct plan *p, size_t number,
-                              bool is_short, bool is_json)
+                              bool is_short)
 {
-	const struct plan_step *step = &p->steps[number];
-
-	buffer_add(out, step->variables.at, step->variables.size);
-	if (is_json)
-		buffer_append(out, &step->command);
-	else
-		plan_put_command(out, step);
+	buffer_append(out, &p->steps[number].variables);
+	buffer_append(out, &p->steps[number].command);
 	plan_put_changes(out, p, number, is_short);
 }
 
@@ -110,7 +95,7 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 			              ". The commands below move files to " ASIDE_PREFIX
 			              "%d, which Kafka ignores",
 			              p->aside);
-		put_step_commands(&lines, p, number, !is_whole, false);
+		put_step_commands(&lines, p, number, !is_whole);
 	} else if (number == last_changing_step(p)) {
 		buffer_text(
 			out,
@@ -152,7 +137,7 @@ static void put_step_json(struct kmeta_buffer *out, const struct plan *p, size_t
 	plan_put_sentence(&text, step);
 	member_bytes(out, "text", kmeta_buffer_bytes(&text));
 	text.size = 0;
-	put_step_commands(&text, p, n, false, true);
+	put_step_commands(&text, p, n, false);
 	if (text.size)
 		member_bytes(out, "command", kmeta_buffer_bytes(&text));
 	else

@@ -467,7 +467,7 @@ static void put_script_warnings(struct kmeta_buffer *out, const struct plan *p)
 	for (size_t n = 0; n < p->conditions; n++)
 		plan_put_step(&conditions, p, n, true);
 	if (p->conditions && node_set_count(&p->awaited))
-		plan_put_command(&command, &p->steps[p->conditions - 1]);
+		buffer_append(&command, &p->steps[p->conditions - 1].command);
 	put_printer(out, "say_warnings", &p->warnings);
 	put_printer(out, "say_conditions", &conditions);
 	put_printer(out, "say_call_for_lost_disks", &command);

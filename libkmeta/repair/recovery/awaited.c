@@ -104,7 +104,7 @@ static void put_next_result(struct kmeta_buffer *out, const char *before, const 
 
 static void put_call_without_awaited(struct kmeta_buffer *out, const struct recovery *s)
 {
-	put_next_result(out, "kmeta snapshot --out=", s);
+	put_next_result(out, "kmeta recover --out=", s);
 	buffer_text(out, s->asked->prints_script ? " -o sh --keep-brokers=" : " --keep-brokers=");
 	put_brokers_to_keep(out, s);
 	buffer_append(out, &s->asked->other_arguments);

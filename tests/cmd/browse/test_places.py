@@ -91,7 +91,7 @@ def test_the_diff_of_two_snapshots_names_both():
     older, newer = (Path(f'n/{end:020}-{3:010}.checkpoint') for end in (580, 1174))
     older.write_bytes(first.read_bytes())
     Path(f'n/{0:020}.log').write_bytes(b''.join(file.read_bytes() for file in sorted(first.parent.glob('*.log'))))
-    kmeta('snapshot', '--exact', '--force', NODE, f'--out={newer}')
+    kmeta('recover', '--exact', '--force', NODE, f'--out={newer}')
     for shown in screen('Od', 'n'), screen('', older, newer):
         assert 'changes from snapshot @580 to @1174 ─' in shown
 

@@ -59,7 +59,7 @@ def test_going_back_before_the_oldest_snapshot():
     log = [batch([value], offset=offset) for offset, value in enumerate(values)]
     made.write_metadata(Path('whole'), f'{0:020}.log', b''.join(log))
     made.write_metadata(Path('aged'), f'{100:020}.log', b''.join(log[100:]))
-    kmeta('snapshot', '--exact', '--force', 'whole', f'--out=aged/{METADATA}/{len(log):020}-{1:010}.checkpoint', statuses=(0, 1))
+    kmeta('recover', '--exact', '--force', 'whole', f'--out=aged/{METADATA}/{len(log):020}-{1:010}.checkpoint', statuses=(0, 1))
     keys = 'T'
     for point in (4500, 3000, 700, 3700, 150):
         keys += f':@{point}<Enter>'

@@ -232,7 +232,7 @@ load ../fetch
 restarted() {
 	mkdir -p served
 	cp "$log"/*.log served
-	"$KMETA_BIN/kmeta-snapshot" -q --force --out=served/00000000000000001160-0000000003.checkpoint "$log@1160"
+	"$KMETA_BIN/kmeta-recover" -q --force --out=served/00000000000000001160-0000000003.checkpoint "$log@1160"
 	served=served
 	serve --log-start "$1" --epoch 40
 }

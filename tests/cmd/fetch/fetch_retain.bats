@@ -30,7 +30,7 @@ serve_records() {
 # checkpoints OFFSET...: puts checkpoints into the copy, as if they had been fetched
 checkpoints() {
 	for offset in "$@"; do
-		kmeta snapshot -q --force --out="$(printf %020d "$offset")-0000000001.checkpoint" "$served@$offset"
+		kmeta recover -q --force --out="$(printf %020d "$offset")-0000000001.checkpoint" "$served@$offset"
 	done
 	mv ./*.checkpoint copy/$name
 }

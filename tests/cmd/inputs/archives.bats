@@ -120,7 +120,7 @@ same_screens() {
 	cd in
 	for line in 'info -v {}' 'info -o json {}' 'dump --batch -o json {}' 'dump -o kafka {}' 'verify -o prometheus {}' \
 		'image --problems {}@1050' 'stat {}' 'history {} orders' 'diff --stat {}@100 {}@700' 'report -o markdown {}' \
-		'report -o html --out=report.html {}' 'snapshot --out=new.checkpoint {}' 'salvage --out=whole {}' 'redact --out=copy {}' \
+		'report -o html --out=report.html {}' 'recover --out=new.checkpoint {}' 'salvage --out=whole {}' 'redact --out=copy {}' \
 		'sql {} SELECT*FROM(records)LIMIT(1)' 'browse --print --size=250x40 --command=<Enter> {}'; do
 		is_built "$line" || continue
 		read -ra words <<<"${line//\{\}/../node.tar}"

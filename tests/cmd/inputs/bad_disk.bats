@@ -88,7 +88,7 @@ dump_offsets() {
 	mkdir -p odd/00000000000000009999.log
 	cp "$segment" odd/
 	for arguments in "dump odd" "dump --reverse odd" "history --leaders odd" "history odd *" "stat odd" "info odd" \
-		"image odd" "report odd" "snapshot --dry-run odd" "diff odd odd" "diff --log odd odd" "salvage --dry-run odd"; do
+		"image odd" "report odd" "recover --dry-run odd" "diff odd odd" "diff --log odd odd" "salvage --dry-run odd"; do
 		IFS=' ' read -ra words <<<"$arguments"
 		run "$KMETA_BIN/kmeta-${words[0]}" "${words[@]:1}"
 		[ "$status" -eq 2 ] && [[ $output == *"00000000000000009999.log: cannot read: Is a directory"* ]] || {

@@ -9,7 +9,7 @@ load ../support
 # In "both" the log begins at the end of the checkpoint's state, in "early" before it.
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
-	"$KMETA_BIN/kmeta-snapshot" -q --out=state.checkpoint "$log@730"
+	"$KMETA_BIN/kmeta-recover" -q --out=state.checkpoint "$log@730"
 	cat state.checkpoint "$log"/*{730,1148}.log >both
 	cat "$checkpoint" "$log"/*{310,730,1148}.log >early
 }
@@ -120,7 +120,7 @@ tool() {
 	[ "$status" -eq 2 ]
 	said "records 730 to 1147 are missing; the state is known up to @730"
 	# Here the missing records include the end of that state.
-	"$KMETA_BIN/kmeta-snapshot" -q --out=later.checkpoint "$log@900"
+	"$KMETA_BIN/kmeta-recover" -q --out=later.checkpoint "$log@900"
 	cat later.checkpoint "$log"/*{310,1148}.log >gap
 	for command in image report; do
 		tool $command gap

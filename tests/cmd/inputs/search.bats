@@ -28,7 +28,7 @@ put() {
 		# shellcheck disable=SC2086 # words
 		diff <(kmeta ${line//\{\}/volume} 2>/dev/null) <(kmeta ${line//\{\}/volume/data} 2>/dev/null)
 	done
-	kmeta snapshot -q --out=state.checkpoint volume
+	kmeta recover -q --out=state.checkpoint volume
 	kmeta salvage -q --out=whole volume
 	! is_built redact || kmeta redact -q --out=copy volume
 	! is_built sql || [ "$(kmeta sql -o json volume 'SELECT count(*) AS n FROM topics' | jq .n)" = 44 ]

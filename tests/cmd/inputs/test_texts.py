@@ -283,7 +283,7 @@ def test_hidden_secrets_stay_hidden_and_nothing_is_made_of_them():
     text = saved(hidden)
     assert printed('dump', '--json', text) == printed('dump', '--json', SECRETS, text) == hidden
     assert 'orders' in printed('report', text)
-    for words in (['salvage', '--out=out', text], ['snapshot', '--out=out', text], ['diff', '-o', 'sh', NODE, text]):
+    for words in (['salvage', '--out=out', text], ['recover', '--out=out', text], ['diff', '-o', 'sh', NODE, text]):
         done = kmeta(*words, statuses=(2,))
         assert not done.stdout and not Path('out').exists() and SECRETS in done.stderr
 
@@ -337,7 +337,7 @@ def edited(records):
 
 
 def recover(text, **options):
-    return kmeta('snapshot', '--out=out', '--node-id=1', '--cluster-id=a1B2c3D4e5F6g7H8i9J0kQ', text, **options)
+    return kmeta('recover', '--out=out', '--node-id=1', '--cluster-id=a1B2c3D4e5F6g7H8i9J0kQ', text, **options)
 
 
 def test_an_edited_snapshot_is_recovered_like_a_backup():

@@ -22,9 +22,9 @@ state_has() {
 	take_case reformatted-controller-wins
 	run -1 kmeta-info formatted survivor
 	[[ $output == *"metadata logs with no shared history"*"in 'survivor': 12 topics"*"--log-of=survivor"* ]]
-	run -2 kmeta-snapshot --voters=1 --out=new formatted survivor
+	run -2 kmeta-recover --voters=1 --out=new formatted survivor
 	[ ! -e new ]
-	kmeta-snapshot -q --voters=1 --out=new --log-of=survivor formatted survivor
+	kmeta-recover -q --voters=1 --out=new --log-of=survivor formatted survivor
 	state_has new '.topics | length == 12'
 }
 
@@ -43,7 +43,7 @@ state_has() {
 	sed -i "s/^cluster.id=.*/$(grep ^cluster.id node-2/meta.properties)/" node-1/meta.properties
 	run -1 kmeta-info node-2 node-1
 	[[ $output == *"2 metadata logs with no shared history"* ]]
-	for command in salvage 'snapshot --voters=1'; do
+	for command in salvage 'recover --voters=1'; do
 		# shellcheck disable=SC2086 # words
 		run -2 kmeta-$command --out=new node-2 node-1
 		[[ $output == *"shares no history"* && $output == *"--out=new"*" node-1"* && $output == *"--out=new"*" node-2"* ]]
@@ -55,7 +55,7 @@ state_has() {
 
 @test "a restored node beside the old majority" {
 	take_case restored-node-and-old-majority
-	kmeta-snapshot -q --voters=1 --out=new behind
+	kmeta-recover -q --voters=1 --out=new behind
 	run -1 kmeta-info new old-2 old-3
 	[[ $output == *"can elect a leader"*"is missing records that exist on node 2"*"--log-of=old-2"* ]]
 }
@@ -75,7 +75,7 @@ state_has() {
 	[[ $output == "cannot start"* ]]
 }
 
-@test "a copy by kmeta-fetch leads to kmeta-snapshot" {
+@test "a copy by kmeta-fetch leads to kmeta-recover" {
 	take_case backup-older-than-partitions
 	run -0 kmeta-info backup
 	[[ $output == *"kmeta-fetch backup"*"kmeta recover --out=new"* ]]
@@ -87,7 +87,7 @@ state_has() {
 	cat node-11/early-?.*-stray/*.log >records
 	run -1 kmeta-info node-11
 	[[ $output == *"marked as stray on an earlier startup: early-0."* ]]
-	kmeta-snapshot -q -o sh --voters=1 --out=new node-11 >plan.sh
+	kmeta-recover -q -o sh --voters=1 --out=new node-11 >plan.sh
 	sh plan.sh </dev/null
 	cat node-11/early-?/*.log | cmp records -
 	state_has new '[.topics.early.partitions[].leader] == [11, 11, 11]'
@@ -97,7 +97,7 @@ state_has() {
 
 @test "the command for the other hosts shows the epoch and the offset that it asks about" {
 	take_case broker-ahead-of-the-survivor
-	kmeta-snapshot -n --voters=1 --out=new controller-1 | grep -m1 '^ *kmeta.*DIR' >step
+	kmeta-recover -n --voters=1 --out=new controller-1 | grep -m1 '^ *kmeta.*DIR' >step
 	DIR=broker-11 run sh step
 	[[ $output == *epoch* && $output == *91* ]]
 }
@@ -106,7 +106,7 @@ state_has() {
 	take_case broker-ahead-of-the-survivor
 	mv controller-1/__cluster_metadata-0 on-ssd
 	ln -s ../on-ssd controller-1/__cluster_metadata-0
-	kmeta-snapshot -q --voters=1 --out=new controller-1
+	kmeta-recover -q --voters=1 --out=new controller-1
 	grep -qx node.id=1 new/meta.properties
 }
 
@@ -116,7 +116,7 @@ state_has() {
 	mkdir -p host/volume
 	unshare -rm sh -ec 'mount -t tmpfs none host/volume
 		cp -r controller-1/. host/volume
-		kmeta-snapshot -q -o sh --voters=1 --out=new host/volume >plan.sh
+		kmeta-recover -q -o sh --voters=1 --out=new host/volume >plan.sh
 		sh plan.sh </dev/null
 		diff -r new/__cluster_metadata-0 host/volume/__cluster_metadata-0
 		diff -r controller-1/__cluster_metadata-0 host/volume/__cluster_metadata-[1-9]*/__cluster_metadata-0
@@ -127,22 +127,22 @@ state_has() {
 
 @test "a backup that is older than the partitions follows them" {
 	take_case backup-older-than-partitions
-	kmeta-snapshot -q --voters=1 --out=new backup node-1 node-2 node-3
+	kmeta-recover -q --voters=1 --out=new backup node-1 node-2 node-3
 	state_has new '.topics.pay.partitions["1"] | (.isr | sort) == [1, 2] and .leaderEpoch > 2'
 	state_has new '.topics.moved.partitions["0"] | (.isr | sort) == [1, 2] and (.replicas | sort) == [1, 2]'
 	state_has new ".nextProducerId > $(kmeta-image -o json backup | jq .nextProducerId) + 1000000"
-	run -1 kmeta-snapshot -nv --force --voters=1 backup node-1 node-3
+	run -1 kmeta-recover -nv --force --voters=1 backup node-1 node-3
 	[[ $output == *"at risk: "*"pay-1"*"broker 2"* ]]
-	run -1 kmeta-snapshot --exact --voters=1 --out=exact backup node-1 node-2 node-3
+	run -1 kmeta-recover --exact --voters=1 --out=exact backup node-1 node-2 node-3
 	[[ $output == *"acknowledged records will be lost"*"strays: "* ]]
 	state_has exact '.topics.pay.partitions["1"].isr | index(3)'
 }
 
 @test "without any metadata, the voters are named, or else guessed with a warning" {
 	take_case backup-older-than-partitions
-	run -1 kmeta-snapshot -n node-1 node-2 node-3
+	run -1 kmeta-recover -n node-1 node-2 node-3
 	[[ $output == *"which nodes are controllers"*"voters=1@HOST:PORT"$'\n'* ]]
-	run -1 kmeta-snapshot --voters=1,2,3 --out=new node-1 node-2 node-3
+	run -1 kmeta-recover --voters=1,2,3 --out=new node-1 node-2 node-3
 	[[ $output != *"which nodes are controllers"* && $output == *"start nodes 1, 2 and 3"* ]]
 	state_has new '.topics.pay.partitions["1"] | (.isr | sort) == [1, 2] and (.replicas | sort) == [1, 2, 3]'
 }
@@ -150,16 +150,16 @@ state_has() {
 @test "an earlier point undoes a user, and keeps the partitions of the end" {
 	take_case earlier-point-old-isr
 	kmeta-image node-1 scram | grep -q mistake
-	kmeta-snapshot -q --voters=1,2,3 --out=new node-1@238 node-2 node-3
+	kmeta-recover -q --voters=1,2,3 --out=new node-1@238 node-2 node-3
 	state_has new 'tostring | contains("mistake") | not'
 	state_has new '.topics.orders.partitions | all(.isr | index(3) | not) and .["2"].leaderEpoch >= 1'
-	run kmeta-snapshot -n --exact --out=alone node-1@238
+	run kmeta-recover -n --exact --out=alone node-1@238
 	[[ $output == *"do not use this state with existing broker data"*"without --exact"* ]]
 }
 
 @test "voters keep all controller listeners" {
 	take_case snapshot-two-controller-listeners
-	kmeta-snapshot -q --voters=1,2 --out=new node-1 node-2
+	kmeta-recover -q --voters=1,2 --out=new node-1 node-2
 	run -0 kmeta-image new voters
 	[ "$(grep -c 'CONTROLLER_SSL://c[12][^ ]*:9093' <<<"$output")" = 2 ]
 	[ "$(grep -c 'CONTROLLER://c[12][^ ]*:9094' <<<"$output")" = 2 ]
@@ -167,10 +167,10 @@ state_has() {
 
 @test "an ACL for a network, which an older release ignores, needs --force" {
 	take_case cidr-acl-on-older-release
-	run -2 kmeta-snapshot --metadata-version=4.3 --out=new node
+	run -2 kmeta-recover --metadata-version=4.3 --out=new node
 	[[ $output == *10.0.0.0/8* ]]
 	[ ! -e new ]
-	run kmeta-snapshot --force --metadata-version=4.3 --out=new node
+	run kmeta-recover --force --metadata-version=4.3 --out=new node
 	[[ $output == *10.0.0.0/8* ]]
 	[ -d new ]
 }
@@ -180,6 +180,6 @@ state_has() {
 	tar cf disks.tar formatted survivor
 	run -1 kmeta-info disks.tar
 	[[ $output == *"--log-of=disks.tar/survivor"* ]]
-	kmeta-snapshot -q --voters=1 --out=new --log-of=disks.tar/survivor disks.tar/formatted disks.tar/survivor
+	kmeta-recover -q --voters=1 --out=new --log-of=disks.tar/survivor disks.tar/formatted disks.tar/survivor
 	state_has new '.topics | length == 12'
 }

@@ -17,7 +17,7 @@ in_use() {
 }
 
 make_script() {
-	kmeta-snapshot -q -o sh --voters=1 --out=new controller-1 broker-11 >plan.sh
+	kmeta-recover -q -o sh --voters=1 --out=new controller-1 broker-11 >plan.sh
 }
 
 @test "the offered script writes beside the result, however many slashes end --out" {
@@ -126,7 +126,7 @@ sys.exit(subprocess.call(["sh", "plan.sh"]))'
 }
 
 @test "the steps of snapshot and salvage are JSON too" {
-	kmeta-snapshot -n -o json --voters=1 controller-1 broker-11 | jq -e '.summary.steps | any(.inScript)'
+	kmeta-recover -n -o json --voters=1 controller-1 broker-11 | jq -e '.summary.steps | any(.inScript)'
 	kmeta-salvage -n -o json broker-11 | jq -se 'last.summary.steps | any(.inScript)'
 }
 
@@ -141,8 +141,8 @@ sys.exit(subprocess.call(["sh", "plan.sh"]))'
 	tar xf broker.tar
 	[ -z "$(find node-11.disk1 -name '*.log' -not -path '*/__cluster_metadata-0/*')" ]
 	jq -e '.version == 1 and .partitions["early-0"].endOffset == 91' node-11.disk1/collect.json
-	kmeta-snapshot -q --voters=1 --out=of-disk controller-1 broker-11 || [ $? = 1 ]
-	kmeta-snapshot -q --voters=1 --out=of-archive controller-1 node-11.disk1 || [ $? = 1 ]
+	kmeta-recover -q --voters=1 --out=of-disk controller-1 broker-11 || [ $? = 1 ]
+	kmeta-recover -q --voters=1 --out=of-archive controller-1 node-11.disk1 || [ $? = 1 ]
 	diff -r of-disk of-archive
 	run -2 kmeta-collect --out=broker.tar broker-11
 	run -2 kmeta-collect --out=other.tar of-disk/meta.properties
@@ -150,7 +150,7 @@ sys.exit(subprocess.call(["sh", "plan.sh"]))'
 
 @test "without any metadata, the partitions make the state" {
 	rm -r broker-11/__cluster_metadata-0
-	run -1 kmeta-snapshot --out=new broker-11
+	run -1 kmeta-recover --out=new broker-11
 	[ "$(kmeta-image -o records new topics | jq -r 'select(.type == "TOPIC_RECORD").data.name' | sort | paste -sd' ')" = "early late" ]
 	kmeta-verify new
 }

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Holds the settings that kmeta-snapshot writes against random changes of settings.
+"""Holds the settings that kmeta-recover writes against random changes of settings.
 
 After an earlier point, topics and the cluster change their settings, and topics are made, tiered and compacted. Whether the
 state is that of the point, a backup of it, or none, no topic may keep less than at the end, and the release must give each its
@@ -95,7 +95,7 @@ class Cluster:
 
     def recover(self, out, *addresses, status=0):
         """Returns the settings as written, and as released."""
-        self.kmeta('snapshot', '--voters=1', f'--out={out}', *addresses, status=status)
+        self.kmeta('recover', '--voters=1', f'--out={out}', *addresses, status=status)
         self.kmeta('verify', out)
         state = json.loads(self.kmeta('image', '-o', 'json', out))
         assert all(len(topic['partitions']['0']['isr']) == 3 for topic in state['topics'].values())
@@ -150,7 +150,7 @@ def test_an_unregistered_leader_is_removed_only_where_no_unclean_election_can_fo
     for out, options, expected in (('older', ['--metadata-version=3.9'], {'orders', '__consumer_offsets'}),
                                    ('newer', ['--metadata-version=4.0-IV0'], set()),
                                    ('unheld', ['--metadata-version=3.9', '--no-hold'], set())):
-        kmeta('snapshot', '--voters=1', f'--out={out}', *options, *(f'node-{node}' for node in NODES), statuses=(1,))
+        kmeta('recover', '--voters=1', f'--out={out}', *options, *(f'node-{node}' for node in NODES), statuses=(1,))
         state = json.loads(kmeta('image', '-o', 'json', out).stdout)
         assert {name for name, topic in state['topics'].items() if topic['partitions']['0']['leader'] < 0} == expected
         assert all(state['configs']['topic'][name][UNCLEAN] == 'false' for name in expected)
@@ -163,7 +163,7 @@ def test_no_topic_keeps_less_whatever_shapes_the_result():
                  for topic, own in c.settings.items() for name in own if name != TIERED]
         for n, words in enumerate((['--ignore=config', 'whole-1'], ['--only=topic,partition', 'whole-1'], [f'whole-1@{c.point}'],
                                    *([f'--ignore={",".join(lot.sample(paths, 3))}', 'whole-1'] for _ in range(4)))):
-            done = kmeta('snapshot', f'--out=new-{n}', *words, cwd=c.home, statuses=(0, 1))
+            done = kmeta('recover', f'--out=new-{n}', *words, cwd=c.home, statuses=(0, 1))
             state = json.loads(c.kmeta('image', '-o', 'json', f'new-{n}'))
             written = {'': {}, **state['configs'].get('broker', {}), **state['configs'].get('topic', {})}
             for topic in (topic for topic in state['topics'] if topic[0] != '_'):
@@ -171,6 +171,6 @@ def test_no_topic_keeps_less_whatever_shapes_the_result():
             loses_tiers = any(TIERED not in written.get(topic, {}) for topic in c.tiered & state['topics'].keys())
             assert done.returncode == (loses_tiers or state['topics'].keys() != c.ids.keys()), (c.home, words)
             if 'held (retention suspended), so that' in done.stdout:
-                exact = kmeta('snapshot', '-n', '--exact', *words, cwd=c.home, statuses=(0, 1))
+                exact = kmeta('recover', '-n', '--exact', *words, cwd=c.home, statuses=(0, 1))
                 assert 'without the retention hold' in exact.stdout
                 assert exact.returncode == (done.returncode or 'at risk: without the retention hold' in exact.stdout)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Holds the leaders that kmeta-snapshot chooses against random replicas.
+"""Holds the leaders that kmeta-recover chooses against random replicas.
 
 Each cluster has a backup of its metadata, after which partitions change leaders, fall behind, branch, move and are made."""
 import re
@@ -77,7 +77,7 @@ class Cluster:
                             made.control_batch([made.leader_change(1, [1])], 0, 1) + batch(records, offset=1))
 
     def recover(self, name, *arguments):
-        done = kmeta('snapshot', '-v', '--voters=1', f'--out={name}', *arguments, cwd=self.home, statuses=(0, 1))
+        done = kmeta('recover', '-v', '--voters=1', f'--out={name}', *arguments, cwd=self.home, statuses=(0, 1))
         kmeta('verify', self.home / name)
         state, = kmeta_json('image', self.home / name)
         risks = re.search(r'^at risk: (.*): an incomplete replica', done.stdout, re.MULTILINE)

@@ -16,7 +16,7 @@ EPOCHS = SECOND / 'leader-epoch-checkpoint'
 
 def recover(words, status=0):
     shutil.rmtree('new', ignore_errors=True)
-    return summary_in(kmeta('snapshot', '--out=new', '--json', *words.split(), statuses=(status,)))
+    return summary_in(kmeta('recover', '--out=new', '--json', *words.split(), statuses=(status,)))
 
 
 def passes(directories, variables=''):
@@ -145,7 +145,7 @@ def age_of_second():
 
 @pytest.mark.parametrize('options', ['--voters=1', '', '--voters=1 --no-hold', '--voters=1 --keep-log'])
 def test_a_newer_log_is_refused(log, options):
-    kmeta('snapshot', '--out=new', *options.split(), 'node-1', statuses=(0, 1))
+    kmeta('recover', '--out=new', *options.split(), 'node-1', statuses=(0, 1))
     assert '--log-of' in refusal('node-2', 'ALLOW_STRAYS=yes')
     assert not passes('node-1') + passes('node-2', 'LOSE_WRITES=yes')
 
@@ -182,7 +182,7 @@ def test_a_snapshot_without_segments(log):
 
 def test_zeros_after_the_inputs_end_hide_nothing(log):
     shell(f'head -c 8192 /dev/zero >>{FIRST}/{0:020}.log')
-    kmeta('snapshot', '--out=new', '--voters=1', 'node-1', statuses=(0, 1))
+    kmeta('recover', '--out=new', '--voters=1', 'node-1', statuses=(0, 1))
     assert age_of_second() == 'newer'
 
 

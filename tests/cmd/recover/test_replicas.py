@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Holds the leaders of kmeta-snapshot against a model of Kafka's loader.
+"""Holds the leaders of kmeta-recover against a model of Kafka's loader.
 
 Any replica may be behind, on a branch, or harmed. The disks are given as directories, as tar files with their members in any
 order, and as archives of kmeta-collect; all must give the same answer."""
@@ -123,7 +123,7 @@ def pack(lot, home, form, node):
 
 def recover(home, name, *arguments):
     """Returns the ISR of each partition, the partitions that are named as cut and as trimmed, and whether all was checked."""
-    done = kmeta('snapshot', '-v', '--voters=1', f'--out={name}', *arguments, cwd=home, statuses=(1,))
+    done = kmeta('recover', '-v', '--voters=1', f'--out={name}', *arguments, cwd=home, statuses=(1,))
     state = kmeta_json('image', home / name)[0]['topics']['orders']['partitions']
     named = [{int(number) for line in re.findall(f'^lost: .*{words}.*', done.stdout, re.MULTILINE)
               for number in re.findall(r'orders-(\d+)', line)} for words in ('the longest replica has a corrupt', 'old segments')]

@@ -89,7 +89,7 @@ class Cluster(Hosts):
     def expire_log(self, _lot, disks):
         disk = disks[0]
         *_, before, last = (batch for batch in batches(disk / METADATA) if batch.offset <= self.committed)
-        kmeta('snapshot', f'--out={disk / METADATA}/{last.offset:020}-{before.epoch:010}.checkpoint', f'{disk}@{last.offset}',
+        kmeta('recover', f'--out={disk / METADATA}/{last.offset:020}-{before.epoch:010}.checkpoint', f'{disk}@{last.offset}',
               statuses=(0, 1))
         begin_at(last)
 
@@ -178,7 +178,7 @@ def hold(cluster):
     wanted = cluster.still_there()
     seen.update(saved=bool(cluster.losses(wanted)))
     first = follow(cluster)
-    seen.update('asked' if '--topics=' in line else 'recovery' for line in cluster.story if line.startswith('$ kmeta snapshot'))
+    seen.update('asked' if '--topics=' in line else 'recovery' for line in cluster.story if line.startswith('$ kmeta recover'))
     if first == []:
         assert any(all(offsets - cluster.offsets_on(node, *key) for node in cluster.replicas_of(*key))
                    for key, offsets in wanted.items()) or any(cluster.expired.values()), 'a replica has all records'

@@ -14,7 +14,7 @@ take() {
 # The disks of a controller and of a broker, and a script that recovers them.
 make_script() {
 	take "$TESTDATA/cases/broker-ahead-of-the-survivor"
-	kmeta-snapshot -q -o sh --voters=1 --out=new controller-1 broker-11 >plan.sh
+	kmeta-recover -q -o sh --voters=1 --out=new controller-1 broker-11 >plan.sh
 }
 
 # ---- the trial ----
@@ -31,7 +31,7 @@ make_script() {
 @test "no order elects an empty log beside a backup" {
 	take "$cases/order-elects-an-empty-log"
 	run -1 kmeta -o json backup node-1 node-2 node-3
-	jq -e '.summary | (.startFirst | not) and any(.steps[]; .command // "" | test("snapshot.*--voters=1,2,3"))' <<<"${lines[-1]}"
+	jq -e '.summary | (.startFirst | not) and any(.steps[]; .command // "" | test("recover.*--voters=1,2,3"))' <<<"${lines[-1]}"
 }
 
 @test "logs that are older than their partitions get a recovery, after which the disks are sound" {
@@ -45,9 +45,9 @@ make_script() {
 
 @test "a recovery that leaves a majority of empty voters says so" {
 	take "$cases/old-logs-told-to-salvage"
-	run kmeta snapshot -n --voters=1 node-1 node-2 node-3
+	run kmeta recover -n --voters=1 node-1 node-2 node-3
 	[[ $output == *"restarting nodes 2 and 3"$'\n'"  With empty logs, those nodes would form their own quorum"* ]]
-	run kmeta snapshot -n --voters=1,2,3 node-1 node-2 node-3
+	run kmeta recover -n --voters=1,2,3 node-1 node-2 node-3
 	[[ $output != *"would form their own quorum"* ]]
 }
 
@@ -56,7 +56,7 @@ make_script() {
 @test "the script installs no file that was cut short, or is another plan's" {
 	make_script
 	cp -r new short && truncate -s 700 short/*/*.checkpoint
-	kmeta-snapshot -q --voters=1 --out=other controller-1
+	kmeta-recover -q --voters=1 --out=other controller-1
 	for NEW in short other; do
 		NEW=$NEW run -2 sh plan.sh
 		[[ $output == *"does not match this plan"* ]]
@@ -88,7 +88,7 @@ make_script() {
 	rm -r data/__cluster_metadata-0
 	mkdir meta && cp -r data/orders-0 data/orders-0.bak
 	{ cat "$TESTDATA/settings/single.properties" && echo "log.dirs=$PWD/data,$PWD/more" && echo "metadata.log.dir=$PWD/meta"; } >settings
-	kmeta snapshot -q --config=settings --voters=1 --out=new -o sh data more meta >plan.sh || [ $? = 1 ]
+	kmeta recover -q --config=settings --voters=1 --out=new -o sh data more meta >plan.sh || [ $? = 1 ]
 	NODE=1 sh plan.sh data more meta
 	diff -r {new,meta}/__cluster_metadata-0
 	[[ -f meta/meta.properties && ! -e data/__cluster_metadata-0 && ! -e data/orders-0.bak ]]

@@ -24,7 +24,7 @@ events() {
 
 @test "no step elects an empty replica, also where only a checkpoint is left" {
 	"$KMETA_BIN/kmeta-image" -q --problems "$old@172" >watched || true
-	"$KMETA_BIN/kmeta-snapshot" -q --exact --out=172.checkpoint "$old@172"
+	"$KMETA_BIN/kmeta-recover" -q --exact --out=172.checkpoint "$old@172"
 	"$KMETA_BIN/kmeta-image" -q --problems 172.checkpoint >unwatched || true
 	for answer in watched unwatched; do
 		grep -q "suggests that its replica is empty" $answer
@@ -56,7 +56,7 @@ events() {
 @test "no start is advised that elects an empty last leader" {
 	log=$TESTDATA/cases/start-elects-empty-last-leader/in
 	"$KMETA_BIN/kmeta-image" --problems "$log@179" | grep -q 'next: start broker 3'
-	"$KMETA_BIN/kmeta-snapshot" -q --exact --out=260.checkpoint "$log@260"
+	"$KMETA_BIN/kmeta-recover" -q --exact --out=260.checkpoint "$log@260"
 	for input in "$log@185" "$log@260" 260.checkpoint "$log@280"; do
 		run "$KMETA_BIN/kmeta-image" --problems "$input"
 		[[ $output == *"kmeta help recovery"* && $output != *"next: start"* ]]

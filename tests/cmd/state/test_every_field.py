@@ -72,7 +72,7 @@ def test_a_changed_field_is_the_same_in_diff_history_and_a_snapshot(field):
     changed = kmeta_json('diff', before, 'node', statuses=(1,))[0]['fields']
     assert changed[field.name][1] == written
     assert kmeta_json('history', 'node', 'orders/0')[-1]['fields'] == changed
-    kmeta('snapshot', '--out=new.checkpoint', 'node', statuses=(0, 1))
+    kmeta('recover', '--out=new.checkpoint', 'node', statuses=(0, 1))
     assert partitions('new.checkpoint')[0][field.name] == written
 
 
@@ -89,7 +89,7 @@ def test_a_partition_that_a_recovery_adds_has_the_default_of_each_tagged_field()
     write_log()
     made.write_folder(Path('node/late-0'), bytes(range(1, 17)), {0: 0})
     Path('node/late-0', SEGMENT).write_bytes(made.message(0, 0, -1))
-    kmeta('snapshot', '--voters=11', '--force', '--out=new', 'node', statuses=(0, 1))
+    kmeta('recover', '--voters=11', '--force', '--out=new', 'node', statuses=(0, 1))
     added = partitions(next(Path('new').glob('*/*.checkpoint')))[0]
     assert added['topicId'] != made.text_of(UUID)
     assert not [f.name for f in LAYOUTS['PARTITION_RECORD'].fields if f.tag and f.name in added]
@@ -111,7 +111,7 @@ class TestEntity:
     def test_a_rewind_does_not_invent_it(self, name):
         before = write_log(record(name))
         kind = kmeta_json('diff', before, 'node', statuses=(1,))[0]['entity']
-        kmeta('snapshot', f'--out={8:020}-{1:010}.checkpoint', 'node', statuses=(0, 1))
+        kmeta('recover', f'--out={8:020}-{1:010}.checkpoint', 'node', statuses=(0, 1))
         made.write_metadata(Path('aged'), f'{8:020}-{1:010}.checkpoint', next(Path().glob('*.checkpoint')).read_bytes())
         made.write_metadata(Path('aged'), f'{7:020}.log', batch([record(name)], offset=7))
         assert not kmeta('image', '--partial', 'aged@7', kind, statuses=(0, 1)).stdout

@@ -61,8 +61,8 @@ def test_only_a_repair_uses_the_options_if_the_log_has_no_level(cluster):
     shell('rm -f node-1/*/*.snapshot')
     assert not features('node-1') and not kmeta_json('info', 'node-1')[0]['metadataVersion']
     kmeta('verify', '--before-start', 'node-1')
-    kmeta('snapshot', '--voters=1', '--out=new', 'node-1')
-    kmeta('snapshot', '--out=unmerged', 'node-1')
+    kmeta('recover', '--voters=1', '--out=new', 'node-1')
+    kmeta('recover', '--out=unmerged', 'node-1')
     assert 'metadata.version' in features('new') and features('unmerged') == features('new')
 
 

@@ -62,7 +62,7 @@ def write_node(lot, harm):
     shutil.rmtree('node', ignore_errors=True)
     Path('whole.log').write_bytes(b''.join(log))
     Path('node', METADATA).mkdir(parents=True)
-    kmeta('snapshot', '-q', '--exact', '--force', f'whole.log@{ends[at - 1 if harm in ("snapshot", "unknown") else last]}',
+    kmeta('recover', '-q', '--exact', '--force', f'whole.log@{ends[at - 1 if harm in ("snapshot", "unknown") else last]}',
           '--out=new.checkpoint', statuses=(0, 1))
     Path('new.checkpoint').rename(f'node/{METADATA}/{ends[last]:020}-{1 + (harm == "epoch"):010}.checkpoint')
     log[at] = {'gap': b'', 'repeat': log[at] + log[at - 2], 'bit': log[at][:-1] + b'\xff'}.get(harm, log[at])

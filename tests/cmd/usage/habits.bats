@@ -73,7 +73,7 @@ PATH=$KMETA_BIN:$PATH
 }
 
 @test "the usual words name the command, and run nothing" {
-	for pair in restore:recover repair:salvage backup:fetch check:verify fsck:verify; do
+	for pair in snapshot:recover restore:recover repair:salvage backup:fetch check:verify fsck:verify; do
 		run -2 --separate-stderr kmeta "${pair%:*}" "$log"
 		[ -z "$output" ]
 		said "kmeta ${pair#*:} "

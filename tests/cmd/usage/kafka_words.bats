@@ -29,8 +29,6 @@ PATH=$KMETA_BIN:$PATH
 
 @test "a snapshot is read by kmeta image" {
 	diff <(kmeta image brokers --snapshot "$checkpoint") <(kmeta image "$checkpoint" brokers)
-	run -2 --separate-stderr kmeta snapshot "$checkpoint"
-	said "kmeta image FILE or kmeta dump FILE"
 }
 
 @test "names of classes, features and principals" {

@@ -52,7 +52,7 @@ kmeta() {
 }
 
 @test "a command calls itself by the name that was typed" {
-	for name in dump diff verify info image topics recover snapshot salvage; do
+	for name in dump diff verify info image topics recover salvage; do
 		kmeta $name --no-such-option
 		[[ $stderr == "kmeta $name: unknown option"*"(kmeta $name --help)" ]]
 	done
@@ -89,42 +89,11 @@ kmeta() {
 	command -v man >/dev/null || skip "needs man"
 	MANPAGER='col -b' run script -qc "'$KMETA_BIN/kmeta' help stat" /dev/null
 	[[ $output == *DESCRIPTION* ]]
-	for name in recover snapshot; do
-		MANPAGER='col -b' run script -qc "'$KMETA_BIN/kmeta' help $name" /dev/null
-		[[ $output == *KMETA-RECOVER*OPTIONS* ]]
-	done
 }
 
-@test "recover is another name of snapshot" {
-	for name in recover snapshot; do
-		kmeta $name --voters=static --out=new "$log@700"
-		echo "$status $output" >new/said
-		mv new by-$name
-	done
-	diff -r by-recover by-snapshot
-	kmeta help recover
-	[ "$output" = "$("$KMETA_BIN/kmeta-snapshot" --help | sed '1s/kmeta-snapshot/kmeta recover/')" ]
-	kmeta recover "$log"
-	[ "$status" -eq 2 ]
-	[[ $stderr == "kmeta recover: --out "*"(kmeta recover --help)" ]]
-}
-
-@test "a directory or a command in PATH that is named recover keeps its meaning" {
-	cp -r "$log/.." recover
-	for more in -v "-o json"; do
-		read -ra words <<<"$more"
-		diff <("$KMETA_BIN/kmeta" recover "${words[@]}" 2>&1) <("$KMETA_BIN/kmeta-info" recover "${words[@]}" 2>&1)
-	done
-	kmeta recover
-	[[ $output == clean:* ]]
-	kmeta recover --voters=static --dry-run recover
-	[[ $output == *"would write"* ]]
-	kmeta recover --voters=static --out new recover
-	[ -d new/__cluster_metadata-0 ]
-	printf '#!/bin/sh\necho mine\n' >kmeta-recover
-	chmod +x kmeta-recover
-	PATH=$PWD:$PATH kmeta recover --out=other
-	[ "$output" = mine ]
+@test "kmeta snapshot writes nothing, and says what to type" {
+	kmeta snapshot --voters=static --out=new "$log@700"
+	[[ $status == 2 && $stderr == *"kmeta recover"*"kmeta snapshots"* && ! -e new ]]
 }
 
 @test "the sample of the README has only Kafka's files" {

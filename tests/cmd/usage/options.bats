@@ -37,7 +37,7 @@ refused() {
 # ---- help and manual ----
 
 @test "the tests cover every command" {
-	[ "$(commands | grep -cE '^kmeta-(dump|verify|image|diff|history|stat|snapshot|salvage)$')" -eq 8 ]
+	[ "$(commands | grep -cE '^kmeta-(dump|verify|image|diff|history|stat|recover|salvage)$')" -eq 8 ]
 }
 
 @test "--help fits a terminal of 80 columns" {
@@ -82,9 +82,9 @@ lacks_none() {
 		table "$name" '.options[].name' | sort >options
 		[ "$(wc -l <options)" -gt 8 ]
 		"$KMETA_BIN/$name" --help | sed 's/$/ /' | lacks_none "the help of $name" '(?<= --)[a-z0-9-]+(?=[[= ])'
-		sed -n '/^\.Ss Shared options/,/end options/p' "$project/man/${name/snapshot/recover}.1" | grep -oP -- 'Fl -[a-z-]+' >in-common
-		{ grep '^\.It ' "$project/man/${name/snapshot/recover}.1" && grep '^\.It ' "$project/man/kmeta.1" | grep -wFf in-common; } |
-			lacks_none "man/${name/snapshot/recover}.1" '(?<=Fl -)[a-z0-9-]+(?= |$)'
+		sed -n '/^\.Ss Shared options/,/end options/p' "$project/man/$name.1" | grep -oP -- 'Fl -[a-z-]+' >in-common
+		{ grep '^\.It ' "$project/man/$name.1" && grep '^\.It ' "$project/man/kmeta.1" | grep -wFf in-common; } |
+			lacks_none "man/$name.1" '(?<=Fl -)[a-z0-9-]+(?= |$)'
 		tr '\n\t' '  ' <"$project/completions/bash/$name" | lacks_none bash "(?<=[' ]--)[a-z0-9-]+(?=[= '])"
 		lacks_none zsh "(?<=[')*,]--)[a-z0-9-]+(?=[=[}])" <"$project/completions/zsh/_$name"
 		lacks_none fish '(?<= -l )[a-z0-9-]+(?= )' <"$project/completions/fish/$name.fish"

@@ -112,7 +112,7 @@ pager() {
 	cp -r "$TESTDATA"/real/kraft-4.3-full/node-{1,11} "$TESTDATA"/situations/controller-damaged/node-3 .
 	printf '%s\n' 'kmeta-image node-1 "topics/orders/*"' 'kmeta-diff --summary --only=broker,config node-1@580 node-1' 'kmeta-verify node-3' \
 		'kmeta-image --problems -v node-1' 'kmeta-image --restart node-1@800' 'kmeta-report --summary node-1' \
-		'kmeta-salvage -n node-1 node-11' 'kmeta-snapshot -n --voters=1 node-1 node-11' >commands
+		'kmeta-salvage -n node-1 node-11' 'kmeta-recover -n --voters=1 node-1 node-11' >commands
 	is_command='^ +(next: )?(kmeta|kafka-[a-z-]*\.sh|cd|if|mkdir|test|controller\.quorum)[ .]'
 	while read -r command; do
 		for width in 60 80 120; do

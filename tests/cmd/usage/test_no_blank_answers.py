@@ -75,7 +75,7 @@ def test_a_text_with_an_unknown_field_is_read():
         assert kmeta(table, 'dump.json', statuses=(2,)).stdout == expected
         done = kmeta(table, '--accept-unknown', 'dump.json')
         assert done.stdout == expected and "no field 'vendor'" in done.stderr
-    assert "no field 'vendor'" in kmeta('snapshot', '--out=new', 'dump.json', statuses=(2,)).stderr
+    assert "no field 'vendor'" in kmeta('recover', '--out=new', 'dump.json', statuses=(2,)).stderr
 
 
 def test_invalid_json_is_not_blamed_on_kafka_dump_log():

@@ -67,11 +67,11 @@ def test_an_expired_start_offset_warns_despite_quiet():
     assert 'have expired' in run('python3', '-Bc', code, env=environment(PYTHONPATH=PROJECT / 'python', KMETA_BIN=BIN)).stderr
 
 
-def test_steps_say_recover_in_text_and_snapshot_in_json():
+def test_steps_say_recover_in_text_and_json():
     shutil.copytree(TESTDATA / 'nodes/single', 'node', ignore=shutil.ignore_patterns(METADATA))
     assert '    kmeta recover --' in kmeta('node', statuses=(1,)).stdout
     steps = summary_in(kmeta('info', '--json', 'node', statuses=(1,)))['steps']
-    assert next(step for step in steps if step['kind'] == 'recover')['command'].startswith('kmeta snapshot --')
+    assert next(step for step in steps if step['kind'] == 'recover')['command'].startswith('kmeta recover --')
 
 
 def test_the_count_of_omitted_rows_follows_the_table():

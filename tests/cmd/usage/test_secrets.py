@@ -23,7 +23,7 @@ PROPERTIES = ('process.roles=broker,controller\nnode.id=1\ncontroller.quorum.vot
 # What a command needs besides its options; the default is the node.
 OPERANDS = {'browse': ['--print', '--size=200x40', '--command=GS', 'node'], 'diff': ['node@5', 'node'],
             'sql': ['node', 'SELECT * FROM records; SELECT * FROM configs; SELECT * FROM tokens; SELECT * FROM scram'],
-            'snapshot': ['--out=out', '--force', 'node'], 'collect': ['--out=out.tar', 'node'],
+            'recover': ['--out=out', '--force', 'node'], 'collect': ['--out=out.tar', 'node'],
             'history': ['node', '*'], 'redact': ['--out=out', 'node'], 'salvage': ['--out=out', 'node']}
 # Fetch reads no files, and copies batches without decoding them.
 COMMANDS = sorted({path.stem for path in PROJECT.glob('cmd/*.c') if (BIN / f'kmeta-{path.stem}').exists()} - {'fetch'})

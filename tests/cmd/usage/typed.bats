@@ -103,13 +103,13 @@ broker controller verify LOG --role={}
 1 2@c2:9093 verify LOG --static-voters={}
 1 2@c2:9093 info LOG --static-voters={}
 topic host redact -n LOG --keep={}
-11 12 snapshot -n --force --out=new LOG@300 --keep-brokers={}
-orders payments snapshot -n --node-id=2 --force --out=new LOG --topics={}
-early late snapshot -n --voters=1 --force --out=new DISKS/controller-1 DISKS/broker-11 --tiered={}
-early late snapshot -n --voters=1 --force --out=new DISKS/controller-1 DISKS/broker-11 --not-tiered={}
-acl quota snapshot -n --node-id=2 --force --out=new LOG --ignore={}
-feature acl snapshot -n --node-id=2 --force --out=new LOG --only={}
-1@WGR0S1dzUFNRUnVxdzB3Zw@a:1 2@XGR0S1dzUFNRUnVxdzB3Zw@b:1 snapshot -n --force --out=new LOG --voters={}'
+11 12 recover -n --force --out=new LOG@300 --keep-brokers={}
+orders payments recover -n --node-id=2 --force --out=new LOG --topics={}
+early late recover -n --voters=1 --force --out=new DISKS/controller-1 DISKS/broker-11 --tiered={}
+early late recover -n --voters=1 --force --out=new DISKS/controller-1 DISKS/broker-11 --not-tiered={}
+acl quota recover -n --node-id=2 --force --out=new LOG --ignore={}
+feature acl recover -n --node-id=2 --force --out=new LOG --only={}
+1@WGR0S1dzUFNRUnVxdzB3Zw@a:1 2@XGR0S1dzUFNRUnVxdzB3Zw@b:1 recover -n --force --out=new LOG --voters={}'
 
 times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time={}..' 'history LOG orders --since={}'
 	'image -o records LOG@{}' 'sql LOG@{} select*from(state)')
@@ -222,7 +222,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 	cp "$log"/{quorum-state,00000000000000000000.index} "$cases"/topic/*.log .
 	while read -r file what; do
 		for line in 'dump {}' 'verify {}' 'image {}' 'stat {}' 'history {} orders' 'diff {} LOG' 'report {}' \
-			'sql {} select*from(records)' 'browse --print {}' 'snapshot --out=new.checkpoint {}' 'salvage --out=new {}' \
+			'sql {} select*from(records)' 'browse --print {}' 'recover --out=new.checkpoint {}' 'salvage --out=new {}' \
 			'redact --out=new.log {}'; do
 			ends 2 "$what" "$line" "$file"
 			[[ $output$stderr != *damage* && $output$stderr != *corrupt* ]]
@@ -311,7 +311,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		report|LOG|LOG --topic=nonesuch
 		sql|LOG .tables|LOG select*from(topics)where(0)
 		browse|--print LOG|
-		snapshot|-n --out=new.checkpoint LOG@300|-n --exact --out=new LOG@300
+		recover|-n --out=new.checkpoint LOG@300|-n --exact --out=new LOG@300
 		salvage|-n --out=new LOG|-n --out=new BAD
 		redact|-n LOG/__cluster_metadata-0/00000000000000000000.log|-n BAD
 	END
@@ -338,7 +338,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 	cp -r node "$wild"
 	for line in 'dump --batch {}' 'dump {}' 'verify {}' 'info {}' 'info {} LOG' 'image {}' 'image --problems {}' 'image {} *' \
 		'image -o hash {}' 'stat {}' 'history {} configs' 'diff {} LOG' 'diff --log {} LOG' 'report {}' 'report -o markdown {}' \
-		'report -o html {}' 'sql {} select*from(records)' 'snapshot -n --force --out={}o {}' 'salvage -n --out={}o {}' \
+		'report -o html {}' 'sql {} select*from(records)' 'recover -n --force --out={}o {}' 'salvage -n --out={}o {}' \
 		'redact -n --out={}o {}' 'browse --print {}' 'dump {}.missing' 'dump --{}' '{}x'; do
 		for name in node "$wild"; do
 			ask "$line" "$name"

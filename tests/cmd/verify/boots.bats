@@ -48,9 +48,9 @@ starting() {
 	python3 -c 'from kit.replays import *; write("node", [OLD, ORDERS, BEGIN, END])'
 	local log=node/__cluster_metadata-0 all
 	all=$(starting node broker)
-	"$KMETA_BIN/kmeta-snapshot" node@1 --out=$log/00000000000000000001-0000000001.checkpoint
+	"$KMETA_BIN/kmeta-recover" node@1 --out=$log/00000000000000000001-0000000001.checkpoint
 	[ "$(starting node controller)" = "$all" ]
-	"$KMETA_BIN/kmeta-snapshot" node@2 --out=$log/00000000000000000002-0000000001.checkpoint
+	"$KMETA_BIN/kmeta-recover" node@2 --out=$log/00000000000000000002-0000000001.checkpoint
 	[ "$(starting node controller)" = none ]
 	[ "$(starting node broker)" = "$all" ]
 	run -1 "$KMETA_BIN/kmeta-verify" -o json --role=controller node

@@ -360,7 +360,7 @@ of_topic() {
 	[ "$status" -eq 0 ]
 	has "path          orders-0: a topic partition's log"
 	first "run kmeta on the log directory that contains __cluster_metadata-0"
-	for command in dump image stat report "snapshot --out=new" "salvage --out=new"; do
+	for command in dump image stat report "recover --out=new" "salvage --out=new"; do
 		# shellcheck disable=SC2086 # a command with its option
 		run --separate-stderr "$KMETA_BIN"/kmeta-$command orders-0
 		[ "$status" -eq 2 ]

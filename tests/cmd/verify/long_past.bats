@@ -18,7 +18,7 @@ make_quiet() {
 		with open('$quiet/' + '0' * 20 + '.log', 'wb') as file:
 		    file.write(batch([OLD]) + b''.join(at.to_bytes(8, 'big') + no_ops for at in range(1, 3200000, 1000)))
 	END
-	kmeta snapshot -q --exact --node-id=1 --cluster-id=test --out=made "$quiet@3199001"
+	kmeta recover -q --exact --node-id=1 --cluster-id=test --out=made "$quiet@3199001"
 	mv made/*/*.checkpoint "$quiet"
 }
 
@@ -33,7 +33,7 @@ setup_file() {
 	mkdir -p "$long"
 	"$KMETA_BIN/tests/churn" 42 "$long"
 	for end in $(offsets --type=NO_OP --reverse -n 200 "$long" | sed -n '100p; 200p'); do
-		kmeta snapshot -q --exact --node-id=1 --cluster-id=test --out="at-$end" "$long@$end"
+		kmeta recover -q --exact --node-id=1 --cluster-id=test --out="at-$end" "$long@$end"
 	done
 	mv at-*/*/*.checkpoint "$long"
 	make_quiet

@@ -158,7 +158,7 @@ codes() {
 @test "so do the steps of a recovery" {
 	configure server.properties process.roles=controller node.id=1 metadata.log.dir=/meta log.dirs=/data
 	tar cf disk.tar -C "$quorum/node-1" .
-	run kmeta snapshot -n --voters=1 --out=new --config=server.properties disk.tar
+	run kmeta recover -n --voters=1 --out=new --config=server.properties disk.tar
 	[[ $output == *$'on node 1, install the new log:\n    DIR=/meta\n'* ]]
 }
 

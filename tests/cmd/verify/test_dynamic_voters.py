@@ -51,7 +51,7 @@ def test_restored_internal_topics_have_a_replication_factor():
     unpack('clusters/combined-3.9.2.tar.gz')
     shell(f'rm -r crash/*/{METADATA}')
     shell('for folder in crash/*/orders-?; do mv $folder ${folder%/*}/__share_group_state-${folder##*-}; done')
-    said = kmeta('snapshot', '-n', '--voters=1,2,3', 'crash', statuses=(0, 1)).stdout
+    said = kmeta('recover', '-n', '--voters=1,2,3', 'crash', statuses=(0, 1)).stdout
     assert '__share_group_state. Their replication factor is now ' in said
 
 

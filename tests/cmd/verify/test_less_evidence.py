@@ -44,7 +44,7 @@ def answers(own, others, env, has_parent=True):
     Path('own.tar').unlink(missing_ok=True)
     if command('collect --out=own.tar', own, env).returncode < 2:
         forms['archive'] = ['own.tar', *others]
-    asked = [(words, form) for form in forms for words in ('info', 'verify', 'snapshot -n')]
+    asked = [(words, form) for form in forms for words in ('info', 'verify', 'recover -n')]
     asked += [('salvage -n', 'disks'), ('info', 'node'), ('verify --before-start', 'node')]
     return {(words, form): ask(words, forms.get(form, own), env) for words, form in asked}
 

@@ -46,12 +46,12 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 	[[ $output == *confluent.metadata.version*REGISTER_CONTROLLER*'"directories"'* ]]
 }
 
-@test "kmeta-snapshot drops nothing unasked, and --keep-log keeps every byte" {
+@test "kmeta-recover drops nothing unasked, and --keep-log keeps every byte" {
 	for disk in "$level" "$records" "$newer"; do
-		run -2 kmeta snapshot --voters=1 --out=new "$disk"
+		run -2 kmeta recover --voters=1 --out=new "$disk"
 		[[ $output == *--keep-log* && ! -e new ]]
-		run -1 kmeta snapshot --voters=1 --force --out=forced "$disk"
-		kmeta snapshot --voters=1 --keep-log --out=new "$disk"
+		run -1 kmeta recover --voters=1 --force --out=forced "$disk"
+		kmeta recover --voters=1 --keep-log --out=new "$disk"
 		cmp -n "$(stat -c %s "$disk"/*/*.log)" "$disk"/*/*.log new/*/*.log
 		kmeta verify --accept-unknown new
 		rm -r new forced
@@ -59,14 +59,14 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 }
 
 @test "--keep-log keeps the history, and changes only voters and epoch" {
-	kmeta snapshot --keep-log --voters=3 --out=new "$log/.."
+	kmeta recover --keep-log --voters=3 --out=new "$log/.."
 	kmeta verify new
 	diff <(kmeta history "$log" topics) <(kmeta history new topics)
 	kmeta info -o json new | jq -es 'first | .lastEpoch == 103 and (.voters | map(.id)) == [3]'
 	for wrong in --voters=static --only=topic --metadata-version=3.9; do
-		run -2 kmeta snapshot --keep-log "$wrong" --out=other "$log/.."
+		run -2 kmeta recover --keep-log "$wrong" --out=other "$log/.."
 	done
-	run -2 kmeta snapshot --keep-log --out=other "$log/..@900"
+	run -2 kmeta recover --keep-log --out=other "$log/..@900"
 }
 
 # batch_of EXPRESSION: prints a batch with this list of values, which may use kit.batches
@@ -106,7 +106,7 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 	[[ $output == *"NEXT_ID_RECORD was decoded with a user-supplied definition (9 records)"* ]]
 	run -0 kmeta stat "$records"
 	[[ $output == *NEXT_ID* ]]
-	run -2 kmeta snapshot --voters=1 --out=new "$records"
+	run -2 kmeta recover --voters=1 --out=new "$records"
 	is_built sql && is_built browse || skip "built without kmeta-sql or kmeta-browse"
 	kmeta sql -o json "$records" "SELECT count(data ->> 'nextId') AS n FROM records WHERE type = 'NEXT_ID_RECORD'" | jq -e '.n == 9'
 	[ "$(kmeta browse --print --command='&type=NEXT_ID<Enter>' "$records" | grep -c nextId=)" = 9 ]

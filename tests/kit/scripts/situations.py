@@ -123,7 +123,7 @@ def take_checkpoint(lot, disk):
     data, found = path.read_bytes(), [*batches(path)]
     cut, new = (lot.choice(found[1:]) for _ in range(2))
     name = f'{cut.offset:020}-{found[found.index(cut) - 1].epoch:010}.checkpoint'
-    kmeta('snapshot', '-q', '--exact', f'--out={path.with_name(name)}', f'{disk}@{cut.offset}', statuses=None)
+    kmeta('recover', '-q', '--exact', f'--out={path.with_name(name)}', f'{disk}@{cut.offset}', statuses=None)
     new = lot.choice((cut, cut, new))
     path.write_bytes(data[:new.position])
     path.with_name(f'{new.offset:020}.log').write_bytes(data[new.position:])
@@ -152,7 +152,7 @@ def take_other_log(lot, disk):
 def recover_alone(lot, disk):
     """Makes the node the only voter, and lets it win an election or not."""
     new, node = disk.with_name('new'), int(disk.name.removeprefix('node-'))
-    kmeta('snapshot', f'--voters={node}', f'--out={new}', disk, statuses=None)
+    kmeta('recover', f'--voters={node}', f'--out={new}', disk, statuses=None)
     end, epoch = map(int, some(lot, new, FILES['checkpoint']).stem.split('-'))
     if lot.random() < 0.7:
         made.write_metadata(new, f'{end:020}.log', made.control_batch([made.leader_change(node, [node])], end, epoch + 1))

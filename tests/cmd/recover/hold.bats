@@ -1,11 +1,11 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# snapshot_hold.bats: the settings that kmeta-snapshot gives to topics, and what a rebuilt cluster gets.
+# hold.bats: the settings that kmeta-recover gives to topics, and what a rebuilt cluster gets.
 # tests/servers holds the same against real servers.
 
 # shellcheck disable=SC2154,SC2016 # variables of support.bash and bats; steps have variables too
 load ../support
-load ../snapshot
+load ../recover
 
 HELD=9223372036854775806
 
@@ -96,7 +96,7 @@ settings() {
 	says "copy: 'backup' has the same directory ID as another input for node 1"
 	has audit retention.ms $HELD
 	rm -r node-?/audit-0
-	run kmeta-snapshot --out=copies --voters=1,2,3 node-?
+	run kmeta-recover --out=copies --voters=1,2,3 node-?
 	[ -e copies/release.sh ]
 }
 
@@ -111,7 +111,7 @@ settings() {
 	has audit retention.ms 86400000
 	run kmeta-image --problems new
 	[[ $output != *topics-held* ]]
-	run -0 kmeta-snapshot --out=one.checkpoint --voters=1,2,3 backup node-?
+	run -0 kmeta-recover --out=one.checkpoint --voters=1,2,3 backup node-?
 	says 'run the recovery again with --no-hold'
 }
 

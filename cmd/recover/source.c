@@ -3,10 +3,10 @@
 
 #include "../common/merging.h"
 #include "core/base/quote.h"
-#include "snapshot.h"
+#include "recover.h"
 
 /* A point is one of the merged log, so it may be after the end of the disk that it is written at. */
-static enum kmeta_status take_disk_point(struct snapshot *s, struct input *in,
+static enum kmeta_status take_disk_point(struct recover *s, struct input *in,
                                          struct kmeta_finding *why)
 {
 	struct kmeta_point point;
@@ -31,7 +31,7 @@ static enum kmeta_status take_disk_point(struct snapshot *s, struct input *in,
 /* Reports problems while loading. The result may then be incomplete. */
 static bool report_loading(void *context, const struct kmeta_finding *finding)
 {
-	struct snapshot *s = context;
+	struct recover *s = context;
 
 	if (unknown_count(&s->common.unknown, finding, 1))
 		return true;
@@ -41,12 +41,12 @@ static bool report_loading(void *context, const struct kmeta_finding *finding)
 	return true;
 }
 
-static void announce_reading(void *snapshot, const char *sentence)
+static void announce_reading(void *recover, const char *sentence)
 {
-	common_note(&((struct snapshot *)snapshot)->common, "%s", sentence);
+	common_note(&((struct recover *)recover)->common, "%s", sentence);
 }
 
-static void watch_recovery(struct snapshot *s)
+static void watch_recovery(struct recover *s)
 {
 	s->asked.load.size = sizeof(s->asked.load);
 	s->asked.load.dialect = s->common.dialect;
@@ -91,7 +91,7 @@ static void put_other_arguments(struct kmeta_buffer *out, const struct common *c
 }
 
 /* The voters of the call may be those of another log, so each choice gets its own. */
-static enum kmeta_status open_recovery(struct snapshot *s, struct kmeta_finding *why)
+static enum kmeta_status open_recovery(struct recover *s, struct kmeta_finding *why)
 {
 	struct kmeta_buffer command = { 0 };
 	enum kmeta_status status;
@@ -110,7 +110,7 @@ static enum kmeta_status open_recovery(struct snapshot *s, struct kmeta_finding 
 	return status;
 }
 
-enum kmeta_status snapshot_open(struct snapshot *s, struct kmeta_finding *why)
+enum kmeta_status recover_open(struct recover *s, struct kmeta_finding *why)
 {
 	watch_recovery(s);
 	put_other_arguments(&s->asked.other_arguments, &s->common);

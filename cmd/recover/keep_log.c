@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* keep_log.c: recovers without understanding the records: it copies them, and appends an election. */
+#include "recover.h"
 #include "repair/store/new_log.h"
-#include "snapshot.h"
 
-static enum kmeta_status check_keeping(const struct snapshot *s, struct kmeta_finding *why)
+static enum kmeta_status check_keeping(const struct recover *s, struct kmeta_finding *why)
 {
 	if (s->asked.point.kind != KMETA_POINT_END)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
@@ -16,7 +16,7 @@ static enum kmeta_status check_keeping(const struct snapshot *s, struct kmeta_fi
 	return KMETA_OK;
 }
 
-enum kmeta_status snapshot_check_understood(struct snapshot *s, struct kmeta_finding *why)
+enum kmeta_status recover_check_understood(struct recover *s, struct kmeta_finding *why)
 {
 	const bool has_records = s->common.unknown.kinds.count;
 
@@ -38,7 +38,7 @@ enum kmeta_status snapshot_check_understood(struct snapshot *s, struct kmeta_fin
 
 /* ---- the copy ---- */
 
-static enum kmeta_status copy_kept_batches(struct snapshot *s, struct new_log *log, int64_t first,
+static enum kmeta_status copy_kept_batches(struct recover *s, struct new_log *log, int64_t first,
                                            struct kmeta_finding *why)
 {
 	struct kmeta_merge_step step;
@@ -57,7 +57,7 @@ static enum kmeta_status copy_kept_batches(struct snapshot *s, struct new_log *l
 	return status == KMETA_END ? KMETA_OK : status;
 }
 
-static enum kmeta_status add_kept_election(const struct snapshot *s, struct new_log *log,
+static enum kmeta_status add_kept_election(const struct recover *s, struct new_log *log,
                                            struct kmeta_finding *why)
 {
 	const struct kmeta_voter own = { .id = s->r.result.node.id };
@@ -81,8 +81,8 @@ static enum kmeta_status add_kept_election(const struct snapshot *s, struct new_
 	return status;
 }
 
-enum kmeta_status snapshot_copy_log(struct snapshot *s, struct place *place,
-                                    struct kmeta_finding *why)
+enum kmeta_status recover_copy_log(struct recover *s, struct place *place,
+                                   struct kmeta_finding *why)
 {
 	const struct kmeta_merged *m = kmeta_merge_outcome(s->r.merge);
 	const int64_t first = m->usable.first;

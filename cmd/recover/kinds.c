@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "core/record/decode.h"
-#include "snapshot.h"
+#include "recover.h"
 
 static unsigned kind_bit(enum kmeta_entity_kind kind)
 {
@@ -27,9 +27,9 @@ static size_t size_of_item(const char *item)
 	return size;
 }
 
-void snapshot_take_ignored(struct common *c, const struct command_option *option, const char *value)
+void recover_take_ignored(struct common *c, const struct command_option *option, const char *value)
 {
-	struct snapshot *s = (struct snapshot *)c;
+	struct recover *s = (struct recover *)c;
 	struct kmeta_buffer kinds = { 0 };
 	const size_t paths_before = s->asked.left_out_paths.size;
 
@@ -53,7 +53,7 @@ void snapshot_take_ignored(struct common *c, const struct command_option *option
 }
 
 /* Without topics, partitions are left out too. */
-void snapshot_take_kinds(struct snapshot *s)
+void recover_take_kinds(struct recover *s)
 {
 	const unsigned out = s->only ? ~s->only : s->ignored;
 
@@ -85,7 +85,7 @@ static bool is_chosen(const struct kmeta_entity *entity, unsigned out)
 	return !(out & kind_bit(entity->kind));
 }
 
-static void count_references(struct snapshot *s, const struct kmeta_entity *entity, unsigned out)
+static void count_references(struct recover *s, const struct kmeta_entity *entity, unsigned out)
 {
 	if (entity->kind == KMETA_TOPIC && out & kind_bit(KMETA_PARTITION))
 		s->topics_without_partitions++;
@@ -97,9 +97,9 @@ static void count_references(struct snapshot *s, const struct kmeta_entity *enti
 	                              fields_bytes(entity->fields, "resourceName").size;
 }
 
-bool snapshot_wants(void *context, const struct kmeta_entity *entity)
+bool recover_wants(void *context, const struct kmeta_entity *entity)
 {
-	struct snapshot *s = context;
+	struct recover *s = context;
 	const unsigned out = s->r.result.omitted_kinds;
 	bool wanted;
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* snapshot.c: kmeta-snapshot writes a state as a checkpoint with which Kafka starts. */
-#include "snapshot/snapshot.h"
+/* recover.c: kmeta-recover writes a state with which Kafka starts, and prints how to install it. */
+#include "recover/recover.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -9,17 +9,17 @@
 
 /* ---- options ---- */
 
-static const struct option_word snapshot_formats[] =
+static const struct option_word recover_formats[] =
 	PLAN_FORMATS("the report and steps as one object");
 
-static const struct command_option snapshot_options[] = {
+static const struct command_option recover_options[] = {
 	{ .name = "out",
 	  .argument = "PATH",
 	  .help = "the new directory, or FILE.checkpoint, or - for standard output",
 	  .manual = "Where to write: a new directory, a new file if the name ends in "
 	            "`.checkpoint`, or `-` for standard output. The path must not already exist. "
 	            "Required, except with `--dry-run`, which assumes a directory by default.",
-	  TO_TEXT(struct snapshot, asked.out),
+	  TO_TEXT(struct recover, asked.out),
 	  .value = "new directory or file" },
 	{ .name = "voters",
 	  .argument = "VOTER,...",
@@ -27,41 +27,41 @@ static const struct command_option snapshot_options[] = {
 	  .manual = "The new voter set. `keep` (the default) keeps the current voters. `static` "
 	            "writes no voters, so `controller.quorum.voters` applies. Otherwise, list the "
 	            "voters by node ID or as *ID*@*DIRECTORYID*@*HOST*:*PORT*. See [VOTERS].",
-	  TO_TEXT(struct snapshot, voters_text),
+	  TO_TEXT(struct recover, voters_text),
 	  .value = "keep, static, or voters" },
 	{ .name = "epoch",
 	  .argument = "N",
 	  .help = "the epoch to write (default: last epoch, plus 100 for a recovery)",
 	  .manual = "The epoch to write. It must not be lower than the last batch's epoch. The "
 	            "next leader will use a higher epoch. See [EPOCHS] for the default.",
-	  TO_NUMBER(struct snapshot, asked.epoch, 0, INT32_MAX - 1),
+	  TO_NUMBER(struct recover, asked.epoch, 0, INT32_MAX - 1),
 	  .value = "epoch" },
 	{ .name = "node-id",
 	  .argument = "N",
 	  .help = "the node.id to write (default: same as the input)",
 	  .manual = "The `node.id` for the new `meta.properties`. Defaults to the input's value.",
-	  TO_NUMBER(struct snapshot, asked.node_id, 0, INT32_MAX),
+	  TO_NUMBER(struct recover, asked.node_id, 0, INT32_MAX),
 	  .value = "node ID" },
 	{ .name = "cluster-id",
 	  .argument = "ID",
 	  .help = "the cluster.id to write (default: same as the input)",
 	  .manual =
 	          "The `cluster.id` for the new `meta.properties`. Defaults to the input's value.",
-	  TO_TEXT(struct snapshot, asked.cluster_id),
+	  TO_TEXT(struct recover, asked.cluster_id),
 	  .value = "cluster ID" },
 	{ .name = "directory-id",
 	  .argument = "ID",
 	  .help = "the directory.id to write (default: same as the input)",
 	  .manual = "The 22-character `directory.id` for the new `meta.properties`. Defaults to "
 	            "the input's value or, if that is missing, the ID in the node's voter entry.",
-	  TO_TEXT(struct snapshot, asked.directory_id),
+	  TO_TEXT(struct recover, asked.directory_id),
 	  .value = "log directory ID" },
 	{ .name = "only",
 	  .argument = "KIND,...",
 	  .help = "write only these kinds of entities",
 	  .manual = "Write only these entity kinds: {words}. Plurals and record names are also "
 	            "accepted. See `kmeta help recovery`.",
-	  TO_SET(struct snapshot, only),
+	  TO_SET(struct recover, only),
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
 	  .value = "entity kind",
@@ -71,7 +71,7 @@ static const struct command_option snapshot_options[] = {
 	  .help = "omit entity kinds or single entities (e.g. controllers/8)",
 	  .manual = "Omit these entity kinds, or individual entities by path. "
 	            "See `kmeta help recovery`.",
-	  TO_FUNCTION(snapshot_take_ignored),
+	  TO_FUNCTION(recover_take_ignored),
 	  .is_list = true,
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
@@ -81,20 +81,20 @@ static const struct command_option snapshot_options[] = {
 	  .help = "rewrite the state for an older release, such as 3.9",
 	  .manual = "Rewrite the state for an older release, such as `3.9`, or for a "
 	            "metadata.version level, such as `3.9-IV0` or `21`. See `kmeta help recovery`.",
-	  TO_TEXT(struct snapshot, level_text),
+	  TO_TEXT(struct recover, level_text),
 	  .value = "release or level" },
 	{ .name = "keep-brokers",
 	  .argument = "ID,...",
 	  .help = "keep only these brokers in the replica assignments",
 	  .manual = "Keep only these brokers. See `kmeta help recovery`.",
-	  TO_TEXT(struct snapshot, kept_text),
+	  TO_TEXT(struct recover, kept_text),
 	  .value = "broker IDs" },
 	{ .name = "bootstrap",
 	  .argument = "DIR",
 	  .help = "write a bootstrap.checkpoint with the existing users, ACLs and quotas",
 	  .manual = "Write the `bootstrap.checkpoint` for this newly formatted controller, with "
 	            "the users, ACLs and quotas from the input. See `kmeta help recovery`.",
-	  TO_TEXT(struct snapshot, asked.bootstrap),
+	  TO_TEXT(struct recover, asked.bootstrap),
 	  .value = "formatted directory" },
 	{ .name = "keep-log",
 	  .help = "copy the log as is and append the new voters",
@@ -103,7 +103,7 @@ static const struct command_option snapshot_options[] = {
 	            "written by a newer release or another distribution. Without this option, a "
 	            "log that contains such data requires --force, and the unrecognized data is "
 	            "lost.",
-	  TO_FLAG(struct snapshot, asked.keep_log) },
+	  TO_FLAG(struct recover, asked.keep_log) },
 	{ .name = "topics",
 	  .argument = "TOPIC,...",
 	  .help = "restore these topics from their partition directories (NAME:N also sets the "
@@ -113,32 +113,32 @@ static const struct command_option snapshot_options[] = {
 	            "specify the topic ID. Append the partition count, as in `orders:12`, if the "
 	            "highest-numbered partitions may be missing on disk. See [FOLLOWING THE "
 	            "DISKS].",
-	  TO_TEXT(struct snapshot, asked.topics),
+	  TO_TEXT(struct recover, asked.topics),
 	  .value = "topic names" },
 	{ .name = "exact",
 	  .help = "write the state unchanged, even if the partition data is newer",
 	  .manual = "Write the state unchanged, and report the risks. By default, a recovery "
 	            "updates leaders, epochs and topics to match the partitions on disk. See "
 	            "[FOLLOWING THE DISKS].",
-	  TO_FLAG(struct snapshot, asked.exact),
+	  TO_FLAG(struct recover, asked.exact),
 	  .excludes = "topics" },
 	{ .name = "no-hold",
 	  .help = "do not suspend retention and compaction for topics whose configs may be outdated",
 	  .manual = "Write topic configs unchanged. Outdated or guessed configs may cause Kafka "
 	            "to delete records on first startup. See `kmeta help recovery`.",
-	  TO_FLAG(struct snapshot, asked.no_hold) },
+	  TO_FLAG(struct recover, asked.no_hold) },
 	{ .name = "tiered",
 	  .argument = "TOPIC,...",
 	  .help = "treat these topics as using tiered storage",
 	  .manual = "Write `remote.storage.enable=true` for these topics, regardless of what is on "
 	            "disk. See `kmeta help recovery`.",
-	  TO_TEXT(struct snapshot, asked.tiered),
+	  TO_TEXT(struct recover, asked.tiered),
 	  .value = "topic names" },
 	{ .name = "not-tiered",
 	  .argument = "TOPIC,...",
 	  .help = "treat these topics as not using tiered storage",
 	  .manual = "Do not treat these topics as tiered, even if their old segments are missing.",
-	  TO_TEXT(struct snapshot, asked.not_tiered),
+	  TO_TEXT(struct recover, asked.not_tiered),
 	  .value = "topic names" },
 	{ .name = "users-of",
 	  .argument = "DIR",
@@ -146,7 +146,7 @@ static const struct command_option snapshot_options[] = {
 	  .manual = "Add the SCRAM users that `kafka-storage.sh format --add-scram` wrote to "
 	            "this scratch directory or `bootstrap.checkpoint` file. Brokers that "
 	            "authenticate with SCRAM need their credentials to exist on first startup.",
-	  TO_TEXT(struct snapshot, asked.users_of),
+	  TO_TEXT(struct recover, asked.users_of),
 	  .value = "formatted directory" },
 	{ .name = "force",
 	  .help = "write even if no leader could be elected or records would be lost",
@@ -155,20 +155,20 @@ static const struct command_option snapshot_options[] = {
 	            "every epoch found on disk; acknowledged records could be lost on startup; a "
 	            "topic name is ambiguous; unrecognized records would be lost; or an older "
 	            "release would ignore a DENY ACL.",
-	  TO_FLAG(struct snapshot, asked.force) },
+	  TO_FLAG(struct recover, asked.force) },
 	CONFIG_OPTION,
 	{ .name = "from-log",
 	  .group = GROUP_READING,
 	  .help = "ignore snapshots, and replay the log segments",
 	  .manual = "Replay only the log segments; ignore snapshots.",
-	  TO_FLAG(struct snapshot, asked.load.from_log) },
+	  TO_FLAG(struct recover, asked.load.from_log) },
 	{ .name = "log-of",
 	  .argument = "INPUT",
 	  .group = GROUP_READING,
 	  .help = "use this input's log if the logs have diverged",
 	  .manual = "Use this input's metadata log if the logs have diverged or share no "
 	            "history. The other inputs' partitions are still used.",
-	  TO_TEXT(struct snapshot, asked.log_of),
+	  TO_TEXT(struct recover, asked.log_of),
 	  .value = "directory" },
 	{ .name = "past-holes",
 	  .group = GROUP_READING,
@@ -176,7 +176,7 @@ static const struct command_option snapshot_options[] = {
 	  .manual = "If there is a gap that no input can fill, replay all valid records before "
 	            "and after it, and reconstruct the rest from the partition directories. See "
 	            "[FOLLOWING THE DISKS].",
-	  TO_FLAG(struct snapshot, asked.past_holes),
+	  TO_FLAG(struct recover, asked.past_holes),
 	  .excludes = "keep-log" },
 	{ .name = "skip-checksums",
 	  .group = GROUP_READING,
@@ -184,18 +184,18 @@ static const struct command_option snapshot_options[] = {
 	  .manual = "Do not verify each partition's last segment, or the other segments that a "
 	            "broker checks after a crash. The partitions are reported as not checked, "
 	            "and a corrupt replica may be elected. See [FOLLOWING THE DISKS].",
-	  TO_FLAG(struct snapshot, asked.skips_checksums) },
-	OUTPUT_OPTION(struct snapshot, format, snapshot_formats, "STEPS"),
+	  TO_FLAG(struct recover, asked.skips_checksums) },
+	OUTPUT_OPTION(struct recover, format, recover_formats, "STEPS"),
 	{ .letter = 'v',
 	  .name = "verbose",
 	  .group = GROUP_OUTPUT,
 	  .help = "do not shorten lists of names and commands",
 	  .manual = "Print lists of names and commands in full. JSON output is never truncated.",
-	  TO_FLAG(struct snapshot, asked.verbose) },
-	WRITING_OPTIONS(struct snapshot),
+	  TO_FLAG(struct recover, asked.verbose) },
+	WRITING_OPTIONS(struct recover),
 };
 
-static const struct option_text snapshot_texts[] = {
+static const struct option_text recover_texts[] = {
 	{ "show-secrets", "accepted and ignored",
 	  "Ignored: credentials are always written to the output, and never printed." },
 	{ "quiet", NULL, "Print only errors, plus the report if data may be lost." },
@@ -203,7 +203,7 @@ static const struct option_text snapshot_texts[] = {
 };
 
 /* If --out has the name of a checkpoint, the output is this file and not a directory. */
-static enum out_kind out_kind_of(struct snapshot *s)
+static enum out_kind out_kind_of(struct recover *s)
 {
 	int64_t end_offset;
 
@@ -219,7 +219,7 @@ static enum out_kind out_kind_of(struct snapshot *s)
 	return OUT_FILE;
 }
 
-static void snapshot_check_properties(const struct snapshot *s)
+static void recover_check_properties(const struct recover *s)
 {
 	uint8_t id[16];
 
@@ -237,7 +237,7 @@ static void snapshot_check_properties(const struct snapshot *s)
 		             s->asked.cluster_id);
 }
 
-static void snapshot_check_rewrites(struct snapshot *s)
+static void recover_check_rewrites(struct recover *s)
 {
 	s->asked.level = s->level_text ? kmeta_metadata_version_find(s->level_text) : 0;
 	if (s->level_text && !s->asked.level)
@@ -269,21 +269,15 @@ static void snapshot_check_rewrites(struct snapshot *s)
 		             "--bootstrap writes one file: use --out=bootstrap.checkpoint");
 }
 
-static void snapshot_check(struct common *c)
+static void recover_check(struct common *c)
 {
-	struct snapshot *s = (struct snapshot *)c;
+	struct recover *s = (struct recover *)c;
 	struct kmeta_finding why;
 
 	c->no_pager = true;
 	s->asked.verbose |= s->format == PLAN_AS_JSON;
 	c->address = c->inputs_count == 1 ? c->inputs->address : NULL;
-	if (!s->asked.out && !s->dry_run)
-		common_usage(c,
-		             "--out is required: specify a new directory, a .checkpoint file, or "
-		             "- for standard output. This command writes a snapshot. To read "
-		             "one, use kmeta image FILE or kmeta dump FILE. To list snapshots, "
-		             "use kmeta snapshots DIR");
-	if (s->asked.out && !*s->asked.out)
+	if (s->asked.out ? !*s->asked.out : !s->dry_run)
 		common_usage(c,
 		             "--out is required: specify a new directory, a .checkpoint file, or "
 		             "- for standard output");
@@ -300,9 +294,9 @@ static void snapshot_check(struct common *c)
 		common_usage(c, "-o sh requires an output directory: use --out=DIR");
 	common_require_all_directories(c);
 	s->mode = place_parse_mode(c, s->mode_text);
-	snapshot_check_properties(s);
-	snapshot_check_rewrites(s);
-	snapshot_take_kinds(s);
+	recover_check_properties(s);
+	recover_check_rewrites(s);
+	recover_take_kinds(s);
 	if (recovery_take_voters(&s->r, s->voters_text, &why) != KMETA_OK)
 		common_usage(c, "%s", why.message);
 }
@@ -310,14 +304,14 @@ static void snapshot_check(struct common *c)
 /* ---- the command ---- */
 
 /* Finds mistakes before a replay, which may take long. */
-static enum kmeta_status check_paths(struct snapshot *s, struct kmeta_finding *why)
+static enum kmeta_status check_paths(struct recover *s, struct kmeta_finding *why)
 {
 	struct place place = { .path = s->asked.out };
 	enum kmeta_status status =
 		s->asked.out_kind == OUT_STREAM ? KMETA_OK : place_check(&place, why);
 
 	if (status == KMETA_OK)
-		status = snapshot_open(s, why);
+		status = recover_open(s, why);
 	for (size_t i = 0;
 	     i < s->r.disks.count && status == KMETA_OK && s->asked.out_kind == OUT_DIRECTORY; i++)
 		status = place_check_outside(&place, s->common.paths[i], why);
@@ -329,7 +323,7 @@ static enum kmeta_status check_paths(struct snapshot *s, struct kmeta_finding *w
 }
 
 /* A directory is meant to replace the log. With a point, the user has chosen an earlier end. */
-static void say_omitted_end(struct snapshot *s)
+static void say_omitted_end(struct recover *s)
 {
 	struct kmeta_finding loss;
 
@@ -342,30 +336,29 @@ static void say_omitted_end(struct snapshot *s)
 		common_say(&s->common, &loss);
 }
 
-static enum kmeta_status snapshot_run(struct common *c, struct kmeta_finding *why)
+static enum kmeta_status recover_run(struct common *c, struct kmeta_finding *why)
 {
-	struct snapshot *s = (struct snapshot *)c;
+	struct recover *s = (struct recover *)c;
 
 	if (check_paths(s, why) != KMETA_OK || recovery_load(&s->r, why) != KMETA_OK ||
-	    snapshot_check_understood(s, why) != KMETA_OK ||
-	    recovery_decide(&s->r, why) != KMETA_OK)
+	    recover_check_understood(s, why) != KMETA_OK || recovery_decide(&s->r, why) != KMETA_OK)
 		return KMETA_FAILED;
 	say_omitted_end(s);
-	snapshot_print(s, s->r.result.hazards != 0);
+	recover_print(s, s->r.result.hazards != 0);
 	if (c->out.failed)
 		return common_fault(why, KMETA_CANNOT_WRITE, s->asked.out,
 		                    "cannot write the output; no files were created");
-	if (snapshot_write(s, why) != KMETA_OK) {
+	if (recover_write(s, why) != KMETA_OK) {
 		/* It is trouble also if the reader of the messages has gone. */
 		c->trouble |= s->asked.out_kind != OUT_STREAM;
 		return KMETA_FAILED;
 	}
-	snapshot_report(s);
+	recover_report(s);
 	return s->r.result.text.failed ? finding_memory(why) : KMETA_OK;
 }
 
-static const struct command snapshot_command = {
-	.name = "kmeta-snapshot",
+static const struct command recover_command = {
+	.name = "kmeta-recover",
 	.synopsis = "[options] --out=PATH INPUT[@POINT]...",
 	.about = "Rebuilds a lost quorum, or restores a backup or an earlier state. It writes a "
 		 "new log directory and prints the installation steps; no input is changed.\n\n"
@@ -382,25 +375,25 @@ static const struct command snapshot_command = {
 	.notes =
 		"The exit status is 0 on success, 1 if the result was written but something is lost or at risk, and 2 if nothing was written.",
 	.own_group = "What to write",
-	COMMAND_OPTIONS(snapshot_options),
-	.texts = snapshot_texts,
+	COMMAND_OPTIONS(recover_options),
+	.texts = recover_texts,
 	.operands = common_operands,
 	.takes = TAKES_DISKS,
 	.writes_records = true,
 	.least = 1,
 	.missing = "specify one or more directories, snapshots or segments",
-	.check = snapshot_check,
+	.check = recover_check,
 	.joins = FILES_WHOLE | FILES_ONLY_SEGMENT,
 	.shows_state = true,
-	.run = snapshot_run,
+	.run = recover_run,
 };
 
 int main(int argc, char **argv)
 {
-	struct snapshot s = { .common.command = &snapshot_command,
-		              .asked = { .epoch = -1, .node_id = -1 },
-		              .r = { .asked = &s.asked,
-		                     .result.node = { .id = -1, .leader_epoch = -1 } } };
+	struct recover s = { .common.command = &recover_command,
+		             .asked = { .epoch = -1, .node_id = -1 },
+		             .r = { .asked = &s.asked,
+		                    .result.node = { .id = -1, .leader_epoch = -1 } } };
 	const int status = common_main(&s.common, argc, argv);
 
 	recovery_release(&s.r);

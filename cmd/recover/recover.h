@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* snapshot.h: the options and the state of kmeta-snapshot. A file calls only those before it here. */
-#ifndef SNAPSHOT_SNAPSHOT_H
-#define SNAPSHOT_SNAPSHOT_H
+/* recover.h: the options and the state of kmeta-recover. A file calls only those before it here. */
+#ifndef RECOVER_RECOVER_H
+#define RECOVER_RECOVER_H
 
 #include "../common.h"
 #include "../common/open_place.h"
 #include "../common/output/plan_output.h"
 #include "repair/recovery/recovery.h"
 
-struct snapshot {
+struct recover {
 	struct common common;
 	struct recovery_question asked;
 	struct recovery r;
@@ -34,32 +34,32 @@ struct snapshot {
 /* ---- source.c ---- */
 
 /* Parses the addresses, and reads whose disks they are. */
-enum kmeta_status snapshot_open(struct snapshot *s, struct kmeta_finding *why);
+enum kmeta_status recover_open(struct recover *s, struct kmeta_finding *why);
 
 /* ---- kinds.c ---- */
 
-/* A kmeta_wanted for struct snapshot. */
-bool snapshot_wants(void *context, const struct kmeta_entity *entity);
-option_take snapshot_take_ignored;
-void snapshot_take_kinds(struct snapshot *s);
+/* A kmeta_wanted for struct recover. */
+bool recover_wants(void *context, const struct kmeta_entity *entity);
+option_take recover_take_ignored;
+void recover_take_kinds(struct recover *s);
 
 /* ---- keep_log.c ---- */
 
 /* FAILED: a checkpoint would drop what kmeta does not know, or the log cannot be kept. */
-enum kmeta_status snapshot_check_understood(struct snapshot *s, struct kmeta_finding *why);
+enum kmeta_status recover_check_understood(struct recover *s, struct kmeta_finding *why);
 
 /* Copies checkpoints and log into the metadata directory, and appends an election. */
-enum kmeta_status snapshot_copy_log(struct snapshot *s, struct place *place,
-                                    struct kmeta_finding *why);
+enum kmeta_status recover_copy_log(struct recover *s, struct place *place,
+                                   struct kmeta_finding *why);
 
 /* ---- write.c ---- */
 
-enum kmeta_status snapshot_write(struct snapshot *s, struct kmeta_finding *why);
+enum kmeta_status recover_write(struct recover *s, struct kmeta_finding *why);
 
 /* ---- report.c ---- */
 
 /* Prints the lines that there are so far, if the format is text. */
-void snapshot_print(struct snapshot *s, bool is_about_loss);
-void snapshot_report(struct snapshot *s);
+void recover_print(struct recover *s, bool is_about_loss);
+void recover_report(struct recover *s);
 
 #endif

@@ -5,9 +5,9 @@
 
 #include "../common/reread.h"
 #include "cluster/state/settings.h"
+#include "recover.h"
 #include "repair/store/compare.h"
 #include "repair/store/new_log.h"
-#include "snapshot.h"
 
 static const char directory_name[] = METADATA_DIRECTORY;
 
@@ -15,7 +15,7 @@ static const char directory_name[] = METADATA_DIRECTORY;
 
 static bool drain_checkpoint(void *context, struct kmeta_buffer *out)
 {
-	struct snapshot *s = context;
+	struct recover *s = context;
 
 	s->bytes_written += (int64_t)out->size;
 	common_progress(&s->common, s->bytes_written, 0);
@@ -29,7 +29,7 @@ static bool drain_checkpoint(void *context, struct kmeta_buffer *out)
 	return true;
 }
 
-static enum kmeta_status write_records(struct snapshot *s, struct place_file *file,
+static enum kmeta_status write_records(struct recover *s, struct place_file *file,
                                        struct kmeta_finding *why)
 {
 	const bool is_given = s->r.result.is_dynamic && s->r.voters_choice != VOTERS_KEEP;
@@ -39,7 +39,7 @@ static enum kmeta_status write_records(struct snapshot *s, struct place_file *fi
 		.voters = is_given ? s->r.result.endpoints.at : NULL,
 		.voters_count = is_given ? s->r.result.endpoints.count : 0,
 		.static_voters = !s->r.result.is_dynamic && !s->asked.bootstrap,
-		.wanted = snapshot_wants,
+		.wanted = recover_wants,
 		.context = s,
 	};
 	struct kmeta_buffer own = { 0 };
@@ -56,7 +56,7 @@ static enum kmeta_status write_records(struct snapshot *s, struct place_file *fi
 	return status;
 }
 
-static enum kmeta_status write_checkpoint_file(struct snapshot *s, struct place *place,
+static enum kmeta_status write_checkpoint_file(struct recover *s, struct place *place,
                                                const char *name, struct kmeta_finding *why)
 {
 	struct place_file file;
@@ -73,12 +73,12 @@ static enum kmeta_status write_checkpoint_file(struct snapshot *s, struct place 
  * Verifies the result. "inside" is the path of the checkpoint in the place. Compares all records
  * with the state, so that decoding and replaying them is not needed.
  */
-static enum kmeta_status read_back(struct snapshot *s, const struct place *place,
-                                   const char *inside, struct kmeta_finding *why)
+static enum kmeta_status read_back(struct recover *s, const struct place *place, const char *inside,
+                                   struct kmeta_finding *why)
 {
 	enum { FRAME = KMETA_CHECK_BYTES | KMETA_CHECK_ORDER | KMETA_CHECK_DIRECTORY };
 	const struct kmeta_checkpoint_options options = { .epoch = s->r.result.epoch_written,
-		                                          .wanted = snapshot_wants,
+		                                          .wanted = recover_wants,
 		                                          .context = s };
 	char *file = place_inside(place, inside);
 	const bool is_directory = s->asked.out_kind == OUT_DIRECTORY;
@@ -97,7 +97,7 @@ static enum kmeta_status read_back(struct snapshot *s, const struct place *place
 
 /* ---- the result ---- */
 
-static enum kmeta_status write_check(const struct snapshot *s, struct place *place,
+static enum kmeta_status write_check(const struct recover *s, struct place *place,
                                      struct kmeta_finding *why)
 {
 	struct kmeta_buffer text = { 0 };
@@ -110,7 +110,7 @@ static enum kmeta_status write_check(const struct snapshot *s, struct place *pla
 	return status;
 }
 
-static enum kmeta_status fill_place(struct snapshot *s, struct place *place,
+static enum kmeta_status fill_place(struct recover *s, struct place *place,
                                     struct kmeta_finding *why)
 {
 	char inside[sizeof(directory_name) + sizeof(s->r.result.name)];
@@ -122,7 +122,7 @@ static enum kmeta_status fill_place(struct snapshot *s, struct place *place,
 	if (is_directory)
 		status = place_make_directory(place, directory_name, why);
 	if (status == KMETA_OK)
-		status = s->asked.keep_log ? snapshot_copy_log(s, place, why)
+		status = s->asked.keep_log ? recover_copy_log(s, place, why)
 		                           : write_checkpoint_file(s, place, inside, why);
 	if (status == KMETA_OK && is_directory)
 		status = properties_write(place, &s->r.result.node, why);
@@ -138,7 +138,7 @@ static enum kmeta_status fill_place(struct snapshot *s, struct place *place,
 	return status;
 }
 
-enum kmeta_status snapshot_write(struct snapshot *s, struct kmeta_finding *why)
+enum kmeta_status recover_write(struct recover *s, struct kmeta_finding *why)
 {
 	struct place place = { .path = s->asked.out, .mode = s->mode };
 	enum kmeta_status status;

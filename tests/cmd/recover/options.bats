@@ -1,11 +1,11 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# snapshot_recovery.bats: kmeta-snapshot with several disks, and the states that it rewrites.
+# options.bats: kmeta-recover with several disks, and the states that it rewrites.
 # tests/servers holds the same against real servers.
 
 # shellcheck disable=SC2154,SC2034,SC2016 # variables of support.bash and bats; steps have variables too
 load ../support
-load ../snapshot
+load ../recover
 
 setup() {
 	PATH=$KMETA_BIN:$PATH
@@ -129,7 +129,7 @@ step() {
 	writes 0 --voters=2,1 controller-1 broker-11
 	[ "$(fields KRAFT_VOTERS '.voters[].voterDirectoryId[:3]')" = '"Zz9" "Bb2"' ]
 	refused "the log has no address for controller 11" --voters=11 broker-11
-	kmeta-snapshot -q --voters=static --out=static broker-11
+	kmeta-recover -q --voters=static --out=static broker-11
 	writes 0 --voters=3 static
 	says "controller.quorum.voters=3@localhost:20307"
 	[ -z "$(fields KRAFT_VOTERS .)" ]
@@ -146,7 +146,7 @@ step() {
 	writes 0 -n --voters=1 controller-1@50 broker-11 second
 	says "kept at their latest values"
 	[[ $output != *strays:* ]]
-	run kmeta-snapshot -n --exact --voters=1 controller-1@50 broker-11 second
+	run kmeta-recover -n --exact --voters=1 controller-1@50 broker-11 second
 	says "undone: rolling back from @92 to @50 discards topic late"
 	says $'strays: broker-11 has partitions that are not assigned to it in the new metadata: late-0\n'
 	says $'strays: \'second\' has partitions that are not assigned to it in the new metadata: late-1\n'
@@ -249,7 +249,7 @@ step() {
 	for history in "$TESTDATA"/generated/{history-4.3.1-12,history-4.4.0-13e,image-4.3.1}; do
 		kept=$(kmeta-image -o records "$history" brokers | jq .data.brokerId | sed -n 'p;n' | paste -sd,)
 		rm -rf new
-		kmeta-snapshot -q --node-id=1 --cluster-id=x --exact --force --metadata-version=3.7 --keep-brokers="$kept" --out=new "$history" || [ $? = 1 ]
+		kmeta-recover -q --node-id=1 --cluster-id=x --exact --force --metadata-version=3.7 --keep-brokers="$kept" --out=new "$history" || [ $? = 1 ]
 		fields PARTITION . | jq -se --argjson kept "[$kept]" --slurpfile old <(kmeta-image -o records "$history") '
 			[., [$old[] | select(.type == "PARTITION_RECORD").data]] | transpose | length > 0 and all(
 			.[1] as $was | ($was.replicas - $kept) as $gone | .[0] |
@@ -262,17 +262,17 @@ step() {
 }
 
 @test "users, ACLs and quotas for a new cluster, whose own records stay" {
-	run --separate-stderr kmeta-snapshot -n --bootstrap=controller-1 "$full/node-1"
+	run --separate-stderr kmeta-recover -n --bootstrap=controller-1 "$full/node-1"
 	said "the node already has a log"
 	rm controller-1/*/*.log
 	refused "--bootstrap writes one file" --bootstrap=controller-1 "$full/node-1"
 	refused "cannot be combined" --bootstrap=controller-1 --voters=1 "$full/node-1"
-	run -0 kmeta-snapshot --bootstrap=controller-1 --out=bootstrap.checkpoint "$full/node-1"
+	run -0 kmeta-recover --bootstrap=controller-1 --out=bootstrap.checkpoint "$full/node-1"
 	step "replace the bootstrap metadata written by"
 	diff <(kmeta-image -o records --show-secrets controller-1/bootstrap.checkpoint) \
 		<(kmeta-image -o records controller-1/__cluster_metadata-1/bootstrap.checkpoint && kmeta-image -o records --show-secrets "$full/node-1" quotas acls scram)
-	run -0 kmeta-snapshot -n --only=acl --bootstrap=controller-1 "$TESTDATA/real/kraft-3.3/node-1"
+	run -0 kmeta-recover -n --only=acl --bootstrap=controller-1 "$TESTDATA/real/kraft-3.3/node-1"
 	says "2 quotas"
-	run -0 kmeta-snapshot -n --bootstrap=controller-1 "$TESTDATA/real/kraft-4.4/node-1"
+	run -0 kmeta-recover -n --bootstrap=controller-1 "$TESTDATA/real/kraft-4.4/node-1"
 	says "because the new cluster already defines them: "
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# snapshot.bats: the checkpoint of kmeta-snapshot, its directory, and the files after a failure.
+# output.bats: the checkpoint of kmeta-recover, its directory, and the files after a failure.
 
 # shellcheck disable=SC2154,SC2034 # variables come from and go to support.bash and bats
 load ../support
@@ -13,8 +13,8 @@ setup() {
 node=$TESTDATA/real/kraft-4.3-full/node-1
 own=1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@localhost:19093
 
-snapshot() {
-	run --separate-stderr "$KMETA_BIN/kmeta-snapshot" "$@"
+recover() {
+	run --separate-stderr "$KMETA_BIN/kmeta-recover" "$@"
 }
 
 records() {
@@ -30,7 +30,7 @@ control() {
 refused() {
 	local text=$1
 	shift
-	snapshot "$@"
+	recover "$@"
 	[ "$status" -eq 2 ]
 	[ -z "$output" ]
 	said "$text"
@@ -43,7 +43,7 @@ same_state() {
 }
 
 @test "the directory has three files, is clean, and has the state" {
-	snapshot --exact --voters="$own" --out=new "$node@700"
+	recover --exact --voters="$own" --out=new "$node@700"
 	[ "$status" -eq 0 ]
 	silent
 	[ "$(find new -printf '%P %y %m\n' | sort)" = " d 700
@@ -64,7 +64,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 	local point n=0
 	for point in @1 @580 @700 @@1795529728042 @ "@end"; do
 		point=${point%@}
-		snapshot -q --out="$((++n)).checkpoint" "$log$point"
+		recover -q --out="$((++n)).checkpoint" "$log$point"
 		[ "$status" -eq 0 ]
 		case $point in
 		@1 | '' | @end) silent ;;
@@ -77,14 +77,14 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 			same_state "$log$point" "$n.checkpoint"
 		fi
 	done
-	"$KMETA_BIN/kmeta-snapshot" -q --out=other.checkpoint "$TESTDATA/real/kraft-4.3-full/node-2"
+	"$KMETA_BIN/kmeta-recover" -q --out=other.checkpoint "$TESTDATA/real/kraft-4.3-full/node-2"
 	cmp other.checkpoint 6.checkpoint
 }
 
 @test "checkpoints of Kafka are written with the same bytes" {
 	local file
 	for file in "$TESTDATA"/real/*/node-*/*/*[1-9]-*.checkpoint; do
-		snapshot -q --out="${file##*/}" "$file"
+		recover -q --out="${file##*/}" "$file"
 		[ "$status" -eq 0 ]
 		same_state "$file" "${file##*/}"
 		diff <(control "$file" | jq -c '.[0]' | sort -u) <(control "${file##*/}" | jq -c '.[0]' | sort -u)
@@ -93,12 +93,12 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 }
 
 @test "voters: those of the log, none, others" {
-	"$KMETA_BIN/kmeta-snapshot" -q --out=keep "$TESTDATA/real/kraft-4.3-full/node-2"
+	"$KMETA_BIN/kmeta-recover" -q --out=keep "$TESTDATA/real/kraft-4.3-full/node-2"
 	diff <(control keep/*/*.checkpoint | grep VOTERS | jq -c '.[2].voters') \
 		<(control "$log" | grep VOTERS | tail -n 1 | jq -c '.[2].voters')
-	"$KMETA_BIN/kmeta-snapshot" -q --voters=static --out=static "$node"
+	"$KMETA_BIN/kmeta-recover" -q --voters=static --out=static "$node"
 	[ "$(control static/*/*.checkpoint | jq -r '.[0]' | tr '\n' ' ')" = "SNAPSHOT_HEADER SNAPSHOT_FOOTER " ]
-	"$KMETA_BIN/kmeta-snapshot" -q --voters="$own,2@localhost:9:Bb2Bb2Bb2Bb2Bb2Bb2Bb2A,3@Cc3Cc3Cc3Cc3Cc3Cc3Cc3A@ODD://[::1]:10" \
+	"$KMETA_BIN/kmeta-recover" -q --voters="$own,2@localhost:9:Bb2Bb2Bb2Bb2Bb2Bb2Bb2A,3@Cc3Cc3Cc3Cc3Cc3Cc3Cc3A@ODD://[::1]:10" \
 		--out=given "$node"
 	[ "$(control given/*/*.checkpoint | grep VOTERS | jq -c '.[2].voters[] | [.voterId, .voterDirectoryId, .endpoints[0].name, .endpoints[0].host, .endpoints[0].port]')" = \
 		'[1,"Aa1Aa1Aa1Aa1Aa1Aa1Aa1A","CONTROLLER","localhost",19093]
@@ -108,7 +108,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 }
 
 @test "--epoch: in the name and in all batches, but not lower than that of the log" {
-	snapshot --epoch=50 --out=new "$TESTDATA/real/kraft-4.3-full/node-2"
+	recover --epoch=50 --out=new "$TESTDATA/real/kraft-4.3-full/node-2"
 	[ "$status" -eq 0 ]
 	[ "$("$KMETA_BIN/kmeta-dump" -o json new/*/*-0000000050.checkpoint | jq .epoch | sort -u)" = 50 ]
 	rm -r new
@@ -120,14 +120,14 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 }
 
 @test "other voters may have had another leader: a directory gets a higher epoch, and a file a hint" {
-	snapshot --exact --voters="$own" --out=new "$node"
+	recover --exact --voters="$own" --out=new "$node"
 	[[ $output == *", epoch 103, "* && $output != *"use --epoch"* ]]
-	snapshot --voters="$own" --out=new.checkpoint "$node"
+	recover --voters="$own" --out=new.checkpoint "$node"
 	[ "$status" -eq 0 ]
 	[[ $output == *"since epoch 3"*"use --epoch 103"* ]]
-	snapshot --voters="$own" --epoch=103 --out=newer.checkpoint "$node"
+	recover --voters="$own" --epoch=103 --out=newer.checkpoint "$node"
 	[[ $output != *"use --epoch"* ]]
-	snapshot --out=same "$TESTDATA/real/kraft-4.3-full/node-2"
+	recover --out=same "$TESTDATA/real/kraft-4.3-full/node-2"
 	[[ $output != *"use --epoch"* ]]
 	[[ $output == *"the voters are 2 and 3; 2 of them must be running to elect a leader"* ]]
 }
@@ -138,7 +138,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 		--voters=1@Bb1Aa1Aa1Aa1Aa1Aa1Aa1A@localhost:1 --out=new "$node"
 	refused "voter 2 has directory ID" --directory-id=Bb1Aa1Aa1Aa1Aa1Aa1Aa1A --out=new \
 		"$TESTDATA/real/kraft-4.3-full/node-2"
-	snapshot --exact --force --out=new "$node"
+	recover --exact --force --out=new "$node"
 	[ "$status" -eq 0 ]
 	[[ $output == *"no node can be elected with this snapshot: node 1 is not among the voters"* ]]
 	same_state new "$node"
@@ -146,18 +146,18 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 
 @test "meta.properties: of the source, or with other values" {
 	cp -r "$log" copy
-	snapshot --voters=static --out=new copy
+	recover --voters=static --out=new copy
 	[ "$status" -eq 2 ]
 	said "meta.properties not found: specify the node ID with --node-id and the cluster ID with --cluster-id"
 	# The message comes before the log is read, which may take long, or find damage.
-	snapshot --out=new "$faults/bitflip-payload-1/00000000000000000000.log"
+	recover --out=new "$faults/bitflip-payload-1/00000000000000000000.log"
 	said "meta.properties not found"
-	snapshot -q --exact --voters="$own" --node-id=1 --cluster-id=x:y --out=new copy
+	recover -q --exact --voters="$own" --node-id=1 --cluster-id=x:y --out=new copy
 	[ "$status" -eq 0 ]
 	[ "$(tail -n 3 new/meta.properties)" = 'node.id=1
 cluster.id=x\:y
 directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A' ]
-	"$KMETA_BIN/kmeta-snapshot" -q --exact --voters=static --node-id=9 --out=nine "$node"
+	"$KMETA_BIN/kmeta-recover" -q --exact --voters=static --node-id=9 --out=nine "$node"
 	[ "$(cat nine/meta.properties)" = "version=1
 node.id=9
 cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
@@ -168,13 +168,13 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	echo precious >there.checkpoint
 	ln -s nowhere dangling
 	for name in there there/ there.checkpoint dangling; do
-		snapshot --voters=static --out="$name" "$node"
+		recover --voters=static --out="$name" "$node"
 		[ "$status" -eq 2 ]
 		said "refusing to overwrite: File exists"
 	done
 	[ "$(cat there.checkpoint)" = precious ]
 	[ -z "$(ls -A there)" ]
-	snapshot --out=no/where "$node"
+	recover --out=no/where "$node"
 	[ "$status" -eq 2 ]
 	said "the parent directory does not exist"
 }
@@ -182,13 +182,13 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 @test "the input is read only" {
 	cp -r "$node" input
 	find input -type f -exec md5sum {} + | sort >before
-	snapshot --voters=static --out=new input
+	recover --voters=static --out=new input
 	[ "$status" -eq 0 ]
 	diff before <(find input -type f -exec md5sum {} + | sort)
 }
 
 @test "a single file: any name except that of another state" {
-	snapshot --out=any.checkpoint "$node"
+	recover --out=any.checkpoint "$node"
 	[ "$status" -eq 0 ]
 	[[ $output == *"name the file 00000000000000001174-0000000003.checkpoint"* ]]
 	[ "$(stat -c %a any.checkpoint)" = 600 ]
@@ -199,54 +199,54 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 }
 
 @test "standard output has the checkpoint, standard error the messages" {
-	"$KMETA_BIN/kmeta-snapshot" --out=- "$node" >00000000000000001174-0000000003.checkpoint 2>words
+	"$KMETA_BIN/kmeta-recover" --out=- "$node" >00000000000000001174-0000000003.checkpoint 2>words
 	"$KMETA_BIN/kmeta-verify" --fail-on=note 0*.checkpoint
 	same_state "$node" 0*.checkpoint
 	grep -q "^wrote standard output: the state @1174, epoch 3" words
-	snapshot --out=- "$node" --voters=static --dry-run
+	recover --out=- "$node" --voters=static --dry-run
 	[ -z "$output" ]
 }
 
 @test "standard input: a checkpoint there has no name, so its end offset is unknown" {
-	snapshot --out=x.checkpoint - <"$checkpoint"
+	recover --out=x.checkpoint - <"$checkpoint"
 	[ "$status" -eq 2 ]
 	said "restore the end offset in the snapshot's file name"
-	cat "$log"/*.log | "$KMETA_BIN/kmeta-snapshot" -q --out=x.checkpoint -
+	cat "$log"/*.log | "$KMETA_BIN/kmeta-recover" -q --out=x.checkpoint -
 	same_state "$log" x.checkpoint
 }
 
 @test "a dry run prints the same and writes nothing" {
-	snapshot --dry-run --voters="$own" --out=new "$node"
+	recover --dry-run --voters="$own" --out=new "$node"
 	[ "$status" -eq 0 ]
 	[ -z "$(ls -A)" ]
 	words=$output
-	snapshot --voters="$own" --out=new "$node"
+	recover --voters="$own" --out=new "$node"
 	[ "${words/would write/wrote}" = "${output/, read back and verified/}" ]
 	refused_now=$(ls -A)
-	snapshot --dry-run --out=new "$node"
+	recover --dry-run --out=new "$node"
 	[ "$status" -eq 2 ]
 	[ "$(ls -A)" = "$refused_now" ]
 	# A checkpoint on standard output needs no name.
-	snapshot --dry-run --voters="$own" "$node"
+	recover --dry-run --voters="$own" "$node"
 	[ "$status" -eq 0 ]
 	words=${words/write new with/write a directory with}
 	[ "$output" = "${words//"$PWD"\/new/\"\$NEW\"}" ]
 }
 
 @test "kinds that are left out, and others that depend on them" {
-	snapshot --exact --voters=static --ignore=brokers,controller,ACLs --out=some "$node"
+	recover --exact --voters=static --ignore=brokers,controller,ACLs --out=some "$node"
 	[ "$status" -eq 0 ]
 	diff <(records "$node" | grep -vE '"(REGISTER_[A-Z]*|ACCESS_CONTROL_ENTRY)_RECORD"') <(records some)
 	[[ $output == *"left out: 2 brokers, 3 controllers, 5 ACLs"* ]]
 	[[ $output == *"warning: 143 partitions have replicas on omitted brokers"* ]]
 	# metadata.version remains, and settings of topics are left out with the topics
-	snapshot --voters=static --ignore=topic,feature --out=none "$node"
+	recover --voters=static --ignore=topic,feature --out=none "$node"
 	[ "$status" -eq 0 ]
 	diff <(records "$node" | grep -vE '"(TOPIC|PARTITION)_RECORD"|"CONFIG_RECORD".*"resourceType":2|"FEATURE_LEVEL') \
 		<(records none | grep -v '"FEATURE_LEVEL')
 	records none | grep -q '"name":"metadata.version"'
 	"$KMETA_BIN/kmeta-verify" none
-	snapshot --voters=static --only=topic --out=topics "$node"
+	recover --voters=static --only=topic --out=topics "$node"
 	[[ $output == *"44 topics have no partitions"* ]]
 	rm -r some none topics
 	refused "use --voters" --ignore=voter --out=new "$node"
@@ -254,9 +254,9 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 }
 
 @test "a mode with more permissions" {
-	snapshot -q --voters=static --mode=640 --out=new "$node"
+	recover -q --voters=static --mode=640 --out=new "$node"
 	[ "$(find new -printf '%y%m\n' | sort -u | tr '\n' ' ')" = "d750 f640 " ]
-	snapshot -q --mode=44 --out=x.checkpoint "$node"
+	recover -q --mode=44 --out=x.checkpoint "$node"
 	[ "$(stat -c %a x.checkpoint)" = 644 ]
 	rm -r new x.checkpoint
 	refused "--mode: expected an octal mode" --mode=rw --out=new "$node"
@@ -285,7 +285,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	cp -r "$node" damaged
 	# The newest checkpoint has no footer, so an older one and the log are used.
 	truncate -s -5 damaged/__cluster_metadata-0/00000000000000000580-0000000002.checkpoint
-	snapshot --exact --voters=static --out=new damaged
+	recover --exact --voters=static --out=new damaged
 	[ "$status" -eq 1 ]
 	said "00000000000000000580-0000000002.checkpoint"
 	same_state "$node" new
@@ -294,7 +294,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 @test "an unknown state is not written" {
 	cp -r "$node" damaged
 	printf '\377' | dd of=damaged/__cluster_metadata-0/00000000000000000730.log bs=1 seek=20000 conv=notrunc status=none
-	snapshot --voters=static --out=new damaged
+	recover --voters=static --out=new damaged
 	[ "$status" -eq 2 ]
 	said "the state is known up to @"
 	[ ! -e new ]
@@ -306,7 +306,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 # its result
 interrupted() {
 	run --separate-stderr strace -f -qq -o trace -e trace="$1" -e inject="$1:$2" \
-		"$KMETA_BIN/kmeta-snapshot" --voters=static --out=new "$node"
+		"$KMETA_BIN/kmeta-recover" --voters=static --out=new "$node"
 	rm -f trace
 	[ "$status" -eq "$3" ]
 }
@@ -316,7 +316,7 @@ interrupted() {
 	for rule in write:error=ENOSPC:when=1 write:error=EIO:when=4 fsync:error=EIO:when=1 fsync:error=EIO:when=3 \
 		renameat2:error=EACCES mkdir:error=EDQUOT:when=2; do
 		interrupted "${rule%%:*}" "${rule#*:}" 2
-		said "kmeta-snapshot: new: "
+		said "kmeta-recover: new: "
 		[ -z "$(ls -A)" ]
 	done
 }
@@ -336,7 +336,7 @@ interrupted() {
 		for ((at = 1, status = 137; status == 137; at++)); do
 			status=0
 			strace -f -qq -o trace -e trace="$call" -e inject="$call:signal=KILL:when=$at" \
-				"$KMETA_BIN/kmeta-snapshot" --exact --voters=static --out=new "$node" >words 2>&1 || status=$?
+				"$KMETA_BIN/kmeta-recover" --exact --voters=static --out=new "$node" >words 2>&1 || status=$?
 			if [[ -e new || $status != 137 ]]; then
 				[ -s new/meta.properties ]
 				same_state "$node" new
@@ -358,7 +358,7 @@ interrupted() {
 	EOF
 	sh take 2>/dev/null &
 	run --separate-stderr strace -f -qq -o trace -e trace=fsync -e inject=fsync:delay_enter=400000 \
-		"$KMETA_BIN/kmeta-snapshot" --voters=static --out=new "$node"
+		"$KMETA_BIN/kmeta-recover" --voters=static --out=new "$node"
 	wait
 	[ "$status" -eq 2 ]
 	said "File exists"

@@ -3,8 +3,8 @@
 #include <sys/stat.h>
 
 #include "core/print/json_writer.h"
+#include "recover.h"
 #include "repair/plan/advice.h"
-#include "snapshot.h"
 
 /* ---- lines ---- */
 
@@ -17,7 +17,7 @@ static bool any_count(const int64_t counts[KMETA_ENTITY_KINDS])
 	return all > 0;
 }
 
-static const char *out_name(const struct snapshot *s)
+static const char *out_name(const struct recover *s)
 {
 	return s->asked.out_kind == OUT_STREAM ? "standard output"
 	       : s->asked.out                  ? s->asked.out
@@ -25,7 +25,7 @@ static const char *out_name(const struct snapshot *s)
 	                                       : "a directory";
 }
 
-static void say_kept(struct snapshot *s, struct kmeta_buffer *out)
+static void say_kept(struct recover *s, struct kmeta_buffer *out)
 {
 	for (size_t kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
 		s->totals.entities[kind] =
@@ -38,7 +38,7 @@ static void say_kept(struct snapshot *s, struct kmeta_buffer *out)
 		(long long)s->r.moment.end_offset, s->r.result.epoch_written);
 }
 
-static void say_made(const struct snapshot *s, struct kmeta_buffer *out)
+static void say_made(const struct recover *s, struct kmeta_buffer *out)
 {
 	kmeta_buffer_format(out, "%s %s", s->dry_run ? "would write" : "wrote", out_name(s));
 	if (s->asked.out_kind == OUT_DIRECTORY)
@@ -60,7 +60,7 @@ static void say_made(const struct snapshot *s, struct kmeta_buffer *out)
 }
 
 /* Warns about references to entities that were left out. */
-static void say_left_out(const struct snapshot *s, struct kmeta_buffer *out)
+static void say_left_out(const struct recover *s, struct kmeta_buffer *out)
 {
 	if (!any_count(s->left_out))
 		return;
@@ -86,7 +86,7 @@ static void say_left_out(const struct snapshot *s, struct kmeta_buffer *out)
 
 /* ---- warnings ---- */
 
-static void say_voters(const struct snapshot *s, struct kmeta_buffer *out)
+static void say_voters(const struct recover *s, struct kmeta_buffer *out)
 {
 	const bool starts_quorum =
 		s->asked.out_kind == OUT_DIRECTORY || s->r.voters_choice != VOTERS_KEEP;
@@ -105,7 +105,7 @@ static void say_voters(const struct snapshot *s, struct kmeta_buffer *out)
 		              s->r.highest_epoch, (long long)s->r.highest_epoch + EPOCH_MARGIN);
 }
 
-static void say_release(const struct snapshot *s, struct kmeta_buffer *out)
+static void say_release(const struct recover *s, struct kmeta_buffer *out)
 {
 	const char *name = kmeta_metadata_version_name(s->r.moment.level);
 
@@ -127,7 +127,7 @@ static void say_release(const struct snapshot *s, struct kmeta_buffer *out)
 			"__transaction_state, because only the metadata is downgraded\n");
 }
 
-static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
+static void say_beware(const struct recover *s, struct kmeta_buffer *out)
 {
 	const int64_t open = kmeta_image_open_transaction(s->r.state);
 	const int64_t *entities = s->totals.entities;
@@ -155,7 +155,7 @@ static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
  * Warns about entities that the metadata.version does not support. They are lost, as in Kafka's own
  * snapshots.
  */
-static void say_lost(struct snapshot *s, struct kmeta_buffer *out)
+static void say_lost(struct recover *s, struct kmeta_buffer *out)
 {
 	const char *version = kmeta_metadata_version_name(s->r.moment.level);
 	int64_t lost[KMETA_ENTITY_KINDS] = { 0 };
@@ -177,7 +177,7 @@ static void say_lost(struct snapshot *s, struct kmeta_buffer *out)
 /* ---- printing ---- */
 
 /* Prints to standard error if the snapshot goes to standard output, or despite --quiet. */
-void snapshot_print(struct snapshot *s, bool is_about_loss)
+void recover_print(struct recover *s, bool is_about_loss)
 {
 	struct common *c = &s->common;
 
@@ -194,7 +194,7 @@ void snapshot_print(struct snapshot *s, bool is_about_loss)
 	s->r.result.text.size = 0;
 }
 
-static void put_snapshot_json(const struct snapshot *s, struct kmeta_buffer *out)
+static void put_recover_json(const struct recover *s, struct kmeta_buffer *out)
 {
 	IN_JSON_LINE (out)
 		IN_OBJECT (out, "summary") {
@@ -207,13 +207,13 @@ static void put_snapshot_json(const struct snapshot *s, struct kmeta_buffer *out
 		}
 }
 
-void snapshot_report(struct snapshot *s)
+void recover_report(struct recover *s)
 {
 	if (s->asked.keep_log) {
 		say_kept(s, &s->r.result.text);
 	} else {
 		say_lost(s, &s->r.result.text);
-		snapshot_print(s, true);
+		recover_print(s, true);
 		s->left_out[KMETA_CONFIG] += s->r.result.configs_left_out;
 		say_left_out(s, &s->r.result.text);
 		say_made(s, &s->r.result.text);
@@ -227,11 +227,11 @@ void snapshot_report(struct snapshot *s)
 	if (s->format == PLAN_AS_SCRIPT)
 		buffer_append(&s->r.result.text, &s->r.result.plan.reminder);
 	if (s->format == PLAN_AS_JSON)
-		put_snapshot_json(s, &s->common.out.buffer);
+		put_recover_json(s, &s->common.out.buffer);
 	else if (s->format == PLAN_AS_SCRIPT)
 		common_print_script(&s->common, &s->r.result.plan,
 		                    kmeta_buffer_bytes(&s->r.result.text));
 	else
 		plan_put_text(&s->r.result.text, &s->r.result.plan, s->asked.verbose);
-	snapshot_print(s, false);
+	recover_print(s, false);
 }

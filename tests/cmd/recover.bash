@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# snapshot.bash: functions for the tests of recoveries. Loaded, not run.
+# recover.bash: functions for the tests of recoveries. Loaded, not run.
 # shellcheck shell=bash disable=SC2154 # variables come from bats
 
 # writes STATUS ARGUMENT...: to "new"
@@ -7,7 +7,7 @@ writes() {
 	local wanted=$1
 	shift
 	rm -rf new
-	run --separate-stderr kmeta-snapshot --out=new "$@"
+	run --separate-stderr kmeta-recover --out=new "$@"
 	echo "$output$stderr"
 	[ "$status" -eq "$wanted" ]
 }
