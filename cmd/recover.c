@@ -380,6 +380,7 @@ static const struct command recover_command = {
 	.operands = common_operands,
 	.takes = TAKES_DISKS,
 	.writes_records = true,
+	.drops_unknown = true,
 	.least = 1,
 	.missing = "specify one or more directories, snapshots or segments",
 	.check = recover_check,

@@ -6,6 +6,7 @@
 #include "common.h"
 #include "common/output/absent.h"
 #include "common/output/stats.h"
+#include "core/base/quote.h"
 #include "core/log/source.h"
 #include "core/print/json_writer.h"
 #include "core/select/filter.h"
@@ -201,9 +202,10 @@ static void print_statistics(struct stat_command *c)
 		put_json(c);
 		return;
 	}
-	if (c->common.inputs_count > 1)
-		buffer_format(&c->common.out.buffer, "%s%s:\n", c->sections++ ? "\n" : "",
-		              c->common.address);
+	if (c->common.inputs_count > 1) {
+		buffer_text(&c->common.out.buffer, c->sections++ ? "\n" : "");
+		quote_line(&c->common.out.buffer, "%s:\n", c->common.address);
+	}
 	stats_print_head(&text);
 	output_wrap(&c->common.out, start, STATS_LABEL);
 	stats_print_tables(&text);

@@ -3,6 +3,7 @@
 
 #include <sys/param.h>
 
+#include "core/base/quote.h"
 #include "core/print/json_writer.h"
 #include "diff.h"
 
@@ -57,17 +58,16 @@ static void put_logs_text(struct diff *d, const struct kmeta_logs *logs)
 	for (size_t i = 0; i < 2 && logs->differ; i++) {
 		const struct kmeta_batch *batch = i ? &logs->second : &logs->first;
 
-		kmeta_buffer_format(
-			out,
-			"%s next batch in %s at byte %lld: offsets %lld to %lld, epoch %d, "
-			"crc %08x\n",
-			i ? "+" : "-", batch->file, (long long)batch->position,
-			(long long)batch->base_offset, (long long)batch->last_offset, batch->epoch,
-			batch->crc);
+		quote_line(out,
+		           "%s next batch in %s at byte %lld: offsets %lld to %lld, epoch %d, "
+		           "crc %08x\n",
+		           i ? "+" : "-", batch->file, (long long)batch->position,
+		           (long long)batch->base_offset, (long long)batch->last_offset,
+		           batch->epoch, batch->crc);
 	}
 	for (size_t i = 0; i < 2; i++)
-		kmeta_buffer_format(out, "%s ends @%lld\n", d->sides[i]->address,
-		                    (long long)(i ? logs->second_end : logs->first_end));
+		quote_line(out, "%s ends @%lld\n", d->sides[i]->address,
+		           (long long)(i ? logs->second_end : logs->first_end));
 }
 
 /* Logs of different lengths count as different. */

@@ -2,9 +2,9 @@
 /* unknown.c: compares the records of two checkpoints that kmeta does not know, by their bytes. */
 #include <stdlib.h>
 
-#include "core/base/entity_path.h"
 #include "core/log/log_walk.h"
 #include "core/print/json_writer.h"
+#include "core/print/secret.h"
 #include "diff.h"
 
 struct unknown_record {
@@ -16,20 +16,22 @@ struct unknown_record {
 struct unknown_records {
 	struct kmeta_buffer list;
 	struct pool values;
+	bool has_only_heads; /* a dump hides the rest */
 };
 
 static void keep_unknown_record(struct unknown_records *all, const struct kmeta_record *record,
                                 int balance)
 {
-	uint8_t *value = pool_get(&all->values, record->value.size);
+	const size_t size = all->has_only_heads ? record->body : record->value.size;
+	uint8_t *value = pool_get(&all->values, size);
 	const struct unknown_record kept = {
-		{ value, record->value.size }, record->type, record->version, balance
+		{ value, size }, record->type, record->version, balance
 	};
 
 	all->list.failed |= !value;
 	if (!value)
 		return;
-	memcpy(value, record->value.data, record->value.size);
+	memcpy(value, record->value.data, size);
 	buffer_add(&all->list, &kept, sizeof(kept));
 }
 
@@ -72,10 +74,7 @@ static void put_unknown_record(struct diff *d, const struct unknown_record *r, b
 
 	if (!diff_count(d, KMETA_ENTITY_KINDS, came ? KMETA_ADDED : KMETA_REMOVED))
 		return;
-	if (d->common.flags & KMETA_SHOW_SECRETS)
-		kmeta_base64(&raw, r->value);
-	else
-		buffer_text(&raw, SECRET_HIDDEN);
+	secret_put_undecoded(&raw, r->value, d->common.flags);
 	if (d->format == DIFF_JSON)
 		put_unknown_json(out, r, came, buffer_string(&raw));
 	else
@@ -112,7 +111,8 @@ bool diff_compares_unknown(const struct diff *d)
 
 enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why)
 {
-	struct unknown_records all = { 0 };
+	struct unknown_records all = { .has_only_heads = d->sides[0]->text.hidden_line ||
+		                                         d->sides[1]->text.hidden_line };
 	enum kmeta_status status = KMETA_OK;
 
 	for (int side = 0; side < 2 && status == KMETA_OK; side++)

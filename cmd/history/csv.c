@@ -16,12 +16,13 @@ static unsigned cell_flags(const struct history *h)
 }
 
 /* Moves the cell to the output, without its first bytes. */
-static void end_csv_cell(struct history *h, size_t from)
+static void end_csv_cell(struct history *h, size_t from, unsigned flags)
 {
 	struct kmeta_buffer *out = &h->common.out.buffer;
 
 	if (from < h->cell.size)
-		quote_csv(out, buffer_slice(&h->cell, from, h->cell.size - from), CSV_BLANKS);
+		quote_csv(out, buffer_slice(&h->cell, from, h->cell.size - from),
+		          CSV_BLANKS | flags);
 	buffer_char(out, ',');
 	out->failed |= h->cell.failed;
 	h->cell.size = 0;
@@ -57,9 +58,9 @@ void history_put_csv_event(struct history *h, const struct kmeta_event *event)
 	kmeta_entity_path(&h->cell, entity, cell_flags(h));
 	/* Sign and path have cells of their own. */
 	lead = strlen("~ ") + h->cell.size + strlen("  ");
-	end_csv_cell(h, 0);
+	end_csv_cell(h, 0, 0);
 	kmeta_change_text(&h->cell, h->printer, change, h->ignored, cell_flags(h));
-	end_csv_cell(h, lead);
+	end_csv_cell(h, lead, 0);
 	buffer_text(&h->common.out.buffer, unclean[history_election_kind(change)]);
 	end_csv_line(h);
 }
@@ -75,6 +76,6 @@ void history_put_csv_leader(struct history *h, const struct kmeta_batch *batch,
 	kmeta_field_text(&h->cell, fields, voters, 0);
 	/* Without brackets, as the lists of the tables. */
 	h->cell.size -= h->cell.size > 0;
-	end_csv_cell(h, 1);
+	end_csv_cell(h, 1, CSV_LIST);
 	end_csv_line(h);
 }

@@ -41,7 +41,7 @@ void cell_put_csv(struct kmeta_buffer *out, const struct table_row *row,
 		buffer_text(out, value->number > 0 ? "yes" : "no");
 	else if (!is_empty_cell(value))
 		quote_csv(out, value->kind == VALUE_TEXT ? unquoted_cell(row, column, text) : text,
-		          CSV_BLANKS);
+		          CSV_BLANKS | (value->kind == VALUE_LIST ? CSV_LIST : 0));
 }
 
 static void put_settings_json(struct kmeta_buffer *out, const struct table_row *row)

@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "core/base/quote.h"
 #include "core/print/json_writer.h"
 #include "salvage.h"
 
@@ -39,7 +40,7 @@ void report_line(struct salvage *s, const char *what, const char *format, ...)
 			member_text(lines(s), "message", text);
 		}
 	} else {
-		kmeta_buffer_format(lines(s), "%s: %s", what, text);
+		quote_line(lines(s), "%s: %s", what, text);
 	}
 	end_line(s);
 }
@@ -62,10 +63,9 @@ static void end_stretch(struct salvage *s)
 			member_text(lines(s), "from", s->common.paths[t->input]);
 		}
 	} else {
-		kmeta_buffer_format(lines(s), "%lld..%lld from %s, %s in %s", (long long)t->first,
-		                    (long long)t->last, s->common.paths[t->input],
-		                    form_count(t->batches, "batch").at,
-		                    form_count(t->bytes, "byte").at);
+		quote_line(lines(s), "%lld..%lld from %s, %s in %s", (long long)t->first,
+		           (long long)t->last, s->common.paths[t->input],
+		           form_count(t->batches, "batch").at, form_count(t->bytes, "byte").at);
 	}
 	end_line(s);
 	s->stretch = (struct stretch){ 0 };

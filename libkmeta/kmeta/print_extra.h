@@ -170,9 +170,9 @@ KMETA_API bool kmeta_fields_topic(const struct kmeta_fields *fields,
                                   const struct kmeta_topics *topics, struct kmeta_buffer *out);
 
 /*
- * True if the bytes of a record may hold a credential: because of the record's type, or because the
- * batch is damaged and the type may be wrong. Ask before you print raw bytes; the printers hide
- * secret fields by themselves.
+ * True if the bytes of a record may hold a credential: by its type, because its type or version is
+ * unknown, or because the batch is damaged. Ask before you print raw bytes. The printers hide secret
+ * fields, and all bytes that they cannot decode, by themselves.
  */
 KMETA_API bool kmeta_record_is_secret(const struct kmeta_batch *batch,
                                       const struct kmeta_record *record);

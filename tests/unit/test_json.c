@@ -130,15 +130,15 @@ static const struct {
 	  "\"data\":{\"partitionId\":3,\"topicId\":\"AAAAAAAAAAAAAAAAAAAACQ\",\"isr\":[1]}}\n" },
 	{ BYTES("\x01\x14\x00\x02\x07\x02hi\x08\x00"),
 	  "\"type\":\"NO_OP_RECORD\",\"version\":0,\"data\":{},"
-	  "\"unknownTags\":[{\"tag\":7,\"value\":\"aGk=\"},{\"tag\":8,\"value\":\"\"}]}\n" },
+	  "\"unknownTags\":[{\"tag\":7,\"value\":\"[hidden]\"},{\"tag\":8,\"value\":\"\"}]}\n" },
 	{ BYTES("\x01\x8f\x4e\x00"),
 	  "\"type\":\"UNKNOWN(9999)\",\"version\":0,"
-	  "\"error\":\"unknown record type 9999\",\"code\":\"unknown-record\",\"value\":\"AY9OAA==\"}\n" },
+	  "\"error\":\"unknown record type 9999\",\"code\":\"unknown-record\",\"value\":\"[hidden]\"}\n" },
 	{ BYTES("\x01"),
-	  "\"type\":null,\"version\":null,\"error\":\"the record type cannot be read\",\"code\":\"bad-frame\",\"value\":\"AQ==\"}\n" },
+	  "\"type\":null,\"version\":null,\"error\":\"the record type cannot be read\",\"code\":\"bad-frame\",\"value\":\"[hidden]\"}\n" },
 	{ BYTES("\x01\x02\x4d"),
 	  "\"type\":\"TOPIC_RECORD\",\"version\":77,"
-	  "\"error\":\"unknown version 77 of TOPIC_RECORD\",\"code\":\"unknown-version\",\"value\":\"AQJN\"}\n" },
+	  "\"error\":\"unknown version 77 of TOPIC_RECORD\",\"code\":\"unknown-version\",\"value\":\"[hidden]\"}\n" },
 	{ { NULL, 0 },
 	  "\"type\":null,\"version\":null,\"error\":\"the record has no value\",\"code\":\"no-value\",\"value\":null}\n" },
 };
@@ -166,7 +166,7 @@ Test(json, with_its_batch, .timeout = 10)
 	             &(struct record_plan){ .value = BYTES("\x01\x14\x00\0"),
 	                                    .key = BYTES("key"),
 	                                    .headers = BYTES("\x04\x02h\x04vv\x02\"\x01") });
-	kmeta_json(&p.out, &p.line, KMETA_SHOW_BATCH);
+	kmeta_json(&p.out, &p.line, KMETA_SHOW_BATCH | KMETA_SHOW_SECRETS);
 	printed_is(&p, "{\"offset\":7,\"timestamp\":1730000000000,\"epoch\":1,"
 	               "\"type\":\"NO_OP_RECORD\",\"version\":0,"
 	               "\"batch\":{\"file\":\"dir/made.log\",\"position\":128,\"size\":83,"
@@ -264,7 +264,7 @@ ParameterizedTest(const size_t *row, secrets, config, .timeout = 10)
 static const struct {
 	const char *name;
 	struct kmeta_bytes value;
-	const char *secret; /* NULL: the record has no secret */
+	const char *secret;
 } credentials[] = {
 	{ "scram", BYTES("\x01\x0b\x00\x02u\x01\x07hunter\x07hunter\x07hunter\0\0\x10\0\0"), "aHVudGVy" },
 	{ "scram of 3.0", BYTES("\x01\x0b\x00\x02u\x02\x01\x07hunter\x07hunter\0\0\x10\0\0\0"), "aHVudGVy" },
@@ -272,7 +272,7 @@ static const struct {
 	{ "scram of an unknown version", BYTES("\x01\x0b\x09hunter"), "AQsJaHVudGVy" },
 	{ "config cut", BYTES("\x01\x04\x00\x04\x01\x11ssl.key.password\x09hunter"), "aHVudGVy" },
 	{ "delegation token cut", BYTES("\x01\x0a\x00\x07hunter\x50"), "AQoAB2h1bnRlclA=" },
-	{ "topic cut", BYTES("\x01\x02\x00\x50hunter"), NULL },
+	{ "topic cut", BYTES("\x01\x02\x00\x50hunter"), "aHVudGVy" },
 };
 /* clang-format on */
 
@@ -284,8 +284,8 @@ ParameterizedTest(const size_t *row, secrets, credential, .timeout = 10)
 
 	printed_value(&p, credentials[*row].value);
 	kmeta_json(&p.out, &p.line, KMETA_SHOW_BATCH);
-	cr_expect_eq(printed_has(&p, "\"[hidden]\""), secret != NULL, "%s: %.*s",
-	             credentials[*row].name, (int)p.out.size, p.out.at);
+	cr_expect(printed_has(&p, "\"[hidden]\"") && !printed_has(&p, secret), "%s: %.*s",
+	          credentials[*row].name, (int)p.out.size, p.out.at);
 	cr_expect(!printed_has(&p, "hunter") && !printed_has(&p, "aHVudGVy"), "%s",
 	          credentials[*row].name);
 	json_decref(parse(&p.out));

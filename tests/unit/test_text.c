@@ -42,11 +42,11 @@ static const struct {
 	{ BYTES("\x01\x0f\x00\0\0\0\x01\0\0\0\0\0\0\0\x02\0\0\0\0\0\0\0\x64\0"),
 	  "PRODUCER_IDS                next=100 brokerId=1 brokerEpoch=2\n" },
 	{ BYTES("\x01\x1c\x00\x01\0"), "CLEAR_ELR                   topic (all)\n" },
-	{ BYTES("\x01\x14\x00\x01\x07\x02hi"), "NO_OP                       tag7=aGk=\n" },
+	{ BYTES("\x01\x14\x00\x01\x07\x02hi"), "NO_OP                       tag7=[hidden]\n" },
 	/* records that cannot be decoded */
-	{ BYTES("\x01\x8f\x4e\x00"), "UNKNOWN(9999)               !! unknown record type 9999 (4 bytes: AY9OAA==)\n" },
-	{ BYTES("\x01"), "UNKNOWN                     !! the record type cannot be read (1 bytes: AQ==)\n" },
-	{ BYTES("\x01\x02\x4d"), "TOPIC                       !! unknown version 77 of TOPIC_RECORD (3 bytes: AQJN)\n" },
+	{ BYTES("\x01\x8f\x4e\x00"), "UNKNOWN(9999)               !! unknown record type 9999 (4 bytes: [hidden])\n" },
+	{ BYTES("\x01"), "UNKNOWN                     !! the record type cannot be read (1 bytes: [hidden])\n" },
+	{ BYTES("\x01\x02\x4d"), "TOPIC                       !! unknown version 77 of TOPIC_RECORD (3 bytes: [hidden])\n" },
 	{ BYTES("\x01\x0b\x09hunter2"),
 	  "USER_SCRAM_CREDENTIAL       !! unknown version 9 of USER_SCRAM_CREDENTIAL_RECORD (10 bytes: [hidden])\n" },
 	/* strings that could confuse people or the terminal are quoted */

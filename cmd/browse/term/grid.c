@@ -63,9 +63,9 @@ void grid_add_character(struct kmeta_buffer *out, wchar_t c)
 static wchar_t tame(wchar_t c, int *width)
 {
 	*width = columns_is_plain(c) ? 1 : wcwidth(c);
-	if (*width == 1 || *width == 2)
+	if ((*width == 1 || *width == 2) && !char_is_invisible((int32_t)c))
 		return c;
-	*width = 1;
+	*width = *width == 2 ? 2 : 1;
 	switch (c) {
 	case 0x2500:
 		return L'-';

@@ -10,6 +10,7 @@
 #include "core/base/buffer.h"
 #include "core/base/path.h"
 #include "core/print/forms.h"
+#include "core/print/secret.h"
 #include "named.h"
 #include "way.h"
 
@@ -203,6 +204,17 @@ static void hide_secrets(struct screen *s)
 	kmeta_buffer_release(&text);
 }
 
+static void hide_undecoded(struct record_state *r, const struct kmeta_record *record, bool decoded)
+{
+	if (!decoded)
+		hide_all(r);
+	for (size_t i = 0; decoded && r->hidden.size && i < r->fields.unknown_count; i++) {
+		const struct kmeta_bytes tag = r->fields.unknown[i].value;
+
+		memset(r->hidden.at + (tag.data - record->value.data), 1, tag.size);
+	}
+}
+
 static void put_whole_record(struct screen *s, struct content *content, const struct line *line)
 {
 	const struct kmeta_record *record = &line->row->record;
@@ -217,9 +229,8 @@ static void put_whole_record(struct screen *s, struct content *content, const st
 	content_style(content, STYLE_BOLD);
 	decoded = rows_decode(line, &record_of(s)->fields, &why);
 	hide_secrets(s);
-	if (!decoded && !(s->model->flags & KMETA_SHOW_SECRETS) &&
-	    kmeta_record_is_secret(line->batch, record))
-		hide_all(record_of(s));
+	if (!(s->model->flags & KMETA_SHOW_SECRETS))
+		hide_undecoded(record_of(s), record, decoded);
 	if (!decoded && (head = content_line(content, 0, "", "%s: %s", kmeta_code_name(why.code),
 	                                     why.message)) != NULL)
 		head->style = STYLE_BOLD | (unsigned)RED;
@@ -229,9 +240,12 @@ static void put_whole_record(struct screen *s, struct content *content, const st
 		head->size = record->body;
 	}
 	put_record_fields(s, content, 0, record_of(s)->fields.count, 0, 0);
-	while (kmeta_header_next(&headers, &key, &value))
+	while (kmeta_header_next(&headers, &key, &value)) {
+		if (secret_hides_undecoded(value, s->model->flags))
+			value = bytes_of(SECRET_HIDDEN);
 		content_line(content, 0, "", "header %.*s=%.*s", BYTES_ARGS(key),
 		             BYTES_ARGS(value));
+	}
 	put_batch_fields(s, content, line->batch);
 }
 

@@ -8,6 +8,7 @@
 #include "../term/heading.h"
 #include "../term/pane.h"
 #include "core/base/buffer.h"
+#include "core/base/chars.h"
 #include "core/base/quote.h"
 #include "core/record/acl.h"
 #include "table_view.h"
@@ -506,7 +507,10 @@ void table_print(struct screen *s, size_t from, size_t last, struct kmeta_buffer
 			table_cell(&row, column_at(v, j), &value, &cell);
 			if (!s->model->raw_cells && quote_is_formula(kmeta_buffer_bytes(&cell)))
 				buffer_char(out, '\'');
-			quote_terminal(out, kmeta_buffer_bytes(&cell));
+			(value.kind == VALUE_LIST && !s->model->raw_cells &&
+			                 scalar_is_simple(kmeta_buffer_bytes(&cell))
+			         ? quote_list
+			         : quote_terminal)(out, kmeta_buffer_bytes(&cell));
 			kmeta_buffer_add(out, j + 1 < look->count ? "\t" : "\n", 1);
 		}
 	out->failed |= !buffer_close(&cell);

@@ -16,20 +16,23 @@
 void texts_refuse_hidden(const struct common *c, const char *what)
 {
 	for (const struct input *in = c->inputs; in < c->inputs + c->inputs_count; in++)
-		if (in->text.hidden_line)
+		if (in->text.hidden_state_line)
 			common_usage(c, "%s: " HIDDEN_IN_TEXT, in->path,
-			             (long long)in->text.hidden_line, what);
+			             (long long)in->text.hidden_state_line, what);
 		else if (in->text.changed_line || in->text.gap_line)
 			common_usage(c, "%s: cannot create a %s from a modified or incomplete dump",
 			             in->path, what);
 }
 
-static enum kmeta_status check_text_to_write(const struct text_facts *facts,
+static enum kmeta_status check_text_to_write(const struct common *c, const struct text_facts *facts,
                                              struct kmeta_finding *why)
 {
-	if (facts->hidden_line)
+	const bool copies_bytes = !c->command->drops_unknown || common_has_flag(c, "keep-log");
+	const int64_t hidden = copies_bytes ? facts->hidden_line : facts->hidden_state_line;
+
+	if (hidden)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL, HIDDEN_IN_TEXT,
-		                    (long long)facts->hidden_line, "file");
+		                    (long long)hidden, "file");
 	if (facts->gap_line && strstr(facts->last_file, ".checkpoint"))
 		return common_fault(
 			why, KMETA_BAD_ARGUMENT, NULL,
@@ -109,7 +112,7 @@ enum kmeta_status texts_convert(struct common *c, const char *name, const char *
 	c->bad_lines = 0;
 	*facts = conversion.facts;
 	if (status != KMETA_OK ||
-	    (c->command->writes_records && check_text_to_write(facts, why) != KMETA_OK))
+	    (c->command->writes_records && check_text_to_write(c, facts, why) != KMETA_OK))
 		return KMETA_FAILED;
 	if (!spool_mark(directory, SPOOL_TEXT, facts, sizeof(*facts)) ||
 	    (facts->gap_line && !spool_mark(directory, SPOOL_EXCERPT, NULL, 0)))

@@ -99,6 +99,8 @@ static size_t width_at(wchar_t c, size_t column)
 
 	if (c == L'\t')
 		return TAB_WIDTH - column % TAB_WIDTH;
+	if (char_is_invisible((int32_t)c))
+		return strlen("\\u00a0");
 	return width < 0 ? 1 : (size_t)width;
 }
 

@@ -189,6 +189,8 @@ function inherits_as_much(order, from, to, values,    value, n) {
 }
 
 function shown(value, values) {
+	if (value ~ /:\/\/.*@/)
+		return "a hidden value"
 	if (sub(/^=/, "", value) || value != "unset" || values == "")
 		return value
 	gsub(SUBSEP, " or ", values)

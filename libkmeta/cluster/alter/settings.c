@@ -55,6 +55,13 @@ static struct kmeta_bytes keep_scratch(struct alter *a)
 	return kept;
 }
 
+/* Kafka describes a URL with a login, but never a sensitive config. */
+static bool is_hidden_value(const struct alter *a, struct kmeta_bytes name,
+                            struct kmeta_bytes value)
+{
+	return a->options->shows_secrets ? secret_is_setting(name) : secret_is_value(name, value);
+}
+
 /* A value without "data" is not set. */
 static void put_setting_value(struct alter *a, struct kmeta_bytes value, bool is_hidden)
 {
@@ -234,7 +241,6 @@ static struct kmeta_bytes setting_words(struct alter *a, const struct alter_sett
                                         const struct edit *edit, const struct kmeta_change *change)
 {
 	const struct kmeta_entity *e = kmeta_change_entity(change);
-	const bool is_secret = secret_is_config(e->fields);
 	const struct kmeta_bytes path = alter_path(a, e);
 	struct kmeta_bytes in_file = { 0 };
 
@@ -244,8 +250,8 @@ static struct kmeta_bytes setting_words(struct alter *a, const struct alter_sett
 		in_file = keep_scratch(a);
 	}
 	alter_word(a, &a->scratch, "", path);
-	put_setting_value(a, s->before, is_secret);
-	put_setting_value(a, s->after, is_secret);
+	put_setting_value(a, s->before, is_hidden_value(a, s->name, s->before));
+	put_setting_value(a, s->after, is_hidden_value(a, s->name, s->after));
 	if (edit->part != PART_HARMLESS || edit->risk || in_file.data) {
 		alter_word(a, &a->scratch, "", bytes_of(edit->risk ? edit->risk : ""));
 		buffer_format(&a->scratch, " %s %s", order_for_script(a, s, edit->stage),

@@ -28,8 +28,7 @@ static struct kmeta_bytes keep_inherited(struct inherited *all, struct kmeta_byt
 static struct kmeta_bytes shown_value(const struct inherited *all, struct kmeta_bytes name,
                                       struct kmeta_bytes value)
 {
-	return value.data && !(all->flags & KMETA_SHOW_SECRETS) &&
-	                       (secret_is_setting(name) || secret_cut_url(value).size < value.size)
+	return value.data && !(all->flags & KMETA_SHOW_SECRETS) && secret_is_value(name, value)
 	               ? bytes_of(SECRET_HIDDEN)
 	               : value;
 }

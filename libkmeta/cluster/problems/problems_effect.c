@@ -10,7 +10,7 @@ void problem_say_setting(struct problems *p, struct kmeta_bytes name, struct kme
 {
 	text_string(&p->message, name);
 	problem_say(p, "=");
-	if (secret_is_setting(name))
+	if (secret_is_value(name, value))
 		problem_say(p, SECRET_HIDDEN);
 	else
 		text_string(&p->message, value);

@@ -9,12 +9,24 @@
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
 #include "core/base/near.h"
+#include "core/print/secret.h"
+
+/* A missing newline may have joined a secret to the value, after any separator of a properties file. */
+static size_t quoted_size_of(struct kmeta_bytes value)
+{
+	const struct kmeta_bytes open = secret_cut_url(secret_cut_embedded(value));
+
+	for (size_t i = 0; i < open.size; i++)
+		if (open.data[i] == '=' || open.data[i] == ' ' || open.data[i] == '\t')
+			return i + 1;
+	return open.size;
+}
 
 struct config_shown config_shown(struct kmeta_bytes value)
 {
 	struct config_shown shown = { "'" };
 	const size_t most = sizeof(shown.at) - sizeof("'...'");
-	const size_t size = value.size < most ? value.size : most;
+	const size_t size = quoted_size_of(value) < most ? quoted_size_of(value) : most;
 
 	for (size_t i = 0; i < size; i++)
 		shown.at[i + 1] =

@@ -90,10 +90,18 @@ size_t utf8_put(char at[UTF8_MOST], int32_t character)
 	return size;
 }
 
+bool char_is_invisible(int32_t c)
+{
+	return c == 0xa0 || c == 0xad || c == 0x1680 || c == 0x180e ||
+	       (c >= 0x2000 && c <= 0x200b) || c == 0x202f || (c >= 0x205f && c <= 0x2064) ||
+	       c == 0x3000 || c == 0xfeff;
+}
+
 bool char_is_harmless(int32_t c)
 {
-	return c >= ' ' && (c < 0x7f || c >= 0xa0) && c != 0x61c && c != 0x200e && c != 0x200f &&
-	       (c < 0x2028 || c > 0x202e) && (c < 0x2066 || c > 0x2069);
+	return !char_is_invisible(c) && c >= ' ' && (c < 0x7f || c >= 0xa0) && c != 0x61c &&
+	       c != 0x200e && c != 0x200f && (c < 0x2028 || c > 0x202e) &&
+	       (c < 0x2066 || c > 0x2069);
 }
 
 /* Returns the first byte that is not printable ASCII. Takes eight at once. */

@@ -21,9 +21,12 @@ bool utf8_is_valid(struct kmeta_bytes text);
 enum { UTF8_MOST = 4 };
 size_t utf8_put(char at[UTF8_MOST], int32_t character);
 
+/* True for what looks like a blank or like nothing. Joiners do not count, since scripts need them. */
+bool char_is_invisible(int32_t character);
+
 /*
- * True if a character only shows itself. Others may control a terminal, or break or reverse the text
- * around them: controls, direction marks, line separators, and -1.
+ * True if a character only shows itself. Others are invisible, or may control a terminal, or break or
+ * reverse the text around them: controls, direction marks, line separators, and -1.
  */
 bool char_is_harmless(int32_t character);
 

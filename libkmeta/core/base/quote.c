@@ -26,6 +26,23 @@ void quote_terminal(struct kmeta_buffer *out, struct kmeta_bytes text)
 	}
 }
 
+void quote_line(struct kmeta_buffer *out, const char *format, ...)
+{
+	struct kmeta_buffer line = { 0 };
+	const bool ends_line = text_ends_with(format, "\n");
+	va_list arguments;
+
+	va_start(arguments, format);
+	buffer_vformat(&line, format, arguments);
+	va_end(arguments);
+	for (size_t i = 0; i < line.size; i++)
+		if (line.at[i] == '\n' && !(ends_line && i + 1 == line.size))
+			buffer_text(out, "\\x0a");
+		else
+			buffer_char(out, line.at[i]);
+	out->failed |= !buffer_close(&line);
+}
+
 static bool is_unquoted(uint8_t c)
 {
 	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
@@ -183,6 +200,15 @@ bool quote_is_formula(struct kmeta_bytes cell)
 	return digits < text.size || text.data[0] == '=' || text.data[0] == '@';
 }
 
+void quote_list(struct kmeta_buffer *out, struct kmeta_bytes list)
+{
+	for (size_t i = 0; i < list.size; i++) {
+		buffer_char(out, (char)list.data[i]);
+		if (list.data[i] == ',')
+			buffer_char(out, ' ');
+	}
+}
+
 void quote_csv(struct kmeta_buffer *out, struct kmeta_bytes cell, unsigned flags)
 {
 	const char *specials = flags & CSV_BLANKS ? ",\"\r\n \t" : ",\"\r\n";
@@ -198,6 +224,10 @@ void quote_csv(struct kmeta_buffer *out, struct kmeta_bytes cell, unsigned flags
 		buffer_char(out, '"');
 	if (is_formula)
 		buffer_char(out, '\'');
+	if (flags & CSV_LIST && is_quoted && !memchr(cell.data, '"', cell.size)) {
+		quote_list(out, cell);
+		cell.size = 0;
+	}
 	for (const uint8_t *quote; is_quoted && (quote = memchr(cell.data, '"', cell.size));) {
 		const size_t size = (size_t)(quote + 1 - cell.data);
 

@@ -8,6 +8,10 @@
 /* For a terminal: what is not harmless becomes \x1b or \u202e. */
 void quote_terminal(struct kmeta_buffer *out, struct kmeta_bytes text);
 
+/* Formats one line, or a part of it. A line feed in a path becomes \x0a, so that it forges no other line. */
+__attribute__((format(printf, 2, 3))) void quote_line(struct kmeta_buffer *out, const char *format,
+                                                      ...);
+
 /* For a shell: one word, which is also safe to show on a terminal. */
 void quote_shell(struct kmeta_buffer *out, struct kmeta_bytes word);
 
@@ -34,8 +38,15 @@ void quote_markdown_code(struct kmeta_buffer *out, struct kmeta_bytes text);
 /* For a spreadsheet: true if it would run the text of a cell, unless an apostrophe comes first. */
 bool quote_is_formula(struct kmeta_bytes cell);
 
+/* Appends a list with a blank after each comma: a spreadsheet reads 101,102,103 as one number. */
+void quote_list(struct kmeta_buffer *out, struct kmeta_bytes list);
+
 /* Appends a cell of CSV, with quotes if RFC 4180 needs them, and with that apostrophe. */
-enum { CSV_RAW = 1 /* no apostrophe */, CSV_BLANKS = 2 /* quotes for blanks and tabs too */ };
+enum {
+	CSV_RAW = 1,    /* no apostrophe */
+	CSV_BLANKS = 2, /* quotes for blanks and tabs too */
+	CSV_LIST = 4    /* see quote_list() */
+};
 void quote_csv(struct kmeta_buffer *out, struct kmeta_bytes cell, unsigned flags);
 
 /* Appends an address for a printed command. A pipe cannot be read again, so it becomes "$LOG". */

@@ -37,6 +37,7 @@ struct text_facts {
 	int64_t excerpt_line; /* the same, or whole files, control records or batch headers are */
 	int64_t bare_line;    /* the records have no offsets */
 	int64_t hidden_line;
+	int64_t hidden_state_line; /* the same, except records that no state keeps, since they are unknown */
 	int64_t cut_offset; /* the last batch lacks its records from here on; 0: none */
 	int64_t end_offset; /* 0: unknown */
 	size_t files;       /* 0: this is no text */

@@ -168,10 +168,8 @@ static void put_raw_value(struct kmeta_arrow *a, const struct kmeta_line *line)
 	struct arrow_table *t = &a->table;
 	const size_t column = a->heads[VALUE];
 
-	if (!(a->flags & KMETA_SHOW_SECRETS) && kmeta_record_is_secret(line->batch, line->record)) {
-		put_c_string(t, column, SECRET_HIDDEN);
-	} else if (line->record->value.data) {
-		kmeta_base64(&t->at[column].values, line->record->value);
+	if (line->record->value.data) {
+		secret_put_undecoded(&t->at[column].values, line->record->value, a->flags);
 		arrow_end_text(t, column);
 	}
 }

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "core/base/chars.h"
 #include "core/base/entity_path.h"
 #include "core/base/levels.h"
 #include "core/base/typed.h"
@@ -134,6 +135,18 @@ void entity_member_json(struct kmeta_buffer *out, const struct kmeta_entity *ent
 
 /* ---- paths ---- */
 
+/* A path keeps invisible characters, since it is also a key in JSON. Output for people escapes them. */
+static bool has_controls(struct kmeta_bytes name)
+{
+	while (name.size) {
+		const int32_t c = utf8_take(&name);
+
+		if (c >= 0 && !char_is_harmless(c) && !char_is_invisible(c))
+			return true;
+	}
+	return false;
+}
+
 /*
  * Prints a name as it is, since users type paths. Quotes it only if it would break the line, has
  * one of the separators, or looks like a quoted name or "(default)", so that different names always
@@ -148,11 +161,11 @@ static void put_name(struct kmeta_buffer *out, struct kmeta_bytes name, const ch
 		buffer_add(out, name.data, name.size);
 		return;
 	}
-	quoted = !name.size || name.data[0] == '"' || !text_is_tame(name) ||
+	quoted = !name.size || name.data[0] == '"' || has_controls(name) ||
 	         bytes_are(name, DEFAULT_NAME);
 	for (const char *c = separators; !quoted && *c; c++)
 		quoted = memchr(name.data, *c, name.size);
-	if (!text_is_tame(name))
+	if (has_controls(name))
 		text_string(out, name);
 	else if (quoted)
 		scalar_string(out, name);
@@ -309,7 +322,7 @@ void kmeta_entity_json(struct kmeta_buffer *out, const struct kmeta_entity *enti
 	buffer_text(out, ",\"data\":");
 	kmeta_fields_json(out, entity->fields, flags);
 	if (entity->fields->unknown_count)
-		json_unknown_tags(out, entity->fields);
+		json_unknown_tags(out, entity->fields, flags);
 	if (entity->unknown)
 		entity_unknown_json(out, entity);
 	buffer_char(out, '}');

@@ -9,7 +9,6 @@
 #include "core/print/color.h"
 #include "core/print/secret.h"
 #include "core/print/text.h"
-#include "kmeta/print_extra.h"
 
 enum { ROW = 16, MASKED = -1 };
 
@@ -22,6 +21,7 @@ struct hex_part {
 	bool is_secret_config;
 	size_t secret_from,
 		secret_end; /* the next secret that does not end before the current byte */
+	size_t tag;         /* the same among the unknown tagged fields */
 };
 
 static struct hex_part part_of_value(const struct kmeta_line *line, unsigned flags)
@@ -32,16 +32,19 @@ static struct hex_part part_of_value(const struct kmeta_line *line, unsigned fla
 		return part;
 	part.fields = line->fields;
 	part.is_secret_config = line->fields && secret_is_config(line->fields);
-	part.is_all_secret = !line->fields && kmeta_record_is_secret(line->batch, line->record);
+	part.is_all_secret = !line->fields;
 	return part;
 }
 
-/* With a corrupt length, a key may reach into a secret value. */
+/* Only the key of a control record is decoded. With a corrupt length, it may be a part of a value. */
 static struct hex_part part_of_key(const struct kmeta_line *line, unsigned flags)
 {
-	return (struct hex_part){ .bytes = line->record->key,
-		                  .is_all_secret = !(flags & KMETA_SHOW_SECRETS) &&
-		                                   !line->batch->valid && !line->fields };
+	const struct kmeta_record *record = line->record;
+	const bool is_decoded = record->control && record->key.size <= sizeof(int32_t) &&
+	                        (line->batch->valid || line->fields);
+
+	return (struct hex_part){ .bytes = record->key,
+		                  .is_all_secret = !is_decoded && !(flags & KMETA_SHOW_SECRETS) };
 }
 
 /* Tagged fields may be stored in another order than that of the list. */
@@ -61,12 +64,25 @@ static void find_next_secret(struct hex_part *part, size_t at)
 	}
 }
 
+static bool is_in_unknown_tag(struct hex_part *part, size_t at)
+{
+	for (; part->fields && part->tag < part->fields->unknown_count; part->tag++) {
+		const struct kmeta_bytes value = part->fields->unknown[part->tag].value;
+
+		if (part->bytes.data + at < value.data + value.size)
+			return part->bytes.data + at >= value.data;
+	}
+	return false;
+}
+
 /* Returns a byte or MASKED. "at" must not decrease. */
 static int byte_to_show(struct hex_part *part, size_t at)
 {
 	if (at >= part->secret_end)
 		find_next_secret(part, at);
-	return part->is_all_secret || at >= part->secret_from ? MASKED : part->bytes.data[at];
+	return part->is_all_secret || at >= part->secret_from || is_in_unknown_tag(part, at)
+	               ? MASKED
+	               : part->bytes.data[at];
 }
 
 static void put_hex_digits(char to[2], int byte)

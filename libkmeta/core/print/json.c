@@ -272,13 +272,17 @@ static void key_bool(struct kmeta_buffer *out, const char *key, bool value)
 	buffer_text(out, value ? "true" : "false");
 }
 
-static void key_bytes(struct kmeta_buffer *out, const char *key, struct kmeta_bytes value)
+static void key_undecoded(struct kmeta_buffer *out, const char *key, struct kmeta_bytes value,
+                          unsigned flags)
 {
 	buffer_text(out, key);
-	if (value.data)
-		put_bytes(out, value);
-	else
+	if (!value.data) {
 		buffer_text(out, "null");
+		return;
+	}
+	buffer_char(out, '"');
+	secret_put_undecoded(out, value, flags);
+	buffer_char(out, '"');
 }
 
 static void json_batch(struct kmeta_buffer *out, const struct kmeta_batch *batch)
@@ -309,7 +313,7 @@ static void json_batch(struct kmeta_buffer *out, const struct kmeta_batch *batch
 	buffer_char(out, '}');
 }
 
-static void put_headers(struct kmeta_buffer *out, const struct kmeta_record *record)
+static void put_headers(struct kmeta_buffer *out, const struct kmeta_record *record, unsigned flags)
 {
 	struct kmeta_bytes left = record->headers, key, value;
 	const char *before = ",\"headers\":[{\"key\":";
@@ -317,20 +321,20 @@ static void put_headers(struct kmeta_buffer *out, const struct kmeta_record *rec
 	while (kmeta_header_next(&left, &key, &value)) {
 		buffer_text(out, before);
 		scalar_string(out, key);
-		key_bytes(out, ",\"value\":", value);
+		key_undecoded(out, ",\"value\":", value, flags);
 		buffer_char(out, '}');
 		before = ",{\"key\":";
 	}
 	buffer_char(out, ']');
 }
 
-void json_unknown_tags(struct kmeta_buffer *out, const struct kmeta_fields *fields)
+void json_unknown_tags(struct kmeta_buffer *out, const struct kmeta_fields *fields, unsigned flags)
 {
 	const char *before = ",\"unknownTags\":[{\"tag\":";
 
 	for (size_t i = 0; i < fields->unknown_count; i++) {
 		buffer_label(out, before, fields->unknown[i].tag);
-		key_bytes(out, ",\"value\":", fields->unknown[i].value);
+		key_undecoded(out, ",\"value\":", fields->unknown[i].value, flags);
 		buffer_char(out, '}');
 		before = ",{\"tag\":";
 	}
@@ -362,14 +366,6 @@ static void json_unknown_type(struct kmeta_buffer *out, const struct kmeta_recor
 		buffer_text(out, ",\"version\":null");
 	else
 		buffer_label(out, ",\"version\":", record->version);
-}
-
-static void put_raw(struct kmeta_buffer *out, const struct kmeta_line *line, unsigned flags)
-{
-	if (flags & KMETA_SHOW_SECRETS || !kmeta_record_is_secret(line->batch, line->record))
-		key_bytes(out, ",\"value\":", line->record->value);
-	else
-		buffer_text(out, ",\"value\":\"" SECRET_HIDDEN "\"");
 }
 
 void json_offset(struct kmeta_buffer *out, int64_t offset)
@@ -414,9 +410,9 @@ void kmeta_json(struct kmeta_buffer *out, const struct kmeta_line *line, unsigne
 	if (flags & KMETA_SHOW_BATCH) {
 		json_batch(out, line->batch);
 		if (record->key.data && !record->control)
-			key_bytes(out, ",\"key\":", record->key);
+			key_undecoded(out, ",\"key\":", record->key, flags);
 		if (record->header_count)
-			put_headers(out, record);
+			put_headers(out, record, flags);
 	}
 	if (line->error) {
 		key_text(out, ",\"error\":", line->error->message);
@@ -426,11 +422,11 @@ void kmeta_json(struct kmeta_buffer *out, const struct kmeta_line *line, unsigne
 		buffer_text(out, JSON_DATA);
 		kmeta_fields_json(out, line->fields, flags);
 		if (line->fields->unknown_count)
-			json_unknown_tags(out, line->fields);
+			json_unknown_tags(out, line->fields, flags);
 		if (flags & KMETA_SHOW_NAMES)
 			put_topic_of(out, line);
 	} else {
-		put_raw(out, line, flags);
+		key_undecoded(out, ",\"value\":", record->value, flags);
 	}
 	buffer_add(out, "}\n", 2);
 }

@@ -21,6 +21,6 @@ void json_record_type(struct kmeta_buffer *out, const struct kmeta_schema *schem
 #define JSON_TOPIC ",\"topic\":"
 
 /* Appends ,"unknownTags":[...] for fields that have some. */
-void json_unknown_tags(struct kmeta_buffer *out, const struct kmeta_fields *fields);
+void json_unknown_tags(struct kmeta_buffer *out, const struct kmeta_fields *fields, unsigned flags);
 
 #endif

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/quote.h"
 #include "core/print/color.h"
 #include "core/print/line_parts.h"
 #include "core/print/scalar.h"
@@ -119,11 +120,7 @@ static void put_fault(struct kmeta_buffer *out, const struct kmeta_line *line, u
 	buffer_format(out, "!! %s", line->error->message);
 	if (!line->fields) {
 		buffer_format(out, " (%zu bytes: ", line->record->value.size);
-		if (kmeta_record_is_secret(line->batch, line->record) &&
-		    !(flags & KMETA_SHOW_SECRETS))
-			buffer_text(out, SECRET_HIDDEN);
-		else
-			kmeta_base64(out, line->record->value);
+		secret_put_undecoded(out, line->record->value, flags);
 		buffer_char(out, ')');
 	}
 	color_put(out, flags, COLOR_PLAIN);
@@ -308,7 +305,7 @@ void kmeta_text_batch(struct kmeta_buffer *out, const struct kmeta_batch *batch,
 	buffer_format(out, "batch %lld..%lld: %d record%s, %lld bytes at ",
 	              (long long)batch->base_offset, (long long)batch->last_offset, batch->count,
 	              batch->count == 1 ? "" : "s", (long long)batch->size);
-	scalar_utf8(out, bytes_of(batch->file));
+	quote_terminal(out, bytes_of(batch->file));
 	buffer_format(out, ":%lld, epoch %d, %s, crc %08x ", (long long)batch->position,
 	              batch->epoch, codec ? codec : "unknown codec", batch->crc);
 	put_verdict(out, batch->valid, flags);

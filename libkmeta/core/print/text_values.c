@@ -460,7 +460,7 @@ static void put_fields_in_words(struct printer *p)
 	for (size_t i = 0; i < fields->unknown_count; i++) {
 		buffer_format(p->out, "%stag%u=", p->out->size > start ? " " : "",
 		              fields->unknown[i].tag);
-		kmeta_base64(p->out, fields->unknown[i].value);
+		secret_put_undecoded(p->out, fields->unknown[i].value, p->flags);
 	}
 }
 

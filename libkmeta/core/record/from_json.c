@@ -4,6 +4,7 @@
 
 #include <math.h>
 #include <nettle/base64.h>
+#include <stdio.h>
 
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
@@ -14,6 +15,7 @@
 #include "core/record/schema.h"
 
 #define WRONG_FIELD(why, ...) finding_refuse(why, KMETA_BAD_FIELD, NULL, __VA_ARGS__)
+#define HIDDEN_IN_JSON        "a secret is \"" SECRET_HIDDEN "\": dump the record with --show-secrets"
 
 struct json_encoder {
 	struct json_record *record;
@@ -233,14 +235,21 @@ static enum kmeta_status add_unknown_json_tags(const struct json_encoder *e, con
 	for (size_t i = 0; i < json_array_size(tags); i++) {
 		const json_t *tag = json_object_get(json_array_get(tags, i), "tag");
 		const json_t *value = json_object_get(json_array_get(tags, i), "value");
+		const bool is_hidden = json_text_is(value, SECRET_HIDDEN);
 
 		if (!json_is_integer(tag) || (uint64_t)json_integer_value(tag) > UINT32_MAX ||
-		    size_of_base64(value) < 0)
+		    (!is_hidden && size_of_base64(value) < 0))
 			return refuse_json_value(e, "unknownTags",
 			                         "a list of objects with a tag and a base64 value");
 		buffer_varint(e->out, (uint64_t)json_integer_value(tag));
-		buffer_varint(e->out, (uint64_t)size_of_base64(value));
-		add_from_base64(e->out, value);
+		e->record->has_hidden |= is_hidden;
+		if (is_hidden) {
+			buffer_varint(e->out, strlen(SECRET_HIDDEN));
+			buffer_text(e->out, SECRET_HIDDEN);
+		} else {
+			buffer_varint(e->out, (uint64_t)size_of_base64(value));
+			add_from_base64(e->out, value);
+		}
 	}
 	return KMETA_OK;
 }
@@ -397,14 +406,83 @@ static enum kmeta_status encode_json_bytes(struct json_record *r, const json_t *
 	return KMETA_OK;
 }
 
+/* The head of a record whose bytes are hidden. */
+struct json_head {
+	bool is_control;
+	int frame, type, version;
+};
+
+static int type_of_json_name(bool is_control, const char *name)
+{
+	const int end = is_control ? (int)schema_control_count : kmeta_types_end();
+
+	for (int type = 0; type < end; type++)
+		if (kmeta_type_name(is_control, type) &&
+		    !strcmp(kmeta_type_name(is_control, type), name))
+			return type;
+	return -1;
+}
+
+/* Only the error tells the frame version, and whether an unknown type is that of a control record. */
+static bool take_json_head(struct json_head *head, const json_t *object)
+{
+	const char *name = json_string_value(json_object_get(object, "type"));
+	const char *error = json_string_value(json_object_get(object, "error"));
+	const json_t *version = json_object_get(object, "version");
+
+	if (!name || !error || !json_is_integer(version) ||
+	    (uint64_t)json_integer_value(version) > INT16_MAX)
+		return false;
+	*head = (struct json_head){ .frame = 1, .version = (int)json_integer_value(version) };
+	if (sscanf(error, "unknown frame version %5d", &head->frame) == 1 && head->frame < 0)
+		return false;
+	head->is_control = type_of_json_name(true, name) >= 0 || strstr(error, "unknown control");
+	if (sscanf(name, "UNKNOWN(%5d)", &head->type) != 1)
+		head->type = type_of_json_name(head->is_control, name);
+	return head->type >= 0 && head->type <= INT16_MAX;
+}
+
+bool json_record_is_lost(const json_t *object)
+{
+	struct json_head head;
+
+	return json_text_is(json_object_get(object, "value"), SECRET_HIDDEN) &&
+	       !take_json_head(&head, object);
+}
+
+/* The head alone is as unknown or as invalid as the record was: no layout has zero bytes. */
+static enum kmeta_status encode_json_head(struct json_record *r, const json_t *object,
+                                          struct kmeta_finding *why)
+{
+	struct json_head head;
+
+	if (!take_json_head(&head, object))
+		return WRONG_FIELD(why, HIDDEN_IN_JSON);
+	r->is_only_head = true;
+	r->value.size = 0;
+	r->type = head.is_control ? head.type : -1;
+	if (head.is_control) {
+		buffer_big_endian(&r->value, (uint64_t)head.version, 2);
+		return KMETA_OK;
+	}
+	buffer_varint(&r->value, (uint64_t)head.frame);
+	buffer_varint(&r->value, (uint64_t)head.type);
+	buffer_varint(&r->value, (uint64_t)head.version);
+	return KMETA_OK;
+}
+
 enum kmeta_status json_record_encode(struct json_record *r, const json_t *object,
                                      struct kmeta_finding *why)
 {
-	r->has_hidden = r->is_unknown = false;
+	const bool is_hidden = json_text_is(json_object_get(object, "value"), SECRET_HIDDEN);
+
+	r->has_hidden = r->is_only_head = r->is_unknown = false;
 	r->other_releases = 0;
 	if ((json_object_get(object, "data") ? encode_json_data
+	     : is_hidden                     ? encode_json_head
 	                                     : encode_json_bytes)(r, object, why) != KMETA_OK)
 		return KMETA_FAILED;
+	r->key[CONTROL_KEY_SIZE - 2] = (uint8_t)((uint32_t)r->type >> 8);
 	r->key[CONTROL_KEY_SIZE - 1] = (uint8_t)r->type;
 	return r->value.failed ? finding_memory(why) : KMETA_OK;
 }
@@ -482,9 +560,8 @@ enum kmeta_status kmeta_record_from_json(struct kmeta_buffer *key, struct kmeta_
 
 	if (status == KMETA_OK)
 		status = json_record_encode(&r, object, why);
-	if (status == KMETA_OK && r.has_hidden)
-		status = WRONG_FIELD(why, "a secret is \"" SECRET_HIDDEN
-		                          "\": dump the record with --show-secrets");
+	if (status == KMETA_OK && (r.has_hidden || r.is_only_head))
+		status = WRONG_FIELD(why, HIDDEN_IN_JSON);
 	if (status == KMETA_OK) {
 		buffer_add(key, r.key, r.type >= 0 ? sizeof(r.key) : 0);
 		buffer_add(value, r.value.at, r.value.size);

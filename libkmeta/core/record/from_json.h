@@ -19,6 +19,7 @@ struct json_record {
 	uint8_t key[CONTROL_KEY_SIZE]; /* of a control record */
 	int32_t type;                  /* of a control record; -1: a metadata record */
 	bool has_hidden;               /* a secret is "[hidden]", and is encoded as that text */
+	bool is_only_head;             /* it was not decoded, and its bytes are hidden */
 	bool is_of_state;              /* snapshots have metadata records of this type */
 	bool is_unknown;         /* it failed, since no known release has this type and version */
 	uint32_t other_releases; /* the last one of each layout that the record has, as bits */
@@ -30,6 +31,9 @@ struct json_record {
  */
 KMETA_CHECKED enum kmeta_status json_record_encode(struct json_record *r, const json_t *object,
                                                    struct kmeta_finding *why);
+
+/* True if the bytes of a record are hidden, and not even its type is known. */
+bool json_record_is_lost(const json_t *object);
 
 /* Parses one object. FAILED with BAD_FIELD: it is no JSON from the position in "why" on. */
 KMETA_CHECKED enum kmeta_status json_record_parse(json_t **object, struct kmeta_bytes text,

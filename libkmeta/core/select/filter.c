@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/chars.h"
 #include "core/base/finding.h"
 #include "core/base/typed.h"
 #include "core/record/kind.h"
@@ -147,6 +148,26 @@ static enum kmeta_status add_topic_word(struct kmeta_filter *f, struct topic_wor
 	return KMETA_OK;
 }
 
+/* Returns a word as a line of text has it. NULL: out of memory. */
+static char *word_as_printed(const char *word)
+{
+	struct kmeta_buffer text = { 0 };
+
+	for (struct kmeta_bytes rest = bytes_of(word); rest.size;) {
+		const uint8_t *at = rest.data;
+		const int32_t c = utf8_take(&rest);
+
+		if (char_is_invisible(c))
+			buffer_format(&text, "\\u%04x", (unsigned)c);
+		else
+			buffer_add(&text, at, (size_t)(rest.data - at));
+	}
+	buffer_char(&text, '\0');
+	if (text.failed)
+		kmeta_buffer_release(&text);
+	return text.at;
+}
+
 static enum kmeta_status add_grep(struct kmeta_filter *f, const char *word,
                                   struct kmeta_finding *why)
 {
@@ -155,7 +176,7 @@ static enum kmeta_status add_grep(struct kmeta_filter *f, const char *word,
 	if (!at)
 		return finding_memory(why);
 	f->greps.at = at;
-	at[f->greps.count] = strdup(word);
+	at[f->greps.count] = word_as_printed(word);
 	if (!at[f->greps.count])
 		return finding_memory(why);
 	if (f->greps.count == f->needles_count && f->needles_count < FILTER_NEEDLES &&

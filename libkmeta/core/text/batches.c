@@ -52,7 +52,7 @@ void text_batch_add(struct text_batch *b, const struct text_item *item, struct k
 	}
 	write_encoded(&b->writer, &b->record, item->time);
 	b->other_releases |= b->record.other_releases;
-	b->is_partial |= item->is_partial || b->record.has_hidden ||
+	b->is_partial |= item->is_partial || b->record.has_hidden || b->record.is_only_head ||
 	                 item->size >= (int64_t)b->record.value.size + SMALLEST_TAG;
 	if (b->told.crc < 0)
 		return;

@@ -238,12 +238,19 @@ static void place_text_record(struct converter *c, struct text_item *item)
 	item->epoch = c->epoch;
 }
 
+static void note_hidden(struct converter *c, bool may_be_state)
+{
+	keep_first_line(&c->facts->hidden_line, c->pieces.line);
+	if (may_be_state)
+		keep_first_line(&c->facts->hidden_state_line, c->pieces.line);
+}
+
 /* Adds the record that was just encoded. */
 static enum kmeta_status add_text_record(struct converter *c, struct text_item *item,
                                          struct kmeta_bytes piece)
 {
-	if (c->batch.record.has_hidden)
-		keep_first_line(&c->facts->hidden_line, c->pieces.line);
+	if (c->batch.record.has_hidden || c->batch.record.is_only_head)
+		note_hidden(c, c->batch.record.has_hidden);
 	place_text_record(c, item);
 	if (text_batch_ends_before(&c->batch, item) && end_made_batch(c) != KMETA_OK)
 		return KMETA_FAILED;
@@ -533,7 +540,7 @@ static enum kmeta_status take_text_item(struct converter *c, struct text_item *i
 	if (item->is_failure)
 		keep_first_line(&c->facts->failure_line, c->pieces.line);
 	if (item->is_hidden)
-		keep_first_line(&c->facts->hidden_line, c->pieces.line);
+		note_hidden(c, true);
 	if (item->is_left_out)
 		leave_record_out(c);
 	return item->record ? take_text_record(c, item, piece) : KMETA_OK;

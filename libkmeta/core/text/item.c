@@ -298,7 +298,7 @@ static enum kmeta_status take_record_object(struct text_item *item, struct kmeta
 		return KMETA_FAILED;
 	item->is_partial = json_object_get(object, "key") || json_object_get(object, "headers") ||
 	                   json_object_get(object, "unknownTags");
-	item->is_hidden = json_text_is(value, SECRET_HIDDEN);
+	item->is_hidden = json_record_is_lost(object);
 	/* --salvage prints the records of a corrupt batch, which must not become sound ones. */
 	item->is_failure = json_text_is(json_object_get(object, "code"), "crc-mismatch");
 	item->is_left_out = item->is_hidden || json_is_null(value) || item->is_failure ||

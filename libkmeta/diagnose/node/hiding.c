@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "core/base/port.h"
+#include "core/print/secret.h"
 #include "core/record/settings.h"
 
 /* The part of a line to hide. Where its end is unsure, it is the later one. */
@@ -27,16 +28,16 @@ static size_t word_place(struct kmeta_bytes line, size_t from, const char *word)
 	return from;
 }
 
+/* Besides configs, a line may quote Java's fields and the options of JAAS, which have shorter names. */
 static bool has_secret_word(struct kmeta_bytes text)
 {
-	static const char *const words[] = { "passw",     "secret", "jaas", "credential",
-		                             "token",     "salt",   "key",  "user_",
-		                             "user.info", "auth",   "pwd",  "loginmodule" };
+	static const char *const words[] = { "passw", "jaas", "token", "salt",       "key",
+		                             "user_", "auth", "pwd",   "loginmodule" };
 
 	for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
 		if (word_place(text, 0, words[i]) < text.size)
 			return true;
-	return false;
+	return secret_has_word(text);
 }
 
 static bool is_in_name(uint8_t c)
@@ -111,8 +112,11 @@ static struct secret_part invalid_value_at(struct kmeta_bytes line, size_t at)
 		end < line.size && !has_secret_word(name) &&
 		(setting_find(SETTING_ANY, name) || is_at(line, at, "javax.net.ssl.") ||
 	         is_at(line, end + strlen(mark), "Invalid dynamic "));
+	/* A missing newline may have joined a secret to the value. */
+	const size_t shown =
+		is_open ? secret_cut_embedded(bytes_at(line.data + at, end - at)).size : 0;
 
-	return (struct secret_part){ at, is_open ? at : end };
+	return (struct secret_part){ at, at + shown == end ? at : end };
 }
 
 /* Looks at what begins at one place. "end" 0: nothing. */
@@ -126,15 +130,15 @@ static struct secret_part secret_at(struct kmeta_bytes line, size_t at, bool is_
 		return (struct secret_part){ at, line.size };
 	if (is_at(line, at, "LoginModule "))
 		return (struct secret_part){ at + strlen("LoginModule "), line.size };
-	if (is_at(line, at, "://") && word_place(line, at, "@") < word_place(line, at, " "))
+	if (is_at(line, at, "://") && word_place(line, at, "@") < line.size)
 		return (struct secret_part){ at + strlen("://"), after_last(line, at, '@') - 1 };
 	if (c == '=' && is_secret_name(name_before(line, at)))
 		return value_at(line, at + 1);
 	if (!is_suspect)
 		return (struct secret_part){ 0 };
-	if (is_at(line, at, "password: ") || is_at(line, at, "secret: ") ||
-	    is_at(line, at, "token: ") || is_at(line, at, "Basic ") || is_at(line, at, "Bearer ") ||
-	    is_at(line, at, "found ["))
+	if (is_at(line, at, "password: ") || is_at(line, at, "passphrase: ") ||
+	    is_at(line, at, "secret: ") || is_at(line, at, "token: ") ||
+	    is_at(line, at, "Basic ") || is_at(line, at, "Bearer ") || is_at(line, at, "found ["))
 		return value_at(line, word_place(line, at, " ") + 1);
 	if ((c == '"' || c == '\'') && (!at || !isalnum(line.data[at - 1])))
 		return quote_at(line, at);

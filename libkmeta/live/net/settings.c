@@ -107,14 +107,14 @@ static enum kmeta_status refuse_property(struct kmeta_finding *why, const char *
 	return finding_refuse(why, KMETA_BAD_ARGUMENT, file, "%s: %s", name, what);
 }
 
-/* Only for values that are no secret. Stops at "=", where a continued line may have one. */
+/* Only for values that are no secret. Stops where a continued line may have one. */
 static enum kmeta_status refuse_value(struct kmeta_finding *why, const char *file, const char *name,
                                       const char *takes, const char *value)
 {
-	const int shown = (int)strcspn(value, "=");
+	const int shown = (int)strcspn(value, "=: \t");
 
 	return finding_refuse(why, KMETA_BAD_ARGUMENT, file, "%s: expected %s, got '%.*s%s'", name,
-	                      takes, shown, value, value[shown] ? "=..." : "");
+	                      takes, shown + !!value[shown], value, value[shown] ? "..." : "");
 }
 
 static enum kmeta_status check_properties_text(struct kmeta_bytes all, const char *file,

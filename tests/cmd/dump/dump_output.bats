@@ -117,7 +117,7 @@ load ../support
 }
 
 @test "json has an error and the bytes of a record that cannot be decoded" {
-	run -2 --separate-stderr "$KMETA_BIN/kmeta-dump" -o json "$faults"/trailing-bytes/*.log
+	run -2 --separate-stderr "$KMETA_BIN/kmeta-dump" -o json --show-secrets "$faults"/trailing-bytes/*.log
 	[ "${#lines[@]}" -eq 3 ]
 	[ "$(jq -c 'keys_unsorted' <<<"${lines[1]}")" = '["offset","timestamp","epoch","type","version","error","code","value"]' ]
 	[ "$(jq -r .value <<<"${lines[1]}" | base64 -d | tail -c 2 | od -An -tx1)" = " de ad" ]

@@ -35,10 +35,10 @@ def test_exactly_the_secret_fields_are_masked():
     assert 'hun' not in text and 'ter2' not in text
 
 
-def test_a_record_that_cannot_be_decoded_is_masked_if_it_may_be_secret():
+def test_a_record_that_cannot_be_decoded_is_masked():
     Path('log').write_bytes(batch([PASSWORD[:-1], made.topic('orders', bytes(16))[:-1]]))
-    secret, plain = (record['valueHex'] for record in kmeta_json('dump', '--hex', 'log', statuses=(2,)))
-    assert set(secret) == {'*'} and b'orders'.hex() in plain
+    assert [set(record['valueHex']) for record in kmeta_json('dump', '--hex', 'log', statuses=(2,))] == [{'*'}, {'*'}]
+    assert b'orders'.hex() in kmeta_json('dump', '--hex', '--show-secrets', 'log', statuses=(2,))[1]['valueHex']
 
 
 def test_a_corrupt_compressed_batch_shows_its_stored_header():

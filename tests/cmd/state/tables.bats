@@ -124,7 +124,7 @@ tables="topics partitions brokers controllers voters features acls configs quota
 @test "CSV has the partitions and settings of the records" {
 	diff <(kmeta partitions -o csv "$log@901" | csv_as_json | jq -r '[.["topic-id"], .partition, .leader, .isr, .replicas] | @tsv') \
 		<(kmeta image -o records --kind=partition "$log@901" | jq -r '.data |
-			[.topicId, .partitionId, (.leader | if . < 0 then "none" else . end), (.isr | join(",")), (.replicas | join(","))] | @tsv')
+			[.topicId, .partitionId, (.leader | if . < 0 then "none" else . end), (.isr | join(", ")), (.replicas | join(", "))] | @tsv')
 	[ "$(kmeta topics -o csv "$log@901" orders | csv_as_json | jq -r '[.partitions, .rf, .wrong, .settings] | join("|")')" = \
 		"9|2|9 under-replicated|cleanup.policy=compact,delete compression.type=zstd max.message.bytes=2097152" ]
 	run -2 kmeta image -o csv "$log" brokers acls

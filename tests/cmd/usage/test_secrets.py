@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from kit import made
-from kit.batches import HEADER, METADATA, batch, batch_around, compact, record, resealed, split
+from kit.batches import HEADER, METADATA, batch, batch_around, compact, record, resealed, sized, split
 from kit.commands import BIN, PROJECT, kmeta, kmeta_json
 from kit.trials import lots, told
 
@@ -18,6 +18,10 @@ RAW = SECRET.encode()
 MARKER = re.compile(b'|'.join([b'QZJQ|ZJQZ|JQZJ|51 ?5a ?4a ?51', *(base64.b64encode(RAW[i:i + 6]) for i in range(3))]))
 SEGMENT = f'{METADATA}/{0:020}.log'
 PASSWORD = made.config(4, '1', 'listener.name.ssl.ssl.key.password', SECRET)
+URL = 'sasl.oauthbearer.jwks.endpoint.url'
+# Of an unknown type, and of an unknown version.
+UNKNOWN = [b'\1\x90\x4e\0' + RAW, b'\1\2\x09' + RAW]
+TAGGED = made.topic('tagged', b'g' * 16)[:-1] + b'\1\x63' + bytes([len(RAW)]) + RAW
 PROPERTIES = ('process.roles=broker,controller\nnode.id=1\ncontroller.quorum.voters=1@h:9093\n'
               'listeners=PLAINTEXT://h:9092,CONTROLLER://h:9093\ncontroller.listener.names=CONTROLLER\n')
 # What a command needs besides its options; the default is the node.
@@ -37,7 +41,7 @@ def write_node(*more):
               made.partition(b't' * 16, 0, [1], [1], 0), PASSWORD, made.config(2, 'orders', 'plugin.sas', SECRET),
               b'\1\x0b\0' + compact(b'alice') + b'\1' + compact((RAW * 2)[:32]) * 3 + struct.pack('>i', 4096) + b'\0',
               b'\1\x0a\0' + compact(b'User:alice') * 2 + b'\1' + struct.pack('>qqq', 1, 9, 5) + compact(RAW[:22]) + b'\0',
-              *more]
+              made.config(4, '1', URL, f'https://me:{SECRET}/{SECRET}@idp/keys'), *more]
     data = made.control_batch([made.leader_change(1, [1])], 0, 1)
     data += b''.join(batch([value], offset=offset) for offset, value in enumerate(values, 1))
     made.write_node(Path('node'), 1)
@@ -106,12 +110,16 @@ def test_saved_secrets_are_private(key):
 
 @pytest.mark.parametrize(('line', 'shown'), [
     (f'num.io.threads=8ssl.key.password={SECRET}', '8ssl.key.password=[hidden]'),
-    (f'broker.rack=r1ssl.key.password = {SECRET}', 'r1ssl.key.password ='),
+    (f'broker.rack=r1ssl.key.password = {SECRET}', 'r1ssl.key.password [hidden]'),
     (f'broker.rack=r1KAFKA_SSL_KEYSTORE_KEY={SECRET}', 'KEYSTORE_KEY='),
     (f'log.dirs=/datarsm.config.key=a,{SECRET}', '/datarsm.config.key='),
     (f'log.dirs=/,/datarsm.config.key=,{SECRET}', '/,/datarsm.config.key=[hidden]'),
     (f'log.cleanup.policy=deletesasl.jaas.config=a,{SECRET}', 'jaas.config='),
     (f'ssl.keystore.key=-----BEGIN PRIVATE KEY-----\n{SECRET}==\n', '(line 7)'),
+    (f'num.io.threads=8ssl.key.password:{SECRET}', '8ssl.key.password:[hidden]'),
+    (f'num.io.threads=8ssl.key.password {SECRET}', '8ssl.key.password [hidden]'),
+    *((f'sasl.oauthbearer.jwks.endpoint.url=https://me:{SECRET}{mark}{SECRET}@idp/keys', '[hidden]') for mark in '/, @'),
+    (f'broker.rack=https://{SECRET}/x@idp', 'https://[hidden]'), ('broker.rack=secret:1', 'secret:1'),
     ('num.io.threads=8num.partitions=3', '8num.partitions=3'), ('listners=x', 'listners'),
     ('ssl.principal.mapping.rules=RULE:^CN=(.*),OID.2.5=x/a/', 'OID.2.5=x/a/')])
 def test_broken_properties(line, shown):
@@ -121,6 +129,78 @@ def test_broken_properties(line, shown):
     assert shown in kmeta(*table).stdout
     for words in (table, ('info', '-v', 'server.properties'), ('verify', '--config=server.properties', 'node')):
         assert not shows_secret(*words)
+
+
+def test_a_message_quotes_an_invalid_value_up_to_its_first_separator():
+    write_node()
+    for rest in (f'8 {SECRET}', f'8pw={SECRET}'):
+        Path('server.properties').write_text(f'{PROPERTIES}num.io.threads={rest}')
+        said = kmeta('verify', '--config=server.properties', 'node', statuses=(1,)).stdout
+        assert f"'{rest[:-len(SECRET)]}...'" in said
+
+
+@pytest.mark.parametrize('line', [f'cannot get https://me:{SECRET}/ {SECRET}@idp/keys', f'bad ssl.passphrase={SECRET}',
+                                  f'Invalid value 8ssl.key.password:{SECRET} for configuration num.io.threads: no'])
+def test_server_logs(line):
+    Path('server.log').write_text(f'[2026-12-01 08:00:00,000] ERROR java.lang.RuntimeException: {line} (kafka.Kafka$)\n')
+    assert shows_secret('info', '--show-secrets', 'server.log') and not shows_secret('info', 'server.log')
+
+
+def test_a_url_with_a_login_is_hidden_on_either_side_of_a_change():
+    write_node(made.config(4, '1', URL, 'https://idp/other'))
+    for points in (('node@10', 'node'), ('node', 'node@10'), ('node@5', 'node@10')):
+        for form in ([], ['--json'], ['--summary'], ['--by-name'], ['-o', 'sh']):
+            assert not shows_secret('diff', *form, *points)
+    assert 'https://idp/other' in kmeta('configs', 'node').stdout
+    Path('dump.json').write_text(kmeta('dump', '--json', '--until=10', 'node').stdout)
+    kmeta('diff', '-q', 'dump.json', 'node@10', may_be_silent=True)
+
+
+def write_undecoded(*values):
+    """Also a record with a key and a header."""
+    data = write_node(*values)
+    value = made.topic('keyed', b'k' * 16)
+    body = b'\0\0\0' + sized(RAW) + sized(value) + b'\2' + sized(b'login') + sized(RAW)
+    made.write_metadata(Path('node'), Path(SEGMENT).name, data + batch_around(sized(body), 1, offset=10 + len(values)))
+
+
+@pytest.mark.parametrize('value', [*UNKNOWN, TAGGED, b'\1\2\0' + RAW, b'\2\2\0' + RAW])
+def test_bytes_that_are_not_decoded_are_hidden(value):
+    write_undecoded(value)
+    for form in ([], ['--hex'], ['--json', '--batch', '--hex'], ['-o', 'kafka'], ['-o', 'arrow']):
+        assert not shows_secret('dump', '--since=10', *form, 'node')
+    assert shows_secret('dump', '--offset=10', '--json', '--show-secrets', 'node')
+    for words in (['image', '-o', 'records'], ['image', '--json'], ['sql', 'node', 'SELECT * FROM records']):
+        assert not shows_secret(*words, '--accept-unknown', *['node'] * (words[0] != 'sql'))
+    for offset in (10, 11) * ('browse' in COMMANDS):
+        assert not shows_secret('browse', '--print', '--size=200x40', f'--command=:{offset}<Enter><Enter>', 'node')
+
+
+@pytest.mark.parametrize('value', [*UNKNOWN, b'\1\2\0' + RAW, b'\2\2\0' + RAW])
+def test_a_hidden_record_is_no_gap_in_a_dump(value):
+    write_node(value, made.topic('later', b'l' * 16))
+    Path('dump.json').write_text(kmeta('dump', '--json', '--batch', 'node', statuses=(2,)).stdout)
+    for words in (['topics'], ['topics', '--accept-unknown'], ['dump', '--count']):
+        files, text = (kmeta(*words, source, statuses=(0, 2), may_be_silent=True) for source in ('node', 'dump.json'))
+        assert (files.returncode, files.stdout) == (text.returncode, text.stdout) and 'missing' not in text.stderr
+
+
+def test_no_file_is_written_with_a_mark_in_place_of_bytes():
+    def dump(value):
+        plain = [made.feature('metadata.version', 14), made.broker(1, False), value]
+        made.write_metadata(Path('node'), Path(SEGMENT).name, batch(plain))
+        Path('dump.json').write_text(kmeta('dump', '--json', '--batch', 'node', statuses=(0, 2)).stdout)
+
+    made.write_node(Path('node'), 1)
+    dump(TAGGED)
+    assert '--show-secrets' in kmeta('recover', '--out=a.checkpoint', 'dump.json', statuses=(2,)).stderr
+    dump(UNKNOWN[0])
+    assert '--show-secrets' in kmeta('salvage', '--out=copy', 'dump.json', statuses=(2,)).stderr
+    assert '--show-secrets' in kmeta('recover', '--keep-log', '--out=copy', 'dump.json', statuses=(2,)).stderr
+    # A snapshot lacks unknown records anyway.
+    for source in ('node', 'dump.json'):
+        kmeta('recover', '--force', f'--out={source}.checkpoint', source, statuses=(0, 1))
+    assert Path('node.checkpoint').read_bytes() == Path('dump.json.checkpoint').read_bytes()
 
 
 def test_the_path_of_an_existing_log_directory_is_not_cut():

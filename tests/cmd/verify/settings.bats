@@ -304,5 +304,5 @@ recorded_releases() {
 @test "a password in a URL is hidden" {
 	changed controller listeners=CONTROLLER://user:hunter2@host:1 >server.properties
 	run -1 kmeta server.properties
-	[[ $output == *"//user:"*"[hidden]"* && $output != *hunter2* ]]
+	[[ $output == *"CONTROLLER://"* && $output != *hunter2* ]]
 }

@@ -80,7 +80,7 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 	local tagged='b"\1\2\0\2a" + bytes(range(16)) + b"\1\x09\2hi"'
 	batch_of "[b'\1\x0c\0\x11metadata.version\0\x63\0', $tagged]" >newer.log
 	batch_of "[b'\1\x0c\0\x11metadata.version\0\x15\0', $tagged]" >known.log
-	kmeta image -o records newer.log topics | jq -e '.unknownTags == [{tag: 9, value: "aGk="}]'
+	kmeta image -o records --show-secrets newer.log topics | jq -e '.unknownTags == [{tag: 9, value: "aGk="}]'
 	kmeta image -o records known.log topics | jq -e 'has("unknownTags") | not'
 }
 
