@@ -100,7 +100,7 @@ def test_a_mark_keeps_its_record(three_topics):
     assert '7 differences between @9 and @16' in screen(':8<Enter>maGd')
 
 
-@pytest.mark.parametrize(('keys', 'is_exact'), [(':@10<Enter>', True), (':9<Enter>', False), (':@12<Enter>', False)])
+@pytest.mark.parametrize(('keys', 'is_exact'), [(':@10<Enter>', True), (':9<Enter>', False), (':@12<Enter>', True)])
 def test_a_session_returns_to_its_state(three_topics, keys, is_exact):
     assert place(f'{keys}T:session save ./saved<Enter>') == place(':session load ./saved<Enter>')
     lines = Path('saved').read_text().splitlines()

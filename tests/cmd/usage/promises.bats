@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# promises.bats: the names that scripts and programs rely on, the manual's programs, and stored data.
+# promises.bats: the names that scripts and programs rely on, the manual's programs, the last release's
+# examples, and stored data.
 #
 # The lists in tests/promises are golden files, which KMETA_UPDATE_GOLDEN=1 rewrites. A line that goes may
 # break a program, and then needs an entry in the changelog.
@@ -204,4 +205,30 @@ prototypes() {
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
 	same_text "$("$KMETA_BIN/kmeta-image" -o hash copy | cut -d" " -f1)" "$("$KMETA_BIN/kmeta-image" -o hash "$node" | cut -d" " -f1)"
+}
+
+@test "the examples of the last release still work, except for the breaks in the changelog" {
+	KMETA_BIN=$KMETA_BIN TESTDATA=$TESTDATA python3 "$scripts/released_examples.py"
+}
+
+@test "a stored archive of kmeta-collect gets the answers of its disks" {
+	grep -q KMETA_WITH_ARCHIVE "$KMETA_BIN/flags" || skip "built without libarchive"
+	local disks=$TESTDATA/nodes/two-disks
+	replicas() { "$KMETA_BIN/kmeta-info" --partitions --json "$@" | jq -c '{directory, is, topicId}'; }
+	for version in 1 2; do
+		same_text "$("$KMETA_BIN/kmeta-image" -o hash "$recorded/stored/collect-$version.tar.gz" | cut -d" " -f1)" \
+			"$("$KMETA_BIN/kmeta-image" -o hash "$disks/data" | cut -d" " -f1)"
+	done
+	same_text "$(replicas "$recorded/stored/collect-1.tar.gz")" "$(replicas "$disks/data" "$disks/more")"
+	run -0 "$KMETA_BIN/kmeta-verify" "$recorded/stored/collect-1.tar.gz"
+	# Its collector could not read a partition.
+	run -2 "$KMETA_BIN/kmeta-info" "$recorded/stored/collect-2.tar.gz"
+	[[ $output == *"not checked"* && $output == *orders-1* ]]
+}
+
+@test "a stored JSON dump keeps the bytes of an unknown record" {
+	local log=$TESTDATA/faults/unknown-record-type
+	run -2 --separate-stderr "$KMETA_BIN/kmeta-dump" --json --show-secrets "$recorded/stored/unknown-record.json"
+	[[ $output == *'"type":"UNKNOWN('*'"value":"'[A-Za-z0-9+/]* ]]
+	same_text "$output" "$("$KMETA_BIN/kmeta-dump" --json --show-secrets "$log")"
 }

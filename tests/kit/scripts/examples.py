@@ -111,12 +111,12 @@ def goes_on(command):
     return command.endswith(('\\', '|')) or '"' in unquoted or "'" in unquoted
 
 
-def is_run(example):
+def is_run(command):
     build = Path(os.environ['KMETA_BIN'])
-    if example.command.startswith('sqlite3 '):
+    if command.startswith('sqlite3 '):
         # An extension with sanitizers needs their runtime in the shell of SQLite.
         return shutil.which('sqlite3') and (build / 'kmeta.so').exists() and 'sanitize' not in build.name
-    return all((build / f'kmeta-{name}').exists() for name in OPTIONAL if f'kmeta {name}' in example.command)
+    return all((build / f'kmeta-{name}').exists() for name in OPTIONAL if f'kmeta {name}' in command)
 
 
 # ---- comparing ----
@@ -187,10 +187,10 @@ def run_on_terminal(words, env, **options):
     return re.sub(rb'\x1b\[[0-9;]*[mK]|[^\n]*\r', b'', printed.replace(b'\r\n', b'\n'))
 
 
-def run(page, examples, controller):
-    commands = [f'{{ {each.command}\n}} </dev/null\necho "{END}"' for each in examples]
-    script = '\n'.join([SHELL, PRELUDES.get(page.path.name, ''), *commands])
-    execute = run_on_terminal if page.path.name in ON_TERMINAL else run_in_pipe
+def run(name, prelude, commands, controller):
+    """Returns the status and the lines of each command of the page with this name."""
+    script = '\n'.join([SHELL, prelude, *(f'{{ {each}\n}} </dev/null\necho "{END} $?"' for each in commands)])
+    execute = run_on_terminal if name in ON_TERMINAL else run_in_pipe
     with tempfile.TemporaryDirectory() as directory:
         home = Path(directory).resolve()
         (home / 'testdata').symlink_to(TESTDATA)
@@ -201,15 +201,17 @@ def run(page, examples, controller):
     # The path of the checkout may need quotes.
     text = re.sub(rf"'({SHOWN_HOME}[\w./-]*)'", r'\1', text)
     text = re.sub(r'stopped \d+ days ago', 'stopped 31 days ago', text)
-    return [part.splitlines() for part in text.replace(controller, 'controller-1:9093').split(f'{END}\n')[:-1]]
+    parts = re.split(rf'{END} (\d+)\n', text.replace(controller, 'controller-1:9093'))
+    return [(int(status), lines.splitlines()) for lines, status in zip(parts[:-1:2], parts[1::2], strict=True)]
 
 
 def check(page, controller):
     """Returns how many examples ran, and how many of them differ."""
-    examples = [example for example in page.examples() if is_run(example)]
-    results = list(zip(examples, run(page, examples, controller), strict=True))
+    examples = [example for example in page.examples() if is_run(example.command)]
+    answers = run(page.path.name, PRELUDES.get(page.path.name, ''), [each.command for each in examples], controller)
+    results = list(zip(examples, answers, strict=True))
     wrong = 0
-    for example, printed in reversed(results):
+    for example, (_, printed) in reversed(results):
         sources = page.lines[example.start:example.end]
         shown = [page.plain(line) for line in sources]
         if fits('\n'.join(shown).replace(',\n "', ',"').splitlines(), printed):
@@ -225,15 +227,21 @@ def check(page, controller):
     return len(results), wrong
 
 
-def main(paths):
+@contextlib.contextmanager
+def fake_controller():
+    """Yields its address."""
     log = TESTDATA / 'real/kraft-4.3-full/node-1/__cluster_metadata-0'
     with subprocess.Popen([sys.executable, HERE / 'fake_controller.py', log], stdout=subprocess.PIPE,
-                          stderr=subprocess.DEVNULL, text=True) as server:
+                          stderr=subprocess.DEVNULL, text=True, env=os.environ | {'PYTHONPATH': str(HERE.parents[1])}) as server:
         try:
-            controller = f'localhost:{server.stdout.readline().strip()}'
-            counts = [check(Page(Path(path)), controller) for path in paths]
+            yield f'localhost:{server.stdout.readline().strip()}'
         finally:
             server.kill()
+
+
+def main(paths):
+    with fake_controller() as controller:
+        counts = [check(Page(Path(path)), controller) for path in paths]
     ran, wrong = map(sum, zip(*counts, strict=True))
     print(f'{ran} examples, of which {wrong} differ')
     return wrong > 0 or not ran
