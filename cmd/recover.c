@@ -198,7 +198,7 @@ static const struct command_option recover_options[] = {
 static const struct option_text recover_texts[] = {
 	{ "show-secrets", "accepted and ignored",
 	  "Ignored: credentials are always written to the output, and never printed." },
-	{ "quiet", NULL, "Print only errors, plus the report if data may be lost." },
+	{ "quiet", NULL, "Print only errors, plus the report if it names a loss or a risk." },
 	{ NULL, NULL, NULL }
 };
 
@@ -330,7 +330,7 @@ static void say_omitted_end(struct recover *s)
 	if (s->asked.out_kind != OUT_DIRECTORY || s->common.until ||
 	    !common_loses_end(&s->common, &loss))
 		return;
-	recovery_note(&s->r, HAZARD_LOST_METADATA);
+	recovery_note_loss(&s->r);
 	buffer_format(&s->r.result.text, "lost: %s\n", loss.message);
 	if (s->format == PLAN_AS_SCRIPT)
 		common_say(&s->common, &loss);
@@ -344,7 +344,7 @@ static enum kmeta_status recover_run(struct common *c, struct kmeta_finding *why
 	    recover_check_understood(s, why) != KMETA_OK || recovery_decide(&s->r, why) != KMETA_OK)
 		return KMETA_FAILED;
 	say_omitted_end(s);
-	recover_print(s, s->r.result.hazards != 0);
+	recover_print(s, s->r.result.has_loss || s->r.result.has_warning);
 	if (c->out.failed)
 		return common_fault(why, KMETA_CANNOT_WRITE, s->asked.out,
 		                    "cannot write the output; no files were created");

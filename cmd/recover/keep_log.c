@@ -25,7 +25,7 @@ enum kmeta_status recover_check_understood(struct recover *s, struct kmeta_findi
 		return check_keeping(s, why);
 	if (!has_records && kmeta_image_is_understood(s->r.state))
 		return KMETA_OK;
-	recovery_note(&s->r, HAZARD_LOST_METADATA);
+	recovery_note_loss(&s->r);
 	return s->asked.force
 	               ? KMETA_OK
 	               : common_fault(why, KMETA_BAD_ARGUMENT, NULL,

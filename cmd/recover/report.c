@@ -167,7 +167,7 @@ static void say_lost(struct recover *s, struct kmeta_buffer *out)
 				s->totals.entities[i] - s->left_out[i];
 	if (!any_count(lost))
 		return;
-	recovery_note(&s->r, HAZARD_LOST_METADATA);
+	recovery_note_loss(&s->r);
 	kmeta_buffer_format(out, "lost: ");
 	names_put_counts(out, lost);
 	kmeta_buffer_format(out, " (not supported by metadata.version %s)\n",
@@ -201,7 +201,7 @@ static void put_recover_json(const struct recover *s, struct kmeta_buffer *out)
 			member_text_or_null(out, "out", s->asked.out);
 			member_number(out, "endOffset", s->r.moment.end_offset);
 			member_number(out, "epoch", s->r.result.epoch_written);
-			member_bool(out, "lost", recovery_has_loss(&s->r));
+			member_bool(out, "lost", s->r.result.has_loss);
 			output_lines_as_json(out, "report", kmeta_buffer_bytes(&s->r.result.text));
 			plan_put_json(out, &s->r.result.plan);
 		}
@@ -222,10 +222,10 @@ void recover_report(struct recover *s)
 	if (s->asked.out_kind == OUT_DIRECTORY && s->asked.out && !s->dry_run)
 		common_offer_script(&s->common, &s->r.result.plan, s->asked.out);
 	plan_set_variables(&s->r.result.plan, &s->common.configs);
-	s->common.different |= recovery_has_loss(&s->r);
+	s->common.different |= s->r.result.has_loss;
 	progress_hide(&s->common.progress);
 	if (s->format == PLAN_AS_SCRIPT)
-		buffer_append(&s->r.result.text, &s->r.result.plan.reminder);
+		plan_put_reminder(&s->r.result.text, &s->r.result.plan);
 	if (s->format == PLAN_AS_JSON)
 		put_recover_json(s, &s->common.out.buffer);
 	else if (s->format == PLAN_AS_SCRIPT)

@@ -37,7 +37,7 @@ static bool report_loading(void *context, const struct kmeta_finding *finding)
 		return true;
 	common_say(&s->common, finding);
 	if (common_hides(finding->code))
-		recovery_note(&s->r, HAZARD_LOST_METADATA);
+		recovery_note_loss(&s->r);
 	return true;
 }
 

@@ -142,18 +142,26 @@ class Person:
 
     # ---- files ----
 
+    def run_accepting_risks(self, run, command, *words, **variables):
+        """The person has shown every disk that is left, so a risk that the script still refuses cannot be avoided."""
+        done = run(command, *words, statuses=None, **variables)
+        if done.returncode:
+            assert done.stderr.endswith('ACCEPT_RISKS=yes\n'), done.stderr
+            run(f'export ACCEPT_RISKS=yes\n{command}', *words, **variables)
+
     def run_script(self, script, nodes):
         for node in nodes:
             if not self.hosts.directories(node)[0].exists():
                 self.hosts.shell_as_kafka('mkdir -p "$DIR"', node)
-            self.hosts.shell(f'sh {script} {shlex.join(map(str, self.hosts.directories(node)))}', node, NODE=str(node))
+            command = f'sh {script} {shlex.join(map(str, self.hosts.directories(node)))}'
+            self.run_accepting_risks(self.hosts.shell, command, node, NODE=str(node))
 
     def check(self, step):
         """The steps of a dry run name the directory that the run with -o sh has written since."""
         for node in self.hosts.settings if self.script else ():
             for directory in self.hosts.directories(node):
                 if (directory / 'meta.properties').exists():
-                    self.hosts.shell(step['command'], node, DIR=directory)
+                    self.run_accepting_risks(self.hosts.shell, step['command'], node, DIR=directory)
 
     def change_files(self, step):
         """One script makes the changes of all steps. That of a recovery may run on a node any number of times."""
@@ -233,7 +241,7 @@ class Person:
     def type_script(self):
         for step in self.steps:
             if step['kind'] in ('check', 'run-script'):
-                self.hosts.shell_as_kafka(step['command'])
+                self.run_accepting_risks(self.hosts.shell_as_kafka, step['command'])
         raise AskAgain
 
     def salvage(self, step):

@@ -41,7 +41,7 @@ void output_lines_as_json(struct kmeta_buffer *out, const char *key, struct kmet
 
 void common_print_script(struct common *c, const struct plan *p, struct kmeta_bytes report)
 {
-	if (!c->quiet && report.size && !isatty(STDOUT_FILENO))
+	if ((!c->quiet || p->risks.size) && report.size && !isatty(STDOUT_FILENO))
 		output_message(&c->out, report);
 	plan_put_script(&c->out.buffer, p, report);
 }

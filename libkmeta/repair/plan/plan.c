@@ -184,7 +184,7 @@ bool plan_has_failed(const struct plan *p)
 		    s->command.failed || s->setting.failed || s->variables.failed ||
 		    s->details.failed || s->cases.failed)
 			return true;
-	return p->failed || p->warnings.failed || p->reminder.failed;
+	return p->failed || p->risks.failed || p->reminder.failed;
 }
 
 static void release_step(struct plan_step *step)
@@ -241,7 +241,7 @@ void plan_release(struct plan *p)
 	plan_clear(p);
 	release_step(&p->spare);
 	kmeta_buffer_release(&p->script_call);
-	kmeta_buffer_release(&p->warnings);
+	kmeta_buffer_release(&p->risks);
 	kmeta_buffer_release(&p->topic_ids);
 	node_set_release(&p->followers);
 	node_set_release(&p->dropped);
@@ -249,7 +249,6 @@ void plan_release(struct plan *p)
 	node_set_release(&p->awaited);
 	kmeta_buffer_release(&p->awaited_disks);
 	kmeta_buffer_release(&p->reminder);
-	free(p->end.at);
 	free(p->steps);
 	free(p->places);
 	free(p->changes);

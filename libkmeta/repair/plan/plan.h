@@ -16,6 +16,9 @@
 /* Kafka truncates segments in place, which also changes their hard links. */
 #define COPY_VOLUMES "snapshot or copy every node's volumes (hard links are not enough)"
 
+/* Without it, the scripts of a recovery with risks refuse to check or change anything. */
+#define ACCEPT_RISKS "ACCEPT_RISKS=yes"
+
 struct plan_step {
 	enum plan_kind kind;
 	struct node_set nodes;      /* where to do it; empty: the sentence says where */
@@ -54,40 +57,26 @@ struct plan_change {
 	char *name, *other; /* names are relative to the log directory */
 };
 
-/* The bytes of a metadata log from the segment that begins at "offset" to its end. */
-struct plan_tail {
-	int64_t offset, bytes;
-};
-
-struct plan_log_end {
-	int32_t epoch;
-	int64_t offset;
-	struct plan_tail *at; /* sorted; the first one of an offset counts */
-	size_t count, capacity;
-};
-
 /* Begin with { 0 }. After a lack of memory, calls do nothing, and plan_has_failed() says so. */
 struct plan {
 	const char *preface; /* a line before the steps; may be NULL */
 	struct kmeta_buffer
-		script_call;          /* the command that prints it as a script; empty: none does */
-	struct kmeta_buffer warnings; /* lines that its scripts print whenever they run */
-	const char *cluster_id;       /* of places without a disk. Borrowed */
-	const char *source;           /* the new files; NULL: "$NEW". Borrowed */
-	int32_t aside;                /* the number after ASIDE_PREFIX */
-	bool is_text;                 /* see plan_advise() */
-	bool recovers;                /* a step runs kmeta-recover, or prepares for that */
-	bool asks_again;              /* its last step is to run kmeta again, or should be */
+		script_call;    /* the command that prints it as a script; empty: none does */
+	const char *cluster_id; /* of places without a disk. Borrowed */
+	const char *source;     /* the new files; NULL: "$NEW". Borrowed */
+	int32_t aside;          /* the number after ASIDE_PREFIX */
+	bool is_text;           /* see plan_advise() */
+	bool recovers;          /* a step runs kmeta-recover, or prepares for that */
+	bool asks_again;        /* its last step is to run kmeta again, or should be */
 
 	/* The script refuses a directory with records of another topic than these, which are sorted. */
 	bool checks_topics;
 	struct kmeta_buffer topic_ids;
-	/* With a state, it also refuses a changed input, and a partition that this does not assign. Borrowed */
+	/* With a state, it also refuses a partition that this does not assign. Borrowed */
 	const struct kmeta_image *result;
 	struct disk_list inputs;
 	struct node_set
 		followers;       /* the known nodes that get no new log, but need the script too */
-	struct plan_log_end end; /* of the inputs; the script refuses any other log that is newer */
 	bool keeps_some;         /* --keep-brokers was used */
 	struct node_set dropped; /* by that, with records that no kept broker has */
 	struct node_set partial; /* brokers that were given with only some of their disks */
@@ -96,8 +85,8 @@ struct plan {
 	struct kmeta_buffer awaited_disks; /* the directory IDs that these have registered */
 
 	size_t conditions; /* so many first steps say whether to take the others; scripts print them */
-	struct kmeta_buffer
-		reminder; /* the lines that end the output: the first of them, then risks */
+	struct kmeta_buffer reminder; /* the first of them as a line, for the end of the output */
+	struct kmeta_buffer risks;    /* a line for each way to lose records; see ACCEPT_RISKS */
 
 	struct plan_step *steps;
 	struct plan_place *places;
@@ -191,6 +180,9 @@ void plan_put_sentence(struct kmeta_buffer *out, const struct plan_step *step);
 /* Appends the lines of a step. Without "is_whole" it has three commands at most, or the call of a script. */
 void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number, bool is_whole);
 void plan_put_text(struct kmeta_buffer *out, const struct plan *p, bool is_whole);
+
+/* Appends the lines that end that text: the first condition, and the first risks. */
+void plan_put_reminder(struct kmeta_buffer *out, const struct plan *p);
 
 /* Appends the member "steps". */
 void plan_put_json(struct kmeta_buffer *out, const struct plan *p);

@@ -3,7 +3,7 @@
 #include "core/print/json_writer.h"
 #include "repair/plan/plan.h"
 
-enum { COMMANDS_SHOWN = 3 };
+enum { COMMANDS_SHOWN = 3, RISKS_SHOWN = 3 };
 
 /* ---- text ---- */
 
@@ -114,13 +114,27 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 	kmeta_buffer_release(&lines);
 }
 
+/* A terminal shows no exit status. Each unreadable partition has a line, and many would hide the steps. */
+void plan_put_reminder(struct kmeta_buffer *out, const struct plan *p)
+{
+	struct kmeta_bytes left = kmeta_buffer_bytes(&p->risks), line;
+
+	buffer_append(out, &p->reminder);
+	if (p->risks.size && p->checks_topics && !node_set_count(&p->partial))
+		buffer_text(out,
+		            "note: the check and the script refuse this result until you accept "
+		            "its risks with " ACCEPT_RISKS "\n");
+	for (int count = 0; count < RISKS_SHOWN && side_text_line(&left, &line); count++)
+		buffer_format(out, "%.*s\n", BYTES_ARGS(line));
+}
+
 void plan_put_text(struct kmeta_buffer *out, const struct plan *p, bool is_whole)
 {
 	if (p->preface)
 		buffer_format(out, "next: %s\n", p->preface);
 	for (size_t n = 0; n < p->count; n++)
 		plan_put_step(out, p, n, is_whole);
-	buffer_append(out, &p->reminder);
+	plan_put_reminder(out, p);
 	out->failed |= plan_has_failed(p);
 }
 

@@ -212,7 +212,7 @@ static void put_inputs(struct kmeta_buffer *out, const struct plan *p)
 		              disk->folders.count ? "partitions" : "log");
 	}
 	FOR_EACH_DISK (disk, p->inputs) {
-		if (!p->result || !disk->home || disk->node.id < 0)
+		if (!disk->home || disk->node.id < 0)
 			continue;
 		buffer_text(out, "\tif ");
 		put_ids_test(out, disk);
@@ -257,17 +257,6 @@ static void put_known_topics(struct kmeta_buffer *out, const struct plan *p)
 	buffer_format(out, "%s\tesac\n}\n", first ? "\tesac ;;\n" : "");
 }
 
-static void put_log_end(struct kmeta_buffer *out, const struct plan_log_end *end)
-{
-	buffer_format(out, "\nEND_EPOCH=%d END_OFFSET=%lld\n", end->epoch, (long long)end->offset);
-	buffer_text(out, "\nfind_tail() {\n\tcase $1 in\n");
-	for (size_t n = 0; n < end->count; n++)
-		if (!n || end->at[n].offset != end->at[n - 1].offset)
-			buffer_format(out, "\t%020lld) room=%lld ;;\n",
-			              (long long)end->at[n].offset, (long long)end->at[n].bytes);
-	buffer_text(out, "\tesac\n}\n");
-}
-
 static void put_nodes_variable(struct kmeta_buffer *out, const char *name,
                                const struct node_set *nodes)
 {
@@ -303,7 +292,6 @@ static void put_directory_tests(struct kmeta_buffer *out, const struct plan *p)
 	put_brokers_to_check(out, p);
 	put_inputs(out, p);
 	put_known_topics(out, p);
-	put_log_end(out, &p->end);
 }
 
 /* ---- the script ---- */
@@ -430,7 +418,7 @@ static void put_script_head(struct kmeta_buffer *out, const struct plan *p,
 		"#     sh SCRIPT undo [DIR...]     reverts everything, unless Kafka has accepted "
 		"writes\n"
 		"# The script will not modify a directory that it was not generated for.\n"
-		"# Stop Kafka first: the script cannot see a server in another container or on another host.\n"
+		"# Stop Kafka first: the script cannot see a server on another host.\n"
 		"# Nothing is deleted: old files are moved to DIR/" ASIDE_PREFIX
 		"NUMBER on the same volume, where Kafka\n"
 		"# ignores them. If the script is interrupted, run it again.\n"
@@ -468,7 +456,8 @@ static void put_script_warnings(struct kmeta_buffer *out, const struct plan *p)
 		plan_put_step(&conditions, p, n, true);
 	if (p->conditions && node_set_count(&p->awaited))
 		buffer_append(&command, &p->steps[p->conditions - 1].command);
-	put_printer(out, "say_warnings", &p->warnings);
+	buffer_format(out, "HAS_RISKS=%s\n\n", p->risks.size ? "yes" : "");
+	put_printer(out, "say_risks", &p->risks);
 	put_printer(out, "say_conditions", &conditions);
 	put_printer(out, "say_call_for_lost_disks", &command);
 	put_printer(out, "say_reminder", &p->reminder);

@@ -7,6 +7,7 @@
 
 TEN_DIGITS='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]'
 TWENTY_DIGITS=$TEN_DIGITS$TEN_DIGITS
+FORMATTED_SNAPSHOT=00000000000000000000-0000000000.checkpoint
 
 fail() {
 	printf '%s: %s\n' "$0" "$*" >&2
@@ -132,7 +133,7 @@ Nothing was changed in this directory.
 If the recovered cluster has already started, do not undo it. ${3:-Keep this node stopped, and see kmeta help recovery.}
 Otherwise:
 first: undo the install script on every node where it has already run:
-    sh $installer undo DIR
+    sh $installer undo DIR${ONLY_CHECKS:+    # SCRIPT is the output of kmeta recover -o sh}
   If you installed the new log by hand, move the old log back instead.
   Otherwise the installed, older state would win the next recovery by its epoch.
 then: rename this result${NEW:+ ($NEW)} on every host that has it, for example to ${NEW:-new}.abandoned.
@@ -153,7 +154,7 @@ is_partial_result() {
 }
 
 refuse_result() {
-	say_conditions >&2
+	{ say_risks && say_conditions; } >&2
 	fail "do not install this result: follow the first step above. Nothing was changed"
 }
 
@@ -170,13 +171,17 @@ is_unknown() {
 	fail "$DIR is not a directory that this plan was generated for (if it is empty, set NODE=ID)"
 }
 
-# Kafka locks .lock while it runs. The list has only the processes that this shell can see.
+# /proc/locks omits the processes of other containers. Only the host's PID namespace has this inode.
+sees_all_locks() {
+	[ -r /proc/locks ] && [ "$(inode_of /proc/self/ns/pid 2>/dev/null)" = 4026531836 ]
+}
+
+# Kafka locks .lock while it runs, and removes it when it stops cleanly.
 refuse_if_running() {
 	[ -f "$DIR/.lock" ] || return 0
-	if [ ! -r /proc/locks ]; then
-		[ "${STOPPED-}" = yes ] || fail "cannot determine whether Kafka is running on $DIR: if not, set STOPPED=yes"
-		return
-	fi
+	sees_all_locks || [ "${STOPPED-}" = yes ] ||
+		fail "cannot determine from here whether Kafka is running on $DIR: make sure that it is stopped, and set STOPPED=yes"
+	[ -r /proc/locks ] || return 0
 	inode=$(inode_of "$DIR/.lock")
 	while read -r line; do
 		case $line in *:*:*:"$inode "*) fail "Kafka is running on $DIR: stop it first" ;; esac
@@ -185,9 +190,13 @@ refuse_if_running() {
 
 # ---- what kmeta could not see ----
 
+needs_to_list() {
+	[ -r "$1" ] && [ -x "$1" ] || fail "$1 cannot be read: run this as root, or grant read permission"
+}
+
 # becomes_stray FOLDER: its partition.metadata has a valid ID that no input had, or the result does not assign it to $node
 becomes_stray() {
-	[ -r "$1" ] && [ -x "$1" ] || fail "$1 cannot be read: run this as root, or grant read permission"
+	needs_to_list "$1"
 	[ -f "$1/partition.metadata" ] || return 1
 	[ -r "$1/partition.metadata" ] || fail "$1/partition.metadata cannot be read: run this as root, or grant read permission"
 	while IFS=$separators read -r key id _ || [ -n "$key" ]; do
@@ -204,7 +213,7 @@ refuse_strays() {
 	node=''
 	[ "$input" = partitions ] || node=$(node_id)
 	[ "${ALLOW_STRAYS-}" != yes ] || return 0
-	[ -r "$DIR" ] || fail "$DIR cannot be read: run this as root, or grant read permission"
+	needs_to_list "$DIR"
 	strays=0 names='' separators=$(printf ': \t\r')
 	for partition in "$DIR"/*-* "$DIR"/.*-*; do
 		case ${partition##*/} in *[!A-Za-z0-9._-]* | __cluster_metadata-* | *-delete | *-stray) continue ;; esac
@@ -223,10 +232,15 @@ has_partitions() {
 	[ "$(partition_sizes "$DIR")" != '0 0' ]
 }
 
+# An input may have been a copy of the metadata log alone.
+was_read() {
+	case $input in partitions) ;; log) ! has_partitions ;; *) false ;; esac
+}
+
 refuse_forgotten_disk() {
 	is_among "$owner" "$PARTIAL" && ! is_empty || return 0
 	find_input
-	case $input in partitions) return ;; log) has_partitions || return 0 ;; esac
+	! was_read || return 0
 	ask_for_node "$DIR was not among the inputs, which had only some of broker $owner's log directories
 An empty replica may become leader, and the others then delete their records." "all of this broker's log directories" \
 		"  If a disk is lost, format only its replacement, and add that."
@@ -250,37 +264,34 @@ It has records that no kept broker among the inputs has." "add $owner to --keep-
 To give up these records instead, set ALLOW_STRAYS=yes."
 }
 
-# find_snapshot LOG: sets the end offset and epoch of the newest one, or -1
-find_snapshot() {
-	snapshot_end=-1 snapshot_epoch=-1
-	# shellcheck disable=SC2231 # a pattern
-	for file in "$1"/$TWENTY_DIGITS-$TEN_DIGITS.checkpoint; do
-		[ -f "$file" ] || continue
-		name=${file##*/} && name=${name%.*}
-		snapshot_end=$(decimal "${name%-*}") snapshot_epoch=$(decimal "${name#*-}")
+# The snapshot at offset 0 comes from the format, and an installed log is not the node's own.
+has_own_log() {
+	[ -n "$by_hand" ] || ! is_installed __cluster_metadata-0 || return 1
+	log=${by_hand:-$DIR}/__cluster_metadata-0
+	[ ! -d "$log" ] || needs_to_list "$log"
+	# shellcheck disable=SC2231 # patterns, which match rotated files too
+	for file in "$log"/$TWENTY_DIGITS*.log* "$log"/$TWENTY_DIGITS*.checkpoint*; do
+		[ ! -s "$file" ] || [ "${file##*/}" = $FORMATTED_SNAPSHOT ] || return 0
 	done
+	return 1
 }
 
-# Some shells take a number with leading zeros for octal.
-decimal() {
-	set -- "${1#"${1%%[!0]*}"}"
-	echo "${1:-0}"
+has_records() {
+	needs_to_list "$DIR"
+	has_partitions || has_own_log
 }
 
 # --initial-controllers formats a new disk with the old ID, but leaves a snapshot without any record after it.
 may_be_original_disk() {
-	! has_partitions || return 0
-	[ -n "$by_hand" ] || ! is_installed __cluster_metadata-0 || return 1
-	find_snapshot "${by_hand:-$DIR}/__cluster_metadata-0"
-	[ "$(log_bytes "${by_hand:-$DIR}")" = 0 ] && [ "$snapshot_end" -le 0 ] || return 0
-	[ "$snapshot_end" != 0 ] && ! is_installed __cluster_metadata-0 && is_among "$(property directory.id)" "$AWAITED_DISKS"
+	has_records || {
+		! exists "${by_hand:-$DIR}/__cluster_metadata-0/$FORMATTED_SNAPSHOT" && ! is_installed __cluster_metadata-0 &&
+			is_among "$(property directory.id)" "$AWAITED_DISKS"
+	}
 }
 
 # A separate metadata.log.dir is never registered, and Kafka before 3.7 has no IDs: the data may be elsewhere.
 refuse_empty_disk() {
-	is_among "$owner" "$AWAITED" || return 0
-	[ -r "$DIR" ] || fail "$DIR cannot be read: run this as root, or grant read permission"
-	! may_be_original_disk || return 0
+	is_among "$owner" "$AWAITED" && ! may_be_original_disk || return 0
 	ask_for_node "$DIR has no records, but partitions wait for broker $owner's original disks
 An empty replica may become leader, and the others then delete their records." "this broker's other log directories, if any exist," \
 		"Only if its disks are permanently lost, run the command below instead.
@@ -288,87 +299,31 @@ An empty replica may become leader, and the others then delete their records." "
     $(say_call_for_lost_disks)"
 }
 
-# find_last_epoch LOG: leaves $epoch empty if it is unknown
-find_last_epoch() {
-	epoch=''
-	[ -f "$1/leader-epoch-checkpoint" ] && [ -r "$1/leader-epoch-checkpoint" ] || return 0
-	while read -r first second || [ -n "$first" ]; do
-		case $first:$second in *[!0-9]*:* | ???????????*:* | *:) ;; *) epoch=$first ;; esac
-	done <"$1/leader-epoch-checkpoint"
-}
-
-# compare_segments LOG: sets $age. $room is how many more bytes the inputs have, from a segment that both begin.
-compare_segments() {
-	room='' base=0 size=0
-	# shellcheck disable=SC2231 # a pattern
-	for file in "$1"/$TWENTY_DIGITS.log; do
-		[ -f "$file" ] || continue
-		name=${file##*/} && base=${name%.*} size=$(sizes_in "$1" "$name")
-		find_tail "$base"
-		[ -z "$room" ] || room=$((room - size))
-	done
-	if [ "$(decimal "$base")" -gt "$END_OFFSET" ] || [ "${room:-0}" -lt 0 ]; then
-		age=newer
-	elif [ -z "$epoch" ] || { [ -z "$room" ] && [ "$size" != 0 ]; }; then
-		age=unknown
-	fi
-}
-
-# compare_log LOG: sets the empty $age to newer or unknown, unless the inputs reach as far
-compare_log() {
-	[ -r "$1" ] && [ -x "$1" ] || { age=unknown && return; }
-	find_snapshot "$1"
-	find_last_epoch "$1"
-	[ -n "$epoch" ] || [ "$(bytes_in "$1")" != 0 ] || epoch=$snapshot_epoch
-	[ "$snapshot_epoch" -le "${epoch:-$END_EPOCH}" ] || epoch=$snapshot_epoch
-	[ "${epoch:-$END_EPOCH}" -ge "$END_EPOCH" ] || return 0
-	if [ "${epoch:-$END_EPOCH}" -gt "$END_EPOCH" ] || [ "$snapshot_end" -gt "$END_OFFSET" ]; then
-		age=newer
-	else
-		compare_segments "$1"
-	fi
-}
-
-# After the manual steps, which write no journal, any log here comes from this recovery.
-has_new_log() {
-	set -- "$DIR/__cluster_metadata-$ASIDE"/journal-*
-	{ [ ! -e "$1" ] && [ -d "${1%/*}/__cluster_metadata-0" ]; } || is_installed __cluster_metadata-0
-}
-
-refuse_newer_log() {
-	[ "$input" = none ] && [ "${LOSE_WRITES-}" != yes ] && [ -d "$DIR/__cluster_metadata-0" ] && ! has_new_log || return 0
-	compare_log "$DIR/__cluster_metadata-0"
-	[ "$age" = newer ] || return 0
-	command="LOSE_WRITES=yes sh $installer \"\${DIR:?}\""
+# Only kmeta can tell whether such a directory is ahead, or has lost records. Even an empty one changes who may lead.
+refuse_unread_directory() {
+	! was_read && ! is_among "$owner" "$(printf %s "${ACCEPT_UNREAD-}" | tr , ' ')" || return 0
+	has_records || is_among "$owner" "$WITH_DISKS" || return 0
+	command="${accepted}ACCEPT_UNREAD=$owner sh $installer \"\${DIR:?}\""
 	# A recovery by hand has no install script.
 	[ -z "${ONLY_CHECKS-}" ] ||
 		command="cd \"\${DIR:?}\" && mkdir -p __cluster_metadata-$ASIDE && mv -n __cluster_metadata-0 __cluster_metadata-$ASIDE/"
-	ask_for_node "$DIR has a newer metadata log than the inputs
-A start could lose metadata changes, and records of partitions." "this node's log directories" \
-		"  If it was formatted again, also pass --log-of=INPUT for the cluster's own log.
-To give up the newer writes instead, set LOSE_WRITES=yes." \
-		"Copy this node's volumes, and run the command below. Its newer writes are lost.
+	ask_for_node "$DIR was not among the inputs of this recovery
+It may have a newer metadata log or newer records, or lack some. A start could lose them." "this node's log directories" \
+		"  To bring them to the other inputs, run kmeta collect --out=node-$owner.tar DIR... here.
+  If the node was formatted again, also pass --log-of=INPUT for the cluster's own log.
+To give up whatever only this node has instead, set ACCEPT_UNREAD=$owner." \
+		"Copy this node's volumes, and run the command below. Whatever only this node has is lost.
   Then keep the node stopped until the recovery's remaining steps start it:
     $command"
 }
 
-# Names the place where the log is when the script ends.
-ask_for_comparison() {
-	place=''
-	[ "$way" = check ] && [ ! -d "$aside/__cluster_metadata-0" ] || place=/${aside##*/}/__cluster_metadata-0
-	printf '%s\n' >&2 \
-		"not checked: the metadata log in $DIR cannot be compared with the inputs" \
-		"  It is newer if its last epoch is above $END_EPOCH, or is $END_EPOCH with offsets above $((END_OFFSET - 1))" \
-		"  If so, and the recovered cluster has not started, undo the install on every node that has it" \
-		"  Then recover again with this node in the inputs${KEEPS_SOME:+ and, for a broker, in --keep-brokers}" \
-		"  This shows its epoch and offsets:" \
-		"    kmeta info -v \"\$DIR\"$place"
-}
-
-say_uncompared() {
-	[ -n "$uncompared" ] || return 0
-	printf 'not checked: the metadata log in %s. Recover again if its last epoch is above %s\n' \
-		"$(printf %s "$uncompared" | tr -d '\000-\037')" "$END_EPOCH, or is $END_EPOCH with offsets above $((END_OFFSET - 1))"
+# It comes after the refusals of a directory, which say more, and which this variable does not override.
+refuse_risks() {
+	[ -n "$accepted" ] && [ "${ACCEPT_RISKS-}" != yes ] || return 0
+	{ say_conditions && say_risks; } >&2
+	fail "this result may lose records, for the reasons above. Nothing was changed
+If you can do as they say, discard this result and recover again.
+To accept them instead, run the check and the script on every node with ACCEPT_RISKS=yes"
 }
 
 # An empty directory is that of the node in $NODE.
@@ -383,7 +338,7 @@ needs_no_check() {
 	case ${NODE-} in '' | *[!0-9]* | 0?*) [ -z "$AWAITED" ] ;; *) ! is_among "$NODE" "$AWAITED $WITH_DISKS" ;; esac
 }
 
-# Sets $part, and $age if the directory has a log that was no input.
+# Sets $part.
 choose_for_recovery() {
 	find_owner
 	refuse_empty_disk
@@ -391,7 +346,7 @@ choose_for_recovery() {
 	find_input
 	refuse_dropped_broker
 	refuse_strays
-	refuse_newer_log
+	refuse_unread_directory
 }
 
 # ---- what must be at hand ----
@@ -468,18 +423,12 @@ note() {
 	complete=$1
 }
 
-# Once the log is moved, only this note shows that it was not compared. It must follow the journal, which claims the folder.
-begin_journal() {
-	note 0
-	! is_among "$position" "$uncompared_positions" || echo yes >"$aside/uncompared"
-}
-
 # step NUMBER CHANGE...: each change may be repeated, as long as no later one has begun
 step() {
 	[ "$1" -gt "$complete" ] || return 0
 	number=$1
 	shift
-	[ "$complete" != 0 ] || begin_journal
+	[ "$complete" != 0 ] || note 0
 	printf '%s: %s\n' "$DIR" "$1 ${2-}"
 	"$@"
 	note "$number"
@@ -667,7 +616,7 @@ remind() {
 	case "$finished ${4:+$(finished_in "$4" 2>/dev/null)} " in *"$wanted"*) return ;; esac
 	[ "$order" != first ] || say_steps 'first: before you start any node, run this script on these nodes too' \
 		"  DIR is the node's log directory; for a new log, its metadata.log.dir or the first of log.dirs:"
-	say_steps "    ${variables}sh $installer \"\$DIR\"    # on node $2$(printf %s "$remark" | tr -d '\000-\037')"
+	say_steps "    $accepted${variables}sh $installer \"\$DIR\"    # on node $2$(printf %s "$remark" | tr -d '\000-\037')"
 }
 
 # ---- the run: nothing changes unless every directory is right ----
@@ -684,23 +633,20 @@ prepare() {
 	refuse_if_running
 }
 
-# report_check DIRECTORY POSITION
 report_check() {
 	prepare "$1"
 	if needs_no_check; then
 		printf '%s: empty, so there is nothing to check. If this node still has its disk, mount it and check that\n' "$1"
-	elif ! is_among "$2" "$uncompared_positions"; then
+	else
 		printf '%s: check passed, nothing was changed\n' "$1"
 	fi
 	[ ! -e "$aside/done" ] || printf '%s: this plan is already installed\n' "$1"
 }
 
 say_last_warnings() {
-	[ -z "$RECOVERS" ] || say_reminder
-	say_uncompared
+	[ -z "$RECOVERS" ] || { say_reminder && say_risks; }
 }
 
-[ -z "$RECOVERS" ] || say_warnings >&2
 for tool in cat chown cksum cp id ls mkdir mv sync tr; do
 	command -v $tool >/dev/null || fail "this script needs $tool, which is not on the PATH; nothing was changed"
 done
@@ -711,46 +657,36 @@ export LC_ALL
 case $0 in *[!A-Za-z0-9_./-]*) script=SCRIPT ;; *) script=$0 ;; esac
 way=change installing='' finished='' order=first installer=$script ways='[check|undo] '
 [ -z "${ONLY_CHECKS-}" ] || installer=SCRIPT ways=''
+# What each printed call of this script needs.
+accepted=${RECOVERS:+${HAS_RISKS:+ACCEPT_RISKS=yes }}
 case ${1-} in check | undo) way=$1 && shift ;; esac
 [ $# != 0 ] || eval "set -- $DIRECTORIES"
 [ "$way" = undo ] || ! is_partial_result || refuse_partial_result "$@"
-[ $# != 0 ] || [ -z "$HAS_CHANGES" ] || fail "pass the log directory of this node: sh $script ${ways}DIR..."
-position=0 uncompared='' uncompared_positions=''
+empty=0
 for directory; do
-	position=$((position + 1)) age=''
 	prepare "$directory"
 	if [ "$way" = undo ]; then
 		refuse_if_written
 		continue
 	fi
-	! needs_no_check || continue
+	! needs_no_check || { empty=$((empty + 1)) && continue; }
 	# After an undo, or an interruption in the first change, the directory may have been used.
 	if [ -z "$part" ] || { [ "$complete" = 0 ] && [ -e "$aside/undone" ]; }; then
 		if [ -n "$RECOVERS" ]; then choose_for_recovery; else choose; fi
 	fi
-	[ "$age" != unknown ] && [ ! -s "$aside/uncompared" ] ||
-		uncompared="${uncompared:+$uncompared, }$directory" uncompared_positions="$uncompared_positions $position"
 	[ "$way" = check ] || "needs_$part"
 done
-position=0
-for directory; do
-	position=$((position + 1))
-	is_among "$position" "$uncompared_positions" || continue
-	open_directory "$directory"
-	ask_for_comparison
-done
+[ "$way" = undo ] || { [ $# != 0 ] && [ $empty = $# ]; } || refuse_risks
+[ $# != 0 ] || [ -z "$HAS_CHANGES" ] || fail "pass the log directory of this node: ${accepted}sh $script ${ways}DIR..."
 [ -z "$RECOVERS" ] || say_conditions >&2
-position=0
 if [ "$way" = check ]; then
 	for directory; do
-		position=$((position + 1))
-		report_check "$directory" "$position"
+		report_check "$directory"
 	done
 	say_last_warnings
 	exit 0
 fi
 for directory; do
-	position=$((position + 1))
 	prepare "$directory"
 	if [ "$way" = change ]; then
 		[ -n "$part" ] || choose
@@ -761,7 +697,6 @@ for directory; do
 		[ ! -e "$aside/recovered" ] || : >"$aside/recovered"
 		[ ! -e "$aside/done" ] || mv "$aside/done" "$aside/finishing"
 		"undo_$part"
-		[ ! -e "$aside/uncompared" ] || : >"$aside/uncompared"
 		: >"$aside/undone"
 	fi
 done

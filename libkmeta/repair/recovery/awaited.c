@@ -5,6 +5,9 @@
  * Kafka elects such a broker even if it comes back empty, and the given replicas then delete their
  * records. Only the operator knows whether its disks still exist, so the steps have a condition.
  */
+#include <stdlib.h>
+
+#include "cluster/state/walk.h"
 #include "core/base/path.h"
 #include "core/base/quote.h"
 #include "diagnose/node/guard.h"
@@ -49,7 +52,8 @@ static const struct partition *find_waiting_partition(const struct kmeta_image *
 }
 
 /* --keep-brokers would drop the given replicas of a broker that lacks one disk, so partial.c has that case. */
-static void add_awaited_brokers(struct recovery *s, const struct partition *partition)
+static void add_unseen_leaders(struct node_set *unseen, const struct recovery *s,
+                               const struct partition *partition)
 {
 	const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
 
@@ -58,7 +62,7 @@ static void add_awaited_brokers(struct recovery *s, const struct partition *part
 
 		if (replica_may_lead(partition, broker) && !has_given_partitions(s, broker) &&
 		    guard_look(&s->replicas, s->disks, partition, broker).is_unseen)
-			node_set_insert(&s->result.plan.awaited, broker);
+			node_set_insert(unseen, broker);
 	}
 }
 
@@ -72,10 +76,49 @@ void recovery_find_awaited_brokers(struct recovery *s)
 		end = replicas_of_partition(all, first);
 		partition = find_waiting_partition(s->state, all->at + first, all->at + end);
 		if (partition)
-			add_awaited_brokers(s, partition);
+			add_unseen_leaders(&s->result.plan.awaited, s, partition);
 	}
 	node_set_sort(&s->result.plan.awaited);
 	s->result.plan.failed |= s->result.plan.awaited.ids.failed;
+}
+
+/* False: out of memory. */
+static bool find_unseen_leaders(struct node_set *unseen, const struct recovery *s)
+{
+	size_t count;
+	const struct topic **topics = walk_topics(s->state, &count);
+
+	if (!topics)
+		return false;
+	for (size_t n = 0; n < count; n++)
+		FOR_EACH_PARTITION (partition, topics[n])
+			add_unseen_leaders(unseen, s, partition);
+	free(topics);
+	node_set_sort(unseen);
+	return !unseen->ids.failed;
+}
+
+/* All brokers stop, so any of them may be the last one in an ISR. */
+void recovery_explain_unseen_leaders(struct recovery *s)
+{
+	struct kmeta_buffer *out = &s->result.text;
+	const size_t start = out->size;
+	struct node_set unseen = { 0 };
+
+	if (s->asked->out_kind != OUT_DIRECTORY || s->result.is_other_cluster ||
+	    s->asked->left_out_kinds & 1u << KMETA_PARTITION)
+		return;
+	out->failed |= !find_unseen_leaders(&unseen, s);
+	if (node_set_count(&unseen)) {
+		buffer_text(out, AT_RISK "the partitions of ");
+		node_set_put(out, "broker", &unseen);
+		buffer_text(out,
+		            " were not given. Add them or, if a broker has lost its disk, list "
+		            "the remaining brokers with --keep-brokers. Otherwise, its partitions "
+		            "may stay leaderless, or its empty replicas may become leaders\n");
+	}
+	recovery_note_risk(s, start);
+	node_set_release(&unseen);
 }
 
 /* ---- the steps ---- */
@@ -152,7 +195,7 @@ void recovery_await_brokers(struct recovery *s)
 		"The command below replaces this result and its script. "
 		"A broker that is not listed in --keep-brokers loses all its replicas. " UNDO_FIRST);
 	buffer_text(&step->cases,
-	            "All those disks exist: skip the command, and follow the next steps\n"
+	            "All those disks exist: recover again with them among the inputs\n"
 	            "Some exist: add them to its inputs, and their brokers to --keep-brokers\n"
 	            "All are permanently lost: run the command as it is");
 	put_call_without_awaited(plan_command(p), s);

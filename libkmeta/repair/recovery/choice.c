@@ -101,7 +101,7 @@ static enum kmeta_status explain_branch(struct recovery *s, size_t n, struct kme
 		own ? kmeta_diff(fork, own, roll_change, &d, why) : KMETA_OK;
 
 	if (!own || d.all)
-		recovery_note(s, HAZARD_LOST_METADATA);
+		recovery_note_loss(s);
 	s->has_lost_records |= !own || d.all;
 	begin_disk_line(s, !own || d.all ? "lost" : "dropped", n);
 	buffer_format(&s->result.text, " diverges at offset %lld; its branch contains ",
@@ -183,7 +183,7 @@ static void explain_doubts(struct recovery *s)
 		buffer_format(&s->result.text, ": %s\n", m->doubts[i].message);
 	}
 	if (s->result.text.size > before)
-		recovery_note(s, HAZARD_LOST_METADATA);
+		recovery_note_loss(s);
 	s->has_lost_records |= s->result.text.size > before;
 }
 

@@ -54,6 +54,7 @@ void recovery_explain_dropped_brokers(struct recovery *s)
 {
 	const struct replicas *all = &s->replicas;
 	struct node_set *dropped = &s->result.plan.dropped;
+	const size_t start = s->result.text.size;
 	struct name_list partitions = { 0 };
 
 	if (!node_set_count(&s->asked->kept))
@@ -68,9 +69,9 @@ void recovery_explain_dropped_brokers(struct recovery *s)
 		return;
 	node_set_sort(dropped);
 	s->result.plan.failed |= dropped->ids.failed;
-	recovery_note(s, HAZARD_LOST_RECORDS);
 	buffer_text(&s->result.text, "lost: --keep-brokers drops ");
 	node_set_put(&s->result.text, "broker", dropped);
 	name_list_say(s, ", with records that no kept broker among the inputs has, in ",
 	              &partitions, ". To keep these records, list every broker that has its disks");
+	recovery_note_risk(s, start);
 }

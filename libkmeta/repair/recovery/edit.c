@@ -68,11 +68,13 @@ static enum kmeta_status end_edit_walk(struct edit_walk *w, enum kmeta_status st
 /* Returns the refusal in "why", or with --force reports it as a risk. */
 static enum kmeta_status refuse_edit(struct recovery *s, struct kmeta_finding *why)
 {
+	const size_t start = s->result.text.size;
+
 	why->file = s->edit.text->info.address;
 	if (!s->asked->force)
 		return KMETA_FAILED;
 	buffer_format(&s->result.text, AT_RISK "%s\n", why->message);
-	recovery_note(s, HAZARD_LOST_METADATA);
+	recovery_note_risk(s, start);
 	return KMETA_OK;
 }
 

@@ -79,7 +79,7 @@ static bool go_back_in_settings(struct recovery *s)
 	/* Topics and replicas then go back too, and nothing tells which of them had records. */
 	if (!s->latest) {
 		s->has_lost_records = true;
-		recovery_note(s, HAZARD_LOST_METADATA);
+		recovery_note_loss(s);
 		return true;
 	}
 	if (!take_named_topics(s) || !earlier_take_settings(s->latest, s->state))

@@ -207,12 +207,7 @@ static enum kmeta_status write_release(const struct holding *h, struct kmeta_fin
 
 /* ---- words ---- */
 
-static void say_unheld(struct recovery *s, const char *label, struct name_list *topics)
-{
-	buffer_text(&s->result.text, topics->count ? label : "");
-	name_list_say(s, "without the retention hold, Kafka may delete records from topics ",
-	              topics, " on first startup");
-}
+#define UNHELD "without the retention hold, Kafka may delete records from topics "
 
 static void say_hold(struct holding *h)
 {
@@ -220,20 +215,16 @@ static void say_hold(struct holding *h)
 	const bool is_at_risk = h->mode == HOLD_OFF || h->is_known_to_keep_less;
 	const bool has_topics = h->held.count || h->unproven.count;
 
-	if ((h->mode != HOLD_ON && is_at_risk && h->held.count) || h->untiered.count)
-		recovery_note(s, HAZARD_UNSAFE_CONFIG);
-	if (h->mode != HOLD_ON && has_topics)
-		recovery_note(s, HAZARD_CONDITION);
 	if (has_topics && h->witness->lack != WITNESS_FOUND)
 		buffer_format(&s->result.text,
 		              "warning: the topic configs may be outdated, because %s\n",
 		              witness_lack_text(h->witness).at);
-	name_list_say(s,
-	              AT_RISK
-	              "unless you restore " TIERED_SETTING
-	              ", Kafka will ignore the retention hold and delete the remote segments of "
-	              "topics ",
-	              &h->untiered, "");
+	name_list_say_risk(
+		s,
+		AT_RISK "unless you restore " TIERED_SETTING
+			", Kafka will ignore the retention hold and delete the remote segments of "
+			"topics ",
+		&h->untiered, "");
 	if (h->mode == HOLD_ON)
 		name_list_say(
 			s,
@@ -242,8 +233,11 @@ static void say_hold(struct holding *h)
 			&h->held,
 			". Retention, compaction and unclean elections are disabled for these "
 			"topics, and disk usage will grow until you run the last step");
-	say_unheld(s, is_at_risk ? AT_RISK : "warning: ", &h->held);
-	say_unheld(s, "warning: ", &h->unproven);
+	else if (is_at_risk)
+		name_list_say_risk(s, AT_RISK UNHELD, &h->held, " on first startup");
+	else
+		name_list_say_condition(s, UNHELD, &h->held, " on first startup");
+	name_list_say_condition(s, UNHELD, &h->unproven, " on first startup");
 }
 
 /* ---- all of it ---- */

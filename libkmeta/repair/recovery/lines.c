@@ -40,3 +40,22 @@ void name_list_say(struct recovery *s, const char *before, struct name_list *lis
 	name_list_put(s, &s->result.text, before, list);
 	buffer_format(&s->result.text, "%s\n", after);
 }
+
+void name_list_say_risk(struct recovery *s, const char *before, struct name_list *list,
+                        const char *after)
+{
+	const size_t start = s->result.text.size;
+
+	name_list_say(s, before, list, after);
+	recovery_note_risk(s, start);
+}
+
+void name_list_say_condition(struct recovery *s, const char *before, struct name_list *list,
+                             const char *after)
+{
+	const size_t start = s->result.text.size;
+
+	buffer_text(&s->result.text, list->count ? recovery_condition_label(s) : "");
+	name_list_say(s, before, list, after);
+	recovery_note_condition(s, start);
+}

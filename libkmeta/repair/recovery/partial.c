@@ -63,8 +63,6 @@ void recovery_find_partial_brokers(struct recovery *s)
 	}
 	node_set_sort(&p->partial);
 	p->failed |= p->partial.ids.failed;
-	if (node_set_count(&p->partial))
-		recovery_note(s, HAZARD_MISSING_DISK);
 }
 
 void recovery_ask_for_disks(struct recovery *s)

@@ -94,7 +94,7 @@ static void say_users(struct recovery *s)
 
 void recovery_explain_rebuilt(struct recovery *s)
 {
-	recovery_note(s, HAZARD_LOST_METADATA);
+	recovery_note_loss(s);
 	say_features(s);
 	say_rights(s);
 	say_users(s);

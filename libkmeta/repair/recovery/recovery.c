@@ -50,8 +50,7 @@ static enum kmeta_status find_recovery_witness(struct recovery *s, struct kmeta_
 		w->lack = lack_of_recovery(s);
 		w->seems_current = false;
 	}
-	if (s->edit.text && !w->seems_current)
-		recovery_note(s, HAZARD_CONDITION);
+	s->result.has_warning |= s->edit.text && !w->seems_current;
 	if (w->configs || !recovery_is_shaped(s))
 		return KMETA_OK;
 	w->configs = entities_copy_settings(s->edit.on_disks ? s->edit.on_disks
@@ -111,20 +110,8 @@ static enum kmeta_status decide_on_state(struct recovery *s, struct kmeta_findin
 		return KMETA_FAILED;
 	find_missing_disks(s);
 	recovery_explain_risks(s);
+	recovery_explain_unseen_leaders(s);
 	return KMETA_OK;
-}
-
-/* A terminal shows no exit status. Each unreadable partition has a line, and many would hide the steps. */
-static void remind_of_risks(struct recovery_result *result)
-{
-	enum { MOST_RISKS = 3 };
-	struct kmeta_bytes left = kmeta_buffer_bytes(&result->text), line;
-
-	for (int count = 0; count < MOST_RISKS && side_text_line(&left, &line);)
-		if (bytes_skip(&line, AT_RISK)) {
-			buffer_format(&result->plan.reminder, AT_RISK "%.*s\n", BYTES_ARGS(line));
-			count++;
-		}
 }
 
 enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why)
@@ -138,7 +125,6 @@ enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why)
 	recovery_make_plan(s);
 	if (recovery_guard(s, why) != KMETA_OK)
 		return KMETA_FAILED;
-	remind_of_risks(&s->result);
 	return s->result.text.failed || plan_has_failed(&s->result.plan) ? finding_memory(why)
 	                                                                 : KMETA_OK;
 }

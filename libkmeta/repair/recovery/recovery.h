@@ -23,14 +23,16 @@ enum { EPOCH_MARGIN = 100 };
 /* Of one topic, so that the name of one folder cannot ask for all memory. */
 enum { MOST_PARTITIONS = 1000000 };
 
-/* Begins a line of the report that the steps and the scripts repeat at their end. */
+/* Begins a line of the report that names a way to lose records. */
 #define AT_RISK "at risk: "
 
 #define REMOTE_METADATA_TOPIC "__remote_log_metadata"
 #define LOST_END \
 	"lost: records from offset %lld onward were written, but no input has a valid copy\n"
 #define EMPTY_LEADER "An empty replica may become leader, and the others then delete their records"
-#define UNDO_FIRST   "Before you recover again, undo any change already made: sh SCRIPT undo DIR"
+#define OUT_OF_SYNC_LEADER \
+	"an out-of-sync replica that may be missing records will become leader of "
+#define UNDO_FIRST "Before you recover again, undo any change already made: sh SCRIPT undo DIR"
 
 enum voters_choice { VOTERS_KEEP, VOTERS_STATIC, VOTERS_BY_ID, VOTERS_GIVEN };
 
@@ -67,18 +69,6 @@ struct edit {
 	bool is_snapshot, is_dropped;
 };
 
-/* What the report warns of. status.c decides which of these count as a loss. */
-enum hazard {
-	HAZARD_LOST_METADATA,  /* the result lacks records or entities that the logs had */
-	HAZARD_LOST_RECORDS,   /* partitions have records that Kafka will not serve */
-	HAZARD_UNREAD_INPUT,   /* a file that cannot be read might change the result */
-	HAZARD_MISSING_DISK,   /* a broker was given with only some of its disks */
-	HAZARD_UNSAFE_CONFIG,  /* a topic may keep less than it did */
-	HAZARD_UNSEEN_REPLICA, /* one that was not given may have more than the new leader */
-	HAZARD_SHORT_LEADER,   /* a replica that may lead lacks acknowledged records */
-	HAZARD_CONDITION       /* the report says under which condition records are lost */
-};
-
 /* What to write with the state, and what to print. */
 struct recovery_result {
 	struct kmeta_node node;
@@ -94,7 +84,8 @@ struct recovery_result {
 	struct kmeta_buffer text; /* lines that are not printed yet */
 	struct plan plan;
 	struct alter_script release; /* of the hold; without calls: there is none */
-	unsigned hazards;            /* bits */
+	bool has_loss;               /* of metadata, or a risk to records: the exit status is 1 */
+	bool has_warning; /* that --quiet prints too, although the exit status may be 0 */
 };
 
 /* The working state. Begin with { 0 }, and set "asked". */
@@ -153,10 +144,20 @@ struct recovery {
 
 /* ---- status.c ---- */
 
-void recovery_note(struct recovery *s, enum hazard hazard);
+/* The result lacks something that the logs had. No start loses more because of that. */
+void recovery_note_loss(struct recovery *s);
 
-/* True if part of the state is lost, or records are at risk: the exit status is then 1. */
-bool recovery_has_loss(const struct recovery *s);
+/* The lines of "text" from "start" on, if any, name a way to lose records. The scripts refuse it. */
+void recovery_note_risk(struct recovery *s, size_t start);
+
+/*
+ * The same for a way that depends on disks which were not given. Only a result with an install script
+ * is known to start beside them: for any other, the lines are a warning.
+ */
+void recovery_note_condition(struct recovery *s, size_t start);
+
+/* Returns what such a line begins with. */
+const char *recovery_condition_label(const struct recovery *s);
 
 /* ---- lines.c ---- */
 
@@ -174,6 +175,12 @@ void name_list_put(const struct recovery *s, struct kmeta_buffer *out, const cha
 /* Adds a line to "text" unless the list is empty, and empties the list. */
 void name_list_say(struct recovery *s, const char *before, struct name_list *list,
                    const char *after);
+
+/* The same, and notes the line as a risk, or labels and notes it as a condition. */
+void name_list_say_risk(struct recovery *s, const char *before, struct name_list *list,
+                        const char *after);
+void name_list_say_condition(struct recovery *s, const char *before, struct name_list *list,
+                             const char *after);
 
 /* ---- configured.c ---- */
 
@@ -385,6 +392,9 @@ void recovery_list_known_topics(const struct recovery *s, struct kmeta_buffer *i
 /* Sets the plan's "awaited". */
 void recovery_find_awaited_brokers(struct recovery *s);
 
+/* Says in "text" which brokers may lead although their disks were not given. */
+void recovery_explain_unseen_leaders(struct recovery *s);
+
 /* If there are any, adds the step about them. Only another condition may precede it. */
 void recovery_await_brokers(struct recovery *s);
 
@@ -398,11 +408,6 @@ void recovery_find_partial_brokers(struct recovery *s);
 
 /* If there are any, adds the step about them, which must be the first. */
 void recovery_ask_for_disks(struct recovery *s);
-
-/* ---- input_end.c ---- */
-
-/* Sets the plan's "end". */
-void recovery_measure_inputs(struct recovery *s);
 
 /* ---- steps.c ---- */
 

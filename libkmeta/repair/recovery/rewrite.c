@@ -24,9 +24,7 @@ static const struct {
 	                        " are limited to the remaining brokers; add replicas with "
 	                        "kafka-reassign-partitions.sh" },
 	[KMETA_REWRITE_ELIGIBLE] = { "changed: the ELR is promoted to the ISR for ", "" },
-	[KMETA_REWRITE_UNCLEAN] = { "warning: an out-of-sync replica that may be missing records will become leader "
-	                            "of ",
-	                            "" },
+	[KMETA_REWRITE_UNCLEAN] = { OUT_OF_SYNC_LEADER, "" },
 	[KMETA_REWRITE_NO_COPY] = { "lost: no remaining broker has a replica, so there is no leader for ",
 	                            "" },
 };
@@ -90,7 +88,7 @@ enum kmeta_status recovery_check_acls(struct recovery *s, int64_t level, struct 
 			"--force to override): %.*s",
 			(int)m.denying.names.size, m.denying.names.at);
 	if (m.denying.count || m.allowing.count)
-		recovery_note(s, HAZARD_LOST_METADATA);
+		recovery_note_loss(s);
 	name_list_say(s, "lost: " MISREAD "DENY ACLs will no longer apply: ", &m.denying, "");
 	name_list_say(s, "lost: " MISREAD "ALLOW ACLs will no longer apply: ", &m.allowing, "");
 	return status;
@@ -119,6 +117,21 @@ static enum kmeta_status lower_state(struct recovery *s, struct rewrites *rolls,
 	return KMETA_OK;
 }
 
+static void say_rewrite(struct recovery *s, enum kmeta_rewrite what, const struct roll *roll)
+{
+	const size_t start = s->result.text.size;
+
+	if (what == KMETA_REWRITE_UNCLEAN)
+		buffer_text(&s->result.text, recovery_condition_label(s));
+	buffer_text(&s->result.text, rewrite_lines[what].before);
+	roll_put(&s->result.text, "", roll);
+	buffer_format(&s->result.text, "%s\n", rewrite_lines[what].after);
+	if (what == KMETA_REWRITE_UNCLEAN)
+		recovery_note_condition(s, start);
+	else if (what == KMETA_REWRITE_NO_COPY)
+		recovery_note_risk(s, start);
+}
+
 enum kmeta_status recovery_rewrite(struct recovery *s, struct kmeta_finding *why)
 {
 	struct rewrites rolls = { .named = recovery_names_shown(s) };
@@ -131,18 +144,11 @@ enum kmeta_status recovery_rewrite(struct recovery *s, struct kmeta_finding *why
 		                                  &rolls, why);
 	if (s->asked->level && status == KMETA_OK)
 		status = lower_state(s, &rolls, why);
-	if (rolls.of[KMETA_REWRITE_NO_COPY].all > 0)
-		recovery_note(s, HAZARD_LOST_RECORDS);
 	s->cuts_replicas = rolls.of[KMETA_REWRITE_CUT].all > 0;
-	if (rolls.of[KMETA_REWRITE_UNCLEAN].all > 0)
-		recovery_note(s, HAZARD_CONDITION);
-	for (size_t i = 0; i < REWRITES; i++) {
-		if (rolls.of[i].all) {
-			buffer_text(&s->result.text, rewrite_lines[i].before);
-			roll_put(&s->result.text, "", &rolls.of[i]);
-			buffer_format(&s->result.text, "%s\n", rewrite_lines[i].after);
-		}
-		roll_release(&rolls.of[i]);
+	for (enum kmeta_rewrite what = 0; (size_t)what < REWRITES; what++) {
+		if (rolls.of[what].all)
+			say_rewrite(s, what, &rolls.of[what]);
+		roll_release(&rolls.of[what]);
 	}
 	return status;
 }

@@ -131,8 +131,9 @@ static void step_check(struct plan *p)
 	plan_add(
 		p, DO_CHECK, -1,
 		"before you change any node, run this check on every node, for each of its log "
-		"directories. It changes nothing. It fails if an input has changed, or if it finds a newer metadata log. "
-		"If it cannot compare a log, it prints the comparison for you to make");
+		"directories. It changes nothing. It fails if an input has changed, or if a directory "
+		"with records was no input. If the report names a risk to records, it also fails "
+		"until you accept that with " ACCEPT_RISKS);
 	command = plan_command(p);
 	buffer_text(command, "sh ");
 	plan_put_source(command, p);
@@ -495,7 +496,6 @@ void recovery_make_plan(struct recovery *s)
 	if (s->asked->bootstrap) {
 		steps_for_bootstrap(s, t.p);
 	} else if (s->asked->out_kind == OUT_DIRECTORY) {
-		recovery_measure_inputs(s);
 		recovery_ask_for_disks(s);
 		recovery_await_brokers(s);
 		steps_for_directory(&t);

@@ -244,15 +244,13 @@ static void say_storage(struct storage *t)
 {
 	struct recovery *s = t->s;
 	const bool is_refused = t->refuses_tiers && (t->tiered.count || t->doubted.count);
+	size_t start;
 
-	if (t->doubted.count || is_refused)
-		recovery_note(s, HAZARD_UNSAFE_CONFIG);
-	if (t->cleaned.count || t->compacted.count)
-		recovery_note(s, HAZARD_CONDITION);
 	name_list_say(s, "tiered: " TIERED_SETTING "=true will be set for topics ", &t->tiered,
 	              ". A broker without " TIERED_SYSTEM
 	              "=true will reject these topics. Use --not-tiered=NAME to leave the config "
 	              "unset for a topic");
+	start = s->result.text.size;
 	name_list_say(
 		s,
 		AT_RISK "cannot determine whether tiered storage holds older records for topics ",
@@ -262,8 +260,10 @@ static void say_storage(struct storage *t)
 		" after startup, Kafka will delete the remote segments");
 	if (is_refused)
 		buffer_text(&s->result.text,
-		            "warning: a broker's configuration is missing " TIERED_SYSTEM
-		            "=true, so that broker will reject tiered topics\n");
+		            AT_RISK "a broker's configuration is missing " TIERED_SYSTEM
+		                    "=true, so that broker will reject tiered topics\n");
+	recovery_note_risk(s, start);
+	s->result.has_warning |= t->cleaned.count || t->compacted.count;
 	name_list_say(s,
 	              "compacted topics (inferred from their names or cleaner-offset-checkpoint): ",
 	              &t->compacted, "; verify this list before the log cleaner runs");

@@ -231,12 +231,10 @@ static void say_doubtful_names(struct recovery *s)
 			name_list_add(s, &cut, bytes_of(at->folder->name), -1);
 		else if (at->is_copy)
 			name_list_add(s, &copies, bytes_of(at->folder->name), -1);
-	if (cut.count > 0)
-		recovery_note(s, HAZARD_LOST_RECORDS);
-	name_list_say(
+	name_list_say_risk(
 		s,
-		"warning: these topics cannot be told apart, because Kafka has shortened their "
-		"directory names: ",
+		AT_RISK "these topics cannot be told apart, because Kafka has shortened their "
+			"directory names: ",
 		&cut,
 		". Rename each directory to TOPIC-PARTITION and rerun (the full names may be in "
 		"replication-offset-checkpoint)");
@@ -305,8 +303,6 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 		byte_set_add(&s->brought_back, name);
 		room = restore_topic(s->state, used) && !s->brought_back.failed;
 	}
-	if (hidden.count > 0)
-		recovery_note(s, HAZARD_LOST_RECORDS);
 	say_restored_topics(s, "restored from disk (missing from the metadata): topics ", &added,
 	                    factors,
 	                    ". Their configs are unknown, so these topics will retain all records "
@@ -315,10 +311,11 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 	                    &internal, internal_factors, "");
 	name_list_say(s, "left as deleted (data still on disk): topics ", &deleted,
 	              "; use --topics=NAME to restore a topic");
-	name_list_say(s,
-	              "lost: these topics have records on disk, but cannot be restored because "
-	              "their names are already in use: ",
-	              &hidden, "");
+	name_list_say_risk(
+		s,
+		"lost: these topics have records on disk, but cannot be restored because "
+		"their names are already in use: ",
+		&hidden, "");
 	say_doubtful_names(s);
 	return room ? check_named_topics(s, why) : finding_memory(why);
 }
@@ -433,11 +430,10 @@ enum kmeta_status recovery_fill_topics(struct recovery *s, struct kmeta_finding 
 		if (used)
 			status = fill_topic(s, used, &missing, why);
 	}
-	if (missing.count > 0)
-		recovery_note(s, HAZARD_LOST_RECORDS);
-	name_list_say(s, "missing from all inputs: ", &missing,
-	              ", so these partitions will start empty. Add the other brokers' log "
-	              "directories to the command, or those brokers will treat the partitions as "
-	              "stray");
+	name_list_say_risk(
+		s, "missing from all inputs: ", &missing,
+		", so these partitions will start empty. Add the other brokers' log "
+		"directories to the command, or those brokers will treat the partitions as "
+		"stray");
 	return status;
 }

@@ -24,7 +24,7 @@ state_has() {
 	[[ $output == *"metadata logs with no shared history"*"in 'survivor': 12 topics"*"--log-of=survivor"* ]]
 	run -2 kmeta-recover --voters=1 --out=new formatted survivor
 	[ ! -e new ]
-	kmeta-recover -q --voters=1 --out=new --log-of=survivor formatted survivor
+	run -1 kmeta-recover -q --voters=1 --out=new --log-of=survivor formatted survivor
 	state_has new '.topics | length == 12'
 }
 
@@ -55,7 +55,7 @@ state_has() {
 
 @test "a restored node beside the old majority" {
 	take_case restored-node-and-old-majority
-	kmeta-recover -q --voters=1 --out=new behind
+	run -1 kmeta-recover -q --voters=1 --out=new behind
 	run -1 kmeta-info new old-2 old-3
 	[[ $output == *"can elect a leader"*"is missing records that exist on node 2"*"--log-of=old-2"* ]]
 }
@@ -95,18 +95,11 @@ state_has() {
 
 # ---- recoveries ----
 
-@test "the command for the other hosts shows the epoch and the offset that it asks about" {
-	take_case broker-ahead-of-the-survivor
-	kmeta-recover -n --voters=1 --out=new controller-1 | grep -m1 '^ *kmeta.*DIR' >step
-	DIR=broker-11 run sh step
-	[[ $output == *epoch* && $output == *91* ]]
-}
-
 @test "the metadata directory may be a link" {
 	take_case broker-ahead-of-the-survivor
 	mv controller-1/__cluster_metadata-0 on-ssd
 	ln -s ../on-ssd controller-1/__cluster_metadata-0
-	kmeta-recover -q --voters=1 --out=new controller-1
+	run -1 kmeta-recover -q --voters=1 --out=new controller-1
 	grep -qx node.id=1 new/meta.properties
 }
 
@@ -116,8 +109,8 @@ state_has() {
 	mkdir -p host/volume
 	unshare -rm sh -ec 'mount -t tmpfs none host/volume
 		cp -r controller-1/. host/volume
-		kmeta-recover -q -o sh --voters=1 --out=new host/volume >plan.sh
-		sh plan.sh </dev/null
+		kmeta-recover -q -o sh --voters=1 --out=new host/volume >plan.sh || [ $? = 1 ]
+		ACCEPT_RISKS=yes sh plan.sh </dev/null
 		diff -r new/__cluster_metadata-0 host/volume/__cluster_metadata-0
 		diff -r controller-1/__cluster_metadata-0 host/volume/__cluster_metadata-[1-9]*/__cluster_metadata-0
 		sh plan.sh undo
@@ -150,7 +143,7 @@ state_has() {
 @test "an earlier point undoes a user, and keeps the partitions of the end" {
 	take_case earlier-point-old-isr
 	kmeta-image node-1 scram | grep -q mistake
-	kmeta-recover -q --voters=1,2,3 --out=new node-1@238 node-2 node-3
+	run -1 kmeta-recover -q --voters=1,2,3 --out=new node-1@238 node-2 node-3
 	state_has new 'tostring | contains("mistake") | not'
 	state_has new '.topics.orders.partitions | all(.isr | index(3) | not) and .["2"].leaderEpoch >= 1'
 	run kmeta-recover -n --exact --out=alone node-1@238
@@ -180,6 +173,6 @@ state_has() {
 	tar cf disks.tar formatted survivor
 	run -1 kmeta-info disks.tar
 	[[ $output == *"--log-of=disks.tar/survivor"* ]]
-	kmeta-recover -q --voters=1 --out=new --log-of=disks.tar/survivor disks.tar/formatted disks.tar/survivor
+	run -1 kmeta-recover -q --voters=1 --out=new --log-of=disks.tar/survivor disks.tar/formatted disks.tar/survivor
 	state_has new '.topics | length == 12'
 }

@@ -106,7 +106,7 @@ settings() {
 	says 'at risk: without the retention hold, Kafka may delete records from topics audit'
 	has audit retention.ms 86400000
 	[ ! -e new/release.sh ]
-	writes 0 --exact --voters=1,2,3 backup node-?
+	writes 1 --exact --voters=1,2,3 backup node-?
 	says 'Retention and compaction will use the old configs'
 	has audit retention.ms 86400000
 	run kmeta-image --problems new
@@ -253,6 +253,6 @@ settings() {
 }
 
 @test "a topic of Kafka that loses its configs is held too" {
-	writes 0 --ignore=config "$TESTDATA/real/kraft-4.3-full/node-3"
+	writes 1 --ignore=config "$TESTDATA/real/kraft-4.3-full/node-3"
 	kmeta-image new configs/topic/__transaction_state/retention.ms | grep "value=$HELD"
 }

@@ -62,9 +62,9 @@ step() {
 }
 
 @test "a controller alone: the brokers may be ahead" {
-	writes 0 --voters=1 controller-1
+	writes 1 --voters=1 controller-1
 	says "and from broker 11, which may have newer records"
-	says 'kmeta info -v "$DIR"'
+	says "kmeta collect archive"
 	says "--keep-brokers"
 }
 
@@ -89,7 +89,7 @@ step() {
 }
 
 @test "a recovered directory wins over the old disks" {
-	writes 0 --voters=1 controller-1
+	writes 1 --voters=1 controller-1
 	mv new recovered
 	writes 1 --voters=1 recovered broker-11
 	kmeta-image new topics | grep -q late
@@ -101,7 +101,8 @@ step() {
 @test "others fill damage; a torn end is a loss, and a hole is refused" {
 	cp -r broker-11 sound
 	"$scripts/spoil.py" "broker-11/$segment" 5 flip
-	writes 0 --exact --voters=1 controller-1 broker-11
+	writes 0 --voters=1 controller-1 broker-11
+	writes 1 --exact --voters=1 controller-1 broker-11
 	same_state new sound
 	truncate -s -3 "broker-11/$segment"
 	writes 1 --exact --voters=1 controller-1 broker-11
@@ -130,11 +131,11 @@ step() {
 	[ "$(fields KRAFT_VOTERS '.voters[].voterDirectoryId[:3]')" = '"Zz9" "Bb2"' ]
 	refused "the log has no address for controller 11" --voters=11 broker-11
 	kmeta-recover -q --voters=static --out=static broker-11
-	writes 0 --voters=3 static
+	writes 1 --voters=3 static
 	says "controller.quorum.voters=3@localhost:20307"
 	[ -z "$(fields KRAFT_VOTERS .)" ]
 	refused "controller 4 does not appear in the log" --voters=4 static
-	writes 0 --voters=static --node-id=4 static
+	writes 1 --voters=static --node-id=4 static
 	says "set this config on every other node"
 }
 
@@ -184,22 +185,22 @@ step() {
 # ---- rewriting ----
 
 @test "an older release: older records, no unknown features, the ELR in the ISR" {
-	writes 0 --metadata-version=3.9 "$TESTDATA/cases/back-to-an-older-level/in"
+	writes 1 --metadata-version=3.9 "$TESTDATA/cases/back-to-an-older-level/in"
 	says "does not support them: features eligible.leader.replicas.version, share.version"
 	says "only the metadata is downgraded"
 	[ "$(fields FEATURE_LEVEL '[.name, .featureLevel]')" = '["metadata.version",21]' ]
 	[ "$(fields PARTITION '[.isr, .leader, .eligibleLeaderReplicas, .partitionEpoch]')" = '[[1],-1,null,2]' ]
-	writes 0 --metadata-version=4.0-IV3 "$TESTDATA/cases/back-to-an-older-level/in"
+	writes 1 --metadata-version=4.0-IV3 "$TESTDATA/cases/back-to-an-older-level/in"
 	[ "$(fields PARTITION '[.isr, .eligibleLeaderReplicas]')" = '[[],[1]]' ]
 }
 
 @test "each older release can start from the result" {
 	local release
 	for release in 3.6 3.7 3.8 3.9 4.0 4.1 4.2; do
-		writes 0 --metadata-version=$release --voters=2 "$full/node-2"
+		writes 1 --metadata-version=$release --voters=2 "$full/node-2"
 		kmeta-verify --release=$release new
 	done
-	writes 0 --metadata-version=21 "$full/node-2"
+	writes 1 --metadata-version=21 "$full/node-2"
 	says "considers the level unstable: feature transaction.version"
 	says "config group/g1/consumer.session.timeout.ms"
 	writes 1 --metadata-version=3.3 "$full/node-2"
@@ -207,7 +208,7 @@ step() {
 	says "multiple log directories require metadata.version 3.7-IV2. Affected: brokers 11, 12"
 	says "lost: 3 SCRAM credentials, 1 delegation token"
 	kmeta-verify --release=3.3 new
-	writes 0 --metadata-version=4.3 "$TESTDATA/real/kraft-4.4/node-1"
+	writes 1 --metadata-version=4.3 "$TESTDATA/real/kraft-4.4/node-1"
 	says "lowered to the highest level that the older release supports: feature share.version"
 	kmeta-verify --release=4.3 new
 }
@@ -222,12 +223,12 @@ step() {
 }
 
 @test "fewer brokers: replicas, ISR, leaders, epochs and directories" {
-	writes 0 --exact --keep-brokers=3,1 "$TESTDATA/cases/one-third-of-the-brokers/in"
+	writes 1 --exact --keep-brokers=3,1 "$TESTDATA/cases/one-third-of-the-brokers/in"
 	[ "$(fields REGISTER_BROKER .brokerId)" = "1 3" ]
 	[ "$(fields PARTITION '[.replicas, .isr, .leader, .leaderEpoch, .partitionEpoch]')" = '[[1,3],[1,3],1,1,1] [[1,3],[1,3],1,1,1]' ]
 	[ "$(fields PARTITION '.directories | map(.[-2:])')" = '["AQ","AQ"] ["AQ","AQ"]' ]
 	kmeta-verify new
-	writes 0 --exact --keep-brokers=11,12 "$full/node-2"
+	writes 1 --exact --keep-brokers=11,12 "$full/node-2"
 	same_state new "$full/node-2"
 	writes 1 --exact --keep-brokers=11 "$full/node-2"
 	says $'no leader for partition __transaction_state/0\n'

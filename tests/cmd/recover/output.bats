@@ -10,6 +10,7 @@ setup() {
 	mkdir "$BATS_TEST_TMPDIR/work" && cd "$BATS_TEST_TMPDIR/work" || return
 }
 
+# A controller. Without its brokers' disks, a directory is at risk, and has the status 1.
 node=$TESTDATA/real/kraft-4.3-full/node-1
 own=1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@localhost:19093
 
@@ -44,7 +45,7 @@ same_state() {
 
 @test "the directory has three files, is clean, and has the state" {
 	recover --exact --voters="$own" --out=new "$node@700"
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 1 ]
 	silent
 	[ "$(find new -printf '%P %y %m\n' | sort)" = " d 700
 __cluster_metadata-0 d 700
@@ -93,12 +94,12 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 }
 
 @test "voters: those of the log, none, others" {
-	"$KMETA_BIN/kmeta-recover" -q --out=keep "$TESTDATA/real/kraft-4.3-full/node-2"
+	run -1 "$KMETA_BIN/kmeta-recover" -q --out=keep "$TESTDATA/real/kraft-4.3-full/node-2"
 	diff <(control keep/*/*.checkpoint | grep VOTERS | jq -c '.[2].voters') \
 		<(control "$log" | grep VOTERS | tail -n 1 | jq -c '.[2].voters')
-	"$KMETA_BIN/kmeta-recover" -q --voters=static --out=static "$node"
+	run -1 "$KMETA_BIN/kmeta-recover" -q --voters=static --out=static "$node"
 	[ "$(control static/*/*.checkpoint | jq -r '.[0]' | tr '\n' ' ')" = "SNAPSHOT_HEADER SNAPSHOT_FOOTER " ]
-	"$KMETA_BIN/kmeta-recover" -q --voters="$own,2@localhost:9:Bb2Bb2Bb2Bb2Bb2Bb2Bb2A,3@Cc3Cc3Cc3Cc3Cc3Cc3Cc3A@ODD://[::1]:10" \
+	run -1 "$KMETA_BIN/kmeta-recover" -q --voters="$own,2@localhost:9:Bb2Bb2Bb2Bb2Bb2Bb2Bb2A,3@Cc3Cc3Cc3Cc3Cc3Cc3Cc3A@ODD://[::1]:10" \
 		--out=given "$node"
 	[ "$(control given/*/*.checkpoint | grep VOTERS | jq -c '.[2].voters[] | [.voterId, .voterDirectoryId, .endpoints[0].name, .endpoints[0].host, .endpoints[0].port]')" = \
 		'[1,"Aa1Aa1Aa1Aa1Aa1Aa1Aa1A","CONTROLLER","localhost",19093]
@@ -109,7 +110,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 
 @test "--epoch: in the name and in all batches, but not lower than that of the log" {
 	recover --epoch=50 --out=new "$TESTDATA/real/kraft-4.3-full/node-2"
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 1 ]
 	[ "$("$KMETA_BIN/kmeta-dump" -o json new/*/*-0000000050.checkpoint | jq .epoch | sort -u)" = 50 ]
 	rm -r new
 	refused "--epoch 2 is below the last batch's epoch 3" --epoch=2 --out=new "$TESTDATA/real/kraft-4.3-full/node-2"
@@ -139,7 +140,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 	refused "voter 2 has directory ID" --directory-id=Bb1Aa1Aa1Aa1Aa1Aa1Aa1A --out=new \
 		"$TESTDATA/real/kraft-4.3-full/node-2"
 	recover --exact --force --out=new "$node"
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 1 ]
 	[[ $output == *"no node can be elected with this snapshot: node 1 is not among the voters"* ]]
 	same_state new "$node"
 }
@@ -153,11 +154,11 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 	recover --out=new "$faults/bitflip-payload-1/00000000000000000000.log"
 	said "meta.properties not found"
 	recover -q --exact --voters="$own" --node-id=1 --cluster-id=x:y --out=new copy
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 1 ]
 	[ "$(tail -n 3 new/meta.properties)" = 'node.id=1
 cluster.id=x\:y
 directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A' ]
-	"$KMETA_BIN/kmeta-recover" -q --exact --voters=static --node-id=9 --out=nine "$node"
+	run -1 "$KMETA_BIN/kmeta-recover" -q --exact --voters=static --node-id=9 --out=nine "$node"
 	[ "$(cat nine/meta.properties)" = "version=1
 node.id=9
 cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
@@ -183,7 +184,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	cp -r "$node" input
 	find input -type f -exec md5sum {} + | sort >before
 	recover --voters=static --out=new input
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 1 ]
 	diff before <(find input -type f -exec md5sum {} + | sort)
 }
 
@@ -217,7 +218,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 
 @test "a dry run prints the same and writes nothing" {
 	recover --dry-run --voters="$own" --out=new "$node"
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 1 ]
 	[ -z "$(ls -A)" ]
 	words=$output
 	recover --voters="$own" --out=new "$node"
@@ -228,20 +229,20 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	[ "$(ls -A)" = "$refused_now" ]
 	# A checkpoint on standard output needs no name.
 	recover --dry-run --voters="$own" "$node"
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 1 ]
 	words=${words/write new with/write a directory with}
 	[ "$output" = "${words//"$PWD"\/new/\"\$NEW\"}" ]
 }
 
 @test "kinds that are left out, and others that depend on them" {
 	recover --exact --voters=static --ignore=brokers,controller,ACLs --out=some "$node"
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 1 ]
 	diff <(records "$node" | grep -vE '"(REGISTER_[A-Z]*|ACCESS_CONTROL_ENTRY)_RECORD"') <(records some)
 	[[ $output == *"left out: 2 brokers, 3 controllers, 5 ACLs"* ]]
 	[[ $output == *"warning: 143 partitions have replicas on omitted brokers"* ]]
 	# metadata.version remains, and settings of topics are left out with the topics
 	recover --voters=static --ignore=topic,feature --out=none "$node"
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 1 ]
 	diff <(records "$node" | grep -vE '"(TOPIC|PARTITION)_RECORD"|"CONFIG_RECORD".*"resourceType":2|"FEATURE_LEVEL') \
 		<(records none | grep -v '"FEATURE_LEVEL')
 	records none | grep -q '"name":"metadata.version"'
@@ -344,7 +345,7 @@ interrupted() {
 			fi
 			rm -rf new trace words .new.*
 		done
-		[ "$status" -eq 0 ]
+		[ "$status" -eq 1 ]
 		[ "$at" -gt 2 ]
 	done
 }

@@ -169,8 +169,9 @@ def test_no_topic_keeps_less_whatever_shapes_the_result():
             for topic in (topic for topic in state['topics'] if topic[0] != '_'):
                 assert keeps_as_much(in_force(written, topic), in_force(c.settings, topic)), (c.home, words, topic)
             loses_tiers = any(TIERED not in written.get(topic, {}) for topic in c.tiered & state['topics'].keys())
-            assert done.returncode == (loses_tiers or state['topics'].keys() != c.ids.keys()), (c.home, words)
+            assert ('unless you restore' in done.stdout) == loses_tiers, (c.home, words)
+            assert state['topics'].keys() == c.ids.keys(), (c.home, words)
             if 'held (retention suspended), so that' in done.stdout:
                 exact = kmeta('recover', '-n', '--exact', *words, cwd=c.home, statuses=(0, 1))
                 assert 'without the retention hold' in exact.stdout
-                assert exact.returncode == (done.returncode or 'at risk: without the retention hold' in exact.stdout)
+                assert exact.returncode == 1

@@ -39,14 +39,14 @@ def test_the_script_names_each_node_until_it_is_installed():
         assert run('sh', *words, 'a', 'c', 'empty').stdout.count('already installed') == 3
 
 
-def test_a_broker_that_was_no_input_needs_the_script_too():
+def test_a_broker_that_was_no_input_needs_the_script_too(accepts_risks):
     copy_case('script-says-start-without-an-installed-log')
     recover('a', 'b')
     assert pending(run('sh', 'new.sh').stdout).keys() == {1, 3}
-    assert pending(run('sh', 'new.sh', 'c').stdout).keys() == {1}
+    assert pending(shell('ACCEPT_UNREAD=3 sh new.sh c').stdout).keys() == {1}
 
 
-def test_the_check_refuses_the_result_of_another_recovery():
+def test_the_check_refuses_the_result_of_another_recovery(accepts_risks):
     copy_case(TWINS)
     recover('current')
     recover('--no-hold', 'current@100', out='other')
@@ -74,7 +74,7 @@ def test_the_manual_steps_say_to_skip_the_guard_of_a_broker_without_a_log():
 
 
 @pytest.mark.parametrize('inputs', [('old', 'current'), ('current', 'old')])
-def test_of_two_copies_the_newer_is_the_disk_unless_it_lacks_the_partitions(inputs):
+def test_of_two_copies_the_newer_is_the_disk_unless_it_lacks_the_partitions(inputs, accepts_risks):
     copy_case(TWINS)
     recover(*inputs)
     run('sh', 'new/check.sh', 'current')

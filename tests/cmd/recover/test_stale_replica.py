@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 from kit import made
-from kit.commands import TESTDATA, kmeta, kmeta_json
+from kit.commands import TESTDATA, kmeta, kmeta_json, run
 
-WARNING = 'warning: an out-of-sync replica that may be missing records will become leader of orders-0'
+WARNING = 'warning: no in-sync replica is left for orders-0'
 
 
 @pytest.mark.parametrize('producer', [-1, 1], ids=['current state', 'outdated state'])
@@ -18,6 +18,14 @@ def test_a_stale_replica_leads_only_with_records_and_a_warning(records, pattern,
     done = kmeta('recover', '--quiet', '--out=new', *sorted(Path('in').glob(pattern)))
     assert (kmeta_json('image', 'new')[0]['topics']['orders']['partitions']['0']['leader'] == 2) == is_elected
     assert (WARNING in done.stdout + done.stderr) == is_elected
+    run('sh', 'new/check.sh', *Path('in').iterdir(), statuses=(0 if pattern == '*' else 2,))
+
+
+def test_a_stale_leader_is_a_risk_while_the_disks_of_another_replica_are_not_given():
+    shutil.copytree(TESTDATA / 'cases/recover-elects-an-empty-stale-replica/in', 'in')
+    Path(f'in/node-2/orders-0/{0:020}.log').write_bytes(made.message(0, 0, -1))
+    said = kmeta('recover', '--out=new', '--keep-brokers=2', 'in/node-2', 'in/node-9', statuses=(1,)).stdout
+    assert 'at risk: an out-of-sync replica that may be missing records will become leader of orders-0' in said
 
 
 @pytest.mark.parametrize('is_new', [False, True])

@@ -230,7 +230,7 @@ def test_every_broker_needs_an_intact_log(q, harm):
 
 @pytest.mark.parametrize('words', [['node-1'], ALL[:2], ['--keep-brokers=1,2', *ALL[:2]]], ids=' '.join)
 def test_every_broker_must_be_an_input(q, words):
-    assert 'not among the inputs' in recover(q, *words)
+    assert 'not among the inputs' in recover(q, *words, status=int('--keep-brokers=1,2' not in words))
     assert q.held() == USER_TOPICS
 
 
@@ -324,7 +324,7 @@ def test_a_voter_that_lost_its_end_does_not_count_towards_the_status_of_no_hold(
 @pytest.mark.parametrize('voters', VOTERS)
 def test_a_lagging_voter_is_no_witness(q, voters):
     q.lag(1, q.end - 1)
-    recover(q, f'--voters={voters}', 'node-1')
+    recover(q, f'--voters={voters}', 'node-1', status=1)
     assert q.held() == USER_TOPICS
 
 
@@ -336,7 +336,7 @@ def test_a_copy_is_no_witness_even_if_it_is_current(q, save):
 
 def test_an_earlier_result_is_no_witness(q):
     q.kmeta('recover', '--out=earlier', *ALL)
-    recover(q, 'earlier')
+    recover(q, 'earlier', status=1)
     assert q.held() == USER_TOPICS
 
 
@@ -367,7 +367,7 @@ def test_a_log_that_is_older_than_the_partitions_is_no_witness(q):
 def test_a_log_whose_only_copy_is_corrupt_before_its_snapshot_is_no_witness(q):
     shutil.copy(q.home / q.save_snapshot(q.end), q.disk(1) / METADATA)
     q.corrupt(1, q.first)
-    assert 'may be incomplete' in recover(q, 'node-1')
+    assert 'may be incomplete' in recover(q, 'node-1', status=1)
     assert q.held() == USER_TOPICS
 
 
@@ -405,11 +405,13 @@ def test_only_what_keeps_less_than_the_witness_is_held(q):
     assert q.held() == {'ledger', OFFSETS}
 
 
-def test_a_partition_with_records_that_loses_its_replica_gives_status_1(q):
+def test_a_partition_with_records_that_loses_its_replica_is_a_risk(q):
     made.write_folder(q.disk(1) / 'late-0', b'late'.ljust(16), {0: 0})
-    assert 'strays: ' in q.kmeta('recover', '-n', '--exact', 'node-1').stdout
-    (q.disk(1) / f'late-0/{0:020}.log').write_bytes(made.message(0, 0, -1))
-    assert 'strays: ' in recover(q, '--exact', 'node-1', status=1)
+    for records in 0, 1:
+        (q.disk(1) / f'late-0/{0:020}.log').write_bytes(made.message(0, 0, -1) * records)
+        assert 'strays: ' in q.kmeta('recover', '--exact', f'--out=new-{records}', 'node-1', statuses=(1,)).stdout
+        said = run('sh', f'new-{records}/check.sh', 'node-1', cwd=q.home, statuses=(2,)).stderr
+        assert ('strays: ' in said) == records
 
 
 def test_an_earlier_point_gives_status_1_if_the_later_topics_are_unknown(q):
@@ -425,17 +427,10 @@ def test_a_conversion_to_a_file_keeps_its_bytes_and_warns(q):
     assert b'without the retention hold' in done.stderr
 
 
-@pytest.mark.parametrize(('option', 'status'), [('--exact', 0), ('--keep-log', 0), ('--no-hold', 1)])
-def test_options_turn_the_hold_off(q, option, status):
-    assert 'without the retention hold' in recover(q, option, '--voters=1', 'node-1', status=status)
-    assert q.written() == q.configs
-
-
 @pytest.mark.parametrize('option', ['--exact', '--keep-log', '--no-hold'])
 @pytest.mark.parametrize('inputs', [ALL[:1], ALL[:2]], ids=len)
-def test_a_mere_lack_of_proof_is_a_warning_without_the_hold(q, option, inputs):
-    is_outdated = option == '--no-hold' and len(inputs) == 1
-    assert 'without the retention hold' in recover(q, option, *inputs, status=int(is_outdated))
+def test_a_mere_lack_of_proof_is_a_risk_without_the_hold(q, option, inputs):
+    assert 'at risk: without the retention hold' in recover(q, option, *inputs, status=1)
     assert q.written() == q.configs and [path.name for path in q.home.glob('new/*.sh')] == ['check.sh']
 
 
@@ -492,10 +487,12 @@ def add_partition(disk, name, topic=b'late', records=1):
 
 
 def write_script(q, *words):
-    (q.home / 'plan.sh').write_text(q.kmeta('recover', '-o', 'sh', '--voters=1', *words).stdout)
+    (q.home / 'plan.sh').write_text(q.kmeta('recover', '-o', 'sh', '--voters=1', *words, statuses=(0, 1)).stdout)
 
 
 def sh(q, *words, status=0, **variables):
+    """What the check refuses even if the person has accepted the risks and the nodes that were no inputs."""
+    variables |= {'ACCEPT_RISKS': 'yes', 'ACCEPT_UNREAD': '1,2,3,4'}
     return run('sh', *words, cwd=q.home, env=environment(**variables), statuses=(status,)).stderr
 
 
@@ -556,14 +553,14 @@ def test_an_input_without_a_metadata_log_must_be_unchanged_too(q):
 @pytest.mark.parametrize(('case', 'inputs', 'refusal'), [
     ('cold-copies-have-no-hold-and-no-check', ['cold-1', 'cold-2'], 'older copy'),
     ('check-passes-added-and-moved-partitions', ['controller'], 'grown-1, moved-0')])
-def test_a_real_broker_refuses_an_older_state(case, inputs, refusal):
-    kmeta('recover', '--voters=1', '--out=new', *(TESTDATA / 'cases' / case / name for name in inputs))
+def test_a_real_broker_refuses_an_older_state(case, inputs, refusal, accepts_risks):
+    kmeta('recover', '--voters=1', '--out=new', *(TESTDATA / 'cases' / case / name for name in inputs), statuses=(0, 1))
     run('sh', 'new/check.sh', *(TESTDATA / 'cases' / case / name for name in inputs))
     assert refusal in run('sh', 'new/check.sh', TESTDATA / 'cases' / case / 'broker-2', statuses=(2,)).stderr
 
 
 def test_the_check_comes_before_the_first_change(q):
-    steps = kmeta_json('recover', '--out=new', '--voters=1', 'node-1', cwd=q.home)[-1]['summary']['steps']
+    steps = kmeta_json('recover', '--out=new', '--voters=1', *ALL, cwd=q.home)[-1]['summary']['steps']
     assert [step['kind'] for step in steps[:3]] == ['stop', 'check', 'change-files']
     sh(q, '-c', steps[1]['command'], DIR='node-2')
 

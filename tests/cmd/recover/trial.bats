@@ -56,7 +56,7 @@ make_script() {
 @test "the script installs no file that was cut short, or is another plan's" {
 	make_script
 	cp -r new short && truncate -s 700 short/*/*.checkpoint
-	kmeta-recover -q --voters=1 --out=other controller-1
+	run -1 kmeta-recover -q --voters=1 --out=other controller-1
 	for NEW in short other; do
 		NEW=$NEW run -2 sh plan.sh
 		[[ $output == *"does not match this plan"* ]]

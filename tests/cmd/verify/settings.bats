@@ -118,7 +118,7 @@ codes() {
 	[[ $output == "at risk: most voters have changed address"* ]]
 	run -1 --separate-stderr kmeta ./?.properties
 	[[ $output == "at risk: most voters have changed address"* ]]
-	grep -E '^ +(kmeta recover|sh new)' <<<"$output" | sh
+	grep -E '^ +(kmeta recover|sh new)' <<<"$output" | ACCEPT_RISKS=yes sh
 	kmeta ./?.properties | grep '^no repair is needed'
 	kmeta image node-2 voters | grep moved-3
 	sed -i 's/moved-[0-9]:9093/0.0.0.0:9094/' ./[12].properties

@@ -51,7 +51,7 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 		run -2 kmeta recover --voters=1 --out=new "$disk"
 		[[ $output == *--keep-log* && ! -e new ]]
 		run -1 kmeta recover --voters=1 --force --out=forced "$disk"
-		kmeta recover --voters=1 --keep-log --out=new "$disk"
+		run -1 kmeta recover --voters=1 --keep-log --out=new "$disk"
 		cmp -n "$(stat -c %s "$disk"/*/*.log)" "$disk"/*/*.log new/*/*.log
 		kmeta verify --accept-unknown new
 		rm -r new forced
@@ -59,7 +59,7 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 }
 
 @test "--keep-log keeps the history, and changes only voters and epoch" {
-	kmeta recover --keep-log --voters=3 --out=new "$log/.."
+	run -1 kmeta recover --keep-log --voters=3 --out=new "$log/.."
 	kmeta verify new
 	diff <(kmeta history "$log" topics) <(kmeta history new topics)
 	kmeta info -o json new | jq -es 'first | .lastEpoch == 103 and (.voters | map(.id)) == [3]'

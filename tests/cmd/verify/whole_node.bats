@@ -282,7 +282,7 @@ PYTHON
 }
 
 @test "after a recovery, the controllers that only observe are named" {
-	kmeta recover -q --voters=1 --out=new "$TESTDATA/situations/healthy-quorum/node-1" >/dev/null
+	run -1 kmeta recover -q --voters=1 --out=new "$TESTDATA/situations/healthy-quorum/node-1"
 	run -0 kmeta new
 	[[ $output == *"controllers 2 and 3 will not vote until you run add-controller"* ]]
 }
