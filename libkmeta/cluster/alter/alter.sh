@@ -96,7 +96,7 @@ look() {
 
 # judge cluster|widening|STAGE|all|review
 judge() {
-	rm -f "$work/pending" "$work/unapproved" "$work/unclean" "$work/guessed"
+	rm -f "$work/pending" "$work/unapproved" "$work/guessed"
 	env LC_ALL=C work="$work" mark="$mark" brokers="$brokers" declined="$declined" held="$held" awk -v question="$1" -f "$work/judge.awk" >"$work/verdicts" ||
 		fail "awk failed"
 }
@@ -173,7 +173,7 @@ topic() {
 
 # The seventh word is the value for a file of properties, if it cannot be an argument of the tool.
 setting() {
-	case ${held:+${UNCLEAN-}}:$1 in no:*/unclean.leader.election.enable) return ;; esac
+	case ${held:+$UNCLEAN}:$1 in no:*/unclean.leader.election.enable) return ;; esac
 	if [ $pass = look ] && [ -n "${6-}" ] && [ -n "$4" ] && { [ "$2" = unset ] || [ "$3" = unset ]; }; then
 		ask_inherited
 	fi
@@ -307,19 +307,19 @@ list_review() {
 		echo 'A wrong compact deletes records, so MAY_DELETE=yes does not release these topics: name each in ALLOW.'
 	}
 	echo 'If a value is wrong, set the right one with kafka-configs first. The release keeps it.'
-	[ ! -e "$work/unclean" ] ||
-		echo 'To keep unclean elections disabled, add UNCLEAN=no: the script cannot see whether you set false again.'
+	[ "$UNCLEAN" = yes ] ||
+		echo 'Unclean elections stay disabled for these topics. To restore their earlier setting, add UNCLEAN=yes.'
 	echo 'To approve, rerun with MAY_DELETE=yes, or with ALLOW=configs/topic/NAME for individual topics.'
 }
 
 if [ $# != 0 ] || [ -z "${BOOTSTRAP-}" ]; then
-	fail "usage: BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] [MAY_DELETE=yes]${held:+ [UNCLEAN=no] [JOBS=4]} sh $0"
+	fail "usage: BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] [MAY_DELETE=yes]${held:+ [UNCLEAN=yes] [JOBS=4]} sh $0"
 fi
 case ${CHECK:-no} in yes | no) ;; *) fail "CHECK must be yes or no" ;; esac
 listing=all
 if [ -n "$held" ]; then
 	listing=review
-	case ${UNCLEAN:-yes} in yes | no) ;; *) fail "UNCLEAN must be yes or no" ;; esac
+	case ${UNCLEAN:=no} in yes | no) ;; *) fail "UNCLEAN must be yes or no" ;; esac
 	case ${JOBS:=4} in [1-9] | [1-9][0-9]) ;; *) fail "JOBS must be a number from 1 to 99" ;; esac
 fi
 [ -z "${CLIENT-}" ] || [ -r "$CLIENT" ] || fail "cannot read CLIENT=$CLIENT"
@@ -338,6 +338,8 @@ mark=mark-${work##*/} stages=0 made=0 status=1 declined=no said=$work/said runni
 { print_judge >"$work/judge.awk" && : >"$work/outcomes"; } || fail "cannot write to $work"
 if check_cluster_id; then look; else look && check_topic_ids; fi
 ask_about_widening
+[ ! -e "$work/other-hold" ] ||
+	fail "another recovery holds these topics, so this script may have outdated configs. Nothing was changed. Run the release.sh of the latest recovery first"
 if [ "${CHECK-}" != yes ]; then
 	pass=change
 	begin_call

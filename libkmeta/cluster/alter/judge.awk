@@ -379,6 +379,8 @@ function judge_setting(n, from, to, risk, order, of_broker,    name, now, values
 		return resource in id_of ? why_other(resource) ", with " shown(now) : "go"
 	if (now == "hidden" ? from == "unset" : from != "hidden" ? !are_equal(now, from) : now == "unset") {
 		was_changed[n] = 1
+		if (ENVIRON["held"] != "" && name == "retention.bytes" && substr(now, 2) ~ ENVIRON["held"])
+			set_flag("other-hold")
 		return now == "hidden" ? "has since been set to a hidden value" : "has since been changed to " shown(now)
 	}
 	if (inherits_as_much(order, from, to, values))

@@ -48,7 +48,7 @@ function after_release(name, of_broker,    value) {
 
 # "units" has names and factors, the largest first. Only an exact multiple is abbreviated.
 function in_units(number, units,    unit, count, n) {
-	if (number "" == ENVIRON["held"] "")
+	if (number ~ ENVIRON["held"])
 		return "held"
 	if (number + 0 < 0 || number + 0 > 9e18)
 		return "unlimited"
@@ -83,10 +83,8 @@ function review_topic(topic,    times, policy, lag, unclean, deletes) {
 		add_note(topic, "compaction lag " lag)
 	unclean = "unclean.leader.election.enable"
 	unclean = (topic, unclean) in released ? tolower(cell(unclean, unclean)) : "false"
-	if (unclean != "false") {
+	if (unclean != "false")
 		add_note(topic, (unclean == "true" ? "enables" : "may enable") " unclean elections")
-		set_flag("unclean")
-	}
 	deletes = policy ~ /delete|unknown/
 	add_row(topic, policy, deletes ? cell("retention.ms", "log.retention.ms", times) : "-",
 		deletes ? cell("retention.bytes", "log.retention.bytes", "TiB 1099511627776 GiB 1073741824 MiB 1048576 KiB 1024 B 1") : "-",

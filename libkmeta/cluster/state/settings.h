@@ -21,6 +21,9 @@
 /* Nobody chooses this retention, so the release sees every correction, also one to -1. */
 #define HELD_RETENTION "9223372036854775806"
 
+/* The held retention.bytes has nine more digits, by which a release knows its own recovery's hold. */
+#define HELD_BYTES_PREFIX "9223372035"
+
 /* The script with which a recovery checks the disks that were not its inputs. */
 #define CHECK_FILE "check.sh"
 

@@ -126,7 +126,6 @@ may_be_at() {
 }
 
 # recover_again REASON ADVICE [ACTION]: ACTION is for a node that returns after the cluster has started.
-# The release.sh of an abandoned result would apply outdated configs to the next one.
 recover_again() {
 	fail "$1
 Nothing was changed in this directory.
@@ -137,7 +136,6 @@ first: undo the install script on every node where it has already run:
   If you installed the new log by hand, move the old log back instead.
   Otherwise the installed, older state would win the next recovery by its epoch.
 then: rename this result${NEW:+ ($NEW)} on every host that has it, for example to ${NEW:-new}.abandoned.
-  Never run its release.sh: that could delete records.
 then: run kmeta recover again with the same --out, and $2"
 }
 

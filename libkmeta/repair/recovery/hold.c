@@ -5,6 +5,7 @@
  *
  * Only the result and the witness decide, so no way of making a result can bypass the hold.
  */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "cluster/alter/alter.h"
@@ -12,13 +13,9 @@
 #include "cluster/state/walk.h"
 #include "core/base/chars.h"
 #include "core/record/settings.h"
+#include "kmeta/state_extra.h"
 #include "repair/recovery/recovery.h"
 #include "repair/rewrite/entities.h"
-
-static const struct retention_limit {
-	const char *total, *local;
-} retention_limits[] = { { "retention.ms", "local.retention.ms" },
-	                 { "retention.bytes", "local.retention.bytes" } };
 
 struct holding {
 	struct recovery *s;
@@ -26,7 +23,8 @@ struct holding {
 	enum hold_mode mode;
 	struct kmeta_image *own;               /* the topics and settings without the hold */
 	struct alter_comparison *with_witness; /* NULL: that has no configs */
-	bool is_known_to_keep_less;            /* one of the held topics */
+	char held_bytes[24];
+	bool is_known_to_keep_less; /* one of the held topics */
 	struct name_list held, untiered;
 	struct name_list unproven; /* without HOLD_ON, those that only lack the proof */
 };
@@ -118,30 +116,36 @@ static bool is_unlimited(struct kmeta_bytes value)
 	return value.data && bytes_are(chars_trim(value), "-1");
 }
 
-/* Kafka rejects every change of a tiered topic whose local limit is -1, unless its total limit is too. */
-static bool hold_limit(const struct holding *h, struct kmeta_bytes topic,
-                       const struct retention_limit *limit)
+/* An earlier hold may be larger than this one. */
+static bool exceeds_hold(struct kmeta_bytes value)
 {
-	struct kmeta_image *state = h->s->state;
+	return is_unlimited(value) || bytes_are(value, HELD_RETENTION) ||
+	       bytes_skip(&value, HELD_BYTES_PREFIX);
+}
+
+/* Kafka rejects every change of a tiered topic whose local limit is above its total limit. */
+static bool hold_limit(const struct holding *h, struct kmeta_bytes topic, const char *total,
+                       const char *local, const char *held)
+{
 	const struct setting_scope scope =
 		scope_of_cluster(h->own, recovery_broker_config(h->s, NULL));
-	struct setting_value local;
+	struct setting_value value;
 
-	if (is_unlimited(image_setting(h->own, RESOURCE_TOPIC, topic, limit->total)))
-		return true;
 	if (topic_is_tiered(h->own, topic) &&
-	    is_unlimited(setting_in_effect(scope, topic, limit->local, &local)) &&
-	    !entities_set_topic_config(state, topic, limit->local, HELD_RETENTION, true))
+	    exceeds_hold(setting_in_effect(scope, topic, local, &value)) &&
+	    !entities_set_topic_config(h->s->state, topic, local, held, true))
 		return false;
-	return entities_set_topic_config(state, topic, limit->total, HELD_RETENTION, true);
+	return entities_set_topic_config(h->s->state, topic, total, held, true);
 }
 
 /* Kafka rejects every change of a topic whose minimum lag is above its maximum. */
 static bool suspend_cleanup(const struct holding *h, struct kmeta_bytes topic)
 {
-	for (size_t i = 0; i < sizeof(retention_limits) / sizeof(retention_limits[0]); i++)
-		if (!hold_limit(h, topic, &retention_limits[i]))
-			return false;
+	if (!is_unlimited(image_setting(h->own, RESOURCE_TOPIC, topic, "retention.ms")) &&
+	    !hold_limit(h, topic, "retention.ms", "local.retention.ms", HELD_RETENTION))
+		return false;
+	if (!hold_limit(h, topic, "retention.bytes", "local.retention.bytes", h->held_bytes))
+		return false;
 	return entities_set_topic_config(h->s->state, topic, LEAST_LAG_SETTING, ENDLESS_LAG,
 	                                 true) &&
 	       entities_set_topic_config(h->s->state, topic, MOST_LAG_SETTING, ENDLESS_LAG, true);
@@ -172,6 +176,19 @@ static bool hold_topic(struct holding *h, const struct topic *topic)
 	    topic_elects_unclean(h->own, s->asked->configs, name))
 		room = entities_set_topic_config(s->state, name, UNCLEAN_SETTING, "false", true);
 	return room && (!suspends || suspend_cleanup(h, name));
+}
+
+/* Two recoveries share the value only if their releases would set the same configs. */
+static enum kmeta_status choose_held_bytes(struct holding *h, struct kmeta_finding *why)
+{
+	uint8_t digest[32];
+
+	if (kmeta_image_hash(h->own, digest, why) != KMETA_OK)
+		return KMETA_FAILED;
+	snprintf(h->held_bytes, sizeof(h->held_bytes), HELD_BYTES_PREFIX "%09u",
+	         (uint32_t)wire_at32((struct kmeta_bytes){ digest, sizeof(digest) }, 0) %
+	                 1000000000);
+	return KMETA_OK;
 }
 
 static bool hold_topics(struct holding *h)
@@ -251,7 +268,8 @@ enum kmeta_status recovery_hold(struct recovery *s, const struct witness *witnes
 	s->may_hold = mode == HOLD_ON;
 	if (h.own && witness->configs)
 		h.with_witness = alter_compare(witness->configs, h.own);
-	if (!h.own || (witness->configs && !h.with_witness) || !hold_topics(&h))
+	if (!h.own || (witness->configs && !h.with_witness) ||
+	    choose_held_bytes(&h, why) != KMETA_OK || !hold_topics(&h))
 		status = finding_memory(why);
 	else if (mode == HOLD_ON)
 		status = write_release(&h, why);

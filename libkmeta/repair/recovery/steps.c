@@ -410,7 +410,6 @@ static void step_release(struct recovery *s, struct plan *p)
 	buffer_text(command, "/" RELEASE_FILE);
 }
 
-/* In the other order, the earlier script would take a correction that is held again for its own hold. */
 static void step_earlier_release(const struct recovery *s, struct plan *p)
 {
 	plan_add(

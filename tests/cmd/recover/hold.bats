@@ -64,7 +64,7 @@ settings() {
 	ALLOW=configs/topic/audit run -1 sh new/release.sh
 	says 'releasing topic audit'
 	[ "$(wc -l <calls)" = 1 ]
-	[ "$(jq -c .topics.audit cluster.json)" = '{"retention.bytes":"5","retention.ms":"86400000"}' ]
+	[ "$(jq -c .topics.audit cluster.json)" = '{"retention.bytes":"5","retention.ms":"86400000","unclean.leader.election.enable":"false"}' ]
 	MAY_DELETE=yes run -1 sh new/release.sh
 	grep -E "^  $gone .* the cluster has no such topic" <<<"$output"
 	[ "$(wc -l <calls)" = 12 ]

@@ -14,7 +14,7 @@ from kit.batches import batch
 from kit.commands import kmeta
 from kit.trials import lots
 
-NODES, ALL, TIERED, POLICY = (1, 2, 3), 2**63 - 2, 'remote.storage.enable', 'cleanup.policy'
+NODES, ALL, TIERED, POLICY = (1, 2, 3), 9 * 10**18, 'remote.storage.enable', 'cleanup.policy'
 UNCLEAN = 'unclean.leader.election.enable'
 # For each setting of a topic: that of the brokers, what their files have, and values to choose from.
 SETTINGS = {'retention.ms': ('log.retention.ms', '500', ('-1', '10', '1000')),

@@ -64,11 +64,12 @@ def rows(said):
 def test_the_list_has_one_line_for_each_topic_and_changes_nothing(awk):
     Path('awk').symlink_to(shutil.which(awk) or pytest.skip(f'needs {awk}'))
     recover(TOPICS)
-    said = release(1)
+    said = release(1, UNCLEAN='yes')
     assert rows(said) == {'bold': ['delete', '7d', 'unlimited', 'enables unclean elections'],
                           'forever': ['delete', 'unlimited', 'unlimited'], 'ledger': ['delete', '1d', 'unlimited'],
                           'prices': ['compact', '-', '-', 'compaction lag 90s'], 'sized': ['delete', '7d', '3GiB']}
-    assert re.search(r'recovered values date from \d{4}-.*, \d+ days ago', said) and 'UNCLEAN=no' in said
+    assert re.search(r'recovered values date from \d{4}-.*, \d+ days ago', said)
+    assert 'UNCLEAN=yes' in release(1) and 'unclean elections' not in str(rows(release(1)))
     assert 'guess' not in said and not Path('calls').exists()
 
 
@@ -94,17 +95,17 @@ def test_a_guessed_policy_needs_its_own_approval_or_a_correction(way_out):
 def test_a_value_that_no_broker_tells_is_unknown():
     recover(TOPICS)
     change_cluster(files={})
-    assert rows(release(1))['ledger'] == ['unknown', '1d', 'unknown', 'may enable unclean elections']
+    assert rows(release(1, UNCLEAN='yes'))['ledger'] == ['unknown', '1d', 'unknown', 'may enable unclean elections']
 
 
 @pytest.mark.parametrize('name', ['retention.ms', 'retention.bytes'])
 @pytest.mark.parametrize('value', ['-1', LONGEST])
 def test_a_correction_to_an_unlimited_value_survives(name, value):
     recover({'ledger': {name: '1000'}})
-    assert configs()['ledger'][name] == HELD
+    assert int(configs()['ledger'][name]) > 9 * 10**18
     correct('ledger', name, value)
     assert rows(release(1, MAY_DELETE='yes'))['ledger'][-1] == f'keeps your {name}'
-    assert configs() == {'ledger': {name: value}}
+    assert configs() == {'ledger': {name: value, UNCLEAN: 'false'}}
 
 
 def test_the_list_shows_a_corrected_policy():
@@ -118,23 +119,25 @@ def test_an_unlimited_value_of_the_topic_stays_and_a_local_one_fits_the_hold():
     topics = {'inherits': tiered, 'own': tiered | {'retention.ms': '-1'}}
     recover(topics)
     assert [(own['retention.ms'], own['local.retention.ms']) for own in configs().values()] == [(HELD, HELD), ('-1', '-1')]
-    release(0, MAY_DELETE='yes')
+    release(0, MAY_DELETE='yes', UNCLEAN='yes')
     assert configs() == topics
 
 
-def test_unclean_elections_can_stay_disabled():
+def test_unclean_elections_stay_disabled_until_they_are_asked_for():
     recover({'bold': TOPICS['bold']})
     release(2, MAY_DELETE='yes', UNCLEAN='false')
-    release(0, MAY_DELETE='yes', UNCLEAN='no')
+    release(0, MAY_DELETE='yes')
     assert configs() == {'bold': {UNCLEAN: 'false'}}
+    release(0, MAY_DELETE='yes', UNCLEAN='yes')
+    assert configs() == {'bold': {UNCLEAN: 'true'}}
 
 
 def test_a_rerun_continues_after_a_rejected_call():
     recover(TOPICS)
     change_cluster(refuses=['--entity-name=ledger'])
-    assert rows(release(2, MAY_DELETE='yes')) == {'ledger': ['delete', '1d', 'unlimited', 'Kafka rejected call 3']}
+    assert rows(release(2, MAY_DELETE='yes', UNCLEAN='yes')) == {'ledger': ['delete', '1d', 'unlimited', 'Kafka rejected call 3']}
     change_cluster(refuses=[])
-    assert re.findall('releasing topic (.*)', release(0, MAY_DELETE='yes')) == ['ledger']
+    assert re.findall('releasing topic (.*)', release(0, MAY_DELETE='yes', UNCLEAN='yes')) == ['ledger']
     assert configs() == TOPICS
 
 
@@ -157,19 +160,33 @@ def test_calls_run_in_parallel_up_to_the_limit(jobs):
 
 def test_a_second_recovery_names_its_own_script_before_the_first():
     recover(TOPICS, 'first')
-    assert 'release.sh of the earlier recovery' in recover(configs(), 'same')[-1]['text']
-    assert not Path('same/release.sh').exists()
     correct('ledger', 'retention.ms', '999999999')
     own, earlier = recover(configs(), 'second')[-2:]
     assert own['command'].endswith('second/release.sh') and earlier['text'].startswith('only after that script')
+    release(2, 'first', MAY_DELETE='yes')
     release(0, 'second', MAY_DELETE='yes')
-    release(1, 'first', MAY_DELETE='yes')
+    release(1, 'first', MAY_DELETE='yes', UNCLEAN='yes')
     assert configs() == TOPICS | {'ledger': {'retention.ms': '999999999'}}
 
 
+@pytest.mark.parametrize('awk', ['awk', 'original-awk', 'busybox'])
+@pytest.mark.parametrize('limit', [{}, {'retention.bytes': '-1'}], ids=str)
+def test_the_release_of_an_abandoned_result_lifts_no_later_hold(awk, limit):
+    Path('awk').symlink_to(shutil.which(awk) or pytest.skip(f'needs {awk}'))
+    recover({'ledger': {'retention.ms': '1000', **limit}}, 'abandoned')
+    recover({'ledger': {'retention.ms': '86400000', **limit}})
+    held = configs()
+    release(2, 'abandoned', MAY_DELETE='yes')
+    assert configs() == held and not Path('calls').exists()
+
+
 def test_a_hold_of_an_earlier_version_is_recognized_and_left_to_its_script():
-    topics = {'ledger': {'retention.ms': '-1', 'retention.bytes': '-1', UNCLEAN: 'false', **LAGS}}
+    tiered = {'remote.storage.enable': 'true', 'local.retention.bytes': HELD, 'retention.bytes': HELD}
+    topics = {'ledger': {'retention.ms': '-1', 'retention.bytes': '-1', UNCLEAN: 'false', **LAGS},
+              'tiered': {'retention.ms': HELD, UNCLEAN: 'false', **tiered, **LAGS}}
     assert 'release.sh of the earlier recovery' in recover(topics)[-1]['text']
+    assert configs()['tiered']['local.retention.bytes'] == configs()['tiered']['retention.bytes'] != HELD
+    release(0, MAY_DELETE='yes')
     assert configs() == topics
     assert 'topics-held' in kmeta('image', '--problems', '--json', 'backup', statuses=(0, 1)).stdout
 
