@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* follow.c: decides how far the state can be trusted, and brings it up to the disks. */
+#include "core/base/uuid.h"
 #include "core/record/kind.h"
 #include "core/select/timestamp.h"
 #include "diagnose/node/evidence.h"
@@ -115,6 +116,19 @@ static bool take_signs_of_age(struct recovery *s, struct disk *disk)
 	return room;
 }
 
+/* IDs are looked up in Kafka's form. */
+static void name_topic(struct byte_set *named, struct kmeta_bytes word)
+{
+	uint8_t id[IMAGE_ID];
+	char text[UUID_TEXT + 1];
+
+	byte_set_add(named, word);
+	if (!uuid_parse_typed((const char *)word.data, word.size, id))
+		return;
+	*uuid_print(text, id) = '\0';
+	byte_set_add(named, bytes_of(text));
+}
+
 static enum kmeta_status read_partitions(struct recovery *s, struct kmeta_finding *why)
 {
 	const struct kmeta_info_options options = { .size = sizeof(options),
@@ -133,7 +147,7 @@ static enum kmeta_status read_partitions(struct recovery *s, struct kmeta_findin
 		              NULL, why) != KMETA_OK)
 			return KMETA_FAILED;
 	while (recovery_next_topic(&list, &name, &partitions))
-		byte_set_add(&s->replicas.named, name);
+		name_topic(&s->replicas.named, name);
 	room = replicas_list(&s->replicas, s->disks);
 	for (size_t n = 0; room && n < s->disks.count; n++)
 		room = take_signs_of_age(s, s->disks.at[n]);

@@ -212,7 +212,7 @@ static enum kmeta_status check_named_topics(const struct recovery *s, struct kme
 
 	while (recovery_next_topic(&list, &name, &partitions))
 		if (!image_topic_named(s->state, name) &&
-		    !(uuid_parse((const char *)name.data, name.size, id) &&
+		    !(uuid_parse_typed((const char *)name.data, name.size, id) &&
 		      image_topic(s->state, id)))
 			return finding_set(
 				why, KMETA_BAD_ARGUMENT,
