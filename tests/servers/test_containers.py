@@ -51,7 +51,7 @@ class Pods(Cluster):
 
     def execute(self, node, script, given=b''):
         """As kubectl exec -i: only the volume can be written, and there is no tar."""
-        variables = {'PATH': os.environ['PATH'], 'DIR': self.directory(node), 'NODE': str(node),
+        variables = {'PATH': os.environ['PATH'], 'DIR': self.directory(node), 'NODE': str(node), 'STOPPED': 'yes',
                      'KIT': self.directory(node) / '__cluster_metadata-9999'}
         return run('unshare', '--mount', 'sh', '-ec', CONFINE, '-', self.directory(node).parent, script,
                    input=given, text=False, cwd='/', env=variables).stdout
@@ -87,9 +87,9 @@ def recover(c, *words):
     for node in c.settings:
         for path in c.home / 'plan.sh', *c.home.glob('new/*/*'):
             c.put(node, path, path.relative_to(c.home))
-        c.execute(node, 'sh "$KIT"/plan.sh check "$DIR"')
+        c.execute(node, 'ACCEPT_RISKS=yes sh "$KIT"/plan.sh check "$DIR"')
     for node in c.settings:
-        c.execute(node, 'NEW="$KIT"/new sh "$KIT"/plan.sh "$DIR"')
+        c.execute(node, 'ACCEPT_RISKS=yes NEW="$KIT"/new sh "$KIT"/plan.sh "$DIR"')
     c.start(c.settings.keys() - {1})
     c.start([1])
     c.await_voters()

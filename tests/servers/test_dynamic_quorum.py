@@ -154,10 +154,10 @@ def restore_replicas(c, left, brokers):
     expect_service(c)
 
 
-def test_the_survivor_may_not_lead(c):
+def test_the_survivor_may_not_lead(c, accepts_risks):
     survivor, *lost = find_survivor(c)
     replace_volumes(c, *lost)
-    c.shell_as_kafka(f'kmeta recover --out=new -o sh --voters={survivor} node-{survivor} >new.sh')
+    recover(c, f'--voters={survivor} node-{survivor}')
     said = c.shell_as_kafka('sh new.sh check').stderr
     assert 'original disks' in said
     type_commands(c, said)
@@ -173,8 +173,9 @@ def test_the_survivor_may_not_lead(c):
     assert steps_left(c, *all_directories(c)) == ['all-well', *warned]
 
 
-def recover(c, words, status=0):
-    c.shell_as_kafka(f'rm -rf new && kmeta recover --out=new -o sh {words} >new.sh', statuses=(status,))
+def recover(c, words):
+    """The status is 1 if a lost broker may have had more."""
+    c.shell_as_kafka(f'rm -rf new && kmeta recover --out=new -o sh {words} >new.sh', statuses=(0, 1))
 
 
 def install(c, voter):
@@ -187,7 +188,7 @@ def install(c, voter):
     return left
 
 
-def test_the_survivor_leads_partitions_that_were_never_written(c):
+def test_the_survivor_leads_partitions_that_were_never_written(c, accepts_risks):
     c.after(three_voters)
     replace_volumes(c, 1, 3)
     recover(c, '--voters=2 node-2')
@@ -201,7 +202,7 @@ def test_the_survivor_leads_partitions_that_were_never_written(c):
     expect_service(c)
 
 
-def test_the_last_leader_survives_the_only_eligible_broker(c):
+def test_the_last_leader_survives_the_only_eligible_broker(c, accepts_risks):
     """Nobody is awaited: the empty broker leaves the ELR when it registers, and Kafka elects the last leader."""
     last_leader = find_last_leader(c)
     replace_volumes(c, *c.settings.keys() - {last_leader})
@@ -211,13 +212,13 @@ def test_the_last_leader_survives_the_only_eligible_broker(c):
     expect_service(c)
 
 
-def test_a_forgotten_disk(c):
+def test_a_forgotten_disk(c, accepts_risks):
     c.add_directory(c.settings)
     c.after(three_voters)
     for path in *c.directories(2), *c.directories(3):
         c.shell(f'find {path.name} -mindepth 1 -delete')
     first, second = (path.name for path in c.directories(1))
-    recover(c, f'--voters=1 {first}', status=1)
+    recover(c, f'--voters=1 {first}')
     assert "all of this broker's" in c.shell_as_kafka(f'sh new.sh check {first} {second}', statuses=(2,)).stderr
     recover(c, f'--voters=1 {first} {second}')
     install(c, 1)
@@ -233,25 +234,25 @@ def one_is_behind(c):
     c.await_metadata()
 
 
-def test_the_command_for_lost_disks_is_pasted_beside_a_healthy_broker(c):
+def test_the_command_for_lost_disks_is_pasted_beside_a_healthy_broker(c, accepts_risks):
     survivor, healthy, lost = find_survivor(c, one_is_behind)
     replace_volumes(c, lost)
     recover(c, f'--voters={survivor} node-{survivor}')
     type_commands(c, c.shell_as_kafka('sh new.sh check').stderr)
     assert '--keep-brokers' in c.shell_as_kafka(f'sh new-kept.sh check node-{healthy}', statuses=(2,)).stderr
     words = f'--voters={survivor} node-{survivor} node-{healthy} --keep-brokers={survivor}'
-    recover(c, words, status=1)
+    recover(c, words)
     assert f'add {healthy} to --keep-brokers' in c.shell_as_kafka('sh new.sh check', statuses=(2,)).stderr
     recover(c, f'{words},{healthy}')
     restore_replicas(c, install(c, survivor), [healthy, survivor, lost])
 
 
-def test_an_awaited_broker_has_an_empty_disk(c):
+def test_an_awaited_broker_has_an_empty_disk(c, accepts_risks):
     survivor, *lost = find_survivor(c)
     replace_volumes(c, *lost)
     recover(c, f'--voters=1,2,3 node-{survivor}')
     said = c.shell_as_kafka('sh new.sh check "$DIR"', lost[0], NODE=str(lost[0]), statuses=(2,)).stderr
-    c.shell_as_kafka(*commands_in(said, 'kmeta recover'))
+    c.shell_as_kafka(*commands_in(said, 'kmeta recover'), statuses=(0, 1))
     for way in 'check', '':
         for node in c.settings:
             left = c.shell_as_kafka(f'sh new-kept.sh {way} "$DIR"', node, NODE=str(node)).stdout

@@ -48,8 +48,8 @@ def await_copy(c):
 
 def restore_first_controller(c, about):
     c.lose(*CONTROLLERS)
-    c.kmeta('recover', '--node-id=1', f'--cluster-id={about["clusterId"]}', f'--directory-id={directory_id(1)}',
-            f'--voters=1@{directory_id(1)}@{controller_address(1)}', '--out=node-1', COPY)
+    c.kmeta('recover', '--exact', '--node-id=1', f'--cluster-id={about["clusterId"]}', f'--directory-id={directory_id(1)}',
+            f'--voters=1@{directory_id(1)}@{controller_address(1)}', '--out=node-1', COPY, statuses=(1,))
     c.give_to_kafka(c.directory(1))
     c.start([1])
 
@@ -70,6 +70,9 @@ def test_restore_beside_running_brokers():
     for node in 2, 3:
         c.add_voter(node)
     c.await_voters()
+    c.shut_down(c.brokers[:1])
+    c.start(c.brokers[:1])
+    c.client.await_isr()
     expect_service(c)
     assert c.client.topics() == ['after', *topics] and c.client.configs(topics[0])['retention.ms'] == '77777777'
 

@@ -196,7 +196,8 @@ def test_a_broker_refuses_the_state_of_a_lagging_voter(release):
     c.kill(c.settings)
     c.lose(1, 2)
     voters = f'--voters=3@{directory_id(3)}@{controller_address(3)}'
-    c.shell(f'kmeta recover -o sh --out=first --epoch=200 {voters} node-3 >first.sh && sh first.sh "$DIR"', 3)
+    c.shell(f'kmeta recover -o sh --out=first --epoch=200 {voters} node-3 >first.sh', statuses=(1,))
+    c.shell('sh first.sh "$DIR"', 3, ACCEPT_RISKS='yes')
     refusal = c.shell('sh first.sh "$DIR"', 11, statuses=(2,)).stderr
     c.shell(re.search('sh .* undo ', refusal)[0] + '"$DIR"', 3)
     restore(c, voters, 'node-3', 'node-11', status=0)

@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 from choices import NEWEST, OLDER_RELEASES, RELEASES, WITH_OLDEST
-from kit.batches import METADATA, batches
+from kit.batches import METADATA, batches, end_of
 from kit.client import until
 from kit.cluster import ALONE, AUTHORIZER, COMBINED, SEPARATE, SNAPSHOT_BYTES, Cluster
 from kit.commands import TESTDATA, kmeta_json, run
@@ -71,12 +71,12 @@ def c(release, dynamic):
 
 
 @pytest.fixture
-def giving_up_no_ops(monkeypatch):
-    """The nodes that are no inputs may be a few NO_OP records ahead, which the check cannot tell from changes."""
-    monkeypatch.setenv('LOSE_WRITES', 'yes')
+def giving_up_unread_disks(monkeypatch):
+    """These drills omit nodes that have their disks, and nothing newer than NO_OP records."""
+    monkeypatch.setenv('ACCEPT_UNREAD', '1,2,3,11,12')
 
 
-def test_current_survivor(c, giving_up_no_ops):
+def test_current_survivor(c, giving_up_unread_disks):
     """Controller 1 comes back with its old disk."""
     c.lose(3)
     report = recover(c, '--voters=2', 'node-2')
@@ -103,7 +103,7 @@ def test_brokers_only(c):
     recover(c, '--voters=1', *BROKERS)
 
 
-def test_backup_only(c, giving_up_no_ops):
+def test_backup_only(c, giving_up_unread_disks):
     c.lose(1, 2, 3)
     recover(c, '--voters=3', 'backup')
 
@@ -117,10 +117,25 @@ def test_earlier_point(c):
     recover(c, *before_late(c))
 
 
+def test_earlier_point_of_a_single_node(release):
+    """As in kmeta recover -h, by exit statuses alone. A producer that got a used ID would lose its first records."""
+    c = Cluster(release, ALONE).begin()
+    c.client.create('orders')
+    c.await_metadata()
+    point = end_of(c.log(1))
+    c.client.alter('orders', {'max.message.bytes': 70000})
+    c.client.write('orders')
+    c.shut_down([1])
+    c.shell_as_kafka(f'kmeta recover --out=earlier -o sh node-1@{point} >plan.sh; sh plan.sh check; sh plan.sh')
+    c.start([1])
+    expect_service(c)
+    assert 'max.message.bytes' not in c.client.configs('orders', own=True)
+
+
 def test_combined_nodes(release, dynamic):
     c = Cluster(release, COMBINED, dynamic=dynamic).after(live)
     c.lose(2, 3)
-    assert '--keep-brokers' in c.kmeta('recover', '-n', '--voters=1', 'node-1')
+    assert 'at risk' in c.kmeta('recover', '-n', '--voters=1', 'node-1', statuses=(1,))
     recover(c, '--voters=1', '--keep-brokers=1', 'node-1')
 
 
@@ -129,14 +144,14 @@ def test_fewer_brokers():
     c = Cluster(NEWEST, SEPARATE, dynamic=True).after(live_and_stop)
     c.lose(12)
     c.format(nodes=[12])
-    recover(c, '--keep-brokers=11', 'node-2', 'node-3', 'node-11')
+    recover(c, '--keep-brokers=11', 'node-1', 'node-2', 'node-3', 'node-11')
 
 
 @pytest.mark.parametrize('older', [release for release in EARLIER if release >= '3.7'])
 def test_to_older_release(older):
     c = Cluster(NEWEST, SEPARATE, dynamic=True).after(live_and_stop)
     c.next_release = older
-    report = recover(c, '--voters=1', f'--metadata-version={older}', 'node-1', 'node-2', 'node-3')
+    report = recover(c, '--voters=1', f'--metadata-version={older}', 'node-1', 'node-2', 'node-3', *BROKERS)
     assert c.release == older and ('ELR' in report) == (older < '4' < NEWEST)
 
 
