@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* diff.c: kmeta-diff prints what changed between two states, or where two logs begin to differ. */
-#include "diff/diff.h"
+#include "diff/content.h"
 
 #include "common/input/texts.h"
 #include "common/output/absent.h"
@@ -88,7 +88,8 @@ static const struct command_option diff_options[] = {
 	  .argument = "KIND,...",
 	  .help = "only these kinds",
 	  .manual = "Compare only these entity kinds: {words}. Plurals (`topics`) and record names "
-	            "(`TOPIC_RECORD`) work too, and case is ignored.",
+	            "(`TOPIC_RECORD`) work too, and case is ignored. `topic` includes the "
+	            "replicas and configs of topics.",
 	  TO_SET(struct diff, kinds),
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
@@ -220,12 +221,13 @@ static void start_at_snapshot(struct diff *d)
 	c->since = "snapshot";
 }
 
-/* A script changes a cluster, so it takes each name only as it was typed. */
+/* A script changes a cluster, so it takes each name only as it was typed, and changes no other topic's ACLs. */
 static void prepare_diff_filter(struct diff *d)
 {
 	if (d->format == DIFF_SH || d->by_name ||
 	    (d->kinds && !(d->kinds >> KMETA_PARTITION & 1))) {
 		filters_prepare(&d->common);
+		d->common.filter->omits_shared_acls = d->format == DIFF_SH;
 		return;
 	}
 	filters_prepare_partitions(&d->common);
@@ -248,6 +250,12 @@ static void diff_check(struct common *c)
 		common_usage(c,
 		             "--broker cannot be combined with --by-name, which does not compare "
 		             "brokers");
+	for (enum kmeta_entity_kind kind = 0; d->by_name && kind < KMETA_ENTITY_KINDS; kind++)
+		if (d->kinds >> kind & 1 && !content_has_kind(kind))
+			common_usage(
+				c,
+				"--by-name does not compare the kind %s; omit it from --only, or omit --by-name",
+				kmeta_entity_kind_name(kind));
 	if (c->inputs_count > 1 && c->since)
 		common_usage(c, "--since compares two points in the same log, so it requires "
 		                "exactly one input");
@@ -262,9 +270,6 @@ static void diff_check(struct common *c)
 		common_usage(c, "--summary cannot be combined with --stat or -o sh");
 	if (d->name_only && (d->stat || d->format != DIFF_TEXT))
 		common_usage(c, "--name-only cannot be combined with --stat, --json or -o sh");
-	if (c->inputs->origin == ORIGIN_PIPE && !strcmp(c->paths[0], c->paths[c->inputs_count - 1]))
-		common_usage(c, "%s can be read only once: one of the inputs must be a file",
-		             path_pipe_name(c->paths[0]));
 	if (d->format == DIFF_SH && (d->log || d->stat || d->ignored || d->prefix || d->limit >= 0))
 		common_usage(c,
 		             "-o sh cannot be combined with --log, --stat, --ignore, --prefix or "
@@ -303,11 +308,27 @@ static enum kmeta_status diff_run(struct common *c, struct kmeta_finding *why)
 	return d->log ? diff_logs(d, why) : diff_series(d, why);
 }
 
+static bool name_one_path(const char *a, const char *b)
+{
+	return a && b &&
+	       bytes_equal(bytes_at(a, input_path_size(a)), bytes_at(b, input_path_size(b)));
+}
+
 static struct host_needs diff_needs(const struct common *c)
 {
 	const struct diff *d = (const struct diff *)c;
+	bool rereads = c->typed_count == 1 || d->load.partial;
 
-	return (struct host_needs){ .is_about_end = !d->log && !d->load.from_log };
+	for (size_t i = 1; i < c->typed_count; i++)
+		rereads |= name_one_path(c->typed[0], c->typed[i]) ||
+		           name_one_path(c->typed[i - 1], c->typed[i]);
+	return (struct host_needs){ .is_about_end = !d->log && !d->load.from_log,
+		                    .rereads = rereads };
+}
+
+static unsigned diff_joins(const struct common *c)
+{
+	return ((const struct diff *)c)->log ? 0 : FILES_WHOLE | FILES_STATE;
 }
 
 static const struct command diff_command = {
@@ -337,6 +358,7 @@ static const struct command diff_command = {
 	.check = diff_check,
 	.is_about_state = true,
 	.needs = diff_needs,
+	.joins_with = diff_joins,
 	.shows_state = true,
 	.compares_states = true,
 	.run = diff_run,

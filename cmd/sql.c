@@ -193,10 +193,33 @@ static enum kmeta_status sql_run(struct common *c, struct kmeta_finding *why)
 	return status == KMETA_OK ? run_query(a, why) : status;
 }
 
+/* Then it cannot also have the query, which is refused before anything is copied. */
+static bool has_log_in_stdin(const struct common *c)
+{
+	for (size_t i = 0; i < c->typed_count; i++)
+		if (c->typed[i] && c->typed[i][0] == '-' && input_path_size(c->typed[i]) == 1)
+			return true;
+	return false;
+}
+
 static struct host_needs sql_needs(const struct common *c)
 {
-	return (struct host_needs){ .is_about_end =
-		                            c->words_count && sql_asks_only_states(c->words[0]) };
+	return (struct host_needs){
+		.is_about_end = c->words_count && sql_asks_only_states(c->words[0]),
+		.rereads = c->words_count ? sql_may_reread(c->words[0]) : !has_log_in_stdin(c)
+	};
+}
+
+/* The states of several snapshots would add up, unless the query tells them apart. */
+static unsigned sql_joins(const struct common *c)
+{
+	const char *query = c->typed[c->typed_count - 1];
+	const bool wants_each =
+		logdir_checkpoint_name(query, NULL, NULL)
+			? c->typed_count == 2
+			: strcasestr(query, "changes") || strcasestr(query, "address");
+
+	return FILES_WHOLE | FILES_STATE | FILES_ONLY_SEGMENT | (wants_each ? 0 : FILES_SNAPSHOTS);
 }
 
 static const struct command sql_command = {
@@ -226,7 +249,7 @@ static const struct command sql_command = {
 	.check = sql_check,
 	.is_about_state = true,
 	.takes_schemas = true,
-	.joins = FILES_WHOLE | FILES_STATE | FILES_ONLY_SEGMENT,
+	.joins_with = sql_joins,
 	.needs = sql_needs,
 	.shows_state = true,
 	.run = sql_run,

@@ -19,7 +19,7 @@ enum { DEFAULT_TOP = 10, DEFAULT_WIDTH = 80 };
 struct stat_command {
 	struct common common;
 	enum stat_format format;
-	size_t top;
+	size_t top;      /* SIZE_MAX: not given */
 	size_t width;    /* of the terminal, in columns */
 	size_t sections; /* printed so far, one for each address */
 	const struct kmeta_stats *stats;
@@ -42,8 +42,9 @@ static const struct command_option stat_options[] = {
 	{ .name = "top",
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,
-	  .help = "list the top N topics and brokers (default: 10)",
-	  .manual = "Print the top *N* topics and brokers. The default is 10.",
+	  .help = "list the top N topics and brokers (text: 10)",
+	  .manual =
+	          "Print the top *N* topics and brokers. The default is 10 in text, and all in JSON.",
 	  TO_NUMBER(struct stat_command, top, 0, 0),
 	  .value = "number of topics and brokers" },
 	SCHEMAS_OPTION,
@@ -54,23 +55,27 @@ static const struct command_option stat_options[] = {
 
 static void put_json_rankings(struct kmeta_buffer *out, const struct kmeta_stats *s, size_t top)
 {
+	const struct space *space = stat_space(s);
+
 	IN_ARRAY (out, "types")
-		for (size_t i = 0; i < s->types_count; i++)
+		for (size_t i = 0; i < space->types_count; i++)
 			IN_OBJECT (out, NULL) {
-				const struct kmeta_schema *schema = s->types[i].schema;
+				const struct kmeta_schema *schema = space->types[i].schema;
 
 				member_text_or_null(out, "type", schema ? schema->name : NULL);
 				member_number_or_null(out, "version",
 				                      schema ? schema->version : -1);
-				member_number(out, "records", s->types[i].count.records);
-				member_number(out, "bytes", s->types[i].count.bytes);
+				member_number(out, "records", space->types[i].share.count.records);
+				member_number(out, "bytes", space->types[i].share.count.bytes);
 			}
 	IN_ARRAY (out, "topics")
-		for (size_t i = 0; i < s->topics_count && i < top; i++)
+		for (size_t i = 0; i < space->topics_count && i < top; i++)
 			IN_OBJECT (out, NULL) {
-				kmeta_topic_json(member_key(out, "topic"), &s->topics[i]);
-				member_number(out, "records", s->topics[i].count.records);
-				member_number(out, "bytes", s->topics[i].count.bytes);
+				kmeta_topic_json(member_key(out, "topic"),
+				                 &space->topics[i]->topic);
+				member_number(out, "records",
+				              space->topics[i]->share.count.records);
+				member_number(out, "bytes", space->topics[i]->share.count.bytes);
 			}
 	IN_ARRAY (out, "brokers")
 		for (size_t i = 0; i < s->brokers_count && i < top; i++)
@@ -190,7 +195,7 @@ static void print_statistics(struct stat_command *c)
 {
 	const struct stats_text text = { .out = &c->common.out.buffer,
 		                         .stats = c->stats,
-		                         .top = c->top,
+		                         .top = c->top == SIZE_MAX ? DEFAULT_TOP : c->top,
 		                         .width = c->common.out.width ? c->common.out.width
 		                                                      : c->width,
 		                         .is_fitted = c->common.out.width,
@@ -223,8 +228,11 @@ static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **sta
 		                     .context = c };
 	enum kmeta_status status;
 
-	if (!names.topics)
+	if (!names.topics ||
+	    !filter_follow_brokers(c->filter, in->path, c->dialect, c->filter->since.first)) {
+		kmeta_topics_free(names.topics);
 		return finding_memory(why);
+	}
 	if (kmeta_dialect_init(&dialect, c->dialect) && input_start(in) &&
 	    input_start(in)->offset > 0)
 		given_names_learn(c->given, &names, in->path, input_start(in)->offset);
@@ -305,7 +313,7 @@ int main(int argc, char **argv)
 {
 	const size_t width = columns_of_terminal();
 	struct stat_command c = { .common.command = &stat_command,
-		                  .top = DEFAULT_TOP,
+		                  .top = SIZE_MAX,
 		                  .width = width ? width : DEFAULT_WIDTH };
 
 	return common_main(&c.common, argc, argv);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* by_name.c: prints the differences between the contents of two clusters. */
+#include "cluster/changes/factors.h"
 #include "content.h"
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
@@ -76,14 +77,24 @@ static void summarize_rows(struct diff *d, const struct difference *x)
 	snapshot_release(&second);
 }
 
+static bool shows_field(const struct diff *d, const struct difference *x, unsigned i)
+{
+	const struct content_field *before = &x->before->fields[i], *after = &x->after->fields[i];
+
+	if (x->change != KMETA_CHANGED)
+		return *after->exact;
+	return strcmp(before->exact, after->exact) != 0 &&
+	       !((d->sides[0]->text.hidden_line || d->sides[1]->text.hidden_line) &&
+	         !strcmp(after->text, SECRET_HIDDEN)) &&
+	       !entity_ignores(d->ignored, strcmp(after->name, FACTORS_KEY) != 0
+	                                           ? after->name
+	                                           : "replicationFactor");
+}
+
 static void see_rows(struct diff *d, struct difference x)
 {
 	for (unsigned i = 0; i < CONTENT_FIELDS && x.after->fields[i].name; i++)
-		if (x.change != KMETA_CHANGED ||
-		    (strcmp(x.before->fields[i].exact, x.after->fields[i].exact) != 0 &&
-		     !((d->sides[0]->text.hidden_line || d->sides[1]->text.hidden_line) &&
-		       !strcmp(x.after->fields[i].text, SECRET_HIDDEN)) &&
-		     !entity_ignores(d->ignored, x.after->fields[i].name)))
+		if (shows_field(d, &x, i))
 			x.fields |= 1u << i;
 	if ((x.change == KMETA_CHANGED && !x.fields) ||
 	    (!d->summary && !diff_count(d, x.after->kind, x.change)))

@@ -50,15 +50,6 @@ static bool lists_as_text(const struct diff *d)
 	return d->format == DIFF_TEXT && !d->stat && !d->name_only && !d->common.quiet;
 }
 
-/* True for a partition that only one state has, of a topic that both have. */
-static bool resizes_topic(const struct diff *d, const struct kmeta_change *change)
-{
-	const struct kmeta_entity *entity = kmeta_change_entity(change);
-
-	return entity->kind == KMETA_PARTITION && kmeta_change_kind(change) != KMETA_CHANGED &&
-	       image_topic(d->images[!change->after], fields_bytes(entity->fields, "topicId").data);
-}
-
 /* The line of an added or removed topic stands for its partitions and configs too. */
 static bool is_of_lasting_topic(const struct diff *d, const struct kmeta_change *change)
 {
@@ -74,28 +65,39 @@ struct comparison {
 	const struct summary *summary; /* also if it is not printed */
 };
 
+/* The kind "topic" includes the replicas and configs of topics. */
+static bool is_selected_change(const struct comparison *comparison,
+                               const struct kmeta_change *change)
+{
+	const struct diff *d = comparison->filter.d;
+	const struct kmeta_filter *filter = d->common.filter;
+	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
+
+	if (d->is_unrelated && content_has_kind(kind))
+		return false;
+	if (!d->kinds || d->kinds >> kind & 1)
+		return true;
+	/* A filter for partitions or brokers refuses the line of the topic. */
+	return d->kinds >> KMETA_TOPIC & 1 && summary_is_of_topic(comparison->summary, change) &&
+	       (d->summary || filter->brokers.count || filter->partitions.count ||
+	        filter->names_partitions || is_of_lasting_topic(d, change));
+}
+
 static bool see_change(void *context, const struct kmeta_change *change)
 {
 	struct comparison *comparison = context;
 	struct content_filter *filter = &comparison->filter;
 	struct diff *d = filter->d;
 	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
-	const bool is_selected = !d->kinds || d->kinds >> kind & 1;
 
-	if (!(is_selected ||
-	      (d->kinds >> KMETA_TOPIC & 1 && summary_is_of_topic(comparison->summary, change))) ||
-	    change_judge(change, d->common.filter, diff_topic_names(d)) != FILTER_YES ||
+	if (!is_selected_change(comparison, change) ||
+	    !change_is_wanted(change, d->common.filter, diff_topic_names(d)) ||
 	    !kmeta_change_shows(change, d->ignored) ||
 	    !content_is_included(filter, kmeta_change_entity(change)))
 		return true;
-	/* A terminal shows more than a pipe, but the exit status is the same. */
-	d->common.different |= is_selected || d->wants_summary || resizes_topic(d, change);
+	d->common.different = true;
 	if (d->summary)
 		return summary_add(d->summary, change);
-	if (!is_selected) {
-		d->unlisted += is_of_lasting_topic(d, change);
-		return true;
-	}
 	d->unproven[kind] += change_is_unproven(change);
 	if ((d->stat || (lists_as_text(d) && !d->verbose)) && change_is_minor(change, d->ignored)) {
 		d->counts[kind][KMETA_CHANGED]++;
@@ -111,9 +113,7 @@ static bool wants_unchanged(void *context, const struct kmeta_entity *partition)
 	struct content_filter *filter = context;
 	const struct diff *d = filter->d;
 
-	return (!d->kinds || d->kinds >> KMETA_PARTITION & 1) &&
-	       filter_judge_entity(d->common.filter, partition, diff_topic_names(d)) ==
-	               FILTER_YES &&
+	return filter_wants_entity(d->common.filter, partition, diff_topic_names(d)) &&
 	       content_is_included(filter, partition);
 }
 
@@ -175,13 +175,9 @@ static void put_totals_of_list(struct diff *d)
 	if (d->stat)
 		put_stat(d);
 	common_note_more(&d->common, d->more);
-	if (d->unlisted)
-		common_note(
-			&d->common,
-			"the replicas, the configs or the number of partitions changed in at least one topic; use --summary to see where");
 	memset(d->counts, 0, sizeof(d->counts));
 	memset(d->unproven, 0, sizeof(d->unproven));
-	d->minor = d->unlisted = 0;
+	d->minor = 0;
 	d->printed = d->more = 0;
 }
 
@@ -211,12 +207,44 @@ static void put_no_differences(struct diff *d)
 	              is_narrowed ? " match the options" : "");
 }
 
+/* Without this change, a cluster that was wiped and filled again would equal its backup. */
+static void put_unrelated(struct diff *d)
+{
+	struct kmeta_buffer *out = &d->common.out.buffer;
+
+	d->common.different = true;
+	if (d->common.quiet && !d->stat)
+		return;
+	diff_heading(d);
+	if (d->format != DIFF_JSON) {
+		buffer_text(
+			out,
+			d->name_only
+				? "cluster\n"
+				: "~ cluster  the states share no ID, so they are compared by name\n");
+		return;
+	}
+	IN_JSON_LINE (out)
+		if (d->stat) {
+			member_text(out, "entity", "cluster");
+			member_count(out, "added", 0);
+			member_count(out, "removed", 0);
+			member_count(out, "changed", 1);
+		} else {
+			member_text(out, "change", "changed");
+			member_text(out, "entity", "cluster");
+			member_json(out, "key", bytes_of("{}"));
+			member_json(out, "fields", bytes_of("{}"));
+		}
+}
+
 enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_finding *why)
 {
 	struct summary summary = { .images = { d->images[0], d->images[1] },
 		                   .ignored = d->ignored,
 		                   .flags = d->common.flags,
-		                   .by_name = d->by_name,
+		                   .by_name = d->by_name || d->is_unrelated,
+		                   .omits_health = d->kinds && !(d->kinds >> KMETA_PARTITION & 1),
 		                   .is_for_json = d->format == DIFF_JSON,
 		                   .may_delete = lists_as_text(d) ? alter_may_delete : NULL,
 		                   .wants_details =
@@ -226,20 +254,21 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 	struct comparison comparison = { { .d = d }, &summary };
 	const bool was_different = d->common.different; /* earlier in a series */
 	enum kmeta_status status;
-	bool has_changes;
 
 	summary.wanted_context = &comparison.filter;
 	d->common.different = false;
 	if (d->wants_summary || (lists_as_text(d) && !d->verbose && isatty(STDOUT_FILENO)))
 		d->summary = &summary;
 	d->needs_heading = d->common.inputs_count > 2 || (d->summary && lists_as_text(d));
-	status = d->by_name ? diff_by_name(d, why)
-	                    : kmeta_diff(d->images[0], d->images[1], see_change, &comparison, why);
+	if (d->is_unrelated)
+		put_unrelated(d);
+	status = summary.by_name ? diff_by_name(d, why) : KMETA_OK;
+	if (status == KMETA_OK && !d->by_name)
+		status = kmeta_diff(d->images[0], d->images[1], see_change, &comparison, why);
 	if (status == KMETA_OK && d->summary)
 		status = diff_print_summary(d, why);
 	if (!content_filter_release(&comparison.filter))
 		status = finding_memory(why);
-	has_changes = summary.count || d->unlisted;
 	d->summary = NULL;
 	summary_release(&summary);
 	if (status == KMETA_OK && with_unknown)
@@ -247,7 +276,7 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 	put_totals_of_list(d);
 	if (status == KMETA_OK && !d->common.different)
 		diff_doubt_equality(d);
-	if (status == KMETA_OK && !d->common.different && !has_changes)
+	if (status == KMETA_OK && !d->common.different)
 		put_no_differences(d);
 	d->common.different |= was_different;
 	return status;

@@ -7,11 +7,12 @@
 #include "core/base/table.h"
 #include "diff.h"
 
-enum { CONTENT_FIELDS = 2 };
+enum { CONTENT_FIELDS = 3 };
 
 struct content_field {
-	const char *name;                /* NULL: no more */
-	const char *exact, *text, *json; /* only "exact" has a secret that is hidden */
+	const char *name; /* NULL: no more */
+	const char *exact, *text,
+		*json; /* only "exact" has a hidden secret; empty: the field tells nothing */
 };
 
 struct content_row {
@@ -28,6 +29,9 @@ struct content {
 	size_t count, capacity;
 	struct pool texts;
 };
+
+/* True if entities of this kind are compared by name. Partitions count with their topic. */
+bool content_has_kind(enum kmeta_entity_kind kind);
 
 /* Release it in any case. */
 enum kmeta_status content_list(struct content *content, struct diff *d,

@@ -29,9 +29,8 @@ struct diff {
 	struct input *sides[2];
 	struct input earlier; /* the first side, if one input gives both */
 	size_t minor;         /* partitions that are only counted; see change_is_minor() */
-	size_t unlisted; /* changes to the partitions and configs of topics, if only topics are listed */
-	bool has_other_applying_acls; /* that --topic leaves out */
-	const char *prefix;           /* may be NULL */
+	bool is_unrelated; /* the two states share no ID, and are compared by name without --by-name */
+	const char *prefix; /* may be NULL */
 	struct diff_words excluded, defaults;
 	unsigned kinds;               /* bits; 0: all */
 	int64_t limit, printed, more; /* changes; no limit: -1 */
@@ -75,9 +74,6 @@ struct topic_names diff_topic_names(const struct diff *d);
 
 /* Returns the path if both sides are of one log, or else NULL. */
 const char *diff_one_log(const struct diff *d);
-
-/* Notes the changes inside the day, minute or second that an input names as its point. */
-void diff_note_named_time(struct common *c, struct input *in);
 
 /* Reports unknown values in the two states. FAILED: this kind of comparison needs all values. */
 enum kmeta_status diff_check_partial(struct diff *d, struct kmeta_finding *why);

@@ -197,7 +197,6 @@ enum kmeta_status diff_series(struct diff *d, struct kmeta_finding *why)
 	for (size_t i = 0; i < count; i++)
 		members[i].input->is_held = true;
 	free(members);
-	c->filter->tally->applying = d->has_other_applying_acls;
 	if (has_compared)
 		diff_say_unmatched(d);
 	/* With a prefix, the topics have other names in the logs. */

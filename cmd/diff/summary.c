@@ -17,7 +17,7 @@ static size_t shared_directories(const char *a, const char *b)
 	return size;
 }
 
-/* True if the point is the last moment of a day, which is what a date means. */
+/* True if the point is the last moment of a day, which is what --until means by a date. */
 static bool ends_day(const struct diff *d, size_t side, struct form_text *day)
 {
 	const struct kmeta_point point = d->sides[side]->window.until;

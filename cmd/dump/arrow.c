@@ -69,15 +69,3 @@ void dump_begin_arrow(struct dump *d)
 	if (!d->arrow)
 		common_usage(&d->common, "out of memory");
 }
-
-bool dump_put_row(struct dump *d, const struct kmeta_line *line)
-{
-	if (kmeta_filter_needs_line(d->common.filter)) {
-		d->search.size = 0;
-		kmeta_json(&d->search, line, d->common.flags);
-		if (!kmeta_filter_line(d->common.filter, d->search.at, d->search.size))
-			return false;
-	}
-	kmeta_arrow_record(d->arrow, &d->common.out.buffer, line);
-	return true;
-}

@@ -5,6 +5,7 @@
  * the order of the log. It prints a batch again if its output depends on earlier batches: after
  * damage, after records that change the dialect, and near --limit.
  */
+#include "core/select/filter.h"
 #include "dump.h"
 
 #include <pthread.h>
@@ -140,7 +141,7 @@ static void release_member(struct member *member)
 {
 	kmeta_text_free(member->dump.text);
 	kmeta_printer_free(member->dump.printer);
-	kmeta_matcher_free(member->dump.matcher);
+	dump_release_matcher(&member->dump);
 	kmeta_topics_free(member->dump.in.topics);
 	kmeta_fields_release(&member->dump.fields);
 }
@@ -441,11 +442,18 @@ static bool is_worth_a_crew(struct dump *d, const struct kmeta_batch *batch)
 	return d->threads.read >= START_AT;
 }
 
-/* The filter counts the records that it cannot judge, and a member may have to do its part again. */
-static bool may_lack_names(const struct dump *d, const struct kmeta_batch *batch)
+/*
+ * The filter counts the records that it cannot judge, and a member may have to do its part again. Nor may
+ * a member look at what the main thread is learning.
+ */
+static bool needs_main_thread(const struct dump *d, const struct kmeta_batch *batch)
 {
-	return kmeta_filter_needs_topics(d->common.filter) &&
-	       batch->base_offset < topics_known_from(d->in.topics);
+	const struct kmeta_filter *f = d->common.filter;
+
+	return ((kmeta_filter_needs_topics(f) || kmeta_filter_needs_line(f)) &&
+	        batch->base_offset < topics_known_from(d->in.topics)) ||
+	       (f->placement && (dump_learns_as_it_reads(d) ||
+	                         batch->base_offset < placement_known_from(f->placement)));
 }
 
 static void add_copy(struct dump *d, const struct printed_batch *printed)
@@ -464,7 +472,7 @@ bool crew_take(struct dump *d, const struct kmeta_batch *batch)
 
 	if (is_worth_a_crew(d, batch))
 		start_crew(d);
-	if (!d->threads.crew || may_lack_names(d, batch) || (large && !dump_may_part(d)) ||
+	if (!d->threads.crew || needs_main_thread(d, batch) || (large && !dump_may_part(d)) ||
 	    (!large && !foresee_names(d, batch)))
 		return print_alone(d, &whole);
 	if (large)

@@ -14,16 +14,23 @@ static bool has_end(const struct ranges *ranges)
 
 /*
  * A record about all topics matches any word, so it does not show that the topic exists. A pipe
- * cannot be searched for an ID whose records other filters have skipped, nor beyond a range.
+ * cannot be searched for an ID whose records other filters have skipped.
  */
 static bool has_printed_its_topic(const struct dump *d)
 {
 	const struct kmeta_filter *f = d->common.filter;
-	const bool needs_search =
-		f->topics.has_ids || d->common.until || has_end(&f->offsets) || has_end(&f->times);
 
 	return d->printed && (!f->topics.count || f->topics.at[0]->has_met ||
-	                      (needs_search && d->common.inputs->origin == ORIGIN_PIPE));
+	                      (f->topics.has_ids && d->common.inputs->origin == ORIGIN_PIPE));
+}
+
+/* What follows the range in a pipe is not read, and may have any name. */
+static bool leaves_pipe_unread(const struct dump *d)
+{
+	const struct kmeta_filter *f = d->common.filter;
+
+	return d->common.inputs->origin == ORIGIN_PIPE &&
+	       (d->common.inputs->point || has_end(&f->offsets) || has_end(&f->times));
 }
 
 /*
@@ -55,7 +62,7 @@ void dump_say_nothing(struct dump *d)
 	if (!d->was_opened || !d->options->limit || kmeta_filter_is_empty(d->common.filter) ||
 	    d->common.out.closed || d->common.out.failed)
 		return;
-	if (!d->common.trouble && !d->options->follow) {
+	if (!d->common.trouble && !d->options->follow && !leaves_pipe_unread(d)) {
 		say_absent_of_term(d, "topic");
 		say_absent_of_term(d, "broker");
 	}

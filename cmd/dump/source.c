@@ -66,7 +66,8 @@ static void check_order(struct dump *d, const struct kmeta_batch *batch, bool is
 /* Scripts select by these names, so none may be missing. */
 static bool needs_all_names(const struct dump *d)
 {
-	return kmeta_filter_needs_topics(d->common.filter) || d->common.flags & KMETA_SHOW_NAMES;
+	return kmeta_filter_needs_topics(d->common.filter) ||
+	       kmeta_filter_needs_line(d->common.filter) || d->common.flags & KMETA_SHOW_NAMES;
 }
 
 /*
@@ -104,11 +105,19 @@ static void renew_names(struct dump *d)
 		kmeta_matcher_mark(d->matcher, d->in.topics);
 }
 
-/* A withdrawn record may have deleted a topic, and a fetched snapshot has new ones. */
+static void follow_brokers(struct dump *d, int64_t first_offset)
+{
+	if (!filter_follow_brokers(d->common.filter, d->common.address, d->common.dialect,
+	                           first_offset))
+		d->common.out.buffer.failed = true;
+}
+
+/* A withdrawn record may have deleted or moved a topic, and a fetched snapshot has new ones. */
 static void learn_names_again(struct dump *d)
 {
 	crew_dismiss(d);
 	renew_names(d);
+	follow_brokers(d, INT64_MIN);
 	d->in.has_begun = false;
 }
 
@@ -128,7 +137,7 @@ static void doubt_names_after_loss(struct dump *d, const struct kmeta_batch *bat
 		topics_doubt(d->in.topics, INT64_MAX);
 }
 
-/* A pipe can be read only once, so its names are learned from the batches that the reader skips. */
+/* A pipe can be read only once, so its names and replicas are learned from the batches that the reader skips. */
 static void learn_from_skipped(void *context, const struct kmeta_batch *batch)
 {
 	struct dump *d = context;
@@ -139,7 +148,9 @@ static void learn_from_skipped(void *context, const struct kmeta_batch *batch)
 	learn_names_once(d, batch);
 	doubt_names_after_loss(d, batch);
 	d->in.next_offset = offset_after(batch->last_offset);
-	d->common.out.buffer.failed |= !names_learn_batch(&names, batch, &d->fields);
+	d->common.out.buffer.failed |=
+		!filter_learn(d->common.filter, batch) ||
+		(d->in.topics && !names_learn_batch(&names, batch, &d->fields));
 	dump_settle_names(d);
 }
 
@@ -248,6 +259,8 @@ static bool dump_sound_batch(struct dump *d, const struct kmeta_batch *batch, en
 	if (d->options->max_bytes >= 0 && d->in.bytes > d->options->max_bytes)
 		return false;
 	doubt_names_after_loss(d, batch);
+	if (dump_learns_as_it_reads(d))
+		d->common.out.buffer.failed |= !filter_learn(d->common.filter, batch);
 	check_order(d, batch, belief != BELIEVED);
 	if (!d->in.is_backwards && filter_begins_with(d->common.filter, batch) && crew_catch_up(d))
 		filter_begin_at(d->common.filter, batch->base_offset, INT64_MIN);
@@ -308,7 +321,8 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 {
 	const struct kmeta_dialect dialect = d->in.dialect;
 	const int64_t only_id = d->common.filter->tally->only_id,
-		      only_name = d->common.filter->tally->only_name;
+		      only_name = d->common.filter->tally->only_name,
+		      no_replicas = d->common.filter->tally->no_replicas;
 	struct kmeta_source_options backwards = *window;
 	struct kmeta_source *source = NULL;
 	enum kmeta_status status;
@@ -316,11 +330,6 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	backwards.reverse = true;
 	backwards.follow = false;
 	backwards.opened = NULL;
-	if (d->in.input->origin == ORIGIN_PIPE)
-		common_usage(
-			&d->common,
-			"--tail cannot be used with piped input; pipe the output to tail instead");
-	/* A compressed file cannot be read backwards. */
 	status = source_open_asking(&source, d->common.address, &backwards, &backwards, why);
 	if (status == KMETA_OK)
 		status = dump_find_tail(d, source, dump_learn_names, why);
@@ -334,6 +343,7 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	/* Only the records from the first printed one on count. */
 	d->common.filter->tally->only_id = only_id;
 	d->common.filter->tally->only_name = only_name;
+	d->common.filter->tally->no_replicas = no_replicas;
 	*range = window->offsets ? *window->offsets : (struct kmeta_range){ INT64_MIN, INT64_MAX };
 	range->first = d->in.tail_offset > range->first ? d->in.tail_offset : range->first;
 	/* The log may have grown since its end was read. */
@@ -372,12 +382,10 @@ static enum kmeta_status resolve_input(struct dump *d, char **snapshot, struct k
 	d->in.until = in->window.until;
 	if (d->options->checkpoint)
 		return choose_snapshot(d, snapshot, why);
-	if ((!c->until && address_names_snapshot(in->point)) ||
-	    (c->names_snapshot && in->extent.is_directory && input_end(in)))
+	if (!c->until && address_names_snapshot(in->point))
 		common_note(c,
-		            "showing the log%s; to dump the snapshot itself, "
+		            "showing the log up to the snapshot; to dump the snapshot itself, "
 		            "run kmeta dump --checkpoint %s%s",
-		            address_names_snapshot(in->point) ? " up to the snapshot" : "",
 		            d->options->format == DUMP_JSON ? "--json " : "",
 		            quote_path(in->address).at);
 	return KMETA_OK;
@@ -402,9 +410,17 @@ static enum kmeta_status open_source(struct dump *d, struct kmeta_source **sourc
 	if ((d->options->tail >= 0 && narrow_to_tail(d, &asked, &last, why) != KMETA_OK) ||
 	    source_open_asking(source, d->common.address, &asked, &asked, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (is_pipe && d->in.topics)
+	if (is_pipe && (d->in.topics || d->common.filter->placement))
 		source_watch_skipped(*source, (struct skip_watcher){ learn_from_skipped, d });
 	return KMETA_OK;
+}
+
+static int64_t first_wanted_offset(const struct dump *d)
+{
+	struct kmeta_source_options window = { .size = sizeof(window) };
+
+	kmeta_filter_window(d->common.filter, &window);
+	return window.offsets ? window.offsets->first : INT64_MIN;
 }
 
 void dump_input(struct dump *d, struct input *in)
@@ -425,6 +441,7 @@ void dump_input(struct dump *d, struct input *in)
 	if (status == KMETA_OK) {
 		d->common.address = snapshot ? snapshot : in->path;
 		renew_names(d);
+		follow_brokers(d, first_wanted_offset(d));
 		/* It has no end at which to say so. */
 		if (d->options->follow)
 			input_hold(&d->common, in, common_report, &d->common);

@@ -87,7 +87,7 @@ void dump_note_types(struct dump *d)
 {
 	struct kmeta_buffer notes = { 0 };
 
-	type_notes_put(&notes, d->common.filter, d->unmet);
+	type_notes_put(&notes, d->unmet);
 	for (struct kmeta_bytes rest = kmeta_buffer_bytes(&notes); rest.size;) {
 		const struct kmeta_bytes line = bytes_take_until(&rest, '\n');
 

@@ -8,6 +8,7 @@
 #include "cluster/state/walk.h"
 #include "core/base/entity_path.h"
 #include "core/print/text_strings.h"
+#include "core/record/decode.h"
 #include "core/record/settings.h"
 #include "core/select/filter.h"
 #include "sheet.h"
@@ -100,7 +101,7 @@ static bool is_left_out_row(const struct effect_sheet *s, const struct kmeta_byt
 	if (!bytes_are(cells[i->access ? ACCESS_TYPE : SETTINGS_TYPE], "topic"))
 		return !is_named || i->common.filter->topics.count;
 	return !is_named || (i->excludes_internal && topic_is_internal(name)) ||
-	       filter_judge(i->common.filter, &topic, image_topic_names(i->state)) != FILTER_YES;
+	       !filter_judge(i->common.filter, &topic, image_topic_names(i->state));
 }
 
 static bool has_longest_cell(struct effect_sheet *s, const struct kmeta_bytes *cells)
@@ -282,6 +283,30 @@ static void note_literal_principal(struct common *c, const char *principal)
 			principal);
 }
 
+static bool names_principal(const struct image *i)
+{
+	FOR_EACH_IN (const struct target, word, &i->words)
+		if (word->text[strcspn(word->text, ":/")] == ':')
+			return true;
+	return false;
+}
+
+/* Returns the principal of a bare name that an ACL has as a user, and no topic has. Otherwise NULL. */
+static const char *principal_of_name(struct image *i, const char *word)
+{
+	struct kmeta_finding ignored; /* listing the access runs out of memory too */
+	char *principal = common_allocated(&i->common, string_format("User:%s", word));
+	const char *found = NULL;
+	enum kmeta_status status;
+
+	if (!image_topic_named(i->state, bytes_of(word)))
+		FOR_EACH_ENTITY (acl, i->state, KMETA_ACL, &status, &ignored)
+			if (!found && bytes_are(fields_bytes(acl.fields, "principal"), principal))
+				found = common_text(&i->common, principal);
+	free(principal);
+	return found;
+}
+
 static enum kmeta_status choose_access(struct effect_sheet *s, struct kmeta_finding *why)
 {
 	const struct image *i = s->sheet.i;
@@ -294,7 +319,8 @@ static enum kmeta_status choose_access(struct effect_sheet *s, struct kmeta_find
 
 		if (!principal && word[strcspn(word, ":/")] == ':')
 			principal = word;
-		else
+		else if (principal || names_principal(i) ||
+		         !(principal = principal_of_name(s->sheet.i, word)))
 			take_resource_word(s, word);
 	}
 	note_literal_principal(&s->sheet.i->common, principal);

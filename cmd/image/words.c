@@ -74,6 +74,20 @@ static bool is_named_by_word(struct image *i, const struct kmeta_entity *entity)
 	return is_named;
 }
 
+static bool has_wanted_replica(const struct image *i, const struct kmeta_entity *entity)
+{
+	const struct kmeta_filter *filter = i->common.filter;
+	const struct subject subject = subject_of_entity(entity);
+	const struct topic *topic = image_topic(i->state, subject.id);
+
+	if (!topic || !filter_judge_topic(filter, &subject, image_topic_names(i->state)))
+		return false;
+	FOR_EACH_PARTITION (p, topic)
+		if (filter_has_number(&filter->brokers, partition_numbers(p, PARTITION_REPLICAS)))
+			return true;
+	return false;
+}
+
 static bool passes_filter(const struct image *i, const struct kmeta_entity *entity)
 {
 	const struct topic_names names = image_topic_names(i->state);
@@ -83,6 +97,9 @@ static bool passes_filter(const struct image *i, const struct kmeta_entity *enti
 
 		filter_count_unjudged(i->common.filter, &subject, names);
 	}
+	if (entity->kind == KMETA_TOPIC && i->kinds >> KMETA_TOPIC & 1 &&
+	    i->common.filter->brokers.count)
+		return has_wanted_replica(i, entity);
 	return filter_wants_entity(i->common.filter, entity, names);
 }
 
@@ -178,7 +195,6 @@ void image_take_words(struct image *i, const char *const *texts, size_t count)
 		common_usage(&i->common, "--names requires one entity kind, as in --kind=broker");
 	for (size_t n = 0; n < count; n++)
 		add_image_word(i, texts[n]);
-	i->common.filter->takes_applying = i->takes_names && i->kinds == 1u << KMETA_ACL;
 }
 
 enum kmeta_status image_find_applying(struct image *i, struct kmeta_finding *why)
@@ -269,7 +285,7 @@ bool image_say_absent_topics(struct image *i)
 		struct kmeta_buffer path = { 0 };
 
 		if (word->has_met || image_topic_of_word(i->state, word) ||
-		    (filter->takes_applying && i->matches))
+		    (i->takes_names && i->kinds == 1u << KMETA_ACL && i->matches))
 			continue;
 		buffer_format(&path, "topics/%s%c", word->text, '\0');
 		absent_say(&i->common, i->state, path.failed ? word->text : path.at);

@@ -22,8 +22,6 @@ static enum kmeta_status take_disk_point(struct recover *s, struct input *in,
 		return common_fault(why, KMETA_BAD_ARGUMENT, in->address,
 		                    "the inputs are merged into one log, so append @POINT to "
 		                    "only one input");
-	if (s->common.inputs_count > 1 && point.kind == KMETA_POINT_TIME)
-		input_warn_of_clock(&s->common, in, point.value);
 	s->asked.point = point;
 	return KMETA_OK;
 }

@@ -26,6 +26,9 @@ struct asked {
 /* True if no table that reads more than the state of an input is named anywhere in the text. */
 bool sql_asks_only_states(const char *query);
 
+/* False if one pass through the log answers the query. All tables of the state share one. */
+bool sql_may_reread(const char *query);
+
 /* Opens the database, with a view of each table. */
 enum kmeta_status sql_open_database(struct asked *a, struct kmeta_finding *why);
 

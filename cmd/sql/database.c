@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* database.c: opens a database in memory, with a view of each table for the addresses. */
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -31,6 +32,28 @@ bool sql_asks_only_states(const char *query)
 		if (strcasestr(query, of_logs[i]))
 			return false;
 	return true;
+}
+
+static size_t count_sql_word(const char *query, const char *word)
+{
+	size_t count = 0;
+
+	for (const char *at = query; (at = strcasestr(at, word)) != NULL; at++)
+		count += (at == query || !isalnum((uint8_t)at[-1])) &&
+		         !isalnum((uint8_t)at[strlen(word)]);
+	return count;
+}
+
+/* SQLite asks for the next table only after the pipe was read, so the words must tell. */
+bool sql_may_reread(const char *query)
+{
+	size_t passes = count_sql_word(query, "records"), states = count_sql_word(query, "changes");
+	const bool goes_back = passes && count_sql_word(query, "desc");
+
+	passes += count_sql_word(query, "history") + count_sql_word(query, "findings");
+	for (size_t i = 0; view_at(i); i++)
+		states += sql_asks_only_states(view_at(i)) && count_sql_word(query, view_at(i));
+	return passes + (states > 0) > 1 || goes_back;
 }
 
 /* Suggests columns of all tables, since SQLite does not say which table it searched. */

@@ -31,15 +31,12 @@ enum records_column {
 /* SQLite leaves at most 16 conditions to a table, and the address is one. */
 enum { RECORDS_TERMS = 15 };
 
-/*
- * A comparison of type, topic, partition or broker by = or IN. A constant means the same as the option
- * of kmeta-dump, which is more than the column shows: a record may name several brokers. Any other value
- * must equal the column, as it does if SQLite joins in another order and compares by itself.
- */
+/* A comparison of the column type, topic, partition or broker by = or IN. */
 struct records_term {
 	enum records_column column;
-	struct kmeta_filter *filter; /* the constants; NULL: none */
-	struct kmeta_buffer values;  /* the others: each has a size_t, and that many bytes */
+	struct kmeta_filter
+		*filter; /* only counts the records whose topic has no known name; may be NULL */
+	struct kmeta_buffer values; /* each has a size_t, and that many bytes */
 };
 
 /* The conditions of a statement: ranges for the source, and terms for the rest. */

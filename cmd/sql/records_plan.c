@@ -20,9 +20,6 @@ enum { PLAN_LITERAL = 32 };
 
 enum { PLAN_LETTERS = 24 };
 
-/* Makes a plan dearer than any other that has an address. */
-static const double last_resort = 1e30;
-
 static const struct sql_arguments records_arguments = { .first = RECORDS_ADDRESS, .needed = 1 };
 
 /*
@@ -128,11 +125,11 @@ static int plan_order(sqlite3_index_info *info)
 
 int records_plan(sqlite3_vtab *table, sqlite3_index_info *info)
 {
-	const bool is_branch = sql_is_branch(table, info);
 	struct records_choice choice = { .share = 1 };
 	const int code =
 		sql_take_arguments(info, &records_arguments, choice.letters, &choice.count);
 
+	(void)table;
 	if (code != SQLITE_OK)
 		return code;
 	info->idxNum = plan_order(info);
@@ -147,12 +144,6 @@ int records_plan(sqlite3_vtab *table, sqlite3_index_info *info)
 	/* Conditions without a seek save little, since the whole log is read. */
 	info->estimatedCost = 100 + 1000000 * choice.share;
 	info->estimatedRows = 1 + (sqlite3_int64)(1000000 * choice.share);
-	/*
-	 * With a scan for each branch of an OR, terms would change their meaning: SQLite would leave
-	 * those in a branch to the scan, and compare those outside of it with the column.
-	 */
-	if (is_branch && choice.terms)
-		info->estimatedCost *= last_resort;
 	return sql_end_plan(info, &records_arguments, choice.letters, choice.count);
 }
 
@@ -234,7 +225,7 @@ static int plan_take_term(struct records_cursor *c, enum records_column column,
 		code = records_term_add(c, term, value, values->is_constant);
 	c->wish.needs_names |= column == RECORDS_TOPIC;
 	c->wish.compares_fields |= column != RECORDS_TYPE;
-	c->wish.is_empty |= !term->filter && !term->values.size;
+	c->wish.is_empty |= !term->values.size;
 	return code;
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/select/topics.h"
 #include "records.h"
 
 bool records_whole_number(sqlite3_value *value, int64_t *number)
@@ -59,36 +60,6 @@ static bool term_has_value(const struct records_term *term, const void *value, s
 
 /* ---- constants ---- */
 
-static int term_add_option(struct records_cursor *c, struct records_term *term, const char *option,
-                           const char *value)
-{
-	struct kmeta_finding why;
-
-	if (!term->filter)
-		term->filter = kmeta_filter_new();
-	if (!term->filter)
-		return SQLITE_NOMEM;
-	if (kmeta_filter_add(term->filter, option, value, (struct kmeta_clock){ 0 }, &why) !=
-	    KMETA_OK)
-		return sql_fail(c->common.base.pVtab, &why, NULL);
-	return SQLITE_OK;
-}
-
-static int term_add_number(struct records_cursor *c, struct records_term *term,
-                           sqlite3_value *value, bool is_constant)
-{
-	char text[24];
-	int64_t number;
-
-	if (!records_whole_number(value, &number))
-		return SQLITE_OK;
-	if (!is_constant || number == INT64_MIN)
-		return term_add_value(term, &number, sizeof(number));
-	snprintf(text, sizeof(text), "%lld", (long long)number);
-	return term_add_option(c, term, term->column == RECORDS_BROKER ? "broker" : "partition",
-	                       text);
-}
-
 /* Returns a type by its name, with or without _RECORD. NULL: unknown. */
 static const char *type_named(const char *text)
 {
@@ -103,17 +74,16 @@ static const char *type_named(const char *text)
 	return NULL;
 }
 
-static int term_add_type(struct records_cursor *c, struct records_term *term, const char *text)
+/* A mistyped type would find nothing, as if the log had no such record. */
+static int check_type_constant(struct records_cursor *c, const char *text)
 {
 	const char *name = type_named(text);
 	char number[16];
 
-	if (name)
-		return term_add_option(c, term, "type", name);
-	if (sscanf(text, "UNKNOWN(%11[-0-9])", number) == 1)
-		return term_add_value(term, text, strlen(text));
-	return sql_fail_text(c->common.base.pVtab,
-	                     "unknown record type '%s': see kmeta dump --type=list", text);
+	if (name ? !strcmp(name, text) : sscanf(text, "UNKNOWN(%11[-0-9])", number) == 1)
+		return SQLITE_OK;
+	return sql_fail_text(c->common.base.pVtab, "unknown record type '%s': %s%s", text,
+	                     name ? "use " : "see kmeta dump --type=list", name ? name : "");
 }
 
 /* True for the characters of ids and of legal names. A filter would read others as a list or a pattern. */
@@ -125,15 +95,30 @@ static bool is_plain_topic(const char *text, size_t size)
 	               size;
 }
 
+static int watch_topic_constant(struct records_term *term, const char *text)
+{
+	struct kmeta_finding ignored; /* out of memory */
+
+	if (!term->filter)
+		term->filter = kmeta_filter_new();
+	return term->filter && kmeta_filter_add(term->filter, "topic", text,
+	                                        (struct kmeta_clock){ 0 }, &ignored) == KMETA_OK
+	               ? SQLITE_OK
+	               : SQLITE_NOMEM;
+}
+
 int records_term_add(struct records_cursor *c, struct records_term *term, sqlite3_value *value,
                      bool is_constant)
 {
 	const char *text;
-	int code;
+	int code = SQLITE_OK;
+	int64_t number;
 	size_t size;
 
 	if (term->column == RECORDS_PARTITION || term->column == RECORDS_BROKER)
-		return term_add_number(c, term, value, is_constant);
+		return records_whole_number(value, &number)
+		               ? term_add_value(term, &number, sizeof(number))
+		               : SQLITE_OK;
 	if (sqlite3_value_type(value) == SQLITE_NULL || sqlite3_value_type(value) == SQLITE_BLOB)
 		return SQLITE_OK;
 	text = (const char *)sqlite3_value_text(value);
@@ -141,12 +126,10 @@ int records_term_add(struct records_cursor *c, struct records_term *term, sqlite
 	if (!text)
 		return SQLITE_NOMEM;
 	if (is_constant && term->column == RECORDS_TYPE && strlen(text) == size)
-		return term_add_type(c, term, text);
-	/* The column also has the prefix of an ACL, which is no topic for the filter. */
-	if (is_constant && is_plain_topic(text, size) &&
-	    (code = term_add_option(c, term, "topic", text)) != SQLITE_OK)
-		return code;
-	return term_add_value(term, text, size);
+		code = check_type_constant(c, text);
+	else if (is_constant && term->column == RECORDS_TOPIC && is_plain_topic(text, size))
+		code = watch_topic_constant(term, text);
+	return code == SQLITE_OK ? term_add_value(term, text, size) : code;
 }
 
 /* ---- records ---- */
@@ -154,20 +137,17 @@ int records_term_add(struct records_cursor *c, struct records_term *term, sqlite
 static bool term_matches_type(const struct records_cursor *c, const struct records_term *term)
 {
 	char room[RECORDS_TYPE_ROOM];
-	const char *name = term->values.size ? records_type_name(c->record, room) : NULL;
+	const char *name = records_type_name(c->record, room);
 
-	return (name && term_has_value(term, name, strlen(name))) ||
-	       (term->filter && kmeta_filter_record(term->filter, &c->batch, c->record));
+	return name && term_has_value(term, name, strlen(name));
 }
 
 static bool term_matches_fields(struct records_cursor *c, const struct records_term *term)
 {
 	int64_t number;
 
-	if (term->filter && kmeta_filter_fields(term->filter, c->topics, &c->fields))
-		return true;
-	if (!term->values.size)
-		return false;
+	if (term->filter && c->topics && c->record->offset < topics_known_from(c->topics))
+		(void)kmeta_filter_fields(term->filter, c->topics, &c->fields);
 	c->common.scratch.size = 0;
 	if (term->column == RECORDS_TOPIC)
 		return kmeta_fields_topic(&c->fields, c->topics, &c->common.scratch) &&

@@ -27,19 +27,11 @@ struct sql {
 
 enum { SQL_ARGUMENTS = 3 };
 
-/* Identifies the conditions for which SQLite has asked for a plan. */
-struct sql_clause {
-	uint64_t hash;
-	int count; /* 0: there is none */
-	int first; /* the place of the first one among the terms of the statement */
-};
-
 /* The first member of all tables, and below that of all cursors. */
 struct sql_table {
 	sqlite3_vtab base;
 	struct sql *sql;
-	const void *about;         /* depends on the module */
-	struct sql_clause planned; /* see sql_is_branch() */
+	const void *about; /* depends on the module */
 };
 
 struct sql_cursor {
@@ -130,12 +122,6 @@ void sql_result_argument(sqlite3_context *result, const struct sql_cursor *curso
 
 /* True if a constraint compares texts byte by byte, and not by another collation. */
 bool sql_is_binary(sqlite3_index_info *info, int constraint);
-
-/*
- * True if SQLite seems to ask for the plan of one branch of an OR. Call it for every plan. Now and
- * then it is true for another plan too, so only the cost may depend on it.
- */
-bool sql_is_branch(sqlite3_vtab *table, const sqlite3_index_info *info);
 
 uint64_t sql_hash(uint64_t hash, const void *data, size_t size);
 

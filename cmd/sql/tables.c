@@ -45,7 +45,6 @@ int sql_open(sqlite3_vtab *table, size_t size, sqlite3_vtab_cursor **cursor)
 	if (!c)
 		return SQLITE_NOMEM;
 	c->sql = ((struct sql_table *)table)->sql;
-	((struct sql_table *)table)->planned.count = 0;
 	/* Set the time once for a statement, so that "@-10m" always means the same moment in it. */
 	if (!c->sql->cursors++)
 		c->sql->now = clock_now();
@@ -220,42 +219,6 @@ void sql_result_argument(sqlite3_context *result, const struct sql_cursor *curso
 bool sql_is_binary(sqlite3_index_info *info, int constraint)
 {
 	return !sqlite3_stricmp(sqlite3_vtab_collation(info, constraint), "BINARY");
-}
-
-/* Describes the constraints from one on. */
-static struct sql_clause clause_from(const sqlite3_index_info *info, int from)
-{
-	struct sql_clause clause = { .hash = info->colUsed, .count = info->nConstraint - from };
-
-	clause.first = clause.count ? info->aConstraint[from].iTermOffset : 0;
-	for (int i = from; i < info->nConstraint; i++) {
-		const int facts[] = { info->aConstraint[i].iColumn, info->aConstraint[i].op,
-			              info->aConstraint[i].iTermOffset - clause.first };
-
-		clause.hash = sql_hash(clause.hash, facts, sizeof(facts));
-	}
-	return clause;
-}
-
-/*
- * SQLite has no function for this. It asks for the whole clause first. From 3.47 on, it then asks for
- * each branch with the terms of the branch in front of those of the clause. Earlier releases leave
- * the clause out, so that a branch has no address and no plan.
- */
-bool sql_is_branch(sqlite3_vtab *table, const sqlite3_index_info *info)
-{
-	struct sql_clause *whole = &((struct sql_table *)table)->planned;
-	const int own = info->nConstraint - whole->count;
-
-	if (whole->count && own >= 0) {
-		const struct sql_clause rest = clause_from(info, own);
-		const int last_own = own ? info->aConstraint[own - 1].iTermOffset : 0;
-
-		if (rest.hash == whole->hash && last_own < rest.first - whole->first)
-			return true;
-	}
-	*whole = clause_from(info, 0);
-	return false;
 }
 
 /* FNV-1a. */

@@ -52,7 +52,7 @@ complete -c kmeta-diff -l progress -x -a 'auto\t"on a terminal" always never' -d
 complete -c kmeta-diff -s q -l quiet -d 'Print only errors, --stat and the -o sh script'
 complete -c kmeta-diff -l bootstrap-server -x -d 'Broker to connect to (Kafka 3.9+)'
 complete -c kmeta-diff -l bootstrap-controller -x -d 'Controller to connect to'
-complete -c kmeta-diff -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'
+complete -c kmeta-diff -s s -l snapshot -x -d 'Read this file, or a directory\'s newest snapshot'
 complete -c kmeta-diff -l directory -x -d 'Read this directory'
 complete -c kmeta-diff -s h -l help -d 'Print this help; -h prints a short version'
 complete -c kmeta-diff -s V -l version -d 'Print the version'

@@ -76,7 +76,7 @@ complete -c kmeta-dump -n 'not __fish_contains_opt reverse tail' -l max-bytes -x
 complete -c kmeta-dump -l max-message-size -x -d 'Accepted and ignored'
 complete -c kmeta-dump -l bootstrap-server -x -d 'Broker to connect to (Kafka 3.9+)'
 complete -c kmeta-dump -l bootstrap-controller -x -d 'Controller to connect to'
-complete -c kmeta-dump -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'
+complete -c kmeta-dump -s s -l snapshot -x -d 'Read this file, or a directory\'s newest snapshot'
 complete -c kmeta-dump -l directory -x -d 'Read this directory'
 complete -c kmeta-dump -s h -l help -d 'Print this help; -h prints a short version'
 complete -c kmeta-dump -s V -l version -d 'Print the version'

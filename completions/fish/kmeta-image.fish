@@ -71,7 +71,7 @@ complete -c kmeta-image -n 'not __fish_contains_opt problems restart' -l topics-
 complete -c kmeta-image -n 'not __fish_contains_opt problems restart' -l exclude-internal -d 'Exclude Kafka\'s internal topics'
 complete -c kmeta-image -l bootstrap-server -x -d 'Broker to connect to (Kafka 3.9+)'
 complete -c kmeta-image -l bootstrap-controller -x -d 'Controller to connect to'
-complete -c kmeta-image -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'
+complete -c kmeta-image -s s -l snapshot -x -d 'Read this file, or a directory\'s newest snapshot'
 complete -c kmeta-image -l directory -x -d 'Read this directory'
 complete -c kmeta-image -s h -l help -d 'Print this help; -h prints a short version'
 complete -c kmeta-image -s V -l version -d 'Print the version'

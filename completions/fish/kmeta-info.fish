@@ -27,7 +27,7 @@ complete -c kmeta-info -l progress -x -a 'auto\t"on a terminal" always never' -d
 complete -c kmeta-info -s q -l quiet -d 'Print only errors on standard error'
 complete -c kmeta-info -l bootstrap-server -x -d 'Broker to connect to (Kafka 3.9+)'
 complete -c kmeta-info -l bootstrap-controller -x -d 'Controller to connect to'
-complete -c kmeta-info -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'
+complete -c kmeta-info -s s -l snapshot -x -d 'Read this file, or a directory\'s newest snapshot'
 complete -c kmeta-info -l directory -x -d 'Read this directory'
 complete -c kmeta-info -s h -l help -d 'Print this help; -h prints a short version'
 complete -c kmeta-info -s V -l version -d 'Print the version'

@@ -73,8 +73,8 @@ KMETA_CHECKED enum kmeta_status kmeta_address_parse(const char *address, int64_t
 /*
  * Parses the part of an address after the "@": "1500", "start", "end", "now", "-10m",
  * "2026-11-24T14:05:00Z", "2026-11-24", "14:05", "@1730000000000". A time without a zone is local.
- * A day, minute or second means its last millisecond if "last" is true, as in an address, otherwise
- * its first.
+ * A day, minute or second means its last millisecond if "last" is true, as at the end of a range,
+ * otherwise its first, as in an address.
  *
  * OK: "point" is set. FAILED with KMETA_BAD_ARGUMENT: the text is no point, and "point" is
  * unchanged.

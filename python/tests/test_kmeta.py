@@ -89,7 +89,7 @@ def test_configs_and_access_take_the_filters_as_keywords():
 def test_image_at_a_point():
     assert kmeta.image(node) == printed('image', node)[0]
     assert kmeta.image(node, 990, 'topics/orders/3', 'brokers') == printed('image', f'{node}@990', 'topics/orders/3', 'brokers')[0]
-    assert kmeta.image(node, '2026-11-24T14:15:54Z')['endOffset'] == 990
+    assert kmeta.image(node, '2026-11-24T14:15:54Z')['endOffset'] == 987
 
 
 def test_what_is_in_effect():
@@ -240,7 +240,7 @@ def test_wildcards_name_cluster_and_node():
 
 def test_a_misspelt_name_in_a_list_warns():
     with pytest.warns(UserWarning, match="'paymnts'; did you mean payments"):
-        assert len(list(kmeta.records(node, topic='orders, paymnts'))) == 70
+        assert len(list(kmeta.records(node, topic='orders, paymnts'))) == 72
 
 
 def test_a_long_unknown_name_warns():

@@ -59,7 +59,7 @@ static const struct {
 	{ { { "type", "topic" } }, "b" },
 	{ { { "type", "Topic_Record" } }, "b" },
 	{ { { "type", "2" } }, "b" },
-	{ { { "type", "Topics" } }, "b" },
+	{ { { "type", "Topics" } }, "bj" },
 	{ { { "type", "partition-changes" } }, "i" },
 	{ { { "type", "no_op_records,configs" } }, "efgh" },
 	{ { { "type", "snapshot_headers" } }, "m" },

@@ -556,7 +556,7 @@ ParameterizedTest(const size_t *row, source, packed_file, .timeout = 10)
 	expect_story("any name", NULL, "0..2 3..5 6..8 !crc-mismatch@282 12..14 ");
 	expect_story("any name", &options, "3..5 6..8 ");
 	options.reverse = true;
-	expect_story("any name", &options, "failed: bad-argument");
+	expect_story("any name", &options, "6..8 3..5 ");
 	cr_assert_eq(mkdir("dir", 0755), 0);
 	cr_assert_eq(chdir("dir"), 0);
 	write_file(packers[*row].name, made_bytes(&packed));

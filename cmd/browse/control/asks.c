@@ -120,6 +120,7 @@ static void go_to_point(struct browser *b, const char *text)
 	struct extent extent;
 	bool is_of_since;
 
+	window.ends_at_point = true;
 	if (window_resolve(&window, model_extent(&b->model, &extent), NULL, text, clock_now(),
 	                   &is_of_since, &why) != KMETA_OK) {
 		model_complain(&b->model, "%s", why.message);

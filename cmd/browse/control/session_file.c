@@ -85,6 +85,15 @@ static bool take_filter(struct session *session, const char *text)
 	return take_copy(&session->filter, text);
 }
 
+/* Sessions up to 1.11.0 have this line, in which words are alternatives unless "and" separates them. */
+static bool take_filter_of_either(struct session *session, const char *text)
+{
+	if (!take_filter(session, text))
+		return false;
+	string_replace(&session->filter, terms_join_words(session->filter));
+	return session->filter;
+}
+
 static bool take_terms(struct session *session, const char *text)
 {
 	return take_copy(&session->wish.terms, text);
@@ -180,10 +189,19 @@ static const struct {
 	const char *name;
 	take_line *take;
 } lines[] = {
-	{ "log", take_address },   { "at", take_place },    { "mark", take_mark },
-	{ "filter", take_filter }, { "table", take_look },  { "view", take_view },
-	{ "of", take_kind },       { "terms", take_terms }, { "path", take_path },
-	{ "zoomed", take_zoom },   { "wraps", take_wrap },  { "exact", take_exact },
+	{ "log", take_address },
+	{ "at", take_place },
+	{ "mark", take_mark },
+	{ "select", take_filter },
+	{ "filter", take_filter_of_either },
+	{ "table", take_look },
+	{ "view", take_view },
+	{ "of", take_kind },
+	{ "terms", take_terms },
+	{ "path", take_path },
+	{ "zoomed", take_zoom },
+	{ "wraps", take_wrap },
+	{ "exact", take_exact },
 };
 
 static bool take_session_line(struct session *session, const char *line)

@@ -13,7 +13,6 @@ struct filter {
 	char *text;              /* as the user typed it */
 	char *before;            /* the text to go back to if this one has a mistake; may be NULL */
 	bool is_stored;          /* it comes from a session, and only loses such a term */
-	bool has_told_either;
 	struct job job;
 	struct rows *rows; /* the job's own */
 	bool is_new;       /* the job has not gone through the log yet */

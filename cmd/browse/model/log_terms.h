@@ -21,7 +21,7 @@ enum term_step {
 	STEP_NUMBER, /* ~ on an offset, time, epoch, partition or broker */
 	STEP_LINE,   /* ~TEXT or !~TEXT */
 	STEP_PAIR,   /* NAME=VALUE that only the line has, as for a config */
-	STEP_WORD    /* WORD or !WORD; a record needs only one WORD of each group */
+	STEP_WORD    /* WORD or !WORD; a record needs only one of alternative words */
 };
 
 struct log_term {
@@ -50,6 +50,9 @@ struct log_terms *log_terms_parse(const char *text, const struct log_terms *trie
                                   struct extent *log, struct index *index,
                                   struct kmeta_finding *why);
 void log_terms_free(struct log_terms *terms);
+
+/* Reads where the partitions of broker= are, or the new records about that. False: out of memory. */
+bool log_terms_follow_brokers(struct log_terms *terms, const char *path);
 
 /* After a pass through the whole log: true if parsing again would give another result. */
 bool log_terms_need_patterns(const struct log_terms *terms);

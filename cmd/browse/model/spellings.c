@@ -62,6 +62,19 @@ static struct kmeta_filter *filter_of_type(const char *word)
 	               : NULL;
 }
 
+/* As in kmeta-dump, the whole name of a type or the ID of a topic finds its records too. */
+static struct kmeta_filter *filter_of_grep(const char *word)
+{
+	uint8_t id[TOPIC_ID_SIZE];
+
+	if (uuid_parse_typed(word, strlen(word), id))
+		return filter_of_one("topic", word);
+	for (int32_t type = 0; type < FILTER_TYPES; type++)
+		if (kmeta_type_name(false, type) && !strcmp(word, kmeta_type_name(false, type)))
+			return filter_of_type(word);
+	return NULL;
+}
+
 /* Appends those values of a list that a comparison with the name of a topic would miss. */
 static void put_other_spellings(struct kmeta_buffer *out, const struct term *term,
                                 bool has_partitions, struct index *index)
@@ -86,6 +99,8 @@ bool spellings_resolve(struct terms *terms, enum kmeta_entity_kind kind, struct 
 
 		if (!term->name && is_log)
 			term->named = filter_of_type(term->text);
+		else if (is_log && term->compare == TERM_IS && !strcmp(term->name, "grep"))
+			term->named = filter_of_grep(term->text);
 		if (term->name ? term->compare == TERM_IS && text_ends_with(term->name, "topic")
 		               : !term->named)
 			put_other_spellings(&list, term, is_log || kind == KMETA_PARTITION, index);
@@ -95,6 +110,8 @@ bool spellings_resolve(struct terms *terms, enum kmeta_entity_kind kind, struct 
 			has_room &= term_set_text(term, &list);
 		} else if (list.size) {
 			term->named = filter_of_one("topic", buffer_string(&list));
+			if (term->named)
+				term->named->omits_shared_acls = term->is_negated;
 		}
 		kmeta_buffer_release(&list);
 	}

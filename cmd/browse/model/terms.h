@@ -37,8 +37,9 @@ struct term {
 	const char *text; /* after the operator, or the word */
 	enum term_compare compare;
 	bool is_negated;
-	char *own_text; /* the memory of "text" if that differs from what was typed */
-	size_t group;   /* how many times "and" comes before the term */
+	char *own_text;      /* the memory of "text" if that differs from what was typed */
+	size_t group;        /* how many times "and" comes before the term */
+	bool is_alternative; /* of the word before it: after "or", or one grep= after another */
 
 	struct kmeta_filter *filter; /* judges instead of the values; or NULL */
 	struct kmeta_filter *named;  /* what the text names in another spelling; or NULL */
@@ -136,5 +137,8 @@ bool term_holds(const struct term *term, const struct operand *operand,
 /* Judges by the field. A record without the field matches no term, not even a negated one. */
 bool term_matches_field(const struct term *term, const struct kmeta_fields *fields, unsigned flags,
                         struct kmeta_buffer scratch[2]);
+
+/* Returns terms of the log with "or" between the words that no "and" separates. The caller frees them. */
+char *terms_join_words(const char *text);
 
 #endif

@@ -10,6 +10,7 @@
 #include "core/base/path.h"
 #include "diagnose/node/unpack.h"
 #include "peek.h"
+#include "pipes.h"
 #include "scratch.h"
 #include "texts.h"
 
@@ -126,6 +127,9 @@ static enum kmeta_status add_place(struct archives *archives, struct common *c, 
 	if (guess == GUESS_TEXT &&
 	    (status = archives_new_place(c, path_for_people(name), &place.path, why)) == KMETA_OK)
 		status = texts_convert(c, name, place.path, &place.text, why);
+	place.is_copy = guess == GUESS_NEITHER;
+	if (place.is_copy && (status = archives_new_place(c, name, &place.path, why)) == KMETA_OK)
+		status = pipes_copy(name, place.path, why);
 #ifdef KMETA_WITH_ARCHIVE
 	if (guess == GUESS_ARCHIVE &&
 	    (status = archives_new_place(c, path_for_people(name), &place.path, why)) == KMETA_OK)
@@ -166,8 +170,9 @@ static enum kmeta_status open_outer(struct archives *archives, struct common *c,
 	       strcmp(path_for_people(archives->at[n].path), path_for_people(name)) != 0)
 		n++;
 	if (n == archives->count && (status = peek_into(name, &guess, why)) == KMETA_OK)
-		status = guess == GUESS_NEITHER ? KMETA_END
-		                                : add_place(archives, c, name, guess, why);
+		status = guess == GUESS_NEITHER && !pipes_need_copy(c, name)
+		                 ? KMETA_END
+		                 : add_place(archives, c, name, guess, why);
 	if (status == KMETA_OK)
 		status = find_in_place(&archives->at[n], path + strlen(name), now, why);
 	free(name);
@@ -181,7 +186,7 @@ enum kmeta_status archives_open(struct archives *archives, struct common *c, con
 	enum kmeta_status status = open_outer(archives, c, path, now, why);
 	struct unpacked inner = { 0 };
 
-	if (!now->path || now->text.files || path_is_directory(now->path))
+	if (!now->path || now->text.files || now->is_copy || path_is_directory(now->path))
 		return status;
 	status = archives_open(archives, c, now->path, &inner, why);
 	if (status == KMETA_END)

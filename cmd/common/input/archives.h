@@ -7,6 +7,7 @@
 
 struct unpacked {
 	char *path;                /* its name for people is the one that the user gave */
+	bool is_copy;              /* of a pipe that has a log */
 	bool has_files;            /* the archive has more than directories */
 	const char *lone_metadata; /* see struct unpack */
 	struct text_facts text;    /* without files, if it is an archive */

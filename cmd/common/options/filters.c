@@ -16,7 +16,8 @@ static const struct command_option filter_options[] = {
 	{ .name = "until",
 	  .argument = "POINT",
 	  .help = "stop at this point, like INPUT@POINT",
-	  .manual = "Stop at this point; equivalent to appending `@POINT` to an input.",
+	  .manual = "Stop at this point, as `@POINT` after an input does. Here, a day, minute or "
+	            "second includes all of it.",
 	  TO_TEXT(struct common, until),
 	  .value = "point (1500, 14:05, -1h, snapshot)" },
 	{ .name = "topic",
@@ -153,10 +154,6 @@ void filters_say_left_out(struct common *c)
 				: buffer_string(&text));
 		c->trouble |= *c->denial != '\0';
 	}
-	if (c->filter->tally->applying)
-		common_note(c,
-		            "a prefixed or wildcard ACL also changed (not shown); see kmeta acls "
-		            "--topic");
 	kmeta_buffer_release(&text);
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* parse.c: parses the command line with the table of options. */
 #include <assert.h>
+#include <ctype.h>
 #include <getopt.h>
 #include <limits.h>
 #include <stdio.h>
@@ -440,7 +441,9 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 
 	keep_parsed_word(c, option, p->alias_value ? p->alias_value : value);
 	p->given[number] = true;
-	c->names_snapshot |= option == option_named(p, "snapshot");
+	if (option->target == OPTION_ADDRESS && value[0] == '-' &&
+	    (value[1] == '-' || isalpha((uint8_t)value[1])))
+		common_usage(c, "--%s needs a value, but is followed by %s", option->name, value);
 	if (p->alias_value)
 		store_value(c, option, p->alias_value);
 	else if (option->format)

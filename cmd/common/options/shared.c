@@ -58,8 +58,9 @@ static const struct command_option input_options[] = {
 	  .name = "snapshot",
 	  .argument = "FILE",
 	  .group = GROUP_KAFKA,
-	  .help = "read this file, as in kafka-metadata-shell",
-	  .manual = "Read this file, as in `kafka-metadata-shell`.",
+	  .help = "read this file, or a directory's newest snapshot",
+	  .manual =
+	          "Read this file, as in `kafka-metadata-shell`, or the newest snapshot of a directory.",
 	  .target = OPTION_ADDRESS,
 	  .value = "file" },
 	{ .name = "directory",

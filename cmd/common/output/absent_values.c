@@ -55,12 +55,15 @@ static void seek_in_record(struct seeking *s, const struct log_walk *w)
 	/* A record about all topics has an empty name, and would match every word. */
 	if (s->of_topics && (!kmeta_fields_topic(&w->fields, NULL, &s->name) || !s->name.size))
 		return;
-	for (size_t i = s->count; i-- > 0;)
-		if (kmeta_filter_fields(s->at[i].filter, NULL, &w->fields) ||
-		    (s->of_topics && s->at[i].filter->topics.at[0]->has_met))
+	for (size_t i = s->count; i-- > 0;) {
+		const bool matches = kmeta_filter_fields(s->at[i].filter, NULL, &w->fields);
+
+		/* An ACL on a prefix matches, but does not show that the topic exists. */
+		if (s->of_topics ? s->at[i].filter->topics.at[0]->has_met : matches)
 			sought_remove(s, i);
 		else if (w->record.type == KMETA_TOPIC_RECORD)
 			near_add(&s->at[i].near, s->name.at, s->name.size);
+	}
 }
 
 /* Nearly all records are about partitions, and have no names. */

@@ -25,7 +25,7 @@ void pager_choose(struct pager *p, bool is_table);
  */
 bool pager_start(struct pager *p, const char *program);
 
-/* Ends the output, waits until the user quits the pager, and restores standard error. */
-void pager_finish(struct pager *p);
+/* Ends the output, waits until the user quits the pager, and restores standard error. Returns its exit status. */
+int pager_finish(struct pager *p);
 
 #endif

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "cluster/alter/parts.h"
+#include "cluster/changes/factors.h"
 #include "cluster/state/snapshot.h"
 #include "cluster/state/walk.h"
 #include "core/base/chars.h"
@@ -165,7 +166,8 @@ static void grow_topic(struct alter *a, const struct topic *now, const struct to
 static void compare_placement(struct alter *a, const struct topic *now, const struct topic *then,
                               struct kmeta_bytes path)
 {
-	const size_t has = topic_replication_factor(now), wants = topic_replication_factor(then);
+	const struct factors has = factors_of_topic(now), wants = factors_of_topic(then);
+	struct kmeta_buffer change = { 0 };
 	size_t moved = 0, slot = 0;
 
 	for (const struct partition *p; !a->options->by_name && (p = topic_next(now, &slot));) {
@@ -174,13 +176,14 @@ static void compare_placement(struct alter *a, const struct topic *now, const st
 		moved += other && kmeta_bytes_compare(partition_numbers(p, PARTITION_REPLICAS),
 		                                      partition_numbers(other, PARTITION_REPLICAS));
 	}
-	if (has != wants)
-		alter_limit(a, path,
-		            "replication factor %zu -> %zu requires kafka-reassign-partitions", has,
-		            wants);
+	factors_put_change(&change, has, wants);
+	if (factors_differ(has, wants))
+		alter_limit(a, path, "replication factor %s requires kafka-reassign-partitions",
+		            buffer_string(&change));
 	else if (moved)
 		alter_limit(a, path, "moving %zu %s requires kafka-reassign-partitions", moved,
 		            kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)moved));
+	a->scratch.failed |= !buffer_close(&change);
 }
 
 static void change_topic(struct alter *a, const struct topic *now, const struct topic *then,

@@ -8,13 +8,22 @@
 #include "core/base/buffer.h"
 #include "core/base/path.h"
 #include "core/log/log_walk.h"
+#include "core/record/decode.h"
 #include "core/record/kind.h"
 #include "core/select/filter.h"
 
-/*
- * Within one rewound log, a value that is unknown in both states has not been written in between.
- * So the diff is complete unless something has become known or unknown, or has changed unseen.
- */
+/* The kind "topic" includes the replicas and configs of topics. */
+static bool may_hide_topic_change(const struct kmeta_entity *entity)
+{
+	if (!entity || !entity->unknown)
+		return false;
+	return entity->kind == KMETA_PARTITION
+	               ? kmeta_entity_is_unknown(entity, "replicas")
+	               : entity->kind == KMETA_CONFIG &&
+	                         fields_integer(entity->fields, "resourceType", 0) ==
+	                                 RESOURCE_TOPIC;
+}
+
 static bool note_unknown_kinds(void *context, const struct kmeta_change *change)
 {
 	const struct kmeta_entity *entity = kmeta_change_entity(change);
@@ -23,23 +32,37 @@ static bool note_unknown_kinds(void *context, const struct kmeta_change *change)
 	if (entity->unknown || (change->before && change->before->unknown))
 		*affected |=
 			entity->kind == KMETA_TOPIC ? PARTIAL_KINDS_OF_TOPIC : 1U << entity->kind;
+	if (may_hide_topic_change(change->before) || may_hide_topic_change(change->after))
+		*affected |= 1U << KMETA_TOPIC;
 	return true;
 }
 
-static unsigned kinds_affected_within_log(const struct kmeta_image *before,
-                                          const struct kmeta_image *after)
+static unsigned kinds_of_unknown_changes(const struct kmeta_image *before,
+                                         const struct kmeta_image *after)
 {
 	struct kmeta_finding ignored; /* out of memory, so nothing is proven */
 	unsigned affected = 0;
+
+	return kmeta_diff(before, after, note_unknown_kinds, &affected, &ignored) == KMETA_OK
+	               ? affected
+	               : ~0U;
+}
+
+/*
+ * Within one rewound log, a value that is unknown in both states has not been written in between.
+ * So the diff is complete unless something has become known or unknown, or has changed unseen.
+ */
+static unsigned kinds_affected_within_log(const struct kmeta_image *before,
+                                          const struct kmeta_image *after)
+{
+	unsigned affected = kinds_of_unknown_changes(before, after);
 
 	for (enum kmeta_entity_kind kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
 		if (partial_uncertain_count(before, kind) != partial_uncertain_count(after, kind))
 			affected |= 1U << kind;
 	if (before->rewound.clearings != after->rewound.clearings)
 		affected |= 1U << KMETA_PARTITION;
-	return kmeta_diff(before, after, note_unknown_kinds, &affected, &ignored) == KMETA_OK
-	               ? affected
-	               : ~0U;
+	return affected;
 }
 
 bool diff_is_certain(const struct kmeta_image *before, const struct kmeta_image *after,
@@ -48,7 +71,9 @@ bool diff_is_certain(const struct kmeta_image *before, const struct kmeta_image 
 	if (partial_is_rewound(before) && partial_is_rewound(after) &&
 	    !strcmp(before->rewound.snapshot, after->rewound.snapshot))
 		return !(kinds_affected_within_log(before, after) & wanted);
-	return !((partial_kinds(before) | partial_kinds(after)) & wanted);
+	return !((partial_kinds(before) | partial_kinds(after)) & wanted) &&
+	       !(wanted & 1U << KMETA_TOPIC &&
+	         kinds_of_unknown_changes(before, after) & 1U << KMETA_TOPIC);
 }
 
 /* ---- states without a base ---- */

@@ -22,8 +22,8 @@ static inline bool change_is_unproven(const struct kmeta_change *change)
 bool config_lists_throttled(struct kmeta_bytes name);
 
 /* True if the filter wants the entity before or after the change. */
-enum filter_answer change_judge(const struct kmeta_change *change,
-                                const struct kmeta_filter *filter, struct topic_names names);
+bool change_is_wanted(const struct kmeta_change *change, const struct kmeta_filter *filter,
+                      struct topic_names names);
 
 /*
  * True for a partition of kmeta_diff() in which only epochs or the order of ISR or ELR differ, apart

@@ -99,6 +99,7 @@ struct summary {
 	const char *ignored; /* as for kmeta_change_shows() */
 	unsigned flags;      /* KMETA_SHOW_ */
 	bool by_name;        /* two clusters, whose IDs and salts always differ */
+	bool omits_health;   /* it gets only the partitions that change their topic */
 	bool is_for_json;
 	config_may_delete *may_delete; /* NULL: equal changes form no groups */
 	summary_wants *wants_details;  /* may be NULL */

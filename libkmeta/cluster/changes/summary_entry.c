@@ -22,7 +22,7 @@ static const struct {
 	const char *name, *one, *many;
 } counters[] = {
 	[COUNT_LEADER] = { KMETA_PARTITION, "leader", "leader change", "leader changes" },
-	[COUNT_ISR] = { KMETA_PARTITION, "isr", "ISR change", "ISR changes" },
+	[COUNT_ISR] = { KMETA_PARTITION, "isr", "ISR or ELR change", "ISR or ELR changes" },
 	[COUNT_EPOCHS] = { KMETA_PARTITION, "epochs", "epoch change", "epoch changes" },
 	[COUNT_ACL_RECREATED] = { KMETA_ACL, "recreated", "ACL recreated unchanged",
 	                          "ACLs recreated unchanged" },

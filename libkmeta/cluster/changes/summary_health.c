@@ -245,7 +245,7 @@ void summary_finish_health(struct summary *s)
 	const unsigned open = (totals_unknown(s->images[0]) | totals_unknown(s->images[1])) &
 	                      (1U << TOTAL_LEADERLESS | 1U << TOTAL_UNDER_REPLICATED);
 
-	if (s->has_new_minimum && !s->by_name && !ignores_replication(s))
+	if (s->has_new_minimum && !s->by_name && !s->omits_health && !ignores_replication(s))
 		add_fallen(s);
 	for (enum summary_health health = 0; health < SUMMARY_HEALTHS; health++) {
 		struct summary_partitions *group = &s->health[health];

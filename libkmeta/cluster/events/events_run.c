@@ -207,7 +207,7 @@ static struct subject subject_of_event(const struct event_record *r)
 		s = subject_of_record(r->fields, names);
 	else if (r->topic_id)
 		s = (struct subject){ REACH_ONE_TOPIC, names.of_id(r->image, r->topic_id),
-			              r->topic_id, r->partition, NULL };
+			              r->topic_id, r->partition, NULL, NULL };
 	return s.reach == REACH_NO_TOPIC && r->known ? subject_of_record(r->known, names) : s;
 }
 
@@ -221,8 +221,7 @@ static bool is_of_topic(const struct event_runs *runs, const struct event_record
 	subject = subject_of_event(r);
 	if (partial_lacks_base(r->image))
 		filter_count_unjudged(runs->filter, &subject, image_topic_names(r->image));
-	return filter_judge_topic(runs->filter, &subject, image_topic_names(r->image)) ==
-	       FILTER_YES;
+	return filter_judge_topic(runs->filter, &subject, image_topic_names(r->image));
 }
 
 /*

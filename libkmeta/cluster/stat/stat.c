@@ -405,13 +405,17 @@ static bool apply_choice(struct counter *c, const struct ahead_record *r)
 	const struct kmeta_filter *filter = c->choice.filter;
 	const struct kmeta_fields *fields = r->fields;
 
+	if (c->choice.is_read_once && r->record->offset == c->steps.batch.base_offset &&
+	    !filter_learn(filter, &c->steps.batch))
+		return false;
 	if (fields && !kmeta_topics_learn(c->choice.names, r->record, fields))
 		return false;
 	c->is_wanted = kmeta_filter_record(filter, &c->steps.batch, r->record);
 	if (c->is_wanted && kmeta_filter_needs_fields(filter)) {
 		if (r->partition && decode_as(r->schema, r->record, &c->trial, c->why) == KMETA_OK)
 			fields = &c->trial;
-		c->is_wanted = fields && kmeta_filter_fields(filter, c->choice.names, fields);
+		c->is_wanted =
+			fields && filter_wants_fields(filter, c->choice.names, r->record, fields);
 	}
 	if (!c->is_wanted)
 		return true;
@@ -476,6 +480,7 @@ static void count_size(struct kmeta_stats *stats, int64_t size, int64_t batches)
 	stats->largest_batch = MAX(stats->largest_batch, size);
 }
 
+/* With a filter, the batch has only its wanted records, and their part of its size. */
 static void count_batch(struct counter *c, const struct kmeta_batch *batch)
 {
 	struct kmeta_stats *stats = c->stats;
@@ -483,7 +488,7 @@ static void count_batch(struct counter *c, const struct kmeta_batch *batch)
 	stats->batches++;
 	stats->bytes += batch->size;
 	stats->compressed_batches += (batch->attributes & KMETA_BATCH_CODEC) != 0;
-	count_size(stats, batch->size, 1);
+	count_size(stats, c->batch_bytes, 1);
 	stat_count_time(&c->times, batch);
 	if (stats->first_offset < 0) {
 		stats->first_offset = batch->base_offset;
@@ -497,7 +502,7 @@ static void count_batch(struct counter *c, const struct kmeta_batch *batch)
 
 static void end_counted_batch(struct counter *c)
 {
-	space_end_batch(c->space, c->batch_bytes);
+	c->wanted.size = space_end_batch(c->space, c->batch_bytes);
 	if (c->wanted.count)
 		count_batch(c, &c->wanted);
 	c->wanted.count = 0;

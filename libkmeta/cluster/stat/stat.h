@@ -13,7 +13,7 @@ struct stat_choice {
 };
 
 /*
- * Does the same as kmeta_stat(). A batch counts with all its bytes if it has a wanted record. Releases,
+ * Does the same as kmeta_stat(). A batch counts with the part of its bytes that its wanted records have. Releases,
  * levels and the migration are those of the whole log.
  */
 KMETA_CHECKED enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,

@@ -61,9 +61,11 @@ void space_count_topic(struct space *s, struct share *topic, const struct kmeta_
 }
 
 /* Rounds the running sum, so that the shares of all types add up to the bytes. */
-static void divide_space(struct share *share, int64_t bytes, int64_t whole)
+static int64_t divide_space(struct share *share, int64_t bytes, int64_t whole)
 {
-	for (int64_t weight = 0, given = 0; share; share = share->next) {
+	int64_t given = 0;
+
+	for (int64_t weight = 0; share; share = share->next) {
 		const int64_t before = given;
 
 		weight += share->weight;
@@ -72,14 +74,17 @@ static void divide_space(struct share *share, int64_t bytes, int64_t whole)
 		share->count.bytes += given - before;
 		share->weight = 0;
 	}
+	return given;
 }
 
-void space_end_batch(struct space *s, int64_t bytes)
+int64_t space_end_batch(struct space *s, int64_t bytes)
 {
-	divide_space(s->open_types, bytes, s->weight);
+	const int64_t counted = divide_space(s->open_types, bytes, s->weight);
+
 	divide_space(s->open_topics, bytes, s->weight);
 	s->open_types = s->open_topics = NULL;
 	s->weight = 0;
+	return counted;
 }
 
 struct share *space_of_topic(struct space *s, const struct kmeta_topic_count *topic)

@@ -59,7 +59,8 @@ struct share *space_count_type(struct space *s, const struct kmeta_schema *schem
 /* Counts it for a topic too. The share must stay in place until the batch ends. */
 void space_count_topic(struct space *s, struct share *topic, const struct kmeta_record *record);
 
-void space_end_batch(struct space *s, int64_t bytes);
+/* Returns the bytes of the counted records. */
+int64_t space_end_batch(struct space *s, int64_t bytes);
 
 /* Returns the share of all topics with a name, or of a nameless one. NULL: out of memory. */
 struct share *space_of_topic(struct space *s, const struct kmeta_topic_count *topic);

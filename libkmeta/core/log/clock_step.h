@@ -7,14 +7,11 @@
 
 struct clock_step {
 	struct log_mark passed; /* the first batch after the time */
-	struct log_mark back;   /* the next batch before the time, and a minute before "passed" */
-	struct log_mark again;  /* the first batch after the time from there on; may be unknown */
+	struct log_mark back;   /* the next batch that is not after the time */
+	struct log_mark again;  /* the first batch after the time from there on, or the end */
 };
 
-/*
- * If the log jumps over the time, all later batches are searched. Otherwise only the nearest are, so
- * a step may be missed. False: no step was found, or the input is a pipe or a snapshot.
- */
+/* False: no step was found, or the input is a pipe or a snapshot. */
 bool clock_step_find(struct clock_step *step, struct extent *log, int64_t time);
 
 #endif

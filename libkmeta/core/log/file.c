@@ -399,6 +399,26 @@ static bool is_outside(struct log_file *f, const struct kmeta_batch *batch)
 	       (batch->base_timestamp > w->times.last && batch->max_timestamp > w->times.last);
 }
 
+/* No checksum covers the epoch. One that falls is wrong, and a range of epochs would skip its batch. */
+static bool hides_fallen_epoch(struct log_file *f, const struct kmeta_batch *batch,
+                               struct kmeta_finding *why)
+{
+	const struct kmeta_range wanted = f->wanted->epochs;
+	const int32_t before = f->last_epoch;
+	const bool follows = batch->base_offset == f->last_epoch_end;
+
+	f->last_epoch = batch->epoch;
+	f->last_epoch_end = offset_after(batch->last_offset);
+	if (batch->epoch >= before || !follows || before < wanted.first ||
+	    batch->epoch > wanted.last || (batch->epoch >= wanted.first && before <= wanted.last))
+		return false;
+	finding_set(why, KMETA_EPOCH_BACK,
+	            "the epoch falls from %d to %d, so one of them is corrupt", before,
+	            batch->epoch);
+	finding_locate(why, batch->file, batch->position, batch->base_offset);
+	return true;
+}
+
 static enum kmeta_status unpack(struct log_file *f, struct kmeta_batch *batch,
                                 struct kmeta_finding *why)
 {
@@ -625,6 +645,10 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 		}
 		beliefs_judge(&f->beliefs, s, batch, f->next_offset, f->growing);
 		if (f->sequence && meets_gap(f, batch, why)) {
+			batch->size = 0;
+			return KMETA_DAMAGED;
+		}
+		if (hides_fallen_epoch(f, batch, why)) {
 			batch->size = 0;
 			return KMETA_DAMAGED;
 		}

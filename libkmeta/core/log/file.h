@@ -34,6 +34,8 @@ struct log_file {
 	struct kmeta_buffer unpacked;     /* the records of a compressed batch */
 	int64_t pending;                  /* bytes of the batch that was returned last */
 	int64_t next_offset;              /* after the last batch, as it is stored; -1: unknown */
+	int32_t last_epoch;               /* of the batch that was read last */
+	int64_t last_epoch_end;           /* the offset after it, which a seek does not change */
 	struct beliefs beliefs;
 	int beyond;              /* consecutive batches past the wanted offsets */
 	bool growing;            /* a batch cut off by the end of the file is not damage */

@@ -10,11 +10,11 @@
 #include "core/record/batch.h"
 
 /*
- * PAGE_KEPT: a page frees its memory if it grew beyond this size. BATCH_ROWS: the largest batches
- * that Kafka writes, in checkpoints, have about 60,000 records; a hostile batch may have millions,
- * which must not fill the memory with rows.
+ * PAGE_KEPT: a page frees its memory if it grew beyond this size. BATCH_ROWS: so many of the
+ * shortest metadata records fit into Kafka's largest batch; a hostile batch may have millions, which
+ * must not fill the memory with rows.
  */
-enum { PAGE_KEPT = 4 << 20, BATCH_ROWS = 200000, SMALLEST_RECORD = 7 };
+enum { PAGE_KEPT = 4 << 20, BATCH_ROWS = (8 << 20) / 11, SMALLEST_RECORD = 7 };
 
 /* The memory that the page's pointers lead into. */
 struct kmeta_page_memory {

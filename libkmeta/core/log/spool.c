@@ -107,6 +107,19 @@ static enum kmeta_status spool_content(struct spool *spool, struct stream *strea
 	return KMETA_OK;
 }
 
+/* The copy of a pipe is judged as a file is. */
+static enum kmeta_status check_copy(const char *copy, const char *name, struct kmeta_finding *why)
+{
+	struct stream stream;
+	enum kmeta_status status = stream_open(&stream, copy, name, false, why);
+
+	if (status != KMETA_OK)
+		return status;
+	status = foreign_check(&stream, false, why);
+	stream_close(&stream);
+	return status;
+}
+
 enum kmeta_status spool_open(struct spool *spool, const char *name, bool member,
                              struct kmeta_finding *why)
 {
@@ -114,11 +127,13 @@ enum kmeta_status spool_open(struct spool *spool, const char *name, bool member,
 	enum kmeta_status status = KMETA_OK;
 	struct stream stream;
 	char copy[40];
+	bool is_checked;
 
 	*spool = (struct spool){ .fd = -1, .cut.code = KMETA_SOUND };
 	if (stream_open(&stream, name, name, member, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (!member && (stream.regular || !stream_need(&stream, 1)))
+	is_checked = member || stream.regular || !stream_need(&stream, 1);
+	if (!member && is_checked)
 		status = foreign_check(&stream, false, why);
 	if (status == KMETA_OK && (is_input || !stream.seekable))
 		status = spool_content(spool, &stream, why);
@@ -127,7 +142,31 @@ enum kmeta_status spool_open(struct spool *spool, const char *name, bool member,
 		return status;
 	snprintf(copy, sizeof(copy), PORT_DESCRIPTOR_PATH, spool->fd);
 	spool->path = strdup(spool->fd < 0 ? name : copy);
-	return spool->path ? KMETA_OK : finding_memory(why);
+	if (!spool->path)
+		return finding_memory(why);
+	return is_checked ? KMETA_OK : check_copy(spool->path, name, why);
+}
+
+enum kmeta_status spool_replace(struct stream *stream, struct kmeta_finding *why)
+{
+	struct spool spool = { .fd = -1, .cut.code = KMETA_SOUND };
+	enum kmeta_status status = spool_content(&spool, stream, why);
+	struct stream copied;
+	char copy[40];
+
+	snprintf(copy, sizeof(copy), PORT_DESCRIPTOR_PATH, spool.fd);
+	if (status == KMETA_OK && spool.cut.code != KMETA_SOUND) {
+		*why = spool.cut;
+		status = KMETA_FAILED;
+	}
+	if (status == KMETA_OK)
+		status = stream_open(&copied, copy, stream->name, false, why);
+	if (status == KMETA_OK) {
+		stream_close(stream);
+		*stream = copied;
+	}
+	spool_close(&spool);
+	return status;
 }
 
 void spool_close(struct spool *spool)

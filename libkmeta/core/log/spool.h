@@ -78,4 +78,9 @@ KMETA_CHECKED enum kmeta_status spool_open(struct spool *spool, const char *name
                                            struct kmeta_finding *why);
 void spool_close(struct spool *spool);
 
+struct stream;
+
+/* Makes a stream that was just opened seekable, by a copy of its content. FAILED: it is cut too. */
+KMETA_CHECKED enum kmeta_status spool_replace(struct stream *stream, struct kmeta_finding *why);
+
 #endif

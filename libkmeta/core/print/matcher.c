@@ -5,6 +5,7 @@
  */
 #include <stdlib.h>
 
+#include "core/base/wire.h"
 #include "core/print/line_parts.h"
 #include "core/print/printer.h"
 #include "core/print/scalar.h"
@@ -138,8 +139,24 @@ static bool scanned_is_wanted(const struct kmeta_filter *f, const struct kmeta_t
 		f->topics.count || f->not_topics.count ? scanned_topic(plan, scanned) : NULL;
 
 	return (id ? has_wanted_id(f, topics, id) : !f->topics.count) &&
-	       (!f->partitions.count || has_number_of(&f->partitions, s->partitions, scanned)) &&
-	       (!f->brokers.count || has_number_of(&f->brokers, s->brokers, scanned));
+	       (!f->partitions.count || has_number_of(&f->partitions, s->partitions, scanned));
+}
+
+static enum placed place_of_scanned(const struct kmeta_filter *f, const struct line_plan *plan,
+                                    const struct kmeta_record *record,
+                                    const struct scanned *scanned)
+{
+	const uint64_t partitions = scanned->present & plan->subjects.partitions;
+	const uint8_t *id;
+
+	if (!f->brokers.count || has_number_of(&f->brokers, plan->subjects.brokers, scanned))
+		return PLACED_THERE;
+	id = f->placement ? scanned_topic(plan, scanned) : NULL;
+	if (!id || !(partitions || record->type == KMETA_REMOVE_TOPIC_RECORD))
+		return PLACED_ELSEWHERE;
+	return placement_at(f->placement, record, id,
+	                    partitions ? wire_at32(scanned->values[__builtin_ctzll(partitions)], 0)
+	                               : -1);
 }
 
 /* ---- lines ---- */
@@ -216,14 +233,24 @@ static enum kmeta_match match_planned(struct kmeta_matcher *m, const struct line
 	const struct kmeta_filter *f = m->filter;
 	const bool judges_topics = f->topics.count || f->not_topics.count;
 	struct scanned scanned;
+	enum placed placed;
 
-	if (!plan || (plan->subjects.has_resource && kmeta_filter_needs_fields(f)) ||
-	    (judges_topics && (plan->subjects.topic_names || f->names_partitions)) ||
+	if (!plan ||
+	    (plan->subjects.has_resource && (kmeta_filter_needs_fields(f) || f->grep_ids.count)) ||
+	    ((judges_topics || f->grep_ids.count) &&
+	     (plan->subjects.topic_names || f->names_partitions)) ||
 	    !scan_record(&plan->scan, record, &scanned) ||
-	    (judges_topics && lacks_name(topics, record, scanned_topic(plan, &scanned))))
+	    ((judges_topics || f->greps.count) &&
+	     lacks_name(topics, record, scanned_topic(plan, &scanned))))
 		return KMETA_MATCH_UNKNOWN;
-	return scanned_is_wanted(f, topics, plan, &scanned) &&
-	                       may_hold_words(m, topics, plan, &scanned, batch, record)
+	if (!scanned_is_wanted(f, topics, plan, &scanned))
+		return KMETA_MATCH_NO;
+	placed = place_of_scanned(f, plan, record, &scanned);
+	if (placed == PLACED_UNKNOWN)
+		return KMETA_MATCH_UNKNOWN;
+	return placed == PLACED_THERE &&
+	                       (may_hold_words(m, topics, plan, &scanned, batch, record) ||
+	                        filter_greps_type(f, record))
 	               ? KMETA_MATCH_FIELDS
 	               : KMETA_MATCH_NO;
 }

@@ -161,7 +161,12 @@ static void put_plain_struct(struct printer *p, size_t from, size_t end)
 
 static void text_struct(struct printer *p, size_t i)
 {
-	const char *lead = text_lead_of(p->at[i].schema->name);
+	const struct kmeta_schema *schema = p->line->fields->schema;
+	const bool is_whole_voter = p->plan && !(p->flags & SHOW_FORMS) && schema->control &&
+	                            schema->type == KMETA_CONTROL_KRAFT_VOTERS &&
+	                            !p->at[i].schema->depth;
+	const char *lead =
+		text_lead_of(is_whole_voter ? "voters with endpoints" : p->at[i].schema->name);
 
 	if (lead)
 		put_lead(p, lead, i + 1, i + p->at[i].span);

@@ -23,6 +23,7 @@ static const struct {
 	{ "features", "{name}:{minSupportedVersion}-{maxSupportedVersion}" },
 	{ "entity", "{entityType}:{entityName}" },
 	{ "voters", "{voterId}" },
+	{ "voters with endpoints", "{voterId}@{voterDirectoryId}@{endpoints}" },
 	{ "grantingVoters", "{voterId}" },
 };
 

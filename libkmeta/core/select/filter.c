@@ -9,6 +9,7 @@
 #include "core/base/chars.h"
 #include "core/base/finding.h"
 #include "core/base/typed.h"
+#include "core/base/uuid.h"
 #include "core/record/kind.h"
 #include "core/record/short_types.h"
 #include "core/select/filter.h"
@@ -47,6 +48,8 @@ void kmeta_filter_free(struct kmeta_filter *filter)
 	for (size_t i = 0; i < filter->greps.count; i++)
 		free(filter->greps.at[i]);
 	free(filter->greps.at);
+	topic_words_release(&filter->grep_ids);
+	placement_free(filter->placement);
 	free(filter);
 }
 
@@ -59,9 +62,17 @@ void filter_begin_at(struct kmeta_filter *filter, int64_t offset, int64_t time)
 	filter->is_empty &= offset == INT64_MIN && time == INT64_MIN;
 }
 
-/* ---- parsing conditions ---- */
+bool filter_follow_brokers(struct kmeta_filter *filter, const char *path, const char *release,
+                           int64_t first_offset)
+{
+	if (!filter->brokers.count)
+		return true;
+	placement_free(filter->placement);
+	filter->placement = placement_new(&filter->brokers, release);
+	return filter->placement && placement_read(filter->placement, path, first_offset);
+}
 
-/* One of several values between commas. */
+/* ---- parsing conditions ---- */
 
 static enum kmeta_status add_range(struct ranges *ranges, int64_t first, int64_t last,
                                    struct kmeta_finding *why)
@@ -120,7 +131,12 @@ static bool is_class_of_control(const char *word, int32_t type)
 	       (type == KMETA_CONTROL_LEADER_CHANGE && !strcasecmp(word, "LeaderChangeMessage"));
 }
 
-/* Accepts the plural of a type, or the name of a kind of entity, which means all types about it. */
+static bool is_plural_of_kind(const char *word, enum kmeta_entity_kind kind)
+{
+	return kind < KMETA_ENTITY_KINDS && strlen(word) == strlen(kinds[kind].name) + strlen("s");
+}
+
+/* A kind of entity means all types about it, unless a type has its singular as a name. */
 static uint64_t types_of_word(bool control, const char *word)
 {
 	const size_t size = strlen(word);
@@ -136,7 +152,7 @@ static uint64_t types_of_word(bool control, const char *word)
 		if (record && record->has_entity && record->entity == kind)
 			about |= (uint64_t)1 << type;
 	}
-	return named ? named : about;
+	return named && !is_plural_of_kind(word, kind) ? named : named | about;
 }
 
 static enum kmeta_status add_topic_word(struct kmeta_filter *f, struct topic_words *words,
@@ -148,8 +164,7 @@ static enum kmeta_status add_topic_word(struct kmeta_filter *f, struct topic_wor
 	return KMETA_OK;
 }
 
-/* Returns a word as a line of text has it. NULL: out of memory. */
-static char *word_as_printed(const char *word)
+char *filter_word_as_printed(const char *word)
 {
 	struct kmeta_buffer text = { 0 };
 
@@ -172,28 +187,25 @@ static enum kmeta_status add_grep(struct kmeta_filter *f, const char *word,
                                   struct kmeta_finding *why)
 {
 	char **at = realloc(f->greps.at, (f->greps.count + 1) * sizeof(*at));
+	uint8_t id[TOPIC_ID_SIZE];
 
 	if (!at)
 		return finding_memory(why);
 	f->greps.at = at;
-	at[f->greps.count] = word_as_printed(word);
+	at[f->greps.count] = filter_word_as_printed(word);
 	if (!at[f->greps.count])
 		return finding_memory(why);
 	if (f->greps.count == f->needles_count && f->needles_count < FILTER_NEEDLES &&
 	    needle_make(&f->needles[f->needles_count], word))
 		f->needles_count++;
 	f->greps.count++;
+	for (int32_t type = 0; type < FILTER_TYPES; type++)
+		if (kmeta_type_name(false, type) && !strcmp(word, kmeta_type_name(false, type)))
+			f->grep_types.metadata |= (uint64_t)1 << type;
+	if (uuid_parse_typed(word, strlen(word), id) &&
+	    !topic_words_add(&f->grep_ids, bytes_of(word)))
+		return finding_memory(why);
 	return KMETA_OK;
-}
-
-static unsigned kind_of_plural(const char *word)
-{
-	const size_t size = strlen(word);
-	const enum kmeta_entity_kind kind = kmeta_entity_kind_find(word, size);
-
-	return kind < KMETA_ENTITY_KINDS && size == strlen(kinds[kind].name) + strlen("s")
-	               ? 1U << kind
-	               : 0;
 }
 
 static enum kmeta_status parse_type(struct types *types, const char *term, struct kmeta_bytes value,
@@ -224,7 +236,6 @@ static enum kmeta_status parse_type(struct types *types, const char *term, struc
 	if (!metadata && !control) {
 		metadata = types_of_word(false, pattern);
 		control = types_of_word(true, pattern);
-		types->plurals |= kind_of_plural(pattern);
 	}
 	/* ACL, SCRAM and TOKEN are also kinds of entities, which take precedence. */
 	whole = metadata || control ? NULL : type_whole_name(bytes_of(pattern));

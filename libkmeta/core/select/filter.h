@@ -4,6 +4,7 @@
 #define KMETA_SELECT_FILTER_H
 
 #include "core/select/needle.h"
+#include "core/select/placement.h"
 #include "core/select/topic_word.h"
 #include "kmeta/select.h"
 
@@ -22,7 +23,6 @@ struct ranges {
 struct types {
 	uint64_t metadata, control;
 	struct ranges others;
-	unsigned plurals; /* the kinds of entities that were named in the plural, as bits */
 	bool any;
 };
 
@@ -34,10 +34,9 @@ struct words {
 /* What a filter has met, in any thread. */
 struct filter_tally {
 	_Atomic int64_t only_id,
-		only_name; /* records that could not be judged, since a name is unknown */
-	_Atomic int64_t
-		applying; /* changes of ACLs that apply to a wanted topic, and are left out */
-	_Atomic bool has_snapshot; /* so only the names of deleted topics are unknown */
+		only_name;           /* records that could not be judged, since a name is unknown */
+	_Atomic int64_t no_replicas; /* the same, since the replicas of their partition are */
+	_Atomic bool has_snapshot;   /* so only the names of deleted topics are unknown */
 };
 
 struct kmeta_filter {
@@ -45,10 +44,14 @@ struct kmeta_filter {
 	struct types types, not_types;
 	struct ranges offsets, times, epochs, partitions, brokers;
 	struct topic_words topics, not_topics;
-	bool names_partitions; /* one of these words does */
-	bool takes_applying; /* it also wants the ACLs that apply to a wanted topic by a prefix or "*" */
+	bool names_partitions;  /* one of these words does */
+	bool omits_shared_acls; /* those that apply to a wanted topic by a prefix or "*" */
 	struct filter_tally *tally;
+	struct placement *placement; /* of "brokers"; NULL: a record counts only if it names one */
 	struct words greps;
+	/* What those of "greps" stand for that are whole names of types, or IDs of topics. */
+	struct types grep_types;
+	struct topic_words grep_ids;
 	/*
 	 * A needle for each of "greps". There are fewer if a word has no needle, or if there are
 	 * too many words.
@@ -71,19 +74,13 @@ static inline uint64_t filter_refused_types(const struct kmeta_filter *f)
 /* Parses a decimal number, which may be negative. False: the text is no number, or too large. */
 bool filter_decimal(const char *text, size_t size, int64_t *number);
 
-enum filter_answer {
-	FILTER_NO,
-	FILTER_YES,
-	FILTER_APPLIES /* an ACL that is not the own one of a wanted topic, but applies to it */
-};
-
 /* The predicate: judges a subject by the conditions on topics, partitions and brokers. */
-enum filter_answer filter_judge(const struct kmeta_filter *filter, const struct subject *subject,
-                                struct topic_names names);
+bool filter_judge(const struct kmeta_filter *filter, const struct subject *subject,
+                  struct topic_names names);
 
 /* Its part for the conditions on topics. */
-enum filter_answer filter_judge_topic(const struct kmeta_filter *f, const struct subject *s,
-                                      struct topic_names names);
+bool filter_judge_topic(const struct kmeta_filter *f, const struct subject *s,
+                        struct topic_names names);
 
 /* The same by the topic alone. False: no partition and no config of the topic is wanted. */
 bool filter_wants_topic(const struct kmeta_filter *filter, struct kmeta_bytes name,
@@ -96,17 +93,42 @@ void filter_count_unjudged(const struct kmeta_filter *filter, const struct subje
 /* Appends how many were counted, and what to give instead, and forgets them. False: there were none. */
 bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer *out);
 
+/*
+ * Lets the filter follow the partitions of its brokers through the log at a path, from an offset on. This
+ * replaces an earlier call. A reader of a pipe or of new records calls filter_learn(). False: out of memory.
+ */
+KMETA_CHECKED bool filter_follow_brokers(struct kmeta_filter *filter, const char *path,
+                                         const char *release, int64_t first_offset);
+
+/* Takes each batch before its records are judged. False: out of memory. */
+static inline bool filter_learn(const struct kmeta_filter *filter, const struct kmeta_batch *batch)
+{
+	return !filter->placement || placement_learn(filter->placement, batch);
+}
+
+/* Does the same as kmeta_filter_fields(), and follows brokers. "record" may be NULL. */
+bool filter_wants_fields(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
+                         const struct kmeta_record *record, const struct kmeta_fields *fields);
+
+/* Judges a record by "greps". "text" is its line as a pipe gets it. "fields" NULL: it was not decoded. */
+bool filter_wants_line(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
+                       const struct kmeta_record *record, const struct kmeta_fields *fields,
+                       struct kmeta_bytes text);
+
+/* True if one of "greps" is the name of the record's type. */
+bool filter_greps_type(const struct kmeta_filter *filter, const struct kmeta_record *record);
+
+/* Returns a word as a line of text has it, which the caller frees. NULL: out of memory. */
+char *filter_word_as_printed(const char *word);
+
+/* True if a field has one of the brokers, or the record is a config of one. */
+bool filter_names_broker(const struct ranges *brokers, const struct kmeta_fields *fields);
+
 bool filter_wants_broker(const struct kmeta_filter *filter, int32_t broker);
 
 /* Judges an entity of a state, which may be NULL. */
-enum filter_answer filter_judge_entity(const struct kmeta_filter *filter,
-                                       const struct kmeta_entity *entity, struct topic_names names);
-
-static inline bool filter_wants_entity(const struct kmeta_filter *filter,
-                                       const struct kmeta_entity *entity, struct topic_names names)
-{
-	return filter_judge_entity(filter, entity, names) == FILTER_YES;
-}
+bool filter_wants_entity(const struct kmeta_filter *filter, const struct kmeta_entity *entity,
+                         struct topic_names names);
 
 /*
  * Also refuses the records before an offset, and those before the first batch that reaches a time.

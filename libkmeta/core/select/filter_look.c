@@ -105,19 +105,16 @@ static bool words_have_prefix(const struct topic_words *words, struct kmeta_byte
 	return false;
 }
 
-enum filter_answer filter_judge_topic(const struct kmeta_filter *f, const struct subject *s,
-                                      struct topic_names names)
+bool filter_judge_topic(const struct kmeta_filter *f, const struct subject *s,
+                        struct topic_names names)
 {
 	if (s->reach == REACH_ONE_TOPIC)
 		return (!f->topics.count || topic_words_have(&f->topics, s, false, names)) &&
-		                       !topic_words_have(&f->not_topics, s, false, names)
-		               ? FILTER_YES
-		               : FILTER_NO;
+		       !topic_words_have(&f->not_topics, s, false, names);
 	if (!f->topics.count || s->reach == REACH_ALL_TOPICS)
-		return FILTER_YES;
-	if (s->reach == REACH_NO_TOPIC || !words_have_prefix(&f->topics, s->name, names))
-		return FILTER_NO;
-	return f->takes_applying ? FILTER_YES : FILTER_APPLIES;
+		return true;
+	return s->reach == REACH_PREFIX && !f->omits_shared_acls &&
+	       words_have_prefix(&f->topics, s->name, names);
 }
 
 bool filter_wants_topic(const struct kmeta_filter *filter, struct kmeta_bytes name,
@@ -162,61 +159,92 @@ bool filter_wants_broker(const struct kmeta_filter *filter, int32_t broker)
 	return in_ranges(&filter->brokers, broker);
 }
 
-static bool names_wanted_broker(const struct kmeta_filter *f, const struct kmeta_fields *fields)
+bool filter_names_broker(const struct ranges *brokers, const struct kmeta_fields *fields)
 {
 	int64_t broker;
 
 	for (size_t i = 0; i < fields->count; i++)
 		if (fields->at[i].schema->role == KMETA_ROLE_BROKER &&
-		    field_in_ranges(&f->brokers, &fields->at[i]))
+		    field_in_ranges(brokers, &fields->at[i]))
 			return true;
-	return subject_broker_of_config(fields, &broker) && in_ranges(&f->brokers, broker);
+	return subject_broker_of_config(fields, &broker) && in_ranges(brokers, broker);
+}
+
+static enum placed place_of_subject(const struct kmeta_filter *f, const struct subject *s)
+{
+	if (!f->brokers.count || (s->fields && filter_names_broker(&f->brokers, s->fields)))
+		return PLACED_THERE;
+	if (!f->placement || !s->record || !s->id ||
+	    (s->partition < 0 && s->record->type != KMETA_REMOVE_TOPIC_RECORD))
+		return PLACED_ELSEWHERE;
+	return placement_at(f->placement, s->record, s->id, s->partition);
+}
+
+static bool has_wanted_partition(const struct kmeta_filter *f, const struct subject *s)
+{
+	int64_t partition = s->partition;
+
+	return !f->partitions.count ||
+	       ((partition >= 0 || (s->fields && kmeta_fields_partition(s->fields, &partition))) &&
+	        in_ranges(&f->partitions, partition));
 }
 
 static bool has_wanted_numbers(const struct kmeta_filter *f, const struct subject *s)
 {
-	int64_t partition = s->partition;
-
-	if (f->partitions.count &&
-	    !((partition >= 0 || (s->fields && kmeta_fields_partition(s->fields, &partition))) &&
-	      in_ranges(&f->partitions, partition)))
-		return false;
-	return !f->brokers.count || (s->fields && names_wanted_broker(f, s->fields));
+	return has_wanted_partition(f, s) && place_of_subject(f, s) == PLACED_THERE;
 }
 
-enum filter_answer filter_judge(const struct kmeta_filter *filter, const struct subject *subject,
-                                struct topic_names names)
+bool filter_judge(const struct kmeta_filter *filter, const struct subject *subject,
+                  struct topic_names names)
 {
-	const enum filter_answer answer = filter_judge_topic(filter, subject, names);
+	enum placed placed;
 
-	return answer != FILTER_NO && has_wanted_numbers(filter, subject) ? answer : FILTER_NO;
+	if (!filter_judge_topic(filter, subject, names) || !has_wanted_partition(filter, subject))
+		return false;
+	placed = place_of_subject(filter, subject);
+	if (placed == PLACED_UNKNOWN)
+		filter->tally->no_replicas++;
+	return placed == PLACED_THERE;
 }
 
-bool kmeta_filter_fields(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
-                         const struct kmeta_fields *fields)
+static void note_snapshot(const struct kmeta_filter *filter, const struct kmeta_topics *topics)
+{
+	if (!filter->tally->has_snapshot && topics_known_from(topics) < INT64_MAX)
+		filter->tally->has_snapshot = true;
+}
+
+bool filter_wants_fields(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
+                         const struct kmeta_record *record, const struct kmeta_fields *fields)
 {
 	const struct topic_names names = topic_names_learned(topics);
 	struct kmeta_fields acl = { 0 };
-	const struct subject subject =
+	struct subject subject =
 		subject_of_record(topics_removed_acl(topics, fields, &acl) ? &acl : fields, names);
-	const bool is_wanted = filter_judge(filter, &subject, names) == FILTER_YES;
+	bool is_wanted;
 
+	subject.record = record;
+	is_wanted = filter_judge(filter, &subject, names);
 	if (topics && topics_known_from(topics) > 0) {
 		filter_count_unjudged(filter, &subject, names);
-		if (!filter->tally->has_snapshot && topics_known_from(topics) < INT64_MAX)
-			filter->tally->has_snapshot = true;
+		note_snapshot(filter, topics);
 	}
 	kmeta_fields_release(&acl);
 	return is_wanted;
 }
 
-enum filter_answer filter_judge_entity(const struct kmeta_filter *filter,
-                                       const struct kmeta_entity *entity, struct topic_names names)
+bool kmeta_filter_fields(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
+                         const struct kmeta_fields *fields)
+{
+	return filter_wants_fields(filter, topics, NULL, fields);
+}
+
+bool filter_wants_entity(const struct kmeta_filter *filter, const struct kmeta_entity *entity,
+                         struct topic_names names)
 {
 	struct subject subject;
 
 	if (!entity || !kmeta_filter_needs_fields(filter))
-		return entity ? FILTER_YES : FILTER_NO;
+		return entity != NULL;
 	subject = subject_of_entity(entity);
 	return filter_judge(filter, &subject, names);
 }
@@ -256,12 +284,15 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 {
 	const long long only_id = atomic_exchange(&filter->tally->only_id, 0);
 	const long long only_name = atomic_exchange(&filter->tally->only_name, 0);
+	const long long no_replicas = atomic_exchange(&filter->tally->no_replicas, 0);
 	const bool has_snapshot = filter->tally->has_snapshot;
+	const size_t start = out->size;
 	size_t ids = 0, nameless = 0;
 
 	count_id_words(&filter->topics, (struct topic_names){ 0 }, &ids, &nameless);
 	count_id_words(&filter->not_topics, (struct topic_names){ 0 }, &ids, &nameless);
-	if (only_id && ids < filter->topics.count + filter->not_topics.count)
+	if (only_id && (ids < filter->topics.count + filter->not_topics.count ||
+	                !kmeta_filter_needs_topics(filter)))
 		buffer_format(
 			out,
 			"%lld record%s could not be evaluated because the topic name is unknown: "
@@ -278,9 +309,13 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 		              only_name, only_name == 1 ? "" : "s",
 		              has_snapshot ? ""
 		                           : "the whole log directory with a valid snapshot, or ");
-	else
-		return false;
-	return true;
+	if (no_replicas)
+		buffer_format(out,
+		              "%s%lld record%s could not be evaluated because the partition's "
+		              "replicas are unknown",
+		              out->size > start ? "; " : "", no_replicas,
+		              no_replicas == 1 ? "" : "s");
+	return out->size > start;
 }
 
 /* ---- printed lines ---- */
@@ -291,4 +326,50 @@ bool kmeta_filter_line(const struct kmeta_filter *filter, const char *line, size
 		if (memmem(line, size, filter->greps.at[i], strlen(filter->greps.at[i])))
 			return true;
 	return !filter->greps.count;
+}
+
+bool filter_greps_type(const struct kmeta_filter *filter, const struct kmeta_record *record)
+{
+	return filter->grep_types.metadata && has_type(&filter->grep_types, record);
+}
+
+/* A word that begins with NAME= is about a field, and one that names a type or an ID needs no name. */
+static bool may_grep_a_name(const struct kmeta_filter *f)
+{
+	size_t others = f->grep_ids.count + (size_t)__builtin_popcountll(f->grep_types.metadata);
+
+	for (size_t i = 0; i < f->greps.count; i++) {
+		const char *end = f->greps.at[i];
+
+		while (needle_has(*end))
+			end++;
+		others += *end == '=';
+	}
+	return others < f->greps.count;
+}
+
+bool filter_wants_line(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
+                       const struct kmeta_record *record, const struct kmeta_fields *fields,
+                       struct kmeta_bytes text)
+{
+	const bool may_lack_name = topics && record->offset < topics_known_from(topics);
+	const struct topic_names names = topic_names_learned(topics);
+	struct subject s;
+
+	if (kmeta_filter_line(filter, (const char *)text.data, text.size) ||
+	    filter_greps_type(filter, record))
+		return true;
+	if (!fields || !(filter->grep_ids.count || may_lack_name))
+		return false;
+	s = subject_of_record(fields, names);
+	if (s.reach != REACH_ONE_TOPIC)
+		return false;
+	if (topic_words_have(&filter->grep_ids, &s, false, names))
+		return true;
+	if (may_lack_name && !s.name.data && !kmeta_filter_needs_topics(filter) &&
+	    may_grep_a_name(filter)) {
+		filter->tally->only_id++;
+		note_snapshot(filter, topics);
+	}
+	return false;
 }

@@ -18,6 +18,7 @@ struct subject {
 	const uint8_t *id;                 /* NULL: it has only a name */
 	int64_t partition;                 /* -1: none */
 	const struct kmeta_fields *fields; /* for its brokers; NULL: it has none */
+	const struct kmeta_record *record; /* that changes it; NULL: unknown */
 };
 
 /* The names that ids have at some moment. "data" of a result is NULL if there is no such topic. */
@@ -35,7 +36,9 @@ struct subject subject_of_entity(const struct kmeta_entity *entity);
 
 static inline struct subject subject_of_topic(struct kmeta_bytes name, const uint8_t *id)
 {
-	return (struct subject){ REACH_ONE_TOPIC, name, id, -1, NULL };
+	return (struct subject){
+		.reach = REACH_ONE_TOPIC, .name = name, .id = id, .partition = -1
+	};
 }
 
 /* Returns the first field with this role that has a single value, or NULL. */

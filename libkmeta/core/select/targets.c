@@ -19,7 +19,9 @@ static const char *topic_of_target(const struct target *t, bool may_be_id)
 		return "*";
 	if (entity_path_topic(t->path) != t->path)
 		return t->path;
-	return may_be_id ? t->text : NULL;
+	/* A topic may be named like a kind, such as "features". */
+	return may_be_id || (t->use == TARGET_OF_CHANGES && !strpbrk(t->text, "/:*?[")) ? t->text
+	                                                                                : NULL;
 }
 
 enum kmeta_status targets_add(struct targets *t, const char *text, const char *path,

@@ -36,29 +36,8 @@ static void put_type_list(struct kmeta_buffer *out, const char *before, uint64_t
 	}
 }
 
-static void put_plural_note(struct kmeta_buffer *out, const struct kmeta_filter *filter,
-                            enum kmeta_entity_kind kind)
+void type_notes_put(struct kmeta_buffer *out, uint64_t replaced)
 {
-	uint64_t others = 0;
-
-	for (int32_t type = 0; record_kind(false, type); type++)
-		if (record_kind(false, type)->has_entity &&
-		    record_kind(false, type)->entity == kind)
-			others |= (uint64_t)1 << type;
-	others &= ~(filter->types.metadata | filter->not_types.metadata);
-	if (!others)
-		return;
-	buffer_format(out, "'%ss' means only the type", kinds[kind].name);
-	put_type_list(out, " ", (uint64_t)1 << kinds[kind].type);
-	put_type_list(out, "; for all changes, add ", others);
-	buffer_char(out, '\n');
-}
-
-void type_notes_put(struct kmeta_buffer *out, const struct kmeta_filter *filter, uint64_t replaced)
-{
-	for (enum kmeta_entity_kind kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
-		if ((filter->types.plurals | filter->not_types.plurals) >> kind & 1)
-			put_plural_note(out, filter, kind);
 	for (size_t i = 0; i < SUCCESSIONS; i++) {
 		if (!(replaced & successions[i].replaced))
 			continue;

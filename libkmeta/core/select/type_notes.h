@@ -8,7 +8,7 @@
 /* Returns the selected metadata types, as bits, that Kafka has replaced with a type that is not selected. */
 uint64_t type_notes_replaced(const struct kmeta_filter *filter);
 
-/* Appends a line for each plural that is a type and a kind, and for the successors of "replaced" types. */
-void type_notes_put(struct kmeta_buffer *out, const struct kmeta_filter *filter, uint64_t replaced);
+/* Appends a line for the successors of "replaced" types. */
+void type_notes_put(struct kmeta_buffer *out, uint64_t replaced);
 
 #endif

@@ -8,6 +8,7 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/typed.h"
+#include "core/log/clock_step.h"
 #include "core/select/address.h"
 #include "core/select/timestamp.h"
 
@@ -36,7 +37,7 @@ enum kmeta_status window_clock_add(struct window_clock *clock, struct extent *ex
  * is before the start of the range, or further before the log than the next one is after it.
  */
 static int64_t choose_last_day(struct kmeta_range range, struct kmeta_bytes text,
-                               const struct window_clock *clock)
+                               const struct window_clock *clock, bool is_whole_unit)
 {
 	/* The text is parsed again, since a day has 23 or 25 hours when summer time begins or ends. */
 	const struct kmeta_clock later = { clock->now, range.last + DAY + DAY / 2 };
@@ -46,7 +47,7 @@ static int64_t choose_last_day(struct kmeta_range range, struct kmeta_bytes text
 	            ? range.last < range.first
 	            : range.last < clock->start &&
 	                      last + (double)DAY - (double)clock->end < (double)clock->start - last)
-		time_parse((const char *)text.data, text.size, later, true, &range.last);
+		time_parse((const char *)text.data, text.size, later, is_whole_unit, &range.last);
 	return range.last;
 }
 
@@ -134,7 +135,7 @@ enum kmeta_status window_parse_range(struct kmeta_range *range, const char *term
 	    time_is_relative((const char *)text.data, text.size))
 		range->last = INT64_MAX;
 	if (clock && needs_of_end(ends[1]) == RANGE_OF_DAY)
-		range->last = choose_last_day(*range, ends[1], clock);
+		range->last = choose_last_day(*range, ends[1], clock, true);
 	if (range->first > range->last)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "%s '%.*s' is invalid; the range starts after it ends", term,
@@ -169,7 +170,22 @@ static void choose_day_of_until(struct window *w, struct extent *extent, const c
 	if (w->until.is_of_day &&
 	    (range.first == INT64_MIN || !time_is_same_day(range.first, range.last)) &&
 	    window_clock_add(&clock, extent, &ignored) == KMETA_OK)
-		w->until.value = choose_last_day(range, bytes_of(text), &clock);
+		w->until.value = choose_last_day(range, bytes_of(text), &clock, !w->ends_at_point);
+}
+
+enum kmeta_status window_check_time(struct extent *extent, struct kmeta_point point,
+                                    struct kmeta_finding *why)
+{
+	struct clock_step step;
+
+	if (point.kind != KMETA_POINT_TIME || !clock_step_find(&step, extent, point.value))
+		return KMETA_OK;
+	return finding_refuse(
+		why, KMETA_BAD_ARGUMENT, NULL,
+		"%s is ambiguous (@%lld or @%lld), because the controller's clock went back at "
+		"offset %lld; use an offset instead",
+		time_text(point.value).at, (long long)step.passed.offset,
+		(long long)step.again.offset, (long long)step.back.offset);
 }
 
 enum kmeta_status window_resolve(struct window *w, struct extent *extent, const char *since,
@@ -178,20 +194,21 @@ enum kmeta_status window_resolve(struct window *w, struct extent *extent, const 
 {
 	*is_of_since =
 		since && address_point(extent, since, now, false, &w->since, why) != KMETA_OK;
-	if (*is_of_since ||
-	    (until && address_point(extent, until, now, true, &w->until, why) != KMETA_OK))
+	if (*is_of_since || (until && address_point(extent, until, now, !w->ends_at_point,
+	                                            &w->until, why) != KMETA_OK))
 		return KMETA_FAILED;
 	if (since)
 		w->needs |= needs_of_end(bytes_of(since));
 	if (until) {
-		w->needs |= needs_of_end(bytes_of(until)) & RANGE_FROM_END;
+		w->needs |= needs_of_end(bytes_of(until));
 		choose_day_of_until(w, extent, until, now);
 	}
 	if (w->since.kind == KMETA_POINT_END && extent_read_end(extent, true) &&
 	    extent->end.offset >= 0)
 		w->since = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
 			                         .value = extent->end.offset };
-	return KMETA_OK;
+	*is_of_since = window_check_time(extent, w->since, why) != KMETA_OK;
+	return *is_of_since ? KMETA_FAILED : window_check_time(extent, w->until, why);
 }
 
 /* Returns the offset at which the log reaches a time; "otherwise" if it does not, or cannot tell. */
@@ -241,9 +258,12 @@ struct kmeta_point window_state_before(const struct window *w, struct extent *ex
 {
 	if (w->since.kind != KMETA_POINT_TIME)
 		return w->since;
-	/* No state is known from before the log. */
+	/* No state is known from before the log. START is the oldest snapshot, which may be days later. */
 	if (extent_read_start(extent) && w->since.value <= extent->start.time)
-		return (struct kmeta_point){ .kind = KMETA_POINT_START };
+		return extent->is_directory && extent->start.offset > 1
+		               ? (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
+			                               .value = extent->start.offset }
+		               : (struct kmeta_point){ .kind = KMETA_POINT_START };
 	return (struct kmeta_point){ .kind = KMETA_POINT_TIME, .value = w->since.value - 1 };
 }
 
@@ -256,7 +276,13 @@ enum kmeta_status window_of_address(const char *address, int64_t now, char **pat
 	if (kmeta_address_parse(address, now, path, &w.until, why) != KMETA_OK)
 		return KMETA_FAILED;
 	extent_begin(&extent, *path);
+	w.ends_at_point = true;
 	choose_day_of_until(&w, &extent, address + strlen(*path) + 1, now);
+	if (window_check_time(&extent, w.until, why) != KMETA_OK) {
+		why->file = address;
+		string_replace(path, NULL);
+		return KMETA_FAILED;
+	}
 	window_settle(&w, &extent);
 	*until = w.until;
 	return KMETA_OK;
@@ -325,20 +351,14 @@ static struct log_mark known_end(const struct window *w, const struct extent *ex
 	return base;
 }
 
-/* A time of day in a lost end gets the day before, which is then further from the end than the next. */
-static bool may_mean_next_day(const struct window *w, struct log_mark end)
-{
-	return (w->needs & RANGE_OF_DAY || w->until.is_of_day) &&
-	       (double)range_in(w, KMETA_POINT_TIME).last < (double)end.time - (double)DAY / 2;
-}
-
 static bool reaches_past(const struct window *w, const struct extent *extent, struct log_mark end)
 {
 	const struct kmeta_range offsets = range_in(w, KMETA_POINT_OFFSET);
 
 	if (extent->next_segment >= 0 && offsets.first >= extent->next_segment)
 		return false;
-	return w->needs & RANGE_FROM_END || may_mean_next_day(w, end) ||
+	/* The most recent time of day may be in a lost end. */
+	return w->needs || w->until.is_of_day ||
 	       (w->until.kind != KMETA_POINT_START && offsets.last >= end.offset &&
 	        range_in(w, KMETA_POINT_TIME).last >= end.time);
 }

@@ -10,6 +10,7 @@ struct window {
 	struct kmeta_point since, until;   /* START and END if they are not given */
 	struct kmeta_range offsets, times; /* no record outside of these is wanted */
 	bool is_about_state;               /* a snapshot stands for the records before it */
+	bool ends_at_point; /* "until" follows an @, so a time is its first instant, and not its whole unit */
 	unsigned needs;   /* RANGE_ bits: it would be another one if the log were longer */
 	bool is_past_end; /* "until" was after the end of the log, and is the end now */
 };
@@ -46,11 +47,15 @@ KMETA_CHECKED enum kmeta_status window_parse_range(struct kmeta_range *range, co
 
 /*
  * Resolves the texts of the two ends, each of which may be NULL. Times of day get their day together.
- * FAILED: one is no point of this log, and "is_of_since" says which.
+ * FAILED: one is no point of this log or a time that it passes twice, and "is_of_since" says which.
  */
 KMETA_CHECKED enum kmeta_status window_resolve(struct window *w, struct extent *extent,
                                                const char *since, const char *until, int64_t now,
                                                bool *is_of_since, struct kmeta_finding *why);
+
+/* FAILED: the log passes the time twice, so that two offsets fit it. */
+KMETA_CHECKED enum kmeta_status window_check_time(struct extent *extent, struct kmeta_point point,
+                                                  struct kmeta_finding *why);
 
 /* True if the window begins after its end. */
 bool window_is_reversed(const struct window *w, struct extent *extent);

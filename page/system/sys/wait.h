@@ -5,6 +5,8 @@
 
 #include "lacking.h"
 
-#define waitpid(...) page_fail(ECHILD, __VA_ARGS__)
+#define waitpid(...)        page_fail(ECHILD, __VA_ARGS__)
+#define WIFEXITED(status)   0
+#define WEXITSTATUS(status) (status)
 
 #endif

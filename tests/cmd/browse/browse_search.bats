@@ -168,7 +168,7 @@ kibibytes() {
 		[ "$used" -lt 204800 ]
 	done
 	press G 120x24 00000000000000000000.log
-	shows 'CORRUPT at byte 0: too-large: the batch has 1000000 records; reading only the first 200000'
+	shows 'CORRUPT at byte 0: too-large: the batch has 1000000 records; reading only the first 762600'
 	press f 120x24 00000000000000000000.log
 	shows '^ +3  .*NO_OP$'
 }

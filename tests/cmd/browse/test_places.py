@@ -73,7 +73,7 @@ def test_a_session_whose_record_is_after_its_state():
 
 def test_a_time_leads_to_its_first_record():
     first = kmeta_json('dump', '--since=2026-11-24T14:15:52Z', NODE)[0]['offset']
-    assert offset('f:14:15:52<Enter>') == offset('f:2026-11-24T14:15:52<Enter>') == first < offset(':@14:15:52<Enter>')
+    assert offset('f:14:15:52<Enter>') == offset('f:2026-11-24T14:15:52<Enter>') == first > offset(':@14:15:52<Enter>')
     assert 'the log ends before' in screen(':15:00<Enter>') and 'the log starts after' in screen(':13:00<Enter>')
 
 

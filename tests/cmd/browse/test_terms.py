@@ -160,9 +160,8 @@ def test_a_text_with_an_operator_is_still_a_word():
 
 
 def test_each_word_is_a_text_or_a_pattern_by_itself():
-    assert shown('remove_topic [11,12]') == sorted(dumped('--type=REMOVE_TOPIC') + dumped('--grep=[11,12]'))
-    said = status('&CONFIG orders<Enter>')
-    assert '& CONFIG orders  (either: CONFIG|orders)' in said and 'for both, type CONFIG and orders' in said
+    assert shown('remove_topic or [11,12]') == sorted(dumped('--type=REMOVE_TOPIC') + dumped('--grep=[11,12]'))
+    assert shown('CONFIG orders') == shown('CONFIG and orders') != []
 
 
 def test_a_search_takes_comparisons():
@@ -172,7 +171,6 @@ def test_a_search_takes_comparisons():
 
 
 @pytest.mark.parametrize('line, kept', [('filter leader=abc topic=orders', '& topic=orders '),
-                                        ('filter topic=tiny or topic=orders', '& topic=tiny topic=orders '),
                                         ('filter leeder>3 orders', '& orders '),
                                         ('view table\nof topic\nterms partition=0 topic=orders', 'row 1 of 1 ')])
 def test_a_session_loses_only_its_invalid_terms(line, kept):
@@ -190,7 +188,7 @@ ORDERS = '6Iw0X54eRwa0cl6YaNpYAg'
     ('orders topic!=orders-3', 'orders topic!=orders/3'), ('leader<=0', 'leader=none'),
     ('fenced=true', 'grep=fenced=true grep=fenced=fence'), ('fenced=no', 'grep=fenced=unfence'),
     ('inControlledShutdown=true', 'inControlledShutdown=1'), ('CONFIG and orders', 'CONFIG ~orders'),
-    ('tiny OR payments and CONFIG', 'tiny payments type=CONFIG'), ('topic=o* and topic=*s topic=*2', 'topic=orders,orders2'),
+    ('tiny OR payments and CONFIG', 'topic=tiny,payments type=CONFIG'), ('topic=o* and topic=*s topic=*2', 'topic=orders,orders2'),
     ('epoch=1 epoch=3 TOPIC', 'epoch!=2 TOPIC'), ('topic="orders",\'tiny\'', 'topic=orders,tiny'),
     ('"Bootstrap records"', 'offset=3'), ('min.insync.replicas="2"', 'name=min.insync.replicas value=2'),
     ('retention.ms>5', 'name=retention.ms value>5'), ('cleanup.policy!=compact', 'name=cleanup.policy value!=compact')])

@@ -71,7 +71,8 @@ def test_every_change_is_on_a_line_or_in_a_count():
 
 
 @pytest.mark.parametrize(('before', 'after', 'expected'), [
-    (ORDERS, [made.topic('orders', B), made.partition(B, 0, [1, 2], [1, 2], 0)], ['! orders deleted and recreated']),
+    ([*ORDERS, grant(C, READ)], [made.topic('orders', B), made.partition(B, 0, [1, 2], [1, 2], 0), grant(C, READ)],
+     ['! orders deleted and recreated']),
     ([*ORDERS, made.config(TOPIC, 'orders', 'retention.ms', '1')], [], ['- orders 1 partition, RF 2']),
     (ORDERS, [ORDERS[0], made.partition(A, 0, [1, 3], [1], 1)],
      ['! under-replicated 1 partition missing broker 3: orders/0',
@@ -218,10 +219,9 @@ def test_only_topics_hides_no_new_replica(tmp_path):
     files = snapshot(tmp_path, 1, ORDERS), snapshot(tmp_path, 2, [ORDERS[0], made.partition(A, 0, [1, 2, 3], [1, 2, 3], 1)])
 
     def on_terminal(options):
-        return shell(f'script -qec "kmeta diff --no-pager --color=never {options} *.checkpoint" /dev/null').stdout
+        return shell(f'script -qec "kmeta diff --no-pager --color=never {options} *.checkpoint" /dev/null', statuses=(0, 1)).stdout
 
-    piped = kmeta('diff', '--only=topics', *files)
-    assert not piped.stdout and 'use --summary' in piped.stderr
+    assert 'replicas [1,2] -> [1,2,3]' in kmeta('diff', '--only=topics', *files, statuses=(1,)).stdout
     assert on_terminal('--only=topics').splitlines() == lines('--summary', '--only=topics', *files)
     assert 'no differences' in on_terminal('--exclude=orders')
     assert 'no differences' not in on_terminal('--only=topics -v')

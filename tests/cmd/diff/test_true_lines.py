@@ -131,8 +131,10 @@ def test_a_lower_factor_shows_beside_a_partition_that_had_it_already():
     assert summary('whole', '--by-name') == ['~ orders RF 1-3 -> 1']
     assert entry('whole', 'orders')['fields']['replicationFactor'] == [1, 1]
     points = '--by-name', f'whole@{BEFORE}', f'whole@{AFTER}'
-    assert kmeta('diff', *points, statuses=(1,)).stdout == '~ topics/orders  replicationFactor 1-3 -> 1\n'
-    assert kmeta_json('diff', *points, statuses=(1,))[0]['fields'] == {'replicationFactor': [1, 1]}
+    assert kmeta('diff', *points, statuses=(1,)).stdout == (
+        '~ topics/orders  replicationFactor 1-3 -> 1, partitionsPerFactor 1:1,3:2 -> 1:3\n')
+    assert kmeta_json('diff', *points, statuses=(1,))[0]['fields'] == {
+        'replicationFactor': [1, 1], 'partitionsPerFactor': [{'1': 1, '3': 2}, {'1': 3}]}
 
 
 def test_a_partition_whose_move_is_unknown_does_not_lower_the_highest_factor():

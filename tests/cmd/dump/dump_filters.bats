@@ -151,8 +151,9 @@ names_orders='(.type == "TOPIC_RECORD" and .data.name == "orders") or (.data.top
 }
 
 @test "--broker" {
-	same_as_jq '[.data.brokerId?, .data.leader?, .data.replicas?, .data.isr?, .data.addingReplicas?, .data.removingReplicas?,
-		.data.eligibleLeaderReplicas?, .data.lastKnownElr?] | flatten | any(. == 12)' --broker=12
+	same_as_jq '.type == "PARTITION_RECORD" and any(.data.replicas[]; . == 12)' --broker=12 --type=PARTITION
+	same_as_jq '.data.brokerId == 12' --broker=12 --not-type=partitions,topics
+	offsets --broker=12 "$log" | grep -qx 118
 	[ "$(offsets --broker=99 "$log" | wc -l)" -eq 0 ]
 	all_json '.type == "REGISTER_BROKER_RECORD"' --broker=11..12 --type=register_broker "$log"
 }
@@ -164,7 +165,7 @@ names_orders='(.type == "TOPIC_RECORD" and .data.name == "orders") or (.data.top
 		[[ $line == *compression.type* ]]
 	done
 	[ "$("$KMETA_BIN/kmeta-dump" --grep=' CONFIG ' "$log" | wc -l)" -eq "$(offsets --type=config "$log" | wc -l)" ]
-	[ "$("$KMETA_BIN/kmeta-dump" -o json --grep='"leaderId"' "$log" | wc -l)" -eq "$(offsets --type=leader_change "$log" | wc -l)" ]
+	[ "$("$KMETA_BIN/kmeta-dump" -o json --grep=LEADER_CHANGE "$log" | wc -l)" -eq "$(offsets --type=leader_change "$log" | wc -l)" ]
 	run -1 --separate-stderr "$KMETA_BIN/kmeta-dump" --grep='no such text' "$log"
 	[ -z "$output" ]
 }

@@ -95,8 +95,7 @@ records() {
 		records $file | cmp - wanted
 		records - <$file | cmp - wanted
 		records --offset=100..120 $file | cmp - <(records --offset=100..120 "$segment")
-		run --separate-stderr -2 "$KMETA_BIN/kmeta-dump" --reverse $file
-		said "only an uncompressed regular file can be read backwards"
+		records --reverse $file | tac | cmp - wanted
 		run --separate-stderr -2 "$KMETA_BIN/kmeta-dump" --follow $file
 		said "only an uncompressed regular file can be followed"
 	done
@@ -121,10 +120,8 @@ records() {
 }
 
 @test "--follow accepts only plain files" {
-	for option in --reverse --follow; do
-		run --separate-stderr -2 "$KMETA_BIN/kmeta-dump" $option - <"$segment"
-		said "only an uncompressed regular file can be"
-	done
+	run --separate-stderr -2 "$KMETA_BIN/kmeta-dump" --follow - <"$segment"
+	said "only an uncompressed regular file can be followed"
 }
 
 @test "unusual names of files" {

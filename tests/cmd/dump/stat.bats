@@ -62,7 +62,8 @@ sums() {
 	[ "$(jq -c '[.types[].records] | add' <<<"$output")" = "$(jq .records <<<"$output")" ]
 	id=$("$KMETA_BIN/kmeta-image" -o json "$log" | jq -r .topics.orders.topicId)
 	[ "$(jq '.topics[] | select(.topic == "orders").records' <<<"$output")" -eq \
-		"$(sums "map(select(.data.topicId == \"$id\")) | length")" ]
+		"$(sums "map(select(.data.topicId == \"$id\" or
+			.type == \"CONFIG_RECORD\" and .data.resourceName == \"orders\")) | length")" ]
 	[ "$(jq '.brokers[] | select(.broker == 11).registrations' <<<"$output")" -eq \
 		"$(sums 'map(select(.type == "REGISTER_BROKER_RECORD" and .data.brokerId == 11)) | length')" ]
 }

@@ -44,8 +44,7 @@ def test_usage_errors(words):
 
 
 @pytest.mark.parametrize('words, note', [
-    ('--type=topics', 'add REMOVE_TOPIC'), ('--type=Partitions', 'add PARTITION_CHANGE,CLEAR_ELR'),
-    ('--not-type=topics', 'add REMOVE_TOPIC'), ('--type=topic', ''), ('--type=topics,REMOVE_TOPIC', ''),
+    ('--type=topics', ''), ('--type=Partitions', ''), ('--not-type=topics', ''), ('--type=topic', ''),
     ('--type=brokers,acls,configs,partition_changes', ''), ('--type=FenceBrokerRecord', 'BROKER_REGISTRATION_CHANGE'),
     ('--type=TOPIC,*FENCE*', 'instead of FENCE_BROKER,UNFENCE_BROKER'), ('--type=*BROKER*', ''),
     ('-n3 -f', '--tail=3'), ('-n3 -f --since=5', ''), ('-n3 -f --offset=5..', ''), ('-n3 -f --tail=3', ''),

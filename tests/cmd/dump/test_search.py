@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""--grep beside --fold and --count, and the hints of commands that lack these options."""
+"""--grep beside --fold, and the hints of commands that lack these options."""
 import re
 
 import pytest
@@ -10,7 +10,7 @@ pytestmark = pytest.mark.sweep
 LOG = TESTDATA / 'real/kraft-4.3-full/node-1'
 
 
-@pytest.mark.parametrize('text', ['zzzz', 'NO_OP', 'topic-', 'topic-4', '99', '"offset":20', '1700000000000'])
+@pytest.mark.parametrize('text', ['zzzz', 'NO_OP', 'topic-', 'topic-4', '99', ' 20', '22:13:20'])
 @pytest.mark.parametrize('more', [(), ('--reverse',)])
 def test_a_fold_counts_only_the_no_ops_that_match(text, more):
     RunningNode('node', no_ops=700)
@@ -18,12 +18,6 @@ def test_a_fold_counts_only_the_no_ops_that_match(text, more):
     done = kmeta('dump', '--json', '--fold', *words, statuses=statuses)
     folded = sum(map(int, re.findall(r'(\d+) no-op records? folded', done.stderr)))
     assert folded + done.stdout.count('\n') == len(kmeta_json('dump', *words, statuses=statuses))
-
-
-def test_count_says_that_it_searches_json():
-    done = kmeta('dump', '--count', '--grep=leader=none', LOG, statuses=(1,))
-    assert done.stdout == '0\n' and '--grep searches JSON; to count lines of text, use | wc -l' in done.stderr
-    assert not kmeta('dump', '--count', '--json', '--grep=TOPIC_RECORD', LOG).stderr + kmeta('dump', '--count', LOG).stderr
 
 
 @pytest.mark.parametrize(('words', 'hint'), [('diff --pretty', 'use --json | jq .'),

@@ -33,21 +33,19 @@ events() {
 	piped kmeta stat /dev/fd/5@-1h
 }
 
-@test "what needs a second reading is refused" {
-	run -2 --separate-stderr piped kmeta report --offset=5000..9000 /dev/fd/5
-	said "a pipe can be read only once"
-	run -2 --separate-stderr piped kmeta diff /dev/fd/5@1000 /dev/fd/5@5000
-	said "a pipe can be read only once"
-	run -2 --separate-stderr piped kmeta diff --log /dev/fd/5 /dev/fd/5
-	said "a pipe can be read only once"
+@test "what needs a second reading gets a copy, except in verify" {
+	same_text "$(piped kmeta report -o json --offset=5000..9000 /dev/fd/5 | grep '^{"event' | cksum)" \
+		"$(kmeta report -o json --offset=5000..9000 "$busy" | grep '^{"event' | cksum)"
+	same_text "$(piped kmeta diff /dev/fd/5@1000 /dev/fd/5@5000 | cksum)" "$(kmeta diff "$busy@1000" "$busy@5000" | cksum)"
+	run -0 piped kmeta diff --log /dev/fd/5 /dev/fd/5
 	run -0 piped kmeta verify /dev/fd/5 "$busy"
 	[[ $output == *"not compared with the other nodes: a pipe can be read only once"* ]]
 }
 
 @test "SQL does not take a pipe that was read for an empty log" {
 	[ -x "$KMETA_BIN/kmeta-sql" ] || skip "built without kmeta-sql"
-	run -2 --separate-stderr piped kmeta sql /dev/fd/5 'select (select count(*) from topics), (select count(*) from records)'
-	said "a pipe can be read only once"
+	local query='select (select count(*) from topics), (select count(*) from records)'
+	same_text "$(piped kmeta sql /dev/fd/5 "$query")" "$(kmeta sql "$busy" "$query")"
 }
 
 @test "a report opens a file at most four times, however many brokers are fenced" {

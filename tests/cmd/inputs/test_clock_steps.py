@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A time that the log passes twice gets one warning."""
+"""A time that the log passes twice is refused."""
 import shutil
 import struct
 from datetime import datetime, timezone
@@ -15,13 +15,13 @@ from kit.trials import lots, told
 WHEN = '2026-05-29T10:30Z'
 
 
-@pytest.mark.parametrize('words', ['quotas node@{}', 'dump -q --until={} node', 'dump --time={} node', 'diff node@{} node',
+@pytest.mark.parametrize('words', ['quotas node@{}', 'dump -q --until={} node', 'diff node@{} node',
                                    'report --since={} node', 'verify node@{}', 'recover -n --force node@{} copy'])
-def test_each_command_warns_once(words):
+def test_each_command_refuses(words):
     for name in 'node', 'copy':
         shutil.copytree(TESTDATA / 'cases/clock-was-ahead/node', name)
-    said = kmeta(*words.format(WHEN).split(), statuses=(0, 1)).stderr
-    assert said.count("is ambiguous (@3 or @8), because the controller's clock went back 7h59m58s at offset 5") == 1
+    said = kmeta(*words.format(WHEN).split(), statuses=(2,)).stderr
+    assert said.count("is ambiguous (@3 or @8), because the controller's clock went back at offset 5") == 1
 
 
 def time_index(times):
@@ -29,7 +29,7 @@ def time_index(times):
     return b''.join(struct.pack('>qi', *entry) for entry in entries[::5])
 
 
-def test_only_a_time_within_a_large_step_is_ambiguous():
+def test_only_a_time_within_a_step_is_ambiguous():
     seen = set()
     for number, dice in lots(100, lambda: len(seen) == 2):
         first, ahead, home = dice.randrange(1, 150), dice.choice([0, 30_000, 900_000]), Path(str(number))
@@ -38,10 +38,11 @@ def test_only_a_time_within_a_large_step_is_ambiguous():
         if dice.random() < 0.7:
             made.write_metadata(home, f'{0:020}.timeindex', time_index(times) + bytes(dice.choice([0, 1200])))
         asked = TIME + 10_000 * dice.randrange(300) + 5000
-        is_ambiguous = ahead > 60_000 and times[first + 3] < asked < times[first + 2]
+        is_ambiguous = times[first + 3] < asked < times[first + 2]
         when = datetime.fromtimestamp(asked // 1000, timezone.utc).isoformat()
         with told(number):
-            assert ('is ambiguous' in kmeta('dump', '--count', f'--until={when}', home).stderr) == is_ambiguous
+            said = kmeta('dump', '--count', f'--until={when}', home, statuses=(2 * is_ambiguous,)).stderr
+            assert ('is ambiguous' in said) == is_ambiguous
         seen.add(is_ambiguous)
     assert len(seen) == 2
 

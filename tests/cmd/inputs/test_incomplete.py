@@ -134,12 +134,15 @@ def test_a_state_is_whole_or_the_status_is_2():
             assert point <= lost.start or 'missing' in done.stderr
 
 
-def test_ranges_that_meet_give_every_record_although_the_clock_went_back():
+def test_ranges_that_meet_give_every_record_or_refuse_a_time_that_comes_twice():
     write_log([0, 20, 40], lambda offset: time_of(offset - 15 * (25 <= offset < 35)))
     for offset in range(1, END - 1, 3):
-        before = kmeta('dump', '--json', f'--until=@{time_of(offset)}', 'node')
-        after = kmeta('dump', '--json', f'--since=@{time_of(offset) + 1}', 'node')
-        assert offsets_in(before) + offsets_in(after) == list(range(END))
+        before = kmeta('dump', '--json', f'--until=@{time_of(offset)}', 'node', statuses=(0, 2))
+        after = kmeta('dump', '--json', f'--since=@{time_of(offset) + 1}', 'node', statuses=(0, 2))
+        if 10 <= offset < 24:
+            assert 'is ambiguous' in before.stderr and 'is ambiguous' in after.stderr and not before.stdout + after.stdout
+        else:
+            assert offsets_in(before) + offsets_in(after) == list(range(END))
 
 
 @pytest.mark.parametrize('command', [*COMMANDS, 'diff'])
@@ -194,11 +197,6 @@ def test_both_ends_of_a_range_get_their_day_together():
     wanted = kmeta('dump', '--json', REAL).stdout
     assert kmeta('dump', '--json', '--since=13:00Z', '--until=15:00Z', REAL).stdout == wanted
     assert 'is after' in kmeta('diff', '--since=14:16Z', '--until=14:15Z', REAL, statuses=(2,)).stderr
-
-
-def test_a_pipe_refuses_a_time_that_counts_from_its_end():
-    done = kmeta('dump', '--since=end-1h', '-', input=(REAL / METADATA / segment(0).name).read_bytes(), text=False, statuses=(2,))
-    assert not done.stdout and b'cannot infer the date' in done.stderr
 
 
 def test_segments_in_an_unknown_compression_are_named():

@@ -76,8 +76,10 @@ class Choice(NamedTuple):
             lists = [values] if dice.random() < .5 else [[value] for value in values]
             yield from (f'--{option}=' + ','.join(map(str, each)) for each in lists if each)
 
-    def takes(self, record):
-        return ((not self.topics or is_named(record, self.topics)) and not is_named(record, self.not_topics) and
+    def takes(self, record, log=()):
+        """With a log, also the ACLs that apply to a chosen topic of it."""
+        applies = bool(record.covers) and any(is_named(each, self.topics) and fnmatchcase(each.name, record.covers) for each in log)
+        return ((not self.topics or is_named(record, self.topics) or applies) and not is_named(record, self.not_topics) and
                 (not self.brokers or bool(set(record.brokers) & set(self.brokers))))
 
 
@@ -108,7 +110,7 @@ def rows(table, *words):
 
 
 def check_records(log, choice, words, offsets):
-    wanted = [offset for offset in offsets if choice.takes(log[offset])]
+    wanted = [offset for offset in offsets if choice.takes(log[offset], log)]
     # History needs at least one option.
     for command in ('dump', 'history') if words else ('dump',):
         assert [line['offset'] for line in kmeta_json(command, *words, 'node', statuses=(0, 1))] == wanted, command
@@ -118,7 +120,7 @@ def check_records(log, choice, words, offsets):
 
 
 def check_diff(log, choice, words, offsets):
-    chosen = [log[offset] for offset in offsets if offset and choice.takes(log[offset])]
+    chosen = [log[offset] for offset in offsets if offset and choice.takes(log[offset], log)]
     sides = [f'node@{max(offsets[0], 1)}', f'node@{offsets[-1] + 1}']
     changes = [line['entity'] for line in kmeta_json('diff', *words, *sides, statuses=(0, 1)) if 'entity' in line]
     assert sorted(changes) == sorted(record.kind for record in chosen)
@@ -179,11 +181,11 @@ def test_records_of_a_topic_whose_name_is_unknown_are_counted():
     assert not kmeta('dump', '--partition=0', 'node').stderr
 
 
-def test_a_changed_acl_that_applies_by_a_prefix_is_left_out_and_mentioned():
+def test_a_changed_acl_that_applies_by_a_prefix_is_shown():
     write_records([made.topic('orders', b'\x10' * 16), made.acl(b'\x11' * 16, TOPIC, 'ord', PREFIXED, 'User:a', '*', 3, 3)])
     for words in (['diff', 'node@1', 'node'], ['history', '--since=1', 'node']):
         done = kmeta(*words, '--json', '--topic=orders', statuses=(0, 1))
-        assert 'User:a' not in done.stdout and 'prefix' in done.stderr
+        assert 'User:a' in done.stdout and not done.stderr
 
 
 def test_tables_sort_numbers_and_find_leaders_that_are_not_preferred():

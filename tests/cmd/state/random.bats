@@ -38,9 +38,9 @@ draw_address() {
 	point=$drawn
 }
 
-@test "the diff between any two states, applied to the first one, makes the second" {
+@test "the diff between two related states, applied to the first one, makes the second" {
 	local first second i
-	for ((i = $(rounds 40); i > 0; i--)); do
+	for ((i = $(rounds 40); i > 0;)); do
 		draw_address
 		first=$directory@$point
 		# Half of the pairs are two states of the same log.
@@ -54,15 +54,18 @@ draw_address() {
 		fi
 		second=$directory@$point
 		echo "$first $second"
+		"$KMETA_BIN/kmeta-diff" --show-secrets -o json "$first" "$second" >changes || [ $? -eq 1 ]
+		# Unrelated states are compared by name, which does not tell the IDs.
+		grep -q '"entity":"cluster"' changes && continue
 		{
 			records_of "$first"
 			# -o records does not print the voters.
-			{ "$KMETA_BIN/kmeta-diff" --show-secrets -o json "$first" "$second" || [ $? -eq 1 ]; } |
-				jq -c 'select(.entity != "voter")'
+			jq -c 'select(.entity != "voter")' changes
 		} | fold >made
 		records_of "$second" | fold >wanted
 		diff made wanted
 		cat wanted >>compared
+		i=$((i - 1))
 	done
 	grep -qE '"(featureLevel|replicas)"' compared
 }

@@ -509,8 +509,7 @@ acts() {
 	[ "$status" -eq 0 ]
 	[ "$(tail -n 1 <<<"$output" | jq -c '.summary | [.records, .firstOffset, .lastOffset]')" = '[310,0,309]' ]
 	report_of --offset=5.. - <"$log/00000000000000000000.log"
-	[ "$status" -eq 2 ]
-	said "standard input can be read only once"
+	[ "$status" -eq 0 ]
 	report_of "$log/00000000000000001148.log"
 	[ "$status" -eq 0 ]
 	[[ $output == *'the state before offset 1148 is unknown'* ]]

@@ -132,12 +132,11 @@ needs_loading() {
 		jq -sc '{e: length, u: map(select(.unclean)) | length}')" ]
 }
 
-@test "bytes by topic are those of kmeta-stat" {
+@test "records by topic are those of kmeta-stat" {
 	"$KMETA_BIN/kmeta-stat" -o json --top=1000 "$log" |
-		jq -c '[.topics[] | {topic, records, bytes}] | sort_by(.topic)[]' >wanted
-	# kmeta-stat counts records with the id of a topic.
-	sql -o json "$log" "select topic, count(*) records, sum(size) bytes from records
-		where data ->> '\$.topicId' is not null group by topic"
+		jq -c '[.topics[] | {topic, records}] | sort_by(.topic)[]' >wanted
+	sql -o json "$log" "select topic, count(*) records from records
+		where data ->> '\$.topicId' is not null or type = 'CONFIG_RECORD' and topic is not null group by topic"
 	diff <(echo "$output") wanted
 }
 
@@ -186,7 +185,8 @@ needs_loading() {
 	[ "${lines[1]}" = 310 ]
 	sql -o csv - "select count(*) from records where topic = 'orders'" <"$segment"
 	[ "${lines[1]}" = "$("$KMETA_BIN/kmeta-dump" -q -o json --topic=orders "$segment" | wc -l)" ]
-	fails "read only once" - 'select count(*) from topics, records' <"$segment"
+	sql -o csv - 'select count(*) from topics, records' <"$segment"
+	[ "${lines[1]}" = $((24 * 310)) ]
 	run --separate-stderr "$KMETA_BIN/kmeta-sql" -o csv "$log" <<<'select count(*) from topics; select 7 as seven; -- done'
 	[ "$output" = $'count(*)\n44\nseven\n7' ]
 	run --separate-stderr "$KMETA_BIN/kmeta-sql" "$log" </dev/null
@@ -213,8 +213,7 @@ needs_loading() {
 	sql -o csv "$log" 'select offset from records order by offset desc limit 2 offset 1'
 	[ "$output" = $'offset\n1172\n1171' ]
 	gzip -c "$segment" >packed.log.gz
-	fails "ORDER BY +offset DESC" packed.log.gz 'select offset from records order by offset desc'
-	sql -o csv packed.log.gz 'select offset from records order by +offset desc limit 1'
+	sql -o csv packed.log.gz 'select offset from records order by offset desc limit 1'
 	[ "${lines[1]}" = 309 ]
 }
 
@@ -227,7 +226,7 @@ needs_loading() {
 }
 
 @test "words of types, NULL, and numbers of other kinds" {
-	sql -o csv "$log" "select count(*) from records where type = 'partition_change'"
+	sql -o csv "$log" "select count(*) from records where type = 'PARTITION_CHANGE_RECORD'"
 	[ "${lines[1]}" = 810 ]
 	fails "unknown record type 'PARTITON'" "$log" "select offset from records where type = 'PARTITON'"
 	for condition in "offset = 5.0" "offset = '5'" "offset > 4.5 and offset < 5.5" "offset in (5, NULL, 'x')" \
@@ -248,7 +247,7 @@ needs_loading() {
 	[ "${lines[1]}" = orders ]
 	id=$("$KMETA_BIN/kmeta-dump" -o json --type=TOPIC --topic=orders "$log" | jq -r .data.topicId)
 	sql -o csv "$log" "select count(*) from records where topic = '$id'"
-	[ "${lines[1]}" = "$("$KMETA_BIN/kmeta-dump" -q -o json --topic="$id" "$log" | wc -l)" ]
+	[ "${lines[1]}" = 0 ]
 }
 
 @test "a removed topic has its name also in descending order" {
@@ -395,7 +394,7 @@ python_with_extensions() {
 		assert one('select end_offset from kmeta_state(?)', sys.argv[2]) == 1174
 		# A parameter is a constant.
 		named = 'select count(*) from kmeta_records(?) where '
-		assert one(named + 'broker = ?', sys.argv[2], 11) == one(named + 'broker = 11', sys.argv[2]) > one(named + '+broker = 11', sys.argv[2])
+		assert one(named + 'broker = ?', sys.argv[2], 11) == one(named + 'broker = 11', sys.argv[2]) == one(named + '+broker = 11', sys.argv[2])
 		for name in os.listdir(sys.argv[2]):
 		    if name[:20].isdigit() and int(name[:20]) >= 1148 or name == 'leader-epoch-checkpoint':
 		        os.remove(f'{sys.argv[2]}/{name}')

@@ -72,7 +72,7 @@ filled() {
 
 @test "two clusters with the same content are the same by name" {
 	run -1 --separate-stderr kmeta diff "$(filled "$old")" "$(filled "$new")"
-	[[ ${#lines[@]} -gt 40 && $stderr == *--by-name* ]]
+	[[ $output == *cluster* && $output != *topics/* ]]
 	run -1 kmeta diff --by-name "$(filled "$old")" "$(filled "$new")"
 	[ "$(grep -v features/ <<<"$output")" = "+ configs/broker/(default)/min.insync.replicas  value=1" ]
 	run -0 kmeta diff --by-name --exclude=features --default=min.insync.replicas=1 <(cat "$old"/*/*.log) <(cat "$new"/*/*.log)

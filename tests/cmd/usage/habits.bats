@@ -33,13 +33,6 @@ PATH=$KMETA_BIN:$PATH
 	said "For CSV, run"
 }
 
-@test "--snapshot with a directory names --checkpoint" {
-	run -0 --separate-stderr kmeta dump -n 1 --snapshot "$log"
-	said "run kmeta dump --checkpoint"
-	run -0 --separate-stderr kmeta dump -n 1 --snapshot "$checkpoint"
-	silent
-}
-
 @test "only a terminal shows the last time of a fold" {
 	script -qec "kmeta dump --no-pager --color=never --utc --fold --offset=307..309 $log" /dev/null | grep 'offset 309 at 14:15:27'
 	script -qec "kmeta dump --no-pager --color=never --utc --fold --reverse --offset=307..309 $log" /dev/null | grep 'offset 307 at 14:15:26'
@@ -54,7 +47,7 @@ PATH=$KMETA_BIN:$PATH
 	diff <(jq -c '[.offset, .topic]' named) <(kmeta dump -o json --names --batch "$log" | jq -c '[.offset, .topic]')
 	diff <(sed -n 1001,1100p named) <(kmeta dump -o json --names --offset=1000..1099 "$log")
 	diff <(sed -n 1001,1100p named) <(cat "$log"/*.log | kmeta dump -o json --names --offset=1000..1099 -)
-	diff <(grep '"topic":"payments"' named) <(kmeta dump -o json --names --grep='"topic":"payments"' "$log")
+	diff <(grep '"topic":"payments"' named) <(kmeta dump -o json --names --grep=payments "$log")
 	kmeta dump -o json --names --type=PARTITION_CHANGE - <"$log/00000000000000000730.log" |
 		jq -se 'all(has("topic")) and any(.topic == null)'
 	run -2 kmeta dump --names "$log"
@@ -68,8 +61,7 @@ PATH=$KMETA_BIN:$PATH
 	run -0 --separate-stderr kmeta diff old@-1d old
 	said "using the end. Use @end-1d to count back from the last record"
 	run -1 kmeta diff old@end-1d old
-	run -2 --separate-stderr kmeta image -- -@end-1h <"$segment"
-	said "cannot infer the date"
+	diff <(kmeta image -o json -- -@end-2s <"$segment") <(kmeta image -o json "$segment@end-2s")
 }
 
 @test "the usual words name the command, and run nothing" {

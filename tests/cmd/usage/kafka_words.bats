@@ -53,10 +53,8 @@ PATH=$KMETA_BIN:$PATH
 	eventually grep -q '^{"offset":1173,' followed
 	eventually is_waiting "$follower"
 	[ "$(jq .offset followed | xargs)" = "1172 1173" ]
-	run -2 kmeta dump --tail=1 - </dev/null
 	gzip <"$segment" >segment.gz
-	run -2 --separate-stderr kmeta dump --tail=1 segment.gz
-	[ -z "$output" ]
+	diff <(kmeta dump --tail=1 segment.gz) <(kmeta dump --tail=1 "$segment")
 }
 
 @test "the filters of kafka-topics" {

@@ -190,7 +190,7 @@ said_by() {
 	[[ $(unwrapped 'kmeta diff --only=acls "$log@900" "$log"') == *$'\nno differences match the options' ]]
 	[ -z "$(kmeta diff "$log@293" "$log@295")" ]
 	[[ $(unwrapped 'kmeta acls "$log@20"') == *'no ACLs in the state @20'* ]]
-	[[ $(unwrapped 'kmeta diff "$log@2026-11-23" "$log@20" 2>/dev/null') == '@0 (end of 2026-11-23) -> '* ]]
+	[[ $(unwrapped 'kmeta diff "$log@2026-11-23" "$log@20" 2>/dev/null') == '@0 -> '* ]]
 }
 
 @test "a pager gets the same wrapped lines, and is started by their number" {
@@ -503,4 +503,9 @@ said_by() {
 		on_terminal 999 0 "kmeta-dump --no-pager --tail=20 $option \"\$log@600\""
 		diff <(kmeta-dump --tail=20 $option "$log@600" | cut -c-70) <(cut -c-70 <<<"$output")
 	done
+}
+
+@test "a pager that fails makes the status 2" {
+	run -2 script -qec "stty rows 10 cols 80; KMETA_PAGER=false '$KMETA_BIN/kmeta' topics '$TESTDATA/real/kraft-4.3-full/node-1'" /dev/null
+	[[ $output == *"the pager failed"* ]]
 }

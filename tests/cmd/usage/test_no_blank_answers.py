@@ -52,10 +52,10 @@ def test_no_ops_get_the_bytes_of_their_batches():
     assert rows_of(kmeta('stat', log).stdout, 'by type')[0] == ('NO_OP_RECORD v0', 50, 50 * len(batch([NO_OP])))
 
 
-def test_stat_counts_the_configs_of_a_topic_in_text_only():
+def test_stat_counts_the_configs_of_a_topic():
     log = write_log('node', [made.topic('other', bytes([1]) * 16), *[made.config(2, 'busy', 'retention.ms', '5')] * 9])
     assert [row[:2] for row in rows_of(kmeta('stat', log).stdout, 'by topic')] == [('busy', 9), ('other', 1)]
-    assert [each['topic'] for each in kmeta_json('stat', log)[0]['topics']] == ['other']
+    assert [each['topic'] for each in kmeta_json('stat', log)[0]['topics']] == ['busy', 'other']
 
 
 def test_unknown_types_get_one_note():
@@ -113,7 +113,7 @@ def test_since_start_names_the_records_that_it_skips(aged):
 def test_a_topic_that_grew_differs():
     for points in ((138, 141), (141, 138)):
         done = kmeta('diff', '--only=topics', *(f'{NODE}@{point}' for point in points), statuses=(1,))
-        assert not done.stdout and 'number of partitions changed' in done.stderr
+        assert 'topics/orders/6 ' in done.stdout
     kmeta('diff', '--only=topics', f'{NODE}@1000', f'{NODE}@1100')
 
 
@@ -124,9 +124,8 @@ def test_a_time_of_day_in_a_lost_end_is_not_the_day_before():
     made.write_metadata(Path('node'), f'{0:020}.log', log)
     assert len(kmeta_json('dump', '--time=15:00..16:00', 'node')) == 2
     Path('node', METADATA, f'{45:020}.snapshot').touch()
-    for words in (['dump', '--time=15:00..16:00', 'node'], ['image', 'node@15:00']):
+    for words in (['dump', '--time=15:00..16:00', 'node'], ['dump', '--time=11:00..12:00', 'node'], ['image', 'node@15:00']):
         assert 'records 39 to 44 are missing' in kmeta(*words, statuses=(2,)).stderr
-    assert len(kmeta_json('dump', '--time=11:00..12:00', 'node')) == 2
 
 
 def test_a_release_that_is_too_old_is_told_the_ones_that_start(aged):

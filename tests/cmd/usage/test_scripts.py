@@ -51,9 +51,9 @@ def test_a_terminal_keeps_the_status_of_each_command(log):
         assert expect_same_status(*words.split(), log) < 2 or log != NODE, words
 
 
-def test_only_topics_selects_no_config_on_a_terminal():
+def test_only_topics_selects_their_configs_on_a_terminal():
     offset = int(kmeta('dump', '--type=CONFIG', '--topic=payments', '--tail=1', NODE).stdout.split()[0])
-    assert not on_terminal('diff', '--only=topics', f'{NODE}@{offset}', f'{NODE}@{offset + 1}').returncode
+    assert on_terminal('diff', '--only=topics', f'{NODE}@{offset}', f'{NODE}@{offset + 1}').returncode == 1
 
 
 def test_an_expired_start_offset_warns_despite_quiet():

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* related.h: tells whether two states have a common history. */
+#ifndef KMETA_CHANGES_RELATED_H
+#define KMETA_CHANGES_RELATED_H
+
+#include "cluster/state/image.h"
+
+/*
+ * True if both states are complete and have topics, but share no ID of a topic, an ACL, a process or
+ * a log directory, and their paths are not of one log. The cluster ID does not tell: a recovery may
+ * change it, clusters reuse one, and a snapshot has none.
+ */
+bool states_are_unrelated(const struct kmeta_image *const images[2], const char *const paths[2]);
+
+#endif
