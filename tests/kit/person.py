@@ -191,6 +191,13 @@ class Person:
         self.run(step)
         self.has_changed = True
 
+    def restore_partitions(self, step: dict) -> None:
+        if not step['command']:
+            self.name_more(step)
+            return
+        self.run_as_kafka(step)
+        self.has_changed = True
+
     def correct_node_id(self, step):
         """Only the person knows that a disk is no clone."""
         for path in (directory / 'meta.properties' for directory in self.hosts.directories(step['nodeId'])):
@@ -358,7 +365,7 @@ ACTIONS = {
     'run-script': Person.read,
     'disk-well': Person.look_for_quorum,
     'name-more': Person.name_more,
-    'restore-partitions': Person.name_more,
+    'restore-partitions': Person.restore_partitions,
     'ask-again': Person.ask_again,
     **dict.fromkeys(('investigate', 'compare', 'by-hand', 'make-readable', 'make-room', 'restore-segments', 'correct-config',
                      'choose-log'), Person.give_up),

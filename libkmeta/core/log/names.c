@@ -32,19 +32,19 @@ static bool take_digits(const char **name, int digits, int64_t largest, int64_t 
 /* "command" unpacks a file. Without -m, lz4 before 1.10 writes to a standard output that is no terminal. */
 static const struct compression {
 	const char *suffix, *command;
-	enum { WE_READ, COMMAND_PRINTS, COMMAND_WRITES } reader; /* the second: if it gets -c */
-} compressions[] = { { "", NULL, WE_READ },
-	             { ".gz", "gzip -dk", WE_READ },
-	             { ".zst", "zstd -dk", WE_READ },
-	             { ".lz4", "lz4 -dkm", WE_READ },
-	             { ".xz", "xz -dk", COMMAND_PRINTS },
-	             { ".lzma", "xz -dk", COMMAND_PRINTS },
-	             { ".bz2", "bzip2 -dk", COMMAND_PRINTS },
-	             { ".lz", "lzip -dk", COMMAND_PRINTS },
-	             { ".lzo", "lzop -d", COMMAND_PRINTS },
-	             { ".br", "brotli -d", COMMAND_PRINTS },
-	             { ".Z", "uncompress", COMMAND_WRITES },
-	             { ".7z", "7z x", COMMAND_WRITES } };
+	bool is_read; /* by kmeta itself */
+} compressions[] = { { "", NULL, true },
+	             { ".gz", "gzip -dk", true },
+	             { ".zst", "zstd -dk", true },
+	             { ".lz4", "lz4 -dkm", true },
+	             { ".xz", "xz -dk", false },
+	             { ".lzma", "xz -dk", false },
+	             { ".bz2", "bzip2 -dk", false },
+	             { ".lz", "lzip -dk", false },
+	             { ".lzo", "lzop -d", false },
+	             { ".br", "brotli -d", false },
+	             { ".Z", "uncompress", false },
+	             { ".7z", "7z x", false } };
 enum { COMPRESSIONS = sizeof(compressions) / sizeof(compressions[0]) };
 
 /*
@@ -143,15 +143,7 @@ const char *logdir_decompressing_command(const char *path)
 
 const char *logdir_unpacking_command(const char *path)
 {
-	return find_compression(path)->reader == WE_READ ? NULL
-	                                                 : logdir_decompressing_command(path);
-}
-
-const char *logdir_printing_command(const char *path)
-{
-	const struct compression *compression = find_compression(path);
-
-	return compression->reader == COMMAND_PRINTS ? compression->command : NULL;
+	return find_compression(path)->is_read ? NULL : logdir_decompressing_command(path);
 }
 
 bool logdir_has_offset(const char *name)

@@ -46,9 +46,6 @@ const char *logdir_decompressing_command(const char *path);
 /* The same, but only for a compression that kmeta does not read. */
 const char *logdir_unpacking_command(const char *path);
 
-/* The same for a file of any name, if the command prints its content when it gets -c. */
-const char *logdir_printing_command(const char *path);
-
 /* True if the name begins with an offset, as those of segments, indexes and checkpoints do. */
 bool logdir_has_offset(const char *name);
 

@@ -9,6 +9,7 @@
 
 #include "core/base/directory.h"
 #include "core/base/port.h"
+#include "diagnose/node/rotated_file.h"
 
 enum {
 	ENTRY = 8, /* of an index: relative offset, and position */
@@ -48,6 +49,7 @@ static bool scan_segment_file(const struct segment_file *s, int64_t position, bo
 {
 	struct folder_files *f = s->files;
 	const size_t most = checks ? CHECK_PIECE : TAIL_PIECE;
+	const bool is_counted = f->checks && s->segment->is_to_check;
 	struct segment_scan scan;
 	uint8_t *piece;
 
@@ -68,7 +70,7 @@ static bool scan_segment_file(const struct segment_file *s, int64_t position, bo
 
 		if (n < 0)
 			note_file_error(f, errno);
-		if (n <= 0 || (checks && !f->progress(f->context, n)))
+		if (n <= 0 || (checks && !f->progress(f->context, is_counted ? n : 0)))
 			break;
 		segment_scan_take(&scan, (struct kmeta_bytes){ piece, (size_t)n });
 	}
@@ -146,7 +148,7 @@ static void read_segment_file(void *context, struct segment *segment, bool check
 		note_file_error(f, errno);
 		return;
 	}
-	if (f->checks && segment->is_to_check)
+	if (checks || (f->checks && segment->is_to_check))
 		segment->is_read = scan_segment_file(&s, 0, true) && !segment->is_corrupt;
 	if (!checks && !segment->is_read)
 		scan_segment_tail(&s);
@@ -198,6 +200,8 @@ static void take_folder_file(struct folder_files *f, const char *name)
 	const bool is_seen = kind == FOLDER_FILE_SEGMENT || kind == FOLDER_FILE_ODD;
 	struct stat st = { 0 };
 
+	if (f->see && rotated_is_name(name, &offset))
+		f->see(f->context, name, FOLDER_FILE_ROTATED, NULL);
 	if (is_seen && fstatat(dirfd(f->stream), name, &st, 0) < 0)
 		note_file_error(f, errno);
 	if (is_seen && !S_ISREG(st.st_mode))

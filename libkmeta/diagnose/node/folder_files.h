@@ -11,7 +11,7 @@
 
 /* One for each thread, and for many folders. Begin with { 0 }, and set the first four members. */
 struct folder_files {
-	/* Gets a segment, or a file with an odd name. May be NULL. */
+	/* Gets a segment, a file with an odd name, or without "st" a rotated name. May be NULL. */
 	void (*see)(void *context, const char *name, enum folder_file kind, const struct stat *st);
 	/* Gets the number of bytes that were checked since the last call. False: stop. */
 	bool (*progress)(void *context, int64_t bytes);

@@ -40,7 +40,7 @@ enum folder_file folder_file_of(const char *name, int64_t *offset)
 	return FOLDER_FILE_OTHER;
 }
 
-/* Until folder_scan_close(), an index stands among the segments, with size -1. */
+/* Until folder_scan_close(), an index or a rotated file stands among the segments, with size -1. */
 struct segment *folder_scan_add(struct folder_scan *scan, enum folder_file kind, int64_t offset,
                                 int64_t size)
 {
@@ -49,7 +49,7 @@ struct segment *folder_scan_add(struct folder_scan *scan, enum folder_file kind,
 	scan->has_remains |= kind != FOLDER_FILE_OTHER;
 	if (kind == FOLDER_FILE_SWAP && (!scan->swap_start || offset < scan->swap_start))
 		scan->swap_start = offset_after(offset);
-	if (kind != FOLDER_FILE_SEGMENT && kind != FOLDER_FILE_INDEX)
+	if (kind != FOLDER_FILE_SEGMENT && kind != FOLDER_FILE_INDEX && kind != FOLDER_FILE_ROTATED)
 		return NULL;
 	at = array_room(scan->segments, &scan->capacity, scan->count + 1, sizeof(*at));
 	scan->failed |= !at;
@@ -60,6 +60,8 @@ struct segment *folder_scan_add(struct folder_scan *scan, enum folder_file kind,
 	*at = (struct segment){ .base = offset,
 		                .size = kind == FOLDER_FILE_SEGMENT ? size : -1,
 		                .number = scan->count++,
+		                .has_index = kind == FOLDER_FILE_INDEX,
+		                .has_rotated = kind == FOLDER_FILE_ROTATED,
 		                .tail = NO_LAST_BATCH,
 		                .sound = NO_LAST_BATCH };
 	return kind == FOLDER_FILE_SEGMENT ? at : NULL;
@@ -93,22 +95,27 @@ static int by_base_and_number(const void *a, const void *b)
 	return order_by(x->base, y->base, x->number < y->number ? -1 : 1);
 }
 
-static void merge_indexes(struct folder_scan *scan)
+static void merge_companions(struct folder_scan *scan)
 {
 	size_t count = 0;
 
 	for (size_t first = 0, end = 0; first < scan->count; first = end) {
 		struct segment segment = scan->segments[first];
-		bool has_index = false;
+		bool has_index = false, has_rotated = false;
 
-		for (; end < scan->count && scan->segments[end].base == segment.base; end++)
-			if (scan->segments[end].size < 0)
-				has_index = true;
-			else
+		for (; end < scan->count && scan->segments[end].base == segment.base; end++) {
+			has_index |= scan->segments[end].has_index;
+			has_rotated |= scan->segments[end].has_rotated;
+			if (scan->segments[end].size >= 0)
 				segment = scan->segments[end];
+		}
 		segment.has_index = has_index;
+		segment.has_rotated = has_rotated;
+		scan->has_rotated |= has_rotated;
 		if (segment.size >= 0)
 			scan->segments[count++] = segment;
+		else if (has_rotated)
+			scan->last_orphan = offset_after(segment.base);
 	}
 	scan->count = count;
 }
@@ -139,7 +146,7 @@ int64_t folder_scan_close(struct folder_scan *scan, int64_t recovery_point)
 	int64_t bytes = 0;
 
 	array_sort(scan->segments, scan->count, sizeof(*scan->segments), by_base_and_number);
-	merge_indexes(scan);
+	merge_companions(scan);
 	for (size_t n = 0; n < scan->count; n++) {
 		scan->segments[n].is_to_check = is_checked(scan, n, recovery_point);
 		bytes += scan->segments[n].is_to_check ? scan->segments[n].size : 0;
@@ -200,6 +207,25 @@ static struct offset_range find_gap_of_segments(const struct folder_scan *scan)
 	return gap;
 }
 
+/* After copytruncate, Kafka writes on behind zeros, so the tail looks sound. A torn tail is no such loss. */
+static bool has_broken_rotated_segment(const struct folder_scan *scan)
+{
+	for (struct segment *s = scan->segments; s < scan->segments + scan->count; s++) {
+		int64_t sound_end;
+
+		if (!s->has_rotated)
+			continue;
+		if (scan->read)
+			scan->read(scan->context, s, true);
+		sound_end = s->sound.end_offset;
+		if (scan->read)
+			scan->read(scan->context, s, false);
+		if (sound_end < 0 || sound_end < s->tail.end_offset)
+			return true;
+	}
+	return false;
+}
+
 struct folder_end folder_scan_tail(const struct folder_scan *scan, bool finds_gap)
 {
 	struct folder_end end = FOLDER_END_UNKNOWN;
@@ -208,6 +234,7 @@ struct folder_end folder_scan_tail(const struct folder_scan *scan, bool finds_ga
 		end.producer_id = scan->producer_id;
 	end.has_no_segment = !scan->count;
 	end.has_remains = !scan->count && scan->has_remains;
+	end.is_rotated = scan->has_rotated;
 	if (!scan->count)
 		return end;
 	end.start = scan->swap_start && scan->swap_start <= scan->segments->base
@@ -215,10 +242,11 @@ struct folder_end folder_scan_tail(const struct folder_scan *scan, bool finds_ga
 	                    : scan->segments->base;
 	for (size_t n = 0; n < scan->count; n++)
 		end.bytes += scan->segments[n].size;
-	if (finds_gap)
+	if (finds_gap || scan->has_rotated)
 		end.gap = find_gap_of_segments(scan);
 	end_at_batch(&end, find_last_batch(scan, scan->count),
 	             scan->segments[scan->count - 1].base);
+	end.is_rotated = scan->last_orphan > end.offset || has_broken_rotated_segment(scan);
 	return end;
 }
 

@@ -29,6 +29,7 @@ struct folder_end {
 	bool has_no_segment; /* "offset" is then unknown, since a copy may have left them out */
 	bool has_remains;    /* an index or a producer snapshot shows that it is no such copy */
 	bool has_hole;       /* Kafka keeps the batches after a corrupt one */
+	bool is_rotated; /* the segment of a rotated file is empty, corrupt, or gone from the end */
 	/* From the first to the last offset that is missing between two segments. */
 	struct offset_range gap;
 };
@@ -50,7 +51,8 @@ enum folder_file {
 	FOLDER_FILE_INDEX,
 	FOLDER_FILE_PRODUCERS,
 	FOLDER_FILE_COMPANION, /* another index */
-	FOLDER_FILE_ODD        /* Kafka looks for an offset in its name, and exits */
+	FOLDER_FILE_ROTATED, /* it may have records; only the caller of folder_scan_add() can tell */
+	FOLDER_FILE_ODD      /* Kafka looks for an offset in its name, and exits */
 };
 
 /* Says what Kafka takes a file of a partition for, and sets the offset in its name. */
@@ -68,7 +70,8 @@ struct folder_scan {
 	int64_t producers_offset; /* one more than that of the newest producer snapshot; 0: none */
 	int64_t producer_id;      /* the highest in it */
 	int64_t swap_start;       /* one more than the lowest offset of FOLDER_FILE_SWAP; 0: none */
-	bool has_remains, failed;
+	int64_t last_orphan; /* one more than the highest of a rotated file without a segment; 0: none */
+	bool has_remains, has_rotated, failed;
 };
 
 /* Notes a file. Returns the segment to fill in, which is valid until the next call; or else NULL. */
@@ -86,7 +89,10 @@ void folder_scan_take_producers(struct folder_scan *scan, int64_t offset,
 /* Call it after the last file. Returns how many bytes to check: all that Kafka does, and the last segment. */
 int64_t folder_scan_close(struct folder_scan *scan, int64_t recovery_point);
 
-/* "finds_gap": it reads the tail of every segment, and not only of the last. */
+/*
+ * "finds_gap": it reads the tail of every segment, and not only of the last. It does so in any case
+ * beside a rotated file, and then checks all of that file's segment.
+ */
 struct folder_end folder_scan_tail(const struct folder_scan *scan, bool finds_gap);
 
 /* Checks these bytes. "tail" is the result of folder_scan_tail(). */

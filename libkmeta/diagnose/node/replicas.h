@@ -37,6 +37,7 @@ enum folder_verdict {
 	FOLDER_TWICE,
 	FOLDER_NEWER_EPOCH,
 	FOLDER_NEWER_PRODUCER,
+	FOLDER_ROTATED,
 	FOLDER_SHORTENED,
 	FOLDER_OTHER_DIRECTORY,
 	FOLDER_FITS,
@@ -66,7 +67,8 @@ struct replica {
 	bool is_wanted;    /* its topic should exist */
 	bool is_used;      /* it should be its node's copy of the partition */
 	bool is_displaced; /* it has the name that such a copy needs, or is corrupt beside a sound one */
-	bool is_newer; /* it has seen more than the state */
+	bool is_newer;   /* it has seen more than the state */
+	bool is_rotated; /* its segments lack records, which its rotated files may have */
 
 	enum folder_verdict verdict;
 	enum kmeta_code code;          /* of its finding; KMETA_SOUND: it needs none */

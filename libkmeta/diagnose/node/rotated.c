@@ -4,7 +4,6 @@
 
 #include <stdlib.h>
 #include <sys/param.h>
-#include <sys/stat.h>
 
 #include "core/base/buffer.h"
 #include "core/base/directory.h"
@@ -12,46 +11,12 @@
 #include "core/base/quote.h"
 #include "core/base/search.h"
 #include "core/log/file.h"
-#include "diagnose/node/kafka_files.h"
 
 /* ---- names ---- */
-
-/* logrotate can keep the extension, but Kafka puts nothing between it and the offset. */
-static bool is_candidate(const char *name, int64_t *offset)
-{
-	return logdir_extends_segment_name(name, offset) &&
-	       (text_ends_with(name, ".log") || !belongs_to_metadata(name));
-}
 
 static int by_candidate_path(const void *a, const void *b)
 {
 	return strcmp(((const struct logdir_file *)a)->path, ((const struct logdir_file *)b)->path);
-}
-
-/* logrotate also rotates empty files. */
-static bool is_too_small_for_batch(const char *directory, const char *name)
-{
-	char *path = logdir_join(directory, name);
-	struct stat st;
-	const bool is_small = path && stat(path, &st) == 0 && st.st_size < BATCH_HEADER;
-
-	free(path);
-	return is_small;
-}
-
-static bool add_candidates(struct logdir_files *candidates, const char *directory)
-{
-	bool has_room = true;
-	int ignored; /* whoever reads the segments reports it */
-
-	FOR_EACH_FILE (entry, stream, directory, &ignored) {
-		struct logdir_file file = { 0 };
-
-		if (has_room && is_candidate(entry->d_name, &file.offset) &&
-		    !is_too_small_for_batch(directory, entry->d_name))
-			has_room = logdir_files_add(candidates, file, directory, entry->d_name);
-	}
-	return has_room;
 }
 
 static void sort_candidates(struct logdir_files *candidates)
@@ -61,18 +26,17 @@ static void sort_candidates(struct logdir_files *candidates)
 
 bool rotated_list(struct logdir_files *candidates, const char *directory)
 {
-	const bool has_room = add_candidates(candidates, directory);
+	bool has_room = true;
+	int ignored; /* whoever reads the segments reports it */
 
+	FOR_EACH_FILE (entry, stream, directory, &ignored) {
+		struct logdir_file file = { 0 };
+
+		if (has_room && rotated_is_name(entry->d_name, &file.offset))
+			has_room = logdir_files_add(candidates, file, directory, entry->d_name);
+	}
 	sort_candidates(candidates);
 	return has_room;
-}
-
-bool rotated_is_listed(const struct logdir_files *candidates, const char *path)
-{
-	const struct logdir_file wanted = { .path = (char *)path };
-
-	return candidates->count && bsearch(&wanted, candidates->at, candidates->count,
-	                                    sizeof(wanted), by_candidate_path);
 }
 
 /* Kafka parses the name of every .log file as an offset, up to the first dot. */
@@ -102,32 +66,33 @@ void rotated_put_blocking(struct kmeta_buffer *out, const char *path)
 
 /* ---- partitions ---- */
 
-static bool is_served(const struct replica *replica)
+bool rotated_add_of_replica(struct logdir_files *candidates, const struct replica *replica)
 {
-	return replica->folder->parts.suffix == KMETA_STRAY_NONE && !replica->is_deleted;
-}
-
-/* "first" to "end" are the replicas of its partition. After copytruncate, zeros replace the old records. */
-static bool has_lost_last_copy(const struct replica *replica, const struct replica *first,
-                               const struct replica *end)
-{
-	const int64_t watermark =
-		offsets_of(&replica->disk->folders.watermarks, replica->topic, replica->partition);
-
-	for (const struct replica *at = first; at < end; at++)
-		if (is_served(at) && at->folder->end.offset >= watermark &&
-		    !at->folder->end.has_hole)
-			return false;
-	return is_served(replica) && watermark > 0;
-}
-
-static bool add_candidates_of(struct logdir_files *candidates, const struct replica *replica)
-{
+	const struct kmeta_bytes files = replica->folder->rotated_files;
+	const char *const names = (const char *)files.data;
 	char *folder = logdir_join(disk_log_directory(replica->disk), replica->folder->name);
-	const bool has_room = folder && add_candidates(candidates, folder);
+	bool has_room = folder;
 
+	for (size_t at = 0; has_room && at < files.size; at += strlen(names + at) + 1) {
+		struct logdir_file file = { 0 };
+
+		if (rotated_is_name(names + at, &file.offset))
+			has_room = logdir_files_add(candidates, file, folder, names + at);
+	}
 	free(folder);
 	return has_room;
+}
+
+/* "first" to "end" are the replicas of its partition. */
+static bool has_complete_peer(const struct replica *replica, const struct replica *first,
+                              const struct replica *end)
+{
+	for (const struct replica *at = first; at < end; at++)
+		if (at->folder->parts.suffix == KMETA_STRAY_NONE && !at->is_deleted &&
+		    !at->is_rotated && !at->folder->end.has_hole &&
+		    folder_has_records(at->folder) && at->folder->end.offset >= replica->watermark)
+			return true;
+	return false;
 }
 
 bool rotated_list_of_replicas(struct logdir_files *candidates, const struct replicas *r)
@@ -136,9 +101,9 @@ bool rotated_list_of_replicas(struct logdir_files *candidates, const struct repl
 
 	for (size_t first = 0, end; first < r->count; first = end) {
 		end = replicas_of_partition(r, first);
-		for (size_t n = first; has_room && n < end; n++)
-			if (has_lost_last_copy(&r->at[n], &r->at[first], &r->at[end]))
-				has_room = add_candidates_of(candidates, &r->at[n]);
+		for (const struct replica *at = r->at + first; has_room && at < r->at + end; at++)
+			if (at->is_rotated && !has_complete_peer(at, r->at + first, r->at + end))
+				has_room = rotated_add_of_replica(candidates, at);
 	}
 	sort_candidates(candidates);
 	return has_room;
@@ -247,7 +212,7 @@ bool rotated_is_segment(const char *path, const struct logdir_files *segments)
 	int64_t offset;
 	bool is_own;
 
-	if (!is_candidate(name, &offset))
+	if (!rotated_is_name(name, &offset))
 		return false;
 	segment = find_segment(segments, offset);
 	if ((segment && !strcmp(port_basename(segment), name)) || !header_scan_open(&h, path))
@@ -268,21 +233,16 @@ bool rotated_has_batch(const char *path)
 	int64_t ignored;
 	bool has_batch;
 
-	if (!is_candidate(port_basename(path), &ignored) || !header_scan_open(&h, path))
+	if (!rotated_is_name(port_basename(path), &ignored) || !header_scan_open(&h, path))
 		return false;
 	has_batch = header_scan_next(&h);
 	file_close(&h.file);
 	return has_batch;
 }
 
-/* logrotate also compresses empty files. */
 const char *rotated_unpacker(const char *candidate)
 {
-	const char *command = logdir_printing_command(candidate);
-	struct stat st;
+	const struct rotated_content content = rotated_look(candidate);
 
-	return command && stat(candidate, &st) == 0 && S_ISREG(st.st_mode) &&
-	                       st.st_size > BATCH_HEADER
-	               ? command
-	               : NULL;
+	return content.is_unsupported ? content.unpacker : NULL;
 }

@@ -4,19 +4,21 @@
 #define KMETA_NODE_ROTATED_H
 
 #include "diagnose/node/replicas.h"
+#include "diagnose/node/rotated_file.h"
 
 /*
- * Fills an empty list with the candidates of a directory, sorted by path: the files that are named
- * after a segment, but not by Kafka, and have room for a batch. An unreadable directory has none.
- * False: out of memory. Release the list in any case.
+ * Fills an empty list with the candidates of a directory, sorted by path: the files with a rotated
+ * name. An unreadable directory has none. False: out of memory. Release the list in any case.
  */
 KMETA_CHECKED bool rotated_list(struct logdir_files *candidates, const char *directory);
 
-/* Does the same for each replica whose high watermark no given replica reaches. */
+/* Appends those of a replica that may have records, in no order. */
+KMETA_CHECKED bool rotated_add_of_replica(struct logdir_files *candidates,
+                                          const struct replica *replica);
+
+/* Fills an empty list with those that may have records that no given replica has. */
 KMETA_CHECKED bool rotated_list_of_replicas(struct logdir_files *candidates,
                                             const struct replicas *r);
-
-bool rotated_is_listed(const struct logdir_files *candidates, const char *path);
 
 /* Returns the first candidate whose name stops a broker. NULL: Kafka ignores them all. */
 const char *rotated_find_blocking(const struct logdir_files *candidates);
@@ -30,10 +32,7 @@ bool rotated_is_segment(const char *path, const struct logdir_files *segments);
 /* True if a file is a candidate, and has a valid batch of any log. */
 bool rotated_has_batch(const char *path);
 
-/*
- * Returns logdir_printing_command() for a candidate that may have batches, in a compression that
- * kmeta cannot read. NULL for any other.
- */
+/* Returns the command that prints a candidate in a compression that kmeta cannot read; else NULL. */
 const char *rotated_unpacker(const char *candidate);
 
 #endif

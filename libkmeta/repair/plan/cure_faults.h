@@ -71,15 +71,8 @@ bool cure_needs_rotated_segments(const struct quorum *q, size_t n);
 /* Adds steps for those in a compression that kmeta cannot read. True: the recovery must wait for them. */
 bool cure_packed_segments(struct plan *p, const struct quorum *q);
 
-/* Continues a step that restores partitions. */
-#define MAY_BE_ROTATED ". The missing records may be in "
-
-/* Appends "before" and the rotated files that may have what no replica has. False: there are none. */
-bool cure_put_rotated_partitions(struct plan *p, const struct quorum *q, struct kmeta_buffer *out,
-                                 const char *before);
-
-/* Adds a step for these files, unless one that restores partitions has named them. */
-void cure_rotated_partitions(struct plan *p, const struct quorum *q);
+/* Adds a step for each disk whose partitions lack records that rotated files may have. False: none does. */
+bool cure_rotated_partitions(struct plan *p, const struct quorum *q);
 
 /* Adds a step for each disk with files that kmeta reads compressed in place of Kafka's. False: none has. */
 bool cure_compressed_files(struct plan *p, const struct quorum *q);

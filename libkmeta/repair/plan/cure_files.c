@@ -333,10 +333,8 @@ static void cure_needless_files(struct plan *p, const struct quorum *q, const st
 {
 	struct byte_set moved = { 0 };
 	const size_t before = p->changes_count;
-	struct logdir_files to_restore = { 0 };
 	bool has_starts = false, has_records = false;
 
-	p->failed |= !rotated_list_of_replicas(&to_restore, &q->replicas);
 	for (size_t n = 0; n < q->count; n++) {
 		const struct findings *faults = &q->standings[n].faults;
 		const bool is_bad = cure_log_is_bad(&q->standings[n]);
@@ -346,8 +344,7 @@ static void cure_needless_files(struct plan *p, const struct quorum *q, const st
 
 			if (cure_of(&q->standings[n], &faults->at[i]) != CURE_FILE ||
 			    is_in_log_of(replaced, path) || byte_set_has(&moved, bytes_of(path)) ||
-			    is_for_cure_of_log(p, q->disks.at[n], is_bad, path) ||
-			    rotated_is_listed(&to_restore, path))
+			    is_for_cure_of_log(p, q->disks.at[n], is_bad, path))
 				continue;
 			if (!byte_set_count(&moved))
 				plan_add(p, DO_CHANGE_FILES, -1, "%s", "");
@@ -365,7 +362,6 @@ static void cure_needless_files(struct plan *p, const struct quorum *q, const st
 		                         : "");
 	p->failed |= moved.failed;
 	byte_set_release(&moved);
-	logdir_files_release(&to_restore);
 }
 
 /* A voter that forgets its vote may vote twice in one epoch, unless the election is over. */
@@ -427,7 +423,6 @@ bool cure_files(struct plan *p, const struct quorum *q, const struct disk *repla
 	return true;
 }
 
-/* NULL: no other copy is known. */
 static const char *how_to_restore(const struct quorum *q)
 {
 	FOR_EACH_IN (const struct replica, at, &q->replicas)
@@ -439,20 +434,13 @@ static const char *how_to_restore(const struct quorum *q)
 		return "restore these directories if you can, or rerun kmeta and include the log "
 		       "directories of other brokers that have the records. Otherwise, this broker "
 		       "may serve incomplete partitions";
-	return NULL;
+	return "restore the partition directories if you can. Otherwise, the missing records are "
+	       "lost, because none of the given directories has them";
 }
 
 static void cure_by_restoring(struct plan *p, const struct quorum *q, size_t n)
 {
-	const char *how = how_to_restore(q);
-	struct plan_step *step =
-		plan_add(p, DO_RESTORE_PARTITIONS, q->at[n]->node_id, "%s",
-	                 how ? how : "restore the partition directories if you can");
-
-	if (!cure_put_rotated_partitions(p, q, &step->text, MAY_BE_ROTATED) && !how)
-		buffer_text(&step->text,
-		            ". Otherwise, the missing records are lost, because none of "
-		            "the given directories has them");
+	plan_add(p, DO_RESTORE_PARTITIONS, q->at[n]->node_id, "%s", how_to_restore(q));
 	plan_join_last(p);
 }
 
@@ -471,5 +459,4 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 	for (size_t n = 0; !node_set_count(&q->held_back) && n < q->count; n++)
 		if (is_curable(q, n) && cure_is_needed(&q->standings[n], CURE_REPLICA))
 			cure_by_restoring(p, q, n);
-	cure_rotated_partitions(p, q);
 }

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * cure_segments.c: deals with metadata files that Kafka does not see, as logrotate and gzip leave them.
+ * cure_segments.c: deals with the files that Kafka does not see, as logrotate and gzip leave them.
  *
- * No step renames a rotated segment. After copytruncate, the segment itself has the newer records, and
+ * No step renames a rotated metadata segment. After copytruncate, the segment itself has the newer records, and
  * an old backup would pass for the whole log. A recovery keeps both files, and holds retention.
  */
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "core/base/quote.h"
+#include "core/base/search.h"
 #include "diagnose/node/rotated.h"
 #include "repair/plan/advice.h"
 #include "repair/plan/cure_faults.h"
@@ -61,36 +62,47 @@ bool cure_needs_rotated_segments(const struct quorum *q, size_t n)
 #define UNPACKED ".unpacked"
 
 /* A corrupt file leaves an empty result, and must not be asked for again. */
+static bool was_unpacked(struct plan *p, const char *path)
+{
+	char *result = string_format("%s" UNPACKED, path);
+	const bool was = !result || access(result, F_OK) == 0;
+
+	p->failed |= !result;
+	free(result);
+	return was;
+}
+
 static bool awaits_unpacking(struct plan *p, const struct disk *disk, const char *path)
 {
-	char *result, *plain;
+	char *plain;
 	bool awaits;
 
-	if (!rotated_unpacker(path))
+	if (!rotated_unpacker(path) || was_unpacked(p, path))
 		return false;
-	result = string_format("%s" UNPACKED, path);
 	plain = strndup(path, (size_t)(strrchr(path, '.') - path));
-	p->failed |= !result || !plain;
-	awaits = result && plain && access(result, F_OK) != 0 &&
-	         !rotated_is_segment(plain, &disk->files.segments);
-	free(result);
+	p->failed |= !plain;
+	awaits = plain && !rotated_is_segment(plain, &disk->files.segments);
 	free(plain);
 	return awaits;
 }
 
-static void ask_to_unpack(struct plan *p, const struct disk *disk, const char *path)
+static void put_unpacking(struct plan *p, const char *unpacker, const char *path)
 {
-	struct kmeta_buffer *out;
+	struct kmeta_buffer *out = plan_command(p);
 
-	plan_add(p, DO_BY_HAND, disk->node.id,
-	         "decompress the rotated segments, which may have records that the log lacks")
-		->shows_all_commands = true;
-	out = plan_command(p);
-	buffer_format(out, "%s -c ", rotated_unpacker(path));
+	buffer_format(out, "%s ", unpacker);
 	plan_put_path(out, path);
 	buffer_text(out, " >");
 	plan_put_path(out, path);
 	buffer_text(out, UNPACKED);
+}
+
+static void ask_to_unpack(struct plan *p, const struct disk *disk, const char *path)
+{
+	plan_add(p, DO_BY_HAND, disk->node.id,
+	         "decompress the rotated segments, which may have records that the log lacks")
+		->shows_all_commands = true;
+	put_unpacking(p, rotated_unpacker(path), path);
 	plan_join_last(p);
 }
 
@@ -136,43 +148,146 @@ bool cure_packed_segments(struct plan *p, const struct quorum *q)
 
 /* ---- rotated segments of partitions ---- */
 
-bool cure_put_rotated_partitions(struct plan *p, const struct quorum *q, struct kmeta_buffer *out,
-                                 const char *before)
-{
-	enum { FILES_NAMED = 2 };
-	struct logdir_files files = { 0 };
-	const char *blocking;
-	bool has_any;
+struct rotated_part {
+	const struct logdir_file *file;
+	struct rotated_content content;
+};
 
-	p->failed |= !rotated_list_of_replicas(&files, &q->replicas);
-	has_any = files.count > 0;
-	blocking = rotated_find_blocking(&files);
-	for (size_t n = 0; n < files.count && n < FILES_NAMED; n++) {
-		buffer_text(out, n ? ", " : before);
-		quote_name(out, files.at[n].path);
-	}
-	if (files.count > FILES_NAMED)
-		buffer_format(out, " and %zu more", files.count - FILES_NAMED);
-	if (has_any)
-		buffer_format(out, "%s; see 'kmeta help recovery'",
-		              blocking ? "" : ", which Kafka ignores");
-	if (blocking)
-		rotated_put_blocking(out, blocking);
-	logdir_files_release(&files);
-	return has_any;
+static int by_segment_and_size(const void *one, const void *other)
+{
+	const struct rotated_part *a = one, *b = other;
+
+	return order_by(
+		a->file->offset, b->file->offset,
+		order_by(b->content.size, a->content.size, strcmp(a->file->path, b->file->path)));
 }
 
-void cure_rotated_partitions(struct plan *p, const struct quorum *q)
+/*
+ * Returns how many bytes at the start of a segment hold nothing. A segment that the cleaner has merged
+ * into another one must not come back.
+ */
+static int64_t room_in_segment(const struct folder *folder, const char *path, int64_t base)
 {
-	struct kmeta_buffer text = { 0 };
+	const struct rotated_content own = rotated_look(path);
+	const struct folder_end *end = &folder->tail;
 
-	for (size_t n = 0; n < p->count; n++)
-		if (p->steps[n].kind == DO_RESTORE_PARTITIONS)
-			return;
-	if (cure_put_rotated_partitions(p, q, &text,
-	                                "restore the missing records of partitions from "))
-		plan_add(p, DO_RESTORE_PARTITIONS, -1, "%s", buffer_string(&text));
-	p->failed |= !buffer_close(&text);
+	if (own.size >= 0)
+		return own.zeros < own.size ? own.zeros : INT64_MAX;
+	return !own.may_have_records && (base >= end->offset || base < end->start ||
+	                                 (base >= end->gap.start && base < end->gap.end))
+	               ? INT64_MAX
+	               : 0;
+}
+
+/*
+ * After copytruncate, each file has its batches at their old positions, behind the zeros of earlier
+ * rotations. The longest file goes first, and no command writes over anything but zeros.
+ */
+static void put_overlays(struct plan *p, const struct replica *replica,
+                         const struct rotated_part *parts, size_t count)
+{
+	char *segment = NULL;
+	int64_t room = 0;
+
+	for (const struct rotated_part *at = parts; at < parts + count && !p->failed; at++) {
+		if (at == parts || at->file->offset != at[-1].file->offset) {
+			string_replace(&segment, string_format("%s/%s/%020lld.log",
+			                                       disk_log_directory(replica->disk),
+			                                       replica->folder->name,
+			                                       (long long)at->file->offset));
+			p->failed |= !segment;
+			room = segment ? room_in_segment(replica->folder, segment, at->file->offset)
+			               : 0;
+		}
+		if (at->content.unpacker || at->content.size <= 0 || at->content.size > room)
+			continue;
+		room = at->content.zeros;
+		buffer_text(plan_command(p), "dd conv=notrunc bs=64k if=");
+		plan_put_path(&plan_last(p)->command, at->file->path);
+		buffer_text(&plan_last(p)->command, " of=");
+		plan_put_path(&plan_last(p)->command, segment);
+	}
+	free(segment);
+}
+
+/* Only the sizes of all files tell their order, so the compressed ones take a round of their own. */
+static void put_restoring(struct plan *p, const struct replica *replica)
+{
+	struct logdir_files files = { 0 };
+	struct rotated_part *parts = NULL;
+	bool unpacks = false;
+
+	if (rotated_add_of_replica(&files, replica))
+		parts = array_new(files.count, sizeof(*parts));
+	p->failed |= !parts;
+	for (size_t n = 0; parts && n < files.count; n++)
+		parts[n] = (struct rotated_part){ &files.at[n], rotated_look(files.at[n].path) };
+	array_sort(parts, parts ? files.count : 0, sizeof(*parts), by_segment_and_size);
+	for (size_t n = 0; parts && n < files.count; n++)
+		if (parts[n].content.unpacker && !was_unpacked(p, parts[n].file->path)) {
+			put_unpacking(p, parts[n].content.unpacker, parts[n].file->path);
+			unpacks = true;
+		}
+	if (parts && !unpacks)
+		put_overlays(p, replica, parts, files.count);
+	free(parts);
+	logdir_files_release(&files);
+}
+
+static int by_rotated_path(const void *a, const void *b)
+{
+	return strcmp(((const struct logdir_file *)a)->path, ((const struct logdir_file *)b)->path);
+}
+
+static void say_rotated_files(struct kmeta_buffer *out, struct logdir_files *files)
+{
+	enum { FILES_NAMED = 2 };
+
+	array_sort(files->at, files->count, sizeof(*files->at), by_rotated_path);
+	for (size_t n = 0; n < files->count && n < FILES_NAMED; n++) {
+		buffer_text(out, n ? ", " : "");
+		quote_name(out, files->at[n].path);
+	}
+	if (files->count > FILES_NAMED)
+		buffer_format(out, " and %zu more", files->count - FILES_NAMED);
+}
+
+static void cure_rotated_disk(struct plan *p, const struct replicas *r, const struct disk *disk)
+{
+	struct logdir_files files = { 0 };
+	struct plan_step *step;
+
+	FOR_EACH_IN (const struct replica, at, r)
+		if (at->disk == disk && at->is_rotated)
+			p->failed |= !rotated_add_of_replica(&files, at);
+	if (files.count) {
+		step = plan_add(p, DO_RESTORE_PARTITIONS, disk->node.id,
+		                "with the broker stopped, restore the records of partitions from ");
+		step->shows_all_commands = true;
+		say_rotated_files(&step->text, &files);
+		FOR_EACH_IN (const struct replica, at, r)
+			if (at->disk == disk && at->is_rotated && !disk->is_packed &&
+			    !disk->is_running)
+				put_restoring(p, at);
+		buffer_text(
+			&step->text,
+			step->command.size ? ". Run these commands as the Kafka user"
+			: disk->is_packed || disk->is_running
+				? ". For the commands, run kmeta on the stopped broker's log directory"
+				: ". No file fits into the gap; see 'kmeta help recovery'. To go on "
+				  "without their records, move the files out of the log directory");
+	}
+	logdir_files_release(&files);
+}
+
+bool cure_rotated_partitions(struct plan *p, const struct quorum *q)
+{
+	const size_t before = p->count;
+
+	FOR_EACH_DISK (disk, q->disks)
+		cure_rotated_disk(p, &q->replicas, disk);
+	p->asks_again |= p->count > before;
+	return p->count > before;
 }
 
 /* ---- compressed files ---- */

@@ -6,7 +6,7 @@
 #include "core/base/quote.h"
 #include "core/print/forms.h"
 #include "core/print/json_writer.h"
-#include "repair/plan/cure_faults.h"
+#include "repair/plan/advice.h"
 
 static const struct {
 	enum plan_kind kind;
@@ -76,6 +76,9 @@ static bool has_only_lost_replicas(const struct quorum *q)
 			if (f->code != KMETA_MISSING_PARTITION &&
 			    readiness_is_blocked_by(&q->standings[n], f))
 				return false;
+	FOR_EACH_IN (const struct replica, at, &q->replicas)
+		if (at->is_rotated)
+			return false;
 	return q->trouble == TROUBLE_PARTITIONS;
 }
 
@@ -143,14 +146,12 @@ static void advise_lost_replicas(struct plan *p, const struct quorum *q)
 			"keep this broker stopped, and start the controllers and the other brokers. "
 			"As leader, it would make the other replicas truncate the records that it lacks. "
 			"If you left out any of its log directories, rerun the check with all of them");
-	if (alone) {
+	if (alone)
 		plan_add(
 			p, DO_RESTORE_PARTITIONS, quorum_newest_log(q)->node_id,
 			"attach the volume again or restore the missing files, and rerun the check with all log directories. "
 			"Otherwise, accept the loss: this broker had the only replica of %s",
 			form_count((int64_t)alone, "partition").at);
-		cure_put_rotated_partitions(p, q, &plan_last(p)->text, MAY_BE_ROTATED);
-	}
 	if (has_others)
 		advise_other_leaders(p, q,
 		                     alone ? "all of the replicated partitions among these"

@@ -224,7 +224,8 @@ def test_only_a_copy_with_records_beside_an_empty_segment_shows_a_loss(suffix, p
 
 # ---- rotated segments that kmeta cannot read ----
 
-@pytest.mark.parametrize(('suffix', 'pack'), [('.xz', lzma.compress), ("-it's.xz", lzma.compress), ('.1.bz2', bz2.compress)])
+@pytest.mark.parametrize(('suffix', 'pack'), [
+    ('.xz', lzma.compress), ("-it's.xz", lzma.compress), ('.1.bz2', bz2.compress), ('.1.gz', lzma.compress), ('.1', lzma.compress)])
 def test_an_unreadable_compression_is_undone_before_the_recovery(log, suffix, pack):
     beside(suffix, pack(b''.join(log)))
     step, again = steps_of('node')
@@ -240,9 +241,9 @@ def test_an_unreadable_compression_is_undone_before_the_recovery(log, suffix, pa
 def test_an_unreadable_compression_is_no_dead_end(log):
     beside('.1', b''.join(log))
     beside('.1.xz', lzma.compress(b''.join(log)))
-    beside('.2.xz', b'corrupt' * 20)
+    beside('.2.xz', lzma.compress(b'')[:6] + b'corrupt' * 20)
     step, _ = steps_of('node')
-    assert step['command'] == f'xz -dk -c {SEGMENT}.2.xz >{SEGMENT}.2.xz.unpacked'
+    assert step['command'] == f'xz -dc {SEGMENT}.2.xz >{SEGMENT}.2.xz.unpacked'
     shell(step['command'], statuses=(1,))
     assert files_in_recovery('node') == ['.1']
 
@@ -273,22 +274,93 @@ def recovery_of(*inputs):
     return kmeta('recover', '-n', '--out=new', '--voters=1', *inputs, statuses=(0, 1))
 
 
+def restore() -> None:
+    """Runs the printed commands until the node is well."""
+    for _ in range(4):
+        step, *_ = steps_of('node')
+        if step['kind'] == 'all-well':
+            return
+        assert guard_status() == 1
+        shell(step['command'])
+    raise AssertionError(step)
+
+
+def packed_forms() -> list[str]:
+    Path('collected.tar').unlink(missing_ok=True)
+    kmeta('collect', '--out=collected.tar', 'node')
+    run('tar', 'cSf', 'node.tar', 'node')
+    return ['collected.tar', 'node.tar']
+
+
 @pytest.mark.parametrize('ending, blocks', [('.log.1', False), ('.1.log', False), ('-20270104.log', True)])
 def test_a_rotated_partition_is_not_called_lost(partition, ending, blocks):
     rotated = Path(f'{partition}.1').rename(partition.with_name(partition.stem + ending))
-    for words in ['info'], ['verify', '--before-start']:
-        said = kmeta(*words, 'node', statuses=(1,)).stdout
-        assert f'The missing records may be in {rotated}' in said and '\n    ' not in said
-        assert ('which Kafka ignores' in said) != blocks == ('move such files out of the log directory' in said)
-        assert 'records are lost, because' not in said
-    done = recovery_of('node')
-    assert done.returncode == 1
-    risk = done.stdout.splitlines()[-1]
-    assert 'Restore them, and then recover again' in risk
-    assert risk.startswith(f'at risk: acknowledged records that no replica has may be in {rotated}')
-    assert ('which Kafka ignores' in risk) != blocks == ('move such files out of the log directory' in risk)
-    rotated.unlink()
-    assert 'records are lost, because' in kmeta('node', statuses=(1,)).stdout
+    for address in 'node', *packed_forms():
+        for words in ['info'], ['verify', '--before-start']:
+            said = kmeta(*words, address, statuses=(1,)).stdout
+            assert re.search(rf'restore the records of partitions from \S*/{rotated.name}', said)
+            assert ('\n    dd ' in said) == (address == 'node') and 'records are lost, because' not in said
+        done = recovery_of(address)
+        risk, = {line for line in done.stdout.splitlines() if rotated.name in line and line.startswith('at risk')}
+        assert done.returncode == 1 and 'Restore them, and then recover again' in risk
+        assert ('which Kafka ignores' in risk) != blocks == ('move such files out of the log directory' in risk)
+    records = rotated.read_bytes()
+    restore()
+    assert partition.read_bytes() == records
+
+
+def later_batches(count: int) -> list[bytes]:
+    return [batch([b'newer' * 20], offset=10 + number, epoch=0) for number in range(count)]
+
+
+@pytest.mark.parametrize('is_stopped', [False, True])
+@pytest.mark.parametrize(('suffix', 'pack'), [('', bytes), ('.gz', gzip.compress), ('.gz', lzma.compress)])
+def test_the_printed_steps_undo_several_copytruncates(partition, is_stopped, suffix, pack):
+    oldest, (middle, newest) = Path(f'{partition}.1').read_bytes(), later_batches(2)
+    Path(f'{partition}.1').write_bytes(b'')
+    Path(f'{partition}.2{suffix}').write_bytes(pack(bytes(len(oldest)) + middle))
+    Path(f'{partition}.10{suffix}').write_bytes(pack(oldest))
+    partition.write_bytes(bytes(len(oldest + middle)) + newest)
+    Path('node/.kafka_cleanshutdown').unlink(missing_ok=True)
+    if is_stopped:
+        Path('node/.kafka_cleanshutdown').touch()
+    for address in packed_forms():
+        assert steps_of(address)[0]['kind'] == 'restore-partitions'
+    restore()
+    assert partition.read_bytes() == oldest + middle + newest
+
+
+def test_no_printed_command_writes_over_records(partition):
+    oldest, (middle, newest) = Path(f'{partition}.1').read_bytes(), later_batches(2)
+    partition.write_bytes(bytes(len(oldest) - 99) + newest)
+    assert not steps_of('node')[0]['command'] and guard_status() == 1
+    partition.write_bytes(oldest + bytes(len(middle)) + newest)
+    assert 'No file fits' in steps_of('node')[0]['text'] and guard_status() == 1
+
+
+def test_a_rotated_segment_counts_beyond_the_watermark(partition):
+    shutil.copy(f'{partition}.1', partition)
+    partition.with_name(f'{10:020}.log.1').write_bytes(later_batches(1)[0])
+    assert guard_status() == 1
+    restore()
+    assert partition.with_name(f'{10:020}.log').read_bytes() == later_batches(1)[0]
+
+
+def test_an_older_segment_that_was_renamed_is_missed_unless_kafka_has_deleted_it(partition):
+    partition.unlink()
+    partition.with_name(f'{10:020}.log').write_bytes(later_batches(1)[0])
+    assert guard_status() == 1
+    Path('node/log-start-offset-checkpoint').write_text('0\n1\norders 0 10\n')
+    assert guard_status() == 0
+
+
+@pytest.mark.parametrize('data', [b'baseOffset: 0\n' * 20, gzip.compress(str(list(range(99))).encode()), bytes(300000)],
+                         ids=['text', 'compressed text', 'zeros'])
+def test_only_its_content_says_what_a_rotated_file_holds(partition, data):
+    Path(f'{partition}.1').write_bytes(data)
+    for address in 'node', *packed_forms():
+        assert 'records are lost, because' in kmeta(address, statuses=(1,)).stdout
+        assert f'{partition.name}.1' not in recovery_of(address).stdout
 
 
 @pytest.mark.parametrize('size', [0, 60])
@@ -302,8 +374,10 @@ def test_a_rotated_file_without_room_for_a_batch_has_no_records(partition, size)
 def test_a_rotated_partition_is_named_before_a_printed_recovery(partition):
     beside('.1', SEGMENT.read_bytes())
     SEGMENT.write_bytes(b'')
-    restore, recover, *_ = steps_of('node')
-    assert f'{partition}.1' in restore['text'] and not restore['command'] and recover['kind'] == 'recover'
+    step, _ = steps_of('node')
+    assert f'{partition}.1' in step['text']
+    shell(step['command'])
+    assert steps_of('node')[0]['kind'] == 'recover'
 
 
 def test_the_zeros_of_a_copied_and_truncated_partition_do_not_reach_its_watermark(partition):
@@ -315,6 +389,37 @@ def test_the_zeros_of_a_copied_and_truncated_partition_do_not_reach_its_watermar
 def test_a_copy_beside_a_complete_partition_is_no_risk(partition):
     shutil.copy(f'{partition}.1', partition)
     assert recovery_of('node').returncode == 0 and steps_of('node')[0]['kind'] == 'all-well'
+    partition.write_bytes(partition.read_bytes() + later_batches(1)[0][:-3])
+    assert [steps_of(address)[0]['kind'] for address in ('node', *packed_forms())] == ['all-well'] * 3
+
+
+@pytest.mark.parametrize(('case', 'home', 'topic'), [
+    ('copied-and-truncated-partition-is-ready', 'node', 'ledger'), ('partition-that-begins-with-zeros-is-ready', 'node-1', 'quiet-0')])
+def test_real_partitions_are_restored_after_copytruncate(case, home, topic):
+    unpack_case(case)
+    Path(home).rename('node')
+    for words in ['info'], ['verify'], ['verify', '--before-start']:
+        assert topic in kmeta(*words, 'node', statuses=(1,)).stdout
+    restore()
+    for segment in Path('node').glob(f'{topic}*/*.log'):
+        found = list(batches(segment))
+        assert [each.offset for each in found] == [0, *(each.end for each in found[:-1])]
+
+
+def test_collected_archives_name_the_rotated_files_of_all_replicas():
+    unpack_case('collect-hides-rotated-partitions')
+    archives = [f'{number}.tar' for number in (1, 2, 3)]
+    for archive in archives:
+        kmeta('collect', f'--out={archive}', f'node-{archive[0]}')
+    assert '.log.1' in kmeta(*archives, statuses=(1,)).stdout
+    assert 'clicks-0' in kmeta('recover', '-n', '--voters=1,2,3', *archives, statuses=(1,)).stdout
+
+
+def test_a_misnamed_compression_keeps_its_records():
+    unpack_case('rotated-segment-misnamed-gz-is-passed-over')
+    shell(steps_of('node')[0]['command'])
+    follow('node')
+    assert {'orders-app', 'payments-app'} <= set(re.findall(r'\w+-app', kmeta('acls', 'new').stdout))
 
 
 # ---- compressed files ----
