@@ -200,6 +200,7 @@ static void take_folder_file(struct folder_files *f, const char *name)
 	const bool is_seen = kind == FOLDER_FILE_SEGMENT || kind == FOLDER_FILE_ODD;
 	struct stat st = { 0 };
 
+	f->has_quorum_state |= !strcmp(name, "quorum-state");
 	if (f->see && rotated_is_name(name, &offset))
 		f->see(f->context, name, FOLDER_FILE_ROTATED, NULL);
 	if (is_seen && fstatat(dirfd(f->stream), name, &st, 0) < 0)
@@ -229,6 +230,7 @@ bool folder_files_open(struct folder_files *f, int log_directory, const char *na
 	f->scan.read = read_segment_file;
 	f->scan.context = f;
 	f->producers = -1;
+	f->has_quorum_state = false;
 	while ((entry = directory_next(f->stream, &error)) != NULL)
 		take_folder_file(f, entry->d_name);
 	note_file_error(f, error);

@@ -22,7 +22,8 @@ struct folder_files {
 	struct folder_scan scan;
 	struct kmeta_buffer piece;
 	int64_t producers; /* the offset of the newest producer snapshot; -1: none */
-	int error;         /* errno of the first file of the folder that cannot be read; 0: none */
+	bool has_quorum_state;
+	int error; /* errno of the first file of the folder that cannot be read; 0: none */
 };
 
 /* Lists a folder. False: it cannot be opened, and "error" says why. */

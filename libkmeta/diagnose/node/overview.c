@@ -197,6 +197,10 @@ enum kmeta_status disk_read(struct disk *disk, unsigned parts,
 	if (status == KMETA_OK && wanted & (DISK_FOLDERS | DISK_CHECKSUMS) && disk->home)
 		status = folders_read(&disk->folders, home, wanted & DISK_CHECKSUMS,
 		                      r.options.progress, r.options.context, why);
+	/* Only the content tells a partition from a dated copy of the metadata log. */
+	if (status == KMETA_OK && disk->parts & DISK_FOLDERS && disk->folders.log_copies.size &&
+	    disk->info.partition_directories)
+		disk->info.partition_directories = disk->folders.count;
 	if (disk->is_incomplete)
 		collected_describe_lack(&disk->folders.unread);
 	return status == KMETA_OK ? status : KMETA_FAILED;

@@ -24,7 +24,8 @@ bool info_has_partitions(const char *directory)
 	int error;
 
 	FOR_EACH_FILE (entry, stream, directory, &error)
-		if ((has = is_partition_of_topic(entry->d_name)))
+		if ((has = is_partition_of_topic(entry->d_name) &&
+		           !logdir_is_of_metadata(directory, entry->d_name)))
 			break;
 	/* Reading the partitions reports an error that lasts. */
 	return has || is_read_error(error);

@@ -190,7 +190,8 @@ static bool are_errors_in_old_snapshots(const struct quorum *q)
 
 bool quorum_choose_verdict(struct quorum *q, struct verdict *of_disks)
 {
-	if (quorum_says_more(q) && !verdict_is_about_start(of_disks))
+	if (quorum_says_more(q) &&
+	    (!verdict_is_about_start(of_disks) || q->trouble == TROUBLE_RENAMED))
 		return true;
 	headline_release(&q->headline);
 	of_disks->is_only_in_old_snapshots = are_errors_in_old_snapshots(q);

@@ -94,6 +94,16 @@ log_bytes() {
 	bytes_in "$1/__cluster_metadata-0"
 }
 
+# is_log_copy FOLDER: it is a copy of the metadata log, whatever its name
+is_log_copy() {
+	[ ! -f "$1/quorum-state" ] || return 0
+	[ -r "$1/partition.metadata" ] || return 1
+	while read -r copy_line || [ -n "$copy_line" ]; do
+		[ "$copy_line" != 'topic_id: AAAAAAAAAAAAAAAAAAAAAQ' ] || return 0
+	done <"$1/partition.metadata"
+	return 1
+}
+
 # Prints the size of all partitions in a directory, and how many are in use. orders-0.bak is none.
 partition_sizes() {
 	all=0 in_use=0
@@ -102,6 +112,7 @@ partition_sizes() {
 		case $name in *.*-delete | *.*-future | *.*-stray) name=${name%.*} ;; esac
 		case ${name%-*}/${name##*-} in __cluster_metadata/* | @metadata/* | */ | */*[!0-9]*) continue ;; esac
 		[ -d "$folder" ] || continue
+		! is_log_copy "$folder" || continue
 		[ "$name" != "${folder##*/}" ] || in_use=$((in_use + 1))
 		all=$((all + $(bytes_in "$folder")))
 	done
@@ -215,7 +226,7 @@ refuse_strays() {
 	strays=0 names='' separators=$(printf ': \t\r')
 	for partition in "$DIR"/*-* "$DIR"/.*-*; do
 		case ${partition##*/} in *[!A-Za-z0-9._-]* | __cluster_metadata-* | *-delete | *-stray) continue ;; esac
-		[ -d "$partition" ] && becomes_stray "$partition" && [ "$(bytes_in "$partition")" != 0 ] || continue
+		[ -d "$partition" ] && ! is_log_copy "$partition" && becomes_stray "$partition" && [ "$(bytes_in "$partition")" != 0 ] || continue
 		strays=$((strays + 1))
 		[ $strays -gt 5 ] || names="${names:+$names, }${partition##*/}"
 	done

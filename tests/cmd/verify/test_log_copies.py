@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A folder with the metadata topic's ID or a quorum-state is a copy of the metadata log, whatever its name."""
+import shutil
+from pathlib import Path
+
+import pytest
+from kit import made
+from kit.batches import METADATA, batch
+from kit.cases import unpack_case
+from kit.commands import TESTDATA, kmeta, kmeta_json, run, shell
+
+ASKINGS = ['info'], ['verify'], ['verify', '--only=start'], ['verify', '--release=3.9'], ['verify', '--before-start']
+RENAMED = "at risk: the only voter's metadata log was renamed"
+NAMES = (f'{METADATA}.bak', f'{METADATA}.bak-2027-01-05', 'old', 'saved-1', '__cluster_metadata-7',
+         f'__cluster_metadata-7/{METADATA}', f'backup/{METADATA}')
+
+
+def forms_of(home: str) -> list[str]:
+    kmeta('collect', '--out=collected.tar', home)
+    run('tar', 'cf', 'packed.tar', home)
+    return [home, 'collected.tar', 'packed.tar']
+
+
+def only_voter(name: str) -> Path:
+    """Returns the log of node-5 under that name."""
+    unpack_case('dated-log-is-rebuilt-as-a-topic')
+    log = Path('node-5', name)
+    log.parent.mkdir(exist_ok=True)
+    return Path('node-5', NAMES[1]).rename(log)
+
+
+@pytest.mark.parametrize('name', NAMES)
+def test_the_only_voter_is_not_ready_beside_its_log(name):
+    only_voter(name)
+    for address in forms_of('node-5'):
+        for words in ASKINGS:
+            said = kmeta(*words, address, statuses=(1,)).stdout
+            assert said.startswith(RENAMED) and f'rename {name} back' in said.replace("'", '') and 'kmeta recover' not in said
+
+
+@pytest.mark.parametrize('gone', ['quorum-state', 'partition.metadata'])
+def test_either_file_shows_the_copy(gone):
+    (only_voter('saved-1') / gone).unlink()
+    assert kmeta('node-5', statuses=(1,)).stdout.startswith(RENAMED)
+
+
+@pytest.mark.parametrize('case', ['only-voter-waits-for-a-leader', 'start-check-is-clean-beside-a-renamed-log'])
+def test_the_configured_voters_agree(case):
+    unpack_case(case)
+    for words in ASKINGS:
+        assert kmeta(*words, '--static-voters=5', 'node-5', statuses=(1,)).stdout.startswith(RENAMED)
+    kmeta('verify', '--before-start', '--static-voters=4,5,6', 'node-5')
+
+
+def test_an_earlier_recovery_excuses_no_renamed_log():
+    only_voter(f'{METADATA}.bak')
+    aside = Path('node-5/__cluster_metadata-1')
+    made.write_metadata(aside, f'{0:020}.log', made.control_batch([made.leader_change(5, [4, 5, 6])], 0, 1))
+    (aside / 'recovered').write_text('0 0 0\n')
+    for words in ASKINGS:
+        assert f'rename {METADATA}.bak back' in kmeta(*words, 'node-5', statuses=(1,)).stdout
+
+
+def test_a_recovery_may_leave_the_former_only_voter_without_a_log():
+    log = only_voter(f'__cluster_metadata-1/{METADATA}')
+    (log.parent / 'recovered').write_text('0 0 0\n')
+    kmeta('verify', '--before-start', 'node-5')
+    kmeta('verify', '--before-start', '--static-voters=5', 'node-5', statuses=(1,))
+
+
+def test_a_bootstrap_snapshot_is_no_log():
+    only_voter('old')
+    Path('node-5', METADATA).mkdir()
+    shutil.copy('node-5/bootstrap.checkpoint', Path('node-5', METADATA, f'{0:020}-{0:010}.checkpoint'))
+    assert kmeta('verify', '--before-start', 'node-5', statuses=(1,)).stdout.startswith(RENAMED)
+
+
+def test_an_election_names_the_voters_although_no_state_can_be_loaded():
+    unpack_case('guard-refuses-one-of-three-voters-beside-its-renamed-log')
+    kmeta('verify', '--before-start', '--release=3.6', '--role=controller', 'node')
+
+
+@pytest.mark.parametrize(('first', 'last', 'status'), [([1, 2, 3], [1], 1), ([1], [1, 2, 3], 0)])
+def test_the_last_valid_election_counts(first, last, status):
+    home = Path('node')
+    made.write_node(home, 1)
+    made.write_metadata(home, f'{0:020}.log', made.control_batch([made.leader_change(1, first)], 0, 1) +
+                        batch([made.NO_OP], offset=1)[:-1] + b'x' + made.control_batch([made.leader_change(1, last)], 2, 2))
+    (home / METADATA).rename(home / f'{METADATA}.bak')
+    kmeta('verify', '--before-start', home, statuses=(status,))
+
+
+def test_a_corrupt_snapshot_names_its_voters():
+    home, voters = Path('node'), made.dynamic_voters({number: bytes([number]) * 16 for number in (1, 2, 3)})
+    made.write_node(home, 1)
+    made.write_metadata(home, f'{9:020}-{1:010}.checkpoint', made.checkpoint(voters, [made.feature('metadata.version', 25)], 1)[:-99])
+    (home / METADATA).rename(home / f'{METADATA}.bak')
+    kmeta('verify', '--before-start', home)
+
+
+def test_a_dated_copy_does_not_block_a_controller():
+    unpack_case('dated-copy-of-the-log-blocks-a-controller')
+    for address in forms_of('node-1'):
+        for words in ['info'], ['verify'], ['verify', '--before-start']:
+            assert 'partition' not in kmeta(*words, address).stdout.replace(' partitions\n', '')
+
+
+@pytest.mark.usefixtures('without_sync')
+@pytest.mark.parametrize('gone', ['quorum-state', 'partition.metadata'])
+def test_a_dated_copy_is_no_topic_of_a_broker_or_its_recovery(gone):
+    shutil.copytree(TESTDATA / 'nodes/single', 'node')
+    home, = (log.parent for log in Path('node').rglob(METADATA))
+    (shutil.copytree(home / METADATA, home / 'saved-2027-01-05') / gone).unlink()
+    kmeta('verify', '--before-start', home)
+    shell(f'kmeta recover --out=new --past-holes --voters=1 -o sh {home} >new.sh && sh new.sh {home}')
+    assert kmeta_json('image', home)[0]['topics'].keys() == kmeta_json('image', TESTDATA / 'nodes/single')[0]['topics'].keys()
