@@ -4,24 +4,10 @@
 #define COMMON_QUESTION_H
 
 #include "command.h"
-#include "core/log/search.h"
 #include "diagnose/check/check_config.h"
 #include "diagnose/quorum/question.h"
 
 enum question_purpose { FOR_FIRST_SCREEN, FOR_ALL_FINDINGS, FOR_START };
-
-static inline const char *find_empty_sibling(struct common *c)
-{
-	struct kmeta_buffer empty = { 0 };
-	const char *path;
-
-	for (size_t n = 0; n < c->typed_count; n++)
-		search_empty_below(&empty, c->typed[n]);
-	path = empty.size ? common_text(c, buffer_string(&empty)) : NULL;
-	if (!buffer_close(&empty))
-		common_allocated(c, NULL);
-	return path;
-}
 
 /* "own" has the paths, and what the command's own options say. Ends the process without memory. */
 static inline struct quorum_question common_question(struct common *c,
@@ -32,6 +18,7 @@ static inline struct quorum_question common_question(struct common *c,
 		common_allocated(c, NULL);
 	own.configs = &c->configs;
 	own.unsearched = c->unsearched;
+	own.empty_sibling = c->empty_sibling;
 	own.report = common_report;
 	own.verifying.size = sizeof(own.verifying);
 	own.verifying.dialect = c->dialect;
@@ -44,7 +31,6 @@ static inline struct quorum_question common_question(struct common *c,
 		own.flags = c->flags & ~(unsigned)KMETA_SHOW_COLOR;
 	} else if (purpose == FOR_START) {
 		own.is_before_start = true;
-		own.empty_sibling = find_empty_sibling(c);
 		/* Naming the roles asks about the start in particular. */
 		if (!own.verifying.roles)
 			own.verifying.roles = 1u << KMETA_AS_CONTROLLER | 1u << KMETA_AS_BROKER;

@@ -65,7 +65,6 @@ struct plan {
 	const char *cluster_id; /* of places without a disk. Borrowed */
 	const char *source;     /* the new files; NULL: "$NEW". Borrowed */
 	int32_t aside;          /* the number after ASIDE_PREFIX */
-	bool is_text;           /* see plan_advise() */
 	bool recovers;          /* a step runs kmeta-recover, or prepares for that */
 	bool asks_again;        /* its last step is to run kmeta again, or should be */
 

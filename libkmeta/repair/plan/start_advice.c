@@ -165,7 +165,7 @@ void plan_advise_before_start(struct plan *p, struct quorum *q, enum readiness r
 	if (may_start)
 		advise_lost_replicas(p, q);
 	else if (readiness == UNREADY_FAULT)
-		plan_advise(p, q, false);
+		plan_advise(p, q);
 	else if (readiness != READY)
 		advise_unready(p, q, readiness);
 	for (size_t n = 0; n < p->count; n++)

@@ -157,7 +157,7 @@ first() {
 	info "$cases/empty-cluster-id/in"
 	[ "$status" -eq 0 ]
 	has "node 1: the cluster.id in meta.properties is empty"
-	has ": this node is the only voter"
+	has "first: to check this broker's partitions"
 }
 
 @test "an empty volume, one mounted a level higher, and a log directory without metadata" {

@@ -63,7 +63,7 @@ PATH=$KMETA_BIN:$PATH
 	mkdir second
 	grep -v directory.id "$quorum/node-11/meta.properties" >second/meta.properties
 	run -0 kmeta info second "$quorum/node-11"
-	[[ $output == *"all is well"* ]]
+	[[ $output == *"first: to check this broker's partitions"* ]]
 }
 
 @test "a static quorum needs controller.quorum.voters" {

@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: Apache-2.0
+"""One input has one verdict: in text, JSON and the status, for each command, and as a directory or an archive."""
+import shutil
+from pathlib import Path
+
+import pytest
+from kit.cases import unpack_case
+from kit.commands import TESTDATA, kmeta, run
+from kit.person import summary_in
+
+
+def first_step(*inputs: str | Path, status: int = 1) -> dict:
+    """Fails unless the first screen and verify agree, each in text and in JSON."""
+    step = summary_in(kmeta('info', '--json', *inputs, statuses=(status,)))['steps'][0]
+    for command in 'info', 'verify':
+        said = kmeta(command, *inputs, statuses=(status,)).stdout
+        assert not status or step['text'].split('. ')[0] in ' '.join(said.split())
+    assert not status or summary_in(kmeta('verify', '--json', *inputs, statuses=(status,)))['steps'][0] == step
+    return step
+
+
+# ---- status 0 has no condition ----
+
+def test_a_backup_beside_a_new_disk_is_no_all_clear():
+    unpack_case('backup-beside-a-new-disk-is-all-well')
+    assert first_step(*Path().glob('node-?/*'), 'backup')['text'].startswith('before you start broker 2, rerun')
+
+
+def test_a_missing_registered_disk_is_no_all_clear():
+    unpack_case('verify-is-silent-on-a-missing-disk')
+    assert first_step('node-0', 'node-1', 'node-1000')['text'].startswith('before you start broker 0, rerun')
+
+
+def test_one_of_two_disks_is_no_all_clear():
+    shutil.copytree(TESTDATA / 'nodes/two-disks', 'mnt')
+    assert first_step('mnt/data')['kind'] == 'name-more'
+    assert first_step('mnt', status=0)['kind'] == 'all-well'
+
+
+@pytest.mark.parametrize('gone', ['', 'node-2'])
+def test_an_empty_volume_is_seen_below_a_parent_and_in_its_archive(gone):
+    unpack_case('parent-directory-hides-an-empty-volume')
+    if gone:
+        shutil.rmtree(Path('all', gone))
+    Path('all/node-3/lost+found').mkdir(exist_ok=True)
+    run('tar', 'cf', 'all.tar', 'all')
+    verdict = kmeta('info', *Path('all').iterdir(), statuses=(1,)).stdout.splitlines()[0]
+    for address in 'all', 'all.tar':
+        assert f"if {'all.tar/' * (address != 'all')}all/node-3 is a node's volume" in first_step(address)['text']
+        assert kmeta(address, statuses=(1,)).stdout.startswith(verdict)
+
+
+def test_other_directories_below_a_parent_are_no_volumes():
+    unpack_case('parent-directory-hides-an-empty-volume')
+    Path('all/node-3/notes.txt').write_text('nothing')
+    Path('all/node-3/.git/refs').mkdir(parents=True)
+    Path('all/lost+found').mkdir()
+    run('tar', 'cf', 'all.tar', 'all')
+    for address in 'all', 'all.tar':
+        first_step(address, status=0)
