@@ -2,15 +2,20 @@
 /* file.c: reads and checks the batches of one file, and finds the next sound batch after damage. */
 #include "core/log/file.h"
 
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <time.h>
 
 #include "core/base/buffer.h"
+#include "core/base/directory.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/log/foreign.h"
+#include "core/log/names.h"
 #include "core/record/batch.h"
 
 enum {
@@ -84,9 +89,30 @@ static int64_t milliseconds_since(struct timespec then)
 	return ((int64_t)now.tv_sec - then.tv_sec) * 1000 + (now.tv_nsec - then.tv_nsec) / 1000000;
 }
 
+/* True for the newest segment in a log directory whose lock a process holds, as Kafka does. */
+static bool is_active_segment(const char *path)
+{
+	const char *name = port_basename(path);
+	char directory[PATH_MAX], lock[PATH_MAX + sizeof("/../.lock")];
+	int64_t own, other;
+	bool is_active;
+	int error;
+
+	snprintf(directory, sizeof(directory), "%.*s.", (int)(name - path), path);
+	snprintf(lock, sizeof(lock), "%s/../.lock", directory);
+	is_active = logdir_segment_name(name, &own) && text_ends_with(name, ".log") &&
+	            port_is_locked(lock);
+	if (!is_active || !realpath(directory, lock) ||
+	    !logdir_is_metadata_name(port_basename(lock)))
+		return false;
+	FOR_EACH_FILE (entry, stream, directory, &error)
+		is_active &= !logdir_segment_name(entry->d_name, &other) || other <= own;
+	return is_active && !error;
+}
+
 /*
- * True if the file grows past the incomplete batch. Waits if the last change is so recent that it
- * may still grow.
+ * True if Kafka has the file open, however long its write has stalled, or if the file grows past the
+ * incomplete batch. Waits if the last change is so recent that it may still grow.
  */
 bool file_is_being_written(const char *path, const struct kmeta_finding *why)
 {
@@ -95,6 +121,8 @@ bool file_is_being_written(const char *path, const struct kmeta_finding *why)
 
 	if (why->code != KMETA_TRUNCATED)
 		return false;
+	if (is_active_segment(path))
+		return true;
 	while (stat(path, &st) == 0 && S_ISREG(st.st_mode)) {
 		const int64_t age = milliseconds_since(st.st_mtim);
 

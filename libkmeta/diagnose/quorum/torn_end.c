@@ -3,6 +3,9 @@
  * torn_end.c: tells a write that a crash has interrupted from a log that has lost its end. Kafka
  * acknowledges a batch only when all of it is on the disk.
  */
+#include <sys/param.h>
+
+#include "core/log/companions.h"
 #include "core/log/extent.h"
 #include "core/log/stream.h"
 #include "core/record/batch.h"
@@ -46,6 +49,22 @@ static int64_t end_of_torn_batch(const struct kmeta_finding *cut, int64_t base_o
 	               : -1;
 }
 
+/* Kafka writes a producer snapshot only after a whole batch, as it does on a clean stop. */
+static bool was_batch_whole(const struct disk *disk, int64_t base_offset)
+{
+	const struct logdir_files *snapshots = &disk->files.checkpoints;
+	const int64_t kept =
+		MAX(base_offset, snapshots->count ? snapshots->at[snapshots->count - 1].offset : 0);
+	struct kmeta_finding ignored; /* then the batch does not count as torn */
+	struct companion_files files;
+	bool was = companion_files_list(&files, disk->files.path, &ignored) != KMETA_OK;
+
+	FOR_EACH_IN (const struct companion_file, file, &files)
+		was |= file->is_snapshot && file->offset > kept;
+	companion_files_release(&files);
+	return was;
+}
+
 /* The names of snapshots and indexes, and the entries of the last index, show how far the log has been. */
 static bool is_last_batch_written(const struct disk *disk, const struct kmeta_finding *cut,
                                   int64_t base_offset)
@@ -56,7 +75,7 @@ static bool is_last_batch_written(const struct disk *disk, const struct kmeta_fi
 	extent_begin(&extent, disk->info.address);
 	extent_read_end(&extent, false);
 	return end >= 0 && extent.named_end <= end && extent.lost_segment < end &&
-	       index_ends_by(cut->file, cut->position);
+	       index_ends_by(cut->file, cut->position) && !was_batch_whole(disk, base_offset);
 }
 
 void standing_judge_torn_end(struct standing *s, const struct disk *disk)

@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """One input has one verdict: in text, JSON and the status, for each command, and as a directory or an archive."""
+import fcntl
+import os
 import shutil
 from pathlib import Path
 
 import pytest
+from kit.batches import METADATA
 from kit.cases import unpack_case
 from kit.commands import TESTDATA, kmeta, run
 from kit.person import summary_in
@@ -58,3 +61,44 @@ def test_other_directories_below_a_parent_are_no_volumes():
     run('tar', 'cf', 'all.tar', 'all')
     for address in 'all', 'all.tar':
         first_step(address, status=0)
+
+
+# ---- the end of the log, and of a run ----
+
+def test_a_batch_that_was_cut_after_a_clean_stop_is_no_reason_to_start():
+    unpack_case('cut-last-batch-gets-opposite-advice')
+    step = first_step('node')
+    assert step['kind'] == 'recover'
+    assert summary_in(kmeta('verify', '--before-start', '--json', 'node', statuses=(1,)))['steps'][0] == step
+    Path('node', METADATA, f'{69:020}.snapshot').unlink()
+    assert first_step('node')['kind'] == 'start'
+    kmeta('verify', '--before-start', 'node')
+
+
+def test_the_last_batch_of_a_running_node_is_unfinished_at_any_age():
+    unpack_case('running-node-is-said-to-have-crashed')
+    segment = max(Path('node', METADATA).glob('*.log'))
+    os.utime(segment, (1, 1))
+    assert 'torn' in kmeta('node', statuses=(1,)).stdout
+    with Path('node/.lock').open('w') as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        kmeta('collect', '--out=node.tar', 'node')
+        for address in 'node', 'node.tar':
+            first_step(address, status=0)
+        kmeta('dump', segment)
+        kmeta('dump', shutil.copytree(segment.parent, 'node/saved-1'), statuses=(2,))
+        segment.with_name(f'{10**6:020}.log').touch()
+        kmeta('dump', segment, statuses=(2,))
+
+
+def test_the_last_node_of_a_planned_stop_is_well_in_an_archive_too():
+    unpack_case('archive-of-a-planned-stop-shows-errors')
+    kmeta('collect', '--out=collected.tar', 'node-2')
+    run('tar', 'cf', 'packed.tar', 'node-2')
+    with Path('node-2/.lock').open('w') as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        kmeta('collect', '--out=running.tar', 'node-2')
+    for address in 'node-2', 'collected.tar', 'packed.tar', 'running.tar':
+        said = kmeta(address, statuses=(0, 1)).stdout
+        assert ('\nerror: ' in said) == (address == 'running.tar') != ('shutdown of nodes 1 and 3' in said)
+        assert 'Kafka was stopped' not in said
