@@ -4,7 +4,7 @@
  * plans and a recovery all ask it.
  *
  * What any folder has below its own high watermark was acknowledged, unless its topic was deleted.
- * If its disk has no whole file of watermarks, all that it has counts.
+ * If its disk has no whole file of watermarks, or it is ahead of its stopped leader, all counts.
  * A state must have that partition, and each replica that may lead it must have those records.
  * No order of starting helps: after a crash, Kafka waits for the last replica, even an empty one.
  */

@@ -71,9 +71,9 @@ struct replica {
 	bool is_rotated; /* its segments lack records, which its rotated files may have */
 
 	enum folder_verdict verdict;
-	enum kmeta_code code;          /* of its finding; KMETA_SOUND: it needs none */
-	int64_t watermark;             /* the records below it were acknowledged */
-	int64_t other_watermark;       /* the highest of a replica that has lost records below it */
+	enum kmeta_code code;    /* of its finding; KMETA_SOUND: it needs none */
+	int64_t watermark;       /* the records below it were acknowledged */
+	int64_t other_watermark; /* the highest up to which another replica has lost records */
 	const struct replica *witness; /* that has them, if the guard objects; else NULL */
 	struct offset_range lack;      /* of those records, if they are before its end */
 	int32_t state_epoch;

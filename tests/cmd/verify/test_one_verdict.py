@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from kit.batches import METADATA
 from kit.cases import unpack_case
-from kit.commands import TESTDATA, kmeta, run
+from kit.commands import TESTDATA, kmeta, kmeta_json, run
 from kit.person import summary_in
 
 
@@ -102,3 +102,19 @@ def test_the_last_node_of_a_planned_stop_is_well_in_an_archive_too():
         said = kmeta(address, statuses=(0, 1)).stdout
         assert ('\nerror: ' in said) == (address == 'running.tar') != ('shutdown of nodes 1 and 3' in said)
         assert 'Kafka was stopped' not in said
+
+
+# ---- which node is at fault ----
+
+def test_a_follower_that_is_ahead_of_its_stopped_leader_proves_a_loss():
+    unpack_case('follower-ahead-of-its-leader-is-all-well')
+    nodes = 'node-1', 'node-2', 'node-3', 'node-5'
+    assert first_step(*nodes)['kind'] == 'recover'
+    assert 'orders-0' in kmeta(*nodes, statuses=(1,)).stdout
+    kmeta('recover', '--out=new', '--voters=5', *nodes)
+    partitions = kmeta_json('image', 'new')[0]['topics']['orders']['partitions']
+    assert partitions['0']['isr'] == partitions['1']['isr'] == [3]
+    with Path('node-1/.lock').open('w') as one, Path('node-2/.lock').open('w') as two:
+        for lock in one, two:
+            fcntl.lockf(lock, fcntl.LOCK_EX)
+        kmeta(*nodes)

@@ -83,7 +83,7 @@ cured() {
 		from kit.batches import batch
 		uuid, nodes = bytes(range(16)), [1, 2, 3]
 		records = [made.feature('metadata.version', 21), *(made.broker(node, False) for node in nodes), made.topic('a', uuid),
-		           *(made.partition(uuid, number, nodes, isr, 0) for number, isr in enumerate([nodes, [2, 3], nodes]))]
+		           *(made.partition(uuid, number, nodes, isr, 0) for number, isr in enumerate([nodes, [3, 2], nodes]))]
 		for node, length in zip(nodes, (5, 4, 5)):
 		    home = Path(f'node {node}')
 		    made.write_node(home, node)
