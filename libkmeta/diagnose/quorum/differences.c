@@ -76,8 +76,10 @@ static void take_difference(void *context, const struct node *a, const struct no
 static void add_compared(const struct quorum *q, size_t n, struct node *nodes, size_t *count)
 {
 	if (q->standings[n].is_node && q->at[n]->segments && !q->at[n]->unread.size)
-		nodes[(*count)++] =
-			(struct node){ .address = q->at[n]->address, .disk = q->disks.at[n] };
+		nodes[(*count)++] = (struct node){ .address = q->at[n]->address,
+			                           .disk = q->disks.at[n],
+			                           .has_wrong_header = standing_has_wrong_header(
+							   &q->standings[n]) };
 }
 
 enum kmeta_status quorum_find_differences(struct quorum *q, struct kmeta_finding *why)

@@ -2,11 +2,12 @@
 """One input has one verdict: in text, JSON and the status, for each command, and as a directory or an archive."""
 import fcntl
 import os
+import re
 import shutil
 from pathlib import Path
 
 import pytest
-from kit.batches import METADATA
+from kit.batches import METADATA, batches
 from kit.cases import unpack_case
 from kit.commands import TESTDATA, kmeta, kmeta_json, run
 from kit.person import summary_in
@@ -118,3 +119,17 @@ def test_a_follower_that_is_ahead_of_its_stopped_leader_proves_a_loss():
         for lock in one, two:
             fcntl.lockf(lock, fcntl.LOCK_EX)
         kmeta(*nodes)
+
+
+@pytest.mark.parametrize('flipped', ['node-2', 'node-3'])
+@pytest.mark.parametrize('number', [0, 1, 40, -1])
+@pytest.mark.parametrize(('byte', 'bit'), [(5, 16), (7, 1), (7, 64), (13, 1), (15, 1)])
+def test_a_flipped_offset_or_epoch_blames_no_other_node(flipped, number, byte, bit):
+    nodes = [shutil.copytree(TESTDATA / 'real/kraft-4.3-full' / name, name) for name in ('node-2', 'node-3')]
+    hit = list(batches(Path(flipped, METADATA)))[number]
+    data = bytearray(hit.path.read_bytes())
+    data[hit.position + byte] ^= bit
+    hit.path.write_bytes(data)
+    listed = kmeta('verify', '--list', *nodes, statuses=(1,)).stdout
+    assert set(re.findall(r'(?m)^(node-\d).*: FAILED', listed)) == {flipped}
+    assert not re.search('keeps its own batch|differs from the one on|not a batch boundary', kmeta(*nodes, statuses=(1,)).stdout)
