@@ -4,12 +4,13 @@ import fcntl
 import os
 import re
 import shutil
+import zipfile
 from pathlib import Path
 
 import pytest
 from kit.batches import METADATA, batches
 from kit.cases import unpack_case
-from kit.commands import TESTDATA, kmeta, kmeta_json, run
+from kit.commands import TESTDATA, environment, kmeta, kmeta_json, run
 from kit.person import summary_in
 
 
@@ -133,3 +134,33 @@ def test_a_flipped_offset_or_epoch_blames_no_other_node(flipped, number, byte, b
     listed = kmeta('verify', '--list', *nodes, statuses=(1,)).stdout
     assert set(re.findall(r'(?m)^(node-\d).*: FAILED', listed)) == {flipped}
     assert not re.search('keeps its own batch|differs from the one on|not a batch boundary', kmeta(*nodes, statuses=(1,)).stdout)
+
+
+# ---- archives that cannot be unpacked faithfully ----
+
+@pytest.mark.parametrize('is_pipe', [False, True])
+@pytest.mark.parametrize('is_zip64', [False, True])
+def test_joined_zip_files_are_refused(is_pipe, is_zip64, monkeypatch):
+    def verify(data: bytes, status: int) -> str:
+        Path('all.zip').write_bytes(data)
+        return kmeta('verify', '-' if is_pipe else 'all.zip', input=data * is_pipe, text=False, statuses=(status,)).stderr.decode()
+
+    monkeypatch.setattr(zipfile, 'ZIP_FILECOUNT_LIMIT', 1 if is_zip64 else 65535)
+    packed = []
+    for name in 'node-2', 'node-3':
+        with zipfile.ZipFile(shutil.make_archive(name, 'zip', TESTDATA / 'real/kraft-4.3-full', name), 'a') as archive:
+            archive.comment = b'a comment'
+        packed.append(Path(f'{name}.zip').read_bytes())
+    Path('notes').write_text('text')
+    run('tar', 'cf', 'small.tar', 'notes')
+    verify(packed[0], 0)
+    for second in packed[1], Path('small.tar').read_bytes():
+        assert 'concatenated archives' in verify(packed[0] + second, 2)
+
+
+def test_names_that_the_file_system_merges_are_refused():
+    unpack_case('topics-that-differ-in-case-on-a-mac')
+    kmeta('verify', 'nodes.tar.gz')
+    run('cc', '-shared', '-fPIC', '-o', 'folds_case.so', 'folds_case.c', '-ldl')
+    folding = environment(LD_PRELOAD=Path('folds_case.so').absolute(), ASAN_OPTIONS='verify_asan_link_order=0')
+    assert 'case-sensitive file system' in kmeta('verify', 'nodes.tar.gz', env=folding, statuses=(2,)).stderr
