@@ -8,6 +8,7 @@
 #include "core/base/quote.h"
 #include "core/print/scalar.h"
 #include "diagnose/check/check_broker.h"
+#include "diagnose/check/check_config.h"
 #include "diagnose/node/identity.h"
 #include "diagnose/node/properties.h"
 #include "diagnose/node/rotated.h"
@@ -69,6 +70,17 @@ static void take_voter_ids(struct kmeta_node *node, const struct kmeta_info *inf
 	node->has_directory_id = kmeta_uuid_parse(found->directory, node->directory_id);
 }
 
+/* Without meta.properties, only the paths in a config say whose the directory is. */
+static int32_t configured_node(const struct quorum *q, const struct disk *disk)
+{
+	const struct config *config = configs_of_address(q->asked->configs, disk->info.address);
+
+	for (size_t n = 0; !config && q->asked->configs && n < q->asked->configs->count; n++)
+		if (config_find_disk(&q->asked->configs->at[n], disk))
+			config = &q->asked->configs->at[n];
+	return config ? config->node : -1;
+}
+
 /* What the log knows comes before what is left of the file. */
 static struct kmeta_node known_node(const struct quorum *q, const struct disk *disk)
 {
@@ -77,6 +89,8 @@ static struct kmeta_node known_node(const struct quorum *q, const struct disk *d
 
 	if (node.id < 0)
 		node.id = info->node_id;
+	if (node.id < 0)
+		node.id = configured_node(q, disk);
 	if (node.id < 0 && info->has_state && q->voters && q->voters->count &&
 	    is_only_node(q, info, q->voters->at->id))
 		node.id = q->voters->at->id;

@@ -72,3 +72,9 @@ def test_no_id_is_given_twice():
     assert printed_ids('node', 'other') == []
     shutil.rmtree('other')
     assert printed_ids('node') == [REGISTERED]
+
+
+def test_a_config_says_whose_a_directory_without_any_id_is():
+    unpack_case('broker-without-properties-gets-a-new-directory-id')
+    said = kmeta('--config=broker.properties', 'broker', 'controller', statuses=(1,)).stdout
+    assert 'directory.id=ZyalYsTNroKf43HqM4RRlA' in said and 'kafka-storage.sh' not in said
