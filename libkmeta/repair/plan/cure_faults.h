@@ -74,6 +74,9 @@ bool cure_packed_segments(struct plan *p, const struct quorum *q);
 /* Adds a step for each disk whose partitions lack records that rotated files may have. False: none does. */
 bool cure_rotated_partitions(struct plan *p, const struct quorum *q);
 
+/* True if a majority of the voters has a compressed newest segment, and no clean stop at its end. */
+bool cure_may_have_lost_commits(struct plan *p, const struct quorum *q);
+
 /* Adds a step for each disk with files that kmeta reads compressed in place of Kafka's. False: none has. */
 bool cure_compressed_files(struct plan *p, const struct quorum *q);
 

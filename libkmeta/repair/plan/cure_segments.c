@@ -10,6 +10,7 @@
 
 #include "core/base/quote.h"
 #include "core/base/search.h"
+#include "core/log/companions.h"
 #include "diagnose/node/rotated.h"
 #include "repair/plan/advice.h"
 #include "repair/plan/cure_faults.h"
@@ -315,6 +316,34 @@ static void put_decompressions(struct plan *p, const struct disk *disk,
 			put_decompression(p, disk, file->path);
 }
 
+/* Kafka writes on to the segment that gzip has deleted. Only a clean stop records where it ended. */
+static bool may_lack_later_records(struct plan *p, const struct disk *disk)
+{
+	const struct logdir_files *segments = &disk->files.segments;
+	struct kmeta_finding why = { 0 };
+	struct companion_files files;
+	bool may;
+
+	if (!disk->home || !segments->count ||
+	    !logdir_decompressing_command(segments->at[segments->count - 1].path))
+		return false;
+	may = companion_files_list(&files, disk->files.path, &why) != KMETA_OK || files.has_run;
+	FOR_EACH_IN (const struct companion_file, file, &files)
+		may &= !file->is_snapshot || file->offset < disk->info.end_offset;
+	p->failed |= why.code == KMETA_OUT_OF_MEMORY;
+	companion_files_release(&files);
+	return may;
+}
+
+bool cure_may_have_lost_commits(struct plan *p, const struct quorum *q)
+{
+	size_t doubtful = 0;
+
+	for (size_t n = 0; n < q->count; n++)
+		doubtful += q->standings[n].is_voter && may_lack_later_records(p, q->disks.at[n]);
+	return doubtful && doubtful >= q->majority;
+}
+
 bool cure_compressed_files(struct plan *p, const struct quorum *q)
 {
 	const size_t before = p->count;
@@ -327,6 +356,10 @@ bool cure_compressed_files(struct plan *p, const struct quorum *q)
 		plan_add(p, DO_BY_HAND, disk->node.id,
 		         "decompress these files as the Kafka user, and keep the originals")
 			->shows_all_commands = true;
+		if (may_lack_later_records(p, disk))
+			buffer_text(
+				&plan_last(p)->text,
+				". The newest segment may lack later records, so start this node only when the other voters have a leader");
 		if (disk->is_packed)
 			plan_put_archive_comment(plan_command(p), disk);
 		put_decompressions(p, disk, &disk->files.segments);

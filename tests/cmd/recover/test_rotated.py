@@ -481,3 +481,11 @@ def test_a_torn_segment_after_a_compressed_one_is_no_reason_to_start(log):
     SEGMENT.with_name(f'{42:020}.log').write_bytes(batch([NO_OP], offset=42) + batch([NO_OP], offset=43)[:-3])
     for words in ['info'], ['verify', '--before-start']:
         assert len(decompressions(kmeta(*words, 'node', statuses=(1,)).stdout)) == 1
+
+
+def test_a_compressed_active_segment_of_a_crashed_node_gets_a_recovery():
+    unpack_case('decompressed-active-segment-is-all-well')
+    for words in ['info'], ['verify', '--before-start']:
+        assert not decompressions(kmeta(*words, 'node', statuses=(1,)).stdout)
+    follow('node')
+    assert 'topics-held' in kmeta('node').stdout
