@@ -245,6 +245,23 @@ static void sum_up_piece(const struct kmeta_merge *m, const struct piece *p)
 	}
 }
 
+/*
+ * True if its copy had this piece already, or if it is older than its file. It may cover later
+ * batches. A repetition up to the end is a write that was made twice.
+ */
+static bool is_old_block(const struct kmeta_merge *m, const struct piece *p)
+{
+	const struct piece *tail = p->copy->tail;
+
+	if (!tail || piece_end(p) >= piece_end(tail))
+		return false;
+	for (const struct piece *at = p; at > m->pieces && at[-1].copy == p->copy; at--)
+		if (at[-1].base.value >= 0 && at[-1].base.value <= p->base.value &&
+		    p->base.value < piece_end(at - 1))
+			return true;
+	return p->base.value < p->file->named;
+}
+
 /* Takes the pieces in the order on their disks, once the offsets are decided. */
 static void place_on_disk(const struct kmeta_merge *m, struct piece *p)
 {
@@ -256,7 +273,7 @@ static void place_on_disk(const struct kmeta_merge *m, struct piece *p)
 	} else if (p->is_stale && p->file->confirms_name && p->base.value < p->file->named) {
 		p->base = (struct label){ p->base.stored, -1, 0 };
 		blame_piece(m, p, "batch skipped: it belongs to another file");
-	} else if (!p->is_stale) {
+	} else if (!p->is_stale && !is_old_block(m, p)) {
 		p->copy->tail = p;
 	}
 }

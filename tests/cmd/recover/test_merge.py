@@ -19,6 +19,7 @@ import pytest
 from kit import made
 from kit.batches import METADATA, batches, split
 from kit.batches import batch as made_batch
+from kit.cases import unpack_case
 from kit.commands import TESTDATA, kmeta
 from kit.trials import SEED, numbers
 
@@ -207,3 +208,10 @@ def test_old_blocks_at_the_end_are_a_lost_end_after_blocks_of_a_topic(old):
 def test_old_blocks_at_the_end_are_a_lost_end_after_a_real_gap():
     said = salvaged_lines(no_ops(0, 100)[:-30], no_ops(1000, 1300)[:-30], no_ops(500, 620))
     assert 'lost: offsets 1299 and later' in said
+
+
+def test_old_blocks_at_the_end_are_a_lost_end():
+    unpack_case('old-blocks-after-a-snapshot-lose-nothing')
+    said = kmeta('node', statuses=(1,)).stdout
+    assert 'all required records' not in said and 'kmeta recover' in said
+    assert 'do not start a node with this log' in kmeta('salvage', '-n', 'node', statuses=(1,)).stdout
