@@ -8,6 +8,8 @@ import { OUTPUT_LIMIT } from './limits.js';
 import { runProgram } from './process.js';
 
 const SNAPSHOT = /(?<!(^|\/)bootstrap)\.checkpoint(\.(gz|zst|lz4))?$/;
+// What Kafka keeps beside a log. The commands refuse these files alone, but read them with the segments.
+const OF_KAFKA = /^(\.|\d{20}|(meta\.properties|quorum-state|partition\.metadata|.*checkpoint)$)/;
 
 const { compare } = new Intl.Collator('en', { numeric: true });
 const asOperand = ({ path }) => (path.startsWith('-') ? `./${path}` : path);
@@ -31,6 +33,10 @@ class Finder {
     runProgram(this.helper, { words: ['helper', question, ...paths], entries, output, messages, onRead });
     if (messages.size) this.notes.push(messages.text());
     return [...output.text().matchAll(/(\{.*?\})([^\0]*)\0/g)].map(([, facts, path]) => ({ ...JSON.parse(facts), path }));
+  }
+
+  isForeign({ name }) {
+    return this.#ask('describe', [asOperand({ path: name })])[0]?.isForeign;
   }
 
   #inFolder(folder) {
@@ -63,6 +69,13 @@ class Finder {
 
     return found.length ? found : this.#ask('describe', pathsOf(items));
   }
+}
+
+// Files that come with folders are the contents of a directory, where kmeta judges each of them.
+export function markRefused(dropped, helper, onRead) {
+  const isRefused = (item) => !OF_KAFKA.test(item.name) && new Finder(item.entries, helper, onRead).isForeign(item);
+
+  return dropped.every(({ isLoose }) => isLoose) ? dropped.map((item) => ({ ...item, isRefused: isRefused(item) })) : dropped;
 }
 
 // Returns the addresses, the snapshot files in or among them, and notes on what was not searched. Snapshots come last, by age.

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // items.js: decides what stays open after a drop, and where it lies. An item is a file, folder or archive that was dropped:
-// { name, entries, notes, isLoose, group }. The items of a group share a directory.
+// { name, entries, notes, isLoose, isRefused, group }. The items of a group share a directory.
 
 const areDistinct = (items) => new Set(items.map(({ name }) => name)).size === items.length;
 const areLoose = (items) => items.every(({ isLoose }) => isLoose);
 
 // Loose files join the last group, unless it has one of their names. A folder stays only if the page has asked for more.
-export function addItems(open, dropped, hasAsked) {
+function joinItems(open, dropped, hasAsked) {
   const kept = areLoose(dropped) && (areLoose(open) || hasAsked) ? open : [];
   const last = kept.at(-1)?.group ?? 0;
   const joined = [...kept.filter(({ group }) => group === last), ...dropped];
@@ -14,6 +14,14 @@ export function addItems(open, dropped, hasAsked) {
   const step = areDistinct(dropped) ? 0 : 1;
 
   return [...kept, ...dropped.map((item, index) => ({ ...item, group: first + step * index }))];
+}
+
+// A refused file is opened only if there is nothing else, so that kmeta says what it is.
+export function addItems(open, dropped, hasAsked) {
+  const [before, added] = [open, dropped].map((items) => items.filter(({ isRefused }) => !isRefused));
+
+  if (!before.length && !added.length) return { kept: joinItems([], dropped), skipped: [] };
+  return { kept: added.length ? joinItems(before, added, hasAsked) : before, skipped: dropped.filter(({ isRefused }) => isRefused) };
 }
 
 // Gives each item its directory and path. Several groups get directories with numbers.

@@ -20,7 +20,8 @@ export function showCommand(line) {
 }
 
 // The frame has an origin of its own, so the report cannot reach the page or its files.
-export function showOutput({ output = '', messages = '', failure = '', isReport }) {
+export function showOutput({ output = '', messages = '', failure = '', damage = '', isReport }) {
+  showText($('damage'), damage);
   showText($('messages'), failure || messages);
   showText($('output'), isReport ? '' : output);
   $('count').textContent = '';
@@ -28,11 +29,24 @@ export function showOutput({ output = '', messages = '', failure = '', isReport 
   if (isReport) $('panes').append(element('iframe', { id: 'report', title: 'Report', sandbox: 'allow-scripts', srcdoc: output }));
 }
 
-export function showResult(result) {
-  showOutput(result);
+// Leaves the output as it is.
+export function showOutcome(result) {
+  showText($('messages'), result.failure || result.messages || '');
   showStatus(statusOf(result));
   if (!result.failure && !result.isCut)
     $('status').title = `exit status ${result.status}, ${((performance.now() - began) / 1000).toFixed(1)} s`;
+}
+
+export function showResult(result) {
+  showOutput(result);
+  showOutcome(result);
+}
+
+// Returns the signal for more work on what is shown, also after Stop.
+export function continueWork() {
+  if (work.signal.aborted) work = new AbortController();
+  began = performance.now();
+  return work.signal;
 }
 
 // Returns the signal that ends the new work.

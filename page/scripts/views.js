@@ -77,6 +77,18 @@ export function splitMoment(typed) {
   return point ? { point: point === '@end' ? '' : point, rest: forShell(words) } : { rest: typed };
 }
 
+export const isTime = (point) => Boolean(point) && !/^@(\d+$|start|snap)/.test(point);
+
+// A time depends on --utc, which belongs to one view, so the views share its offset. Nothing: the view will say what is wrong.
+export async function resolveTime(address, { point, rest }, run) {
+  const zone = splitWords(rest).filter((word) => word === '--utc');
+  const { status, output } = await run(['kmeta', 'dump', ...operandsOf(address, point), ...zone, '--tail=1', '--json']);
+  const [, offset, timestamp] = (status === 0 && /^\{"offset":(\d+),"timestamp":(\d+)/.exec(output)) || [];
+  const time = new Date(Number(timestamp)).toLocaleString('sv', zone.length ? { timeZone: 'UTC', timeZoneName: 'short' } : {});
+
+  return offset && { point: `@${BigInt(offset) + 1n}`, time };
+}
+
 // Two states each have their own point.
 function takeSides([older, newer], words) {
   const isSame = older.path === newer.path;

@@ -15,7 +15,7 @@ let shown = {};
 
 function notePlace() {
   const { scrollTop, scrollLeft: left, scrollHeight, clientHeight } = $('output');
-  // After Stop or a download, the rows are gone, and 0 would not be their position.
+  // After Stop, the rows are gone, and 0 would not be their position.
   const top = scrollHeight > clientHeight ? scrollTop : undefined;
 
   if ($('result').ariaBusy === 'false')

@@ -117,4 +117,11 @@ def test_too_many_members(desk, tmp_path):
 def test_a_bomb(desk, tmp_path):
     bomb = gzip.compress(member(SEGMENT, size=1 << 36)) + gzip.compress(bytes(1 << 24)) * 4096
     notes = drop_bytes(desk, tmp_path, bomb).notes
-    assert 'Extract it, and drop the folder' in notes and 'tar --sparse' in notes
+    assert 'Extract it, and drop the folder' in notes
+
+
+def test_preallocated_indexes_take_no_room(desk, tmp_path):
+    zeros = gzip.compress(bytes(10 << 20))
+    indexes = [gzip.compress(member(f'indexes/{number}.index', size=10 << 20)) + zeros for number in range(160)]
+    shown = drop_bytes(desk, tmp_path, b''.join(indexes) + gzip.compress(archive_of(NODE)))
+    assert shown.output.startswith('clean') and not shown.notes

@@ -5,7 +5,7 @@ import json
 import re
 
 import pytest
-from desk import DATA, NODE, SEGMENT, SEGMENTS, SNAPSHOTS
+from desk import DATA, METADATA, NODE, SEGMENT, SEGMENTS, SNAPSHOTS
 from kit.commands import kmeta
 
 
@@ -88,6 +88,35 @@ def test_no_ops_are_folded_unless_asked_for_and_always_downloaded(desk):
     assert desk.check_download() == 1174
 
 
+def downloaded(desk):
+    return [json.loads(line)['offset'] for line in desk.download().splitlines()]
+
+
+def test_a_download_has_the_records_of_the_view(desk):
+    desk.drop(NODE)
+    rows = desk.view('Records', '--since=1130 --limit=5').output.splitlines()
+    assert downloaded(desk) == [int(row.split()[0]) for row in rows if 'folded' not in row]
+    desk.view('Records', '')
+    jump(desk, '700')
+    desk.press('Later')
+    assert downloaded(desk) == list(range(700, 1174))
+    desk.press('First')
+    assert downloaded(desk) == list(range(1174))
+
+
+def test_damage_is_named_and_read_past(desk):
+    desk.drop(DATA / 'faults/bitflip-crc')
+    shown = desk.view('Records')
+    assert offsets_of(shown)[-1] == 309 and shown.status != 'done' and 'offset 38' in desk.page.text_content('#damage')
+    assert downloaded(desk) == list(range(310))
+    check_paging(desk, range(310))
+
+
+def test_a_search_says_that_names_are_unknown(desk):
+    desk.drop(NODE / METADATA / f'{730:020}.log')
+    assert 'name is unknown' in desk.view('Records', 'orders').messages
+
+
 def test_a_search_folds_only_the_no_ops_that_it_matches(desk):
     desk.drop(NODE)
     assert all('10:45:40' in line for line in desk.view('Records', '10:45:40').output.splitlines())
@@ -117,7 +146,7 @@ def test_a_bare_word_is_a_topic_or_a_text(desk):
                            ('--utc orders', '--topic=orders')]:
         wanted = [int(line.split()[0]) for line in kmeta('dump', NODE, meaning).stdout.splitlines()]
         assert offsets_of(desk.view('Records', words)) == wanted[:100]
-        assert [json.loads(line)['offset'] for line in desk.download().splitlines()] == wanted
+        assert downloaded(desk) == wanted
 
 
 def test_a_record_leads_to_its_topic_and_the_state_after_it(desk):

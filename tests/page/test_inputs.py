@@ -91,6 +91,15 @@ def test_damage_is_a_verdict_in_red(desk, paths):
     assert desk.page.locator('#output .red').first.text_content().startswith('damaged')
 
 
+def test_a_refused_file_neither_joins_nor_replaces(desk, tmp_path):
+    (tmp_path / 'server.log').write_text('[2026-11-24 14:15:21,357] INFO Starting controller\n' * 9)
+    assert desk.drop(tmp_path / 'server.log').status != 'done'
+    assert desk.drop(SEGMENTS[0]).status == 'done' and desk.view('Verify').output.startswith('clean')
+    assert open_inputs(desk) == [SEGMENT]
+    desk.drop(NODE)
+    assert 'server.log: skipped' in desk.drop(tmp_path / 'server.log').notes and open_inputs(desk) == ['node-1']
+
+
 def test_the_contents_of_a_log_directory_are_one_node(desk):
     assert desk.drop(*NODE.iterdir()).output.startswith('clean')
     assert 'cleanup.policy' in desk.view('Configs').output

@@ -80,12 +80,18 @@ def test_a_typed_point_holds_until_the_input_changes(desk):
     assert desk.view('Image').command == 'kmeta image node-1'
 
 
-def test_records_returns_to_its_end_after_a_download(desk):
+def test_a_download_leaves_the_view(desk):
     desk.drop(NODE)
     desk.view('Records')
     desk.download()
-    desk.view('Records')
-    assert desk.in_sight('.row')[-1].startswith('1173')
+    assert desk.shown().status.startswith('saved') and desk.in_sight('.row')[-1].startswith('1173')
+
+
+def test_a_time_is_the_same_state_in_every_view(desk):
+    desk.drop(NODE)
+    desk.view('Topics', '@14:15:40 --utc')
+    assert ' node-1@593 ' in desk.view('Brokers').command
+    assert desk.in_sight('#moment span') == ['State at @593, 2026-11-24 14:15:39 UTC']
 
 
 @pytest.mark.parametrize('left', [0, 100])
