@@ -74,20 +74,6 @@ static bool is_named_by_word(struct image *i, const struct kmeta_entity *entity)
 	return is_named;
 }
 
-static bool has_wanted_replica(const struct image *i, const struct kmeta_entity *entity)
-{
-	const struct kmeta_filter *filter = i->common.filter;
-	const struct subject subject = subject_of_entity(entity);
-	const struct topic *topic = image_topic(i->state, subject.id);
-
-	if (!topic || !filter_judge_topic(filter, &subject, image_topic_names(i->state)))
-		return false;
-	FOR_EACH_PARTITION (p, topic)
-		if (filter_has_number(&filter->brokers, partition_numbers(p, PARTITION_REPLICAS)))
-			return true;
-	return false;
-}
-
 static bool passes_filter(const struct image *i, const struct kmeta_entity *entity)
 {
 	const struct topic_names names = image_topic_names(i->state);
@@ -99,7 +85,7 @@ static bool passes_filter(const struct image *i, const struct kmeta_entity *enti
 	}
 	if (entity->kind == KMETA_TOPIC && i->kinds >> KMETA_TOPIC & 1 &&
 	    i->common.filter->brokers.count)
-		return has_wanted_replica(i, entity);
+		return image_has_wanted_replica(i->state, i->common.filter, entity);
 	return filter_wants_entity(i->common.filter, entity, names);
 }
 

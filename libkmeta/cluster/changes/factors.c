@@ -2,10 +2,12 @@
 /* factors.c: counts the partitions of a topic by their replication factor. */
 #include "cluster/changes/factors.h"
 
+#include <stdio.h>
 #include <sys/param.h>
 
 #include "cluster/state/record_loss.h"
 #include "core/base/buffer.h"
+#include "core/print/json_writer.h"
 
 struct factors factors_of_topic(const struct topic *topic)
 {
@@ -45,18 +47,29 @@ void factors_put(struct kmeta_buffer *out, struct factors factors)
 		buffer_format(out, "-%zu", factors.highest);
 }
 
+static void put_factors_json(struct kmeta_buffer *out, const struct factors *factors)
+{
+	char key[8];
+
+	IN_OBJECT (out, NULL)
+		for (int factor = 0; factor <= FACTORS_COUNTED; factor++)
+			if (factors->counts[factor]) {
+				snprintf(key, sizeof(key), "%d", factor);
+				member_count(out, key, factors->counts[factor]);
+			}
+}
+
 void factors_put_counts(struct kmeta_buffer *out, struct factors factors, bool is_json)
 {
 	const char *before = "";
 
-	buffer_text(out, is_json ? "{" : "");
-	for (size_t factor = 0; factor <= FACTORS_COUNTED; factor++)
+	if (is_json)
+		put_factors_json(out, &factors);
+	for (size_t factor = 0; factor <= FACTORS_COUNTED && !is_json; factor++)
 		if (factors.counts[factor]) {
-			buffer_format(out, is_json ? "%s\"%zu\":%u" : "%s%zu:%u", before, factor,
-			              factors.counts[factor]);
+			buffer_format(out, "%s%zu:%u", before, factor, factors.counts[factor]);
 			before = ",";
 		}
-	buffer_text(out, is_json ? "}" : "");
 }
 
 void factors_put_change(struct kmeta_buffer *out, struct factors from, struct factors to)

@@ -206,8 +206,12 @@ static struct subject subject_of_event(const struct event_record *r)
 	if (r->fields && r->fields->count)
 		s = subject_of_record(r->fields, names);
 	else if (r->topic_id)
-		s = (struct subject){ REACH_ONE_TOPIC, names.of_id(r->image, r->topic_id),
-			              r->topic_id, r->partition, NULL, NULL };
+		s = (struct subject){ REACH_ONE_TOPIC,
+			              names.of_id(r->image, r->topic_id),
+			              r->topic_id,
+			              r->partition,
+			              NULL,
+			              NULL };
 	return s.reach == REACH_NO_TOPIC && r->known ? subject_of_record(r->known, names) : s;
 }
 

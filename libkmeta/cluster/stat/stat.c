@@ -183,7 +183,7 @@ static struct topic_counter *counter_of_topic(struct counter *c, const uint8_t *
 	return table_add(&c->topics, hash, topic) ? topic : NULL;
 }
 
-static bool name_topic(struct topic_counter *topic, struct kmeta_bytes name)
+static bool name_counted_topic(struct topic_counter *topic, struct kmeta_bytes name)
 {
 	uint8_t *copy;
 
@@ -235,8 +235,9 @@ static bool count_topic(struct counter *c, const struct kmeta_record *record)
 	if (!id)
 		return record->type != KMETA_CONFIG_RECORD || count_config(c, record);
 	topic = count_topic_record(c, id->value.bytes.data, record);
-	return topic && (record->type != KMETA_TOPIC_RECORD ||
-	                 name_topic(topic, fields_must_have(c->fields, "name")->value.bytes));
+	return topic &&
+	       (record->type != KMETA_TOPIC_RECORD ||
+	        name_counted_topic(topic, fields_must_have(c->fields, "name")->value.bytes));
 }
 
 /* ---- brokers ---- */
@@ -626,7 +627,7 @@ static bool list_topics(struct counter *c, const struct kmeta_topics *names)
 			continue;
 		if (!topic->count.name.data)
 			name = kmeta_topics_name(names, topic->count.id);
-		if (name.data && !name_topic(topic, name))
+		if (name.data && !name_counted_topic(topic, name))
 			return false;
 		share = space_of_topic(c->space, &topic->count);
 		if (!share)

@@ -11,6 +11,7 @@
 #include "core/print/names.h"
 #include "core/print/scalar.h"
 #include "core/record/decode.h"
+#include "core/select/filter.h"
 
 bool kmeta_uuid_parse(const char *text, uint8_t uuid[16])
 {
@@ -111,4 +112,18 @@ enum kmeta_status kmeta_image_offline(const struct kmeta_image *image, int64_t *
 					p->leader != NO_LEADER && !node_set_has(&online, p->leader);
 	node_set_release(&online);
 	return status;
+}
+
+bool image_has_wanted_replica(const struct kmeta_image *image, const struct kmeta_filter *filter,
+                              const struct kmeta_entity *of_topic)
+{
+	const struct subject subject = subject_of_entity(of_topic);
+	const struct topic *topic = image_topic(image, subject.id);
+
+	if (!topic || !filter_judge_topic(filter, &subject, image_topic_names(image)))
+		return false;
+	FOR_EACH_PARTITION (p, topic)
+		if (filter_has_number(&filter->brokers, partition_numbers(p, PARTITION_REPLICAS)))
+			return true;
+	return false;
 }

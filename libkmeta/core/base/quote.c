@@ -202,9 +202,13 @@ bool quote_is_formula(struct kmeta_bytes cell)
 
 void quote_list(struct kmeta_buffer *out, struct kmeta_bytes list)
 {
+	bool are_numbers = true;
+
+	for (size_t i = 0; i < list.size && are_numbers; i++)
+		are_numbers = list.data[i] && strchr("0123456789,-", list.data[i]);
 	for (size_t i = 0; i < list.size; i++) {
 		buffer_char(out, (char)list.data[i]);
-		if (list.data[i] == ',')
+		if (are_numbers && list.data[i] == ',')
 			buffer_char(out, ' ');
 	}
 }

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
-#include "core/base/wire.h"
 #include "core/select/filter.h"
+#include "core/select/ranges.h"
 #include "core/select/topics.h"
 
 /* ---- what a filter needs ---- */
@@ -43,14 +43,6 @@ bool kmeta_filter_is_empty(const struct kmeta_filter *filter)
 }
 
 /* ---- record headers ---- */
-
-static bool in_ranges(const struct ranges *ranges, int64_t value)
-{
-	for (size_t i = 0; i < ranges->count; i++)
-		if (value >= ranges->at[i].first && value <= ranges->at[i].last)
-			return true;
-	return !ranges->count;
-}
 
 static bool has_type(const struct types *types, const struct kmeta_record *record)
 {
@@ -137,37 +129,9 @@ bool kmeta_filter_has_met(const struct kmeta_filter *filter, struct kmeta_bytes 
 	return named && named->has_met;
 }
 
-bool filter_has_number(const struct ranges *ranges, struct kmeta_bytes numbers)
-{
-	for (size_t at = 0; at + 4 <= numbers.size; at += 4)
-		if (in_ranges(ranges, (int32_t)wire_get32(numbers.data + at)))
-			return true;
-	return false;
-}
-
-static bool field_in_ranges(const struct ranges *ranges, const struct kmeta_field *field)
-{
-	if (field->flags & KMETA_VALUE_NULL || field->schema->kind != KMETA_INT32)
-		return false;
-	return field->schema->flags & KMETA_FIELD_ARRAY
-	               ? filter_has_number(ranges, field->value.bytes)
-	               : in_ranges(ranges, field->value.integer);
-}
-
 bool filter_wants_broker(const struct kmeta_filter *filter, int32_t broker)
 {
 	return in_ranges(&filter->brokers, broker);
-}
-
-bool filter_names_broker(const struct ranges *brokers, const struct kmeta_fields *fields)
-{
-	int64_t broker;
-
-	for (size_t i = 0; i < fields->count; i++)
-		if (fields->at[i].schema->role == KMETA_ROLE_BROKER &&
-		    field_in_ranges(brokers, &fields->at[i]))
-			return true;
-	return subject_broker_of_config(fields, &broker) && in_ranges(brokers, broker);
 }
 
 static enum placed place_of_subject(const struct kmeta_filter *f, const struct subject *s)

@@ -393,7 +393,7 @@ static void end_placed_snapshot(struct placement *p)
 	p->is_in_snapshot = false;
 }
 
-static bool begins_snapshot(const struct kmeta_batch *batch)
+static bool begins_placed_snapshot(const struct kmeta_batch *batch)
 {
 	struct kmeta_seam seam = { 0 };
 
@@ -422,7 +422,7 @@ bool placement_learn(struct placement *p, const struct kmeta_batch *batch)
 	struct kmeta_finding ignored; /* whoever prints the batch reports it */
 	struct kmeta_record record;
 
-	p->is_in_snapshot |= begins_snapshot(batch);
+	p->is_in_snapshot |= begins_placed_snapshot(batch);
 	if (!p->is_in_snapshot && !begin_placed_batch(p, batch))
 		return true;
 	while (kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK)

@@ -10,6 +10,7 @@ import pytest
 from kit import made
 from kit.batches import METADATA, TIME, batch, split
 from kit.commands import BIN, TESTDATA, kmeta, kmeta_json, shell
+from kit.running_node import NO_OP
 from kit.trials import lots, told
 
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
@@ -129,9 +130,25 @@ def test_later_records_and_snapshots_tell_the_replicas_before_the_oldest_snapsho
     assert {100, 101, 104} <= {event['offset'] for event in kmeta_json('history', '--broker=2', 'node', statuses=None)}
 
 
+@pytest.mark.parametrize('number', [0, 63, 64, 70_000])
+def test_a_snapshot_among_no_ops_tells_the_replicas(number):
+    change = made.partition_change(A, number, isr=[1])
+    made.write_metadata(Path('node'), f'{100:020}.log', b''.join(
+        batch([value], offset=offset) for offset, value in enumerate([change, *[NO_OP] * 2000, change], 100)))
+    write_snapshot('node', 2000, [LEVEL, made.topic('a', A), made.partition(A, number, [1, 2], [1], 0)])
+    assert offsets('--broker=2', 'node') == [100, 2101] and not offsets('--broker=3', 'node')
+
+
 def test_the_topics_of_a_broker_are_topics():
     write_log('node', MOVES[:16])
     assert ask('topics', '--broker=2', '--csv', '--columns=topic', 'node').stdout.split() == ['topic', 'a']
+
+
+@needs_browse
+def test_browse_lists_the_topics_of_a_broker():
+    write_log('node', MOVES[:16])
+    for broker, count in (2, 1), (1, 2):
+        assert f'row 1 of {count} ' in screen('node', f'--command=GT&broker={broker}<Enter>')
 
 
 # ---- points ----

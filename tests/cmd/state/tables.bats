@@ -115,7 +115,7 @@ tables="topics partitions brokers controllers voters features acls configs quota
 	[ "$(kmeta history -o csv --color=always --since=870 -n 1 "$log" orders/3 | csv_as_json | jq -r '.path + " " + .fields')" = \
 		"topics/orders/3 isr [11,12] -> [12], leader 11 -> 12, leaderEpoch 0 -> 1, partitionEpoch 4 -> 5" ]
 	[ "$(kmeta history -o csv --leaders "$log" | csv_as_json | jq -r '[.before, .leader, .voters] | join(":")' | xargs)" = \
-		":2:1,2,3 2:1:1,2,3 1:3:2,3" ]
+		":2:1, 2, 3 2:1:1, 2, 3 1:3:2, 3" ]
 	incident=$TESTDATA/incidents/kraft-4.3
 	diff <(kmeta history -o csv "$incident" topics | csv_as_json | jq -r 'select(.unclean == "yes").offset') \
 		<(kmeta history -o json --unclean "$incident" | jq .offset | grep . || echo none)
@@ -127,6 +127,7 @@ tables="topics partitions brokers controllers voters features acls configs quota
 			[.topicId, .partitionId, (.leader | if . < 0 then "none" else . end), (.isr | join(", ")), (.replicas | join(", "))] | @tsv')
 	[ "$(kmeta topics -o csv "$log@901" orders | csv_as_json | jq -r '[.partitions, .rf, .wrong, .settings] | join("|")')" = \
 		"9|2|9 under-replicated|cleanup.policy=compact,delete compression.type=zstd max.message.bytes=2097152" ]
+	[[ $(kmeta partitions -o csv "$log" orders/0 | csv_as_json | jq -r '.replicas + ":" + .directories') =~ ^11,\ 12:[^\ ]+,[^\ ]+$ ]]
 	run -2 kmeta image -o csv "$log" brokers acls
 }
 
