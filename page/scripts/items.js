@@ -21,7 +21,9 @@ export function addItems(open, dropped, hasAsked) {
   const [before, added] = [open, dropped].map((items) => items.filter(({ isRefused }) => !isRefused));
 
   if (!before.length && !added.length) return { kept: joinItems([], dropped), skipped: [] };
-  return { kept: added.length ? joinItems(before, added, hasAsked) : before, skipped: dropped.filter(({ isRefused }) => isRefused) };
+  const skipped = dropped.filter(({ isRefused }) => isRefused);
+
+  return { kept: added.length ? joinItems(before, added, hasAsked) : before, skipped };
 }
 
 // Gives each item its directory and path. Several groups get directories with numbers.

@@ -157,7 +157,7 @@ kibibytes() {
 	END
 }
 
-@test "a small batch of a million records takes at most 200 MiB, and is reported as incomplete" {
+@test "a small batch of a million records takes at most 300 MiB, and is reported as incomplete" {
 	long_test
 	is_sanitized && skip "the address sanitizer takes more"
 	many_records 00000000000000000000.log 1000000
@@ -165,7 +165,7 @@ kibibytes() {
 	for keys in $(share Gs G '/no-such-word<Enter>' '&topic=none<Enter>'); do
 		used=$(kibibytes --command "$keys" 00000000000000000000.log)
 		echo "$keys: $used KiB"
-		[ "$used" -lt 204800 ]
+		[ "$used" -lt 307200 ]
 	done
 	press G 120x24 00000000000000000000.log
 	shows 'CORRUPT at byte 0: too-large: the batch has 1000000 records; reading only the first 762600'

@@ -188,7 +188,8 @@ ORDERS = '6Iw0X54eRwa0cl6YaNpYAg'
     ('orders topic!=orders-3', 'orders topic!=orders/3'), ('leader<=0', 'leader=none'),
     ('fenced=true', 'grep=fenced=true grep=fenced=fence'), ('fenced=no', 'grep=fenced=unfence'),
     ('inControlledShutdown=true', 'inControlledShutdown=1'), ('CONFIG and orders', 'CONFIG ~orders'),
-    ('tiny OR payments and CONFIG', 'topic=tiny,payments type=CONFIG'), ('topic=o* and topic=*s topic=*2', 'topic=orders,orders2'),
+    ('tiny OR payments and CONFIG', 'topic=tiny,payments type=CONFIG'),
+    ('topic=o* and topic=*s topic=*2', 'topic=orders,orders2'),
     ('epoch=1 epoch=3 TOPIC', 'epoch!=2 TOPIC'), ('topic="orders",\'tiny\'', 'topic=orders,tiny'),
     ('"Bootstrap records"', 'offset=3'), ('min.insync.replicas="2"', 'name=min.insync.replicas value=2'),
     ('retention.ms>5', 'name=retention.ms value>5'), ('cleanup.policy!=compact', 'name=cleanup.policy value!=compact')])

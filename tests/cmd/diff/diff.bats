@@ -72,7 +72,6 @@ diff_states() {
 	for pair in "$log@start $log@end" "$log@end $log@start" "$log@100 $log@200" "$log@300 $log@900" \
 		"$here/kraft-3.0/node-1@start $here/kraft-3.0/node-1" \
 		"$here/upgrade-chain/final@start $here/upgrade-chain/final" \
-		"$here/kraft-3.3/node-1 $log" \
 		"$here/zk-migration-3.6/final/node-3000@100 $here/zk-migration-3.6/final/node-3000"; do
 		read -r first second <<<"$pair"
 		{

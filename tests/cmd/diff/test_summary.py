@@ -219,7 +219,8 @@ def test_only_topics_hides_no_new_replica(tmp_path):
     files = snapshot(tmp_path, 1, ORDERS), snapshot(tmp_path, 2, [ORDERS[0], made.partition(A, 0, [1, 2, 3], [1, 2, 3], 1)])
 
     def on_terminal(options):
-        return shell(f'script -qec "kmeta diff --no-pager --color=never {options} *.checkpoint" /dev/null', statuses=(0, 1)).stdout
+        return shell(f'script -qec "kmeta diff --no-pager --color=never {options} *.checkpoint" /dev/null',
+                     statuses=(0, 1)).stdout
 
     assert 'replicas [1,2] -> [1,2,3]' in kmeta('diff', '--only=topics', *files, statuses=(1,)).stdout
     assert on_terminal('--only=topics').splitlines() == lines('--summary', '--only=topics', *files)

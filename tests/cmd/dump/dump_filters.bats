@@ -224,9 +224,9 @@ names_orders='(.type == "TOPIC_RECORD" and .data.name == "orders") or (.data.top
 	[ "$status" -eq 2 ]
 }
 
-@test "--type: singular, plural and record names are the same; a kind means all types about it" {
+@test "--type: singular and record names are the same; a plural or a kind means all types about it" {
 	long_test
-	for words in "topic Topics" "topic TOPIC_RECORDS" "partition-changes PARTITION_CHANGE" "config configs" \
+	for words in "topic,remove_topic Topics" "topic TOPIC_RECORDS" "partition-changes PARTITION_CHANGE" "config configs" \
 		"acl *ACCESS_CONTROL*" "brokers *BROKER*" "scrams *SCRAM*" "feature,tokens *FEATURE*,*TOKEN*"; do
 		read -r one other <<<"$words"
 		echo "$words"

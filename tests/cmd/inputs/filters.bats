@@ -35,8 +35,8 @@ same() {
 	same 'history --json --offset=700..726 LOG' 'history --json LOG *' '.offset >= 700 and .offset <= 726'
 	same 'dump --json --since=700 --offset=5,800 LOG' 'dump --json --offset=800 LOG'
 	same 'diff --since=snapshot LOG' 'diff LOG@580 LOG'
-	same 'diff --since=14:15:46 --until=900 LOG' 'diff LOG@14:15:45 LOG@900'
-	for point in 700 14:15:46 snapshot; do
+	same 'diff --since=14:15:46 --until=900 LOG' 'diff LOG@14:15:45.999 LOG@900'
+	for point in 700 14:15:46.999 snapshot; do
 		for command in dump 'history --brokers' stat 'image --json' 'image --problems' topics partitions snapshots 'diff --since=5'; do
 			same "$command --until=$point LOG" "$command LOG@$point"
 		done
@@ -44,7 +44,7 @@ same() {
 	ours='IN("orders", "payments")'
 	topic='(.key.topic // .key.resource // ([.fields.resourceName] | flatten | add))'
 	for command in 'diff --since=600' history; do
-		same "$command --json --topic=orders,payments LOG" "$command --json --until=end LOG" "$topic | $ours"
+		same "$command --json --topic=orders,payments LOG" "$command --json --until=end LOG" "$topic | $ours or . == \"pay\""
 		same "$command --json --not-topic=orders,payments LOG" "$command --json --until=end LOG" "$topic | $ours | not"
 	done
 	same 'dump --json --names --not-topic=orders,payments LOG' 'dump --json --names LOG' ".topic | $ours | not"

@@ -70,7 +70,8 @@ def test_a_filter_selects_the_same_offsets_in_every_format():
             wanted = offsets(*words, NODE)
             for form in (['--json'], ['--pretty'], ['-o', 'kafka'], ['--reverse'], ['--json', '--names', '--jobs=2']):
                 assert offsets(*words, *form, NODE) == wanted, form
-            assert offsets(*words, '--reverse', 'joined.gz') == offsets(*words, '-', input=joined.read_bytes(), text=False) == wanted
+            assert offsets(*words, '--reverse', 'joined.gz') == wanted
+            assert offsets(*words, '-', input=joined.read_bytes(), text=False) == wanted
             assert int(ask('dump', '--count', *words, NODE).stdout) == len(wanted)
             if not term.startswith(('--grep', '--type')):
                 assert json.loads(ask('stat', '--json', *words, NODE).stdout)['records'] == len(wanted)
@@ -113,7 +114,8 @@ MOVES = [LEVEL, made.topic('a', A), made.partition(A, 0, [1, 2], [1, 2], 0), mad
 def test_a_broker_has_the_records_of_a_partition_while_it_is_a_replica():
     log, wanted = write_log('node', MOVES), [2, 4, 7, 9, 10, 12, 13, 17]
     for more in ([], ['--reverse'], ['--tail=99'], ['--json']):
-        assert offsets('--broker=2', *more, 'node') == offsets('--broker=2', *more, '-', input=log.read_bytes(), text=False) == wanted
+        assert offsets('--broker=2', *more, 'node') == wanted
+        assert offsets('--broker=2', *more, '-', input=log.read_bytes(), text=False) == wanted
     assert offsets('--broker=2', '--since=4', '-', input=log.read_bytes(), text=False) == wanted[1:]
     assert json.loads(piped(log, 'stat', '--json', '--broker=2', '-').stdout)['records'] == len(wanted)
 
@@ -292,8 +294,9 @@ def test_the_snapshot_of_a_directory_is_its_newest():
 
 
 @pytest.mark.parametrize('question', [
-    'dump --tail=2 {}', 'dump --reverse {}', 'dump --count --since=14:15:25 {}', 'dump --count --time=end-2s {}', 'topics {}@14:15:26',
-    'diff --stat --since=100 {}', 'diff --stat {0}@100 {0}', 'stat --since=end-2s {}', 'report --since=100 {}',
+    'dump --tail=2 {}', 'dump --reverse {}', 'dump --count --since=14:15:25 {}', 'dump --count --time=end-2s {}',
+    'topics {}@14:15:26', 'diff --stat --since=100 {}', 'diff --stat {0}@100 {0}', 'stat --since=end-2s {}',
+    'report --since=100 {}',
     pytest.param('sql {} "SELECT (SELECT count(*) FROM topics), (SELECT count(*) FROM records)"', marks=needs_sql),
     pytest.param('sql {} "SELECT offset FROM records ORDER BY offset DESC LIMIT 1"', marks=needs_sql)])
 def test_a_pipe_answers_as_its_file_does(question):

@@ -78,7 +78,7 @@ class Choice(NamedTuple):
 
     def takes(self, record, log=()):
         """With a log, also the ACLs that apply to a chosen topic of it."""
-        applies = bool(record.covers) and any(is_named(each, self.topics) and fnmatchcase(each.name, record.covers) for each in log)
+        applies = any(record.covers and is_named(each, self.topics) and fnmatchcase(each.name, record.covers) for each in log)
         return ((not self.topics or is_named(record, self.topics) or applies) and not is_named(record, self.not_topics) and
                 (not self.brokers or bool(set(record.brokers) & set(self.brokers))))
 

@@ -468,7 +468,7 @@ said_by() {
 	[ "$status" -eq 0 ]
 	[ -z "$output" ]
 	[ "$(wc -l <paged)" -eq 1 ]
-	pager 'cat >paged; exit 3'
+	pager 'cat >paged'
 	on_terminal 999 10 'kmeta-diff "$log@100" "$log"'
 	[ "$status" -eq 1 ]
 }

@@ -60,7 +60,8 @@ def test_a_path_forges_no_line(tmp_path, disks):
         shutil.copytree(QUORUM / disk, tmp_path / name / disk)
     (tmp_path / name / 'server.log').write_text('[2026-12-01 08:00:00,000] ERROR java.lang.RuntimeException: no (kafka.Kafka$)\n')
     paths = [f'{name}/{disk}' for disk in disks]
-    questions = [*([*command, *paths] for command in (*COMMANDS, ('info', '--partitions'), ('report',), ('stat',), ('problems',))),
+    questions = [*([*command, *paths]
+                   for command in (*COMMANDS, ('info', '--partitions'), ('report',), ('stat',), ('problems',))),
                  ['info', f'{name}/server.log'], ['dump', '--batch', '-n1', paths[0]], ['image', paths[0]],
                  ['diff', '--summary', f'{paths[0]}@500', paths[-1]], ['snapshots', paths[0]], ['history', '--leaders', *paths],
                  ['image', '-o', 'hash', *paths], ['diff', '--log', paths[0], paths[-1]],

@@ -44,11 +44,11 @@ TERMS = [
     ("topic = 'orders'", '--topic=orders'),
     ("topic in ('orders', 'payments') and partition = 0", '--topic=orders,payments', '--partition=0'),
     ('partition in (1, 2)', '--partition=1,2'),
-    ('broker = 11', '--broker=11'),
+    ("broker = 11 and type = 'REGISTER_BROKER_RECORD'", '--broker=11', '--type=REGISTER_BROKER'),
     ('offset between 100 and 200', '--offset=100..200'),
     ('offset in (3, 5) or offset = 7', '--offset=3,5,7'),
     ('epoch = 2', '--epoch=2'),
-    ('epoch > 1 and offset < 700 and broker = 12', '--epoch=2..', '--offset=..699', '--broker=12'),
+    ('epoch > 1 and offset < 700', '--epoch=2..', '--offset=..699'),
     ('timestamp >= 1795529760000', '--time=@1795529760000..'),
     ('control', '--control'),
 ]

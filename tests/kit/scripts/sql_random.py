@@ -3,9 +3,6 @@
 """Runs random queries on the tables of kmeta-sql and on plain copies of them, and prints those that differ.
 
 Usage: sql_random.py LOG EARLIER COUNT SEED    EARLIER is a second address; LD_LIBRARY_PATH chooses the SQLite
-
-A comparison of type, topic, partition or broker with a constant has its own meaning in records. For the copy, kmeta-dump
-says which records these are.
 """
 import functools
 import json
@@ -16,9 +13,8 @@ from kit.commands import kmeta
 
 log, earlier, count, seed = sys.argv[1:]
 lot = random.Random(int(seed))
-TERMS = ('type', 'topic', 'partition', 'broker')
 COLUMNS = {
-    'records': ('offset', 'offset', 'timestamp', 'epoch', *TERMS),
+    'records': ('offset', 'offset', 'timestamp', 'epoch', 'type', 'topic', 'partition', 'broker'),
     'partitions': ('topic', 'topic', 'partition', 'leader', 'leader_epoch'),
     'topics': ('topic', 'topic_id'),
     'brokers': ('broker', 'rack', 'fenced', 'broker_epoch'),
@@ -43,11 +39,6 @@ def values(table, column):
 
 
 @functools.cache
-def dumped(column, value):
-    return [json.loads(line)['offset'] for line in run('dump', f'--{column}={value}', log).splitlines()]
-
-
-@functools.cache
 def version():
     return json.loads(run('sql', log, 'SELECT sqlite_version() v'))['v']
 
@@ -66,7 +57,7 @@ def constant(table, column):
                        '9223372036854775807', '-9223372036854775808'])
 
 
-def comparison(name, table, in_or):
+def comparison(name, table):
     """A condition that compares the value of the column."""
     column = lot.choice(COLUMNS[table])
     is_text = isinstance(values(table, column)[0], str)
@@ -74,31 +65,16 @@ def comparison(name, table, in_or):
     a, b = constant(table, column), constant(table, column)
     forms = [f'{lot.choice(["<", "<=", ">", ">=", "<>", "IS", "IS NOT"])} {a}', f'BETWEEN {a} AND {b}', f'< {a}', f'> {a}',
              lot.choice(['IS NULL', 'IS NOT NULL', f'NOT IN ({a}, {b})']), f'= (SELECT {a})']
-    if in_or or collation or table != 'records' or column not in TERMS:
-        forms += [f'= {a}', f'= {a}', f'IN ({a}, {b})'] * 2
-    return f'{name}."{column}"{collation} {lot.choice(forms)}', column
+    forms += [f'= {a}', f'= {a}', f'IN ({a}, {b})'] * 2
+    return f'{name}."{column}"{collation} {lot.choice(forms)}'
 
 
 def condition(tables):
     name, table = lot.choice(tables)
     if lot.random() < 0.5:
-        return comparison(name, table, False)[0]
-    while True:
-        branches = [[comparison(name, table, True) for _ in range(lot.randint(1, 2))] for _ in range(lot.randint(2, 3))]
-        columns = {column for branch in branches for _, column in branch}
-        # SQLite makes a list of an OR about one column.
-        if len(columns) > 1 or not columns & set(TERMS):
-            return '(' + ' OR '.join(' AND '.join(text for text, _ in branch) for branch in branches) + ')'
-
-
-def option(name, column):
-    """A condition with the meaning of an option of kmeta-dump: for the table, and for its copy."""
-    known = [value for value in values('records', column) if value != ''][:12]
-    chosen = [lot.choice(known) for _ in range(lot.randint(1, 2))]
-    offsets = {offset for value in chosen for offset in dumped(column, value)}
-    words = [literal(value.removesuffix('_RECORD').lower() if column == 'type' else value) for value in chosen]
-    return (f'{name}.{column} ' + (f'= {words[0]}' if len(words) == 1 else f'IN ({", ".join(words)})'),
-            f'{name}.offset IN ({",".join(map(str, offsets))})')
+        return comparison(name, table)
+    branches = [' AND '.join(comparison(name, table) for _ in range(lot.randint(1, 2))) for _ in range(lot.randint(2, 3))]
+    return '(' + ' OR '.join(branches) + ')'
 
 
 def link(left, right):
@@ -124,13 +100,7 @@ def query():
         more = lot.choice(['', '', f' AND {second}', f' AND {condition(tables)}',
                            f' OR {second} AND b."{other}" <> 0' if other != column else ''])
         text += f' {join} JOIN {{1}} b ON ({first}{more})'
-    where = [(condition(tables),) * 2 for _ in range(lot.randint(0 if join else 1, 2))]
-    for name, table in tables:
-        column = lot.choice(TERMS)
-        # SQLite puts a constant in the place of its column in all other conditions.
-        if (table == 'records' and join in ('', 'INNER', 'CROSS') and lot.random() < 0.5
-                and f'{name}."{column}"' not in text + str(where)):
-            where.insert(lot.randint(0, len(where)), option(name, column))
+    where = [condition(tables) for _ in range(lot.randint(0 if join else 1, 2))]
     shown = [f'{name}."{column}"' for name, table in tables
              for column in lot.sample([*COLUMNS[table], 'address'], lot.randint(1, 3))]
     lot.shuffle(shown)
@@ -146,7 +116,7 @@ def query():
         sources[1] = [f'(SELECT *, address FROM {source})' for source in sources[1]]
     columns = ', '.join(f'quote({column}) c{number}' for number, column in enumerate(shown))
     return [f'SELECT {columns}{more} FROM {text.replace("{0}", sources[0][side]).replace("{1}", sources[-1][side])}'
-            f' WHERE {" AND ".join(each[side] for each in where) or 1}{end}' for side in (0, 1)]
+            f' WHERE {" AND ".join(where) or 1}{end}' for side in (0, 1)]
 
 
 def answers(statements):
