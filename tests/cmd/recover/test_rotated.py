@@ -489,3 +489,12 @@ def test_a_compressed_active_segment_of_a_crashed_node_gets_a_recovery():
         assert not decompressions(kmeta(*words, 'node', statuses=(1,)).stdout)
     follow('node')
     assert 'topics-held' in kmeta('node').stdout
+
+
+def test_a_compressed_active_segment_needs_a_recovery_only_on_most_voters():
+    nodes = [Path(shutil.copytree(TESTDATA / 'real/kraft-4.3-full' / name, name)) for name in ('node-1', 'node-2', 'node-3')]
+    for node, kind in (nodes[1], 'by-hand'), (nodes[2], 'recover'):
+        run('gzip', max((node / METADATA).glob('*.log')))
+        max((node / METADATA).glob('*.snapshot')).unlink()
+        step = steps_of(*nodes)[0]
+        assert step['kind'] == kind and 'may lack later records' in step['text']
