@@ -433,7 +433,9 @@ static bool hides_fallen_epoch(struct log_file *f, const struct kmeta_batch *bat
 {
 	const struct kmeta_range wanted = f->wanted->epochs;
 	const int32_t before = f->last_epoch;
-	const bool follows = batch->base_offset == f->last_epoch_end;
+	/* No-ops may have been skipped since that batch, but reading backwards proves nothing. */
+	const bool follows =
+		batch->base_offset == f->next_offset && batch->base_offset >= f->last_epoch_end;
 
 	f->last_epoch = batch->epoch;
 	f->last_epoch_end = offset_after(batch->last_offset);

@@ -328,4 +328,8 @@ def test_an_epoch_that_falls_is_not_skipped():
     data[len(data) // len(list(split(bytes(data)))) + 15] = 2
     Path('flipped.log').write_bytes(data)
     ask('dump', '--reverse', '--epoch=2', NODE, statuses=(0,))
+    after_no_ops = bytearray(LATE.read_bytes())
+    after_no_ops[8556 + 15] ^= 1
+    Path(LATE.name).write_bytes(after_no_ops)
+    assert 'epoch falls' in ask('dump', '--count', '--epoch=3', LATE.name, statuses=(2,)).stderr
     assert 'epoch falls' in ask('dump', '--epoch=3', 'flipped.log', statuses=(2,)).stderr
