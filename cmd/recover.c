@@ -370,7 +370,7 @@ static const struct command recover_command = {
 	.examples =
 		"  kmeta recover --dry-run --voters=1 node-1 node-11  # preview, with one voter\n"
 		"  kmeta recover --voters=1,2,3 --out=new node-*      # rebuild the quorum\n"
-		"  kmeta recover --out=earlier DIR@700                # go back to offset 700\n",
+		"  kmeta recover --out=earlier node-2@700 node-11     # go back to offset 700\n",
 	.common_options = " out voters keep-brokers output dry-run ",
 	.notes =
 		"The exit status is 0 on success, 1 if the result was written but something is lost or at risk, and 2 if nothing was written.",

@@ -185,7 +185,8 @@ def restore(c):
     c.kill([1])
     c.lose(1)
     cluster_id = json.loads(Path('copy/fetch.json').read_text())['clusterId']
-    kmeta('recover', '--node-id=1', f'--cluster-id={cluster_id}', '--voters=static', f'--out={c.directory(1)}', 'copy', statuses=(1,))
+    kmeta('recover', '--node-id=1', f'--cluster-id={cluster_id}', '--voters=static', f'--out={c.directory(1)}', 'copy',
+          statuses=(1,))
     c.give_to_kafka(c.home)
     c.start([1])
     assert c.client.topics() == ['orders']

@@ -117,7 +117,7 @@ static bool take_signs_of_age(struct recovery *s, struct disk *disk)
 }
 
 /* IDs are looked up in Kafka's form. */
-static void name_topic(struct byte_set *named, struct kmeta_bytes word)
+static void add_named_topic(struct byte_set *named, struct kmeta_bytes word)
 {
 	uint8_t id[IMAGE_ID];
 	char text[UUID_TEXT + 1];
@@ -147,7 +147,7 @@ static enum kmeta_status read_partitions(struct recovery *s, struct kmeta_findin
 		              NULL, why) != KMETA_OK)
 			return KMETA_FAILED;
 	while (recovery_next_topic(&list, &name, &partitions))
-		name_topic(&s->replicas.named, name);
+		add_named_topic(&s->replicas.named, name);
 	room = replicas_list(&s->replicas, s->disks);
 	for (size_t n = 0; room && n < s->disks.count; n++)
 		room = take_signs_of_age(s, s->disks.at[n]);

@@ -77,7 +77,8 @@ LOG = f'node-2/{METADATA}'
 
 @pytest.mark.parametrize(('damage', 'is_refused'), [
     (f'rm -r {LOG}', True), (f'rm -r {LOG}; truncate -s 0 node-2/*/*.log', True), ('rm -r node-2/[a-z]*-?', True),
-    (f'rm -r node-2/[a-z]*-?; gzip {LOG}/*.log', True), (f'rm -r node-2/[a-z]*-? {LOG}/*; echo x >{LOG}/{9:020}-{1:010}.checkpoint', True),
+    (f'rm -r node-2/[a-z]*-?; gzip {LOG}/*.log', True),
+    (f'rm -r node-2/[a-z]*-? {LOG}/*; echo x >{LOG}/{9:020}-{1:010}.checkpoint', True),
     (f'rm -r node-2/[a-z]*-? {LOG}/*; echo x >{LOG}/{0:020}-{0:010}.checkpoint; : >{LOG}/{0:020}.log', False),
     ('rm -r node-2/*/', False)], ids=['partitions', 'emptied', 'log', 'rotated', 'snapshot', 'formatted', 'bare'])
 def test_only_a_directory_without_records_passes_unread(sh, damage, is_refused):
@@ -97,7 +98,7 @@ def test_a_denied_log_does_not_pass_as_empty(sh):
 
 def test_another_disk_of_a_given_node_is_refused_even_if_it_is_empty(sh):
     recover('check-passes-a-newer-node', '--voters=1 --keep-brokers=1,2 node-1 node-2', 0)
-    shell("mkdir more; sed 's/^directory.id=.*/directory.id=NewNewNewNewNewNewNewA/' node-2/meta.properties >more/meta.properties")
+    shell("mkdir more; sed 's/directory.id=.*/directory.id=NewNewNewNewNewNewNewA/' node-2/meta.properties >more/meta.properties")
     assert all('more was not among the inputs' in said for said in refusals(sh, 'more'))
 
 
@@ -111,10 +112,12 @@ def test_the_partitions_beside_a_copied_log_are_unread(sh):
 # ---- a result that is at risk ----
 
 @pytest.mark.parametrize(('case', 'words', 'risk'), [
-    ('kept-list-excuses-an-emptied-leader', '--voters=1 --keep-brokers=1,2 node-1', 'a replica that may become leader has lost records'),
+    ('kept-list-excuses-an-emptied-leader', '--voters=1 --keep-brokers=1,2 node-1',
+     'a replica that may become leader has lost records'),
     ('check-passes-a-newer-node', '--voters=1 --exact node-1', 'empty replicas may become leaders'),
     ('check-passes-a-newer-node', '--voters=1 node-1', 'at risk if this state is outdated'),
-    ('check-passes-a-newer-node', '--voters=1 --keep-brokers=1,2 --skip-checksums node-1 node-2', 'not checked: partition checksums'),
+    ('check-passes-a-newer-node', '--voters=1 --keep-brokers=1,2 --skip-checksums node-1 node-2',
+     'not checked: partition checksums'),
     ('check-passes-a-newer-node', '--voters=1 --keep-brokers=1,2 --exact node-1 node-2', 'without the retention hold'),
     ('kept-list-drops-a-given-broker', '--voters=1 --keep-brokers=1 node-1 node-2', 'lost: --keep-brokers drops broker 2')])
 def test_a_risk_is_refused_until_it_is_accepted(sh, case, words, risk):
@@ -134,7 +137,8 @@ def test_the_steps_end_with_the_variable_and_three_risks():
     unpack_case('check-passes-a-newer-node')
     for number in range(5):
         Path(f'node-1/denied-{number}').mkdir(0)
-    said = run(*WITHOUT_RIGHTS, BIN / 'kmeta', 'recover', '-n', '--force', '--out=new', '--voters=1', 'node-1', statuses=(1,)).stdout
+    said = run(*WITHOUT_RIGHTS, BIN / 'kmeta', 'recover', '-n', '--force', '--out=new', '--voters=1', 'node-1',
+               statuses=(1,)).stdout
     report, _, steps = said.partition('\nnext: ')
     risks = re.findall(r'(?m)^at risk.*', report)
     assert len(risks) > 3 and re.findall(r'(?m)^at risk.*', steps) == risks[:3] == steps.splitlines()[-3:]

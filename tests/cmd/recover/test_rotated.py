@@ -225,7 +225,8 @@ def test_only_a_copy_with_records_beside_an_empty_segment_shows_a_loss(suffix, p
 # ---- rotated segments that kmeta cannot read ----
 
 @pytest.mark.parametrize(('suffix', 'pack'), [
-    ('.xz', lzma.compress), ("-it's.xz", lzma.compress), ('.1.bz2', bz2.compress), ('.1.gz', lzma.compress), ('.1', lzma.compress)])
+    ('.xz', lzma.compress), ("-it's.xz", lzma.compress), ('.1.bz2', bz2.compress), ('.1.gz', lzma.compress),
+    ('.1', lzma.compress)])
 def test_an_unreadable_compression_is_undone_before_the_recovery(log, suffix, pack):
     beside(suffix, pack(b''.join(log)))
     step, again = steps_of('node')
@@ -394,7 +395,8 @@ def test_a_copy_beside_a_complete_partition_is_no_risk(partition):
 
 
 @pytest.mark.parametrize(('case', 'home', 'topic'), [
-    ('copied-and-truncated-partition-is-ready', 'node', 'ledger'), ('partition-that-begins-with-zeros-is-ready', 'node-1', 'quiet-0')])
+    ('copied-and-truncated-partition-is-ready', 'node', 'ledger'),
+    ('partition-that-begins-with-zeros-is-ready', 'node-1', 'quiet-0')])
 def test_real_partitions_are_restored_after_copytruncate(case, home, topic):
     unpack_case(case)
     Path(home).rename('node')

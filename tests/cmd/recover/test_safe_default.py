@@ -9,7 +9,8 @@ from kit.batches import METADATA
 from kit.commands import TESTDATA, kmeta, kmeta_json, run, shell
 
 DIRECTORY = 'Bb1' * 7 + 'A'
-VOTERS = [[], ['--voters=keep'], ['--voters=static'], ['--voters=1'], [f'--voters=1@{DIRECTORY}@host:9093', f'--directory-id={DIRECTORY}']]
+VOTERS = [[], ['--voters=keep'], ['--voters=static'], ['--voters=1'],
+          [f'--voters=1@{DIRECTORY}@host:9093', f'--directory-id={DIRECTORY}']]
 
 
 @pytest.fixture(autouse=True)

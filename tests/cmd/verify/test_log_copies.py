@@ -93,7 +93,8 @@ def test_the_last_valid_election_counts(first, last, status):
 def test_a_corrupt_snapshot_names_its_voters():
     home, voters = Path('node'), made.dynamic_voters({number: bytes([number]) * 16 for number in (1, 2, 3)})
     made.write_node(home, 1)
-    made.write_metadata(home, f'{9:020}-{1:010}.checkpoint', made.checkpoint(voters, [made.feature('metadata.version', 25)], 1)[:-99])
+    made.write_metadata(home, f'{9:020}-{1:010}.checkpoint', made.checkpoint(voters, [made.feature('metadata.version', 25)],
+                                                                             1)[:-99])
     (home / METADATA).rename(home / f'{METADATA}.bak')
     kmeta('verify', '--before-start', home)
 

@@ -143,7 +143,8 @@ def test_a_flipped_offset_or_epoch_blames_no_other_node(flipped, number, byte, b
 def test_joined_zip_files_are_refused(is_pipe, is_zip64, monkeypatch):
     def verify(data: bytes, status: int) -> str:
         Path('all.zip').write_bytes(data)
-        return kmeta('verify', '-' if is_pipe else 'all.zip', input=data * is_pipe, text=False, statuses=(status,)).stderr.decode()
+        return kmeta('verify', '-' if is_pipe else 'all.zip', input=data * is_pipe, text=False,
+                     statuses=(status,)).stderr.decode()
 
     monkeypatch.setattr(zipfile, 'ZIP_FILECOUNT_LIMIT', 1 if is_zip64 else 65535)
     packed = []
