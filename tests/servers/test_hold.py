@@ -96,13 +96,13 @@ def test_old_backup_with_tls(release):
     # Kafka checks all configs of a topic together, so the held ones must fit each other.
     topics['corrected'] = {'retention.ms': -1}
     c.client.alter('corrected', topics['corrected'])
-    listed = re.sub(' +', ' ', release_hold(c, 1, CLIENT=login)).splitlines()
+    listed = re.sub(' +', ' ', release_hold(c, 1, CLIENT=login, UNCLEAN='yes')).splitlines()
     assert {' default delete 7d unlimited', ' sized delete 7d 300B', ' now-delete compact - - compaction lag 0ms',
             ' bold delete 7d unlimited enables unclean elections'} <= set(listed)
     assert is_held(c)
     expect_records_to_stay(c)
 
-    assert 'keeps your retention.ms' in release_hold(c, 1, CLIENT=login, MAY_DELETE='yes')
+    assert 'keeps your retention.ms' in release_hold(c, 1, CLIENT=login, MAY_DELETE='yes', UNCLEAN='yes')
     wanted = {topic: {key: str(value) for key, value in own.items()} for topic, own in topics.items()}
     until(lambda: {topic: c.client.configs(topic, own=True) for topic in topics} == wanted and not is_held(c))
     until(lambda: {message.topic for message in c.client.missing_in(c.client.read())} == set(topics) - {'bold', 'corrected'})
@@ -278,7 +278,7 @@ def test_disk_fills(release, policy, config):
 
     release_hold(c, 1, ALLOW='configs/topic/busy')
     expect_records_to_stay(c)
-    assert set(c.client.configs('busy', own=True).values()) == {policy, str(DAY), str(1 << 20)}
+    assert set(c.client.configs('busy', own=True).values()) == {policy, str(DAY), str(1 << 20), 'false'}
     assert c.client.configs('audit', own=True)['retention.ms'] == HELD
 
 

@@ -58,7 +58,7 @@ def expect_later_changes(c, survivor, returned):
     c.shut_down([survivor])
     until(lambda: c.quorum().get('leader') in returned)
     expect_service(c)
-    assert c.client.configs('orders', own=True) == {'retention.ms': '-1'}
+    assert c.client.configs('orders', own=True) == {'retention.ms': '-1', 'unclean.leader.election.enable': 'false'}
     assert [acl.principal for acl in c.client.acls()] == ['User:later']
 
 
