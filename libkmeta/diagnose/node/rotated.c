@@ -240,6 +240,19 @@ bool rotated_has_batch(const char *path)
 	return has_batch;
 }
 
+int64_t rotated_valid_size(const char *path, int64_t zeros)
+{
+	struct header_scan h;
+	int64_t size = 0;
+
+	if (!header_scan_open(&h, path))
+		return 0;
+	while (header_scan_next(&h) && h.file.stream.position <= (size ? size : zeros))
+		size = h.file.stream.position + h.header.size;
+	file_close(&h.file);
+	return size;
+}
+
 const char *rotated_unpacker(const char *candidate)
 {
 	const struct rotated_content content = rotated_look(candidate);

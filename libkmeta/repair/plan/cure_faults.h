@@ -71,8 +71,11 @@ bool cure_needs_rotated_segments(const struct quorum *q, size_t n);
 /* Adds steps for those in a compression that kmeta cannot read. True: the recovery must wait for them. */
 bool cure_packed_segments(struct plan *p, const struct quorum *q);
 
-/* Adds a step for each disk whose partitions lack records that rotated files may have. False: none does. */
+/* Adds a step for each disk whose rotated files may fill gaps in its partitions. False: none can. */
 bool cure_rotated_partitions(struct plan *p, const struct quorum *q);
+
+/* Then adds a step for each disk that still has such gaps, which a recovery must follow. False: none has. */
+bool cure_give_up_rotated(struct plan *p, const struct quorum *q);
 
 /* True if a majority of the voters has a compressed newest segment, and no clean stop at its end. */
 bool cure_may_have_lost_commits(struct plan *p, const struct quorum *q);

@@ -152,6 +152,7 @@ bool cure_packed_segments(struct plan *p, const struct quorum *q)
 struct rotated_part {
 	const struct logdir_file *file;
 	struct rotated_content content;
+	int64_t valid_size; /* Kafka would serve a corrupt batch, so only these bytes are restored */
 };
 
 static int by_segment_and_size(const void *one, const void *other)
@@ -160,7 +161,7 @@ static int by_segment_and_size(const void *one, const void *other)
 
 	return order_by(
 		a->file->offset, b->file->offset,
-		order_by(b->content.size, a->content.size, strcmp(a->file->path, b->file->path)));
+		order_by(b->valid_size, a->valid_size, strcmp(a->file->path, b->file->path)));
 }
 
 /*
@@ -178,6 +179,20 @@ static int64_t room_in_segment(const struct folder *folder, const char *path, in
 	                                 (base >= end->gap.start && base < end->gap.end))
 	               ? INT64_MAX
 	               : 0;
+}
+
+static void put_overlay(struct kmeta_buffer *out, const struct rotated_part *part,
+                        const char *segment)
+{
+	const bool is_whole = part->valid_size == part->content.size;
+
+	if (is_whole)
+		buffer_text(out, "dd conv=notrunc bs=64k if=");
+	else
+		buffer_format(out, "head -c %lld ", (long long)part->valid_size);
+	plan_put_path(out, part->file->path);
+	buffer_text(out, is_whole ? " of=" : " | dd conv=notrunc bs=64k of=");
+	plan_put_path(out, segment);
 }
 
 /*
@@ -200,15 +215,21 @@ static void put_overlays(struct plan *p, const struct replica *replica,
 			room = segment ? room_in_segment(replica->folder, segment, at->file->offset)
 			               : 0;
 		}
-		if (at->content.unpacker || at->content.size <= 0 || at->content.size > room)
+		if (!at->valid_size || at->valid_size > room)
 			continue;
 		room = at->content.zeros;
-		buffer_text(plan_command(p), "dd conv=notrunc bs=64k if=");
-		plan_put_path(&plan_last(p)->command, at->file->path);
-		buffer_text(&plan_last(p)->command, " of=");
-		plan_put_path(&plan_last(p)->command, segment);
+		put_overlay(plan_command(p), at, segment);
 	}
 	free(segment);
+}
+
+static struct rotated_part look_at_part(const struct logdir_file *file)
+{
+	struct rotated_part part = { file, rotated_look(file->path), 0 };
+
+	if (!part.content.unpacker)
+		part.valid_size = rotated_valid_size(file->path, part.content.zeros);
+	return part;
 }
 
 /* Only the sizes of all files tell their order, so the compressed ones take a round of their own. */
@@ -222,7 +243,7 @@ static void put_restoring(struct plan *p, const struct replica *replica)
 		parts = array_new(files.count, sizeof(*parts));
 	p->failed |= !parts;
 	for (size_t n = 0; parts && n < files.count; n++)
-		parts[n] = (struct rotated_part){ &files.at[n], rotated_look(files.at[n].path) };
+		parts[n] = look_at_part(&files.at[n]);
 	array_sort(parts, parts ? files.count : 0, sizeof(*parts), by_segment_and_size);
 	for (size_t n = 0; parts && n < files.count; n++)
 		if (parts[n].content.unpacker && !was_unpacked(p, parts[n].file->path)) {
@@ -253,32 +274,49 @@ static void say_rotated_files(struct kmeta_buffer *out, struct logdir_files *fil
 		buffer_format(out, " and %zu more", files->count - FILES_NAMED);
 }
 
-static void cure_rotated_disk(struct plan *p, const struct replicas *r, const struct disk *disk)
+/* Adds a step whose sentence ends with the rotated files of a disk. NULL: it has none. */
+static struct plan_step *add_rotated_step(struct plan *p, const struct replicas *r,
+                                          const struct disk *disk, const char *sentence)
 {
 	struct logdir_files files = { 0 };
-	struct plan_step *step;
+	struct plan_step *step = NULL;
 
 	FOR_EACH_IN (const struct replica, at, r)
 		if (at->disk == disk && at->is_rotated)
 			p->failed |= !rotated_add_of_replica(&files, at);
 	if (files.count) {
-		step = plan_add(p, DO_RESTORE_PARTITIONS, disk->node.id,
-		                "with the broker stopped, restore the records of partitions from ");
-		step->shows_all_commands = true;
+		step = plan_add(p, DO_RESTORE_PARTITIONS, disk->node.id, "%s", sentence);
 		say_rotated_files(&step->text, &files);
-		FOR_EACH_IN (const struct replica, at, r)
-			if (at->disk == disk && at->is_rotated && !disk->is_packed &&
-			    !disk->is_running)
-				put_restoring(p, at);
-		buffer_text(
-			&step->text,
-			step->command.size ? ". Run these commands as the Kafka user"
-			: disk->is_packed || disk->is_running
-				? ". For the commands, run kmeta on the stopped broker's log directory"
-				: ". No file fits into the gap; see 'kmeta help recovery'. To go on "
-				  "without their records, move the files out of the log directory");
 	}
 	logdir_files_release(&files);
+	return step;
+}
+
+/* False: the disk has rotated files, but none fits. */
+static bool restore_rotated_disk(struct plan *p, const struct replicas *r, const struct disk *disk)
+{
+	struct plan_step *step = add_rotated_step(
+		p, r, disk, "with the broker stopped, restore the records of partitions from ");
+	bool is_compacted = false;
+
+	if (step && (disk->is_packed || disk->is_running))
+		buffer_text(&step->text,
+		            ". For the commands, run kmeta on the stopped broker's log directory");
+	if (!step || disk->is_packed || disk->is_running)
+		return true;
+	FOR_EACH_IN (const struct replica, at, r)
+		if (at->disk == disk && at->is_rotated) {
+			put_restoring(p, at);
+			is_compacted |= at->folder->is_cleaned;
+		}
+	/* The cleaner empties segments too, and no file shows which of the two did. */
+	if (is_compacted)
+		buffer_text(&step->text,
+		            ". In a compacted topic, a copy from before the last compaction would "
+		            "bring back deleted keys: move that out of the log directory instead");
+	buffer_text(&step->text, ". Run these commands as the Kafka user");
+	step->shows_all_commands = true;
+	return step->command.size;
 }
 
 bool cure_rotated_partitions(struct plan *p, const struct quorum *q)
@@ -286,8 +324,28 @@ bool cure_rotated_partitions(struct plan *p, const struct quorum *q)
 	const size_t before = p->count;
 
 	FOR_EACH_DISK (disk, q->disks)
-		cure_rotated_disk(p, &q->replicas, disk);
+		if (!restore_rotated_disk(p, &q->replicas, disk))
+			plan_drop_last(p);
 	p->asks_again |= p->count > before;
+	return p->count > before;
+}
+
+bool cure_give_up_rotated(struct plan *p, const struct quorum *q)
+{
+	const size_t before = p->count;
+
+	FOR_EACH_DISK (disk, q->disks) {
+		struct plan_step *step = add_rotated_step(p, &q->replicas, disk,
+		                                          "a gap remains in the segments of ");
+
+		if (step)
+			buffer_text(
+				&step->text,
+				". If a decompression has failed, delete its " UNPACKED
+				" file, and run kmeta again. Otherwise, copy the directories of "
+				"these partitions, and move the rotated files out of the log "
+				"directory. Do not start the broker before the next steps");
+	}
 	return p->count > before;
 }
 

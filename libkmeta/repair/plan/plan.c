@@ -223,6 +223,13 @@ void plan_join_last(struct plan *p)
 	release_step(last);
 }
 
+void plan_drop_last(struct plan *p)
+{
+	p->failed = plan_has_failed(p);
+	if (!p->failed)
+		release_step(&p->steps[--p->count]);
+}
+
 void plan_clear(struct plan *p)
 {
 	p->failed = plan_has_failed(p);

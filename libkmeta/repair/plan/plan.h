@@ -113,6 +113,9 @@ void plan_await_leader(struct plan *p, int32_t node);
 /* Makes the last step one of the "conditions". Its text so far must state that in a line. */
 void plan_make_condition(struct plan *p);
 
+/* Takes the last step away. It must have no changes. */
+void plan_drop_last(struct plan *p);
+
 /* Takes all steps away. */
 void plan_clear(struct plan *p);
 

@@ -170,23 +170,12 @@ static bool raise_producer_ids(struct recovery *s)
 	                                     next - next % PRODUCER_IDS_BLOCK + PRODUCER_ID_MARGIN);
 }
 
-/* New voters from a backup are how a quorum returns beside brokers that keep running. */
-static bool may_join_running_brokers(const struct recovery *s)
-{
-	bool has_backup = false;
-
-	FOR_EACH_DISK (disk, s->disks)
-		has_backup |= disk->is_backup;
-	return has_backup && s->asked->exact && !s->asked->keep_log &&
-	       s->asked->out_kind == OUT_DIRECTORY && s->voters_choice != VOTERS_KEEP;
-}
-
 /* Without a recovery, the disks only choose among the brokers that are kept. */
 static bool take_state_as_it_is(struct recovery *s)
 {
 	s->trust = STATE_EXACT;
 	return judge_replicas(s) && (!chooses_leaders(s) || recovery_choose_leaders(s)) &&
-	       (!may_join_running_brokers(s) || raise_producer_ids(s));
+	       (!recovery_may_join_running_brokers(s) || raise_producer_ids(s));
 }
 
 /* Producers choose the times of their records, so the age is only a hint. */

@@ -220,6 +220,9 @@ KMETA_CHECKED enum kmeta_status recovery_lend_users(struct recovery *s, struct k
 /* True if the result is meant to start beside the brokers' data, and not just to be a state. */
 bool recovery_restarts_cluster(const struct recovery *s);
 
+/* True for an exact backup with new voters, which is how a quorum returns beside running brokers. */
+bool recovery_may_join_running_brokers(const struct recovery *s);
+
 /* True if an earlier point, an option or an edit makes the result differ from the end of the input. */
 bool recovery_is_shaped(const struct recovery *s);
 

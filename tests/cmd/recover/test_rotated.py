@@ -336,7 +336,29 @@ def test_no_printed_command_writes_over_records(partition):
     partition.write_bytes(bytes(len(oldest) - 99) + newest)
     assert not steps_of('node')[0]['command'] and guard_status() == 1
     partition.write_bytes(oldest + bytes(len(middle)) + newest)
-    assert 'No file fits' in steps_of('node')[0]['text'] and guard_status() == 1
+    assert 'a gap remains' in steps_of('node')[0]['text'] and guard_status() == 1
+
+
+def test_a_gap_that_no_file_fills_leads_to_a_recovery(partition):
+    oldest, (middle, newest) = Path(f'{partition}.1').read_bytes(), later_batches(2)
+    partition.write_bytes(oldest + bytes(len(middle)) + newest)
+    assert [step['kind'] for step in steps_of('node')][:2] == ['restore-partitions', 'recover']
+
+
+def test_no_printed_command_restores_a_corrupt_batch(partition):
+    oldest, (middle, newest) = Path(f'{partition}.1').read_bytes(), later_batches(2)
+    Path(f'{partition}.1').write_bytes(oldest[:70] + b'XXXX' + oldest[74:] + middle)
+    assert [(step['kind'], bool(step['command'])) for step in steps_of('node')][:2] == [('restore-partitions', False),
+                                                                                        ('recover', True)]
+    Path(f'{partition}.1').write_bytes(oldest + middle[:-4] + b'XXXX' + newest)
+    restore()
+    assert partition.read_bytes() == oldest
+
+
+def test_the_restore_of_a_compacted_partition_has_a_condition(partition):
+    assert 'deleted keys' not in steps_of('node')[0]['text']
+    Path('node/cleaner-offset-checkpoint').write_text('0\n1\norders 0 4\n')
+    assert 'deleted keys' in steps_of('node')[0]['text']
 
 
 def test_a_rotated_segment_counts_beyond_the_watermark(partition):

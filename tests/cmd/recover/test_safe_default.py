@@ -55,7 +55,8 @@ def test_a_backup_alone_gets_higher_producer_ids_and_leader_epochs(voters):
 
 def test_new_voters_beside_running_brokers_get_higher_producer_ids_but_the_same_leader_epochs():
     make_backup()
-    kmeta('recover', '--exact', '--out=new', '--node-id=1', '--voters=static', 'backup', statuses=(0, 1))
+    said = kmeta('recover', '--exact', '--out=new', '--node-id=1', '--voters=static', 'backup', statuses=(1,)).stdout
+    assert 'Compare them first: see "Brokers that keep running"' in said
     (next_id, epochs), (old_id, old_epochs) = counters('new'), counters('node')
     assert next_id > old_id + 10**9 and epochs == old_epochs
 
