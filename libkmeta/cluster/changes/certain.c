@@ -95,8 +95,11 @@ static unsigned kinds_removed_by(const struct kmeta_record *record)
 
 	if (!kind || !kind->has_entity || !name)
 		return 0;
+	/* The kind "topic" includes its configs, even if the topic itself is unknown. */
+	if (kind->entity == KMETA_CONFIG)
+		return 1U << KMETA_CONFIG | 1U << KMETA_TOPIC;
 	if (text_starts_with(name, "REMOVE_") || text_starts_with(name, "UNREGISTER_") ||
-	    kind->entity == KMETA_CONFIG || kind->entity == KMETA_QUOTA)
+	    kind->entity == KMETA_QUOTA)
 		return kind->entity == KMETA_TOPIC ? PARTIAL_KINDS_OF_TOPIC : 1U << kind->entity;
 	return 0;
 }
