@@ -22,11 +22,11 @@ static bool are_two_clusters(struct diff *d)
 static enum kmeta_status choose_comparison(struct diff *d, struct kmeta_finding *why)
 {
 	const bool has_two_ids = are_two_clusters(d);
+	const struct kmeta_image *const images[] = { d->images[0], d->images[1] };
+	const char *const paths[] = { d->sides[0]->path, d->sides[1]->path };
 
-	d->is_unrelated =
-		!d->by_name &&
-		states_are_unrelated((const struct kmeta_image *[]){ d->images[0], d->images[1] },
-	                             (const char *[]){ d->sides[0]->path, d->sides[1]->path });
+	if (!d->by_name && states_are_unrelated(images, paths, &d->is_unrelated, why) != KMETA_OK)
+		return KMETA_FAILED;
 	if (d->format == DIFF_SH && !d->by_name && (has_two_ids || d->is_unrelated))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "the inputs are from different clusters: add --by-name to match "

@@ -6,10 +6,13 @@
 #include "cluster/state/image.h"
 
 /*
- * True if both states are complete and have topics, but share no ID of a topic, an ACL, a process or
+ * They are if both are complete and have topics, but share no ID of a topic, an ACL, a process or
  * a log directory, and their paths are not of one log. The cluster ID does not tell: a recovery may
  * change it, clusters reuse one, and a snapshot has none.
  */
-bool states_are_unrelated(const struct kmeta_image *const images[2], const char *const paths[2]);
+KMETA_CHECKED enum kmeta_status states_are_unrelated(const struct kmeta_image *const images[2],
+                                                     const char *const paths[2],
+                                                     bool *are_unrelated,
+                                                     struct kmeta_finding *why);
 
 #endif
