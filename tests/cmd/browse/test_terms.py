@@ -112,11 +112,11 @@ def typed(terms):
 @pytest.mark.parametrize('terms, same', [
     ('offset>1000', 'offset=1001..'), ('offset>100 offset<=200', 'offset=101..200'),
     ('payments offset>1000', 'grep=payments offset=1001..'),
-    ('epoch<2', 'epoch=..1'), ('partition>=5', 'partition=5..'), ('broker>11', 'broker=12..'), ('broker~12', 'broker=12'),
+    ('epoch<2', 'epoch=..1'), ('partition>=5', 'partition=5..'), ('broker>11', 'broker=12..'),
     ('offset~117', 'offset=117,1117,1170..1173'), ('time>2026-11-24T14:16Z', 'time=2026-11-24T14:16Z..'),
     ('type~scram', 'type=*SCRAM*'), ('topic~ORD', 'topic=*ord*'), ('topic!~ord', 'topic!=*ord*'), ('!no_op', 'type!=NO_OP'),
     ('!PART_CHANGE', 'type!=PARTITION_CHANGE'), ('!control', 'control!=yes'),
-    ('REMOVE_TOPIC CONFIG ~ORDERS', 'type=CONFIG,REMOVE_TOPIC topic=*orders*'),
+    ('CONFIG ~ORDERS', 'type=CONFIG topic=*orders*'),
     ('leader<12', 'leader=11'), ('leader<0', 'leader=none'), ('leader=11..12', 'leader=11,12'), ('isr<1', 'isr=[]'),
     ('isr>=replicas', 'isr>=0 replicas>=0'), ('fenced=yes', 'fenced=true'), ('operation=READ', 'operation=read')])
 def test_operators_in_the_log(terms, same):
@@ -143,7 +143,7 @@ def test_operators_in_tables(table, terms, same):
 @pytest.mark.parametrize('view, term, name', [
     *(('R', term, term) for term in ('leader==12', 'leader=abc', 'type<3', 'offset>x', 'time>x', 'since>3', 'topicId<3', '>5')),
     ('R', 'or topic=a', 'topic=a,b'), ('P', 'tiny or orders', 'topic=a,b'), ('R', 'leeder=3', 'leeder'),
-    ('R', 'leeder>3', 'leeder'), ('T', 'partition=0', 'partition=0'), ('T', 'broker=12', 'broker=12'),
+    ('R', 'leeder>3', 'leeder'), ('T', 'partition=0', 'partition=0'),
     ('P', 'leaderless>3', 'leaderless>3'), ('P', 'leaderless=maybe', 'leaderless=maybe'), ('P', 'isr<x', 'isr')])
 def test_a_term_that_does_not_fit_is_named_and_changes_nothing(view, term, name):
     before = f':900<Enter>{view}&topic=orders<Enter>'

@@ -79,7 +79,9 @@ class Log:
         return self.records[offset]['batch']['lastOffset'] + 1 if offset in self.records else offset + 1
 
     def table(self, kind, end, *options):
-        return list(csv.DictReader(kmeta(kind, f'{self.path}@{end}', '--partial', '-o', 'csv', *options).splitlines()))
+        text = kmeta(kind, f'{self.path}@{end}', '--partial', '-o', 'csv', *options)
+        # Only CSV has blanks in a list of numbers.
+        return list(csv.DictReader(re.sub(r'"\d+(, \d+)+"', lambda found: found[0].replace(' ', ''), text).splitlines()))
 
     def chosen(self, term):
         if term not in self.known:

@@ -62,7 +62,7 @@ def judge_dump(f):
 def judge_diff(f):
     done = kmeta('diff', '--json', '--only=topics', *f.paths, **ANY)
     assert not ALARM.search(done.stderr)
-    assert done.returncode == (1 if f.names == [EMPTY, SNAPSHOT] else 2)
+    assert done.returncode == (1 if f.names == [EMPTY, SNAPSHOT] or (f.names == SEGMENTS and not f.is_loose) else 2)
 
 
 def judge_browse(f):

@@ -53,7 +53,11 @@ def test_two_ends(since, until, offsets):
     check((*OF_RECORDS, 'diff'), [*options, 'node'], offsets)
 
 
-@pytest.mark.parametrize(('until', 'offsets'), [(until, range(offsets.stop)) for _, until, offsets in RANGES if until])
+# A range includes its last day, but a point is that day's midnight.
+POINTS = {until: range(offsets.stop) for _, until, offsets in RANGES if until and until != 'yesterday'} | {TODAY: range(5)}
+
+
+@pytest.mark.parametrize(('until', 'offsets'), POINTS.items())
 def test_a_point(until, offsets):
     check(('dump', 'report -v', 'topics', 'image --json', 'diff node@0'), [f'node@{until}'], offsets)
     check(['sql'], [f'node@{until}', 'select topic from topics'], offsets)

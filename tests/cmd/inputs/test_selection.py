@@ -110,7 +110,12 @@ def rows(table, *words):
 
 
 def check_records(log, choice, words, offsets):
-    wanted = [offset for offset in offsets if choice.takes(log[offset], log)]
+    def known_at(offset):
+        """A prefix applies to a topic that is chosen by its ID only once the ID has a name."""
+        return [each for at, each in enumerate(log)
+                if at < offset or log[offset].covers == '*' or is_named(each._replace(id=None), choice.topics)]
+
+    wanted = [offset for offset in offsets if choice.takes(log[offset], known_at(offset))]
     # History needs at least one option.
     for command in ('dump', 'history') if words else ('dump',):
         assert [line['offset'] for line in kmeta_json(command, *words, 'node', statuses=(0, 1))] == wanted, command
