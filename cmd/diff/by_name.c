@@ -85,7 +85,7 @@ static bool shows_field(const struct diff *d, const struct difference *x, unsign
 		return *after->exact;
 	return strcmp(before->exact, after->exact) != 0 &&
 	       !((d->sides[0]->text.hidden_line || d->sides[1]->text.hidden_line) &&
-	         !strcmp(after->text, SECRET_HIDDEN)) &&
+	         !strcmp(before->text, SECRET_HIDDEN) && !strcmp(after->text, SECRET_HIDDEN)) &&
 	       !entity_ignores(d->ignored, strcmp(after->name, FACTORS_KEY) != 0
 	                                           ? after->name
 	                                           : "replicationFactor");

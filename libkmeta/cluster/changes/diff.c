@@ -44,17 +44,20 @@ bool kmeta_entity_same(const struct kmeta_entity *a, const struct kmeta_entity *
 	return true;
 }
 
-static bool is_hidden_in_text(const struct kmeta_fields *fields, size_t i)
+/* The mark in a text stands only for a value that would be hidden too. */
+static bool mark_stands_for(const struct kmeta_fields *text, const struct kmeta_fields *other,
+                            size_t i)
 {
-	return secret_is_hidden(&fields->at[i], secret_is_config(fields)) &&
-	       bytes_are(fields->at[i].value.bytes, SECRET_HIDDEN);
+	return secret_is_hidden(&text->at[i], secret_is_config(text)) &&
+	       bytes_are(text->at[i].value.bytes, SECRET_HIDDEN) &&
+	       secret_is_hidden(&other->at[i], secret_is_config(other));
 }
 
 static bool differ_only_in_hidden(const struct kmeta_fields *x, const struct kmeta_fields *y)
 {
 	for (size_t i = 0; i < x->count && i < y->count; i++)
-		if (!same_field(&x->at[i], &y->at[i]) && !is_hidden_in_text(x, i) &&
-		    !is_hidden_in_text(y, i))
+		if (!same_field(&x->at[i], &y->at[i]) && !mark_stands_for(x, y, i) &&
+		    !mark_stands_for(y, x, i))
 			return false;
 	return x->count == y->count;
 }

@@ -156,6 +156,15 @@ def test_a_url_with_a_login_is_hidden_on_either_side_of_a_change():
     kmeta('diff', '-q', 'dump.json', 'node@10', may_be_silent=True)
 
 
+@pytest.mark.parametrize('form', [[], ['--by-name']])
+def test_the_mark_in_a_dump_differs_from_a_plain_url(form):
+    write_node(*(made.config(4, '', URL, url) for url in (f'https://me:{SECRET}@idp/keys', 'https://idp/other')))
+    Path('dump.json').write_text(kmeta('dump', '--json', '--until=11', 'node').stdout)
+    for sides in (('dump.json', 'node'), ('node', 'dump.json')):
+        assert URL in kmeta('diff', *form, *sides, statuses=(1,)).stdout
+    kmeta('diff', *form, 'dump.json', 'node@11')
+
+
 def write_undecoded(*values):
     """Also a record with a key and a header."""
     data = write_node(*values)
