@@ -26,6 +26,13 @@ int spool_new_file(void);
 #define SPOOL_TEXT    ".kmeta-text"    /* it was converted from a text: a struct text_facts */
 #define SPOOL_EXCERPT ".kmeta-excerpt" /* records are missing inside its files */
 #define SPOOL_NAMES   ".kmeta-names"   /* a log with the topics that the text only names */
+#define SPOOL_HIDDEN  ".kmeta-hidden"  /* a struct hidden_batch for each such batch of the log */
+
+/* A batch in which the text hides bytes, so that its converted form has another checksum. */
+struct hidden_batch {
+	int64_t base_offset;
+	int64_t crc; /* of the original; -1: the text does not have it */
+};
 
 /* What a text says about its log, and what it lacks. Each line is the first of its kind; 0: none. */
 struct text_facts {

@@ -18,6 +18,14 @@ struct kept_piece {
 	size_t size;
 };
 
+int64_t text_batch_told_crc(const struct text_batch *b)
+{
+	return b->writer.count == b->told.count &&
+	                       b->writer.batch.base_offset == b->told.base_offset
+	               ? b->told.crc
+	               : -1;
+}
+
 bool text_batch_ends_before(const struct text_batch *b, const struct text_item *item)
 {
 	const struct batch_writer *w = &b->writer;
@@ -49,10 +57,12 @@ void text_batch_add(struct text_batch *b, const struct text_item *item, struct k
 			                                    KMETA_NONE, b->record.type >= 0 };
 		b->pieces.size = b->other_releases = 0;
 		b->is_partial = b->told.is_unusual;
+		b->has_hidden = false;
 	}
 	write_encoded(&b->writer, &b->record, item->time);
 	b->other_releases |= b->record.other_releases;
-	b->is_partial |= item->is_partial || b->record.has_hidden || b->record.is_only_head ||
+	b->has_hidden |= b->record.has_hidden || b->record.is_only_head;
+	b->is_partial |= item->is_partial || b->has_hidden ||
 	                 item->size >= (int64_t)b->record.value.size + SMALLEST_TAG;
 	if (b->told.crc < 0)
 		return;
@@ -115,8 +125,7 @@ static bool replace_by_other_release(struct text_batch *b, struct kmeta_buffer *
 enum kmeta_status text_batch_end(struct text_batch *b, struct kmeta_buffer *out,
                                  enum batch_proof *proof, struct kmeta_finding *why)
 {
-	const bool is_whole = b->told.crc >= 0 && b->writer.count == b->told.count &&
-	                      b->writer.batch.base_offset == b->told.base_offset;
+	const bool is_whole = text_batch_told_crc(b) >= 0;
 	const size_t start = out->size;
 
 	if (b->pieces.failed)

@@ -16,7 +16,11 @@ struct text_batch {
 	struct kmeta_buffer pieces; /* of its records, to try the layouts of other releases */
 	uint32_t other_releases;
 	bool is_partial; /* the text lacks something that the checksum covers */
+	bool has_hidden;
 };
+
+/* Returns the checksum that the text has for exactly the records so far. -1: none. */
+int64_t text_batch_told_crc(const struct text_batch *b);
 
 /* True if the record that was just encoded cannot be the next one of the batch. */
 bool text_batch_ends_before(const struct text_batch *b, const struct text_item *item);

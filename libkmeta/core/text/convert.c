@@ -180,10 +180,15 @@ struct kmeta_finding text_locate(const struct kmeta_finding *finding, char name[
 
 static enum kmeta_status end_made_batch(struct converter *c)
 {
+	const struct hidden_batch hidden = { c->batch.writer.batch.base_offset,
+		                             text_batch_told_crc(&c->batch) };
 	enum batch_proof proof = BATCH_UNCHECKED;
 
 	if (!c->batch.writer.count)
 		return KMETA_OK;
+	if (c->batch.has_hidden && !c->file.is_in_snapshot &&
+	    !spool_mark(c->conversion->directory, SPOOL_HIDDEN, &hidden, sizeof(hidden)))
+		return spool_fault(c->why, NULL, errno, "cannot write a temporary file");
 	if (text_batch_end(&c->batch, &c->file.bytes, &proof, c->why) != KMETA_OK)
 		return KMETA_FAILED;
 	c->facts->batches++;

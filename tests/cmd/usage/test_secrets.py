@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from kit import made
-from kit.batches import HEADER, METADATA, batch, batch_around, compact, record, resealed, sized, split
+from kit.batches import HEADER, METADATA, TIME, batch, batch_around, compact, record, resealed, sized, split
 from kit.commands import BIN, PROJECT, kmeta, kmeta_json
 from kit.trials import lots, told
 
@@ -192,6 +192,21 @@ def test_a_hidden_record_is_no_gap_in_a_dump(value):
     for words in (['topics'], ['topics', '--accept-unknown'], ['dump', '--count']):
         files, text = (kmeta(*words, source, statuses=(0, 2), may_be_silent=True) for source in ('node', 'dump.json'))
         assert (files.returncode, files.stdout) == (text.returncode, text.stdout) and 'missing' not in text.stderr
+
+
+@pytest.mark.parametrize('value', [UNKNOWN[0], TAGGED, PASSWORD])
+def test_hidden_bytes_do_not_make_logs_equal(value):
+    def status(*sides):
+        return kmeta('diff', '--log', *sides, statuses=(0, 1, 2)).returncode
+
+    for name, own in (('a', value), ('b', value.replace(RAW, RAW.lower()))):
+        log = batch([made.feature('metadata.version', 14)]) + batch([own], offset=1, time=TIME + 1)
+        made.write_metadata(Path(name), Path(SEGMENT).name, log)
+        Path(f'{name}.json').write_text(kmeta('dump', '--json', name, statuses=(0, 2)).stdout)
+        Path(f'{name}.crc').write_text(kmeta('dump', '--json', '--batch', name, statuses=(0, 2)).stdout)
+    assert [status('a.json', other) for other in ('b.json', 'b.crc', 'b')] == [2, 2, 2]
+    assert [status('a.crc', other) for other in ('a.crc', 'a', 'b.crc', 'b')] == [0, 0, 1, 1]
+    assert [status('b', 'a.json'), status('a.json@1', 'b.json@1'), status('a.json', 'b@1')] == [2, 0, 1]
 
 
 def test_no_file_is_written_with_a_mark_in_place_of_bytes():
