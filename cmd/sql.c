@@ -210,18 +210,6 @@ static struct host_needs sql_needs(const struct common *c)
 	};
 }
 
-/* The states of several snapshots would add up, unless the query tells them apart. */
-static unsigned sql_joins(const struct common *c)
-{
-	const char *query = c->typed[c->typed_count - 1];
-	const bool wants_each =
-		logdir_checkpoint_name(query, NULL, NULL)
-			? c->typed_count == 2
-			: strcasestr(query, "changes") || strcasestr(query, "address");
-
-	return FILES_WHOLE | FILES_STATE | FILES_ONLY_SEGMENT | (wants_each ? 0 : FILES_SNAPSHOTS);
-}
-
 static const struct command sql_command = {
 	.name = "kmeta-sql",
 	.synopsis = "[options] INPUT... [QUERY]",
@@ -249,7 +237,7 @@ static const struct command sql_command = {
 	.check = sql_check,
 	.is_about_state = true,
 	.takes_schemas = true,
-	.joins_with = sql_joins,
+	.joins = FILES_WHOLE | FILES_STATE | FILES_ONLY_SEGMENT | FILES_SNAPSHOTS,
 	.needs = sql_needs,
 	.shows_state = true,
 	.run = sql_run,

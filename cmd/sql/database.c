@@ -145,6 +145,19 @@ static int create_view(const struct asked *a, const char *name)
 	                     name, name);
 }
 
+/* Two snapshots of one directory are one input, but can be compared too. */
+static int create_changes(const struct asked *a)
+{
+	static const char view[] = "CREATE TEMP VIEW changes AS SELECT * FROM kmeta_diff(%Q, %Q)";
+	const struct input *in = a->common.inputs;
+
+	if (a->common.inputs_count == 2)
+		return run_statement(a->db, view, in[0].address, in[1].address);
+	if (a->common.inputs_count == 1 && in->files && in->files->pair[0])
+		return run_statement(a->db, view, in->files->pair[0], in->files->pair[1]);
+	return SQLITE_OK;
+}
+
 static int create_views(const struct asked *a)
 {
 	int code = run_statement(a->db, "CREATE TEMP TABLE logs(log TEXT)");
@@ -154,11 +167,7 @@ static int create_views(const struct asked *a)
 		                     a->common.inputs[i].name);
 	for (size_t i = 0; view_at(i) && code == SQLITE_OK; i++)
 		code = create_view(a, view_at(i));
-	if (code == SQLITE_OK && a->common.inputs_count == 2)
-		code = run_statement(a->db,
-		                     "CREATE TEMP VIEW changes AS SELECT * FROM kmeta_diff(%Q, %Q)",
-		                     a->common.inputs[0].address, a->common.inputs[1].address);
-	return code;
+	return code == SQLITE_OK ? create_changes(a) : code;
 }
 
 static void say_assumption(void *context, const char *text)

@@ -244,11 +244,17 @@ def test_sql_compares_the_column():
 
 
 @needs_sql
-def test_sql_does_not_add_up_snapshots():
-    for end in (5, 6, 7):
-        write_snapshot('node', end, [LEVEL, made.topic('a', A)])
+@pytest.mark.parametrize('count', [2, 3])
+def test_sql_does_not_add_up_snapshots(count):
+    for end in range(5, 5 + count):
+        write_snapshot('node', end, [LEVEL, made.topic('a', A), *[made.topic('b', B)] * (end > 5)])
     snapshots = sorted(Path('node').glob('*/*.checkpoint'))
-    assert kmeta_json('sql', *snapshots, 'SELECT count(*) AS n FROM topics') == [{'n': 1}]
+    for word in ('x', 'price-changes', 'address'):
+        query = f"SELECT count(*) AS n FROM topics WHERE topic <> '{word}'"
+        assert kmeta_json('sql', *snapshots, query) == kmeta_json('sql', *snapshots, input=query) == [{'n': 2}]
+    assert len(kmeta_json('sql', *(f'{path}@end' for path in snapshots), 'SELECT DISTINCT log FROM topics')) == count
+    for pair, change in ((snapshots[:2], 'added'), (snapshots[1::-1], 'removed')):
+        assert kmeta_json('sql', *pair, 'SELECT DISTINCT change FROM changes') == [{'change': change}]
 
 
 def test_stat_has_one_tally():
