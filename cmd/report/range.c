@@ -77,8 +77,7 @@ enum kmeta_status report_resolve(struct report *r, struct kmeta_story_options *o
 	/* What one of several nodes lacks may be in another, and their merged log reports its own gaps. */
 	in->is_held = r->log.nodes_count > 1;
 	window_take_range(&in->window);
-	if (r->time_text && (window_check_time(&in->extent, in->window.since, why) != KMETA_OK ||
-	                     window_check_time(&in->extent, in->window.until, why) != KMETA_OK))
+	if (r->time_text && window_place_until(&in->window, &in->extent, why) != KMETA_OK)
 		return KMETA_FAILED;
 	options->until = in->window.until;
 	options->has_from = c->since || in->window.since.kind != KMETA_POINT_START;

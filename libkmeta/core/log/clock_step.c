@@ -65,9 +65,16 @@ bool clock_step_find(struct clock_step *step, struct extent *log, int64_t time)
 	step->back = find_timed_batch(log->path, rest, (struct kmeta_range){ 1, time });
 	if (step->back.offset < 0)
 		return false;
-	step->again = find_timed_batch(log->path,
-	                               (struct kmeta_range){ step->back.offset, INT64_MAX }, later);
-	if (step->again.offset < 0 && extent_read_end(log, true))
-		step->again = log->end;
+	for (struct log_mark back = step->back; back.offset >= rest.first;
+	     back = find_timed_batch(log->path, rest, (struct kmeta_range){ 1, time })) {
+		step->again = find_timed_batch(
+			log->path, (struct kmeta_range){ back.offset, INT64_MAX }, later);
+		if (step->again.offset <= back.offset) {
+			step->again = extent_read_end(log, true) ? log->end : LOG_MARK_UNKNOWN;
+			break;
+		}
+		/* The clock may go back once more. */
+		rest = (struct kmeta_range){ step->again.offset, INT64_MAX };
+	}
 	return true;
 }

@@ -8,7 +8,7 @@
 struct clock_step {
 	struct log_mark passed; /* the first batch after the time */
 	struct log_mark back;   /* the next batch that is not after the time */
-	struct log_mark again;  /* the first batch after the time from there on, or the end */
+	struct log_mark again;  /* the batch from which all are after the time, or the end */
 };
 
 /* False: no step was found, or the input is a pipe or a snapshot. */

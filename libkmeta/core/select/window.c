@@ -188,6 +188,21 @@ enum kmeta_status window_check_time(struct extent *extent, struct kmeta_point po
 		(long long)step.again.offset, (long long)step.back.offset);
 }
 
+enum kmeta_status window_place_until(struct window *w, struct extent *extent,
+                                     struct kmeta_finding *why)
+{
+	struct clock_step step;
+
+	if (w->is_about_state || w->ends_at_point)
+		return window_check_time(extent, w->until, why);
+	if (w->until.kind == KMETA_POINT_TIME && clock_step_find(&step, extent, w->until.value))
+		w->until = step.again.offset < 0
+		                   ? (struct kmeta_point){ .kind = KMETA_POINT_END }
+		                   : (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
+			                                   .value = step.again.offset };
+	return KMETA_OK;
+}
+
 enum kmeta_status window_resolve(struct window *w, struct extent *extent, const char *since,
                                  const char *until, int64_t now, bool *is_of_since,
                                  struct kmeta_finding *why)
@@ -207,8 +222,7 @@ enum kmeta_status window_resolve(struct window *w, struct extent *extent, const 
 	    extent->end.offset >= 0)
 		w->since = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
 			                         .value = extent->end.offset };
-	*is_of_since = window_check_time(extent, w->since, why) != KMETA_OK;
-	return *is_of_since ? KMETA_FAILED : window_check_time(extent, w->until, why);
+	return window_place_until(w, extent, why);
 }
 
 /* Returns the offset at which the log reaches a time; "otherwise" if it does not, or cannot tell. */

@@ -47,7 +47,7 @@ KMETA_CHECKED enum kmeta_status window_parse_range(struct kmeta_range *range, co
 
 /*
  * Resolves the texts of the two ends, each of which may be NULL. Times of day get their day together.
- * FAILED: one is no point of this log or a time that it passes twice, and "is_of_since" says which.
+ * FAILED: one is no point of this log, or window_place_until() failed. "is_of_since" says which.
  */
 KMETA_CHECKED enum kmeta_status window_resolve(struct window *w, struct extent *extent,
                                                const char *since, const char *until, int64_t now,
@@ -56,6 +56,13 @@ KMETA_CHECKED enum kmeta_status window_resolve(struct window *w, struct extent *
 /* FAILED: the log passes the time twice, so that two offsets fit it. */
 KMETA_CHECKED enum kmeta_status window_check_time(struct extent *extent, struct kmeta_point point,
                                                   struct kmeta_finding *why);
+
+/*
+ * If the log passes the time of "until" twice, a range of records ends at the last offset that fits, and
+ * so loses none. FAILED: it is a point of state instead.
+ */
+KMETA_CHECKED enum kmeta_status window_place_until(struct window *w, struct extent *extent,
+                                                   struct kmeta_finding *why);
 
 /* True if the window begins after its end. */
 bool window_is_reversed(const struct window *w, struct extent *extent);

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A time that the log passes twice is refused."""
+"""A time that the log passes twice is refused as a point of state, and loses no record as the end of a range."""
 import shutil
 import struct
 from datetime import datetime, timezone
@@ -15,13 +15,32 @@ from kit.trials import lots, told
 WHEN = '2026-05-29T10:30Z'
 
 
-@pytest.mark.parametrize('words', ['quotas node@{}', 'dump -q --until={} node', 'diff node@{} node',
-                                   'report --since={} node', 'verify node@{}', 'recover -n --force node@{} copy'])
+@pytest.mark.parametrize('words', ['quotas node@{}', 'dump -q node@{}', 'diff node@{} node', 'diff --since={} node',
+                                   'topics --until={} node', 'verify node@{}', 'recover -n --force node@{} copy'])
 def test_each_command_refuses(words):
     for name in 'node', 'copy':
         shutil.copytree(TESTDATA / 'cases/clock-was-ahead/node', name)
     said = kmeta(*words.format(WHEN).split(), statuses=(2,)).stderr
     assert said.count("is ambiguous (@3 or @8), because the controller's clock went back at offset 5") == 1
+
+
+@pytest.mark.parametrize('command', ['dump', 'dump --reverse', 'history --leaders', 'stat --json', 'report --json'])
+def test_a_range_takes_the_offset_that_loses_nothing(command):
+    node = TESTDATA / 'cases/clock-was-ahead/node'
+    for option, offset in ('since', 3), ('until', 8):
+        by_time, by_offset = (kmeta(*command.split(), f'--{option}={end}', node, statuses=(0, 1)) for end in (WHEN, offset))
+        assert by_time.stdout == by_offset.stdout
+
+
+def test_a_range_ends_after_the_last_of_several_steps():
+    log = [batch([NO_OP], offset=n, time=TIME + 1000 * seconds) for n, seconds in enumerate((0, 9, 1, 9, 2, 9, 10))]
+    made.write_metadata(Path('node'), f'{0:020}.log', b''.join(log))
+    assert kmeta('dump', '-q', '--count', f'--until=@{TIME + 5000}', 'node').stdout == '5\n'
+
+
+def test_the_clock_skew_of_a_real_failover_fails_no_range():
+    node = TESTDATA / 'real/kraft-3.3/node-1'
+    assert kmeta('dump', '--count', '--since=2026-11-24T14:19:42.730Z', node).stdout == '773\n'
 
 
 def time_index(times):
@@ -41,7 +60,7 @@ def test_only_a_time_within_a_step_is_ambiguous():
         is_ambiguous = times[first + 3] < asked < times[first + 2]
         when = datetime.fromtimestamp(asked // 1000, timezone.utc).isoformat()
         with told(number):
-            said = kmeta('dump', '--count', f'--until={when}', home, statuses=(2 * is_ambiguous,)).stderr
+            said = kmeta('dump', '--count', f'{home}@{when}', statuses=(2 * is_ambiguous,)).stderr
             assert ('is ambiguous' in said) == is_ambiguous
         seen.add(is_ambiguous)
     assert len(seen) == 2

@@ -134,13 +134,13 @@ def test_a_state_is_whole_or_the_status_is_2():
             assert point <= lost.start or 'missing' in done.stderr
 
 
-def test_ranges_that_meet_give_every_record_or_refuse_a_time_that_comes_twice():
+def test_ranges_that_meet_give_every_record():
     write_log([0, 20, 40], lambda offset: time_of(offset - 15 * (25 <= offset < 35)))
     for offset in range(1, END - 1, 3):
-        before = kmeta('dump', '--json', f'--until=@{time_of(offset)}', 'node', statuses=(0, 2))
-        after = kmeta('dump', '--json', f'--since=@{time_of(offset) + 1}', 'node', statuses=(0, 2))
+        before = kmeta('dump', '--json', f'--until=@{time_of(offset)}', 'node')
+        after = kmeta('dump', '--json', f'--since=@{time_of(offset) + 1}', 'node')
         if 10 <= offset < 24:
-            assert 'is ambiguous' in before.stderr and 'is ambiguous' in after.stderr and not before.stdout + after.stdout
+            assert {*offsets_in(before), *offsets_in(after)} == set(range(END))
         else:
             assert offsets_in(before) + offsets_in(after) == list(range(END))
 

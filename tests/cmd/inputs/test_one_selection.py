@@ -164,10 +164,10 @@ def test_a_point_is_the_instant_as_written():
     ask('topics', 'then.checkpoint', 'tiny', statuses=(0,))
 
 
-def test_a_time_that_the_log_passes_twice_fails():
+def test_a_point_that_the_log_passes_twice_fails():
     write_log('node', [LEVEL, made.topic('a', A), made.topic('b', B), made.remove_topic(A)],
               times=[TIME, TIME + 9000, TIME + 1000, TIME + 10000])
-    questions = [['topics', f'node@@{TIME + 5000}'], ['dump', f'--since=@{TIME + 5000}', 'node']]
+    questions = [['topics', f'node@@{TIME + 5000}'], ['diff', f'--since=@{TIME + 5000}', 'node']]
     questions += [['sql', 'node', f"SELECT * FROM kmeta_topics('node@@{TIME + 5000}')"]] * (BIN / 'kmeta-sql').exists()
     for words in questions:
         assert '(@1 or @3)' in ask(*words, statuses=(2,)).stderr
