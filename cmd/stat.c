@@ -229,7 +229,8 @@ static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **sta
 	enum kmeta_status status;
 
 	if (!names.topics ||
-	    !filter_follow_brokers(c->filter, in->path, c->dialect, c->filter->since.first)) {
+	    !filter_follow_brokers(c->filter, in->path, c->dialect,
+	                           (struct kmeta_range){ c->filter->since.first, INT64_MAX })) {
 		kmeta_topics_free(names.topics);
 		return finding_memory(why);
 	}

@@ -452,8 +452,8 @@ static bool needs_main_thread(const struct dump *d, const struct kmeta_batch *ba
 
 	return ((kmeta_filter_needs_topics(f) || kmeta_filter_needs_line(f)) &&
 	        batch->base_offset < topics_known_from(d->in.topics)) ||
-	       (f->placement && (dump_learns_as_it_reads(d) ||
-	                         batch->base_offset < placement_known_from(f->placement)));
+	       (f->placement &&
+	        (d->in.learns_replicas || batch->base_offset < placement_known_from(f->placement)));
 }
 
 static void add_copy(struct dump *d, const struct printed_batch *printed)

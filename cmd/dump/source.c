@@ -105,11 +105,33 @@ static void renew_names(struct dump *d)
 		kmeta_matcher_mark(d->matcher, d->in.topics);
 }
 
+/* A log that is read forwards needs a first pass only up to a complete state. */
 static void follow_brokers(struct dump *d, int64_t first_offset)
 {
-	if (!filter_follow_brokers(d->common.filter, d->common.address, d->common.dialect,
-	                           first_offset))
-		d->common.out.buffer.failed = true;
+	struct extent *log = &d->in.input->extent;
+	const bool is_forward_log = d->common.filter->brokers.count && !d->in.is_backwards &&
+	                            d->options->tail < 0 && !d->options->checkpoint &&
+	                            extent_read_start(log) && !log->has_snapshot_first;
+	const struct kmeta_range offsets = { first_offset,
+		                             is_forward_log ? first_offset : INT64_MAX };
+
+	d->common.out.buffer.failed |= !filter_follow_brokers(d->common.filter, d->common.address,
+	                                                      d->common.dialect, offsets);
+	d->in.learns_replicas =
+		d->common.filter->placement &&
+		(is_forward_log || d->options->follow || d->in.input->origin == ORIGIN_PIPE);
+}
+
+/* The files tell about the batches that the reader has skipped, and a later snapshot about lost ones. */
+static bool learn_replicas(struct dump *d, const struct kmeta_batch *batch)
+{
+	struct placement *placement = d->common.filter->placement;
+	const struct kmeta_range own = { batch->base_offset, batch->base_offset };
+
+	return (batch->base_offset <= placement_end(placement) ||
+	        d->in.input->origin == ORIGIN_PIPE ||
+	        placement_read(placement, d->common.address, own)) &&
+	       placement_learn(placement, batch);
 }
 
 /* A withdrawn record may have deleted or moved a topic, and a fetched snapshot has new ones. */
@@ -259,8 +281,8 @@ static bool dump_sound_batch(struct dump *d, const struct kmeta_batch *batch, en
 	if (d->options->max_bytes >= 0 && d->in.bytes > d->options->max_bytes)
 		return false;
 	doubt_names_after_loss(d, batch);
-	if (dump_learns_as_it_reads(d))
-		d->common.out.buffer.failed |= !filter_learn(d->common.filter, batch);
+	if (d->in.learns_replicas)
+		d->common.out.buffer.failed |= !learn_replicas(d, batch);
 	check_order(d, batch, belief != BELIEVED);
 	if (!d->in.is_backwards && filter_begins_with(d->common.filter, batch) && crew_catch_up(d))
 		filter_begin_at(d->common.filter, batch->base_offset, INT64_MIN);

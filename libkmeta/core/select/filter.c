@@ -63,13 +63,13 @@ void filter_begin_at(struct kmeta_filter *filter, int64_t offset, int64_t time)
 }
 
 bool filter_follow_brokers(struct kmeta_filter *filter, const char *path, const char *release,
-                           int64_t first_offset)
+                           struct kmeta_range offsets)
 {
 	if (!filter->brokers.count)
 		return true;
 	placement_free(filter->placement);
 	filter->placement = placement_new(&filter->brokers, release);
-	return filter->placement && placement_read(filter->placement, path, first_offset);
+	return filter->placement && placement_read(filter->placement, path, offsets);
 }
 
 /* ---- parsing conditions ---- */

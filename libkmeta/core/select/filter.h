@@ -94,11 +94,11 @@ void filter_count_unjudged(const struct kmeta_filter *filter, const struct subje
 bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer *out);
 
 /*
- * Lets the filter follow the partitions of its brokers through the log at a path, from an offset on. This
- * replaces an earlier call. A reader of a pipe or of new records calls filter_learn(). False: out of memory.
+ * Lets the filter follow the partitions of its brokers through the log at a path, for these offsets. This
+ * replaces an earlier call. A reader of a pipe or of later records calls filter_learn(). False: out of memory.
  */
 KMETA_CHECKED bool filter_follow_brokers(struct kmeta_filter *filter, const char *path,
-                                         const char *release, int64_t first_offset);
+                                         const char *release, struct kmeta_range offsets);
 
 /* Takes each batch before its records are judged. False: out of memory. */
 static inline bool filter_learn(const struct kmeta_filter *filter, const struct kmeta_batch *batch)

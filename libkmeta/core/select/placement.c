@@ -435,6 +435,11 @@ bool placement_learn(struct placement *p, const struct kmeta_batch *batch)
 	return !p->failed;
 }
 
+int64_t placement_end(const struct placement *p)
+{
+	return p->end;
+}
+
 void placement_skip(struct placement *p, int64_t end_offset)
 {
 	if (p->end >= 0 && end_offset > p->end)
@@ -459,24 +464,29 @@ static bool read_placed_snapshot(struct placement *p, const struct logdir_file *
 	return is_whole;
 }
 
+static bool has_whole_placement(const struct placement *p)
+{
+	return p->known_from < INT64_MAX && p->sure_until == INT64_MAX;
+}
+
 /* Reads the next snapshots up to an offset, as long as the state is incomplete. */
 static void catch_up_with_snapshots(struct placement *p, const struct logdir *dir, size_t *next,
                                     int64_t offset)
 {
 	for (; *next < dir->checkpoints.count && dir->checkpoints.at[*next].offset <= offset;
 	     ++*next)
-		if (dir->checkpoints.at[*next].offset >= p->end &&
-		    (p->known_from == INT64_MAX || p->sure_until < INT64_MAX))
+		if (dir->checkpoints.at[*next].offset >= p->end && !has_whole_placement(p))
 			read_placed_snapshot(p, &dir->checkpoints.at[*next]);
 }
 
-static void read_placed_log(struct placement *p, const char *path, const struct logdir *dir)
+static void read_placed_log(struct placement *p, const char *path, const struct logdir *dir,
+                            int64_t until)
 {
 	const struct kmeta_range rest = { p->end, INT64_MAX };
 	struct log_walk w = { .path = path, .window.offsets = p->end > 0 ? &rest : NULL };
 	size_t next = 0;
 
-	while (!p->failed && log_walk_batch(&w)) {
+	while (!p->failed && !(has_whole_placement(p) && p->end >= until) && log_walk_batch(&w)) {
 		if (p->end >= 0 && w.batch.base_offset > p->end && p->sure_until == INT64_MAX)
 			p->sure_until = p->end;
 		catch_up_with_snapshots(p, dir, &next, w.batch.base_offset);
@@ -492,12 +502,12 @@ static void read_placed_log(struct placement *p, const char *path, const struct 
 	catch_up_with_snapshots(p, dir, &next, p->end);
 }
 
-bool placement_read(struct placement *p, const char *path, int64_t first_offset)
+bool placement_read(struct placement *p, const char *path, struct kmeta_range offsets)
 {
 	struct kmeta_finding ignored; /* whoever reads the records reports it */
 	const char *name = port_basename(path);
 	struct logdir dir = { 0 };
-	int64_t start = first_offset;
+	int64_t start = offsets.first;
 	char *folder = NULL;
 
 	if (path_is_read_once(path))
@@ -508,11 +518,11 @@ bool placement_read(struct placement *p, const char *path, int64_t first_offset)
 	}
 	if (path_is_directory(path) && logdir_open(&dir, path, false, &ignored) != KMETA_OK)
 		dir = (struct logdir){ 0 };
-	start = start > first_offset ? start : first_offset;
+	start = start > offsets.first ? start : offsets.first;
 	for (size_t i = dir.checkpoints.count; p->end < 0 && i-- > 0;)
 		if (dir.checkpoints.at[i].offset <= start)
 			read_placed_snapshot(p, &dir.checkpoints.at[i]);
-	read_placed_log(p, path, &dir);
+	read_placed_log(p, path, &dir, offsets.last);
 	logdir_release(&dir);
 	free(folder);
 	return !p->failed;

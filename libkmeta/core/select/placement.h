@@ -16,13 +16,18 @@ struct placement *placement_new(const struct ranges *brokers, const char *releas
 void placement_free(struct placement *p);
 
 /*
- * Learns what decides about the records from an offset on: from the snapshots and the log at a path,
- * or those beside a segment. A later call reads only the new records. False: out of memory.
+ * Learns what decides about the records with these offsets: from the snapshots and the log at a path,
+ * or those beside a segment. It stops once it has a complete state at the last offset or later, since
+ * no record can change an earlier answer. A later call reads on. False: out of memory.
  */
-KMETA_CHECKED bool placement_read(struct placement *p, const char *path, int64_t first_offset);
+KMETA_CHECKED bool placement_read(struct placement *p, const char *path,
+                                  struct kmeta_range offsets);
 
-/* Learns from the next batch of a pipe or a growing log, unless it was read. False: out of memory. */
+/* Learns from the next batch, unless it was read. False: out of memory. */
 KMETA_CHECKED bool placement_learn(struct placement *p, const struct kmeta_batch *batch);
+
+/* Returns the offset after the records that were learned. -1: none. */
+int64_t placement_end(const struct placement *p);
 
 /* Passes over no-ops up to an end offset, so that they are not taken for missing records. */
 void placement_skip(struct placement *p, int64_t end_offset);

@@ -141,6 +141,31 @@ def test_a_snapshot_among_no_ops_tells_the_replicas(number):
     assert offsets('--broker=2', 'node') == [100, 2101] and not offsets('--broker=3', 'node')
 
 
+def test_a_broker_is_followed_through_skipped_and_lost_records():
+    write_log('node', MOVES)
+    for more in (['--offset=4,9..'], [f'--time=@{TIME + 4000},@{TIME + 9000}..']):
+        assert offsets('--broker=2', *more, 'node') == [4, 9, 10, 12, 13, 17]
+    # Only the later snapshot tells that a lost record has moved the partition.
+    write_log('gap', [LEVEL, made.topic('a', A), made.partition(A, 0, [1], [1], 0)])
+    write_log('gap', [made.partition_change(A, 0, isr=[1])] * 3, start=10)
+    write_snapshot('gap', 12, [LEVEL, made.topic('a', A), made.partition(A, 0, [1, 2], [1], 0)])
+    assert offsets('--broker=2', 'gap') == offsets('--broker=2', '--reverse', 'gap') == [10, 11, 12]
+
+
+@pytest.mark.skipif(not Path('/proc/self/io').exists(), reason='needs /proc/self/io')
+@pytest.mark.parametrize('bound', ['--limit=1', '--until=3'])
+def test_the_first_records_of_a_broker_need_no_pass_through_the_log(bound):
+    def bytes_read():
+        """That includes the children that have ended."""
+        return int(Path('/proc/self/io').read_text().split()[1])
+
+    large = write_log('node', [*MOVES, *[made.config(2, 'a', 'x', 'x' * 30_000)] * 1000]).stat().st_size
+    write_log('node', [NO_OP], start=len(MOVES) + 1000)
+    before = bytes_read()
+    assert offsets('--broker=2', bound, 'node') == [2]
+    assert bytes_read() - before < large / 2
+
+
 def test_the_topics_of_a_broker_are_topics():
     write_log('node', MOVES[:16])
     assert ask('topics', '--broker=2', '--csv', '--columns=topic', 'node').stdout.split() == ['topic', 'a']
