@@ -54,6 +54,9 @@ void log_terms_free(struct log_terms *terms);
 /* Reads where the partitions of broker= are, or the new records about that. False: out of memory. */
 bool log_terms_follow_brokers(struct log_terms *terms, const char *path);
 
+/* Forgets that, for a log whose records were replaced. */
+void log_terms_forget_brokers(struct log_terms *terms);
+
 /* After a pass through the whole log: true if parsing again would give another result. */
 bool log_terms_need_patterns(const struct log_terms *terms);
 

@@ -62,6 +62,10 @@ static void model_start_over(struct model *m, const struct kmeta_finding *why)
 	counts_forget(&m->counts);
 	cursor_give_up(m);
 	filter_stop(m);
+	if (m->filter.terms) {
+		log_terms_forget_brokers(m->filter.terms);
+		m->is_lost |= !log_terms_follow_brokers(m->filter.terms, m->index->address);
+	}
 	kmeta_pages_close(m->pages);
 	m->pages = pages;
 	m->edition++;

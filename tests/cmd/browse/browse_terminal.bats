@@ -771,6 +771,27 @@ click() {
 
 # ---- files that change ----
 
+@test "broker= forgets a move that a truncation has withdrawn" {
+	python3 - <<-'END'
+		from pathlib import Path
+		from kit import made
+		from kit.batches import batch
+		topic = b'a' * 16
+		first = [made.feature('metadata.version', 14), made.topic('a', topic), made.partition(topic, 0, [1, 2], [1, 2], 0)]
+		change = made.partition_change(topic, 0, isr=[1])
+		for name, rest in ('old', [made.partition_change(topic, 0, replicas=[1]), *[change] * 4]), ('new', [change] * 3):
+		    Path(name).write_bytes(b''.join(batch([value], offset=offset) for offset, value in enumerate(first + rest)))
+	END
+	mkdir live
+	cp old live/00000000000000000000.log
+	start 100 24 "$(within xterm-256color live)"
+	sees '^ offset 0  '
+	send '&broker=2<Enter>F'
+	sees '^ offset 3  .*following'
+	mv new live/00000000000000000000.log
+	sees '^ offset 5  .*following'
+}
+
 @test "a log that grows, rolls, is truncated, vanishes and returns" {
 	local whole=$TESTDATA/real/kraft-4.3-full/node-1/__cluster_metadata-0
 	mkdir live
