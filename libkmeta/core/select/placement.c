@@ -21,7 +21,7 @@
 #include "core/select/filter.h"
 #include "core/select/topics.h"
 
-enum { WHOLE_TOPIC = -1, NEAR_PARTITIONS = 64 };
+enum { WHOLE_TOPIC = -1, NEAR_PARTITIONS = 128 };
 
 struct placed_key {
 	uint8_t topic_id[TOPIC_ID_SIZE];
@@ -38,6 +38,9 @@ struct placed_entry {
 
 /* The first partitions are kept with their topic, since a table of all would miss the cache for each record. */
 struct placed_topic {
+	uint8_t id[TOPIC_ID_SIZE];
+	/* A bit for each near entry that has spans, or is known from the start. Most answers need no more. */
+	uint8_t spanned[NEAR_PARTITIONS / 8], proven[NEAR_PARTITIONS / 8];
 	struct placed_entry whole, *near;
 	size_t near_count;
 	int64_t open; /* how many partitions are on a chosen broker now */
@@ -61,10 +64,13 @@ struct placed_plan {
 
 struct placement {
 	const struct ranges *brokers;
-	struct map topics, entries; /* the entries of the further partitions */
+	struct table topics;
+	struct pool topic_pool;
+	struct map entries; /* of the further partitions */
 	int64_t known_from; /* the first offset with a complete state; INT64_MAX: none yet */
 	int64_t end;        /* of the records that were learned; -1: none */
 	int64_t sure_until; /* the end before records that are missing; INT64_MAX: none are */
+	bool has_unplaced; /* a record before a complete state has not told where its partition is */
 	bool is_in_snapshot, failed;
 
 	/* The moves of an open transaction, which an abort takes back. */
@@ -100,13 +106,14 @@ void placement_free(struct placement *p)
 		return;
 	FOR_EACH_VALUE (struct placed_entry, entry, &p->entries.table)
 		free(entry->at);
-	FOR_EACH_VALUE (struct placed_topic, topic, &p->topics.table) {
+	FOR_EACH_VALUE (struct placed_topic, topic, &p->topics) {
 		for (size_t i = 0; i < topic->near_count; i++)
 			free(topic->near[i].at);
 		free(topic->near);
 		free(topic->whole.at);
 	}
-	map_release(&p->topics);
+	table_release(&p->topics);
+	pool_release(&p->topic_pool);
 	map_release(&p->entries);
 	free(p->moved.at);
 	kmeta_fields_release(&p->fields);
@@ -128,9 +135,50 @@ static bool is_placed_now(const struct placed_entry *entry)
 	return entry && entry->is_open;
 }
 
+static bool is_near(struct placed_key key)
+{
+	return key.partition >= 0 && key.partition < NEAR_PARTITIONS;
+}
+
+static bool has_near_bit(const uint8_t *bits, struct placed_key key)
+{
+	return bits[key.partition / 8] >> key.partition % 8 & 1;
+}
+
+static void set_near_bit(uint8_t *bits, struct placed_key key)
+{
+	if (is_near(key))
+		bits[key.partition / 8] |= (uint8_t)(1u << key.partition % 8);
+}
+
+static uint64_t placed_hash(const struct placement *p, const uint8_t *id)
+{
+	return table_hash((uintptr_t)p, id, TOPIC_ID_SIZE);
+}
+
+static bool has_placed_id(const void *topic, const void *id)
+{
+	return !memcmp(((const struct placed_topic *)topic)->id, id, TOPIC_ID_SIZE);
+}
+
 static struct placed_topic *find_placed_topic(const struct placement *p, const uint8_t *id)
 {
-	return map_find(&p->topics, bytes_at(id, TOPIC_ID_SIZE));
+	return table_find(&p->topics, placed_hash(p, id), has_placed_id, id);
+}
+
+/* NULL: out of memory. */
+static struct placed_topic *placed_topic_of(struct placement *p, const uint8_t *id)
+{
+	struct placed_topic *topic = find_placed_topic(p, id);
+
+	if (topic)
+		return topic;
+	topic = pool_get(&p->topic_pool, sizeof(*topic));
+	if (!topic)
+		return NULL;
+	*topic = (struct placed_topic){ 0 };
+	memcpy(topic->id, id, TOPIC_ID_SIZE);
+	return table_add(&p->topics, placed_hash(p, id), topic) ? topic : NULL;
 }
 
 static struct placed_entry *find_placed_entry(const struct placement *p, struct placed_key key)
@@ -150,8 +198,7 @@ static struct placed_entry *find_placed_entry(const struct placement *p, struct 
 /* NULL: out of memory. */
 static struct placed_entry *add_placed_entry(struct placement *p, struct placed_key key)
 {
-	struct placed_topic *topic =
-		map_get(&p->topics, bytes_at(key.topic_id, TOPIC_ID_SIZE), sizeof(*topic));
+	struct placed_topic *topic = placed_topic_of(p, key.topic_id);
 	const size_t count = (size_t)key.partition + 1;
 	struct placed_entry *near;
 
@@ -159,7 +206,7 @@ static struct placed_entry *add_placed_entry(struct placement *p, struct placed_
 		return NULL;
 	if (key.partition == WHOLE_TOPIC)
 		return &topic->whole;
-	if (key.partition < 0 || key.partition >= NEAR_PARTITIONS)
+	if (!is_near(key))
 		return map_get(&p->entries, MAP_KEY(key), sizeof(*near));
 	if (count > topic->near_count) {
 		near = realloc(topic->near, count * sizeof(*near));
@@ -205,6 +252,7 @@ static bool add_placed_span(struct placement *p, struct placed_entry *entry,
 static void place_partition(struct placement *p, struct placed_key key, bool is_there,
                             int64_t offset)
 {
+	struct placed_topic *topic;
 	struct placed_entry *entry;
 
 	if (is_placed_now(find_placed_entry(p, key)) == is_there)
@@ -221,7 +269,9 @@ static void place_partition(struct placement *p, struct placed_key key, bool is_
 	else if (!add_placed_span(p, entry, (struct kmeta_range){ offset, INT64_MAX }))
 		return;
 	entry->is_open = is_there;
-	find_placed_topic(p, key.topic_id)->open += is_there ? 1 : -1;
+	topic = find_placed_topic(p, key.topic_id);
+	topic->open += is_there ? 1 : -1;
+	set_near_bit(topic->spanned, key);
 	if (p->is_in_transaction)
 		p->failed |= !ARRAY_APPEND(p->moved.at, p->moved.count, p->moved.capacity, key);
 }
@@ -233,6 +283,7 @@ static void prove_placed(struct placement *p, struct placed_key key, bool is_the
 
 	if (entry && entry->known_from == INT64_MAX) {
 		entry->known_from = INT64_MIN;
+		set_near_bit(find_placed_topic(p, key.topic_id)->proven, key);
 		place_partition(p, key, is_there, INT64_MIN);
 	} else if (!entry || entry->is_open != is_there) {
 		place_partition(p, key, is_there, p->sure_until < p->end ? p->sure_until : p->end);
@@ -270,8 +321,9 @@ static void learn_placed_record(struct placement *p, const struct placed_record 
 	const bool is_there = filter_has_number(p->brokers, r->replicas);
 
 	if (p->is_in_snapshot) {
-		/* An entry tells about records before the snapshot; the others need none. */
-		if (is_there || find_placed_entry(p, r->key))
+		/* A partition elsewhere needs an entry only for records before the snapshot. */
+		if (is_there || (p->has_unplaced && p->known_from == INT64_MAX) ||
+		    find_placed_entry(p, r->key))
 			prove_placed(p, r->key, is_there);
 	} else if (r->replicas.data) {
 		if (p->known_from == INT64_MAX)
@@ -280,7 +332,7 @@ static void learn_placed_record(struct placement *p, const struct placed_record 
 	} else if (r->names_broker && (p->known_from == INT64_MAX || p->sure_until < INT64_MAX)) {
 		prove_placed(p, r->key, true);
 	} else if (p->known_from == INT64_MAX) {
-		placed_entry_of(p, r->key);
+		p->has_unplaced = true;
 	}
 }
 
@@ -535,10 +587,9 @@ static int by_end_of_span(const void *span, const void *offset)
 	return order_by(((const struct kmeta_range *)span)->last, *(const int64_t *)offset, 0);
 }
 
-enum placed placement_at(const struct placement *p, const struct kmeta_record *record,
-                         const uint8_t *topic_id, int64_t partition)
+static enum placed place_by_spans(const struct placement *p, const struct kmeta_record *record,
+                                  struct placed_key key)
 {
-	const struct placed_key key = placed_key_of(topic_id, partition);
 	const struct placed_entry *entry = find_placed_entry(p, key);
 	const size_t count = entry ? entry->count : 0;
 	const size_t i = count ? count_before(&record->offset, entry->at, count, sizeof(*entry->at),
@@ -554,6 +605,18 @@ enum placed placement_at(const struct placement *p, const struct kmeta_record *r
 	return record->offset < p->known_from && (!entry || record->offset < entry->known_from)
 	               ? PLACED_UNKNOWN
 	               : PLACED_ELSEWHERE;
+}
+
+enum placed placement_at(const struct placement *p, const struct kmeta_record *record,
+                         const uint8_t *topic_id, int64_t partition)
+{
+	const struct placed_key key = placed_key_of(topic_id, partition);
+	const struct placed_topic *topic = is_near(key) ? find_placed_topic(p, topic_id) : NULL;
+
+	if (topic && !has_near_bit(topic->spanned, key) &&
+	    (record->offset >= p->known_from || has_near_bit(topic->proven, key)))
+		return PLACED_ELSEWHERE;
+	return place_by_spans(p, record, key);
 }
 
 int64_t placement_known_from(const struct placement *p)

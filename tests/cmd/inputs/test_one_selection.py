@@ -132,7 +132,7 @@ def test_later_records_and_snapshots_tell_the_replicas_before_the_oldest_snapsho
     assert {100, 101, 104} <= {event['offset'] for event in kmeta_json('history', '--broker=2', 'node', statuses=None)}
 
 
-@pytest.mark.parametrize('number', [0, 63, 64, 70_000])
+@pytest.mark.parametrize('number', [0, 127, 128, 70_000])
 def test_a_snapshot_among_no_ops_tells_the_replicas(number):
     change = made.partition_change(A, number, isr=[1])
     made.write_metadata(Path('node'), f'{100:020}.log', b''.join(
