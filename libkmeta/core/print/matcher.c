@@ -119,7 +119,7 @@ static bool lacks_name(const struct kmeta_topics *topics, const struct kmeta_rec
                        const uint8_t *id)
 {
 	return id && topics && record->offset < topics_known_from(topics) &&
-	       !kmeta_topics_name(topics, id).data;
+	       topics_lack_name(topics, id);
 }
 
 static bool has_number_of(const struct ranges *ranges, uint64_t fields,

@@ -321,6 +321,14 @@ struct kmeta_bytes kmeta_topics_name(const struct kmeta_topics *topics, const ui
 	return topic ? (struct kmeta_bytes){ topic->name, topic->size } : (struct kmeta_bytes){ 0 };
 }
 
+bool topics_lack_name(const struct kmeta_topics *topics, const uint8_t *id)
+{
+	const bool sees_all = topics->names == &topics->own && topics->place == topics->own.end;
+
+	return sees_all ? !find_id(&topics->own.table, topic_hash(topics, id), NULL)
+	                : !find_topic(topics, id);
+}
+
 bool kmeta_topics_next(const struct kmeta_topics *topics, size_t *at, struct kmeta_bytes *id,
                        struct kmeta_bytes *name)
 {

@@ -19,6 +19,9 @@ struct kmeta_bytes topics_simple_name(const struct kmeta_topics *topics, const u
 uint64_t topics_fetch(const struct kmeta_topics *topics, const uint8_t *id);
 void topics_fetch_name(const struct kmeta_topics *topics, uint64_t fetched);
 
+/* True if the name is unknown. Faster than kmeta_topics_name(), since it trusts a seeded hash of 64 bits. */
+bool topics_lack_name(const struct kmeta_topics *topics, const uint8_t *id);
+
 /* Adds the names and ACLs of "from". Those that are known stay, unless it "overrides". */
 void topics_merge(struct kmeta_topics *into, const struct kmeta_topics *from, bool overrides);
 
