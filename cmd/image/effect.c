@@ -301,7 +301,8 @@ static const char *principal_of_name(struct image *i, const char *word)
 
 	if (!image_topic_named(i->state, bytes_of(word)))
 		FOR_EACH_ENTITY (acl, i->state, KMETA_ACL, &status, &ignored)
-			if (!found && bytes_are(fields_bytes(acl.fields, "principal"), principal))
+			if (!found && !kmeta_bytes_compare(fields_bytes(acl.fields, "principal"),
+			                                   bytes_of(principal)))
 				found = common_text(&i->common, principal);
 	free(principal);
 	return found;

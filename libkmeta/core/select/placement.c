@@ -383,10 +383,17 @@ static bool scan_placed_record(struct placement *p, const struct kmeta_record *r
 	return true;
 }
 
+static struct placed_key placed_key_of_decoded(const struct placement *p, int64_t partition)
+{
+	static const uint8_t none[TOPIC_ID_SIZE];
+	const uint8_t *id = fields_bytes(&p->fields, "topicId").data;
+
+	return placed_key_of(id ? id : none, partition);
+}
+
 static void learn_placed_topic(struct placement *p, const struct kmeta_record *record)
 {
-	const struct placed_key key =
-		placed_key_of(fields_bytes(&p->fields, "topicId").data, WHOLE_TOPIC);
+	const struct placed_key key = placed_key_of_decoded(p, WHOLE_TOPIC);
 	const struct placed_topic *topic = find_placed_topic(p, key.topic_id);
 	struct placed_entry *whole;
 
@@ -424,8 +431,7 @@ static void learn_placed(struct placement *p, const struct kmeta_record *record)
 	} else if (kmeta_decode(&p->dialect, record, &p->fields, &ignored) != KMETA_OK) {
 		return;
 	} else if (is_of_partition) {
-		r.key = placed_key_of(fields_bytes(&p->fields, "topicId").data,
-		                      fields_integer(&p->fields, "partitionId", 0));
+		r.key = placed_key_of_decoded(p, fields_integer(&p->fields, "partitionId", 0));
 		r.replicas = fields_bytes(&p->fields, "replicas");
 		r.adding = fields_bytes(&p->fields, "addingReplicas");
 		r.names_broker = filter_names_broker(p->brokers, &p->fields);

@@ -245,8 +245,9 @@ said_by() {
 	[ "$(kmeta-diff -v "$log@100" "$log" | wc -l)" -eq "${#lines[@]}" ]
 }
 
+# Only a terminal shortens the voters at offset 2.
 @test "never wrapped: --wide, other formats, pipes and files, a terminal without a width" {
-	for command in 'kmeta-dump --wide --limit=9 "$log"' 'kmeta-dump -o json --limit=9 "$log"' \
+	for command in 'kmeta-dump --wide --since=3 --limit=9 "$log"' 'kmeta-dump -o json --limit=9 "$log"' \
 		'kmeta-dump -o kafka --limit=9 "$segment"' 'kmeta-image -o records "$log" topics' \
 		'kmeta-image -o hash "$log"' 'kmeta-image -q -o json "$checkpoint" topics/orders' \
 		'kmeta-verify -o json "$log"' 'kmeta-dump --limit=9 "$log" | cat'; do
@@ -256,8 +257,8 @@ said_by() {
 		on_terminal 50 0 "export PAGER=; $command"
 		diff whole <(echo "$output")
 	done
-	kmeta-dump --limit=9 "$log" >whole
-	on_terminal 0 0 'kmeta-dump --limit=9 --no-pager "$log"'
+	kmeta-dump --since=3 --limit=9 "$log" >whole
+	on_terminal 0 0 'kmeta-dump --since=3 --limit=9 --no-pager "$log"'
 	diff whole <(echo "$output")
 	on_terminal 0 0 'COLUMNS=50 kmeta-dump --limit=9 --no-pager "$log"'
 	[ "$(wc -L <<<"$output")" -le 50 ]
@@ -277,9 +278,9 @@ said_by() {
 	on_terminal 999 10 'kmeta-dump --limit=9 "$log"'
 	[ ! -e paged ]
 	[ "${#lines[@]}" -eq 9 ]
-	on_terminal 999 10 'kmeta-dump --limit=10 "$log"'
+	on_terminal 999 10 'kmeta-dump --since=3 --limit=10 "$log"'
 	[ -z "$output" ]
-	diff <(kmeta-dump --limit=10 "$log") paged
+	diff <(kmeta-dump --since=3 --limit=10 "$log") paged
 	[ "$(cat told)" = "FRX -c" ]
 }
 

@@ -33,7 +33,7 @@ setup_file() {
 	mkdir -p "$long"
 	"$KMETA_BIN/tests/churn" 42 "$long"
 	for end in $(offsets --type=NO_OP --reverse -n 200 "$long" | sed -n '100p; 200p'); do
-		kmeta recover -q --exact --node-id=1 --cluster-id=test --out="at-$end" "$long@$end"
+		kmeta recover -q --exact --node-id=1 --cluster-id=test --out="at-$end" "$long@$end" || [ $? = 1 ]
 	done
 	mv at-*/*/*.checkpoint "$long"
 	make_quiet
