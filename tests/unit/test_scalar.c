@@ -11,7 +11,7 @@
 
 static bool is_text(const struct kmeta_buffer *out, const char *text)
 {
-	return out->size == strlen(text) && !memcmp(out->at, text, out->size);
+	return out->size == strlen(text) && (!out->size || !memcmp(out->at, text, out->size));
 }
 
 /* ---- strings ---- */
