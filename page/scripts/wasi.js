@@ -171,6 +171,8 @@ function createFile(process, pathAt, pathSize, descriptorAt) {
 function open(process, file, _lookup, pathAt, pathSize, how, rights, _inherited, _flags, descriptorAt) {
   const { node, error } = findPath(process, file, pathAt, pathSize);
 
+  // A scratch file may be opened again, to append to it.
+  if (how === OPEN.create && node?.write) return put32(process, descriptorAt, process.open(node));
   if (how & OPEN.create) return createFile(process, pathAt, pathSize, descriptorAt);
   if (how & OPEN.truncate || rights & RIGHT_TO_WRITE) return 'ROFS';
   if (error) return error;
