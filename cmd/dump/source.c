@@ -108,10 +108,10 @@ static void renew_names(struct dump *d)
 /* A log that is read forwards needs a first pass only up to a complete state. */
 static void follow_brokers(struct dump *d, int64_t first_offset)
 {
-	struct extent *log = &d->in.input->extent;
+	struct input *log = d->in.input;
 	const bool is_forward_log = d->common.filter->brokers.count && !d->in.is_backwards &&
 	                            d->options->tail < 0 && !d->options->checkpoint &&
-	                            extent_read_start(log) && !log->has_snapshot_first;
+	                            input_start(log) && !log->extent.has_snapshot_first;
 	const struct kmeta_range offsets = { first_offset,
 		                             is_forward_log ? first_offset : INT64_MAX };
 

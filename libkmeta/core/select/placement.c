@@ -135,7 +135,7 @@ static bool is_placed_now(const struct placed_entry *entry)
 	return entry && entry->is_open;
 }
 
-static bool is_near(struct placed_key key)
+static bool is_near_partition(struct placed_key key)
 {
 	return key.partition >= 0 && key.partition < NEAR_PARTITIONS;
 }
@@ -147,7 +147,7 @@ static bool has_near_bit(const uint8_t *bits, struct placed_key key)
 
 static void set_near_bit(uint8_t *bits, struct placed_key key)
 {
-	if (is_near(key))
+	if (is_near_partition(key))
 		bits[key.partition / 8] |= (uint8_t)(1u << key.partition % 8);
 }
 
@@ -206,7 +206,7 @@ static struct placed_entry *add_placed_entry(struct placement *p, struct placed_
 		return NULL;
 	if (key.partition == WHOLE_TOPIC)
 		return &topic->whole;
-	if (!is_near(key))
+	if (!is_near_partition(key))
 		return map_get(&p->entries, MAP_KEY(key), sizeof(*near));
 	if (count > topic->near_count) {
 		near = realloc(topic->near, count * sizeof(*near));
@@ -617,7 +617,8 @@ enum placed placement_at(const struct placement *p, const struct kmeta_record *r
                          const uint8_t *topic_id, int64_t partition)
 {
 	const struct placed_key key = placed_key_of(topic_id, partition);
-	const struct placed_topic *topic = is_near(key) ? find_placed_topic(p, topic_id) : NULL;
+	const struct placed_topic *topic =
+		is_near_partition(key) ? find_placed_topic(p, topic_id) : NULL;
 
 	if (topic && !has_near_bit(topic->spanned, key) &&
 	    (record->offset >= p->known_from || has_near_bit(topic->proven, key)))
