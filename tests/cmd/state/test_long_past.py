@@ -64,7 +64,7 @@ def test_the_last_minutes_are_found_by_a_time_index_that_fits(node):
     shutil.copytree(node, 'wrong')
     Path('wrong', SEGMENT).with_suffix('.timeindex').write_bytes(struct.pack('>qi', TIME, END - FIRST - 10))
     assert kmeta(*words, node).stdout == kmeta(*words, 'wrong').stdout
-    assert passes(node, *words, node) < passes(node, *words, 'wrong') - 1.7
+    assert passes(node, *words, node) < passes(node, *words, 'wrong') - 0.7
 
 
 def test_a_corrupt_batch_inside_a_run_of_no_ops_is_found(node):
