@@ -45,7 +45,7 @@ def check_tables(c):
     assert {('topic', row['topic'], row['id'], row['partitions']) for row in table(c, 'topics')} == {
         line for line in c.describe() if line[0] == 'topic'}
     assert {(row['topic'], int(row['partition'])): (int(row['leader']), row['replicas']) for row in table(c, 'partitions')} == {
-        place: (each.leader, ','.join(map(str, each.replicas))) for place, each in c.client.partitions().items()}
+        place: (each.leader, ', '.join(map(str, each.replicas))) for place, each in c.client.partitions().items()}
     assert [int(row['broker']) for row in table(c, 'brokers') if row['fenced'] == 'no'] == c.brokers
     assert {(row['principal'], row['resource'], row['permission']) for row in table(c, 'acls')} == {
         (acl.principal, acl.name, acl.permission_type.name.lower()) for acl in c.client.acls()}
