@@ -331,7 +331,9 @@ class Process:
         path = self._path(descriptor, path_at, size)
         file: File | Directory
         if how & CREATES:
-            self._make(path, is_directory=False)
+            # A scratch file may be opened again, to append to it.
+            if how != CREATES or not isinstance(self.made.get(_in_scratch(path) or ''), File):
+                self._make(path, is_directory=False)
         elif how & TRUNCATES or rights & MAY_WRITE:
             raise _error(errno.EROFS)
         if isinstance(temporary := self._temporary(path), Directory):
