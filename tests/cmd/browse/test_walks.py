@@ -193,9 +193,9 @@ def last_time(log, first, last):
 
 
 def asked_time(step):
-    """`:14:05` asks for the start of that minute, and `:@14:05` for its end."""
+    """The missing parts of a time are zero."""
     time = group(r'^:@?(\d\d:[\d:]+)<', step)
-    return time and time + ('00:00:59.999' if step[1] == '@' else '00:00:00.000')[len(time):]
+    return time and time + '00:00:00.000'[len(time):]
 
 
 def status_times(log, steps, now):
