@@ -263,7 +263,8 @@ static void count_input(struct stat_command *c, struct input *in, struct kmeta_f
 	if (status == KMETA_OK)
 		status = common->since || common->terms.count
 		                 ? count_chosen(common, &stats, in, &library, why)
-		                 : kmeta_stat(&stats, in->path, &library, why);
+		                 : stat_chosen(&stats, in->path, &library,
+		                               (struct stat_choice){ 0 }, why);
 	progress_hide(&common->progress);
 	if (status == KMETA_OK) {
 		c->stats = stats;

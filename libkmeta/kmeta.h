@@ -31,7 +31,7 @@
  *	if (!kmeta_dialect_init(&dialect, NULL) ||
  *	    kmeta_source_open(&source, "/var/kafka/__cluster_metadata-0", NULL, &why) != KMETA_OK)
  *		return 2;
- *	while (kmeta_source_next(source, &batch, &why) == KMETA_OK) {
+ *	while ((status = kmeta_source_next(source, &batch, &why)) == KMETA_OK) {
  *		struct kmeta_cursor cursor = { 0 };
  *
  *		while (kmeta_batch_next(&batch, &cursor, &record, &why) == KMETA_OK)
@@ -40,6 +40,7 @@
  *	}
  *	kmeta_fields_release(&fields);
  *	kmeta_source_close(source);
+ *	return status == KMETA_END ? 0 : 2;
  *
  * libkmeta(3) has the rules for options, ownership and threads, and kmeta(7) the memory bound. Also,
  * for every function:

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "cluster/alter/alter.h"
+#include "cluster/changes/diff.h"
 #include "cluster/changes/difference.h"
 #include "content.h"
 #include "core/base/wire.h"
@@ -264,7 +265,7 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 		put_unrelated(d);
 	status = summary.by_name ? diff_by_name(d, why) : KMETA_OK;
 	if (status == KMETA_OK && !d->by_name)
-		status = kmeta_diff(d->images[0], d->images[1], see_change, &comparison, why);
+		status = diff_states(d->images[0], d->images[1], see_change, &comparison, why);
 	if (status == KMETA_OK && d->summary)
 		status = diff_print_summary(d, why);
 	if (!content_filter_release(&comparison.filter))

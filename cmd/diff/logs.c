@@ -3,6 +3,7 @@
 
 #include <sys/param.h>
 
+#include "cluster/changes/logs.h"
 #include "core/base/quote.h"
 #include "core/print/json_writer.h"
 #include "diff.h"
@@ -77,7 +78,7 @@ enum kmeta_status diff_logs(struct diff *d, struct kmeta_finding *why)
 	const struct kmeta_point points[] = { d->sides[0]->window.until,
 		                              d->sides[1]->window.until };
 
-	if (kmeta_compare_logs(d->sides[0]->path, d->sides[1]->path, points, common_report,
+	if (logs_compare_paths(d->sides[0]->path, d->sides[1]->path, points, common_report,
 	                       &d->common, &logs, why) != KMETA_OK)
 		return KMETA_FAILED;
 	d->common.different =

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "../common/reread.h"
+#include "cluster/problems/since_load.h"
 #include "core/log/spool.h"
 #include "fetch.h"
 
@@ -182,8 +183,7 @@ enum kmeta_status checkpoint_make(struct fetch *f, int64_t offset, int64_t *tran
 		                                    .dialect = f->common.dialect,
 		                                    .report = is_harmless };
 	struct kmeta_image *state = NULL;
-	enum kmeta_status status =
-		kmeta_image_load(&state, f->copy.directory, point, &options, why);
+	enum kmeta_status status = state_load(&state, f->copy.directory, point, &options, why);
 
 	*transaction = status == KMETA_OK ? kmeta_image_open_transaction(state) : -1;
 	if (*transaction >= 0) {

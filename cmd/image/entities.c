@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cluster/state/digest.h"
 #include "cluster/state/walk.h"
 #include "core/base/quote.h"
 #include "core/print/color.h"
@@ -84,7 +85,7 @@ static enum kmeta_status put_entities(struct image *i, struct kmeta_finding *why
 static enum kmeta_status put_hash(struct image *i, struct kmeta_finding *why)
 {
 	uint8_t hash[32];
-	const enum kmeta_status status = kmeta_image_hash(i->state, hash, why);
+	const enum kmeta_status status = digest_state(i->state, hash, why);
 
 	common_note_unknown_tags(&i->common, i->state, "these fields are not included in the hash");
 	for (size_t b = 0; status == KMETA_OK && b < sizeof(hash); b++)

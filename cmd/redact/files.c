@@ -15,6 +15,7 @@
 #include "core/base/file_names.h"
 #include "core/base/path.h"
 #include "core/log/gaps.h"
+#include "core/log/source.h"
 #include "core/print/json_writer.h"
 #include "diagnose/node/identity.h"
 #include "redact.h"
@@ -155,7 +156,7 @@ static enum kmeta_status copy_file(struct redact *r, struct kmeta_pages *pages, 
 	enum kmeta_status status;
 
 	c.info = kmeta_pages_file(pages, number);
-	status = kmeta_source_open(&c.source, c.info.path, &plain, why);
+	status = source_open(&c.source, c.info.path, &plain, why);
 	if (status == KMETA_OK && !r->dry_run)
 		status = place_make_file(&r->place, &c.file, name, why);
 	if (status == KMETA_OK)

@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "../history/history.h"
+#include "cluster/changes/diff.h"
+#include "cluster/changes/history.h"
 #include "pulled.h"
 
 /* ---- both tables ---- */
@@ -95,7 +97,6 @@ static bool step_in_history(void *context, int64_t done, int64_t total)
 static bool run_history(void *context, struct kmeta_finding *why)
 {
 	struct pulled_cursor *c = context;
-	struct window window = WINDOW_WHOLE;
 	const char *all[KMETA_ENTITY_KINDS];
 	const char *const named[] = { c->arguments[1] };
 	struct kmeta_history_options options = { .size = sizeof(options),
@@ -107,7 +108,8 @@ static bool run_history(void *context, struct kmeta_finding *why)
 		                                 .report = sql_tolerates,
 		                                 .progress = step_in_history,
 		                                 .context = c,
-		                                 .load_flags = KMETA_LOAD_REWIND };
+		                                 .load_flags = KMETA_LOAD_REWIND |
+		                                               KMETA_LOAD_REPORT_MISSING };
 
 	if (!c->arguments[1]) {
 		for (size_t kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
@@ -115,10 +117,7 @@ static bool run_history(void *context, struct kmeta_finding *why)
 		options.targets = all;
 		options.targets_count = KMETA_ENTITY_KINDS;
 	}
-	window.until = c->point;
-	return kmeta_history(c->path, &options, &c->span, why) == KMETA_OK &&
-	       (c->pull.is_stopped || !window_lacks_end(&window, c->path, why) ||
-	        sql_tolerates(c, why));
+	return history_replay(c->path, &options, &c->span, why) == KMETA_OK;
 }
 
 const struct pulled_kind pulled_history = {
@@ -157,8 +156,8 @@ static bool run_diff(void *context, struct kmeta_finding *why)
 {
 	struct pulled_cursor *c = context;
 
-	return kmeta_diff(sql_state_image(c->states[0]), sql_state_image(c->states[1]),
-	                  pull_difference, c, why) == KMETA_OK;
+	return diff_states(sql_state_image(c->states[0]), sql_state_image(c->states[1]),
+	                   pull_difference, c, why) == KMETA_OK;
 }
 
 const struct pulled_kind pulled_diff = {

@@ -208,17 +208,14 @@ static int entities_next(sqlite3_vtab_cursor *cursor)
 		c->common.is_at_end = (size_t)c->row >= c->leaders_count;
 		return SQLITE_OK;
 	}
-	/* Skip topics in a walk over all partitions. */
-	do
-		status = kmeta_walk_next(c->walk, &c->entity, &why);
-	while (status == KMETA_OK && c->entity.kind < c->kind);
+	status = c->walk ? kmeta_walk_next(c->walk, &c->entity, &why) : KMETA_END;
 	if (status == KMETA_FAILED)
 		return sql_fail(c->common.base.pVtab, &why, NULL);
-	c->common.is_at_end = status == KMETA_END || c->entity.kind != c->kind;
+	c->common.is_at_end = status == KMETA_END;
 	return SQLITE_OK;
 }
 
-/* Begins a walk over the kind, or over the partitions of one topic. */
+/* Begins a walk over the kind, or over the partitions of one topic. An unknown topic gets none. */
 static int open_walk(struct entities_cursor *c, const char *letters, int count,
                      sqlite3_value **values)
 {
@@ -228,20 +225,19 @@ static int open_walk(struct entities_cursor *c, const char *letters, int count,
 	enum kmeta_status status;
 	uint8_t id[16];
 	bool known = false;
-
 	/* A number may equal several names, such as 7 and 007: SQLite compares them all. */
-	if (c->kind == KMETA_PARTITION &&
-	    (count < 2 || sqlite3_value_type(values[1]) == SQLITE_INTEGER ||
-	     sqlite3_value_type(values[1]) == SQLITE_FLOAT)) {
-		status = kmeta_walk_open(&c->walk, image, KMETA_WALK_ALL, &why);
-		return status == KMETA_OK ? SQLITE_OK : SQLITE_NOMEM;
-	}
-	for (int i = 0; i < count; i++)
+	const bool of_one_topic = c->kind == KMETA_PARTITION && count >= 2 &&
+	                          sqlite3_value_type(values[1]) != SQLITE_INTEGER &&
+	                          sqlite3_value_type(values[1]) != SQLITE_FLOAT;
+
+	for (int i = 0; of_one_topic && i < count; i++)
 		if (letters[i] == 't' && sqlite3_value_text(values[i])) {
 			topic.data = sqlite3_value_text(values[i]);
 			topic.size = (size_t)sqlite3_value_bytes(values[i]);
 			known = kmeta_image_topic_id(image, topic, id);
 		}
+	if (of_one_topic && !known)
+		return SQLITE_OK;
 	status = kmeta_walk_open_kind(&c->walk, image, c->kind, known ? id : NULL, KMETA_WALK_ALL,
 	                              &why);
 	return status == KMETA_OK ? SQLITE_OK : SQLITE_NOMEM;

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "../common/input/input.h"
+#include "cluster/problems/since_load.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/settings.h"
 #include "core/base/directory.h"
@@ -193,8 +194,7 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 	struct kmeta_finding why;
 	int code = state ? sql_begin_reading(cursor, path) : SQLITE_NOMEM;
 
-	if (code == SQLITE_OK &&
-	    kmeta_image_load(&state->image, path, point, &options, &why) != KMETA_OK)
+	if (code == SQLITE_OK && state_load(&state->image, path, point, &options, &why) != KMETA_OK)
 		code = sql_fail(cursor->base.pVtab, &why, path);
 	if (code == SQLITE_OK && partial_is_rewound(state->image)) {
 		partial_describe(

@@ -22,11 +22,9 @@ static bool print_changed_entity(void *context, const struct kmeta_change *chang
 static bool load_or_complain(struct kmeta_image **image, const char *path)
 {
 	const struct kmeta_point end = { .kind = KMETA_POINT_END };
-	const struct kmeta_load_options options = { .size = sizeof(options),
-		                                    .flags = KMETA_LOAD_REPORT_MISSING };
 	struct kmeta_finding why;
 
-	if (kmeta_image_load(image, path, end, &options, &why) == KMETA_OK)
+	if (kmeta_image_load(image, path, end, NULL, &why) == KMETA_OK)
 		return true;
 	fprintf(stderr, "%s: %s\n", path, why.message);
 	return false;
@@ -42,11 +40,12 @@ int main(int argc, char **argv)
 	if (argc != 3) {
 		fprintf(stderr, "usage: compare SNAPSHOT SNAPSHOT\n");
 	} else if (load_or_complain(&before, argv[1]) && load_or_complain(&after, argv[2])) {
-		if (kmeta_diff(before, after, print_changed_entity, &line, &why) == KMETA_OK &&
-		    !line.failed)
-			status = line.size > 0;
-		else
+		if (kmeta_diff(before, after, print_changed_entity, &line, &why) != KMETA_OK)
+			fprintf(stderr, "%s\n", why.message);
+		else if (line.failed)
 			fprintf(stderr, "out of memory\n");
+		else
+			status = line.size > 0;
 	}
 	kmeta_buffer_release(&line);
 	kmeta_image_free(after);

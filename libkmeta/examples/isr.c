@@ -44,8 +44,6 @@ static enum kmeta_status print_isrs(struct kmeta_source *source, struct kmeta_di
 
 int main(int argc, char **argv)
 {
-	const struct kmeta_source_options options = { .size = sizeof(options),
-		                                      .flags = KMETA_SOURCE_REPORT_MISSING };
 	struct kmeta_source *source = NULL;
 	struct kmeta_dialect dialect;
 	struct kmeta_finding why;
@@ -55,7 +53,7 @@ int main(int argc, char **argv)
 		fprintf(stderr, "usage: isr DIRECTORY|SEGMENT|SNAPSHOT\n");
 		return 2;
 	}
-	status = kmeta_source_open(&source, argv[1], &options, &why);
+	status = kmeta_source_open(&source, argv[1], NULL, &why);
 	if (status == KMETA_OK)
 		status = print_isrs(source, &dialect, &why);
 	if (status != KMETA_END)

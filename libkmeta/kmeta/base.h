@@ -175,6 +175,10 @@ KMETA_API const char *kmeta_severity_name(enum kmeta_severity severity);
  *
  * Return true to go on. Return false to stop: the call then fails with this finding. Only
  * kmeta_verify() and kmeta_stat() go on.
+ *
+ * A call that reads a log without such a function fails at the first damage or missing record. It
+ * skips intact records of an unknown type or version, and those that Kafka would reject. Only
+ * kmeta_verify() and a merge, which exist for damaged logs, go on.
  */
 typedef bool kmeta_report(void *context, const struct kmeta_finding *finding);
 

@@ -237,8 +237,8 @@ struct kmeta_story_options {
 	const char *topic;
 
 	/*
-	 * Gets records that Kafka would reject. May be NULL. If it returns false, the story ends
-	 * there.
+	 * Gets damage, gaps, and records that Kafka would reject. If it returns false, the story ends
+	 * there. NULL: see kmeta_report.
 	 */
 	kmeta_report *report;
 

@@ -182,7 +182,10 @@ struct kmeta_stat_options {
 	/* Where to end. { 0 }: at the end of the log. */
 	struct kmeta_point until;
 
-	/* Gets damage and records that cannot be decoded. Its result is ignored. May be NULL. */
+	/*
+	 * Gets damage, gaps, and records that cannot be decoded. Its result is ignored. NULL: see
+	 * kmeta_report.
+	 */
 	kmeta_report *report;
 
 	/*
@@ -196,8 +199,8 @@ struct kmeta_stat_options {
 };
 
 /*
- * Counts what fills a log, in one pass. "path" is an address as for kmeta_source_open(). Damage is
- * reported and skipped. The call may read ahead with a thread of its own until it returns.
+ * Counts what fills a log, in one pass. "path" is an address as for kmeta_source_open(). Damage goes
+ * to "report". The call may read ahead with a thread of its own until it returns.
  * "options" NULL: the defaults.
  *
  * OK: "stats" is set, and the caller frees it with kmeta_stats_free(). FAILED: the log cannot be

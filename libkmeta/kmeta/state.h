@@ -162,15 +162,14 @@ enum {
 	KMETA_LOAD_REWIND = 1,
 
 	/*
-	 * Report KMETA_OFFSET_GAP if the other files of a directory show that its last segments are
-	 * missing, and the point may be in them. If there is no function "report", the call fails.
+	 * Need not be set: a load always reports a log whose last segments are missing.
 	 */
 	KMETA_LOAD_REPORT_MISSING = 2
 };
 
 /*
  * How to load a state. Set "size" to sizeof the struct and leave the rest zero to load as Kafka
- * would, without reports. NULL instead of the struct means the same.
+ * would, and to fail at damage. NULL instead of the struct means the same.
  */
 struct kmeta_load_options {
 	/* sizeof(struct kmeta_load_options) */
@@ -194,8 +193,8 @@ struct kmeta_load_options {
 
 	/*
 	 * Fail at the first error: a record that Kafka's image throws an exception on, a record
-	 * that cannot be decoded, or an unusable checkpoint. Without this option they are reported
-	 * and skipped.
+	 * that cannot be decoded, or an unusable checkpoint. Without this option "report"
+	 * decides.
 	 */
 	bool strict;
 
@@ -216,9 +215,9 @@ struct kmeta_load_options {
 	const char *dialect;
 
 	/*
-	 * Gets a finding for each record that Kafka would reject or that cannot be decoded, and for
-	 * each checkpoint that cannot be used. May be NULL. If it returns false, the load fails
-	 * with that finding.
+	 * Gets a finding for each record that Kafka would reject or that cannot be decoded, for each
+	 * checkpoint that cannot be used, and for missing last segments that may hold the point. If
+	 * it returns false, the load fails with that finding. NULL: see kmeta_report.
 	 */
 	kmeta_report *report;
 
@@ -269,8 +268,8 @@ struct kmeta_load_options {
  *
  * OK: "image" is set, and the caller frees it; it borrows nothing. FAILED: no image is returned.
  * KMETA_MISSING_RECORDS: the state at the point is unknown, because records are missing or corrupt;
- * the message says what is missing, and up to which point the state can be loaded. A log that ends
- * before the point gives OK and its last state; see KMETA_LOAD_REPORT_MISSING.
+ * the message says what is missing, and up to which point the state can be loaded. A point after the
+ * end of a log that has all its segments gives OK and the last state.
  * Other codes: the path cannot be read or holds no log, an option is wrong,
  * memory ran out, or a function of the caller asked to stop. "why" has no file then; its message
  * names the file if that is not "path".
@@ -324,8 +323,8 @@ KMETA_CHECKED enum kmeta_status kmeta_walk_open(struct kmeta_walk **walk,
 /*
  * Begins a walk over the entities of one kind: all topics without their partitions, the partitions
  * of one topic, all brokers, and so on. For partitions, "topic_id" is the 16 bytes that
- * kmeta_image_topic_id() returns; with NULL or an unknown id the walk is empty. Other kinds ignore
- * it.
+ * kmeta_image_topic_id() returns, or NULL for all topics. With an unknown id the walk is empty.
+ * Other kinds ignore it.
  *
  * OK: "walk" is set, and the caller closes it. FAILED: out of memory.
  */

@@ -37,7 +37,7 @@ KMETA_CHECKED struct kmeta_image *kmeta_image_new_at(int64_t end_offset, int32_t
  *
  * The call decodes the records, holds those of a transaction back until its end, and sets the moment.
  * "report" gets records that cannot be decoded or that Kafka would reject, as in struct
- * kmeta_load_options; it may be NULL. The image keeps no pointer to the batch.
+ * kmeta_load_options. The image keeps no pointer to the batch.
  *
  * OK: the batch was applied or skipped. FAILED with KMETA_MISSING_RECORDS: the batch begins after the
  * image's end offset, which leaves the image unchanged, or its records are corrupt. Other codes: the
@@ -157,7 +157,8 @@ KMETA_CHECKED enum kmeta_status kmeta_image_json(const struct kmeta_image *image
  * loaded from. The digest ignores the moment and the quorum. Another release of the library may
  * know more fields and compute another digest: compare digests of one release only.
  *
- * OK: "hash" is set. FAILED: out of memory.
+ * OK: "hash" is set. FAILED: out of memory, or KMETA_UNKNOWN_RECORD: the load has skipped a record
+ * that it could not decode.
  */
 KMETA_CHECKED enum kmeta_status kmeta_image_hash(const struct kmeta_image *image, uint8_t hash[32],
                                                  struct kmeta_finding *why);

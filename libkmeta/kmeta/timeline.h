@@ -241,7 +241,7 @@ struct kmeta_reach_options {
 
 	/*
 	 * Gets damage, and records that Kafka would reject, from the part of the log that is
-	 * replayed. May be NULL. For a complete list call kmeta_verify().
+	 * replayed. NULL: see kmeta_report. For a complete list call kmeta_verify().
 	 */
 	kmeta_report *report;
 

@@ -15,6 +15,8 @@
 
 #include <kmeta.h>
 
+#include "core/log/source.h"
+
 #include "input.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -180,7 +182,7 @@ static bool read_all(struct reader *r, const struct kmeta_source_options *option
 	enum kmeta_status status;
 	size_t calls = 0;
 
-	if (kmeta_source_open(&source, r->path, options, &why) != KMETA_OK) {
+	if (source_open(&source, r->path, options, &why) != KMETA_OK) {
 		check_finding(&why, r->end);
 		return false;
 	}

@@ -7,6 +7,8 @@
 
 #include <kmeta.h>
 
+#include "core/log/source.h"
+
 #include "input.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -82,7 +84,7 @@ static void look_at_file(struct pass *p, const char *path)
 	enum kmeta_status status = KMETA_OK;
 	int64_t left = 1 << 20; /* bytes to read: a compressed file may unpack to far more */
 
-	if (kmeta_source_open(&source, path, NULL, &why) != KMETA_OK)
+	if (source_open(&source, path, NULL, &why) != KMETA_OK)
 		return;
 	while ((status == KMETA_OK || status == KMETA_DAMAGED) && left > 0) {
 		struct kmeta_cursor cursor = { 0 };

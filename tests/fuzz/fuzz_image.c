@@ -8,7 +8,12 @@
 
 #include <kmeta.h>
 
+#include "cluster/changes/diff.h"
+#include "cluster/changes/history.h"
+#include "cluster/problems/since_load.h"
+#include "cluster/state/digest.h"
 #include "cluster/timeline/freeze.h"
+#include "core/log/source.h"
 
 #include "input.h"
 
@@ -89,9 +94,9 @@ static void expect_same(const struct kmeta_image *a, const struct kmeta_image *b
 	struct kmeta_finding why;
 	uint8_t x[32], y[32];
 
-	CHECK(kmeta_diff(a, b, no_change, NULL, &why) == KMETA_OK);
-	CHECK(kmeta_image_hash(a, x, &why) == KMETA_OK);
-	CHECK(kmeta_image_hash(b, y, &why) == KMETA_OK);
+	CHECK(diff_states(a, b, no_change, NULL, &why) == KMETA_OK);
+	CHECK(digest_state(a, x, &why) == KMETA_OK);
+	CHECK(digest_state(b, y, &why) == KMETA_OK);
 	CHECK(!memcmp(x, y, sizeof(x)));
 }
 
@@ -127,7 +132,7 @@ static struct kmeta_image *replay(const char *path, struct kmeta_image *image)
 	enum kmeta_status status;
 
 	CHECK(kmeta_dialect_init(&dialect, NULL));
-	if (kmeta_source_open(&source, path, NULL, &why) != KMETA_OK)
+	if (source_open(&source, path, NULL, &why) != KMETA_OK)
 		return copy_of(image);
 	while ((status = kmeta_source_next(source, &batch, &why)) == KMETA_OK ||
 	       status == KMETA_DAMAGED) {
@@ -172,7 +177,7 @@ static void load_image(const char *path, bool partial)
 	struct kmeta_image *image;
 	struct kmeta_finding why;
 
-	if (kmeta_image_load(&image, path, end, &options, &why) != KMETA_OK)
+	if (state_load(&image, path, end, &options, &why) != KMETA_OK)
 		return;
 	walk(image);
 	print(image);
@@ -193,7 +198,7 @@ static void read_history(const char *path)
 		                                       .context = &told };
 	struct kmeta_history_span span;
 	struct kmeta_finding why;
-	const enum kmeta_status status = kmeta_history(path, &options, &span, &why);
+	const enum kmeta_status status = history_replay(path, &options, &span, &why);
 
 	CHECK(status == KMETA_OK || status == KMETA_FAILED);
 }

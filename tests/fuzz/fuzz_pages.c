@@ -5,6 +5,8 @@
  */
 #include <kmeta.h>
 
+#include "core/log/source.h"
+
 #include "input.h"
 
 enum { STEP = 300 };
@@ -20,7 +22,7 @@ static size_t count_records(const char *path)
 	enum kmeta_status status;
 	size_t count = 0;
 
-	CHECK(kmeta_source_open(&source, path, &options, &why) == KMETA_OK);
+	CHECK(source_open(&source, path, &options, &why) == KMETA_OK);
 	while ((status = kmeta_source_next(source, &batch, &why)) == KMETA_OK ||
 	       status == KMETA_DAMAGED) {
 		struct kmeta_cursor cursor = { 0 };

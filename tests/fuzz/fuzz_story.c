@@ -5,6 +5,8 @@
  */
 #include <unistd.h>
 
+#include "cluster/events/events.h"
+
 #include "input.h"
 
 static void take_events(struct kmeta_story *story)
@@ -30,7 +32,7 @@ static void tell(const char *path, const struct kmeta_story_options *options)
 	struct kmeta_downtime downtime;
 	struct kmeta_finding why;
 
-	if (kmeta_story_open(&story, path, options, &why) != KMETA_OK)
+	if (story_open(&story, path, (struct story_source){ 0 }, options, &why) != KMETA_OK)
 		return;
 	take_events(story);
 	CHECK(kmeta_story_count(story, &counts, &why) == KMETA_OK);

@@ -3,6 +3,7 @@
 #include <limits.h>
 #include <sys/stat.h>
 
+#include "core/log/source.h"
 #include "core/log/spool.h"
 #include "core/record/plain_json.h"
 #include "core/text/convert.h"
@@ -18,7 +19,7 @@ static void read_converted(const char *directory, const struct text_facts *facts
 	enum kmeta_status status;
 
 	snprintf(path, sizeof(path), "%s/%s", directory, facts->last_file);
-	if (kmeta_source_open(&source, path, NULL, &why) != KMETA_OK)
+	if (source_open(&source, path, NULL, &why) != KMETA_OK)
 		return;
 	while ((status = kmeta_source_next(source, &batch, &why)) == KMETA_OK) {
 		struct kmeta_cursor cursor = { 0 };

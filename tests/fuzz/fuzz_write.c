@@ -5,6 +5,9 @@
  */
 #include <kmeta.h>
 
+#include "cluster/problems/since_load.h"
+#include "core/log/source.h"
+
 #include "input.h"
 
 static bool keep_all(void *context, struct kmeta_buffer *out)
@@ -56,7 +59,7 @@ static struct kmeta_image *read_back(const struct kmeta_buffer *out)
 	const int fd = file_of((const uint8_t *)out->at, out->size, path);
 
 	verify(path);
-	CHECK(kmeta_image_load(&image, path, end, NULL, &why) == KMETA_OK);
+	CHECK(state_load(&image, path, end, NULL, &why) == KMETA_OK);
 	close(fd);
 	return image;
 }
@@ -114,7 +117,7 @@ static void write_state(const char *path, enum kmeta_codec codec)
 	enum kmeta_status status;
 
 	CHECK(image && kmeta_dialect_init(&dialect, NULL));
-	if (kmeta_source_open(&source, path, NULL, &why) == KMETA_OK) {
+	if (source_open(&source, path, NULL, &why) == KMETA_OK) {
 		while ((status = kmeta_source_next(source, &batch, &why)) == KMETA_OK ||
 		       status == KMETA_DAMAGED)
 			if (status == KMETA_OK)

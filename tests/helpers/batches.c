@@ -12,6 +12,7 @@
 #include <time.h>
 
 #include "core/base/batch_frame.h"
+#include "core/log/source.h"
 
 struct decoding {
 	struct kmeta_dialect dialect;
@@ -35,7 +36,7 @@ static void decode_file(struct decoding *d, const char *path)
 {
 	struct kmeta_source *source = NULL;
 
-	if (kmeta_source_open(&source, path, NULL, &d->why) != KMETA_OK)
+	if (source_open(&source, path, NULL, &d->why) != KMETA_OK)
 		return;
 	while (d->left && kmeta_source_next(source, &d->batch, &d->why) == KMETA_OK)
 		decode_records(d);

@@ -8,6 +8,7 @@
 #include <kmeta.h>
 
 #include "core/base/buffer.h"
+#include "core/log/source.h"
 #include "core/record/decode.h"
 #include "core/record/definition.h"
 
@@ -45,7 +46,7 @@ static void try_log(struct trial *t, const char *path)
 	struct kmeta_finding why;
 
 	if (!kmeta_dialect_init(&dialect, NULL) ||
-	    kmeta_source_open(&source, path, NULL, &why) != KMETA_OK)
+	    source_open(&source, path, NULL, &why) != KMETA_OK)
 		return;
 	while (kmeta_source_next(source, &batch, &why) == KMETA_OK)
 		for (struct kmeta_cursor cursor = { 0 };

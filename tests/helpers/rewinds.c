@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <utime.h>
 
+#include "cluster/problems/since_load.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/shortcut.h"
 #include "cluster/state/walk.h"
@@ -92,7 +93,7 @@ static char *load_as_text(const char *directory, const char *word, bool is_plain
 
 	trial.is_plain = is_plain;
 	trial.has_applied = false;
-	if (kmeta_image_load(&image, directory, point, &options, &why) == KMETA_OK)
+	if (state_load(&image, directory, point, &options, &why) == KMETA_OK)
 		print_state(&out, image);
 	else
 		print_finding(&out, &why);

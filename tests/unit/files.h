@@ -12,6 +12,8 @@
 
 #include <kmeta.h>
 
+#include "core/log/source.h"
+
 #include "rows.h"
 
 #define FIRST  "00000000000000000000.log"
@@ -167,7 +169,7 @@ static inline struct story story_of(const char *address, const struct kmeta_sour
 	struct kmeta_source *source = NULL;
 	struct kmeta_finding why = { 0 };
 
-	if (kmeta_source_open(&source, address, options, &why) == KMETA_OK) {
+	if (source_open(&source, address, options, &why) == KMETA_OK) {
 		tell_rest(&s, source);
 	} else {
 		tell(&s, "failed: ");

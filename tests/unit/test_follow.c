@@ -6,6 +6,8 @@
 
 #include <kmeta.h>
 
+#include "core/log/source.h"
+
 #include "files.h"
 
 TestSuite(follow, .init = scratch_begin, .fini = scratch_end, .timeout = 60);
@@ -24,8 +26,8 @@ static void follow(struct follower *f, const char *address, const struct kmeta_r
 	struct kmeta_finding why = { 0 };
 
 	*f = (struct follower){ 0 };
-	cr_assert_eq(kmeta_source_open(&f->source, address, &options, &why), KMETA_OK, "%s: %s",
-	             address, why.message);
+	cr_assert_eq(source_open(&f->source, address, &options, &why), KMETA_OK, "%s: %s", address,
+	             why.message);
 	tell_rest(&f->story, f->source);
 }
 
@@ -489,11 +491,11 @@ Test(follow, only_plain_files)
 	/* One byte of zero, compressed. */
 	write_file("packed.log.gz",
 	           BYTES("\x1f\x8b\x08\0\0\0\0\0\0\x03\x63\0\0\x8d\xef\x02\xd2\x01\0\0\0"));
-	cr_expect_eq(kmeta_source_open(&source, "packed.log.gz", &options, &why), KMETA_FAILED);
+	cr_expect_eq(source_open(&source, "packed.log.gz", &options, &why), KMETA_FAILED);
 	cr_expect_eq(why.code, KMETA_BAD_ARGUMENT);
 	cr_expect(strstr(why.message, "only an uncompressed regular file can be followed"), "%s",
 	          why.message);
-	cr_expect_eq(kmeta_source_open(&source, "absent", &options, &why), KMETA_FAILED);
+	cr_expect_eq(source_open(&source, "absent", &options, &why), KMETA_FAILED);
 	cr_expect_eq(why.code, KMETA_CANNOT_READ);
 }
 

@@ -6,6 +6,8 @@
 #include <limits.h>
 #include <stdio.h>
 
+#include "cluster/problems/since_load.h"
+#include "cluster/state/digest.h"
 #include "core/base/buffer.h"
 #include "core/log/logdir.h"
 
@@ -82,8 +84,8 @@ static void expect_same(const struct kmeta_image *fed, const struct kmeta_image 
 	const struct kmeta_moment a = kmeta_image_moment(fed), b = kmeta_image_moment(loaded);
 	uint8_t hashes[2][32];
 
-	cr_assert(kmeta_image_hash(fed, hashes[0], &why) == KMETA_OK &&
-	          kmeta_image_hash(loaded, hashes[1], &why) == KMETA_OK);
+	cr_assert(digest_state(fed, hashes[0], &why) == KMETA_OK &&
+	          digest_state(loaded, hashes[1], &why) == KMETA_OK);
 	cr_expect_arr_eq(hashes[0], hashes[1], 32, "%s", log);
 	cr_expect(a.end_offset == b.end_offset && a.epoch == b.epoch &&
 	                  a.timestamp == b.timestamp && a.level == b.level,
@@ -104,8 +106,7 @@ static bool compare_with_loader(const char *log)
 	enum kmeta_status status = KMETA_FAILED;
 
 	if (logdir_open(&dir, log, false, &why) == KMETA_OK &&
-	    kmeta_image_load(&loaded, log, at_end, &options, &why) == KMETA_OK &&
-	    of_loader < 1 << 20) {
+	    state_load(&loaded, log, at_end, &options, &why) == KMETA_OK && of_loader < 1 << 20) {
 		const struct logdir_file *snapshot =
 			dir.checkpoints.count ? &dir.checkpoints.at[dir.checkpoints.count - 1]
 					      : NULL;
@@ -155,8 +156,8 @@ Test(live, a_gap_leaves_a_loaded_state_as_it_was)
 	int findings = 0;
 
 	cr_assert(logdir_open(&dir, in_node(""), false, &why) == KMETA_OK &&
-	          kmeta_image_load(&image, in_node(""), early, NULL, &why) == KMETA_OK &&
-	          kmeta_image_load(&whole, in_node(""), at_end, NULL, &why) == KMETA_OK);
+	          state_load(&image, in_node(""), early, NULL, &why) == KMETA_OK &&
+	          state_load(&whole, in_node(""), at_end, NULL, &why) == KMETA_OK);
 	cr_expect(feed(image, dir.segments.at[2].path, &findings) == KMETA_FAILED &&
 	          why.code == KMETA_MISSING_RECORDS);
 	cr_expect_eq(kmeta_image_moment(image).end_offset, early.value);
@@ -205,7 +206,7 @@ static unsigned find_every_entity(const char *log)
 	struct kmeta_entity entity, same;
 	unsigned kinds = 0;
 
-	if (kmeta_image_load(&image, log, at_end, NULL, &why) == KMETA_OK)
+	if (state_load(&image, log, at_end, NULL, &why) == KMETA_OK)
 		cr_assert_eq(kmeta_walk_open(&walk, image, KMETA_WALK_NEWEST, &why), KMETA_OK);
 	while (walk && kmeta_walk_next(walk, &entity, &why) == KMETA_OK) {
 		/* In a random log, a later topic may have taken the name. */
@@ -264,7 +265,7 @@ Test(live, other_paths_find_nothing)
 	struct kmeta_image *image = NULL;
 	struct kmeta_entity entity;
 
-	cr_assert_eq(kmeta_image_load(&image, in_node(""), at_end, NULL, &why), KMETA_OK);
+	cr_assert_eq(state_load(&image, in_node(""), at_end, NULL, &why), KMETA_OK);
 	cr_expect(kmeta_image_find(image, "topics/orders2/0", &entity, &why) == KMETA_OK &&
 	          entity.kind == KMETA_PARTITION);
 	for (size_t n = 0; n < sizeof(paths) / sizeof(*paths); n++)

@@ -4,6 +4,8 @@
 
 #include <kmeta.h>
 
+#include "core/log/source.h"
+
 #include "files.h"
 #include "sweep.h"
 
@@ -115,7 +117,7 @@ static struct seen_list read_source(const char *address, const struct kmeta_page
 	struct kmeta_finding why;
 	enum kmeta_status status;
 
-	cr_assert_eq(kmeta_source_open(&source, address, NULL, &why), KMETA_OK, "%s", address);
+	cr_assert_eq(source_open(&source, address, NULL, &why), KMETA_OK, "%s", address);
 	while ((status = kmeta_source_next(source, &batch, &why)) != KMETA_END) {
 		const char *name = status == KMETA_OK ? batch.file : why.file;
 		const size_t file = number_of(pages, name);

@@ -11,6 +11,8 @@
 
 #include <kmeta.h>
 
+#include "core/log/source.h"
+
 #include "files.h"
 
 TestSuite(source, .init = scratch_begin, .fini = scratch_end, .timeout = 60);
@@ -168,7 +170,7 @@ Test(source, named_pipe)
 	cr_assert_eq(mkfifo("pipe", 0600), 0);
 	fd = open("pipe", O_RDWR);
 	cr_assert_eq(write(fd, m.at, m.size), (ssize_t)m.size);
-	cr_assert_eq(kmeta_source_open(&source, "pipe", NULL, &why), KMETA_OK, "%s: %s", what,
+	cr_assert_eq(source_open(&source, "pipe", NULL, &why), KMETA_OK, "%s: %s", what,
 	             why.message);
 	close(fd);
 	tell_rest(&s, source);
@@ -235,7 +237,7 @@ Test(source, damaged_batch)
 	put(&m, "garbage", 7);
 	put_run(&m, 9, 1);
 	write_file("file", made_bytes(&m));
-	cr_assert_eq(kmeta_source_open(&source, "file", NULL, &why), KMETA_OK);
+	cr_assert_eq(source_open(&source, "file", NULL, &why), KMETA_OK);
 	cr_assert_eq(kmeta_source_next(source, &batch, &why), KMETA_OK);
 	cr_expect(batch.valid && batch.crc == batch.computed_crc && !batch.skipped);
 	cr_assert_eq(kmeta_source_next(source, &batch, &why), KMETA_DAMAGED);
@@ -286,7 +288,7 @@ Test(source, skipped_at_end)
 		for (size_t zero = 0; zero < ends[i].zeros; zero++)
 			put_byte(&m, 0);
 		write_file("file", made_bytes(&m));
-		cr_assert_eq(kmeta_source_open(&source, "file", NULL, &why), KMETA_OK);
+		cr_assert_eq(source_open(&source, "file", NULL, &why), KMETA_OK);
 		do
 			status = kmeta_source_next(source, &batch, &why);
 		while (status != KMETA_END);
@@ -328,7 +330,7 @@ Test(source, batch_that_is_being_written)
 		if (cases[i].spoilt)
 			m.at[cases[i].spoilt] = 1;
 		write_file(cases[i].file, made_bytes(&m));
-		cr_assert_eq(kmeta_source_open(&source, cases[i].file, NULL, &why), KMETA_OK);
+		cr_assert_eq(source_open(&source, cases[i].file, NULL, &why), KMETA_OK);
 		if (cases[i].grows)
 			append_file(cases[i].file, BYTES("x"));
 		tell_rest(&story, source);
@@ -444,7 +446,7 @@ static void expect_large(const char *file, size_t size)
 	struct kmeta_cursor cursor = { 0 };
 	struct kmeta_finding why = { 0 };
 
-	cr_assert_eq(kmeta_source_open(&source, file, NULL, &why), KMETA_OK);
+	cr_assert_eq(source_open(&source, file, NULL, &why), KMETA_OK);
 	cr_assert_eq(kmeta_source_next(source, &batch, &why), KMETA_OK);
 	cr_assert_eq(kmeta_source_next(source, &batch, &why), KMETA_OK, "%zu: %s", size,
 	             why.message);
@@ -692,7 +694,7 @@ Test(source, nothing_to_read)
 	write_file(FIRST, BYTES(""));
 	expect_story(FIRST, NULL, "");
 	expect_story("file/below", NULL, "failed: cannot-read");
-	cr_expect_eq(kmeta_source_open(&source, "absent", NULL, &why), KMETA_FAILED);
+	cr_expect_eq(source_open(&source, "absent", NULL, &why), KMETA_FAILED);
 	cr_expect_null(source);
 	cr_expect(strstr(why.message, "No such file"), "%s", why.message);
 	kmeta_source_close(NULL);
@@ -735,7 +737,7 @@ Test(source, progress)
 	int64_t done, total, before = 0;
 
 	make_directory("d");
-	cr_assert_eq(kmeta_source_open(&source, "d", NULL, &why), KMETA_OK);
+	cr_assert_eq(source_open(&source, "d", NULL, &why), KMETA_OK);
 	while (kmeta_source_next(source, &batch, &why) == KMETA_OK) {
 		kmeta_source_progress(source, &done, &total);
 		cr_expect_eq(total, 7 * NOOPS_SIZE);
@@ -799,7 +801,7 @@ Test(source, a_segment_that_expires_meanwhile_is_still_read)
 	struct kmeta_batch batch;
 
 	make_directory("d");
-	cr_assert_eq(kmeta_source_open(&source, "d", NULL, &why), KMETA_OK);
+	cr_assert_eq(source_open(&source, "d", NULL, &why), KMETA_OK);
 	cr_assert_eq(rename("d/" FIRST, "d/" FIRST ".deleted"), 0);
 	cr_assert_eq(kmeta_source_next(source, &batch, &why), KMETA_OK, "%s", why.message);
 	cr_expect_eq(batch.base_offset, 0);
@@ -875,7 +877,7 @@ static void expect_range(const char *path, struct kmeta_range offsets, bool reve
 	struct kmeta_source *source;
 	struct kmeta_finding why;
 
-	cr_assert_eq(kmeta_source_open(&source, path, &options, &why), KMETA_OK);
+	cr_assert_eq(source_open(&source, path, &options, &why), KMETA_OK);
 	for (;;) {
 		struct kmeta_batch batch;
 		const enum kmeta_status status = kmeta_source_next(source, &batch, &why);

@@ -240,7 +240,7 @@ ParameterizedTest(const size_t *row, walk, shares_make_the_whole)
 	kmeta_image_free(image);
 }
 
-/* No topic, or one that does not exist, has no partitions. */
+/* No topic stands for all. One that does not exist has no partitions. */
 Test(walk, partitions_of_no_topic)
 {
 	static const uint8_t unknown[16] = { 1, 2, 3 };
@@ -248,7 +248,8 @@ Test(walk, partitions_of_no_topic)
 	struct kmeta_buffer out = { 0 };
 
 	cr_expect_gt(kmeta_image_count(image, KMETA_PARTITION), 100);
-	cr_expect_eq(put_of_kind(&out, image, KMETA_PARTITION, NULL, 0), 0);
+	cr_expect_eq(put_of_kind(&out, image, KMETA_PARTITION, NULL, 0),
+	             kmeta_image_count(image, KMETA_PARTITION));
 	cr_expect_eq(put_of_kind(&out, image, KMETA_PARTITION, unknown, 0), 0);
 	kmeta_buffer_release(&out);
 	kmeta_image_free(image);

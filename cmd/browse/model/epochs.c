@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "core/base/buffer.h"
+#include "core/log/source.h"
 
 static bool epochs_add(struct epochs *epochs, const struct kmeta_batch *batch)
 {
@@ -21,7 +22,7 @@ bool epochs_read(struct epochs *epochs, const char *path, const struct kmeta_poi
 	struct kmeta_source *source = NULL;
 	struct kmeta_batch batch;
 	struct kmeta_finding why;
-	enum kmeta_status status = kmeta_source_open(&source, path, &options, &why);
+	enum kmeta_status status = source_open(&source, path, &options, &why);
 	int64_t done, total;
 	bool good = status == KMETA_OK;
 

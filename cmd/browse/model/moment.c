@@ -2,7 +2,9 @@
 /* moment.c: says where a state comes from, and loads it. */
 #include <stdlib.h>
 
+#include "cluster/problems/since_load.h"
 #include "cluster/state/settings.h"
+#include "cluster/timeline/timeline_state.h"
 #include "model.h"
 
 struct moment moment_of_offset(int64_t end_offset)
@@ -96,10 +98,10 @@ enum kmeta_status moment_load(const struct model *m, struct kmeta_pages *pages,
 	options.walk_flags = loading.walk_flags;
 	options.report = m->is_checkpoint ? refuse_unusable : NULL;
 	if (!moment.path)
-		return kmeta_timeline_state(m->index->timeline, pages, moment.point, image,
-		                            &options, why);
+		return timeline_reach(m->index->timeline, pages, moment.point, image, &options,
+		                      why);
 	image_discard(image);
-	return kmeta_image_load(image, moment.path, moment.point, &loading, why);
+	return state_load(image, moment.path, moment.point, &loading, why);
 }
 
 enum kmeta_status moment_suppose(const struct model *m, struct kmeta_image **image,

@@ -7,6 +7,7 @@
 
 #include "cluster/changes/logs.h"
 #include "core/base/buffer.h"
+#include "core/log/source.h"
 #include "names.h"
 
 /* FOLD_LIMIT is the longest run of no-ops in one row, so that reading a row does not take long. */
@@ -34,7 +35,7 @@ static bool reader_open(struct reader *r, const char *path, const struct kmeta_p
 	struct kmeta_finding ignored; /* the comparison reports what is wrong with a log */
 
 	*r = (struct reader){ .from = from };
-	return kmeta_source_open(&r->source, path, &options, &ignored) == KMETA_OK;
+	return source_open(&r->source, path, &options, &ignored) == KMETA_OK;
 }
 
 static void reader_next_batch(struct reader *r)

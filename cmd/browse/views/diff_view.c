@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cluster/alter/alter.h"
+#include "cluster/changes/diff.h"
 #include "cluster/changes/difference.h"
 #include "cluster/changes/summary.h"
 #include "core/base/buffer.h"
@@ -183,7 +184,7 @@ static enum kmeta_status list_changes(struct screen *s, const struct kmeta_image
 		                   .wants_details = wants_diff_details,
 		                   .context = s };
 	enum kmeta_status status =
-		kmeta_diff(from, to, see_difference, &summary, &s->model->task.why);
+		diff_states(from, to, see_difference, &summary, &s->model->task.why);
 
 	if (status == KMETA_OK)
 		status = summary_finish(&summary, &s->model->task.why);

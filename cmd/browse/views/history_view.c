@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "cluster/changes/difference.h"
+#include "cluster/changes/history.h"
 #include "core/base/buffer.h"
 #include "core/print/text.h"
 #include "state.h"
@@ -140,8 +141,8 @@ static void history_work(struct job *job, void *context)
 	(void)job;
 	content_clear(&h->made);
 	h->left_out = 0;
-	s->model->task.failed = kmeta_history(s->model->index->address, &options, &span,
-	                                      &s->model->task.why) != KMETA_OK;
+	s->model->task.failed = history_replay(s->model->index->address, &options, &span,
+	                                       &s->model->task.why) != KMETA_OK;
 }
 
 /* Returns the last change before the log's cursor. */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "cluster/changes/diff.h"
 #include "cluster/state/load.h"
 #include "core/base/buffer.h"
 #include "core/base/table.h"
@@ -101,7 +102,7 @@ static char mark_of_snapshot(struct screen *s, int64_t offset, struct kmeta_imag
 	if (status != KMETA_OK)
 		return '?';
 	if (*earlier)
-		status = kmeta_diff(*earlier, image, stop_at_first_change, &differs, &ignored);
+		status = diff_states(*earlier, image, stop_at_first_change, &differs, &ignored);
 	kmeta_image_free(*earlier);
 	*earlier = image;
 	return status != KMETA_OK ? '?' : differs ? '*' : ' ';

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* statistics_view.c: what fills the log, and a bar of intervals to move through it. */
 #include "../../common/output/stats.h"
+#include "cluster/stat/stat.h"
 #include "core/print/forms.h"
 #include "view.h"
 
@@ -37,8 +38,9 @@ static void statistics_work(struct job *job, void *context)
 
 	(void)job;
 	kmeta_stats_free(statistics_of(s)->made);
-	s->model->task.failed = kmeta_stat(&statistics_of(s)->made, s->model->index->address,
-	                                   &options, &s->model->task.why) != KMETA_OK;
+	s->model->task.failed =
+		stat_chosen(&statistics_of(s)->made, s->model->index->address, &options,
+	                    (struct stat_choice){ 0 }, &s->model->task.why) != KMETA_OK;
 	if (s->model->task.failed)
 		statistics_of(s)->made = NULL;
 }

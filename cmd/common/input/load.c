@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* load.c: loads the state of an input. */
 #include "../command.h"
+#include "cluster/problems/since_load.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/settings.h"
 
@@ -12,7 +13,7 @@ enum kmeta_status common_load(struct common *c, struct kmeta_image **image, stru
 	if (input_resolve(c, in, USE_STATE, why) != KMETA_OK)
 		return KMETA_FAILED;
 	c->address = in->until_address;
-	if (kmeta_image_load(image, in->path, in->window.until, options, why) != KMETA_OK)
+	if (state_load(image, in->path, in->window.until, options, why) != KMETA_OK)
 		return KMETA_FAILED;
 	image_take_files(*image, &c->configs);
 	if (is_first)

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "cluster/problems/since_load.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/walk.h"
 #include "core/base/buffer.h"
@@ -79,7 +80,7 @@ struct kmeta_image *absent_state(const char *path, struct kmeta_point point)
 	struct kmeta_image *state = NULL;
 	struct kmeta_finding ignored; /* then there are no names to suggest */
 
-	return kmeta_image_load(&state, path, point, &options, &ignored) == KMETA_OK ? state : NULL;
+	return state_load(&state, path, point, &options, &ignored) == KMETA_OK ? state : NULL;
 }
 
 /* Cuts a path to as many components as "like" has. */

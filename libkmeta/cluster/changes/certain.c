@@ -4,6 +4,7 @@
 
 #include <sys/param.h>
 
+#include "cluster/changes/diff.h"
 #include "cluster/state/partial.h"
 #include "core/base/buffer.h"
 #include "core/base/path.h"
@@ -43,7 +44,7 @@ static unsigned kinds_of_unknown_changes(const struct kmeta_image *before,
 	struct kmeta_finding ignored; /* out of memory, so nothing is proven */
 	unsigned affected = 0;
 
-	return kmeta_diff(before, after, note_unknown_kinds, &affected, &ignored) == KMETA_OK
+	return diff_states(before, after, note_unknown_kinds, &affected, &ignored) == KMETA_OK
 	               ? affected
 	               : ~0U;
 }

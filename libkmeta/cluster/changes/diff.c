@@ -3,6 +3,8 @@
  * diff.c: finds the entities that differ between two states. Compares bytes first, and sorts and
  * decodes only entities with different bytes.
  */
+#include "cluster/changes/diff.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -409,8 +411,8 @@ static enum kmeta_status tell_all(struct diff *d, struct kmeta_finding *why)
 	return status == KMETA_OK ? tell_items(d, &next, KMETA_ENTITY_KINDS, why) : status;
 }
 
-enum kmeta_status kmeta_diff(const struct kmeta_image *before, const struct kmeta_image *after,
-                             kmeta_change_seen *seen, void *context, struct kmeta_finding *why)
+enum kmeta_status diff_states(const struct kmeta_image *before, const struct kmeta_image *after,
+                              kmeta_change_seen *seen, void *context, struct kmeta_finding *why)
 {
 	struct diff d = { .before = { .image = before, .flags = KMETA_WALK_NEWEST },
 		          .after = { .image = after, .flags = KMETA_WALK_NEWEST },

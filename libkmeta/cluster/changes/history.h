@@ -19,7 +19,16 @@ struct history_notes {
 };
 
 /*
- * Does the same as kmeta_history(), for the entities that the filter wants too. Records that are lost
+ * Does the work of kmeta_history(). It looks for a lost end only with KMETA_LOAD_REPORT_MISSING, and
+ * needs no "report" to go on.
+ */
+KMETA_CHECKED enum kmeta_status history_replay(const char *path,
+                                               const struct kmeta_history_options *options,
+                                               struct kmeta_history_span *span,
+                                               struct kmeta_finding *why);
+
+/*
+ * Does the same, for the entities that the filter wants too. Records that are lost
  * before those that the filter wants are not reported if a checkpoint in between has the state.
  * "filter" may be NULL. It also reads the records before a hole that precedes the oldest snapshot,
  * and then reports a second initial state. A follower retries after a read error.

@@ -16,7 +16,7 @@ struct story_source {
 	struct kmeta_image *first;   /* the state to begin with, which the story takes over */
 };
 
-/* Does the same as kmeta_story_open(). */
+/* Does the work of kmeta_story_open(). It looks for no lost end, and needs no "report" to go on. */
 KMETA_CHECKED enum kmeta_status story_open(struct kmeta_story **story, const char *path,
                                            struct story_source source,
                                            const struct kmeta_story_options *options,

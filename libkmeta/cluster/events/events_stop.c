@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "core/base/buffer.h"
+#include "core/log/source.h"
 #include "core/record/batch.h"
 #include "core/record/decode.h"
 
@@ -89,7 +90,7 @@ static void read_changes(struct stop_search *s, struct kmeta_dialect *dialect, i
 	if (!s->source)
 		status = s->splice ? source_of_splice(&s->source, splice_from(s->splice, offset),
 		                                      NULL, &why)
-		                   : kmeta_source_open(&s->source, s->path, &window, &why);
+		                   : source_open(&s->source, s->path, &window, &why);
 	while (status == KMETA_OK &&
 	       (status = kmeta_source_next(s->source, &batch, &why)) == KMETA_OK &&
 	       batch.last_offset < offset)

@@ -7,7 +7,6 @@
 #define KMETA_PROBLEMS_SINCE_H
 
 #include "cluster/state/record_loss.h"
-#include "core/log/splice.h"
 
 /*
  * The record that began a problem. Offset SINCE_BEFORE: it began before the first watched record.
@@ -61,12 +60,6 @@ struct since_no_ops {
 };
 
 struct since;
-
-/* Does the same as kmeta_image_load(). Reads "splice" instead of the path, unless it is NULL. */
-KMETA_CHECKED enum kmeta_status since_load(struct kmeta_image **image, const char *path,
-                                           const struct splice *splice, struct kmeta_point point,
-                                           const struct kmeta_load_options *options,
-                                           struct kmeta_finding *why);
 
 /* Begins to watch an image. False: out of memory. */
 KMETA_CHECKED bool since_watch(struct kmeta_image *image);

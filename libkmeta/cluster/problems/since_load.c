@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* since_load.c: gives a load the watcher that the option "since" asks for. */
+#include "cluster/problems/since_load.h"
+
 #include "cluster/problems/since.h"
 #include "cluster/state/load.h"
 
@@ -15,10 +17,8 @@ enum kmeta_status since_load(struct kmeta_image **image, const char *path,
 	return load_image(image, path, point, options, extras, why);
 }
 
-enum kmeta_status kmeta_image_load(struct kmeta_image **image, const char *path,
-                                   struct kmeta_point point,
-                                   const struct kmeta_load_options *options,
-                                   struct kmeta_finding *why)
+enum kmeta_status state_load(struct kmeta_image **image, const char *path, struct kmeta_point point,
+                             const struct kmeta_load_options *options, struct kmeta_finding *why)
 {
 	return since_load(image, path, NULL, point, options, why);
 }

@@ -938,9 +938,3 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 	release_counter(&c);
 	return status;
 }
-
-enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
-                             const struct kmeta_stat_options *options, struct kmeta_finding *why)
-{
-	return stat_chosen(stats, path, options, (struct stat_choice){ 0 }, why);
-}

@@ -13,8 +13,9 @@ struct stat_choice {
 };
 
 /*
- * Does the same as kmeta_stat(). A batch counts with the part of its bytes that its wanted records have. Releases,
- * levels and the migration are those of the whole log.
+ * Does the work of kmeta_stat(). It looks for no lost end, and goes on after every finding. A batch
+ * counts with the part of its bytes that its wanted records have. Releases, levels
+ * and the migration are those of the whole log.
  */
 KMETA_CHECKED enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
                                             const struct kmeta_stat_options *options,

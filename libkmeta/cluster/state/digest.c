@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* digest.c: computes the digest of a state in several threads. */
+#include "cluster/state/digest.h"
+
 #include <string.h>
 
 #include "cluster/state/image.h"
@@ -84,8 +86,8 @@ static size_t shares_of(const struct kmeta_image *image)
 	return worth < most ? worth : most;
 }
 
-enum kmeta_status kmeta_image_hash(const struct kmeta_image *image, uint8_t hash[32],
-                                   struct kmeta_finding *why)
+enum kmeta_status digest_state(const struct kmeta_image *image, uint8_t hash[32],
+                               struct kmeta_finding *why)
 {
 	struct share shares[MOST_SHARES];
 	const size_t count = shares_of(image);

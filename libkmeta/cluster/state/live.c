@@ -89,9 +89,8 @@ static enum kmeta_status add_live_batch(struct live *live, const struct kmeta_ba
 	return live->snapshot.offset < 0 ? loader_read_segments(l) : add_snapshot_batch(live);
 }
 
-enum kmeta_status kmeta_image_add_batch(struct kmeta_image *image, const struct kmeta_batch *batch,
-                                        kmeta_report *report, void *context,
-                                        struct kmeta_finding *why)
+enum kmeta_status live_add_batch(struct kmeta_image *image, const struct kmeta_batch *batch,
+                                 kmeta_report *report, void *context, struct kmeta_finding *why)
 {
 	struct live *live = live_of(image);
 	struct kmeta_finding fault = { 0 };

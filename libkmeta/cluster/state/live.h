@@ -21,4 +21,10 @@ struct live {
 /* Makes it on first use, and the image frees it. NULL: out of memory. */
 KMETA_CHECKED struct live *live_of(struct kmeta_image *image);
 
+/* Does the work of kmeta_image_add_batch(), and passes over findings if there is no "report". */
+KMETA_CHECKED enum kmeta_status live_add_batch(struct kmeta_image *image,
+                                               const struct kmeta_batch *batch,
+                                               kmeta_report *report, void *context,
+                                               struct kmeta_finding *why);
+
 #endif

@@ -62,7 +62,7 @@ struct load_extras {
 	bool is_for_repair;
 };
 
-/* Does the work of kmeta_image_load(), which is in problems/since_load.c. */
+/* Does the work of state_load(), which is in problems/since_load.c. */
 KMETA_CHECKED enum kmeta_status load_image(struct kmeta_image **image, const char *path,
                                            struct kmeta_point point,
                                            const struct kmeta_load_options *options,

@@ -137,6 +137,7 @@ static inline enum kmeta_status steps_apply(const struct steps *s, struct kmeta_
 {
 	if (!s->record.fault)
 		return ahead_apply(&s->record, image, &s->batch, report, context, why);
+	image->has_skipped = true;
 	*why = *s->record.fault;
 	return report(context, why) ? KMETA_OK : KMETA_FAILED;
 }

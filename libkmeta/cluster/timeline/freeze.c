@@ -35,6 +35,7 @@ static bool copy_rest(struct kmeta_image *to, const struct kmeta_image *from)
 	to->past_zookeeper = from->past_zookeeper;
 	to->has_other_level = from->has_other_level;
 	to->has_unknown_tags = from->has_unknown_tags;
+	to->has_skipped = from->has_skipped;
 	buffer_add(&to->voters, from->voters.at, from->voters.size);
 	buffer_add(&to->electors, from->electors.at, from->electors.size);
 	return directory_ids_copy(to->directory_ids, from->directory_ids) &&

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/changes/history.h"
 #include "cluster/timeline/timeline.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
@@ -59,7 +60,7 @@ static enum kmeta_status find_changes(struct search *s, const char *target,
 	timeline_forget_changes(t);
 	if (!name)
 		return finding_memory(why);
-	status = kmeta_history(t->address, &options, &span, why);
+	status = history_replay(t->address, &options, &span, why);
 	if (status == KMETA_OK && s->out_of_memory)
 		status = finding_memory(why);
 	if (status == KMETA_OK)

@@ -27,5 +27,7 @@ enum kmeta_status options_take(void *own, size_t size, const void *given, struct
 		                   "these options require a library version newer than %s",
 		                   kmeta_version());
 	memcpy(own, given, given_size < size ? given_size : size);
+	/* The copy may be changed and passed on. */
+	memcpy(own, &size, sizeof(size));
 	return KMETA_OK;
 }

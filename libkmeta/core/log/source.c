@@ -350,16 +350,25 @@ enum kmeta_status kmeta_source_next(struct kmeta_source *source, struct kmeta_ba
 
 	if (source->spliced.splice)
 		return read_spliced(source, batch, why);
+	if (source->refusal.code != KMETA_SOUND) {
+		*why = source->refusal;
+		return KMETA_FAILED;
+	}
 	status = read_onwards(source, batch, why);
 	/* The caller closes the source, which owns the file's name, before reporting a failure. */
 	if (status == KMETA_FAILED)
 		finding_detach(why, source->address);
-	if (status != KMETA_END || source->lost_end.code == KMETA_SOUND)
-		return status;
-	*why = source->lost_end;
-	source->lost_end.code = KMETA_SOUND;
-	batch->size = 0;
-	return KMETA_DAMAGED;
+	if (status == KMETA_END && source->lost_end.code != KMETA_SOUND) {
+		*why = source->lost_end;
+		source->lost_end.code = KMETA_SOUND;
+		batch->size = 0;
+		status = KMETA_DAMAGED;
+	}
+	if (status == KMETA_DAMAGED && source->flags & SOURCE_ENDS_AT_GAP && source_is_gap(why)) {
+		source->refusal = *why;
+		finding_detach(&source->refusal, source->address);
+	}
+	return status;
 }
 
 size_t source_take_no_ops(struct kmeta_source *source, struct no_op *run)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* source_open.c: opens a source, which on request reports missing records as the commands do. */
+/* source_open.c: opens a source, which reports missing records as the commands do. */
 #include "core/base/options.h"
 #include "core/log/source.h"
 #include "core/select/window.h"
@@ -25,12 +25,13 @@ enum kmeta_status kmeta_source_open(struct kmeta_source **source, const char *ad
                                     struct kmeta_finding *why)
 {
 	struct kmeta_source_options own;
-	enum kmeta_status status = OPTIONS_TAKE(own, options, why);
-	const bool reports = own.flags & KMETA_SOURCE_REPORT_MISSING;
 
-	if (status == KMETA_OK)
-		status = source_open_asking(source, address, options, reports ? &own : NULL, why);
-	if (status == KMETA_OK && reports)
-		look_for_lost_end(*source, address, &own);
-	return status;
+	if (OPTIONS_TAKE(own, options, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!(own.flags & KMETA_SOURCE_REPORT_MISSING))
+		own.flags |= SOURCE_ENDS_AT_GAP;
+	if (source_open_asking(source, address, &own, &own, why) != KMETA_OK)
+		return KMETA_FAILED;
+	look_for_lost_end(*source, address, &own);
+	return KMETA_OK;
 }

@@ -463,3 +463,11 @@ bool window_lacks_end(const struct window *w, const char *path, struct kmeta_fin
 	why->file = path;
 	return true;
 }
+
+bool window_lacks_end_before(struct kmeta_point until, const char *path, struct kmeta_finding *why)
+{
+	struct window window = WINDOW_WHOLE;
+
+	window.until = until;
+	return window_lacks_end(&window, path, why);
+}

@@ -102,6 +102,9 @@ enum window_loss window_hold(const struct window *w, struct extent *extent,
 /* The same for a path, without corruption, which its reader reports. True: "why" has the loss. */
 bool window_lacks_end(const struct window *w, const char *path, struct kmeta_finding *why);
 
+/* The same for all records up to a point. */
+bool window_lacks_end_before(struct kmeta_point until, const char *path, struct kmeta_finding *why);
+
 /* Splits, resolves and settles PATH[@POINT], for those who have no other options. The caller frees the path. */
 KMETA_CHECKED enum kmeta_status window_of_address(const char *address, int64_t now, char **path,
                                                   struct kmeta_point *until,

@@ -751,7 +751,7 @@ static enum kmeta_status check_open(struct checker *c, struct kmeta_finding *why
 		                                    .until = f->is_nameless ? NULL : f->until,
 		                                    .regular = f->is_member };
 
-	return kmeta_source_open(&c->source, f->path, &plain, why);
+	return source_open(&c->source, f->path, &plain, why);
 }
 
 enum kmeta_status check_file(struct check_file *f)

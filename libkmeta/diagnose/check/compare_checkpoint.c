@@ -2,6 +2,7 @@
 /* compare_checkpoint.c: compares a checkpoint with the replayed state at its end offset. */
 #include "diagnose/check/compare_checkpoint.h"
 
+#include "cluster/changes/diff.h"
 #include "cluster/state/rejoin.h"
 #include "cluster/state/walk.h"
 #include "core/base/directory.h"
@@ -158,7 +159,7 @@ static void add_counts(struct comparison *w)
 static enum kmeta_status compare_all_of_it(struct comparison *w, struct kmeta_finding *why)
 {
 	enum kmeta_status status =
-		kmeta_diff(w->c->log, w->image, see_checkpoint_difference, w, why);
+		diff_states(w->c->log, w->image, see_checkpoint_difference, w, why);
 
 	if (status == KMETA_OK && !w->failed)
 		status = settle_settings(w, why);

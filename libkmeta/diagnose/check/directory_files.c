@@ -9,6 +9,7 @@
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/log/listing.h"
+#include "core/log/source.h"
 #include "diagnose/check/check_directory.h"
 
 static struct check_file file_of(const struct check_directory *d, const char *path,
@@ -49,7 +50,7 @@ static bool begins_later(const char *path, int64_t time)
 	struct kmeta_finding ignored; /* the check of the file reports it */
 	bool later = false;
 
-	if (kmeta_source_open(&source, path, &plain, &ignored) == KMETA_OK &&
+	if (source_open(&source, path, &plain, &ignored) == KMETA_OK &&
 	    kmeta_source_next(source, &batch, &ignored) <= KMETA_DAMAGED)
 		later = batch.size && batch.max_timestamp > time;
 	kmeta_source_close(source);

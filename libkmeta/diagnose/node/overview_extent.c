@@ -161,7 +161,7 @@ enum kmeta_status overview_take_extent(struct overview *r)
 enum kmeta_status overview_measure_log(struct overview *r, const char *path)
 {
 	struct kmeta_source *source = NULL;
-	enum kmeta_status status = kmeta_source_open(&source, path, NULL, r->why);
+	enum kmeta_status status = source_open(&source, path, NULL, r->why);
 
 	if (status == KMETA_OK)
 		status = measure(r, source);

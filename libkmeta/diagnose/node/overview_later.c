@@ -2,6 +2,8 @@
 /* overview_later.c: reads the voters and controllers from the intact records after a log's damage. */
 #include "diagnose/node/overview.h"
 
+#include "core/log/source.h"
+
 struct later_replay {
 	struct kmeta_image *image;
 	struct kmeta_dialect dialect;
@@ -44,7 +46,7 @@ enum kmeta_status overview_replay_later(struct overview *r, int64_t from, struct
 	enum kmeta_status status = KMETA_END;
 
 	if (kmeta_dialect_init(&l.dialect, r->options.dialect))
-		status = kmeta_source_open(&source, r->disk->files.path, &options, &why);
+		status = source_open(&source, r->disk->files.path, &options, &why);
 	while (status == KMETA_OK || status == KMETA_DAMAGED)
 		if ((status = kmeta_source_next(source, &batch, &why)) == KMETA_OK)
 			status = replay_later_batch(&l, &batch, &why);

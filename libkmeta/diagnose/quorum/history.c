@@ -8,6 +8,7 @@
 #include "core/base/path.h"
 #include "core/base/quote.h"
 #include "core/base/search.h"
+#include "core/log/source.h"
 #include "core/print/forms.h"
 
 /* Only evidence parts two logs. So damage, which hides evidence, never does. */
@@ -54,7 +55,7 @@ static void open_sampled(struct sampled_log *log, const struct disk *disk, int64
 	struct kmeta_finding ignored; /* then there is no evidence */
 
 	if ((!disk->is_directory || disk->files.segments.count) &&
-	    kmeta_source_open(&log->source, disk->info.address, &options, &ignored) == KMETA_OK)
+	    source_open(&log->source, disk->info.address, &options, &ignored) == KMETA_OK)
 		next_sampled(log);
 }
 

@@ -18,7 +18,7 @@ struct log_end log_end_past_damage(const struct kmeta_info *info, const char *pa
 	struct kmeta_source *source = NULL;
 	struct kmeta_batch batch;
 	enum kmeta_status status =
-		*info->damage ? kmeta_source_open(&source, path, NULL, &ignored) : KMETA_END;
+		*info->damage ? source_open(&source, path, NULL, &ignored) : KMETA_END;
 
 	while (status == KMETA_OK || status == KMETA_DAMAGED) {
 		status = kmeta_source_next(source, &batch, &ignored);

@@ -17,6 +17,7 @@
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/log/logdir.h"
+#include "core/log/source.h"
 #include "core/log/spool.h"
 #include "repair/store/place.h"
 
@@ -388,7 +389,7 @@ static enum kmeta_status scan_segment(const char *path, int64_t first, struct se
 	struct kmeta_finding damage;
 	struct kmeta_batch batch;
 	bool is_damaged = false;
-	enum kmeta_status status = kmeta_source_open(&source, path, &options, why);
+	enum kmeta_status status = source_open(&source, path, &options, why);
 
 	*end = (struct segment_end){ .offset = -1, .before = -1 };
 	if (status != KMETA_OK)

@@ -5,7 +5,7 @@
 #include <sys/param.h>
 
 #include "cluster/events/events.h"
-#include "cluster/problems/since.h"
+#include "cluster/problems/since_load.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/options.h"

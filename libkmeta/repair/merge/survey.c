@@ -171,7 +171,7 @@ static enum kmeta_status survey_file(struct kmeta_merge *m, struct copy *c, cons
 	/* The copy of an empty segment has lost its name. */
 	plain.regular = !file->size;
 	if (status == KMETA_OK)
-		status = kmeta_source_open(&source, file->spool.path, &plain, why);
+		status = source_open(&source, file->spool.path, &plain, why);
 	if (status == KMETA_OK)
 		status = survey_batches(m, file, source, why);
 	kmeta_source_close(source);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cluster/changes/diff.h"
 #include "core/base/port.h"
 #include "repair/recovery/recovery.h"
 #include "repair/rewrite/entities.h"
@@ -93,7 +94,7 @@ enum kmeta_status recovery_make_bootstrap(struct recovery *s, struct kmeta_findi
 	if (find_bootstrap_file(s, why) != KMETA_OK ||
 	    load_bootstrap(s, &formatted, why) != KMETA_OK ||
 	    load_bootstrap(s, &t.result, why) != KMETA_OK ||
-	    kmeta_diff(formatted, s->state, transfer_entity, &t, why) != KMETA_OK)
+	    diff_states(formatted, s->state, transfer_entity, &t, why) != KMETA_OK)
 		t.status = KMETA_FAILED;
 	say_passed_over(s, "already defines them", &t.passed_over);
 	say_passed_over(s, "does not support the ACL operation", &t.unknown);

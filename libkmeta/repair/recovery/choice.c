@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* choice.c: says which log was taken, and in entities what that keeps and loses. */
+#include "cluster/changes/diff.h"
 #include "core/base/quote.h"
 #include "core/print/forms.h"
 #include "diagnose/quorum/newest.h"
@@ -81,7 +82,7 @@ static enum kmeta_status explain_behind(struct recovery *s, size_t n, struct kme
 		buffer_text(&s->result.text, " cannot be compared: it has no usable metadata\n");
 		return KMETA_OK;
 	}
-	status = kmeta_diff(own, s->state, roll_change, &d, why);
+	status = diff_states(own, s->state, roll_change, &d, why);
 	buffer_text(&s->result.text, " lacks ");
 	end_with_differences(&s->result.text, &d);
 	kmeta_image_free(own);
@@ -98,7 +99,7 @@ static enum kmeta_status explain_branch(struct recovery *s, size_t n, struct kme
 	                               : NULL;
 	struct differences d = { .s = s };
 	const enum kmeta_status status =
-		own ? kmeta_diff(fork, own, roll_change, &d, why) : KMETA_OK;
+		own ? diff_states(fork, own, roll_change, &d, why) : KMETA_OK;
 
 	if (!own || d.all)
 		recovery_note_loss(s);
@@ -198,7 +199,7 @@ static enum kmeta_status explain_going_back(struct recovery *s, struct kmeta_fin
 		return KMETA_OK;
 	}
 	d.only_undone = recovery_follows_disks(s);
-	status = kmeta_diff(s->state, s->latest, roll_change, &d, why);
+	status = diff_states(s->state, s->latest, roll_change, &d, why);
 	buffer_format(&s->result.text, "undone: rolling back from @%lld to @%lld discards ", end,
 	              (long long)s->moment.end_offset);
 	end_with_differences(&s->result.text, &d);
@@ -250,7 +251,7 @@ static enum kmeta_status explain_edit(struct recovery *s, struct kmeta_finding *
 
 	if (!s->edit.is_checked)
 		return KMETA_OK;
-	if (kmeta_diff(s->edit.on_disks, s->state, say_edit, &d, why) != KMETA_OK)
+	if (diff_states(s->edit.on_disks, s->state, say_edit, &d, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (!d.all)
 		buffer_text(&s->result.text, "the dump matches the metadata on disk\n");

@@ -2,6 +2,7 @@
 /* edit.c: finds how a text input differs from the disks, and checks that the result has these edits. */
 #include <stdlib.h>
 
+#include "cluster/changes/diff.h"
 #include "core/base/path.h"
 #include "core/base/quote.h"
 #include "core/record/decode.h"
@@ -104,7 +105,7 @@ static enum kmeta_status compare_with_disks(struct recovery *s, struct disk_list
 		                           point_at_offset(e->state->moment.end_offset));
 	e->is_known = original && original->moment.end_offset == e->state->moment.end_offset;
 	if (e->is_known)
-		status = kmeta_diff(original, e->state, collect_edit, &w, why);
+		status = diff_states(original, e->state, collect_edit, &w, why);
 	kmeta_image_free(original);
 	kmeta_merge_close(merge);
 	return end_edit_walk(&w, status, why);
@@ -205,7 +206,7 @@ enum kmeta_status recovery_check_edit(struct recovery *s, bool has_new_leaders,
 
 	if (!s->edit.state || !s->merge || s->edit.is_dropped)
 		return KMETA_OK;
-	status = kmeta_diff(s->edit.state, s->state, find_dropped_edit, &w, why);
+	status = diff_states(s->edit.state, s->state, find_dropped_edit, &w, why);
 	s->edit.is_dropped = s->edit.is_known ? w.dropped.size > 0
 	                                      : s->edit.is_snapshot && find_newer_snapshot(s);
 	if (status == KMETA_OK && s->edit.is_dropped) {
@@ -268,8 +269,8 @@ enum kmeta_status recovery_check_configs(struct recovery *s, struct kmeta_findin
 	if (!s->edit.text)
 		return KMETA_OK;
 	empty = kmeta_image_new();
-	if (!empty || kmeta_diff(s->edit.on_disks ? s->edit.on_disks : empty, s->state,
-	                         review_config, &r, why) != KMETA_OK)
+	if (!empty || diff_states(s->edit.on_disks ? s->edit.on_disks : empty, s->state,
+	                          review_config, &r, why) != KMETA_OK)
 		r.status = finding_memory(why);
 	kmeta_image_free(empty);
 	return r.status;

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "cluster/alter/alter.h"
+#include "cluster/state/digest.h"
 #include "cluster/state/settings.h"
 #include "cluster/state/walk.h"
 #include "core/base/chars.h"
@@ -183,7 +184,7 @@ static enum kmeta_status choose_held_bytes(struct holding *h, struct kmeta_findi
 {
 	uint8_t digest[32];
 
-	if (kmeta_image_hash(h->own, digest, why) != KMETA_OK)
+	if (digest_state(h->own, digest, why) != KMETA_OK)
 		return KMETA_FAILED;
 	snprintf(h->held_bytes, sizeof(h->held_bytes), HELD_BYTES_PREFIX "%09u",
 	         (uint32_t)wire_at32((struct kmeta_bytes){ digest, sizeof(digest) }, 0) %

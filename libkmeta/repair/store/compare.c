@@ -3,6 +3,7 @@
 #include "repair/store/compare.h"
 
 #include "core/base/finding.h"
+#include "core/log/source.h"
 
 struct comparison {
 	const struct kmeta_checkpoint_options *options;
@@ -105,7 +106,7 @@ enum kmeta_status checkpoint_compare(const struct kmeta_image *state,
 {
 	struct comparison c = { .options = options };
 	struct kmeta_source *source = NULL;
-	enum kmeta_status status = kmeta_source_open(&source, file, NULL, why);
+	enum kmeta_status status = source_open(&source, file, NULL, why);
 
 	if (status == KMETA_OK)
 		status = kmeta_walk_open(&c.walk, state, 0, why);

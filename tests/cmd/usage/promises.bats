@@ -170,21 +170,24 @@ prototypes() {
 	run -2 env LD_LIBRARY_PATH="$KMETA_BIN" ./example lost
 }
 
-@test "the reading program in the manual learns of missing segments, but only through its option" {
+@test "the program in the manual that walks a state finds the under-replicated partitions of all topics" {
 	! is_sanitized || skip "the library needs the sanitizers' runtime"
-	sed -n '/^Print each change of a partition/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d; s/\\e/\\/' >with.c
-	sed s/KMETA_SOURCE_REPORT_MISSING/0/ with.c >without.c
-	for program in with without; do
-		cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o $program $program.c "$KMETA_BIN/libkmeta.so.0"
-	done
+	sed -n '/^Walk a state/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d; s/\\e/\\/' >example.c
+	cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o example example.c "$KMETA_BIN/libkmeta.so.0"
+	[ "$(LD_LIBRARY_PATH=$KMETA_BIN ./example "$node")" = "143 under-replicated partitions" ]
+}
+
+@test "the reading program in the manual learns of missing segments" {
+	! is_sanitized || skip "the library needs the sanitizers' runtime"
+	sed -n '/^Print each change of a partition/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d; s/\\e/\\/' >example.c
+	cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o example example.c "$KMETA_BIN/libkmeta.so.0"
 	export LD_LIBRARY_PATH=$KMETA_BIN
-	run -0 ./with "$node"
+	run -0 ./example "$node"
 	for segment in 2 '$'; do
 		rm -rf lost
 		cp -r "$node" lost
 		rm "$(ls lost/*/*.log | sed -n "${segment}p")"
-		run -0 ./without lost
-		run -2 ./with lost
+		run -2 ./example lost
 		[[ $output == *'records '*' are missing'* ]]
 	done
 }
