@@ -9,7 +9,8 @@
 A path is a segment, a snapshot, a metadata or log directory, or HOST:PORT. The commands are looked up in $KMETA_BIN, the
 wheel, or PATH. Iterators stream from the running command, so no log is kept in memory.
 
-A corrupt log yields all readable records, and then raises :class:`KmetaError`.
+A corrupt log yields the records before the corruption, and then raises :class:`KmetaError`. Each note of a command is a
+warning.
 """
 
 from kmeta.errors import CommandMissing, Finding, KmetaError

@@ -13,6 +13,11 @@ _PLACE = re.compile(r'(?:(?P<file>.*?): )?(?=byte \d|\(offset \d)(?:byte (?P<pos
 _CODE = re.compile(r' \[([a-z-]+)\]$')
 
 
+def without_code(line: str) -> str:
+    """Returns a message of a command as a person would see it."""
+    return _CODE.sub('', line)
+
+
 @dataclass(frozen=True)
 class Finding:
     """A fault in a file, and its position. Unknown values are None."""
@@ -48,7 +53,7 @@ class KmetaError(Exception):
         self.status = status
         """the exit status, or the negative number of a signal"""
         self.findings = findings or [Finding.from_line(line) for line in lines]
-        texts = [_CODE.sub('', line) for line in lines] or [finding.message for finding in self.findings]
+        texts = [without_code(line) for line in lines] or [finding.message for finding in self.findings]
         super().__init__('; '.join(texts) or f'{command} exited with status {status}')
 
     @property

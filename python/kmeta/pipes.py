@@ -13,7 +13,7 @@ import tempfile
 import warnings
 from typing import Any, Dict, Iterator, List, Optional, Sequence
 
-from kmeta.errors import CommandMissing, Finding, KmetaError
+from kmeta.errors import CommandMissing, KmetaError, without_code
 
 DIFFERENT = 1
 """The exit status of a command that found something or a difference, and did all of its work."""
@@ -57,12 +57,11 @@ def complaints(command: str, said: bytes) -> List[str]:
 
 
 def judge(command: str, status: int, messages: List[str]) -> None:
-    """Raises if a command has failed, and warns of names that its log never had, and of expired offsets."""
+    """Raises if a command has failed, and otherwise warns of each of its messages."""
     if status not in (0, DIFFERENT):
         raise KmetaError(command, status, messages)
-    for finding in map(Finding.from_line, messages):
-        if finding.code in ('bad-argument', 'log-gone'):
-            warnings.warn(finding.message, stacklevel=2)
+    for message in messages:
+        warnings.warn(without_code(message), stacklevel=2)
 
 
 def lines(command: str, options: Sequence[str], operands: Sequence[str]) -> Iterator[Dict[str, Any]]:

@@ -16,11 +16,12 @@ a list of paths is possible too. The text that the wildcards match names a log: 
 before it its ``cluster``; a single wildcard gives the cluster. For another order, ``names`` is a function that returns
 both for the path of a directory. ``file`` is the file or directory of a row. Each node has its own rows of a state.
 
-A corrupt file does not fail a job: its rows end at the corruption, and :func:`findings` returns the position and cause.
-A state is then the last one before it. :func:`cut_short` tells the driver which logs were affected. Any other error fails
-the task, such as a missing command or library, lack of memory, or records from an unknown release.
+A corrupt file or missing records fail a job of :func:`records` or :func:`state`, unless it passes :func:`cut_short`.
+:func:`findings` returns their position and cause. Any other error always fails the task, such as a missing command or
+library, lack of memory, or records from an unknown release.
 
-Executors need pyarrow, and the commands, which :func:`ship` sends. A worker has one batch of whole files in memory: Spark
+Executors need pyarrow, and the commands, which :func:`ship` sends. They copy the files of a node to their own disk, since
+only all of them show whether records are missing. A worker has one batch of whole files in memory: Spark
 ends a batch at 64 MiB (``spark.sql.execution.arrow.maxBytesPerBatch``), but it has at least one file. If Spark does not
 have that setting, set ``maxRecordsPerBatch`` in the same group to 1. Files above 1 GiB, which is more than Kafka's own
 segments have, are read in pieces, and may have any size.
@@ -29,6 +30,7 @@ segments have, are read in pieces, and may have any size.
 from __future__ import annotations
 
 import fnmatch
+import functools
 import itertools
 import os
 import re
@@ -53,15 +55,12 @@ if TYPE_CHECKING:
 Paths = Union[str, Sequence[str]]
 Names = Callable[[str], Tuple[str, Optional[str]]]
 Piece = Union[bytes, memoryview]
-Wanted = Tuple['re.Pattern[str]', str]
 
 COMMANDS = ('kmeta-dump', 'kmeta-image', 'kmeta-verify')
 
-# The requested files, and a pattern with which Spark skips most others before it reads them.
 _PACKED = r'(\.gz|\.zst|\.lz4)?'
-_SEGMENT = re.compile(r'\d{20}\.log' + _PACKED), '*.log*'
-_OF_STATE = re.compile(r'\d{20}(\.log|-\d{10}\.checkpoint)' + _PACKED), '{*.log*,*.checkpoint*}'
-_OF_DIRECTORY = re.compile(r'.*'), '*'
+_SEGMENT = re.compile(r'\d{20}\.log' + _PACKED)
+_SNAPSHOT = re.compile(r'\d{20}-\d{10}\.checkpoint' + _PACKED)
 # What Kafka reads on startup in the log directory above _METADATA.
 _METADATA = '__cluster_metadata-0'
 _BESIDE = '{meta.properties,bootstrap.checkpoint}'
@@ -106,11 +105,14 @@ class _Union:
 
 
 def cut_short(spark: SparkSession) -> Accumulator[Dict[str, str]]:
-    """Returns an accumulator for :func:`records` and :func:`state`. After an action it has each corrupt ``file``, with the cause.
+    """Returns an accumulator for :func:`records` and :func:`state`. With it, a job goes on after damage.
+
+    The rows of a corrupt segment then end at the corruption, and a state is the last one that is known. After an action,
+    the accumulator has each corrupt ``file`` and each directory that lacks records, with the cause.
 
         cut = kmeta.spark.cut_short(spark)
         kmeta.spark.state(spark, logs, cut_short=cut).write.parquet(...)
-        print(len(cut.value), 'logs are corrupt')
+        print(len(cut.value), 'logs are corrupt or incomplete')
     """
     union: Any = _Union()
     return spark.sparkContext.accumulator({}, union)
@@ -141,7 +143,7 @@ def ship(spark: SparkSession, commands: Optional[str] = None) -> None:
 def records(spark: SparkSession, path: Paths, *, type: Optional[Words] = None, offset: Optional[Range] = None,
             time: Optional[Range] = None, epoch: Optional[Range] = None, salvage: bool = False, show_secrets: bool = False,
             names: Optional[Names] = None, cut_short: Optional[Accumulator[Dict[str, str]]] = None) -> DataFrame:
-    """The records of all segments: ``cluster, node, file``, and the columns of kmeta-dump -o arrow. Each segment is decoded alone.
+    """The records of all segments: ``cluster, node, file``, and the columns of kmeta-dump -o arrow.
 
     With a single ``type``, the fields of that type are columns; otherwise they are in ``data``, as JSON. ``offset``,
     ``time``, ``epoch`` and ``salvage`` are as in :func:`kmeta.records`; ``salvage`` also lets unknown records pass.
@@ -151,17 +153,22 @@ def records(spark: SparkSession, path: Paths, *, type: Optional[Words] = None, o
     options += [f'--{name}={as_range(value)}' for name, value in ranges.items() if value is not None]
     options += ['--salvage'] * salvage + ['--show-secrets'] * show_secrets
     schema = _schema('kmeta-dump', options)
-    places = _find(spark, path, _SEGMENT, names)
 
-    def decode(batches: Iterator[pyarrow.RecordBatch]) -> Iterator[pyarrow.RecordBatch]:
-        _use_shipped()
-        for file, content in _contents(batches, places):
+    def decode(directory: str, place: _Place) -> Iterator[pyarrow.RecordBatch]:
+        segments = sorted(filter(_SEGMENT.fullmatch, os.listdir(directory)))
+        if segments:
+            _look_for_gaps(directory, options, place, cut_short)
+        for name in segments:
+            segment = _Place(place.cluster, place.node, f'{place.file}/{name}')
             try:
-                yield from _rows(ArrowStream('kmeta-dump', options, ['-'], content), schema, places[file])
+                # The segment alone must not be taken for the whole log.
+                with open(f'{directory}/{name}', 'rb') as file:
+                    content = iter(functools.partial(file.read, _PIECE), b'')
+                    yield from _rows(ArrowStream('kmeta-dump', options, ['-'], content), schema, segment)
             except KmetaError as error:
-                _pass_damage(error, places[file], cut_short, salvage)
+                _pass_damage(error, segment, cut_short, salvage)
 
-    return _files(spark, path, _SEGMENT, places).mapInArrow(decode, _for_spark(schema))
+    return _by_node(spark, path, names, decode, schema)
 
 
 def state(spark: SparkSession, path: Paths, *, kind: str = 'partition', at: Optional[Point] = None, show_secrets: bool = False,
@@ -169,19 +176,21 @@ def state(spark: SparkSession, path: Paths, *, kind: str = 'partition', at: Opti
     """The entities of one kind in the state of each node: ``cluster, node, file``, and the columns of kmeta-image -o arrow.
 
     ``at`` is a point, as in :func:`kmeta.image`. The controllers of a cluster have the same state, so pass one directory of
-    each cluster, or filter the rows. An executor copies the files of a node to its own disk, since a state needs all of them.
-    If a log has deleted the records up to ``at``, the task fails.
+    each cluster, or filter the rows. If a log has deleted the records up to ``at``, the task fails.
     """
     options = ['--quiet', '--utc', f'--kind={kind}'] + ['--show-secrets'] * show_secrets
     point = '' if at is None else f'@{at}'
     schema = _schema('kmeta-image', options, point)
 
+    def is_fatal(finding: Finding) -> bool:
+        return _is_too_early(finding) or (cut_short is None and finding.code in ('offset-gap', 'unusable-checkpoint'))
+
     def load(directory: str, place: _Place, until: str = point) -> Iterator[pyarrow.RecordBatch]:
         try:
             stream = ArrowStream('kmeta-image', options, [directory + until])
             for number, batch in enumerate(_rows(stream, schema, place)):
-                # The command prints a partial or later state instead. With a limit, Spark would not wait for its status.
-                if not number and any(_is_too_early(Finding.from_line(line)) for line in stream.messages()):
+                # The command prints a partial, older or later state instead. With a limit, Spark would not wait for its status.
+                if not number and any(map(is_fatal, map(Finding.from_line, stream.messages()))):
                     raise KmetaError('kmeta-image', pipes.TROUBLE, stream.messages())
                 yield batch
         except KmetaError as error:
@@ -190,7 +199,7 @@ def state(spark: SparkSession, path: Paths, *, kind: str = 'partition', at: Opti
             if known and known != until:
                 yield from load(directory, place, known)
 
-    return _by_node(spark, path, _OF_STATE, names, load, schema)
+    return _by_node(spark, path, names, load, schema)
 
 
 def findings(spark: SparkSession, path: Paths, *, names: Optional[Names] = None) -> DataFrame:
@@ -226,25 +235,23 @@ def findings(spark: SparkSession, path: Paths, *, names: Optional[Names] = None)
                        message=row['message'].replace(copy, original))
         yield pyarrow.RecordBatch.from_pylist(rows, schema=schema)
 
-    return _by_node(spark, path, _OF_DIRECTORY, names, judge, schema)
+    return _by_node(spark, path, names, judge, schema)
 
 
 # ---- finding files ----
 
-def _listed(spark: SparkSession, path: Paths, wanted: Wanted) -> DataFrame:
-    return spark.read.format('binaryFile').option('pathGlobFilter', wanted[1]).load([path] if isinstance(path, str) else list(path))
+def _listed(spark: SparkSession, path: Paths) -> DataFrame:
+    return spark.read.format('binaryFile').load([path] if isinstance(path, str) else list(path))
 
 
 def _literal(file: str) -> str:
     return re.sub(r'([\\*?\[\]{}])', r'\\\1', file)
 
 
-def _sizes(spark: SparkSession, path: Paths, wanted: Wanted) -> Dict[str, int]:
+def _sizes(spark: SparkSession, path: Paths) -> Dict[str, int]:
     """Spark has no row for an empty file, which may keep Kafka from starting."""
-    listed = _listed(spark, path, wanted)
+    listed = _listed(spark, path)
     sizes = {row.path: row.length for row in listed.select('path', 'length').collect()}
-    if wanted is not _OF_DIRECTORY:
-        return sizes
     return {**{re.sub('^([^/]*):///', r'\1:/', urllib.parse.unquote(file)): 0 for file in listed.inputFiles()}, **sizes}
 
 
@@ -263,12 +270,12 @@ def _find_beside(spark: SparkSession, path: Paths, places: Dict[str, _Place]) ->
     return found
 
 
-def _files(spark: SparkSession, path: Paths, wanted: Wanted, places: Dict[str, _Place]) -> DataFrame:
+def _files(spark: SparkSession, path: Paths, places: Dict[str, _Place]) -> DataFrame:
     """The bytes of all files. Those of one file are consecutive, in the order of ``piece``."""
     from pyspark.sql import functions
 
     beside = [_literal(place.file) for place in places.values() if not place.file.startswith(f'{place.directory}/')]
-    files = _listed(spark, [*([path] if isinstance(path, str) else path), *beside], wanted).where(f'length <= {_LARGE}')
+    files = _listed(spark, [*([path] if isinstance(path, str) else path), *beside]).where(f'length <= {_LARGE}')
     files = files.selectExpr('path', '0L AS start', '0L AS piece', 'content')
     empty = [(place.file, 0, 0, b'') for place in places.values() if not place.size]
     if empty:
@@ -283,22 +290,22 @@ def _files(spark: SparkSession, path: Paths, wanted: Wanted, places: Dict[str, _
     return files
 
 
-def _find(spark: SparkSession, path: Paths, wanted: Wanted, names: Optional[Names]) -> Dict[str, _Place]:
-    """The paths of the requested files. Only the driver lists directories."""
+def _find(spark: SparkSession, path: Paths, names: Optional[Names]) -> Dict[str, _Place]:
+    """The paths of all files of the logs. Only the driver lists directories."""
     patterns = [path] if isinstance(path, str) else list(path)
     places = {}
     seen = set()
-    for file, size in sorted(_sizes(spark, path, wanted).items()):
-        directory, name = file.rsplit('/', 1)
+    for file, size in sorted(_sizes(spark, path).items()):
+        directory = file.rsplit('/', 1)[0]
         # A file and its compressed copy have the same records.
         plain = re.sub(_PACKED + '$', '', file)
-        if wanted[0].fullmatch(name) and plain not in seen:
+        if plain not in seen:
             seen.add(plain)
             cluster, node = names(directory) if names else _names(directory, patterns)
             places[file] = _Place(cluster, node, file, size, size > _LARGE, directory)
-    if not places:
+    if not any(kind.fullmatch(file.rsplit('/', 1)[1]) for file in places for kind in (_SEGMENT, _SNAPSHOT)):
         raise FileNotFoundError(f'no log at {path}: specify metadata directories, as in BUCKET/*/__cluster_metadata-0')
-    return {**places, **_find_beside(spark, path, places)} if wanted is _OF_DIRECTORY else places
+    return {**places, **_find_beside(spark, path, places)}
 
 
 def _names(directory: str, patterns: Iterable[str]) -> Tuple[str, Optional[str]]:
@@ -342,12 +349,7 @@ def _contents(batches: Iterator[pyarrow.RecordBatch], places: Dict[str, _Place])
     for file, contents in itertools.groupby(values, itemgetter(0)):
         if file in places:
             pieces = (content for _, content in contents)
-            yield file, (_lines(pieces, places[file]) if places[file].is_large else _pieces(next(pieces)))
-
-
-def _pieces(content: memoryview) -> Iterator[Piece]:
-    for at in range(0, len(content), _PIECE):
-        yield content[at:at + _PIECE]
+            yield file, (_lines(pieces, places[file]) if places[file].is_large else pieces)
 
 
 def _lines(lines: Iterator[memoryview], place: _Place) -> Iterator[Piece]:
@@ -391,21 +393,33 @@ def _is_trouble(finding: Finding) -> bool:
 
 
 def _pass_damage(error: KmetaError, place: _Place, cut: Optional[Accumulator[Dict[str, str]]], salvage: bool = False) -> None:
-    """Raises, unless damage in the log is the only cause of the error."""
-    is_newer = not salvage and any(finding.code in _NEWER for finding in error.findings)
-    if error.status != pipes.TROUBLE or not error.findings or is_newer or any(map(_is_trouble, error.findings)):
+    """Raises, unless the job has asked to go on after every cause of the error."""
+    def passes(finding: Finding) -> bool:
+        return salvage if finding.code in _NEWER else cut is not None and not _is_trouble(finding)
+
+    if error.status != pipes.TROUBLE or not error.findings or not all(map(passes, error.findings)):
         raise KmetaError(error.command, error.status, [f'{place.file}: {error}'], error.findings) from None
     print(f'{place.file}: {error}')
     if cut is not None:
         cut.add({place.file: error.findings[0].message})
 
 
-def _by_node(spark: SparkSession, path: Paths, wanted: Wanted, names: Optional[Names],
+def _look_for_gaps(directory: str, options: List[str], place: _Place, cut: Optional[Accumulator[Dict[str, str]]]) -> None:
+    """Reads a directory as one log. The corruption of a segment is left to the command that reads its rows."""
+    try:
+        list(pipes.lines('kmeta-dump', [*options, '--count', '--salvage'], [directory]))
+    except KmetaError as error:
+        found = [finding for finding in error.findings if finding.code == 'offset-gap' or _is_trouble(finding)]
+        if found or error.status != pipes.TROUBLE:
+            _pass_damage(KmetaError(error.command, error.status, [], found), place, cut)
+
+
+def _by_node(spark: SparkSession, path: Paths, names: Optional[Names],
              ask: Callable[[str, _Place], Iterator[pyarrow.RecordBatch]], schema: pyarrow.Schema) -> DataFrame:
     """Copies the files of each directory to one executor, and runs the command there."""
     from pyspark.sql import functions
 
-    places = _find(spark, path, wanted, names)
+    places = _find(spark, path, names)
     directories = len({place.directory for place in places.values()})
 
     def gather(batches: Iterator[pyarrow.RecordBatch]) -> Iterator[pyarrow.RecordBatch]:
@@ -420,7 +434,7 @@ def _by_node(spark: SparkSession, path: Paths, wanted: Wanted, names: Optional[N
                 yield from ask(f'{copy}/{name}', _Place(places[file].cluster, places[file].node, directory))
 
     # A metadata directory and the files beside it have the same key.
-    files = _files(spark, path, wanted, places).withColumn('directory', functions.regexp_replace('path', f'(/{_METADATA})?/[^/]*$', ''))
+    files = _files(spark, path, places).withColumn('directory', functions.regexp_replace('path', f'(/{_METADATA})?/[^/]*$', ''))
     together = files.repartition(directories, 'directory').sortWithinPartitions('directory', 'path', 'start', 'piece')
     return together.mapInArrow(gather, _for_spark(schema))
 

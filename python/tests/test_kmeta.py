@@ -4,6 +4,7 @@
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 
@@ -241,6 +242,12 @@ def test_wildcards_name_cluster_and_node():
 def test_a_misspelt_name_in_a_list_warns():
     with pytest.warns(UserWarning, match="'paymnts'; did you mean payments"):
         assert len(list(kmeta.records(node, topic='orders, paymnts'))) == 72
+
+
+def test_every_note_warns(tmp_path):
+    segment = shutil.copy(node / '__cluster_metadata-0/00000000000000000310.log', tmp_path)
+    with pytest.warns(UserWarning, match='141 records could not be evaluated'):
+        assert len(list(kmeta.records(segment, topic='orders2'))) == 15
 
 
 def test_a_long_unknown_name_warns():

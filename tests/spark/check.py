@@ -161,7 +161,8 @@ def test_what_is_damaged_is_a_finding(spark):
                              ('no-footer', testdata / 'faults/checkpoint-no-footer')):
             shutil.copytree(source, f'{folder}/{name}/node/__cluster_metadata-0')
         path = f'{folder}/*/*/__cluster_metadata-0'
-        counts = {row['cluster']: row['count'] for row in kmeta.spark.records(spark, path).groupBy('cluster').count().collect()}
+        cut = kmeta.spark.cut_short(spark)
+        counts = {row['cluster']: row['count'] for row in kmeta.spark.records(spark, path, cut_short=cut).groupBy('cluster').count().collect()}
         dumped = subprocess.run([f'{os.environ["KMETA_BIN"]}/kmeta-dump', '-q', '-o', 'json', str(testdata / 'faults/bitflip-crc')],
                                 capture_output=True, check=False).stdout.count(b'\n')
         assert counts['flipped'] == dumped > 0
@@ -172,7 +173,7 @@ def test_what_is_damaged_is_a_finding(spark):
         assert ('no-footer', 'no-footer', 14949, 180) in places, places
         assert not [row for row in found if row['cluster'] == 'sound']
         assert [row['file'] for row in found if row['code'] == 'crc-mismatch'][0].endswith('00000000000000000000.log')
-        states = {row['cluster'] for row in kmeta.spark.state(spark, path, kind='topic').select('cluster').distinct().collect()}
+        states = {row['cluster'] for row in kmeta.spark.state(spark, path, kind='topic', cut_short=cut).select('cluster').distinct().collect()}
         assert 'sound' in states
 
 
@@ -264,6 +265,34 @@ def test_a_torn_log_has_its_state_and_is_counted(spark):
             rows = table(spark, path, cut_short=cut).groupBy('cluster').count().collect()
             assert dict(rows) == dict(zip(('sound', 'torn'), counts)), rows
             assert list(cut.value) == [f'file:{file}'] and 'the file ends' in cut.value[f'file:{file}'], cut.value
+
+
+def test_corrupt_and_missing_segments_fail_a_job_or_are_counted(spark):
+    def flip(log):
+        with open(max(log.glob('*.log')), 'r+b') as segment:
+            segment.seek(100)
+            segment.write(b'flip')
+
+    def lose(log, number):
+        # Without the later snapshots, the state needs the segment too.
+        for file in [sorted(log.glob('*.log'))[number], *(sorted(log.glob('*.checkpoint'))[1:] if number > 0 else ())]:
+            file.unlink()
+
+    harms = {'corrupt': (flip, 'CRC-32C'), 'gap': (lambda log: lose(log, 2), 'missing'), 'lost-end': (lambda log: lose(log, -1), 'missing')}
+    with tempfile.TemporaryDirectory() as folder:
+        copy_log(folder, 'sound')
+        for name, (harm, cause) in harms.items():
+            log = copy_log(folder, name)
+            harm(log)
+            fails(cause, kmeta.spark.records(spark, str(log), type='TOPIC').count)
+            fails(cause, kmeta.spark.state(spark, str(log)).where('leader = -1').count)
+            fails(cause, kmeta.spark.state(spark, str(log)).first)
+        for table in (kmeta.spark.records, kmeta.spark.state):
+            cut = kmeta.spark.cut_short(spark)
+            rows = table(spark, f'{folder}/*/__cluster_metadata-0', cut_short=cut).groupBy('cluster').count().collect()
+            assert dict(rows).keys() == {'sound', *harms}, rows
+            assert sorted(file.removeprefix(f'file:{folder}/').split('/')[0] for file in cut.value) == sorted(harms), cut.value
+        assert kmeta.spark.records(spark, f'{folder}/gap/__cluster_metadata-0', offset=(0, 99)).count() == 100
 
 
 def executors(spark):
