@@ -18,7 +18,7 @@
  * Stands in for a missing "report". A record that Kafka would reject passes, since it may refer to
  * what an unknown record has created.
  */
-static bool is_harmless(void *context, const struct kmeta_finding *finding)
+static bool call_may_go_on(void *context, const struct kmeta_finding *finding)
 {
 	(void)context;
 	switch (finding->code) {
@@ -41,7 +41,7 @@ static bool is_harmless(void *context, const struct kmeta_finding *finding)
 
 static kmeta_report *or_default(kmeta_report *report)
 {
-	return report ? report : is_harmless;
+	return report ? report : call_may_go_on;
 }
 
 /* FAILED: the last segments are missing, they may matter up to the point, and "report" stops there. */
@@ -60,9 +60,9 @@ static enum kmeta_status check_end(const char *path, struct kmeta_point until, k
 /* ---- states ---- */
 
 /* A load reports MISSING_RECORDS only for the option "nearest", which has asked to go on. */
-static bool is_harmless_to_load(void *context, const struct kmeta_finding *finding)
+static bool load_may_go_on(void *context, const struct kmeta_finding *finding)
 {
-	return finding->code == KMETA_MISSING_RECORDS || is_harmless(context, finding);
+	return finding->code == KMETA_MISSING_RECORDS || call_may_go_on(context, finding);
 }
 
 enum kmeta_status kmeta_image_load(struct kmeta_image **image, const char *path,
@@ -76,7 +76,7 @@ enum kmeta_status kmeta_image_load(struct kmeta_image **image, const char *path,
 		return KMETA_FAILED;
 	own.flags |= KMETA_LOAD_REPORT_MISSING;
 	if (!own.report)
-		own.report = is_harmless_to_load;
+		own.report = load_may_go_on;
 	return state_load(image, path, point, &own, why);
 }
 
@@ -170,7 +170,7 @@ static bool guard_report(void *context, const struct kmeta_finding *finding)
 
 	if (g->given.report) {
 		g->given.report(g->given.context, finding);
-	} else if (g->harm.code == KMETA_SOUND && !is_harmless(NULL, finding)) {
+	} else if (g->harm.code == KMETA_SOUND && !call_may_go_on(NULL, finding)) {
 		g->harm = *finding;
 		finding_detach(&g->harm, g->path);
 	}
