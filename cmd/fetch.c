@@ -8,9 +8,10 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "common/options/amounts.h"
 #include "core/base/path.h"
 
-enum { DEFAULT_SYNC = 1000, DEFAULT_TIMEOUT = 30000, LEAST_TIMEOUT = 100 };
+enum { DEFAULT_SYNC = 1000, DEFAULT_TIMEOUT = 30000 };
 
 /* Kafka has 31 bits for positions in a segment. */
 static const int64_t default_segment = 1LL << 30, largest_segment = INT32_MAX;
@@ -41,26 +42,15 @@ static void take_output(struct common *c, const struct command_option *option, c
 			option_set(c, option, value) & 1u << FETCH_JSON ? FETCH_JSON : FETCH_TEXT;
 }
 
-static int64_t fetch_time(struct common *c, const struct command_option *option, const char *value,
-                          int64_t least)
-{
-	const int64_t time = amount_time(value);
-
-	if (time < least || time > INT32_MAX)
-		common_usage(c, "--%s: expected a duration such as 500ms, 30s or 5m, got '%s'",
-		             option->name, value);
-	return time;
-}
-
 static void take_sync_every(struct common *c, const struct command_option *option,
                             const char *value)
 {
-	fetch_of(c)->sync_every = fetch_time(c, option, value, 0);
+	fetch_of(c)->sync_every = amount_duration(c, option->name, value, 0);
 }
 
 static void take_timeout(struct common *c, const struct command_option *option, const char *value)
 {
-	fetch_of(c)->timeout = fetch_time(c, option, value, LEAST_TIMEOUT);
+	fetch_of(c)->timeout = amount_duration(c, option->name, value, LEAST_TIMEOUT);
 }
 
 static void take_max_rate(struct common *c, const struct command_option *option, const char *value)

@@ -36,7 +36,7 @@ struct sibling {
 	int output;
 };
 
-enum { SIBLING_WORDS = 14 };
+enum { SIBLING_WORDS = 15 };
 
 /* "words" are the name and the arguments, up to NULL. */
 struct sibling sibling_start(const char *const words[SIBLING_WORDS]);

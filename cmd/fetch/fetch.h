@@ -42,12 +42,6 @@ struct fetch {
 	int64_t flushed, synced, noted, looked; /* times of clock_steady() */
 };
 
-/* ---- amounts.c ---- */
-
-/* Parse "30s", "500ms" or "7d" as milliseconds, and "10GiB" or "64K" as bytes. -1: invalid. */
-int64_t amount_time(const char *text);
-int64_t amount_bytes(const char *text);
-
 /* ---- stop.c ---- */
 
 /* Returns a descriptor that becomes readable at the first SIGINT, SIGTERM or SIGHUP. -1: failed. */

@@ -37,7 +37,9 @@ struct verify {
 	struct kmeta_buffer steps;  /* in the format of the output; may be empty */
 	bool may_be_copies;         /* see struct proof */
 	bool lists, before_start;
-	bool names_checks; /* by --only */
+	const char *quorum, *accepted; /* of --ask-quorum and --accept-start; may be NULL */
+	int64_t patience;              /* for that quorum, in milliseconds */
+	bool names_checks;             /* by --only */
 	struct verify_logs logs;
 	struct metered *metered; /* for each input, with -o prometheus; or NULL */
 	int64_t last_checked;    /* when the check of the previous log ended */
@@ -84,6 +86,9 @@ static inline bool verify_has_all_findings(const struct verify *v, const struct 
 
 /* Sets the headline of "q", and the exit status. */
 void verify_conclude(struct verify *v, struct quorum *q);
+
+/* False: the quorum of --ask-quorum has not cleared the start, for the reason in "why". */
+bool verify_ask_quorum(struct verify *v, const struct quorum *q, struct kmeta_finding *why);
 
 /* Does all the work of --before-start. */
 enum kmeta_status verify_before_start(struct verify *v, struct kmeta_finding *why);

@@ -382,6 +382,8 @@ ACTIONS = {
     'recover': Person.recover,
     'recover-if-lost': Person.recover_if_lost,
     'elect-unclean': Person.elect_unclean,
+    # The person accepts no loss.
+    'accept-start': Person.read,
     'stop': Person.stop,
     'start': Person.start,
     'start-recovered': Person.start_recovered,

@@ -58,7 +58,7 @@ static const char *settings_of_host(const struct common *c, const char *name)
 	return files->at[number_of_host(&c->hosts, name)].value;
 }
 
-struct sibling host_start_fetch(const struct common *c, const char *name, const char *const more[3])
+struct sibling host_start_fetch(const struct common *c, const char *name, const char *const more[4])
 {
 	const struct option_word progress = words_whens(c->show_progress);
 	const char *words[SIBLING_WORDS] = { "fetch", "--timeout", c->timeout ? c->timeout : "10s",
@@ -70,6 +70,7 @@ struct sibling host_start_fetch(const struct common *c, const char *name, const 
 		                         more[0],
 		                         more[1],
 		                         more[2],
+		                         more[3],
 		                         "--",
 		                         name };
 	const char **end = words;
@@ -110,15 +111,19 @@ static char *new_place_of_host(struct common *c, const char *name)
 static enum kmeta_status try_host(struct common *c, struct host *host, bool is_latest, bool follows)
 {
 	struct sibling fetcher;
-	char *out, byte;
+	char *out, *cluster, byte;
 
 	sibling_require("HOST:PORT");
 	host->path = new_place_of_host(c, host->name);
 	out = common_allocated(c, string_format("--out=%s", host->path));
+	cluster = host->cluster
+	                  ? common_allocated(c, string_format("--cluster-id=%s", host->cluster))
+	                  : NULL;
 	fetcher = host_start_fetch(c, host->name,
 	                           (const char *[]){ out, is_latest ? "--latest" : "--checkpoints",
-	                                             follows ? "--follow" : NULL });
+	                                             follows ? "--follow" : NULL, cluster });
 	free(out);
+	free(cluster);
 	if (read(fetcher.output, &byte, 1) != 1) {
 		if (!sibling_end(&fetcher) || follows)
 			return KMETA_FAILED;
@@ -215,14 +220,27 @@ void hosts_add(struct common *c, const char *name)
 	list->at[list->count++] = (struct host){ .name = common_allocated(c, strdup(name)) };
 }
 
+static struct host *host_named(struct common *c, const char *name)
+{
+	hosts_add(c, name);
+	return &c->hosts.at[number_of_host(&c->hosts, name)];
+}
+
 const char *hosts_open(struct common *c, const char *name)
 {
-	struct host *host;
+	struct host *host = host_named(c, name);
 
-	hosts_add(c, name);
-	host = &c->hosts.at[number_of_host(&c->hosts, name)];
 	if (!host->path)
 		copy_what_is_needed(c, host);
+	return host->path;
+}
+
+const char *hosts_follow(struct common *c, const char *name, const char *cluster)
+{
+	struct host *host = host_named(c, name);
+
+	host->cluster = cluster;
+	fetch_host(c, host, true, true);
 	return host->path;
 }
 

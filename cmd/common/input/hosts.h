@@ -10,20 +10,24 @@
 enum { HOST_CAUGHT_UP, HOST_ASK_AGAIN };
 
 struct host {
-	char *name; /* as it was typed, without a point */
-	char *path; /* of the copy */
+	char *name;          /* as it was typed, without a point */
+	char *path;          /* of the copy */
+	const char *cluster; /* the ID that it must have; NULL: any. Borrowed */
 	struct sibling follower;
 };
 
 /* True for HOST:PORT, or a list of them, unless a file has that name. */
 bool host_is_named(const char *name);
 
-/* Starts kmeta-fetch with up to three more words. Ends the process if that fails. */
+/* Starts kmeta-fetch with up to four more words. Ends the process if that fails. */
 struct sibling host_start_fetch(const struct common *c, const char *name,
-                                const char *const more[3]);
+                                const char *const more[4]);
 
 /* Returns the path of the copy, which lasts as long as "c". NULL: it failed, which was reported. */
 const char *hosts_open(struct common *c, const char *name);
+
+/* The same for a copy from the newest snapshot on, which keeps growing. "cluster" may be NULL. */
+const char *hosts_follow(struct common *c, const char *name, const char *cluster);
 
 /*
  * Adds the lines that kmeta-fetch has said while it followed. False: it has given up just now, which is

@@ -78,6 +78,7 @@ struct disk {
 	struct quorum_state election; /* all -1 without a quorum-state */
 	bool lacks_properties;        /* false if the file exists but cannot be read */
 	bool is_backup;               /* kmeta-fetch made it */
+	int32_t backup_leader;        /* with that: the leader that it copied from; -1: unknown */
 	bool is_packed;               /* it came in an archive, so Kafka runs somewhere else */
 	bool is_incomplete; /* kmeta-collect had to omit files, whose lack looks like damage */
 	bool is_running;    /* a process has its lock, as Kafka has */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* old_logs.c: says what a start does with an empty metadata log, beside a copy under another name. */
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "core/log/log_walk.h"
 #include "core/record/decode.h"
@@ -92,8 +93,7 @@ static struct old_log read_old_log(const struct quorum *q, const struct disk *di
 	return log;
 }
 
-/* True if the install script of a recovery has finished here, and no partition has changed since. */
-static bool is_just_recovered(const struct disk *disk)
+bool disk_is_just_recovered(const struct disk *disk)
 {
 	const struct folder_sizes sizes = folders_sizes(&disk->folders);
 	struct kmeta_finding ignored; /* then the script has not run */
@@ -105,7 +105,8 @@ static bool is_just_recovered(const struct disk *disk)
 		return false;
 	snprintf(path, sizeof(path), "%s/" ASIDE_PREFIX "%d/recovered", disk->home,
 	         disk->last_aside);
-	snprintf(expected, sizeof(expected), "0 %lld %zu\n", (long long)sizes.bytes, sizes.in_use);
+	snprintf(expected, sizeof(expected), "%lld %lld %zu\n", (long long)MAX(disk->log_bytes, 0),
+	         (long long)sizes.bytes, sizes.in_use);
 	is = side_text_read(&done, path, &ignored) == KMETA_OK &&
 	     bytes_are(bytes_at(done.at, done.size), expected);
 	side_text_release(&done);
@@ -139,7 +140,7 @@ static void judge_old_logs(struct quorum *q, const struct disk *disk, struct sta
                            bool can_fetch)
 {
 	const bool is_recovered =
-		is_just_recovered(disk) && configured_others(q, disk) != NO_OTHER_VOTES;
+		disk_is_just_recovered(disk) && configured_others(q, disk) != NO_OTHER_VOTES;
 	const struct old_log log = newest_old_log(q, disk, is_recovered);
 
 	if (log.name && log.others != OTHERS_VOTE) {

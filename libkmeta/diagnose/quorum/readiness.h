@@ -21,6 +21,12 @@ enum readiness {
 	UNREADY_TOO_OLD,
 	UNREADY_UNSTABLE,
 	UNREADY_NO_RELEASE,
+
+	/* Kafka starts, but one node's files do not show what that costs. */
+	UNREADY_SECOND_QUORUM,
+	UNREADY_EMPTY,
+	UNREADY_LOST_RECORDS,
+	UNREADY_DELETES,
 	READY
 };
 
@@ -37,6 +43,12 @@ KMETA_CHECKED enum kmeta_status readiness_read_disks(struct quorum *q, struct km
 
 /* Call it after that. Sets the headline, and "troubled" if there is a disk. */
 enum readiness readiness_judge(struct quorum *q, bool accepts_unknown);
+
+/* True if only a loss keeps the node from starting, which the quorum or a person can answer for. */
+bool readiness_is_open(const struct quorum *q, bool accepts_unknown);
+
+/* Replaces the headline of such a node once one of them has. */
+void readiness_say_cleared(struct quorum *q, bool is_accepted);
 
 /* True if a finding of this standing forbids the start. */
 bool readiness_is_blocked_by(const struct standing *s, const struct kmeta_finding *finding);

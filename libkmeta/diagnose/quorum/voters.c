@@ -319,6 +319,21 @@ static bool find_decisive(struct quorum *q)
 	return room;
 }
 
+bool quorum_is_only_voter(const struct quorum *q)
+{
+	return q->nodes == 1 && q->given == 1 && q->majority == 1;
+}
+
+/* An only voter wins each of its elections, and raises the epoch by one when it resigns. */
+bool quorum_has_met_other_voters(const struct quorum *q)
+{
+	const struct kmeta_info *log = quorum_newest_log(q);
+
+	return quorum_is_only_voter(q) && q->is_dynamic && log && log->end_offset > 0 &&
+	       log->leader_epoch - 1 > log->last_epoch && log->leader_id != log->node_id &&
+	       log->voted_id != log->node_id;
+}
+
 bool quorum_find_voters(struct quorum *q)
 {
 	find_nodes(q);

@@ -6,12 +6,13 @@
 #include "core/base/quote.h"
 #include "core/print/forms.h"
 #include "core/print/json_writer.h"
+#include "diagnose/quorum/acceptance.h"
 #include "repair/plan/advice.h"
 
 static const struct {
 	enum plan_kind kind;
 	const char *text;
-} unready_steps[READY] = {
+} unready_steps[UNREADY_SECOND_QUORUM] = {
 	[UNREADY_UNREAD] = { DO_MAKE_READABLE,
 	                     "make sure that each directory exists, and run kmeta as the Kafka user" },
 	[UNREADY_FOREIGN] = { DO_NAME_MORE,
@@ -66,9 +67,57 @@ static void advise_unready(struct plan *p, const struct quorum *q, enum readines
 	}
 }
 
+/* ---- the ways on after a loss ---- */
+
+static void advise_asking(struct plan *p, const struct quorum *q)
+{
+	if (!quorum_is_only_voter(q))
+		plan_add(
+			p, DO_START_IF_LED, -1,
+			"start the other nodes, and rerun this check with --ask-quorum=HOST:PORT,... for their controllers. "
+			"It passes once the quorum has a leader, and other brokers lead all partitions that this node lacks");
+}
+
+static void advise_comparing(struct plan *p)
+{
+	plan_add(
+		p, DO_NAME_MORE, -1,
+		"if the cluster cannot run without this node, stop all nodes, and run kmeta on all nodes' log directories. "
+		"It says whether a start loses records, and prints a recovery that elects the most complete replicas");
+}
+
+static void advise_accepting(struct plan *p, const struct quorum *q, enum readiness readiness)
+{
+	const struct acceptance acceptance = acceptance_of(q);
+
+	plan_add(p, DO_ACCEPT_START, -1,
+	         "if %s, or you accept the loss, add --accept-start=%s to this check. "
+	         "The code is valid only for these disks as they are now, and for at least a day",
+	         readiness == UNREADY_EMPTY ? "this is the first start of a new cluster"
+	                                    : "kmeta finds no risk on all nodes",
+	         acceptance.code);
+	buffer_format(plan_detail(p, "code"), "\"%s\"", acceptance.code);
+}
+
+static void advise_doubt(struct plan *p, const struct quorum *q, enum readiness readiness)
+{
+	if (readiness == UNREADY_EMPTY)
+		plan_add(p, DO_KEEP_STOPPED, -1,
+		         "unless the node is new, check that the right volume is mounted");
+	if (readiness <= UNREADY_EMPTY && quorum_is_only_voter(q) && q->is_dynamic)
+		plan_add(
+			p, DO_NOTE, -1,
+			"if the cluster has other voters, do not start this node, since they can drop every topic. "
+			"Move its files away, and format it with --no-initial-controllers");
+	if (readiness == UNREADY_DELETES)
+		plan_add(p, DO_KEEP_STOPPED, -1,
+		         "back up the directories that are listed as leftover-partition");
+	advise_asking(p, q);
+	advise_comparing(p);
+}
+
 /* ---- replicas that may lead have lost records ---- */
 
-/* The steps end with a start that skips the check, so they must leave no other error behind. */
 static bool has_only_lost_replicas(const struct quorum *q)
 {
 	for (size_t n = 0; n < q->count; n++)
@@ -76,9 +125,6 @@ static bool has_only_lost_replicas(const struct quorum *q)
 			if (f->code != KMETA_MISSING_PARTITION &&
 			    readiness_is_blocked_by(&q->standings[n], f))
 				return false;
-	FOR_EACH_IN (const struct replica, at, &q->replicas)
-		if (at->is_rotated)
-			return false;
 	return q->trouble == TROUBLE_PARTITIONS;
 }
 
@@ -120,17 +166,13 @@ static void put_election(struct plan *p, const struct replicas *r)
 	p->failed |= !buffer_close(&list);
 }
 
-static void advise_other_leaders(struct plan *p, const struct quorum *q, const char *partitions)
+static void advise_other_leaders(struct plan *p, const struct quorum *q)
 {
-	cure_by_following(p, q, partitions);
-	plan_add(
-		p, DO_NAME_MORE, -1,
-		"otherwise, stop all nodes, and run kmeta on all nodes' log directories. It "
-		"prints a kmeta recover command that elects the most complete replicas. Also do this if "
-		"the quorum has no majority without this node");
+	advise_asking(p, q);
+	advise_comparing(p);
 	plan_add(
 		p, DO_ELECT_UNCLEAN, -1,
-		"only if you cannot stop the cluster, run an unclean election, and check the leaders again. Kafka "
+		"only if you cannot stop the cluster, run an unclean election, and ask the quorum again. Kafka "
 		"elects the first live replica, even the shortest, and any records that it lacks are lost");
 	put_election(p, &q->replicas);
 }
@@ -153,26 +195,28 @@ static void advise_lost_replicas(struct plan *p, const struct quorum *q)
 			"Otherwise, accept the loss: this broker had the only replica of %s",
 			form_count((int64_t)alone, "partition").at);
 	if (has_others)
-		advise_other_leaders(p, q,
-		                     alone ? "all of the replicated partitions among these"
-		                           : "all of these partitions");
+		advise_other_leaders(p, q);
 }
 
-void plan_advise_before_start(struct plan *p, struct quorum *q, enum readiness readiness)
+void plan_advise_before_start(struct plan *p, struct quorum *q, enum readiness readiness,
+                              bool is_open)
 {
-	bool may_start = readiness == UNREADY_FAULT && has_only_lost_replicas(q);
-
-	if (may_start)
+	if (readiness == READY)
+		return;
+	if (readiness >= UNREADY_SECOND_QUORUM) {
+		advise_doubt(p, q, readiness);
+	} else if (readiness == UNREADY_FAULT && is_open && has_only_lost_replicas(q)) {
 		advise_lost_replicas(p, q);
-	else if (readiness == UNREADY_FAULT)
-		plan_advise(p, q);
-	else if (readiness != READY)
-		advise_unready(p, q, readiness);
-	for (size_t n = 0; n < p->count; n++)
-		may_start |= p->steps[n].kind == DO_START_IF_LED;
-	/* Such a start changes no file beforehand, so the check would refuse it again. */
-	if (may_start && !p->changes_count)
-		plan_add(
-			p, DO_NOTE, -1,
-			"if you start the node without changing its files, disable this check for that start");
+	} else {
+		if (readiness == UNREADY_FAULT)
+			plan_advise(p, q);
+		else
+			advise_unready(p, q, readiness);
+		if (is_open)
+			plan_add(
+				p, DO_NOTE, -1,
+				"instead, if the other nodes are running, add --ask-quorum=HOST:PORT,... to this check. It passes if nothing depends on this node. After a full stop, run kmeta on all nodes' log directories");
+	}
+	if (is_open)
+		advise_accepting(p, q, readiness);
 }

@@ -44,7 +44,8 @@
 	X(COPY_LOG, "copy-log")                     \
 	X(RELEASE_HOLD, "release-hold")             \
 	X(CURE_CAUSE, "cure-cause")                 \
-	X(ELECT_UNCLEAN, "elect-unclean")
+	X(ELECT_UNCLEAN, "elect-unclean")           \
+	X(ACCEPT_START, "accept-start")
 
 #define PLAN_CONSTANT(constant, name) DO_##constant,
 enum plan_kind { PLAN_KINDS(PLAN_CONSTANT) };

@@ -320,7 +320,7 @@ static void step_start(struct planning *t)
 	if (may_lack_old_log(s, &brokers))
 		buffer_text(
 			&step->text,
-			". After changes by hand, skip kmeta verify --before-start once on a broker that had lost its log");
+			". After changes by hand, kmeta verify --before-start needs --ask-quorum on a broker that had lost its log");
 	buffer_append(&t->p->followers.ids, &brokers.ids);
 	buffer_append(&t->p->followers.ids, &t->others.ids);
 	node_set_sort(&t->p->followers);

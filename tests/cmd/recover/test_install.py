@@ -70,7 +70,7 @@ def test_the_check_accepts_the_manual_steps_only_on_the_disk_that_was_an_input(g
 def test_the_manual_steps_say_to_skip_the_guard_of_a_broker_without_a_log():
     copy_case('script-says-start-without-an-installed-log')
     shutil.rmtree(Path('c', METADATA))
-    assert 'skip kmeta verify --before-start once' in kmeta('recover', '--voters=1', '--out=new', 'a', 'b', 'c').stdout
+    assert 'kmeta verify --before-start needs --ask-quorum' in kmeta('recover', '--voters=1', '--out=new', 'a', 'b', 'c').stdout
 
 
 @pytest.mark.parametrize('inputs', [('old', 'current'), ('current', 'old')])

@@ -111,9 +111,12 @@ def test_a_gap_fails_although_kafka_would_start():
 
 def test_new_nodes():
     Path('empty/lost+found').mkdir(parents=True)
-    assert 'must be formatted' in check(0, 'empty')['verdict']
     shutil.copytree(VOTER, 'formatted', ignore=shutil.ignore_patterns(METADATA))
-    assert 'never started' in check(0, 'formatted')['verdict']
+    for node in 'empty', 'formatted':
+        refusal = check(1, node)
+        assert 'has no data' in refusal['verdict']
+        accepted = check(0, f'--accept-start={refusal["steps"][-1]["code"]}', node)
+        assert ('must be formatted' in accepted['verdict']) == (node == 'empty')
 
 
 def test_an_empty_directory_may_be_added_but_replaces_none():
@@ -121,7 +124,7 @@ def test_an_empty_directory_may_be_added_but_replaces_none():
     Path('empty').mkdir()
     check(0, DATA, MORE, 'empty')
     assert 'registered log directories' in check(1, DATA, 'empty')['verdict']
-    assert 'disable this check' in check(1, 'empty', MORE)['steps'][-1]['text']
+    assert check(1, 'empty', MORE)['steps'][-1]['kind'] == 'accept-start'
 
 
 def test_partitions_need_their_log_and_properties():

@@ -17,8 +17,8 @@ from kit.trials import lots, told
 CASES = TESTDATA / 'cases'
 TOPIC, LOG_DISK, DATA_DISK = (name.ljust(16) for name in (b'orders', b'first disk', b'second disk'))
 RECORDS = 4
-OTHERS_MUST_LEAD = ['keep-stopped', 'start-if-led', 'name-more', 'elect-unclean', 'note']
-ONLY_REPLICA = ['restore-partitions', 'note']
+OTHERS_MUST_LEAD = ['keep-stopped', 'start-if-led', 'name-more', 'elect-unclean', 'accept-start']
+ONLY_REPLICA = ['restore-partitions', 'accept-start']
 
 Broker = namedtuple('Broker', 'replicas electable is_led loss kept flushed is_clean names_disks leftover snapshot voters')
 
@@ -105,6 +105,8 @@ def expected_codes(b):
         codes.add('missing-partition')
     elif b.loss == 'end' and 2 in b.electable:
         codes.add('missing-partition' if b.is_clean or b.kept < b.flushed else 'unflushed-records')
+    elif b.loss in ('end', 'segment') and not b.is_clean and 2 not in b.voters:
+        codes.add('unflushed-records')
     if b.leftover:
         codes.add('leftover-partition' if b.leftover == 'old' and b.snapshot and b.voters != [2] else 'stray-partition')
     return codes
@@ -117,11 +119,13 @@ def test_the_verdict_on_partitions_follows_the_manual_with_and_without_a_torn_ba
         with told(number, [b]):
             write_broker(b)
             expected = expected_codes(b)
-            status = int(bool(expected & {'missing-partition', 'stray-partition'}))
+            status = int(bool(expected & {'missing-partition', 'stray-partition'})
+                         or ('unflushed-records' in expected and len(b.replicas) > 1))
             codes, summary = check(status, '--release=4.0', 'log', 'data')
             assert codes == expected
             if 'missing-partition' in codes and 'stray-partition' not in codes:
-                assert kinds(summary) == (OTHERS_MUST_LEAD if len(b.replicas) > 1 else ONLY_REPLICA)
+                ways = [kind for kind in OTHERS_MUST_LEAD if kind != 'start-if-led' or b.voters != [2]]
+                assert kinds(summary) == (ways if len(b.replicas) > 1 else ONLY_REPLICA)
             else:
                 assert 'elect-unclean' not in kinds(summary)
             tear(lot, Path('log'))
@@ -160,7 +164,7 @@ def test_only_a_broker_that_was_reset_may_be_ahead_of_its_log(suffix, changes, l
     Path('data/orders-0').rename(f'data/orders-0.{"a" * 32}-{suffix}')
     properties = Path('log/meta.properties')
     properties.write_text(properties.read_text().replace(made.text_of(LOG_DISK), made.text_of(log_disk)))
-    assert code in check(int(code != 'leftover-partition'), '--release=4.0', 'log', 'data')[0]
+    assert code in check(1, '--release=4.0', 'log', 'data')[0]
 
 
 # ---- the disks of real servers ----
@@ -170,10 +174,15 @@ def test_a_disk_that_died_in_a_power_cut_blocks_with_one_entry():
     summary = check(1, *words)[1]
     assert kinds(summary) == OTHERS_MUST_LEAD and summary['errors'] == 8
     assert kmeta('verify', '--before-start', *words, statuses=(1,)).stdout.count('missing-partition') == 1
-    assert 'no output is not a pass' in summary['steps'][1]['text']
-    assert summary['steps'][1]['command'].splitlines()[0].endswith(' --describe')
-    lines = [f'Leader: {leader}\tReplicas: 2,3\n' for leader in ('none', 3, 2, 31)]
-    assert run('sh', '-c', summary['steps'][1]['command'].split(' | ')[1], input=''.join(lines)).stdout == ''.join(lines[:2])
+    assert '--ask-quorum' in summary['steps'][1]['text']
+
+
+def test_the_command_that_checks_the_leaders():
+    step = summary_in(kmeta('info', '--json', CASES / 'replaced-first-disk-is-told-to-just-start', statuses=(1,)))['steps'][1]
+    assert 'no output is not a pass' in step['text']
+    assert step['command'].splitlines()[0].endswith(' --describe')
+    lines = [f'Leader: {leader}\tReplicas: 2,3\n' for leader in ('none', 2, 3, 21)]
+    assert run('sh', '-c', step['command'].split(' | ')[1], input=''.join(lines)).stdout == ''.join(lines[:2])
 
 
 def test_each_lost_directory_has_its_entry():
@@ -207,11 +216,11 @@ def test_a_broker_without_its_log_starts_only_if_others_lead():
     assert summary['verdict'] == 'at risk: the node has partitions, but its metadata log is missing'
     assert kinds(summary)[1:6] == ['start-if-led', 'name-more', 'recover', 'check', 'run-script']
     assert 'only if other brokers lead each of its partitions that is on none' in summary['steps'][1]['text']
-    assert 'only if other brokers lead' in check(0, CASES / 'replaced-first-disk-is-told-to-just-start/vol0')[1]['verdict']
+    assert 'has no data' in check(1, CASES / 'replaced-first-disk-is-told-to-just-start/vol0')[1]['verdict']
 
 
-def test_a_deletion_that_the_log_lost_in_a_reset_is_a_warning():
-    assert check(0, CASES / 'host-reset-after-a-deletion-blocks-the-start')[0] == {'unflushed-records', 'leftover-partition'}
+def test_a_deletion_that_the_log_lost_in_a_reset_needs_the_quorum():
+    assert check(1, CASES / 'host-reset-after-a-deletion-blocks-the-start')[0] == {'unflushed-records', 'leftover-partition'}
 
 
 def test_no_loss_is_forecast_for_a_future_replica_or_an_old_quorum_state():
@@ -233,12 +242,12 @@ def test_a_replaced_disk_of_the_last_replica_in_sync_blocks():
         'partitions': [{'topic': 'ledger', 'partition': 1}, {'topic': 'table', 'partition': 0}]}
 
 
-@pytest.mark.parametrize(('case', 'code', 'warning'), [
-    ('host-reset-blocks-the-start', 'unflushed-records', 'power cut has hit all replicas.*kmeta DIR1 DIR2'),
-    ('deleted-topic-blocks-the-start', 'leftover-partition', 'deleted topics')])
-def test_what_a_start_cures_is_a_warning_here_and_still_an_error_of_verify(case, code, warning):
-    codes, summary = check(0, CASES / case)
-    assert codes == {code} and all(part in summary['verdict'] for part in warning.split('.*'))
+@pytest.mark.parametrize(('case', 'status', 'code', 'warning'), [
+    ('host-reset-blocks-the-start', 1, 'unflushed-records', 'cannot see whether others have them'),
+    ('deleted-topic-blocks-the-start', 0, 'leftover-partition', 'deleted topics')])
+def test_what_a_start_may_cure_is_a_warning_here_and_still_an_error_of_verify(case, status, code, warning):
+    codes, summary = check(status, CASES / case)
+    assert codes == {code} and warning in summary['verdict']
     kmeta('verify', CASES / case, statuses=(1,))
 
 
@@ -280,9 +289,9 @@ def test_a_tree_without_regular_files_is_empty():
     for name in 'lost+found/file', '.snapshot/file', 'data/.keep':
         Path('volume', name).parent.mkdir(parents=True)
         Path('volume', name).touch()
-    assert 'must be formatted' in check(0, 'volume')[1]['verdict']
+    assert 'has no data' in check(1, 'volume')[1]['verdict']
     Path('volume/data', METADATA).mkdir()
-    check(0, 'volume')
+    assert 'has no data' in check(1, 'volume')[1]['verdict']
     Path('volume/data', METADATA).rmdir()
     assert 'registered log directories' in check(1, TESTDATA / 'nodes/two-disks/data', 'volume')[1]['verdict']
     Path('volume/data/link').symlink_to('nowhere')
@@ -298,7 +307,7 @@ def test_directories_and_their_config_give_the_same_steps(replaced):
         Path('vol1/kafka-log2').mkdir()
     write_config(*(f'vol{n}/kafka-log2' for n in range(3)))
     of_config, of_directories = check(1, 'server.properties')[1], check(1, '--role=broker', 'vol0', 'vol1', 'vol2')[1]
-    assert of_config['steps'] == of_directories['steps']
+    assert of_config['steps'][:-1] == of_directories['steps'][:-1] and kinds(of_config) == kinds(of_directories)
     assert of_config['verdict'].split(' is empty')[-1] == of_directories['verdict'].split(' is empty')[-1]
 
 
@@ -336,7 +345,7 @@ def fixture_as_user():
 def test_an_unreadable_directory_is_not_empty(as_user):
     Path('volume/data').mkdir(parents=True)
     run('chown', '-R', '65534', 'volume')
-    run(*as_user, '--before-start', 'volume')
+    run(*as_user, '--before-start', 'volume', statuses=(1,))
     Path('volume/data').chmod(0)
     run(*as_user, '--before-start', 'volume', statuses=(2,))
 

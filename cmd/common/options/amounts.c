@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* amounts.c: parses times and sizes with units. */
+#include "amounts.h"
+
 #include <stdlib.h>
 #include <string.h>
-
-#include "fetch.h"
 
 struct unit {
 	const char *name;
@@ -32,6 +32,17 @@ int64_t amount_time(const char *text)
 		                             { NULL, 0 } };
 
 	return amount_in(text, units);
+}
+
+int64_t amount_duration(const struct common *c, const char *option, const char *value,
+                        int64_t least)
+{
+	const int64_t time = amount_time(value);
+
+	if (time < least || time > INT32_MAX)
+		common_usage(c, "--%s: expected a duration such as 500ms, 30s or 5m, got '%s'",
+		             option, value);
+	return time;
 }
 
 int64_t amount_bytes(const char *text)

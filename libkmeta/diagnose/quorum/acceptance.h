@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* acceptance.h: the code with which a person accepts one start of one node. */
+#ifndef KMETA_QUORUM_ACCEPTANCE_H
+#define KMETA_QUORUM_ACCEPTANCE_H
+
+#include "diagnose/quorum/quorum.h"
+
+struct acceptance {
+	char code[sizeof("0123456789ab")];
+};
+
+/* Returns the code for these disks as they are now. */
+struct acceptance acceptance_of(const struct quorum *q);
+
+/* True if a list with commas has today's or yesterday's code for them. "codes" may be NULL. */
+bool acceptance_is_among(const struct quorum *q, const char *codes);
+
+#endif
