@@ -758,8 +758,8 @@
 	  "Kafka acknowledges records before they are on disk, so a host reset can lose those " \
 	  "above the recovery point. The replica fetches them again if another replica in the " \
 	  "ISR has them. This finding is reported only by kmeta verify --before-start.", \
-	  "If the hosts of all replicas were reset, run kmeta on all nodes' log directories " \
-	  "before you start any node.") \
+	  "If the other nodes are running, add --ask-quorum to the check. Otherwise, run " \
+	  "kmeta on all nodes' log directories before you start any node.") \
 	X(LEFTOVER_PARTITION, WARNING, "leftover-partition", \
 	  "a partition's topic is not in the metadata log, and was probably deleted", \
 	  "A broker that catches up from a snapshot does not receive the record that deleted a " \

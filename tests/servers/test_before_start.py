@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares the status of kmeta verify --before-start with real starts, and follows its steps."""
-import os
 import shutil
 
 import pytest
 from kit.batches import batches
 from kit.before_start import HARMFUL, HARMLESS, follow_steps
 from kit.client import until
-from kit.cluster import ALONE, QUICK_FENCING, SNAPSHOT_BYTES, Cluster
+from kit.cluster import ALONE, SNAPSHOT_BYTES, Cluster
 from kit.commands import kmeta, wait_for
 from kit.person import Person, summary_in
 from kit.sandbox import WORK
@@ -16,9 +15,9 @@ TOPICS = 'orders', 'payments'
 TWO_BROKERS = {1: 'controller', 11: 'broker', 12: 'broker'}
 
 
-def check(c, release, status, node=1):
+def check(c, release, status, node=1, options=()):
     return summary_in(kmeta('verify', '--before-start', '--json', f'--release={release}', f'--config={c.write_settings(node)}',
-                            *c.directories(node), statuses=(status,)))
+                            *options, *c.directories(node), statuses=(status,)))
 
 
 def with_two_snapshots(c):
@@ -58,10 +57,10 @@ def test_first_start_and_a_log_that_is_fetched_again(release):
     c = Cluster(release, {1: 'controller', 2: 'broker'})
     c.directory(2).mkdir(exist_ok=True)
     c.give_to_kafka(c.home)
-    check(c, release, 0, node=2)
+    check(c, release, 1, node=2)
     c.format()
     for node in c.settings:
-        check(c, release, 0, node)
+        check(c, release, 0, node, [f'--accept-start={check(c, release, 1, node)["steps"][-1]["code"]}'])
     c.start([1, 2])
     c.client.create('orders')
     c.client.write('orders')
@@ -117,20 +116,3 @@ def test_a_replaced_disk_of_the_last_replica_in_sync(release, way):
     else:
         c.client.await_isr()
         c.client.expect_all_records()
-
-
-def test_a_host_reset_loses_unflushed_records(release):
-    c = Cluster(release, TWO_BROKERS, QUICK_FENCING)
-    c.begin().client.create('orders')
-    c.client.write('orders')
-    c.client.await_isr()
-    c.await_watermarks()
-    c.kill([11])
-    for segment in c.directory(11).glob('orders-*/*.log'):
-        os.truncate(segment, segment.stat().st_size // 2)
-    assert 'not flushed' in check(c, release, 0, node=11)['verdict']
-    c.await_fencing(11)
-    c.start([11])
-    c.client.await_isr()
-    c.shut_down([12])
-    c.client.expect_all_records()

@@ -37,14 +37,22 @@ def replace_disk(c, number, node=VICTIM):
     return guard(c, node, 1)
 
 
+def is_cleared(c, node):
+    return c.json('verify', '--before-start', f'--ask-quorum={c.addresses()}', '--timeout=5s',
+                  c.write_settings(node))['summary']['verdict'].startswith('ready')
+
+
 def waiting_partitions(c, said, node=VICTIM):
     c.start(c.settings.keys() - {node})
     c.await_fencing(node)
     c.await_metadata()
+    if 'kafka-topics.sh' not in said:
+        return not is_cleared(c, node)
     everything, listed = (c.shell(command, SERVER=c.client.addresses(), statuses=(0, 1)).stdout
                           for command in commands_in(said, 'kafka-topics.sh'))
     assert everything.count('Leader: ') == len(c.client.partitions(internal=True))
     assert len(listed.splitlines()) == sum(each.leader < 0 for each in c.client.partitions(internal=True).values())
+    assert is_cleared(c, node) == (not listed)
     return listed
 
 

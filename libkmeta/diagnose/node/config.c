@@ -2,6 +2,8 @@
 /* config.c: reads the settings of servers, and notes the disks that each is for. */
 #include "diagnose/node/config.h"
 
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "core/base/buffer.h"
@@ -66,6 +68,24 @@ static struct kmeta_bytes configured_log_dirs(const struct config *config)
 	return bytes_of("/tmp/kafka-logs");
 }
 
+static bool stat_configured(struct kmeta_bytes path, struct stat *st)
+{
+	char name[PATH_MAX];
+
+	/* WebAssembly may know no inodes. */
+	return path.size && snprintf(name, sizeof(name), "%.*s", BYTES_ARGS(path)) < PATH_MAX &&
+	       stat(name, st) == 0 && st->st_ino;
+}
+
+/* The config of another machine has only its text to compare. */
+static bool is_same_directory(struct kmeta_bytes one, struct kmeta_bytes other)
+{
+	struct stat a, b;
+
+	return bytes_equal(one, other) || (stat_configured(one, &a) && stat_configured(other, &b) &&
+	                                   a.st_ino == b.st_ino && a.st_dev == b.st_dev);
+}
+
 /* A node that is only a controller needs all directories too. */
 static void take_configured_directories(struct config *config)
 {
@@ -79,7 +99,7 @@ static void take_configured_directories(struct config *config)
 	for (struct kmeta_bytes list = configured_log_dirs(config); list.size;) {
 		const struct kmeta_bytes path = path_trim_slashes(config_part(&list, ','));
 
-		config->may_keep_log_apart &= !bytes_equal(path, metadata);
+		config->may_keep_log_apart &= !is_same_directory(path, metadata);
 		add_configured_directory(config, path);
 	}
 }

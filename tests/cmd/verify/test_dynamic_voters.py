@@ -24,8 +24,8 @@ def change_json(path, changes):
 
 def test_the_guard_names_standalone_on_a_formatted_volume():
     unpack_case('guard-passes-a-reformatted-volume-silently')
-    said = kmeta('verify', '--before-start', 'node-1').stdout
-    assert all(words in said for words in ('if it is not new', '--standalone', '--no-initial-controllers', 'all nodes'))
+    said = kmeta('verify', '--before-start', 'node-1', statuses=(1,)).stdout
+    assert all(words in said for words in ('unless the node is new', '--standalone', '--no-initial-controllers', 'all nodes'))
 
 
 def test_the_directories_of_a_takeover_lead_to_all_topics():

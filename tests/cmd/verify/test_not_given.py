@@ -122,6 +122,13 @@ def test_lost_and_found_blocks_a_broker_only_in_log_dirs(config):
         ask(f'verify --before-start {config} meta data', status)
 
 
+def test_offsets_files_do_not_make_an_unregistered_directory_one_of_log_dirs():
+    unpack_case('metadata-volume-blocks-a-broker')
+    Path('meta/lost+found').mkdir()
+    Path('meta/recovery-point-offset-checkpoint').write_text('0\n0\n')
+    ask('verify --before-start meta data', 0)
+
+
 def test_lost_and_found_blocks_a_broker_whose_partitions_have_all_left_that_disk():
     unpack('clusters/jbod-4.3.1.tar.gz')
     for partition in Path('first/node-3').glob('[a-z]*-[0-9]*'):
@@ -134,12 +141,13 @@ def test_lost_and_found_blocks_a_broker_whose_partitions_have_all_left_that_disk
 
 @pytest.mark.parametrize('lines', ['log.dirs=data', 'log.dirs=data/ metadata.log.dir=data',
                                    'log.dirs=data metadata.log.dir=data/', 'log.dir=data metadata.log.dir=data',
-                                   'log.dirs=data metadata.log.dir='])
+                                   'log.dirs=data metadata.log.dir=', 'log.dirs=link metadata.log.dir=data'])
 def test_lost_and_found_blocks_a_new_combined_node(lines):
     unpack_case('new-combined-node-with-lost-found-is-ready')
     config = Path('server.properties')
     config.write_text(config.read_text().replace('log.dirs=data', lines.replace(' ', '\n')))
-    ask('verify --before-start --config=server.properties data', 0)
+    Path('link').symlink_to('data')
+    assert 'has no data' in ask('verify --before-start --config=server.properties data', 1).stdout
     Path('data/lost+found').mkdir()
     assert 'lost+found' in ask('verify --before-start --config=server.properties data', 1).stdout
 
