@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "core/base/clock.h"
 #include "core/base/directory.h"
 #include "core/base/port.h"
 
@@ -51,8 +50,9 @@ static uint64_t hash_disk(const struct disk *disk)
 }
 
 /* The day counts too, since a machine image can bring the very same volume back. */
-static struct acceptance code_of_day(const struct quorum *q, int64_t day)
+struct acceptance acceptance_of(const struct quorum *q, int64_t now)
 {
+	const int64_t day = now / DAY;
 	struct acceptance acceptance;
 	uint64_t hash = 0;
 
@@ -63,13 +63,8 @@ static struct acceptance code_of_day(const struct quorum *q, int64_t day)
 	return acceptance;
 }
 
-struct acceptance acceptance_of(const struct quorum *q)
+bool acceptance_is_among(const struct quorum *q, const char *codes, int64_t now)
 {
-	return code_of_day(q, clock_now() / DAY);
-}
-
-bool acceptance_is_among(const struct quorum *q, const char *codes)
-{
-	return codes && (strstr(codes, acceptance_of(q).code) ||
-	                 strstr(codes, code_of_day(q, clock_now() / DAY - 1).code));
+	return codes && (strstr(codes, acceptance_of(q, now).code) ||
+	                 strstr(codes, acceptance_of(q, now - DAY).code));
 }

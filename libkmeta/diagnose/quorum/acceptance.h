@@ -9,10 +9,10 @@ struct acceptance {
 	char code[sizeof("0123456789ab")];
 };
 
-/* Returns the code for these disks as they are now. */
-struct acceptance acceptance_of(const struct quorum *q);
+/* Returns the code for these disks as they are. "now" is in milliseconds since 1970. */
+struct acceptance acceptance_of(const struct quorum *q, int64_t now);
 
-/* True if a list with commas has today's or yesterday's code for them. "codes" may be NULL. */
-bool acceptance_is_among(const struct quorum *q, const char *codes);
+/* True if a list has today's or yesterday's code for them. "codes" may be NULL. */
+bool acceptance_is_among(const struct quorum *q, const char *codes, int64_t now);
 
 #endif

@@ -200,9 +200,7 @@ static bool is_behind_node(const struct quorum *q, const struct kmeta_image *liv
 /* Its start script may format it with --standalone. */
 static bool may_start_second_quorum(const struct quorum *q, const struct kmeta_image *live)
 {
-	const struct kmeta_info *own = quorum_newest_log(q);
-
-	return kmeta_image_quorum(live).kraft_version > 0 && !(own && own->end_offset > 0) &&
+	return kmeta_image_quorum(live).kraft_version > 0 && !quorum_newest_log(q) &&
 	       q->asked->verifying.roles != 1u << KMETA_AS_BROKER && quorum_find_empty_directory(q);
 }
 

@@ -2,6 +2,7 @@
 /* start_advice.c: the steps for a node that may not start. */
 #include "repair/plan/start_advice.h"
 
+#include "core/base/clock.h"
 #include "core/base/port.h"
 #include "core/base/quote.h"
 #include "core/print/forms.h"
@@ -88,7 +89,7 @@ static void advise_comparing(struct plan *p)
 
 static void advise_accepting(struct plan *p, const struct quorum *q, enum readiness readiness)
 {
-	const struct acceptance acceptance = acceptance_of(q);
+	const struct acceptance acceptance = acceptance_of(q, clock_now());
 
 	plan_add(p, DO_ACCEPT_START, -1,
 	         "if %s, or you accept the loss, add --accept-start=%s to this check. "
@@ -96,7 +97,7 @@ static void advise_accepting(struct plan *p, const struct quorum *q, enum readin
 	         readiness == UNREADY_EMPTY ? "this is the first start of a new cluster"
 	                                    : "kmeta finds no risk on all nodes",
 	         acceptance.code);
-	buffer_format(plan_detail(p, "code"), "\"%s\"", acceptance.code);
+	member_text(&plan_last(p)->details, "code", acceptance.code);
 }
 
 static void advise_doubt(struct plan *p, const struct quorum *q, enum readiness readiness)

@@ -372,6 +372,20 @@ def test_a_second_quorum_is_not_ready():
         assert ('an epoch of other voters' in kmeta(NODE).stdout) == bool(status)
 
 
+@pytest.mark.parametrize(('cluster', 'voters'), [('combined-3.9.2', '1,2,3'), ('jbod-4.3.1', '5')])
+def test_a_recovery_answers_for_the_disks_that_it_has_compared(without_sync, cluster, voters):
+    shell(f'tar xf {TESTDATA}/clusters/{cluster}.tar.gz crash')
+    for segment in Path('crash').glob('*/[a-z]*/*.log'):
+        os.truncate(segment, segment.stat().st_size // 2)
+    nodes = [sorted(Path('crash').glob(f'node-{node}*')) for node in (1, 2, 3)]
+    for first, *more in nodes:
+        guard(1, *more, node=first)
+    Path('plan.sh').write_text(kmeta('recover', f'--voters={voters}', '--out=new', '-o', 'sh', 'crash', statuses=(0, 1)).stdout)
+    shell('ACCEPT_RISKS=yes sh plan.sh crash/*')
+    for first, *more in nodes:
+        guard(0, *more, node=first)
+
+
 @pytest.mark.parametrize(('words', 'said'), [
     (['--ask-quorum=host:1'], 'requires --before-start'), (['--accept-start=1'], 'requires --before-start'),
     (['--before-start', '--ask-quorum=host'], 'expected HOST:PORT'),
