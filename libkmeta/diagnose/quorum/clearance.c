@@ -22,7 +22,7 @@ static const struct config *config_of(const struct quorum *q)
 	return configs_of_address(q->asked->configs, q->at[0]->address);
 }
 
-static int32_t node_of(const struct quorum *q)
+static int32_t stopped_node(const struct quorum *q)
 {
 	FOR_EACH_DISK (disk, q->disks)
 		if (disk->node.id >= 0)
@@ -73,7 +73,7 @@ bool clearance_is_possible(const struct quorum *q, const char *addresses, struct
 	if (quorum_is_only_voter(q))
 		REASON(why,
 		       "this node takes itself for the only voter, so it would not join that quorum");
-	else if (node_of(q) < 0 ||
+	else if (stopped_node(q) < 0 ||
 	         (!clearance_cluster(q) &&
 	          !(config_of(q) && is_configured_quorum(config_of(q), bytes_of(addresses)))))
 		REASON(why,
@@ -204,10 +204,10 @@ static bool may_start_second_quorum(const struct quorum *q, const struct kmeta_i
 	       q->asked->verifying.roles != 1u << KMETA_AS_BROKER && quorum_find_empty_directory(q);
 }
 
-static enum clearance judge_state(const struct quorum *q, const struct kmeta_image *live,
-                                  int32_t leader, struct kmeta_finding *why)
+static enum clearance judge_live_state(const struct quorum *q, const struct kmeta_image *live,
+                                       int32_t leader, struct kmeta_finding *why)
 {
-	const int32_t node = node_of(q);
+	const int32_t node = stopped_node(q);
 
 	if (leader < 0 || leader == node) {
 		REASON(why, leader < 0 ? "its leader is unknown" : "its leader has this node's ID");
@@ -239,7 +239,7 @@ enum clearance clearance_judge(const struct quorum *q, const char *copy, struct 
 	if (disk_open(&disk, copy, why) == KMETA_OK &&
 	    kmeta_image_load(&live, copy, (struct kmeta_point){ .kind = KMETA_POINT_END }, &options,
 	                     why) == KMETA_OK)
-		clearance = judge_state(q, live, disk->backup_leader, why);
+		clearance = judge_live_state(q, live, disk->backup_leader, why);
 	kmeta_image_free(live);
 	disk_free(disk);
 	return clearance;

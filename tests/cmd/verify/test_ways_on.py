@@ -83,8 +83,8 @@ LOSSES = {
 @contextlib.contextmanager
 def serving(*options):
     """Yields the address of a controller with the log in 'quorum'."""
-    with subprocess.Popen([sys.executable, PROJECT / 'tests/kit/scripts/fake_controller.py', f'--cluster={made.CLUSTER}', *options,
-                           f'quorum/{METADATA}'], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as controller:
+    with subprocess.Popen([sys.executable, PROJECT / 'tests/kit/scripts/fake_controller.py', f'--cluster={made.CLUSTER}',
+                           *options, f'quorum/{METADATA}'], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as controller:
         try:
             yield f'localhost:{int(controller.stdout.readline())}'
         finally:
@@ -198,7 +198,8 @@ def test_a_login(password, status, said):
     replace_volume()
     write_log(Path('quorum'), LED_BY_OTHER)
     Path('client').write_text('security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config='
-                              f'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="{password}";')
+                              'org.apache.kafka.common.security.plain.PlainLoginModule required '
+                              f'username="a" password="{password}";')
     assert said in ask(status, '--command-config=client', options=['--login=PLAIN:a:right'])
 
 
