@@ -30,6 +30,18 @@ static const struct effect {
 	  "would reject writes during any restart (too few replicas)" }
 };
 
+static const struct {
+	const char *word, *sentence; /* "sentence" NULL: nothing is said */
+} quorums[] = {
+	[KMETA_QUORUM_STAYS] = { "stays", NULL },
+	[KMETA_QUORUM_CANNOT_SPARE] = { "cannot-spare",
+	                                "the quorum would have no leader, as during any restart (too few voters)" },
+	[KMETA_QUORUM_LOST] = { "lost", "the quorum would lose the majority of its voters" },
+	[KMETA_QUORUM_MAY_BE_LOST] = { "may-be-lost",
+	                               "several controllers would be down, and the voters are unknown; pass a controller's --config" },
+	[KMETA_QUORUM_UNCHECKED] = { "unchecked", NULL },
+};
+
 struct restart_row {
 	size_t name, name_size; /* in "names" */
 	const char *verdict;
@@ -42,7 +54,7 @@ struct restart_output {
 	struct kmeta_buffer names;
 	struct restart_row *rows;
 	size_t count, capacity;
-	bool has_unsafe;
+	bool has_unsafe, has_unchecked;
 };
 
 /* -1: unknown. */
@@ -70,9 +82,9 @@ enum kmeta_status image_suppose(struct image *i, struct kmeta_finding *why)
 {
 	struct kmeta_buffer note = { 0 };
 
-	if (!i->min_isr)
-		i->min_isr = i->state->files_min_isr ? i->state->files_min_isr : 1;
-	kmeta_image_assume_min_isr(i->state, (uint16_t)i->min_isr);
+	if (i->min_isr)
+		kmeta_image_assume_min_isr(i->state, (uint16_t)i->min_isr);
+	i->min_isr = i->state->files_min_isr ? i->state->files_min_isr : 1;
 	if (!i->without)
 		return KMETA_OK;
 	if (kmeta_image_without(i->state, i->without, why) != KMETA_OK)
@@ -107,6 +119,16 @@ static void put_restart_paths(struct kmeta_buffer *out, const struct kmeta_resta
 	kmeta_buffer_release(&path);
 }
 
+static void put_partitions_json(struct kmeta_buffer *out, const char *key,
+                                const struct kmeta_restart_partitions *with)
+{
+	IN_OBJECT (out, key) {
+		member_count(out, "count", with->count);
+		IN_ARRAY (out, "first")
+			put_restart_paths(out, with, true);
+	}
+}
+
 static void put_restart_json(struct image *i, const char *who, const struct kmeta_restart *r)
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
@@ -119,35 +141,48 @@ static void put_restart_json(struct image *i, const char *who, const struct kmet
 		member_bool(out, "safe", r->is_safe);
 		member_bool(out, "down", r->is_down);
 		for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS; e++)
-			IN_OBJECT (out, e->key) {
-				member_count(out, "count", r->effects[e->effect].count);
-				IN_ARRAY (out, "first")
-					put_restart_paths(out, &r->effects[e->effect], true);
-			}
+			put_partitions_json(out, e->key, &r->effects[e->effect]);
+		put_partitions_json(out, "unknownMinimum", &r->unknown_minimum);
+		member_text(out, "quorum", quorums[r->quorum].word);
 		member_number(out, "endOffset", kmeta_image_moment(i->state).end_offset);
 		member_number(out, "age", age_of_state(i));
 		member_number(out, "assumedMinIsr", i->min_isr);
 	}
 }
 
-static void put_restart_reason(struct kmeta_buffer *out, const char *who, const struct effect *e,
-                               const struct kmeta_restart_partitions *with)
+static void begin_restart_reason(struct kmeta_buffer *out, const char *who)
 {
 	buffer_text(out, "without ");
 	kmeta_shell_word(out, bytes_of(who));
-	buffer_format(out, ", %s %s:", form_count((int64_t)with->count, "partition").at,
-	              e->sentence);
+	buffer_text(out, ", ");
+}
+
+static void put_restart_reason(struct kmeta_buffer *out, const char *who, const char *sentence,
+                               const struct kmeta_restart_partitions *with)
+{
+	if (!sentence || !with->count)
+		return;
+	begin_restart_reason(out, who);
+	buffer_format(out, "%s %s:", form_count((int64_t)with->count, "partition").at, sentence);
 	put_restart_paths(out, with, false);
 	buffer_text(out, with->count > KMETA_RESTART_NAMED ? " ...\n" : "\n");
 }
 
 static const char *restart_verdict(const struct kmeta_restart *r)
 {
+	const bool is_harmful = r->effects[KMETA_RESTART_LOSES_LEADER].count ||
+	                        r->effects[KMETA_RESTART_BELOW_MINIMUM].count ||
+	                        r->quorum == KMETA_QUORUM_LOST;
+	const bool is_unknown = r->unknown_minimum.count || r->quorum == KMETA_QUORUM_MAY_BE_LOST;
+
 	if (!r->is_safe)
-		return "no, wait";
+		return is_unknown && !is_harmful ? "unknown" : "no, wait";
 	if (r->is_down)
 		return "is down";
-	return r->effects[KMETA_RESTART_CANNOT_SPARE].count ? "yes, but" : "yes";
+	return r->effects[KMETA_RESTART_CANNOT_SPARE].count ||
+	                       r->quorum == KMETA_QUORUM_CANNOT_SPARE
+	               ? "yes, but"
+	               : "yes";
 }
 
 static void keep_restart_row(struct restart_output *o, const struct kmeta_restart *r)
@@ -158,9 +193,17 @@ static void keep_restart_row(struct restart_output *o, const struct kmeta_restar
 	row.name_size = o->names.size - row.name;
 	for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS; e++) {
 		row.counts[e - effects] = r->effects[e->effect].count;
-		if (e->sentence && r->effects[e->effect].count)
-			put_restart_reason(&o->reasons, o->who.at, e, &r->effects[e->effect]);
+		put_restart_reason(&o->reasons, o->who.at, e->sentence, &r->effects[e->effect]);
 	}
+	put_restart_reason(
+		&o->reasons, o->who.at,
+		"may be below min.insync.replicas, which the log does not have (pass --config or --min-isr)",
+		&r->unknown_minimum);
+	if (quorums[r->quorum].sentence) {
+		begin_restart_reason(&o->reasons, o->who.at);
+		buffer_format(&o->reasons, "%s\n", quorums[r->quorum].sentence);
+	}
+	o->has_unchecked |= r->quorum == KMETA_QUORUM_UNCHECKED;
 	o->names.failed |= !ARRAY_RESERVE(o->rows, o->capacity, o->count + 1);
 	if (!o->names.failed)
 		o->rows[o->count++] = row;
@@ -309,6 +352,10 @@ enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *wh
 	if (status == KMETA_OK && i->format == IMAGE_TEXT) {
 		buffer_text(out, o.who.size ? "\n" : "no broker is registered\n");
 		buffer_add(out, o.reasons.at, o.reasons.size);
+		if (o.has_unchecked)
+			buffer_text(
+				out,
+				"the quorum was not checked, since the voters are unknown; if brokers are controllers too, pass their --config\n");
 		put_assumptions(out, i);
 		buffer_char(out, '\n');
 	}

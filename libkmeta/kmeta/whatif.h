@@ -18,7 +18,10 @@
 extern "C" {
 #endif
 
-/* Sets min.insync.replicas for the topics for which the log has none. It is 1 otherwise. */
+/*
+ * Sets min.insync.replicas for the topics for which the log has none. Otherwise partitions are
+ * counted as if it were 1, but no restart is safe that depends on that.
+ */
 KMETA_API void kmeta_image_assume_min_isr(struct kmeta_image *image, uint16_t min_isr);
 
 /*
@@ -49,6 +52,15 @@ struct kmeta_restart_partitions {
 	int32_t numbers[KMETA_RESTART_NAMED];
 };
 
+/* What a restart does to the quorum. A voter whose broker is fenced or shutting down counts as away. */
+enum kmeta_restart_quorum {
+	KMETA_QUORUM_STAYS,        /* no running voter is restarted, or a majority stays */
+	KMETA_QUORUM_CANNOT_SPARE, /* it has one or two voters, so waiting does not help */
+	KMETA_QUORUM_LOST,
+	KMETA_QUORUM_MAY_BE_LOST, /* the voters are unknown, and several controllers would be away */
+	KMETA_QUORUM_UNCHECKED /* several brokers would be away, and neither voters nor controllers are known */
+};
+
 /* The restart of a broker, of a rack, or of "who". */
 struct kmeta_restart {
 	/* sizeof(struct kmeta_restart) in the library */
@@ -66,11 +78,17 @@ struct kmeta_restart {
 	/*
 	 * No partition loses its leader or falls below its minimum, except those that always would, and
 	 * the start itself loses no records or users (KMETA_PROBLEM_OLD_SETTING_DELETES,
-	 * KMETA_PROBLEM_START_DROPS_DEFAULTS, KMETA_PROBLEM_START_LOSES_USERS).
+	 * KMETA_PROBLEM_START_DROPS_DEFAULTS, KMETA_PROBLEM_START_LOSES_USERS). Also,
+	 * "unknown_minimum" is empty, and the quorum neither is nor may be lost.
 	 */
 	bool is_safe;
 
 	struct kmeta_restart_partitions effects[KMETA_RESTART_EFFECTS];
+
+	/* Those whose min.insync.replicas is unknown, and that would fall below some value of it. */
+	struct kmeta_restart_partitions unknown_minimum;
+
+	enum kmeta_restart_quorum quorum;
 };
 
 /* Gets a restart, which is valid until it returns. */

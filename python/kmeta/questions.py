@@ -241,7 +241,8 @@ def access(path: Path, *names: str, at: Optional[Point] = None, config: Optional
            not_topic: Optional[Words] = None) -> List[Dict[str, Any]]:
     """Who may do what, as ``kmeta access``: ``access(log, 'User:alice', 'orders', 'group/billing')``.
 
-    Without ``config``, a server.properties, there are no super users, and nothing is allowed without an ACL.
+    Without ``config``, a server.properties, a warning names the assumed configs. If there is no ACL either, each
+    decision is ``'unknown'``.
     """
     options = ['--access', *_lists(host=host), *_choice(topic, not_topic, None, until=until)]
     return _rows(options, config, [_address(path, at), *names])

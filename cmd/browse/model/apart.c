@@ -31,11 +31,10 @@ static bool find_begin(const char *path, struct kmeta_seam *seam, struct begin *
 	struct log_walk w = { .path = path };
 
 	*seam = (struct kmeta_seam){ 0 };
-	while ((!seam->is_whole || seam->end_offset < 0) && seam->side != KMETA_SIDE_LOG &&
-	       log_walk_batch(&w)) {
+	while (seam->side != KMETA_SIDE_LOG && log_walk_batch(&w)) {
 		const enum kmeta_side before = seam->side;
 
-		if (kmeta_seam_take(seam, &w.batch) != before)
+		if (kmeta_seam_take(seam, &w.batch) != before && before != KMETA_SIDE_CONTAINED)
 			*begin = (struct begin){ w.batch.position, w.batch.base_offset };
 	}
 	log_walk_close(&w);

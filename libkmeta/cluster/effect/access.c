@@ -120,8 +120,16 @@ static bool may_allow_everyone(const struct access *a)
 	return a->of_brokers.allows_everyone || a->of_controllers.allows_everyone;
 }
 
+bool access_is_unknown(const struct access *a)
+{
+	return !a->image->files && !a->image->counts[KMETA_ACL];
+}
+
 const char *access_assumption(const struct access *a)
 {
+	if (access_is_unknown(a))
+		return "the state has no ACL, so access depends only on " AUTHORIZER
+		       " and the other configs in server.properties; pass --config=FILE";
 	if (!a->image->files)
 		return "no --config=FILE specified; assuming StandardAuthorizer, no " SUPER_USERS
 		       ", and " ALLOW_EVERYONE "=false";
@@ -324,6 +332,8 @@ static struct decision decide_right(const struct access *a, const struct questio
 	const struct authorizer *by = authorizer_for(a, q->resource.type, q->operation);
 	const struct access_entry *allow, *deny;
 
+	if (access_is_unknown(a))
+		return (struct decision){ ACCESS_UNKNOWN, NULL, "server.properties" };
 	if (by->is_off)
 		return (struct decision){ ACCESS_ALLOWED, NULL, "no " AUTHORIZER };
 	if (is_super_user(by, q->principal))
@@ -382,8 +392,8 @@ static struct decision decide_through_other(const struct access *a, struct quest
 
 const char *access_result_word(enum access_result result)
 {
-	static const char *const words[] = { "deny", "allow", "depends-on-host",
-		                             "allow-indirectly" };
+	static const char *const words[] = { "deny", "allow", "depends-on-host", "allow-indirectly",
+		                             "unknown" };
 
 	return words[result];
 }
@@ -423,8 +433,8 @@ static unsigned possible_operations(const struct access *a, const struct questio
 {
 	unsigned possible = 0;
 
-	if (a->of_brokers.is_off || a->of_controllers.is_off || may_allow_everyone(a) ||
-	    is_any_super_user(a, q->principal))
+	if (access_is_unknown(a) || a->of_brokers.is_off || a->of_controllers.is_off ||
+	    may_allow_everyone(a) || is_any_super_user(a, q->principal))
 		return ~0u;
 	for (size_t i = 0; i < q->own.count; i++)
 		possible |= q->own.at[i]->operations;

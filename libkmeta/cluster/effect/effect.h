@@ -83,7 +83,13 @@ void inherited_release(struct inherited *all);
 
 /* ---- access.c ---- */
 
-enum access_result { ACCESS_DENIED, ACCESS_ALLOWED, ACCESS_BY_HOST, ACCESS_INDIRECTLY };
+enum access_result {
+	ACCESS_DENIED,
+	ACCESS_ALLOWED,
+	ACCESS_BY_HOST,
+	ACCESS_INDIRECTLY,
+	ACCESS_UNKNOWN
+};
 
 /* Returns the text of a result in the cell ACCESS_DECISION. */
 const char *access_result_word(enum access_result result);
@@ -134,6 +140,9 @@ bool access_all_rows(struct access *a, struct row_taker to);
 
 /* Returns a sentence about what the rows assume. NULL: nothing. */
 const char *access_assumption(const struct access *a);
+
+/* True without any ACL and file: most such clusters have no authorizer, and allow everything. */
+bool access_is_unknown(const struct access *a);
 
 void access_release(struct access *a);
 

@@ -70,7 +70,9 @@ static void note_election(struct election_run *run, const struct kmeta_record *r
 	if (record->timestamp < 0)
 		return;
 	if (!run->count || record->timestamp - run->last_time > CLOSE)
-		*run = (struct election_run){ 0, record->offset, record->timestamp, 0 };
+		*run = (struct election_run){ .first_offset = record->offset,
+			                      .first_time = record->timestamp };
+	run->has_start = false;
 	run->count++;
 	run->last_time = record->timestamp;
 }

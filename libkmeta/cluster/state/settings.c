@@ -6,6 +6,7 @@
 
 #include "cluster/state/setting_values.h"
 #include "core/base/chars.h"
+#include "core/base/wire.h"
 #include "core/record/kind.h"
 
 const struct item *image_config(const struct kmeta_image *image, int64_t type,
@@ -131,6 +132,20 @@ void image_take_files(struct kmeta_image *image, const struct configs *files)
 		if (minimum > image->files_min_isr)
 			image->files_min_isr = minimum;
 	}
+}
+
+struct kmeta_bytes image_voters(const struct kmeta_image *image)
+{
+	const struct kmeta_buffer *ids = image->voters.size ? &image->voters : &image->electors;
+
+	if (!ids->size && image->files)
+		ids = &configs_next_of_controller(image->files, NULL)->voters;
+	return kmeta_buffer_bytes(ids);
+}
+
+bool image_has_voter(const struct kmeta_image *image, int32_t id)
+{
+	return wire_has(image_voters(image), (const uint8_t *)&id, sizeof(id));
 }
 
 bool setting_is_true(struct kmeta_bytes value)

@@ -31,6 +31,14 @@
 struct kmeta_bytes image_setting(const struct kmeta_image *image, int64_t type,
                                  struct kmeta_bytes resource, const char *name);
 
+/*
+ * Returns the ids of the voters as int32_t: from KRAFT_VOTERS, or else from the last LEADER_CHANGE, or
+ * else from a file. Empty: unknown.
+ */
+struct kmeta_bytes image_voters(const struct kmeta_image *image);
+
+bool image_has_voter(const struct kmeta_image *image, int32_t id);
+
 /* See old_settings.h. */
 #define RELEASES_KEEPING_SETTINGS RELEASES_FROM(KAFKA_3_8)
 

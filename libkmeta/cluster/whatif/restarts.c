@@ -4,6 +4,7 @@
 
 #include "cluster/problems/rule.h"
 #include "cluster/state/health.h"
+#include "cluster/state/settings.h"
 #include "cluster/state/walk.h"
 #include "cluster/whatif/departure.h"
 #include "core/base/finding.h"
@@ -14,7 +15,8 @@ struct restarts {
 	bool is_one;                /* the only row is for those that leave */
 	struct kmeta_restart *rows; /* the brokers as in "departure", then the racks */
 	size_t count;
-	size_t *rack_rows; /* of each broker; 0: it has no rack */
+	bool has_common_minimum; /* for the topics and brokers without their own */
+	size_t *rack_rows;       /* of each broker; 0: it has no rack */
 };
 
 static int by_rack(const void *a, const void *b)
@@ -63,16 +65,38 @@ static void list_restarts(struct restarts *s)
 		list_racks(s);
 }
 
-static void add_effect(struct kmeta_restart *row, enum kmeta_restart_effect effect,
-                       const struct partition *partition)
+static void add_partition(struct kmeta_restart_partitions *with, const struct partition *partition)
 {
-	struct kmeta_restart_partitions *with = &row->effects[effect];
-
 	if (with->count < KMETA_RESTART_NAMED) {
 		with->topics[with->count] = topic_name(partition->topic);
 		with->numbers[with->count] = partition->id;
 	}
 	with->count++;
+}
+
+/* A broker's file that lacks the config has the default, unless a template hides the value. */
+static bool has_minimum_in_files(const struct kmeta_image *image)
+{
+	const struct config *file = configs_next_for(image->files, -1, NULL);
+	bool has = file && !file->lacks_broker;
+
+	for (; has && file; file = configs_next_for(image->files, -1, file)) {
+		const struct config_entry *entry = config_entry(&file->text, MIN_ISR_SETTING);
+
+		has = !entry || !entry->is_template;
+	}
+	return has;
+}
+
+static bool has_minimum(const struct restarts *s, const struct partition *partition)
+{
+	const struct kmeta_bytes replicas = partition_numbers(partition, PARTITION_REPLICAS);
+
+	if (s->has_common_minimum || partition->topic->min_isr)
+		return true;
+	/* Only a broker without a value of its own would take the impossible one. */
+	return s->image->has_broker_min_isr &&
+	       health_setting_of_brokers(s->image, replicas, SIZE_MAX) != SIZE_MAX;
 }
 
 /*
@@ -91,16 +115,18 @@ static void judge_restart(const struct restarts *s, struct kmeta_restart *row,
 		return;
 	/* A change of the ISR also ends the term of a leader that is shutting down itself. */
 	if (electable && !(electable & r->leader))
-		add_effect(row, KMETA_RESTART_MOVES_LEADER, partition);
+		add_partition(&row->effects[KMETA_RESTART_MOVES_LEADER], partition);
+	/* A minimum above "others" could never be kept, and is excused. */
+	if (electable && in_sync >= minimum && in_sync < others && !has_minimum(s, partition))
+		add_partition(&row->unknown_minimum, partition);
 	if (!electable && others)
-		add_effect(row, KMETA_RESTART_LOSES_LEADER, partition);
+		add_partition(&row->effects[KMETA_RESTART_LOSES_LEADER], partition);
 	else if (others < minimum)
-		add_effect(row, KMETA_RESTART_CANNOT_SPARE, partition);
+		add_partition(&row->effects[KMETA_RESTART_CANNOT_SPARE], partition);
 	else if (in_sync <= minimum)
-		add_effect(row,
-		           in_sync < minimum ? KMETA_RESTART_BELOW_MINIMUM
-		                             : KMETA_RESTART_AT_MINIMUM,
-		           partition);
+		add_partition(&row->effects[in_sync < minimum ? KMETA_RESTART_BELOW_MINIMUM
+		                                              : KMETA_RESTART_AT_MINIMUM],
+		              partition);
 }
 
 static size_t rack_row_of(const struct restarts *s, const struct departure_broker *broker)
@@ -150,10 +176,47 @@ static enum kmeta_status judge_restarts(struct restarts *s, struct kmeta_finding
 	return status;
 }
 
+static bool is_restarted(const struct restarts *s, size_t row, size_t broker)
+{
+	return s->is_one ? s->departure.brokers[broker].leaves
+	                 : row == broker ||
+	                           (row >= s->departure.count && row == s->rack_rows[broker]);
+}
+
+/* Kafka never removes the registration of a controller by itself, so those are not the voters. */
+static enum kmeta_restart_quorum judge_quorum(const struct restarts *s, size_t row)
+{
+	const size_t voters = image_voters(s->image).size / sizeof(int32_t);
+	const bool has_controllers = s->image->counts[KMETA_CONTROLLER] > 0;
+	size_t away = 0, stopped = 0;
+
+	for (size_t i = 0; i < s->departure.count; i++) {
+		const struct departure_broker *b = &s->departure.brokers[i];
+		const bool leaves = is_restarted(s, row, i);
+
+		if (!leaves && !b->is_fenced && !b->is_shutting_down)
+			continue;
+		if (voters ? image_has_voter(s->image, b->id)
+		           : !has_controllers ||
+		                     image_has_node(s->image, KMETA_CONTROLLER, b->id)) {
+			away++;
+			stopped += leaves && !b->is_fenced;
+		}
+	}
+	if (!stopped || (voters ? 2 * away < voters : away == 1))
+		return KMETA_QUORUM_STAYS;
+	if (!voters)
+		return has_controllers ? KMETA_QUORUM_MAY_BE_LOST : KMETA_QUORUM_UNCHECKED;
+	return voters <= 2 ? KMETA_QUORUM_CANNOT_SPARE : KMETA_QUORUM_LOST;
+}
+
 enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *who,
                                  kmeta_restart_seen *seen, void *context, struct kmeta_finding *why)
 {
-	struct restarts s = { .image = image, .is_one = who };
+	struct restarts s = { .image = image,
+		              .is_one = who,
+		              .has_common_minimum = image->min_isr || image->files_min_isr ||
+		                                    has_minimum_in_files(image) };
 	struct kmeta_causes *causes = NULL;
 	enum kmeta_status status = departure_begin(&s.departure, image, who, why);
 
@@ -171,7 +234,10 @@ enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *wh
 		struct kmeta_restart *row = &s.rows[i];
 
 		row->size = sizeof(*row);
-		row->is_safe = !row->effects[KMETA_RESTART_LOSES_LEADER].count &&
+		row->quorum = judge_quorum(&s, i);
+		row->is_safe = !row->unknown_minimum.count && row->quorum != KMETA_QUORUM_LOST &&
+		               row->quorum != KMETA_QUORUM_MAY_BE_LOST &&
+		               !row->effects[KMETA_RESTART_LOSES_LEADER].count &&
 		               !row->effects[KMETA_RESTART_BELOW_MINIMUM].count &&
 		               !causes_endanger_start(causes);
 		seen(context, row);

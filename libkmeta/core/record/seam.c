@@ -20,6 +20,7 @@ static bool take_header(struct kmeta_seam *seam, const struct kmeta_batch *batch
 	seam->epoch = batch->epoch;
 	seam->time = (int64_t)wire_get64(record.value.data + HEADER_TIME);
 	seam->end_offset = -1;
+	seam->is_ambiguous = false;
 	return true;
 }
 
@@ -45,8 +46,11 @@ static enum kmeta_side side_behind(struct kmeta_seam *seam, const struct kmeta_b
 	 * batch in the state.
 	 */
 	if (is_contained(seam, batch) && !(goes_on && is_last)) {
-		if (is_last)
-			seam->end_offset = offset_after(batch->last_offset);
+		if (is_last) {
+			seam->is_ambiguous |= seam->end_offset >= 0;
+			seam->end_offset =
+				seam->is_ambiguous ? -1 : offset_after(batch->last_offset);
+		}
 		return KMETA_SIDE_CONTAINED;
 	}
 	if (goes_on)
@@ -67,6 +71,10 @@ enum kmeta_side kmeta_seam_take(struct kmeta_seam *seam, const struct kmeta_batc
 enum kmeta_status seam_check(const struct kmeta_seam *seam, const struct kmeta_batch *batch,
                              struct kmeta_finding *why)
 {
+	if (seam->is_ambiguous)
+		return finding_set(
+			why, KMETA_MISSING_RECORDS,
+			"cannot tell where the snapshot ends: several batches have its timestamp; pass the files separately");
 	if (!seam->is_whole || seam->side != KMETA_SIDE_LOG || seam->end_offset >= 0)
 		return KMETA_OK;
 	finding_set(why, KMETA_MISSING_RECORDS,

@@ -173,6 +173,17 @@ static void swap_messages(struct server_message *a, struct server_message *b)
 	*b = kept;
 }
 
+static void keep_old_exit(struct server_output *o)
+{
+	const struct server_message *exit = o->now.stop.line ? &o->now.stop : &o->now.exit;
+	struct kmeta_buffer text = o->old_exit.text;
+
+	buffer_set(&text, kmeta_buffer_bytes(&exit->text));
+	o->old_exit = *exit;
+	o->old_exit.text = text;
+	o->old_exits++;
+}
+
 static void begin_run(struct server_output *o)
 {
 	const struct server_run spare = o->before;
@@ -183,6 +194,8 @@ static void begin_run(struct server_output *o)
 		forget_message(&o->now.exit);
 		forget_message(&o->now.stop);
 	}
+	if (o->now.exit.line)
+		keep_old_exit(o);
 	if (o->now.has_started || o->now.stop.line || o->now.exit.line || o->now.wait.line ||
 	    o->now.error.line) {
 		if (o->now.harm.line)
@@ -263,6 +276,17 @@ static void note_end_of_refusal(struct server_message *refusal, struct kmeta_byt
 	}
 }
 
+static void note_started(struct server_output *o)
+{
+	/* A log that was cut or filtered may lack the first lines of a start. */
+	if (o->now.exit.line)
+		begin_run(o);
+	o->now.has_started = true;
+	if (o->now.leader == LEADER_FOUND)
+		find_leader(&o->now, true);
+	forget_message(&o->now.error);
+}
+
 /* Most lines come here, so each search counts. */
 static void note_progress(struct server_outputs *all, struct server_output *o,
                           struct kmeta_bytes line)
@@ -284,16 +308,12 @@ static void note_progress(struct server_outputs *all, struct server_output *o,
 			begin_run(o);
 	} else if (bytes_find(line, "Kafka ")) {
 		note_server_release(o, value_after(line, "Kafka version: ", " "));
-		if (bytes_find(line, "Kafka Server started")) {
-			/* A log that was cut or filtered may lack the first lines of a start. */
-			if (o->now.exit.line)
-				begin_run(o);
-			o->now.has_started = true;
-			if (o->now.leader == LEADER_FOUND)
-				find_leader(&o->now, true);
-			forget_message(&o->now.error);
-		}
-	} else if (!o->now.has_started) {
+		if (bytes_find(line, "Kafka Server started"))
+			note_started(o);
+	} else if (!o->now.has_started || o->now.exit.line) {
+		/* This is how a broker with ZooKeeper says it. */
+		if (bytes_find(line, "[KafkaServer id=") && bytes_find(line, "] started"))
+			note_started(o);
 		note_node(o, value_after(line, "Server id=", "]"));
 		note_directory(all, o, DIRECTORY_OF_FILE,
 		               value_after(line, "=" METADATA_DIRECTORY ", dir=", "]"));
@@ -692,7 +712,7 @@ static void rank_faults(struct server_output *o, const struct server_run *run)
 		{ end, end != NULL, true },
 		{ &run->wait, waits && !seeks, true },
 		{ &o->now.harm, true, true },
-		{ &o->old_harm, true, false },
+		{ &o->old_harm, true, o->is_old_harm },
 		{ &run->error, run->error.has_exception, true },
 		/* A slow server loses its leader for that reason. */
 		{ &run->wait, seeks, !is_slow },
@@ -732,6 +752,13 @@ void messages_end(struct server_outputs *all, struct server_output *o)
 	o->is_of_earlier_run = !o->decisive && !o->now.has_started && o->before.exit.line;
 	if (o->is_of_earlier_run)
 		judge_run(o, &o->before);
+	/* Another start does not bring records back. */
+	o->is_old_harm = o->fate <= SERVER_SILENT && o->old_harm.line;
+	if (o->is_old_harm)
+		judge_run(o, &o->now);
+	if (o->fate == SERVER_CRASHED)
+		o->old_exits = 0;
+	all->failed |= o->old_exit.text.failed;
 }
 
 static void release_run(struct server_run *run)
@@ -752,6 +779,7 @@ void messages_release(struct server_output *o)
 	release_run(&o->now);
 	release_run(&o->before);
 	kmeta_buffer_release(&o->old_harm.text);
+	kmeta_buffer_release(&o->old_exit.text);
 	kmeta_buffer_release(&o->directories);
 	kmeta_buffer_release(&o->message);
 	kmeta_buffer_release(&o->last_bare);

@@ -73,7 +73,10 @@ struct server_output {
 	size_t others_count;
 	const struct server_message *earlier; /* the first of those that is no wait */
 	const struct unknown_errors *unknown; /* never NULL */
-	bool is_of_earlier_run;               /* the last start has no result yet */
+	bool is_old_harm;                     /* "decisive" is from before the last start */
+	int64_t old_exits;              /* of the earlier runs; 0 if the result is an exit too */
+	struct server_message old_exit; /* the last of them */
+	bool is_of_earlier_run;         /* the last start has no result yet */
 
 	/* For the reader. */
 	struct server_run now, before;

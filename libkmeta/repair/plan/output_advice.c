@@ -4,13 +4,14 @@
 
 #include "core/base/quote.h"
 #include "core/base/typed.h"
+#include "core/print/forms.h"
 
 static const struct {
 	const char *name;
 	enum verdict_word word;
 	const char *unknown;
 } fates[] = {
-	[SERVER_WELL] = { "started", VERDICT_STARTED, "the server log has no known errors" },
+	[SERVER_WELL] = { "started", VERDICT_STARTED, "no known errors since the last start" },
 	[SERVER_SILENT] = { "silent", VERDICT_NO_ERROR,
 	                    "this is only part of the server log; the rest may contain errors" },
 	[SERVER_UNFINISHED] = { "silent", VERDICT_UNFINISHED,
@@ -45,6 +46,8 @@ void server_describe(struct headline *h, const struct server_output *o)
 	h->word = fates[o->fate].word;
 	if (o->node >= 0)
 		buffer_format(out, "node %d: ", o->node);
+	if (o->is_old_harm)
+		buffer_text(out, "before the last start, ");
 	if (failure)
 		buffer_format(out, "%s (%s)", failure->cause, kmeta_code_name(failure->code));
 	else if (area_of(o) == AREA_SETTINGS)
@@ -57,6 +60,8 @@ void server_describe(struct headline *h, const struct server_output *o)
 		              (long long)o->unknown->count, o->unknown->count > 1 ? "s" : "");
 	else
 		buffer_text(out, fates[o->fate].unknown);
+	if (o->old_exits && o->fate == SERVER_WELL)
+		buffer_format(out, "; %s before that", form_count(o->old_exits, "fatal exit").at);
 }
 
 /* Only an absolute path is sure to be no option, and to mean the same for kmeta. */
