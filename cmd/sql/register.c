@@ -29,10 +29,14 @@ static int add_module(sqlite3 *db, struct sql *sql, const struct sql_row_of_modu
 
 	if (!module)
 		return SQLITE_NOMEM;
-	*module = (struct sql_module){ sql, kind < KMETA_ENTITY_KINDS ? &module->kind : row->about,
-		                       kind };
+	*module = (struct sql_module){ .sql = sql,
+		                       .about = kind < KMETA_ENTITY_KINDS ? &module->kind
+		                                                          : row->about,
+		                       .kind = kind,
+		                       .inner = row->module };
+	snprintf(module->name, sizeof(module->name), "%s", row->name);
 	sql->users++;
-	return sqlite3_create_module_v2(db, row->name, row->module, module, release_module);
+	return sqlite3_create_module_v2(db, row->name, &sql_joins_module, module, release_module);
 }
 
 static int add_modules(sqlite3 *db, struct sql *sql, const struct sql_row_of_modules *rows)
@@ -47,7 +51,7 @@ static int add_modules(sqlite3 *db, struct sql *sql, const struct sql_row_of_mod
 static int add_module_of_kind(sqlite3 *db, struct sql *sql, enum kmeta_entity_kind kind)
 {
 	const char *table = sql_table_of_kind(kind);
-	char name[64];
+	char name[32];
 
 	if (!table)
 		return SQLITE_OK;

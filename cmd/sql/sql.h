@@ -14,15 +14,18 @@ SQLITE_EXTENSION_INIT3
 /* ---- the connection ---- */
 
 struct sql_state;
+struct sql_index;
 
 struct sql {
 	struct sql_options options;
-	size_t users;             /* how many modules use this struct */
-	struct sql_state *states; /* most recently used first */
-	int64_t now;              /* the time of the statement */
-	size_t cursors;           /* how many cursors are open; 0 between two statements */
-	struct byte_set pipes;    /* the paths of those that were read */
-	struct byte_set noted;    /* the assumptions that were said */
+	size_t users;              /* how many modules use this struct */
+	struct sql_state *states;  /* most recently used first */
+	struct sql_index *indexes; /* of the statement */
+	uint64_t statement;        /* its number */
+	int64_t now;               /* the time of the statement */
+	size_t cursors;            /* how many cursors are open; 0 between two statements */
+	struct byte_set pipes;     /* the paths of those that were read */
+	struct byte_set noted;     /* the assumptions that were said */
 };
 
 enum { SQL_ARGUMENTS = 3 };
@@ -32,6 +35,8 @@ struct sql_table {
 	sqlite3_vtab base;
 	struct sql *sql;
 	const void *about; /* depends on the module */
+	const struct sql_module *module;
+	sqlite3 *db;
 };
 
 struct sql_cursor {
@@ -42,6 +47,8 @@ struct sql_cursor {
 	uint64_t arguments_hash;
 	bool is_at_end;
 	struct kmeta_buffer scratch;
+	const struct sql_index *index; /* has the rows of this scan; NULL: the table has */
+	size_t index_row, index_end;
 };
 
 /* The data of a registered module. */
@@ -49,6 +56,8 @@ struct sql_module {
 	struct sql *sql;
 	const void *about;
 	enum kmeta_entity_kind kind; /* "about" of a table of entities */
+	const sqlite3_module *inner; /* what sql_joins_module wraps */
+	char name[32];
 };
 
 /* Makes a table with these columns, for xConnect. */
@@ -72,6 +81,9 @@ extern const struct sql_row_of_modules sql_records_modules[], sql_pulled_modules
 
 /* The module of each kind of entity. */
 extern const sqlite3_module sql_entities_module;
+
+/* SQLite knows each table by this module. */
+extern const sqlite3_module sql_joins_module;
 
 /* ---- errors ---- */
 
@@ -140,7 +152,7 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 /* Call this before a path is opened. Fails for a pipe that was read before. */
 int sql_begin_reading(struct sql_cursor *cursor, const char *path);
 
-/* Loads the state at an address, or uses the kept one if no file has changed. */
+/* Loads the state at an address, or uses the kept one if no file has changed or this statement has it. */
 int sql_state_take(struct sql_cursor *cursor, const char *address, struct sql_state **state);
 const struct kmeta_image *sql_state_image(const struct sql_state *state);
 void sql_state_give_back(struct sql *sql, struct sql_state *state);

@@ -22,8 +22,10 @@ struct sql_state {
 	char *path;
 	struct kmeta_point point;
 	bool salvage;
-	uint64_t files; /* a hash of names, sizes and times of the files */
-	struct kmeta_image *image;
+	uint64_t files;     /* a hash of names, sizes and times of the files */
+	uint64_t statement; /* the last that has used it */
+	int64_t end_offset;
+	struct kmeta_image *image; /* NULL: dropped, while that statement may need it again */
 	size_t bytes, users;
 };
 
@@ -149,7 +151,11 @@ static void forget_states(struct sql *sql)
 		struct sql_state *state = *at;
 
 		bytes += state->users ? 0 : state->bytes;
-		if (state->users || (bytes <= kept_bytes || at == &sql->states)) {
+		if (!state->users && bytes > kept_bytes && at != &sql->states) {
+			image_discard(&state->image);
+			state->bytes = 0;
+		}
+		if (state->image || state->statement == sql->statement) {
 			at = &state->next;
 			continue;
 		}
@@ -158,17 +164,18 @@ static void forget_states(struct sql *sql)
 	}
 }
 
-/* Finds a state and moves it to the front. */
+/* Finds a state with these files, or for NULL that of this statement, and moves it to the front. */
 static struct sql_state *find_kept_state(struct sql *sql, const char *path,
                                          const struct kmeta_point *point, bool salvage,
-                                         uint64_t files)
+                                         const uint64_t *files)
 {
 	for (struct sql_state **at = &sql->states; *at; at = &(*at)->next) {
 		struct sql_state *state = *at;
 
 		if (strcmp(state->path, path) != 0 || state->point.kind != point->kind ||
 		    state->point.value != point->value || state->salvage != salvage ||
-		    state->files != files)
+		    (files ? state->files != *files || !state->image
+		           : state->statement != sql->statement))
 			continue;
 		*at = state->next;
 		state->next = sql->states;
@@ -225,24 +232,50 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 	return SQLITE_OK;
 }
 
-int sql_state_take(struct sql_cursor *cursor, const char *address, struct sql_state **state)
+/* Loads what a statement has seen before, although the log may have grown. Takes ownership of "path". */
+static int reload_state(struct sql_cursor *cursor, char *path, struct sql_state **state)
 {
+	const struct sql_state dropped = **state;
+	const bool has_grown = mark_of_address(path) != dropped.files;
+	const int code = load_kept_state(
+		cursor, path, has_grown ? point_at_offset(dropped.end_offset) : dropped.point,
+		dropped.files, state);
+
+	if (code == SQLITE_OK)
+		(*state)->point = dropped.point;
+	return code;
+}
+
+int sql_state_take(struct sql_cursor *cursor, const char *address, struct sql_state **taken)
+{
+	struct sql *sql = cursor->sql;
+	struct sql_state *state;
 	struct kmeta_point point;
-	uint64_t files;
+	uint64_t files = 0;
 	char *path = NULL;
 	int code = sql_address(cursor, address, &path, &point);
 
 	if (code != SQLITE_OK)
 		return code;
-	files = mark_of_address(path);
-	*state = find_kept_state(cursor->sql, path, &point, cursor->salvage, files);
-	if (*state)
-		free(path);
+	/* All tables of a statement must show the same moment of a running node. */
+	state = find_kept_state(sql, path, &point, cursor->salvage, NULL);
+	if (!state) {
+		files = mark_of_address(path);
+		state = find_kept_state(sql, path, &point, cursor->salvage, &files);
+	}
+	if (!state)
+		code = load_kept_state(cursor, path, point, files, &state);
+	else if (!state->image)
+		code = reload_state(cursor, path, &state);
 	else
-		code = load_kept_state(cursor, path, point, files, state);
-	if (code == SQLITE_OK)
-		(*state)->users++;
-	forget_states(cursor->sql);
+		free(path);
+	if (code == SQLITE_OK) {
+		state->users++;
+		state->statement = sql->statement;
+		state->end_offset = state->image->moment.end_offset;
+		*taken = state;
+	}
+	forget_states(sql);
 	return code;
 }
 

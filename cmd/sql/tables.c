@@ -27,7 +27,9 @@ int sql_connect(sqlite3 *db, void *aux, const char *columns, sqlite3_vtab **tabl
 	t = sqlite3_malloc(sizeof(*t));
 	if (!t)
 		return SQLITE_NOMEM;
-	*t = (struct sql_table){ .sql = module->sql, .about = module->about };
+	*t = (struct sql_table){
+		.sql = module->sql, .about = module->about, .module = module, .db = db
+	};
 	*table = &t->base;
 	return SQLITE_OK;
 }
@@ -46,8 +48,10 @@ int sql_open(sqlite3_vtab *table, size_t size, sqlite3_vtab_cursor **cursor)
 		return SQLITE_NOMEM;
 	c->sql = ((struct sql_table *)table)->sql;
 	/* Set the time once for a statement, so that "@-10m" always means the same moment in it. */
-	if (!c->sql->cursors++)
+	if (!c->sql->cursors++) {
 		c->sql->now = clock_now();
+		c->sql->statement++;
+	}
 	*cursor = &c->base;
 	return SQLITE_OK;
 }
