@@ -10,8 +10,9 @@ enum history_format { HISTORY_TEXT, HISTORY_JSON, HISTORY_CSV };
 
 /* Lines to print at the end, the newest first. */
 struct kept_lines {
-	struct kmeta_buffer *at;
-	size_t count, capacity, oldest;
+	struct kmeta_buffer text;
+	size_t *ends; /* of the lines in "text" */
+	size_t count, capacity;
 	bool keeps_order; /* print the oldest first */
 	int64_t most;     /* keep the newest ones; 0: keep all */
 };

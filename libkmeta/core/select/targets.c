@@ -8,6 +8,7 @@
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
 #include "core/base/finding.h"
+#include "core/record/decode.h"
 #include "core/select/entity_words.h"
 
 /* Returns the word for the topics that a target may mean, or NULL. */
@@ -23,6 +24,60 @@ static const char *topic_of_target(const struct target *t, bool may_be_id)
 	return may_be_id || (t->use == TARGET_OF_CHANGES && !strpbrk(t->text, "/:*?[")) ? t->text
 	                                                                                : NULL;
 }
+
+/* ---- chains, so that not every target is tried on every entity ---- */
+
+static size_t chain_of_name(struct kmeta_bytes name)
+{
+	return table_hash(0, name.data, name.size) % TARGET_CHAINS;
+}
+
+/* Returns the first target that may be this very name. 0: none. */
+static size_t first_named(const struct targets *t, struct kmeta_bytes name)
+{
+	return t->has_plain ? t->plain[chain_of_name(name)] : 0;
+}
+
+#define FOR_EACH_CHAINED(target, t, first)                      \
+	for (struct target *target = chained(t, first); target; \
+	     (target) = chained(t, (target)->next))
+
+static struct target *chained(const struct targets *t, size_t position)
+{
+	return position ? &t->at[position - 1] : NULL;
+}
+
+/* Returns the only name that a target can match. NULL: it is a pattern, an ID or another path. */
+static const char *plain_name_of(const struct target *t)
+{
+	static const char legal[] =
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+	const bool is_topic = t->topic.text && !t->topic.is_id &&
+	                      entity_path_topic(t->path) != t->path &&
+	                      text_starts_with(entity_path_topic(t->path), t->topic.text);
+	const char *name = t->use == TARGET_AS_NAME ? t->path : is_topic ? t->topic.text : NULL;
+	uint8_t id[TOPIC_ID_SIZE];
+
+	return name && *name && !name[strspn(name, legal)] && !topic_path_begins_with_id(name, id)
+	               ? name
+	               : NULL;
+}
+
+static void chain_last_target(struct targets *t)
+{
+	/* Trying these is cheaper than hashing a name. */
+	enum { FEW = 2 };
+	struct target *target = &t->at[t->count - 1];
+	const char *name = t->count > FEW ? plain_name_of(target) : NULL;
+	size_t *first = name ? &t->plain[chain_of_name(bytes_of(name))] : &t->others;
+
+	t->has_plain |= name != NULL;
+	t->has_plain_names |= name && target->use == TARGET_AS_NAME;
+	target->next = *first;
+	*first = t->count;
+}
+
+/* ---- the list ---- */
 
 enum kmeta_status targets_add(struct targets *t, const char *text, const char *path,
                               enum target_use use, struct kmeta_finding *why)
@@ -49,8 +104,10 @@ enum kmeta_status targets_add(struct targets *t, const char *text, const char *p
 	if (meant.failed || !target->path || !target->text)
 		return finding_memory(why);
 	topic = topic_of_target(target, may_be_id);
-	return !topic || topic_word_parse(&target->topic, bytes_of(topic)) ? KMETA_OK
-	                                                                   : finding_memory(why);
+	if (topic && !topic_word_parse(&target->topic, bytes_of(topic)))
+		return finding_memory(why);
+	chain_last_target(t);
+	return KMETA_OK;
 }
 
 void targets_release(struct targets *t)
@@ -78,12 +135,12 @@ static bool has_found_all_topics(const struct targets *t)
 	return has_all;
 }
 
-bool targets_have_topic(struct targets *t, struct kmeta_bytes name, const uint8_t *id,
-                        int64_t partition)
+static bool chain_has_topic(struct targets *t, size_t first, struct kmeta_bytes name,
+                            const uint8_t *id, int64_t partition)
 {
 	bool has = false;
 
-	FOR_EACH_IN (struct target, target, t) {
+	FOR_EACH_CHAINED (target, t, first) {
 		struct topic_word *word = &target->topic;
 		const bool is_meant = word->text && topic_word_has_partition(word, partition);
 
@@ -100,11 +157,19 @@ bool targets_have_topic(struct targets *t, struct kmeta_bytes name, const uint8_
 	return has;
 }
 
-bool targets_name_topic(const struct targets *t, struct kmeta_bytes name)
+bool targets_have_topic(struct targets *t, struct kmeta_bytes name, const uint8_t *id,
+                        int64_t partition)
+{
+	const bool is_named = chain_has_topic(t, first_named(t, name), name, id, partition);
+
+	return chain_has_topic(t, t->others, name, id, partition) || is_named;
+}
+
+static bool chain_names_topic(const struct targets *t, size_t first, struct kmeta_bytes name)
 {
 	static const char configs[] = "configs/topic/";
 
-	FOR_EACH_IN (const struct target, target, t) {
+	FOR_EACH_CHAINED (target, t, first) {
 		const char *word = text_starts_with(target->path, configs)
 		                           ? target->path + strlen(configs)
 		                           : target->topic.text;
@@ -113,6 +178,12 @@ bool targets_name_topic(const struct targets *t, struct kmeta_bytes name)
 			return true;
 	}
 	return false;
+}
+
+bool targets_name_topic(const struct targets *t, struct kmeta_bytes name)
+{
+	return chain_names_topic(t, first_named(t, name), name) ||
+	       chain_names_topic(t, t->others, name);
 }
 
 bool targets_have_number(const struct targets *t, int32_t partition)
@@ -164,13 +235,37 @@ static bool target_has(struct target *t, const struct kmeta_entity *entity, cons
 	       (entity->kind == KMETA_FEATURE && !strcmp(strchr(path, '/') + 1, t->text));
 }
 
-bool targets_have(struct targets *t, const struct kmeta_entity *entity, const char *path,
-                  struct topic_names names)
+static bool chain_has(struct targets *t, size_t first, const struct kmeta_entity *entity,
+                      const char *path, struct topic_names names)
 {
 	bool has = false;
 
-	for (size_t i = 0; i < t->count; i++)
-		if (target_has(&t->at[i], entity, path, names))
-			t->at[i].found = has = true;
+	FOR_EACH_CHAINED (target, t, first)
+		if (target_has(target, entity, path, names))
+			target->found = has = true;
+	return has;
+}
+
+bool targets_have(struct targets *t, const struct kmeta_entity *entity, const char *path,
+                  struct topic_names names)
+{
+	const char *topic = entity_path_topic(path);
+	bool has = chain_has(t, t->others, entity, path, names);
+
+	if (!t->has_plain)
+		return has;
+	if (entity->kind == KMETA_CONFIG) {
+		has |= chain_has(t, first_named(t, fields_bytes(entity->fields, "resourceName")),
+		                 entity, path, names);
+		has |= chain_has(t, first_named(t, fields_bytes(entity->fields, "name")), entity,
+		                 path, names);
+	} else if (t->has_plain_names || entity->kind == KMETA_FEATURE) {
+		FOR_EACH_IN (struct target, target, t)
+			if (target_has(target, entity, path, names))
+				target->found = has = true;
+	} else if (topic != path) {
+		has |= chain_has(t, first_named(t, bytes_at(topic, strcspn(topic, "/"))), entity,
+		                 path, names);
+	}
 	return has;
 }

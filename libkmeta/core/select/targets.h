@@ -17,12 +17,18 @@ struct target {
 	char *path;              /* the path or glob that it means */
 	struct topic_word topic; /* "text" NULL: the path is not below topics/ */
 	enum target_use use;
-	bool found; /* an entity has matched */
+	bool found;  /* an entity has matched */
+	size_t next; /* in its chain */
 };
+
+enum { TARGET_CHAINS = 1024 };
 
 struct targets {
 	struct target *at;
 	size_t count, capacity;
+	/* Chains of targets, as positions from 1 on: plain names by their hash, and all the others. */
+	size_t plain[TARGET_CHAINS], others;
+	bool has_plain, has_plain_names; /* in those chains; with TARGET_AS_NAME */
 	bool has_all_topics; /* a fast path: they are all wanted, and no word about them is still to be found */
 };
 
