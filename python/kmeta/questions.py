@@ -166,14 +166,15 @@ def records(path: Path, *, type: Optional[Words] = None, offset: Optional[Range]
             broker: Optional[Words] = None, limit: Optional[int] = None, batch: bool = False, salvage: bool = False,
             show_secrets: bool = False, since: Optional[Point] = None, until: Optional[Point] = None,
             not_topic: Optional[Words] = None, not_type: Optional[Words] = None, grep: Optional[str] = None,
-            control: bool = False) -> Stream[Record]:
+            control: bool = False, where: Optional[str] = None) -> Stream[Record]:
     """The records of a log or a snapshot, in order, as kmeta-dump reads them.
 
     ``type``, ``topic`` and ``broker`` take one or several names, with globs. ``offset``, ``time`` and ``epoch`` take a
     value, a text such as ``'100..200'`` or ``'-10m..'``, or a pair whose ends may be None; both ends are included. With
-    ``salvage``, corrupt records are skipped, or have ``error``; :class:`KmetaError` is still raised at the end.
+    ``salvage``, corrupt records are skipped, or have ``error``; :class:`KmetaError` is still raised at the end. ``where``
+    compares fields, as in ``'isr<2 leader=-1'``.
     """
-    options = ['--output=json', '--utc', *_lists(type=type, not_type=not_type, partition=partition, grep=grep)]
+    options = ['--output=json', '--utc', *_lists(type=type, not_type=not_type, partition=partition, grep=grep, where=where)]
     options += _choice(topic, not_topic, broker, since=since, until=until, offset=offset, time=time, epoch=epoch)
     options += ['--control'] * control
     options += [f'--limit={limit}'] * (limit is not None) + ['--batch'] * batch + ['--salvage'] * salvage

@@ -7,8 +7,8 @@
 #include <stdatomic.h>
 
 #include "core/log/extent.h"
+#include "core/print/terms.h"
 #include "index.h"
-#include "terms.h"
 
 /* The filters of kmeta-dump, with "=" if they take a value. The last one is NULL. */
 extern const char *const filter_names[];

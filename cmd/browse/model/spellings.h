@@ -3,8 +3,8 @@
 #ifndef BROWSE_MODEL_SPELLINGS_H
 #define BROWSE_MODEL_SPELLINGS_H
 
+#include "core/print/terms.h"
 #include "index.h"
-#include "terms.h"
 
 /* Sets "named" of the terms. "kind" is as for terms_split(). False: out of memory. */
 bool spellings_resolve(struct terms *terms, enum kmeta_entity_kind kind, struct index *index);

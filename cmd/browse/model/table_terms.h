@@ -6,8 +6,8 @@
 #include "../../table/table_columns.h"
 #include "../term/pattern.h"
 #include "cluster/effect/effect.h"
+#include "core/print/terms.h"
 #include "index.h"
-#include "terms.h"
 
 /* What a table knows about a term. */
 struct table_term {

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * terms.h: the one parser and matcher of terms, for the filters and searches of the log and the
- * tables. A view splits its text into terms, and says what the name of each stands for.
+ * terms.h: the one parser and matcher of terms, for the filters and searches of records and
+ * tables. A caller splits its text into terms, and says what the name of each stands for.
  */
-#ifndef BROWSE_MODEL_TERMS_H
-#define BROWSE_MODEL_TERMS_H
+#ifndef KMETA_PRINT_TERMS_H
+#define KMETA_PRINT_TERMS_H
 
-#include <kmeta.h>
-
-#include "../../table/table_columns.h"
 #include "core/select/window.h"
+#include "kmeta/print.h"
+
+/* The value of a cell or a field. A flag is a number: 1 or 0. */
+enum value_kind { VALUE_NONE, VALUE_UNKNOWN, VALUE_NUMBER, VALUE_LIST, VALUE_TEXT };
 
 enum term_compare { TERM_HAS, TERM_IS, TERM_BELOW, TERM_ABOVE, TERM_UP_TO, TERM_FROM };
 
@@ -81,6 +82,9 @@ char *terms_keep(enum kmeta_entity_kind kind, const char *text, term_test *is_va
 
 /* Returns the TYPE_ bits of a field in the records about a kind, or 0 if none has the field. */
 unsigned term_field_types(enum kmeta_entity_kind kind, const char *name);
+
+/* The same for one type of record. */
+unsigned term_types_in_record(bool control, int32_t type, const char *name);
 
 /* Each gives the name of a term its meaning: values of these types, a field, a filter of kmeta-dump. */
 bool term_take_values(struct term *term, unsigned types, struct kmeta_finding *why);

@@ -4,13 +4,14 @@
 #include <fnmatch.h>
 #include <math.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <wctype.h>
 
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
 #include "core/base/wire.h"
+#include "core/print/terms.h"
 #include "core/select/filter.h"
-#include "terms.h"
 
 const char *term_string(struct kmeta_buffer *text)
 {

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* terms.c: splits a text into terms, and checks their values against the types of their names. */
-#include "terms.h"
+#include "core/print/terms.h"
 
 #include <ctype.h>
 #include <math.h>
 #include <stdlib.h>
+#include <strings.h>
 
-#include "../../common.h"
 #include "core/base/buffer.h"
+#include "core/base/clock.h"
 #include "core/base/finding.h"
 #include "core/base/typed.h"
 #include "core/record/kind.h"
@@ -431,7 +432,7 @@ static unsigned type_of_field(const struct kmeta_schema_field *field)
 	}
 }
 
-static unsigned types_in_record(bool control, int32_t type, const char *name)
+unsigned term_types_in_record(bool control, int32_t type, const char *name)
 {
 	enum { VERSIONS = 16 };
 	unsigned types = 0;
@@ -456,7 +457,7 @@ unsigned term_field_types(enum kmeta_entity_kind kind, const char *name)
 
 		if (kind == KMETA_ENTITY_KINDS ||
 		    (about && about->has_entity && about->entity == kind))
-			types |= types_in_record(type >= end, type % end, name);
+			types |= term_types_in_record(type >= end, type % end, name);
 	}
 	return types;
 }
