@@ -72,7 +72,8 @@ enum {
 
 	/*
 	 * End the JSON of a record that is about a topic with "topic": its name, or null if the line's
-	 * "topics" do not know it.
+	 * "topics" do not know it. Also add "time", the "names" of codes, and to the removal of an ACL
+	 * that "topics" know, its content as "acl".
 	 */
 	KMETA_SHOW_NAMES = 32
 };

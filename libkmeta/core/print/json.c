@@ -11,6 +11,7 @@
 #include "core/record/batch.h"
 #include "core/record/schema.h"
 #include "core/select/subject.h"
+#include "core/select/topics.h"
 
 /* SCALAR_ROOM: enough for any number, uuid or boolean with a comma. */
 enum { SCALAR_ROOM = 32, ELEMENTS_AT_ONCE = 512 };
@@ -383,6 +384,52 @@ void json_epoch(struct kmeta_buffer *out, int32_t epoch)
 	buffer_label(out, ",\"epoch\":", epoch);
 }
 
+void json_time(struct kmeta_buffer *out, int64_t timestamp, unsigned flags)
+{
+	if (!(flags & KMETA_SHOW_NAMES))
+		return;
+	if (timestamp < 0) {
+		buffer_text(out, ",\"time\":null");
+		return;
+	}
+	buffer_text(out, ",\"time\":\"");
+	kmeta_print_time(out, timestamp, flags & KMETA_SHOW_UTC);
+	buffer_char(out, '"');
+}
+
+static void put_names_of_codes(struct kmeta_buffer *out, const struct kmeta_fields *fields)
+{
+	const size_t start = out->size;
+
+	for (size_t i = 0; fields->schema && i < fields->count; i += fields->at[i].span) {
+		const struct kmeta_field *field = &fields->at[i];
+		const char *word = field->flags & KMETA_VALUE_DEFAULT
+		                           ? NULL
+		                           : kmeta_field_word(fields->schema, field->schema,
+		                                              field->value.integer);
+
+		if (!word)
+			continue;
+		key_text(out, out->size == start ? JSON_NAMES "{" : ",", field->schema->name);
+		key_text(out, ":", word);
+	}
+	buffer_text(out, out->size == start ? "" : "}");
+}
+
+/* The removal of an ACL has only an ID, so it gets the content and the codes of that ACL. */
+static void put_meaning(struct kmeta_buffer *out, const struct kmeta_line *line, unsigned flags)
+{
+	struct kmeta_fields acl = { 0 };
+	const bool has_acl = topics_removed_acl(line->topics, line->fields, &acl);
+
+	if (has_acl) {
+		buffer_text(out, ",\"acl\":");
+		kmeta_fields_json(out, &acl, flags);
+	}
+	put_names_of_codes(out, has_acl ? &acl : line->fields);
+	kmeta_fields_release(&acl);
+}
+
 static void put_topic_of(struct kmeta_buffer *out, const struct kmeta_line *line)
 {
 	struct kmeta_bytes name;
@@ -403,6 +450,7 @@ void kmeta_json(struct kmeta_buffer *out, const struct kmeta_line *line, unsigne
 	json_offset(out, record->offset);
 	json_timestamp(out, record->timestamp);
 	json_epoch(out, line->batch->epoch);
+	json_time(out, record->timestamp, flags);
 	if (line->fields && line->fields->schema)
 		json_record_type(out, line->fields->schema, record->version);
 	else
@@ -423,8 +471,10 @@ void kmeta_json(struct kmeta_buffer *out, const struct kmeta_line *line, unsigne
 		kmeta_fields_json(out, line->fields, flags);
 		if (line->fields->unknown_count)
 			json_unknown_tags(out, line->fields, flags);
-		if (flags & KMETA_SHOW_NAMES)
+		if (flags & KMETA_SHOW_NAMES) {
 			put_topic_of(out, line);
+			put_meaning(out, line, flags);
+		}
 	} else {
 		key_undecoded(out, ",\"value\":", record->value, flags);
 	}

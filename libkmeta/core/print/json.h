@@ -17,6 +17,12 @@ void json_record_type(struct kmeta_buffer *out, const struct kmeta_schema *schem
 /* The text between the type and the fields. */
 #define JSON_DATA ",\"data\":"
 
+/* Appends the readable time, but only with KMETA_SHOW_NAMES. */
+void json_time(struct kmeta_buffer *out, int64_t timestamp, unsigned flags);
+
+/* The text before the object with the names of codes. */
+#define JSON_NAMES ",\"names\":"
+
 /* The text before the name of KMETA_SHOW_NAMES. */
 #define JSON_TOPIC ",\"topic\":"
 

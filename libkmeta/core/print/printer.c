@@ -38,12 +38,13 @@ struct kmeta_printer {
 /* ---- heads ---- */
 
 static void write_json_head(struct line_head *head, struct kmeta_buffer *out,
-                            const struct line_plan *plan)
+                            const struct line_plan *plan, unsigned flags)
 {
 	json_offset(out, head->first);
 	head->offset_end = (uint8_t)out->size;
 	json_timestamp(out, head->timestamp);
 	json_epoch(out, head->epoch);
+	json_time(out, head->timestamp, flags);
 	json_record_type(out, plan->scan.schema, plan->version);
 	buffer_text(out, JSON_DATA);
 }
@@ -83,7 +84,7 @@ static bool make_head(struct line_head *head, struct kmeta_printer *p, const str
 	head->epoch = batch->epoch;
 	p->made.size = 0;
 	if (p->format == KMETA_LINE_JSON)
-		write_json_head(head, &p->made, plan);
+		write_json_head(head, &p->made, plan, p->flags);
 	else if (p->format == KMETA_LINE_KAFKA)
 		write_kafka_head(head, &p->made, plan, batch);
 	else
@@ -233,6 +234,14 @@ bool printer_may_say(struct kmeta_printer *printer, const struct line_plan *plan
 	                                           : quick_json_says(&plan->scan, word));
 }
 
+static bool may_have_code(const struct line_plan *plan, const struct scanned *scanned)
+{
+	for (uint64_t left = scanned->present; left; left &= left - 1)
+		if (plan->scan.steps[__builtin_ctzll(left)].kind == KMETA_INT8)
+			return true;
+	return false;
+}
+
 /* Appends the key of KMETA_SHOW_NAMES if the record has a topic. NULL: it must be decoded. */
 static inline char *put_topic_key(char *at, const struct line_plan *plan,
                                   const struct scanned *scanned, const struct kmeta_topics *topics)
@@ -242,7 +251,7 @@ static inline char *put_topic_key(char *at, const struct line_plan *plan,
 	bool is_known;
 
 	if (plan->subjects.topic_names || plan->subjects.has_resource || (ids && !plan->topic_at) ||
-	    plan->type == KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD)
+	    plan->type == KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD || may_have_code(plan, scanned))
 		return NULL;
 	if (!ids)
 		return at;

@@ -261,11 +261,11 @@ static enum kmeta_status take_json_batch(struct text_item *item, const json_t *b
 
 static enum kmeta_status check_json_members(json_t *object, struct kmeta_finding *why)
 {
-	static const char *const known[] = { "offset",      "timestamp", "epoch",     "type",
-		                             "version",     "data",      "batch",     "topic",
-		                             "unknownTags", "key",       "headers",   "error",
-		                             "code",        "value",     "headerHex", "keyHex",
-		                             "valueHex",    NULL };
+	static const char *const known[] = {
+		"offset",    "timestamp",   "epoch",    "type",    "version", "data",  "batch",
+		"topic",     "unknownTags", "key",      "headers", "error",   "code",  "value",
+		"headerHex", "keyHex",      "valueHex", "time",    "acl",     "names", NULL
+	};
 	const char *name;
 	json_t *value;
 
