@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* cells.c: prints the cells of a table as values of CSV and JSON. */
+#include "cluster/state/settings.h"
 #include "cluster/state/snapshot.h"
 #include "core/base/quote.h"
 #include "core/print/entity.h"
@@ -24,6 +25,9 @@ static struct kmeta_bytes unquoted_cell(const struct table_row *row, const struc
 		return text;
 	if (column->flags & COLUMN_IN_ORDER)
 		return row->entity->topic_name;
+	if (column->flags & COLUMN_CONFIG)
+		return image_setting(row->table->image, RESOURCE_TOPIC, row->entity->topic_name,
+		                     column->name);
 	field = field_of_cell(row, column);
 	return field && field->schema->kind == KMETA_STRING ? field->value.bytes : text;
 }

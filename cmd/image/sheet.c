@@ -2,6 +2,7 @@
 /* sheet.c: prints rows of any source as a table, as CSV, or as JSON. */
 #include "sheet.h"
 
+#include <stdio.h>
 #include <sys/param.h>
 #include <unistd.h>
 
@@ -347,17 +348,22 @@ static enum kmeta_status put_sheet_table(struct sheet *s, struct kmeta_finding *
 
 /* ---- the sheet ---- */
 
-/* Ends the process if the table has no such column. */
+/* Ends the process if the table has no such column. That of a config is made in "room". */
 static const struct column *named_column(const struct sheet *s, const struct table_kind *kind,
-                                         struct kmeta_bytes name)
+                                         struct kmeta_bytes name, struct sheet_config *room)
 {
+	const bool has_configs = kind == table_kind(KMETA_TOPIC);
 	struct kmeta_buffer all = { 0 };
 	size_t c;
 
 	if (table_column(kind, (const char *)name.data, name.size, &c))
 		return &kind->columns[c];
+	snprintf(room->name, sizeof(room->name), "%.*s", BYTES_ARGS(name));
+	if (has_configs && table_config_column(&room->column, s->i->state, room->name))
+		return &room->column;
 	for (c = 0; c < kind->count; c++)
 		buffer_format(&all, "%s%s", c ? ", " : "", kind->columns[c].name);
+	buffer_text(&all, has_configs ? ", or a topic config such as retention.ms" : "");
 	common_usage(&s->i->common, "unknown column '%.*s': use %.*s", BYTES_ARGS(name),
 	             (int)all.size, all.at ? all.at : "");
 }
@@ -366,8 +372,8 @@ static void choose_named_columns(struct sheet *s, const struct table_kind *kind)
 {
 	struct kmeta_bytes list = bytes_of(s->i->columns), name;
 
-	while (s->count < TABLE_COLUMNS && typed_item(&list, &name))
-		s->columns[s->count++] = named_column(s, kind, name);
+	for (; s->count < TABLE_COLUMNS && typed_item(&list, &name); s->count++)
+		s->columns[s->count] = named_column(s, kind, name, &s->configs[s->count]);
 	if (!s->count || typed_item(&list, &name))
 		common_usage(&s->i->common, "--columns expects 1 to %d column names",
 		             TABLE_COLUMNS);
@@ -400,7 +406,8 @@ void sheet_choose(struct sheet *s, const struct table_kind *kind, const char *na
 	const char *sort = s->i->sort;
 
 	if (sort)
-		s->sorted_by = named_column(s, kind, bytes_of(sort + (*sort == '-')));
+		s->sorted_by = named_column(s, kind, bytes_of(sort + (*sort == '-')),
+		                            &s->configs[TABLE_COLUMNS]);
 	if (s->i->columns)
 		choose_named_columns(s, kind);
 	else

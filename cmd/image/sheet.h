@@ -19,6 +19,10 @@ struct sheet {
 	bool may_be_empty; /* a table without rows has its head */
 
 	const struct column *columns[TABLE_COLUMNS];
+	struct sheet_config {
+		struct column column;
+		char name[256];
+	} configs[TABLE_COLUMNS + 1]; /* the last one is for sorting */
 	size_t widths[TABLE_COLUMNS], count;
 	size_t gap, width; /* width SIZE_MAX: lines may have any length */
 	struct columns measure;
