@@ -60,6 +60,8 @@ class Change:
     by: Optional[str] = None
     """the type of that record"""
     other: Dict[str, Any] = field(default_factory=dict)
+    names: Optional[Dict[str, Any]] = None
+    """those of ``fields`` that are codes, as words"""
 
 
 @dataclass

@@ -38,7 +38,7 @@ def test_random_terms(seed):
     assert offsets(f'--where={text}') == wanted, text
     if (BIN / 'kmeta-browse').exists():
         keys = '&' + text.replace('<', '<lt>') + '<Enter>'
-        screen = kmeta('browse', '--print', '--size=200x1300', f'--command={keys}', NODE).stdout
+        screen = kmeta('browse', '--print', '--size=200x1000', f'--command={keys}', NODE).stdout
         assert [int(offset) for offset in re.findall(r'^\W*(\d+) .*PARTITION', screen, re.MULTILINE)] == wanted, text
 
 

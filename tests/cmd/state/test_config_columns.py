@@ -24,7 +24,7 @@ def test_each_config_has_a_cell():
 
 
 def test_odd_values_and_the_configs_of_plugins():
-    values = {'retention.ms': '-1', 'plugin.note': 'a "b", c', 'plugin.password': 'sesame'}
+    values = {'retention.ms': '-1', 'message.timestamp.type': 'a "b", c', 'plugin.password': 'sesame'}
     Path('log').write_bytes(batch([made.feature('metadata.version', 14), made.topic('t', b'x' * 16),
                                    *(made.config(2, 't', name, value) for name, value in values.items())]))
     shown = {**values, 'plugin.password': '[hidden]'}
