@@ -13,14 +13,14 @@ enum harm { SOUND, GAP, LOST_END, CORRUPT, BAD_FIELD, NEWER, HARMS };
 
 static void put_record_of_type(struct made *m, int64_t offset, unsigned type)
 {
-	struct made value = { 0 }, records = { 0 };
+	/* Frame version, type and version, without any field. */
+	const uint8_t head[] = { 1, (uint8_t)type, 0 };
+	struct made records = { 0 };
 
-	put_head(&value, type, 0);
-	put_record(&records, &(struct record_plan){ .value = made_bytes(&value) });
+	put_record(&records, &(struct record_plan){ .value = { head, sizeof(head) } });
 	put_batch(m,
 	          &(struct batch_plan){ .base_offset = offset, .records = made_bytes(&records) });
 	made_release(&records);
-	made_release(&value);
 }
 
 /* Writes three segments of nine records, each with its index. */

@@ -230,7 +230,7 @@ enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *wh
 		list_restarts(&s);
 		status = judge_restarts(&s, why);
 	}
-	for (size_t i = 0; s.rows && status == KMETA_OK && i < s.count; i++) {
+	for (size_t i = 0; s.rows && s.rack_rows && status == KMETA_OK && i < s.count; i++) {
 		struct kmeta_restart *row = &s.rows[i];
 
 		row->size = sizeof(*row);

@@ -38,9 +38,11 @@ static size_t first_named(const struct targets *t, struct kmeta_bytes name)
 	return t->has_plain ? t->plain[chain_of_name(name)] : 0;
 }
 
+/* NOLINTBEGIN(bugprone-macro-parentheses): it declares the name */
 #define FOR_EACH_CHAINED(target, t, first)                      \
 	for (struct target *target = chained(t, first); target; \
 	     (target) = chained(t, (target)->next))
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 static struct target *chained(const struct targets *t, size_t position)
 {
