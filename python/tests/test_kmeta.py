@@ -244,6 +244,11 @@ def test_a_misspelt_name_in_a_list_warns():
         assert len(list(kmeta.records(node, topic='orders, paymnts'))) == 72
 
 
+def test_records_compare_fields():
+    assert [record.offset for record in kmeta.records(node, where='isr<2 leader=-1')] == [
+        record['offset'] for record in printed('dump', '--where=isr<2 leader=-1', node)] != []
+
+
 def test_every_note_warns(tmp_path):
     segment = shutil.copy(node / '__cluster_metadata-0/00000000000000000310.log', tmp_path)
     with pytest.warns(UserWarning, match='141 records could not be evaluated'):

@@ -65,7 +65,7 @@ static void list_restarts(struct restarts *s)
 		list_racks(s);
 }
 
-static void add_partition(struct kmeta_restart_partitions *with, const struct partition *partition)
+static void count_among(struct kmeta_restart_partitions *with, const struct partition *partition)
 {
 	if (with->count < KMETA_RESTART_NAMED) {
 		with->topics[with->count] = topic_name(partition->topic);
@@ -115,18 +115,18 @@ static void judge_restart(const struct restarts *s, struct kmeta_restart *row,
 		return;
 	/* A change of the ISR also ends the term of a leader that is shutting down itself. */
 	if (electable && !(electable & r->leader))
-		add_partition(&row->effects[KMETA_RESTART_MOVES_LEADER], partition);
+		count_among(&row->effects[KMETA_RESTART_MOVES_LEADER], partition);
 	/* A minimum above "others" could never be kept, and is excused. */
 	if (electable && in_sync >= minimum && in_sync < others && !has_minimum(s, partition))
-		add_partition(&row->unknown_minimum, partition);
+		count_among(&row->unknown_minimum, partition);
 	if (!electable && others)
-		add_partition(&row->effects[KMETA_RESTART_LOSES_LEADER], partition);
+		count_among(&row->effects[KMETA_RESTART_LOSES_LEADER], partition);
 	else if (others < minimum)
-		add_partition(&row->effects[KMETA_RESTART_CANNOT_SPARE], partition);
+		count_among(&row->effects[KMETA_RESTART_CANNOT_SPARE], partition);
 	else if (in_sync <= minimum)
-		add_partition(&row->effects[in_sync < minimum ? KMETA_RESTART_BELOW_MINIMUM
-		                                              : KMETA_RESTART_AT_MINIMUM],
-		              partition);
+		count_among(&row->effects[in_sync < minimum ? KMETA_RESTART_BELOW_MINIMUM
+		                                            : KMETA_RESTART_AT_MINIMUM],
+		            partition);
 }
 
 static size_t rack_row_of(const struct restarts *s, const struct departure_broker *broker)

@@ -39,9 +39,9 @@ PATH=$KMETA_BIN:$PATH
 	kmeta dump --fold --offset=307..309 "$log" | grep 'offset 309$'
 }
 
-@test "--names adds the topic, and nothing else" {
+@test "--names adds the topic, the time and the names of codes, and nothing else" {
 	kmeta dump -o json --names "$log" >named
-	diff <(sed -E 's/,"topic":"[^"]*"\}$/}/' named) <(kmeta dump -o json "$log")
+	diff <(sed -E 's/,"time":"[^"]*"//; s/(,"topic":"[^"]*")?(,"acl":\{[^}]*\})?(,"names":\{[^}]*\})?\}$/}/' named) <(kmeta dump -o json "$log")
 	diff <(jq 'select(.topic == "orders").offset' named) <(offsets --topic=orders "$log")
 	# With --batch every record is decoded.
 	diff <(jq -c '[.offset, .topic]' named) <(kmeta dump -o json --names --batch "$log" | jq -c '[.offset, .topic]')
