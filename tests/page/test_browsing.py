@@ -143,7 +143,7 @@ def test_the_open_pane_follows_the_arrow_keys(desk):
 def test_a_bare_word_is_a_topic_or_a_text(desk):
     desk.drop(NODE)
     for words, meaning in [('leader=none', '--grep=leader=none'), ('--grep orders', '--grep=orders'),
-                           ('--utc orders', '--topic=orders')]:
+                           ('--utc orders', '--topic=orders'), ("--where 'isr<2 leader=-1'", '--where=isr<2 leader=-1')]:
         wanted = [int(line.split()[0]) for line in kmeta('dump', NODE, meaning).stdout.splitlines()]
         assert offsets_of(desk.view('Records', words)) == wanted[:100]
         assert downloaded(desk) == wanted
@@ -152,7 +152,8 @@ def test_a_bare_word_is_a_topic_or_a_text(desk):
 def test_a_record_leads_to_its_topic_and_the_state_after_it(desk):
     desk.drop(NODE)
     desk.view('Records')
-    assert click_record(desk, 23) == json.loads(kmeta('dump', NODE, '--offset=23', '--names', '--json').stdout)
+    record = json.loads(kmeta('dump', NODE, '--offset=23', '--names', '--json').stdout)
+    assert click_record(desk, 23) == {**record, 'time': '2026-11-24T10:45:22.962-03:30'}  # in the browser's zone
     assert '+ topics/orders ' in desk.press('History of orders').output
     desk.view('Records')
     click_record(desk, 27)
