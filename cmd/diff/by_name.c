@@ -77,18 +77,29 @@ static void summarize_rows(struct diff *d, const struct difference *x)
 	snapshot_release(&second);
 }
 
-static bool shows_field(const struct diff *d, const struct difference *x, unsigned i)
+/* A text dump has a mark in place of the secret. */
+static bool is_masked_field(const struct diff *d, const struct content_field *before,
+                            const struct content_field *after)
+{
+	const bool first = d->sides[0]->text.hidden_line, second = d->sides[1]->text.hidden_line;
+
+	return !strcmp(before->text, SECRET_HIDDEN) && !strcmp(after->text, SECRET_HIDDEN) &&
+	       (strcmp(before->exact, after->exact) != 0 ? first || second : first && second);
+}
+
+static bool shows_field(struct diff *d, const struct difference *x, unsigned i)
 {
 	const struct content_field *before = &x->before->fields[i], *after = &x->after->fields[i];
 
 	if (x->change != KMETA_CHANGED)
 		return *after->exact;
-	return strcmp(before->exact, after->exact) != 0 &&
-	       !((d->sides[0]->text.hidden_line || d->sides[1]->text.hidden_line) &&
-	         !strcmp(before->text, SECRET_HIDDEN) && !strcmp(after->text, SECRET_HIDDEN)) &&
-	       !entity_ignores(d->ignored, strcmp(after->name, FACTORS_KEY) != 0
-	                                           ? after->name
-	                                           : "replicationFactor");
+	if (entity_ignores(d->ignored, strcmp(after->name, FACTORS_KEY) != 0 ? after->name
+	                                                                     : "replicationFactor"))
+		return false;
+	if (!is_masked_field(d, before, after))
+		return strcmp(before->exact, after->exact) != 0;
+	d->has_masked = true;
+	return false;
 }
 
 static void see_rows(struct diff *d, struct difference x)

@@ -64,6 +64,7 @@ static bool is_of_lasting_topic(const struct diff *d, const struct kmeta_change 
 struct comparison {
 	struct content_filter filter;
 	const struct summary *summary; /* also if it is not printed */
+	bool has_sure_change;
 };
 
 /* The kind "topic" includes the replicas and configs of topics. */
@@ -80,7 +81,7 @@ static bool is_selected_change(const struct comparison *comparison,
 		return true;
 	/* A filter for partitions or brokers refuses the line of the topic. */
 	return d->kinds >> KMETA_TOPIC & 1 && summary_is_of_topic(comparison->summary, change) &&
-	       (d->summary || filter->brokers.count || filter->partitions.count ||
+	       (d->summary || d->stat || filter->brokers.count || filter->partitions.count ||
 	        filter->names_partitions || is_of_lasting_topic(d, change));
 }
 
@@ -90,6 +91,7 @@ static bool see_change(void *context, const struct kmeta_change *change)
 	struct content_filter *filter = &comparison->filter;
 	struct diff *d = filter->d;
 	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
+	bool is_unsure;
 
 	if (!is_selected_change(comparison, change) ||
 	    !change_is_wanted(change, d->common.filter, diff_topic_names(d)) ||
@@ -97,9 +99,12 @@ static bool see_change(void *context, const struct kmeta_change *change)
 	    !content_is_included(filter, kmeta_change_entity(change)))
 		return true;
 	d->common.different = true;
+	is_unsure = change_is_unsure(change, d->ignored);
+	comparison->has_sure_change |= !is_unsure;
+	d->has_masked |= change_is_masked(change);
 	if (d->summary)
 		return summary_add(d->summary, change);
-	d->unproven[kind] += change_is_unproven(change);
+	d->unproven[kind][kmeta_change_kind(change)] += is_unsure || change_is_unproven(change);
 	if ((d->stat || (lists_as_text(d) && !d->verbose)) && change_is_minor(change, d->ignored)) {
 		d->counts[kind][KMETA_CHANGED]++;
 		d->minor++;
@@ -118,17 +123,30 @@ static bool wants_unchanged(void *context, const struct kmeta_entity *partition)
 	       content_is_included(filter, partition);
 }
 
+static size_t count_proven(const struct diff *d, size_t kind, enum kmeta_change_kind change)
+{
+	return d->counts[kind][change] - d->unproven[kind][change];
+}
+
+/* Each may be added, changed or the same. */
+static size_t count_unsure(const struct diff *d, size_t kind)
+{
+	return d->unproven[kind][KMETA_ADDED] + d->unproven[kind][KMETA_CHANGED];
+}
+
 static void put_counts_json(struct diff *d, const char *name, size_t kind)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
 
 	IN_JSON_LINE (out) {
 		member_text(out, "entity", name);
-		member_count(out, "added", d->counts[kind][KMETA_ADDED]);
+		member_count(out, "added", count_proven(d, kind, KMETA_ADDED));
 		member_count(out, "removed", d->counts[kind][KMETA_REMOVED]);
-		member_count(out, "changed", d->counts[kind][KMETA_CHANGED]);
-		if (d->unproven[kind])
-			member_count(out, "possiblyRemoved", d->unproven[kind]);
+		member_count(out, "changed", count_proven(d, kind, KMETA_CHANGED));
+		if (count_unsure(d, kind))
+			member_count(out, "withUnknownValues", count_unsure(d, kind));
+		if (d->unproven[kind][KMETA_REMOVED])
+			member_count(out, "possiblyRemoved", d->unproven[kind][KMETA_REMOVED]);
 		if (kind == KMETA_PARTITION)
 			member_count(out, "onlyEpochsOrOrder", d->minor);
 	}
@@ -152,13 +170,17 @@ static void put_stat(struct diff *d)
 			continue;
 		}
 		kmeta_buffer_format(out, "%-13s %zu added, %zu removed, %zu changed", name,
-		                    counts[KMETA_ADDED], counts[KMETA_REMOVED] - d->unproven[k],
-		                    counts[KMETA_CHANGED]);
-		if (d->unproven[k])
-			kmeta_buffer_format(out, ", %zu possibly removed", d->unproven[k]);
+		                    count_proven(d, k, KMETA_ADDED),
+		                    count_proven(d, k, KMETA_REMOVED),
+		                    count_proven(d, k, KMETA_CHANGED));
+		if (d->unproven[k][KMETA_REMOVED])
+			kmeta_buffer_format(out, ", %zu possibly removed",
+			                    d->unproven[k][KMETA_REMOVED]);
 		if (k == KMETA_PARTITION && d->minor)
 			kmeta_buffer_format(out, " (%zu only in epochs or ISR/ELR order)",
 			                    d->minor);
+		if (count_unsure(d, k))
+			kmeta_buffer_format(out, ", %zu with unknown values", count_unsure(d, k));
 		buffer_char(out, '\n');
 	}
 }
@@ -252,7 +274,7 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 		                           d->verbose && lists_as_text(d) ? is_below_limit : NULL,
 		                   .context = d,
 		                   .wants_unchanged = wants_unchanged };
-	struct comparison comparison = { { .d = d }, &summary };
+	struct comparison comparison = { .filter.d = d, .summary = &summary };
 	const bool was_different = d->common.different; /* earlier in a series */
 	enum kmeta_status status;
 
@@ -275,6 +297,9 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 	if (status == KMETA_OK && with_unknown)
 		status = diff_unknown(d, why);
 	put_totals_of_list(d);
+	if (status == KMETA_OK)
+		diff_doubt_secrets(d, comparison.has_sure_change ||
+		                              (summary.by_name && d->common.different));
 	if (status == KMETA_OK && !d->common.different)
 		diff_doubt_equality(d);
 	if (status == KMETA_OK && !d->common.different)

@@ -42,7 +42,9 @@ struct diff {
 		((struct kmeta_node *)0)->cluster_id)]; /* of the first; empty: unknown */
 	size_t counts[KMETA_ENTITY_KINDS + 1]
 		     [3]; /* by enum kmeta_change_kind; last, unknown records */
-	size_t unproven[KMETA_ENTITY_KINDS + 1]; /* of the removals; see change_is_unproven() */
+	size_t unproven[KMETA_ENTITY_KINDS + 1]
+		       [3]; /* of these: unknown values may have caused them */
+	bool has_masked;    /* a secret could not be compared */
 };
 
 /* Names the two states, if that is still due. */
@@ -80,6 +82,9 @@ enum kmeta_status diff_check_partial(struct diff *d, struct kmeta_finding *why);
 
 /* After no difference was found: sets status 2 unless the known values prove that there is none. */
 void diff_doubt_equality(struct diff *d);
+
+/* Says if a text dump hides secrets that may differ. The status is then 2, unless something else differs. */
+void diff_doubt_secrets(struct diff *d, bool is_other_different);
 
 /* Notes if one of two logs is the beginning of the other. */
 void diff_note_lag(struct diff *d);

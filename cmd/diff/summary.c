@@ -48,7 +48,7 @@ static void put_heading_side(struct diff *d, size_t side)
 	if (has_name)
 		names_put_word(out, path);
 	if (!has_name || moment.end_offset)
-		buffer_format(out, "@%lld", (long long)moment.end_offset);
+		buffer_text(out, moment_text(moment).at);
 	if (ends_day(d, side, &day))
 		buffer_format(out, " (end of %s)", day.at);
 	else if (moment.timestamp > 0)
@@ -67,7 +67,7 @@ static void put_heading_json(struct diff *d)
 					kmeta_image_moment(d->images[side]);
 
 				member_text(out, "input", d->sides[side]->name);
-				member_number(out, "offset", moment.end_offset);
+				member_number_or_null(out, "offset", moment_offset(moment));
 				member_number(out, "timestamp", moment.timestamp);
 			}
 }
@@ -197,5 +197,10 @@ enum kmeta_status diff_print_summary(struct diff *d, struct kmeta_finding *why)
 			put_entry_line(d, i);
 		}
 	}
+	if (d->summary->may_lack_partitions && d->format == DIFF_TEXT && !d->name_only &&
+	    !d->common.quiet)
+		buffer_text(
+			out,
+			"the numbers of partitions are lower bounds, since some values are unknown\n");
 	return KMETA_OK;
 }

@@ -91,8 +91,8 @@ static enum kmeta_status put_hash(struct image *i, struct kmeta_finding *why)
 	for (size_t b = 0; status == KMETA_OK && b < sizeof(hash); b++)
 		kmeta_buffer_format(&i->common.out.buffer, "%02x", hash[b]);
 	if (status == KMETA_OK)
-		quote_line(&i->common.out.buffer, "  @%lld  %s\n",
-		           (long long)kmeta_image_moment(i->state).end_offset, i->common.address);
+		quote_line(&i->common.out.buffer, "  %s  %s\n", moment_text(i->state->moment).at,
+		           i->common.address);
 	return status;
 }
 

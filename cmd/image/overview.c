@@ -12,8 +12,9 @@ static void put_position(struct image *i)
 	const int64_t partial_from = kmeta_image_partial_from(i->state);
 	struct kmeta_buffer *out = &i->common.out.buffer;
 
-	kmeta_buffer_format(out, "%-17s @%lld, epoch %d", "state", (long long)moment.end_offset,
-	                    moment.epoch);
+	kmeta_buffer_format(out, "%-17s %s", "state", moment_text(moment).at);
+	if (moment.epoch >= 0)
+		kmeta_buffer_format(out, ", epoch %d", moment.epoch);
 	output_known_time(out, moment.timestamp, i->common.flags);
 	kmeta_buffer_format(out, "\n");
 	if (partial_is_rewound(i->state))
@@ -44,30 +45,23 @@ static bool has_row(const struct image *i, enum kmeta_entity_kind kind)
 
 void image_print_overview(struct image *i)
 {
-	const struct kmeta_partition_counts counts = kmeta_image_partitions(i->state);
-	const unsigned unknown = totals_unknown(i->state);
+	const struct totals totals = totals_of_state(i->state);
 	struct kmeta_buffer *out = &i->common.out.buffer;
 
 	put_position(i);
 	for (enum kmeta_entity_kind kind = 0; kind < KMETA_ENTITY_KINDS; kind++) {
 		if (!has_row(i, kind))
 			continue;
-		kmeta_buffer_format(out, "%-17s %zu", kmeta_entity_kind_group(kind),
-		                    kmeta_image_count(i->state, kind));
+		kmeta_buffer_format(out, "%-17s %s", kmeta_entity_kind_group(kind),
+		                    count_text(totals_of_kind(i->state, kind)).at);
 		if (kind == KMETA_TOPIC)
 			kmeta_buffer_format(
 				out,
 				", with %s partitions: %s without a leader, %s under-replicated, %s reassigning",
-				total_text((int64_t)i->state->counts[KMETA_PARTITION], unknown,
-			                   TOTAL_PARTITIONS)
-					.at,
-				total_text((int64_t)counts.leaderless, unknown, TOTAL_LEADERLESS)
-					.at,
-				total_text((int64_t)counts.under_replicated, unknown,
-			                   TOTAL_UNDER_REPLICATED)
-					.at,
-				total_text((int64_t)counts.reassigning, unknown, TOTAL_REASSIGNING)
-					.at);
+				count_text(totals.of[TOTAL_PARTITIONS]).at,
+				count_text(totals_unavailable(&totals)).at,
+				count_text(totals.of[TOTAL_UNDER_REPLICATED]).at,
+				count_text(totals.of[TOTAL_REASSIGNING]).at);
 		kmeta_buffer_format(out, "\n");
 	}
 	if (kmeta_image_open_transaction(i->state) >= 0)

@@ -150,7 +150,7 @@ static void put_moment(struct image *i)
 	struct kmeta_buffer *out = &i->common.out.buffer;
 	const int64_t partial_from = kmeta_image_partial_from(i->state);
 
-	kmeta_buffer_format(out, "state @%lld", (long long)moment.end_offset);
+	kmeta_buffer_format(out, "state %s", moment_text(moment).at);
 	output_known_time(out, moment.timestamp, i->common.flags);
 	if (partial_is_rewound(i->state))
 		kmeta_buffer_format(out, ", partial");
@@ -186,7 +186,7 @@ static void put_json_summary(struct image *i, const size_t of[], const struct km
 
 	IN_JSON_LINE (out)
 		IN_OBJECT (out, "summary") {
-			member_number(out, "endOffset", moment.end_offset);
+			member_number_or_null(out, "endOffset", moment_offset(moment));
 			member_number(out, "timestamp", moment.timestamp);
 			member_count(out, "errors", of[KMETA_ERROR]);
 			member_count(out, "warnings", of[KMETA_WARNING]);

@@ -81,9 +81,9 @@ static enum kmeta_status print_sheet(struct image *i, enum kmeta_entity_kind kin
 		            "the voters of a static quorum are not stored in the metadata. Use "
 		            "kmeta history --leaders to see the voters at each election");
 	else if (is_the_only && !s.table.count && i->common.flags & SHOW_FORMS)
-		common_note(&i->common, "no %s%s in the state @%lld",
+		common_note(&i->common, "no %s%s in the state %s",
 		            i->state->is_partial ? "known " : "", kmeta_entity_kind_noun(kind, 0),
-		            (long long)kmeta_image_moment(i->state).end_offset);
+		            moment_text(i->state->moment).at);
 	return status;
 }
 

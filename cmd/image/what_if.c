@@ -67,8 +67,7 @@ static int64_t age_of_state(const struct image *i)
 
 static void put_assumptions(struct kmeta_buffer *out, const struct image *i)
 {
-	buffer_format(out, "the state @%lld is ",
-	              (long long)kmeta_image_moment(i->state).end_offset);
+	buffer_format(out, "the state %s is ", moment_text(i->state->moment).at);
 	if (age_of_state(i) >= 0)
 		names_put_span(out, age_of_state(i));
 	buffer_format(out,
@@ -144,7 +143,7 @@ static void put_restart_json(struct image *i, const char *who, const struct kmet
 			put_partitions_json(out, e->key, &r->effects[e->effect]);
 		put_partitions_json(out, "unknownMinimum", &r->unknown_minimum);
 		member_text(out, "quorum", quorums[r->quorum].word);
-		member_number(out, "endOffset", kmeta_image_moment(i->state).end_offset);
+		member_number_or_null(out, "endOffset", moment_offset(i->state->moment));
 		member_number(out, "age", age_of_state(i));
 		member_number(out, "assumedMinIsr", i->min_isr);
 	}

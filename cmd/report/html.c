@@ -153,12 +153,10 @@ static void page_head(struct report *r)
 
 /* ---- the verdict and the cluster ---- */
 
-static void page_row(struct report *r, const char *what, enum state_total total, int64_t before,
-                     int64_t after)
+static void page_row(struct report *r, const char *what, enum state_total total)
 {
 	PUT(r, "<tr><th scope=\"row\">%s</th><td>%s</td><td>%s</td></tr>\n", what,
-	    total_text(before, r->unknown_before, total).at,
-	    total_text(after, r->unknown_after, total).at);
+	    count_text(r->before.of[total]).at, count_text(r->after.of[total]).at);
 }
 
 /* Writes the nodes, and which part of the log each has if there are several. */
@@ -213,16 +211,13 @@ static enum kmeta_status page_cluster(struct report *r, struct kmeta_finding *wh
 	PUT(r,
 	    "<table><thead><tr><th></th><th scope=\"col\">before</th><th scope=\"col\">after</th>"
 	    "</tr></thead><tbody>\n");
-	page_row(r, "brokers", TOTAL_BROKERS, r->before.brokers, r->after.brokers);
-	page_row(r, "brokers fenced", TOTAL_FENCED, r->before.fenced, r->after.fenced);
-	page_row(r, "topics", TOTAL_TOPICS, r->before.topics, r->after.topics);
-	page_row(r, "partitions", TOTAL_PARTITIONS, r->before.partitions, r->after.partitions);
-	page_row(r, "partitions without a leader", TOTAL_LEADERLESS, r->before.leaderless,
-	         r->after.leaderless);
-	page_row(r, "partitions whose leader is offline", TOTAL_OFFLINE, r->offline_before,
-	         r->offline_after);
-	page_row(r, "partitions under-replicated", TOTAL_UNDER_REPLICATED,
-	         r->before.under_replicated, r->after.under_replicated);
+	page_row(r, "brokers", TOTAL_BROKERS);
+	page_row(r, "brokers fenced", TOTAL_FENCED);
+	page_row(r, "topics", TOTAL_TOPICS);
+	page_row(r, "partitions", TOTAL_PARTITIONS);
+	page_row(r, "partitions without a leader", TOTAL_LEADERLESS);
+	page_row(r, "partitions whose leader is offline", TOTAL_OFFLINE);
+	page_row(r, "partitions under-replicated", TOTAL_UNDER_REPLICATED);
 	PUT(r, "</tbody></table>\n");
 	return status;
 }
@@ -375,7 +370,8 @@ static void page_kinds(struct report *r)
 /* Intervals without events keep the last value. */
 static void page_counts(struct report *r)
 {
-	int64_t most = 1, leaderless = r->before.leaderless, under = r->before.under_replicated;
+	int64_t most = 1, leaderless = r->before.of[TOTAL_LEADERLESS].least,
+		under = r->before.of[TOTAL_UNDER_REPLICATED].least;
 
 	for (size_t i = 0; i < BINS; i++) {
 		const struct bin *bin = &r->bins.at[i];
@@ -560,11 +556,12 @@ static void page_downtime(struct report *r, enum kmeta_downtime_kind kind, const
 	kmeta_story_downtime(r->story, kind, &d);
 	if (!d.partitions)
 		return;
+	PUT(r, "<h2>%s</h2>\n<p>", title);
+	count_put(say_out(r), report_down_count(r, kind, d.partitions), "partition", "partitions");
 	PUT(r,
-	    "<h2>%s</h2>\n<p>%s%s, %lld at the end</p>\n<table><thead><tr>"
+	    ", %s at the end</p>\n<table><thead><tr>"
 	    "<th scope=\"col\">Partition</th><th scope=\"col\">How long</th></tr></thead><tbody>\n",
-	    title, report_downtime_is_bound(r, kind) ? "at least " : "",
-	    form_count(d.partitions, "partition").at, (long long)d.still);
+	    count_text(r->after.of[report_total_of(kind)]).at);
 	for (size_t i = 0; i < d.worst_count; i++) {
 		struct kmeta_buffer text = { 0 };
 

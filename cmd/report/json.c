@@ -65,32 +65,30 @@ static void member_nodes(struct kmeta_buffer *out, const struct story_log *log)
 			}
 }
 
-static void member_counts(struct kmeta_buffer *out, const char *key,
-                          const struct kmeta_story_counts *c, int64_t offline, unsigned unknown)
+static void member_counts(struct kmeta_buffer *out, const char *key, const struct totals *totals)
 {
-	static const char *const keys[STATE_TOTALS] = {
-		[TOTAL_TOPICS] = "topics",         [TOTAL_PARTITIONS] = "partitions",
-		[TOTAL_LEADERLESS] = "leaderless", [TOTAL_UNDER_REPLICATED] = "underReplicated",
-		[TOTAL_BROKERS] = "brokers",       [TOTAL_FENCED] = "fenced",
-		[TOTAL_OFFLINE] = "offline"
-	};
+	static const struct {
+		const char *key;
+		enum state_total total;
+	} members[] = { { "brokers", TOTAL_BROKERS },
+		        { "fenced", TOTAL_FENCED },
+		        { "topics", TOTAL_TOPICS },
+		        { "partitions", TOTAL_PARTITIONS },
+		        { "leaderless", TOTAL_LEADERLESS },
+		        { "offline", TOTAL_OFFLINE },
+		        { "underReplicated", TOTAL_UNDER_REPLICATED } };
+	bool has_unknown = false;
 
-	for (size_t i = 0; i < STATE_TOTALS; i++)
-		if (!keys[i])
-			unknown &= ~(1U << i);
 	IN_OBJECT (out, key) {
-		member_number(out, "brokers", c->brokers);
-		member_number(out, "fenced", c->fenced);
-		member_number(out, "topics", c->topics);
-		member_number(out, "partitions", c->partitions);
-		member_number(out, "leaderless", c->leaderless);
-		member_number(out, "offline", offline);
-		member_number(out, "underReplicated", c->under_replicated);
-		if (unknown & ((1U << STATE_TOTALS) - 1))
+		for (size_t i = 0; i < COUNT(members); i++) {
+			member_number(out, members[i].key, totals->of[members[i].total].least);
+			has_unknown |= totals->of[members[i].total].may_be_more;
+		}
+		if (has_unknown)
 			IN_ARRAY (out, "unknown")
-				for (size_t i = 0; i < STATE_TOTALS; i++)
-					if (unknown >> i & 1)
-						member_text(out, NULL, keys[i]);
+				for (size_t i = 0; i < COUNT(members); i++)
+					if (totals->of[members[i].total].may_be_more)
+						member_text(out, NULL, members[i].key);
 	}
 }
 
@@ -116,7 +114,9 @@ static void member_downtime(struct report *r, const char *key, enum kmeta_downti
 		member_number(out, "partitions", d.partitions);
 		member_number(out, "still", d.still);
 		member_number(out, "milliseconds", d.total);
-		if (report_downtime_is_bound(r, kind))
+		if (r->after.of[report_total_of(kind)].may_be_more)
+			member_words(out, "unknown", "partitions still milliseconds");
+		else if (r->before.of[report_total_of(kind)].may_be_more)
 			member_words(out, "unknown", "partitions milliseconds");
 		else if (episodes_outcome(r->episodes)->figures[kind].is_bound)
 			member_words(out, "unknown", "milliseconds");
@@ -139,7 +139,7 @@ static void member_fenced_and_paused(struct kmeta_buffer *out, const struct repo
 	const struct episode_figure *figures = episodes_outcome(r->episodes)->figures;
 	struct episode_figure fenced = figures[INTERVAL_FENCED];
 
-	fenced.is_bound |= r->unknown_before >> TOTAL_FENCED & 1;
+	fenced.is_bound |= r->before.of[TOTAL_FENCED].may_be_more;
 	episode_put_figure(out, INTERVAL_FENCED, fenced);
 	episode_put_figure(out, INTERVAL_PAUSE, figures[INTERVAL_PAUSE]);
 }
@@ -157,8 +157,8 @@ static void put_summary_members(struct report *r)
 	if (r->events)
 		member_range(out, r);
 	member_text(out, "verdict", buffer_string(&verdict));
-	member_counts(out, "before", &r->before, r->offline_before, r->unknown_before);
-	member_counts(out, "after", &r->after, r->offline_after, r->unknown_after);
+	member_counts(out, "before", &r->before);
+	member_counts(out, "after", &r->after);
 	if (r->complete_from)
 		member_number(out, "completeFrom", r->complete_from);
 	member_downtime(r, "withoutLeader", KMETA_DOWNTIME_LEADERLESS);

@@ -165,17 +165,6 @@ enum kmeta_status report_causes(const struct report *r, struct kmeta_causes **ca
 	return past_recall(NULL, &input, &options, why) == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
 }
 
-/* Counts the entities and offline partitions of the current state. */
-static enum kmeta_status count_state(const struct report *r, struct kmeta_story_counts *counts,
-                                     int64_t *offline, unsigned *unknown, struct kmeta_finding *why)
-{
-	const enum kmeta_status status = kmeta_story_count(r->story, counts, why);
-
-	*unknown = totals_unknown(kmeta_story_image(r->story));
-	return status == KMETA_OK ? kmeta_image_offline(kmeta_story_image(r->story), offline, why)
-	                          : status;
-}
-
 /* Returns how many lines of events to keep for each line of the summary. */
 static size_t lines_of_episode(const struct report *r)
 {
@@ -189,14 +178,12 @@ static size_t lines_of_episode(const struct report *r)
 enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 {
 	struct kmeta_story_event event;
-	enum kmeta_status status =
-		count_state(r, &r->before, &r->offline_before, &r->unknown_before, why);
+	enum kmeta_status status;
 
 	r->complete_from = 0;
 	if (!(r->episodes = episodes_new(r->story, lines_of_episode(r))))
 		return finding_memory(why);
-	if (status == KMETA_OK)
-		status = begin_lanes(r, why);
+	status = begin_lanes(r, why);
 	while (status == KMETA_OK &&
 	       (status = kmeta_story_next(r->story, &event, why)) == KMETA_OK) {
 		if (!take_event(r, &event))
@@ -207,7 +194,7 @@ enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 	progress_hide(&r->common.progress);
 	if (r->lines.failed || (status == KMETA_END && !episodes_finish(r->episodes)))
 		return finding_memory(why);
-	return status == KMETA_END
-	               ? count_state(r, &r->after, &r->offline_after, &r->unknown_after, why)
-	               : status;
+	r->before = story_first_totals(r->story);
+	r->after = totals_of_state(kmeta_story_image(r->story));
+	return status == KMETA_END ? KMETA_OK : status;
 }

@@ -116,12 +116,10 @@ struct report {
 	int64_t events, records, first_offset, last_offset, first_time, last_time;
 	int64_t chosen_events, chosen_records;
 	int64_t worst_leaderless; /* the highest number of partitions */
-	struct kmeta_story_counts before, after;
-	unsigned unknown_before, unknown_after; /* see totals_unknown() */
-	int64_t complete_from;                  /* the first snapshot that was rewound; 0: none */
-	int64_t offline_before, offline_after;  /* partitions whose leader is offline */
-	struct place_file *file;                /* NULL: standard output */
-	bool is_broken;                         /* the log has errors: "damage" is the first */
+	struct totals before, after;
+	int64_t complete_from;   /* the first snapshot that was rewound; 0: none */
+	struct place_file *file; /* NULL: standard output */
+	bool is_broken;          /* the log has errors: "damage" is the first */
 	struct kmeta_finding damage;
 	bool has_unknown_record;
 	int64_t gaps, gap_offset; /* how many gaps the copy records, and where the first begins */
@@ -133,11 +131,16 @@ static inline struct kmeta_buffer *say_out(struct report *r)
 	return &r->common.out.buffer;
 }
 
-/* True if unknown values may hide partitions that were down. Any may hide a minimum ISR. */
-static inline bool report_downtime_is_bound(const struct report *r, enum kmeta_downtime_kind kind)
+static inline enum state_total report_total_of(enum kmeta_downtime_kind kind)
 {
-	return r->unknown_before &
-	       (kind == KMETA_DOWNTIME_LEADERLESS ? 1U << TOTAL_LEADERLESS : ~0U);
+	return kind == KMETA_DOWNTIME_LEADERLESS ? TOTAL_LEADERLESS : TOTAL_UNDER_MIN_ISR;
+}
+
+/* Marks a number of partitions that were down, if unknown values may hide more at the start. */
+static inline struct count report_down_count(const struct report *r, enum kmeta_downtime_kind kind,
+                                             int64_t partitions)
+{
+	return (struct count){ partitions, r->before.of[report_total_of(kind)].may_be_more };
 }
 
 /* Writes the buffer if it is large. False: stop. */

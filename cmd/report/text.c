@@ -40,11 +40,10 @@ static void begin_item(struct report *r)
 
 /* ---- the head ---- */
 
-static void say_change(struct report *r, const char *what, enum state_total total, int64_t before,
-                       int64_t after)
+static void say_change(struct report *r, const char *what, enum state_total total)
 {
-	const struct total_text was = total_text(before, r->unknown_before, total);
-	const struct total_text is = total_text(after, r->unknown_after, total);
+	const struct form_text was = count_text(r->before.of[total]);
+	const struct form_text is = count_text(r->after.of[total]);
 
 	kmeta_buffer_format(say_out(r), strcmp(was.at, is.at) ? "%s %s -> %s" : "%s %s", what,
 	                    was.at, is.at);
@@ -97,7 +96,6 @@ static enum kmeta_status say_frame(struct report *r, struct kmeta_finding *why)
 {
 	enum kmeta_status status;
 	struct kmeta_buffer *out = say_out(r);
-	const struct kmeta_story_counts *a = &r->before, *b = &r->after;
 	const char *const end = is_markdown(r) ? "  \n" : "\n";
 
 	if (is_markdown(r))
@@ -113,20 +111,20 @@ static enum kmeta_status say_frame(struct report *r, struct kmeta_finding *why)
 	report_amount(out, r);
 	report_gaps(out, r);
 	kmeta_buffer_format(out, "%s", end);
-	say_change(r, "brokers", TOTAL_BROKERS, a->brokers, b->brokers);
-	say_change(r, ", fenced", TOTAL_FENCED, a->fenced, b->fenced);
-	say_change(r, ", topics", TOTAL_TOPICS, a->topics, b->topics);
-	say_change(r, ", partitions", TOTAL_PARTITIONS, a->partitions, b->partitions);
+	say_change(r, "brokers", TOTAL_BROKERS);
+	say_change(r, ", fenced", TOTAL_FENCED);
+	say_change(r, ", topics", TOTAL_TOPICS);
+	say_change(r, ", partitions", TOTAL_PARTITIONS);
 	kmeta_buffer_format(out, "%s", end);
-	say_change(r, "partitions without a leader", TOTAL_LEADERLESS, a->leaderless,
-	           b->leaderless);
-	if (r->worst_leaderless > b->leaderless)
-		kmeta_buffer_format(out, " (peak: %lld)", (long long)r->worst_leaderless);
-	if (r->offline_before || r->offline_after)
-		say_change(r, ", with an offline leader", TOTAL_OFFLINE, r->offline_before,
-		           r->offline_after);
-	say_change(r, ", under-replicated", TOTAL_UNDER_REPLICATED, a->under_replicated,
-	           b->under_replicated);
+	say_change(r, "partitions without a leader", TOTAL_LEADERLESS);
+	if (r->worst_leaderless > r->after.of[TOTAL_LEADERLESS].least)
+		buffer_format(out, " (peak: %s)",
+		              count_text(report_down_count(r, KMETA_DOWNTIME_LEADERLESS,
+		                                           r->worst_leaderless))
+		                      .at);
+	if (r->before.of[TOTAL_OFFLINE].least || r->after.of[TOTAL_OFFLINE].least)
+		say_change(r, ", with an offline leader", TOTAL_OFFLINE);
+	say_change(r, ", under-replicated", TOTAL_UNDER_REPLICATED);
 	kmeta_buffer_format(out, "\n");
 	return status;
 }
@@ -384,9 +382,9 @@ static void say_downtime(struct report *r, const char *title, enum kmeta_downtim
 		kmeta_buffer_format(out, "same partitions and durations as above\n");
 		return;
 	}
-	buffer_format(out, "%s%s, %lld still affected at the end; ",
-	              report_downtime_is_bound(r, kind) ? "at least " : "",
-	              form_count(d->partitions, "partition").at, (long long)d->still);
+	count_put(out, report_down_count(r, kind, d->partitions), "partition", "partitions");
+	buffer_format(out, ", %s still affected at the end; ",
+	              count_text(r->after.of[report_total_of(kind)]).at);
 	duration_put(out, d->total, episodes_doubt(r->episodes, kind, NULL), r->common.flags);
 	buffer_text(out, " total across all partitions\n");
 	say_down_partitions(r, kind, d);

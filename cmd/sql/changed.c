@@ -138,7 +138,7 @@ static int prepare_diff(struct pulled_cursor *c)
 	int code = SQLITE_OK;
 
 	for (size_t i = 0; i < PULLED_ADDRESSES && code == SQLITE_OK; i++)
-		code = sql_state_take(&c->common, c->arguments[i], &c->states[i]);
+		code = sql_state_take(&c->common, c->arguments[i], ~0U, &c->states[i]);
 	return code;
 }
 

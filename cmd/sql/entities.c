@@ -253,7 +253,8 @@ static int entities_filter(sqlite3_vtab_cursor *cursor, int number, const char *
 	c->kind = kind_of_table(cursor->pVtab);
 	code = sql_begin_scan(&c->common, letters, count, values);
 	if (code == SQLITE_OK)
-		code = sql_state_take(&c->common, sql_argument(&c->common, 0), &c->state);
+		code = sql_state_take(&c->common, sql_argument(&c->common, 0), 1U << c->kind,
+		                      &c->state);
 	if (code == SQLITE_OK)
 		code = number & PLAN_LEADERS ? partitions_gather_leaders(c)
 		                             : open_walk(c, letters, count, values);

@@ -4,6 +4,7 @@
  * one row for a state.
  */
 
+#include "cluster/state/image.h"
 #include "core/base/path.h"
 #include "pulled.h"
 
@@ -51,14 +52,14 @@ const struct pulled_kind pulled_findings = {
 
 int pulled_take_state(struct pulled_cursor *c)
 {
-	return sql_state_take(&c->common, c->arguments[0], &c->states[0]);
+	return sql_state_take(&c->common, c->arguments[0], ~0U, &c->states[0]);
 }
 
 static void pull_put_moment(struct pull *p, const struct kmeta_image *image)
 {
 	const struct kmeta_moment moment = kmeta_image_moment(image);
 
-	pull_put_number(p, moment.end_offset);
+	pull_put_known(p, moment_offset(moment));
 	pull_put_known(p, moment.timestamp);
 	pull_put_known(p, moment.timestamp);
 	pull_put_known(p, moment.epoch);

@@ -153,7 +153,8 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 int sql_begin_reading(struct sql_cursor *cursor, const char *path);
 
 /* Loads the state at an address, or uses the kept one if no file has changed or this statement has it. */
-int sql_state_take(struct sql_cursor *cursor, const char *address, struct sql_state **state);
+int sql_state_take(struct sql_cursor *cursor, const char *address, unsigned kinds,
+                   struct sql_state **state);
 const struct kmeta_image *sql_state_image(const struct sql_state *state);
 void sql_state_give_back(struct sql *sql, struct sql_state *state);
 void sql_states_free(struct sql *sql);

@@ -27,6 +27,7 @@ struct sql_state {
 	int64_t end_offset;
 	struct kmeta_image *image; /* NULL: dropped, while that statement may need it again */
 	size_t bytes, users;
+	unsigned unreported; /* the kinds with unknown values, until a table has used one */
 };
 
 /* ---- files ---- */
@@ -203,13 +204,6 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 
 	if (code == SQLITE_OK && state_load(&state->image, path, point, &options, &why) != KMETA_OK)
 		code = sql_fail(cursor->base.pVtab, &why, path);
-	if (code == SQLITE_OK && partial_is_rewound(state->image)) {
-		partial_describe(
-			state->image,
-			cursor->salvage ? "" : "; enable salvage to read unknown values as NULL",
-			KMETA_SHOW_UTC, &why);
-		code = sql_meet(cursor, &why);
-	}
 	if (code == SQLITE_OK)
 		image_take_files(state->image, cursor->sql->options.files);
 	if (code == SQLITE_OK && cursor->sql->options.without &&
@@ -225,11 +219,25 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 	state->point = point;
 	state->salvage = cursor->salvage;
 	state->files = files;
+	state->unreported = partial_kinds_of_tables(state->image);
 	state->bytes = kmeta_image_memory(state->image);
 	state->next = cursor->sql->states;
 	cursor->sql->states = state;
 	*loaded = state;
 	return SQLITE_OK;
+}
+
+/* Once for each state, since a join takes it for each row. */
+static void report_unknown(const struct sql_options *options, struct sql_state *state,
+                           unsigned kinds)
+{
+	struct kmeta_finding finding;
+
+	if (!options->report || !partial_is_rewound(state->image) || !(kinds & state->unreported))
+		return;
+	partial_describe(state->image, "; unknown values are NULL", KMETA_SHOW_UTC, &finding);
+	options->report(options->context, &finding);
+	state->unreported = 0;
 }
 
 /* Loads what a statement has seen before, although the log may have grown. Takes ownership of "path". */
@@ -246,7 +254,8 @@ static int reload_state(struct sql_cursor *cursor, char *path, struct sql_state 
 	return code;
 }
 
-int sql_state_take(struct sql_cursor *cursor, const char *address, struct sql_state **taken)
+int sql_state_take(struct sql_cursor *cursor, const char *address, unsigned kinds,
+                   struct sql_state **taken)
 {
 	struct sql *sql = cursor->sql;
 	struct sql_state *state;
@@ -273,6 +282,7 @@ int sql_state_take(struct sql_cursor *cursor, const char *address, struct sql_st
 		state->users++;
 		state->statement = sql->statement;
 		state->end_offset = state->image->moment.end_offset;
+		report_unknown(&sql->options, state, kinds);
 		*taken = state;
 	}
 	forget_states(sql);

@@ -138,7 +138,11 @@ extern "C" {
 	X(ADDRESS_CONFLICT, WARNING, "address-conflict", \
 	  "brokers advertise the same host and port, and replicas are out of sync") \
 	X(ADDRESS_SHARED, NOTE, "address-shared", \
-	  "brokers advertise the same host and port, which works only behind a proxy")
+	  "brokers advertise the same host and port, which works only behind a proxy") \
+	X(ALL_CORDONED, WARNING, "all-cordoned", \
+	  "every log directory is cordoned, so no topic or partition can be created") \
+	X(BROKER_CORDONED, NOTE, "broker-cordoned", \
+	  "every log directory of a broker is cordoned, so it gets no new replicas")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,

@@ -471,7 +471,7 @@ KMETA_CHECKED enum kmeta_status kmeta_write_checkpoint(
  * Conditions on partitions. A partition must meet all that are set; { 0 } matches every partition.
  */
 struct kmeta_query {
-	/* It has no leader ("leader" is -1), so no client can read or write it. */
+	/* No client can read or write it: "leader" is -1, or a fenced or unregistered broker. */
 	bool leaderless;
 
 	/* It has fewer replicas in sync (ISR) than replicas, without those that are being added. */
@@ -514,7 +514,10 @@ struct kmeta_query {
 KMETA_API bool kmeta_query_matches(const struct kmeta_query *query, const struct kmeta_image *image,
                                    const struct kmeta_entity *entity);
 
-/* How many partitions meet a condition of struct kmeta_query. */
+/*
+ * How many partitions meet a condition of struct kmeta_query. Those whose leader is offline are not
+ * in "leaderless": see kmeta_image_offline().
+ */
 struct kmeta_partition_counts {
 	size_t leaderless, under_replicated, reassigning;
 };

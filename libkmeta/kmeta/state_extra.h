@@ -170,8 +170,7 @@ KMETA_API struct kmeta_partition_counts kmeta_image_partitions(const struct kmet
 
 /*
  * Counts the partitions whose leader is fenced or not registered, much faster than
- * kmeta_problems(). The count is 0 if the state was loaded with "partial", since brokers may be
- * unknown then.
+ * kmeta_problems(). In a partial state, the count is a lower bound.
  *
  * OK: "count" is set. FAILED: out of memory.
  */

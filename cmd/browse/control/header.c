@@ -145,9 +145,16 @@ static void header_verdict(struct header *h, const struct model *m)
 
 /* ---- the counts ---- */
 
-static void header_count(struct header *h, unsigned style, size_t count, const char *noun)
+static void header_count(struct header *h, unsigned style, struct count count, const char *noun)
 {
-	header_add(h, style, "%zu %s%s", count, noun, count == 1 ? "" : "s");
+	header_add(h, style, "%s %s%s", count_text(count).at, noun,
+	           count.least == 1 && !count.may_be_more ? "" : "s");
+}
+
+static void header_harm(struct header *h, unsigned style, struct count count, const char *harm)
+{
+	if (count.least)
+		header_add(h, style, "%s %s", count_text(count).at, harm);
 }
 
 static void header_counts(struct header *h, const struct counts *counts)
@@ -163,17 +170,15 @@ static void header_counts(struct header *h, const struct counts *counts)
 	if (c->complete_from)
 		header_add(h, plain, "partial until @%lld", (long long)c->complete_from);
 	if (h->detail < FAULTS_ONLY)
-		header_count(h, plain, c->topics, "topic");
+		header_count(h, plain, c->totals.of[TOTAL_TOPICS], "topic");
 	if (h->detail < FEW_COUNTS)
-		header_count(h, plain, c->partitions, "partition");
-	if (c->leaderless)
-		header_add(h, loud | RED, "%zu leaderless", c->leaderless);
-	if (c->under_replicated)
-		header_add(h, loud | YELLOW, "%zu under-replicated", c->under_replicated);
+		header_count(h, plain, c->totals.of[TOTAL_PARTITIONS], "partition");
+	header_harm(h, loud | RED, totals_unavailable(&c->totals), "leaderless");
+	header_harm(h, loud | YELLOW, c->totals.of[TOTAL_UNDER_REPLICATED], "under-replicated");
 	if (*c->down)
 		header_add(h, loud | RED, "%s down", c->down);
 	else if (h->detail < FEW_COUNTS)
-		header_count(h, plain, c->brokers, "broker");
+		header_count(h, plain, c->totals.of[TOTAL_BROKERS], "broker");
 }
 
 /* Returns the width. */

@@ -3,12 +3,13 @@
 #ifndef BROWSE_MODEL_COUNTS_H
 #define BROWSE_MODEL_COUNTS_H
 
+#include "cluster/state/totals.h"
 #include "job.h"
 #include "moment.h"
 
 struct counted {
 	enum { NOT_YET, STATE_UNKNOWN, STATE_KNOWN } state;
-	size_t topics, partitions, leaderless, under_replicated, brokers;
+	struct totals totals;
 	int64_t complete_from; /* if the state is partial; otherwise 0 */
 	char down[32];         /* "broker 19", "5 brokers", or empty */
 };

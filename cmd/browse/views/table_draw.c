@@ -343,7 +343,7 @@ static const struct {
 	const char *name;
 	unsigned color;
 	bool always; /* also if it is 0 */
-} totals[STATE_TOTALS] = {
+} totals[] = {
 	[TOTAL_TOPICS] = { "topics", 0, true },
 	[TOTAL_PARTITIONS] = { "partitions", 0, true },
 	[TOTAL_LEADERLESS] = { "leaderless", RED, true },
@@ -358,10 +358,9 @@ static int put_totals(const struct entity_table *t, bool briefly, struct kmeta_b
 {
 	int width = 0;
 
-	for (size_t i = 0; i < STATE_TOTALS; i++) {
-		const bool some = t->totals[i] != 0;
-		const struct total_text count =
-			total_text((int64_t)t->totals[i], t->unknown_totals, (enum state_total)i);
+	for (size_t i = 0; i < COUNT(totals); i++) {
+		const bool some = t->totals.of[i].least != 0;
+		const struct form_text count = count_text(t->totals.of[i]);
 
 		if ((!some && !totals[i].always) || (briefly && i == TOTAL_BROKERS))
 			continue;

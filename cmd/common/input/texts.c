@@ -60,10 +60,8 @@ static void say_what_text_lacks(struct common *c, const char *name, const struct
 		common_note(c,
 		            "%s: line %lld: records are missing here; the dump is only an excerpt",
 		            name, (long long)facts->gap_line);
-	if (facts->hidden_line && (c->flags & KMETA_SHOW_SECRETS || c->command->compares_states))
-		common_note(c,
-		            "%s: line %lld: secrets are hidden in this dump and cannot be shown or "
-		            "compared",
+	if (facts->hidden_line && c->flags & KMETA_SHOW_SECRETS)
+		common_note(c, "%s: line %lld: secrets are hidden in this dump and cannot be shown",
 		            name, (long long)facts->hidden_line);
 	if (facts->bare_line && c->command->lists_records)
 		common_note(c,

@@ -295,9 +295,11 @@ void stats_print_head(const struct stats_text *c)
 	if (s->metadata_version)
 		level_put_metadata(c->out, s->metadata_version);
 	else
-		SAY(c, "not set in this log");
+		SAY(c, s->first_offset > 0 ? "unknown" : "not set in this log");
 	SAY(c, "\nreadable by        ");
 	put_releases(c);
+	if (!s->metadata_version && s->first_offset > 0)
+		SAY(c, " (only these records were checked)");
 	if (s->needs_unstable)
 		SAY(c, " with unstable.feature.versions.enable=true");
 	if (s->lowest_level) {

@@ -9,11 +9,10 @@
 #include <string.h>
 
 #include "cluster/changes/difference.h"
-#include "cluster/state/partial.h"
+#include "cluster/state/masked.h"
 #include "cluster/state/snapshot.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
-#include "core/print/secret.h"
 
 /* ---- entities ---- */
 
@@ -44,24 +43,6 @@ bool kmeta_entity_same(const struct kmeta_entity *a, const struct kmeta_entity *
 		if (!same_field(&x->at[i], &y->at[i]))
 			return false;
 	return true;
-}
-
-/* The mark in a text stands only for a value that would be hidden too. */
-static bool mark_stands_for(const struct kmeta_fields *text, const struct kmeta_fields *other,
-                            size_t i)
-{
-	return secret_is_hidden(&text->at[i], secret_is_config(text)) &&
-	       bytes_are(text->at[i].value.bytes, SECRET_HIDDEN) &&
-	       secret_is_hidden(&other->at[i], secret_is_config(other));
-}
-
-static bool differ_only_in_hidden(const struct kmeta_fields *x, const struct kmeta_fields *y)
-{
-	for (size_t i = 0; i < x->count && i < y->count; i++)
-		if (!same_field(&x->at[i], &y->at[i]) && !mark_stands_for(x, y, i) &&
-		    !mark_stands_for(y, x, i))
-			return false;
-	return x->count == y->count;
 }
 
 /* ---- finding differences ---- */
@@ -104,8 +85,9 @@ static const struct item *if_written(const struct snapshot *v, const struct item
 
 static bool same_item(const struct item *a, const struct item *b)
 {
-	return a == b || (a && b && a->unknown == b->unknown && a->value_size == b->value_size &&
-	                  !memcmp(a->value, b->value, a->value_size));
+	return a == b ||
+	       (a && b && a->unknown == b->unknown && masked_alike(a, b) &&
+	        a->value_size == b->value_size && !memcmp(a->value, b->value, a->value_size));
 }
 
 /*
@@ -264,9 +246,22 @@ static enum kmeta_status entity_of_side(const struct diff *d, struct snapshot *s
 	return KMETA_OK;
 }
 
-static bool is_unproven(const struct diff *d, const struct item *was)
+/* For an item that only this side has. */
+static void mark_if_unproven(struct snapshot *side, const struct item *item)
 {
-	return was && partial_is_uncertain(d->before.image, was->kind, key_of_item(was));
+	if (partial_is_uncertain(side->image, item->kind, key_of_item(item)))
+		side->fields.irregular |= CHANGE_IS_UNPROVEN;
+}
+
+static void hide_masked(struct diff *d, struct snapshot *side, struct kmeta_entity *own,
+                        const struct kmeta_entity *other)
+{
+	const uint64_t masked = masked_fields(own, other);
+
+	if (!masked)
+		return;
+	partial_hide(own, &side->fields, own->unknown | masked);
+	d->before.fields.irregular |= CHANGE_IS_MASKED;
 }
 
 static enum kmeta_status tell_item(struct diff *d, const struct pair *pair,
@@ -277,27 +272,19 @@ static enum kmeta_status tell_item(struct diff *d, const struct pair *pair,
 		entity_of_side(d, &d->before, pair->before, pair->after, &before, why);
 	const enum kmeta_status is =
 		entity_of_side(d, &d->after, pair->after, pair->before, &after, why);
-	struct kmeta_fields unproven;
 
 	if (was == KMETA_FAILED || is == KMETA_FAILED)
 		return KMETA_FAILED;
-	if (is == KMETA_END && is_unproven(d, pair->before)) {
-		unproven = *before.fields;
-		unproven.irregular |= CHANGE_IS_UNPROVEN;
-		before.fields = &unproven;
+	if (is == KMETA_END) {
+		mark_if_unproven(&d->before, pair->before);
+	} else if (was == KMETA_END) {
+		mark_if_unproven(&d->after, pair->after);
+	} else {
+		hide_masked(d, &d->before, &before, &after);
+		hide_masked(d, &d->after, &after, &before);
 	}
-	if (was != KMETA_OK || is != KMETA_OK ||
-	    !differ_only_in_hidden(before.fields, after.fields))
-		report_pair(d, was == KMETA_OK ? &before : NULL, is == KMETA_OK ? &after : NULL);
+	report_pair(d, was == KMETA_OK ? &before : NULL, is == KMETA_OK ? &after : NULL);
 	return KMETA_OK;
-}
-
-/* The id of a token is a secret. Without it, no token can be matched with those of the other state. */
-static bool hides_token_ids(const struct kmeta_image *a, const struct kmeta_image *b)
-{
-	return a->counts[KMETA_TOKEN] && b->counts[KMETA_TOKEN] &&
-	       (image_named_item(a, KMETA_TOKEN, SECRET_HIDDEN) ||
-	        image_named_item(b, KMETA_TOKEN, SECRET_HIDDEN));
 }
 
 /* Reports items, from "next" on, up to the first of the kind "end". */
@@ -312,7 +299,7 @@ static enum kmeta_status tell_items(struct diff *d, size_t *next, enum kmeta_ent
 		if (((const struct item *)either(pair))->kind >= end)
 			break;
 		if (((const struct item *)either(pair))->kind != KMETA_TOKEN ||
-		    !hides_token_ids(d->before.image, d->after.image))
+		    !masked_tokens(d->before.image, d->after.image))
 			status = tell_item(d, pair, why);
 		++*next;
 	}

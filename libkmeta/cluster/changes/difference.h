@@ -8,15 +8,24 @@
 
 /*
  * Private bits for "irregular" in the fields of an entity with unknown values, since the public struct of
- * a change has no room for them: kmeta_diff() knows it to be added, or does not know that it existed.
+ * a change has no room for them: it is known to be added, may not have existed, or has a masked secret.
  */
-enum { CHANGE_IS_ADDITION = 1 << 16, CHANGE_IS_UNPROVEN = 1 << 17 };
+enum { CHANGE_IS_ADDITION = 1 << 16, CHANGE_IS_UNPROVEN = 1 << 17, CHANGE_IS_MASKED = 1 << 18 };
 
-/* True for the removal of a config or quota that may not have been set. */
+/* True if the only side is a config, quota or feature that may not have been set. */
 static inline bool change_is_unproven(const struct kmeta_change *change)
 {
 	return kmeta_change_entity(change)->fields->irregular & CHANGE_IS_UNPROVEN;
 }
+
+/* True if kmeta_diff() could not compare a secret, because a text dump hides it. */
+static inline bool change_is_masked(const struct kmeta_change *change)
+{
+	return change->before && change->before->fields->irregular & CHANGE_IS_MASKED;
+}
+
+/* True if the sides differ only in unknown values. */
+bool change_is_unsure(const struct kmeta_change *change, const char *ignored);
 
 /* True for the name of a *.throttled.replicas config. */
 bool config_lists_throttled(struct kmeta_bytes name);

@@ -134,7 +134,8 @@ struct summary {
 	} health[SUMMARY_HEALTHS];
 	struct lag lags[2]; /* of the images, once they are needed */
 	bool has_lag[2];
-	bool has_new_minimum; /* a listed change sets or removes min.insync.replicas */
+	bool may_lack_partitions; /* unknown values may hide some of a line */
+	bool has_new_minimum;     /* a listed change sets or removes min.insync.replicas */
 };
 
 /* Takes the changes in the order of kmeta_diff(). False: out of memory. */

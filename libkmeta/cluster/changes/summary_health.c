@@ -240,10 +240,16 @@ static void put_health_text(struct summary *s, enum summary_health health)
 	put_part(s, group->led_again, "has a leader again", "have a leader again");
 }
 
+static bool may_hide_harm(const struct kmeta_image *image)
+{
+	const struct totals t = image->is_partial ? totals_of_state(image) : (struct totals){ 0 };
+
+	return t.of[TOTAL_LEADERLESS].may_be_more || t.of[TOTAL_UNDER_REPLICATED].may_be_more;
+}
+
 void summary_finish_health(struct summary *s)
 {
-	const unsigned open = (totals_unknown(s->images[0]) | totals_unknown(s->images[1])) &
-	                      (1U << TOTAL_LEADERLESS | 1U << TOTAL_UNDER_REPLICATED);
+	const bool may_be_more = may_hide_harm(s->images[0]) || may_hide_harm(s->images[1]);
 
 	if (s->has_new_minimum && !s->by_name && !s->omits_health && !ignores_replication(s))
 		add_fallen(s);
@@ -254,11 +260,12 @@ void summary_finish_health(struct summary *s)
 			continue;
 		group->entry->number = health;
 		put_health_text(s, health);
+		s->may_lack_partitions |= may_be_more;
 		member_number(&s->data, "partitions", group->roll.all);
 		summary_put_ids(s, "brokers", &group->brokers);
 		if (node_set_count(&group->leaders))
 			summary_put_ids(s, "leaders", &group->leaders);
-		if (open)
+		if (may_be_more)
 			member_words(&s->data, "unknown", "partitions brokers leaders");
 		summary_append(s, &group->entry->clauses);
 	}

@@ -53,7 +53,8 @@ void absence_note(struct episodes *s, struct draft *d, struct ledger_broker *bro
 		cause == KMETA_CAUSE_BROKER_RESTARTED || cause == KMETA_CAUSE_BROKER_REGISTERED;
 	const unsigned roles = is_restart ? roles_of_restart(s->harm, broker) : of_cause[cause];
 
-	roster_add(&d->nodes, s->event->broker, ROLE_AWAY | roles);
+	roster_add(&d->nodes, s->event->broker,
+	           ROLE_AWAY | roles | (s->harm->may_be_down_already ? ROLE_UNSURE : 0U));
 	d->tallies[TALLY_RESTARTS] += is_restart;
 	if (cause == KMETA_CAUSE_BROKER_FENCED && s->harm->stall) {
 		d->tallies[TALLY_STALLED]++;
@@ -104,6 +105,16 @@ void absence_put_details(struct kmeta_buffer *out, const struct draft *d)
 	put_about_some(out, d, ROLE_NEW_ADDRESS, 0, " registered with a new address");
 	put_about_some(out, d, ROLE_NEW_FEATURES, 0, " registered with other supported features");
 	put_about_some(out, d, ROLE_UNREGISTERED, 0, " unregistered while down");
+}
+
+int64_t absence_unclean_restarts(const struct draft *d)
+{
+	const size_t killed = roster_count(&d->nodes, ROLE_KILLED, 0);
+
+	if (d->kind->put_details != absence_put_restarts || !killed)
+		return 0;
+	return roster_count(&d->nodes, ROLE_RESTARTED, ROLE_KILLED) ? (int64_t)killed
+	                                                            : d->tallies[TALLY_RESTARTS];
 }
 
 void absence_put_restarts(struct kmeta_buffer *out, const struct draft *d)

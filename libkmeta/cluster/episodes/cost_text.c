@@ -3,6 +3,7 @@
 #include <sys/param.h>
 
 #include "cluster/episodes/draft.h"
+#include "core/print/count.h"
 
 /* The costs of one line. */
 struct cost_text {
@@ -68,18 +69,20 @@ static void put_lasting_spans(struct cost_text *t, const struct spans *spans)
 		put_spans(t, " after ", spans, t->tail);
 }
 
-static void put_cost_count(struct kmeta_buffer *out, const struct draft *d, int64_t count,
-                           const char *noun)
+static void put_cost_count(struct kmeta_buffer *out, const struct draft *d, int64_t least,
+                           bool is_of_replicas)
 {
-	buffer_format(out, "; %s%s", d->is_count_bound ? "at least " : "",
-	              form_count(count, noun).at);
+	buffer_text(out, "; ");
+	count_put(out, (struct count){ least, d->is_count_bound },
+	          is_of_replicas ? "replica" : "partition",
+	          is_of_replicas ? "replicas" : "partitions");
 }
 
 static void put_lasting_downtime(struct cost_text *t, const struct cost *cost, const char *state)
 {
 	if (!cost->open)
 		return;
-	put_cost_count(t->out, t->draft, cost->open, "partition");
+	put_cost_count(t->out, t->draft, cost->open, false);
 	buffer_format(t->out, " still %s", state);
 	put_lasting_spans(t, &cost->lasting);
 }
@@ -98,7 +101,7 @@ static void put_ended_downtime(struct cost_text *t, const struct cost *cost, con
 	if (is_repeated && count > 1 && !d->is_count_bound)
 		buffer_format(out, "; up to %s", form_count(count, "partition").at);
 	else
-		put_cost_count(out, d, count, "partition");
+		put_cost_count(out, d, count, false);
 	buffer_format(out, " %s", state);
 	put_spans(t, " for ", &cost->ended, 0);
 	buffer_text(out, is_repeated ? " at a time" : "");
@@ -165,8 +168,7 @@ static void put_replicas_behind(struct kmeta_buffer *out, const struct draft *d)
 	    (d->tallies[TALLY_SHUTDOWNS] || draft_is_full_restart(d) || draft_has_lasting_lag(d) ||
 	     behind->peak <= below || (below && a->has_many_behind)))
 		return;
-	put_cost_count(out, d, behind->open ? behind->open : behind->peak,
-	               a->has_many_behind ? "replica" : "partition");
+	put_cost_count(out, d, behind->open ? behind->open : behind->peak, a->has_many_behind);
 	buffer_format(out, " %s%s", behind->open ? "still " : "",
 	              a->has_many_behind ? "out of sync" : "under-replicated");
 }

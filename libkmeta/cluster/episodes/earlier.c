@@ -51,6 +51,5 @@ struct draft *earlier_draft(struct episodes *s, const struct turn *found)
 		roster_add(&s->earlier->nodes, found->key.broker, ROLE_AWAY);
 	s->earlier->episode.severity = KMETA_WARNING;
 	s->earlier->is_count_bound = kmeta_story_image(s->story)->is_partial;
-	s->outcome.had_trouble = true;
 	return s->earlier;
 }

@@ -36,7 +36,6 @@ struct episodes_outcome {
 	struct kmeta_buffer
 		failures; /* "2 elections were unclean, 1 broker crashed"; may be empty */
 	bool has_loss;    /* records may be lost */
-	bool had_trouble; /* something was wrong at the start, or after missing records */
 	struct episode_figure figures[EPISODE_FIGURES];
 };
 

@@ -26,6 +26,9 @@ void absence_put_details(struct kmeta_buffer *out, const struct draft *d);
 /* The same for a line whose subject does not say who restarted or crashed. */
 void absence_put_restarts(struct kmeta_buffer *out, const struct draft *d);
 
+/* The restarts without a controlled shutdown that such a line names. */
+int64_t absence_unclean_restarts(const struct draft *d);
+
 /* ---- routine.c and rest.c ---- */
 
 /* Counts so many more. */

@@ -14,23 +14,24 @@ struct outage {
 	bool is_whole_rack;
 };
 
-static void put_outage(struct kmeta_buffer *out, const struct draft *d)
+#define DOWN_ALREADY "may have been down already"
+
+static void put_failures(struct kmeta_buffer *out, const struct draft *d, size_t brokers)
 {
 	const struct outage *o = (const struct outage *)d;
-	const size_t brokers = roster_count(&d->nodes, ROLE_AWAY, 0);
 	const int64_t crashes = d->tallies[TALLY_CRASHES],
 		      all = crashes + d->tallies[TALLY_FENCINGS];
 
-	if (o->is_whole_rack) {
+	if (o->is_whole_rack && brokers == d->nodes.count) {
 		buffer_format(out, "rack %s (%zu brokers)", o->rack, brokers);
 	} else if (o->rack && brokers > ROSTER_LISTED) {
 		buffer_format(out, "%zu brokers of rack %s", brokers, o->rack);
 	} else {
-		roster_put(out, "broker", &d->nodes, ROLE_AWAY, 0);
+		roster_put(out, "broker", &d->nodes, ROLE_AWAY, ROLE_UNSURE);
 		if (o->rack)
 			buffer_format(out, " of rack %s", o->rack);
 	}
-	if (!all && !o->doubt)
+	if (!all)
 		buffer_text(out, " registered");
 	else
 		buffer_text(out, !crashes        ? " fenced"
@@ -39,6 +40,17 @@ static void put_outage(struct kmeta_buffer *out, const struct draft *d)
 	phrase_times(out, all > (int64_t)brokers ? all : 0);
 	if (all <= 1 && brokers == 1 && o->doubt)
 		buffer_format(out, " (%s)", o->doubt);
+}
+
+static void put_outage(struct kmeta_buffer *out, const struct draft *d)
+{
+	const size_t brokers = roster_count(&d->nodes, ROLE_AWAY, ROLE_UNSURE);
+
+	if (brokers)
+		put_failures(out, d, brokers);
+	phrase_nodes(out, "; ", &d->nodes,
+	             (struct nodes_phrase){ ROLE_UNSURE, .one = " fenced (it " DOWN_ALREADY ")",
+	                                    .many = " fenced (they " DOWN_ALREADY ")" });
 }
 
 static void release_outage(struct draft *d)
@@ -107,10 +119,7 @@ static void name_rack(struct episodes *s, struct draft *d)
 
 static struct draft *begin_outage(struct episodes *s, bool goes_on)
 {
-	const char *doubt = s->event->cause == KMETA_CAUSE_BROKER_CHANGED
-	                            ? "it may have been down already"
-	                    : s->harm->may_be_stop ? s->event->detail
-	                                           : NULL;
+	const char *doubt = s->harm->may_be_stop ? s->event->detail : NULL;
 	struct outage *o;
 
 	if (!goes_on)

@@ -29,7 +29,8 @@ enum {
 	ROLE_ELECTED = 1 << 15,
 	ROLE_STARTED_CONTROLLER = 1 << 16,
 
-	ROLE_LOST_DIRECTORY = 1 << 17 /* it registered without a log directory that it had */
+	ROLE_LOST_DIRECTORY = 1 << 17, /* it registered without a log directory that it had */
+	ROLE_UNSURE = 1 << 18          /* it may have been out of service before its fencing */
 };
 
 /* Begin with { 0 }, and free "at". */

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "cluster/episodes/draft.h"
+#include "cluster/episodes/kinds.h"
 
 /* How bad an episode was. */
 enum gravity {
@@ -19,6 +19,7 @@ enum gravity {
 enum {
 	SAYS_PAUSES = TALLIES,
 	SAYS_RESTARTS,
+	SAYS_UNCLEAN_RESTARTS, /* in lines that count as fencings or crashes */
 	SAYS_CULPRITS,
 	SAYS_LEADERLESS,
 	SAYS_UNDER_MIN_ISR,
@@ -52,6 +53,7 @@ static const struct verdict_clause {
 	{ TALLY_KILLS, "broker restarted without a controlled shutdown",
 	  .times = "brokers restarted without a controlled shutdown" },
 	{ SAYS_RESTARTS, "broker restarted", .times = "brokers restarted" },
+	{ SAYS_UNCLEAN_RESTARTS, .many = "restarts had no controlled shutdown" },
 	{ TALLY_SHUTDOWNS, "broker shut down", .times = "brokers shut down" },
 	{ .subject = SAYS_CULPRITS },
 	{ TALLY_DROPS, "replica fell out of sync", .times = "replicas fell out of sync" },
@@ -90,6 +92,7 @@ static void count_tallies(struct verdict *v, const struct draft *d, enum gravity
 
 	memcpy(said, d->tallies, sizeof(d->tallies));
 	said[SAYS_RESTARTS] = MIN(said[TALLY_SHUTDOWNS], said[TALLY_RESTARTS] - said[TALLY_KILLS]);
+	said[SAYS_UNCLEAN_RESTARTS] = absence_unclean_restarts(d);
 	said[TALLY_SHUTDOWNS] -= said[SAYS_RESTARTS];
 	said[TALLY_CRASHES] = said[TALLY_KILLS] ? 0 : said[TALLY_CRASHES];
 	for (int subject = 0; subject < SUBJECTS; subject++)
@@ -117,6 +120,20 @@ static void add_to_verdict(struct verdict *v, const struct draft *d)
 	}
 }
 
+/* Each absence counts once. If lines of both kinds name such restarts, one clause has them all. */
+static void join_kills(struct verdict *v)
+{
+	const int64_t kills = v->counts[TALLY_KILLS];
+
+	if (!kills || !v->counts[SAYS_UNCLEAN_RESTARTS]) {
+		v->counts[SAYS_UNCLEAN_RESTARTS] = 0;
+		return;
+	}
+	count_for_verdict(v, SAYS_RESTARTS, kills, v->gravities[TALLY_KILLS]);
+	count_for_verdict(v, SAYS_UNCLEAN_RESTARTS, kills, v->gravities[TALLY_KILLS]);
+	v->counts[TALLY_KILLS] = 0;
+}
+
 /*
  * Drops the clauses that others imply, and counts each partition once. The end of the verdict has
  * those that are still down.
@@ -131,6 +148,7 @@ static void settle_verdict(struct verdict *v, struct kmeta_story *story)
 	counts[SAYS_LEADERLESS] = counts[TALLY_LOST_LEADERS] ? 0 : leaderless.partitions;
 	counts[SAYS_UNDER_MIN_ISR] =
 		below.partitions > below.still || !leaderless.still ? below.partitions : 0;
+	join_kills(v);
 	counts[TALLY_STORMS] = counts[TALLY_ELECTIONS];
 	if (counts[SAYS_CULPRITS])
 		counts[TALLY_DROPS] = 0;

@@ -7,6 +7,7 @@
 #include "cluster/events/events_facts.h"
 #include "cluster/events/events_harm.h"
 #include "cluster/state/server_files.h"
+#include "cluster/state/totals.h"
 #include "core/log/splice.h"
 #include "kmeta/events.h"
 
@@ -39,6 +40,9 @@ KMETA_CHECKED bool story_list_turns(struct kmeta_story *story);
 struct turn_list story_turns(const struct kmeta_story *story);
 
 struct downtimes *story_downtimes(struct kmeta_story *story);
+
+/* Of the state before the first record. Only that record shows whether a log begins late. */
+struct totals story_first_totals(const struct kmeta_story *story);
 
 /* How often the story has resumed with another state after a hole. */
 int64_t story_leaps(const struct kmeta_story *story);

@@ -19,6 +19,7 @@ struct event_harm {
 	bool is_crash;             /* the broker was back before it was fenced */
 	bool is_storm;             /* the election is one of many */
 	bool may_be_stop;          /* a fenced broker may have been stopped on purpose */
+	bool may_be_down_already;  /* it is unknown whether that broker was in service */
 	unsigned registration;     /* OTHER_ bits */
 	struct kmeta_buffer drops; /* see event_drops() */
 };

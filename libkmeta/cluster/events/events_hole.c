@@ -47,17 +47,6 @@ static void say_where_it_resumes(const struct holes *h, struct kmeta_finding *wh
 
 /* ---- gaps ---- */
 
-/* Kafka writes a no-op every 500 ms by default, and other records in bursts. */
-static bool may_be_no_ops(const struct steps *steps, const struct kmeta_image *image)
-{
-	enum { SHORTEST_BEAT = 100 };
-	const int64_t count = steps->batch.base_offset - steps->end_offset;
-	const int64_t time = image->moment.timestamp;
-
-	return time > 0 &&
-	       kmeta_time_span(time, steps->batch.max_timestamp) / SHORTEST_BEAT >= count - 1;
-}
-
 /* The gap may have had other records too, so the state becomes partial, although it has a start. */
 static enum kmeta_status pass_gap(struct holes *h, const struct steps *steps,
                                   struct kmeta_image *image, struct kmeta_finding *why)
@@ -74,7 +63,7 @@ static enum kmeta_status pass_gap(struct holes *h, const struct steps *steps,
 static enum kmeta_status meet_gap(struct holes *h, const struct steps *steps,
                                   struct kmeta_image *image, struct kmeta_finding *why)
 {
-	if (h->is_excerpt && !image->rewound.is_early && may_be_no_ops(steps, image))
+	if (h->lacks_only_no_ops && !image->rewound.is_early)
 		return pass_gap(h, steps, image, why);
 	if (load_after(h, image, (struct log_hole){ steps->end_offset, steps->batch.base_offset },
 	               why) != KMETA_OK)

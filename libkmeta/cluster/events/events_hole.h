@@ -9,8 +9,8 @@
 /* Set the first group, and the rest to 0. */
 struct holes {
 	const struct kmeta_story_options *options;
-	const char *directory; /* with the snapshots; NULL: there are none */
-	bool is_excerpt;
+	const char *directory;  /* with the snapshots; NULL: there are none */
+	bool lacks_only_no_ops; /* see text_lacks_only_no_ops() */
 
 	struct kmeta_image *after; /* the state to resume with; NULL: none. The caller takes it */
 	int64_t stop_offset;       /* see story_stop_offset() */

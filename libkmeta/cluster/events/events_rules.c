@@ -68,8 +68,9 @@ bool event_is_crash(const struct event_record *r, const struct kmeta_effects *ef
 	    !fields_integer(r->fields, "fenced", 1) ||
 	    fields_integer(r->known, "inControlledShutdown", 0))
 		return false;
-	return was_unknown(r, "fenced") ? effects->shrunk || effects->moved || effects->lost
-	                                : !fields_integer(r->known, "fenced", 1);
+	if (!was_unknown(r, "fenced"))
+		return !fields_integer(r->known, "fenced", 1);
+	return !effects->unclean && (effects->shrunk || effects->moved || effects->lost);
 }
 
 static bool is_unfencing(const struct event_record *r)
@@ -196,7 +197,7 @@ static const struct event_rule rules[] = {
 	{ CAUSE(BROKER_SILENT), BROKER_CHANGE, .when = is_stopped_already, .before = EFFECT_LOSS },
 	{ CAUSE(BROKER_STOPPED), BROKER_CHANGE, .when = is_end_of_shutdown, .before = EFFECT_LOSS },
 	{ CAUSE(BROKER_CHANGED), BROKER_CHANGE, .when = is_fenced_at_start },
-	{ CAUSE(BROKER_CHANGED), BROKER_CHANGE, .when = is_fenced_unseen },
+	{ CAUSE(BROKER_CHANGED), BROKER_CHANGE, .when = is_fenced_unseen, .before = EFFECT_LOSS },
 	{ CAUSE(BROKER_FENCED), BROKER_CHANGE, .when = is_fencing, .before = EFFECT_LOSS },
 	{ CAUSE(BROKER_UNFENCED), BROKER_CHANGE, .when = is_unfencing, .after = EFFECT_FOUND },
 	{ CAUSE(BROKER_SHUTTING_DOWN), BROKER_CHANGE, .when = is_shutting_down,
@@ -560,7 +561,9 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 	case KMETA_CAUSE_BROKER_FENCED:
 		if (r->led_nothing)
 			buffer_format(out, "%s, so it may have been stopped on purpose",
-			              r->has_no_replica ? "had no replicas" : "led no partitions");
+			              r->has_no_replica        ? "had no replicas"
+			              : r->may_have_no_replica ? "had no known replicas"
+			                                       : "led no partitions");
 		break;
 	case KMETA_CAUSE_BROKER_CHANGED:
 		if (is_fenced_at_start(r))

@@ -22,7 +22,8 @@ struct event_record {
 	struct topic *topic;               /* NULL: unknown */
 	int32_t partition;                 /* the partition in the record; -1: none */
 	/* For a broker that is fenced. "is_starting": it was never unfenced since it registered. */
-	bool led_nothing, left_no_isr, has_no_replica, was_stopped, is_starting;
+	bool led_nothing, left_no_isr, has_no_replica, may_have_no_replica, was_stopped,
+		is_starting;
 	int32_t emptied; /* partitions that lose their records by a registration */
 	bool may_empty;  /* more may, if unknown fields were known */
 	unsigned flags;

@@ -82,12 +82,10 @@ static size_t place_of_broker(const int32_t *list, size_t count, int32_t broker)
 	return i;
 }
 
-static void note_return(struct event_runs *runs, int32_t broker)
+static void remember_broker(int32_t list[AWAY], size_t *count, int32_t broker)
 {
-	const size_t place = place_of_broker(runs->returned, runs->returned_count, broker);
-
-	if (place == runs->returned_count && place < AWAY)
-		runs->returned[runs->returned_count++] = broker;
+	if (place_of_broker(list, *count, broker) == *count && *count < AWAY)
+		list[(*count)++] = broker;
 }
 
 static void note_start(struct event_runs *runs, enum kmeta_cause cause,
@@ -101,12 +99,15 @@ static void note_start(struct event_runs *runs, enum kmeta_cause cause,
 	    cause != KMETA_CAUSE_BROKER_UNREGISTERED)
 		return;
 	if (cause == KMETA_CAUSE_BROKER_UNFENCED)
-		note_return(runs, event_broker(r->fields));
+		remember_broker(runs->returned, &runs->returned_count, event_broker(r->fields));
+	if (cause == KMETA_CAUSE_BROKER_UNREGISTERED)
+		remember_broker(runs->unregistered, &runs->unregistered_count,
+		                event_broker(r->fields));
 	place = place_of_broker(runs->starting, runs->starting_count, event_broker(r->fields));
 	if (place < runs->starting_count && !starts)
 		runs->starting[place] = runs->starting[--runs->starting_count];
-	else if (place == runs->starting_count && starts && place < AWAY)
-		runs->starting[runs->starting_count++] = event_broker(r->fields);
+	else if (starts)
+		remember_broker(runs->starting, &runs->starting_count, event_broker(r->fields));
 }
 
 static uint64_t name_hash(const struct event_runs *runs, struct kmeta_bytes name)
@@ -155,10 +156,12 @@ static void judge_event_harm(const struct event_runs *runs, struct open_event *o
 	                 election_run_is_storm(&runs->image->past.elections);
 	if (e->cause != KMETA_CAUSE_ISR_SHRUNK)
 		harm->drops.size = 0;
-	e->severity = o->is_harmless ? KMETA_NOTE : event_severity(e->cause);
+	e->severity = o->is_harmless       ? KMETA_NOTE
+	              : o->may_be_harmless ? KMETA_WARNING
+	                                   : event_severity(e->cause);
 	if (e->effects.lost || harm->loss > RECORDS_UNKNOWN || harm->is_crash || harm->is_storm)
 		e->severity = KMETA_ERROR;
-	else if (harm->loss == RECORDS_UNKNOWN || o->may_be_failure)
+	else if (harm->loss == RECORDS_UNKNOWN || o->harm.may_be_down_already)
 		e->severity = MAX(e->severity, KMETA_WARNING);
 	event_harm_detail(&o->detail, harm);
 }
@@ -171,7 +174,7 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 	name_early_shutdown(runs, o);
 	if (e->cause == KMETA_CAUSE_BROKER_FENCED || e->cause == KMETA_CAUSE_BROKER_SHUTTING_DOWN ||
 	    e->cause == KMETA_CAUSE_BROKER_STOPPED || e->cause == KMETA_CAUSE_BROKER_RESTARTED ||
-	    o->may_be_failure)
+	    o->harm.may_be_down_already)
 		note_away(runs, e);
 	if (e->cause == KMETA_CAUSE_BROKER_UNFENCED)
 		note_back(runs, e);
@@ -180,7 +183,8 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 			name_hash(runs, kmeta_buffer_bytes(&o->topic));
 	judge_event_harm(runs, o);
 	if (e->cause == KMETA_CAUSE_TRANSACTION && runs->image->in_transaction)
-		buffer_format(&o->detail, "%sstill open at the end", o->detail.size ? ", " : "");
+		buffer_format(&o->detail, "%s%s", o->detail.size ? ", " : "",
+		              runs->is_cut ? "its end is missing" : "still open at the end");
 	if (e->cause == KMETA_CAUSE_TOPIC_GROWN && o->facts.partitions > e->effects.partitions)
 		buffer_format(&o->detail, "partitions %lld -> %lld",
 		              (long long)(o->facts.partitions - e->effects.partitions),
@@ -311,6 +315,9 @@ static void count_change(struct open_event *o, const struct event_record *r)
 {
 	struct transition change;
 
+	/* Early releases write this again when they fence a broker that has shut down. */
+	o->repeats += r->change.lost && !r->change.sets_isr && !r->record->version &&
+	              r->change.before->unknown & UNKNOWN_LEADER;
 	if (!r->change.is_open && !r->change.sets_isr) {
 		count_effects(&o->event.effects, &r->change);
 		return;
@@ -390,7 +397,8 @@ static void note_broker_loss(struct open_event *o, const struct event_record *r)
 	o->harm.may_be_stop = r->led_nothing;
 	o->harm.registration = event_registration_changes(r, &o->detail.failed);
 	o->is_harmless = r->has_no_replica;
-	o->may_be_failure =
+	o->may_be_harmless = r->may_have_no_replica;
+	o->harm.may_be_down_already =
 		r->left_no_isr && o->event.cause == KMETA_CAUSE_BROKER_CHANGED && r->unknown;
 	o->harm.emptied = r->emptied;
 	if (r->emptied || r->may_empty)
@@ -444,8 +452,8 @@ static void begin_event(struct event_runs *runs, const struct event_rule *rule,
 	e->first_time = e->last_time = r->record->timestamp;
 	e->epoch = r->batch->epoch;
 	o->is_open = true;
-	o->is_unclear = o->is_harmless = o->may_be_failure = false;
-	o->isrs = 0;
+	o->is_unclear = o->is_harmless = o->may_be_harmless = false;
+	o->isrs = o->repeats = 0;
 	o->harm = (struct event_harm){ .drops = o->harm.drops };
 	o->harm.drops.size = 0;
 	o->batch_offset = -1;
@@ -467,6 +475,10 @@ static void begin_event(struct event_runs *runs, const struct event_rule *rule,
 		e->cause = r->change.cause;
 		e->broker = r->change.broker;
 		o->is_unclear = r->change.is_open;
+		if (e->cause == KMETA_CAUSE_REASSIGNMENT_BEGUN &&
+		    r->change.before->unknown & 1 << PARTITION_ADDING)
+			buffer_text(&o->detail,
+			            "or a running one changed (previous state unknown)");
 		if (o->topic.size) {
 			event_about(&o->about, &of_topic, r);
 			buffer_char(&o->about, '/');
@@ -660,6 +672,9 @@ static bool takes(struct event_runs *runs, struct open_event *o, const struct ev
 	if (explains(o, rule, r)) {
 		e->effects.shrunk += o->isrs;
 		name_event(o, rule, r);
+		if (e->cause == KMETA_CAUSE_BROKER_STOPPED ||
+		    e->cause == KMETA_CAUSE_BROKER_CHANGED)
+			e->effects.lost -= o->repeats;
 		return true;
 	}
 	if (!r->fields || r->record->control)
@@ -673,7 +688,8 @@ static bool takes(struct event_runs *runs, struct open_event *o, const struct ev
 
 void runs_forget_brokers(struct event_runs *runs)
 {
-	runs->away_count = runs->starting_count = runs->returned_count = 0;
+	runs->away_count = runs->starting_count = runs->returned_count = runs->unregistered_count =
+		0;
 }
 
 bool runs_end(struct event_runs *runs)
@@ -697,6 +713,13 @@ bool runs_may_explain(const struct event_runs *runs, int32_t broker,
 	       (o->batch_offset == batch->base_offset || o->batch_records >= LONG_RUN);
 }
 
+bool runs_may_repeat_losses(const struct event_runs *runs)
+{
+	const struct open_event *o = &runs->events[runs->current];
+
+	return o->is_open && is_loss_run(o) && o->repeats == o->event.effects.partitions;
+}
+
 bool runs_lead_away(const struct event_runs *runs, int32_t broker)
 {
 	const struct open_event *o = &runs->events[runs->current];
@@ -715,6 +738,12 @@ bool runs_was_shut_down(struct event_runs *runs, int32_t broker, const struct km
 bool runs_is_starting(const struct event_runs *runs, int32_t broker)
 {
 	return place_of_broker(runs->starting, runs->starting_count, broker) < runs->starting_count;
+}
+
+bool runs_saw_unregistration(const struct event_runs *runs, int32_t broker)
+{
+	return place_of_broker(runs->unregistered, runs->unregistered_count, broker) <
+	       runs->unregistered_count;
 }
 
 void runs_find_growth(const struct event_runs *runs, struct transition *change)

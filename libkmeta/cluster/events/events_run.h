@@ -23,9 +23,10 @@ struct open_event {
 	int64_t batch_offset;  /* of that batch */
 	bool is_unclear;       /* no record has shown yet which broker the changes are about */
 	int64_t isrs;          /* how many ISRs changed whose previous value is unknown */
+	int64_t repeats;       /* how many of the lost leaders may have been lost before */
 	struct event_harm harm;
 	struct event_facts facts;
-	bool is_harmless, may_be_failure; /* of a fencing */
+	bool is_harmless, may_be_harmless; /* of a fencing */
 };
 
 /* A broker that is out of service. */
@@ -42,6 +43,7 @@ struct event_runs {
 	const struct kmeta_filter
 		*filter; /* its topics decide "touches_topic"; NULL: all events do */
 	struct open_event events[2];
+	bool is_cut;    /* records are missing after the open event */
 	size_t current; /* the index of the open event; the other one is complete */
 	uint64_t deleted[DELETED];
 	size_t deleted_count;
@@ -51,6 +53,8 @@ struct event_runs {
 	size_t starting_count;
 	int32_t returned[AWAY]; /* brokers that were unfenced */
 	size_t returned_count;
+	int32_t unregistered[AWAY];
+	size_t unregistered_count;
 };
 
 /*
@@ -63,6 +67,9 @@ bool runs_take(struct event_runs *runs, const struct event_record *r);
 bool runs_may_explain(const struct event_runs *runs, int32_t broker,
                       const struct kmeta_batch *batch);
 
+/* True if the open event has only partitions that may have had no leader before it. */
+bool runs_may_repeat_losses(const struct event_runs *runs);
+
 /* True if the open event is that this broker loses its leaderships. */
 bool runs_lead_away(const struct event_runs *runs, int32_t broker);
 
@@ -74,6 +81,8 @@ bool runs_was_shut_down(struct event_runs *runs, int32_t broker, const struct km
 
 /* True if the broker has registered and was never unfenced since. */
 bool runs_is_starting(const struct event_runs *runs, int32_t broker);
+
+bool runs_saw_unregistration(const struct event_runs *runs, int32_t broker);
 
 /*
  * If the previous ISR is unknown because the log begins late: an ISR with a broker that was

@@ -8,9 +8,11 @@
 #include <sys/stat.h>
 
 #include "cluster/stat/stat_times.h"
+#include "cluster/state/load.h"
 #include "cluster/state/partition_record.h"
 #include "cluster/state/record_needs.h"
 #include "cluster/state/steps.h"
+#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/map.h"
@@ -88,7 +90,8 @@ struct counter {
 	struct broker *recent[RECENT_BROKERS]; /* by the low bits of the id */
 	struct kmeta_seam seam;
 	struct release_support releases; /* that support the records from "replayed" on */
-	int64_t replayed;                /* the end offset of the newest checkpoint */
+	int64_t replayed;                /* the end offset of the state that a load starts with */
+	bool has_whole_base;             /* that state comes from a snapshot, and is complete */
 	bool has_level;                  /* these set a metadata.version */
 	struct stat_times times;
 	size_t types_capacity, last_type; /* the index of the last record's type */
@@ -115,15 +118,20 @@ static void keep_supporting(struct counter *c, struct release_support support)
 	c->releases.stable &= support.stable;
 }
 
-/* Keeps the releases that can replay a record. False: out of memory. */
-static bool note_release(struct counter *c, const struct ahead_record *r)
+static void note_feature(struct counter *c, const struct kmeta_fields *fields)
 {
 	struct feature_level feature;
 
-	if (record_sets_feature(r->fields, &feature)) {
-		keep_supporting(c, releases_of_feature(feature.name, feature.level));
-		c->has_level |= bytes_are(feature.name, "metadata.version");
-	}
+	if (!record_sets_feature(fields, &feature))
+		return;
+	keep_supporting(c, releases_of_feature(feature.name, feature.level));
+	c->has_level |= bytes_are(feature.name, "metadata.version");
+}
+
+/* Keeps the releases that can replay a record. False: out of memory. */
+static bool note_release(struct counter *c, const struct ahead_record *r)
+{
+	note_feature(c, r->fields);
 	return record_keep_readers(&c->releases.unstable, r, &c->trial);
 }
 
@@ -697,46 +705,44 @@ static bool list_brokers(struct counter *c)
 	return true;
 }
 
-/*
- * Kafka writes the features before the partitions, so the beginning of a checkpoint is
- * enough. kmeta_verify() reports a checkpoint that cannot be read. False: out of memory.
- */
-static bool note_checkpoint(struct counter *c, const struct logdir_file *checkpoint)
+static bool has_no_topic(void *context, const uint8_t *id, struct kmeta_bytes name)
 {
-	const struct kmeta_source_options plain = { .regular = true };
-	struct steps steps = { .dialect = c->steps.dialect };
-	struct kmeta_finding why = { .code = KMETA_SOUND };
-	enum kmeta_status status = steps_open(&steps, checkpoint->path, NULL, plain, NULL, &why);
-	bool has_partitions = false;
-
-	while (status == KMETA_OK) {
-		const enum log_step step = steps_next(&steps, &why);
-
-		status = step == STEP_BATCH_END && has_partitions ? KMETA_END : steps_status(step);
-		if (step == STEP_RECORD && !note_release(c, &steps.record))
-			status = finding_memory(&why);
-		if (step == STEP_RECORD && checkpoint->offset && steps.record.fields &&
-		    steps.record.record->type == KMETA_FEATURE_LEVEL_RECORD)
-			note_state(c, steps.record.record, steps.record.fields);
-		has_partitions |=
-			step == STEP_RECORD && record_is_about_partition(steps.record.record);
-	}
-	if (why.code == KMETA_SOUND)
-		c->replayed = checkpoint->offset;
-	steps_close(&steps);
-	return why.code != KMETA_OUT_OF_MEMORY;
+	(void)context, (void)id, (void)name;
+	return false;
 }
 
-/* Does so for the newest checkpoint that is known to be before the end of the count. */
-static bool note_newest_checkpoint(struct counter *c, const struct logdir_files *checkpoints)
+static bool has_no_number(void *context, int32_t id)
 {
-	const struct kmeta_point until = c->options.until;
+	(void)context, (void)id;
+	return false;
+}
 
-	for (size_t i = checkpoints->count; i-- > 0;)
-		if (until.kind == KMETA_POINT_END ||
-		    (until.kind == KMETA_POINT_OFFSET && checkpoints->at[i].offset <= until.value))
-			return note_checkpoint(c, &checkpoints->at[i]);
-	return true;
+/*
+ * Takes the features of the state from which a load of the range's end would start. kmeta_verify()
+ * reports a snapshot that cannot be read. False: out of memory.
+ */
+static bool note_base_state(struct counter *c, const char *path)
+{
+	const struct changes_filter no_partitions = { .topic = has_no_topic,
+		                                      .number = has_no_number };
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .dialect = c->options.dialect,
+		                                    .flags = KMETA_LOAD_REWIND };
+	const struct load_extras extras = { .chosen = &no_partitions, .stops_at_base = true };
+	struct kmeta_image *base;
+	struct kmeta_finding why;
+	enum kmeta_status status;
+
+	if (load_image(&base, path, c->options.until, &options, extras, &why) != KMETA_OK)
+		return why.code != KMETA_OUT_OF_MEMORY;
+	FOR_EACH_ENTITY (feature, base, KMETA_FEATURE, &status, &why)
+		if (!feature.unknown)
+			note_feature(c, feature.fields);
+	c->stats->metadata_version = base->moment.end_offset ? base->moment.level : 0;
+	c->replayed = base->moment.end_offset;
+	c->has_whole_base = c->replayed && !base->is_partial;
+	kmeta_image_free(base);
+	return status == KMETA_OK;
 }
 
 /* Their sizes are listed, and the newest one tells the releases. */
@@ -782,7 +788,7 @@ static enum kmeta_status list_checkpoints(struct counter *c, const char *path,
 			stat(dir.checkpoints.at[i].path, &st) == 0 ? st.st_size : 0
 		};
 	report_cut_checkpoints(c, &dir);
-	if (!stats->checkpoints || !note_newest_checkpoint(c, &dir.checkpoints))
+	if (!stats->checkpoints || (dir.checkpoints.count && !note_base_state(c, path)))
 		status = finding_memory(why);
 	logdir_release(&dir);
 	return status;
@@ -851,7 +857,7 @@ void kmeta_stats_free(struct kmeta_stats *stats)
 /* True if a whole log has metadata, but no metadata.version. */
 static bool is_without_level(const struct counter *c)
 {
-	return !c->has_level && (c->replayed || (c->has_start && c->has_metadata));
+	return !c->has_level && (c->has_whole_base || (c->has_start && c->has_metadata));
 }
 
 static void name_releases(struct counter *c)

@@ -181,7 +181,7 @@ static void document_head(struct document *d, const struct kmeta_image *image)
 	const char *name = kmeta_metadata_version_name(moment.level);
 
 	buffer_char(d->out, '{');
-	member_number(d->out, "endOffset", moment.end_offset);
+	member_number_or_null(d->out, "endOffset", moment_offset(moment));
 	member_number(d->out, "epoch", moment.epoch);
 	member_number(d->out, "timestamp", moment.timestamp);
 	if (image->is_partial)

@@ -24,16 +24,60 @@ size_t health_setting_of_brokers(const struct kmeta_image *image, struct kmeta_b
 	return highest;
 }
 
+bool health_is_fenced(const struct item *broker)
+{
+	return broker->is_fenced &&
+	       !(broker->unknown && broker->unknown & kind_field_bit(KMETA_BROKER, "fenced"));
+}
+
+bool health_is_offline(const struct kmeta_image *image, int32_t leader)
+{
+	const struct item *broker = image_node(image, KMETA_BROKER, leader);
+
+	return leader != NO_LEADER && (broker ? health_is_fenced(broker) : !image->is_partial);
+}
+
+/* A broker's file that lacks the config has the default, unless a template hides the value. */
+static bool has_minimum_in_files(const struct kmeta_image *image)
+{
+	const struct config *file = configs_next_for(image->files, -1, NULL);
+	bool has = file && !file->lacks_broker;
+
+	for (; has && file; file = configs_next_for(image->files, -1, file)) {
+		const struct config_entry *entry = config_entry(&file->text, MIN_ISR_SETTING);
+
+		has = !entry || !entry->is_template;
+	}
+	return has;
+}
+
+bool health_has_minimum(const struct kmeta_image *image, const struct partition *p)
+{
+	if (image->min_isr || image->files_min_isr || p->topic->min_isr ||
+	    has_minimum_in_files(image))
+		return true;
+	/* Only a broker without a value of its own would take the impossible one. */
+	return image->has_broker_min_isr &&
+	       health_setting_of_brokers(image, partition_numbers(p, PARTITION_REPLICAS),
+	                                 SIZE_MAX) != SIZE_MAX;
+}
+
 static bool is_min_isr_unknown(const struct kmeta_image *image, const struct topic *topic)
 {
 	const struct item *config;
 
-	if (topic->min_isr || !partial_is_rewound(image))
+	if (topic->min_isr || !image->is_partial)
 		return false;
 	config = image_config(image, RESOURCE_TOPIC, topic_name(topic), MIN_ISR_SETTING);
 	if (!config)
 		config = image_config(image, RESOURCE_BROKER, bytes_of(""), MIN_ISR_SETTING);
-	return topic->is_unnamed || (config && config->unknown);
+	return topic->is_incomplete || (config ? config->unknown != 0 : partial_lacks_base(image));
+}
+
+/* An empty ISR is below every minimum, and a full one below none. */
+static bool depends_on_min_isr(const struct partition *p)
+{
+	return p->counts[PARTITION_ISR] && p->counts[PARTITION_ISR] < p->counts[PARTITION_REPLICAS];
 }
 
 unsigned health_unknown(const struct kmeta_image *image, const struct partition *p)
@@ -44,7 +88,7 @@ unsigned health_unknown(const struct kmeta_image *image, const struct partition 
 
 	if (p->unknown & (1 << PARTITION_ISR | 1 << PARTITION_REPLICAS))
 		open |= HEALTH_UNDER_REPLICATED | HEALTH_UNDER_MIN_ISR;
-	else if (lacks_replica && is_min_isr_unknown(image, p->topic))
+	else if (depends_on_min_isr(p) && is_min_isr_unknown(image, p->topic))
 		open |= HEALTH_UNDER_MIN_ISR;
 	if (lacks_replica && p->unknown & 1 << PARTITION_ADDING)
 		open |= HEALTH_UNDER_REPLICATED;
@@ -64,18 +108,29 @@ static const struct partition *partition_of_entity(const struct kmeta_image *ima
 	             : NULL;
 }
 
-unsigned health_unknown_of_entity(const struct kmeta_image *image,
-                                  const struct kmeta_entity *entity)
-{
-	const struct partition *p =
-		image && image->is_partial ? partition_of_entity(image, entity) : NULL;
-
-	return p ? health_unknown(image, p) : 0;
-}
-
 static size_t count_of_ids(const struct kmeta_entity *entity, const char *name)
 {
 	return fields_bytes(entity->fields, name).size / sizeof(int32_t);
+}
+
+unsigned health_unknown_of_entity(const struct kmeta_image *image,
+                                  const struct kmeta_entity *entity)
+{
+	const bool lacks_default = image && !image->min_isr;
+	const bool may_be_open =
+		image &&
+		(image->is_partial ||
+	         (lacks_default && count_of_ids(entity, "isr") < count_of_ids(entity, "replicas")));
+	const struct partition *p = may_be_open ? partition_of_entity(image, entity) : NULL;
+
+	if (!p)
+		return 0;
+	/* A broker's own minimum may already be missed. */
+	return health_unknown(image, p) |
+	       (depends_on_min_isr(p) && !health_has_minimum(image, p) &&
+	                        !(health_if_known(image, p) & HEALTH_UNDER_MIN_ISR)
+	                ? HEALTH_UNDER_MIN_ISR
+	                : 0);
 }
 
 static size_t setting_of(const struct kmeta_image *image, const struct kmeta_entity *entity)
@@ -104,14 +159,17 @@ unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_en
 {
 	const struct kmeta_field *leader =
 		wanted & HEALTH_LEADERLESS ? kmeta_fields_find(entity->fields, "leader") : NULL;
-	unsigned health = leader && leader->value.integer == NO_LEADER ? HEALTH_LEADERLESS : 0;
+	const int32_t id = leader ? (int32_t)leader->value.integer : 0;
+	unsigned health = leader && (id == NO_LEADER || (image && health_is_offline(image, id)))
+	                          ? HEALTH_LEADERLESS
+	                          : 0;
 
 	if (wanted & (HEALTH_UNDER_REPLICATED | HEALTH_UNDER_MIN_ISR))
 		health |= health_of_isr(image, entity, wanted);
 	if (wanted & HEALTH_REASSIGNING &&
 	    (count_of_ids(entity, "addingReplicas") || count_of_ids(entity, "removingReplicas")))
 		health |= HEALTH_REASSIGNING;
-	return health & wanted & ~health_unknown_of_entity(image, entity);
+	return health & wanted ? health & wanted & ~health_unknown_of_entity(image, entity) : 0;
 }
 
 static bool can_compare_isr(const struct kmeta_image *image, const struct kmeta_entity *entity)

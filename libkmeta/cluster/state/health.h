@@ -74,10 +74,22 @@ static inline bool partition_misses(const struct partition *p, int32_t replica)
 	       !wire_has32(partition_numbers(p, PARTITION_ADDING), replica);
 }
 
-/* Returns the bits that unknown values leave open. */
+/* True if a broker is known to be fenced. */
+bool health_is_fenced(const struct item *broker);
+
+/*
+ * True for a leader that is known to be fenced or not registered, as after a crash and a quick
+ * restart. Clients see no leader then.
+ */
+bool health_is_offline(const struct kmeta_image *image, int32_t leader);
+
+/* Returns the bits that unknown values of a partial state leave open. */
 unsigned health_unknown(const struct kmeta_image *image, const struct partition *p);
 
-/* The same for its entity. */
+/* False if neither the log nor a given file tells the partition's min.insync.replicas. */
+bool health_has_minimum(const struct kmeta_image *image, const struct partition *p);
+
+/* As health_unknown() for its entity, in any state: a minimum in server.properties is not in the log. */
 unsigned health_unknown_of_entity(const struct kmeta_image *image,
                                   const struct kmeta_entity *entity);
 
@@ -112,7 +124,10 @@ static inline unsigned health_of_partition(const struct kmeta_image *image,
 	return health & ~health_unknown(image, p);
 }
 
-/* The same for its entity. Looks only at the fields that the "wanted" bits need. */
+/*
+ * The same for its entity, which is also leaderless if its leader is offline. Looks only at the
+ * fields that the "wanted" bits need.
+ */
 unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_entity *entity,
                           unsigned wanted);
 

@@ -3,11 +3,14 @@
 #include "cluster/state/image.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "cluster/state/pending.h"
 #include "core/base/buffer.h"
+#include "core/base/entity_path.h"
 #include "core/base/port.h"
 #include "core/base/wire.h"
 #include "core/print/scalar.h"
@@ -153,6 +156,15 @@ struct kmeta_moment kmeta_image_moment(const struct kmeta_image *image)
 	return image->moment;
 }
 
+struct form_text moment_text(struct kmeta_moment moment)
+{
+	struct form_text text = { "@?" };
+
+	if (moment_offset(moment) >= 0)
+		snprintf(text.at, sizeof(text.at), "@%lld", (long long)moment.end_offset);
+	return text;
+}
+
 int64_t kmeta_image_partial_from(const struct kmeta_image *image)
 {
 	return image->is_partial ? image->partial_from : -1;
@@ -217,15 +229,21 @@ struct topic *image_new_topic(struct kmeta_image *image, const uint8_t *id, stru
 	return topic;
 }
 
+/* "configs" may be NULL. */
+static void take_cached_settings(struct topic *topic, const struct resource *configs)
+{
+	topic->min_isr = configs ? configs->min_isr : 0;
+	topic->storage = configs ? configs->storage : STORAGE_DISKS;
+}
+
 /* Makes a topic findable by its name. If several topics have the name, the last one is found. */
 bool image_name_topic(struct kmeta_image *image, struct topic *topic)
 {
 	const struct kmeta_bytes name = { topic->name, topic->name_size };
 	const uint64_t hash = table_hash(image->seed, name.data, name.size);
 	struct topic *const before = image_topic_named(image, name);
-	const struct resource *configs = image_resource(image, RESOURCE_TOPIC, name);
 
-	topic->min_isr = configs ? configs->min_isr : 0;
+	take_cached_settings(topic, image_resource(image, RESOURCE_TOPIC, name));
 	if (before)
 		table_drop(&image->names, hash, before);
 	return table_add(&image->names, hash, topic);
@@ -429,20 +447,48 @@ uint16_t setting_replicas(struct kmeta_bytes value)
 	return (uint16_t)(number < 0 ? 0 : number < UINT16_MAX ? number : UINT16_MAX);
 }
 
-static void note_min_isr(struct kmeta_image *image, const struct item *config, bool is_set)
+static enum record_storage storage_of_value(struct kmeta_bytes value)
+{
+	if (bytes_are(value, SECRET_HIDDEN))
+		return STORAGE_HIDDEN;
+	return value.size == strlen("true") &&
+	                       !strncasecmp((const char *)value.data, "true", value.size)
+	               ? STORAGE_DISKLESS
+	               : STORAGE_DISKS;
+}
+
+/* Caches the configs that each change of a partition needs. */
+static void note_setting(struct kmeta_image *image, const struct item *config, bool is_set)
 {
 	const struct stored_setting s = item_setting(config);
+	struct resource *resource = config->resource;
 	struct topic *topic;
 
-	if (!bytes_are(s.name, MIN_ISR_SETTING))
+	if (bytes_are(s.name, MIN_ISR_SETTING)) {
+		resource->min_isr = is_set ? setting_replicas(s.value) : 0;
+		image->has_broker_min_isr |= s.type == RESOURCE_BROKER && s.resource.size;
+	} else if (bytes_are(s.name, "diskless.enable") || bytes_are(s.name, "inkless.enable")) {
+		resource->storage = (uint8_t)(is_set ? storage_of_value(s.value) : STORAGE_DISKS);
+	} else {
 		return;
-	config->resource->min_isr = is_set ? setting_replicas(s.value) : 0;
+	}
 	topic = s.type == RESOURCE_TOPIC ? image_topic_named(image, s.resource) : NULL;
 	if (topic)
-		topic->min_isr = config->resource->min_isr;
+		take_cached_settings(topic, resource);
 	if (s.type == RESOURCE_BROKER && !s.resource.size)
-		image->min_isr = config->resource->min_isr;
-	image->has_broker_min_isr |= s.type == RESOURCE_BROKER && s.resource.size;
+		image->min_isr = resource->min_isr;
+}
+
+/* False: out of memory. */
+static bool note_fencing(struct item *broker)
+{
+	struct kmeta_fields fields = { 0 };
+	struct kmeta_finding why = { .code = KMETA_SOUND };
+
+	broker->is_fenced = item_decode(broker, &fields, &why) == KMETA_OK &&
+	                    fields_integer(&fields, "fenced", 0);
+	kmeta_fields_release(&fields);
+	return why.code != KMETA_OUT_OF_MEMORY;
 }
 
 struct item *image_put_item(struct kmeta_image *image, enum kmeta_entity_kind kind,
@@ -455,8 +501,8 @@ struct item *image_put_item(struct kmeta_image *image, enum kmeta_entity_kind ki
 	else if (!set_value(image, item, value))
 		return NULL;
 	if (item && item->resource)
-		note_min_isr(image, item, true);
-	return item;
+		note_setting(image, item, true);
+	return item && kind == KMETA_BROKER && !note_fencing(item) ? NULL : item;
 }
 
 struct item *image_put_fields(struct kmeta_image *image, enum kmeta_entity_kind kind,
@@ -486,7 +532,7 @@ void image_drop_item(struct kmeta_image *image, struct item *item)
 		return;
 	table_drop(&image->items, item_hash(image, item->kind, key_of_item(item)), item);
 	if (item->resource)
-		note_min_isr(image, item, false);
+		note_setting(image, item, false);
 	leave_resource(image, item);
 	image->counts[item->kind]--;
 	pool_put(&image->pool, item->value, item->value_size);

@@ -58,6 +58,8 @@ struct load_extras {
 	bool takes_early;
 	/* Set by load_after_hole(). */
 	const struct log_hole *hole;
+	/* Returns the state of a directory from which the replay would start. */
+	bool stops_at_base;
 	/* The format options count if the log yields no metadata.version. */
 	bool is_for_repair;
 };

@@ -329,6 +329,8 @@ static enum kmeta_status replay_to_point(struct loader *l, const struct logdir *
 	l->steps->skipped = l->shortcut.applied;
 	if (status == KMETA_OK && dir->segments.count)
 		status = loader_replay_path(l, path);
+	if (status == KMETA_OK && dir->segments.count && dir->segments.at->path)
+		status = loader_reach_segment(l, dir->segments.at->offset);
 	l->steps->skipped = (struct offset_set){ 0 };
 	return status;
 }
@@ -341,7 +343,7 @@ static enum kmeta_status load_listed(struct loader *l, const struct logdir *dir,
 		l->extras.hole ? load_base_after_hole(l, dir, path) : choose_base(l, dir, path);
 	const bool is_outdated = l->is_stale && may_list_again;
 
-	if (status == KMETA_OK && !is_outdated)
+	if (status == KMETA_OK && !is_outdated && !l->extras.stops_at_base)
 		status = replay_to_point(l, dir, path);
 	shortcut_release(&l->shortcut);
 	if (is_outdated)

@@ -134,6 +134,7 @@ static enum kmeta_status begin_with_checkpoint(struct loader *l, const char *pat
 static enum kmeta_status read_whole_file(struct loader *l, const char *path)
 {
 	enum kmeta_status status = steps_status(steps_next(l->steps, l->why));
+	int64_t offset;
 
 	if (status == KMETA_OK &&
 	    kmeta_seam_take(&l->seam, &l->steps->batch) == KMETA_SIDE_CHECKPOINT)
@@ -144,6 +145,9 @@ static enum kmeta_status read_whole_file(struct loader *l, const char *path)
 		l->point = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET };
 	if (status == KMETA_OK)
 		status = loader_read_segments(l);
+	else if (status == KMETA_END && !l->image->past.has_base &&
+	         logdir_segment_name(path, &offset))
+		status = loader_reach_segment(l, offset);
 	return status == KMETA_DAMAGED ? loader_fail_at_damage(l)
 	       : status == KMETA_END   ? KMETA_OK
 	                               : status;

@@ -35,22 +35,27 @@ static int64_t end_of(const struct loader *l, const struct kmeta_batch *batch)
 	}
 }
 
+static enum kmeta_status starts_late(struct loader *l, int64_t offset)
+{
+	finding_set(
+		l->why, KMETA_MISSING_RECORDS,
+		"the log starts at offset %lld, and no usable snapshot covers the earlier records",
+		(long long)offset);
+	l->why->offset = offset;
+	return KMETA_FAILED;
+}
+
 /* Reports that records before "offset" are missing. */
 static enum kmeta_status missing(struct loader *l, int64_t offset)
 {
 	const int64_t have = kmeta_image_moment(l->image).end_offset;
 	const bool is_believed = ahead_belief(l->steps->reader) == BELIEVED;
-	const bool is_start = !have && is_believed;
 
-	if (is_start)
-		finding_set(l->why, KMETA_MISSING_RECORDS,
-		            "the log starts at offset %lld, and no usable snapshot covers the "
-		            "earlier records",
-		            (long long)offset);
-	else
-		belief_describe_jump(l->why, KMETA_MISSING_RECORDS, have, offset, is_believed);
+	if (!have && is_believed)
+		return starts_late(l, offset);
+	belief_describe_jump(l->why, KMETA_MISSING_RECORDS, have, offset, is_believed);
 	l->why->offset = offset;
-	return is_start ? KMETA_FAILED : loader_fail_at_damage(l);
+	return loader_fail_at_damage(l);
 }
 
 bool loader_is_reached(const struct loader *l)
@@ -63,12 +68,20 @@ bool loader_is_reached(const struct loader *l)
  * With the option "partial", begins with an empty state at the first batch of a log that begins
  * late.
  */
-static bool begin_partial(struct loader *l, const struct kmeta_batch *batch)
+static bool begin_partial(struct loader *l, int64_t offset)
 {
 	if (!l->options.partial || kmeta_image_moment(l->image).end_offset)
 		return false;
-	partial_begin(l->image, batch->base_offset);
+	partial_begin(l->image, offset);
 	return true;
+}
+
+enum kmeta_status loader_reach_segment(struct loader *l, int64_t offset)
+{
+	if (offset <= 0 || l->image->moment.end_offset || l->image->is_partial ||
+	    loader_is_reached(l) || begin_partial(l, offset))
+		return KMETA_OK;
+	return starts_late(l, offset);
 }
 
 /* Applies the batch up to the point. "done": it is past the point, and only shows the release. */
@@ -122,7 +135,7 @@ enum kmeta_status loader_read_segments(struct loader *l)
 
 		/* Fail even if the batch is past the point, which may be in the gap. */
 		if (step == STEP_GAP && !done && batch->last_offset >= l->steps->from &&
-		    !begin_partial(l, batch) && !l->is_excerpt)
+		    !begin_partial(l, batch->base_offset) && !l->is_excerpt)
 			return missing(l, batch->base_offset);
 		if (step == STEP_GAP ||
 		    (step == STEP_DAMAGE && kmeta_code_severity(l->why->code) != KMETA_ERROR))

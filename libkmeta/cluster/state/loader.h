@@ -73,6 +73,9 @@ enum kmeta_status loader_fail_at_damage(struct loader *l);
 
 enum kmeta_status loader_read_segments(struct loader *l);
 
+/* Call this after the replay: if no batch showed that the log starts late, the name of a segment may. */
+enum kmeta_status loader_reach_segment(struct loader *l, int64_t offset);
+
 enum kmeta_status loader_replay_path(struct loader *l, const char *path);
 
 /* Returns an offset or a time as it stands after the @ of an address. */

@@ -29,7 +29,7 @@ bool partial_excuses(const struct kmeta_image *image, enum kmeta_code code)
 
 static unsigned unknown_kinds_of_topic(const struct topic *topic)
 {
-	if (topic->is_unnamed)
+	if (topic->is_incomplete)
 		return PARTIAL_KINDS_OF_TOPIC;
 	FOR_EACH_PARTITION (partition, topic)
 		if (partition->unknown)
@@ -117,7 +117,7 @@ struct topic *partial_topic(struct kmeta_image *image, const uint8_t *id)
 		image_new_topic(image, id, (struct kmeta_bytes){ (uint8_t *)name, size });
 
 	if (topic)
-		topic->is_unnamed = true;
+		topic->is_unnamed = topic->is_incomplete = true;
 	return topic;
 }
 

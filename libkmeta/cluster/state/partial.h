@@ -32,6 +32,14 @@ enum { PARTIAL_KINDS_OF_TOPIC = 1 << KMETA_TOPIC | 1 << KMETA_PARTITION | 1 << K
 /* Returns a bit for each kind of entity about which anything is unknown. */
 unsigned partial_kinds(const struct kmeta_image *image);
 
+/* The same for their tables. Some rows also count partitions, or depend on brokers and configs. */
+static inline unsigned partial_kinds_of_tables(const struct kmeta_image *image)
+{
+	return image->is_partial ? partial_kinds(image) | 1U << KMETA_TOPIC |
+	                                   1U << KMETA_PARTITION | 1U << KMETA_BROKER
+	                         : 0;
+}
+
 /* Says from when a rewound state is complete. "advice" is appended. */
 enum kmeta_status partial_describe(const struct kmeta_image *image, const char *advice,
                                    unsigned flags, struct kmeta_finding *why);

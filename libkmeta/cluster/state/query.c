@@ -4,7 +4,7 @@
 
 #include "cluster/state/health.h"
 #include "cluster/state/query.h"
-#include "cluster/state/walk.h"
+#include "cluster/state/totals.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/wire.h"
@@ -72,46 +72,21 @@ bool kmeta_query_matches(const struct kmeta_query *query, const struct kmeta_ima
 	       wire_has(fields_bytes(entity->fields, "directories"), query->directory, IMAGE_ID);
 }
 
-static void tally_partition(struct kmeta_partition_counts *counts, unsigned health)
-{
-	counts->leaderless += (health & HEALTH_LEADERLESS) != 0;
-	counts->under_replicated += (health & HEALTH_UNDER_REPLICATED) != 0;
-	counts->reassigning += (health & HEALTH_REASSIGNING) != 0;
-}
-
 struct kmeta_partition_counts kmeta_image_partitions(const struct kmeta_image *image)
 {
-	struct kmeta_partition_counts counts = { 0 };
+	const struct totals totals = totals_of_state(image);
 
-	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
-		FOR_EACH_PARTITION (p, topic)
-			tally_partition(&counts, health_of_partition(image, p));
-	return counts;
+	return (struct kmeta_partition_counts){ (size_t)totals.of[TOTAL_LEADERLESS].least,
+		                                (size_t)totals.of[TOTAL_UNDER_REPLICATED].least,
+		                                (size_t)totals.of[TOTAL_REASSIGNING].least };
 }
-
-/* ---- leaders that are offline ---- */
 
 enum kmeta_status kmeta_image_offline(const struct kmeta_image *image, int64_t *count,
                                       struct kmeta_finding *why)
 {
-	struct node_set online = { 0 };
-	enum kmeta_status status;
-
-	FOR_EACH_ENTITY (broker, image, KMETA_BROKER, &status, why)
-		if (!fields_integer(broker.fields, "fenced", 0))
-			node_set_add(&online,
-			             (int32_t)fields_integer(broker.fields, "brokerId", NO_LEADER));
-	node_set_sort(&online);
-	if (online.ids.failed)
-		status = finding_memory(why);
-	*count = 0;
-	if (!image->is_partial)
-		FOR_EACH_VALUE (const struct topic, topic, &image->topics)
-			FOR_EACH_PARTITION (p, topic)
-				*count +=
-					p->leader != NO_LEADER && !node_set_has(&online, p->leader);
-	node_set_release(&online);
-	return status;
+	(void)why;
+	*count = totals_of_state(image).of[TOTAL_OFFLINE].least;
+	return KMETA_OK;
 }
 
 bool image_has_wanted_replica(const struct kmeta_image *image, const struct kmeta_filter *filter,

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "cluster/state/javamap.h"
+#include "cluster/state/masked.h"
 #include "cluster/state/old_settings.h"
 #include "cluster/state/partial.h"
 #include "core/base/buffer.h"
@@ -46,6 +47,7 @@ enum kmeta_status rule_put_fields(struct replay *r, enum kmeta_entity_kind kind,
 		return rule_object(r, KMETA_BAD_VALUE, "unknown entity type");
 	if (!item || (r->image->is_partial && sets_all && !partial_learn(r->image, item)))
 		return finding_memory(r->why);
+	item->masked_by = masked_by_record(r->record, fields);
 	return KMETA_OK;
 }
 
@@ -67,11 +69,13 @@ enum kmeta_status rule_drop(struct replay *r)
 {
 	struct item *item = rule_named_item(r, r->kind);
 
-	if (item)
+	if (item) {
+		partial_set_certain(r->image, r->kind, key_of_item(item));
 		image_drop_item(r->image, item);
-	else if (r->rule->missing != KMETA_SOUND)
+	} else if (r->rule->missing != KMETA_SOUND) {
 		return rule_object(r, r->rule->missing, "no such %s",
 		                   kmeta_entity_kind_noun(r->kind, 1));
+	}
 	return KMETA_OK;
 }
 

@@ -203,6 +203,7 @@ static bool fill_partition(struct snapshot *s, const struct partition *p, uint64
 	if (!s->is_arranged || silent != s->silent)
 		arrange_fields(s, silent);
 	take_values(s, p, &state);
+	s->partition_fields.irregular = (unsigned)p->topic->storage << SNAPSHOT_STORAGE_SHIFT;
 	return true;
 }
 
@@ -265,7 +266,7 @@ bool snapshot_topic(struct snapshot *s, const struct topic *topic, struct kmeta_
 	if (!ARRAY_RESERVE(fields->at, fields->capacity, schema->count))
 		return false;
 	fields->schema = schema;
-	fields->count = fields->unknown_count = 0;
+	fields->count = fields->unknown_count = fields->irregular = 0;
 	snapshot_field(fields, &schema->fields[0])->value.bytes = name;
 	snapshot_field(fields, &schema->fields[1])->value.bytes =
 		(struct kmeta_bytes){ topic->id, IMAGE_ID };

@@ -30,6 +30,14 @@ struct snapshot {
 	struct kmeta_fields partition_fields;
 };
 
+/* The public struct of an entity has no room for this, so a partition has it in "irregular". */
+enum { SNAPSHOT_STORAGE_SHIFT = 24 };
+
+static inline enum record_storage snapshot_storage_of(const struct kmeta_entity *partition)
+{
+	return (enum record_storage)(partition->fields->irregular >> SNAPSHOT_STORAGE_SHIFT);
+}
+
 /* True if a snapshot of this state has the item. */
 bool snapshot_is_written(const struct snapshot *s, const struct item *item);
 

@@ -1,47 +1,78 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* totals.c: says which totals of a partial state are only lower bounds. */
+/* totals.c: counts what a state has, and marks the counts that unknown values may raise. */
 #include "cluster/state/totals.h"
-
-#include <stdio.h>
 
 #include "cluster/state/health.h"
 #include "core/record/kind.h"
 
-unsigned totals_unknown_of_topic(const struct kmeta_image *image, const struct topic *topic)
+static void add_topic(struct totals *totals, const struct kmeta_image *image,
+                      const struct topic *topic)
 {
-	unsigned health = topic->is_unnamed ? ~0U : 0;
+	static const unsigned bits[STATE_TOTALS] = { [TOTAL_LEADERLESS] = HEALTH_LEADERLESS,
+		                                     [TOTAL_UNDER_REPLICATED] =
+		                                             HEALTH_UNDER_REPLICATED,
+		                                     [TOTAL_REASSIGNING] = HEALTH_REASSIGNING,
+		                                     [TOTAL_UNDER_MIN_ISR] = HEALTH_UNDER_MIN_ISR };
+	unsigned open = topic->is_incomplete ? ~0U : 0;
 
-	FOR_EACH_PARTITION (p, topic)
-		health |= health_unknown(image, p);
-	return (topic->is_unnamed ? 1U << TOTAL_PARTITIONS : 0) |
-	       (health & HEALTH_LEADERLESS ? 1U << TOTAL_LEADERLESS : 0) |
-	       (health & HEALTH_UNDER_REPLICATED ? 1U << TOTAL_UNDER_REPLICATED : 0) |
-	       (health & HEALTH_REASSIGNING ? 1U << TOTAL_REASSIGNING : 0);
+	FOR_EACH_PARTITION (p, topic) {
+		const unsigned health = health_of_partition(image, p);
+
+		open |= image->is_partial ? health_unknown(image, p) : 0;
+		for (size_t i = 0; health && i < STATE_TOTALS; i++)
+			totals->of[i].least += !!(health & bits[i]);
+		totals->of[TOTAL_OFFLINE].least += health_is_offline(image, p->leader);
+	}
+	for (size_t i = 0; open && i < STATE_TOTALS; i++)
+		totals->of[i].may_be_more |= !!(open & bits[i]);
+	totals->of[TOTAL_PARTITIONS] =
+		count_sum(totals->of[TOTAL_PARTITIONS],
+	                  (struct count){ (int64_t)topic->partitions, topic->is_incomplete });
 }
 
-unsigned totals_unknown(const struct kmeta_image *image)
+struct totals totals_of_topic(const struct kmeta_image *image, const struct topic *topic)
 {
-	unsigned unknown = 1U << TOTAL_OFFLINE;
+	struct totals totals = { 0 };
 
-	if (!partial_is_rewound(image))
-		return image->is_partial ? (1U << STATE_TOTALS) - 1 : 0;
-	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
-		unknown |= totals_unknown_of_topic(image, topic);
+	add_topic(&totals, image, topic);
+	return totals;
+}
+
+struct count totals_of_kind(const struct kmeta_image *image, enum kmeta_entity_kind kind)
+{
+	const bool has_uncertain = partial_uncertain_count(image, kind);
+	struct count count = { (int64_t)image->counts[kind],
+		               has_uncertain || partial_lacks_base(image) };
+
+	if (has_uncertain)
+		FOR_EACH_VALUE (const struct item, item, &image->items)
+			count.least -= item->kind == kind &&
+			               partial_is_uncertain(image, kind, key_of_item(item));
+	return count;
+}
+
+static struct count count_fenced(const struct kmeta_image *image)
+{
+	const uint64_t fenced = kind_field_bit(KMETA_BROKER, "fenced");
+	struct count count = { .may_be_more = totals_of_kind(image, KMETA_BROKER).may_be_more };
+
 	FOR_EACH_VALUE (const struct item, item, &image->items)
-		if (item->kind == KMETA_BROKER &&
-		    item->unknown & kind_field_bit(KMETA_BROKER, "fenced"))
-			unknown |= 1U << TOTAL_FENCED;
-	if (partial_uncertain_count(image, KMETA_BROKER))
-		unknown |= 1U << TOTAL_BROKERS | 1U << TOTAL_FENCED;
-	return unknown;
+		if (item->kind == KMETA_BROKER)
+			count = count_sum(count, (struct count){ health_is_fenced(item),
+			                                         item->unknown & fenced });
+	return count;
 }
 
-struct total_text total_text(int64_t count, unsigned unknown, enum state_total total)
+struct totals totals_of_state(const struct kmeta_image *image)
 {
-	const bool is_bound = unknown >> total & 1;
-	struct total_text text = { "?" };
+	struct totals totals = { .of = { [TOTAL_TOPICS] = totals_of_kind(image, KMETA_TOPIC),
+		                         [TOTAL_BROKERS] = totals_of_kind(image, KMETA_BROKER),
+		                         [TOTAL_FENCED] = count_fenced(image),
+		                         [TOTAL_OFFLINE].may_be_more = image->is_partial } };
 
-	if (count || !is_bound)
-		snprintf(text.at, sizeof(text.at), "%lld%s", (long long)count, is_bound ? "+" : "");
-	return text;
+	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
+		add_topic(&totals, image, topic);
+	for (size_t i = 0; i < STATE_TOTALS; i++)
+		totals.of[i].may_be_more |= partial_lacks_base(image);
+	return totals;
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* totals.h: says which totals of a partial state are only lower bounds. */
+/* totals.h: counts what a state has. In a partial state, a count may be only a lower bound. */
 #ifndef KMETA_STATE_TOTALS_H
 #define KMETA_STATE_TOTALS_H
 
+#include "core/print/count.h"
 #include "kmeta/state.h"
 
 struct topic;
@@ -15,19 +16,28 @@ enum state_total {
 	TOTAL_REASSIGNING,
 	TOTAL_BROKERS,
 	TOTAL_FENCED,
-	TOTAL_OFFLINE, /* see kmeta_image_offline() */
+	TOTAL_OFFLINE, /* partitions whose leader is offline */
+	TOTAL_UNDER_MIN_ISR,
 	STATE_TOTALS
 };
 
-/* Return a bit for each total that unknown values may raise. */
-unsigned totals_unknown(const struct kmeta_image *image);
-unsigned totals_unknown_of_topic(const struct kmeta_image *image, const struct topic *topic);
-
-struct total_text {
-	char at[24];
+struct totals {
+	struct count of[STATE_TOTALS];
 };
 
-/* Returns "12" if the total is known, and otherwise "12+", or "?" instead of "0+". */
-struct total_text total_text(int64_t count, unsigned unknown, enum state_total total);
+struct totals totals_of_state(const struct kmeta_image *image);
+
+/* Counts only the partitions of a topic. */
+struct totals totals_of_topic(const struct kmeta_image *image, const struct topic *topic);
+
+/* The partitions that clients cannot use, which the tables call leaderless. */
+static inline struct count totals_unavailable(const struct totals *totals)
+{
+	return (struct count){ totals->of[TOTAL_LEADERLESS].least + totals->of[TOTAL_OFFLINE].least,
+		               totals->of[TOTAL_LEADERLESS].may_be_more };
+}
+
+/* Counts the entities of a kind, except partitions. */
+struct count totals_of_kind(const struct kmeta_image *image, enum kmeta_entity_kind kind);
 
 #endif

@@ -99,8 +99,9 @@ static bool is_reassigned(const struct step *s)
 static enum kmeta_cause move_of(const struct step *s)
 {
 	if (s->told & PARTITION_MOVE_ARRAYS)
-		return is_moving(s->after) ? KMETA_CAUSE_REASSIGNMENT_BEGUN
-		                           : KMETA_CAUSE_REASSIGNMENT_CHANGED;
+		return is_moving(s->after) && !is_moving(s->before)
+		               ? KMETA_CAUSE_REASSIGNMENT_BEGUN
+		               : KMETA_CAUSE_REASSIGNMENT_CHANGED;
 	return is_reassigned(s) ? reassignment_of(s) : KMETA_CAUSE_OTHER;
 }
 

@@ -143,6 +143,7 @@ static void put_topic(struct writer *w, const struct kmeta_image *image, const s
 	write_bytes(w, topic->id, sizeof(topic->id));
 	write_bytes(w, &named, sizeof(named));
 	write_bytes(w, &topic->is_unnamed, sizeof(topic->is_unnamed));
+	write_bytes(w, &topic->is_incomplete, sizeof(topic->is_incomplete));
 	write_size(w, name.size);
 	write_bytes(w, name.data, name.size);
 	write_size(w, topic->partitions);
@@ -158,6 +159,7 @@ static void put_item(struct writer *w, const struct item *item)
 {
 	write_size(w, (size_t)item->kind);
 	write_bytes(w, &item->unknown, sizeof(item->unknown));
+	write_bytes(w, &item->masked_by, sizeof(item->masked_by));
 	write_size(w, item->key_size);
 	write_size(w, item->value_size);
 	write_bytes(w, item->key, item->key_size);
@@ -305,18 +307,20 @@ static bool get_topic(struct reader *r, struct kmeta_image *image)
 	uint8_t id[IMAGE_ID];
 	struct kmeta_bytes name;
 	struct topic *topic;
-	bool named, is_unnamed;
+	bool named, is_unnamed, is_incomplete;
 
 	get(r, id, sizeof(id));
 	get(r, &named, sizeof(named));
 	get(r, &is_unnamed, sizeof(is_unnamed));
+	get(r, &is_incomplete, sizeof(is_incomplete));
 	name.size = get_size(r);
 	name.data = get_bytes(r, name.size);
 	topic = name.data ? image_new_topic(image, id, name) : NULL;
-	if (topic)
-		topic->is_unnamed = is_unnamed;
-	return topic && (!named || image_name_topic(image, topic)) &&
-	       get_partitions(r, image, topic);
+	if (!topic)
+		return false;
+	topic->is_unnamed = is_unnamed;
+	topic->is_incomplete = is_incomplete;
+	return (!named || image_name_topic(image, topic)) && get_partitions(r, image, topic);
 }
 
 static bool get_item(struct reader *r, struct kmeta_image *image)
@@ -324,9 +328,10 @@ static bool get_item(struct reader *r, struct kmeta_image *image)
 	const enum kmeta_entity_kind kind = (enum kmeta_entity_kind)get_size(r);
 	struct kmeta_bytes key = { 0 }, value = { 0 };
 	struct item *item;
-	uint64_t unknown;
+	uint64_t unknown, masked_by;
 
 	get(r, &unknown, sizeof(unknown));
+	get(r, &masked_by, sizeof(masked_by));
 	key.size = get_size(r);
 	value.size = get_size(r);
 	key.data = get_bytes(r, key.size + value.size);
@@ -337,6 +342,7 @@ static bool get_item(struct reader *r, struct kmeta_image *image)
 	if (!item)
 		return false;
 	item->unknown = unknown;
+	item->masked_by = masked_by;
 	if (kind == KMETA_BROKER)
 		get(r, &item->past, sizeof(item->past));
 	if (item->resource)

@@ -15,8 +15,7 @@ struct restarts {
 	bool is_one;                /* the only row is for those that leave */
 	struct kmeta_restart *rows; /* the brokers as in "departure", then the racks */
 	size_t count;
-	bool has_common_minimum; /* for the topics and brokers without their own */
-	size_t *rack_rows;       /* of each broker; 0: it has no rack */
+	size_t *rack_rows; /* of each broker; 0: it has no rack */
 };
 
 static int by_rack(const void *a, const void *b)
@@ -74,31 +73,6 @@ static void count_among(struct kmeta_restart_partitions *with, const struct part
 	with->count++;
 }
 
-/* A broker's file that lacks the config has the default, unless a template hides the value. */
-static bool has_minimum_in_files(const struct kmeta_image *image)
-{
-	const struct config *file = configs_next_for(image->files, -1, NULL);
-	bool has = file && !file->lacks_broker;
-
-	for (; has && file; file = configs_next_for(image->files, -1, file)) {
-		const struct config_entry *entry = config_entry(&file->text, MIN_ISR_SETTING);
-
-		has = !entry || !entry->is_template;
-	}
-	return has;
-}
-
-static bool has_minimum(const struct restarts *s, const struct partition *partition)
-{
-	const struct kmeta_bytes replicas = partition_numbers(partition, PARTITION_REPLICAS);
-
-	if (s->has_common_minimum || partition->topic->min_isr)
-		return true;
-	/* Only a broker without a value of its own would take the impossible one. */
-	return s->image->has_broker_min_isr &&
-	       health_setting_of_brokers(s->image, replicas, SIZE_MAX) != SIZE_MAX;
-}
-
 /*
  * A partition is excused only for what the restart of any one of its brokers would do as well.
  * Otherwise they can be restarted one after the other.
@@ -117,7 +91,8 @@ static void judge_restart(const struct restarts *s, struct kmeta_restart *row,
 	if (electable && !(electable & r->leader))
 		count_among(&row->effects[KMETA_RESTART_MOVES_LEADER], partition);
 	/* A minimum above "others" could never be kept, and is excused. */
-	if (electable && in_sync >= minimum && in_sync < others && !has_minimum(s, partition))
+	if (electable && in_sync >= minimum && in_sync < others &&
+	    !health_has_minimum(s->image, partition))
 		count_among(&row->unknown_minimum, partition);
 	if (!electable && others)
 		count_among(&row->effects[KMETA_RESTART_LOSES_LEADER], partition);
@@ -213,10 +188,7 @@ static enum kmeta_restart_quorum judge_quorum(const struct restarts *s, size_t r
 enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *who,
                                  kmeta_restart_seen *seen, void *context, struct kmeta_finding *why)
 {
-	struct restarts s = { .image = image,
-		              .is_one = who,
-		              .has_common_minimum = image->min_isr || image->files_min_isr ||
-		                                    has_minimum_in_files(image) };
+	struct restarts s = { .image = image, .is_one = who };
 	struct kmeta_causes *causes = NULL;
 	enum kmeta_status status = departure_begin(&s.departure, image, who, why);
 

@@ -45,11 +45,18 @@ struct text_facts {
 	int64_t bare_line;    /* the records have no offsets */
 	int64_t hidden_line;
 	int64_t hidden_state_line; /* the same, except records that no state keeps, since they are unknown */
-	int64_t cut_offset; /* the last batch lacks its records from here on; 0: none */
-	int64_t end_offset; /* 0: unknown */
-	size_t files;       /* 0: this is no text */
+	int64_t cut_offset;            /* the last batch lacks its records from here on; 0: none */
+	int64_t end_offset;            /* 0: unknown */
+	bool has_no_op, lacks_changes; /* see text_lacks_only_no_ops() */
+	size_t files;                  /* 0: this is no text */
 	char last_file[LOGDIR_NAME_SIZE];
 };
+
+/* True if the whole excerpt agrees with a filter for no-ops: it has none, and each gap could have them. */
+static inline bool text_lacks_only_no_ops(struct text_facts facts)
+{
+	return facts.excerpt_line && !facts.has_no_op && !facts.lacks_changes;
+}
 
 /* All zeros unless the path was converted from a text. */
 struct text_facts spool_text_facts(const char *path);

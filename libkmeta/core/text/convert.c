@@ -55,6 +55,10 @@ struct converter {
 	struct made_file file;
 	int64_t written;     /* the bytes of all files */
 	int64_t time, epoch; /* for a record that does not tell them */
+	bool has_last;
+	struct log_place {
+		int64_t offset, time, epoch;
+	} last; /* record of a segment */
 	struct kmeta_finding *why;
 };
 
@@ -243,6 +247,25 @@ static void place_text_record(struct converter *c, struct text_item *item)
 	item->epoch = c->epoch;
 }
 
+/* Kafka writes a no-op every 500 ms by default, and other records in bursts. An epoch begins with its election. */
+static void judge_gap_before(struct converter *c, const struct text_item *item)
+{
+	enum { SHORTEST_BEAT = 100 };
+	const struct json_record *record = &c->batch.record;
+	const int64_t count = item->offset - c->last.offset - 1;
+
+	c->facts->has_no_op |= record->type < 0 && record->value.size > 1 &&
+	                       record->value.at[1] == KMETA_NO_OP_RECORD;
+	if (c->has_last && count > 0)
+		c->facts->lacks_changes |=
+			c->last.time <= 0 || item->time < c->last.time ||
+			(item->time - c->last.time) / SHORTEST_BEAT < count - 1 ||
+			(item->epoch != c->last.epoch &&
+		         record->type != KMETA_CONTROL_LEADER_CHANGE);
+	c->has_last = true;
+	c->last = (struct log_place){ item->offset, item->time, item->epoch };
+}
+
 static void note_hidden(struct converter *c, bool may_be_state)
 {
 	keep_first_line(&c->facts->hidden_line, c->pieces.line);
@@ -257,6 +280,8 @@ static enum kmeta_status add_text_record(struct converter *c, struct text_item *
 	if (c->batch.record.has_hidden || c->batch.record.is_only_head)
 		note_hidden(c, c->batch.record.has_hidden);
 	place_text_record(c, item);
+	if (!c->file.is_in_snapshot)
+		judge_gap_before(c, item);
 	if (text_batch_ends_before(&c->batch, item) && end_made_batch(c) != KMETA_OK)
 		return KMETA_FAILED;
 	if (!c->batch.writer.count)

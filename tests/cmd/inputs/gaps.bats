@@ -46,7 +46,7 @@ record() {
 		said "records 3 to 99 are missing from the backup"
 	done
 	run -0 kmeta report copy
-	[[ $output == *"a gap at offset 3"* && $output != *"Nothing went wrong"* ]]
+	[[ $output == *"a gap at offset 3"* && $output != *"No broker was fenced"* ]]
 	kmeta report -o json copy | jq -se '.[-1].summary.complete == false'
 	run -0 kmeta info copy
 	run -2 kmeta image copy@50

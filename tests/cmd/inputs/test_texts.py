@@ -185,11 +185,16 @@ def password(value):
             'data': {'resourceType': 4, 'resourceName': '11', 'name': 'ssl.key.password', 'value': value}}
 
 
-def test_a_hidden_secret_differs_from_nothing():
+def test_a_hidden_secret_is_an_unknown_value():
     real = saved([*objects_of(SEGMENT), password('Tr0ub4dor')], 'real')
     hidden, other = saved(printed('dump', '--json', real)), saved([*objects_of(SEGMENT), password('other')], 'other')
-    for words in ([], ['--by-name']):
-        assert not printed('diff', '--json', *words, hidden, real) + printed('diff', '--json', *words, real, hidden)
+    for sides in ((hidden, real), (real, hidden)):
+        done = kmeta('diff', *sides, statuses=(2,))
+        assert 'cannot tell whether the secrets are equal' in done.stderr
+        assert 'Tr0ub4dor' not in done.stdout
+        # Two clusters need not agree in the configs of single brokers.
+        assert not printed('diff', '--json', '--by-name', *sides)
+    assert not printed('diff', '--json', hidden, hidden)
     kmeta('diff', real, other, statuses=(1,))
 
 

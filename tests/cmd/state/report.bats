@@ -148,7 +148,7 @@ events() {
 		[ "${lines[0]#Cluster-wide: }" = "$verdict" ]
 	done
 	report_of --offset=1132..1140 "$log"
-	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 142 partitions have no leader; brokers 11 and 12 are down, "* ]]
+	[[ "${lines[0]}" == "No broker was fenced, "*"; at the end 142 partitions have no leader; brokers 11 and 12 are down, "* ]]
 }
 
 @test "sentences have no repetitions and no ambiguous words" {
@@ -187,7 +187,7 @@ events() {
 
 @test "a fenced leader is not reported as a recovery" {
 	report_of "$TESTDATA/cases/who-can-be-elected/node-1"
-	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 1 partition has an offline leader; "*" down"* ]]
+	[[ "${lines[0]}" == "No broker was fenced, "*"; at the end 1 partition has an offline leader; "*" down"* ]]
 	[[ $output == *"partitions without a leader 0, with an offline leader 0 -> 1, under-replicated"* ]]
 	end=$(report_of -o json --offset=0.. "$TESTDATA/cases/who-can-be-elected/node-1" && jq -c 'select(.summary) | .summary | [.before.offline, .after.offline]' <<<"$output")
 	[ "$end" = '[0,1]' ]
@@ -479,7 +479,7 @@ acts() {
 		report_of -o $format "$damaged"
 		[ "$status" -eq 2 ]
 		grep -qF 'The log is damaged (crc-mismatch at byte 3690, offset 38), and the report may be incomplete.' <<<"$output"
-		run -1 grep -qF 'Nothing went wrong' <<<"$output"
+		run -1 grep -qF 'No broker was fenced' <<<"$output"
 	done
 	report_of -o json "$damaged"
 	[ "$(tail -n 1 <<<"$output" | jq -c .summary.damage)" = '{"code":"crc-mismatch","position":3690,"offset":38}' ]
@@ -710,7 +710,7 @@ acts() {
 	for log in "$TESTDATA"/generated/history-{3.9.2-11,4.3.1-12}; do
 		report_of -o json "$log"
 		jq -e '.summary | .withoutLeader.still == .after.leaderless' <<<"${lines[-1]}"
-		"$KMETA_BIN/kmeta-image" "$log" | grep ": $(jq .summary.after.leaderless <<<"${lines[-1]}") without a leader"
+		"$KMETA_BIN/kmeta-image" "$log" | grep ": $(jq '.summary.after | .leaderless + .offline' <<<"${lines[-1]}") without a leader"
 	done
 }
 

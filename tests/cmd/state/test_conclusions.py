@@ -14,6 +14,7 @@ from kit.trials import lots, told
 CASES = TESTDATA / 'cases'
 ISOLATED = CASES / 'followers-are-blamed-for-their-leader'
 LOG = TESTDATA / 'real/kraft-4.3-full/node-1'
+CALM = 'No broker was fenced, and no partition lost its leader'
 
 
 def node_of(case):
@@ -34,11 +35,11 @@ def report(*words):
     ([node_of('flapping-is-nothing-wrong')], 'Broker 2 fell out of sync, 9 partitions were below min.insync.replicas;'),
     ([node_of('no-controller-is-nothing-wrong')], 'No metadata was written for 2m54s;'),
     ([node_of('short-outage-lasts-for-days')], '12 elections were unclean, partitions lost their leader 13 times, brokers were'),
-    (['--since=end-5m', node_of('routine-lag-is-the-verdict')], 'Nothing went wrong:'),
+    (['--since=end-5m', node_of('routine-lag-is-the-verdict')], CALM),
     (['--since=end-5m', node_of('lasting-lag-is-not-ongoing')], '20 partitions were below min.insync.replicas;'),
-    (['--until=100', node_of('flapping-is-nothing-wrong')], 'Nothing went wrong:'),
+    (['--until=100', node_of('flapping-is-nothing-wrong')], CALM),
     (['--since=300', node_of('one-loss-is-counted-twice')], '1 partition may have lost records, 1 broker crashed;'),
-    (['--offset=385..392', node_of('rewound-crash-is-nothing-wrong')], 'No new failures in the known part of the state;'),
+    (['--offset=385..392', node_of('rewound-crash-is-nothing-wrong')], 'No broker is known to have been fenced'),
     (['--offset=378..392', node_of('rewound-crash-is-nothing-wrong')], '1 broker crashed;'),
     (['--offset=160..171', node_of('rewound-disk-failure-is-nothing-wrong')], '1 log directory was lost;'),
     (['--offset=156..157', node_of('rewound-data-loss-is-a-restart')], '1 partition may have lost records;'),

@@ -191,11 +191,11 @@ def test_brokers_files_and_releases_that_differ_each_get_a_row():
 def test_all_commands_take_the_same_minimum_isr():
     two = file(1, 'min.insync.replicas=2')
     for records, words, is_under in (
-        ([], [], False),
+        ([], [], None),
         ([], [two], True),
         ([(BROKER, '', '1')], [two], False),
         ([(BROKER, '1', '2')], [], True),
-        ([(BROKER, '3', '2')], [], False),
+        ([(BROKER, '3', '2')], [], None),
         ([(BROKER, '1', '2'), (TOPIC, 'orders', '1')], [two], False),
         ([(BROKER, '1', '1'), (BROKER, '2', '1')], [two], False),
         ([(BROKER, '', '1'), (BROKER, '', None)], [two], True),
@@ -205,8 +205,8 @@ def test_all_commands_take_the_same_minimum_isr():
             + orders([1, 2], [1])
             + [config(*whose, 'min.insync.replicas', value) for *whose, value in records]
         )
-        assert ('under-min-isr' in codes(*words)) == is_under, records
-        assert ('is below min.insync.replicas' in kmeta('report', *words, 'node')) == is_under, records
+        assert ('under-min-isr' in codes(*words)) == bool(is_under), records
+        assert ('is below min.insync.replicas' in kmeta('report', *words, 'node')) == bool(is_under), records
         if (BIN / 'kmeta-sql').exists():
             assert (
                 json.loads(kmeta('sql', '-o', 'json', *words, 'node', 'select under_min_isr from partitions'))['under_min_isr']

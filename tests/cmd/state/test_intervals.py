@@ -230,11 +230,12 @@ def test_each_interval_has_one_owner(part):
                 assert 'unknown' in totals[kind] or not any('unknown' in each[kind] for each in entries), kind
                 is_bound = part == 'rewound' and 'unknown' in totals[kind]
                 assert still == true_still and (time <= true_time if is_bound else time == true_time), kind
-                assert not (true_time and totals['verdict'].startswith('Nothing went wrong')), kind
+                is_new = true_time and not any(totals['before'][key] for key in ('fenced', 'leaderless', 'underReplicated'))
+                assert not (is_new and totals['verdict'].startswith('No broker was fenced')), kind
                 if time and ('completeFrom' in totals) == (part == 'rewound'):
                     seen.add(kind)
             for words in 'fenced', 'crashed', 'restart', 'shut down|still down':
-                if re.search(words, re.split('[:;]', totals['verdict'])[0]):
+                if re.search(words, re.split('[:;]|No broker', totals['verdict'])[0]):
                     assert any(re.search(words, each['text']) for each in entries), words
             lasting = {each for each in intervals if each.still}
             assert any(entry['ongoing'] for entry in entries) == bool(lasting)

@@ -203,8 +203,8 @@ def test_values_are_kept_forgotten_or_counted_back(node):
 
 
 def test_the_configs_of_an_unnamed_topic_do_not_outlive_it(node):
-    assert [state(point)['configs']['topic']['gone'] for point in (105, 106, 108)] == [
-        {'retention.ms': '1'}, {'retention.ms': UNKNOWN}, {'segment.ms': '5'}]
+    assert [state(point)['configs']['topic'].get('gone') for point in (105, 106, 108)] == [
+        {'retention.ms': '1'}, None, {'segment.ms': '5'}]
 
 
 def test_what_may_have_existed_is_not_called_added(node):
@@ -309,9 +309,8 @@ def test_names_come_from_the_snapshot_and_lost_ones_are_counted(node):
 @pytest.mark.skipif(not (BIN / 'kmeta-sql').exists(), reason='built without SQL')
 def test_sql_has_null_for_unknown_values(node):
     def rows(query):
-        return [list(row.values()) for row in kmeta_json('sql', '--salvage', 'aged@100', query, statuses=(2,))]
+        return [list(row.values()) for row in kmeta_json('sql', 'aged@100', query, statuses=(2,))]
 
-    assert not kmeta('sql', 'aged@100', 'select * from partitions', statuses=(2,)).stdout
     assert rows('select leader, leaderless is null, under_min_isr is null from partitions') == [[None, 1, 0], [1, 0, 1]]
     assert rows('select leader, count(*) from partitions group by leader') == [[None, 1], [1, 1]]
     assert rows('select principal from acls') == [[None]]

@@ -101,7 +101,7 @@ class Action:
             yield 'warnings of verify', [], [f for f in self.of['verify'] if f['severity'] != 'note']
         if self.meant['kind'] == 'loss' or died:
             yield 'a failure is more than a note', True, any(e['severity'] != 'note' for e in events)
-            yield 'the verdict says that nothing went wrong', False, self.summary['verdict'].startswith('Nothing')
+            yield 'the verdict says that nothing went wrong', False, self.summary['verdict'].startswith('No broker was fenced')
 
 
 @pytest.mark.parametrize('release', ['4.3', '3.9'])

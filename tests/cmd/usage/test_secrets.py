@@ -153,7 +153,7 @@ def test_a_url_with_a_login_is_hidden_on_either_side_of_a_change():
             assert not shows_secret('diff', *form, *points)
     assert 'https://idp/other' in kmeta('configs', 'node').stdout
     Path('dump.json').write_text(kmeta('dump', '--json', '--until=10', 'node').stdout)
-    kmeta('diff', '-q', 'dump.json', 'node@10', may_be_silent=True)
+    assert 'cannot tell' in kmeta('diff', '-q', 'dump.json', 'node@10', statuses=(2,)).stderr
 
 
 @pytest.mark.parametrize('form', [[], ['--by-name']])
@@ -162,7 +162,7 @@ def test_the_mark_in_a_dump_differs_from_a_plain_url(form):
     Path('dump.json').write_text(kmeta('dump', '--json', '--until=11', 'node').stdout)
     for sides in (('dump.json', 'node'), ('node', 'dump.json')):
         assert URL in kmeta('diff', *form, *sides, statuses=(1,)).stdout
-    kmeta('diff', *form, 'dump.json', 'node@11')
+    assert 'cannot tell' in kmeta('diff', *form, 'dump.json', 'node@11', statuses=(2,)).stderr
 
 
 def write_undecoded(*values):
