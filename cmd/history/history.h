@@ -29,7 +29,6 @@ struct history {
 	struct common common;
 	enum history_format format;
 	struct history_notes notes;
-	bool has_noted_stale;
 	bool leaders, brokers, elections, unclean, follow, reverse, partial;
 	int64_t tail;        /* negative: not given */
 	int64_t limit;       /* the most lines to print; negative: no limit */

@@ -9,6 +9,7 @@
 #include "cluster/state/partial.h"
 #include "cluster/state/settings.h"
 #include "core/base/directory.h"
+#include "core/base/finding.h"
 #include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/log/logdir.h"
@@ -191,6 +192,7 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
                            uint64_t files, struct sql_state **loaded)
 {
 	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .partial = cursor->salvage,
 		                                    .nearest = cursor->salvage,
 		                                    .dialect = cursor->sql->options.dialect,
 		                                    .report = sql_tolerates,
@@ -233,9 +235,16 @@ static void report_unknown(const struct sql_options *options, struct sql_state *
 {
 	struct kmeta_finding finding;
 
-	if (!options->report || !partial_is_rewound(state->image) || !(kinds & state->unreported))
+	if (!options->report || !(kinds & state->unreported))
 		return;
-	partial_describe(state->image, "; unknown values are NULL", KMETA_SHOW_UTC, &finding);
+	if (partial_is_rewound(state->image))
+		partial_describe(state->image, "; unknown values are NULL", KMETA_SHOW_UTC,
+		                 &finding);
+	else
+		finding_set(
+			&finding, KMETA_MISSING_RECORDS,
+			"the state has only what the records from offset %lld on tell; unknown values are NULL",
+			(long long)state->image->partial_from);
 	options->report(options->context, &finding);
 	state->unreported = 0;
 }

@@ -155,9 +155,9 @@ enum {
 	 * If the point is in the segments but before the oldest snapshot, derive the state from that
 	 * snapshot: what no record in between touches already had the snapshot's value. Other values
 	 * are unknown until a record sets them, as with "partial", and kmeta_image_partial_from()
-	 * tells whether there are any. An unknown config, quota or feature may have been unset. This
-	 * takes precedence over "partial" and "nearest", which still apply if a gap, corruption or
-	 * an unknown record lies between the point and the snapshot.
+	 * tells whether there are any. An unknown config, quota or feature may have been unset. The
+	 * same goes for a point between a hole (a gap or corruption) and the next snapshot. If another
+	 * hole or an unknown record lies between the point and the snapshot, only "partial" gives a state.
 	 */
 	KMETA_LOAD_REWIND = 1,
 
@@ -183,7 +183,8 @@ struct kmeta_load_options {
 	bool from_log;
 
 	/*
-	 * If the log begins late and no checkpoint has the state there, begin with an empty state.
+	 * If the log begins late or has a hole, and no checkpoint has the state there, go on with an
+	 * empty state.
 	 * Entities from the missing records appear when a later record changes them. They have only
 	 * the fields that were set since; kmeta_entity_is_unknown() tells which others are unknown.
 	 * A topic whose name is unknown is called ?ID. Records that refer to unknown entities are

@@ -389,7 +389,9 @@ def _last_known_point(error: KmetaError) -> Optional[str]:
 
 
 def _is_trouble(finding: Finding) -> bool:
-    return finding.code in (None, *_TROUBLE) or _is_too_early(finding)
+    if finding.code is None:
+        return not finding.message.startswith('use --partial')  # the hint after a hole
+    return finding.code in _TROUBLE or _is_too_early(finding)
 
 
 def _pass_damage(error: KmetaError, place: _Place, cut: Optional[Accumulator[Dict[str, str]]], salvage: bool = False) -> None:

@@ -155,7 +155,8 @@ Test(load, gap_between_segments)
 		o = load(at(offset), false);
 		cr_assert_eq(o.status, KMETA_FAILED);
 		cr_expect_str_eq(o.why.message,
-		                 "records 6 to 8 are missing; the state is known up to @6");
+		                 SECOND ": byte 0 (offset 6): records 6 to 8 are missing; the "
+		                        "state is known up to @6");
 	}
 	o = load((struct kmeta_point){ .kind = KMETA_POINT_TIME,
 	                               .value = (MADE_TIME + 3) * INT64_C(1000) },

@@ -137,6 +137,7 @@ static int compare_counts(const char *path, const struct stat *st, int type, str
 	struct kmeta_image *image = NULL;
 	struct kmeta_partition_counts counts;
 	struct kmeta_finding why;
+	int64_t offline;
 
 	(void)st, (void)at;
 	/* A single segment begins late. */
@@ -144,7 +145,9 @@ static int compare_counts(const char *path, const struct stat *st, int type, str
 	    kmeta_image_load(&image, path, (struct kmeta_point){ 0 }, &options, &why) != KMETA_OK)
 		return 0;
 	counts = kmeta_image_partitions(image);
-	cr_expect_eq(counts.leaderless, count_found(image, &leaderless), "%s", path);
+	cr_assert_eq(kmeta_image_offline(image, &offline, &why), KMETA_OK);
+	cr_expect_eq(counts.leaderless + (size_t)offline, count_found(image, &leaderless), "%s",
+	             path);
 	cr_expect_eq(counts.under_replicated, count_found(image, &under_replicated), "%s", path);
 	cr_expect_eq(counts.reassigning, count_found(image, &reassigning), "%s", path);
 	found[0] += counts.leaderless;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "../../common/memory_limit.h"
+#include "cluster/state/load.h"
 #include "cluster/timeline/timeline.h"
 #include "core/base/finding.h"
 
@@ -21,7 +22,8 @@ struct index *index_new(const struct kmeta_pages *pages, const char *address, co
 	const struct kmeta_timeline_options options = { .size = sizeof(options),
 		                                        .memory = STATES_MEMORY,
 		                                        .dialect = dialect,
-		                                        .load_flags = KMETA_LOAD_REWIND };
+		                                        .load_flags =
+		                                                KMETA_LOAD_REWIND | LOAD_PARTIAL };
 	struct index *index = calloc(1, sizeof(*index));
 
 	finding_memory(why);

@@ -306,13 +306,19 @@ static enum kmeta_status tell_items(struct diff *d, size_t *next, enum kmeta_ent
 	return status;
 }
 
-/* A state has every partition of a topic that it knows by name. */
+static bool are_of_one_run(const struct diff *d)
+{
+	return d->before.image->partial_from == d->after.image->partial_from;
+}
+
+/* A state has every partition of a topic that is not incomplete. */
 static bool may_have_partition(const struct diff *d, const struct kmeta_image *image,
                                const struct topic *topic, const struct partition *other)
 {
-	if (topic && (!topic->is_unnamed || !other->topic->is_unnamed))
-		return topic->is_unnamed;
-	return may_not_have_met(d, image, !other->unknown || !other->topic->is_unnamed);
+	if (topic && (!topic->is_incomplete || !other->topic->is_incomplete))
+		return topic->is_incomplete;
+	return may_not_have_met(d, image, !other->unknown || !other->topic->is_incomplete) ||
+	       (topic && !are_of_one_run(d));
 }
 
 /* Makes the entity of one side, as entity_of_side() does. FAILED: out of memory. */
@@ -379,7 +385,8 @@ static bool tell_topic(struct diff *d, const struct pair *pair)
 	struct kmeta_entity entity;
 
 	if (!(pair->before && pair->after) &&
-	    !may_not_have_met(d, is_old ? d->after.image : d->before.image, !topic->is_unnamed)) {
+	    !may_not_have_met(d, is_old ? d->after.image : d->before.image,
+	                      !topic->is_incomplete)) {
 		if (!snapshot_topic(is_old ? &d->before : &d->after, topic, &entity))
 			return false;
 		report_pair(d, is_old ? &entity : NULL, is_old ? NULL : &entity);

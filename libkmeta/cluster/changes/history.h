@@ -8,12 +8,10 @@
 
 /* What a history says beside its changes. Set the first group, and the rest to 0. */
 struct history_notes {
-	unsigned flags;   /* for the time in "rewound" */
-	bool skips_early; /* begin after a hole that precedes the oldest snapshot */
+	unsigned flags; /* for the time in "rewound" */
 
 	struct kmeta_finding rewound; /* from when the state is complete; KMETA_SOUND: always */
-	int64_t resumed_at;           /* after such a hole; 0: there is none in the range */
-	int64_t stale_from; /* the state lacks records before this offset; 0: it does not */
+	int64_t state_offset;         /* of the last initial state */
 	struct byte_set
 		deleted; /* named topics that were deleted before that snapshot. Release it */
 };
@@ -28,10 +26,8 @@ KMETA_CHECKED enum kmeta_status history_replay(const char *path,
                                                struct kmeta_finding *why);
 
 /*
- * Does the same, for the entities that the filter wants too. Records that are lost
- * before those that the filter wants are not reported if a checkpoint in between has the state.
- * "filter" may be NULL. It also reads the records before a hole that precedes the oldest snapshot,
- * and then reports a second initial state. A follower retries after a read error.
+ * Does the same, for the entities that the filter wants too. Records that are lost before those
+ * that the filter wants are not reported. "filter" may be NULL. A follower retries after a read error.
  */
 KMETA_CHECKED enum kmeta_status history_chosen(
 	const char *path, const struct kmeta_history_options *options, struct kmeta_filter *filter,

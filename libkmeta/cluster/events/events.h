@@ -47,7 +47,15 @@ struct totals story_first_totals(const struct kmeta_story *story);
 /* How often the story has resumed with another state after a hole. */
 int64_t story_leaps(const struct kmeta_story *story);
 
-/* The offset of a hole at which the story has ended, although valid records follow. 0: none. */
+/* What was down at a hole that no snapshot has followed so far. */
+struct open_outage {
+	int64_t offset; /* of the hole */
+	struct count partitions, brokers;
+};
+
+struct open_outage story_open_outage(const struct kmeta_story *story);
+
+/* The start of a hole in which the range of the story ends. 0: none. */
 int64_t story_stop_offset(const struct kmeta_story *story);
 
 /* The latest time so far, up to which open intervals count. */

@@ -51,14 +51,18 @@ static bool is_registered(const struct event_record *r)
 	return r->known;
 }
 
-static bool is_same_process(const struct event_record *r)
-{
-	return r->known && is_same_field(r, "incarnationId");
-}
-
 static bool was_unknown(const struct event_record *r, const char *field)
 {
 	return r->unknown && r->unknown & kind_field_bit(KMETA_BROKER, field);
+}
+
+/* A new process gets a new epoch. */
+static bool is_same_process(const struct event_record *r)
+{
+	if (was_unknown(r, "incarnationId"))
+		return fields_integer(r->known, "brokerEpoch", -1) ==
+		       fields_integer(r->fields, "brokerEpoch", 0);
+	return r->known && is_same_field(r, "incarnationId");
 }
 
 /* A broker that was fenced or shut down has left the ISRs already, and leads nothing. */
@@ -574,8 +578,9 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 			put_event_fields(out, r->fields, cordoned, r->flags);
 		break;
 	case KMETA_CAUSE_TOPIC_DELETED:
-		if (r->topic && r->topic->is_unnamed)
-			buffer_text(out, "name and partition count unknown");
+		if (r->topic && r->topic->is_incomplete)
+			buffer_text(out, r->topic->is_unnamed ? "name and partition count unknown"
+			                                      : "partition count unknown");
 		else if (r->topic)
 			names_put_count(out, (int64_t)r->topic->partitions, "partition",
 			                "partitions");

@@ -673,7 +673,8 @@ static bool takes(struct event_runs *runs, struct open_event *o, const struct ev
 		e->effects.shrunk += o->isrs;
 		name_event(o, rule, r);
 		if (e->cause == KMETA_CAUSE_BROKER_STOPPED ||
-		    e->cause == KMETA_CAUSE_BROKER_CHANGED)
+		    e->cause == KMETA_CAUSE_BROKER_CHANGED ||
+		    e->cause == KMETA_CAUSE_BROKER_UNREGISTERED)
 			e->effects.lost -= o->repeats;
 		return true;
 	}

@@ -93,8 +93,9 @@ static void read_changes(struct stop_search *s, struct kmeta_dialect *dialect, i
 		                   : source_open(&s->source, s->path, &window, &why);
 	while (status == KMETA_OK &&
 	       (status = kmeta_source_next(s->source, &batch, &why)) == KMETA_OK &&
-	       batch.last_offset < offset)
+	       (batch.last_offset < offset || (!s->has_begun && batch.base_offset > offset)))
 		continue;
+	s->has_begun |= status == KMETA_OK;
 	if (status == KMETA_OK)
 		keep_changes(s, dialect, &batch);
 	else

@@ -12,6 +12,7 @@ struct stop_search {
 	const struct splice *splice; /* read instead of the path; may be NULL */
 
 	struct kmeta_source *source;
+	bool has_begun; /* any later batch before the first wanted one is misplaced */
 	bool is_over;
 	struct kmeta_buffer changes; /* the records about registrations that it has passed */
 	size_t first;                /* the first of these that the story has not reached */

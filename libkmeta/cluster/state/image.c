@@ -116,6 +116,7 @@ void kmeta_image_free(struct kmeta_image *image)
 		byte_set_release(&image->rewound.uncertain[kind]);
 	free(image->rewound.uncertain);
 	kmeta_buffer_release(&image->rewound.ownerless);
+	map_release(&image->rewound.lent);
 	table_release(&image->kept_tags);
 	pending_drop(image);
 	kmeta_buffer_release(&image->pending);

@@ -86,7 +86,7 @@ static enum kmeta_status add_live_batch(struct live *live, const struct kmeta_ba
 		image_forget_format(l->image);
 	if (steps_give(l->steps, batch, l->image, l->why) != KMETA_OK)
 		return KMETA_FAILED;
-	return live->snapshot.offset < 0 ? loader_read_segments(l) : add_snapshot_batch(live);
+	return live->snapshot.offset < 0 ? loader_read_segments(l, NULL) : add_snapshot_batch(live);
 }
 
 enum kmeta_status live_add_batch(struct kmeta_image *image, const struct kmeta_batch *batch,

@@ -9,19 +9,12 @@
 
 /*
  * Applies the records of the segments at "path" to an image, up to a later point. Uses no
- * checkpoint. After a failure, free the image.
+ * checkpoint, and so fails at a hole. After a failure, free the image.
  */
 KMETA_CHECKED enum kmeta_status load_advance(struct kmeta_image *image, const char *path,
                                              struct kmeta_point point,
                                              const struct kmeta_load_options *options,
                                              struct kmeta_finding *why);
-
-/*
- * Replaces a rewound state by its snapshot, once rewind_is_over(). It keeps its watcher and seed. If
- * Kafka has deleted that snapshot, the state stays partial until the next one.
- */
-KMETA_CHECKED enum kmeta_status load_complete(struct kmeta_image *image, const char *dialect,
-                                              struct kmeta_finding *why);
 
 /* -1: unknown. */
 struct checkpoint_survey {
@@ -37,10 +30,8 @@ KMETA_CHECKED enum kmeta_status load_survey(struct checkpoint_survey *survey, co
                                             const struct kmeta_load_options *options,
                                             struct kmeta_finding *why);
 
-/* Corruption or a gap. No checksum covers the offset of the batch after it, so that may be too high. */
-struct log_hole {
-	int64_t first, next;
-};
+/* A private KMETA_LOAD_ bit: as the option "partial", but an unreadable snapshot is still an error. */
+enum { LOAD_PARTIAL = 1 << 16 };
 
 /* What the library may ask of a load, beyond its public options. All members may be NULL. */
 struct load_extras {
@@ -54,10 +45,8 @@ struct load_extras {
 	bool (*hand_over)(struct kmeta_image *from, struct kmeta_image *to);
 	/* With KMETA_LOAD_REWIND, the start is that of the segments, not the oldest snapshot. */
 	bool starts_with_log;
-	/* The same, and the state may be an early one: see rewind_snapshot(). */
-	bool takes_early;
-	/* Set by load_after_hole(). */
-	const struct log_hole *hole;
+	/* A replay begins at the point, or after a hole that has it. Other holes are not reported. */
+	bool begins_replay;
 	/* Returns the state of a directory from which the replay would start. */
 	bool stops_at_base;
 	/* The format options count if the log yields no metadata.version. */
@@ -69,17 +58,6 @@ KMETA_CHECKED enum kmeta_status load_image(struct kmeta_image **image, const cha
                                            struct kmeta_point point,
                                            const struct kmeta_load_options *options,
                                            struct load_extras extras, struct kmeta_finding *why);
-
-/*
- * Loads the state with which a replay of a directory resumes after a hole: the next usable
- * snapshot. With KMETA_LOAD_REWIND it is rewound as far towards the hole as possible,
- * and has the time of its first batch. END: there is no such snapshot. FAILED: out of memory, or stopped.
- */
-KMETA_CHECKED enum kmeta_status load_after_hole(struct kmeta_image **image, const char *path,
-                                                struct log_hole hole,
-                                                struct kmeta_load_options options,
-                                                const struct changes_filter *chosen,
-                                                struct kmeta_finding *why);
 
 /*
  * Reads the checkpoint at the beginning of a file or stream into an empty image. Call it at the first

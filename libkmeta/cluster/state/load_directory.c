@@ -70,154 +70,23 @@ static void settle_start(struct loader *l, const struct logdir *dir)
 	l->point.value = logdir_first_state(dir);
 }
 
-/* True if the segments start before the loaded state, or there is none, and the point may be there. */
-static bool precedes_snapshots(const struct loader *l, const struct logdir *dir, bool from_start)
+static bool starts_late(const struct loader *l, const struct logdir *dir)
 {
-	const int64_t loaded = l->image->moment.end_offset;
-
-	return !l->options.from_log && l->point.kind != KMETA_POINT_END && dir->segments.count &&
-	       !is_followed(dir, 0) &&
-	       (!loaded || (from_start && loaded > dir->segments.at[0].offset));
+	return !l->options.from_log && dir->segments.count && !is_followed(dir, 0);
 }
 
-/* Loads the first usable snapshot that ends at or after an offset. END: there is none. */
-static enum kmeta_status load_next_snapshot(struct loader *l, const struct logdir *dir,
-                                            int64_t offset)
+static bool precedes_log(const struct loader *l, const struct logdir *dir, const char *path)
 {
-	const struct kmeta_point wanted = l->point;
-	enum kmeta_status status = KMETA_END;
+	const struct kmeta_range all = { 0, INT64_MAX };
+	struct log_walk w = { .path = path, .splice = l->extras.splice, .window.offsets = &all };
+	bool precedes;
 
-	l->point = (struct kmeta_point){ .kind = KMETA_POINT_END };
-	for (size_t i = 0; i < dir->checkpoints.count && status == KMETA_END; i++)
-		if (dir->checkpoints.at[i].offset >= offset)
-			status = loader_try_checkpoint(l, &dir->checkpoints.at[i]);
-	l->point = wanted;
-	return status;
-}
-
-/* Its findings were reported by the first load. FAILED also if Kafka has deleted the snapshot since. */
-static enum kmeta_status reload_snapshot(struct loader *l, struct kmeta_moment moment)
-{
-	const struct logdir_file file = { .path = (char *)l->snapshot,
-		                          .offset = moment.end_offset,
-		                          .epoch = moment.epoch };
-	const struct kmeta_point wanted = l->point;
-	kmeta_report *const report = l->options.report;
-	enum kmeta_status status;
-
-	l->point = (struct kmeta_point){ .kind = KMETA_POINT_END };
-	l->options.report = NULL;
-	status = loader_try_checkpoint(l, &file);
-	l->point = wanted;
-	l->options.report = report;
-	return status == KMETA_OK ? status : KMETA_FAILED;
-}
-
-/* Only a replay that nothing watches, of all partitions, may skip records. */
-static bool allows_shortcut(const struct loader *l, struct kmeta_point point)
-{
-	return point.kind != KMETA_POINT_START && !l->options.since && !l->extras.chosen;
-}
-
-/* As rewind_snapshot(), but restores the snapshot. DAMAGED: the shortcut has refused a record. */
-static enum kmeta_status rewind_along(struct loader *l, struct steps *steps,
-                                      struct rewind_request request)
-{
-	const struct kmeta_moment moment = l->image->moment;
-	const enum kmeta_status status = rewind_snapshot(l->image, steps, request, l->why);
-	const bool continues = status == KMETA_DAMAGED && !l->shortcut.has_refused;
-
-	if (status == KMETA_OK || status == KMETA_FAILED || !l->shortcut.snapshot)
-		return status;
-	shortcut_release(&l->shortcut);
-	if (reload_snapshot(l, moment) != KMETA_OK ||
-	    steps_begin(l->steps, l->options.dialect, l->why) != KMETA_OK)
-		return KMETA_FAILED;
-	request.shortcut = NULL;
-	request.takes_early = false;
-	return continues ? rewind_snapshot(l->image, steps, request, l->why) : status;
-}
-
-static enum kmeta_status try_rewind(struct loader *l, const char *path,
-                                    struct rewind_request request)
-{
-	const struct kmeta_range rest = { l->extras.hole ? request.first_offset : 0, INT64_MAX };
-	const struct kmeta_source_options window = { .offsets = &rest };
-	struct steps steps;
-	enum kmeta_status status;
-
-	/* An older release may have written the records than the snapshot. */
-	if (steps_begin(l->steps, l->options.dialect, l->why) != KMETA_OK)
-		return KMETA_FAILED;
-	steps = *l->steps;
-	steps.drops_left_out = true;
-	status = steps_open(&steps, path, l->extras.splice, window, l->image, l->why);
-	steps_follow(&steps, rest.first);
-	if (status == KMETA_OK)
-		status = rewind_along(l, &steps, request);
-	if (status == KMETA_FAILED)
-		finding_detach(l->why, path);
-	steps_close(&steps);
-	return status;
-}
-
-/* END: the loaded snapshot cannot be rewound as far as the point, and is unchanged. */
-static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struct kmeta_point point,
-                                       int64_t first_offset)
-{
-	struct rewind_request request = { .snapshot = l->snapshot,
-		                          .first_offset = first_offset,
-		                          .point = point,
-		                          .shortcut =
-		                                  allows_shortcut(l, point) ? &l->shortcut : NULL,
-		                          .takes_early = l->extras.takes_early };
-	enum kmeta_status status;
-
-	l->shortcut.point = point;
-	status = try_rewind(l, path, request);
-	request.shortcut = NULL;
-	return status == KMETA_DAMAGED ? try_rewind(l, path, request) : status;
-}
-
-static bool has_batch_at(const char *path, int64_t offset)
-{
-	const struct kmeta_range offsets = { offset, INT64_MAX };
-	struct log_walk w = { .path = path, .window.offsets = &offsets };
-	bool has = false;
-
-	/* A seek may begin at the damage, and meet a few batches with wrong offsets. */
-	while (!has && log_walk_batch(&w) &&
-	       (w.batch.base_offset <= offset || source_belief(w.source) != BELIEVED))
-		has = w.batch.base_offset == offset;
-	return log_walk_close(&w) && has;
-}
-
-/* A snapshot that the log continues shows that the hole is shorter than it seems. */
-static int64_t end_of_hole(const struct log_hole *hole, const struct logdir *dir, const char *path)
-{
-	FOR_EACH_IN (const struct logdir_file, file, &dir->checkpoints)
-		if (file->offset > hole->first && file->offset < hole->next &&
-		    has_batch_at(path, file->offset))
-			return file->offset;
-	return hole->next;
-}
-
-/* Loads the state for load_after_hole(). END: it is loaded. */
-static enum kmeta_status load_base_after_hole(struct loader *l, const struct logdir *dir,
-                                              const char *path)
-{
-	const struct kmeta_point start = { .kind = KMETA_POINT_START };
-	const int64_t offset = l->extras.hole->first;
-	enum kmeta_status status =
-		load_next_snapshot(l, dir, end_of_hole(l->extras.hole, dir, path));
-
-	if (status == KMETA_END)
-		return finding_refuse(l->why, KMETA_NO_CHECKPOINT, NULL,
-		                      "no usable snapshot follows offset %lld", (long long)offset);
-	if (status == KMETA_OK && l->options.flags & KMETA_LOAD_REWIND &&
-	    l->image->moment.end_offset > offset)
-		status = rewind_loaded(l, path, start, offset);
-	return status == KMETA_OK ? KMETA_END : status;
+	if (l->point.kind != KMETA_POINT_TIME)
+		return l->point.kind == KMETA_POINT_OFFSET &&
+		       l->point.value < dir->segments.at[0].offset;
+	precedes = log_walk_batch(&w) && source_is_past(&l->point, &w.batch);
+	log_walk_close(&w);
+	return precedes;
 }
 
 static enum kmeta_status report_nearest(struct loader *l, const struct logdir *dir)
@@ -231,37 +100,41 @@ static enum kmeta_status report_nearest(struct loader *l, const struct logdir *d
 	return loader_report(l) ? KMETA_END : KMETA_FAILED;
 }
 
+/* END: the load is finished. */
+static enum kmeta_status load_nearest(struct loader *l, const struct logdir *dir)
+{
+	const enum kmeta_status status = loader_next_snapshot(
+		l, dir, l->point.kind == KMETA_POINT_TIME ? 0 : offset_after(l->point.value));
+
+	return status == KMETA_OK    ? report_nearest(l, dir)
+	       : status == KMETA_END ? loader_start_over(l)
+	                             : status;
+}
+
 /*
- * Chooses the state from which the replay starts: a snapshot before the point, a later one that is
- * rewound, or an empty state. END: the load is finished.
+ * Chooses the state from which the replay starts: a snapshot before the point, or the state with which
+ * the first run begins. END: the load is finished.
  */
 static enum kmeta_status choose_base(struct loader *l, const struct logdir *dir, const char *path)
 {
-	const struct kmeta_point wanted = l->point;
-	const bool is_start = wanted.kind == KMETA_POINT_START;
-	const bool rewinds =
-		l->options.flags & KMETA_LOAD_REWIND && (!is_start || l->extras.starts_with_log);
+	const int64_t first = dir->segments.count ? dir->segments.at[0].offset : 0;
+	const int64_t oldest = logdir_first_state(dir);
+	const bool is_start = l->point.kind == KMETA_POINT_START;
+	const bool rewinds = l->options.flags & KMETA_LOAD_REWIND && starts_late(l, dir);
 	enum kmeta_status status;
-	bool has_base;
 
+	if (is_start && rewinds && l->extras.starts_with_log && (!oldest || oldest > first)) {
+		status = loader_begin_run(l, dir, path, first);
+		return status == KMETA_OK ? KMETA_END : status;
+	}
 	settle_start(l, dir);
 	status = load_base(l, dir);
-	if (status != KMETA_OK || !(rewinds || l->options.nearest) ||
-	    !precedes_snapshots(l, dir, is_start && rewinds))
+	if (status != KMETA_OK || l->image->moment.end_offset || !starts_late(l, dir) ||
+	    l->point.kind == KMETA_POINT_END)
 		return status;
-	has_base = l->image->moment.end_offset > 0;
-	if (!has_base)
-		status = load_next_snapshot(
-			l, dir,
-			l->point.kind == KMETA_POINT_TIME ? 0 : offset_after(l->point.value));
-	if (status != KMETA_OK)
-		return status == KMETA_END ? loader_start_over(l) : status;
-	status = rewinds ? rewind_loaded(l, path, wanted, dir->segments.at[0].offset) : KMETA_END;
-	if (status != KMETA_END)
-		return status == KMETA_OK && is_start ? KMETA_END : status;
-	if (has_base)
-		return KMETA_OK;
-	return l->options.nearest ? report_nearest(l, dir) : loader_start_over(l);
+	if (rewinds && !is_start && (l->extras.begins_replay || !precedes_log(l, dir, path)))
+		return loader_begin_run(l, dir, path, first);
+	return l->options.nearest ? load_nearest(l, dir) : KMETA_OK;
 }
 
 /*
@@ -293,6 +166,7 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 		return KMETA_OK;
 	older.options.report = NULL;
 	older.options.strict = older.options.partial = false;
+	older.options.flags = 0;
 	status = load_oldest_base(&older, dir);
 	if (status == KMETA_OK && kmeta_image_moment(older.image).end_offset < end_offset) {
 		status = l->extras.watch(older.image) ? loader_replay_path(&older, path)
@@ -311,14 +185,20 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 }
 
 /* The records that seem to be missing may be in a snapshot that the user cannot read. */
-static void blame_permission(struct loader *l, const struct logdir *dir)
+static enum kmeta_status blame_permission(struct loader *l, const struct logdir *dir,
+                                          enum kmeta_status status)
 {
+	const bool lacks_records =
+		status == KMETA_OK
+			? l->options.flags & LOAD_PARTIAL && partial_lacks_base(l->image)
+			: status == KMETA_FAILED && l->why->code == KMETA_MISSING_RECORDS;
 	struct kmeta_finding denied;
 
-	if (l->why->code != KMETA_MISSING_RECORDS || !logdir_denies_snapshot(dir, &denied))
-		return;
+	if (!lacks_records || !logdir_denies_snapshot(dir, &denied))
+		return status;
 	*l->why = denied;
 	l->why->code = KMETA_MISSING_RECORDS;
+	return KMETA_FAILED;
 }
 
 static enum kmeta_status replay_to_point(struct loader *l, const struct logdir *dir,
@@ -329,8 +209,10 @@ static enum kmeta_status replay_to_point(struct loader *l, const struct logdir *
 	l->steps->skipped = l->shortcut.applied;
 	if (status == KMETA_OK && dir->segments.count)
 		status = loader_replay_path(l, path);
-	if (status == KMETA_OK && dir->segments.count && dir->segments.at->path)
-		status = loader_reach_segment(l, dir->segments.at->offset);
+	/* An empty segment has no batch that shows it. */
+	if (status == KMETA_OK && starts_late(l, dir) && !l->image->moment.end_offset &&
+	    !l->image->is_partial && !loader_is_reached(l))
+		status = loader_start_late(l, dir->segments.at->offset);
 	l->steps->skipped = (struct offset_set){ 0 };
 	return status;
 }
@@ -339,8 +221,7 @@ static enum kmeta_status replay_to_point(struct loader *l, const struct logdir *
 static enum kmeta_status load_listed(struct loader *l, const struct logdir *dir, const char *path,
                                      bool may_list_again)
 {
-	enum kmeta_status status =
-		l->extras.hole ? load_base_after_hole(l, dir, path) : choose_base(l, dir, path);
+	enum kmeta_status status = choose_base(l, dir, path);
 	const bool is_outdated = l->is_stale && may_list_again;
 
 	if (status == KMETA_OK && !is_outdated && !l->extras.stops_at_base)
@@ -393,8 +274,7 @@ enum kmeta_status loader_read_directory(struct loader *l, const char *path)
 		l->point = point;
 		l->is_stale = false;
 		status = load_or_guess(l, &dir, path, listings < LISTINGS);
-		if (status == KMETA_FAILED)
-			blame_permission(l, &dir);
+		status = blame_permission(l, &dir, status);
 		logdir_release(&dir);
 	}
 	if (status == KMETA_OK && l->options.since && !l->image->rewound.snapshot &&

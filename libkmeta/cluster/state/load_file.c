@@ -144,10 +144,10 @@ static enum kmeta_status read_whole_file(struct loader *l, const char *path)
 	else if (l->point.kind == KMETA_POINT_START)
 		l->point = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET };
 	if (status == KMETA_OK)
-		status = loader_read_segments(l);
+		status = loader_read_segments(l, NULL);
 	else if (status == KMETA_END && !l->image->past.has_base &&
-	         logdir_segment_name(path, &offset))
-		status = loader_reach_segment(l, offset);
+	         logdir_segment_name(path, &offset) && offset && !loader_is_reached(l))
+		status = loader_start_late(l, offset);
 	return status == KMETA_DAMAGED ? loader_fail_at_damage(l)
 	       : status == KMETA_END   ? KMETA_OK
 	                               : status;

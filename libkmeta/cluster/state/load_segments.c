@@ -3,7 +3,9 @@
 #include <stdio.h>
 
 #include "cluster/state/loader.h"
-#include "cluster/state/rewind.h"
+#include "cluster/state/log_replay.h"
+#include "cluster/state/partial.h"
+#include "core/log/source.h"
 #include "core/record/batch.h"
 
 static bool tells_software(const struct kmeta_record *record)
@@ -35,53 +37,10 @@ static int64_t end_of(const struct loader *l, const struct kmeta_batch *batch)
 	}
 }
 
-static enum kmeta_status starts_late(struct loader *l, int64_t offset)
-{
-	finding_set(
-		l->why, KMETA_MISSING_RECORDS,
-		"the log starts at offset %lld, and no usable snapshot covers the earlier records",
-		(long long)offset);
-	l->why->offset = offset;
-	return KMETA_FAILED;
-}
-
-/* Reports that records before "offset" are missing. */
-static enum kmeta_status missing(struct loader *l, int64_t offset)
-{
-	const int64_t have = kmeta_image_moment(l->image).end_offset;
-	const bool is_believed = ahead_belief(l->steps->reader) == BELIEVED;
-
-	if (!have && is_believed)
-		return starts_late(l, offset);
-	belief_describe_jump(l->why, KMETA_MISSING_RECORDS, have, offset, is_believed);
-	l->why->offset = offset;
-	return loader_fail_at_damage(l);
-}
-
 bool loader_is_reached(const struct loader *l)
 {
 	return l->point.kind == KMETA_POINT_OFFSET &&
 	       kmeta_image_moment(l->image).end_offset >= l->point.value;
-}
-
-/*
- * With the option "partial", begins with an empty state at the first batch of a log that begins
- * late.
- */
-static bool begin_partial(struct loader *l, int64_t offset)
-{
-	if (!l->options.partial || kmeta_image_moment(l->image).end_offset)
-		return false;
-	partial_begin(l->image, offset);
-	return true;
-}
-
-enum kmeta_status loader_reach_segment(struct loader *l, int64_t offset)
-{
-	if (offset <= 0 || l->image->moment.end_offset || l->image->is_partial ||
-	    loader_is_reached(l) || begin_partial(l, offset))
-		return KMETA_OK;
-	return starts_late(l, offset);
 }
 
 /* Applies the batch up to the point. "done": it is past the point, and only shows the release. */
@@ -99,75 +58,160 @@ static enum kmeta_status follow_batch(struct loader *l, bool *done)
 			note_software(l, &l->steps->record);
 		else if (loader_apply_record(l) != KMETA_OK)
 			return KMETA_FAILED;
-	if (step == STEP_BATCH_END && !*done)
+	/* A corrupt record begins a hole. */
+	if (step == STEP_BATCH_END && !*done && !l->steps->hole.is_open)
 		kmeta_image_reach(l->image, batch,
 		                  end <= batch->last_offset ? end
 		                                            : offset_after(batch->last_offset));
 	return steps_status(step);
 }
 
-enum kmeta_status loader_fail_at_damage(struct loader *l)
+static void add_known_end(struct kmeta_finding *why, const struct kmeta_image *image)
 {
-	const int64_t have = kmeta_image_moment(l->image).end_offset;
 	char cause[120], known[24] = "start";
 
-	if (have)
-		snprintf(known, sizeof(known), "%lld", (long long)have);
-	memcpy(cause, l->why->message, sizeof(cause));
+	if (image->moment.end_offset)
+		snprintf(known, sizeof(known), "%lld", (long long)image->moment.end_offset);
+	memcpy(cause, why->message, sizeof(cause));
 	cause[sizeof(cause) - 1] = '\0';
-	l->why->code = KMETA_MISSING_RECORDS;
-	snprintf(l->why->message, sizeof(l->why->message), "%s; the state is known up to @%s",
-	         cause, known);
+	why->code = KMETA_MISSING_RECORDS;
+	snprintf(why->message, sizeof(why->message), "%s; the state is known up to @%s", cause,
+	         known);
+}
+
+enum kmeta_status loader_fail_at_damage(struct loader *l)
+{
+	add_known_end(l->why, l->image);
 	return KMETA_FAILED;
 }
 
-enum kmeta_status loader_read_segments(struct loader *l)
+enum kmeta_status loader_start_late(struct loader *l, int64_t offset)
 {
-	const struct kmeta_batch *batch = &l->steps->batch;
+	if (l->options.partial) {
+		partial_begin(l->image, offset);
+		return KMETA_OK;
+	}
+	finding_set(
+		l->why, KMETA_MISSING_RECORDS,
+		"the log starts at offset %lld, and no usable snapshot covers the earlier records",
+		(long long)offset);
+	l->why->offset = offset;
+	return KMETA_FAILED;
+}
+
+/* ---- holes ---- */
+
+/* Other callers want what Kafka would load, and it stops at any damage. */
+static bool passes_holes(const struct loader *l)
+{
+	return l->options.partial || (l->options.flags & KMETA_LOAD_REWIND && !l->options.from_log);
+}
+
+/* Keeps the gap as the cause of whatever stays unknown. */
+static void note_obstacle(struct loader *l, const struct log_replay *replay, const char *path)
+{
+	if (replay->gap == REPLAY_RENEWAL)
+		return;
+	l->obstacle = replay->gap == REPLAY_LOST ? *l->why : replay->obstacle;
+	if (replay->gap != REPLAY_LOST)
+		return;
+	l->has_lost_state |= !l->image->is_partial;
+	if (!l->image->is_partial)
+		add_known_end(&l->obstacle, l->image);
+	finding_detach(&l->obstacle, path ? path : "");
+}
+
+static enum kmeta_status cross_gap(struct loader *l, struct log_replay *replay, const char *path)
+{
+	const struct kmeta_image *after = replay->after;
+	const bool is_hopeless = !after || (!l->options.partial && !log_replay_has_snapshot(after));
+
+	if (replay->gap == REPLAY_NO_OPS)
+		return KMETA_OK;
+	if (is_hopeless)
+		return replay->gap == REPLAY_LATE_START
+		               ? loader_start_late(l, l->steps->batch.base_offset)
+		               : loader_fail_at_damage(l);
+	if (!l->extras.begins_replay)
+		note_obstacle(l, replay, path);
+	else if (replay->gap == REPLAY_LOST && source_is_past(&l->point, &l->steps->batch) &&
+	         !(l->point.kind == KMETA_POINT_OFFSET &&
+	           l->point.value == after->moment.end_offset) &&
+	         !loader_report(l))
+		return KMETA_FAILED;
+	image_unwatch(l->image);
+	log_replay_cross(replay);
+	return !l->options.since || l->extras.watch(l->image) ? KMETA_OK : finding_memory(l->why);
+}
+
+/* Without a gap, it has cost no record. At the end of the log, nothing shows what it has cost. */
+static enum kmeta_status pass_damage(struct loader *l)
+{
+	if (kmeta_code_severity(l->why->code) != KMETA_ERROR)
+		return KMETA_OK;
+	if (!passes_holes(l) || l->steps->phase == PHASE_READ)
+		return loader_fail_at_damage(l);
+	return l->extras.begins_replay || loader_report(l) ? KMETA_OK : KMETA_FAILED;
+}
+
+static enum kmeta_status read_runs(struct loader *l, struct log_replay *replay, const char *path)
+{
 	bool done = loader_is_reached(l);
 	enum log_step step;
 
-	steps_follow(l->steps, l->image->moment.end_offset);
-	if (rewind_is_at_start(l->image))
-		steps_resume(l->steps, true);
-	while ((step = steps_next(l->steps, l->why)) != STEP_END) {
-		enum kmeta_status status = steps_status(step);
+	for (;;) {
+		enum kmeta_status status = KMETA_OK;
 
-		/* Fail even if the batch is past the point, which may be in the gap. */
-		if (step == STEP_GAP && !done && batch->last_offset >= l->steps->from &&
-		    !begin_partial(l, batch->base_offset) && !l->is_excerpt)
-			return missing(l, batch->base_offset);
-		if (step == STEP_GAP ||
-		    (step == STEP_DAMAGE && kmeta_code_severity(l->why->code) != KMETA_ERROR))
-			continue;
-		if (step == STEP_BATCH && batch->last_offset >= l->steps->from)
-			status = follow_batch(l, &done);
-		steps_skip(l->steps);
-		done |= loader_is_reached(l);
 		/* Damage after the point does not matter. */
-		if (status == KMETA_DAMAGED && !done)
-			return loader_fail_at_damage(l);
+		replay->ignores_gaps = done || !passes_holes(l);
+		step = log_replay_next(replay, l->why);
+		if (step == STEP_END || step == STEP_FAILED)
+			return step == STEP_END ? KMETA_OK : KMETA_FAILED;
+		if (step == STEP_BATCH) {
+			status = follow_batch(l, &done);
+			steps_skip(l->steps);
+		} else if (!done) {
+			status = step == STEP_GAP ? cross_gap(l, replay, path) : pass_damage(l);
+		}
 		if (status == KMETA_FAILED)
 			return status;
+		done |= loader_is_reached(l);
 		if (done && !loader_depends_on_rest(l))
-			break;
+			return KMETA_OK;
 		/* A watcher may count the no-ops. */
 		if (step == STEP_BATCH && !done && !l->image->watcher.before &&
 		    !l->image->watcher.after)
 			steps_skip_no_ops(l->steps, l->point, l->image);
 	}
-	return KMETA_OK;
+}
+
+enum kmeta_status loader_read_segments(struct loader *l, const char *path)
+{
+	struct log_replay replay = { .steps = l->steps,
+		                     .image = l->image,
+		                     .path = l->options.from_log ? NULL : path,
+		                     .splice = l->options.from_log ? NULL : l->extras.splice,
+		                     .options = l->options,
+		                     .lacks_only_no_ops = l->lacks_only_no_ops };
+	enum kmeta_status status;
+
+	if (!l->extras.begins_replay)
+		replay.point = l->point;
+	steps_follow(l->steps, l->image->moment.end_offset);
+	status = read_runs(l, &replay, path);
+	log_replay_release(&replay);
+	return status;
 }
 
 enum kmeta_status loader_replay_path(struct loader *l, const char *path)
 {
-	const struct kmeta_range from = { rewind_seek_offset(l->image), INT64_MAX };
+	const struct kmeta_range from = { l->image->moment.end_offset, INT64_MAX };
 	const struct kmeta_source_options window = { .offsets = &from };
 	enum kmeta_status status =
 		steps_open(l->steps, path, l->extras.splice, window, l->image, l->why);
 
 	if (status == KMETA_OK)
-		status = loader_read_segments(l);
+		status = loader_read_segments(l, path);
 	if (status == KMETA_FAILED)
 		finding_detach(l->why, path);
 	steps_close(l->steps);

@@ -4,6 +4,7 @@
 
 #include "cluster/state/loader.h"
 #include "cluster/state/partial.h"
+#include "core/base/options.h"
 #include "core/record/batch.h"
 
 /*
@@ -125,7 +126,7 @@ enum kmeta_status loader_start_over(struct loader *l)
 	l->has_migration = false;
 	l->next = 0;
 	kmeta_image_free(l->image);
-	l->image = l->completed ? image_new_seeded(l->completed->seed) : kmeta_image_new();
+	l->image = l->previous ? image_new_seeded(l->previous->seed) : kmeta_image_new();
 	if (!l->image)
 		return finding_memory(l->why);
 	l->image->chosen = l->extras.chosen;
@@ -149,7 +150,7 @@ enum kmeta_status loader_try_checkpoint(struct loader *l, const struct logdir_fi
 		status = KMETA_END;
 	}
 	if (status == KMETA_OK)
-		status = loader_read_checkpoint(l, !l->extras.splice && !l->completed);
+		status = loader_read_checkpoint(l, !l->extras.splice && !l->completes);
 	if (status == KMETA_OK)
 		loader_place_at_checkpoint(l, checkpoint->offset, checkpoint->epoch);
 	if (status == KMETA_DAMAGED ||
@@ -164,4 +165,34 @@ enum kmeta_status loader_try_checkpoint(struct loader *l, const struct logdir_fi
 		l->why->file = checkpoint->path;
 	steps_close(l->steps);
 	return status;
+}
+
+enum kmeta_status loader_begin(struct loader *l, const struct kmeta_load_options *options)
+{
+	const enum kmeta_status status = OPTIONS_TAKE(l->options, options, l->why);
+
+	l->options.partial |= (l->options.flags & LOAD_PARTIAL) != 0;
+	l->steps->progress = l->options.progress;
+	l->steps->context = l->options.context;
+	return status == KMETA_OK ? steps_begin(l->steps, l->options.dialect, l->why) : status;
+}
+
+enum kmeta_status load_survey(struct checkpoint_survey *survey, const char *path,
+                              const struct kmeta_load_options *options, struct kmeta_finding *why)
+{
+	const struct kmeta_source_options plain = { .regular = true };
+	struct steps steps = { .undecoded = true };
+	struct loader l = { .steps = &steps, .why = why };
+	enum kmeta_status status = loader_begin(&l, options);
+
+	if (status == KMETA_OK)
+		status = steps_open(&steps, path, NULL, plain, NULL, why);
+	if (status == KMETA_OK)
+		status = loader_read_checkpoint(&l, true);
+	*survey = (struct checkpoint_survey){ .time = l.seam.time > 0 ? l.seam.time : -1,
+		                              .records = status == KMETA_OK ? l.next : -1 };
+	if (status != KMETA_OK)
+		why->file = path;
+	steps_close(&steps);
+	return status == KMETA_FAILED && why->system_error == ENOENT ? KMETA_END : status;
 }

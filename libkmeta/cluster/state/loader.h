@@ -17,19 +17,26 @@ struct loader {
 	struct steps *steps;
 	struct shortcut shortcut; /* between a rewind and the end of its replay */
 	struct kmeta_finding *why;
-	const struct kmeta_image *completed; /* see load_complete(); may be NULL */
-	bool stopped;                        /* the report asked to stop */
-	bool is_stale;     /* Kafka has deleted a checkpoint since it was listed */
-	bool keeps_format; /* see image_forget_format() */
+	struct kmeta_image *previous; /* the state that the new one replaces; may be NULL */
+	struct kmeta_finding
+		obstacle;       /* the hole that makes the state partial; KMETA_SOUND: none */
+	bool has_lost_state;    /* a hole has ended a complete state */
+	bool completes;         /* see loader_complete() */
+	bool lacks_only_no_ops; /* see text_lacks_only_no_ops() */
+	bool stopped;           /* the report asked to stop */
+	bool is_stale;          /* Kafka has deleted a checkpoint since it was listed */
+	bool keeps_format;      /* see image_forget_format() */
 	/* About the checkpoint that is being read. */
 	const char *snapshot; /* its path in a directory */
-	bool is_excerpt;      /* of a text, with the option "partial": its gaps are skipped */
+	bool is_excerpt;      /* of a text, with the option "partial": records may be missing */
 	struct kmeta_seam seam;
 	bool has_migration; /* it has a ZK_MIGRATION_STATE_RECORD */
 	int64_t next;       /* its next offset; checkpoints count from 0 on */
 };
 
 /* ---- load_snapshot.c ---- */
+
+enum kmeta_status loader_begin(struct loader *l, const struct kmeta_load_options *options);
 
 /* Reports the finding in "why". False: the load must stop. */
 bool loader_report(struct loader *l);
@@ -62,6 +69,26 @@ enum kmeta_status loader_start_over(struct loader *l);
 /* Loads a checkpoint. END: it is past the point, deleted, or unusable, which was reported. */
 enum kmeta_status loader_try_checkpoint(struct loader *l, const struct logdir_file *checkpoint);
 
+/* ---- load_run.c ---- */
+
+/* Loads the first usable snapshot that ends at or after an offset. END: there is none. */
+enum kmeta_status loader_next_snapshot(struct loader *l, const struct logdir *dir, int64_t offset);
+
+/*
+ * Makes the state with which a run of valid records begins at an offset: the next snapshot, rewound
+ * if the run reaches it, or else an empty state that borrows the topic names of that snapshot and of
+ * "previous". Sets "obstacle".
+ */
+enum kmeta_status loader_begin_run(struct loader *l, const struct logdir *dir, const char *path,
+                                   int64_t offset);
+
+/*
+ * Replaces a rewound state by its snapshot, once the replay is there. It keeps its watcher and seed. If
+ * Kafka has deleted that snapshot, the state stays partial until the next one.
+ */
+enum kmeta_status loader_complete(struct kmeta_image *image, const char *dialect,
+                                  struct kmeta_finding *why);
+
 /* ---- load_segments.c ---- */
 
 bool loader_is_reached(const struct loader *l);
@@ -71,10 +98,11 @@ bool loader_is_reached(const struct loader *l);
  */
 enum kmeta_status loader_fail_at_damage(struct loader *l);
 
-enum kmeta_status loader_read_segments(struct loader *l);
+/* "path" is NULL if the log has no snapshots beside it. */
+enum kmeta_status loader_read_segments(struct loader *l, const char *path);
 
-/* Call this after the replay: if no batch showed that the log starts late, the name of a segment may. */
-enum kmeta_status loader_reach_segment(struct loader *l, int64_t offset);
+/* Begins with an empty state at the offset if that is allowed, and fails otherwise. */
+enum kmeta_status loader_start_late(struct loader *l, int64_t offset);
 
 enum kmeta_status loader_replay_path(struct loader *l, const char *path);
 

@@ -59,7 +59,8 @@ enum kmeta_status partial_describe(const struct kmeta_image *image, const char *
 {
 	finding_set(
 		why, KMETA_MISSING_RECORDS,
-		"some values are unknown before the oldest snapshot; the state is complete from @%lld (%s)%s",
+		"some values are unknown before the %s snapshot; the state is complete from @%lld (%s)%s",
+		image->rewound.follows_hole ? "next" : "oldest",
 		(long long)image->rewound.complete.end_offset,
 		form_time(image->rewound.complete.timestamp, flags).at, advice);
 	return KMETA_FAILED;
@@ -82,6 +83,44 @@ static struct byte_set *uncertain_keys(struct kmeta_image *image, enum kmeta_ent
 	return r->uncertain ? &r->uncertain[kind] : NULL;
 }
 
+struct lent_name {
+	size_t size;
+	uint8_t bytes[];
+};
+
+/* An ID never gets another name, so the first one stays. */
+static bool lend_name(struct kmeta_image *to, struct kmeta_bytes id, struct kmeta_bytes name)
+{
+	struct lent_name *lent = map_get(&to->rewound.lent, id, sizeof(*lent) + name.size);
+
+	if (lent && !lent->size && name.size) {
+		lent->size = name.size;
+		memcpy(lent->bytes, name.data, name.size);
+	}
+	return lent;
+}
+
+bool partial_lend_names(struct kmeta_image *to, struct kmeta_image *from)
+{
+	const struct map own = to->rewound.lent;
+
+	to->rewound.lent = from->rewound.lent;
+	from->rewound.lent = own;
+	FOR_EACH_VALUE (const struct topic, topic, &from->topics)
+		if (!topic->is_unnamed && topic->name_size &&
+		    !lend_name(to, bytes_at(topic->id, IMAGE_ID), topic_name(topic)))
+			return false;
+	return true;
+}
+
+bool partial_has_lent_name(const struct kmeta_image *image, struct kmeta_bytes name)
+{
+	FOR_EACH_VALUE (const struct lent_name, lent, &image->rewound.lent.table)
+		if (bytes_equal(bytes_at(lent->bytes, lent->size), name))
+			return true;
+	return false;
+}
+
 bool partial_copy(struct kmeta_image *to, const struct kmeta_image *from)
 {
 	const struct rewound *r = &from->rewound;
@@ -96,14 +135,19 @@ bool partial_copy(struct kmeta_image *to, const struct kmeta_image *from)
 		if (!keys || keys->failed)
 			return false;
 	}
-	if (!r->snapshot)
+	if (!r->snapshot && !r->is_empty_run)
 		return true;
-	to->rewound.snapshot = strdup(r->snapshot);
+	FOR_EACH_VALUE (const struct lent_name, lent, &r->lent.table)
+		if (!lend_name(to, map_key(lent), bytes_at(lent->bytes, lent->size)))
+			return false;
+	to->rewound.snapshot = r->snapshot ? strdup(r->snapshot) : NULL;
 	to->rewound.complete = r->complete;
-	to->rewound.scan_from = r->scan_from;
+	to->rewound.is_empty_run = r->is_empty_run;
+	to->rewound.follows_hole = r->follows_hole;
+	to->rewound.renewal = r->renewal;
 	to->rewound.clearings = r->clearings;
 	buffer_add(&to->rewound.ownerless, r->ownerless.at, r->ownerless.size);
-	return to->rewound.snapshot && !to->rewound.ownerless.failed;
+	return (to->rewound.snapshot || !r->snapshot) && !to->rewound.ownerless.failed;
 }
 
 /* ---- making things unknown ---- */
@@ -111,13 +155,18 @@ bool partial_copy(struct kmeta_image *to, const struct kmeta_image *from)
 /* Kafka allows no question mark in a topic's name, so "?ID" cannot be a real one. */
 struct topic *partial_topic(struct kmeta_image *image, const uint8_t *id)
 {
-	char name[1 + UUID_TEXT] = "?";
-	const size_t size = (size_t)(uuid_print(name + 1, id) - name);
-	struct topic *topic =
-		image_new_topic(image, id, (struct kmeta_bytes){ (uint8_t *)name, size });
+	const struct lent_name *lent = map_find(&image->rewound.lent, bytes_at(id, IMAGE_ID));
+	const bool is_lent = lent && !image_topic_named(image, bytes_at(lent->bytes, lent->size));
+	char mark[1 + UUID_TEXT] = "?";
+	struct topic *topic = image_new_topic(
+		image, id,
+		is_lent ? bytes_at(lent->bytes, lent->size)
+			: bytes_at(mark, (size_t)(uuid_print(mark + 1, id) - mark)));
 
-	if (topic)
-		topic->is_unnamed = topic->is_incomplete = true;
+	if (!topic || (is_lent && !image_name_topic(image, topic)))
+		return NULL;
+	topic->is_incomplete = true;
+	topic->is_unnamed = !is_lent;
 	return topic;
 }
 
@@ -201,7 +250,7 @@ bool partial_learn(struct kmeta_image *image, struct item *item)
 
 	item->unknown = 0;
 	partial_set_certain(image, item->kind, key_of_item(item));
-	if (r->snapshot && partial_is_ownerless(image, item)) {
+	if ((r->snapshot || r->is_empty_run) && partial_is_ownerless(image, item)) {
 		buffer_add(&r->ownerless, &item->key_size, sizeof(item->key_size));
 		buffer_add(&r->ownerless, item->key, item->key_size);
 	}

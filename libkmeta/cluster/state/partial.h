@@ -53,8 +53,25 @@ KMETA_CHECKED bool partial_copy(struct kmeta_image *to, const struct kmeta_image
 
 /* ---- making things unknown. NULL or false: out of memory ---- */
 
-/* Adds a topic whose name is unknown, as "?ID". */
+/*
+ * Lets a state name the topics that "from" can name, once a record shows that they exist. The lender
+ * loses those that it has borrowed.
+ */
+KMETA_CHECKED bool partial_lend_names(struct kmeta_image *to, struct kmeta_image *from);
+
+/* Takes linear time. */
+bool partial_has_lent_name(const struct kmeta_image *image, struct kmeta_bytes name);
+
+/* Adds an incomplete topic. Without a lent name it is unnamed, and is called "?ID". */
 struct topic *partial_topic(struct kmeta_image *image, const uint8_t *id);
+
+/* Returns the topic that a record refers to. A run that began with an empty state may meet it only now. */
+static inline struct topic *partial_meet_topic(struct kmeta_image *image, const uint8_t *id)
+{
+	struct topic *topic = image_topic(image, id);
+
+	return topic || !image->rewound.is_empty_run ? topic : partial_topic(image, id);
+}
 
 /* Adds a partition whose fields are all unknown. Its epochs count from 0. */
 struct partition *partial_partition(struct kmeta_image *image, struct topic *topic, int32_t id);

@@ -20,7 +20,6 @@ struct shortcut {
 	struct kmeta_image *snapshot; /* NULL until the shortcut has begun to modify it */
 	struct offset_set applied;    /* the records that the replay must skip */
 	bool is_open;                 /* the scan is before the point */
-	bool has_refused;             /* a record that a plain rewind may cross */
 };
 
 /* Call it at the first batch of the scan. The shortcut does not begin if it cannot help. */

@@ -2,9 +2,10 @@
 /* steps.c: reads a log step by step for a replay. */
 #include "cluster/state/steps.h"
 
+#include <sys/param.h>
+
 #include "core/base/finding.h"
 #include "core/log/file.h"
-#include "core/log/gaps.h"
 #include "core/log/source.h"
 #include "core/record/batch.h"
 
@@ -31,6 +32,7 @@ enum kmeta_status steps_open(struct steps *s, const char *path, const struct spl
 	s->phase = PHASE_READ;
 	s->from = INT64_MIN;
 	s->is_ordered = s->has_read = s->is_past = s->is_seeking = false;
+	s->can_reread = !splice;
 	status = splice ? source_of_splice(&s->source, splice_from(splice, window.offsets->first),
 	                                   window.until, why)
 	                : source_open_asking(&s->source, path, &window, s->asked, why);
@@ -67,6 +69,9 @@ void steps_follow(struct steps *s, int64_t end_offset)
 {
 	s->is_ordered = true;
 	s->from = s->end_offset = end_offset;
+	s->is_seeking = end_offset > 0;
+	s->seeks_exactly = false;
+	hole_close(&s->hole);
 	if (s->phase != PHASE_READ)
 		s->phase = PHASE_PLACE;
 }
@@ -79,34 +84,38 @@ static enum kmeta_status steps_read(struct steps *s, struct kmeta_finding *why)
 	return ahead_batch(s->reader, &s->batch, why);
 }
 
-/* A batch with a wrong offset is a part of the damage. */
-static bool precedes_wanted(const struct steps *s)
+/* False: the batch is old, or a part of the damage. */
+static bool is_next_in_log(struct steps *s)
 {
-	return s->batch.last_offset < s->from ||
-	       (s->batch.base_offset > s->from &&
-	        (s->has_exact_batch || ahead_belief(s->reader) != BELIEVED));
+	const struct kmeta_batch *batch = &s->batch;
+	const enum belief belief = ahead_belief(s->reader);
+
+	if (batch->base_offset == s->end_offset || (!s->end_offset && batch_is_start(batch)))
+		return true;
+	if (batch->last_offset < s->end_offset) {
+		if (s->is_seeking && belief == BELIEVED)
+			hole_close(&s->hole);
+		return false;
+	}
+	if (batch->base_offset < s->end_offset && s->is_seeking && belief != CONTRADICTED)
+		return true;
+	return !s->seeks_exactly &&
+	       hole_ends_with(&s->hole, batch, s->end_offset, belief, s->can_reread);
 }
 
-/* Reads the first wanted batch. Damage counts only if no valid batch follows it. */
-static enum kmeta_status steps_seek(struct steps *s, struct kmeta_finding *why)
+/* Reads up to the next batch of the log. DAMAGED: a finding that hides no record. */
+static enum kmeta_status read_in_order(struct steps *s, struct kmeta_finding *why)
 {
-	struct kmeta_finding last = { .code = KMETA_SOUND };
-	enum kmeta_status status;
+	for (bool has_batch = s->phase == PHASE_PLACE;; has_batch = false) {
+		const enum kmeta_status status = has_batch ? KMETA_OK : steps_read(s, why);
 
-	s->is_seeking = false;
-	while ((status = steps_read(s, why)) == KMETA_DAMAGED ||
-	       (status == KMETA_OK && precedes_wanted(s))) {
-		if (status == KMETA_OK && s->batch.last_offset < s->from)
-			last.code = KMETA_SOUND;
-		else if (status == KMETA_OK)
-			steps_describe_gap(s, false, &last);
-		else if (last.code == KMETA_SOUND)
-			last = *why;
+		s->phase = PHASE_READ;
+		if (status == KMETA_DAMAGED && kmeta_code_severity(why->code) == KMETA_ERROR)
+			hole_add_damage(&s->hole, why);
+		else if (status == KMETA_OK ? is_next_in_log(s)
+		                            : status != KMETA_DAMAGED || !s->is_seeking)
+			return status;
 	}
-	if (status != KMETA_END || last.code == KMETA_SOUND)
-		return status;
-	*why = last;
-	return KMETA_DAMAGED;
 }
 
 static void steps_enter(struct steps *s)
@@ -131,35 +140,72 @@ static bool is_after_gap(const struct steps *s)
 {
 	return s->batch.base_offset > s->end_offset && !batch_is_start(&s->batch) &&
 	       !has_reached_until(s) &&
-	       !(s->is_past && (!s->end_offset || s->until.kind == KMETA_POINT_START));
+	       !(s->is_past && !s->hole.is_open &&
+	         (!s->end_offset || s->until.kind == KMETA_POINT_START));
+}
+
+/* Tells what lies before the batch. STEP_BATCH: nothing. */
+static enum log_step place_batch(struct steps *s, struct kmeta_finding *why)
+{
+	const bool is_untold = s->hole.is_open && !s->hole.is_told;
+	enum log_step step;
+
+	s->phase = PHASE_BEGIN;
+	s->is_past = source_is_past(&s->until, &s->batch);
+	step = is_after_gap(s) ? STEP_GAP : is_untold && !s->is_seeking ? STEP_DAMAGE : STEP_BATCH;
+	s->follows_damage = s->hole.is_open;
+	s->is_seeking = s->seeks_exactly = false;
+	if (step != STEP_BATCH && s->hole.is_open) {
+		hole_tell(&s->hole, why);
+	} else if (step == STEP_GAP) {
+		belief_describe_jump(why, KMETA_MISSING_RECORDS, s->end_offset,
+		                     s->batch.base_offset, true);
+		finding_locate(why, s->batch.file, s->batch.position, s->end_offset);
+	}
+	hole_close(&s->hole);
+	return step;
+}
+
+/* STEP_BATCH: there is one, which has not begun yet. */
+static enum log_step find_batch(struct steps *s, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	s->is_past = s->phase == PHASE_READ && has_reached_until(s);
+	status = s->is_past      ? KMETA_END
+	         : s->is_ordered ? read_in_order(s, why)
+	                         : steps_read(s, why);
+	if (status == KMETA_OK)
+		return s->is_ordered ? place_batch(s, why) : STEP_BATCH;
+	if (status == KMETA_END && s->is_ordered && s->hole.is_open && !s->hole.is_told) {
+		hole_tell(&s->hole, why);
+		return STEP_DAMAGE;
+	}
+	return status == KMETA_END ? STEP_END : status == KMETA_DAMAGED ? STEP_DAMAGE : STEP_FAILED;
 }
 
 enum log_step steps_between(struct steps *s, struct kmeta_finding *why)
 {
-	enum kmeta_status status = KMETA_OK;
+	const enum log_step step = s->phase == PHASE_BEGIN ? STEP_BATCH : find_batch(s, why);
 
-	if (s->phase == PHASE_READ) {
-		s->is_past = has_reached_until(s);
-		status = s->is_past      ? KMETA_END
-		         : s->is_seeking ? steps_seek(s, why)
-		                         : steps_read(s, why);
-	}
-	if (status != KMETA_OK)
-		return status == KMETA_END       ? STEP_END
-		       : status == KMETA_DAMAGED ? STEP_DAMAGE
-		                                 : STEP_FAILED;
-	if (s->is_ordered && s->phase != PHASE_BEGIN) {
-		s->phase = PHASE_BEGIN;
-		s->is_past = source_is_past(&s->until, &s->batch);
-		if (is_after_gap(s))
-			return STEP_GAP;
-	}
+	if (step != STEP_BATCH)
+		return step;
 	if (s->is_past)
 		return STEP_END;
 	if (s->filter && filter_begins_with(s->filter, &s->batch))
 		filter_begin_at(s->filter, s->batch.base_offset, INT64_MIN);
 	steps_enter(s);
 	return STEP_BATCH;
+}
+
+enum log_step steps_break_batch(struct steps *s, struct kmeta_finding *why)
+{
+	if (!s->is_ordered)
+		return STEP_DAMAGE;
+	hole_add_damage(&s->hole, why);
+	s->end_offset = MAX(s->batch.base_offset, s->from);
+	s->phase = PHASE_READ;
+	return STEP_BATCH_END;
 }
 
 static void limit_to_point(struct no_op_limit *limit, struct kmeta_point point)
@@ -181,6 +227,8 @@ int64_t steps_skip_no_ops(struct steps *s, struct kmeta_point point, struct kmet
 		return 0;
 	if (image && image->rewound.snapshot)
 		limit.offset = image->rewound.complete.end_offset - 1;
+	else if (image && image->rewound.renewal)
+		limit.offset = image->rewound.renewal - 1;
 	limit_to_point(&limit, point);
 	limit_to_point(&limit, s->until);
 	count = ahead_skip_no_ops(s->reader, limit);
@@ -188,15 +236,4 @@ int64_t steps_skip_no_ops(struct steps *s, struct kmeta_point point, struct kmet
 	if (image)
 		image->past.base_bytes += count * NO_OP_BATCH;
 	return count;
-}
-
-void steps_describe_gap(const struct steps *s, bool has_state_after, struct kmeta_finding *why)
-{
-	belief_describe_jump(why, KMETA_MISSING_RECORDS, s->end_offset, s->batch.base_offset,
-	                     ahead_belief(s->reader) == BELIEVED);
-	if (has_state_after)
-		finding_append(why, ", but a later snapshot covers them");
-	finding_locate(why, s->batch.file, s->batch.position, s->end_offset);
-	if (has_state_after)
-		gaps_excuse(why, s->end_offset, s->batch.base_offset - 1);
 }

@@ -7,12 +7,13 @@
 #define KMETA_STATE_STEPS_H
 
 #include "cluster/state/ahead.h"
+#include "cluster/state/hole.h"
 #include "core/log/splice.h"
 #include "core/select/filter.h"
 
 enum log_step {
 	STEP_RECORD, /* "record" is the next one of "batch" */
-	STEP_GAP, /* the records from "end_offset" up to "batch" are missing; STEP_BATCH follows */
+	STEP_GAP, /* the records from "end_offset" up to "batch" are missing, as the finding says */
 	STEP_BATCH,     /* "batch" begins */
 	STEP_BATCH_END, /* it has no more records */
 	STEP_DAMAGE,    /* the finding has it; the next step is after it */
@@ -35,16 +36,19 @@ struct steps {
 
 	struct kmeta_batch batch;
 	struct ahead_record record;
-	int64_t end_offset; /* after the last batch that began */
-	int64_t from;       /* records before it are left out */
-	bool is_past;       /* "until" caused STEP_END */
+	int64_t end_offset;  /* after the last batch that began */
+	int64_t from;        /* records before it are left out */
+	bool is_past;        /* "until" caused STEP_END */
+	bool follows_damage; /* of a STEP_GAP: its finding is the corruption that has caused it */
+	bool seeks_exactly;  /* set it after steps_follow() if a batch is known to begin there */
 
 	struct kmeta_dialect dialect;
 	struct kmeta_source *source; /* NULL: closed */
 	struct ahead *reader;
 	enum steps_phase phase;
-	bool is_ordered, has_read;
-	bool is_seeking, has_exact_batch; /* see steps_resume() */
+	bool is_ordered, has_read, can_reread;
+	bool is_seeking; /* for the first wanted batch */
+	struct hole hole;
 };
 
 /* FAILED: no release has the name "dialect". */
@@ -73,22 +77,14 @@ void steps_close(struct steps *s);
 /*
  * Takes the batches as the log after a state with this end offset: tells gaps, leaves out records
  * that came before, and ends at the first batch past "until". A batch that just began comes again.
+ * Corruption then is the finding of its STEP_GAP, or a STEP_DAMAGE if it has cost no record or ends
+ * the log. That before the first wanted batch causes no step.
  */
 void steps_follow(struct steps *s, int64_t end_offset);
 
-/*
- * Call it after steps_follow() if the state is known to follow any hole before its offset. The seek
- * may meet that damage again, which then causes no step. "has_exact_batch": a valid batch is known to
- * begin at that offset, so any later one in front of it is misplaced.
- */
-static inline void steps_resume(struct steps *s, bool has_exact_batch)
-{
-	s->has_exact_batch = has_exact_batch;
-	s->is_seeking = true;
-}
-
-/* The part of steps_next() between batches. */
+/* The parts of steps_next() between batches, and after a corrupt record. */
 KMETA_CHECKED enum log_step steps_between(struct steps *s, struct kmeta_finding *why);
+KMETA_CHECKED enum log_step steps_break_batch(struct steps *s, struct kmeta_finding *why);
 
 static inline enum log_step steps_next(struct steps *s, struct kmeta_finding *why)
 {
@@ -100,7 +96,7 @@ static inline enum log_step steps_next(struct steps *s, struct kmeta_finding *wh
 		if (s->record.record->offset >= s->from)
 			return STEP_RECORD;
 	if (status != KMETA_END)
-		return status == KMETA_DAMAGED ? STEP_DAMAGE : STEP_FAILED;
+		return status == KMETA_DAMAGED ? steps_break_batch(s, why) : STEP_FAILED;
 	s->phase = PHASE_READ;
 	return STEP_BATCH_END;
 }
@@ -141,8 +137,5 @@ static inline enum kmeta_status steps_apply(const struct steps *s, struct kmeta_
 	*why = *s->record.fault;
 	return report(context, why) ? KMETA_OK : KMETA_FAILED;
 }
-
-/* Describes a STEP_GAP. It is only a note if a copy records it, and the replay can go on after it. */
-void steps_describe_gap(const struct steps *s, bool has_state_after, struct kmeta_finding *why);
 
 #endif

@@ -593,14 +593,28 @@ static void show_skipped(struct log_file *f, struct kmeta_batch batch)
 	f->on_skip.take(f->on_skip.context, &batch);
 }
 
-/* A length that leads past the end may be damaged, and must not hide the batches after it. */
-static void skip_unwanted(struct stream *s, int64_t size)
+/* No checksum covers the length, so the next offset or the batch's checksum must confirm it. */
+static bool has_right_length(struct stream *s, const struct kmeta_batch *batch)
+{
+	const size_t size = (size_t)batch->size;
+	size_t have;
+
+	if (s->seekable && s->position + batch->size > s->size)
+		return false;
+	have = stream_need(s, size + sizeof(int64_t));
+	if (have >= size + sizeof(int64_t) &&
+	    (int64_t)wire_get64(stream_at(s) + size) == offset_after(batch->last_offset))
+		return true;
+	return have >= size && batch_crc(stream_at(s), size) == batch->crc;
+}
+
+/* A wrong length must not hide the batches after it. */
+static void skip_unwanted(struct stream *s, const struct kmeta_batch *batch)
 {
 	struct file_scan scan = { 0 };
 
-	if (s->seekable ? s->position + size <= s->size
-	                : stream_need(s, (size_t)size) >= (size_t)size)
-		stream_skip(s, size);
+	if (has_right_length(s, batch))
+		stream_skip(s, batch->size);
 	else
 		scan_forward(s, 1, &scan);
 }
@@ -697,7 +711,7 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 			batch_has_sound_count(batch) ? offset_after(batch->last_offset) : -1;
 		f->beliefs.end = -1;
 		f->beliefs.was_searched = false;
-		skip_unwanted(s, batch->size);
+		skip_unwanted(s, batch);
 	}
 	if (stream_need(s, (size_t)batch->size) < (size_t)batch->size) {
 		const struct kmeta_batch cut = *batch;

@@ -3,10 +3,10 @@
 #ifndef KMETA_CHECK_CHECK_REPLAY_H
 #define KMETA_CHECK_CHECK_REPLAY_H
 
-#include "cluster/state/rejoin.h"
 #include "diagnose/check/check_file.h"
 #include "diagnose/check/check_meaning.h"
 #include "diagnose/check/check_quorum.h"
+#include "diagnose/check/rejoin.h"
 #include "diagnose/check/start_replay.h"
 
 struct replay_check {

@@ -3,7 +3,6 @@
 #include "diagnose/check/compare_checkpoint.h"
 
 #include "cluster/changes/diff.h"
-#include "cluster/state/rejoin.h"
 #include "cluster/state/walk.h"
 #include "core/base/directory.h"
 #include "core/base/finding.h"
@@ -13,6 +12,7 @@
 #include "core/record/releases.h"
 #include "core/select/timestamp.h"
 #include "diagnose/check/left_behind.h"
+#include "diagnose/check/rejoin.h"
 
 enum { NAMED = 10 }; /* list so many entities, and count the others */
 

@@ -338,8 +338,7 @@ changes() {
 @test "unknown states, and files that are not logs" {
 	cp "$log/00000000000000000310.log" .
 	press ':topics<Enter>' 100x24 00000000000000000310.log
-	answers "cannot load the table: 00000000000000000310.log begins at offset 310, and no usable snapshot covers the earlier records" ||
-		shows '^cannot load the table: '
+	shows '^topics \?  partitions \? '
 	press ':topics<Enter>' 100x24 "$faults/bitflip-crc/00000000000000000000.log"
 	shows '^── topics ─'
 	: >00000000000000000000.log

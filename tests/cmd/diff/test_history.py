@@ -11,7 +11,9 @@ NODE, LEVEL = Path('node'), made.feature('metadata.version', 14)
 
 
 def test_a_gap_that_ends_at_a_snapshot_does_not_concern_later_changes():
-    made.write_metadata(NODE, f'{0:020}.log', batch([LEVEL]) + batch([made.NO_OP, made.topic('t', bytes([7]) * 16)], offset=5))
+    # The second batch confirms the offset of the first.
+    later = batch([made.NO_OP, made.topic('t', bytes([7]) * 16)], offset=5) + batch([made.NO_OP], offset=7)
+    made.write_metadata(NODE, f'{0:020}.log', batch([LEVEL]) + later)
     made.write_metadata(NODE, f'{5:020}-{1:010}.checkpoint', made.checkpoint([], [LEVEL], 1))
     assert [each['offset'] for each in kmeta_json('history', '--since=6', NODE, 'topics')] == [6]
 

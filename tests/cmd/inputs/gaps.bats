@@ -30,7 +30,7 @@ record() {
 	[[ $output != *num.io.threads* ]]
 	rm copy/*/*.checkpoint
 	run -2 kmeta report -o json copy
-	[[ $output != *num.io.threads* ]]
+	[[ $output == *num.io.threads* ]]
 }
 
 @test "a gap that fetch.json records is a note" {

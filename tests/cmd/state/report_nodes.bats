@@ -73,7 +73,7 @@ summary() {
 	[ "$(summary .complete n1)$(summary .complete n2)" = falsefalse ]
 }
 
-@test "records that no node has end the report, with a message" {
+@test "the report names the records that no node has, and goes on" {
 	node 1
 	node 2
 	spoil 1 310 1 flip
@@ -81,7 +81,7 @@ summary() {
 	report_of n1 n2
 	[ "$status" -eq 2 ]
 	[[ ${lines[0]} == "The log is damaged (missing-records"*"and the report may be incomplete."* ]]
-	[ "$(summary .lastOffset n1 n2)" = 311 ]
+	[ "$(summary .lastOffset n1 n2)" = 1173 ]
 }
 
 @test "a node whose log differs is ignored from there on" {

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from kit import aging, made
 from kit.batches import METADATA, batches
-from kit.commands import TESTDATA, kmeta, kmeta_json
+from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
 from kit.trials import lots, told
 
 SAMPLE = TESTDATA / 'real/kraft-4.3-full/node-1'
@@ -97,9 +97,10 @@ def test_a_range_that_begins_before_the_hole_has_names(early):
     assert (events[0]['about'], events[-1]['offset']) == ('topics/kept/2', 210)
 
 
-def test_the_early_state_has_lower_partitions_but_no_topic_of_the_hole(early):
+def test_a_run_before_a_hole_has_only_what_its_records_prove(early):
     _, summary = report('--until=115', early, status=0)
-    assert (summary['after']['topics'], summary['after']['partitions']) == (1, 3)
+    assert (summary['after']['topics'], summary['after']['partitions']) == (1, 1)
+    assert {'topics', 'partitions'} <= set(summary['after']['unknown'])
 
 
 def test_an_unchanged_topic_is_printed_from_the_later_state_unless_that_is_too_late(early):
@@ -159,19 +160,19 @@ def test_a_hole_at_the_first_batch_counts():
     assert 'the history starts at offset 101,' in kmeta('history', 'aged', 'kept', statuses=(2,)).stderr
 
 
-def test_the_records_between_two_holes_are_skipped():
+def test_the_records_between_two_holes_are_reported():
     write_logs()
     spoil('aged', FAULTS['checksum'], 105, HOLE)
-    assert offsets_of(report('aged')[0]) == [101, 102, 130, 131, 210]
+    assert offsets_of(report('aged')[0]) == [101, 102, 110, 130, 131, 210]
     assert 'the report resumes at offset 121' in kmeta('report', 'aged', statuses=(2,)).stderr
 
 
-def test_a_hole_that_spans_the_snapshot_ends_the_early_part():
+def test_a_hole_that_spans_the_snapshot_loses_nothing_else():
     write_logs()
     spoil('aged', FAULTS['zeros'], 199, 200)
     events, summary = report('aged')
-    assert offsets_of(events) == [101, 102, 110, 120, 130, 131]
-    assert 'The report stops at offset 199. ' in summary['verdict']
+    assert offsets_of(events) == [101, 102, 110, 120, 130, 131, 210]
+    assert not summary['complete']
     assert offsets_of(kmeta_json('history', 'aged', 'kept', statuses=(2,))) == [101, 102, 131, 210]
 
 
@@ -187,16 +188,14 @@ def test_a_whole_log_resumes_with_the_rewound_snapshot(fault):
 
 
 @pytest.mark.parametrize('fault', FAULTS)
-def test_without_a_later_snapshot_the_verdict_and_a_note_name_the_offset(fault):
+def test_without_a_later_snapshot_the_verdict_names_the_open_outage(fault):
     write_logs()
     spoil('whole', FAULTS[fault], HOLE)
-    verdict = report('whole')[1]['verdict']
-    assert 'The report stops at offset 120. ' in verdict
-    assert verdict.endswith('; at that offset 1 partition has an offline leader; broker 2 is down.')
-    assert '.\nAt that offset, 1 partition' in kmeta('report', '--summary', 'whole', statuses=(2,)).stdout
-    notes = kmeta('history', 'whole', 'kept', statuses=(2,)).stderr
-    first = HOLE if fault == 'offset' else HOLE + 1
-    assert notes.count(f'old values and epochs from offset {first} on may be wrong, because records before it') == 1
+    events, summary = report('whole')
+    assert offsets_of(events)[-3:] == [130, 131, 210]
+    assert '; before the hole at offset 120, 1 partition was unavailable and 1 broker was down;' in summary['verdict']
+    rows = kmeta_json('history', 'whole', 'kept', statuses=(2,))
+    assert [each['fields']['leader'] for each in rows if each['offset'] == 131] == [[UNKNOWN, 2]]
 
 
 def test_a_block_from_later_in_the_log_does_not_skip_the_next_snapshot():
@@ -251,7 +250,6 @@ def test_a_dump_without_no_ops_has_every_event():
     events, summary = report(excerpt(SAMPLE, '--not-type=NO_OP'))
     assert summary['verdict'].startswith('The text is only an excerpt')
     assert 'at the end 143 partitions have no leader' in summary['verdict']
-    assert 'leaderless' in summary['after']['unknown']
     errors = [[(each['offset'], each['event']) for each in rows if each['severity'] == 'error']
               for rows in (events, report(SAMPLE, status=0)[0])]
     assert errors[0] == errors[1] != []
@@ -269,14 +267,8 @@ def test_missing_records_are_no_pause_before_an_election():
     assert pauses('node', 2)[317] is None
 
 
-def test_a_gap_that_is_too_short_for_no_ops_stops_the_report():
-    assert 'The report stops at offset' in report(excerpt(SAMPLE, '--not-type=PARTITION'))[1]['verdict']
-
-
-def test_a_fencing_after_a_passed_gap_is_not_called_a_stop():
-    write_logs({110: made.fence(2)})
-    assert 'stopped on purpose' in report('whole', status=0)[0][-1]['detail']
-    assert report(excerpt('whole', '--not-type=NO_OP'))[0][-1]['detail'] == ''
+def test_a_gap_that_is_too_short_for_no_ops_makes_the_state_unknown():
+    assert 'leaderless' in report(excerpt(SAMPLE, '--not-type=PARTITION'))[1]['after']['unknown']
 
 
 # ---- what a rewound state does not prove ----
@@ -306,7 +298,7 @@ def test_a_topic_whose_name_is_lost_in_a_hole_does_not_seem_alive():
                 130: made.remove_topic(INSIDE), 131: made.remove_topic(GONE)})
     spoil('aged', FAULTS['gap'], HOLE)
     assert DELETED in kmeta('history', 'aged', 'gone', statuses=(2,)).stderr
-    assert "topic 'brief' was deleted before the oldest snapshot" in kmeta('history', 'aged', 'brief', statuses=(2,)).stderr
+    assert [each['change'] for each in kmeta_json('history', 'aged', 'brief', statuses=(2,))] == ['added', 'removed']
     assert 'was deleted before' not in kmeta('history', '--until=115', 'aged', 'brief').stderr
 
 
@@ -333,16 +325,21 @@ def test_a_removal_is_unproven_unless_the_first_record_proves_the_value():
 def test_the_history_of_a_lone_segment_has_the_first_change_of_a_topic():
     write_logs()
     rows = kmeta_json('history', '--partial', Path('aged', METADATA, f'{START:020}.log'), 'topics')
-    assert offsets_of(rows) == [101, 120, 131, 210]
+    assert offsets_of(rows) == [101, 102, 120, 131, 210]
 
 
 # ---- any hole in a real log ----
 
 
+# A run without a snapshot does not know the partitions that a topic's deletion removes.
+PARTITION_RECORDS = 'PARTITION_RECORD', 'PARTITION_CHANGE_RECORD'
+
+
 def changed_fields(rows):
     """Returns the pair of each changed field of a partition. The key omits the topic's name, which may be unknown."""
     return {(each['offset'], json.dumps([value for name, value in each['key'].items() if name != 'topic']), name): pair
-            for each in rows if each['by'] and each['entity'] == 'partition' for name, pair in each['fields'].items()}
+            for each in rows if each['by'] in PARTITION_RECORDS and each['entity'] == 'partition'
+            for name, pair in each['fields'].items()}
 
 
 @pytest.mark.sweep
@@ -353,14 +350,12 @@ def test_every_answer_beside_a_hole_is_that_of_the_whole_log():
     for number, lot in lots(60):
         start, hole, snapshot = (busy[index] for index in sorted(lot.sample(range(len(busy)), 3)))
         fault = lot.choice(sorted(FAULTS))
-        if fault == 'length' and hole.end == snapshot.offset:
-            fault = 'checksum'  # the known limit that the next test covers
         with told(number, [start.offset, hole.offset, snapshot.offset, fault]):
             aging.age(SAMPLE, start.offset, snapshot.offset)
             wanted = {key[0] for key in changed_fields(kmeta_json('history', 'aged', 'topics')) if key in truth}
             spoil('aged', FAULTS[fault], hole.offset)
             known = changed_fields(kmeta_json('history', 'aged', 'topics', statuses=(2,)))
-            assert {key[0] for key in known} >= {each for each in wanted if each < hole.offset or each >= snapshot.offset}
+            assert {key[0] for key in known} >= {each for each in wanted if not hole.offset <= each < hole.end}
             for key, pair in known.items():
                 assert UNKNOWN in pair or pair == truth.get(key), key
             events, summary = report('aged')
@@ -371,10 +366,34 @@ def test_every_answer_beside_a_hole_is_that_of_the_whole_log():
                     assert any(each['offset'] <= last and first <= each['lastOffset'] for each in events), error
 
 
-def test_a_corrupt_length_just_before_the_snapshot_stops_the_report_as_it_stops_the_tables():
+def test_a_corrupt_length_just_before_the_snapshot_costs_only_its_batch():
     aging.age(SAMPLE, 274, 282)
+    whole = kmeta('topics', 'aged').stdout
     spoil('aged', FAULTS['length'], 281)
-    assert 'known up to @282' in kmeta('topics', 'aged', statuses=(2,)).stderr
+    assert kmeta('topics', 'aged').stdout == whole
     events, summary = report('aged')
     assert offsets_of(events)[0] == 274
-    assert 'The report stops at offset 282' in summary['verdict']
+    assert summary['after']['leaderless'] == 143
+
+
+@pytest.mark.sweep
+def test_each_run_between_holes_is_answered_by_every_command():
+    log = list(batches(SAMPLE / METADATA))
+    truth = changed_fields(kmeta_json('history', SAMPLE, 'topics'))
+    for number, lot in lots(20):
+        holes = sorted(lot.sample(log[20:-1], 3), key=lambda each: each.offset)
+        faults = lot.choices(sorted(FAULTS), k=3)
+        with told(number, [offsets_of(hole._asdict() for hole in holes), faults]):
+            shutil.rmtree('node', ignore_errors=True)
+            shutil.copytree(SAMPLE, 'node')
+            fault_at = {hole.offset: FAULTS[fault] for hole, fault in zip(holes, faults, strict=True)}
+            spoil('node', lambda data, at=fault_at: at[int.from_bytes(data[:8])](data), *fault_at)
+            rows = kmeta_json('history', 'node', 'topics', statuses=(2,))
+            known = changed_fields(rows)
+            kept = {key[0] for key in truth if not any(hole.offset <= key[0] < hole.end for hole in holes)}
+            assert {key[0] for key in known} >= kept
+            assert all(UNKNOWN in pair or pair == truth.get(key) for key, pair in known.items())
+            assert report('node')[1]['lastOffset'] == log[-1].end - 1
+            if (BIN / 'kmeta-sql').exists():
+                listed = kmeta_json('sql', '--salvage', 'node', 'select distinct "offset" from history', statuses=(2,))
+                assert set(offsets_of(listed)) >= kept

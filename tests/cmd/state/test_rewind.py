@@ -352,11 +352,11 @@ def test_the_rewind_crosses_nothing_that_could_hide_a_write(obstacle):
     instead = {'gap': b'', 'corruption': log[2].data[:-1] + b'!', 'unknown type': batch([FUTURE], offset=102),
                'transaction': batch([END], offset=102)}[obstacle]
     Path(log[0].path).write_bytes(b''.join(instead if each.offset == 102 else each.data for each in log))
-    assert kmeta_json('image', 'aged@101', statuses=(2,))[0]['endOffset'] == 200
+    assert not kmeta('image', 'aged@101', statuses=(2,)).stdout
     assert state(103)['configs']['topic']['kept']['retention.ms'] == '8'
-    is_hole = obstacle in ('gap', 'corruption')
-    assert [each['offset'] for each in kmeta_json('history', 'aged', 'kept', statuses=(2 * is_hole,))] == [104]
-    assert ('offset 102' if is_hole else 'skipping offsets 100 to 102') in kmeta('report', 'aged', statuses=(2 * is_hole,)).stderr
+    status = 0 if obstacle == 'transaction' else 2
+    assert [each['offset'] for each in kmeta_json('history', 'aged', 'kept', statuses=(status,))] == [104]
+    assert kmeta_json('report', 'aged', statuses=(0, 2))[0]['offset'] == 100
 
 
 # ---- three real nodes after Kafka's own retention ----

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* rejoin.c: finds the checkpoint with which a replay can continue after missing records. */
-#include "cluster/state/rejoin.h"
+#include "diagnose/check/rejoin.h"
 
 #include "cluster/state/load.h"
 #include "core/record/batch.h"
@@ -8,14 +8,6 @@
 void rejoin_lose(struct rejoin *r)
 {
 	r->next_offset = -1;
-}
-
-bool rejoin_is_ahead(const struct rejoin *r, int64_t offset)
-{
-	const struct logdir_files *checkpoints = r->dir ? &r->dir->checkpoints : NULL;
-
-	return checkpoints && checkpoints->count > r->next &&
-	       checkpoints->at[checkpoints->count - 1].offset >= offset;
 }
 
 const struct logdir_file *rejoin_find(struct rejoin *r, const struct kmeta_batch *batch)

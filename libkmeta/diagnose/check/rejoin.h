@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* rejoin.h: finds the checkpoint with which a replay can continue after missing records. */
-#ifndef KMETA_STATE_REJOIN_H
-#define KMETA_STATE_REJOIN_H
+#ifndef KMETA_CHECK_REJOIN_H
+#define KMETA_CHECK_REJOIN_H
 
 #include "core/log/logdir.h"
 #include "kmeta/state.h"
@@ -16,9 +16,6 @@ struct rejoin {
 
 /* Call this if records are missing before the next batch. */
 void rejoin_lose(struct rejoin *r);
-
-/* True if there is a later checkpoint that ends at or after an offset. */
-bool rejoin_is_ahead(const struct rejoin *r, int64_t offset);
 
 /*
  * Takes the next batch. Returns a checkpoint whose end offset the batch reaches, if no record is
