@@ -161,7 +161,7 @@ static int list_commands(FILE *to)
 	      "kmeta server.log           shows why Kafka stopped\n"
 	      "kmeta --explain 'ERROR'    explains a Kafka error message\n"
 	      "kmeta COMMAND -h           shows common options and examples; --help shows all\n"
-	      "kmeta help COMMAND         opens the manual\n",
+	      "kmeta help COMMAND         shows the manual; also kmeta, kmeta.7, libkmeta\n",
 	      to);
 	return fflush(to) == 0 && to == stdout ? EXIT_CLEAN : EXIT_TROUBLE;
 }
@@ -219,12 +219,30 @@ static int show_help_page(const struct help_page *page)
 	return is_written ? EXIT_CLEAN : EXIT_TROUBLE;
 }
 
-/* Shows the manual page installed or built with this program, or else the output of --help. */
+/* Takes "dump", "kmeta", "kmeta.7" or "libkmeta". NULL: there is no such manual. */
+static const struct help_page *find_manual(const char *name)
+{
+	static const char *const forms[][2] = {
+		{ "kmeta-", ".1" }, { "", ".1" }, { "", ".3" }, { "", "" }
+	};
+	char file[NAME_MAX];
+
+	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+		snprintf(file, sizeof(file), "%s%s%s", forms[i][0], name, forms[i][1]);
+		for (const struct help_page *page = help_manuals; page->name; page++)
+			if (!strcmp(file, page->name))
+				return page;
+	}
+	return NULL;
+}
+
+/* On a terminal, man shows the page of a command better, if both are installed. */
 static int help_command(const char *name)
 {
 	static const char *const pages[] = { "../share/man/man1/kmeta-%s.1",
 		                             "../share/man/man1/kmeta-%s.1.gz",
 		                             "../../man/kmeta-%s.1" };
+	const struct help_page *manual = find_manual(name);
 	char program[] = "kmeta", option[] = "--help";
 	char *with_help[] = { program, option, NULL };
 	char path[PATH_MAX];
@@ -236,6 +254,8 @@ static int help_command(const char *name)
 	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
 		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], name, R_OK))
 			execlp("man", "man", path, NULL);
+	if (manual)
+		return show_help_page(manual);
 	become_command(name, name, 2, with_help);
 	return refuse_command(name);
 }

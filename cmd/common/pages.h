@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* pages.h: the pages of docs/ that kmeta help shows. The build writes them as C, so that the program alone has them. */
+/* pages.h: the guides and manuals that kmeta help shows. The build writes them as C, so that the program alone has them. */
 #ifndef COMMON_PAGES_H
 #define COMMON_PAGES_H
 
@@ -7,9 +7,12 @@
 
 struct help_page {
 	const char *name;         /* NULL after the last page */
-	const char *const *lines; /* NULL after the last line */
+	const char *const *lines; /* each has one or more; NULL after the last */
 };
 
 extern const struct help_page help_pages[];
+
+/* Named as their files, such as "kmeta-dump.1". */
+extern const struct help_page help_manuals[];
 
 #endif

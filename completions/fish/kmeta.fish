@@ -12,5 +12,5 @@ function __kmeta_rest
 end
 
 complete -c kmeta -f -n 'test (count (commandline -opc)) -eq 1' -a 'help (__kmeta_names) topics partitions brokers controllers voters features acls access configs quotas users snapshots'
-complete -c kmeta -f -n '__fish_seen_subcommand_from help' -a '(__kmeta_names) tutorial questions troubleshooting recovery containers'
+complete -c kmeta -f -n '__fish_seen_subcommand_from help' -a '(__kmeta_names) tutorial questions troubleshooting recovery containers kmeta kmeta.7 libkmeta'
 complete -c kmeta -f -n 'test (count (commandline -opc)) -ge 2; and not __fish_seen_subcommand_from help' -a '(__kmeta_rest)'

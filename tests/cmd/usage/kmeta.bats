@@ -44,11 +44,12 @@ kmeta() {
 	[ "$stderr" = "$list" ]
 }
 
-@test "help NAME prints the help of the command" {
-	kmeta help stat
-	[ "$status" -eq 0 ]
-	[ "$output" = "$("$KMETA_BIN/kmeta-stat" --help | sed '1s/kmeta-stat/kmeta stat/')" ]
-	[[ ${lines[0]} == *"kmeta stat "* ]]
+@test "help NAME prints every manual into a pipe" {
+	for page in "$project"/man/*.[137]; do
+		name=${page##*/}
+		[ "$name" = kmeta.7 ] || name=${name%.?}
+		diff <("$KMETA_BIN/kmeta" help "${name#kmeta-}") <(mandoc -T ascii "$page" | sed $'s/.\b//g')
+	done
 }
 
 @test "a command calls itself by the name that was typed" {
@@ -81,7 +82,7 @@ kmeta() {
 	[ "${#lines[@]}" -eq 3 ]
 	[ "$output" = "$("$KMETA_BIN/kmeta-dump" --limit=3 "$log")" ]
 	kmeta help kmeta-stat
-	[ "$output" = "$("$KMETA_BIN/kmeta-stat" --help | sed '1s/kmeta-stat/kmeta stat/')" ]
+	[ "$output" = "$("$KMETA_BIN/kmeta" help stat)" ]
 }
 
 @test "on a terminal, help NAME opens the manual, also before make install" {
