@@ -363,6 +363,11 @@ def test_an_only_voter_without_its_log_gets_no_code():
     assert 'accept-start' not in str(guard(1, '--static-voters=1')['steps'])
 
 
+def test_an_only_voter_that_would_drop_a_topic_gets_no_code():
+    refusal = guard(1, node=TESTDATA / 'cases/torn-batch-hides-stray-partitions')
+    assert 'stray' in refusal['verdict'] and 'accept-start' not in str(refusal['steps'])
+
+
 def test_a_second_quorum_is_not_ready():
     made.write_node(NODE, 1, DISK)
     write_records(NODE, [made.feature('metadata.version', 25)], made.dynamic_voters({1: DISK}))
