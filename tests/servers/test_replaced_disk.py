@@ -60,10 +60,10 @@ def all_directories(c):
     return [path.name for node in c.settings for path in c.directories(node)]
 
 
-def ask_about_all_nodes(c, *more, status=1):
+def ask_about_all_nodes(c, *more):
     c.shut_down(c.brokers)
     c.shut_down(c.controllers)
-    screen = c.kmeta(*all_directories(c), *more, statuses=(status,))
+    screen = c.kmeta(*all_directories(c), *more, statuses=(1,))
     print(screen)
     return screen
 
@@ -162,7 +162,7 @@ def test_a_volume_is_dropped_from_the_config(release):
     shutil.rmtree(c.directories(VICTIM)[1])
     c.set({'log.dirs': c.directory(VICTIM)}, [VICTIM])
     assert waiting_partitions(c, guard(c, VICTIM, 1))
-    assert re.search(f'^first: before you start broker {VICTIM}.*--config', ask_about_all_nodes(c, status=0), re.MULTILINE)
+    assert re.search(f'^first: before you start broker {VICTIM}.*--config', ask_about_all_nodes(c), re.MULTILINE)
     recover_from_all_nodes(c, f'--config={c.write_settings(VICTIM).name}')
     expect_all_records(c)
 
@@ -172,7 +172,7 @@ def test_the_backup_of_a_replaced_disk_is_among_the_inputs(release):
     shutil.copytree(c.directory(VICTIM), c.home / 'backup')
     replace_disk(c, 0)
     config = f'--config={c.write_settings(VICTIM).name}'
-    assert f'first: before you start broker {VICTIM}' in ask_about_all_nodes(c, 'backup', status=0)
+    assert f'first: before you start broker {VICTIM}' in ask_about_all_nodes(c, 'backup')
     assert 'first: rerun kmeta without the backups' in ask_about_all_nodes(c, 'backup', config)
     c.kmeta('recover', '--voters=1', '--out=new', config, *all_directories(c), 'backup', statuses=(2,))
     recover_from_all_nodes(c, config)
