@@ -364,7 +364,10 @@ def test_an_only_voter_without_its_log_gets_no_code():
 
 
 def test_an_only_voter_that_would_drop_a_topic_gets_no_code():
-    refusal = guard(1, node=TESTDATA / 'cases/torn-batch-hides-stray-partitions')
+    shutil.copytree(TESTDATA / 'nodes/single/data', NODE)
+    made.write_folder(NODE / 'unknown-0', TOPIC, {0: 0})
+    (NODE / 'unknown-0' / SEGMENT).write_bytes(made.message(0, 0, -1))
+    refusal = guard(1)
     assert 'stray' in refusal['verdict'] and 'accept-start' not in str(refusal['steps'])
 
 
