@@ -363,9 +363,9 @@ static const struct column *named_column(const struct sheet *s, const struct tab
 		return &room->column;
 	for (c = 0; c < kind->count; c++)
 		buffer_format(&all, "%s%s", c ? ", " : "", kind->columns[c].name);
-	buffer_text(&all, has_configs ? ", or a topic config such as retention.ms" : "");
-	common_usage(&s->i->common, "unknown column '%.*s': use %.*s", BYTES_ARGS(name),
-	             (int)all.size, all.at ? all.at : "");
+	common_usage(&s->i->common, "unknown column '%.*s'%s: use %.*s", BYTES_ARGS(name),
+	             has_configs ? ", which is no topic config either" : "", (int)all.size,
+	             all.at ? all.at : "");
 }
 
 static void choose_named_columns(struct sheet *s, const struct table_kind *kind)
