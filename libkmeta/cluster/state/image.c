@@ -459,7 +459,7 @@ static enum record_storage storage_of_value(struct kmeta_bytes value)
 }
 
 /* Caches the configs that each change of a partition needs. */
-static void note_setting(struct kmeta_image *image, const struct item *config, bool is_set)
+static void note_cached_setting(struct kmeta_image *image, const struct item *config, bool is_set)
 {
 	const struct stored_setting s = item_setting(config);
 	struct resource *resource = config->resource;
@@ -502,7 +502,7 @@ struct item *image_put_item(struct kmeta_image *image, enum kmeta_entity_kind ki
 	else if (!set_value(image, item, value))
 		return NULL;
 	if (item && item->resource)
-		note_setting(image, item, true);
+		note_cached_setting(image, item, true);
 	return item && kind == KMETA_BROKER && !note_fencing(item) ? NULL : item;
 }
 
@@ -533,7 +533,7 @@ void image_drop_item(struct kmeta_image *image, struct item *item)
 		return;
 	table_drop(&image->items, item_hash(image, item->kind, key_of_item(item)), item);
 	if (item->resource)
-		note_setting(image, item, false);
+		note_cached_setting(image, item, false);
 	leave_resource(image, item);
 	image->counts[item->kind]--;
 	pool_put(&image->pool, item->value, item->value_size);

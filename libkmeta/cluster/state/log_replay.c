@@ -17,7 +17,7 @@ static bool has_point(const struct log_replay *r)
 }
 
 /* Sets "after". The directory is listed now, since a node may have fetched a snapshot. */
-static enum kmeta_status begin_run(struct log_replay *r, struct kmeta_finding *why)
+static enum kmeta_status find_state_after_gap(struct log_replay *r, struct kmeta_finding *why)
 {
 	struct steps steps = { .progress = r->options.progress, .context = r->options.context };
 	struct loader l = { .options = r->options,
@@ -61,7 +61,7 @@ static enum log_step meet_gap(struct log_replay *r, struct kmeta_finding *why)
 	         : r->lacks_only_no_ops ? REPLAY_NO_OPS
 	                                : REPLAY_LOST;
 	if (r->gap != REPLAY_NO_OPS && !r->ignores_gaps && !has_point(r) &&
-	    begin_run(r, &failure) != KMETA_OK) {
+	    find_state_after_gap(r, &failure) != KMETA_OK) {
 		*why = failure;
 		return STEP_FAILED;
 	}
@@ -88,7 +88,7 @@ enum log_step log_replay_between(struct log_replay *r, struct kmeta_finding *why
 	/* The batch comes again. */
 	steps_follow(s, s->batch.base_offset);
 	r->gap = REPLAY_RENEWAL;
-	return begin_run(r, why) == KMETA_OK ? STEP_GAP : STEP_FAILED;
+	return find_state_after_gap(r, why) == KMETA_OK ? STEP_GAP : STEP_FAILED;
 }
 
 enum log_step log_replay_end_batch(struct log_replay *r, struct kmeta_finding *why)

@@ -167,7 +167,7 @@ static enum log_step place_batch(struct steps *s, struct kmeta_finding *why)
 }
 
 /* STEP_BATCH: there is one, which has not begun yet. */
-static enum log_step find_batch(struct steps *s, struct kmeta_finding *why)
+static enum log_step find_next_batch(struct steps *s, struct kmeta_finding *why)
 {
 	enum kmeta_status status;
 
@@ -186,7 +186,7 @@ static enum log_step find_batch(struct steps *s, struct kmeta_finding *why)
 
 enum log_step steps_between(struct steps *s, struct kmeta_finding *why)
 {
-	const enum log_step step = s->phase == PHASE_BEGIN ? STEP_BATCH : find_batch(s, why);
+	const enum log_step step = s->phase == PHASE_BEGIN ? STEP_BATCH : find_next_batch(s, why);
 
 	if (step != STEP_BATCH)
 		return step;

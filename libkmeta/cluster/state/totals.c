@@ -5,8 +5,8 @@
 #include "cluster/state/health.h"
 #include "core/record/kind.h"
 
-static void add_topic(struct totals *totals, const struct kmeta_image *image,
-                      const struct topic *topic)
+static void count_topic_totals(struct totals *totals, const struct kmeta_image *image,
+                               const struct topic *topic)
 {
 	static const unsigned bits[STATE_TOTALS] = { [TOTAL_LEADERLESS] = HEALTH_LEADERLESS,
 		                                     [TOTAL_UNDER_REPLICATED] =
@@ -34,7 +34,7 @@ struct totals totals_of_topic(const struct kmeta_image *image, const struct topi
 {
 	struct totals totals = { 0 };
 
-	add_topic(&totals, image, topic);
+	count_topic_totals(&totals, image, topic);
 	return totals;
 }
 
@@ -71,7 +71,7 @@ struct totals totals_of_state(const struct kmeta_image *image)
 		                         [TOTAL_OFFLINE].may_be_more = image->is_partial } };
 
 	FOR_EACH_VALUE (const struct topic, topic, &image->topics)
-		add_topic(&totals, image, topic);
+		count_topic_totals(&totals, image, topic);
 	for (size_t i = 0; i < STATE_TOTALS; i++)
 		totals.of[i].may_be_more |= partial_lacks_base(image);
 	return totals;

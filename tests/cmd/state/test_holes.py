@@ -254,7 +254,7 @@ def test_a_dump_without_no_ops_has_every_event():
               for rows in (events, report(SAMPLE, status=0)[0])]
     assert errors[0] == errors[1] != []
     assert kmeta('report', 'log.json', statuses=(2,)).stderr.count('are missing\n') == 1
-    assert 'may be wrong' not in kmeta('history', 'log.json', 'orders', statuses=(2,)).stderr
+    assert kmeta('history', 'log.json', 'orders', statuses=(2,)).stdout == kmeta('history', SAMPLE, 'orders').stdout
 
 
 def test_missing_records_are_no_pause_before_an_election():
