@@ -243,7 +243,7 @@ static void report_unknown(const struct sql_options *options, struct sql_state *
 	else
 		finding_set(
 			&finding, KMETA_MISSING_RECORDS,
-			"the state has only what the records from offset %lld on tell; unknown values are NULL",
+			"the state has only what the records from offset %lld on tell: rows may be missing, and unknown values are NULL",
 			(long long)state->image->partial_from);
 	options->report(options->context, &finding);
 	state->unreported = 0;

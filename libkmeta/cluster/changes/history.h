@@ -10,7 +10,7 @@
 struct history_notes {
 	unsigned flags; /* for the time in "rewound" */
 
-	struct kmeta_finding rewound; /* from when the state is complete; KMETA_SOUND: always */
+	struct kmeta_finding rewound; /* why some values are unknown; KMETA_SOUND: none is */
 	int64_t state_offset;         /* of the last initial state */
 	struct byte_set
 		deleted; /* named topics that were deleted before that snapshot. Release it */

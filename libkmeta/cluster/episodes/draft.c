@@ -13,6 +13,7 @@ void draft_move(struct draft *d, struct draft_list *list)
 			d->next->link = d->link;
 	}
 	d->list = list;
+	d->precedes_hole = false;
 	if (!list)
 		return;
 	if ((d->next = list->first))

@@ -77,6 +77,7 @@ struct draft {
 	struct roster nodes;
 	int64_t tallies[TALLIES];
 	enum record_loss loss;
+	bool precedes_hole;  /* so it is closed, as are all older ones */
 	int64_t active_time; /* of the last event that was no mere aftermath */
 	int64_t head; /* of a pause, from the start of the range to its intervals that were found open */
 	size_t brokers;  /* of the cluster, if the line has a gap of the log; otherwise 0 */

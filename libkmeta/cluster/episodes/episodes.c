@@ -98,8 +98,10 @@ static void book_gap(struct episodes *s, const struct turn *turn)
 {
 	ledger_cut(&s->ledger, turn->time);
 	incidents_close(s);
-	for (struct draft *d = s->incidents.first; d; d = d->next)
+	for (struct draft *d = s->incidents.first; d && !d->precedes_hole; d = d->next) {
 		lines_note_hole(&d->episode.lines);
+		d->precedes_hole = true;
+	}
 	earlier_prepare(s, "after the missing records");
 }
 

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "core/base/finding.h"
 #include "core/base/path.h"
@@ -37,15 +38,40 @@ void hole_tell(struct hole *hole, struct kmeta_finding *why)
 	hole->is_told = true;
 }
 
+/* Finds the offsets of the batches that lie below an earlier pair of consecutive batches. */
+static struct kmeta_range find_late_offsets(const char *path)
+{
+	struct kmeta_range late = { INT64_MAX, INT64_MIN };
+	struct log_walk w = { .path = path };
+	int64_t next = -1, highest = INT64_MIN;
+
+	while (log_walk_batch(&w)) {
+		if (w.batch.base_offset < highest) {
+			late.first = MIN(late.first, w.batch.base_offset);
+			late.last = MAX(late.last, w.batch.base_offset);
+		} else if (w.batch.base_offset == next) {
+			highest = next;
+		}
+		next = offset_after(w.batch.last_offset);
+	}
+	log_walk_close(&w);
+	return late;
+}
+
 /* True if the file later goes back into the gap before the batch, which then came from another place. */
 static bool is_displaced(struct hole *hole, const struct kmeta_batch *batch, int64_t expected)
 {
 	const uint64_t file = table_hash(0, batch->file, strlen(batch->file));
 	struct log_walk w = { .path = batch->file };
-	bool is_found = false, goes_back = false, was_inside = false;
+	bool is_found = false, was_inside = false;
 	int64_t next = 0;
 
-	if (hole->rising_file == file || path_is_read_once(batch->file))
+	if (path_is_read_once(batch->file))
+		return false;
+	if (hole->surveyed_file != file)
+		hole->late = find_late_offsets(batch->file);
+	hole->surveyed_file = file;
+	if (hole->late.last < expected || hole->late.first >= batch->base_offset)
 		return false;
 	while (!is_found && log_walk_batch(&w)) {
 		const int64_t offset = w.batch.base_offset;
@@ -54,12 +80,10 @@ static bool is_displaced(struct hole *hole, const struct kmeta_batch *batch, int
 			/* One batch alone may have a flipped bit. */
 			is_found = was_inside && offset == next;
 			was_inside = offset >= expected && offset < batch->base_offset;
-			goes_back |= offset < next;
 		}
 		next = offset_after(w.batch.last_offset);
 	}
 	log_walk_close(&w);
-	hole->rising_file = goes_back || is_found ? 0 : file;
 	return is_found;
 }
 

@@ -15,7 +15,8 @@ struct hole {
 	int64_t position;            /* of the first damage in "file" */
 	int64_t refused_end;         /* after the last batch that was refused */
 	bool is_foreign;             /* that batch belongs elsewhere, as do all that continue it */
-	uint64_t rising_file;        /* the hash of a file whose offsets never go back */
+	uint64_t surveyed_file;      /* the hash of the name of the last file with a gap */
+	struct kmeta_range late;     /* the offsets in it that come after higher ones */
 	char file[PATH_MAX], first_file[PATH_MAX];
 };
 

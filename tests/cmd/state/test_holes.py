@@ -198,6 +198,19 @@ def test_without_a_later_snapshot_the_verdict_names_the_open_outage(fault):
     assert [each['fields']['leader'] for each in rows if each['offset'] == 131] == [[UNKNOWN, 2]]
 
 
+def test_the_first_change_after_a_hole_may_be_an_unclean_election():
+    spoil(shutil.copytree(SAMPLE, 'node'), FAULTS['checksum'], 607)
+    for words in ['--unclean'], ['--elections', '--since=609', '--until=900']:
+        known, truth = (offsets_of(kmeta_json('history', *words, node, statuses=(0, 2))) for node in ('node', SAMPLE))
+        assert set(known) >= set(truth) >= {610}
+
+
+def test_a_hole_before_the_range_is_named_in_a_note():
+    write_logs()
+    spoil('whole', FAULTS['checksum'], HOLE)
+    assert 'records 120 to 120 are corrupt or missing' in kmeta('history', '--since=125', 'whole', 'kept').stderr
+
+
 def test_a_block_from_later_in_the_log_does_not_skip_the_next_snapshot():
     write_logs()
     shutil.copy(next(Path('aged', METADATA).glob('*.checkpoint')), Path('whole', METADATA))
