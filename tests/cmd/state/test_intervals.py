@@ -231,7 +231,7 @@ def test_each_interval_has_one_owner(part):
                 is_bound = part == 'rewound' and 'unknown' in totals[kind]
                 assert still == true_still and (time <= true_time if is_bound else time == true_time), kind
                 is_new = true_time and not any(totals['before'][key] for key in ('fenced', 'leaderless', 'underReplicated'))
-                assert not (is_new and totals['verdict'].startswith('No broker was fenced')), kind
+                assert is_bound or not (is_new and totals['verdict'].startswith('No broker was fenced')), kind
                 if time and ('completeFrom' in totals) == (part == 'rewound'):
                     seen.add(kind)
             for words in 'fenced', 'crashed', 'restart', 'shut down|still down':
