@@ -58,7 +58,7 @@ setup() {
 }
 
 @test "text outside of the comments is not changed" {
-	sed -i 's/^\.Sh FIRST EXAMPLES$/.Sh SOME EXAMPLES/' man/kmeta-dump.1
+	sed -i 's/^\.Sh EXAMPLES$/.Sh SOME EXAMPLES/' man/kmeta-dump.1
 	run tools/generate --check "$KMETA_BIN"
 	[ "$status" -eq 0 ]
 	tools/generate "$KMETA_BIN"

@@ -147,7 +147,7 @@ same() {
 	[ "$(kmeta snapshots --json --sort=-offset --columns=offset LOG)" = '{"rows":[{"offset":580},{"offset":0}]}' ]
 	[ "$(kmeta topics -q -n 2 --json LOG | jq '.rows | length')" -eq 2 ]
 	run -2 --separate-stderr kmeta topics --sort=size LOG
-	[[ $stderr == "kmeta topics: unknown column 'size': use topic, "*'(kmeta topics --help)' ]]
+	[[ $stderr == "kmeta topics: unknown column 'size', which is no topic config either: use topic, "*'(kmeta topics --help)' ]]
 }
 
 @test "a state from one file of a log that goes on gets a line, and one from the whole log none" {
