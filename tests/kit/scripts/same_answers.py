@@ -29,15 +29,17 @@ def listed(*arguments):
 
 def by_the_manual(state):
     """The partitions with each trouble, by the rules in kmeta-image(1)."""
-    found, configs = {trouble: set() for trouble in TROUBLES}, state.get('configs', {})
+    found, configs = {trouble: set() for trouble in (*TROUBLES, 'no-leader')}, state.get('configs', {})
+    serving = {int(number) for number, broker in state.get('brokers', {}).items() if not broker['fenced']}
     for name, topic in state.get('topics', {}).items():
         settings = {**configs.get('broker', {}).get('', {}), **configs.get('topic', {}).get(name, {})}
         minimum = max(1, int(re.match(r'\d*', settings.get('min.insync.replicas', ''))[0] or 1))
         for number, each in topic.get('partitions', {}).items():
             isr, replicas, adding = (len(each[key]) for key in ('isr', 'replicas', 'addingReplicas'))
-            has = (each['leader'] == -1, isr < (replicas - adding if replicas > adding else replicas),
-                   isr < min(minimum, replicas), adding or each['removingReplicas'])
-            for trouble in (trouble for trouble, it in zip(TROUBLES, has) if it):
+            has = (each['leader'] == -1 or each['leader'] not in serving,
+                   isr < (replicas - adding if replicas > adding else replicas),
+                   isr < min(minimum, replicas), adding or each['removingReplicas'], each['leader'] == -1)
+            for trouble in (trouble for trouble, it in zip(found, has) if it):
                 found[trouble].add(f'topics/{name}/{number}')
     return found
 
@@ -48,7 +50,8 @@ def ask_problems(address, right):
     for problem in objects('image', '--problems', address)[:-1]:
         found[problem['code']].add(problem['entity'])
     worse = found['no-leader'] | found['leader-offline']
-    yield 'leaderless', found['no-leader']
+    yield 'no-leader', found['no-leader']
+    yield 'leaderless', set(worse)
     for trouble in ('under-min-isr', 'under-replicated'):
         yield trouble, found[trouble] | right[trouble] & worse
         worse |= found[trouble]
@@ -86,8 +89,10 @@ def ask_report(address, _right):
     directory, _, end = address.rpartition('@')
     summary = objects('report', f'--offset=..{int(end) - 1}', directory)[-1]['summary']
     if summary['complete']:
-        yield from ((name, summary['after'][name]) for name in ('topics', 'partitions', 'brokers', 'fenced', 'leaderless'))
-        yield 'leaderless', summary['withoutLeader']['still']
+        yield from ((name, summary['after'][name]) for name in ('topics', 'partitions', 'brokers', 'fenced'))
+        yield 'leaderless', summary['after']['leaderless'] + summary['after']['offline']
+        yield 'no-leader', summary['after']['leaderless']
+        yield 'no-leader', summary['withoutLeader']['still']
         yield 'under-replicated', summary['after']['underReplicated']
         yield 'under-min-isr', summary['underMinIsr']['still']
 
