@@ -49,8 +49,8 @@ def test_the_time_before_the_oldest_snapshot(desk, tmp_path):
     shutil.unpack_archive(DATA / 'aged/small-week-3.9.2.tar.xz', tmp_path)
     desk.drop(tmp_path / 'node-1')
     assert desk.check(desk.view('Report')).tooltip.startswith('exit status 0')
-    assert desk.check(desk.view('Image', '@end-1d')).tooltip.startswith('exit status 2')
-    assert desk.check(desk.view('Image', '@end-1d --partial')).tooltip.startswith('exit status 0')
+    assert desk.check(desk.view('Image', '@end-2d')).tooltip.startswith('exit status 2')
+    assert desk.check(desk.view('Image', '@end-2d --partial')).tooltip.startswith('exit status 0')
 
 
 def test_local_times(desk):
