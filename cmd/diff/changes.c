@@ -98,10 +98,13 @@ static bool see_change(void *context, const struct kmeta_change *change)
 	    !kmeta_change_shows(change, d->ignored) ||
 	    !content_is_included(filter, kmeta_change_entity(change)))
 		return true;
-	d->common.different = true;
 	is_unsure = change_is_unsure(change, d->ignored);
-	comparison->has_sure_change |= !is_unsure;
 	d->has_masked |= change_is_masked(change);
+	/* A warning says what could not be compared. */
+	if (is_unsure && change_is_masked(change))
+		return true;
+	d->common.different = true;
+	comparison->has_sure_change |= !is_unsure;
 	if (d->summary)
 		return summary_add(d->summary, change);
 	d->unproven[kind][kmeta_change_kind(change)] += is_unsure || change_is_unproven(change);

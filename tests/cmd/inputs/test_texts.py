@@ -191,7 +191,7 @@ def test_a_hidden_secret_is_an_unknown_value():
     for sides in ((hidden, real), (real, hidden)):
         done = kmeta('diff', *sides, statuses=(2,))
         assert 'cannot tell whether the secrets are equal' in done.stderr
-        assert 'Tr0ub4dor' not in done.stdout
+        assert not done.stdout
         # Two clusters need not agree in the configs of single brokers.
         assert not printed('diff', '--json', '--by-name', *sides)
     assert not printed('diff', '--json', hidden, hidden)
