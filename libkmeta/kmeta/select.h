@@ -196,7 +196,7 @@ KMETA_API bool kmeta_filter_record(const struct kmeta_filter *filter,
 
 /*
  * The second test: true if the decoded fields meet the conditions on topic, partition and broker;
- * see "Filters" in kmeta(7). "topics" has the names of topics; NULL: only ids and names in the
+ * see FILTERS in kmeta(1). "topics" has the names of topics; NULL: only ids and names in the
  * record itself match.
  */
 KMETA_API bool kmeta_filter_fields(const struct kmeta_filter *filter,

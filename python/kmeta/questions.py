@@ -158,7 +158,7 @@ def _lists(**wishes: Optional[Words]) -> List[str]:
 
 
 def _choice(topic: Optional[Words], not_topic: Optional[Words], broker: Optional[Words], **points: Optional[Range]) -> List[str]:
-    """The filters that all commands share; see "Filters" in kmeta(7)."""
+    """The filters that all commands share; see FILTERS in kmeta(1)."""
     return [*_lists(topic=topic, not_topic=not_topic, broker=broker),
             *(f'--{name}={as_range(value)}' for name, value in points.items() if value is not None)]
 

@@ -42,8 +42,8 @@ def test_kafka_starts_from_an_edited_snapshot(release):
 
 def recipe_of_the_manual():
     """Its first command only copies sample disks."""
-    block = (PROJECT / 'man/kmeta.7').read_text().split('.Ss Editing a snapshot')[1].split('.Ed')[0]
-    return [line[2:].replace(r'\(aq', "'") for line in block.splitlines() if line.startswith('$ ')][1:]
+    block = (PROJECT / 'docs/recovery.md').read_text().split('## Editing a snapshot')[1].split('```')[1]
+    return [line[2:] for line in block.splitlines() if line.startswith('$ ')][1:]
 
 
 def test_the_recipe_of_the_manual_keeps_every_record(release):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Walks the filters by the commands, and holds each answer against a short model of the rules in kmeta(7)."""
+"""Walks the filters by the commands, and holds each answer against a short model of the rules in kmeta(1)."""
 import csv
 import json
 import re
