@@ -117,9 +117,10 @@ static const struct command_option recover_options[] = {
 	  .value = "topic names" },
 	{ .name = "exact",
 	  .help = "write the state unchanged, even if the partition data is newer",
-	  .manual = "Write the state unchanged, and report the risks. By default, a recovery "
-	            "updates leaders, epochs and topics to match the partitions on disk. See "
-	            "[FOLLOWING THE DISKS].",
+	  .manual = "Write the state unchanged, and report the risks. Only if a backup gets new "
+	            "voters is the next producer ID raised. By default, a recovery updates "
+	            "leaders, epochs and topics to match the partitions on disk. See [FOLLOWING "
+	            "THE DISKS].",
 	  TO_FLAG(struct recover, asked.exact),
 	  .excludes = "topics" },
 	{ .name = "no-hold",
