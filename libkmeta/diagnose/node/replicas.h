@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * replicas.h: holds the folders of partitions against a state, and gives each one verdict. The first
- * screen, --partitions, kmeta-verify and a recovery only put it into words. See docs/internals.md.
+ * screen, --partitions, kmeta-verify and a recovery only put it into words. See HACKING.md.
  */
 #ifndef KMETA_NODE_REPLICAS_H
 #define KMETA_NODE_REPLICAS_H
