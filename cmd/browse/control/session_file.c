@@ -85,7 +85,7 @@ static bool take_filter(struct session *session, const char *text)
 	return take_copy(&session->filter, text);
 }
 
-/* Sessions up to 1.11.0 have this line, in which words are alternatives unless "and" separates them. */
+/* Stored sessions may have this line, in which words are alternatives unless "and" separates them. */
 static bool take_filter_of_either(struct session *session, const char *text)
 {
 	if (!take_filter(session, text))

@@ -65,7 +65,7 @@ def test_the_state_of_a_point_is_kept(point, end, terms):
 
 
 def test_a_session_whose_record_is_after_its_state():
-    """Release 1.3.0 saved the nearest match of the filter with the state of the point."""
+    """A stored session may have the nearest match of the filter with the state of the point."""
     time = kmeta_json('dump', '--offset=1057', NODE)[0]['timestamp']
     Path('s').write_text(f'kmeta-browse session 1\nat 1057 1000 {time}\nfilter topic=payments\nview table\nof partition\nend\n')
     assert state(':session load ./s<Enter>') == 1000
