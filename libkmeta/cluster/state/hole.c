@@ -38,20 +38,21 @@ void hole_tell(struct hole *hole, struct kmeta_finding *why)
 	hole->is_told = true;
 }
 
-/* Finds the offsets of the batches that lie below an earlier pair of consecutive batches. */
+/* Finds the pairs of consecutive batches that lie below an earlier pair. */
 static struct kmeta_range find_late_offsets(const char *path)
 {
 	struct kmeta_range late = { INT64_MAX, INT64_MIN };
 	struct log_walk w = { .path = path };
-	int64_t next = -1, highest = INT64_MIN;
+	int64_t previous = -1, next = -1, highest = INT64_MIN;
 
 	while (log_walk_batch(&w)) {
-		if (w.batch.base_offset < highest) {
-			late.first = MIN(late.first, w.batch.base_offset);
-			late.last = MAX(late.last, w.batch.base_offset);
-		} else if (w.batch.base_offset == next) {
-			highest = next;
+		if (w.batch.base_offset == next && previous < highest) {
+			late.first = MIN(late.first, previous);
+			late.last = MAX(late.last, previous);
 		}
+		if (w.batch.base_offset == next)
+			highest = MAX(highest, next);
+		previous = w.batch.base_offset;
 		next = offset_after(w.batch.last_offset);
 	}
 	log_walk_close(&w);
@@ -68,10 +69,9 @@ static bool is_displaced(struct hole *hole, const struct kmeta_batch *batch, int
 
 	if (path_is_read_once(batch->file))
 		return false;
-	if (hole->surveyed_file != file)
-		hole->late = find_late_offsets(batch->file);
-	hole->surveyed_file = file;
-	if (hole->late.last < expected || hole->late.first >= batch->base_offset)
+	if (hole->late.file != file)
+		hole->late = (struct late_offsets){ file, find_late_offsets(batch->file) };
+	if (hole->late.range.last < expected || hole->late.range.first >= batch->base_offset)
 		return false;
 	while (!is_found && log_walk_batch(&w)) {
 		const int64_t offset = w.batch.base_offset;

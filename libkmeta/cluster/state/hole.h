@@ -7,6 +7,12 @@
 
 #include "core/log/belief.h"
 
+/* The offsets in one file that come after higher ones. Finding them takes a pass over the file. */
+struct late_offsets {
+	uint64_t file; /* the hash of its name */
+	struct kmeta_range range;
+};
+
 /* What a reader has met since its last batch. Zeros: nothing. */
 struct hole {
 	bool is_open;
@@ -15,8 +21,7 @@ struct hole {
 	int64_t position;            /* of the first damage in "file" */
 	int64_t refused_end;         /* after the last batch that was refused */
 	bool is_foreign;             /* that batch belongs elsewhere, as do all that continue it */
-	uint64_t surveyed_file;      /* the hash of the name of the last file with a gap */
-	struct kmeta_range late;     /* the offsets in it that come after higher ones */
+	struct late_offsets late;    /* of the last file with a gap */
 	char file[PATH_MAX], first_file[PATH_MAX];
 };
 

@@ -19,7 +19,9 @@ static bool has_point(const struct log_replay *r)
 /* Sets "after". The directory is listed now, since a node may have fetched a snapshot. */
 static enum kmeta_status find_state_after_gap(struct log_replay *r, struct kmeta_finding *why)
 {
-	struct steps steps = { .progress = r->options.progress, .context = r->options.context };
+	struct steps steps = { .progress = r->options.progress,
+		               .context = r->options.context,
+		               .hole.late = r->steps->hole.late };
 	struct loader l = { .options = r->options,
 		            .steps = &steps,
 		            .extras = { .chosen = r->image->chosen, .splice = r->splice },
