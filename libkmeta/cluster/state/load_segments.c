@@ -50,6 +50,8 @@ static enum kmeta_status follow_batch(struct loader *l, bool *done)
 	const int64_t end = end_of(l, batch);
 	enum log_step step;
 
+	if (*done && source_check_clock(l->steps->source, l->point, batch, l->why) != KMETA_OK)
+		return KMETA_FAILED;
 	*done |= batch->base_offset >= end;
 	if (*done)
 		ahead_skim(l->steps->reader, tells_software);
@@ -177,7 +179,7 @@ static enum kmeta_status read_runs(struct loader *l, struct log_replay *replay, 
 			return status;
 		done |= loader_is_reached(l);
 		if (done && !loader_depends_on_rest(l))
-			return KMETA_OK;
+			return source_check_rest(l->steps->source, l->point, l->why);
 		/* A watcher may count the no-ops. */
 		if (step == STEP_BATCH && !done && !l->image->watcher.before &&
 		    !l->image->watcher.after)

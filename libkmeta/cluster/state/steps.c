@@ -191,7 +191,9 @@ enum log_step steps_between(struct steps *s, struct kmeta_finding *why)
 	if (step != STEP_BATCH)
 		return step;
 	if (s->is_past)
-		return STEP_END;
+		return !s->source || source_check_rest(s->source, s->until, why) == KMETA_OK
+		               ? STEP_END
+		               : STEP_FAILED;
 	if (s->filter && filter_begins_with(s->filter, &s->batch))
 		filter_begin_at(s->filter, s->batch.base_offset, INT64_MIN);
 	steps_enter(s);

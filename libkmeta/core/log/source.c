@@ -9,6 +9,7 @@
 
 #include "core/base/batch_frame.h"
 #include "core/base/buffer.h"
+#include "core/base/clock.h"
 #include "core/base/finding.h"
 #include "core/base/options.h"
 #include "core/base/path.h"
@@ -136,6 +137,7 @@ static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
 	sequence_begin(&s->sequence, window_of_options(asked ? asked : options, s->until));
 	if (s->until.kind == KMETA_POINT_TIME && s->until.value < s->sequence.asked.times.last)
 		s->sequence.asked.times.last = s->until.value;
+	s->is_read_once = path_is_read_once(address);
 	s->backwards = options->reverse;
 	s->follow = options->follow && !options->reverse;
 	s->regular = options->regular;
@@ -255,6 +257,56 @@ bool source_is_past(const struct kmeta_point *point, const struct kmeta_batch *b
 	return false;
 }
 
+static bool has_unchecked_clock(const struct kmeta_source *s, struct kmeta_point until)
+{
+	return until.kind == KMETA_POINT_TIME && s->is_read_once;
+}
+
+enum kmeta_status source_check_clock(const struct kmeta_source *source, struct kmeta_point until,
+                                     const struct kmeta_batch *batch, struct kmeta_finding *why)
+{
+	if (!has_unchecked_clock(source, until) || batch->max_timestamp <= 0 ||
+	    source_is_past(&until, batch))
+		return KMETA_OK;
+	return finding_refuse(why, KMETA_BAD_ARGUMENT, batch->file,
+	                      "the time is ambiguous, because the controller's clock went back at "
+	                      "offset %lld; use an offset instead",
+	                      (long long)batch->base_offset);
+}
+
+/* A pipe that follows a running node never ends. */
+static bool is_just_written(const struct kmeta_batch *batch)
+{
+	enum { MINUTE = 60 * 1000 };
+	const int64_t now = clock_now();
+
+	return batch->max_timestamp > now - MINUTE && batch->max_timestamp < now + MINUTE;
+}
+
+enum kmeta_status source_check_rest(struct kmeta_source *source, struct kmeta_point until,
+                                    struct kmeta_finding *why)
+{
+	struct kmeta_finding damage; /* it does not matter after the point */
+	struct kmeta_batch batch;
+	enum kmeta_status status;
+
+	if (!has_unchecked_clock(source, until) || !source->open)
+		return KMETA_OK;
+	source->file.wanted = &file_whole;
+	source->file.sequence = NULL;
+	while ((status = file_next(&source->file, &batch, &damage)) == KMETA_OK ||
+	       status == KMETA_DAMAGED) {
+		if (status == KMETA_DAMAGED)
+			continue;
+		if (source_check_clock(source, until, &batch, why) != KMETA_OK)
+			return KMETA_FAILED;
+		/* The log behind a snapshot begins before the snapshot was written. */
+		if (kmeta_batch_is_footer(&batch) || is_just_written(&batch))
+			break;
+	}
+	return KMETA_OK;
+}
+
 /* Only the newest segment can grow: Kafka names a checkpoint after writing all of it. */
 static bool may_grow(const struct kmeta_source *s)
 {
@@ -301,6 +353,9 @@ static enum kmeta_status read_onwards(struct kmeta_source *source, struct kmeta_
 		                 : file_next(&source->file, batch, why);
 		if (status == KMETA_OK && source_is_past(&source->until, batch)) {
 			source->ended = !source->backwards;
+			if (source->ended &&
+			    source_check_rest(source, source->until, why) != KMETA_OK)
+				return KMETA_FAILED;
 			continue;
 		}
 		if (status == KMETA_DAMAGED && is_unfinished(source, why)) {

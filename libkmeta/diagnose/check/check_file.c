@@ -733,7 +733,9 @@ static enum kmeta_status check_stream(struct checker *c)
 			if (c->f->checksum_only)
 				c->has_footer = kmeta_batch_is_footer(&batch);
 			if (ends_before(c, &batch))
-				break;
+				return source_check_rest(c->source, *c->f->until, &why) == KMETA_OK
+				               ? KMETA_OK
+				               : check_fail(c, &why);
 			take_belief(c, &batch, belief);
 			if (check_batch(c, &batch, &why) != KMETA_OK)
 				return check_fail(c, &why);

@@ -32,6 +32,30 @@ def test_a_range_takes_the_offset_that_loses_nothing(command):
         assert by_time.stdout == by_offset.stdout
 
 
+def piped(words, path):
+    with Path(path).open('rb') as log:
+        return kmeta(*words.split(), stdin=log, statuses=(0, 1, 2))
+
+
+@pytest.mark.parametrize('words', ['quotas -- -@{}', 'image --json -- -@{}', 'dump --count --until={} -', 'stat --until={} -',
+                                   'history --until={} - topics', 'history --leaders --until={} -', 'report --until={} -',
+                                   'diff -- -@{} copy', 'diff --log -- -@{} copy', 'verify -- -@{}'])
+def test_a_pipe_is_read_to_its_end_for_a_step(words):
+    shutil.copytree(TESTDATA / 'cases/clock-was-ahead/node', 'copy')
+    segment = next(Path('copy').glob('**/*.log'))
+    done = piped(words.format(WHEN), segment)
+    assert (done.returncode, "clock went back at offset 5; use an offset instead" in done.stderr + done.stdout) == (2, True)
+    assert piped(words.format('2030-01-01T00:00Z'), segment).returncode < 2
+
+
+def test_a_pipe_that_follows_a_running_node_ends_at_the_present():
+    now = int(datetime.now(timezone.utc).timestamp() * 1000)
+    log = [batch([NO_OP], offset=n, time=time) for n, time in enumerate((TIME, TIME + 9000, now, TIME))]
+    Path('log').write_bytes(b''.join(log))
+    done = piped(f'dump --count --until=@{TIME + 5000} -', 'log')
+    assert (done.returncode, done.stdout) == (0, '1\n')
+
+
 def test_a_range_ends_after_the_last_of_several_steps():
     log = [batch([NO_OP], offset=n, time=TIME + 1000 * seconds) for n, seconds in enumerate((0, 9, 1, 9, 2, 9, 10))]
     made.write_metadata(Path('node'), f'{0:020}.log', b''.join(log))
