@@ -37,9 +37,10 @@ struct image {
 	struct kmeta_load_options load;
 	struct targets words;
 	struct applying *applying; /* for each word, if they are names of ACLs or quotas; or NULL */
-	bool has_walked;           /* a table and a document go through the entities twice */
-	bool matches;              /* an entity matched */
-	int64_t limit, printed;    /* entities; no limit: -1 */
+	int64_t undecided; /* partitions that a filter on min.insync.replicas cannot evaluate */
+	bool has_walked;   /* a table and a document go through the entities twice */
+	bool matches;      /* an entity matched */
+	int64_t limit, printed; /* entities; no limit: -1 */
 	struct kmeta_image *state;
 	struct kmeta_buffer path;
 	const char *without, *restarted; /* who leaves, and who restarts; may be NULL */

@@ -89,25 +89,43 @@ static bool passes_filter(const struct image *i, const struct kmeta_entity *enti
 	return filter_wants_entity(i->common.filter, entity, names);
 }
 
+static bool passes_query(const struct image *i, const struct kmeta_entity *entity)
+{
+	return (!image_chooses_partitions(i) || kmeta_query_matches(&i->query, i->state, entity)) &&
+	       (!i->under_min_isr || health_is_listed_under_min_isr(i->state, entity)) &&
+	       (!i->at_min_isr || health_is_listed_at_min_isr(i->state, entity));
+}
+
+/* True if the partition could pass the query with another min.insync.replicas, which is unknown. */
+static bool is_undecided(const struct image *i, const struct kmeta_entity *entity)
+{
+	struct kmeta_query rest = i->query;
+
+	rest.under_min_isr = false;
+	return (i->query.under_min_isr || i->under_min_isr || i->at_min_isr) &&
+	       kmeta_query_matches(&rest, i->state, entity) &&
+	       health_unknown_of_entity(i->state, entity) & HEALTH_UNDER_MIN_ISR;
+}
+
 bool image_wants(void *context, const struct kmeta_entity *entity)
 {
 	struct image *i = context;
+	bool passes;
 
 	/* There is no record for a single voter. */
 	if (i->format == IMAGE_RECORDS && entity->fields->schema->control)
 		return false;
 	if (i->kinds && !(i->kinds >> entity->kind & 1))
 		return false;
-	if (image_chooses_partitions(i) && !kmeta_query_matches(&i->query, i->state, entity))
-		return false;
-	if ((i->under_min_isr && !health_is_listed_under_min_isr(i->state, entity)) ||
-	    (i->at_min_isr && !health_is_listed_at_min_isr(i->state, entity)) ||
+	passes = passes_query(i, entity);
+	if (!(passes || is_undecided(i, entity)) ||
 	    (i->not_preferred && !lacks_preferred_leader(entity)) ||
 	    !is_wanted_topic_name(i, entity) || !passes_filter(i, entity) ||
 	    (i->words.count && !is_named_by_word(i, entity)))
 		return false;
-	i->matches = true;
-	return true;
+	i->undecided += !passes && !i->has_walked;
+	i->matches |= passes;
+	return passes;
 }
 
 /* ---- words ---- */
@@ -300,8 +318,16 @@ void image_say_absent(struct image *i)
 		say_absent_word(i, &i->words.at[w]);
 		said = true;
 	}
+	if (i->undecided)
+		common_note(
+			&i->common, "%s could not be evaluated: %s",
+			form_count(i->undecided, "partition").at,
+			i->state->is_partial
+				? "the ISR, the replicas or min.insync.replicas are unknown"
+				: "min.insync.replicas is not in the log; pass --config or --min-isr");
 	if (!said && !i->matches && image_chooses_partitions(i))
-		absent_nothing(&i->common, "no partition matches");
+		absent_nothing(&i->common, "no partition %s",
+		               i->undecided ? "is known to match" : "matches");
 	else if (!said && !i->matches && !kmeta_filter_is_empty(i->common.filter))
 		absent_nothing(&i->common, "nothing matches");
 }

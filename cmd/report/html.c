@@ -633,7 +633,7 @@ static enum kmeta_status page_problems(struct report *r, struct kmeta_finding *w
 	if (count)
 		PUT(r, "</tbody></table>");
 	else
-		PUT(r, "%s", status == KMETA_OK ? "none" : "not checked");
+		PUT(r, "%s", status == KMETA_OK ? report_no_problems(r) : "not checked");
 	PUT(r, "</div>\n");
 	return status;
 }

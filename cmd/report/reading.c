@@ -165,6 +165,11 @@ enum kmeta_status report_causes(const struct report *r, struct kmeta_causes **ca
 	return past_recall(NULL, &input, &options, why) == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
 }
 
+const char *report_no_problems(const struct report *r)
+{
+	return kmeta_story_image(r->story)->is_partial ? "none known" : "none";
+}
+
 /* Returns how many lines of events to keep for each line of the summary. */
 static size_t lines_of_episode(const struct report *r)
 {

@@ -155,12 +155,18 @@ void report_take_range(struct report *r);
 enum kmeta_status report_resolve(struct report *r, struct kmeta_story_options *options,
                                  struct kmeta_finding *why);
 
+/* Returns what to print if it finds none. */
+const char *report_no_problems(const struct report *r);
+
 /* Reads the open story. FAILED: memory ran out, or the log cannot be read. */
 enum kmeta_status report_read(struct report *r, struct kmeta_finding *why);
 
 /* Finds the causes of the problems of the last state. */
 enum kmeta_status report_causes(const struct report *r, struct kmeta_causes **causes,
                                 struct kmeta_finding *why);
+
+/* Returns what to print if it finds none. */
+const char *report_no_problems(const struct report *r);
 
 /* A kmeta_report for struct report. */
 bool report_finding(void *context, const struct kmeta_finding *finding);
@@ -189,6 +195,9 @@ void report_node(struct kmeta_buffer *out, const struct story_log *log,
 /* "cluster X: controllers 1, 2, 3; brokers 11, 12" */
 enum kmeta_status report_members(struct kmeta_buffer *out, const struct report *r,
                                  struct kmeta_finding *why);
+
+/* Returns what to print if it finds none. */
+const char *report_no_problems(const struct report *r);
 
 /* ---- charts ---- */
 

@@ -431,7 +431,7 @@ static enum kmeta_status say_problems(struct report *r, struct kmeta_finding *wh
 	kmeta_causes_free(causes);
 	if (status == KMETA_OK && !count) {
 		begin_item(r);
-		kmeta_buffer_format(say_out(r), "none%s\n",
+		kmeta_buffer_format(say_out(r), "%s%s\n", report_no_problems(r),
 		                    is_markdown(r) ? " at warning level or above" : "");
 	}
 	return status;

@@ -20,6 +20,7 @@ enum detail { WHOLE_VERDICT, ALL_COUNTS, FEW_COUNTS, VERDICT_WORD, FAULTS_ONLY }
 struct header {
 	struct grid *grid; /* NULL: only measure */
 	enum detail detail;
+	bool keeps_verdict; /* it is whole at any detail */
 	time_t silence; /* of the running clusters, in seconds; 0: they answer; -1: there is none */
 	int x;
 };
@@ -132,7 +133,7 @@ static void header_verdict(struct header *h, const struct model *m)
 		header_add(h, STYLE_DIM, m->is_interactive ? "verifying" : "not verified");
 		return;
 	}
-	if (h->detail == WHOLE_VERDICT) {
+	if (h->detail == WHOLE_VERDICT || h->keeps_verdict) {
 		header_add(h, STYLE_BAR | colors[j->severity], "%s", j->verdict);
 		return;
 	}
@@ -193,10 +194,20 @@ static int header_put(struct header h, const struct model *m)
 	return h.x - 1;
 }
 
+/* What Kafka will do to a damaged log matters more than the lower bounds that the damage leaves. */
+static bool verdict_comes_first(struct header h, const struct model *m, int width)
+{
+	h.detail = FAULTS_ONLY;
+	h.keeps_verdict = true;
+	return m->judge.known && m->judge.known->severity == KMETA_ERROR &&
+	       m->counts.shown.totals.of[TOTAL_PARTITIONS].may_be_more && header_put(h, m) <= width;
+}
+
 void header_draw(struct browser *b)
 {
 	struct header h = { .silence = longest_silence(b) };
 
+	h.keeps_verdict = verdict_comes_first(h, &b->model, b->screen.grid.width);
 	while (h.detail < FAULTS_ONLY && header_put(h, &b->model) > b->screen.grid.width)
 		h.detail++;
 	h.grid = &b->screen.grid;

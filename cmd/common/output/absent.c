@@ -252,6 +252,19 @@ static void put_absence(struct kmeta_buffer *out, const struct kmeta_image *stat
 	near_put(&near, out);
 }
 
+void absent_say_unread(struct common *c, const struct kmeta_image *state, const char *word)
+{
+	struct kmeta_buffer hint = { 0 };
+	struct near near;
+
+	near_begin(&near, word, strlen(word));
+	if (state)
+		offer_kind(&near, state, KMETA_TOPIC, NULL);
+	near_put(&near, &hint);
+	common_note(c, "'%s' not found in the readable records%s", word, buffer_string(&hint));
+	kmeta_buffer_release(&hint);
+}
+
 void absent_note_lost_names(struct common *c)
 {
 	for (size_t i = 0; i < c->inputs_count && !c->has_noted_lost_names && !c->quiet; i++) {

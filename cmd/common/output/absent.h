@@ -24,6 +24,9 @@ struct kmeta_image *absent_state(const char *path, struct kmeta_point point);
  */
 void absent_say(struct common *c, const struct kmeta_image *state, const char *word);
 
+/* The same for a log with errors, whose unread records may have had the entity. */
+void absent_say_unread(struct common *c, const struct kmeta_image *state, const char *word);
+
 /* True if a word is the path of an entity in the state, or a path above one. */
 bool absent_is_in_state(const struct kmeta_image *state, const char *word);
 

@@ -42,7 +42,7 @@ static uint64_t hash_disk(const struct disk *disk)
 
 	FOR_EACH_IN (const struct folder, at, &disk->folders)
 		hash += table_hash((uint64_t)at->tail.offset, at->name, strlen(at->name));
-	/* An archive is unpacked anew each time. */
+	/* The files of an archive are new each time that it is unpacked. */
 	if (disk->is_packed)
 		return hash;
 	return hash + (disk_is_empty(disk) ? hash_directory(disk->info.address, EMPTY_DEPTH)

@@ -44,6 +44,16 @@ def test_only_the_file_of_a_broker_tells_the_minimum(lines, verdict):
     assert restart(2, config(*lines), CATCHING_UP)[0] == verdict
 
 
+@pytest.mark.parametrize('option', ['--under-min-isr', '--under-min-isr-partitions', '--at-min-isr-partitions'])
+@pytest.mark.parametrize('form', ['text', 'json'])
+def test_a_filter_counts_the_partitions_that_depend_on_an_unknown_minimum(option, form):
+    def said(*words):
+        return kmeta('partitions', option, '-o', form, *words, CATCHING_UP, statuses=(0, 1)).stderr
+
+    assert '6 partitions could not be evaluated: min.insync.replicas is not in the log; pass --config' in said()
+    assert 'could not be evaluated' not in said('--min-isr=2')
+
+
 def test_a_majority_of_the_voters_must_stay():
     assert restart(2, '--min-isr=1', COMBINED)[0] == 'yes'
     verdict, row = restart('2,3', '--min-isr=1', COMBINED)

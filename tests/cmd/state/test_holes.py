@@ -410,3 +410,35 @@ def test_each_run_between_holes_is_answered_by_every_command():
             if (BIN / 'kmeta-sql').exists():
                 listed = kmeta_json('sql', '--salvage', 'node', 'select distinct "offset" from history', statuses=(2,))
                 assert set(offsets_of(listed)) >= kept
+
+
+def test_a_name_may_be_in_the_hole():
+    write_logs()
+    spoil('aged', FAULTS['checksum'], HOLE)
+    for word in 'never', 'nev*':
+        assert f"'{word}' not found in the readable records" in kmeta('history', 'aged', word, statuses=(2,)).stderr
+
+
+def test_a_partial_last_state_may_have_other_problems():
+    log = TESTDATA / 'faults/length-is-48'
+    assert 'Problems at the end\n  none known\n' in kmeta('report', log, statuses=(2,)).stdout
+    assert 'none known</div>' in kmeta('report', '-o', 'html', log, statuses=(2,)).stdout
+
+
+def test_the_header_of_browse_prefers_the_warning_to_lower_bounds():
+    shutil.copytree(SAMPLE, 'node')
+    for snapshot in Path('node', METADATA).glob('*.checkpoint'):
+        snapshot.unlink()
+    spoil('node', FAULTS['checksum'], 0)
+    header = kmeta('browse', '--print', '--size=160x45', '--command=G', 'node', statuses=None).stdout.splitlines()[0]
+    assert 'back it up first' in header
+    assert '143+ leaderless' in header
+
+
+def test_a_record_that_only_reveals_a_small_isr_is_not_its_cause():
+    first = [*FIRST, made.broker(3, False), made.config(2, 'kept', 'min.insync.replicas', '2')]
+    later = {110: made.partition_change(KEPT, 0, isr=[1]), 150: made.partition_change(KEPT, 0, replicas=[1, 3]),
+             160: made.partition_change(KEPT, 0, isr=[1, 3])}
+    aging.write_logs({**dict(enumerate(first)), **later}, START, SNAPSHOT, END)
+    assert 'below min.insync.replicas' in kmeta('report', '--summary', 'whole').stdout
+    assert 'below min.insync.replicas' not in kmeta('report', '--summary', 'aged').stdout
