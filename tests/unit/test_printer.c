@@ -12,6 +12,7 @@
 #include <kmeta.h>
 
 #include "core/print/printer.h"
+#include "core/select/topics.h"
 #include "sweep.h"
 
 enum { DAMAGES = 4, LONGEST = 512 };
@@ -131,8 +132,12 @@ static void compare_damaged(struct walk *w, const struct kmeta_batch *batch,
 			bytes[record->body + next_random(w) % (size - record->body)] =
 				(uint8_t)(n == 2 ? next_random(w) % 4 : next_random(w));
 		damaged.value = (struct kmeta_bytes){ bytes, size };
-		for (size_t form = 0; form < FORMS; form++)
-			printer_expect(w->printers[form], &w->dialect, &damaged, 1, w->topics);
+		for (size_t form = 0; form < FORMS; form++) {
+			struct expected_topics ids;
+
+			printer_find_topics(w->printers[form], &w->dialect, &damaged, 1, &ids);
+			topics_expect(w->topics, &ids);
+		}
 		for (size_t form = 0; form < FORMS; form++)
 			damaged_quick += compare(w, form, batch, &damaged);
 		compare_fields(w, &damaged);

@@ -384,7 +384,8 @@ void json_epoch(struct kmeta_buffer *out, int32_t epoch)
 	buffer_label(out, ",\"epoch\":", epoch);
 }
 
-void json_time(struct kmeta_buffer *out, int64_t timestamp, unsigned flags)
+void json_time(struct kmeta_buffer *out, struct printed_second *last, int64_t timestamp,
+               unsigned flags)
 {
 	if (!(flags & KMETA_SHOW_NAMES))
 		return;
@@ -393,7 +394,7 @@ void json_time(struct kmeta_buffer *out, int64_t timestamp, unsigned flags)
 		return;
 	}
 	buffer_text(out, ",\"time\":\"");
-	kmeta_print_time(out, timestamp, flags & KMETA_SHOW_UTC);
+	time_put_after(out, last, timestamp, flags & KMETA_SHOW_UTC);
 	buffer_char(out, '"');
 }
 
@@ -450,7 +451,7 @@ void kmeta_json(struct kmeta_buffer *out, const struct kmeta_line *line, unsigne
 	json_offset(out, record->offset);
 	json_timestamp(out, record->timestamp);
 	json_epoch(out, line->batch->epoch);
-	json_time(out, record->timestamp, flags);
+	json_time(out, &(struct printed_second){ 0 }, record->timestamp, flags);
 	if (line->fields && line->fields->schema)
 		json_record_type(out, line->fields->schema, record->version);
 	else

@@ -4,6 +4,7 @@
 #define KMETA_PRINT_JSON_H
 
 #include "core/base/buffer.h"
+#include "core/select/timestamp.h"
 #include "kmeta/print.h"
 
 /* The start of a line, in three parts: {"offset":5  ,"timestamp":1730000000000  ,"epoch":1 */
@@ -18,7 +19,8 @@ void json_record_type(struct kmeta_buffer *out, const struct kmeta_schema *schem
 #define JSON_DATA ",\"data\":"
 
 /* Appends the readable time, but only with KMETA_SHOW_NAMES. */
-void json_time(struct kmeta_buffer *out, int64_t timestamp, unsigned flags);
+void json_time(struct kmeta_buffer *out, struct printed_second *last, int64_t timestamp,
+               unsigned flags);
 
 /* The text before the object with the names of codes. */
 #define JSON_NAMES ",\"names\":"

@@ -40,7 +40,8 @@ struct kmeta_matcher {
 	const struct kmeta_filter *filter;
 	struct kmeta_printer *printer; /* for its plans */
 	bool looks_at_lines;
-	bool may_hold; /* the current records may have a text that the filter searches for */
+	bool may_hold;       /* the current records may have a text that the filter searches for */
+	size_t expected_end; /* the topics of the records before this position were prefetched */
 	struct silence silences[PLANS_KNOWN];
 };
 
@@ -165,6 +166,7 @@ void kmeta_matcher_begin(struct kmeta_matcher *matcher, struct kmeta_bytes recor
 {
 	const struct kmeta_filter *f = matcher->filter;
 
+	matcher->expected_end = 0;
 	matcher->may_hold = false;
 	for (size_t i = 0; i < f->needles_count && matcher->looks_at_lines && !matcher->may_hold;
 	     i++)
@@ -276,6 +278,24 @@ void kmeta_filter_pass(const struct kmeta_filter *filter, const struct kmeta_bat
 		batch_skip_types(batch, cursor, end, refused & ~TOPICS_WANTED_TYPES);
 }
 
+/* A busy log has more topics than fit into the processor's cache, and its records come in any order. */
+static void expect_topics(struct kmeta_matcher *m, const struct kmeta_dialect *dialect,
+                          const struct kmeta_batch *batch, struct kmeta_cursor cursor, size_t end,
+                          const struct kmeta_topics *topics)
+{
+	const struct kmeta_filter *f = m->filter;
+	const bool needs_names = topics && f->greps.count;
+	struct expected_topics ids;
+
+	if (!needs_names && !f->placement)
+		return;
+	m->expected_end = printer_peek_topics(m->printer, dialect, batch, cursor, end, &ids);
+	if (needs_names)
+		topics_expect(topics, &ids);
+	if (f->placement)
+		placement_expect(f->placement, &ids);
+}
+
 void kmeta_matcher_pass(struct kmeta_matcher *matcher, const struct kmeta_dialect *dialect,
                         const struct kmeta_batch *batch, struct kmeta_cursor *cursor, size_t end,
                         const struct kmeta_topics *topics)
@@ -291,6 +311,8 @@ void kmeta_matcher_pass(struct kmeta_matcher *matcher, const struct kmeta_dialec
 	while (next.at < end && kmeta_batch_next(batch, &next, &record, &ignored) == KMETA_OK &&
 	       printer_takes(batch, &record, topics)) {
 		if (kmeta_filter_record(f, batch, &record)) {
+			if (cursor->at >= matcher->expected_end && next.at < end)
+				expect_topics(matcher, dialect, batch, *cursor, end, topics);
 			/* Consecutive records mostly have the same type. */
 			if (!plan || !plan_is_for(plan, &record))
 				plan = printer_plan(matcher->printer, dialect, &record);

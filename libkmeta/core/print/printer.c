@@ -28,7 +28,8 @@ struct kmeta_printer {
 	enum kmeta_line_format format;
 	unsigned flags;
 	struct kmeta_text *text;
-	struct kmeta_buffer made; /* for make_head() */
+	struct kmeta_buffer made;     /* for make_head() */
+	struct printed_second second; /* of the last head of JSON */
 	struct line_plan plans[PLANS];
 	/* The plan for partitions of a state. NULL: not made yet. */
 	const struct kmeta_schema *partition_schema;
@@ -37,14 +38,16 @@ struct kmeta_printer {
 
 /* ---- heads ---- */
 
-static void write_json_head(struct line_head *head, struct kmeta_buffer *out,
-                            const struct line_plan *plan, unsigned flags)
+static void write_json_head(struct line_head *head, struct kmeta_printer *p,
+                            const struct line_plan *plan)
 {
+	struct kmeta_buffer *out = &p->made;
+
 	json_offset(out, head->first);
 	head->offset_end = (uint8_t)out->size;
 	json_timestamp(out, head->timestamp);
 	json_epoch(out, head->epoch);
-	json_time(out, head->timestamp, flags);
+	json_time(out, &p->second, head->timestamp, p->flags);
 	json_record_type(out, plan->scan.schema, plan->version);
 	buffer_text(out, JSON_DATA);
 }
@@ -84,7 +87,7 @@ static bool make_head(struct line_head *head, struct kmeta_printer *p, const str
 	head->epoch = batch->epoch;
 	p->made.size = 0;
 	if (p->format == KMETA_LINE_JSON)
-		write_json_head(head, &p->made, plan, p->flags);
+		write_json_head(head, p, plan);
 	else if (p->format == KMETA_LINE_KAFKA)
 		write_kafka_head(head, &p->made, plan, batch);
 	else
@@ -327,36 +330,12 @@ bool kmeta_printer_fields(struct kmeta_printer *p, struct kmeta_buffer *out,
 	return true;
 }
 
-void printer_expect(struct kmeta_printer *p, const struct kmeta_dialect *dialect,
-                    const struct kmeta_record *records, size_t count,
-                    const struct kmeta_topics *topics)
-{
-	uint64_t fetched[PRINTER_EXPECTS];
-	const struct line_plan *plan = NULL;
-
-	if (!p->text || !topics || (p->format != KMETA_LINE_TEXT && !(p->flags & KMETA_SHOW_NAMES)))
-		return;
-	for (size_t i = 0; i < count; i++) {
-		const struct kmeta_record *record = &records[i];
-
-		if (!plan || !plan_is_for(plan, record))
-			plan = record->control ? NULL : line_plan_of(p, dialect, record);
-		fetched[i] = 0;
-		if (plan && plan->topic_at &&
-		    record->value.size >= record->body + plan->topic_at + SCAN_ID_SIZE)
-			fetched[i] = topics_fetch(topics, record->value.data + record->body +
-			                                          plan->topic_at);
-	}
-	for (size_t i = 0; i < count; i++)
-		topics_fetch_name(topics, fetched[i]);
-}
-
 /* ---- many lines ---- */
 
 /* The next records, read before the first is printed, to prefetch the names of their topics. */
 struct ahead {
-	struct kmeta_record records[PRINTER_EXPECTS];
-	size_t ends[PRINTER_EXPECTS]; /* of each record in the batch */
+	struct kmeta_record records[EXPECTED_RECORDS];
+	size_t ends[EXPECTED_RECORDS]; /* of each record in the batch */
 	size_t count;
 };
 
@@ -372,6 +351,46 @@ static void read_ahead(struct ahead *ahead, const struct kmeta_batch *batch,
 	ahead->count = count;
 }
 
+void printer_find_topics(struct kmeta_printer *p, const struct kmeta_dialect *dialect,
+                         const struct kmeta_record *records, size_t count,
+                         struct expected_topics *ids)
+{
+	const struct line_plan *plan = NULL;
+
+	ids->count = 0;
+	for (size_t i = 0; i < count; i++) {
+		const struct kmeta_record *record = &records[i];
+
+		if (!plan || !plan_is_for(plan, record))
+			plan = record->control ? NULL : line_plan_of(p, dialect, record);
+		if (plan && plan->topic_at &&
+		    record->value.size >= record->body + plan->topic_at + SCAN_ID_SIZE)
+			ids->at[ids->count++] = record->value.data + record->body + plan->topic_at;
+	}
+}
+
+size_t printer_peek_topics(struct kmeta_printer *printer, const struct kmeta_dialect *dialect,
+                           const struct kmeta_batch *batch, struct kmeta_cursor cursor, size_t end,
+                           struct expected_topics *ids)
+{
+	struct ahead ahead; /* not initialized, because it is large */
+
+	read_ahead(&ahead, batch, cursor, end, printer->text ? EXPECTED_RECORDS : 0);
+	printer_find_topics(printer, dialect, ahead.records, ahead.count, ids);
+	return ahead.count ? ahead.ends[ahead.count - 1] : cursor.at;
+}
+
+static void expect_names(struct kmeta_printer *p, const struct kmeta_dialect *dialect,
+                         const struct ahead *ahead, const struct kmeta_topics *topics)
+{
+	struct expected_topics ids;
+
+	if (!topics || (p->format != KMETA_LINE_TEXT && !(p->flags & KMETA_SHOW_NAMES)))
+		return;
+	printer_find_topics(p, dialect, ahead->records, ahead->count, &ids);
+	topics_expect(topics, &ids);
+}
+
 int64_t kmeta_printer_pass(struct kmeta_printer *p, struct kmeta_buffer *out,
                            const struct kmeta_filter *filter, const struct kmeta_dialect *dialect,
                            const struct kmeta_batch *batch, struct kmeta_cursor *cursor, size_t end,
@@ -380,7 +399,7 @@ int64_t kmeta_printer_pass(struct kmeta_printer *p, struct kmeta_buffer *out,
 	const bool wants_all = kmeta_filter_is_empty(filter);
 	const uint64_t refused = filter_refused_types(filter) & ~TOPICS_WANTED_TYPES;
 	/* Without the changes of partitions, few records are left, and far apart. */
-	const size_t most = refused >> KMETA_PARTITION_CHANGE_RECORD & 1 ? 1 : PRINTER_EXPECTS;
+	const size_t most = refused >> KMETA_PARTITION_CHANGE_RECORD & 1 ? 1 : EXPECTED_RECORDS;
 	struct line_plan *plan = NULL;
 	struct ahead ahead; /* not initialized, because it is large */
 	int64_t lines = 0;
@@ -392,7 +411,7 @@ int64_t kmeta_printer_pass(struct kmeta_printer *p, struct kmeta_buffer *out,
 			batch_skip_types(batch, cursor, end, refused);
 		read_ahead(&ahead, batch, *cursor, end, most);
 		if (ahead.count > 1)
-			printer_expect(p, dialect, ahead.records, ahead.count, topics);
+			expect_names(p, dialect, &ahead, topics);
 		for (size_t i = 0; i < ahead.count; i++) {
 			const struct kmeta_record *record = &ahead.records[i];
 

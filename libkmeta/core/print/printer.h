@@ -46,15 +46,17 @@ static inline bool plan_is_for(const struct line_plan *plan, const struct kmeta_
 bool printer_takes(const struct kmeta_batch *batch, const struct kmeta_record *record,
                    const struct kmeta_topics *topics);
 
-/* The most records for one call of printer_expect(). */
-enum { PRINTER_EXPECTS = 16 };
+struct expected_topics;
 
-/*
- * Prefetches the names of topics that the next records of a batch need. The records may be damaged.
- */
-void printer_expect(struct kmeta_printer *printer, const struct kmeta_dialect *dialect,
-                    const struct kmeta_record *records, size_t count,
-                    const struct kmeta_topics *topics);
+/* Finds the topics of at most EXPECTED_RECORDS records, which may be damaged. */
+void printer_find_topics(struct kmeta_printer *p, const struct kmeta_dialect *dialect,
+                         const struct kmeta_record *records, size_t count,
+                         struct expected_topics *ids);
+
+/* The same for the next records of a batch. Returns the position after those records. */
+size_t printer_peek_topics(struct kmeta_printer *printer, const struct kmeta_dialect *dialect,
+                           const struct kmeta_batch *batch, struct kmeta_cursor cursor, size_t end,
+                           struct expected_topics *ids);
 
 /* Returns the plan for a record, valid until the next call. NULL: the record must be decoded. */
 const struct line_plan *printer_plan(struct kmeta_printer *printer,

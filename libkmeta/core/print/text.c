@@ -19,9 +19,7 @@
 
 /* Keeps text of the last record, since consecutive records often have the same time and epoch. */
 struct kmeta_text {
-	int64_t second;
-	char time[TIME_SIZE], zone[8];
-	uint8_t time_size;
+	struct printed_second second;
 	/* "moment" is the text between offset and type, for this time, this epoch and these flags. */
 	int64_t timestamp;
 	int32_t epoch;
@@ -40,21 +38,12 @@ static void put_fraction(struct kmeta_buffer *out, int milliseconds)
 	buffer_add(out, text, sizeof(text));
 }
 
-/* Formats only a new second, since consecutive records often have the same one. */
 static void text_time(struct kmeta_buffer *out, struct kmeta_text *text, int64_t milliseconds,
                       unsigned flags)
 {
-	const int64_t second = milliseconds / 1000 - (milliseconds % 1000 < 0);
-	const int rest = (int)(milliseconds % 1000 + (milliseconds % 1000 < 0 ? 1000 : 0));
-	struct kmeta_bytes clock, date;
+	const int rest = time_print_second(&text->second, milliseconds, flags & KMETA_SHOW_UTC);
+	struct kmeta_bytes clock = bytes_at(text->second.time, text->second.size), date;
 
-	if (second != text->second || !text->time_size) {
-		text->time_size = (uint8_t)(time_print(text->time, second, flags & KMETA_SHOW_UTC,
-		                                       text->zone) -
-		                            text->time);
-		text->second = second;
-	}
-	clock = bytes_at(text->time, text->time_size);
 	date = memchr(clock.data, 'T', clock.size) ? bytes_take_until(&clock, 'T') : bytes_of("");
 	buffer_add(out, "  ", 2);
 	if (date.size && !(flags & KMETA_SHOW_NARROW)) {
@@ -68,7 +57,7 @@ static void text_time(struct kmeta_buffer *out, struct kmeta_text *text, int64_t
 	put_fraction(out, rest);
 	line_mark(out, flags, LINE_ZONE);
 	if (!(flags & KMETA_SHOW_NARROW))
-		buffer_text(out, text->zone);
+		buffer_text(out, text->second.zone);
 	line_mark(out, flags, LINE_PADDING);
 }
 

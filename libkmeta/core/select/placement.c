@@ -166,6 +166,16 @@ static struct placed_topic *find_placed_topic(const struct placement *p, const u
 	return table_find(&p->topics, placed_hash(p, id), has_placed_id, id);
 }
 
+void placement_expect(const struct placement *p, const struct expected_topics *ids)
+{
+	uint64_t hashes[EXPECTED_RECORDS];
+
+	for (size_t i = 0; i < ids->count; i++)
+		table_fetch(&p->topics, hashes[i] = placed_hash(p, ids->at[i]));
+	for (size_t i = 0; i < ids->count; i++)
+		__builtin_prefetch(table_likely(&p->topics, hashes[i]));
+}
+
 /* NULL: out of memory. */
 static struct placed_topic *placed_topic_of(struct placement *p, const uint8_t *id)
 {
@@ -443,6 +453,11 @@ static void learn_placed(struct placement *p, const struct kmeta_record *record)
 
 /* ---- batches ---- */
 
+static bool has_whole_placement(const struct placement *p)
+{
+	return p->known_from < INT64_MAX && p->sure_until == INT64_MAX;
+}
+
 static void end_placed_snapshot(struct placement *p)
 {
 	if (p->known_from == INT64_MAX)
@@ -471,21 +486,43 @@ static bool begin_placed_batch(struct placement *p, const struct kmeta_batch *ba
 	return true;
 }
 
-bool placement_learn(struct placement *p, const struct kmeta_batch *batch)
+/* Reads several records before it learns any, to prefetch their topics. False: the batch has ended. */
+static bool learn_next_placed(struct placement *p, const struct kmeta_batch *batch,
+                              struct kmeta_cursor *cursor)
 {
 	/* A feature level tells the dialect. */
 	const uint64_t types = TYPE_BIT(PARTITION) | TYPE_BIT(PARTITION_CHANGE) | TYPE_BIT(TOPIC) |
 	                       TYPE_BIT(REMOVE_TOPIC) | TYPE_BIT(FEATURE_LEVEL) | TRANSACTION_TYPES;
-	struct kmeta_cursor cursor = { 0 };
 	struct kmeta_finding ignored; /* whoever prints the batch reports it */
-	struct kmeta_record record;
+	struct kmeta_record records[EXPECTED_RECORDS], *r = records;
+	struct expected_topics ids;
+
+	ids.count = 0;
+	while (r < records + EXPECTED_RECORDS &&
+	       kmeta_batch_next(batch, cursor, r, &ignored) == KMETA_OK) {
+		if (r->control || (uint32_t)r->type >= 64 || !(types >> r->type & 1))
+			continue;
+		if (r->type == KMETA_PARTITION_CHANGE_RECORD &&
+		    r->value.size >= r->body + sizeof(int32_t) + TOPIC_ID_SIZE)
+			ids.at[ids.count++] = r->value.data + r->body + sizeof(int32_t);
+		r++;
+	}
+	if (ids.count > 1 && !has_whole_placement(p))
+		placement_expect(p, &ids);
+	for (const struct kmeta_record *each = records; each < r; each++)
+		learn_placed(p, each);
+	return r == records + EXPECTED_RECORDS;
+}
+
+bool placement_learn(struct placement *p, const struct kmeta_batch *batch)
+{
+	struct kmeta_cursor cursor = { 0 };
 
 	p->is_in_snapshot |= begins_placed_snapshot(batch);
 	if (!p->is_in_snapshot && !begin_placed_batch(p, batch))
 		return true;
-	while (kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK)
-		if (!record.control && (uint32_t)record.type < 64 && types >> record.type & 1)
-			learn_placed(p, &record);
+	while (learn_next_placed(p, batch, &cursor))
+		continue;
 	if (!p->is_in_snapshot)
 		p->end = offset_after(batch->last_offset);
 	else if (kmeta_batch_is_footer(batch))
@@ -520,11 +557,6 @@ static bool read_placed_snapshot(struct placement *p, const struct logdir_file *
 	p->is_in_snapshot = false;
 	p->end = is_whole && p->end > end ? p->end : end;
 	return is_whole;
-}
-
-static bool has_whole_placement(const struct placement *p)
-{
-	return p->known_from < INT64_MAX && p->sure_until == INT64_MAX;
 }
 
 /* Reads the next snapshots up to an offset, as long as the state is incomplete. */

@@ -8,6 +8,7 @@
 
 #include "kmeta/select.h"
 
+struct expected_topics;
 struct placement;
 struct ranges;
 
@@ -31,6 +32,9 @@ int64_t placement_end(const struct placement *p);
 
 /* Passes over no-ops up to an end offset, so that they are not taken for missing records. */
 void placement_skip(struct placement *p, int64_t end_offset);
+
+/* Prefetches what the records of these topics will need. */
+void placement_expect(const struct placement *p, const struct expected_topics *ids);
 
 enum placed { PLACED_ELSEWHERE, PLACED_THERE, PLACED_UNKNOWN };
 

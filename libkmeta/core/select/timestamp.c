@@ -28,7 +28,7 @@ static void print_zone(char zone[8], long seconds_east)
 	*at = '\0';
 }
 
-char *time_print(char *at, int64_t seconds, bool utc, char zone[8])
+static char *time_print(char *at, int64_t seconds, bool utc, char zone[8])
 {
 	const time_t when = (time_t)seconds;
 	struct tm t;
@@ -61,21 +61,39 @@ char *time_print(char *at, int64_t seconds, bool utc, char zone[8])
 	return at;
 }
 
-void time_put(struct kmeta_buffer *out, int64_t milliseconds, bool utc)
+int time_print_second(struct printed_second *last, int64_t milliseconds, bool utc)
 {
-	const int64_t seconds = milliseconds / 1000 - (milliseconds % 1000 < 0);
-	const int rest = (int)(milliseconds % 1000 + (milliseconds % 1000 < 0 ? 1000 : 0));
-	char zone[8];
+	const int64_t second = milliseconds / 1000 - (milliseconds % 1000 < 0);
+
+	if (second != last->second || !last->size) {
+		last->size =
+			(uint8_t)(time_print(last->time, second, utc, last->zone) - last->time);
+		last->second = second;
+	}
+	return (int)(milliseconds % 1000 + (milliseconds % 1000 < 0 ? 1000 : 0));
+}
+
+void time_put_after(struct kmeta_buffer *out, struct printed_second *last, int64_t milliseconds,
+                    bool utc)
+{
+	const int rest = time_print_second(last, milliseconds, utc);
+	const size_t zone_size = strlen(last->zone);
 	char *at = buffer_room(out, TIME_SIZE + 8);
 
 	if (!at)
 		return;
-	at = time_print(at, seconds, utc, zone);
+	memcpy(at, last->time, last->size);
+	at += last->size;
 	*at++ = '.';
 	*at++ = (char)('0' + rest / 100);
 	at = two_digits(at, rest % 100);
-	memcpy(at, zone, strlen(zone));
-	buffer_wrote(out, at + strlen(zone));
+	memcpy(at, last->zone, zone_size);
+	buffer_wrote(out, at + zone_size);
+}
+
+void time_put(struct kmeta_buffer *out, int64_t milliseconds, bool utc)
+{
+	time_put_after(out, &(struct printed_second){ 0 }, milliseconds, utc);
 }
 
 struct time_text time_text_in(int64_t milliseconds, bool utc)

@@ -5,16 +5,25 @@
 
 #include "kmeta/select.h"
 
-/* The most bytes that time_print() writes. */
+/* The most bytes of a time up to the seconds. */
 enum { TIME_SIZE = 32 };
 
-/*
- * Writes a time as ISO 8601 up to the seconds and returns its end. Writes the offset or Z to
- * "zone".
- */
-char *time_print(char *at, int64_t seconds, bool utc, char zone[8]);
+/* A time as ISO 8601 up to the seconds, and its offset or Z. Begin with zeros. */
+struct printed_second {
+	int64_t second;
+	char time[TIME_SIZE], zone[8];
+	uint8_t size;
+};
 
-/* Appends it with milliseconds and zone. */
+/*
+ * Prints the second of a time, and returns the milliseconds after it. Only a new second is formatted,
+ * since consecutive records often have the same one. Each call must have the same "utc".
+ */
+int time_print_second(struct printed_second *last, int64_t milliseconds, bool utc);
+
+/* Appends a time with milliseconds and zone. */
+void time_put_after(struct kmeta_buffer *out, struct printed_second *last, int64_t milliseconds,
+                    bool utc);
 void time_put(struct kmeta_buffer *out, int64_t milliseconds, bool utc);
 
 /*

@@ -374,22 +374,20 @@ struct kmeta_bytes topics_simple_name(const struct kmeta_topics *topics, const u
 	                                 : (struct kmeta_bytes){ 0 };
 }
 
-uint64_t topics_fetch(const struct kmeta_topics *topics, const uint8_t *id)
+void topics_expect(const struct kmeta_topics *topics, const struct expected_topics *ids)
 {
-	const uint64_t hash = topic_hash(topics, id);
+	uint64_t hashes[EXPECTED_RECORDS];
 
-	table_fetch(&topics->names->table, hash);
-	return hash;
-}
+	for (size_t i = 0; i < ids->count; i++)
+		table_fetch(&topics->names->table, hashes[i] = topic_hash(topics, ids->at[i]));
+	for (size_t i = 0; i < ids->count; i++) {
+		const struct topic *topic = find_id(&topics->names->table, hashes[i], NULL);
 
-void topics_fetch_name(const struct kmeta_topics *topics, uint64_t fetched)
-{
-	const struct topic *topic = find_id(&topics->names->table, fetched, NULL);
-
-	if (!topic)
-		return;
-	__builtin_prefetch(topic);
-	__builtin_prefetch(topic->name + ID_SIZE);
+		if (!topic)
+			continue;
+		__builtin_prefetch(topic);
+		__builtin_prefetch(topic->name + ID_SIZE);
+	}
 }
 
 void topics_doubt(struct kmeta_topics *topics, int64_t known_from)

@@ -12,12 +12,16 @@
 struct kmeta_bytes topics_simple_name(const struct kmeta_topics *topics, const uint8_t *id,
                                       bool *known);
 
-/*
- * Prefetch a name in two steps, with other work between them. The second takes the result of the
- * first.
- */
-uint64_t topics_fetch(const struct kmeta_topics *topics, const uint8_t *id);
-void topics_fetch_name(const struct kmeta_topics *topics, uint64_t fetched);
+enum { EXPECTED_RECORDS = 16 };
+
+/* The IDs in the next records. */
+struct expected_topics {
+	const uint8_t *at[EXPECTED_RECORDS];
+	size_t count;
+};
+
+/* Prefetches their names. */
+void topics_expect(const struct kmeta_topics *topics, const struct expected_topics *ids);
 
 /* True if the name is unknown. Faster than kmeta_topics_name(), since it trusts a seeded hash of 64 bits. */
 bool topics_lack_name(const struct kmeta_topics *topics, const uint8_t *id);
