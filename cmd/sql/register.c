@@ -16,6 +16,7 @@ static void release_module(void *aux)
 	if (--sql->users)
 		return;
 	sql_states_free(sql);
+	map_release(&sql->points);
 	byte_set_release(&sql->pipes);
 	byte_set_release(&sql->noted);
 	free(sql);

@@ -23,6 +23,7 @@ struct sql {
 	struct sql_index *indexes; /* of the statement */
 	uint64_t statement;        /* its number */
 	int64_t now;               /* the time of the statement */
+	struct map points;         /* those of its addresses */
 	size_t cursors;            /* how many cursors are open; 0 between two statements */
 	struct byte_set pipes;     /* the paths of those that were read */
 	struct byte_set noted;     /* the assumptions that were said */
@@ -145,7 +146,10 @@ sqlite3_int64 sql_rowid(const struct sql_cursor *cursor, uint64_t group, int64_t
 
 /* ---- addresses and states ---- */
 
-/* Parses an address. The caller frees the path. A point after the end becomes the end. */
+/*
+ * Parses an address, which has one point for the whole statement. The caller frees the path. A point
+ * after the end becomes the end.
+ */
 int sql_address(struct sql_cursor *cursor, const char *address, char **path,
                 struct kmeta_point *point);
 

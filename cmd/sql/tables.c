@@ -51,6 +51,7 @@ int sql_open(sqlite3_vtab *table, size_t size, sqlite3_vtab_cursor **cursor)
 	if (!c->sql->cursors++) {
 		c->sql->now = clock_now();
 		c->sql->statement++;
+		map_release(&c->sql->points);
 	}
 	*cursor = &c->base;
 	return SQLITE_OK;

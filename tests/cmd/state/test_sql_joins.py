@@ -2,6 +2,8 @@
 """A join gives the rows that it gives on ordinary tables, scans no table for each row, and sees one state."""
 import shutil
 import sqlite3
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -91,3 +93,19 @@ def test_a_statement_sees_one_state_of_a_growing_log(extension):
     count = "SELECT count(*) FROM kmeta_partitions('log') p WHERE p.topic != t.topic || '?'"
     before, = {partitions for _, partitions in extension.execute(f"SELECT grow(topic), ({count}) FROM kmeta_topics('log') t")}
     assert before < 143 == extension.execute("SELECT count(*) FROM kmeta_partitions('log')").fetchone()[0]
+
+
+def test_records_and_history_of_a_running_node_end_where_its_state_does(extension):
+    log = Path('node/__cluster_metadata-0')
+    log.mkdir(parents=True)
+    first, *later = sorted(NODE.glob('*/*.log'))
+    shutil.copy(first, log)
+    holder = 'import fcntl; lock = open("node/.lock", "w"); fcntl.lockf(lock, fcntl.LOCK_EX); print(flush=True); input()'
+    extension.create_function('grow', 1, lambda _: shutil.copy(later.pop(0), log) if later else '')
+    ends = [f"""(SELECT max("offset") FROM kmeta_{table}('node') WHERE length(t.topic))""" for table in ('records', 'history')]
+    with subprocess.Popen([sys.executable, '-c', holder], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as kafka:
+        kafka.stdout.readline()
+        rows = extension.execute(f"SELECT grow(topic), max({', '.join(ends)}) FROM kmeta_topics('node') t").fetchall()
+        after = extension.execute("SELECT count(*) FROM kmeta_records('node')").fetchone()
+        kafka.communicate(b'\n')
+    assert ({end for _, end in rows}, after) == ({309}, (1174,))
