@@ -40,7 +40,7 @@ complete -c kmeta-image -s v -l verbose -d 'With --problems, list the affected e
 complete -c kmeta-image -l severity -x -a 'note\t"worth knowing" warning\t"unusual, or likely to become a problem" error\t"something is broken"' -d 'Only problems of at least this severity'
 complete -c kmeta-image -n 'not __fish_contains_opt problems -s n limit checkpoints topics-with-overrides exclude-internal' -l restart -d 'Check whether each broker or rack can be restarted safely'
 complete -c kmeta-image -l without -x -d 'Simulate the loss of these brokers, racks or log directories: 3, rack:NAME, directory:ID'
-complete -c kmeta-image -l min-isr -x -d 'The brokers\' static min.insync.replicas (default: 1)'
+complete -c kmeta-image -l min-isr -x -d 'The brokers\' static min.insync.replicas'
 complete -c kmeta-image -l config -x -d 'Also read this server.properties'
 complete -c kmeta-image -l from-log -d 'Ignore snapshots, and replay the log segments'
 complete -c kmeta-image -l partial -d 'Accept a state with unknown values'
