@@ -22,6 +22,8 @@
  */
 enum { PIECE = 64 << 10, COPIED = 256 << 10, START_AT = 1 << 20, SPARE = 2 };
 
+enum { SMALL_OUTPUT = 16 << 10 };
+
 /* Work for one member. */
 struct piece {
 	struct printed_batch *batches; /* "batch" is set when the piece is complete */
@@ -234,16 +236,17 @@ static bool print_turn(struct dump *d, struct piece *piece)
 	}
 	d->in.dialect = piece->after;
 	d->printed += piece->printed;
-	if (output_flush(out) && !out->buffer.size) {
+	/* A small piece is not worth a write. The output may also wait for more lines than fit on the screen. */
+	if (piece->out.size >= SMALL_OUTPUT && output_flush(out) && !out->buffer.size) {
 		const struct kmeta_buffer empty = out->buffer;
 
 		out->buffer = piece->out;
 		piece->out = empty;
+		output_flush(out);
 	} else {
-		/* The output is still waiting for more lines than fit on the screen. */
 		kmeta_buffer_add(&out->buffer, piece->out.at, piece->out.size);
+		output_drain(out);
 	}
-	output_flush(out);
 	return true;
 }
 
@@ -272,8 +275,11 @@ static struct piece *next_piece(const struct dump *d)
 	return &d->threads.crew->pieces[d->threads.crew->filled % d->threads.crew->pieces_count];
 }
 
-/* Passes the current piece to the crew, and makes room for the next one. */
-static void hand_over(struct dump *d)
+/*
+ * Passes the current piece to the crew, and makes room for the next one. "is_awaited": the main thread
+ * has nothing else to do until it is printed, and prints it sooner than a member could wake up.
+ */
+static void hand_over(struct dump *d, bool is_awaited)
 {
 	struct crew *crew = d->threads.crew;
 	struct piece *piece = next_piece(d);
@@ -297,7 +303,8 @@ static void hand_over(struct dump *d)
 	piece->before = d->in.dialect;
 	pthread_mutex_lock(&crew->lock);
 	crew->filled++;
-	pthread_cond_signal(&crew->filled_more);
+	if (!is_awaited)
+		pthread_cond_signal(&crew->filled_more);
 	pthread_mutex_unlock(&crew->lock);
 	if (crew->filled - crew->printed == crew->pieces_count)
 		take_turn(d);
@@ -331,7 +338,7 @@ static void add_batch(struct dump *d, const struct kmeta_batch *batch,
 bool crew_catch_up(struct dump *d)
 {
 	if (d->threads.crew) {
-		hand_over(d);
+		hand_over(d, true);
 		while (d->threads.crew->printed < d->threads.crew->filled)
 			take_turn(d);
 		if (d->in.topics)
@@ -425,7 +432,7 @@ static bool take_large(struct dump *d, const struct kmeta_batch *batch)
 		part.end = cursor.at < batch->records.size ? cursor.at : 0;
 		if (foreseen) {
 			add_batch(d, batch, &part, true);
-			hand_over(d);
+			hand_over(d, false);
 		} else {
 			print_alone(d, &part);
 		}
@@ -462,7 +469,7 @@ static void add_copy(struct dump *d, const struct printed_batch *printed)
 
 	add_batch(d, printed->batch, printed, false);
 	if (piece->bytes.size + piece->runs.size >= PIECE)
-		hand_over(d);
+		hand_over(d, false);
 }
 
 bool crew_take(struct dump *d, const struct kmeta_batch *batch)
