@@ -38,6 +38,19 @@ setup() {
 	diff <(jq -c "select($lost).offset" <<<"$output" | sort -n) <(dump_offsets "$lost")
 }
 
+@test "an archive lacks only the bad page, and says so" {
+	local segment=__cluster_metadata-0/00000000000000000000.log
+	on_bad_disk "$page" collect --out=new.tar "$log/.."
+	[ "$status" -eq 1 ]
+	tar -xf new.tar
+	cmp -n 4096 node-1.disk1/$segment "$log/../$segment"
+	cmp -i 8192 node-1.disk1/$segment "$log/../$segment"
+	# Zeros at the end of the log look like preallocated space.
+	on_bad_disk 1148.log:1582:4096 collect --out=end.tar "$log/.."
+	run ! "$KMETA_BIN/kmeta-verify" end.tar
+	[[ $output == *"had to omit files that it could not read"* ]]
+}
+
 dump_offsets() {
 	"$KMETA_BIN/kmeta-dump" -o json node | jq "select($1).offset"
 }
