@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What people expect of a terminal: pasting, the keypad, editing keys, and answers that are not empty."""
 import shutil
+import time
 from pathlib import Path
 
 import pytest
@@ -32,6 +33,20 @@ def test_pasted_text_goes_only_into_a_prompt_and_the_keypad_types_digits():
         assert 'secrets shown' not in browser.screen()
         browser.tmux('send-keys', ':', '12 34 ', 'C-w', 'BSpace', '567', 'Left', 'Left', 'C-k', 'Enter')
         browser.sees('offset 125 ')
+
+
+@pytest.mark.long
+def test_a_slow_paste_does_not_run_as_keys_and_a_lost_end_blocks_none():
+    with Browser(NODE) as browser:
+        browser.sees('100%')
+        browser.tmux('send-keys', '-l', '\x1b[200~')
+        for key in 'aaaaaaaaX':
+            time.sleep(0.5)
+            browser.tmux('send-keys', key)
+        time.sleep(4)
+        browser.tmux('send-keys', ':123', 'Enter')
+        browser.sees('offset 123 ')
+        assert 'secrets shown' not in browser.screen()
 
 
 def test_a_stray_paste_replaces_a_message_but_not_the_answer_to_its_first_line():
