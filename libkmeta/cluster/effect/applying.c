@@ -154,7 +154,8 @@ enum kmeta_status applying_find(struct applying *a, const struct kmeta_image *im
 		learn_from_acl(a, &acl);
 	if (image_topic_named(image, a->resource.name))
 		a->types |= 1u << ON_TOPIC;
-	a->is_unknown = !a->types && !a->is_principal;
+	/* An ACL with unknown values has type 0 and covers any name, but does not tell what that is. */
+	a->is_unknown = !(a->types & ~1u) && !a->is_principal;
 	a->is_known = a->types >> ON_TOPIC || a->is_principal;
 	if (!a->is_principal && strcmp(word, ACL_CLUSTER) != 0)
 		a->types |= 1u << ON_TOPIC |

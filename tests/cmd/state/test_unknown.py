@@ -6,7 +6,8 @@ import shutil
 from pathlib import Path
 
 import pytest
-from kit.batches import METADATA
+from kit import made
+from kit.batches import METADATA, batch
 from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
 
 CASES = TESTDATA / 'cases'
@@ -149,3 +150,14 @@ def test_the_headline_counts_the_restarts_of_its_lines():
         'brokers 21, 22, 23 and 24',
     ]
     assert listed[0].endswith('3 restarts in all')
+
+
+def test_an_unknown_acl_hides_no_wildcard_acl():
+    any_group = made.acl(b'g' * 16, 3, '*', 3, 'User:bob', '*', 3, 3)
+    remove_acl = b'\x01\x13\x00' + b'u' * 16 + b'\x00'
+    log = b''.join(batch([value], offset=10 + at) for at, value in enumerate([any_group, made.NO_OP, remove_acl]))
+    made.write_metadata(Path('node'), f'{10:020}.log', log)
+    made.write_metadata(Path('node'), f'{13:020}-{1:010}.checkpoint',
+                        made.checkpoint([], [made.feature('metadata.version', 20), any_group], 1))
+    rows = kmeta('acls', '--partial', 'node@12', 'billing').stdout.splitlines()[1:]
+    assert [row.split()[0] for row in rows] == ['User:bob', '?']
