@@ -60,12 +60,21 @@ static bool is_replica_list(struct kmeta_bytes list)
 	return true;
 }
 
+static bool refuses_type(const struct setting_rule *type, struct kmeta_bytes value,
+                         struct config_fault *fault)
+{
+	char text[256];
+
+	value = chars_trim(value);
+	snprintf(text, sizeof(text), "%.*s", BYTES_ARGS(value));
+	return config_refuses_value(type, bytes_of(text), fault);
+}
+
 bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
                                 struct kmeta_bytes value, struct config_fault *fault)
 {
 	const struct setting *known = setting_find(RESOURCE_TOPIC, name);
 	struct setting_rule type;
-	char text[256];
 	double nearest;
 	const release_set refusing = releases_exiting_at(name, value, &nearest);
 
@@ -78,8 +87,23 @@ bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
 	if (strstr(known->name, ".throttled.replicas") && !is_replica_list(value))
 		return REFUSE(fault, "is %s: use PARTITION:BROKER,... or *",
 		              config_shown(value).at);
-	snprintf(text, sizeof(text), "%.*s", BYTES_ARGS(value));
-	return config_refuses_value(&type, bytes_of(text), fault);
+	return refuses_type(&type, value, fault);
+}
+
+/* Releases differ in the words that they accept, so only numbers and booleans are judged. */
+static release_set releases_unable_to_parse(struct kmeta_bytes name, struct kmeta_bytes value,
+                                            struct config_fault *fault)
+{
+	const struct setting *known = setting_find(RESOURCE_TOPIC, name);
+	struct setting_rule type;
+
+	if (!known || !value.data)
+		return 0;
+	type = type_of_topic_config(known);
+	return type.type != SETTING_STRING && type.type != SETTING_LIST &&
+	                       refuses_type(&type, value, fault)
+	               ? releases_named(known->first, known->last)
+	               : 0;
 }
 
 static void judge_topic_setting(struct check_directory *d, const struct kmeta_fields *config)
@@ -88,21 +112,29 @@ static void judge_topic_setting(struct check_directory *d, const struct kmeta_fi
 				 name = fields_must_have(config, "name")->value.bytes,
 				 value = fields_must_have(config, "value")->value.bytes;
 	struct kmeta_finding why;
+	struct config_fault fault;
 	double nearest;
-	const release_set refusing = releases_exiting_at(name, value, &nearest);
+	const release_set unparsed = releases_unable_to_parse(name, value, &fault),
+			  refusing =
+				  unparsed ? unparsed : releases_exiting_at(name, value, &nearest);
 	const struct release_range range = releases_range(refusing);
+	const int shown = (int)(topic.size < 80 ? topic.size : 80);
 
 	if (!(refusing & RELEASES_FROM(KAFKA_PRODUCTION)) ||
 	    !image_topic_named(d->server.image, topic) || memchr(topic.data, '\0', topic.size))
 		return;
-	finding_set(
-		&why, KMETA_REFUSED_SETTING,
-		"topic %.*s has %.*s=%.*s, which will crash brokers running Kafka %s%s%s; the nearest safe value is "
-		"%.15g",
-		(int)(topic.size < 80 ? topic.size : 80), (const char *)topic.data,
-		BYTES_ARGS(name), BYTES_ARGS(value), release_series(range.first),
-		range.first != range.last ? " to " : "",
-		range.first != range.last ? release_series(range.last) : "", nearest);
+	if (unparsed)
+		finding_set(&why, KMETA_REFUSED_SETTING,
+		            "brokers crash because %.*s of topic %.*s %s", BYTES_ARGS(name), shown,
+		            (const char *)topic.data, fault.clause);
+	else
+		finding_set(
+			&why, KMETA_REFUSED_SETTING,
+			"topic %.*s has %.*s=%.*s, which will crash brokers running Kafka %s%s%s; the nearest safe value is "
+			"%.15g",
+			shown, (const char *)topic.data, BYTES_ARGS(name), BYTES_ARGS(value),
+			release_series(range.first), range.first != range.last ? " to " : "",
+			range.first != range.last ? release_series(range.last) : "", nearest);
 	why.file = d->is_directory ? d->dir.path : d->files->path;
 	findings_keep(&d->findings, &why);
 	start_stops_add(&d->stops, (struct servers)BROKERS(refusing), &why);

@@ -246,11 +246,14 @@ step() {
 }
 
 @test "random histories stay coherent with half of their brokers, on an older release" {
-	local history kept
+	local history kept ignored=()
 	for history in "$TESTDATA"/generated/{history-4.3.1-12,history-4.4.0-13e,image-4.3.1}; do
 		kept=$(kmeta-image -o records "$history" brokers | jq .data.brokerId | sed -n 'p;n' | paste -sd,)
 		rm -rf new
-		kmeta-recover -q --node-id=1 --cluster-id=x --exact --force --metadata-version=3.7 --keep-brokers="$kept" --out=new "$history" || [ $? = 1 ]
+		# No broker can parse the random values of this one's topic configs.
+		[[ $history != */image-* ]] || ignored=(--ignore=configs/topic)
+		kmeta-recover -q --node-id=1 --cluster-id=x --exact --force --metadata-version=3.7 --keep-brokers="$kept" \
+			"${ignored[@]}" --out=new "$history" || [ $? = 1 ]
 		fields PARTITION . | jq -se --argjson kept "[$kept]" --slurpfile old <(kmeta-image -o records "$history") '
 			[., [$old[] | select(.type == "PARTITION_RECORD").data]] | transpose | length > 0 and all(
 			.[1] as $was | ($was.replicas - $kept) as $gone | .[0] |

@@ -22,6 +22,17 @@ def test_a_first_segment_may_have_a_single_record():
     assert findings(NODE / METADATA) == {}
 
 
+@pytest.mark.parametrize(('name', 'value', 'starts'), [
+    ('retention.ms', 'abc', False), ('retention.ms', ' -1', True), ('preallocate', 'yes', False), ('preallocate', 'TRUE', True),
+    ('min.cleanable.dirty.ratio', 'half', False), ('min.cleanable.dirty.ratio', '.5', True), ('compression.type', 'new', True)])
+def test_a_broker_parses_the_configs_of_topics(name, value, starts):
+    made.write_node(NODE, 1)
+    made.write_metadata(NODE, f'{0:020}.log', batch([*START, made.topic('t', TOPIC), made.partition(TOPIC, 0, [1], [1], 0),
+                                                     made.config(2, 't', name, value)]))
+    summary = kmeta_json('verify', '--role=broker', NODE, statuses=(int(not starts),))[-1]['summary']
+    assert summary['brokerStarts'] == starts and (f"{name} of topic t is '{value}'" in summary['verdict']) != starts
+
+
 def test_partitions_are_numbered_without_a_gap():
     partitions = [made.partition(TOPIC, number, [1], [1], 0) for number in (0, 2)]
     made.write_metadata(NODE, f'{0:020}.log', batch([*START, made.topic('t', TOPIC), *partitions]))
