@@ -538,9 +538,9 @@
 	  "and add-controller.") \
 	/* ---- order of the log ---- */ \
 	X(EPOCH_BACK, ERROR, "epoch-back", \
-	  "a leader epoch decreases", \
-	  "Leader epochs never decrease in a valid log. The batches were reordered, or come " \
-	  "from another log.", \
+	  "a leader epoch decreases, or rises without a leader change", \
+	  "An epoch begins with a leader change, and never decreases. A bit has flipped, or the " \
+	  "batches were reordered, or come from another log.", \
 	  "Back up the directory first. Batches from two logs may be mixed: compare with " \
 	  "another node.") \
 	X(BAD_BASE, ERROR, "bad-base-offset", \

@@ -78,6 +78,9 @@ struct counter {
 		wanted; /* the current batch, with the offsets and the count of wanted records */
 	bool has_begun, has_start; /* a batch has come; the log has offset 0 */
 	bool has_metadata;         /* a batch other than a control batch */
+	struct log_mark after;     /* the current batch */
+	bool has_doubted_range;    /* no counted batch has had a believed offset */
+	bool has_damage;
 	struct new_leader waiting[WAITING_LEADERS];
 	size_t waiting_count;
 	struct steps steps;
@@ -499,14 +502,49 @@ static void count_batch(struct counter *c, const struct kmeta_batch *batch)
 	stats->compressed_batches += (batch->attributes & KMETA_BATCH_CODEC) != 0;
 	count_size(stats, c->batch_bytes, 1);
 	stat_count_time(&c->times, batch);
-	if (stats->first_offset < 0) {
-		stats->first_offset = batch->base_offset;
+	if (stats->first_offset < 0)
 		stats->first_time = batch->max_timestamp;
+	if (stats->first_offset < 0 || (c->has_doubted_range && !c->after.is_doubted)) {
+		stats->first_offset = batch->base_offset;
 		stats->first_epoch = batch->epoch;
+		c->has_doubted_range = c->after.is_doubted;
 	}
-	stats->last_offset = batch->last_offset;
-	stats->last_epoch = batch->epoch;
+	if (c->has_doubted_range || !c->after.is_doubted) {
+		stats->last_offset = batch->last_offset;
+		stats->last_epoch = batch->epoch;
+	}
 	stats->last_time = MAX(stats->last_time, batch->max_timestamp);
+}
+
+static void report_counted_damage(struct counter *c, const struct kmeta_finding *why)
+{
+	c->has_damage |= kmeta_code_severity(why->code) == KMETA_ERROR;
+	if (c->options.report)
+		c->options.report(c->options.context, why);
+}
+
+/* No checksum covers an offset or an epoch, and the reader reports only a leap forward. */
+static void check_counted_order(struct counter *c, const struct kmeta_batch *batch)
+{
+	const struct log_mark before = c->after;
+	struct kmeta_finding why;
+
+	c->after = log_mark_after(batch, ahead_belief(c->steps.reader) != BELIEVED);
+	/* A log may follow a snapshot, and has other offsets. */
+	if (kmeta_batch_is_footer(batch))
+		c->after.offset = -1;
+	if (c->has_damage || !c->has_begun)
+		return;
+	if (batch->base_offset < before.offset && before.is_doubted != c->after.is_doubted)
+		finding_set(&why, KMETA_OFFSET_OVERLAP, "the offset falls from %lld to %lld",
+		            (long long)before.offset - 1, (long long)batch->base_offset);
+	else if (batch->base_offset == before.offset && batch->epoch < before.epoch)
+		finding_set(&why, KMETA_EPOCH_BACK, "the epoch falls from %d to %d", before.epoch,
+		            batch->epoch);
+	else
+		return;
+	finding_locate(&why, batch->file, batch->position, batch->base_offset);
+	report_counted_damage(c, &why);
 }
 
 static void end_counted_batch(struct counter *c)
@@ -522,6 +560,7 @@ static void begin_counted_batch(struct counter *c, const struct kmeta_batch *bat
 	const enum kmeta_side before = c->seam.side;
 
 	end_counted_batch(c);
+	check_counted_order(c, batch);
 	/* After a checkpoint, the log has other offsets. */
 	if (kmeta_seam_take(&c->seam, batch) != before && before == KMETA_SIDE_CHECKPOINT)
 		c->stats->first_offset = -1;
@@ -547,6 +586,7 @@ static void count_no_op_run(struct counter *c)
 	if (!run.count)
 		return;
 	run.size *= run.count;
+	c->after.offset += run.count;
 	c->stats->records += run.count;
 	c->stats->batches += run.count;
 	c->stats->bytes += run.size;
@@ -576,8 +616,8 @@ static enum kmeta_status count_log(struct counter *c)
 		if (step == STEP_BATCH_END && c->steps.batch.size == NO_OP_BATCH &&
 		    !c->choice.filter && c->seam.side == KMETA_SIDE_LOG)
 			count_no_op_run(c);
-		if (step == STEP_DAMAGE && c->options.report)
-			c->options.report(c->options.context, c->why);
+		if (step == STEP_DAMAGE)
+			report_counted_damage(c, c->why);
 	}
 	end_counted_batch(c);
 	if (!count_leaderships(c))

@@ -8,6 +8,9 @@
 /* The size of a header with magic 2, and how many of its bytes the length field does not count. */
 enum { BATCH_HEADER = 61, BATCH_OVERHEAD = 12 };
 
+/* The size of an uncompressed record without key, value and headers. */
+enum { SMALLEST_RECORD = 7 };
+
 /* "header" has BATCH_HEADER bytes. The size is as claimed, and may be negative. */
 static inline int64_t batch_frame_size(const uint8_t *header)
 {

@@ -112,6 +112,17 @@ static void note_leap(struct beliefs *b, const struct stream *s, const struct km
 		b->leap = (struct offset_leap){ from, offset };
 }
 
+/* After a real gap the time goes on, while the earlier contents of a disk are older than the file. */
+static bool is_left_over(const struct beliefs *b, const struct stream *s,
+                         const struct kmeta_batch *header)
+{
+	const int64_t offset = header->base_offset;
+
+	return b->follows_damage && b->end >= 0 && header->max_timestamp < b->end_time &&
+	       offset > b->end &&
+	       offset - b->end > (s->position - b->end_position) / SMALLEST_RECORD;
+}
+
 enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
                                const struct kmeta_batch *header, int64_t expected, bool is_growing)
 {
@@ -126,9 +137,13 @@ enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
 
 	if (look.allows_gaps && is_excerpt(b, s))
 		return BELIEVED;
+	if (b->last == LEFT_OVER && offset == expected && header->max_timestamp < b->end_time)
+		return LEFT_OVER;
 	/* A renamed segment goes back from its name, so only a believed batch rules out a run. */
 	if (offset >= 0 && offset >= end && s->position >= b->refuted_until)
 		run = follow_run(b, s, *header, &look);
+	if (run == RUN_CONFIRMED && is_left_over(b, s, header))
+		return LEFT_OVER;
 	if (run == RUN_BROKEN && look.at)
 		b->refuted_until = s->position + (int64_t)look.at;
 	/* Damage explains the jump to a last batch. Without damage, a flipped bit is as likely. */

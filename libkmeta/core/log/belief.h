@@ -8,6 +8,7 @@
  *
  * Several blocks of a topic pass that test, but mostly leap over more offsets than bytes were skipped.
  * After damage, a run inside the widest leap therefore does not go back, until the log has resumed.
+ * A leap to an earlier time is not believed at all, even if it leads to metadata.
  */
 #ifndef KMETA_LOG_BELIEF_H
 #define KMETA_LOG_BELIEF_H
@@ -17,8 +18,9 @@
 
 enum belief {
 	BELIEVED,
-	UNCONFIRMED, /* the offset may be right, but too few batches continue from it */
-	CONTRADICTED /* the offset is too low or too high for its place in the file */
+	UNCONFIRMED,  /* the offset may be right, but too few batches continue from it */
+	CONTRADICTED, /* the offset is too low or too high for its place in the file */
+	LEFT_OVER     /* that, and the batch is from an earlier file on the disk */
 };
 
 struct beliefs {
@@ -26,6 +28,7 @@ struct beliefs {
 	int64_t first;        /* the first offset according to the file's name; -1: unknown */
 	int64_t end;          /* after the last believed batch; -1: none */
 	int64_t end_position; /* in the file, after that batch */
+	int64_t end_time;     /* of that batch */
 	struct offset_leap {
 		int64_t from,
 			to; /* the end before the leap, and the offset after it; equal: none */
@@ -78,6 +81,7 @@ static inline void beliefs_pass(struct beliefs *b, const struct kmeta_batch *bat
 	b->end = batch_has_sound_count(batch) ? offset_after(batch->last_offset)
 	                                      : batch->base_offset;
 	b->end_position = batch->position + batch->size;
+	b->end_time = batch->max_timestamp;
 	b->follows_damage = false;
 }
 

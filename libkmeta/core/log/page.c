@@ -14,7 +14,7 @@
  * shortest metadata records fit into Kafka's largest batch; a hostile batch may have millions, which
  * must not fill the memory with rows.
  */
-enum { PAGE_KEPT = 4 << 20, BATCH_ROWS = (8 << 20) / 11, SMALLEST_RECORD = 7 };
+enum { PAGE_KEPT = 4 << 20, BATCH_ROWS = (8 << 20) / 11 };
 
 /* The memory that the page's pointers lead into. */
 struct kmeta_page_memory {

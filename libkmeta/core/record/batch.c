@@ -101,7 +101,7 @@ uint32_t batch_crc(const uint8_t *at, size_t size)
  */
 static bool is_plausible(const struct kmeta_batch *batch)
 {
-	enum { UNUSED = 0xff80, SMALLEST_RECORD = 7 };
+	enum { UNUSED = 0xff80 };
 	const int64_t body = batch->size - BATCH_HEADER;
 
 	if (batch->attributes & UNUSED || (batch->attributes & KMETA_BATCH_CODEC) > KMETA_ZSTD)

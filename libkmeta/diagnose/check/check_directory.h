@@ -64,7 +64,8 @@ struct check_directory {
 	struct disk *disk;        /* of the address; set it before the check of the start */
 	struct disk_list given;   /* all disks, since a node may have several */
 	struct check_epochs epochs;
-	bool damaged; /* part of a segment could not be read */
+	bool has_epoch_finding; /* the log falls from the last of these, which was reported */
+	bool damaged;           /* part of a segment could not be read */
 	pthread_mutex_t lock;
 	size_t next_task; /* guarded by the lock */
 };

@@ -81,10 +81,13 @@ static void check_offsets(struct checker *c, const struct kmeta_batch *batch)
 		    (long long)batch->base_offset, (long long)f->last_offset);
 }
 
-static bool keep_epoch(struct check_epochs *epochs, int32_t epoch, int64_t offset)
+static bool keep_epoch(struct check_file *f, const struct kmeta_batch *batch)
 {
-	return ARRAY_APPEND(epochs->at, epochs->count, epochs->capacity,
-	                    (struct check_epoch){ epoch, offset });
+	const struct check_epoch first = { batch->epoch, batch->base_offset, f->path,
+		                           batch->position,
+		                           control_is_leader_change(batch_control_type(batch)) };
+
+	return ARRAY_APPEND(f->epochs.at, f->epochs.count, f->epochs.capacity, first);
 }
 
 static void check_epoch(struct checker *c, const struct kmeta_batch *batch)
@@ -97,7 +100,7 @@ static void check_epoch(struct checker *c, const struct kmeta_batch *batch)
 	if ((batch->epoch < 0 || batch->epoch < previous) && wants(c, KMETA_CHECK_ORDER))
 		ADD(c, EPOCH_BACK, batch, "leader epoch %d is lower than the previous epoch %d",
 		    batch->epoch, previous);
-	if (batch->epoch > highest && !keep_epoch(epochs, batch->epoch, batch->base_offset))
+	if (batch->epoch > highest && !keep_epoch(c->f, batch))
 		c->f->findings.failed = true;
 }
 
@@ -551,7 +554,7 @@ static void take_belief(struct checker *c, const struct kmeta_batch *batch, enum
 		f->doubt_position = batch->position;
 		f->doubt_offset = c->believed.offset;
 	}
-	if (belief == CONTRADICTED)
+	if (belief >= CONTRADICTED)
 		return;
 	if (f->offsets.first < 0 || batch->base_offset < f->offsets.first)
 		f->offsets.first = batch->base_offset;

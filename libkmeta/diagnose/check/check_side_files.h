@@ -25,6 +25,7 @@ struct side_files {
 	 */
 	bool has_later_quorum_state;
 	struct kmeta_buffer quorum_voters;
+	bool has_blamed_epoch; /* of a batch, which both files may contradict */
 	struct findings *findings;
 	char *paths[8]; /* findings borrow them */
 	size_t paths_count;

@@ -17,6 +17,9 @@
 struct check_epoch {
 	int32_t epoch;
 	int64_t offset;
+	const char *file; /* borrowed, with the position of that batch */
+	int64_t position;
+	bool is_elected; /* that batch is a leader change */
 };
 
 struct check_epochs {

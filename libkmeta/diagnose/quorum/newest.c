@@ -22,7 +22,7 @@ struct log_end log_end_past_damage(const struct kmeta_info *info, const char *pa
 
 	while (status == KMETA_OK || status == KMETA_DAMAGED) {
 		status = kmeta_source_next(source, &batch, &ignored);
-		if (status == KMETA_OK && source_belief(source) != CONTRADICTED) {
+		if (status == KMETA_OK && source_belief(source) < CONTRADICTED) {
 			const struct log_end end = { batch.epoch, offset_after(batch.last_offset) };
 
 			newest = log_end_order(end, newest) > 0 ? end : newest;

@@ -63,8 +63,9 @@ struct piece {
 	bool opens_epoch;     /* it begins with a leader change */
 	bool was_moved;       /* its copy has another piece for its place */
 	bool is_confirmed;    /* more than its own header speaks for its offset */
-	bool is_contradicted; /* the reader found the offset of its last batch impossible there */
+	bool is_contradicted; /* its offsets are impossible at its place in the file */
 	bool is_stale;        /* that, and it adjoins damage, as a block with old bytes does */
+	bool is_left_over;    /* see LEFT_OVER */
 	int64_t twins;
 	struct piece *first_twin; /* NULL until the offsets are decided */
 	struct piece *next;       /* in the merged log */

@@ -132,6 +132,7 @@ static enum kmeta_status cut_piece(struct kmeta_merge *m, const struct piece *wh
 			return KMETA_FAILED;
 		m->pieces[m->pieces_count - 1].headers = whole->headers;
 		m->pieces[m->pieces_count - 1].is_stale = whole->is_stale;
+		m->pieces[m->pieces_count - 1].is_left_over = whole->is_left_over;
 		last_doubted = doubted;
 	}
 	return status == KMETA_END ? KMETA_OK : status;

@@ -87,13 +87,26 @@ static enum kmeta_status survey_checkpoint(struct kmeta_merge *m, struct copy *c
 
 /* ---- segments ---- */
 
+/* The reader of a segment does not know where the next one begins. */
+static bool is_past_its_file(const struct piece *p)
+{
+	const struct logdir_files *segments = &p->copy->dir.segments;
+	const size_t next = (size_t)(p->file - p->copy->files) + 1;
+
+	return next < segments->count && p->base.stored >= segments->at[next].offset;
+}
+
 static enum kmeta_status survey_batch(struct kmeta_merge *m, struct copy_file *file,
                                       const struct kmeta_batch *batch, enum belief belief,
                                       struct kmeta_finding *why)
 {
+	struct piece *p;
+
 	if (pieces_add(m, file, batch, false, why) != KMETA_OK)
 		return KMETA_FAILED;
-	m->pieces[m->pieces_count - 1].is_contradicted = belief == CONTRADICTED;
+	p = &m->pieces[m->pieces_count - 1];
+	p->is_contradicted = belief >= CONTRADICTED || is_past_its_file(p);
+	p->is_left_over = belief == LEFT_OVER;
 	file->confirms_name |= !batch->position && batch->base_offset == file->named;
 	return KMETA_OK;
 }

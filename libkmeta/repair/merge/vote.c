@@ -227,7 +227,7 @@ static void sum_up_piece(const struct kmeta_merge *m, const struct piece *p)
 		blame_piece(m, p, "the base offset" MISFIT);
 	if (p->epoch.value != p->epoch.stored)
 		blame_piece(m, p, "the epoch" MISFIT);
-	if (c->last && p->file != c->blamed && (overlaps || p < c->last)) {
+	if (c->last && p->file != c->blamed && (overlaps || (p < c->last && !c->last->is_stale))) {
 		c->blamed = p->file;
 		blame_piece(m, p,
 		            overlaps ? "duplicate batch offset"
@@ -262,6 +262,16 @@ static bool is_old_block(const struct kmeta_merge *m, const struct piece *p)
 	return p->base.value < p->file->named;
 }
 
+/* A name counts only if the first batch of its file confirms it. */
+static bool is_outside_its_file(const struct piece *p)
+{
+	const struct copy_file *next = p->file + 1;
+
+	return (p->file->confirms_name && p->base.value < p->file->named) ||
+	       (next < p->copy->files + p->copy->files_count && next->confirms_name &&
+	        p->base.value >= next->named);
+}
+
 /* Takes the pieces in the order on their disks, once the offsets are decided. */
 static void place_on_disk(const struct kmeta_merge *m, struct piece *p)
 {
@@ -270,7 +280,7 @@ static void place_on_disk(const struct kmeta_merge *m, struct piece *p)
 	if (!p->base.lead) {
 		p->base.value = -1;
 		blame_piece(m, p, "batch skipped: cannot determine its base offset");
-	} else if (p->is_stale && p->file->confirms_name && p->base.value < p->file->named) {
+	} else if (p->is_stale && (p->is_left_over || is_outside_its_file(p))) {
 		p->base = (struct label){ p->base.stored, -1, 0 };
 		blame_piece(m, p, "batch skipped: it belongs to another file");
 	} else if (!p->is_stale && !is_old_block(m, p)) {

@@ -7,13 +7,15 @@ import struct
 from pathlib import Path
 
 import pytest
-from kit.batches import METADATA, batches
+from kit import made
+from kit.batches import METADATA, batch, batches
 from kit.commands import TESTDATA, kmeta, kmeta_json
 from kit.trials import lots, told
 
 FULL = TESTDATA / 'real/kraft-4.3-full/node-1'
 FIRST, SECOND, THIRD, LAST = sorted(FULL.glob(f'{METADATA}/*.log'))
 SECTOR, BLOCK = 512, 4096
+OFFSET_BYTE, EPOCH_BYTE = 5, 14
 SERVER_LOG = b'[2026-11-24 14:15:40,123] INFO [LogLoader partition=orders-2] Loading producer state till offset 12\n' * 50
 RANGE = re.compile(r'(?:\(offsets? |covering offsets |records |MISSING: offsets )(-?\d+)(?:\.\.| to )(-?\d+)')
 
@@ -169,6 +171,41 @@ def test_a_flipped_epoch_bit_gives_one_finding_about_epochs():
     assert [(each['code'], each['offset']) for each in findings] == [('epoch-back', 310)]
 
 
+def flipped(segment, number, at):
+    """Flips a bit in the header of a batch, and returns that batch."""
+    hit = list(batches(segment))[number]
+    node_with(segment, overwritten(segment, hit.position + at, bytes([hit.data[at] ^ 1])))
+    return hit
+
+
+@pytest.mark.parametrize('lost', [None, 'quorum-state', 'leader-epoch-checkpoint'])
+def test_a_raised_last_epoch_is_the_fault_of_its_batch(lost):
+    """Without the two sound files, the node would pass, win an election, and replace the others' records."""
+    hit = flipped(LAST, -1, EPOCH_BYTE)
+    if lost:
+        Path('node', METADATA, lost).unlink()
+    findings, summary = verified('node')
+    assert [(each['code'], Path(each['file']).name, each['offset']) for each in findings if each['severity'] == 'error'] == [
+        ('epoch-back', LAST.name, hit.offset)]
+    assert summary['verdict'].startswith(f'damaged at offset {hit.offset}:')
+
+
+@pytest.mark.parametrize(('segment', 'number', 'at', 'offsets', 'said'), [
+    (FIRST, 0, OFFSET_BYTE, (3, 1173), 'the offset falls from 65538 to 3'),
+    (LAST, -1, OFFSET_BYTE, (0, 1172), 'expected offset 1173'),
+    (FIRST, 0, EPOCH_BYTE, (0, 1173), 'the epoch falls from 257 to 1')])
+def test_stat_names_a_flipped_header(segment, number, at, offsets, said):
+    flipped(segment, number, at)
+    done = kmeta('stat', 'node', statuses=(2,))
+    assert said in done.stderr and 'offsets            %d to %d,' % offsets in done.stdout
+
+
+def test_stat_takes_a_log_after_a_snapshot_for_no_fall():
+    Path('joined').write_bytes(made.checkpoint([], [made.feature('metadata.version', 20)], 2) +
+                               batch([made.NO_OP] * 9, offset=3, epoch=1) + batch([made.NO_OP], offset=12, epoch=2))
+    assert 'offsets            3 to 12,' in kmeta('stat', 'joined').stdout
+
+
 def test_a_segment_that_begins_with_a_server_log_is_still_read():
     path = node_with(THIRD, overwritten(THIRD, 0, SERVER_LOG[:BLOCK]))
     intact = sum(each.count for each in batches(THIRD) if each.position >= BLOCK)
@@ -217,6 +254,44 @@ def test_salvage_takes_no_old_block_from_before_the_log():
     rows = kmeta_json('salvage', '--dry-run', 'node', statuses=(1,))
     lost = re.findall(r'(?m)^offsets (\d+)\.\.(\d+)', '\n'.join(row['message'] for row in rows if row.get('what') == 'lost'))
     assert [tuple(map(int, each)) for each in lost] == [touched(SECOND, data)]
+
+
+def lost_ranges():
+    rows = kmeta_json('salvage', '--dry-run', 'node', statuses=(1,))
+    return [row['message'].split()[1].rstrip(',') for row in rows if row.get('what') == 'lost']
+
+
+@pytest.mark.parametrize(('later', 'alone'), [(86400000, False), (-86400000, False), (-86400000, True)])
+@pytest.mark.parametrize('offset', [900, 5000])
+def test_salvage_takes_no_blocks_of_another_metadata_log(offset, later, alone):
+    """The name of the next segment shows them up, or else their time."""
+    time = next(batches(FIRST)).time + later
+    other = b''.join(batch([made.NO_OP], offset=offset + each, epoch=9, time=time) for each in range(200))
+    data = overwritten(FIRST, BLOCK, other[20:20 + 2 * BLOCK])
+    node_with(FIRST, data, alone)
+    first, last = touched(FIRST, data)
+    assert lost_ranges() == [f'{first}..{last}'] + [f'{last + 1}..309'] * alone
+    if later < 0:
+        assert verified('node')[1]['lastOffset'] == (309 if alone else 1173)
+
+
+def test_salvage_keeps_what_follows_damage_and_a_step_of_the_clock():
+    old = b''.join(batch([made.NO_OP], offset=offset, time=5 if offset > 50 else 9) for offset in range(200))
+    node_with(FIRST, old[:3600] + bytes(720) + old[4320:], alone=True)
+    assert lost_ranges() == ['50..59', '60..199']
+
+
+def test_salvage_keeps_a_segment_whose_successor_was_renamed_to_an_earlier_offset():
+    every = list(batches(FIRST))
+    node_with(FIRST, overwritten(FIRST, every[20].position + 30, b'damage'), alone=True)
+    shutil.copy(SECOND, Path('node', METADATA, f'{every[5].offset:020}.log'))
+    assert lost_ranges()[-1] == f'{every[21].offset}..729'
+
+
+def test_salvage_blames_no_sound_segment_for_an_old_batch_in_a_later_one():
+    old = list(batches(FIRST))[-1]
+    path = node_with(LAST, overwritten(LAST, 0, (b'x' * 100 + old.data).ljust(SECTOR, b'x')))
+    assert set(re.findall(r'\d{20}\.log', kmeta('salvage', '--dry-run', 'node', statuses=(1,)).stderr)) == {path.name}
 
 
 def test_salvage_keeps_a_renamed_segment_that_has_early_damage():
