@@ -13,7 +13,6 @@
 #include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/log/logdir.h"
-#include "diagnose/node/disk.h"
 #include "sql.h"
 
 /* The most bytes of memory for states that no cursor uses. */
@@ -89,21 +88,6 @@ static char *real_address(const struct sql_options *options, const char *address
 	return sqlite3_mprintf("%s", address);
 }
 
-/* Returns the present end of a running node, or the end of any other log, which does not move. */
-static struct kmeta_point end_of_running(const char *path)
-{
-	char *parent = logdir_join(path, "..");
-	const bool is_running = disk_is_locked(path) || (parent && disk_is_locked(parent));
-	struct extent log;
-
-	free(parent);
-	extent_begin(&log, path);
-	return is_running && log.is_directory && extent_read_end(&log, false) && !log.is_snapshot &&
-	                       log.fault.code == KMETA_SOUND && log.named_end <= log.end.offset
-	               ? point_at_offset(log.end.offset)
-	               : (struct kmeta_point){ .kind = KMETA_POINT_END };
-}
-
 /* Replaces a point by the one that the address has had before in this statement. */
 static int keep_point(struct sql *sql, const char *address, const char *path,
                       struct kmeta_point *point)
@@ -111,7 +95,7 @@ static int keep_point(struct sql *sql, const char *address, const char *path,
 	struct kmeta_point *kept = map_find(&sql->points, bytes_of(address));
 
 	if (!kept && (kept = map_get(&sql->points, bytes_of(address), sizeof(*kept))) != NULL)
-		*kept = point->kind == KMETA_POINT_END ? end_of_running(path) : *point;
+		*kept = point->kind == KMETA_POINT_END ? window_present_end(path) : *point;
 	if (kept)
 		*point = *kept;
 	return kept ? SQLITE_OK : SQLITE_NOMEM;

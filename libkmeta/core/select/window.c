@@ -2,13 +2,16 @@
 /* window.c: resolves the two ends of a question, and holds them against what an input has. */
 #include "core/select/window.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "core/base/port.h"
 #include "core/base/typed.h"
 #include "core/log/clock_step.h"
+#include "core/log/logdir.h"
 #include "core/select/address.h"
 #include "core/select/timestamp.h"
 
@@ -300,6 +303,28 @@ enum kmeta_status window_of_address(const char *address, int64_t now, char **pat
 	window_settle(&w, &extent);
 	*until = w.until;
 	return KMETA_OK;
+}
+
+static bool has_kafka_lock(const char *path, const char *name)
+{
+	char *lock = logdir_join(path, name);
+	const bool has = lock && port_is_locked(lock);
+
+	free(lock);
+	return has;
+}
+
+struct kmeta_point window_present_end(const char *path)
+{
+	struct extent log;
+
+	extent_begin(&log, path);
+	/* An offset would hide a damaged or lost end. */
+	if ((has_kafka_lock(path, ".lock") || has_kafka_lock(path, "../.lock")) &&
+	    extent_read_end(&log, false) && !log.is_snapshot && log.fault.code == KMETA_SOUND &&
+	    log.named_end <= log.end.offset)
+		return (struct kmeta_point){ .kind = KMETA_POINT_OFFSET, .value = log.end.offset };
+	return (struct kmeta_point){ .kind = KMETA_POINT_END };
 }
 
 /* ---- holding ---- */

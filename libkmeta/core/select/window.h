@@ -105,6 +105,9 @@ bool window_lacks_end(const struct window *w, const char *path, struct kmeta_fin
 /* The same for all records up to a point. */
 bool window_lacks_end_before(struct kmeta_point until, const char *path, struct kmeta_finding *why);
 
+/* Returns the end of a running node as an offset. That of any other log does not move, and stays END. */
+struct kmeta_point window_present_end(const char *path);
+
 /* Splits, resolves and settles PATH[@POINT], for those who have no other options. The caller frees the path. */
 KMETA_CHECKED enum kmeta_status window_of_address(const char *address, int64_t now, char **path,
                                                   struct kmeta_point *until,
