@@ -97,10 +97,11 @@ static bool is_next_in_log(struct steps *s)
 			hole_close(&s->hole);
 		return false;
 	}
+	if (s->seeks_exactly)
+		return false;
 	if (batch->base_offset < s->end_offset && s->is_seeking && belief < CONTRADICTED)
 		return true;
-	return !s->seeks_exactly &&
-	       hole_ends_with(&s->hole, batch, s->end_offset, belief, s->can_reread);
+	return hole_ends_with(&s->hole, batch, s->end_offset, belief, s->can_reread);
 }
 
 /* Reads up to the next batch of the log. DAMAGED: a finding that hides no record. */

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from kit import aging, made
-from kit.batches import METADATA, batches
+from kit.batches import METADATA, batch, batches
 from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
 from kit.trials import lots, told
 
@@ -442,3 +442,16 @@ def test_a_record_that_only_reveals_a_small_isr_is_not_its_cause():
     aging.write_logs({**dict(enumerate(first)), **later}, START, SNAPSHOT, END)
     assert 'below min.insync.replicas' in kmeta('report', '--summary', 'whole').stdout
     assert 'below min.insync.replicas' not in kmeta('report', '--summary', 'aged').stdout
+
+
+def test_a_batch_that_a_flipped_bit_moves_onto_the_next_one_is_not_rewound():
+    ids = {offset: bytes([offset]) * 16 for offset in range(112, 176)}
+    write_logs({offset: made.topic(f't{offset}', uuid) for offset, uuid in ids.items()})
+    log = list(batches(Path('aged', METADATA)))
+    moved = batch([made.topic(f't{offset}', ids[offset]) for offset in range(112, 132)], offset=112 + 8)
+    for path in {each.path for each in log}:
+        Path(path).write_bytes(b''.join(moved if each.offset == 112 else each.data for each in log
+                                        if each.path == path and not 112 < each.offset < 132))
+    done = kmeta('history', '--json', 'aged', 't13*', statuses=(2,))
+    assert 'already exists' not in done.stderr
+    assert offsets_of(map(json.loads, done.stdout.splitlines()))[-8:] == list(range(132, 140))
