@@ -83,21 +83,20 @@ static void count_in_lanes(struct events *e, const struct kmeta_story_event *eve
 {
 	const struct kmeta_effects *effects = &event->effects;
 	const enum events_lane lane = cause_lanes[event->cause];
-	const int64_t until =
-		event->last_time > event->first_time ? event->last_time : event->first_time;
+	int64_t from, until;
 	size_t first, last;
 
 	if (!e->width) {
 		e->start = e->last = event->first_time;
 		e->width = 1;
 	}
-	/* A clock may have gone back. */
-	if (event->first_time < e->start)
-		return;
+	/* After a clock has gone back, an event may precede the first, and then counts with it. */
+	from = MAX(event->first_time, e->start);
+	until = MAX(event->last_time, from);
 	while (bin_of(e, until) >= EVENT_BINS)
 		widen_bins(e);
 	e->last = until > e->last ? until : e->last;
-	first = bin_of(e, event->first_time);
+	first = bin_of(e, from);
 	last = bin_of(e, until);
 	spread(e, LANE_RECORDS, event->records, first, last);
 	spread(e, LANE_LEADERLESS, effects->lost, first, last);

@@ -37,6 +37,11 @@ def test_events_have_a_date_only_where_it_changes():
     assert [date for date in dates if date.strip()] == ['12-07', '12-08'] != dates
 
 
+def test_an_event_before_the_time_of_the_first_is_listed():
+    screen = kmeta('browse', '--print', '--size=120x80', '--command=Ez', TESTDATA / 'real/kraft-3.3/node-1').stdout
+    assert 'controller 2 elected' in screen
+
+
 def test_events_wrap_on_a_full_screen_too():
     events = screen('Ez').split('── events')[1]
     assert re.search(r'\n {4}\w', events) and '…\n' not in events
