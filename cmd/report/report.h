@@ -155,9 +155,6 @@ void report_take_range(struct report *r);
 enum kmeta_status report_resolve(struct report *r, struct kmeta_story_options *options,
                                  struct kmeta_finding *why);
 
-/* Returns what to print if it finds none. */
-const char *report_no_problems(const struct report *r);
-
 /* Reads the open story. FAILED: memory ran out, or the log cannot be read. */
 enum kmeta_status report_read(struct report *r, struct kmeta_finding *why);
 
@@ -195,9 +192,6 @@ void report_node(struct kmeta_buffer *out, const struct story_log *log,
 /* "cluster X: controllers 1, 2, 3; brokers 11, 12" */
 enum kmeta_status report_members(struct kmeta_buffer *out, const struct report *r,
                                  struct kmeta_finding *why);
-
-/* Returns what to print if it finds none. */
-const char *report_no_problems(const struct report *r);
 
 /* ---- charts ---- */
 

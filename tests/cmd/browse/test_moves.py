@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from kit import made
-from kit.batches import batch
+from kit.batches import TIME, batch
 from kit.commands import BIN, TESTDATA, kmeta
 
 pytestmark = pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without the browser')
@@ -38,8 +38,10 @@ def test_events_have_a_date_only_where_it_changes():
 
 
 def test_an_event_before_the_time_of_the_first_is_listed():
-    screen = kmeta('browse', '--print', '--size=120x80', '--command=Ez', TESTDATA / 'real/kraft-3.3/node-1').stdout
-    assert 'controller 2 elected' in screen
+    records = made.feature('metadata.version', 20), made.topic('earlier', b'e' * 16)
+    Path('log').write_bytes(b''.join(batch([record], offset=offset, time=TIME + step)
+                                     for offset, (record, step) in enumerate(zip(records, (0, -9000)))))
+    assert 'topic earlier' in kmeta('browse', '--print', '--size=120x40', '--command=Ez', 'log').stdout
 
 
 def test_events_wrap_on_a_full_screen_too():

@@ -439,6 +439,7 @@ def test_collected_archives_name_the_rotated_files_of_all_replicas():
     assert 'clicks-0' in kmeta('recover', '-n', '--voters=1,2,3', *archives, statuses=(1,)).stdout
 
 
+@pytest.mark.skipif(not shutil.which('bzip2'), reason='needs bzip2')
 def test_a_misnamed_compression_keeps_its_records():
     unpack_case('rotated-segment-misnamed-gz-is-passed-over')
     shell(steps_of('node')[0]['command'])
