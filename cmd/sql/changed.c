@@ -61,7 +61,7 @@ static void pull_put_change(struct pulled_cursor *c, const struct kmeta_change *
 
 /* ---- history ---- */
 
-int pulled_take_address(struct pulled_cursor *c)
+static int take_history_address(struct pulled_cursor *c)
 {
 	return sql_address(&c->common, c->arguments[0], &c->path, &c->point);
 }
@@ -127,7 +127,7 @@ const struct pulled_kind pulled_history = {
 		", address HIDDEN, target HIDDEN)",
 	.time = 2,
 	.arguments = { .first = HISTORY_COLUMNS, .needed = 1 },
-	.prepare = pulled_take_address,
+	.prepare = take_history_address,
 	.run = run_history,
 };
 

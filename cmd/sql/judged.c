@@ -24,6 +24,12 @@ static bool see_finding(void *context, const struct kmeta_finding *finding)
 	return pull_end_row(p);
 }
 
+/* Up to a point, the other files of a node would not be checked. */
+static int take_verified_address(struct pulled_cursor *c)
+{
+	return sql_address_as_is(&c->common, c->arguments[0], &c->path, &c->point);
+}
+
 /* An address or file that cannot be read is a finding too. */
 static bool run_findings(void *context, struct kmeta_finding *why)
 {
@@ -44,7 +50,7 @@ const struct pulled_kind pulled_findings = {
 		       " position INTEGER, \"offset\" INTEGER, message TEXT, address HIDDEN)",
 	.time = -1,
 	.arguments = { .first = 6, .needed = 1 },
-	.prepare = pulled_take_address,
+	.prepare = take_verified_address,
 	.run = run_findings,
 };
 

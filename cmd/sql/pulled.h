@@ -35,8 +35,7 @@ struct pulled_kind {
 extern const struct pulled_kind pulled_history, pulled_diff, pulled_findings, pulled_state,
 	pulled_all_configs, pulled_access;
 
-/* Prepare a table of one log, or of one state. */
-int pulled_take_address(struct pulled_cursor *c);
+/* Prepares a table of one state. */
 int pulled_take_state(struct pulled_cursor *c);
 
 #endif

@@ -146,10 +146,11 @@ sqlite3_int64 sql_rowid(const struct sql_cursor *cursor, uint64_t group, int64_t
 
 /* ---- addresses and states ---- */
 
-/*
- * Parses an address, which has one point for the whole statement. The caller frees the path. A point
- * after the end becomes the end.
- */
+/* Parses an address. The caller frees the path. A point after the end becomes the end. */
+int sql_address_as_is(struct sql_cursor *cursor, const char *address, char **path,
+                      struct kmeta_point *point);
+
+/* The same, but an address has one point for the whole statement, also on a running node. */
 int sql_address(struct sql_cursor *cursor, const char *address, char **path,
                 struct kmeta_point *point);
 

@@ -88,21 +88,8 @@ static char *real_address(const struct sql_options *options, const char *address
 	return sqlite3_mprintf("%s", address);
 }
 
-/* Replaces a point by the one that the address has had before in this statement. */
-static int keep_point(struct sql *sql, const char *address, const char *path,
+int sql_address_as_is(struct sql_cursor *cursor, const char *address, char **path,
                       struct kmeta_point *point)
-{
-	struct kmeta_point *kept = map_find(&sql->points, bytes_of(address));
-
-	if (!kept && (kept = map_get(&sql->points, bytes_of(address), sizeof(*kept))) != NULL)
-		*kept = point->kind == KMETA_POINT_END ? window_present_end(path) : *point;
-	if (kept)
-		*point = *kept;
-	return kept ? SQLITE_OK : SQLITE_NOMEM;
-}
-
-int sql_address(struct sql_cursor *cursor, const char *address, char **path,
-                struct kmeta_point *point)
 {
 	struct kmeta_finding why;
 	char *real;
@@ -119,10 +106,27 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 	code = real ? SQLITE_OK : SQLITE_NOMEM;
 	if (real && window_of_address(real, cursor->sql->now, path, point, &why) != KMETA_OK)
 		code = sql_fail(cursor->base.pVtab, &why, NULL);
-	if (code == SQLITE_OK && (code = keep_point(cursor->sql, real, *path, point)) != SQLITE_OK)
-		string_replace(path, NULL);
 	sqlite3_free(real);
 	return code;
+}
+
+int sql_address(struct sql_cursor *cursor, const char *address, char **path,
+                struct kmeta_point *point)
+{
+	struct map *points = &cursor->sql->points;
+	const int code = sql_address_as_is(cursor, address, path, point);
+	struct kmeta_point *kept;
+
+	if (code != SQLITE_OK)
+		return code;
+	kept = map_find(points, bytes_of(address));
+	if (!kept && (kept = map_get(points, bytes_of(address), sizeof(*kept))) != NULL)
+		*kept = point->kind == KMETA_POINT_END ? window_present_end(*path) : *point;
+	if (kept)
+		*point = *kept;
+	else
+		string_replace(path, NULL);
+	return kept ? SQLITE_OK : SQLITE_NOMEM;
 }
 
 int sql_begin_reading(struct sql_cursor *cursor, const char *path)

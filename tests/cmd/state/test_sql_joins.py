@@ -107,5 +107,8 @@ def test_records_and_history_of_a_running_node_end_where_its_state_does(extensio
         kafka.stdout.readline()
         rows = extension.execute(f"SELECT grow(topic), max({', '.join(ends)}) FROM kmeta_topics('node') t").fetchall()
         after = extension.execute("SELECT count(*) FROM kmeta_records('node')").fetchone()
+        (log / f'{0:020}.index').write_bytes(b'corrupt')
+        codes = extension.execute("SELECT code FROM kmeta_findings('node')").fetchall()
         kafka.communicate(b'\n')
+    assert ('bad-index',) in codes
     assert ({end for _, end in rows}, after) == ({309}, (1174,))
