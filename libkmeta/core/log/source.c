@@ -286,6 +286,8 @@ static bool is_just_written(const struct kmeta_batch *batch)
 enum kmeta_status source_check_rest(struct kmeta_source *source, struct kmeta_point until,
                                     struct kmeta_finding *why)
 {
+	enum { LONGEST_SILENCE = 2000 }; /* milliseconds; the writer may keep the pipe open */
+	const int64_t end = source->file.next_offset;
 	struct kmeta_finding damage; /* it does not matter after the point */
 	struct kmeta_batch batch;
 	enum kmeta_status status;
@@ -294,10 +296,14 @@ enum kmeta_status source_check_rest(struct kmeta_source *source, struct kmeta_po
 		return KMETA_OK;
 	source->file.wanted = &file_whole;
 	source->file.sequence = NULL;
+	source->file.stream.patience = LONGEST_SILENCE;
 	while ((status = file_next(&source->file, &batch, &damage)) == KMETA_OK ||
 	       status == KMETA_DAMAGED) {
 		if (status == KMETA_DAMAGED)
 			continue;
+		/* Another file was joined to the log. */
+		if (batch.base_offset < end)
+			break;
 		if (source_check_clock(source, until, &batch, why) != KMETA_OK)
 			return KMETA_FAILED;
 		/* The log behind a snapshot begins before the snapshot was written. */

@@ -2,13 +2,14 @@
 """A time that the log passes twice is refused as a point of state, and loses no record as the end of a range."""
 import shutil
 import struct
+import subprocess
 from datetime import datetime, timezone
 from pathlib import Path
 
 import pytest
 from kit import made
 from kit.batches import TIME, batch
-from kit.commands import TESTDATA, kmeta
+from kit.commands import BIN, TESTDATA, kmeta
 from kit.running_node import NO_OP
 from kit.trials import lots, told
 
@@ -54,6 +55,21 @@ def test_a_pipe_that_follows_a_running_node_ends_at_the_present():
     Path('log').write_bytes(b''.join(log))
     done = piped(f'dump --count --until=@{TIME + 5000} -', 'log')
     assert (done.returncode, done.stdout) == (0, '1\n')
+
+
+def test_a_pipe_that_stays_open_ends_with_its_silence():
+    log = b''.join(batch([NO_OP], offset=n, time=TIME + 1000 * n) for n in range(2000))
+    with subprocess.Popen([BIN / 'kmeta-dump', '--count', f'--until=@{TIME + 500}', '-'],
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as dump:
+        dump.stdin.write(log)
+        dump.stdin.flush()
+        assert (dump.wait(timeout=60), dump.stdout.read()) == (0, b'1\n')
+
+
+def test_a_repeated_segment_is_no_step_of_the_clock():
+    Path('log').write_bytes(2 * b''.join(batch([NO_OP], offset=n, time=TIME + 1000 * n) for n in range(5)))
+    done = piped(f'dump --count --until=@{TIME + 2500} -', 'log')
+    assert (done.returncode, done.stdout) == (0, '3\n')
 
 
 def test_a_range_ends_after_the_last_of_several_steps():
