@@ -6,6 +6,7 @@
 
 #include "../common/output/cause.h"
 #include "cluster/problems/rule.h"
+#include "cluster/state/settings.h"
 #include "core/print/json_writer.h"
 #include "image.h"
 
@@ -27,7 +28,7 @@ static const struct effect {
 	{ KMETA_RESTART_CANNOT_SPARE,
 	  { "CANNOT", "SPARE" },
 	  "cannotSpare",
-	  "would reject writes during any restart (too few replicas)" }
+	  "would be offline or reject writes during any restart (too few replicas)" }
 };
 
 static const struct {
@@ -198,7 +199,12 @@ static void keep_restart_row(struct restart_output *o, const struct kmeta_restar
 		&o->reasons, o->who.at,
 		"may be below min.insync.replicas, which the log does not have (pass --config or --min-isr)",
 		&r->unknown_minimum);
-	if (quorums[r->quorum].sentence) {
+	if (r->quorum == KMETA_QUORUM_MAY_BE_LOST && image_voters(o->i->state).size) {
+		begin_restart_reason(&o->reasons, o->who.at);
+		buffer_text(
+			&o->reasons,
+			"the quorum needs its dedicated controllers; check with kmeta fetch --status that they are caught up\n");
+	} else if (quorums[r->quorum].sentence) {
 		begin_restart_reason(&o->reasons, o->who.at);
 		buffer_format(&o->reasons, "%s\n", quorums[r->quorum].sentence);
 	}

@@ -57,7 +57,7 @@ enum kmeta_restart_quorum {
 	KMETA_QUORUM_STAYS,        /* no running voter is restarted, or a majority stays */
 	KMETA_QUORUM_CANNOT_SPARE, /* it has one or two voters, so waiting does not help */
 	KMETA_QUORUM_LOST,
-	KMETA_QUORUM_MAY_BE_LOST, /* the voters are unknown, and several controllers would be away */
+	KMETA_QUORUM_MAY_BE_LOST, /* that depends on unknown voters, or on voters that are no brokers */
 	KMETA_QUORUM_UNCHECKED /* several brokers would be away, and neither voters nor controllers are known */
 };
 

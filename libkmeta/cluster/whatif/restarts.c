@@ -163,12 +163,14 @@ static enum kmeta_restart_quorum judge_quorum(const struct restarts *s, size_t r
 {
 	const size_t voters = image_voters(s->image).size / sizeof(int32_t);
 	const bool has_controllers = s->image->counts[KMETA_CONTROLLER] > 0;
-	size_t away = 0, stopped = 0;
+	size_t away = 0, stopped = 0,
+	       unseen = voters; /* only a broker shows whether a voter runs */
 
 	for (size_t i = 0; i < s->departure.count; i++) {
 		const struct departure_broker *b = &s->departure.brokers[i];
 		const bool leaves = is_restarted(s, row, i);
 
+		unseen -= image_has_voter(s->image, b->id);
 		if (!leaves && !b->is_fenced && !b->is_shutting_down)
 			continue;
 		if (voters ? image_has_voter(s->image, b->id)
@@ -178,8 +180,10 @@ static enum kmeta_restart_quorum judge_quorum(const struct restarts *s, size_t r
 			stopped += leaves && !b->is_fenced;
 		}
 	}
-	if (!stopped || (voters ? 2 * away < voters : away == 1))
+	if (!stopped || (voters ? 2 * (away + unseen) < voters : away == 1))
 		return KMETA_QUORUM_STAYS;
+	if (2 * away < voters)
+		return KMETA_QUORUM_MAY_BE_LOST;
 	if (!voters)
 		return has_controllers ? KMETA_QUORUM_MAY_BE_LOST : KMETA_QUORUM_UNCHECKED;
 	return voters <= 2 ? KMETA_QUORUM_CANNOT_SPARE : KMETA_QUORUM_LOST;

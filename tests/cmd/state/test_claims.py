@@ -63,14 +63,32 @@ def test_a_majority_of_the_voters_must_stay():
     assert restart(3, '--min-isr=1', '--without=3', COMBINED)[0] == 'is down'
 
 
+@pytest.mark.parametrize('voters, verdict', [(3, 'yes'), (4, 'unknown'), (5, 'unknown')])
+def test_the_log_does_not_show_whether_a_dedicated_controller_runs(voters, verdict):
+    records = [made.feature('metadata.version', 20), *(made.broker(node, False) for node in (1, 2, 3))]
+    Path('log').write_bytes(made.control_batch([made.leader_change(1, range(1, voters + 1))], 0, 1) + batch(records, offset=1))
+    assert restart(1, 'log')[0] == verdict
+    said = kmeta('image', '--restart=1', 'log', statuses=None).stdout
+    assert ('needs its dedicated controllers' in said) == (verdict == 'unknown')
+
+
+def test_the_replication_factor_leaves_out_replicas_that_are_being_added():
+    uuid = b'm' * 16
+    Path('log').write_bytes(batch([
+        made.feature('metadata.version', 20), *(made.broker(node, False) for node in (1, 2, 3)), made.topic('moved', uuid),
+        made.partition(uuid, 0, [1, 2], [1, 2], 0), made.partition_change(uuid, 0, replicas=[1, 3, 2], removing=[2], adding=[3])]))
+    assert kmeta('topics', '--csv', '--no-headers', '--columns=topic,rf', 'log').stdout.split() == ['moved,2']
+
+
 def test_a_snapshot_does_not_have_the_static_voters():
     assert kmeta('recover', '--exact', '--out=state.checkpoint', COMBINED).returncode == 0
     assert restart(2, '--min-isr=1', 'state.checkpoint')[0] == 'yes'
     verdict, row = restart('2,3', '--min-isr=1', 'state.checkpoint')
     assert (verdict, row['quorum']) == ('unknown', 'may-be-lost')
-    voters = ','.join(f'{node}@host{node}:9093' for node in range(1, 6))
-    five = config('process.roles=controller', f'controller.quorum.voters={voters}')
-    assert restart('2,3', '--min-isr=1', five, 'state.checkpoint')[0] == 'yes'
+    for nodes, expected in ((1, 2, 3), 'no, wait'), ((1, 4, 5), 'yes'):
+        voters = ','.join(f'{node}@host{node}:9093' for node in nodes)
+        given = config('process.roles=controller', f'controller.quorum.voters={voters}')
+        assert restart('2,3', '--min-isr=1', given, 'state.checkpoint')[0] == expected
 
 
 def test_the_only_voter_can_be_restarted():
