@@ -7,8 +7,11 @@
 #include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
+#include "core/base/entity_path.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
+
+enum { JUDGED_BYTES = 256 };
 
 /* Kafka accepts an index size that cannot hold one time index entry, and then fails to load the partition. */
 static release_set releases_exiting_at(struct kmeta_bytes name, struct kmeta_bytes value,
@@ -63,7 +66,7 @@ static bool is_replica_list(struct kmeta_bytes list)
 static bool refuses_type(const struct setting_rule *type, struct kmeta_bytes value,
                          struct config_fault *fault)
 {
-	char text[256];
+	char text[JUDGED_BYTES];
 
 	value = chars_trim(value);
 	snprintf(text, sizeof(text), "%.*s", BYTES_ARGS(value));
@@ -90,6 +93,26 @@ bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
 	return refuses_type(&type, value, fault);
 }
 
+static bool has_text(struct kmeta_bytes value, const char *text)
+{
+	return memmem(value.data, value.size, text, strlen(text)) != NULL;
+}
+
+/*
+ * True for a value that stands for another one, or that Java may parse although kmeta does not: the
+ * digits and letters of other scripts, and NaN and hexadecimal fractions.
+ */
+static bool is_beyond_judging(enum setting_type type, struct kmeta_bytes value)
+{
+	for (size_t i = 0; i < value.size; i++)
+		if (value.data[i] > '~')
+			return true;
+	return value.size >= JUDGED_BYTES || bytes_are(value, SECRET_HIDDEN) ||
+	       has_text(value, "${") ||
+	       (type == SETTING_DOUBLE &&
+	        (has_text(value, "NaN") || has_text(value, "0x") || has_text(value, "0X")));
+}
+
 /* Releases differ in the words that they accept, so only numbers and booleans are judged. */
 static release_set releases_unable_to_parse(struct kmeta_bytes name, struct kmeta_bytes value,
                                             struct config_fault *fault)
@@ -101,6 +124,7 @@ static release_set releases_unable_to_parse(struct kmeta_bytes name, struct kmet
 		return 0;
 	type = type_of_topic_config(known);
 	return type.type != SETTING_STRING && type.type != SETTING_LIST &&
+	                       !is_beyond_judging(type.type, value) &&
 	                       refuses_type(&type, value, fault)
 	               ? releases_named(known->first, known->last)
 	               : 0;

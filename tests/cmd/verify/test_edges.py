@@ -24,7 +24,10 @@ def test_a_first_segment_may_have_a_single_record():
 
 @pytest.mark.parametrize(('name', 'value', 'starts'), [
     ('retention.ms', 'abc', False), ('retention.ms', ' -1', True), ('preallocate', 'yes', False), ('preallocate', 'TRUE', True),
-    ('min.cleanable.dirty.ratio', 'half', False), ('min.cleanable.dirty.ratio', '.5', True), ('compression.type', 'new', True)])
+    ('min.cleanable.dirty.ratio', 'half', False), ('min.cleanable.dirty.ratio', '.5', True), ('compression.type', 'new', True),
+    ('min.cleanable.dirty.ratio', '0x1p-1', True), ('min.cleanable.dirty.ratio', 'NaN', True), ('retention.ms', '0x10', False),
+    ('retention.ms', '\uff11\uff10', True), ('retention.ms', '[hidden]', True), ('retention.ms', '${env:MS}', True),
+    pytest.param('min.cleanable.dirty.ratio', '0' * 254 + 'e0', True, id='long')])
 def test_a_broker_parses_the_configs_of_topics(name, value, starts):
     made.write_node(NODE, 1)
     made.write_metadata(NODE, f'{0:020}.log', batch([*START, made.topic('t', TOPIC), made.partition(TOPIC, 0, [1], [1], 0),
