@@ -11,7 +11,7 @@
 #include "core/log/spool.h"
 
 /* The usual block of a file system, which may have the bytes of another file after a crash. */
-enum { BLOCK = 4096, ZERO_TAIL = 16 * BLOCK };
+enum { BLOCK = 4096, ZERO_TAIL = 16 * BLOCK, LEFT_OVER_MOST = 64 * BLOCK };
 
 /* How far valid batches continue from a header. */
 enum run {
@@ -112,15 +112,29 @@ static void note_leap(struct beliefs *b, const struct stream *s, const struct km
 		b->leap = (struct offset_leap){ from, offset };
 }
 
-/* After a real gap the time goes on, while the earlier contents of a disk are older than the file. */
-static bool is_left_over(const struct beliefs *b, const struct stream *s,
+/* True if a header further on continues the believed batches in offset and time, below "offset". */
+static bool resumes_below(const struct beliefs *b, struct stream *s, int64_t offset)
+{
+	const size_t size = MIN(stream_need(s, LEFT_OVER_MOST), (size_t)LEFT_OVER_MOST);
+	struct kmeta_batch later;
+
+	for (size_t at = 0; at + BATCH_HEADER <= size; at++)
+		if (batch_may_be_sound(&later, stream_at(s) + at) && later.base_offset >= b->end &&
+		    later.base_offset < offset && later.max_timestamp >= b->end_time)
+			return true;
+	return false;
+}
+
+/*
+ * The earlier contents of a disk are older than the file. Cut bytes and a clock that stepped back
+ * look the same, except that the log does not resume inside the leap.
+ */
+static bool is_left_over(const struct beliefs *b, struct stream *s,
                          const struct kmeta_batch *header)
 {
-	const int64_t offset = header->base_offset;
-
 	return b->follows_damage && b->end >= 0 && header->max_timestamp < b->end_time &&
-	       offset > b->end &&
-	       offset - b->end > (s->position - b->end_position) / SMALLEST_RECORD;
+	       offset_leaps(b->end, header->base_offset, s->position - b->end_position) &&
+	       resumes_below(b, s, header->base_offset);
 }
 
 enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,

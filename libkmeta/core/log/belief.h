@@ -8,7 +8,7 @@
  *
  * Several blocks of a topic pass that test, but mostly leap over more offsets than bytes were skipped.
  * After damage, a run inside the widest leap therefore does not go back, until the log has resumed.
- * A leap to an earlier time is not believed at all, even if it leads to metadata.
+ * A leap to an earlier time is not believed at all, even to metadata, if the log soon resumes in it.
  */
 #ifndef KMETA_LOG_BELIEF_H
 #define KMETA_LOG_BELIEF_H

@@ -47,6 +47,12 @@ static inline bool batch_is_start(const struct kmeta_batch *batch)
 void batch_skip_types(const struct kmeta_batch *batch, struct kmeta_cursor *cursor, size_t end,
                       uint64_t types);
 
+/* True if so many bytes cannot hold the records between two offsets. "from" is not negative. */
+static inline bool offset_leaps(int64_t from, int64_t to, int64_t bytes)
+{
+	return to > from && to - from > bytes / SMALLEST_RECORD;
+}
+
 /* The offset after "last_offset". INT64_MAX stays. */
 static inline int64_t offset_after(int64_t last_offset)
 {

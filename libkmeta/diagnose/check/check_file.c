@@ -83,9 +83,11 @@ static void check_offsets(struct checker *c, const struct kmeta_batch *batch)
 
 static bool keep_epoch(struct check_file *f, const struct kmeta_batch *batch)
 {
+	const bool may_be_elected =
+		control_is_leader_change(batch_control_type(batch)) ||
+		(f->first_offset >= 0 && batch->base_offset > offset_after(f->last_offset));
 	const struct check_epoch first = { batch->epoch, batch->base_offset, f->path,
-		                           batch->position,
-		                           control_is_leader_change(batch_control_type(batch)) };
+		                           batch->position, may_be_elected };
 
 	return ARRAY_APPEND(f->epochs.at, f->epochs.count, f->epochs.capacity, first);
 }

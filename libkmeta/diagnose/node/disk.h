@@ -19,7 +19,7 @@ struct check_epoch {
 	int64_t offset;
 	const char *file; /* borrowed, with the position of that batch */
 	int64_t position;
-	bool is_elected; /* that batch is a leader change */
+	bool may_be_elected; /* that batch is a leader change, or follows a gap that may hide one */
 };
 
 struct check_epochs {

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* vote.c: decides the offset and the epoch of each piece, which no checksum covers. */
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "core/base/byte_set.h"
 #include "core/base/finding.h"
 #include "core/base/search.h"
+#include "core/record/batch.h"
 #include "repair/merge/copy.h"
 
 struct ballot {
@@ -262,14 +264,31 @@ static bool is_old_block(const struct kmeta_merge *m, const struct piece *p)
 	return p->base.value < p->file->named;
 }
 
-/* A name counts only if the first batch of its file confirms it. */
-static bool is_outside_its_file(const struct piece *p)
+/* True if the bytes before it cannot lead to its offset, or if it adjoins a skipped piece. */
+static bool follows_leap(const struct kmeta_merge *m, const struct piece *p)
+{
+	const struct piece *tail = p->copy->tail;
+
+	if (p > m->pieces && p[-1].file == p->file && p[-1].end_position == p->position &&
+	    p[-1].base.value < 0)
+		return true;
+	return tail && tail->file == p->file
+	               ? offset_leaps(piece_end(tail), p->base.value,
+	                              p->position - tail->end_position)
+	               : offset_leaps(MAX(p->file->named, 0), p->base.value, p->position);
+}
+
+/*
+ * A name counts only if the first batch of its file confirms it. Segments may overlap, and then the
+ * next one need not have the records past its name.
+ */
+static bool is_outside_its_file(const struct kmeta_merge *m, const struct piece *p)
 {
 	const struct copy_file *next = p->file + 1;
 
 	return (p->file->confirms_name && p->base.value < p->file->named) ||
 	       (next < p->copy->files + p->copy->files_count && next->confirms_name &&
-	        p->base.value >= next->named);
+	        p->base.value >= next->named && follows_leap(m, p));
 }
 
 /* Takes the pieces in the order on their disks, once the offsets are decided. */
@@ -280,7 +299,7 @@ static void place_on_disk(const struct kmeta_merge *m, struct piece *p)
 	if (!p->base.lead) {
 		p->base.value = -1;
 		blame_piece(m, p, "batch skipped: cannot determine its base offset");
-	} else if (p->is_stale && (p->is_left_over || is_outside_its_file(p))) {
+	} else if (p->is_stale && (p->is_left_over || is_outside_its_file(m, p))) {
 		p->base = (struct label){ p->base.stored, -1, 0 };
 		blame_piece(m, p, "batch skipped: it belongs to another file");
 	} else if (!p->is_stale && !is_old_block(m, p)) {

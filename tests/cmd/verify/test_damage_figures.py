@@ -190,6 +190,20 @@ def test_a_raised_last_epoch_is_the_fault_of_its_batch(lost):
     assert summary['verdict'].startswith(f'damaged at offset {hit.offset}:')
 
 
+@pytest.mark.parametrize('name', [0, 20])
+@pytest.mark.parametrize('rises_at', [20, 25])
+def test_a_gap_may_hide_the_leader_change_that_it_precedes(name, rises_at):
+    made.write_node(Path('node'), 1)
+    for offset in [*range(10), *range(20, 30)]:
+        path = Path('node', METADATA, f'{name if offset >= 20 else 0:020}.log')
+        path.parent.mkdir(exist_ok=True)
+        with path.open('ab') as file:
+            file.write(batch([made.NO_OP], offset=offset, epoch=1 + (offset >= rises_at)))
+    Path('node', METADATA, 'leader-epoch-checkpoint').write_text('0\n1\n1 0\n')
+    codes = {each['code'] for each in verified('node')[0]}
+    assert codes & {'epoch-back', 'other-epochs'} == {'other-epochs' if rises_at == 20 else 'epoch-back'}
+
+
 @pytest.mark.parametrize(('segment', 'number', 'at', 'offsets', 'said'), [
     (FIRST, 0, OFFSET_BYTE, (3, 1173), 'the offset falls from 65538 to 3'),
     (LAST, -1, OFFSET_BYTE, (0, 1172), 'expected offset 1173'),
@@ -266,11 +280,12 @@ def lost_ranges():
 def test_salvage_takes_no_blocks_of_another_metadata_log(offset, later, alone):
     """The name of the next segment shows them up, or else their time."""
     time = next(batches(FIRST)).time + later
-    other = b''.join(batch([made.NO_OP], offset=offset + each, epoch=9, time=time) for each in range(200))
+    other = b''.join(batch([made.NO_OP], offset=offset + each, epoch=9 + each // 108, time=time) for each in range(200))
     data = overwritten(FIRST, BLOCK, other[20:20 + 2 * BLOCK])
     node_with(FIRST, data, alone)
     first, last = touched(FIRST, data)
     assert lost_ranges() == [f'{first}..{last}'] + [f'{last + 1}..309'] * alone
+    assert kmeta('salvage', '--dry-run', 'node', statuses=(1,)).stderr.count('it belongs to another file') == 2
     if later < 0:
         assert verified('node')[1]['lastOffset'] == (309 if alone else 1173)
 
@@ -279,6 +294,24 @@ def test_salvage_keeps_what_follows_damage_and_a_step_of_the_clock():
     old = b''.join(batch([made.NO_OP], offset=offset, time=5 if offset > 50 else 9) for offset in range(200))
     node_with(FIRST, old[:3600] + bytes(720) + old[4320:], alone=True)
     assert lost_ranges() == ['50..59', '60..199']
+
+
+@pytest.mark.parametrize('damaged_again', [False, True])
+def test_records_after_cut_bytes_and_a_step_of_the_clock_are_kept(damaged_again):
+    every = [batch([made.NO_OP], offset=offset, time=5 if offset > 50 else 9) for offset in range(400)]
+    every[50:100] = [every[50][:40]] + [b''] * 49
+    if damaged_again:
+        every[300] = bytes(len(every[300]))
+    node_with(FIRST, b''.join(every), alone=True)
+    assert lost_ranges() == ['50..99', '100..399'] + ['300..300'] * damaged_again
+    assert verified('node')[1]['lastOffset'] == 399
+
+
+def test_salvage_keeps_records_past_the_name_of_a_next_segment_that_lacks_them():
+    every = list(batches(SECOND))
+    node_with(FIRST, FIRST.read_bytes() + overwritten(SECOND, every[3].position + 30, b'damage'))
+    os.truncate(Path('node', METADATA, SECOND.name), every[2].position)
+    assert lost_ranges() == [f'{every[3].offset}..{every[3].end - 1}']
 
 
 def test_salvage_keeps_a_segment_whose_successor_was_renamed_to_an_earlier_offset():
