@@ -15,13 +15,18 @@
 
 /*
  * Returns the metadata.version. If no record has set it, this is the lowest one, or the highest if
- * the record may be missing or a distribution has its own.
+ * the record may be missing or a distribution has its own. No downgrade drops a field, so the level
+ * of a snapshot after a hole is high enough.
  */
 static int64_t level_of(const struct snapshot *s)
 {
-	return s->image->moment.level                              ? s->image->moment.level
-	       : s->image->is_partial || s->image->has_other_level ? INT16_MAX
-	                                                           : 1;
+	const struct kmeta_image *image = s->image;
+
+	if (image->moment.level)
+		return image->moment.level;
+	if (image->rewound.is_empty_run && image->rewound.complete.level)
+		return image->rewound.complete.level;
+	return image->is_partial || image->has_other_level ? INT16_MAX : 1;
 }
 
 static const struct kmeta_schema *schema_of(const struct snapshot *s, enum kmeta_entity_kind kind)

@@ -137,6 +137,19 @@ static bool is_left_over(const struct beliefs *b, struct stream *s,
 	       resumes_below(b, s, header->base_offset);
 }
 
+/*
+ * Damage explains the jump to a last batch. Without damage, a flipped bit is as likely. So it is after
+ * valid batches, if the bytes since the last believed one cannot have held so many records.
+ */
+static bool is_explained(const struct beliefs *b, const struct stream *s, int64_t offset,
+                         int64_t lowest)
+{
+	return is_possible_offset(offset, lowest) &&
+	       (offset == lowest ||
+	        (b->follows_damage && (b->last != UNCONFIRMED || lowest < 0 ||
+	                               offset - lowest <= s->position - b->end_position)));
+}
+
 enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
                                const struct kmeta_batch *header, int64_t expected, bool is_growing)
 {
@@ -160,9 +173,7 @@ enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
 		return LEFT_OVER;
 	if (run == RUN_BROKEN && look.at)
 		b->refuted_until = s->position + (int64_t)look.at;
-	/* Damage explains the jump to a last batch. Without damage, a flipped bit is as likely. */
-	if (run == RUN_CONFIRMED || (run == RUN_ALONE && is_possible_offset(offset, lowest) &&
-	                             (b->follows_damage || offset == lowest))) {
+	if (run == RUN_CONFIRMED || (run == RUN_ALONE && is_explained(b, s, offset, lowest))) {
 		note_leap(b, s, header);
 		return BELIEVED;
 	}

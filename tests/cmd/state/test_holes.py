@@ -455,3 +455,20 @@ def test_a_batch_that_a_flipped_bit_moves_onto_the_next_one_is_not_rewound():
     done = kmeta('history', '--json', 'aged', 't13*', statuses=(2,))
     assert 'already exists' not in done.stderr
     assert offsets_of(map(json.loads, done.stdout.splitlines()))[-8:] == list(range(132, 140))
+
+
+def test_a_run_before_a_hole_has_no_field_that_the_next_snapshot_lacks():
+    shutil.copytree(TESTDATA / 'real/kraft-3.3/node-1', 'node')
+    spoil('node', FAULTS['checksum'], 0, 535)
+    brokers = kmeta('image', '--partial', '--json', 'node@408', 'brokers', statuses=None).stdout
+    assert '"incarnationId"' in brokers and 'isMigratingZkBroker' not in brokers
+
+
+def test_a_flipped_offset_at_the_end_of_a_damaged_segment_loses_no_later_segment():
+    log = [batch([record], offset=offset) for offset, record in enumerate(FIRST)]
+    log += [batch([made.config(2, 'kept', 'segment.ms', str(offset))], offset=offset) for offset in range(len(log), 40)]
+    log[20] = FAULTS['zeros'](log[20])
+    log[29] = log[29][:5] + b'\x10' + log[29][6:]
+    made.write_metadata(Path('node'), f'{0:020}.log', b''.join(log[:30]))
+    made.write_metadata(Path('node'), f'{30:020}.log', b''.join(log[30:]))
+    assert offsets_of(kmeta_json('history', 'node', 'kept', statuses=(2,)))[-10:] == list(range(30, 40))
