@@ -15,24 +15,24 @@
 
 /*
  * Returns the metadata.version. If no record has set it, this is the lowest one, or the highest if
- * the record may be missing or a distribution has its own. No downgrade drops a field, so the level
- * of a snapshot after a hole is high enough.
+ * the record may be missing or a distribution has its own.
  */
 static int64_t level_of(const struct snapshot *s)
 {
-	const struct kmeta_image *image = s->image;
-
-	if (image->moment.level)
-		return image->moment.level;
-	if (image->rewound.is_empty_run && image->rewound.complete.level)
-		return image->rewound.complete.level;
-	return image->is_partial || image->has_other_level ? INT16_MAX : 1;
+	return s->image->moment.level                              ? s->image->moment.level
+	       : s->image->is_partial || s->image->has_other_level ? INT16_MAX
+	                                                           : 1;
 }
 
+/* No downgrade drops a field, so a run before a hole has none that the next snapshot lacks. */
 static const struct kmeta_schema *schema_of(const struct snapshot *s, enum kmeta_entity_kind kind)
 {
-	return s->flags & KMETA_WALK_NEWEST ? kind_newest_schema(kind)
-	                                    : kind_schema_at(kind, level_of(s));
+	const struct kmeta_image *image = s->image;
+	const int64_t later = image->rewound.is_empty_run ? image->rewound.complete.level : 0;
+
+	return s->flags & KMETA_WALK_NEWEST
+	               ? kind_newest_schema(kind)
+	               : kind_schema_at(kind, !image->moment.level && later ? later : level_of(s));
 }
 
 /* Returns the lowest metadata.version whose snapshots have this kind. */

@@ -141,8 +141,8 @@ static bool is_left_over(const struct beliefs *b, struct stream *s,
  * Damage explains the jump to a last batch. Without damage, a flipped bit is as likely. So it is after
  * valid batches, if the bytes since the last believed one cannot have held so many records.
  */
-static bool is_explained(const struct beliefs *b, const struct stream *s, int64_t offset,
-                         int64_t lowest)
+static bool is_jump_explained(const struct beliefs *b, const struct stream *s, int64_t offset,
+                              int64_t lowest)
 {
 	return is_possible_offset(offset, lowest) &&
 	       (offset == lowest ||
@@ -173,7 +173,7 @@ enum belief beliefs_look_ahead(struct beliefs *b, struct stream *s,
 		return LEFT_OVER;
 	if (run == RUN_BROKEN && look.at)
 		b->refuted_until = s->position + (int64_t)look.at;
-	if (run == RUN_CONFIRMED || (run == RUN_ALONE && is_explained(b, s, offset, lowest))) {
+	if (run == RUN_CONFIRMED || (run == RUN_ALONE && is_jump_explained(b, s, offset, lowest))) {
 		note_leap(b, s, header);
 		return BELIEVED;
 	}

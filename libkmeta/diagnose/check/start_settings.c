@@ -93,7 +93,7 @@ bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
 	return refuses_type(&type, value, fault);
 }
 
-static bool has_text(struct kmeta_bytes value, const char *text)
+static bool value_has_text(struct kmeta_bytes value, const char *text)
 {
 	return memmem(value.data, value.size, text, strlen(text)) != NULL;
 }
@@ -108,9 +108,10 @@ static bool is_beyond_judging(enum setting_type type, struct kmeta_bytes value)
 		if (value.data[i] > '~')
 			return true;
 	return value.size >= JUDGED_BYTES || bytes_are(value, SECRET_HIDDEN) ||
-	       has_text(value, "${") ||
+	       value_has_text(value, "${") ||
 	       (type == SETTING_DOUBLE &&
-	        (has_text(value, "NaN") || has_text(value, "0x") || has_text(value, "0X")));
+	        (value_has_text(value, "NaN") || value_has_text(value, "0x") ||
+	         value_has_text(value, "0X")));
 }
 
 /* Releases differ in the words that they accept, so only numbers and booleans are judged. */

@@ -76,7 +76,8 @@ def test_the_replication_factor_leaves_out_replicas_that_are_being_added():
     uuid = b'm' * 16
     Path('log').write_bytes(batch([
         made.feature('metadata.version', 20), *(made.broker(node, False) for node in (1, 2, 3)), made.topic('moved', uuid),
-        made.partition(uuid, 0, [1, 2], [1, 2], 0), made.partition_change(uuid, 0, replicas=[1, 3, 2], removing=[2], adding=[3])]))
+        made.partition(uuid, 0, [1, 2], [1, 2], 0),
+        made.partition_change(uuid, 0, replicas=[1, 3, 2], removing=[2], adding=[3])]))
     assert kmeta('topics', '--csv', '--no-headers', '--columns=topic,rf', 'log').stdout.split() == ['moved,2']
 
 

@@ -453,7 +453,7 @@ def test_a_batch_that_a_flipped_bit_moves_onto_the_next_one_is_not_rewound():
         Path(path).write_bytes(b''.join(moved if each.offset == 112 else each.data for each in log
                                         if each.path == path and not 112 < each.offset < 132))
     done = kmeta('history', '--json', 'aged', 't13*', statuses=(2,))
-    assert 'already exists' not in done.stderr
+    assert done.stderr.count(': byte ') == 1
     assert offsets_of(map(json.loads, done.stdout.splitlines()))[-8:] == list(range(132, 140))
 
 
