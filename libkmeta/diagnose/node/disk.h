@@ -63,6 +63,13 @@ struct disk_scope {
 	bool skips_start;                   /* must be set with "choice" */
 };
 
+/* What a node's config shows about the directory for its metadata log, if no given disk is that. */
+struct absent_volume {
+	const char *path;    /* on the node's host; borrowed. NULL: it is given, or unknown */
+	bool is_unformatted; /* Kafka exits at once. Otherwise, the path is on another host */
+	bool is_apart;       /* it is not among log.dirs, so it had no partitions */
+};
+
 struct disk {
 	struct kmeta_info info; /* first, so that the public calls find the rest */
 	unsigned parts;         /* that were read */
@@ -74,6 +81,7 @@ struct disk {
 	struct disk_scope scope; /* set it before a verifier gets the disk */
 
 	size_t configured; /* how many directories the settings of its node name; 0: unknown */
+	struct absent_volume log_volume;
 
 	/* From the small files. */
 	struct kmeta_node node;       /* its id is -1 without a usable meta.properties */
@@ -197,6 +205,9 @@ const struct disk *disk_list_find(struct disk_list disks, int32_t id);
 /* Returns the disk with the metadata log of the node, if "disk" is another of its log directories. */
 const struct disk *disk_list_main(struct disk_list disks, const struct disk *disk);
 
+/* True if each of these directory ids is that of one of the broker's disks. */
+bool disk_list_has_directories(struct disk_list disks, int32_t broker, struct kmeta_bytes ids);
+
 /* True if these are the disks of a majority of the voters, so that their newest log is final. */
 bool disk_list_is_final(struct disk_list disks, const struct node_set *voters);
 
@@ -212,6 +223,9 @@ void disk_list_release(struct disk_list *disks);
 /* True if a log directory has the directory of a topic's partition. */
 bool info_has_partitions(const char *directory);
 bool disk_list_has_partitions(struct disk_list disks);
+
+/* True if no broker has used a log directory for partitions. */
+bool info_is_only_for_metadata(const char *directory);
 
 /* True if a log directory without a metadata log is meant to get one, and not just for partitions. */
 bool info_awaits_log(const char *directory);

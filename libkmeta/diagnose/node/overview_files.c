@@ -39,6 +39,12 @@ bool disk_list_has_partitions(struct disk_list disks)
 	return false;
 }
 
+/* A broker writes its offset checkpoints into each of its log.dirs, also before it has a partition. */
+bool info_is_only_for_metadata(const char *directory)
+{
+	return !info_has_partitions(directory) && !identity_has(directory, RECOVERY_POINTS_FILE);
+}
+
 bool info_awaits_log(const char *directory)
 {
 	/* Kafka creates the metadata directory before it writes the first record. */

@@ -24,4 +24,8 @@ KMETA_CHECKED bool misfits_find(struct misfits *m, const struct replicas *r,
                                 const struct kmeta_image *state, const struct configs *configs);
 void misfits_release(struct misfits *m);
 
+/* Returns the "log_volume" for the disks of a node. "configs" may be NULL. */
+struct absent_volume directories_find_log_volume(struct disk_list disks,
+                                                 const struct configs *configs, int32_t id);
+
 #endif

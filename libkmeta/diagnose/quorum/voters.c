@@ -81,10 +81,19 @@ static void find_nodes(struct quorum *q)
 		s->is_twin = is_second && s->has_log && !s->is_stranger;
 		s->is_node = !is_second && !s->is_stranger && !q->disks.at[n]->text.files &&
 		             (s->has_log || q->at[n]->has_properties);
-		s->is_blank = s->is_node && has_records && q->at[n]->end_offset <= 0 &&
-		              q->at[n]->kind != KMETA_INFO_FILE;
+		s->lacks_volume = s->is_node && q->disks.at[n]->log_volume.path;
+		s->is_blank = s->is_node && !s->lacks_volume && has_records &&
+		              q->at[n]->end_offset <= 0 && q->at[n]->kind != KMETA_INFO_FILE;
 		q->nodes += s->is_node;
 	}
+}
+
+const struct disk *quorum_without_volume(const struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (q->standings[n].lacks_volume)
+			return q->disks.at[n];
+	return NULL;
 }
 
 /* ---- the voters that the disks name ---- */
@@ -283,8 +292,12 @@ static void find_role(struct quorum *q, const struct disk *disk, struct standing
 	const struct kmeta_info_voters *own = disk->voters_at_damage.known ? &disk->voters_at_damage
 	                                      : info->log_voters.known     ? &info->log_voters
 	                                                                   : &q->configured;
+	const bool knows_no_voters =
+		q->is_dynamic && own == &q->configured &&
+		!q->asked->verifying.static_voters_count &&
+		config_is_for_dynamic_quorum(configs_of_address(q->asked->configs, info->address));
 
-	s->electors = info_is_among(own, info) ? own : NULL;
+	s->electors = !knows_no_voters && info_is_among(own, info) ? own : NULL;
 	s->own_voters = info->log_voters.known || !q->asked->verifying.static_voters_count
 	                        ? info_named_voters(info)
 	                        : NULL;
@@ -343,7 +356,7 @@ bool quorum_find_voters(struct quorum *q)
 	q->voters = q->is_dynamic ? q->recorded : q->configured.known ? &q->configured : NULL;
 	q->majority = q->voters ? q->voters->count / 2 + 1 : 0;
 	for (size_t n = 0; n < q->count; n++)
-		if (q->standings[n].is_node) {
+		if (q->standings[n].is_node && !q->standings[n].lacks_volume) {
 			find_role(q, q->disks.at[n], &q->standings[n]);
 			q->standings[n].has_other_voters = has_other_voters(q, n);
 			q->standings[n].has_moved = voter_has_moved(q, q->at[n]);

@@ -89,7 +89,7 @@ bool cure_compressed_files(struct plan *p, const struct quorum *q);
 void cure_put_recovery(struct plan *p, const struct quorum *q, size_t log);
 
 /* Adds the step that runs the script of such a call. */
-void cure_run_script(struct plan *p);
+void cure_run_script(struct plan *p, const struct quorum *q);
 
 /* Makes the first plan for the faults of disk "n" that passes its trial; the last one is a recovery. */
 void cure_disk(struct plan *p, const struct quorum *q, size_t n);

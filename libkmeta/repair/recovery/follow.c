@@ -107,6 +107,7 @@ static bool take_signs_of_age(struct recovery *s, struct disk *disk)
 	bool room;
 
 	disk->configured = configs_count_directories(s->asked->configs, disk->node.id);
+	disk->log_volume = directories_find_log_volume(s->disks, s->asked->configs, disk->node.id);
 	if (disk->folders.count || !disk_has_records(disk) ||
 	    !node_set_has(&s->brokers, disk->node.id))
 		return true;

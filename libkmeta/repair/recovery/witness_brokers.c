@@ -10,26 +10,14 @@
 #include "core/record/decode.h"
 #include "repair/recovery/witness.h"
 
-static bool is_directory_given(struct disk_list disks, int32_t broker, const uint8_t *id)
-{
-	FOR_EACH_DISK (disk, disks)
-		if (disk->node.id == broker && disk->node.has_directory_id &&
-		    !memcmp(disk->node.directory_id, id, IMAGE_ID))
-			return true;
-	return false;
-}
-
 /* Kafka leaves no marker of a clean shutdown in a separate metadata.log.dir. */
 static enum witness_lack lack_of_broker(const struct kmeta_merge *merge, struct disk_list disks,
                                         int32_t broker, struct kmeta_bytes registered)
 {
 	bool has_intact_log = false, has_marker = false, lacks_marker = false;
 
-	if (!disk_list_find(disks, broker))
+	if (!disk_list_find(disks, broker) || !disk_list_has_directories(disks, broker, registered))
 		return WITNESS_BROKER_MISSING;
-	for (size_t at = 0; at < registered.size; at += IMAGE_ID)
-		if (!is_directory_given(disks, broker, registered.data + at))
-			return WITNESS_BROKER_MISSING;
 	for (size_t n = 0; n < disks.count; n++) {
 		const struct disk *disk = disks.at[n];
 		const bool is_for_partitions =
