@@ -263,6 +263,8 @@ void absent_say_unread(struct common *c, const struct kmeta_image *state, const 
 	near_put(&near, &hint);
 	common_note(c, "'%s' not found in the readable records%s", word, buffer_string(&hint));
 	kmeta_buffer_release(&hint);
+	if (state && !strpbrk(word, "/*?["))
+		absent_note_lost_names(c);
 }
 
 void absent_note_lost_names(struct common *c)
