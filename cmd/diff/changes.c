@@ -51,14 +51,17 @@ static bool lists_as_text(const struct diff *d)
 	return d->format == DIFF_TEXT && !d->stat && !d->name_only && !d->common.quiet;
 }
 
-/* The line of an added or removed topic stands for its partitions and configs too. */
-static bool is_of_lasting_topic(const struct diff *d, const struct kmeta_change *change)
+/*
+ * The line of an added or removed topic stands for its partitions and configs too. Kafka 3.3 writes
+ * the configs first, so their topic may be in neither state.
+ */
+static bool lacks_line_of_topic(const struct diff *d, const struct kmeta_change *change)
 {
 	const struct subject s = subject_of_entity(kmeta_change_entity(change));
 
-	return s.id ? image_topic(d->images[0], s.id) && image_topic(d->images[1], s.id)
-	            : image_topic_named(d->images[0], s.name) &&
-	                       image_topic_named(d->images[1], s.name);
+	return s.id ? !image_topic(d->images[0], s.id) == !image_topic(d->images[1], s.id)
+	            : !image_topic_named(d->images[0], s.name) ==
+	                       !image_topic_named(d->images[1], s.name);
 }
 
 struct comparison {
@@ -82,7 +85,7 @@ static bool is_selected_change(const struct comparison *comparison,
 	/* A filter for partitions or brokers refuses the line of the topic. */
 	return d->kinds >> KMETA_TOPIC & 1 && summary_is_of_topic(comparison->summary, change) &&
 	       (d->summary || d->stat || filter->brokers.count || filter->partitions.count ||
-	        filter->names_partitions || is_of_lasting_topic(d, change));
+	        filter->names_partitions || lacks_line_of_topic(d, change));
 }
 
 static bool see_change(void *context, const struct kmeta_change *change)

@@ -2,7 +2,7 @@
 """Each line of diff's summary is true, also if a state precedes the oldest snapshot."""
 import pytest
 from kit import aging, made
-from kit.commands import kmeta, kmeta_json
+from kit.commands import TESTDATA, kmeta, kmeta_json
 
 A, B = (bytes([number]) * 16 for number in (1, 2))
 FIRST = [made.feature('metadata.version', 20), *(made.broker(node, False) for node in (1, 2, 3, 4)), made.topic('orders', A),
@@ -159,3 +159,9 @@ def test_a_small_group_of_brokers_names_all(count, named):
     nodes = range(11, 11 + count)
     write_logs([made.broker(node, False) for node in nodes], [made.fence(node) for node in nodes])
     assert summary('whole') == [f'~ {count} brokers fenced: {named}']
+
+
+@pytest.mark.parametrize('form', ['--quiet', '--summary', '--stat', '--json', '--output=text'])
+def test_a_config_that_precedes_its_topic_is_a_change_of_topics_in_every_form(form):
+    node = TESTDATA / 'real/kraft-3.3/node-1'
+    assert kmeta('diff', '--only=topic', form, f'{node}@9', f'{node}@10', statuses=None).returncode == 1
