@@ -299,11 +299,9 @@ enum kmeta_status source_check_rest(struct kmeta_source *source, struct kmeta_po
 	source->file.stream.patience = LONGEST_SILENCE;
 	while ((status = file_next(&source->file, &batch, &damage)) == KMETA_OK ||
 	       status == KMETA_DAMAGED) {
-		if (status == KMETA_DAMAGED)
+		/* An earlier offset is wrong, or of another file that was joined to the log. */
+		if (status == KMETA_DAMAGED || batch.base_offset < end)
 			continue;
-		/* Another file was joined to the log. */
-		if (batch.base_offset < end)
-			break;
 		if (source_check_clock(source, until, &batch, why) != KMETA_OK)
 			return KMETA_FAILED;
 		/* The log behind a snapshot begins before the snapshot was written. */

@@ -72,6 +72,12 @@ def test_a_repeated_segment_is_no_step_of_the_clock():
     assert (done.returncode, done.stdout) == (0, '3\n')
 
 
+def test_a_wrong_offset_hides_no_later_step_in_a_pipe():
+    log = [batch([NO_OP], offset=0 if n == 8 else n, time=TIME + 1000 * (n % 10)) for n in range(20)]
+    Path('log').write_bytes(b''.join(log))
+    assert 'clock went back at offset 10' in piped(f'dump --count --until=@{TIME + 2500} -', 'log').stderr
+
+
 def test_a_range_ends_after_the_last_of_several_steps():
     log = [batch([NO_OP], offset=n, time=TIME + 1000 * seconds) for n, seconds in enumerate((0, 9, 1, 9, 2, 9, 10))]
     made.write_metadata(Path('node'), f'{0:020}.log', b''.join(log))
