@@ -23,7 +23,7 @@ typedef bool node_test(const struct quorum *q, size_t n);
 
 static bool is_given_node(const struct quorum *q, size_t n)
 {
-	return q->standings[n].is_node;
+	return q->standings[n].is_node && !q->standings[n].lacks_volume;
 }
 
 static bool starts_first(const struct quorum *q, size_t n)

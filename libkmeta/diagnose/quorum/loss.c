@@ -7,7 +7,7 @@
 
 bool standing_is_intact(const struct standing *s)
 {
-	return s->is_node && !s->is_blank && !s->verdict.has_lost_end;
+	return s->is_node && !s->is_blank && !s->lacks_volume && !s->verdict.has_lost_end;
 }
 
 static size_t count_intact_voters(const struct quorum *q)

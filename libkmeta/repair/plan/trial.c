@@ -144,7 +144,9 @@ static bool can_await_leader(const struct plan *p, const struct quorum *q)
 	for (size_t n = 0; n < q->count; n++) {
 		const struct standing *s = &q->standings[n];
 
-		if (s->is_other || plan_makes_wait(p, q->disks.at[n]))
+		if (s->lacks_volume)
+			out += q->voters && info_is_voter_id(q->voters, q->at[n]->node_id);
+		else if (s->is_other || plan_makes_wait(p, q->disks.at[n]))
 			out += s->is_other || s->is_voter;
 		else if ((q->voters ? s->is_voter : s->is_node) && !keeps_whole_log(p, q, n))
 			return false;

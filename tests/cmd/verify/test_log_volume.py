@@ -114,6 +114,31 @@ def test_one_lost_disk_is_no_all_clear(loss, is_dynamic):
     assert ('--no-initial-controllers' in summary['steps'][1]['command']) == is_dynamic
 
 
+def test_a_lost_directory_has_no_vote_among_static_voters():
+    make_cluster((2, 3), is_dynamic=False)
+    assert [(each['canWin'], each['votes']) for each in answer(*CONFIGS)['elections']] == [(False, 1)]
+
+
+def test_a_lost_directory_may_have_had_the_last_record():
+    make_cluster((2,), is_dynamic=False)
+    with Path('n1/meta', METADATA, SEGMENT).open('ab') as log:
+        log.write(batch([made.topic('late', LATE)], offset=7, epoch=1))
+    assert 'node 1 loses offset 7 (possibly replicated to a majority)' in kmeta('info', *CONFIGS, statuses=(1,)).stdout
+
+
+@pytest.mark.parametrize('is_dynamic', [True, False])
+def test_no_step_waits_for_a_leader_that_needs_the_lost_directory(is_dynamic):
+    make_cluster((2,), is_dynamic)
+    Path('n3/meta', METADATA, 'quorum-state').write_text('junk')
+    assert kinds(answer(*CONFIGS))[0] == 'recover'
+
+
+def test_a_lost_directory_beside_an_empty_voter_gets_a_recovery():
+    make_cluster((2,), is_dynamic=False)
+    shutil.rmtree(Path('n3/meta', METADATA))
+    assert 'recover-if-lost' in kinds(answer(*CONFIGS))
+
+
 def test_a_node_alone_cannot_start():
     make_cluster((2,))
     summary = answer('2.properties')
