@@ -287,13 +287,15 @@ enum kmeta_status source_check_rest(struct kmeta_source *source, struct kmeta_po
                                     struct kmeta_finding *why)
 {
 	enum { LONGEST_SILENCE = 2000 }; /* milliseconds; the writer may keep the pipe open */
-	const int64_t end = source->file.next_offset;
 	struct kmeta_finding damage; /* it does not matter after the point */
 	struct kmeta_batch batch;
 	enum kmeta_status status;
+	int64_t end;
 
+	/* Another thread may still be reading any source that is not a pipe. */
 	if (!has_unchecked_clock(source, until) || !source->open)
 		return KMETA_OK;
+	end = source->file.next_offset;
 	source->file.wanted = &file_whole;
 	source->file.sequence = NULL;
 	source->file.stream.patience = LONGEST_SILENCE;
