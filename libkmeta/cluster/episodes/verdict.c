@@ -53,7 +53,8 @@ static const struct verdict_clause {
 	{ TALLY_KILLS, "broker restarted without a controlled shutdown",
 	  .times = "brokers restarted without a controlled shutdown" },
 	{ SAYS_RESTARTS, "broker restarted", .times = "brokers restarted" },
-	{ SAYS_UNCLEAN_RESTARTS, .many = "restarts had no controlled shutdown" },
+	{ SAYS_UNCLEAN_RESTARTS, "restart had no controlled shutdown",
+	  .many = "restarts had no controlled shutdown" },
 	{ TALLY_SHUTDOWNS, "broker shut down", .times = "brokers shut down" },
 	{ .subject = SAYS_CULPRITS },
 	{ TALLY_DROPS, "replica fell out of sync", .times = "replicas fell out of sync" },
@@ -120,18 +121,28 @@ static void add_to_verdict(struct verdict *v, const struct draft *d)
 	}
 }
 
-/* Each absence counts once. If lines of both kinds name such restarts, one clause has them all. */
-static void join_kills(struct verdict *v)
+/*
+ * A fencing or a crash stands for its restart too. But once the verdict speaks of restarts, it counts
+ * all of them.
+ */
+static void settle_restarts(struct verdict *v)
 {
-	const int64_t kills = v->counts[TALLY_KILLS];
+	int64_t *counts = v->counts;
+	enum gravity *gravities = v->gravities;
+	const int64_t unclean = counts[TALLY_KILLS] + counts[SAYS_UNCLEAN_RESTARTS];
 
-	if (!kills || !v->counts[SAYS_UNCLEAN_RESTARTS]) {
-		v->counts[SAYS_UNCLEAN_RESTARTS] = 0;
+	counts[SAYS_UNCLEAN_RESTARTS] = 0;
+	if (!counts[SAYS_RESTARTS] && !counts[TALLY_KILLS])
+		return;
+	if (unclean >= counts[TALLY_RESTARTS]) {
+		counts[TALLY_KILLS] = unclean;
 		return;
 	}
-	count_for_verdict(v, SAYS_RESTARTS, kills, v->gravities[TALLY_KILLS]);
-	count_for_verdict(v, SAYS_UNCLEAN_RESTARTS, kills, v->gravities[TALLY_KILLS]);
-	v->counts[TALLY_KILLS] = 0;
+	counts[SAYS_RESTARTS] = counts[TALLY_RESTARTS];
+	counts[SAYS_UNCLEAN_RESTARTS] = unclean;
+	counts[TALLY_KILLS] = 0;
+	gravities[SAYS_RESTARTS] = gravities[SAYS_UNCLEAN_RESTARTS] =
+		MAX(gravities[SAYS_RESTARTS], gravities[TALLY_KILLS]);
 }
 
 /*
@@ -148,7 +159,7 @@ static void settle_verdict(struct verdict *v, struct kmeta_story *story)
 	counts[SAYS_LEADERLESS] = counts[TALLY_LOST_LEADERS] ? 0 : leaderless.partitions;
 	counts[SAYS_UNDER_MIN_ISR] =
 		below.partitions > below.still || !leaderless.still ? below.partitions : 0;
-	join_kills(v);
+	settle_restarts(v);
 	counts[TALLY_STORMS] = counts[TALLY_ELECTIONS];
 	if (counts[SAYS_CULPRITS])
 		counts[TALLY_DROPS] = 0;

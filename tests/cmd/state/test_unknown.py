@@ -142,7 +142,7 @@ def test_the_move_of_a_diskless_topic_is_clean():
 
 def test_the_headline_counts_the_restarts_of_its_lines():
     *lines, last = kmeta_json('report', '--summary', CASES / 'crash-and-restart')
-    assert '8 restarts had no controlled shutdown' in last['summary']['verdict']
+    assert 'brokers restarted 19 times, 8 restarts had no controlled shutdown' in last['summary']['verdict']
     listed = [each['text'] for each in lines if 'without a controlled shutdown' in each['text']]
     assert [text.split(' fenced')[0].split(' crashed')[0].split(' restarted')[0] for text in listed] == [
         'brokers 21 and 23',
@@ -161,3 +161,12 @@ def test_an_unknown_acl_hides_no_wildcard_acl():
                         made.checkpoint([], [made.feature('metadata.version', 20), any_group], 1))
     rows = kmeta('acls', '--partial', 'node@12', 'billing').stdout.splitlines()[1:]
     assert [row.split()[0] for row in rows] == ['User:bob', '?']
+
+
+def test_a_topic_has_the_worst_problem_of_each_partition():
+    rows = kmeta('topics', '--csv', '--columns=topic,wrong', f'{CASES}/crash-and-restart@80').stdout.splitlines()
+    assert rows[1:] == [
+        'audit-74,"2 leaderless, 2 under-replicated"',
+        'quotes-37,"2 under-replicated"',
+        'quotes-97,"2 under-min-isr, 3 under-replicated"',
+    ]
