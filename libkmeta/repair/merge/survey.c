@@ -140,6 +140,7 @@ static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy_file 
 	struct kmeta_batch batch;
 	enum kmeta_status status;
 	int64_t used = 0;
+	bool has_snapshot = false;
 
 	while ((status = kmeta_source_next(source, &batch, why)) != KMETA_END) {
 		if (status == KMETA_OK && !batch_has_sound_count(&batch)) {
@@ -147,7 +148,7 @@ static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy_file 
 			why->position = batch.position;
 		}
 		if (status == KMETA_OK && kmeta_seam_take(&seam, &batch) == KMETA_SIDE_CHECKPOINT)
-			c->facts->is_mixed = true;
+			has_snapshot = true;
 		else if (status == KMETA_OK &&
 		         survey_batch(m, file, &batch, source_belief(source), why) != KMETA_OK)
 			return KMETA_FAILED;
@@ -155,9 +156,15 @@ static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy_file 
 			return status;
 		if (status == KMETA_DAMAGED)
 			copy_report(m, c, file->name, why);
+		/* In a directory's segment, that was a block of a snapshot that the disk once held. */
+		if (status == KMETA_DAMAGED && c->dir.path) {
+			seam = (struct kmeta_seam){ 0 };
+			has_snapshot = false;
+		}
 		if (status == KMETA_OK || why->code != KMETA_ZERO_TAIL)
 			used = status == KMETA_OK ? batch.position + batch.size : file->size;
 	}
+	c->facts->is_mixed |= has_snapshot;
 	mark_stale(m, first_piece, used);
 	file->size = used;
 	c->facts->is_being_written = batch.size > 0;
@@ -181,8 +188,8 @@ static enum kmeta_status survey_file(struct kmeta_merge *m, struct copy *c, cons
 	file->size = stat(status == KMETA_OK ? file->spool.path : name, &st) == 0 ? st.st_size : 0;
 	if (!logdir_segment_name(name, &file->named) || file->named > OFFSET_LIMIT)
 		file->named = -1;
-	/* The copy of an empty segment has lost its name. */
-	plain.regular = !file->size;
+	/* A directory's segment is one, whatever it holds. The copy of an empty one has lost its name. */
+	plain.regular = c->dir.path || !file->size;
 	if (status == KMETA_OK)
 		status = source_open(&source, file->spool.path, &plain, why);
 	if (status == KMETA_OK)
