@@ -236,6 +236,13 @@ static void put_no_differences(struct diff *d)
 	              is_narrowed ? " match the options" : "");
 }
 
+/* True if a selected kind has IDs or salts, which the comparison by name leaves out. */
+static bool selects_ids(const struct diff *d)
+{
+	return !d->kinds || d->kinds & (1U << KMETA_TOPIC | 1U << KMETA_PARTITION |
+	                                1U << KMETA_ACL | 1U << KMETA_SCRAM);
+}
+
 /* Without this change, a cluster that was wiped and filled again would equal its backup. */
 static void put_unrelated(struct diff *d)
 {
@@ -289,7 +296,7 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 	if (d->wants_summary || (lists_as_text(d) && !d->verbose && isatty(STDOUT_FILENO)))
 		d->summary = &summary;
 	d->needs_heading = d->common.inputs_count > 2 || (d->summary && lists_as_text(d));
-	if (d->is_unrelated)
+	if (d->is_unrelated && selects_ids(d))
 		put_unrelated(d);
 	status = summary.by_name ? diff_by_name(d, why) : KMETA_OK;
 	if (status == KMETA_OK && !d->by_name)

@@ -227,6 +227,7 @@ def test_unrelated_states_are_compared_by_name():
         said = ask('diff', *form, 'one', 'two', statuses=(1,)).stdout
         assert 'cluster' in said and not re.search('recreated|restarted|topic', said)
     assert 'brokers/1' in ask('diff', '--only=brokers', 'one', 'two', statuses=(1,)).stdout
+    assert not ask('diff', '--only=features,configs,quotas', 'one', 'two', statuses=(0,)).stdout
     assert 'recreated' in ask('diff', 'one', 'again', statuses=(1,)).stdout
     ask('diff', '--by-name', 'one', 'two', statuses=(0,))
     for words in (['--by-name', '--only=brokers'], ['-o', 'sh']):
