@@ -7,6 +7,7 @@
 #include "cluster/changes/diff.h"
 #include "cluster/changes/difference.h"
 #include "cluster/changes/summary.h"
+#include "cluster/state/partial.h"
 #include "core/base/buffer.h"
 #include "core/base/port.h"
 #include "core/log/logdir.h"
@@ -153,11 +154,16 @@ static void list_summary_entry(struct diff_state *diff, const struct summary *su
 static void put_diff_title(struct screen *s, const struct summary *summary)
 {
 	struct diff_state *diff = diff_of(s);
+	/* Neither state has an entity that is removed before any other record names it. */
+	const struct count changes = { (int64_t)diff->changes,
+		                       partial_lacks_base(summary->images[0]) ||
+		                               partial_lacks_base(summary->images[1]) };
 
-	if (diff->changes)
-		names_put_count(&diff->title, (int64_t)diff->changes, "difference", "differences");
+	if (changes.least)
+		count_put(&diff->title, changes, "difference", "differences");
 	else
-		buffer_text(&diff->title, "no differences");
+		buffer_text(&diff->title,
+		            changes.may_be_more ? "no known differences" : "no differences");
 	for (size_t i = 0; i < 2; i++) {
 		const long long offset = kmeta_image_moment(summary->images[i]).end_offset;
 

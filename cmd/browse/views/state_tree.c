@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "cluster/changes/difference.h"
+#include "cluster/state/partial.h"
 #include "core/print/names.h"
 #include "tree.h"
 
@@ -142,7 +143,8 @@ static void put_group(struct tree *t, enum kmeta_entity_kind kind)
 		return;
 	}
 	open = tree_branch(t, 0, key, path, key.size, true);
-	kmeta_buffer_format(&t->content->bytes, " (%zu)", count);
+	kmeta_buffer_format(&t->content->bytes, " (%zu%s)", count,
+	                    partial_lacks_base(t->image) ? "+" : "");
 	tree_end_line(t);
 	if (open)
 		put_kind_of(t, 1, kind, NULL, path);
@@ -181,8 +183,9 @@ static void put_changes(struct tree *t)
 
 	if (!text.size) {
 		content_line(t->content, 0, "", "%s",
-		             t->is_checkpoint ? "from the snapshot"
-		                              : "this record changed nothing");
+		             t->is_checkpoint               ? "from the snapshot"
+		             : partial_lacks_base(t->image) ? "this record changed no known value"
+		                                            : "this record changed nothing");
 		content_style(t->content, STYLE_DIM);
 		return;
 	}

@@ -7,6 +7,7 @@
 
 #include "../term/heading.h"
 #include "../term/pane.h"
+#include "cluster/state/partial.h"
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
 #include "core/base/quote.h"
@@ -386,7 +387,10 @@ static void draw_headline(struct screen *s, struct area area)
 		kmeta_buffer_format(&text, "%zu of %zu rows  ", v->table.count, all);
 	terms = text.size;
 	if (!v->table.about->counts_partitions)
-		kmeta_buffer_format(&text, "%s %zu  ", kmeta_entity_kind_group(v->kind), all);
+		kmeta_buffer_format(&text, "%s %s  ", kmeta_entity_kind_group(v->kind),
+		                    count_text((struct count){ (int64_t)all,
+		                                               partial_lacks_base(v->table.image) })
+		                            .at);
 	width = (int)text.size;
 	if (v->table.about->counts_partitions)
 		width += put_totals(&v->table, false, &text);
@@ -435,9 +439,13 @@ static void say_why_empty(struct screen *s, struct area area)
 {
 	const struct table_state *v = table_of(s);
 
-	if (!kmeta_list_count(v->table.list) && !s->model->is_checkpoint &&
-	    s->model->cursor.there && !cursor_is_last(s->model) &&
-	    !cursor_batch_is_at_end(s->model))
+	if (partial_lacks_base(v->table.image))
+		grid_format(&s->grid, area, 0, STYLE_BOLD,
+		            "no known rows: the records before offset %lld are missing",
+		            (long long)v->table.image->partial_from);
+	else if (!kmeta_list_count(v->table.list) && !s->model->is_checkpoint &&
+	         s->model->cursor.there && !cursor_is_last(s->model) &&
+	         !cursor_batch_is_at_end(s->model))
 		grid_format(&s->grid, area, 0, STYLE_BOLD,
 		            "no rows yet at offset %lld; type :100%% to go to the end",
 		            (long long)s->model->cursor.offset);
