@@ -309,6 +309,8 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 	summary_release(&summary);
 	if (status == KMETA_OK && with_unknown)
 		status = diff_unknown(d, why);
+	comparison.has_sure_change |= d->counts[KMETA_ENTITY_KINDS][KMETA_ADDED] ||
+	                              d->counts[KMETA_ENTITY_KINDS][KMETA_REMOVED];
 	put_totals_of_list(d);
 	if (status == KMETA_OK)
 		diff_doubt_secrets(d, comparison.has_sure_change ||

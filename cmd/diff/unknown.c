@@ -9,6 +9,7 @@
 
 struct unknown_record {
 	struct kmeta_bytes value; /* first, for bytes_order() */
+	size_t head;              /* the size of what precedes the fields */
 	int32_t type, version;
 	int balance; /* -1 in the first checkpoint, 1 in the second */
 };
@@ -16,16 +17,15 @@ struct unknown_record {
 struct unknown_records {
 	struct kmeta_buffer list;
 	struct pool values;
-	bool has_only_heads; /* a dump hides the rest */
 };
 
 static void keep_unknown_record(struct unknown_records *all, const struct kmeta_record *record,
                                 int balance)
 {
-	const size_t size = all->has_only_heads ? record->body : record->value.size;
+	const size_t size = record->value.size;
 	uint8_t *value = pool_get(&all->values, size);
 	const struct unknown_record kept = {
-		{ value, size }, record->type, record->version, balance
+		{ value, size }, record->body, record->type, record->version, balance
 	};
 
 	all->list.failed |= !value;
@@ -98,6 +98,19 @@ static void put_unknown_records(struct diff *d, struct unknown_record *at, size_
 	}
 }
 
+/* If a dump has only the head of a record, the others can be compared no further. */
+static void cut_to_hidden_heads(struct diff *d, struct unknown_record *at, size_t count)
+{
+	bool is_hidden = false;
+
+	for (size_t i = 0; i < count; i++)
+		is_hidden |= d->sides[at[i].balance > 0]->text.hidden_line &&
+		             at[i].value.size == at[i].head;
+	for (size_t i = 0; is_hidden && i < count; i++)
+		at[i].value.size = at[i].head;
+	d->has_masked |= is_hidden;
+}
+
 bool diff_compares_unknown(const struct diff *d)
 {
 	const struct common *c = &d->common;
@@ -111,15 +124,17 @@ bool diff_compares_unknown(const struct diff *d)
 
 enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why)
 {
-	struct unknown_records all = { .has_only_heads = d->sides[0]->text.hidden_line ||
-		                                         d->sides[1]->text.hidden_line };
+	struct unknown_records all = { 0 };
 	enum kmeta_status status = KMETA_OK;
+	size_t count;
 
 	for (int side = 0; side < 2 && status == KMETA_OK; side++)
 		status = list_unknown_records(&all, d->sides[side]->path, side ? 1 : -1, why);
-	if (status == KMETA_OK && all.list.size)
-		put_unknown_records(d, (void *)all.list.at,
-		                    all.list.size / sizeof(struct unknown_record));
+	count = all.list.size / sizeof(struct unknown_record);
+	if (status == KMETA_OK && count) {
+		cut_to_hidden_heads(d, (void *)all.list.at, count);
+		put_unknown_records(d, (void *)all.list.at, count);
+	}
 	kmeta_buffer_release(&all.list);
 	pool_release(&all.values);
 	return status;

@@ -209,6 +209,20 @@ def test_hidden_bytes_do_not_make_logs_equal(value):
     assert [status('b', 'a.json'), status('a.json@1', 'b.json@1'), status('a.json', 'b@1')] == [2, 0, 1]
 
 
+def test_hidden_bytes_do_not_make_snapshots_equal():
+    def status(*sides):
+        return kmeta('diff', '--accept-unknown', *sides, statuses=(0, 1, 2)).returncode
+
+    file = f'{5:020}-{1:010}.checkpoint'
+    within = f'/__cluster_metadata-0/{file}'
+    for name, values in (('a', [UNKNOWN[0]]), ('b', [UNKNOWN[0].replace(RAW, RAW.lower())]), ('twice', [UNKNOWN[0]] * 2)):
+        made.write_metadata(Path(name), file, made.checkpoint([], [made.feature('metadata.version', 14), *values], 1))
+        for suffix, words in (('json', []), ('shown', ['--show-secrets'])):
+            Path(f'{name}.{suffix}').write_text(kmeta('dump', '--json', '--batch', *words, name + within, statuses=(2,)).stdout)
+    assert [status('a.json', other) for other in ('b.json', 'b' + within, 'b.shown', 'twice.json')] == [2, 2, 2, 1]
+    assert [status('a.shown', other + within) for other in 'ab'] == [0, 1]
+
+
 def test_no_file_is_written_with_a_mark_in_place_of_bytes():
     def dump(value):
         plain = [made.feature('metadata.version', 14), made.broker(1, False), value]
