@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "core/base/quote.h"
+#include "core/log/names.h"
 #include "core/log/source.h"
 #include "core/record/batch.h"
 #include "core/select/address.h"
@@ -382,6 +383,10 @@ static enum kmeta_status choose_snapshot(struct dump *d, char **path, struct kme
 	enum kmeta_status status;
 	int64_t end;
 
+	/* --snapshot DIR has chosen it already. */
+	if (d->in.until.kind == KMETA_POINT_END && !d->in.input->extent.is_directory &&
+	    logdir_checkpoint_name(d->in.input->path, NULL, NULL))
+		return KMETA_OK;
 	if (!d->in.input->extent.is_directory ||
 	    (!has_offset && d->in.until.kind != KMETA_POINT_END))
 		common_usage(&d->common, "--checkpoint expects DIR, DIR@snapshot-N or DIR@OFFSET");

@@ -320,6 +320,7 @@ def test_the_snapshot_of_a_directory_is_its_newest():
     newest = max((NODE / METADATA).glob('*.checkpoint'))
     for command in ('dump', 'topics'):
         assert ask(command, '--snapshot', NODE, statuses=(0,)).stdout == ask(command, newest).stdout != ask(command, NODE).stdout
+    assert ask('dump', '--checkpoint', '--snapshot', NODE, statuses=(0,)).stdout == ask('dump', newest).stdout
     assert 'needs a value' in ask('dump', '--snapshot', '--json', NODE, statuses=(2,)).stderr
     write_log('young', [LEVEL])
     assert 'no snapshot' in ask('dump', '--snapshot', 'young', statuses=(2,)).stderr
