@@ -66,18 +66,20 @@ function takePoint(words) {
   return index < 0 ? undefined : words.splice(index, 1)[0];
 }
 
+export const isTime = (point) => Boolean(point) && !/^@(\d+$|start|snap)/.test(point);
+
 // Separates the point from the rest of the box. A command refuses --until beside a point, so that counts as one.
-// Without a value it stays, for the command to explain.
+// Without a value it stays, for the command to explain. So does a time, which includes all of its minute only there.
 export function splitMoment(typed) {
   const words = splitWords(typed);
   const index = words.findIndex((word, at) => /^--until=./.test(word) || (word === '--until' && words[at + 1]));
   const point = index < 0 ? takePoint(words)
     : words.splice(index, words[index] === '--until' ? 2 : 1).join('=').replace(/^--until=@?/, '@');
 
-  return point ? { point: point === '@end' ? '' : point, rest: forShell(words) } : { rest: typed };
+  if (point === '@end') return { point: '', rest: forShell(words) };
+  if (index >= 0 && isTime(point)) return { point: '', rest: typed };
+  return point ? { point, rest: forShell(words) } : { rest: typed };
 }
-
-export const isTime = (point) => Boolean(point) && !/^@(\d+$|start|snap)/.test(point);
 
 // A time depends on --utc, which belongs to one view, so the views share its offset. Nothing: the view will say what is wrong.
 export async function resolveTime(address, { point, rest }, run) {

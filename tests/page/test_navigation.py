@@ -80,6 +80,13 @@ def test_a_typed_point_holds_until_the_input_changes(desk):
     assert desk.view('Image').command == 'kmeta image node-1'
 
 
+def test_a_time_after_until_keeps_its_meaning(desk):
+    desk.drop(NODE)
+    desk.view('Image', '@50')
+    words = '--until=2026-11-24T14:15Z'
+    assert desk.view('Image', words).command == f'kmeta image node-1 {words}' and not desk.in_sight('#moment')
+
+
 def test_a_download_leaves_the_view(desk):
     desk.drop(NODE)
     desk.view('Records')
