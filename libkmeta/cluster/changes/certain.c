@@ -161,6 +161,9 @@ bool diff_may_miss_entities(const struct kmeta_image *a, const struct kmeta_imag
 		return false;
 	if (!partial_lacks_base(a) || !partial_lacks_base(b) || a->partial_from != b->partial_from)
 		return true;
+	/* Every point before the log gets the same empty state. */
+	if (end <= a->partial_from)
+		return true;
 	if (strcmp(scope.logs[0], scope.logs[1]) != 0)
 		return first < end ||
 		       !have_same_records(scope, (struct kmeta_range){ a->partial_from, end - 1 });

@@ -234,6 +234,7 @@ def test_unknown_is_never_equal():
     shutil.copytree('late', 'bare', ignore=shutil.ignore_patterns('*.checkpoint'))
     assert 'cannot tell' in kmeta('diff', '--partial', '--only=topic', 'late@end-1d', 'late', statuses=(2,)).stderr
     kmeta('diff', '--partial', 'bare@1173', 'bare')
+    assert 'cannot tell' in kmeta('diff', '--partial', 'bare@67', 'bare@145', statuses=(2,)).stderr
     assert 'min.insync.replicas' in kmeta('diff', '--partial', '--only=topic', 'bare@727', 'bare@728', statuses=(1,)).stdout
     removals = [record['offset'] for record in kmeta_json('dump', '--type=REMOVE*,CONFIG', 'bare')]
     for number, lot in lots(100):
