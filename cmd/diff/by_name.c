@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* by_name.c: prints the differences between the contents of two clusters. */
 #include "cluster/changes/factors.h"
+#include "cluster/state/masked.h"
 #include "content.h"
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
@@ -78,13 +79,12 @@ static void summarize_rows(struct diff *d, const struct difference *x)
 }
 
 /* A text dump has a mark in place of the secret. */
-static bool is_masked_field(const struct diff *d, const struct content_field *before,
-                            const struct content_field *after)
+static bool is_masked_field(const struct diff *d, const struct difference *x, unsigned i)
 {
-	const bool first = d->sides[0]->text.hidden_line, second = d->sides[1]->text.hidden_line;
-
-	return !strcmp(before->text, SECRET_HIDDEN) && !strcmp(after->text, SECRET_HIDDEN) &&
-	       (strcmp(before->exact, after->exact) != 0 ? first || second : first && second);
+	return x->after->kind == KMETA_CONFIG &&
+	       (d->common.flags & KMETA_SHOW_SECRETS ||
+	        !strcmp(x->before->fields[i].text, x->after->fields[i].text)) &&
+	       !masked_alike(x->before->stored, x->after->stored);
 }
 
 static bool shows_field(struct diff *d, const struct difference *x, unsigned i)
@@ -96,7 +96,7 @@ static bool shows_field(struct diff *d, const struct difference *x, unsigned i)
 	if (entity_ignores(d->ignored, strcmp(after->name, FACTORS_KEY) != 0 ? after->name
 	                                                                     : "replicationFactor"))
 		return false;
-	if (!is_masked_field(d, before, after))
+	if (!is_masked_field(d, x, i))
 		return strcmp(before->exact, after->exact) != 0;
 	d->has_masked = true;
 	return false;

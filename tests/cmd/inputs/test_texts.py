@@ -198,6 +198,15 @@ def test_a_hidden_secret_is_an_unknown_value():
     kmeta('diff', real, other, statuses=(1,))
 
 
+def test_a_hidden_secret_is_the_same_unknown_value_by_name():
+    record = password('Tr0ub4dor')
+    real = saved([*objects_of(SEGMENT), record | {'timestamp': 1, 'data': record['data'] | {'resourceName': ''}}], 'real')
+    hidden = saved(printed('dump', '--json', real))
+    assert not printed('diff', '--json', '--by-name', hidden, hidden)
+    for words in [], ['--show-secrets']:
+        assert not kmeta('diff', '--by-name', *words, hidden, real, statuses=(2,)).stdout
+
+
 @pytest.mark.parametrize('path', [SEGMENT, SNAPSHOT], ids=['segment', 'snapshot'])
 def test_a_partial_state_is_built_across_the_gaps_of_an_excerpt(path):
     text = saved(re.sub('.*(NO_OP|CLIENT_QUOTA)_RECORD.*', '', text_of(path)))
