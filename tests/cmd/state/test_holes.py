@@ -187,6 +187,15 @@ def test_a_whole_log_resumes_with_the_rewound_snapshot(fault):
     assert offsets_of(report('whole')[0])[-6:] == [101, 102, 110, 130, 131, 210]
 
 
+@pytest.mark.parametrize('holes', [[HOLE], [HOLE, 140], [105, HOLE], [105, HOLE, 125, 140], [HOLE, 199]])
+def test_the_snapshot_tells_what_any_number_of_holes_have_hidden(holes):
+    write_logs({**RECORDS, 122: made.topic('again', AGAIN)})
+    shutil.copy(next(Path('aged', METADATA).glob('*.checkpoint')), Path('whole', METADATA))
+    spoil('whole', FAULTS['checksum'], *holes)
+    rows = kmeta_json('history', 'whole', '*', statuses=(2,))
+    assert [(each['change'], each['key']['topic']) for each in rows if each['by'] == 'checkpoint'] == [('added', 'inside')]
+
+
 @pytest.mark.parametrize('fault', FAULTS)
 def test_without_a_later_snapshot_the_verdict_names_the_open_outage(fault):
     write_logs()
