@@ -28,4 +28,11 @@ void misfits_release(struct misfits *m);
 struct absent_volume directories_find_log_volume(struct disk_list disks,
                                                  const struct configs *configs, int32_t id);
 
+/*
+ * True for a node without a config whose disks are all for partitions, while the log registers this
+ * voter with another directory. Its metadata log is then in a directory that was not given.
+ */
+bool directories_lack_voter(struct disk_list disks, const struct configs *configs, int32_t id,
+                            const uint8_t *voter_directory);
+
 #endif

@@ -347,10 +347,27 @@ bool quorum_has_met_other_voters(const struct quorum *q)
 	       log->voted_id != log->node_id;
 }
 
+/* A data directory must not stand in for the directory with which a node votes. */
+static void find_voters_without_volume(struct quorum *q)
+{
+	for (size_t n = 0; q->is_dynamic && q->recorded && n < q->count; n++) {
+		const struct kmeta_info_voter *voter = voter_of(q->recorded, q->at[n]->node_id);
+		struct standing *s = &q->standings[n];
+		uint8_t directory[IMAGE_ID];
+
+		if (s->is_node && voter && kmeta_uuid_parse(voter->directory, directory) &&
+		    directories_lack_voter(q->disks, q->asked->configs, voter->id, directory)) {
+			s->lacks_volume = true;
+			s->is_blank = false;
+		}
+	}
+}
+
 bool quorum_find_voters(struct quorum *q)
 {
 	find_nodes(q);
 	find_recorded(q);
+	find_voters_without_volume(q);
 	if (!find_configured(q))
 		return false;
 	q->voters = q->is_dynamic ? q->recorded : q->configured.known ? &q->configured : NULL;

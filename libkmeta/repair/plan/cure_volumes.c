@@ -8,7 +8,12 @@ void cure_find_log_volumes(struct plan *p, const struct quorum *q)
 	for (size_t n = 0; n < q->count; n++) {
 		const struct absent_volume *volume = &q->disks.at[n]->log_volume;
 
-		if (q->standings[n].lacks_volume)
+		if (q->standings[n].lacks_volume && !volume->path)
+			plan_add(p, DO_NAME_MORE, q->at[n]->node_id,
+			         "keep node %d stopped, and rerun kmeta with the directory for its "
+			         "metadata log included, or with --config=FILE",
+			         q->at[n]->node_id);
+		else if (q->standings[n].lacks_volume)
 			plan_add(
 				p, volume->is_unformatted ? DO_KEEP_STOPPED : DO_NAME_MORE,
 				q->at[n]->node_id,

@@ -154,6 +154,29 @@ def test_copies_do_not_show_that_the_disk_is_lost():
     assert kinds(summary)[0] == 'name-more'
 
 
+def data_directories():
+    return sorted(Path().glob('n?/d?'))
+
+
+def test_a_data_directory_does_not_stand_in_for_a_dynamic_voter(without_sync):
+    make_cluster((2, 3))
+    summary = answer('n1/meta', *data_directories())
+    assert summary['verdict'] == 'no majority: the metadata directory is not in the input for nodes 2 and 3'
+    assert [each['nodeId'] for each in summary['elections']] == [1]
+    assert 'NODE=2 sh new.sh "${DIR:?}"' in summary['steps'][-2]['command']
+
+
+def test_a_dynamic_voter_whose_metadata_directory_was_left_out_is_not_replaced():
+    make_cluster(())
+    summary = answer('n1/meta', 'n3/meta', *data_directories())
+    assert 'not in the input for node 2' in summary['verdict'] and kinds(summary)[0] == 'name-more'
+
+
+def test_a_static_voter_without_a_config_may_have_its_log_elsewhere():
+    make_cluster((2, 3), is_dynamic=False)
+    assert 'not in the input; if it was deleted' in answer('n1/meta', *data_directories())['verdict']
+
+
 def test_formatted_nodes_without_static_voters_are_no_candidates():
     make_cluster((2, 3))
     for node in 2, 3:
