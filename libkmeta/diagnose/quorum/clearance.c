@@ -146,20 +146,31 @@ static bool find_lacking(const struct quorum *q, const struct kmeta_image *live,
 	return true;
 }
 
+/* Kafka makes an empty folder beside a stray, and resets the watermark that would show the loss. */
+static bool is_replaced_by_empty(const struct quorum *q, const struct partition *p, int32_t node)
+{
+	const struct folder *own = guard_look(&q->replicas, q->disks, p, node).folder;
+
+	return own && !folder_has_records(own);
+}
+
 /* A quorum that has forgotten the broker may have lost the topic too, and not deleted it. */
-static bool may_drop_only_copy(const struct kmeta_image *live, const struct folder *folder,
-                               int32_t node)
+static bool may_drop_only_copy(const struct quorum *q, const struct kmeta_image *live,
+                               const struct folder *folder, int32_t node)
 {
 	const struct topic *topic = folder->has_id ? image_topic(live, folder->topic_id)
 	                                           : image_topic_named(live, folder->parts.topic);
 	const struct partition *p =
 		topic ? image_partition(live, topic, folder->parts.partition) : NULL;
+	const bool is_stray = folder->parts.suffix == KMETA_STRAY_MARKED;
 
-	if (!folder_has_records(folder) || folder->parts.suffix == KMETA_STRAY_MARKED)
+	if (!folder_has_records(folder))
 		return false;
 	if (!p)
-		return !image_node(live, KMETA_BROKER, node);
-	return !partition_lists(p, PARTITION_REPLICAS, node) && !has_other_leader(live, p, node);
+		return !is_stray && !image_node(live, KMETA_BROKER, node);
+	return !has_other_leader(live, p, node) &&
+	       (partition_lists(p, PARTITION_REPLICAS, node) ? is_replaced_by_empty(q, p, node)
+	                                                     : !is_stray);
 }
 
 static enum clearance judge_partitions(const struct quorum *q, const struct kmeta_image *live,
@@ -174,7 +185,7 @@ static enum clearance judge_partitions(const struct quorum *q, const struct kmet
 	}
 	FOR_EACH_DISK (disk, q->disks)
 		FOR_EACH_IN (const struct folder, folder, &disk->folders)
-			if (may_drop_only_copy(live, folder, node))
+			if (may_drop_only_copy(q, live, folder, node))
 				add_dependent(&d, folder->parts.topic, folder->parts.partition);
 	if (!d.count)
 		return CLEARANCE_GIVEN;

@@ -69,7 +69,16 @@ def move_log_aside():
     (NODE / METADATA).rename(NODE / '__cluster_metadata-1' / METADATA)
 
 
+def replace_by_empty_folder(name):
+    FOLDER.rename(name)
+    made.write_folder(FOLDER, TOPIC, {})
+    (FOLDER / SEGMENT).touch()
+    made.write_offsets(NODE / 'replication-offset-checkpoint', {('orders', 0): 0})
+
+
 LOSSES = {
+    'stray beside an empty folder': lambda: replace_by_empty_folder(f'{FOLDER}.{"a" * 32}-stray'),
+    'deletion beside an empty folder': lambda: replace_by_empty_folder(DELETED),
     'host reset': reset,
     'new volume': replace_volume,
     'flushed records': lose_flushed_records,
