@@ -277,3 +277,15 @@ def test_any_other_returned_node_stays_stopped(sh, case, words, directory):
     recover(case, words)
     said = sh('new.sh', directory, status=2).stderr
     assert f'\n{STARTED}Keep this node stopped, and see kmeta help recovery.\nOtherwise:\nfirst: undo' in said
+
+
+# ---- a partition that recover could not read ----
+
+def test_a_replica_that_an_archive_has_as_a_link_is_a_risk(sh):
+    """It is empty, and would lead. Its size is that of the link, so the check finds no change."""
+    unpack_case('check-passes-a-newer-node')
+    folder = min(Path('node-1').glob('[a-z]*-?'))
+    shell(f'truncate -s 0 {folder}/*.log; mv {folder} elsewhere; ln -s ../elsewhere {folder}; tar cf node-1.tar node-1')
+    shell('kmeta recover --out=new -o sh --voters=1,2 --keep-brokers=1,2 node-1.tar node-2 >new.sh', statuses=(1,))
+    for said in refusals(sh, 'node-1', ACCEPT_RISKS=''):
+        assert f'partitions that cannot be read: {folder.name}' in said
