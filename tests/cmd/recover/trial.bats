@@ -89,7 +89,7 @@ make_script() {
 	mkdir meta && cp -r data/orders-0 data/orders-0.bak
 	{ cat "$TESTDATA/settings/single.properties" && echo "log.dirs=$PWD/data,$PWD/more" && echo "metadata.log.dir=$PWD/meta"; } >settings
 	kmeta recover -q --config=settings --voters=1 --out=new -o sh data more meta >plan.sh || [ $? = 1 ]
-	NODE=1 sh plan.sh data more meta
+	ACCEPT_RISKS=yes NODE=1 sh plan.sh data more meta
 	diff -r {new,meta}/__cluster_metadata-0
 	[[ -f meta/meta.properties && ! -e data/__cluster_metadata-0 && ! -e data/orders-0.bak ]]
 }

@@ -15,6 +15,7 @@ NODES = 1, 2, 3
 CONFIGS = [f'{node}.properties' for node in NODES]
 OPTIONS = [f'--config={name}' for name in CONFIGS]
 SEGMENT = f'{0:020}.log'
+ABSENT = 'at risk: the metadata directory of nodes 2 and 3 is not among the inputs'
 KNOWN, LATE = b'\x22' * 16, b'\x33' * 16
 
 
@@ -92,8 +93,10 @@ def test_the_steps_for_a_lost_quorum_lead_to_a_recovery(loss, is_dynamic, withou
     assert kinds(summary) == ['name-more', 'recover-if-lost', 'check', 'run-script', 'ask-again']
     assert 'before you format anything' in summary['first']
     shell('mkdir -p n2/meta; rm -f n2/meta/README')
-    for step in summary['steps'][1:-1]:
-        shell(step['command'])
+    recovery, check, install = (step['command'] for step in summary['steps'][1:-1])
+    shell(recovery, statuses=(1,))
+    assert 'ACCEPT_RISKS=yes' in shell(check, statuses=(2,)).stderr
+    shell(f'export ACCEPT_RISKS=yes\n{check}\n{install}')
     assert all(Path(f'n{node}/meta', METADATA).exists() for node in NODES)
     answer(*CONFIGS, status=0)
 
@@ -191,8 +194,19 @@ def test_formatted_nodes_without_static_voters_are_no_candidates():
 @pytest.mark.parametrize('more', [[], ['n2/meta', 'n3/meta']])
 def test_a_recovery_needs_no_partitions_from_a_separate_directory(more):
     make_cluster((2, 3), has_late_topic=True)
-    said = recover(*more, status=0)
-    assert 'at risk' not in said and 'not given: the metadata logs from controllers 2 and 3' in said
+    said = recover(*more, status=1)
+    risk, = {line for line in said.splitlines() if line.startswith('at risk')}
+    assert risk.startswith(ABSENT) and 'not given: the metadata logs from controllers 2 and 3' in said
+
+
+def test_an_absent_directory_is_a_risk_without_a_config_too():
+    make_cluster((2, 3))
+    assert ABSENT in kmeta('recover', '-n', '--voters=1,2,3', 'n1/meta', *data_directories(), statuses=(1,)).stdout
+
+
+def test_a_majority_of_the_logs_has_all_that_an_absent_directory_has():
+    make_cluster((2,))
+    recover('n3/meta', status=0)
 
 
 @pytest.mark.parametrize('registered', [('d1', 'd2'), ('d1',)])
