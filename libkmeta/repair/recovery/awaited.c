@@ -52,18 +52,22 @@ static const struct partition *find_waiting_partition(const struct kmeta_image *
 }
 
 /* --keep-brokers would drop the given replicas of a broker that lacks one disk, so partial.c has that case. */
-static void add_unseen_leaders(struct node_set *unseen, const struct recovery *s,
+static bool add_unseen_leaders(struct node_set *unseen, const struct recovery *s,
                                const struct partition *partition)
 {
 	const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
+	bool has_any = false;
 
 	for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++) {
 		const int32_t broker = wire_at32(brokers, at);
 
 		if (replica_may_lead(partition, broker) && !has_given_partitions(s, broker) &&
-		    guard_look(&s->replicas, s->disks, partition, broker).is_unseen)
+		    guard_look(&s->replicas, s->disks, partition, broker).is_unseen) {
 			node_set_insert(unseen, broker);
+			has_any = true;
+		}
 	}
+	return has_any;
 }
 
 void recovery_find_awaited_brokers(struct recovery *s)
@@ -83,7 +87,8 @@ void recovery_find_awaited_brokers(struct recovery *s)
 }
 
 /* False: out of memory. */
-static bool find_unseen_leaders(struct node_set *unseen, const struct recovery *s)
+static bool find_unseen_leaders(struct node_set *unseen, struct name_list *partitions,
+                                const struct recovery *s)
 {
 	size_t count;
 	const struct topic **topics = walk_topics(s->state, &count);
@@ -92,7 +97,8 @@ static bool find_unseen_leaders(struct node_set *unseen, const struct recovery *
 		return false;
 	for (size_t n = 0; n < count; n++)
 		FOR_EACH_PARTITION (partition, topics[n])
-			add_unseen_leaders(unseen, s, partition);
+			if (add_unseen_leaders(unseen, s, partition))
+				name_list_add(s, partitions, topic_name(topics[n]), partition->id);
 	free(topics);
 	node_set_sort(unseen);
 	return !unseen->ids.failed;
@@ -103,19 +109,22 @@ void recovery_explain_unseen_leaders(struct recovery *s)
 {
 	struct kmeta_buffer *out = &s->result.text;
 	const size_t start = out->size;
+	struct name_list partitions = { 0 };
 	struct node_set unseen = { 0 };
 
 	if (s->asked->out_kind != OUT_DIRECTORY || s->result.is_other_cluster ||
 	    s->asked->left_out_kinds & 1u << KMETA_PARTITION)
 		return;
-	out->failed |= !find_unseen_leaders(&unseen, s);
+	out->failed |= !find_unseen_leaders(&unseen, &partitions, s);
 	if (node_set_count(&unseen)) {
 		buffer_text(out, AT_RISK "the partitions of ");
 		node_set_put(out, "broker", &unseen);
-		buffer_text(out,
-		            " were not given. Add them or, if a broker has lost its disk, list "
-		            "the remaining brokers with --keep-brokers. Otherwise, its partitions "
-		            "may stay leaderless, or its empty replicas may become leaders\n");
+		name_list_say(
+			s,
+			" were not given. Add them or, if a broker has lost its disk, list "
+			"the remaining brokers with --keep-brokers. Otherwise, its partitions "
+			"may stay leaderless, or its empty replicas may become leaders. Affected: ",
+			&partitions, "");
 	}
 	recovery_note_risk(s, start);
 	node_set_release(&unseen);
