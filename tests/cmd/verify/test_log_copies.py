@@ -115,3 +115,19 @@ def test_a_dated_copy_is_no_topic_of_a_broker_or_its_recovery(gone):
     kmeta('verify', '--before-start', home)
     shell(f'kmeta recover --out=new --past-holes --voters=1 -o sh {home} >new.sh && sh new.sh {home}')
     assert kmeta_json('image', home)[0]['topics'].keys() == kmeta_json('image', TESTDATA / 'nodes/single')[0]['topics'].keys()
+
+
+def collected_names(*directories: str) -> list[str]:
+    kmeta('collect', '--out=collected.tar', *directories)
+    return run('tar', 'tf', 'collected.tar').stdout.split()
+
+
+def test_collect_takes_only_the_files_of_a_log_from_a_copy():
+    (only_voter(NAMES[0]) / 'client.properties').write_text('ssl.key.password=hunter2')
+    names = {Path(name).name for name in collected_names('node-5')}
+    assert 'quorum-state' in names and 'client.properties' not in names
+
+
+def test_collect_leaves_a_copy_on_another_disk_of_a_sound_node():
+    shell(f'cp -r {TESTDATA}/nodes/two-disks/* .; chmod -R u+w .; cp -r data/{METADATA} more/{NAMES[1]}')
+    assert [name.split('/')[0] for name in collected_names('data', 'more') if name.endswith('.log')] == ['node-1.disk1']
