@@ -249,19 +249,24 @@ static void sum_up_piece(const struct kmeta_merge *m, const struct piece *p)
 
 /*
  * True if its copy had this piece already, or if it is older than its file. It may cover later
- * batches. A repetition up to the end is a write that was made twice.
+ * batches. A repetition up to the end is a write that was made twice. The name of a file says nothing
+ * if another one begins with that offset, as after a swap.
  */
 static bool is_old_block(const struct kmeta_merge *m, const struct piece *p)
 {
 	const struct piece *tail = p->copy->tail;
+	bool is_misnamed = false;
 
 	if (!tail || piece_end(p) >= piece_end(tail))
 		return false;
-	for (const struct piece *at = p; at > m->pieces && at[-1].copy == p->copy; at--)
+	for (const struct piece *at = p; at > m->pieces && at[-1].copy == p->copy; at--) {
 		if (at[-1].base.value >= 0 && at[-1].base.value <= p->base.value &&
 		    p->base.value < piece_end(at - 1))
 			return true;
-	return p->base.value < p->file->named;
+		is_misnamed |= at[-1].file != p->file && !at[-1].position &&
+		               at[-1].base.value == p->file->named;
+	}
+	return !is_misnamed && p->base.value < p->file->named;
 }
 
 /* True if the bytes before it cannot lead to its offset, or if it adjoins a skipped piece. */

@@ -215,3 +215,7 @@ def test_old_blocks_at_the_end_are_a_lost_end():
     said = kmeta('node', statuses=(1,)).stdout
     assert 'all required records' not in said and 'kmeta recover' in said
     assert 'do not start a node with this log' in kmeta('salvage', '-n', 'node', statuses=(1,)).stdout
+
+
+def test_segments_with_swapped_names_lose_no_end():
+    assert '0..729 from' in kmeta('salvage', '-n', TESTDATA / 'faults-dir/segments-swapped').stdout
