@@ -6,7 +6,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from kit.batches import METADATA, batches
+from kit import made
+from kit.batches import METADATA, batch, batches
 from kit.cases import unpack, unpack_case
 from kit.commands import PROJECT, kmeta, shell
 from kit.person import summary_in
@@ -137,3 +138,21 @@ def test_a_controller_starts_once_its_log_is_aside():
     said = kmeta('verify', '--before-start', 'server.properties').stdout
     assert said.startswith('ready') and 'controller.quorum.voters' not in said
     assert 'controller.quorum.voters' in kmeta('verify', '--release=3.8', 'server.properties', statuses=(1,)).stdout
+
+
+def test_a_log_that_is_corrupt_before_its_snapshot_votes_as_the_snapshot_says():
+    """Kafka drops the records after the snapshot, in which the second voter was added."""
+    def voters(*nodes):
+        return made.dynamic_voters({node: bytes([node] * 16) for node in nodes})
+
+    records = [made.feature('metadata.version', 21)]
+    first = made.control_batch([made.leader_change(1, [1]), *voters(1)], 0, 1)
+    log = [first, batch(records, offset=3, epoch=1), batch([made.NO_OP], offset=4, epoch=1),
+           made.control_batch(voters(1, 2)[1:], 5, 1)]
+    for node in 1, 2:
+        home = Path(f'node-{node}')
+        made.write_node(home, node, bytes([node] * 16))
+        own = [first, log[1][:-1] + b'\xff', *log[2:]] if node == 1 else log
+        made.write_metadata(home, f'{0:020}.log', b''.join(own))
+        made.write_metadata(home, f'{5:020}-{1:010}.checkpoint', made.checkpoint(voters(1), records, 1))
+    assert 'before the damage, its log lists this node as the only voter' in kmeta('node-1', 'node-2', statuses=(1,)).stdout
