@@ -28,7 +28,7 @@ end
 
 complete -c kmeta-browse -f -a '(__kmeta_browse_addresses)'
 complete -c kmeta-browse -l since -x -d 'Start at this point: 1500, 14:05, -1h or snapshot'
-complete -c kmeta-browse -l until -x -d 'Stop at this point, like INPUT@POINT'
+complete -c kmeta-browse -l until -x -d 'Stop at this point; 14:05 includes that minute'
 complete -c kmeta-browse -l topic -x -d 'Only these topics (name, glob or ID)'
 complete -c kmeta-browse -l not-topic -x -d 'Exclude these topics'
 complete -c kmeta-browse -l broker -x -d 'Only these brokers (IDs or ranges)'

@@ -19,7 +19,7 @@ end
 
 complete -c kmeta-diff -f -a '(__kmeta_diff_addresses)'
 complete -c kmeta-diff -l since -x -d 'Start at this point: 1500, 14:05, -1h or snapshot'
-complete -c kmeta-diff -l until -x -d 'Stop at this point, like INPUT@POINT'
+complete -c kmeta-diff -l until -x -d 'Stop at this point; 14:05 includes that minute'
 complete -c kmeta-diff -l topic -x -d 'Only these topics (name, glob or ID)'
 complete -c kmeta-diff -l not-topic -x -d 'Exclude these topics'
 complete -c kmeta-diff -l broker -x -d 'Only these brokers (IDs or ranges)'

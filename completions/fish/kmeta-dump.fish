@@ -28,7 +28,7 @@ end
 
 complete -c kmeta-dump -f -a '(__kmeta_dump_addresses)'
 complete -c kmeta-dump -n 'not __fish_contains_opt checkpoint' -l since -x -d 'Start at this point: 1500, 14:05, -1h or snapshot'
-complete -c kmeta-dump -l until -x -d 'Stop at this point, like INPUT@POINT'
+complete -c kmeta-dump -l until -x -d 'Stop at this point; 14:05 includes that minute'
 complete -c kmeta-dump -l topic -x -d 'Only records for these topics (name, glob or ID)'
 complete -c kmeta-dump -l not-topic -x -d 'Exclude these topics'
 complete -c kmeta-dump -l broker -x -d 'Only records for these brokers (IDs or ranges)'

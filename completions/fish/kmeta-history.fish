@@ -9,7 +9,7 @@ end
 
 complete -c kmeta-history -f -a '(__kmeta_history_addresses)'
 complete -c kmeta-history -l since -x -d 'Start at this point: 1500, 14:05, -1h or snapshot'
-complete -c kmeta-history -l until -x -d 'Stop at this point, like INPUT@POINT'
+complete -c kmeta-history -l until -x -d 'Stop at this point; 14:05 includes that minute'
 complete -c kmeta-history -l topic -x -d 'Only these topics (name, glob or ID)'
 complete -c kmeta-history -l not-topic -x -d 'Exclude these topics'
 complete -c kmeta-history -l broker -x -d 'Only these brokers (IDs or ranges)'

@@ -18,7 +18,7 @@ function __kmeta_image_list
 end
 
 complete -c kmeta-image -f -a '(__kmeta_image_addresses)'
-complete -c kmeta-image -l until -x -d 'Stop at this point, like INPUT@POINT'
+complete -c kmeta-image -l until -x -d 'Stop at this point; 14:05 includes that minute'
 complete -c kmeta-image -l topic -x -d 'Only these topics (name, glob or ID)'
 complete -c kmeta-image -l not-topic -x -d 'Exclude these topics'
 complete -c kmeta-image -l broker -x -d 'Only these brokers (IDs or ranges)'

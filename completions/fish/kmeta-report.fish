@@ -19,7 +19,7 @@ end
 
 complete -c kmeta-report -f -a '(__kmeta_report_addresses)'
 complete -c kmeta-report -l since -x -d 'Start at this point: 1500, 14:05, -1h or snapshot'
-complete -c kmeta-report -l until -x -d 'Stop at this point, like INPUT@POINT'
+complete -c kmeta-report -l until -x -d 'Stop at this point; 14:05 includes that minute'
 complete -c kmeta-report -l topic -x -d 'Only events about these topics (name, glob or ID)'
 complete -c kmeta-report -l not-topic -x -d 'Exclude these topics'
 complete -c kmeta-report -l broker -x -d 'Only events about these brokers or controllers'

@@ -9,7 +9,7 @@ end
 
 complete -c kmeta-stat -f -a '(__kmeta_stat_addresses)'
 complete -c kmeta-stat -l since -x -d 'Start at this point: 1500, 14:05, -1h or snapshot'
-complete -c kmeta-stat -l until -x -d 'Stop at this point, like INPUT@POINT'
+complete -c kmeta-stat -l until -x -d 'Stop at this point; 14:05 includes that minute'
 complete -c kmeta-stat -l topic -x -d 'Only these topics (name, glob or ID)'
 complete -c kmeta-stat -l not-topic -x -d 'Exclude these topics'
 complete -c kmeta-stat -l broker -x -d 'Only these brokers (IDs or ranges)'

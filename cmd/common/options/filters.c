@@ -15,7 +15,7 @@ static const struct command_option filter_options[] = {
 	  .value = "point (1500, 14:05, -1h, snapshot)" },
 	{ .name = "until",
 	  .argument = "POINT",
-	  .help = "stop at this point, like INPUT@POINT",
+	  .help = "stop at this point; 14:05 includes that minute",
 	  .manual = "Stop at this point, as `@POINT` after an input does. Here, a day, minute or "
 	            "second includes all of it.",
 	  TO_TEXT(struct common, until),

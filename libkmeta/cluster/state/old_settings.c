@@ -4,6 +4,7 @@
 
 #include "core/base/buffer.h"
 #include "core/log/log_walk.h"
+#include "core/log/source.h"
 #include "core/record/decode.h"
 #include "core/record/encode.h"
 #include "core/record/kind.h"
@@ -307,7 +308,8 @@ bool old_settings_look_back(struct kmeta_image *image, const char *directory, co
 	k.seen = kmeta_image_new();
 	room = k.seen;
 	while (room && log_walk_next(&w, looked_back_types))
-		if (w.record.offset < image->moment.end_offset)
+		if (w.record.offset < image->moment.end_offset &&
+		    source_belief(w.source) < CONTRADICTED)
 			room = look_back_at_fields(&k, w.record.type);
 	room = log_walk_close(&w) && room && take_what_was_missed(&k);
 	kmeta_image_free(k.seen);

@@ -92,7 +92,8 @@ static bool is_next_in_log(struct steps *s)
 
 	if (batch->base_offset == s->end_offset || (!s->end_offset && batch_is_start(batch)))
 		return true;
-	if (batch->last_offset < s->end_offset) {
+	/* The last offset of a corrupt batch may have overflowed. */
+	if (MAX(batch->base_offset, batch->last_offset) < s->end_offset) {
 		if (s->is_seeking && belief == BELIEVED)
 			hole_close(&s->hole);
 		return false;

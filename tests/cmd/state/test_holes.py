@@ -481,3 +481,29 @@ def test_a_flipped_offset_at_the_end_of_a_damaged_segment_loses_no_later_segment
     made.write_metadata(Path('node'), f'{0:020}.log', b''.join(log[:30]))
     made.write_metadata(Path('node'), f'{30:020}.log', b''.join(log[30:]))
     assert offsets_of(kmeta_json('history', 'node', 'kept', statuses=(2,)))[-10:] == list(range(30, 40))
+
+
+@pytest.mark.parametrize('words', [['topics'], ['report'], ['history', '--brokers']])
+def test_a_batch_whose_last_offset_overflows_is_a_hole(words):
+    assert 'a batch has a wrong offset' in kmeta(*words, TESTDATA / 'faults/offset-overflow', statuses=(2,)).stderr
+
+
+def problem_codes(address):
+    return {each.get('code') for each in kmeta_json('image', '--problems', address)}
+
+
+def test_an_old_block_does_not_create_its_topic_again():
+    log = Path(shutil.copytree(SAMPLE, 'node'), METADATA)
+    with open(log / f'{310:020}.log', 'r+b') as file:
+        file.seek(8192)
+        file.write((log / f'{0:020}.log').read_bytes()[:4096])
+    assert problem_codes('node') == problem_codes(SAMPLE)
+
+
+def test_expired_snapshots_are_not_missing_ones():
+    shutil.unpack_archive(TESTDATA / 'aged/small-week-3.9.2.tar.xz', 'week')
+    assert problem_codes('week/node-1@end-1d') == {None, 'no-op-rate'}
+
+
+def test_the_note_on_a_time_of_day_names_the_option():
+    assert '--until=14:15:28 resolves to 2026-11-24T14:15:28.999' in kmeta('topics', '--until=14:15:28', SAMPLE).stderr
