@@ -96,12 +96,18 @@ log_bytes() {
 
 # is_log_copy FOLDER: it is a copy of the metadata log, whatever its name
 is_log_copy() {
-	[ ! -f "$1/quorum-state" ] || return 0
-	[ -r "$1/partition.metadata" ] || return 1
-	while read -r copy_line || [ -n "$copy_line" ]; do
-		[ "$copy_line" != 'topic_id: AAAAAAAAAAAAAAAAAAAAAQ' ] || return 0
+	copy_id=''
+	[ ! -r "$1/partition.metadata" ] || while read -r copy_line || [ -n "$copy_line" ]; do
+		case $copy_line in 'topic_id: '*) copy_id=${copy_line#* } ;; esac
 	done <"$1/partition.metadata"
-	return 1
+	copy_id=${copy_id%[[:cntrl:]]}
+	case $copy_id in
+	AAAAAAAAAAAAAAAAAAAAAQ) return 0 ;;
+	# With half of those characters, it may be that ID, damaged.
+	*A*A*A*A*A*A*A*A*A*A*Q | *A*A*A*A*A*A*A*A*A*A*A*?) ;;
+	*) [ ${#copy_id} != 22 ] || return 1 ;;
+	esac
+	[ -f "$1/quorum-state" ]
 }
 
 # Prints the size of all partitions in a directory, and how many are in use. orders-0.bak is none.

@@ -370,9 +370,11 @@ of_topic() {
 	run "$KMETA_BIN/kmeta-verify" orders-0
 	[ "$status" -eq 2 ]
 	has "not-a-log"
-	# If there is a quorum-state, the wrong id is reported.
 	echo '{}' >orders-0/quorum-state
-	run "$KMETA_BIN/kmeta-verify" orders-0
+	run -2 "$KMETA_BIN/kmeta-verify" orders-0
+	# With a quorum-state and the name of the metadata log, the wrong id is reported.
+	mv orders-0 __cluster_metadata-0
+	run "$KMETA_BIN/kmeta-verify" __cluster_metadata-0
 	[ "$status" -eq 1 ]
 	has "bad-properties"
 }

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A folder with the metadata topic's ID or a quorum-state is a copy of the metadata log, whatever its name."""
+"""A folder with the metadata topic's ID, or a quorum-state and no other ID, is a copy of the metadata log, whatever its name."""
 import shutil
 from pathlib import Path
 
@@ -115,6 +115,49 @@ def test_a_dated_copy_is_no_topic_of_a_broker_or_its_recovery(gone):
     kmeta('verify', '--before-start', home)
     shell(f'kmeta recover --out=new --past-holes --voters=1 -o sh {home} >new.sh && sh new.sh {home}')
     assert kmeta_json('image', home)[0]['topics'].keys() == kmeta_json('image', TESTDATA / 'nodes/single')[0]['topics'].keys()
+
+
+def broker_with_a_stray_file() -> Path:
+    """Returns a partition directory of "node" into which somebody has copied a quorum-state."""
+    home, topic = Path('node'), b'orders'.ljust(16)
+    records = [made.feature('metadata.version', 25), made.broker(1, False), made.topic('orders', topic),
+               made.partition(topic, 0, [1], [1], 0, [])]
+    made.write_node(home, 1, bytes([1] * 16))
+    made.write_metadata(home, f'{0:020}.log',
+                        made.control_batch([made.leader_change(1, [1])], 0, 1) + batch(records, offset=1))
+    made.write_folder(home / 'orders-0', topic, {0: 0})
+    (home / 'orders-0' / f'{0:020}.log').write_bytes(made.message(0, 0, -1))
+    (home / 'orders-0/quorum-state').write_text('{}')
+    return home / 'orders-0'
+
+
+def test_a_quorum_state_does_not_hide_the_replica_of_a_topic():
+    broker_with_a_stray_file()
+    made.write_offsets(Path('node/replication-offset-checkpoint'), {('orders', 0): 1})
+    for address in forms_of('node'):
+        for words in ['info'], ['verify'], ['verify', '--before-start']:
+            kmeta(*words, address)
+        assert 'all 1 partition directories match' in kmeta('info', '--partitions', address).stdout
+
+
+@pytest.mark.usefixtures('without_sync')
+def test_the_script_sees_a_new_partition_that_has_a_quorum_state():
+    partition = broker_with_a_stray_file()
+    shell('kmeta recover --out=new --voters=1 -o sh node >new.sh')
+    late = shutil.copytree(partition, Path('node/late-0'))
+    (late / 'partition.metadata').write_text(f'version: 0\ntopic_id: {made.text_of(b"late".ljust(16))}')
+    assert 'has changed since the plan was made' in run('sh', 'new.sh', 'node', statuses=(2,)).stderr
+
+
+@pytest.mark.usefixtures('without_sync')
+@pytest.mark.parametrize(('topic_id', 'is_copy'), [
+    ('A' * 21 + 'Q', True), ('A' * 10 + 'x' * 11 + 'Q', True), ('x' * 10 + 'A' * 11 + 'x', True), ('x' * 21, True),
+    ('A' * 9 + 'x' * 12 + 'Q', False), ('A' * 10 + 'x' * 11 + 'A', False), ('x' * 21 + 'w\r', False)])
+def test_the_script_agrees_on_which_ids_are_those_of_topics(topic_id, is_copy):
+    other = shutil.copytree(broker_with_a_stray_file(), Path('node/saved-0'))
+    (other / 'partition.metadata').write_text(f'version: 0\ntopic_id: {topic_id}\n')
+    shell('kmeta recover --out=new --voters=1 -o sh node >new.sh || [ $? = 1 ]; ACCEPT_RISKS=yes sh new.sh node')
+    assert ('saved' in kmeta_json('image', 'node')[0]['topics']) != is_copy
 
 
 def collected_names(*directories: str) -> list[str]:
