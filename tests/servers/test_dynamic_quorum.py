@@ -10,7 +10,7 @@ from kit.hosts import SERVERS, port
 from kit.java import quick_tools
 from recoveries import expect_service
 from test_combined_power_cut import ask, start_survivors
-from test_replaced_disk import all_directories, commands_in, guard
+from test_replaced_disk import all_directories, commands_in, guard, is_cleared
 
 JOIN = '--no-initial-controllers'
 
@@ -59,10 +59,18 @@ def start_checked(c, *nodes):
     c.start(nodes)
 
 
+def start_empty(c, nodes):
+    """An empty node passes the guard once the running quorum does not depend on it."""
+    for node in nodes:
+        assert 'has no data' in guard(c, node, 1)
+        until(lambda node=node: is_cleared(c, node))
+    c.start(nodes)
+
+
 def add_voters(c, left, nodes):
     for node in nodes:
         c.shell_as_kafka(*commands_in(left, 'kafka-storage.sh'), node)
-    start_checked(c, *nodes)
+    start_empty(c, nodes)
     for node in nodes:
         c.await_metadata()
         c.shell(*commands_in(left, 'add-controller'), node)
@@ -80,7 +88,7 @@ def test_standalone_formats_a_new_volume_again(c):
     c.after(three_voters)
     replace_volumes(c, 1)
     c.format(nodes=[1], quorum='--standalone')
-    said = guard(c, 1, 0)
+    said = guard(c, 1, 1)
     assert '--standalone' in said and 'all nodes' in said
     left = type_commands(c, ask(c, *all_directories(c)))
     c.kmeta(*all_directories(c))
@@ -89,7 +97,7 @@ def test_standalone_formats_a_new_volume_again(c):
     expect_service(c)
 
 
-def test_the_lone_voter_is_lost(c):
+def test_the_lone_voter_is_lost(c, accepts_risks):
     c.after(one_voter)
     replace_volumes(c, 1)
     left = type_commands(c, ask(c, 'node-2', 'node-3'))
