@@ -109,12 +109,8 @@ def test_a_replaced_disk_of_the_last_replica_in_sync(release, way):
         until(lambda: sum(each.leader == 12 for each in c.client.partitions().values()) >= 2)
     elif way == 'recovery':
         Person(c, types=True).work()
-        # The new disk does not show whether the recovery has seen it, but the recovered quorum does.
-        assert check(c, release, 1, node=11)['steps'][0]['kind'] == 'start-if-led'
-        c.start([1, 12])
-        assert wait_for(lambda: c.json('verify', '--before-start', f'--ask-quorum={c.addresses()}', c.write_settings(11))
-                        ['summary']['verdict'].startswith('ready'), 60)
-    c.start([11] if way == 'recovery' else c.settings)
+        check(c, release, 0, node=11)
+    c.start(c.settings)
     if way == 'no steps':
         expect_harm(c)
     else:

@@ -62,7 +62,6 @@ def start_checked(c, *nodes):
 def start_empty(c, nodes):
     """An empty node passes the guard once the running quorum does not depend on it."""
     for node in nodes:
-        assert 'has no data' in guard(c, node, 1)
         until(lambda node=node: is_cleared(c, node))
     c.start(nodes)
 

@@ -93,24 +93,47 @@ static struct old_log read_old_log(const struct quorum *q, const struct disk *di
 	return log;
 }
 
-bool disk_is_just_recovered(const struct disk *disk)
+struct seen_line disk_seen_line(const struct disk *disk)
 {
 	const struct folder_sizes sizes = folders_sizes(&disk->folders);
-	struct kmeta_finding ignored; /* then the script has not run */
-	struct side_text done = { 0 };
-	char path[PATH_MAX], expected[64];
-	bool is;
+	struct seen_line line;
 
-	if (!disk->last_aside)
-		return false;
-	snprintf(path, sizeof(path), "%s/" ASIDE_PREFIX "%d/recovered", disk->home,
-	         disk->last_aside);
-	snprintf(expected, sizeof(expected), "%lld %lld %zu\n", (long long)MAX(disk->log_bytes, 0),
+	snprintf(line.at, sizeof(line.at), "%s %lld %zu", disk->info.directory_id,
 	         (long long)sizes.bytes, sizes.in_use);
-	is = side_text_read(&done, path, &ignored) == KMETA_OK &&
-	     bytes_are(bytes_at(done.at, done.size), expected);
-	side_text_release(&done);
-	return is;
+	return line;
+}
+
+/* The first line of the mark describes its own directory, and the others the recovery's inputs. */
+static bool is_marked_in(const struct disk *installed, const struct disk *disk)
+{
+	const struct folder_sizes sizes = folders_sizes(&installed->folders);
+	struct kmeta_finding ignored; /* then the script has not run */
+	struct side_text mark = { 0 };
+	struct kmeta_bytes left, line;
+	char path[PATH_MAX], expected[64];
+	bool is_current, is_listed = disk == installed;
+
+	if (!installed->last_aside)
+		return false;
+	snprintf(path, sizeof(path), "%s/" ASIDE_PREFIX "%d/recovered", installed->home,
+	         installed->last_aside);
+	snprintf(expected, sizeof(expected), "%lld %lld %zu",
+	         (long long)MAX(installed->log_bytes, 0), (long long)sizes.bytes, sizes.in_use);
+	is_current = side_text_read(&mark, path, &ignored) == KMETA_OK;
+	left = bytes_at(mark.at, mark.size);
+	is_current = is_current && side_text_line(&left, &line) && bytes_are(line, expected);
+	while (is_current && !is_listed && side_text_line(&left, &line))
+		is_listed = bytes_are(line, disk_seen_line(disk).at);
+	side_text_release(&mark);
+	return is_current && is_listed;
+}
+
+bool quorum_is_just_recovered(const struct quorum *q, const struct disk *disk)
+{
+	FOR_EACH_DISK (installed, q->disks)
+		if (is_marked_in(installed, disk))
+			return true;
+	return false;
 }
 
 /* An earlier repair may have left a stale log. A recovery may have chosen other voters than that has. */
@@ -140,7 +163,7 @@ static void judge_old_logs(struct quorum *q, const struct disk *disk, struct sta
                            bool can_fetch)
 {
 	const bool is_recovered =
-		disk_is_just_recovered(disk) && configured_others(q, disk) != NO_OTHER_VOTES;
+		is_marked_in(disk, disk) && configured_others(q, disk) != NO_OTHER_VOTES;
 	const struct old_log log = newest_old_log(q, disk, is_recovered);
 
 	if (log.name && log.others != OTHERS_VOTE) {

@@ -7,6 +7,7 @@
 #include "core/base/byte_set.h"
 #include "core/base/quote.h"
 #include "core/print/scalar.h"
+#include "diagnose/quorum/quorum.h"
 #include "repair/plan/plan.h"
 
 /* The function of script.sh that makes a change, and the one that checks its result. */
@@ -221,6 +222,20 @@ static void put_inputs(struct kmeta_buffer *out, const struct plan *p)
 	buffer_text(out, "}\n");
 }
 
+/* For the guard, since the script leaves no mark in a directory that it does not change. */
+static void put_seen_directories(struct kmeta_buffer *out, const struct plan *p)
+{
+	buffer_text(out, "\nlist_seen_directories() {\n\t:\n");
+	FOR_EACH_DISK (disk, p->inputs) {
+		if (!disk->node.has_directory_id)
+			continue;
+		buffer_text(out, "\tprintf '%s\\n'");
+		put_argument(out, bytes_of(disk_seen_line(disk).at));
+		buffer_char(out, '\n');
+	}
+	buffer_text(out, "}\n");
+}
+
 static void put_replicas(struct kmeta_buffer *out, const struct topic *topic)
 {
 	if (!topic) {
@@ -291,6 +306,7 @@ static void put_directory_tests(struct kmeta_buffer *out, const struct plan *p)
 		return;
 	put_brokers_to_check(out, p);
 	put_inputs(out, p);
+	put_seen_directories(out, p);
 	put_known_topics(out, p);
 }
 

@@ -590,7 +590,7 @@ finish() {
 	"check_$part"
 	[ -e "$aside/done" ] && return
 	echo "$(log_bytes "$DIR") $(partition_sizes "$DIR")" >"$aside/finishing"
-	[ -z "$RECOVERS" ] || cp "$aside/finishing" "$aside/recovered"
+	[ -z "$RECOVERS" ] || { cat "$aside/finishing" && list_seen_directories; } >"$aside/recovered"
 	mv "$aside/finishing" "$aside/done"
 }
 
