@@ -66,10 +66,18 @@ def start_empty(c, nodes):
     c.start(nodes)
 
 
-def add_voters(c, left, nodes):
+def start_accepted(c, nodes):
+    """Partitions wait for these nodes to register, so only a person can clear them."""
+    for node in nodes:
+        code = re.search(r'--accept-start=\w+', guard(c, node, 1))[0]
+        c.kmeta('verify', '--before-start', f'--release={c.release}', code, c.write_settings(node))
+    c.start(nodes)
+
+
+def add_voters(c, left, nodes, start=start_empty):
     for node in nodes:
         c.shell_as_kafka(*commands_in(left, 'kafka-storage.sh'), node)
-    start_empty(c, nodes)
+    start(c, nodes)
     for node in nodes:
         c.await_metadata()
         c.shell(*commands_in(left, 'add-controller'), node)
@@ -185,12 +193,12 @@ def recover(c, words):
     c.shell_as_kafka(f'rm -rf new && kmeta recover --out=new -o sh {words} >new.sh', statuses=(0, 1))
 
 
-def install(c, voter):
+def install(c, voter, start=start_empty):
     """Follows the steps up to the release of the hold, and returns them."""
     c.shell_as_kafka('sh new.sh check')
     left = c.shell_as_kafka('sh new.sh').stdout
     start_checked(c, voter)
-    add_voters(c, left, sorted(c.settings.keys() - {voter}))
+    add_voters(c, left, sorted(c.settings.keys() - {voter}), start)
     finish(c, left)
     return left
 
@@ -215,7 +223,7 @@ def test_the_last_leader_survives_the_only_eligible_broker(c, accepts_risks):
     replace_volumes(c, *c.settings.keys() - {last_leader})
     recover(c, f'--voters={last_leader} node-{last_leader}')
     assert not c.shell_as_kafka('sh new.sh check').stderr
-    install(c, last_leader)
+    install(c, last_leader, start_accepted)
     expect_service(c)
 
 

@@ -147,7 +147,8 @@ def salvage_lost_end(c):
 
 
 def restore_snapshot(c):
-    c.kmeta('recover', '--out=new', '--node-id=1', f'--cluster-id={CLUSTER_ID}', next(c.home.glob('*.checkpoint')))
+    c.kmeta('recover', '--out=new', '--node-id=1', f'--cluster-id={CLUSTER_ID}', next(c.home.glob('*.checkpoint')),
+            statuses=(1,))
     return 'new'
 
 
