@@ -323,7 +323,7 @@ def judge_view(log, steps, now):
         is_empty = not kmeta('diff', '--partial', f'{log.path}@{ends[1]}', f'{log.path}@{ends[2]}').strip()
         yield (
             'the diff is that of kmeta diff',
-            not strange_entries and is_empty == ('no differences' in now.text),
+            not strange_entries and is_empty == bool(re.search('no (known )?differences', now.text)),
             str(strange_entries[:1]),
         )
 

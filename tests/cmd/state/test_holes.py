@@ -196,6 +196,12 @@ def test_the_snapshot_tells_what_any_number_of_holes_have_hidden(holes):
     assert [(each['change'], each['key']['topic']) for each in rows if each['by'] == 'checkpoint'] == [('added', 'inside')]
 
 
+def test_a_second_hole_may_change_what_was_created_after_the_first():
+    spoil(shutil.copytree(SAMPLE, 'node'), FAULTS['checksum'], 20, 378)
+    rows = kmeta_json('history', 'node', 'topics/__transaction_state/0', statuses=(2,))
+    assert [each['fields']['leader'] for each in rows if each['by'] == 'checkpoint'] == [[12, -1]]
+
+
 @pytest.mark.parametrize('fault', FAULTS)
 def test_without_a_later_snapshot_the_verdict_names_the_open_outage(fault):
     write_logs()
