@@ -287,7 +287,7 @@ enum kmeta_status source_check_rest(struct kmeta_source *source, struct kmeta_po
                                     struct kmeta_finding *why)
 {
 	enum { LONGEST_SILENCE = 2000 }; /* milliseconds; the writer may keep the pipe open */
-	struct kmeta_finding damage; /* it does not matter after the point */
+	struct kmeta_finding damage;     /* it does not matter after the point */
 	struct kmeta_batch batch;
 	enum kmeta_status status;
 	int64_t end;
