@@ -323,8 +323,6 @@ static enum kmeta_status replay_step(struct start_replay *s, struct steps *steps
 	/* Kafka does not look at the offsets of records, or at bytes after the last one. */
 	if (why->code == KMETA_BAD_OFFSET || why->code == KMETA_SLACK)
 		return KMETA_OK;
-	if (!offsets && why->code == KMETA_ZERO_TAIL && s->ignores_padding)
-		return KMETA_END;
 	if (offsets && truncation_spares(why))
 		return why->offset < offsets->first ? KMETA_OK : KMETA_DAMAGED;
 	return offsets && finding_cuts_log(why->code) ? KMETA_END : KMETA_DAMAGED;

@@ -21,7 +21,6 @@ struct start_replay {
 	struct kmeta_fields trial;
 	struct kmeta_buffer rewritten;
 	bool in_checkpoint;
-	bool ignores_padding; /* of the checkpoint, since the server gets that state from the log */
 	int64_t checkpoint_end; /* 0: the replay began with the log */
 	bool has_format; /* the image has only the format options of the checkpoint at offset 0 */
 	int64_t copy_budget; /* in entities: see try_transaction() */
