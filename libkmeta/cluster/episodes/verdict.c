@@ -139,7 +139,8 @@ static void settle_restarts(struct verdict *v)
 		return;
 	}
 	counts[SAYS_RESTARTS] = counts[TALLY_RESTARTS];
-	counts[SAYS_UNCLEAN_RESTARTS] = unclean;
+	/* Without lines of kills, too few lines count such restarts for a total. */
+	counts[SAYS_UNCLEAN_RESTARTS] = counts[TALLY_KILLS] ? unclean : 0;
 	counts[TALLY_KILLS] = 0;
 	gravities[SAYS_RESTARTS] = gravities[SAYS_UNCLEAN_RESTARTS] =
 		MAX(gravities[SAYS_RESTARTS], gravities[TALLY_KILLS]);
