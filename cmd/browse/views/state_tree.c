@@ -4,6 +4,7 @@
 
 #include "cluster/changes/difference.h"
 #include "cluster/state/partial.h"
+#include "core/print/count.h"
 #include "core/print/names.h"
 #include "tree.h"
 
@@ -131,11 +132,12 @@ static size_t count_in_group(const struct tree *t, enum kmeta_entity_kind kind)
 static void put_group(struct tree *t, enum kmeta_entity_kind kind)
 {
 	const char *path = kmeta_entity_kind_group(kind);
-	const size_t count = count_in_group(t, kind);
+	const struct count shown = { (int64_t)count_in_group(t, kind),
+		                     partial_lacks_base(t->image) };
 	const struct kmeta_bytes key = { (const uint8_t *)path, strlen(path) };
 	bool open;
 
-	if (!count)
+	if (!shown.least)
 		return;
 	/* A kind with at most one entity needs no group. */
 	if (kmeta_entity_kind_is_single(kind)) {
@@ -143,8 +145,7 @@ static void put_group(struct tree *t, enum kmeta_entity_kind kind)
 		return;
 	}
 	open = tree_branch(t, 0, key, path, key.size, true);
-	kmeta_buffer_format(&t->content->bytes, " (%zu%s)", count,
-	                    partial_lacks_base(t->image) ? "+" : "");
+	kmeta_buffer_format(&t->content->bytes, " (%s)", count_text(shown).at);
 	tree_end_line(t);
 	if (open)
 		put_kind_of(t, 1, kind, NULL, path);

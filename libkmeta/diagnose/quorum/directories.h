@@ -29,9 +29,12 @@ struct absent_volume directories_find_log_volume(struct disk_list disks,
                                                  const struct configs *configs, int32_t id);
 
 /*
- * True for a node without a config whose disks are all for partitions, while the log registers this
- * voter with another directory. Its metadata log is then in a directory that was not given.
+ * True for a node without a config whose disks are all for partitions. Only a config tells a deleted
+ * log from a metadata.log.dir that was not given, or not mounted.
  */
+bool directories_may_lack_log(struct disk_list disks, const struct configs *configs, int32_t id);
+
+/* True if, besides, the log registers this voter with another directory, which then has its log. */
 bool directories_lack_voter(struct disk_list disks, const struct configs *configs, int32_t id,
                             const uint8_t *voter_directory);
 

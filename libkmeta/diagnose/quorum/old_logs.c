@@ -107,6 +107,7 @@ struct seen_line disk_seen_line(const struct disk *disk)
 static bool is_marked_in(const struct disk *installed, const struct disk *disk)
 {
 	const struct folder_sizes sizes = folders_sizes(&installed->folders);
+	const struct seen_line seen = disk_seen_line(disk);
 	struct kmeta_finding ignored; /* then the script has not run */
 	struct side_text mark = { 0 };
 	struct kmeta_bytes left, line;
@@ -123,7 +124,7 @@ static bool is_marked_in(const struct disk *installed, const struct disk *disk)
 	left = bytes_at(mark.at, mark.size);
 	is_current = is_current && side_text_line(&left, &line) && bytes_are(line, expected);
 	while (is_current && !is_listed && side_text_line(&left, &line))
-		is_listed = bytes_are(line, disk_seen_line(disk).at);
+		is_listed = bytes_are(line, seen.at);
 	side_text_release(&mark);
 	return is_current && is_listed;
 }

@@ -283,18 +283,27 @@ def test_a_broker_may_start_after_the_install_script_until_it_has_written():
     check(1, 'broker-2')
 
 
-def test_a_recovery_clears_the_other_directories_as_it_has_read_them():
-    copy_case('recovered-broker-may-not-start')
+def format_second_disk(first_letter):
+    Path('more').mkdir(exist_ok=True)
     properties = Path('broker-2/meta.properties').read_text()
-    Path('more').mkdir()
-    Path('more/meta.properties').write_text(re.sub('directory.id=.', 'directory.id=A', properties))
+    Path('more/meta.properties').write_text(re.sub('directory.id=.', f'directory.id={first_letter}', properties))
+
+
+def recover_with_second_disk():
+    """The script runs only on the first disk."""
+    format_second_disk('A')
     for node in 'node-1', 'broker-2':
         shutil.rmtree(Path(node, METADATA))
     Path('fix.sh').write_text(kmeta('recover', '--voters=1', '--out=new', '-o', 'sh', 'backup', 'node-1', 'broker-2', 'more',
                                     statuses=(0, 1)).stdout)
     run('env', 'ACCEPT_RISKS=yes', 'sh', 'fix.sh', 'broker-2')
+
+
+def test_a_recovery_clears_the_other_directories_as_it_has_read_them():
+    copy_case('recovered-broker-may-not-start')
+    recover_with_second_disk()
     check(0, 'broker-2', 'more')
-    Path('more/meta.properties').write_text(re.sub('directory.id=.', 'directory.id=B', properties))
+    format_second_disk('B')
     assert 'have lost records' in check(1, 'broker-2', 'more')[1]['verdict']
 
 
@@ -302,13 +311,7 @@ def test_a_recovery_does_not_clear_a_directory_that_was_emptied_since():
     copy_case('recovered-broker-may-not-start')
     Path('more').mkdir()
     shutil.move('broker-2/ledger-0', 'more')
-    Path('more/meta.properties').write_text(
-        re.sub('directory.id=.', 'directory.id=A', Path('broker-2/meta.properties').read_text()))
-    for node in 'node-1', 'broker-2':
-        shutil.rmtree(Path(node, METADATA))
-    Path('fix.sh').write_text(kmeta('recover', '--voters=1', '--out=new', '-o', 'sh', 'backup', 'node-1', 'broker-2', 'more',
-                                    statuses=(0, 1)).stdout)
-    run('env', 'ACCEPT_RISKS=yes', 'sh', 'fix.sh', 'broker-2')
+    recover_with_second_disk()
     check(0, 'broker-2', 'more')
     shutil.rmtree('more/ledger-0')
     assert 'have lost records' in check(1, 'broker-2', 'more')[1]['verdict']
