@@ -441,7 +441,8 @@ static void say_why_empty(struct screen *s, struct area area)
 
 	if (partial_lacks_base(v->table.image))
 		grid_format(&s->grid, area, 0, STYLE_BOLD,
-		            "no known rows: the records before offset %lld are missing",
+		            "no known rows%s the records before offset %lld are missing",
+		            kmeta_list_count(v->table.list) ? " match the filter;" : ":",
 		            (long long)v->table.image->partial_from);
 	else if (!kmeta_list_count(v->table.list) && !s->model->is_checkpoint &&
 	         s->model->cursor.there && !cursor_is_last(s->model) &&

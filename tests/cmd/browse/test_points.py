@@ -101,6 +101,7 @@ def test_a_state_without_a_snapshot_claims_nothing_of_unknown_entities():
     values = [made.NO_OP, made.remove_topic(bytes([1]) * 16), made.config(4, '', 'log.retention.ms', '1'), made.NO_OP]
     made.write_metadata(Path('late'), f'{100:020}.log', b''.join(batch([value], offset=n) for n, value in enumerate(values, 100)))
     for keys, phrases in (('majd', ['no known differences']), ('maGd', ['at least 1 difference']), ('GS', ['configs 1+']),
+                          ('GS&nosuch<Enter>', ['no known rows match the filter; the records before offset 100']),
                           ('GA', ['acls ?', 'no known rows: the records before offset 100 are missing']),
                           ('Gs', ['configs (1+)', 'changed no known value'])):
         screen = kmeta('browse', '--print', '--size=120x40', f'--command={keys}', 'late').stdout
