@@ -18,13 +18,14 @@ build/lint/shell/%.ok: % $(wildcard .shellcheckrc) $(call linter,shellcheck)
 	$(call check,shellcheck --severity=warning $(if $(filter completions/%,$<),-s bash) $<)
 
 build/lint/header/%.ok: % $(call linter,gcc)
-	$(call check,gcc -std=c17 -D_GNU_SOURCE $(HEADER) -MMD $(DEPEND) -x c $<)
+	$(call check,gcc $(STANDARD) -D_GNU_SOURCE $(HEADER) -MMD $(DEPEND) -x c $<)
 
+# Programs in an older standard include these.
 build/lint/public/%.ok: % $(call linter,gcc) $(call linter,clang)
 	$(call check,gcc -std=c17 -Wpedantic $(HEADER) -MMD $(DEPEND) -x c $< && clang -std=c++17 -Wpedantic $(HEADER) -x c++ $<)
 
 build/lint/tidy/%.ok: % .clang-tidy tools/lint-exempt.txt $(call linter,clang-tidy)
 	$(call check,gcc -MM $(DEPEND) -Ilibkmeta $(DEFINES) $< && clang-tidy --quiet --header-filter='($(TIDY_HEADERS))$$' $< -- \
-	    -std=c17 -fno-caret-diagnostics -Ilibkmeta $(DEFINES))
+	    $(STANDARD) -fno-caret-diagnostics -Ilibkmeta $(DEFINES))
 
 -include $(wildcard $(MAKECMDGOALS:=.d))

@@ -30,7 +30,7 @@ compile-musl: their-headers
 	$(AGAIN) OUT=build/portable/musl CC=musl-gcc CFLAGS='-O0 -Werror' $(THEIR_HEADERS) objects
 
 compile-versions:
-	@tools/library-versions build/portable/versions $(CC) -std=c17 -Ilibkmeta $(DEFINES) $(WARNINGS)
+	@tools/library-versions build/portable/versions $(CC) $(STANDARD) -Ilibkmeta $(DEFINES) $(WARNINGS)
 
 # ---- Linking: what make install does on a Mac, with stubs in the place of Homebrew ----
 

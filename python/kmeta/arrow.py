@@ -9,7 +9,8 @@ import os
 import subprocess
 import tempfile
 import threading
-from typing import IO, Any, Iterable, Iterator, List, Optional, Sequence, Union
+from collections.abc import Iterable, Iterator, Sequence
+from typing import IO, Any
 
 from kmeta import pipes
 from kmeta.errors import KmetaError
@@ -22,7 +23,7 @@ class ArrowStream:
     :class:`KmetaError` after the last batch.
     """
 
-    def __init__(self, command: str, options: Sequence[str], operands: Sequence[str], feed: Optional[Iterable[Union[bytes, memoryview]]] = None):
+    def __init__(self, command: str, options: Sequence[str], operands: Sequence[str], feed: Iterable[bytes | memoryview] | None = None):
         import pyarrow
 
         self._command = command
@@ -30,8 +31,8 @@ class ArrowStream:
         self._process = subprocess.Popen([pipes.find(command), '--output=arrow', *options, '--', *operands],
                                          stdin=subprocess.DEVNULL if feed is None else subprocess.PIPE,
                                          stdout=subprocess.PIPE, stderr=self._said, env=pipes.environment())
-        self._feed_error: Optional[Exception] = None
-        self._fed: Optional[threading.Thread] = None
+        self._feed_error: Exception | None = None
+        self._fed: threading.Thread | None = None
         if feed is not None:
             assert self._process.stdin
             self._fed = threading.Thread(target=self._pour, args=(feed, self._process.stdin), daemon=True)
@@ -54,7 +55,7 @@ class ArrowStream:
             status = self._close()
         self._judge(status)
 
-    def messages(self) -> List[str]:
+    def messages(self) -> list[str]:
         """The command's messages so far."""
         said = self._said.fileno()
         # Reading would move the position at which the command writes, and Windows has no pread().
@@ -75,12 +76,12 @@ class ArrowStream:
                 raise self._feed_error
             pipes.judge(self._command, status, self.messages())
 
-    def _pour(self, feed: Iterable[Union[bytes, memoryview]], pipe: IO[bytes]) -> None:
+    def _pour(self, feed: Iterable[bytes | memoryview], pipe: IO[bytes]) -> None:
         """Writes the input. The command may end before it has read all of it; its messages then give the reason."""
         with contextlib.suppress(BrokenPipeError), pipe:
             pipe.writelines(self._watched(feed))
 
-    def _watched(self, feed: Iterable[Union[bytes, memoryview]]) -> Iterator[Union[bytes, memoryview]]:
+    def _watched(self, feed: Iterable[bytes | memoryview]) -> Iterator[bytes | memoryview]:
         """Keeps a failure of the input, which the command would take for the end of a file."""
         try:
             yield from feed

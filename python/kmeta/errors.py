@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import List, Optional
 
 # The commands print "FILE: byte 23888 (offset 1143): MESSAGE", without unknown parts.
 _PLACE = re.compile(r'(?:(?P<file>.*?): )?(?=byte \d|\(offset \d)(?:byte (?P<position>\d+))?(?: ?\(offset (?P<offset>\d+)\))?: (?P<message>.*)',
@@ -23,12 +22,12 @@ class Finding:
     """A fault in a file, and its position. Unknown values are None."""
 
     message: str
-    file: Optional[str] = None
-    position: Optional[int] = None
+    file: str | None = None
+    position: int | None = None
     """in bytes, from the start of the file"""
-    offset: Optional[int] = None
+    offset: int | None = None
     """of the record"""
-    code: Optional[str] = None
+    code: str | None = None
     """as ``kmeta-verify --explain`` takes it"""
     severity: str = 'error'
     """error, warning or note"""
@@ -48,7 +47,7 @@ class Finding:
 class KmetaError(Exception):
     """A command could not read or write everything. Its results up to then are correct."""
 
-    def __init__(self, command: str, status: int, lines: List[str], findings: Optional[List[Finding]] = None):
+    def __init__(self, command: str, status: int, lines: list[str], findings: list[Finding] | None = None):
         self.command = command
         self.status = status
         """the exit status, or the negative number of a signal"""
@@ -57,7 +56,7 @@ class KmetaError(Exception):
         super().__init__('; '.join(texts) or f'{command} exited with status {status}')
 
     @property
-    def finding(self) -> Optional[Finding]:
+    def finding(self) -> Finding | None:
         """The first finding."""
         return self.findings[0] if self.findings else None
 

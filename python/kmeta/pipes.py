@@ -11,7 +11,8 @@ import shutil
 import subprocess
 import tempfile
 import warnings
-from typing import Any, Dict, Iterator, List, Optional, Sequence
+from collections.abc import Iterator, Sequence
+from typing import Any
 
 from kmeta.errors import CommandMissing, KmetaError, without_code
 
@@ -22,8 +23,8 @@ TROUBLE = 2
 """The exit status of a command that could not do all of its work."""
 
 
-@functools.lru_cache(maxsize=None)
-def _brought() -> Optional[str]:
+@functools.cache
+def _brought() -> str | None:
     """The directory of the commands, if they came in one wheel with this package. It need not be in PATH."""
     site = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
     for wheel in importlib.metadata.distributions(name='kmeta', path=[site]):
@@ -44,19 +45,19 @@ def find(command: str) -> str:
     return path
 
 
-def environment() -> Dict[str, str]:
+def environment() -> dict[str, str]:
     """The environment in which a command ends each message with its code."""
     return {**os.environ, 'KMETA_CODES': '1'}
 
 
-def complaints(command: str, said: bytes) -> List[str]:
+def complaints(command: str, said: bytes) -> list[str]:
     """Returns the messages of a command, without its name; or else those of the system, if it could not start."""
     prefix = f'{command}: '
     lines = said.decode('utf-8', 'replace').splitlines()
     return [line[len(prefix):] for line in lines if line.startswith(prefix)] or lines
 
 
-def judge(command: str, status: int, messages: List[str]) -> None:
+def judge(command: str, status: int, messages: list[str]) -> None:
     """Raises if a command has failed, and otherwise warns of each of its messages."""
     if status not in (0, DIFFERENT):
         raise KmetaError(command, status, messages)
@@ -64,7 +65,7 @@ def judge(command: str, status: int, messages: List[str]) -> None:
         warnings.warn(without_code(message), stacklevel=2)
 
 
-def lines(command: str, options: Sequence[str], operands: Sequence[str]) -> Iterator[Dict[str, Any]]:
+def lines(command: str, options: Sequence[str], operands: Sequence[str]) -> Iterator[dict[str, Any]]:
     """Yields each line of the output as an object. Closing the iterator ends the command."""
     with tempfile.TemporaryFile() as said:
         process = subprocess.Popen([find(command), *options, '--', *operands], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,

@@ -5,16 +5,17 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import asdict, dataclass, field, fields
-from typing import Any, Callable, Dict, Generic, Iterable, Iterator, List, Optional, Tuple, TypeVar, Union, cast
+from typing import Any, Generic, TypeVar, cast
 
 from kmeta import arrow, pipes
 from kmeta.errors import Finding, KmetaError
 
-Path = Union[str, 'os.PathLike[str]']
-Point = Union[int, str]
-Words = Union[int, str, Iterable[Union[int, str]]]
-Range = Union[int, str, Tuple[Optional[Point], Optional[Point]]]
+Path = str | os.PathLike[str]
+Point = int | str
+Words = int | str | Iterable[int | str]
+Range = int | str | tuple[Point | None, Point | None]
 Item = TypeVar('Item')
 
 
@@ -29,15 +30,15 @@ class Record:
     type: str
     """such as PARTITION_CHANGE_RECORD"""
     version: int
-    data: Optional[Dict[str, Any]] = None
+    data: dict[str, Any] | None = None
     """the fields, named and laid out as Kafka's own tools do; None where they could not be decoded"""
-    batch: Optional[Dict[str, Any]] = None
+    batch: dict[str, Any] | None = None
     """the batch's header and position, if requested"""
-    error: Optional[str] = None
+    error: str | None = None
     """what is wrong with the record or its batch; only with salvage"""
-    code: Optional[str] = None
+    code: str | None = None
     """the code of that finding"""
-    other: Dict[str, Any] = field(default_factory=dict)
+    other: dict[str, Any] = field(default_factory=dict)
     """what later releases of kmeta may add"""
 
 
@@ -49,18 +50,18 @@ class Change:
     """added, removed or changed"""
     entity: str
     """its kind, such as partition"""
-    key: Dict[str, Any]
-    fields: Dict[str, Any]
+    key: dict[str, Any]
+    fields: dict[str, Any]
     """a value for each field, or the old and new value if it changed"""
-    offset: Optional[int] = None
+    offset: int | None = None
     """of the record that changed it; None between two states"""
-    timestamp: Optional[int] = None
+    timestamp: int | None = None
     """milliseconds since 1970"""
-    epoch: Optional[int] = None
-    by: Optional[str] = None
+    epoch: int | None = None
+    by: str | None = None
     """the type of that record"""
-    other: Dict[str, Any] = field(default_factory=dict)
-    names: Optional[Dict[str, Any]] = None
+    other: dict[str, Any] = field(default_factory=dict)
+    names: dict[str, Any] | None = None
     """those of ``fields`` that are codes, as words"""
 
 
@@ -68,8 +69,8 @@ class Change:
 class Report:
     """The findings of kmeta-verify."""
 
-    findings: List[Finding]
-    summary: Dict[str, Any]
+    findings: list[Finding]
+    summary: dict[str, Any]
 
     @property
     def clean(self) -> bool:
@@ -80,8 +81,8 @@ class Report:
 class Stream(Generic[Item]):
     """An iterator over the output of a command, which runs until the iterator is closed."""
 
-    def __init__(self, lines: Iterator[Dict[str, Any]], make: Callable[[Dict[str, Any]], Item],
-                 table: Optional[Callable[[], Any]] = None):
+    def __init__(self, lines: Iterator[dict[str, Any]], make: Callable[[dict[str, Any]], Item],
+                 table: Callable[[], Any] | None = None):
         self._lines = lines
         self._make = make
         self._table = table
@@ -127,17 +128,17 @@ def _cell(value: Any) -> Any:
     return json.dumps(value, separators=(',', ':')) if nested else value
 
 
-def _maker(kind: Callable[..., Item]) -> Callable[[Dict[str, Any]], Item]:
+def _maker(kind: Callable[..., Item]) -> Callable[[dict[str, Any]], Item]:
     known = {each.name for each in fields(cast(Any, kind))} - {'other'}
 
-    def make(line: Dict[str, Any]) -> Item:
+    def make(line: dict[str, Any]) -> Item:
         other = {name: line.pop(name) for name in list(line) if name not in known}
         return kind(**line, other=other)
 
     return make
 
 
-def _address(path: Path, at: Optional[Point] = None) -> str:
+def _address(path: Path, at: Point | None = None) -> str:
     address = os.fspath(path)
     return address if at is None else f'{address}@{at}'
 
@@ -153,22 +154,22 @@ def as_range(value: Range) -> str:
     return f'{"" if first is None else first}..{"" if last is None else last}'
 
 
-def _lists(**wishes: Optional[Words]) -> List[str]:
+def _lists(**wishes: Words | None) -> list[str]:
     return [f'--{name.replace("_", "-")}={as_words(value)}' for name, value in wishes.items() if value is not None]
 
 
-def _choice(topic: Optional[Words], not_topic: Optional[Words], broker: Optional[Words], **points: Optional[Range]) -> List[str]:
+def _choice(topic: Words | None, not_topic: Words | None, broker: Words | None, **points: Range | None) -> list[str]:
     """The filters that all commands share; see FILTERS in kmeta(1)."""
     return [*_lists(topic=topic, not_topic=not_topic, broker=broker),
             *(f'--{name}={as_range(value)}' for name, value in points.items() if value is not None)]
 
 
-def records(path: Path, *, type: Optional[Words] = None, offset: Optional[Range] = None, time: Optional[Range] = None,
-            epoch: Optional[Range] = None, topic: Optional[Words] = None, partition: Optional[Words] = None,
-            broker: Optional[Words] = None, limit: Optional[int] = None, batch: bool = False, salvage: bool = False,
-            show_secrets: bool = False, since: Optional[Point] = None, until: Optional[Point] = None,
-            not_topic: Optional[Words] = None, not_type: Optional[Words] = None, grep: Optional[str] = None,
-            control: bool = False, where: Optional[str] = None) -> Stream[Record]:
+def records(path: Path, *, type: Words | None = None, offset: Range | None = None, time: Range | None = None,
+            epoch: Range | None = None, topic: Words | None = None, partition: Words | None = None,
+            broker: Words | None = None, limit: int | None = None, batch: bool = False, salvage: bool = False,
+            show_secrets: bool = False, since: Point | None = None, until: Point | None = None,
+            not_topic: Words | None = None, not_type: Words | None = None, grep: str | None = None,
+            control: bool = False, where: str | None = None) -> Stream[Record]:
     """The records of a log or a snapshot, in order, as kmeta-dump reads them.
 
     ``type``, ``topic`` and ``broker`` take one or several names, with globs. ``offset``, ``time`` and ``epoch`` take a
@@ -187,9 +188,9 @@ def records(path: Path, *, type: Optional[Words] = None, offset: Optional[Range]
                   lambda: arrow.table('kmeta-dump', without_batch, address))
 
 
-def image(path: Path, at: Optional[Point] = None, *entities: str, show_secrets: bool = False,
-          without: Optional[Words] = None, until: Optional[Point] = None, topic: Optional[Words] = None,
-          not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> Dict[str, Any]:
+def image(path: Path, at: Point | None = None, *entities: str, show_secrets: bool = False,
+          without: Words | None = None, until: Point | None = None, topic: Words | None = None,
+          not_topic: Words | None = None, broker: Words | None = None) -> dict[str, Any]:
     """The state of the cluster, now or at an offset or time, as the document of ``kmeta-image -o json``.
 
     ``entities`` are paths: ``'topics/orders'``, ``'brokers'``. ``without`` predicts the state after brokers
@@ -201,9 +202,9 @@ def image(path: Path, at: Optional[Point] = None, *entities: str, show_secrets: 
     return document
 
 
-def state(path: Path, kind: str, at: Optional[Point] = None, *entities: str, show_secrets: bool = False,
-          without: Optional[Words] = None, until: Optional[Point] = None, topic: Optional[Words] = None,
-          not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> Any:
+def state(path: Path, kind: str, at: Point | None = None, *entities: str, show_secrets: bool = False,
+          without: Words | None = None, until: Point | None = None, topic: Words | None = None,
+          not_topic: Words | None = None, broker: Words | None = None) -> Any:
     """The entities of one kind as a ``pyarrow.Table``, as ``kmeta-image -o arrow`` prints them: ``state(log, 'partition')``.
 
     Kinds are partition, topic, broker, controller, config, acl and so on. ``entities`` are paths: ``'topics/orders/*'``.
@@ -213,7 +214,7 @@ def state(path: Path, kind: str, at: Optional[Point] = None, *entities: str, sho
     return arrow.table('kmeta-image', options, [_address(path, at), *entities])
 
 
-def restart(path: Path, who: Optional[Words] = None, *, min_isr: Optional[int] = None) -> List[Dict[str, Any]]:
+def restart(path: Path, who: Words | None = None, *, min_isr: int | None = None) -> list[dict[str, Any]]:
     """Says whether a restart is safe now, as ``kmeta-image --restart -o json``: ``restart(log, 3)[0]['safe']``.
 
     There is one row for ``who``, or else one for each broker and rack. ``min_isr`` is that of server.properties.
@@ -222,15 +223,15 @@ def restart(path: Path, who: Optional[Words] = None, *, min_isr: Optional[int] =
     return list(pipes.lines('kmeta-image', options, [_address(path)]))
 
 
-def _rows(options: List[str], config: Optional[Path], operands: List[str]) -> List[Dict[str, Any]]:
+def _rows(options: list[str], config: Path | None, operands: list[str]) -> list[dict[str, Any]]:
     files = [] if config is None else [f'--config={os.fspath(config)}']
     document, = pipes.lines('kmeta-image', ['--output=json', *options, *files], operands)
     return list(document['rows'])
 
 
-def configs(path: Path, *names: Union[str, int], at: Optional[Point] = None, config: Optional[Path] = None,
-            show_secrets: bool = False, until: Optional[Point] = None, topic: Optional[Words] = None,
-            not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> List[Dict[str, Any]]:
+def configs(path: Path, *names: str | int, at: Point | None = None, config: Path | None = None,
+            show_secrets: bool = False, until: Point | None = None, topic: Words | None = None,
+            not_topic: Words | None = None, broker: Words | None = None) -> list[dict[str, Any]]:
     """Every topic or broker config with its source, as ``kmeta configs --all``: ``configs(log, 'orders')``.
 
     ``config`` is a server.properties, which may replace the defaults.
@@ -239,9 +240,9 @@ def configs(path: Path, *names: Union[str, int], at: Optional[Point] = None, con
     return _rows(options, config, [_address(path, at), *map(str, names)])
 
 
-def access(path: Path, *names: str, at: Optional[Point] = None, config: Optional[Path] = None,
-           host: Optional[str] = None, until: Optional[Point] = None, topic: Optional[Words] = None,
-           not_topic: Optional[Words] = None) -> List[Dict[str, Any]]:
+def access(path: Path, *names: str, at: Point | None = None, config: Path | None = None,
+           host: str | None = None, until: Point | None = None, topic: Words | None = None,
+           not_topic: Words | None = None) -> list[dict[str, Any]]:
     """Who may do what, as ``kmeta access``: ``access(log, 'User:alice', 'orders', 'group/billing')``.
 
     Without ``config``, a server.properties, a warning names the assumed configs. If there is no ACL either, each
@@ -251,10 +252,10 @@ def access(path: Path, *names: str, at: Optional[Point] = None, config: Optional
     return _rows(options, config, [_address(path, at), *names])
 
 
-def diff(a: Path, b: Optional[Path] = None, *, only: Optional[Words] = None, ignore: Optional[Words] = None,
-         by_name: bool = False, exclude: Union[str, Iterable[str]] = (), prefix: Optional[str] = None,
-         defaults: Optional[Dict[str, str]] = None, since: Optional[Point] = None, until: Optional[Point] = None,
-         topic: Optional[Words] = None, not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> Stream[Change]:
+def diff(a: Path, b: Path | None = None, *, only: Words | None = None, ignore: Words | None = None,
+         by_name: bool = False, exclude: str | Iterable[str] = (), prefix: str | None = None,
+         defaults: dict[str, str] | None = None, since: Point | None = None, until: Point | None = None,
+         topic: Words | None = None, not_topic: Words | None = None, broker: Words | None = None) -> Stream[Change]:
     """Compares two states: ``diff('log@100', 'log@-10m')``, or ``diff('log', since=100)``.
 
     ``only`` takes kinds, ``ignore`` fields.
@@ -268,26 +269,26 @@ def diff(a: Path, b: Optional[Path] = None, *, only: Optional[Words] = None, ign
     return Stream(pipes.lines('kmeta-diff', options, [_address(side) for side in (a, b) if side is not None]), _maker(Change))
 
 
-def summary(a: Path, b: Optional[Path] = None, *, only: Optional[Words] = None, by_name: bool = False,
-            since: Optional[Point] = None, until: Optional[Point] = None, topic: Optional[Words] = None,
-            not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> Stream[Dict[str, Any]]:
+def summary(a: Path, b: Path | None = None, *, only: Words | None = None, by_name: bool = False,
+            since: Point | None = None, until: Point | None = None, topic: Words | None = None,
+            not_topic: Words | None = None, broker: Words | None = None) -> Stream[dict[str, Any]]:
     """Like diff(), but yields one entry per operation, with the keys in kmeta-diff(1), SUMMARY."""
     options = ['--output=json', '--utc', '--summary'] + _lists(only=only) + ['--by-name'] * by_name
     options += _choice(topic, not_topic, broker, since=since, until=until)
     return Stream(pipes.lines('kmeta-diff', options, [_address(side) for side in (a, b) if side is not None]), dict)
 
 
-def history(path: Path, *entities: str, since: Optional[Point] = None, until: Optional[Point] = None,
-            topic: Optional[Words] = None, not_topic: Optional[Words] = None, broker: Optional[Words] = None,
-            offset: Optional[Range] = None, time: Optional[Range] = None) -> Stream[Change]:
+def history(path: Path, *entities: str, since: Point | None = None, until: Point | None = None,
+            topic: Words | None = None, not_topic: Words | None = None, broker: Words | None = None,
+            offset: Range | None = None, time: Range | None = None) -> Stream[Change]:
     """Yields every change of entities: ``history(log, 'orders', 'brokers/12')``."""
     options = ['--output=json', '--utc', *_choice(topic, not_topic, broker, since=since, until=until, offset=offset, time=time)]
     return Stream(pipes.lines('kmeta-history', options, [_address(path), *entities]), _maker(Change))
 
 
-def report(*paths: Path, since: Optional[Point] = None, until: Optional[Point] = None, topic: Optional[Words] = None,
-           not_topic: Optional[Words] = None, broker: Optional[Words] = None, offset: Optional[Range] = None,
-           time: Optional[Range] = None, only: Optional[Words] = None, ignore: Optional[Words] = None) -> Stream[Dict[str, Any]]:
+def report(*paths: Path, since: Point | None = None, until: Point | None = None, topic: Words | None = None,
+           not_topic: Words | None = None, broker: Words | None = None, offset: Range | None = None,
+           time: Range | None = None, only: Words | None = None, ignore: Words | None = None) -> Stream[dict[str, Any]]:
     """Yields one entry per cause or deliberate change, and the routine, with the keys in kmeta-report(1), SUMMARY."""
     options = ['--output=json', '--utc', '--summary', *_lists(only=only, ignore=ignore)]
     options += _choice(topic, not_topic, broker, since=since, until=until, offset=offset, time=time)
@@ -295,7 +296,7 @@ def report(*paths: Path, since: Optional[Point] = None, until: Optional[Point] =
     return Stream((line for line in lines if 'summary' not in line), dict)
 
 
-def verify(*paths: Path, release: Optional[str] = None) -> Report:
+def verify(*paths: Path, release: str | None = None) -> Report:
     """Checks logs, and compares nodes. Findings are in the report; only unreadable files raise."""
     options = ['--output=json'] + ([] if release is None else [f'--release={release}'])
     known = {each.name for each in fields(Finding)}
@@ -311,7 +312,7 @@ def verify(*paths: Path, release: Optional[str] = None) -> Report:
     return report
 
 
-def sql(query: str, *paths: Path, salvage: bool = False, without: Optional[Words] = None) -> Stream[Dict[str, Any]]:
+def sql(query: str, *paths: Path, salvage: bool = False, without: Words | None = None) -> Stream[dict[str, Any]]:
     """The rows of a statement, as dictionaries: ``sql('SELECT topic FROM topics', log)``."""
     options = ['--output=json', '--utc'] + _lists(without=without) + ['--salvage'] * salvage
     # To the command, a single word is an address, and text with a blank is a query.

@@ -38,9 +38,10 @@ import shutil
 import tempfile
 import urllib.parse
 import zipfile
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, Iterator, List, Optional, Sequence, Tuple, Union
+from typing import TYPE_CHECKING, Any
 
 from kmeta import pipes
 from kmeta.arrow import ArrowStream
@@ -52,9 +53,9 @@ if TYPE_CHECKING:
     from pyspark import Accumulator
     from pyspark.sql import DataFrame, SparkSession
 
-Paths = Union[str, Sequence[str]]
-Names = Callable[[str], Tuple[str, Optional[str]]]
-Piece = Union[bytes, memoryview]
+Paths = str | Sequence[str]
+Names = Callable[[str], tuple[str, str | None]]
+Piece = bytes | memoryview
 
 COMMANDS = ('kmeta-dump', 'kmeta-image', 'kmeta-verify')
 
@@ -86,7 +87,7 @@ _SEPARATOR = '\n\0'
 @dataclass(frozen=True)
 class _Place:
     cluster: str
-    node: Optional[str]
+    node: str | None
     file: str
     size: int = 0
     is_large: bool = False
@@ -96,15 +97,15 @@ class _Place:
 class _Union:
     """How Spark adds up what is cut short. A task that runs twice adds nothing."""
 
-    def zero(self, _: Dict[str, str]) -> Dict[str, str]:
+    def zero(self, _: dict[str, str]) -> dict[str, str]:
         return {}
 
-    def addInPlace(self, known: Dict[str, str], more: Dict[str, str]) -> Dict[str, str]:
+    def addInPlace(self, known: dict[str, str], more: dict[str, str]) -> dict[str, str]:
         known.update(more)
         return known
 
 
-def cut_short(spark: SparkSession) -> Accumulator[Dict[str, str]]:
+def cut_short(spark: SparkSession) -> Accumulator[dict[str, str]]:
     """Returns an accumulator for :func:`records` and :func:`state`. With it, a job goes on after damage.
 
     The rows of a corrupt segment then end at the corruption, and a state is the last one that is known. After an action,
@@ -118,7 +119,7 @@ def cut_short(spark: SparkSession) -> Accumulator[Dict[str, str]]:
     return spark.sparkContext.accumulator({}, union)
 
 
-def ship(spark: SparkSession, commands: Optional[str] = None) -> None:
+def ship(spark: SparkSession, commands: str | None = None) -> None:
     """Sends the commands and this package to all executors, like ``spark.files`` and ``spark.submit.pyFiles``.
 
     ``commands`` is the directory of the commands; the default is those that the driver uses. Use the static build or
@@ -140,9 +141,9 @@ def ship(spark: SparkSession, commands: Optional[str] = None) -> None:
     spark.sparkContext.addPyFile(archive)
 
 
-def records(spark: SparkSession, path: Paths, *, type: Optional[Words] = None, offset: Optional[Range] = None,
-            time: Optional[Range] = None, epoch: Optional[Range] = None, salvage: bool = False, show_secrets: bool = False,
-            names: Optional[Names] = None, cut_short: Optional[Accumulator[Dict[str, str]]] = None) -> DataFrame:
+def records(spark: SparkSession, path: Paths, *, type: Words | None = None, offset: Range | None = None,
+            time: Range | None = None, epoch: Range | None = None, salvage: bool = False, show_secrets: bool = False,
+            names: Names | None = None, cut_short: Accumulator[dict[str, str]] | None = None) -> DataFrame:
     """The records of all segments: ``cluster, node, file``, and the columns of kmeta-dump -o arrow.
 
     With a single ``type``, the fields of that type are columns; otherwise they are in ``data``, as JSON. ``offset``,
@@ -171,8 +172,8 @@ def records(spark: SparkSession, path: Paths, *, type: Optional[Words] = None, o
     return _by_node(spark, path, names, decode, schema)
 
 
-def state(spark: SparkSession, path: Paths, *, kind: str = 'partition', at: Optional[Point] = None, show_secrets: bool = False,
-          names: Optional[Names] = None, cut_short: Optional[Accumulator[Dict[str, str]]] = None) -> DataFrame:
+def state(spark: SparkSession, path: Paths, *, kind: str = 'partition', at: Point | None = None, show_secrets: bool = False,
+          names: Names | None = None, cut_short: Accumulator[dict[str, str]] | None = None) -> DataFrame:
     """The entities of one kind in the state of each node: ``cluster, node, file``, and the columns of kmeta-image -o arrow.
 
     ``at`` is a point, as in :func:`kmeta.image`. The controllers of a cluster have the same state, so pass one directory of
@@ -202,7 +203,7 @@ def state(spark: SparkSession, path: Paths, *, kind: str = 'partition', at: Opti
     return _by_node(spark, path, names, load, schema)
 
 
-def findings(spark: SparkSession, path: Paths, *, names: Optional[Names] = None) -> DataFrame:
+def findings(spark: SparkSession, path: Paths, *, names: Names | None = None) -> DataFrame:
     """The findings of kmeta-verify for each node, one per row: ``cluster, node, file, severity, code, position, offset, message``.
 
     Whether Kafka can start is checked too, with the ``meta.properties`` and ``bootstrap.checkpoint`` beside a directory
@@ -215,7 +216,7 @@ def findings(spark: SparkSession, path: Paths, *, names: Optional[Names] = None)
                             + [('position', pyarrow.int64()), ('offset', pyarrow.int64()), ('message', pyarrow.string())])
 
     def judge(directory: str, place: _Place) -> Iterator[pyarrow.RecordBatch]:
-        rows: List[Dict[str, Any]] = []
+        rows: list[dict[str, Any]] = []
         status = pipes.DIFFERENT
         try:
             rows.extend(pipes.lines('kmeta-verify', ['--output=json', '--skip=partitions'], [directory]))
@@ -248,14 +249,14 @@ def _literal(file: str) -> str:
     return re.sub(r'([\\*?\[\]{}])', r'\\\1', file)
 
 
-def _sizes(spark: SparkSession, path: Paths) -> Dict[str, int]:
+def _sizes(spark: SparkSession, path: Paths) -> dict[str, int]:
     """Spark has no row for an empty file, which may keep Kafka from starting."""
     listed = _listed(spark, path)
     sizes = {row.path: row.length for row in listed.select('path', 'length').collect()}
     return {**{re.sub('^([^/]*):///', r'\1:/', urllib.parse.unquote(file)): 0 for file in listed.inputFiles()}, **sizes}
 
 
-def _find_beside(spark: SparkSession, path: Paths, places: Dict[str, _Place]) -> Dict[str, _Place]:
+def _find_beside(spark: SparkSession, path: Paths, places: dict[str, _Place]) -> dict[str, _Place]:
     """Hadoop finds these files without listing the partitions beside them."""
     context: Any = spark.sparkContext
     logs = {place.directory: place for place in places.values()}
@@ -270,7 +271,7 @@ def _find_beside(spark: SparkSession, path: Paths, places: Dict[str, _Place]) ->
     return found
 
 
-def _files(spark: SparkSession, path: Paths, places: Dict[str, _Place]) -> DataFrame:
+def _files(spark: SparkSession, path: Paths, places: dict[str, _Place]) -> DataFrame:
     """The bytes of all files. Those of one file are consecutive, in the order of ``piece``."""
     from pyspark.sql import functions
 
@@ -290,7 +291,7 @@ def _files(spark: SparkSession, path: Paths, places: Dict[str, _Place]) -> DataF
     return files
 
 
-def _find(spark: SparkSession, path: Paths, names: Optional[Names]) -> Dict[str, _Place]:
+def _find(spark: SparkSession, path: Paths, names: Names | None) -> dict[str, _Place]:
     """The paths of all files of the logs. Only the driver lists directories."""
     patterns = [path] if isinstance(path, str) else list(path)
     places = {}
@@ -308,7 +309,7 @@ def _find(spark: SparkSession, path: Paths, names: Optional[Names]) -> Dict[str,
     return {**places, **_find_beside(spark, path, places)}
 
 
-def _names(directory: str, patterns: Iterable[str]) -> Tuple[str, Optional[str]]:
+def _names(directory: str, patterns: Iterable[str]) -> tuple[str, str | None]:
     """The text that the wildcards match: the cluster and the node."""
     parts = directory.split('/')
     for pattern in patterns:
@@ -342,7 +343,7 @@ def _use_shipped() -> None:
         os.environ['KMETA_BIN'] = folder
 
 
-def _contents(batches: Iterator[pyarrow.RecordBatch], places: Dict[str, _Place]) -> Iterator[Tuple[str, Iterator[Piece]]]:
+def _contents(batches: Iterator[pyarrow.RecordBatch], places: dict[str, _Place]) -> Iterator[tuple[str, Iterator[Piece]]]:
     """Yields each requested file with its bytes."""
     values = ((path.as_py(), memoryview(content.as_buffer()))
               for batch in batches for path, content in zip(batch.column('path'), batch.column('content')))
@@ -383,7 +384,7 @@ def _is_too_early(finding: Finding) -> bool:
     return finding.code == 'missing-records' and finding.position is None and finding.offset is None
 
 
-def _last_known_point(error: KmetaError) -> Optional[str]:
+def _last_known_point(error: KmetaError) -> str | None:
     points = (_LAST_POINT.search(finding.message) for finding in error.findings if finding.code == 'missing-records')
     return next((point[0] for point in points if point), None)
 
@@ -394,7 +395,7 @@ def _is_trouble(finding: Finding) -> bool:
     return finding.code in _TROUBLE or _is_too_early(finding)
 
 
-def _pass_damage(error: KmetaError, place: _Place, cut: Optional[Accumulator[Dict[str, str]]], salvage: bool = False) -> None:
+def _pass_damage(error: KmetaError, place: _Place, cut: Accumulator[dict[str, str]] | None, salvage: bool = False) -> None:
     """Raises, unless the job has asked to go on after every cause of the error."""
     def passes(finding: Finding) -> bool:
         return salvage if finding.code in _NEWER else cut is not None and not _is_trouble(finding)
@@ -406,7 +407,7 @@ def _pass_damage(error: KmetaError, place: _Place, cut: Optional[Accumulator[Dic
         cut.add({place.file: error.findings[0].message})
 
 
-def _look_for_gaps(directory: str, options: List[str], place: _Place, cut: Optional[Accumulator[Dict[str, str]]]) -> None:
+def _look_for_gaps(directory: str, options: list[str], place: _Place, cut: Accumulator[dict[str, str]] | None) -> None:
     """Reads a directory as one log. The corruption of a segment is left to the command that reads its rows."""
     try:
         list(pipes.lines('kmeta-dump', [*options, '--count', '--salvage'], [directory]))
@@ -416,7 +417,7 @@ def _look_for_gaps(directory: str, options: List[str], place: _Place, cut: Optio
             _pass_damage(KmetaError(error.command, error.status, [], found), place, cut)
 
 
-def _by_node(spark: SparkSession, path: Paths, names: Optional[Names],
+def _by_node(spark: SparkSession, path: Paths, names: Names | None,
              ask: Callable[[str, _Place], Iterator[pyarrow.RecordBatch]], schema: pyarrow.Schema) -> DataFrame:
     """Copies the files of each directory to one executor, and runs the command there."""
     from pyspark.sql import functions
@@ -443,7 +444,7 @@ def _by_node(spark: SparkSession, path: Paths, names: Optional[Names],
 
 # ---- types ----
 
-def _schema(command: str, options: List[str], point: str = '') -> pyarrow.Schema:
+def _schema(command: str, options: list[str], point: str = '') -> pyarrow.Schema:
     """The columns of the table, from the output of the local command for empty input. Raises for a wrong argument."""
     import pyarrow
 

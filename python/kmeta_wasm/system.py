@@ -17,7 +17,7 @@ import posixpath
 import stat
 import struct
 import time
-from typing import Callable, Iterator
+from collections.abc import Callable, Iterator
 
 import wasmtime
 
@@ -85,7 +85,7 @@ def _in_scratch(path: str) -> str | None:
 
 def _new_temporary() -> File:
     import tempfile  # few commands need it, and it is slow to load
-    return File(tempfile.TemporaryFile(buffering=0))  # type: ignore[arg-type]
+    return File(tempfile.TemporaryFile(buffering=0))
 
 
 def _type_of(entry: os.DirEntry[str]) -> int:

@@ -62,18 +62,17 @@ set_up() {
 @test "a linter of another release is named" {
 	rm bin/dpkg-query bin/apt-get
 	ln -s "$(command -v grep)" "$(command -v head)" bin
-	for program in cc make python3 gzip xz gcc clang ruff mandoc zsh; do
+	for program in cc make python3 gzip xz gcc clang ruff mypy mandoc zsh; do
 		fake $program :
 	done
 	fake clang-format 'echo Debian clang-format version 14.0.6'
 	fake clang-tidy 'echo Debian LLVM version 14.0.6'
 	fake shellcheck 'echo ShellCheck; echo version: 0.9.0'
-	fake mypy 'echo mypy 1.0.1'
 	run -0 env PATH="$PWD/bin" "$project/tools/setup" lint
 	[ -z "$output" ]
-	fake mypy 'echo mypy 1.15.0'
+	fake shellcheck 'echo ShellCheck; echo version: 0.10.0'
 	run -0 env PATH="$PWD/bin" "$project/tools/setup" lint
-	[[ $output == 'tools/setup: make lint expects mypy 1.0, as in Debian 12; 1.15.0 may '* ]]
+	[[ $output == 'tools/setup: make lint expects shellcheck 0.9, as in Debian 12; 0.10.0 may '* ]]
 }
 
 @test "without micromamba, the check of other library releases says that it was skipped" {
