@@ -96,21 +96,22 @@ same_screens() {
 
 @test "each format, by name, from a file and from a pipe" {
 	long_test
-	put "$node" 'größe/my node'
-	truncate -s 10M größe/*/*/00000000000000000000.index
-	tar cf a.tar --format=pax größe
-	tar cf a.sparse --sparse --label=backup größe
+	# Python 3.15 writes a directory's name in CP437 if it can, but not its files', so unzip makes two directories.
+	put "$node" 'łódź/my node'
+	truncate -s 10M łódź/*/*/00000000000000000000.index
+	tar cf a.tar --format=pax łódź
+	tar cf a.sparse --sparse --label=backup łódź
 	for tool in gzip 'lz4 -q' 'pzstd -q' 'xz -0' bzip2; do
 		! command -v "${tool% *}" >/dev/null || $tool <a.tar >"a.${tool% *}"
 	done
-	python3 -m zipfile -c a.zip größe
-	kmeta verify größe >expected
+	python3 -m zipfile -c a.zip łódź
+	kmeta verify łódź >expected
 	for archive in a.*; do
 		{
 			LC_ALL=C kmeta verify "$archive"
 			kmeta verify - <"$archive"
 			kmeta verify <(cat "$archive")
-		} | sed 's|.*/größe|größe|' | diff <(cat expected expected expected) -
+		} | sed 's|.*/łódź|łódź|' | diff <(cat expected expected expected) -
 	done
 }
 
