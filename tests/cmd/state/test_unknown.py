@@ -170,3 +170,8 @@ def test_a_topic_has_the_worst_problem_of_each_partition():
         'quotes-37,"2 under-replicated"',
         'quotes-97,"2 under-min-isr, 3 under-replicated"',
     ]
+
+
+def test_a_headline_has_no_total_of_unclean_restarts_that_its_lines_do_not_count():
+    last = kmeta_json('report', '--since=82', '--until=219', CASES / 'crash-and-restart')[-1]
+    assert 'brokers restarted 5 times, 1 broker shut down;' in last['summary']['verdict']

@@ -317,6 +317,15 @@ def test_a_recovery_does_not_clear_a_directory_that_was_emptied_since():
     assert 'have lost records' in check(1, 'broker-2', 'more')[1]['verdict']
 
 
+def test_an_old_release_needs_a_padded_snapshot_if_its_log_ends_earlier():
+    log = Path(shutil.copytree(TESTDATA / 'real/kraft-3.3/node-1', 'node'), METADATA)
+    with next(log.glob('*656-*.checkpoint')).open('ab') as snapshot:
+        snapshot.write(bytes(4096))
+    for path in [*log.glob('*282.*'), *log.glob('*656.*'), *log.glob('*773.*')]:
+        path.unlink()
+    assert check(1, '--release=3.5', 'node')[1]['verdict'].startswith('cannot start')
+
+
 # ---- volumes ----
 
 def test_a_tree_without_regular_files_is_empty():
