@@ -229,7 +229,7 @@ def compare(builds: tuple[Path, Path], question: Question) -> list[Difference]:
 
 def excerpt(hunk: Hunk) -> list[str]:
     """Starts at the first lines that differ in more than their spaces, if there are any."""
-    same = len(os.path.commonprefix([list(map(shapes.squeezed, side)) for side in hunk]))
+    same = shapes.count_same(*(list(map(shapes.squeezed, side)) for side in hunk))
     start = same if same < max(map(len, hunk)) else 0
     return shapes.signed_lines(Hunk(*(side[start:start + SHOWN_LINES] for side in hunk)))
 
@@ -353,7 +353,8 @@ def main() -> int:
         if not (build / 'kmeta').exists():
             parser.error(f'{build} has no commands')
     asked = choose_questions(given)
-    with multiprocessing.Pool() as pool:
+    # The time of a fork server's children would not count as ours.
+    with multiprocessing.get_context('fork').Pool() as pool:
         results = zip(with_progress(asked), pool.imap(functools.partial(compare, builds), asked, 8))
         groups = grouped((question, each) for question, found in results for each in found)
         examples = list({group.example for group in groups})

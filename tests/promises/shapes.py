@@ -49,12 +49,17 @@ def lines_of(text: str) -> list[str]:
             for piece in (PIECE.findall(line) if len(COLOR.sub('', line)) > LONGEST_LINE else [line])]
 
 
+def count_same(before: list[str], after: list[str]) -> int:
+    """How many lines are equal at the start."""
+    return next((number for number, pair in enumerate(zip(before, after)) if pair[0] != pair[1]), min(len(before), len(after)))
+
+
 def hunks(old: str, new: str) -> Iterator[Hunk]:
     before, after = lines_of(old), lines_of(new)
     # A line may have come to end just where it is split.
     if before == after:
         before, after = old.split('\n'), new.split('\n')
-    first = next((number for number, pair in enumerate(zip(before, after)) if pair[0] != pair[1]), min(len(before), len(after)))
+    first = count_same(before, after)
     last = first + MOST_ALIGNED
     aligned = Hunk(before[first:last], after[first:last])
     for kind, start, end, new_start, new_end in difflib.SequenceMatcher(None, *aligned).get_opcodes():
