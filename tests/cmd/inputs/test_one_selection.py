@@ -348,7 +348,8 @@ def test_one_pass_needs_no_temporary_file(question):
 
 
 def test_a_pipe_denies_no_topic_after_the_range():
-    assert b'no topic named' not in piped(FIRST, 'dump', '--topic=payments', '--until=20', '-').stderr
+    said = piped(FIRST, 'dump', '--topic=payments', '--until=20', '-').stderr
+    assert b'no record matches' in said and b'no topic named' not in said
 
 
 @needs_browse

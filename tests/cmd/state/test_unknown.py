@@ -67,6 +67,7 @@ def test_a_dump_shows_that_a_hidden_password_was_set_again():
 def test_a_diff_without_records_between_its_points_is_certain():
     node = node_of('diff-fails-on-a-certain-answer')
     assert not kmeta('diff', '--json', f'{node}@515', f'{node}@517', may_be_silent=True).stdout
+    assert kmeta('diff', '--json', '--partial', f'{node}@515', node, statuses=(1,)).stdout
 
 
 def test_the_counts_of_a_diff_keep_unknown_values_apart():

@@ -126,7 +126,7 @@ def test_offsets_files_do_not_make_an_unregistered_directory_one_of_log_dirs():
     unpack_case('metadata-volume-blocks-a-broker')
     Path('meta/lost+found').mkdir()
     Path('meta/recovery-point-offset-checkpoint').write_text('0\n0\n')
-    ask('verify --before-start meta data', 0)
+    assert ask('verify --before-start meta data', 0).stdout.startswith('ready')
 
 
 def test_lost_and_found_blocks_a_broker_whose_partitions_have_all_left_that_disk():

@@ -72,6 +72,7 @@ def test_a_path_forges_no_line(tmp_path, disks):
         for words in questions:
             done = kmeta(*words, cwd=tmp_path, statuses=None, may_be_silent=True)
             assert not re.search(r'^ *touch MARK', done.stdout + done.stderr, re.M), words
+    assert 'touch MARK' in kmeta('verify', *paths, cwd=tmp_path, statuses=None).stdout
 
 
 @pytest.mark.parametrize('character', '\u00a0\u200b\ufeff')
