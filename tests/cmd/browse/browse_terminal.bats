@@ -216,7 +216,7 @@ row_of() {
 
 @test "deny is bold and red among the ACLs, and allow is plain" {
 	start 100 24 "$(within xterm --theme=dark --command=A "$node@290")"
-	sees ' deny '
+	same 100x24 A "$node@290"
 	row_of 'deny' | grep -qE $'\e\\[1m\e\\[31mdeny|\e\\[1;31mdeny'
 	row_of ' allow ' | grep -qv $'\e\\[31m'
 }
