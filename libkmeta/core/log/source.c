@@ -286,8 +286,7 @@ static bool is_just_written(const struct kmeta_batch *batch)
 enum kmeta_status source_check_rest(struct kmeta_source *source, struct kmeta_point until,
                                     struct kmeta_finding *why)
 {
-	enum { LONGEST_SILENCE = 2000 }; /* milliseconds; the writer may keep the pipe open */
-	struct kmeta_finding damage;     /* it does not matter after the point */
+	struct kmeta_finding damage; /* it does not matter after the point */
 	struct kmeta_batch batch;
 	enum kmeta_status status;
 	int64_t end;
@@ -298,7 +297,6 @@ enum kmeta_status source_check_rest(struct kmeta_source *source, struct kmeta_po
 	end = source->file.next_offset;
 	source->file.wanted = &file_whole;
 	source->file.sequence = NULL;
-	source->file.stream.patience = LONGEST_SILENCE;
 	while ((status = file_next(&source->file, &batch, &damage)) == KMETA_OK ||
 	       status == KMETA_DAMAGED) {
 		/* An earlier offset is wrong, or of another file that was joined to the log. */

@@ -31,7 +31,6 @@ struct stream {
 	bool ended;     /* the end was reached; the file may still grow */
 	bool failed;    /* "failure" says why */
 	unsigned codec; /* of the whole file */
-	int patience;   /* a pipe ends after a silence of so many milliseconds; 0: never */
 	int64_t size;   /* of a plain file at the last look; -1: unknown */
 	int64_t taken;  /* bytes read from the file itself */
 	struct kmeta_finding failure;

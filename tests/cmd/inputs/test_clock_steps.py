@@ -57,13 +57,17 @@ def test_a_pipe_that_follows_a_running_node_ends_at_the_present():
     assert (done.returncode, done.stdout) == (0, '1\n')
 
 
-def test_a_pipe_that_stays_open_ends_with_its_silence():
-    log = b''.join(batch([NO_OP], offset=n, time=TIME + 1000 * n) for n in range(2000))
+def test_a_stalled_pipe_hides_no_step():
+    before, after = (b''.join(batch([NO_OP], offset=first + n, time=TIME + 1000 * n) for n in range(2000))
+                     for first in (0, 2000))
     with subprocess.Popen([BIN / 'kmeta-dump', '--count', f'--until=@{TIME + 500}', '-'],
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as dump:
-        dump.stdin.write(log)
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as dump:
+        dump.stdin.write(before)
         dump.stdin.flush()
-        assert (dump.wait(timeout=60), dump.stdout.read()) == (0, b'1\n')
+        with pytest.raises(subprocess.TimeoutExpired):
+            dump.wait(timeout=3)
+        _, said = dump.communicate(after, timeout=60)
+    assert dump.returncode == 2 and b'clock went back at offset 2000' in said
 
 
 def test_a_repeated_segment_is_no_step_of_the_clock():
