@@ -96,7 +96,6 @@ same_screens() {
 
 @test "each format, by name, from a file and from a pipe" {
 	long_test
-	# Python 3.15 writes a directory's name in CP437 if it can, but not its files', so unzip makes two directories.
 	put "$node" 'łódź/my node'
 	truncate -s 10M łódź/*/*/00000000000000000000.index
 	tar cf a.tar --format=pax łódź
@@ -112,6 +111,29 @@ same_screens() {
 			kmeta verify - <"$archive"
 			kmeta verify <(cat "$archive")
 		} | sed 's|.*/łódź|łódź|' | diff <(cat expected expected expected) -
+	done
+}
+
+@test "a zip that spells a directory in two encodings is refused, and has no empty volume" {
+	put "$node" größe/node
+	python3 - <<-'END'
+		import pathlib, zipfile
+
+		# Each name in CP437 replaces an ASCII name of the same size, since releases of Python choose differently.
+		for archive, of_files in (('mixed.zip', 'größe'), ('legacy.zip', 'grOSe')):
+		    with zipfile.ZipFile(archive, 'w') as out:
+		        for path in sorted(pathlib.Path('größe').rglob('*')):
+		            out.write(path, str(path).replace('größe', 'grOSe' if path.is_dir() else of_files))
+		    packed = pathlib.Path(archive)
+		    packed.write_bytes(packed.read_bytes().replace(b'grOSe', 'größe'.encode('cp437')))
+	END
+	run -2 kmeta mixed.zip
+	[[ $output == *'another encoding'* && $output != *'at risk'* ]]
+	mkdir $'\xe4lt' && echo notes >$'\xe4lt/notes.txt'
+	tar cf notes.tar größe $'\xe4lt'
+	for input in legacy.zip mixed.zip/größe/node notes.tar; do
+		run -0 kmeta verify "$input"
+		[[ $output == *clean:* ]]
 	done
 }
 
