@@ -26,9 +26,12 @@ enum folder_file folder_file_of(const char *name, int64_t *offset)
 	const struct kmeta_bytes number = bytes_at(name, strcspn(name, "."));
 	const char *suffix = strrchr(name, '.');
 
-	if (number.size == DIGITS && !strcmp(name + DIGITS, ".log.swap") &&
-	    side_text_number(number, 0, INT64_MAX, offset))
-		return FOLDER_FILE_SWAP;
+	if (number.size == DIGITS && side_text_number(number, 0, INT64_MAX, offset)) {
+		if (!strcmp(name + DIGITS, ".log.swap"))
+			return FOLDER_FILE_SWAP;
+		if (!strcmp(name + DIGITS, ".log.deleted"))
+			return FOLDER_FILE_RETIRED;
+	}
 	for (size_t i = 0; suffix && i < sizeof(kinds) / sizeof(kinds[0]); i++) {
 		if (strcmp(suffix, kinds[i].suffix) != 0)
 			continue;
@@ -40,16 +43,17 @@ enum folder_file folder_file_of(const char *name, int64_t *offset)
 	return FOLDER_FILE_OTHER;
 }
 
-/* Until folder_scan_close(), an index or a rotated file stands among the segments, with size -1. */
+/* Until folder_scan_close(), some other files stand among the segments, with size -1. */
 struct segment *folder_scan_add(struct folder_scan *scan, enum folder_file kind, int64_t offset,
                                 int64_t size)
 {
 	struct segment *at;
 
-	scan->has_remains |= kind != FOLDER_FILE_OTHER;
+	scan->has_remains |= kind != FOLDER_FILE_OTHER && kind != FOLDER_FILE_RETIRED;
 	if (kind == FOLDER_FILE_SWAP && (!scan->swap_start || offset < scan->swap_start))
 		scan->swap_start = offset_after(offset);
-	if (kind != FOLDER_FILE_SEGMENT && kind != FOLDER_FILE_INDEX && kind != FOLDER_FILE_ROTATED)
+	if (kind != FOLDER_FILE_SEGMENT && kind != FOLDER_FILE_INDEX &&
+	    kind != FOLDER_FILE_RETIRED && kind != FOLDER_FILE_ROTATED)
 		return NULL;
 	at = array_room(scan->segments, &scan->capacity, scan->count + 1, sizeof(*at));
 	scan->failed |= !at;
@@ -61,6 +65,7 @@ struct segment *folder_scan_add(struct folder_scan *scan, enum folder_file kind,
 		                .size = kind == FOLDER_FILE_SEGMENT ? size : -1,
 		                .number = scan->count++,
 		                .has_index = kind == FOLDER_FILE_INDEX,
+		                .is_retired = kind == FOLDER_FILE_RETIRED,
 		                .has_rotated = kind == FOLDER_FILE_ROTATED,
 		                .tail = NO_LAST_BATCH,
 		                .sound = NO_LAST_BATCH };
@@ -95,27 +100,49 @@ static int by_base_and_number(const void *a, const void *b)
 	return order_by(x->base, y->base, x->number < y->number ? -1 : 1);
 }
 
+/* Joins the files with the base offset of file "*at" into one, and moves "*at" past them. */
+static struct segment join_companions(const struct folder_scan *scan, size_t *at)
+{
+	struct segment all = scan->segments[*at];
+
+	while (++*at < scan->count && scan->segments[*at].base == all.base) {
+		const struct segment *file = &scan->segments[*at];
+		const struct segment before = all;
+
+		if (file->size >= 0)
+			all = *file;
+		all.has_index = before.has_index || file->has_index;
+		all.is_retired = before.is_retired || file->is_retired;
+		all.has_rotated = before.has_rotated || file->has_rotated;
+	}
+	return all;
+}
+
+/*
+ * Kafka renames a segment and then its indexes before it deletes them, and the cleaner leaves a swap
+ * file until it is done. So any other index without a segment shows that somebody else has removed it.
+ */
 static void merge_companions(struct folder_scan *scan)
 {
+	int64_t lost_start = -1;
 	size_t count = 0;
 
-	for (size_t first = 0, end = 0; first < scan->count; first = end) {
-		struct segment segment = scan->segments[first];
-		bool has_index = false, has_rotated = false;
+	for (size_t at = 0; at < scan->count;) {
+		const struct segment segment = join_companions(scan, &at);
 
-		for (; end < scan->count && scan->segments[end].base == segment.base; end++) {
-			has_index |= scan->segments[end].has_index;
-			has_rotated |= scan->segments[end].has_rotated;
-			if (scan->segments[end].size >= 0)
-				segment = scan->segments[end];
-		}
-		segment.has_index = has_index;
-		segment.has_rotated = has_rotated;
-		scan->has_rotated |= has_rotated;
-		if (segment.size >= 0)
+		scan->has_rotated |= segment.has_rotated;
+		if (segment.size >= 0) {
 			scan->segments[count++] = segment;
-		else if (has_rotated)
+			if (lost_start >= 0)
+				scan->lost = (struct offset_range){
+					scan->lost.end ? scan->lost.start : lost_start, segment.base
+				};
+			lost_start = -1;
+		} else if (segment.has_rotated) {
 			scan->last_orphan = offset_after(segment.base);
+		} else if (lost_start < 0 && !segment.is_retired && !scan->swap_start) {
+			lost_start = segment.base;
+		}
 	}
 	scan->count = count;
 }
@@ -235,6 +262,7 @@ struct folder_end folder_scan_tail(const struct folder_scan *scan, bool finds_ga
 	end.has_no_segment = !scan->count;
 	end.has_remains = !scan->count && scan->has_remains;
 	end.is_rotated = scan->has_rotated;
+	end.lost = scan->lost;
 	if (!scan->count)
 		return end;
 	end.start = scan->swap_start && scan->swap_start <= scan->segments->base

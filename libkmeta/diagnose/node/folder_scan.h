@@ -32,6 +32,8 @@ struct folder_end {
 	bool is_rotated; /* the segment of a rotated file is empty, corrupt, or gone from the end */
 	/* From the first to the last offset that is missing between two segments. */
 	struct offset_range gap;
+	/* The same for segments before the last one, of which only an index is left. */
+	struct offset_range lost;
 };
 
 #define FOLDER_END_UNKNOWN    \
@@ -47,7 +49,8 @@ struct folder_ends {
 enum folder_file {
 	FOLDER_FILE_OTHER,
 	FOLDER_FILE_SEGMENT,
-	FOLDER_FILE_SWAP, /* a compacted segment, which gets its name at the next start */
+	FOLDER_FILE_SWAP,    /* a compacted segment, which gets its name at the next start */
+	FOLDER_FILE_RETIRED, /* a segment that Kafka has renamed, and will delete */
 	FOLDER_FILE_INDEX,
 	FOLDER_FILE_PRODUCERS,
 	FOLDER_FILE_COMPANION, /* another index */
@@ -71,6 +74,7 @@ struct folder_scan {
 	int64_t producer_id;      /* the highest in it */
 	int64_t swap_start;       /* one more than the lowest offset of FOLDER_FILE_SWAP; 0: none */
 	int64_t last_orphan; /* one more than the highest of a rotated file without a segment; 0: none */
+	struct offset_range lost; /* as in struct folder_end */
 	bool has_remains, has_rotated, failed;
 };
 

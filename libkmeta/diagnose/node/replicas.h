@@ -39,6 +39,7 @@ enum folder_verdict {
 	FOLDER_NEWER_PRODUCER,
 	FOLDER_ROTATED,
 	FOLDER_SHORTENED,
+	FOLDER_SEGMENTS_LOST,
 	FOLDER_OTHER_DIRECTORY,
 	FOLDER_FITS,
 	FOLDER_CHANGING, /* a second look found something else */
@@ -76,6 +77,7 @@ struct replica {
 	int64_t other_watermark; /* the highest up to which another replica has lost records */
 	const struct replica *witness; /* that has them, if the guard objects; else NULL */
 	struct offset_range lack;      /* of those records, if they are before its end */
+	struct offset_range lost;      /* by folder_lost_segments(), also beside a worse fault */
 	int32_t state_epoch;
 	bool is_only_replica;
 	bool has_other_id;          /* the state has another topic or log directory for it: */
@@ -127,6 +129,12 @@ static inline struct replica *replica_at(const struct replicas *r, size_t n)
 static inline bool replica_has_error(const struct replica *replica)
 {
 	return replica->code != KMETA_SOUND && kmeta_code_severity(replica->code) == KMETA_ERROR;
+}
+
+/* True if records are missing that a leader would send again. */
+static inline bool replica_lacks_newest(const struct replica *replica)
+{
+	return replica->code == KMETA_MISSING_PARTITION && replica->verdict != FOLDER_SEGMENTS_LOST;
 }
 
 /* ---- replicas.c ---- */

@@ -25,6 +25,7 @@ struct segment {
 	int64_t base, size;
 	size_t number; /* a later member of an archive replaces an earlier one */
 	bool has_index;
+	bool is_retired;  /* Kafka has begun to delete it */
 	bool has_rotated; /* a file with its name and an addition may have records */
 	bool is_to_check; /* folder_scan_load() needs all of it */
 	bool is_read;     /* a check has found all of it sound, so no scan can tell more */

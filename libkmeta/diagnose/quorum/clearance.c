@@ -70,9 +70,15 @@ static bool is_configured_quorum(const struct config *config, struct kmeta_bytes
 
 bool clearance_is_possible(const struct quorum *q, const char *addresses, struct kmeta_finding *why)
 {
+	const struct folder *incomplete = quorum_find_lost_segments(q, NULL);
+
 	if (quorum_is_only_voter(q))
 		REASON(why,
 		       "this node takes itself for the only voter, so it would not join that quorum");
+	else if (incomplete)
+		REASON(why,
+		       "%s has index files without their segments, which no leader sends again",
+		       incomplete->name);
 	else if (stopped_node(q) < 0 ||
 	         (!clearance_cluster(q) &&
 	          !(config_of(q) && is_configured_quorum(config_of(q), bytes_of(addresses)))))

@@ -59,7 +59,8 @@ static bool may_be_of_other_moment(const struct quorum *q, const struct replica 
 static bool is_cured_by_leader(const struct quorum *q, const struct replica *replica)
 {
 	return q->proof.lacks_brokers && replica->code == KMETA_MISSING_PARTITION &&
-	       !replica->is_rotated && range_is_empty(replica->lack) && !replica_has_led(replica);
+	       !replica->is_rotated && range_is_empty(replica->lack) &&
+	       range_is_empty(replica->lost) && !replica_has_led(replica);
 }
 
 static bool explains_partitions(const struct quorum *q,

@@ -54,6 +54,9 @@ bool cure_files(struct plan *p, const struct quorum *q, const struct disk *repla
 /* Adds those of CURE_VOTE and CURE_REPLICA, which a recovery does not need. */
 void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struct disk *replaced);
 
+/* Adds the step for the index files without segments on a disk, or on any if NULL. False: there are none. */
+bool cure_lost_segments(struct plan *p, const struct quorum *q, const struct disk *disk);
+
 /* ---- cure_segments.c ---- */
 
 /* For the step whose command cure_put_rotated_segments() has added to. */

@@ -452,8 +452,40 @@ static const char *how_to_restore(const struct quorum *q)
 	       "lost, because none of the given directories has them";
 }
 
+bool cure_lost_segments(struct plan *p, const struct quorum *q, const struct disk *disk)
+{
+	const struct folder *folder = quorum_find_lost_segments(q, disk);
+
+	if (!folder)
+		return false;
+	plan_add(p, DO_RESTORE_PARTITIONS, (disk ? disk : q->disks.at[0])->node.id,
+	         "restore the segments of which only an index is left, if you can. Otherwise, if "
+	         "another broker leads the partition and has those records, move this replica's "
+	         "directory out of the log directory, so that Kafka fetches all of it again. If no "
+	         "broker has them, they are lost; to accept that, delete the leftover index files");
+	/* No finding names it then. */
+	if (!q->state)
+		buffer_format(&plan_last(p)->text, ". One such partition is %s",
+		              quoted_name(folder->name).at);
+	return true;
+}
+
+static bool lacks_only_segments(const struct replicas *r, const struct disk *disk)
+{
+	for (size_t n = 0; n < r->count + r->missing_count; n++)
+		if (replica_at(r, n)->disk == disk && replica_lacks_newest(replica_at(r, n)))
+			return false;
+	return true;
+}
+
 static void cure_by_restoring(struct plan *p, const struct quorum *q, size_t n)
 {
+	if (cure_lost_segments(p, q, q->disks.at[n])) {
+		plan_join_last(p);
+		p->asks_again = true;
+		if (lacks_only_segments(&q->replicas, q->disks.at[n]))
+			return;
+	}
 	plan_add(p, DO_RESTORE_PARTITIONS, q->at[n]->node_id, "%s", how_to_restore(q));
 	plan_join_last(p);
 }

@@ -9,6 +9,7 @@
 #include "core/print/json_writer.h"
 #include "diagnose/quorum/acceptance.h"
 #include "repair/plan/advice.h"
+#include "repair/plan/cure_faults.h"
 
 static const struct {
 	enum plan_kind kind;
@@ -113,7 +114,8 @@ static void advise_doubt(struct plan *p, const struct quorum *q, enum readiness 
 	if (readiness == UNREADY_DELETES)
 		plan_add(p, DO_KEEP_STOPPED, -1,
 		         "back up the directories that are listed as leftover-partition");
-	advise_asking(p, q);
+	if (!cure_lost_segments(p, q, NULL))
+		advise_asking(p, q);
 	advise_comparing(p);
 }
 
@@ -131,7 +133,7 @@ static bool has_only_lost_replicas(const struct quorum *q)
 
 static bool is_lost_replica(const struct replica *replica, bool is_only)
 {
-	return replica->code == KMETA_MISSING_PARTITION && replica->is_only_replica == is_only;
+	return replica_lacks_newest(replica) && replica->is_only_replica == is_only;
 }
 
 static size_t count_lost_replicas(const struct replicas *r, bool is_only)
@@ -189,6 +191,7 @@ static void advise_lost_replicas(struct plan *p, const struct quorum *q)
 			"keep this broker stopped, and start the controllers and the other brokers. "
 			"As leader, it would make the other replicas truncate the records that it lacks. "
 			"If you left out any of its log directories, rerun the check with all of them");
+	cure_lost_segments(p, q, NULL);
 	if (alone)
 		plan_add(
 			p, DO_RESTORE_PARTITIONS, quorum_newest_log(q)->node_id,
@@ -213,7 +216,7 @@ void plan_advise_before_start(struct plan *p, struct quorum *q, enum readiness r
 			plan_advise(p, q);
 		else
 			advise_unready(p, q, readiness);
-		if (is_open)
+		if (is_open && !quorum_find_lost_segments(q, NULL))
 			plan_add(
 				p, DO_NOTE, -1,
 				"instead, if the other nodes are running, add --ask-quorum=HOST:PORT,... to this check. It passes if nothing depends on this node. After a full stop, run kmeta on all nodes' log directories");

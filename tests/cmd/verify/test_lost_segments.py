@@ -1,0 +1,129 @@
+# SPDX-License-Identifier: Apache-2.0
+"""An index without its segment shows on one node that a partition has lost records, unless Kafka is deleting it."""
+import re
+import shutil
+import socket
+from pathlib import Path
+
+import pytest
+from kit import made
+from kit.batches import batch
+from kit.commands import kmeta, kmeta_json, run
+from kit.person import summary_in
+from kit.trials import lots, told
+
+TOPIC = b'orders'.ljust(16)
+LOST = re.compile(r'some segments between offsets (\d+) and (\d+) are missing')
+NOT_CLEARED = 'orders-0 has index files without their segments'
+STEP = 'delete the leftover index files'
+
+
+def write_broker(node, fates, start=0, isr=(2, 3), configs=()):
+    """Segment N has the record N. `fates` has the suffixes of its files, and the last segment is whole."""
+    home = Path(f'node-{node}')
+    records = [made.feature('metadata.version', 25), made.broker(2, False), made.broker(3, False),
+               made.topic('orders', TOPIC), made.partition(TOPIC, 0, [2, 3], list(isr), 0),
+               *(made.config(2, 'orders', *config) for config in configs)]
+    shutil.rmtree(home, ignore_errors=True)
+    made.write_node(home, node, bytes([node] * 16))
+    made.write_metadata(home, f'{0:020}.log',
+                        made.control_batch([made.leader_change(2, [2])], 0, 1) + batch(records, offset=1))
+    made.write_folder(home / 'orders-0', TOPIC, {0: start})
+    made.write_offsets(home / 'replication-offset-checkpoint', {('orders', 0): len(fates) + 1})
+    (home / '.kafka_cleanshutdown').touch()
+    for offset, suffixes in enumerate([*fates, 'log index']):
+        for suffix in suffixes.split():
+            (home / f'orders-0/{offset:020}.{suffix}').write_bytes(made.message(offset, 0, -1) if 'log' in suffix else b'')
+
+
+def lost_in(*inputs):
+    done = kmeta('verify', '--json', *inputs, statuses=(0, 1))
+    found = [tuple(map(int, each)) for each in LOST.findall(done.stdout)]
+    assert done.returncode == bool(found)
+    return found
+
+
+def refusal_with_quorum(*inputs):
+    with socket.create_server(('127.0.0.1', 0)) as silent:
+        return kmeta('verify', '--before-start', f'--ask-quorum=127.0.0.1:{silent.getsockname()[1]}', '--timeout=100ms',
+                     *inputs, statuses=(1,)).stdout
+
+
+def test_a_directory_and_its_archives_name_the_same_loss():
+    seen = set()
+    for number, lot in lots(150, lambda: len(seen) == 4):
+        fates = lot.choices(['log index', 'index', '', 'log.deleted index', 'log.deleted index.deleted'],
+                            [4, 2, 1, 1, 1], k=lot.randint(1, 5))
+        start, is_tiered = lot.choice([0, 0, lot.randint(0, len(fates))]), lot.random() < .3
+        configs = [('remote.storage.enable', 'true')] * is_tiered + [('cleanup.policy', 'compact')] * lot.randrange(2)
+        kept = [offset for offset, fate in enumerate(fates) if fate == 'log index'] + [len(fates)]
+        orphans = [offset for offset, fate in enumerate(fates) if fate == 'index']
+        first = max(orphans[:1] + [start] + kept[:1] * is_tiered)
+        end = min(offset for offset in kept if offset > orphans[-1]) if orphans else 0
+        expected = [(first, end - 1)] if first < end else []
+        seen.add((bool(expected), is_tiered))
+        with told(number, [fates, start, configs]):
+            write_broker(3, fates, start, lot.choice([(2, 3), (2,)]), configs)
+            run('tar', 'cf', 'node.tar', 'node-3')
+            Path('collected.tar').write_bytes(kmeta('collect', '--out=-', 'node-3', text=False).stdout)
+            assert [lost_in(each) for each in ('node-3', 'node.tar', 'collected.tar')] == [expected] * 3
+
+
+def test_the_cleaner_leaves_an_index_while_it_swaps_segments():
+    write_broker(3, ['log.swap index.swap', 'index'])
+    assert lost_in('node-3') == []
+
+
+@pytest.mark.parametrize('isr', [(2, 3), (2,)])
+def test_the_guard_takes_a_code_but_no_leader(isr):
+    write_broker(3, ['log index', 'index'], isr=isr)
+    refusal = kmeta('verify', '--before-start', '--json', 'node-3', statuses=(1,))
+    assert [step['kind'] for step in summary_in(refusal)['steps']] == ['restore-partitions', 'accept-start']
+    assert NOT_CLEARED in refusal_with_quorum('node-3')
+    kmeta('verify', '--before-start', re.search(r'--accept-start=\w+', refusal.stdout)[0], 'node-3')
+
+
+@pytest.mark.parametrize('is_flushed', [True, False])
+def test_a_lost_end_and_a_lost_segment_do_not_hide_each_other(is_flushed):
+    write_broker(3, ['index', 'log index'])
+    made.write_offsets(Path('node-3/replication-offset-checkpoint'), {('orders', 0): 50})
+    if not is_flushed:
+        Path('node-3/.kafka_cleanshutdown').unlink()
+    for said in refusal_with_quorum('node-3'), kmeta('verify', 'node-3', statuses=(1,)).stdout:
+        assert 'records from offset 3 onward are missing' in said and 'Older segments are missing too' in said
+        assert STEP in said
+    assert 'keep this broker stopped' in (said := refusal_with_quorum('node-3')) and NOT_CLEARED in said
+
+
+def test_the_guard_sees_it_while_the_metadata_log_is_aside():
+    write_broker(3, ['log index', 'log index'])
+    Path('node-3/__cluster_metadata-1').mkdir()
+    shutil.move('node-3/__cluster_metadata-0', 'node-3/__cluster_metadata-1')
+    kmeta('verify', '--before-start', 'node-3')
+    Path(f'node-3/orders-0/{1:020}.log').unlink()
+    assert NOT_CLEARED in refusal_with_quorum('node-3')
+    first, *others = summary_in(kmeta('verify', '--before-start', '--json', 'node-3', statuses=(1,)))['steps']
+    assert STEP in first['text'] and 'orders-0' in first['text']
+    assert [step['kind'] for step in others] == ['name-more', 'accept-start']
+
+
+def test_the_first_index_of_a_tiered_topic_does_not_keep_the_guard_from_asking():
+    write_broker(3, ['index', 'log index'], configs=[('remote.storage.enable', 'true')])
+    made.write_offsets(Path('node-3/replication-offset-checkpoint'), {('orders', 0): 50})
+    assert 'no leader of this cluster has answered' in refusal_with_quorum('node-3')
+
+
+def test_deleting_the_index_accepts_the_loss():
+    write_broker(3, ['index', 'log index'])
+    assert STEP in kmeta('node-3', statuses=(1,)).stdout
+    Path(f'node-3/orders-0/{0:020}.index').unlink()
+    kmeta('node-3')
+
+
+def test_a_recovery_elects_the_replica_that_has_the_segment():
+    write_broker(2, ['log index', 'index'])
+    write_broker(3, ['log index', 'log index'])
+    assert summary_in(kmeta('info', '--json', 'node-2', 'node-3', statuses=(1,)))['steps'][0]['kind'] == 'recover'
+    kmeta('recover', '--voters=2', '--out=new', 'node-2', 'node-3')
+    partition, = kmeta_json('partitions', 'new')[0]['rows']
+    assert (partition['leader'], partition['isr']) == (3, [3])
