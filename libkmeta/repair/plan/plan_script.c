@@ -227,7 +227,7 @@ static void put_seen_directories(struct kmeta_buffer *out, const struct plan *p)
 {
 	buffer_text(out, "\nlist_seen_directories() {\n\t:\n");
 	FOR_EACH_DISK (disk, p->inputs) {
-		if (!disk->node.has_directory_id)
+		if (!disk->node.has_directory_id || plan_changes_disk(p, disk))
 			continue;
 		buffer_text(out, "\tprintf '%s\\n'");
 		put_argument(out, bytes_of(disk_seen_line(disk).at));

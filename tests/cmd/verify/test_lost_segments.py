@@ -113,6 +113,18 @@ def test_the_first_index_of_a_tiered_topic_does_not_keep_the_guard_from_asking()
     assert 'no leader of this cluster has answered' in refusal_with_quorum('node-3')
 
 
+def test_the_guard_waits_until_a_recovery_has_changed_every_directory():
+    write_broker(2, ['log index', 'log index'])
+    write_broker(3, ['log index', 'index'])
+    made.write_node(Path('more'), 3, b'more'.ljust(16))
+    for name in 'orders-0', 'replication-offset-checkpoint':
+        shutil.move(f'node-3/{name}', 'more')
+    Path('fix.sh').write_text(kmeta('recover', '--voters=2', '--out=new', '-o', 'sh', 'node-2', 'node-3', 'more').stdout)
+    for directory, status in ('node-3', 1), ('more', 0):
+        run('sh', 'fix.sh', directory)
+        kmeta('verify', '--before-start', 'node-3', 'more', statuses=(status,))
+
+
 def test_deleting_the_index_accepts_the_loss():
     write_broker(3, ['index', 'log index'])
     assert STEP in kmeta('node-3', statuses=(1,)).stdout
