@@ -296,6 +296,9 @@ def tier_topics(c):
     tier = {'remote.storage.enable': 'true', 'local.retention.ms': 1000, 'segment.ms': 1000}
     both = tier | {'local.retention.ms': -1, 'local.retention.bytes': -1}
     create(c.begin(), {'early': tier, 'switched': {}, 'local': {}, 'both': both, 'both-own': both | {'retention.ms': -1}})
+    # Kafka 3.9 sometimes never tiers a topic that is created seconds after the start, so wait until tiering works.
+    c.client.write('early')
+    until(lambda: any(c.home.glob('remote/*/early-*/*.log')))
     c.kmeta('fetch', '--out=backup', c.addresses())
     c.client.alter('switched', tier)
     create(c, {'late': tier})
