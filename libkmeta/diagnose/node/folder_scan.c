@@ -25,20 +25,19 @@ enum folder_file folder_file_of(const char *name, int64_t *offset)
 		      { ".txnindex", FOLDER_FILE_COMPANION } };
 	const struct kmeta_bytes number = bytes_at(name, strcspn(name, "."));
 	const char *suffix = strrchr(name, '.');
+	const bool has_offset = side_text_number(number, 0, INT64_MAX, offset);
+	const char *ending = has_offset && number.size == DIGITS ? name + DIGITS : "";
 
-	if (number.size == DIGITS && side_text_number(number, 0, INT64_MAX, offset)) {
-		if (!strcmp(name + DIGITS, ".log.swap"))
-			return FOLDER_FILE_SWAP;
-		if (!strcmp(name + DIGITS, ".log.deleted"))
-			return FOLDER_FILE_RETIRED;
-	}
+	if (!strcmp(ending, ".log.swap"))
+		return FOLDER_FILE_SWAP;
+	if (!strcmp(ending, ".log.deleted"))
+		return FOLDER_FILE_RETIRED;
 	for (size_t i = 0; suffix && i < sizeof(kinds) / sizeof(kinds[0]); i++) {
 		if (strcmp(suffix, kinds[i].suffix) != 0)
 			continue;
-		if (!side_text_number(number, 0, INT64_MAX, offset))
+		if (!has_offset)
 			return FOLDER_FILE_ODD;
-		return number.size == DIGITS && suffix == name + DIGITS ? kinds[i].kind
-		                                                        : FOLDER_FILE_OTHER;
+		return suffix == ending ? kinds[i].kind : FOLDER_FILE_OTHER;
 	}
 	return FOLDER_FILE_OTHER;
 }
