@@ -7,33 +7,14 @@ from pathlib import Path
 
 import pytest
 from kit import made
-from kit.batches import batch
 from kit.commands import kmeta, kmeta_json, run
 from kit.person import summary_in
+from kit.segmented import write_broker
 from kit.trials import lots, told
 
-TOPIC = b'orders'.ljust(16)
 LOST = re.compile(r'some segments between offsets (\d+) and (\d+) are missing')
 NOT_CLEARED = 'orders-0 has index files without their segments'
 STEP = 'delete the leftover index files'
-
-
-def write_broker(node, fates, start=0, isr=(2, 3), configs=()):
-    """Segment N has the record N. `fates` has the suffixes of its files, and the last segment is whole."""
-    home = Path(f'node-{node}')
-    records = [made.feature('metadata.version', 25), made.broker(2, False), made.broker(3, False),
-               made.topic('orders', TOPIC), made.partition(TOPIC, 0, [2, 3], list(isr), 0),
-               *(made.config(2, 'orders', *config) for config in configs)]
-    shutil.rmtree(home, ignore_errors=True)
-    made.write_node(home, node, bytes([node] * 16))
-    made.write_metadata(home, f'{0:020}.log',
-                        made.control_batch([made.leader_change(2, [2])], 0, 1) + batch(records, offset=1))
-    made.write_folder(home / 'orders-0', TOPIC, {0: start})
-    made.write_offsets(home / 'replication-offset-checkpoint', {('orders', 0): len(fates) + 1})
-    (home / '.kafka_cleanshutdown').touch()
-    for offset, suffixes in enumerate([*fates, 'log index']):
-        for suffix in suffixes.split():
-            (home / f'orders-0/{offset:020}.{suffix}').write_bytes(made.message(offset, 0, -1) if 'log' in suffix else b'')
 
 
 def lost_in(*inputs):
@@ -132,10 +113,70 @@ def test_deleting_the_index_accepts_the_loss():
     kmeta('node-3')
 
 
-def test_a_recovery_elects_the_replica_that_has_the_segment():
-    write_broker(2, ['log index', 'index'])
-    write_broker(3, ['log index', 'log index'])
+def recover(status, *words):
+    return kmeta('recover', '--voters=2', '--out=new', *words, 'node-2', 'node-3', statuses=(status,))
+
+
+@pytest.mark.parametrize('policy', ['delete', 'compact'])
+def test_a_recovery_elects_the_replica_that_has_the_segment(policy):
+    write_broker(2, ['log index', 'index'], configs=[('cleanup.policy', policy)])
+    write_broker(3, ['log index', 'log index'], configs=[('cleanup.policy', policy)])
     assert summary_in(kmeta('info', '--json', 'node-2', 'node-3', statuses=(1,)))['steps'][0]['kind'] == 'recover'
-    kmeta('recover', '--voters=2', '--out=new', 'node-2', 'node-3')
+    recover(0)
     partition, = kmeta_json('partitions', 'new')[0]['rows']
     assert (partition['leader'], partition['isr']) == (3, [3])
+
+
+def test_a_recovery_has_status_0_only_if_no_replica_keeps_a_gap():
+    seen = set()
+    for number, lot in lots(60, lambda: len(seen) == 3):
+        fates = {node: lot.choices(['log index', 'index'], [3, 1], k=3) for node in (2, 3)}
+        isr = lot.choice([(2, 3), (2,), (3,)])
+        configs = [('cleanup.policy', 'compact')] * lot.randrange(2)
+        with told(number, [fates, isr, configs]):
+            for node, its_fates in fates.items():
+                write_broker(node, its_fates, isr=isr, configs=configs)
+            shutil.rmtree('new', ignore_errors=True)
+            done = kmeta('recover', '--voters=2', '--out=new', '-o', 'sh', 'node-2', 'node-3', statuses=(0, 1))
+            harmed = sum('index' in its_fates for its_fates in fates.values())
+            seen.add(harmed)
+            if done.returncode:
+                assert harmed and 'index files without their segments' in done.stdout
+                continue
+            assert harmed < len(fates)
+            Path('fix.sh').write_text(done.stdout)
+            for home in 'node-2', 'node-3':
+                run('sh', 'fix.sh', home)
+            indexes = list(Path().glob('node-?/orders-0/*.index'))
+            assert indexes and all(index.with_suffix('.log').exists() for index in indexes)
+
+
+def test_a_recovery_names_the_gap_of_each_broker_that_it_keeps():
+    write_broker(2, ['log index', 'index'])
+    write_broker(3, ['log index', 'index'])
+    assert set(re.findall(r'at risk: (\S+) has index files .* orders-0', recover(1).stdout)) == {'node-2', 'node-3'}
+    shutil.rmtree('new')
+    write_broker(2, ['log index', 'log index'])
+    assert 'index files' not in recover(0, '--keep-brokers=2').stdout
+
+
+@pytest.mark.parametrize(('policy', 'other'), [('compact', ['', '', 'log index']), ('delete', ['log index', '', 'log index'])])
+def test_a_recovery_does_not_overlook_a_segment_between_lost_ones(policy, other):
+    write_broker(2, ['index', 'log index', 'index'], configs=[('cleanup.policy', policy)])
+    write_broker(3, other, configs=[('cleanup.policy', policy)])
+    assert 'the new leader is missing old segments' in recover(1).stdout
+
+
+def test_a_recovery_passes_once_the_segments_are_restored():
+    for node, fates in (2, ['log index', 'index', 'log index']), (3, ['log index', 'log index', 'index']):
+        write_broker(node, fates, configs=[('cleanup.policy', 'compact')])
+    assert 'Restore the segments' in recover(1).stdout
+    shutil.rmtree('new')
+    shutil.copy(f'node-2/orders-0/{2:020}.log', 'node-3/orders-0')
+    recover(0)
+
+
+def test_a_copy_of_another_segment_does_not_hide_the_step_for_a_compacted_topic():
+    write_broker(3, ['log index log.1', 'index', 'log index'], configs=[('cleanup.policy', 'compact')])
+    assert STEP in kmeta('verify', 'node-3', statuses=(1,)).stdout
+    assert STEP in kmeta('verify', '--before-start', 'node-3', statuses=(1,)).stdout
