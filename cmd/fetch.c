@@ -21,9 +21,9 @@ static const int64_t retained_segment = 64 << 20;
 
 /* ---- options ---- */
 
-static const struct option_word fetch_formats[] = {
-	[FETCH_TEXT] = { "text", "default" }, [FETCH_JSON] = { "json", "one object" }, { "", NULL }
-};
+static const struct option_word fetch_formats[] = { [FETCH_TEXT] = { "text", "default" },
+	                                            [FETCH_JSON] = { "json", "one object" },
+	                                            { "", NULL } };
 
 static struct fetch *fetch_of(struct common *c)
 {

@@ -14,13 +14,13 @@
 
 #include "common/options/tables.h"
 #include "common/output/pager.h"
-#include "common/pages.h"
 #include "common/sibling.h"
 #include "common/version.h"
 #include "core/base/near.h"
 #include "core/base/port.h"
 #include "core/base/quote.h"
 #include "core/select/shell_path.h"
+#include "kmeta/pages.h"
 
 enum { EXIT_CLEAN = 0, EXIT_TROUBLE = 2 };
 
@@ -154,8 +154,8 @@ static int list_commands(FILE *to)
 	      "Guides (kmeta help GUIDE):\n"
 	      " ",
 	      to);
-	for (const struct help_page *page = help_pages; page->name; page++)
-		fprintf(to, " %s", page->name);
+	for (struct help_page page = help_first_guide(); *page.name; page = help_next_page(page))
+		fprintf(to, " %s", page.name);
 	fputs("\n\n"
 	      "kmeta DIR... | HOST:PORT   finds problems and suggests fixes\n"
 	      "kmeta server.log           shows why Kafka stopped\n"
@@ -200,7 +200,7 @@ static int refuse_command(const char *name)
 	return EXIT_TROUBLE;
 }
 
-static int show_help_page(const struct help_page *page)
+static int show_help_page(const char *text)
 {
 	struct pager pager = { 0 };
 	bool is_written;
@@ -211,29 +211,35 @@ static int show_help_page(const struct help_page *page)
 	/* Without a pager the terminal gets the text itself. */
 	if (pager.command)
 		pager_start(&pager, "kmeta");
-	for (const char *const *line = page->lines; *line; line++)
-		puts(*line);
+	fputs(text, stdout);
 	is_written = (fflush(stdout) == 0 && !ferror(stdout)) || errno == EPIPE;
 	if (pager.running)
 		pager_finish(&pager);
 	return is_written ? EXIT_CLEAN : EXIT_TROUBLE;
 }
 
-/* Takes "dump", "kmeta", "kmeta.7" or "libkmeta". NULL: there is no such manual. */
-static const struct help_page *find_manual(const char *name)
+/* Returns the text of the page with that name, or nullptr. */
+static const char *find_help_page(struct help_page page, const char *name)
+{
+	while (*page.name && strcmp(name, page.name) != 0)
+		page = help_next_page(page);
+	return *page.name ? page.text : nullptr;
+}
+
+/* Takes "dump", "kmeta", "kmeta.7" or "libkmeta". nullptr: there is no such manual. */
+static const char *find_manual(const char *name)
 {
 	static const char *const forms[][2] = {
 		{ "kmeta-", ".1" }, { "", ".1" }, { "", ".3" }, { "", "" }
 	};
+	const char *text = nullptr;
 	char file[NAME_MAX];
 
-	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+	for (size_t i = 0; !text && i < sizeof(forms) / sizeof(forms[0]); i++) {
 		snprintf(file, sizeof(file), "%s%s%s", forms[i][0], name, forms[i][1]);
-		for (const struct help_page *page = help_manuals; page->name; page++)
-			if (!strcmp(file, page->name))
-				return page;
+		text = find_help_page(help_first_manual(), file);
 	}
-	return NULL;
+	return text;
 }
 
 /* On a terminal, man shows the page of a command better, if both are installed. */
@@ -242,14 +248,13 @@ static int help_command(const char *name)
 	static const char *const pages[] = { "../share/man/man1/kmeta-%s.1",
 		                             "../share/man/man1/kmeta-%s.1.gz",
 		                             "../../man/kmeta-%s.1" };
-	const struct help_page *manual = find_manual(name);
+	const char *guide = find_help_page(help_first_guide(), name), *manual = find_manual(name);
 	char program[] = "kmeta", option[] = "--help";
 	char *with_help[] = { program, option, NULL };
 	char path[PATH_MAX];
 
-	for (const struct help_page *page = help_pages; page->name; page++)
-		if (!strcmp(name, page->name))
-			return show_help_page(page);
+	if (guide)
+		return show_help_page(guide);
 	become_table(name, 2, with_help);
 	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
 		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], name, R_OK))

@@ -4,7 +4,7 @@
 # macOS gets only the commands, and takes its libraries from Homebrew: its own ncurses lacks the mouse wheel.
 
 MACOS    := $(filter Darwin,$(shell uname -s))
-FORMULAE := pkgconf zlib isa-l jansson nettle snappy lz4 zstd libarchive openssl@3 krb5 sqlite ncurses pcre2
+FORMULAE := llvm pkgconf zlib isa-l jansson nettle snappy lz4 zstd libarchive openssl@3 krb5 sqlite ncurses pcre2
 
 ifdef MACOS
 KEGS    := $(shell brew --prefix 2>/dev/null)/opt

@@ -32,12 +32,12 @@ rpm: static-tree  ## pack the static program as build/kmeta-VERSION-1.ARCH.rpm
 	@ls build/kmeta-$(VERSION)-*.$(ARCH).rpm
 
 wheel: static-tree  ## pack the static program and the Python package as build/kmeta-VERSION-*.whl
-	@tools/setup wheel
-	@SOURCE_DATE_EPOCH=$(PACKED_AT) /usr/bin/python3 -B packaging/wheel_backend.py build/$(PACKED) $(ARCH) build
+	@tools/setup python
+	@SOURCE_DATE_EPOCH=$(PACKED_AT) python3 -B packaging/wheel_backend.py build/$(PACKED) $(ARCH) build
 
 wheel-any: page  ## pack the program of the page as build/kmeta-VERSION-py3-none-any.whl, for macOS and Windows
-	@tools/setup wheel
-	@SOURCE_DATE_EPOCH=$(PACKED_AT) /usr/bin/python3 -B packaging/wheel_backend.py $(PAGE_OUT) any build
+	@tools/setup python
+	@SOURCE_DATE_EPOCH=$(PACKED_AT) python3 -B packaging/wheel_backend.py $(PAGE_OUT) any build
 
 deb:  ## build Debian packages of the committed tree in build/deb
 	@tools/setup deb
@@ -49,6 +49,7 @@ release:  ## put all packages of the committed tree in build/kmeta-VERSION-relea
 	+@MAKE='$(MAKE)' packaging/release $(VERSION) $(ARCHES)
 
 check-static: static  ## run the static program in an empty root directory
+	@tools/setup python
 	$(AGAIN) all
 	@tests/static/run build/static-$(ARCH) $(OUT) $(ARCH)
 
@@ -61,9 +62,9 @@ check-wheel-any: export KMETA_WHEEL = $(abspath build/kmeta-$(VERSION)-py3-none-
 check-wheel-any:  ## install that wheel outside of the tree, and compare it with the commands
 	@tools/setup check-wheel-any
 	$(AGAIN) commands wheel-any
-	@KMETA_BIN=$(abspath $(OUT)) /usr/bin/python3 -B -m pytest -q -p no:cacheprovider --confcutdir=tests tests/wheel
+	@KMETA_BIN=$(abspath $(OUT)) python3 -B -m pytest -q -p no:cacheprovider --confcutdir=tests tests/wheel
 
-check-wine:  ## the same with Python for Windows under Wine; needs micromamba
+check-wine:  ## the same with Python for Windows under Wine; needs micromamba, and the Wine of Debian 13
 	@tools/setup wine
 	$(AGAIN) check-wheel-any KMETA_WINDOWS=$(abspath build/windows)
 

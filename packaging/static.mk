@@ -2,7 +2,7 @@
 # static.mk: what differs with STATIC=1, which "make static" sets. The Makefile includes it.
 #
 # A static build uses libisal.a from tools/static-isal, and has no Kerberos: Debian has only a shared library.
-# For another ARCH, the compiler is that of Debian's crossbuild-essential.
+# For another ARCH, Clang compiles, since Debian's cross compiler is too old. Its linker and libraries are used.
 # An empty STATIC_SSL links Debian's OpenSSL, which is larger, but need not be compiled.
 
 ARCH        := $(shell uname -m)
@@ -15,7 +15,7 @@ ONE := 1
 override PKG_CONFIG := env PKG_CONFIG_LIBDIR=$(STATIC_ISAL):/usr/lib/$(ARCH)-linux-gnu/pkgconfig $(PKG_CONFIG) --static
 override WITHOUT += sasl
 ifneq ($(ARCH),$(shell uname -m))
-CC := $(ARCH)-linux-gnu-gcc
+CC = $(CLANG) --target=$(ARCH)-linux-gnu
 endif
 
 DEFINES += -DKMETA_STATIC -ffunction-sections -fdata-sections -ffile-prefix-map=$(CURDIR)=.

@@ -7,8 +7,6 @@ usage: wheel_backend.py STATIC-TREE ARCHITECTURE DIRECTORY      (make wheel call
 pip calls build_wheel() instead, which compiles the commands for this machine.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil
@@ -71,7 +69,7 @@ def add_webassembly(files: Path, program: Path) -> None:
     names = sorted({'kmeta', *(page.stem for page in ROOT.glob('man/kmeta-*.1'))})
     (info / 'entry_points.txt').write_text('[console_scripts]\n' + ''.join(f'{name} = kmeta_wasm:main\n' for name in names))
     metadata = (info / 'METADATA').read_text()
-    (info / 'METADATA').write_text(metadata.replace('Requires-Python:', 'Requires-Dist: wasmtime>=17\nRequires-Python:', 1))
+    (info / 'METADATA').write_text(metadata.replace('Requires-Python:', 'Requires-Dist: wasmtime>=51\nRequires-Python:', 1))
 
 
 def describe(info: Path, platforms: list[str], licences: list[Path]) -> None:
@@ -99,10 +97,12 @@ def pack(commands: Path, platforms: list[str], licences: list[Path], directory: 
 
 
 def missing_packages() -> list[str]:
-    compiler = (os.environ.get('CC') or 'cc').split()[0]
-    tools = [package for program, package in ((compiler, 'gcc libc6-dev'), ('make', 'make')) if not shutil.which(program)]
-    # Without make, nothing can look for the libraries.
-    return tools if 'make' in tools else tools + run('make', '-s', '--no-print-directory', 'show-MISSING').split()
+    # Without make, nothing can look for the compiler and the libraries.
+    if not shutil.which('make'):
+        return ['make']
+    show = ('make', '-s', '--no-print-directory')
+    compiler = [] if run(*show, 'show-COMPILER') else [run(*show, 'show-COMPILER_PACKAGE')]
+    return list(dict.fromkeys(compiler + run(*show, 'show-MISSING').split()))
 
 
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: str | None = None) -> str:
@@ -111,7 +111,7 @@ def build_wheel(wheel_directory: str, config_settings: object = None, metadata_d
         source = 'Homebrew' if sys.platform == 'darwin' else 'Debian'
         raise SystemExit(f'kmeta cannot build its commands: install {" ".join(missing)} (as {source} calls them), '
                          'or take the wheel of "make wheel", which needs nothing.')
-    run('make', f'-j{os.cpu_count() or 1}', 'ONE=1', f'CFLAGS={os.environ.get("CFLAGS", "-O2")}', 'commands')
+    run('make', f'-j{os.process_cpu_count() or 1}', 'ONE=1', f'CFLAGS={os.environ.get("CFLAGS", "-O2")}', 'commands')
     return pack(ROOT / 'build/one', [re.sub(r'[-.]', '_', sysconfig.get_platform())], [], wheel_directory)
 
 

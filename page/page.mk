@@ -5,7 +5,8 @@ PAGE       := build/kmeta.html
 PAGE_OUT   := build/page
 PAGE_TOOLS := info verify image history report dump diff stat
 
-WASM        := --target=wasm32-wasi
+# Clang prefers the name wasm32-wasip1, but Debian has the libraries under the old one.
+WASM        := --target=wasm32-wasi -Wno-deprecated
 WASM_CFLAGS := -O2 -msign-ext -mnontrapping-fptoint
 WASM_SYSTEM := -DKMETA_STATIC -D_WASI_EMULATED_SIGNAL -Ipage/system -include page/system/lacking.h
 # The stack comes first, so that an overflow traps. Below 2 GiB, no address is negative in JavaScript.
@@ -15,9 +16,10 @@ WASM_LIBS   := $(PAGE_OUT)/libraries/libraries.a -lc++ -lc++abi -lwasi-emulated-
 page:  ## write build/kmeta.html, which reads logs in a browser
 	@tools/setup page
 	$(AGAIN) their-sources
-	$(AGAIN) $(LIBRARIES) OUT=$(PAGE_OUT)/libraries CC='clang $(WASM)' CXX='clang++ $(WASM)' AR=llvm-ar CFLAGS='$(WASM_CFLAGS)'
+	$(AGAIN) $(LIBRARIES) OUT=$(PAGE_OUT)/libraries CC='$(CLANG) $(WASM)' CXX='$(CLANG) -x c++ $(WASM)' \
+	    AR=$(CLANG:clang%=llvm-ar%) CFLAGS='$(WASM_CFLAGS)'
 	$(AGAIN) OUT=$(PAGE_OUT) ONE=1 TOOLS='$(PAGE_TOOLS)' ROOMS='$(filter-out live/%,$(ROOMS))' \
-	    CC='clang $(WASM)' AR=llvm-ar CFLAGS='$(WASM_CFLAGS) -fno-PIC' CPPFLAGS='$(WASM_SYSTEM)' LDFLAGS=$(WASM_LINK) \
+	    CC='$(CLANG) $(WASM)' AR=$(CLANG:clang%=llvm-ar%) CFLAGS='$(WASM_CFLAGS) -fno-PIC' CPPFLAGS='$(WASM_SYSTEM)' LDFLAGS=$(WASM_LINK) \
 	    $(THEIR_HEADERS) $(WITHOUT_OTHER) LIBS='$(WASM_LIBS)' $(PAGE_OUT)/kmeta $(PAGE_OUT)/helper
 	@page/assemble $(PAGE_OUT) $(PAGE) "$(VERSION) $$(tools/commit)" $(FROM_SOURCE)
 	@echo "Open $(PAGE) in a browser, or send it to somebody."

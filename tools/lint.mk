@@ -11,21 +11,21 @@ check = @mkdir -p $(@D) && touch $@.new && $(1) && mv $@.new $@
 DEPEND  = -MP -MT $@ -MF $@.d
 HEADER := -Wall -Wextra -Werror -Ilibkmeta -fsyntax-only
 
-build/lint/format/%.ok: % .clang-format $(call linter,clang-format)
-	$(call check,clang-format --dry-run -Werror $<)
+build/lint/format/%.ok: % .clang-format $(call linter,clang-format-22)
+	$(call check,clang-format-22 --dry-run -Werror $<)
 
 build/lint/shell/%.ok: % $(wildcard .shellcheckrc) $(call linter,shellcheck)
 	$(call check,shellcheck --severity=warning $(if $(filter completions/%,$<),-s bash) $<)
 
-build/lint/header/%.ok: % $(call linter,gcc)
-	$(call check,gcc $(STANDARD) -D_GNU_SOURCE $(HEADER) -MMD $(DEPEND) -x c $<)
+build/lint/header/%.ok: % $(call linter,$(CC))
+	$(call check,$(CC) $(STANDARD) -D_GNU_SOURCE $(HEADER) -MMD $(DEPEND) -x c $<)
 
 # Programs in an older standard include these.
-build/lint/public/%.ok: % $(call linter,gcc) $(call linter,clang)
-	$(call check,gcc -std=c17 -Wpedantic $(HEADER) -MMD $(DEPEND) -x c $< && clang -std=c++17 -Wpedantic $(HEADER) -x c++ $<)
+build/lint/public/%.ok: % $(call linter,$(CC)) $(call linter,$(CLANG))
+	$(call check,$(CC) -std=c17 -Wpedantic $(HEADER) -MMD $(DEPEND) -x c $< && $(CLANG) -std=c++17 -Wpedantic $(HEADER) -x c++ $<)
 
-build/lint/tidy/%.ok: % .clang-tidy tools/lint-exempt.txt $(call linter,clang-tidy)
-	$(call check,gcc -MM $(DEPEND) -Ilibkmeta $(DEFINES) $< && clang-tidy --quiet --header-filter='($(TIDY_HEADERS))$$' $< -- \
+build/lint/tidy/%.ok: % .clang-tidy tools/lint-exempt.txt $(call linter,clang-tidy-22)
+	$(call check,$(CC) $(STANDARD) -MM $(DEPEND) -Ilibkmeta $(DEFINES) $< && clang-tidy-22 --quiet --header-filter='($(TIDY_HEADERS))$$' $< -- \
 	    $(STANDARD) -fno-caret-diagnostics -Ilibkmeta $(DEFINES))
 
 -include $(wildcard $(MAKECMDGOALS:=.d))

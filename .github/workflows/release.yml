@@ -17,13 +17,14 @@ jobs:
       image: debian:12
       options: --init
     steps:
-      - run: apt-get update && apt-get install -y git ca-certificates make
-      - uses: actions/checkout@v4
+      - run: apt-get update && apt-get install -y git ca-certificates curl libatomic1 make
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$PWD"
+      - uses: ./.github/actions/languages
       - name: The tag matches VERSION in the Makefile
         run: test "$GITHUB_REF_NAME" = "v$(make -s show-VERSION)"
       - run: make release ARCHES='x86_64 aarch64'
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: build/kmeta-*-release/*
@@ -38,7 +39,7 @@ jobs:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - run: >

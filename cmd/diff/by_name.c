@@ -18,7 +18,7 @@ static void put_difference_text(struct kmeta_buffer *out, const struct differenc
 {
 	const char *between = "  ";
 
-	buffer_format(out, "%c %s", "+-~"[x->change], x -> after -> path);
+	buffer_format(out, "%c %s", "+-~"[x->change], x->after->path);
 	for (unsigned left = x->fields; left; left &= left - 1) {
 		const int i = __builtin_ctz(left);
 

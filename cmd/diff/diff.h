@@ -14,7 +14,7 @@ struct diff_words {
 	struct diff_word {
 		char *text;
 		bool has_matched; /* only for --exclude */
-	} * at;
+	} *at;
 	size_t count, capacity;
 };
 

@@ -14,10 +14,9 @@ enum { PRETTY_INDENT = 2, MOST_SHIFTS = 256 };
 #define FIRST_ELEMENT "[\n  "
 #define NEXT_ELEMENT  "  },\n  "
 
-static const bool is_syntax[UINT8_MAX + 1] = {
-	['"'] = true, ['\\'] = true, ['{'] = true, ['}'] = true, ['['] = true,
-	[']'] = true, [','] = true,  [':'] = true, ['\n'] = true
-};
+static const bool is_syntax[UINT8_MAX + 1] = { ['"'] = true, ['\\'] = true, ['{'] = true,
+	                                       ['}'] = true, ['['] = true,  [']'] = true,
+	                                       [','] = true, [':'] = true,  ['\n'] = true };
 
 /* The previous line and its element. Most lines differ from the previous one only in a few digits. */
 struct element {

@@ -59,15 +59,9 @@ static enum value_kind cell_of_config(const struct table_cell *c)
 }
 
 /* What users have named is quoted unless it is one word. */
-#define NAMED(name, cell)                                                                       \
-	{                                                                                       \
-		name, cell_of_effect, NULL, cell, 0, COLUMN_TEXT | COLUMN_KEY | COLUMN_NAME, 0, \
-			NULL                                                                    \
-	}
-#define WORDED(name, cell)                                                \
-	{                                                                 \
-		name, cell_of_effect, NULL, cell, 0, COLUMN_TEXT, 0, NULL \
-	}
+#define NAMED(name, cell) \
+	{ name, cell_of_effect, NULL, cell, 0, COLUMN_TEXT | COLUMN_KEY | COLUMN_NAME, 0, NULL }
+#define WORDED(name, cell) { name, cell_of_effect, NULL, cell, 0, COLUMN_TEXT, 0, NULL }
 
 static const struct column setting_columns[] = {
 	WORDED("type", SETTINGS_TYPE),

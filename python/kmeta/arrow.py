@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Builds pyarrow tables from a command's output."""
 
-from __future__ import annotations
-
 import contextlib
 import mmap
 import os

@@ -1,13 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Questions about a log: one function for each command."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import asdict, dataclass, field, fields
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, cast
 
 from kmeta import arrow, pipes
 from kmeta.errors import Finding, KmetaError
@@ -16,7 +14,6 @@ Path = str | os.PathLike[str]
 Point = int | str
 Words = int | str | Iterable[int | str]
 Range = int | str | tuple[Point | None, Point | None]
-Item = TypeVar('Item')
 
 
 @dataclass
@@ -78,7 +75,7 @@ class Report:
         return not self.summary['errors'] and not self.summary['warnings']
 
 
-class Stream(Generic[Item]):
+class Stream[Item]:
     """An iterator over the output of a command, which runs until the iterator is closed."""
 
     def __init__(self, lines: Iterator[dict[str, Any]], make: Callable[[dict[str, Any]], Item],
@@ -128,7 +125,7 @@ def _cell(value: Any) -> Any:
     return json.dumps(value, separators=(',', ':')) if nested else value
 
 
-def _maker(kind: Callable[..., Item]) -> Callable[[dict[str, Any]], Item]:
+def _maker[Item](kind: Callable[..., Item]) -> Callable[[dict[str, Any]], Item]:
     known = {each.name for each in fields(cast(Any, kind))} - {'other'}
 
     def make(line: dict[str, Any]) -> Item:

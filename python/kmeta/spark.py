@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The metadata logs of a fleet of clusters as tables of Apache Spark, 4.0 or later.
+"""The metadata logs of a fleet of clusters as tables of Apache Spark, 4.3 or later.
 
     import kmeta.spark
 
@@ -26,8 +26,6 @@ ends a batch at 64 MiB (``spark.sql.execution.arrow.maxBytesPerBatch``), but it 
 have that setting, set ``maxRecordsPerBatch`` in the same group to 1. Files above 1 GiB, which is more than Kafka's own
 segments have, are read in pieces, and may have any size.
 """
-
-from __future__ import annotations
 
 import fnmatch
 import functools

@@ -4,8 +4,6 @@
 This is no part of the package kmeta, whose import would slow every start.
 """
 
-from __future__ import annotations
-
 import contextlib
 import ctypes
 import glob
@@ -79,8 +77,8 @@ def _environment() -> dict[str, str]:
 def _engine() -> wasmtime.Engine:
     """The cache of wasmtime writes whole files only, and names them by program, release and processor."""
     config = wasmtime.Config()
-    # macOS kills its own Python if wasmtime uses Mach ports. Only the newest releases have a property for that.
-    wasmtime._ffi.wasmtime_config_macos_use_mach_ports_set(config.ptr() if hasattr(config, 'ptr') else config._ptr, False)
+    # macOS kills its own Python if wasmtime uses Mach ports.
+    config.macos_use_mach_ports = False
     # Without a place for it, each start compiles.
     with contextlib.suppress(wasmtime.WasmtimeError):
         config.cache = True

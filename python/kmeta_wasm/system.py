@@ -1,11 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Answers the calls of WASI preview 1 that kmeta makes, and those of page/system/host.h.
 
-The WASI of wasmtime is a sandbox: it refuses absolute links, "..", drive letters and /dev/fd, and early releases
-let a program write. Here the system gets each path as it was typed, and opens it only for reading.
+The WASI of wasmtime is a sandbox: it refuses absolute links, "..", drive letters and /dev/fd.
+Here the system gets each path as it was typed, and opens it only for reading.
 """
-
-from __future__ import annotations
 
 import contextlib
 import ctypes

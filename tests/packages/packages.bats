@@ -45,11 +45,15 @@ add_busybox() {
 }
 
 add_python() {
-	local library
-	library=$(/usr/bin/python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')
-	ldd /usr/bin/python3 "$library"/lib-dynload/*.so | grep -o '/[^ ]* (' | tr -d ' (' | sort -u | xargs cp -L --parents -t root
-	cp -rL --parents /usr/bin/python3 "$library" /usr/share/python-wheels root
-	# Debian 13's pip loads these when it starts.
+	local library python
+	python=$(realpath "$(command -v python3)")
+	library=$("$python" -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')
+	ldd "$python" "$library"/lib-dynload/*.so | grep -o '/[^ ]* (' | tr -d ' (' | xargs realpath -s | sort -u |
+		xargs cp -L --parents -t root
+	tar -c --exclude=site-packages --exclude=test -C / "${python#/}" "${library#/}" | tar -x -C root
+	mkdir -p root/usr/bin
+	[ "$python" = /usr/bin/python3 ] || ln -s "$python" root/usr/bin/python3
+	# pip loads these when it starts.
 	cp --parents /etc/ssl/certs/ca-certificates.crt root
 	mkdir root/tmp root/dev
 	: >root/dev/null
@@ -109,26 +113,27 @@ add_python() {
 }
 
 @test "pip takes the wheel for old and new glibc, and for musl" {
-	/usr/bin/python3 -m venv venv
+	python3 -m venv venv
 	for platform in manylinux2014 manylinux_2_17 musllinux_1_1; do
 		venv/bin/pip download -q --no-index --no-deps --platform="${platform}_$(uname -m)" --find-links="$tree/build" kmeta
 	done
 }
 
 @test "pipx and uvx run the wheel" {
-	/usr/bin/python3 -m venv venv
+	python3 -m venv venv
 	venv/bin/pip install -q pipx uv || skip 'PyPI does not answer'
 	export PIPX_HOME=$PWD/pipx PIPX_BIN_DIR=$PWD/bin PIPX_MAN_DIR=$PWD/man UV_CACHE_DIR=$PWD/uv UV_TOOL_DIR=$PWD/uv-tools
 	venv/bin/pipx install "$wheel"
 	does_main_job beside "$PWD/bin"
-	does_main_job beside "$PWD/venv/bin" uvx -q --offline --python=/usr/bin/python3 --from "$wheel"
+	does_main_job beside "$PWD/venv/bin" uvx -q --offline --python="$PWD/venv/bin/python3" --from "$wheel"
 }
 
 @test "pip builds the commands from a git URL, or says what is missing" {
 	[ -e "$tree/.git" ] || skip 'this is no clone'
-	/usr/bin/python3 -m venv --system-site-packages venv
+	python3 -m venv venv
+	venv/bin/pip install -q setuptools wheel || skip 'PyPI does not answer'
 	run -1 env CC=no-such-cc PKG_CONFIG_LIBDIR=/nonexistent venv/bin/pip install --no-build-isolation "git+file://$tree"
-	[[ $output == *'cannot build its commands: install gcc libc6-dev zlib1g-dev libisal-dev libjansson-dev nettle-dev ('* ]]
+	[[ $output == *'cannot build its commands: install clang-22 zlib1g-dev libisal-dev libjansson-dev nettle-dev ('* ]]
 	[[ $output != *Traceback* ]]
 	# pip builds the last commit, so it can reuse only objects of the same sources.
 	unset REUSE

@@ -4,8 +4,8 @@
 
 Usage: check.py [PART-OF-A-NAME]    runs all tests, or those with this in their name
 
-KMETA_BIN has the commands to compare with, KMETA_SHIPPED those for the executors. Needs pyspark 4, pyarrow, pandas and a
-JDK. With moto[server], a bucket is read over s3a too; Spark then fetches hadoop-aws from Maven's repository.
+KMETA_BIN has the commands to compare with, KMETA_SHIPPED those for the executors. make check-spark installs the libraries.
+A bucket of moto is read over s3a too, for which Spark fetches hadoop-aws from Maven's repository.
 """
 import functools
 import json

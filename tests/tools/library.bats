@@ -104,7 +104,7 @@ build() {
 # prefixed_archive MAKE-VARIABLE...: builds that of one small file
 prefixed_archive() {
 	rm -rf out
-	env -u MAKEFLAGS make -s -C "$BATS_TEST_DIRNAME/../.." OUT="$PWD/out" LIBRARY=core/base/table EMBEDDED= "$@" "$PWD/out/libkmeta-prefixed.a"
+	env -u MAKEFLAGS make -s -C "$BATS_TEST_DIRNAME/../.." OUT="$PWD/out" LIBRARY=core/base/table "$@" "$PWD/out/libkmeta-prefixed.a"
 }
 
 @test "the installed archive has the prefix with link-time optimization too, or the build fails" {

@@ -16,6 +16,13 @@
 
 #include "rows.h"
 
+/* Compares the member "text" of a returned struct. Criterion's macro would use it after its lifetime. */
+#define EXPECT_TEXT(returned, expected)                   \
+	do {                                              \
+		const typeof(returned) kept = (returned); \
+		cr_expect_str_eq(kept.text, expected);    \
+	} while (0)
+
 #define FIRST  "00000000000000000000.log"
 #define SECOND "00000000000000000009.log"
 #define THIRD  "00000000000000000018.log"

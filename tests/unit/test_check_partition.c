@@ -20,10 +20,7 @@ struct plan {
 	const char *said;
 };
 
-#define NONE        \
-	{           \
-		END \
-	}
+#define NONE           { END }
 #define SOUND_REPLICAS .arrays[PARTITION_REPLICAS] = { 1, 2, 3, END }
 #define SOUND_ISR      .arrays[PARTITION_ISR] = { 1, 2, END }
 #define NO_OTHERS                                                                \

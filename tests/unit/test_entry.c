@@ -193,11 +193,11 @@ Test(entry, a_source_goes_on_after_a_gap_only_on_request)
 {
 	write_log("gap", GAP);
 	write_log("short", LOST_END);
-	cr_expect_str_eq(read_publicly("gap", 0).text, "0..0 1..8 !offset-gap@0 !offset-gap@-1 ");
-	cr_expect_str_eq(read_publicly("gap", KMETA_SOURCE_REPORT_MISSING).text,
-	                 "0..0 1..8 !offset-gap@0 18..18 19..26 ");
-	cr_expect_str_eq(read_publicly("short", 0).text,
-	                 "0..0 1..8 9..9 10..17 !offset-gap@-1 !offset-gap@-1 ");
+	EXPECT_TEXT(read_publicly("gap", 0), "0..0 1..8 !offset-gap@0 !offset-gap@-1 ");
+	EXPECT_TEXT(read_publicly("gap", KMETA_SOURCE_REPORT_MISSING),
+	            "0..0 1..8 !offset-gap@0 18..18 19..26 ");
+	EXPECT_TEXT(read_publicly("short", 0),
+	            "0..0 1..8 9..9 10..17 !offset-gap@-1 !offset-gap@-1 ");
 }
 
 Test(entry, states_with_skipped_records_are_never_equal)

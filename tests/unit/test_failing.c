@@ -370,7 +370,7 @@ Test(failing, bad_disk)
 	for (int64_t at = 1; at < (int64_t)m.size; at += 7)
 		expect_story_around(&m, at, INT64_MAX);
 	reads_fail_at = 0;
-	cr_expect_str_eq(story_of("file", NULL).text, "failed: cannot-read");
+	EXPECT_TEXT(story_of("file", NULL), "failed: cannot-read");
 	reads_fail_at = -1;
 	made_release(&m);
 }

@@ -316,8 +316,8 @@ Test(load, history_reports_only_its_targets)
 	cr_assert_eq(mkdir("d", 0755), 0);
 	append_file("d/" FIRST, made_bytes(&topics));
 	append_value("d/" FIRST, 2, made_bytes(&value));
-	cr_expect_str_eq(findings_in_history_of("topic-1").text, "unknown-partition@2 ");
-	cr_expect_str_eq(findings_in_history_of("topic-0").text, "");
+	EXPECT_TEXT(findings_in_history_of("topic-1"), "unknown-partition@2 ");
+	EXPECT_TEXT(findings_in_history_of("topic-0"), "");
 	made_release(&value);
 	made_release(&topics);
 }

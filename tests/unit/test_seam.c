@@ -55,9 +55,9 @@ static void take_checkpoint(struct kmeta_seam *seam)
 
 Test(seam, ends_at_its_last_record_in_the_log)
 {
-	static const char names[] = {
-		[KMETA_SIDE_CHECKPOINT] = 'c', [KMETA_SIDE_CONTAINED] = 'o', [KMETA_SIDE_LOG] = 'l'
-	};
+	static const char names[] = { [KMETA_SIDE_CHECKPOINT] = 'c',
+		                      [KMETA_SIDE_CONTAINED] = 'o',
+		                      [KMETA_SIDE_LOG] = 'l' };
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct kmeta_seam seam = { 0 };

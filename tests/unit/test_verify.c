@@ -48,7 +48,7 @@ Test(verify, damage_after_the_start_of_a_segment)
 	append_run("d/" SECOND, 12, 1);
 	append_damaged("d/" SECOND, 15);
 	append_run("d/" SECOND, 18, 1);
-	cr_expect_str_eq(found(KMETA_CHECK_ORDER).text, "crc-mismatch@15 offset-gap@12 ");
+	EXPECT_TEXT(found(KMETA_CHECK_ORDER), "crc-mismatch@15 offset-gap@12 ");
 }
 
 /* Damage at the beginning: only the name gives the first offset of the segment. */
@@ -58,7 +58,7 @@ Test(verify, damage_at_the_start_of_a_segment)
 	append_run("d/" FIRST, 0, 3);
 	append_damaged("d/" SECOND, 9);
 	append_run("d/" SECOND, 12, 2);
-	cr_expect_str_eq(found(KMETA_CHECK_ORDER).text, "crc-mismatch@9 ");
+	EXPECT_TEXT(found(KMETA_CHECK_ORDER), "crc-mismatch@9 ");
 }
 
 /* ---- replay ---- */
@@ -82,7 +82,7 @@ Test(verify, transaction_that_does_not_end)
 	append_run("d/" FIRST, 0, 2);
 	append_begin_of_transaction("d/" FIRST, 6);
 	append_run("d/" FIRST, 7, 1);
-	cr_expect_str_eq(found(KMETA_CHECK_MEANING).text, "open-transaction@6 ");
+	EXPECT_TEXT(found(KMETA_CHECK_MEANING), "open-transaction@6 ");
 }
 
 /* Its end may be among the missing records, so it is not compared. */
@@ -92,7 +92,7 @@ Test(verify, replay_that_stopped_ends_there)
 	append_run("d/" FIRST, 0, 2);
 	append_begin_of_transaction("d/" FIRST, 6);
 	append_run("d/" FIRST, 10, 1);
-	cr_expect_str_eq(found(KMETA_CHECK_MEANING).text, "not-checked@10 ");
+	EXPECT_TEXT(found(KMETA_CHECK_MEANING), "not-checked@10 ");
 }
 
 /* Every checkpoint inside the log or at its end is compared with the state there. */
@@ -102,14 +102,14 @@ Test(verify, checkpoint_compared_with_the_log)
 	append_run("d/" FIRST, 0, 4);
 	write_checkpoint("d/" CHECKPOINT_9, 2, true);
 	/* The counts, and both topics; the header has no time. */
-	cr_expect_str_eq(found(KMETA_CHECK_REPLAY_MATCH).text,
-	                 "bad-time@0 checkpoint-differs@9 checkpoint-differs@9 "
-	                 "checkpoint-differs@9 ");
+	EXPECT_TEXT(found(KMETA_CHECK_REPLAY_MATCH),
+	            "bad-time@0 checkpoint-differs@9 checkpoint-differs@9 "
+	            "checkpoint-differs@9 ");
 	write_checkpoint("d/" CHECKPOINT_12, 2, true);
-	cr_expect_str_eq(found(KMETA_CHECK_REPLAY_MATCH).text,
-	                 "bad-time@0 checkpoint-differs@9 checkpoint-differs@9 "
-	                 "checkpoint-differs@9 bad-time@0 checkpoint-differs@12 "
-	                 "checkpoint-differs@12 checkpoint-differs@12 ");
+	EXPECT_TEXT(found(KMETA_CHECK_REPLAY_MATCH),
+	            "bad-time@0 checkpoint-differs@9 checkpoint-differs@9 "
+	            "checkpoint-differs@9 bad-time@0 checkpoint-differs@12 "
+	            "checkpoint-differs@12 checkpoint-differs@12 ");
 }
 
 /* ---- the small files beside the log ---- */
@@ -179,9 +179,9 @@ Test(verify, epochs_of_a_truncated_log)
 	write_checkpoint("d/" CHECKPOINT_9, 2, true);
 	write_checkpoint("d/" CHECKPOINT_12, 2, true);
 	write_file("d/leader-epoch-checkpoint", BYTES("0\n1\n1 12\n"));
-	cr_expect_str_eq(found(KMETA_CHECK_DIRECTORY).text, "");
+	EXPECT_TEXT(found(KMETA_CHECK_DIRECTORY), "");
 	write_file("d/leader-epoch-checkpoint", BYTES("0\n1\n1 11\n"));
-	cr_expect_str_eq(found(KMETA_CHECK_DIRECTORY).text, "other-epochs@-1 ");
+	EXPECT_TEXT(found(KMETA_CHECK_DIRECTORY), "other-epochs@-1 ");
 }
 
 /* ---- files without a telling name ---- */
@@ -204,16 +204,16 @@ static void write_control(const char *path, struct kmeta_bytes value)
 Test(verify, nameless_checkpoint)
 {
 	write_control("x", BYTES("\0\0\0\0\0\0\0\0\0\7\0"));
-	cr_expect_str_eq(found_in("x", KMETA_CHECK_CHECKPOINT | KMETA_CHECK_MEANING).text,
-	                 "odd-name@-1 not-for-snapshot@1 not-for-snapshot@1 not-for-snapshot@1 "
-	                 "no-footer@3 ");
+	EXPECT_TEXT(found_in("x", KMETA_CHECK_CHECKPOINT | KMETA_CHECK_MEANING),
+	            "odd-name@-1 not-for-snapshot@1 not-for-snapshot@1 not-for-snapshot@1 "
+	            "no-footer@3 ");
 }
 
 /* Release 2.8 wrote leader changes with the type that headers have now. */
 Test(verify, nameless_log_of_2_8)
 {
 	write_control("x", BYTES("\0\0\0\0\0\1\1\1\0"));
-	cr_expect_str_eq(found_in("x", KMETA_CHECK_CHECKPOINT).text, "");
+	EXPECT_TEXT(found_in("x", KMETA_CHECK_CHECKPOINT), "");
 }
 
 /* ---- options ---- */

@@ -23,9 +23,7 @@ def installed(tmp_path_factory, request):
     if not WINDOWS:
         subprocess.run([*pip, 'install', wheel], check=True)
         return lambda name: [home / 'venv/bin' / name]
-    # Wine 8 cannot load the newest wasmtime.
-    subprocess.run([*pip, 'download', '--platform=win_amd64', '--only-binary=:all:', '--dest', home, 'wasmtime==17.*'],
-                   check=True)
+    subprocess.run([*pip, 'download', '--platform=win_amd64', '--only-binary=:all:', '--dest', home, 'wasmtime'], check=True)
     # Else each command would start the services of Wine, and wait until they close its pipes.
     (home / 'wine').mkdir()
     request.addfinalizer(lambda: subprocess.run(['wineserver', '--kill'], check=False))

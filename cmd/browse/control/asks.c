@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* asks.c: prompts on the last line: for a search, a filter, a command, the name of a file. */
 #include <errno.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -176,8 +177,7 @@ static bool go_later(struct browser *b, const char *text)
 	if (*text != '+' || time < 0 ||
 	    kmeta_point_parse(span, (struct kmeta_clock){ time, time }, false, &earlier,
 	                      &ignored) != KMETA_OK ||
-	    earlier.kind != KMETA_POINT_TIME ||
-	    __builtin_add_overflow(time, time - earlier.value, &later))
+	    earlier.kind != KMETA_POINT_TIME || ckd_add(&later, time, time - earlier.value))
 		return false;
 	way_push(&b->screen);
 	cursor_ask_time(&b->model, later);

@@ -40,7 +40,7 @@ struct rows {
 	struct {
 		struct compiled_word {
 			struct pattern *pattern;
-		} * at;
+		} *at;
 		size_t count, capacity;
 	} words;                   /* the expressions of terms */
 	const struct sieve *sieve; /* of the filter's word; borrowed, or NULL */

@@ -29,7 +29,7 @@ enum press {
 };
 
 /* Returns the key of a letter with Control. */
-#define CONTROL(letter) ((letter)&0x1f)
+#define CONTROL(letter) ((letter) & 0x1f)
 
 /* Returns the name of a key in help and --command: "j", "^D", "PageDown", "Space". */
 const char *press_name(int key, char *text, size_t size);

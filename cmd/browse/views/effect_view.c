@@ -219,11 +219,11 @@ static const struct binding effect_keys[] = {
 	{ 'K', NULL, NULL, log_step, BACKWARD, "previous-record" },
 };
 
-#define EFFECT_VIEW                                                                                \
-	STATE_WITH_OUTLINE(struct effect_state),                                                   \
-		.log_share = 20, .needs_rows = true, .open = effect_open, .follow = effect_follow, \
-		.draw = screen_draw_outline, .keep = effect_keep, .name = effect_name,             \
-		.is_of_one_entity = true, .shows_batch_end = true
+#define EFFECT_VIEW                                                                        \
+	STATE_WITH_OUTLINE(struct effect_state), .log_share = 20, .needs_rows = true,      \
+		.open = effect_open, .follow = effect_follow, .draw = screen_draw_outline, \
+		.keep = effect_keep, .name = effect_name, .is_of_one_entity = true,        \
+		.shows_batch_end = true
 
 const struct view settings_view = {
 	EFFECT_VIEW,

@@ -90,9 +90,9 @@ static size_t put_history_line(struct history_state *h, const struct kmeta_event
 
 static bool see_history(void *context, const struct kmeta_event *event)
 {
-	static const unsigned colors[] = {
-		[KMETA_ADDED] = GREEN, [KMETA_REMOVED] = RED, [KMETA_CHANGED] = 0
-	};
+	static const unsigned colors[] = { [KMETA_ADDED] = GREEN,
+		                           [KMETA_REMOVED] = RED,
+		                           [KMETA_CHANGED] = 0 };
 	struct screen *s = context;
 	struct history_state *h = shown_history(s);
 	struct kmeta_buffer key = { 0 };

@@ -110,9 +110,9 @@ static enum line_part name_from(const struct line_parts *parts, size_t from)
 /* Only ACLs and quotas may have two names. */
 static const char *label_of_name(const struct line_parts *parts, enum line_part part)
 {
-	static const char *const labels[LINE_PARTS] = {
-		[LINE_PRINCIPAL] = "principal", [LINE_USER] = "user", [LINE_CLIENT] = "client-id"
-	};
+	static const char *const labels[LINE_PARTS] = { [LINE_PRINCIPAL] = "principal",
+		                                        [LINE_USER] = "user",
+		                                        [LINE_CLIENT] = "client-id" };
 
 	return part == LINE_NAME && parts->at[LINE_PRINCIPAL].size ? "resource" : labels[part];
 }

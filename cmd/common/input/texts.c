@@ -8,7 +8,7 @@
 #include "diagnose/node/unpack.h"
 
 #define WITHOUT_CHECKSUMS "remove the checksums with jq 'del(.batch.crc)'"
-#define CHANGED_TEXT      "line %lld: the dump was edited, or converted to a charset other than UTF-8"
+#define CHANGED_TEXT "line %lld: the dump was edited, or converted to a charset other than UTF-8"
 #define HIDDEN_IN_TEXT                                      \
 	"line %lld: a secret is masked as \"" SECRET_HIDDEN \
 	"\", so kmeta cannot create a %s from this dump; recreate the dump with --show-secrets"

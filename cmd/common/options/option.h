@@ -49,7 +49,7 @@ struct option_list {
 	struct option_value {
 		const struct command_option *option;
 		const char *value;
-	} * at;
+	} *at;
 	size_t count;
 };
 
@@ -89,7 +89,7 @@ struct command_option {
 #define OPTION_REQUIRE(condition) (0 * sizeof(char[(condition) ? 1 : -1]))
 #define OPTION_MEMBER(type, member, wanted) \
 	(offsetof(type, member) +           \
-	 OPTION_REQUIRE(_Generic(((type *)0)->member, wanted : 1, default : 0)))
+	 OPTION_REQUIRE(_Generic(((type *)0)->member, wanted: 1, default: 0)))
 
 #define TO_FLAG(type, member) .target = OPTION_FLAG, .at = OPTION_MEMBER(type, member, bool)
 #define TO_BITS(type, member, mask) \
@@ -108,56 +108,62 @@ struct command_option {
 #define TO_FUNCTION(function) .target = OPTION_TAKE, .take = (function)
 
 /* The row of --output. "section" of the manual describes the formats. */
-#define OUTPUT_OPTION(type, member, formats, section)                                         \
-	{                                                                                     \
-		.letter = 'o', .name = "output", .argument = "FORMAT", .group = GROUP_OUTPUT, \
-		.help = "output format", .manual = "The format: {words}. See [" section "].", \
-		TO_WORD(type, member), .words = (formats), .value = "format"                  \
-	}
+#define OUTPUT_OPTION(type, member, formats, section)          \
+	{ .letter = 'o',                                       \
+	  .name = "output",                                    \
+	  .argument = "FORMAT",                                \
+	  .group = GROUP_OUTPUT,                               \
+	  .help = "output format",                             \
+	  .manual = "The format: {words}. See [" section "].", \
+	  TO_WORD(type, member),                               \
+	  .words = (formats),                                  \
+	  .value = "format" }
 
 /* The row of --accept-unknown. */
-#define ACCEPT_UNKNOWN_OPTION                                                                        \
-	{                                                                                            \
-		.name = "accept-unknown", .group = GROUP_READING,                                    \
-		.help = "do not fail on records from a newer Kafka release or another distribution", \
-		.manual = "Do not let records from a newer release or another distribution "         \
-			  "affect the exit status. Corruption is still an error. "                   \
-			  "`KMETA_ACCEPT_UNKNOWN=1` has the same effect. See OTHER SOFTWARE in "     \
-			  "kmeta(7).",                                                               \
-		TO_FLAG(struct common, accepts_unknown)                                              \
-	}
+#define ACCEPT_UNKNOWN_OPTION                                                                  \
+	{ .name = "accept-unknown",                                                            \
+	  .group = GROUP_READING,                                                              \
+	  .help = "do not fail on records from a newer Kafka release or another distribution", \
+	  .manual = "Do not let records from a newer release or another distribution "         \
+		    "affect the exit status. Corruption is still an error. "                   \
+		    "`KMETA_ACCEPT_UNKNOWN=1` has the same effect. See OTHER SOFTWARE in "     \
+		    "kmeta(7).",                                                               \
+	  TO_FLAG(struct common, accepts_unknown) }
 
 /* The row of --schemas. */
-#define SCHEMAS_OPTION                                                                                                                              \
-	{                                                                                                                                           \
-		.name = "schemas", .argument = "DIR", .group = GROUP_READING,                                                                       \
-		.help = "decode unknown records with the Kafka message definitions (JSON) in DIR",                                                  \
-		.manual =                                                                                                                           \
-			"Decode unknown record types and versions with the message definitions in this directory. The default is `KMETA_SCHEMAS`. " \
-			"See OTHER SOFTWARE in kmeta(7).",                                                                                          \
-		TO_TEXT(struct common, schemas), .value = "directory"                                                                               \
-	}
+#define SCHEMAS_OPTION                                                                                                                        \
+	{ .name = "schemas",                                                                                                                  \
+	  .argument = "DIR",                                                                                                                  \
+	  .group = GROUP_READING,                                                                                                             \
+	  .help = "decode unknown records with the Kafka message definitions (JSON) in DIR",                                                  \
+	  .manual =                                                                                                                           \
+		  "Decode unknown record types and versions with the message definitions in this directory. The default is `KMETA_SCHEMAS`. " \
+		  "See OTHER SOFTWARE in kmeta(7).",                                                                                          \
+	  TO_TEXT(struct common, schemas),                                                                                                    \
+	  .value = "directory" }
 
 /* The row of --config. */
-#define CONFIG_OPTION                                                                              \
-	{                                                                                          \
-		.name = "config", .argument = "FILE", .group = GROUP_READING,                      \
-		.help = "also read this server.properties",                                        \
-		.manual = "Read a node's static configs from its `server.properties`, since they " \
-			  "are not stored in the log. Repeat the option for several nodes. See "   \
-			  "SERVER CONFIGURATION in kmeta(7).",                                     \
-		TO_FUNCTION(common_take_config), .value = "file"                                   \
-	}
+#define CONFIG_OPTION                                                                        \
+	{ .name = "config",                                                                  \
+	  .argument = "FILE",                                                                \
+	  .group = GROUP_READING,                                                            \
+	  .help = "also read this server.properties",                                        \
+	  .manual = "Read a node's static configs from its `server.properties`, since they " \
+		    "are not stored in the log. Repeat the option for several nodes. See "   \
+		    "SERVER CONFIGURATION in kmeta(7).",                                     \
+	  TO_FUNCTION(common_take_config),                                                   \
+	  .value = "file" }
 
 /* The row of --without. */
-#define WITHOUT_OPTION(type, member)                                                                                \
-	{                                                                                                           \
-		.name = "without", .argument = "WHO,...", .group = GROUP_READING,                                   \
-		.help = "simulate the loss of these brokers, racks or log directories: 3, rack:NAME, directory:ID", \
-		.manual = "Simulate the loss of these brokers, racks (`rack:NAME`) or log "                         \
-			  "directories (`directory:ID`). See WHAT IF in the kmeta-image manual.",                   \
-		TO_TEXT(type, member), .value = "brokers, racks or directories"                                     \
-	}
+#define WITHOUT_OPTION(type, member)                                                                          \
+	{ .name = "without",                                                                                  \
+	  .argument = "WHO,...",                                                                              \
+	  .group = GROUP_READING,                                                                             \
+	  .help = "simulate the loss of these brokers, racks or log directories: 3, rack:NAME, directory:ID", \
+	  .manual = "Simulate the loss of these brokers, racks (`rack:NAME`) or log "                         \
+		    "directories (`directory:ID`). See WHAT IF in the kmeta-image manual.",                   \
+	  TO_TEXT(type, member),                                                                              \
+	  .value = "brokers, racks or directories" }
 
 /* Returns a possible word by its number. Empty after the last, or if the option takes any text. */
 struct option_word option_word(const struct command_option *option, size_t number);

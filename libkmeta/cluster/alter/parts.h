@@ -182,8 +182,4 @@ void alter_check_topics(struct alter *a);
 void alter_settings(struct alter *a);
 void alter_acls(struct alter *a);
 
-/* The lines of alter.sh and its awk programs, which the build turns into C. NULL after the last. */
-extern const char *const alter_script_lines[], *const alter_judge_lines[],
-						       *const alter_review_lines[];
-
 #endif

@@ -173,9 +173,8 @@ static void put_all_members(struct summary *s, const struct summary_entry *group
 
 static void describe_group(struct summary *s, struct summary_entry *group)
 {
-	static const char *const owners[KMETA_ENTITY_KINDS] = {
-		[KMETA_CONFIG] = "resources", [KMETA_QUOTA] = "clients"
-	};
+	static const char *const owners[KMETA_ENTITY_KINDS] = { [KMETA_CONFIG] = "resources",
+		                                                [KMETA_QUOTA] = "clients" };
 	struct change_group sum = { .seed = (uintptr_t)s };
 
 	sum_up_members(&sum, group);

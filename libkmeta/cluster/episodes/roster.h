@@ -38,7 +38,7 @@ struct roster {
 	struct roster_node {
 		int32_t id;
 		unsigned roles;
-	} * at; /* by ID */
+	} *at; /* by ID */
 	size_t count, capacity;
 	bool failed; /* out of memory */
 };

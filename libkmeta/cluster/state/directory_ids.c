@@ -33,7 +33,7 @@ static bool has_directory_id(const void *value, const void *id)
 static bool make_room_for_id(struct directory_ids *ids)
 {
 	enum { FIRST_IDS = 1024 };
-	uint8_t(*at)[DIRECTORY_ID];
+	uint8_t (*at)[DIRECTORY_ID];
 
 	if (ids->at && ids->count != FIRST_IDS)
 		return true;
@@ -46,7 +46,7 @@ static bool make_room_for_id(struct directory_ids *ids)
 		if (ids->table.slots[i].value)
 			ids->table.slots[i].value =
 				at +
-				((uint8_t(*)[DIRECTORY_ID])ids->table.slots[i].value - ids->at);
+				((uint8_t (*)[DIRECTORY_ID])ids->table.slots[i].value - ids->at);
 	free(ids->at);
 	ids->at = at;
 	return true;

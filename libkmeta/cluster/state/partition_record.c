@@ -10,10 +10,7 @@
 #include "core/base/buffer.h"
 #include "core/record/scan_values.h"
 
-#define ARRAY_FIELD(name, array)                                    \
-	{                                                           \
-		name, ATTRIBUTE_ARRAYS + (int)(array), 1 << (array) \
-	}
+#define ARRAY_FIELD(name, array) { name, ATTRIBUTE_ARRAYS + (int)(array), 1 << (array) }
 
 const struct partition_field partition_fields[] = {
 	{ "partitionId", ATTRIBUTE_ID, 0 },

@@ -61,7 +61,7 @@ struct configs {
 	struct config_use {
 		char *address;
 		size_t config;
-	} * uses;
+	} *uses;
 	size_t uses_count, uses_capacity;
 };
 

@@ -164,8 +164,8 @@ struct kmeta_bytes chars_trim(struct kmeta_bytes text)
  * is below "byte".
  */
 enum { WORD = sizeof(uint64_t) };
-#define EACH(byte)         ((byte)*UINT64_C(0x0101010101010101))
-#define HAS_BELOW(x, byte) (((x)-EACH(byte)) & ~(x))
+#define EACH(byte)         ((byte) * UINT64_C(0x0101010101010101))
+#define HAS_BELOW(x, byte) (((x) - EACH(byte)) & ~(x))
 
 /* Not 0 if one of eight bytes is a blank, a control character, '"', '\\', DEL, or not ASCII. */
 static uint64_t odd_bytes(const uint8_t *at)

@@ -243,3 +243,11 @@ void quote_csv(struct kmeta_buffer *out, struct kmeta_bytes cell, unsigned flags
 	if (is_quoted)
 		buffer_char(out, '"');
 }
+
+void quote_script_body(struct kmeta_buffer *out, struct kmeta_bytes script)
+{
+	static constexpr char mark[] = "# ---- the same in every plan";
+	const uint8_t *body = memmem(script.data, script.size, mark, strlen(mark));
+
+	buffer_add(out, body, script.size - (size_t)(body - script.data));
+}

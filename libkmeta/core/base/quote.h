@@ -49,6 +49,9 @@ enum {
 };
 void quote_csv(struct kmeta_buffer *out, struct kmeta_bytes cell, unsigned flags);
 
+/* Appends an embedded script without its header, which is about the source file. */
+void quote_script_body(struct kmeta_buffer *out, struct kmeta_bytes script);
+
 /* Appends an address for a printed command. A pipe cannot be read again, so it becomes "$LOG". */
 static inline void quote_address(struct kmeta_buffer *out, const char *address)
 {

@@ -2,6 +2,8 @@
 /* typed.c: reads lists and numbers as people type and paste them. */
 #include "core/base/typed.h"
 
+#include <stdckdint.h>
+
 #include "core/base/chars.h"
 
 static bool is_typed_blank(int32_t c)
@@ -58,8 +60,7 @@ bool typed_number(struct kmeta_bytes text, int64_t *number)
 		const int32_t c = utf8_take(&text);
 
 		if (c >= '0' && c <= '9') {
-			if (__builtin_mul_overflow(n, 10, &n) ||
-			    __builtin_add_overflow(n, c - '0', &n))
+			if (ckd_mul(&n, n, 10) || ckd_add(&n, n, c - '0'))
 				return false;
 			digits++;
 			continue;
@@ -82,8 +83,8 @@ bool typed_digits(struct kmeta_bytes text, int64_t most, int64_t *number)
 	int64_t n = 0;
 
 	for (size_t i = 0; i < text.size; i++)
-		if (text.data[i] < '0' || text.data[i] > '9' || __builtin_mul_overflow(n, 10, &n) ||
-		    __builtin_add_overflow(n, text.data[i] - '0', &n))
+		if (text.data[i] < '0' || text.data[i] > '9' || ckd_mul(&n, n, 10) ||
+		    ckd_add(&n, n, text.data[i] - '0'))
 			return false;
 	if (!text.size || n > most)
 		return false;

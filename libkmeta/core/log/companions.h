@@ -10,7 +10,7 @@ struct companion_files {
 		char *path;
 		int64_t offset;
 		bool is_snapshot; /* its name is an end offset, not the first one of a segment */
-	} * at;                   /* in the order of their names */
+	} *at;                    /* in the order of their names */
 	size_t count, capacity;
 	bool has_run; /* Kafka writes quorum-state after its first segment, and always keeps a segment */
 };

@@ -102,9 +102,8 @@ bool logdir_extends_segment_name(const char *name, int64_t *first_offset)
 
 enum kmeta_named kmeta_file_named(const char *path, int64_t *offset)
 {
-	static const char *const suffixes[] = {
-		[KMETA_NAMED_SEGMENT] = ".log", [KMETA_NAMED_CHECKPOINT] = ".checkpoint"
-	};
+	static const char *const suffixes[] = { [KMETA_NAMED_SEGMENT] = ".log",
+		                                [KMETA_NAMED_CHECKPOINT] = ".checkpoint" };
 	const char *name = port_basename(path);
 
 	if (!logdir_segment_name(name, offset) && !logdir_checkpoint_name(name, offset, NULL))
@@ -158,9 +157,9 @@ bool logdir_is_metadata_name(const char *name)
 	return !strcmp(name, metadata_names[0]) || !strcmp(name, metadata_names[1]);
 }
 
-static const char *const partition_endings[] = {
-	[FOLDER_DELETE] = "-delete", [FOLDER_FUTURE] = "-future", [FOLDER_STRAY] = "-stray"
-};
+static const char *const partition_endings[] = { [FOLDER_DELETE] = "-delete",
+	                                         [FOLDER_FUTURE] = "-future",
+	                                         [FOLDER_STRAY] = "-stray" };
 
 /* Returns the size of the name without its ending, which follows a dot and a random id. */
 static size_t cut_partition_ending(const char *name, enum folder_ending *ending)

@@ -15,7 +15,7 @@ struct places {
 		int64_t next_offset;    /* of the file, before this place was read */
 		struct log_mark before; /* where the batch should begin, to find a gap again */
 		size_t no_ops; /* how many no-op batches repeat this one, and are still to return */
-	} * at;
+	} *at;
 	size_t count, capacity;
 };
 

@@ -16,7 +16,7 @@ struct arrow_layout {
 	struct place {
 		size_t column;
 		const struct text_words *words; /* NULL: the column has numbers */
-	} * places;                             /* one for each field */
+	} *places;                              /* one for each field */
 };
 
 /* ---- columns ---- */

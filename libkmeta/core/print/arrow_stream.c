@@ -172,10 +172,9 @@ static void put_type_table(struct kmeta_buffer *out, size_t start, size_t from,
 static void put_fields(struct kmeta_buffer *out, size_t start, size_t from,
                        const struct arrow_table *t, size_t parent)
 {
-	static const uint8_t types[] = {
-		[ARROW_INT] = TYPE_INT,   [ARROW_DOUBLE] = TYPE_FLOAT, [ARROW_BOOL] = TYPE_BOOL,
-		[ARROW_TEXT] = TYPE_UTF8, [ARROW_LIST] = TYPE_LIST,    [ARROW_STRUCT] = TYPE_STRUCT
-	};
+	static const uint8_t types[] = { [ARROW_INT] = TYPE_INT,   [ARROW_DOUBLE] = TYPE_FLOAT,
+		                         [ARROW_BOOL] = TYPE_BOOL, [ARROW_TEXT] = TYPE_UTF8,
+		                         [ARROW_LIST] = TYPE_LIST, [ARROW_STRUCT] = TYPE_STRUCT };
 	const size_t count = count_children(t, parent);
 	size_t at;
 

@@ -73,7 +73,7 @@ static wint_t take_folded(struct kmeta_bytes *text)
 	const int32_t character = utf8_take(text);
 
 	/* An invalid byte equals only itself. */
-	return character < 0 ? WEOF - first : towlower(towupper((wint_t)character));
+	return character < 0 ? (wint_t)(WEOF - first) : towlower(towupper((wint_t)character));
 }
 
 static bool begins_folded(struct kmeta_bytes text, struct kmeta_bytes word)

@@ -4,6 +4,7 @@
 
 #include <ctype.h>
 #include <math.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -510,7 +511,7 @@ static bool put_range(const struct term *term, const struct window_clock *clock,
 	const int step = (term->compare == TERM_ABOVE) - (term->compare == TERM_BELOW);
 	int64_t bound;
 
-	if (!parse_bound(term, clock, &bound) || __builtin_add_overflow(bound, step, &bound))
+	if (!parse_bound(term, clock, &bound) || ckd_add(&bound, bound, step))
 		return term_refuse(term,
 		                   clock ? "expected a time, such as 14:05 or -10m"
 		                         : "expected a whole number",

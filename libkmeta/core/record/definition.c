@@ -123,12 +123,12 @@ static bool define_key(struct definer *d, const json_t *json, struct kmeta_schem
 
 static uint8_t defined_kind(const char *type)
 {
-	static const char *const names[] = {
-		[KMETA_BOOL] = "bool",     [KMETA_INT8] = "int8",       [KMETA_INT16] = "int16",
-		[KMETA_UINT16] = "uint16", [KMETA_INT32] = "int32",     [KMETA_UINT32] = "uint32",
-		[KMETA_INT64] = "int64",   [KMETA_FLOAT64] = "float64", [KMETA_UUID] = "uuid",
-		[KMETA_STRING] = "string", [KMETA_BYTES] = "bytes"
-	};
+	static const char *const names[] = { [KMETA_BOOL] = "bool",   [KMETA_INT8] = "int8",
+		                             [KMETA_INT16] = "int16", [KMETA_UINT16] = "uint16",
+		                             [KMETA_INT32] = "int32", [KMETA_UINT32] = "uint32",
+		                             [KMETA_INT64] = "int64", [KMETA_FLOAT64] = "float64",
+		                             [KMETA_UUID] = "uuid",   [KMETA_STRING] = "string",
+		                             [KMETA_BYTES] = "bytes" };
 	uint8_t kind = 0;
 
 	while (kind < KMETA_STRUCT && strcmp(names[kind], type) != 0)

@@ -15,7 +15,7 @@
 #include "core/record/schema.h"
 
 #define WRONG_FIELD(why, ...) finding_refuse(why, KMETA_BAD_FIELD, NULL, __VA_ARGS__)
-#define HIDDEN_IN_JSON        "a secret is \"" SECRET_HIDDEN "\": dump the record with --show-secrets"
+#define HIDDEN_IN_JSON "a secret is \"" SECRET_HIDDEN "\": dump the record with --show-secrets"
 
 struct json_encoder {
 	struct json_record *record;

@@ -46,7 +46,7 @@ static bool skip_printed(const char **word, struct kmeta_bytes text)
 
 	for (size_t i = 0; i < text.size; i++) {
 		*word += strspn(*word, quoting);
-		if (!strchr(quoting, text.data[i]) && (uint8_t) * (*word)++ != text.data[i])
+		if (!strchr(quoting, text.data[i]) && (uint8_t)*(*word)++ != text.data[i])
 			return false;
 	}
 	*word += strspn(*word, quoting);

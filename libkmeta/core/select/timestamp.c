@@ -2,6 +2,7 @@
 /* timestamp.c: prints and parses times: ISO 8601, relative ones, and times of day. */
 #include "core/select/timestamp.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -162,8 +163,7 @@ static bool long_number(struct reader *r, int64_t *value)
 	int64_t n = 0;
 
 	while (r->at < r->end && *r->at >= '0' && *r->at <= '9') {
-		if (__builtin_mul_overflow(n, 10, &n) ||
-		    __builtin_add_overflow(n, *r->at - '0', &n))
+		if (ckd_mul(&n, n, 10) || ckd_add(&n, n, *r->at - '0'))
 			return false;
 		r->at++;
 	}
@@ -202,8 +202,7 @@ static bool parse_span(struct reader r, int64_t *milliseconds)
 
 		take_char(&r, ' ');
 		unit = take_unit(&r);
-		if (!unit || __builtin_mul_overflow(n, unit, &n) ||
-		    __builtin_add_overflow(total, n, &total))
+		if (!unit || ckd_mul(&n, n, unit) || ckd_add(&total, total, n))
 			return false;
 		take_char(&r, ' ');
 	}
@@ -458,7 +457,7 @@ bool time_parse(const char *text, size_t size, struct kmeta_clock clock, bool la
 
 	if (is_now || time_is_relative(text, size)) {
 		if ((r.at < r.end && ((!take_char(&r, '-') && is_now) || !parse_span(r, &span))) ||
-		    __builtin_sub_overflow(is_from_end ? clock.latest : clock.now, span, &span))
+		    ckd_sub(&span, is_from_end ? clock.latest : clock.now, span))
 			return false;
 		*milliseconds = span;
 		return true;

@@ -21,9 +21,9 @@ enum { CONVERTED_CHUNK = 256 << 10 };
 
 #define LINES_MARK              ".kmeta-lines-%.60s"
 #define PLACEHOLDER(type, data) "{\"type\":\"" type "\",\"version\":0,\"data\":{" data "}}"
-#define MADE_HEADER             PLACEHOLDER("SNAPSHOT_HEADER", "\"version\":0,\"lastContainedLogTimestamp\":0")
-#define MADE_FOOTER             PLACEHOLDER("SNAPSHOT_FOOTER", "\"version\":0")
-#define MADE_NO_OP              PLACEHOLDER("NO_OP_RECORD", "")
+#define MADE_HEADER PLACEHOLDER("SNAPSHOT_HEADER", "\"version\":0,\"lastContainedLogTimestamp\":0")
+#define MADE_FOOTER PLACEHOLDER("SNAPSHOT_FOOTER", "\"version\":0")
+#define MADE_NO_OP  PLACEHOLDER("NO_OP_RECORD", "")
 
 struct record_line {
 	int64_t offset, line;

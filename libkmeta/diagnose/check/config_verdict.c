@@ -2,7 +2,6 @@
 /* config_verdict.c: turns the faults of the settings of a server into findings. */
 #include "diagnose/check/config_verdict.h"
 
-#include <libgen.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -235,10 +234,12 @@ static bool is_empty_directory(const char *path)
 const char *config_find_unmounted(const struct config *config)
 {
 	for (const char *at = NULL; config->path && (at = config_next_directory(config, at));) {
-		char *copy = access(at, F_OK) < 0 ? strdup(at) : NULL;
-		const bool is_empty = copy && is_empty_directory(dirname(copy));
+		/* In C23, musl 1.2.3 cannot declare dirname(): its <libgen.h> contradicts its <string.h>. */
+		const size_t size = (size_t)((const char *)path_last_component(at).data - at);
+		char *parent = access(at, F_OK) < 0 ? strndup(at, size) : NULL;
+		const bool is_empty = parent && is_empty_directory(size ? parent : ".");
 
-		free(copy);
+		free(parent);
 		if (is_empty)
 			return at;
 	}

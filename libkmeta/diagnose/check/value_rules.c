@@ -112,12 +112,9 @@ static const char *const quota_keys[] = { "producer_byte_rate",       "consumer_
 	                                  "request_percentage",       "controller_mutation_rate",
 	                                  "connection_creation_rate", NULL };
 
-#define RANGE(low, high) .fits = is_within, .least = (low), .most = (high)
-#define WORDS(list)      .fits = is_word, .words = (list)
-#define NUMBER(type, field)                                   \
-	{                                                     \
-		type, field, "0 or more", RANGE(0, INT64_MAX) \
-	}
+#define RANGE(low, high)    .fits = is_within, .least = (low), .most = (high)
+#define WORDS(list)         .fits = is_word, .words = (list)
+#define NUMBER(type, field) { type, field, "0 or more", RANGE(0, INT64_MAX) }
 
 static const struct value_rule rules[] = {
 	NUMBER(KMETA_REGISTER_BROKER_RECORD, "brokerId"),

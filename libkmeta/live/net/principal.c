@@ -46,8 +46,7 @@ static void principal_put_text(struct kmeta_buffer *out, const uint8_t *text, in
 static void principal_put_entry(struct kmeta_buffer *out, const X509_NAME_ENTRY *entry)
 {
 	const ASN1_OBJECT *attribute = X509_NAME_ENTRY_get_object(entry);
-	/* OpenSSL 4 returns it as const, which i2d_ASN1_PRINTABLE() of 1.1.1 does not accept. */
-	ASN1_STRING *value = (ASN1_STRING *)X509_NAME_ENTRY_get_data(entry);
+	const ASN1_STRING *value = X509_NAME_ENTRY_get_data(entry);
 	const char *keyword = keyword_of(attribute);
 	uint8_t *bytes = NULL;
 	const int size =

@@ -196,9 +196,6 @@ bool plan_put_sums(struct kmeta_buffer *out, const char *path);
 
 /* ---- plan_script.c ---- */
 
-/* The lines of script.sh, which the build turns into C. NULL after the last. */
-extern const char *const plan_script_lines[];
-
 /* Appends a script for sh. "report" are lines about the plan, which become comments. */
 void plan_put_script(struct kmeta_buffer *out, const struct plan *p, struct kmeta_bytes report);
 

@@ -504,8 +504,11 @@ static void put_nodes_with_disks(struct kmeta_buffer *out, const struct plan *p)
 
 static void put_common_part(struct kmeta_buffer *out)
 {
-	for (const char *const *line = plan_script_lines; *line; line++)
-		buffer_format(out, "%s\n", *line);
+	static const unsigned char script_sh[] = {
+#embed "script.sh"
+	};
+
+	quote_script_body(out, bytes_at(script_sh, sizeof(script_sh)));
 }
 
 /* The hash names the journal, by which both scripts recognize what this plan has installed. */

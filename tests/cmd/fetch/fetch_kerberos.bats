@@ -9,10 +9,6 @@ load ../fetch
 PATH+=:/usr/sbin:/sbin
 realm=KMETA.TEST
 
-# Debian's package works only with Debian's Python, which may not be the first in PATH.
-python=python3
-$python -c 'import gssapi' 2>/dev/null || python=/usr/bin/python3
-
 # Prints why these tests cannot run here; nothing if they can.
 without_kerberos() {
 	local program
@@ -20,7 +16,7 @@ without_kerberos() {
 	for program in krb5kdc kdb5_util kadmin.local kinit; do
 		command -v $program >/dev/null || echo "$program is not installed: tools/setup kerberos"
 	done
-	$python -c 'import gssapi' 2>/dev/null || echo "python3-gssapi is not installed"
+	python3 -c 'import gssapi' 2>/dev/null || echo "Python's gssapi is not installed: tools/setup kerberos"
 }
 
 # All tests use one realm with a client "alice" and the service of localhost.
