@@ -55,7 +55,7 @@ static struct kmeta_bytes keep_scratch(struct alter *a)
 	return kept;
 }
 
-/* Kafka describes a URL with a login, but never a sensitive config. */
+/* Kafka describes a URL with a credential, but never a sensitive config. */
 static bool is_hidden_value(const struct alter *a, struct kmeta_bytes name,
                             struct kmeta_bytes value)
 {

@@ -28,18 +28,6 @@ static size_t word_place(struct kmeta_bytes line, size_t from, const char *word)
 	return from;
 }
 
-/* Besides configs, a line may quote Java's fields and the options of JAAS, which have shorter names. */
-static bool has_secret_word(struct kmeta_bytes text)
-{
-	static const char *const words[] = { "passw", "jaas", "token", "salt",       "key",
-		                             "user_", "auth", "pwd",   "loginmodule" };
-
-	for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
-		if (word_place(text, 0, words[i]) < text.size)
-			return true;
-	return secret_has_word(text);
-}
-
 static bool is_in_name(uint8_t c)
 {
 	return isalnum(c) || c == '.' || c == '_' || c == '-';
@@ -77,7 +65,7 @@ static struct secret_part value_at(struct kmeta_bytes line, size_t at)
 static bool is_secret_name(struct kmeta_bytes name)
 {
 	return bytes_are(name, "value") ||
-	       (has_secret_word(name) && !bytes_are(name, "apiKey") &&
+	       (secret_has_short_word(name) && !bytes_are(name, "apiKey") &&
 	        !bytes_are(name, "votedKey") && !bytes_are(name, "replicaKey"));
 }
 
@@ -109,7 +97,7 @@ static struct secret_part invalid_value_at(struct kmeta_bytes line, size_t at)
 	const struct kmeta_bytes name = name_before(line, word_place(line, end, ":"));
 	/* Kafka also puts a whole exception in the place of the value. */
 	const bool is_open =
-		end < line.size && !has_secret_word(name) &&
+		end < line.size && !secret_has_short_word(name) &&
 		(setting_find(SETTING_ANY, name) || is_at(line, at, "javax.net.ssl.") ||
 	         is_at(line, end + strlen(mark), "Invalid dynamic "));
 	/* A missing newline may have joined a secret to the value. */
@@ -132,7 +120,8 @@ static struct secret_part secret_at(struct kmeta_bytes line, size_t at, bool is_
 		return (struct secret_part){ at + strlen("LoginModule "), line.size };
 	if (is_at(line, at, "://") && word_place(line, at, "@") < line.size)
 		return (struct secret_part){ at + strlen("://"), after_last(line, at, '@') - 1 };
-	if (c == '=' && is_secret_name(name_before(line, at)))
+	if (c == '=' && (is_secret_name(name_before(line, at)) ||
+	                 secret_ends_in_parameter(bytes_at(line.data, at))))
 		return value_at(line, at + 1);
 	if (!is_suspect)
 		return (struct secret_part){ 0 };
@@ -147,7 +136,7 @@ static struct secret_part secret_at(struct kmeta_bytes line, size_t at, bool is_
 
 void hiding_put(struct kmeta_buffer *out, struct kmeta_bytes line)
 {
-	const bool is_suspect = has_secret_word(line);
+	const bool is_suspect = secret_has_short_word(line);
 
 	for (size_t at = 0; at < line.size;) {
 		struct secret_part part = secret_at(line, at, is_suspect);

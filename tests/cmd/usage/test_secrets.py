@@ -119,6 +119,8 @@ def test_saved_secrets_are_private(key):
     (f'num.io.threads=8ssl.key.password:{SECRET}', '8ssl.key.password:[hidden]'),
     (f'num.io.threads=8ssl.key.password {SECRET}', '8ssl.key.password [hidden]'),
     *((f'sasl.oauthbearer.jwks.endpoint.url=https://me:{SECRET}{mark}{SECRET}@idp/keys', '[hidden]') for mark in '/, @'),
+    (f'sasl.oauthbearer.jwks.endpoint.url=https://idp/keys?realm=a&sig={SECRET}', '[hidden]'),
+    (f'broker.rack=https://idp?token={SECRET}', 'https://[hidden]'),
     (f'broker.rack=https://{SECRET}/x@idp', 'https://[hidden]'), ('broker.rack=secret:1', 'secret:1'),
     ('num.io.threads=8num.partitions=3', '8num.partitions=3'), ('listners=x', 'listners'),
     ('ssl.principal.mapping.rules=RULE:^CN=(.*),OID.2.5=x/a/', 'OID.2.5=x/a/')])
@@ -140,10 +142,28 @@ def test_a_message_quotes_an_invalid_value_up_to_its_first_separator():
 
 
 @pytest.mark.parametrize('line', [f'cannot get https://me:{SECRET}/ {SECRET}@idp/keys', f'bad ssl.passphrase={SECRET}',
+                                  f'cannot get https://idp/keys?sv=1&sig={SECRET}',
                                   f'Invalid value 8ssl.key.password:{SECRET} for configuration num.io.threads: no'])
 def test_server_logs(line):
     Path('server.log').write_text(f'[2026-12-01 08:00:00,000] ERROR java.lang.RuntimeException: {line} (kafka.Kafka$)\n')
     assert shows_secret('info', '--show-secrets', 'server.log') and not shows_secret('info', 'server.log')
+
+
+@pytest.mark.parametrize('query', ['?access_token=', '?realm=a&client_secret=', '?API-Key=', '?sv=1&sig=', '?X-Amz-Signature=',
+                                   '?access%5Ftoken=', '?auth[token]=', '#id_token=', ';password=', '?to=https://idp/b?code='])
+def test_a_url_with_a_secret_parameter_is_hidden(query):
+    write_node(made.config(4, '2', URL, f'https://idp/jwks{query}{SECRET}'))
+    for words in (('dump', 'node'), ('dump', '--json', 'node'), ('dump', '-o', 'kafka', 'node'), ('configs', 'node'),
+                  ('diff', 'node@10', 'node'), ('history', 'node', '*'), ('report', '-v', 'node')):
+        assert not shows_secret(*words)
+    assert shows_secret('dump', '--show-secrets', '--offset=10', 'node')
+
+
+@pytest.mark.parametrize('url', ['https://idp/oauth2/token?realm=a', 'https://idp/discovery/keys?appid=1&design=token',
+                                 'https://idp/keys?p=B2C_1_signin', 'file:///etc/keys/a=b', 'https://idp/keys?'])
+def test_a_url_with_other_parameters_is_shown(url):
+    write_node(made.config(4, '2', URL, url))
+    assert kmeta_json('dump', '--offset=10', 'node')[0]['data']['value'] == url
 
 
 def test_a_url_with_a_login_is_hidden_on_either_side_of_a_change():
