@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Findings in a log, and exceptions."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
+from typing import Any
 
 # The commands print "FILE: byte 23888 (offset 1143): MESSAGE", without unknown parts.
 _PLACE = re.compile(r'(?:(?P<file>.*?): )?(?=byte \d|\(offset \d)(?:byte (?P<position>\d+))?(?: ?\(offset (?P<offset>\d+)\))?: (?P<message>.*)',
@@ -54,6 +53,10 @@ class KmetaError(Exception):
         self.findings = findings or [Finding.from_line(line) for line in lines]
         texts = [without_code(line) for line in lines] or [finding.message for finding in self.findings]
         super().__init__('; '.join(texts) or f'{command} exited with status {status}')
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """By default, unpickling calls the constructor with the message alone. That failure would hang a process pool."""
+        return Exception.__new__, (type(self), *self.args), self.__dict__
 
     @property
     def finding(self) -> Finding | None:

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs a command, and reads the JSON lines that it writes."""
 
-from __future__ import annotations
-
 import functools
 import importlib.metadata
 import json
@@ -51,10 +49,11 @@ def environment() -> dict[str, str]:
 
 
 def complaints(command: str, said: bytes) -> list[str]:
-    """Returns the messages of a command, without its name; or else those of the system, if it could not start."""
+    """Returns what limits the answer of a command, without its name; or else what the system said, if it could not start."""
     prefix = f'{command}: '
     lines = said.decode('utf-8', 'replace').splitlines()
-    return [line[len(prefix):] for line in lines if line.startswith(prefix)] or lines
+    messages = [line[len(prefix):] for line in lines if line.startswith(prefix)] or lines
+    return [message for message in messages if not message.endswith(' [remark]')]
 
 
 def judge(command: str, status: int, messages: list[str]) -> None:

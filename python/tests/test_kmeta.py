@@ -4,9 +4,11 @@
 import json
 import os
 import pathlib
+import pickle
 import shutil
 import subprocess
 import sys
+import warnings
 
 import pytest
 
@@ -249,7 +251,25 @@ def test_records_compare_fields():
         record['offset'] for record in printed('dump', '--where=isr<2 leader=-1', node)] != []
 
 
-def test_every_note_warns(tmp_path):
+@pytest.mark.parametrize('ask', [
+    lambda: kmeta.records(node, grep='no such text'), lambda: kmeta.records(node, broker=99),
+    lambda: kmeta.history(node, 'orders', since='end-1s'), lambda: kmeta.history(testdata / 'situations/healthy-quorum/node-1', 'acls'),
+    lambda: kmeta.report(node, offset=(1173, None), only='acl-added')])
+def test_an_empty_answer_does_not_warn(ask):
+    with warnings.catch_warnings(action='error'):
+        assert list(ask()) == []
+
+
+def test_errors_can_pass_between_processes():
+    with pytest.raises(kmeta.KmetaError, match='CRC') as raised:
+        list(kmeta.records(testdata / 'faults/bitflip-crc'))
+    for error in raised.value, kmeta.CommandMissing('kmeta-dump'):
+        copy = pickle.loads(pickle.dumps(error))
+        assert (type(copy), str(copy), copy.command, copy.status) == (type(error), str(error), error.command, error.status)
+        assert copy.findings == error.findings != []
+
+
+def test_a_note_that_limits_the_answer_warns(tmp_path):
     segment = shutil.copy(node / '__cluster_metadata-0/00000000000000000310.log', tmp_path)
     with pytest.warns(UserWarning, match='141 records could not be evaluated'):
         assert len(list(kmeta.records(segment, topic='orders2'))) == 15

@@ -13,7 +13,7 @@ struct respelling {
 	struct respelled {
 		char *dash;
 		const char *option; /* NULL: an operand */
-	} * at;
+	} *at;
 	size_t count, words_capacity, capacity;
 };
 
@@ -47,8 +47,8 @@ static void respell_partitions(struct common *c, const struct respelling *r)
 
 		if (!partition_word_is_meant(word))
 			continue;
-		common_note(c, "'%.*s' is interpreted as partition %d of topic %.*s",
-		            BYTES_ARGS(word->word), word->number, BYTES_ARGS(word->topic));
+		common_remark(c, "'%.*s' is interpreted as partition %d of topic %.*s",
+		              BYTES_ARGS(word->word), word->number, BYTES_ARGS(word->topic));
 		*r->at[i].dash = '/';
 	}
 }

@@ -33,7 +33,7 @@ void absent_nothing(struct common *c, const char *format, ...)
 	va_list arguments;
 
 	va_start(arguments, format);
-	common_vnote(c, format, arguments);
+	common_vremark(c, format, arguments);
 	va_end(arguments);
 	c->different = true;
 }
@@ -44,7 +44,8 @@ static void say_unknown_name(struct common *c, const char *message)
 	struct kmeta_buffer code = { 0 };
 
 	common_put_code(&code, KMETA_BAD_ARGUMENT);
-	absent_nothing(c, "%s%s", message, buffer_string(&code));
+	common_note(c, "%s%s", message, buffer_string(&code));
+	c->different = true;
 	kmeta_buffer_release(&code);
 }
 
@@ -310,7 +311,8 @@ static void say_absent_path(struct common *c, const struct kmeta_image *state, c
 	if (state && partial_lacks_base(state))
 		kmeta_buffer_format(&text, "; the log before @%lld is missing",
 		                    (long long)kmeta_image_partial_from(state));
-	if (strpbrk(word, "*?["))
+	/* A pattern, or a kind such as "acls", is no name that could be wrong. */
+	if (strpbrk(word, "*?[") || !strchr(path, '/'))
 		absent_nothing(c, "%s", buffer_string(&text));
 	else
 		say_unknown_name(c, buffer_string(&text));

@@ -33,12 +33,17 @@ static void say_line(struct common *c, struct kmeta_buffer *line, enum kmeta_sev
 	kmeta_buffer_release(line);
 }
 
-void common_put_code(struct kmeta_buffer *line, enum kmeta_code code)
+static void put_code_name(struct kmeta_buffer *line, const char *name)
 {
 	const char *wanted = getenv("KMETA_CODES");
 
 	if (wanted && *wanted)
-		kmeta_buffer_format(line, " [%s]", kmeta_code_name(code));
+		kmeta_buffer_format(line, " [%s]", name);
+}
+
+void common_put_code(struct kmeta_buffer *line, enum kmeta_code code)
+{
+	put_code_name(line, kmeta_code_name(code));
 }
 
 void common_put_finding(struct kmeta_buffer *line, const struct kmeta_finding *finding)
@@ -157,7 +162,8 @@ void common_say_unknown(struct common *c)
 	c->unknown = (struct unknown_tally){ 0 };
 }
 
-void common_vnote(struct common *c, const char *format, va_list arguments)
+[[gnu::format(printf, 3, 0)]] static void say_note(struct common *c, bool is_remark,
+                                                   const char *format, va_list arguments)
 {
 	struct kmeta_buffer line = { 0 };
 
@@ -165,6 +171,8 @@ void common_vnote(struct common *c, const char *format, va_list arguments)
 		return;
 	buffer_format(&line, "%s: ", c->out.command);
 	buffer_vformat(&line, format, arguments);
+	if (is_remark)
+		put_code_name(&line, "remark");
 	say_line(c, &line, KMETA_NOTE);
 }
 
@@ -173,7 +181,21 @@ void common_note(struct common *c, const char *format, ...)
 	va_list arguments;
 
 	va_start(arguments, format);
-	common_vnote(c, format, arguments);
+	say_note(c, false, format, arguments);
+	va_end(arguments);
+}
+
+void common_vremark(struct common *c, const char *format, va_list arguments)
+{
+	say_note(c, true, format, arguments);
+}
+
+void common_remark(struct common *c, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	common_vremark(c, format, arguments);
 	va_end(arguments);
 }
 
