@@ -6,12 +6,12 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
+#include "cluster/state/side_text.h"
 #include "core/base/finding.h"
 #include "core/base/wire.h"
 #include "core/record/batch.h"
 #include "diagnose/node/disk.h"
 #include "diagnose/node/rotated.h"
-#include "diagnose/node/side_text.h"
 
 enum {
 	BODY = 6,   /* after version and checksum */

@@ -8,12 +8,12 @@
  */
 #include "diagnose/check/start_rules.h"
 
+#include "cluster/state/side_text.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
 #include "core/record/encode.h"
 #include "core/record/kind.h"
-#include "diagnose/node/side_text.h"
 
 /* The highest id of a SecurityProtocol, SASL_SSL. */
 enum { LAST_PROTOCOL = 3 };

@@ -6,13 +6,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cluster/state/side_text.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/path.h"
 #include "core/base/property.h"
 #include "core/log/logdir.h"
 #include "diagnose/node/output.h"
-#include "diagnose/node/side_text.h"
 
 /* A file with certificates in it has some ten kibibytes. */
 enum { CONFIG_LIMIT = 1 << 20, CONFIG_SAMPLE = 256, PORT_MOST = 65535 };

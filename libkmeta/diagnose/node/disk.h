@@ -7,11 +7,11 @@
 #define KMETA_NODE_DISK_H
 
 #include "cluster/problems/past.h"
+#include "cluster/state/quorum_state.h"
 #include "core/log/logdir.h"
 #include "core/log/spool.h"
 #include "core/print/names.h"
 #include "diagnose/node/folders.h"
-#include "diagnose/node/quorum_state.h"
 
 /* The first offset of an epoch. */
 struct check_epoch {

@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/state/side_text.h"
 #include "core/base/buffer.h"
 #include "core/base/search.h"
 #include "core/record/batch.h"
-#include "diagnose/node/side_text.h"
 
 /* ---- files ---- */
 

@@ -6,10 +6,10 @@
 #include <stdio.h>
 
 #include "cluster/state/server_files.h"
+#include "cluster/state/side_text.h"
 #include "core/base/chars.h"
 #include "core/base/file_names.h"
 #include "diagnose/node/hiding.h"
-#include "diagnose/node/side_text.h"
 
 enum {
 	MESSAGE_MOST = 64 << 10,

@@ -3,7 +3,7 @@
 #ifndef KMETA_NODE_OFFSETS_H
 #define KMETA_NODE_OFFSETS_H
 
-#include "diagnose/node/side_text.h"
+#include "cluster/state/side_text.h"
 
 struct offset_line {
 	struct kmeta_bytes topic;

@@ -6,10 +6,10 @@
 #include <jansson.h>
 #include <stdlib.h>
 
+#include "cluster/state/side_text.h"
 #include "core/base/chars.h"
 #include "core/base/finding.h"
 #include "diagnose/node/messages.h"
-#include "diagnose/node/side_text.h"
 
 enum {
 	LINE_MOST = 256 << 10, /* JSON has a whole stack in one line */

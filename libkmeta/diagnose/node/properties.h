@@ -3,7 +3,7 @@
 #ifndef KMETA_NODE_PROPERTIES_H
 #define KMETA_NODE_PROPERTIES_H
 
-#include "diagnose/node/side_text.h"
+#include "cluster/state/side_text.h"
 #include "kmeta/node.h"
 
 /* Texts are cut to fit. "": missing. */

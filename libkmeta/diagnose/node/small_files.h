@@ -3,7 +3,7 @@
 #ifndef KMETA_NODE_SMALL_FILES_H
 #define KMETA_NODE_SMALL_FILES_H
 
-#include "diagnose/node/side_text.h"
+#include "cluster/state/side_text.h"
 
 #define PROPERTIES_FILE      "meta.properties"
 #define TOPIC_ID_FILE        "partition.metadata"

@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <sys/param.h>
 
+#include "cluster/state/side_text.h"
 #include "core/log/log_walk.h"
 #include "core/record/decode.h"
-#include "diagnose/node/side_text.h"
 #include "diagnose/quorum/newest.h"
 #include "diagnose/quorum/quorum.h"
 

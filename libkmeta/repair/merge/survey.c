@@ -6,6 +6,7 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
+#include "cluster/state/side_text.h"
 #include "core/base/buffer.h"
 #include "core/base/directory.h"
 #include "core/base/file_names.h"
@@ -13,7 +14,6 @@
 #include "core/log/source.h"
 #include "diagnose/check/check_companions.h"
 #include "diagnose/node/identity.h"
-#include "diagnose/node/side_text.h"
 #include "repair/merge/copy.h"
 
 static bool keep_first_error(void *context, const struct kmeta_finding *finding)

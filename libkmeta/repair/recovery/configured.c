@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* configured.c: says what the settings of the servers know that the state does not. */
 #include "cluster/state/settings.h"
-#include "diagnose/node/side_text.h"
+#include "cluster/state/side_text.h"
 #include "repair/recovery/recovery.h"
 
 const struct config *recovery_broker_config(const struct recovery *s, const struct config *previous)

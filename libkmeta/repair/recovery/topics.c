@@ -3,10 +3,10 @@
 #include <stdio.h>
 
 #include "cluster/state/settings.h"
+#include "cluster/state/side_text.h"
 #include "core/base/typed.h"
 #include "core/print/scalar.h"
 #include "core/record/settings.h"
-#include "diagnose/node/side_text.h"
 #include "repair/recovery/recovery.h"
 #include "repair/rewrite/entities.h"
 

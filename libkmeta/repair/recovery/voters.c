@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/state/side_text.h"
 #include "cluster/state/walk.h"
 #include "core/base/typed.h"
 #include "diagnose/node/properties.h"
-#include "diagnose/node/side_text.h"
 #include "repair/recovery/recovery.h"
 
 /* The levels of kraft.version that nodes with voters in the log support. */

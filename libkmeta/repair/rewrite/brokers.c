@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* brokers.c: cuts a state to the brokers that are left. */
+#include "cluster/state/side_text.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/wire.h"
 #include "core/record/kind.h"
-#include "diagnose/node/side_text.h"
 #include "repair/rewrite/rewriter.h"
 
 enum { ID = sizeof(int32_t) };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* side_text.c: reads small text files like Kafka's Java code. */
-#include "diagnose/node/side_text.h"
+#include "cluster/state/side_text.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum_state.h: parses quorum-state (Kafka's FileQuorumStateStore and QuorumStateData). */
-#ifndef KMETA_NODE_QUORUM_STATE_H
-#define KMETA_NODE_QUORUM_STATE_H
+#ifndef KMETA_STATE_QUORUM_STATE_H
+#define KMETA_STATE_QUORUM_STATE_H
 
-#include "diagnose/node/side_text.h"
+#include "cluster/state/side_text.h"
 
 /* The steps that restore static voters after a recovery give the file this name. */
 #define FORMER_QUORUM_STATE "quorum-state.before"

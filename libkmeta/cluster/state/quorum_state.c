@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum_state.c: parses quorum-state. */
-#include "diagnose/node/quorum_state.h"
+#include "cluster/state/quorum_state.h"
 
 #include <stdio.h>
 

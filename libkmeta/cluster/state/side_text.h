@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* side_text.h: reads lines, numbers and properties of small text files like Kafka's Java code. */
-#ifndef KMETA_NODE_SIDE_TEXT_H
-#define KMETA_NODE_SIDE_TEXT_H
+#ifndef KMETA_STATE_SIDE_TEXT_H
+#define KMETA_STATE_SIDE_TEXT_H
 
 #include "cluster/state/server_files.h"
 
