@@ -2,6 +2,7 @@
 """made.py: the records and files of log directories, for tests that make up whole clusters."""
 import base64
 import json
+import json
 import struct
 
 from kit.batches import CONTROL, METADATA, TIME, batch, compact, crc32c, unsigned
@@ -142,6 +143,13 @@ def write_node(home, node, directory=None):
 def write_metadata(home, name, content):
     (home / METADATA).mkdir(parents=True, exist_ok=True)
     (home / METADATA / name).write_bytes(content)
+
+
+def write_quorum_state(home, epoch, leader, voters):
+    """`voters` is None in a dynamic quorum."""
+    static = {'clusterId': '', 'appliedOffset': 0, 'currentVoters': [{'voterId': node} for node in voters or ()]}
+    rest = static | {'data_version': 0} if voters else {'votedDirectoryId': 'A' * 22, 'data_version': 1}
+    write_metadata(home, 'quorum-state', json.dumps({'leaderId': leader, 'leaderEpoch': epoch, 'votedId': -1} | rest).encode())
 
 
 def write_folder(folder, uuid, starts):

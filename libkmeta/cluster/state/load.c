@@ -2,6 +2,7 @@
 /* load.c: loads the state at a point: a checkpoint, and the records after it. */
 #include <string.h>
 
+#include "cluster/state/last_election.h"
 #include "cluster/state/loader.h"
 #include "cluster/state/partial.h"
 #include "core/base/path.h"
@@ -14,11 +15,13 @@ enum kmeta_status load_advance(struct kmeta_image *image, const char *path,
 {
 	struct steps steps = { 0 };
 	struct loader l = { .point = point, .steps = &steps, .image = image, .why = why };
-	const enum kmeta_status status = loader_begin(&l, options);
+	enum kmeta_status status = loader_begin(&l, options);
 
 	l.options.partial = false;
 	l.options.flags &= ~(uint64_t)(KMETA_LOAD_REWIND | LOAD_PARTIAL);
-	return status == KMETA_OK ? loader_replay_path(&l, path) : status;
+	if (status == KMETA_OK)
+		status = loader_replay_path(&l, path);
+	return status == KMETA_OK ? last_election_recall(image, path, nullptr, why) : status;
 }
 
 static enum kmeta_status report_lost_end(struct loader *l, const char *path,
@@ -77,6 +80,8 @@ enum kmeta_status load_image(struct kmeta_image **image, const char *path, struc
 		status = name_obstacle(&l);
 	if (status == KMETA_OK && l.options.flags & KMETA_LOAD_REPORT_MISSING && !extras.splice)
 		status = report_lost_end(&l, path, point);
+	if (status == KMETA_OK && !extras.stops_at_base)
+		status = last_election_recall(l.image, path, extras.splice, why);
 	if (status != KMETA_OK) {
 		kmeta_image_free(l.image);
 		return KMETA_FAILED;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* load_file.c: loads a single file or stream, which may begin with a snapshot. */
+#include "cluster/state/last_election.h"
 #include "cluster/state/loader.h"
 #include "core/record/batch.h"
 
@@ -37,6 +38,9 @@ static enum kmeta_status pass_contained(struct loader *l)
 
 		if (status == KMETA_OK && kmeta_seam_take(&l->seam, batch) == KMETA_SIDE_LOG)
 			break;
+		if (status == KMETA_OK && batch->epoch == l->seam.epoch &&
+		    last_election_take(l->image, batch, l->why) != KMETA_OK)
+			return KMETA_FAILED;
 		if (hides && !is_lost)
 			damage = *l->why;
 		/*

@@ -2,6 +2,7 @@
 /* log_replay.c: replays a log as a sequence of runs of valid records. */
 #include "cluster/state/log_replay.h"
 
+#include "cluster/state/last_election.h"
 #include "cluster/state/loader.h"
 #include "cluster/state/partial.h"
 #include "core/base/path.h"
@@ -39,6 +40,8 @@ static enum kmeta_status find_state_after_gap(struct log_replay *r, struct kmeta
 	status = steps_begin(&steps, r->options.dialect, why);
 	if (status == KMETA_OK)
 		status = loader_begin_run(&l, &dir, r->path, r->steps->batch.base_offset);
+	if (status == KMETA_OK)
+		status = last_election_recall(l.image, r->path, r->splice, why);
 	if (is_listed)
 		logdir_release(&dir);
 	if (status != KMETA_OK) {
@@ -98,8 +101,10 @@ enum log_step log_replay_end_batch(struct log_replay *r, struct kmeta_finding *w
 	if (r->ignores_gaps || r->steps->end_offset < r->image->rewound.complete.end_offset)
 		return STEP_BATCH_END;
 	r->is_completed = true;
-	return loader_complete(r->image, r->options.dialect, why) == KMETA_OK ? STEP_BATCH_END
-	                                                                      : STEP_FAILED;
+	if (loader_complete(r->image, r->options.dialect, why) != KMETA_OK ||
+	    last_election_recall(r->image, r->path, r->splice, why) != KMETA_OK)
+		return STEP_FAILED;
+	return STEP_BATCH_END;
 }
 
 void log_replay_cross(struct log_replay *r)

@@ -86,4 +86,8 @@ struct item *rule_named_item(struct replay *r, enum kmeta_entity_kind kind);
 enum kmeta_status rule_put_fields(struct replay *r, enum kmeta_entity_kind kind,
                                   const struct kmeta_fields *fields);
 
+/* Stores the leader and the voters of a LEADER_CHANGE record. The log has no other list of static voters. */
+enum kmeta_status rule_take_election(struct kmeta_image *image, const struct kmeta_fields *fields,
+                                     int32_t epoch, struct kmeta_finding *why);
+
 #endif

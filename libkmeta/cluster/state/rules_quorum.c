@@ -42,23 +42,23 @@ static enum kmeta_status put_voters(struct replay *r)
 	return status == KMETA_OK && image->voters.failed ? finding_memory(r->why) : status;
 }
 
-/*
- * Stores the voters in a LEADER_CHANGE record. The log has no other list if the configuration
- * defines the voters.
- */
-static enum kmeta_status put_electors(struct replay *r)
+enum kmeta_status rule_take_election(struct kmeta_image *image, const struct kmeta_fields *fields,
+                                     int32_t epoch, struct kmeta_finding *why)
 {
-	struct kmeta_buffer *electors = &r->image->electors;
+	struct kmeta_buffer *electors = &image->electors;
 	struct kmeta_fields voter;
 	size_t at = 0;
 
+	image->quorum.leader = (int32_t)fields_integer(fields, "leaderId", -1);
+	image->quorum.leader_epoch = epoch;
+	image->past.is_election_lost = false;
 	electors->size = 0;
-	while (decode_next_voter(r->fields, &at, &voter)) {
+	while (decode_next_voter(fields, &at, &voter)) {
 		const int32_t id = (int32_t)fields_must_have(&voter, "voterId")->value.integer;
 
 		buffer_add(electors, &id, sizeof(id));
 	}
-	return electors->failed ? finding_memory(r->why) : KMETA_OK;
+	return electors->failed ? finding_memory(why) : KMETA_OK;
 }
 
 /* ---- control records ---- */
@@ -83,10 +83,9 @@ enum kmeta_status rule_control(struct replay *r)
 
 	/* Compare the name, since release 2.8 wrote LEADER_CHANGE as another type. */
 	if (!strcmp(r->fields->schema->name, "LEADER_CHANGE")) {
-		quorum->leader = (int32_t)fields_integer(r->fields, "leaderId", -1);
-		quorum->leader_epoch = r->batch ? r->batch->epoch : -1;
 		note_election(&r->image->past.elections, r->record);
-		return put_electors(r);
+		return rule_take_election(r->image, r->fields, r->batch ? r->batch->epoch : -1,
+		                          r->why);
 	} else if (r->record->type == KMETA_CONTROL_KRAFT_VERSION) {
 		quorum->kraft_version = (int32_t)fields_integer(r->fields, "kRaftVersion", -1);
 	} else if (r->record->type == KMETA_CONTROL_KRAFT_VOTERS) {

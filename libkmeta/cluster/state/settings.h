@@ -32,7 +32,7 @@ struct kmeta_bytes image_setting(const struct kmeta_image *image, int64_t type,
                                  struct kmeta_bytes resource, const char *name);
 
 /*
- * Returns the ids of the voters as int32_t: from KRAFT_VOTERS, or else from the last LEADER_CHANGE, or
+ * Returns the ids of the voters as int32_t: from KRAFT_VOTERS, or else from the last election, or
  * else from a file. Empty: unknown.
  */
 struct kmeta_bytes image_voters(const struct kmeta_image *image);

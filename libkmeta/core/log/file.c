@@ -756,37 +756,40 @@ size_t file_take_no_ops(struct log_file *f, int64_t last_time, struct no_op *run
 
 /* ---- seeking an offset ---- */
 
-/* True if the file has no batch before "offset". */
-static bool begins_behind(struct log_file *f, int64_t offset)
-{
-	struct kmeta_batch first;
-
-	if (stream_need(&f->stream, BATCH_HEADER) < BATCH_HEADER)
-		return true;
-	batch_read_header(&first, stream_at(&f->stream));
-	return first.base_offset >= offset;
-}
-
-void file_seek_offset(struct log_file *f, int64_t offset)
+/* Moves to a batch shortly before the first one that has a later offset or a later epoch. */
+static void bisect(struct log_file *f, int64_t offset, int64_t epoch)
 {
 	struct stream *s = &f->stream;
 	int64_t low = 0, high = s->size;
+	struct kmeta_batch batch;
 
-	if (!s->seekable || begins_behind(f, offset))
+	if (!s->seekable || stream_need(s, BATCH_HEADER) < BATCH_HEADER)
+		return;
+	batch_read_header(&batch, stream_at(s));
+	if (batch.base_offset >= offset || batch.epoch > epoch)
 		return;
 	while (high - low > BISECT_ENOUGH) {
 		const int64_t middle = low + (high - low) / 2;
-		struct kmeta_batch batch;
 		struct file_scan scan = file_scan_briefly();
 
 		stream_seek(s, middle);
 		if (file_scan_header(f, &scan, &batch) && s->position < high &&
-		    batch.base_offset <= offset)
+		    batch.base_offset <= offset && batch.epoch <= epoch)
 			low = s->position;
 		else
 			high = middle;
 	}
 	file_seek(f, low);
+}
+
+void file_seek_offset(struct log_file *f, int64_t offset)
+{
+	bisect(f, offset, INT64_MAX);
+}
+
+void file_seek_epoch(struct log_file *f, int32_t epoch)
+{
+	bisect(f, INT64_MAX, (int64_t)epoch - 1);
 }
 
 bool file_seek_batch(struct log_file *f, int64_t offset, struct kmeta_batch *header)

@@ -91,6 +91,9 @@ void file_seek(struct log_file *f, int64_t position);
  */
 void file_seek_offset(struct log_file *f, int64_t offset);
 
+/* Does the same for the first batch of an epoch. */
+void file_seek_epoch(struct log_file *f, int32_t epoch);
+
 /*
  * Moves to the very batch with "offset", or to the last sound one before it, and reads its header.
  * False: there is none, or the file is not seekable.

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "cluster/state/last_election.h"
 #include "core/base/denied.h"
 #include "core/base/directory.h"
 #include "core/base/options.h"
@@ -77,6 +78,9 @@ static enum kmeta_status read_metadata(struct overview *r, const struct logdir *
 	if (status == KMETA_OK && dir->checkpoints.count)
 		status = overview_begin_at_snapshot(
 			r, &dir->checkpoints.at[dir->checkpoints.count - 1]);
+	/* The verifier's replay is that of Kafka, which begins at the newest snapshot. */
+	if (status == KMETA_OK && r->known)
+		status = last_election_recall(r->known->image, dir->path, nullptr, r->why);
 	if (status == KMETA_OK && (dir->segments.count || dir->checkpoints.count))
 		status = r->known ? overview_take_state(r, r->known->image)
 		                  : overview_read_state(r, dir->path);
