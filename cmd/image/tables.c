@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* tables.c: makes sheets of the chosen entities, with the columns of the browser. */
 #include "cluster/state/partial.h"
+#include "cluster/state/settings.h"
 #include "sheet.h"
 
 /* The one topic of a description has its settings in a table of their own. */
@@ -76,11 +77,11 @@ static enum kmeta_status print_sheet(struct image *i, enum kmeta_entity_kind kin
 	}
 	status = is_counted ? sheet_print(&s.sheet, why) : finding_memory(why);
 	table_release_derived(&s.table);
-	if (is_the_only && kind == KMETA_VOTER && !s.table.count)
+	if (is_the_only && kind == KMETA_VOTER && !image_voters(i->state).size)
 		common_note(&i->common,
-		            "the voters of a static quorum are not stored in the metadata. Use "
-		            "kmeta history --leaders to see the voters at each election");
-	else if (is_the_only && !s.table.count && i->common.flags & SHOW_FORMS)
+		            "the voters are unknown: the input lacks the election that lists them");
+	else if (is_the_only && kind != KMETA_VOTER && !s.table.count &&
+	         i->common.flags & SHOW_FORMS)
 		common_note(&i->common, "no %s%s in the state %s",
 		            i->state->is_partial ? "known " : "", kmeta_entity_kind_noun(kind, 0),
 		            moment_text(i->state->moment).at);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* entities.c: the tables of entities in a state, such as kmeta_topics(). */
 #include "entities.h"
+#include "cluster/state/image.h"
+#include "cluster/state/listed.h"
 #include "core/base/buffer.h"
 
 #include <stdlib.h>
@@ -177,6 +179,7 @@ static int entities_open(sqlite3_vtab *table, sqlite3_vtab_cursor **cursor)
 static void entities_reset(struct entities_cursor *c)
 {
 	kmeta_walk_close(c->walk);
+	image_discard(&c->listed);
 	sql_state_give_back(c->common.sql, c->state);
 	free(c->leaders);
 	free(c->led);
@@ -238,6 +241,8 @@ static int open_walk(struct entities_cursor *c, const char *letters, int count,
 		}
 	if (of_one_topic && !known)
 		return SQLITE_OK;
+	if (c->kind == KMETA_VOTER && !(image = image_listed(image, c->kind, &c->listed)))
+		return SQLITE_NOMEM;
 	status = kmeta_walk_open_kind(&c->walk, image, c->kind, known ? id : NULL, KMETA_WALK_ALL,
 	                              &why);
 	return status == KMETA_OK ? SQLITE_OK : SQLITE_NOMEM;

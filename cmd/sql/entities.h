@@ -10,6 +10,7 @@ struct entities_cursor {
 	struct sql_cursor common;
 	enum kmeta_entity_kind kind;
 	struct sql_state *state;
+	struct kmeta_image *listed; /* see image_listed() */
 	struct kmeta_walk *walk;
 	struct kmeta_entity entity;
 	int64_t row;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cluster/changes/difference.h"
+#include "cluster/state/settings.h"
 #include "core/base/buffer.h"
 #include "state.h"
 #include "way.h"
@@ -98,6 +99,11 @@ static bool take_aim(struct screen *s)
 		model_say(
 			s->model,
 			"a control record sets kraft.version: filter the log by type=KRAFT_VERSION");
+	else if (!strncmp(aim, "voters/", strlen("voters/")) && state->image &&
+	         !state->image->counts[KMETA_VOTER] && image_voters(state->image).size)
+		model_say(
+			s->model,
+			"only elections list static voters: filter the log by type=LEADER_CHANGE");
 	else if (state->aim_above && key_set_has(&state->changed, key))
 		model_say(s->model, "this record removed %s: press K for the previous state", aim);
 	else if (state->aim_above && cursor_is_last(s->model))

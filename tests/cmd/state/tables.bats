@@ -101,11 +101,6 @@ tables="topics partitions brokers controllers voters features acls configs quota
 	done
 }
 
-@test "a static quorum has no voters to list, and the table says so" {
-	run -0 --separate-stderr kmeta voters "$TESTDATA/real/kraft-3.3/node-1"
-	said "static quorum"
-}
-
 @test "a history as CSV has the changes of its JSON" {
 	long_test
 	for options in "" --reverse --tail=3 --elections; do
