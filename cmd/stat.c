@@ -122,11 +122,17 @@ static void put_json_migration(struct kmeta_buffer *out, const struct kmeta_stat
 		member_text(out, "state", stats_migration(s->migration_state));
 		member_number(out, "offset", s->migration_offset);
 		member_number(out, "timestamp", s->migration_time);
-		member_count(out, "migratingBrokers", s->migrating_brokers_count);
-		member_ids(out, "migratingBrokerIds", s->migrating_brokers,
-		           s->migrating_brokers_count);
-		member_ids(out, "unreadyControllerIds", s->unready_controllers,
-		           s->unready_controllers_count);
+		if (stat_knows_nodes(s)) {
+			member_count(out, "migratingBrokers", s->migrating_brokers_count);
+			member_ids(out, "migratingBrokerIds", s->migrating_brokers,
+			           s->migrating_brokers_count);
+			member_ids(out, "unreadyControllerIds", s->unready_controllers,
+			           s->unready_controllers_count);
+		} else {
+			member_null(out, "migratingBrokers");
+			member_null(out, "migratingBrokerIds");
+			member_null(out, "unreadyControllerIds");
+		}
 	}
 }
 
@@ -152,7 +158,8 @@ static void put_json(struct stat_command *c)
 		member_number(out, "firstEpoch", s->first_epoch);
 		member_number(out, "lastEpoch", s->last_epoch);
 		member_number(out, "leaderChanges", s->leader_changes);
-		member_number(out, "metadataVersion", s->metadata_version);
+		member_number_or_null(out, "metadataVersion",
+		                      stat_knows_level(s) ? s->metadata_version : -1);
 		member_text_or_null(out, "lowestRelease",
 		                    any ? kmeta_release_name(s->lowest_release) : NULL);
 		member_text_or_null(out, "highestRelease",

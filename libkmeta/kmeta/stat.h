@@ -125,7 +125,7 @@ struct kmeta_stats {
 	 */
 	int64_t open_transaction;
 
-	/* The last metadata.version that a record set, as a level. 0: none. */
+	/* The metadata.version at the end, as a level. 0: none was set, or it is unknown. */
 	int64_t metadata_version;
 
 	/*
@@ -139,20 +139,21 @@ struct kmeta_stats {
 	int64_t lowest_level;
 
 	/*
-	 * The last state of the ZooKeeper migration (KIP-866) as Kafka numbers it. -1: the log has
-	 * no such record.
+	 * The last state of the ZooKeeper migration (KIP-866) as Kafka numbers it. -1: neither the
+	 * log nor its snapshots have such a record.
 	 */
 	int32_t migration_state;
 
 	/* The releases above need unstable.feature.versions.enable=true. */
 	bool needs_unstable;
 
-	/* The offset and time of the record with "migration_state". */
+	/* The offset and time of the record with "migration_state". -1: the log lacks it. */
 	int64_t migration_offset, migration_time;
 
 	/*
 	 * The brokers that still registered as ZooKeeper brokers, and the controllers that
-	 * registered as not ready to migrate, each by rising id.
+	 * registered as not ready to migrate, each by rising id. If records are missing that no
+	 * snapshot covers, there may be more.
 	 */
 	int32_t *migrating_brokers, *unready_controllers;
 	size_t migrating_brokers_count, unready_controllers_count;

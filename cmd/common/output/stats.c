@@ -222,6 +222,7 @@ static void put_nodes(const struct stats_text *c, const char *node, const char *
 {
 	enum { SHOWN = 20 };
 
+	SAY(c, stat_knows_nodes(c->stats) ? "" : "at least ");
 	SAY(c, "%zu %s%s %s %s", count, node, count == 1 ? "" : "s", count == 1 ? "is" : "are",
 	    state);
 	for (size_t i = 0; i < count && i < SHOWN; i++)
@@ -237,10 +238,13 @@ static void put_migration(const struct stats_text *c)
 
 	if (s->migration_state < 0)
 		return;
-	SAY(c, "ZooKeeper          state %s since offset %lld, %s",
-	    stats_migration(s->migration_state), (long long)s->migration_offset,
-	    form_time(s->migration_time, c->flags).at);
-	if (s->migration_state == POST_MIGRATION && !s->migrating_brokers_count) {
+	SAY(c, "ZooKeeper          state %s", stats_migration(s->migration_state));
+	if (s->migration_offset >= 0)
+		SAY(c, " since offset %lld, %s", (long long)s->migration_offset,
+		    form_time(s->migration_time, c->flags).at);
+	if (s->migration_state > 0 && !s->migrating_brokers_count && !stat_knows_nodes(s)) {
+		SAY(c, ": missing records hide which brokers are still registered as migrating\n");
+	} else if (s->migration_state == POST_MIGRATION && !s->migrating_brokers_count) {
 		SAY(c, ": the migration is finished\n");
 	} else if (s->migration_state > 0) {
 		SAY(c, ": the migration is not finished; ");
@@ -295,7 +299,7 @@ void stats_print_head(const struct stats_text *c)
 	if (s->metadata_version)
 		level_put_metadata(c->out, s->metadata_version);
 	else
-		SAY(c, s->first_offset > 0 ? "unknown" : "not set in this log");
+		SAY(c, stat_knows_level(s) ? "not set in this log" : "unknown");
 	SAY(c, "\nreadable by        ");
 	put_releases(c);
 	if (!s->metadata_version && s->first_offset > 0)

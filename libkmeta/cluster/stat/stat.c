@@ -7,8 +7,9 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
+#include "cluster/stat/stat_state.h"
 #include "cluster/stat/stat_times.h"
-#include "cluster/state/load.h"
+#include "cluster/state/partial.h"
 #include "cluster/state/partition_record.h"
 #include "cluster/state/record_needs.h"
 #include "cluster/state/steps.h"
@@ -21,6 +22,7 @@
 #include "core/base/search.h"
 #include "core/log/extent.h"
 #include "core/log/logdir.h"
+#include "core/log/spool.h"
 #include "core/print/scalar.h"
 #include "core/print/text_strings.h"
 #include "core/record/batch.h"
@@ -39,6 +41,7 @@ enum { RECENT_BROKERS = 256, WAITING_LEADERS = 256 };
 struct whole_stats {
 	struct kmeta_stats stats;
 	struct space space;
+	bool knows_nodes, knows_level;
 };
 
 struct topic_counter {
@@ -53,17 +56,6 @@ struct new_leader {
 	uint32_t partition;
 	int32_t leader;
 	bool is_wanted;
-};
-
-/* The id must be the first member, for node_of(). */
-struct broker {
-	struct kmeta_broker_count count;
-	bool is_migrating;
-};
-
-struct controller {
-	int32_t id;
-	bool is_unready; /* not ready for the migration from ZooKeeper */
 };
 
 struct counter {
@@ -88,9 +80,10 @@ struct counter {
 	struct kmeta_fields trial;
 	struct partition_layout layouts[2];
 	struct table topics;
-	struct map brokers, controllers;
-	struct pool pool;                      /* of their values */
-	struct broker *recent[RECENT_BROKERS]; /* by the low bits of the id */
+	struct pool pool; /* of their values */
+	struct map brokers;
+	struct kmeta_broker_count *recent[RECENT_BROKERS]; /* by the low bits of the id */
+	struct stat_state state;
 	struct kmeta_seam seam;
 	struct release_support releases; /* that support the records from "replayed" on */
 	int64_t replayed;                /* the end offset of the state that a load starts with */
@@ -175,11 +168,13 @@ static bool is_topic(const void *value, const void *id)
 	return !memcmp(topic->count.id, id, sizeof(topic->count.id));
 }
 
-static struct topic_counter *counter_of_topic(struct counter *c, const uint8_t *id)
+static uint64_t hash_of_topic(const struct counter *c, const uint8_t *id)
 {
-	const struct ahead_record *r = &c->steps.record;
-	const uint64_t hash =
-		r->partition ? r->expected->topic_hash : table_hash(r->seed, id, IMAGE_ID);
+	return table_hash(ahead_seed(c->steps.reader), id, IMAGE_ID);
+}
+
+static struct topic_counter *counter_of_topic(struct counter *c, const uint8_t *id, uint64_t hash)
+{
 	struct topic_counter *topic = table_likely(&c->topics, hash);
 
 	if (topic && !is_topic(topic, id))
@@ -213,7 +208,9 @@ static bool name_counted_topic(struct topic_counter *topic, struct kmeta_bytes n
 static struct topic_counter *count_topic_record(struct counter *c, const uint8_t *id,
                                                 const struct kmeta_record *record)
 {
-	struct topic_counter *topic = counter_of_topic(c, id);
+	const struct ahead_record *r = &c->steps.record;
+	struct topic_counter *topic = counter_of_topic(
+		c, id, r->partition ? r->expected->topic_hash : hash_of_topic(c, id));
 
 	if (topic && c->is_wanted) {
 		topic->count.count.records++;
@@ -253,17 +250,6 @@ static bool count_topic(struct counter *c, const struct kmeta_record *record)
 
 /* ---- brokers ---- */
 
-/*
- * Finds a broker or controller by its id, or adds one of "size" bytes, all zero. NULL: out of
- * memory.
- */
-static void *node_of(struct map *nodes, int32_t id, size_t size)
-{
-	void *node = map_get(nodes, MAP_KEY(id), size);
-
-	return node ? memcpy(node, &id, sizeof(id)) : NULL;
-}
-
 /* Returns the field with the broker that the record is about, or NULL. */
 static const struct kmeta_field *broker_field(const struct counter *c,
                                               const struct kmeta_record *record)
@@ -276,82 +262,35 @@ static const struct kmeta_field *broker_field(const struct counter *c,
 	                         kind->number ? kind->number : kinds[KMETA_BROKER].keys[0].field);
 }
 
-static struct broker *counter_of_broker(struct counter *c, int64_t id)
+/* NULL: out of memory. */
+static struct kmeta_broker_count *counter_of_broker(struct counter *c, int32_t id)
 {
-	struct broker **recent = &c->recent[(size_t)id % RECENT_BROKERS];
+	struct kmeta_broker_count **recent = &c->recent[(size_t)id % RECENT_BROKERS];
 
-	if (!*recent || (*recent)->count.broker != id)
-		*recent = node_of(&c->brokers, (int32_t)id, sizeof(struct broker));
+	if (*recent && (*recent)->broker == id)
+		return *recent;
+	*recent = map_get(&c->brokers, MAP_KEY(id), sizeof(**recent));
+	if (*recent)
+		(*recent)->broker = id;
 	return *recent;
 }
 
 static bool count_broker(struct counter *c, const struct kmeta_record *record)
 {
 	const struct kmeta_field *field = broker_field(c, record);
-	struct broker *broker;
+	struct kmeta_broker_count *broker;
 
-	if (!field || field->value.integer < 0)
+	if (!field || field->value.integer < 0 || !c->is_wanted)
 		return true;
-	broker = counter_of_broker(c, field->value.integer);
-	if (!broker)
-		return false;
-	if (record->type == KMETA_REGISTER_BROKER_RECORD) {
-		broker->is_migrating = fields_integer(c->fields, "isMigratingZkBroker", 0);
-		broker->count.registrations += c->is_wanted;
-	} else {
-		broker->count.changes += c->is_wanted;
-		broker->is_migrating &= record->type != KMETA_UNREGISTER_BROKER_RECORD;
-	}
-	return true;
+	broker = counter_of_broker(c, (int32_t)field->value.integer);
+	if (broker && record->type == KMETA_REGISTER_BROKER_RECORD)
+		broker->registrations++;
+	else if (broker)
+		broker->changes++;
+	return broker;
 }
 
-/* ---- controllers ---- */
-
-/* False: out of memory. */
-static bool note_controller(struct counter *c, const struct kmeta_record *record)
-{
-	struct controller *controller;
-
-	if (record->type != KMETA_REGISTER_CONTROLLER_RECORD &&
-	    record->type != KMETA_UNREGISTER_CONTROLLER_RECORD)
-		return true;
-	controller =
-		node_of(&c->controllers, (int32_t)fields_integer(c->fields, "controllerId", -1),
-	                sizeof(*controller));
-	if (controller)
-		controller->is_unready = !fields_integer(c->fields, "zkMigrationReady", 1);
-	return controller;
-}
-
-/* ---- records and batches ---- */
-
-static void note_state(struct counter *c, const struct kmeta_record *record,
-                       const struct kmeta_fields *fields)
-{
-	struct kmeta_stats *stats = c->stats;
-
-	switch (record->type) {
-	case KMETA_BEGIN_TRANSACTION_RECORD:
-		stats->open_transaction = record->offset;
-		break;
-	case KMETA_END_TRANSACTION_RECORD:
-	case KMETA_ABORT_TRANSACTION_RECORD:
-		stats->open_transaction = -1;
-		break;
-	case KMETA_FEATURE_LEVEL_RECORD:
-		if (bytes_are(fields_bytes(fields, "name"), "metadata.version"))
-			stats->metadata_version = fields_integer(fields, "featureLevel", 0);
-		break;
-	case KMETA_ZK_MIGRATION_STATE_RECORD:
-		stats->migration_state =
-			(int32_t)fields_must_have(fields, "zkMigrationState")->value.integer;
-		stats->migration_offset = record->offset;
-		stats->migration_time = record->timestamp;
-		break;
-	default:
-		break;
-	}
-}
+/* ---- leaderships ---- */
 
 /* Makes room for the leader of a partition, unless the topic has too few records for that number. */
 static bool make_leader_room(struct topic_counter *topic, size_t id)
@@ -381,7 +320,8 @@ static bool count_leaderships(struct counter *c)
 		if (n->partition < n->topic->room)
 			__builtin_prefetch(&n->topic->leaders[n->partition]);
 	for (const struct new_leader *n = c->waiting; n < end; n++) {
-		struct broker *broker = n->leader < 0 ? NULL : counter_of_broker(c, n->leader);
+		struct kmeta_broker_count *broker =
+			n->leader < 0 ? NULL : counter_of_broker(c, n->leader);
 		bool is_new = true;
 
 		n->topic->elections++;
@@ -392,23 +332,74 @@ static bool count_leaderships(struct counter *c)
 			n->topic->leaders[n->partition] = n->leader;
 		}
 		if (broker)
-			broker->count.leaderships += is_new && n->is_wanted;
+			broker->leaderships += is_new && n->is_wanted;
 	}
 	return true;
 }
+
+/* False: out of memory. */
+static bool add_leader(struct counter *c, struct new_leader leader)
+{
+	c->waiting[c->waiting_count] = leader;
+	c->waiting_count += leader.leader != NO_LEADER_CHANGE;
+	return leader.topic && (c->waiting_count < WAITING_LEADERS || count_leaderships(c));
+}
+
+static bool has_any_topic(void *, const uint8_t *, struct kmeta_bytes)
+{
+	return true;
+}
+
+static bool has_any_number(void *, int32_t)
+{
+	return true;
+}
+
+static bool is_leader_uncounted(void *context, const struct topic *topic, int32_t id)
+{
+	const struct counter *c = context;
+	const struct topic_counter *counted =
+		table_find(&c->topics, hash_of_topic(c, topic->id), is_topic, topic->id);
+
+	return !counted || (size_t)id >= counted->room || counted->leaders[id] == NO_LEADER;
+}
+
+/* Continues with the snapshot after missing records, and its leaders. False: out of memory. */
+static bool renew_leaders(struct counter *c)
+{
+	const struct changes_filter lacking = { has_any_topic, is_leader_uncounted, has_any_number,
+		                                c };
+	struct kmeta_finding why;
+	const enum kmeta_status status =
+		count_leaderships(c)
+			? stat_state_renew(&c->state, c->state.has_hole ? nullptr : &lacking, &why)
+			: KMETA_FAILED;
+
+	if (status != KMETA_OK)
+		return status == KMETA_END;
+	FOR_EACH_VALUE (const struct topic, topic, &c->state.image->topics)
+		FOR_EACH_PARTITION (p, topic) {
+			struct topic_counter *counted =
+				counter_of_topic(c, topic->id, hash_of_topic(c, topic->id));
+
+			if (!add_leader(c, (struct new_leader){ counted, (uint32_t)p->id, p->leader,
+			                                        false }))
+				return false;
+		}
+	return true;
+}
+
+/* ---- records and batches ---- */
 
 /* False: out of memory. */
 static bool count_partition_record(struct counter *c, const struct kmeta_record *record,
                                    const struct partition_record *partition)
 {
 	struct topic_counter *topic = count_topic_record(c, partition->topic_id, record);
-	const int32_t leader = partition->state.leader;
+	const struct new_leader leader = { topic, (uint32_t)partition->id, partition->state.leader,
+		                           c->is_wanted };
 
-	c->waiting[c->waiting_count] =
-		(struct new_leader){ topic, (uint32_t)partition->id, leader, c->is_wanted };
-	c->waiting_count += leader != NO_LEADER_CHANGE;
-	return topic && (c->waiting_count < WAITING_LEADERS || count_leaderships(c)) &&
-	       count_type(c, partition->schema, record);
+	return add_leader(c, leader) && count_type(c, partition->schema, record);
 }
 
 /* Sets "is_wanted". False: out of memory. */
@@ -475,11 +466,10 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 	if (record->control)
 		c->stats->leader_changes +=
 			c->is_wanted && !strcmp(fields->schema->name, "LEADER_CHANGE");
-	else
-		note_state(c, record, fields);
+	else if (c->seam.side != KMETA_SIDE_CONTAINED && !stat_state_apply(&c->state, &c->steps))
+		return false;
 	return count_type(c, fields->schema, record) &&
-	       (record->control ||
-	        (count_topic(c, record) && count_broker(c, record) && note_controller(c, record)));
+	       (record->control || (count_topic(c, record) && count_broker(c, record)));
 }
 
 static void count_size(struct kmeta_stats *stats, int64_t size, int64_t batches)
@@ -555,7 +545,8 @@ static void end_counted_batch(struct counter *c)
 	c->wanted.count = 0;
 }
 
-static void begin_counted_batch(struct counter *c, const struct kmeta_batch *batch)
+/* False: out of memory. */
+static bool begin_counted_batch(struct counter *c, const struct kmeta_batch *batch)
 {
 	const enum kmeta_side before = c->seam.side;
 
@@ -564,6 +555,8 @@ static void begin_counted_batch(struct counter *c, const struct kmeta_batch *bat
 	/* After a checkpoint, the log has other offsets. */
 	if (kmeta_seam_take(&c->seam, batch) != before && before == KMETA_SIDE_CHECKPOINT)
 		c->stats->first_offset = -1;
+	if (c->seam.side == KMETA_SIDE_LOG && before != KMETA_SIDE_LOG && c->has_begun)
+		c->state.next = MAX(c->seam.end_offset, 0);
 	/* The caller cannot learn where a pipe begins. */
 	if (c->choice.is_read_once && !c->has_begun && !batch_is_start(batch))
 		topics_doubt(c->choice.names, INT64_MAX);
@@ -573,6 +566,9 @@ static void begin_counted_batch(struct counter *c, const struct kmeta_batch *bat
 	c->has_metadata |= !(batch->attributes & KMETA_BATCH_CONTROL);
 	if (!c->choice.filter)
 		count_batch(c, batch);
+	if (c->seam.side != KMETA_SIDE_CONTAINED && !stat_state_enter(&c->state, batch))
+		return false;
+	return !c->state.renewal || batch->base_offset < c->state.renewal || renew_leaders(c);
 }
 
 /* Counts the no-ops that repeat the last batch within its time bucket. */
@@ -587,6 +583,7 @@ static void count_no_op_run(struct counter *c)
 		return;
 	run.size *= run.count;
 	c->after.offset += run.count;
+	c->state.next += run.count;
 	c->stats->records += run.count;
 	c->stats->batches += run.count;
 	c->stats->bytes += run.size;
@@ -611,8 +608,10 @@ static enum kmeta_status count_log(struct counter *c)
 		if (step == STEP_RECORD && !steps_is_past(&c->steps) &&
 		    !count_record(c, &c->steps.record))
 			return finding_memory(c->why);
-		if (step == STEP_BATCH)
-			begin_counted_batch(c, &c->steps.batch);
+		if (step == STEP_BATCH && !begin_counted_batch(c, &c->steps.batch))
+			return finding_memory(c->why);
+		if (step == STEP_BATCH_END)
+			c->state.next = offset_after(c->steps.batch.last_offset);
 		if (step == STEP_BATCH_END && c->steps.batch.size == NO_OP_BATCH &&
 		    !c->choice.filter && c->seam.side == KMETA_SIDE_LOG)
 			count_no_op_run(c);
@@ -709,28 +708,6 @@ static bool list_named_topics(struct counter *c, const char *path)
 	return is_listed;
 }
 
-/* Lists the nodes that the migration from ZooKeeper waits for. */
-static bool list_migration(struct counter *c)
-{
-	struct kmeta_stats *stats = c->stats;
-
-	stats->migrating_brokers = calloc(c->brokers.table.count + 1, sizeof(int32_t));
-	stats->unready_controllers = calloc(c->controllers.table.count + 1, sizeof(int32_t));
-	if (!stats->migrating_brokers || !stats->unready_controllers)
-		return false;
-	FOR_EACH_VALUE (const struct broker, broker, &c->brokers.table)
-		if (broker->is_migrating)
-			stats->migrating_brokers[stats->migrating_brokers_count++] =
-				broker->count.broker;
-	FOR_EACH_VALUE (const struct controller, controller, &c->controllers.table)
-		if (controller->is_unready)
-			stats->unready_controllers[stats->unready_controllers_count++] =
-				controller->id;
-	numbers_sort(stats->migrating_brokers, stats->migrating_brokers_count);
-	numbers_sort(stats->unready_controllers, stats->unready_controllers_count);
-	return true;
-}
-
 static bool list_brokers(struct counter *c)
 {
 	struct kmeta_stats *stats = c->stats;
@@ -738,49 +715,35 @@ static bool list_brokers(struct counter *c)
 	stats->brokers = calloc(c->brokers.table.count + 1, sizeof(*stats->brokers));
 	if (!stats->brokers)
 		return false;
-	FOR_EACH_VALUE (const struct broker, broker, &c->brokers.table)
-		if (broker_records(&broker->count))
-			stats->brokers[stats->brokers_count++] = broker->count;
+	FOR_EACH_VALUE (const struct kmeta_broker_count, broker, &c->brokers.table)
+		if (broker_records(broker))
+			stats->brokers[stats->brokers_count++] = *broker;
 	qsort(stats->brokers, stats->brokers_count, sizeof(*stats->brokers), by_broker_records);
 	return true;
-}
-
-static bool has_no_topic(void *context, const uint8_t *id, struct kmeta_bytes name)
-{
-	(void)context, (void)id, (void)name;
-	return false;
-}
-
-static bool has_no_number(void *context, int32_t id)
-{
-	(void)context, (void)id;
-	return false;
 }
 
 /*
  * Takes the features of the state from which a load of the range's end would start. kmeta_verify()
  * reports a snapshot that cannot be read. False: out of memory.
  */
-static bool note_base_state(struct counter *c, const char *path)
+static bool note_base_state(struct counter *c)
 {
-	const struct changes_filter no_partitions = { .topic = has_no_topic,
-		                                      .number = has_no_number };
-	const struct kmeta_load_options options = { .size = sizeof(options),
-		                                    .dialect = c->options.dialect,
-		                                    .flags = KMETA_LOAD_REWIND };
-	const struct load_extras extras = { .chosen = &no_partitions, .stops_at_base = true };
 	struct kmeta_image *base;
 	struct kmeta_finding why;
-	enum kmeta_status status;
+	enum kmeta_status status = stat_state_load_base(&c->state, &base, &why);
 
-	if (load_image(&base, path, c->options.until, &options, extras, &why) != KMETA_OK)
-		return why.code != KMETA_OUT_OF_MEMORY;
+	if (status != KMETA_OK)
+		return status == KMETA_END;
 	FOR_EACH_ENTITY (feature, base, KMETA_FEATURE, &status, &why)
 		if (!feature.unknown)
 			note_feature(c, feature.fields);
-	c->stats->metadata_version = base->moment.end_offset ? base->moment.level : 0;
 	c->replayed = base->moment.end_offset;
 	c->has_whole_base = c->replayed && !base->is_partial;
+	/* This saves a second rewind. */
+	if (partial_is_rewound(base)) {
+		image_swap(c->state.image, base);
+		c->state.next = c->replayed;
+	}
 	kmeta_image_free(base);
 	return status == KMETA_OK;
 }
@@ -828,7 +791,7 @@ static enum kmeta_status list_checkpoints(struct counter *c, const char *path,
 			stat(dir.checkpoints.at[i].path, &st) == 0 ? st.st_size : 0
 		};
 	report_cut_checkpoints(c, &dir);
-	if (!stats->checkpoints || (dir.checkpoints.count && !note_base_state(c, path)))
+	if (!stats->checkpoints || (dir.checkpoints.count && !note_base_state(c)))
 		status = finding_memory(why);
 	logdir_release(&dir);
 	return status;
@@ -869,13 +832,22 @@ static void release_counter(struct counter *c)
 	pool_release(&c->pool);
 	table_release(&c->topics);
 	map_release(&c->brokers);
-	map_release(&c->controllers);
 	kmeta_fields_release(&c->trial);
 }
 
 const struct space *stat_space(const struct kmeta_stats *stats)
 {
 	return &((const struct whole_stats *)stats)->space;
+}
+
+bool stat_knows_level(const struct kmeta_stats *stats)
+{
+	return ((const struct whole_stats *)stats)->knows_level;
+}
+
+bool stat_knows_nodes(const struct kmeta_stats *stats)
+{
+	return ((const struct whole_stats *)stats)->knows_nodes;
 }
 
 void kmeta_stats_free(struct kmeta_stats *stats)
@@ -936,22 +908,22 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 	const struct kmeta_source_options asked = { .until = &c.options.until,
 		                                    .offsets = &offsets,
 		                                    .times = &times };
+	struct whole_stats *whole;
 	enum kmeta_status status = OPTIONS_TAKE(c.options, options, why);
 
 	if (status != KMETA_OK)
 		return status;
-	c.stats = calloc(1, sizeof(struct whole_stats));
-	if (!c.stats)
+	whole = calloc(1, sizeof(*whole));
+	if (!whole)
 		return finding_memory(why);
-	c.space = &((struct whole_stats *)c.stats)->space;
+	c.stats = &whole->stats;
+	c.space = &whole->space;
 	*c.stats = (struct kmeta_stats){ .first_offset = -1,
 		                         .last_offset = -1,
 		                         .first_time = -1,
 		                         .last_time = -1,
 		                         .first_epoch = -1,
 		                         .last_epoch = -1,
-		                         .open_transaction = -1,
-		                         .migration_state = -1,
 		                         .migration_offset = -1,
 		                         .migration_time = -1 };
 	c.steps = (struct steps){ .progress = c.options.progress,
@@ -959,15 +931,26 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 		                  .until = c.options.until,
 		                  .filter = choice.filter,
 		                  .asked = &asked };
-	status = steps_begin(&c.steps, c.options.dialect, why);
+	c.state = (struct stat_state){ .stats = c.stats,
+		                       .path = path,
+		                       .options = &c.options,
+		                       .image = kmeta_image_new(),
+		                       .lacks_only_no_ops =
+		                               text_lacks_only_no_ops(spool_text_facts(path)) };
+	status =
+		c.state.image ? steps_begin(&c.steps, c.options.dialect, why) : finding_memory(why);
 	if (status == KMETA_OK)
 		status = list_checkpoints(&c, path, why);
 	if (status == KMETA_OK)
 		status = steps_open(&c.steps, path, NULL, window, NULL, why);
 	if (status == KMETA_OK)
 		status = count_log(&c);
-	if (status == KMETA_OK &&
-	    (!list_named_topics(&c, path) || !list_brokers(&c) || !list_migration(&c)))
+	if (status == KMETA_OK)
+		status = stat_state_tell(&c.state, &whole->knows_nodes, why);
+	if (status == KMETA_OK)
+		whole->knows_level = c.stats->metadata_version || !c.state.image->is_partial;
+	image_discard(&c.state.image);
+	if (status == KMETA_OK && (!list_named_topics(&c, path) || !list_brokers(&c)))
 		status = finding_memory(why);
 	if (status == KMETA_OK) {
 		stat_tell_times(&c.times, c.stats);

@@ -24,4 +24,8 @@ KMETA_CHECKED enum kmeta_status stat_chosen(struct kmeta_stats **stats, const ch
 /* Returns the space that the records of these statistics take in their files. */
 const struct space *stat_space(const struct kmeta_stats *stats);
 
+/* False if missing records may have set the metadata.version, or registered nodes for the migration. */
+bool stat_knows_level(const struct kmeta_stats *stats);
+bool stat_knows_nodes(const struct kmeta_stats *stats);
+
 #endif

@@ -53,6 +53,9 @@ struct load_extras {
 	bool is_for_repair;
 };
 
+/* For "chosen", if only the other entities are wanted. */
+extern const struct changes_filter no_partitions;
+
 /* Does the work of state_load(), which is in problems/since_load.c. */
 KMETA_CHECKED enum kmeta_status load_image(struct kmeta_image **image, const char *path,
                                            struct kmeta_point point,
