@@ -14,10 +14,10 @@ extern "C" {
 /* ---- The timeline: fast access to the state at any point ---- */
 
 /*
- * A timeline reads a log once from beginning to end. It keeps a summary of each stretch, and
- * compressed copies of the state at several points. After that it returns the state at any point in
- * a fraction of a second, and finds places by offset and time. It is for interactive programs; a
- * program that needs one state calls kmeta_image_load(). Opaque; close it with
+ * A timeline reads a log once from beginning to end, and keeps a summary of each stretch, by which it
+ * finds offsets and times. It loads states like kmeta_image_load(), and keeps compressed copies near
+ * the last points that were asked for, so that small steps are fast. It is for interactive programs;
+ * a program that needs one state calls kmeta_image_load(). Opaque; close it with
  * kmeta_timeline_close(). A program that shows the state at several points:
  *
  *	struct kmeta_pages *pages;
@@ -55,7 +55,7 @@ struct kmeta_timeline_options {
 
 	/*
 	 * How many bytes the copies of the state may take. 0: 64 MiB. If they take more, the
-	 * timeline drops every second one, and has to replay more records for each state.
+	 * timeline keeps only those of the last point and of the start of the log.
 	 */
 	size_t memory;
 
@@ -140,9 +140,8 @@ KMETA_CHECKED enum kmeta_status kmeta_timeline_open(struct kmeta_timeline **time
 KMETA_API void kmeta_timeline_close(struct kmeta_timeline *timeline);
 
 /*
- * Reads the log from the end of the last scan to the end of the log. It skips damage; after that,
- * the state is unknown until the next checkpoint. It also skips files that it cannot read: reading
- * a page of them returns the reason.
+ * Reads the log from the end of the last scan to the end of the log. It skips damage, and files
+ * that it cannot read: reading a page of them returns the reason.
  *
  * "progress" may be NULL. It gets the bytes scanned so far and the bytes of all files, and may stop
  * the scan; a later call continues it. Only one scan may run at a time, but other threads may use

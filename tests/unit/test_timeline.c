@@ -527,41 +527,6 @@ Test(timeline, damaged_log, .init = scratch_begin, .fini = scratch_end)
 
 /* ---- memory ---- */
 
-/* With a small limit, fewer states are kept, and the results are the same. */
-Test(timeline, kept_states_are_thinned_out)
-{
-	struct kmeta_image *image = NULL;
-	struct kmeta_finding why;
-	struct kept_states *kept = kept_states_new(SIZE_MAX), *few;
-	struct kmeta_batch batch = { 0 };
-	size_t limit;
-	char path[700];
-
-	snprintf(path, sizeof(path), "%s/real/%s", getenv("TESTDATA"), logs[2]);
-	cr_assert(kmeta_image_load(&image, path, (struct kmeta_point){ 0 }, NULL, &why) ==
-	          KMETA_OK);
-	kept_states_offer(kept, image);
-	limit = kept_states_memory(kept) * 10;
-	few = kept_states_new(limit);
-	for (int64_t i = 1; i <= 40; i++) {
-		kmeta_image_reach(image, &batch, i * 20000);
-		kept_states_offer(kept, image);
-		kept_states_offer(few, image);
-	}
-	cr_expect(kept_states_memory(kept) > 4 * limit);
-	cr_expect(kept_states_memory(few) > limit / 4);
-	cr_expect(kept_states_memory(few) <= limit);
-	for (int64_t i = 1; i <= 40; i++) {
-		kmeta_image_free(image);
-		image = NULL;
-		kept_states_take(few, i * 20000, &image);
-		cr_expect(image && kmeta_image_moment(image).end_offset <= i * 20000);
-	}
-	kmeta_image_free(image);
-	kept_states_free(kept);
-	kept_states_free(few);
-}
-
 static int64_t kept_before(struct kept_states *kept, int64_t offset)
 {
 	struct kmeta_image *image = NULL;
@@ -646,45 +611,24 @@ static size_t frozen_size(const struct kmeta_image *image)
 	return size;
 }
 
-/* The memory for all copies of the long log without a limit, and for the last state alone. */
-static void measure(size_t *all, size_t *one)
-{
-	struct kmeta_image *image = NULL;
-	struct opened o = { .path = FIRST };
-	struct kmeta_finding why;
-
-	open_path(&o, NULL);
-	scan(&o);
-	*all = kept_states_memory(o.timeline->kept);
-	cr_assert(kmeta_timeline_state(
-			  o.timeline, o.pages,
-			  (struct kmeta_point){ .kind = KMETA_POINT_OFFSET, .value = LONG_LOG },
-			  &image, NULL, &why) == KMETA_OK);
-	*one = frozen_size(image);
-	kmeta_image_free(image);
-	close_log(&o);
-}
-
-/*
- * Loads many states far from each other. The copies of the scan stay below their limit; in addition
- * there is at most one copy near the last loaded state.
- */
+/* Loads many states far from each other. Only the copy of the last place may exceed the limit. */
 Test(timeline, many_states_in_bounded_memory, .init = scratch_begin, .fini = scratch_end)
 {
 	struct opened o = { .path = FIRST };
 	struct kmeta_timeline_options options = { .size = sizeof(options) };
 	struct kmeta_image *image = NULL;
 	struct kmeta_finding why;
-	size_t all, one;
+	size_t one;
 
 	write_long_log();
-	measure(&all, &one);
-	options.memory = all / 3;
-	cr_assert_gt(options.memory, one);
+	cr_assert(kmeta_image_load(&image, FIRST, (struct kmeta_point){ .kind = KMETA_POINT_END },
+	                           NULL, &why) == KMETA_OK);
+	one = frozen_size(image);
+	image_discard(&image);
+	options.memory = one / 2;
 	open_path(&o, &options);
 	scan(&o);
-	cr_expect_gt(kept_states_memory(o.timeline->kept), options.memory / 4);
-	cr_expect_leq(kept_states_memory(o.timeline->kept), options.memory);
+	cr_expect_eq(kept_states_memory(o.timeline->kept), 0);
 	for (int64_t i = 0; i < 60; i++) {
 		const int64_t offset = i * 77777 % LONG_LOG + 1;
 
@@ -713,7 +657,7 @@ Test(timeline, copy_near_a_state)
 	const struct kmeta_batch batch = { 0 };
 
 	kmeta_image_reach(image, &batch, 100);
-	kept_states_offer(kept, image);
+	kept_states_put_rewound(kept, image);
 	kmeta_image_reach(image, &batch, 500);
 	kept_states_put_near(kept, image);
 	for (int64_t offset = 99; offset <= 1000; offset += 100) {
@@ -766,6 +710,21 @@ Test(timeline, state_that_took_long_is_kept, .init = scratch_begin, .fini = scra
 	                               NULL, &why) == KMETA_OK);
 	cr_expect_eq(kmeta_image_moment(image).end_offset, LONG_LOG);
 	cr_expect_gt(kmeta_timeline_memory(o.timeline), 0);
+	kmeta_image_free(image);
+	close_log(&o);
+}
+
+/* A step back from a state that took long to load needs no second load. */
+Test(timeline, copy_precedes_the_state, .init = scratch_begin, .fini = scratch_end)
+{
+	struct opened o = { .path = FIRST };
+	struct kmeta_image *image = nullptr;
+
+	write_long_log();
+	open_path(&o, nullptr);
+	scan(&o);
+	expect_state(&o, point_at_offset(LONG_LOG / 2), &image);
+	cr_expect_gt(kept_before(o.timeline->kept, LONG_LOG / 2 - 1), LONG_LOG / 2 - 2 * EVERY);
 	kmeta_image_free(image);
 	close_log(&o);
 }

@@ -10,10 +10,7 @@
 #include "cluster/timeline/timeline.h"
 #include "core/base/finding.h"
 
-/*
- * How much memory the intermediate states may take from which others are computed: half of the
- * default.
- */
+/* For the copies of the state near earlier places of the cursor: half of the default. */
 enum { STATES_MEMORY = 32 << 20 };
 
 struct index *index_new(const struct kmeta_pages *pages, const char *address, const char *dialect,
@@ -95,11 +92,6 @@ int64_t index_last_offset(struct index *index)
 int64_t index_idle_from(const struct index *index)
 {
 	return index->timeline->idle_from;
-}
-
-void index_expect_growth(struct index *index)
-{
-	index->timeline->is_growing = true;
 }
 
 /* ---- matches ---- */

@@ -49,9 +49,6 @@ int64_t index_last_offset(struct index *index);
 /* Returns the offset from which the scan has found only no-ops. */
 int64_t index_idle_from(const struct index *index);
 
-/* Keeps the last state uncompressed, as happens anyway once the log has grown. */
-void index_expect_growth(struct index *index);
-
 /*
  * Continues with pages that have grown or, if "replaced", are of other files. Returns false if
  * memory runs out.

@@ -4,15 +4,10 @@
 
 #include <pthread.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "cluster/state/image.h"
 #include "cluster/timeline/freeze.h"
-#include "core/base/buffer.h"
-
-enum {
-	FIRST_SPACING = 16 << 10, /* records between two copies at first */
-	SPACING_PER_ENTITY = 8    /* records for each entity of the state, at least */
-};
 
 /* The user often goes back and forth between a few places. */
 enum { NEAR_COPIES = 3 };
@@ -25,9 +20,7 @@ struct copy {
 
 struct kept_states {
 	pthread_mutex_t lock;
-	struct copy *copies; /* in order of their offsets */
-	size_t count, capacity, bytes, memory;
-	int64_t spacing;
+	size_t memory;
 	struct copy near[NEAR_COPIES]; /* the most recently used first */
 	struct copy rewound;
 };
@@ -40,7 +33,6 @@ struct kept_states *kept_states_new(size_t memory)
 		return NULL;
 	pthread_mutex_init(&kept->lock, NULL);
 	kept->memory = memory;
-	kept->spacing = FIRST_SPACING;
 	return kept;
 }
 
@@ -53,13 +45,9 @@ static void forget_copy(struct copy *copy)
 void kept_states_clear(struct kept_states *kept)
 {
 	pthread_mutex_lock(&kept->lock);
-	for (size_t i = 0; i < kept->count; i++)
-		frozen_free(kept->copies[i].frozen);
 	for (size_t i = 0; i < NEAR_COPIES; i++)
 		forget_copy(&kept->near[i]);
 	forget_copy(&kept->rewound);
-	kept->count = kept->bytes = 0;
-	kept->spacing = FIRST_SPACING;
 	pthread_mutex_unlock(&kept->lock);
 }
 
@@ -69,33 +57,15 @@ void kept_states_free(struct kept_states *kept)
 		return;
 	kept_states_clear(kept);
 	pthread_mutex_destroy(&kept->lock);
-	free(kept->copies);
 	free(kept);
 }
 
 /* ---- keeping ---- */
 
-/* Drops every second copy, and doubles the distance between later ones. */
-static void thin_out(struct kept_states *kept)
-{
-	size_t left = 0;
-
-	for (size_t i = 0; i < kept->count; i++) {
-		if (i % 2 == 0) {
-			kept->copies[left++] = kept->copies[i];
-			continue;
-		}
-		kept->bytes -= kept->copies[i].bytes;
-		frozen_free(kept->copies[i].frozen);
-	}
-	kept->count = left;
-	kept->spacing *= 2;
-}
-
-/* Earlier places get only the memory that the copies of the scan leave. */
+/* The last place stays, whatever it takes. */
 static void trim_near(struct kept_states *kept)
 {
-	size_t bytes = kept->bytes;
+	size_t bytes = 0;
 
 	for (size_t i = 1; i < NEAR_COPIES; i++)
 		if ((bytes += kept->near[i].bytes) > kept->memory)
@@ -118,15 +88,6 @@ int64_t kept_states_worth(const struct kmeta_image *image)
 	return entities > WORTH_THAWING ? entities : WORTH_THAWING;
 }
 
-static bool is_due(const struct kept_states *kept, const struct kmeta_image *image)
-{
-	const struct copy *last = kept->count ? &kept->copies[kept->count - 1] : NULL;
-	const int64_t replayed =
-		last ? kmeta_image_moment(image).end_offset - last->end_offset : INT64_MAX;
-
-	return replayed >= kept->spacing && replayed >= SPACING_PER_ENTITY * image_entities(image);
-}
-
 static struct copy copy_of(const struct kmeta_image *image)
 {
 	struct copy copy = { image_freeze(image), kmeta_image_moment(image).end_offset, 0 };
@@ -134,29 +95,6 @@ static struct copy copy_of(const struct kmeta_image *image)
 	if (copy.frozen)
 		copy.bytes = frozen_memory(copy.frozen);
 	return copy;
-}
-
-/* Does nothing if memory runs out: a copy only saves time. */
-static void keep_copy(struct kept_states *kept, const struct kmeta_image *image)
-{
-	const struct copy copy = copy_of(image);
-
-	if (!copy.frozen || !ARRAY_APPEND(kept->copies, kept->count, kept->capacity, copy)) {
-		frozen_free(copy.frozen);
-		return;
-	}
-	kept->bytes += copy.bytes;
-	while (kept->bytes > kept->memory && kept->count > 1)
-		thin_out(kept);
-	trim_near(kept);
-}
-
-void kept_states_offer(struct kept_states *kept, const struct kmeta_image *image)
-{
-	pthread_mutex_lock(&kept->lock);
-	if (is_due(kept, image))
-		keep_copy(kept, image);
-	pthread_mutex_unlock(&kept->lock);
 }
 
 static bool is_close(const struct copy *copy, const struct kmeta_image *image)
@@ -192,8 +130,6 @@ static const struct copy *nearest(const struct kept_states *kept, int64_t end_of
 {
 	const struct copy *best = NULL;
 
-	for (size_t i = 0; i < kept->count && kept->copies[i].end_offset <= end_offset; i++)
-		best = &kept->copies[i];
 	for (size_t i = 0; i <= NEAR_COPIES; i++) {
 		const struct copy *copy = i < NEAR_COPIES ? &kept->near[i] : &kept->rewound;
 
@@ -202,20 +138,6 @@ static const struct copy *nearest(const struct kept_states *kept, int64_t end_of
 			best = copy;
 	}
 	return best;
-}
-
-bool kept_states_lead_to(struct kept_states *kept, const struct kmeta_image *image)
-{
-	const int64_t end_offset = kmeta_image_moment(image).end_offset;
-	const struct copy *last;
-	bool leads;
-
-	pthread_mutex_lock(&kept->lock);
-	last = kept->count ? &kept->copies[kept->count - 1] : NULL;
-	leads = last && last->end_offset <= end_offset &&
-	        end_offset - last->end_offset <= kept_states_worth(image);
-	pthread_mutex_unlock(&kept->lock);
-	return leads;
 }
 
 void kept_states_take(struct kept_states *kept, int64_t end_offset, struct kmeta_image **image)
@@ -243,7 +165,7 @@ size_t kept_states_memory(struct kept_states *kept)
 	size_t bytes;
 
 	pthread_mutex_lock(&kept->lock);
-	bytes = kept->bytes + kept->rewound.bytes;
+	bytes = kept->rewound.bytes;
 	for (size_t i = 0; i < NEAR_COPIES; i++)
 		bytes += kept->near[i].bytes;
 	pthread_mutex_unlock(&kept->lock);

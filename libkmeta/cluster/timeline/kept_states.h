@@ -17,22 +17,13 @@ int64_t kept_states_worth(const struct kmeta_image *image);
 /* Any number of threads may use one object. */
 struct kept_states;
 
-/* "memory": bytes for all copies. NULL: out of memory. */
+/* "memory": see kept_states_put_near(). NULL: out of memory. */
 KMETA_CHECKED struct kept_states *kept_states_new(size_t memory);
 void kept_states_free(struct kept_states *kept);
 void kept_states_clear(struct kept_states *kept);
 
 /*
- * Call this often during a replay. It makes a copy if the last one is far enough away, so that
- * copies take little time. If they exceed their memory, it drops every second one.
- */
-void kept_states_offer(struct kept_states *kept, const struct kmeta_image *image);
-
-/* True if the last copy is so near before this state that replaying from it is fast. */
-bool kept_states_lead_to(struct kept_states *kept, const struct kmeta_image *image);
-
-/*
- * Keeps one more copy, shortly before the current state of the user, who may step back from it. The
+ * Keeps a copy from shortly before the current state of the user, who may step back from it. The
  * copies of the two places before stay too, as far as "memory" allows.
  */
 void kept_states_put_near(struct kept_states *kept, const struct kmeta_image *image);

@@ -31,21 +31,15 @@ struct kmeta_timeline {
 	struct kept_states *kept; /* has a lock of its own */
 
 	_Atomic int64_t idle_from; /* the scan has found only no-ops from this offset on */
-	_Atomic bool is_growing;   /* the next scan comes soon, so the image is not compressed */
 
 	/* Only for the scan. */
 	struct kmeta_pages *pages;
 	struct kmeta_dialect stream; /* learns from the records */
-	struct kmeta_image *image;   /* NULL: the state is unknown here */
-	struct kmeta_frozen *frozen; /* the image between two scans */
-	int64_t left_at;             /* its offset, if a copy near it is enough; -1: none */
-	bool begun;                  /* the first state was loaded, or is unknown */
+	bool begun;                  /* the names from before the log were learned */
 	int64_t next_offset;         /* of the next record; -1: any */
-	int64_t lost_offset;         /* the state is unknown from here on; -1: known */
 	int64_t latest;              /* time of any batch; INT64_MIN: none */
 	bool out_of_memory;
-	int64_t tried_offset; /* of the last checkpoint tried after "lost_offset" */
-	size_t file;          /* where to continue */
+	size_t file; /* where to continue */
 	int64_t position;
 	struct kmeta_fields fields;
 	struct partition_scanner scanner;
@@ -65,17 +59,11 @@ void timeline_forget_changes(struct kmeta_timeline *t);
  */
 struct kmeta_stretch timeline_stretch_at(struct kmeta_timeline *t, int64_t offset);
 
-/* Returns the state at an offset, without keeping copies. NULL: it is unknown. */
-struct kmeta_image *timeline_state_again(struct kmeta_timeline *t, int64_t end_offset);
-
 /* Finds the first stretch with a batch later than a time. False: the scan has not found one. */
 bool timeline_find_later(struct kmeta_timeline *t, int64_t time, struct kmeta_stretch *stretch);
 
 /* Finds the end offset of the state at a time. END: the scan has not found a later batch. */
 enum kmeta_status timeline_offset_of_time(struct kmeta_timeline *t, struct kmeta_pages *pages,
                                           int64_t time, int64_t *offset, struct kmeta_finding *why);
-
-/* Prefetches the partitions that the next rows will change. */
-void timeline_expect(const struct kmeta_image *image, const struct kmeta_row *rows, size_t count);
 
 #endif
