@@ -107,6 +107,25 @@ static enum kmeta_status begin_empty(struct loader *l, const struct rewind_reque
 	return status;
 }
 
+enum kmeta_status loader_borrow_lost_names(struct loader *l, const struct logdir *dir, int64_t from,
+                                           int64_t offset)
+{
+	const struct changes_filter *chosen = l->extras.chosen;
+	enum kmeta_status status = KMETA_END;
+
+	l->extras.chosen = &no_partitions;
+	for (size_t i = dir->checkpoints.count; status == KMETA_END && i-- > 0;)
+		if (dir->checkpoints.at[i].offset > from && dir->checkpoints.at[i].offset < offset)
+			status = loader_try_checkpoint(l, &dir->checkpoints.at[i]);
+	l->extras.chosen = chosen;
+	/* A lender hands over what it has borrowed, so the first call saves that. */
+	if (status == KMETA_OK && !(partial_lend_names(l->image, l->previous) &&
+	                            partial_lend_names(l->previous, l->image)))
+		status = finding_memory(l->why);
+	image_discard(&l->image);
+	return status == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
+}
+
 enum kmeta_status loader_begin_run(struct loader *l, const struct logdir *dir, const char *path,
                                    int64_t offset)
 {

@@ -75,6 +75,13 @@ enum kmeta_status loader_try_checkpoint(struct loader *l, const struct logdir_fi
 enum kmeta_status loader_next_snapshot(struct loader *l, const struct logdir *dir, int64_t offset);
 
 /*
+ * Lets "previous" lend the topic names of the newest usable snapshot between two offsets. A hole may
+ * hide the creation of a topic that no later snapshot has.
+ */
+enum kmeta_status loader_borrow_lost_names(struct loader *l, const struct logdir *dir, int64_t from,
+                                           int64_t offset);
+
+/*
  * Makes the state with which a run of valid records begins at an offset: the next snapshot, rewound
  * if the run reaches it, or else an empty state that borrows the topic names of that snapshot and of
  * "previous". Sets "obstacle".

@@ -39,6 +39,9 @@ static enum kmeta_status find_state_after_gap(struct log_replay *r, struct kmeta
 	l.options.strict = false;
 	status = steps_begin(&steps, r->options.dialect, why);
 	if (status == KMETA_OK)
+		status = loader_borrow_lost_names(&l, &dir, r->steps->end_offset,
+		                                  r->steps->batch.base_offset);
+	if (status == KMETA_OK)
 		status = loader_begin_run(&l, &dir, r->path, r->steps->batch.base_offset);
 	if (status == KMETA_OK)
 		status = last_election_recall(l.image, r->path, r->splice, why);
