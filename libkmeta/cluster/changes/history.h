@@ -11,6 +11,7 @@ struct history_notes {
 	unsigned flags; /* for the time in "rewound" */
 
 	struct kmeta_finding rewound; /* why some values are unknown; KMETA_SOUND: none is */
+	bool lacks_start;             /* wanted records precede the span */
 	int64_t state_offset;         /* of the last initial state */
 	struct byte_set
 		deleted; /* named topics that were deleted before that snapshot. Release it */
