@@ -21,7 +21,7 @@ struct metered {
 	size_t codes[KMETA_CODE_COUNT];
 	bool is_unreadable;
 	int64_t milliseconds; /* the duration of the check */
-	int64_t checkpoint_end, checkpoint_time;
+	int64_t end_offset, checkpoint_end, checkpoint_time;
 };
 
 /* ---- values ---- */
@@ -84,7 +84,7 @@ static double metered_value(const struct metered *m, enum gauge gauge, size_t la
 	case GAUGE_BYTES:
 		return t->files > 0 ? (double)t->bytes : -1;
 	case GAUGE_END_OFFSET:
-		return t->last_offset >= 0 ? (double)t->last_offset + 1 : -1;
+		return (double)m->end_offset;
 	case GAUGE_EPOCH:
 		return (double)t->last_epoch;
 	case GAUGE_LAST_TIME:
@@ -214,15 +214,26 @@ static void look_at_checkpoint(struct metered *m)
 	free(file);
 }
 
+/* An empty segment has no batch that shows the end, as after a node has fetched a snapshot. */
+static int64_t metered_end(struct input *in, const struct kmeta_verify_totals *totals)
+{
+	if (in->window.until.kind == KMETA_POINT_END && in->extent.is_directory &&
+	    (totals->last_offset < 0 || (input_end(in) && in->extent.ends_in_empty_segment)))
+		return input_latest(in).offset;
+	return totals->last_offset < 0 ? -1 : offset_after(totals->last_offset);
+}
+
 /* Returns the result for an input, which has samples from now on. */
 static struct metered *metered_of(struct verify *v, const struct input *in)
 {
 	struct metered *m = &v->metered[in - v->common.inputs];
 
 	if (!m->input) {
-		*m = (struct metered){
-			.verify = v, .input = in, .checkpoint_end = -1, .checkpoint_time = -1
-		};
+		*m = (struct metered){ .verify = v,
+			               .input = in,
+			               .end_offset = -1,
+			               .checkpoint_end = -1,
+			               .checkpoint_time = -1 };
 		verify_totals_begin(&m->totals);
 	}
 	return m;
@@ -246,6 +257,7 @@ static void meter_checked(void *context, const struct standing *s)
 	struct metered *m = metered_of(v, v->logs.inputs[s->number]);
 
 	m->totals = s->totals;
+	m->end_offset = metered_end(v->logs.inputs[s->number], &s->totals);
 	m->has_failed = verify_is_failed(v, &s->verdict, &s->totals);
 	look_at_checkpoint(m);
 	m->milliseconds = clock_steady() - v->last_checked;
