@@ -195,6 +195,128 @@ bool config_is_ignored(int release, struct kmeta_bytes name, struct kmeta_bytes 
 	return !strstr(text, "${") && config_refuses_value(s, bytes_of(text), fault);
 }
 
+/* ---- equality ---- */
+
+/* The configs that no server.properties has, and that are no plain strings. Names have blanks around them. */
+static const struct {
+	struct setting_rule rule;
+	const char *names;
+} dynamic_only[] = {
+	{ { .type = SETTING_BOOLEAN },
+	  " errors.deadletterqueue.copy.record.enable errors.deadletterqueue.group.enable"
+	  " remote.log.copy.disable remote.log.delete.on.disable remote.storage.enable"
+	  " share.renew.acknowledge.enable " },
+	{ { .type = SETTING_LONG },
+	  " follower.replication.throttled.rate internal.segment.bytes interval.ms"
+	  " leader.replication.throttled.rate replica.alter.log.dirs.io.max.bytes.per.second " },
+	{ { .type = SETTING_LIST, .words = "" },
+	  " follower.replication.throttled.replicas leader.replication.throttled.replicas match"
+	  " metrics " },
+};
+
+static const struct setting_rule *rule_of_broker(const char *prefix, struct kmeta_bytes name)
+{
+	char whole[160];
+	const struct setting *s;
+
+	snprintf(whole, sizeof(whole), "%s%.*s", prefix, BYTES_ARGS(name));
+	s = setting_find(RESOURCE_BROKER, bytes_of(whole));
+	return s ? release_server_setting(release_find(s->last), bytes_of(whole)) : nullptr;
+}
+
+/* Topics, groups and listeners take the types of the broker's configs. NULL: unknown. */
+static const struct setting_rule *rule_of_config(int64_t resource, struct kmeta_bytes name)
+{
+	static const struct setting_rule text = { .type = SETTING_STRING };
+	const struct setting_synonym *synonym;
+	const struct setting_rule *rule;
+	const struct setting *s;
+	char word[160];
+
+	if (resource == RESOURCE_BROKER && bytes_skip(&name, "listener.name."))
+		bytes_take_until(&name, '.');
+	s = setting_find(resource, name);
+	if (!s)
+		return nullptr;
+	synonym = resource == RESOURCE_TOPIC ? setting_synonym(s->name, 0) : nullptr;
+	rule = rule_of_broker(resource == RESOURCE_GROUP ? "group." : "",
+	                      synonym ? bytes_of(synonym->of_broker) : name);
+	snprintf(word, sizeof(word), " %s ", s->name);
+	for (size_t i = 0; !rule && i < COUNT(dynamic_only); i++)
+		if (strstr(dynamic_only[i].names, word))
+			rule = &dynamic_only[i].rule;
+	return rule ? rule : &text;
+}
+
+bool config_list_is_within(struct kmeta_bytes part, struct kmeta_bytes whole)
+{
+	for (part = chars_trim(part); part.size;)
+		if (!is_among_words(config_part(&part, ','), whole, false))
+			return false;
+	return true;
+}
+
+/* A list of fixed words is a set. In others, such as the ciphers, the order can matter. */
+static bool are_equal_lists(const struct setting_rule *rule, struct kmeta_bytes a,
+                            struct kmeta_bytes b)
+{
+	constexpr size_t longest_set = 16384; /* each item costs a search */
+
+	if (rule->words && a.size <= longest_set && b.size <= longest_set)
+		return config_list_is_within(a, b) && config_list_is_within(b, a);
+	while (a.size && b.size)
+		if (kmeta_bytes_compare(config_part(&a, ','), config_part(&b, ',')))
+			return false;
+	return !a.size && !b.size;
+}
+
+static bool take_double(struct kmeta_bytes value, double *number)
+{
+	char text[64];
+
+	return snprintf(text, sizeof(text), "%.*s", BYTES_ARGS(value)) < (int)sizeof(text) &&
+	       strlen(text) == value.size && take_java_double(bytes_of(text), number);
+}
+
+/* take_java_double() rounds at each digit, so 0.3 and 0.300 may differ in their last bits. */
+static bool are_equal_doubles(struct kmeta_bytes a, struct kmeta_bytes b)
+{
+	double x, y;
+
+	return take_double(a, &x) && take_double(b, &y) && fabs(x - y) <= fabs(x) * 1e-14;
+}
+
+bool config_values_equal(int64_t resource, struct kmeta_bytes name, struct kmeta_bytes a,
+                         struct kmeta_bytes b)
+{
+	const struct setting_rule *rule;
+	int64_t x, y;
+
+	if (!a.data || !b.data || !kmeta_bytes_compare(a, b))
+		return !a.data == !b.data;
+	rule = rule_of_config(resource, name);
+	if (!rule)
+		return false;
+	a = chars_trim(a);
+	b = chars_trim(b);
+	if (!kmeta_bytes_compare(a, b))
+		return true;
+	switch (rule->type) {
+	case SETTING_SHORT:
+	case SETTING_INT:
+	case SETTING_LONG:
+		return config_long(a, INT64_MIN, INT64_MAX, &x) &&
+		       config_long(b, INT64_MIN, INT64_MAX, &y) && x == y;
+	case SETTING_DOUBLE:
+		return are_equal_doubles(a, b);
+	case SETTING_LIST:
+		return are_equal_lists(rule, a, b);
+	default:
+		return (rule->type == SETTING_BOOLEAN || rule->flags & SETTING_ANY_CASE) &&
+		       config_is_word(a, b);
+	}
+}
+
 /* ---- names ---- */
 
 const char *config_meant(const char *name)

@@ -29,6 +29,16 @@ bool config_refuses_value(const struct setting_rule *s, struct kmeta_bytes value
 bool config_is_ignored(int release, struct kmeta_bytes name, struct kmeta_bytes value,
                        struct config_fault *fault);
 
+/*
+ * True if Kafka parses both values of a config to the same setting. A value without "data" equals only
+ * another such. Those of an unknown config, and invalid ones, are compared as they were typed.
+ */
+bool config_values_equal(int64_t resource, struct kmeta_bytes name, struct kmeta_bytes a,
+                         struct kmeta_bytes b);
+
+/* True if each item of the list "part" is in the list "whole". */
+bool config_list_is_within(struct kmeta_bytes part, struct kmeta_bytes whole);
+
 /* Returns the setting that an unknown name is nearly. NULL: there is none, or it is known. */
 const char *config_meant(const char *name);
 
