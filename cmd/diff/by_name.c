@@ -2,6 +2,7 @@
 /* by_name.c: prints the differences between the contents of two clusters. */
 #include "cluster/changes/factors.h"
 #include "cluster/state/masked.h"
+#include "cluster/state/setting_values.h"
 #include "content.h"
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
@@ -87,6 +88,16 @@ static bool is_masked_field(const struct diff *d, const struct difference *x, un
 	       !masked_alike(x->before->stored, x->after->stored);
 }
 
+static bool is_respelled(const struct difference *x)
+{
+	struct stored_setting s;
+
+	if (x->after->kind != KMETA_CONFIG)
+		return false;
+	s = item_setting(x->after->stored);
+	return config_values_equal(s.type, s.name, item_setting(x->before->stored).value, s.value);
+}
+
 static bool shows_field(struct diff *d, const struct difference *x, unsigned i)
 {
 	const struct content_field *before = &x->before->fields[i], *after = &x->after->fields[i];
@@ -97,7 +108,7 @@ static bool shows_field(struct diff *d, const struct difference *x, unsigned i)
 	                                                                     : "replicationFactor"))
 		return false;
 	if (!is_masked_field(d, x, i))
-		return strcmp(before->exact, after->exact) != 0;
+		return strcmp(before->exact, after->exact) != 0 && !is_respelled(x);
 	d->has_masked = true;
 	return false;
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "cluster/alter/parts.h"
+#include "cluster/state/setting_values.h"
 #include "cluster/state/walk.h"
 #include "core/base/chars.h"
 #include "core/base/quote.h"
@@ -78,8 +79,14 @@ struct kmeta_change alter_narrow(const struct alter *a, const struct kmeta_chang
 
 bool alter_differs(const struct kmeta_change *pair)
 {
-	return pair->before && pair->after ? !kmeta_entity_same(pair->before, pair->after)
-	                                   : pair->before || pair->after;
+	const struct kmeta_entity *before = pair->before, *after = pair->after;
+
+	if (!before || !after)
+		return before || after;
+	return !kmeta_entity_same(before, after) &&
+	       (after->kind != KMETA_CONFIG || before->unknown || after->unknown ||
+	        !config_values_equal(alter_number(after, "resourceType"), alter_text(after, "name"),
+	                             alter_text(before, "value"), alter_text(after, "value")));
 }
 
 void alter_limit(struct alter *a, struct kmeta_bytes what, const char *format, ...)

@@ -119,6 +119,8 @@ function parsed(value) {
 		return "?" value
 	sub(/[ \t\n]+$/, "", value)
 	gsub(/[ \t\n]*,[ \t\n]*/, ",", value)
+	if (value == "delete,compact")
+		return "compact,delete"
 	# A double cannot tell the largest integers apart.
 	if (value ~ /^[+]?[0-9]+$/ && value + 0 > 1e15)
 		return substr(value, match(value, /[1-9]/))

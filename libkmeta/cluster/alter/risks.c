@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "cluster/alter/parts.h"
+#include "cluster/state/setting_values.h"
 #include "cluster/state/settings.h"
 #include "core/base/chars.h"
 #include "core/record/kind.h"
@@ -32,25 +33,23 @@ static double kept_by(struct kmeta_bytes value, enum alter_order order, double i
 	return order == ORDER_LARGER ? number : -number;
 }
 
-static bool is_known_and_same(struct kmeta_bytes x, struct kmeta_bytes y)
+static bool is_known_and_same(const struct alter_class *class, struct kmeta_bytes x,
+                              struct kmeta_bytes y)
 {
-	return x.data && y.data && !kmeta_bytes_compare(x, y);
+	return x.data && class->of_topic &&
+	       config_values_equal(RESOURCE_TOPIC, bytes_of(class->of_topic), x, y);
 }
 
 /* A value without "data" is not known. */
-static bool keeps_as_much(enum alter_order order, struct kmeta_bytes before,
+static bool keeps_as_much(const struct alter_class *class, struct kmeta_bytes before,
                           struct kmeta_bytes after)
 {
-	switch (order) {
-	case ORDER_LARGER:
-	case ORDER_SMALLER:
-	case ORDER_FALSE:
-		return kept_by(after, order, -INFINITY) >= kept_by(before, order, INFINITY);
-	case ORDER_SAME:
-		return is_known_and_same(before, after);
-	default:
-		return order == ORDER_ANY;
-	}
+	const enum alter_order order = class->order;
+
+	if (order == ORDER_ANY || is_known_and_same(class, before, after))
+		return true;
+	return (order == ORDER_LARGER || order == ORDER_SMALLER || order == ORDER_FALSE) &&
+	       kept_by(after, order, -INFINITY) >= kept_by(before, order, INFINITY);
 }
 
 static struct kmeta_bytes own_or_fixed(struct kmeta_bytes own, const struct alter_class *class)
@@ -60,7 +59,7 @@ static struct kmeta_bytes own_or_fixed(struct kmeta_bytes own, const struct alte
 
 bool alter_is_harmless(const struct alter_setting *s)
 {
-	return keeps_as_much(s->class->order, own_or_fixed(s->before, s->class),
+	return keeps_as_much(s->class, own_or_fixed(s->before, s->class),
 	                     own_or_fixed(s->after, s->class));
 }
 
@@ -91,8 +90,8 @@ static bool loses_by(const struct alter *a, struct kmeta_bytes topic,
 	    (!alter_synonym(class) ||
 	     !byte_set_has(&a->changed_defaults, bytes_of(alter_synonym(class)))))
 		return false;
-	return !is_known_and_same(before, after) &&
-	       !keeps_as_much(class->order, in_force(a, a->from, topic, class, &from),
+	return !is_known_and_same(class, before, after) &&
+	       !keeps_as_much(class, in_force(a, a->from, topic, class, &from),
 	                      in_force(a, a->to, topic, class, &to));
 }
 
@@ -100,8 +99,11 @@ bool alter_may_delete(struct kmeta_bytes name, struct kmeta_bytes before, struct
 {
 	const struct alter_class *class = alter_class_of(RESOURCE_TOPIC, name);
 
+	/* Each word of the policy is one more way to remove records. */
+	if (bytes_are(name, POLICY_SETTING) && before.data && after.data)
+		return !config_list_is_within(after, before);
 	return class->deletes && strcmp(class->risk, ROLLS_SOONER) != 0 &&
-	       !keeps_as_much(class->order, before, after);
+	       !keeps_as_much(class, before, after);
 }
 
 bool alter_may_cost_records(struct alter_comparison *c, struct kmeta_bytes topic)

@@ -30,6 +30,8 @@ static enum kmeta_status check_authorizer_setting(const struct config *file,
                                                   struct kmeta_finding *why)
 {
 	const struct config_entry *entry = config_entry(&file->text, name);
+	const struct kmeta_bytes own = config_value(&file->text, name),
+				 other = config_value(&first->text, name);
 
 	if (entry && entry->is_template)
 		return finding_refuse(
@@ -37,7 +39,8 @@ static enum kmeta_status check_authorizer_setting(const struct config *file,
 			"%s comes from a config provider or template. Use --config with a copy "
 			"of the file that contains the resolved value",
 			name);
-	if (kmeta_bytes_compare(config_value(&file->text, name), config_value(&first->text, name)))
+	if (strcmp(name, ALLOW_EVERYONE) != 0 ? kmeta_bytes_compare(own, other) != 0
+	                                      : setting_is_true(own) != setting_is_true(other))
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, file->name,
 		                      "%s differs from the value in %.100s. Pass only one of the "
 		                      "files to --config",

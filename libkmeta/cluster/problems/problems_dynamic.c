@@ -134,8 +134,7 @@ static bool keeps_records(const struct config *file, struct stored_setting s)
 
 	if (name)
 		setting_in_effect(scope_of_file(NULL, file), ANY_TOPIC, name, &written);
-	return name && kmeta_bytes_compare(s.value, written.text) &&
-	       alter_may_delete(bytes_of(name), s.value, written.text);
+	return name && alter_may_delete(bytes_of(name), s.value, written.text);
 }
 
 static bool is_inherited(const struct problems *p, const char *name)

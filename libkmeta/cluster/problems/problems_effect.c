@@ -2,6 +2,7 @@
 /* problems_effect.c: finds problems in the settings that are in effect. */
 #include "cluster/problems/problem.h"
 #include "cluster/state/health.h"
+#include "cluster/state/setting_values.h"
 #include "core/print/secret.h"
 #include "core/print/text_strings.h"
 #include "core/record/settings.h"
@@ -173,7 +174,8 @@ static void judge_file_entry(struct problems *p, const struct config *file,
 		}
 	setting_in_effect(scope_of_file(p->image, file), topic, name, &real);
 	setting_in_effect(scope_of_cluster(NULL, file), topic, name, &written);
-	if (real.source >= SOURCE_FILE || !kmeta_bytes_compare(real.text, written.text) ||
+	if (real.source >= SOURCE_FILE ||
+	    config_values_equal(RESOURCE_BROKER, bytes_of(real.key), real.text, written.text) ||
 	    !problem_begin_for(p, blame))
 		return;
 	if (real.source == SOURCE_BROKER)

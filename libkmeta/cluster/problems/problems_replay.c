@@ -6,6 +6,7 @@
 #include "cluster/problems/problem.h"
 #include "cluster/state/javamap.h"
 #include "cluster/state/old_settings.h"
+#include "cluster/state/setting_values.h"
 #include "cluster/state/walk.h"
 #include "core/base/path.h"
 #include "core/print/text_strings.h"
@@ -31,7 +32,8 @@ static bool old_value_deletes(const struct problems *p, const char *name, struct
 	FOR_EACH_IN (const struct setting_scope, s, &p->scopes) {
 		struct setting_value meant;
 
-		if (!kmeta_bytes_compare(setting_in_effect(*s, ANY_TOPIC, name, &meant), old))
+		if (config_values_equal(RESOURCE_TOPIC, bytes_of(name),
+		                        setting_in_effect(*s, ANY_TOPIC, name, &meant), old))
 			continue;
 		if (meant.source == SOURCE_DEFAULT && !s->file)
 			meant.text = (struct kmeta_bytes){ 0 };

@@ -10,6 +10,7 @@
 
 #include "cluster/alter/alter.h"
 #include "cluster/state/digest.h"
+#include "cluster/state/setting_values.h"
 #include "cluster/state/settings.h"
 #include "cluster/state/walk.h"
 #include "core/base/chars.h"
@@ -97,7 +98,8 @@ static void list_former_values(const struct holding *h, struct kmeta_bytes topic
 		setting_in_effect(scope_of_cluster(h->witness->configs, NULL), topic, at->name,
 		                  &before);
 		setting_in_effect(scope_of_cluster(h->own, NULL), topic, at->name, &after);
-		if (!kmeta_bytes_compare(before.text, after.text) &&
+		if (config_values_equal(RESOURCE_TOPIC, bytes_of(at->name), before.text,
+		                        after.text) &&
 		    (before.source == after.source || before.source == SOURCE_CLUSTER))
 			continue;
 		if (!line.size)
