@@ -242,8 +242,8 @@ def access(path: Path, *names: str, at: Point | None = None, config: Path | None
            not_topic: Words | None = None) -> list[dict[str, Any]]:
     """Who may do what, as ``kmeta access``: ``access(log, 'User:alice', 'orders', 'group/billing')``.
 
-    Without ``config``, a server.properties, a warning names the assumed configs. If there is no ACL either, each
-    decision is ``'unknown'``.
+    Without ``config``, a server.properties, a warning names the assumed configs. If there is no ACL either, the
+    call raises an error.
     """
     options = ['--access', *_lists(host=host), *_choice(topic, not_topic, None, until=until)]
     return _rows(options, config, [_address(path, at), *names])

@@ -16,7 +16,7 @@ enum { LONG_PRINCIPAL = 40 };
 enum { OPERATION_WIDTH = sizeof("describe-configs") - 1 };
 
 static const enum access_result group_order[] = { ACCESS_ALLOWED, ACCESS_INDIRECTLY, ACCESS_BY_HOST,
-	                                          ACCESS_DENIED, ACCESS_UNKNOWN };
+	                                          ACCESS_DENIED };
 
 struct access_lines {
 	struct content *content;
@@ -166,8 +166,7 @@ enum kmeta_status access_lines_add(struct content *content, const struct kmeta_i
 		access.longest_named = LONG_PRINCIPAL;
 		if (access_assumption(&access))
 			content_line(content, 0, "", "%s", access_assumption(&access));
-		if (!access_is_unknown(&access))
-			content_line(content, 0, "", "%s", note_on_unlisted(&access));
+		content_line(content, 0, "", "%s", note_on_unlisted(&access));
 		access_rows(&access, resource, (struct row_taker){ measure_principal, &lines });
 		access_rows(&access, resource, (struct row_taker){ take_access_row, &lines });
 		end_principal(&lines);

@@ -123,16 +123,8 @@ static bool may_allow_everyone(const struct access *a)
 	return a->of_brokers.allows_everyone || a->of_controllers.allows_everyone;
 }
 
-bool access_is_unknown(const struct access *a)
-{
-	return !a->image->files && !a->image->counts[KMETA_ACL];
-}
-
 const char *access_assumption(const struct access *a)
 {
-	if (access_is_unknown(a))
-		return "the state has no ACL, so access depends only on " AUTHORIZER
-		       " and the other configs in server.properties; pass --config=FILE";
 	if (!a->image->files)
 		return "no --config=FILE specified; assuming StandardAuthorizer, no " SUPER_USERS
 		       ", and " ALLOW_EVERYONE "=false";
@@ -220,6 +212,12 @@ enum kmeta_status access_open(struct access *a, const struct kmeta_image *image,
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, NULL,
 		                      "'%.100s' is not an IP address; ACLs match only IP addresses",
 		                      host);
+	/* Most such clusters have no authorizer, and allow everything. */
+	if (!image->files && !image->counts[KMETA_ACL])
+		return finding_refuse(
+			why, KMETA_BAD_ARGUMENT, nullptr,
+			"access is unknown: the state has no ACL, so it depends only on " AUTHORIZER
+			" and the other configs in server.properties; pass --config=FILE");
 	if (configure_authorizer(&a->of_brokers, image->files, next_of_broker, why) != KMETA_OK ||
 	    configure_authorizer(&a->of_controllers, image->files, configs_next_of_controller,
 	                         why) != KMETA_OK)
@@ -335,8 +333,6 @@ static struct decision decide_right(const struct access *a, const struct questio
 	const struct authorizer *by = authorizer_for(a, q->resource.type, q->operation);
 	const struct access_entry *allow, *deny;
 
-	if (access_is_unknown(a))
-		return (struct decision){ ACCESS_UNKNOWN, NULL, "server.properties" };
 	if (by->is_off)
 		return (struct decision){ ACCESS_ALLOWED, NULL, "no " AUTHORIZER };
 	if (is_super_user(by, q->principal))
@@ -395,8 +391,8 @@ static struct decision decide_through_other(const struct access *a, struct quest
 
 const char *access_result_word(enum access_result result)
 {
-	static const char *const words[] = { "deny", "allow", "depends-on-host", "allow-indirectly",
-		                             "unknown" };
+	static const char *const words[] = { "deny", "allow", "depends-on-host",
+		                             "allow-indirectly" };
 
 	return words[result];
 }
@@ -436,8 +432,8 @@ static unsigned possible_operations(const struct access *a, const struct questio
 {
 	unsigned possible = 0;
 
-	if (access_is_unknown(a) || a->of_brokers.is_off || a->of_controllers.is_off ||
-	    may_allow_everyone(a) || is_any_super_user(a, q->principal))
+	if (a->of_brokers.is_off || a->of_controllers.is_off || may_allow_everyone(a) ||
+	    is_any_super_user(a, q->principal))
 		return ~0u;
 	for (size_t i = 0; i < q->own.count; i++)
 		possible |= q->own.at[i]->operations;

@@ -83,13 +83,7 @@ void inherited_release(struct inherited *all);
 
 /* ---- access.c ---- */
 
-enum access_result {
-	ACCESS_DENIED,
-	ACCESS_ALLOWED,
-	ACCESS_BY_HOST,
-	ACCESS_INDIRECTLY,
-	ACCESS_UNKNOWN
-};
+enum access_result { ACCESS_DENIED, ACCESS_ALLOWED, ACCESS_BY_HOST, ACCESS_INDIRECTLY };
 
 /* Returns the text of a result in the cell ACCESS_DECISION. */
 const char *access_result_word(enum access_result result);
@@ -126,7 +120,8 @@ struct access {
 
 /*
  * "principal" and "host" may be NULL, and are borrowed. Release it in any case. FAILED: the host is no
- * address, or the files of the state do not say that Kafka's own authorizer decides, and how.
+ * address, the state has neither an ACL nor a file, or its files do not say that Kafka's own
+ * authorizer decides, and how.
  */
 KMETA_CHECKED enum kmeta_status access_open(struct access *a, const struct kmeta_image *image,
                                             const char *principal, const char *host,
@@ -140,9 +135,6 @@ bool access_all_rows(struct access *a, struct row_taker to);
 
 /* Returns a sentence about what the rows assume. NULL: nothing. */
 const char *access_assumption(const struct access *a);
-
-/* True without any ACL and file: most such clusters have no authorizer, and allow everything. */
-bool access_is_unknown(const struct access *a);
 
 void access_release(struct access *a);
 

@@ -101,7 +101,8 @@ def test_access_without_any_acl_depends_on_the_config():
     def decisions(*options):
         return {row['decision'] for row in json.loads(kmeta('access', '--json', *options, COMBINED, 'User:app').stdout)['rows']}
 
-    assert decisions() == {'unknown'}
+    refused = kmeta('access', COMBINED, 'User:app', statuses=(2,))
+    assert not refused.stdout and refused.stderr.count('pass --config') == 1
     assert decisions(config('process.roles=broker')) == {'allow'}
 
 
