@@ -65,8 +65,7 @@ static enum kmeta_status print_sheet(struct image *i, enum kmeta_entity_kind kin
 		           .count = kmeta_image_count(i->state, kind) },
 		.only_of = only_of
 	};
-	const bool is_counted = s.table.about->tallies ? table_tally(&s.table, NULL, NULL)
-	                                               : table_take_brokers(&s.table);
+	const bool is_counted = !s.table.about->tallies || table_tally(&s.table, NULL, NULL);
 	const struct column *const *order = table_usual_order(kind);
 	enum kmeta_status status;
 

@@ -164,10 +164,10 @@ def test_an_unknown_acl_hides_no_wildcard_acl():
     assert [row.split()[0] for row in rows] == ['User:bob', '?']
 
 
-def test_a_topic_has_the_worst_problem_of_each_partition():
+def test_a_topic_counts_a_partition_for_each_of_its_problems():
     rows = kmeta('topics', '--csv', '--columns=topic,wrong', f'{CASES}/crash-and-restart@80').stdout.splitlines()
     assert rows[1:] == [
-        'audit-74,"2 leaderless, 2 under-replicated"',
+        'audit-74,"2 leaderless, 2 under-min-isr, 2 under-replicated"',
         'quotes-37,"2 under-replicated"',
         'quotes-97,"2 under-min-isr, 3 under-replicated"',
     ]
