@@ -144,6 +144,12 @@ static void put_counts(struct image *i, const size_t of[])
 	              form_count((int64_t)of[KMETA_NOTE], "note").at);
 }
 
+/* A monitor that asks only for errors must not take "unknown" for "none". */
+static bool may_hide_errors(const struct image *i, const struct kmeta_causes *causes)
+{
+	return causes->unknown_minimum && (!i->has_codes || i->codes[KMETA_PROBLEM_UNDER_MIN_ISR]);
+}
+
 static void put_moment(struct image *i)
 {
 	const struct kmeta_moment moment = kmeta_image_moment(i->state);
@@ -191,6 +197,7 @@ static void put_json_summary(struct image *i, const size_t of[], const struct km
 			member_count(out, "errors", of[KMETA_ERROR]);
 			member_count(out, "warnings", of[KMETA_WARNING]);
 			member_count(out, "notes", of[KMETA_NOTE]);
+			member_count(out, "unknownMinimum", causes->unknown_minimum);
 			cause_put_counts_json(out, i->counts);
 			causes_put_json(out, causes);
 		}
@@ -255,7 +262,11 @@ enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *wh
 		put_causes(i, causes);
 		put_codes(i);
 	}
-	sum_severities(i, of);
+	if (!json && may_hide_errors(i, causes))
+		buffer_format(&i->common.out.buffer,
+		              "\n%s " MAY_BE_BELOW_MINIMUM "; pass --config or --min-isr",
+		              form_count((int64_t)causes->unknown_minimum, "partition").at);
+	i->common.different |= i->strict && may_hide_errors(i, causes);
 	if (json)
 		put_json_summary(i, of, causes);
 	else

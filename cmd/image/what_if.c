@@ -142,6 +142,11 @@ static void put_restart_json(struct image *i, const char *who, const struct kmet
 		member_bool(out, "down", r->is_down);
 		for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS; e++)
 			put_partitions_json(out, e->key, &r->effects[e->effect]);
+		IN_OBJECT (out, "avoidable")
+			for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS;
+			     e++)
+				if (e->effect < COUNT(r->avoidable))
+					put_partitions_json(out, e->key, &r->avoidable[e->effect]);
 		put_partitions_json(out, "unknownMinimum", &r->unknown_minimum);
 		member_text(out, "quorum", quorums[r->quorum].word);
 		member_number_or_null(out, "endOffset", moment_offset(i->state->moment));
@@ -170,8 +175,8 @@ static void put_restart_reason(struct kmeta_buffer *out, const char *who, const 
 
 static const char *restart_verdict(const struct kmeta_restart *r)
 {
-	const bool is_harmful = r->effects[KMETA_RESTART_LOSES_LEADER].count ||
-	                        r->effects[KMETA_RESTART_BELOW_MINIMUM].count ||
+	const bool is_harmful = r->avoidable[KMETA_RESTART_LOSES_LEADER].count ||
+	                        r->avoidable[KMETA_RESTART_BELOW_MINIMUM].count ||
 	                        r->quorum == KMETA_QUORUM_LOST;
 	const bool is_unknown = r->unknown_minimum.count || r->quorum == KMETA_QUORUM_MAY_BE_LOST;
 
@@ -193,7 +198,9 @@ static void keep_restart_row(struct restart_output *o, const struct kmeta_restar
 	row.name_size = o->names.size - row.name;
 	for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS; e++) {
 		row.counts[e - effects] = r->effects[e->effect].count;
-		put_restart_reason(&o->reasons, o->who.at, e->sentence, &r->effects[e->effect]);
+		put_restart_reason(&o->reasons, o->who.at, e->sentence,
+		                   e->effect < COUNT(r->avoidable) ? &r->avoidable[e->effect]
+		                                                   : &r->effects[e->effect]);
 	}
 	put_restart_reason(
 		&o->reasons, o->who.at,

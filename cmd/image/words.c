@@ -89,27 +89,36 @@ static bool passes_filter(const struct image *i, const struct kmeta_entity *enti
 	return filter_wants_entity(i->common.filter, entity, names);
 }
 
-static bool passes_query(const struct image *i, const struct kmeta_entity *entity)
-{
-	return (!image_chooses_partitions(i) || kmeta_query_matches(&i->query, i->state, entity)) &&
-	       (!i->under_min_isr || health_is_listed_under_min_isr(i->state, entity)) &&
-	       (!i->at_min_isr || health_is_listed_at_min_isr(i->state, entity));
-}
-
 /* True if the partition could pass the query with another min.insync.replicas, which is unknown. */
 static bool is_undecided(const struct image *i, const struct kmeta_entity *entity)
 {
 	struct kmeta_query rest = i->query;
 
 	rest.under_min_isr = false;
-	return (i->query.under_min_isr || i->under_min_isr || i->at_min_isr) &&
-	       kmeta_query_matches(&rest, i->state, entity) &&
+	return i->query.under_min_isr && kmeta_query_matches(&rest, i->state, entity) &&
 	       health_unknown_of_entity(i->state, entity) & HEALTH_UNDER_MIN_ISR;
+}
+
+static enum health_listing judge_query(const struct image *i, const struct kmeta_entity *entity)
+{
+	const bool matches =
+		!image_chooses_partitions(i) || kmeta_query_matches(&i->query, i->state, entity);
+	enum health_listing under, at;
+
+	if (!matches && !is_undecided(i, entity))
+		return HEALTH_UNLISTED;
+	under = i->under_min_isr ? health_lists_under_min_isr(i->state, entity) : HEALTH_LISTED;
+	at = i->at_min_isr ? health_lists_at_min_isr(i->state, entity) : HEALTH_LISTED;
+	if (under == HEALTH_UNLISTED || at == HEALTH_UNLISTED)
+		return HEALTH_UNLISTED;
+	return matches && under == HEALTH_LISTED && at == HEALTH_LISTED ? HEALTH_LISTED
+	                                                                : HEALTH_LISTING_UNKNOWN;
 }
 
 bool image_wants(void *context, const struct kmeta_entity *entity)
 {
 	struct image *i = context;
+	enum health_listing listing;
 	bool passes;
 
 	/* There is no record for a single voter. */
@@ -117,9 +126,9 @@ bool image_wants(void *context, const struct kmeta_entity *entity)
 		return false;
 	if (i->kinds && !(i->kinds >> entity->kind & 1))
 		return false;
-	passes = passes_query(i, entity);
-	if (!(passes || is_undecided(i, entity)) ||
-	    (i->not_preferred && !lacks_preferred_leader(entity)) ||
+	listing = judge_query(i, entity);
+	passes = listing == HEALTH_LISTED;
+	if (listing == HEALTH_UNLISTED || (i->not_preferred && !lacks_preferred_leader(entity)) ||
 	    !is_wanted_topic_name(i, entity) || !passes_filter(i, entity) ||
 	    (i->words.count && !is_named_by_word(i, entity)))
 		return false;

@@ -31,10 +31,10 @@ KMETA_API void kmeta_image_assume_min_isr(struct kmeta_image *image, uint16_t mi
 KMETA_CHECKED enum kmeta_status kmeta_image_without(struct kmeta_image *image, const char *who,
                                                     struct kmeta_finding *why);
 
-/* What a restart does to a partition. It has at most one of the first four. */
+/* What a restart does to a partition. The first two are those of kmeta_image_without(). */
 enum kmeta_restart_effect {
-	KMETA_RESTART_LOSES_LEADER, /* or gets one by an unclean election; waiting may help */
-	KMETA_RESTART_BELOW_MINIMUM, /* its ISR shrinks, and is below the minimum; waiting may help */
+	KMETA_RESTART_LOSES_LEADER, /* or gets one by an unclean election */
+	KMETA_RESTART_BELOW_MINIMUM, /* it has a leader, but its ISR shrinks and is below the minimum */
 	KMETA_RESTART_CANNOT_SPARE, /* it has too few replicas to spare any single one, however long you wait */
 	KMETA_RESTART_AT_MINIMUM, /* its ISR shrinks to the minimum */
 	KMETA_RESTART_MOVES_LEADER,
@@ -89,6 +89,9 @@ struct kmeta_restart {
 	struct kmeta_restart_partitions unknown_minimum;
 
 	enum kmeta_restart_quorum quorum;
+
+	/* Of the first two effects, the partitions that make it unsafe: waiting may help them. */
+	struct kmeta_restart_partitions avoidable[KMETA_RESTART_CANNOT_SPARE];
 };
 
 /* Gets a restart, which is valid until it returns. */

@@ -104,7 +104,8 @@ def test_what_is_in_effect():
 def test_what_if_and_two_clusters():
     assert [row['safe'] for row in kmeta.restart(f'{node}@900')] == [True, False]
     # Broker 11 is shutting down there, so it cannot take over.
-    assert kmeta.restart(f'{node}@900', 12)[0]['loseLeader']['count'] == 138
+    [row] = kmeta.restart(f'{node}@900', 12)
+    assert (row['loseLeader']['count'], row['avoidable']['loseLeader']['count']) == (139, 138)
     assert kmeta.image(node, 900, without=[11])['brokers']['11']['fenced']
     changes = kmeta.diff(f'{node}@580', node, by_name=True, exclude='features', defaults={'retention.bytes': '5'})
     assert {change.entity for change in changes} == {'topic', 'config'}

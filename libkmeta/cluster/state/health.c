@@ -51,7 +51,8 @@ static bool has_minimum_in_files(const struct kmeta_image *image)
 	return has;
 }
 
-bool health_has_minimum(const struct kmeta_image *image, const struct partition *p)
+/* False if neither the log nor a given file tells the partition's min.insync.replicas. */
+static bool health_has_minimum(const struct kmeta_image *image, const struct partition *p)
 {
 	if (image->min_isr || image->files_min_isr || p->topic->min_isr ||
 	    has_minimum_in_files(image))
@@ -72,6 +73,23 @@ static bool is_min_isr_unknown(const struct kmeta_image *image, const struct top
 	if (!config)
 		config = image_config(image, RESOURCE_BROKER, bytes_of(""), MIN_ISR_SETTING);
 	return topic->is_incomplete || (config ? config->unknown != 0 : partial_lacks_base(image));
+}
+
+static bool knows_minimum(const struct kmeta_image *image, const struct partition *p)
+{
+	return health_has_minimum(image, p) && !is_min_isr_unknown(image, p->topic);
+}
+
+bool health_doubts_minimum(const struct kmeta_image *image, const struct partition *p,
+                           size_t in_sync)
+{
+	const size_t replicas = p->counts[PARTITION_REPLICAS];
+
+	return health_is_under_replicated(in_sync + 1, replicas, p->counts[PARTITION_ADDING]) &&
+	       !(p->unknown & (1 << PARTITION_ISR | 1 << PARTITION_REPLICAS)) &&
+	       (is_min_isr_unknown(image, p->topic) ||
+	        (!health_has_minimum(image, p) &&
+	         in_sync >= health_min_isr(health_setting(image, p), replicas)));
 }
 
 /* An empty ISR is below every minimum, and a full one below none. */
@@ -172,23 +190,28 @@ unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_en
 	return health & wanted ? health & wanted & ~health_unknown_of_entity(image, entity) : 0;
 }
 
-static bool can_compare_isr(const struct kmeta_image *image, const struct kmeta_entity *entity)
+/* An empty ISR is below every minimum. */
+static enum health_listing compare_isr(const struct kmeta_image *image,
+                                       const struct kmeta_entity *entity, bool wants_equal)
 {
-	const struct partition *p = image->is_partial ? partition_of_entity(image, entity) : NULL;
+	const struct partition *p = partition_of_entity(image, entity);
+	const size_t isr = count_of_ids(entity, "isr"), minimum = health_setting(image, p);
 
-	return !p || !(p->unknown & 1 << PARTITION_ISR || is_min_isr_unknown(image, p->topic));
+	if (p && (p->unknown & 1 << PARTITION_ISR || (isr && !knows_minimum(image, p))))
+		return HEALTH_LISTING_UNKNOWN;
+	return (wants_equal ? isr == minimum : isr < minimum) ? HEALTH_LISTED : HEALTH_UNLISTED;
 }
 
-bool health_is_listed_under_min_isr(const struct kmeta_image *image,
-                                    const struct kmeta_entity *entity)
+enum health_listing health_lists_under_min_isr(const struct kmeta_image *image,
+                                               const struct kmeta_entity *entity)
 {
-	return health_of_entity(image, entity, HEALTH_LEADERLESS) ||
-	       (can_compare_isr(image, entity) &&
-	        count_of_ids(entity, "isr") < setting_of(image, entity));
+	return health_of_entity(image, entity, HEALTH_LEADERLESS)
+	               ? HEALTH_LISTED
+	               : compare_isr(image, entity, false);
 }
 
-bool health_is_listed_at_min_isr(const struct kmeta_image *image, const struct kmeta_entity *entity)
+enum health_listing health_lists_at_min_isr(const struct kmeta_image *image,
+                                            const struct kmeta_entity *entity)
 {
-	return can_compare_isr(image, entity) &&
-	       count_of_ids(entity, "isr") == setting_of(image, entity);
+	return compare_isr(image, entity, true);
 }

@@ -86,8 +86,12 @@ bool health_is_offline(const struct kmeta_image *image, int32_t leader);
 /* Returns the bits that unknown values of a partial state leave open. */
 unsigned health_unknown(const struct kmeta_image *image, const struct partition *p);
 
-/* False if neither the log nor a given file tells the partition's min.insync.replicas. */
-bool health_has_minimum(const struct kmeta_image *image, const struct partition *p);
+/*
+ * True if a partition with so many replicas in sync may be below a minimum that is unknown. One missing
+ * replica raises no doubt, since no cluster that can be restarted needs all of them.
+ */
+bool health_doubts_minimum(const struct kmeta_image *image, const struct partition *p,
+                           size_t in_sync);
 
 /* As health_unknown() for its entity, in any state: a minimum in server.properties is not in the log. */
 unsigned health_unknown_of_entity(const struct kmeta_image *image,
@@ -135,9 +139,11 @@ unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_en
  * As kafka-topics lists partitions (TopicCommand.PartitionDescription). Unlike a broker, it counts
  * those without a leader as under the minimum, and does not lower that to the number of replicas.
  */
-bool health_is_listed_under_min_isr(const struct kmeta_image *image,
-                                    const struct kmeta_entity *entity);
-bool health_is_listed_at_min_isr(const struct kmeta_image *image,
-                                 const struct kmeta_entity *entity);
+enum health_listing : uint8_t { HEALTH_UNLISTED, HEALTH_LISTED, HEALTH_LISTING_UNKNOWN };
+
+enum health_listing health_lists_under_min_isr(const struct kmeta_image *image,
+                                               const struct kmeta_entity *entity);
+enum health_listing health_lists_at_min_isr(const struct kmeta_image *image,
+                                            const struct kmeta_entity *entity);
 
 #endif

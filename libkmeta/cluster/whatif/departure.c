@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "cluster/state/health.h"
+#include "cluster/state/settings.h"
 #include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
@@ -139,6 +140,15 @@ void departure_release(struct departure *d)
 		kmeta_buffer_release(&d->brokers[i].kept);
 	}
 	free(d->brokers);
+}
+
+bool departure_elects_unclean(const struct departure *d, const struct kmeta_image *image,
+                              const struct topic *topic)
+{
+	constexpr int64_t first_level = 21; /* controllers before release 3.9 ignore the config */
+
+	return d->highest_level >= first_level &&
+	       topic_elects_unclean(image, image->files, topic_name(topic));
 }
 
 /* ---- the replicas of a partition ---- */

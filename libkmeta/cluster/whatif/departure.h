@@ -49,4 +49,19 @@ static inline uint64_t replicas_electable(const struct replicas *r, uint64_t gon
 	return (r->isr & ~gone ? r->isr : r->elr) & r->usable & ~gone;
 }
 
+/* The leader after that, which an unclean election takes from all usable replicas. 0: none. */
+static inline uint64_t replicas_next_leader(const struct replicas *r, uint64_t gone,
+                                            bool is_unclean)
+{
+	const uint64_t electable = replicas_electable(r, gone);
+	const uint64_t candidates = electable & r->leader      ? r->leader
+	                            : electable || !is_unclean ? electable
+	                                                       : r->usable & ~gone;
+
+	return candidates & -candidates;
+}
+
+bool departure_elects_unclean(const struct departure *d, const struct kmeta_image *image,
+                              const struct topic *topic);
+
 #endif

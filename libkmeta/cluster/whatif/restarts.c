@@ -12,6 +12,7 @@
 struct restarts {
 	const struct kmeta_image *image;
 	struct departure departure;
+	bool is_unclean;                /* for the current topic */
 	bool is_one;                /* the only row is for those that leave */
 	struct kmeta_restart *rows; /* the brokers as in "departure", then the racks */
 	size_t count;
@@ -84,23 +85,28 @@ static void judge_restart(const struct restarts *s, struct kmeta_restart *row,
 	const size_t minimum = health_min_isr(health_setting(s->image, partition), r->count);
 	const size_t others = r->count - 1, in_sync = (size_t)__builtin_popcountll(r->isr & ~gone);
 	const uint64_t electable = replicas_electable(r, gone);
+	const uint64_t leader = replicas_next_leader(r, gone, s->is_unclean);
+	/* A leader from outside the ISR is alone in it. */
+	const size_t isr = leader & r->isr ? in_sync : 1;
 
 	if (!(gone & r->isr) || !r->leader)
 		return;
 	/* A change of the ISR also ends the term of a leader that is shutting down itself. */
-	if (electable && !(electable & r->leader))
+	if (electable && leader != r->leader)
 		count_among(&row->effects[KMETA_RESTART_MOVES_LEADER], partition);
-	/* A minimum above "others" could never be kept, and is excused. */
-	if (electable && in_sync >= minimum && in_sync < others &&
-	    !health_has_minimum(s->image, partition))
+	if (!electable)
+		count_among(&row->effects[KMETA_RESTART_LOSES_LEADER], partition);
+	if (leader && isr < minimum)
+		count_among(&row->effects[KMETA_RESTART_BELOW_MINIMUM], partition);
+	if (electable && health_doubts_minimum(s->image, partition, isr))
 		count_among(&row->unknown_minimum, partition);
 	if (!electable && others)
-		count_among(&row->effects[KMETA_RESTART_LOSES_LEADER], partition);
+		count_among(&row->avoidable[KMETA_RESTART_LOSES_LEADER], partition);
 	else if (others < minimum)
 		count_among(&row->effects[KMETA_RESTART_CANNOT_SPARE], partition);
-	else if (in_sync <= minimum)
-		count_among(&row->effects[in_sync < minimum ? KMETA_RESTART_BELOW_MINIMUM
-		                                            : KMETA_RESTART_AT_MINIMUM],
+	else if (isr <= minimum)
+		count_among(isr < minimum ? &row->avoidable[KMETA_RESTART_BELOW_MINIMUM]
+		                          : &row->effects[KMETA_RESTART_AT_MINIMUM],
 		            partition);
 }
 
@@ -136,6 +142,7 @@ static enum kmeta_status judge_restarts(struct restarts *s, struct kmeta_finding
 	struct replicas r;
 
 	for (size_t t = 0; topics && status == KMETA_OK && t < count; t++) {
+		s->is_unclean = departure_elects_unclean(&s->departure, s->image, topics[t]);
 		if (!partition_list_fill(&list, topics[t]))
 			status = finding_memory(why);
 		for (size_t i = 0; status == KMETA_OK && i < list.count; i++) {
@@ -213,8 +220,8 @@ enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *wh
 		row->quorum = judge_quorum(&s, i);
 		row->is_safe = !row->unknown_minimum.count && row->quorum != KMETA_QUORUM_LOST &&
 		               row->quorum != KMETA_QUORUM_MAY_BE_LOST &&
-		               !row->effects[KMETA_RESTART_LOSES_LEADER].count &&
-		               !row->effects[KMETA_RESTART_BELOW_MINIMUM].count &&
+		               !row->avoidable[KMETA_RESTART_LOSES_LEADER].count &&
+		               !row->avoidable[KMETA_RESTART_BELOW_MINIMUM].count &&
 		               !causes_endanger_start(causes);
 		seen(context, row);
 	}

@@ -14,11 +14,8 @@
 #include "core/record/decode.h"
 #include "core/record/kind.h"
 
-/* Levels of metadata.version. */
-enum {
-	FIRST_TO_KEEP_EPOCH = 12, /* 3.6-IV0: a smaller ISR begins no new leader epoch */
-	FIRST_UNCLEAN = 21        /* controllers before release 3.9 ignore the setting */
-};
+/* From this metadata.version on, 3.6-IV0, a smaller ISR begins no new leader epoch. */
+enum { FIRST_TO_KEEP_EPOCH = 12 };
 
 struct prediction {
 	struct kmeta_image *image;
@@ -105,12 +102,8 @@ static void predict_change(const struct prediction *p, struct predicted *change,
                            uint64_t leaver)
 {
 	const size_t minimum = health_min_isr(health_setting(p->image, partition), r->count);
-	const uint64_t electable = replicas_electable(r, leaver);
-	const uint64_t candidates = electable & r->leader         ? r->leader
-	                            : electable || !p->is_unclean ? electable
-	                                                          : r->usable & ~leaver;
-	const uint64_t leader = candidates & -candidates;
-	const bool is_unclean = leader && !electable;
+	const uint64_t leader = replicas_next_leader(r, leaver, p->is_unclean);
+	const bool is_unclean = leader && !replicas_electable(r, leaver);
 
 	change->state =
 		(struct partition_state){ .leader = NO_LEADER_CHANGE,
@@ -176,8 +169,7 @@ static enum kmeta_status predict_partition(struct prediction *p, const struct to
 
 static enum kmeta_status predict_topic(struct prediction *p, const struct topic *topic)
 {
-	p->is_unclean = p->departure.highest_level >= FIRST_UNCLEAN &&
-	                topic_elects_unclean(p->image, p->image->files, topic_name(topic));
+	p->is_unclean = departure_elects_unclean(&p->departure, p->image, topic);
 	FOR_EACH_PARTITION (partition, topic)
 		if (predict_partition(p, topic, partition->id) != KMETA_OK)
 			return KMETA_FAILED;

@@ -77,7 +77,7 @@ class Action:
         yield ('partitions', {name: in_order(p, FIELDS) for name, p in k['partitions'].items()},
                {name: in_order(p, FIELDS.values()) for name, p in partitions(self.state).items()})
         for name, flag in FLAGS.items():
-            yield f'--{flag}-partitions', sorted(k[name]), sorted(partitions(self.state, f'--{flag}-partitions'))
+            yield f'--{flag}-partitions', sorted(k[name]), sorted(partitions(self.state, '--min-isr=1', f'--{flag}-partitions'))
         brokers = csv.DictReader(kmeta('brokers', '-o', 'csv', self.state).splitlines())
         yield 'brokers in service', k['brokersInService'], [int(b['broker']) for b in brokers if b['fenced'] == 'no']
         yield 'under-replicated in report', len(k['underReplicated']), self.summary['after']['underReplicated']
