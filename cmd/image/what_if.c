@@ -4,9 +4,12 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include <jansson.h>
+
 #include "../common/output/cause.h"
 #include "cluster/problems/rule.h"
 #include "cluster/state/settings.h"
+#include "cluster/whatif/restarts.h"
 #include "core/print/json_writer.h"
 #include "image.h"
 
@@ -349,12 +352,44 @@ static enum kmeta_status put_lagging_brokers(struct restart_output *o, struct km
 	return status;
 }
 
+/* No record shows whether a dedicated controller runs. False: there is no quorum to ask, or no leader. */
+static bool ask_for_voters(struct image *i, struct live_voters *voters)
+{
+	const struct host_list *hosts = &i->common.hosts;
+	const bool is_live =
+		i->input->origin == ORIGIN_HOST && i->input->window.until.kind == KMETA_POINT_END;
+	json_t *status = is_live ? host_ask_status(&i->common, hosts->at->name, nullptr) : nullptr;
+	const json_t *replica;
+	size_t n;
+
+	json_array_foreach(json_object_get(status, "replicas"), n, replica)
+	{
+		const int32_t id = (int32_t)json_integer_value(json_object_get(replica, "id"));
+
+		if (!json_is_true(json_object_get(replica, "voter")))
+			continue;
+		node_set_add(&voters->all, id);
+		if (!json_is_true(json_object_get(replica, "inStep")))
+			node_set_add(&voters->behind, id);
+	}
+	json_decref(status);
+	node_set_sort(&voters->all);
+	node_set_sort(&voters->behind);
+	return node_set_count(&voters->all) && !voters->all.ids.failed &&
+	       !voters->behind.ids.failed;
+}
+
 enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *why)
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
 	struct restart_output o = { .i = i };
-	enum kmeta_status status = kmeta_restarts(i->state, i->restarted, see_restart, &o, why);
+	struct live_voters voters = {};
+	enum kmeta_status status = restarts_judge(i->state, i->restarted,
+	                                          ask_for_voters(i, &voters) ? &voters : nullptr,
+	                                          see_restart, &o, why);
 
+	node_set_release(&voters.all);
+	node_set_release(&voters.behind);
 	if (o.count)
 		put_restart_table(&o);
 	if (status == KMETA_OK && o.has_unsafe && i->format == IMAGE_TEXT)

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include <jansson.h>
+
 #include "../memory_limit.h"
 #include "archives.h"
 #include "core/base/buffer.h"
@@ -88,6 +90,18 @@ struct sibling host_start_fetch(const struct common *c, const char *name, const 
 	if (!fetcher.process)
 		common_usage(c, "cannot run kmeta-fetch: %s", strerror(errno));
 	return fetcher;
+}
+
+json_t *host_ask_status(const struct common *c, const char *name, bool *is_well)
+{
+	struct sibling fetcher = host_start_fetch(
+		c, name, (const char *[4]){ "--quiet", "--status", "--output=json" });
+	json_t *status = json_loadfd(fetcher.output, 0, nullptr);
+	const bool has_succeeded = sibling_end(&fetcher);
+
+	if (is_well)
+		*is_well = has_succeeded;
+	return status;
 }
 
 /* A list may be too long for the name of a directory. Its first controller is an input too. */

@@ -23,6 +23,12 @@ bool host_is_named(const char *name);
 struct sibling host_start_fetch(const struct common *c, const char *name,
                                 const char *const more[4]);
 
+/*
+ * Returns what kmeta fetch --status prints, as a json_t. NULL: it failed, which was reported. "is_well"
+ * may be NULL, and is set if all voters are caught up.
+ */
+struct json_t *host_ask_status(const struct common *c, const char *name, bool *is_well);
+
 /* Returns the path of the copy, which lasts as long as "c". NULL: it failed, which was reported. */
 const char *hosts_open(struct common *c, const char *name);
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* restarts.c: judges the restart of every broker and rack, in one pass over the partitions. */
+#include "cluster/whatif/restarts.h"
+
 #include <stdlib.h>
 
 #include "cluster/problems/rule.h"
@@ -12,6 +14,7 @@
 struct restarts {
 	const struct kmeta_image *image;
 	struct departure departure;
+	const struct live_voters *live; /* may be NULL */
 	bool is_unclean;                /* for the current topic */
 	bool is_one;                /* the only row is for those that leave */
 	struct kmeta_restart *rows; /* the brokers as in "departure", then the racks */
@@ -165,25 +168,32 @@ static bool is_restarted(const struct restarts *s, size_t row, size_t broker)
 	                           (row >= s->departure.count && row == s->rack_rows[broker]);
 }
 
+static bool is_voter(const struct restarts *s, int32_t id)
+{
+	return s->live ? node_set_has(&s->live->all, id) : image_has_voter(s->image, id);
+}
+
 /* Kafka never removes the registration of a controller by itself, so those are not the voters. */
 static enum kmeta_restart_quorum judge_quorum(const struct restarts *s, size_t row)
 {
-	const size_t voters = image_voters(s->image).size / sizeof(int32_t);
+	const size_t voters = s->live ? node_set_count(&s->live->all)
+	                              : image_voters(s->image).size / sizeof(int32_t);
 	const bool has_controllers = s->image->counts[KMETA_CONTROLLER] > 0;
-	size_t away = 0, stopped = 0,
-	       unseen = voters; /* only a broker shows whether a voter runs */
+	size_t away = s->live ? node_set_count(&s->live->behind) : 0, stopped = 0;
+	size_t unseen =
+		s->live ? 0 : voters; /* in a log, only a broker shows whether a voter runs */
 
 	for (size_t i = 0; i < s->departure.count; i++) {
 		const struct departure_broker *b = &s->departure.brokers[i];
 		const bool leaves = is_restarted(s, row, i);
 
-		unseen -= image_has_voter(s->image, b->id);
+		unseen -= !s->live && is_voter(s, b->id);
 		if (!leaves && !b->is_fenced && !b->is_shutting_down)
 			continue;
-		if (voters ? image_has_voter(s->image, b->id)
+		if (voters ? is_voter(s, b->id)
 		           : !has_controllers ||
 		                     image_has_node(s->image, KMETA_CONTROLLER, b->id)) {
-			away++;
+			away += !s->live || !node_set_has(&s->live->behind, b->id);
 			stopped += leaves && !b->is_fenced;
 		}
 	}
@@ -196,10 +206,11 @@ static enum kmeta_restart_quorum judge_quorum(const struct restarts *s, size_t r
 	return voters <= 2 ? KMETA_QUORUM_CANNOT_SPARE : KMETA_QUORUM_LOST;
 }
 
-enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *who,
-                                 kmeta_restart_seen *seen, void *context, struct kmeta_finding *why)
+enum kmeta_status restarts_judge(const struct kmeta_image *image, const char *who,
+                                 const struct live_voters *live, kmeta_restart_seen *seen,
+                                 void *context, struct kmeta_finding *why)
 {
-	struct restarts s = { .image = image, .is_one = who };
+	struct restarts s = { .image = image, .live = live, .is_one = who };
 	struct kmeta_causes *causes = NULL;
 	enum kmeta_status status = departure_begin(&s.departure, image, who, why);
 
@@ -230,4 +241,10 @@ enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *wh
 	free(s.rows);
 	departure_release(&s.departure);
 	return status;
+}
+
+enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *who,
+                                 kmeta_restart_seen *seen, void *context, struct kmeta_finding *why)
+{
+	return restarts_judge(image, who, nullptr, seen, context, why);
 }
