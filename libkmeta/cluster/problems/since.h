@@ -64,7 +64,10 @@ struct since;
 /* Begins to watch an image. False: out of memory. */
 KMETA_CHECKED bool since_watch(struct kmeta_image *image);
 
-/* Moves the watcher and the past to another image of the same moment. False: out of memory. */
+/*
+ * Moves the watcher and the past to another image. If that is of a later moment, the records between
+ * them are unknown, so watching begins again, and only the losses stay. False: out of memory.
+ */
 KMETA_CHECKED bool since_move(struct kmeta_image *from, struct kmeta_image *to);
 
 /* Returns the watcher of an image, or NULL. */
