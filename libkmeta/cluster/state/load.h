@@ -41,7 +41,7 @@ struct load_extras {
 	const struct splice *splice;
 	/* For the option "since": begins to watch an image, and is false if memory ran out. */
 	bool (*watch)(struct kmeta_image *image);
-	/* Moves that watcher to another image of the same moment. False: out of memory. */
+	/* Moves that watcher to another image, of the same moment or after a hole. False: out of memory. */
 	bool (*hand_over)(struct kmeta_image *from, struct kmeta_image *to);
 	/* With KMETA_LOAD_REWIND, the start is that of the segments, not the oldest snapshot. */
 	bool starts_with_log;

@@ -139,7 +139,7 @@ static enum kmeta_status choose_base(struct loader *l, const struct logdir *dir,
 
 /*
  * Replays the log before the loaded checkpoint to find out since when problems exist, and moves the
- * watcher to the image. If that part cannot be replayed, nothing before the checkpoint is known.
+ * watcher to the image. That replay goes on after a hole, and the watcher keeps what it has seen.
  * FAILED: out of memory, or stopped.
  */
 static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir *dir,
@@ -166,14 +166,12 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 		return KMETA_OK;
 	older.options.report = NULL;
 	older.options.strict = older.options.partial = false;
-	older.options.flags = 0;
+	older.options.flags = KMETA_LOAD_REWIND;
 	status = load_oldest_base(&older, dir);
 	if (status == KMETA_OK && kmeta_image_moment(older.image).end_offset < end_offset) {
 		status = l->extras.watch(older.image) ? loader_replay_path(&older, path)
 		                                      : finding_memory(&unknown);
-		if (status == KMETA_OK &&
-		    kmeta_image_moment(older.image).end_offset == end_offset &&
-		    !l->extras.hand_over(older.image, l->image))
+		if (older.image->watcher.before && !l->extras.hand_over(older.image, l->image))
 			status = finding_memory(&unknown);
 	}
 	kmeta_image_free(older.image);

@@ -141,9 +141,13 @@ static enum kmeta_status cross_gap(struct loader *l, struct log_replay *replay, 
 	           l->point.value == after->moment.end_offset) &&
 	         !loader_report(l))
 		return KMETA_FAILED;
-	image_unwatch(l->image);
 	log_replay_cross(replay);
-	return !l->options.since || l->extras.watch(l->image) ? KMETA_OK : finding_memory(l->why);
+	if (!l->options.since)
+		return KMETA_OK;
+	/* The watcher's notes have gone with the former state. */
+	replay->after->watcher = l->image->watcher;
+	l->image->watcher = (struct image_watcher){};
+	return l->extras.hand_over(replay->after, l->image) ? KMETA_OK : finding_memory(l->why);
 }
 
 /* Without a gap, it has cost no record. At the end of the log, nothing shows what it has cost. */
