@@ -208,7 +208,9 @@ void kmeta_image_reach(struct kmeta_image *image, const struct kmeta_batch *batc
 	else if (batch->epoch != image->moment.epoch && batch->max_timestamp > LONG_PAUSE &&
 	         batch->max_timestamp - LONG_PAUSE > image->moment.timestamp)
 		image->past.resumed_time = batch->max_timestamp;
-	image->past.base_bytes += batch->size;
+	/* A replay may reach each record of a batch. */
+	if (end_offset > batch->last_offset)
+		image->past.base_bytes += batch->size;
 	image->moment.end_offset = end_offset;
 	image->moment.timestamp = batch->max_timestamp;
 	image->moment.epoch = batch->epoch;
