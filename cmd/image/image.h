@@ -132,7 +132,4 @@ enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *wh
 /* Prints the problems of the state. */
 enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *why);
 
-/* Loads the state, with as much of the log before its checkpoint as its problems need. */
-enum kmeta_status image_load_for_problems(struct image *i, struct kmeta_finding *why);
-
 #endif

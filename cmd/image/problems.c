@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "../common/output/cause.h"
+#include "cluster/problems/of_input.h"
+#include "cluster/problems/since.h"
 #include "cluster/state/partial.h"
 #include "core/print/color.h"
 #include "core/print/json_writer.h"
@@ -49,7 +51,7 @@ static void begin_group(struct image *i, const struct kmeta_problem *problem)
 	struct kmeta_buffer *out = &i->common.out.buffer;
 
 	kmeta_buffer_format(out, "\n");
-	put_severity(i, kmeta_problem_severity(problem->code));
+	put_severity(i, problem_severity(problem));
 	kmeta_buffer_format(out, " ");
 	put_colored(i, COLOR_BOLD, kmeta_problem_name(problem->code));
 	kmeta_buffer_format(out, ": %s\n", kmeta_problem_meaning(problem->code));
@@ -115,13 +117,12 @@ static void put_causes(struct image *i, const struct kmeta_causes *causes)
 	}
 }
 
-static void put_codes(struct image *i)
+static void put_codes(struct image *i, const struct kmeta_causes *causes)
 {
 	const char *before = "\nto list the affected entities, use -v or --problems=";
 
 	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++) {
-		if (!i->counts[code] ||
-		    kmeta_problem_severity((enum kmeta_problem_code)code) < i->severity)
+		if (!i->counts[code] || causes->severities[code] < i->severity)
 			continue;
 		kmeta_buffer_format(&i->common.out.buffer, "%s%s", before,
 		                    kmeta_problem_name((enum kmeta_problem_code)code));
@@ -155,6 +156,7 @@ static void put_moment(struct image *i)
 	const struct kmeta_moment moment = kmeta_image_moment(i->state);
 	struct kmeta_buffer *out = &i->common.out.buffer;
 	const int64_t partial_from = kmeta_image_partial_from(i->state);
+	const struct since *since = since_of(i->state);
 
 	kmeta_buffer_format(out, "state %s", moment_text(moment).at);
 	output_known_time(out, moment.timestamp, i->common.flags);
@@ -162,6 +164,9 @@ static void put_moment(struct image *i)
 		kmeta_buffer_format(out, ", partial");
 	else if (partial_from >= 0)
 		kmeta_buffer_format(out, ", partial (log starts @%lld)", (long long)partial_from);
+	else if (since && since_begin(since).offset > 0)
+		kmeta_buffer_format(out, ", history from @%lld",
+		                    (long long)since_begin(since).offset);
 	kmeta_buffer_format(out, "\n");
 }
 
@@ -172,8 +177,7 @@ static void put_problem_json(struct image *i, const struct kmeta_problem *proble
 	struct kmeta_buffer *out = &i->common.out.buffer;
 
 	IN_JSON_LINE (out) {
-		member_text(out, "severity",
-		            kmeta_severity_name(kmeta_problem_severity(problem->code)));
+		member_text(out, "severity", kmeta_severity_name(problem_severity(problem)));
 		member_text(out, "code", kmeta_problem_name(problem->code));
 		member_text_or_null(out, "entity", problem->path);
 		member_known(out, problem->since_before ? "sinceBefore" : "since",
@@ -205,28 +209,22 @@ static void put_json_summary(struct image *i, const size_t of[], const struct km
 
 /* ---- both formats ---- */
 
-static bool is_chosen_problem(const struct image *i, enum kmeta_problem_code code)
+static bool is_chosen_problem(const struct image *i, size_t code, enum kmeta_severity severity)
 {
-	return kmeta_problem_severity(code) >= i->severity && (!i->has_codes || i->codes[code]);
+	return severity >= i->severity && (!i->has_codes || i->codes[code]);
 }
 
 static bool put_problem(void *context, const struct kmeta_problem *problem)
 {
 	struct image *i = context;
 
-	if (!is_chosen_problem(i, problem->code))
+	if (!is_chosen_problem(i, problem->code, problem_severity(problem)))
 		return true;
 	if (i->format == IMAGE_JSON)
 		put_problem_json(i, problem);
 	else
 		put_text(i, problem);
 	return output_drain(&i->common.out);
-}
-
-static void sum_severities(const struct image *i, size_t of[KMETA_ERROR + 1])
-{
-	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++)
-		of[kmeta_problem_severity((enum kmeta_problem_code)code)] += i->counts[code];
 }
 
 enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *why)
@@ -241,26 +239,31 @@ enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *wh
 		        : json || i->has_codes ? 0
 		                               : SHOWN,
 		.address = i->common.address,
-		.checkpoints = i->input->extent.is_directory && !i->load.from_log,
 		.causes = &causes,
 		.seen = lists && i->limit ? put_problem : NULL,
 		.context = i,
 		.all_counts = i->counts,
 		.all_counts_length = KMETA_PROBLEM_COUNT,
 	};
+	const struct problems_input input = { .path = i->input->path, .state = i->state };
 	size_t of[KMETA_ERROR + 1] = { 0 };
 	enum kmeta_status status;
 
 	i->group = -1;
 	if (!json)
 		put_moment(i);
-	status = kmeta_problems(i->state, &options, NULL, why);
+	status = problems_of_input(&input, &options, why);
 	if (status != KMETA_OK)
 		return status;
 	end_group(i);
 	if (!lists) {
 		put_causes(i, causes);
-		put_codes(i);
+		put_codes(i, causes);
+	}
+	for (size_t code = 0; code < KMETA_PROBLEM_COUNT; code++) {
+		of[causes->severities[code]] += i->counts[code];
+		i->common.different |= i->strict && i->counts[code] &&
+		                       is_chosen_problem(i, code, causes->severities[code]);
 	}
 	if (!json && may_hide_errors(i, causes))
 		buffer_format(&i->common.out.buffer,
@@ -271,9 +274,6 @@ enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *wh
 		put_json_summary(i, of, causes);
 	else
 		put_counts(i, of);
-	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++)
-		i->common.different |= i->strict && i->counts[code] &&
-		                       is_chosen_problem(i, (enum kmeta_problem_code)code);
 	kmeta_causes_free(causes);
 	return KMETA_OK;
 }

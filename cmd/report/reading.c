@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cluster/problems/past.h"
+#include "cluster/problems/of_input.h"
 #include "cluster/state/walk.h"
 #include "core/select/filter.h"
 #include "report.h"
@@ -155,14 +155,12 @@ enum kmeta_status report_causes(const struct report *r, struct kmeta_causes **ca
 	const struct kmeta_problem_options options = { .size = sizeof(options),
 		                                       .address = r->log.best->path,
 		                                       .causes = causes };
-	const struct past_input input = { .path = r->log.best->path,
-		                          .dialect = r->common.dialect,
-		                          .files = &r->common.configs,
-		                          .is_replayed = true };
+	const struct problems_input input = { .path = r->log.best->path,
+		                              .dialect = r->common.dialect,
+		                              .files = &r->common.configs,
+		                              .state = kmeta_story_image(r->story) };
 
-	if (kmeta_problems(kmeta_story_image(r->story), &options, NULL, why) != KMETA_OK)
-		return KMETA_FAILED;
-	return past_recall(NULL, &input, &options, why) == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
+	return problems_of_input(&input, &options, why);
 }
 
 const char *report_no_problems(const struct report *r)

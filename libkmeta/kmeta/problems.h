@@ -161,7 +161,7 @@ enum kmeta_problem_code {
 KMETA_API const char *kmeta_problem_name(enum kmeta_problem_code code);
 KMETA_API const char *kmeta_problem_meaning(enum kmeta_problem_code code);
 
-/* Returns the severity of a problem. */
+/* Returns the severity of a problem. That of its cause may be lower. */
 KMETA_API enum kmeta_severity kmeta_problem_severity(enum kmeta_problem_code code);
 
 /* A problem. Everything in it is valid until the function that gets it returns. */

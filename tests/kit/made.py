@@ -58,9 +58,10 @@ def partition_leader(uuid, number, leader):
 
 
 def partition_change(uuid, number, **fields):
-    """`fields` are a leader, and lists of brokers."""
-    tags = {tag: struct.pack('>i', fields[name]) if name == 'leader' else integers(fields[name])
-            for tag, name in enumerate(('isr', 'leader', 'replicas', 'removing', 'adding')) if name in fields}
+    """`fields` are a leader, its recovery state, and lists of brokers."""
+    numbers = {'leader': '>i', 'recovery': '>b'}
+    tags = {tag: struct.pack(numbers[name], fields[name]) if name in numbers else integers(fields[name])
+            for tag, name in enumerate(('isr', 'leader', 'replicas', 'removing', 'adding', 'recovery')) if name in fields}
     return b'\x01\x05\x00' + struct.pack('>i', number) + uuid + bytes([len(tags)]) + b''.join(
         bytes([tag, len(value)]) + value for tag, value in tags.items())
 

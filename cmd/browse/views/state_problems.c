@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "../../common/output/cause.h"
-#include "cluster/problems/past.h"
+#include "cluster/problems/of_input.h"
 #include "core/base/buffer.h"
 #include "tree.h"
 
@@ -11,6 +11,9 @@
 
 /* A state with more partitions is checked only when the user unfolds the branch. */
 enum { MANY_PARTITIONS = 100000 };
+
+/* The same for its past, which each step would replay. This counts records and partitions. */
+enum { LONG_PAST = 10000 };
 
 /* By severity. */
 static const struct {
@@ -47,8 +50,9 @@ static bool is_unfolded(const struct tree *t, struct kmeta_bytes key)
 	return key_set_has(&t->view->outline.toggled, key);
 }
 
-static void put_code(struct walk *w, enum kmeta_problem_code code)
+static void put_code(struct walk *w, const struct kmeta_problem *problem)
 {
+	const enum kmeta_problem_code code = problem->code;
 	struct tree *t = w->t;
 	const char *name = kmeta_problem_name(code);
 
@@ -57,7 +61,7 @@ static void put_code(struct walk *w, enum kmeta_problem_code code)
 	kmeta_buffer_format(&w->key, GROUP "/%s", name);
 	w->open = is_unfolded(t, kmeta_buffer_bytes(&w->key));
 	tree_branch(t, 1, kmeta_buffer_bytes(&w->key), name, strlen(name), true);
-	tree_color(t, severities[kmeta_problem_severity(code)].color);
+	tree_color(t, severities[problem_severity(problem)].color);
 	kmeta_buffer_format(&t->content->bytes, " (%zu)  %s", w->counts[code],
 	                    kmeta_problem_meaning(code));
 	tree_end_line(t);
@@ -69,7 +73,7 @@ static bool put_problem_line(void *context, const struct kmeta_problem *problem)
 	const char *path = problem->path[0] ? problem->path : "cluster";
 
 	if (w->code != (int)problem->code)
-		put_code(w, problem->code);
+		put_code(w, problem);
 	if (w->open) {
 		w->key.size = 0;
 		kmeta_buffer_format(&w->key, GROUP "/%s/%s", kmeta_problem_name(problem->code),
@@ -102,31 +106,30 @@ static void put_failure(struct tree *t, const struct kmeta_finding *why)
 	tree_end_line(t);
 }
 
-static const struct kmeta_image *state_with_past(const struct tree *t)
+static bool defers_past(const struct tree *t)
 {
-	return t->view->recalled ? t->view->recalled : t->image;
+	const int64_t partitions = (int64_t)kmeta_image_count(t->image, KMETA_PARTITION);
+
+	return !t->view->recalled && !t->model->is_checkpoint && !is_unfolded(t, bytes_of(GROUP)) &&
+	       kmeta_image_moment(t->image).end_offset > LONG_PAST - partitions;
 }
 
-/* Replays the past only for an unfolded branch, and once for each state. */
+/* Keeps the state with its past, so that it is replayed only once. */
 static enum kmeta_status find_tree_problems(struct tree *t,
                                             const struct kmeta_problem_options *options,
                                             struct kmeta_finding *why)
 {
-	const struct past_input input = { .path = t->model->index->address,
-		                          .dialect = t->model->dialect,
-		                          .files = t->model->files,
-		                          .progress = job_goes_on,
-		                          .context = t->job };
 	struct state_state *view = t->view;
+	const struct problems_input input = { .path = t->model->index->address,
+		                              .dialect = t->model->dialect,
+		                              .files = t->model->files,
+		                              .progress = job_goes_on,
+		                              .context = t->job,
+		                              .state = view->recalled ? view->recalled : t->image,
+		                              .replayed = &view->recalled };
 
-	if (view->recalled_number != view->number)
-		image_discard(&view->recalled);
-	view->recalled_number = view->number;
-	if (kmeta_problems(state_with_past(t), options, NULL, why) != KMETA_OK)
-		return KMETA_FAILED;
-	if (view->recalled || t->model->is_checkpoint || !is_unfolded(t, bytes_of(GROUP)))
-		return KMETA_OK;
-	return past_recall(&view->recalled, &input, options, why);
+	return defers_past(t) ? kmeta_problems(t->image, options, NULL, why)
+	                      : problems_of_input(&input, options, why);
 }
 
 /* Adds a line for each code with the number of its problems, and the problems of unfolded codes. */
@@ -142,7 +145,7 @@ static void put_problems(struct tree *t, const size_t *counts)
 		                                       .all_counts_length = KMETA_PROBLEM_COUNT };
 	struct kmeta_finding why;
 
-	if (kmeta_problems(state_with_past(t), &options, NULL, &why) != KMETA_OK)
+	if (find_tree_problems(t, &options, &why) != KMETA_OK)
 		put_failure(t, &why);
 	kmeta_buffer_release(&walk.key);
 }
@@ -170,25 +173,25 @@ static void put_cause_lines(struct tree *t, const struct kmeta_causes *causes)
 	kmeta_buffer_release(&key);
 }
 
-static size_t count_of(const size_t *counts, enum kmeta_severity severity)
+static size_t count_of(const size_t *counts, const struct kmeta_causes *causes,
+                       enum kmeta_severity severity)
 {
 	size_t count = 0;
 
 	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++)
-		if (kmeta_problem_severity((enum kmeta_problem_code)code) == severity)
-			count += counts[code];
+		count += causes->severities[code] == severity ? counts[code] : 0;
 	return count;
 }
 
 /* "problems: 2 errors, 1 note" */
-static void put_sum(struct tree *t, const size_t *counts)
+static void put_sum(struct tree *t, const size_t *counts, const struct kmeta_causes *causes)
 {
-	const char *between = ": ";
+	const char *between = defers_past(t) ? ": at least " : ": ";
 	unsigned color = 0;
 
 	tree_branch(t, 0, bytes_of(GROUP), GROUP, sizeof(GROUP) - 1, true);
 	for (int i = KMETA_ERROR; i >= KMETA_NOTE; i--) {
-		const size_t count = count_of(counts, (enum kmeta_severity)i);
+		const size_t count = count_of(counts, causes, (enum kmeta_severity)i);
 
 		if (!count)
 			continue;
@@ -198,6 +201,13 @@ static void put_sum(struct tree *t, const size_t *counts)
 		color = color ? color : severities[i].color;
 	}
 	tree_color(t, color);
+	tree_end_line(t);
+}
+
+static void put_bare_sum(struct tree *t, const char *text)
+{
+	tree_branch(t, 0, bytes_of(GROUP), GROUP, sizeof(GROUP) - 1, true);
+	buffer_text(&t->content->bytes, text);
 	tree_end_line(t);
 }
 
@@ -212,11 +222,12 @@ void tree_problems(struct tree *t)
 	struct kmeta_finding why;
 	size_t all = 0;
 
+	if (t->view->recalled_number != t->view->number)
+		image_discard(&t->view->recalled);
+	t->view->recalled_number = t->view->number;
 	if (kmeta_image_count(t->image, KMETA_PARTITION) > MANY_PARTITIONS &&
 	    !is_unfolded(t, bytes_of(GROUP))) {
-		tree_branch(t, 0, bytes_of(GROUP), GROUP, sizeof(GROUP) - 1, true);
-		kmeta_buffer_format(&t->content->bytes, ": press Enter to check");
-		tree_end_line(t);
+		put_bare_sum(t, ": press Enter to check");
 		return;
 	}
 	if (find_tree_problems(t, &options, &why) == KMETA_FAILED) {
@@ -227,7 +238,11 @@ void tree_problems(struct tree *t)
 	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++)
 		all += counts[code];
 	if (all)
-		put_sum(t, counts);
+		put_sum(t, counts, causes);
+	else if (defers_past(t))
+		put_bare_sum(t, ": none in this state; press Enter to check its history");
+	else if (is_unfolded(t, bytes_of(GROUP)))
+		put_bare_sum(t, ": none");
 	if (all && is_unfolded(t, bytes_of(GROUP)) && !tree_is_enough(t)) {
 		put_cause_lines(t, causes);
 		put_problems(t, counts);

@@ -37,6 +37,11 @@ void cause_put_counts_json(struct kmeta_buffer *out, const size_t *counts)
 
 void causes_put_json(struct kmeta_buffer *out, const struct kmeta_causes *causes)
 {
+	if (causes) {
+		member_known(out, "historyFrom", causes->watched_offset);
+		member_known(out, "historyFromTimestamp",
+		             causes->watched_offset > 0 ? causes->watched_time : -1);
+	}
 	IN_ARRAY (out, "causes")
 		for (size_t n = 0; kmeta_causes_at(causes, n); n++)
 			IN_OBJECT (out, NULL)

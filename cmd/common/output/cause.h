@@ -13,7 +13,7 @@ void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause
 /* Appends ,"problems":{...} for counts by code. */
 void cause_put_counts_json(struct kmeta_buffer *out, const size_t *counts);
 
-/* Appends ,"causes":[...] */
+/* Appends from when the log was watched, and ,"causes":[...] */
 void causes_put_json(struct kmeta_buffer *out, const struct kmeta_causes *causes);
 
 #endif

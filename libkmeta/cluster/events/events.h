@@ -29,6 +29,12 @@ void story_choose_topics(struct kmeta_story *story, const struct kmeta_filter *f
 /* Does the same as image_take_files(), before the first event. False: out of memory. */
 KMETA_CHECKED bool story_take_files(struct kmeta_story *story, const struct configs *files);
 
+/*
+ * Call this before the first event. If the story passes over all that problems_of_input() would replay,
+ * its state is then watched, which spares that replay. False: out of memory.
+ */
+KMETA_CHECKED bool story_watch_problems(struct kmeta_story *story);
+
 /* Of the event that kmeta_story_next() returned last, and valid as long as its texts. */
 const struct event_harm *story_event_harm(const struct kmeta_story *story);
 const struct event_facts *story_event_facts(const struct kmeta_story *story);

@@ -87,6 +87,9 @@ struct since_partition *since_partition(const struct since *since,
 struct since_mark since_item(const struct since *since, enum kmeta_entity_kind kind,
                              struct kmeta_bytes key);
 
+/* Counts NO_OP records that a replay has skipped. The image need not be watched. */
+void since_count_no_ops(struct kmeta_image *image, int64_t count);
+
 /* Borrowed. */
 const struct since_no_ops *since_no_ops(const struct since *since);
 

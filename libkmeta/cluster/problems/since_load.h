@@ -21,4 +21,7 @@ KMETA_CHECKED enum kmeta_status since_load(struct kmeta_image **image, const cha
                                            const struct kmeta_load_options *options,
                                            struct kmeta_finding *why);
 
+/* True if the path is a node's directory, and the state was loaded from its newest snapshot, if any. */
+bool state_is_as_node_loads(const struct kmeta_image *image, const char *path);
+
 #endif

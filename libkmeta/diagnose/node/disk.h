@@ -6,7 +6,7 @@
 #ifndef KMETA_NODE_DISK_H
 #define KMETA_NODE_DISK_H
 
-#include "cluster/problems/past.h"
+#include "cluster/problems/of_input.h"
 #include "cluster/state/quorum_state.h"
 #include "core/log/logdir.h"
 #include "core/log/spool.h"
@@ -77,6 +77,7 @@ struct disk {
 	/* Set these before DISK_LOG. */
 	const struct configs *configs; /* of all nodes; may be NULL */
 	bool keeps_state, skips_causes;
+	bool will_recall_past; /* so the first causes need not look before the snapshot */
 
 	struct disk_scope scope; /* set it before a verifier gets the disk */
 
@@ -110,6 +111,7 @@ struct disk {
 	struct kmeta_info_voters voters_at_damage;
 	size_t credentials, acls;
 	struct kmeta_causes *causes;
+	int64_t causes_offset; /* the end of their state */
 	struct kmeta_image
 		*state; /* with "keeps_state", what Kafka keeps of the log; may be NULL */
 
@@ -121,8 +123,8 @@ struct disk {
 	struct disk_owner owner;
 };
 
-/* As past_recall(), after DISK_LOG, for the disk whose causes are shown. It sets the path and files. */
-KMETA_CHECKED enum kmeta_status disk_recall_past(struct disk *disk, struct past_input input,
+/* After DISK_LOG, replaces the causes of the last state by those of problems_of_input(). It sets the path and files. */
+KMETA_CHECKED enum kmeta_status disk_recall_past(struct disk *disk, struct problems_input input,
                                                  struct kmeta_finding *why);
 
 /* True if a process has the lock of a log directory, as Kafka has while it runs. */

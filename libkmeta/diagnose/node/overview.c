@@ -218,9 +218,9 @@ static enum kmeta_status recall_info_past(struct disk *disk, const struct kmeta_
 	if (OPTIONS_TAKE(options, given, why) != KMETA_OK)
 		return KMETA_FAILED;
 	return disk_recall_past(disk,
-	                        (struct past_input){ .dialect = options.dialect,
-	                                             .progress = options.progress,
-	                                             .context = options.context },
+	                        (struct problems_input){ .dialect = options.dialect,
+	                                                 .progress = options.progress,
+	                                                 .context = options.context },
 	                        why);
 }
 
