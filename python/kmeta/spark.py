@@ -39,17 +39,18 @@ import zipfile
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from kmeta import pipes
 from kmeta.arrow import ArrowStream
 from kmeta.errors import Finding, KmetaError
 from kmeta.questions import Point, Range, Words, as_range, as_words
 
-if TYPE_CHECKING:
-    import pyarrow
-    from pyspark import Accumulator
-    from pyspark.sql import DataFrame, SparkSession
+# The module can be imported without the extra. Spark evaluates the annotations of the functions that it runs.
+lazy import pyarrow
+lazy from pyspark import Accumulator, SparkFiles
+lazy from pyspark.sql import DataFrame, SparkSession, functions
+lazy from pyspark.sql.pandas.types import from_arrow_schema
 
 Paths = str | Sequence[str]
 Names = Callable[[str], tuple[str, str | None]]
@@ -207,8 +208,6 @@ def findings(spark: SparkSession, path: Paths, *, names: Names | None = None) ->
     Whether Kafka can start is checked too, with the ``meta.properties`` and ``bootstrap.checkpoint`` beside a directory
     named ``__cluster_metadata-0``. Ownership, free space and the partitions of topics are not, since only copies are read.
     """
-    import pyarrow
-
     texts = ('cluster', 'node', 'file', 'severity', 'code')
     schema = pyarrow.schema([(name, pyarrow.string()) for name in texts]
                             + [('position', pyarrow.int64()), ('offset', pyarrow.int64()), ('message', pyarrow.string())])
@@ -271,8 +270,6 @@ def _find_beside(spark: SparkSession, path: Paths, places: dict[str, _Place]) ->
 
 def _files(spark: SparkSession, path: Paths, places: dict[str, _Place]) -> DataFrame:
     """The bytes of all files. Those of one file are consecutive, in the order of ``piece``."""
-    from pyspark.sql import functions
-
     beside = [_literal(place.file) for place in places.values() if not place.file.startswith(f'{place.directory}/')]
     files = _listed(spark, [*([path] if isinstance(path, str) else path), *beside]).where(f'length <= {_LARGE}')
     files = files.selectExpr('path', '0L AS start', '0L AS piece', 'content')
@@ -334,8 +331,6 @@ def _fits(name: str, glob: str) -> bool:
 # ---- on executors ----
 
 def _use_shipped() -> None:
-    from pyspark import SparkFiles
-
     folder = SparkFiles.getRootDirectory()
     if os.path.exists(os.path.join(folder, COMMANDS[0])):
         os.environ['KMETA_BIN'] = folder
@@ -368,8 +363,6 @@ def _lines(lines: Iterator[memoryview], place: _Place) -> Iterator[Piece]:
 
 def _rows(stream: ArrowStream, schema: pyarrow.Schema, place: _Place) -> Iterator[pyarrow.RecordBatch]:
     """Yields the output of a command, with the columns of its place."""
-    import pyarrow
-
     for batch in stream:
         where = [pyarrow.repeat(pyarrow.scalar(value, pyarrow.string()), batch.num_rows)
                  for value in (place.cluster, place.node, place.file)]
@@ -418,8 +411,6 @@ def _look_for_gaps(directory: str, options: list[str], place: _Place, cut: Accum
 def _by_node(spark: SparkSession, path: Paths, names: Names | None,
              ask: Callable[[str, _Place], Iterator[pyarrow.RecordBatch]], schema: pyarrow.Schema) -> DataFrame:
     """Copies the files of each directory to one executor, and runs the command there."""
-    from pyspark.sql import functions
-
     places = _find(spark, path, names)
     directories = len({place.directory for place in places.values()})
 
@@ -444,8 +435,6 @@ def _by_node(spark: SparkSession, path: Paths, names: Names | None,
 
 def _schema(command: str, options: list[str], point: str = '') -> pyarrow.Schema:
     """The columns of the table, from the output of the local command for empty input. Raises for a wrong argument."""
-    import pyarrow
-
     stream = ArrowStream(command, options, ['-' + point])
     try:
         list(stream)
@@ -458,8 +447,6 @@ def _schema(command: str, options: list[str], point: str = '') -> pyarrow.Schema
 
 def _signed(kind: Any) -> Any:
     """Spark has no unsigned numbers, so uses the next larger type."""
-    import pyarrow
-
     larger = {pyarrow.uint8(): pyarrow.int16(), pyarrow.uint16(): pyarrow.int32(), pyarrow.uint32(): pyarrow.int64()}
     if pyarrow.types.is_list(kind):
         return pyarrow.list_(_signed(kind.value_type))
@@ -469,6 +456,4 @@ def _signed(kind: Any) -> Any:
 
 
 def _for_spark(schema: pyarrow.Schema) -> Any:
-    from pyspark.sql.pandas.types import from_arrow_schema
-
     return from_arrow_schema(schema)

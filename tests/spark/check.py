@@ -21,24 +21,14 @@ import threading
 import time
 import traceback
 
+import boto3
+from moto.server import ThreadedMotoServer
+from pyspark.sql import SparkSession
+from pyspark.sql import functions as F
+
 project = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(project / 'python'))
 os.environ['PYSPARK_PYTHON'] = sys.executable
-
-try:
-    import pandas  # noqa: F401 (mapInArrow asks for it)
-    import pyarrow  # noqa: F401
-    from pyspark.sql import SparkSession
-    from pyspark.sql import functions as F
-except ImportError as missing:
-    print(f'{missing}: make check-spark takes pyspark, pyarrow and pandas (pip install), for PYTHON={sys.executable}')
-    sys.exit(2)
-
-try:
-    import boto3
-    from moto.server import ThreadedMotoServer
-except ImportError:
-    ThreadedMotoServer = None
 
 import kmeta  # noqa: E402
 import kmeta.spark  # noqa: E402
@@ -54,8 +44,6 @@ KINDS = ('voter', 'feature', 'broker', 'controller', 'topic', 'partition', 'conf
 
 def with_s3a(builder):
     """Hadoop's own file system of S3, in the release of the Hadoop that Spark brings."""
-    if not ThreadedMotoServer:
-        return builder
     import pyspark
     jars = pathlib.Path(pyspark.__file__).parent / 'jars'
     hadoop = next(jars.glob('hadoop-client-api-*.jar')).stem.removeprefix('hadoop-client-api-')
@@ -374,8 +362,6 @@ def test_large_files_come_in_pieces(spark):
 
 
 def test_a_bucket_over_s3a(spark):
-    if not ThreadedMotoServer:
-        return 'left out: expected moto[server]'
     logging.getLogger('werkzeug').setLevel(logging.ERROR)
     server = ThreadedMotoServer(ip_address='127.0.0.1', port=S3_PORT)
     server.start()
@@ -397,7 +383,6 @@ def test_a_bucket_over_s3a(spark):
             place(directory): kmeta.state(directory, 'topic').num_rows for directory in stored}
     finally:
         server.stop()
-    return None
 
 
 def test_example_of_the_documentation(spark):
@@ -428,9 +413,9 @@ def main():
             continue
         began = time.time()
         try:
-            note = test(spark)
-            passed += not note
-            print(f'ok    {name[5:].replace("_", " ")} ({note or f"{time.time() - began:.1f} s"})', flush=True)
+            test(spark)
+            passed += 1
+            print(f'ok    {name[5:].replace("_", " ")} ({time.time() - began:.1f} s)', flush=True)
         except Exception:  # the other tests run even after a failure
             failed += 1
             print(f'FAIL  {name[5:].replace("_", " ")}', flush=True)
