@@ -345,47 +345,30 @@ static bool add_leader(struct counter *c, struct new_leader leader)
 	return leader.topic && (c->waiting_count < WAITING_LEADERS || count_leaderships(c));
 }
 
-static bool has_any_topic(void *, const uint8_t *, struct kmeta_bytes)
+static bool has_counted_leader(const struct topic_counter *topic, uint32_t partition)
 {
-	return true;
-}
-
-static bool has_any_number(void *, int32_t)
-{
-	return true;
-}
-
-static bool is_leader_uncounted(void *context, const struct topic *topic, int32_t id)
-{
-	const struct counter *c = context;
-	const struct topic_counter *counted =
-		table_find(&c->topics, hash_of_topic(c, topic->id), is_topic, topic->id);
-
-	return !counted || (size_t)id >= counted->room || counted->leaders[id] == NO_LEADER;
+	return topic && partition < topic->room && topic->leaders[partition] != NO_LEADER;
 }
 
 /* Continues with the snapshot after missing records, and its leaders. False: out of memory. */
 static bool renew_leaders(struct counter *c)
 {
-	const struct changes_filter lacking = { has_any_topic, is_leader_uncounted, has_any_number,
-		                                c };
+	const bool are_outdated = c->state.has_hole;
 	struct kmeta_finding why;
 	const enum kmeta_status status =
-		count_leaderships(c)
-			? stat_state_renew(&c->state, c->state.has_hole ? nullptr : &lacking, &why)
-			: KMETA_FAILED;
+		count_leaderships(c) ? stat_state_renew(&c->state, &why) : KMETA_FAILED;
 
 	if (status != KMETA_OK)
 		return status == KMETA_END;
-	FOR_EACH_VALUE (const struct topic, topic, &c->state.image->topics)
-		FOR_EACH_PARTITION (p, topic) {
-			struct topic_counter *counted =
-				counter_of_topic(c, topic->id, hash_of_topic(c, topic->id));
+	FOR_EACH_IN (const struct snapshot_leader, p, &c->state.leaders) {
+		const struct new_leader n = { counter_of_topic(c, p->topic_id,
+			                                       hash_of_topic(c, p->topic_id)),
+			                      (uint32_t)p->partition, p->leader, false };
 
-			if (!add_leader(c, (struct new_leader){ counted, (uint32_t)p->id, p->leader,
-			                                        false }))
-				return false;
-		}
+		if ((are_outdated || !has_counted_leader(n.topic, n.partition)) &&
+		    !add_leader(c, n))
+			return false;
+	}
 	return true;
 }
 
@@ -726,11 +709,11 @@ static bool list_brokers(struct counter *c)
  * Takes the features of the state from which a load of the range's end would start. kmeta_verify()
  * reports a snapshot that cannot be read. False: out of memory.
  */
-static bool note_base_state(struct counter *c)
+static bool note_base_state(struct counter *c, bool starts_late)
 {
-	struct kmeta_image *base;
 	struct kmeta_finding why;
-	enum kmeta_status status = stat_state_load_base(&c->state, &base, &why);
+	enum kmeta_status status = stat_state_load_base(&c->state, starts_late, &why);
+	struct kmeta_image *base = c->state.base;
 
 	if (status != KMETA_OK)
 		return status == KMETA_END;
@@ -744,7 +727,8 @@ static bool note_base_state(struct counter *c)
 		image_swap(c->state.image, base);
 		c->state.next = c->replayed;
 	}
-	kmeta_image_free(base);
+	if (!starts_late || !c->has_whole_base || !base->past.has_base)
+		stat_state_drop_base(&c->state);
 	return status == KMETA_OK;
 }
 
@@ -791,7 +775,8 @@ static enum kmeta_status list_checkpoints(struct counter *c, const char *path,
 			stat(dir.checkpoints.at[i].path, &st) == 0 ? st.st_size : 0
 		};
 	report_cut_checkpoints(c, &dir);
-	if (!stats->checkpoints || (dir.checkpoints.count && !note_base_state(c)))
+	if (!stats->checkpoints ||
+	    (dir.checkpoints.count && !note_base_state(c, !logdir_has_start(&dir))))
 		status = finding_memory(why);
 	logdir_release(&dir);
 	return status;
@@ -950,6 +935,7 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 	if (status == KMETA_OK)
 		whole->knows_level = c.stats->metadata_version || !c.state.image->is_partial;
 	image_discard(&c.state.image);
+	stat_state_drop_base(&c.state);
 	if (status == KMETA_OK && (!list_named_topics(&c, path) || !list_brokers(&c)))
 		status = finding_memory(why);
 	if (status == KMETA_OK) {

@@ -2,7 +2,8 @@
 /* stat_state.c: replays the features, the nodes and the migration beside the count. */
 #include "cluster/stat/stat_state.h"
 
-#include "cluster/state/load.h"
+#include <stdlib.h>
+
 #include "cluster/state/partial.h"
 #include "cluster/state/walk.h"
 #include "core/base/finding.h"
@@ -28,12 +29,21 @@ static enum kmeta_status ask_loader(const struct stat_state *s, struct kmeta_ima
 	return why->code == KMETA_OUT_OF_MEMORY ? KMETA_FAILED : KMETA_END;
 }
 
-enum kmeta_status stat_state_load_base(const struct stat_state *s, struct kmeta_image **image,
+enum kmeta_status stat_state_load_base(struct stat_state *s, bool with_leaders,
                                        struct kmeta_finding *why)
 {
-	const struct load_extras extras = { .chosen = &no_partitions, .stops_at_base = true };
+	const struct load_extras extras = { .chosen = &no_partitions,
+		                            .leaders = with_leaders ? &s->leaders : nullptr,
+		                            .stops_at_base = true };
 
-	return ask_loader(s, image, s->options->until, KMETA_LOAD_REWIND, extras, why);
+	return ask_loader(s, &s->base, s->options->until, KMETA_LOAD_REWIND, extras, why);
+}
+
+void stat_state_drop_base(struct stat_state *s)
+{
+	image_discard(&s->base);
+	free(s->leaders.at);
+	s->leaders = (struct snapshot_leaders){};
 }
 
 static void await_snapshot(struct stat_state *s, int64_t offset)
@@ -44,23 +54,27 @@ static void await_snapshot(struct stat_state *s, int64_t offset)
 		s->renewal = s->stats->checkpoints[i].end_offset;
 }
 
-enum kmeta_status stat_state_renew(struct stat_state *s, const struct changes_filter *chosen,
-                                   struct kmeta_finding *why)
+enum kmeta_status stat_state_renew(struct stat_state *s, struct kmeta_finding *why)
 {
-	const struct load_extras extras = { .chosen = chosen, .stops_at_base = true };
+	const struct load_extras extras = { .chosen = &no_partitions,
+		                            .leaders = &s->leaders,
+		                            .stops_at_base = true };
 	const int64_t offset = s->renewal;
-	struct kmeta_image *image = nullptr;
-	enum kmeta_status status = ask_loader(s, &image, point_at_offset(offset), 0, extras, why);
+	enum kmeta_status status = KMETA_OK;
 
+	if (!s->base || s->base->moment.end_offset != offset) {
+		image_discard(&s->base);
+		status = ask_loader(s, &s->base, point_at_offset(offset), 0, extras, why);
+	}
 	s->renewal = 0;
-	if (status == KMETA_OK && image->moment.end_offset == offset) {
-		image_swap(s->image, image);
+	if (status == KMETA_OK && s->base->moment.end_offset == offset) {
+		image_swap(s->image, s->base);
 		s->has_hole = false;
 	} else if (status != KMETA_FAILED) {
 		await_snapshot(s, offset_after(offset));
 		status = KMETA_END;
 	}
-	kmeta_image_free(image);
+	image_discard(&s->base);
 	return status;
 }
 
@@ -165,6 +179,7 @@ enum kmeta_status stat_state_tell(struct stat_state *s, bool *knows_nodes,
 	const struct load_extras extras = { .chosen = &no_partitions };
 	struct kmeta_image *loaded = nullptr;
 
+	stat_state_drop_base(s);
 	/* The count has ended before a snapshot could make up for missing records. */
 	if ((partial_lacks_base(s->image) || !s->next) &&
 	    (s->stats->checkpoints_count || s->has_hole) && !path_is_read_once(s->path) &&

@@ -33,10 +33,22 @@ KMETA_CHECKED enum kmeta_status load_survey(struct checkpoint_survey *survey, co
 /* A private KMETA_LOAD_ bit: as the option "partial", but an unreadable snapshot is still an error. */
 enum { LOAD_PARTIAL = 1 << 16 };
 
+struct snapshot_leader {
+	uint8_t topic_id[IMAGE_ID];
+	int32_t partition, leader;
+};
+
+struct snapshot_leaders {
+	struct snapshot_leader *at; /* the caller frees it */
+	size_t count, capacity;
+};
+
 /* What the library may ask of a load, beyond its public options. All members may be NULL. */
 struct load_extras {
 	/* The partitions to load. It is borrowed as long as the image may change. */
 	const struct changes_filter *chosen;
+	/* Gets the leaders of all partitions in the last snapshot that was read, chosen or not. */
+	struct snapshot_leaders *leaders;
 	/* Read with its checkpoints instead of the path. */
 	const struct splice *splice;
 	/* For the option "since": begins to watch an image, and is false if memory ran out. */

@@ -4,6 +4,7 @@
 
 #include "cluster/state/loader.h"
 #include "cluster/state/partial.h"
+#include "core/base/buffer.h"
 #include "core/base/options.h"
 #include "core/record/batch.h"
 
@@ -47,6 +48,23 @@ enum kmeta_status loader_check_whole(const struct loader *l)
 	return finding_set(l->why, KMETA_UNUSABLE_CHECKPOINT, "the snapshot %s", fault);
 }
 
+/* False: out of memory. */
+static bool note_snapshot_leader(struct loader *l, const struct ahead_record *r)
+{
+	struct snapshot_leaders *all = l->extras.leaders;
+	struct partition_record decoded;
+	const struct partition_record *p = r->partition ? r->partition : &decoded;
+	struct snapshot_leader one;
+
+	if (r->fault || !record_is_about_partition(r->record))
+		return true;
+	if (!r->partition)
+		partition_record_take(&decoded, l->image->layouts, r->fields);
+	one = (struct snapshot_leader){ .partition = p->id, .leader = p->state.leader };
+	memcpy(one.topic_id, p->topic_id, IMAGE_ID);
+	return ARRAY_APPEND(all->at, all->count, all->capacity, one);
+}
+
 enum kmeta_status loader_apply_checkpoint_batch(struct loader *l)
 {
 	const struct kmeta_batch *batch = &l->steps->batch;
@@ -62,6 +80,8 @@ enum kmeta_status loader_apply_checkpoint_batch(struct loader *l)
 
 		l->has_migration |=
 			!record->control && record->type == KMETA_ZK_MIGRATION_STATE_RECORD;
+		if (l->extras.leaders && !note_snapshot_leader(l, &l->steps->record))
+			return finding_memory(l->why);
 		if (!l->steps->undecoded && loader_apply_record(l) != KMETA_OK)
 			return KMETA_FAILED;
 	}
@@ -125,6 +145,8 @@ enum kmeta_status loader_start_over(struct loader *l)
 	l->seam = (struct kmeta_seam){ 0 };
 	l->has_migration = false;
 	l->next = 0;
+	if (l->extras.leaders)
+		l->extras.leaders->count = 0;
 	kmeta_image_free(l->image);
 	l->image = l->previous ? image_new_seeded(l->previous->seed) : kmeta_image_new();
 	if (!l->image)
