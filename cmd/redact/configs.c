@@ -53,15 +53,6 @@ static bool fits_known_type(const char *name, const char *value)
 	return false;
 }
 
-/* A list of PARTITION:BROKER has no limit in length. */
-static bool has_only_replicas(struct kmeta_bytes value)
-{
-	for (size_t i = 0; i < value.size; i++)
-		if (!value.data[i] || !strchr("0123456789:,* ", value.data[i]))
-			return false;
-	return true;
-}
-
 bool config_is_plain(struct kmeta_bytes name, struct kmeta_bytes value)
 {
 	const struct setting *known = setting_find(SETTING_ANY, kmeta_setting_defined(name));
@@ -70,7 +61,8 @@ bool config_is_plain(struct kmeta_bytes name, struct kmeta_bytes value)
 	if (!known)
 		return false;
 	if (text_ends_with(known->name, ".throttled.replicas"))
-		return has_only_replicas(value);
+		return bytes_have_only(value,
+		                       "0123456789:,* "); /* PARTITION:BROKER, of any length */
 	value = chars_trim(value);
 	snprintf(text, sizeof(text), "%.*s", BYTES_ARGS(value));
 	return strlen(text) == value.size && fits_known_type(known->name, text);

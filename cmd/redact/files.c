@@ -260,15 +260,9 @@ static enum kmeta_status copy_checkpoints(struct redact *r, const char *director
 
 /* ---- small files ---- */
 
-/* True if the text has only these characters. */
-static bool is_of_characters(const char *text, const char *characters)
-{
-	return text[strspn(text, characters)] == '\0';
-}
-
 static bool knows_epochs(const char *text)
 {
-	return is_of_characters(text, "0123456789 \n");
+	return bytes_have_only(bytes_of(text), "0123456789 \n");
 }
 
 static bool knows_partition(const char *text)
@@ -276,7 +270,7 @@ static bool knows_partition(const char *text)
 	static const char known[] = "version: 0\ntopic_id: AAAAAAAAAAAAAAAAAAAAAQ";
 
 	return !strncmp(text, known, sizeof(known) - 1) &&
-	       is_of_characters(text + sizeof(known) - 1, "\n");
+	       bytes_have_only(bytes_of(text + sizeof(known) - 1), "\n");
 }
 
 /*

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cluster/problems/local_voters.h"
+#include "core/base/buffer.h"
 #include "core/print/secret.h"
 #include "core/record/decode.h"
 #include "redact.h"
@@ -73,33 +74,20 @@ static unsigned treatment_of(const char *record, const char *parent, const char 
 
 /* ---- words to keep ---- */
 
-static bool is_text(const uint8_t *at, size_t size, const char *text)
-{
-	return size == strlen(text) && !memcmp(at, text, size);
-}
-
 static bool is_any(const uint8_t *at, size_t size, const char *const *words, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
-		if (is_text(at, size, words[i]))
+		if (bytes_are(bytes_at(at, size), words[i]))
 			return true;
 	return false;
 }
 
 #define IS_ANY(at, size, words) is_any(at, size, words, sizeof(words) / sizeof((words)[0]))
 
-static bool is_of(const uint8_t *at, size_t size, const char *characters)
-{
-	for (size_t i = 0; i < size; i++)
-		if (!at[i] || !strchr(characters, at[i]))
-			return false;
-	return true;
-}
-
 /* True for names of Kafka's features and quotas. */
 static bool is_kafkas_word(const uint8_t *at, size_t size)
 {
-	return is_of(at, size, "abcdefghijklmnopqrstuvwxyz0123456789._-");
+	return bytes_have_only(bytes_at(at, size), "abcdefghijklmnopqrstuvwxyz0123456789._-");
 }
 
 static bool is_internal_topic(const uint8_t *at, size_t size)
@@ -136,7 +124,7 @@ static bool replace(struct redact *r, enum name_class class, uint8_t *at, size_t
 
 static bool is_wildcard(const uint8_t *at, size_t size)
 {
-	return is_text(at, size, "*");
+	return bytes_are(bytes_at(at, size), "*");
 }
 
 static bool replace_principal(struct redact *r, uint8_t *at, size_t size)
@@ -144,7 +132,7 @@ static bool replace_principal(struct redact *r, uint8_t *at, size_t size)
 	uint8_t *colon = memchr(at, ':', size);
 	const size_t type = colon ? (size_t)(colon - at) + 1 : 0;
 
-	if (type && !is_text(at, type, "User:") && !(r->kept & 1u << CLASS_USER) &&
+	if (type && !bytes_are(bytes_at(at, type), "User:") && !(r->kept & 1u << CLASS_USER) &&
 	    !replace(r, CLASS_PRINCIPAL_TYPE, at, type - 1))
 		return false;
 	return is_wildcard(at + type, size - type) ||
@@ -160,7 +148,8 @@ static bool replace_of_acl(const struct treating *t, uint8_t *at, size_t size)
 	enum { TOPIC = 2, CLUSTER = 4, USER = 7 };
 	const int64_t type = fields_integer(t->fields, "resourceType", -1);
 
-	if (is_wildcard(at, size) || (type == CLUSTER && is_text(at, size, "kafka-cluster")))
+	if (is_wildcard(at, size) ||
+	    (type == CLUSTER && bytes_are(bytes_at(at, size), "kafka-cluster")))
 		return true;
 	if (type == USER)
 		return replace_principal(t->r, at, size);
@@ -178,7 +167,8 @@ static bool replace_of_config(const struct treating *t, uint8_t *at, size_t size
 	enum { TOPIC = 2, BROKER = 4, BROKER_LOGGER = 8, METRICS = 16, GROUP = 32 };
 	const int64_t type = fields_integer(t->fields, "resourceType", -1);
 
-	if ((type == BROKER || type == BROKER_LOGGER) && is_of(at, size, "0123456789"))
+	if ((type == BROKER || type == BROKER_LOGGER) &&
+	    bytes_have_only(bytes_at(at, size), "0123456789"))
 		return true;
 	if (type == TOPIC && is_internal_topic(at, size))
 		return true;
@@ -223,10 +213,10 @@ static bool replace_of_quota(const struct treating *t, uint8_t *at, size_t size)
 	const struct kmeta_bytes text = type ? type->value.bytes : (struct kmeta_bytes){ 0 };
 
 	return replace(t->r,
-	               is_text(text.data, text.size, "user")        ? CLASS_USER
-	               : is_text(text.data, text.size, "client-id") ? CLASS_CLIENT
-	               : is_text(text.data, text.size, "ip")        ? CLASS_HOST
-	                                                            : CLASS_TEXT,
+	               bytes_are(text, "user")        ? CLASS_USER
+	               : bytes_are(text, "client-id") ? CLASS_CLIENT
+	               : bytes_are(text, "ip")        ? CLASS_HOST
+	                                              : CLASS_TEXT,
 	               at, size);
 }
 

@@ -227,7 +227,7 @@ static void pass_blanks(struct wrapping *w)
 /* Returns the indent of the first row. */
 static size_t begin_wrapping(struct wrapping *w)
 {
-	w->has_changes = w->rest.size && memmem(w->rest.data, w->rest.size, " -> ", strlen(" -> "));
+	w->has_changes = bytes_find(w->rest, " -> ");
 	w->indent = w->indent < w->width / 2 ? w->indent : 0;
 	w->last = L' ';
 	pass_blanks(w);

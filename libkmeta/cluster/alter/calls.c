@@ -156,11 +156,5 @@ bool alter_is_word(struct kmeta_bytes text)
 
 bool alter_is_name(struct kmeta_bytes text)
 {
-	for (size_t i = 0; i < text.size; i++) {
-		const uint8_t c = text.data[i], small = c | 0x20;
-
-		if (!(small >= 'a' && small <= 'z') && !(c && strchr("0123456789.-_", c)))
-			return false;
-	}
-	return text.size > 0;
+	return text.size && bytes_have_only(text, NAME_CHARACTERS);
 }

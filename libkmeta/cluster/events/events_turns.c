@@ -204,7 +204,7 @@ void turns_note_broker(struct turns *t, int32_t id, enum broker_service before,
 
 bool config_is_throttle(struct kmeta_bytes name)
 {
-	return name.size && memmem(name.data, name.size, THROTTLED, strlen(THROTTLED));
+	return bytes_find(name, THROTTLED);
 }
 
 static void add_throttle_turn(struct turns *t, struct kmeta_bytes resource, struct kmeta_bytes name,

@@ -73,9 +73,8 @@ static bool removes_config(const struct kmeta_fields *config)
 static bool names_class_or_file(struct stored_setting s)
 {
 	return s.type == RESOURCE_BROKER && s.value.size &&
-	       (bytes_are(s.name, "metric.reporters") ||
-	        memmem(s.name.data, s.name.size, ".class", strlen(".class")) ||
-	        memmem(s.name.data, s.name.size, "store.location", strlen("store.location")));
+	       (bytes_are(s.name, "metric.reporters") || bytes_find(s.name, ".class") ||
+	        bytes_find(s.name, "store.location"));
 }
 
 bool old_settings_note_config(struct kmeta_image *image, const struct kmeta_fields *config)

@@ -164,7 +164,7 @@ bool topic_is_compacted(const struct kmeta_image *image, struct kmeta_bytes topi
 	const struct kmeta_bytes policy =
 		setting_in_effect(scope_of_cluster(image, NULL), topic, POLICY_SETTING, &value);
 
-	return policy.size && memmem(policy.data, policy.size, "compact", strlen("compact"));
+	return bytes_find(policy, "compact");
 }
 
 bool topic_is_held(const struct kmeta_image *image, struct kmeta_bytes topic)

@@ -79,11 +79,6 @@ void side_text_release(struct side_text *text)
 
 /* ---- lines, words, numbers ---- */
 
-static struct kmeta_bytes skip(struct kmeta_bytes bytes, size_t size)
-{
-	return (struct kmeta_bytes){ bytes.data + size, bytes.size - size };
-}
-
 bool side_text_line(struct kmeta_bytes *left, struct kmeta_bytes *line)
 {
 	size_t size = 0;
@@ -93,11 +88,11 @@ bool side_text_line(struct kmeta_bytes *left, struct kmeta_bytes *line)
 	while (size < left->size && left->data[size] != '\n' && left->data[size] != '\r')
 		size++;
 	*line = (struct kmeta_bytes){ left->data, size };
-	*left = skip(*left, size);
+	*left = bytes_from(*left, left->data + size);
 	if (left->size > 1 && left->data[0] == '\r' && left->data[1] == '\n')
-		*left = skip(*left, 1);
+		*left = bytes_from(*left, left->data + 1);
 	if (left->size)
-		*left = skip(*left, 1);
+		*left = bytes_from(*left, left->data + 1);
 	return true;
 }
 
@@ -117,7 +112,7 @@ bool side_text_word(struct kmeta_bytes *line, struct kmeta_bytes *word)
 	*word = (struct kmeta_bytes){ line->data, size };
 	for (blanks = size; blanks < line->size && is_blank(line->data[blanks]); blanks++)
 		continue;
-	*line = skip(*line, blanks);
+	*line = bytes_from(*line, line->data + blanks);
 	return true;
 }
 

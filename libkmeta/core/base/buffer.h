@@ -108,6 +108,29 @@ static inline bool bytes_begin_with(struct kmeta_bytes bytes, struct kmeta_bytes
 	       (!start.data || !start.size || !memcmp(bytes.data, start.data, start.size));
 }
 
+/* Returns where a text has these words. NULL: nowhere. */
+static inline const uint8_t *bytes_find(struct kmeta_bytes text, const char *words)
+{
+	return text.size ? memmem(text.data, text.size, words, strlen(words)) : NULL;
+}
+
+/* Returns a text from a place in it on. */
+static inline struct kmeta_bytes bytes_from(struct kmeta_bytes text, const uint8_t *at)
+{
+	return (struct kmeta_bytes){ at, text.size - (size_t)(at - text.data) };
+}
+
+static inline bool bytes_have_only(struct kmeta_bytes text, const char *characters)
+{
+	for (size_t i = 0; i < text.size; i++)
+		if (!text.data[i] || !strchr(characters, text.data[i]))
+			return false;
+	return true;
+}
+
+/* What Kafka allows in the name of a topic. */
+#define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+
 /* Removes a word from the start of a text. False: the text does not begin with it. */
 static inline bool bytes_skip(struct kmeta_bytes *text, const char *word)
 {

@@ -14,17 +14,9 @@
 /* Returns what follows the first such word; without data if there is none. */
 static struct kmeta_bytes text_after(struct kmeta_bytes text, const char *word)
 {
-	const size_t size = strlen(word);
-	const uint8_t *at = text.size ? memmem(text.data, text.size, word, size) : NULL;
+	const uint8_t *at = bytes_find(text, word);
 
-	if (!at)
-		return (struct kmeta_bytes){ 0 };
-	return (struct kmeta_bytes){ at + size, text.size - (size_t)(at + size - text.data) };
-}
-
-static bool text_has(struct kmeta_bytes text, const char *word)
-{
-	return text_after(text, word).data != NULL;
+	return at ? bytes_from(text, at + strlen(word)) : (struct kmeta_bytes){ 0 };
 }
 
 /* A manifest in JSON may have the same keys, but not such a type. */
@@ -35,9 +27,9 @@ static bool has_record_object(struct kmeta_bytes start)
 	bool has_type = false;
 
 	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
-		has_type |= text_has(start, types[i]);
-	return has_type && text_has(start, "\"type\"") &&
-	       (text_has(start, "\"data\"") || text_has(start, "\"offset\""));
+		has_type = has_type || bytes_find(start, types[i]);
+	return has_type && bytes_find(start, "\"type\"") &&
+	       (bytes_find(start, "\"data\"") || bytes_find(start, "\"offset\""));
 }
 
 /* What kmeta dump --pretty prints without a match. */
@@ -48,8 +40,8 @@ static bool is_empty_array(struct kmeta_bytes text)
 
 bool text_has_items(struct kmeta_bytes start)
 {
-	return (text_has(start, "| offset: ") && text_has(start, " headerKeys: ")) ||
-	       (text_has(start, "Dumping ") && text_has(start, " offset: ")) ||
+	return (bytes_find(start, "| offset: ") && bytes_find(start, " headerKeys: ")) ||
+	       (bytes_find(start, "Dumping ") && bytes_find(start, " offset: ")) ||
 	       has_record_object(start) || is_empty_array(start);
 }
 
@@ -101,8 +93,8 @@ static int64_t number_after(struct kmeta_bytes line, const char *word)
 /* No checksum covers the magic byte. */
 static bool reports_corrupt_batch(struct kmeta_bytes line)
 {
-	return text_has(line, " isvalid: false") ||
-	       (text_has(line, " isvalid: ") && text_has(line, " magic: ") &&
+	return bytes_find(line, " isvalid: false") ||
+	       (bytes_find(line, " isvalid: ") && bytes_find(line, " magic: ") &&
 	        number_after(line, " magic: ") != 2);
 }
 
@@ -117,16 +109,16 @@ static void take_batch_line(struct text_item *item, struct kmeta_bytes line)
 		.time = number_after(line, "Time: "),
 		.crc = number_after(line, " crc: "),
 		.is_corrupt = reports_corrupt_batch(line),
-		.is_control = text_has(line, " isControl: true"),
-		.is_unusual = !text_has(line, " producerId: -1 ") ||
-		              !(text_has(line, "codec: none") || text_has(line, "codec: NONE")),
+		.is_control = bytes_find(line, " isControl: true"),
+		.is_unusual = !bytes_find(line, " producerId: -1 ") ||
+		              !(bytes_find(line, "codec: none") || bytes_find(line, "codec: NONE")),
 	};
 	if (item->batch.base_offset >= 0 && item->batch.count >= 0 && item->batch.crc >= 0 &&
 	    item->batch.crc <= UINT32_MAX && item->epoch <= INT32_MAX &&
-	    text_has(line, " isvalid: "))
+	    bytes_find(line, " isvalid: "))
 		return;
 	/* A complete line has an impossible header. The records of a truncated one are still valid. */
-	item->is_failure = text_has(line, " isvalid: ");
+	item->is_failure = bytes_find(line, " isvalid: ");
 	item->batch = TOLD_NOTHING;
 	item->epoch = -1;
 }
@@ -163,24 +155,24 @@ static enum kmeta_status take_record_line(struct text_item *item, struct kmeta_b
 	item->time = number_after(head, "Time: ");
 	item->size = number_after(head, " valueSize: ");
 	/* Metadata records have neither, and the tool does not print their bytes. */
-	item->is_partial = item->size >= 0 && !text_has(head, " headerKeys: []");
-	if (text_has(head, "payload: ") && json.size && !text_has(head, "Error at")) {
+	item->is_partial = item->size >= 0 && !bytes_find(head, " headerKeys: []");
+	if (bytes_find(head, "payload: ") && json.size && !bytes_find(head, "Error at")) {
 		item->is_partial |= number_after(head, " keySize: ") >= 0;
 		return json_record_parse(&item->record, json, why);
 	}
 	for (size_t i = 0; i < sizeof(control_lines) / sizeof(control_lines[0]); i++) {
 		const struct control_line *kind = &control_lines[i];
 
-		if (json.size && text_has(head, kind->title))
+		if (json.size && bytes_find(head, kind->title))
 			return take_control_data(item, kind->type, json, why);
-		if (kind->empty && text_has(head, kind->type)) {
+		if (kind->empty && bytes_find(head, kind->type)) {
 			item->is_partial = true;
 			return take_control_data(item, kind->type, bytes_of(kind->empty), why);
 		}
 	}
 	item->is_left_out = true;
-	if (text_has(head, "Error at") || text_has(head, " controlType: ") ||
-	    text_has(head, " endTxnMarker: "))
+	if (bytes_find(head, "Error at") || bytes_find(head, " controlType: ") ||
+	    bytes_find(head, " endTxnMarker: "))
 		return KMETA_OK;
 	return WRONG_ITEM(
 		why,
@@ -197,22 +189,22 @@ static enum kmeta_status take_tool_line(struct text_item *item, struct kmeta_byt
 	const struct kmeta_bytes path = text_after(head, "Dumping ");
 
 	/* An exception may interrupt any line. A missing file is no corruption. */
-	item->is_failure = text_has(head, " invalid bytes at the end of ") ||
-	                   (text_has(head, "Exception in thread \"main\"") &&
-	                    !text_has(head, "java.nio.file."));
+	item->is_failure = bytes_find(head, " invalid bytes at the end of ") ||
+	                   (bytes_find(head, "Exception in thread \"main\"") &&
+	                    !bytes_find(head, "java.nio.file."));
 	if (item->is_failure)
 		return KMETA_OK;
 	item->json_start = head.size;
-	if (text_has(head, "| offset: ") ||
-	    (text_has(head, "payload: ") &&
-	     (text_has(line, "{\"type\"") || text_has(head, "Error at"))))
+	if (bytes_find(head, "| offset: ") ||
+	    (bytes_find(head, "payload: ") &&
+	     (bytes_find(line, "{\"type\"") || bytes_find(head, "Error at"))))
 		return take_record_line(item, head,
 		                        (struct kmeta_bytes){ brace, line.size - head.size }, why);
-	if (text_has(head, "baseOffset: "))
+	if (bytes_find(head, "baseOffset: "))
 		take_batch_line(item, head);
 	else
 		item->is_failure = reports_corrupt_batch(head);
-	if (text_has(line, "\"data\":") || text_has(line, "\"type\":"))
+	if (bytes_find(line, "\"data\":") || bytes_find(line, "\"type\":"))
 		return WRONG_ITEM(why, "incomplete record: is the line truncated or wrapped?");
 	if (path.data) {
 		text_file_name(item->file, path);
@@ -315,7 +307,7 @@ enum kmeta_status text_item_parse(struct text_item *item, struct kmeta_bytes pie
 	status = *piece.data == '{' ? take_record_object(item, piece, why)
 	                            : take_tool_line(item, piece, why);
 	/* Bytes that are no UTF-8 were printed as this character. */
-	item->is_partial |= text_has(piece, "\357\277\275");
+	item->is_partial |= bytes_find(piece, "\357\277\275") != NULL;
 	if (status != KMETA_OK)
 		item->has_file = item->has_batch = false;
 	item->is_left_out |= status != KMETA_OK;

@@ -93,11 +93,6 @@ bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
 	return refuses_type(&type, value, fault);
 }
 
-static bool value_has_text(struct kmeta_bytes value, const char *text)
-{
-	return memmem(value.data, value.size, text, strlen(text)) != NULL;
-}
-
 /*
  * True for a value that stands for another one, or that Java may parse although kmeta does not: the
  * digits and letters of other scripts, and NaN and hexadecimal fractions.
@@ -108,10 +103,9 @@ static bool is_beyond_judging(enum setting_type type, struct kmeta_bytes value)
 		if (value.data[i] > '~')
 			return true;
 	return value.size >= JUDGED_BYTES || bytes_are(value, SECRET_HIDDEN) ||
-	       value_has_text(value, "${") ||
+	       bytes_find(value, "${") ||
 	       (type == SETTING_DOUBLE &&
-	        (value_has_text(value, "NaN") || value_has_text(value, "0x") ||
-	         value_has_text(value, "0X")));
+	        (bytes_find(value, "NaN") || bytes_find(value, "0x") || bytes_find(value, "0X")));
 }
 
 /* Releases differ in the words that they accept, so only numbers and booleans are judged. */

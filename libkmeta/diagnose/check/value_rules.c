@@ -48,18 +48,10 @@ static bool is_word(const struct value_rule *rule, const struct kmeta_field *fie
 static bool is_topic_name(const struct value_rule *rule, const struct kmeta_field *field)
 {
 	const struct kmeta_bytes name = field->value.bytes;
-	bool only_dots = true;
 
 	(void)rule;
-	for (size_t i = 0; i < name.size; i++) {
-		const uint8_t c = name.data[i];
-
-		if (!((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-		      c == '.' || c == '_' || c == '-'))
-			return false;
-		only_dots &= c == '.';
-	}
-	return name.size && name.size <= TOPIC_NAME && !(only_dots && name.size <= 2);
+	return name.size && name.size <= TOPIC_NAME && bytes_have_only(name, NAME_CHARACTERS) &&
+	       !bytes_are(name, ".") && !bytes_are(name, "..");
 }
 
 /* Returns how many bits of two texts of the same length differ. */

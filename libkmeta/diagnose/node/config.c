@@ -204,8 +204,7 @@ static struct kmeta_bytes settings_in(struct stream *s)
 	if (hint_for_yaml(text))
 		return text;
 	/* A server and its start script list the settings in their output too. */
-	if (server_output_is_in(text) ||
-	    memmem(text.data, text.size, "\tlog.dirs = ", strlen("\tlog.dirs = ")))
+	if (server_output_is_in(text) || bytes_find(text, "\tlog.dirs = "))
 		return bytes_of("");
 	return config_form_of(text) != CONFIG_NONE ? text : bytes_of("");
 }

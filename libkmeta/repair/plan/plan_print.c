@@ -67,8 +67,7 @@ static bool needs_script(const struct plan *p)
 	for (size_t n = 0; p->changes_count && n < p->count; n++)
 		is_long |= p->steps[n].changes > COMMANDS_SHOWN ||
 		           (!p->preface && n > p->changes->step && p->steps[n].command.size &&
-		            memmem(p->steps[n].command.at, p->steps[n].command.size, "kmeta ",
-		                   strlen("kmeta ")));
+		            bytes_find(kmeta_buffer_bytes(&p->steps[n].command), "kmeta "));
 	return is_long && p->script_call.size;
 }
 

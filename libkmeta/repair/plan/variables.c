@@ -13,11 +13,6 @@ static void set_variable(struct plan_step *step, const char *name, const char *v
 	buffer_char(&step->variables, '\n');
 }
 
-static bool has_words(const struct kmeta_buffer *commands, const char *text)
-{
-	return commands->size && memmem(commands->at, commands->size, text, strlen(text));
-}
-
 /* Of several directories, only that of the metadata log is known to be meant. */
 static const char *directory_of_step(const struct kmeta_buffer *commands,
                                      const struct config *config)
@@ -26,7 +21,8 @@ static const char *directory_of_step(const struct kmeta_buffer *commands,
 
 	if (!first || *first != '/')
 		return NULL;
-	return !config_next_directory(config, first) || has_words(commands, METADATA_DIRECTORY)
+	return !config_next_directory(config, first) ||
+	                       bytes_find(kmeta_buffer_bytes(commands), METADATA_DIRECTORY)
 	               ? first
 	               : NULL;
 }
@@ -38,9 +34,9 @@ static void set_variables(struct plan *p, size_t number, const struct config *co
 
 	buffer_add(&commands, step->command.at, step->command.size);
 	plan_put_changes(&commands, p, number, false);
-	if (has_words(&commands, "\"$CONFIG\""))
+	if (bytes_find(kmeta_buffer_bytes(&commands), "\"$CONFIG\""))
 		set_variable(step, "CONFIG", config->path);
-	if (has_words(&commands, "\"$DIR\""))
+	if (bytes_find(kmeta_buffer_bytes(&commands), "\"$DIR\""))
 		set_variable(step, "DIR", directory_of_step(&commands, config));
 	p->failed |= !buffer_close(&commands);
 }
