@@ -41,22 +41,12 @@ bool side_text_line(struct kmeta_bytes *left, struct kmeta_bytes *line);
  */
 bool side_text_word(struct kmeta_bytes *line, struct kmeta_bytes *word);
 
-/*
- * Parses a number like Integer.parseInt() and Long.parseLong(). False: the word is no number, or
- * out of range.
- */
-static inline bool side_text_number(struct kmeta_bytes word, int64_t least, int64_t most,
-                                    int64_t *number)
-{
-	return config_long(word, least, most, number);
-}
-
-/* Does the same for a number from 0 to "most", and returns it. -1: it is none. */
+/* Parses a number from 0 to "most", like config_long(). -1: it is none. */
 static inline int32_t side_text_natural(struct kmeta_bytes word, int32_t most)
 {
 	int64_t number;
 
-	return side_text_number(word, 0, most, &number) ? (int32_t)number : -1;
+	return config_long(word, 0, most, &number) ? (int32_t)number : -1;
 }
 
 /*

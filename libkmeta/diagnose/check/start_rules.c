@@ -112,7 +112,7 @@ static const char *broker_is_number(struct start_rules *s, const struct replay *
 
 	(void)s;
 	return fields_integer(r->fields, "resourceType", 0) == RESOURCE_BROKER && name.size &&
-	                       !side_text_number(name, INT32_MIN, INT32_MAX, &id)
+	                       !config_long(name, INT32_MIN, INT32_MAX, &id)
 	               ? "the broker ID in the resource name is not a number"
 	               : NULL;
 }

@@ -25,7 +25,7 @@ enum folder_file folder_file_of(const char *name, int64_t *offset)
 		      { ".txnindex", FOLDER_FILE_COMPANION } };
 	const struct kmeta_bytes number = bytes_at(name, strcspn(name, "."));
 	const char *suffix = strrchr(name, '.');
-	const bool has_offset = side_text_number(number, 0, INT64_MAX, offset);
+	const bool has_offset = config_long(number, 0, INT64_MAX, offset);
 	const char *ending = has_offset && number.size == DIGITS ? name + DIGITS : "";
 
 	if (!strcmp(ending, ".log.swap"))

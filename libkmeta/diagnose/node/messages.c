@@ -116,7 +116,7 @@ static void note_node(struct server_output *o, struct kmeta_bytes word)
 {
 	int64_t id;
 
-	if (side_text_number(word, 0, INT32_MAX, &id))
+	if (config_long(word, 0, INT32_MAX, &id))
 		o->node = (int32_t)id;
 }
 

@@ -39,7 +39,7 @@ static bool has_stated_count(const struct offsets *o)
 	int64_t count;
 
 	return side_text_line(&left, &version) && side_text_line(&left, &line) &&
-	       side_text_number(line, (int64_t)o->count, (int64_t)o->count, &count);
+	       config_long(line, (int64_t)o->count, (int64_t)o->count, &count);
 }
 
 bool offsets_read(struct offsets *o, const char *log_directory, const char *name)

@@ -37,7 +37,7 @@ const char *topic_id_parse(const struct side_text *text, uint8_t id[16])
 
 	if (!utf8_is_valid(left))
 		return "invalid UTF-8";
-	if (!take_line_value(&left, &value) || !side_text_number(value, 0, INT32_MAX, &version))
+	if (!take_line_value(&left, &value) || !config_long(value, 0, INT32_MAX, &version))
 		return "unsupported version (expected 0)";
 	if (!take_line_value(&left, &value) ||
 	    !uuid_parse_as_java((const char *)value.data, value.size, id) || bytes_are_zero(id, 16))
@@ -58,9 +58,9 @@ bool checkpoint_file_begin(struct kmeta_bytes *left, int64_t *count)
 	*count = 0;
 	if (!side_text_line(left, &line))
 		return true;
-	if (!side_text_number(line, INT32_MIN, INT32_MAX, &version) || version != 0)
+	if (!config_long(line, INT32_MIN, INT32_MAX, &version) || version != 0)
 		return false;
-	return !side_text_line(left, &line) || side_text_number(line, 0, INT32_MAX, count);
+	return !side_text_line(left, &line) || config_long(line, 0, INT32_MAX, count);
 }
 
 bool epoch_line_parse(struct kmeta_bytes line, int64_t *epoch, int64_t *start)
@@ -68,8 +68,8 @@ bool epoch_line_parse(struct kmeta_bytes line, int64_t *epoch, int64_t *start)
 	struct kmeta_bytes first, second;
 
 	return side_text_word(&line, &first) && side_text_word(&line, &second) && !line.size &&
-	       side_text_number(first, INT32_MIN, INT32_MAX, epoch) &&
-	       side_text_number(second, INT64_MIN, INT64_MAX, start);
+	       config_long(first, INT32_MIN, INT32_MAX, epoch) &&
+	       config_long(second, INT64_MIN, INT64_MAX, start);
 }
 
 /* Both kinds of lines end in two numbers. */

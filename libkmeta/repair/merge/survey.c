@@ -222,8 +222,8 @@ static enum kmeta_status survey_epochs(struct kmeta_merge *m, struct copy *c,
 	c->epochs = calloc(left.size / strlen("0 0") + 1, sizeof(*c->epochs));
 	while (c->epochs && status == KMETA_OK && side_text_line(&left, &line))
 		if (side_text_word(&line, &epoch) && side_text_word(&line, &offset) &&
-		    side_text_number(epoch, c->listed.epoch + 1, INT32_MAX, &next.epoch) &&
-		    side_text_number(offset, c->listed.offset + 1, OFFSET_LIMIT, &next.offset))
+		    config_long(epoch, c->listed.epoch + 1, INT32_MAX, &next.epoch) &&
+		    config_long(offset, c->listed.offset + 1, OFFSET_LIMIT, &next.offset))
 			c->epochs[c->epochs_count++] = c->listed = next;
 	side_text_release(&text);
 	if (!c->epochs)

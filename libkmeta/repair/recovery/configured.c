@@ -18,7 +18,7 @@ int32_t recovery_configured_number(const struct recovery *s, const char *name)
 	int64_t number;
 
 	for (const struct config *at = NULL; (at = recovery_broker_config(s, at)) != NULL;)
-		if (side_text_number(config_value(&at->text, name), 1, INT32_MAX, &number))
+		if (config_long(config_value(&at->text, name), 1, INT32_MAX, &number))
 			return (int32_t)number;
 	return 0;
 }

@@ -129,8 +129,8 @@ bool recovery_next_topic(struct kmeta_bytes *list, struct kmeta_bytes *name, int
 	if (colon) {
 		const size_t size = (size_t)(colon - name->data);
 
-		if (!side_text_number((struct kmeta_bytes){ colon + 1, name->size - size - 1 }, 1,
-		                      MOST_PARTITIONS, &number))
+		if (!config_long((struct kmeta_bytes){ colon + 1, name->size - size - 1 }, 1,
+		                 MOST_PARTITIONS, &number))
 			number = -1;
 		name->size = size;
 	}

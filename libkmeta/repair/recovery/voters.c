@@ -101,9 +101,8 @@ static bool take_voter(struct voters *v, char *text)
 	struct kmeta_voter *voter;
 	int64_t id, port;
 
-	if (!split_voter(text, &parts) ||
-	    !side_text_number(bytes_of(parts.id), 0, INT32_MAX, &id) ||
-	    !side_text_number(bytes_of(parts.port), 1, UINT16_MAX, &port))
+	if (!split_voter(text, &parts) || !config_long(bytes_of(parts.id), 0, INT32_MAX, &id) ||
+	    !config_long(bytes_of(parts.port), 1, UINT16_MAX, &port))
 		return false;
 	voter = add_voter(v);
 	if (!voter || !kmeta_uuid_parse(parts.directory, voter->directory))
@@ -252,8 +251,8 @@ static bool keep_configured(struct recovery *s, int64_t id, struct kmeta_bytes a
 	while (colon && address.data[colon - 1] != ':')
 		colon--;
 	if (!colon ||
-	    !side_text_number((struct kmeta_bytes){ address.data + colon, address.size - colon }, 1,
-	                      UINT16_MAX, &port))
+	    !config_long((struct kmeta_bytes){ address.data + colon, address.size - colon }, 1,
+	                 UINT16_MAX, &port))
 		return true;
 	voter->port = (uint16_t)port;
 	voter->host =
@@ -269,7 +268,7 @@ static bool keep_listed_voters(struct recovery *s, const struct config *config)
 	while (config->voters.size && list.size) {
 		struct kmeta_bytes voter = config_part(&list, ',');
 
-		if (side_text_number(config_part(&voter, '@'), 0, INT32_MAX, &id) &&
+		if (config_long(config_part(&voter, '@'), 0, INT32_MAX, &id) &&
 		    !keep_configured(s, id, voter))
 			return false;
 	}

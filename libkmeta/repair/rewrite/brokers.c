@@ -39,7 +39,7 @@ static bool cut_config(struct rewriter *r)
 	int64_t id;
 
 	if (rewriter_integer(r, "resourceType") == RESOURCE_BROKER &&
-	    side_text_number(rewriter_bytes(r, "resourceName"), 0, INT32_MAX, &id) &&
+	    config_long(rewriter_bytes(r, "resourceName"), 0, INT32_MAX, &id) &&
 	    !lists_broker(&((struct cutting *)r)->kept, id) &&
 	    !is_only_controller(r->image, (int32_t)id))
 		rewriter_drop(r, KMETA_REWRITE_GONE);
