@@ -7,6 +7,7 @@
 
 #include "../../common.h"
 #include "cluster/stat/stat.h"
+#include "cluster/state/image.h"
 #include "core/base/buffer.h"
 #include "core/base/levels.h"
 #include "core/print/color.h"
@@ -233,7 +234,6 @@ static void put_nodes(const struct stats_text *c, const char *node, const char *
 
 static void put_migration(const struct stats_text *c)
 {
-	enum { POST_MIGRATION = 3 };
 	const struct kmeta_stats *s = c->stats;
 
 	if (s->migration_state < 0)

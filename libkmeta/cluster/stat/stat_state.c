@@ -156,10 +156,9 @@ static enum kmeta_status tell_migration(const struct stat_state *s, bool *knows_
 	const struct awaited brokers = { KMETA_BROKER, "brokerId", "isMigratingZkBroker", true };
 	const struct awaited controllers = { KMETA_CONTROLLER, "controllerId", "zkMigrationReady",
 		                             false };
-	const struct item *item = image_item(s->image, KMETA_ZK_MIGRATION, (struct kmeta_bytes){});
 	struct kmeta_stats *stats = s->stats;
 
-	stats->migration_state = item && !item->unknown ? item->value[IMAGE_FRAME] : -1;
+	stats->migration_state = image_migration(s->image);
 	if (stats->migration_state != s->migration)
 		stats->migration_offset = stats->migration_time = -1;
 	/* A state has "none" without any record too. */

@@ -769,3 +769,10 @@ int64_t image_entities(const struct kmeta_image *image)
 		all += (int64_t)image->counts[kind];
 	return all;
 }
+
+int32_t image_migration(const struct kmeta_image *image)
+{
+	const struct item *item = image_item(image, KMETA_ZK_MIGRATION, bytes_of(""));
+
+	return item && !item->unknown ? item->value[IMAGE_FRAME] : -1;
+}

@@ -116,14 +116,8 @@ static bool is_unsure(const struct loader *l)
 
 bool loader_depends_on_rest(const struct loader *l)
 {
-	const struct item *migration;
-
-	if (!is_unsure(l))
-		return false;
-	if (!(l->options.walk_flags & KMETA_WALK_NEWEST))
-		return true;
-	migration = image_item(l->image, KMETA_ZK_MIGRATION, (struct kmeta_bytes){ NULL, 0 });
-	return migration && migration->value[IMAGE_FRAME] != 0;
+	return is_unsure(l) &&
+	       (!(l->options.walk_flags & KMETA_WALK_NEWEST) || image_migration(l->image) > 0);
 }
 
 void loader_place_at_checkpoint(struct loader *l, int64_t end_offset, int32_t epoch)

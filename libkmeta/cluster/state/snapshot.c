@@ -54,6 +54,15 @@ static bool migration_is_written(const struct snapshot *s, const struct item *it
 	return level_of(s) >= lowest_level(KMETA_ZK_MIGRATION);
 }
 
+int32_t snapshot_migration(const struct kmeta_image *image)
+{
+	const struct snapshot s = { .image = image, .flags = KMETA_WALK_NEWEST };
+	const struct item *item = image_item(image, KMETA_ZK_MIGRATION, bytes_of(""));
+
+	return item && !item->unknown && migration_is_written(&s, item) ? image_migration(image)
+	                                                                : 0;
+}
+
 /* Kafka leaves out kinds that the metadata.version does not have. */
 bool snapshot_is_written(const struct snapshot *s, const struct item *item)
 {

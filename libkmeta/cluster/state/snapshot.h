@@ -55,4 +55,7 @@ KMETA_CHECKED enum kmeta_status snapshot_item(struct snapshot *s, const struct i
                                               struct kmeta_finding *why);
 void snapshot_release(struct snapshot *s);
 
+/* The state of the migration from ZooKeeper that a walk shows. 0: none, or an unknown one. */
+int32_t snapshot_migration(const struct kmeta_image *image);
+
 #endif
