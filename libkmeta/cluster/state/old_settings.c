@@ -278,17 +278,12 @@ static bool has_topic_settings(const struct kmeta_image *image)
 }
 
 /* No topic is created while the only broker is away. */
-static bool has_fenced_broker(struct kmeta_image *image)
+static bool has_fenced_broker(const struct kmeta_image *image)
 {
-	struct kmeta_finding ignored; /* out of memory */
-
-	if (image->counts[KMETA_BROKER] <= 1)
-		return false;
-	FOR_EACH_VALUE (const struct item, item, &image->items)
-		if (item->kind == KMETA_BROKER &&
-		    (item_decode(item, &image->fields, &ignored) != KMETA_OK ||
-		     fields_integer(&image->fields, "fenced", 0)))
-			return true;
+	if (image->counts[KMETA_BROKER] > 1)
+		FOR_EACH_VALUE (const struct item, item, &image->items)
+			if (item->kind == KMETA_BROKER && item->is_fenced)
+				return true;
 	return false;
 }
 

@@ -4,10 +4,10 @@
 
 #include <stdlib.h>
 
-#include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
+#include "core/record/kind.h"
 #include "kmeta/events.h"
 
 /* So many ids wait only in a log that gets findings anyway. */
@@ -66,16 +66,12 @@ void early_directories_see(struct early_directories *e, const struct known_nodes
 	e->count = kept;
 }
 
-static bool is_unfenced_at_end(const struct kmeta_image *image, int32_t broker)
+static bool is_unfenced_at_end(const struct kmeta_image *image, int32_t id)
 {
-	struct kmeta_finding ignored; /* then it is not known to run */
-	enum kmeta_status status;
-	bool is = false;
+	const struct item *broker = image_node(image, KMETA_BROKER, id);
 
-	FOR_EACH_ENTITY (entity, image, KMETA_BROKER, &status, &ignored)
-		is |= fields_integer(entity.fields, "brokerId", -1) == broker &&
-		      !fields_integer(entity.fields, "fenced", 1);
-	return is;
+	return broker && !broker->is_fenced &&
+	       !(broker->unknown & kind_field_bit(KMETA_BROKER, "fenced"));
 }
 
 void early_directories_report(const struct early_directories *e, const struct kmeta_image *image,
