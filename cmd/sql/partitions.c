@@ -76,13 +76,10 @@ static void partition_put_field(struct entities_cursor *c, sqlite3_context *resu
 
 	if (kmeta_entity_is_unknown(&c->entity, name))
 		return;
-	if (field) {
+	if (field)
 		sql_result_field(result, &c->common, c->entity.fields, field);
-		return;
-	}
-	for (size_t i = 0; i < schema->count; i += schema->fields[i].span)
-		if (!strcmp(schema->fields[i].name, name))
-			sql_result_default(result, schema, &schema->fields[i]);
+	else
+		sql_result_default(result, schema, schema_field_named(schema, name));
 }
 
 void partitions_put_column(struct entities_cursor *c, sqlite3_context *result, int column)

@@ -14,9 +14,7 @@ static void take_advertised(struct problems *p, const struct problem_broker *bro
 	const struct kmeta_field *array = kmeta_fields_find(fields, "endPoints");
 	struct advertised_list *list = &p->addresses;
 
-	if (!array)
-		return;
-	for (const struct kmeta_field *at = array + 1; at < array + array->span; at += at->span) {
+	FOR_EACH_ELEMENT (at, array) {
 		const struct advertised one = { at[NAME].value.bytes, at[HOST].value.bytes,
 			                        at[PORT].value.integer, broker->id, false };
 

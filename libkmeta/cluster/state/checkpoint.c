@@ -8,6 +8,7 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/options.h"
+#include "core/record/decode.h"
 #include "core/record/encode.h"
 #include "core/record/write.h"
 
@@ -71,14 +72,11 @@ static void add_control(struct checkpoint *c, uint8_t type)
 static void add_control_number(struct checkpoint *c, uint8_t type, const char *name, int64_t number)
 {
 	const struct kmeta_schema *schema = kmeta_schema_find(true, type, 0);
-	struct kmeta_field field = { .span = 1, .value.integer = number };
-	struct kmeta_fields fields = { .at = &field };
+	struct kmeta_field field = { .schema = name ? schema_field_named(schema, name) : NULL,
+		                     .span = 1,
+		                     .value.integer = number };
+	const struct kmeta_fields fields = { .at = &field, .count = field.schema != NULL };
 
-	for (size_t i = 0; name && i < schema->count; i++)
-		if (!strcmp(schema->fields[i].name, name)) {
-			field.schema = &schema->fields[i];
-			fields.count = 1;
-		}
 	c->value.size = 0;
 	encode_body(&c->value, schema, &fields);
 	add_control(c, type);

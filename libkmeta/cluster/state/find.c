@@ -11,6 +11,7 @@
 #include "core/base/typed.h"
 #include "core/base/uuid.h"
 #include "core/print/text_words.h"
+#include "core/record/decode.h"
 #include "core/record/kind.h"
 
 struct finder {
@@ -96,7 +97,7 @@ static bool add_quota_key(struct finder *f, struct kmeta_bytes text)
 		part[2].value.bytes = unquoted_name(f, name);
 		part[2].flags = bytes_are(name, DEFAULT_NAME) ? KMETA_VALUE_NULL : 0;
 	}
-	image_key_entity(f->key, &(struct kmeta_fields){ .at = at }, at);
+	image_key_entity(f->key, at);
 	return !text.size;
 }
 
@@ -131,13 +132,9 @@ static bool add_key_part(struct finder *f, const struct kmeta_schema_field *fiel
 
 static const struct kmeta_schema_field *key_field(enum kmeta_entity_kind kind, size_t number)
 {
-	const struct kmeta_schema *schema = kind_newest_schema(kind);
 	const char *name = number < KIND_KEYS ? kinds[kind].keys[number].field : NULL;
 
-	for (size_t i = 0; name && i < schema->count; i += schema->fields[i].span)
-		if (!strcmp(schema->fields[i].name, name))
-			return &schema->fields[i];
-	return NULL;
+	return name ? schema_field_named(kind_newest_schema(kind), name) : NULL;
 }
 
 /* "rest" has the parts of the key from "number" on, each after a slash. */

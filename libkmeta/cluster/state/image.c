@@ -607,17 +607,15 @@ static void key_nullable(struct kmeta_buffer *out, const struct kmeta_field *fie
 		image_key_text(out, field->value.bytes);
 }
 
-void image_key_entity(struct kmeta_buffer *out, const struct kmeta_fields *fields,
-                      const struct kmeta_field *array)
+void image_key_entity(struct kmeta_buffer *out, const struct kmeta_field *array)
 {
-	const size_t start = (size_t)(array - fields->at), end = start + array->span;
 	struct kmeta_bytes last = { 0 };
 
 	for (;;) {
 		const struct kmeta_field *next = NULL;
 
-		for (size_t i = start + 1; i < end; i += fields->at[i].span) {
-			const struct kmeta_field *type = &fields->at[i + 1];
+		FOR_EACH_ELEMENT (part, array) {
+			const struct kmeta_field *type = part + 1;
 
 			if (last.data && kmeta_bytes_compare(type->value.bytes, last) <= 0)
 				continue;
@@ -645,7 +643,7 @@ bool image_key(struct kmeta_buffer *out, enum kmeta_entity_kind kind,
 		if (field->schema->flags & KMETA_FIELD_ARRAY && field->value.integer > ENTITY_LIMIT)
 			return false;
 		if (field->schema->flags & KMETA_FIELD_ARRAY)
-			image_key_entity(out, fields, field);
+			image_key_entity(out, field);
 		else if (field->schema->kind == KMETA_STRING)
 			image_key_text(out, field->value.bytes);
 		else if (field->schema->kind == KMETA_UUID)

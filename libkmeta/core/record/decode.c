@@ -687,6 +687,15 @@ const struct kmeta_field *kmeta_fields_find(const struct kmeta_fields *fields, c
 	return NULL;
 }
 
+const struct kmeta_schema_field *schema_field_named(const struct kmeta_schema *schema,
+                                                    const char *name)
+{
+	for (size_t i = 0; i < schema->count; i += schema->fields[i].span)
+		if (!strcmp(schema->fields[i].name, name))
+			return &schema->fields[i];
+	return NULL;
+}
+
 size_t kmeta_array_length(const struct kmeta_field *array)
 {
 	size_t size;

@@ -41,6 +41,17 @@ struct kmeta_field *decode_append(struct kmeta_fields *fields,
  */
 bool decode_next_voter(const struct kmeta_fields *record, size_t *at, struct kmeta_fields *voter);
 
+/* Loops over the elements of an array of structs, which may be NULL. Their fields follow them. */
+/* NOLINTBEGIN(bugprone-macro-parentheses): it declares the name */
+#define FOR_EACH_ELEMENT(name, array)                                       \
+	for (const struct kmeta_field *name = (array) ? (array) + 1 : NULL; \
+	     name && name < (array) + (array)->span; name += name->span)
+/* NOLINTEND(bugprone-macro-parentheses) */
+
+/* Finds a field of a layout, outside of its arrays. NULL: there is none. */
+const struct kmeta_schema_field *schema_field_named(const struct kmeta_schema *schema,
+                                                    const char *name);
+
 /* Returns a field that every layout of the record has. */
 static inline const struct kmeta_field *fields_must_have(const struct kmeta_fields *fields,
                                                          const char *name)

@@ -42,10 +42,9 @@ static void each_voter(const struct quorum_record *r, const char *array,
                        void (*see)(const struct quorum_record *r, int32_t id))
 {
 	const struct kmeta_field *voters = kmeta_fields_find(r->fields, array);
-	const size_t start = voters ? (size_t)(voters - r->fields->at) : 0;
 
-	for (size_t i = start + 1; voters && i < start + voters->span; i += r->fields->at[i].span)
-		see(r, (int32_t)r->fields->at[i + 1].value.integer);
+	FOR_EACH_ELEMENT (voter, voters)
+		see(r, (int32_t)voter[1].value.integer);
 }
 
 static void take_named(const struct quorum_record *r, int32_t id)

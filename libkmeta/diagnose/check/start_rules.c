@@ -154,7 +154,7 @@ static const char *listeners_have_names(struct start_rules *s, const struct repl
 	const struct kmeta_field *array = fields_must_have(r->fields, "endPoints");
 
 	(void)s;
-	for (const struct kmeta_field *f = array + 1; f < array + array->span; f += f->span)
+	FOR_EACH_ELEMENT (f, array)
 		if (!f[1].value.bytes.size)
 			return "a listener has no name";
 	return NULL;
