@@ -122,21 +122,19 @@ static void offer_kind(struct near *near, const struct kmeta_image *state,
 bool absent_is_in_state(const struct kmeta_image *state, const char *word)
 {
 	struct kmeta_buffer wanted = { 0 }, path = { 0 };
-	struct kmeta_walk *walk = NULL;
-	struct kmeta_entity entity;
 	struct kmeta_finding ignored; /* then it is not found */
+	enum kmeta_status status = kmeta_entity_word(&wanted, word, &ignored);
 	bool found = false;
-	const bool can_look = kmeta_entity_word(&wanted, word, &ignored) == KMETA_OK &&
-	                      kmeta_walk_open(&walk, state, 0, &ignored) == KMETA_OK;
 
 	kmeta_buffer_add(&wanted, "", 1);
-	while (can_look && !found && kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK) {
-		names_set_path(&path, &entity, KMETA_SHOW_SECRETS);
-		kmeta_buffer_add(&path, "", 1);
-		found = !wanted.failed && !path.failed &&
-		        entity_path_matches(wanted.at, path.at, false);
-	}
-	kmeta_walk_close(walk);
+	if (status == KMETA_OK && !wanted.failed)
+		FOR_EACH_WALKED (entity, state, KMETA_ENTITY_KINDS, 0, &status, &ignored) {
+			names_set_path(&path, &entity, KMETA_SHOW_SECRETS);
+			kmeta_buffer_add(&path, "", 1);
+			found = !path.failed && entity_path_matches(wanted.at, path.at, false);
+			if (found)
+				break;
+		}
 	kmeta_buffer_release(&path);
 	kmeta_buffer_release(&wanted);
 	return found;
@@ -181,20 +179,17 @@ static bool ends_path(const struct kmeta_image *state, enum kmeta_entity_kind ki
 {
 	const size_t size = strlen(word);
 	struct kmeta_buffer path = { 0 };
-	struct kmeta_walk *walk;
-	struct kmeta_entity entity;
 	struct kmeta_finding ignored; /* then there are fewer names to suggest */
+	enum kmeta_status status;
 	bool found = false;
 
-	if (strchr(word, '/') ||
-	    kmeta_walk_open_kind(&walk, state, kind, NULL, 0, &ignored) != KMETA_OK)
+	if (strchr(word, '/'))
 		return false;
-	while (!found && kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK) {
+	FOR_EACH_WALKED (entity, state, kind, 0, &status, &ignored) {
 		names_set_path(&path, &entity, 0);
-		found = path.size > size && path.at[path.size - size - 1] == '/' &&
-		        !memcmp(path.at + path.size - size, word, size);
+		found |= path.size > size && path.at[path.size - size - 1] == '/' &&
+		         !memcmp(path.at + path.size - size, word, size);
 	}
-	kmeta_walk_close(walk);
 	kmeta_buffer_release(&path);
 	return found;
 }

@@ -3,6 +3,7 @@
 #include "diagnose/quorum/newest.h"
 
 #include "core/base/search.h"
+#include "core/log/log_walk.h"
 #include "core/log/source.h"
 #include "core/record/batch.h"
 
@@ -14,21 +15,16 @@ int log_end_order(struct log_end a, struct log_end b)
 struct log_end log_end_past_damage(const struct kmeta_info *info, const char *path)
 {
 	struct log_end newest = { info->last_epoch, info->end_offset };
-	struct kmeta_finding ignored; /* then the log ends where reading stopped */
-	struct kmeta_source *source = NULL;
-	struct kmeta_batch batch;
-	enum kmeta_status status =
-		*info->damage ? source_open(&source, path, NULL, &ignored) : KMETA_END;
+	struct log_walk w = { .path = path };
 
-	while (status == KMETA_OK || status == KMETA_DAMAGED) {
-		status = kmeta_source_next(source, &batch, &ignored);
-		if (status == KMETA_OK && source_belief(source) < CONTRADICTED) {
-			const struct log_end end = { batch.epoch, offset_after(batch.last_offset) };
+	/* After a failure, the log ends where reading stopped. */
+	while (*info->damage && log_walk_batch(&w)) {
+		const struct log_end end = { w.batch.epoch, offset_after(w.batch.last_offset) };
 
-			newest = log_end_order(end, newest) > 0 ? end : newest;
-		}
+		if (source_belief(w.source) < CONTRADICTED && log_end_order(end, newest) > 0)
+			newest = end;
 	}
-	kmeta_source_close(source);
+	log_walk_close(&w);
 	return newest;
 }
 
