@@ -219,9 +219,7 @@ static void keep_restart_row(struct restart_output *o, const struct kmeta_restar
 		buffer_format(&o->reasons, "%s\n", quorums[r->quorum].sentence);
 	}
 	o->has_unchecked |= r->quorum == KMETA_QUORUM_UNCHECKED;
-	o->names.failed |= !ARRAY_RESERVE(o->rows, o->capacity, o->count + 1);
-	if (!o->names.failed)
-		o->rows[o->count++] = row;
+	o->names.failed = o->names.failed || !ARRAY_APPEND(o->rows, o->count, o->capacity, row);
 }
 
 /* The first column, and the rest of a row with headings of one line and of two. */

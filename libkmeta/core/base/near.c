@@ -3,6 +3,7 @@
 #include "core/base/near.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 enum { LONG_STEP = 4, MOST_CHANGES = 3, SHORTEST_BEGINNING = 2, SHORTEST_ENDING = 4 };
 
@@ -30,11 +31,6 @@ void near_begin(struct near *n, const char *word, size_t size)
 
 /* ---- edit distance ---- */
 
-static int least_of(int a, int b)
-{
-	return a < b ? a : b;
-}
-
 /* The rows of the table of edit distances between the beginnings of a name and of the word. */
 struct near_rows {
 	int rows[3][NEAR_BYTES + 1]; /* for the current letter and the last two */
@@ -48,11 +44,10 @@ static int fill_row(const struct near *n, struct near_rows *r, const char *name,
 	int least = now[0] = (int)i;
 
 	for (size_t j = 1; j <= n->size; j++) {
-		now[j] = least_of(least_of(now[j - 1], before[j]) + 1,
-		                  before[j - 1] + (n->word[j - 1] != c));
+		now[j] = MIN(MIN(now[j - 1], before[j]) + 1, before[j - 1] + (n->word[j - 1] != c));
 		if (i > 1 && j > 1 && n->word[j - 2] == c && n->word[j - 1] == folded(name[i - 2]))
-			now[j] = least_of(now[j], earlier[j - 2] + 1);
-		least = least_of(least, now[j]);
+			now[j] = MIN(now[j], earlier[j - 2] + 1);
+		least = MIN(least, now[j]);
 	}
 	return least;
 }
@@ -121,7 +116,7 @@ static void near_keep(struct near *n, const char *name, size_t size, int distanc
 	n->kept[at].distance = distance;
 	memcpy(n->kept[at].text, name, size);
 	if (n->count == NEAR_KEPT)
-		n->bound = least_of(n->bound, n->kept[NEAR_KEPT - 1].distance - 1);
+		n->bound = MIN(n->bound, n->kept[NEAR_KEPT - 1].distance - 1);
 }
 
 void near_add(struct near *n, const char *name, size_t size)

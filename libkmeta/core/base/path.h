@@ -31,6 +31,21 @@ static inline bool path_is_read_once(const char *path)
 	       (stat(path, &st) == 0 && !S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode));
 }
 
+static inline bool path_is_same_file(const char *a, const char *b)
+{
+	struct stat x, y;
+
+	return stat(a, &x) == 0 && stat(b, &y) == 0 && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
+}
+
+/* True for the directory itself too. It compares only the texts. */
+static inline bool path_lies_in(const char *path, const char *directory)
+{
+	const size_t size = strlen(directory);
+
+	return !strncmp(path, directory, size) && (!path[size] || path[size] == '/');
+}
+
 /* WebAssembly may run on Windows. */
 static inline bool path_is_absolute(const char *path)
 {

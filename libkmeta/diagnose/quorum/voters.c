@@ -233,14 +233,6 @@ static struct kmeta_bytes quorum_set_voters(const struct quorum *q, size_t n)
 	                q->asked->verifying.static_voters_count * sizeof(int32_t));
 }
 
-static bool is_set_voter(struct kmeta_bytes ids, int32_t id)
-{
-	for (size_t at = 0; at < ids.size; at += sizeof(id))
-		if (!memcmp(ids.data + at, &id, sizeof(id)))
-			return true;
-	return false;
-}
-
 /* The renamed file stays forever, so only its epoch shows that no election has followed. */
 static bool is_prepared_for_more_voters(const struct disk *disk)
 {
@@ -269,12 +261,12 @@ static bool has_other_voters(const struct quorum *q, size_t n)
 	const size_t count = ids.size / sizeof(int32_t);
 	size_t kept = 0, given = 0, with_log = 0;
 
-	if (q->is_dynamic || !known || !is_set_voter(ids, q->at[n]->node_id))
+	if (q->is_dynamic || !known || !wire_has(ids, &q->at[n]->node_id, sizeof(int32_t)))
 		return false;
 	for (size_t v = 0; v < known->count; v++)
-		kept += is_set_voter(ids, known->at[v].id);
+		kept += wire_has(ids, &known->at[v].id, sizeof(int32_t));
 	for (size_t k = 0; k < q->count; k++) {
-		if (!q->standings[k].is_node || !is_set_voter(ids, q->at[k]->node_id))
+		if (!q->standings[k].is_node || !wire_has(ids, &q->at[k]->node_id, sizeof(int32_t)))
 			continue;
 		given++;
 		with_log += q->recorded && !q->at[k]->file_voters.count && quorum_newest_log(q) &&

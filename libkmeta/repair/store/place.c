@@ -96,13 +96,6 @@ enum kmeta_status place_check(struct place *p, struct kmeta_finding *why)
 	return KMETA_OK;
 }
 
-static bool lies_in(const char *path, const char *directory)
-{
-	const size_t size = strlen(directory);
-
-	return !strncmp(path, directory, size) && (!path[size] || path[size] == '/');
-}
-
 /*
  * Suggests another place: the next directory above "parent" that is neither a log directory nor
  * inside "directory", which may be NULL.
@@ -113,7 +106,7 @@ static void put_outside(struct kmeta_finding *why, const struct place *p, char *
 	const size_t used = strlen(why->message);
 	char *slash;
 
-	while (((directory && lies_in(parent, directory)) ||
+	while (((directory && path_lies_in(parent, directory)) ||
 	        identity_has(parent, "meta.properties")) &&
 	       (slash = strrchr(parent, '/')) != NULL)
 		*slash = '\0';
@@ -129,7 +122,7 @@ enum kmeta_status place_check_outside(const struct place *p, const char *directo
 	     *outer = realpath(directory, NULL);
 	enum kmeta_status status = KMETA_OK;
 
-	if (parent && outer && lies_in(parent, outer))
+	if (parent && outer && path_lies_in(parent, outer))
 		status = finding_refuse(why, KMETA_CANNOT_WRITE, p->path,
 		                        "the output must be outside the input directory %s",
 		                        directory);
